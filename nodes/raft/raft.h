@@ -48,6 +48,16 @@
  * just late. TCP counts three duplicate acknowledgements (RFC 5681, section
  * 3.2). */
 #define RAFT_GAP_REFUSALS 3u
+/* The most unanswered AppendRequests on a stream, and chunks of a snapshot.
+ * They are large. */
+#define RAFT_STREAM_INFLIGHT_MAX 4u
+#define RAFT_CHUNKS_AHEAD        4u
+/* Heartbeats without progress until entries that went over a stream are sent
+ * again, or a snapshot is offered again. */
+#define RAFT_QUIET_HEARTBEATS 40u
+/* While a follower is sent the last snapshot, the next one waits for this many
+ * times snapshot_threshold entries. */
+#define RAFT_SNAPSHOT_PATIENCE 4u
 /* The largest message on a stream: one entry of the largest size, or a
  * batch. */
 #define RAFT_FRAME_MAX (RAFT_LOG_DATA_MAX + 256u * 1024)
@@ -207,7 +217,7 @@ typedef struct RaftSnapshot {
 typedef struct RaftPacked {
     uint64_t step;
     Bytes *message; /* borrowed; the log releases it after the step */
-    uint64_t previous, commit;
+    uint64_t sequence, previous, commit;
     unsigned count;
 } RaftPacked;
 

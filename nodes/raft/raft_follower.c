@@ -378,15 +378,10 @@ truncate_from(Raft *raft, uint64_t from, Effects *fx)
 static void
 add_entry(Raft *raft, const RaftEntry *entry, Effects *fx)
 {
-    uint64_t values[3];
-
     raft_log_append(&raft->log, entry);
-    values[0] = raft->log.last_index;
-    values[1] = entry->term;
-    values[2] = entry->hash;
-    effects_probe(fx, PROBE_RAFT_APPEND, values, 3, slice_of(NULL, 0));
+    raft_log_tell_last(&raft->log, fx);
     if (G_UNLIKELY(entry->kind == RAFT_CONFIGURATION) &&
-        !raft_members_append(raft, values[0], entry->data, fx)) {
+        !raft_members_append(raft, raft->log.last_index, entry->data, fx)) {
         raft_strange(raft, raft->leader, RAFT_STRANGE_ENTRIES, fx);
     }
 }

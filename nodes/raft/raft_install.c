@@ -11,10 +11,6 @@
 #include "nodes/raft/raft_snapshot.h"
 #include "nodes/raft/raft_storage.h"
 
-#define CHUNKS_AHEAD 4u
-/* After so many heartbeats without an answer the snapshot is offered again. */
-#define QUIET_MAX 40u
-
 /* A snapshot that is being received. */
 struct RaftReceiving {
     NodeId from;
@@ -77,7 +73,7 @@ raft_install_heartbeat(Raft *raft, NodeId id, Effects *fx)
 {
     RaftPeer *peer = &raft->peers[id];
 
-    if (++peer->install_quiet < QUIET_MAX) {
+    if (++peer->install_quiet < RAFT_QUIET_HEARTBEATS) {
         return;
     }
     peer->install_quiet = 0;
@@ -312,7 +308,8 @@ pump(Raft *raft, NodeId id, Effects *fx)
     }
     if (peer->install_read != 0 ||
         peer->install_offset >= raft->snapshot.size ||
-        peer->install_offset - peer->install_held >= CHUNKS_AHEAD * chunk) {
+        peer->install_offset - peer->install_held >=
+            RAFT_CHUNKS_AHEAD * chunk) {
         return;
     }
     name = effects_alloc(fx, RAFT_SNAPSHOT_NAME_MAX);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "nodes/bugs.h"
+#include "nodes/probes.h"
 #include "nodes/raft/raft_record.h"
 
 #define RING_MIN ((uint64_t)64)
@@ -32,6 +33,24 @@ raft_log_append(RaftLog *log, const RaftEntry *entry)
     slot = &log->entries[++log->last_index & log->mask];
     *slot = *entry;
     slot->data = slice_keep(entry->data);
+}
+
+void
+raft_log_tell_last(const RaftLog *log, Effects *fx)
+{
+    const RaftEntry *entry = &log->entries[log->last_index & log->mask];
+    uint64_t values[] = {log->last_index, entry->term, entry->hash, entry->kind,
+                         entry->data.size};
+
+    effects_probe(fx, PROBE_RAFT_APPEND, values, 5, slice_of(NULL, 0));
+}
+
+static void
+tell_first(const RaftLog *log, Effects *fx)
+{
+    uint64_t values[] = {log->first_index, log->base_term};
+
+    effects_probe(fx, PROBE_RAFT_COMPACT, values, 2, slice_of(NULL, 0));
 }
 
 void
@@ -76,6 +95,7 @@ raft_log_compact(RaftLog *log, uint64_t first_index, Effects *fx)
         raft_log_discard(log, log->entries[i & log->mask].data.owner);
     }
     log->first_index = first_index;
+    tell_first(log, fx);
     /* Entries of a file are valid up to the smallest index at which a later
      * file begins. */
     for (unsigned i = log->segments->len; i > 0; i--) {
@@ -125,6 +145,7 @@ raft_log_reset(RaftLog *log, uint64_t index, uint64_t term, uint64_t durable,
     log->base_term = term;
     log->fresh_file = true;
     log->starts_log = true;
+    tell_first(log, fx);
 }
 
 void

@@ -96,6 +96,8 @@ raft_log_term(const RaftLog *log, uint64_t index)
 /* Adds an entry in memory and keeps its data. raft_log_write() writes it to
  * disk. */
 void raft_log_append(RaftLog *log, const RaftEntry *entry);
+/* States the last entry with PROBE_RAFT_APPEND. */
+void raft_log_tell_last(const RaftLog *log, Effects *fx);
 /* Removes all entries from @from on: Raft section 5.3. */
 void raft_log_truncate(RaftLog *log, uint64_t from);
 /* Drops the entries before @first_index from memory, and removes files that

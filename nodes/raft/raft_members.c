@@ -309,15 +309,19 @@ void
 raft_members_tell(const Raft *raft, Effects *fx)
 {
     const RaftConfiguration *members = raft->configuration;
-    uint64_t values[3] = {members->index, 0, 0};
+    uint64_t values[6] = {members->index};
 
     for (unsigned i = 0; i < members->count; i++) {
         uint64_t bit = (uint64_t)1 << (members->members[i].id - 1);
+        unsigned part = members->members[i].part;
 
-        values[1] |= members->members[i].part & RAFT_VOTES ? bit : 0;
-        values[2] |= members->members[i].part & RAFT_VOTED ? bit : 0;
+        values[1] |= part & RAFT_VOTES ? bit : 0;
+        values[2] |= part & RAFT_VOTED ? bit : 0;
+        values[3] |= raft_part_votes((int)part) ? 0 : bit;
+        values[4] |= part & RAFT_JOINS ? bit : 0;
+        values[5] |= part & RAFT_LEAVES ? bit : 0;
     }
-    effects_probe(fx, PROBE_RAFT_MEMBERS, values, 3, slice_of(NULL, 0));
+    effects_probe(fx, PROBE_RAFT_MEMBERS, values, 6, slice_of(NULL, 0));
 }
 
 /* The last configuration has changed, and is in force. */

@@ -46,6 +46,7 @@ struct RaftReads {
 static void begin_question(Raft *raft, Effects *fx);
 static void ask_leader(Raft *raft, Effects *fx);
 static void begin_round(Raft *raft, Waiting waiting, Effects *fx);
+static void ask_members(Raft *raft, NodeId follower, Effects *fx);
 static void renew_lease(Raft *raft);
 static bool has_lease(const Raft *raft);
 static uint64_t answered(const Raft *raft, NodeId id);
@@ -163,18 +164,25 @@ is_ready(const Raft *raft, const Waiting *waiting, uint64_t heard)
 static void
 begin_round(Raft *raft, Waiting waiting, Effects *fx)
 {
-    const RaftConfiguration *configuration = raft->configuration;
-    bool lease = has_lease(raft);
-
     waiting.index = BUG(RAFT_READ_BEFORE_COMMIT)
                         ? raft->commit_index
                         : MAX(raft->commit_index, raft->reads->term_index);
     g_array_append_val(raft->reads->waiting, waiting);
+    ask_members(raft, waiting.from, fx);
+}
+
+/* Asks @follower, unless that is 0, and without a lease all voters. */
+static void
+ask_members(Raft *raft, NodeId follower, Effects *fx)
+{
+    const RaftConfiguration *configuration = raft->configuration;
+    bool lease = has_lease(raft);
+
     for (unsigned i = 0; i < configuration->count; i++) {
         const RaftMember *member = &configuration->members[i];
 
         if (member->id != raft->self &&
-            (member->id == waiting.from ||
+            (member->id == follower ||
              (!lease && raft_part_votes((int)member->part)))) {
             raft_replication_ask(raft, member->id, fx);
         }
@@ -189,9 +197,14 @@ answered(const Raft *raft, NodeId id)
 }
 
 void
-raft_read_drop_lease(Raft *raft)
+raft_read_drop_lease(Raft *raft, Effects *fx)
 {
+    bool needed = has_lease(raft) && oldest(raft->reads) != NULL;
+
     raft->reads->lease_dropped = true;
+    if (needed) {
+        ask_members(raft, 0, fx);
+    }
 }
 
 bool

@@ -31,7 +31,7 @@ uint64_t raft_read(Raft *raft);
 /* Ends the lease until this node leads in another term. Call it before a voter
  * is asked to elect another leader although it hears this one: such a message
  * may arrive at any time. */
-void raft_read_drop_lease(Raft *raft);
+void raft_read_drop_lease(Raft *raft, Effects *fx);
 /* Returns true if a read waits. */
 bool raft_read_waits(const Raft *raft);
 

@@ -422,8 +422,6 @@ take_records(Raft *raft, const LogFile *file, uint64_t limit, Slice bytes,
     RaftRecord record;
 
     while (log->last_index + 1 < limit && at < bytes.size) {
-        uint64_t values[3];
-
         if (!raft_record_read(slice_sub(bytes, at, SIZE_MAX), &record) ||
             record.index != log->last_index + 1 ||
             record.epoch != file->epoch ||
@@ -439,10 +437,7 @@ take_records(Raft *raft, const LogFile *file, uint64_t limit, Slice bytes,
         raft->recovery->taken_stamp =
             MAX(raft->recovery->taken_stamp, record.durable);
         raft_log_append(log, &record.entry);
-        values[0] = log->last_index;
-        values[1] = record.entry.term;
-        values[2] = record.entry.hash;
-        effects_probe(fx, PROBE_RAFT_APPEND, values, 3, slice_of(NULL, 0));
+        raft_log_tell_last(log, fx);
         if (record.entry.kind == RAFT_CONFIGURATION) {
             (void)raft_members_append(raft, log->last_index, record.entry.data,
                                       fx);

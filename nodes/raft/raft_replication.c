@@ -13,17 +13,14 @@
 
 /* Bytes of a datagram that are not entries. */
 #define APPEND_OVERHEAD RAFT_WIRE_SMALL
-/* The most unanswered messages on a stream. They are large. */
-#define STREAM_INFLIGHT_MAX 4u
-/* Heartbeats without progress until what went over a stream is sent again. */
-#define STREAM_QUIET_MAX 40u
 
 static void flush_peer(Raft *raft, NodeId id, Effects *fx);
 static bool send_entries(Raft *raft, NodeId id, Effects *fx);
 static unsigned batch(const Raft *raft, uint64_t from, size_t room);
 static void send_empty(Raft *raft, NodeId id, Effects *fx);
-static void send_after(Raft *raft, NodeId id, uint64_t previous, Effects *fx);
-static Bytes *pack(Raft *raft, uint64_t previous, unsigned count);
+static uint64_t send_after(Raft *raft, NodeId id, uint64_t previous,
+                           Effects *fx);
+static const RaftPacked *pack(Raft *raft, uint64_t previous, unsigned count);
 static void acknowledged(Raft *raft, NodeId id, const RaftMessage *m,
                          Effects *fx);
 COLD static void refused(Raft *raft, NodeId id, const RaftMessage *m,
@@ -120,7 +117,7 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
             continue;
         }
         if (peer->stream_index > 0 &&
-            ++peer->stream_quiet == STREAM_QUIET_MAX) {
+            ++peer->stream_quiet == RAFT_QUIET_HEARTBEATS) {
             /* It lost power after the entries had reached its machine. */
             raft_replication_probe(raft, id, peer->match_index);
         }
@@ -153,7 +150,7 @@ raft_replication_flush(Raft *raft, Effects *fx)
 void
 raft_replication_ask(Raft *raft, NodeId id, Effects *fx)
 {
-    send_after(raft, id, raft->peers[id].match_index, fx);
+    (void)send_after(raft, id, raft->peers[id].match_index, fx);
 }
 
 void
@@ -363,7 +360,7 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
             peer->probe_sent = false;
             return false;
         }
-        if (peer->inflight_count >= STREAM_INFLIGHT_MAX) {
+        if (peer->inflight_count >= RAFT_STREAM_INFLIGHT_MAX) {
             return false;
         }
         /* A stream may overtake the datagrams before it, and a follower keeps
@@ -377,7 +374,7 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
     count = RAFT_BUGGIFY(raft, SMALL_BATCH, fx)
                 ? 1
                 : batch(raft, peer->next_index, room);
-    message = pack(raft, peer->next_index - 1, count);
+    message = pack(raft, peer->next_index - 1, count)->message;
     if (stream) {
         raft_replication_stream(raft, id, message, fx);
         peer->stream_index = peer->next_index + count - 1;
@@ -434,28 +431,31 @@ send_empty(Raft *raft, NodeId id, Effects *fx)
     if (BUG(RAFT_DEPOSED_HEARTBEAT)) {
         previous = MIN(previous, raft->log.last_index);
     }
-    send_after(raft, id, previous, fx);
-    peer->empty_sequence = raft->sequence;
+    peer->empty_sequence = send_after(raft, id, previous, fx);
     peer->sent_at = raft->now;
 }
 
-/* Sends an AppendRequest without entries. */
-static void
+/* Sends an AppendRequest without entries. Returns its sequence, which is not
+ * the latest if the message is shared. */
+static uint64_t
 send_after(Raft *raft, NodeId id, uint64_t previous, Effects *fx)
 {
+    const RaftPacked *packed;
     Slice part;
 
     if (previous + 1 < raft->log.first_index) {
         previous = 0;
     }
-    part = slice_bytes(pack(raft, previous, 0));
+    packed = pack(raft, previous, 0);
+    part = slice_bytes(packed->message);
     effects_send(fx, link_datagram(id), CHANNEL_RAFT, &part, 1);
+    return BUG(RAFT_HEARTBEAT_MISTAKEN) ? raft->sequence : packed->sequence;
 }
 
 /* Returns the AppendRequest with @count entries after @previous. Followers that
  * need the same one share it. It is valid until the effects of this step are
  * carried out. */
-static Bytes *
+static const RaftPacked *
 pack(Raft *raft, uint64_t previous, unsigned count)
 {
     RaftPacked *packed = &raft->packed[previous % RAFT_PACKED_MAX];
@@ -465,7 +465,7 @@ pack(Raft *raft, uint64_t previous, unsigned count)
 
     if (packed->step == raft->step && packed->previous == previous &&
         packed->count == count && packed->commit == raft->commit_index) {
-        return packed->message;
+        return packed;
     }
     span_count = raft_log_spans(&raft->log, previous + 1, count, spans);
     m.kind = RAFT_APPEND_REQUEST;
@@ -480,11 +480,12 @@ pack(Raft *raft, uint64_t previous, unsigned count)
     raft_read_sends(raft);
     *packed = (RaftPacked){.step = raft->step,
                            .message = raft_wire_encode(&m, spans, span_count),
+                           .sequence = raft->sequence,
                            .previous = previous,
                            .commit = raft->commit_index,
                            .count = count};
     raft_log_discard(&raft->log, packed->message);
-    return packed->message;
+    return packed;
 }
 
 static void

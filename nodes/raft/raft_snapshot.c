@@ -52,7 +52,8 @@ raft_snapshot_flush(Raft *raft, Effects *fx)
      * wait for ever: the log would grow without end if the peer never comes
      * back. */
     if (raft_install_active(raft) &&
-        raft->applied_index < raft->snapshot.index + 4 * threshold) {
+        raft->applied_index <
+            raft->snapshot.index + RAFT_SNAPSHOT_PATIENCE * threshold) {
         return;
     }
     begin(raft, fx);

@@ -47,7 +47,7 @@ raft_transfer_flush(Raft *raft, Effects *fx)
                 BUG(RAFT_TRANSFER_EARLY))) {
         /* The message may be lost: repeat it with the heartbeats. */
         raft->transfer_sent = raft->now + raft->settings.heartbeat;
-        raft_read_drop_lease(raft);
+        raft_read_drop_lease(raft, fx);
         raft_send(raft, to, &m, 0, fx);
     }
 }

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* It either repeats one change, or draws them. Then at most one node is
- * missing, or as many as were from the beginning. */
+ * missing, or as many as were from the beginning, unless `any` is set. */
 #include "nodes/service/members_client.h"
 
 #include <glib.h>
@@ -16,6 +16,7 @@ typedef struct Client {
     uint64_t nodes;           /* how many there are */
     uint64_t add, remove, to; /* settings: one change */
     uint64_t spare;           /* the node that is no member; 0: none */
+    bool any;                 /* a setting */
     ServiceAdminister ask;    /* the last request */
     uint8_t request[SERVICE_MEMBERS_MAX];
     Frame frame;
@@ -43,6 +44,24 @@ draw(Client *client, ServiceAdminister *ask, Stream *dice)
     }
 }
 
+/* Draws any request, also one that has to be refused. */
+static void
+draw_any(const Client *client, ServiceAdminister *ask, Stream *dice)
+{
+    NodeId one = (NodeId)stream_below(dice, client->nodes + 2);
+    NodeId other = (NodeId)stream_below(dice, client->nodes + 2);
+    uint64_t kind = stream_below(dice, 8);
+
+    if (kind < 2) {
+        ask->verb = kind == 0 ? SERVICE_LIST : SERVICE_TRANSFER;
+        ask->to = one;
+        return;
+    }
+    ask->add = kind == 2 ? 0 : one;
+    ask->remove = kind < 5 ? other : 0;
+    ask->learns = kind == 5;
+}
+
 static void
 next(void *node, ClientCall *call, Stream *dice)
 {
@@ -55,6 +74,8 @@ next(void *node, ClientCall *call, Stream *dice)
     } else if ((client->add | client->remove) != 0) {
         ask.add = (NodeId)client->add;
         ask.remove = (NodeId)client->remove;
+    } else if (client->any) {
+        draw_any(client, &ask, dice);
     } else {
         draw(client, &ask, dice);
     }
@@ -115,6 +136,9 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         {"spare", CONFIG_COUNT, &client->spare, 0, RAFT_MEMBERS_MAX,
          "without the other settings, changes are drawn; this node is no "
          "member at first"},
+        {"any", CONFIG_SWITCH, &client->any, 0, 0,
+         "draw any request: also lists, learners, and changes that leave one "
+         "voter or are refused"},
     };
 
     client->nodes = setup->node_count;

@@ -9,8 +9,7 @@
 #include "nodes/service/service_words.h"
 #include "nodes/sometimes.h"
 
-#define ANSWER_HEAD 32u  /* bytes of an answer before its value */
-#define ABSENT      256u /* added to the status of an answer without a value */
+#define ABSENT 256u /* added to the status of an answer without a value */
 
 typedef struct Answer {
     uint64_t serial;
@@ -207,7 +206,7 @@ add_answer(Session *session, Answer answer)
         place--;
     }
     g_array_insert_val(answers, place, answer);
-    session->size += ANSWER_HEAD + answer.value.size;
+    session->size += SERVICE_SESSIONS_ANSWER_HEAD + answer.value.size;
     while (session->size > SERVICE_SESSIONS_ANSWERS) {
         forget(session, g_array_index(answers, Answer, 0).serial);
     }
@@ -222,7 +221,7 @@ forget(Session *session, uint64_t serial)
     while (count < session->answers->len &&
            g_array_index(session->answers, Answer, count).serial <= serial) {
         session->size -=
-            ANSWER_HEAD +
+            SERVICE_SESSIONS_ANSWER_HEAD +
             g_array_index(session->answers, Answer, count++).value.size;
     }
     if (count > 0) {

@@ -26,6 +26,8 @@
  * session forgets those with the lowest serial numbers. Their requests, and all
  * with lower numbers, are refused from then on. */
 #define SERVICE_SESSIONS_ANSWERS (64u * 1024)
+/* The bytes of an answer besides its value. */
+#define SERVICE_SESSIONS_ANSWER_HEAD 32u
 
 typedef struct ServiceSessions ServiceSessions;
 

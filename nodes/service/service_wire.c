@@ -5,6 +5,9 @@
 #include "nodes/frame.h"
 #include "nodes/packed.h"
 
+const char *const service_wire_statuses[] = {
+    "ok", "not leader", "mismatch", "busy", "unknown", "invalid", "expired"};
+
 bool
 service_wire_decode(Slice bytes, ServiceReply *reply)
 {

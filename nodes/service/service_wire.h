@@ -24,6 +24,9 @@ typedef enum ServiceStatus {
                              * not happen now, but may have happened before */
 } ServiceStatus;
 
+/* Each status in words. */
+extern const char *const service_wire_statuses[SERVICE_EXPIRED + 1];
+
 typedef struct ServiceReply {
     uint64_t id; /* of the request */
     ServiceStatus status;

@@ -323,6 +323,7 @@ type_of(CriterionUnit unit)
         [CRITERION_OPERATIONS] = SCENARIO_TYPE_COUNT64,
         [CRITERION_ENTRIES] = SCENARIO_TYPE_COUNT64,
         [CRITERION_FACTS] = SCENARIO_TYPE_COUNT64,
+        [CRITERION_STEPS] = SCENARIO_TYPE_COUNT64,
     };
 
     return types[unit];
@@ -400,6 +401,7 @@ criterion_value_text(CriterionUnit unit, uint64_t value)
         [CRITERION_OPERATIONS] = " operations",
         [CRITERION_ENTRIES] = " entries",
         [CRITERION_FACTS] = " facts",
+        [CRITERION_STEPS] = " steps",
     };
     g_autofree char *text = scenario_value_text(type_of(unit), (int64_t)value);
 

@@ -63,6 +63,7 @@ typedef enum CriterionUnit {
     CRITERION_OPERATIONS, /* of clients */
     CRITERION_ENTRIES,    /* of a log */
     CRITERION_FACTS,      /* that nodes stated */
+    CRITERION_STEPS,      /* of nodes */
 } CriterionUnit;
 
 typedef enum CriterionEvent {

@@ -225,6 +225,8 @@ start(Cell *cell)
         files = cell->out->files;
         disk_files(cell->disk, files, file_count);
     }
+    cell->out->record.program = cell->world->scenario->program;
+    cell->out->record.config = cell->config;
     cell->out->input.kind = INPUT_START;
     cell->out->input.start.incarnation = cell->incarnation;
     cell->out->input.start.files = files;

@@ -99,6 +99,7 @@ typedef struct Record {
     const Input *input;
     uint64_t message; /* INPUT_MESSAGE: the id of its FACT_SEND; else 0 */
     NodeId peer;      /* INPUT_MESSAGE, INPUT_LINK: the other end; else 0 */
+    const char *program, *config; /* valid at INPUT_START of a node only */
     /* How the node crashed while it handled this input, or NULL. */
     const struct CarrierDeath *death;
     /* The effects that it returned, in order; empty if `input` is NULL. */

@@ -4,6 +4,7 @@
 #include "nodes/echo/echo_client.h"
 #include "sim/companion/companion.h"
 #include "sim/protocols/counter/counter_companion.h"
+#include "sim/protocols/duties/duties_companion.h"
 #include "sim/protocols/kv/kv_companion.h"
 #include "sim/protocols/raft/raft_companion.h"
 
@@ -28,4 +29,5 @@ static const Companion plain_companion = {.name = "plain",
                                           .operations = plain_operations};
 
 const Companion *const companion_table[] = {
-    &raft_companion, &kv_companion, &counter_companion, &plain_companion, NULL};
+    &raft_companion,   &kv_companion,    &counter_companion,
+    &duties_companion, &plain_companion, NULL};

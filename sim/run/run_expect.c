@@ -228,7 +228,9 @@ add_safety(const RunExpect *run, RunResult *result)
     for (unsigned i = 0; i < found->len; i++) {
         const Violation *violation = found->pdata[i];
 
-        row->holds = row->holds && g_strv_contains(others, violation->check);
+        row->holds =
+            row->holds && (g_strv_contains(others, violation->check) ||
+                           g_str_has_prefix(violation->check, "duty-"));
     }
     if (facts == 0 && row->holds) {
         lack(row, true, "no check got a fact of a node");

@@ -175,15 +175,12 @@ json_failovers(JsonBuilder *json, const RunResult *result)
 static void
 json_criteria(JsonBuilder *json, const RunResult *result)
 {
-    static const char *const units[] = {[CRITERION_COUNT] = "count",
-                                        [CRITERION_FRACTION] = "ppb",
-                                        [CRITERION_DURATION] = "ns",
-                                        [CRITERION_RATE] = "milli_per_s",
-                                        [CRITERION_DECIMAL] = "milli",
-                                        [CRITERION_SIZE] = "bytes",
-                                        [CRITERION_OPERATIONS] = "operations",
-                                        [CRITERION_ENTRIES] = "entries",
-                                        [CRITERION_FACTS] = "facts"};
+    static const char *const units[] = {
+        [CRITERION_COUNT] = "count",           [CRITERION_FRACTION] = "ppb",
+        [CRITERION_DURATION] = "ns",           [CRITERION_RATE] = "milli_per_s",
+        [CRITERION_DECIMAL] = "milli",         [CRITERION_SIZE] = "bytes",
+        [CRITERION_OPERATIONS] = "operations", [CRITERION_ENTRIES] = "entries",
+        [CRITERION_FACTS] = "facts",           [CRITERION_STEPS] = "steps"};
 
     json_builder_begin_array(json);
     for (unsigned i = 0; i < result->criterion_count; i++) {

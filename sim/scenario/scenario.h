@@ -68,6 +68,7 @@ typedef struct LinkRule {
 typedef struct Expect {
     bool safety;                           /* judge invariants; default true */
     bool linearizable;                     /* judge the clients' history */
+    bool duties;                           /* judge each step of a service */
     bool safety_asked, linearizable_asked; /* the file has the key */
     uint64_t elections_min, elections_max; /* leaders elected */
     uint64_t operations_min;               /* client operations that ended ok */

@@ -110,6 +110,7 @@ is_asked(const Scenario *scenario, const char *path)
     const Expect *expect = &scenario->expect;
 
     return (strcmp(path, "expect.safety") != 0 || expect->safety_asked) &&
+           (strcmp(path, "expect.duties") != 0 || expect->duties) &&
            (strcmp(path, "expect.linearizable") != 0 ||
             expect->linearizable_asked) &&
            (!g_str_has_prefix(path, "faults.swarm.") || scenario->swarm_asked);

@@ -42,15 +42,16 @@ my $work = tempdir('seedbed-mutants.XXXXXX', TMPDIR => 1, CLEANUP => 1);
 exit main();
 
 sub main {
-    my ($declared, @places) = choose(map { glob "$source/nodes/$_" }
+    # Client programs are a part of the test, not of the nodes.
+    my ($declared, @places) = choose(grep { !/_client\.c$/ } map { glob "$source/nodes/$_" }
                                      qw(raft/*.c service/*.c kv/*.c member.c frame.c packed.c));
     my ($next, $shown, $hunted) = (0, 0, 0);
 
     make_path("$work/$$", "$work/digests");
     $first_cost{$_} = cost(sweep('./seedbed', $_, "1..$first_seeds")) for @scenarios;
     printf $row, 'place', 'operator', 'runs', 'CPU s', 'found by', 'change';
-    # The order is fixed, and the first $count mutants that count are hunted, however
-    # many jobs there are.
+    # The order is fixed, and the first $count mutants that change behaviour are hunted,
+    # however many jobs there are.
     while (%running || $next < @places && $hunted < $count) {
         while ($next < @places && keys %running < $jobs
                && $hunted + keys %running < $count) {
@@ -60,7 +61,7 @@ sub main {
         my $place = delete $running{$process};
 
         take_result($place, $process);
-        $hunted++ if $place->{verdict} =~ /^(?:found|missed|same)$/;
+        $hunted++ if $place->{verdict} =~ /^(?:found|missed)$/;
         show($places[$shown++]) while $shown < $next && $places[$shown]{verdict};
     }
     return summary(@places[0 .. $next - 1]);
@@ -178,12 +179,16 @@ sub hunt {
         my ($try) = sort { $a->{cost} <=> $b->{cost} } @tries;
         my $range = "$try->{first}.." . ($try->{first} + $try->{seeds} - 1);
         my @run = sweep($program, $try->{scenario}, $range);
-        my ($failed) = grep { $_->{verdict} !~ /^(?:pass|unknown)$/ } @run;
+        my ($failed) = grep { fails($_) } @run;
         my $used = cpu() - $start;
 
         $runs += @run;
-        return ('found', $runs, $used,
-                basename($try->{scenario}, '.yaml') . ": $failed->{signature}") if $failed;
+        if ($failed) {
+            original_digests($try->{scenario}, "$failed->{seed}..$failed->{seed}")
+                if $failed->{seed};
+            return ('found', $runs, $used,
+                    basename($try->{scenario}, '.yaml') . ": $failed->{signature}");
+        }
         if (!$differs) {
             my $before = cpu();
 
@@ -205,17 +210,26 @@ sub cost {
     return $cost;
 }
 
+sub fails {
+    return $_[0]{verdict} !~ /^(?:pass|unknown)$/;
+}
+
 sub digests {
     return join ' ', map { $_->{digest} // '' } @_;
 }
 
-# The digests without a change. They are kept for all mutants.
+# The digests without a change. They are kept for all mutants. A seed that fails without
+# a change would "find" every mutant, so it ends the hunt.
 sub original_digests {
     my ($scenario, $range) = @_;
     my $file = "$work/digests/" . basename($scenario, '.yaml') . "-$range";
 
     if (!-e $file) {
-        write_file("$work/$$/digests", digests(sweep('./seedbed', $scenario, $range)));
+        my @runs = sweep('./seedbed', $scenario, $range);
+
+        die 'mutants: ', basename($scenario), ' fails without any change, seed ',
+            $_->{seed} // $range, ": $_->{signature}\n" for grep { fails($_) } @runs;
+        write_file("$work/$$/digests", digests(@runs));
         rename "$work/$$/digests", $file or die "mutants: $file: $!\n";
     }
     return read_file($file);
@@ -255,7 +269,10 @@ sub take_result {
     my ($place, $process) = @_;
     my $file = "$work/$process/result";
 
-    die "mutants: no result for $place->{file}:$place->{line}\n" if !-e $file;
+    if (!-e $file) {
+        end_workers();
+        die "mutants: no result for $place->{file}:$place->{line}\n";
+    }
     @$place{qw(verdict runs cpu by)} = split /\t/, read_file($file);
     remove_tree("$work/$process");
 }
@@ -265,7 +282,8 @@ sub show {
 
     printf $row, "$place->{file}:$place->{line}" =~ s/^nodes.//r, $place->{operator},
         $place->{runs}, sprintf('%.1f', $place->{cpu}),
-        $place->{by} || 'NOT FOUND', $place->{change}
+        $place->{by} || ($place->{verdict} eq 'same' ? 'same digests' : 'NOT FOUND'),
+        $place->{change}
         if $place->{runs};
 }
 
@@ -275,7 +293,7 @@ sub summary {
 
     push @{$by{$_->{verdict}}}, $_ for @_;
     my ($found, $same, $missed) = map { $_ // [] } @by{qw(found same missed)};
-    my $hunted = @$found + @$same + @$missed;
+    my $hunted = @$found + @$missed;
     my $declared = @{$by{declared} // []};
 
     print "\nNot found:\n" if @$missed;
@@ -314,8 +332,12 @@ sub write_file {
 }
 
 # Lets the workers end their programs before the folder goes.
-sub stop {
+sub end_workers {
     kill TERM => map { -$_ } keys %running;
     1 while wait != -1;
+}
+
+sub stop {
+    end_workers();
     exit 130;
 }

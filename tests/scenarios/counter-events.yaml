@@ -16,7 +16,9 @@ network:
 
 clients:
   - {program: counter, think: "1 ms", timeout: "300 ms", stop: "1800 ms"}
-  - {count: 2, program: counter-events, think: "20 ms", timeout: "300 ms", config: {retry: "50 ms"}}
+  - {program: counter-events, think: {choose: ["2 ms", "20 ms"]}, timeout: "300 ms", config: {retry: "50 ms"}}
+  - {program: counter-events, think: {choose: ["2 ms", "20 ms"]}, timeout: "300 ms", config: {retry: "50 ms"}}
+  - {program: counter-events, start: "1 s", think: "20 ms", timeout: "300 ms", config: {retry: "50 ms"}}
 
 faults:
   timed:
@@ -25,6 +27,7 @@ faults:
     - {at: "1200 ms", kind: partition, nodes: n3, for: "200 ms"}
 
 expect:
+  duties: true
   safety: true
   linearizable: true
   elections: "1.."

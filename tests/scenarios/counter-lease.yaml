@@ -31,6 +31,7 @@ faults:
     - {kind: clock-step, every: "1 s", nodes: leader, amount: "-500..500 ms"}
 
 expect:
+  duties: true
   safety: true
   linearizable: true
   liveness: {within: "2.5 s", core: all}

@@ -24,5 +24,6 @@ faults:
     - {at: "6 s", kind: partition-one-way, nodes: leader, to: one, for: "2 s"}
 
 expect:
+  duties: true
   elections: "1..1"
   caught_up_within: "3 s"

@@ -27,5 +27,6 @@ faults:
     - {kind: pause, every: "4 s", nodes: one, for: "200..600 ms"}
 
 expect:
+  duties: true
   elections: "1.."
   recovery_within: "5 s"

@@ -29,6 +29,7 @@ faults:
     - {at: "5 s", kind: crash, nodes: all, for: "100 ms"}
 
 expect:
+  duties: true
   elections: "2.."
   criteria:
     - converged within 900 ms of heal

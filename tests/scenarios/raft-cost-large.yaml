@@ -24,6 +24,7 @@ clients:
   - {count: 3, think: "5 ms", keys: 10, mix: {write: 100}, start: "400 ms", stop: "1800 ms"}
 
 expect:
+  duties: true
   elections: "1..1"
   criteria:
     - operations_ok >= 370

@@ -35,6 +35,7 @@ faults:
     - {at: "2900 ms", kind: partition, nodes: n3, for: "500 ms"}
 
 expect:
+  duties: true
   elections: "1..1"
   criteria:
     - converged within 80 ms of heal

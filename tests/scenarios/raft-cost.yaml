@@ -22,6 +22,7 @@ clients:
   - {count: 4, think: "10 ms", keys: 40, start: "1 s"}
 
 expect:
+  duties: true
   elections: "1..1"
   criteria:
     - latency.mean <= 9.2 ms

@@ -25,5 +25,6 @@ faults:
     - {at: "3 s", kind: partition-one-way, nodes: followers, to: leader}
 
 expect:
+  duties: true
   elections: "2.."
   recovery_within: "2 s"

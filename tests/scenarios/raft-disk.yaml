@@ -51,4 +51,5 @@ faults:
     - {kind: disk-eio, every: "10 s", nodes: one, file: raft-snapshot, for: "0.5..1 s"}
 
 expect:
+  duties: true
   elections: "1.."

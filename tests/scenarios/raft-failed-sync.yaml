@@ -35,5 +35,6 @@ faults:
     - {at: "950 ms", kind: kill, nodes: n3, for: "30 ms"}
 
 expect:
+  duties: true
   elections: "1.."
   caught_up_within: "300 ms"

@@ -27,6 +27,7 @@ clients:
     mix: {write: 80, delete: 10, read: 10}
 
 expect:
+  duties: true
   operations: 1000
   criteria:
     - log-size <= 96 KiB

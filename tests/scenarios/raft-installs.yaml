@@ -41,6 +41,7 @@ faults:
     - {kind: crash, every: "4 s", nodes: one, for: "10..100 ms"}
 
 expect:
+  duties: true
   elections: "1.."
   recovery_within: "1 s"
   caught_up_within: "1 s"

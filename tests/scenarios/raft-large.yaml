@@ -20,6 +20,7 @@ clients:
   - {count: 2, think: "10 ms", keys: 40, start: "1 s", mix: {write: 1}}
 
 expect:
+  duties: true
   elections: "1..1"
   criteria:
     - latency.mean <= 9.8 ms

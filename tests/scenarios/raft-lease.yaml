@@ -33,4 +33,5 @@ faults:
     - {kind: kill, every: "100 ms", nodes: one, for: "1..5 ms"}
 
 expect:
+  duties: true
   elections: "1.."

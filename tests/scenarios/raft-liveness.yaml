@@ -45,4 +45,5 @@ faults:
 # Without pre-vote, a node with an old log can disturb one election after
 # another: one majority in 15,000 needed more than 3 s for its first leader.
 expect:
+  duties: true
   liveness: {within: "7 s"}

@@ -28,5 +28,6 @@ faults:
     - {at: "6 s", kind: link, nodes: all, to: all, netem: "loss 25%", for: "2 s"}
 
 expect:
+  duties: true
   elections: "1.."
   recovery_within: "5 s"

@@ -30,4 +30,5 @@ faults:
     - {at: "1230 ms", kind: crash, nodes: n3, for: "30 ms"}
 
 expect:
+  duties: true
   caught_up_within: "1 s"

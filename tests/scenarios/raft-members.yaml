@@ -28,5 +28,6 @@ faults:
     - {kind: partition, every: "4 s", nodes: leader, for: "0.3..1 s"}
 
 expect:
+  duties: true
   safety: true
   linearizable: true

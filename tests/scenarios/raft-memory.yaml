@@ -21,6 +21,7 @@ clients:
   - {rate: "20/s", mix: {write: 1}, value_size: "5 KiB", timeout: "300 ms", start: "1600 ms"}
 
 expect:
+  duties: true
   elections: "1..1"
   criteria:
     - memory <= 7600 B

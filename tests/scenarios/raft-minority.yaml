@@ -27,5 +27,6 @@ faults:
     - {at: "3 s", kind: crash, nodes: minority, for: "7 s"}
 
 expect:
+  duties: true
   elections: "1.."
   availability: "60%"

@@ -23,5 +23,6 @@ faults:
     - {at: "530 ms", kind: crash, nodes: n3, for: "20 ms"}
 
 expect:
+  duties: true
   elections: "1.."
   caught_up_within: "300 ms"

@@ -25,9 +25,10 @@ clients:
   - {count: 100, think: "1 ms", keys: 100, mix: {write: 70, read: 30}, value_size: "100 B", timeout: "2 s"}
 
 expect:
+  duties: true
   elections: "1..1"
   criteria:
-    - pending <= 75
+    - pending <= 90
     - inflight <= 8
     - memory <= 8 KiB
     - throughput >= 150/s

@@ -26,6 +26,7 @@ faults:
     - {at: "20 ms", kind: crash, nodes: all, for: "20 ms"}
 
 expect:
+  duties: true
   elections: "1..1"
   criteria:
     - latency.mean <= 20 ms

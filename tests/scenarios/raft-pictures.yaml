@@ -38,3 +38,6 @@ faults:
     - {kind: crash, every: "800 ms", nodes: one, for: "100..1500 ms"}
     - {kind: kill, every: "2 s", nodes: leader, for: "100..600 ms"}
     - {kind: partition, every: "2 s", nodes: minority, for: "0.5..2 s"}
+
+expect:
+  duties: true

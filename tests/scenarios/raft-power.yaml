@@ -31,4 +31,5 @@ faults:
     - {kind: partition, every: "2 s", nodes: leader, for: "200..800 ms"}
 
 expect:
+  duties: true
   elections: "1.."

@@ -45,5 +45,6 @@ faults:
     - {kind: clock-drift, every: "3 s", nodes: one, amount: "-20000..20000 ppm", for: "1..3 s"}
 
 expect:
+  duties: true
   safety: true
   elections: "1.."

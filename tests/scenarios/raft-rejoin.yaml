@@ -55,6 +55,7 @@ faults:
     - {kind: link, every: "4 s", nodes: one, to: all, netem: "loss 30%", for: "0.3..1 s"}
 
 expect:
+  duties: true
   elections: "1.."
   recovery_within: "3 s"
   caught_up_within: "3 s"

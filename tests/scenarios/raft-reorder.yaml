@@ -16,6 +16,7 @@ clients:
   - {count: 4, rate: "60/s", keys: 40, start: "1 s"}
 
 expect:
+  duties: true
   elections: "1..1"
   criteria:
     - messages-per-operation <= 8

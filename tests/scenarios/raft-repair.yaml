@@ -37,6 +37,7 @@ faults:
     - {at: "5 s", kind: partition-one-way, nodes: n3, to: rest, for: "100 ms"}
 
 expect:
+  duties: true
   elections: "1..1"
   caught_up_within: "300 ms"
   criteria:

@@ -23,6 +23,7 @@ clients:
   - {program: members, start: "2200 ms", think: "400 ms", config: {transfer: 3}}
 
 expect:
+  duties: true
   safety: true
   linearizable: true
   elections: "14..18"

@@ -29,6 +29,7 @@ faults:
     - {at: "1200 ms", kind: kill, nodes: leader, for: "100 ms"}
 
 expect:
+  duties: true
   elections: "1.."
   criteria:
     - converged within 185 ms of heal

@@ -24,6 +24,7 @@ faults:
     - {at: "1 ms", kind: partition, nodes: n3, for: "800 ms"}
 
 expect:
+  duties: true
   elections: "1.."
   recovery_within: "1 s"
   caught_up_within: "1 s"

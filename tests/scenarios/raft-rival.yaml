@@ -23,5 +23,6 @@ faults:
     - {at: "2 s", kind: partition, nodes: leader, to: one, for: "5 s"}
 
 expect:
+  duties: true
   elections: "1..1"
   recovery_within: "1 s"

@@ -26,3 +26,6 @@ faults:
   timed:
     - {at: "800 ms", kind: crash, nodes: n1, for: "200 ms"}
     - {at: "900 ms", kind: disk-bit-flip, nodes: n1, file: raft-log}
+
+expect:
+  duties: true

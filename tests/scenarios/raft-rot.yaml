@@ -35,3 +35,6 @@ faults:
     - {at: "3600 ms", kind: crash, nodes: n1, for: "200 ms"}
     - {at: "3700 ms", kind: {choose: [disk-bit-flip, disk-wipe]}, nodes: n1, file: raft-log}
     - {at: "3990 ms", kind: crash, nodes: leader, for: "2 s"}
+
+expect:
+  duties: true

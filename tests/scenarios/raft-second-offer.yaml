@@ -31,4 +31,5 @@ faults:
     - {at: "1300 ms", kind: crash, nodes: leader, for: "1 s"}
 
 expect:
+  duties: true
   caught_up_within: "1 s"

@@ -42,6 +42,7 @@ faults:
     - {kind: clock-step, every: "2 s", nodes: one, amount: "-500..500 ms"}
 
 expect:
+  duties: true
   safety: true
   elections: "1.."
   liveness: {within: "2.5 s", core: all}

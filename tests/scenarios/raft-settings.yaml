@@ -24,6 +24,7 @@ faults:
     - {at: "1 s", kind: config, nodes: all, config: {heartbeat: "10 ms", snapshot_threshold: 20, snapshot_trailing: 0}}
 
 expect:
+  duties: true
   elections: "1..1"
   criteria:
     - messages_sent >= 2080

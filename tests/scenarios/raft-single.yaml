@@ -26,4 +26,5 @@ faults:
     - {kind: kill, every: "2 s", nodes: one, for: "20..200 ms"}
 
 expect:
+  duties: true
   elections: "1.."

@@ -77,4 +77,5 @@ faults:
 buggify: {choose: [on, off]}
 
 expect:
+  duties: true
   safety: true

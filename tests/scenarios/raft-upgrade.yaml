@@ -29,6 +29,7 @@ faults:
     - {kind: config, every: "400 ms", nodes: one, config: {sync_max_in_flight: 4, batch_max_entries: 1}, for: "100..500 ms"}
 
 expect:
+  duties: true
   elections: "2.."
   recovery_within: "1 s"
   criteria:

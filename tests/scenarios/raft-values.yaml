@@ -37,6 +37,7 @@ faults:
     - {at: "2200 ms", kind: partition, nodes: followers, to: leader, for: "500 ms"}
 
 expect:
+  duties: true
   elections: "1.."
   recovery_within: "1 s"
   caught_up_within: "1 s"

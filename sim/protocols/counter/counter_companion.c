@@ -14,9 +14,6 @@
 static bool
 reply_words(GString *name, GString *says, Slice bytes)
 {
-    static const char *const words[] = {"ok",     "not leader", "mismatch",
-                                        "busy",   "unknown",    "invalid",
-                                        "expired"};
     ServiceReply reply;
 
     if (!service_wire_decode(bytes, &reply)) {
@@ -24,7 +21,7 @@ reply_words(GString *name, GString *says, Slice bytes)
     }
     g_string_append(name, "reply");
     g_string_append_printf(says, "#%" PRIu64 " %s", reply.id,
-                           words[reply.status]);
+                           service_wire_statuses[reply.status]);
     if (reply.value.size > 0) {
         g_string_append(says, ", ");
         trace_words_bytes(says, reply.value.data, reply.value.size);

@@ -6,6 +6,7 @@
 #include <inttypes.h>
 
 #include "nodes/service/service_members.h"
+#include "nodes/service/service_wire.h"
 #include "proto/kv.pb-c.h"
 #include "sim/companion/trace_words.h"
 
@@ -112,17 +113,14 @@ kv_request(GString *name, GString *says, const uint8_t *data, size_t size)
 static bool
 kv_reply(GString *name, GString *says, const uint8_t *data, size_t size)
 {
-    static const char *const words[] = {"ok",     "not leader", "mismatch",
-                                        "busy",   "unknown",    "invalid",
-                                        "expired"};
     Seedbed__Kv__Reply *reply = seedbed__kv__reply__unpack(NULL, size, data);
     bool known = reply != NULL && reply->base.n_unknown_fields == 0 &&
-                 (unsigned)reply->status < G_N_ELEMENTS(words);
+                 (unsigned)reply->status <= SERVICE_EXPIRED;
 
     if (known) {
         g_string_append(name, "reply");
         g_string_append_printf(says, "#%" PRIu64 " %s", reply->id,
-                               words[reply->status]);
+                               service_wire_statuses[reply->status]);
         if (reply->absent) {
             g_string_append(says, ", absent");
         } else if (reply->value.len > 0) {

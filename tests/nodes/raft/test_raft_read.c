@@ -249,7 +249,7 @@ act(const char *word)
                                   .vote_request = {.last_log_index = 9,
                                                    .last_log_term = 9}});
     } else if (strcmp(word, "drop") == 0) {
-        raft_read_drop_lease(raft);
+        raft_read_drop_lease(raft, &fx);
     } else if (g_ascii_isdigit(word[0])) { /* the node is paused */
         now += g_ascii_strtoull(word, NULL, 10) * SIM_MS;
     } else {

@@ -1,0 +1,46 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/protocols/duties/duty_configurations.h"
+
+typedef struct Made {
+    DutyMembers members;
+    uint64_t term;
+    bool committed;
+} Made;
+
+GArray *
+duty_configurations_new(void)
+{
+    return DUTY_ARRAY(Made);
+}
+
+void
+duty_configurations_judge(GArray *all, const DutyStep *step)
+{
+    const DutyState *was = &step->before, *is = &step->after;
+    bool leads = was->role == RAFT_LEADER && is->term == was->term;
+    DutyMembers due = step->founders;
+
+    if (leads && is->members.index != was->members.index) {
+        Made made = {is->members, is->term, false};
+
+        g_array_append_val(all, made);
+    }
+    if (!step->reconfigures && (!leads || was->commit >= was->members.index)) {
+        return;
+    }
+    DUTY_EACH (Made, made, all) {
+        uint64_t index = made->members.index;
+        bool has = index >= is->first
+                       ? duty_step_term(step, index) == made->term
+                       : made->committed;
+
+        made->committed |= has && index <= is->commit;
+        due = has && index > due.index ? made->members : due;
+    }
+    /* A snapshot does not say which entry had its members. */
+    if (MAX(due.index, is->members.index) <= is->snapshot) {
+        due.index = is->members.index;
+    }
+    DEMAND(step, memcmp(&due, &is->members, sizeof(due)) == 0, "duty-members",
+           "does not use the members of entry %" PRIu64, due.index);
+}

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/protocols/duties/duty_disk.h"
+
+#include "nodes/raft/raft_snapshot.h"
+#include "nodes/raft/raft_storage.h"
+
+static void
+on_write(DutyDisk *disk, const DutyStep *step, const Effect *write)
+{
+    bool full = disk->file_size >= step->settings.raft.segment_size;
+
+    if (g_str_has_prefix(write->disk.file, "raft-log-")) {
+        DEMAND(step, write->disk.offset == 0 ? full || disk->may_begin : !full,
+               "duty-disk", "%s a log file of %" PRIu64 " bytes",
+               full ? "goes on with" : "ended", disk->file_size);
+        disk->file_size = write->disk.offset + effects_parts_size(write);
+        disk->may_begin = false;
+        disk->unsynced = true;
+    } else if (strcmp(write->disk.file, RAFT_VOTE_FILE) == 0) {
+        DEMAND(step, disk->voted, "duty-disk",
+               "wrote term and vote although they have not changed");
+        disk->voted = false;
+        disk->unsynced = true;
+    } else if (strcmp(write->disk.file, RAFT_SNAPSHOT_SAVING) == 0) {
+        disk->saving = true;
+    } else {
+        disk->received = true;
+    }
+}
+
+/* Returns after how many entries a snapshot is due. */
+static uint64_t
+threshold(const DutyStep *step, bool installs)
+{
+    uint64_t entries = step->settings.raft.snapshot_threshold;
+
+    if (entries == 0 || step->after.stopping) {
+        return UINT64_MAX;
+    }
+    return installs ? RAFT_SNAPSHOT_PATIENCE * entries : entries;
+}
+
+static void
+on_effect(DutyDisk *disk, const DutyStep *step, const Effect *effect,
+          bool installs)
+{
+    uint64_t entries = step->after.commit - step->after.snapshot;
+
+    if (effect->kind == EFFECT_WRITE) {
+        on_write(disk, step, effect);
+    } else if (effect->kind == EFFECT_RENAME || effect->kind == EFFECT_REMOVE) {
+        disk->saving &= strcmp(effect->disk.file, RAFT_SNAPSHOT_SAVING) != 0;
+    } else if (effect->kind == EFFECT_SYNC && !duty_step_of_snapshot(effect)) {
+        DEMAND(step,
+               (disk->unsynced || disk->may_sync) &&
+                   step->after.syncs <= step->settings.raft.sync_max_in_flight,
+               "duty-disk", "began a SYNC out of turn");
+        disk->unsynced = false;
+        /* There may be more files than fit into one. */
+        disk->may_sync = effect->part_count >= SYNC_FILES_MAX - 1;
+    } else if (effect->kind == EFFECT_SYNC && step->heard->len > 0) {
+        DEMAND(step, disk->received || disk->saving, "duty-disk",
+               "synced a snapshot again");
+        disk->received &= disk->saving;
+    } else if (effect->kind != EFFECT_PROBE) {
+        return;
+    } else if (effect->probe.id == PROBE_RAFT_TRUNCATE ||
+               effect->probe.id == PROBE_RAFT_RESTORE) {
+        disk->may_begin = disk->may_sync = true;
+        disk->unsynced = false;
+    } else if (effect->probe.id == PROBE_RAFT_SNAPSHOT) {
+        DEMAND(step,
+               entries >= threshold(step, installs) ||
+                   DUTY_TURN(step, EARLY_SNAPSHOT),
+               "duty-snapshot",
+               "took a snapshot after only %" PRIu64 " entries", entries);
+    }
+}
+
+/* The log keeps snapshot_trailing entries of a new snapshot. */
+static void
+judge_compaction(const DutyStep *step)
+{
+    const DutyState *was = &step->before, *is = &step->after;
+    uint64_t trailing = DUTY_TURN(step, COMPACT_AT_ONCE)
+                            ? 0
+                            : step->settings.raft.snapshot_trailing;
+    uint64_t first = is->snapshot - MIN(is->snapshot, trailing) + 1;
+
+    first = MAX(first, was->first);
+    DEMAND(step, is->first == first, "duty-snapshot",
+           "keeps its log from entry %" PRIu64 " instead of %" PRIu64,
+           is->first, first);
+}
+
+void
+duty_disk_judge(DutyDisk *disk, const DutyStep *step, bool installs)
+{
+    const DutyState *was = &step->before, *is = &step->after;
+
+    /* Entries are not written before their term, and stay until then. */
+    if (is->snapshot != was->snapshot && !disk->voted && was->active &&
+        (!step->restores || step->fits_snapshot)) {
+        judge_compaction(step);
+    }
+    disk->may_begin |= !was->active || DUTY_TURN(step, SMALL_SEGMENT);
+    disk->voted |=
+        was->active && (is->term != was->term || is->vote != was->vote);
+    for (unsigned i = 0; i < step->fx->count; i++) {
+        on_effect(disk, step, &step->fx->items[i], installs);
+    }
+    DEMAND(step,
+           !disk->unsynced || DUTY_TURN(step, DELAY_SYNC) ||
+               is->syncs >= step->settings.raft.sync_max_in_flight,
+           "duty-disk", "does not sync what it has written");
+    DEMAND(step,
+           disk->saving ? is->snapshot_syncs > 0
+                        : is->commit - is->snapshot < threshold(step, installs),
+           "duty-snapshot", "writes no snapshot after %" PRIu64 " entries",
+           is->commit - is->snapshot);
+}

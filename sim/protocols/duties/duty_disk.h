@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* When a node syncs, begins a log file, takes a snapshot and shortens its log:
+ * as its settings say, and not more often. */
+#ifndef SEEDBED_DUTY_DISK_H
+#define SEEDBED_DUTY_DISK_H
+
+#include "sim/protocols/duties/duty_step.h"
+
+typedef struct DutyDisk {
+    bool voted;         /* term or vote have changed and are not written */
+    bool unsynced;      /* it has written log or vote since its last SYNC */
+    bool may_sync;      /* for another reason */
+    bool may_begin;     /* a log file, although the last one is not full */
+    uint64_t file_size; /* of the last log file */
+    bool saving;        /* a snapshot */
+    bool received; /* it may have written bytes of a snapshot since its SYNC */
+} DutyDisk;
+
+/* @installs is true if the node sends its last snapshot to a follower. */
+void duty_disk_judge(DutyDisk *disk, const DutyStep *step, bool installs);
+
+#endif

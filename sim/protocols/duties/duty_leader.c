@@ -1,0 +1,147 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "sim/protocols/duties/duty_leader.h"
+
+/* The leader begins to lead the nodes @fresh. */
+static void
+meet(DutyLeader *leader, const DutyStep *step, DutySet fresh, uint64_t next)
+{
+    for (; fresh != 0; fresh &= fresh - 1) {
+        NodeId id = 1 + (NodeId)__builtin_ctzll(fresh);
+
+        leader->match[id] = leader->answered[id] = 0;
+        leader->heard_at[id] = step->now;
+        duty_flow_begin(&leader->flows[id], step, id, next);
+    }
+    leader->changed_at = step->now;
+}
+
+/* Returns true if a node has acknowledged entries that were not committed. */
+static bool
+take_replies(DutyLeader *leader, const DutyStep *step)
+{
+    bool news = false;
+
+    DUTY_EACH (const DutyMessage, heard, step->heard) {
+        const RaftMessage *m = &heard->raft;
+        NodeId id = heard->peer;
+
+        if (m->term != step->before.term ||
+            (m->kind != RAFT_APPEND_REPLY && m->kind != RAFT_SNAPSHOT_REPLY)) {
+            continue;
+        }
+        leader->heard_at[id] = step->now;
+        if (m->kind == RAFT_APPEND_REPLY) {
+            leader->answered[id] =
+                MAX(leader->answered[id], m->append_reply.sequence);
+            news |= m->append_reply.match_index > step->before.commit;
+        }
+        if ((step->before.members.all & DUTY_ONE(id)) != 0) {
+            duty_flow_hears(&leader->flows[id], step, m, leader->sequence);
+            leader->match[id] = leader->flows[id].match;
+        }
+    }
+    if (step->after.rests && step->before.syncs > 0) {
+        leader->match[step->self] = step->after.last;
+        news = true;
+    }
+    return news;
+}
+
+static void
+judge_commit(const DutyLeader *leader, const DutyStep *step)
+{
+    uint64_t index = duty_step_quorum(&step->before.members, leader->match);
+
+    DEMAND(step, index < leader->term_index || index <= step->after.commit,
+           "duty-commit",
+           "did not commit entry %" PRIu64 ", which a quorum has acknowledged",
+           index);
+}
+
+/* The leader looks once in each election timeout. */
+static void
+judge_quorum(const DutyLeader *leader, const DutyStep *step)
+{
+    const RaftSettings *settings = &step->settings.raft;
+    const DutyState *is = &step->after;
+    SimTime heard = duty_step_quorum(&is->members, leader->heard_at);
+
+    if (is->role == RAFT_LEADER) {
+        DEMAND(step,
+               !settings->check_quorum ||
+                   is->wakes <=
+                       MAX(heard, leader->changed_at) + 2 * step->timeout_max,
+               "duty-quorum", "still leads although it hears no quorum");
+    } else if (duty_is_voter(&is->members, step->self)) {
+        DEMAND(step,
+               is->term > step->before.term || DUTY_TURN(step, STEP_DOWN) ||
+                   (settings->check_quorum &&
+                    heard + settings->election_timeout.high <= step->now),
+               "duty-quorum", "stepped down without a reason");
+    }
+}
+
+void
+duty_leader_judge(DutyLeader *leader, const DutyStep *step)
+{
+    const DutyState *was = &step->before, *is = &step->after;
+    DutySet others = is->members.all & ~DUTY_ONE(step->self);
+
+    leader->sequence = leader->newest;
+    leader->heard_at[step->self] = step->now;
+    if (was->role == RAFT_LEADER) {
+        if (take_replies(leader, step)) {
+            judge_commit(leader, step);
+        }
+        if (is->members.index != was->members.index ||
+            step->input->kind == INPUT_CONFIG) {
+            meet(leader, step, others & ~was->members.all, is->last + 1);
+        }
+        if (step->timer != 0 || is->role != RAFT_LEADER) {
+            judge_quorum(leader, step);
+        }
+    } else if (is->role == RAFT_LEADER) {
+        leader->term_index = was->last + 1;
+        leader->sequence = leader->newest = leader->match[step->self] = 0;
+        leader->answered[step->self] = UINT64_MAX;
+        meet(leader, step, others, was->last + 1);
+        DEMAND(step, is->last_term == is->term && is->leader == step->self,
+               "duty-commit", "did not begin its term with an entry");
+    }
+    if (is->role != RAFT_LEADER) {
+        return;
+    }
+    DEMAND(step, step->timers[RAFT_TIMER_HEARTBEAT] != SIM_NEVER,
+           "duty-heartbeat", "would send no more heartbeats");
+    DUTY_EACH (const DutyMessage, sent, step->sent) {
+        if (sent->raft.kind == RAFT_APPEND_REQUEST) {
+            leader->newest =
+                MAX(leader->newest, sent->raft.append_request.sequence);
+        }
+    }
+    for (; others != 0; others &= others - 1) {
+        duty_flow_judge(&leader->flows[1 + __builtin_ctzll(others)], step,
+                        leader->sequence);
+    }
+}
+
+bool
+duty_leader_installs(const DutyLeader *leader, const DutyStep *step)
+{
+    for (NodeId id = 1; id <= step->node_count; id++) {
+        if ((step->after.members.all & DUTY_ONE(id)) != 0 &&
+            leader->flows[id].install.index != 0 &&
+            leader->flows[id].install.index == step->after.snapshot) {
+            return step->after.role == RAFT_LEADER;
+        }
+    }
+    return false;
+}
+
+void
+duty_leader_clear(DutyLeader *leader)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(leader->flows); i++) {
+        duty_flow_clear(&leader->flows[i]);
+    }
+}
