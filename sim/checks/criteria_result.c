@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Gives the result of each criterion, from its obligations or from the totals
+ * of the run. */
+#include "sim/checks/criteria_private.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "nodes/quantity.h"
+#include "sim/checks/criteria_data.h"
+
+static bool is_met(const Criteria *criteria, unsigned number);
+static bool is_open(const Criteria *criteria, unsigned number);
+static void judge_whole(const Criteria *criteria, const Item *item, SimTime at,
+                        CriterionResult *result);
+static void judge_within(const Criteria *criteria, unsigned number,
+                         CriterionResult *result);
+static uint64_t measure(const Criteria *criteria, const Criterion *one,
+                        SimTime at);
+
+bool
+criteria_met(Criteria *criteria)
+{
+    bool met = true;
+
+    if (criteria->looks == criteria->looks_met) {
+        return criteria->met;
+    }
+    criteria->looks_met = criteria->looks;
+    criteria->totals =
+        criteria_data_totals(criteria->metrics, criteria->checks);
+    for (unsigned i = 0; met && i < criteria->count; i++) {
+        met = is_met(criteria, i);
+    }
+    g_clear_pointer(&criteria->totals, g_hash_table_unref);
+    criteria->met = met;
+    return met;
+}
+
+/* Returns true if a criterion is met now. After an event, the condition must
+ * have become true each time. */
+static bool
+is_met(const Criteria *criteria, unsigned number)
+{
+    const Item *item = &criteria->items[number];
+    const Criterion *one = &item->criterion;
+
+    if (one->event == CRITERION_WHOLE_RUN) {
+        return measure(criteria, one, criteria->now) >= one->bound;
+    }
+    return !is_open(criteria, number) && item->judged > 0 && item->broken == 0;
+}
+
+/* Returns true if the criterion has an open obligation. */
+static bool
+is_open(const Criteria *criteria, unsigned number)
+{
+    for (unsigned i = 0; i < criteria->open->len; i++) {
+        if (g_array_index(criteria->open, Obligation, i).criterion == number) {
+            return true;
+        }
+    }
+    return false;
+}
+
+unsigned
+criteria_finish(Criteria *criteria, SimTime at, CriterionResult *results)
+{
+    criteria->now = at;
+    criteria_expire(criteria);
+    criteria->totals =
+        criteria_data_totals(criteria->metrics, criteria->checks);
+    for (unsigned i = 0; i < criteria->count; i++) {
+        const Item *item = &criteria->items[i];
+        CriterionResult *result = &results[i];
+        g_autofree char *text = criterion_text(&item->criterion);
+        const char *lacks;
+
+        *result = (CriterionResult){.unit = item->criterion.unit,
+                                    .bound = item->criterion.bound,
+                                    .at_least = item->criterion.at_least};
+        g_strlcpy(result->text, text, sizeof(result->text));
+        g_strlcpy(result->check, item->check, sizeof(result->check));
+        if (item->criterion.event == CRITERION_WHOLE_RUN) {
+            judge_whole(criteria, item, at, result);
+        } else {
+            judge_within(criteria, i, result);
+        }
+        lacks = criteria_data_lack(&item->criterion, criteria->view,
+                                   criteria->totals);
+        if (lacks == NULL && item->judged == 0 && item->idle > 0) {
+            lacks = "no client began an operation after it";
+        }
+        if (lacks == NULL && !checks_compare(criteria->checks) &&
+            item->criterion.subject == CRITERION_CONSISTENT) {
+            lacks = "no node stated the entries of its log";
+        }
+        if (lacks == NULL && result->bound == 0 &&
+            item->criterion.subject == CRITERION_CONVERGED) {
+            lacks = "nothing was committed a second before the end";
+        }
+        if (lacks != NULL) {
+            result->judged = false;
+            result->no_data = true;
+            result->holds = true;
+            g_strlcpy(result->lacks, lacks, sizeof(result->lacks));
+        }
+    }
+    g_clear_pointer(&criteria->totals, g_hash_table_unref);
+    return criteria->count;
+}
+
+static void
+judge_whole(const Criteria *criteria, const Item *item, SimTime at,
+            CriterionResult *result)
+{
+    const Criterion *one = &item->criterion;
+    g_autofree char *value = NULL;
+
+    if (one->subject < CRITERION_AVAILABILITY) {
+        /* The oldest entry is a second old, or 0 in the first second. */
+        uint64_t all = criteria->committed[criteria->looks % WINDOW_LOOKS];
+        uint64_t least = criteria->view->commit;
+
+        for (unsigned id = 1; least > 0 && id <= criteria->node_count; id++) {
+            if (criteria->view->nodes[id].up) {
+                least = MIN(least, criteria->view->nodes[id].applied);
+            }
+        }
+        all = one->subject == CRITERION_CONSISTENT ? least : all;
+        result->judged = true;
+        result->bound = all;
+        result->measured = least;
+        result->at_least = true;
+        result->holds = criteria_converged(criteria, all);
+        if (least < all) {
+            g_snprintf(result->said, sizeof(result->said),
+                       "%s: a node that is up has applied %" PRIu64
+                       ", but %" PRIu64 " were committed a second ago",
+                       result->text, least, all);
+        } else {
+            g_snprintf(result->said, sizeof(result->said),
+                       "%s: what nodes applied up to %" PRIu64
+                       " is not the same everywhere",
+                       result->text, all);
+        }
+        return;
+    }
+    result->judged = true;
+    result->measured = measure(criteria, one, at);
+    result->holds = one->at_least ? result->measured >= one->bound
+                                  : result->measured <= one->bound;
+    value = criterion_value_text(one->unit, result->measured);
+    g_snprintf(result->said, sizeof(result->said), "%s: it was %s",
+               result->text, value);
+}
+
+static void
+judge_within(const Criteria *criteria, unsigned number, CriterionResult *result)
+{
+    const Item *item = &criteria->items[number];
+    const Criterion *one = &item->criterion;
+    g_autofree char *others =
+        item->broken > 1 ? g_strdup_printf(", nor after %u more of %u",
+                                           item->broken - 1, item->judged)
+                         : g_strdup("");
+
+    result->judged = item->judged > 0;
+    if (!result->judged) {
+        g_strlcpy(result->lacks,
+                  item->happened == 0 ? "it did not happen"
+                  : is_open(criteria, number)
+                      ? "the run ended before the time was up"
+                      : "another fault began before the time was up",
+                  sizeof(result->lacks));
+    }
+    result->holds = item->broken == 0;
+    result->at_least = false;
+    result->unit = CRITERION_DURATION;
+    result->bound = one->within;
+    result->since = item->broken_since;
+    result->measured = item->broken > 0 ? UINT64_MAX : item->worst;
+    g_snprintf(result->said, sizeof(result->said),
+               "%s: not so after the one at %.3f s%s", result->text,
+               (double)item->broken_since / 1e9, others);
+}
+
+/* Returns the value for the whole run, or 0 if there was nothing to measure. */
+static uint64_t
+measure(const Criteria *criteria, const Criterion *one, SimTime at)
+{
+    uint64_t ok = criteria_data_total(criteria->totals, "operations_ok");
+    uint64_t other = criteria_data_total(criteria->totals, "operations_fail") +
+                     criteria_data_total(criteria->totals, "operations_info");
+
+    switch (one->subject) {
+    case CRITERION_AVAILABILITY:
+        return MIN(criteria_ratio(ok, ok + other, QUANTITY_ONE),
+                   QUANTITY_ONE -
+                       criteria_ratio(
+                           criteria_data_total(criteria->totals, "outages_ns"),
+                           at, QUANTITY_ONE));
+    case CRITERION_ERROR_RATE:
+        return criteria_ratio(other, ok + other, QUANTITY_ONE);
+    case CRITERION_THROUGHPUT:
+        return criteria_ratio(ok, at, 1000 * SIM_S);
+    case CRITERION_LATENCY:
+        return MAX(metrics_latency(criteria->metrics, one->ppm),
+                   one->ppm == CRITERION_MAX
+                       ? criteria_data_total(criteria->totals, "open_max_ns")
+                       : 0);
+    case CRITERION_MESSAGES:
+        return criteria_ratio(
+            criteria_data_total(criteria->totals, "messages_sent"), ok, 1000);
+    default:
+        return criteria_data_total(criteria->totals, one->metric);
+    }
+}
