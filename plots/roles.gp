@@ -37,10 +37,23 @@ KEY = "NaN with boxes fillstyle solid noborder linecolor rgb 0x0072B2 title 'lea
     "NaN with boxes fillstyle solid noborder linecolor rgb 0x555555 title 'down', " . \
     "NaN with boxes fillstyle solid noborder linecolor rgb 0x9FD9C6 title 'up'"
 
+# Marks on the rows of the nodes that a fault hits. A pause covers the middle of
+# the row. A partition is a strip at the lower edge, on all sides but the last.
+# Other faults are strips at the upper edge.
+before(text, mark) = strstrt(text, mark) > 0 ? text[1:strstrt(text, mark) - 1] : text
+hits(whom, node) = (place = strstrt(" " . whom . " ", sprintf(" n%d ", node)), \
+    place > 0 && (strstrt(whom, "|") == 0 || strstrt(whom[place:*], "|") > 0))
+shift(kind, package) = kind eq "pause" ? 0 : package eq "partition" ? -half : half
+reach(kind) = kind eq "pause" ? 0.27 : 0.08
+MARKS = "for [node = 1:nodes] 'faults.csv' skip 1 using " . \
+    "(hits(before(before(strcol(5), ':'), ' ('), node) ? ($3 / 1e9 + ends($3 / 1e9, $4 / 1e9)) / 2 : NaN):" . \
+    "(shift(strcol(2), strcol(6)) - node):((ends($3 / 1e9, $4 / 1e9) - $3 / 1e9) / 2):(reach(strcol(2))):" . \
+    "(int('0x' . look(strcol(6))[2:7])) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle"
+
 set macros
 if (faults == 0) {
     plot @ROWS, @TERMS, @KEY
 } else {
-    plot @BANDS, @ROWS, @TERMS, @KEY, @LANES
+    plot @BANDS, @ROWS, @MARKS, @TERMS, @KEY, @LANES
 }
 unset output

@@ -58,6 +58,16 @@ done
 grep -q 'no client operations' "$folder/idle/rate.svg" || fail "idle: no word"
 grep -q '>n50<\|n50' "$folder/many/roles.svg" || fail "many: no n50"
 
+# Each node that a fault hits has a mark in the colour of the fault.
+marks() {
+    printf 'line,kind,start_ns,end_ns,whom,package\n%s\n' \
+        "1,partition,100000000,500000000,$1,partition" >"$folder/again/faults.csv"
+    ./seedbed plot "$folder/again" >/dev/null || fail "$1: no pictures"
+    tr -d ' ' <"$folder/again/roles.svg" | grep -c "fill='rgb(204,121,167)'"
+}
+[ "$(marks 'n1 | n2 n3 | n4 n5')" -eq $(($(marks 'n1 (not among n2 n3)') + 2)) ] ||
+    fail "roles.svg does not mark the nodes of a partition"
+
 # Latencies of 3 and 200 ms: the numbers of the axis are far enough apart for
 # their text.
 mkdir "$folder/decades"
