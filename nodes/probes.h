@@ -18,8 +18,8 @@
  * `leader` and `followers`, and criteria, roles.csv, pictures and the summary
  * of a run know who led when. `expect.liveness` needs it to see that there is a
  * leader. Each term may have one leader, and the term of a node never decreases
- * while it runs; both are checked. If there are no terms, state 0. The checks
- * of Raft ignore this probe.
+ * while it runs; both are checked. If there are no terms, state 0; then neither
+ * is judged. The checks of Raft ignore this probe.
  *
  * A Raft states its role with PROBE_RAFT_ROLE instead. That counts in the same
  * way, unless the node states PROBE_ROLE as well.
@@ -61,7 +61,9 @@
  * RAFT_RESTORE, and RAFT_APPEND again for each entry that the node finds on its
  * disk. Do not state RAFT_TRUNCATE when the log is compacted. A hash is of the
  * entry's bytes, a digest of the whole state, and both must be the same on all
- * nodes. If you have none, state 0.
+ * nodes. If you have none, state 0. Only digests of the same index can be
+ * compared, so state RAFT_STATE at the same indexes on all nodes, such as every
+ * hundredth.
  *
  * Two more facts are about reads that need no entry in the log. Any replicated
  * service can state them:
@@ -70,14 +72,20 @@
  *     READ            the reads up to a number are       number, index of the
  *                     carried out                        last entry applied
  *
- * You may leave out any fact. A check judges only if its facts are stated:
+ * A Raft that installs snapshots should state RAFT_RESTORE. Without it, the
+ * simulator recognises a snapshot only from RAFT_COMMIT and RAFT_APPLY, and
+ * only if nothing is appended in the same step. Otherwise it may report the
+ * entries that the snapshot replaced, or take the node for one that lags.
+ *
+ * You may leave out any other fact. A check judges only if its facts are
+ * stated:
  *
  *     check                   facts that it needs
  *     election-safety         ROLE
- *     term-monotone           ROLE
+ *     term-monotone           ROLE; over a restart, see below
  *     one-vote                VOTE (see below)
  *     log-matching            APPEND
- *     log-terms               APPEND
+ *     log-terms               APPEND; only the order of terms in the log
  *     log-index               APPEND, RESTORE
  *     leader-append-only      ROLE, APPEND
  *     leader-completeness     ROLE, APPEND, COMMIT
@@ -104,6 +112,11 @@
  *
  * It does not see a vote that is sent before it is durable, and is then lost,
  * if the candidate is not elected or has votes to spare.
+ *
+ * After a restart, term-monotone requires the term of a vote after which the
+ * disk came to rest, and a term in which another node followed this one. It
+ * reads the new term from RAFT_RECOVER, and from RAFT_ROLE unless the node is a
+ * follower without a leader.
  *
  * `seedbed list checks` says what each of them demands. The summary of a run
  * names the facts that were missing. Further checks need the messages and files

@@ -182,8 +182,10 @@ on_input(Checks *checks, const Record *record, NodeId id)
             said->probe != PROBE_CLIENT_OUTCOME) {
             continue;
         }
-        /* Every node states PROBE_BUGGIFY, so it is not counted as a fact. */
-        checks->facts_read += of_node && said->probe != PROBE_BUGGIFY;
+        /* No invariant can judge PROBE_BUGGIFY, or a role without a term. */
+        checks->facts_read +=
+            of_node && by_probe != NULL && said->probe != PROBE_BUGGIFY &&
+            (said->probe != PROBE_ROLE || said->values[1] != 0);
         EACH_READER(reader, by_probe)
         {
             reader->family->probe(reader->state, id, said->values, said->probe);
@@ -224,8 +226,12 @@ checks_finish(Checks *checks, SimTime at)
         reader->family->finish(reader->state, at);
     }
     if (checks->expect->safety && checks->facts_read == 0) {
-        checks_tell_idle(checks, "no invariant was judged: no check got a "
-                                 "fact (nodes/probes.h)");
+        checks_tell_idle(checks, (checks->cluster.stated &
+                                  STATEMENT_BIT(STATEMENT_ROLE)) != 0
+                                     ? "no invariant was judged: no node "
+                                       "stated a term (nodes/probes.h)"
+                                     : "no invariant was judged: no check got "
+                                       "a fact (nodes/probes.h)");
     }
 }
 
@@ -252,6 +258,12 @@ void
 checks_read_fact(Checks *checks)
 {
     checks->facts_read++;
+}
+
+void
+checks_discount_facts(Checks *checks, uint64_t count)
+{
+    checks->facts_read -= count;
 }
 
 const char *

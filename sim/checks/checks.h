@@ -119,8 +119,8 @@ uint64_t checks_facts_read(const Checks *checks);
 const char *checks_idle(const Checks *checks);
 /* Returns the nodes after the last record. Borrowed. */
 const ClusterView *checks_cluster(const Checks *checks);
-/* Returns false if a protocol knows that the log of node @id up to @index
- * differs from the committed one. */
+/* Returns false if a protocol knows that the entries that node @id has or
+ * has applied up to @index differ from the committed ones. */
 bool checks_agree(const Checks *checks, NodeId id, uint64_t index);
 /* Returns false if checks_agree() is always true, because no protocol knows any
  * committed entry. */
@@ -146,6 +146,8 @@ void checks_settle(Checks *checks);
 const uint64_t *checks_last_said(const Checks *checks, uint32_t probe);
 /* Counts a fact that a family has taken from a record by itself. */
 void checks_read_fact(Checks *checks);
+/* Takes @count facts out of checks_facts_read(): no check could use them. */
+void checks_discount_facts(Checks *checks, uint64_t count);
 /* Adds a line to the story of the run. */
 void checks_tell(const Checks *checks, const char *text);
 /* Adds a line to the result of checks_idle(). */

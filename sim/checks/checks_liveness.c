@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* After heal-core, notes when the core has a leader, a commit and a completed
- * operation. The leader may be a node outside of the core. Only what was
- * possible is demanded: a commit if there was a proposal, an operation if a
- * client began one, and a leader if any node stated its role. */
+ * operation. The leader may be a node outside of the core, if its messages
+ * reach the core. Only what was possible is demanded: a commit if there was
+ * a proposal, an operation if a client began one, and a leader if any node
+ * stated its role. */
 #include "sim/checks/checks_liveness.h"
 
 #include <errno.h>
@@ -15,6 +16,9 @@
 
 /* Clients use only smaller process numbers. */
 #define PROCESSES_MAX (1u << 24)
+
+/* The messages of a node to the core since the healing. */
+typedef enum Contact { CONTACT_NONE, CONTACT_LOST, CONTACT_MADE } Contact;
 
 typedef struct ChecksLiveness {
     Checks *checks;
@@ -31,8 +35,10 @@ typedef struct ChecksLiveness {
     /* A node of the core noticed only now that its disk had failed before. It
      * has to halt and stays down. */
     bool disk_failed;
+    Contact *contacts; /* by node */
     bool has_leader;
     uint64_t proposed; /* first index proposed in the core; 0: none */
+    uint64_t proposed_term;
     bool has_commit;
     GArray *invoked; /* uint8_t by process: has an open operation begun since */
     uint64_t invoked_count;
@@ -40,6 +46,8 @@ typedef struct ChecksLiveness {
     bool had_clients; /* a client began an operation before */
 } ChecksLiveness;
 
+static void note_contacts(ChecksLiveness *live, const Record *record);
+static bool finds_leader(const ChecksLiveness *live, Contact contact);
 static void on_invoke(ChecksLiveness *live, uint64_t process);
 static void on_outcome(ChecksLiveness *live, const uint64_t *values);
 static bool roles_are_stated(const ChecksLiveness *live);
@@ -64,9 +72,7 @@ on_fact(void *family, const Fact *fact)
     live->until = live->since + within;
     live->lacks = "the run ended before the time was up";
     checks_alarm(live->checks, live->until);
-    for (unsigned id = 1; id <= live->node_count; id++) {
-        come_true(live, &live->has_leader, leads_core(live, id));
-    }
+    come_true(live, &live->has_leader, finds_leader(live, CONTACT_MADE));
 }
 
 static void
@@ -76,14 +82,49 @@ on_record(void *family, const Record *record)
     const Input *input = record->input;
     NodeId id = event_cell(record->event);
 
-    if (live->core == NULL || live->judged || input == NULL ||
-        id > live->node_count || !live->core[id]) {
+    if (live->core == NULL || live->judged) {
+        return;
+    }
+    if (!live->has_leader) {
+        note_contacts(live, record);
+        come_true(live, &live->has_leader, finds_leader(live, CONTACT_MADE));
+    }
+    if (input == NULL || id > live->node_count || !live->core[id]) {
         return;
     }
     live->disk_failed =
         live->disk_failed ||
         (input->kind == INPUT_SYNCED && input->synced.error != 0) ||
         (input->kind == INPUT_READ && input->read.error == EIO);
+}
+
+static void
+note_contacts(ChecksLiveness *live, const Record *record)
+{
+    for (unsigned i = 0; i < record->fact_count; i++) {
+        const Fact *fact = &record->facts[i];
+        NodeId to = link_peer(fact->link);
+
+        if ((fact->kind == FACT_SEND || fact->kind == FACT_HELD) &&
+            fact->node <= live->node_count && to <= live->node_count &&
+            live->core[to] && live->contacts[fact->node] != CONTACT_MADE) {
+            live->contacts[fact->node] =
+                fact->fate.copy_count > 0 ? CONTACT_MADE : CONTACT_LOST;
+        }
+    }
+}
+
+/* Returns true if the core has a leader that belongs to it or has @contact. */
+static bool
+finds_leader(const ChecksLiveness *live, Contact contact)
+{
+    for (NodeId id = 1; id <= live->node_count; id++) {
+        if (leads_core(live, id) &&
+            (live->core[id] || live->contacts[id] == contact)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static void
@@ -95,18 +136,21 @@ on_statement(void *family, NodeId id, const Statement *statement)
     if (live->core == NULL || live->judged) {
         return;
     }
-    if (statement->kind == STATEMENT_ROLE) {
-        come_true(live, &live->has_leader,
-                  live->core[id] &&
-                      (values[0] == PROBE_ROLE_LEADER || values[2] != 0));
-    } else if (statement->kind == STATEMENT_LAST) {
-        if (live->proposed == 0 && leads_core(live, id)) {
+    if (statement->kind == STATEMENT_LAST) {
+        uint64_t term = checks_cluster(live->checks)->nodes[id].term;
+
+        /* A deposed leader may have proposed far beyond the new one's log. */
+        if ((live->proposed == 0 ||
+             (term > live->proposed_term && values[0] < live->proposed)) &&
+            leads_core(live, id)) {
+            live->proposed_term = term;
             live->proposed = values[0];
         }
     } else {
         come_true(live, &live->has_commit,
                   live->proposed != 0 && live->core[id] &&
                       values[0] >= live->proposed);
+        come_true(live, &live->has_leader, live->has_commit);
     }
 }
 
@@ -203,7 +247,8 @@ alarm_rings(void *family)
     if (live->lacks != NULL) {
         return;
     }
-    if (!live->has_leader && roles_are_stated(live)) {
+    if (!live->has_leader && roles_are_stated(live) &&
+        !finds_leader(live, CONTACT_NONE)) {
         miss(live, "none of them had a leader");
     } else if (live->proposed != 0 && !live->has_commit &&
                (checks_cluster(live->checks)->stated &
@@ -215,6 +260,11 @@ alarm_rings(void *family)
     } else if (live->invoked_count > 0 && !live->has_operation) {
         miss(live, "no client's operation ended ok, of %" PRIu64 " begun",
              live->invoked_count);
+    } else if (!live->has_operation && !live->has_leader) {
+        live->lacks = "the leader is outside the core and sent nothing to it";
+    } else if (!live->has_operation && live->proposed != 0 &&
+               !live->has_commit) {
+        live->lacks = "no node stated what is committed";
     }
 }
 
@@ -238,6 +288,9 @@ fill_result(const void *family, CriterionResult *result)
         live->lacks != NULL && !live->unusual && !live->disk_failed;
     if (live->lacks != NULL) {
         g_strlcpy(result->lacks, live->lacks, sizeof(result->lacks));
+    } else if (!live->missed && !live->has_commit && !live->has_operation) {
+        g_strlcpy(result->lacks, "only a leader was required",
+                  sizeof(result->lacks));
     }
 }
 
@@ -273,7 +326,7 @@ leads_core(const ChecksLiveness *live, NodeId id)
 {
     const ClusterNode *nodes = checks_cluster(live->checks)->nodes;
 
-    if (nodes[id].role != PROBE_ROLE_LEADER) {
+    if (!cluster_view_leads(checks_cluster(live->checks), id)) {
         return false;
     }
     for (unsigned i = 1; i <= live->node_count; i++) {
@@ -300,6 +353,7 @@ make(Checks *checks, void *shared)
     live->checks = checks;
     live->lacks = "no core was healed";
     live->node_count = checks_node_count(checks);
+    live->contacts = g_new0(Contact, live->node_count + 1);
     live->invoked = g_array_new(FALSE, TRUE, sizeof(uint8_t));
     return live;
 }
@@ -310,6 +364,7 @@ destroy(void *family)
     ChecksLiveness *live = family;
 
     g_array_free(live->invoked, TRUE);
+    g_free(live->contacts);
     g_free(live->core);
     g_free(live);
 }
@@ -324,7 +379,7 @@ const CheckFamily checks_liveness_family = {
     .probes =
         CHECK_PROBES(PROBE_CLIENT_INVOKE, PROBE_CLIENT_OUTCOME, PROBE_BUGGIFY),
     .probe = on_probe,
-    .statements = STATEMENT_BIT(STATEMENT_ROLE) |
+    .statements = STATEMENT_BIT(STATEMENT_APPLIED) |
                   STATEMENT_BIT(STATEMENT_LAST) |
                   STATEMENT_BIT(STATEMENT_COMMIT),
     .statement = on_statement,

@@ -34,15 +34,19 @@ cluster_view_observe(ClusterView *view, const Record *record)
     }
 }
 
-/* Marks nodes as down that have a fact of kind @down. */
+/* Marks nodes as down that have a fact of kind @down, and notes pauses. */
 static void
 on_facts(ClusterView *view, const Record *record, FactKind down)
 {
     for (unsigned i = 0; i < record->fact_count; i++) {
         const Fact *fact = &record->facts[i];
 
-        if (fact->kind == down && fact->node >= 1 &&
-            fact->node <= view->node_count) {
+        if (fact->node < 1 || fact->node > view->node_count) {
+            continue;
+        }
+        if (fact->kind == FACT_PAUSE || fact->kind == FACT_RESUME) {
+            view->nodes[fact->node].paused = fact->kind == FACT_PAUSE;
+        } else if (fact->kind == down) {
             view->nodes[fact->node] = (ClusterNode){.up = false};
             view->changes++;
         }

@@ -9,7 +9,7 @@
 #include "sim/engine/record.h"
 
 typedef struct ClusterNode {
-    bool up;
+    bool up, paused;
     ProbeRole role;
     uint64_t term;
     NodeId leader;                  /* the one it follows, or itself; 0: none */
@@ -29,10 +29,11 @@ void cluster_view_init(ClusterView *view, unsigned node_count);
 void cluster_view_clear(ClusterView *view);
 void cluster_view_observe(ClusterView *view, const Record *record);
 
+/* A paused node does not lead, whatever it believes. */
 static inline bool
 cluster_view_leads(const ClusterView *view, NodeId id)
 {
-    return view->nodes[id].role == PROBE_ROLE_LEADER;
+    return view->nodes[id].role == PROBE_ROLE_LEADER && !view->nodes[id].paused;
 }
 
 /* Returns true if any node runs. */

@@ -69,6 +69,8 @@ on_fact(Criteria *criteria, const Fact *fact)
     case FACT_RESTART:
     case FACT_CRASH:
     case FACT_HALT:
+    case FACT_PAUSE:
+    case FACT_RESUME:
         break;
     default:
         return;
@@ -109,7 +111,9 @@ count_leaders(Criteria *criteria)
         criteria->leaders += cluster_view_leads(view, id);
         term = MAX(term, view->nodes[id].term);
     }
-    if (term != criteria->term || (before == 0) != (criteria->leaders == 0)) {
+    /* Without terms, another leader counts as a new term. */
+    if (term != criteria->term || (term == 0 && criteria->leaders > before) ||
+        (before == 0) != (criteria->leaders == 0)) {
         criteria->term = term;
         criteria->unrest = criteria->now;
     }
@@ -182,7 +186,7 @@ forget_earlier(Criteria *criteria, unsigned number)
         }
     }
     item->judged = item->broken;
-    item->idle = 0;
+    item->idle = item->empty = 0;
     item->worst = 0;
 }
 
@@ -304,6 +308,11 @@ settle(Criteria *criteria, unsigned open, bool good)
     if (!good && about_operations(item->criterion.subject) &&
         criteria->last_invoked < one.since && criteria->waiting == 0) {
         item->idle++;
+        return;
+    }
+    if (good && item->criterion.subject == CRITERION_CONVERGED &&
+        one.committed == 0) {
+        item->empty++;
         return;
     }
     item->judged++;

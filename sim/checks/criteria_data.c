@@ -25,8 +25,7 @@ criteria_data_lack(const Criterion *criterion, const ClusterView *view,
                    : NULL;
     case CRITERION_CONSISTENT:
     case CRITERION_CONVERGED:
-        if ((view->stated & (STATEMENT_BIT(STATEMENT_APPLIED) |
-                             STATEMENT_BIT(STATEMENT_RESTORED))) == 0) {
+        if ((view->stated & STATEMENT_BIT(STATEMENT_APPLIED)) == 0) {
             return "no node stated what it applied";
         }
         if (view->commit == 0) {
@@ -96,6 +95,11 @@ lack_of_leaders(const char *name, const ClusterView *view, GHashTable *totals)
 {
     if ((view->stated & STATEMENT_BIT(STATEMENT_ROLE)) == 0) {
         return "no node stated its role";
+    }
+    if (strstr(name, "_term") != NULL &&
+        criteria_data_total(totals, "elections") > 0 &&
+        criteria_data_total(totals, "highest_term") == 0) {
+        return "no node stated a term";
     }
     return criteria_data_total(totals, "first_leader_ns") == 0 &&
                    (g_str_has_prefix(name, "first_leader_") ||

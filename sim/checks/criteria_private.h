@@ -22,6 +22,7 @@ typedef struct Item {
     unsigned judged, broken;
     unsigned happened;    /* how often the event happened */
     unsigned idle;        /* not judged: no client began an operation */
+    unsigned empty;       /* not judged: nothing was committed before */
     SimTime worst;        /* the longest time until it was true */
     SimTime broken_since; /* the event after which it first failed */
 } Item;

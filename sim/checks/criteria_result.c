@@ -48,7 +48,8 @@ is_met(const Criteria *criteria, unsigned number)
     if (one->event == CRITERION_WHOLE_RUN) {
         return measure(criteria, one, criteria->now) >= one->bound;
     }
-    return !is_open(criteria, number) && item->judged > 0 && item->broken == 0;
+    return !is_open(criteria, number) && item->judged + item->empty > 0 &&
+           item->broken == 0;
 }
 
 /* Returns true if the criterion has an open obligation. */
@@ -93,7 +94,10 @@ criteria_finish(Criteria *criteria, SimTime at, CriterionResult *results)
         }
         if (lacks == NULL && !checks_compare(criteria->checks) &&
             item->criterion.subject == CRITERION_CONSISTENT) {
-            lacks = "no node stated the entries of its log";
+            lacks =
+                (criteria->view->stated & STATEMENT_BIT(STATEMENT_COMMIT)) == 0
+                    ? "no node stated what is committed"
+                    : "no node stated the entries of its log";
         }
         if (lacks == NULL && result->bound == 0 &&
             item->criterion.subject == CRITERION_CONVERGED) {
@@ -133,7 +137,11 @@ judge_whole(const Criteria *criteria, const Item *item, SimTime at,
         result->measured = least;
         result->at_least = true;
         result->holds = criteria_converged(criteria, all);
-        if (least < all) {
+        if (one->subject == CRITERION_CONSISTENT && least == 0) {
+            result->judged = false;
+            g_strlcpy(result->lacks, "a running node has applied nothing",
+                      sizeof(result->lacks));
+        } else if (least < all) {
             g_snprintf(result->said, sizeof(result->said),
                        "%s: a node that is up has applied %" PRIu64
                        ", but %" PRIu64 " were committed a second ago",
@@ -160,15 +168,17 @@ judge_within(const Criteria *criteria, unsigned number, CriterionResult *result)
 {
     const Item *item = &criteria->items[number];
     const Criterion *one = &item->criterion;
-    g_autofree char *others =
-        item->broken > 1 ? g_strdup_printf(", nor after %u more of %u",
-                                           item->broken - 1, item->judged)
-                         : g_strdup("");
+    const char *event = strrchr(result->text, ' ') + 1;
+    g_autofree char *often = item->broken > 1
+                                 ? g_strdup_printf(" %u of %u times, first",
+                                                   item->broken, item->judged)
+                                 : g_strdup("");
 
     result->judged = item->judged > 0;
     if (!result->judged) {
         g_strlcpy(result->lacks,
                   item->happened == 0 ? "it did not happen"
+                  : item->empty > 0   ? "nothing was committed before it"
                   : is_open(criteria, number)
                       ? "the run ended before the time was up"
                       : "another fault began before the time was up",
@@ -181,8 +191,8 @@ judge_within(const Criteria *criteria, unsigned number, CriterionResult *result)
     result->since = item->broken_since;
     result->measured = item->broken > 0 ? UINT64_MAX : item->worst;
     g_snprintf(result->said, sizeof(result->said),
-               "%s: not so after the one at %.3f s%s", result->text,
-               (double)item->broken_since / 1e9, others);
+               "%s: missed%s after the %s at %.3f s", result->text, often,
+               event, (double)item->broken_since / 1e9);
 }
 
 /* Returns the value for the whole run, or 0 if there was nothing to measure. */

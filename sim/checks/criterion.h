@@ -22,7 +22,7 @@
  *   consistent                         applied logs agree, at the end
  *   converged                          every node that is up has applied what
  *                                      was committed a second before the end
- *   leader within 2 s of crash         a node that is up leads
+ *   leader within 2 s of crash         a node leads that is up and not paused
  *   stable within 3 s of heal          a leader, and no new term for a second
  *   progress within 3 s of last-change an operation that began after it ends
  *                                      ok

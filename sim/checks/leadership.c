@@ -3,16 +3,18 @@
 #include "sim/checks/leadership.h"
 
 static void note_leader(Leadership *leadership, NodeId node, uint64_t term);
-static void somebody_leads(Leadership *leadership, SimTime at, uint64_t term);
+static void end_failover(Leadership *leadership, SimTime at, uint64_t term);
 static gint by_term(gconstpointer left, gconstpointer right, gpointer data);
 
 void
 leadership_begins(Leadership *leadership, SimTime at, NodeId node,
                   uint64_t term, bool led)
 {
-    note_leader(leadership, node, term);
-    if (!led && leadership->leaders++ == 0) {
-        somebody_leads(leadership, at, term);
+    if (term != 0) { /* 0: the protocol has no terms */
+        note_leader(leadership, node, term);
+    }
+    if (!led) {
+        leadership_resumes(leadership, at, term);
     }
     if (leadership->elections++ == 0) {
         leadership->first_at = at;
@@ -42,13 +44,22 @@ note_leader(Leadership *leadership, NodeId node, uint64_t term)
 }
 
 static void
-somebody_leads(Leadership *leadership, SimTime at, uint64_t term)
+end_failover(Leadership *leadership, SimTime at, uint64_t term)
 {
     leadership->none += at - leadership->none_since;
     if (leadership->elections > 0) {
-        Failover failover = {leadership->none_since, at, term};
+        Failover failover = {leadership->none_since, at, term,
+                             leadership->leaders == 0};
 
         g_array_append_val(leadership->failovers, failover);
+    }
+}
+
+void
+leadership_resumes(Leadership *leadership, SimTime at, uint64_t term)
+{
+    if (leadership->leaders++ == 0) {
+        end_failover(leadership, at, term);
     }
 }
 
@@ -65,7 +76,7 @@ void
 leadership_close(Leadership *leadership, SimTime at)
 {
     if (leadership->leaders == 0) {
-        somebody_leads(leadership, at, 0);
+        end_failover(leadership, at, 0);
         leadership->none_since = at;
     }
 }

@@ -12,7 +12,8 @@
 
 typedef struct Failover {
     SimTime start, end;
-    uint64_t term; /* of the next leader; 0: there was none */
+    uint64_t term; /* of the next leader, or 0 */
+    bool open;     /* no node led again until the run ended */
 } Failover;
 
 typedef struct Leadership {
@@ -33,7 +34,9 @@ void leadership_clear(Leadership *leadership);
  * another term until now. */
 void leadership_begins(Leadership *leadership, SimTime at, NodeId node,
                        uint64_t term, bool led);
-/* A node no longer leads. */
+/* The leader of @term continues after a pause. That is not an election. */
+void leadership_resumes(Leadership *leadership, SimTime at, uint64_t term);
+/* A node no longer leads, or is paused. */
 void leadership_ends(Leadership *leadership, SimTime at);
 /* Call it once when the run is over. */
 void leadership_close(Leadership *leadership, SimTime at);

@@ -31,6 +31,8 @@ typedef struct NodeState {
     unsigned role;
     uint64_t term;
     SimTime since;
+    bool paused;
+    bool stopping; /* it was told to stop */
 } NodeState;
 
 typedef struct Operation {
@@ -72,7 +74,7 @@ struct Metrics {
     Leadership leadership;
     Outage outage;
     SimTime open_max; /* the longest time that an open operation has waited */
-    uint64_t crashes, late_stops, restarts, writes, bytes_written, syncs,
+    uint64_t crashes, halts, late_stops, restarts, writes, bytes_written, syncs,
         bytes_lost;
     uint64_t disk_max_bytes, disk_max_files;
     uint64_t reads, removals, streams_opened;
@@ -112,6 +114,8 @@ COLD static void on_heal(Metrics *metrics, const Fact *fact);
 static void on_input(Metrics *metrics, const Record *record, NodeId self);
 COLD static void on_role(Metrics *metrics, NodeId node, unsigned role,
                          uint64_t term);
+COLD static void on_pause(Metrics *metrics, NodeId node, bool paused);
+COLD static void on_halt(Metrics *metrics, NodeId node);
 static void end_role(Metrics *metrics, NodeId node);
 static void on_invoke(Metrics *metrics, const uint64_t *values);
 static void on_outcome(Metrics *metrics, const uint64_t *values);
@@ -139,7 +143,7 @@ metrics_observe(Metrics *metrics, const Record *record)
     }
     if (RARE(metrics->halted != 0)) {
         /* This comes after the node's statements in the same step. */
-        on_role(metrics, metrics->halted, ROLE_DOWN, 0);
+        on_halt(metrics, metrics->halted);
         metrics->halted = 0;
     }
 }
@@ -184,6 +188,10 @@ on_fact(Metrics *metrics, const Fact *fact)
         break;
     case FACT_HALT:
         metrics->halted = fact->node;
+        break;
+    case FACT_PAUSE:
+    case FACT_RESUME:
+        on_pause(metrics, fact->node, fact->kind == FACT_PAUSE);
         break;
     case FACT_RESTART:
         metrics->restarts += fact->value > 1; /* except the first start */
@@ -282,6 +290,8 @@ on_input(Metrics *metrics, const Record *record, NodeId self)
         metrics->bytes_delivered += input->message.bytes.size;
     } else if (input->kind == INPUT_READ) {
         metrics->reads++;
+    } else if (input->kind == INPUT_STOP && self <= metrics->node_count) {
+        metrics->nodes[self].stopping = true;
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
         const RecordOperation *operation = &record->operations[i];
@@ -326,11 +336,35 @@ on_role(Metrics *metrics, NodeId node, unsigned role, uint64_t term)
     if (role == ROLE_LEADER) {
         leadership_begins(&metrics->leadership, metrics->now, node, term,
                           state->role == ROLE_LEADER);
-    } else if (state->role == ROLE_LEADER) {
+    } else if (state->role == ROLE_LEADER && !state->paused) {
         leadership_ends(&metrics->leadership, metrics->now);
     }
     metrics->candidacies += role == ROLE_CANDIDATE;
-    *state = (NodeState){role, term, metrics->now};
+    *state = (NodeState){role, term, metrics->now, false,
+                         state->stopping && role != ROLE_DOWN};
+}
+
+static void
+on_pause(Metrics *metrics, NodeId node, bool paused)
+{
+    NodeState *state = &metrics->nodes[node];
+
+    state->paused = paused;
+    if (state->role == ROLE_LEADER && paused) {
+        leadership_ends(&metrics->leadership, metrics->now);
+    } else if (state->role == ROLE_LEADER) {
+        leadership_resumes(&metrics->leadership, metrics->now, state->term);
+    }
+}
+
+/* If the node is down already, the simulator has refused to start it. */
+static void
+on_halt(Metrics *metrics, NodeId node)
+{
+    metrics->halts += node <= metrics->node_count &&
+                      metrics->nodes[node].role != ROLE_DOWN &&
+                      !metrics->nodes[node].stopping;
+    on_role(metrics, node, ROLE_DOWN, 0);
 }
 
 static void

@@ -324,11 +324,12 @@ say_end(const Replay *replay)
     digest_text(result->digest, digest);
     run_files_print(replay->out, &replay->options, replay->folder->path);
     fprintf(replay->out,
-            "the same%s: %s, %" PRIu64 " events, %u of %u checkpoints alike, "
+            "the same%s: %s, %" PRIu64 " event%s, %u of %u checkpoints alike, "
             "digest %s\n",
             replay->cut ? " so far" : "", words[result->verdict],
-            result->events, result->checkpoints_alike,
-            replay->folder->checkpoints->len, digest);
+            result->events, result->events == 1 ? "" : "s",
+            result->checkpoints_alike, replay->folder->checkpoints->len,
+            digest);
 }
 
 static void

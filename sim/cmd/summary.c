@@ -15,6 +15,7 @@
 
 static void print_violations(FILE *stream, const RunResult *result);
 static void print_traffic(FILE *stream, const RunResult *result);
+static void print_elections(FILE *stream, const RunResult *result);
 static void print_clients(FILE *stream, const RunResult *result);
 static void print_failovers(FILE *stream, const RunResult *result);
 static void print_faults(FILE *stream, const RunResult *result);
@@ -37,9 +38,9 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
     }
     fputs(result->story, stream);
     fprintf(stream,
-            "\n  time        %.3f s virtual in %.3f s; %" PRIu64 " events\n",
+            "\n  time        %.3f s virtual in %.3f s; %" PRIu64 " event%s\n",
             (double)result->virtual_ns / 1e9, (double)result->wall_ns / 1e9,
-            result->events);
+            result->events, result->events == 1 ? "" : "s");
     print_traffic(stream, result);
     print_faults(stream, result);
     print_criteria(stream, result);
@@ -93,7 +94,7 @@ static void
 print_traffic(FILE *stream, const RunResult *result)
 {
     uint64_t twice = run_metric(result, "messages_duplicated");
-    uint64_t term = run_metric(result, "highest_term");
+    uint64_t halts = run_metric(result, "halts");
 
     fprintf(stream,
             "  messages    %" PRIu64 " sent, %" PRIu64 " delivered, %" PRIu64
@@ -103,17 +104,38 @@ print_traffic(FILE *stream, const RunResult *result)
         fprintf(stream, ", %" PRIu64 " duplicated", twice);
     }
     fputc('\n', stream);
-    if (term > 0) {
-        fprintf(stream,
-                "  elections   %" PRIu64 ", highest term %" PRIu64 ", %" PRIu64
-                " entries committed\n",
-                run_metric(result, "elections"), term,
-                run_metric(result, "commits"));
-    }
+    print_elections(stream, result);
     if (result->failover_count > 0) {
         print_failovers(stream, result);
     }
+    if (halts > 0) {
+        fprintf(stream,
+                "  halts       %" PRIu64 ", without being told to stop\n",
+                halts);
+    }
     print_clients(stream, result);
+}
+
+/* Omits terms and commits if no node stated any. */
+static void
+print_elections(FILE *stream, const RunResult *result)
+{
+    uint64_t elections = run_metric(result, "elections");
+    uint64_t term = run_metric(result, "highest_term");
+    uint64_t commits = run_metric(result, "commits");
+
+    if (elections == 0 && term == 0) {
+        return;
+    }
+    fprintf(stream, "  elections   %" PRIu64, elections);
+    if (term > 0) {
+        fprintf(stream, ", highest term %" PRIu64, term);
+    }
+    if (commits > 0) {
+        fprintf(stream, ", %" PRIu64 " %s committed", commits,
+                commits == 1 ? "entry" : "entries");
+    }
+    fputc('\n', stream);
 }
 
 static void
@@ -161,7 +183,7 @@ print_failovers(FILE *stream, const RunResult *result)
 
         fprintf(stream, "%s %.3f s%s", i > 0 ? "," : "",
                 (double)(one->end - one->start) / 1e9,
-                one->term == 0 ? " (until the end)" : "");
+                one->open ? " (until the end)" : "");
     }
     if (count > shown) {
         fprintf(stream, ", ...; longest %.3f s",
@@ -220,7 +242,7 @@ print_faults(FILE *stream, const RunResult *result)
     }
     fputc('\n', stream);
     print_count(stream, late, "did not begin before the run ended");
-    print_count(stream, drawn - MIN(drawn, applied + late), "found no target");
+    print_count(stream, drawn - MIN(drawn, applied + late), "hit no node");
     print_count(stream, cut, "cut short when the nodes were healed");
     print_count(stream, (unsigned)run_metric(result, "late_stops"),
                 "ended with a kill, because the node did not stop in time");

@@ -287,7 +287,8 @@ work_of(const Cell *cell)
 }
 
 /* A process that ends forgets all that is not on its disk. This matters as soon
- * as the node does something again, or misses a timer because it is down. */
+ * as the node does something again, misses a timer, or halts when it
+ * restarts. */
 static bool
 was_missed(const World *world, const Active *active)
 {
@@ -300,9 +301,12 @@ was_missed(const World *world, const Active *active)
     }
     for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
         const Cell *cell = world->shared->cells[id];
+        bool ended = !cell->up || !cell->stopping;
+        bool halted = !cell->up && !cell->held_down;
 
-        if (active->work[id] > 0 && (work_of(cell) > active->work[id] + told ||
-                                     (!cell->up && cell->missed_at <= now))) {
+        if (active->work[id] > 0 &&
+            (work_of(cell) > active->work[id] + told || halted ||
+             (ended && cell->missed_at <= now))) {
             return true;
         }
     }

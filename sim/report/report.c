@@ -178,7 +178,9 @@ put_head(GString *out, const ReportData *data)
     html_time(out, data->end, false);
     g_string_append(out, " virtual, ");
     html_count(out, report_json_count(data->run, "events"));
-    g_string_append(out, " events</p></header>\n");
+    g_string_append_printf(out, " event%s</p></header>\n",
+                           report_json_count(data->run, "events") == 1 ? ""
+                                                                       : "s");
 }
 
 /* Writes a headline such as "Node 5 (follower) violated durable-vote at 0.186

@@ -122,9 +122,10 @@ report_diagram(GString *out, const ReportData *data)
         g_string_append(out, "Each row is an event. The distance between rows "
                              "does not show time.");
         if (diagram.left_out > 0) {
-            g_string_append_printf(
-                out, " %u events of clients and timers are left out.",
-                diagram.left_out);
+            g_string_append_printf(out, " %u %s left out.", diagram.left_out,
+                                   diagram.left_out == 1
+                                       ? "event of a client or timer is"
+                                       : "events of clients and timers are");
         }
         g_string_append(out, "</p>\n");
     }

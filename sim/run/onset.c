@@ -46,7 +46,8 @@ COLD static void on_fact(Onset *onset, const Fact *fact);
 static void on_operation(Onset *onset, const RecordOperation *operation);
 static void find_unmet(const Onset *onset, const CriterionResult *result,
                        RunViolation *violation);
-static void find_late(bool progress, SimTime due, RunViolation *violation);
+static void find_late(const char *what, bool progress, SimTime due,
+                      RunViolation *violation);
 static void find_lag(const Onset *onset, NodeId node, RunViolation *violation);
 static void find_pause(const Onset *onset, RunViolation *violation);
 static NodeId last_of_all(const ClusterView *view);
@@ -122,7 +123,7 @@ onset_find(const Onset *onset, const CriterionResult *criterion, SimTime due,
     } else if (strcmp(violation->check, "unanswered") == 0) {
         begin(violation, due, "the request arrives that gets no answer");
     } else if (due < violation->at) {
-        find_late(onset->asked, due, violation);
+        find_late(violation->check, onset->asked, due, violation);
     }
 }
 
@@ -136,7 +137,8 @@ find_unmet(const Onset *onset, const CriterionResult *result,
         return;
     }
     if (one.event != CRITERION_WHOLE_RUN) {
-        find_late(one.subject == CRITERION_PROGRESS, result->since, violation);
+        find_late(result->text, one.subject == CRITERION_PROGRESS,
+                  result->since, violation);
         return;
     }
     switch (one.subject) {
@@ -175,11 +177,14 @@ find_unmet(const Onset *onset, const CriterionResult *result,
 }
 
 static void
-find_late(bool progress, SimTime due, RunViolation *violation)
+find_late(const char *what, bool progress, SimTime due, RunViolation *violation)
 {
-    begin(violation, due,
-          progress ? "no operation that begins after this succeeds in time"
-                   : "it does not come true in time after this");
+    if (progress) {
+        begin(violation, due,
+              "no operation that begins after this succeeds in time");
+    } else {
+        begin(violation, due, "the time limit starts for %s", what);
+    }
 }
 
 static void

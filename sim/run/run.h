@@ -111,7 +111,7 @@ typedef struct RunViolation {
     /* When it began and what happened then. If it was found at once, these are
      * @at and "" (onset.h). */
     SimTime since;
-    char onset[96];
+    char onset[CRITERION_TEXT_SIZE + 32];
 } RunViolation;
 
 /* The events between which a replay began to differ from the original run. */
@@ -122,7 +122,7 @@ typedef struct RunDifference {
 } RunDifference;
 
 #define RUN_VIOLATIONS_MAX 16u
-#define RUN_METRICS_MAX    96u
+#define RUN_METRICS_MAX    128u
 #define RUN_FAILOVERS_MAX  64u
 #define RUN_IDLE_SIZE      192u
 

@@ -79,8 +79,8 @@ run_death_tell(CrashReport *report, NodeId before, const Scenario *scenario,
     } else {
         backtrace_name(death->backtrace, sizeof(death->backtrace));
         g_set_error(error, RUN_ERROR, RUN_DIED,
-                    "the simulator died of signal %d at %.9f s: %s%s\n%s",
-                    death->signal, at, death->text, damage, death->backtrace);
+                    "the simulator failed at %.9f s: %s%s\n%s", at, death->text,
+                    damage, death->backtrace);
     }
     return RUN_INTERNAL;
 }

@@ -233,7 +233,11 @@ add_safety(const RunExpect *run, RunResult *result)
                            g_str_has_prefix(violation->check, "duty-"));
     }
     if (facts == 0 && row->holds) {
-        lack(row, true, "no check got a fact of a node");
+        lack(row, true,
+             (checks_cluster(run->checks)->stated &
+              STATEMENT_BIT(STATEMENT_ROLE)) != 0
+                 ? "no node stated a term"
+                 : "no check got a fact of a node");
     }
 }
 

@@ -165,6 +165,7 @@ json_failovers(JsonBuilder *json, const RunResult *result)
         MEMBER("start_ns", int, (gint64)one->start);
         MEMBER("end_ns", int, (gint64)one->end);
         MEMBER("term", int, (gint64)one->term);
+        MEMBER("open", boolean, one->open);
         json_builder_end_object(json);
     }
     json_builder_end_array(json);

@@ -76,7 +76,8 @@ static const char *const criteria[][2] = {
      "start of the run included"},
     {"messages-per-operation <= 40",
      "messages sent for each operation that succeeded"},
-    {"leaders-per-term <= 1", "largest number of leaders in any term"},
+    {"leaders-per-term <= 1",
+     "largest number of leaders in any term; not judged without terms"},
     {"memory <= 16 MiB",
      "largest number of bytes that a leader had written but not committed"},
     {"pending <= 100",
@@ -91,15 +92,19 @@ static const char *const criteria[][2] = {
     {"elections <= 5",
      "any other metric; see METRICS. The bound of a metric in ns is a "
      "duration, in bytes a size."},
-    {"consistent", "all running nodes have applied the same entries, up to "
-                   "where the slowest of them is. Nodes must state their log, "
-                   "as raft-kv does."},
+    {"consistent",
+     "all running nodes have applied the same entries, up to "
+     "where the slowest of them is. Nodes must state their log, "
+     "as raft-kv does. An entry that is left out is found only if they state "
+     "raft.restore. Not judged if a running node has applied nothing."},
     {"converged", "at the end, every running node has applied what was "
                   "committed a second earlier"},
     {"converged within 3 s of heal",
-     "every running node has applied what was committed at the event"},
+     "every running node has applied what was committed at the event; not "
+     "judged if that is nothing"},
     {"leader within 2 s of crash",
-     "a running node leads, even if it has done so all along"},
+     "a running node leads, even if it has done so all along. A paused node "
+     "does not lead."},
     {"stable within 3 s of heal",
      "for a whole second there was a leader and no new term"},
     {"progress within 3 s of last-change",

@@ -252,8 +252,9 @@ state_text(const Situation *situation)
     GString *out = g_string_new(NULL);
 
     g_string_append_printf(
-        out, "at %" PRIu64 ".%09" PRIu64 " s, after %" PRIu64 " events:\n",
-        situation->now / SIM_S, situation->now % SIM_S, situation->event_count);
+        out, "at %" PRIu64 ".%09" PRIu64 " s, after %" PRIu64 " event%s:\n",
+        situation->now / SIM_S, situation->now % SIM_S, situation->event_count,
+        situation->event_count == 1 ? "" : "s");
     say_nodes(situation, out);
     for (unsigned i = 0; i < situation->faults->len; i++) {
         const Standing *fault = &g_array_index(situation->faults, Standing, i);

@@ -15,8 +15,9 @@ enum { FOLLOWER = 0, CANDIDATE = 2, LEADER = 3 };
 enum { ASK = 1, VOTE, APPEND, APPENDED };
 enum { LOG_MAX = 4096, BATCH = 8, NODES_MAX = 9 };
 /* Its bugs: a restart loses the vote; a leader commits entries that only it
- * has; a follower removes everything that the leader does not send again. */
-enum { VOTE_LOST = 1, COMMITS_ALONE, REMOVES_COMMITTED };
+ * has; a follower removes everything that the leader does not send again;
+ * a follower waits for its leader for ever; a node halts when it restarts. */
+enum { VOTE_LOST = 1, COMMITS_ALONE, REMOVES_COMMITTED, WAITS, HALTS };
 
 /* This is also the format on disk and on the network. The chain is a hash of
  * all entries up to this one. It shows a restarting node where entries of an
@@ -37,6 +38,7 @@ typedef struct Raft {
     NodeId self;
     uint64_t node_count;
     uint64_t bug, silent; /* bits of the probes that it does not state */
+    uint64_t termless;    /* it states PROBE_ROLE with term 0 */
     unsigned reads;       /* not ended; it takes part when there are none */
     uint64_t term, vote, role, leader;
     uint64_t last, commit, applied, state;
@@ -98,6 +100,9 @@ state_changes(Raft *raft, Effects *fx)
 
     if (memcmp(now, raft->stated, sizeof now) != 0) {
         state(raft, fx, PROBE_RAFT_ROLE, now[0], now[1], now[2]);
+        if (raft->termless != 0) {
+            state(raft, fx, PROBE_ROLE, now[0], 0, now[2]);
+        }
         memcpy(raft->stated, now, sizeof now);
     }
     if (raft->commit != raft->stated_commit) {
@@ -223,6 +228,8 @@ on_timer(Raft *raft, const Input *input, Effects *fx)
             append(raft, fx, raft->term, dice_u64(&input->dice, 1));
             sync_all(raft, fx);
         }
+    } else if (raft->bug == WAITS && raft->leader != 0) {
+        return;
     } else {
         raft->role = CANDIDATE;
         raft->leader = 0;
@@ -413,7 +420,10 @@ step(void *node, const Input *input, Effects *fx)
 {
     Raft *raft = node;
 
-    if (input->kind == INPUT_START) {
+    if (input->kind == INPUT_START && raft->bug == HALTS &&
+        input->start.incarnation > 1) {
+        effects_halt(fx, "cannot read its log");
+    } else if (input->kind == INPUT_START) {
         state(raft, fx, PROBE_RAFT_RESTORE, 0, 0, 0);
         effects_read(fx, READ_VOTE, "vote", 0, 16);
         effects_read(fx, READ_LOG, "log", 0, LOG_MAX * sizeof(Entry));
@@ -446,11 +456,12 @@ make(const NodeSetup *setup, char *error, size_t error_size)
 {
     Raft *raft = calloc(1, sizeof *raft);
     const ConfigKey keys[] = {
-        {"bug", CONFIG_COUNT, &raft->bug, 0, REMOVES_COMMITTED, "a mistake"},
+        {"bug", CONFIG_COUNT, &raft->bug, 0, HALTS, "a mistake"},
         {"silent", CONFIG_COUNT, &raft->silent, 0, UINT32_MAX, "no such facts"},
+        {"termless", CONFIG_COUNT, &raft->termless, 0, 1, "roles of term 0"},
     };
 
-    if (!config_parse(setup->config, keys, 2, error, error_size)) {
+    if (!config_parse(setup->config, keys, 3, error, error_size)) {
         free(raft);
         return NULL;
     }

@@ -31,7 +31,7 @@ static void on_apply(ChecksApply *apply, NodeId id, const uint64_t *values);
 static void check_order(ChecksApply *apply, NodeId id, uint64_t index);
 static void same_entry(ChecksApply *apply, NodeId id, const uint64_t *values);
 static void same_state(ChecksApply *apply, NodeId id, uint64_t index,
-                       uint64_t digest);
+                       uint64_t digest, bool restored);
 
 static void
 on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
@@ -55,7 +55,7 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     default:
         break;
     }
-    same_state(apply, id, values[0], values[2]);
+    same_state(apply, id, values[0], values[2], probe == PROBE_RAFT_RESTORE);
 }
 
 /* S1, Raft section 5.4.3; A1: only committed entries; A2: in order and once. */
@@ -100,13 +100,6 @@ check_order(ChecksApply *apply, NodeId id, uint64_t index)
     }
 }
 
-/* A term or hash of 0 is unknown. */
-static bool
-differ(uint64_t one, uint64_t other)
-{
-    return one != other && one != 0 && other != 0;
-}
-
 static void
 same_entry(ChecksApply *apply, NodeId id, const uint64_t *values)
 {
@@ -117,7 +110,8 @@ same_entry(ChecksApply *apply, NodeId id, const uint64_t *values)
     if (index_ring_has(committed, index)) {
         const IndexItem *known = index_ring_at(committed, index);
 
-        if (differ(known->term, values[1]) || differ(known->hash, values[2])) {
+        if (raft_view_differ(known->term, values[1]) ||
+            raft_view_differ(known->hash, values[2])) {
             checks_violate(apply->checks, "state-machine-safety", id,
                            "applied another entry at %" PRIu64
                            " than was committed there",
@@ -131,8 +125,9 @@ same_entry(ChecksApply *apply, NodeId id, const uint64_t *values)
     first = &apply->applied[index % APPLIED_KEPT];
     if (first->index < index) {
         *first = (Applied){index, values[1], values[2]};
-    } else if (first->index == index && (differ(first->term, values[1]) ||
-                                         differ(first->hash, values[2]))) {
+    } else if (first->index == index &&
+               (raft_view_differ(first->term, values[1]) ||
+                raft_view_differ(first->hash, values[2]))) {
         checks_violate(apply->checks, "state-machine-safety", id,
                        "applied another entry at %" PRIu64
                        " than another node did",
@@ -143,7 +138,8 @@ same_entry(ChecksApply *apply, NodeId id, const uint64_t *values)
 /* S2: a restored state must be the one that was saved, and the one that nodes
  * get by applying all entries (Raft section 7). */
 static void
-same_state(ChecksApply *apply, NodeId id, uint64_t index, uint64_t digest)
+same_state(ChecksApply *apply, NodeId id, uint64_t index, uint64_t digest,
+           bool restored)
 {
     uint64_t mixed = index * UINT64_C(0x9e3779b97f4a7c15);
     State *state = &apply->states[mixed >> 32 & (STATES_KEPT - 1)];
@@ -153,7 +149,11 @@ same_state(ChecksApply *apply, NodeId id, uint64_t index, uint64_t digest)
     }
     if (state->node == 0 || state->index != index) {
         *state = (State){index, digest, id};
-    } else if (state->digest != digest) {
+        return;
+    }
+    apply->raft->states_compared |=
+        index > 0 && (restored || state->node != id);
+    if (state->digest != digest) {
         checks_violate(apply->checks, "snapshot-state", id,
                        "the state at %" PRIu64
                        " is not the one another node had there",

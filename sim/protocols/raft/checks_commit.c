@@ -104,11 +104,13 @@ on_commit(ChecksCommit *commit, NodeId id, uint64_t index)
     /* S1. If two logs agree at an index, they agree at all lower ones. */
     if (index_ring_has(&view->committed, known) &&
         raft_view_prefix_at(node, known, &prefix) &&
-        index_ring_at(&view->committed, known)->prefix != prefix) {
+        index_ring_at(&view->committed, known)->prefix != prefix &&
+        (raft_checks_leads(commit->raft, id, &term) ||
+         !raft_view_log_replaced(view, node, index))) {
         checks_violate(commit->checks, "state-machine-safety", id,
                        "committed another log up to %" PRIu64
-                       " than was committed before",
-                       known);
+                       " than was committed before%s",
+                       known, raft_view_advice(view, node));
     }
     if (raft_checks_leads(commit->raft, id, &term)) {
         commit->highest = MAX(commit->highest, index);

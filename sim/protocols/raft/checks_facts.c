@@ -68,6 +68,7 @@ checks_facts_probe(RaftChecks *raft, const uint64_t *values, uint32_t probe)
         break;
     }
     raft->told |= (uint32_t)known << probe;
+    raft->told_count += probe != PROBE_RAFT_MEMBERS;
 }
 
 static void
@@ -75,7 +76,7 @@ finish(void *family, SimTime at)
 {
     const RaftChecks *raft = family;
     uint32_t ever = raft->told, missing = 0;
-    g_autoptr(GString) text = g_string_new("not stated:");
+    g_autoptr(GString) text = g_string_new(NULL);
     unsigned idle = 0;
 
     (void)at;
@@ -88,12 +89,20 @@ finish(void *family, SimTime at)
             idle++;
         }
     }
+    g_string_append(text, missing != 0 ? "not stated:" : "");
     for (unsigned i = 0; i < G_N_ELEMENTS(facts); i++) {
         if ((missing & facts[i].fact) != 0) {
             g_string_append_printf(
                 text, " %s%s", facts[i].name,
                 (raft->view.ever & facts[i].fact) != 0 ? " (only 0)" : "");
         }
+    }
+    if ((missing & STATE) == 0 && !raft->states_compared) {
+        g_string_append_printf(text, "%sno two digests of the same index",
+                               idle++ > 0 ? "; " : "");
+    }
+    if (idle == G_N_ELEMENTS(rows)) {
+        checks_discount_facts(raft->checks, raft->told_count);
     }
     g_string_append_printf(text,
                            "; %u of %u checks judged nothing (nodes/probes.h)",

@@ -85,8 +85,8 @@ on_append(ChecksLog *log, NodeId id, const uint64_t *values)
     } else if (known->prefix != prefix) {
         checks_violate(log->checks, "log-matching", id,
                        "entry %" PRIu64 " of term %" PRIu64
-                       " stands behind another log than elsewhere",
-                       index, values[1]);
+                       " stands behind another log than elsewhere%s",
+                       index, values[1], raft_view_advice(view, node));
     }
 }
 
@@ -124,9 +124,10 @@ check_terms(ChecksLog *log, NodeId id, const uint64_t *values)
         values[1] < index_ring_at(&node->log, node->log.last)->term) {
         checks_violate(log->checks, "log-terms", id,
                        "entry %" PRIu64 " of term %" PRIu64
-                       " follows one of term %" PRIu64,
+                       " follows one of term %" PRIu64 "%s",
                        values[0], values[1],
-                       index_ring_at(&node->log, node->log.last)->term);
+                       index_ring_at(&node->log, node->log.last)->term,
+                       raft_view_advice(&log->raft->view, node));
     }
     if (log->raft->view.ours && node->term != 0 && values[1] > node->term) {
         checks_violate(log->checks, "log-terms", id,

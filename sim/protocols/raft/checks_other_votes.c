@@ -8,8 +8,13 @@
  * - The candidate became leader and needed the vote, because it had no more
  *   than a majority of the nodes that have ever voted.
  * - The node never issues a SYNC, so it never stores a vote. That is known only
- *   at the end of the run. */
+ *   at the end of the run.
+ *
+ * A node must also remember the term of a vote of the first kind, and a term in
+ * which another node followed it. */
 #include "sim/protocols/raft/checks_other_votes.h"
+
+#include <inttypes.h>
 
 #include "nodes/probes.h"
 #include "sim/protocols/raft/checks_votes.h"
@@ -20,6 +25,7 @@ typedef struct Voter {
     uint32_t restarts;  /* so far */
     uint64_t last_term; /* of its last vote since it started; 0: none */
     uint64_t kept;      /* it must remember its votes up to this term */
+    uint64_t kept_term; /* its term must never be lower again */
     bool ever;          /* it has voted before */
     bool rotten;        /* its disk may forget at every start */
     /* The numbers of the records with its last vote and its last SYNC. */
@@ -89,7 +95,7 @@ on_fact(void *family, const Fact *fact)
 static void
 forget(Voter *voter)
 {
-    voter->kept = 0;
+    voter->kept = voter->kept_term = 0;
     g_hash_table_remove_all(voter->votes);
 }
 
@@ -122,6 +128,43 @@ settle(void *family)
     if (voter->voted_at != 0 && voter->synced_at >= voter->voted_at &&
         voter->syncs == 0 && !voter->written) {
         voter->kept = MAX(voter->kept, voter->last_term);
+        voter->kept_term = MAX(voter->kept_term, voter->last_term);
+    }
+}
+
+/* M1 after a restart. checks_roles.c reports a term that goes back while the
+ * node runs. */
+static void
+check_term(ChecksOtherVotes *votes, NodeId id, uint64_t term)
+{
+    Voter *voter = &votes->voters[id];
+
+    if (term < voter->kept_term && term >= votes->raft->view.nodes[id].term &&
+        voter->restarts > 0) {
+        checks_violate(votes->checks, "term-monotone", id,
+                       "is in term %" PRIu64
+                       " after a restart, but voted or led in term %" PRIu64,
+                       term, voter->kept_term);
+        voter->kept_term = 0;
+    }
+}
+
+static void
+on_role(ChecksOtherVotes *votes, NodeId id, const uint64_t *values)
+{
+    const RaftViewNode *nodes = votes->raft->view.nodes;
+    uint64_t term = values[1], leader = values[2];
+
+    /* A follower without a leader may not have read its disk yet. */
+    if (values[0] != PROBE_ROLE_FOLLOWER || leader != 0) {
+        check_term(votes, id, term);
+    }
+    if (values[0] == RAFT_VIEW_LEADER) {
+        on_leader(votes, id, term);
+    } else if (leader != id && leader <= votes->node_count &&
+               nodes[leader].role == RAFT_VIEW_LEADER &&
+               nodes[leader].term == term) {
+        votes->voters[leader].kept_term = term;
     }
 }
 
@@ -134,10 +177,11 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     if (votes->raft->view.ours) {
         return;
     }
+    if (probe == PROBE_RAFT_RECOVER) {
+        check_term(votes, id, values[0]);
+    }
     if (probe == PROBE_RAFT_ROLE) {
-        if (values[0] == RAFT_VIEW_LEADER) {
-            on_leader(votes, id, values[1]);
-        }
+        on_role(votes, id, values);
     } else if (values[1] != 0) {
         gave(votes, id, values[0], (NodeId)values[1]);
         if (probe == PROBE_RAFT_VOTE) {

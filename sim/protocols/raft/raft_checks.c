@@ -233,6 +233,10 @@ agrees(const void *shared, NodeId id, uint64_t index)
     const RaftView *view = &((const RaftChecks *)shared)->view;
     uint64_t prefix;
 
+    if (view->nodes[id].misapplied != 0 &&
+        view->nodes[id].misapplied <= index) {
+        return false;
+    }
     return !index_ring_has(&view->committed, index) ||
            !raft_view_prefix_at(&view->nodes[id], index, &prefix) ||
            prefix == index_ring_at(&view->committed, index)->prefix;

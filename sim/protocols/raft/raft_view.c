@@ -12,6 +12,9 @@
 static void on_append(RaftView *view, RaftViewNode *node,
                       const uint64_t *values);
 static void on_commit(RaftView *view, RaftViewNode *node, uint64_t index);
+static void on_apply(const RaftView *view, RaftViewNode *node,
+                     const uint64_t *values);
+static void drop_log(RaftViewNode *node);
 COLD static void on_restore(RaftView *view, RaftViewNode *node, uint64_t index);
 COLD static void forget(RaftView *view);
 static void find_next(RaftView *view, const RaftViewNode *node,
@@ -43,7 +46,7 @@ raft_view_probe(RaftView *view, NodeId id, const uint64_t *values,
         on_commit(view, node, values[0]);
         break;
     case PROBE_RAFT_APPLY:
-        node->applied = values[0];
+        on_apply(view, node, values);
         break;
     case PROBE_RAFT_SNAPSHOT:
         node->snapshot = values[0];
@@ -137,10 +140,65 @@ raft_view_make_room(RaftViewNode *node, uint64_t index)
     if (index_ring_has(&node->log, index)) {
         index_ring_cut(&node->log, index);
     } else if (index != node->log.last + 1) {
-        node->log.first = 1;
-        node->log.last = 0;
-        node->base_known = true;
-        node->base_prefix = 0;
+        drop_log(node);
+    }
+}
+
+static void
+drop_log(RaftViewNode *node)
+{
+    node->log.first = 1;
+    node->log.last = 0;
+    node->base_known = true;
+    node->base_prefix = 0;
+}
+
+static bool
+may_hide_snapshot(const RaftView *view, const RaftViewNode *node)
+{
+    return !raft_view_states(view, node, PROBE_RAFT_RESTORE);
+}
+
+bool
+raft_view_log_replaced(const RaftView *view, const RaftViewNode *node,
+                       uint64_t index)
+{
+    uint64_t prefix;
+
+    return may_hide_snapshot(view, node) &&
+           (view->ever >> PROBE_RAFT_APPLY & 1) != 0 && node->applied < index &&
+           index <= view->commit_max &&
+           raft_view_prefix_at(node, index, &prefix) &&
+           (!index_ring_has(&view->committed, index) ||
+            prefix != index_ring_at(&view->committed, index)->prefix);
+}
+
+const char *
+raft_view_advice(const RaftView *view, const RaftViewNode *node)
+{
+    return may_hide_snapshot(view, node)
+               ? "; if it installed a snapshot, state raft.restore"
+               : "";
+}
+
+/* Notes the first entry that the node repeats, leaves out or changes. */
+static void
+on_apply(const RaftView *view, RaftViewNode *node, const uint64_t *values)
+{
+    uint64_t index = values[0], next = node->applied + 1;
+    const IndexRing *log =
+        index <= view->committed.last ? &view->committed : &node->log;
+
+    node->applied = index;
+    if (node->misapplied != 0) {
+        return;
+    }
+    if (index < next || (index > next && !may_hide_snapshot(view, node))) {
+        node->misapplied = MIN(index, next);
+    } else if (index_ring_has(log, index) &&
+               (raft_view_differ(index_ring_at(log, index)->term, values[1]) ||
+                raft_view_differ(index_ring_at(log, index)->hash, values[2]))) {
+        node->misapplied = index;
     }
 }
 
@@ -150,11 +208,13 @@ on_commit(RaftView *view, RaftViewNode *node, uint64_t index)
     uint64_t prefix;
 
     node->commit = MAX(index, node->commit);
-    if (index > node->log.last && !view->ours) {
+    if (!view->ours &&
+        (index > node->log.last || raft_view_log_replaced(view, node, index))) {
         /* A snapshot must have replaced the log without being stated. */
-        raft_view_make_room(node, index + 1);
+        drop_log(node);
         node->stated &= ~(1u << PROBE_RAFT_APPEND);
     }
+    view->commit_max = MAX(view->commit_max, index);
     if (index > node->log.last || !raft_view_prefix_at(node, index, &prefix)) {
         return;
     }
@@ -180,6 +240,7 @@ on_restore(RaftView *view, RaftViewNode *node, uint64_t index)
     uint64_t prefix = 0;
 
     node->snapshot = index;
+    node->misapplied = 0;
     node->applied = index;
     node->commit = MAX(node->commit, index);
     if (index + 1 <= node->log.first) {

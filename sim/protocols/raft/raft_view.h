@@ -40,6 +40,7 @@ typedef struct RaftViewNode {
     uint64_t role, term;
     uint64_t leader; /* the one it follows, or itself; 0: none */
     uint64_t commit, applied;
+    uint64_t misapplied;     /* the first index applied wrongly, or 0 */
     uint64_t snapshot;       /* the last one that it took or received */
     RaftViewMembers members; /* as it knows them */
     uint32_t stated;         /* bits of the probes stated since its start */
@@ -52,6 +53,7 @@ typedef struct RaftView {
     uint32_t ever; /* bits of the probes that any node ever stated */
     RaftViewNode *nodes; /* by id */
     IndexRing committed; /* everything ever committed, as stated first */
+    uint64_t commit_max; /* stated by any node, even if its log is unknown */
     /* The last result of raft_view_next_prefix(), for the next call. */
     struct {
         const RaftViewNode *node;
@@ -86,6 +88,22 @@ static inline bool
 raft_view_states(const RaftView *view, const RaftViewNode *node, uint32_t probe)
 {
     return view->ours || (node->stated >> probe & 1) != 0;
+}
+
+/* Returns true if @node commits @index although its log may differ from the
+ * committed one, and a snapshot that it did not state may explain that. Then
+ * the entries that it applies are judged instead of its log. */
+bool raft_view_log_replaced(const RaftView *view, const RaftViewNode *node,
+                            uint64_t index);
+/* Returns advice for the end of a violation that such a snapshot may have
+ * caused, or "". Static. */
+const char *raft_view_advice(const RaftView *view, const RaftViewNode *node);
+
+/* Compares two terms or hashes. 0 is unknown. */
+static inline bool
+raft_view_differ(uint64_t one, uint64_t other)
+{
+    return one != other && one != 0 && other != 0;
 }
 
 /* Returns how many of the nodes @who vote. */

@@ -96,14 +96,14 @@ json runs_done=3
 damage="--set nodes.config.say=damage"
 # shellcheck disable=SC2086
 expect 255 "$seedbed" run "$folder/talk.yaml" $damage --no-out
-grep -q 'simulator died .* with --isolation process, only that node dies$' \
+grep -q 'simulator failed .* with --isolation process, only that node dies$' \
     "$folder/stderr" || fail "$(cat "$folder/stderr")"
 # shellcheck disable=SC2086
 expect 255 "$seedbed" sweep "$folder/talk.yaml" $damage --seeds 1..3 \
     --out "$folder/damaged" --junit "$folder/junit.xml"
 says '^ERROR .* 3 seeds: 0 passed, 0 violated, 0 unknown, 3 errors$'
-says 'no verdict, seed 1: the simulator died .* --isolation process'
-grep -q '>the simulator died of signal' "$folder/junit.xml" ||
+says 'no verdict, seed 1: the simulator failed .* --isolation process'
+grep -q '>the simulator failed at [0-9.]* s: ' "$folder/junit.xml" ||
     fail "no reason in the text: $(cat "$folder/junit.xml")"
 # shellcheck disable=SC2086
 expect 1 "$seedbed" sweep "$folder/talk.yaml" $damage --seeds 1..3 \

@@ -13,6 +13,13 @@
 
 /* The same of another Raft. */
 #define OTHER_COMMITTED "# facts only\n" TWO_COMMITTED
+/* Node 3 has another entry than node 1 has committed. */
+#define STALE_LOG "# facts only\n3 append 1 1 11\n1 append 1 2 21\n1 commit 1\n"
+#define LED_AND_RESTARTS                                                       \
+    "# facts only\n1 role 3 2 1\n2 role 0 2 1\n1 restart\n1 start\n"
+#define TERM_LOST                                                              \
+    "term-monotone n1: is in term 1 after a restart, but voted or led in "     \
+    "term 2\n"
 /* Of a Raft that uses its disk. */
 #define VOTES_AGAIN "1 restart\n1 start\n1 elect 2 2\n1 sync 9 1 0\n"
 #define FORGOTTEN                                                              \
@@ -297,6 +304,33 @@ static const CheckScriptRow rows[] = {
      OTHER_COMMITTED "3 append 1 1 11\n3 commit 2\n3 append 3 1 13\n"
                      "3 commit 3\n3 apply 3 1 13\n3 role 3 2\n",
      ""},
+    {"such a snapshot replaces stale entries",
+     STALE_LOG "1 apply 1 2 21\n3 commit 1\n1 append 2 2 22\n3 append 2 2 22\n",
+     ""},
+    {"the log of the snapshot's sender is unknown",
+     "# facts only\n3 append 1 1 11\n1 commit 1\n1 apply 1 2 21\n"
+     "3 commit 1\n2 apply 1 2 21\n",
+     ""},
+    {"the stale entries are applied",
+     STALE_LOG "1 apply 1 2 21\n3 commit 1\n3 apply 1 1 11\n",
+     "state-machine-safety n3: applied another entry at 1 than was committed "
+     "there\n"},
+    {"nothing shows whether they are", STALE_LOG "3 commit 1\n",
+     "state-machine-safety n3: committed another log up to 1 than was "
+     "committed before; if it installed a snapshot, state raft.restore\n"},
+    {"a leader loses its term", LED_AND_RESTARTS "1 recover 1 0 1 0\n",
+     TERM_LOST},
+    {"only its role shows that", LED_AND_RESTARTS "1 role 2 1\n", TERM_LOST},
+    {"it has not read its term yet",
+     LED_AND_RESTARTS "1 role 0 0\n1 recover 2 1 1 0\n", ""},
+    {"its disk lost the term",
+     LED_AND_RESTARTS "1 damage disk-wipe\n1 recover 0 0 1 0\n", ""},
+    {"a voter loses its term",
+     "# facts only\n1 elect 2 3\n1 sync 1 1 0\n1 durable 1\n"
+     "1 restart\n1 start\n1 recover 1 0 1 0\n",
+     TERM_LOST},
+    {"a term that nobody has heard of",
+     "# facts only\n1 role 3 2 1\n1 restart\n1 start\n1 recover 1 0 1 0\n", ""},
     {"a log not told again after a restart",
      OTHER_COMMITTED "1 append 3 1 13\n1 commit 3\n2 append 3 2 99\n2 start\n"
                      "2 append 4 2 98\n3 append 1 1 11\n3 append 2 1 12\n"
@@ -376,6 +410,10 @@ static const CheckScriptRow rows[] = {
     {"no leader in the core", "1 role 3 1\n0 core 2 3\n0 wait 1000\n",
      "liveness n0: n2 n3, a quorum, were connected since 0.000 s, but by 0.000 "
      "s none of them had a leader\n"},
+    {"what a deposed leader proposes is never committed",
+     "3 role 3 1\n3 append 1 1 1\n2 role 3 2\n0 core 2 3\n"
+     "3 append 2 1 2\n2 append 1 2 3\n2 commit 1\n0 wait 1000\n",
+     ""},
     {"commits are not stated",
      "# facts only\n2 role 3 1\n0 core 2 3\n2 append 1 1 1\n0 wait 1000\n", ""},
     {"who leads the core need not be in it",
@@ -444,8 +482,25 @@ static const CheckScriptRow rows[] = {
     /* What nobody judged */
     {"all facts",
      "# results\n# facts only\n1 role 3 1\n1 elect 1 1\n1 restore 0 0\n"
-     "1 append 1 1 1\n1 commit 1\n1 apply 1 1 1\n1 state 1 7\n",
+     "1 append 1 1 1\n1 commit 1\n1 apply 1 1 1\n1 state 1 7\n"
+     "2 state 1 7\n",
      NO_KEYS},
+    {"digests of different indexes",
+     "# results\n# facts only\n1 role 3 1\n1 elect 1 1\n1 restore 0 0\n"
+     "1 append 1 1 1\n1 commit 1\n1 apply 1 1 1\n1 state 1 7\n"
+     "1 snapshot 1 7\n2 state 2 8\n",
+     "no two digests of the same index; 1 of 16 checks judged nothing "
+     "(nodes/probes.h)\n" NO_KEYS},
+    {"roles without terms", "# results\n# facts only\n1 says 3 0\n2 says 3 0\n",
+     "no invariant was judged: no node stated a term "
+     "(nodes/probes.h)\n" NO_KEYS},
+    {"facts that no check can use", "# results\n# facts only\n1 restore 0 0\n",
+     NO_FACTS NO_KEYS},
+    {"a silent leader outside the core",
+     "# results\n1 says 3 1 1\n2 says 0 1 1\n0 core 2 3\n0 wait 1000\n",
+     "liveness within 1 us: no data, the leader is outside the core and sent "
+     "nothing to it\n"
+     "answer_within 1 us: no data, no request reached a node on a stream\n"},
     {"a digest of 0 is none",
      "# results\n# facts only\n1 role 3 1\n1 elect 1 1\n1 restore 0 0\n"
      "1 append 1 1 1\n1 commit 1\n1 apply 1 1 1\n1 state 1 0\n1 snapshot 1 0\n",
@@ -456,7 +511,8 @@ static const CheckScriptRow rows[] = {
     {"all is judged",
      "# results\n1 open 4\n1 request 4\n1 answer 4\n2 role 3 1\n0 core 2 3\n"
      "0 wait 1000\n",
-     "liveness within 1 us: ok\nanswer_within 1 us: ok\n"},
+     "liveness within 1 us: ok, only a leader was required\n"
+     "answer_within 1 us: ok\n"},
     {"a client still waits for an older operation",
      "# results\n4 invoke 1\n2 role 3 1\n0 core 2 3\n0 wait 1000\n",
      "liveness within 1 us: no data, no client began an operation after the "

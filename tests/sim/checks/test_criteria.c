@@ -170,6 +170,8 @@ play_line(Stage *stage, const char *line)
             maker_probe(&stage->maker, PROBE_RAFT_APPLY, n[1], 1, n[2]);
         } else if (strcmp(verb, "apply") == 0) {
             maker_probe(&stage->maker, PROBE_RAFT_APPLY, n[1], 1, n[2]);
+        } else if (strcmp(verb, "restore") == 0) {
+            maker_probe(&stage->maker, PROBE_RAFT_RESTORE, n[1], 1, 0);
         } else if (strcmp(verb, "append") == 0) {
             maker_probe(&stage->maker, PROBE_RAFT_APPEND, n[1], 1, n[2]);
         } else if (strcmp(verb, "match") == 0) {
@@ -248,6 +250,26 @@ static const struct {
     {"not the same", "consistent",
      UP "1 role 1 3 1\n1 commit 1 1 7\n2 commit 2 1 8\n3 commit 3 1 7\n",
      "NO 1"},
+    {"one has applied nothing", "consistent",
+     UP "1 commit 1 1 7\n2 commit 2 1 7\n", "--"},
+    {"one leaves an entry out", "consistent",
+     UP "1 down 3\n1 restore 2 0\n1 commit 1 1 7\n1 commit 1 2 8\n"
+        "2 append 2 1 7\n2 commit 2 2 8\n",
+     "NO 2"},
+    {"a snapshot repairs that", "consistent",
+     UP "1 down 3\n1 restore 2 0\n1 commit 1 1 7\n1 commit 1 2 8\n"
+        "2 append 2 1 7\n2 commit 2 2 8\n3 restore 2 2\n",
+     "ok 2"},
+    {"one applies what is not in its log", "consistent",
+     UP "1 down 3\n1 commit 1 1 7\n2 append 2 1 7\n2 learn 2 1 8\n", "NO 1"},
+    {"nothing to converge on", "converged within 1 s of start",
+     UP "100 tick 1\n200 commit 1 1 7\n2000 tick 1\n", "--"},
+    {"no terms", "leaders-per-term <= 1",
+     UP "1 says 1 3 0\n2 down 1\n3 says 2 3 0\n", "--"},
+    {"leaders without terms take turns", "stable within 1500 ms of start",
+     UP "1 says 1 3 0\n900 says 2 3 0\n901 says 1 0 0\n"
+        "1200 tick 1\n2000 tick 1\n",
+     "NO never"},
     {"all have it", "converged",
      UP "1 role 1 3 1\n1 commit 1 1 7\n2 commit 2 1 7\n3 commit 3 1 7\n"
         "2000 tick 1\n",
@@ -471,12 +493,13 @@ static const struct {
 } reasons[] = {
     {"leader within 500 ms of leader-loss",
      UP "1 role 1 3 1\n100 down 1\n700 role 2 3 2\n900 tick 1\n",
-     "leader within 500 ms of leader-loss: not so after the one at 0.100 s"},
+     "leader within 500 ms of leader-loss: missed after the leader-loss at "
+     "0.100 s"},
     {"leader within 500 ms of leader-loss",
      UP "1 role 1 3 1\n100 down 1\n700 role 2 3 2\n900 down 2\n"
         "1500 role 3 3 3\n1600 tick 3\n",
-     "leader within 500 ms of leader-loss: not so after the one at 0.100 s, "
-     "nor after 1 more of 2"},
+     "leader within 500 ms of leader-loss: missed 2 of 2 times, first after "
+     "the leader-loss at 0.100 s"},
     {"elections >= 2", UP "1 role 1 3 1\n", "elections >= 2: it was 1"},
 };
 

@@ -5,4 +5,5 @@ UNIT_TESTS += %D%/test_size
 SHELL_TESTS += %D%/test_bisect.sh
 SHELL_TESTS += %D%/test_end_when.sh
 SHELL_TESTS += %D%/test_replay.sh
+SHELL_TESTS += %D%/test_summary.sh
 SHELL_TESTS += %D%/test_unproved.sh

@@ -30,7 +30,7 @@ static const struct {
     {FAULT_NONE, "recovery", "progress within 1 ms of last-change", 100, 100,
      "no operation that begins after this succeeds in time"},
     {FAULT_NONE, "leader-within", "leader within 1 ms of start", 1, 1,
-     "it does not come true in time after this"},
+     "the time limit starts for leader within 1 ms of start"},
     {FAULT_NONE, "criterion", "latency.p99 <= 1 ms", 0, 60,
      "the slowest operation begins, which takes 0.030 s"},
     {FAULT_NONE, "availability", "availability >= 100%", 0, 55,

@@ -18,7 +18,8 @@ static const struct {
     {"criterion", "", "latency.p99.9 <= 700 ms: it was 1.2 s",
      "criterion: latency.p99.9 <= 700 ms"},
     {"recovery", "",
-     "progress within 2 s of last-change: not so after the one at 5.000 s",
+     "progress within 2 s of last-change: missed after the last-change at "
+     "5.000 s",
      "recovery: progress within 2 s of last-change"},
     {"x", "", "leader 3: it was 12", "x: leader #: it was #"},
     {"crash", "leader", "assertion raft.c:712: term == 3",

@@ -62,6 +62,7 @@ memory_of(const char *format, unsigned count)
         _exit(run_scenario(&options, result, &error));
     }
     ck_assert_int_eq(wait4(pid, &status, 0, &usage), pid);
+    ck_assert(WIFEXITED(status));
     ck_assert_int_eq(WEXITSTATUS(status), RUN_PASS);
     scenario_free(scenario);
     g_string_free(text, TRUE);

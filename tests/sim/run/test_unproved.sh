@@ -62,7 +62,7 @@ expect 0 "$seedbed" run calm.yaml --no-out \
     --set 'faults.random=[{kind: pause, every: 1000 s, for: 1 s, nodes: one}]'
 says '-- leader within 1 s of pause: not judged, it did not happen$'
 expect 0 "$seedbed" run "$scenarios/raft-rival.yaml" --seed 2 --no-out
-says '^ +1 found no target$'
+says '^ +1 hit no node$'
 says '-- progress within 1 s of last-change: not judged, it did not happen$'
 
 # A fault that harms nobody may hide that a node answers nobody.

@@ -1,0 +1,86 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# What the summary and run.json say about leaders, halts and faults, also for a
+# Raft that states only some facts.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+cd "$folder"
+cat >one.yaml <<EOF
+duration: 4 s
+nodes: {count: 3, program: $build/tests/nodes/other_raft.so}
+EOF
+
+# exit code, faults, keys of expect, settings of the nodes
+run() {
+    rm -rf out
+    expect "$1" "$seedbed" run one.yaml --out out --set "faults.timed=[$2]" \
+        --set "expect={${3:-}}" --set "nodes.config={${4:-}}"
+}
+
+# pattern (grep -E): in run.json without its blanks.
+stores() {
+    tr -d ' \n' <out/run.json | grep -qE "$1" || fail "run.json lacks $1"
+}
+
+# Bits of the setting `silent`.
+role=2 commit=32 apply=64 all=17278
+crash='{at: 1 s, kind: crash, nodes: leader, for: 500 ms}'
+
+run 0 "$crash, {at: 3 s, kind: kill, nodes: all}"
+says '^  failovers   2, without a leader for 0\.[0-9]+ s, 1.000 s \(until the end\)$'
+stores '"failovers":\[\{"start_ns":1000000000,"end_ns":1[0-9]{9},"term":[2-9],"open":false\},'
+stores '\{"start_ns":3000000000,"end_ns":4000000000,"term":0,"open":true\}\]'
+leader=$(sed -n 's/.*fault 1: crash \(n.\).*/\1/p' stdout)
+others=$(printf 'n1\nn2\nn3\n' | grep -v "$leader" | paste -sd ,)
+
+run 2 "$crash" 'safety: true' "termless: 1, silent: $all"
+says '^  safety: not judged, no node stated a term$'
+says '^  elections   2$'
+says '^  failovers   1, without a leader for 0\.[0-9]+ s$'
+
+# A paused node does not lead, and is not elected again when it continues.
+run 1 '{at: 1 s, kind: pause, nodes: all, for: 20 ms}' \
+    'criteria: [leader within 1 ms of pause, leader within 1 s of pause]'
+says 'leader within 1 ms of pause: missed after the pause at 1.000 s$'
+says 'ok leader within 1 s of pause: 20 ms$'
+says '^  elections   1,'
+says '^  failovers   1, without a leader for 0.020 s$'
+run 0 '{at: 1 s, kind: pause, nodes: all}, {at: 2 s, kind: kill, nodes: all}'
+says '^  failovers   1, without a leader for 3.000 s \(until the end\)$'
+
+# The leader is outside the core. With bug 4, no other node takes over.
+live="liveness: {within: 2 s, core: [$others]}"
+for kind in pause partition clog; do
+    fault="{at: 1 s, kind: $kind, nodes: leader}"
+    run 0 "$fault" "$live" "silent: $((all - role))"
+    run 1 "$fault" "$live" "silent: $((all - role)), bug: 4"
+    says 'none of them had a leader$'
+    says 'the time limit starts for liveness$'
+done
+run 0 '{at: 1 s, kind: slow, nodes: leader, amount: 1 us}' "$live" \
+    "silent: $((all - role)), bug: 4"
+
+run 0 "$crash" "$live" "silent: $commit"
+run 2 "$crash" "$live" "silent: $((commit + apply))"
+says 'not judged, no node stated what is committed$'
+says_not 'entries committed'
+run 2 "$crash" 'criteria: [converged, converged within 1 s of heal]' "silent: $apply"
+says 'not judged, no node stated what it applied$'
+
+# With bug 5, nodes halt when they restart.
+run 0 '{at: 100 ms, kind: crash, nodes: all, for: 1 s}' '' 'bug: 5'
+says '^  halts       3, '
+says_not 'made no difference'
+run 0 '{at: 1 s, kind: stop, nodes: all, for: 1 s, amount: 100 ms}'
+stores '"halts":0,'
+
+run 0 '{at: 1 s, kind: pause, nodes: n1, for: 2 s},
+    {at: 2 s, kind: heal-core, nodes: all}, {at: 5 s, kind: kill, nodes: n1}'
+says '^ +1 cut short when the nodes were healed$'
+says '^ +1 did not begin before the run ended$'
+stores '"pause"[^}]*"after_end":0,"cut_short":1'
+stores '"kill"[^}]*"after_end":1,"cut_short":0'
+
+expect 0 "$seedbed" run one.yaml --no-out --set 'duration=1 ns'
+says '; 1 event$'
