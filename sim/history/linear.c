@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The operations of each key, from their events; and when a key is checked. */
+/* Takes events in, and makes the operations of each key from them. */
 #include "sim/history/linear.h"
 
 #include <string.h>
@@ -10,19 +10,10 @@
 #include "sim/history/linear_store.h"
 #include "sim/util/one_line.h"
 
-#define LINEAR_ERROR  (g_quark_from_static_string("seedbed-linear"))
-#define FUNCTION_MAX  64u
-#define VALUES_SMALL  8u
-#define NEAR_MAX      65536u /* processes that are looked up by number */
-#define ENDS_MAX      64u
-#define SWEEP_MIN     ((size_t)1 << 20)
-#define PIECE_STEPS   256u /* a step, for each operation of a piece */
-#define PIECE_STEPS_0 100000u
-#define QUEUE_SHORT   64
-#define REFUSED_STEPS 20000u
-/* Of those who give a value: it has not ended; there are more than one. */
-#define MAKER_OPEN UINT32_MAX
-#define MAKER_MANY (UINT32_MAX - 1)
+#define LINEAR_ERROR (g_quark_from_static_string("seedbed-linear"))
+#define FUNCTION_MAX 64u
+#define VALUES_SMALL 8u
+#define NEAR_MAX     65536u /* processes that are looked up by number */
 
 /* What a process is doing. */
 typedef struct Doing {
@@ -31,26 +22,6 @@ typedef struct Doing {
     bool unknown;    /* what it did last ended with an info */
     uint64_t client; /* the process that its client had first */
 } Doing;
-
-struct Linear {
-    LinearOptions options;
-    LinearStore *store;
-    LinearTools *tools;
-    LinearSearch *search;
-    GPtrArray *parts;         /* Part, by first event */
-    GHashTable *parts_by_key; /* &Part.key -> Part; looked up only */
-    GArray *doing;            /* Doing, by process below NEAR_MAX */
-    GHashTable *doing_far;    /* process -> Doing; looked up only */
-    GPtrArray *failures;
-    GArray *ops; /* LinearOp: scratch */
-    LinearCounts counts;
-    const char *why;
-    size_t sweep_at;
-    uint64_t held; /* operations */
-    bool stale;
-    bool full;            /* the memory limit was reached: nothing is kept */
-    const char *names[8]; /* of functions, interned; the rest is NULL */
-};
 
 static bool on_invoke(Linear *linear, const HistoryEvent *event, uint64_t line,
                       Doing *doing, GError **error);
@@ -67,29 +38,10 @@ static uint64_t text_of(Linear *linear, const HistoryEvent *event);
 static Doing *doing_of(Linear *linear, uint64_t process);
 static uint64_t client_of(Linear *linear, uint64_t process);
 static Part *part_of(Linear *linear, uint64_t key);
-static void note_maker(Part *part, const LinearCall *call, uint32_t end);
-static void watch_end(Linear *linear, Part *part, const Operation *operation);
-static void watch_anew(Part *part);
 static LinearValue value_of(const HistoryValue *value);
 static LinearValues values_of(const HistoryEvent *event, LinearValue *small,
                               LinearValue **large);
-static void check_piece(Linear *linear, Part *part);
-static void gather(Linear *linear, Part *part);
-static LinearVerdict search(Linear *linear, Part *part,
-                            const LinearLimits *limits, GArray *ends);
-static LinearVerdict search_once(Linear *linear, const Part *part,
-                                 const LinearLimits *limits, GArray *ends);
-static void leave_out_refused(Part *part);
-static bool is_long(const Linear *linear);
-static void check_rest(Linear *linear, Part *part);
-static void settle(Linear *linear, Part *part, LinearVerdict verdict);
-static void begin_anew(Linear *linear, Part *part, GArray *ends);
-static void forget(Linear *linear, Part *part);
-static void sweep(Linear *linear);
-static size_t memory_of(const Linear *linear);
-static void clear_ends(GArray *ends);
 static void part_free(void *data);
-static int by_line(gconstpointer a, gconstpointer b);
 
 bool
 linear_add(Linear *linear, const HistoryEvent *event, uint64_t line,
@@ -160,7 +112,7 @@ on_invoke(Linear *linear, const HistoryEvent *event, uint64_t line,
     operation.called = doing->part->places++;
     operation.newest = doing->part->newest;
     if (doing->part->makers != NULL) {
-        note_maker(doing->part, &operation.call, MAKER_OPEN);
+        linear_watch_call(doing->part, &operation.call);
     }
     doing->part->open++;
     linear->counts.operations++;
@@ -261,7 +213,7 @@ on_return(Linear *linear, const HistoryEvent *event, uint64_t line,
         operation->refused = event->type == HISTORY_FAIL;
         part->refused += operation->refused;
         if (part->makers != NULL) {
-            watch_end(linear, part, operation);
+            linear_watch_end(linear, part, operation);
         }
     } else if (event->type == HISTORY_FAIL || operation->call.reads_only) {
         operation->state = OPERATION_GONE;
@@ -276,18 +228,7 @@ on_return(Linear *linear, const HistoryEvent *event, uint64_t line,
     part->untimed |= event->untimed;
     doing->part = NULL;
     part->open--;
-    if (part->verdict != LINEAR_GOOD || linear->full) {
-        if (part->open == 0) {
-            forget(linear, part);
-        }
-    } else if (part->open == 0 && part->operations->len >= part->piece) {
-        check_piece(linear, part);
-    }
-    if (linear->counts.operations % 1024 == 0 && !linear->full &&
-        memory_of(linear) > linear->options.limits.memory) {
-        linear->full = true;
-        linear->why = "the memory limit was reached";
-    }
+    linear_pieces_returned(linear, part);
     return true;
 }
 
@@ -394,65 +335,6 @@ part_of(Linear *linear, uint64_t key)
     return part;
 }
 
-/* @call gives its value; at @end, if it has ended. */
-static void
-note_maker(Part *part, const LinearCall *call, uint32_t end)
-{
-    gpointer key = (gpointer)call->gives;
-
-    if (call->reads_only) {
-        return;
-    }
-    if (!call->has_gives) {
-        /* It may give anything. */
-        g_clear_pointer(&part->makers, g_hash_table_unref);
-    } else if (end != MAKER_OPEN) {
-        if (GPOINTER_TO_UINT(g_hash_table_lookup(part->makers, key)) ==
-            MAKER_OPEN) {
-            g_hash_table_insert(part->makers, key, GUINT_TO_POINTER(end));
-        }
-    } else {
-        bool more = g_hash_table_contains(part->makers, key);
-
-        g_hash_table_insert(part->makers, key,
-                            GUINT_TO_POINTER(more ? MAKER_MANY : MAKER_OPEN));
-    }
-}
-
-/* What @operation needs was given by one that had ended when another began,
- * which changed the state and had ended before @operation began. */
-static void
-watch_end(Linear *linear, Part *part, const Operation *operation)
-{
-    const LinearCall *call = &operation->call;
-    gpointer maker;
-
-    if (call->has_needs &&
-        g_hash_table_lookup_extended(part->makers, (gpointer)call->needs, NULL,
-                                     &maker) &&
-        GPOINTER_TO_UINT(maker) < MIN(operation->newest, MAKER_MANY)) {
-        linear->stale = true;
-    }
-    if (call->has_gives && !call->reads_only &&
-        (call->blind || call->needs != call->gives)) {
-        note_maker(part, call, operation->ended + 1);
-        part->newest = MAX(part->newest, operation->called + 1);
-    }
-}
-
-/* Of values from before nothing is known but what infos may still give. */
-static void
-watch_anew(Part *part)
-{
-    part->newest = 0;
-    g_hash_table_remove_all(part->makers);
-    for (unsigned i = 0; part->makers != NULL && i < part->operations->len;
-         i++) {
-        note_maker(part, &g_array_index(part->operations, Operation, i).call,
-                   MAKER_OPEN);
-    }
-}
-
 static LinearValue
 value_of(const HistoryValue *value)
 {
@@ -485,306 +367,6 @@ values_of(const HistoryEvent *event, LinearValue *small, LinearValue **large)
         small[0] = value_of(&event->value);
     }
     return values;
-}
-
-/* Nothing is under way on @part: find every state it can be in, and let go of
- * what led there. When that is too much work the piece grows. */
-static void
-check_piece(Linear *linear, Part *part)
-{
-    LinearLimits limits = linear->options.limits;
-    GArray *ends = g_array_new(FALSE, FALSE, sizeof(LinearEnd));
-    LinearVerdict verdict;
-
-    limits.steps = MIN(limits.steps, PIECE_STEPS_0 + (uint64_t)PIECE_STEPS *
-                                                         part->operations->len);
-    gather(linear, part);
-    if (linear->options.model == &linear_models_queue && is_long(linear)) {
-        g_array_free(ends, TRUE);
-        part->piece = MIN(part->piece, UINT32_MAX / 2) * 2;
-        return;
-    }
-    verdict = search(linear, part, &limits, ends);
-    if (verdict == LINEAR_UNKNOWN) {
-        clear_ends(ends);
-        g_array_free(ends, TRUE);
-        part->piece = MIN(part->piece, UINT32_MAX / 2) * 2;
-        sweep(linear); /* of states that led nowhere */
-        return;
-    }
-    if (verdict == LINEAR_BAD) {
-        g_array_free(ends, TRUE);
-        settle(linear, part, LINEAR_BAD);
-        return;
-    }
-    linear->counts.pieces++;
-    begin_anew(linear, part, ends);
-    sweep(linear);
-}
-
-static void
-gather(Linear *linear, Part *part)
-{
-    g_array_set_size(linear->ops, 0);
-    linear_explain_gather(linear->options.model, linear->tools, part,
-                          LINEAR_NEVER, NULL, linear->ops, NULL);
-}
-
-/* Searches for one order, or for all @ends. Refused operations make a search
- * long if many others have an unknown outcome. If it takes too long, they are
- * left out. */
-static LinearVerdict
-search(Linear *linear, Part *part, const LinearLimits *limits, GArray *ends)
-{
-    LinearLimits first = *limits;
-    LinearVerdict verdict;
-
-    if (part->refused > 0) {
-        first.steps = MIN(first.steps, REFUSED_STEPS);
-    }
-    verdict = search_once(linear, part, &first, ends);
-    if (verdict == LINEAR_UNKNOWN && part->refused > 0) {
-        leave_out_refused(part);
-        gather(linear, part);
-        if (ends != NULL) {
-            clear_ends(ends);
-        }
-        verdict = search_once(linear, part, limits, ends);
-    }
-    return verdict;
-}
-
-static LinearVerdict
-search_once(Linear *linear, const Part *part, const LinearLimits *limits,
-            GArray *ends)
-{
-    const LinearOp *ops = (const LinearOp *)(const void *)linear->ops->data;
-    LinearVerdict verdict =
-        ends != NULL ? linear_search_all(linear->search, ops, linear->ops->len,
-                                         part->places, part->from, limits, ends,
-                                         ENDS_MAX)
-                     : linear_search_one(linear->search, ops, linear->ops->len,
-                                         part->places, part->from, limits);
-
-    linear->counts.steps += linear_search_steps(linear->search);
-    return verdict;
-}
-
-static void
-leave_out_refused(Part *part)
-{
-    for (unsigned i = 0; i < part->operations->len; i++) {
-        Operation *operation = &g_array_index(part->operations, Operation, i);
-
-        if (operation->refused) {
-            operation->refused = false;
-            operation->state = OPERATION_GONE;
-            part->gone++;
-        }
-    }
-    part->refused = 0;
-}
-
-/* A queue in which much is left, or from which any dequeue may have taken
- * something, can be in countless states of which each is long; and to judge it
- * none is needed (linear_queue.h). */
-static bool
-is_long(const Linear *linear)
-{
-    int64_t left = 0;
-
-    for (unsigned i = 0; i < linear->ops->len; i++) {
-        const LinearOp *op = &g_array_index(linear->ops, LinearOp, i);
-
-        if (op->ended == LINEAR_NEVER) {
-            return true;
-        }
-        left += op->call.has_puts - op->call.has_takes;
-    }
-    return left > QUEUE_SHORT;
-}
-
-/* Go on from @ends, which is taken: only infos stay, and of these not what
- * all ends have used. */
-static void
-begin_anew(Linear *linear, Part *part, GArray *ends)
-{
-    unsigned kept = 0, info = 0;
-    uint64_t *used;
-
-    for (unsigned i = 0; i < ends->len; i++) {
-        LinearEnd *end = &g_array_index(ends, LinearEnd, i);
-
-        used = g_new0(uint64_t, end->count / 64 + 1);
-        memcpy(used, end->used, (end->count + 63) / 64 * sizeof(uint64_t));
-        g_free(end->used);
-        end->used = used;
-    }
-    part->places = 0;
-    for (unsigned i = 0; i < part->operations->len; i++) {
-        Operation *operation = &g_array_index(part->operations, Operation, i);
-        bool wanted = false;
-
-        if (operation->state != OPERATION_INFO) {
-            continue;
-        }
-        for (unsigned k = 0; k < ends->len; k++) {
-            LinearEnd *end = &g_array_index(ends, LinearEnd, k);
-
-            wanted |= !(end->used[info / 64] >> (info % 64) & 1);
-        }
-        for (unsigned k = 0; wanted && k < ends->len; k++) {
-            LinearEnd *end = &g_array_index(ends, LinearEnd, k);
-            uint64_t bit = end->used[info / 64] >> (info % 64) & 1;
-
-            end->used[kept / 64] &= ~(UINT64_C(1) << (kept % 64));
-            end->used[kept / 64] |= bit << (kept % 64);
-        }
-        info++;
-        if (wanted) {
-            operation->called = part->places++;
-            g_array_index(part->operations, Operation, kept++) = *operation;
-        }
-    }
-    for (unsigned k = 0; k < ends->len; k++) {
-        g_array_index(ends, LinearEnd, k).count = kept;
-    }
-    linear->held -= part->operations->len - kept;
-    part->before += part->operations->len - kept - part->gone;
-    part->gone = part->refused = 0;
-    g_array_set_size(part->operations, kept);
-    clear_ends(part->from);
-    g_array_free(part->from, TRUE);
-    part->from = ends;
-    part->piece = linear->options.piece + kept;
-    if (part->makers != NULL) {
-        watch_anew(part);
-    }
-}
-
-/* Nothing more comes. */
-static void
-check_rest(Linear *linear, Part *part)
-{
-    LinearVerdict verdict;
-
-    gather(linear, part);
-    verdict = search(linear, part, &linear->options.limits, NULL);
-    settle(linear, part, verdict);
-}
-
-static void
-settle(Linear *linear, Part *part, LinearVerdict verdict)
-{
-    LinearFailure *failure;
-
-    part->verdict = verdict;
-    if (verdict == LINEAR_UNKNOWN) {
-        linear->counts.unknown++;
-        if (linear->why == NULL) {
-            linear->why = linear_search_why(linear->search);
-        }
-    } else if (verdict == LINEAR_BAD) {
-        linear->counts.bad++;
-        if (linear->failures->len < LINEAR_FAILURES_MAX &&
-            !linear->options.verdict_only) {
-            failure = linear_explain(
-                linear->options.model, linear->tools, linear->search, part,
-                &linear->options.limits, linear->options.brief);
-            g_ptr_array_add(linear->failures, failure);
-        }
-        forget(linear, part);
-    }
-    linear->counts.memory = MAX(linear->counts.memory, memory_of(linear));
-}
-
-/* Of a key that is judged nothing is kept. */
-static void
-forget(Linear *linear, Part *part)
-{
-    if (part->open == 0) {
-        linear->held -= part->operations->len;
-        g_array_set_size(part->operations, 0);
-    }
-}
-
-/* Let go of values that nothing refers to, each time there are twice as many
- * as after the last time. */
-static void
-sweep(Linear *linear)
-{
-    linear->counts.memory = MAX(linear->counts.memory, memory_of(linear));
-    if (linear_store_size(linear->store) < linear->sweep_at) {
-        return;
-    }
-    for (unsigned i = 0; i < linear->parts->len; i++) {
-        const Part *part = linear->parts->pdata[i];
-
-        linear_store_mark(linear->store, part->key);
-        for (unsigned k = 0; k < part->from->len; k++) {
-            linear_store_mark(linear->store,
-                              g_array_index(part->from, LinearEnd, k).state);
-        }
-        for (unsigned k = 0; k < part->operations->len; k++) {
-            const Operation *operation =
-                &g_array_index(part->operations, Operation, k);
-            const LinearCall *call = &operation->call;
-
-            linear_store_mark(linear->store, operation->sent);
-            linear_store_mark(linear->store, operation->received);
-            for (unsigned j = 0; j < G_N_ELEMENTS(call->words); j++) {
-                linear_store_mark(linear->store, call->words[j]);
-            }
-            linear_store_mark(linear->store, call->needs);
-            linear_store_mark(linear->store, call->gives);
-        }
-    }
-    linear_store_sweep(linear->store);
-    linear->sweep_at = MAX(SWEEP_MIN, 2 * linear_store_size(linear->store));
-}
-
-static size_t
-memory_of(const Linear *linear)
-{
-    return (size_t)linear->held * sizeof(Operation) +
-           linear->parts->len * (sizeof(Part) + 128) +
-           linear_store_size(linear->store) +
-           linear_search_size(linear->search);
-}
-
-LinearVerdict
-linear_finish(Linear *linear)
-{
-    for (unsigned i = 0; i < linear->parts->len; i++) {
-        Part *part = linear->parts->pdata[i];
-
-        if (part->verdict == LINEAR_GOOD && linear->full) {
-            part->verdict = LINEAR_UNKNOWN;
-            linear->counts.unknown++;
-        } else if (part->verdict == LINEAR_GOOD &&
-                   (linear->counts.bad == 0 || !linear->options.verdict_only)) {
-            check_rest(linear, part);
-        }
-    }
-    g_ptr_array_sort(linear->failures, by_line);
-    return linear->counts.bad > 0       ? LINEAR_BAD
-           : linear->counts.unknown > 0 ? LINEAR_UNKNOWN
-                                        : LINEAR_GOOD;
-}
-
-static int
-by_line(gconstpointer a, gconstpointer b)
-{
-    const LinearFailure *x = *(LinearFailure *const *)a;
-    const LinearFailure *y = *(LinearFailure *const *)b;
-
-    return x->line < y->line ? -1 : x->line > y->line;
-}
-
-bool
-linear_stale(const Linear *linear)
-{
-    return linear->stale;
 }
 
 const char *
@@ -824,7 +406,6 @@ linear_new(const LinearOptions *options)
         g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
     linear->failures = g_ptr_array_new_with_free_func(linear_explain_free);
     linear->ops = g_array_new(FALSE, FALSE, sizeof(LinearOp));
-    linear->sweep_at = SWEEP_MIN;
     return linear;
 }
 
@@ -850,20 +431,11 @@ part_free(void *data)
 {
     Part *part = data;
 
-    clear_ends(part->from);
+    linear_pieces_clear_ends(part->from);
     g_array_free(part->from, TRUE);
     g_array_free(part->operations, TRUE);
     if (part->makers != NULL) {
         g_hash_table_unref(part->makers);
     }
     g_free(part);
-}
-
-static void
-clear_ends(GArray *ends)
-{
-    for (unsigned i = 0; i < ends->len; i++) {
-        g_free(g_array_index(ends, LinearEnd, i).used);
-    }
-    g_array_set_size(ends, 0);
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What linear.c and linear_explain.c share: the operations of a key. */
+/* Shared by the files behind linear.h: the operations of each key. */
 #ifndef SEEDBED_LINEAR_PRIVATE_H
 #define SEEDBED_LINEAR_PRIVATE_H
 
@@ -38,11 +38,42 @@ typedef struct Part {
     uint64_t before;        /* operations let go */
     LinearVerdict verdict;
     /* For linear_stale(). Who gives a value: one more than the place of its
-     * end, or MAKER_... of linear.c; NULL: nobody watches. */
+     * end, or MAKER_... of linear_watch.c; NULL: not watched. */
     GHashTable *makers;
     uint32_t newest; /* one more than the call of what began last of all that
                       * has ended and changed the state; 0: nothing has */
 } Part;
+
+struct Linear {
+    LinearOptions options;
+    LinearStore *store;
+    LinearTools *tools;
+    LinearSearch *search;
+    GPtrArray *parts;         /* Part, by first event */
+    GHashTable *parts_by_key; /* &Part.key -> Part; looked up only */
+    GArray *doing;            /* Doing, by process below NEAR_MAX */
+    GHashTable *doing_far;    /* process -> Doing; looked up only */
+    GPtrArray *failures;
+    GArray *ops; /* LinearOp: scratch */
+    LinearCounts counts;
+    const char *why;
+    size_t sweep_at;
+    uint64_t held; /* operations */
+    bool stale;
+    bool full;            /* the memory limit was reached: nothing is kept */
+    const char *names[8]; /* of functions, interned; the rest is NULL */
+};
+
+/* Call it after each return on @part. It may search, and free operations. */
+void linear_pieces_returned(Linear *linear, Part *part);
+/* Empties @ends, an array of LinearEnd. */
+void linear_pieces_clear_ends(GArray *ends);
+
+/* If @part has `makers`, call these when an operation begins, when it ends with
+ * an answer, and when a new piece begins. */
+void linear_watch_call(Part *part, const LinearCall *call);
+void linear_watch_end(Linear *linear, Part *part, const Operation *operation);
+void linear_watch_anew(Part *part);
 
 /* Why there is no order for the operations of @part, for which the search has
  * found none. The caller's. */

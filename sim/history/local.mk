@@ -13,6 +13,7 @@ libsim_a_SOURCES += %D%/linear_models_kv.c
 libsim_a_SOURCES += %D%/linear_models_lease.c
 libsim_a_SOURCES += %D%/linear_models_more.c
 libsim_a_SOURCES += %D%/linear_models_private.h
+libsim_a_SOURCES += %D%/linear_pieces.c
 libsim_a_SOURCES += %D%/linear_private.h
 libsim_a_SOURCES += %D%/linear_queue.c %D%/linear_queue.h
 libsim_a_SOURCES += %D%/linear_search.c %D%/linear_search.h
@@ -21,6 +22,7 @@ libsim_a_SOURCES += %D%/linear_search_private.h
 libsim_a_SOURCES += %D%/linear_search_setup.c
 libsim_a_SOURCES += %D%/linear_store.c %D%/linear_store.h
 libsim_a_SOURCES += %D%/linear_text.c %D%/linear_text.h
+libsim_a_SOURCES += %D%/linear_watch.c
 libsim_a_SOURCES += %D%/unpacked.c %D%/unpacked.h
 
 EXTRA_DIST += %D%/README.md
