@@ -22,17 +22,21 @@ check_hints_see(CheckHints *hints, const HistoryEvent *event, uint64_t line)
         }
         hints->latest = MAX(hints->latest, event->time);
     }
-    if (event->type != HISTORY_OK || hints->answered) {
+    if (event->type != HISTORY_OK || hints->first != NULL) {
         return;
     }
-    hints->answered = true;
-    if (is(event, "read") && !event->pair && !event->list &&
-        event->value.kind != HISTORY_NULL) {
+    /* Some stores answer "" for a key that is absent, at any time. */
+    if ((is(event, "read") || is(event, "get")) && !event->pair &&
+        !event->list &&
+        (hints->answered ? event->value.kind == HISTORY_BYTES &&
+                               event->value.bytes.size == 0
+                         : event->value.kind != HISTORY_NULL)) {
         GString *text = g_string_new(NULL);
 
         history_print_value(text, &event->value);
         hints->first = g_string_free(text, FALSE);
     }
+    hints->answered = true;
 }
 
 void

@@ -6,8 +6,7 @@
 #include "sim/history/history.h"
 
 typedef struct CheckHints {
-    /* A first answer that only another value at the start can explain: as JSON
-     * or EDN, or NULL. */
+    /* A value that may be the one at the start, as JSON; or NULL. */
     char *first;
     bool answered;     /* some operation has ended with ok */
     SimTime latest;    /* the latest time so far */

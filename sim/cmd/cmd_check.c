@@ -477,7 +477,7 @@ json_failure(JsonBuilder *json, const LinearFailure *failure)
     if (failure->key != NULL) {
         MEMBER("key", string, failure->key);
     }
-    MEMBER("prefix_lines", int, (gint64)failure->line);
+    MEMBER("prefix_lines", int, (gint64)failure->prefix_lines);
     MEMBER("smallest", boolean, failure->all_needed);
     json_builder_set_member_name(json, "states_before");
     json_builder_begin_array(json);

@@ -48,7 +48,8 @@ form_skip(FormReader *reader)
         char c = *reader->at;
 
         if (reader->edn && c == ';') {
-            while (reader->at < reader->end && *reader->at != '\n') {
+            while (reader->at < reader->end && *reader->at != '\n' &&
+                   *reader->at != '\r') {
                 reader->at++;
             }
         } else if (reader->edn && c == '#' && reader->end - reader->at > 1 &&

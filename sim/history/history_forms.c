@@ -85,6 +85,18 @@ refuse_nul(FormReader *reader)
     return true;
 }
 
+/* Makes a CR without an LF end a line. Otherwise the operations after it would
+ * be skipped with the rest of the line. */
+static void
+end_lines_at_cr(GString *text)
+{
+    for (char *at = text->str; (at = strchr(at, '\r')) != NULL; at++) {
+        if (at[1] != '\n' && at[1] != '\r') {
+            *at = '\n';
+        }
+    }
+}
+
 bool
 history_forms_begin(const char *line, size_t size)
 {
@@ -135,6 +147,9 @@ history_forms_new(GString *text, uint64_t line)
         forms->columns = forms->close == 0; /* not a tagged map */
         forms->log =
             forms->columns && is_log(text->str, strcspn(text->str, "\n"));
+    }
+    if (forms->columns) {
+        end_lines_at_cr(text);
     }
     return forms;
 }

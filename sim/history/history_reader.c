@@ -42,7 +42,7 @@ static void close_file(HistoryReader *reader);
 static void read_whole(HistoryReader *reader, const HistoryLine *cursor);
 static int read_form(HistoryReader *reader, HistoryLine *cursor,
                      GError **error);
-static bool skip_mark(HistoryLine *cursor);
+static bool skip_mark(HistoryLine *cursor, bool first);
 
 int
 history_reader_next(HistoryReader *reader, HistoryEvent *event, GError **error)
@@ -154,7 +154,7 @@ read_line(HistoryReader *reader, HistoryLine *cursor, GError **error)
             .start = reader->line,
             .end = reader->line + size,
         };
-        if (reader->number == 1 && !skip_mark(cursor)) {
+        if (!skip_mark(cursor, reader->number == 1)) {
             return 1;
         }
         while (cursor->at < cursor->end && g_ascii_isspace(*cursor->at)) {
@@ -195,7 +195,9 @@ read_whole(HistoryReader *reader, const HistoryLine *cursor)
     while (reader->file != NULL &&
            (size = getline(&reader->line, &reader->line_capacity,
                            reader->file)) > 0) {
-        g_string_append_len(text, reader->line, size);
+        ssize_t mark = (ssize_t)text_start_mark(reader->line, (size_t)size);
+
+        g_string_append_len(text, reader->line + mark, size - mark);
     }
     close_file(reader);
     reader->forms = history_forms_new(text, first);
@@ -230,15 +232,17 @@ history_reader_line(const HistoryReader *reader)
     return reader->number;
 }
 
-/* Skips a byte order mark, and refuses UTF-16. */
+/* Skips a byte order mark, which any line of joined files may have. Refuses
+ * UTF-16 on the @first line. */
 static bool
-skip_mark(HistoryLine *cursor)
+skip_mark(HistoryLine *cursor, bool first)
 {
     size_t size = (size_t)(cursor->end - cursor->start);
 
     cursor->start += text_start_mark(cursor->start, size);
     cursor->at = cursor->start;
-    if (text_start_is_utf16(cursor->start, size)) {
+    if (first && text_start_is_utf16(cursor->start,
+                                     (size_t)(cursor->end - cursor->start))) {
         cursor->message = g_strdup(TEXT_START_UTF16);
     }
     return cursor->message == NULL;

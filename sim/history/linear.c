@@ -100,8 +100,10 @@ on_invoke(Linear *linear, const HistoryEvent *event, uint64_t line,
         g_autofree char *shown = one_line(function);
 
         g_set_error(error, LINEAR_ERROR, 0,
-                    "found f \"%s\" and its value, expected by model %s: %s",
-                    shown, model->name, expected);
+                    "model %s cannot do \"%s\" with %s; expected %s",
+                    model->name, shown,
+                    event->pair || event->list ? "a list" : "this value",
+                    expected);
         return false;
     }
     doing->part = part_of(linear, model->by_key ? key : LINEAR_ABSENT);
@@ -195,11 +197,13 @@ on_return(Linear *linear, const HistoryEvent *event, uint64_t line,
 {
     Part *part = doing->part;
     Operation *operation;
+    LinearCall asked;
 
     if (!may_end(linear, event, doing, error)) {
         return false;
     }
     operation = &g_array_index(part->operations, Operation, doing->operation);
+    asked = operation->call;
     if (event->type == HISTORY_OK &&
         !take_told(linear, operation, event, error)) {
         return false;
@@ -220,6 +224,15 @@ on_return(Linear *linear, const HistoryEvent *event, uint64_t line,
         part->gone++;
     } else {
         operation->state = OPERATION_INFO;
+    }
+    if (!asked.reads_only && (event->type == HISTORY_FAIL ||
+                              memcmp(asked.words, operation->call.words,
+                                     sizeof(asked.words)) != 0)) {
+        Revised revised = {doing->operation, event->type == HISTORY_FAIL,
+                           asked};
+
+        g_array_append_val(part->revised, revised);
+        linear->revised++;
     }
     linear->counts.fails += event->type == HISTORY_FAIL;
     linear->counts.oks += event->type == HISTORY_OK;
@@ -265,10 +278,9 @@ take_told(Linear *linear, Operation *operation, const HistoryEvent *event,
 
     g_free(large);
     if (!good) {
-        g_set_error(
-            error, LINEAR_ERROR, 0,
-            "found another value in the answer to %s, expected by model %s: %s",
-            operation->function, model->name, expected);
+        g_set_error(error, LINEAR_ERROR, 0,
+                    "model %s cannot give this answer to %s; expected %s",
+                    model->name, operation->function, expected);
     }
     return good;
 }
@@ -316,6 +328,7 @@ part_of(Linear *linear, uint64_t key)
         part = g_new0(Part, 1);
         part->key = key;
         part->operations = g_array_new(FALSE, FALSE, sizeof(Operation));
+        part->revised = g_array_new(FALSE, FALSE, sizeof(Revised));
         part->from = g_array_new(FALSE, FALSE, sizeof(LinearEnd));
         part->piece = linear->options.piece;
         start.state =
@@ -433,6 +446,7 @@ part_free(void *data)
 
     linear_pieces_clear_ends(part->from);
     g_array_free(part->from, TRUE);
+    g_array_free(part->revised, TRUE);
     g_array_free(part->operations, TRUE);
     if (part->makers != NULL) {
         g_hash_table_unref(part->makers);

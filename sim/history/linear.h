@@ -29,7 +29,7 @@ typedef struct LinearOptions {
                           * point with none under way; 0: LINEAR_PIECE */
     bool watch;              /* look out for linear_stale() */
     bool verdict_only; /* linear_failures() remains empty, which saves time */
-    bool brief;        /* failures have no places and no states: finding them
+    bool brief;        /* failures have no places, states or exact prefix: these
                           * may take longer than all else */
 } LinearOptions;
 
@@ -44,26 +44,31 @@ typedef struct LinearBar {
     SimTime from, to;         /* if it never ended, the end of the picture */
     bool ended;               /* with ok, in the part that is explained */
     bool odd;                 /* belongs to those that have no order */
+    bool last;                /* odd, and no order explains its return */
     bool source;              /* not odd, but wrote what one of those saw */
+    bool latest;              /* neither, but the last change of the state */
     unsigned place;           /* in the longest order, from 1; 0: not in it */
 } LinearBar;
 
 /* The reason why a key is not linearizable. */
 typedef struct LinearFailure {
     char *key;                /* as text; NULL: the history has no keys */
-    uint64_t line;            /* end of the shortest part without an order */
+    uint64_t line;            /* of the first return that no order explains */
+    uint64_t prefix_lines;    /* the fewest lines that show it on their own */
     bool untimed;             /* there are no times: those here and in bars are
                           * places in the order of events */
-    SimTime at;               /* time of the last return in this part */
+    SimTime at;               /* time of this return */
     uint64_t process;         /* process of this return */
     const char *process_name; /* or NULL */
     char *text;               /* the operation that returned */
-    unsigned operations;      /* on the key, in this part */
+    unsigned operations;      /* on the key, up to this return */
     unsigned odd_count;
     bool all_needed;   /* without any one of them (or rather of what it was
                       * told, and when) there would be an order */
     GArray *bars;      /* LinearBar: the odd ones, those that wrote what they
                         * saw, and those near them; by call */
+    LinearBar failed;  /* a failed operation that would explain the return;
+ * its text is NULL if there is none */
     unsigned left_out; /* operations on the key before these */
     GPtrArray *states; /* char *: possible states before the return */
     bool under_way;    /* other operations then, each of which may change it */

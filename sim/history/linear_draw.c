@@ -283,7 +283,7 @@ draw_head(Draw *draw, int height)
                " of the history is the first that shows it; %u earlier "
                "operations are not drawn.",
                failure->odd_count, failure->odd_count == 1 ? "" : "s",
-               failure->line, failure->left_out);
+               failure->prefix_lines, failure->left_out);
     add_text(draw, 12, 44, "s", text, 140);
 }
 

@@ -25,6 +25,7 @@
 /* What choose() says of an operation. */
 #define SHOWN  1u
 #define SOURCE 2u
+#define LATEST 3u
 
 typedef struct Explain {
     const LinearModel *model;
@@ -37,6 +38,7 @@ typedef struct Explain {
     uint8_t *loose;  /* by operation: 1, or LEFT_OUT */
     uint32_t *maker; /* by operation: which one made the state that it met in
                       * the order that was found, or LINEAR_NEVER */
+    uint32_t latest; /* the last one in that order to change the state */
     unsigned tries;
     uint64_t left; /* of STEPS_ALL */
     bool sure;     /* no try came to a limit */
@@ -56,8 +58,10 @@ static void find_order(Explain *explain, LinearFailure *failure,
 static void find_makers(Explain *explain, const uint32_t *order,
                         unsigned count);
 static void choose(const Explain *explain, uint8_t *shown);
-static void add_bar(const Explain *explain, LinearFailure *failure,
-                    unsigned number, SimTime end, unsigned place);
+static LinearBar bar_of(const Explain *explain, unsigned number, SimTime end,
+                        unsigned place);
+static void find_failed(const Explain *explain, const Operation *odd,
+                        LinearFailure *failure);
 static char *call_words(const Explain *explain, const Operation *operation);
 static const Operation *operation_at(const Part *part, unsigned number);
 
@@ -73,6 +77,7 @@ linear_explain(const LinearModel *model, LinearTools *tools,
                        .part = part,
                        .limits = *limits,
                        .limit = linear_search_furthest(search),
+                       .latest = LINEAR_NEVER,
                        .left = STEPS_ALL,
                        .sure = true};
 
@@ -373,11 +378,17 @@ fill(Explain *explain, LinearFailure *failure, bool brief)
         }
         failure->operations += operation->state != OPERATION_GONE;
         if (operation->ended == explain->limit) {
-            failure->line = operation->end_line;
+            failure->line = failure->prefix_lines = operation->end_line;
             failure->at = part->untimed ? operation->ended : operation->to;
             failure->process = operation->process;
             failure->process_name = operation->process_name;
             failure->text = call_words(explain, operation);
+            if (!brief) {
+                linear_prefix_find(explain->model, explain->tools,
+                                   explain->search, part, &explain->limits,
+                                   failure);
+                find_failed(explain, operation, failure);
+            }
         }
         if (operation->ended <= explain->limit && !explain->loose[i]) {
             failure->odd_count++;
@@ -386,9 +397,11 @@ fill(Explain *explain, LinearFailure *failure, bool brief)
     failure->operations += (unsigned)part->before;
     for (unsigned i = 0; i < part->operations->len; i++) {
         if (shown[i]) {
-            add_bar(explain, failure, i, failure->at, place[i]);
-            g_array_index(failure->bars, LinearBar, failure->bars->len - 1)
-                .source = shown[i] == SOURCE;
+            LinearBar bar = bar_of(explain, i, failure->at, place[i]);
+
+            bar.source = shown[i] == SOURCE;
+            bar.latest = shown[i] == LATEST;
+            g_array_append_val(failure->bars, bar);
         }
     }
     failure->left_out = failure->operations - failure->bars->len;
@@ -467,21 +480,18 @@ find_makers(Explain *explain, const uint32_t *order, unsigned count)
 
             done =
                 explain->model->step(explain->tools, state, &op->call, &next);
-            explain->maker[number] = maker;
+            explain->maker[number] = op->call.blind || op->ended == LINEAR_NEVER
+                                         ? LINEAR_NEVER
+                                         : maker;
             maker = done && next != state ? number : maker;
             state = next;
         }
-        /* The last return, which no order explains, comes after all. */
-        for (unsigned i = 0; i < explain->part->operations->len; i++) {
-            if (operation_at(explain->part, i)->ended == explain->limit) {
-                explain->maker[i] = maker;
-            }
-        }
+        explain->latest = maker;
     }
 }
 
-/* Those at odds, those that wrote what they saw, and then as many of the last
- * ones as there is room for. */
+/* Chooses the conflicting operations, the writes that they read, the last
+ * change of the state, and then as many of the last operations as fit. */
 static void
 choose(const Explain *explain, uint8_t *shown)
 {
@@ -508,14 +518,18 @@ choose(const Explain *explain, uint8_t *shown)
             const Operation *other = operation_at(part, k);
 
             if (other->state != OPERATION_GONE && other->call.has_gives &&
-                other->call.gives == odd->call.needs && !shown[k] &&
-                count < BARS_MAX) {
+                other->call.gives == odd->call.needs &&
+                other->called < odd->ended && !shown[k] && count < BARS_MAX) {
                 shown[k] = SOURCE;
                 count++;
             }
         }
     }
-    /* Those that have ended, then those of which nobody knows. */
+    if (explain->latest != LINEAR_NEVER && !shown[explain->latest]) {
+        shown[explain->latest] = LATEST;
+        count++;
+    }
+    /* First operations that have ended, then those with an unknown outcome. */
     for (unsigned pass = 0; pass < 2; pass++) {
         for (unsigned i = length; i-- > 0 && count < BARS_MAX;) {
             const Operation *other = operation_at(part, i);
@@ -529,9 +543,8 @@ choose(const Explain *explain, uint8_t *shown)
     }
 }
 
-static void
-add_bar(const Explain *explain, LinearFailure *failure, unsigned number,
-        SimTime end, unsigned place)
+static LinearBar
+bar_of(const Explain *explain, unsigned number, SimTime end, unsigned place)
 {
     const Operation *operation = operation_at(explain->part, number);
     bool ended = operation->ended <= explain->limit;
@@ -549,10 +562,42 @@ add_bar(const Explain *explain, LinearFailure *failure, unsigned number,
         .to = ended ? to : MAX(end, from),
         .ended = ended,
         .odd = ended && !explain->loose[number],
+        .last = operation->ended == explain->limit,
         .place = place,
     };
 
-    g_array_append_val(failure->bars, bar);
+    return bar;
+}
+
+/* Finds the last failed operation that would explain the return of @odd. Either
+ * its failure ends the prefix, or only failed ones wrote what @odd saw. */
+static void
+find_failed(const Explain *explain, const Operation *odd,
+            LinearFailure *failure)
+{
+    const Part *part = explain->part;
+    bool unwritten = odd->call.has_needs;
+
+    for (unsigned i = 0; unwritten && i < part->operations->len; i++) {
+        const Operation *other = operation_at(part, i);
+
+        unwritten = other->state == OPERATION_GONE ||
+                    other->called > odd->ended || !other->call.has_gives ||
+                    other->call.gives != odd->call.needs;
+    }
+    for (unsigned i = part->revised->len; i-- > 0;) {
+        const Revised *revised = &g_array_index(part->revised, Revised, i);
+        const Operation *other = operation_at(part, revised->operation);
+        bool ends_prefix = other->end_line == failure->prefix_lines &&
+                           other->end_line > failure->line;
+
+        if (revised->failed && other->called < odd->ended &&
+            (ends_prefix || (unwritten && revised->asked.has_gives &&
+                             revised->asked.gives == odd->call.needs))) {
+            failure->failed = bar_of(explain, revised->operation, other->to, 0);
+            return;
+        }
+    }
 }
 
 static char *
@@ -598,6 +643,7 @@ linear_explain_free(void *data)
     }
     g_array_free(failure->bars, TRUE);
     g_ptr_array_free(failure->states, TRUE);
+    g_free(failure->failed.text);
     g_free(failure->key);
     g_free(failure->text);
     g_free(failure);

@@ -83,6 +83,12 @@ asked(LinearTools *tools, unsigned function_count, const char *function,
 {
     unsigned i = 0;
 
+    /* Histories of Porcupine have these names. */
+    if (strcmp(function, "get") == 0) {
+        function = "read";
+    } else if (strcmp(function, "put") == 0) {
+        function = "write";
+    }
     while (i < function_count && strcmp(functions[i].name, function) != 0) {
         i++;
     }

@@ -212,6 +212,8 @@ begin_anew(Linear *linear, Part *part, GArray *ends)
     part->before += part->operations->len - kept - part->gone;
     part->gone = part->refused = 0;
     g_array_set_size(part->operations, kept);
+    linear->revised -= part->revised->len;
+    g_array_set_size(part->revised, 0);
     linear_pieces_clear_ends(part->from);
     g_array_free(part->from, TRUE);
     part->from = ends;
@@ -264,7 +266,19 @@ forget(Linear *linear, Part *part)
     if (part->open == 0) {
         linear->held -= part->operations->len;
         g_array_set_size(part->operations, 0);
+        linear->revised -= part->revised->len;
+        g_array_set_size(part->revised, 0);
     }
+}
+
+static void
+mark_call(Linear *linear, const LinearCall *call)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(call->words); i++) {
+        linear_store_mark(linear->store, call->words[i]);
+    }
+    linear_store_mark(linear->store, call->needs);
+    linear_store_mark(linear->store, call->gives);
 }
 
 /* Let go of values that nothing refers to, each time there are twice as many
@@ -287,15 +301,13 @@ sweep(Linear *linear)
         for (unsigned k = 0; k < part->operations->len; k++) {
             const Operation *operation =
                 &g_array_index(part->operations, Operation, k);
-            const LinearCall *call = &operation->call;
 
             linear_store_mark(linear->store, operation->sent);
             linear_store_mark(linear->store, operation->received);
-            for (unsigned j = 0; j < G_N_ELEMENTS(call->words); j++) {
-                linear_store_mark(linear->store, call->words[j]);
-            }
-            linear_store_mark(linear->store, call->needs);
-            linear_store_mark(linear->store, call->gives);
+            mark_call(linear, &operation->call);
+        }
+        for (unsigned k = 0; k < part->revised->len; k++) {
+            mark_call(linear, &g_array_index(part->revised, Revised, k).asked);
         }
     }
     linear_store_sweep(linear->store);
@@ -306,6 +318,7 @@ static size_t
 memory_of(const Linear *linear)
 {
     return (size_t)linear->held * sizeof(Operation) +
+           (size_t)linear->revised * sizeof(Revised) +
            linear->parts->len * (sizeof(Part) + 128) +
            linear_store_size(linear->store) +
            linear_search_size(linear->search);

@@ -27,10 +27,19 @@ typedef struct Operation {
     SimTime from, to;
 } Operation;
 
+/* An operation that failed, or that its answer changed. Until it ends, it may
+ * have happened as it was asked. */
+typedef struct Revised {
+    uint32_t operation; /* index in Part.operations */
+    bool failed;
+    LinearCall asked;
+} Revised;
+
 /* A key, since the last point where it was checked. */
 typedef struct Part {
     uint64_t key;       /* its word */
     GArray *operations; /* Operation, by call; first the infos from before */
+    GArray *revised;    /* Revised, by return */
     GArray *from;       /* LinearEnd: states it can be in at the start */
     uint32_t places, open, piece;
     bool untimed;           /* some event has no time */
@@ -58,7 +67,8 @@ struct Linear {
     LinearCounts counts;
     const char *why;
     size_t sweep_at;
-    uint64_t held; /* operations */
+    uint64_t held;    /* operations */
+    uint64_t revised; /* items of all Part.revised */
     bool stale;
     bool full;            /* the memory limit was reached: nothing is kept */
     const char *names[8]; /* of functions, interned; the rest is NULL */
@@ -81,6 +91,11 @@ LinearFailure *linear_explain(const LinearModel *model, LinearTools *tools,
                               LinearSearch *search, const Part *part,
                               const LinearLimits *limits, bool brief);
 void linear_explain_free(void *failure);
+/* Sets `prefix_lines` of @failure from its `line`. If a search reaches @limits,
+ * the result may be too high, and `all_needed` becomes false. */
+void linear_prefix_find(const LinearModel *model, LinearTools *tools,
+                        LinearSearch *search, const Part *part,
+                        const LinearLimits *limits, LinearFailure *failure);
 
 /* The operations of @part as the search wants them, appended to @ops (and the
  * number of each to @numbers unless NULL): calls up to place @limit; what

@@ -14,6 +14,7 @@ libsim_a_SOURCES += %D%/linear_models_lease.c
 libsim_a_SOURCES += %D%/linear_models_more.c
 libsim_a_SOURCES += %D%/linear_models_private.h
 libsim_a_SOURCES += %D%/linear_pieces.c
+libsim_a_SOURCES += %D%/linear_prefix.c
 libsim_a_SOURCES += %D%/linear_private.h
 libsim_a_SOURCES += %D%/linear_queue.c %D%/linear_queue.h
 libsim_a_SOURCES += %D%/linear_search.c %D%/linear_search.h

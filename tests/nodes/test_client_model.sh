@@ -41,14 +41,14 @@ try 2 of-set +b '^  linearizability: not judged, .*a value that is no JSON: exp'
 
 # Operations and answers that the model does not know, also beside others.
 unknown='^  linearizability: not judged, client 4 .program of-'
-try 2 of-register a1 "$unknown"'register. at 0.000 s: found f "append"'
-try 2 of-register wa1 "$unknown"'register. .*, expected by model register: '
+try 2 of-register a1 "$unknown"'register. at 0.000 s: model register cannot do "append"'
+try 2 of-register wa1 "$unknown"'register. .*model register cannot '
 try 2 of-counter 1 "$unknown"'counter. .*another value .*read.*: an integer$'
 try 2 of-register wx1 "$unknown"'register. .*: process 7 ends an operation'
 # What came before them counts.
 try 1 of-register w0a '^  linearizability at '
 # `seedbed check` agrees.
-try 2 of-register wa1 'found f "append"'
+try 2 of-register wa1 'model register cannot do "append"'
 expect 254 "$seedbed" check --model register "$folder/out/history.jsonl"
 # Nobody asks.
 try 0 of-register wa1 '^PASS' --set expect.linearizable=false
@@ -63,7 +63,7 @@ says 'ok linearizable: .* operations; .*without a model were ignored$'
 # A sweep tells the same.
 expect 2 "$seedbed" sweep "$folder/run.yaml" --seeds 3..6 --out "$folder/sweep" \
     --set 'clients=[{program: of-register, config: {script: a1}}]'
-says '^  unknown: linearizability: not judged, client 4 .*: found f "append"'
+says '^  unknown: linearizability: not judged, client 4 .*: model register cannot do "append"'
 says '^    4 seeds, first seed 3$'
 says "^    $seedbed run $folder/run.yaml --seed 3 "
 grep -q '"message" : "linearizability: not judged' "$folder/sweep/summary.json" ||

@@ -40,12 +40,12 @@ says '^times run backwards on line 3: '
 
 echo '{"process":0,"type":"invoke","f":"write","value":[3,1]}' >tuples.jsonl
 expect 254 "$seedbed" check -m register tuples.jsonl
-complains "seedbed check: tuples.jsonl:1: found f \"write\" and its value, expected by model register: read, or write with a value that is no list; if values are [key, value], add --independent"
+complains "seedbed check: tuples.jsonl:1: model register cannot do \"write\" with a list; expected read, or write with a value that is no list; if values are [key, value], add --independent"
 
 # Letters are shown as they are, and of long values the end, too.
 echo '{"process":0,"type":"invoke","f":"grüße"}' >letters.jsonl
 expect 254 "$seedbed" check -m register letters.jsonl
-grep -q 'found f "grüße" ' stderr || fail "letters: $(cat stderr)"
+grep -q 'cannot do "grüße" ' stderr || fail "letters: $(cat stderr)"
 cat >long.edn <<EOF
 {:process 0 :type :invoke :f :write :value 123456789012345678901234567890N}
 {:process 0 :type :ok :f :write :value 123456789012345678901234567890N}
@@ -137,3 +137,88 @@ EOF
 expect 1 "$seedbed" check twice.jsonl
 says '^  what they saw comes from:$'
 says '^    write "a" +process 2 +line 1, no end$'
+
+# Prints a history.txt with one line for each argument.
+lines() {
+    printf '%s\n' "$@"
+}
+
+# model, file, count: that many lines show the failure, and one less does not.
+shortest() {
+    head -n $(($3 - 1)) "$2" >fewer
+    expect 0 "$seedbed" check -m "$1" fewer
+    head -n "$3" "$2" >enough
+    expect 1 "$seedbed" check -m "$1" enough
+    expect 1 "$seedbed" check -m "$1" "$2" --json
+    says "\"prefix_lines\" : $3,"
+    expect 1 "$seedbed" check -m "$1" "$2"
+    says "the first $3 lines of $2 are the shortest"
+}
+
+# A write is read and fails afterwards. The failure of another does not matter.
+lines '0 :invoke :write 4' '0 :ok :write 4' '1 :invoke :write 6' \
+    '3 :invoke :write 7' '2 :invoke :read nil' '2 :ok :read 6' \
+    '1 :fail :write 6' '3 :fail :write 7' >failed.txt
+for model in register kv-whole; do
+    shortest $model failed.txt 7
+    says 'would explain the last return, but it failed:$'
+    says '^    write 6 .*lines 3, 7$'
+    says_not 'comes from'
+done
+sed 's/:fail :write 6/:ok :write 5/' failed.txt >corrected.txt
+shortest register corrected.txt 7
+says_not 'it failed'
+# It fails before it is read.
+sed '3a 1 :fail :write 6' failed.txt | sed 8d >before.txt
+shortest register before.txt 7
+says '^    write 6 .*lines 3, 4$'
+# A value that nobody wrote has no source.
+sed 's/:read 6/:read 3/' failed.txt >nobody.txt
+shortest register nobody.txt 6
+says_not 'comes from|it failed'
+says '^  the last change before the last return could be:$'
+
+# After 50 rounds, a lock is taken while it is held. The end is shown.
+{
+    lines '0 :invoke :cas [nil 1]' '1 :invoke :cas [nil 1]' '0 :ok :cas nil'
+    for i in $(seq 50); do
+        lines "$((1 - i % 2)) :invoke :cas [1 nil]" \
+            "$((1 - i % 2)) :ok :cas nil" \
+            "$((1 - i % 2)) :invoke :cas [nil 1]" "$((i % 2)) :ok :cas nil"
+    done
+    lines '1 :ok :cas nil'
+} >lock.txt
+shortest cas-register lock.txt 204
+says '^    \.\.\. 32 earlier, then:$'
+says ' lines 198, 203$'
+says ' lines 200, 201$'
+says ' lines 202, 204$'
+
+# A lone CR ends a line, and also a comment.
+tr '\n' '\r' <nobody.txt >cr.txt
+sed 's/^/INFO jepsen.util - /' nobody.txt | tr '\n' '\r' >cr.log
+sed '2s/$/ ; a comment/' sent.edn | tr '\n' '\r' >cr.edn
+{ head -n 4 nobody.txt && tail -n 4 nobody.txt | tr '\n' '\r'; } >mixed.txt
+for file in cr.txt cr.log cr.edn mixed.txt; do
+    expect 1 "$seedbed" check $file
+done
+
+# Each of two joined files may have a byte order mark.
+mark=$(printf '\357\273\277')
+for file in twice.jsonl sent.edn nobody.txt; do
+    sed "1s/^/$mark/; 2s/^/$mark/" $file >joined
+    expect 1 "$seedbed" check joined
+done
+
+# Porcupine says get and put, and reads "" if a key is absent.
+cat >porcupine.edn <<'EOF'
+{:process 0, :type :invoke, :f :put, :key "0", :value "x"}
+{:process 0, :type :ok, :f :put, :key "0", :value "x"}
+{:process 0, :type :invoke, :f :get, :key "5", :value nil}
+{:process 0, :type :ok, :f :get, :key "5", :value ""}
+{:process 0, :type :invoke, :f :get, :key "0", :value nil}
+{:process 0, :type :ok, :f :get, :key "0", :value "x"}
+EOF
+expect 1 "$seedbed" check porcupine.edn
+says '^it is linearizable if the first value is "": see --init$'
+expect 0 "$seedbed" check porcupine.edn --init '""'

@@ -387,49 +387,41 @@ static const struct {
     {"register", "3:info",
      "process 3 has nothing under way that could end with info"},
     {"register", "0:cas=[1,2]",
-     "found f \"cas\" and its value, expected by model register: read, or "
-     "write with a value that is no list"},
+     "model register cannot do \"cas\" with a list; expected read, or write "
+     "with a value that is no list"},
     {"register", "0:write=[1,2]",
-     "found f \"write\" and its value, expected by model register: read, or "
-     "write with a value that is no list"},
+     "model register cannot do \"write\" with a list; expected read, or write "
+     "with a value that is no list"},
     {"register", "0:read 0:ok=[1,2]",
-     "found another value in the answer to read, expected by model register: "
-     "one value, "
-     "or null for absent"},
+     "model register cannot give this answer to read; expected one value, or "
+     "null for absent"},
     {"counter", "0:add='x'",
-     "found f \"add\" and its value, expected by model counter: read, or add "
+     "model counter cannot do \"add\" with this value; expected read, or add "
      "with an integer"},
     {"counter", "0:read 0:ok=null",
-     "found another value in the answer to read, expected by model counter: an "
-     "integer"},
+     "model counter cannot give this answer to read; expected an integer"},
     {"cas-register", "0:cas=[1,2] 0:ok=1",
-     "found another value in the answer to cas, expected by model "
-     "cas-register: [expected, "
+     "model cas-register cannot give this answer to cas; expected [expected, "
      "new], null or true"},
     {"kv", "0:append='a' 0:ok=2",
-     "found another value in the answer to append, expected by model kv: the "
-     "text, or "
-     "null"},
+     "model kv cannot give this answer to append; expected the text, or null"},
     {"counter", "0:add=1 0:ok='x'",
-     "found another value in the answer to add, expected by model counter: an "
-     "integer"},
+     "model counter cannot give this answer to add; expected an integer"},
     {"register", "0:write=1 0:ok=[1,2]",
-     "found another value in the answer to write, expected by model register: "
-     "the value, "
-     "or null"},
+     "model register cannot give this answer to write; expected the value, or "
+     "null"},
     {"kv", "0:append=1",
-     "found f \"append\" and its value, expected by model kv: read, write "
-     "with a value that is no list, cas with [expected, new], append with "
-     "text, or delete"},
+     "model kv cannot do \"append\" with this value; expected read, write with "
+     "a value that is no list, cas with [expected, new], append with text, or "
+     "delete"},
     {"lease", "0:add",
-     "found f \"add\" and its value, expected by model lease: read, or add or "
+     "model lease cannot do \"add\" with this value; expected read, or add or "
      "acquire with the name of the holder"},
     {"lease", "0:read 0:ok='x'",
-     "found another value in the answer to read, expected by model lease: a "
-     "count"},
+     "model lease cannot give this answer to read; expected a count"},
     {"queue", "0:enqueue=null",
-     "found f \"enqueue\" and its value, expected by model queue: enqueue "
-     "with a value, or dequeue"},
+     "model queue cannot do \"enqueue\" with this value; expected enqueue with "
+     "a value, or dequeue"},
 };
 
 START_TEST(refused)

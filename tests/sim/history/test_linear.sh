@@ -101,7 +101,7 @@ mistake() {
 }
 mistake "$folder/none"
 mistake "$folder/good" --model queue
-grep -q "good:1: found f \"write\" and its value, expected by model queue" \
+grep -q "good:1: model queue cannot do \"write\" with this value; expected" \
     "$folder/wrong" || fail "$(cat "$folder/wrong")"
 mistake "$folder/good" --model nothing
 mistake "$folder/good" --model ./nothing.so
