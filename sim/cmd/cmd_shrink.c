@@ -179,8 +179,7 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
            (double)before->duration / 1e9, (double)after->duration / 1e9);
     print_plan(result);
     if (result->seed != result->seed_before) {
-        printf("  with seed %" PRIu64
-               ", which fails with less than seed %" PRIu64 "\n",
+        printf("  seed %" PRIu64 " gives a smaller run than seed %" PRIu64 "\n",
                result->seed, result->seed_before);
     }
     if (result->continued) {

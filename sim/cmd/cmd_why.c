@@ -27,7 +27,8 @@ static void print_point(const OddsPoint *point);
 static void print_jump(const OddsResult *result);
 static bool any_needed(const OddsResult *result);
 static void print_faults(const OddsResult *result);
-static void print_others(unsigned count, const char *words);
+static void print_others(const OddsResult *result, unsigned count,
+                         const char *words);
 static void print_futures(const OddsResult *result);
 
 int
@@ -191,6 +192,11 @@ print_point(const OddsPoint *point)
     unsigned middle = (unsigned)(failure_odds_share(share) * BAR + 0.5);
     char bar[BAR + 2];
 
+    if (share->futures == 0) {
+        printf("  %9.3f s   no future ran to its end\n",
+               (double)point->at / 1e9);
+        return;
+    }
     for (unsigned i = 0; i <= BAR; i++) {
         bar[i] = ' ';
         if (i == middle) {
@@ -219,7 +225,9 @@ print_jump(const OddsResult *result)
     const OddsPoint *after = &points[result->after];
     double share = failure_odds_share(&before->share);
 
-    if (result->before == result->after) {
+    if (before->share.futures == 0) {
+        printf("\n  It is not known when the failure became likely\n\n");
+    } else if (result->before == result->after) {
         printf("\n  %s: %.0f %% of all futures fail in the same way\n%s\n",
                share >= 0.5 ? "The failure was likely from the start"
                             : "No moment stands out; from the start",
@@ -268,9 +276,7 @@ print_faults(const OddsResult *result)
     for (unsigned i = 0; i < result->faults->len; i++) {
         const OddsFault *fault = &g_array_index(result->faults, OddsFault, i);
 
-        if (counts[ODDS_NEEDED] + counts[ODDS_UNCLEAR] + counts[ODDS_RARE] +
-                counts[ODDS_LATER] ==
-            0) {
+        if (fault->need == ODDS_NEEDED && counts[ODDS_NEEDED] == 0) {
             printf("  line  fails with, without it  avoided  fault\n");
         }
         counts[fault->need]++;
@@ -289,21 +295,25 @@ print_faults(const OddsResult *result)
         printf("  Interrupted: the other faults were not judged.\n");
     } else if (result->faults->len == 0) {
         printf("  The plan has no faults.\n");
-    } else if (counts[ODDS_NEEDED] == 0) {
+    } else if (counts[ODDS_NEEDED] == 0 && counts[ODDS_UNCLEAR] > 0) {
         printf("  No single fault was found to be needed.\n");
     }
-    print_others(counts[ODDS_UNCLEAR], "no clear difference when removed");
-    print_others(counts[ODDS_RARE],
+    print_others(result, counts[ODDS_UNCLEAR],
+                 "no clear difference when removed");
+    print_others(result, counts[ODDS_RARE],
                  "not judged, as too few futures fail in the same way (try "
                  "more --futures)");
-    print_others(counts[ODDS_LATER], "not judged, as the failure came before");
+    print_others(result, counts[ODDS_LATER],
+                 "not judged, as the failure came before");
 }
 
 static void
-print_others(unsigned count, const char *words)
+print_others(const OddsResult *result, unsigned count, const char *words)
 {
     if (count > 0) {
-        printf("  %u other fault%s: %s\n", count, count == 1 ? "" : "s", words);
+        printf("  %u %sfault%s: %s\n", count,
+               any_needed(result) ? "other " : "", count == 1 ? "" : "s",
+               words);
     }
 }
 
@@ -317,6 +327,16 @@ print_futures(const OddsResult *result)
     } else {
         printf("%u of them repeated from the start, with the same result\n",
                result->checked);
+    }
+    if (result->unjudged > 0) {
+        printf("  %u of %u futures could not judge this check, and count as "
+               "not failing\n",
+               result->unjudged, result->futures);
+    }
+    if (result->lost > 0) {
+        printf("  left out: %u of %u futures, whose process died or ran too "
+               "long\n",
+               result->lost, result->lost + result->futures);
     }
     if (result->picture_error != NULL) {
         printf("  no picture: %s\n", result->picture_error);

@@ -252,10 +252,15 @@ failure_odds_measure(Odds *odds, unsigned base, const SimTime *at,
     for (unsigned i = 0; i < count; i++) {
         points[i].at = at[i];
         count_point(list + (size_t)i * each, each, &points[i]);
+        odds->result->futures += points[i].share.futures;
+        odds->result->unjudged += points[i].share.unjudged;
+        odds->result->lost += each - points[i].share.futures;
     }
     return odds->forks.from_zero || check(odds, list, count * each, error);
 }
 
+/* A future with the verdict unknown counts, too. Only futures that do not fail
+ * get this verdict, so the share of failures would be too high without them. */
 static void
 count_point(const ForkedRun *list, unsigned count, OddsPoint *point)
 {
@@ -264,15 +269,17 @@ count_point(const ForkedRun *list, unsigned count, OddsPoint *point)
     for (unsigned i = 0; i < count; i++) {
         const TrialAnswer *answer = &list[i].answer;
 
-        if (!answer->complete || answer->verdict == RUN_UNKNOWN) {
-            continue; /* it says nothing */
+        if (!answer->complete) {
+            continue;
         }
+        share->unjudged += answer->unjudged;
         share->futures++;
         share->alike += answer->alike;
         share->other += !answer->alike && answer->signature[0] != '\0';
         if (answer->alike && point->failing == 0) {
             point->failing = list[i].salt;
-        } else if (answer->signature[0] == '\0' && point->passing == 0) {
+        } else if (answer->signature[0] == '\0' && !answer->unjudged &&
+                   point->passing == 0) {
             point->passing = list[i].salt;
         }
     }

@@ -19,6 +19,7 @@ typedef struct OddsShare {
     unsigned futures;            /* that ran to their end */
     unsigned alike;              /* failed in the same way */
     unsigned other;              /* failed in another way */
+    unsigned unjudged;           /* did not fail, but the check lacked data */
     StatisticsInterval interval; /* of alike / futures, 95 % (Wilson) */
 } OddsShare;
 
@@ -79,6 +80,9 @@ typedef struct OddsResult {
      * likely. */
     unsigned before, after;
     uint64_t runs, wall_ns, cpu_ns;
+    /* Of the futures of all points and faults: those that count, those of them
+     * that are unjudged (see OddsShare), and those whose process died. */
+    unsigned futures, unjudged, lost;
     unsigned checked; /* futures repeated from the start, with equal digests */
     bool from_zero;   /* all futures were run from the start */
     bool interrupted; /* some faults were not judged */

@@ -230,6 +230,7 @@ failure_odds_json(const OddsResult *result)
     }
     json_faults(json, result);
     MEMBER("runs", int, (gint64)result->runs);
+    MEMBER("lost", int, result->lost);
     MEMBER("checked", int, result->checked);
     MEMBER("from_zero", boolean, result->from_zero);
     MEMBER("interrupted", boolean, result->interrupted);
@@ -295,6 +296,7 @@ json_share(JsonBuilder *json, const char *name, const OddsShare *share)
     MEMBER("futures", int, share->futures);
     MEMBER("alike", int, share->alike);
     MEMBER("other", int, share->other);
+    MEMBER("unjudged", int, share->unjudged);
     MEMBER("low", double, share->interval.low);
     MEMBER("high", double, share->interval.high);
     json_builder_end_object(json);

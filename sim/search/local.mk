@@ -8,6 +8,7 @@ libsim_a_SOURCES += %D%/failure_odds_folder.c
 libsim_a_SOURCES += %D%/failure_odds_private.h
 libsim_a_SOURCES += %D%/forked_runs.c %D%/forked_runs.h
 libsim_a_SOURCES += %D%/shrink.c %D%/shrink.h
+libsim_a_SOURCES += %D%/shrink_expect.c %D%/shrink_expect.h
 libsim_a_SOURCES += %D%/shrink_knob.c %D%/shrink_knob.h
 libsim_a_SOURCES += %D%/shrink_private.h
 libsim_a_SOURCES += %D%/shrink_removal.c %D%/shrink_removal.h

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/search/clock_lines.h"
+#include "sim/search/shrink_expect.h"
 #include "sim/search/shrink_removal.h"
 #include "sim/search/shrink_private.h"
 #include "sim/util/pool.h"
@@ -96,6 +97,12 @@ load(Shrink *shrink, GError **error)
     if (shrink->best == NULL) {
         return false;
     }
+    shrink_expect_narrow(&shrink->best->scenario->expect, shrink->folder,
+                         options->loosely);
+    if (shrink->earlier != NULL) {
+        shrink_expect_narrow(&shrink->earlier->scenario->expect, shrink->folder,
+                             options->loosely);
+    }
     trials_inline(config, shrink->best, shrink->folder);
     config->loosely = options->loosely;
     config->jobs = options->jobs;
@@ -161,7 +168,10 @@ reproduce(Shrink *shrink, GError **error)
         return SHRINK_DIFFERENT;
     }
     shrink->duration = winner->scenario->duration;
-    shrink->at_end = answer.failed_at >= winner->scenario->duration;
+    shrink->at_end = answer.failed_at >= winner->scenario->duration ||
+                     shrink_expect_at_end(shrink->folder->check);
+    shrink->same_hosts =
+        shrink->at_end || shrink_expect_has_deadline(shrink->folder->check);
     shrink->config.cpu_limit_ns = shrink->options->cpu_limit_ns;
     shrink->config.event_limit = 3 * answer.events + 10000;
     shrink->config.cpu_limit_s =
@@ -233,9 +243,8 @@ search(Shrink *shrink)
     }
 }
 
-/* Returns true if a run is not larger than the original. Faults count more than
- * events: without a fault, more may happen until the failure, but there is less
- * to understand. */
+/* Returns true if a run has neither more faults nor more events than the one
+ * that the search started from. */
 static bool
 fits(void *user, const Trial *trial, const TrialAnswer *answer)
 {
@@ -245,7 +254,7 @@ fits(void *user, const Trial *trial, const TrialAnswer *answer)
     unsigned now =
         faults_of(trial->scenario) + clock_lines_count(trial->scenario);
 
-    return now < before || (now == before && answer->events <= start->events);
+    return now <= before && answer->events <= start->events;
 }
 
 /* Takes @trial. */
@@ -291,7 +300,8 @@ cut(Shrink *shrink)
 static bool
 ends_by_failure(const Shrink *shrink)
 {
-    return shrink->answer.virtual_ns == shrink->answer.failed_at &&
+    return !shrink->at_end &&
+           shrink->answer.virtual_ns == shrink->answer.failed_at &&
            shrink->answer.failed_at < shrink->best->scenario->duration;
 }
 

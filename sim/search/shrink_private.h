@@ -22,6 +22,7 @@ typedef struct Shrink {
     SimTime duration;      /* of the original's scenario */
     ShrinkSize start;      /* what the search started from */
     bool at_end;           /* the failure is judged at the end of the run */
+    bool same_hosts;       /* nodes and clients must stay as they are */
     uint64_t seeds_events; /* spent on other seeds so far, roughly */
     ShrinkProgress progress;
 } Shrink;

@@ -201,7 +201,7 @@ static bool
 step_removals(Shrink *shrink)
 {
     g_autoptr(Trial) base = trials_one_copy(shrink->best);
-    GArray *removals = shrink_removal_list(base->scenario, !shrink->at_end);
+    GArray *removals = shrink_removal_list(base->scenario, !shrink->same_hosts);
     g_autofree uint8_t *keep = g_malloc(removals->len + 1);
     Offer offer = {.shrink = shrink, .base = base, .removals = removals};
     unsigned count = removals->len;
@@ -245,19 +245,19 @@ step_clocks(Shrink *shrink)
     return false;
 }
 
-/* Not if the failure is a missed bound on the whole run: with fewer nodes, the
+/* Not if the failure is a missed bound of `expect`: with fewer nodes, the
  * same faults may be more than any cluster can tolerate. */
 static bool
 step_nodes(Shrink *shrink)
 {
-    return !shrink->at_end && turn(shrink, SHRINK_KNOBS_NODES);
+    return !shrink->same_hosts && turn(shrink, SHRINK_KNOBS_NODES);
 }
 
 /* Nor here: clients that do nothing would miss such a bound, too. */
 static bool
 step_clients(Shrink *shrink)
 {
-    return !shrink->at_end && turn(shrink, SHRINK_KNOBS_CLIENTS);
+    return !shrink->same_hosts && turn(shrink, SHRINK_KNOBS_CLIENTS);
 }
 
 static bool

@@ -108,7 +108,7 @@ try_seeds(Shrink *shrink, unsigned seeds)
     if (shrink->best->scenario->timed->count < lines) {
         return true;
     }
-    return nodes > 1 && !shrink->at_end &&
+    return nodes > 1 && !shrink->same_hosts &&
            shrink_try(shrink, &offer, seeds, make_nodes) >= 0;
 }
 

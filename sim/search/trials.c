@@ -296,13 +296,33 @@ find_alike(const TrialsConfig *config, const RunResult *result,
     }
 }
 
+/* Returns true if @result could not judge the check of the original failure. */
+static bool
+lacked_data(const TrialsConfig *config, const RunResult *result)
+{
+    g_autofree char *check =
+        g_strndup(config->signature, strcspn(config->signature, " :"));
+
+    for (unsigned i = 0; i < result->criterion_count; i++) {
+        const CriterionResult *row = &result->criteria[i];
+
+        if (!row->judged && strcmp(row->check, check) == 0 &&
+            (strcmp(check, "criterion") != 0 ||
+             g_str_has_suffix(config->signature, row->text))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 trials_judge(const TrialsConfig *config, const RunResult *result,
              TrialAnswer *answer)
 {
     memset(answer, 0, sizeof(*answer));
     answer->complete = true;
-    answer->verdict = result->verdict;
+    answer->unjudged =
+        result->violation_count == 0 && lacked_data(config, result);
     find_alike(config, result, answer);
     answer->virtual_ns = result->virtual_ns;
     answer->events = result->events;

@@ -17,8 +17,8 @@ typedef struct Trial {
 
 /* The result of a trial. Plain data. */
 typedef struct TrialAnswer {
-    bool alike; /* it failed in the same way */
-    RunVerdict verdict;
+    bool alike;    /* it failed in the same way */
+    bool unjudged; /* nothing failed, but the check in question lacked data */
     char signature[SIGNATURE_SIZE]; /* "" if nothing was violated */
     SimTime failed_at;              /* of the first violation */
     SimTime virtual_ns;

@@ -100,4 +100,17 @@ sed -n '2,/^$/p' "$folder/said"
     complain "bugs --measure: exit code $code: $(tail -n 1 "$folder/said")"
 [ "$(grep -c '^| `' "$folder/all/README.md")" = "$rows" ] ||
     complain "README.md does not have $rows rows"
+
+# These bugs exist to show that a certain check works, so it must find them.
+while read -r bug check; do
+    grep -q "^$bug,.*,\"$check 1\"\$" "$folder/all/bugs.csv" ||
+        complain "not found by $check: $(grep "^$bug," "$folder/all/bugs.csv")"
+done <<EOF
+raft-next-is-match next-above-match
+raft-vote-not-read recovered-vote
+raft-self-vote-early durable-candidacy
+raft-conflict-kept log-index
+raft-previous-is-own append-previous
+raft-reconnect-at-once flood
+EOF
 exit $status

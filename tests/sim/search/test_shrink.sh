@@ -38,23 +38,26 @@ says '^cut, seed 3: operations: # operations|^cut, seed 3: operations: '
 says '^  faults  +8 +1$'
 says '^  nodes  +5 +5$'
 says '^  at [0-9.]+ m?s the network is cut: '
+# With one fault, seed 3 may have more events than the original.
+seed=$(sed -n 's/^  seed \([0-9]*\) gives a smaller run than seed 3$/\1/p' stdout)
+seed=${seed:-3}
 says '^  replay +[^ ]*seedbed replay cut/shrunk$'
 expect 1 "$seedbed" replay cut/shrunk
 says '^the same: VIOLATED'
 [ "$(grep -c kind: cut/shrunk/plan.yaml)" -eq 1 ] || fail "not one line is left"
 grep -q 'kind: partition,' cut/shrunk/plan.yaml || fail "another line is left"
 # Its scenario says all of it: the plan is in there.
-expect 1 "$seedbed" run cut/shrunk/scenario.yaml --seed 3 --out alone --quiet
+expect 1 "$seedbed" run cut/shrunk/scenario.yaml --seed "$seed" --out alone --quiet
 [ "$(grep '"digest"' alone/run.json)" = "$(grep '"digest"' \
     cut/shrunk/run.json)" ] || fail "the scenario alone is another run"
 # What is left is needed: an empty plan passes.
 echo '[]' >none.yaml
-expect 0 "$seedbed" run cut/shrunk/scenario.yaml --plan none.yaml --seed 3 \
+expect 0 "$seedbed" run cut/shrunk/scenario.yaml --plan none.yaml --seed "$seed" \
     --no-out --quiet
 
 # Jobs change nothing but the time.
 expect 0 "$seedbed" shrink cut --jobs 3 --out other --json
-json folder='"cut"' scenario='"cut"' seed='"3"' before.faults=8 after.faults=1 \
+json folder='"cut"' scenario='"cut"' seed="\"$seed\"" before.faults=8 after.faults=1 \
     complete=true out='"other"' digest check='"operations"'
 for file in scenario.yaml plan.yaml digest.ckpt; do
     cmp -s cut/shrunk/$file other/$file || fail "other jobs, another $file"
@@ -168,7 +171,7 @@ expect 0 "$seedbed" shrink losses --json
 events | { read -r before && read -r after && [ "$after" -le "$before" ]; } ||
     fail "larger than before: $(events)"
 
-# A run without the fault is smaller, though more happens until the failure.
+# Nor is a run without the fault, if more happens until the failure.
 cat >paused.yaml <<EOF
 duration: "1 s"
 nodes:
@@ -181,9 +184,34 @@ faults:
 EOF
 expect 1 "$seedbed" run paused.yaml --out paused --quiet
 expect 0 "$seedbed" shrink paused --json
-json before.faults=1 after.faults=0
-events | { read -r before && read -r after && [ "$after" -gt "$before" ]; } ||
-    fail "the fault prevented nothing: $(events)"
+json before.faults=1
+events | { read -r before && read -r after && [ "$after" -le "$before" ]; } ||
+    fail "larger than before: $(events)"
+
+# The result passes once the bug is gone: it expects nothing that needs the
+# whole run.
+cat assert.yaml - >demands.yaml <<'EOF'
+expect:
+  safety: true
+  linearizable: true
+  elections: "1.."
+  operations: 10
+  caught_up_within: "500 ms"
+  answer_within: "500 ms"
+  liveness: {within: "500 ms", core: [n2, n3, n4]}
+  criteria: [converged]
+EOF
+expect 1 "$seedbed" run demands.yaml --out demands --quiet
+expect 0 "$seedbed" shrink demands --quiet
+expect 0 "$seedbed" run demands/shrunk/scenario.yaml --no-out \
+    --set nodes.program=raft-kv --set 'nodes.config={}'
+# Of several criteria, the one that failed stays.
+expect 1 "$seedbed" run losses.yaml --out criteria --quiet --set \
+    'expect={criteria: [leader within 1 s of crash, operations >= 9999]}'
+expect 0 "$seedbed" shrink criteria --quiet
+expect 1 "$seedbed" run criteria/shrunk/scenario.yaml --no-out
+says 'NO operations >= 9999'
+says_not 'of crash'
 
 # In a build with planted bugs, one is still on in what is left.
 if "$seedbed" bugs | grep -q '^Compiled in'; then

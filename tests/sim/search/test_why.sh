@@ -62,11 +62,16 @@ EOF
 expect 1 "$seedbed" run early.yaml --out early --quiet
 expect 0 "$seedbed" why early --futures 12 --points 2 --no-pictures
 says '^  No single fault was found to be needed\.$'
-says '^  1 other fault: no clear difference when removed$'
+says '^  1 fault: no clear difference when removed$'
+says_not 'fails with, without it'
+expect 0 "$seedbed" why early --futures 3 --points 1 --no-pictures
+says '^  1 fault: not judged, as too few futures fail'
+says_not 'No single fault|fails with, without it'
 expect 0 "$seedbed" shrink early
 says '^  faults +1 +0$'
 says '^  no fault is needed$'
 says_not 'healed'
+says '^  nodes +3 +3$'
 
 # A failure that half of all futures have: a bound that is the median of what
 # nine seeds get done.
@@ -158,6 +163,30 @@ done <<'EOF'
 20 No moment before the failure made it likely: even from 0.000 s on, only$
 60 The failure was likely from the start: [56][0-9] % of all futures fail
 EOF
+# Two futures are too few for any rise to be significant.
+sed -i 's/percent: 60/percent: 20/' order.yaml
+seed=1
+while "$seedbed" run order.yaml --seed $seed --out order --quiet 2>stderr; do
+    seed=$((seed + 1))
+done
+expect 0 "$seedbed" why order --futures 2 --points 1 --no-pictures
+says '^  No moment stands out; from the start: 0 % of all futures fail'
+says '^  \(try more --futures\)$'
+# An expectation that cannot be judged changes no figure.
+expect 1 "$seedbed" run order.yaml --seed $seed --out unknown --quiet \
+    --set 'expect.liveness.within=5 s'
+for run in order unknown; do
+    expect 0 "$seedbed" why $run --futures 20 --points 1 --no-pictures
+    says_not 'likely from the start|could not judge'
+done
+[ "$(sed -n 2p order/why/why.csv)" = "$(sed -n 2p unknown/why/why.csv)" ] ||
+    fail "futures were left out: $(cat unknown/why/why.csv)"
+# Without its fault a criterion is not judged, so the failure needs the fault.
+expect 1 "$seedbed" run half.yaml --out occasion --quiet \
+    --set 'expect.criteria=[leader within 1 ms of crash]'
+expect 0 "$seedbed" why occasion --futures 10 --points 1 --no-pictures
+says '^     1      100 %  ->    0 % '
+says '^  10 of 40 futures could not judge this check, and count as not failing$'
 # What exists as processes alone has no past to fork.
 expect 1 "$seedbed" run perhaps.yaml --seed $seed --out died --quiet \
     --set "nodes.program=$build/tests/nodes/echo" --isolation process
