@@ -43,8 +43,8 @@ enum {
 static const char *const verdict_texts[RESULTS_VERDICT_COUNT] = {
     "pass", "violated", "unknown", "error"};
 
-const char *const results_count_names[RESULTS_COUNTS] = {"configured", "drawn",
-                                                         "applied", "mattered"};
+const char *const results_count_names[RESULTS_COUNTS] = {
+    "configured", "drawn", "applied", "mattered", "after_end", "cut_short"};
 
 static bool prepare_insert(Results *results, GError **error);
 static bool has_columns(Results *results, const ResultsRow *row);
@@ -209,7 +209,8 @@ bind_row(Results *results, const ResultsRow *row)
     for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
         const WorldCount *count = &row->faults[kind];
         const unsigned values[RESULTS_COUNTS] = {
-            count->configured, count->drawn, count->applied, count->mattered};
+            count->configured, count->drawn, count->applied,
+            count->mattered,   count->late,  count->cut};
 
         for (unsigned i = 0; i < RESULTS_COUNTS; i++, parameter++) {
             if (count->configured + count->drawn > 0) {

@@ -171,7 +171,7 @@ GArray *results_unknowns(Results *results, GError **error);
 
 /* The sums of all rows for a kind of fault. */
 typedef struct ResultsFault {
-    uint64_t configured, drawn, applied, mattered;
+    uint64_t configured, drawn, applied, mattered, after_end, cut_short;
     uint64_t seeds; /* rows in which it mattered at least once */
 } ResultsFault;
 

@@ -59,7 +59,12 @@ const char *results_column(sqlite3_stmt *statement, int column);
 char *results_fault_column(FaultKind kind, const char *count);
 
 /* The four counts for each kind, in the order of their columns. */
-#define RESULTS_COUNTS 4u
+#define RESULTS_COUNTS 6u
 extern const char *const results_count_names[RESULTS_COUNTS];
+
+/* Returns SQL for the metric in @column of @table. Its value is NULL if a run
+ * had nothing to measure, such as a latency without operations. The caller owns
+ * the text. */
+char *results_metric_value(const char *table, const char *column);
 
 #endif

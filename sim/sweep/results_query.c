@@ -222,14 +222,16 @@ results_faults(Results *results, ResultsFault faults[FAULT_KIND_COUNT],
     for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
         g_autofree char *mattered =
             results_fault_column((FaultKind)kind, "mattered");
-        /* The database of an older version lacks newer kinds of faults. */
+        /* The database of an older version lacks newer kinds and counts. */
         bool known = results_has_column(results, mattered);
 
         for (unsigned i = 0; i < RESULTS_COUNTS; i++) {
             g_autofree char *name =
                 results_fault_column((FaultKind)kind, results_count_names[i]);
 
-            g_string_append_printf(text, "sum(%s), ", known ? name : "0");
+            g_string_append_printf(text, "sum(%s), ",
+                                   results_has_column(results, name) ? name
+                                                                     : "0");
         }
         g_string_append_printf(text, "sum(%s > 0)%s", known ? mattered : "0",
                                kind + 1 < FAULT_KIND_COUNT ? ", " : "");
@@ -247,8 +249,20 @@ results_faults(Results *results, ResultsFault faults[FAULT_KIND_COUNT],
         fault->drawn = (uint64_t)sqlite3_column_int64(sum, column++);
         fault->applied = (uint64_t)sqlite3_column_int64(sum, column++);
         fault->mattered = (uint64_t)sqlite3_column_int64(sum, column++);
+        fault->after_end = (uint64_t)sqlite3_column_int64(sum, column++);
+        fault->cut_short = (uint64_t)sqlite3_column_int64(sum, column++);
         fault->seeds = (uint64_t)sqlite3_column_int64(sum, column++);
     }
     sqlite3_finalize(sum);
     return good;
+}
+
+char *
+results_metric_value(const char *table, const char *column)
+{
+    bool zero_is_none = g_str_has_prefix(column, "metric_latency_") ||
+                        g_str_has_prefix(column, "metric_first_leader_");
+
+    return zero_is_none ? g_strdup_printf("nullif(%s.\"%s\", 0)", table, column)
+                        : g_strdup_printf("%s.\"%s\"", table, column);
 }

@@ -39,7 +39,7 @@ sweep_compare_variants(Results *results, GError **error)
              "  metric_operations_fail + metric_operations_info, 0))"
            : "NULL",
         results_has_column(results, "metric_latency_p99_ns")
-            ? "avg(metric_latency_p99_ns)"
+            ? "avg(nullif(metric_latency_p99_ns, 0))"
             : "NULL");
     GArray *list = g_array_new(FALSE, TRUE, sizeof(SweepCompareVariant));
     sqlite3_stmt *rows = results_prepare(results, text, error);
@@ -147,12 +147,11 @@ compare_metrics(Results *results, unsigned half, SweepCompareBuilds *compare,
         return columns != NULL;
     }
     for (unsigned i = 0; i < columns->len; i++) {
-        const char *name = columns->pdata[i];
+        g_autofree char *a = results_metric_value("a", columns->pdata[i]);
+        g_autofree char *b = results_metric_value("b", columns->pdata[i]);
 
-        g_string_append_printf(
-            text,
-            ", avg(a.\"%s\"), avg(b.\"%s\"), sum(a.\"%s\" IS NOT b.\"%s\")",
-            name, name, name, name);
+        g_string_append_printf(text, ", avg(%s), avg(%s), sum(%s IS NOT %s)", a,
+                               b, a, b);
     }
     g_string_append(text, " " PAIRS);
     sum = results_prepare(results, text->str, error);

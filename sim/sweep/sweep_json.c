@@ -203,6 +203,8 @@ add_faults(JsonBuilder *json, const SweepSummary *summary)
         MEMBER("drawn", int, (gint64)fault->drawn);
         MEMBER("applied", int, (gint64)fault->applied);
         MEMBER("mattered", int, (gint64)fault->mattered);
+        MEMBER("after_end", int, (gint64)fault->after_end);
+        MEMBER("cut_short", int, (gint64)fault->cut_short);
         MEMBER("runs_mattered", int, (gint64)fault->seeds);
         json_builder_end_object(json);
     }

@@ -208,7 +208,9 @@ read_faults(JsonObject *object, ResultsRow *row)
             (WorldCount){.configured = (unsigned)number(count, "configured"),
                          .drawn = (unsigned)number(count, "drawn"),
                          .applied = (unsigned)number(count, "applied"),
-                         .mattered = (unsigned)number(count, "mattered")};
+                         .mattered = (unsigned)number(count, "mattered"),
+                         .late = (unsigned)number(count, "after_end"),
+                         .cut = (unsigned)number(count, "cut_short")};
     }
 }
 

@@ -32,6 +32,8 @@ static void print_variants(FILE *stream, const SweepSummary *summary);
 static void print_mean(FILE *stream, const char *format, double value);
 static void print_builds(FILE *stream, const SweepSummary *summary);
 static void print_faults(FILE *stream, const SweepSummary *summary);
+static void print_share(FILE *stream, uint64_t count, uint64_t all,
+                        const char *words);
 static void print_criteria(FILE *stream, const SweepSummary *summary);
 static void print_idle(FILE *stream, const SweepSummary *summary);
 static void print_rates(FILE *stream, const SweepSummary *summary);
@@ -159,10 +161,11 @@ print_group(FILE *stream, const SweepSummary *summary, unsigned at)
     fprintf(stream, "  %.*s\n", SIGNATURE_SHOWN, group->signature);
     fprintf(stream,
             "    %s%" PRIu64 " %s%s, first seed %" PRIu64 ", fastest %" PRIu64
-            " (%" PRIu64 " events, %.3f s)",
+            " (%" PRIu64 " event%s, %.3f s)",
             news[g_array_index(summary->news, SweepNews, at)], group->count,
             unit, group->count == 1 ? "" : "s", group->first_seed,
             group->fastest_seed, group->fastest_events,
+            group->fastest_events == 1 ? "" : "s",
             (double)group->fastest_virtual_ns / 1e9);
     if (summary->options->variant_count > 1) {
         fprintf(stream, " with %s",
@@ -229,10 +232,9 @@ print_variants(FILE *stream, const SweepSummary *summary)
 static void
 print_mean(FILE *stream, const char *format, double value)
 {
-    g_autofree char *text =
-        isnan(value) ? NULL : g_strdup_printf(format, value);
+    g_autofree char *text = g_strdup_printf(format, value);
 
-    fputs(text != NULL ? text : "        - ", stream);
+    fprintf(stream, "%*s", (int)strlen(text), isnan(value) ? "- " : text);
 }
 
 static void
@@ -268,43 +270,63 @@ print_builds(FILE *stream, const SweepSummary *summary)
     fputc('\n', stream);
 }
 
-/* Names the kinds of faults that never mattered: they tested nothing. */
+/* Names the kinds of faults that never mattered, because they tested nothing.
+ * Also counts the single faults that came too late or were cut short. */
 static void
 print_faults(FILE *stream, const SweepSummary *summary)
 {
-    g_autoptr(GString) undrawn = g_string_new(NULL);
-    g_autoptr(GString) missed = g_string_new(NULL);
-    g_autoptr(GString) idle = g_string_new(NULL);
+    static const char *const reasons[] = {
+        "<- never drawn", "<- did not begin before the run ended",
+        "<- found no target", "<- never mattered"};
+    GString *names[G_N_ELEMENTS(reasons)];
+    g_autoptr(GString) lines = g_string_new(NULL);
     unsigned kinds = 0, mattered = 0;
+    uint64_t drawn = 0, late = 0, cut = 0;
 
+    for (unsigned i = 0; i < G_N_ELEMENTS(reasons); i++) {
+        names[i] = g_string_new(NULL);
+    }
     for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
         const ResultsFault *fault = &summary->faults[kind];
+        unsigned reason = fault->drawn == 0                  ? 0
+                          : fault->after_end == fault->drawn ? 1
+                          : fault->applied == 0              ? 2
+                                                             : 3;
 
         if (fault->configured + fault->drawn == 0) {
             continue;
         }
         kinds++;
+        drawn += fault->drawn;
+        late += fault->after_end;
+        cut += fault->cut_short;
         if (fault->mattered > 0) {
             mattered++;
         } else {
-            add_name(fault->drawn == 0     ? undrawn
-                     : fault->applied == 0 ? missed
-                                           : idle,
-                     fault_kind_name((FaultKind)kind));
+            add_name(names[reason], fault_kind_name((FaultKind)kind));
         }
     }
-    if (undrawn->len > 0) {
-        add_name(undrawn, "<- never drawn");
-    }
-    if (missed->len > 0) {
-        add_name(missed, "<- hit no node");
-    }
-    if (idle->len > 0) {
-        add_name(idle, "<- never mattered");
+    for (unsigned i = 0; i < G_N_ELEMENTS(reasons); i++) {
+        if (names[i]->len > 0) {
+            add_name(names[i], reasons[i]);
+        }
+        g_string_append(lines, names[i]->str);
+        g_string_free(names[i], TRUE);
     }
     if (kinds > 0) {
-        fprintf(stream, "  faults      %u of %u kinds mattered%s%s%s\n",
-                mattered, kinds, undrawn->str, missed->str, idle->str);
+        fprintf(stream, "  faults      %u of %u kinds mattered%s\n", mattered,
+                kinds, lines->str);
+    }
+    print_share(stream, late, drawn, "did not begin before the run ended");
+    print_share(stream, cut, drawn, "cut short when the nodes were healed");
+}
+
+static void
+print_share(FILE *stream, uint64_t count, uint64_t all, const char *words)
+{
+    if (count > 0) {
+        fprintf(stream, "%*s %" PRIu64 " of %" PRIu64 " %s\n", (int)INDENT, "",
+                count, all, words);
     }
 }
 

@@ -68,7 +68,7 @@ sweep_table_metric(const SweepTable *table, const char *name,
         }
     }
     if (results_has_column(table->results, column)) {
-        metric->expression = g_strdup_printf("\"%s\"", column);
+        metric->expression = results_metric_value("runs", column);
         return true;
     }
     sweep_table_metric_clear(metric);

@@ -1,0 +1,32 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The summary of a sweep says what the runs did not test or measure.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+cd "$folder"
+
+cat >idle.yaml <<'EOF'
+duration: "1 s"
+nodes: {count: 3}
+faults:
+  timed:
+    - {at: "100 ms", kind: pause, nodes: n1, for: "800 ms"}
+    - {at: "500 ms", kind: heal-core, nodes: all}
+    - {at: "50 s", kind: crash, nodes: n1}
+EOF
+expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --no-out
+says '^ +crash <- did not begin before the run ended$'
+says '^ +3 of 9 did not begin before the run ended$'
+says '^ +3 of 9 cut short when the nodes were healed$'
+says_not 'no target'
+expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --no-out --json
+json faults.crash.after_end=3 faults.pause.cut_short=3
+
+# Without clients there is no latency.
+expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --out varied \
+    --vary nodes.count=3,5
+says '[0-9] {8}- {10}-  nodes.count=3$'
+if command -v gnuplot >/dev/null; then
+    expect 0 env SEEDBED_PLOTS="$srcdir/plots" "$seedbed" plot varied
+    says_not latency
+fi
