@@ -76,12 +76,12 @@ print_words(const RunFolder *sides[2], BisectOutcome outcome,
 
         digest_text(sides[i]->digest, digest);
         printf("%c  %s  %s, seed %" PRIu64 ", %s, %u worker%s: %s, %" PRIu64
-               " events, %s\n",
+               " event%s, %s\n",
                'A' + (int)i, digest, sides[i]->name, sides[i]->seed,
                sides[i]->isolation == ENGINE_PROCESS ? "process" : "inline",
                sides[i]->workers, sides[i]->workers == 1 ? "" : "s",
                run_verdict_name(sides[i]->verdict), sides[i]->events,
-               sides[i]->path);
+               sides[i]->events == 1 ? "" : "s", sides[i]->path);
     }
     if (outcome == BISECT_SAME) {
         puts("the same");

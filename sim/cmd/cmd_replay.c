@@ -349,10 +349,12 @@ say_difference(const Replay *replay)
                 difference->by_event, (double)difference->by / 1e9);
     } else {
         fprintf(replay->out,
-                "DIFFERENT: %s after %" PRIu64 " events; the original: %s "
-                "after %" PRIu64 " events\n",
+                "DIFFERENT: %s after %" PRIu64 " event%s; the original: %s "
+                "after %" PRIu64 " event%s\n",
                 run_verdict_name(result->verdict), result->events,
-                run_verdict_name(folder->verdict), folder->events);
+                result->events == 1 ? "" : "s",
+                run_verdict_name(folder->verdict), folder->events,
+                folder->events == 1 ? "" : "s");
     }
     if (folder->scenario_edited || folder->plan_edited) {
         reason = "the scenario or the plan was edited";
