@@ -43,7 +43,7 @@ try 2 of-set +b '^  linearizability: not judged, .*a value that is no JSON: exp'
 unknown='^  linearizability: not judged, client 4 .program of-'
 try 2 of-register a1 "$unknown"'register. at 0.000 s: model register cannot do "append"'
 try 2 of-register wa1 "$unknown"'register. .*model register cannot '
-try 2 of-counter 1 "$unknown"'counter. .*another value .*read.*: an integer$'
+try 2 of-counter 1 "$unknown"'counter. .*this answer to read; expected an integer$'
 try 2 of-register wx1 "$unknown"'register. .*: process 7 ends an operation'
 # What came before them counts.
 try 1 of-register w0a '^  linearizability at '
