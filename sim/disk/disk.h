@@ -134,10 +134,8 @@ uint64_t disk_mattered(const Disk *disk, FaultKind kind);
 uint64_t disk_most_bytes(const Disk *disk);
 unsigned disk_most_files(const Disk *disk);
 
-/* For checks: the durable data. disk_digest() returns a hash of all names and
- * contents. The other two return false if there is no such file.
+/* For checks: the durable data. Both return false if there is no such file.
  * disk_durable_read() also does if the file ends before @offset + @size. */
-uint64_t disk_digest(const Disk *disk);
 bool disk_durable_size(const Disk *disk, const char *file, uint64_t *size);
 bool disk_durable_read(const Disk *disk, const char *file, uint64_t offset,
                        uint64_t size, uint8_t *out);

@@ -5,7 +5,6 @@
 #include "sim/disk/disk_private.h"
 
 #include <string.h>
-#include <xxhash.h>
 
 static unsigned position(const Disk *disk, const char *name, bool *found);
 static void insert(Disk *disk, DiskFile *file);
@@ -14,7 +13,6 @@ static void note(Disk *disk, DiskEntryKind kind, const char *from,
                  const char *to, DiskFile *file, DiskFile *gone);
 static void undo_last(Disk *disk, DiskLoss *loss);
 static DiskFile *durable_find(const Disk *disk, const char *name);
-static int name_cmp(const void *a, const void *b);
 
 DiskFile *
 disk_directory_find(Disk *disk, const char *name, size_t size)
@@ -51,6 +49,10 @@ disk_directory_open(Disk *disk, const char *name)
     size = strlen(name);
     file = disk_directory_find(disk, name, size);
     if (file == NULL) {
+        /* When a log begins a new file, the older ones are complete. */
+        for (unsigned i = 0; i < disk->file_count; i++) {
+            disk_file_trim(disk->files[i]);
+        }
         file = disk_file_new(name, size);
         note(disk, DISK_ENTRY_CREATE, name, name, NULL, NULL);
         insert(disk, file);
@@ -172,47 +174,6 @@ disk_durable_read(const Disk *disk, const char *name, uint64_t offset,
     }
     disk_file_durable_read(file, offset, size, out);
     return true;
-}
-
-uint64_t
-disk_digest(const Disk *disk)
-{
-    g_autoptr(GPtrArray) names = g_ptr_array_new();
-    XXH3_state_t *state = XXH3_createState();
-    uint64_t digest;
-
-    for (unsigned i = 0; i < disk->file_count; i++) {
-        g_ptr_array_add(names, disk->files[i]->name);
-    }
-    for (unsigned i = 0; i < disk->entry_count; i++) {
-        g_ptr_array_add(names, disk->entries[i].from);
-    }
-    g_ptr_array_sort(names, name_cmp); /* equal names are equal */
-    XXH3_64bits_reset(state);
-    for (unsigned i = 0; i < names->len; i++) {
-        const char *name = names->pdata[i];
-        DiskFile *file = durable_find(disk, name);
-
-        if (file != NULL &&
-            (i == 0 || strcmp(name, names->pdata[i - 1]) != 0)) {
-            uint64_t size = disk_file_durable_size(file);
-            g_autofree uint8_t *bytes = g_malloc(size + 1);
-
-            disk_file_durable_read(file, 0, size, bytes);
-            XXH3_64bits_update(state, name, strlen(name) + 1);
-            XXH3_64bits_update(state, &size, sizeof(size));
-            XXH3_64bits_update(state, bytes, size);
-        }
-    }
-    digest = XXH3_64bits_digest(state);
-    XXH3_freeState(state);
-    return digest;
-}
-
-static int
-name_cmp(const void *a, const void *b)
-{
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
 /* Returns the durable file with this name. To find it, undoes the changes that

@@ -405,6 +405,16 @@ reserve(DiskFile *file, uint64_t need)
     file->data = g_realloc(file->data, file->capacity);
 }
 
+void
+disk_file_trim(DiskFile *file)
+{
+    if (!file->trimmed) {
+        file->trimmed = true;
+        file->capacity = file->filled;
+        file->data = g_realloc(file->data, file->capacity);
+    }
+}
+
 /* Adds a record that keeps the content of [@from, @to). */
 static DiskChange *
 record(DiskFile *file, uint64_t seq, uint64_t from, uint64_t to)

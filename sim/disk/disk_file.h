@@ -55,6 +55,7 @@ typedef struct DiskFile {
     uint64_t size;        /* bytes, as the node sees it */
     uint64_t filled;      /* bytes in data[]; the rest of the file is zero */
     uint64_t capacity;
+    bool trimmed;
     uint8_t *data;
     DiskChange *changes; /* [head, count): not durable yet, by seq */
     unsigned head, count, change_capacity;
@@ -78,6 +79,9 @@ void disk_file_resize(DiskFile *file, uint64_t seq, uint64_t size,
 /* Copies @size bytes from @offset on. All of them are below file->size. */
 void disk_file_read(const DiskFile *file, uint64_t offset, uint64_t size,
                     uint8_t *out);
+/* Frees the memory that was reserved for later writes. Only the first call does
+ * so: a file that goes on growing would be copied again and again. */
+void disk_file_trim(DiskFile *file);
 /* Makes changes up to @seq durable. */
 void disk_file_settle(DiskFile *file, uint64_t seq);
 /* Power loss. @mood and draws from @stream decide which changes survive; these

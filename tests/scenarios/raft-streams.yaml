@@ -1,6 +1,15 @@
 # Values that are too large for a datagram travel by stream: entries of up to 1
-# MiB, and snapshots for a node that was down. The streams stall and are reset
-# on the way.
+# MiB, also for a node that was down. The streams stall and are reset on the way.
+#
+# A run needs 1.8 GiB of memory, so choose --jobs of a sweep with care. With seed
+# 1 the clients write 160 MiB in 760 entries. The first snapshot would come after
+# 8192 entries, so no log is ever shortened, and each value is kept 11 times.
+# At the peak, according to `valgrind --tool=massif`:
+#
+#     795 MiB  log files on five virtual disks
+#     780 MiB  five logs in the nodes' memory; they keep the buffers in which the
+#              entries came from clients (160), leaders (578) and disks (42)
+#     160 MiB  values that the check of the history remembers
 
 title: Five Raft nodes and large values
 duration: "15 s"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The virtual disk case by case: time, errors, faults, what they count. What
  * a power loss may leave is tested against a model in test_disk_crash.c. */
-#include "sim/disk/disk.h"
+#include "sim/disk/disk_private.h"
 
 #include <check.h>
 #include <errno.h>
@@ -550,20 +550,32 @@ START_TEST(misdirected_write_misses_and_spoils)
 }
 END_TEST
 
+START_TEST(older_files_reserve_no_memory)
+{
+    Disk *disk = disk_new(&plain, 1);
+
+    write_text(disk, "log-1", 0, "abc");
+    write_text(disk, "log-2", 0, "def");
+    ck_assert_uint_eq(disk_directory_find(disk, "log-1", 5)->capacity, 3);
+    disk_free(disk);
+}
+END_TEST
+
 START_TEST(wipe_is_durable)
 {
     Disk *disk = disk_new(&plain, 1);
-    uint64_t empty = disk_digest(disk);
+    uint64_t size;
 
     ck_assert(!disk_wipe(disk));
     write_text(disk, "log", 0, "abc");
-    ck_assert(disk_digest(disk) == empty);
+    ck_assert(!disk_durable_size(disk, "log", &size));
     sync_now(disk, "log", NULL);
-    ck_assert(disk_digest(disk) != empty);
+    ck_assert(disk_durable_size(disk, "log", &size));
     write_text(disk, "vote", 0, "abc");
     ck_assert(disk_wipe(disk));
     want_files(disk, "");
-    ck_assert(disk_digest(disk) == empty);
+    ck_assert(!disk_durable_size(disk, "log", &size));
+    ck_assert(!disk_durable_size(disk, "vote", &size));
     disk_crash(disk, NULL);
     want_files(disk, "");
     ck_assert_uint_eq(disk_mattered(disk, FAULT_DISK_WIPE), 1);
@@ -594,6 +606,7 @@ main(void)
     tcase_add_test(tcase, bit_flip_flips_one_bit_of_the_platter);
     tcase_add_test(tcase, misdirected_write_misses_and_spoils);
     tcase_add_test(tcase, wipe_is_durable);
+    tcase_add_test(tcase, older_files_reserve_no_memory);
     suite_add_tcase(suite, tcase);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

@@ -2,6 +2,7 @@
 /* The virtual disk against a naive model: a list of all changes with what was
  * synced. Seeded sequences are cut by a power loss after every operation, and
  * what is left must be what was durable, plus some subset of the rest. */
+#include "nodes/hash.h"
 #include "sim/disk/disk.h"
 
 #include <check.h>
@@ -298,6 +299,22 @@ compare(Model *model)
     g_free(out);
 }
 
+/* Returns a hash of all durable files. */
+static uint64_t
+hash_durable(const Disk *disk)
+{
+    g_autofree uint8_t *bytes = g_malloc(LIMIT);
+    uint64_t hash = 0, size;
+
+    for (unsigned i = 0; i < NAMES; i++) {
+        if (disk_durable_size(disk, name_of(i), &size)) {
+            ck_assert(disk_durable_read(disk, name_of(i), 0, size, bytes));
+            hash = hash_bytes(bytes, size, hash + i);
+        }
+    }
+    return hash;
+}
+
 /* One sector of a crashed file under a choice of pieces. */
 static bool
 sector_is(const Inode *inode, unsigned sector, unsigned alive,
@@ -489,7 +506,7 @@ run(Model *model, uint64_t seed, unsigned count)
     }
     compare(model);
     crash(model);
-    digest = disk_digest(model->disk);
+    digest = hash_durable(model->disk);
     disk_free(model->disk);
     return digest;
 }
