@@ -260,7 +260,9 @@ append_settings(GString *out)
 
         append_head(out, keys[i].name);
         append_text(out, keys[i].about);
-        if (!service_settings_may_change(keys[i].name)) {
+        if (strcmp(keys[i].name, "founders") == 0) {
+            append_text(out, "It must never change after the first start.");
+        } else if (!service_settings_may_change(keys[i].name)) {
             append_text(out, "A new value counts from the next start on.");
         }
         append_text(out, kind);

@@ -263,7 +263,8 @@ text_of(ScenarioReader *reader, ScenarioType type, const char *key,
     }
     if (type == SCENARIO_TYPE_NAME && !scenario_name_ok(node->text)) {
         scenario_read_fail(reader, node, key,
-                           "a name of at most 80 letters, digits, - _ and .");
+                           "a name of at most 80 letters, digits, - _ and . "
+                           "that does not begin with - or .");
         return NULL;
     }
     if (type != SCENARIO_TYPE_NETEM_TEXT &&

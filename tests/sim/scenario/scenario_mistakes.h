@@ -103,10 +103,10 @@ static const struct {
      "0.001..1000"},
     {"name: a/b\n", NULL,
      "x.yaml:1:7: name: found \"a/b\", expected a name of at most 80 letters, "
-     "digits, - _ and ."},
+     "digits, - _ and . that does not begin with - or ."},
     {"name: .hidden\n", NULL,
      "x.yaml:1:7: name: found \".hidden\", expected a name of at most 80 "
-     "letters, digits, - _ and ."},
+     "letters, digits, - _ and . that does not begin with - or ."},
     {"title: \"two\\nlines\"\n", NULL,
      "x.yaml:1:8: title: found \"two\\nlines\", expected text of one line"},
     {"network:\n  links: delay 10\n", NULL,
