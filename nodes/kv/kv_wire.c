@@ -81,15 +81,6 @@ kv_wire_valid(const KvRequest *request)
            request->expected.size <= KV_VALUE_MAX;
 }
 
-Bytes *
-kv_wire_encode_request(const KvRequest *request)
-{
-    Bytes *bytes = bytes_new(kv_wire_request_size(request));
-
-    kv_wire_put_request(request, bytes->data);
-    return bytes;
-}
-
 size_t
 kv_wire_request_size(const KvRequest *request)
 {

@@ -37,9 +37,8 @@ bool kv_wire_decode_request(Slice bytes, KvRequest *request);
  * key and values are not too long. */
 bool kv_wire_valid(const KvRequest *request);
 
-/* Returns a packed request with its length prefix. The caller releases it. */
-Bytes *kv_wire_encode_request(const KvRequest *request);
-/* Write the same to @out, which has kv_wire_request_size() bytes. */
+/* Write a packed request with its length prefix to @out, which has
+ * kv_wire_request_size() bytes. */
 size_t kv_wire_request_size(const KvRequest *request);
 void kv_wire_put_request(const KvRequest *request, uint8_t *out);
 

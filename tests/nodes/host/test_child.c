@@ -2,11 +2,13 @@
 /* Runs seedbed-node as a simulated process with the Setup messages of older and
  * newer simulators. */
 #include <check.h>
+#include <stdio.h>
 #include <stdlib.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "nodes/host/child.h"
 #include "nodes/host/transport.h"
 
 /* Setup of node 2 of 3, program echo, on any CPU, without and with planted
@@ -30,8 +32,16 @@ static const struct {
      SETUP "\x52\x0apaxos-deaf"},
 };
 
+static const NodeProgram *
+find_none(const char *name, uint64_t bugs, char *error, size_t error_size)
+{
+    snprintf(error, error_size, "no %s with bugs %u", name, (unsigned)bugs);
+    return NULL;
+}
+
+/* Starts a process that calls child_run(), or seedbed-node if @find is NULL. */
 static pid_t
-start_node(Transport *transport)
+start_node(Transport *transport, ChildFind find)
 {
     int ends[2];
     pid_t pid;
@@ -40,7 +50,11 @@ start_node(Transport *transport)
         socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends), 0);
     pid = fork();
     if (pid == 0) {
+        close(ends[0]);
         dup2(ends[1], 3);
+        if (find != NULL) {
+            _exit(child_run(find));
+        }
         execl("./seedbed-node", "seedbed-node", "--simulated", NULL);
         _exit(127);
     }
@@ -49,11 +63,12 @@ start_node(Transport *transport)
     return pid;
 }
 
-START_TEST(test_setup)
+static void
+check_setup(int row, ChildFind find, const char *want)
 {
-    const Wire setup = {(uint8_t *)setups[_i].bytes, setups[_i].size, 0};
+    const Wire setup = {(uint8_t *)setups[row].bytes, setups[row].size, 0};
     Transport transport;
-    pid_t pid = start_node(&transport);
+    pid_t pid = start_node(&transport, find);
     ControlError error = {""};
     ControlReady ready;
     ControlKind kind;
@@ -67,12 +82,23 @@ START_TEST(test_setup)
         TRANSPORT_DONE);
     ck_assert_msg(transport_receive(&transport, &kind, &message) ==
                       TRANSPORT_DONE,
-                  "%s: no answer", setups[_i].what);
+                  "%s: no answer", setups[row].what);
     ck_assert_int_eq(kind, CONTROL_READY);
     ck_assert_msg(control_get_ready(message, &ready, &error), "%s", error.text);
-    ck_assert_str_eq(ready.error, setups[_i].want);
+    ck_assert_str_eq(ready.error, want);
     transport_clear(&transport);
     ck_assert_int_eq(waitpid(pid, NULL, 0), pid);
+}
+
+START_TEST(test_setup)
+{
+    check_setup(_i, NULL, setups[_i].want);
+}
+END_TEST
+
+START_TEST(test_own_programs)
+{
+    check_setup(1, find_none, "no echo with bugs 5");
 }
 END_TEST
 
@@ -85,6 +111,7 @@ main(void)
     int failed;
 
     tcase_add_loop_test(tcase, test_setup, 0, (int)G_N_ELEMENTS(setups));
+    tcase_add_test(tcase, test_own_programs);
     suite_add_tcase(suite, tcase);
     srunner_run_all(runner, CK_ENV);
     failed = srunner_ntests_failed(runner);

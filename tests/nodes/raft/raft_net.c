@@ -946,8 +946,9 @@ raft_net_ask(RaftNet *net, NodeId to, KvVerb verb, const char *key, Slice value)
                          .verb = verb,
                          .key = slice_text(key),
                          .value = value};
-    Bytes *bytes = kv_wire_encode_request(&request);
+    Bytes *bytes = bytes_new(kv_wire_request_size(&request));
 
+    kv_wire_put_request(&request, bytes->data);
     raft_net_ask_bytes(net, to, slice_bytes(bytes));
     bytes_unref(bytes);
     return request.id;

@@ -507,6 +507,13 @@ pre_vote_while_leader_is_heard(void)
 }
 
 static void
+pre_vote_without_check_quorum(void)
+{
+    raft->settings.check_quorum = false;
+    pre_vote_while_leader_is_heard();
+}
+
+static void
 campaign(void)
 {
     given("11", 1);
@@ -700,8 +707,9 @@ static const struct {
 #include "tests/nodes/raft/raft_rules.def"
 };
 
+/* The node starts. It recovers until its first SYNC is done. */
 static void
-run(unsigned number)
+start(void)
 {
     RaftSettings settings;
     Input input = {.kind = INPUT_START};
@@ -713,6 +721,12 @@ run(unsigned number)
     raft = raft_new(1, 3, &settings, &machine, NULL);
     input.start.incarnation = 1;
     give(input);
+}
+
+static void
+run(unsigned number)
+{
+    start();
     synced();
     rules[number].run();
 }
@@ -733,6 +747,69 @@ START_TEST(rule)
     ck_assert_msg(strcmp(text->str, rules[number].want) == 0,
                   "%s:\n%swanted:\n%s", rules[number].name, text->str,
                   rules[number].want);
+    end();
+}
+END_TEST
+
+/* Lets up to @most milliseconds pass while the node is a follower. Returns how
+ * many have passed. */
+static unsigned
+follow_for(unsigned most)
+{
+    unsigned passed = 0;
+
+    for (; passed < most && raft->role == RAFT_FOLLOWER; passed++) {
+        now += SIM_MS;
+        give((Input){.kind = INPUT_TIMER, .timer.id = RAFT_TIMER_ELECTION});
+    }
+    return passed;
+}
+
+/* A node with a timeout above 225 ms hears a leader or votes. Its next timeout
+ * is drawn from all of 150..300 ms again, so half of them are shorter. */
+START_TEST(timeout_is_drawn_again)
+{
+    unsigned tried = 0, shorter = 0;
+
+    for (unsigned round = 0; round < 200; round++) {
+        start();
+        now += round * SIM_S; /* other dice */
+        synced();
+        follow_for(225);
+        if (raft->role == RAFT_FOLLOWER) {
+            if (_i == 0) {
+                append(2, 1, 0, 0, "", 0);
+            } else {
+                vote_request(2, 1, 0, 0, false);
+            }
+            synced();
+            ck_assert_uint_eq(follow_for(150), 150);
+            tried++;
+            shorter += follow_for(75) < 75;
+        }
+        end();
+    }
+    ck_assert_uint_gt(shorter, tried / 3);
+    ck_assert_uint_lt(shorter, tried * 2 / 3);
+}
+END_TEST
+
+/* A node that recovers cannot take a snapshot. It closes the stream, so that
+ * the leader tries again at once. */
+START_TEST(snapshot_offered_during_recovery)
+{
+    Input up = {.kind = INPUT_LINK};
+
+    up.link.link = link_stream(2, CHANNEL_RAFT, 1) | LINK_ACCEPTED;
+    up.link.state = LINK_UP;
+    start();
+    give(up);
+    ck_assert_uint_eq(fx.count, 1);
+    ck_assert_int_eq(fx.items[0].kind, EFFECT_CLOSE);
+    ck_assert_uint_eq(fx.items[0].stream.link, up.link.link);
+    synced();
+    give(up);
+    ck_assert_str_eq(text->str, "");
     end();
 }
 END_TEST
@@ -763,6 +840,8 @@ suite(void)
     TCase *t = tcase_create("rules");
 
     tcase_add_loop_test(t, rule, 0, G_N_ELEMENTS(rules));
+    tcase_add_loop_test(t, timeout_is_drawn_again, 0, 2);
+    tcase_add_test(t, snapshot_offered_during_recovery);
 #if SEEDBED_BUGS
     tcase_add_loop_test(t, bug_is_noticed, 0, G_N_ELEMENTS(rules));
 #endif

@@ -318,11 +318,13 @@ START_TEST(kv_same_as_protobuf_c)
                              number(),     number(),
                              number()},
                   got;
-        Bytes *ours = kv_wire_encode_request(&request);
-        Seedbed__Kv__Request *theirs =
-            seedbed__kv__request__unpack(NULL, ours->size - 4, ours->data + 4);
+        Bytes *ours = bytes_new(kv_wire_request_size(&request));
+        Seedbed__Kv__Request *theirs;
         uint8_t again[512];
 
+        kv_wire_put_request(&request, ours->data);
+        theirs =
+            seedbed__kv__request__unpack(NULL, ours->size - 4, ours->data + 4);
         ck_assert_ptr_nonnull(theirs);
         ck_assert_uint_eq(seedbed__kv__request__pack(theirs, again),
                           ours->size - 4);

@@ -43,11 +43,12 @@ write_key(All *all, const char *key, Slice value)
 {
     KvRequest request = {
         .verb = KV_VERB_WRITE, .key = slice_text(key), .value = value};
-    Bytes *bytes = kv_wire_encode_request(&request);
+    Bytes *bytes = bytes_new(kv_wire_request_size(&request));
     ServiceCommand command = {
         .request = slice_sub(slice_bytes(bytes), FRAME_HEADER, SIZE_MAX)};
     ServiceReply reply = {0};
 
+    kv_wire_put_request(&request, bytes->data);
     SERVICE->apply(all->state, &command, &reply);
     ck_assert_int_eq(reply.status, SERVICE_OK);
     bytes_unref(bytes);
