@@ -391,9 +391,12 @@ synced(Live *live, const LiveDiskDone *done)
     }
     free_now = live_wait_settle(live->wait, done->token, done->error);
     if (done->error != 0) {
-        live_log("cannot store %s durably: %s",
-                 done->file[0] == '\0' ? "the names of files" : done->file,
-                 g_strerror(done->error));
+        live_log(
+            "cannot store %s durably: %s",
+            done->file[0] == '\0' ? "the names of files" : done->file,
+            done->error == ENOENT
+                ? "it was removed or replaced; see LOST DATA in seedbed-node(1)"
+                : g_strerror(done->error));
     }
     live->busy = true;
     for (unsigned i = 0; free_now != NULL && i < free_now->len; i++) {

@@ -153,7 +153,14 @@ parse_program(Parser *parser, const char *value, GError **error)
 static bool
 parse_data(Parser *parser, const char *value, GError **error)
 {
-    (void)error;
+    /* A shell would replace these. If such a folder exists, it has the data. */
+    if (strchr("\"'~$", value[0]) != NULL &&
+        !g_file_test(value, G_FILE_TEST_IS_DIR)) {
+        fail(error, parser,
+             "data: found %s, expected a path without quotes, ~ or variables",
+             value);
+        return false;
+    }
     parser->config->data = g_strdup(value);
     return true;
 }
@@ -271,11 +278,22 @@ cut_comment(char *line)
     }
 }
 
+/* Returns true if @text begins or ends with a space that is not ASCII. */
+static bool
+has_odd_space(const char *text)
+{
+    const char *last = g_utf8_find_prev_char(text, text + strlen(text));
+
+    return last != NULL && g_utf8_validate(text, -1, NULL) &&
+           (g_unichar_isspace(g_utf8_get_char(text)) ||
+            g_unichar_isspace(g_utf8_get_char(last)));
+}
+
 static bool
 parse_line(Parser *parser, char *line, GError **error)
 {
     char *key, *equals;
-    const char *value;
+    const char *value = "";
 
     cut_comment(line);
     key = g_strstrip(line);
@@ -283,13 +301,22 @@ parse_line(Parser *parser, char *line, GError **error)
     if (key[0] == '\0') {
         return true;
     }
+    if (equals != NULL) {
+        *equals = '\0';
+        g_strchomp(key);
+        value = g_strchug(equals + 1);
+    }
+    /* The program judges the values of its own settings. */
+    if (has_odd_space(key) ||
+        (has_odd_space(value) && !g_str_has_prefix(key, "config."))) {
+        fail(error, parser,
+             "found a no-break or other special space, expected a plain space");
+        return false;
+    }
     if (equals == NULL) {
         fail(error, parser, "found '%s', expected 'key = value'", key);
         return false;
     }
-    *equals = '\0';
-    g_strchomp(key);
-    value = g_strchug(equals + 1);
     if (value[0] == '\0') {
         fail(error, parser, "%s: found nothing, expected a value", key);
         return false;
@@ -361,7 +388,7 @@ parse_config(Parser *parser, const char *key, const char *value, GError **error)
     if (strcmp(name, "founders") == 0) {
         guint64 founders = g_ascii_strtoull(value, NULL, 10);
 
-        parser->config->founders = (unsigned)MIN(founders, NODE_ID_MAX);
+        parser->config->founders = (unsigned)MIN(founders, G_MAXUINT);
     }
     return true;
 }
@@ -394,7 +421,15 @@ finish(Parser *parser, GError **error)
     if (!check_peers(parser, error)) {
         return false;
     }
-    config->founders = MIN(config->founders, config->node_count);
+    if (config->founders > config->node_count) {
+        parser->line = GPOINTER_TO_UINT(
+            g_hash_table_lookup(config->lines, "config.founders"));
+        fail(error, parser,
+             "config.founders: found %u, expected at most %u, the number of "
+             "peer lines",
+             config->founders, config->node_count);
+        return false;
+    }
     if (config->listen_peer_count == 0) {
         config->listen_peers[0] = config->peers[config->self];
         config->listen_peer_count = 1;

@@ -213,6 +213,7 @@ file_new(LiveDisk *disk, const char *name, int fd)
     file->ref_count = 1;
     file->fd = fd;
     if (fd >= 0 && fstat(fd, &status) == 0) {
+        file->inode = status.st_ino;
         file->size = (uint64_t)status.st_size;
     }
     g_strlcpy(file->name, name, sizeof file->name);

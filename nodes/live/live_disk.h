@@ -16,6 +16,8 @@
  *   may succeed although data is lost (Rebello et al., "Can Applications
  *   Recover from fsync Failures?", USENIX ATC 2020). A failed directory change
  *   or fsync of the directory fails every later SYNC.
+ * - A SYNC fails with ENOENT if another process has removed or replaced a file
+ *   that it covers.
  * - Renames are durable before a later REMOVE happens.
  * - The files in INPUT_START are durable. A killed process may leave changes in
  *   the page cache that no SYNC covered. Opening makes them durable first. It

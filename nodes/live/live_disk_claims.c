@@ -22,6 +22,9 @@
  * was changed, or an earlier version of this program has used the folder: it
  * knows no claims. Only the user can tell which.
  *
+ * The list is durable before INCARNATION gets a checksum. So if the list is
+ * missing beside such a file, it was lost, and maybe other files with it.
+ *
  * Earlier versions wrote no checksums and no number of lines. Each start writes
  * a new list and gives it its name when it is durable. */
 #include "config.h"
@@ -208,15 +211,18 @@ parse_line(const char line[LINE_SIZE + 1], unsigned number, LiveClaim *claim)
             live_disk_name_check(claim->name));
 }
 
-/* Reads DURABLE. A missing one is empty. */
+/* Reads DURABLE. A missing one is empty, unless it is @required. */
 static bool
-read_claims(LiveDisk *disk, GError **error)
+read_claims(LiveDisk *disk, bool required, GError **error)
 {
     char line[LINE_SIZE + 1] = "";
     ssize_t size = 0;
     int fd =
         openat(disk->directory, "DURABLE", O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
 
+    if (fd < 0 && errno == ENOENT && required) {
+        return live_disk_refuse(error, "the list DURABLE", "was removed");
+    }
     if (fd < 0) {
         return errno == ENOENT || live_disk_fail(error, "DURABLE");
     }
@@ -276,7 +282,7 @@ check_claims(LiveDisk *disk, uint64_t incarnation, GError **error)
                listed != incarnation + 1) {
         return live_disk_refuse(
             error, "INCARNATION",
-            "was changed, or an earlier version of seedbed-node ran,");
+            "was changed, or an earlier version of seedbed-node ran");
     }
     for (unsigned i = disk->claims->len; i-- > 1;) {
         const LiveClaim *claim = &g_array_index(disk->claims, LiveClaim, i);
@@ -337,16 +343,19 @@ write_claims(LiveDisk *disk, GError **error)
     return (write(disk->claims_fd, text, size) == (ssize_t)size &&
             fdatasync(disk->claims_fd) == 0 &&
             renameat(disk->directory, "DURABLE.NEW", disk->directory,
-                     "DURABLE") == 0) ||
+                     "DURABLE") == 0 &&
+            fsync(disk->directory) == 0) ||
            live_disk_fail(error, "cannot write DURABLE");
 }
 
 bool
-live_disk_open_claims(LiveDisk *disk, uint64_t incarnation, GError **error)
+live_disk_open_claims(LiveDisk *disk, uint64_t incarnation, bool required,
+                      GError **error)
 {
     LiveClaim first = {.name = "INCARNATION", .size = incarnation + 1};
 
-    if (!read_claims(disk, error) || !check_claims(disk, incarnation, error)) {
+    if (!read_claims(disk, required, error) ||
+        !check_claims(disk, incarnation, error)) {
         return false;
     }
     if (disk->claims->len == 0) {

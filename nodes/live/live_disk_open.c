@@ -35,9 +35,7 @@ bool
 live_disk_refuse(GError **error, const char *name, const char *what)
 {
     g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                "%s %s while the node was stopped; see LOST DATA in "
-                "seedbed-node(1)",
-                name, what);
+                "%s %s; see LOST DATA in seedbed-node(1)", name, what);
     return false;
 }
 
@@ -75,6 +73,17 @@ live_disk_open(const char *directory, unsigned thread_count,
 }
 
 static bool
+in_use(GError **error)
+{
+    g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_AGAIN,
+                "the directory is in use by another process");
+    return false;
+}
+
+/* Takes two locks. That of the directory holds even if somebody removes LOCK.
+ * That of LOCK also excludes earlier versions, and works on file systems that
+ * cannot lock a directory. */
+static bool
 open_directory(LiveDisk *disk, const char *path, GError **error)
 {
     if (g_mkdir_with_parents(path, 0700) != 0) {
@@ -84,18 +93,18 @@ open_directory(LiveDisk *disk, const char *path, GError **error)
     if (disk->directory < 0) {
         return live_disk_fail(error, "cannot open the directory");
     }
+    if (flock(disk->directory, LOCK_EX | LOCK_NB) != 0 &&
+        errno == EWOULDBLOCK) {
+        return in_use(error);
+    }
     disk->lock = openat(disk->directory, "LOCK",
                         O_RDWR | O_CREAT | O_CLOEXEC | O_NOFOLLOW, 0600);
     if (disk->lock < 0) {
         return live_disk_fail(error, "cannot open LOCK");
     }
     if (flock(disk->lock, LOCK_EX | LOCK_NB) != 0) {
-        if (errno == EWOULDBLOCK) {
-            g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_AGAIN,
-                        "the directory is in use by another process");
-            return false;
-        }
-        return live_disk_fail(error, "cannot lock LOCK");
+        return errno == EWOULDBLOCK ? in_use(error)
+                                    : live_disk_fail(error, "cannot lock LOCK");
     }
     return true;
 }
@@ -163,10 +172,10 @@ settle_files(LiveDisk *disk, GError **error)
     return good;
 }
 
-/* Reads INCARNATION. Earlier versions wrote the number without a checksum.
- * Returns 0 without such a file, and UINT64_MAX on an error. */
+/* Reads INCARNATION. Sets @sealed if it has a checksum; earlier versions wrote
+ * none. Returns 0 without such a file, and UINT64_MAX on an error. */
 static uint64_t
-read_incarnation(LiveDisk *disk, GError **error)
+read_incarnation(LiveDisk *disk, bool *sealed, GError **error)
 {
     char text[64] = "";
     g_autofree char *line = NULL;
@@ -195,6 +204,7 @@ read_incarnation(LiveDisk *disk, GError **error)
         live_disk_refuse(error, "INCARNATION", "was damaged");
         return UINT64_MAX;
     }
+    *sealed = strchr(text, '=') != NULL;
     return number;
 }
 
@@ -231,9 +241,11 @@ count_incarnation(LiveDisk *disk, GError **error)
 static bool
 open_incarnation(LiveDisk *disk, GError **error)
 {
-    uint64_t before = read_incarnation(disk, error);
+    bool sealed = false;
+    uint64_t before = read_incarnation(disk, &sealed, error);
 
-    if (before == UINT64_MAX || !live_disk_open_claims(disk, before, error)) {
+    if (before == UINT64_MAX ||
+        !live_disk_open_claims(disk, before, sealed, error)) {
         return false;
     }
     disk->incarnation = before + 1;

@@ -12,7 +12,8 @@
 typedef struct LiveFile {
     gint ref_count; /* atomic */
     int fd;         /* -1: it could not be made */
-    uint64_t size;  /* up to the last byte written; the ordered thread's */
+    uint64_t inode;
+    uint64_t size; /* up to the last byte written; the ordered thread's */
     /* Under the claims' mutex. The ordered thread changes them, so it may read
      * them without. */
     unsigned revision; /* counts changes that a claim does not survive */
@@ -114,14 +115,13 @@ void live_disk_answer(LiveDisk *disk, const LiveDiskDone *done);
 
 /* Sets @error from errno and says @what failed. Returns false. */
 bool live_disk_fail(GError **error, const char *what);
-/* Sets @error: what happened to the file @name while the node was stopped.
- * Returns false. */
+/* Sets @error: what happened to the file @name. Returns false. */
 bool live_disk_refuse(GError **error, const char *name, const char *what);
 
 /* Checks the claims of the last start, which was @incarnation (0: none), and
- * goes on with them. The new list is durable once the directory is synced. On
- * an error, returns false and sets @error. */
-bool live_disk_open_claims(LiveDisk *disk, uint64_t incarnation,
+ * goes on with them. If the list is @required, it must exist. The new list is
+ * durable. On an error, returns false and sets @error. */
+bool live_disk_open_claims(LiveDisk *disk, uint64_t incarnation, bool required,
                            GError **error);
 /* Writes down what was noted before the first start counted. Call it with the
  * claims' mutex held. */

@@ -3,12 +3,14 @@
 #include "config.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "nodes/live/live_disk_private.h"
 
 /* Takes note of what may be claimed of @file when the SYNC is done. */
-static LivePromise *
+static void
 promise(PendingSync *sync, LiveFile *file)
 {
     LivePromise *promise = &sync->promises[sync->file_count++];
@@ -18,7 +20,22 @@ promise(PendingSync *sync, LiveFile *file)
     g_strlcpy(promise->name, file->name, sizeof promise->name);
     promise->size = file->size;
     promise->revision = file->revision;
-    return promise;
+}
+
+/* Returns true if somebody else has removed, renamed or replaced @file. Writes
+ * to it still succeed, but the next start would not find them. It asks only for
+ * the inode: after a query of the times, Linux updates them at the next
+ * write. */
+static bool
+is_gone(const LiveDisk *disk, const LiveFile *file)
+{
+    struct statx status;
+
+    if (statx(disk->directory, file->name, AT_SYMLINK_NOFOLLOW, STATX_INO,
+              &status) != 0) {
+        return errno == ENOENT;
+    }
+    return status.stx_ino != file->inode;
 }
 
 /* Names are looked up and earlier errors taken here, where the SYNC stands in
@@ -27,21 +44,29 @@ void
 live_disk_enqueue_sync(LiveDisk *disk, const Job *job)
 {
     PendingSync *sync = g_new0(PendingSync, 1);
+    bool gone[SYNC_FILES_MAX] = {false};
 
     sync->token = job->token;
-    uv_mutex_lock(&disk->mutex);
-    sync->error = disk->directory_error;
     for (unsigned i = 0; i < job->name_count; i++) {
         LiveFile *file = g_hash_table_lookup(disk->open, job->names[i]);
 
         /* Not open: not changed since START, hence durable. */
         if (file != NULL) {
-            const LivePromise *covered = promise(sync, file);
+            gone[sync->file_count] = is_gone(disk, file);
+            promise(sync, file);
+        }
+    }
+    uv_mutex_lock(&disk->mutex);
+    sync->error = disk->directory_error;
+    for (unsigned i = 0; i < sync->file_count; i++) {
+        LiveFile *file = sync->promises[i].file;
 
-            if (sync->error == 0 && file->change_error != 0) {
-                sync->error = file->change_error;
-                sync->file = covered->name;
-            }
+        if (gone[i] && file->change_error == 0) {
+            file->change_error = ENOENT;
+        }
+        if (sync->error == 0 && file->change_error != 0) {
+            sync->error = file->change_error;
+            sync->file = sync->promises[i].name;
         }
     }
     if (disk->syncs.length == 0) {

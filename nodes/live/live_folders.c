@@ -240,12 +240,25 @@ add_checksums(const LiveFolders *folders, GError **error)
            store_peer_starts(folders, error);
 }
 
+static bool
+require(const char *path, GError **error)
+{
+    if (!g_file_test(path, G_FILE_TEST_EXISTS)) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_NOENT,
+                    "%s was removed; see LOST DATA in seedbed-node(1)", path);
+        return false;
+    }
+    return true;
+}
+
 LiveFolders *
 live_folders_open(const char *directory, NodeId self, unsigned node_count,
                   unsigned founders, GError **error)
 {
     LiveFolders *folders = g_new0(LiveFolders, 1);
     g_autofree char *starts = g_build_filename(directory, "STARTS", NULL);
+    /* CLUSTER is made last. If it exists, IDENTITY and STARTS did, too. */
+    bool known = live_membership_known(directory);
 
     folders->self_path = g_build_filename(directory, "IDENTITY", NULL);
     folders->peers_path = g_build_filename(directory, "PEERS", NULL);
@@ -253,7 +266,8 @@ live_folders_open(const char *directory, NodeId self, unsigned node_count,
         g_build_filename(directory, "PEER-STARTS", NULL);
     folders->node_count = node_count;
     folders->peers = g_new0(Peer, node_count + 1);
-    if (!open_self(folders, error) ||
+    if ((known && !require(folders->self_path, error)) ||
+        (known && !require(starts, error)) || !open_self(folders, error) ||
         !open_lines(folders, folders->peers_path, parse_peer,
                     "a node's number and 32 hexadecimal digits", error) ||
         !open_lines(folders, folders->peer_starts_path, parse_peer_start,
@@ -261,7 +275,9 @@ live_folders_open(const char *directory, NodeId self, unsigned node_count,
         !live_membership_check(directory, self, node_count, founders,
                                folders->largest, error) ||
         !add_checksums(folders, error) ||
-        !count_start(folders, starts, error)) {
+        !count_start(folders, starts, error) ||
+        (!known && !live_membership_store(directory, self, node_count, founders,
+                                          error))) {
         g_clear_pointer(&folders, live_folders_free);
     }
     return folders;

@@ -53,7 +53,7 @@ typedef enum LiveFolderVerdict {
     LIVE_FOLDER_NOT_STORED, /* news of a peer could not be written down */
 } LiveFolderVerdict;
 
-/* Reads the files of @directory, makes IDENTITY if it is missing, and adds this
+/* Reads the files of @directory, makes IDENTITY in a new folder, and adds this
  * start to STARTS. The caller frees the result. On an error, returns NULL and
  * sets @error: G_OPTION_ERROR if the folder belongs to another node or to a
  * cluster of another size (live_membership.h). */

@@ -76,8 +76,7 @@ live_lines_load(const char *path, bool editable, GError **error)
     lines = live_lines_unseal(text, size, editable);
     if (lines == NULL) {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "%s was damaged or cut while the node was stopped; see "
-                    "LOST DATA in seedbed-node(1)",
+                    "%s was damaged or cut; see LOST DATA in seedbed-node(1)",
                     path);
     }
     return lines;

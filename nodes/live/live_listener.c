@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Listens for peers and clients. A peer's first bytes are its hello: they say
- * which node connects, and whether for datagrams or a stream. */
+/* Listens for peers and clients, and passes their connections on. */
 #include <arpa/inet.h>
 #include <errno.h>
 #include <string.h>
@@ -12,23 +11,10 @@
 #include "nodes/live/live_network_private.h"
 
 #define BACKLOG 511
-/* Limits for connections that have not sent a hello: their number and their
- * time. */
-#define GREETINGS_MAX 256u
-#define GREETING_MS   5000u
 
 static bool listen_on(LiveNetwork *net, const LiveAddress *address,
                       bool for_clients, GError **error);
 static void on_connection(uv_stream_t *stream, int status);
-static size_t greeting_received(LiveConnection *conn, const uint8_t *data,
-                                size_t size);
-static void greeting_ended(LiveConnection *conn, LiveConnectionEnd end,
-                           const char *why);
-
-static const LiveConnectionOps greeting_ops = {
-    .received = greeting_received,
-    .ended = greeting_ended,
-};
 
 bool
 live_network_listen(LiveNetwork *net, GError **error)
@@ -103,6 +89,25 @@ log_listening(const LiveListener *listener, const LiveAddress *address)
     }
 }
 
+/* Returns why listening failed with @status. */
+static const char *
+explain(const LiveAddress *address, int status)
+{
+    const struct sockaddr_un *un = (const void *)&address->socket;
+    struct stat file;
+
+    if (address->socket.ss_family != AF_UNIX) {
+        return uv_strerror(status);
+    }
+    if (status == UV_EADDRINUSE && lstat(un->sun_path, &file) == 0 &&
+        !S_ISSOCK(file.st_mode)) {
+        return "the path exists and is not a socket";
+    }
+    /* libuv reports a missing folder as EACCES. */
+    return status == UV_EACCES ? "permission denied, or no such folder"
+                               : uv_strerror(status);
+}
+
 static bool
 listen_on(LiveNetwork *net, const LiveAddress *address, bool for_clients,
           GError **error)
@@ -124,13 +129,9 @@ listen_on(LiveNetwork *net, const LiveAddress *address, bool for_clients,
         status = uv_listen(&listener->uv.stream, BACKLOG, on_connection);
     }
     if (status != 0) {
-        /* libuv reports a missing folder as EACCES. */
-        bool folder =
-            status == UV_EACCES && address->socket.ss_family == AF_UNIX;
-
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
-                    "cannot listen on %s: %s%s", address->text,
-                    uv_strerror(status), folder ? ", or no such folder" : "");
+                    "cannot listen on %s: %s", address->text,
+                    explain(address, status));
         return false;
     }
     log_listening(listener, address);
@@ -147,37 +148,11 @@ live_listeners_start(LiveNetwork *net)
     }
 }
 
-/* ---- greeting ---- */
-
-/* Closes the connection that has waited longest for its hello, so that silent
- * connections don't keep peers away. @fresh stays. */
-static void
-drop_mute(LiveNetwork *net, const LiveConnection *fresh)
-{
-    LiveConnection *oldest = NULL;
-
-    for (guint i = 0; i < net->conns.all->len; i++) {
-        LiveConnection *conn = net->conns.all->pdata[i];
-
-        if (conn->ops == &greeting_ops && conn != fresh &&
-            (oldest == NULL || conn->deadline < oldest->deadline)) {
-            oldest = conn;
-        }
-    }
-    g_assert(oldest != NULL);
-    live_log_seldom("closed a connection to the port for peers: %u others have "
-                    "not sent a hello either",
-                    GREETINGS_MAX);
-    net->greeting_count--;
-    live_connection_kill(oldest);
-}
-
 static void
 on_connection(uv_stream_t *stream, int status)
 {
     LiveListener *listener = stream->data;
     LiveNetwork *net = listener->net;
-    LiveConnection *conn;
 
     if (status != 0) {
         live_log_seldom("cannot accept a connection: %s", uv_strerror(status));
@@ -191,69 +166,5 @@ on_connection(uv_stream_t *stream, int status)
         live_streams_accept_client(net, stream);
         return;
     }
-    conn = live_connection_accept(&net->conns, stream, &greeting_ops, net,
-                                  LIVE_HELLO_SIZE);
-    if (conn == NULL) {
-        return;
-    }
-    if (net->greeting_count >= GREETINGS_MAX) {
-        drop_mute(net, conn);
-    }
-    net->greeting_count++;
-    conn->deadline = uv_now(net->loop) + GREETING_MS;
-}
-
-static size_t
-greeting_received(LiveConnection *conn, const uint8_t *data, size_t size)
-{
-    LiveNetwork *net = conn->owner;
-    const LiveConfig *config = net->config;
-    LiveHello hello;
-    const char *why;
-
-    switch (live_hello_parse(data, size, &hello, &why)) {
-    case LIVE_PARSE_MORE:
-        return 0;
-    case LIVE_PARSE_BAD:
-        greeting_ended(conn, LIVE_CONNECTION_BROKEN, why);
-        return 0;
-    case LIVE_PARSE_GOOD:
-        break;
-    }
-    if (hello.node_count != config->node_count || hello.to != config->self) {
-        live_log_seldom(
-            "closed a connection: node %u of %u expected node %u here; "
-            "compare the peer lines of both configuration files",
-            hello.from, hello.node_count, hello.to);
-        greeting_ended(conn, LIVE_CONNECTION_EOF, NULL);
-        return 0;
-    }
-    if (hello.founders != config->founders) {
-        live_log_seldom("closed a connection: node %u has config.founders = "
-                        "%u, not %u",
-                        hello.from, hello.founders, config->founders);
-        greeting_ended(conn, LIVE_CONNECTION_EOF, NULL);
-        return 0;
-    }
-    net->greeting_count--;
-    conn->deadline = 0;
-    conn->peer = hello.from;
-    if (hello.kind == LIVE_HELLO_DATAGRAMS) {
-        live_datagrams_accept(net, conn, &hello);
-    } else {
-        live_streams_accept(net, conn, &hello);
-    }
-    return LIVE_HELLO_SIZE;
-}
-
-static void
-greeting_ended(LiveConnection *conn, LiveConnectionEnd end, const char *why)
-{
-    LiveNetwork *net = conn->owner;
-
-    if (end == LIVE_CONNECTION_BROKEN) {
-        live_log_seldom("closed a connection to the port for peers: %s", why);
-    }
-    net->greeting_count--;
-    live_connection_kill(conn);
+    live_greeting_accept(net, stream);
 }

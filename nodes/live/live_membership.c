@@ -30,7 +30,6 @@ live_membership_check(const char *directory, NodeId self, unsigned node_count,
 {
     g_autofree char *path = g_build_filename(directory, "CLUSTER", NULL);
     g_autofree char *text = live_lines_load(path, false, error);
-    g_autoptr(GString) fresh = g_string_new(NULL);
     uint64_t known_self = self, known_count = MAX(node_count, largest);
 
     if (text == NULL) {
@@ -60,9 +59,27 @@ live_membership_check(const char *directory, NodeId self, unsigned node_count,
                     founders, directory, (unsigned)find(text, "founders"));
         return false;
     }
+    return true;
+}
+
+bool
+live_membership_known(const char *directory)
+{
+    g_autofree char *path = g_build_filename(directory, "CLUSTER", NULL);
+
+    return g_file_test(path, G_FILE_TEST_EXISTS);
+}
+
+bool
+live_membership_store(const char *directory, NodeId self, unsigned node_count,
+                      unsigned founders, GError **error)
+{
+    g_autofree char *path = g_build_filename(directory, "CLUSTER", NULL);
+    g_autoptr(GString) fresh = g_string_new(NULL);
+
     g_string_printf(fresh, "self %u\nnodes %u\n", self, node_count);
     if (founders != 0) {
         g_string_append_printf(fresh, "founders %u\n", founders);
     }
-    return text[0] != '\0' || live_lines_store(path, false, fresh, error);
+    return live_lines_store(path, false, fresh, error);
 }

@@ -20,12 +20,18 @@
 
 #include "nodes/node.h"
 
-/* Checks the file of @directory, or makes it. @largest is the largest number of
- * a peer that the other files name; 0: none. Returns false and sets @error if
- * the folder belongs to another node or to a cluster of another size
- * (G_OPTION_ERROR), or if the file is damaged or cannot be written. */
+/* Checks the file of @directory, if it exists. @largest is the largest number
+ * of a peer that the other files name; 0: none. Returns false and sets @error
+ * if the folder belongs to another node or to a cluster of another size
+ * (G_OPTION_ERROR), or if the file is damaged. */
 bool live_membership_check(const char *directory, NodeId self,
                            unsigned node_count, unsigned founders,
                            NodeId largest, GError **error);
+/* Returns true if @directory has the file. */
+bool live_membership_known(const char *directory);
+/* Makes the file. On an error, returns false and sets @error. */
+bool live_membership_store(const char *directory, NodeId self,
+                           unsigned node_count, unsigned founders,
+                           GError **error);
 
 #endif

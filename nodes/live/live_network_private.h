@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared by live_network.c, live_listener.c, live_datagrams.c and
- * live_streams.c. No other file includes it. */
+/* Shared by live_network.c, live_listener.c, live_greeting.c, live_datagrams.c
+ * and live_streams.c. No other file includes it. */
 #ifndef SEEDBED_LIVE_NETWORK_PRIVATE_H
 #define SEEDBED_LIVE_NETWORK_PRIVATE_H
 
@@ -57,6 +57,8 @@ struct LiveNetwork {
     LiveConnection **clients; /* [NODE_ID_MAX + 1] */
 };
 
+/* Accepts a connection of a peer and waits for its hello. */
+void live_greeting_accept(LiveNetwork *net, uv_stream_t *listener);
 /* Takes over a connection whose hello has arrived. Called within received() of
  * the connection. */
 void live_datagrams_accept(LiveNetwork *net, LiveConnection *conn,

@@ -6,6 +6,7 @@
 
 #include "nodes/host/programs.h"
 #include "nodes/live/live_log.h"
+#include "nodes/live/live_membership.h"
 
 struct LiveReload {
     const NodeProgram *program;
@@ -46,8 +47,8 @@ live_reload_begin(LiveReload *reload, Input *input)
     return true;
 }
 
-/* Returns NULL if the file cannot be read or has a mistake, or if the program
- * refuses its settings. */
+/* Returns NULL if the file cannot be read or has a mistake, if it does not fit
+ * the data folder, or if the program refuses its settings. */
 static LiveConfig *
 read_again(const LiveReload *reload, GError **error)
 {
@@ -58,6 +59,11 @@ read_again(const LiveReload *reload, GError **error)
     void *node;
 
     if (fresh == NULL) {
+        return NULL;
+    }
+    if (!live_membership_check(fresh->data, fresh->self, fresh->node_count,
+                               fresh->founders, 0, error)) {
+        live_config_free(fresh);
         return NULL;
     }
     setup = (NodeSetup){.self = now->self,

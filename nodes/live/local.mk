@@ -14,6 +14,7 @@ liblive_a_SOURCES += %D%/live_disk_private.h
 liblive_a_SOURCES += %D%/live_disk_sync.c
 liblive_a_SOURCES += %D%/live_folders.c %D%/live_folders.h
 liblive_a_SOURCES += %D%/live_frame.c %D%/live_frame.h
+liblive_a_SOURCES += %D%/live_greeting.c
 liblive_a_SOURCES += %D%/live_leader.c %D%/live_leader.h
 liblive_a_SOURCES += %D%/live_lines.c %D%/live_lines.h
 liblive_a_SOURCES += %D%/live_listener.c

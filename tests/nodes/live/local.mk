@@ -11,11 +11,13 @@ UNIT_TESTS += %D%/test_live_frame
 UNIT_TESTS += %D%/test_live_kill
 UNIT_TESTS += %D%/test_live_log
 UNIT_TESTS += %D%/test_live_network
+UNIT_TESTS += %D%/test_live_silence
 UNIT_TESTS += %D%/test_live_wait
 SHELL_TESTS += %D%/test_kv_refusals.sh
 SHELL_TESTS += %D%/test_live_damage.sh
 SHELL_TESTS += %D%/test_live_membership.sh
 SHELL_TESTS += %D%/test_live_reload.sh
+SHELL_TESTS += %D%/test_live_removed.sh
 SHELL_TESTS += %D%/test_live_replace.sh
 
 %C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync

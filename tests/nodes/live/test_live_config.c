@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#define ODD_SPACE                                                              \
+    "f:1: found a no-break or other special space, expected a plain space"
 #define GOOD                                                                   \
     "self = 2\nprogram = echo\ndata = /d\n"                                    \
     "peer.1 = tcp:127.0.0.1:7001\npeer.2 = unix:/p\n"
@@ -17,6 +19,17 @@ static const struct {
     const char *text;
     const char *want; /* of the error */
 } mistakes[] = {
+    {"quotes", "data = \"my data\"",
+     "f:1: data: found \"my data\", expected a path without quotes, ~ or "
+     "variables"},
+    {"home", "data = ~/d",
+     "f:1: data: found ~/d, expected a path without quotes, ~ or variables"},
+    {"space after a key", "config.heartbeat\u00a0= 1 s", ODD_SPACE},
+    {"space before a value", "data =\u202f/d", ODD_SPACE},
+    {"space alone", "\u3000", ODD_SPACE},
+    {"founders", "config.founders = 5\n" GOOD,
+     "f:1: config.founders: found 5, expected at most 2, the number of peer "
+     "lines"},
     {"empty", "", "f:1: self: missing, expected 'self = ...'"},
     {"no program", "self = 1\npeer.1 = unix:/p",
      "f:2: program: missing, expected 'program = ...'"},

@@ -50,12 +50,32 @@ for file in "$snapshot" raft-vote; do
     refused "$file" "$file was cut"
 done
 
+# A start without one of these is refused, and does no harm.
+for file in DURABLE IDENTITY STARTS; do
+    cp -r whole data
+    mv "data/$file" .
+    expect 255 timeout 60 "$build/seedbed-node" --config node.conf
+    grep -q "$file was removed" stderr || fail "$file: $(cat stderr)"
+    mv "$file" data
+    cmp whole/IDENTITY data/IDENTITY
+    cmp whole/STARTS data/STARTS
+    rm -r whole
+    mv data whole
+done
+cp -r whole data
+rm data/raft-log-* data/DURABLE
+refused log 'DURABLE was removed'
+
 # The list covers only the end of a file. The program notices the rest.
 cp -r whole data
 printf y | dd of="data/$snapshot" bs=1 seek=50000 conv=notrunc \
     2>/dev/null
 refused snapshot 'halt: raft: .*snapshot'
+
+# The manual says how to start without the list.
 mv whole data
+rm data/DURABLE
+sed -i 's/ .*//' data/INCARNATION
 "$build/seedbed-node" --config node.conf 2>>log &
 node=$!
 expect 0 "$build/seedbed-kv" --connect unix:client --timeout 60000 get 8

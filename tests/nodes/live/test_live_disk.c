@@ -458,9 +458,9 @@ START_TEST(test_lost_files)
         const char *text; /* NULL: none */
         const char *error;
     } rows[] = {
-        {NULL, "log was removed while the node was stopped"},
-        {"durabl", "log was cut while the node was stopped"},
-        {"durab\0\0", "log was changed while the node was stopped"},
+        {NULL, "log was removed; see LOST DATA"},
+        {"durabl", "log was cut; see LOST DATA"},
+        {"durab\0\0", "log was changed; see LOST DATA"},
         {"durable, and more", NULL},
     };
 
@@ -579,10 +579,12 @@ START_TEST(test_claims_are_cheap)
 }
 END_TEST
 
-/* Without its list of files a node starts, but the log says what that means. */
+/* A folder of an earlier version has no list of files. The node starts, but the
+ * log says what that means. */
 START_TEST(test_missing_claims)
 {
     g_autofree char *claims = path_of("DURABLE");
+    g_autofree char *count = path_of("INCARNATION");
     g_autofree char *log = path_of("log");
     int before = dup(STDERR_FILENO);
 
@@ -593,6 +595,7 @@ START_TEST(test_missing_claims)
 
         if (missing) {
             ck_assert_int_eq(g_unlink(claims), 0);
+            ck_assert(g_file_set_contents(count, "2\n", -1, NULL));
         }
         ck_assert_int_eq(dup2(fd, STDERR_FILENO), STDERR_FILENO);
         live_disk_close(open_disk(_i));

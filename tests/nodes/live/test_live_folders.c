@@ -136,6 +136,7 @@ START_TEST(test_a_lost_folder_is_noticed_on_both_sides)
     ck_assert_int_eq(tell(two, 2, one, 1), LIVE_FOLDER_GOOD);
     live_folders_free(one);
 
+    forget("1/CLUSTER");
     forget("1/IDENTITY");
     forget("1/PEERS");
     one = open_node(1, NULL);
@@ -221,6 +222,8 @@ START_TEST(test_folders_without_starts)
     live_folders_free(two);
     forget("1/STARTS");
     forget("2/STARTS");
+    forget("1/CLUSTER");
+    forget("2/CLUSTER");
     one = open_node(1, NULL);
     two = open_node(2, NULL);
     ck_assert_int_eq(meet(one, 1, two, 2), LIVE_FOLDER_GOOD);

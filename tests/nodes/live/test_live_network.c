@@ -537,7 +537,7 @@ START_TEST(test_an_ordinary_file_stays)
     ck_assert(g_file_set_contents(path, "my thesis", -1, NULL));
     third = live_network_new(&loop, hosts[2].config, deliver, &hosts[2]);
     ck_assert(!live_network_listen(third, &error));
-    ck_assert_ptr_nonnull(strstr(error->message, "already in use"));
+    ck_assert_ptr_nonnull(strstr(error->message, "is not a socket"));
     g_error_free(error);
     ck_assert(g_file_get_contents(path, &text, NULL, NULL));
     ck_assert_str_eq(text, "my thesis");

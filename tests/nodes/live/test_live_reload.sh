@@ -43,6 +43,11 @@ done
 reload 'read node.conf again: no setting changed'
 sed -i 's/50 ms/45 ms/' node.conf
 reload 'read node.conf again: 1 setting changed'
+# A restart would refuse these.
+echo 'config.founders = 1' >>node.conf
+reload 'kept all settings: found config.founders = 1, .* it can never change'
+sed -i '$s/.*/peer.2 = unix:peer2/' node.conf
+reload 'kept all settings: found node 1 of 2, .*'
 config <<CONFIG
 data = other
 listen.clients = unix:client

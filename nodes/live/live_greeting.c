@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Waits for the hello of a peer, the first bytes on its connection. They say
+ * which node connects, and whether for datagrams or a stream. */
+#include "nodes/live/live_log.h"
+#include "nodes/live/live_network_private.h"
+
+/* Limits for connections that have not sent a hello: their number and their
+ * time. */
+#define GREETINGS_MAX 256u
+#define GREETING_MS   5000u
+
+static size_t greeting_received(LiveConnection *conn, const uint8_t *data,
+                                size_t size);
+static void greeting_ended(LiveConnection *conn, LiveConnectionEnd end,
+                           const char *why);
+
+static const LiveConnectionOps greeting_ops = {
+    .received = greeting_received,
+    .ended = greeting_ended,
+};
+
+/* Closes the connection that has waited longest for its hello, so that silent
+ * connections don't keep peers away. @fresh stays. */
+static void
+drop_mute(LiveNetwork *net, const LiveConnection *fresh)
+{
+    LiveConnection *oldest = NULL;
+
+    for (guint i = 0; i < net->conns.all->len; i++) {
+        LiveConnection *conn = net->conns.all->pdata[i];
+
+        if (conn->ops == &greeting_ops && conn != fresh &&
+            (oldest == NULL || conn->deadline < oldest->deadline)) {
+            oldest = conn;
+        }
+    }
+    g_assert(oldest != NULL);
+    live_log_seldom("closed a connection to the port for peers: %u others have "
+                    "not sent a hello either",
+                    GREETINGS_MAX);
+    net->greeting_count--;
+    live_connection_kill(oldest);
+}
+
+void
+live_greeting_accept(LiveNetwork *net, uv_stream_t *listener)
+{
+    LiveConnection *conn = live_connection_accept(
+        &net->conns, listener, &greeting_ops, net, LIVE_HELLO_SIZE);
+
+    if (conn == NULL) {
+        return;
+    }
+    if (net->greeting_count >= GREETINGS_MAX) {
+        drop_mute(net, conn);
+    }
+    net->greeting_count++;
+    conn->deadline = uv_now(net->loop) + GREETING_MS;
+}
+
+static size_t
+greeting_received(LiveConnection *conn, const uint8_t *data, size_t size)
+{
+    LiveNetwork *net = conn->owner;
+    const LiveConfig *config = net->config;
+    LiveHello hello;
+    const char *why;
+
+    switch (live_hello_parse(data, size, &hello, &why)) {
+    case LIVE_PARSE_MORE:
+        return 0;
+    case LIVE_PARSE_BAD:
+        greeting_ended(conn, LIVE_CONNECTION_BROKEN, why);
+        return 0;
+    case LIVE_PARSE_GOOD:
+        break;
+    }
+    if (hello.node_count != config->node_count || hello.to != config->self) {
+        live_log_seldom(
+            "closed a connection: node %u of %u expected node %u here; "
+            "compare the peer lines of both configuration files",
+            hello.from, hello.node_count, hello.to);
+        greeting_ended(conn, LIVE_CONNECTION_EOF, NULL);
+        return 0;
+    }
+    if (hello.founders != config->founders) {
+        live_log_seldom("closed a connection: node %u has config.founders = "
+                        "%u, not %u",
+                        hello.from, hello.founders, config->founders);
+        greeting_ended(conn, LIVE_CONNECTION_EOF, NULL);
+        return 0;
+    }
+    net->greeting_count--;
+    conn->deadline = 0;
+    conn->peer = hello.from;
+    if (hello.kind == LIVE_HELLO_DATAGRAMS) {
+        live_datagrams_accept(net, conn, &hello);
+    } else {
+        live_streams_accept(net, conn, &hello);
+    }
+    return LIVE_HELLO_SIZE;
+}
+
+static void
+greeting_ended(LiveConnection *conn, LiveConnectionEnd end, const char *why)
+{
+    LiveNetwork *net = conn->owner;
+
+    if (end == LIVE_CONNECTION_BROKEN) {
+        live_log_seldom("closed a connection to the port for peers: %s", why);
+    }
+    net->greeting_count--;
+    live_connection_kill(conn);
+}
