@@ -54,6 +54,7 @@ struct KvClient {
     uint64_t session; /* its id, or 0 */
     bool greeting;    /* the node has not answered on this connection yet */
     bool busy;        /* this was the last answer to this question */
+    bool met_old;     /* a node was too old for this question */
     int64_t deadline_ms;
     int64_t until_ms;
     unsigned refusals; /* in a row, for this question */
@@ -70,6 +71,8 @@ static const char strange[] = "the node gave an answer to something else";
 static const char deposed[] =
     "the node stopped leading before the request was done";
 static const char silent[] = "no leader answered in time";
+static const char too_old[] =
+    "no leader answered in time, and some nodes are too old for this";
 static const char busy[] =
     "the node was busy all the time; its config.pending_max_bytes may be too "
     "small for this request";
@@ -100,17 +103,47 @@ kv_outcome_text(KvOutcome outcome)
     return texts[outcome];
 }
 
+static void
+wait_for_node(const KvClient *client)
+{
+    struct pollfd entry = {.fd = -1};
+    int wait_ms;
+
+    entry.fd = kv_client_descriptor(client, &entry.events, &wait_ms);
+    poll(&entry, 1, wait_ms);
+}
+
 void
 kv_client_ask(KvClient *client, const KvQuestion *question, KvAnswer *answer)
 {
     kv_client_begin(client, question);
     while (kv_client_continue(client, answer) == KV_WAITING) {
-        struct pollfd entry = {.fd = -1};
-        int wait_ms;
-
-        entry.fd = kv_client_descriptor(client, &entry.events, &wait_ms);
-        poll(&entry, 1, wait_ms);
+        wait_for_node(client);
     }
+}
+
+unsigned
+kv_client_find_old(KvClient *client)
+{
+    const ServiceAdminister list = {.verb = SERVICE_LIST};
+    const KvQuestion question = {.operation = KV_ADMINISTER,
+                                 .administer = &list};
+    KvAnswer answer;
+
+    disconnect(client);
+    for (unsigned i = 0; i < client->address_count; i++) {
+        client->current = i;
+        kv_client_begin(client, &question);
+        while (client->refusals == 0 &&
+               kv_client_continue(client, &answer) == KV_WAITING) {
+            wait_for_node(client);
+        }
+        kv_client_abandon(client);
+        if (client->met_old) {
+            return i + 1;
+        }
+    }
+    return 0;
 }
 
 static void
@@ -200,6 +233,7 @@ kv_client_begin(KvClient *client, const KvQuestion *question)
     client->why = NULL;
     client->deadline_ms = now_ms() + client->timeout_ms;
     client->refusals = 0;
+    client->met_old = false;
     client->busy = false;
     g_clear_pointer(&client->value, g_bytes_unref);
     prepare(client);
@@ -244,7 +278,7 @@ time_out(KvClient *client)
         client->why = "no answer in time";
         return KV_UNKNOWN;
     }
-    client->why = client->busy ? busy : silent;
+    client->why = client->busy ? busy : client->met_old ? too_old : silent;
     return KV_UNAVAILABLE;
 }
 
@@ -546,14 +580,19 @@ take_reply(KvClient *client, const uint8_t *data, size_t size, KvAnswer *answer)
     Seedbed__Kv__Reply *reply = seedbed__kv__reply__unpack(NULL, size, data);
     KvOutcome outcome;
 
-    if (reply == NULL || reply->id != client->id) {
-        if (reply != NULL) {
-            seedbed__kv__reply__free_unpacked(reply, NULL);
-        }
+    if (reply == NULL) {
         return lost(client, strange);
     }
-    if (client->greeting &&
-        (!client->in_session || reply->status == SEEDBED__KV__STATUS__OK)) {
+    if (client->question.operation == KV_ADMINISTER && reply->id == 0 &&
+        reply->status == SEEDBED__KV__STATUS__INVALID) {
+        /* A node of the first release finds no id in such a question. */
+        client->met_old = true;
+        next_node(client, 0);
+        outcome = KV_WAITING;
+    } else if (reply->id != client->id) {
+        outcome = lost(client, strange);
+    } else if (client->greeting && (!client->in_session ||
+                                    reply->status == SEEDBED__KV__STATUS__OK)) {
         client->session = client->in_session ? reply->index : client->session;
         say(client, false);
         outcome = KV_WAITING;

@@ -78,6 +78,10 @@ void kv_client_use_session(KvClient *client);
 void kv_client_ask(KvClient *client, const KvQuestion *question,
                    KvAnswer *answer);
 
+/* Asks each node once. Returns the number of the first one that is too old to
+ * know changes of members, or 0 if none of those that answer is. */
+unsigned kv_client_find_old(KvClient *client);
+
 /* Begins a question without waiting. A client can have only one at a time. */
 void kv_client_begin(KvClient *client, const KvQuestion *question);
 /* Returns a descriptor to poll (-1: none, only wait), the events for poll(2),
