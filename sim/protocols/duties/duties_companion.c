@@ -6,6 +6,7 @@
 #include "nodes/counter/raft_counter.h"
 #include "sim/protocols/duties/duty_configurations.h"
 #include "sim/protocols/duties/duty_disk.h"
+#include "sim/protocols/duties/duty_files.h"
 #include "sim/protocols/duties/duty_follower.h"
 #include "sim/protocols/duties/duty_kv.h"
 #include "sim/protocols/duties/duty_requests.h"
@@ -25,6 +26,7 @@ typedef struct Node {
     DutyReads reads;
     DutyRequests requests;
     DutyDisk disk;
+    GArray *files;
     SimTime stops_by;
 } Node;
 
@@ -45,6 +47,7 @@ node_free(Node *node)
     duty_leader_clear(&node->leader);
     duty_reads_clear(&node->reads);
     duty_requests_clear(&node->requests);
+    g_array_unref(node->files);
     g_free(node);
 }
 
@@ -62,6 +65,7 @@ node_new(Duties *duties, NodeId id, const Record *start)
             duty_step_init(&node->step, duties->checks, id, services[i],
                            start->config);
             duty_reads_init(&node->reads);
+            node->files = DUTY_ARRAY(FileInfo);
             return node;
         }
     }
@@ -115,6 +119,7 @@ judge(Duties *duties, Node *node)
     if (step->input->kind == INPUT_SYNCED && step->input->synced.error != 0) {
         return; /* it has to halt: the check failed-sync */
     }
+    duty_files_judge(node->files, step);
     if (step->after.active) {
         duty_configurations_judge(duties->configurations, step);
         duty_votes_judge(&node->votes, step);

@@ -210,6 +210,7 @@ on_effect(DutyStep *step, const Effect *effect)
         (void)raft_snapshot_parse_name(effect->disk.to, &step->after.snapshot);
         break;
     case EFFECT_HALT:
+        DEMAND(step, !step->halts, "duty-stop", "halted twice in one step");
         step->halts = true;
         break;
     default:

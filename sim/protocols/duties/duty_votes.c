@@ -112,6 +112,21 @@ is_handed_over(const DutyStep *step)
     return false;
 }
 
+/* Each timeout is drawn anew. Four equal ones of a thousand are no chance. */
+static void
+judge_timeout(DutyVotes *votes, const DutyStep *step)
+{
+    const QuantityRange *range = &step->settings.raft.election_timeout;
+    SimTime timeout = step->before.wakes - votes->waits_since;
+
+    votes->repeats = timeout == votes->timeout ? votes->repeats + 1 : 0;
+    votes->timeout = timeout;
+    DEMAND(step,
+           votes->repeats < 3 || range->high - range->low < 1000 ||
+               step->now != step->before.wakes || timeout <= range->low,
+           "duty-candidacy", "draws no new election timeout");
+}
+
 static void
 begin_candidacy(DutyVotes *votes, const DutyStep *step, bool handed)
 {
@@ -128,6 +143,9 @@ begin_candidacy(DutyVotes *votes, const DutyStep *step, bool handed)
            "duty-candidacy", "became a candidate without a reason");
     DEMAND(step, early == (waited && settings->pre_vote), "duty-candidacy",
            "began an election %s a pre-vote", early ? "with" : "without");
+    if (waited) {
+        judge_timeout(votes, step);
+    }
     memset(votes->granted, 0, sizeof(votes->granted));
     votes->granted[step->self] = 1;
     votes->asked = DUTY_ONE(step->self);

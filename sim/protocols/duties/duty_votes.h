@@ -12,6 +12,8 @@ typedef struct DutyVotes {
     SimTime leader_heard; /* or the node started */
     DutySet owed, yes;    /* candidates that wait for an answer; for a vote */
     bool excused;         /* a snapshot replaced the log while they waited */
+    SimTime timeout;      /* before its last candidacy */
+    unsigned repeats;     /* how often in a row that was the same */
     /* Of its own candidacy. */
     uint64_t members; /* the index of the configuration at its beginning */
     bool handed;      /* a leader has handed over */

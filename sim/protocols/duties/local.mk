@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/duties.def
 libsim_a_SOURCES += %D%/duties_companion.c %D%/duties_companion.h
 libsim_a_SOURCES += %D%/duty_configurations.c %D%/duty_configurations.h
 libsim_a_SOURCES += %D%/duty_disk.c %D%/duty_disk.h
+libsim_a_SOURCES += %D%/duty_files.c %D%/duty_files.h
 libsim_a_SOURCES += %D%/duty_flow.c %D%/duty_flow.h
 libsim_a_SOURCES += %D%/duty_follower.c %D%/duty_follower.h
 libsim_a_SOURCES += %D%/duty_ideal.c %D%/duty_ideal.h
