@@ -30,6 +30,10 @@
  * with a blank between them. If the program refuses the new settings, both
  * values are 0, and the payload is the reason.
  *
+ * PROBE_CLUSTER names the cluster to which the node's data belong. Its value is
+ * a random number, not 0. State it when it can no longer change, and again
+ * after each restart.
+ *
  * PROBE_SESSION_ANSWER says how a replica answered an entry that has a request
  * of a client's session. Its values are the index of the entry, the session and
  * the serial number; then the index at which the request took effect and a hash

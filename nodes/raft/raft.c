@@ -151,6 +151,8 @@ raft_commit(Raft *raft, uint64_t index, Effects *fx)
         if (entry->kind == RAFT_COMMAND || entry->kind == RAFT_SERVICE) {
             raft->machine->apply(raft->machine_self, raft->applied_index, entry,
                                  fx);
+        } else if (entry->kind == RAFT_CONFIGURATION) {
+            raft_members_commit(raft, raft->applied_index, fx);
         }
         if (raft->applied_index % STATE_EVERY == 0) {
             tell_state(raft, fx);

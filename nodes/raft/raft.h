@@ -171,6 +171,7 @@ typedef struct RaftPeer {
     unsigned gap_refusals;
     uint64_t empty_sequence;    /* of the last heartbeat */
     uint64_t answered_sequence; /* the last AppendRequest that it answered */
+    bool upgraded;              /* it can read the identity of a cluster */
     SimTime heard_at, sent_at;
     /* This node's stream to the peer, for messages that do not fit into a
      * datagram. */
@@ -234,6 +235,7 @@ typedef struct Raft {
                                 * last applied entry, and all later ones */
     const RaftConfiguration *configuration; /* in force: the last of them */
     bool votes;                             /* in it, this node's vote counts */
+    uint64_t cluster; /* its identity, when that is committed */
     NodeId self;
     uint64_t incarnation; /* counts the starts of this node */
     unsigned node_count;

@@ -12,8 +12,8 @@
 #include "nodes/raft/raft_transfer.h"
 
 static const RaftConfiguration *at(const Raft *raft, guint number);
-static RaftConfiguration *make(uint64_t index, const RaftMember *members,
-                               unsigned count);
+static RaftConfiguration *make(uint64_t index, uint64_t cluster,
+                               const RaftMember *members, unsigned count);
 static RaftConfiguration *unpack(const Raft *raft, uint64_t index, Slice words);
 static void in_force(Raft *raft, Effects *fx);
 static const char *change(const Raft *raft, const RaftChange *change,
@@ -36,7 +36,7 @@ raft_members_init(Raft *raft, unsigned founders)
         members[i] = (RaftMember){i + 1, RAFT_VOTES};
     }
     raft->configurations = g_ptr_array_new_with_free_func(g_free);
-    g_ptr_array_add(raft->configurations, make(0, members, founders));
+    g_ptr_array_add(raft->configurations, make(0, 0, members, founders));
     raft->configuration = at(raft, 0);
     raft->votes = raft->self <= founders;
 }
@@ -71,7 +71,8 @@ raft_members_change(Raft *raft, const RaftChange *wanted, Effects *fx)
         raft->stopping || raft->transfer_to != 0) {
         return "this node is not the leader";
     }
-    g_assert(raft_members_may_change(raft));
+    g_assert(raft_members_may_change(raft) &&
+             raft->configuration->cluster != 0);
     refused = change(raft, wanted, members, &count);
     if (refused == NULL) {
         propose(raft, members, count, fx);
@@ -85,15 +86,15 @@ raft_members_flush(Raft *raft, Effects *fx)
     const RaftConfiguration *now = raft->configuration;
     RaftMember members[RAFT_MEMBERS_MAX];
 
-    if ((raft->votes && !now->changes) || raft->transfer_to != 0 ||
-        !raft_members_may_change(raft)) {
+    if ((raft->votes && !now->changes && now->cluster != 0) ||
+        raft->transfer_to != 0 || !raft_members_may_change(raft)) {
         return;
     }
     if (!raft->votes) {
         if (raft_transfer_begin(raft, 0) != NULL) {
             raft_election_follow(raft, raft->term, 0, fx);
         }
-    } else if (caught_up(raft)) {
+    } else if (raft_members_outdated(raft) == 0 && caught_up(raft)) {
         memcpy(members, now->members, now->count * sizeof(RaftMember));
         propose(raft, members, next_step(members, now->count), fx);
     }
@@ -152,7 +153,33 @@ raft_members_restore(Raft *raft, uint64_t index, Slice words, Effects *fx)
     g_ptr_array_remove_range(raft->configurations, 0, old);
     g_ptr_array_insert(raft->configurations, 0, configuration);
     in_force(raft, fx);
+    raft_members_commit(raft, index, fx);
     return true;
+}
+
+void
+raft_members_commit(Raft *raft, uint64_t index, Effects *fx)
+{
+    uint64_t cluster = raft_members_at(raft, index)->cluster;
+
+    if (cluster != raft->cluster) {
+        raft->cluster = cluster;
+        effects_probe(fx, PROBE_CLUSTER, &cluster, 1, slice_of(NULL, 0));
+    }
+}
+
+NodeId
+raft_members_outdated(const Raft *raft)
+{
+    const RaftConfiguration *now = raft->configuration;
+
+    for (unsigned i = 0; now->cluster == 0 && i < now->count; i++) {
+        if (!raft->peers[now->members[i].id].upgraded &&
+            !BUG(RAFT_IDENTITY_EARLY)) {
+            return now->members[i].id;
+        }
+    }
+    return 0;
 }
 
 const RaftConfiguration *
@@ -166,9 +193,19 @@ raft_members_at(const Raft *raft, uint64_t index)
     return at(raft, i);
 }
 
+unsigned
+raft_members_words(const RaftConfiguration *configuration)
+{
+    return configuration->count + (configuration->cluster != 0 ? 2 : 0);
+}
+
 void
 raft_members_pack(const RaftConfiguration *configuration, uint64_t *out)
 {
+    if (configuration->cluster != 0) {
+        *out++ = 0;
+        *out++ = GUINT64_TO_LE(configuration->cluster);
+    }
     for (unsigned i = 0; i < configuration->count; i++) {
         const RaftMember *member = &configuration->members[i];
 
@@ -264,12 +301,14 @@ at(const Raft *raft, guint number)
 }
 
 static RaftConfiguration *
-make(uint64_t index, const RaftMember *members, unsigned count)
+make(uint64_t index, uint64_t cluster, const RaftMember *members,
+     unsigned count)
 {
     RaftConfiguration *made =
         g_malloc0(sizeof(*made) + count * sizeof(RaftMember));
 
     made->index = index;
+    made->cluster = cluster;
     made->count = count;
     for (unsigned i = 0; i < count; i++) {
         made->members[i] = members[i];
@@ -279,21 +318,34 @@ make(uint64_t index, const RaftMember *members, unsigned count)
     return made;
 }
 
+static uint64_t
+word_at(Slice words, size_t number)
+{
+    uint64_t word;
+
+    memcpy(&word, words.data + number * 8, 8);
+    return GUINT64_FROM_LE(word);
+}
+
 /* Returns NULL if @words are no configuration of known nodes. */
 static RaftConfiguration *
 unpack(const Raft *raft, uint64_t index, Slice words)
 {
     RaftMember members[RAFT_MEMBERS_MAX];
-    unsigned count = (unsigned)(words.size / 8), voters = 0;
+    unsigned count, voters = 0;
+    uint64_t cluster = 0;
 
+    if (words.size > 16 && word_at(words, 0) == 0) {
+        cluster = word_at(words, 1);
+        words = slice_sub(words, 16, SIZE_MAX);
+    }
+    count = (unsigned)(words.size / 8);
     if (words.size % 8 != 0 || words.size / 8 > RAFT_MEMBERS_MAX) {
         return NULL;
     }
     for (unsigned i = 0; i < count; i++) {
-        uint64_t word;
+        uint64_t word = word_at(words, i);
 
-        memcpy(&word, words.data + (size_t)i * 8, 8);
-        word = GUINT64_FROM_LE(word);
         members[i].id = (NodeId)word;
         members[i].part = (unsigned)(word >> 32) ^ RAFT_VOTES;
         voters += members[i].part & RAFT_VOTES;
@@ -302,7 +354,7 @@ unpack(const Raft *raft, uint64_t index, Slice words)
             return NULL;
         }
     }
-    return voters > 0 ? make(index, members, count) : NULL;
+    return voters > 0 ? make(index, cluster, members, count) : NULL;
 }
 
 void
@@ -476,9 +528,11 @@ caught_up(Raft *raft)
 static void
 propose(Raft *raft, const RaftMember *members, unsigned count, Effects *fx)
 {
-    g_autofree RaftConfiguration *next = make(0, members, count);
     const RaftConfiguration *before = raft->configuration;
-    Bytes *words = bytes_new(count * sizeof(uint64_t));
+    uint64_t cluster =
+        before->cluster != 0 ? before->cluster : raft_draw(raft, 1, UINT64_MAX);
+    g_autofree RaftConfiguration *next = make(0, cluster, members, count);
+    Bytes *words = bytes_new(raft_members_words(next) * sizeof(uint64_t));
 
     raft_members_pack(next, (uint64_t *)(void *)words->data);
     raft_append(raft, RAFT_CONFIGURATION, slice_bytes(words), fx);

@@ -13,7 +13,13 @@
  *    old majority and the new one must both agree (joint consensus, thesis
  *    section 4.3).
  * 3. Then only the new majority counts.
- * 4. A leader that does not belong to the cluster any more hands over. */
+ * 4. A leader that does not belong to the cluster any more hands over.
+ *
+ * The first configuration in the log gives the cluster its identity, and all
+ * later ones repeat it. Nodes of the first release ignore configurations and
+ * refuse entries of the kind RAFT_SERVICE. So a leader waits with the identity
+ * until all members have said that they are newer, and members do not change
+ * before. */
 #ifndef SEEDBED_RAFT_MEMBERS_H
 #define SEEDBED_RAFT_MEMBERS_H
 
@@ -37,9 +43,10 @@ typedef struct RaftMember {
 } RaftMember;
 
 typedef struct RaftConfiguration {
-    uint64_t index; /* of its entry, or 0 */
-    bool joint;     /* two majorities have to agree */
-    bool changes;   /* further steps follow */
+    uint64_t index;   /* of its entry, or 0 */
+    uint64_t cluster; /* its identity; 0: it has none yet */
+    bool joint;       /* two majorities have to agree */
+    bool changes;     /* further steps follow */
     unsigned count;
     RaftMember members[]; /* by their ids */
 } RaftConfiguration;
@@ -68,7 +75,7 @@ raft_part_votes(int part)
 }
 
 /* Returns false if the leader cannot begin a change yet, because it was just
- * elected or another change is not committed. */
+ * elected or another configuration is not committed. */
 bool raft_members_may_change(const Raft *raft);
 /* Begins a change on the leader, which may. Returns NULL, or one line that says
  * why it is refused. */
@@ -89,8 +96,15 @@ bool raft_members_restore(Raft *raft, uint64_t index, Slice words, Effects *fx);
 /* Returns the configuration that was in force at entry @index, which is applied
  * or newer than the last snapshot. */
 const RaftConfiguration *raft_members_at(const Raft *raft, uint64_t index);
-/* Packs a configuration as little-endian words, one for each member. The words
- * of members that just vote are their ids. @out has room for all. */
+/* The configuration of entry @index is committed. */
+void raft_members_commit(Raft *raft, uint64_t index, Effects *fx);
+/* Returns a member that has not told this leader that it is upgraded, or 0. */
+NodeId raft_members_outdated(const Raft *raft);
+
+/* A packed configuration has little-endian words. If there is an identity, the
+ * first two are 0 and the identity. Then each member has one; the words of
+ * members that just vote are their ids. @out has room for all. */
+unsigned raft_members_words(const RaftConfiguration *configuration);
 void raft_members_pack(const RaftConfiguration *configuration, uint64_t *out);
 
 #endif

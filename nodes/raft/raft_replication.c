@@ -62,6 +62,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->install_index = 0;
     peer->install_read = 0;
     peer->round_end = 0;
+    peer->upgraded = id == raft->self;
     if (peer->inflight == NULL) {
         peer->inflight = g_new(uint64_t, raft->settings.inflight_max);
     }
@@ -494,6 +495,7 @@ acknowledged(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
     RaftPeer *peer = &raft->peers[id];
     uint64_t match = m->append_reply.match_index;
 
+    peer->upgraded = m->append_reply.upgraded;
     if (BUG(RAFT_MATCH_FOLLOWER_LAST)) {
         match = MIN(m->append_reply.last_index, raft->log.last_index);
     }

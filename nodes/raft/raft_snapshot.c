@@ -95,7 +95,7 @@ raft_snapshot_parse(Slice bytes, RaftSnapshotView *view)
     for (unsigned i = 0; i < WORDS; i++) {
         words[i] = GUINT64_FROM_LE(words[i]);
     }
-    if (words[0] != MAGIC || words[1] > RAFT_MEMBERS_MAX) {
+    if (words[0] != MAGIC || words[1] > bytes.size / 8) {
         return false;
     }
     header = (WORDS + words[1]) * 8;
@@ -214,11 +214,11 @@ put_header(Raft *raft, Effects *fx)
 {
     const RaftConfiguration *members =
         raft_members_at(raft, raft->saving->index);
-    size_t size = (WORDS + members->count) * 8;
+    size_t size = (WORDS + raft_members_words(members)) * 8;
     uint64_t *words = effects_alloc(fx, size);
 
     words[0] = MAGIC;
-    words[1] = members->count;
+    words[1] = raft_members_words(members);
     words[2] = raft->saving->index;
     words[3] = raft->saving->term;
     words[4] = raft->machine->digest(raft->machine_self);

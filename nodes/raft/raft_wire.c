@@ -9,7 +9,8 @@
  * - for each entry: [term, kind, checksum of the entry] as little-endian words;
  *   or the data of a snapshot
  * - at last: [kind of message, term, the other scalar fields in the order of
- *   their numbers]; a VoteRequest without `transferred` if that is false */
+ *   their numbers]; a VoteRequest without `transferred` if that is false, an
+ *   AppendReply without `upgraded` */
 #include "nodes/raft/raft_wire.h"
 
 #include "nodes/cold.h"
@@ -41,7 +42,7 @@ static const Layout layouts[] = {
     [RAFT_VOTE_REQUEST] = {5, 0, {1, 2, 3, 4, 5}},
     [RAFT_VOTE_REPLY] = {3, 0, {1, 2, 3}},
     [RAFT_APPEND_REQUEST] = {5, 0, {1, 2, 3, 4, 6}},
-    [RAFT_APPEND_REPLY] = {7, 0, {1, 2, 3, 4, 5, 6, 7}},
+    [RAFT_APPEND_REPLY] = {8, 0, {1, 2, 3, 4, 5, 6, 7, 8}},
     [RAFT_SNAPSHOT_REQUEST] = {7, 8, {1, 2, 3, 4, 6, 7, 8}},
     [RAFT_SNAPSHOT_REPLY] = {4, 0, {1, 2, 3, 4}},
     [RAFT_READ_REQUEST] = {3, 0, {1, 2, 3}},
@@ -293,6 +294,7 @@ shape_of(const RaftMessage *m, Shape *shape)
         *w++ = m->append_reply.conflict_index;
         *w++ = m->append_reply.last_index;
         *w++ = m->append_reply.sequence;
+        *w++ = m->append_reply.upgraded;
         break;
     case RAFT_SNAPSHOT_REQUEST:
         *w++ = m->snapshot_request.last_index;
@@ -327,8 +329,9 @@ shape_hash(const Shape *shape, uint64_t seed)
 {
     unsigned count = shape->layout->count;
 
-    /* The last field of a VoteRequest was added later. */
-    if (shape->words[0] == RAFT_VOTE_REQUEST && shape->words[count] == 0) {
+    /* The first release does not know these last fields. */
+    if (shape->words[0] == RAFT_APPEND_REPLY ||
+        (shape->words[0] == RAFT_VOTE_REQUEST && shape->words[count] == 0)) {
         count--;
     }
     return hash_words(shape->words, count + 1, seed);
@@ -524,6 +527,7 @@ take_fields(RaftMessage *m, const uint64_t *w)
         m->append_reply.conflict_index = w[5];
         m->append_reply.last_index = w[6];
         m->append_reply.sequence = w[7];
+        m->append_reply.upgraded = w[8] != 0;
         break;
     case RAFT_SNAPSHOT_REQUEST:
         m->snapshot_request.last_index = w[2];

@@ -68,6 +68,7 @@ typedef struct RaftMessage {
             bool success;
             uint64_t match_index, conflict_term, conflict_index, last_index;
             uint64_t sequence;
+            bool upgraded; /* see raft.proto */
         } append_reply;
         struct {
             uint64_t last_index, last_term, offset, size, checksum;

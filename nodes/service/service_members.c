@@ -35,7 +35,7 @@ service_members_answer(Raft *raft, Slice bytes, ServiceReply *reply,
         reply->status = SERVICE_BUSY;
     } else if (ask.verb == SERVICE_TRANSFER) {
         refused = raft_transfer_begin(raft, ask.to);
-    } else {
+    } else if (!service_members_outdated(raft, reply)) {
         refused = raft_members_change(
             raft, &(RaftChange){ask.add, ask.remove, ask.learns}, fx);
     }
@@ -43,6 +43,25 @@ service_members_answer(Raft *raft, Slice bytes, ServiceReply *reply,
         reply->status = SERVICE_MISMATCH;
         reply->value = slice_keep(slice_text(refused));
     }
+}
+
+bool
+service_members_outdated(const Raft *raft, ServiceReply *reply)
+{
+    char text[80];
+    NodeId id;
+
+    if (raft->role != RAFT_LEADER || raft->configuration->cluster != 0) {
+        return false;
+    }
+    reply->status = SERVICE_BUSY;
+    id = raft_members_outdated(raft);
+    if (id != 0) {
+        g_snprintf(text, sizeof(text), "node %u is down or too old for this",
+                   id);
+        reply->value = slice_keep(slice_text(text));
+    }
+    return true;
 }
 
 size_t

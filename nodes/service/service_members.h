@@ -40,6 +40,12 @@ service_members_asked(Slice bytes)
 void service_members_answer(Raft *raft, Slice bytes, ServiceReply *reply,
                             Effects *fx);
 
+/* Returns true if this node leads a cluster that may have members of the first
+ * release. Then @reply is the answer to a request that they would not
+ * understand. The caller releases its value, a line that names such a member.
+ */
+bool service_members_outdated(const Raft *raft, ServiceReply *reply);
+
 bool service_members_decode(Slice bytes, ServiceAdminister *ask);
 /* Writes a request with its length prefix. Returns its size. */
 size_t service_members_encode(const ServiceAdminister *ask,

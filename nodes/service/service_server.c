@@ -122,6 +122,8 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
     } else if (waiting > 0 && waiting + bytes.size > server->pending_budget) {
         reply.status = SERVICE_BUSY;
         SOMETIMES(fx, MEMORY_SHORT);
+    } else if (request.once && service_members_outdated(server->raft, &reply)) {
+        g_ptr_array_add(server->trash, reply.value.owner);
     } else if (request.reads && (number = raft_read(server->raft)) != 0) {
         service_reads_add(server->reads,
                           (ServiceRead){number, request.id, link, bytes}, fx);

@@ -121,7 +121,7 @@ judge(Duties *duties, Node *node)
     }
     duty_files_judge(node->files, step);
     if (step->after.active) {
-        duty_configurations_judge(duties->configurations, step);
+        duty_configurations_judge(duties->configurations, &node->step);
         duty_votes_judge(&node->votes, step);
         duty_follower_judge(&node->follower, step);
         duty_leader_judge(&node->leader, step);

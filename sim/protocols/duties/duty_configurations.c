@@ -5,6 +5,7 @@ typedef struct Made {
     DutyMembers members;
     uint64_t term;
     bool committed;
+    uint64_t cluster; /* as the first node stated it that committed this */
 } Made;
 
 GArray *
@@ -14,18 +15,18 @@ duty_configurations_new(void)
 }
 
 void
-duty_configurations_judge(GArray *all, const DutyStep *step)
+duty_configurations_judge(GArray *all, DutyStep *step)
 {
     const DutyState *was = &step->before, *is = &step->after;
     bool leads = was->role == RAFT_LEADER && is->term == was->term;
     DutyMembers due = step->founders;
 
     if (leads && is->members.index != was->members.index) {
-        Made made = {is->members, is->term, false};
+        Made made = {is->members, is->term, false, 0};
 
         g_array_append_val(all, made);
     }
-    if (!step->reconfigures && (!leads || was->commit >= was->members.index)) {
+    if (!step->reconfigures && was->commit >= was->members.index) {
         return;
     }
     DUTY_EACH (Made, made, all) {
@@ -34,9 +35,15 @@ duty_configurations_judge(GArray *all, const DutyStep *step)
                        ? duty_step_term(step, index) == made->term
                        : made->committed;
 
-        made->committed |= has && index <= is->commit;
+        if (has && index <= is->commit) {
+            made->cluster = made->committed ? made->cluster : is->cluster;
+            made->committed = true;
+            DEMAND(step, is->cluster != 0 && is->cluster == made->cluster,
+                   "duty-members", "has not got the identity of its cluster");
+        }
         due = has && index > due.index ? made->members : due;
     }
+    step->after.founded = due.index != 0;
     /* A snapshot does not say which entry had its members. */
     if (MAX(due.index, is->members.index) <= is->snapshot) {
         due.index = is->members.index;

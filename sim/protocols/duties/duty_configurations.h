@@ -9,6 +9,7 @@
 /* Returns an empty list for the configurations of a cluster. The caller
  * releases it. */
 GArray *duty_configurations_new(void);
-void duty_configurations_judge(GArray *all, const DutyStep *step);
+/* Sets step->after.founded as well. */
+void duty_configurations_judge(GArray *all, DutyStep *step);
 
 #endif

@@ -29,16 +29,18 @@ judge_answer(const DutyStep *step, const DutyMessage *heard, bool fits)
         duty_step_sent(step, heard->peer, RAFT_APPEND_REPLY);
     uint64_t previous = heard->raft.append_request.previous_index;
 
-    DEMAND(step,
-           reply != NULL &&
-               reply->append_reply.sequence ==
-                   heard->raft.append_request.sequence &&
-               (fits ? reply->append_reply.success &&
-                           (!step->before.rests ||
-                            reply->append_reply.match_index == previous)
-                     : hints(step, previous, reply)),
-           "duty-append", "did not tell node %u that its log %s at %" PRIu64,
-           heard->peer, fits ? "agrees" : "differs", previous);
+    DEMAND(
+        step,
+        reply != NULL &&
+            reply->append_reply.sequence ==
+                heard->raft.append_request.sequence &&
+            (fits ? reply->append_reply.success &&
+                        reply->append_reply.upgraded != step->before.founded &&
+                        (!step->before.rests ||
+                         reply->append_reply.match_index == previous)
+                  : hints(step, previous, reply)),
+        "duty-append", "did not tell node %u that its log %s at %" PRIu64,
+        heard->peer, fits ? "agrees" : "differs", previous);
 }
 
 static void

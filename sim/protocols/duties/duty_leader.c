@@ -35,6 +35,10 @@ take_replies(DutyLeader *leader, const DutyStep *step)
                 MAX(leader->answered[id], m->append_reply.sequence);
             news |= m->append_reply.match_index > step->before.commit;
         }
+        if (m->kind == RAFT_APPEND_REPLY && m->append_reply.success) {
+            leader->upgraded &= ~DUTY_ONE(id);
+            leader->upgraded |= m->append_reply.upgraded ? DUTY_ONE(id) : 0;
+        }
         if ((step->before.members.all & DUTY_ONE(id)) != 0) {
             duty_flow_hears(&leader->flows[id], step, m, leader->sequence);
             leader->match[id] = leader->flows[id].match;
@@ -103,6 +107,7 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
     } else if (is->role == RAFT_LEADER) {
         leader->term_index = was->last + 1;
         leader->sequence = leader->newest = leader->match[step->self] = 0;
+        leader->upgraded = DUTY_ONE(step->self);
         leader->answered[step->self] = UINT64_MAX;
         meet(leader, step, others, was->last + 1);
         DEMAND(step, is->last_term == is->term && is->leader == step->self,

@@ -11,6 +11,7 @@ typedef struct DutyLeader {
     uint64_t sequence;   /* of the last AppendRequest before this step */
     uint64_t newest;     /* the same after this step */
     SimTime changed_at;  /* members or settings */
+    DutySet upgraded;    /* they have said that they can read an identity */
     /* By node, the leader included: the last entry that it has acknowledged,
      * the last sequence that it has answered, and when it was last heard. */
     uint64_t match[DUTY_NODES_MAX + 1];

@@ -108,7 +108,8 @@ decide(DutyChanges *changes, const DutyLeader *leader, const DutyStep *step,
     if (ask->verb == SERVICE_LIST || (hands && ask->to == step->self)) {
         return SERVICE_OK;
     }
-    if (!may_change(changes, leader, members, step->before.commit)) {
+    if (!may_change(changes, leader, members, step->before.commit) ||
+        (!hands && !step->before.founded)) {
         return SERVICE_BUSY;
     }
     return (hands ? hand_over(changes, leader, step, ask->to)
@@ -181,7 +182,8 @@ judge_configuration(const DutyLeader *leader, const DutyStep *step,
     DEMAND(step,
            is->voted == ((moved & (moved - 1)) != 0 ? was->voters : 0) &&
                (moved == 0 || is->joins == 0) &&
-               (wanted->index != was->index || (moved | was->voted) != 0),
+               (wanted->index != was->index || (moved | was->voted) != 0 ||
+                (!step->before.founded && leader->upgraded == was->all)),
            "duty-members", "made a wrong step in entry %" PRIu64, is->index);
     for (DutySet left = is->voters & moved; left != 0; left &= left - 1) {
         NodeId id = 1 + (NodeId)__builtin_ctzll(left);
@@ -204,6 +206,8 @@ judge_progress(DutyChanges *changes, const DutyLeader *leader,
 {
     const DutyMembers *members = &step->after.members;
 
+    DEMAND(step, step->after.founded || leader->upgraded != members->all,
+           "duty-members", "does not give the cluster its identity");
     if (changes->complete == 0 ||
         step->now > changes->complete_since +
                         step->settings.raft.election_timeout.low) {

@@ -70,7 +70,9 @@ duty_requests_take(DutyRequests *requests, DutyReads *reads, DutyIdeal *ideal,
         if (!request->valid) {
             refusal = SERVICE_INVALID;
         } else if (is_busy(requests, step, requests->bytes + reads->bytes,
-                           request->bytes.size)) {
+                           request->bytes.size) ||
+                   (request->service.once && was->role == RAFT_LEADER &&
+                    !was->founded)) {
             refusal = SERVICE_BUSY;
         } else if (duty_reads_take(reads, step, request)) {
             continue;

@@ -154,6 +154,9 @@ on_probe(DutyStep *step, uint32_t probe, const uint64_t *values)
                                        .joins = values[4],
                                        .leaves = values[5]};
         break;
+    case PROBE_CLUSTER:
+        state->cluster = values[0];
+        break;
     case PROBE_BUGGIFY:
         step->turns |= CHECK_BIT(values[0]);
         step->dropped += values[0] == BUGGIFY_RAFT_DROP_APPEND ||

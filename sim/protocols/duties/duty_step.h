@@ -35,6 +35,8 @@ typedef struct DutyState {
     uint64_t first, last, last_term, commit; /* of its log */
     uint64_t snapshot;                       /* the last complete one */
     DutyMembers members;
+    bool founded;            /* its log or snapshot has a configuration */
+    uint64_t cluster;        /* the identity that it has stated, or 0 */
     unsigned syncs;          /* under way, of log and vote */
     unsigned snapshot_syncs; /* under way */
     unsigned reads;          /* of files, under way */
