@@ -65,7 +65,8 @@ faults:
     - {kind: disk-eio, every: "4 s", nodes: one, for: "20..300 ms"}
     - {kind: config, every: "1 s", nodes: one, for: "0.2..1 s",
        config: {heartbeat: "20 ms", pre_vote: off, follower_reads: on, batch_max_entries: 2,
-                sync_max_in_flight: 3, inflight_max: 5, segment_size: "300 B", sessions_max: 2}}
+                sync_max_in_flight: 3, inflight_max: 5, segment_size: "300 B",
+                sessions_max: 3, session_timeout: "30 ms"}}
   swarm: {on: "60%", strength: "0.5..2"}
 
 buggify: {choose: [on, off, off]}

@@ -4,6 +4,7 @@
 #include "sim/protocols/duties/duties_companion.h"
 
 #include "nodes/counter/raft_counter.h"
+#include "nodes/raft/raft_storage.h"
 #include "sim/protocols/duties/duty_configurations.h"
 #include "sim/protocols/duties/duty_disk.h"
 #include "sim/protocols/duties/duty_files.h"
@@ -72,6 +73,21 @@ node_new(Duties *duties, NodeId id, const Record *start)
     return NULL;
 }
 
+/* After a kill, what a node finds may not be durable yet. */
+static bool
+forgets_vote(const Effect *effect)
+{
+    for (unsigned i = 0; effect->kind == EFFECT_SYNC && i < effect->part_count;
+         i++) {
+        if (effect->parts[i].size == strlen(RAFT_VOTE_FILE) &&
+            memcmp(effect->parts[i].data, RAFT_VOTE_FILE,
+                   strlen(RAFT_VOTE_FILE)) == 0) {
+            return false;
+        }
+    }
+    return effect->kind == EFFECT_SYNC;
+}
+
 static void
 judge_start(const DutyStep *step)
 {
@@ -83,6 +99,10 @@ judge_start(const DutyStep *step)
                 !step->after.stopping &&
                 (input->kind != INPUT_READ || input->read.error == 0)),
            "duty-start", "cannot finish its start, but does not halt");
+    for (unsigned i = 0; i < step->fx->count; i++) {
+        DEMAND(step, !forgets_vote(&step->fx->items[i]), "duty-start",
+               "begins without a SYNC of term and vote");
+    }
     DEMAND(step, step->sent->len == 0, "duty-start",
            "sent a message before it had read its files");
 }

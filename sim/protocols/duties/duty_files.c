@@ -35,7 +35,26 @@ take_out(GArray *files, const DutyStep *step, const char *name)
            "removed %s, which is not there", name);
 }
 
-/* Log files are made in the order of their epochs and indexes. */
+/* A restart takes log files in the order of their epochs and indexes. */
+static void
+judge_new(const GArray *files, const DutyStep *step, const char *name)
+{
+    uint64_t index, old_index;
+    uint32_t epoch, old_epoch;
+
+    if (!raft_record_parse_name(name, &index, &epoch)) {
+        return;
+    }
+    DUTY_EACH (const FileInfo, file, files) {
+        DEMAND(step,
+               !raft_record_parse_name(file->name, &old_index, &old_epoch) ||
+                   old_epoch < epoch ||
+                   (old_epoch == epoch && old_index < index),
+               "duty-disk", "began %s, which does not come after %s", name,
+               file->name);
+    }
+}
+
 static void
 judge_kept(const GArray *files, const DutyStep *step)
 {
@@ -92,6 +111,7 @@ duty_files_judge(GArray *files, const DutyStep *step)
     for (unsigned i = 0; i < fx->count; i++) {
         if (fx->items[i].kind == EFFECT_WRITE &&
             fx->items[i].disk.offset == 0) {
+            judge_new(files, step, fx->items[i].disk.file);
             add(files, fx->items[i].disk.file, RAFT_LOG_HEADER);
         }
     }

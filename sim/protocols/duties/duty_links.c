@@ -1,9 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/protocols/duties/duty_links.h"
 
-#include "proto/kv.pb-c.h"
-#include "proto/raft.pb-c.h"
-#include "proto/service.pb-c.h"
+#include "sim/protocols/duties/duty_wire.h"
 
 /* protobuf-c is too slow to see the messages of every step. */
 #define REPACK_EVERY 32u
@@ -78,46 +76,6 @@ add_message(GArray *messages, LinkId link, Slice bytes)
     return true;
 }
 
-/* Decodes a request about members, not with the code that the node uses. */
-static bool
-administers(DutyRequest *request)
-{
-    Seedbed__Service__Administer *outer =
-        service_members_asked(request->bytes)
-            ? seedbed__service__administer__unpack(NULL, request->bytes.size,
-                                                   request->bytes.data)
-            : NULL;
-    const Seedbed__Service__Administer__Body *ask;
-
-    if (outer == NULL) {
-        return false;
-    }
-    ask = outer->administer;
-    request->ask = (ServiceAdminister){ask->id,     (ServiceVerb)ask->verb,
-                                       ask->add,    ask->remove,
-                                       ask->learns, ask->to};
-    request->service.id = ask->id;
-    request->administers = true;
-    seedbed__service__administer__free_unpacked(outer, NULL);
-    return true;
-}
-
-/* Returns true if protobuf-c packs the same message to the same bytes. */
-static bool
-is_canonical(const ProtobufCMessageDescriptor *type, Slice bytes)
-{
-    ProtobufCMessage *message =
-        protobuf_c_message_unpack(type, NULL, bytes.size, bytes.data);
-    g_autofree uint8_t *again = g_malloc(bytes.size + 1);
-    bool same =
-        message != NULL &&
-        protobuf_c_message_get_packed_size(message) == bytes.size &&
-        memcmp(bytes.data, again, protobuf_c_message_pack(message, again)) == 0;
-
-    protobuf_c_message_free_unpacked(message, NULL);
-    return same;
-}
-
 static void
 receives(DutyStep *step, LinkId link, Channel channel, Slice bytes)
 {
@@ -133,7 +91,7 @@ receives(DutyStep *step, LinkId link, Channel channel, Slice bytes)
         return;
     }
     request.bytes = slice_keep(bytes);
-    request.valid = administers(&request)
+    request.valid = duty_wire_administers(&request)
                         ? request.ask.verb <= SERVICE_TRANSFER
                         : step->service->decode(bytes, &request.service);
     g_array_append_val(step->requests, request);
@@ -148,10 +106,7 @@ sends(DutyStep *step, LinkId link, Channel channel, Slice bytes)
                     : service_wire_decode(bytes, &reply.service);
 
     if (good && checks_record(step->checks) % REPACK_EVERY == 0) {
-        good = is_canonical(channel == CHANNEL_RAFT
-                                ? &seedbed__raft__message__descriptor
-                                : &seedbed__kv__reply__descriptor,
-                            bytes);
+        good = duty_wire_is_right(channel, bytes);
     }
     DEMAND(step, good, "duty-streams", "sent %zu malformed bytes to host %u",
            bytes.size, link_peer(link));

@@ -58,6 +58,11 @@ duty_requests_take(DutyRequests *requests, DutyReads *reads, DutyIdeal *ideal,
     const DutyState *was = &step->before;
     uint64_t index = was->last;
 
+    DEMAND(step,
+           !step->new_entries || !was->active || step->after.founded ||
+               step->service->number != SERVICE_KV,
+           "duty-members",
+           "uses a kind of entry that some members may not know");
     if (step->input->kind == INPUT_MEMORY) {
         requests->budget = step->input->memory.budget;
     }

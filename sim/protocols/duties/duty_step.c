@@ -83,6 +83,7 @@ append(DutyStep *step, const uint64_t *values)
                        .kind = (RaftEntryKind)values[3],
                        .data.size = values[4]};
 
+    step->new_entries |= entry.kind == RAFT_SERVICE;
     if (values[0] != step->log.last + 1) { /* the first one on its disk */
         step->log.first = values[0];
         step->log.last = values[0] - 1;
@@ -245,6 +246,7 @@ duty_step_read(DutyStep *step, const Record *record)
     step->before = *state;
     step->timer = step->turns = step->roles = step->dropped = 0;
     step->restores = step->reconfigures = step->halts = false;
+    step->new_entries = false;
     forget_messages(step);
     on_input(step, record->input);
     for (unsigned i = 0; i < record->fx->count; i++) {

@@ -107,6 +107,7 @@ typedef struct DutyStep {
     bool fits_snapshot;   /* the log had the last entry of that snapshot */
     unsigned dropped;     /* messages, by an unusual turn */
     bool reconfigures;    /* its members may have changed */
+    bool new_entries;     /* it appended some of the kind RAFT_SERVICE */
     bool halts;
 } DutyStep;
 

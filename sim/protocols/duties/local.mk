@@ -17,5 +17,6 @@ libsim_a_SOURCES += %D%/duty_requests.c %D%/duty_requests.h
 libsim_a_SOURCES += %D%/duty_sessions.c %D%/duty_sessions.h
 libsim_a_SOURCES += %D%/duty_step.c %D%/duty_step.h
 libsim_a_SOURCES += %D%/duty_votes.c %D%/duty_votes.h
+libsim_a_SOURCES += %D%/duty_wire.c %D%/duty_wire.h
 
 EXTRA_DIST += %D%/README.md
