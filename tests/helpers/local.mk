@@ -7,6 +7,14 @@ check_LIBRARIES += %D%/libhelpers.a
 %C%_libhelpers_a_SOURCES += tests/nodes/live/live_cluster.c \
 	tests/nodes/live/live_cluster.h
 %C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net.c tests/nodes/raft/raft_net.h
+%C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_checks.c
+%C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_client.c
+%C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_disk.c
+%C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_kv.c
+%C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_kv.h
+%C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_links.c
+%C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_private.h
+%C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_queue.c
 %C%_libhelpers_a_SOURCES += tests/sim/checks/check_script.c \
 	tests/sim/checks/check_script.h
 %C%_libhelpers_a_SOURCES += nodes/kv_tool/kv_client.c nodes/kv_tool/kv_client.h

@@ -1,8 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A small world for Raft's own tests. Its network loses only what a test asks
- * for, its disks keep everything that was synced, and there is one virtual
- * clock. It needs only the code in nodes. While it runs, it checks Election
- * Safety, Log Matching and State Machine Safety with the nodes' probes. */
+/* A small world for tests of Raft and of any service on it. Its network loses
+ * only what a test asks for, its disks keep everything that was synced, and
+ * there is one virtual clock. It needs only the code in nodes. While it runs,
+ * it checks Election Safety, Log Matching and State Machine Safety with the
+ * nodes' probes, and that their states are equal. */
 #ifndef SEEDBED_RAFT_NET_H
 #define SEEDBED_RAFT_NET_H
 
@@ -10,7 +11,6 @@
 #include <stdbool.h>
 
 #include "nodes/effects.h"
-#include "nodes/kv/kv_wire.h"
 #include "nodes/service/service_wire.h"
 
 #define RAFT_NET_NODES_MAX 9u
@@ -25,23 +25,20 @@ typedef struct RaftNetAnswer {
 
 /* Makes @count nodes of @program with the configuration @config, and starts
  * them at time 0. */
-RaftNet *raft_net_new(unsigned count, const char *config);
+RaftNet *raft_net_new(const NodeProgram *program, unsigned count,
+                      const char *config);
 void raft_net_free(RaftNet *net);
 
 /* Sets the delays; defaults 1 ms and 0.5 ms. Call it before anything runs. */
 void raft_net_delays(RaftNet *net, SimTime message, SimTime sync);
-/* Discards all writes, for measurements. Then nodes must not crash. */
-void raft_net_forget_disks(RaftNet *net);
+/* Sets how far the wall clock of @node is ahead of the virtual one. */
+void raft_net_clock(RaftNet *net, NodeId node, SimTime ahead);
 
 /* Handles events until @duration is over, or until @until returns true. */
 void raft_net_run(RaftNet *net, SimTime duration);
 bool raft_net_run_until(RaftNet *net, SimTime duration,
                         bool (*until)(RaftNet *net));
-SimTime raft_net_now(const RaftNet *net);
-uint64_t raft_net_steps(const RaftNet *net);
 
-/* Cuts or restores both directions between two nodes. */
-void raft_net_cut(RaftNet *net, NodeId a, NodeId b, bool cut);
 /* Cuts @node off from all others, or restores its links. */
 void raft_net_isolate(RaftNet *net, NodeId node, bool cut);
 /* Loses one in @n datagrams (0: none), and duplicates and delays as many. */
@@ -75,19 +72,19 @@ unsigned raft_net_file_count(const RaftNet *net, NodeId node);
 /* Returns the last name that begins with @prefix, or NULL. */
 const char *raft_net_last_file(RaftNet *net, NodeId node, const char *prefix);
 
-/* Sends a request to @node on its client stream. Returns the request's id. */
-uint64_t raft_net_ask(RaftNet *net, NodeId node, KvVerb verb, const char *key,
-                      Slice value);
-/* Sends bytes as they are. */
+/* Returns an id that no request has yet. */
+uint64_t raft_net_next_id(RaftNet *net);
+/* Sends bytes as they are. They arrive on CHANNEL_CLIENT, as at a live node. */
 void raft_net_ask_bytes(RaftNet *net, NodeId node, Slice bytes);
 /* Gets the answer to request @id. Returns false if there is none yet. */
 bool raft_net_answer(RaftNet *net, uint64_t id, RaftNetAnswer *answer);
+/* The same, but runs for up to 5 s until there is one. */
+bool raft_net_await(RaftNet *net, uint64_t id, RaftNetAnswer *answer);
+/* Allows one more answer with @id, for a request that is repeated. */
+void raft_net_forget_answer(RaftNet *net, uint64_t id);
 unsigned raft_net_answers(const RaftNet *net);
 /* Returns true if @node has closed its client stream. */
 bool raft_net_hung_up(const RaftNet *net, NodeId node);
-/* Writes @key at the leader and waits for the answer. Returns true if it is
- * OK. */
-bool raft_net_write(RaftNet *net, const char *key, Slice value);
 /* Sets a function that gets every answer, for closed loops. */
 void raft_net_on_answer(RaftNet *net,
                         void (*call)(RaftNet *net, const RaftNetAnswer *answer,

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "nodes/probes.h"
-#include "tests/nodes/raft/raft_net.h"
+#include "tests/nodes/raft/raft_net_kv.h"
 
 static bool
 has_leader(RaftNet *net)
@@ -25,7 +25,7 @@ no_violation(RaftNet *net)
 START_TEST(elects_and_replicates)
 {
     unsigned count = (unsigned)_i;
-    RaftNet *net = raft_net_new(count, "");
+    RaftNet *net = raft_net_new(&raft_kv_program, count, "");
     RaftNetAnswer answer;
     uint64_t id;
 
@@ -38,7 +38,8 @@ START_TEST(elects_and_replicates)
     }
     raft_net_run(net, SIM_S);
     for (unsigned i = 1; i <= count; i++) {
-        ck_assert_uint_eq(raft_net_applied(net, i), 101);
+        /* The term's first entry, the identity, and the writes. */
+        ck_assert_uint_eq(raft_net_applied(net, i), 102);
     }
     id = raft_net_ask(net, raft_net_leader(net), KV_VERB_READ, "k3",
                       slice_text(""));
@@ -94,7 +95,7 @@ expect_some(RaftNet *net, unsigned from, unsigned count)
 
 START_TEST(leader_crashes)
 {
-    RaftNet *net = raft_net_new(3, small);
+    RaftNet *net = raft_net_new(&raft_kv_program, 3, small);
 
     /* Twenty leaders crash under load. No acknowledged write may be lost. */
     for (unsigned round = 0; round < 20; round++) {
@@ -117,7 +118,7 @@ END_TEST
 
 START_TEST(all_crash)
 {
-    RaftNet *net = raft_net_new(3, _i ? small : "");
+    RaftNet *net = raft_net_new(&raft_kv_program, 3, _i ? small : "");
 
     write_some(net, 0, 50);
     for (unsigned i = 1; i <= 3; i++) {
@@ -136,7 +137,7 @@ END_TEST
 
 START_TEST(lagging_follower_gets_snapshot)
 {
-    RaftNet *net = raft_net_new(3, small);
+    RaftNet *net = raft_net_new(&raft_kv_program, 3, small);
     NodeId leader, away;
 
     write_some(net, 0, 5);
@@ -174,10 +175,11 @@ END_TEST
 START_TEST(large_values)
 {
     static uint8_t big[KV_VALUE_MAX];
-    RaftNet *net = raft_net_new(3, _i ? "snapshot_threshold=20\n"
-                                        "snapshot_trailing=5\n"
-                                        "snapshot_chunk=64 KiB\n"
-                                      : "");
+    RaftNet *net = raft_net_new(&raft_kv_program, 3,
+                                _i ? "snapshot_threshold=20\n"
+                                     "snapshot_trailing=5\n"
+                                     "snapshot_chunk=64 KiB\n"
+                                   : "");
     RaftNetAnswer answer;
     NodeId away;
     uint64_t id;
@@ -217,7 +219,7 @@ END_TEST
 
 START_TEST(partitioned_leader_steps_down)
 {
-    RaftNet *net = raft_net_new(5, "");
+    RaftNet *net = raft_net_new(&raft_kv_program, 5, "");
     RaftNetAnswer answer;
     NodeId old, leader;
     uint64_t id;
@@ -259,7 +261,7 @@ END_TEST
 static void
 chaos(uint64_t seed, unsigned count, const char *config)
 {
-    RaftNet *net = raft_net_new(count, config);
+    RaftNet *net = raft_net_new(&raft_kv_program, count, config);
     Stream dice = {seed, 0};
     GArray *acknowledged = g_array_new(FALSE, FALSE, sizeof(unsigned));
     GArray *ids = g_array_new(FALSE, FALSE, sizeof(uint64_t));
@@ -372,7 +374,7 @@ count_ok(RaftNet *net, const uint64_t *ids, unsigned count)
 START_TEST(leader_stops)
 {
     bool alone = _i == 1;
-    RaftNet *net = raft_net_new(3, "");
+    RaftNet *net = raft_net_new(&raft_kv_program, 3, "");
     uint64_t ids[20], late;
     RaftNetAnswer answer;
     NodeId leader;
@@ -410,7 +412,7 @@ ask_again(RaftNet *net, const RaftNetAnswer *answer, void *data)
 /* A follower stops although its leader always has more for it. */
 START_TEST(busy_follower_stops)
 {
-    RaftNet *net = raft_net_new(3, "");
+    RaftNet *net = raft_net_new(&raft_kv_program, 3, "");
     NodeId leader, follower;
 
     raft_net_delays(net, 100 * SIM_US, 2 * SIM_MS);
@@ -435,7 +437,7 @@ END_TEST
 START_TEST(settings_change)
 {
     static const char text[] = "election_timeout=5..6 s\n";
-    RaftNet *net = raft_net_new(3, "");
+    RaftNet *net = raft_net_new(&raft_kv_program, 3, "");
     NodeId leader;
 
     write_some(net, 0, 1);

@@ -8,7 +8,7 @@
 
 #include "nodes/probes.h"
 #include "nodes/raft/raft_log.h"
-#include "tests/nodes/raft/raft_net.h"
+#include "tests/nodes/raft/raft_net_kv.h"
 
 static bool
 has_leader(RaftNet *net)
@@ -31,7 +31,7 @@ write_some(RaftNet *net, unsigned count)
 static RaftNet *
 alone(const char *config, unsigned count)
 {
-    RaftNet *net = raft_net_new(1, config);
+    RaftNet *net = raft_net_new(&raft_kv_program, 1, config);
 
     ck_assert(raft_net_run_until(net, SIM_S, has_leader));
     write_some(net, count);
@@ -126,7 +126,7 @@ END_TEST
  * had committed. */
 START_TEST(wiped_disk_is_refused)
 {
-    RaftNet *net = raft_net_new(3, "");
+    RaftNet *net = raft_net_new(&raft_kv_program, 3, "");
     NodeId leader;
 
     ck_assert(raft_net_run_until(net, 5 * SIM_S, has_leader));
@@ -160,7 +160,7 @@ START_TEST(torn_vote)
 {
     bool rot = _i < 2;
     guint slot = _i % 2 == 0 ? 0 : 4096;
-    RaftNet *net = raft_net_new(3, "");
+    RaftNet *net = raft_net_new(&raft_kv_program, 3, "");
     GByteArray *file;
     NodeId leader;
 
@@ -212,9 +212,10 @@ END_TEST
  * files. */
 START_TEST(disk_stays_small)
 {
-    RaftNet *net = raft_net_new(1, "segment_size=512 B\n"
-                                   "snapshot_threshold=20\n"
-                                   "snapshot_trailing=5\n");
+    RaftNet *net = raft_net_new(&raft_kv_program, 1,
+                                "segment_size=512 B\n"
+                                "snapshot_threshold=20\n"
+                                "snapshot_trailing=5\n");
 
     for (unsigned i = 0; i < 30; i++) {
         ck_assert(raft_net_run_until(net, SIM_S, has_leader));
@@ -232,7 +233,8 @@ END_TEST
 /* Invalid bytes from peers and clients must have no effect except a probe. */
 START_TEST(strange_clients)
 {
-    RaftNet *net = raft_net_new(1, "pending_max_bytes=1 KiB\n");
+    RaftNet *net =
+        raft_net_new(&raft_kv_program, 1, "pending_max_bytes=1 KiB\n");
     static uint8_t big[2000];
     static const uint8_t long_frame[] = {0x7f, 0xff, 0xff, 0xff};
     static const uint8_t garbage[] = {0, 0, 0, 3, 0xff, 0xff, 0xff};

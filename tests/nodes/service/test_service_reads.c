@@ -3,7 +3,7 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "tests/nodes/raft/raft_net.h"
+#include "tests/nodes/raft/raft_net_kv.h"
 
 static uint64_t
 ask(RaftNet *net, NodeId to)
@@ -30,7 +30,7 @@ expect(RaftNet *net, uint64_t id, const char *value)
 static RaftNet *
 make(const char *config)
 {
-    RaftNet *net = raft_net_new(3, config);
+    RaftNet *net = raft_net_new(&raft_kv_program, 3, config);
 
     ck_assert(raft_net_write(net, "k", slice_text("a")));
     raft_net_run(net, 200 * SIM_MS);
