@@ -193,7 +193,7 @@ WARN_CFLAGS="-Wall -Wextra -Wconversion -Wshadow -Wstrict-prototypes"
 AC_SUBST([WARN_CFLAGS])
 AC_DEFINE_UNQUOTED([SEEDBED_CC],["`$CC --version 2>/dev/null | head -n 1 | tr -d '\"'`"],[The compiler])
 
-AC_CONFIG_FILES([Makefile nodes/seedbed.pc])
+AC_CONFIG_FILES([Makefile nodes/seedbed.pc nodes/service/seedbed-service.pc])
 AC_OUTPUT
 
 seedbed_gnuplot=$GNUPLOT

@@ -65,7 +65,7 @@ include tests/style/local.mk
 $(TEST_MODULES): libseedbed-node.a
 	$(AM_V_CCLD)$(MKDIR_P) $(@D) && \
 	  $(CC) $(AM_CPPFLAGS) $(CPPFLAGS) $(AM_CFLAGS) $(CFLAGS) -UNDEBUG \
-	  -shared -o $@ $(filter %.c,$^) libseedbed-node.a $(GLIB_LIBS)
+	  -shared -o $@ $(filter %.c,$^) $(MODULE_LIBS) libseedbed-node.a $(GLIB_LIBS)
 CLEANFILES += $(TEST_MODULES)
 
 # Minutes: not part of `make check`.
@@ -78,7 +78,8 @@ EXTRA_DIST += %D%/README.md %D%/demo.sh %D%/test_install.sh
 EXTRA_DIST += %D%/bugs/README.md %D%/bugs/bugs.csv %D%/bugs/bugs.svg
 
 # The two lines of the manual, against what was installed; and the border for
-# programs in C++.
+# programs in C++. The service gets copies of the .pc files, because
+# --define-variable would move GLib's headers, too.
 installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_node
 	rm -rf installed
 	cp -r $(DESTDIR)$(exampledir) installed
@@ -100,6 +101,15 @@ installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_n
 	CC='$(CC)' srcdir=$(srcdir) $(srcdir)/%D%/nodes/test_companion.sh \
 	  $(DESTDIR)$(bindir)/seedbed `pwd`/installed/echo.so \
 	  `pwd`/installed/echo `pwd`/installed/echo_stuck.so
+	cp -r $(DESTDIR)$(serviceexampledir) installed/service
+	cd installed/service && for file in seedbed.pc seedbed-service.pc; do \
+	  sed 's,^\([a-z_]*\)=/,\1=$(DESTDIR)/,' \
+	    $(DESTDIR)$(pkgconfigdir)/$$file >$$file; done && \
+	  flags=`PKG_CONFIG_PATH=.:$$PKG_CONFIG_PATH \
+	  $(PKG_CONFIG) --cflags --libs seedbed-service` && \
+	  $(CC) $(CFLAGS) $(SANITIZE_CFLAGS) -shared -fPIC -o team.so team*.c $$flags
+	$(srcdir)/%D%/nodes/service/test_own_service.sh $(DESTDIR)$(bindir) \
+	  installed/service/team.so installed/service/team.yaml
 	sh $(srcdir)/%D%/test_install.sh $(DESTDIR)$(bindir) \
 	  $(DESTDIR)$(pkgdatadir) $(DESTDIR)$(mandir)
 	rm -rf installed

@@ -1,8 +1,12 @@
 # SPDX-License-Identifier: Apache-2.0
 libnodes_a_SOURCES += %D%/service.c %D%/service.h
+libnodes_a_SOURCES += %D%/service_album.c %D%/service_album.h
 libnodes_a_SOURCES += %D%/service_clients.c %D%/service_clients.h
 libnodes_a_SOURCES += %D%/service_client.c %D%/service_client.h
 libnodes_a_SOURCES += %D%/service_events.c %D%/service_events.h
+libnodes_a_SOURCES += %D%/service_group.c %D%/service_group.h
+libnodes_a_SOURCES += %D%/service_lead.h
+libnodes_a_SOURCES += %D%/service_leader.c %D%/service_leader.h
 libnodes_a_SOURCES += %D%/service_log.c %D%/service_log.h
 libnodes_a_SOURCES += %D%/service_members.c %D%/service_members.h
 libnodes_a_SOURCES += %D%/members_client.c %D%/members_client.h
@@ -13,5 +17,37 @@ libnodes_a_SOURCES += %D%/service_sessions.c %D%/service_sessions.h
 libnodes_a_SOURCES += %D%/service_settings.c %D%/service_settings.h
 libnodes_a_SOURCES += %D%/service_wire.c %D%/service_wire.h
 libnodes_a_SOURCES += %D%/service_words.h
+
+# What a service built out of tree links, besides libseedbed-node.a. It is a
+# library of its own, because other programs may have their own raft_new(). Its
+# names are hidden, so a shared object never calls the Raft of its host.
+lib_LIBRARIES += libseedbed-service.a
+libseedbed_service_a_SOURCES = \
+	nodes/bugs.c nodes/frame.c nodes/hash.c nodes/member.c nodes/packed.c \
+	nodes/raft/raft.c nodes/raft/raft_election.c \
+	nodes/raft/raft_follower.c nodes/raft/raft_install.c \
+	nodes/raft/raft_log.c nodes/raft/raft_members.c nodes/raft/raft_read.c \
+	nodes/raft/raft_record.c nodes/raft/raft_recovery.c \
+	nodes/raft/raft_replication.c nodes/raft/raft_snapshot.c \
+	nodes/raft/raft_storage.c nodes/raft/raft_transfer.c \
+	nodes/raft/raft_wire.c %D%/service.c %D%/service_album.c \
+	%D%/service_client.c %D%/service_clients.c %D%/service_events.c \
+	%D%/service_group.c %D%/service_leader.c %D%/service_log.c \
+	%D%/service_members.c %D%/service_picture.c %D%/service_reads.c \
+	%D%/service_server.c %D%/service_sessions.c %D%/service_settings.c \
+	%D%/service_wire.c
+libseedbed_service_a_CFLAGS = $(AM_CFLAGS)
+nodes/libseedbed_service_a-%.o nodes/raft/libseedbed_service_a-%.o: LTO =
+nodes/service/libseedbed_service_a-%.o: LTO =
+nobase_pkginclude_HEADERS += \
+	nodes/frame.h nodes/hash.h %D%/service.h %D%/service_client.h \
+	%D%/service_lead.h %D%/service_wire.h %D%/service_words.h
+pkgconfig_DATA += %D%/seedbed-service.pc
+
+serviceexampledir = $(docdir)/examples/service
+dist_serviceexample_DATA = \
+	%D%/example/team.c %D%/example/team.h %D%/example/team.yaml \
+	%D%/example/team_captain.c %D%/example/team_client.c \
+	%D%/example/team_roster.c
 
 EXTRA_DIST += %D%/README.md

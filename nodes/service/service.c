@@ -7,29 +7,51 @@
 
 #include "nodes/member.h"
 #include "nodes/probes.h"
+#include "nodes/service/service_leader.h"
 #include "nodes/service/service_server.h"
 #include "nodes/service/service_settings.h"
 
 typedef struct Replica {
     Raft *raft;
     ServiceServer *server;
+    ServiceLeader *leader; /* NULL if no service has lead() */
     ServiceSettings settings;
 } Replica;
 
 static void on_config(Replica *replica, const Input *input, Effects *fx);
 
-static void
-protocol_step(void *self, const Input *input, Effects *fx)
+static inline void
+begin(Replica *replica, const Input *input, Effects *fx)
 {
-    Replica *replica = self;
-
     raft_begin(replica->raft, input);
     service_server_begin(replica->server);
     if (G_UNLIKELY(input->kind == INPUT_CONFIG)) {
         on_config(replica, input, fx);
     }
     service_server_handle(replica->server, input, fx);
+}
+
+static void
+protocol_step(void *self, const Input *input, Effects *fx)
+{
+    Replica *replica = self;
+
+    begin(replica, input, fx);
     raft_handle(replica->raft, input, fx);
+    raft_end(replica->raft, fx);
+}
+
+/* The step of a node in which a service has lead(). */
+static void
+protocol_step_leading(void *self, const Input *input, Effects *fx)
+{
+    Replica *replica = self;
+
+    begin(replica, input, fx);
+    if (!service_leader_handle(replica->leader, input)) {
+        raft_handle(replica->raft, input, fx);
+    }
+    service_leader_flush(replica->leader, fx);
     raft_end(replica->raft, fx);
 }
 
@@ -38,6 +60,7 @@ protocol_free(void *self)
 {
     Replica *replica = self;
 
+    g_free(replica->leader);
     raft_free(replica->raft);
     service_server_free(replica->server);
     g_free(replica);
@@ -47,18 +70,27 @@ void *
 service_make(const Service *service, const NodeSetup *setup, char *error,
              size_t error_size)
 {
+    return service_make_all(&service, 1, setup, error, error_size);
+}
+
+void *
+service_make_all(const Service *const *services, unsigned count,
+                 const NodeSetup *setup, char *error, size_t error_size)
+{
+    const ServiceGroup *group;
     ServiceSettings settings;
     MemberProtocol protocol = {.name = "raft",
                                .channel = CHANNEL_RAFT,
-                               .also = (uint64_t)1 << CHANNEL_CLIENT |
-                                       (uint64_t)1 << service->channel,
                                .step = protocol_step,
                                .free = protocol_free};
     Replica *replica;
 
+    if (!service_group_check(services, count, error, error_size)) {
+        return NULL;
+    }
     if (setup->node_count < 1 || setup->node_count > RAFT_MEMBERS_MAX) {
         g_snprintf(error, error_size, "%s: %u nodes, expected 1 to %u",
-                   service->name, setup->node_count, RAFT_MEMBERS_MAX);
+                   services[0]->name, setup->node_count, RAFT_MEMBERS_MAX);
         return NULL;
     }
     if (!service_settings_read(&settings, setup->config, error, error_size)) {
@@ -66,11 +98,17 @@ service_make(const Service *service, const NodeSetup *setup, char *error,
     }
     replica = g_new0(Replica, 1);
     replica->settings = settings;
-    replica->server = service_server_new(service, &replica->settings);
+    replica->server = service_server_new(services, count, &replica->settings);
     replica->raft = raft_new(setup->self, setup->node_count, &settings.raft,
                              &service_server_machine, replica->server);
     replica->raft->buggify = setup->buggify;
     service_server_attach(replica->server, replica->raft);
+    group = service_server_group(replica->server);
+    if (group->leads) {
+        replica->leader = service_leader_new(group, replica->raft);
+        protocol.step = protocol_step_leading;
+    }
+    protocol.also = group->channels;
     protocol.self = replica;
     return member_new(&protocol, 1);
 }

@@ -17,7 +17,14 @@
  *
  * The functions must be deterministic: the same commands give the same state,
  * answers and pictures on all nodes. So a service has no clock but the time of
- * its commands. nodes/counter/raft_counter.c is a small example. */
+ * its commands. To act when time has passed, it has a step that only the leader
+ * runs (service_lead.h). nodes/service/example has two small services; it is
+ * installed in share/doc/seedbed/examples/service.
+ *
+ * PROVISIONAL: a later release may change the headers of nodes/service, frame.h
+ * and hash.h, and your source may have to follow. Build with `pkg-config
+ * seedbed-service`. The result has its own copy of Raft and of this layer, so
+ * it keeps running with later hosts. */
 #ifndef SEEDBED_SERVICE_H
 #define SEEDBED_SERVICE_H
 
@@ -30,7 +37,20 @@ typedef enum ServiceNumber {
                      * unless they use a session. So most of its commands have
                      * no time. */
     SERVICE_COUNTER = 1,
+    SERVICE_OWN = 32, /* from here on, numbers are free for your own */
+    SERVICE_NUMBER_MAX = 63,
 } ServiceNumber;
+
+/* A client may put an address of two bytes before a request: this one, and a
+ * ServiceNumber. The layer removes it. A request without an address goes to the
+ * service that has the channel of its stream, or else to the first one. So
+ * clients of live nodes need it for all services but one.
+ *
+ * The requests of a service must not begin with this byte, nor with 0x7a, which
+ * asks about Raft's members. Protobuf messages without a field 15 never do. */
+#define SERVICE_ADDRESS 0u
+
+typedef struct ServiceLead ServiceLead;
 
 /* What the layer has to know about a request. */
 typedef struct ServiceRequest {
@@ -70,12 +90,14 @@ typedef struct ServiceCommand {
 } ServiceCommand;
 
 typedef struct Service {
-    const char *name; /* of the node program, for messages */
+    const char *name; /* for messages */
     ServiceNumber number;
-    Channel channel;    /* for its simulated clients; those of live nodes use
+    Channel channel; /* for its simulated clients; those of live nodes use
                          * CHANNEL_CLIENT */
-    size_t request_max; /* bytes; a client that sends a longer request is
-                         * disconnected */
+    size_t
+        request_max; /* bytes, with the address. A longer request is refused; if
+                      * it is too long for all services, the client is
+                      * disconnected. */
     /* Returns the state before the first command. free() frees it. */
     void *(*make)(void);
     void (*free)(void *state);
@@ -86,8 +108,8 @@ typedef struct Service {
     /* Carries out a command. Fills in the answer @reply, which is zero, so it
      * says OK. The layer sets its `id` and `index`, and releases its `value`
      * and its `event`, which all subscribers get; NULL if there is none.
-     * The request may be one that decode() refuses: then nothing may change,
-     * and the answer is SERVICE_INVALID. */
+     * The request may be malformed: then nothing may change, and the answer is
+     * SERVICE_INVALID. */
     void (*apply)(void *state, const ServiceCommand *command,
                   ServiceReply *reply);
     /* Returns a hash of the state. */
@@ -103,12 +125,22 @@ typedef struct Service {
     /* Replaces the state by that of a picture. Returns false if its bytes are
      * damaged. */
     bool (*restore)(void *state, Slice bytes);
+
+    /* The step that only the leader runs, or NULL: see service_lead.h. Returns
+     * the ServiceLead.time at which it wants to run next, or SIM_NEVER. */
+    SimTime (*lead)(const void *state, ServiceLead *lead);
 } Service;
 
 /* Returns a node that runs @service on Raft, or NULL with one line in @error,
- * as NodeProgram.make() does. The settings are those of service_settings.h. */
+ * as NodeProgram.make() does. The settings are those of raft-kv in
+ * seedbed-scenario(5). */
 void *service_make(const Service *service, const NodeSetup *setup, char *error,
                    size_t error_size);
+/* The same for @count services that share one log and its time. Each has its
+ * own number, channel, sessions and events. All nodes of a cluster must have
+ * the same list. To append a service to it, stop all nodes first. */
+void *service_make_all(const Service *const *services, unsigned count,
+                       const NodeSetup *setup, char *error, size_t error_size);
 /* For NodeProgram.step and NodeProgram.free. */
 void service_step(void *node, const Input *input, Effects *fx);
 void service_free(void *node);

@@ -4,7 +4,7 @@
 
 #include "nodes/packed.h"
 
-static int64_t unpack(Slice data, ServiceCommand *command);
+static uint64_t unpack(Slice data, ServiceCommand *command);
 
 Bytes *
 service_log_pack(ServiceNumber number, const ServiceCommand *command)
@@ -35,19 +35,17 @@ service_log_pack(ServiceNumber number, const ServiceCommand *command)
     return data;
 }
 
-bool
-service_log_read(const RaftEntry *entry, ServiceNumber number,
-                 ServiceCommand *command)
+uint64_t
+service_log_read(const RaftEntry *entry, ServiceCommand *command)
 {
     if (entry->kind == RAFT_COMMAND) {
         *command = (ServiceCommand){.request = entry->data};
-        return number == SERVICE_KV;
+        return SERVICE_KV;
     }
-    return unpack(entry->data, command) == number;
+    return unpack(entry->data, command);
 }
 
-/* Returns the number of the service, or -1 if the data is malformed. */
-static int64_t
+static uint64_t
 unpack(Slice data, ServiceCommand *command)
 {
     PackedReader reader = packed_reader(data);
@@ -72,5 +70,5 @@ unpack(Slice data, ServiceCommand *command)
     while ((tag = packed_get_tag(&reader)) != 0) {
         packed_skip(&reader, tag);
     }
-    return reader.bad || number > INT32_MAX ? -1 : (int64_t)number;
+    return reader.bad ? UINT64_MAX : number;
 }

@@ -11,9 +11,8 @@
 /* Returns the data of an entry of the kind RAFT_SERVICE. The caller releases
  * it. */
 Bytes *service_log_pack(ServiceNumber number, const ServiceCommand *command);
-/* Reads the command of an entry. Its slices refer to the entry. Returns false
- * if the entry belongs to another service. */
-bool service_log_read(const RaftEntry *entry, ServiceNumber number,
-                      ServiceCommand *command);
+/* Reads the command of an entry. Its slices refer to the entry. Returns the
+ * number of its service, or UINT64_MAX if it is malformed. */
+uint64_t service_log_read(const RaftEntry *entry, ServiceCommand *command);
 
 #endif

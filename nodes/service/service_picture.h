@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Pictures of a whole server, for snapshots: the state of the service, and then
+/* Pictures of one service, for snapshots: its state, and then
  * what this layer knows beside it: the time, the events and the sessions. Of
  * SERVICE_KV there is only the former until a client opens a session: nodes
  * built earlier wrote such pictures, and read them. */

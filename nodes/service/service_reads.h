@@ -13,6 +13,7 @@ typedef struct ServiceRead {
     uint64_t id;     /* of the request */
     LinkId link;
     Slice request;
+    struct ServicePart *part; /* the service that is asked */
 } ServiceRead;
 
 /* The caller frees the result. */

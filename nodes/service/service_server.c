@@ -12,7 +12,7 @@
 #include "nodes/service/service_events.h"
 #include "nodes/service/service_log.h"
 #include "nodes/service/service_members.h"
-#include "nodes/service/service_picture.h"
+#include "nodes/service/service_album.h"
 #include "nodes/service/service_reads.h"
 #include "nodes/service/service_sessions.h"
 
@@ -25,12 +25,7 @@ typedef struct Pending {
 } Pending;
 
 struct ServiceServer {
-    const Service *service;
     const ServiceSettings *settings;
-    void *state;  /* of the service */
-    SimTime time; /* of the last command */
-    ServiceEvents *events;
-    ServiceSessions *sessions;
     Raft *raft;
     ServiceClients *clients;
     ServiceReads *reads;
@@ -41,20 +36,22 @@ struct ServiceServer {
     bool restored;           /* a snapshot was just restored; for
                               * KV_SKIP_AFTER_RESTART */
     GPtrArray *trash; /* the buffers with the values in this step's answers */
+    ServiceGroup group;
 };
 
 static void on_bytes(ServiceServer *server, LinkId link, Slice bytes,
                      Effects *fx);
 static void on_request(ServiceServer *server, LinkId link, Slice bytes,
                        Effects *fx);
-static uint64_t propose(ServiceServer *server, const ServiceRequest *request,
-                        Slice bytes, Effects *fx);
+static uint64_t propose(ServiceServer *server, ServiceNumber number,
+                        const ServiceRequest *request, Slice bytes,
+                        Effects *fx);
 static void refuse(ServiceServer *server, LinkId link, ServiceReply *reply,
                    Effects *fx);
 static bool may_read_past_log(const ServiceServer *server);
-static void apply(ServiceServer *server, uint64_t index,
+static void apply(ServiceServer *server, ServicePart *part, uint64_t index,
                   const ServiceCommand *command, ServiceReply *reply);
-static void give_event(ServiceServer *server, const ServiceCommand *command,
+static void give_event(ServicePart *part, const ServiceCommand *command,
                        ServiceReply *reply);
 static void push(ServiceServer *server, Pending pending);
 
@@ -102,6 +99,7 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
     uint64_t waiting =
         server->pending_bytes + service_reads_bytes(server->reads);
     uint64_t index, number;
+    ServicePart *part;
 
     if (service_members_asked(bytes)) {
         service_members_answer(server->raft, bytes, &reply, fx);
@@ -111,10 +109,11 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
         service_clients_answer(server->clients, link, &reply, fx);
         return;
     }
-    if (!server->service->decode(bytes, &request)) {
+    part = service_group_route(&server->group, link, &bytes);
+    if (part == NULL || !part->service->decode(bytes, &request)) {
         reply.status = SERVICE_INVALID;
     } else if (request.reads && may_read_past_log(server)) {
-        apply(server, 0, &(ServiceCommand){.request = bytes}, &reply);
+        apply(server, part, 0, &(ServiceCommand){.request = bytes}, &reply);
     } else if (waiting + bytes.size > server->settings->pending_max &&
                !BUG(KV_PENDING_UNBOUNDED)) {
         reply.status = SERVICE_BUSY;
@@ -126,9 +125,11 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
         g_ptr_array_add(server->trash, reply.value.owner);
     } else if (request.reads && (number = raft_read(server->raft)) != 0) {
         service_reads_add(server->reads,
-                          (ServiceRead){number, request.id, link, bytes}, fx);
+                          (ServiceRead){number, request.id, link, bytes, part},
+                          fx);
         return;
-    } else if ((index = propose(server, &request, bytes, fx)) != 0) {
+    } else if ((index = propose(server, part->service->number, &request, bytes,
+                                fx)) != 0) {
         if (!BUG(KV_ANSWER_EARLY) || !request.blind) {
             push(server, (Pending){index, request.id, link, bytes.size});
             return;
@@ -155,28 +156,29 @@ refuse(ServiceServer *server, LinkId link, ServiceReply *reply, Effects *fx)
 /* Gives a request to Raft. Returns the index of its entry, or 0 if this node is
  * not the leader. */
 static uint64_t
-propose(ServiceServer *server, const ServiceRequest *request, Slice bytes,
-        Effects *fx)
+propose(ServiceServer *server, ServiceNumber number,
+        const ServiceRequest *request, Slice bytes, Effects *fx)
 {
-    ServiceCommand command = {.request = bytes,
-                              .session = request->session,
-                              .serial = request->serial,
-                              .subscribes = request->subscribes,
-                              .after = request->after,
-                              .once = request->once,
-                              .acknowledged = request->acknowledged,
-                              .time = server->raft->input->wall};
+    ServiceCommand command;
     uint64_t index;
     Bytes *data;
 
-    if (server->service->number == SERVICE_KV && !request->once) {
+    if (number == SERVICE_KV && !request->once) {
         return raft_propose(server->raft, RAFT_COMMAND, bytes, fx);
     }
+    command = (ServiceCommand){.request = bytes,
+                               .session = request->session,
+                               .serial = request->serial,
+                               .subscribes = request->subscribes,
+                               .after = request->after,
+                               .once = request->once,
+                               .acknowledged = request->acknowledged,
+                               .time = server->raft->input->wall};
     if (request->once && request->session == 0) {
         command.lifetime = server->settings->session_timeout;
         command.sessions_max = server->settings->sessions_max;
     }
-    data = service_log_pack(server->service->number, &command);
+    data = service_log_pack(number, &command);
     index = raft_propose(server->raft, RAFT_SERVICE, slice_bytes(data), fx);
     bytes_unref(data);
     return index;
@@ -194,17 +196,17 @@ may_read_past_log(const ServiceServer *server)
 /* Carries out the command at @index, and keeps the value of the answer for this
  * step. */
 static void
-apply(ServiceServer *server, uint64_t index, const ServiceCommand *command,
-      ServiceReply *reply)
+apply(ServiceServer *server, ServicePart *part, uint64_t index,
+      const ServiceCommand *command, ServiceReply *reply)
 {
     if (G_UNLIKELY(command->subscribes)) {
-        give_event(server, command, reply);
-    } else if (!command->once || service_sessions_admit(server->sessions, index,
-                                                        command, reply)) {
-        server->service->apply(server->state, command, reply);
+        give_event(part, command, reply);
+    } else if (!command->once ||
+               service_sessions_admit(part->sessions, index, command, reply)) {
+        part->service->apply(part->state, command, reply);
     }
     if (G_UNLIKELY(reply->event != NULL)) {
-        service_events_add(server->events, index, reply->event);
+        service_events_add(part->events, index, reply->event);
     }
     if (reply->value.owner != NULL) {
         g_ptr_array_add(server->trash, reply->value.owner);
@@ -212,10 +214,10 @@ apply(ServiceServer *server, uint64_t index, const ServiceCommand *command,
 }
 
 static void
-give_event(ServiceServer *server, const ServiceCommand *command,
+give_event(ServicePart *part, const ServiceCommand *command,
            ServiceReply *reply)
 {
-    Bytes *event = service_events_next(server->events, command->session,
+    Bytes *event = service_events_next(part->events, command->session,
                                        command->after, &reply->index);
 
     reply->absent = event == NULL;
@@ -229,20 +231,23 @@ machine_apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
 {
     ServiceServer *server = self;
     ServiceCommand command;
+    ServicePart *part =
+        service_group_find(&server->group, service_log_read(entry, &command));
     ServiceReply reply = {0};
     Pending *pending;
 
     if (BUG(KV_SKIP_AFTER_RESTART) && server->restored) {
         server->restored = false;
         reply.status = SERVICE_INVALID;
-    } else if (service_log_read(entry, server->service->number, &command)) {
-        server->time = command.time = MAX(server->time, command.time);
+    } else if (part != NULL) {
+        server->group.time = command.time =
+            MAX(server->group.time, command.time);
         if (BUG(SESSION_LOCAL_CLOCK) && command.once) {
             command.time = server->raft->input->wall;
         }
-        apply(server, index, &command, &reply);
+        apply(server, part, index, &command, &reply);
         if (command.once) {
-            service_sessions_answer(server->sessions, index, &command, &reply,
+            service_sessions_answer(part->sessions, index, &command, &reply,
                                     fx);
         }
     } else {
@@ -312,9 +317,9 @@ machine_read(void *self, uint64_t number, bool good, Effects *fx)
         ServiceReply reply = {0};
 
         if (good) {
-            apply(server, index,
+            apply(server, read.part, index,
                   &(ServiceCommand){.request = read.request,
-                                    .time = server->time},
+                                    .time = server->group.time},
                   &reply);
             reply.index = index;
         } else {
@@ -331,20 +336,19 @@ machine_freeze(void *self)
 {
     ServiceServer *server = self;
 
-    return service_picture_new(server->service, server->state, server->time,
-                               server->events, server->sessions);
+    return service_album_new(&server->group);
 }
 
 static size_t
 machine_frozen_read(void *frozen, uint8_t *out, size_t size)
 {
-    return service_picture_read(frozen, out, size);
+    return service_album_read(frozen, out, size);
 }
 
 static void
 machine_frozen_free(void *frozen)
 {
-    service_picture_free(frozen);
+    service_album_free(frozen);
 }
 
 static bool
@@ -353,9 +357,7 @@ machine_restore(void *self, Slice bytes)
     ServiceServer *server = self;
 
     server->restored = true;
-    return service_picture_restore(bytes, server->service, server->state,
-                                   &server->time, server->events,
-                                   server->sessions);
+    return service_album_restore(&server->group, bytes);
 }
 
 static uint64_t
@@ -363,8 +365,7 @@ machine_digest(void *self)
 {
     ServiceServer *server = self;
 
-    return service_picture_digest(server->service, server->state, server->time,
-                                  server->events, server->sessions);
+    return service_album_digest(&server->group);
 }
 
 const RaftMachine service_server_machine = {
@@ -404,17 +405,21 @@ service_server_attach(ServiceServer *server, Raft *raft)
     server->raft = raft;
 }
 
+const ServiceGroup *
+service_server_group(const ServiceServer *server)
+{
+    return &server->group;
+}
+
 ServiceServer *
-service_server_new(const Service *service, const ServiceSettings *settings)
+service_server_new(const Service *const *services, unsigned count,
+                   const ServiceSettings *settings)
 {
     ServiceServer *server = g_new0(ServiceServer, 1);
 
-    server->service = service;
+    service_group_init(&server->group, services, count);
     server->settings = settings;
-    server->state = service->make();
-    server->events = service_events_new();
-    server->sessions = service_sessions_new();
-    server->clients = service_clients_new(service->request_max);
+    server->clients = service_clients_new(server->group.request_max);
     server->reads = service_reads_new();
     server->pending = g_new(Pending, 64);
     server->pending_mask = 63;
@@ -428,10 +433,8 @@ service_server_free(ServiceServer *server)
 {
     service_clients_free(server->clients);
     service_reads_free(server->reads);
-    service_events_free(server->events);
-    service_sessions_free(server->sessions);
     g_ptr_array_unref(server->trash);
     g_free(server->pending);
-    server->service->free(server->state);
+    service_group_clear(&server->group);
     g_free(server);
 }

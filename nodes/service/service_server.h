@@ -6,16 +6,18 @@
 #define SEEDBED_SERVICE_SERVER_H
 
 #include "nodes/raft/raft.h"
-#include "nodes/service/service.h"
+#include "nodes/service/service_group.h"
 #include "nodes/service/service_settings.h"
 
 typedef struct ServiceServer ServiceServer;
 
-/* Returns a new server of @service, which the caller frees. Both are borrowed,
+/* Returns a new server of @services, which the caller frees. Both are borrowed,
  * and @settings may change. */
-ServiceServer *service_server_new(const Service *service,
+ServiceServer *service_server_new(const Service *const *services,
+                                  unsigned count,
                                   const ServiceSettings *settings);
 void service_server_free(ServiceServer *server);
+const ServiceGroup *service_server_group(const ServiceServer *server);
 /* Sets the Raft that replicates this server. It was made with
  * service_server_machine and must outlive the server's last input. */
 void service_server_attach(ServiceServer *server, Raft *raft);

@@ -46,7 +46,7 @@ START_TEST(entries)
                       data->size);
     ck_assert_mem_eq(bytes, data->data, data->size);
 
-    ck_assert(service_log_read(&entry, SERVICE_COUNTER, &read));
+    ck_assert_uint_eq(service_log_read(&entry, &read), SERVICE_COUNTER);
     ck_assert_uint_eq(read.session, command->session);
     ck_assert_uint_eq(read.serial, command->serial);
     ck_assert_uint_eq(read.time, command->time);
@@ -62,9 +62,9 @@ START_TEST(entries)
                          read.request.size);
     }
     /* Another service does not take it for its own. */
-    ck_assert(!service_log_read(&entry, SERVICE_KV, &read));
+    ck_assert_uint_eq(service_log_read(&entry, &read), SERVICE_COUNTER);
     entry.data = slice_sub(entry.data, 0, data->size - 1);
-    ck_assert(!service_log_read(&entry, SERVICE_COUNTER, &read));
+    ck_assert_uint_eq(service_log_read(&entry, &read), UINT64_MAX);
     bytes_unref(data);
 }
 END_TEST
@@ -74,11 +74,10 @@ START_TEST(old_entries)
     RaftEntry entry = {.kind = RAFT_COMMAND, .data = slice_text("request")};
     ServiceCommand read;
 
-    ck_assert(service_log_read(&entry, SERVICE_KV, &read));
+    ck_assert_uint_eq(service_log_read(&entry, &read), SERVICE_KV);
     ck_assert_ptr_eq(read.request.data, entry.data.data);
     ck_assert_uint_eq(read.request.size, entry.data.size);
     ck_assert_uint_eq(read.time, 0);
-    ck_assert(!service_log_read(&entry, SERVICE_COUNTER, &read));
 }
 END_TEST
 

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The services of one node. They share the log and its time. Each has its own
+ * state, events and sessions. */
+#ifndef SEEDBED_SERVICE_GROUP_H
+#define SEEDBED_SERVICE_GROUP_H
+
+#include "nodes/service/service.h"
+#include "nodes/service/service_events.h"
+#include "nodes/service/service_sessions.h"
+
+typedef struct ServicePart {
+    const Service *service;
+    void *state;
+    ServiceEvents *events;
+    ServiceSessions *sessions;
+    uint64_t empty; /* service_group_digest() before the first command */
+} ServicePart;
+
+typedef struct ServiceGroup {
+    SimTime time; /* of the last command */
+    unsigned count;
+    ServicePart *parts; /* in the order of service_make_all() */
+    ServicePart *by_number[SERVICE_NUMBER_MAX + 1]; /* NULL: none */
+    ServicePart *by_channel[CHANNEL_MAX + 1];       /* never NULL */
+    uint64_t channels;  /* of clients: bit n for channel n */
+    size_t request_max; /* the largest of all services */
+    bool leads;         /* a service has lead() */
+} ServiceGroup;
+
+/* Returns false if @services cannot run in one node, with one line in
+ * @error. */
+bool service_group_check(const Service *const *services, unsigned count,
+                         char *error, size_t error_size);
+void service_group_init(ServiceGroup *group, const Service *const *services,
+                        unsigned count);
+void service_group_clear(ServiceGroup *group);
+/* Returns a hash of the picture that @part would have at @time. */
+uint64_t service_group_digest(const ServicePart *part, SimTime time);
+/* Makes @part as it was before the first command. */
+void service_group_reset(ServicePart *part);
+
+/* Returns the service with @number, or NULL. */
+static inline ServicePart *
+service_group_find(const ServiceGroup *group, uint64_t number)
+{
+    return number <= SERVICE_NUMBER_MAX ? group->by_number[number] : NULL;
+}
+
+/* Returns the service that a @request from @link is for, and removes the
+ * address from it. Returns NULL if there is no such service, or if the request
+ * is too long for it. */
+static inline ServicePart *
+service_group_route(const ServiceGroup *group, LinkId link, Slice *request)
+{
+    ServicePart *part = group->by_channel[link_channel(link)];
+    size_t size = request->size;
+
+    if (G_UNLIKELY(size >= 2 && request->data[0] == SERVICE_ADDRESS)) {
+        part = service_group_find(group, request->data[1]);
+        *request = slice_sub(*request, 2, SIZE_MAX);
+    }
+    return part != NULL && size <= part->service->request_max ? part : NULL;
+}
+
+#endif

@@ -1,0 +1,198 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Services ask for times of the wall clock, but timers use the monotonic one.
+ * So the timer only causes a step of the node, and each step looks at what is
+ * due. That also notices jumps of the wall clock within a heartbeat. */
+#include "nodes/service/service_leader.h"
+
+#include "nodes/service/service_lead.h"
+#include "nodes/service/service_log.h"
+
+/* Above the timers of Raft. */
+#define TIMER 64u
+/* The wait of a step that returns a time that has passed. */
+#define PAUSE SIM_MS
+/* A longer wait takes several timers, so that no sum overflows. */
+#define WAIT_MAX (3600 * SIM_S)
+
+/* The step of one service in one term. */
+typedef struct Turn {
+    ServiceLead lead; /* first: the service gets a pointer to it */
+    ServiceLeader *leader;
+    const ServicePart *part;
+    uint64_t seen;     /* the applied index when it last ran */
+    uint64_t proposed; /* the index of its last command */
+    SimTime wanted;    /* what it returned; wall clock */
+    SimTime retry;     /* for a change of members; monotonic clock */
+} Turn;
+
+struct ServiceLeader {
+    const ServiceGroup *group;
+    Raft *raft;
+    Effects *fx;   /* of the current step */
+    SimTime timer; /* its deadline, or SIM_NEVER */
+    Turn turns[];  /* one for each of ServiceGroup.parts */
+};
+
+static bool may_lead(const Raft *raft);
+static SimTime take_turn(ServiceLeader *leader, unsigned place);
+static bool follows(const Raft *raft, NodeId node);
+
+ServiceLeader *
+service_leader_new(const ServiceGroup *group, Raft *raft)
+{
+    ServiceLeader *leader =
+        g_malloc0(sizeof(*leader) + group->count * sizeof(Turn));
+
+    leader->group = group;
+    leader->raft = raft;
+    leader->timer = SIM_NEVER;
+    return leader;
+}
+
+bool
+service_leader_handle(ServiceLeader *leader, const Input *input)
+{
+    if (input->kind != INPUT_TIMER || input->timer.id != TIMER) {
+        return false;
+    }
+    leader->timer = SIM_NEVER;
+    return true;
+}
+
+void
+service_leader_flush(ServiceLeader *leader, Effects *fx)
+{
+    SimTime next = SIM_NEVER;
+
+    if (!may_lead(leader->raft)) {
+        return;
+    }
+    leader->fx = fx;
+    for (unsigned i = 0; i < leader->group->count; i++) {
+        if (leader->group->parts[i].service->lead != NULL) {
+            SimTime at = take_turn(leader, i);
+
+            next = MIN(next, at);
+        }
+    }
+    /* A timer that is too early does no harm. */
+    if (next < leader->timer) {
+        leader->timer = next;
+        effects_timer(fx, TIMER, next);
+    }
+}
+
+/* Returns true if Raft takes proposals and an entry of this term is applied.
+ * All entries of earlier terms come before that one. */
+static bool
+may_lead(const Raft *raft)
+{
+    return raft->role == RAFT_LEADER && raft->phase == RAFT_ACTIVE &&
+           !raft->stopping && raft->transfer_to == 0 &&
+           raft_log_term(&raft->log, raft->applied_index) == raft->term;
+}
+
+/* Runs the step of the service at @place if it is due. Returns when to look
+ * again, on the monotonic clock. */
+static SimTime
+take_turn(ServiceLeader *leader, unsigned place)
+{
+    const Raft *raft = leader->raft;
+    Turn *turn = &leader->turns[place];
+    SimTime wall = raft->input->wall, time = MAX(wall, leader->group->time);
+    SimTime wait;
+
+    if (turn->lead.term != raft->term) {
+        *turn = (Turn){
+            .lead = {.self = raft->self, .term = raft->term, .since = time},
+            .leader = leader,
+            .part = &leader->group->parts[place]};
+    }
+    if (turn->proposed > raft->applied_index) {
+        return SIM_NEVER;
+    }
+    if (turn->seen != raft->applied_index || time >= turn->wanted ||
+        raft->now >= turn->retry) {
+        turn->seen = raft->applied_index;
+        turn->retry = SIM_NEVER;
+        turn->lead.time = time;
+        turn->lead.since =
+            MIN(turn->lead.since, time); /* the clock may have gone back */
+        turn->wanted =
+            turn->part->service->lead(turn->part->state, &turn->lead);
+        if (turn->wanted <= time) {
+            turn->wanted = time + PAUSE;
+        }
+    }
+    wait = MIN(turn->wanted - wall, WAIT_MAX);
+    return MIN(turn->retry, raft->now + wait);
+}
+
+void
+service_lead_propose(ServiceLead *lead, Slice request)
+{
+    Turn *turn = (Turn *)lead;
+    const Service *service = turn->part->service;
+    Bytes *data;
+
+    g_assert(request.size <= service->request_max);
+    data = service_log_pack(
+        service->number,
+        &(ServiceCommand){.request = request, .time = lead->time});
+    turn->proposed = raft_propose(turn->leader->raft, RAFT_SERVICE,
+                                  slice_bytes(data), turn->leader->fx);
+    g_assert(turn->proposed != 0);
+    bytes_unref(data);
+}
+
+ServiceStatus
+service_lead_member(ServiceLead *lead, NodeId node, ServiceRole role)
+{
+    Turn *turn = (Turn *)lead;
+    Raft *raft = turn->leader->raft;
+    int part = raft_members_part(raft, node);
+    int goal = role == SERVICE_ABSENT  ? -1
+               : role == SERVICE_VOTER ? RAFT_VOTES
+                                       : 0;
+    bool ready = raft_members_may_change(raft) && !raft->configuration->joint;
+    RaftChange change = {.add = node, .learns = part < 0 || goal == 0};
+
+    if (node < 1 || node > raft->node_count) {
+        return SERVICE_MISMATCH;
+    }
+    if (ready && part == goal) {
+        return SERVICE_OK;
+    }
+    if (role == SERVICE_ABSENT) {
+        change = (RaftChange){.remove = node};
+        ready = ready && (part & RAFT_LEAVES) == 0;
+    } else if (role == SERVICE_VOTER && part >= 0) {
+        ready = ready && part == 0 && follows(raft, node);
+    }
+    if (ready && raft->votes && raft->configuration->cluster != 0 &&
+        raft_members_change(raft, &change, turn->leader->fx) != NULL) {
+        return SERVICE_MISMATCH;
+    }
+    turn->retry = raft->now + raft->settings.heartbeat;
+    return SERVICE_BUSY;
+}
+
+/* Returns true if a learner answers and knows the members. Only then is it
+ * promoted, because other changes of voters wait for a member that joins. */
+static bool
+follows(const Raft *raft, NodeId node)
+{
+    const RaftPeer *peer = &raft->peers[node];
+
+    return peer->match_index >= raft->configuration->index &&
+           raft->now - peer->heard_at < raft->settings.election_timeout.low;
+}
+
+const void *
+service_lead_state(const ServiceLead *lead, ServiceNumber number)
+{
+    const Turn *turn = (const Turn *)lead;
+    const ServicePart *part = service_group_find(turn->leader->group, number);
+
+    return part != NULL ? part->state : NULL;
+}
