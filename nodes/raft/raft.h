@@ -55,9 +55,9 @@
 /* Heartbeats without progress until entries that went over a stream are sent
  * again, or a snapshot is offered again. */
 #define RAFT_QUIET_HEARTBEATS 40u
-/* While a follower is sent the last snapshot, the next one waits for this many
- * times snapshot_threshold entries. */
-#define RAFT_SNAPSHOT_PATIENCE 4u
+/* The next snapshot waits while the last one is sent, unless the follower is
+ * silent for so many heartbeats. */
+#define RAFT_PATIENT_HEARTBEATS 10u
 /* The largest message on a stream: one entry of the largest size, or a
  * batch. */
 #define RAFT_FRAME_MAX (RAFT_LOG_DATA_MAX + 256u * 1024)

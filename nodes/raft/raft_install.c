@@ -154,12 +154,11 @@ raft_install_read(Raft *raft, const Input *input, Effects *fx)
 bool
 raft_install_active(const Raft *raft)
 {
-    if (raft->role != RAFT_LEADER) {
-        return false;
-    }
     for (unsigned i = 1; i <= raft->node_count; i++) {
-        if (raft->peers[i].install_index == raft->snapshot.index &&
-            raft->snapshot.index != 0) {
+        const RaftPeer *peer = &raft->peers[i];
+
+        if (peer->install_index != 0 &&
+            peer->install_quiet < RAFT_PATIENT_HEARTBEATS) {
             return true;
         }
     }

@@ -22,7 +22,7 @@ COLD void raft_install_reply(Raft *raft, NodeId from, const RaftMessage *m,
                              Effects *fx);
 /* Handles the answer to a READ. Returns false if it was for somebody else. */
 COLD bool raft_install_read(Raft *raft, const Input *input, Effects *fx);
-/* Returns true if some peer is being sent the newest snapshot. */
+/* Returns true if a peer is being sent a snapshot and has not fallen silent. */
 bool raft_install_active(const Raft *raft);
 
 /* Follower: handles a chunk, and the answer to the SYNC of the whole file. */

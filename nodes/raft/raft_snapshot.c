@@ -48,15 +48,11 @@ raft_snapshot_flush(Raft *raft, Effects *fx)
          !RAFT_BUGGIFY(raft, EARLY_SNAPSHOT, fx))) {
         return;
     }
-    /* While a peer is being sent the last snapshot, keep that one. But do not
-     * wait for ever: the log would grow without end if the peer never comes
-     * back. */
-    if (raft_install_active(raft) &&
-        raft->applied_index <
-            raft->snapshot.index + RAFT_SNAPSHOT_PATIENCE * threshold) {
-        return;
+    /* With a new snapshot, a transfer begins anew. If that happened each time,
+     * a slow follower would never catch up. */
+    if (!raft_install_active(raft) || BUG(RAFT_INSTALL_STARVES)) {
+        begin(raft, fx);
     }
-    begin(raft, fx);
 }
 
 bool

@@ -135,9 +135,8 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "4.2.3)."},
         {"founders", CONFIG_COUNT, &raft->founders, 0, RAFT_MEMBERS_MAX,
          "The cluster begins with the nodes 1 to this one, as soon as they all "
-         "run. The others wait until they are added. 0: with all nodes, as "
-         "soon "
-         "as most of them run."},
+         "run. The others wait until they are added. 0: with all nodes; "
+         "in the simulator, as soon as most of them run."},
         {"reads", CONFIG_CHOICE, &raft->reads, 0, 0,
          "How reads see every write that was acknowledged before. log: each "
          "read becomes an entry of the log. index: the leader asks a majority "

@@ -97,14 +97,14 @@ sub is_listed {
     return grep { $list->{$_} } names($place);
 }
 
-# The entries that stand for a place. A line without a change, or a function, stands for
-# all of its changes. Without a function, the entry stands for such lines in the whole
-# file.
+# The entries that stand for a place. A line without a change, a function or a file
+# stands for all of its changes. Without a function, the entry stands for such lines in
+# the whole file.
 sub names {
     my ($place) = @_;
     my ($file, $function) = ("$place->{file}: ", "$place->{function}()");
 
-    return ("$file$function",
+    return ($place->{file}, "$file$function",
             map { ("$file$_", "$file$function: $_") } @$place{qw(change source)});
 }
 

@@ -30,6 +30,23 @@ grep -q '^mutants: list is outdated: .* no_function()$' "$folder/stderr" ||
     fail "stderr does not name the outdated entry: $(cat "$folder/stderr")"
 nothing_left
 
+# Each duty is the first to notice one mutant.
+SCENARIOS=$scenarios/raft-operator.yaml
+expect 0 make -s mutants MUTANTS="$srcdir/tests/mutants/duties.txt"
+./seedbed list checks | grep -o '^duty-[a-z]*' >"$folder/duties"
+while read -r duty; do
+    says "raft-operator: ${duty}[ :]"
+done <"$folder/duties"
+
+# A scenario that fails without any change has found nothing.
+printf 'duration: 1 s\nnodes: {count: 3}\nexpect: {elections: "9.."}\n' >"$folder/fails.yaml"
+SCENARIOS=$folder/fails.yaml
+expect 2 make -s mutants MUTANTS="$srcdir/tests/mutants/duties.txt"
+grep -q '^mutants: fails.yaml fails without any change, seed 1' "$folder/stderr" ||
+    fail "stderr does not name the seed: $(cat "$folder/stderr")"
+nothing_left
+
+SCENARIOS=$scenarios/raft-chaos.yaml
 make -s mutants COMMIT=1 COUNT=9 >/dev/null 2>&1 &
 while [ -z "$(find "$TMPDIR" -name '*.o')" ]; do
     kill -0 $! 2>/dev/null || fail "the hunt ends by itself"

@@ -30,6 +30,6 @@ expect:
   criteria:
     - pending <= 90
     - inflight <= 8
-    - memory <= 8 KiB
+    - memory <= 9 KiB   # pending_max_bytes, and the heads of 90 records
     - throughput >= 150/s
     - availability >= 99%

@@ -50,7 +50,7 @@ expect:
     - sent_bytes >= 189 KiB
     - disk_writes <= 1090
     - disk_syncs <= 1053
-    - disk_written_bytes <= 235 KiB
+    - disk_written_bytes <= 236 KiB
     - disk_written_bytes >= 229 KiB
     - streams_opened <= 4
     - disk_reads <= 26

@@ -146,7 +146,7 @@ judge(Duties *duties, Node *node)
         duty_follower_judge(&node->follower, step);
         duty_leader_judge(&node->leader, step);
         duty_disk_judge(&node->disk, step,
-                        duty_leader_installs(&node->leader, step));
+                        duty_leader_threshold(&node->leader, step));
     } else {
         judge_start(step);
     }

@@ -28,21 +28,9 @@ on_write(DutyDisk *disk, const DutyStep *step, const Effect *write)
     }
 }
 
-/* Returns after how many entries a snapshot is due. */
-static uint64_t
-threshold(const DutyStep *step, bool installs)
-{
-    uint64_t entries = step->settings.raft.snapshot_threshold;
-
-    if (entries == 0 || step->after.stopping) {
-        return UINT64_MAX;
-    }
-    return installs ? RAFT_SNAPSHOT_PATIENCE * entries : entries;
-}
-
 static void
 on_effect(DutyDisk *disk, const DutyStep *step, const Effect *effect,
-          bool installs)
+          uint64_t threshold)
 {
     uint64_t entries = step->after.commit - step->after.snapshot;
 
@@ -69,9 +57,7 @@ on_effect(DutyDisk *disk, const DutyStep *step, const Effect *effect,
         disk->may_begin = disk->may_sync = true;
         disk->unsynced = false;
     } else if (effect->probe.id == PROBE_RAFT_SNAPSHOT) {
-        DEMAND(step,
-               entries >= threshold(step, installs) ||
-                   DUTY_TURN(step, EARLY_SNAPSHOT),
+        DEMAND(step, entries >= threshold || DUTY_TURN(step, EARLY_SNAPSHOT),
                "duty-snapshot",
                "took a snapshot after only %" PRIu64 " entries", entries);
     }
@@ -94,7 +80,7 @@ judge_compaction(const DutyStep *step)
 }
 
 void
-duty_disk_judge(DutyDisk *disk, const DutyStep *step, bool installs)
+duty_disk_judge(DutyDisk *disk, const DutyStep *step, uint64_t threshold)
 {
     const DutyState *was = &step->before, *is = &step->after;
 
@@ -107,7 +93,7 @@ duty_disk_judge(DutyDisk *disk, const DutyStep *step, bool installs)
     disk->voted |=
         was->active && (is->term != was->term || is->vote != was->vote);
     for (unsigned i = 0; i < step->fx->count; i++) {
-        on_effect(disk, step, &step->fx->items[i], installs);
+        on_effect(disk, step, &step->fx->items[i], threshold);
     }
     DEMAND(step,
            !disk->unsynced || DUTY_TURN(step, DELAY_SYNC) ||
@@ -115,7 +101,7 @@ duty_disk_judge(DutyDisk *disk, const DutyStep *step, bool installs)
            "duty-disk", "does not sync what it has written");
     DEMAND(step,
            disk->saving ? is->snapshot_syncs > 0
-                        : is->commit - is->snapshot < threshold(step, installs),
+                        : is->commit - is->snapshot < threshold,
            "duty-snapshot", "writes no snapshot after %" PRIu64 " entries",
            is->commit - is->snapshot);
 }

@@ -16,7 +16,7 @@ typedef struct DutyDisk {
     bool received; /* it may have written bytes of a snapshot since its SYNC */
 } DutyDisk;
 
-/* @installs is true if the node sends its last snapshot to a follower. */
-void duty_disk_judge(DutyDisk *disk, const DutyStep *step, bool installs);
+/* A snapshot is due after @threshold entries. */
+void duty_disk_judge(DutyDisk *disk, const DutyStep *step, uint64_t threshold);
 
 #endif

@@ -130,17 +130,21 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
     }
 }
 
-bool
-duty_leader_installs(const DutyLeader *leader, const DutyStep *step)
+uint64_t
+duty_leader_threshold(const DutyLeader *leader, const DutyStep *step)
 {
-    for (NodeId id = 1; id <= step->node_count; id++) {
-        if ((step->after.members.all & DUTY_ONE(id)) != 0 &&
-            leader->flows[id].install.index != 0 &&
-            leader->flows[id].install.index == step->after.snapshot) {
-            return step->after.role == RAFT_LEADER;
-        }
+    const DutyState *is = &step->after;
+    uint64_t entries = step->settings.raft.snapshot_threshold;
+    bool never = entries == 0 || is->stopping;
+
+    for (NodeId id = 1; is->role == RAFT_LEADER && id <= step->node_count;
+         id++) {
+        const DutyInstall *install = &leader->flows[id].install;
+
+        never |= (is->members.all & DUTY_ONE(id)) != 0 && install->index != 0 &&
+                 install->quiet < RAFT_PATIENT_HEARTBEATS;
     }
-    return false;
+    return never ? UINT64_MAX : entries;
 }
 
 void

@@ -22,7 +22,8 @@ typedef struct DutyLeader {
 
 void duty_leader_judge(DutyLeader *leader, const DutyStep *step);
 void duty_leader_clear(DutyLeader *leader);
-/* Returns true if the node leads and is sending its last snapshot. */
-bool duty_leader_installs(const DutyLeader *leader, const DutyStep *step);
+/* Returns after how many entries the next snapshot is due. A leader waits while
+ * it sends the last one. */
+uint64_t duty_leader_threshold(const DutyLeader *leader, const DutyStep *step);
 
 #endif
