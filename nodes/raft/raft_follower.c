@@ -88,7 +88,9 @@ accept(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
     uint64_t last_new, commit, verified;
 
     if (!take_entries(raft, m, fx)) {
-        raft_strange(raft, from, RAFT_STRANGE_ENTRIES, fx);
+        if (raft->phase != RAFT_HALTED) {
+            raft_strange(raft, from, RAFT_STRANGE_ENTRIES, fx);
+        }
         return false;
     }
     last_new = m->append_request.previous_index + m->append_request.entry_count;
@@ -345,6 +347,10 @@ take_entries(Raft *raft, const RaftMessage *m, Effects *fx)
             truncate_from(raft, index, fx);
         }
         if (entry.term < raft_log_term(&raft->log, raft->log.last_index)) {
+            return false;
+        }
+        if (G_UNLIKELY(entry.kind == RAFT_CONFIGURATION) &&
+            raft_members_halt_unknown(raft, entry.data, fx)) {
             return false;
         }
         add_entry(raft, &entry, fx);

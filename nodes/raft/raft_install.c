@@ -391,6 +391,9 @@ install(Raft *raft, const RaftSnapshotView *view, Effects *fx)
     uint64_t old = raft->snapshot.index;
     uint64_t durable = MIN(raft->log.durable_index, raft->commit_index);
 
+    if (raft_members_halt_unknown(raft, view->members, fx)) {
+        return;
+    }
     if (BUG(RAFT_INSTALL_OLD)) {
         durable = MIN(durable, view->index);
     }

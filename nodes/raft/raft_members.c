@@ -327,6 +327,22 @@ word_at(Slice words, size_t number)
     return GUINT64_FROM_LE(word);
 }
 
+bool
+raft_members_halt_unknown(Raft *raft, Slice words, Effects *fx)
+{
+    NodeId last =
+        words.size < 8 ? 0 : (NodeId)word_at(words, words.size / 8 - 1);
+
+    if (last <= raft->node_count || last > RAFT_MEMBERS_MAX) {
+        return false;
+    }
+    raft_halt(raft,
+              "raft: the cluster has a member that this node does not know; "
+              "add its peer line",
+              fx);
+    return true;
+}
+
 /* Returns NULL if @words are no configuration of known nodes. */
 static RaftConfiguration *
 unpack(const Raft *raft, uint64_t index, Slice words)

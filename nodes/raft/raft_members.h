@@ -85,6 +85,10 @@ const char *raft_members_change(Raft *raft, const RaftChange *change,
  * leader. */
 void raft_members_flush(Raft *raft, Effects *fx);
 
+/* Halts and returns true if the configuration @words has a member above
+ * node_count. With the members before it, the node would count another majority
+ * than the others. */
+bool raft_members_halt_unknown(Raft *raft, Slice words, Effects *fx);
 /* The log has got the configuration @data as entry @index. Returns false if it
  * is malformed. */
 bool raft_members_append(Raft *raft, uint64_t index, Slice data, Effects *fx);

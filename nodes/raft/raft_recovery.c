@@ -157,6 +157,9 @@ raft_recovery_read(Raft *raft, const Input *input, Effects *fx)
     case READ_LOG:
         file = &g_array_index(recovery->files, LogFile, recovery->cursor);
         take_file(raft, file, bytes, fx);
+        if (raft->phase == RAFT_HALTED) {
+            return;
+        }
         recovery->cursor++;
         break;
     case SYNC_ALL:
@@ -439,6 +442,9 @@ take_records(Raft *raft, const LogFile *file, uint64_t limit, Slice bytes,
         raft_log_append(log, &record.entry);
         raft_log_tell_last(log, fx);
         if (record.entry.kind == RAFT_CONFIGURATION) {
+            if (raft_members_halt_unknown(raft, record.entry.data, fx)) {
+                return bytes.size;
+            }
             (void)raft_members_append(raft, log->last_index, record.entry.data,
                                       fx);
         }
