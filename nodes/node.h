@@ -235,6 +235,10 @@ typedef struct NodeSetup {
     unsigned node_count; /* the nodes of the cluster are 1 to node_count */
     const char *config;  /* "key=value" lines, see config.h; never NULL */
     uint64_t buggify;    /* the key for buggify.h; 0: buggify is off */
+    /* Live, the nodes 1 to this one began the cluster, or will. A node that
+     * has lost its files looks like a new one there, so begin only if all of
+     * them agree. 0 in a simulation. */
+    unsigned founders;
 } NodeSetup;
 
 struct Effects;

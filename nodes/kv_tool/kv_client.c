@@ -54,7 +54,8 @@ struct KvClient {
     uint64_t session; /* its id, or 0 */
     bool greeting;    /* the node has not answered on this connection yet */
     bool busy;        /* this was the last answer to this question */
-    bool met_old;     /* a node was too old for this question */
+    char busy_why[160];
+    bool met_old; /* a node was too old for this question */
     int64_t deadline_ms;
     int64_t until_ms;
     unsigned refusals; /* in a row, for this question */
@@ -103,47 +104,17 @@ kv_outcome_text(KvOutcome outcome)
     return texts[outcome];
 }
 
-static void
-wait_for_node(const KvClient *client)
-{
-    struct pollfd entry = {.fd = -1};
-    int wait_ms;
-
-    entry.fd = kv_client_descriptor(client, &entry.events, &wait_ms);
-    poll(&entry, 1, wait_ms);
-}
-
 void
 kv_client_ask(KvClient *client, const KvQuestion *question, KvAnswer *answer)
 {
     kv_client_begin(client, question);
     while (kv_client_continue(client, answer) == KV_WAITING) {
-        wait_for_node(client);
-    }
-}
+        struct pollfd entry = {.fd = -1};
+        int wait_ms;
 
-unsigned
-kv_client_find_old(KvClient *client)
-{
-    const ServiceAdminister list = {.verb = SERVICE_LIST};
-    const KvQuestion question = {.operation = KV_ADMINISTER,
-                                 .administer = &list};
-    KvAnswer answer;
-
-    disconnect(client);
-    for (unsigned i = 0; i < client->address_count; i++) {
-        client->current = i;
-        kv_client_begin(client, &question);
-        while (client->refusals == 0 &&
-               kv_client_continue(client, &answer) == KV_WAITING) {
-            wait_for_node(client);
-        }
-        kv_client_abandon(client);
-        if (client->met_old) {
-            return i + 1;
-        }
+        entry.fd = kv_client_descriptor(client, &entry.events, &wait_ms);
+        poll(&entry, 1, wait_ms);
     }
-    return 0;
 }
 
 static void
@@ -278,7 +249,9 @@ time_out(KvClient *client)
         client->why = "no answer in time";
         return KV_UNKNOWN;
     }
-    client->why = client->busy ? busy : client->met_old ? too_old : silent;
+    client->why = client->busy      ? client->busy_why
+                  : client->met_old ? too_old
+                                    : silent;
     return KV_UNAVAILABLE;
 }
 
@@ -521,6 +494,23 @@ receive_some(KvClient *client, KvAnswer *answer)
     }
 }
 
+/* @reason is the node's own line, or empty. */
+static void
+note_busy(KvClient *client, ProtobufCBinaryData reason)
+{
+    size_t size = MIN(reason.len, sizeof client->busy_why - 1);
+
+    client->busy = true;
+    for (size_t i = 0; i < size; i++) {
+        client->busy_why[i] =
+            (char)(g_ascii_isprint(reason.data[i]) ? reason.data[i] : '?');
+    }
+    client->busy_why[size] = '\0';
+    if (size == 0) {
+        g_strlcpy(client->busy_why, busy, sizeof client->busy_why);
+    }
+}
+
 static KvOutcome
 judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
 {
@@ -547,7 +537,7 @@ judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
     case SEEDBED__KV__STATUS__BUSY:
         /* Asks the same node again a little later. */
         client->sent = 0;
-        client->busy = true;
+        note_busy(client, reply->value);
         client->phase = PHASE_RESTING;
         client->until_ms = now_ms() + AGAIN_MS;
         return KV_WAITING;

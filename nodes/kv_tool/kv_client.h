@@ -58,7 +58,7 @@ typedef struct KvAnswer {
     uint64_t index;  /* position in the log */
     unsigned node;   /* that answered: position in the list, from 1 */
     const char *why; /* UNKNOWN, UNAVAILABLE: what happened, in words; INVALID:
-                      * likewise, or NULL */
+                      * likewise, or NULL. Valid until the next question. */
 } KvAnswer;
 
 /* @addresses is `ADDR[,ADDR...]`, the addresses of nodes 1, 2, ... for clients.
@@ -77,10 +77,6 @@ void kv_client_use_session(KvClient *client);
 /* Asks a question and waits for the outcome. */
 void kv_client_ask(KvClient *client, const KvQuestion *question,
                    KvAnswer *answer);
-
-/* Asks each node once. Returns the number of the first one that is too old to
- * know changes of members, or 0 if none of those that answer is. */
-unsigned kv_client_find_old(KvClient *client);
 
 /* Begins a question without waiting. A client can have only one at a time. */
 void kv_client_begin(KvClient *client, const KvQuestion *question);

@@ -72,22 +72,6 @@ parse(char **words, ServiceAdminister *wanted)
     return true;
 }
 
-/* Returns true, and says so, if a node would ignore a change of members. It
- * would count another majority than the others. */
-static bool
-has_old_node(KvClient *client)
-{
-    unsigned node = kv_client_find_old(client);
-
-    if (node != 0) {
-        fprintf(stderr,
-                "seedbed-kv: not done: node %u is too old for changes of "
-                "members; upgrade it first\n",
-                node);
-    }
-    return node != 0;
-}
-
 bool
 kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
                KvOutcome *outcome)
@@ -100,10 +84,6 @@ kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
 
     if (!parse(words, &wanted)) {
         return false;
-    }
-    if (wanted.verb == SERVICE_CHANGE && has_old_node(client)) {
-        *outcome = KV_MISMATCH;
-        return true;
     }
     until = g_get_monotonic_time() + (gint64)timeout_ms * 1000;
     *outcome = ask(client, &wanted, &answer);

@@ -19,6 +19,7 @@
 #include "nodes/live/live_disk.h"
 #include "nodes/live/live_leader.h"
 #include "nodes/live/live_log.h"
+#include "nodes/live/live_membership.h"
 #include "nodes/live/live_network.h"
 #include "nodes/live/live_reload.h"
 #include "nodes/live/live_timer.h"
@@ -82,14 +83,32 @@ static void on_signal(uv_signal_t *handle, int number);
 static void on_hangup(uv_signal_t *handle, int number);
 static void on_stop_timeout(uv_timer_t *timer);
 
+/* Returns @config with the founders that its folder remembers. If they don't
+ * fit, open_all() says so. */
+static LiveConfig
+with_founders(const LiveConfig *config)
+{
+    LiveMembership known = {config->self, config->node_count, config->founders,
+                            0};
+    LiveConfig whole = *config;
+
+    if (live_membership_check(config->data, &known, 0, NULL)) {
+        whole.founders =
+            known.founders < config->node_count ? known.founders : 0;
+    }
+    return whole;
+}
+
 int
 live_carry(const LiveConfig *config, const NodeProgram *program)
 {
     Live live = {.program = program};
+    LiveConfig whole = with_founders(config);
     NodeSetup setup = {
         .self = config->self,
         .node_count = config->node_count,
         .config = config->program_config->str,
+        .founders = live_config_founders(&whole),
     };
     char error[256] = "";
 
@@ -103,7 +122,7 @@ live_carry(const LiveConfig *config, const NodeProgram *program)
         fprintf(stderr, "seedbed-node: %s\n", refusal);
         return LIVE_BAD_CONFIG;
     }
-    live.reload = live_reload_new(config, program);
+    live.reload = live_reload_new(&whole, program);
     live.config = live_reload_config(live.reload);
     if (open_all(&live)) {
         start_node(&live);
@@ -294,6 +313,23 @@ log_probe(const Effect *effect)
     live_log("%s", line->str);
 }
 
+static void
+note_cluster(Live *live, uint64_t cluster)
+{
+    g_autoptr(GError) error = NULL;
+    bool was_spare = live_folders_spare(live->folders);
+
+    if (!live_folders_set_cluster(live->folders, cluster, &error)) {
+        end(live, LIVE_FAILED);
+        live_log("halt: %s", error->message);
+        return;
+    }
+    live_log("belongs to cluster %" G_GUINT64_FORMAT, cluster);
+    if (was_spare) {
+        live_network_check_again(live->net);
+    }
+}
+
 /* Tells the node that its child process ended at once: live nodes cannot start
  * processes. */
 static void
@@ -357,6 +393,9 @@ apply(Live *live, const Effect *effect)
     case EFFECT_PROBE:
         if (effect->probe.id == PROBE_CONFIG) {
             live_reload_note(live->reload, effect);
+        } else if (effect->probe.id == PROBE_CLUSTER &&
+                   effect->probe.count > 0) {
+            note_cluster(live, effect->probe.values[0]);
         }
         live_leader_note(&live->leader, effect);
         if (live->config->log_probes) {
@@ -563,7 +602,6 @@ init_handles(Live *live)
     live->prepare.data = live;
     uv_timer_init(&live->loop, &live->stop_timer);
     live->stop_timer.data = live;
-    live_leader_init(&live->leader, &live->loop, live->config->self);
     live->timer_fd = timerfd_create(NODE_CLOCK, TFD_NONBLOCK | TFD_CLOEXEC);
     g_assert(live->timer_fd >= 0);
     live->armed = SIM_NEVER;
@@ -610,6 +648,7 @@ open_all(Live *live)
     uv_loop_init(&live->loop);
     init_handles(live);
     live->net = live_network_new(&live->loop, live->config, deliver, live);
+    live_leader_init(&live->leader, &live->loop, live->config, live->net);
     if (live_network_listen(live->net, &error)) {
         live->disk =
             live_disk_open(live->config->data, live->config->io_threads,

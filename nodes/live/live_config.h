@@ -62,6 +62,12 @@ typedef struct LiveConfig {
     GHashTable *lines; /* key -> number of its (last) line, for look-up only */
 } LiveConfig;
 
+static inline unsigned
+live_config_founders(const LiveConfig *config)
+{
+    return config->founders != 0 ? config->founders : config->node_count;
+}
+
 /* Parses @text. @path is its file and appears only in messages. The caller owns
  * the result. On an error, returns NULL and sets @error to one line,
  * `path:line: ...`. */

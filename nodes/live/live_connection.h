@@ -59,6 +59,7 @@ struct LiveConnection {
     uint32_t peer;     /* the owner's */
     LiveChunks chunks; /* the owner's */
     uint64_t deadline; /* uv_now() when it is closed; 0: never */
+    bool admitted;     /* the owner's: the peer's notes were good */
     bool connected;
     bool reading;
     bool eof;

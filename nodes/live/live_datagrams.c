@@ -9,9 +9,6 @@
 
 #define AGAIN_FIRST_MS 10u
 #define AGAIN_LAST_MS  1000u
-/* While a peer with a wrong data folder tries again and again, the log says so
- * once in this time. */
-#define REFUSAL_MS 600000u
 /* Space for two whole frames: one that is incomplete and one behind it. */
 #define RECEIVE_BYTES (2u * LIVE_FRAME_MAX)
 
@@ -22,7 +19,6 @@ static size_t out_received(LiveConnection *conn, const uint8_t *data,
                            size_t size);
 static void out_ended(LiveConnection *conn, LiveConnectionEnd end,
                       const char *why);
-static bool judge(LiveConnection *conn, const LiveFrame *frame);
 static size_t in_received(LiveConnection *conn, const uint8_t *data,
                           size_t size);
 static void in_ended(LiveConnection *conn, LiveConnectionEnd end,
@@ -97,18 +93,6 @@ dial(uv_timer_t *timer)
 }
 
 static void
-send_note(LiveConnection *conn, Channel channel, const uint8_t *note,
-          size_t size)
-{
-    const LivePeer *peer = conn->owner;
-    uint8_t header[LIVE_FRAME_HEADER];
-
-    live_frame_put(channel, peer->net->config->self, size, header);
-    live_connection_send(conn, header, sizeof header);
-    live_connection_send(conn, note, size);
-}
-
-static void
 connected_at_last(uv_timer_t *timer)
 {
     LivePeer *peer = timer->data;
@@ -121,7 +105,6 @@ static void
 out_connected(LiveConnection *conn)
 {
     LivePeer *peer = conn->owner;
-    const LiveFolders *folders = peer->net->folders;
 
     conn->tag = uv_now(conn->conns->loop);
     if (peer->brief) {
@@ -130,14 +113,7 @@ out_connected(LiveConnection *conn)
     } else {
         connected_at_last(&peer->again);
     }
-    if (folders != NULL) {
-        uint8_t note[LIVE_FOLDER_NOTE_SIZE], starts[LIVE_STARTS_NOTE_SIZE];
-
-        live_folders_note(folders, peer->id, note);
-        send_note(conn, LIVE_CHANNEL_FOLDERS, note, sizeof note);
-        live_folders_note_starts(folders, peer->id, starts);
-        send_note(conn, LIVE_CHANNEL_STARTS, starts, sizeof starts);
-    }
+    live_notes_send(peer);
 }
 
 /* Closes the connection: the other node must not send on it. */
@@ -236,11 +212,7 @@ in_received(LiveConnection *conn, const uint8_t *data, size_t size)
         }
 
         done += used;
-        if (frame.channel == LIVE_CHANNEL_FOLDERS ||
-            frame.channel == LIVE_CHANNEL_STARTS) {
-            if (!judge(conn, &frame)) {
-                break;
-            }
+        if (live_notes_take(conn, &frame)) {
             continue;
         }
 
@@ -252,65 +224,6 @@ in_received(LiveConnection *conn, const uint8_t *data, size_t size)
         net->deliver(net->user, &input);
     }
     return done;
-}
-
-/* Closes the connection of a peer whose data folder is wrong. */
-static void
-refuse(LiveConnection *conn, const char *why)
-{
-    LiveNetwork *net = conn->owner;
-    LivePeer *peer = &net->peers[conn->peer];
-    uint64_t now = uv_now(net->loop);
-
-    if (peer->refusal != why || now >= peer->refusal_until) {
-        live_log("refused a connection from node %u: %s", conn->peer, why);
-        peer->refusal = why;
-        peer->refusal_until = now + REFUSAL_MS;
-    }
-    live_connection_kill(conn);
-}
-
-/* Judges a note. Returns false if the connection was closed, because the peer
- * or this node has lost its data folder or has an older copy of it. */
-static bool
-judge(LiveConnection *conn, const LiveFrame *frame)
-{
-    static const char *const reasons[] = {
-        [LIVE_FOLDER_BAD_NOTE] = "the note about its data folder is damaged",
-        [LIVE_FOLDER_PEER_LOST] =
-            "it has another data folder than before, or belongs to another "
-            "cluster; see LOST DATA in seedbed-node(1)",
-        [LIVE_FOLDER_PEER_OLD] =
-            "it has an older copy of its data folder; see LOST DATA in "
-            "seedbed-node(1)",
-        [LIVE_FOLDER_SELF_LOST] = "it knows this node with another data folder",
-        [LIVE_FOLDER_SELF_OLD] =
-            "it remembers a later start of this node than the data folder",
-        [LIVE_FOLDER_NOT_STORED] = "cannot store its new identity or start",
-    };
-    LiveNetwork *net = conn->owner;
-    LiveFolderVerdict verdict = LIVE_FOLDER_GOOD;
-    NodeId peer = conn->peer;
-
-    if (net->has_lost) {
-        live_connection_kill(conn);
-        return false;
-    }
-    if (net->folders != NULL) {
-        verdict =
-            frame->channel == LIVE_CHANNEL_FOLDERS
-                ? live_folders_judge(net->folders, peer, frame->bytes)
-                : live_folders_judge_starts(net->folders, peer, frame->bytes);
-    }
-    if (verdict == LIVE_FOLDER_GOOD) {
-        return true;
-    }
-    refuse(conn, reasons[verdict]);
-    if (verdict == LIVE_FOLDER_SELF_LOST || verdict == LIVE_FOLDER_SELF_OLD) {
-        net->has_lost = true;
-        net->lost(net->user, peer, verdict == LIVE_FOLDER_SELF_OLD);
-    }
-    return false;
 }
 
 static void

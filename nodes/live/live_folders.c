@@ -19,6 +19,8 @@ typedef struct Peer {
 } Peer;
 
 struct LiveFolders {
+    char *directory;
+    LiveMembership membership;
     char *self_path;
     char *peers_path;
     char *peer_starts_path;
@@ -260,6 +262,8 @@ live_folders_open(const char *directory, NodeId self, unsigned node_count,
     /* CLUSTER is made last. If it exists, IDENTITY and STARTS did, too. */
     bool known = live_membership_known(directory);
 
+    folders->directory = g_strdup(directory);
+    folders->membership = (LiveMembership){self, node_count, founders, 0};
     folders->self_path = g_build_filename(directory, "IDENTITY", NULL);
     folders->peers_path = g_build_filename(directory, "PEERS", NULL);
     folders->peer_starts_path =
@@ -272,12 +276,11 @@ live_folders_open(const char *directory, NodeId self, unsigned node_count,
                     "a node's number and 32 hexadecimal digits", error) ||
         !open_lines(folders, folders->peer_starts_path, parse_peer_start,
                     "an identity and a start", error) ||
-        !live_membership_check(directory, self, node_count, founders,
+        !live_membership_check(directory, &folders->membership,
                                folders->largest, error) ||
         !add_checksums(folders, error) ||
         !count_start(folders, starts, error) ||
-        (!known && !live_membership_store(directory, self, node_count, founders,
-                                          error))) {
+        !live_membership_store(directory, &folders->membership, error)) {
         g_clear_pointer(&folders, live_folders_free);
     }
     return folders;
@@ -287,6 +290,7 @@ void
 live_folders_free(LiveFolders *folders)
 {
     if (folders != NULL) {
+        g_free(folders->directory);
         g_free(folders->self_path);
         g_free(folders->peers_path);
         g_free(folders->peer_starts_path);
@@ -312,6 +316,24 @@ live_folders_note_starts(const LiveFolders *folders, NodeId peer,
     live_start_put(folders->peers[peer].start, note + LIVE_STARTS_SIZE);
 }
 
+/* Stores the folder of @peer, unless one is known. Returns false on errors. */
+static bool
+remember(LiveFolders *folders, NodeId peer, const Identity *identity)
+{
+    Identity *known = &folders->peers[peer].identity;
+
+    if (!same(known, &unknown) || same(identity, &unknown) ||
+        live_folders_spare(folders)) {
+        return true;
+    }
+    *known = *identity;
+    if (!store_peers(folders, NULL)) {
+        *known = unknown;
+        return false;
+    }
+    return true;
+}
+
 LiveFolderVerdict
 live_folders_judge(LiveFolders *folders, NodeId peer, Slice note)
 {
@@ -329,14 +351,8 @@ live_folders_judge(LiveFolders *folders, NodeId peer, Slice note)
     if (!same(&mine, &unknown) && !same(&mine, &folders->self)) {
         return LIVE_FOLDER_SELF_LOST;
     }
-    if (same(known, &unknown)) {
-        *known = theirs;
-        if (!store_peers(folders, NULL)) {
-            *known = unknown;
-            return LIVE_FOLDER_NOT_STORED;
-        }
-    }
-    return LIVE_FOLDER_GOOD;
+    return remember(folders, peer, &theirs) ? LIVE_FOLDER_GOOD
+                                            : LIVE_FOLDER_NOT_STORED;
 }
 
 LiveFolderVerdict
@@ -347,7 +363,7 @@ live_folders_judge_starts(LiveFolders *folders, NodeId peer, Slice note)
     LiveStarts theirs;
 
     if (note.size != LIVE_STARTS_NOTE_SIZE ||
-        same(&known->identity, &unknown)) {
+        (same(&known->identity, &unknown) && !live_folders_spare(folders))) {
         return LIVE_FOLDER_BAD_NOTE;
     }
     if (!live_starts_include(&folders->starts,
@@ -361,10 +377,119 @@ live_folders_judge_starts(LiveFolders *folders, NodeId peer, Slice note)
     if (!live_starts_include(&theirs, before)) {
         return LIVE_FOLDER_PEER_OLD;
     }
-    if (theirs.newest != before.number) {
+    if (theirs.newest != before.number && !live_folders_spare(folders)) {
         known->start = live_starts_newest(&theirs);
         if (!store_peer_starts(folders, NULL)) {
             known->start = before;
+            return LIVE_FOLDER_NOT_STORED;
+        }
+    }
+    return LIVE_FOLDER_GOOD;
+}
+
+/* ---- the cluster ---- */
+
+uint64_t
+live_folders_cluster(const LiveFolders *folders)
+{
+    return folders->membership.cluster;
+}
+
+bool
+live_folders_set_cluster(LiveFolders *folders, uint64_t cluster, GError **error)
+{
+    LiveMembership *membership = &folders->membership;
+
+    if (membership->cluster != 0 && membership->cluster != cluster) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "the folder %s has files of two clusters; see LOST DATA in "
+                    "seedbed-node(1)",
+                    folders->directory);
+        return false;
+    }
+    membership->cluster = cluster;
+    membership->node_count = folders->node_count;
+    return live_membership_store(folders->directory, membership, error);
+}
+
+bool
+live_folders_spare(const LiveFolders *folders)
+{
+    return folders->membership.cluster == 0 &&
+           folders->membership.self > folders->membership.founders;
+}
+
+LiveFolderVerdict
+live_folders_judge_cluster(const LiveFolders *folders, NodeId peer,
+                           uint64_t cluster, Slice note)
+{
+    const LiveMembership *own = &folders->membership;
+    Identity mine;
+
+    if (note.size != LIVE_FOLDER_NOTE_SIZE) {
+        return LIVE_FOLDER_BAD_NOTE;
+    }
+    memcpy(&mine, note.data + LIVE_IDENTITY_SIZE, sizeof mine);
+    if (cluster == own->cluster) {
+        return LIVE_FOLDER_GOOD;
+    }
+    if (own->cluster == 0) {
+        return own->self <= own->founders && same(&mine, &unknown)
+                   ? LIVE_FOLDER_SELF_LATE
+                   : LIVE_FOLDER_GOOD;
+    }
+    if (cluster != 0) {
+        return LIVE_FOLDER_FOREIGN;
+    }
+    if (!same(&folders->peers[peer].identity, &unknown)) {
+        return LIVE_FOLDER_GOOD; /* it may just lag */
+    }
+    if (!same(&mine, &unknown) && !same(&mine, &folders->self)) {
+        return LIVE_FOLDER_FOREIGN;
+    }
+    return peer <= own->founders ? LIVE_FOLDER_PEER_LATE : LIVE_FOLDER_GOOD;
+}
+
+/* ---- folders that peers have met ---- */
+
+unsigned
+live_folders_known(const LiveFolders *folders)
+{
+    unsigned count = 0;
+
+    for (NodeId id = 1; id <= folders->node_count; id++) {
+        count += !same(&folders->peers[id].identity, &unknown);
+    }
+    return count;
+}
+
+size_t
+live_folders_note_peers(const LiveFolders *folders,
+                        uint8_t note[LIVE_PEERS_NOTE_MAX])
+{
+    size_t size = 0;
+
+    for (NodeId id = 1; id <= folders->node_count && size < LIVE_PEERS_NOTE_MAX;
+         id++) {
+        memcpy(note + size, &folders->peers[id].identity, LIVE_IDENTITY_SIZE);
+        size += LIVE_IDENTITY_SIZE;
+    }
+    return size;
+}
+
+LiveFolderVerdict
+live_folders_learn(LiveFolders *folders, Slice note)
+{
+    if (note.size % LIVE_IDENTITY_SIZE != 0) {
+        return LIVE_FOLDER_BAD_NOTE;
+    }
+    for (NodeId id = 1; id <= folders->node_count && note.size > 0; id++) {
+        Identity identity;
+
+        memcpy(&identity, note.data, sizeof identity);
+        note = slice_sub(note, sizeof identity, SIZE_MAX);
+        if (id != folders->membership.self &&
+            !remember(folders, id, &identity)) {
             return LIVE_FOLDER_NOT_STORED;
         }
     }

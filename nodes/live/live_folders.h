@@ -6,12 +6,16 @@
  *
  * Each data folder gets a random identity when it is made, and lists its starts
  * (live_starts.h). A node remembers the identity and the latest start of each
- * peer's folder. On each connection for datagrams, the first two frames are
- * notes. Each of them has what the sender knows of its own folder, and what it
- * remembers of the receiver's:
+ * peer's folder. Each connection for datagrams begins with four notes:
  *
- *   LIVE_CHANNEL_FOLDERS  both identities
+ *   LIVE_CHANNEL_CLUSTER  the identity of the sender's cluster, or 0
+ *   LIVE_CHANNEL_FOLDERS  the identities of its folder and of the receiver's
  *   LIVE_CHANNEL_STARTS   the sender's starts, and one start of the receiver
+ *   LIVE_CHANNEL_PEERS    the identities of the folders of nodes 1, 2, ...
+ *
+ * The last one is repeated when it changes. A leader has heard all founders
+ * before it gives the cluster an identity, and a new member before that votes.
+ * So its followers know these folders, even if they have never met their nodes.
  *
  * A node believes a peer that it has lost its own folder only if it does not
  * remember another folder of that peer. So a node of another cluster that was
@@ -27,8 +31,8 @@
  *
  * Their lines have checksums (live_lines.h).
  *
- * Nodes of earlier versions send no note about starts, or none at all. They are
- * accepted, and ignore the notes that they don't know. */
+ * Nodes of the first release send no notes, and ignore them. They are accepted
+ * until the cluster has an identity. */
 #ifndef SEEDBED_LIVE_FOLDERS_H
 #define SEEDBED_LIVE_FOLDERS_H
 
@@ -40,6 +44,7 @@
 #define LIVE_IDENTITY_SIZE    16u
 #define LIVE_FOLDER_NOTE_SIZE (2 * LIVE_IDENTITY_SIZE)
 #define LIVE_STARTS_NOTE_SIZE (LIVE_STARTS_SIZE + LIVE_START_SIZE)
+#define LIVE_PEERS_NOTE_MAX   (256 * LIVE_IDENTITY_SIZE)
 
 typedef struct LiveFolders LiveFolders;
 
@@ -51,6 +56,9 @@ typedef enum LiveFolderVerdict {
     LIVE_FOLDER_SELF_LOST,  /* the peer remembers another folder of this node */
     LIVE_FOLDER_SELF_OLD,   /* the peer remembers a start that is not listed */
     LIVE_FOLDER_NOT_STORED, /* news of a peer could not be written down */
+    LIVE_FOLDER_FOREIGN,    /* the peer belongs to another cluster */
+    LIVE_FOLDER_PEER_LATE,  /* a founder's folder is newer than the cluster */
+    LIVE_FOLDER_SELF_LATE,  /* the same, and the founder is this node */
 } LiveFolderVerdict;
 
 /* Reads the files of @directory, makes IDENTITY in a new folder, and adds this
@@ -72,5 +80,28 @@ LiveFolderVerdict live_folders_judge(LiveFolders *folders, NodeId peer,
                                      Slice note);
 LiveFolderVerdict live_folders_judge_starts(LiveFolders *folders, NodeId peer,
                                             Slice note);
+
+/* Returns the identity of the folder's cluster, or 0. */
+uint64_t live_folders_cluster(const LiveFolders *folders);
+/* Stores it. Returns false and sets @error if that fails, or if the folder has
+ * another one. */
+bool live_folders_set_cluster(LiveFolders *folders, uint64_t cluster,
+                              GError **error);
+/* Returns true if this node is no founder and has no cluster yet. It cannot
+ * tell its peers from strangers, so it remembers none of them. */
+bool live_folders_spare(const LiveFolders *folders);
+/* Judges a @peer of @cluster. Call it before live_folders_judge(), with the
+ * same @note. */
+LiveFolderVerdict live_folders_judge_cluster(const LiveFolders *folders,
+                                             NodeId peer, uint64_t cluster,
+                                             Slice note);
+
+/* Returns the number of peers whose folders are known. */
+unsigned live_folders_known(const LiveFolders *folders);
+/* Writes the note about them, and returns its size. */
+size_t live_folders_note_peers(const LiveFolders *folders,
+                               uint8_t note[LIVE_PEERS_NOTE_MAX]);
+/* Stores the folders in such a @note whose nodes were unknown. */
+LiveFolderVerdict live_folders_learn(LiveFolders *folders, Slice note);
 
 #endif

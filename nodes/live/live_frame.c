@@ -42,8 +42,8 @@ live_hello_put(const LiveHello *hello, uint8_t out[LIVE_HELLO_SIZE])
     out[4] = VERSION;
     out[5] = (uint8_t)hello->kind;
     put_u16(out + 6, hello->channel);
-    put_u32(out + 8, hello->from);
-    put_u32(out + 12, hello->to);
+    put_u32(out + 8, (hello->mark & 0xffff0000u) | hello->from);
+    put_u32(out + 12, hello->mark << 16 | hello->to);
     put_u32(out + 16, hello->number);
     put_u32(out + 20, hello->founders << 16 | hello->node_count);
 }
@@ -70,15 +70,17 @@ live_hello_parse(const uint8_t *data, size_t size, LiveHello *hello,
 
     hello->kind = (LiveHelloKind)data[5];
     hello->channel = channel;
-    hello->from = get_u32(data + 8);
-    hello->to = get_u32(data + 12);
+    hello->from = get_u16(data + 10);
+    hello->to = get_u16(data + 14);
+    hello->mark = get_u16(data + 8) << 16 | get_u16(data + 12);
     hello->number = number;
     hello->node_count = get_u16(data + 22);
     hello->founders = get_u16(data + 20);
     if (hello->node_count < 1 || hello->node_count > NODE_ID_MAX ||
         hello->founders > hello->node_count || hello->from < 1 ||
         hello->from > hello->node_count || hello->to < 1 ||
-        hello->to > hello->node_count || hello->from == hello->to) {
+        hello->to > hello->node_count || hello->from == hello->to ||
+        (hello->mark != 0 && hello->kind != LIVE_HELLO_STREAM)) {
         *why = "its hello has invalid node numbers";
     } else if (hello->kind == LIVE_HELLO_STREAM) {
         if (channel < 1 || channel > CHANNEL_MAX || number > 0xffffffu) {

@@ -3,9 +3,13 @@
  * frames with datagrams, or the bytes of a stream. Integers are big-endian.
  *
  *   hello, 24 bytes:  "SBLV"  version u8 (1)  kind u8  channel u16
- *                     from u32  to u32  number u32  node_count u32
+ *                     from u32  to u32  number u32  founders u16
+ *                     node_count u16
  *   frame:            size u32  channel u16  from u16  bytes...
  *   chunk:            size u32  bytes...
+ *
+ * In the hello of a stream, the upper halves of `from` and `to` are the mark of
+ * the sender's cluster. It is 0 while nodes of the first release may exist.
  *
  * Each datagram is a frame. The bytes of a stream between peers come in chunks
  * of any size. A chunk of size 0 closes the stream. If a connection ends
@@ -23,6 +27,8 @@
 #define LIVE_FRAME_MAX    (LIVE_FRAME_HEADER + DATAGRAM_MAX)
 
 /* Frames of these channels are for the host, not the node (live_folders.h). */
+#define LIVE_CHANNEL_PEERS   28u
+#define LIVE_CHANNEL_CLUSTER 29u
 #define LIVE_CHANNEL_STARTS  30u
 #define LIVE_CHANNEL_FOLDERS 31u
 
@@ -39,6 +45,7 @@ typedef struct LiveHello {
     uint32_t node_count;
     uint32_t founders; /* LiveConfig.founders; earlier versions refuse others
                         * than 0 */
+    uint32_t mark;     /* of a stream: a part of the cluster's identity, or 0 */
 } LiveHello;
 
 typedef struct LiveFrame {

@@ -58,11 +58,38 @@ live_greeting_accept(LiveNetwork *net, uv_stream_t *listener)
     conn->deadline = uv_now(net->loop) + GREETING_MS;
 }
 
+/* Returns false, and logs why, if the sender's configuration contradicts this
+ * one. While a cluster grows, the numbers of peer lines differ. */
+static bool
+fits(const LiveConfig *config, const LiveHello *hello)
+{
+    unsigned founders =
+        hello->founders != 0 ? hello->founders : hello->node_count;
+
+    if (hello->to != config->self) {
+        live_log_seldom(
+            "closed a connection: node %u of %u expected node %u here; "
+            "compare the peer lines of both configuration files",
+            hello->from, hello->node_count, hello->to);
+    } else if (founders != live_config_founders(config)) {
+        live_log_seldom(
+            "closed a connection: node %u counts %u founders, not %u; compare "
+            "the peer lines and config.founders of both nodes",
+            hello->from, founders, live_config_founders(config));
+    } else if (hello->from > config->node_count) {
+        live_log_seldom("closed a connection: node %u has no peer line here; "
+                        "add it and restart this node",
+                        hello->from);
+    } else {
+        return true;
+    }
+    return false;
+}
+
 static size_t
 greeting_received(LiveConnection *conn, const uint8_t *data, size_t size)
 {
     LiveNetwork *net = conn->owner;
-    const LiveConfig *config = net->config;
     LiveHello hello;
     const char *why;
 
@@ -75,18 +102,8 @@ greeting_received(LiveConnection *conn, const uint8_t *data, size_t size)
     case LIVE_PARSE_GOOD:
         break;
     }
-    if (hello.node_count != config->node_count || hello.to != config->self) {
-        live_log_seldom(
-            "closed a connection: node %u of %u expected node %u here; "
-            "compare the peer lines of both configuration files",
-            hello.from, hello.node_count, hello.to);
-        greeting_ended(conn, LIVE_CONNECTION_EOF, NULL);
-        return 0;
-    }
-    if (hello.founders != config->founders) {
-        live_log_seldom("closed a connection: node %u has config.founders = "
-                        "%u, not %u",
-                        hello.from, hello.founders, config->founders);
+    if (!fits(net->config, &hello) || (hello.kind == LIVE_HELLO_STREAM &&
+                                       !live_notes_allow_stream(net, &hello))) {
         greeting_ended(conn, LIVE_CONNECTION_EOF, NULL);
         return 0;
     }

@@ -2,26 +2,57 @@
 /* Who leads, for the log. */
 #include "nodes/live/live_leader.h"
 
+#include <string.h>
+
 #include "nodes/live/live_log.h"
 #include "nodes/probes.h"
 
 #define PATIENCE_MS 1000u
 
+/* Appends the founders that a new cluster waits for. */
+static void
+append_missing(const LiveLeader *leader, GString *line)
+{
+    const char *before = "; a new cluster needs all its founders and waits for";
+
+    for (NodeId id = 1; id <= leader->founders; id++) {
+        if (id != leader->self && !live_network_reaches(leader->net, id)) {
+            g_string_append_printf(line, "%s node %u", before, id);
+            before = ",";
+        }
+    }
+}
+
 static void
 on_patience(uv_timer_t *timer)
 {
     LiveLeader *leader = timer->data;
+    g_autoptr(GString) line = g_string_new(NULL);
 
     leader->told = 0;
-    live_log("not ready: no leader for %u s", PATIENCE_MS / 1000);
+    g_string_printf(line, "no leader for %u s", PATIENCE_MS / 1000);
+    if (!leader->own_role && !leader->has_log) {
+        if (leader->self <= leader->founders) {
+            append_missing(leader, line);
+        } else {
+            g_string_append(line, "; this node waits to be added");
+        }
+    }
+    if (strncmp(line->str, leader->said, sizeof leader->said - 1) != 0) {
+        g_strlcpy(leader->said, line->str, sizeof leader->said);
+        live_log("not ready: %s", line->str);
+    }
 }
 
 void
-live_leader_init(LiveLeader *leader, uv_loop_t *loop, NodeId self)
+live_leader_init(LiveLeader *leader, uv_loop_t *loop, const LiveConfig *config,
+                 const LiveNetwork *net)
 {
     uv_timer_init(loop, &leader->patience);
     leader->patience.data = leader;
-    leader->self = self;
+    leader->net = net;
+    leader->self = config->self;
+    leader->founders = live_config_founders(config);
 }
 
 /* The log has at most one such line a second, whatever happens. */
@@ -43,6 +74,8 @@ live_leader_note(LiveLeader *leader, const Effect *probe)
     const uint64_t *values = probe->probe.values;
     NodeId now;
 
+    leader->has_log = leader->has_log || probe->probe.id == PROBE_RAFT_APPEND ||
+                      probe->probe.id == PROBE_RAFT_RESTORE;
     leader->own_role = leader->own_role || probe->probe.id == PROBE_ROLE;
     if (probe->probe.id != (leader->own_role ? PROBE_ROLE : PROBE_RAFT_ROLE) ||
         probe->probe.count < 3) {
@@ -51,7 +84,9 @@ live_leader_note(LiveLeader *leader, const Effect *probe)
     now = (NodeId)values[2];
     if (now == 0) {
         if (!leader->missing) {
-            uv_timer_start(&leader->patience, on_patience, PATIENCE_MS, 0);
+            uv_timer_start(&leader->patience, on_patience, PATIENCE_MS,
+                           PATIENCE_MS);
+            leader->said[0] = '\0';
         }
         leader->missing = true;
         return;

@@ -2,24 +2,31 @@
 /* Tells the log who leads, from what the node states about its role
  * (nodes/probes.h). While a node knows a leader, it is ready to serve clients.
  * An election writes one line: that a leader is missing is said only after a
- * second. Nodes that state no role say nothing here. */
+ * second. For a new cluster, it names the missing founders. Nodes that state no
+ * role say nothing here. */
 #ifndef SEEDBED_LIVE_LEADER_H
 #define SEEDBED_LIVE_LEADER_H
 
 #include <uv.h>
 
 #include "nodes/effects.h"
+#include "nodes/live/live_network.h"
 
 typedef struct LiveLeader {
     uv_timer_t patience; /* until the log says that there is no leader */
+    const LiveNetwork *net;
     NodeId self;
-    NodeId told;   /* the leader that the log named last; 0: none */
-    bool missing;  /* there is no leader now */
-    bool own_role; /* the node states PROBE_ROLE, which counts more */
+    unsigned founders;
+    bool has_log;   /* Raft has entries, so the cluster is founded */
+    char said[320]; /* why there is no leader, as the log said last */
+    NodeId told;    /* the leader that the log named last; 0: none */
+    bool missing;   /* there is no leader now */
+    bool own_role;  /* the node states PROBE_ROLE, which counts more */
 } LiveLeader;
 
 /* The loop must close its handles before @leader is freed. */
-void live_leader_init(LiveLeader *leader, uv_loop_t *loop, NodeId self);
+void live_leader_init(LiveLeader *leader, uv_loop_t *loop,
+                      const LiveConfig *config, const LiveNetwork *net);
 /* Takes note of a @probe. */
 void live_leader_note(LiveLeader *leader, const Effect *probe);
 

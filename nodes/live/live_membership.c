@@ -8,7 +8,7 @@
 
 /* Returns the number behind @key in @text, or 0 if there is none. */
 static uint64_t
-find(const char *text, const char *key)
+find(const char *text, const char *key, uint64_t most)
 {
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
     size_t size = strlen(key);
@@ -16,7 +16,7 @@ find(const char *text, const char *key)
 
     for (unsigned i = 0; lines[i] != NULL; i++) {
         if (g_str_has_prefix(lines[i], key) && lines[i][size] == ' ' &&
-            !g_ascii_string_to_unsigned(lines[i] + size + 1, 10, 1, NODE_ID_MAX,
+            !g_ascii_string_to_unsigned(lines[i] + size + 1, 10, 1, most,
                                         &number, NULL)) {
             return 0;
         }
@@ -24,41 +24,71 @@ find(const char *text, const char *key)
     return number;
 }
 
-bool
-live_membership_check(const char *directory, NodeId self, unsigned node_count,
-                      unsigned founders, NodeId largest, GError **error)
+/* Leaves @known as it is if there is no file. */
+static bool
+load(const char *directory, LiveMembership *known, GError **error)
 {
     g_autofree char *path = g_build_filename(directory, "CLUSTER", NULL);
     g_autofree char *text = live_lines_load(path, false, error);
-    uint64_t known_self = self, known_count = MAX(node_count, largest);
 
-    if (text == NULL) {
-        return false;
+    if (text == NULL || text[0] == '\0') {
+        return text != NULL;
     }
-    if (text[0] != '\0') {
-        known_self = find(text, "self");
-        known_count = find(text, "nodes");
-    }
-    if (known_self == 0 || known_count == 0) {
+    known->self = (NodeId)find(text, "self", NODE_ID_MAX);
+    known->node_count = (unsigned)find(text, "nodes", NODE_ID_MAX);
+    known->founders = (unsigned)find(text, "founders", NODE_ID_MAX);
+    known->cluster = find(text, "cluster", UINT64_MAX);
+    if (known->self == 0 || known->node_count == 0) {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
                     "%s: expected 'self' and 'nodes' with a number each", path);
         return false;
     }
-    if (known_self != self || known_count != node_count) {
+    return true;
+}
+
+static unsigned
+founders_of(const LiveMembership *membership)
+{
+    return membership->founders != 0 ? membership->founders
+                                     : membership->node_count;
+}
+
+bool
+live_membership_check(const char *directory, LiveMembership *wanted,
+                      NodeId largest, GError **error)
+{
+    LiveMembership known = *wanted;
+
+    known.node_count = MAX(known.node_count, largest);
+    if (!load(directory, &known, error)) {
+        return false;
+    }
+    known.founders = founders_of(&known);
+    if (known.cluster != 0 && wanted->founders == 0) {
+        wanted->founders = known.founders;
+    }
+    if (known.self != wanted->self || wanted->node_count < known.node_count ||
+        (wanted->node_count > known.node_count && wanted->founders == 0)) {
         g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE,
                     "found node %u of %u, but the folder %s belongs to node "
                     "%u of %u; compare self and the peer lines",
-                    self, node_count, directory, (unsigned)known_self,
-                    (unsigned)known_count);
+                    wanted->self, wanted->node_count, directory, known.self,
+                    known.node_count);
         return false;
     }
-    if (text[0] != '\0' && find(text, "founders") != founders) {
+    if (founders_of(wanted) != known.founders) {
         g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE,
                     "found config.founders = %u, but the folder %s was made "
                     "with %u; it can never change",
-                    founders, directory, (unsigned)find(text, "founders"));
+                    wanted->founders, directory, known.founders);
         return false;
     }
+    /* Without an identity, the operator can still take further peer lines back:
+     * nodes of the first release refuse them. */
+    if (known.cluster != 0) {
+        known.node_count = wanted->node_count;
+    }
+    *wanted = known;
     return true;
 }
 
@@ -71,15 +101,20 @@ live_membership_known(const char *directory)
 }
 
 bool
-live_membership_store(const char *directory, NodeId self, unsigned node_count,
-                      unsigned founders, GError **error)
+live_membership_store(const char *directory, const LiveMembership *membership,
+                      GError **error)
 {
     g_autofree char *path = g_build_filename(directory, "CLUSTER", NULL);
     g_autoptr(GString) fresh = g_string_new(NULL);
 
-    g_string_printf(fresh, "self %u\nnodes %u\n", self, node_count);
-    if (founders != 0) {
-        g_string_append_printf(fresh, "founders %u\n", founders);
+    g_string_printf(fresh, "self %u\nnodes %u\n", membership->self,
+                    membership->node_count);
+    if (membership->founders != membership->node_count) {
+        g_string_append_printf(fresh, "founders %u\n", membership->founders);
+    }
+    if (membership->cluster != 0) {
+        g_string_append_printf(fresh, "cluster %" G_GUINT64_FORMAT "\n",
+                               membership->cluster);
     }
     return live_lines_store(path, false, fresh, error);
 }

@@ -7,12 +7,16 @@
  *
  *   self 1
  *   nodes 3
- *   founders 2     if config.founders is set: it says who belonged to the
+ *   founders 2     if they are not all nodes: it says who belonged to the
  *                  cluster before its log did, so it must never change
+ *   cluster 4711   the identity of the cluster, once the program has stated it
  *
- * It is written once. Folders of earlier versions get it at their next start.
- * Other keys are ignored, so that later versions can add some. A version that
- * gives `nodes` another meaning must leave it out; then this one refuses. */
+ * There may be more nodes later, as long as the founders stay the same. With an
+ * identity, they do so without config.founders, and `nodes` grows.
+ *
+ * Folders of earlier versions get the file at their next start. Other keys are
+ * ignored, so that later versions can add some. A version that gives `nodes`
+ * another meaning must leave it out; then this one refuses. */
 #ifndef SEEDBED_LIVE_MEMBERSHIP_H
 #define SEEDBED_LIVE_MEMBERSHIP_H
 
@@ -20,18 +24,24 @@
 
 #include "nodes/node.h"
 
-/* Checks the file of @directory, if it exists. @largest is the largest number
- * of a peer that the other files name; 0: none. Returns false and sets @error
- * if the folder belongs to another node or to a cluster of another size
- * (G_OPTION_ERROR), or if the file is damaged. */
-bool live_membership_check(const char *directory, NodeId self,
-                           unsigned node_count, unsigned founders,
+typedef struct LiveMembership {
+    NodeId self;
+    unsigned node_count;
+    unsigned founders; /* 0: not given */
+    uint64_t cluster;  /* 0: no identity yet */
+} LiveMembership;
+
+/* Compares @wanted, the values of a configuration, with the file of @directory,
+ * and changes it to what the file should say from now on. @largest is the
+ * largest number of a peer that the other files name; 0: none. Returns false
+ * and sets @error if they do not fit (G_OPTION_ERROR), or if the file is
+ * damaged. */
+bool live_membership_check(const char *directory, LiveMembership *wanted,
                            NodeId largest, GError **error);
 /* Returns true if @directory has the file. */
 bool live_membership_known(const char *directory);
-/* Makes the file. On an error, returns false and sets @error. */
-bool live_membership_store(const char *directory, NodeId self,
-                           unsigned node_count, unsigned founders,
-                           GError **error);
+/* Writes the file. On an error, returns false and sets @error. */
+bool live_membership_store(const char *directory,
+                           const LiveMembership *membership, GError **error);
 
 #endif

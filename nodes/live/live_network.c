@@ -45,6 +45,14 @@ live_network_check(LiveNetwork *net, LiveFolders *folders, LiveLost lost)
     net->lost = lost;
 }
 
+bool
+live_network_reaches(const LiveNetwork *net, NodeId peer)
+{
+    const LivePeer *link = &net->peers[peer];
+
+    return link->conn != NULL && link->conn->connected && !link->told;
+}
+
 void
 live_network_start(LiveNetwork *net)
 {

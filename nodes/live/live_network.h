@@ -52,6 +52,10 @@ typedef void (*LiveLost)(void *user, NodeId peer, bool old);
 /* Check from now on that every node still has its data folder. @folders is
  * borrowed for the life of the network. Call it before live_network_start(). */
 void live_network_check(LiveNetwork *net, LiveFolders *folders, LiveLost lost);
+/* Makes all peers connect again, so that their folders are checked anew. */
+void live_network_check_again(LiveNetwork *net);
+/* Returns true if there is a lasting connection to @peer. */
+bool live_network_reaches(const LiveNetwork *net, NodeId peer);
 /* Listen on all addresses. Connections wait for live_network_start(). False:
  * @error says which one failed and why. */
 bool live_network_listen(LiveNetwork *net, GError **error);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared by live_network.c, live_listener.c, live_greeting.c, live_datagrams.c
- * and live_streams.c. No other file includes it. */
+/* Shared by live_network.c, live_listener.c, live_greeting.c, live_datagrams.c,
+ * live_notes.c and live_streams.c. No other file includes it. */
 #ifndef SEEDBED_LIVE_NETWORK_PRIVATE_H
 #define SEEDBED_LIVE_NETWORK_PRIVATE_H
 
@@ -66,6 +66,16 @@ void live_datagrams_accept(LiveNetwork *net, LiveConnection *conn,
 void live_streams_accept(LiveNetwork *net, LiveConnection *conn,
                          const LiveHello *hello);
 void live_streams_accept_client(LiveNetwork *net, uv_stream_t *listener);
+
+/* Sends the notes with which a connection for datagrams begins. */
+void live_notes_send(const LivePeer *peer);
+/* Returns false if @frame is for the node. Otherwise it was a note, or its
+ * sender is refused; @conn may be closed then. */
+bool live_notes_take(LiveConnection *conn, const LiveFrame *frame);
+/* Returns the mark for the hello of a stream. */
+uint32_t live_notes_mark(const LiveNetwork *net);
+/* Returns false if the opener of a stream may have a wrong data folder. */
+bool live_notes_allow_stream(const LiveNetwork *net, const LiveHello *hello);
 
 /* Takes the connections that came too early. */
 void live_listeners_start(LiveNetwork *net);

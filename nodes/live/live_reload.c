@@ -55,20 +55,23 @@ read_again(const LiveReload *reload, GError **error)
     const LiveConfig *now = &reload->now;
     LiveConfig *fresh = live_config_load(now->path, error);
     char text[256] = "";
+    LiveMembership wanted;
     NodeSetup setup;
     void *node;
 
     if (fresh == NULL) {
         return NULL;
     }
-    if (!live_membership_check(fresh->data, fresh->self, fresh->node_count,
-                               fresh->founders, 0, error)) {
+    wanted =
+        (LiveMembership){fresh->self, fresh->node_count, fresh->founders, 0};
+    if (!live_membership_check(fresh->data, &wanted, 0, error)) {
         live_config_free(fresh);
         return NULL;
     }
     setup = (NodeSetup){.self = now->self,
                         .node_count = now->node_count,
-                        .config = fresh->program_config->str};
+                        .config = fresh->program_config->str,
+                        .founders = live_config_founders(now)};
     node = reload->program->make(&setup, text, sizeof text);
     if (node == NULL) {
         g_autofree char *refusal =

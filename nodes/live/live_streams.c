@@ -105,6 +105,7 @@ live_network_open(LiveNetwork *net, LinkId link)
         .number = (uint32_t)(link & 0xffffffu),
         .node_count = config->node_count,
         .founders = config->founders,
+        .mark = live_notes_mark(net),
     };
 
     live_hello_put(&hello, bytes);

@@ -23,6 +23,7 @@ liblive_a_SOURCES += %D%/live_main.c
 liblive_a_SOURCES += %D%/live_membership.c %D%/live_membership.h
 liblive_a_SOURCES += %D%/live_network.c %D%/live_network.h
 liblive_a_SOURCES += %D%/live_network_private.h
+liblive_a_SOURCES += %D%/live_notes.c
 liblive_a_SOURCES += %D%/live_reload.c %D%/live_reload.h
 liblive_a_SOURCES += %D%/live_standard.c %D%/live_standard.h
 liblive_a_SOURCES += %D%/live_starts.c %D%/live_starts.h

@@ -99,6 +99,9 @@ service_make_all(const Service *const *services, unsigned count,
     replica = g_new0(Replica, 1);
     replica->settings = settings;
     replica->server = service_server_new(services, count, &replica->settings);
+    if (settings.raft.founders == 0) {
+        settings.raft.founders = setup->founders;
+    }
     replica->raft = raft_new(setup->self, setup->node_count, &settings.raft,
                              &service_server_machine, replica->server);
     replica->raft->buggify = setup->buggify;
@@ -131,11 +134,13 @@ on_config(Replica *replica, const Input *input, Effects *fx)
     Slice bytes = input->config.bytes;
     g_autofree char *text = g_strndup((const char *)bytes.data, bytes.size);
     g_autoptr(GString) kept = g_string_new(NULL);
-    uint64_t values[2]; /* changed, kept */
+    uint64_t values[2];                                   /* changed, kept */
+    uint64_t founders = replica->raft->settings.founders; /* maybe the host's */
     char *told;
 
     service_settings_change(&replica->settings, text, values, kept);
     replica->raft->settings = replica->settings.raft;
+    replica->raft->settings.founders = founders;
     told = effects_alloc(fx, kept->len + 1);
     memcpy(told, kept->str, kept->len + 1);
     effects_probe(fx, PROBE_CONFIG, values, 2, slice_of(told, kept->len));

@@ -154,6 +154,23 @@ excluded() {
     grep -q 'in use by another process' stderr || fail "$1: $(cat stderr)"
 }
 
+# names NODE WORD...: the command is not done. Fails if the reason is not this
+# node, as may happen while the leader changes.
+names() {
+    reason="seedbed-kv: not done: node $1 is down or too old for this"
+    shift
+    [ ! -e pid3 ] || ! leads 3 || elect 2
+    ! kv --timeout 500 "$@" 2>stderr || fail "done beside an old node: $*"
+    grep -qxF "$reason" stderr
+}
+
+# refused NODE: because of it, there are no sessions and no changes of members.
+refused() {
+    await names "$1" remove 1
+    await names "$1" --session put session early
+    expect 1 kv get session
+}
+
 upgrade() {
     stop "$1"
     upgraded=$1
@@ -189,15 +206,47 @@ upgrade 2
 try 3 1
 try 2 1
 try 2 3
-expect 1 kv remove 1
-complains 'seedbed-kv: not done: node 3 is too old for changes of members; upgrade it first'
+refused 3
+stop 3
+refused 3
+join 3
+
+# Without an identity, a lost node can begin anew, as the manual describes.
+stop 1
+rm -r data1
+await kv put without 1
+stop 2
+stop 3
+sed -i '/^1 /d' data2/PEERS
+start 2
+join 3
+join 1
+check_writes
+! grep '^cluster ' data?/CLUSTER || fail "an identity before the last upgrade"
 
 upgrade 3
+for node in 1 2 3; do
+    await grep -q '^cluster ' data$node/CLUSTER
+done
+[ "$(grep -ho '^cluster [0-9]*' data?/CLUSTER | uniq | wc -l)" = 1 ] ||
+    fail "several identities: $(cat data?/CLUSTER)"
 try 3 1
 expect 0 kv --session put session works
 for node in 1 2; do
     elect $node
     check_writes
 done
+
+# The old program is refused now, even with an empty folder.
+stop 3
+mv data3 kept
+upgraded=2
+start 3
+await grep -q 'node 3: its program is too old' log1 log2
+stop 3
+rm -r data3
+mv kept data3
+upgraded=3
+join 3
 expect 0 kv remove 1
 echo "$(cat acknowledged-? | wc -l) appends were acknowledged"

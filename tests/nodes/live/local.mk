@@ -15,6 +15,7 @@ UNIT_TESTS += %D%/test_live_silence
 UNIT_TESTS += %D%/test_live_wait
 SHELL_TESTS += %D%/test_kv_refusals.sh
 SHELL_TESTS += %D%/test_live_damage.sh
+SHELL_TESTS += %D%/test_live_identity.sh
 SHELL_TESTS += %D%/test_live_membership.sh
 SHELL_TESTS += %D%/test_live_reload.sh
 SHELL_TESTS += %D%/test_live_removed.sh

@@ -276,27 +276,6 @@ START_TEST(test_small_buffer)
 }
 END_TEST
 
-/* Deletes the lines of @node from the file PEERS of @other. */
-static void
-forget(const LiveCluster *cluster, unsigned other, unsigned node)
-{
-    g_autofree char *data = live_cluster_path(cluster, other, "data");
-    g_autofree char *path = g_build_filename(data, "PEERS", NULL);
-    g_autofree char *text = NULL;
-    g_autoptr(GString) rest = g_string_new(NULL);
-    g_auto(GStrv) lines = NULL;
-
-    ck_assert(g_file_get_contents(path, &text, NULL, NULL));
-    lines = g_strsplit(text, "\n", -1);
-    for (unsigned i = 0; lines[i] != NULL; i++) {
-        if (lines[i][0] != '\0' && (unsigned)atoi(lines[i]) != node) {
-            g_string_append_printf(rest, "%s\n", lines[i]);
-        }
-    }
-    ck_assert_uint_lt(rest->len, strlen(text));
-    ck_assert(g_file_set_contents(path, rest->str, -1, NULL));
-}
-
 /* Starts a node, which must halt by itself within a minute. The log gives one
  * reason, even if both peers notice it at the same time. */
 static void
@@ -353,18 +332,13 @@ START_TEST(test_lost_folder)
     live_cluster_start(&cluster, 2);
     expect(&cluster, "kept", "word", 4);
 
-    /* It begins anew once the others have forgotten its folder. */
+    /* With its folder, it takes part again. */
     put(&cluster, "later", "word", 4);
-    for (unsigned other = 2; other <= 3; other++) {
-        live_cluster_kill(&cluster, other, SIGTERM);
-        forget(&cluster, other, 1);
-        live_cluster_start(&cluster, other);
-        live_cluster_leader(&cluster);
-    }
 
     g_autofree char *halted = g_strconcat(data, ".halted", NULL);
 
     ck_assert_int_eq(rename(data, halted), 0);
+    ck_assert_int_eq(rename(away, data), 0);
     live_cluster_start(&cluster, 1);
     live_cluster_kill(&cluster, 2, SIGTERM);
     expect(&cluster, "later", "word", 4);
@@ -435,9 +409,9 @@ START_TEST(test_foreign_node)
     live_cluster_start_all(&own);
     live_cluster_start_all(&other);
     for (unsigned node = 2; node <= 3; node++) {
-        await_text(&own, node, "data", "PEERS", "1 ");
-        await_text(&other, 1, "data", "PEERS", node == 2 ? "2 " : "3 ");
+        await_text(&own, node, "data", "CLUSTER", "cluster ");
     }
+    await_text(&other, 1, "data", "CLUSTER", "cluster ");
     live_cluster_kill(&other, 1, SIGTERM);
     conf = live_cluster_path(&other, 1, "conf");
     ck_assert(g_file_get_contents(conf, &text, NULL, NULL));
@@ -451,7 +425,8 @@ START_TEST(test_foreign_node)
     ck_assert(g_file_set_contents(conf, wrong->str, -1, NULL));
     live_cluster_start(&other, 1);
     for (unsigned node = 2; node <= 3; node++) {
-        await_text(&own, node, "log", NULL, "or belongs to another cluster");
+        await_text(&own, node, "log", NULL,
+                   "folder belongs to another cluster");
         live_cluster_kill(&own, node, SIGTERM);
         live_cluster_start(&own, node);
     }

@@ -9,9 +9,9 @@
 #include <string.h>
 
 static const LiveHello hellos[] = {
-    {LIVE_HELLO_DATAGRAMS, 0, 1, 2, 0, 3, 0},
-    {LIVE_HELLO_STREAM, CHANNEL_RAFT, 3, 1, 0xffffff, 3, 2},
-    {LIVE_HELLO_STREAM, CHANNEL_MAX, 4095, 1, 0, 4095, 4095},
+    {LIVE_HELLO_DATAGRAMS, 0, 1, 2, 0, 3, 0, 0},
+    {LIVE_HELLO_STREAM, CHANNEL_RAFT, 3, 1, 0xffffff, 3, 2, 0},
+    {LIVE_HELLO_STREAM, CHANNEL_MAX, 4095, 1, 0, 4095, 4095, 0xfedcba98},
 };
 
 START_TEST(test_hello)

@@ -60,7 +60,7 @@ refused 1 5
 config 1 3 >node.conf
 echo 'config.founders = 2' >>node.conf
 expect 254 timeout 30 "$build/seedbed-node" --config node.conf
-grep -q 'found config.founders = 2, but the folder data was made with 0' \
+grep -q 'found config.founders = 2, but the folder data was made with 3' \
     stderr || fail "other founders: $(cat stderr)"
 rm -r data
 start

@@ -546,6 +546,50 @@ START_TEST(test_an_ordinary_file_stays)
 }
 END_TEST
 
+/* Starts a node again, with a data folder of @cluster. */
+static LiveFolders *
+restart_in(unsigned id, uint64_t cluster)
+{
+    g_autofree char *path = g_strdup_printf("%s/data%u", directory, id);
+    LiveFolders *folders;
+
+    live_network_stop(hosts[id].net);
+    uv_run(&loop, UV_RUN_NOWAIT);
+    live_network_free(hosts[id].net);
+    ck_assert_int_eq(g_mkdir(path, 0700), 0);
+    folders = live_folders_open(path, id, 2, 0, NULL);
+    ck_assert(live_folders_set_cluster(folders, cluster, NULL));
+    start_host(id);
+    live_network_check(hosts[id].net, folders, NULL);
+    return folders;
+}
+
+/* The opener has no cluster, another one, or the same. */
+START_TEST(test_streams_of_clusters)
+{
+    LiveFolders *one = restart_in(1, (uint64_t)_i), *two = restart_in(2, 2);
+    g_autofree char *quoted = g_shell_quote(directory);
+    g_autofree char *clean =
+        g_strdup_printf("rm -r %s/data1 %s/data2", quoted, quoted);
+
+    while (_i == 2 && !has(2, "here")) {
+        send_text(1, link_datagram(2), CHANNEL_RAFT, "here");
+        turn();
+    }
+    live_network_open(hosts[1].net, link_stream(2, CHANNEL_RAFT, 1));
+    if (_i == 2) {
+        await(2, "up 1");
+    } else {
+        await(1, "reset 2");
+        ck_assert(!has(2, "up 1"));
+    }
+    ck_assert(!live_folders_set_cluster(two, 3, NULL));
+    live_folders_free(one);
+    live_folders_free(two);
+    ck_assert(g_spawn_command_line_sync(clean, NULL, NULL, NULL, NULL));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -573,6 +617,7 @@ main(void)
             tcase_add_test(cases, test_stale_socket);
             tcase_add_test(cases, test_an_ordinary_file_stays);
         }
+        tcase_add_loop_test(cases, test_streams_of_clusters, 0, 3);
         suite_add_tcase(suite, cases);
     }
 

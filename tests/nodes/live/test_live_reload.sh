@@ -43,11 +43,14 @@ done
 reload 'read node.conf again: no setting changed'
 sed -i 's/50 ms/45 ms/' node.conf
 reload 'read node.conf again: 1 setting changed'
-# A restart would refuse these.
-echo 'config.founders = 1' >>node.conf
-reload 'kept all settings: found config.founders = 1, .* it can never change'
-sed -i '$s/.*/peer.2 = unix:peer2/' node.conf
-reload 'kept all settings: found node 1 of 2, .*'
+# The cluster can grow, but a restart would refuse other founders.
+expect 0 "$build/seedbed-kv" --connect unix:client --timeout 30000 --session put a b
+echo 'peer.2 = unix:peer2' >>node.conf
+reload 'read node.conf again: .* until a restart: peer\.2'
+echo 'config.founders = 2' >>node.conf
+reload 'kept all settings: found config.founders = 2, .* it can never change'
+sed -i '$d; s/self = 1/self = 2/' node.conf
+reload 'kept all settings: found node 2 of 2, .*'
 config <<CONFIG
 data = other
 listen.clients = unix:client

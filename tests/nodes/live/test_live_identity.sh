@@ -1,0 +1,159 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# A cluster of three is founded once, refuses empty and foreign folders, and gets
+# a fourth node in the place of a lost one.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+cd "$folder"
+
+trap 'kill -9 $(cat pid?) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
+SEEDBED_KV=unix:client1,unix:client2,unix:client3,unix:client4
+export SEEDBED_KV
+
+kv() {
+    "$build/seedbed-kv" --timeout 30000 "$@"
+}
+
+# start NODE [EDIT]: with $peers peer lines. EDIT changes its file, with sed.
+start() {
+    {
+        printf '%s\n' "self = $1" 'program = raft-kv' "data = data$1" \
+            "listen.clients = unix:client$1" 'config.segment_size = 4 KiB' \
+            'config.snapshot_threshold = 100' 'config.snapshot_trailing = 10'
+        seq "$peers" | sed 's/.*/peer.& = unix:peer&/'
+    } | sed "${2:-}" >"conf$1"
+    : >"log$1"
+    "$build/seedbed-node" --config "conf$1" 2>>"log$1" &
+    echo $! >"pid$1"
+    logs "$1" 'started: '
+}
+
+# logs NODE PATTERN: waits for such a line.
+logs() {
+    for _ in $(seq 1200); do
+        ! grep -q "$2" "log$1" || return 0
+        sleep 0.05
+    done
+    fail "node $1 does not say '$2': $(tail -n 15 log?)"
+}
+
+# ends NODE CODE
+ends() {
+    expect "$2" wait "$(cat "pid$1")"
+    rm "pid$1"
+}
+
+stop() {
+    for node; do
+        kill "$(cat "pid$node")"
+        ends "$node" 0
+    done
+}
+
+no_leader() {
+    expect 3 kv --timeout 1000 get colour
+}
+
+has_colour() {
+    expect 0 kv get colour
+    says '^green$'
+}
+
+# Two of three found nothing, not even after new settings.
+peers=3
+start 1
+logs 1 'waits for node 2, node 3$'
+start 2
+logs 1 'waits for node 3$'
+kill -HUP "$(cat pid1)"
+no_leader
+start 3
+expect 0 kv put colour red
+logs 1 'belongs to cluster'
+stop 1 2 3
+mv data1 foreign
+rm -r data2 data3
+
+# In the next cluster, nodes 1 and 3 never meet, and node 3 misses a write.
+start 1 's/unix:peer3/unix:nowhere/'
+start 2
+start 3 's/unix:peer1/unix:nowhere/'
+logs 3 'belongs to cluster'
+stop 3
+expect 0 kv put colour green
+stop 1 2
+mv data1 own
+start 3
+start 1
+logs 1 'halt: the data folder data1 is not the one'
+ends 1 1
+
+# Even a node that has forgotten its peers refuses empty and foreign folders.
+stop 3
+rm -r data1 data3/PEERS
+start 3
+start 1
+logs 3 'node 1: the cluster was founded without its data folder'
+logs 1 "node 3: its cluster was founded without this node's data folder"
+no_leader
+stop 1
+rm -r data1
+mv foreign data1
+start 1
+logs 3 'node 1: its data folder belongs to another cluster'
+logs 1 'node 3: its data folder belongs to another cluster'
+no_leader
+start 2
+has_colour
+
+# The foreign node meets the new node first, and does not mislead it.
+peers=4
+stop 1
+start 1
+start 4 '$a config.founders = 3'
+logs 1 'connected to node 4'
+logs 2 'node 4 has no peer line here'
+stop 2
+start 2
+has_colour
+
+# Node 3 lacks the line. It halts instead of counting the old members.
+expect 0 kv members
+grep -q '^2 votes, leads' stdout || expect 0 kv transfer 2
+expect 2 kv --timeout 2000 replace 1 4
+logs 3 'halt: .* add its peer line'
+ends 3 1
+start 3
+for _ in $(seq 600); do
+    expect 0 kv members
+    grep -q '^1 ' stdout || break
+    sleep 0.05
+done
+says '^4 votes'
+says_not '^1 '
+stop 1 2
+has_colour
+[ "$(grep -ho '^cluster [0-9]*' data[234]/CLUSTER | uniq -c | wc -l)" = 1 ] ||
+    fail "several identities: $(cat data?/CLUSTER)"
+sed -i /peer.4/d conf2
+expect 254 timeout 30 "$build/seedbed-node" --config conf2
+start 2
+
+# A node also halts if a snapshot has the member that it does not know.
+expect 0 kv bench --clients 4 --ops 400
+rm -r data1
+mv own data1
+stop 4
+has_colour
+peers=3
+start 1
+expect 2 kv --timeout 1000 add 1
+logs 1 'halt: .* add its peer line'
+ends 1 1
+
+# A later member cannot come back with an empty folder either.
+peers=4
+rm -r data4
+start 4 '$a config.founders = 3'
+logs 4 'halt: the data folder data4 is not the one'
+ends 4 1
