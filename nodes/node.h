@@ -239,6 +239,10 @@ typedef struct NodeSetup {
      * has lost its files looks like a new one there, so begin only if all of
      * them agree. 0 in a simulation. */
     unsigned founders;
+    /* seedbed-node --unsafe-recover: become the only member, make that durable,
+     * and halt with the reason "stopped". Only for programs that have stated
+     * PROBE_CLUSTER. */
+    bool unsafe_recover;
 } NodeSetup;
 
 struct Effects;

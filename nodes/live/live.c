@@ -109,6 +109,7 @@ live_carry(const LiveConfig *config, const NodeProgram *program)
         .node_count = config->node_count,
         .config = config->program_config->str,
         .founders = live_config_founders(&whole),
+        .unsafe_recover = config->unsafe_recover,
     };
     char error[256] = "";
 
@@ -181,7 +182,9 @@ join(Live *live)
         return false;
     }
     live->joined = true;
-    live_network_start(live->net);
+    if (!live->config->unsafe_recover) {
+        live_network_start(live->net);
+    }
     return true;
 }
 
@@ -279,7 +282,12 @@ halt(Live *live, const Effect *effect)
                                 : g_strndup((const char *)effect->parts[0].data,
                                             effect->parts[0].size);
 
-    if (live->stopping && strcmp(reason, "stopped") == 0) {
+    if (live->config->unsafe_recover && strcmp(reason, "stopped") == 0) {
+        live_log(live->stopping ? "interrupted: run --unsafe-recover again"
+                                : "recovered: this node is the only member; "
+                                  "start it with --config");
+        end(live, live->stopping ? LIVE_HALTED : LIVE_STOPPED);
+    } else if (live->stopping && strcmp(reason, "stopped") == 0) {
         live_log("stopped");
     } else {
         live_log("%s: %s", live->stopping ? "stopped" : "halt", reason);
@@ -659,7 +667,9 @@ open_all(Live *live)
             live->config->data, live->config->self, live->config->node_count,
             live->config->founders, &error);
     }
-    if (live->folders == NULL) {
+    if (live->folders == NULL ||
+        (live->config->unsafe_recover &&
+         !live_folders_shut_out(live->folders, &error))) {
         bool mistake = error->domain == G_OPTION_ERROR;
 
         fprintf(stderr, "seedbed-node: %s%s%s\n",

@@ -47,7 +47,7 @@ typedef struct LiveConfig {
     char *data;
     unsigned node_count;
     unsigned founders;  /* config.founders: with how many nodes the cluster
-                        * begins; 0: all */
+                         * begins; 0: all */
     LiveAddress *peers; /* [1..node_count]; [0] is unused */
     LiveAddress listen_peers[LIVE_LISTEN_MAX];
     unsigned listen_peer_count;
@@ -59,6 +59,7 @@ typedef struct LiveConfig {
     size_t datagram_buffer; /* bytes */
     unsigned stop_timeout;  /* seconds */
     bool log_probes;
+    bool unsafe_recover; /* from the command line */
     GHashTable *lines; /* key -> number of its (last) line, for look-up only */
 } LiveConfig;
 

@@ -413,6 +413,20 @@ live_folders_set_cluster(LiveFolders *folders, uint64_t cluster, GError **error)
 }
 
 bool
+live_folders_shut_out(LiveFolders *folders, GError **error)
+{
+    for (NodeId id = 1; id <= folders->node_count; id++) {
+        Identity *identity = &folders->peers[id].identity;
+
+        if (id != folders->membership.self &&
+            (id <= folders->membership.founders || !same(identity, &unknown))) {
+            draw(identity, sizeof *identity);
+        }
+    }
+    return store_peers(folders, error);
+}
+
+bool
 live_folders_spare(const LiveFolders *folders)
 {
     return folders->membership.cluster == 0 &&

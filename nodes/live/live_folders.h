@@ -87,6 +87,9 @@ uint64_t live_folders_cluster(const LiveFolders *folders);
  * another one. */
 bool live_folders_set_cluster(LiveFolders *folders, uint64_t cluster,
                               GError **error);
+/* Refuses all founders and all known peers from now on, as if they had lost
+ * their folders. Returns false and sets @error if that cannot be stored. */
+bool live_folders_shut_out(LiveFolders *folders, GError **error);
 /* Returns true if this node is no founder and has no cluster yet. It cannot
  * tell its peers from strangers, so it remembers none of them. */
 bool live_folders_spare(const LiveFolders *folders);

@@ -6,9 +6,21 @@
 #include <stdio.h>
 
 #include "nodes/host/programs.h"
+#include "nodes/live/live_membership.h"
+
+/* Other mistakes are reported when the folder is opened. */
+static bool
+lacks_identity(const LiveConfig *config)
+{
+    LiveMembership known = {config->self, config->node_count, config->founders,
+                            0};
+
+    return live_membership_check(config->data, &known, 0, NULL) &&
+           known.cluster == 0;
+}
 
 int
-live_main(const char *config_path)
+live_main(const char *config_path, bool unsafe_recover)
 {
     GError *error = NULL;
     char text[256];
@@ -21,11 +33,18 @@ live_main(const char *config_path)
         g_error_free(error);
         return LIVE_BAD_CONFIG;
     }
+    config->unsafe_recover = unsafe_recover;
     program = programs_find(config->program, text, sizeof text);
     if (program == NULL) {
         g_autofree char *place = live_config_place(config, "program");
 
         fprintf(stderr, "seedbed-node: %s: program: %s\n", place, text);
+        code = LIVE_BAD_CONFIG;
+    } else if (unsafe_recover && lacks_identity(config)) {
+        fprintf(stderr,
+                "seedbed-node: nothing to recover: the folder %s belongs "
+                "to no cluster with an identity\n",
+                config->data);
         code = LIVE_BAD_CONFIG;
     } else {
         code = live_carry(config, program);

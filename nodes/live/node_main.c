@@ -14,7 +14,7 @@ static const char usage[] =
     "Example:\n"
     "  seedbed-node --config /etc/seedbed/1.conf\n"
     "\n"
-    "Usage: seedbed-node --config FILE | --simulated\n"
+    "Usage: seedbed-node --config FILE | --unsafe-recover FILE | --simulated\n"
     "  --config FILE   run the node that FILE describes on real sockets and\n"
     "                  files until SIGTERM; FILE has `key = value` lines:\n"
     "                    self = 1\n"
@@ -27,6 +27,10 @@ static const char usage[] =
     "                    config.election_timeout = 150..300 ms\n"
     "                  Exit codes: 0 stopped, 1 halted, 254 bad FILE,\n"
     "                  255 failed\n"
+    "  --unsafe-recover FILE\n"
+    "                  make this stopped node the only member of its cluster,\n"
+    "                  and exit. Writes that it lacks are LOST; read\n"
+    "                  LOST MAJORITY in seedbed-node(1) first\n"
     "  --simulated     run a simulated node, controlled through descriptor 3;\n"
     "                  only for `seedbed run --isolation process`\n"
     "  --version       print the version\n";
@@ -60,7 +64,10 @@ main(int argc, char **argv)
     }
     live_standard_hold();
     if (argc == 3 && strcmp(argv[1], "--config") == 0) {
-        return live_main(argv[2]);
+        return live_main(argv[2], false);
+    }
+    if (argc == 3 && strcmp(argv[1], "--unsafe-recover") == 0) {
+        return live_main(argv[2], true);
     }
     if (argc == 2 && strcmp(argv[1], "--version") == 0) {
         printf("seedbed-node %s\n", PACKAGE_VERSION);

@@ -255,6 +255,7 @@ typedef struct Raft {
     uint64_t buggify_visits; /* visits to buggify sites in this step */
 
     RaftPhase phase;
+    bool unsafe_recover; /* as in NodeSetup */
     bool stopping;
     SimTime stop_by; /* a leader that is stopping waits no longer for commits */
     Token last_token;

@@ -252,7 +252,7 @@ raft_append(Raft *raft, RaftEntryKind kind, Slice data, Effects *fx)
 {
     RaftEntry entry = {.term = raft->term, .kind = kind, .data = data};
 
-    g_assert(raft->role == RAFT_LEADER);
+    g_assert(raft->role == RAFT_LEADER || raft->unsafe_recover);
     entry.hash = raft_wire_entry_hash(kind, data);
     add_entry(raft, &entry, fx);
 }

@@ -100,6 +100,13 @@ raft_members_flush(Raft *raft, Effects *fx)
     }
 }
 
+void
+raft_members_seize(Raft *raft, Effects *fx)
+{
+    raft_election_follow(raft, raft->term + 1, 0, fx);
+    propose(raft, &(RaftMember){raft->self, RAFT_VOTES}, 1, fx);
+}
+
 bool
 raft_members_append(Raft *raft, uint64_t index, Slice data, Effects *fx)
 {

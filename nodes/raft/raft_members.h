@@ -89,6 +89,11 @@ void raft_members_flush(Raft *raft, Effects *fx);
  * node_count. With the members before it, the node would count another majority
  * than the others. */
 bool raft_members_halt_unknown(Raft *raft, Slice words, Effects *fx);
+/* UNSAFE: makes this node the only member, without asking anybody. Committed
+ * entries that it lacks are lost, and all that it has will be committed. The
+ * host must keep the former members away for good. */
+void raft_members_seize(Raft *raft, Effects *fx);
+
 /* The log has got the configuration @data as entry @index. Returns false if it
  * is malformed. */
 bool raft_members_append(Raft *raft, uint64_t index, Slice data, Effects *fx);

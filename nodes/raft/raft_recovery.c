@@ -200,6 +200,10 @@ raft_recovery_synced(Raft *raft, Token token, int error, Effects *fx)
     values[3] = raft->log.last_index;
     effects_probe(fx, PROBE_RAFT_RECOVER, values, 4, slice_of(NULL, 0));
     raft_election_start(raft, fx);
+    if (raft->unsafe_recover) {
+        raft_members_seize(raft, fx);
+        raft->stopping = true;
+    }
 }
 
 void

@@ -104,6 +104,7 @@ service_make_all(const Service *const *services, unsigned count,
     }
     replica->raft = raft_new(setup->self, setup->node_count, &settings.raft,
                              &service_server_machine, replica->server);
+    replica->raft->unsafe_recover = setup->unsafe_recover;
     replica->raft->buggify = setup->buggify;
     service_server_attach(replica->server, replica->raft);
     group = service_server_group(replica->server);

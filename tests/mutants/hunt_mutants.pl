@@ -39,6 +39,7 @@ $| = 1;
 # A node process would run another program, such as an installed one without the change.
 $ENV{SEEDBED_NODE} = '';
 my $work = tempdir('seedbed-mutants.XXXXXX', TMPDIR => 1, CLEANUP => 1);
+$ENV{TMPDIR} = $work; # for the files of programs that are killed
 exit main();
 
 sub main {

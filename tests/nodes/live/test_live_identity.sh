@@ -157,3 +157,30 @@ rm -r data4
 start 4 '$a config.founders = 3'
 logs 4 'halt: the data folder data4 is not the one'
 ends 4 1
+
+# Two of three are lost for good. The third goes on alone, but only by force.
+stop 2 3
+rm -r data?
+peers=3
+start 1
+start 2
+start 3
+logs 3 'belongs to cluster'
+stop 1
+expect 0 kv put colour green
+stop 2
+no_leader
+expect 255 "$build/seedbed-node" --unsafe-recover conf3 # it still runs
+expect 254 "$build/seedbed-node" --unsafe-recover conf4
+complains 'seedbed-node: nothing to recover: the folder data4 belongs to no cluster with an identity'
+stop 3
+expect 0 timeout 60 "$build/seedbed-node" --unsafe-recover conf3
+peers=4
+start 3
+has_colour
+start 2
+logs 2 'halt: the data folder data2 is not the one'
+ends 2 1
+start 4 '$a config.founders = 3'
+expect 0 kv replace 3 4
+has_colour
