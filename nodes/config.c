@@ -5,6 +5,7 @@
 #include <glib.h>
 #include <string.h>
 
+#include "nodes/node_set.h"
 #include "nodes/quantity.h"
 
 #define KEYS_MAX 64u
@@ -12,6 +13,7 @@
 static bool parse_line(char *line, const ConfigKey *keys, unsigned key_count,
                        uint64_t *seen, char *error, size_t error_size);
 static bool parse_value(const ConfigKey *key, const char *text, GError **error);
+static bool parse_nodes(const char *text, NodeSet *set, GError **error);
 static bool parse_switch(const char *text, bool *value, GError **error);
 static bool parse_choice(const char *text, ConfigChoice *choice,
                          GError **error);
@@ -83,6 +85,8 @@ parse_value(const ConfigKey *key, const char *text, GError **error)
         return parse_switch(text, key->target, error);
     case CONFIG_CHOICE:
         return parse_choice(text, key->target, error);
+    case CONFIG_NODES:
+        return parse_nodes(text, key->target, error);
     case CONFIG_RANGE:
         good = quantity_range(text, &range, error);
         break;
@@ -155,4 +159,29 @@ parse_choice(const char *text, ConfigChoice *choice, GError **error)
     g_set_error(error, quantity_error_quark(), 0,
                 "found \"%.60s\", expected one of %s", text, names);
     return false;
+}
+
+static bool
+parse_nodes(const char *text, NodeSet *set, GError **error)
+{
+    g_auto(GStrv) words = g_strsplit_set(
+        g_ascii_strcasecmp(text, "none") == 0 ? "" : text, ", \t", -1);
+
+    *set = (NodeSet){0};
+    for (unsigned i = 0; words[i] != NULL; i++) {
+        const char *digits = words[i] + (words[i][0] == 'n');
+        guint64 id;
+
+        if (g_ascii_string_to_unsigned(digits, 10, 1, NODE_SET_MAX, &id,
+                                       NULL)) {
+            node_set_add(set, (NodeId)id);
+        } else if (words[i][0] != '\0') {
+            g_set_error(
+                error, quantity_error_quark(), 0,
+                "found \"%.60s\", expected numbers from 1 to %u, or none", text,
+                NODE_SET_MAX);
+            return false;
+        }
+    }
+    return true;
 }

@@ -32,6 +32,7 @@ typedef enum ConfigKind {
     CONFIG_RANGE,    /* QuantityRange, nanoseconds: "150..300 ms" */
     CONFIG_SIZE,     /* uint64_t, bytes: "64 KiB" */
     CONFIG_CHOICE,   /* ConfigChoice: one of its names */
+    CONFIG_NODES,    /* NodeSet of node_set.h: "3 5", "3,5" or "none" */
 } ConfigKind;
 
 typedef struct ConfigChoice {
@@ -43,8 +44,8 @@ typedef struct ConfigKey {
     const char *name;
     ConfigKind kind;
     void *target;      /* a variable of the kind's type, set to the default */
-    uint64_t min, max; /* the least and greatest value; not for a switch
-                        * or a choice */
+    uint64_t min, max; /* the least and greatest value; not for a switch, a
+                          choice or nodes */
     const char *about; /* one line for manuals */
 } ConfigKey;
 

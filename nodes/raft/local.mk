@@ -13,5 +13,6 @@ libnodes_a_SOURCES += %D%/raft_snapshot.c %D%/raft_snapshot.h
 libnodes_a_SOURCES += %D%/raft_storage.c %D%/raft_storage.h
 libnodes_a_SOURCES += %D%/raft_transfer.c %D%/raft_transfer.h
 libnodes_a_SOURCES += %D%/raft_wire.c %D%/raft_wire.h
+libnodes_a_SOURCES += %D%/raft_witness.c %D%/raft_witness.h
 
 EXTRA_DIST += %D%/README.md %D%/files.md

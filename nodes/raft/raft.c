@@ -14,6 +14,7 @@
 #include "nodes/raft/raft_snapshot.h"
 #include "nodes/raft/raft_storage.h"
 #include "nodes/raft/raft_transfer.h"
+#include "nodes/raft/raft_witness.h"
 
 static void handle_message(Raft *raft, NodeId from, Slice bytes, Effects *fx);
 static void on_message(Raft *raft, const Input *input, Effects *fx);
@@ -124,6 +125,14 @@ raft_propose(Raft *raft, RaftEntryKind kind, Slice data, Effects *fx)
     return raft->log.last_index;
 }
 
+bool
+raft_refuse_entry(Raft *raft, const RaftEntry *entry, Effects *fx)
+{
+    return RARE(entry->kind == RAFT_CONFIGURATION)
+               ? raft_members_halt_unknown(raft, entry->data, fx)
+               : entry->kind == RAFT_STUB && raft_witness_refuse(raft, fx);
+}
+
 void
 raft_commit(Raft *raft, uint64_t index, Effects *fx)
 {
@@ -146,7 +155,7 @@ raft_commit(Raft *raft, uint64_t index, Effects *fx)
         entry = raft_log_at(&raft->log, raft->applied_index);
         values[0] = raft->applied_index;
         values[1] = entry->term;
-        values[2] = entry->hash;
+        values[2] = raft_entry_origin(entry);
         effects_probe(fx, PROBE_RAFT_APPLY, values, 3, slice_of(NULL, 0));
         if (entry->kind == RAFT_COMMAND || entry->kind == RAFT_SERVICE) {
             raft->machine->apply(raft->machine_self, raft->applied_index, entry,
@@ -531,11 +540,13 @@ raft_new(NodeId self, unsigned node_count, const RaftSettings *settings,
     raft->settings = *settings;
     raft->self = self;
     raft->node_count = node_count;
-    raft->machine = machine;
+    raft->witness = node_set_has(&settings->witnesses, self);
+    raft->machine = raft->witness ? &raft_witness_machine : machine;
     raft->machine_self = machine_self;
     raft->early = g_new0(RaftMessage, RAFT_EARLY_MAX);
     raft->peers = g_new0(RaftPeer, node_count + 1);
     for (unsigned i = 1; i <= node_count; i++) {
+        raft->peers[i].witness = node_set_has(&settings->witnesses, i);
         frame_init(&raft->peers[i].stream_frame, RAFT_WIRE_SMALL);
         frame_init(&raft->peers[i].accepted_frame, RAFT_FRAME_MAX);
     }

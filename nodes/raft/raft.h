@@ -22,6 +22,7 @@
  * - raft_storage: term and vote on disk, SYNCs, and answers that wait for them
  * - raft_recovery: what a restart reads
  * - raft_snapshot, raft_install: taking a snapshot; sending and receiving one
+ * - raft_witness: voters without data
  * - raft_wire: messages */
 #ifndef SEEDBED_RAFT_H
 #define SEEDBED_RAFT_H
@@ -33,13 +34,14 @@
 #include "nodes/config.h"
 #include "nodes/effects.h"
 #include "nodes/frame.h"
+#include "nodes/node_set.h"
 #include "nodes/quantity.h"
 #include "nodes/raft/raft_log.h"
 #include "nodes/raft/raft_members.h"
 #include "nodes/raft/raft_wire.h"
 #include "nodes/sometimes.h"
 
-#define RAFT_MEMBERS_MAX  64u
+#define RAFT_MEMBERS_MAX  NODE_SET_MAX
 #define RAFT_INFLIGHT_MAX 4096u
 #define RAFT_SYNCS_MAX    16u
 /* The most AppendRequests that are kept because they arrived too early. */
@@ -119,6 +121,7 @@ typedef struct RaftSettings {
     ConfigChoice reads; /* RaftReadsKind */
     uint64_t lease_margin; /* ns */
     bool follower_reads;
+    NodeSet witnesses;
 } RaftSettings;
 
 /* The state machine. Raft passes @machine_self of raft_new() as @self. */
@@ -156,6 +159,7 @@ typedef struct RaftAnswer {
 } RaftAnswer;
 
 typedef struct RaftPeer {
+    bool witness;
     /* As candidate. */
     unsigned granted; /* how many votes it has given: 0 or 1 */
     /* As leader. */
@@ -220,6 +224,7 @@ typedef struct RaftPacked {
     Bytes *message; /* borrowed; the log releases it after the step */
     uint64_t sequence, previous, commit;
     unsigned count;
+    bool stubs;
 } RaftPacked;
 
 #define RAFT_PACKED_MAX 64u
@@ -232,11 +237,12 @@ typedef struct RaftReads RaftReads;
 typedef struct Raft {
     RaftSettings settings;
     GPtrArray *configurations; /* RaftConfiguration: the one in force at the
-                                * last applied entry, and all later ones */
+                                * last snapshot, and all later ones */
     const RaftConfiguration *configuration; /* in force: the last of them */
     bool votes;                             /* in it, this node's vote counts */
     uint64_t cluster; /* its identity, when that is committed */
     NodeId self;
+    bool witness;         /* this node is one */
     uint64_t incarnation; /* counts the starts of this node */
     unsigned node_count;
     const RaftMachine *machine;
@@ -271,8 +277,8 @@ typedef struct Raft {
     RaftLog log;
     RaftSync syncs[RAFT_SYNCS_MAX];
     unsigned sync_count;
-    /* The peers whose answer waits for a SYNC: bit id - 1. */
-    uint64_t vote_answers, append_answers;
+    /* The peers whose answer waits for a SYNC. */
+    NodeSet vote_answers, append_answers;
     bool ask_votes; /* candidate: VoteRequests wait for its own vote */
 
     /* Volatile state. */
@@ -340,6 +346,8 @@ COLD bool raft_buggify(Raft *raft, unsigned site, Effects *fx);
     (G_UNLIKELY((raft)->buggify != 0) &&                                       \
      raft_buggify((raft), BUGGIFY_RAFT_##name, (fx)))
 void raft_append(Raft *raft, RaftEntryKind kind, Slice data, Effects *fx);
+/* Halts and returns true if the node's settings keep it from using @entry. */
+bool raft_refuse_entry(Raft *raft, const RaftEntry *entry, Effects *fx);
 void raft_commit(Raft *raft, uint64_t index, Effects *fx);
 /* Something that the leader or a candidate knows of a voter. */
 typedef uint64_t (*RaftValue)(const Raft *raft, NodeId id);

@@ -36,7 +36,7 @@ raft_election_timer(Raft *raft, Effects *fx)
         check_quorum(raft, fx);
         return;
     }
-    if (!raft->votes) { /* it may become a member later */
+    if (!raft->votes || raft->witness) { /* it may get a vote later */
         raft_election_wait(raft);
         set_timer(raft, SIM_NEVER, fx);
         return;

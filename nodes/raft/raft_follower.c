@@ -156,7 +156,7 @@ answer_now(Raft *raft, NodeId from, const RaftMessage *reply, Effects *fx)
 
     if (raft_storage_wait(raft, 0, &after)) {
         raft_send(raft, from, reply, after, fx);
-    } else if ((raft->append_answers >> (from - 1) & 1) == 0) {
+    } else if (!node_set_has(&raft->append_answers, from)) {
         raft_storage_answer(raft, from, RAFT_APPEND_REPLY, 0)->append_reply =
             reply->append_reply;
     }
@@ -349,8 +349,7 @@ take_entries(Raft *raft, const RaftMessage *m, Effects *fx)
         if (entry.term < raft_log_term(&raft->log, raft->log.last_index)) {
             return false;
         }
-        if (G_UNLIKELY(entry.kind == RAFT_CONFIGURATION) &&
-            raft_members_halt_unknown(raft, entry.data, fx)) {
+        if (raft_refuse_entry(raft, &entry, fx)) {
             return false;
         }
         add_entry(raft, &entry, fx);

@@ -10,6 +10,7 @@
 #include "nodes/raft/raft_replication.h"
 #include "nodes/raft/raft_snapshot.h"
 #include "nodes/raft/raft_storage.h"
+#include "nodes/raft/raft_witness.h"
 
 /* A snapshot that is being received. */
 struct RaftReceiving {
@@ -36,6 +37,12 @@ raft_install_begin(Raft *raft, NodeId id, Effects *fx)
     g_assert(raft->role == RAFT_LEADER);
     g_assert(raft->snapshot.index + 1 >= raft->log.first_index);
     SOMETIMES(fx, RAFT_SNAPSHOT_SENT);
+    if (raft->peers[id].witness) { /* it is repeated like any probe */
+        raft_replication_probe(raft, id, peer->match_index);
+        peer->probe_sent = true;
+        raft_witness_install(raft, id, fx);
+        return;
+    }
     peer->mode = RAFT_SNAPSHOT;
     peer->inflight_count = 0;
     peer->stream_index = 0;
@@ -98,6 +105,11 @@ raft_install_reply(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
         return;
     }
     peer->heard_at = raft->now;
+    if (raft->peers[from].witness && m->snapshot_reply.done &&
+        m->snapshot_reply.last_index > peer->match_index &&
+        m->snapshot_reply.last_index <= raft->log.last_index) {
+        raft_replication_probe(raft, from, m->snapshot_reply.last_index);
+    }
     if (peer->mode != RAFT_SNAPSHOT || peer->install_index == 0 ||
         m->snapshot_reply.last_index != peer->install_index) {
         return;
@@ -391,7 +403,7 @@ install(Raft *raft, const RaftSnapshotView *view, Effects *fx)
     uint64_t old = raft->snapshot.index;
     uint64_t durable = MIN(raft->log.durable_index, raft->commit_index);
 
-    if (raft_members_halt_unknown(raft, view->members, fx)) {
+    if (raft_snapshot_refuse(raft, view, fx)) {
         return;
     }
     if (BUG(RAFT_INSTALL_OLD)) {

@@ -39,8 +39,8 @@ void
 raft_log_tell_last(const RaftLog *log, Effects *fx)
 {
     const RaftEntry *entry = &log->entries[log->last_index & log->mask];
-    uint64_t values[] = {log->last_index, entry->term, entry->hash, entry->kind,
-                         entry->data.size};
+    uint64_t values[] = {log->last_index, entry->term, raft_entry_origin(entry),
+                         entry->kind, entry->data.size};
 
     effects_probe(fx, PROBE_RAFT_APPEND, values, 5, slice_of(NULL, 0));
 }

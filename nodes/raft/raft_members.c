@@ -10,6 +10,7 @@
 #include "nodes/raft/raft_election.h"
 #include "nodes/raft/raft_replication.h"
 #include "nodes/raft/raft_transfer.h"
+#include "nodes/raft/raft_witness.h"
 
 static const RaftConfiguration *at(const Raft *raft, guint number);
 static RaftConfiguration *make(uint64_t index, uint64_t cluster,
@@ -119,10 +120,10 @@ raft_members_append(Raft *raft, uint64_t index, Slice data, Effects *fx)
     if (configuration == NULL) {
         return false;
     }
-    /* Those before the last applied one are no longer needed, but the one in
-     * force is until the caller has compared them. */
+    /* Those before that of the last snapshot are no longer needed, but the one
+     * in force is until the caller has compared them. */
     while (raft->configurations->len > 1 &&
-           at(raft, 1)->index <= raft->applied_index) {
+           at(raft, 1)->index <= raft->snapshot.index) {
         g_ptr_array_remove_index(raft->configurations, 0);
     }
     g_ptr_array_add(raft->configurations, configuration);
@@ -384,10 +385,11 @@ void
 raft_members_tell(const Raft *raft, Effects *fx)
 {
     const RaftConfiguration *members = raft->configuration;
-    uint64_t values[6] = {members->index};
+    uint64_t groups[NODE_SET_WORDS][6] = {{members->index}};
 
     for (unsigned i = 0; i < members->count; i++) {
-        uint64_t bit = (uint64_t)1 << (members->members[i].id - 1);
+        uint64_t *values = groups[(members->members[i].id - 1) / 64];
+        uint64_t bit = (uint64_t)1 << (members->members[i].id - 1) % 64;
         unsigned part = members->members[i].part;
 
         values[1] |= part & RAFT_VOTES ? bit : 0;
@@ -396,7 +398,12 @@ raft_members_tell(const Raft *raft, Effects *fx)
         values[4] |= part & RAFT_JOINS ? bit : 0;
         values[5] |= part & RAFT_LEAVES ? bit : 0;
     }
-    effects_probe(fx, PROBE_RAFT_MEMBERS, values, 6, slice_of(NULL, 0));
+    for (NodeId id = 65; id <= raft->node_count; id += 64) {
+        groups[id / 64][0] = id;
+        effects_probe(fx, PROBE_RAFT_MORE_MEMBERS, groups[id / 64], 6,
+                      slice_of(NULL, 0));
+    }
+    effects_probe(fx, PROBE_RAFT_MEMBERS, groups[0], 6, slice_of(NULL, 0));
 }
 
 /* The last configuration has changed, and is in force. */
@@ -467,6 +474,9 @@ change(const Raft *raft, const RaftChange *wanted, RaftMember *members,
     }
     if (!joins && !stays) {
         return "the last voter cannot leave";
+    }
+    if (!raft_witness_allows(raft, members, n)) {
+        return "more than half of the voters would be witnesses";
     }
     *count = joins ? n : next_step(members, n);
     return NULL;

@@ -62,7 +62,8 @@ typedef struct RaftChange {
 void raft_members_init(Raft *raft, unsigned founders);
 void raft_members_free(Raft *raft);
 
-/* States in a probe who votes. Nodes that don't are believed to follow all. */
+/* States in probes who votes, as masks of 64 nodes each, the lowest last. Nodes
+ * that don't are believed to follow all. */
 void raft_members_tell(const Raft *raft, Effects *fx);
 
 /* Returns the part of a node in the configuration in force, or -1 if it is no
@@ -102,8 +103,8 @@ void raft_members_truncate(Raft *raft, uint64_t from, Effects *fx);
 /* A snapshot that ends with entry @index has replaced the state. Its members
  * are @words. */
 bool raft_members_restore(Raft *raft, uint64_t index, Slice words, Effects *fx);
-/* Returns the configuration that was in force at entry @index, which is applied
- * or newer than the last snapshot. */
+/* Returns the configuration that was in force at entry @index, which is not
+ * older than the last snapshot. */
 const RaftConfiguration *raft_members_at(const Raft *raft, uint64_t index);
 /* The configuration of entry @index is committed. */
 void raft_members_commit(Raft *raft, uint64_t index, Effects *fx);

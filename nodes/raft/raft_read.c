@@ -61,7 +61,7 @@ raft_read(Raft *raft)
     bool leads = raft->role == RAFT_LEADER &&
                  raft->settings.reads.chosen != RAFT_READS_LOG;
     bool follows = raft->role == RAFT_FOLLOWER && raft->leader != 0 &&
-                   raft->settings.follower_reads;
+                   raft->settings.follower_reads && !raft->witness;
 
     if (raft->phase != RAFT_ACTIVE || raft->stopping || (!leads && !follows)) {
         return 0;

@@ -119,7 +119,7 @@ raft_record_read_head(Slice bytes, RaftRecord *record)
                   .data = {bytes.data + RAFT_LOG_RECORD, (uint32_t)words[0],
                            bytes.owner}},
     };
-    return record->entry.kind <= RAFT_SERVICE &&
+    return record->entry.kind <= RAFT_STUB &&
            record->entry.data.size <= RAFT_LOG_DATA_MAX;
 }
 

@@ -315,7 +315,8 @@ take_snapshot(Raft *raft, Effects *fx)
     /* It got its name when it was durable, so it must be complete. */
     if (!raft_snapshot_parse(bytes, &view) ||
         view.index != recovery->snapshot_index ||
-        !raft_snapshot_restore(raft, &view, bytes.size, fx)) {
+        (!raft_snapshot_refuse(raft, &view, fx) &&
+         !raft_snapshot_restore(raft, &view, bytes.size, fx))) {
         refuse(raft, 0, "raft: the snapshot is damaged; refusing to start", fx);
     }
     g_byte_array_set_size(recovery->snapshot, 0);
@@ -445,10 +446,10 @@ take_records(Raft *raft, const LogFile *file, uint64_t limit, Slice bytes,
             MAX(raft->recovery->taken_stamp, record.durable);
         raft_log_append(log, &record.entry);
         raft_log_tell_last(log, fx);
+        if (raft_refuse_entry(raft, &record.entry, fx)) {
+            return bytes.size;
+        }
         if (record.entry.kind == RAFT_CONFIGURATION) {
-            if (raft_members_halt_unknown(raft, record.entry.data, fx)) {
-                return bytes.size;
-            }
             (void)raft_members_append(raft, log->last_index, record.entry.data,
                                       fx);
         }

@@ -10,17 +10,19 @@
 #include "nodes/raft/raft_install.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/raft/raft_storage.h"
+#include "nodes/raft/raft_witness.h"
 
 /* Bytes of a datagram that are not entries. */
 #define APPEND_OVERHEAD RAFT_WIRE_SMALL
 
 static void flush_peer(Raft *raft, NodeId id, Effects *fx);
 static bool send_entries(Raft *raft, NodeId id, Effects *fx);
-static unsigned batch(const Raft *raft, uint64_t from, size_t room);
+static unsigned batch(const Raft *raft, NodeId id, uint64_t from, size_t room);
 static void send_empty(Raft *raft, NodeId id, Effects *fx);
 static uint64_t send_after(Raft *raft, NodeId id, uint64_t previous,
                            Effects *fx);
-static const RaftPacked *pack(Raft *raft, uint64_t previous, unsigned count);
+static const RaftPacked *pack(Raft *raft, uint64_t previous, unsigned count,
+                              bool stubs);
 static void acknowledged(Raft *raft, NodeId id, const RaftMessage *m,
                          Effects *fx);
 COLD static void refused(Raft *raft, NodeId id, const RaftMessage *m,
@@ -297,6 +299,28 @@ raft_replication_open(Raft *raft, NodeId to, Effects *fx)
     effects_open(fx, peer->stream);
 }
 
+/* Returns the last entry that node @id may get. */
+static uint64_t
+last_for(const Raft *raft, NodeId id)
+{
+    return RARE(raft->peers[id].witness) && !BUG(RAFT_WITNESS_AHEAD)
+               ? MAX(raft->peers[raft->self].match_index, raft->commit_index)
+               : raft->log.last_index;
+}
+
+/* Returns how many bytes entry @index takes in a message to node @id. */
+static size_t
+size_for(const Raft *raft, NodeId id, uint64_t index)
+{
+    RaftEntry entry = *raft_log_at(&raft->log, index);
+    uint64_t word;
+
+    if (RARE(raft->peers[id].witness)) {
+        entry = raft_witness_entry(&entry, &word);
+    }
+    return raft_wire_entry_size(&entry);
+}
+
 static void
 flush_peer(Raft *raft, NodeId id, Effects *fx)
 {
@@ -314,14 +338,14 @@ flush_peer(Raft *raft, NodeId id, Effects *fx)
     }
     if (peer->mode == RAFT_PROBE) {
         peer->probe_sent = true;
-        if (peer->next_index > raft->log.last_index) {
+        if (peer->next_index > last_for(raft, id)) {
             send_empty(raft, id, fx);
         } else {
             send_entries(raft, id, fx);
         }
         return;
     }
-    while (peer->next_index <= raft->log.last_index &&
+    while (peer->next_index <= last_for(raft, id) &&
            (peer->inflight_count < raft->settings.inflight_max ||
             BUG(RAFT_WINDOW_IGNORED))) {
         if (!send_entries(raft, id, fx) || RAFT_BUGGIFY(raft, SEND_LESS, fx)) {
@@ -348,7 +372,7 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
 
     entry = raft_log_at(&raft->log, peer->next_index);
     if (!stream && entry->data.size > room / 2 &&
-        raft_wire_entry_size(entry) > room) {
+        size_for(raft, id, peer->next_index) > room) {
         stream = true;
     }
     if (stream) {
@@ -374,8 +398,8 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
     }
     count = RAFT_BUGGIFY(raft, SMALL_BATCH, fx)
                 ? 1
-                : batch(raft, peer->next_index, room);
-    message = pack(raft, peer->next_index - 1, count)->message;
+                : batch(raft, id, peer->next_index, room);
+    message = pack(raft, peer->next_index - 1, count, peer->witness)->message;
     if (stream) {
         raft_replication_stream(raft, id, message, fx);
         peer->stream_index = peer->next_index + count - 1;
@@ -395,19 +419,19 @@ send_entries(Raft *raft, NodeId id, Effects *fx)
 
 /* Returns how many entries from @from on fit into @room bytes; at least one. */
 static unsigned
-batch(const Raft *raft, uint64_t from, size_t room)
+batch(const Raft *raft, NodeId id, uint64_t from, size_t room)
 {
     uint64_t most =
-        MIN(raft->log.last_index - from + 1, raft->settings.batch_max_entries);
+        MIN(last_for(raft, id) - from + 1, raft->settings.batch_max_entries);
     unsigned count = 1;
     size_t size;
 
     if (most == 1) {
         return 1;
     }
-    size = raft_wire_entry_size(raft_log_at(&raft->log, from));
+    size = size_for(raft, id, from);
     while (count < most) {
-        size += raft_wire_entry_size(raft_log_at(&raft->log, from + count));
+        size += size_for(raft, id, from + count);
         if (size > room) {
             break;
         }
@@ -447,7 +471,7 @@ send_after(Raft *raft, NodeId id, uint64_t previous, Effects *fx)
     if (previous + 1 < raft->log.first_index) {
         previous = 0;
     }
-    packed = pack(raft, previous, 0);
+    packed = pack(raft, previous, 0, false);
     part = slice_bytes(packed->message);
     effects_send(fx, link_datagram(id), CHANNEL_RAFT, &part, 1);
     return BUG(RAFT_HEARTBEAT_MISTAKEN) ? raft->sequence : packed->sequence;
@@ -457,7 +481,7 @@ send_after(Raft *raft, NodeId id, uint64_t previous, Effects *fx)
  * need the same one share it. It is valid until the effects of this step are
  * carried out. */
 static const RaftPacked *
-pack(Raft *raft, uint64_t previous, unsigned count)
+pack(Raft *raft, uint64_t previous, unsigned count, bool stubs)
 {
     RaftPacked *packed = &raft->packed[previous % RAFT_PACKED_MAX];
     RaftMessage m;
@@ -465,7 +489,8 @@ pack(Raft *raft, uint64_t previous, unsigned count)
     unsigned span_count;
 
     if (packed->step == raft->step && packed->previous == previous &&
-        packed->count == count && packed->commit == raft->commit_index) {
+        packed->count == count && packed->stubs == stubs &&
+        packed->commit == raft->commit_index) {
         return packed;
     }
     span_count = raft_log_spans(&raft->log, previous + 1, count, spans);
@@ -479,12 +504,15 @@ pack(Raft *raft, uint64_t previous, unsigned count)
     m.append_request.commit_index = raft->commit_index;
     m.append_request.sequence = ++raft->sequence;
     raft_read_sends(raft);
-    *packed = (RaftPacked){.step = raft->step,
-                           .message = raft_wire_encode(&m, spans, span_count),
-                           .sequence = raft->sequence,
-                           .previous = previous,
-                           .commit = raft->commit_index,
-                           .count = count};
+    *packed =
+        (RaftPacked){.step = raft->step,
+                     .stubs = stubs,
+                     .message = stubs ? raft_witness_pack(raft, &m, count)
+                                      : raft_wire_encode(&m, spans, span_count),
+                     .sequence = raft->sequence,
+                     .previous = previous,
+                     .commit = raft->commit_index,
+                     .count = count};
     raft_log_discard(&raft->log, packed->message);
     return packed;
 }

@@ -9,6 +9,7 @@
 #include "nodes/hash.h"
 #include "nodes/probes.h"
 #include "nodes/raft/raft_install.h"
+#include "nodes/raft/raft_witness.h"
 
 #define MAGIC  UINT64_C(0x3130504e53464152) /* "RAFSNP01" */
 #define WORDS  5u /* words of the header before the members */
@@ -31,7 +32,8 @@ struct RaftSaving {
 
 static void begin(Raft *raft, Effects *fx);
 static void write_piece(Raft *raft, Effects *fx);
-static void put_header(Raft *raft, Effects *fx);
+static Slice header_of(const Raft *raft, uint64_t index, uint64_t term,
+                       uint64_t digest, Effects *fx);
 static void put(Raft *raft, Slice part, Effects *fx);
 static void finish(Raft *raft, Effects *fx);
 
@@ -121,7 +123,8 @@ raft_snapshot_restore(Raft *raft, const RaftSnapshotView *view, uint64_t size,
         return false;
     }
     values[2] = raft->machine->digest(raft->machine_self);
-    if (values[2] != view->digest && !BUG(KV_RESTORE_MERGES)) {
+    if (values[2] != view->digest && !raft->witness &&
+        !BUG(KV_RESTORE_MERGES)) {
         return false;
     }
     raft->applied_index = view->index;
@@ -201,28 +204,51 @@ begin(Raft *raft, Effects *fx)
     values[2] = raft->machine->digest(raft->machine_self);
     effects_probe(fx, PROBE_RAFT_SNAPSHOT, values, 3, slice_of(NULL, 0));
     effects_remove(fx, RAFT_SNAPSHOT_SAVING);
-    put_header(raft, fx);
+    put(raft, header_of(raft, values[0], values[1], values[2], fx), fx);
     write_piece(raft, fx);
 }
 
-static void
-put_header(Raft *raft, Effects *fx)
+static Slice
+header_of(const Raft *raft, uint64_t index, uint64_t term, uint64_t digest,
+          Effects *fx)
 {
-    const RaftConfiguration *members =
-        raft_members_at(raft, raft->saving->index);
+    const RaftConfiguration *members = raft_members_at(raft, index);
     size_t size = (WORDS + raft_members_words(members)) * 8;
     uint64_t *words = effects_alloc(fx, size);
 
     words[0] = MAGIC;
     words[1] = raft_members_words(members);
-    words[2] = raft->saving->index;
-    words[3] = raft->saving->term;
-    words[4] = raft->machine->digest(raft->machine_self);
+    words[2] = index;
+    words[3] = term;
+    words[4] = digest;
     for (unsigned i = 0; i < WORDS; i++) {
         words[i] = GUINT64_TO_LE(words[i]);
     }
     raft_members_pack(members, &words[WORDS]);
-    put(raft, slice_of(words, size), fx);
+    return slice_of(words, size);
+}
+
+Slice
+raft_snapshot_without_state(const Raft *raft, uint64_t *checksum, Effects *fx)
+{
+    Slice header =
+        header_of(raft, raft->snapshot.index, raft->snapshot.term, 0, fx);
+    uint64_t *words = effects_alloc(fx, header.size + FOOTER);
+    uint64_t *footer = &words[header.size / 8];
+
+    memcpy(words, header.data, header.size);
+    footer[0] = 0;
+    *checksum = hash_bytes(words, header.size + 8, 0);
+    footer[1] = GUINT64_TO_LE(*checksum);
+    return slice_of(words, header.size + FOOTER);
+}
+
+bool
+raft_snapshot_refuse(Raft *raft, const RaftSnapshotView *view, Effects *fx)
+{
+    return raft_members_halt_unknown(raft, view->members, fx) ||
+           (view->picture.size == 0 && view->digest == 0 &&
+            raft_witness_refuse(raft, fx));
 }
 
 /* Writes the next piece of the picture, the footer if it ends, and a SYNC. */

@@ -28,6 +28,13 @@ void raft_snapshot_flush(Raft *raft, Effects *fx);
 bool raft_snapshot_synced(Raft *raft, Token token, int error, Effects *fx);
 /* Reads a complete file. Returns false if it is damaged. */
 bool raft_snapshot_parse(Slice bytes, RaftSnapshotView *view);
+/* Returns the file of the last snapshot as a witness has it, and stores its
+ * checksum. It is valid in this step. */
+Slice raft_snapshot_without_state(const Raft *raft, uint64_t *checksum,
+                                  Effects *fx);
+/* Halts and returns true if the node's settings keep it from using @view. */
+bool raft_snapshot_refuse(Raft *raft, const RaftSnapshotView *view,
+                          Effects *fx);
 /* Restores the state machine from @view. Returns false if the state does not
  * have the digest that the file says. */
 bool raft_snapshot_restore(Raft *raft, const RaftSnapshotView *view,

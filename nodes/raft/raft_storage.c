@@ -23,16 +23,15 @@ RaftMessage *
 raft_storage_answer(Raft *raft, NodeId to, RaftMessageKind kind, uint64_t index)
 {
     RaftPeer *peer = &raft->peers[to];
-    uint64_t bit = (uint64_t)1 << (to - 1);
     RaftAnswer *answer;
 
     g_assert(index <= raft->log.last_index);
     if (kind == RAFT_VOTE_REPLY) {
         answer = &peer->vote_answer;
-        raft->vote_answers |= bit;
+        node_set_add(&raft->vote_answers, to);
     } else {
         answer = &peer->append_answer;
-        raft->append_answers |= bit;
+        node_set_add(&raft->append_answers, to);
     }
     answer->index = index;
     answer->message.kind = kind;
@@ -43,7 +42,7 @@ raft_storage_answer(Raft *raft, NodeId to, RaftMessageKind kind, uint64_t index)
 void
 raft_storage_drop_answers(Raft *raft)
 {
-    raft->vote_answers = raft->append_answers = 0;
+    raft->vote_answers = raft->append_answers = (NodeSet){0};
 }
 
 bool
@@ -85,7 +84,8 @@ raft_storage_flush(Raft *raft, Effects *fx)
         }
     }
     issue_sync(raft, fx);
-    if ((raft->vote_answers | raft->append_answers) != 0 &&
+    if (!(node_set_is_empty(&raft->vote_answers) &&
+          node_set_is_empty(&raft->append_answers)) &&
         (raft->stopping || !RAFT_BUGGIFY(raft, DELAY_ACK, fx))) {
         send_answers(raft, fx);
     }
@@ -213,20 +213,16 @@ issue_sync(Raft *raft, Effects *fx)
 static void
 send_answers(Raft *raft, Effects *fx)
 {
-    for (uint64_t left = raft->vote_answers; left != 0; left &= left - 1) {
-        NodeId id = 1 + (NodeId)__builtin_ctzll(left);
-
+    for (NodeId id = 0; (id = node_set_next(&raft->vote_answers, id)) != 0;) {
         if (send_answer(raft, id, &raft->peers[id].vote_answer,
                         BUG(RAFT_VOTE_NOT_DURABLE), fx)) {
-            raft->vote_answers &= ~((uint64_t)1 << (id - 1));
+            node_set_remove(&raft->vote_answers, id);
         }
     }
-    for (uint64_t left = raft->append_answers; left != 0; left &= left - 1) {
-        NodeId id = 1 + (NodeId)__builtin_ctzll(left);
-
+    for (NodeId id = 0; (id = node_set_next(&raft->append_answers, id)) != 0;) {
         if (send_answer(raft, id, &raft->peers[id].append_answer,
                         BUG(RAFT_ACK_BEFORE_SYNC), fx)) {
-            raft->append_answers &= ~((uint64_t)1 << (id - 1));
+            node_set_remove(&raft->append_answers, id);
         }
     }
 }

@@ -21,6 +21,9 @@ raft_transfer_begin(Raft *raft, NodeId to)
     if ((MAX(raft_members_part(raft, to), 0) & RAFT_VOTES) == 0) {
         return "no voter has this number";
     }
+    if (raft->peers[to].witness) {
+        return "a witness cannot lead";
+    }
     raft->transfer_to = to;
     raft->transfer_by = raft->now + raft->settings.election_timeout.high;
     raft->transfer_sent = 0;
@@ -57,7 +60,7 @@ raft_transfer_request(Raft *raft, NodeId from, const RaftMessage *m,
                       Effects *fx)
 {
     if (m->term == raft->term && raft->leader == from && raft->votes &&
-        raft->role == RAFT_FOLLOWER) {
+        !raft->witness && raft->role == RAFT_FOLLOWER) {
         raft_election_now(raft, fx);
     }
 }
@@ -72,7 +75,8 @@ best(const Raft *raft)
     for (unsigned i = 0; i < members->count; i++) {
         NodeId id = members->members[i].id;
 
-        if (id != raft->self && (members->members[i].part & RAFT_VOTES) != 0 &&
+        if (id != raft->self && !raft->peers[id].witness &&
+            (members->members[i].part & RAFT_VOTES) != 0 &&
             raft->now <= raft->peers[id].heard_at +
                              raft->settings.election_timeout.low &&
             (found == 0 ||

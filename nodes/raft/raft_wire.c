@@ -620,5 +620,5 @@ read_entry(Slice bytes, RaftEntry *entry)
         }
     }
     entry->kind = (RaftEntryKind)kind;
-    return !reader.bad && kind <= RAFT_SERVICE;
+    return !reader.bad && kind <= RAFT_STUB;
 }

@@ -6,7 +6,9 @@
 #ifndef SEEDBED_RAFT_WIRE_H
 #define SEEDBED_RAFT_WIRE_H
 
+#include <glib.h>
 #include <stdbool.h>
+#include <string.h>
 
 #include "nodes/bytes.h"
 #include "nodes/packed.h"
@@ -16,6 +18,7 @@ typedef enum RaftEntryKind {
     RAFT_NOOP = 1,
     RAFT_CONFIGURATION = 2,
     RAFT_SERVICE = 3, /* a command with a head of nodes/service */
+    RAFT_STUB = 4,    /* for a witness: the hash of another entry */
 } RaftEntryKind;
 
 /* One entry of the log. Its index follows from its place. */
@@ -25,6 +28,19 @@ typedef struct RaftEntry {
     Slice data;
     RaftEntryKind kind;
 } RaftEntry;
+
+/* Returns the hash of @entry as its leader made it. */
+static inline uint64_t
+raft_entry_origin(const RaftEntry *entry)
+{
+    uint64_t word;
+
+    if (entry->kind != RAFT_STUB || entry->data.size != sizeof(word)) {
+        return entry->hash;
+    }
+    memcpy(&word, entry->data.data, sizeof(word));
+    return GUINT64_FROM_LE(word);
+}
 
 /* Some entries in a row. The log is a ring buffer, so a range of it may be two
  * spans. */

@@ -10,6 +10,7 @@
 #include "nodes/service/service_leader.h"
 #include "nodes/service/service_server.h"
 #include "nodes/service/service_settings.h"
+#include "nodes/raft/raft_witness.h"
 
 typedef struct Replica {
     Raft *raft;
@@ -84,6 +85,7 @@ service_make_all(const Service *const *services, unsigned count,
                                .step = protocol_step,
                                .free = protocol_free};
     Replica *replica;
+    const char *cause;
 
     if (!service_group_check(services, count, error, error_size)) {
         return NULL;
@@ -106,6 +108,11 @@ service_make_all(const Service *const *services, unsigned count,
                              &service_server_machine, replica->server);
     replica->raft->unsafe_recover = setup->unsafe_recover;
     replica->raft->buggify = setup->buggify;
+    if ((cause = raft_witness_check(replica->raft)) != NULL) {
+        g_snprintf(error, error_size, "witnesses: %s", cause);
+        protocol_free(replica);
+        return NULL;
+    }
     service_server_attach(replica->server, replica->raft);
     group = service_server_group(replica->server);
     if (group->leads) {

@@ -37,6 +37,7 @@ service_settings_change(ServiceSettings *settings, const char *text,
         size_t size = keys[i].kind == CONFIG_SWITCH   ? sizeof(bool)
                       : keys[i].kind == CONFIG_RANGE  ? sizeof(QuantityRange)
                       : keys[i].kind == CONFIG_CHOICE ? sizeof(ConfigChoice)
+                      : keys[i].kind == CONFIG_NODES  ? sizeof(NodeSet)
                                                       : sizeof(uint64_t);
 
         if (memcmp(ours, keys[i].target, size) == 0) {
@@ -64,9 +65,9 @@ counterpart(ServiceSettings *settings, const ServiceSettings *other,
 bool
 service_settings_may_change(const char *name)
 {
-    /* Some were allocated with the old size; the founders are history. */
+    /* Some were allocated with the old size; others say what the files mean. */
     return strcmp(name, "inflight_max") != 0 && strcmp(name, "founders") != 0 &&
-           strcmp(name, "segment_size") != 0;
+           strcmp(name, "segment_size") != 0 && strcmp(name, "witnesses") != 0;
 }
 
 /* Fills in @settings, and @keys with the table whose targets they are. */
@@ -137,6 +138,12 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "The cluster begins with the nodes 1 to this one, as soon as they all "
          "run. The others wait until they are added. 0: with all nodes; "
          "in the simulator, as soon as most of them run."},
+        {"witnesses", CONFIG_NODES, &raft->witnesses, 0, 0,
+         "These nodes vote, but get no data and never lead. They may be at "
+         "most half of the voters. If a write is only on a leader and a "
+         "witness, and that leader fails, the cluster waits until it is back. "
+         "Use the same value on all nodes. A witness cannot become an ordinary "
+         "node: replace it."},
         {"reads", CONFIG_CHOICE, &raft->reads, 0, 0,
          "How reads see every write that was acknowledged before. log: each "
          "read becomes an entry of the log. index: the leader asks a majority "

@@ -13,7 +13,7 @@ typedef struct ServiceSettings {
     uint64_t session_timeout, sessions_max;
 } ServiceSettings;
 
-#define SERVICE_SETTINGS_KEYS 19u
+#define SERVICE_SETTINGS_KEYS 20u
 
 /* Sets @settings to the defaults. Fills @keys, which has SERVICE_SETTINGS_KEYS
  * elements, with the table for config_parse(), whose targets are in @settings.

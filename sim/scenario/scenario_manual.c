@@ -284,6 +284,8 @@ setting_kind(const ConfigKey *key)
                                *(const bool *)key->target ? "on" : "off");
     case CONFIG_CHOICE:
         return choice_kind(key->target);
+    case CONFIG_NODES:
+        return g_strdup("(numbers of nodes, such as 3,5; default: none)");
     case CONFIG_COUNT:
         type = "whole number";
         least = g_strdup_printf("%" PRIu64, key->min);

@@ -7,6 +7,7 @@
 
 #include "nodes/config.h"
 #include "nodes/kv/raft_kv.h"
+#include "nodes/node_set.h"
 #include "nodes/quantity.h"
 
 static const struct {
@@ -27,6 +28,10 @@ static const struct {
     {"range=0..5 s", "range: found \"0..5 s\", expected 1 to 1000000000000 "
                      "ns"},
     {"size=1 GiB", "size: found \"1 GiB\", expected 0 to 1048576 bytes"},
+    {"nodes=256, n3 65", NULL},
+    {"nodes=none", NULL},
+    {"nodes=3,257",
+     "nodes: found \"3,257\", expected numbers from 1 to 256, or none"},
     {"choice=second", NULL},
     {"choice=third", "choice: found \"third\", expected one of first, second"},
     {"duration=5", "duration: found \"5\", expected a duration such as \"150 "
@@ -40,6 +45,7 @@ START_TEST(lines)
     bool on = true;
     static const char *const names[] = {"first", "second", NULL};
     ConfigChoice choice = {names, 0};
+    NodeSet nodes = {0};
     const ConfigKey keys[] = {
         {"count", CONFIG_COUNT, &count, 1, 10, ""},
         {"switch", CONFIG_SWITCH, &on, 0, 0, ""},
@@ -47,6 +53,7 @@ START_TEST(lines)
         {"duration", CONFIG_DURATION, &duration, 0, UINT64_MAX, ""},
         {"size", CONFIG_SIZE, &size, 0, 1048576, ""},
         {"choice", CONFIG_CHOICE, &choice, 0, 0, ""},
+        {"nodes", CONFIG_NODES, &nodes, 0, 0, ""},
     };
     char error[200] = "";
     bool good = config_parse(cases[_i].text, keys, G_N_ELEMENTS(keys), error,
@@ -62,6 +69,14 @@ START_TEST(lines)
     if (_i == 2 || _i == 3) {
         ck_assert_uint_eq(count, 7);
         ck_assert(on == (_i == 3));
+    }
+    if (strstr(cases[_i].text, "n3") != NULL) {
+        ck_assert_uint_eq(node_set_next(&nodes, 0), 3);
+        ck_assert_uint_eq(node_set_next(&nodes, 3), 65);
+        ck_assert_uint_eq(node_set_next(&nodes, 65), 256);
+        ck_assert_uint_eq(node_set_next(&nodes, 256), 0);
+    } else if (good) {
+        ck_assert(node_set_is_empty(&nodes));
     }
     if (_i == 4) {
         ck_assert_uint_eq(range.low, 150000000);
@@ -87,7 +102,11 @@ static const struct {
     {3, "reads=lease\ncheck_quorum=off\n", false},
     {3, "reads=lease\nlease_margin=150 ms\n", false},
     {3, "lease_margin=150 ms\n", true},
-    {65, "", false},
+    {256, "", true},
+    {257, "", false},
+    {2, "witnesses=2", true},
+    {3, "witnesses=2 3", false},
+    {5, "witnesses=1\nfounders=1", false},
 };
 
 START_TEST(raft_kv)

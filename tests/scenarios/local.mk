@@ -24,6 +24,7 @@ dist_scenario_DATA += %D%/raft-large.yaml
 dist_scenario_DATA += %D%/raft-lease.yaml
 dist_scenario_DATA += %D%/raft-liveness.yaml
 dist_scenario_DATA += %D%/raft-lossy.yaml
+dist_scenario_DATA += %D%/raft-many.yaml
 dist_scenario_DATA += %D%/raft-members.yaml
 dist_scenario_DATA += %D%/raft-replace.yaml
 dist_scenario_DATA += %D%/raft-memory.yaml
@@ -54,5 +55,6 @@ dist_scenario_DATA += %D%/raft-streams.yaml
 dist_scenario_DATA += %D%/raft-swarm.yaml
 dist_scenario_DATA += %D%/raft-upgrade.yaml
 dist_scenario_DATA += %D%/raft-values.yaml
+dist_scenario_DATA += %D%/raft-witness.yaml
 
 EXTRA_DIST += %D%/README.md

@@ -11,6 +11,7 @@ nodes:
   clock: {offset: "100 ms", drift: "200 ppm"}
   config:
     founders: {choose: ["0", "0", "1", "2"]}
+    witnesses: {choose: ["none", "none", "2", "3,5"]}
     election_timeout: "60..120 ms"
     heartbeat: {choose: ["10 ms", "30 ms"]}
     reads: {choose: ["log", "index", "lease"]}

@@ -9,6 +9,7 @@ nodes:
   count: {choose: [2, 3, 3]}
   program: raft-kv
   config:
+    witnesses: {choose: ["none", "none", "3"]}
     election_timeout: "60..120 ms"
     heartbeat: {choose: ["4 ms", "20 ms"]}
     batch_max_bytes: {choose: ["100 B", "100 KiB", "256 KiB"]}

@@ -213,7 +213,8 @@ fill_result(const void *family, CriterionResult *result)
     result->judged = duties->steps > 0;
     result->no_data = !result->judged;
     if (result->no_data) {
-        g_strlcpy(result->lacks, "no node ran a built-in replicated service",
+        g_strlcpy(result->lacks,
+                  "they need a built-in replicated service on up to 64 nodes",
                   sizeof(result->lacks));
     }
 }

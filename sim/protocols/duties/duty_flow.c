@@ -88,7 +88,9 @@ duty_flow_hears(DutyFlow *flow, const DutyStep *step, const RaftMessage *m,
                 uint64_t sequence)
 {
     if (m->kind == RAFT_SNAPSHOT_REPLY) {
-        if (duty_install_hears(&flow->install, step, m)) {
+        if (duty_is_witness(step, flow->peer)
+                ? m->snapshot_reply.last_index > flow->match
+                : duty_install_hears(&flow->install, step, m)) {
             flow->match = MAX(flow->match, m->snapshot_reply.last_index);
             go_back(flow, sequence, true);
         }
@@ -131,11 +133,21 @@ on_heartbeat(DutyFlow *flow, const DutyStep *step, uint64_t sequence)
     flow->sent_at = step->now;
 }
 
+/* A witness gets only entries that a node with data has on disk. */
+static uint64_t
+last_for(const DutyFlow *flow, const DutyStep *step)
+{
+    return duty_is_witness(step, flow->peer)
+               ? MAX(step->after.durable, step->after.commit)
+               : step->after.last;
+}
+
 /* Returns true if entry @index fits into no datagram. */
 static bool
-is_large(const DutyStep *step, uint64_t index)
+is_large(const DutyFlow *flow, const DutyStep *step, uint64_t index)
 {
-    return duty_step_size(step, index) > DATAGRAM_MAX - RAFT_WIRE_SMALL;
+    return duty_step_size(step, flow->peer, index) >
+           DATAGRAM_MAX - RAFT_WIRE_SMALL;
 }
 
 /* Returns true if the leader can send the entry flow->next now. */
@@ -145,12 +157,12 @@ is_due(const DutyFlow *flow, const DutyStep *step)
     bool ahead = flow->mode == RAFT_REPLICATE;
     const DutyLink *link;
 
-    if (flow->next > step->after.last || flow->mode == RAFT_SNAPSHOT ||
+    if (flow->next > last_for(flow, step) || flow->mode == RAFT_SNAPSHOT ||
         (ahead ? flow->window->len >= step->settings.raft.inflight_max
                : !flow->may_probe)) {
         return false;
     }
-    if (flow->streamed == 0 && !is_large(step, flow->next)) {
+    if (flow->streamed == 0 && !is_large(flow, step, flow->next)) {
         return true;
     }
     /* Without a stream, the leader has to open one. A stream must not overtake
@@ -168,13 +180,13 @@ judge_batch(const DutyFlow *flow, const DutyStep *step, const DutyMessage *sent)
     const RaftSettings *settings = &step->settings.raft;
     uint64_t room = sent->stream ? settings->batch_max_bytes
                                  : DATAGRAM_MAX - RAFT_WIRE_SMALL;
-    uint64_t size = duty_step_size(step, flow->next);
+    uint64_t size = duty_step_size(step, flow->peer, flow->next);
     unsigned count = sent->raft.append_request.entry_count, fit = 1;
 
-    for (; flow->next + fit <= step->after.last &&
+    for (; flow->next + fit <= last_for(flow, step) &&
            fit < settings->batch_max_entries;
          fit++) {
-        size += duty_step_size(step, flow->next + fit);
+        size += duty_step_size(step, flow->peer, flow->next + fit);
         if (size > room) {
             break;
         }
@@ -191,7 +203,7 @@ on_entries(DutyFlow *flow, const DutyStep *step, const DutyMessage *sent)
     uint64_t last = first + sent->raft.append_request.entry_count - 1;
 
     if (first != flow->next || !is_due(flow, step) ||
-        sent->stream != (flow->streamed > 0 || is_large(step, first))) {
+        sent->stream != (flow->streamed > 0 || is_large(flow, step, first))) {
         DEMAND(step, false, "duty-replicate",
                "sent node %u entry %" PRIu64
                " out of turn; the next is %" PRIu64,
@@ -226,7 +238,7 @@ on_sent(DutyFlow *flow, const DutyStep *step, const DutyMessage *sent)
            "duty-commit", "did not tell node %u what is committed", flow->peer);
     if (m->append_request.entry_count > 0) {
         on_entries(flow, step, sent);
-    } else if (flow->may_probe && flow->next > step->after.last) {
+    } else if (flow->may_probe && flow->next > last_for(flow, step)) {
         flow->may_probe = false;
         flow->heartbeat = m->append_request.sequence;
         flow->sent_at = step->now;
@@ -256,13 +268,21 @@ duty_flow_judge(DutyFlow *flow, const DutyStep *step, uint64_t sequence)
             on_sent(flow, step, sent);
         }
     }
-    if (flow->mode == RAFT_SNAPSHOT) {
+    if (flow->mode == RAFT_SNAPSHOT && duty_is_witness(step, flow->peer)) {
+        const RaftMessage *m =
+            duty_step_sent(step, flow->peer, RAFT_SNAPSHOT_REQUEST);
+
+        DEMAND(step, m != NULL && m->snapshot_request.done, "duty-install",
+               "did not send witness %u the snapshot that it needs",
+               flow->peer);
+        go_back(flow, sequence, false);
+    } else if (flow->mode == RAFT_SNAPSHOT) {
         duty_install_judge(&flow->install, step, flow->peer);
     }
     DEMAND(step, DUTY_TURN(step, SEND_LESS) || !is_due(flow, step),
            "duty-replicate", "did not send node %u entry %" PRIu64, flow->peer,
            flow->next);
-    DEMAND(step, !flow->may_probe || flow->next <= step->after.last,
+    DEMAND(step, !flow->may_probe || flow->next <= last_for(flow, step),
            "duty-replicate", "did not ask node %u how far its log agrees",
            flow->peer);
 }

@@ -22,7 +22,8 @@ hand_over(DutyChanges *changes, const DutyLeader *leader, const DutyStep *step,
           NodeId to)
 {
     const QuantityRange *timeout = &step->settings.raft.election_timeout;
-    DutySet voters = step->before.members.voters & ~DUTY_ONE(step->self);
+    DutySet voters =
+        step->before.members.voters & ~DUTY_ONE(step->self) & ~step->witnesses;
     DutySet heirs = voters & one_of(step, to);
     uint64_t most = 0;
 
@@ -63,10 +64,13 @@ change(const DutyStep *step, const ServiceAdminister *ask, DutyMembers *members)
     next.all |= add;
     next.joins |= ask->learns ? 0 : add;
     next.index = step->after.last;
-    if (final_voters(&next) != 0) {
-        *members = next;
+    if (final_voters(&next) == 0 ||
+        2 * __builtin_popcountll(final_voters(&next) & step->witnesses) >
+            __builtin_popcountll(final_voters(&next))) {
+        return false;
     }
-    return final_voters(&next) != 0;
+    *members = next;
+    return true;
 }
 
 static void

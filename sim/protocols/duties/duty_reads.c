@@ -21,6 +21,7 @@ duty_reads_take(DutyReads *reads, const DutyStep *step,
     Read read = {.request = *request, .since = step->now, .index = UINT64_MAX};
 
     if (!request->service.reads || was->stopping || was->leader == 0 ||
+        duty_is_witness(step, step->self) ||
         (was->role == RAFT_LEADER ? settings->reads.chosen == RAFT_READS_LOG
                                   : !settings->follower_reads)) {
         return false;

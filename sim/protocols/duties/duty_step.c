@@ -78,18 +78,18 @@ on_input(DutyStep *step, const Input *input)
 static void
 append(DutyStep *step, const uint64_t *values)
 {
-    RaftEntry entry = {.term = values[1],
-                       .hash = values[2],
-                       .kind = (RaftEntryKind)values[3],
-                       .data.size = values[4]};
-
-    step->new_entries |= entry.kind == RAFT_SERVICE;
+    step->new_entries |= values[3] == RAFT_SERVICE;
+    DEMAND(step,
+           values[3] == RAFT_CONFIGURATION ||
+               (values[3] == RAFT_STUB) == duty_is_witness(step, step->self),
+           "duty-append", "got entry %" PRIu64 " %s its data", values[0],
+           values[3] == RAFT_STUB ? "without" : "with");
     if (values[0] != step->log.last + 1) { /* the first one on its disk */
         step->log.first = values[0];
         step->log.last = values[0] - 1;
     }
     *index_ring_push(&step->log) =
-        (IndexItem){entry.term, step->now, raft_wire_entry_size(&entry)};
+        (IndexItem){values[1], step->now, values[4] << 8 | values[3]};
 }
 
 static void
@@ -137,6 +137,7 @@ on_probe(DutyStep *step, uint32_t probe, const uint64_t *values)
         state->vote = values[1] == state->term ? state->vote : 0;
         state->term = values[1];
         state->leader = (NodeId)values[2];
+        state->durable = 0;
         step->roles |= 1u << state->role;
         break;
     case PROBE_RAFT_RECOVER:
@@ -154,6 +155,9 @@ on_probe(DutyStep *step, uint32_t probe, const uint64_t *values)
                                        .voted = values[2],
                                        .joins = values[4],
                                        .leaves = values[5]};
+        break;
+    case PROBE_RAFT_MATCH:
+        state->durable = values[0] == step->self ? values[1] : state->durable;
         break;
     case PROBE_CLUSTER:
         state->cluster = values[0];
@@ -278,11 +282,22 @@ duty_step_term(const DutyStep *step, uint64_t index)
 }
 
 uint64_t
-duty_step_size(const DutyStep *step, uint64_t index)
+duty_step_size(const DutyStep *step, NodeId peer, uint64_t index)
 {
-    return index_ring_has(&step->log, index)
-               ? index_ring_at(&step->log, index)->prefix
-               : 0;
+    RaftEntry entry = {.kind = RAFT_STUB, .hash = 1, .data.size = 8};
+    const IndexItem *item;
+
+    if (!index_ring_has(&step->log, index)) {
+        return 0;
+    }
+    item = index_ring_at(&step->log, index);
+    entry.term = item->term;
+    if (!duty_is_witness(step, peer) ||
+        item->prefix % 256 == RAFT_CONFIGURATION) {
+        entry.kind = (RaftEntryKind)(item->prefix % 256);
+        entry.data.size = item->prefix / 256;
+    }
+    return raft_wire_entry_size(&entry);
 }
 
 const RaftMessage *
@@ -354,6 +369,7 @@ duty_step_init(DutyStep *step, Checks *checks, NodeId self,
     index_ring_init(&step->log, 1);
     memset(step->timers, 0xff, sizeof(step->timers)); /* SIM_NEVER */
     take_settings(step, config, true);
+    step->witnesses = step->settings.raft.witnesses.words[0];
     founders = step->settings.raft.founders;
     if (founders == 0 || founders > step->node_count) {
         founders = step->node_count;

@@ -34,6 +34,7 @@ typedef struct DutyState {
     NodeId vote, leader;
     uint64_t first, last, last_term, commit; /* of its log */
     uint64_t snapshot;                       /* the last complete one */
+    uint64_t durable; /* as leader: its own match index */
     DutyMembers members;
     bool founded;            /* its log or snapshot has a configuration */
     uint64_t cluster;        /* the identity that it has stated, or 0 */
@@ -81,12 +82,13 @@ typedef struct DutyStep {
     unsigned node_count;
     uint64_t incarnation;
     DutyMembers founders;
+    DutySet witnesses;
     ServiceSettings settings;
     /* The longest election timeout since the start: a timer may stem from it.
      */
     SimTime timeout_max;
     /* Its entries. `hash` is the time at which the node appended the entry,
-     * `prefix` its size in a message. */
+     * `prefix` its size times 256 plus its kind. */
     IndexRing log;
     uint64_t base_term; /* of the entry before log.first */
     GPtrArray *links;   /* DutyLink, as they are after the step */
@@ -121,8 +123,8 @@ void duty_step_read(DutyStep *step, const Record *record);
 /* Returns the term of entry @index, or 0 if the log does not have it after the
  * step. */
 uint64_t duty_step_term(const DutyStep *step, uint64_t index);
-/* Returns the bytes of that entry in a message, or 0. */
-uint64_t duty_step_size(const DutyStep *step, uint64_t index);
+/* Returns the bytes of that entry in a message to @peer, or 0. */
+uint64_t duty_step_size(const DutyStep *step, NodeId peer, uint64_t index);
 /* Returns true if @sync is for a snapshot, and not for log or vote. */
 bool duty_step_of_snapshot(const Effect *sync);
 /* Returns the first message of @kind that the step sent to @peer, or NULL. */
@@ -140,6 +142,12 @@ static inline bool
 duty_is_voter(const DutyMembers *members, NodeId id)
 {
     return ((members->voters | members->voted) & DUTY_ONE(id)) != 0;
+}
+
+static inline bool
+duty_is_witness(const DutyStep *step, NodeId id)
+{
+    return (step->witnesses & DUTY_ONE(id)) != 0;
 }
 
 /* True if the node took this unusual turn of nodes/buggify.def. */

@@ -139,7 +139,8 @@ begin_candidacy(DutyVotes *votes, const DutyStep *step, bool handed)
 
     DEMAND(step,
            duty_is_voter(&step->before.members, step->self) &&
-               !step->before.stopping && (waited || handed || won),
+               !duty_is_witness(step, step->self) && !step->before.stopping &&
+               (waited || handed || won),
            "duty-candidacy", "became a candidate without a reason");
     DEMAND(step, early == (waited && settings->pre_vote), "duty-candidacy",
            "began an election %s a pre-vote", early ? "with" : "without");
@@ -226,7 +227,8 @@ duty_votes_judge(DutyVotes *votes, const DutyStep *step)
     if (!was->active || was->role == RAFT_LEADER) {
         votes->waits_since = step->now;
     }
-    if (!duty_is_voter(&was->members, step->self)) {
+    if (!duty_is_voter(&was->members, step->self) ||
+        duty_is_witness(step, step->self)) {
         votes->votes_since = step->now;
     }
     if (is->term != was->term) {

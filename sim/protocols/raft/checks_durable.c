@@ -210,14 +210,14 @@ check_quorum(ChecksDurable *durable, NodeId id, uint64_t index)
     const DiskShadow *shadow = &durable->raft->shadow;
     const IndexRing *log = &shadow->nodes[id].log;
     const RaftViewMembers *members = &durable->raft->view.nodes[id].members;
-    uint64_t holders = 0;
+    NodeSet holders = {0};
     uint64_t term;
 
     if (!index_ring_has(log, index)) {
         return; /* the leader has not written it yet */
     }
     term = index_ring_at(log, index)->term;
-    for (unsigned i = 1; i <= MIN(durable->node_count, 64); i++) {
+    for (unsigned i = 1; i <= MIN(durable->node_count, NODE_SET_MAX); i++) {
         const DiskShadowNode *disk = &shadow->nodes[i];
 
         if (MAX(disk_shadow_durable(disk), disk->lost) < index) {
@@ -225,15 +225,15 @@ check_quorum(ChecksDurable *durable, NodeId id, uint64_t index)
         }
         if (!index_ring_has(&disk->log, index) ||
             index_ring_at(&disk->log, index)->term == term) {
-            holders |= (uint64_t)1 << (i - 1);
+            node_set_add(&holders, i);
         }
     }
-    if (!raft_view_quorum(members, holders)) {
+    if (!raft_view_quorum(members, &holders)) {
         checks_violate(durable->checks, "commit-durable", id,
                        "committed %" PRIu64
                        ", which only %u of %u nodes hold durably",
-                       index, raft_view_voters(members, holders),
-                       raft_view_voters(members, UINT64_MAX));
+                       index, raft_view_voters(members, &holders),
+                       raft_view_voters(members, &durable->raft->view.all));
     }
 }
 

@@ -12,8 +12,8 @@ typedef struct ChecksMembers {
 } ChecksMembers;
 
 static void began(ChecksMembers *members, NodeId id, uint64_t index,
-                  uint64_t voters, uint64_t voted);
-static bool overlap(uint64_t a, uint64_t b);
+                  NodeSet voters, NodeSet voted);
+static bool overlap(NodeSet a, NodeSet b);
 
 static void
 on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
@@ -31,7 +31,9 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     }
     members->doubt = 0;
     if (node->role == RAFT_VIEW_LEADER && values[0] > node->members.index) {
-        began(members, id, values[0], values[1], values[2]);
+        RaftViewMembers next = raft_view_members(&members->raft->view, values);
+
+        began(members, id, next.index, next.voters, next.voted);
     }
 }
 
@@ -57,8 +59,8 @@ on_message(void *family, const CheckMessage *message)
 
 /* C4: a leader has appended configuration @index. */
 static void
-began(ChecksMembers *members, NodeId id, uint64_t index, uint64_t voters,
-      uint64_t voted)
+began(ChecksMembers *members, NodeId id, uint64_t index, NodeSet voters,
+      NodeSet voted)
 {
     const RaftView *view = &members->raft->view;
     const RaftViewNode *node = &view->nodes[id];
@@ -87,15 +89,15 @@ began(ChecksMembers *members, NodeId id, uint64_t index, uint64_t voters,
 
 /* Returns true if every majority of @a has a node of every majority of @b. */
 static bool
-overlap(uint64_t a, uint64_t b)
+overlap(NodeSet a, NodeSet b)
 {
-    int common = __builtin_popcountll(a & b);
-    int only_a = __builtin_popcountll(a & ~b);
-    int only_b = __builtin_popcountll(b & ~a);
+    int common = (int)node_set_common(&a, &b);
+    int only_a = (int)node_set_count(&a) - common;
+    int only_b = (int)node_set_count(&b) - common;
     int from_a = (common + only_a) / 2 + 1 - only_a;
     int from_b = (common + only_b) / 2 + 1 - only_b;
 
-    return a != 0 && b != 0 && MAX(from_a, 0) + MAX(from_b, 0) > common;
+    return common > 0 && MAX(from_a, 0) + MAX(from_b, 0) > common;
 }
 
 /* A configuration whose entry is removed must not stay in force. */

@@ -8,13 +8,10 @@
 
 #include "nodes/probes.h"
 
-/* Larger clusters are not checked for this. */
-#define VOTERS_MAX 64u
-
 /* The votes for a node in the latest term in which it got any. */
 typedef struct Grants {
     uint64_t term;
-    uint64_t from; /* bit id - 1 for each voter */
+    NodeSet from;
 } Grants;
 
 /* A request that only leaders send, from a node that was not known as a leader
@@ -63,7 +60,7 @@ became_leader(ChecksRoles *roles, NodeId id, uint64_t term)
         g_hash_table_lookup(roles->leaders, GSIZE_TO_POINTER(term)));
     const Grants *grants = &roles->grants[id];
     const RaftViewMembers *members = &roles->raft->view.nodes[id].members;
-    uint64_t votes = (uint64_t)1 << (id - 1) % VOTERS_MAX;
+    NodeSet votes = grants->term == term ? grants->from : (NodeSet){0};
 
     if (earlier != 0 && earlier != id) {
         checks_violate(roles->checks, "election-safety", id,
@@ -72,16 +69,16 @@ became_leader(ChecksRoles *roles, NodeId id, uint64_t term)
     }
     g_hash_table_insert(roles->leaders, GSIZE_TO_POINTER(term),
                         GUINT_TO_POINTER(id));
-    if (grants->term == term) {
-        votes |= grants->from;
+    if (!roles->raft->view.ours || roles->node_count > NODE_SET_MAX) {
+        return;
     }
-    if (roles->raft->view.ours && roles->node_count <= VOTERS_MAX &&
-        !raft_view_quorum(members, votes)) {
+    node_set_add(&votes, id);
+    if (!raft_view_quorum(members, &votes)) {
         checks_violate(roles->checks, "election-quorum", id,
                        "leader of term %" PRIu64 " with the votes of %u of %u "
                        "nodes",
-                       term, raft_view_voters(members, votes),
-                       raft_view_voters(members, UINT64_MAX));
+                       term, raft_view_voters(members, &votes),
+                       raft_view_voters(members, &roles->raft->view.all));
     }
 }
 
@@ -92,15 +89,15 @@ on_message(void *family, const CheckMessage *message)
     const RaftMessage *raft = message->body;
 
     if (raft->kind == RAFT_VOTE_REPLY && raft->vote_reply.granted &&
-        !raft->vote_reply.pre_vote && message->from <= VOTERS_MAX &&
+        !raft->vote_reply.pre_vote && message->from <= NODE_SET_MAX &&
         message->to <= roles->node_count) {
         Grants *grants = &roles->grants[message->to];
 
         if (raft->term > grants->term) {
-            *grants = (Grants){raft->term, 0};
+            *grants = (Grants){.term = raft->term};
         }
         if (raft->term == grants->term) {
-            grants->from |= (uint64_t)1 << (message->from - 1);
+            node_set_add(&grants->from, message->from);
         }
     } else if ((raft->kind == RAFT_APPEND_REQUEST ||
                 raft->kind == RAFT_SNAPSHOT_REQUEST) &&

@@ -19,7 +19,6 @@ COLD static void on_restore(RaftView *view, RaftViewNode *node, uint64_t index);
 COLD static void forget(RaftView *view);
 static void find_next(RaftView *view, const RaftViewNode *node,
                       const uint64_t *values);
-static uint64_t all(const RaftView *view);
 static uint64_t prefix_of(uint64_t before, uint64_t term, uint64_t hash);
 
 void
@@ -56,7 +55,11 @@ raft_view_probe(RaftView *view, NodeId id, const uint64_t *values,
         on_restore(view, node, values[0]);
         break;
     case PROBE_RAFT_MEMBERS:
-        node->members = (RaftViewMembers){values[0], values[1], values[2]};
+        node->members = raft_view_members(view, values);
+        break;
+    case PROBE_RAFT_MORE_MEMBERS:
+        view->more.voters.words[values[0] / 64 % NODE_SET_WORDS] = values[1];
+        view->more.voted.words[values[0] / 64 % NODE_SET_WORDS] = values[2];
         break;
     default:
         break;
@@ -311,29 +314,37 @@ raft_view_prefix_at(const RaftViewNode *node, uint64_t index, uint64_t *prefix)
     return node->base_known;
 }
 
-unsigned
-raft_view_voters(const RaftViewMembers *members, uint64_t who)
+RaftViewMembers
+raft_view_members(const RaftView *view, const uint64_t *values)
 {
-    return (unsigned)__builtin_popcountll((members->voters | members->voted) &
-                                          who);
+    RaftViewMembers members = view->more;
+
+    members.index = values[0];
+    members.voters.words[0] = values[1];
+    members.voted.words[0] = values[2];
+    return members;
+}
+
+unsigned
+raft_view_voters(const RaftViewMembers *members, const NodeSet *who)
+{
+    unsigned count = 0;
+
+    for (NodeId id = 0; (id = node_set_next(who, id)) != 0;) {
+        count += node_set_has(&members->voters, id) ||
+                 node_set_has(&members->voted, id);
+    }
+    return count;
 }
 
 bool
-raft_view_quorum(const RaftViewMembers *members, uint64_t who)
+raft_view_quorum(const RaftViewMembers *members, const NodeSet *who)
 {
-    return __builtin_popcountll(members->voters & who) >
-               __builtin_popcountll(members->voters) / 2 &&
-           (members->voted == 0 ||
-            __builtin_popcountll(members->voted & who) >
-                __builtin_popcountll(members->voted) / 2);
-}
-
-/* All nodes vote unless they say otherwise. */
-static uint64_t
-all(const RaftView *view)
-{
-    return view->node_count >= 64 ? UINT64_MAX
-                                  : ((uint64_t)1 << view->node_count) - 1;
+    return node_set_common(&members->voters, who) >
+               node_set_count(&members->voters) / 2 &&
+           (node_set_is_empty(&members->voted) ||
+            node_set_common(&members->voted, who) >
+                node_set_count(&members->voted) / 2);
 }
 
 /* checks_recovery.c checks whether a durable term survives. */
@@ -346,7 +357,7 @@ raft_view_restart(RaftView *view, NodeId id)
     log.first = 1;
     log.last = 0;
     *node = (RaftViewNode){
-        .log = log, .base_known = true, .members = {0, all(view), 0}};
+        .log = log, .base_known = true, .members.voters = view->all};
 }
 
 void
@@ -361,10 +372,14 @@ raft_view_init(RaftView *view, unsigned node_count)
 {
     *view = (RaftView){.node_count = node_count};
     view->nodes = g_new0(RaftViewNode, node_count + 1);
+    /* All nodes vote unless they say otherwise. */
+    for (NodeId id = 1; id <= MIN(node_count, NODE_SET_MAX); id++) {
+        node_set_add(&view->all, id);
+    }
     for (unsigned id = 1; id <= node_count; id++) {
         index_ring_init(&view->nodes[id].log, 1);
         view->nodes[id].base_known = true;
-        view->nodes[id].members.voters = all(view);
+        view->nodes[id].members.voters = view->all;
     }
     index_ring_init(&view->committed, 1);
 }

@@ -12,6 +12,7 @@
 
 #include "nodes/cold.h"
 #include "nodes/effects.h"
+#include "nodes/node_set.h"
 #include "nodes/probes.h"
 #include "sim/util/index_ring.h"
 
@@ -21,16 +22,16 @@
     PROBE_RAFT_ROLE, PROBE_RAFT_APPEND, PROBE_RAFT_TRUNCATE,                   \
         PROBE_RAFT_COMMIT, PROBE_RAFT_APPLY, PROBE_RAFT_SNAPSHOT,              \
         PROBE_RAFT_RESTORE, PROBE_RAFT_RECOVER, PROBE_RAFT_VOTE,               \
-        PROBE_RAFT_STATE, PROBE_RAFT_MEMBERS
+        PROBE_RAFT_STATE, PROBE_RAFT_MEMBERS, PROBE_RAFT_MORE_MEMBERS
 
 /* The roles of PROBE_RAFT_ROLE. */
 #define RAFT_VIEW_LEADER 3u
 
-/* Who votes. Bit id - 1 stands for a node. */
+/* Who votes. */
 typedef struct RaftViewMembers {
-    uint64_t index;  /* where in the log */
-    uint64_t voters; /* a majority of them must agree */
-    uint64_t voted;  /* and also a majority of these, unless it is 0 */
+    uint64_t index; /* where in the log */
+    NodeSet voters; /* a majority of them must agree */
+    NodeSet voted;  /* and also a majority of these, if there are any */
 } RaftViewMembers;
 
 typedef struct RaftViewNode {
@@ -60,6 +61,8 @@ typedef struct RaftView {
         uint64_t index, before, prefix;
         bool known;
     } next;
+    RaftViewMembers more; /* of PROBE_RAFT_MORE_MEMBERS in this step */
+    NodeSet all;
     uint64_t forgotten; /* below every node's snapshot: nothing before it is
                          * kept */
 } RaftView;
@@ -106,10 +109,12 @@ raft_view_differ(uint64_t one, uint64_t other)
     return one != other && one != 0 && other != 0;
 }
 
+/* Returns the members that a PROBE_RAFT_MEMBERS with these values states. */
+RaftViewMembers raft_view_members(const RaftView *view, const uint64_t *values);
 /* Returns how many of the nodes @who vote. */
-unsigned raft_view_voters(const RaftViewMembers *members, uint64_t who);
+unsigned raft_view_voters(const RaftViewMembers *members, const NodeSet *who);
 /* Returns true if the nodes @who decide for @members. */
-bool raft_view_quorum(const RaftViewMembers *members, uint64_t who);
+bool raft_view_quorum(const RaftViewMembers *members, const NodeSet *who);
 
 /* Computes the prefix hash of @node's log with the entry @values of
  * PROBE_RAFT_APPEND at its end. Returns false if the log does not end before

@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # A cluster of three is founded once, refuses empty and foreign folders, and gets
-# a fourth node in the place of a lost one.
+# a fourth node in the place of a lost one. Others lose their majority, or have a
+# witness.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 cd "$folder"
@@ -184,3 +185,28 @@ ends 2 1
 start 4 '$a config.founders = 3'
 expect 0 kv replace 3 4
 has_colour
+
+# A witness keeps a cluster alive, has no values, and cannot become another node.
+stop 3 4
+rm -r data?
+peers=3
+witness='$a config.witnesses = 3'
+for node in 1 2 3; do
+    start $node "$witness"
+done
+logs 3 'belongs to cluster'
+stop 1
+for operations in 1 400; do # in its log, then in a snapshot
+    expect 0 kv put colour green
+    expect 0 kv bench --clients 1 --ops $operations
+    has_colour
+    expect 1 kv transfer 3
+    stop 3
+    grep -rq green data2 || fail "node 2 lacks the value"
+    ! grep -rq green data3 || fail "the witness has the value"
+    expect 254 "$build/seedbed-node" --unsafe-recover conf3
+    start 3
+    logs 3 'this node is no witness'
+    ends 3 255
+    start 3 "$witness"
+done
