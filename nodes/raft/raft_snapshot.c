@@ -14,6 +14,8 @@
 #define MAGIC  UINT64_C(0x3130504e53464152) /* "RAFSNP01" */
 #define WORDS  5u /* words of the header before the members */
 #define FOOTER 16u
+/* The digest in the header if there is no state. */
+#define WITNESS UINT64_C(0x005353454e544957) /* "WITNESS" */
 /* Buggify takes a snapshot early, but not before so many new entries. */
 #define BUGGIFY_ENTRIES 16u
 
@@ -204,7 +206,10 @@ begin(Raft *raft, Effects *fx)
     values[2] = raft->machine->digest(raft->machine_self);
     effects_probe(fx, PROBE_RAFT_SNAPSHOT, values, 3, slice_of(NULL, 0));
     effects_remove(fx, RAFT_SNAPSHOT_SAVING);
-    put(raft, header_of(raft, values[0], values[1], values[2], fx), fx);
+    put(raft,
+        header_of(raft, values[0], values[1],
+                  raft->witness ? WITNESS : values[2], fx),
+        fx);
     write_piece(raft, fx);
 }
 
@@ -232,7 +237,7 @@ Slice
 raft_snapshot_without_state(const Raft *raft, uint64_t *checksum, Effects *fx)
 {
     Slice header =
-        header_of(raft, raft->snapshot.index, raft->snapshot.term, 0, fx);
+        header_of(raft, raft->snapshot.index, raft->snapshot.term, WITNESS, fx);
     uint64_t *words = effects_alloc(fx, header.size + FOOTER);
     uint64_t *footer = &words[header.size / 8];
 
@@ -247,8 +252,7 @@ bool
 raft_snapshot_refuse(Raft *raft, const RaftSnapshotView *view, Effects *fx)
 {
     return raft_members_halt_unknown(raft, view->members, fx) ||
-           (view->picture.size == 0 && view->digest == 0 &&
-            raft_witness_refuse(raft, fx));
+           (view->digest == WITNESS && raft_witness_refuse(raft, fx));
 }
 
 /* Writes the next piece of the picture, the footer if it ends, and a SYNC. */
