@@ -518,13 +518,9 @@ raft_settings_check(const RaftSettings *settings)
     if (settings->heartbeat * 2 > settings->election_timeout.low) {
         return "heartbeat: more than half of the least election_timeout";
     }
-    if (settings->reads.chosen == RAFT_READS_LEASE) {
-        if (!settings->check_quorum) {
-            return "reads: a lease needs check_quorum";
-        }
-        if (settings->lease_margin >= settings->election_timeout.low) {
-            return "lease_margin: not less than the least election_timeout";
-        }
+    if (settings->reads.chosen == RAFT_READS_LEASE &&
+        settings->lease_margin >= settings->election_timeout.low) {
+        return "lease_margin: not less than the least election_timeout";
     }
     return NULL;
 }

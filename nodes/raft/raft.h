@@ -60,6 +60,9 @@
 /* The next snapshot waits while the last one is sent, unless the follower is
  * silent for so many heartbeats. */
 #define RAFT_PATIENT_HEARTBEATS 10u
+/* However frequent heartbeats are, they reopen a stream only after this time.
+ */
+#define RAFT_REOPEN_PAUSE (15 * SIM_MS)
 /* The largest message on a stream: one entry of the largest size, or a
  * batch. */
 #define RAFT_FRAME_MAX (RAFT_LOG_DATA_MAX + 256u * 1024)
@@ -181,6 +184,7 @@ typedef struct RaftPeer {
      * datagram. */
     RaftStreamState stream_state;
     LinkId stream;
+    SimTime reopen_at;
     uint32_t stream_number;
     uint64_t stream_index; /* the last index sent over it. Until that is
                             * acknowledged, all later entries go over the

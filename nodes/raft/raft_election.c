@@ -36,7 +36,7 @@ raft_election_timer(Raft *raft, Effects *fx)
         check_quorum(raft, fx);
         return;
     }
-    if (!raft->votes || raft->witness) { /* it may get a vote later */
+    if (!raft_members_may_stand(raft)) { /* that may change */
         raft_election_wait(raft);
         set_timer(raft, SIM_NEVER, fx);
         return;
@@ -73,9 +73,10 @@ raft_election_request(Raft *raft, NodeId from, const RaftMessage *m,
      * votes nor takes over their term. If it has only heard of their term,
      * its promise to the leader counts all the same. But the leader may have
      * handed over. */
-    if (raft->settings.check_quorum && hears_leader(raft) && !pre_vote &&
-        !m->vote_request.transferred &&
-        (m->term > raft->term || raft_read_promised(raft))) {
+    if (!pre_vote && !m->vote_request.transferred &&
+        (raft_read_promised(raft) ||
+         (raft->settings.check_quorum && hears_leader(raft) &&
+          m->term > raft->term))) {
         SOMETIMES(fx, RAFT_VOTE_LEADER_HEARD);
         return;
     }

@@ -48,17 +48,35 @@ raft_members_free(Raft *raft)
     g_ptr_array_unref(raft->configurations);
 }
 
-int
-raft_members_part(const Raft *raft, NodeId id)
+static int
+part_in(const RaftConfiguration *configuration, NodeId id)
 {
-    const RaftConfiguration *configuration = raft->configuration;
-
     for (unsigned i = 0; i < configuration->count; i++) {
         if (configuration->members[i].id == id) {
             return (int)configuration->members[i].part;
         }
     }
     return -1;
+}
+
+int
+raft_members_part(const Raft *raft, NodeId id)
+{
+    return part_in(raft->configuration, id);
+}
+
+bool
+raft_members_may_stand(const Raft *raft)
+{
+    uint64_t index = raft->configuration->index;
+    bool voted =
+        index > raft->commit_index &&
+        raft_part_votes(part_in(raft_members_at(raft, index - 1), raft->self));
+
+    if (BUG(RAFT_REMOVED_SILENT)) {
+        voted = false;
+    }
+    return !raft->witness && (raft->votes || voted);
 }
 
 const char *
@@ -454,9 +472,6 @@ change(const Raft *raft, const RaftChange *wanted, RaftMember *members,
             at++;
         }
         if (at == n || members[at].id != wanted->add) {
-            if (n == RAFT_MEMBERS_MAX) {
-                return "there are too many members";
-            }
             memmove(&members[at + 1], &members[at],
                     (n - at) * sizeof(RaftMember));
             n++;

@@ -62,8 +62,8 @@ typedef struct RaftChange {
 void raft_members_init(Raft *raft, unsigned founders);
 void raft_members_free(Raft *raft);
 
-/* States in probes who votes, as masks of 64 nodes each, the lowest last. Nodes
- * that don't are believed to follow all. */
+/* States in probes who votes, as masks of 64 nodes each, the lowest last.
+ * Without them, checks take all nodes for voters. */
 void raft_members_tell(const Raft *raft, Effects *fx);
 
 /* Returns the part of a node in the configuration in force, or -1 if it is no
@@ -74,6 +74,11 @@ raft_part_votes(int part)
 {
     return part > 0 && (part & (RAFT_VOTES | RAFT_VOTED)) != 0;
 }
+
+/* Returns true if this node may begin an election. A voter that was removed
+ * still may until that is committed, because no other node may have its entries
+ * yet: thesis section 4.2.2. */
+bool raft_members_may_stand(const Raft *raft);
 
 /* Returns false if the leader cannot begin a change yet, because it was just
  * elected or another configuration is not committed. */

@@ -95,7 +95,8 @@ raft_recovery_begin(Raft *raft, const Input *input, Effects *fx)
     recovery->snapshot = g_byte_array_new();
     recovery->files = g_array_new(FALSE, TRUE, sizeof(LogFile));
     recovery->removals = g_ptr_array_new_with_free_func(g_free);
-    recovery->first_start = input->start.incarnation == 1;
+    recovery->first_start =
+        input->start.incarnation == 1 || BUG(RAFT_BLANK_VOTES);
     list_files(raft, input);
     if (raft->configuration->count < raft->node_count) {
         raft_members_tell(raft, fx);

@@ -124,10 +124,10 @@ raft_replication_heartbeat(Raft *raft, Effects *fx)
             /* It lost power after the entries had reached its machine. */
             raft_replication_probe(raft, id, peer->match_index);
         }
-        if (peer->stream_index == 0) {
+        if (peer->mode == RAFT_PROBE && peer->stream_index == 0 &&
+            raft->now >= peer->reopen_at) {
             peer->probe_sent = false; /* the last message may be lost */
-        }
-        if (peer->mode != RAFT_PROBE || peer->stream_index > 0) {
+        } else {
             send_empty(raft, id, fx);
         }
         if (peer->mode == RAFT_SNAPSHOT) {
@@ -296,6 +296,7 @@ raft_replication_open(Raft *raft, NodeId to, Effects *fx)
     }
     peer->stream = link_stream(to, CHANNEL_RAFT, ++peer->stream_number);
     peer->stream_state = RAFT_STREAM_OPENING;
+    peer->reopen_at = raft->now + RAFT_REOPEN_PAUSE;
     effects_open(fx, peer->stream);
 }
 

@@ -82,8 +82,8 @@ raft_witness_refuse(Raft *raft, Effects *fx)
         return false;
     }
     raft_halt(raft,
-              "raft: this node is no witness, but its files or its "
-              "leader say so; compare the setting witnesses",
+              "raft: this node is no witness by its setting witnesses, "
+              "but its files or its leader treat it as one",
               fx);
     return true;
 }

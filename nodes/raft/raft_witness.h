@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A witness votes and counts in quorums, but gets no data and never leads. So
- * two nodes and a small third one survive the loss of any of them.
+/* A witness votes and counts in quorums, but gets no data and never leads. If
+ * the leader fails while only a witness has its last entries, the cluster waits
+ * for that leader.
  *
  * In place of a command it gets a stub, an entry with only the command's hash.
  * Its snapshots have members, but no state. It gets an entry only when the

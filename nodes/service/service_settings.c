@@ -150,7 +150,7 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "whether it still leads, and writes nothing (Raft thesis, section "
          "6.4). lease: it asks nobody if a majority has answered a message "
          "that it sent less than the shortest election_timeout ago, minus "
-         "lease_margin (section 6.4.1). This needs check_quorum, and the same "
+         "lease_margin (section 6.4.1). This needs the same "
          "election_timeout on all nodes. Set index on all nodes before a "
          "running cluster changes from log to lease, or its election_timeout. "
          "A client that needs to read its own write must wait for the answer "

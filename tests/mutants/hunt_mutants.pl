@@ -29,6 +29,8 @@ my @scenarios = map { abs_path($_) } $ENV{SCENARIOS} ? split ' ', $ENV{SCENARIOS
     : grep { !/raft-streams/ } glob "$source/tests/scenarios/{raft,counter}-*.yaml";
 my $row = "%-28s %-12s %5s %6s  %-44.44s  %s\n";
 
+my %words = (missed => 'NOT FOUND', same => 'same digests', declared => 'equivalent');
+
 my $first_seeds = 4; # of each scenario; starting a program costs as much as 3 runs
 my %first_cost;      # scenario => cost of its first seeds without a change
 my %running;         # process => the place that it changed
@@ -65,6 +67,9 @@ sub main {
         $hunted++ if $place->{verdict} =~ /^(?:found|missed)$/;
         show($places[$shown++]) while $shown < $next && $places[$shown]{verdict};
     }
+    warn "mutants: equivalent.txt is wrong about $_->{file}: $_->{function}(): $_->{change}\n"
+        for grep { $_->{verdict} =~ /^(?:found|missed)$/ && is_listed($_, $declared) }
+        @places[0 .. $next - 1];
     return summary(@places[0 .. $next - 1]);
 }
 
@@ -88,6 +93,8 @@ sub choose {
     die "mutants: this is not a git checkout; choose mutants with COMMIT=WORD\n"
         if !$commit;
     $_->{order} = md5_hex("$commit $_->{file} $_->{at} $_->{operator}") for @places;
+    printf "%d places, of which not_run.txt leaves out %d\n", scalar @places,
+        scalar grep { is_listed($_, $not_run) } @places;
     return $declared, sort { $a->{order} cmp $b->{order} }
         grep { !is_listed($_, $not_run) } @places;
 }
@@ -150,10 +157,9 @@ sub build_and_hunt {
     my $object = compile($place->{file}, $text);
 
     return 'none' if !defined $object || read_file($object) eq read_file($original);
-    return 'declared' if is_listed($place, $declared);
     run("$ENV{MUTANT_LINK} -s -o $work/$$/seedbed $object $ENV{MUTANT_LIBS}") == 0
         or die "mutants: cannot link $place->{file}\n";
-    return hunt("$work/$$/seedbed");
+    return hunt("$work/$$/seedbed", scalar is_listed($place, $declared));
 }
 
 # Returns the object file, or nothing. Paths are short and relative, so that a cache
@@ -169,9 +175,10 @@ sub compile {
 }
 
 # The scenario comes next that will then have cost least, with twice as many seeds as the
-# last time.
+# last time. A mutant that is declared equivalent has a tenth of the time to change a
+# digest. If it does, it counts like any other.
 sub hunt {
-    my ($program) = @_;
+    my ($program, $declared) = @_;
     my ($runs, $differs, $start) = (0, 0, cpu());
     my @tries = map { {scenario => $_, first => 1, seeds => $first_seeds,
                        cost => $first_cost{$_}} } @scenarios;
@@ -196,6 +203,7 @@ sub hunt {
             $differs = digests(@run) ne original_digests($try->{scenario}, $range);
             $start += cpu() - $before;
         }
+        return ('declared', $runs, $used, '') if $declared && !$differs && $used > $limit / 10;
         return ($differs ? 'missed' : 'same', $runs, $used, '') if $stopped || $used > $limit;
         $try->{cost} += 2 * cost(@run);
         $try->{first} += $try->{seeds};
@@ -283,7 +291,7 @@ sub show {
 
     printf $row, "$place->{file}:$place->{line}" =~ s/^nodes.//r, $place->{operator},
         $place->{runs}, sprintf('%.1f', $place->{cpu}),
-        $place->{by} || ($place->{verdict} eq 'same' ? 'same digests' : 'NOT FOUND'),
+        $place->{by} || $words{$place->{verdict}},
         $place->{change}
         if $place->{runs};
 }
@@ -304,6 +312,7 @@ sub summary {
     print "$_->{file}: $_->{function}(): $_->{change}\n" for @$same;
     printf "\n%d of %d mutants that change behaviour are found (goal: %d %%)\n",
         scalar @$found, @$found + @$missed, $goal;
+    print scalar(grep { $_->{by} =~ /: duty-/ } @$found), " of them first by a duty\n";
     print scalar @$same, " others change no digest\n";
     print "$declared others are declared equivalent\n";
     return !@$found || @$found * 100 < $goal * (@$found + @$missed)

@@ -99,7 +99,7 @@ static const struct {
     {3, "pre_vote=off\ncheck_quorum=off\nbatch_max_entries=1\n", true},
     {3, "batch_max_entries=0\n", false},
     {3, "reads=lease\n", true},
-    {3, "reads=lease\ncheck_quorum=off\n", false},
+    {3, "reads=lease\ncheck_quorum=off\n", true},
     {3, "reads=lease\nlease_margin=150 ms\n", false},
     {3, "lease_margin=150 ms\n", true},
     {256, "", true},

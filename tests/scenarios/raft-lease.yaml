@@ -12,6 +12,7 @@ nodes:
     reads: lease
     election_timeout: "300..350 ms"
     heartbeat: "150 ms"
+    check_quorum: {choose: ["on", "off"]}
     pre_vote: {choose: ["on", "off"]}
 
 network:

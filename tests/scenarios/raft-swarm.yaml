@@ -26,7 +26,7 @@ nodes:
     sync_max_in_flight: {choose: ["1", "1", "4"]}
     pre_vote: {choose: ["on", "on", "off"]}
     check_quorum: {choose: ["on", "on", "off"]}
-    reads: {choose: ["log", "index"]}
+    reads: {choose: ["log", "index", "lease"]}
     follower_reads: {choose: ["on", "off"]}
 
 network:

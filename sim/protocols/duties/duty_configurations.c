@@ -19,7 +19,7 @@ duty_configurations_judge(GArray *all, DutyStep *step)
 {
     const DutyState *was = &step->before, *is = &step->after;
     bool leads = was->role == RAFT_LEADER && is->term == was->term;
-    DutyMembers due = step->founders;
+    DutyMembers due = step->founders, previous = due;
 
     if (leads && is->members.index != was->members.index) {
         Made made = {is->members, is->term, false, 0};
@@ -41,8 +41,15 @@ duty_configurations_judge(GArray *all, DutyStep *step)
             DEMAND(step, is->cluster != 0 && is->cluster == made->cluster,
                    "duty-members", "has not got the identity of its cluster");
         }
-        due = has && index > due.index ? made->members : due;
+        if (has && index > due.index) {
+            previous = due;
+            due = made->members;
+        }
     }
+    step->after.stands =
+        !duty_is_witness(step, step->self) &&
+        (duty_is_voter(&due, step->self) ||
+         (due.index > is->commit && duty_is_voter(&previous, step->self)));
     step->after.founded = due.index != 0;
     /* A snapshot does not say which entry had its members. */
     if (MAX(due.index, is->members.index) <= is->snapshot) {

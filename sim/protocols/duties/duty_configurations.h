@@ -9,7 +9,7 @@
 /* Returns an empty list for the configurations of a cluster. The caller
  * releases it. */
 GArray *duty_configurations_new(void);
-/* Sets step->after.founded as well. */
+/* Sets `founded` and `stands` of step->after as well. */
 void duty_configurations_judge(GArray *all, DutyStep *step);
 
 #endif

@@ -119,7 +119,8 @@ on_heartbeat(DutyFlow *flow, const DutyStep *step, uint64_t sequence)
     if (flow->streamed > 0 && ++flow->quiet == RAFT_QUIET_HEARTBEATS) {
         go_back(flow, sequence, true);
     }
-    if (flow->mode == RAFT_PROBE && flow->streamed == 0) {
+    if (flow->mode == RAFT_PROBE && flow->streamed == 0 &&
+        step->now >= step->reopen_at[flow->peer]) {
         flow->may_probe = true;
         return;
     }

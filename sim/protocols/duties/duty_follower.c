@@ -94,6 +94,11 @@ on_snapshot(DutyFollower *follower, const DutyStep *step, const RaftMessage *m)
     if (m->snapshot_request.offset == follower->held) {
         follower->held += m->snapshot_request.data.size;
     }
+    /* The check strange-message judges whether the leader's disk explains it.
+     */
+    if (step->rejects && follower->held == follower->size) {
+        follower->index = follower->owed = 0;
+    }
 }
 
 static void

@@ -85,11 +85,27 @@ judge_quorum(const DutyLeader *leader, const DutyStep *step)
     }
 }
 
+/* Followers that need the same AppendRequest share it, and its sequence. */
+static bool
+is_packed_again(const DutyStep *step, const DutyMessage *one,
+                const DutyMessage *next)
+{
+    const RaftMessage *a = &one->raft, *b = &next->raft;
+
+    return a->append_request.sequence != b->append_request.sequence &&
+           a->append_request.previous_index ==
+               b->append_request.previous_index &&
+           a->append_request.entry_count == b->append_request.entry_count &&
+           duty_is_witness(step, one->peer) ==
+               duty_is_witness(step, next->peer);
+}
+
 void
 duty_leader_judge(DutyLeader *leader, const DutyStep *step)
 {
     const DutyState *was = &step->before, *is = &step->after;
     DutySet others = is->members.all & ~DUTY_ONE(step->self);
+    const DutyMessage *last = NULL;
 
     leader->sequence = leader->newest;
     leader->heard_at[step->self] = step->now;
@@ -120,6 +136,9 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
            "duty-heartbeat", "would send no more heartbeats");
     DUTY_EACH (const DutyMessage, sent, step->sent) {
         if (sent->raft.kind == RAFT_APPEND_REQUEST) {
+            DEMAND(step, last == NULL || !is_packed_again(step, last, sent),
+                   "duty-replicate", "packed the same message twice");
+            last = sent;
             leader->newest =
                 MAX(leader->newest, sent->raft.append_request.sequence);
         }

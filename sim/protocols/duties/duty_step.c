@@ -159,6 +159,9 @@ on_probe(DutyStep *step, uint32_t probe, const uint64_t *values)
     case PROBE_RAFT_MATCH:
         state->durable = values[0] == step->self ? values[1] : state->durable;
         break;
+    case PROBE_RAFT_STRANGE:
+        step->rejects |= values[1] == RAFT_STRANGE_SNAPSHOT;
+        break;
     case PROBE_CLUSTER:
         state->cluster = values[0];
         break;
@@ -189,6 +192,8 @@ on_timer(DutyStep *step, TimerId id, SimTime at)
                at == step->now + step->settings.raft.heartbeat,
            "duty-heartbeat", "does not keep to its heartbeat interval");
     DEMAND(step, at > step->now, "duty-candidacy", "set a timer that is over");
+    DEMAND(step, id != RAFT_TIMER_READ || step->timers[id] == SIM_NEVER,
+           "duty-read", "puts off asking its leader again");
     if (id < G_N_ELEMENTS(step->timers)) {
         step->timers[id] = at;
     }
@@ -244,13 +249,17 @@ duty_step_read(DutyStep *step, const Record *record)
 {
     DutyState *state = &step->after;
 
+    for (; step->opens != 0; step->opens &= step->opens - 1) {
+        step->reopen_at[1 + __builtin_ctzll(step->opens)] =
+            step->now + RAFT_REOPEN_PAUSE;
+    }
     step->input = record->input;
     step->fx = record->fx;
     step->now = record->input->now;
     step->before = *state;
     step->timer = step->turns = step->roles = step->dropped = 0;
     step->restores = step->reconfigures = step->halts = false;
-    step->new_entries = false;
+    step->new_entries = step->rejects = false;
     forget_messages(step);
     on_input(step, record->input);
     for (unsigned i = 0; i < record->fx->count; i++) {

@@ -36,6 +36,7 @@ typedef struct DutyState {
     uint64_t snapshot;                       /* the last complete one */
     uint64_t durable; /* as leader: its own match index */
     DutyMembers members;
+    bool stands;             /* it may begin an election */
     bool founded;            /* its log or snapshot has a configuration */
     uint64_t cluster;        /* the identity that it has stated, or 0 */
     unsigned syncs;          /* under way, of log and vote */
@@ -93,6 +94,8 @@ typedef struct DutyStep {
     uint64_t base_term; /* of the entry before log.first */
     GPtrArray *links;   /* DutyLink, as they are after the step */
     GArray *tokens;     /* of the SYNCs of snapshots that are under way */
+    SimTime reopen_at[DUTY_NODES_MAX + 1]; /* by peer, as of the step before */
+    DutySet opens; /* streams to these nodes, in this step */
     SimTime timers[RAFT_TIMER_READ + 1];
 
     const Input *input;
@@ -110,6 +113,7 @@ typedef struct DutyStep {
     unsigned dropped;     /* messages, by an unusual turn */
     bool reconfigures;    /* its members may have changed */
     bool new_entries;     /* it appended some of the kind RAFT_SERVICE */
+    bool rejects;         /* a snapshot has arrived damaged */
     bool halts;
 } DutyStep;
 

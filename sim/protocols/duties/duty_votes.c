@@ -31,8 +31,8 @@ on_request(DutyVotes *votes, const DutyStep *step, NodeId from,
                yes ? "grant" : "refuse", from);
         return 0;
     }
-    if (settings->check_quorum && !m->vote_request.transferred &&
-        (promised || (led && newer))) {
+    if (!m->vote_request.transferred &&
+        (promised || (settings->check_quorum && led && newer))) {
         return 0;
     }
     votes->owed |= DUTY_ONE(from);
@@ -138,8 +138,7 @@ begin_candidacy(DutyVotes *votes, const DutyStep *step, bool handed)
         step->now >= votes->waits_since + settings->election_timeout.low;
 
     DEMAND(step,
-           duty_is_voter(&step->before.members, step->self) &&
-               !duty_is_witness(step, step->self) && !step->before.stopping &&
+           (step->before.stands || won) && !step->before.stopping &&
                (waited || handed || won),
            "duty-candidacy", "became a candidate without a reason");
     DEMAND(step, early == (waited && settings->pre_vote), "duty-candidacy",
@@ -207,7 +206,9 @@ judge_rest(const DutyVotes *votes, const DutyStep *step)
     if (is->members.index == votes->members &&
         (is->role == RAFT_PRE_CANDIDATE ||
          (is->role == RAFT_CANDIDATE && is->rests))) {
-        DEMAND(step, votes->asked == (is->members.voters | is->members.voted),
+        DEMAND(step,
+               votes->asked == (is->members.voters | is->members.voted |
+                                DUTY_ONE(step->self)),
                "duty-candidacy", "did not ask all voters");
         DEMAND(step, !has_won(votes, step), "duty-candidacy",
                "has the votes of a quorum, but does not use them");
@@ -227,8 +228,7 @@ duty_votes_judge(DutyVotes *votes, const DutyStep *step)
     if (!was->active || was->role == RAFT_LEADER) {
         votes->waits_since = step->now;
     }
-    if (!duty_is_voter(&was->members, step->self) ||
-        duty_is_witness(step, step->self)) {
+    if (!was->stands || !is->stands) {
         votes->votes_since = step->now;
     }
     if (is->term != was->term) {

@@ -113,4 +113,16 @@ raft-conflict-kept log-index
 raft-previous-is-own append-previous
 raft-reconnect-at-once flood
 EOF
+
+# A duty notices many bugs first. The invariants must find them without it, except
+# for two that only cost time or need an older node.
+grep ',"duty-' "$folder/all/bugs.csv" | cut -d, -f1 |
+    grep -vx 'raft-heartbeat-mistaken\|raft-identity-early' >"$folder/by-duty"
+while read -r bug; do
+    scenario=$(grep "^| \`$bug\`" "$folder/all/README.md" | cut -d'|' -f9 | tr -d ' ')
+    code=0
+    ./seedbed sweep "$scenario" --bug "$bug" --set expect.duties=false --no-out -q \
+        --seeds "1..$limit" --fail-fast 1 >"$folder/said" 2>&1 || code=$?
+    [ "$code" = 1 ] || complain "$bug without duties: exit code $code"
+done <"$folder/by-duty"
 exit $status
