@@ -129,9 +129,18 @@ pack(GByteArray *out, const Seedbed__Kv__Request *request)
     seedbed__kv__request__pack(request, out->data + HEADER_SIZE);
 }
 
-/* Packs the question and the greeting. The greeting opens a session if that is
- * needed. Otherwise it is a request without a key, which every node answers at
- * once with INVALID. */
+static void
+pack_administer(GByteArray *out, ServiceAdminister ask, uint64_t id)
+{
+    ask.id = id;
+    g_byte_array_set_size(out, SERVICE_MEMBERS_MAX);
+    g_byte_array_set_size(out, (guint)service_members_encode(&ask, out->data));
+}
+
+/* Packs the question and the greeting. The nodes may run any service if the
+ * question is about members, so its greeting asks for their list. Other
+ * greetings open a session if that is needed, or else are a request without a
+ * key, which every node answers at once with INVALID. */
 static void
 prepare(KvClient *client)
 {
@@ -145,21 +154,18 @@ prepare(KvClient *client)
     const KvQuestion *question = &client->question;
     Seedbed__Kv__Request request = SEEDBED__KV__REQUEST__INIT;
 
+    client->sent = 0;
+    if (question->operation == KV_ADMINISTER) {
+        pack_administer(client->hello,
+                        (ServiceAdminister){.verb = SERVICE_LIST}, client->id);
+        pack_administer(client->out, *question->administer, client->id);
+        return;
+    }
     request.id = client->id;
     if (client->in_session) {
         request.operation = SEEDBED__KV__OPERATION__OPEN;
     }
     pack(client->hello, &request);
-    client->sent = 0;
-    if (question->operation == KV_ADMINISTER) {
-        ServiceAdminister ask = *question->administer;
-
-        ask.id = client->id;
-        g_byte_array_set_size(client->out, SERVICE_MEMBERS_MAX);
-        g_byte_array_set_size(client->out, (guint)service_members_encode(
-                                               &ask, client->out->data));
-        return;
-    }
     request.operation = operations[question->operation];
     request.key.data = (uint8_t *)(uintptr_t)question->key;
     request.key.len = question->key_size;

@@ -17,6 +17,8 @@ static const struct {
     {"replace", 2, 2}, {"transfer", 0, 1},
 };
 
+static const ServiceAdminister list = {.verb = SERVICE_LIST, .witnesses = true};
+
 static KvOutcome ask(KvClient *client, const ServiceAdminister *administer,
                      KvAnswer *answer);
 static void print_members(const KvAnswer *answer, bool json);
@@ -59,7 +61,7 @@ parse(char **words, ServiceAdminister *wanted)
     }
     *wanted = (ServiceAdminister){.verb = SERVICE_CHANGE};
     if (strcmp(words[0], "members") == 0) {
-        wanted->verb = SERVICE_LIST;
+        *wanted = list;
     } else if (strcmp(words[0], "transfer") == 0) {
         wanted->verb = SERVICE_TRANSFER;
         wanted->to = (NodeId)nodes[0];
@@ -103,8 +105,7 @@ kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
     /* The leader has begun. It may change before the end, but the next one goes
      * on. */
     while (wanted.verb != SERVICE_LIST) {
-        *outcome =
-            ask(client, &(ServiceAdminister){.verb = SERVICE_LIST}, &answer);
+        *outcome = ask(client, &list, &answer);
         if (*outcome == KV_OK && reached(&answer, &wanted, old_leader)) {
             break;
         }
@@ -174,11 +175,13 @@ print_members(const KvAnswer *answer, bool json)
                                                       : "learns";
 
         if (json) {
-            printf("%s{\"node\":%u,\"part\":\"%s\",\"behind\":%llu}", comma,
-                   member.id, part, (unsigned long long)member.behind);
+            printf("%s{\"node\":%u,\"part\":\"%s\",\"behind\":%llu%s}", comma,
+                   member.id, part, (unsigned long long)member.behind,
+                   member.witness ? ",\"witness\":true" : "");
             comma = ",";
         } else {
-            printf("%u %s%s", member.id, part,
+            printf("%u %s%s%s", member.id, part,
+                   member.witness ? ", witness" : "",
                    member.id == answer->node ? ", leads" : "");
             if (member.behind > 0) {
                 printf(", %llu behind", (unsigned long long)member.behind);

@@ -10,7 +10,7 @@
 /* The largest part of an answer about one member. */
 #define MEMBER_MAX 32u
 
-static Bytes *list(const Raft *raft);
+static Bytes *list(const Raft *raft, bool witnesses);
 
 void
 service_members_answer(Raft *raft, Slice bytes, ServiceReply *reply,
@@ -28,7 +28,7 @@ service_members_answer(Raft *raft, Slice bytes, ServiceReply *reply,
         reply->status = SERVICE_NOT_LEADER;
         reply->leader = raft->leader;
     } else if (ask.verb == SERVICE_LIST) {
-        reply->value = slice_bytes(list(raft));
+        reply->value = slice_bytes(list(raft, ask.witnesses));
     } else if (ask.verb == SERVICE_TRANSFER && ask.to == raft->self) {
         /* There is nothing to do. */
     } else if (!raft_members_may_change(raft) || raft->transfer_to != 0) {
@@ -70,7 +70,8 @@ service_members_encode(const ServiceAdminister *ask,
 {
     size_t size = packed_u64_size(ask->id) + packed_u64_size(ask->verb) +
                   packed_u64_size(ask->add) + packed_u64_size(ask->remove) +
-                  packed_u64_size(ask->learns) + packed_u64_size(ask->to);
+                  packed_u64_size(ask->learns) + packed_u64_size(ask->to) +
+                  packed_u64_size(ask->witnesses);
     uint8_t *end = packed_put_length(out + FRAME_HEADER, ADMINISTER, size);
 
     end = packed_put_u64(end, 1, ask->id);
@@ -79,6 +80,7 @@ service_members_encode(const ServiceAdminister *ask,
     end = packed_put_u64(end, 4, ask->remove);
     end = packed_put_u64(end, 5, ask->learns);
     end = packed_put_u64(end, 6, ask->to);
+    end = packed_put_u64(end, 7, ask->witnesses);
     frame_header(out, (size_t)(end - out) - FRAME_HEADER);
     return (size_t)(end - out);
 }
@@ -95,6 +97,7 @@ service_members_read(Slice *value, ServiceMember *member)
     member->id = (NodeId)packed_next_u64(&inner, 1);
     member->part = (unsigned)packed_next_u64(&inner, 2);
     member->behind = packed_next_u64(&inner, 3);
+    member->witness = packed_next_u64(&inner, 4) != 0;
     *value = slice_sub(*value, (size_t)(reader.at - value->data), SIZE_MAX);
     return !reader.bad && !inner.bad;
 }
@@ -115,6 +118,7 @@ service_members_decode(Slice bytes, ServiceAdminister *ask)
     nodes[1] = packed_next_u64(&reader, 4);
     ask->learns = packed_next_u64(&reader, 5) != 0;
     nodes[2] = packed_next_u64(&reader, 6);
+    ask->witnesses = packed_next_u64(&reader, 7) != 0;
     ask->verb = (ServiceVerb)verb;
     ask->add = (NodeId)nodes[0];
     ask->remove = (NodeId)nodes[1];
@@ -124,7 +128,7 @@ service_members_decode(Slice bytes, ServiceAdminister *ask)
 }
 
 static Bytes *
-list(const Raft *raft)
+list(const Raft *raft, bool witnesses)
 {
     const RaftConfiguration *members = raft->configuration;
     Bytes *bytes = bytes_new(members->count * MEMBER_MAX);
@@ -134,13 +138,16 @@ list(const Raft *raft)
         NodeId id = members->members[i].id;
         uint64_t part = members->members[i].part;
         uint64_t behind = raft->log.last_index - raft->peers[id].match_index;
+        bool witness = witnesses && raft->peers[id].witness;
 
         end = packed_put_length(end, 1,
                                 packed_u64_size(id) + packed_u64_size(part) +
-                                    packed_u64_size(behind));
+                                    packed_u64_size(behind) +
+                                    packed_u64_size(witness));
         end = packed_put_u64(end, 1, id);
         end = packed_put_u64(end, 2, part);
         end = packed_put_u64(end, 3, behind);
+        end = packed_put_u64(end, 4, witness);
     }
     bytes->size = (size_t)(end - bytes->data);
     return bytes;

@@ -24,6 +24,7 @@ typedef struct ServiceAdminister {
     NodeId add, remove; /* CHANGE: 0: none */
     bool learns;        /* CHANGE: the new member never votes */
     NodeId to;          /* TRANSFER; 0: any voter */
+    bool witnesses;     /* LIST: set ServiceMember.witness */
 } ServiceAdminister;
 
 /* Returns true if a client's request is one of these, and not one of the
@@ -56,6 +57,7 @@ typedef struct ServiceMember {
     NodeId id;
     unsigned part;   /* of RaftPart */
     uint64_t behind; /* entries that it does not have */
+    bool witness;
 } ServiceMember;
 
 /* Reads the members in the answer to LIST one after the other. Returns false

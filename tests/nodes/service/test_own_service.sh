@@ -55,7 +55,7 @@ start() {
         printf '%s\n' "self = $n" "program = ./team.so" "data = data$n" \
             "peer.1 = unix:$work/peer1" "peer.2 = unix:$work/peer2" \
             "peer.3 = unix:$work/peer3" "listen.clients = unix:$work/client$n" \
-            "config.snapshot_threshold = 3" >$n.conf
+            "config.snapshot_threshold = 3" "config.witnesses = 3" >$n.conf
         "$bin/seedbed-node" --config $n.conf &
         nodes="$nodes $!"
     done
@@ -72,4 +72,16 @@ start
 await 32 r 0 0 'online \[2\]'
 await 32 b 2 100000000 "$ok"
 await 33 r 0 0 'captain 0'
+
+kv() {
+    "$bin/seedbed-kv" --connect unix:client1,unix:client2,unix:client3 \
+        --timeout 20000 "$@" >members || fail "seedbed-kv $*: exit $?"
+}
+
+kv transfer 2
+[ "$(grep witness members | cut -d, -f1,2)" = '3 votes, witness' ] ||
+    fail "members: $(cat members)"
+kv remove 3
+kv --json add 3
+grep -q '"node":3,[^}]*"witness":true' members || fail "JSON: $(cat members)"
 echo "100%: Checks: 1, Failures: 0, Errors: 0"
