@@ -127,11 +127,14 @@ typedef struct RaftSettings {
     NodeSet witnesses;
 } RaftSettings;
 
+/* Room for a reason to halt. */
+#define RAFT_REASON_MAX 512u
+
 /* The state machine. Raft passes @machine_self of raft_new() as @self. */
 typedef struct RaftMachine {
     /* Applies entry @index, which is committed. Called for entries of the
      * kinds RAFT_COMMAND and RAFT_SERVICE only, once for each, in their
-     * order. */
+     * order. It may call raft_halt(). */
     void (*apply)(void *self, uint64_t index, const RaftEntry *entry,
                   Effects *fx);
     /* Called when role, term or leader have changed. */
@@ -149,6 +152,9 @@ typedef struct RaftMachine {
     /* Replaces the state by that of a picture. Returns false if its bytes are
      * damaged. */
     bool (*restore)(void *self, Slice bytes);
+    /* Writes the reason to halt after restore() has refused intact @bytes, or
+     * has given the wrong digest. May be NULL. */
+    void (*explain)(void *self, Slice bytes, char *reason, size_t size);
     /* Returns a hash of the state. It is the same on all nodes that have
      * applied the same commands. */
     uint64_t (*digest)(void *self);

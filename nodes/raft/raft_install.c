@@ -402,6 +402,7 @@ install(Raft *raft, const RaftSnapshotView *view, Effects *fx)
     char *name = effects_alloc(fx, RAFT_SNAPSHOT_NAME_MAX);
     uint64_t old = raft->snapshot.index;
     uint64_t durable = MIN(raft->log.durable_index, raft->commit_index);
+    const char *reason;
 
     if (raft_snapshot_refuse(raft, view, fx)) {
         return;
@@ -417,11 +418,9 @@ install(Raft *raft, const RaftSnapshotView *view, Effects *fx)
         raft_snapshot_name(old_name, old);
         effects_remove(fx, old_name);
     }
-    if (!raft_snapshot_restore(raft, view, raft->receiving->size, fx)) {
-        raft_halt(raft,
-                  "raft: an installed snapshot does not agree with "
-                  "itself",
-                  fx);
+    reason = raft_snapshot_restore(raft, view, raft->receiving->size, fx);
+    if (reason != NULL) {
+        raft_halt(raft, reason, fx);
         return;
     }
     if (!BUG(RAFT_INSTALL_DROPS_TAIL) && view->index <= raft->log.last_index &&

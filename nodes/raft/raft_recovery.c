@@ -315,10 +315,14 @@ take_snapshot(Raft *raft, Effects *fx)
 
     /* It got its name when it was durable, so it must be complete. */
     if (!raft_snapshot_parse(bytes, &view) ||
-        view.index != recovery->snapshot_index ||
-        (!raft_snapshot_refuse(raft, &view, fx) &&
-         !raft_snapshot_restore(raft, &view, bytes.size, fx))) {
+        view.index != recovery->snapshot_index) {
         refuse(raft, 0, "raft: the snapshot is damaged; refusing to start", fx);
+    } else if (!raft_snapshot_refuse(raft, &view, fx)) {
+        const char *reason = raft_snapshot_restore(raft, &view, bytes.size, fx);
+
+        if (reason != NULL) {
+            refuse(raft, 0, reason, fx);
+        }
     }
     g_byte_array_set_size(recovery->snapshot, 0);
 }

@@ -113,28 +113,45 @@ raft_snapshot_parse(Slice bytes, RaftSnapshotView *view)
            view->checksum == hash_bytes(bytes.data, bytes.size - 8, 0);
 }
 
-bool
+/* Returns why the state machine cannot use @view. */
+static const char *
+explain(Raft *raft, const RaftSnapshotView *view, Effects *fx)
+{
+    char *reason;
+
+    if (raft->machine->explain == NULL) {
+        return "raft: the snapshot is intact, but cannot be restored";
+    }
+    reason = effects_alloc(fx, RAFT_REASON_MAX);
+    raft->machine->explain(raft->machine_self, view->picture, reason,
+                           RAFT_REASON_MAX);
+    return reason;
+}
+
+const char *
 raft_snapshot_restore(Raft *raft, const RaftSnapshotView *view, uint64_t size,
                       Effects *fx)
 {
     uint64_t values[3] = {view->index, view->term, 0};
 
     g_assert(view->index >= raft->applied_index || BUG(RAFT_INSTALL_OLD));
-    if (!raft_members_restore(raft, view->index, view->members, fx) ||
-        !raft->machine->restore(raft->machine_self, view->picture)) {
-        return false;
+    if (!raft_members_restore(raft, view->index, view->members, fx)) {
+        return "raft: the snapshot has no valid list of members";
+    }
+    if (!raft->machine->restore(raft->machine_self, view->picture)) {
+        return explain(raft, view, fx);
     }
     values[2] = raft->machine->digest(raft->machine_self);
     if (values[2] != view->digest && !raft->witness &&
         !BUG(KV_RESTORE_MERGES)) {
-        return false;
+        return explain(raft, view, fx);
     }
     raft->applied_index = view->index;
     raft->commit_index = MAX(raft->commit_index, view->index);
     raft->snapshot =
         (RaftSnapshot){view->index, view->term, size, view->checksum};
     effects_probe(fx, PROBE_RAFT_RESTORE, values, 3, slice_of(NULL, 0));
-    return true;
+    return NULL;
 }
 
 void

@@ -35,10 +35,10 @@ Slice raft_snapshot_without_state(const Raft *raft, uint64_t *checksum,
 /* Halts and returns true if the node's settings keep it from using @view. */
 bool raft_snapshot_refuse(Raft *raft, const RaftSnapshotView *view,
                           Effects *fx);
-/* Restores the state machine from @view. Returns false if the state does not
- * have the digest that the file says. */
-bool raft_snapshot_restore(Raft *raft, const RaftSnapshotView *view,
-                           uint64_t size, Effects *fx);
+/* Restores the state machine from @view. Returns NULL, or if that fails, a
+ * reason to halt that is valid in this step. */
+const char *raft_snapshot_restore(Raft *raft, const RaftSnapshotView *view,
+                                  uint64_t size, Effects *fx);
 /* Drops the entries that the snapshot contains, except the last ones
  * (snapshot_trailing). */
 void raft_snapshot_compact(Raft *raft, Effects *fx);

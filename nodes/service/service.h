@@ -9,17 +9,43 @@
  * "unknown". Reads are linearizable, whether they go through the log or not
  * (the setting "reads").
  *
- * A client that opens a session can repeat a request until it has an answer,
- * and the request is still applied only once (service_sessions.h).
- *
- * A service may publish events. Subscribers get them from this layer and can
- * process each exactly once (service_events.h).
- *
  * The functions must be deterministic: the same commands give the same state,
  * answers and pictures on all nodes. So a service has no clock but the time of
  * its commands. To act when time has passed, it has a step that only the leader
  * runs (service_lead.h). nodes/service/example has two small services; it is
  * installed in share/doc/seedbed/examples/service.
+ *
+ * SESSIONS let a client repeat a request until it has an answer. The request is
+ * still applied only once. The fields are those of ServiceRequest.
+ *
+ * - A request with `once` and `session` 0 opens a session. Its id is the
+ *   `index` of the answer, and is valid only for this service.
+ * - Each new request has a higher `serial` than the last. The session keeps the
+ *   answer, and a repeated request gets it again.
+ * - The session drops the answers up to `acknowledged`. If the others take more
+ *   than 64 KiB, it drops those with the lowest serial numbers.
+ * - A session ends if it is unused for the setting "session_timeout", in the
+ *   time of commands. If there are more than "sessions_max", the one that was
+ *   unused for the longest ends.
+ * - A request gets SERVICE_EXPIRED if its session has ended, or has dropped the
+ *   answers up to its serial number.
+ *
+ * EVENTS are published by apply(), at most one for each command. The id of an
+ * event is the index of that command in the log.
+ *
+ * - A subscriber sends requests with `subscribes`. Their `session` is its name,
+ *   a number that no other subscriber uses; it need not open a session.
+ * - `after` is the id of the last event that it has processed, or 0. This
+ *   acknowledges that event and all before it.
+ * - The answer has the next event as `value` and its id as `index`. If there is
+ *   none yet, the answer is `absent`: ask again later.
+ * - A subscriber that stores the id together with its own effect processes each
+ *   event exactly once, however often it asks.
+ * - An event is kept until every subscriber has acknowledged it; without
+ *   subscribers, it is dropped at once. A new subscriber begins with the oldest
+ *   event that is still there.
+ * - A subscription ends only if `after` is UINT64_MAX. Any other id beyond the
+ *   end of the log gets SERVICE_INVALID and changes nothing.
  *
  * PROVISIONAL: a later release may change the headers of nodes/service, frame.h
  * and hash.h, and your source may have to follow. Build with `pkg-config
@@ -67,7 +93,7 @@ typedef struct ServiceRequest {
     bool once;
     uint64_t acknowledged;
     /* It asks for the event after the one with the id @after. The layer answers
-     * it: see service_events.h. */
+     * it: see EVENTS above. */
     bool subscribes;
     uint64_t after;
 } ServiceRequest;
@@ -96,8 +122,8 @@ typedef struct Service {
                          * CHANNEL_CLIENT */
     size_t
         request_max; /* bytes, with the address. A longer request is refused; if
-                      * it is too long for all services, the client is
-                      * disconnected. */
+                      * it is too long for all services and has more than 64
+                      * bytes, the client is disconnected. */
     /* Returns the state before the first command. free() frees it. */
     void *(*make)(void);
     void (*free)(void *state);
@@ -123,7 +149,8 @@ typedef struct Service {
     size_t (*frozen_read)(void *frozen, uint8_t *out, size_t size);
     void (*frozen_free)(void *frozen);
     /* Replaces the state by that of a picture. Returns false if its bytes are
-     * damaged. */
+     * malformed. The node halts then, and also if digest() is not what it was
+     * at freeze(). */
     bool (*restore)(void *state, Slice bytes);
 
     /* The step that only the leader runs, or NULL: see service_lead.h. Returns
@@ -138,7 +165,9 @@ void *service_make(const Service *service, const NodeSetup *setup, char *error,
                    size_t error_size);
 /* The same for @count services that share one log and its time. Each has its
  * own number, channel, sessions and events. All nodes of a cluster must have
- * the same list. To append a service to it, stop all nodes first. */
+ * the same list. To append a service to it, stop all nodes first. A node halts
+ * if a committed command or a snapshot has a service that it lacks, or if a
+ * snapshot has another order. Restart it with the right list. */
 void *service_make_all(const Service *const *services, unsigned count,
                        const NodeSetup *setup, char *error, size_t error_size);
 /* For NodeProgram.step and NodeProgram.free. */

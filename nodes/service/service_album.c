@@ -26,9 +26,18 @@ struct ServiceAlbum {
     } pages[];
 };
 
+/* The pictures in the bytes of an album, the last one first. */
+typedef struct Contents {
+    unsigned count;
+    uint64_t numbers[SERVICE_NUMBER_MAX + 1];
+    Slice pictures[SERVICE_NUMBER_MAX + 1];
+} Contents;
+
 static void read_ahead(ServiceAlbum *album);
-static bool restore_several(ServiceGroup *group, Slice bytes);
-static bool restore_part(ServiceGroup *group, ServicePart *part, Slice bytes);
+static bool split(const ServiceGroup *group, Slice bytes, Contents *contents);
+static bool restore(ServiceGroup *group, const Contents *contents, char *reason,
+                    size_t size);
+static bool has_picture(const ServicePart *part, SimTime time, Slice bytes);
 static bool take_last(Slice *bytes, uint64_t *word);
 
 ServiceAlbum *
@@ -103,48 +112,134 @@ read_ahead(ServiceAlbum *album)
 bool
 service_album_restore(ServiceGroup *group, Slice bytes)
 {
-    Slice inner = bytes;
-    uint64_t first, last;
+    Contents contents;
 
-    for (unsigned i = 1; i < group->count; i++) {
-        service_group_reset(&group->parts[i]);
-    }
-    if (service_words_take(&inner, &first) && first == SEVERAL &&
-        take_last(&inner, &last) && last == SEVERAL) {
-        service_group_reset(&group->parts[0]);
-        return restore_several(group, inner);
-    }
-    return restore_part(group, &group->parts[0], bytes);
+    return split(group, bytes, &contents) && restore(group, &contents, NULL, 0);
 }
 
-static bool
-restore_several(ServiceGroup *group, Slice bytes)
+void
+service_album_explain(ServiceGroup *group, Slice bytes, char *reason,
+                      size_t size)
 {
-    do {
-        uint64_t size, number;
-        ServicePart *part;
-        size_t start;
+    g_autoptr(GString) names = g_string_new(NULL);
+    Contents contents;
 
-        if (!take_last(&bytes, &size) || !take_last(&bytes, &number) ||
-            size > bytes.size) {
+    if (!split(group, bytes, &contents)) {
+        g_strlcpy(reason,
+                  "the snapshot is intact, but its list of services has an "
+                  "unknown format",
+                  size);
+        return;
+    }
+    /* A restore() that failed may have left its state incomplete. */
+    service_group_reset(&group->parts[0]);
+    if (!restore(group, &contents, reason, size)) {
+        return;
+    }
+    /* A snapshot has one digest for all services, so compare their pictures. */
+    for (unsigned i = 0; i < contents.count; i++) {
+        const ServicePart *part = &group->parts[i];
+
+        if (!has_picture(part, group->time,
+                         contents.pictures[contents.count - 1 - i])) {
+            g_string_append_printf(names, "%s%s", names->len > 0 ? " or " : "",
+                                   part->service->name);
+        }
+    }
+    if (names->len > 0) {
+        g_snprintf(reason, size,
+                   "%s: the snapshot is intact, but restore() gives another "
+                   "state than was saved",
+                   names->str);
+        return;
+    }
+    for (unsigned i = 0; i < group->count; i++) {
+        g_string_append_printf(names, "%s%s", i > 0 ? " or " : "",
+                               group->parts[i].service->name);
+    }
+    g_snprintf(reason, size,
+               "%s: the snapshot is intact, but gives another digest; check "
+               "freeze(), restore() and digest()",
+               names->str);
+}
+
+/* Finds the pictures in @bytes. Returns false if they are malformed. */
+static bool
+split(const ServiceGroup *group, Slice bytes, Contents *contents)
+{
+    uint64_t first, last, size;
+
+    *contents = (Contents){1, {group->parts[0].service->number}, {bytes}};
+    if (!service_words_take(&bytes, &first) || first != SEVERAL ||
+        !take_last(&bytes, &last) || last != SEVERAL) {
+        return true;
+    }
+    contents->count = 0;
+    do {
+        unsigned i = contents->count++;
+
+        if (i > SERVICE_NUMBER_MAX || !take_last(&bytes, &size) ||
+            !take_last(&bytes, &contents->numbers[i]) || size > bytes.size) {
             return false;
         }
-        start = bytes.size - (size_t)size;
-        part = service_group_find(group, number);
-        if (part == NULL ||
-            !restore_part(group, part, slice_sub(bytes, start, SIZE_MAX))) {
-            return false;
-        }
-        bytes.size = start;
+        contents->pictures[i] =
+            slice_sub(bytes, bytes.size - (size_t)size, SIZE_MAX);
+        bytes.size -= (size_t)size;
     } while (bytes.size > 0);
     return true;
 }
 
+/* Returns false if it fails, and then writes @reason unless @size is 0. */
 static bool
-restore_part(ServiceGroup *group, ServicePart *part, Slice bytes)
+restore(ServiceGroup *group, const Contents *contents, char *reason,
+        size_t size)
 {
-    return service_picture_restore(bytes, part->service, part->state,
-                                   &group->time, part->events, part->sessions);
+    for (unsigned i = 0; i < contents->count; i++) {
+        if (service_group_find(group, contents->numbers[i]) == NULL) {
+            service_group_say_lacking("the snapshot", contents->numbers[i],
+                                      reason, size);
+            return false;
+        }
+    }
+    for (unsigned i = contents->count > 1 ? 0 : 1; i < group->count; i++) {
+        service_group_reset(&group->parts[i]);
+    }
+    for (unsigned i = 0; i < contents->count; i++) {
+        ServicePart *part = service_group_find(group, contents->numbers[i]);
+        unsigned place = (unsigned)(part - group->parts) + 1;
+
+        if (place != contents->count - i) {
+            g_snprintf(reason, size,
+                       "%s: the snapshot is intact, but has this service in "
+                       "place %u, not %u; keep the order of services",
+                       part->service->name, contents->count - i, place);
+            return false;
+        }
+        if (!service_picture_restore(contents->pictures[i], part->service,
+                                     part->state, &group->time, part->events,
+                                     part->sessions)) {
+            g_snprintf(reason, size,
+                       "%s: the snapshot is intact, but cannot be read: "
+                       "another program wrote it, or restore() is wrong",
+                       part->service->name);
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Returns true if @bytes are the picture that @part would have at @time. */
+static bool
+has_picture(const ServicePart *part, SimTime time, Slice bytes)
+{
+    ServicePicture *picture = service_picture_new(
+        part->service, part->state, time, part->events, part->sessions);
+    g_autofree uint8_t *again = g_malloc(bytes.size + PIECE);
+    size_t size = service_picture_read(picture, again, bytes.size + PIECE);
+
+    service_picture_free(picture);
+    return size == bytes.size &&
+           (size == 0 || memcmp(again, bytes.data, size) == 0);
 }
 
 /* Removes the last word from @bytes. Returns false if there is none. */

@@ -17,8 +17,14 @@ size_t service_album_read(ServiceAlbum *album, uint8_t *out, size_t size);
 
 /* Replaces all states by those of an album. The album of a single service
  * belongs to the first one. Services without a picture become empty. Returns
- * false if @bytes are damaged or have a service that @group lacks. */
+ * false if @bytes are malformed, or if their services are not the first ones of
+ * @group. */
 bool service_album_restore(ServiceGroup *group, Slice bytes);
+/* Call it if @bytes have the right checksum, but cannot be restored or give the
+ * wrong digest. Writes one line with the service and the cause. The states are
+ * of no use afterwards. */
+void service_album_explain(ServiceGroup *group, Slice bytes, char *reason,
+                           size_t size);
 /* Returns a hash of what an album would contain. */
 uint64_t service_album_digest(const ServiceGroup *group);
 

@@ -6,7 +6,7 @@
 #include "nodes/client_loop.h"
 #include "nodes/service/service_wire.h"
 
-/* The session of a client (service_sessions.h). It is zero at first. */
+/* The session of a client (SESSIONS in service.h). It is zero at first. */
 typedef struct ServiceSession {
     bool used;   /* a setting; false: the client never has a session */
     uint64_t id; /* 0: none yet */

@@ -1,12 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The events that a service has published, and its subscribers. The id of an
- * event is its place in the log.
- *
- * A subscriber asks for the event after the last one that it has processed.
- * That acknowledges this one and all before. An event is kept until every
- * subscriber has acknowledged it. So a subscriber that stores the last id
- * together with its own effect processes each event exactly once, however often
- * it asks. */
+/* The events that a service has published, and its subscribers. The rules are
+ * under EVENTS in service.h. */
 #ifndef SEEDBED_SERVICE_EVENTS_H
 #define SEEDBED_SERVICE_EVENTS_H
 

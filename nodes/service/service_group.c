@@ -114,6 +114,21 @@ service_group_reset(ServicePart *part)
     *part = part_new(part->service);
 }
 
+void
+service_group_say_lacking(const char *where, uint64_t number, char *reason,
+                          size_t size)
+{
+    const char *name = number == SERVICE_KV        ? " (raft-kv)"
+                       : number == SERVICE_COUNTER ? " (raft-counter)"
+                                                   : "";
+
+    g_snprintf(reason, size,
+               "%s has service %" G_GUINT64_FORMAT
+               "%s, which this program lacks; keep the files and run the "
+               "cluster's program",
+               where, number, name);
+}
+
 static ServicePart
 part_new(const Service *service)
 {

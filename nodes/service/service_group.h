@@ -38,6 +38,10 @@ void service_group_clear(ServiceGroup *group);
 uint64_t service_group_digest(const ServicePart *part, SimTime time);
 /* Makes @part as it was before the first command. */
 void service_group_reset(ServicePart *part);
+/* Writes the reason to halt if @where, such as "the log", has the service with
+ * @number and this node lacks it. */
+void service_group_say_lacking(const char *where, uint64_t number, char *reason,
+                               size_t size);
 
 /* Returns the service with @number, or NULL. */
 static inline ServicePart *

@@ -49,7 +49,8 @@ typedef enum ServiceRole {
  * - SERVICE_BUSY if not yet: the step runs again soon, and has to repeat the
  *   call. That proposes no change twice;
  * - SERVICE_MISMATCH if there is no such node, if the last voter would leave,
- *   or if a voter would become a learner. */
+ *   if a voter would become a learner, or if witnesses alone would be a
+ *   majority of the voters. */
 ServiceStatus service_lead_member(ServiceLead *lead, NodeId node,
                                   ServiceRole role);
 

@@ -51,8 +51,10 @@ static void refuse(ServiceServer *server, LinkId link, ServiceReply *reply,
 static bool may_read_past_log(const ServiceServer *server);
 static void apply(ServiceServer *server, ServicePart *part, uint64_t index,
                   const ServiceCommand *command, ServiceReply *reply);
-static void give_event(ServicePart *part, const ServiceCommand *command,
-                       ServiceReply *reply);
+COLD static void halt_lacking(ServiceServer *server, uint64_t number,
+                              Effects *fx);
+static void give_event(ServicePart *part, uint64_t index,
+                       const ServiceCommand *command, ServiceReply *reply);
 static void push(ServiceServer *server, Pending pending);
 
 void
@@ -200,7 +202,7 @@ apply(ServiceServer *server, ServicePart *part, uint64_t index,
       const ServiceCommand *command, ServiceReply *reply)
 {
     if (G_UNLIKELY(command->subscribes)) {
-        give_event(part, command, reply);
+        give_event(part, index, command, reply);
     } else if (!command->once ||
                service_sessions_admit(part->sessions, index, command, reply)) {
         part->service->apply(part->state, command, reply);
@@ -214,16 +216,32 @@ apply(ServiceServer *server, ServicePart *part, uint64_t index,
 }
 
 static void
-give_event(ServicePart *part, const ServiceCommand *command,
+give_event(ServicePart *part, uint64_t index, const ServiceCommand *command,
            ServiceReply *reply)
 {
-    Bytes *event = service_events_next(part->events, command->session,
-                                       command->after, &reply->index);
+    Bytes *event;
 
+    /* It would acknowledge events that are still to come. */
+    if (command->after >= index && command->after != UINT64_MAX) {
+        reply->status = SERVICE_INVALID;
+        return;
+    }
+    event = service_events_next(part->events, command->session, command->after,
+                                &reply->index);
     reply->absent = event == NULL;
     if (event != NULL) {
         reply->value = slice_keep(slice_bytes(event));
     }
+}
+
+/* Other nodes apply the command, so this one must not go on without it. */
+static void
+halt_lacking(ServiceServer *server, uint64_t number, Effects *fx)
+{
+    char *reason = effects_alloc(fx, RAFT_REASON_MAX);
+
+    service_group_say_lacking("the log", number, reason, RAFT_REASON_MAX);
+    raft_halt(server->raft, reason, fx);
 }
 
 static void
@@ -231,11 +249,14 @@ machine_apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
 {
     ServiceServer *server = self;
     ServiceCommand command;
-    ServicePart *part =
-        service_group_find(&server->group, service_log_read(entry, &command));
+    uint64_t number = service_log_read(entry, &command);
+    ServicePart *part = service_group_find(&server->group, number);
     ServiceReply reply = {0};
     Pending *pending;
 
+    if (G_UNLIKELY(server->raft->phase == RAFT_HALTED)) {
+        return;
+    }
     if (BUG(KV_SKIP_AFTER_RESTART) && server->restored) {
         server->restored = false;
         reply.status = SERVICE_INVALID;
@@ -250,8 +271,11 @@ machine_apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
             service_sessions_answer(part->sessions, index, &command, &reply,
                                     fx);
         }
+    } else if (number != UINT64_MAX) {
+        halt_lacking(server, number, fx);
+        return;
     } else {
-        reply.status = SERVICE_INVALID;
+        reply.status = SERVICE_INVALID; /* malformed: all nodes skip it */
     }
     if (server->pending_first == server->pending_end) {
         return;
@@ -360,6 +384,14 @@ machine_restore(void *self, Slice bytes)
     return service_album_restore(&server->group, bytes);
 }
 
+static void
+machine_explain(void *self, Slice bytes, char *reason, size_t size)
+{
+    ServiceServer *server = self;
+
+    service_album_explain(&server->group, bytes, reason, size);
+}
+
 static uint64_t
 machine_digest(void *self)
 {
@@ -376,6 +408,7 @@ const RaftMachine service_server_machine = {
     .frozen_read = machine_frozen_read,
     .frozen_free = machine_frozen_free,
     .restore = machine_restore,
+    .explain = machine_explain,
     .digest = machine_digest,
 };
 
@@ -419,7 +452,8 @@ service_server_new(const Service *const *services, unsigned count,
 
     service_group_init(&server->group, services, count);
     server->settings = settings;
-    server->clients = service_clients_new(server->group.request_max);
+    server->clients = service_clients_new(
+        MAX(server->group.request_max, SERVICE_MEMBERS_MAX));
     server->reads = service_reads_new();
     server->pending = g_new(Pending, 64);
     server->pending_mask = 63;

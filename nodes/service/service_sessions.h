@@ -1,11 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Sessions of clients. They apply a request once, however often it comes (Raft
- * thesis, section 6.3).
- *
- * A client opens a session and gives each request a serial number that is
- * higher than the last one. The session keeps the answer, and a request that
- * comes again gets it. With each request, the client says up to which serial
- * number it needs no answers any more: these are dropped.
+ * thesis, section 6.3). The rules for clients are under SESSIONS in service.h.
  *
  * The id of a session is the index of the command that opened it. So no two
  * sessions have the same id, and a session that has ended stays unknown. Its

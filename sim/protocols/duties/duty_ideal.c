@@ -67,6 +67,10 @@ subscribe(DutyIdeal *ideal, const ServiceCommand *command, ServiceReply *reply)
 {
     Subscriber asks = {command->session, command->after};
 
+    if (asks.after >= reply->index && asks.after != UINT64_MAX) {
+        reply->status = SERVICE_INVALID;
+        return;
+    }
     for (guint i = ideal->subscribers->len; i > 0; i--) {
         Subscriber old = g_array_index(ideal->subscribers, Subscriber, i - 1);
 

@@ -8,12 +8,13 @@
 #include "nodes/frame.h"
 #include "nodes/probes.h"
 #include "nodes/service/service_album.h"
+#include "nodes/service/service_members.h"
 #include "tests/nodes/raft/raft_net_kv.h"
 
 static RaftNet *net;
 static Service twin;
-static const Service *const services[] = {&raft_kv_service,
-                                          &raft_counter_service, &twin};
+static const Service *services[] = {&raft_kv_service, &raft_counter_service,
+                                    &twin};
 static unsigned service_count;
 
 static void *
@@ -36,6 +37,7 @@ static void
 make_twin(void)
 {
     twin = raft_counter_service;
+    twin.name = "twin";
     twin.number = SERVICE_OWN;
     twin.channel = 32;
 }
@@ -106,6 +108,15 @@ restart_all(void)
     raft_net_run(net, 2 * SIM_S);
 }
 
+static void
+halted(NodeId id, const char *words)
+{
+    const char *reason = raft_net_halted(net, id);
+
+    ck_assert_ptr_nonnull(reason);
+    ck_assert_msg(g_pattern_match_simple(words, reason), "%s", reason);
+}
+
 START_TEST(sessions_and_events)
 {
     const uint8_t numbers[] = {SERVICE_COUNTER, SERVICE_OWN};
@@ -174,7 +185,155 @@ START_TEST(services_are_appended)
     fill();
     service_count--;
     restart_all();
-    ck_assert_ptr_nonnull(raft_net_halted(net, 1));
+    halted(1, "the snapshot has service 32, which this program lacks*");
+    finish();
+}
+END_TEST
+
+static void
+restart(NodeId id)
+{
+    raft_net_crash(net, id);
+    raft_net_restart(net, id);
+    raft_net_run(net, 3 * SIM_S);
+}
+
+/* With the right program, the node catches up from the files that it has. */
+static void
+finish_repaired(NodeId id)
+{
+    make_twin();
+    services[1] = &raft_counter_service;
+    services[2] = &twin;
+    service_count = 3;
+    restart(id);
+    fill();
+    raft_net_run(net, SIM_S);
+    ck_assert_pstr_eq(raft_net_halted(net, id), NULL);
+    ck_assert_uint_eq(raft_net_applied(net, id),
+                      raft_net_applied(net, raft_net_leader(net)));
+    finish();
+}
+
+START_TEST(command_of_a_missing_service)
+{
+    NodeId id;
+
+    begin(3, "log");
+    id = raft_net_leader(net) % 3 + 1;
+    service_count = 1;
+    restart(id);
+    ASK(_i ? SERVICE_OWN : SERVICE_COUNTER, COUNTER_ACQUIRE);
+    fill();
+    halted(id, _i ? "the log has service 32,*"
+                  : "the log has service 1 (raft-counter),*");
+    ck_assert_ptr_null(raft_net_last_file(net, id, "raft-snapshot"));
+    finish_repaired(id);
+}
+END_TEST
+
+static bool
+restore_refuses(void *state, Slice bytes)
+{
+    (void)state, (void)bytes;
+    return false;
+}
+
+static bool
+restore_forgets(void *state, Slice bytes)
+{
+    (void)state, (void)bytes;
+    return true;
+}
+
+static uint64_t
+other_digest(void *state)
+{
+    return raft_counter_service.digest(state) + 1;
+}
+
+/* The node reads the snapshot from its disk, or gets it from the leader. */
+START_TEST(snapshot_that_does_not_fit)
+{
+    static const char *const reasons[] = {
+        "twin: *intact, but cannot be read*",
+        "twin: *intact, but restore() gives another state*",
+        "raft-kv or raft-counter or twin: *another digest*",
+        "twin: *in place 3, not 2*",
+        "the snapshot has service 32,*",
+    };
+    NodeId id;
+
+    begin(3, "log");
+    id = raft_net_leader(net) % 3 + 1;
+    raft_net_isolate(net, id, _i % 2);
+    ASK(SERVICE_OWN, COUNTER_ACQUIRE);
+    fill();
+    /* All nodes share `twin`, so they must finish their snapshots first. */
+    raft_net_run(net, SIM_S);
+    switch (_i / 2) {
+    case 0:
+        twin.restore = restore_refuses;
+        break;
+    case 1:
+        twin.restore = restore_forgets;
+        break;
+    case 2:
+        twin.digest = other_digest;
+        break;
+    case 3:
+        services[1] = &twin;
+        services[2] = &raft_counter_service;
+        break;
+    default:
+        service_count = 2;
+    }
+    raft_net_isolate(net, id, false);
+    restart(id);
+    halted(id, reasons[_i / 2]);
+    finish_repaired(id);
+}
+END_TEST
+
+START_TEST(future_events_cannot_be_acknowledged)
+{
+    uint64_t last;
+
+    begin(3, "log");
+    ASK(SERVICE_OWN, COUNTER_ACQUIRE);
+    last = ASK(SERVICE_OWN, COUNTER_NEXT).index;
+    ck_assert_int_eq(ASK(SERVICE_OWN, COUNTER_NEXT, .after = last + 1).status,
+                     SERVICE_INVALID);
+    ck_assert_int_eq(
+        ASK(SERVICE_OWN, COUNTER_NEXT, .after = UINT64_MAX - 1).status,
+        SERVICE_INVALID);
+    ASK(SERVICE_OWN, COUNTER_ADD);
+    expect(ASK(SERVICE_OWN, COUNTER_NEXT), 1);
+    last = ASK(SERVICE_OWN, COUNTER_ADD).index;
+    ck_assert(ASK(SERVICE_OWN, COUNTER_NEXT, .after = last).absent);
+    ck_assert(ASK(SERVICE_OWN, COUNTER_NEXT, .after = UINT64_MAX).absent);
+    finish();
+}
+END_TEST
+
+START_TEST(members_of_a_service_with_short_requests)
+{
+    uint8_t bytes[SERVICE_MEMBERS_MAX];
+    ServiceAdminister list = {.verb = SERVICE_LIST};
+    RaftNetAnswer answer;
+
+    make_twin();
+    twin.request_max = 1;
+    services[0] = &twin;
+    service_count = 1;
+    net = raft_net_new(&program, 3, "");
+    services[0] = &raft_kv_service;
+    raft_net_run(net, SIM_S);
+    list.id = raft_net_next_id(net);
+    raft_net_ask_bytes(net, raft_net_leader(net),
+                       slice_of(bytes, service_members_encode(&list, bytes)));
+    ck_assert(raft_net_await(net, list.id, &answer));
+    ck_assert_int_eq(answer.reply.status, SERVICE_OK);
     finish();
 }
 END_TEST
@@ -274,6 +433,10 @@ main(void)
 
     tcase_add_loop_test(tests, sessions_and_events, 0, 2);
     tcase_add_test(tests, services_are_appended);
+    tcase_add_loop_test(tests, command_of_a_missing_service, 0, 2);
+    tcase_add_loop_test(tests, snapshot_that_does_not_fit, 0, 10);
+    tcase_add_test(tests, future_events_cannot_be_acknowledged);
+    tcase_add_test(tests, members_of_a_service_with_short_requests);
     tcase_add_loop_test(tests, routes, 0, 7);
     tcase_add_test(tests, albums);
     tcase_add_test(tests, mistakes);
