@@ -13,7 +13,6 @@
 #define TOP    96
 #define ROW    26 /* and as many lanes of labels as it takes */
 #define LANE   13
-#define LANES  6
 #define BAR    12
 #define LEAST  4u /* weight of any gap, to that of the longest: */
 #define MOST   20u
@@ -197,16 +196,15 @@ place_labels(Draw *draw)
 {
     const GArray *bars = draw->failure->bars;
     unsigned rows = draw->processes->len;
+    g_autofree int *free_to = g_new0(int, bars->len + 1); /* by lane */
 
     draw->tops = g_new0(int, rows + 1);
     draw->labels = g_new0(Label, bars->len);
     draw->tops[0] = TOP;
     for (unsigned row = 0; row < rows; row++) {
-        int free_to[LANES], lanes = 1;
+        int lanes = 1;
 
-        for (unsigned lane = 0; lane < LANES; lane++) {
-            free_to[lane] = WIDTH;
-        }
+        free_to[0] = WIDTH;
         for (unsigned i = bars->len; i-- > 0;) {
             const LinearBar *bar = &g_array_index(bars, LinearBar, i);
             Label *label = &draw->labels[i];
@@ -215,7 +213,7 @@ place_labels(Draw *draw)
                 continue;
             }
             label->x = MIN(x_of(draw, bar->from), WIDTH - 6 - label_width(bar));
-            while (label->lane < LANES - 1 &&
+            while (label->lane < lanes &&
                    free_to[label->lane] < label->x + label_width(bar)) {
                 label->lane++;
             }

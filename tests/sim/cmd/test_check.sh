@@ -222,3 +222,18 @@ EOF
 expect 1 "$seedbed" check porcupine.edn
 says '^it is linearizable if the first value is "": see --init$'
 expect 0 "$seedbed" check porcupine.edn --init '""'
+
+# However many labels crowd a row, none covers another.
+for value in $(seq 100000000001 100000000012); do
+    printf '{"process":0,"type":"%s","f":"enqueue","value":%s}\n' \
+        invoke "$value" ok "$value"
+done >"$folder/crowd.jsonl"
+printf '{"process":0,"type":"%s","f":"dequeue","value":null}\n' invoke ok \
+    >>"$folder/crowd.jsonl"
+expect 1 "$seedbed" check "$folder/crowd.jsonl" --model queue \
+    --svg "$folder/crowd.svg"
+awk -F'"' '/^<text.*>enqueue/ {
+        if ($4 in x && $2 - x[$4] < 140) covered = 1
+        x[$4] = $2; labels++
+    } END { exit covered || labels < 8 }' "$folder/crowd.svg" ||
+    fail "labels overlap"
