@@ -76,6 +76,16 @@
  *     READ            the reads up to a number are       number, index of the
  *                     carried out                        last entry applied
  *
+ * If not all nodes are ordinary voters, three more facts tell the criteria and
+ * `expect.liveness` which nodes count. In a set, bit 0 is node 1.
+ *
+ *     RAFT_MEMBERS    a configuration takes effect       index (0: the first
+ *                                                        members), then sets
+ *     RAFT_MORE_MEMBERS  before it, for each further     the node of bit 0,
+ *                     64 nodes                           then sets
+ *     RAFT_WITNESS    at the start, if the node votes    none
+ *                     but never leads
+ *
  * A Raft that installs snapshots should state RAFT_RESTORE. Without it, the
  * simulator recognises a snapshot only from RAFT_COMMIT and RAFT_APPLY, and
  * only if nothing is appended in the same step. Otherwise it may report the

@@ -6,6 +6,10 @@ picture_title = "Roles and terms"
 picture_height = 180 + row_height * (nodes > 4 ? nodes : 4)
 load scripts . "/style.gp"
 
+# The key names nodes that are not members only if there are any.
+outside = 0
+stats [*:*][*:*] 'roles.csv' using (outside = outside || strcol(2) eq "6") nooutput
+
 # Room for the lanes of the faults.
 above = (nodes + 1) * lanes * lane
 set yrange [-(nodes + 0.6):(faults > 0 && name_faults ? 0.3 : -0.4) + above]
@@ -18,7 +22,8 @@ do for [node = 1:nodes] {
 }
 
 colour(role) = role == 0 ? 0xA9D5F2 : role == 1 ? 0xF0E442 : \
-    role == 2 ? 0xE69F00 : role == 3 ? 0x0072B2 : role == 4 ? 0x555555 : 0x9FD9C6
+    role == 2 ? 0xE69F00 : role == 3 ? 0x0072B2 : role == 4 ? 0x555555 : \
+    role == 5 ? 0x9FD9C6 : 0xDDDDDD
 half = 0.4
 # Even a very short role must be visible.
 ends(start, end) = end - start < sliver ? start + sliver : end
@@ -27,7 +32,7 @@ fits(start, end) = end - start > seconds * 0.07
 
 roles(role) = sprintf("'roles.csv' skip 1 using ($2 == %d ? ($4 + $5) / 2e9 : NaN):(-$1):($4 / 1e9):(ends($4 / 1e9, $5 / 1e9)):(-$1 - half):(-$1 + half):(colour($2)) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle", role)
 # Rare and short roles are drawn last, above the others.
-ROWS = roles(5) . ", " . roles(0) . ", " . roles(4) . ", " . roles(3) . \
+ROWS = roles(6) . ", " . roles(5) . ", " . roles(0) . ", " . roles(4) . ", " . roles(3) . \
     ", " . roles(1) . ", " . roles(2)
 TERMS = "'roles.csv' skip 1 using ($2 == 3 && fits($4 / 1e9, $5 / 1e9) ? ($4 + $5) / 2e9 : NaN):(-$1):(sprintf('term %d', $3)) with labels font term_font textcolor rgb '#FFFFFF' notitle"
 KEY = "NaN with boxes fillstyle solid noborder linecolor rgb 0x0072B2 title 'leader', " . \
@@ -36,6 +41,9 @@ KEY = "NaN with boxes fillstyle solid noborder linecolor rgb 0x0072B2 title 'lea
     "NaN with boxes fillstyle solid noborder linecolor rgb 0xE69F00 title 'candidate', " . \
     "NaN with boxes fillstyle solid noborder linecolor rgb 0x555555 title 'down', " . \
     "NaN with boxes fillstyle solid noborder linecolor rgb 0x9FD9C6 title 'up'"
+if (outside) {
+    KEY = KEY . ", NaN with boxes fillstyle solid noborder linecolor rgb 0xDDDDDD title 'not a member'"
+}
 
 # Marks on the rows of the nodes that a fault hits. A pause covers the middle of
 # the row. A partition is a strip at the lower edge, on all sides but the last.

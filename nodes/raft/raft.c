@@ -29,8 +29,9 @@ COLD static bool may_stop(const Raft *raft);
 static bool is_node(const Raft *raft, NodeId id);
 static void tell_state(Raft *raft, Effects *fx);
 
-/* A probe with the hash of the state is sent every so many entries. */
-#define STATE_EVERY 256u
+/* A probe with the hash of the state is sent every so many entries. Early
+ * states are small and cheap to hash, and short runs have no others. */
+#define STATE_EVERY(index) ((index) < 1024 ? 16u : 256u)
 
 void
 raft_step(Raft *raft, const Input *input, Effects *fx)
@@ -61,6 +62,9 @@ raft_handle(Raft *raft, const Input *input, Effects *fx)
     case INPUT_START:
         g_assert(raft->phase == RAFT_STARTING);
         raft->incarnation = input->start.incarnation;
+        if (raft->witness) {
+            effects_probe(fx, PROBE_RAFT_WITNESS, NULL, 0, slice_of(NULL, 0));
+        }
         raft_recovery_begin(raft, input, fx);
         break;
     case INPUT_MESSAGE:
@@ -163,7 +167,7 @@ raft_commit(Raft *raft, uint64_t index, Effects *fx)
         } else if (entry->kind == RAFT_CONFIGURATION) {
             raft_members_commit(raft, raft->applied_index, fx);
         }
-        if (raft->applied_index % STATE_EVERY == 0) {
+        if (raft->applied_index % STATE_EVERY(raft->applied_index) == 0) {
             tell_state(raft, fx);
         }
     }

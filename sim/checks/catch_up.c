@@ -48,7 +48,8 @@ catch_up_lag(const CatchUp *catch_up, SimTime before, CatchUpLag *lag)
          id++) {
         const ClusterNode *node = &catch_up->view->nodes[id];
 
-        if (node->up && node->applied < step->index) {
+        if (cluster_view_replicates(catch_up->view, id, step->index) &&
+            node->applied < step->index) {
             *lag = (CatchUpLag){id, node->applied, step->index, step->at};
             return true;
         }

@@ -22,8 +22,8 @@ CatchUp *catch_up_new(const ClusterView *view);
 void catch_up_free(CatchUp *catch_up);
 /* O(1) amortised; an entry is kept for each 10 ms of commits. */
 void catch_up_observe(CatchUp *catch_up, const Record *record);
-/* Returns true if a running node has not applied everything that was committed
- * by @before. Then the first such node is in @lag. Otherwise only
+/* Returns true if a running member has not applied everything that was
+ * committed by @before. Then the first such node is in @lag. Otherwise only
  * lag->committed is set; it is 0 if nothing was committed. */
 bool catch_up_lag(const CatchUp *catch_up, SimTime before, CatchUpLag *lag);
 

@@ -45,6 +45,7 @@ typedef struct ChecksAnswers {
     SimTime slowest;   /* the longest time until an answer */
 } ChecksAnswers;
 
+static bool carries_requests(const ChecksAnswers *answers, LinkId link);
 static void on_link(ChecksAnswers *answers, NodeId id, const Input *input);
 static void on_request(ChecksAnswers *answers, NodeId id, const Input *input);
 static void on_effects(ChecksAnswers *answers, NodeId id, const Effects *fx);
@@ -68,16 +69,27 @@ observe(void *family, const Record *record)
         return;
     }
     if (input->kind == INPUT_LINK &&
-        link_channel(input->link.link) == CHANNEL_CLIENT) {
+        carries_requests(answers, input->link.link)) {
         on_link(answers, id, input);
     } else if (input->kind == INPUT_MESSAGE &&
-               input->message.channel == CHANNEL_CLIENT &&
                link_is_stream(input->message.link)) {
         on_request(answers, id, input);
     }
     if (answers->ways->len > 0) {
         on_effects(answers, id, record->fx);
     }
+}
+
+/* Returns true for a client's stream on which each message follows its
+ * length. */
+static bool
+carries_requests(const ChecksAnswers *answers, LinkId link)
+{
+    const CompanionChannel *known = companion_channel(link_channel(link));
+
+    return link_channel(link) == CHANNEL_CLIENT ||
+           (link_peer(link) > answers->node_count && known != NULL &&
+            known->framing == COMPANION_FRAMING_LENGTH);
 }
 
 static void
@@ -124,8 +136,7 @@ on_effects(ChecksAnswers *answers, NodeId id, const Effects *fx)
         if (effect->kind == EFFECT_CLOSE) {
             drop(answers, id, effect->stream.link);
         }
-        if (effect->kind != EFFECT_SEND ||
-            effect->send.channel != CHANNEL_CLIENT) {
+        if (effect->kind != EFFECT_SEND || !link_is_stream(effect->send.link)) {
             continue;
         }
         way = find(answers, id, effect->send.link);

@@ -12,6 +12,7 @@
 #include "nodes/client.h"
 #include "nodes/probes.h"
 #include "nodes/quantity.h"
+#include "sim/checks/core_quorum.h"
 #include "sim/scenario/plan.h"
 
 /* Clients use only smaller process numbers. */
@@ -35,6 +36,7 @@ typedef struct ChecksLiveness {
     /* A node of the core noticed only now that its disk had failed before. It
      * has to halt and stays down. */
     bool disk_failed;
+    bool waits;        /* for a voter outside of the core */
     Contact *contacts; /* by node */
     bool has_leader;
     uint64_t proposed; /* first index proposed in the core; 0: none */
@@ -159,6 +161,10 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 {
     ChecksLiveness *live = family;
 
+    if (probe == PROBE_CLIENT_INVOKE &&
+        (values[1] & CLIENT_OPERATION_MAX) == CLIENT_MEMBERS) {
+        return; /* see record_administers() */
+    }
     live->had_clients = live->had_clients || probe == PROBE_CLIENT_INVOKE;
     if (live->core == NULL || live->judged) {
         return;
@@ -284,8 +290,8 @@ fill_result(const void *family, CriterionResult *result)
     result->judged = live->lacks == NULL;
     /* If the seed's own random choices excuse the core, the scenario need not
      * be wrong. */
-    result->no_data =
-        live->lacks != NULL && !live->unusual && !live->disk_failed;
+    result->no_data = live->lacks != NULL && !live->unusual &&
+                      !live->disk_failed && !live->waits;
     if (live->lacks != NULL) {
         g_strlcpy(result->lacks, live->lacks, sizeof(result->lacks));
     } else if (!live->missed && !live->has_commit && !live->has_operation) {
@@ -294,6 +300,7 @@ fill_result(const void *family, CriterionResult *result)
     }
 }
 
+/* Reports a violation, unless the core could not make progress. */
 static void
 miss(ChecksLiveness *live, const char *format, ...)
 {
@@ -301,6 +308,11 @@ miss(ChecksLiveness *live, const char *format, ...)
     g_autoptr(GString) names = g_string_new(NULL);
     va_list arguments;
 
+    live->lacks = core_quorum_lack(checks_cluster(live->checks), live->core);
+    live->waits = live->lacks != NULL;
+    if (live->waits) {
+        return;
+    }
     va_start(arguments, format);
     what = g_strdup_vprintf(format, arguments);
     va_end(arguments);

@@ -27,6 +27,7 @@ cluster_view_observe(ClusterView *view, const Record *record)
             on_statement(view, &view->nodes[id], &record->statements[i]);
         }
     }
+    membership_observe(&view->members, record);
     view->changes += record->statement_count;
     view->stated |= record->statement_kinds;
     if (!record->plain_facts) {
@@ -66,6 +67,7 @@ on_statement(ClusterView *view, ClusterNode *node, const Statement *statement)
         break;
     case STATEMENT_LAST:
         node->last = values[0];
+        node->last_term = values[1];
         break;
     case STATEMENT_CUT:
         node->last = values[0] - MIN(values[0], 1);
@@ -82,6 +84,7 @@ on_statement(ClusterView *view, ClusterNode *node, const Statement *statement)
         node->applied = values[0];
         node->commit = MAX(node->commit, values[0]);
         node->last = MAX(node->last, values[0]);
+        node->last_term = MAX(node->last_term, values[1]);
         break;
     case STATEMENT_RECOVERED:
         node->term = values[0];
@@ -97,10 +100,12 @@ cluster_view_init(ClusterView *view, unsigned node_count)
 {
     *view = (ClusterView){.node_count = node_count};
     view->nodes = g_new0(ClusterNode, node_count + 1);
+    membership_init(&view->members, node_count);
 }
 
 void
 cluster_view_clear(ClusterView *view)
 {
+    membership_clear(&view->members);
     g_free(view->nodes);
 }

@@ -38,10 +38,12 @@ criteria_observe(Criteria *criteria, const Record *record)
         on_fact(criteria, &record->facts[i]);
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
+        bool asks = !record_administers(&record->operations[i]);
+
         if (record->operations[i].ends) {
-            criteria->waiting -= criteria->waiting > 0;
+            criteria->waiting -= asks && criteria->waiting > 0;
             on_end(criteria, &record->operations[i]);
-        } else {
+        } else if (asks) {
             criteria->waiting++;
             criteria->last_invoked = criteria->now;
         }
@@ -84,7 +86,7 @@ on_fault(Criteria *criteria, const Fact *fact)
     FaultKind kind = (FaultKind)fact->fault_kind;
 
     if (kind == FAULT_NONE) {
-        return; /* the fault had no target */
+        return; /* the fault hit no node */
     }
     /* The view already shows the effect of the fault. */
     count_leaders(criteria);
@@ -131,7 +133,7 @@ on_end(Criteria *criteria, const RecordOperation *operation)
     SimTime began = operation->began;
     bool ok = client_answered(operation->probe->probe.values[1]);
 
-    if (ok) {
+    if (ok && !record_administers(operation)) {
         come_true(criteria, CRITERION_PROGRESS, began);
     }
     if (!criteria->windows) {
@@ -329,8 +331,12 @@ criteria_converged(const Criteria *criteria, uint64_t index)
     for (unsigned id = 1; id <= criteria->node_count; id++) {
         const ClusterNode *node = &criteria->view->nodes[id];
 
-        if (node->up && (node->applied < index ||
-                         !checks_agree(criteria->checks, id, index))) {
+        if (node->applied < index &&
+            cluster_view_replicates(criteria->view, id, index)) {
+            return false;
+        }
+        if (node->up &&
+            !checks_agree(criteria->checks, id, MIN(index, node->applied))) {
             return false;
         }
     }

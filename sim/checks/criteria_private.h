@@ -61,7 +61,8 @@ struct Criteria {
     Histogram *latency;        /* in the last second; NULL: not needed */
 };
 
-/* Returns true if every running node has applied the same log up to @index. */
+/* Returns true if every running member has applied the same log up to
+ * @index. */
 bool criteria_converged(const Criteria *criteria, uint64_t index);
 /* Obligations whose time is over have failed. */
 void criteria_expire(Criteria *criteria);

@@ -125,9 +125,11 @@ judge_whole(const Criteria *criteria, const Item *item, SimTime at,
         /* The oldest entry is a second old, or 0 in the first second. */
         uint64_t all = criteria->committed[criteria->looks % WINDOW_LOOKS];
         uint64_t least = criteria->view->commit;
+        uint64_t since =
+            one->subject == CRITERION_CONSISTENT ? MEMBERSHIP_NOW : all;
 
         for (unsigned id = 1; least > 0 && id <= criteria->node_count; id++) {
-            if (criteria->view->nodes[id].up) {
+            if (cluster_view_replicates(criteria->view, id, since)) {
                 least = MIN(least, criteria->view->nodes[id].applied);
             }
         }

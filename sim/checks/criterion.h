@@ -20,7 +20,7 @@
  *   outage <= 2 s                      the longest time without a success
  *   elections <= 5                     or any other metric of run.json
  *   consistent                         applied logs agree, at the end
- *   converged                          every node that is up has applied what
+ *   converged                          every running member has applied what
  *                                      was committed a second before the end
  *   leader within 2 s of crash         a node leads that is up and not paused
  *   stable within 3 s of heal          a leader, and no new term for a second

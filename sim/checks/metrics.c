@@ -9,13 +9,20 @@
 #include "nodes/client.h"
 #include "nodes/cold.h"
 #include "nodes/probes.h"
+#include "sim/checks/membership.h"
 #include "sim/engine/tcp.h"
 #include "sim/scenario/nemesis.h"
 #include "sim/scenario/plan.h"
 #include "sim/util/histogram.h"
 #include "sim/util/whole_file.h"
 
-enum { ROLE_LEADER = 3, ROLE_CANDIDATE = 2, ROLE_DOWN = 4, ROLE_UP = 5 };
+enum {
+    ROLE_LEADER = 3,
+    ROLE_CANDIDATE = 2,
+    ROLE_DOWN = 4,
+    ROLE_UP = 5,
+    ROLE_OUTSIDE = 6
+};
 enum { OUTCOME_OPEN = 0, OUTCOME_OK, OUTCOME_FAIL, OUTCOME_INFO, OUTCOMES };
 
 /* The number of rows that latency quantiles cover: a second by default. */
@@ -33,6 +40,7 @@ typedef struct NodeState {
     SimTime since;
     bool paused;
     bool stopping; /* it was told to stop */
+    bool outside;  /* it is not a member */
 } NodeState;
 
 typedef struct Operation {
@@ -73,6 +81,7 @@ struct Metrics {
     uint64_t candidacies, term_max, commit_max;
     Leadership leadership;
     Outage outage;
+    Membership members;
     SimTime open_max; /* the longest time that an open operation has waited */
     uint64_t crashes, halts, late_stops, restarts, writes, bytes_written, syncs,
         bytes_lost;
@@ -116,6 +125,7 @@ COLD static void on_role(Metrics *metrics, NodeId node, unsigned role,
                          uint64_t term);
 COLD static void on_pause(Metrics *metrics, NodeId node, bool paused);
 COLD static void on_halt(Metrics *metrics, NodeId node);
+COLD static void on_members(Metrics *metrics);
 static void end_role(Metrics *metrics, NodeId node);
 static void on_invoke(Metrics *metrics, const uint64_t *values);
 static void on_outcome(Metrics *metrics, const uint64_t *values);
@@ -140,6 +150,10 @@ metrics_observe(Metrics *metrics, const Record *record)
     }
     if (record->input != NULL) {
         on_input(metrics, record, self);
+    }
+    if (metrics->roles != NULL &&
+        membership_observe(&metrics->members, record)) {
+        on_members(metrics);
     }
     if (RARE(metrics->halted != 0)) {
         /* This comes after the node's statements in the same step. */
@@ -242,7 +256,7 @@ on_fault(Metrics *metrics, const Fact *fact)
 {
     unsigned kind = fact->fault_kind;
 
-    if (kind > 0 && kind < FAULT_KIND_COUNT) { /* otherwise it had no target */
+    if (kind > 0 && kind < FAULT_KIND_COUNT) { /* otherwise it hit no node */
         metrics->faults[kind]++;
         begin_band(metrics, fact);
     }
@@ -340,8 +354,12 @@ on_role(Metrics *metrics, NodeId node, unsigned role, uint64_t term)
         leadership_ends(&metrics->leadership, metrics->now);
     }
     metrics->candidacies += role == ROLE_CANDIDATE;
-    *state = (NodeState){role, term, metrics->now, false,
-                         state->stopping && role != ROLE_DOWN};
+    *state = (NodeState){role,
+                         term,
+                         metrics->now,
+                         false,
+                         state->stopping && role != ROLE_DOWN,
+                         state->outside};
 }
 
 static void
@@ -368,6 +386,28 @@ on_halt(Metrics *metrics, NodeId node)
 }
 
 static void
+on_members(Metrics *metrics)
+{
+    for (NodeId node = 1; node <= metrics->node_count; node++) {
+        NodeState *state = &metrics->nodes[node];
+
+        if (state->outside != metrics->members.nodes[node].outside) {
+            end_role(metrics, node);
+            state->since = metrics->now;
+            state->outside = !state->outside;
+        }
+    }
+}
+
+/* A removed leader is shown as a leader until it has handed over. */
+static unsigned
+shown_role(const NodeState *state)
+{
+    return state->outside && state->role < ROLE_LEADER ? ROLE_OUTSIDE
+                                                       : state->role;
+}
+
+static void
 end_role(Metrics *metrics, NodeId node)
 {
     const NodeState *state = &metrics->nodes[node];
@@ -375,7 +415,7 @@ end_role(Metrics *metrics, NodeId node)
     if (metrics->roles != NULL && metrics->now > state->since) {
         fprintf(whole_file_stream(metrics->roles),
                 "%" PRIu32 ",%u,%" PRIu64 ",%" PRIu64 ",%" PRIu64 "\n", node,
-                state->role, state->term, state->since, metrics->now);
+                shown_role(state), state->term, state->since, metrics->now);
     }
 }
 
@@ -466,7 +506,7 @@ end_row(Metrics *metrics)
             row->sent, row->delivered, row->dropped, row->bytes_sent,
             metrics->term_max);
     for (NodeId node = 1; node <= metrics->node_count; node++) {
-        fprintf(file, ",%u", metrics->nodes[node].role);
+        fprintf(file, ",%u", shown_role(&metrics->nodes[node]));
     }
     fputc('\n', file);
     memset(&metrics->row, 0, sizeof metrics->row);
@@ -604,6 +644,7 @@ metrics_new(const char *folder, const MetricsAbout *about, GError **error)
     metrics->nodes = g_new0(NodeState, metrics->node_count + 1);
     metrics->operations = g_array_new(FALSE, TRUE, sizeof(Operation));
     metrics->bands = g_array_new(FALSE, FALSE, sizeof(FaultBand));
+    membership_init(&metrics->members, metrics->node_count);
     leadership_init(&metrics->leadership);
     for (NodeId node = 1; node <= metrics->node_count; node++) {
         metrics->nodes[node].role = ROLE_DOWN;
@@ -689,6 +730,7 @@ metrics_free(Metrics *metrics)
     }
     g_free(metrics->window);
     g_array_unref(metrics->operations);
+    membership_clear(&metrics->members);
     leadership_clear(&metrics->leadership);
     g_free(metrics->latency);
     g_free(metrics->nodes);

@@ -10,9 +10,10 @@
  *   faults.csv      line, kind, start_ns, end_ns, whom, package (nemesis.h)
  *
  * Roles are numbers: 0 follower, 1 pre-candidate, 2 candidate, 3 leader, 4
- * down, 5 up but without a role. Outcomes: 1 ok, 2 fail, 3 info, 0 still open
- * at the end. A fault that is never healed lasts to the end of the run. A fault
- * of a kind without an end has equal start and end times. */
+ * down, 5 up but without a role, 6 not a member. Outcomes: 1 ok, 2 fail, 3
+ * info, 0 still open at the end. A fault that is never healed lasts to the end
+ * of the run. A fault of a kind without an end has equal start and end
+ * times. */
 #ifndef SEEDBED_METRICS_H
 #define SEEDBED_METRICS_H
 

@@ -94,6 +94,7 @@ static void
 print_traffic(FILE *stream, const RunResult *result)
 {
     uint64_t twice = run_metric(result, "messages_duplicated");
+    uint64_t compared = run_metric(result, "compared_entries");
     uint64_t halts = run_metric(result, "halts");
 
     fprintf(stream,
@@ -107,6 +108,13 @@ print_traffic(FILE *stream, const RunResult *result)
     print_elections(stream, result);
     if (result->failover_count > 0) {
         print_failovers(stream, result);
+    }
+    if (compared > 0) {
+        fprintf(stream, "  states      compared up to index %" PRIu64 "\n",
+                compared);
+    } else if (run_metric(result, "commits") > 0) {
+        fputs("  states      no two digests of the same index were compared\n",
+              stream);
     }
     if (halts > 0) {
         fprintf(stream,

@@ -51,6 +51,9 @@ typedef enum StatementKind {
     STATEMENT_RECOVERED, /* what it found on its disk: the term, its vote, the
                           * first and the last index of its log */
     STATEMENT_REFUSED,   /* it does not lead, and refused a client's request */
+    STATEMENT_MEMBERS,   /* the values of PROBE_RAFT_MEMBERS */
+    STATEMENT_MORE_MEMBERS, /* those of PROBE_RAFT_MORE_MEMBERS */
+    STATEMENT_WITNESS,      /* it votes, but has no data and never leads */
     STATEMENT_KINDS
 } StatementKind;
 

@@ -7,6 +7,7 @@
 #define SEEDBED_RECORD_H
 
 #include "netmodel/link.h"
+#include "nodes/client.h"
 #include "nodes/effects.h"
 #include "nodes/probes.h"
 #include "sim/companion/companion.h"
@@ -91,6 +92,15 @@ typedef struct RecordOperation {
     bool ends;
     SimTime began; /* 0: it ends, and nobody said that it began */
 } RecordOperation;
+
+/* Returns true for a change of members or of the leader. It shows no progress,
+ * because it may succeed while the service answers nothing. */
+static inline bool
+record_administers(const RecordOperation *operation)
+{
+    return (operation->probe->probe.values[operation->ends ? 2 : 1] &
+            CLIENT_OPERATION_MAX) == CLIENT_MEMBERS;
+}
 
 typedef struct Record {
     uint64_t number;    /* the number of the event in the run, from 1 on */

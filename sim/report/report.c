@@ -339,9 +339,10 @@ put_timeline(GString *out, const ReportData *data)
     static const char *const packages[] = {"partition", "kill",   "pause",
                                            "clock",     "packet", "disk",
                                            "upkeep",    "other"};
-    static const unsigned roles[] = {3, 0, 1, 2, 4, 5};
+    static const unsigned roles[] = {3, 0, 1, 2, 4, 5, 6};
     static const char *const colours[] = {
-        "follower", "precandidate", "candidate", "leader", "down", "up"};
+        "follower", "precandidate", "candidate", "leader",
+        "down",     "up",           "outside"};
 
     g_string_append(
         out, "<section><div class=\"tools\"><button type=\"button\" "

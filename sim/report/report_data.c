@@ -310,7 +310,8 @@ const char *
 report_role_name(unsigned role)
 {
     static const char *const names[REPORT_ROLE_COUNT] = {
-        "follower", "pre-candidate", "candidate", "leader", "down", "up"};
+        "follower", "pre-candidate", "candidate", "leader", "down",
+        "up",       "not a member"};
 
     return names[MIN(role, REPORT_ROLE_COUNT - 1)];
 }

@@ -19,7 +19,7 @@ typedef struct ReportRole {
 
 #define REPORT_ROLE_DOWN  4u
 #define REPORT_ROLE_UP    5u
-#define REPORT_ROLE_COUNT 6u
+#define REPORT_ROLE_COUNT 7u
 
 /* A row of faults.csv. */
 typedef struct ReportFault {

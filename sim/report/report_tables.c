@@ -166,7 +166,7 @@ report_tables_faults(GString *out, const ReportData *data)
     g_string_append(out,
                     "<section><h2>Faults</h2>\n<p class=\"note\">Configured: "
                     "entries of the scenario that ask for this kind. Drawn: "
-                    "faults in the plan. Applied: faults that found a target. "
+                    "faults in the plan. Applied: faults that hit a node. "
                     "Mattered: faults that changed what happened.</p>\n<div "
                     "class=\"scroll\"><table><thead><tr><th>kind</th>");
     for (unsigned i = 0; i < G_N_ELEMENTS(columns); i++) {

@@ -36,7 +36,7 @@ run_expect_judge(const RunExpect *run, RunResult *result)
         add_safety(run, result);
     }
     if (run->history_asked || run->history_lacks != NULL ||
-        (run->history_judged && run_metric(result, "operations_ok") == 0)) {
+        (run->history_judged && run->history_ok == 0)) {
         add_linearizable(run, result);
     }
     if (expect->caught_up_within > 0) {
@@ -77,7 +77,7 @@ seeds_differ(const RunExpect *run)
 }
 
 /* Returns true if both sides of a fault may be the same nodes for some seeds.
- * Then it has no target. */
+ * Then it hits no node. */
 static bool
 may_miss(const Fault *fault)
 {
@@ -199,7 +199,7 @@ add_linearizable(const RunExpect *run, RunResult *result)
     }
     row = add_row(result, "linearizability", "linearizable");
     row->unit = CRITERION_OPERATIONS;
-    row->measured = ok;
+    row->measured = run->history_ok;
     row->holds = !was_violated(result, "linearizability");
     if (none) {
         lack(row, true, "no client began an operation");
@@ -207,6 +207,9 @@ add_linearizable(const RunExpect *run, RunResult *result)
         lack(row, run->history_asked, run->history_lacks);
     } else if (ok == 0) {
         lack(row, run->history_asked, "no operation succeeded");
+    } else if (row->holds && run->history_ok == 0) {
+        lack(row, run->history_asked,
+             "only operations without a model succeeded");
     } else if (run->history_lacks != NULL) {
         g_strlcpy(row->lacks, run->history_lacks, sizeof(row->lacks));
     }

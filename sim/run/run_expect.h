@@ -22,6 +22,8 @@ typedef struct RunExpect {
     bool passed;         /* it repeats a run that passed */
     bool history_asked;  /* by the key expect.linearizable, not by default */
     bool history_judged; /* completely or in part */
+    uint64_t
+        history_ok; /* operations that succeeded and that the model knows */
     /* The reason why the history was not judged completely, or NULL. */
     const char *history_lacks;
 } RunExpect;

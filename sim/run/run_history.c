@@ -27,7 +27,7 @@ typedef struct Operation {
 struct RunHistory {
     History *history; /* NULL: no file */
     Linear *linear;   /* NULL: not judged */
-    uint64_t lines;
+    uint64_t lines, judged_ok;
     GArray *operations; /* Operation, by process */
     /* A value in JSON: its text, what it consists of, and room for that. */
     GString *text;
@@ -154,6 +154,7 @@ show(RunHistory *history, Operation *operation, HistoryEvent *event,
         return good;
     }
     good = linear_add(history->linear, event, history->lines, error);
+    history->judged_ok += good && (event->type == HISTORY_OK || event->refused);
     operation->judged = good && event->type == HISTORY_INVOKE;
     return good;
 }
@@ -205,6 +206,12 @@ append(GString *text, const HistoryValue *value)
         g_string_append_len(text, (const char *)value->bytes.data,
                             (gssize)value->bytes.size);
     }
+}
+
+uint64_t
+run_history_judged_ok(const RunHistory *history)
+{
+    return history->judged_ok;
 }
 
 void

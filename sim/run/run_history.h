@@ -25,6 +25,8 @@ bool run_history_invoke(RunHistory *history, SimTime now, const Effect *probe,
                         GError **error);
 bool run_history_outcome(RunHistory *history, SimTime now, const Effect *probe,
                          GError **error);
+/* Returns how many operations succeeded and were accepted by @linear. */
+uint64_t run_history_judged_ok(const RunHistory *history);
 /* Stops passing events to @linear. */
 void run_history_judge_no_more(RunHistory *history);
 /* Completes the file and frees @history. If a line could not be written,

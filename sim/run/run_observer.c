@@ -466,6 +466,9 @@ judge_expectations(const RunObserver *observer, RunResult *result)
         .history_asked = observer->scenario->expect.linearizable &&
                          observer->scenario->expect.linearizable_asked &&
                          !options->passed,
+        .history_ok = observer->history != NULL
+                          ? run_history_judged_ok(observer->history)
+                          : 0,
         .history_judged =
             observer->linear != NULL && result->unknown[0] == '\0',
         .history_lacks = history_lacks(observer, result)};

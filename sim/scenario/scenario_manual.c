@@ -89,18 +89,24 @@ static const char *const criteria[][2] = {
     {"log-size <= 64 MiB",
      "largest size of the log that a leader had written since its last "
      "snapshot"},
+    {"compared >= 100",
+     "highest index at which the states of nodes were compared"},
     {"elections <= 5",
      "any other metric; see METRICS. The bound of a metric in ns is a "
      "duration, in bytes a size."},
     {"consistent",
-     "all running nodes have applied the same entries, up to "
+     "all running members have applied the same entries, up to "
      "where the slowest of them is. Nodes must state their log, "
      "as raft-kv does. An entry that is left out is found only if they state "
-     "raft.restore. Not judged if a running node has applied nothing."},
+     "raft.restore. Not judged if a running member has applied nothing. "
+     "States are compared by the invariant snapshot-state: for services, at "
+     "snapshots, at every 16th index up to 1024, and then at every 256th. The "
+     "summary of a run says up to which index."},
     {"converged", "at the end, every running node has applied what was "
-                  "committed a second earlier"},
+                  "committed a second earlier. Only nodes that have been "
+                  "members since then count."},
     {"converged within 3 s of heal",
-     "every running node has applied what was committed at the event; not "
+     "every running member has applied what was committed at the event; not "
      "judged if that is nothing"},
     {"leader within 2 s of crash",
      "a running node leads, even if it has done so all along. A paused node "
@@ -108,7 +114,9 @@ static const char *const criteria[][2] = {
     {"stable within 3 s of heal",
      "for a whole second there was a leader and no new term"},
     {"progress within 3 s of last-change",
-     "an operation that began after the event succeeds"},
+     "an operation that began after the event succeeds. Operations of the "
+     "program members do not count here, but they do in availability, "
+     "throughput, latency and the metrics."},
     {"availability >= 99% eventually within 5 s of heal",
      "true in some whole second after the event. error-rate, throughput and "
      "latency can be used in the same way."},

@@ -237,4 +237,8 @@ bool results_coverage(Results *results, ResultsCoverage *coverage,
 
 #define RESULTS_ERROR_DOMAIN (g_quark_from_static_string("seedbed-results"))
 
+/* Counts how often nodes halted without being told to stop. On an error,
+ * returns false and sets @error. */
+bool results_halts(Results *results, ResultsReached *halts, GError **error);
+
 #endif

@@ -266,3 +266,22 @@ results_metric_value(const char *table, const char *column)
     return zero_is_none ? g_strdup_printf("nullif(%s.\"%s\", 0)", table, column)
                         : g_strdup_printf("%s.\"%s\"", table, column);
 }
+
+bool
+results_halts(Results *results, ResultsReached *halts, GError **error)
+{
+    /* If no run has added the column, the name means the outer 0. */
+    sqlite3_stmt *sum = results_prepare(
+        results,
+        "SELECT (SELECT count(*) FROM runs WHERE metric_halts > 0),"
+        "  (SELECT sum(n) FROM (SELECT metric_halts AS n FROM runs))"
+        "  FROM (SELECT 0 AS metric_halts)",
+        error);
+
+    *halts = (ResultsReached){0};
+    if (sum != NULL && sqlite3_step(sum) == SQLITE_ROW) {
+        halts->runs = (uint64_t)sqlite3_column_int64(sum, 0);
+        halts->times = (uint64_t)sqlite3_column_int64(sum, 1);
+    }
+    return results_end(results, sum, error);
+}

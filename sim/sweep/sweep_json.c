@@ -50,6 +50,8 @@ sweep_summary_json(const SweepSummary *summary)
     add_groups(json, summary);
     add_unknowns(json, summary);
     add_faults(json, summary);
+    MEMBER("halts", int, (gint64)summary->halts.times);
+    MEMBER("runs_with_halts", int, (gint64)summary->halts.runs);
     add_criteria(json, summary);
     add_idle(json, summary);
     add_rates(json, summary);

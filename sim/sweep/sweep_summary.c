@@ -64,6 +64,7 @@ read_all(SweepSummary *summary, Results *results, GError **error)
         summary->criteria != NULL ? results_idle(results, error) : NULL;
     return summary->idle != NULL &&
            results_faults(results, summary->faults, error) &&
+           results_halts(results, &summary->halts, error) &&
            results_coverage(results, &summary->coverage, error) &&
            results_rates(results, summary->rates, error) &&
            read_reached(summary, results, error) &&

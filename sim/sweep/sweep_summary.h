@@ -47,6 +47,7 @@ typedef struct SweepSummary {
     ResultsFault faults[FAULT_KIND_COUNT];
     GArray *criteria; /* of ResultsCriterion */
     GArray *idle;     /* of ResultsIdle */
+    ResultsReached halts;
     ResultsCoverage coverage;
     ResultsRate rates[RATES_COUNT];
     GArray *reached[2];        /* by ResultsReachedKind: of SweepReached */

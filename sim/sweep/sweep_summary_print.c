@@ -61,6 +61,13 @@ sweep_summary_print(FILE *stream, const SweepSummary *summary)
         print_builds(stream, summary);
     }
     print_faults(stream, summary);
+    if (summary->halts.times > 0) {
+        fprintf(stream,
+                "  halts       %" PRIu64 " in %" PRIu64 " of %" PRIu64
+                " runs, without being told to stop\n",
+                summary->halts.times, summary->halts.runs,
+                sweep_summary_runs(summary));
+    }
     print_criteria(stream, summary);
     print_idle(stream, summary);
     print_rates(stream, summary);
@@ -277,7 +284,7 @@ print_faults(FILE *stream, const SweepSummary *summary)
 {
     static const char *const reasons[] = {
         "<- never drawn", "<- did not begin before the run ended",
-        "<- found no target", "<- never mattered"};
+        "<- hit no node", "<- never mattered"};
     GString *names[G_N_ELEMENTS(reasons)];
     g_autoptr(GString) lines = g_string_new(NULL);
     unsigned kinds = 0, mattered = 0;

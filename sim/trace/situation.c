@@ -8,6 +8,7 @@
 
 #include "nodes/client.h"
 #include "nodes/probes.h"
+#include "sim/checks/membership.h"
 #include "sim/scenario/plan.h"
 
 #define LAST_LINES 16u
@@ -51,6 +52,7 @@ struct Situation {
     uint64_t event_count;
     Host *nodes; /* by id */
     HostClock *clocks;
+    Membership members;
     GArray *faults; /* Standing: faults in force */
     uint64_t open, ok, fail, info;
     char *lines[LAST_LINES]; /* a ring */
@@ -84,6 +86,7 @@ situation_observe(Situation *situation, const Record *record,
     }
     situation->now = event_at(record->event);
     situation->event_count++;
+    membership_observe(&situation->members, record);
     for (unsigned i = 0; i < record->fact_count; i++) {
         on_fact(situation, &record->facts[i]);
     }
@@ -358,7 +361,15 @@ node_text(const Situation *situation, NodeId id)
     }
     out = g_string_new(NULL);
     g_string_append_printf(out, "incarnation %" PRIu64, host->incarnation);
-    if (host->has_role && host->role < G_N_ELEMENTS(roles)) {
+    if (situation->members.nodes[id].witness) {
+        g_string_append(out, ", witness");
+    }
+    if (situation->members.nodes[id].outside &&
+        host->role != PROBE_ROLE_LEADER) {
+        g_string_append_printf(
+            out, ", not a member, term %" PRIu64 ", commit %" PRIu64,
+            host->term, host->commit_index);
+    } else if (host->has_role && host->role < G_N_ELEMENTS(roles)) {
         g_string_append_printf(out, ", %s of term %" PRIu64 ", commit %" PRIu64,
                                roles[host->role], host->term,
                                host->commit_index);
@@ -403,6 +414,7 @@ situation_new(const TraceAbout *about)
     situation->node_count = about->node_count;
     situation->nodes = g_new0(Host, about->node_count + 1);
     situation->clocks = g_new0(HostClock, about->node_count + 1);
+    membership_init(&situation->members, about->node_count);
     situation->faults = g_array_new(FALSE, FALSE, sizeof(Standing));
     g_array_set_clear_func(situation->faults, clear_standing);
     return situation;
@@ -421,5 +433,6 @@ situation_free(Situation *situation)
     g_array_unref(situation->faults);
     g_free(situation->nodes);
     g_free(situation->clocks);
+    membership_clear(&situation->members);
     g_free(situation);
 }

@@ -127,7 +127,7 @@ on_end(Story *story, const RecordOperation *operation)
     if (values[1] == CLIENT_INFO) {
         count(&story->unanswered, story->now);
     }
-    if (!client_answered(values[1])) {
+    if (!client_answered(values[1]) || record_administers(operation)) {
         return;
     }
     if (!story->any_ok) {

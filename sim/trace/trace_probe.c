@@ -12,6 +12,8 @@
 
 static void print_printed(TraceLine *line, const Effect *effect, NodeId self);
 static void print_client(TraceLine *line, const Effect *effect, NodeId self);
+static void print_members(GString *out, const Effect *effect,
+                          const char *names);
 static void print_probe_value(GString *out, const char *name, size_t size,
                               uint64_t value);
 
@@ -50,6 +52,10 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
     } else {
         g_string_append_printf(line->out, "probe %" PRIu32, id);
     }
+    if (id == PROBE_RAFT_MEMBERS || id == PROBE_RAFT_MORE_MEMBERS) {
+        print_members(line->out, effect, names);
+        return;
+    }
     for (unsigned i = 0; i < MIN(effect->probe.count, PROBE_VALUES_MAX); i++) {
         size_t size = strcspn(names, " ");
 
@@ -70,6 +76,27 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
                           effect->parts[0].size);
     }
     g_string_append_c(line->out, '\n');
+}
+
+/* Prints ": index 7, voters n1 n3, learners n4". Empty sets are left out. */
+static void
+print_members(GString *out, const Effect *effect, const char *names)
+{
+    g_auto(GStrv) words = g_strsplit(names, " ", -1);
+    const uint64_t *values = effect->probe.values;
+    uint64_t first = effect->probe.id == PROBE_RAFT_MEMBERS ? 1 : values[0];
+
+    g_string_append_printf(out, ": %s %" PRIu64, words[0], values[0]);
+    for (unsigned i = 1; i < effect->probe.count && words[i] != NULL; i++) {
+        if (values[i] != 0) {
+            g_string_append_printf(out, ", %s", words[i]);
+        }
+        for (uint64_t left = values[i]; left != 0; left &= left - 1) {
+            g_string_append_printf(out, " n%" PRIu64,
+                                   first + (unsigned)__builtin_ctzll(left));
+        }
+    }
+    g_string_append_c(out, '\n');
 }
 
 /* Prints each line unchanged, except for characters that would control a

@@ -151,14 +151,23 @@ same_state(ChecksApply *apply, NodeId id, uint64_t index, uint64_t digest,
         *state = (State){index, digest, id};
         return;
     }
-    apply->raft->states_compared |=
-        index > 0 && (restored || state->node != id);
+    if (restored || state->node != id) {
+        apply->raft->compared = MAX(apply->raft->compared, index);
+    }
     if (state->digest != digest) {
         checks_violate(apply->checks, "snapshot-state", id,
                        "the state at %" PRIu64
                        " is not the one another node had there",
                        index);
     }
+}
+
+static void
+totals(const void *family, MetricsEach function, void *data)
+{
+    const ChecksApply *apply = family;
+
+    function(data, "compared_entries", apply->raft->compared);
 }
 
 static void *
@@ -186,5 +195,6 @@ const CheckFamily checks_apply_family = {
     .probes = CHECK_PROBES(PROBE_RAFT_APPLY, PROBE_RAFT_SNAPSHOT,
                            PROBE_RAFT_RESTORE, PROBE_RAFT_STATE),
     .probe = on_probe,
+    .totals = totals,
     .free = destroy,
 };

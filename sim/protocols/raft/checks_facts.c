@@ -97,7 +97,7 @@ finish(void *family, SimTime at)
                 (raft->view.ever & facts[i].fact) != 0 ? " (only 0)" : "");
         }
     }
-    if ((missing & STATE) == 0 && !raft->states_compared) {
+    if ((missing & STATE) == 0 && raft->compared == 0) {
         g_string_append_printf(text, "%sno two digests of the same index",
                                idle++ > 0 ? "; " : "");
     }

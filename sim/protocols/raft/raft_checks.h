@@ -30,9 +30,9 @@ typedef struct RaftChecks {
     unsigned request_next;
     uint64_t request_record;
     uint32_t told; /* bits of the facts with a known value: checks_facts.h */
-    uint64_t told_count;  /* facts that another Raft has stated */
-    bool states_compared; /* snapshot-state had two digests of one index */
-    NodeId halted;        /* the node that halted in this record, or 0 */
+    uint64_t told_count; /* facts that another Raft has stated */
+    uint64_t compared;   /* the highest index with two digests, or 0 */
+    NodeId halted;       /* the node that halted in this record, or 0 */
 } RaftChecks;
 
 /* Another Raft may state the facts of a step in any order: some come from

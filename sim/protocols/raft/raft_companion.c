@@ -18,6 +18,9 @@ static const CompanionProbe probes[] = {
     {.probe = PROBE_RAFT_RESTORE, .meaning = STATEMENT_RESTORED},
     {.probe = PROBE_RAFT_RECOVER, .meaning = STATEMENT_RECOVERED},
     {.probe = PROBE_RAFT_REFUSE, .meaning = STATEMENT_REFUSED},
+    {.probe = PROBE_RAFT_MEMBERS, .meaning = STATEMENT_MEMBERS},
+    {.probe = PROBE_RAFT_MORE_MEMBERS, .meaning = STATEMENT_MORE_MEMBERS},
+    {.probe = PROBE_RAFT_WITNESS, .meaning = STATEMENT_WITNESS},
     {.probe = PROBE_RAFT_STRANGE, .words = raft_words_strange},
     {0}};
 
@@ -38,6 +41,8 @@ static const CompanionMetric metrics[] = {
     {"log_max_bytes", "log-size", true, "bytes",
      "the most bytes of log that a leader had written since its last "
      "snapshot"},
+    {"compared_entries", "compared", false, "entries",
+     "the highest index at which two digests of the state were compared, or 0"},
     {0}};
 
 const Companion raft_companion = {

@@ -47,12 +47,14 @@ static const struct {
      "found \"speed\", expected leader, progress, stable, consistent, "
      "converged, availability, error-rate, throughput, latency.pN, "
      "latency.mean, latency.max, messages-per-operation, leaders-per-term, "
-     "outage, memory, pending, inflight, log-size or a metric of run.json"},
+     "outage, memory, pending, inflight, log-size, compared or a metric of "
+     "run.json"},
     {"latency >= 5 ms",
      "found \"latency\", expected leader, progress, stable, consistent, "
      "converged, availability, error-rate, throughput, latency.pN, "
      "latency.mean, latency.max, messages-per-operation, leaders-per-term, "
-     "outage, memory, pending, inflight, log-size or a metric of run.json"},
+     "outage, memory, pending, inflight, log-size, compared or a metric of "
+     "run.json"},
     {"availability", "found \"no bound\", expected >= or <= and a value"},
     {"availability > 5%", "found \">\", expected >= or <= and a value"},
     {"availability >=",

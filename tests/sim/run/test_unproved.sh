@@ -140,3 +140,20 @@ faults:
 EOF
 expect 0 "$seedbed" run idle.yaml --no-out
 says '^ +2 made no difference: clock-step, disk-eio$'
+
+# The summary says how far states were compared.
+expect 0 "$seedbed" run slow.yaml --no-out --set duration='1 s'
+says '^  states +compared up to index (32|48|64)$'
+expect 0 "$seedbed" run slow.yaml --no-out --set clients=[] --set expect={}
+says '^  states +no two digests of the same index were compared$'
+
+# Requests count on the channel of any service.
+expect 0 "$seedbed" run slow.yaml --no-out --set nodes.program=raft-counter \
+    --set 'clients=[{program: counter, think: 50 ms, timeout: 3 s}]'
+says 'ok answer_within 1 s: '
+
+# A sweep counts halts, which violate nothing.
+expect 0 "$seedbed" sweep idle.yaml --repeat 2 --jobs 1 --out halts \
+    --set 'faults.timed=[{at: 1 s, kind: disk-eio, nodes: n1}]'
+says '^  halts +[0-9]+ in 2 of 2 runs'
+grep -q '"runs_with_halts" *: 2' halts/summary.json || fail "JSON has no halts"

@@ -54,7 +54,7 @@ expect 0 "$seedbed" sweep echo-ring --seeds 1..3 --no-out \
     --set 'faults.timed.1={at: 1 s, kind: kill, nodes: leader}'
 says '^  sometimes   [1-9] of 10 facts; never:$'
 says_not 'raft|kv'
-says '^              kill <- found no target$'
+says '^              kill <- hit no node$'
 
 # In other batches and another order.
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" --out one \

@@ -18,7 +18,7 @@ expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --no-out
 says '^ +crash <- did not begin before the run ended$'
 says '^ +3 of 9 did not begin before the run ended$'
 says '^ +3 of 9 cut short when the nodes were healed$'
-says_not 'no target'
+says_not 'hit no node'
 expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --no-out --json
 json faults.crash.after_end=3 faults.pause.cut_short=3
 

@@ -1,0 +1,13 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tells whether a healed core has to wait for other nodes. The core is a
+ * majority of all nodes, but some of them may not vote or may have no data. */
+#ifndef SEEDBED_CORE_QUORUM_H
+#define SEEDBED_CORE_QUORUM_H
+
+#include "sim/checks/cluster_view.h"
+
+/* Returns a static text that says why @core (by id, not 0 for its nodes) needs
+ * a voter outside of it, or NULL. A core with all voters always gets NULL. */
+const char *core_quorum_lack(const ClusterView *view, const uint8_t *core);
+
+#endif
