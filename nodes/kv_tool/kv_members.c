@@ -74,6 +74,94 @@ parse(char **words, ServiceAdminister *wanted)
     return true;
 }
 
+/* Returns the part of node @id in a list of members, or -1 if it is none. */
+static int
+part_of(const KvAnswer *answer, NodeId id)
+{
+    gsize size;
+    const uint8_t *data = g_bytes_get_data(answer->value, &size);
+    Slice value = slice_of(data, size);
+    ServiceMember member;
+
+    while (service_members_read(&value, &member)) {
+        if (member.id == id) {
+            return (int)member.part;
+        }
+    }
+    return -1;
+}
+
+/* Call it with the leader's refusal in @answer. Returns true if an earlier
+ * command has begun or finished the @wanted change. Otherwise prints why not.
+ * Removing a node that is no member is an error: the number may be wrong. */
+static bool
+repeats(KvClient *client, const ServiceAdminister *wanted, KvAnswer *answer)
+{
+    gsize size;
+    const char *data = g_bytes_get_data(answer->value, &size);
+    g_autofree char *reason = g_strdup_printf("%.*s", (int)size, data);
+    int added = -1, removed = 0;
+
+    if (wanted->verb == SERVICE_CHANGE &&
+        ask(client, &(ServiceAdminister){.verb = SERVICE_LIST}, answer) ==
+            KV_OK) {
+        added = part_of(answer, wanted->add);
+        removed = part_of(answer, wanted->remove);
+    }
+    if (added > 0 && (added & RAFT_LEAVES) == 0 &&
+        (removed < 0 ? wanted->remove == 0 || (added & RAFT_VOTES) != 0
+                     : (removed & RAFT_LEAVES) != 0)) {
+        if (reached(answer, wanted, 0)) {
+            fprintf(stderr, "seedbed-kv: already done: node %u is a member\n",
+                    wanted->add);
+        }
+        return true;
+    }
+    if (wanted->remove != 0 && removed < 0) {
+        fprintf(stderr, "seedbed-kv: not done: node %u is no member\n",
+                wanted->remove);
+    } else if (added > 0) {
+        fprintf(stderr, "seedbed-kv: not done: node %u is a member already\n",
+                wanted->add);
+    } else {
+        fprintf(stderr, "seedbed-kv: not done: %s\n", reason);
+    }
+    return false;
+}
+
+/* Returns the joining member that is furthest behind, or 0. All changes wait
+ * for it. */
+static NodeId
+slowest(const KvAnswer *answer)
+{
+    gsize size;
+    const uint8_t *data = g_bytes_get_data(answer->value, &size);
+    Slice value = slice_of(data, size);
+    ServiceMember member, last = {0};
+
+    while (service_members_read(&value, &member)) {
+        if ((member.part & RAFT_JOINS) != 0 && member.behind > last.behind) {
+            last = member;
+        }
+    }
+    return last.id;
+}
+
+static void
+print_timeout(NodeId awaited)
+{
+    fputs("seedbed-kv: not complete in time; it may go on, see seedbed-kv "
+          "members",
+          stderr);
+    if (awaited != 0) {
+        fprintf(stderr,
+                "; it waits for node %u to catch up (to cancel that: "
+                "seedbed-kv remove %u)",
+                awaited, awaited);
+    }
+    fputc('\n', stderr);
+}
+
 bool
 kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
                KvOutcome *outcome)
@@ -82,17 +170,14 @@ kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
     ServiceAdminister wanted;
     KvAnswer answer;
     unsigned old_leader;
-    gsize size;
+    NodeId awaited = 0;
 
     if (!parse(words, &wanted)) {
         return false;
     }
     until = g_get_monotonic_time() + (gint64)timeout_ms * 1000;
     *outcome = ask(client, &wanted, &answer);
-    if (*outcome == KV_MISMATCH) {
-        const char *reason = g_bytes_get_data(answer.value, &size);
-
-        fprintf(stderr, "seedbed-kv: not done: %.*s\n", (int)size, reason);
+    if (*outcome == KV_MISMATCH && !repeats(client, &wanted, &answer)) {
         return true;
     }
     if (*outcome == KV_UNAVAILABLE || *outcome == KV_INVALID) {
@@ -109,10 +194,11 @@ kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
         if (*outcome == KV_OK && reached(&answer, &wanted, old_leader)) {
             break;
         }
+        if (*outcome == KV_OK && wanted.verb == SERVICE_CHANGE) {
+            awaited = slowest(&answer);
+        }
         if (g_get_monotonic_time() >= until) {
-            fputs("seedbed-kv: not complete in time; it may go on, see "
-                  "seedbed-kv members\n",
-                  stderr);
+            print_timeout(awaited);
             *outcome = KV_UNKNOWN;
             return true;
         }

@@ -51,8 +51,10 @@ expect 0 kv replace 1 4
 members '2 3 4'
 expect 0 kv transfer
 wait "$writes" || fail "a write failed: $(cat writes)"
-expect 0 kv get key200
-[ "$(cat stdout)" = 200 ] || fail "the last write is lost: $(cat stdout)"
+for i in $(seq 200); do
+    expect 0 kv get "key$i"
+    says "^$i\$"
+done
 
 # The other two are enough now.
 # shellcheck disable=SC2154
@@ -60,8 +62,22 @@ kill -9 "$node2"
 expect 0 kv put after 1
 
 expect 1 kv remove 9
-complains 'seedbed-kv: not done: no member has this number'
-expect 1 kv add 4
-complains 'seedbed-kv: not done: it is a member already'
+complains 'seedbed-kv: not done: node 9 is no member'
+expect 1 kv replace 3 4
+complains 'seedbed-kv: not done: node 4 is a member already'
+for change in 'add 4' 'replace 1 4'; do
+    # shellcheck disable=SC2086 # several words
+    expect 0 kv $change
+    grep -q 'already done: node 4' stderr || fail "$change: $(cat stderr)"
+done
+
+# A dead node that joins holds up all changes, until it is removed.
+for change in 'replace 2 1' 'replace 2 1' 'remove 3'; do
+    # shellcheck disable=SC2086
+    expect 2 kv --timeout 1000 $change
+    grep -q 'waits for node 1 ' stderr || fail "$change: $(cat stderr)"
+done
+expect 0 kv remove 1
+members '2 3 4'
 expect 254 kv add four
 complains 'seedbed-kv: add: expected the numbers of nodes; see seedbed-kv --help'
