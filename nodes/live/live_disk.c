@@ -537,6 +537,7 @@ read_file(LiveDisk *disk, const Job *job)
     } else {
         bytes->size = have;
         done.bytes = bytes;
+        live_disk_claim_found(disk, file);
     }
     uv_mutex_lock(&disk->mutex);
     live_disk_answer(disk, &done);

@@ -12,8 +12,10 @@
  * only what comes before the end of this write; so if a file is filled that was
  * allocated earlier, not every write costs a claim.
  *
- * Each start claims all files that have no claim yet. There are none before
- * INCARNATION has the first start. If it is missing beside them, it was lost.
+ * A file that a start finds without a claim gets one when the program reads it.
+ * So files that somebody else has put into the folder get none. There are no
+ * claims before INCARNATION has the first start. If it is missing beside them,
+ * it was lost.
  *
  * The first line has the incarnation of the node and the number of lines, so
  * that a list that was cut is noticed. The list grows by a page of free lines,
@@ -114,15 +116,14 @@ find(const LiveDisk *disk, const char *name)
     return i;
 }
 
-void
-live_disk_claim(LiveDisk *disk, const LivePromise *promise)
+/* Call it with the claims' mutex held. */
+static void
+add_claim(LiveDisk *disk, const LivePromise *promise)
 {
     const LiveFile *file = promise->file;
     LiveClaim claim = {.size = promise->size};
-    unsigned number;
+    unsigned number = find(disk, file->name);
 
-    uv_mutex_lock(&disk->claims_mutex);
-    number = find(disk, file->name);
     if (number == disk->claims->len) {
         number = find(disk, "");
     }
@@ -135,6 +136,30 @@ live_disk_claim(LiveDisk *disk, const LivePromise *promise)
         if (disk->counted) {
             write_line(disk, number);
         }
+    }
+}
+
+void
+live_disk_claim(LiveDisk *disk, const LivePromise *promise)
+{
+    uv_mutex_lock(&disk->claims_mutex);
+    g_hash_table_remove(disk->unclaimed, promise->file->name);
+    add_claim(disk, promise);
+    uv_mutex_unlock(&disk->claims_mutex);
+}
+
+void
+live_disk_claim_found(LiveDisk *disk, LiveFile *file)
+{
+    const FileInfo *info;
+
+    uv_mutex_lock(&disk->claims_mutex);
+    info = g_hash_table_lookup(disk->unclaimed, file->name);
+    if (info != NULL) {
+        g_hash_table_remove(disk->unclaimed, file->name);
+        add_claim(disk, &(LivePromise){.file = file,
+                                       .size = info->size,
+                                       .revision = file->revision});
     }
     uv_mutex_unlock(&disk->claims_mutex);
 }
@@ -154,6 +179,7 @@ live_disk_unclaim(LiveDisk *disk, const char *name, LiveFile *file)
     int error = 0;
 
     uv_mutex_lock(&disk->claims_mutex);
+    g_hash_table_remove(disk->unclaimed, name);
     if (file != NULL) {
         file->revision++;
     }
@@ -298,25 +324,15 @@ check_claims(LiveDisk *disk, uint64_t incarnation, GError **error)
     return true;
 }
 
-/* Claims the files that no line names. All of them are durable by now. */
+/* Notes the files that no line names. All of them are durable by now. */
 static void
-claim_others(LiveDisk *disk)
+note_unclaimed(LiveDisk *disk)
 {
     for (unsigned i = 0; i < disk->files->len; i++) {
-        const FileInfo *info = &g_array_index(disk->files, FileInfo, i);
-        LiveClaim claim = {.size = info->size};
-        int fd;
+        FileInfo *info = &g_array_index(disk->files, FileInfo, i);
 
-        if (find(disk, info->name) < disk->claims->len) {
-            continue;
-        }
-        fd = openat(disk->directory, info->name,
-                    O_RDONLY | O_CLOEXEC | O_NOFOLLOW);
-        if (fd >= 0) {
-            g_strlcpy(claim.name, info->name, sizeof claim.name);
-            claim.hash = hash_tail(fd, claim.size);
-            g_array_append_val(disk->claims, claim);
-            close(fd);
+        if (find(disk, info->name) == disk->claims->len) {
+            g_hash_table_insert(disk->unclaimed, info->name, info);
         }
     }
 }
@@ -362,7 +378,7 @@ live_disk_open_claims(LiveDisk *disk, uint64_t incarnation, bool required,
         g_array_set_size(disk->claims, 1); /* the first line is no claim */
     }
     if (incarnation > 0) {
-        claim_others(disk);
+        note_unclaimed(disk);
     }
     g_array_set_size(disk->claims, (disk->claims->len + PAGE_LINES - 1) /
                                        PAGE_LINES * PAGE_LINES);

@@ -49,6 +49,7 @@ live_disk_open(const char *directory, unsigned thread_count,
     disk->lock = -1;
     disk->claims_fd = -1;
     disk->claims = g_array_new(FALSE, TRUE, sizeof(LiveClaim));
+    disk->unclaimed = g_hash_table_new(g_str_hash, g_str_equal);
     disk->notify = notify;
     disk->user = user;
     disk->files = g_array_new(FALSE, TRUE, sizeof(FileInfo));
@@ -276,6 +277,7 @@ live_disk_close(LiveDisk *disk)
         bytes_unref(g_array_index(disk->done, LiveDiskDone, i).bytes);
     }
     g_array_unref(disk->done);
+    g_hash_table_unref(disk->unclaimed);
     g_array_unref(disk->files);
     g_array_unref(disk->claims);
     g_ptr_array_unref(disk->moved);

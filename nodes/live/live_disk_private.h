@@ -77,6 +77,8 @@ struct LiveDisk {
     int claims_fd;
     bool counted;   /* INCARNATION has this start */
     GArray *claims; /* LiveClaim */
+    /* Name -> FileInfo: found without a claim, and at most appended to. */
+    GHashTable *unclaimed;
     /* The ordered thread's alone: name -> LiveFile. */
     GHashTable *open;
     bool renamed;     /* a file, since this was made durable */
@@ -129,6 +131,9 @@ void live_disk_write_claims(LiveDisk *disk);
 /* Notes that the first bytes of a file are durable, unless it was changed after
  * the @promise. */
 void live_disk_claim(LiveDisk *disk, const LivePromise *promise);
+/* Call it when the program reads @file. Claims what the start has found of it,
+ * unless it has a claim or was changed. */
+void live_disk_claim_found(LiveDisk *disk, LiveFile *file);
 /* Call it before the file @name is renamed, removed, cut or written in place.
  * @file is that file, or NULL if it is not open. Blocks on the disk if there is
  * a claim. Returns 0 or an errno value. */

@@ -21,6 +21,9 @@ for round in 1 2 3; do
     # The last start takes no snapshot, so the node is not stopped in the middle
     # of one.
     [ $round != 3 ] || sed -i 's/threshold = 5/threshold = 1000/' node.conf
+    # A file of somebody else may come and go.
+    [ $round != 2 ] || echo hello >data/notes.txt
+    [ $round != 3 ] || rm data/notes.txt
     "$build/seedbed-node" --config node.conf 2>>log &
     node=$!
     for key in 1 2 3 4 5 6 7 8; do
@@ -79,3 +82,9 @@ sed -i 's/ .*//' data/INCARNATION
 "$build/seedbed-node" --config node.conf 2>>log &
 node=$!
 expect 0 "$build/seedbed-kv" --connect unix:client --timeout 60000 get 8
+
+# The new list has the files that the node has only read.
+kill $node
+wait $node
+rm "data/$snapshot"
+refused "$snapshot" "$snapshot was removed"

@@ -501,7 +501,7 @@ START_TEST(test_lost_files)
 END_TEST
 
 /* Files stay on the list after a write in place, a cut and a rename, and get
- * there at a start. */
+ * there when they are read after a start. */
 START_TEST(test_changed_files_stay_listed)
 {
     static const char *const names[] = {"vote", "log", "snapshot", "unsynced"};
@@ -538,8 +538,10 @@ START_TEST(test_changed_files_stay_listed)
         g_autofree char *want = g_strconcat(names[i], " was cut", NULL);
         g_autofree char *path = path_of(names[i]);
 
-        if (i == 3) { /* no SYNC covered it: on the list since this start */
-            live_disk_close(open_disk(_i));
+        if (i == 3) { /* no SYNC covered it: on the list since this read */
+            disk = open_disk(_i);
+            assert_content(disk, "unsynced", "text");
+            live_disk_close(disk);
         }
         ck_assert(g_file_get_contents(path, &text, NULL, NULL));
         ck_assert_int_eq(truncate(path, 2), 0);
