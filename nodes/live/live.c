@@ -78,41 +78,46 @@ static void on_disk(uv_async_t *async);
 static void on_disk_thread(void *user);
 static void on_timer(uv_poll_t *poll, int status, int events);
 static void on_prepare(uv_prepare_t *prepare);
-static void on_lost(void *user, NodeId peer, bool old);
+static void on_lost(void *user, NodeId peer, LiveFolderVerdict why);
 static void on_signal(uv_signal_t *handle, int number);
 static void on_hangup(uv_signal_t *handle, int number);
 static void on_stop_timeout(uv_timer_t *timer);
 
-/* Returns @config with the founders that its folder remembers. If they don't
- * fit, open_all() says so. */
-static LiveConfig
-with_founders(const LiveConfig *config)
+/* Gives @config the founders that its folder remembers. Returns false if it
+ * asks for a recovery of a folder without an identity. */
+static bool
+consult_folder(LiveConfig *config)
 {
-    LiveMembership known = {config->self, config->node_count, config->founders,
-                            0};
-    LiveConfig whole = *config;
+    LiveMembership known;
 
-    if (live_membership_check(config->data, &known, 0, NULL)) {
-        whole.founders =
-            known.founders < config->node_count ? known.founders : 0;
+    if (!live_membership_of(config, &known, NULL)) {
+        return true; /* open_all() reports it */
     }
-    return whole;
+    config->founders = known.founders < config->node_count ? known.founders : 0;
+    return !config->unsafe_recover || known.cluster != 0;
 }
 
 int
 live_carry(const LiveConfig *config, const NodeProgram *program)
 {
     Live live = {.program = program};
-    LiveConfig whole = with_founders(config);
+    LiveConfig whole = *config;
     NodeSetup setup = {
         .self = config->self,
         .node_count = config->node_count,
         .config = config->program_config->str,
-        .founders = live_config_founders(&whole),
         .unsafe_recover = config->unsafe_recover,
     };
     char error[256] = "";
 
+    if (!consult_folder(&whole)) {
+        fprintf(stderr,
+                "seedbed-node: nothing to recover: the folder %s belongs to no "
+                "cluster with an identity\n",
+                config->data);
+        return LIVE_BAD_CONFIG;
+    }
+    setup.founders = live_config_founders(&whole);
     live_log_name(program->name, config->self);
     g_assert(program->abi == NODE_ABI);
     live.node = program->make(&setup, error, sizeof error);
@@ -275,6 +280,24 @@ cannot_start(const Live *live)
 }
 
 static void
+end_recovery(Live *live)
+{
+    g_autoptr(GError) error = NULL;
+
+    if (live->stopping) {
+        live_log("interrupted: run --unsafe-recover again");
+        end(live, LIVE_HALTED);
+    } else if (!live_folders_end_recovery(live->folders, &error)) {
+        live_log("halt: %s; run --unsafe-recover again", error->message);
+        end(live, LIVE_FAILED);
+    } else {
+        live_log(
+            "recovered: this node is the only member; start it with --config");
+        end(live, LIVE_STOPPED);
+    }
+}
+
+static void
 halt(Live *live, const Effect *effect)
 {
     g_autofree char *reason =
@@ -283,10 +306,7 @@ halt(Live *live, const Effect *effect)
                                             effect->parts[0].size);
 
     if (live->config->unsafe_recover && strcmp(reason, "stopped") == 0) {
-        live_log(live->stopping ? "interrupted: run --unsafe-recover again"
-                                : "recovered: this node is the only member; "
-                                  "start it with --config");
-        end(live, live->stopping ? LIVE_HALTED : LIVE_STOPPED);
+        end_recovery(live);
     } else if (live->stopping && strcmp(reason, "stopped") == 0) {
         live_log("stopped");
     } else {
@@ -333,6 +353,7 @@ note_cluster(Live *live, uint64_t cluster)
         return;
     }
     live_log("belongs to cluster %" G_GUINT64_FORMAT, cluster);
+    live_network_tell_cluster(live->net);
     if (was_spare) {
         live_network_check_again(live->net);
     }
@@ -574,15 +595,24 @@ on_signal(uv_signal_t *handle, int number)
 }
 
 static void
-on_lost(void *user, NodeId peer, bool old)
+on_lost(void *user, NodeId peer, LiveFolderVerdict why)
 {
     Live *live = user;
 
-    if (end(live, LIVE_HALTED)) {
+    if (!end(live, LIVE_HALTED)) {
+        return;
+    }
+    if (why == LIVE_FOLDER_SELF_EXCLUDED) {
+        live_log("halt: the data folder %s is from before a forced recovery of "
+                 "its cluster; see LOST MAJORITY in seedbed-node(1)",
+                 live->config->data);
+    } else {
         live_log("halt: the data folder %s is %s that this node had when node "
                  "%u last heard of it; see LOST DATA in seedbed-node(1)",
                  live->config->data,
-                 old ? "an older copy of the one" : "not the one", peer);
+                 why == LIVE_FOLDER_SELF_OLD ? "an older copy of the one"
+                                             : "not the one",
+                 peer);
     }
 }
 
@@ -668,8 +698,9 @@ open_all(Live *live)
             live->config->founders, &error);
     }
     if (live->folders == NULL ||
-        (live->config->unsafe_recover &&
-         !live_folders_shut_out(live->folders, &error))) {
+        !(live->config->unsafe_recover
+              ? live_folders_begin_recovery(live->folders, &error)
+              : live_folders_may_run(live->folders, &error))) {
         bool mistake = error->domain == G_OPTION_ERROR;
 
         fprintf(stderr, "seedbed-node: %s%s%s\n",

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "nodes/config.h"
 #include "nodes/text_start.h"
 
 #define KIB 1024u
@@ -389,6 +390,14 @@ parse_config(Parser *parser, const char *key, const char *value, GError **error)
         guint64 founders = g_ascii_strtoull(value, NULL, 10);
 
         parser->config->founders = (unsigned)MIN(founders, G_MAXUINT);
+    } else if (strcmp(name, "witnesses") == 0) {
+        g_autofree char *line = g_strconcat("witnesses=", value, NULL);
+        ConfigKey nodes = {.name = name,
+                           .kind = CONFIG_NODES,
+                           .target = &parser->config->witnesses};
+        char ignored[256]; /* the program reports a wrong value */
+
+        config_parse(line, &nodes, 1, ignored, sizeof ignored);
     }
     return true;
 }
@@ -400,6 +409,7 @@ finish(Parser *parser, GError **error)
 {
     LiveConfig *config = parser->config;
     const char *missing = NULL;
+    NodeId stranger;
 
     if (config->self == 0) {
         missing = "self";
@@ -428,6 +438,15 @@ finish(Parser *parser, GError **error)
              "config.founders: found %u, expected at most %u, the number of "
              "peer lines",
              config->founders, config->node_count);
+        return false;
+    }
+    stranger = node_set_next(&config->witnesses, config->node_count);
+    if (stranger != 0) {
+        parser->line = GPOINTER_TO_UINT(
+            g_hash_table_lookup(config->lines, "config.witnesses"));
+        fail(error, parser,
+             "config.witnesses: found %u, expected nodes with a peer line",
+             stranger);
         return false;
     }
     if (config->listen_peer_count == 0) {

@@ -36,7 +36,7 @@
 #include <glib.h>
 
 #include "nodes/live/live_address.h"
-#include "nodes/node.h"
+#include "nodes/node_set.h"
 
 #define LIVE_LISTEN_MAX 16u
 
@@ -48,6 +48,7 @@ typedef struct LiveConfig {
     unsigned node_count;
     unsigned founders;  /* config.founders: with how many nodes the cluster
                          * begins; 0: all */
+    NodeSet witnesses;  /* config.witnesses */
     LiveAddress *peers; /* [1..node_count]; [0] is unused */
     LiveAddress listen_peers[LIVE_LISTEN_MAX];
     unsigned listen_peer_count;

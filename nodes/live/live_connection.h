@@ -13,6 +13,7 @@
 
 #include "nodes/live/live_config.h"
 #include "nodes/live/live_frame.h"
+#include "nodes/live/live_origin.h"
 
 typedef struct LiveConnection LiveConnection;
 
@@ -59,6 +60,8 @@ struct LiveConnection {
     uint32_t peer;     /* the owner's */
     LiveChunks chunks; /* the owner's */
     uint64_t deadline; /* uv_now() when it is closed; 0: never */
+    LiveOrigin origin; /* the owner's: of the peer's folder */
+    bool disagrees;    /* the owner's: the peer has other witnesses */
     bool admitted;     /* the owner's: the peer's notes were good */
     bool connected;
     bool reading;

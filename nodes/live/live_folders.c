@@ -6,38 +6,8 @@
 #include <string.h>
 #include <sys/random.h>
 
+#include "nodes/live/live_folders_private.h"
 #include "nodes/live/live_lines.h"
-#include "nodes/live/live_membership.h"
-
-typedef struct Identity {
-    uint8_t bytes[LIVE_IDENTITY_SIZE]; /* all 0: unknown */
-} Identity;
-
-typedef struct Peer {
-    Identity identity;
-    LiveStart start;
-} Peer;
-
-struct LiveFolders {
-    char *directory;
-    LiveMembership membership;
-    char *self_path;
-    char *peers_path;
-    char *peer_starts_path;
-    unsigned node_count;
-    NodeId largest; /* number in the file PEERS; 0: none */
-    Identity self;
-    LiveStarts starts;
-    Peer *peers; /* [1..node_count] */
-};
-
-static const Identity unknown;
-
-static bool
-same(const Identity *left, const Identity *right)
-{
-    return memcmp(left, right, sizeof *left) == 0;
-}
 
 static void
 append(GString *out, const Identity *identity)
@@ -70,8 +40,8 @@ is_end(const char *text)
     return text != NULL && text[strspn(text, "\r\n")] == '\0';
 }
 
-static void
-draw(void *out, size_t size)
+void
+live_folders_draw(void *out, size_t size)
 {
     while (getrandom(out, size, 0) < 0) {
         g_assert(errno == EINTR);
@@ -92,7 +62,7 @@ store_identity(const LiveFolders *folders, GError **error)
 static bool
 make_identity(LiveFolders *folders, GError **error)
 {
-    draw(&folders->self, sizeof folders->self);
+    live_folders_draw(&folders->self, sizeof folders->self);
     return store_identity(folders, error);
 }
 
@@ -135,7 +105,7 @@ count_start(LiveFolders *folders, const char *path, GError **error)
                     path, wrong);
         return false;
     }
-    draw(&word, sizeof word);
+    live_folders_draw(&word, sizeof word);
     live_starts_add(&folders->starts, word);
     live_starts_print(&folders->starts, added);
     return live_lines_store(path, false, added, error);
@@ -263,7 +233,8 @@ live_folders_open(const char *directory, NodeId self, unsigned node_count,
     bool known = live_membership_known(directory);
 
     folders->directory = g_strdup(directory);
-    folders->membership = (LiveMembership){self, node_count, founders, 0};
+    folders->membership = (LiveMembership){
+        .self = self, .node_count = node_count, .founders = founders};
     folders->self_path = g_build_filename(directory, "IDENTITY", NULL);
     folders->peers_path = g_build_filename(directory, "PEERS", NULL);
     folders->peer_starts_path =
@@ -280,7 +251,7 @@ live_folders_open(const char *directory, NodeId self, unsigned node_count,
                                folders->largest, error) ||
         !add_checksums(folders, error) ||
         !count_start(folders, starts, error) ||
-        !live_membership_store(directory, &folders->membership, error)) {
+        !live_folders_open_cluster(folders, error)) {
         g_clear_pointer(&folders, live_folders_free);
     }
     return folders;
@@ -385,83 +356,6 @@ live_folders_judge_starts(LiveFolders *folders, NodeId peer, Slice note)
         }
     }
     return LIVE_FOLDER_GOOD;
-}
-
-/* ---- the cluster ---- */
-
-uint64_t
-live_folders_cluster(const LiveFolders *folders)
-{
-    return folders->membership.cluster;
-}
-
-bool
-live_folders_set_cluster(LiveFolders *folders, uint64_t cluster, GError **error)
-{
-    LiveMembership *membership = &folders->membership;
-
-    if (membership->cluster != 0 && membership->cluster != cluster) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "the folder %s has files of two clusters; see LOST DATA in "
-                    "seedbed-node(1)",
-                    folders->directory);
-        return false;
-    }
-    membership->cluster = cluster;
-    membership->node_count = folders->node_count;
-    return live_membership_store(folders->directory, membership, error);
-}
-
-bool
-live_folders_shut_out(LiveFolders *folders, GError **error)
-{
-    for (NodeId id = 1; id <= folders->node_count; id++) {
-        Identity *identity = &folders->peers[id].identity;
-
-        if (id != folders->membership.self &&
-            (id <= folders->membership.founders || !same(identity, &unknown))) {
-            draw(identity, sizeof *identity);
-        }
-    }
-    return store_peers(folders, error);
-}
-
-bool
-live_folders_spare(const LiveFolders *folders)
-{
-    return folders->membership.cluster == 0 &&
-           folders->membership.self > folders->membership.founders;
-}
-
-LiveFolderVerdict
-live_folders_judge_cluster(const LiveFolders *folders, NodeId peer,
-                           uint64_t cluster, Slice note)
-{
-    const LiveMembership *own = &folders->membership;
-    Identity mine;
-
-    if (note.size != LIVE_FOLDER_NOTE_SIZE) {
-        return LIVE_FOLDER_BAD_NOTE;
-    }
-    memcpy(&mine, note.data + LIVE_IDENTITY_SIZE, sizeof mine);
-    if (cluster == own->cluster) {
-        return LIVE_FOLDER_GOOD;
-    }
-    if (own->cluster == 0) {
-        return own->self <= own->founders && same(&mine, &unknown)
-                   ? LIVE_FOLDER_SELF_LATE
-                   : LIVE_FOLDER_GOOD;
-    }
-    if (cluster != 0) {
-        return LIVE_FOLDER_FOREIGN;
-    }
-    if (!same(&folders->peers[peer].identity, &unknown)) {
-        return LIVE_FOLDER_GOOD; /* it may just lag */
-    }
-    if (!same(&mine, &unknown) && !same(&mine, &folders->self)) {
-        return LIVE_FOLDER_FOREIGN;
-    }
-    return peer <= own->founders ? LIVE_FOLDER_PEER_LATE : LIVE_FOLDER_GOOD;
 }
 
 /* ---- folders that peers have met ---- */

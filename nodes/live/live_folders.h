@@ -8,14 +8,15 @@
  * (live_starts.h). A node remembers the identity and the latest start of each
  * peer's folder. Each connection for datagrams begins with four notes:
  *
- *   LIVE_CHANNEL_CLUSTER  the identity of the sender's cluster, or 0
+ *   LIVE_CHANNEL_CLUSTER  the sender's origin (live_origin.h) and witnesses
  *   LIVE_CHANNEL_FOLDERS  the identities of its folder and of the receiver's
  *   LIVE_CHANNEL_STARTS   the sender's starts, and one start of the receiver
  *   LIVE_CHANNEL_PEERS    the identities of the folders of nodes 1, 2, ...
  *
- * The last one is repeated when it changes. A leader has heard all founders
- * before it gives the cluster an identity, and a new member before that votes.
- * So its followers know these folders, even if they have never met their nodes.
+ * The first and the last one are repeated when they change. A leader has heard
+ * all founders before it gives the cluster an identity, and a new member before
+ * that votes. So its followers know these folders, even if they have never met
+ * their nodes.
  *
  * A node believes a peer that it has lost its own folder only if it does not
  * remember another folder of that peer. So a node of another cluster that was
@@ -38,6 +39,7 @@
 
 #include <glib.h>
 
+#include "nodes/live/live_origin.h"
 #include "nodes/live/live_starts.h"
 #include "nodes/node.h"
 
@@ -59,6 +61,10 @@ typedef enum LiveFolderVerdict {
     LIVE_FOLDER_FOREIGN,    /* the peer belongs to another cluster */
     LIVE_FOLDER_PEER_LATE,  /* a founder's folder is newer than the cluster */
     LIVE_FOLDER_SELF_LATE,  /* the same, and the founder is this node */
+    LIVE_FOLDER_PEER_EXCLUDED,   /* the peer has missed a forced recovery */
+    LIVE_FOLDER_SELF_EXCLUDED,   /* this node has missed one */
+    LIVE_FOLDER_OTHER_RECOVERY,  /* two survivors were recovered */
+    LIVE_FOLDER_OTHER_WITNESSES, /* config.witnesses differs */
 } LiveFolderVerdict;
 
 /* Reads the files of @directory, makes IDENTITY in a new folder, and adds this
@@ -87,17 +93,27 @@ uint64_t live_folders_cluster(const LiveFolders *folders);
  * another one. */
 bool live_folders_set_cluster(LiveFolders *folders, uint64_t cluster,
                               GError **error);
-/* Refuses all founders and all known peers from now on, as if they had lost
- * their folders. Returns false and sets @error if that cannot be stored. */
-bool live_folders_shut_out(LiveFolders *folders, GError **error);
+LiveOrigin live_folders_origin(const LiveFolders *folders);
+/* Call these before and after the program recovers by force. The folder gets a
+ * new origin. On an error, they return false and set @error. */
+bool live_folders_begin_recovery(LiveFolders *folders, GError **error);
+bool live_folders_end_recovery(LiveFolders *folders, GError **error);
+/* Returns false and sets @error if the folder has missed a recovery, or if its
+ * own is not finished. */
+bool live_folders_may_run(const LiveFolders *folders, GError **error);
 /* Returns true if this node is no founder and has no cluster yet. It cannot
  * tell its peers from strangers, so it remembers none of them. */
 bool live_folders_spare(const LiveFolders *folders);
-/* Judges a @peer of @cluster. Call it before live_folders_judge(), with the
- * same @note. */
-LiveFolderVerdict live_folders_judge_cluster(const LiveFolders *folders,
-                                             NodeId peer, uint64_t cluster,
+/* Judges a @peer whose origin is @theirs. Call it before live_folders_judge(),
+ * with the same @note. */
+LiveFolderVerdict live_folders_judge_cluster(LiveFolders *folders, NodeId peer,
+                                             const LiveOrigin *theirs,
                                              Slice note);
+/* Call it before the program gets anything from @peer. Compares the origins
+ * again, because either may have changed. A new node stores @theirs as its own,
+ * and a folder of the first release stores its configuration. */
+LiveFolderVerdict live_folders_hear(LiveFolders *folders, NodeId peer,
+                                    const LiveOrigin *theirs);
 
 /* Returns the number of peers whose folders are known. */
 unsigned live_folders_known(const LiveFolders *folders);

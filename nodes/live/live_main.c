@@ -6,18 +6,6 @@
 #include <stdio.h>
 
 #include "nodes/host/programs.h"
-#include "nodes/live/live_membership.h"
-
-/* Other mistakes are reported when the folder is opened. */
-static bool
-lacks_identity(const LiveConfig *config)
-{
-    LiveMembership known = {config->self, config->node_count, config->founders,
-                            0};
-
-    return live_membership_check(config->data, &known, 0, NULL) &&
-           known.cluster == 0;
-}
 
 int
 live_main(const char *config_path, bool unsafe_recover)
@@ -39,12 +27,6 @@ live_main(const char *config_path, bool unsafe_recover)
         g_autofree char *place = live_config_place(config, "program");
 
         fprintf(stderr, "seedbed-node: %s: program: %s\n", place, text);
-        code = LIVE_BAD_CONFIG;
-    } else if (unsafe_recover && lacks_identity(config)) {
-        fprintf(stderr,
-                "seedbed-node: nothing to recover: the folder %s belongs "
-                "to no cluster with an identity\n",
-                config->data);
         code = LIVE_BAD_CONFIG;
     } else {
         code = live_carry(config, program);

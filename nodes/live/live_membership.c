@@ -38,6 +38,12 @@ load(const char *directory, LiveMembership *known, GError **error)
     known->node_count = (unsigned)find(text, "nodes", NODE_ID_MAX);
     known->founders = (unsigned)find(text, "founders", NODE_ID_MAX);
     known->cluster = find(text, "cluster", UINT64_MAX);
+    known->origin.cluster =
+        known->cluster != 0 ? known->cluster : find(text, "joins", UINT64_MAX);
+    known->origin.recoveries = find(text, "recoveries", UINT64_MAX);
+    known->origin.word = find(text, "word", UINT64_MAX);
+    known->recovering = find(text, "recovering", 1) != 0;
+    known->excluded = find(text, "excluded", UINT64_MAX);
     if (known->self == 0 || known->node_count == 0) {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
                     "%s: expected 'self' and 'nodes' with a number each", path);
@@ -77,10 +83,13 @@ live_membership_check(const char *directory, LiveMembership *wanted,
         return false;
     }
     if (founders_of(wanted) != known.founders) {
-        g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE,
-                    "found config.founders = %u, but the folder %s was made "
-                    "with %u; it can never change",
-                    wanted->founders, directory, known.founders);
+        g_set_error(
+            error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE,
+            "found %u founders, but the folder %s was made "
+            "with %u; it can never change, so correct config.founders%s",
+            founders_of(wanted), directory, known.founders,
+            known.cluster != 0 ? ""
+                               : ", or empty the folder if this node is new");
         return false;
     }
     /* Without an identity, the operator can still take further peer lines back:
@@ -93,11 +102,29 @@ live_membership_check(const char *directory, LiveMembership *wanted,
 }
 
 bool
+live_membership_of(const LiveConfig *config, LiveMembership *membership,
+                   GError **error)
+{
+    *membership = (LiveMembership){.self = config->self,
+                                   .node_count = config->node_count,
+                                   .founders = config->founders};
+    return live_membership_check(config->data, membership, 0, error);
+}
+
+bool
 live_membership_known(const char *directory)
 {
     g_autofree char *path = g_build_filename(directory, "CLUSTER", NULL);
 
     return g_file_test(path, G_FILE_TEST_EXISTS);
+}
+
+static void
+print_unless_zero(GString *out, const char *key, uint64_t value)
+{
+    if (value != 0) {
+        g_string_append_printf(out, "%s %" G_GUINT64_FORMAT "\n", key, value);
+    }
 }
 
 bool
@@ -112,9 +139,11 @@ live_membership_store(const char *directory, const LiveMembership *membership,
     if (membership->founders != membership->node_count) {
         g_string_append_printf(fresh, "founders %u\n", membership->founders);
     }
-    if (membership->cluster != 0) {
-        g_string_append_printf(fresh, "cluster %" G_GUINT64_FORMAT "\n",
-                               membership->cluster);
-    }
+    print_unless_zero(fresh, membership->cluster != 0 ? "cluster" : "joins",
+                      membership->origin.cluster);
+    print_unless_zero(fresh, "recoveries", membership->origin.recoveries);
+    print_unless_zero(fresh, "word", membership->origin.word);
+    print_unless_zero(fresh, "recovering", membership->recovering);
+    print_unless_zero(fresh, "excluded", membership->excluded);
     return live_lines_store(path, false, fresh, error);
 }

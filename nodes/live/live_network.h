@@ -45,13 +45,15 @@ typedef void (*LiveDeliver)(void *user, Input *input);
 /* @config must outlive the network. The caller owns it. */
 LiveNetwork *live_network_new(uv_loop_t *loop, const LiveConfig *config,
                               LiveDeliver deliver, void *user);
-/* Called on the loop when @peer remembers another data folder of this node, or
- * the same one in a later state (@old). */
-typedef void (*LiveLost)(void *user, NodeId peer, bool old);
+/* Called on the loop when @peer shows that this node's data folder must not be
+ * used. */
+typedef void (*LiveLost)(void *user, NodeId peer, LiveFolderVerdict why);
 
 /* Check from now on that every node still has its data folder. @folders is
  * borrowed for the life of the network. Call it before live_network_start(). */
 void live_network_check(LiveNetwork *net, LiveFolders *folders, LiveLost lost);
+/* Tells the connected peers that the folder has got a cluster. */
+void live_network_tell_cluster(LiveNetwork *net);
 /* Makes all peers connect again, so that their folders are checked anew. */
 void live_network_check_again(LiveNetwork *net);
 /* Returns true if there is a lasting connection to @peer. */

@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends the notes of live_folders.h, and admits or refuses peers by theirs. The
- * tag of an incoming connection is the identity of the sender's cluster. */
+/* Sends the notes of live_folders.h, and admits or refuses peers by theirs. */
 #include <string.h>
 
 #include "nodes/live/live_log.h"
@@ -9,6 +8,13 @@
 /* While a peer with a wrong data folder tries again and again, the log says so
  * once in this time. */
 #define REFUSAL_MS 600000u
+
+/* The note of LIVE_CHANNEL_CLUSTER. Its integers are big-endian. */
+typedef struct ClusterNote {
+    uint64_t cluster, recoveries, word; /* of LiveOrigin */
+    uint64_t node_count;
+    uint64_t witnesses[NODE_SET_WORDS];
+} ClusterNote;
 
 static const char *const reasons[] = {
     [LIVE_FOLDER_BAD_NOTE] = "the note about its data folder is damaged",
@@ -28,6 +34,15 @@ static const char *const reasons[] = {
                               "folder; see LOST DATA in seedbed-node(1)",
     [LIVE_FOLDER_SELF_LATE] = "its cluster was founded without this node's "
                               "data folder; see LOST DATA in seedbed-node(1)",
+    [LIVE_FOLDER_PEER_EXCLUDED] = "the cluster was recovered by force without "
+                                  "it; see LOST MAJORITY in seedbed-node(1)",
+    [LIVE_FOLDER_SELF_EXCLUDED] =
+        "its cluster was recovered by force without this node",
+    [LIVE_FOLDER_OTHER_RECOVERY] =
+        "two survivors were recovered by force, so there are two clusters; "
+        "stop one, see LOST MAJORITY in seedbed-node(1)",
+    [LIVE_FOLDER_OTHER_WITNESSES] =
+        "it has other witnesses; compare config.witnesses of both nodes",
 };
 
 static uint64_t
@@ -59,18 +74,43 @@ send_peers(const LivePeer *peer)
     }
 }
 
+static void
+send_cluster(const LivePeer *peer)
+{
+    const LiveConfig *config = peer->net->config;
+    LiveOrigin origin = live_folders_origin(peer->net->folders);
+    ClusterNote note = {.cluster = GUINT64_TO_BE(origin.cluster),
+                        .recoveries = GUINT64_TO_BE(origin.recoveries),
+                        .word = GUINT64_TO_BE(origin.word),
+                        .node_count = GUINT64_TO_BE(config->node_count)};
+
+    for (unsigned i = 0; i < NODE_SET_WORDS; i++) {
+        note.witnesses[i] = GUINT64_TO_BE(config->witnesses.words[i]);
+    }
+    send_note(peer->conn, LIVE_CHANNEL_CLUSTER, (const uint8_t *)&note,
+              sizeof note);
+}
+
+void
+live_network_tell_cluster(LiveNetwork *net)
+{
+    for (NodeId id = 1; id <= net->config->node_count; id++) {
+        if (net->peers[id].conn != NULL && net->peers[id].conn->connected) {
+            send_cluster(&net->peers[id]);
+        }
+    }
+}
+
 void
 live_notes_send(const LivePeer *peer)
 {
     const LiveFolders *folders = peer->net->folders;
-    uint64_t cluster = GUINT64_TO_BE(cluster_of(peer->net));
     uint8_t note[LIVE_FOLDER_NOTE_SIZE], starts[LIVE_STARTS_NOTE_SIZE];
 
     if (folders == NULL) {
         return;
     }
-    send_note(peer->conn, LIVE_CHANNEL_CLUSTER, (const uint8_t *)&cluster,
-              sizeof cluster);
+    send_cluster(peer);
     live_folders_note(folders, peer->id, note);
     send_note(peer->conn, LIVE_CHANNEL_FOLDERS, note, sizeof note);
     live_folders_note_starts(folders, peer->id, starts);
@@ -94,6 +134,63 @@ refuse(LiveConnection *conn, const char *why)
     live_connection_kill(conn);
 }
 
+/* Returns true if @verdict is good. Otherwise it closes @conn, and may end this
+ * node. */
+static bool
+enforce(LiveConnection *conn, LiveFolderVerdict verdict)
+{
+    LiveNetwork *net = conn->owner;
+
+    if (verdict == LIVE_FOLDER_GOOD) {
+        return true;
+    }
+    refuse(conn, reasons[verdict]);
+    if (verdict == LIVE_FOLDER_SELF_LOST || verdict == LIVE_FOLDER_SELF_OLD ||
+        verdict == LIVE_FOLDER_SELF_EXCLUDED) {
+        net->has_lost = true;
+        net->lost(net->user, conn->peer, verdict);
+    }
+    return false;
+}
+
+/* Returns true if the program may hear from the peer of @conn. */
+static bool
+hear(LiveConnection *conn)
+{
+    const LiveNetwork *net = conn->owner;
+
+    return net->folders == NULL ||
+           enforce(conn,
+                   live_folders_hear(net->folders, conn->peer, &conn->origin));
+}
+
+static LiveFolderVerdict
+read_cluster(LiveConnection *conn, Slice bytes)
+{
+    const LiveNetwork *net = conn->owner;
+    ClusterNote note;
+    NodeSet witnesses;
+    uint64_t count;
+
+    if (bytes.size != sizeof note) {
+        return LIVE_FOLDER_BAD_NOTE;
+    }
+    memcpy(&note, bytes.data, sizeof note);
+    conn->origin = (LiveOrigin){GUINT64_FROM_BE(note.cluster),
+                                GUINT64_FROM_BE(note.recoveries),
+                                GUINT64_FROM_BE(note.word)};
+    for (unsigned i = 0; i < NODE_SET_WORDS; i++) {
+        witnesses.words[i] = GUINT64_FROM_BE(note.witnesses[i]);
+    }
+    /* While a cluster grows, only some nodes know the new witness. */
+    count = GUINT64_FROM_BE(note.node_count);
+    for (NodeId id = 1; id <= MIN(count, net->config->node_count); id++) {
+        conn->disagrees |= node_set_has(&witnesses, id) !=
+                           node_set_has(&net->config->witnesses, id);
+    }
+    return LIVE_FOLDER_GOOD;
+}
+
 static LiveFolderVerdict
 judge(LiveFolders *folders, LiveConnection *conn, const LiveFrame *frame)
 {
@@ -102,15 +199,13 @@ judge(LiveFolders *folders, LiveConnection *conn, const LiveFrame *frame)
 
     switch (frame->channel) {
     case LIVE_CHANNEL_CLUSTER:
-        if (note.size != sizeof conn->tag) {
-            return LIVE_FOLDER_BAD_NOTE;
-        }
-        memcpy(&conn->tag, note.data, note.size);
-        conn->tag = GUINT64_FROM_BE(conn->tag);
-        return LIVE_FOLDER_GOOD;
+        return read_cluster(conn, note);
     case LIVE_CHANNEL_FOLDERS:
-        verdict =
-            live_folders_judge_cluster(folders, conn->peer, conn->tag, note);
+        verdict = live_folders_judge_cluster(folders, conn->peer, &conn->origin,
+                                             note);
+        if (verdict == LIVE_FOLDER_GOOD && conn->disagrees) {
+            return LIVE_FOLDER_OTHER_WITNESSES;
+        }
         return verdict == LIVE_FOLDER_GOOD
                    ? live_folders_judge(folders, conn->peer, note)
                    : verdict;
@@ -134,13 +229,7 @@ take_note(LiveNetwork *net, LiveConnection *conn, const LiveFrame *frame)
             send_peers(&net->peers[id]);
         }
     }
-    if (verdict != LIVE_FOLDER_GOOD) {
-        refuse(conn, reasons[verdict]);
-    }
-    if (verdict == LIVE_FOLDER_SELF_LOST || verdict == LIVE_FOLDER_SELF_OLD) {
-        net->has_lost = true;
-        net->lost(net->user, conn->peer, verdict == LIVE_FOLDER_SELF_OLD);
-    }
+    enforce(conn, verdict);
 }
 
 bool
@@ -151,7 +240,7 @@ live_notes_take(LiveConnection *conn, const LiveFrame *frame)
     if (frame->channel < LIVE_CHANNEL_PEERS ||
         frame->channel > LIVE_CHANNEL_FOLDERS) {
         if (conn->admitted || cluster_of(net) == 0) {
-            return false;
+            return !hear(conn);
         }
         refuse(conn, "its program is too old for this cluster; see UPGRADE in "
                      "seedbed-node(1)");
@@ -189,12 +278,12 @@ bool
 live_notes_allow_stream(const LiveNetwork *net, const LiveHello *hello)
 {
     uint32_t mark = live_notes_mark(net);
+    LiveConnection *admitted = find_admitted(net, hello->from);
 
     if (mark != 0 && hello->mark != 0 && mark != hello->mark) {
         return false;
     }
-    return (mark == 0 && hello->mark == 0) ||
-           find_admitted(net, hello->from) != NULL;
+    return admitted != NULL ? hear(admitted) : mark == 0 && hello->mark == 0;
 }
 
 void

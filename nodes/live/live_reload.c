@@ -62,9 +62,7 @@ read_again(const LiveReload *reload, GError **error)
     if (fresh == NULL) {
         return NULL;
     }
-    wanted =
-        (LiveMembership){fresh->self, fresh->node_count, fresh->founders, 0};
-    if (!live_membership_check(fresh->data, &wanted, 0, error)) {
+    if (!live_membership_of(fresh, &wanted, error)) {
         live_config_free(fresh);
         return NULL;
     }

@@ -17,9 +17,12 @@ SHELL_TESTS += %D%/test_kv_refusals.sh
 SHELL_TESTS += %D%/test_live_damage.sh
 SHELL_TESTS += %D%/test_live_identity.sh
 SHELL_TESTS += %D%/test_live_membership.sh
+SHELL_TESTS += %D%/test_live_old_folder.sh
+SHELL_TESTS += %D%/test_live_recovery.sh
 SHELL_TESTS += %D%/test_live_reload.sh
 SHELL_TESTS += %D%/test_live_removed.sh
 SHELL_TESTS += %D%/test_live_replace.sh
+EXTRA_DIST += %D%/live_nodes.sh
 
 %C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync
 %C%_test_live_disk_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync

@@ -3,64 +3,12 @@
 # A cluster of three is founded once, refuses empty and foreign folders, and gets
 # a fourth node in the place of a lost one. Others lose their majority, or have a
 # witness.
+# shellcheck disable=SC2034 # live_nodes.sh reads $peers
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
-cd "$folder"
+. "$srcdir/tests/nodes/live/live_nodes.sh"
 
-trap 'kill -9 $(cat pid?) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
-SEEDBED_KV=unix:client1,unix:client2,unix:client3,unix:client4
-export SEEDBED_KV
-
-kv() {
-    "$build/seedbed-kv" --timeout 30000 "$@"
-}
-
-# start NODE [EDIT]: with $peers peer lines. EDIT changes its file, with sed.
-start() {
-    {
-        printf '%s\n' "self = $1" 'program = raft-kv' "data = data$1" \
-            "listen.clients = unix:client$1" 'config.segment_size = 4 KiB' \
-            'config.snapshot_threshold = 100' 'config.snapshot_trailing = 10'
-        seq "$peers" | sed 's/.*/peer.& = unix:peer&/'
-    } | sed "${2:-}" >"conf$1"
-    : >"log$1"
-    "$build/seedbed-node" --config "conf$1" 2>>"log$1" &
-    echo $! >"pid$1"
-    logs "$1" 'started: '
-}
-
-# logs NODE PATTERN: waits for such a line.
-logs() {
-    for _ in $(seq 1200); do
-        ! grep -q "$2" "log$1" || return 0
-        sleep 0.05
-    done
-    fail "node $1 does not say '$2': $(tail -n 15 log?)"
-}
-
-# ends NODE CODE
-ends() {
-    expect "$2" wait "$(cat "pid$1")"
-    rm "pid$1"
-}
-
-stop() {
-    for node; do
-        kill "$(cat "pid$node")"
-        ends "$node" 0
-    done
-}
-
-no_leader() {
-    expect 3 kv --timeout 1000 get colour
-}
-
-has_colour() {
-    expect 0 kv get colour
-    says '^green$'
-}
-
-# Two of three found nothing, not even after new settings.
+# Two of three nodes cannot found a cluster, not even after new settings.
 peers=3
 start 1
 logs 1 'waits for node 2, node 3$'
@@ -134,8 +82,11 @@ says '^4 votes'
 says_not '^1 '
 stop 1 2
 has_colour
-[ "$(grep -ho '^cluster [0-9]*' data[234]/CLUSTER | uniq -c | wc -l)" = 1 ] ||
-    fail "several identities: $(cat data?/CLUSTER)"
+identity=$(grep -o '^cluster [0-9]* ' data2/CLUSTER)
+for node in 3 4; do
+    grep -q "^$identity" data$node/CLUSTER ||
+        fail "node $node lacks the identity: $(cat data?/CLUSTER)"
+done
 sed -i /peer.4/d conf2
 expect 254 timeout 30 "$build/seedbed-node" --config conf2
 start 2
@@ -180,7 +131,7 @@ peers=4
 start 3
 has_colour
 start 2
-logs 2 'halt: the data folder data2 is not the one'
+logs 2 'halt: the data folder data2 .* see LOST MAJORITY'
 ends 2 1
 start 4 '$a config.founders = 3'
 expect 0 kv replace 3 4
@@ -210,3 +161,21 @@ for operations in 1 400; do # in its log, then in a snapshot
     ends 3 255
     start 3 "$witness"
 done
+
+# A node with other witnesses is refused, and can be corrected.
+start 1 '$a config.witnesses = 1'
+logs 1 'node 2: it has other witnesses'
+logs 2 'node 1: it has other witnesses'
+stop 1
+start 1 "$witness"
+logs 1 ': ready'
+
+# A new witness comes with its peer line, on one node after the other.
+peers=4
+for node in 1 2 3; do
+    stop $node
+    start $node "$witness,4"
+    logs $node ': ready'
+done
+start 4 "$witness,4\\nconfig.founders = 3"
+expect 0 kv replace 3 4

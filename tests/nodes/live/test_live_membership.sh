@@ -60,11 +60,16 @@ refused 1 5
 config 1 3 >node.conf
 echo 'config.founders = 2' >>node.conf
 expect 254 timeout 30 "$build/seedbed-node" --config node.conf
-grep -q 'found config.founders = 2, but the folder data was made with 3' \
+grep -q 'found 2 founders, but the folder data was made with 3' \
     stderr || fail "other founders: $(cat stderr)"
 rm -r data
 start
 config 1 3 >node.conf
 expect 254 timeout 30 "$build/seedbed-node" --config node.conf
-grep -q 'found config.founders = 0, but the folder data was made with 2' \
+grep -q 'found 3 founders, but the folder data was made with 2.* empty the folder' \
     stderr || fail "no founders: $(cat stderr)"
+
+# A witness needs a peer line.
+echo 'config.witnesses = 9' >>node.conf
+expect 254 timeout 30 "$build/seedbed-node" --config node.conf
+complains 'seedbed-node: node.conf:7: config.witnesses: found 9, expected nodes with a peer line'

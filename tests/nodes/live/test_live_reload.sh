@@ -48,7 +48,7 @@ expect 0 "$build/seedbed-kv" --connect unix:client --timeout 30000 --session put
 echo 'peer.2 = unix:peer2' >>node.conf
 reload 'read node.conf again: .* until a restart: peer\.2'
 echo 'config.founders = 2' >>node.conf
-reload 'kept all settings: found config.founders = 2, .* it can never change'
+reload 'kept all settings: found 2 founders, .* it can never change, so correct config.founders.*'
 sed -i '$d; s/self = 1/self = 2/' node.conf
 reload 'kept all settings: found node 2 of 2, .*'
 config <<CONFIG

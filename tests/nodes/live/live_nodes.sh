@@ -1,0 +1,57 @@
+# shellcheck shell=sh disable=SC2154 # sourced after command.sh
+# SPDX-License-Identifier: Apache-2.0
+# Starts and stops live nodes of raft-kv on Unix sockets.
+cd "$folder" || exit
+
+trap 'kill -9 $(cat pid?) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
+SEEDBED_KV=unix:client1,unix:client2,unix:client3,unix:client4,unix:client5,unix:client6
+export SEEDBED_KV
+
+kv() {
+    "$build/seedbed-kv" --timeout 30000 "$@"
+}
+
+# start NODE [EDIT]: with $peers peer lines. EDIT changes its file, with sed.
+start() {
+    {
+        printf '%s\n' "self = $1" 'program = raft-kv' "data = data$1" \
+            "listen.clients = unix:client$1" 'config.segment_size = 4 KiB' \
+            'config.snapshot_threshold = 100' 'config.snapshot_trailing = 10'
+        seq "$peers" | sed 's/.*/peer.& = unix:peer&/'
+    } | sed "${2:-}" >"conf$1"
+    : >"log$1"
+    "$build/seedbed-node" --config "conf$1" 2>>"log$1" &
+    echo $! >"pid$1"
+    logs "$1" 'started: '
+}
+
+# logs NODE PATTERN: waits for such a line.
+logs() {
+    for _ in $(seq 1200); do
+        ! grep -q "$2" "log$1" || return 0
+        sleep 0.05
+    done
+    fail "node $1 does not say '$2': $(tail -n 15 log?)"
+}
+
+# ends NODE CODE
+ends() {
+    expect "$2" wait "$(cat "pid$1")"
+    rm "pid$1"
+}
+
+stop() {
+    for node; do
+        kill "$(cat "pid$node")"
+        ends "$node" 0
+    done
+}
+
+no_leader() {
+    expect 3 kv --timeout 1000 get colour
+}
+
+has_colour() {
+    expect 0 kv get colour
+    says '^green$'
+}

@@ -1,0 +1,84 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# After a forced recovery, all former members stay out, and new ones get in.
+# shellcheck disable=SC2034 # live_nodes.sh reads $peers
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+. "$srcdir/tests/nodes/live/live_nodes.sh"
+
+up() {
+    for node; do
+        start "$node" '$a config.founders = 3'
+    done
+}
+
+# refused NODE WORDS: it does not start.
+refused() {
+    expect 255 timeout 30 "$build/seedbed-node" --config "conf$1"
+    grep -q "$2.* see LOST MAJORITY" stderr || fail "node $1: $(cat stderr)"
+}
+
+# excluded NODE: it halts, and remembers that.
+excluded() {
+    up "$1"
+    logs "$1" 'halt: .* see LOST MAJORITY'
+    ends "$1" 1
+    refused "$1" 'before a forced recovery'
+}
+
+recover() {
+    expect 0 timeout 60 "$build/seedbed-node" --unsafe-recover "conf$1"
+}
+
+# Node 1 never hears of node 4, and forgets the others.
+peers=6
+up 1 2 3
+for node in 1 2 3; do
+    logs $node 'belongs to cluster'
+done
+stop 1
+up 4
+expect 0 kv --session put colour red
+expect 0 kv add 4
+stop 2 3 4
+recover 1
+rm data1/PEERS
+up 1
+expect 0 kv put colour green
+excluded 4
+has_colour
+
+# A recovery that fails has to be repeated. Here, a file is damaged.
+echo damaged >data3/raft-snapshot-0000000009999
+expect 255 timeout 60 "$build/seedbed-node" --unsafe-recover conf3
+rm data3/raft-snapshot-0000000009999 data3/DURABLE
+sed -i 's/ .*//' data3/INCARNATION
+refused 3 'not fully recovered'
+
+# Two recovered survivors say so.
+recover 3
+up 3
+logs 1 'node 3: two survivors were recovered'
+logs 3 'node 1: two survivors were recovered'
+stop 3
+
+# Nodes 5 and 6 meet while both are empty. Each passes the recovery on.
+up 5 6
+logs 5 'connected to node 6'
+expect 0 kv replace 1 5
+expect 0 kv --session put colour green
+stop 1
+expect 0 kv replace 5 6
+expect 0 kv --session put colour green
+stop 5 6
+up 6
+excluded 2
+has_colour
+
+# An excluded folder can be recovered, and then excludes the others.
+stop 6
+recover 2
+up 2
+excluded 6
+expect 0 kv get colour
+says '^red$'
