@@ -17,7 +17,7 @@ static const struct {
     {"replace", 2, 2}, {"transfer", 0, 1},
 };
 
-static const ServiceAdminister list = {.verb = SERVICE_LIST, .witnesses = true};
+static const ServiceAdminister list = {.verb = SERVICE_LIST};
 
 static KvOutcome ask(KvClient *client, const ServiceAdminister *administer,
                      KvAnswer *answer);

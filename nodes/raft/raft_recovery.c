@@ -132,7 +132,11 @@ raft_recovery_read(Raft *raft, const Input *input, Effects *fx)
     switch (recovery->stage) {
     case READ_VOTE:
         if (!raft_storage_read_vote(raft, bytes)) {
-            refuse(raft, 0, "raft: raft-vote is damaged; refusing to start",
+            refuse(raft, 0,
+                   raft->vote > raft->node_count
+                       ? "raft: this node has voted for one that it does not "
+                         "know; add its peer line"
+                       : "raft: raft-vote is damaged; refusing to start",
                    fx);
             return;
         }

@@ -10,7 +10,7 @@
 /* The largest part of an answer about one member. */
 #define MEMBER_MAX 32u
 
-static Bytes *list(const Raft *raft, bool witnesses);
+static Bytes *list(const Raft *raft);
 
 void
 service_members_answer(Raft *raft, Slice bytes, ServiceReply *reply,
@@ -28,7 +28,7 @@ service_members_answer(Raft *raft, Slice bytes, ServiceReply *reply,
         reply->status = SERVICE_NOT_LEADER;
         reply->leader = raft->leader;
     } else if (ask.verb == SERVICE_LIST) {
-        reply->value = slice_bytes(list(raft, ask.witnesses));
+        reply->value = slice_bytes(list(raft));
     } else if (ask.verb == SERVICE_TRANSFER && ask.to == raft->self) {
         /* There is nothing to do. */
     } else if (!raft_members_may_change(raft) || raft->transfer_to != 0) {
@@ -70,8 +70,7 @@ service_members_encode(const ServiceAdminister *ask,
 {
     size_t size = packed_u64_size(ask->id) + packed_u64_size(ask->verb) +
                   packed_u64_size(ask->add) + packed_u64_size(ask->remove) +
-                  packed_u64_size(ask->learns) + packed_u64_size(ask->to) +
-                  packed_u64_size(ask->witnesses);
+                  packed_u64_size(ask->learns) + packed_u64_size(ask->to);
     uint8_t *end = packed_put_length(out + FRAME_HEADER, ADMINISTER, size);
 
     end = packed_put_u64(end, 1, ask->id);
@@ -80,7 +79,6 @@ service_members_encode(const ServiceAdminister *ask,
     end = packed_put_u64(end, 4, ask->remove);
     end = packed_put_u64(end, 5, ask->learns);
     end = packed_put_u64(end, 6, ask->to);
-    end = packed_put_u64(end, 7, ask->witnesses);
     frame_header(out, (size_t)(end - out) - FRAME_HEADER);
     return (size_t)(end - out);
 }
@@ -118,7 +116,6 @@ service_members_decode(Slice bytes, ServiceAdminister *ask)
     nodes[1] = packed_next_u64(&reader, 4);
     ask->learns = packed_next_u64(&reader, 5) != 0;
     nodes[2] = packed_next_u64(&reader, 6);
-    ask->witnesses = packed_next_u64(&reader, 7) != 0;
     ask->verb = (ServiceVerb)verb;
     ask->add = (NodeId)nodes[0];
     ask->remove = (NodeId)nodes[1];
@@ -128,7 +125,7 @@ service_members_decode(Slice bytes, ServiceAdminister *ask)
 }
 
 static Bytes *
-list(const Raft *raft, bool witnesses)
+list(const Raft *raft)
 {
     const RaftConfiguration *members = raft->configuration;
     Bytes *bytes = bytes_new(members->count * MEMBER_MAX);
@@ -138,7 +135,7 @@ list(const Raft *raft, bool witnesses)
         NodeId id = members->members[i].id;
         uint64_t part = members->members[i].part;
         uint64_t behind = raft->log.last_index - raft->peers[id].match_index;
-        bool witness = witnesses && raft->peers[id].witness;
+        bool witness = raft->peers[id].witness;
 
         end = packed_put_length(end, 1,
                                 packed_u64_size(id) + packed_u64_size(part) +

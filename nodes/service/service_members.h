@@ -24,7 +24,6 @@ typedef struct ServiceAdminister {
     NodeId add, remove; /* CHANGE: 0: none */
     bool learns;        /* CHANGE: the new member never votes */
     NodeId to;          /* TRANSFER; 0: any voter */
-    bool witnesses;     /* LIST: set ServiceMember.witness */
 } ServiceAdminister;
 
 /* Returns true if a client's request is one of these, and not one of the

@@ -1,8 +1,23 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/protocols/duties/duty_disk.h"
 
+#include "nodes/raft/raft_record.h"
 #include "nodes/raft/raft_snapshot.h"
 #include "nodes/raft/raft_storage.h"
+
+/* A new file says how far the log was durable. By that a restart tells damage
+ * from a power loss. */
+static void
+judge_header(const DutyStep *step, const Effect *write)
+{
+    RaftFileHeader header;
+
+    DEMAND(step,
+           raft_record_read_file_header(write->parts[0], &header) &&
+               header.durable == header.offset,
+           "duty-disk", "does not record in %s that all before it is durable",
+           write->disk.file);
+}
 
 static void
 on_write(DutyDisk *disk, const DutyStep *step, const Effect *write)
@@ -13,6 +28,10 @@ on_write(DutyDisk *disk, const DutyStep *step, const Effect *write)
         DEMAND(step, write->disk.offset == 0 ? full || disk->may_begin : !full,
                "duty-disk", "%s a log file of %" PRIu64 " bytes",
                full ? "goes on with" : "ended", disk->file_size);
+        if (write->disk.offset == 0 && disk->files == 0) {
+            judge_header(step, write);
+        }
+        disk->files += write->disk.offset == 0 || disk->files == 0;
         disk->file_size = write->disk.offset + effects_parts_size(write);
         disk->may_begin = false;
         disk->unsynced = true;
@@ -43,6 +62,8 @@ on_effect(DutyDisk *disk, const DutyStep *step, const Effect *effect,
                (disk->unsynced || disk->may_sync) &&
                    step->after.syncs <= step->settings.raft.sync_max_in_flight,
                "duty-disk", "began a SYNC out of turn");
+        DEMAND(step, effect->part_count <= disk->files + 1, "duty-disk",
+               "syncs files that it has not written");
         disk->unsynced = false;
         /* There may be more files than fit into one. */
         disk->may_sync = effect->part_count >= SYNC_FILES_MAX - 1;
@@ -89,6 +110,7 @@ duty_disk_judge(DutyDisk *disk, const DutyStep *step, uint64_t threshold)
         (!step->restores || step->fits_snapshot)) {
         judge_compaction(step);
     }
+    disk->files = was->rests ? 0 : disk->files;
     disk->may_begin |= !was->active || DUTY_TURN(step, SMALL_SEGMENT);
     disk->voted |=
         was->active && (is->term != was->term || is->vote != was->vote);

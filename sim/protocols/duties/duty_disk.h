@@ -13,7 +13,8 @@ typedef struct DutyDisk {
     bool may_begin;     /* a log file, although the last one is not full */
     uint64_t file_size; /* of the last log file */
     bool saving;        /* a snapshot */
-    bool received; /* it may have written bytes of a snapshot since its SYNC */
+    bool received;  /* it may have written bytes of a snapshot since its SYNC */
+    unsigned files; /* of the log, written since all was durable */
 } DutyDisk;
 
 /* A snapshot is due after @threshold entries. */

@@ -137,6 +137,13 @@ on_reply(DutyFollower *follower, const DutyStep *step, const DutyMessage *sent)
     follower->owed &= ~DUTY_ONE(sent->peer);
     if (m->kind == RAFT_APPEND_REPLY) {
         has = m->append_reply.match_index;
+        DEMAND(step,
+               !m->append_reply.success ||
+                   (m->append_reply.conflict_term == 0 &&
+                    m->append_reply.conflict_index == 0 &&
+                    m->append_reply.last_index >= has),
+               "duty-append", "sent node %u an answer that contradicts itself",
+               sent->peer);
     } else if (m->snapshot_reply.done) {
         has = m->snapshot_reply.last_index;
     } else if (step->heard->len == 1) {

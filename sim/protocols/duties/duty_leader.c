@@ -129,11 +129,15 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         DEMAND(step, is->last_term == is->term && is->leader == step->self,
                "duty-commit", "did not begin its term with an entry");
     }
+    DEMAND(step,
+           (step->timers[RAFT_TIMER_HEARTBEAT] != SIM_NEVER) ==
+               (is->role == RAFT_LEADER),
+           "duty-heartbeat", "%s timer for heartbeats",
+           is->role == RAFT_LEADER ? "leads, but has no"
+                                   : "does not lead, but has a");
     if (is->role != RAFT_LEADER) {
         return;
     }
-    DEMAND(step, step->timers[RAFT_TIMER_HEARTBEAT] != SIM_NEVER,
-           "duty-heartbeat", "would send no more heartbeats");
     DUTY_EACH (const DutyMessage, sent, step->sent) {
         if (sent->raft.kind == RAFT_APPEND_REQUEST) {
             DEMAND(step, last == NULL || !is_packed_again(step, last, sent),

@@ -83,6 +83,7 @@ judge_list(const DutyLeader *leader, const DutyStep *step, Slice list)
 
     while (good && service_members_read(&list, &one)) {
         good = one_of(step, one.id) != 0 &&
+               one.witness == duty_is_witness(step, one.id) &&
                (one.id == step->self ||
                 one.behind == step->before.last - leader->match[one.id]);
         all |= one_of(step, one.id);

@@ -253,6 +253,11 @@ duty_votes_judge(DutyVotes *votes, const DutyStep *step)
                is->role == RAFT_LEADER ||
                (is->role == was->role && is->leader == was->leader),
            "duty-term", "gave up its leader or its candidacy without a reason");
+    DEMAND(step,
+           step->roles != 1u << RAFT_FOLLOWER || !was->active ||
+               is->term != was->term || is->role != was->role ||
+               is->leader != was->leader,
+           "duty-term", "began anew to follow the same leader");
     DUTY_EACH (const DutyMessage, sent, step->sent) {
         on_sent(votes, step, sent->peer, &sent->raft);
     }
