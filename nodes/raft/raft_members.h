@@ -76,8 +76,8 @@ raft_part_votes(int part)
 }
 
 /* Returns true if this node may begin an election. A voter that was removed
- * still may until that is committed, because no other node may have its entries
- * yet: thesis section 4.2.2. */
+ * still may until that is committed, because it may be the only node that has
+ * its newest entries: thesis section 4.2.2. */
 bool raft_members_may_stand(const Raft *raft);
 
 /* Returns false if the leader cannot begin a change yet, because it was just

@@ -305,7 +305,7 @@ static uint64_t
 last_for(const Raft *raft, NodeId id)
 {
     return RARE(raft->peers[id].witness) && !BUG(RAFT_WITNESS_AHEAD)
-               ? MAX(raft->peers[raft->self].match_index, raft->commit_index)
+               ? raft_witness_last(raft)
                : raft->log.last_index;
 }
 

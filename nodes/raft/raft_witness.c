@@ -28,6 +28,23 @@ raft_witness_check(const Raft *raft)
                : "they are more than half of the founders";
 }
 
+/* A leader that has left the cluster does not count: it may never come back. */
+uint64_t
+raft_witness_last(const Raft *raft)
+{
+    uint64_t last = raft->commit_index;
+
+    for (unsigned i = 0; i < raft->configuration->count; i++) {
+        RaftMember member = raft->configuration->members[i];
+
+        if (raft_part_votes((int)member.part) &&
+            !raft->peers[member.id].witness) {
+            last = MAX(last, raft->peers[member.id].match_index);
+        }
+    }
+    return last;
+}
+
 RaftEntry
 raft_witness_entry(const RaftEntry *entry, uint64_t *word)
 {

@@ -4,9 +4,9 @@
  * for that leader.
  *
  * In place of a command it gets a stub, an entry with only the command's hash.
- * Its snapshots have members, but no state. It gets an entry only when the
- * leader's own copy is durable. Otherwise a crash could leave the witness with
- * the longest log, and it would vote for nobody. */
+ * Its snapshots have members, but no state. It gets an entry only when a voter
+ * with data has it on disk. Otherwise a crash could leave the witness with the
+ * longest log, and it would vote for nobody. */
 #ifndef SEEDBED_RAFT_WITNESS_H
 #define SEEDBED_RAFT_WITNESS_H
 
@@ -23,6 +23,8 @@ bool raft_witness_allows(const Raft *raft, const RaftMember *members,
  * what is wrong. */
 const char *raft_witness_check(const Raft *raft);
 
+/* On a leader: returns the last entry that a witness may get. */
+uint64_t raft_witness_last(const Raft *raft);
 /* Returns @entry as a witness gets it. Its data may be @word. */
 RaftEntry raft_witness_entry(const RaftEntry *entry, uint64_t *word);
 /* Packs the AppendRequest @m for a witness, with the next @count entries. The

@@ -133,7 +133,8 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"check_quorum", CONFIG_SWITCH, &raft->check_quorum, 0, 0,
          "A leader that hears no majority steps down (Raft thesis, section "
          "6.2), and followers that hear a leader do not vote (section "
-         "4.2.3)."},
+         "4.2.3). With reads=index or lease, they do not vote even if this is "
+         "off."},
         {"founders", CONFIG_COUNT, &raft->founders, 0, RAFT_MEMBERS_MAX,
          "The cluster begins with the nodes 1 to this one, as soon as they all "
          "run. The others wait until they are added. 0: with all nodes; "

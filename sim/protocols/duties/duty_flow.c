@@ -134,15 +134,6 @@ on_heartbeat(DutyFlow *flow, const DutyStep *step, uint64_t sequence)
     flow->sent_at = step->now;
 }
 
-/* A witness gets only entries that a node with data has on disk. */
-static uint64_t
-last_for(const DutyFlow *flow, const DutyStep *step)
-{
-    return duty_is_witness(step, flow->peer)
-               ? MAX(step->after.durable, step->after.commit)
-               : step->after.last;
-}
-
 /* Returns true if entry @index fits into no datagram. */
 static bool
 is_large(const DutyFlow *flow, const DutyStep *step, uint64_t index)
@@ -158,7 +149,7 @@ is_due(const DutyFlow *flow, const DutyStep *step)
     bool ahead = flow->mode == RAFT_REPLICATE;
     const DutyLink *link;
 
-    if (flow->next > last_for(flow, step) || flow->mode == RAFT_SNAPSHOT ||
+    if (flow->next > flow->last || flow->mode == RAFT_SNAPSHOT ||
         (ahead ? flow->window->len >= step->settings.raft.inflight_max
                : !flow->may_probe)) {
         return false;
@@ -184,8 +175,7 @@ judge_batch(const DutyFlow *flow, const DutyStep *step, const DutyMessage *sent)
     uint64_t size = duty_step_size(step, flow->peer, flow->next);
     unsigned count = sent->raft.append_request.entry_count, fit = 1;
 
-    for (; flow->next + fit <= last_for(flow, step) &&
-           fit < settings->batch_max_entries;
+    for (; flow->next + fit <= flow->last && fit < settings->batch_max_entries;
          fit++) {
         size += duty_step_size(step, flow->peer, flow->next + fit);
         if (size > room) {
@@ -239,7 +229,7 @@ on_sent(DutyFlow *flow, const DutyStep *step, const DutyMessage *sent)
            "duty-commit", "did not tell node %u what is committed", flow->peer);
     if (m->append_request.entry_count > 0) {
         on_entries(flow, step, sent);
-    } else if (flow->may_probe && flow->next > last_for(flow, step)) {
+    } else if (flow->may_probe && flow->next > flow->last) {
         flow->may_probe = false;
         flow->heartbeat = m->append_request.sequence;
         flow->sent_at = step->now;
@@ -283,9 +273,8 @@ duty_flow_judge(DutyFlow *flow, const DutyStep *step, uint64_t sequence)
     DEMAND(step, DUTY_TURN(step, SEND_LESS) || !is_due(flow, step),
            "duty-replicate", "did not send node %u entry %" PRIu64, flow->peer,
            flow->next);
-    DEMAND(step, !flow->may_probe || flow->next <= last_for(flow, step),
-           "duty-replicate", "did not ask node %u how far its log agrees",
-           flow->peer);
+    DEMAND(step, !flow->may_probe || flow->next <= flow->last, "duty-replicate",
+           "did not ask node %u how far its log agrees", flow->peer);
 }
 
 void

@@ -10,8 +10,10 @@
 typedef struct DutyFlow {
     NodeId peer;
     RaftPeerMode mode;
-    uint64_t match;     /* the last entry that it has acknowledged */
-    uint64_t next;      /* the next entry to send */
+    uint64_t match; /* the last entry that it has acknowledged */
+    uint64_t next;  /* the next entry to send */
+    uint64_t
+        last; /* the last one that it may get; set it before each judgement */
     bool may_probe;     /* a probe is due */
     uint64_t stale;     /* answers up to this sequence are outdated */
     uint64_t heartbeat; /* the sequence of the last one */

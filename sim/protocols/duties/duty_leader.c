@@ -100,6 +100,22 @@ is_packed_again(const DutyStep *step, const DutyMessage *one,
                duty_is_witness(step, next->peer);
 }
 
+/* Returns the last entry that a voter with data has on disk. */
+static uint64_t
+stored(const DutyLeader *leader, const DutyStep *step)
+{
+    uint64_t last = step->after.commit;
+
+    for (NodeId id = 1; id <= step->node_count; id++) {
+        if (duty_is_voter(&step->after.members, id) &&
+            !duty_is_witness(step, id)) {
+            last = MAX(last, id == step->self ? step->after.durable
+                                              : leader->match[id]);
+        }
+    }
+    return last;
+}
+
 void
 duty_leader_judge(DutyLeader *leader, const DutyStep *step)
 {
@@ -148,8 +164,11 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         }
     }
     for (; others != 0; others &= others - 1) {
-        duty_flow_judge(&leader->flows[1 + __builtin_ctzll(others)], step,
-                        leader->sequence);
+        DutyFlow *flow = &leader->flows[1 + __builtin_ctzll(others)];
+
+        flow->last =
+            duty_is_witness(step, flow->peer) ? stored(leader, step) : is->last;
+        duty_flow_judge(flow, step, leader->sequence);
     }
 }
 

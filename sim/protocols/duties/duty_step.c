@@ -191,7 +191,8 @@ on_timer(DutyStep *step, TimerId id, SimTime at)
            id == RAFT_TIMER_ELECTION || at == SIM_NEVER ||
                at == step->now + step->settings.raft.heartbeat,
            "duty-heartbeat", "does not keep to its heartbeat interval");
-    DEMAND(step, at > step->now, "duty-candidacy", "set a timer that is over");
+    DEMAND(step, at > step->now, "duty-candidacy",
+           "set a timer that is already due");
     DEMAND(step, id != RAFT_TIMER_READ || step->timers[id] == SIM_NEVER,
            "duty-read", "puts off asking its leader again");
     if (id < G_N_ELEMENTS(step->timers)) {

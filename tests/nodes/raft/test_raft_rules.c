@@ -635,13 +635,22 @@ members_joint_agree(void)
     vote_reply(2, 2, true, true);
 }
 
-/* A node that is no voter waits for ever. */
+/* A node that loses its vote stands for election until that is committed. */
 static void
-members_without_vote(void)
+members_losing_vote(void)
 {
     given("1", 1);
     append_members(2, 1, "011");
     synced();
+    timer();
+}
+
+/* Then it waits for ever. */
+static void
+members_without_vote(void)
+{
+    members_losing_vote();
+    append(2, 1, 2, 1, "", 2);
     timer();
 }
 
