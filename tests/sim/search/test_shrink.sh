@@ -222,7 +222,7 @@ if "$seedbed" bugs | grep -q '^Compiled in'; then
     expect 1 "$seedbed" replay bug/shrunk
     says '^the same: VIOLATED'
     # One that is known when the run is over only: its end stays where it is.
-    expect 1 "$seedbed" run "$srcdir/tests/seeds/chaos-1.yaml" --seed 1 \
+    expect 1 "$seedbed" run "$srcdir/tests/seeds/chaos-1.yaml" --seed 4 \
         --bug kv-unknown-is-no --out late --quiet
     expect 0 "$seedbed" shrink late --json
     json check='"linearizability"' after.faults=1
