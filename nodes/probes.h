@@ -77,7 +77,8 @@
  *                     carried out                        last entry applied
  *
  * If not all nodes are ordinary voters, three more facts tell the criteria and
- * `expect.liveness` which nodes count. In a set, bit 0 is node 1.
+ * `expect.liveness` which nodes count. The sets are, in this order: voters, old
+ * voters, learners, joining, leaving. In a set, bit 0 is node 1.
  *
  *     RAFT_MEMBERS    a configuration takes effect       index (0: the first
  *                                                        members), then sets

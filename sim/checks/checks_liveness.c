@@ -36,7 +36,6 @@ typedef struct ChecksLiveness {
     /* A node of the core noticed only now that its disk had failed before. It
      * has to halt and stays down. */
     bool disk_failed;
-    bool waits;        /* for a voter outside of the core */
     Contact *contacts; /* by node */
     bool has_leader;
     uint64_t proposed; /* first index proposed in the core; 0: none */
@@ -290,8 +289,8 @@ fill_result(const void *family, CriterionResult *result)
     result->judged = live->lacks == NULL;
     /* If the seed's own random choices excuse the core, the scenario need not
      * be wrong. */
-    result->no_data = live->lacks != NULL && !live->unusual &&
-                      !live->disk_failed && !live->waits;
+    result->no_data =
+        live->lacks != NULL && !live->unusual && !live->disk_failed;
     if (live->lacks != NULL) {
         g_strlcpy(result->lacks, live->lacks, sizeof(result->lacks));
     } else if (!live->missed && !live->has_commit && !live->has_operation) {
@@ -309,8 +308,7 @@ miss(ChecksLiveness *live, const char *format, ...)
     va_list arguments;
 
     live->lacks = core_quorum_lack(checks_cluster(live->checks), live->core);
-    live->waits = live->lacks != NULL;
-    if (live->waits) {
+    if (live->lacks != NULL) {
         return;
     }
     va_start(arguments, format);

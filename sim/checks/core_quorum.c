@@ -82,8 +82,8 @@ is_quorum(const MembershipConfiguration *members, const NodeSet *who)
 }
 
 /* Returns @core without the witnesses whose logs are newer than that of
- * @candidate (Raft section 5.4.1). A candidate that is down loses no vote,
- * because a node of the core has to run. */
+ * @candidate (Raft section 5.4.1). If @candidate is down, returns all of @core:
+ * a halted node must not excuse the core. */
 static NodeSet
 supporters(const ClusterView *view, const NodeSet *core, NodeId candidate)
 {

@@ -38,12 +38,13 @@ criteria_observe(Criteria *criteria, const Record *record)
         on_fact(criteria, &record->facts[i]);
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
-        bool asks = !record_administers(&record->operations[i]);
-
+        if (record_administers(&record->operations[i])) {
+            continue;
+        }
         if (record->operations[i].ends) {
-            criteria->waiting -= asks && criteria->waiting > 0;
+            criteria->waiting -= criteria->waiting > 0;
             on_end(criteria, &record->operations[i]);
-        } else if (asks) {
+        } else {
             criteria->waiting++;
             criteria->last_invoked = criteria->now;
         }
@@ -133,7 +134,7 @@ on_end(Criteria *criteria, const RecordOperation *operation)
     SimTime began = operation->began;
     bool ok = client_answered(operation->probe->probe.values[1]);
 
-    if (ok && !record_administers(operation)) {
+    if (ok) {
         come_true(criteria, CRITERION_PROGRESS, began);
     }
     if (!criteria->windows) {

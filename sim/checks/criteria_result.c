@@ -141,11 +141,11 @@ judge_whole(const Criteria *criteria, const Item *item, SimTime at,
         result->holds = criteria_converged(criteria, all);
         if (one->subject == CRITERION_CONSISTENT && least == 0) {
             result->judged = false;
-            g_strlcpy(result->lacks, "a running node has applied nothing",
+            g_strlcpy(result->lacks, "a running member has applied nothing",
                       sizeof(result->lacks));
         } else if (least < all) {
             g_snprintf(result->said, sizeof(result->said),
-                       "%s: a node that is up has applied %" PRIu64
+                       "%s: a running member has applied %" PRIu64
                        ", but %" PRIu64 " were committed a second ago",
                        result->text, least, all);
         } else {

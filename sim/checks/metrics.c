@@ -310,6 +310,9 @@ on_input(Metrics *metrics, const Record *record, NodeId self)
     for (unsigned i = 0; i < record->operation_count; i++) {
         const RecordOperation *operation = &record->operations[i];
 
+        if (record_administers(operation)) {
+            continue;
+        }
         if (operation->ends) {
             on_outcome(metrics, operation->probe->probe.values);
         } else {

@@ -176,6 +176,11 @@ print_clients(FILE *stream, const RunResult *result)
         fprintf(stream, "              longest outage %.3f s\n",
                 (double)outage / 1e9);
     }
+    if (result->unserved[0] != '\0') {
+        fprintf(stream,
+                "              client programs that never succeeded: %s\n",
+                result->unserved);
+    }
 }
 
 /* Prints each time without a leader. */

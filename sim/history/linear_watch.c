@@ -6,7 +6,7 @@
 #define MAKER_OPEN UINT32_MAX
 #define MAKER_MANY (UINT32_MAX - 1)
 
-/* @call gives its value; at @end, if it has ended. */
+/* Records the value that @call writes. @end is its end, or MAKER_OPEN. */
 static void
 note_maker(Part *part, const LinearCall *call, uint32_t end)
 {

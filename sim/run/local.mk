@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/bisect.c %D%/bisect.h
 libsim_a_SOURCES += %D%/capsule.c %D%/capsule.h
 libsim_a_SOURCES += %D%/onset.c %D%/onset.h
 libsim_a_SOURCES += %D%/run.c %D%/run.h
+libsim_a_SOURCES += %D%/run_clients.c %D%/run_clients.h
 libsim_a_SOURCES += %D%/run_clocks.c %D%/run_clocks.h
 libsim_a_SOURCES += %D%/run_death.c %D%/run_death.h
 libsim_a_SOURCES += %D%/run_expect.c %D%/run_expect.h

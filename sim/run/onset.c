@@ -72,7 +72,9 @@ onset_observe(Onset *onset, const Record *record)
         onset->nodes[id].applied_at = onset->now;
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
-        on_operation(onset, &record->operations[i]);
+        if (!record_administers(&record->operations[i])) {
+            on_operation(onset, &record->operations[i]);
+        }
     }
 }
 

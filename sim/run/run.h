@@ -159,6 +159,8 @@ typedef struct RunResult {
     char idle[RUN_IDLE_SIZE]; /* invariants that judged nothing, or "" */
     char story[STORY_SIZE];   /* the summary in plain words */
     char crash[6144];         /* how and where a node crashed, or "" */
+    /* Client programs that never succeeded while others did, or "". */
+    char unserved[256];
     /* Hashes of scenario.yaml, plan.yaml and the file of the node program. 0:
      * there is none. */
     uint64_t scenario_hash, plan_hash, program_hash;

@@ -239,8 +239,10 @@ add_safety(const RunExpect *run, RunResult *result)
         lack(row, true,
              (checks_cluster(run->checks)->stated &
               STATEMENT_BIT(STATEMENT_ROLE)) != 0
-                 ? "no node stated a term"
-                 : "no check got a fact of a node");
+                 ? "no node stated a term (remove expect.safety if that is "
+                   "intended)"
+                 : "no check got a fact of a node (remove expect.safety if "
+                   "that is intended)");
     }
 }
 

@@ -19,6 +19,7 @@
 #include "sim/history/linear_text.h"
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/onset.h"
+#include "sim/run/run_clients.h"
 #include "sim/run/run_clocks.h"
 #include "sim/run/run_expect.h"
 #include "sim/run/run_files.h"
@@ -45,6 +46,7 @@ struct RunObserver {
     Criteria *criteria; /* or NULL */
     Criteria *end_when; /* or NULL */
     RunHistory *history;
+    RunClients *clients;
     RunFiles *files;
     RunClocks *clocks; /* or NULL */
     RunOutput *output; /* or NULL */
@@ -125,8 +127,7 @@ run_observer_see(void *user, const Record *record)
             observer->last_fault_at = observer->now;
         }
     }
-    for (unsigned i = 0;
-         observer->history != NULL && i < record->operation_count; i++) {
+    for (unsigned i = 0; i < record->operation_count; i++) {
         on_operation(observer, event_cell(record->event),
                      &record->operations[i]);
     }
@@ -185,6 +186,10 @@ on_operation(RunObserver *observer, NodeId id, const RecordOperation *operation)
 {
     GError *error = NULL;
 
+    run_clients_observe(observer->clients, id, operation);
+    if (observer->history == NULL) {
+        return;
+    }
     begin_model(observer);
     if (operation->ends) {
         run_history_outcome(observer->history, observer->now, operation->probe,
@@ -347,6 +352,8 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     }
     good = finish_files(observer, result, good ? error : NULL) && good;
     good = finish_story(observer, result, good ? error : NULL) && good;
+    run_clients_finish(observer->clients, result->unserved,
+                       sizeof(result->unserved));
     digest_clear(&observer->digest);
     criteria_free(observer->criteria);
     criteria_free(observer->end_when);
@@ -579,6 +586,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
         &observer->digest,
         folder != NULL || options->checkpoints != NULL ? CHECKPOINT_EVENTS : 0);
     observer->story = story_new(scenario->node_count, options->verbose);
+    observer->clients = run_clients_new(scenario);
     observer->roles = g_ptr_array_new();
     observer->checks = checks_new(scenario->node_count, &scenario->expect);
     checks_listen(observer->checks, story_tell, observer->story);

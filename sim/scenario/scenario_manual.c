@@ -114,9 +114,9 @@ static const char *const criteria[][2] = {
     {"stable within 3 s of heal",
      "for a whole second there was a leader and no new term"},
     {"progress within 3 s of last-change",
-     "an operation that began after the event succeeds. Operations of the "
-     "program members do not count here, but they do in availability, "
-     "throughput, latency and the metrics."},
+     "an operation that began after the event succeeds. Changes of members "
+     "and transfers do not count here, nor in availability, outage, "
+     "throughput, latency or the metrics."},
     {"availability >= 99% eventually within 5 s of heal",
      "true in some whole second after the event. error-rate, throughput and "
      "latency can be used in the same way."},

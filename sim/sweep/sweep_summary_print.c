@@ -337,7 +337,7 @@ print_share(FILE *stream, uint64_t count, uint64_t all, const char *words)
     }
 }
 
-/* Names the criteria that no run could judge. */
+/* Names the criteria that some or all runs could not judge. */
 static void
 print_criteria(FILE *stream, const SweepSummary *summary)
 {
@@ -358,6 +358,11 @@ print_criteria(FILE *stream, const SweepSummary *summary)
         if (one->judged == 0) {
             fprintf(stream, "%*s %s <- never judged%s%s\n", (int)INDENT, "",
                     one->text, one->reason[0] != '\0' ? ": " : "", one->reason);
+        } else if (one->judged < one->runs) {
+            fprintf(stream,
+                    "%*s %s <- not judged in %" PRIu64 " of %" PRIu64 " runs\n",
+                    (int)INDENT, "", one->text, one->runs - one->judged,
+                    one->runs);
         }
     }
 }

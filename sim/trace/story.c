@@ -88,7 +88,8 @@ story_observe(Story *story, const Record *record)
         return;
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
-        if (record->operations[i].ends) {
+        if (record->operations[i].ends &&
+            !record_administers(&record->operations[i])) {
             on_end(story, &record->operations[i]);
         }
     }
@@ -127,7 +128,7 @@ on_end(Story *story, const RecordOperation *operation)
     if (values[1] == CLIENT_INFO) {
         count(&story->unanswered, story->now);
     }
-    if (!client_answered(values[1]) || record_administers(operation)) {
+    if (!client_answered(values[1])) {
         return;
     }
     if (!story->any_ok) {

@@ -59,6 +59,9 @@ says_not linearizab
 expect 0 "$seedbed" run "$folder/run.yaml" --no-out --set $asked \
     --set 'clients=[{program: of-none, config: {script: a}}, {program: of-register, config: {script: w1}}]'
 says 'ok linearizable: .* operations; .*without a model were ignored$'
+expect 2 "$seedbed" run "$folder/run.yaml" --no-out --set $asked \
+    --set 'clients=[{program: of-none, config: {script: +}}, {program: kv}]'
+says 'not judged, only operations without a model succeeded$'
 
 # A sweep tells the same.
 expect 2 "$seedbed" sweep "$folder/run.yaml" --seeds 3..6 --out "$folder/sweep" \

@@ -16,12 +16,23 @@ clients:
 faults: {timed: [{at: 1 s, kind: kill, nodes: n2, for: 500 ms}]}
 EOF
 expect 2 "$seedbed" run mute.yaml --no-out --set expect.linearizable=true
-says 'not judged, only operations without a model succeeded$'
+says 'not judged, no operation succeeded$'
 says_not 'operation succeeds'
 expect 1 "$seedbed" run mute.yaml --no-out --set 'expect.recovery_within=2 s'
 says 'NO progress within'
 expect 1 "$seedbed" run mute.yaml --no-out --set 'expect.liveness.within=3 s'
 says "no client's operation ended ok"
+for criterion in 'operations_ok >= 1' 'availability >= 10%' 'outage <= 2 s' \
+    'throughput >= 1/s' 'throughput >= 1/s eventually within 3 s of heal'; do
+    expect 1 "$seedbed" run mute.yaml --no-out \
+        --set "expect.criteria=[$criterion]"
+done
+expect 2 "$seedbed" run mute.yaml --no-out \
+    --set 'expect.criteria=[latency.p99 <= 5 s]'
+says 'client programs that never succeeded: counter$'
+expect 0 "$seedbed" run mute.yaml --no-out --set 'clients.1.start=4999 ms' \
+    --set 'network.links=delay 5ms'
+says_not 'never succeeded'
 
 # Node 4 replaces node 1, and node 5 is spare.
 cat >replace.yaml <<'EOF'
@@ -34,6 +45,7 @@ expect: {caught_up_within: 1 s, criteria: [consistent, converged]}
 EOF
 expect 0 "$seedbed" run replace.yaml --out replace --trace text
 says 'ok consistent'
+says_not 'never succeeded'
 expect 0 cat replace/trace.txt
 says 'raft.members: index [0-9]+, voters n2 n3 n4, old_voters n1 n2 n3'
 expect 0 cat replace/roles.csv
@@ -64,7 +76,7 @@ says 'not a member.*: 4\.\.65$'
 
 # A majority of the nodes need not be one of the voters.
 kill='faults.timed=[{at: 2 s, kind: kill, nodes: [n2, n3]}]'
-expect 0 "$seedbed" run replace.yaml --no-out --set "$kill" \
+expect 2 "$seedbed" run replace.yaml --no-out --set "$kill" \
     --set 'expect={liveness: {within: 2 s, core: [n1, n4, n5]}}'
 says 'not judged, the core has no majority of the voters$'
 expect 1 "$seedbed" run replace.yaml --no-out --set "$kill" \
@@ -73,8 +85,13 @@ expect 1 "$seedbed" run replace.yaml --no-out --set "$kill" \
     --set clients.0.count=20
 says 'NO liveness'
 
+# A sweep counts the runs whose random core has no majority.
+expect 2 "$seedbed" sweep replace.yaml --seeds 1..12 --jobs 1 --out sweep \
+    --set "$kill" --set 'expect={liveness: {within: 2 s}}'
+says 'liveness within 2 s <- not judged in [1-9] of 12 runs$'
+
 # The cluster begins only when all founders run.
-expect 0 "$seedbed" run replace.yaml --no-out \
+expect 2 "$seedbed" run replace.yaml --no-out \
     --set 'faults.timed=[{at: 1 ms, kind: kill, nodes: n3}]' \
     --set 'expect={liveness: {within: 2 s, core: [n1, n2, n4]}}'
 says 'not judged, .*a founder is outside of the core$'
@@ -90,7 +107,7 @@ faults:
     - {at: 3 s, kind: kill, nodes: n1}
 expect: {liveness: {within: 2 s, core: [n2, n3]}}
 EOF
-expect 0 "$seedbed" run witness.yaml --no-out
+expect 2 "$seedbed" run witness.yaml --no-out
 says 'not judged, .*only witnesses have the newest entries$'
 # A witness excuses no core that has the data, and so none of all nodes.
 for core in all '[n1, n3]'; do

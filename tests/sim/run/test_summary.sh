@@ -35,7 +35,7 @@ leader=$(sed -n 's/.*fault 1: crash \(n.\).*/\1/p' stdout)
 others=$(printf 'n1\nn2\nn3\n' | grep -v "$leader" | paste -sd ,)
 
 run 2 "$crash" 'safety: true' "termless: 1, silent: $all"
-says '^  safety: not judged, no node stated a term$'
+says '^  safety: not judged, no node stated a term \(remove expect.safety if that is intended\)$'
 says '^  elections   2$'
 says '^  failovers   1, without a leader for 0\.[0-9]+ s$'
 

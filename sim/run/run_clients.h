@@ -1,0 +1,20 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds client programs that never succeed. The totals of a run hide them if
+ * another program succeeds. */
+#ifndef SEEDBED_RUN_CLIENTS_H
+#define SEEDBED_RUN_CLIENTS_H
+
+#include "sim/engine/record.h"
+#include "sim/scenario/scenario.h"
+
+typedef struct RunClients RunClients;
+
+/* @scenario must stay valid until run_clients_finish(). */
+RunClients *run_clients_new(const Scenario *scenario);
+void run_clients_observe(RunClients *clients, NodeId id,
+                         const RecordOperation *operation);
+/* Writes to @names the programs that began operations and had no success, or ""
+ * if no program had one. Frees @clients. */
+void run_clients_finish(RunClients *clients, char *names, size_t size);
+
+#endif
