@@ -111,7 +111,12 @@ repeats(KvClient *client, const ServiceAdminister *wanted, KvAnswer *answer)
     if (added > 0 && (added & RAFT_LEAVES) == 0 &&
         (removed < 0 ? wanted->remove == 0 || (added & RAFT_VOTES) != 0
                      : (removed & RAFT_LEAVES) != 0)) {
-        if (reached(answer, wanted, 0)) {
+        if (reached(answer, wanted, 0) && wanted->remove != 0) {
+            fprintf(stderr,
+                    "seedbed-kv: nothing changed: node %u is not a member, and "
+                    "node %u already is\n",
+                    wanted->remove, wanted->add);
+        } else if (reached(answer, wanted, 0)) {
             fprintf(stderr, "seedbed-kv: already done: node %u is a member\n",
                     wanted->add);
         }

@@ -65,10 +65,12 @@ expect 1 kv remove 9
 complains 'seedbed-kv: not done: node 9 is no member'
 expect 1 kv replace 3 4
 complains 'seedbed-kv: not done: node 4 is a member already'
-for change in 'add 4' 'replace 1 4'; do
-    # shellcheck disable=SC2086 # several words
-    expect 0 kv $change
-    grep -q 'already done: node 4' stderr || fail "$change: $(cat stderr)"
+expect 0 kv add 4
+grep -q 'already done: node 4' stderr || fail "add: $(cat stderr)"
+for old in 1 9; do
+    expect 0 kv replace $old 4
+    grep -q "nothing changed: node $old is not a member, and node 4 already is" \
+        stderr || fail "replace $old: $(cat stderr)"
 done
 
 # A dead node that joins holds up all changes, until it is removed.
