@@ -279,6 +279,22 @@ cannot_start(const Live *live)
            (live->got == INPUT_START || live->got == INPUT_READ);
 }
 
+/* Call it before the program changes a file. If a forced recovery ends earlier,
+ * the node can start as before. Returns false if the node cannot go on. */
+static bool
+mark_recovery(Live *live)
+{
+    g_autoptr(GError) error = NULL;
+
+    if (live->config->unsafe_recover &&
+        !live_folders_begin_recovery(live->folders, &error)) {
+        live_log("halt: %s; run --unsafe-recover again", error->message);
+        end(live, LIVE_FAILED);
+        return false;
+    }
+    return true;
+}
+
 static void
 end_recovery(Live *live)
 {
@@ -287,7 +303,8 @@ end_recovery(Live *live)
     if (live->stopping) {
         live_log("interrupted: run --unsafe-recover again");
         end(live, LIVE_HALTED);
-    } else if (!live_folders_end_recovery(live->folders, &error)) {
+    } else if (!live_folders_begin_recovery(live->folders, &error) ||
+               !live_folders_end_recovery(live->folders, &error)) {
         live_log("halt: %s; run --unsafe-recover again", error->message);
         end(live, LIVE_FAILED);
     } else {
@@ -390,7 +407,9 @@ apply(Live *live, const Effect *effect)
     case EFFECT_ALLOCATE:
     case EFFECT_RENAME:
     case EFFECT_REMOVE:
-        live_disk_submit(live->disk, effect);
+        if (mark_recovery(live)) {
+            live_disk_submit(live->disk, effect);
+        }
         break;
     case EFFECT_SYNC:
     case EFFECT_READ:
@@ -698,9 +717,8 @@ open_all(Live *live)
             live->config->founders, &error);
     }
     if (live->folders == NULL ||
-        !(live->config->unsafe_recover
-              ? live_folders_begin_recovery(live->folders, &error)
-              : live_folders_may_run(live->folders, &error))) {
+        !(live->config->unsafe_recover ||
+          live_folders_may_run(live->folders, &error))) {
         bool mistake = error->domain == G_OPTION_ERROR;
 
         fprintf(stderr, "seedbed-node: %s%s%s\n",

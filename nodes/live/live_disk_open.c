@@ -239,16 +239,50 @@ count_incarnation(LiveDisk *disk, GError **error)
     return good;
 }
 
+/* Returns true if Raft has been in a term, but has no log. The first record of
+ * its vote file has term 0, and the second one begins at byte 4096. */
+static bool
+lacks_log(const LiveDisk *disk)
+{
+    bool had_term = false;
+
+    for (unsigned i = 0; i < disk->files->len; i++) {
+        const FileInfo *info = &g_array_index(disk->files, FileInfo, i);
+
+        if (g_str_has_prefix(info->name, "raft-log-") && info->size > 0) {
+            return false;
+        }
+        had_term |= strcmp(info->name, "raft-vote") == 0 && info->size > 4096;
+    }
+    return had_term;
+}
+
+/* Without DURABLE, only the operator can tell whether a missing log was lost.
+ * Call it before the list is made, so that the next start is refused, too. */
+static bool
+check_unlisted_log(const LiveDisk *disk, GError **error)
+{
+    return !lacks_log(disk) ||
+           faccessat(disk->directory, "DURABLE", F_OK, 0) == 0 ||
+           faccessat(disk->directory, "ALLOW-NO-LOG", F_OK, 0) == 0 ||
+           live_disk_refuse(
+               error, "the files raft-log-*",
+               "are missing or empty although raft-vote exists, "
+               "so writes may be lost; put them back, or, if none "
+               "was lost, create the file ALLOW-NO-LOG in this folder");
+}
+
 static bool
 open_incarnation(LiveDisk *disk, GError **error)
 {
     bool sealed = false;
     uint64_t before = read_incarnation(disk, &sealed, error);
 
-    if (before == UINT64_MAX ||
+    if (before == UINT64_MAX || (!sealed && !check_unlisted_log(disk, error)) ||
         !live_disk_open_claims(disk, before, sealed, error)) {
         return false;
     }
+    unlinkat(disk->directory, "ALLOW-NO-LOG", 0); /* it is valid only once */
     disk->incarnation = before + 1;
     disk->counted = before > 0;
     return !disk->counted || count_incarnation(disk, error);

@@ -9,6 +9,8 @@
 #include "nodes/live/live_folders_private.h"
 #include "nodes/live/live_lines.h"
 
+#define NEEDS_CLUSTER "\nneeds CLUSTER\n"
+
 static void
 append(GString *out, const Identity *identity)
 {
@@ -54,8 +56,15 @@ store_identity(const LiveFolders *folders, GError **error)
     g_autoptr(GString) text = g_string_new(NULL);
 
     append(text, &folders->self);
-    g_string_append_c(text, '\n');
+    g_string_append(text, folders->needs_cluster ? NEEDS_CLUSTER : "\n");
     return live_lines_store(folders->self_path, false, text, error);
+}
+
+bool
+live_folders_need_cluster(LiveFolders *folders, GError **error)
+{
+    folders->needs_cluster = true;
+    return store_identity(folders, error);
 }
 
 /* Gives this folder a new identity. */
@@ -70,6 +79,7 @@ static bool
 open_self(LiveFolders *folders, GError **error)
 {
     g_autofree char *text = live_lines_load(folders->self_path, false, error);
+    const char *rest;
 
     if (text == NULL) {
         return false;
@@ -77,7 +87,9 @@ open_self(LiveFolders *folders, GError **error)
     if (text[0] == '\0') {
         return make_identity(folders, error);
     }
-    if (!is_end(parse(text, &folders->self))) {
+    rest = parse(text, &folders->self);
+    folders->needs_cluster = g_strcmp0(rest, NEEDS_CLUSTER) == 0;
+    if (!folders->needs_cluster && !is_end(rest)) {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
                     "%s: expected 32 hexadecimal digits", folders->self_path);
         return false;
@@ -229,6 +241,7 @@ live_folders_open(const char *directory, NodeId self, unsigned node_count,
 {
     LiveFolders *folders = g_new0(LiveFolders, 1);
     g_autofree char *starts = g_build_filename(directory, "STARTS", NULL);
+    g_autofree char *cluster = g_build_filename(directory, "CLUSTER", NULL);
     /* CLUSTER is made last. If it exists, IDENTITY and STARTS did, too. */
     bool known = live_membership_known(directory);
 
@@ -243,6 +256,7 @@ live_folders_open(const char *directory, NodeId self, unsigned node_count,
     folders->peers = g_new0(Peer, node_count + 1);
     if ((known && !require(folders->self_path, error)) ||
         (known && !require(starts, error)) || !open_self(folders, error) ||
+        (folders->needs_cluster && !require(cluster, error)) ||
         !open_lines(folders, folders->peers_path, parse_peer,
                     "a node's number and 32 hexadecimal digits", error) ||
         !open_lines(folders, folders->peer_starts_path, parse_peer_start,

@@ -25,7 +25,8 @@
  * A folder that turns out to be an older copy gets a new identity. By that it
  * stays excluded however often it is started.
  *
- *   IDENTITY     32 hexadecimal digits
+ *   IDENTITY     32 hexadecimal digits; then the line "needs CLUSTER", once
+ *                that file has an identity or an exclusion
  *   STARTS       see live_starts.h
  *   PEERS        a line for each known peer: its number and its identity
  *   PEER-STARTS  a line for each of them: its identity and its latest start
@@ -95,7 +96,8 @@ bool live_folders_set_cluster(LiveFolders *folders, uint64_t cluster,
                               GError **error);
 LiveOrigin live_folders_origin(const LiveFolders *folders);
 /* Call these before and after the program recovers by force. The folder gets a
- * new origin. On an error, they return false and set @error. */
+ * new origin; repeating the first call changes nothing. On an error,
+ * they return false and set @error. */
 bool live_folders_begin_recovery(LiveFolders *folders, GError **error);
 bool live_folders_end_recovery(LiveFolders *folders, GError **error);
 /* Returns false and sets @error if the folder has missed a recovery, or if its

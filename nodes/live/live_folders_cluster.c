@@ -2,11 +2,16 @@
 /* Which cluster a data folder belongs to, and which peers belong to it too. */
 #include "nodes/live/live_folders_private.h"
 
-/* Changes nothing if @next cannot be stored. */
+#include "nodes/live/live_log.h"
+
+/* Keeps the membership in memory as it is if @next cannot be stored. */
 static bool
 store(LiveFolders *folders, LiveMembership next, GError **error)
 {
-    if (!live_membership_store(folders->directory, &next, error)) {
+    bool needed = next.origin.cluster != 0 || next.excluded != 0;
+
+    if (!live_membership_store(folders->directory, &next, error) ||
+        (needed && !live_folders_need_cluster(folders, error))) {
         return false;
     }
     folders->membership = next;
@@ -120,9 +125,14 @@ static LiveFolderVerdict
 exclude_self(LiveFolders *folders, const LiveOrigin *theirs)
 {
     LiveMembership next = folders->membership;
+    g_autoptr(GError) error = NULL;
 
     next.excluded = theirs->recoveries;
-    store(folders, next, NULL); /* the node must halt even if this fails */
+    if (!store(folders, next, &error)) {
+        live_log("cannot store that this node is excluded, so do not start it "
+                 "again: %s",
+                 error->message);
+    }
     return LIVE_FOLDER_SELF_EXCLUDED;
 }
 

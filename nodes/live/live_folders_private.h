@@ -20,7 +20,8 @@ typedef struct Peer {
 struct LiveFolders {
     char *directory;
     LiveMembership membership;
-    bool unconfirmed; /* the membership is not stored yet */
+    bool unconfirmed;   /* the membership is not stored yet */
+    bool needs_cluster; /* IDENTITY says that CLUSTER must exist */
     char *self_path;
     char *peers_path;
     char *peer_starts_path;
@@ -41,6 +42,9 @@ same(const Identity *left, const Identity *right)
 
 /* Fills @out with random bytes. */
 void live_folders_draw(void *out, size_t size);
+/* Notes in IDENTITY that later starts need the file CLUSTER. On an error,
+ * returns false and sets @error. */
+bool live_folders_need_cluster(LiveFolders *folders, GError **error);
 /* Stores the membership, unless a peer has to confirm it first. On an error,
  * returns false and sets @error. */
 bool live_folders_open_cluster(LiveFolders *folders, GError **error);

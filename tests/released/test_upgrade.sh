@@ -171,8 +171,17 @@ refused() {
     expect 1 kv get session
 }
 
-upgrade() {
+# stop_with_log NODE: fails and starts the node again if it has no log, as just
+# after it has installed a snapshot. Today's program would refuse that folder.
+stop_with_log() {
     stop "$1"
+    [ -z "$(find "data$1" -name 'raft-log-*' -size +0)" ] || return 0
+    join "$1"
+    return 1
+}
+
+upgrade() {
+    await stop_with_log "$1"
     upgraded=$1
     join "$1"
 }

@@ -54,7 +54,7 @@ for file in "$snapshot" raft-vote; do
 done
 
 # A start without one of these is refused, and does no harm.
-for file in DURABLE IDENTITY STARTS; do
+for file in DURABLE IDENTITY STARTS CLUSTER; do
     cp -r whole data
     mv "data/$file" .
     expect 255 timeout 60 "$build/seedbed-node" --config node.conf

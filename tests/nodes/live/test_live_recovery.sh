@@ -43,16 +43,35 @@ expect 0 kv add 4
 stop 2 3 4
 recover 1
 rm data1/PEERS
+
+# Node 4 says if it cannot store its exclusion. Here, a directory is in the way.
+up 4
+logs 4 'not ready'
+mv data4/CLUSTER .
+mkdir data4/CLUSTER
 up 1
+logs 4 'cannot store that this node is excluded'
+ends 4 1
+rmdir data4/CLUSTER
+mv CLUSTER data4
 expect 0 kv put colour green
 excluded 4
 has_colour
 
-# A recovery that fails has to be repeated. Here, a file is damaged.
+# A recovery that fails while it loads the files does not mark the folder.
+cp data3/CLUSTER before
 echo damaged >data3/raft-snapshot-0000000009999
 expect 255 timeout 60 "$build/seedbed-node" --unsafe-recover conf3
 rm data3/raft-snapshot-0000000009999 data3/DURABLE
 sed -i 's/ .*//' data3/INCARNATION
+cmp before data3/CLUSTER
+
+# One that fails to write has to be repeated. Directories block its new log file.
+for epoch in 1 2 3 4 5 6 7 8 9; do
+    seq -f "data3/raft-log-%013g-0000000$epoch" 50
+done | xargs mkdir 2>/dev/null || true
+expect 1 timeout 60 "$build/seedbed-node" --unsafe-recover conf3
+rmdir data3/raft-log-*/
 refused 3 'not fully recovered'
 
 # Two recovered survivors say so.
