@@ -178,21 +178,37 @@ raft_record_name(char out[RAFT_LOG_NAME_MAX], uint64_t first_index,
     g_assert(length == (int)FILE_NAME_MAX);
 }
 
+/* Returns false unless @text begins with @count digits of @base, in lower case.
+ */
+static bool
+read_digits(const char *text, unsigned count, unsigned base, uint64_t *number)
+{
+    *number = 0;
+    for (unsigned i = 0; i < count; i++) {
+        unsigned digit = text[i] >= 'a'   ? (unsigned)(text[i] - 'a') + 10
+                         : text[i] <= '9' ? (unsigned)(text[i] - '0')
+                                          : base;
+
+        if (digit >= base) {
+            return false;
+        }
+        *number = *number * base + digit;
+    }
+    return true;
+}
+
 bool
 raft_record_parse_name(const char *name, uint64_t *first_index, uint32_t *epoch)
 {
-    char again[RAFT_LOG_NAME_MAX];
+    uint64_t number;
 
-    if (!g_str_has_prefix(name, "raft-log-") || strlen(name) != FILE_NAME_MAX) {
+    if (strlen(name) != FILE_NAME_MAX || memcmp(name, "raft-log-", 9) != 0 ||
+        !read_digits(name + 9, 13, 10, first_index) || name[22] != '-' ||
+        !read_digits(name + 23, 8, 16, &number)) {
         return false;
     }
-    *first_index = g_ascii_strtoull(name + 9, NULL, 10);
-    *epoch = (uint32_t)g_ascii_strtoull(name + 23, NULL, 16);
-    if (*first_index >= UINT64_C(10000000000000)) {
-        return false;
-    }
-    raft_record_name(again, *first_index, *epoch);
-    return strcmp(again, name) == 0;
+    *epoch = (uint32_t)number;
+    return true;
 }
 
 static void
