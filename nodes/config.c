@@ -11,7 +11,8 @@
 #define KEYS_MAX 64u
 
 static bool parse_line(char *line, const ConfigKey *keys, unsigned key_count,
-                       uint64_t *seen, char *error, size_t error_size);
+                       uint64_t *seen, GString *rest, char *error,
+                       size_t error_size);
 static bool parse_value(const ConfigKey *key, const char *text, GError **error);
 static bool parse_nodes(const char *text, NodeSet *set, GError **error);
 static bool parse_switch(const char *text, bool *value, GError **error);
@@ -21,6 +22,38 @@ static bool parse_choice(const char *text, ConfigChoice *choice,
 bool
 config_parse(const char *text, const ConfigKey *keys, unsigned key_count,
              char *error, size_t error_size)
+{
+    return config_take(text, keys, key_count, NULL, error, error_size);
+}
+
+void
+config_change(const ConfigKey *keys, const ConfigKey *fresh, unsigned key_count,
+              bool (*may_change)(const char *name), uint64_t counts[2],
+              GString *kept)
+{
+    for (unsigned i = 0; i < key_count; i++) {
+        size_t size = keys[i].kind == CONFIG_SWITCH   ? sizeof(bool)
+                      : keys[i].kind == CONFIG_RANGE  ? sizeof(QuantityRange)
+                      : keys[i].kind == CONFIG_CHOICE ? sizeof(ConfigChoice)
+                      : keys[i].kind == CONFIG_NODES  ? sizeof(NodeSet)
+                                                      : sizeof(uint64_t);
+
+        if (memcmp(keys[i].target, fresh[i].target, size) == 0) {
+            continue;
+        }
+        if (may_change(keys[i].name)) {
+            memcpy(keys[i].target, fresh[i].target, size);
+            counts[0]++;
+        } else {
+            g_string_append_printf(kept, "%s%s", counts[1]++ > 0 ? " " : "",
+                                   keys[i].name);
+        }
+    }
+}
+
+bool
+config_take(const char *text, const ConfigKey *keys, unsigned key_count,
+            GString *rest, char *error, size_t error_size)
 {
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
     uint64_t seen = 0;
@@ -32,7 +65,8 @@ config_parse(const char *text, const ConfigKey *keys, unsigned key_count,
         if (line[0] == '\0' || line[0] == '#') {
             continue;
         }
-        if (!parse_line(line, keys, key_count, &seen, error, error_size)) {
+        if (!parse_line(line, keys, key_count, &seen, rest, error,
+                        error_size)) {
             return false;
         }
     }
@@ -41,7 +75,7 @@ config_parse(const char *text, const ConfigKey *keys, unsigned key_count,
 
 static bool
 parse_line(char *line, const ConfigKey *keys, unsigned key_count,
-           uint64_t *seen, char *error, size_t error_size)
+           uint64_t *seen, GString *rest, char *error, size_t error_size)
 {
     g_autoptr(GError) cause = NULL;
     char *equals = strchr(line, '=');
@@ -68,6 +102,10 @@ parse_line(char *line, const ConfigKey *keys, unsigned key_count,
             g_snprintf(error, error_size, "%s: %s", line, cause->message);
             return false;
         }
+        return true;
+    }
+    if (rest != NULL) {
+        g_string_append_printf(rest, "%s=%s\n", line, value);
         return true;
     }
     g_snprintf(error, error_size, "%.60s: found an unknown key", line);
@@ -98,6 +136,10 @@ parse_value(const ConfigKey *key, const char *text, GError **error)
         good = quantity_duration(text, &range.low, error);
         range.high = range.low;
         break;
+    case CONFIG_FRACTION:
+        good = quantity_fraction(text, &range.low, error);
+        range.high = range.low;
+        break;
     case CONFIG_SIZE:
         good = quantity_size(text, &range.low, error);
         range.high = range.low;
@@ -111,9 +153,10 @@ parse_value(const ConfigKey *key, const char *text, GError **error)
                     "found \"%.60s\", expected %" G_GUINT64_FORMAT
                     " to %" G_GUINT64_FORMAT "%s",
                     text, key->min, key->max,
-                    key->kind == CONFIG_COUNT  ? ""
-                    : key->kind == CONFIG_SIZE ? " bytes"
-                                               : " ns");
+                    key->kind == CONFIG_COUNT      ? ""
+                    : key->kind == CONFIG_SIZE     ? " bytes"
+                    : key->kind == CONFIG_FRACTION ? " parts per billion"
+                                                   : " ns");
         return false;
     }
     if (key->kind == CONFIG_RANGE) {

@@ -33,6 +33,7 @@ typedef enum ConfigKind {
     CONFIG_SIZE,     /* uint64_t, bytes: "64 KiB" */
     CONFIG_CHOICE,   /* ConfigChoice: one of its names */
     CONFIG_NODES,    /* NodeSet of node_set.h: "3 5", "3,5" or "none" */
+    CONFIG_FRACTION, /* uint64_t, parts per billion: "80%" */
 } ConfigKind;
 
 typedef struct ConfigChoice {
@@ -54,6 +55,20 @@ typedef struct ConfigKey {
  * occurs twice or has a bad value. Some targets may have changed then. */
 bool config_parse(const char *text, const ConfigKey *keys, unsigned key_count,
                   char *error, size_t error_size);
+
+struct _GString; /* NOLINT: GLib's name. This header does not need GLib. */
+
+/* The same for a node with several protocols: lines with unknown keys are
+ * appended to @rest, unless that is NULL. */
+bool config_take(const char *text, const ConfigKey *keys, unsigned key_count,
+                 struct _GString *rest, char *error, size_t error_size);
+/* For new settings of a running node. @keys and @fresh are the same table with
+ * different targets. Copies each value of @fresh that differs and @may_change.
+ * Adds to @counts how many have changed and how many were kept, and appends the
+ * names of the kept ones to @kept, as PROBE_CONFIG needs them. */
+void config_change(const ConfigKey *keys, const ConfigKey *fresh,
+                   unsigned key_count, bool (*may_change)(const char *name),
+                   uint64_t counts[2], struct _GString *kept);
 
 #ifdef __cplusplus
 }

@@ -43,6 +43,7 @@ include nodes/raft/local.mk
 include nodes/service/local.mk
 include nodes/kv/local.mk
 include nodes/counter/local.mk
+include nodes/swim/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk
 include nodes/kv_tool/local.mk

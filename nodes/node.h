@@ -62,9 +62,9 @@ enum {
     /* Streams from clients of the key-value store. No other simulated clients
      * use it, but a live node gets all its clients here. */
     CHANNEL_CLIENT = 2,
-    CHANNEL_ECHO = 3, /* the example program, nodes/echo */
-    /* Reserved; no program uses them yet. */
-    CHANNEL_MEMBERSHIP = 4,
+    CHANNEL_ECHO = 3,       /* the example program, nodes/echo */
+    CHANNEL_MEMBERSHIP = 4, /* datagrams of nodes/swim */
+    /* These two are reserved; no program uses them yet. */
     CHANNEL_SCHEDULER = 5,
     CHANNEL_BROKER = 6,
     CHANNEL_COUNTER = 7, /* streams from simulated clients of nodes/counter */

@@ -39,6 +39,35 @@
  * the serial number; then the index at which the request took effect and a hash
  * of the answer, or 0 and 0 if it was refused. The check session-once reads it.
  *
+ * Facts of failure detectors
+ * --------------------------
+ * A node's view is what it believes about the members of its group. Any
+ * protocol can state it. The simulator then measures detection times and false
+ * positives, draws the views, and can judge `expect.views_within`. Members have
+ * names from 1 to the number of nodes; usually a name is the node's id.
+ *
+ * State PROBE_VIEW_START when the node begins to take part, after each start:
+ *
+ * - its own name;
+ * - how many members it knows: those up to this name are alive in its view,
+ * each at the node of the same number, with incarnation and metadata 0;
+ * - the protocol's period in nanoseconds, and its channel, to measure the load;
+ * or 0.
+ *
+ * State PROBE_VIEW whenever its view of a member changes, also of itself:
+ *
+ * - the member's name, and its node;
+ * - the member's incarnation. The member itself must have stated it first. If
+ * your protocol has none, state PROBE_VIEW_UNORDERED;
+ * - the member's metadata, or a hash of 32 bits of it, or 0;
+ * - the accuser: the node that decided that it is suspect or dead. That is the
+ * node itself, unless it was told; 0 if there is none or it is not known;
+ * - the state, a ProbeView.
+ *
+ * State PROBE_VIEW_PING, with a name, when the node begins to wait for an
+ * answer of that member. A suspicion is then not counted as false if the member
+ * was away at any time since.
+ *
  * Facts of Raft
  * -------------
  * Any Raft can state these facts, also a library that you wrap in a node
@@ -153,5 +182,17 @@ typedef enum ProbeRole {
     PROBE_ROLE_CANDIDATE = 2,     /* tries to become leader */
     PROBE_ROLE_LEADER = 3,        /* or primary, coordinator, active */
 } ProbeRole;
+
+/* Within one incarnation, a view of a member changes only in this order. */
+typedef enum ProbeView {
+    PROBE_VIEW_UNKNOWN = 0, /* may follow any state: the member is forgotten */
+    PROBE_VIEW_ALIVE = 1,
+    PROBE_VIEW_SUSPECT = 2,
+    PROBE_VIEW_DEAD = 3,
+    PROBE_VIEW_LEFT = 4, /* it has said that it leaves */
+} ProbeView;
+
+/* Stands for the incarnation in a protocol without any. */
+#define PROBE_VIEW_UNORDERED 0xffffffffffffffffu
 
 #endif

@@ -10,6 +10,7 @@
 #include "nodes/counter/raft_counter.h"
 #include "nodes/echo/echo.h"
 #include "nodes/kv/raft_kv.h"
+#include "nodes/swim/swim_program.h"
 
 static const NodeProgram *load(const char *path, char *error,
                                size_t error_size);
@@ -23,6 +24,7 @@ static const struct {
     {&echo_program, false},
     {&raft_kv_program, false},
     {&raft_counter_program, true},
+    {&swim_program, false},
 };
 
 const NodeProgram *

@@ -7,8 +7,6 @@
 
 static bool parse(const char *text, ServiceSettings *settings, ConfigKey *keys,
                   char *error, size_t error_size);
-static void *counterpart(ServiceSettings *settings,
-                         const ServiceSettings *other, const void *member);
 
 bool
 service_settings_read(ServiceSettings *settings, const char *text, char *error,
@@ -23,8 +21,8 @@ void
 service_settings_change(ServiceSettings *settings, const char *text,
                         uint64_t counts[2], GString *kept)
 {
-    ServiceSettings fresh;
-    ConfigKey keys[SERVICE_SETTINGS_KEYS];
+    ServiceSettings fresh, old = *settings;
+    ConfigKey keys[SERVICE_SETTINGS_KEYS], ours[SERVICE_SETTINGS_KEYS];
     char error[256];
 
     counts[0] = counts[1] = 0;
@@ -32,34 +30,10 @@ service_settings_change(ServiceSettings *settings, const char *text,
         g_string_append(kept, error);
         return;
     }
-    for (unsigned i = 0; i < SERVICE_SETTINGS_KEYS; i++) {
-        void *ours = counterpart(settings, &fresh, keys[i].target);
-        size_t size = keys[i].kind == CONFIG_SWITCH   ? sizeof(bool)
-                      : keys[i].kind == CONFIG_RANGE  ? sizeof(QuantityRange)
-                      : keys[i].kind == CONFIG_CHOICE ? sizeof(ConfigChoice)
-                      : keys[i].kind == CONFIG_NODES  ? sizeof(NodeSet)
-                                                      : sizeof(uint64_t);
-
-        if (memcmp(ours, keys[i].target, size) == 0) {
-            continue;
-        }
-        if (service_settings_may_change(keys[i].name)) {
-            memcpy(ours, keys[i].target, size);
-            counts[0]++;
-        } else {
-            g_string_append_printf(kept, "%s%s", counts[1]++ > 0 ? " " : "",
-                                   keys[i].name);
-        }
-    }
-}
-
-/* Returns the member of @settings that is @member in @other. */
-static void *
-counterpart(ServiceSettings *settings, const ServiceSettings *other,
-            const void *member)
-{
-    return (uint8_t *)settings +
-           ((const uint8_t *)member - (const uint8_t *)other);
+    service_settings_keys(settings, ours);
+    *settings = old;
+    config_change(ours, keys, SERVICE_SETTINGS_KEYS,
+                  service_settings_may_change, counts, kept);
 }
 
 bool

@@ -6,6 +6,7 @@
 
 #include "netmodel/regions.h"
 #include "nodes/service/service_settings.h"
+#include "nodes/swim/swim_settings.h"
 #include "sim/scenario/scenario_keys.h"
 
 /* The width of an indented example on a terminal of 80 columns. */
@@ -18,6 +19,7 @@ static void append_example(GString *out, const char *text);
 static void append_keys(GString *out);
 static char *key_example(const ScenarioKey *key);
 static void append_settings(GString *out);
+static void append_swim_settings(GString *out);
 static char *setting_kind(const ConfigKey *key);
 static char *choice_kind(const ConfigChoice *choice);
 static void append_selectors(GString *out);
@@ -153,6 +155,7 @@ scenario_manual(const char *const *metrics)
     }
     append_keys(out);
     append_settings(out);
+    append_swim_settings(out);
     append_selectors(out);
     append_kinds(out);
     append_criteria(out);
@@ -249,6 +252,26 @@ append_netem(GString *out)
     }
 }
 
+static void
+append_swim_settings(GString *out)
+{
+    SwimSettings defaults;
+    ConfigKey keys[SWIM_SETTINGS_KEYS];
+
+    swim_settings_keys(&defaults, keys);
+    g_string_append(
+        out, ".SH SETTINGS OF swim\n"
+             "Keys of nodes.config for the program swim. A running node takes "
+             "over only metadata; the others count from its next start on.\n");
+    for (unsigned i = 0; i < SWIM_SETTINGS_KEYS; i++) {
+        g_autofree char *kind = setting_kind(&keys[i]);
+
+        append_head(out, keys[i].name);
+        append_text(out, keys[i].about);
+        append_text(out, kind);
+    }
+}
+
 /* Uses the table with which the program reads its settings. */
 static void
 append_settings(GString *out)
@@ -299,6 +322,12 @@ setting_kind(const ConfigKey *key)
         least = g_strdup_printf("%" PRIu64, key->min);
         most = g_strdup_printf("%" PRIu64, key->max);
         value = g_strdup_printf("%" PRIu64, *number);
+        break;
+    case CONFIG_FRACTION:
+        type = "share";
+        least = quantity_text_fraction(key->min);
+        most = quantity_text_fraction(key->max);
+        value = quantity_text_fraction(*number);
         break;
     case CONFIG_SIZE:
         type = "size";
