@@ -158,6 +158,9 @@ trouble_of(uint32_t kind)
     case FAULT_SLOW:
     case FAULT_MEMORY:
     case FAULT_CONFIG:
+    case FAULT_BLOCK:
+    case FAULT_BLOCK_SEND:
+    case FAULT_BLOCK_RECEIVE:
         return TROUBLE_MACHINE;
     case FAULT_CLOCK_STEP:
     case FAULT_CLOCK_DRIFT:

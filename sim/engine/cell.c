@@ -56,6 +56,9 @@ cell_handle(Cell *cell, const Event *event)
     case EVENT_STREAM_WINDOW:
         tcp_window(cell, event);
         break;
+    case EVENT_BLOCK:
+        cell_on_block(cell);
+        break;
     case EVENT_STOP_LATE:
         cell_on_late(cell, event);
         break;
@@ -82,6 +85,9 @@ cell_handle(Cell *cell, const Event *event)
 static bool
 deliver(Cell *cell, const Event *event)
 {
+    if (RARE(cell->block != FACT_BLOCK_NONE) && cell_block_holds(cell, event)) {
+        return false;
+    }
     switch (event->kind) {
     case EVENT_START:
         return start(cell);
@@ -135,14 +141,7 @@ must_wait(Cell *cell, const Event *event)
     cell->paused_count += cell->paused;
     cell->slowed_count += !cell->paused && cell->busy_slowly;
     g_queue_push_tail(cell->inbox, g_memdup2(event, sizeof(*event)));
-    if (!cell->paused && !cell->cpu_queued) {
-        Event wake = {.kind = EVENT_CPU};
-
-        cell->cpu_queued = true;
-        cell_emit(cell, cell->id, EVENT_CLASS_TIMER,
-                  MAX(cell->busy_until, cell->now + 1), cell_seq(cell), 0,
-                  &wake);
-    }
+    cell_wake(cell);
     return true;
 }
 
@@ -160,6 +159,12 @@ run_inbox(Cell *cell)
         deliver(cell, event);
         g_free(event);
     }
+    cell_wake(cell);
+}
+
+void
+cell_wake(Cell *cell)
+{
     if (!cell->paused && cell->up && cell->inbox->length > 0 &&
         !cell->cpu_queued) {
         Event wake = {.kind = EVENT_CPU};
@@ -570,6 +575,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     cell->operations = g_array_new(FALSE, FALSE, sizeof(CellDiskOperation));
     cell->failed_tokens = g_array_new(FALSE, FALSE, sizeof(Token));
     cell->held = g_array_new(FALSE, FALSE, sizeof(CellHeld));
+    cell->unsent = g_array_new(FALSE, FALSE, sizeof(CellHeld));
     cell->spare = g_ptr_array_new();
     cell->out = world->output != NULL ? world->output : cell_output_new();
     cell->inbox = g_queue_new();
@@ -596,6 +602,7 @@ cell_free(Cell *cell)
     Event *event;
 
     cell_forget(cell);
+    cell_block_forget(cell);
     while ((event = g_queue_pop_head(cell->inbox)) != NULL) {
         cell_event_drop(event); /* the program is gone and never gets it */
         g_free(event);
@@ -614,6 +621,7 @@ cell_free(Cell *cell)
     g_array_free(cell->operations, TRUE);
     g_array_free(cell->failed_tokens, TRUE);
     g_array_free(cell->held, TRUE);
+    g_array_free(cell->unsent, TRUE);
     g_queue_free(cell->inbox);
     if (cell->out != cell->world->output) {
         cell_output_free(cell->out);

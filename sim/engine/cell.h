@@ -46,6 +46,8 @@ typedef enum EventKind {
     EVENT_STOP,          /* c = incarnation */
     EVENT_STOP_LATE,     /* c = incarnation: its time to stop is over */
     EVENT_CONFIG,        /* c = incarnation */
+    EVENT_BLOCK,         /* Cell.block_wanted has changed */
+    EVENT_CYCLE,         /* of the world; a = plan index of a block */
 } EventKind;
 
 /* A timer of the program. If a deadline moves to an earlier time, another event
@@ -72,7 +74,7 @@ typedef struct CellWaiting {
     Slice *files; /* SYNC: their names */
 } CellWaiting;
 
-/* A datagram held by a clog. */
+/* A datagram held by a clog or a block. */
 typedef struct CellHeld {
     NodeId peer;
     Channel channel;
@@ -198,6 +200,11 @@ typedef struct Cell {
     GArray *held;       /* CellHeld, in order */
     GPtrArray *streams; /* StreamEnd (tcp.h), by link id */
 
+    FactBlock block;        /* in force */
+    FactBlock block_wanted; /* in force from the next EVENT_BLOCK on */
+    GArray *unsent;         /* CellHeld, until sending is free again */
+    GQueue unread;          /* Event, until receiving is free again */
+
     /* Counts the steps since burst_at, to find a program that keeps virtual
      * time from advancing. */
     SimTime burst_at;
@@ -210,6 +217,8 @@ typedef struct Cell {
     uint64_t retimed_count; /* timers that fired at another true time */
     uint64_t told_count;    /* memory budgets and settings sent to it */
     uint64_t undone_count;  /* messages that arrived but were never read */
+    uint64_t unsent_count;  /* messages that a block kept from leaving */
+    uint64_t unread_count;  /* messages that a block kept from the program */
     SimTime missed_at;      /* the first timer of its last process that did not
                              * ring, because the process was gone */
     SimTime slow_time;      /* the part of service_time that faults add */
@@ -293,6 +302,8 @@ void cell_stop(Cell *cell, SimTime time);
 void cell_configure(Cell *cell, char *config);
 void cell_restart(Cell *cell, SimTime at);
 void cell_pause(Cell *cell, bool paused, SimTime at);
+/* Holds the messages that @block names and frees the others, 1 ns from now. */
+void cell_block(Cell *cell, FactBlock block);
 void cell_memory(Cell *cell, uint64_t budget, SimTime at);
 /* Call it when the clock has changed: timers fire at other true times. */
 void cell_clock_changed(Cell *cell, SimTime at);

@@ -51,8 +51,9 @@ static bool
 may_look(const Cell *cell, const Event *event)
 {
     return cell->carrier->ops->batches && cell->up && !cell->paused &&
-           cell->service_time == 0 && cell->busy_until <= event_at(event) &&
-           cell->inbox->length == 0 && !cell_knows_answer(cell);
+           cell->block == FACT_BLOCK_NONE && cell->service_time == 0 &&
+           cell->busy_until <= event_at(event) && cell->inbox->length == 0 &&
+           !cell_knows_answer(cell);
 }
 
 /* Returns how many messages follow each other, including @first. Events of the

@@ -13,6 +13,7 @@
 static Token *issued(Cell *cell, Token token);
 static void carry_out(Cell *cell, Effect *effect, uint64_t seq);
 static void send(Cell *cell, Effect *effect, uint64_t seq);
+COLD static void hold(Cell *cell, GArray *list, CellHeld held);
 static Bytes *whole(Effect *effect, size_t size);
 static void set_timer(Cell *cell, TimerId id, SimTime mono, uint64_t seq);
 static void change_disk(Cell *cell, Effect *effect);
@@ -153,9 +154,27 @@ send(Cell *cell, Effect *effect, uint64_t seq)
     if (link_is_stream(link)) {
         cell_scrap(cell, bytes_ref(bytes)); /* the stream may drop it now */
         tcp_send(cell, link, effect->send.channel, seq, bytes);
+    } else if (RARE((cell->block & FACT_BLOCK_SEND) != 0)) {
+        cell->unsent_count++;
+        hold(cell, cell->unsent,
+             (CellHeld){peer, effect->send.channel, seq, bytes});
     } else {
         cell_effects_datagram(cell, peer, effect->send.channel, seq, bytes);
     }
+}
+
+static void
+hold(Cell *cell, GArray *list, CellHeld held)
+{
+    Fact *fact = cell_fact(cell, FACT_HELD);
+
+    cell_scrap(cell, bytes_ref(held.bytes)); /* a HALT forgets held ones */
+    g_array_append_val(list, held);
+    fact->link = link_datagram(held.peer);
+    fact->channel = held.channel;
+    fact->message = (uint64_t)cell->id << 40 | held.seq;
+    fact->bytes = slice_bytes(held.bytes);
+    fact->value = list == cell->unsent;
 }
 
 /* Returns the bytes to send in one buffer, which the caller must release. The
@@ -189,15 +208,7 @@ cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
     Fact *fact;
 
     if (verdict == PARTITION_HELD) {
-        CellHeld held = {peer, channel, seq, bytes};
-
-        cell_scrap(cell, bytes_ref(bytes)); /* a HALT forgets held ones */
-        g_array_append_val(cell->held, held);
-        fact = cell_fact(cell, FACT_HELD);
-        fact->link = link_datagram(peer);
-        fact->channel = channel;
-        fact->message = (uint64_t)cell->id << 40 | seq;
-        fact->bytes = slice_bytes(bytes);
+        hold(cell, cell->held, (CellHeld){peer, channel, seq, bytes});
         return;
     }
     fact = cell_fact(cell, FACT_SEND);

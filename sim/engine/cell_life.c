@@ -76,6 +76,7 @@ cell_stop_program(Cell *cell)
     cell->paused = false;
     cell->busy_until = 0;
     cell_forget_answers(cell);
+    cell_block_forget(cell);
     while ((event = g_queue_pop_head(cell->inbox)) != NULL) {
         cell->undone_count +=
             event->kind == EVENT_DATAGRAM || event->kind == EVENT_CHUNK;

@@ -39,6 +39,15 @@ void cell_end_process(Cell *cell);
 bool cell_on_stop(Cell *cell, const Event *event);
 void cell_on_late(Cell *cell, const Event *event);
 bool cell_on_config(Cell *cell, const Event *event);
+/* Handles the event of cell_block(). */
+COLD void cell_on_block(Cell *cell);
+/* If a block holds @event, takes it and returns true. */
+COLD bool cell_block_holds(Cell *cell, const Event *event);
+/* For a process that ends: drops its unsent datagrams, and moves its unread
+ * messages to the inbox. */
+void cell_block_forget(Cell *cell);
+/* If events wait in the inbox, makes sure that the CPU will take the next. */
+void cell_wake(Cell *cell);
 void cell_stop_program(Cell *cell);
 /* Returns true if the program already got the current input in advance. */
 bool cell_knows_answer(const Cell *cell);

@@ -15,8 +15,8 @@
 
 typedef enum FactKind {
     FACT_SEND = 1, /* a datagram, or bytes of a stream, left its node */
-    FACT_HELD,     /* a datagram waits until a clog ends */
-    FACT_WRITE,    /* the disk took a change, which is not durable yet */
+    FACT_HELD, /* a datagram waits; value: 0 in a clog, 1 in a block */
+    FACT_WRITE, /* the disk took a change, which is not durable yet */
     FACT_TRUNCATE,
     FACT_ALLOCATE,
     FACT_RENAME,
@@ -42,7 +42,17 @@ typedef enum FactKind {
     FACT_CLOCK,   /* the clock of a node runs like this from now on: told when
                    * it starts, unless it is exact, and when a fault changes
                    * it. Not part of the digest */
+    FACT_BLOCK,   /* value: the FactBlock of this node from now on, whether it
+                   * is up or down. Not part of the digest */
 } FactKind;
+
+/* Which messages of a node are held. */
+typedef enum FactBlock {
+    FACT_BLOCK_NONE = 0,
+    FACT_BLOCK_SEND = 1,
+    FACT_BLOCK_RECEIVE = 2,
+    FACT_BLOCK_BOTH = FACT_BLOCK_SEND | FACT_BLOCK_RECEIVE,
+} FactBlock;
 
 typedef enum FactCrash {
     FACT_CRASH_POWER, /* the machine lost power */

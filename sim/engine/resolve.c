@@ -87,6 +87,9 @@ resolve_term(const SelectorTerm *term, const ResolveView *view, Stream *stream,
     case SELECTOR_ONE:
         choose(view, stream, 1, set);
         break;
+    case SELECTOR_RANDOM:
+        choose(view, stream, term->count, set);
+        break;
     case SELECTOR_MINORITY:
         choose(view, stream, MAX((view->node_count - 1) / 2, 1), set);
         break;

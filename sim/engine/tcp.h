@@ -67,6 +67,8 @@ void tcp_unread(Cell *cell, const Event *event);
 void tcp_kill(Cell *cell);
 void tcp_crash(Cell *cell);
 void tcp_network_changed(Cell *cell, SimTime at);
+/* Sends the chunks that a block has held. */
+void tcp_unblock(Cell *cell);
 void tcp_free(Cell *cell);
 
 #endif

@@ -43,6 +43,10 @@ push_out(Cell *cell, StreamEnd *end)
     const Scenario *scenario = cell->world->scenario;
     Chunk *chunk;
 
+    if (RARE((cell->block & FACT_BLOCK_SEND) != 0)) {
+        cell->unsent_count += end->unsent->length > 0;
+        return;
+    }
     while (!end->held && (chunk = g_queue_peek_head(end->unsent)) != NULL) {
         NodeId peer = link_peer(end->link);
         SimTime arrival;
@@ -234,6 +238,18 @@ tcp_window(Cell *cell, const Event *event)
     if (!end->held && !end->retrying) {
         end->retry_ns = 0;
         push_out(cell, end);
+    }
+}
+
+void
+tcp_unblock(Cell *cell)
+{
+    for (unsigned i = 0; i < cell->streams->len; i++) {
+        StreamEnd *end = cell->streams->pdata[i];
+
+        if (!end->retrying) {
+            push_out(cell, end);
+        }
     }
 }
 

@@ -15,6 +15,7 @@ static void push(World *world, EventKind kind, SimTime at, uint64_t a);
 static void on_fault(World *world, unsigned index);
 static void on_heal(World *world, unsigned index);
 static void on_step(World *world);
+static void on_cycle(World *world, unsigned index);
 static void take_facts(World *world, Cell *cell);
 static void resolve(World *world, Active *active);
 static bool two_sides(const World *world, const Active *active);
@@ -40,6 +41,9 @@ world_handle(World *world, const Event *event, Record *record)
         break;
     case EVENT_FAULT_STEP:
         on_step(world);
+        break;
+    case EVENT_CYCLE:
+        on_cycle(world, (unsigned)event->a);
         break;
     case EVENT_END:
         break;
@@ -107,6 +111,11 @@ on_fault(World *world, unsigned index)
                 cell_tell_clock(world->shared->cells[id]);
             }
         }
+        break;
+    case FAULT_BLOCK:
+    case FAULT_BLOCK_SEND:
+    case FAULT_BLOCK_RECEIVE:
+        on_cycle(world, index);
         break;
     case FAULT_HEAL_CORE:
         world_core_heal(world, active);
@@ -193,6 +202,25 @@ on_step(World *world)
         world_network_changed(world);
     }
     world_queue_step(world);
+}
+
+/* A block begins, or the gap after it. */
+static void
+on_cycle(World *world, unsigned index)
+{
+    Active *active = &world->actives[index];
+    SimTime period = active->fault->period;
+    SimTime amount = (SimTime)active->fault->amount;
+
+    if (!active->in_force) {
+        return;
+    }
+    active->blocks = !active->blocks;
+    world_state_blocks(world, active);
+    if (period > 0) {
+        push(world, EVENT_CYCLE,
+             world->now + (active->blocks ? amount : period - amount), index);
+    }
 }
 
 void

@@ -111,7 +111,9 @@ observe_fact(World *world, const Fact *fact)
         }
         break;
     case FACT_HELD:
-        blame(world, fact);
+        if (fact->value == 0) {
+            blame(world, fact);
+        }
         break;
     case FACT_DAMAGE:
         if (fact->fault_kind != FAULT_DISK_WIPE &&
@@ -219,6 +221,15 @@ world_account_cost(const World *world, const Active *active)
             break;
         case FAULT_PAUSE:
             cost += cell->paused_count;
+            break;
+        case FAULT_BLOCK:
+            cost += cell->unsent_count + cell->unread_count;
+            break;
+        case FAULT_BLOCK_SEND:
+            cost += cell->unsent_count;
+            break;
+        case FAULT_BLOCK_RECEIVE:
+            cost += cell->unread_count;
             break;
         case FAULT_SLOW:
             cost += cell->slowed_count;

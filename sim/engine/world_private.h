@@ -15,6 +15,7 @@ typedef struct Active {
     bool begun, in_force;
     bool applied, mattered;
     bool for_good;        /* in force when a core was healed: it never ends */
+    bool blocks;          /* it is a block, and not in the gap of a cycle */
     uint64_t cost_before; /* world_account_cost() when it began */
     uint8_t *nodes;       /* [host_count + 1]: its targets */
     uint8_t *peers;       /* the same for the other side */
@@ -77,6 +78,8 @@ bool world_apply_disk(World *world, Active *active);
 /* world_state.c */
 void world_state_clocks(World *world);
 void world_state_recompute(World *world);
+/* Recomputes only which of the nodes of @active are blocked. */
+void world_state_blocks(World *world, const Active *active);
 
 /* In world_core.c, for heal-core. */
 void world_core_unfit(const World *world, uint8_t *unfit);

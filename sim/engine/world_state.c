@@ -5,6 +5,7 @@
 #include "sim/engine/world_private.h"
 
 static void recompute_node(World *world, Cell *cell);
+static void recompute_block(const World *world, Cell *cell);
 static void recompute_links(World *world);
 
 /* Applies the lines in force to each node. */
@@ -15,6 +16,7 @@ world_state_recompute(World *world)
 
     for (unsigned id = 1; id <= shared->host_count; id++) {
         recompute_node(world, shared->cells[id]);
+        recompute_block(world, shared->cells[id]);
     }
     recompute_links(world);
 }
@@ -82,6 +84,35 @@ recompute_node(World *world, Cell *cell)
             }
         }
     }
+}
+
+void
+world_state_blocks(World *world, const Active *active)
+{
+    for (unsigned id = 1; id <= world->shared->host_count; id++) {
+        if (active->nodes[id]) {
+            recompute_block(world, world->shared->cells[id]);
+        }
+    }
+}
+
+static void
+recompute_block(const World *world, Cell *cell)
+{
+    FactBlock block = FACT_BLOCK_NONE;
+
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        const Active *active = &world->actives[i];
+
+        if (active->blocks && active->in_force && active->nodes[cell->id]) {
+            FaultKind kind = active->fault->kind;
+
+            block |= kind == FAULT_BLOCK_SEND      ? FACT_BLOCK_SEND
+                     : kind == FAULT_BLOCK_RECEIVE ? FACT_BLOCK_RECEIVE
+                                                   : FACT_BLOCK_BOTH;
+        }
+    }
+    cell_block(cell, block);
 }
 
 /* Applies the faults to each link, in the order of the plan. */

@@ -85,6 +85,7 @@ may_miss(const Fault *fault)
     bool drawn = fault->peers != NULL &&
                  selector_parse(fault->peers, 0, &peers, NULL) &&
                  (selector_has(&peers, SELECTOR_ONE) ||
+                  selector_has(&peers, SELECTOR_RANDOM) ||
                   selector_has(&peers, SELECTOR_MINORITY) ||
                   selector_has(&peers, SELECTOR_MAJORITY));
 

@@ -96,6 +96,9 @@ nemesis_of(FaultKind kind)
     case FAULT_PAUSE:
     case FAULT_SLOW:
     case FAULT_MEMORY:
+    case FAULT_BLOCK:
+    case FAULT_BLOCK_SEND:
+    case FAULT_BLOCK_RECEIVE:
         return "pause";
     case FAULT_PARTITION:
     case FAULT_PARTITION_ONE_WAY:

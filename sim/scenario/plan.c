@@ -208,6 +208,12 @@ fault_kind_example(FaultKind kind)
         [FAULT_STOP] = "{at: \"5 s\", kind: stop, nodes: leader, for: \"2 s\"}",
         [FAULT_CONFIG] = "{at: \"5 s\", kind: config, nodes: all, config: "
                          "{heartbeat: \"20 ms\"}, for: \"3 s\"}",
+        [FAULT_BLOCK] = "{at: \"5 s\", kind: block, nodes: \"random:2\", "
+                        "amount: \"512 ms\", period: \"513 ms\", for: \"3 s\"}",
+        [FAULT_BLOCK_SEND] = "{at: \"5 s\", kind: block-send, nodes: leader, "
+                             "for: \"1 s\"}",
+        [FAULT_BLOCK_RECEIVE] = "{at: \"5 s\", kind: block-receive, nodes: "
+                                "one, for: \"1 s\"}",
     };
 
     g_assert(kind > FAULT_NONE && kind < FAULT_KIND_COUNT);

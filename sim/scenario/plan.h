@@ -33,20 +33,23 @@ enum {
     FAULT_TIME = 1 << 3,     /* `amount`: a duration */
     FAULT_FILE = 1 << 4,     /* `file`: a prefix of file names */
     FAULT_GROUPS = 1 << 5,   /* `groups`: lists of selectors */
-    FAULT_PERIOD = 1 << 6,   /* `period`: flapping */
+    FAULT_PERIOD = 1 << 6,   /* `period`: a duration */
     FAULT_SETTINGS = 1 << 7, /* `config`: settings of the program */
     FAULT_SHIFT = 1 << 8,    /* `amount`: a duration that may be negative */
     FAULT_SIZE = 1 << 9,     /* `amount`: bytes */
     FAULT_PPM = 1 << 10,     /* `amount`: parts per million */
     FAULT_AMOUNT = FAULT_TIME | FAULT_SHIFT | FAULT_SIZE | FAULT_PPM,
     FAULT_SCARCE = 1 << 11, /* a smaller `amount` makes the fault worse */
+    /* `amount` is the part of each `period` in which the fault acts. If both
+     * are missing, it acts all the time. */
+    FAULT_CYCLES = 1 << 12,
 
-    FAULT_AWAY = 1 << 12, /* the node is away while the fault lasts */
+    FAULT_AWAY = 1 << 13, /* the node is away while the fault lasts */
     /* A SYNC may fail and lose its data. A node that notices this halts and
      * stays down. */
-    FAULT_SYNC_FAILS = 1 << 13,
+    FAULT_SYNC_FAILS = 1 << 14,
     /* The disk loses data that it had reported as durable. */
-    FAULT_DESTROYS = 1 << 14,
+    FAULT_DESTROYS = 1 << 15,
 };
 
 /* One line. Selectors are kept as text (`leader`, `minority`, `[n1, n2]`,

@@ -292,6 +292,9 @@ count_term(Draw *draw, const SelectorTerm *term, Span *span)
     case SELECTOR_LEADER:
         span->unknown += 1;
         break;
+    case SELECTOR_RANDOM:
+        span->unknown += term->count;
+        break;
     case SELECTOR_MINORITY:
         span->unknown += (n - 1) / 2;
         break;
@@ -414,8 +417,8 @@ down_count(Draw *draw, const Span *span, SimTime at, uint8_t *down)
     return count;
 }
 
-/* Returns @text with `one` and `minority` replaced by drawn nodes, so that the
- * budget can count them. The caller owns it. */
+/* Returns @text with `one`, `random:N` and `minority` replaced by drawn nodes,
+ * so that the budget can count them. The caller owns it. */
 static char *
 settle(Draw *draw, const char *text, uint64_t salt)
 {
@@ -433,6 +436,8 @@ settle(Draw *draw, const char *text, uint64_t salt)
         g_string_append(out, i > 0 ? ", " : "");
         if (single.terms->kind == SELECTOR_ONE) {
             settle_some(draw, 1, salt + i, out);
+        } else if (single.terms->kind == SELECTOR_RANDOM) {
+            settle_some(draw, single.terms->count, salt + i, out);
         } else if (single.terms->kind == SELECTOR_MINORITY) {
             unsigned most = (draw->scenario->node_count - 1) / 2;
 

@@ -111,9 +111,12 @@ plan_read_check(ScenarioReader *reader, const YamlNode *node, FaultKind kind,
     bool groups = scenario_read_find(node, "groups") != NULL;
     bool nodes = scenario_read_find(node, "nodes") != NULL;
     const char *missing = NULL;
+    bool steady = (needs & FAULT_CYCLES) != 0 &&
+                  scenario_read_find(node, "amount") == NULL &&
+                  scenario_read_find(node, "period") == NULL;
 
     for (unsigned i = 0; missing == NULL && i < G_N_ELEMENTS(keys); i++) {
-        if (keys[i].must && (needs & keys[i].need) != 0 &&
+        if (keys[i].must && !steady && (needs & keys[i].need) != 0 &&
             (kind != FAULT_STOP || keys[i].need != FAULT_AMOUNT) &&
             scenario_read_find(node, keys[i].key) == NULL) {
             missing = keys[i].key;
@@ -137,6 +140,17 @@ plan_read_check(ScenarioReader *reader, const YamlNode *node, FaultKind kind,
         return scenario_read_refuse(reader, node, false, "", what);
     }
     return true;
+}
+
+bool
+plan_read_cycle(ScenarioReader *reader, const YamlNode *node, FaultKind kind,
+                int64_t amount_min, int64_t amount_max, SimTime period)
+{
+    return !fault_kind_is(kind, FAULT_CYCLES) || period == 0 ||
+           (amount_min > 0 && (SimTime)amount_max < period) ||
+           scenario_read_fail(reader, scenario_read_find(node, "amount"),
+                              "amount",
+                              "a duration above 0 and shorter than period");
 }
 
 /* Reads a plan from @tree and frees it. Files are looked for beside the plan.
@@ -190,7 +204,9 @@ read_line(ScenarioReader *reader, const YamlNode *node, GHashTable *numbers,
     }
     good = plan_read_takes(reader, node) &&
            scenario_read_map(reader, SCENARIO_TIMED, node, &fault) &&
-           plan_read_check(reader, node, fault.kind, false);
+           plan_read_check(reader, node, fault.kind, false) &&
+           plan_read_cycle(reader, node, fault.kind, fault.amount, fault.amount,
+                           fault.period);
     fault.line = node->line;
     if (fault.kind == FAULT_STOP && fault.amount == 0) {
         fault.amount = FAULT_STOP_TIME;

@@ -21,5 +21,10 @@ bool plan_read_fits(FaultKind kind, const char *key);
  * needs. */
 bool plan_read_check(ScenarioReader *reader, const YamlNode *node,
                      FaultKind kind, bool random);
+/* Returns false if @kind has cycles, and the amounts that were read from @node
+ * don't fit into @period. */
+bool plan_read_cycle(ScenarioReader *reader, const YamlNode *node,
+                     FaultKind kind, int64_t amount_min, int64_t amount_max,
+                     SimTime period);
 
 #endif

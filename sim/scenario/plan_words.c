@@ -9,6 +9,7 @@
 #include "nodes/quantity.h"
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_value.h"
+#include "sim/scenario/selector.h"
 
 static const char *const formats[FAULT_KIND_COUNT] = {
     [FAULT_CRASH] = "power loss of %n",
@@ -41,6 +42,9 @@ static const char *const formats[FAULT_KIND_COUNT] = {
     [FAULT_REDRAW] = "everything random is drawn anew from here on",
     [FAULT_STOP] = "stop of %n",
     [FAULT_CONFIG] = "new settings for %n (%s)",
+    [FAULT_BLOCK] = "%n: sending and receiving are blocked",
+    [FAULT_BLOCK_SEND] = "%n: sending is blocked",
+    [FAULT_BLOCK_RECEIVE] = "%n: receiving is blocked",
 };
 
 static char *time_text(SimTime time);
@@ -61,6 +65,9 @@ plan_words(const Fault *fault)
     g_string_printf(out, "at %s ", at);
     append_format(out, fault,
                   format != NULL ? format : fault_kind_name(fault->kind));
+    if (fault_kind_is(fault->kind, FAULT_CYCLES) && fault->period > 0) {
+        append_format(out, fault, " (%a in every %e)");
+    }
     if ((fault_kind_needs(fault->kind) & FAULT_FOR) != 0) {
         g_autofree char *length = time_text(fault->duration);
 
@@ -168,6 +175,11 @@ append_term(GString *out, const char *term)
             g_string_append(out, words[i][1]);
             return;
         }
+    }
+    if (g_str_has_prefix(term, SELECTOR_RANDOM_PREFIX)) {
+        g_string_append_printf(out, "%s of the nodes",
+                               term + strlen(SELECTOR_RANDOM_PREFIX));
+        return;
     }
     g_string_append(out, term);
 }

@@ -326,6 +326,7 @@ judge_core(ScenarioReader *reader, const YamlNode *root,
         SelectorKind kind = selector.terms[i].kind;
 
         most += kind == SELECTOR_CLIENTS    ? 0
+                : kind == SELECTOR_RANDOM   ? selector.terms[i].count
                 : kind == SELECTOR_MINORITY ? MAX((nodes - 1) / 2, 1)
                 : kind == SELECTOR_ONE || kind == SELECTOR_LEADER ||
                         kind == SELECTOR_NODE

@@ -34,7 +34,9 @@ scenario_chaos_rate(ScenarioReader *reader, const Scenario *scenario,
 
     if (!plan_read_takes(reader, node) ||
         !scenario_read_map(reader, SCENARIO_RANDOM, node, rate) ||
-        !plan_read_check(reader, node, rate->kind, true)) {
+        !plan_read_check(reader, node, rate->kind, true) ||
+        !plan_read_cycle(reader, node, rate->kind, rate->amount_min,
+                         rate->amount_max, rate->period)) {
         return false;
     }
     if (rate->kind == FAULT_PARTITION) {
@@ -64,6 +66,9 @@ scenario_chaos_rate(ScenarioReader *reader, const Scenario *scenario,
               selector_has(&selector, SELECTOR_MAJORITY) ||
               selector_has(&selector, SELECTOR_FOLLOWERS) ||
               selector_has(&selector, SELECTOR_REST);
+        for (unsigned i = 0; i < selector.count; i++) {
+            big |= selector.terms[i].count > (scenario->node_count - 1) / 2;
+        }
         selector_clear(&selector);
     }
     return !big || scenario_read_fail(

@@ -44,6 +44,7 @@ static const char *const quantities[][2] = {
 static const char *const selectors[][2] = {
     {"all", "every node"},
     {"one", "a random node"},
+    {"random:8", "8 random nodes"},
     {"minority", "random nodes, as many as a majority can do without"},
     {"majority", "random nodes, just enough for a majority"},
     {"leader", "the node that leads at that moment, if there is one"},

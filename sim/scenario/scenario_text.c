@@ -220,6 +220,13 @@ append_value(GString *out, const ScenarioField *field, const void *from,
 }
 
 static bool
+has_amount(FaultKind kind, const int64_t *amount)
+{
+    return fault_kind_is(kind, FAULT_AMOUNT) &&
+           (*amount != 0 || !fault_kind_is(kind, FAULT_CYCLES));
+}
+
+static bool
 append_number(GString *out, const ScenarioField *field, const void *member,
               FaultKind kind)
 {
@@ -228,7 +235,7 @@ append_number(GString *out, const ScenarioField *field, const void *member,
     g_autofree char *text = NULL;
 
     if (type == SCENARIO_TYPE_AMOUNT) {
-        if ((fault_kind_needs(kind) & FAULT_AMOUNT) == 0) {
+        if (!has_amount(kind, member)) {
             return false;
         }
         type = scenario_read_amount_type(kind);
@@ -270,7 +277,7 @@ append_pair(GString *out, const ScenarioField *field, const void *member,
     g_autofree char *low = NULL, *high = NULL;
 
     if (type == SCENARIO_TYPE_AMOUNT_RANGE) {
-        if ((fault_kind_needs(kind) & FAULT_AMOUNT) == 0) {
+        if (!has_amount(kind, member)) {
             return false;
         }
         type = scenario_read_amount_type(kind);

@@ -10,7 +10,7 @@
 
 #define EXPECTED                                                               \
     "all, one, minority, majority, leader, followers, clients, rest, n1, "     \
-    "region:NAME or a list such as [n1, n2]"
+    "random:8, region:NAME or a list such as [n1, n2]"
 
 static const struct {
     const char *word;
@@ -72,6 +72,9 @@ selector_text(const Selector *selector)
         g_string_append(out, i == 0 ? "" : ", ");
         if (term->kind == SELECTOR_NODE) {
             g_string_append_printf(out, "n%u", term->node);
+        } else if (term->kind == SELECTOR_RANDOM) {
+            g_string_append_printf(out, SELECTOR_RANDOM_PREFIX "%u",
+                                   term->count);
         } else if (term->kind == SELECTOR_REGION) {
             g_string_append_printf(out, "region:%s", term->region);
         }
@@ -125,6 +128,21 @@ add_term(Selector *selector, const char *word, unsigned node_count,
                         node_count);
             return false;
         }
+    } else if (g_str_has_prefix(word, SELECTOR_RANDOM_PREFIX)) {
+        unsigned most = node_count != 0 ? node_count : NODE_ID_MAX;
+        guint64 count = 0;
+
+        if (!g_ascii_string_to_unsigned(word + strlen(SELECTOR_RANDOM_PREFIX),
+                                        10, 1, most, &count, NULL)) {
+            g_autofree char *shown = one_line(word);
+
+            g_set_error(error, SELECTOR_ERROR, 0,
+                        "found \"%.60s\", expected random:1 to random:%u",
+                        shown, most);
+            return false;
+        }
+        term.kind = SELECTOR_RANDOM;
+        term.count = (unsigned)count;
     } else if (g_str_has_prefix(word, "region:") && region_name(word + 7)) {
         if (!is_region(word + 7)) {
             g_set_error(error, SELECTOR_ERROR, 0,

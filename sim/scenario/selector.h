@@ -20,12 +20,16 @@ typedef enum SelectorKind {
     SELECTOR_REST,      /* all nodes that the other side does not name */
     SELECTOR_NODE,      /* nN */
     SELECTOR_REGION,    /* region:NAME: its nodes, see selector_region_has() */
+    SELECTOR_RANDOM,    /* random:N: N drawn nodes */
 } SelectorKind;
+
+#define SELECTOR_RANDOM_PREFIX "random:"
 
 typedef struct SelectorTerm {
     SelectorKind kind;
-    NodeId node;  /* SELECTOR_NODE */
-    char *region; /* SELECTOR_REGION */
+    NodeId node;    /* SELECTOR_NODE */
+    char *region;   /* SELECTOR_REGION */
+    unsigned count; /* SELECTOR_RANDOM; otherwise 0 */
 } SelectorTerm;
 
 /* One term, or a list of terms. A list means all their hosts together. A drawn

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/scenario/scenario_keys.h"
+#include "sim/scenario/selector.h"
 
 typedef enum KnobKind {
     KNOB_NODES,
@@ -38,6 +39,7 @@ static unsigned down(uint64_t from, uint64_t least, int64_t *values);
 static unsigned later(SimTime from, SimTime end, int64_t *values);
 static unsigned slower(SimTime from, int64_t *values);
 static unsigned rounded(int64_t from, int64_t *values);
+static unsigned rounded_amount(const Fault *fault, int64_t *values);
 static int64_t round_to(int64_t from, int64_t grain);
 static SimTime gap_before(const Scenario *scenario, unsigned index);
 static void set_gap(Scenario *scenario, unsigned index, SimTime gap);
@@ -197,9 +199,7 @@ shrink_knob_values(const Scenario *scenario, const ShrinkKnob *knob,
     case KNOB_ROUND_FOR:
         return rounded((int64_t)fault->duration, values);
     case KNOB_ROUND_AMOUNT:
-        return fault_kind_is(fault->kind, FAULT_TIME | FAULT_SHIFT)
-                   ? rounded(fault->amount, values)
-                   : 0;
+        return rounded_amount(fault, values);
     }
     return 0;
 }
@@ -266,6 +266,24 @@ rounded(int64_t from, int64_t *values)
         }
     }
     return count;
+}
+
+/* If the fault has a period, its amount must stay shorter. */
+static unsigned
+rounded_amount(const Fault *fault, int64_t *values)
+{
+    unsigned count = fault_kind_is(fault->kind, FAULT_TIME | FAULT_SHIFT)
+                         ? rounded(fault->amount, values)
+                         : 0;
+    unsigned kept = 0;
+
+    for (unsigned i = 0; i < count; i++) {
+        if (!fault_kind_is(fault->kind, FAULT_CYCLES) ||
+            values[i] < (int64_t)fault->period) {
+            values[kept++] = values[i];
+        }
+    }
+    return kept;
 }
 
 static int64_t
@@ -410,7 +428,7 @@ set_nodes(Scenario *scenario, unsigned count)
     scenario->node_count = count;
 }
 
-/* With three nodes, n5 becomes n2. */
+/* With three nodes, n5 becomes n2, and random:8 becomes random:3. */
 static char *
 rename_nodes(const char *text, unsigned count)
 {
@@ -431,6 +449,14 @@ rename_nodes(const char *text, unsigned count)
 
             node = node > count ? (node - 1) % count + 1 : node;
             g_string_append_printf(out, "n%" G_GUINT64_FORMAT, node);
+            at = end;
+        } else if (!word && g_str_has_prefix(at, SELECTOR_RANDOM_PREFIX)) {
+            char *end;
+            guint64 drawn =
+                g_ascii_strtoull(at + strlen(SELECTOR_RANDOM_PREFIX), &end, 10);
+
+            g_string_append_printf(out, SELECTOR_RANDOM_PREFIX "%u",
+                                   (unsigned)MIN(drawn, count));
             at = end;
         } else {
             g_string_append_c(out, *at++);

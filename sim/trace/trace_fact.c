@@ -14,6 +14,13 @@ static const char *const pieces[] = {
     "what", [CHUNK_SYN] = "a syn that", [CHUNK_SYN_ACK] = "a syn-ack that",
     [CHUNK_DATA] = "what", [CHUNK_FIN] = "a fin that"};
 
+static const char *const blocks[] = {
+    [FACT_BLOCK_NONE] = "unblocked",
+    [FACT_BLOCK_SEND] = "blocked: sending",
+    [FACT_BLOCK_RECEIVE] = "blocked: receiving",
+    [FACT_BLOCK_BOTH] = "blocked: sending and receiving",
+};
+
 static void print_fault(GString *out, const Fact *fact);
 
 /* These facts come before the node's input that reports them. */
@@ -32,6 +39,7 @@ trace_fact_is_of_the_world(FactKind kind)
     case FACT_DAMAGE:
     case FACT_RELEASE:
     case FACT_CLOCK:
+    case FACT_BLOCK:
         return true;
     default:
         return false;
@@ -105,6 +113,9 @@ trace_fact_print(TraceLine *line, const Fact *fact)
         break;
     case FACT_RESUME:
         g_string_append(out, "resume");
+        break;
+    case FACT_BLOCK:
+        g_string_append(out, blocks[fact->value & FACT_BLOCK_BOTH]);
         break;
     case FACT_DROP:
         g_string_append_printf(out, "drop %s came from ",

@@ -153,7 +153,7 @@ show_fact(Rig *rig, const Fact *fact)
         "?",       "send",   "held",    "write",   "truncate", "allocate",
         "rename",  "remove", "sync",    "durable", "lost",     "crash",
         "restart", "pause",  "resume",  "drop",    "fault",    "heal",
-        "halt",    "damage", "release", "clock"};
+        "halt",    "damage", "release", "clock",   "block"};
 
     g_string_append_printf(
         rig->log, "  + %s n%u",

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+UNIT_TESTS += %D%/test_block
 UNIT_TESTS += %D%/test_cell
 UNIT_TESTS += %D%/test_cell_ahead
 UNIT_TESTS += %D%/test_client_program

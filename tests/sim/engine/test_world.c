@@ -88,6 +88,9 @@ static const struct {
     {FAULT_STOP, "nodes: n1, amount: 50 ms, for: 300 ms", "n1 stop", true},
     {FAULT_CONFIG, "nodes: n1, config: {a: 1}, for: 300 ms", "n1 config 'a=1",
      true},
+    {FAULT_BLOCK, "nodes: n1, for: 300 ms", "+ block n1 3", true},
+    {FAULT_BLOCK_SEND, "nodes: n1, for: 300 ms", "+ held n1", true},
+    {FAULT_BLOCK_RECEIVE, "nodes: n1, for: 300 ms", "+ block n1 2", true},
 };
 
 static char *

@@ -255,7 +255,27 @@ static const struct {
      "partition-bridge, partition-ring, flap, clog, clog-swizzle, link, "
      "clock-step, clock-drift, disk-slow, disk-full, disk-eio, disk-lost-sync, "
      "disk-bit-flip, disk-misdirect, disk-wipe, heal-core, redraw, "
-     "stop, config"},
+     "stop, config, block, block-send, block-receive"},
+    {"faults:\n  timed:\n    - {amount: 1 s, period: 1 s, at: 1 s, kind: "
+     "block, nodes: one}\n",
+     NULL,
+     "x.yaml:3:16: faults.timed.0.amount: found \"1 s\", expected a duration "
+     "above 0 and shorter than period"},
+    {"faults:\n  random:\n    - {amount: 0..1 s, period: 2 s, every: 1 s, "
+     "kind: block}\n",
+     NULL,
+     "x.yaml:3:16: faults.random.0.amount: found \"0..1 s\", expected a "
+     "duration above 0 and shorter than period"},
+    {"faults:\n  timed:\n    - {amount: 1 s, at: 1 s, kind: block, nodes: "
+     "one}\n",
+     NULL,
+     "x.yaml:3:7: faults.timed.0: found no key \"period\", expected one: block "
+     "needs it"},
+    {"nodes: {count: 3}\nfaults:\n  timed:\n    - {nodes: \"random:4\", at: 1 "
+     "s, kind: block}\n",
+     NULL,
+     "x.yaml:4:15: faults.timed.0.nodes: found \"random:4\", expected random:1 "
+     "to random:3"},
     {"faults:\n  random:\n    - {kind: heal-core, every: 3 s}\n", NULL,
      "x.yaml:3:14: faults.random.0.kind: found \"heal-core\", expected a kind "
      "that can repeat; expect.liveness heals a core"},
@@ -267,11 +287,11 @@ static const struct {
     {"faults:\n  timed:\n    - {at: 1 s, kind: crash, nodes: everyone}\n", NULL,
      "x.yaml:3:37: faults.timed.0.nodes: found \"everyone\", expected all, "
      "one, minority, majority, leader, followers, clients, rest, n1, "
-     "region:NAME or a list such as [n1, n2]"},
+     "random:8, region:NAME or a list such as [n1, n2]"},
     {"faults:\n  timed:\n    - {at: 1 s, kind: crash, nodes: []}\n", NULL,
      "x.yaml:3:37: faults.timed.0.nodes: found an empty list, expected all, "
      "one, minority, majority, leader, followers, clients, rest, n1, "
-     "region:NAME or a list such as [n1, n2]"},
+     "random:8, region:NAME or a list such as [n1, n2]"},
     {"faults:\n  timed:\n    - {at: 1 s, kind: crash, nodes: one, netem: loss "
      "1%}\n",
      NULL,

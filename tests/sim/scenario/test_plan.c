@@ -142,7 +142,8 @@ START_TEST(round_trip_is_exact)
                 fault.amount -= 50000000;
             }
             if ((needs & FAULT_PERIOD) != 0) {
-                fault.period = 2 + stream_below(&stream, SIM_S);
+                fault.period =
+                    (SimTime)fault.amount + 2 + stream_below(&stream, SIM_S);
             }
             fault.salt = stream_u64(&stream) >> shift;
             plan_add(plan, &fault);
@@ -199,7 +200,8 @@ static const struct {
      "`seedbed list regions`"},
     {"- {at: 1 s, kind: crash, nodes: }\n",
      "p.yaml:1:33: 0.nodes: found \"\", expected all, one, minority, majority, "
-     "leader, followers, clients, rest, n1, region:NAME or a list such as "
+     "leader, followers, clients, rest, n1, random:8, region:NAME or a list "
+     "such as "
      "[n1, n2]"},
 };
 
