@@ -5,7 +5,6 @@
 #include <glib.h>
 #include <string.h>
 
-#define TIMER_SHIFT      48
 #define TOKEN_SHIFT      56
 #define NAME_MASK(shift) (((uint64_t)1 << (shift)) - 1)
 
@@ -106,8 +105,8 @@ route(const Member *member, const Input *input, Input *renamed)
         channel = link_channel(input->room.link);
         break;
     case INPUT_TIMER:
-        channel = input->timer.id >> TIMER_SHIFT;
-        renamed->timer.id &= NAME_MASK(TIMER_SHIFT);
+        channel = member_timer_channel(input->timer.id);
+        renamed->timer.id &= NAME_MASK(MEMBER_TIMER_BITS);
         break;
     case INPUT_SYNCED:
         channel = input->synced.token >> TOKEN_SHIFT;
@@ -175,7 +174,7 @@ static void
 name_effects(Member *member, unsigned number, unsigned from, Effects *fx)
 {
     const MemberProtocol *protocol = &member->protocols[number];
-    uint64_t timer = (uint64_t)protocol->channel << TIMER_SHIFT;
+    uint64_t timer = member_timer(protocol->channel, 0);
     uint64_t token = (uint64_t)protocol->channel << TOKEN_SHIFT;
 
     for (unsigned i = from; i < fx->count; i++) {
@@ -186,7 +185,7 @@ name_effects(Member *member, unsigned number, unsigned from, Effects *fx)
         }
         switch (effect->kind) {
         case EFFECT_TIMER:
-            g_assert(effect->timer.id <= NAME_MASK(TIMER_SHIFT));
+            g_assert(effect->timer.id <= NAME_MASK(MEMBER_TIMER_BITS));
             effect->timer.id |= timer;
             break;
         case EFFECT_SYNC:

@@ -28,6 +28,22 @@ typedef struct MemberProtocol {
     void (*free)(void *self);
 } MemberProtocol;
 
+#define MEMBER_TIMER_BITS 48
+
+/* Returns the id that the host sees for timer @id of the protocol on @channel.
+ */
+static inline TimerId
+member_timer(Channel channel, TimerId id)
+{
+    return (TimerId)channel << MEMBER_TIMER_BITS | id;
+}
+
+static inline Channel
+member_timer_channel(TimerId id)
+{
+    return (Channel)(id >> MEMBER_TIMER_BITS);
+}
+
 typedef struct Member Member;
 
 /* Returns a member of @count protocols; no two may serve the same channel. The

@@ -154,7 +154,7 @@ swim_new(const NodeSetup *setup, const SwimSettings *settings)
 
     swim->settings = *settings;
     swim->self = setup->self;
-    swim->name = swim_name_of(swim, setup->self);
+    swim->name = swim_settings_name(&swim->settings, setup->self);
     swim->node_count = count;
     swim->rows = g_new0(SwimRow, count + 1);
     swim->rumours = g_new(SwimRumour, count);

@@ -101,7 +101,9 @@ swim_exchange_reconnect(Swim *swim)
     }
     do {
         swim->reconnected = swim->reconnected % swim->node_count + 1;
-        known = &swim->rows[swim_name_of(swim, swim->reconnected)].known;
+        known =
+            &swim->rows[swim_settings_name(&swim->settings, swim->reconnected)]
+                 .known;
     } while (swim_wire_is_live(known) && known->address == swim->reconnected);
     send_table(swim, swim->reconnected, SWIM_EXCHANGE);
 }

@@ -139,7 +139,8 @@ take(Swim *swim, SwimUpdate *updates)
 void
 swim_gossip_send(Swim *swim, NodeId to, SwimMessage message)
 {
-    const SwimUpdate *peer = &swim->rows[swim_name_of(swim, to)].known;
+    const SwimUpdate *peer =
+        &swim->rows[swim_settings_name(&swim->settings, to)].known;
     SwimUpdate updates[1 + SWIM_PIGGYBACK_MAX];
     unsigned count = 0;
 

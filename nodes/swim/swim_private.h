@@ -95,14 +95,6 @@ swim_send(Swim *swim, NodeId to, const SwimMessage *message)
     effects_send(swim->fx, link_datagram(to), CHANNEL_MEMBERSHIP, &bytes, 1);
 }
 
-static inline NodeId
-swim_name_of(const Swim *swim, NodeId node)
-{
-    return swim->settings.names == 0
-               ? node
-               : (node - 1) % (NodeId)swim->settings.names + 1;
-}
-
 /* Returns false before the member begins, and after its end. */
 static inline bool
 swim_takes_part(const Swim *swim)

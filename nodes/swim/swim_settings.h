@@ -6,6 +6,7 @@
 #include <glib.h>
 
 #include "nodes/config.h"
+#include "nodes/node.h"
 
 #define SWIM_CONFIRMATIONS_MAX 15u
 #define SWIM_CHOSEN_MAX        64u /* the most helpers or receivers of gossip */
@@ -38,5 +39,13 @@ bool swim_settings_may_change(const char *name);
  * @error. */
 bool swim_settings_read(SwimSettings *settings, const char *text, GString *rest,
                         char *error, size_t error_size);
+
+/* Returns the name under which @node is a member. */
+static inline NodeId
+swim_settings_name(const SwimSettings *settings, NodeId node)
+{
+    return settings->names == 0 ? node
+                                : (node - 1) % (NodeId)settings->names + 1;
+}
 
 #endif

@@ -12,7 +12,7 @@
 typedef struct Criteria Criteria;
 
 /* The lines of expect.criteria and all other keys of `expect`. */
-#define CRITERIA_MAX 40u
+#define CRITERIA_MAX 48u
 
 /* Reads the lines of expect.criteria, and rewrites them in the words of
  * criterion.h. At the first invalid line, returns false and sets @error to one

@@ -37,7 +37,6 @@ trace_words_message(GString *name, GString *says, Channel channel,
                     bool to_opener, const uint8_t *data, size_t size)
 {
     const CompanionChannel *known = companion_channel(channel);
-    size_t before = says->len;
 
     if (known != NULL && known->message != NULL) {
         if (!known->message(channel, name, says, to_opener, data, size)) {
@@ -46,6 +45,18 @@ trace_words_message(GString *name, GString *says, Channel channel,
         }
         return;
     }
+    trace_words_plain(name, says, data, size);
+}
+
+const char *const trace_words_views[] = {"unknown", "alive", "suspect",
+                                         "dead",    "left",  NULL};
+
+void
+trace_words_plain(GString *name, GString *says, const uint8_t *data,
+                  size_t size)
+{
+    size_t before = says->len;
+
     g_string_append(name, "message");
     trace_words_bytes(says, data, size);
     if (says->str[before] != '"') {

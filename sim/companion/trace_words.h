@@ -20,6 +20,12 @@ CompanionFraming trace_words_framing(Channel channel);
  * unknown protocol "message". */
 void trace_words_message(GString *name, GString *says, Channel channel,
                          bool to_opener, const uint8_t *data, size_t size);
+/* The same for a message of an unknown protocol. */
+void trace_words_plain(GString *name, GString *says, const uint8_t *data,
+                       size_t size);
+
+/* The words for a ProbeView, ended by NULL. */
+extern const char *const trace_words_views[];
 
 /* Appends the name of a message, such as "m2.17": the 17th emission of cell 2.
  * A message has the same name at both ends, and in every trace and capture. */

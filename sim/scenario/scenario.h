@@ -78,6 +78,7 @@ typedef struct Expect {
     SimTime caught_up_within; /* nodes that are up have applied what was
                                * committed so long before the end */
     ScenarioLines criteria;   /* criteria_read() judges them */
+    SimTime views_within;     /* for wrong views; 0: not demanded */
     SimTime answer_within;    /* for requests at a node; 0: not demanded */
     SimTime liveness_within;  /* after heal-core; 0: not demanded */
     char *liveness_core;      /* selector */

@@ -17,7 +17,8 @@ shrink_expect_at_end(const char *check)
 bool
 shrink_expect_has_deadline(const char *check)
 {
-    return strcmp(check, "liveness") == 0 || strcmp(check, "unanswered") == 0;
+    return strcmp(check, "liveness") == 0 || strcmp(check, "unanswered") == 0 ||
+           strcmp(check, "view-wrong") == 0;
 }
 
 /* Keeps only the line @text, if @criteria has it. */
@@ -57,6 +58,7 @@ shrink_expect_narrow(Expect *expect, const RunFolder *folder, bool loosely)
         {"recovery", &expect->recovery_within, 0},
         {"caught-up", &expect->caught_up_within, 0},
         {"unanswered", &expect->answer_within, 0},
+        {"view-wrong", &expect->views_within, 0},
         {"liveness", &expect->liveness_within, 0},
     };
     const char *colon = strstr(folder->signature, ": ");

@@ -17,3 +17,10 @@ network:
 faults:
   timed:
     - {at: "10 s", kind: crash, nodes: one}
+
+expect:
+  safety: true
+  criteria:
+    - "detection <= 30 s"
+    - "false-suspicions <= 0"
+    - "period-messages <= 3200"

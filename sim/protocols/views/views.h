@@ -1,0 +1,95 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The views of all nodes, and what is true about their members. The first
+ * family keeps them up to date, and the others read `change` when they get the
+ * same PROBE_VIEW. A node costs memory only after PROBE_VIEW_START. */
+#ifndef SEEDBED_VIEWS_H
+#define SEEDBED_VIEWS_H
+
+#include "sim/checks/checks.h"
+#include "sim/companion/trace_words.h"
+
+/* What one node believes about one member. */
+typedef struct ViewsEntry {
+    uint64_t incarnation;
+    SimTime right_until; /* the last time that it was changed while right */
+    uint32_t metadata;
+    uint16_t address;
+    uint8_t state; /* a ProbeView */
+    bool mistaken; /* it accuses a member that was not away */
+} ViewsEntry;
+
+typedef struct ViewsNode {
+    ViewsEntry *view; /* by name; NULL if it does not take part now */
+    unsigned size;    /* members that are alive or suspect in it */
+    NodeId name;
+    SimTime began;
+    SimTime *pinged;     /* by name: its last PROBE_VIEW_PING; or NULL */
+    unsigned hindrances; /* faults that pause, slow or block it now */
+    bool ever_hindered;
+    SimTime back; /* when it was last away */
+    uint64_t
+        excused; /* incarnations below this one were accused with a reason */
+} ViewsNode;
+
+typedef struct ViewsName {
+    unsigned bearers; /* nodes that take part under this name */
+    SimTime changed;  /* when they or their metadata last changed */
+} ViewsName;
+
+/* The last PROBE_VIEW. */
+typedef struct ViewsChange {
+    NodeId member; /* 0: it was malformed or came too late, and is ignored */
+    NodeId accuser;
+    ViewsEntry before, after;
+} ViewsChange;
+
+typedef struct Views {
+    Checks *checks;
+    unsigned node_count;
+    bool stated;      /* by any node */
+    ViewsNode *nodes; /* by id */
+    ViewsName *names;
+    ViewsChange change;
+    NodeId ending; /* with this record; or 0 */
+} Views;
+
+/* The facts that change which nodes are away. */
+#define VIEWS_FACTS                                                            \
+    (CHECK_BIT(FACT_CRASH) | CHECK_BIT(FACT_HALT) | CHECK_BIT(FACT_FAULT) |    \
+     CHECK_BIT(FACT_HEAL))
+
+/* For CheckGroup. */
+void *views_new(Checks *checks);
+void views_free(void *shared);
+/* For CheckFamily.asked of families that only measure. */
+bool views_always(const Expect *expect);
+
+extern const CheckFamily views_family, views_order_family,
+    views_agreement_family, views_detection_family, views_mistakes_family,
+    views_load_family;
+
+/* Returns true if @entry says the truth about @member. A suspicion never does.
+ */
+bool views_right(const Views *views, NodeId member, const ViewsEntry *entry);
+
+static inline bool
+views_live(const ViewsEntry *entry)
+{
+    return entry->state == PROBE_VIEW_ALIVE ||
+           entry->state == PROBE_VIEW_SUSPECT;
+}
+
+static inline bool
+views_accuses(const ViewsEntry *entry)
+{
+    return entry->state == PROBE_VIEW_SUSPECT ||
+           entry->state == PROBE_VIEW_DEAD;
+}
+
+static inline bool
+views_away(const ViewsNode *node)
+{
+    return node->view == NULL || node->hindrances > 0;
+}
+
+#endif

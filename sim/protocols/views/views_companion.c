@@ -1,0 +1,83 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The names and explanations of this folder's checks and metrics. */
+#include "sim/protocols/views/views_companion.h"
+
+#include "sim/protocols/views/views.h"
+
+static const CompanionProbe probes[] = {
+    {.probe = PROBE_VIEW, .words = trace_words_views}, {0}};
+
+static const CheckFamily *const families[] = {&views_family,
+                                              &views_order_family,
+                                              &views_agreement_family,
+                                              &views_detection_family,
+                                              &views_mistakes_family,
+                                              &views_load_family,
+                                              NULL};
+
+static const CheckGroup checks = {
+    .families = families, .make = views_new, .free = views_free};
+
+static const CompanionCheck check_names[] = {
+    {"view-facts",
+     "the facts about a view have possible values, and view.start comes first",
+     "nodes/probes.h"},
+    {"view-order",
+     "a view of a member never goes back: alive, suspect, dead, left, then a "
+     "higher incarnation",
+     "SWIM section 4.2"},
+    {"view-incarnation", "only a member itself raises its incarnation",
+     "SWIM section 4.2"},
+    {"view-wrong",
+     "within expect.views_within, each view has the members that run, with "
+     "their nodes and metadata, and no others",
+     "SWIM section 4.3"},
+    {0}};
+
+static const CompanionMetric metrics[] = {
+    {"group_size", "group-size", false, "members",
+     "the nodes that have a view at the end, and have not left the group"},
+    {"smallest_view", "smallest-view", false, "members",
+     "the fewest members that one of them considers alive or suspect at the "
+     "end"},
+    {"member_failures", "member-failures", false, "failures",
+     "how often a member went away: down without leaving, paused, slow or "
+     "blocked"},
+    {"failures_known", "failures-known", false, "failures",
+     "those of which all other members learnt while they lasted"},
+    {"suspicion_mean_ns", "suspicion-mean", false, "ns",
+     "the mean time from a failure until the first member suspected it"},
+    {"suspicion_max_ns", "suspicion", false, "ns",
+     "the longest time that a failure lasted without a suspicion"},
+    {"detection_mean_ns", "detection-mean", false, "ns",
+     "the mean time from a failure until the first member considered it dead"},
+    {"detection_max_ns", "detection", false, "ns",
+     "the longest time that a failure lasted before any member considered it "
+     "dead"},
+    {"all_know_mean_ns", "all-know-mean", false, "ns",
+     "the mean time from a failure until all members that are not away "
+     "considered it dead"},
+    {"all_know_max_ns", "all-know", false, "ns",
+     "the longest time that a failure lasted before they all did"},
+    {"false_suspicions", "false-suspicions", false, "accusations",
+     "how often a member, by its own decision, began to accuse one that was "
+     "not away"},
+    {"false_positives", "false-positives", false, "accusations",
+     "how often a member that was not away became dead in a view; each view "
+     "counts (Lifeguard's FP)"},
+    {"false_positives_healthy", "false-positives-healthy", false, "accusations",
+     "those in the views of members that had never been paused, slow or "
+     "blocked (FP-)"},
+    {"pings", "pings", false, "probes", "the probes that members began"},
+    {"messages_per_1000_periods", "period-messages", false, "messages",
+     "what a member of a failure detector sent in 1,000 periods, on average"},
+    {"period_bytes", "period-bytes", false, "bytes",
+     "what it sent in one period, on average and without the headers of "
+     "packets"},
+    {0}};
+
+const Companion views_companion = {.name = "views",
+                                   .probes = probes,
+                                   .checks = &checks,
+                                   .check_names = check_names,
+                                   .metrics = metrics};

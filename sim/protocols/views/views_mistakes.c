@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counts false accusations. False positives are FP and FP- of the Lifeguard
+ * paper. */
+#include "sim/protocols/views/views.h"
+
+#define TOLD_MAX 5u /* of each kind, in the story of the run */
+
+typedef struct ViewsMistakes {
+    const Views *views;
+    uint64_t suspicions, deaths, deaths_at_healthy;
+    unsigned told[2]; /* suspicions, deaths */
+} ViewsMistakes;
+
+static void
+on_view(void *family, NodeId id, const uint64_t *values, uint32_t probe)
+{
+    ViewsMistakes *mistakes = family;
+    const Views *views = mistakes->views;
+    const ViewsChange *change = &views->change;
+    bool dead = change->after.state == PROBE_VIEW_DEAD;
+
+    (void)values;
+    (void)probe;
+    if (change->member == 0 || !change->after.mistaken ||
+        !views_live(&change->before) || change->after.address == id) {
+        return;
+    }
+    mistakes->deaths += dead;
+    mistakes->deaths_at_healthy += dead && !views->nodes[id].ever_hindered;
+    if (change->accuser != id && change->accuser != 0) {
+        return;
+    }
+    mistakes->suspicions += change->before.state == PROBE_VIEW_ALIVE;
+    if (mistakes->told[dead]++ < TOLD_MAX) {
+        g_autofree char *text =
+            g_strdup_printf("node %u wrongly %s node %u%s%s", id,
+                            dead ? "declares" : "suspects",
+                            change->after.address, dead ? " dead" : "",
+                            mistakes->told[dead] == TOLD_MAX
+                                ? " (further cases are only counted)"
+                                : "");
+
+        checks_tell(views->checks, text);
+    }
+}
+
+static void
+totals(const void *family, MetricsEach function, void *data)
+{
+    const ViewsMistakes *mistakes = family;
+
+    if (mistakes->views->stated) {
+        function(data, "false_suspicions", mistakes->suspicions);
+        function(data, "false_positives", mistakes->deaths);
+        function(data, "false_positives_healthy", mistakes->deaths_at_healthy);
+    }
+}
+
+static void *
+make(Checks *checks, void *shared)
+{
+    (void)checks;
+    return g_memdup2(&(ViewsMistakes){.views = shared}, sizeof(ViewsMistakes));
+}
+
+const CheckFamily views_mistakes_family = {
+    .name = "false positives",
+    .asked = views_always,
+    .make = make,
+    .probes = CHECK_PROBES(PROBE_VIEW),
+    .probe = on_view,
+    .totals = totals,
+    .free = g_free,
+};

@@ -1,0 +1,66 @@
+# Every seed draws another group, other settings of SWIM and Lifeguard, another
+# network and other faults. In some seeds two nodes have the same name. After the
+# last fault all views must become true again.
+#
+#     seedbed sweep tests/scenarios/swim-swarm.yaml
+
+title: SWIM groups that differ from seed to seed
+duration: "300 s"
+
+nodes:
+  count: {choose: [2, 3, 5, 7, 8, 12]}
+  program: swim
+  clock: {drift: "0..500 ppm"}
+  service_time: {choose: ["0", "200 us"]}
+  config:
+    helpers: {choose: ["1", "3"]}
+    retransmit_factor: {choose: ["1", "4"]}
+    piggyback_max: {choose: ["2", "100"]}
+    gossip_fanout: {choose: ["0", "3"]}
+    gossip_to_dead: {choose: ["0", "30 s"]}
+    suspicion: {choose: ["on", "on", "on", "off"]}
+    suspicion_factor: {choose: ["2", "4"]}
+    suspicion_max_factor: {choose: ["2", "6"]}
+    confirmations: {choose: ["1", "2", "3"]}
+    logarithm: {choose: [log10, log10, ln]}
+    health_max: {choose: ["2", "7"]}
+    nack_after: {choose: ["50%", "80%"]}
+    local_health: {choose: ["on", "on", "off"]}
+    dynamic_suspicion: {choose: ["on", "on", "off"]}
+    buddy: {choose: ["on", "off"]}
+    nacks: {choose: ["on", "off"]}
+    multicast: {choose: ["off", "off", "off", "on"]}
+    exchange_interval: {choose: ["2 s", "5 s"]}
+    reconnect_interval: {choose: ["2 s", "5 s"]}
+    acquainted: {choose: ["0", "2", "6"]}
+    join_interval: {choose: ["0", "3 s"]}
+    names: {choose: ["0", "0", "0", "6"]}
+    reclaim_after: "10 s"
+
+network:
+  links:
+    choose:
+      - "delay 1ms 500us"
+      - "delay 20ms 15ms 25% distribution pareto loss 2%"
+      - "delay 2ms 1ms loss 1% duplicate 5% corrupt 1% reorder 5% 25%"
+      - "delay 120ms 110ms"
+  checksums: false  # damage reaches the nodes
+
+faults:
+  start: "2 s"
+  stop: "80 s"
+  random:
+    - {kind: crash, every: "25 s", for: "0.1..40 s"}
+    - {kind: stop, every: "40 s", for: "1..30 s"}
+    - {kind: pause, every: "40 s", for: "1..20 s"}
+    - {kind: block, every: "40 s", for: "1..30 s"}
+    - {kind: partition, every: "50 s", for: "5..70 s"}
+    - {kind: partition-one-way, every: "60 s", for: "2..30 s"}
+    - {kind: clog, every: "40 s", for: "2..30 s"}
+    - {kind: link, every: "50 s", netem: "loss 50%", for: "5..30 s"}
+    - {kind: config, every: "20 s", config: {metadata: "7"}, for: "2..30 s"}
+  swarm: {on: "60%", strength: "0.5..3"}
+
+expect:
+  safety: true
+  views_within: "140 s"
