@@ -36,6 +36,7 @@ include tests/nightly/local.mk
 include tests/nodes/local.mk
 include tests/nodes/host/local.mk
 include tests/nodes/counter/local.mk
+include tests/nodes/swim/local.mk
 include tests/nodes/kv/local.mk
 include tests/nodes/live/local.mk
 include tests/nodes/raft/local.mk

@@ -90,9 +90,13 @@ swim_timer(Swim *swim, SwimTimer timer, uint64_t number, SimTime at)
 static inline void
 swim_send(Swim *swim, NodeId to, const SwimMessage *message)
 {
-    Slice bytes = swim_wire_encode(message, swim->fx);
+    /* A strange message may have named this node. */
+    if (to != swim->self) {
+        Slice bytes = swim_wire_encode(message, swim->fx);
 
-    effects_send(swim->fx, link_datagram(to), CHANNEL_MEMBERSHIP, &bytes, 1);
+        effects_send(swim->fx, link_datagram(to), CHANNEL_MEMBERSHIP, &bytes,
+                     1);
+    }
 }
 
 /* Returns false before the member begins, and after its end. */

@@ -23,10 +23,16 @@ my $count = $ENV{COUNT} || 100;
 my $limit = $ENV{LIMIT} || 60;
 my $jobs = $ENV{JOBS} || 2;
 my $memory_max = 4_000_000; # KiB; some mutants allocate without end
+# The scenarios of each protocol, and its files.
+my %protocols = (
+    raft => ['{raft,counter}', qw(raft/*.c service/*.c kv/*.c member.c frame.c packed.c)],
+    swim => ['swim', 'swim/*.c']);
+my ($family, @files) = @{$protocols{$ENV{PROTOCOL} || 'raft'}
+    // die "mutants: PROTOCOL must be one of: @{[sort keys %protocols]}\n"};
 # One run of raft-streams costs as much as two hundred others; raft-values has streams
-# as well.
+# as well. swim-thousand is as expensive.
 my @scenarios = map { abs_path($_) } $ENV{SCENARIOS} ? split ' ', $ENV{SCENARIOS}
-    : grep { !/raft-streams/ } glob "$source/tests/scenarios/{raft,counter}-*.yaml";
+    : grep { !/raft-streams|swim-thousand/ } glob "$source/tests/scenarios/$family-*.yaml";
 my $row = "%-28s %-12s %5s %6s  %-44.44s  %s\n";
 
 my %words = (missed => 'NOT FOUND', same => 'same digests', declared => 'equivalent');
@@ -47,7 +53,7 @@ exit main();
 sub main {
     # Client programs are a part of the test, not of the nodes.
     my ($declared, @places) = choose(grep { !/_client\.c$/ } map { glob "$source/nodes/$_" }
-                                     qw(raft/*.c service/*.c kv/*.c member.c frame.c packed.c));
+                                     @files);
     my ($next, $shown, $hunted) = (0, 0, 0);
 
     make_path("$work/$$", "$work/digests");
@@ -117,14 +123,14 @@ sub names {
 }
 
 # Returns the entries of a list of mutants; what is indented explains them. Names those
-# that stand for no place any more.
+# that stand for no place any more, unless their file belongs to another protocol.
 sub read_places {
     my ($file, @places) = @_;
     my %named = map { $_ => 1 } map { names($_) } @places;
     my $list = {map { $_ => 1 } grep { /^[^\s#]/ } split /\n/, read_file($file)};
 
     warn 'mutants: ', basename($file), " is outdated: $_\n"
-        for grep { !$named{$_} } sort keys %$list;
+        for grep { !$named{$_} && /^([^:]*)/ && ($named{$1} || !-e "$source/$1") } sort keys %$list;
     return $list;
 }
 

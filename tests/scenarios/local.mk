@@ -58,5 +58,10 @@ dist_scenario_DATA += %D%/raft-swarm.yaml
 dist_scenario_DATA += %D%/raft-upgrade.yaml
 dist_scenario_DATA += %D%/raft-values.yaml
 dist_scenario_DATA += %D%/raft-witness.yaml
+dist_scenario_DATA += %D%/swim-crash.yaml
+dist_scenario_DATA += %D%/swim-partition.yaml
+dist_scenario_DATA += %D%/swim-restarts.yaml
+dist_scenario_DATA += %D%/swim-swarm.yaml
+dist_scenario_DATA += %D%/swim-thousand.yaml
 
 EXTRA_DIST += %D%/README.md

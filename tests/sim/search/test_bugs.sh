@@ -30,7 +30,7 @@ refuse() {
         complain "bugs $words: $(cat "$folder/said")"
 }
 
-rows=$(./seedbed bugs | grep -c -E '^[a-z-]+ +(raft|kv) ')
+rows=$(./seedbed bugs | grep -c -E '^[a-z-]+ +(raft|kv|swim|cluster) ')
 [ "$rows" -ge 24 ] || complain "only $rows planted bugs are listed"
 refuse '--tries 3' 'expected --measure with it'
 
@@ -112,6 +112,16 @@ raft-self-vote-early durable-candidacy
 raft-conflict-kept log-index
 raft-previous-is-own append-previous
 raft-reconnect-at-once flood
+swim-old-alive view-order
+swim-never-merges view-wrong
+swim-unknown-ignored swim-news
+swim-refutation-small swim-refutation
+swim-own-confirmation swim-suspicion
+swim-order-biased swim-round
+swim-suspect-early swim-accusation
+swim-name-taken-early swim-name
+swim-gossip-for-ever swim-gossip
+swim-health-unbounded swim-health
 EOF
 
 # A duty notices many bugs first. The invariants must find them without it, except

@@ -1,0 +1,78 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Views that are written by hand (scripted_views.c) give exactly the expected
+# metrics and verdicts.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+# Nodes start after 1 ns.
+alive=1 suspect=2 dead=3 left=4 ping=9
+crash='{at: 2500000001 ns, kind: crash, nodes: n3}'
+
+# exit code, faults, expectations, then lines of the script
+views() {
+    code=$1 faults=$2 wanted=$3 n=0 lines=
+    shift 3
+    for line; do
+        lines="$lines x$((n += 1)): '$line',"
+    done
+    cat >"$folder/views.yaml" <<END
+duration: 20000001 us
+nodes: {count: 3, program: $build/tests/sim/protocols/scripted_views.so, config: {$lines}}
+faults: {timed: [$faults]}
+expect: {$wanted}
+END
+    expect "$code" "$seedbed" run "$folder/views.yaml" --out "$folder/run"
+}
+
+has() {
+    for metric; do
+        grep -Eq "\"${metric%=*}\" ?: ?${metric#*=}\\b" "$folder/run/run.json" ||
+            fail "not $metric: $(grep "\"${metric%=*}\"" "$folder/run/run.json")"
+    done
+}
+
+views 0 '' 'views_within: 5 s'
+has messages_per_1000_periods=2000 period_bytes=20 member_failures=0 group_size=3
+views 2 '' 'criteria: [detection <= 5 s]'
+views 2 '' 'safety: true' "4 1 3 -1 1 $dead" "5 1 3 -1 0 $alive"
+
+set -- "4 1 3 0 1 $suspect" "6 1 3 0 1 $dead" "9 2 3 0 1 $dead"
+views 0 "$crash" 'views_within: 7 s' "$@"
+says 'ok views_within 7 s: 6.5 s'
+has suspicion_mean_ns=1500000000 detection_max_ns=3500000000 \
+    all_know_mean_ns=6500000000 failures_known=1 false_positives=0 smallest_view=2
+views 1 "$crash" 'views_within: 6 s' "$@"
+says 'view-wrong .* node 2: member 3 is still alive'
+views 2 "$crash" 'views_within: 18 s' "$@"
+says 'ends too soon'
+views 1 "$crash" 'criteria: [all-know <= 15 s]' "$1" "$2"
+has failures_known=0
+
+# The same accusations without a crash. Node 2 was slow, so it is not healthy.
+views 0 '{at: 1 s, kind: slow, amount: 1 us, nodes: n2, for: 1 s}' '' "$@"
+has false_suspicions=1 false_positives=2 false_positives_healthy=1
+# From suspect to dead is wrong all the time; a partition stops the clock.
+views 1 '' 'views_within: 15 s' "$@"
+says 'member 3 is still dead .* but it runs'
+views 2 '{at: 1 s, kind: partition, nodes: n3}' 'views_within: 5 s' "$@"
+says 'keeps members apart'
+# Node 3 was paused at the ping, or only before it.
+pause='{at: 1500 ms, kind: pause, nodes: n3, for: 1 s}'
+views 0 "$pause" '' "2 1 3 0 0 $ping" "$@"
+has false_suspicions=0 false_positives=0
+views 0 "$pause" '' "3 1 3 0 0 $ping" "$@"
+has false_suspicions=1 false_positives=2
+
+views 0 "$crash" 'views_within: 2 s' "2 3 3 0 0 $left" "3 1 3 0 0 $left" "3 2 3 0 0 $left"
+has member_failures=0
+
+views 1 '' '' "$1" "5 1 3 0 0 $alive"
+says '^ +view-order '
+views 1 '' '' "$1" "5 1 3 1 0 $alive"
+says '^ +view-incarnation '
+views 0 '' 'safety: true, views_within: 2 s' "$1" "4 3 3 1 0 $alive" "5 1 3 1 0 $alive"
+views 1 '' '' "1 1 4 0 0 $alive"
+says '^ +view-facts '
+expect 2 "$seedbed" run "$scenarios/raft-steady.yaml" --no-out --set expect.views_within=1s
+says 'no node stated a view'
