@@ -95,13 +95,9 @@ on_message(Swim *swim, LinkId link, Slice bytes)
 static void
 on_config(Swim *swim, Slice bytes)
 {
-    g_autofree char *text =
-        g_strndup(bytes.size > 0 ? (const char *)bytes.data : "", bytes.size);
-    g_autoptr(GString) rest = g_string_new(NULL);
     SwimSettings fresh;
-    char error[1];
 
-    if (!swim_settings_read(&fresh, text, rest, error, sizeof(error)) ||
+    if (!swim_settings_pick(&fresh, bytes) ||
         fresh.metadata == swim->settings.metadata) {
         return;
     }

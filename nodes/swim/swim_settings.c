@@ -165,3 +165,14 @@ swim_settings_read(SwimSettings *settings, const char *text, GString *rest,
     }
     return wrong == NULL;
 }
+
+bool
+swim_settings_pick(SwimSettings *settings, Slice bytes)
+{
+    g_autofree char *text =
+        g_strndup(bytes.size > 0 ? (const char *)bytes.data : "", bytes.size);
+    g_autoptr(GString) rest = g_string_new(NULL);
+    char error[1];
+
+    return swim_settings_read(settings, text, rest, error, sizeof(error));
+}

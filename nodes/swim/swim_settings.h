@@ -39,6 +39,9 @@ bool swim_settings_may_change(const char *name);
  * @error. */
 bool swim_settings_read(SwimSettings *settings, const char *text, GString *rest,
                         char *error, size_t error_size);
+/* The same for the settings of a whole node: ignores other keys, and gives no
+ * reason. */
+bool swim_settings_pick(SwimSettings *settings, Slice bytes);
 
 /* Returns the name under which @node is a member. */
 static inline NodeId

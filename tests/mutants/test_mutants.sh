@@ -38,6 +38,12 @@ while read -r duty; do
     says "raft-operator: ${duty}[ :]"
 done <"$folder/duties"
 
+SCENARIOS=$scenarios/swim-partition.yaml\ $scenarios/swim-crash.yaml
+expect 0 make -s mutants PROTOCOL=swim MUTANTS="$srcdir/tests/mutants/swim.txt"
+for check in probe answer exchange load; do
+    says ": swim-$check: "
+done
+
 # A scenario that fails without any change has found nothing.
 printf 'duration: 1 s\nnodes: {count: 3}\nexpect: {elections: "9.."}\n' >"$folder/fails.yaml"
 SCENARIOS=$folder/fails.yaml

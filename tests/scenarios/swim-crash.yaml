@@ -28,5 +28,6 @@ expect:
     - "member-failures <= 1"
     - "failures-known >= 1"
     - "all-know <= 25 s"
+    - "all-know >= 4 s"  # no suspicion is shorter
     - "false-suspicions <= 0"
     - "period-messages <= 3500"

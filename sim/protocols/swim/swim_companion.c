@@ -89,6 +89,10 @@ static const CompanionCheck check_names[] = {
      "a member spreads what it knows, the newest first and a limited number of "
      "times; a suspect is told with each ping",
      "SWIM section 4.1; Lifeguard section IV-C"},
+    {"swim-exchange",
+     "a member asks to join in each period, and then exchanges its table at "
+     "exchange_interval",
+     "memberlist's push/pull"},
     {"swim-load",
      "apart from answers, a member sends a constant number of messages in a "
      "period",

@@ -30,18 +30,17 @@ static bool
 begin(const SwimWatch *watch, SwimWatchMember *member)
 {
     const uint64_t *values = checks_last_said(watch->checks, PROBE_VIEW_START);
-    g_autoptr(GString) rest = g_string_new(NULL);
-    char error[1];
 
     if (values == NULL || values[0] > watch->node_count ||
         values[1] > watch->node_count || member->config == NULL ||
         checks_last_said(watch->checks, PROBE_SWIM_HEALTH) == NULL ||
-        !swim_settings_read(&member->settings, member->config, rest, error,
-                            sizeof(error))) {
+        !swim_settings_pick(&member->settings,
+                            slice_of(member->config, strlen(member->config)))) {
         return false;
     }
     member->name = (NodeId)values[0];
-    member->live = member->live_max = member->alive = (unsigned)values[1];
+    member->live = member->alive = (unsigned)values[1];
+    member->joined = member->live > 0 || watch->node_count == 1;
     member->rows = g_new0(SwimWatchRow, watch->node_count + 1);
     member->followers = g_new0(uint16_t, watch->node_count + 1);
     for (unsigned name = 1; name <= member->live; name++) {
@@ -87,12 +86,14 @@ judge(SwimWatch *watch, NodeId id, const Record *record)
     }
     checks_read_fact(watch->checks);
     swim_watch_table(&step);
+    swim_watch_own_row(&step);
     if (member->rows[member->name].known.state != PROBE_VIEW_ALIVE) {
         forget(watch, member);
         return;
     }
     swim_watch_messages(&step);
     swim_watch_probes(&step);
+    swim_watch_rounds(&step);
 }
 
 static void

@@ -24,7 +24,7 @@ typedef struct SwimWatchRow {
     SwimWatchSuspicion *suspicion; /* or NULL */
     uint32_t waits_since;          /* for its turn: a number of probes */
     uint16_t transmissions;
-    bool unsent;
+    bool unsent, spreading; /* it has to be sent for the first time; again */
 } SwimWatchRow;
 
 typedef struct SwimWatchMember {
@@ -32,7 +32,9 @@ typedef struct SwimWatchMember {
     SwimSettings settings;
     SwimWatchRow *rows; /* by name; NULL if it is not watched */
     NodeId name;
-    unsigned live, live_max, alive, unsent; /* numbers of rows */
+    unsigned live, alive, unsent, spreading; /* numbers of rows */
+    bool joined;
+    bool gossips; /* it has planned a round */
 
     SwimUpdate target; /* of the open probe; member 0: none */
     uint32_t sequence, probes;
@@ -98,7 +100,9 @@ swim_watch_deadline(const SwimWatchStep *step, SwimTimer timer, uint64_t number)
 }
 
 void swim_watch_table(SwimWatchStep *step);
+void swim_watch_own_row(const SwimWatchStep *step);
 void swim_watch_messages(SwimWatchStep *step);
 void swim_watch_probes(const SwimWatchStep *step);
+void swim_watch_rounds(const SwimWatchStep *step);
 
 #endif

@@ -79,9 +79,9 @@ static void
 judge_gossip(const SwimWatchStep *step, NodeId to, const SwimMessage *message)
 {
     SwimWatchMember *member = step->member;
-    unsigned limit =
-        swim_limits_transmissions(&member->settings, member->live_max);
+    unsigned limit = swim_limits_transmissions(&member->settings, member->live);
     unsigned first = judge_buddy(step, to, message), fresh = 0;
+    uint64_t due = MIN(member->spreading, member->settings.piggyback_max);
 
     SWIM_DEMAND(
         step, message->update_count - first <= member->settings.piggyback_max,
@@ -92,16 +92,22 @@ judge_gossip(const SwimWatchStep *step, NodeId to, const SwimMessage *message)
     for (unsigned i = first; i < message->update_count; i++) {
         SwimWatchRow *row = &member->rows[message->updates[i].member];
 
-        SWIM_DEMAND(step, ++row->transmissions <= limit, "swim-gossip",
+        SWIM_DEMAND(step, row->spreading, "swim-gossip",
                     "sent one update about member %u more than %u times",
                     row->known.member, limit);
+        if (row->spreading && ++row->transmissions >= limit) {
+            row->spreading = false;
+            member->spreading--;
+        }
         fresh += row->unsent;
         row->unsent = false;
     }
     member->unsent -= fresh;
-    SWIM_DEMAND(
-        step, member->unsent == 0 || fresh == member->settings.piggyback_max,
-        "swim-gossip", "left news out of a message that had room for it");
+    SWIM_DEMAND(step,
+                message->update_count - first >= due &&
+                    (member->unsent == 0 || fresh == due),
+                "swim-gossip",
+                "left news out of a message that had room for it");
 }
 
 static void

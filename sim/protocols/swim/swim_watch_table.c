@@ -64,7 +64,8 @@ static void
 renew(SwimWatchMember *member, SwimWatchRow *row)
 {
     member->unsent += !row->unsent;
-    row->unsent = true;
+    member->spreading += !row->spreading;
+    row->unsent = row->spreading = true;
     row->transmissions = 0;
 }
 
@@ -81,7 +82,6 @@ store(const SwimWatchStep *step, const SwimUpdate *update)
                    swim_wire_is_live(&row->known);
     member->alive = member->alive + (update->state == PROBE_VIEW_ALIVE) -
                     (row->known.state == PROBE_VIEW_ALIVE);
-    member->live_max = MAX(member->live_max, member->live);
     row->known = *update;
     row->since = step->input->now;
     renew(member, row);

@@ -1,0 +1,49 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# What the settings of SWIM do that no check of a single step sees.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+# exit code, scenario, options
+run() {
+    code=$1 scenario=$2
+    shift 2
+    expect "$code" "$seedbed" run "$scenarios/swim-$scenario.yaml" --out "$folder/run" "$@"
+}
+
+traced() {
+    grep -Eq -- "$1" "$folder/run/trace.txt" || fail "the trace lacks '$1'"
+}
+
+run 0 crash --trace text
+says 'all members know that node 3 is gone'
+traced ' 7\.0000[0-9]*. node 8 . view.start: name 8,'
+traced 'ping_request .*: #[0-9]+ about n3'
+traced '< nack '
+traced '6 > gossip .*: n6 left\(0\)'
+traced 'node 8 . view: member 2, address 2, incarnation 1, metadata 7'
+
+# Only the member that decides something sends it, once to each of the others.
+run 0 crash --trace text --set nodes.config.multicast=on
+told=$(grep -Ec '< gossip .*: n2 alive\(1\)' "$folder/run/trace.txt")
+[ "$told" = 6 ] || fail "$told members heard of the new metadata, not the 6 that run"
+
+run 1 partition --set nodes.config.reconnect_interval=0
+says '^ +view-wrong .* still dead'
+run 0 crash --set nodes.config.rejoin=off --set 'expect={criteria: [group-size <= 6]}'
+
+# Node 9 is called member 3, too. It gets that name only if reclaim_after allows it.
+set -- --set nodes.count=9 --set nodes.config.names=6 \
+    --set 'faults.timed=[{at: 20 s, kind: crash, nodes: n3}]' --set 'expect={views_within: 80 s}'
+run 1 crash "$@"
+says 'member 3 is still dead'
+run 0 crash "$@" --set nodes.config.reclaim_after=5s
+
+# Tables of this size take two datagrams.
+run 0 thousand --set nodes.count=2051 --set nodes.config.acquainted=2050 --set duration=20ms \
+    --set 'faults={}' --set 'expect={criteria: [smallest-view >= 2050]}'
+
+for wrong in probe_timeout=1s helpers=65 nack_after=101% logarithm=2 heartbeat=1s; do
+    run 254 crash --set "nodes.config.$wrong"
+    grep -q "${wrong%=*}: " "$folder/stderr" || fail "$wrong: $(cat "$folder/stderr")"
+done
