@@ -148,6 +148,8 @@ swim_new(const NodeSetup *setup, const SwimSettings *settings)
     Swim *swim = g_new0(Swim, 1);
     unsigned count = setup->node_count;
 
+    G_STATIC_ASSERT(SWIM_NODES_MAX <= SWIM_WIRE_UPDATES_MAX);
+    g_assert(count <= SWIM_NODES_MAX);
     swim->settings = *settings;
     swim->self = setup->self;
     swim->name = swim_settings_name(&swim->settings, setup->self);

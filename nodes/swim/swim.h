@@ -12,6 +12,9 @@
 #include "nodes/probes.h"
 #include "nodes/swim/swim_settings.h"
 
+/* The most nodes. The whole table has to fit into a datagram. */
+#define SWIM_NODES_MAX 2048u
+
 typedef struct Swim Swim;
 
 /* The id of a timer is one of these, and a number above its bits. */

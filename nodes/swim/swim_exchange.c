@@ -10,16 +10,9 @@ send_table(Swim *swim, NodeId to, SwimKind kind)
     SwimMessage message = {.kind = kind, .updates = updates};
 
     for (NodeId member = 1; member <= swim->node_count; member++) {
-        if (swim->rows[member].known.state == PROBE_VIEW_UNKNOWN) {
-            continue;
+        if (swim->rows[member].known.state != PROBE_VIEW_UNKNOWN) {
+            updates[message.update_count++] = swim->rows[member].known;
         }
-        if (message.update_count == SWIM_WIRE_UPDATES_MAX) {
-            swim_send(swim, to, &message);
-            /* Only the first part asks for an answer. */
-            message.kind = SWIM_EXCHANGE_REPLY;
-            message.update_count = 0;
-        }
-        updates[message.update_count++] = swim->rows[member].known;
     }
     swim_send(swim, to, &message);
 }

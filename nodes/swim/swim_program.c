@@ -18,6 +18,11 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     g_autofree SwimNode *node = g_new0(SwimNode, 1);
     MemberProtocol protocol;
 
+    if (setup->node_count > SWIM_NODES_MAX) {
+        g_snprintf(error, error_size, "swim: %u nodes, expected 1 to %u",
+                   setup->node_count, SWIM_NODES_MAX);
+        return NULL;
+    }
     swim_settings_keys(&node->settings, node->keys);
     if (!swim_settings_read(&node->settings, setup->config, NULL, error,
                             error_size)) {

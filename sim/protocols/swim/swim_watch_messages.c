@@ -209,10 +209,8 @@ swim_watch_messages(SwimWatchStep *step)
         if (message.kind == due.kind && to == due.to &&
             message.sequence == due.sequence && message.node == due.node) {
             due.kind = 0;
-        } else if (!(message.kind == SWIM_GOSSIP &&
-                     step->member->settings.multicast) &&
-                   !(message.kind == SWIM_EXCHANGE_REPLY &&
-                     step->node_count > SWIM_WIRE_UPDATES_MAX)) {
+        } else if (message.kind != SWIM_GOSSIP ||
+                   !step->member->settings.multicast) {
             step->sent[message.kind]++;
             note_probe(step, to, &message);
             judge_load(step);

@@ -39,10 +39,6 @@ run 1 crash "$@"
 says 'member 3 is still dead'
 run 0 crash "$@" --set nodes.config.reclaim_after=5s
 
-# Tables of this size take two datagrams.
-run 0 thousand --set nodes.count=2051 --set nodes.config.acquainted=2050 --set duration=20ms \
-    --set 'faults={}' --set 'expect={criteria: [smallest-view >= 2050]}'
-
 for wrong in probe_timeout=1s helpers=65 nack_after=101% logarithm=2 heartbeat=1s; do
     run 254 crash --set "nodes.config.$wrong"
     grep -q "${wrong%=*}: " "$folder/stderr" || fail "$wrong: $(cat "$folder/stderr")"
