@@ -2,7 +2,10 @@
 # roles.svg: the roles of all nodes over time, with a row for each node and a
 # colour for each role. Labels show the terms of leaders.
 row_height = nodes > 30 ? 18 : nodes > 12 ? 24 : 36
-picture_title = "Roles and terms"
+set datafile separator ","
+has_roles = 0
+stats [*:*][*:*] 'roles.csv' using (has_roles = has_roles || ($0 > 0 && strcol(2) ne "4" && strcol(2) ne "5")) nooutput
+picture_title = has_roles ? "Roles and terms" : "Nodes up and down"
 picture_height = 180 + row_height * (nodes > 4 ? nodes : 4)
 load scripts . "/style.gp"
 
@@ -38,7 +41,8 @@ TERMS = "'roles.csv' skip 1 using ($2 == 3 && fits($4 / 1e9, $5 / 1e9) ? ($4 + $
 KEY = "NaN with boxes fillstyle solid noborder linecolor rgb 0x0072B2 title 'leader', " . \
     "NaN with boxes fillstyle solid noborder linecolor rgb 0xA9D5F2 title 'follower', " . \
     "NaN with boxes fillstyle solid noborder linecolor rgb 0xF0E442 title 'pre-candidate', " . \
-    "NaN with boxes fillstyle solid noborder linecolor rgb 0xE69F00 title 'candidate', " . \
+    "NaN with boxes fillstyle solid noborder linecolor rgb 0xE69F00 title 'candidate', "
+KEY = (has_roles ? KEY : "") . \
     "NaN with boxes fillstyle solid noborder linecolor rgb 0x555555 title 'down', " . \
     "NaN with boxes fillstyle solid noborder linecolor rgb 0x9FD9C6 title 'up'"
 if (outside) {

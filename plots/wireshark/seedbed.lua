@@ -104,6 +104,7 @@ end
 learn("raft.proto")
 learn("kv.proto")
 learn("counter.proto")
+learn("swim.proto")
 
 -- The varint at @at: its low bits (enough for lengths) and what follows it, or
 -- nil when it does not end within @stop or ten bytes.
@@ -186,12 +187,28 @@ local function counter_message(_, pinfo, port)
     return "request", "seedbed.counter.Request"
 end
 
+local SWIM_KINDS = { "ping", "ack", "ping_request", "nack", "gossip",
+                     "exchange", "exchange_reply" }
+
+-- Programs of users have this port, too. So a datagram counts as SWIM's only if
+-- it begins with a kind, ends with a checksum and is well formed. All others
+-- are just bytes, and are not called damaged.
+local function swim_message(tvb, pinfo)
+    local kind, size = "seedbed.swim.Message", tvb:len()
+    if pinfo.port_type ~= 3 or size < 11 or tvb(0, 1):uint() ~= 0x08 or
+        tvb(size - 9, 1):uint() ~= 0x79 or
+        not well_formed(tvb:raw(), 1, size, kinds[kind]) then
+        return nil
+    end
+    return SWIM_KINDS[tvb(1, 1):uint()], kind
+end
+
 -- port -> its channel. Without `message`, the bytes are just bytes.
 local channels = {
     [46001] = { name = "Raft", message = raft_message, framed = true },
     [46002] = { name = "KV", message = kv_message, framed = true },
     [46003] = { name = "Echo" },
-    [46004] = { name = "Membership" },
+    [46004] = { name = "Membership", message = swim_message },
     [46005] = { name = "Scheduler" },
     [46006] = { name = "Broker" },
     [46007] = { name = "Counter", message = counter_message, framed = true },

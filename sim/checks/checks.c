@@ -47,14 +47,14 @@ struct Checks {
     ChecksTell tell; /* or NULL */
     void *story;
     GPtrArray *violations;
-    bool settle;
+    bool settle, drawing;
     GArray *all;    /* Reader: every family */
     GArray *groups; /* Group */
     Group *by_channel[CHANNEL_MAX + 1];
     Readers facts[FACT_KINDS], probes[PROBE_COUNT];
     Readers statements[STATEMENT_KINDS];
     Readers observers, synced, starters, alarmed, settlers, finishers, counters;
-    Readers judges;
+    Readers judges, drawers, describers;
     GPtrArray *lists; /* the lists of the Readers above */
 };
 
@@ -130,7 +130,8 @@ on_fact(Checks *checks, const Record *record, const Fact *fact)
         }
         return;
     }
-    if (!of_node && fact->kind != FACT_FAULT && fact->kind != FACT_HEAL) {
+    if (!of_node && fact->kind != FACT_FAULT && fact->kind != FACT_HEAL &&
+        fact->kind != FACT_RELEASE) {
         return;
     }
     EACH_READER(reader, checks->facts[fact->kind])
@@ -278,6 +279,39 @@ checks_totals(const Checks *checks, MetricsEach function, void *data)
     EACH_READER(reader, checks->counters)
     {
         reader->family->totals(reader->state, function, data);
+    }
+}
+
+void
+checks_want_charts(Checks *checks)
+{
+    checks->drawing = true;
+}
+
+bool
+checks_drawing(const Checks *checks)
+{
+    return checks->drawing;
+}
+
+Charts *
+checks_draw(Checks *checks, SimTime end)
+{
+    Charts *charts = charts_new();
+
+    EACH_READER(reader, checks->drawing ? checks->drawers : NULL)
+    {
+        reader->family->draw(reader->state, charts, end);
+    }
+    return charts;
+}
+
+void
+checks_describe(const Checks *checks, GString *out)
+{
+    EACH_READER(reader, checks->describers)
+    {
+        reader->family->describe(reader->state, out);
     }
 }
 
@@ -517,16 +551,33 @@ reads_statement(const CheckFamily *family, unsigned number)
 }
 
 /* One of the functions that a family may have. */
-enum { OBSERVE, SYNCED, START, ALARM, SETTLE, FINISH, TOTALS, RESULT };
+enum {
+    OBSERVE,
+    SYNCED,
+    START,
+    ALARM,
+    SETTLE,
+    FINISH,
+    TOTALS,
+    RESULT,
+    DRAW,
+    DESCRIBE
+};
 
 static bool
 has_function(const CheckFamily *family, unsigned number)
 {
     const bool has[] = {
-        [OBSERVE] = family->observe != NULL, [SYNCED] = family->synced != NULL,
-        [START] = family->start != NULL,     [ALARM] = family->alarm != NULL,
-        [SETTLE] = family->settle != NULL,   [FINISH] = family->finish != NULL,
-        [TOTALS] = family->totals != NULL,   [RESULT] = family->result != NULL,
+        [OBSERVE] = family->observe != NULL,
+        [SYNCED] = family->synced != NULL,
+        [START] = family->start != NULL,
+        [ALARM] = family->alarm != NULL,
+        [SETTLE] = family->settle != NULL,
+        [FINISH] = family->finish != NULL,
+        [TOTALS] = family->totals != NULL,
+        [RESULT] = family->result != NULL,
+        [DRAW] = family->draw != NULL,
+        [DESCRIBE] = family->describe != NULL,
     };
 
     return has[number];
@@ -573,6 +624,8 @@ list_readers(Checks *checks)
     checks->finishers = readers_of(checks, 0, count, has_function, FINISH);
     checks->counters = readers_of(checks, 0, count, has_function, TOTALS);
     checks->judges = readers_of(checks, 0, count, has_function, RESULT);
+    checks->drawers = readers_of(checks, 0, count, has_function, DRAW);
+    checks->describers = readers_of(checks, 0, count, has_function, DESCRIBE);
     for (unsigned i = 0; i < FACT_KINDS; i++) {
         checks->facts[i] = readers_of(checks, 0, count, reads_fact, i);
     }

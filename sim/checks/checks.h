@@ -10,6 +10,7 @@
 #include <glib.h>
 
 #include "nodes/cold.h"
+#include "sim/checks/charts.h"
 #include "sim/checks/cluster_view.h"
 #include "sim/checks/criterion.h"
 #include "sim/checks/metrics.h"
@@ -79,6 +80,11 @@ typedef struct CheckFamily {
     /* Reports the result for the key of `expect` that the family judges, when
      * the run is over. @result is all 0 before. */
     void (*result)(const void *family, CriterionResult *result);
+    /* Adds its charts, once, when the run has ended at @end. Collect data for
+     * them only if checks_drawing(), and limit their size. */
+    void (*draw)(void *family, Charts *charts, SimTime end);
+    /* Appends lines about the current state, for `seedbed replay`. */
+    void (*describe)(const void *family, GString *out);
 } CheckFamily;
 
 /* The families of a protocol, in the order in which they are called. */
@@ -126,6 +132,14 @@ bool checks_agree(const Checks *checks, NodeId id, uint64_t index);
  * committed entry. */
 bool checks_compare(const Checks *checks);
 
+/* Announces checks_draw(). Call it before the first record. */
+void checks_want_charts(Checks *checks);
+/* Returns the charts of all active families; none without checks_want_charts().
+ * The caller owns them. */
+Charts *checks_draw(Checks *checks, SimTime end);
+/* Appends what the active families say about the current state. */
+void checks_describe(const Checks *checks, GString *out);
+
 typedef void (*ChecksTell)(void *story, SimTime at, const char *text);
 /* Passes the lines of checks_tell() to @function, with @story. */
 void checks_listen(Checks *checks, ChecksTell function, void *story);
@@ -134,6 +148,8 @@ void checks_listen(Checks *checks, ChecksTell function, void *story);
 unsigned checks_node_count(const Checks *checks);
 const Expect *checks_expect(const Checks *checks);
 SimTime checks_now(const Checks *checks);
+/* Returns true if draw() will be called. Not known yet in make(). */
+bool checks_drawing(const Checks *checks);
 /* Returns the number of the record, from 1. */
 uint64_t checks_record(const Checks *checks);
 /* Makes alarm() of all families be called at @at or soon after. */

@@ -18,5 +18,6 @@ libsim_a_SOURCES += %D%/membership.c %D%/membership.h
 libsim_a_SOURCES += %D%/metrics.c %D%/metrics.h %D%/metrics.def
 libsim_a_SOURCES += %D%/outage.c %D%/outage.h
 libsim_a_SOURCES += %D%/reached.c %D%/reached.h
+libsim_a_SOURCES += %D%/charts.c %D%/charts.h
 
 EXTRA_DIST += %D%/README.md

@@ -27,7 +27,7 @@ cmd_plot(int argc, char **argv)
         {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
          NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
-    const char *const *files = plot_files();
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     GError *error = NULL;
     char *operands[2];
     bool good;
@@ -49,10 +49,10 @@ cmd_plot(int argc, char **argv)
             operands[0]);
         return RUN_BAD_ARGUMENTS;
     } else {
-        good = plot_run(operands[0], &error);
-        for (unsigned i = 0; good && !quiet && files[i] != NULL; i++) {
+        good = plot_run(operands[0], files, &error);
+        for (unsigned i = 0; good && !quiet && i < files->len; i++) {
             g_autofree char *path =
-                g_build_filename(operands[0], files[i], NULL);
+                g_build_filename(operands[0], (char *)files->pdata[i], NULL);
 
             puts(path);
         }

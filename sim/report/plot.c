@@ -10,6 +10,7 @@
 #include <string.h>
 
 #include "sim/report/gnuplot.h"
+#include "sim/report/plot_chart.h"
 #include "sim/report/report_data.h"
 #include "sim/util/json_text.h"
 
@@ -18,16 +19,14 @@
 
 static const char *const pictures[] = {"roles", "latency", "rate"};
 static const char *const formats[] = {"svg", "png"};
-static const char *const files[] = {"roles.svg",   "roles.png", "latency.svg",
-                                    "latency.png", "rate.svg",  "rate.png",
-                                    NULL};
 
 /* The data in a run folder. */
 typedef struct Contents {
     char *title;
-    uint64_t end_ns, interval_ns;
-    bool failed;
-    uint64_t failed_ns, began_ns; /* the first violation */
+    ChartRun times;
+    uint64_t interval_ns;
+    Charts *charts;
+    bool has_roles; /* a node was more than up or down */
     unsigned nodes, faults, operations;
 } Contents;
 
@@ -41,27 +40,41 @@ static bool count_rows(const char *folder, const char *name,
 static bool has_columns(const char *path, const char *text, const char *columns,
                         GError **error);
 static bool is_whole(const char *path, bool ends, GError **error);
-static bool draw_all(const char *folder, unsigned format_count, GError **error);
+static bool read_roles(const char *folder, Contents *contents, GError **error);
+static bool draw_all(const char *folder, GPtrArray *files, GError **error);
+static bool draw_chart(const char *folder, const Contents *contents,
+                       unsigned first, GPtrArray *files, GError **error);
 static bool draw(const char *folder, const char *picture, const char *format,
                  const Contents *contents, GError **error);
 static char *seconds_text(uint64_t ns);
 
 bool
-plot_run(const char *folder, GError **error)
+plot_run(const char *folder, GPtrArray *files, GError **error)
 {
-    return draw_all(folder, G_N_ELEMENTS(formats), error);
+    return draw_all(folder, files, error);
 }
 
 bool
 plot_svg(const char *folder, GError **error)
 {
-    return draw_all(folder, 1, error);
+    return draw_all(folder, NULL, error);
 }
 
-/* Draws all pictures in the first @format_count formats. */
+/* Returns true if @picture has something to show. Without roles, a chart says
+ * more than a picture of nodes that are up and down. */
 static bool
-draw_all(const char *folder, unsigned format_count, GError **error)
+is_useful(const char *picture, const Contents *contents)
 {
+    return strcmp(picture, "roles") == 0
+               ? contents->has_roles || contents->charts->rows->len == 0
+               : contents->operations > 0;
+}
+
+/* Does the work of plot_run(), or that of plot_svg() if @files is NULL. */
+static bool
+draw_all(const char *folder, GPtrArray *files, GError **error)
+{
+    unsigned format_count = files != NULL ? G_N_ELEMENTS(formats) : 1;
     Contents contents = {0};
     GError *wrong = NULL;
     bool good = read_contents(folder, &contents, &wrong);
@@ -72,11 +85,42 @@ draw_all(const char *folder, unsigned format_count, GError **error)
         g_error_free(wrong);
     }
     for (unsigned i = 0; good && i < G_N_ELEMENTS(pictures); i++) {
-        for (unsigned j = 0; good && j < format_count; j++) {
+        for (unsigned j = 0;
+             good && j < format_count && is_useful(pictures[i], &contents);
+             j++) {
             good = draw(folder, pictures[i], formats[j], &contents, error);
+            if (files != NULL) {
+                g_ptr_array_add(
+                    files, g_strconcat(pictures[i], ".", formats[j], NULL));
+            }
         }
     }
+    for (unsigned i = 0;
+         good && files != NULL && i < contents.charts->rows->len;
+         i = charts_next(contents.charts, i)) {
+        good = draw_chart(folder, &contents, i, files, error);
+    }
+    charts_free(contents.charts);
     g_free(contents.title);
+    return good;
+}
+
+static bool
+draw_chart(const char *folder, const Contents *contents, unsigned first,
+           GPtrArray *files, GError **error)
+{
+    const ChartRow *row = charts_row(contents->charts, first);
+    g_autoptr(ChartLayout) layout =
+        chart_layout_new(contents->charts, first, &contents->times);
+    g_autofree char *name = g_strconcat(CHARTS_PICTURE, row->meaning, NULL);
+    g_autofree char *title =
+        g_strconcat(row->text, ": ", contents->title, NULL);
+    bool good = true;
+
+    for (unsigned i = 0; good && i < G_N_ELEMENTS(formats); i++) {
+        good = plot_chart(folder, name, formats[i], title, layout, error);
+        g_ptr_array_add(files, g_strconcat(name, ".", formats[i], NULL));
+    }
     return good;
 }
 
@@ -84,12 +128,12 @@ static bool
 draw(const char *folder, const char *picture, const char *format,
      const Contents *contents, GError **error)
 {
-    g_autofree char *end = seconds_text(contents->end_ns);
-    g_autofree char *failed = seconds_text(contents->failed_ns);
-    g_autofree char *began = seconds_text(contents->began_ns);
-    g_autofree char *times =
-        g_strdup_printf("%s %s %s", end, contents->failed ? failed : "-1",
-                        contents->failed ? began : "-1");
+    g_autofree char *end = seconds_text(contents->times.end);
+    g_autofree char *failed = seconds_text(contents->times.failed);
+    g_autofree char *began = seconds_text(contents->times.began);
+    bool passed = contents->times.failed == SIM_NEVER;
+    g_autofree char *times = g_strdup_printf(
+        "%s %s %s", end, passed ? "-1" : failed, passed ? "-1" : began);
     g_autofree char *nodes = g_strdup_printf("%u", contents->nodes);
     g_autofree char *faults = g_strdup_printf("%u", contents->faults);
     g_autofree char *operations = g_strdup_printf("%u", contents->operations);
@@ -135,17 +179,17 @@ read_contents(const char *folder, Contents *contents, GError **error)
                       "invoke_ns,end_ns,outcome,operation,process\n",
                       &contents->operations, error) &&
            count_rows(folder, "roles.csv", "node,role,term,start_ns,end_ns\n",
-                      NULL, error);
+                      NULL, error) &&
+           read_roles(folder, contents, error);
 }
 
-/* Reads scenario, seed, duration and failure from run.json. */
+/* Reads scenario, seed, duration and failure from run.json, and the charts. */
 static bool
 read_run(const char *folder, Contents *contents, GError **error)
 {
     g_autofree char *path = g_build_filename(folder, "run.json", NULL);
     g_autoptr(JsonParser) parser = NULL;
-    JsonObject *run, *first;
-    JsonArray *violations;
+    JsonObject *run;
 
     if (!g_file_test(path, G_FILE_TEST_EXISTS)) {
         g_set_error(error, PLOT_ERROR, PLOT_ERROR_NO_RUN,
@@ -163,18 +207,24 @@ read_run(const char *folder, Contents *contents, GError **error)
         "%s, seed %s",
         json_object_get_string_member_with_default(run, "scenario", "?"),
         json_object_get_string_member_with_default(run, "seed", "?"));
-    contents->end_ns = report_json_count(run, "virtual_ns");
-    violations = report_json_array(run, "violations");
-    first = violations != NULL && json_array_get_length(violations) > 0
-                ? report_json_item(violations, 0)
-                : NULL;
-    if (first != NULL) {
-        contents->failed = true;
-        contents->failed_ns = report_json_count(first, "at_ns");
-        contents->began_ns = json_object_has_member(first, "since_ns")
-                                 ? report_json_count(first, "since_ns")
-                                 : contents->failed_ns;
+    contents->times = report_json_times(run);
+    contents->charts =
+        charts_load(folder, report_json_count(run, "chart_rows"), error);
+    return contents->charts != NULL;
+}
+
+static bool
+read_roles(const char *folder, Contents *contents, GError **error)
+{
+    g_autofree char *path = g_build_filename(folder, "roles.csv", NULL);
+    g_autofree char *text = NULL;
+
+    if (!g_file_get_contents(path, &text, NULL, error)) {
+        return false;
     }
+    /* The second column is neither REPORT_ROLE_DOWN nor REPORT_ROLE_UP. */
+    contents->has_roles = g_regex_match_simple(
+        "^[0-9]+,[^45]", text, G_REGEX_MULTILINE | G_REGEX_RAW, 0);
     return true;
 }
 
@@ -267,12 +317,6 @@ is_whole(const char *path, bool ends, GError **error)
                     path);
     }
     return ends;
-}
-
-const char *const *
-plot_files(void)
-{
-    return files;
 }
 
 GQuark

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Draws pictures of a run with gnuplot: roles, latency and rate, each as SVG
+/* Draws pictures of a run with gnuplot: roles, latency, rate and charts, each as SVG
  * and PNG. The data are the CSV files in the run folder, which metrics.h
  * describes. */
 #ifndef SEEDBED_PLOT_H
@@ -24,9 +24,10 @@ GQuark plot_error_quark(void);
  * files give the same pictures, byte for byte. The scripts are in the folder
  * that the environment variable SEEDBED_PLOTS names, or else the installed
  * ones, or else those of the source tree. On an error, returns false and sets
- * @error. */
-bool plot_run(const char *folder, GError **error);
-/* Like plot_run(), but only as SVG. */
+ * @error. Pictures that would be empty are left out. The names of the others
+ * are added to @files, which takes them. */
+bool plot_run(const char *folder, GPtrArray *files, GError **error);
+/* Like plot_run(), but only as SVG and without charts. */
 bool plot_svg(const char *folder, GError **error);
 
 /* Draws why.svg and why.png into @folder, from its files why.csv and
@@ -34,9 +35,5 @@ bool plot_svg(const char *folder, GError **error);
  * @fault_count rows. Errors are those of plot_run(). */
 bool plot_why(const char *folder, const char *title, uint64_t failed_at,
               unsigned fault_count, GError **error);
-
-/* Returns the names of the files that plot_run() makes, ended by NULL. They are
- * static. */
-const char *const *plot_files(void);
 
 #endif

@@ -10,6 +10,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/report/plot.h"
 #include "sim/report/report_assets.h"
+#include "sim/report/report_chart.h"
 #include "sim/report/report_data.h"
 #include "sim/report/report_diagram.h"
 #include "sim/report/report_story.h"
@@ -39,6 +40,7 @@ static void put_command(GString *out, const char *command);
 static void put_history(GString *out, const ReportData *data,
                         const char *folder);
 static void put_timeline(GString *out, const ReportData *data);
+static void put_charts(GString *out, const ReportData *data);
 static bool has_role(const ReportData *data, unsigned role);
 static char *kinds_of(const ReportData *data, const char *package);
 static void put_diagram(GString *out, const ReportData *data);
@@ -97,6 +99,7 @@ report_write(const char *folder, const char *replay, GError **error)
                          : report_json_text(data->run, "replay", ""));
     put_history(out, data, folder);
     put_timeline(out, data);
+    put_charts(out, data);
     report_tables_clocks(out, data);
     put_diagram(out, data);
     report_story(out, data);
@@ -333,6 +336,31 @@ put_history(GString *out, const ReportData *data, const char *folder)
     }
 }
 
+/* Begins a section with the buttons that zoom its drawing. */
+static void
+begin_zoomable(GString *out)
+{
+    g_string_append(out,
+                    "<section><div class=\"tools\"><button type=\"button\" "
+                    "data-zoom=\"back\" title=\"Earlier\">◀</button><button "
+                    "type=\"button\" data-zoom=\"in\" title=\"Zoom "
+                    "in\">+</button><button type=\"button\" data-zoom=\"out\" "
+                    "title=\"Zoom out\">−</button><button type=\"button\" "
+                    "data-zoom=\"on\" title=\"Later\">▶</button><button "
+                    "type=\"button\" data-zoom=\"all\">All</button></div>\n");
+}
+
+static void
+put_charts(GString *out, const ReportData *data)
+{
+    for (unsigned i = 0; i < data->charts->rows->len;
+         i = charts_next(data->charts, i)) {
+        begin_zoomable(out);
+        report_chart(out, data, i);
+        g_string_append(out, "</section>\n");
+    }
+}
+
 static void
 put_timeline(GString *out, const ReportData *data)
 {
@@ -344,15 +372,10 @@ put_timeline(GString *out, const ReportData *data)
         "follower", "precandidate", "candidate", "leader",
         "down",     "up",           "outside"};
 
-    g_string_append(
-        out, "<section><div class=\"tools\"><button type=\"button\" "
-             "data-zoom=\"back\" title=\"Earlier\">◀</button><button "
-             "type=\"button\" data-zoom=\"in\" title=\"Zoom "
-             "in\">+</button><button type=\"button\" data-zoom=\"out\" "
-             "title=\"Zoom out\">−</button><button type=\"button\" "
-             "data-zoom=\"on\" title=\"Later\">▶</button><button "
-             "type=\"button\" data-zoom=\"all\">All</button></div>\n<h2>Roles "
-             "of the nodes, and faults</h2>\n<ul class=\"legend\">");
+    begin_zoomable(out);
+    g_string_append_printf(
+        out, "<h2>%s, and faults</h2>\n<ul class=\"legend\">",
+        data->has_roles ? "Roles of the nodes" : "When the nodes were up");
     for (unsigned i = 0; i < G_N_ELEMENTS(roles); i++) {
         if (has_role(data, roles[i])) {
             g_string_append_printf(
@@ -438,7 +461,7 @@ put_diagram(GString *out, const ReportData *data)
                  "- still on its way at the end</li><li><i "
                  "style=\"background:var(--candidate);width:3px\"></i>a sync "
                  "that is not durable yet</li><li>lifelines have the colours "
-                 "of the roles above</li></ul>\n");
+                 "of the timeline</li></ul>\n");
         g_string_append_len(out, diagram->str, (gssize)diagram->len);
         g_string_append(out, "<p class=\"readout\" id=\"diagram-readout\">"
                              "</p>\n");
@@ -458,6 +481,9 @@ static void
 put_pictures(GString *out, const ReportData *data, const char *folder,
              const char *missing)
 {
+    if (missing == NULL && data->pictures->len == 0) {
+        return;
+    }
     g_string_append(out, "<section class=\"long\"><h2>Pictures</h2>\n");
     if (missing != NULL) {
         g_string_append(out, "<p class=\"note\">Not drawn: ");

@@ -36,7 +36,17 @@
     });
   });
 
-  var svg = document.getElementById('timeline');
+  addEventListener('beforeprint', function () {
+    // Not the events: they would be fifty sheets.
+    document.querySelectorAll('details:not(.events)').forEach(function (details) {
+      details.open = true;
+    });
+  });
+}());
+
+// The timeline and each chart zoom by themselves.
+document.querySelectorAll('svg[data-span]').forEach(function (svg) {
+  'use strict';
   var left = +svg.dataset.left, width = +svg.dataset.width;
   var span = +svg.dataset.span, axis = +svg.dataset.axis;
   var low = 0, high = 1;
@@ -81,21 +91,22 @@
         thing.element.setAttribute('display', 'none');
       }
     });
-    var ticks = document.getElementById('ticks');
     var step = Math.pow(10, Math.floor(Math.log10(span * (high - low) / 4)));
     while (span * (high - low) / step > 9) {
       step *= span * (high - low) / step > 18 ? 5 : 2;
     }
     var digits = Math.max(0, -Math.floor(Math.log10(step) + 1e-9));
-    ticks.textContent = '';
-    for (var n = Math.ceil(low * span / step - 1e-9);
-        n * step <= high * span * (1 + 1e-12); n++) {
-      var x = place(n * step / span);
-      add(ticks, 'line', { 'class': 'axis', x1: x, x2: x, y1: axis,
-        y2: axis + 5 });
-      add(ticks, 'text', { 'class': 'tick', x: x, y: axis + 18 },
-        (n * step).toFixed(digits));
-    }
+    svg.querySelectorAll('[data-ticks]').forEach(function (ticks) {
+      var y = +ticks.dataset.ticks;
+      ticks.textContent = '';
+      for (var n = Math.ceil(low * span / step - 1e-9);
+          n * step <= high * span * (1 + 1e-12); n++) {
+        var x = place(n * step / span);
+        add(ticks, 'line', { 'class': 'axis', x1: x, x2: x, y1: y, y2: y + 5 });
+        add(ticks, 'text', { 'class': 'tick', x: x, y: y + 18 },
+          (n * step).toFixed(digits) + (ticks.dataset.unit || ''));
+      }
+    });
   }
   function zoom(from, to) {
     var least = Math.min(1, 2e-9 / span);
@@ -116,7 +127,8 @@
     'on': function (m, h) { zoom(m - h * 0.5, m + h * 1.5); },
     'all': function () { zoom(0, 1); }
   };
-  document.querySelectorAll('[data-zoom]').forEach(function (button) {
+  var section = svg.closest('section');
+  section.querySelectorAll('[data-zoom]').forEach(function (button) {
     button.addEventListener('click', function () {
       actions[button.dataset.zoom]((low + high) / 2, (high - low) / 2);
     });
@@ -145,10 +157,4 @@
     }
   });
   svg.addEventListener('dblclick', function () { zoom(0, 1); });
-  addEventListener('beforeprint', function () {
-    // Not the events: they would be fifty sheets.
-    document.querySelectorAll('details:not(.events)').forEach(function (details) {
-      details.open = true;
-    });
-  });
-}());
+});

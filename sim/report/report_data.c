@@ -52,6 +52,11 @@ report_data_load(const char *folder, GError **error)
                    error)) {
         return NULL;
     }
+    data->charts =
+        charts_load(folder, report_json_count(data->run, "chart_rows"), error);
+    if (data->charts == NULL) {
+        return NULL;
+    }
     read_clocks(data, folder);
     data->scenario = read_text(folder, "scenario.yaml", false);
     data->plan = read_text(folder, "plan.yaml", false);
@@ -186,6 +191,7 @@ role_row(ReportData *data, char **fields)
     }
     role.node = (NodeId)node;
     role.role = (unsigned)kind;
+    data->has_roles |= kind != REPORT_ROLE_DOWN && kind != REPORT_ROLE_UP;
     data->node_count = MAX(data->node_count, role.node);
     g_array_append_val(data->roles, role);
     return true;
@@ -278,7 +284,8 @@ find_pictures(ReportData *data, const char *folder)
     const char *name;
 
     while (dir != NULL && (name = g_dir_read_name(dir)) != NULL) {
-        bool known = false;
+        /* The page draws charts itself. */
+        bool known = g_str_has_prefix(name, CHARTS_PICTURE);
 
         for (unsigned i = 0; i < G_N_ELEMENTS(series); i++) {
             known = known || strcmp(name, series[i]) == 0;
@@ -329,6 +336,25 @@ report_role_at(const ReportData *data, NodeId node, SimTime at)
         }
     }
     return found;
+}
+
+ChartRun
+report_json_times(JsonObject *run)
+{
+    ChartRun times = {report_json_count(run, "virtual_ns"), SIM_NEVER,
+                      SIM_NEVER};
+    JsonArray *array = report_json_array(run, "violations");
+    JsonObject *first = array != NULL && json_array_get_length(array) > 0
+                            ? report_json_item(array, 0)
+                            : NULL;
+
+    if (first != NULL) {
+        times.failed = report_json_count(first, "at_ns");
+        times.began = json_object_has_member(first, "since_ns")
+                          ? report_json_count(first, "since_ns")
+                          : times.failed;
+    }
+    return times;
 }
 
 const char *
@@ -390,6 +416,7 @@ report_data_free(ReportData *data)
     }
     g_clear_object(&data->parser);
     g_free(data->title);
+    charts_free(data->charts);
     g_array_unref(data->roles);
     g_array_unref(data->faults);
     g_array_unref(data->clocks);

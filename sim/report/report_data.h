@@ -7,7 +7,7 @@
 #include <json-glib/json-glib.h>
 #include <stdbool.h>
 
-#include "nodes/node.h"
+#include "sim/report/chart_layout.h"
 
 /* A band of roles.csv; roles are those of metrics.h. */
 typedef struct ReportRole {
@@ -53,6 +53,8 @@ typedef struct ReportData {
     char *crash;           /* how a node crashed; NULL: none did */
     char *events;          /* the last lines of a text trace; NULL: none */
     GPtrArray *pictures;   /* file names of SVG files; series first */
+    Charts *charts;
+    bool has_roles; /* a node was more than up or down */
 } ReportData;
 
 /* Reads @folder. The caller owns the result. On an error, returns NULL and sets
@@ -67,6 +69,8 @@ const char *report_role_name(unsigned role);
 const ReportRole *report_role_at(const ReportData *data, NodeId node,
                                  SimTime at);
 
+/* Returns when the run ended and failed. @run is the object of run.json. */
+ChartRun report_json_times(JsonObject *run);
 /* Return a member of @object if it has this type, and otherwise the
  * fallback. */
 const char *report_json_text(JsonObject *object, const char *name,

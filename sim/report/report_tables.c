@@ -192,6 +192,29 @@ report_tables_faults(GString *out, const ReportData *data)
     g_string_append(out, "</tbody></table></div></section>\n");
 }
 
+/* Returns false for a metric of leaders or clients if the run had none. */
+static bool
+applies(const ReportData *data, JsonObject *metrics, const char *name)
+{
+    bool clients = report_json_count(metrics, "operations_ok") +
+                       report_json_count(metrics, "operations_fail") +
+                       report_json_count(metrics, "operations_info") +
+                       report_json_count(metrics, "operations_open") >
+                   0;
+
+    if (g_regex_match_simple("^(operations_|open_max|outage|latency_)", name, 0,
+                             0)) {
+        return clients || report_json_count(metrics, name) > 0;
+    }
+    /* Without roles, a 0 may belong to a protocol that did not run. */
+    return data->has_roles ||
+           (strcmp(name, "leaderless_ns") != 0 &&
+            (report_json_count(metrics, name) > 0 ||
+             !g_regex_match_simple(
+                 "leader|_term|^(elections|candidacies|commits|failover)", name,
+                 0, 0)));
+}
+
 void
 report_tables_metrics(GString *out, const ReportData *data)
 {
@@ -204,7 +227,9 @@ report_tables_metrics(GString *out, const ReportData *data)
     names = json_object_get_members(metrics);
     g_string_append(out, "<section><h2>Metrics</h2>\n<dl class=\"metrics\">\n");
     for (GList *name = names; name != NULL; name = name->next) {
-        put_metric(out, name->data, report_json_count(metrics, name->data));
+        if (applies(data, metrics, name->data)) {
+            put_metric(out, name->data, report_json_count(metrics, name->data));
+        }
     }
     g_string_append(out, "</dl></section>\n");
 }

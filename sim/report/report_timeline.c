@@ -292,9 +292,9 @@ draw_axis(const Timeline *timeline)
     }
     g_string_append_printf(out,
                            "<line class=\"axis\" x1=\"%u\" x2=\"%u\" y1=\"%u\" "
-                           "y2=\"%u\"/>\n<g id=\"ticks\">",
+                           "y2=\"%u\"/>\n<g id=\"ticks\" data-ticks=\"%u\">",
                            LEFT, LEFT + PLOT_WIDTH, timeline->axis_top,
-                           timeline->axis_top);
+                           timeline->axis_top, timeline->axis_top);
     for (uint64_t at = 0; (double)at <= timeline->span; at += step) {
         double x = place(timeline, at);
 

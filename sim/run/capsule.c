@@ -7,6 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/checks/charts.h"
 #include "sim/report/report.h"
 #include "sim/util/backtrace.h"
 #include "sim/util/build_id.h"
@@ -203,7 +204,8 @@ capsule_made(const char *name)
         "digest.ckpt",      "metrics.csv",   "operations.csv",  "faults.csv",
         "roles.",           "latency.",      "rate.",           "report.html",
         "trace.",           "capture.",      "last_events.txt", "crash.txt",
-        "linearizability.", "story.txt",     "clocks.csv",      "output.txt"};
+        "linearizability.", "story.txt",     "clocks.csv",      "output.txt",
+        CHARTS_FILE,        CHARTS_PICTURE};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(stems); i++) {
         if (g_str_has_prefix(name, stems[i])) {

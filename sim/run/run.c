@@ -469,6 +469,10 @@ body(void *data)
             } else {
                 engine_run(engine, see, &eyes);
             }
+            if (eyes.watch != NULL) {
+                run_watch_describe(eyes.watch, run_observer_checks(observer),
+                                   NULL);
+            }
             if (run_observer_finish(observer, work->result, &error)) {
                 status = (int)work->result->verdict;
             }
@@ -543,11 +547,16 @@ static bool
 see(void *data, const Record *record)
 {
     RunEyes *eyes = data;
-    bool more = run_observer_see(eyes->observer, record);
+    bool more;
 
-    return (eyes->watch == NULL ||
-            run_watch_see(eyes->watch, record,
-                          run_observer_digest(eyes->observer))) &&
+    if (eyes->watch == NULL) {
+        return run_observer_see(eyes->observer, record);
+    }
+    run_watch_describe(eyes->watch, run_observer_checks(eyes->observer),
+                       record);
+    more = run_observer_see(eyes->observer, record);
+    return run_watch_see(eyes->watch, record,
+                         run_observer_digest(eyes->observer)) &&
            more;
 }
 

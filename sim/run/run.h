@@ -143,6 +143,7 @@ typedef struct RunResult {
         uint64_t value;
     } metrics[RUN_METRICS_MAX];
     unsigned metric_count;
+    unsigned chart_rows; /* in charts.csv; 0: there is no such file */
     /* The first ones only. The metric `failovers` counts all. */
     Failover failovers[RUN_FAILOVERS_MAX];
     unsigned failover_count;

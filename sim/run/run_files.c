@@ -103,7 +103,8 @@ is_of_tail(RunFiles *files, SimTime at)
 }
 
 bool
-run_files_finish(RunFiles *files, const RunResult *result, GError **error)
+run_files_finish(RunFiles *files, const RunResult *result, const Charts *charts,
+                 GError **error)
 {
     bool good = true;
 
@@ -125,6 +126,7 @@ run_files_finish(RunFiles *files, const RunResult *result, GError **error)
                                      violation->node, violation->check,
                                      violation->message);
         }
+        trace_perfetto_charts(files->perfetto, charts);
         good =
             trace_perfetto_finish(files->perfetto, good ? error : NULL) && good;
     }

@@ -6,6 +6,7 @@
 
 #include <stdio.h>
 
+#include "sim/checks/charts.h"
 #include "sim/run/run.h"
 #include "sim/trace/trace_text.h"
 
@@ -24,9 +25,10 @@ RunFiles *run_files_new(const RunOptions *options, const Scenario *scenario,
                         const TraceAbout *about, const char *folder,
                         GError **error);
 void run_files_see(RunFiles *files, const Record *record);
-/* Completes the files, to which it adds the violations of @result, and frees
+/* Completes the files, to which it adds @charts and the violations of @result, and frees
  * @files. If one could not be written, returns false and sets @error for the
  * first of them. */
-bool run_files_finish(RunFiles *files, const RunResult *result, GError **error);
+bool run_files_finish(RunFiles *files, const RunResult *result,
+                      const Charts *charts, GError **error);
 
 #endif

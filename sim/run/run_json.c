@@ -64,6 +64,9 @@ run_json(const RunOptions *options, const RunResult *result)
     json_builder_end_object(json);
     MEMBER("virtual_ns", int, (gint64)result->virtual_ns);
     MEMBER("wall_ns", int, (gint64)result->wall_ns);
+    if (result->chart_rows > 0) {
+        MEMBER("chart_rows", int, result->chart_rows);
+    }
     MEMBER("isolation", string,
            options->isolation == ENGINE_PROCESS ? "process" : "inline");
     MEMBER("workers", int, MAX(options->workers, 1));

@@ -84,7 +84,7 @@ static void tell_checks(const RunObserver *observer, RunResult *result);
 static void judge_expectations(const RunObserver *observer, RunResult *result);
 static void add_metric(void *data, const char *name, uint64_t value);
 static void add_failovers(const RunObserver *observer, RunResult *result);
-static bool finish_files(RunObserver *observer, const RunResult *result,
+static bool finish_files(RunObserver *observer, RunResult *result,
                          GError **error);
 static char *path_of(const RunObserver *observer, const char *name);
 
@@ -277,6 +277,12 @@ const Digest *
 run_observer_digest(const RunObserver *observer)
 {
     return &observer->digest;
+}
+
+const Checks *
+run_observer_checks(const RunObserver *observer)
+{
+    return observer->checks;
 }
 
 TraceAbout
@@ -512,14 +518,18 @@ write_why(const RunObserver *observer, GError **error)
 
 /* Completes every file that was begun. Returns the first error. */
 static bool
-finish_files(RunObserver *observer, const RunResult *result, GError **error)
+finish_files(RunObserver *observer, RunResult *result, GError **error)
 {
+    g_autoptr(Charts) charts = checks_draw(
+        observer->checks, MIN(observer->now, observer->options->stop_at));
     bool good = true;
 
     if (observer->folder != NULL) {
         g_autofree char *path = path_of(observer, "digest.ckpt");
 
-        good = digest_checkpoints_save(&observer->digest, path, error);
+        good = digest_checkpoints_save(&observer->digest, path, error) &&
+               charts_save(charts, observer->folder, error);
+        result->chart_rows = charts->rows->len;
     }
     if (observer->history != NULL) {
         good =
@@ -532,7 +542,8 @@ finish_files(RunObserver *observer, const RunResult *result, GError **error)
     good = run_clocks_close(observer->clocks, good ? error : NULL) && good;
     good = run_output_close(observer->output, good ? error : NULL) && good;
     if (observer->files != NULL) {
-        good = run_files_finish(observer->files, result, good ? error : NULL) &&
+        good = run_files_finish(observer->files, result, charts,
+                                good ? error : NULL) &&
                good;
     }
     return good;
@@ -590,6 +601,9 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->roles = g_ptr_array_new();
     observer->checks = checks_new(scenario->node_count, &scenario->expect);
     checks_listen(observer->checks, story_tell, observer->story);
+    if (folder != NULL || options->trace_perfetto) {
+        checks_want_charts(observer->checks);
+    }
     if (options->coverage) {
         observer->coverage = coverage_new(checks_cluster(observer->checks));
     }

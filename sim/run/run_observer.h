@@ -4,6 +4,7 @@
 #ifndef SEEDBED_RUN_OBSERVER_H
 #define SEEDBED_RUN_OBSERVER_H
 
+#include "sim/checks/checks.h"
 #include "sim/run/run.h"
 
 typedef struct RunObserver RunObserver;
@@ -19,6 +20,8 @@ bool run_observer_see(void *observer, const Record *record);
  * need. */
 const Digest *run_observer_digest(const RunObserver *observer);
 TraceAbout run_observer_about(const RunObserver *observer);
+/* Borrowed until run_observer_finish(). */
+const Checks *run_observer_checks(const RunObserver *observer);
 /* The run stops here before its end. So what is judged at the end is left
  * out. */
 void run_observer_cut(RunObserver *observer);

@@ -20,6 +20,7 @@ struct RunWatch {
     GString *lines; /* of the current record */
     GString *pending;
     Situation *situation;
+    bool described;
     uint64_t *printed;
     uint64_t first; /* first record to print */
     uint64_t number;
@@ -30,6 +31,17 @@ struct RunWatch {
 
 static bool compare(RunWatch *watch, const Digest *digest);
 static void flush(RunWatch *watch);
+
+void
+run_watch_describe(RunWatch *watch, const Checks *checks, const Record *next)
+{
+    if (!watch->described &&
+        (next == NULL ||
+         event_at(next->event) > watch->options->situation_at)) {
+        checks_describe(checks, situation_extra(watch->situation));
+        watch->described = true;
+    }
+}
 
 bool
 run_watch_see(RunWatch *watch, const Record *record, const Digest *digest)

@@ -5,6 +5,7 @@
 #ifndef SEEDBED_RUN_WATCH_H
 #define SEEDBED_RUN_WATCH_H
 
+#include "sim/checks/checks.h"
 #include "sim/run/run.h"
 
 typedef struct RunWatch RunWatch;
@@ -15,6 +16,11 @@ typedef struct RunWatch RunWatch;
  * borrowed. */
 RunWatch *run_watch_new(const RunOptions *options, const TraceAbout *about,
                         uint64_t *printed);
+/* Adds the description of @checks to the situation when its moment has come.
+ * Call it before @checks get the record @next, and with NULL after the last
+ * one. */
+void run_watch_describe(RunWatch *watch, const Checks *checks,
+                        const Record *next);
 /* Call it after run_observer_see() for the same @record. @digest includes it.
  * Returns false if the run differs from the original and must stop. */
 bool run_watch_see(RunWatch *watch, const Record *record, const Digest *digest);

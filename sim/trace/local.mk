@@ -19,5 +19,6 @@ libsim_a_SOURCES += %D%/trace_record.c %D%/trace_record.h
 libsim_a_SOURCES += %D%/trace_shiviz.c %D%/trace_shiviz.h
 libsim_a_SOURCES += %D%/trace_talk.c %D%/trace_talk.h
 libsim_a_SOURCES += %D%/trace_text.c %D%/trace_text.h
+libsim_a_SOURCES += %D%/trace_perfetto_charts.c
 
 EXTRA_DIST += %D%/README.md

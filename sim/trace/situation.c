@@ -47,7 +47,8 @@ typedef struct Alike {
 } Alike;
 
 struct Situation {
-    unsigned node_count;
+    unsigned node_count, client_count;
+    GString *extra;
     SimTime now;
     uint64_t event_count;
     Host *nodes; /* by id */
@@ -219,6 +220,12 @@ keep_lines(Situation *situation, const char *text)
     }
 }
 
+GString *
+situation_extra(Situation *situation)
+{
+    return situation->extra;
+}
+
 void
 situation_hold(Situation *situation)
 {
@@ -265,6 +272,10 @@ state_text(const Situation *situation)
         g_string_append_printf(out, "  fault #%" PRIu64 "  %s, at %.3f s\n",
                                fault->line, fault->text,
                                (double)fault->since / 1e9);
+    }
+    g_string_append(out, situation->extra->str);
+    if (situation->client_count == 0) {
+        return out;
     }
     g_string_append_printf(
         out,
@@ -412,6 +423,8 @@ situation_new(const TraceAbout *about)
     Situation *situation = g_new0(Situation, 1);
 
     situation->node_count = about->node_count;
+    situation->client_count = about->client_count;
+    situation->extra = g_string_new(NULL);
     situation->nodes = g_new0(Host, about->node_count + 1);
     situation->clocks = g_new0(HostClock, about->node_count + 1);
     membership_init(&situation->members, about->node_count);
@@ -430,6 +443,7 @@ situation_free(Situation *situation)
         g_free(situation->lines[i]);
     }
     g_free(situation->held);
+    g_string_free(situation->extra, TRUE);
     g_array_unref(situation->faults);
     g_free(situation->nodes);
     g_free(situation->clocks);

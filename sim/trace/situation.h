@@ -18,6 +18,9 @@ void situation_free(Situation *situation);
 /* @lines is the output of trace_text_record() for @record, or empty. */
 void situation_observe(Situation *situation, const Record *record,
                        const GString *lines);
+/* Returns the lines that follow those about nodes and faults. The caller may
+ * append to them. Borrowed. */
+GString *situation_extra(Situation *situation);
 /* Chooses the current moment. Of later records, only the first lines are
  * shown. */
 void situation_hold(Situation *situation);

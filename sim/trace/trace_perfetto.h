@@ -9,6 +9,7 @@
 #ifndef SEEDBED_TRACE_PERFETTO_H
 #define SEEDBED_TRACE_PERFETTO_H
 
+#include "sim/checks/charts.h"
 #include "sim/trace/trace_text.h"
 
 typedef struct TracePerfetto TracePerfetto;
@@ -24,6 +25,8 @@ void trace_perfetto_observe(TracePerfetto *perfetto, const Record *record);
  * read. */
 void trace_perfetto_violation(TracePerfetto *perfetto, SimTime at, NodeId node,
                               const char *check, const char *message);
+/* Shows @charts above the nodes. Call it once. */
+void trace_perfetto_charts(TracePerfetto *perfetto, const Charts *charts);
 /* Ends everything that is still open at the time of the last record, completes
  * the file and frees @perfetto. On an error, returns false, sets @error and
  * leaves no file. */

@@ -11,6 +11,8 @@
 
 /* The uuid of a track is its kind << 40 | the number of its owner. */
 #define TRACK_KIND_SHIFT 40
+/* Each kind has this many places in the order of tracks. */
+#define TRACK_RANKS 4096u
 
 /* In the order in which the viewer shows them. */
 typedef enum TracePerfettoKind {
@@ -25,6 +27,7 @@ typedef enum TracePerfettoKind {
     TRACK_SYNCS,
     TRACK_FLIGHT, /* of the run */
     TRACK_CLOCK,  /* of a node whose clock is not exact */
+    TRACK_CHART,  /* by row of the charts; shown before the hosts */
 } TracePerfettoKind;
 
 /* The state on the track of a node. */

@@ -149,8 +149,8 @@ trace_perfetto_track(TracePerfetto *perfetto, TracePerfettoKind kind,
 {
     PerfettoTrack descriptor = {.uuid = trace_perfetto_uuid(kind, whose),
                                 .name = name,
-                                .rank = (unsigned)kind * 4096u +
-                                        (unsigned)MIN(whose, 4095),
+                                .rank = (unsigned)kind * TRACK_RANKS +
+                                        (unsigned)MIN(whose, TRACK_RANKS - 1),
                                 .counter = kind >= TRACK_COMMIT};
 
     if (kind != TRACK_RUN) {

@@ -50,8 +50,10 @@ plot_made_up(const char *folder, unsigned seconds, GError **error)
         g_strdup_printf("{\"scenario\": \"made-up_run\", \"seed\": \"7\", "
                         "\"virtual_ns\": %u000000000}\n",
                         seconds);
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
 
-    return g_file_set_contents(path, run, -1, error) && plot_run(folder, error);
+    return g_file_set_contents(path, run, -1, error) &&
+           plot_run(folder, files, error);
 }
 
 int

@@ -2,18 +2,16 @@
 /* The names and explanations of this folder's checks and metrics. */
 #include "sim/protocols/views/views_companion.h"
 
-#include "sim/protocols/views/views.h"
+#include "sim/protocols/views/views_past.h"
 
 static const CompanionProbe probes[] = {
     {.probe = PROBE_VIEW, .words = trace_words_views}, {0}};
 
-static const CheckFamily *const families[] = {&views_family,
-                                              &views_order_family,
-                                              &views_agreement_family,
-                                              &views_detection_family,
-                                              &views_mistakes_family,
-                                              &views_load_family,
-                                              NULL};
+static const CheckFamily *const families[] = {
+    &views_family,           &views_order_family,
+    &views_agreement_family, &views_detection_family,
+    &views_mistakes_family,  &views_load_family,
+    &views_past_family,      NULL};
 
 static const CheckGroup checks = {
     .families = families, .make = views_new, .free = views_free};

@@ -1,0 +1,148 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The notes of the chart, and the lines of `seedbed replay --until`. */
+#include "sim/protocols/views/views_words.h"
+
+#define MEMBERS_SHOWN   12u
+#define OBSERVERS_SHOWN 5u
+
+const char *const views_words_beliefs[] = {
+    NULL,      "falsely dead", "falsely suspect", "dead",
+    "suspect", "left",         "alive",           "unknown"};
+
+static double
+seconds(SimTime at)
+{
+    return (double)at / 1e9;
+}
+
+/* Appends "n3 (fault: block)". */
+static void
+put_node(GString *out, NodeId id, const ViewsStep *truth)
+{
+    g_string_append_printf(out, "n%u ", id);
+    if (truth->text != NULL) {
+        g_string_append_printf(out, "(fault: %.*s)",
+                               (int)strcspn(truth->text, " :"), truth->text);
+    } else {
+        g_string_append(out, truth->state == TRUTH_RUNNING ? "(running)"
+                             : truth->state == TRUTH_DOWN
+                                 ? "(down)"
+                                 : "(not in the group)");
+    }
+}
+
+void
+views_words_case(GString *out, NodeId member, const ViewsCase *told)
+{
+    bool at_once = told->declared == told->began;
+
+    g_string_append_printf(out, "At %.2f s ", seconds(told->began));
+    put_node(out, told->accuser, &told->accuser_truth);
+    g_string_append_printf(out, " %s%s ", told->mistaken ? "falsely " : "",
+                           at_once ? "considers" : "suspects");
+    put_node(out, member, &told->truth);
+    g_string_append(out, at_once ? " dead." : ".");
+    if (!told->mistaken && told->truth.state == TRUTH_RUNNING) {
+        g_string_append_printf(out, " n%u was away earlier.", member);
+    }
+    if (told->declared > told->began) {
+        g_string_append_printf(out, " n%u declares it dead at %.2f s.",
+                               told->declarer, seconds(told->declared));
+    }
+    if (told->most > 1) {
+        g_string_append_printf(out, " %u nodes accuse it by %.2f s.",
+                               told->most, seconds(told->most_at));
+    } else {
+        g_string_append(out, " No other node agrees.");
+    }
+    if (told->refuted != 0) {
+        g_string_append_printf(out, " n%u refutes at %.2f s.", member,
+                               seconds(told->refuted));
+    }
+    if (told->ended != 0) {
+        g_string_append_printf(out, " The last accusation ends at %.2f s.",
+                               seconds(told->ended));
+    } else {
+        g_string_append(out, " It is still accused at the end.");
+    }
+}
+
+/* Returns how many other nodes have @belief about the name @member. If @names
+ * is not NULL, appends the first of them. */
+static unsigned
+believers(const Views *views, NodeId member, ViewsBelief belief, GString *names)
+{
+    unsigned count = 0;
+
+    for (NodeId id = 1; id <= views->node_count; id++) {
+        const ViewsNode *node = &views->nodes[id];
+
+        if (node->view != NULL && node->name != member &&
+            views_past_belief(&node->view[member]) == belief &&
+            ++count <= OBSERVERS_SHOWN && names != NULL) {
+            g_string_append_printf(names, " n%u", id);
+        }
+    }
+    return count;
+}
+
+static void
+put_member(GString *out, const Views *views, NodeId member)
+{
+    const char *separator = "";
+
+    g_string_append_printf(
+        out, "            member %u%s:", member,
+        views->names[member].bearers == 0 ? " (not in the group)" : "");
+    for (ViewsBelief belief = BELIEF_FALSE_DEAD; belief <= BELIEF_UNKNOWN;
+         belief++) {
+        g_autoptr(GString) names = g_string_new(NULL);
+        unsigned count = believers(views, member, belief, names);
+
+        if (count > 0) {
+            g_string_append_printf(out, "%s %s for%s", separator,
+                                   views_words_beliefs[belief], names->str);
+            separator = ";";
+        }
+        if (count > OBSERVERS_SHOWN) {
+            g_string_append_printf(out, " and %u more",
+                                   count - OBSERVERS_SHOWN);
+        }
+    }
+    g_string_append_c(out, '\n');
+}
+
+void
+views_words_now(GString *out, const Views *views)
+{
+    g_autoptr(GString) lines = g_string_new(NULL);
+    unsigned observers = 0, others = 0;
+
+    if (!views->stated) {
+        return;
+    }
+    for (NodeId id = 1; id <= views->node_count; id++) {
+        observers += views->nodes[id].view != NULL;
+    }
+    if (observers == 0) {
+        g_string_append(out, "  views     no node has a view\n");
+        return;
+    }
+    for (NodeId member = 1; member <= views->node_count; member++) {
+        unsigned bearers = views->names[member].bearers;
+
+        if ((bearers == 0 ||
+             believers(views, member, BELIEF_ALIVE, NULL) + bearers <
+                 observers) &&
+            ++others <= MEMBERS_SHOWN) {
+            put_member(lines, views, member);
+        }
+    }
+    g_string_append_printf(
+        out, "  views     %u of %u members run and are alive in all views\n%s",
+        views->node_count - others, views->node_count, lines->str);
+    if (others > MEMBERS_SHOWN) {
+        g_string_append_printf(out, "            ... and %u more members\n",
+                               others - MEMBERS_SHOWN);
+    }
+}
