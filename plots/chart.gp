@@ -31,7 +31,7 @@ set label ARG4 at 12, -14 left font "DejaVu Sans,17" textcolor rgb "#222222"
 plain = "DejaVu Sans,11"
 small = "DejaVu Sans,10"
 x(kind) = column(1) == kind ? column(2) : NaN
-plot shapes using ($1 <= 1 ? $2 + $4 / 2 : NaN):3:($4 / 2):($5 / 2):6 with boxxyerror \
+plot shapes using ($1 <= 1 ? $2 + $4 / 2 : NaN):3:($4 / 2 + 0.15):($5 / 2):6 with boxxyerror \
         fillcolor rgb variable fillstyle solid noborder, \
     "" using (x(9)):3:4:5 with vectors nohead linecolor rgb "#222222", \
     "" using (x(7)):3:7:6 with labels left font small textcolor rgb variable, \
@@ -40,7 +40,7 @@ plot shapes using ($1 <= 1 ? $2 + $4 / 2 : NaN):3:($4 / 2):($5 / 2):6 with boxxy
     "" using (x(3)):3 with points pointtype 7 pointsize 1.2 * mark linecolor rgb "#222222", \
     "" using (x(3)):3 with points pointtype 7 pointsize 0.75 * mark linecolor rgb "#FFFFFF", \
     "" using (x(4)):3:7:6 with labels left font plain textcolor rgb variable, \
-    "" using (x(5)):3:7:6 with labels left font "DejaVu Sans:Bold,12" textcolor rgb variable, \
+    "" using (x(5)):3:7:6 with labels left font "DejaVu Sans Bold,12" textcolor rgb variable, \
     "" using (x(6)):3:7:6 with labels right font plain textcolor rgb variable, \
     "" using (x(8)):3:7:6 with labels center font small textcolor rgb variable, \
     "" using (x(8)):($3 - 11):(0):(4) with vectors nohead linecolor rgb "#666666"

@@ -128,7 +128,13 @@ add_note(ChartLayout *layout, double x, const char *text)
     }
 }
 
-/* Adds a span with its label, or a mark, to a lane of @height. */
+static bool
+has_room(const Shape *label)
+{
+    return label->width >= (double)strlen(label->text) * LETTER + 12;
+}
+
+/* Adds a span with its label, or a mark, to a lane of @height. A label without room is cut at its colon. */
 static void
 add_span(ChartLayout *layout, const ChartRow *row, double height)
 {
@@ -149,9 +155,14 @@ add_span(ChartLayout *layout, const ChartRow *row, double height)
                                row->look == CHART_SEVERE
                            ? 0xFFFFFF
                            : INK;
-        shape.text = g_strdup(label);
+        shape.text = row->high > 0 && label == row->text
+                         ? g_strconcat(label, " ", row->meaning, NULL)
+                         : g_strdup(label);
         shape.x += 8;
-        if (shape.width < (double)strlen(label) * LETTER + 12) {
+        if (!has_room(&shape)) {
+            shape.text[strcspn(shape.text, ":")] = '\0';
+        }
+        if (!has_room(&shape)) {
             shape.width = 0;
         }
         add(layout, shape);

@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "sim/companion/companion.h"
 #include "sim/util/html.h"
 
 static void put_metric(GString *out, const char *name, uint64_t value);
@@ -201,12 +202,18 @@ applies(const ReportData *data, JsonObject *metrics, const char *name)
                        report_json_count(metrics, "operations_info") +
                        report_json_count(metrics, "operations_open") >
                    0;
+    const CompanionMetric *metric;
 
+    for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
+        if (metric->stated && strcmp(metric->name, name) == 0) {
+            return data->has_roles || report_json_count(metrics, name) > 0;
+        }
+    }
     if (g_regex_match_simple("^(operations_|open_max|outage|latency_)", name, 0,
                              0)) {
         return clients || report_json_count(metrics, name) > 0;
     }
-    /* Without roles, a 0 may belong to a protocol that did not run. */
+    /* Without roles, the whole run counts as leaderless. */
     return data->has_roles ||
            (strcmp(name, "leaderless_ns") != 0 &&
             (report_json_count(metrics, name) > 0 ||

@@ -49,11 +49,34 @@ static bool heat_cell(const SweepPlotWork *work, const SweepTableMetric *metric,
 static char *legend(const Curve *curve);
 static void free_curve(void *curve);
 
+/* Returns true if the metric @name is above 0 in any run. */
+static bool
+ever(const SweepTable *table, const char *name)
+{
+    SweepTableMetric metric;
+    bool found = false;
+
+    if (!sweep_table_metric(table, name, &metric, NULL)) {
+        return false;
+    }
+    for (unsigned i = 0; !found && i < table->variants->len; i++) {
+        g_autoptr(GArray) values = sweep_table_values(
+            table, &metric,
+            g_array_index(table->variants, SweepTableVariant, i).number, NULL);
+
+        for (unsigned j = 0; values != NULL && j < values->len; j++) {
+            found |= g_array_index(values, SweepTableValue, j).value > 0;
+        }
+    }
+    sweep_table_metric_clear(&metric);
+    return found;
+}
+
 bool
 sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
 {
-    static const char *const usual[] = {"latency_p99_ns", "availability",
-                                        "leaderless_ns", NULL};
+    const char *usual[] = {"latency_p99_ns", "availability", "leaderless_ns",
+                           NULL};
     const char *const *metrics = options->metrics != NULL
                                      ? (const char *const *)options->metrics
                                      : usual;
@@ -86,6 +109,10 @@ sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
     if (good && options->out != NULL) {
         /* If this fails, creating the first file reports the error. */
         (void)g_mkdir_with_parents(options->out, 0777);
+    }
+    if (good && !ever(work.table, "elections") &&
+        !ever(work.table, "candidacies")) {
+        usual[2] = "messages_sent";
     }
     for (unsigned i = 0; good && metrics[i] != NULL; i++) {
         good = plot_metric(&work, metrics[i], error);

@@ -210,9 +210,19 @@ static void
 print_variants(FILE *stream, const SweepSummary *summary)
 {
     unsigned shown = MIN(summary->variants->len, VARIANTS_SHOWN);
+    bool means = false; /* there were leaders or clients */
 
-    fprintf(stream, "  %7s %8s %7s %9s %8s %10s  %s\n", "passed", "violated",
-            "other", "elections", "ok", "p99", "variant");
+    for (unsigned i = 0; i < shown; i++) {
+        const SweepCompareVariant *item =
+            &g_array_index(summary->variants, SweepCompareVariant, i);
+
+        means = means || item->elections > 0 || !isnan(item->ok_share);
+    }
+    fprintf(stream, "  %7s %8s %7s ", "passed", "violated", "other");
+    if (means) {
+        fprintf(stream, "%9s %8s %10s ", "elections", "ok", "p99");
+    }
+    fputs(" variant\n", stream);
     for (unsigned i = 0; i < shown; i++) {
         const SweepCompareVariant *item =
             &g_array_index(summary->variants, SweepCompareVariant, i);
@@ -221,9 +231,11 @@ print_variants(FILE *stream, const SweepSummary *summary)
         fprintf(stream, "  %7" PRIu64 " %8" PRIu64 " %7" PRIu64 " ",
                 item->counts[RESULTS_PASS], item->counts[RESULTS_VIOLATED],
                 item->counts[RESULTS_UNKNOWN] + item->counts[RESULTS_ERROR]);
-        print_mean(stream, "%9.2f ", item->elections);
-        print_mean(stream, "%7.2f%% ", 100 * item->ok_share);
-        print_mean(stream, "%7.1f ms ", item->p99_ns / 1e6);
+        if (means) {
+            print_mean(stream, "%9.2f ", item->elections);
+            print_mean(stream, "%7.2f%% ", 100 * item->ok_share);
+            print_mean(stream, "%7.1f ms ", item->p99_ns / 1e6);
+        }
         if (summary->options->against != NULL) {
             fprintf(stream, " %c", of->build);
         }

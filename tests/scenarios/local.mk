@@ -61,6 +61,7 @@ dist_scenario_DATA += %D%/raft-witness.yaml
 dist_scenario_DATA += %D%/swim-crash.yaml
 dist_scenario_DATA += %D%/swim-partition.yaml
 dist_scenario_DATA += %D%/swim-restarts.yaml
+dist_scenario_DATA += %D%/swim-slow-member.yaml
 dist_scenario_DATA += %D%/swim-swarm.yaml
 dist_scenario_DATA += %D%/swim-thousand.yaml
 

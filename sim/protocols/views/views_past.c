@@ -5,8 +5,6 @@
 #include "sim/protocols/views/views_chart.h"
 #include "sim/protocols/views/views_words.h"
 
-#define FAULT_TEXT_MAX 48u /* a longer text is replaced by the fault's kind */
-
 typedef struct PastFault {
     uint64_t line;
     ViewsStep truth;
@@ -248,7 +246,6 @@ on_fact(void *family, const Fact *fact)
     ViewsPast *past = family;
     PastFault fault = {.line = fact->value};
     FaultKind kind = (FaultKind)fact->fault_kind;
-    const char *text;
 
     if (!checks_drawing(past->views->checks)) {
         return;
@@ -270,11 +267,8 @@ on_fact(void *family, const Fact *fact)
     }
     fault.truth.state =
         fault_kind_is(kind, FAULT_HINDERS) ? TRUTH_HINDERED : TRUTH_LINKS;
-    text =
-        fault.truth.state == TRUTH_LINKS && strlen(fact->text) <= FAULT_TEXT_MAX
-            ? fact->text
-            : fault_kind_name(kind);
-    fault.truth.text = g_string_chunk_insert_const(past->texts, text);
+    fault.truth.text =
+        g_string_chunk_insert_const(past->texts, views_words_fault(fact));
     fault.hosts = g_memdup2(fact->hosts, past->views->node_count + 1);
     g_array_append_val(past->faults, fault);
 }

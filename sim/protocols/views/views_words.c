@@ -2,6 +2,7 @@
 /* The notes of the chart, and the lines of `seedbed replay --until`. */
 #include "sim/protocols/views/views_words.h"
 
+#define FAULT_TEXT_MAX  48u /* a longer text is replaced by the fault's kind */
 #define MEMBERS_SHOWN   12u
 #define OBSERVERS_SHOWN 5u
 
@@ -15,14 +16,36 @@ seconds(SimTime at)
     return (double)at / 1e9;
 }
 
-/* Appends "n3 (fault: block)". */
+const char *
+views_words_fault(const Fact *fact)
+{
+    FaultKind kind = (FaultKind)fact->fault_kind;
+
+    switch (kind) {
+    case FAULT_PAUSE:
+        return "paused";
+    case FAULT_BLOCK:
+        return "blocked: hears no answers, and its own messages wait";
+    case FAULT_BLOCK_SEND:
+        return "blocked: its own messages wait";
+    case FAULT_BLOCK_RECEIVE:
+        return "blocked: hears no answers";
+    default:
+        return fault_kind_is(kind, FAULT_LINKS) &&
+                       strlen(fact->text) <= FAULT_TEXT_MAX
+                   ? fact->text
+                   : fault_kind_name(kind);
+    }
+}
+
+/* Appends "n3 (blocked)". */
 static void
 put_node(GString *out, NodeId id, const ViewsStep *truth)
 {
     g_string_append_printf(out, "n%u ", id);
     if (truth->text != NULL) {
-        g_string_append_printf(out, "(fault: %.*s)",
-                               (int)strcspn(truth->text, " :"), truth->text);
+        g_string_append_printf(out, "(%.*s)", (int)strcspn(truth->text, " :"),
+                               truth->text);
     } else {
         g_string_append(out, truth->state == TRUTH_RUNNING ? "(running)"
                              : truth->state == TRUTH_DOWN
@@ -31,12 +54,46 @@ put_node(GString *out, NodeId id, const ViewsStep *truth)
     }
 }
 
+/* Appends what followed the first accusation, in the order of time. */
+static void
+put_course(GString *out, NodeId member, const ViewsCase *told)
+{
+    struct {
+        SimTime at; /* 0: nothing is left to tell */
+        const char *before;
+        unsigned number;
+        const char *after;
+    } parts[] = {{told->most > 1 ? told->most_at : 0, "The accusation reaches ",
+                  told->most, "views by"},
+                 {told->declared > told->began ? told->declared : 0, "n",
+                  told->declarer, "declares it dead at"},
+                 {told->refuted, "n", member, "refutes at"}};
+
+    for (;;) {
+        unsigned next = 0;
+
+        for (unsigned i = 1; i < G_N_ELEMENTS(parts); i++) {
+            if (parts[next].at == 0 ||
+                (parts[i].at != 0 && parts[i].at < parts[next].at)) {
+                next = i;
+            }
+        }
+        if (parts[next].at == 0) {
+            return;
+        }
+        g_string_append_printf(out, " %s%u %s %.3f s.", parts[next].before,
+                               parts[next].number, parts[next].after,
+                               seconds(parts[next].at));
+        parts[next].at = 0;
+    }
+}
+
 void
 views_words_case(GString *out, NodeId member, const ViewsCase *told)
 {
     bool at_once = told->declared == told->began;
 
-    g_string_append_printf(out, "At %.2f s ", seconds(told->began));
+    g_string_append_printf(out, "At %.3f s ", seconds(told->began));
     put_node(out, told->accuser, &told->accuser_truth);
     g_string_append_printf(out, " %s%s ", told->mistaken ? "falsely " : "",
                            at_once ? "considers" : "suspects");
@@ -45,22 +102,12 @@ views_words_case(GString *out, NodeId member, const ViewsCase *told)
     if (!told->mistaken && told->truth.state == TRUTH_RUNNING) {
         g_string_append_printf(out, " n%u was away earlier.", member);
     }
-    if (told->declared > told->began) {
-        g_string_append_printf(out, " n%u declares it dead at %.2f s.",
-                               told->declarer, seconds(told->declared));
-    }
-    if (told->most > 1) {
-        g_string_append_printf(out, " %u nodes accuse it by %.2f s.",
-                               told->most, seconds(told->most_at));
-    } else {
+    put_course(out, member, told);
+    if (told->most == 1) {
         g_string_append(out, " No other node agrees.");
     }
-    if (told->refuted != 0) {
-        g_string_append_printf(out, " n%u refutes at %.2f s.", member,
-                               seconds(told->refuted));
-    }
     if (told->ended != 0) {
-        g_string_append_printf(out, " The last accusation ends at %.2f s.",
+        g_string_append_printf(out, " The last accusation ends at %.3f s.",
                                seconds(told->ended));
     } else {
         g_string_append(out, " It is still accused at the end.");

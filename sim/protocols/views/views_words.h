@@ -8,6 +8,9 @@
 /* By ViewsBelief: "falsely suspect". */
 extern const char *const views_words_beliefs[];
 
+/* Returns what the fault of @fact does to a node. The first word can stand
+ * alone. Borrowed from @fact. */
+const char *views_words_fault(const Fact *fact);
 /* Appends how an accusation of @member began, spread and ended. */
 void views_words_case(GString *out, NodeId member, const ViewsCase *told);
 /* Appends lines about the current views; none if no node has stated any. */
