@@ -12,7 +12,7 @@
 #include "nodes/node.h"
 
 #define CHARTS_FILE "charts.csv"
-/* The picture of the chart "tasks" is chart-tasks.svg. */
+/* The name of a chart's picture is this and the name of the chart. */
 #define CHARTS_PICTURE "chart-"
 
 typedef enum ChartLook {

@@ -172,8 +172,10 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
         print_row("clock errors", before->clocks, after->clocks);
     }
     print_row("nodes", before->nodes, after->nodes);
-    print_row("clients", before->clients, after->clients);
-    print_row("operations", before->operations, after->operations);
+    if (before->clients > 0) {
+        print_row("clients", before->clients, after->clients);
+        print_row("operations", before->operations, after->operations);
+    }
     print_row("events", before->events, after->events);
     printf("  %-12s %10.3f s %10.3f s\n\n", "fails after",
            (double)before->duration / 1e9, (double)after->duration / 1e9);

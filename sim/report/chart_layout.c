@@ -22,7 +22,7 @@ static const unsigned colours[CHART_LOOKS] = {[CHART_CALM] = 0xE1EEF7,
                                               [CHART_SEVERE] = 0xD55E00,
                                               [CHART_WARNING_HATCHED] =
                                                   0xF2C230,
-                                              [CHART_SEVERE_HATCHED] = 0xD55E00,
+                                              [CHART_SEVERE_HATCHED] = 0xEE7030,
                                               [CHART_TRIANGLE] = INK,
                                               [CHART_CIRCLE] = 0xFFFFFF};
 
@@ -134,7 +134,8 @@ has_room(const Shape *label)
     return label->width >= (double)strlen(label->text) * LETTER + 12;
 }
 
-/* Adds a span with its label, or a mark, to a lane of @height. A label without room is cut at its colon. */
+/* Adds a span with its label, or a mark, to a lane of @height. A label without
+ * room is cut at its colon. */
 static void
 add_span(ChartLayout *layout, const ChartRow *row, double height)
 {

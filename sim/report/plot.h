@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Draws pictures of a run with gnuplot: roles, latency, rate and charts, each as SVG
- * and PNG. The data are the CSV files in the run folder, which metrics.h
- * describes. */
+/* Draws pictures of a run with gnuplot: roles, latency, rate and charts, each
+ * as SVG and PNG. The data are the CSV files in the run folder, which metrics.h
+ * and charts.h describe. */
 #ifndef SEEDBED_PLOT_H
 #define SEEDBED_PLOT_H
 

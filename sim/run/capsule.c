@@ -205,12 +205,16 @@ capsule_made(const char *name)
         "roles.",           "latency.",      "rate.",           "report.html",
         "trace.",           "capture.",      "last_events.txt", "crash.txt",
         "linearizability.", "story.txt",     "clocks.csv",      "output.txt",
-        CHARTS_FILE,        CHARTS_PICTURE};
+        CHARTS_FILE};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(stems); i++) {
         if (g_str_has_prefix(name, stems[i])) {
             return true;
         }
+    }
+    if (g_str_has_prefix(name, CHARTS_PICTURE) &&
+        (g_str_has_suffix(name, ".svg") || g_str_has_suffix(name, ".png"))) {
+        return true;
     }
     return g_str_has_suffix(name, ".dist"); /* copied from the scenario */
 }

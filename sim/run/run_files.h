@@ -25,9 +25,9 @@ RunFiles *run_files_new(const RunOptions *options, const Scenario *scenario,
                         const TraceAbout *about, const char *folder,
                         GError **error);
 void run_files_see(RunFiles *files, const Record *record);
-/* Completes the files, to which it adds @charts and the violations of @result, and frees
- * @files. If one could not be written, returns false and sets @error for the
- * first of them. */
+/* Completes the files, to which it adds @charts and the violations of @result,
+ * and frees @files. If one could not be written, returns false and sets @error
+ * for the first of them. */
 bool run_files_finish(RunFiles *files, const RunResult *result,
                       const Charts *charts, GError **error);
 
