@@ -44,9 +44,18 @@ set yrange [low:high]
 load scripts . "/log_tics.gp"
 set macros
 eval "set ytics " . log_tics
-if (faults == 0) {
-    plot @ENDED, @KEY, @QUANTILES
+if (operations == 0) {
+    set label 1 "no client operations" at graph 0.5, 0.5 center textcolor rgb GREY
+    if (faults == 0) {
+        plot NaN notitle
+    } else {
+        plot @BANDS, @LANES, NaN notitle
+    }
 } else {
-    plot @BANDS, @ENDED, @KEY, @QUANTILES, @LANES
+    if (faults == 0) {
+        plot @ENDED, @KEY, @QUANTILES
+    } else {
+        plot @BANDS, @ENDED, @KEY, @QUANTILES, @LANES
+    }
 }
 unset output

@@ -19,11 +19,21 @@ OUTCOMES = "'metrics.csv' skip 1 using (middle($1)):($2 / bin) smooth frequency 
     "'metrics.csv' skip 1 using (middle($1)):($4 / bin) smooth frequency with histeps linewidth 1.6 dashtype '-' linecolor rgb ORANGE title 'no answer'"
 
 set macros
-set yrange [0:*]
-set offsets 0, 0, graph 0.18, 0
-if (faults == 0) {
-    plot @OUTCOMES
+if (operations == 0) {
+    set yrange [0:10]
+    set label 1 "no client operations" at graph 0.5, 0.5 center textcolor rgb GREY
+    if (faults == 0) {
+        plot NaN notitle
+    } else {
+        plot @BANDS, @LANES, NaN notitle
+    }
 } else {
-    plot @BANDS, @OUTCOMES, @LANES
+    set yrange [0:*]
+    set offsets 0, 0, graph 0.18, 0
+    if (faults == 0) {
+        plot @OUTCOMES
+    } else {
+        plot @BANDS, @OUTCOMES, @LANES
+    }
 }
 unset output

@@ -85,6 +85,10 @@ on_message(Swim *swim, LinkId link, Slice bytes)
         swim_exchange_handle(swim, from, &message);
         return;
     }
+    /* In a large group the rows are rarely in the cache. */
+    for (unsigned i = 0; i < message.update_count; i++) {
+        __builtin_prefetch(&swim->rows[room[i].member]);
+    }
     /* The updates come first, so that an ack can carry a refutation. */
     for (unsigned i = 0; i < message.update_count; i++) {
         swim_table_merge(swim, &message.updates[i], false);

@@ -60,14 +60,14 @@ plot_svg(const char *folder, GError **error)
     return draw_all(folder, NULL, error);
 }
 
-/* Returns true if @picture has something to show. Without roles, a chart says
- * more than a picture of nodes that are up and down. */
+/* Returns false if @picture would be empty beside a chart. Without charts, all
+ * pictures are drawn, because scripts expect their files. */
 static bool
 is_useful(const char *picture, const Contents *contents)
 {
-    return strcmp(picture, "roles") == 0
-               ? contents->has_roles || contents->charts->rows->len == 0
-               : contents->operations > 0;
+    return contents->charts->rows->len == 0 ||
+           (strcmp(picture, "roles") == 0 ? contents->has_roles
+                                          : contents->operations > 0);
 }
 
 /* Does the work of plot_run(), or that of plot_svg() if @files is NULL. */

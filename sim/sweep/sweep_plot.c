@@ -110,9 +110,11 @@ sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
         /* If this fails, creating the first file reports the error. */
         (void)g_mkdir_with_parents(options->out, 0777);
     }
-    if (good && !ever(work.table, "elections") &&
+    if (good && ever(work.table, "group_size") &&
         !ever(work.table, "candidacies")) {
-        usual[2] = "messages_sent";
+        usual[0] = "all_know_max_ns";
+        usual[1] = "false_suspicions";
+        usual[2] = "messages_per_1000_periods";
     }
     for (unsigned i = 0; good && metrics[i] != NULL; i++) {
         good = plot_metric(&work, metrics[i], error);

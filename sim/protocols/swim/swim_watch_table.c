@@ -39,6 +39,7 @@ gather(const SwimWatchStep *step, Evidence *evidence)
     evidence->count = step->heard.update_count;
     for (unsigned i = 0; i < evidence->count; i++) {
         items[i] = step->heard.updates[i];
+        __builtin_prefetch(&member->rows[items[i].member]);
         if (mild && items[i].state == PROBE_VIEW_DEAD &&
             swim_wire_is_live(&member->rows[items[i].member].known)) {
             items[i].state = PROBE_VIEW_SUSPECT;
