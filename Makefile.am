@@ -42,6 +42,7 @@ BANNING = -include $(top_srcdir)/nodes/banned.h
 HOST_FILES =
 nodes/%.o netmodel/%.o sim/%.o: BANNED = $(BANNING)
 nodes/host/%.o nodes/live/%.o nodes/kv_tool/%.o sim/cmd/%.o: BANNED =
+nodes/cluster_tool/%.o: BANNED =
 
 # Optimised across files: the layers, in fat objects, and the programs that
 # run them for long. Tests and the library for programs built out of tree are
@@ -154,4 +155,5 @@ folders.h: Makefile
 
 # Also for `make seedbed` in a fresh build: what is generated comes first.
 $(libnodes_a_OBJECTS) $(libseedbed_node_a_OBJECTS) $(liblive_a_OBJECTS) \
+$(seedbed_cluster_OBJECTS) \
 $(libsim_a_OBJECTS) $(seedbed_OBJECTS) $(seedbed_node_OBJECTS): | $(PROTO_H) folders.h

@@ -36,6 +36,7 @@ config_change(const ConfigKey *keys, const ConfigKey *fresh, unsigned key_count,
                       : keys[i].kind == CONFIG_RANGE  ? sizeof(QuantityRange)
                       : keys[i].kind == CONFIG_CHOICE ? sizeof(ConfigChoice)
                       : keys[i].kind == CONFIG_NODES  ? sizeof(NodeSet)
+                      : keys[i].kind == CONFIG_TEXT   ? keys[i].max
                                                       : sizeof(uint64_t);
 
         if (memcmp(keys[i].target, fresh[i].target, size) == 0) {
@@ -125,6 +126,11 @@ parse_value(const ConfigKey *key, const char *text, GError **error)
         return parse_choice(text, key->target, error);
     case CONFIG_NODES:
         return parse_nodes(text, key->target, error);
+    case CONFIG_TEXT:
+        memset(key->target, 0, key->max);
+        range.low = range.high = g_strlcpy(key->target, text, key->max + 1);
+        good = true;
+        break;
     case CONFIG_RANGE:
         good = quantity_range(text, &range, error);
         break;
@@ -155,6 +161,7 @@ parse_value(const ConfigKey *key, const char *text, GError **error)
                     text, key->min, key->max,
                     key->kind == CONFIG_COUNT      ? ""
                     : key->kind == CONFIG_SIZE     ? " bytes"
+                    : key->kind == CONFIG_TEXT     ? " bytes"
                     : key->kind == CONFIG_FRACTION ? " parts per billion"
                                                    : " ns");
         return false;

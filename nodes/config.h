@@ -34,6 +34,7 @@ typedef enum ConfigKind {
     CONFIG_CHOICE,   /* ConfigChoice: one of its names */
     CONFIG_NODES,    /* NodeSet of node_set.h: "3 5", "3,5" or "none" */
     CONFIG_FRACTION, /* uint64_t, parts per billion: "80%" */
+    CONFIG_TEXT,     /* char[max + 1] */
 } ConfigKind;
 
 typedef struct ConfigChoice {

@@ -44,8 +44,10 @@ include nodes/service/local.mk
 include nodes/kv/local.mk
 include nodes/counter/local.mk
 include nodes/swim/local.mk
+include nodes/cluster/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk
 include nodes/kv_tool/local.mk
+include nodes/cluster_tool/local.mk
 
 EXTRA_DIST += %D%/README.md

@@ -68,6 +68,8 @@ enum {
     CHANNEL_SCHEDULER = 5,
     CHANNEL_BROKER = 6,
     CHANNEL_COUNTER = 7, /* streams from simulated clients of nodes/counter */
+    CHANNEL_CLUSTER = 8, /* streams from simulated clients of nodes/cluster */
+    CHANNEL_AGENT = 9,   /* datagrams between the agents of nodes/cluster */
 };
 
 /* A connection to another node or client, the peer. There are two kinds:

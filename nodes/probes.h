@@ -68,6 +68,11 @@
  * answer of that member. A suspicion is then not counted as false if the member
  * was away at any time since.
  *
+ * PROBE_SERVICE_COMMAND says that a service with steady time has applied a
+ * command; the payload is the request. If that published an event,
+ * PROBE_SERVICE_EVENT comes just before it. A subscriber states
+ * PROBE_EVENT_PROCESSED. The payload of these two is the event.
+ *
  * Facts of Raft
  * -------------
  * Any Raft can state these facts, also a library that you wrap in a node

@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "nodes/cluster/roster_program.h"
 #include "nodes/counter/raft_counter.h"
 #include "nodes/echo/echo.h"
 #include "nodes/kv/raft_kv.h"
@@ -21,10 +22,9 @@ static const struct {
     const NodeProgram *program;
     bool wall_clock; /* it reads Input.wall */
 } builtin[] = {
-    {&echo_program, false},
-    {&raft_kv_program, false},
-    {&raft_counter_program, true},
-    {&swim_program, false},
+    {&echo_program, false},        {&raft_kv_program, false},
+    {&raft_counter_program, true}, {&swim_program, false},
+    {&roster_program, true},
 };
 
 const NodeProgram *

@@ -18,6 +18,8 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "nodes/frame.h"
+#include "nodes/packed.h"
 #include "nodes/service/service_members.h"
 #include "proto/kv.pb-c.h"
 
@@ -137,6 +139,17 @@ pack_administer(GByteArray *out, ServiceAdminister ask, uint64_t id)
     g_byte_array_set_size(out, (guint)service_members_encode(&ask, out->data));
 }
 
+static void
+pack_other(GByteArray *out, const KvQuestion *question, uint64_t id)
+{
+    size_t size = question->value_size + packed_u64_size(id);
+
+    g_byte_array_set_size(out, (guint)(HEADER_SIZE + size));
+    frame_header(out->data, size);
+    memcpy(out->data + HEADER_SIZE, question->value, question->value_size);
+    packed_put_u64(out->data + HEADER_SIZE + question->value_size, 1, id);
+}
+
 /* Packs the question and the greeting. The nodes may run any service if the
  * question is about members, so its greeting asks for their list. Other
  * greetings open a session if that is needed, or else are a request without a
@@ -155,10 +168,14 @@ prepare(KvClient *client)
     Seedbed__Kv__Request request = SEEDBED__KV__REQUEST__INIT;
 
     client->sent = 0;
-    if (question->operation == KV_ADMINISTER) {
+    if (question->operation >= KV_ADMINISTER) {
         pack_administer(client->hello,
                         (ServiceAdminister){.verb = SERVICE_LIST}, client->id);
-        pack_administer(client->out, *question->administer, client->id);
+        if (question->operation == KV_ADMINISTER) {
+            pack_administer(client->out, *question->administer, client->id);
+        } else {
+            pack_other(client->out, question, client->id);
+        }
         return;
     }
     request.id = client->id;
@@ -200,11 +217,12 @@ kv_client_begin(KvClient *client, const KvQuestion *question)
     g_assert(client->phase == PHASE_IDLE);
     client->id++;
     client->read_only = question->operation == KV_GET ||
+                        question->operation == KV_OTHER_READ ||
                         (question->operation == KV_ADMINISTER &&
                          question->administer->verb == SERVICE_LIST);
     client->question = *question;
     client->in_session = client->sessions && !client->read_only &&
-                         question->operation != KV_ADMINISTER;
+                         question->operation < KV_ADMINISTER;
     client->repeats = client->read_only || client->in_session;
     client->doubtful = false;
     client->why = NULL;
@@ -551,6 +569,10 @@ judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
         client->why = client->greeting ? "the node knows no sessions" : NULL;
         return KV_INVALID;
     case SEEDBED__KV__STATUS__EXPIRED:
+        if (client->question.operation > KV_ADMINISTER) {
+            answer->absent = true;
+            return KV_MISMATCH;
+        }
         client->session = 0;
         client->why = "the session has ended";
         if (client->doubtful) {
@@ -585,6 +607,11 @@ take_reply(KvClient *client, const uint8_t *data, size_t size, KvAnswer *answer)
         client->met_old = true;
         next_node(client, 0);
         outcome = KV_WAITING;
+    } else if (client->question.operation > KV_ADMINISTER &&
+               reply->status == SEEDBED__KV__STATUS__INVALID) {
+        client->why =
+            reply->id == 0 ? "the node does not have this service" : NULL;
+        outcome = KV_INVALID;
     } else if (reply->id != client->id) {
         outcome = lost(client, strange);
     } else if (client->greeting && (!client->in_session ||

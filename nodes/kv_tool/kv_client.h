@@ -24,6 +24,11 @@ typedef enum KvOperation {
     KV_APPEND,
     KV_DELETE,
     KV_ADMINISTER, /* about the members of the cluster */
+    /* For another service: `value` is SERVICE_ADDRESS, the service, and a
+     * protobuf message, to which the client adds its id as field 1. The first
+     * may be repeated and gets a value. SERVICE_EXPIRED becomes KV_MISMATCH with `absent`. */
+    KV_OTHER_READ,
+    KV_OTHER_WRITE,
 } KvOperation;
 
 typedef enum KvOutcome {

@@ -11,10 +11,12 @@ libnodes_a_SOURCES += %D%/service_log.c %D%/service_log.h
 libnodes_a_SOURCES += %D%/service_members.c %D%/service_members.h
 libnodes_a_SOURCES += %D%/members_client.c %D%/members_client.h
 libnodes_a_SOURCES += %D%/service_picture.c %D%/service_picture.h
+libnodes_a_SOURCES += %D%/service_protocol.h
 libnodes_a_SOURCES += %D%/service_reads.c %D%/service_reads.h
 libnodes_a_SOURCES += %D%/service_server.c %D%/service_server.h
 libnodes_a_SOURCES += %D%/service_sessions.c %D%/service_sessions.h
 libnodes_a_SOURCES += %D%/service_settings.c %D%/service_settings.h
+libnodes_a_SOURCES += %D%/service_steady.c %D%/service_steady.h
 libnodes_a_SOURCES += %D%/service_wire.c %D%/service_wire.h
 libnodes_a_SOURCES += %D%/service_words.h
 
@@ -36,7 +38,7 @@ libseedbed_service_a_SOURCES = \
 	%D%/service_group.c %D%/service_leader.c %D%/service_log.c \
 	%D%/service_members.c %D%/service_picture.c %D%/service_reads.c \
 	%D%/service_server.c %D%/service_sessions.c %D%/service_settings.c \
-	%D%/service_wire.c
+	%D%/service_steady.c %D%/service_wire.c
 libseedbed_service_a_CFLAGS = $(AM_CFLAGS)
 nodes/libseedbed_service_a-%.o nodes/raft/libseedbed_service_a-%.o: LTO =
 nodes/service/libseedbed_service_a-%.o: LTO =

@@ -5,9 +5,9 @@
 #include <glib.h>
 #include <string.h>
 
-#include "nodes/member.h"
 #include "nodes/probes.h"
 #include "nodes/service/service_leader.h"
+#include "nodes/service/service_protocol.h"
 #include "nodes/service/service_server.h"
 #include "nodes/service/service_settings.h"
 #include "nodes/raft/raft_witness.h"
@@ -26,6 +26,10 @@ begin(Replica *replica, const Input *input, Effects *fx)
 {
     raft_begin(replica->raft, input);
     service_server_begin(replica->server);
+    if (G_UNLIKELY(replica->leader != NULL)) {
+        service_steady_count(&service_server_group(replica->server)->steady,
+                             replica->raft, replica->settings.drift_margin);
+    }
     if (G_UNLIKELY(input->kind == INPUT_CONFIG)) {
         on_config(replica, input, fx);
     }
@@ -78,25 +82,34 @@ void *
 service_make_all(const Service *const *services, unsigned count,
                  const NodeSetup *setup, char *error, size_t error_size)
 {
-    const ServiceGroup *group;
+    MemberProtocol protocol;
+
+    return service_protocol(&protocol, services, count, NULL, setup, error,
+                            error_size)
+               ? member_new(&protocol, 1)
+               : NULL;
+}
+
+bool
+service_protocol(MemberProtocol *protocol, const Service *const *services,
+                 unsigned count, const void *context, const NodeSetup *setup,
+                 char *error, size_t error_size)
+{
+    ServiceGroup *group;
     ServiceSettings settings;
-    MemberProtocol protocol = {.name = "raft",
-                               .channel = CHANNEL_RAFT,
-                               .step = protocol_step,
-                               .free = protocol_free};
     Replica *replica;
     const char *cause;
 
     if (!service_group_check(services, count, error, error_size)) {
-        return NULL;
+        return false;
     }
     if (setup->node_count < 1 || setup->node_count > RAFT_MEMBERS_MAX) {
         g_snprintf(error, error_size, "%s: %u nodes, expected 1 to %u",
                    services[0]->name, setup->node_count, RAFT_MEMBERS_MAX);
-        return NULL;
+        return false;
     }
     if (!service_settings_read(&settings, setup->config, error, error_size)) {
-        return NULL;
+        return false;
     }
     replica = g_new0(Replica, 1);
     replica->settings = settings;
@@ -111,17 +124,21 @@ service_make_all(const Service *const *services, unsigned count,
     if ((cause = raft_witness_check(replica->raft)) != NULL) {
         g_snprintf(error, error_size, "witnesses: %s", cause);
         protocol_free(replica);
-        return NULL;
+        return false;
     }
     service_server_attach(replica->server, replica->raft);
     group = service_server_group(replica->server);
     if (group->leads) {
-        replica->leader = service_leader_new(group, replica->raft);
-        protocol.step = protocol_step_leading;
+        replica->leader = service_leader_new(group, replica->raft, context);
     }
-    protocol.also = group->channels;
-    protocol.self = replica;
-    return member_new(&protocol, 1);
+    *protocol = (MemberProtocol){.name = "raft",
+                                 .channel = CHANNEL_RAFT,
+                                 .also = group->channels,
+                                 .self = replica,
+                                 .step = group->leads ? protocol_step_leading
+                                                      : protocol_step,
+                                 .free = protocol_free};
+    return true;
 }
 
 void

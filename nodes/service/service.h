@@ -47,6 +47,25 @@
  * - A subscription ends only if `after` is UINT64_MAX. Any other id beyond the
  *   end of the log gets SERVICE_INVALID and changes nothing.
  *
+ * STEADY TIME is for time-outs. A service gets it with Service.steady.
+ *
+ * - It ignores wall clocks and never goes back. Between two commands, it grows
+ *   by no more than the true time between their proposals, unless a clock is
+ *   faster than the setting "drift_margin" allows.
+ * - It stands still while there is no leader or the leader is paused, because
+ *   no client is heard then. Of each such outage, at most the shortest
+ *   "election_timeout" counts.
+ * - A new leader goes on where the last one stopped. If it was restarted or cut
+ *   off, the time since the last command may be lost.
+ *
+ * The subscriptions of such a service have other rules:
+ *
+ * - A subscription begins with `after` 0, and gets only later events.
+ * - It ends if it is unused for the setting "subscriber_timeout". Without a
+ *   subscription, any other `after` gets SERVICE_EXPIRED.
+ * - With `after` 0 or SERVICE_RESUME, it goes on after the last event that it
+ *   has acknowledged. The id of an earlier event gets SERVICE_MISMATCH.
+ *
  * PROVISIONAL: a later release may change the headers of nodes/service, frame.h
  * and hash.h, and your source may have to follow. Build with `pkg-config
  * seedbed-service`. The result has its own copy of Raft and of this layer, so
@@ -63,6 +82,7 @@ typedef enum ServiceNumber {
                      * unless they use a session. So most of its commands have
                      * no time. */
     SERVICE_COUNTER = 1,
+    SERVICE_CLUSTER = 2,
     SERVICE_OWN = 32, /* from here on, numbers are free for your own */
     SERVICE_NUMBER_MAX = 63,
 } ServiceNumber;
@@ -75,6 +95,9 @@ typedef enum ServiceNumber {
  * The requests of a service must not begin with this byte, nor with 0x7a, which
  * asks about Raft's members. Protobuf messages without a field 15 never do. */
 #define SERVICE_ADDRESS 0u
+
+/* For ServiceRequest.after. No event has this id. */
+#define SERVICE_RESUME 1u
 
 typedef struct ServiceLead ServiceLead;
 
@@ -111,8 +134,9 @@ typedef struct ServiceCommand {
     bool once;
     uint64_t acknowledged;
     /* If it opens a session: how long that may be unused, and how many there
-     * may be. */
+     * may be. A subscription may have a lifetime, too. */
     uint64_t lifetime, sessions_max;
+    SimTime steady; /* STEADY TIME when the leader got the request, or 0 */
 } ServiceCommand;
 
 typedef struct Service {
@@ -156,6 +180,12 @@ typedef struct Service {
     /* The step that only the leader runs, or NULL: see service_lead.h. Returns
      * the ServiceLead.time at which it wants to run next, or SIM_NEVER. */
     SimTime (*lead)(const void *state, ServiceLead *lead);
+    /* It uses STEADY TIME. Then lead() returns a ServiceLead.steady, and nodes
+     * state its commands and events as facts. Snapshots depend on this, so it
+     * cannot change later. */
+    bool steady;
+    /* Only lead() changes Raft's members; clients that try are refused. */
+    bool owns_members;
 } Service;
 
 /* Returns a node that runs @service on Raft, or NULL with one line in @error,

@@ -103,6 +103,24 @@ disconnect(ServiceClients *clients, LinkId link, Effects *fx)
     g_hash_table_remove(clients->table, &link);
 }
 
+COLD static void
+answer_local(Channel to, const ServiceReply *reply, Effects *fx)
+{
+    uint8_t *out =
+        effects_alloc(fx, 2 * SERVICE_WIRE_HEAD_MAX + reply->value.size);
+    uint8_t tail[SERVICE_WIRE_HEAD_MAX];
+    size_t size, tail_size;
+
+    service_wire_encode(reply, out, &size, tail, &tail_size);
+    if (reply->value.size > 0) {
+        memcpy(out + size, reply->value.data, reply->value.size);
+    }
+    size += reply->value.size;
+    memcpy(out + size, tail, tail_size);
+    effects_local(
+        fx, to, slice_of(out + FRAME_HEADER, size + tail_size - FRAME_HEADER));
+}
+
 void
 service_clients_answer(ServiceClients *clients, LinkId link,
                        const ServiceReply *reply, Effects *fx)
@@ -113,6 +131,9 @@ service_clients_answer(ServiceClients *clients, LinkId link,
     uint8_t *head;
 
     if (find(clients, link) == NULL) {
+        if (!link_is_stream(link)) {
+            answer_local(link_channel(link), reply, fx);
+        }
         return;
     }
     if (reply->value.size <= COPY_MAX) {

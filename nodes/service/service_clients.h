@@ -27,6 +27,13 @@ void service_clients_feed(ServiceClients *clients, LinkId link, Slice bytes);
 bool service_clients_next(ServiceClients *clients, LinkId link, Slice *request,
                           Effects *fx);
 
+/* Returns the link that stands for another protocol of this node. */
+static inline LinkId
+service_clients_local(Channel channel)
+{
+    return link_stream(0, channel, 0) & ~LINK_STREAM;
+}
+
 /* Sends an answer, unless the client is gone. Its value must be valid until the
  * next step. */
 void service_clients_answer(ServiceClients *clients, LinkId link,

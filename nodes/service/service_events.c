@@ -6,11 +6,13 @@
 
 #include <string.h>
 
+#include "nodes/bugs.h"
 #include "nodes/service/service_words.h"
 
 typedef struct Subscriber {
     uint64_t session;
     uint64_t after; /* it has acknowledged the events up to here */
+    SimTime until;  /* the end of its subscription, in steady time */
 } Subscriber;
 
 typedef struct Event {
@@ -21,6 +23,8 @@ typedef struct Event {
 struct ServiceEvents {
     GArray *subscribers; /* Subscriber, in the order of their first request */
     GArray *queue;       /* Event, the oldest first */
+    bool timed;          /* subscriptions run out */
+    SimTime now;
 };
 
 static void drop_acknowledged(ServiceEvents *events);
@@ -35,18 +39,98 @@ service_events_add(ServiceEvents *events, uint64_t id, Bytes *event)
     drop_acknowledged(events);
 }
 
-Bytes *
-service_events_next(ServiceEvents *events, uint64_t subscriber, uint64_t after,
-                    uint64_t *id)
+/* Returns the place of @subscriber, or the number of subscribers. */
+static guint
+find(const ServiceEvents *events, uint64_t subscriber)
 {
-    GArray *all = events->subscribers;
-    Subscriber fresh = {subscriber, after};
+    const GArray *all = events->subscribers;
     guint place = 0;
 
     while (place < all->len &&
            g_array_index(all, Subscriber, place).session != subscriber) {
         place++;
     }
+    return place;
+}
+
+/* Begins or prolongs a subscription, and stores where it goes on in @after. */
+static ServiceStatus
+renew(ServiceEvents *events, uint64_t index, const ServiceCommand *command,
+      uint64_t *after)
+{
+    guint place = find(events, command->session);
+    Subscriber fresh = {command->session, index, 0}, *one;
+
+    if (place == events->subscribers->len) {
+        if (*after != 0 && !BUG(CLUSTER_SILENT_GAP)) {
+            return SERVICE_EXPIRED;
+        }
+        g_array_append_val(events->subscribers, fresh);
+        *after = 0;
+    }
+    one = &g_array_index(events->subscribers, Subscriber, place);
+    one->until = events->now + command->lifetime;
+    if (*after <= SERVICE_RESUME) {
+        *after = one->after;
+    }
+    return *after < one->after ? SERVICE_MISMATCH : SERVICE_OK;
+}
+
+void
+service_events_answer(ServiceEvents *events, uint64_t index,
+                      const ServiceCommand *command, ServiceReply *reply)
+{
+    uint64_t after = command->after;
+    Bytes *event;
+
+    if (after >= index && after != UINT64_MAX) {
+        /* It would acknowledge events that are still to come. */
+        reply->status = SERVICE_INVALID;
+    } else if (events->timed) {
+        reply->status = renew(events, index, command, &after);
+    }
+    if (reply->status != SERVICE_OK) {
+        return;
+    }
+    event = service_events_next(events, command->session, after, &reply->index);
+    reply->absent = event == NULL;
+    if (event != NULL) {
+        reply->value = slice_keep(slice_bytes(event));
+    }
+}
+
+void
+service_events_use_time(ServiceEvents *events)
+{
+    events->timed = true;
+}
+
+void
+service_events_advance(ServiceEvents *events, SimTime now)
+{
+    events->now = now;
+    for (guint i = events->subscribers->len; i > 0; i--) {
+        if (g_array_index(events->subscribers, Subscriber, i - 1).until < now) {
+            g_array_remove_index(events->subscribers, i - 1);
+        }
+    }
+    drop_acknowledged(events);
+}
+
+SimTime
+service_events_time(const ServiceEvents *events)
+{
+    return events->now;
+}
+
+Bytes *
+service_events_next(ServiceEvents *events, uint64_t subscriber, uint64_t after,
+                    uint64_t *id)
+{
+    GArray *all = events->subscribers;
+    Subscriber fresh = {subscriber, after, 0};
+    guint place = find(events, subscriber);
+
     if (place == all->len) {
         g_array_append_val(all, fresh);
     }
@@ -91,6 +175,9 @@ drop_acknowledged(ServiceEvents *events)
 void
 service_events_save(const ServiceEvents *events, GByteArray *out)
 {
+    if (events->timed) {
+        service_words_put(out, events->now);
+    }
     service_words_put(out, events->subscribers->len);
     service_words_put(out, events->queue->len);
     for (guint i = 0; i < events->subscribers->len; i++) {
@@ -98,6 +185,10 @@ service_events_save(const ServiceEvents *events, GByteArray *out)
             out, g_array_index(events->subscribers, Subscriber, i).session);
         service_words_put(
             out, g_array_index(events->subscribers, Subscriber, i).after);
+        if (events->timed) {
+            service_words_put(
+                out, g_array_index(events->subscribers, Subscriber, i).until);
+        }
     }
     for (guint i = 0; i < events->queue->len; i++) {
         const Event *event = &g_array_index(events->queue, Event, i);
@@ -115,15 +206,17 @@ service_events_restore(ServiceEvents *events, Slice *bytes)
 
     g_array_set_size(events->subscribers, 0);
     g_array_set_size(events->queue, 0);
-    if (!service_words_take(bytes, &subscribers) ||
+    if ((events->timed && !service_words_take(bytes, &events->now)) ||
+        !service_words_take(bytes, &subscribers) ||
         !service_words_take(bytes, &count)) {
         return false;
     }
     for (uint64_t i = 0; i < subscribers; i++) {
-        Subscriber one;
+        Subscriber one = {0};
 
         if (!service_words_take(bytes, &one.session) ||
-            !service_words_take(bytes, &one.after)) {
+            !service_words_take(bytes, &one.after) ||
+            (events->timed && !service_words_take(bytes, &one.until))) {
             return false;
         }
         g_array_append_val(events->subscribers, one);

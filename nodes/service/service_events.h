@@ -7,7 +7,7 @@
 #include <glib.h>
 #include <stdbool.h>
 
-#include "nodes/bytes.h"
+#include "nodes/service/service.h"
 
 typedef struct ServiceEvents ServiceEvents;
 
@@ -23,6 +23,17 @@ void service_events_add(ServiceEvents *events, uint64_t id, Bytes *event);
  * UINT64_MAX, the subscription ends. */
 Bytes *service_events_next(ServiceEvents *events, uint64_t subscriber,
                            uint64_t after, uint64_t *id);
+
+/* For a service with steady time. Call it before anything else. */
+void service_events_use_time(ServiceEvents *events);
+/* Sets the steady time, and ends the subscriptions that have run out. */
+void service_events_advance(ServiceEvents *events, SimTime now);
+/* Returns the time that was last set or restored. */
+SimTime service_events_time(const ServiceEvents *events);
+/* Answers the @command of a subscriber, which is at @index of the log. The
+ * caller releases the value of @reply. */
+void service_events_answer(ServiceEvents *events, uint64_t index,
+                           const ServiceCommand *command, ServiceReply *reply);
 
 /* Append all of it to a picture, and replace it by that of a picture, whose
  * bytes are removed from @bytes. Returns false if they are damaged. */

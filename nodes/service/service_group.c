@@ -87,7 +87,8 @@ service_group_init(ServiceGroup *group, const Service *const *services,
         group->by_channel[service->channel] = &group->parts[i];
         group->channels |= (uint64_t)1 << service->channel;
         group->request_max = MAX(group->request_max, service->request_max);
-        group->leads |= service->lead != NULL;
+        group->leads |= service->lead != NULL || service->steady;
+        group->owns_members |= service->owns_members;
     }
 }
 
@@ -120,6 +121,7 @@ service_group_say_lacking(const char *where, uint64_t number, char *reason,
 {
     const char *name = number == SERVICE_KV        ? " (raft-kv)"
                        : number == SERVICE_COUNTER ? " (raft-counter)"
+                       : number == SERVICE_CLUSTER ? " (cluster)"
                                                    : "";
 
     g_snprintf(reason, size,
@@ -137,6 +139,9 @@ part_new(const Service *service)
                         .events = service_events_new(),
                         .sessions = service_sessions_new()};
 
+    if (service->steady) {
+        service_events_use_time(part.events);
+    }
     part.empty = service_group_digest(&part, 0);
     return part;
 }

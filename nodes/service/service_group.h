@@ -7,6 +7,7 @@
 #include "nodes/service/service.h"
 #include "nodes/service/service_events.h"
 #include "nodes/service/service_sessions.h"
+#include "nodes/service/service_steady.h"
 
 typedef struct ServicePart {
     const Service *service;
@@ -24,7 +25,9 @@ typedef struct ServiceGroup {
     ServicePart *by_channel[CHANNEL_MAX + 1];       /* never NULL */
     uint64_t channels;  /* of clients: bit n for channel n */
     size_t request_max; /* the largest of all services */
-    bool leads;         /* a service has lead() */
+    bool leads;         /* a service has lead() or steady time */
+    bool owns_members;  /* a service does */
+    ServiceSteady steady;
 } ServiceGroup;
 
 /* Returns false if @services cannot run in one node, with one line in

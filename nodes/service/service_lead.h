@@ -26,6 +26,8 @@ struct ServiceLead {
     /* The time of the first step in this term. Clients may have had no leader
      * before, so count their silence from here at the earliest. */
     SimTime since;
+    SimTime steady;      /* with Service.steady: that of this step's commands */
+    const void *context; /* from the node program, or NULL */
 };
 
 /* Proposes a command for this service; a step may propose many. @request is
@@ -42,6 +44,9 @@ typedef enum ServiceRole {
     SERVICE_LEARNER, /* gets the log, but counts in no quorum */
     SERVICE_VOTER,   /* is a learner until it has caught up */
 } ServiceRole;
+
+/* Returns the committed role of @node. */
+ServiceRole service_lead_role(const ServiceLead *lead, NodeId node);
 
 /* Moves @node towards @role among Raft's members. Returns
  *

@@ -21,12 +21,13 @@ typedef struct Turn {
     const ServicePart *part;
     uint64_t seen;     /* the applied index when it last ran */
     uint64_t proposed; /* the index of its last command */
-    SimTime wanted;    /* what it returned; wall clock */
+    SimTime wanted;    /* what it returned */
     SimTime retry;     /* for a change of members; monotonic clock */
 } Turn;
 
 struct ServiceLeader {
-    const ServiceGroup *group;
+    ServiceGroup *group;
+    const void *context;
     Raft *raft;
     Effects *fx;   /* of the current step */
     SimTime timer; /* its deadline, or SIM_NEVER */
@@ -38,13 +39,14 @@ static SimTime take_turn(ServiceLeader *leader, unsigned place);
 static bool follows(const Raft *raft, NodeId node);
 
 ServiceLeader *
-service_leader_new(const ServiceGroup *group, Raft *raft)
+service_leader_new(ServiceGroup *group, Raft *raft, const void *context)
 {
     ServiceLeader *leader =
         g_malloc0(sizeof(*leader) + group->count * sizeof(Turn));
 
     leader->group = group;
     leader->raft = raft;
+    leader->context = context;
     leader->timer = SIM_NEVER;
     return leader;
 }
@@ -68,6 +70,7 @@ service_leader_flush(ServiceLeader *leader, Effects *fx)
         return;
     }
     leader->fx = fx;
+    leader->group->steady.term = leader->raft->term;
     for (unsigned i = 0; i < leader->group->count; i++) {
         if (leader->group->parts[i].service->lead != NULL) {
             SimTime at = take_turn(leader, i);
@@ -100,31 +103,38 @@ take_turn(ServiceLeader *leader, unsigned place)
     const Raft *raft = leader->raft;
     Turn *turn = &leader->turns[place];
     SimTime wall = raft->input->wall, time = MAX(wall, leader->group->time);
+    bool steady = leader->group->parts[place].service->steady;
+    SimTime now = steady ? leader->group->steady.time : time;
     SimTime wait;
 
     if (turn->lead.term != raft->term) {
-        *turn = (Turn){
-            .lead = {.self = raft->self, .term = raft->term, .since = time},
-            .leader = leader,
-            .part = &leader->group->parts[place]};
+        *turn = (Turn){.lead = {.self = raft->self,
+                                .term = raft->term,
+                                .since = time,
+                                .context = leader->context},
+                       .leader = leader,
+                       .part = &leader->group->parts[place]};
     }
     if (turn->proposed > raft->applied_index) {
         return SIM_NEVER;
     }
-    if (turn->seen != raft->applied_index || time >= turn->wanted ||
+    if (turn->seen != raft->applied_index || now >= turn->wanted ||
         raft->now >= turn->retry) {
         turn->seen = raft->applied_index;
         turn->retry = SIM_NEVER;
         turn->lead.time = time;
+        turn->lead.steady = steady ? now : 0;
         turn->lead.since =
             MIN(turn->lead.since, time); /* the clock may have gone back */
         turn->wanted =
             turn->part->service->lead(turn->part->state, &turn->lead);
-        if (turn->wanted <= time) {
-            turn->wanted = time + PAUSE;
+        if (turn->wanted <= now) {
+            turn->wanted = now + PAUSE;
         }
     }
-    wait = MIN(turn->wanted - wall, WAIT_MAX);
+    /* Steady time is slower than timers, so the waits must not get tiny. */
+    wait = steady ? MAX(turn->wanted - now, PAUSE) : turn->wanted - wall;
+    wait = MIN(wait, WAIT_MAX);
     return MIN(turn->retry, raft->now + wait);
 }
 
@@ -136,13 +146,29 @@ service_lead_propose(ServiceLead *lead, Slice request)
     Bytes *data;
 
     g_assert(request.size <= service->request_max);
-    data = service_log_pack(
-        service->number,
-        &(ServiceCommand){.request = request, .time = lead->time});
+    data = service_log_pack(service->number,
+                            &(ServiceCommand){.request = request,
+                                              .time = lead->time,
+                                              .steady = lead->steady});
     turn->proposed = raft_propose(turn->leader->raft, RAFT_SERVICE,
                                   slice_bytes(data), turn->leader->fx);
     g_assert(turn->proposed != 0);
     bytes_unref(data);
+}
+
+ServiceRole
+service_lead_role(const ServiceLead *lead, NodeId node)
+{
+    const Raft *raft = ((const Turn *)lead)->leader->raft;
+    const RaftConfiguration *all = raft_members_at(raft, raft->commit_index);
+
+    for (unsigned i = 0; i < all->count; i++) {
+        if (all->members[i].id == node) {
+            return raft_part_votes((int)all->members[i].part) ? SERVICE_VOTER
+                                                              : SERVICE_LEARNER;
+        }
+    }
+    return SERVICE_ABSENT;
 }
 
 ServiceStatus

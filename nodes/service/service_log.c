@@ -17,7 +17,8 @@ service_log_pack(ServiceNumber number, const ServiceCommand *command)
         packed_u64_size(command->once) +
         packed_u64_size(command->acknowledged) +
         packed_u64_size(command->lifetime) +
-        packed_u64_size(command->sessions_max));
+        packed_u64_size(command->sessions_max) +
+        packed_u64_size(command->steady));
     uint8_t *out = data->data;
 
     out = packed_put_u64(out, 1, number);
@@ -31,6 +32,7 @@ service_log_pack(ServiceNumber number, const ServiceCommand *command)
     out = packed_put_u64(out, 9, command->acknowledged);
     out = packed_put_u64(out, 10, command->lifetime);
     out = packed_put_u64(out, 11, command->sessions_max);
+    out = packed_put_u64(out, 12, command->steady);
     g_assert(out == data->data + data->size);
     return data;
 }
@@ -66,6 +68,7 @@ unpack(Slice data, ServiceCommand *command)
     command->acknowledged = packed_next_u64(&reader, 9);
     command->lifetime = packed_next_u64(&reader, 10);
     command->sessions_max = packed_next_u64(&reader, 11);
+    command->steady = packed_next_u64(&reader, 12);
     /* Later versions may add fields. */
     while ((tag = packed_get_tag(&reader)) != 0) {
         packed_skip(&reader, tag);

@@ -13,7 +13,7 @@
 static Bytes *list(const Raft *raft);
 
 void
-service_members_answer(Raft *raft, Slice bytes, ServiceReply *reply,
+service_members_answer(Raft *raft, bool owned, Slice bytes, ServiceReply *reply,
                        Effects *fx)
 {
     ServiceAdminister ask;
@@ -31,6 +31,9 @@ service_members_answer(Raft *raft, Slice bytes, ServiceReply *reply,
         reply->value = slice_bytes(list(raft));
     } else if (ask.verb == SERVICE_TRANSFER && ask.to == raft->self) {
         /* There is nothing to do. */
+    } else if (ask.verb == SERVICE_CHANGE && owned) {
+        refused = "a service of this cluster decides about its members; use "
+                  "the tool of that service";
     } else if (!raft_members_may_change(raft) || raft->transfer_to != 0) {
         reply->status = SERVICE_BUSY;
     } else if (ask.verb == SERVICE_TRANSFER) {

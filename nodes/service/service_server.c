@@ -53,8 +53,6 @@ static void apply(ServiceServer *server, ServicePart *part, uint64_t index,
                   const ServiceCommand *command, ServiceReply *reply);
 COLD static void halt_lacking(ServiceServer *server, uint64_t number,
                               Effects *fx);
-static void give_event(ServicePart *part, uint64_t index,
-                       const ServiceCommand *command, ServiceReply *reply);
 static void push(ServiceServer *server, Pending pending);
 
 void
@@ -79,6 +77,9 @@ service_server_handle(ServiceServer *server, const Input *input, Effects *fx)
                              input->link.state, fx);
     } else if (input->kind == INPUT_MEMORY) {
         server->pending_budget = input->memory.budget / 4;
+    } else if (input->kind == INPUT_LOCAL) {
+        on_request(server, service_clients_local(input->local.from),
+                   input->local.bytes, fx);
     }
 }
 
@@ -104,7 +105,8 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
     ServicePart *part;
 
     if (service_members_asked(bytes)) {
-        service_members_answer(server->raft, bytes, &reply, fx);
+        service_members_answer(server->raft, server->group.owns_members, bytes,
+                               &reply, fx);
         if (reply.value.owner != NULL) {
             g_ptr_array_add(server->trash, reply.value.owner);
         }
@@ -125,6 +127,11 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
         SOMETIMES(fx, MEMORY_SHORT);
     } else if (request.once && service_members_outdated(server->raft, &reply)) {
         g_ptr_array_add(server->trash, reply.value.owner);
+    } else if (G_UNLIKELY(part->service->steady) &&
+               server->raft->role == RAFT_LEADER &&
+               !service_steady_leads(&server->group.steady, server->raft)) {
+        reply.status = SERVICE_BUSY;
+        reply.value = slice_text("the new leader has committed nothing yet");
     } else if (request.reads && (number = raft_read(server->raft)) != 0) {
         service_reads_add(server->reads,
                           (ServiceRead){number, request.id, link, bytes, part},
@@ -148,7 +155,9 @@ refuse(ServiceServer *server, LinkId link, ServiceReply *reply, Effects *fx)
 {
     uint64_t value = link_peer(link);
 
-    effects_probe(fx, PROBE_RAFT_REFUSE, &value, 1, slice_of(NULL, 0));
+    if (link_is_stream(link)) {
+        effects_probe(fx, PROBE_RAFT_REFUSE, &value, 1, slice_of(NULL, 0));
+    }
     reply->status = SERVICE_NOT_LEADER;
     /* A leader that is stopping must not send the client back to itself. */
     reply->leader =
@@ -176,6 +185,11 @@ propose(ServiceServer *server, ServiceNumber number,
                                .once = request->once,
                                .acknowledged = request->acknowledged,
                                .time = server->raft->input->wall};
+    if (server->group.by_number[number]->service->steady) {
+        command.steady = server->group.steady.time;
+        command.lifetime =
+            request->subscribes ? server->settings->subscriber_timeout : 0;
+    }
     if (request->once && request->session == 0) {
         command.lifetime = server->settings->session_timeout;
         command.sessions_max = server->settings->sessions_max;
@@ -202,12 +216,13 @@ apply(ServiceServer *server, ServicePart *part, uint64_t index,
       const ServiceCommand *command, ServiceReply *reply)
 {
     if (G_UNLIKELY(command->subscribes)) {
-        give_event(part, index, command, reply);
+        service_events_answer(part->events, index, command, reply);
     } else if (!command->once ||
                service_sessions_admit(part->sessions, index, command, reply)) {
         part->service->apply(part->state, command, reply);
     }
     if (G_UNLIKELY(reply->event != NULL)) {
+        g_ptr_array_add(server->trash, bytes_ref(reply->event));
         service_events_add(part->events, index, reply->event);
     }
     if (reply->value.owner != NULL) {
@@ -215,23 +230,23 @@ apply(ServiceServer *server, ServicePart *part, uint64_t index,
     }
 }
 
+/* Carries out a command of a service with steady time, and states it. */
 static void
-give_event(ServicePart *part, uint64_t index, const ServiceCommand *command,
-           ServiceReply *reply)
+apply_steady(ServiceServer *server, ServicePart *part, uint64_t index,
+             const ServiceCommand *command, ServiceReply *reply, Effects *fx)
 {
-    Bytes *event;
+    uint64_t values[4] = {part->service->number, index};
 
-    /* It would acknowledge events that are still to come. */
-    if (command->after >= index && command->after != UINT64_MAX) {
-        reply->status = SERVICE_INVALID;
-        return;
+    service_steady_follow(&server->group.steady, server->raft, command->steady);
+    service_events_advance(part->events, command->steady);
+    apply(server, part, index, command, reply);
+    if (reply->event != NULL) {
+        effects_probe(fx, PROBE_SERVICE_EVENT, values, 2,
+                      slice_bytes(reply->event));
     }
-    event = service_events_next(part->events, command->session, command->after,
-                                &reply->index);
-    reply->absent = event == NULL;
-    if (event != NULL) {
-        reply->value = slice_keep(slice_bytes(event));
-    }
+    values[2] = reply->status;
+    values[3] = reply->index;
+    effects_probe(fx, PROBE_SERVICE_COMMAND, values, 4, command->request);
 }
 
 /* Other nodes apply the command, so this one must not go on without it. */
@@ -266,7 +281,11 @@ machine_apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
         if (BUG(SESSION_LOCAL_CLOCK) && command.once) {
             command.time = server->raft->input->wall;
         }
-        apply(server, part, index, &command, &reply);
+        if (G_UNLIKELY(part->service->steady)) {
+            apply_steady(server, part, index, &command, &reply, fx);
+        } else {
+            apply(server, part, index, &command, &reply);
+        }
         if (command.once) {
             service_sessions_answer(part->sessions, index, &command, &reply,
                                     fx);
@@ -343,7 +362,8 @@ machine_read(void *self, uint64_t number, bool good, Effects *fx)
         if (good) {
             apply(server, read.part, index,
                   &(ServiceCommand){.request = read.request,
-                                    .time = server->group.time},
+                                    .time = server->group.time,
+                                    .steady = server->group.steady.time},
                   &reply);
             reply.index = index;
         } else {
@@ -379,9 +399,18 @@ static bool
 machine_restore(void *self, Slice bytes)
 {
     ServiceServer *server = self;
+    ServiceGroup *group = &server->group;
+    bool good = service_album_restore(group, bytes);
+    SimTime steady = 0;
 
     server->restored = true;
-    return service_album_restore(&server->group, bytes);
+    for (unsigned i = 0; i < group->count; i++) {
+        steady = MAX(steady, service_events_time(group->parts[i].events));
+    }
+    if (steady > 0) {
+        service_steady_follow(&group->steady, server->raft, steady);
+    }
+    return good;
 }
 
 static void
@@ -438,8 +467,8 @@ service_server_attach(ServiceServer *server, Raft *raft)
     server->raft = raft;
 }
 
-const ServiceGroup *
-service_server_group(const ServiceServer *server)
+ServiceGroup *
+service_server_group(ServiceServer *server)
 {
     return &server->group;
 }

@@ -17,7 +17,7 @@ ServiceServer *service_server_new(const Service *const *services,
                                   unsigned count,
                                   const ServiceSettings *settings);
 void service_server_free(ServiceServer *server);
-const ServiceGroup *service_server_group(const ServiceServer *server);
+ServiceGroup *service_server_group(ServiceServer *server);
 /* Sets the Raft that replicates this server. It was made with
  * service_server_machine and must outlive the server's last input. */
 void service_server_attach(ServiceServer *server, Raft *raft);

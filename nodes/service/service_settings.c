@@ -147,12 +147,22 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
         {"sessions_max", CONFIG_COUNT, &settings->sessions_max, 1, 10000,
          "Maximum number of sessions. If there are as many, opening one more "
          "ends the one that was unused for the longest."},
+        {"subscriber_timeout", CONFIG_DURATION, &settings->subscriber_timeout,
+         SIM_MS, UINT64_C(8766) * hour,
+         "For services with steady time, as in the program cluster: a "
+         "subscription to events ends if it is unused for longer."},
+        {"drift_margin", CONFIG_FRACTION, &settings->drift_margin, 0,
+         QUANTITY_ONE,
+         "For services with steady time: no time-out ends early if no clock is "
+         "fast by more than this. Time-outs take this much longer."},
     };
 
     G_STATIC_ASSERT(G_N_ELEMENTS(table) == SERVICE_SETTINGS_KEYS);
     raft_settings_init(raft);
     settings->pending_max = 16 * 1024 * 1024;
     settings->session_timeout = hour;
+    settings->subscriber_timeout = hour;
+    settings->drift_margin = QUANTITY_ONE / 1000;
     settings->sessions_max = 1000;
     memcpy(keys, table, sizeof(table));
 }

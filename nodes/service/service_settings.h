@@ -11,9 +11,11 @@ typedef struct ServiceSettings {
     uint64_t pending_max; /* the most bytes of requests that wait for a
                            * commit */
     uint64_t session_timeout, sessions_max;
+    uint64_t subscriber_timeout;
+    uint64_t drift_margin; /* parts per billion */
 } ServiceSettings;
 
-#define SERVICE_SETTINGS_KEYS 20u
+#define SERVICE_SETTINGS_KEYS 22u
 
 /* Sets @settings to the defaults. Fills @keys, which has SERVICE_SETTINGS_KEYS
  * elements, with the table for config_parse(), whose targets are in @settings.

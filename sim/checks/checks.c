@@ -256,6 +256,20 @@ checks_facts_read(const Checks *checks)
 }
 
 void
+checks_unobserve(Checks *checks, const void *family)
+{
+    Reader *kept = (Reader *)checks->observers;
+
+    EACH_READER(reader, checks->observers)
+    {
+        if (reader->state != family) {
+            *kept++ = *reader;
+        }
+    }
+    *kept = (Reader){0};
+}
+
+void
 checks_read_fact(Checks *checks)
 {
     checks->facts_read++;

@@ -73,6 +73,8 @@ typedef struct CompanionProbe {
     const char *name, *values;
     /* Words for its last value, counted from 0 and ended by NULL; or NULL. */
     const char *const *words;
+    /* Appends its payload in words, or returns false. May be NULL. */
+    bool (*payload)(GString *out, const uint64_t *values, Slice bytes);
 } CompanionProbe;
 
 /* A number that the protocol's checks count (CheckFamily.totals), for criteria

@@ -3,6 +3,7 @@
 #include "nodes/client.h"
 #include "nodes/echo/echo_client.h"
 #include "sim/companion/companion.h"
+#include "sim/protocols/cluster/roster_companion.h"
 #include "sim/protocols/counter/counter_companion.h"
 #include "sim/protocols/duties/duties_companion.h"
 #include "sim/protocols/kv/kv_companion.h"
@@ -31,4 +32,4 @@ static const Companion plain_companion = {.name = "plain",
 
 const Companion *const companion_table[] = {
     &raft_companion,  &kv_companion,   &counter_companion, &duties_companion,
-    &views_companion, &swim_companion, &plain_companion,   NULL};
+    &views_companion, &swim_companion, &roster_companion, &plain_companion,   NULL};

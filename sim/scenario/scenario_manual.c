@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "netmodel/regions.h"
+#include "nodes/cluster/roster_settings.h"
 #include "nodes/service/service_settings.h"
 #include "nodes/swim/swim_settings.h"
 #include "sim/scenario/scenario_keys.h"
@@ -19,6 +20,7 @@ static void append_example(GString *out, const char *text);
 static void append_keys(GString *out);
 static char *key_example(const ScenarioKey *key);
 static void append_settings(GString *out);
+static void append_cluster_settings(GString *out);
 static void append_swim_settings(GString *out);
 static char *setting_kind(const ConfigKey *key);
 static char *choice_kind(const ConfigChoice *choice);
@@ -157,6 +159,7 @@ scenario_manual(const char *const *metrics)
     append_keys(out);
     append_settings(out);
     append_swim_settings(out);
+    append_cluster_settings(out);
     append_selectors(out);
     append_kinds(out);
     append_criteria(out);
@@ -273,6 +276,30 @@ append_swim_settings(GString *out)
     }
 }
 
+static void
+append_cluster_settings(GString *out)
+{
+    RosterSettings defaults;
+    ConfigKey keys[ROSTER_SETTINGS_KEYS];
+
+    roster_settings_keys(&defaults, keys);
+    g_string_append(out, ".SH SETTINGS OF cluster\n");
+    append_text(
+        out,
+        "Keys of nodes.config for the program cluster, which "
+        "seedbed-cluster(1) describes. It also has those of swim and raft-kv, "
+        "except names and witnesses. A key below may end with one node or a "
+        "range, as in role-n4 or tags-n4-n6; for these nodes it replaces the "
+        "plain key. A running node takes over all of them except role.");
+    for (unsigned i = 0; i < ROSTER_SETTINGS_KEYS; i++) {
+        g_autofree char *kind = setting_kind(&keys[i]);
+
+        append_head(out, keys[i].name);
+        append_text(out, keys[i].about);
+        append_text(out, kind);
+    }
+}
+
 /* Uses the table with which the program reads its settings. */
 static void
 append_settings(GString *out)
@@ -316,6 +343,10 @@ setting_kind(const ConfigKey *key)
                                *(const bool *)key->target ? "on" : "off");
     case CONFIG_CHOICE:
         return choice_kind(key->target);
+    case CONFIG_TEXT:
+        return g_strdup_printf("(text of at most %" PRIu64
+                               " bytes; default: \"%s\")",
+                               key->max, (const char *)key->target);
     case CONFIG_NODES:
         return g_strdup("(numbers of nodes, such as 3,5; default: none)");
     case CONFIG_COUNT:

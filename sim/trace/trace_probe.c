@@ -72,8 +72,11 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
     }
     if (effect->part_count > 0 && effect->parts[0].size > 0) {
         g_string_append(line->out, first ? ": " : ", ");
-        trace_words_bytes(line->out, effect->parts[0].data,
-                          effect->parts[0].size);
+        if (own == NULL || own->payload == NULL ||
+            !own->payload(line->out, effect->probe.values, effect->parts[0])) {
+            trace_words_bytes(line->out, effect->parts[0].data,
+                              effect->parts[0].size);
+        }
     }
     g_string_append_c(line->out, '\n');
 }

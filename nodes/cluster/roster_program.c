@@ -1,0 +1,160 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a member of three protocols, and gives each its settings. */
+#include "nodes/cluster/roster_program.h"
+
+#include <string.h>
+
+#include "nodes/cluster/roster_agent.h"
+#include "nodes/cluster/roster_service.h"
+#include "nodes/kv/raft_kv.h"
+#include "nodes/service/service_protocol.h"
+
+typedef struct Node {
+    NodeSetup setup; /* without its config */
+    RosterContext context;
+    MemberProtocol services;
+    GString *lines; /* the settings of `services` */
+    Member *member;
+} Node;
+
+/* The services would refuse the settings of the other protocols. */
+static void
+services_step(void *self, const Input *input, Effects *fx)
+{
+    Node *node = self;
+    Input own = *input;
+
+    if (input->kind == INPUT_CONFIG) {
+        own.config.bytes = slice_text(node->lines->str);
+    }
+    node->services.step(node->services.self, &own, fx);
+}
+
+static void
+services_free(void *self)
+{
+    Node *node = self;
+
+    node->services.free(node->services.self);
+}
+
+static void
+destroy(void *self)
+{
+    Node *node = self;
+
+    g_clear_pointer(&node->member, member_free);
+    g_string_free(node->lines, TRUE);
+    g_free(node);
+}
+
+static void *
+make(const NodeSetup *setup, char *error, size_t error_size)
+{
+    static const Service *const services[] = {&raft_kv_service,
+                                              &roster_service};
+    Node *node = g_new0(Node, 1);
+    RosterSettings *settings = &node->context.settings;
+    MemberProtocol protocols[3];
+    bool good;
+
+    node->setup = *setup;
+    node->lines = g_string_new(NULL);
+    good =
+        roster_settings_read(settings, setup, node->lines, error, error_size);
+    node->setup.config = node->lines->str;
+    if (!good ||
+        !service_protocol(&node->services, services, G_N_ELEMENTS(services),
+                          &node->context, &node->setup, error, error_size)) {
+        destroy(node);
+        return NULL;
+    }
+    node->setup.config = NULL;
+    node->context.swim = swim_new(setup, &settings->swim);
+    protocols[0] = swim_protocol(node->context.swim);
+    protocols[1] = roster_agent_new(setup, settings);
+    protocols[2] = node->services;
+    protocols[2].self = node;
+    protocols[2].step = services_step;
+    protocols[2].free = services_free;
+    node->member = member_new(protocols, G_N_ELEMENTS(protocols));
+    return node;
+}
+
+static Slice
+copy_text(const char *text, Effects *fx)
+{
+    size_t size = strlen(text);
+
+    return slice_of(memcpy(effects_alloc(fx, size + 1), text, size + 1), size);
+}
+
+/* A node states one PROBE_CONFIG, so this adds to that of the services. */
+static void
+add_to_probe(Effect *probe, const uint64_t counts[2], GString *kept,
+             Effects *fx)
+{
+    uint64_t *values = probe->probe.values;
+
+    if (values[1] > 0) {
+        g_string_append_printf(kept, "%s%.*s", counts[1] > 0 ? " " : "",
+                               (int)probe->parts[0].size,
+                               (const char *)probe->parts[0].data);
+    }
+    values[0] += counts[0];
+    values[1] += counts[1];
+    probe->parts = effects_alloc(fx, sizeof(Slice));
+    probe->parts[0] = copy_text(kept->str, fx);
+    probe->part_count = 1;
+}
+
+static void
+on_config(Node *node, const Input *input, Effects *fx)
+{
+    Slice bytes = input->config.bytes;
+    g_autofree char *text =
+        g_strndup(bytes.size > 0 ? (const char *)bytes.data : "", bytes.size);
+    g_autoptr(GString) kept = g_string_new(NULL);
+    NodeSetup setup = node->setup;
+    unsigned first = fx->count;
+    uint64_t counts[2] = {0};
+    RosterSettings fresh;
+    char error[256];
+
+    setup.config = text;
+    g_string_truncate(node->lines, 0);
+    if (!roster_settings_read(&fresh, &setup, node->lines, error,
+                              sizeof(error))) {
+        effects_probe(fx, PROBE_CONFIG, counts, 2, copy_text(error, fx));
+        return;
+    }
+    roster_settings_change(&node->context.settings, &fresh, counts, kept);
+    member_step(node->member, input, fx);
+    for (unsigned i = first; i < fx->count; i++) {
+        if (fx->items[i].kind == EFFECT_PROBE &&
+            fx->items[i].probe.id == PROBE_CONFIG) {
+            add_to_probe(&fx->items[i], counts, kept, fx);
+        }
+    }
+}
+
+static void
+step(void *self, const Input *input, Effects *fx)
+{
+    Node *node = self;
+
+    if (input->kind == INPUT_CONFIG) {
+        on_config(node, input, fx);
+    } else {
+        member_step(node->member, input, fx);
+    }
+}
+
+const NodeProgram roster_program = {
+    .abi = NODE_ABI,
+    .name = "cluster",
+    .summary = "approved members and a key-value store on Raft, with SWIM",
+    .make = make,
+    .step = step,
+    .free = destroy,
+};

@@ -1,0 +1,21 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The roster as a replicated service. */
+#ifndef SEEDBED_ROSTER_SERVICE_H
+#define SEEDBED_ROSTER_SERVICE_H
+
+#include "nodes/cluster/roster.h"
+#include "nodes/cluster/roster_settings.h"
+#include "nodes/swim/swim.h"
+
+/* The service needs this as ServiceLead.context. */
+typedef struct RosterContext {
+    RosterSettings settings;
+    Swim *swim;
+} RosterContext;
+
+extern const Service roster_service;
+
+/* Returns the roster, for the step of any service on the same log. */
+const Roster *roster_service_state(const ServiceLead *lead);
+
+#endif

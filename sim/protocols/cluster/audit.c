@@ -1,0 +1,374 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the commands in the records, and the true time of each. */
+#include "sim/protocols/cluster/audit.h"
+
+#include "nodes/cluster/roster_program.h"
+
+/* An entry as its leader appended it. */
+typedef struct Proposal {
+    uint64_t index, term;
+    NodeId leader;
+    SimTime at, most, awake;
+} Proposal;
+
+typedef struct Reader {
+    Audit audit;
+    GQueue proposals; /* Proposal: not applied yet, in the order of time */
+    Proposal entry;   /* the last one that was applied */
+    Proposal last;    /* that of the last command */
+    AuditEvent event;
+    SimTime least;
+    SimTime round_ended;
+    bool led; /* a leader was awake after the last record */
+    SimTime led_until, outages;
+} Reader;
+
+static void
+read_settings(Audit *audit, NodeId id, Slice config)
+{
+    g_autofree char *text = g_strndup(
+        config.size > 0 ? (const char *)config.data : "", config.size);
+    g_autoptr(GString) rest = g_string_new(NULL);
+    NodeSetup setup = {.self = id, .config = text};
+    RosterSettings settings;
+    char error[1];
+
+    if (roster_settings_read(&settings, &setup, rest, error, sizeof(error))) {
+        audit->nodes[id].settings = settings;
+    }
+}
+
+/* Followers need an election time-out to notice an outage, and one gap between
+ * steps may count, so an outage begins after both. */
+static void
+count_outage(Reader *reader)
+{
+    const ClusterView *view = checks_cluster(reader->audit.checks);
+    SimTime now = checks_now(reader->audit.checks);
+    NodeId id = view->node_count;
+
+    while (id > 0 && !(view->nodes[id].up && cluster_view_leads(view, id))) {
+        id--;
+    }
+    if (reader->led) {
+        reader->led_until = now;
+    } else if (id != 0) {
+        QuantityRange timeout =
+            reader->audit.nodes[id].settings.service.raft.election_timeout;
+
+        reader->outages +=
+            now - MIN(now, reader->led_until + timeout.low + timeout.high);
+    }
+    reader->led = id != 0;
+}
+
+static void
+count_awake(AuditNode *node, SimTime now)
+{
+    const RaftSettings *raft = &node->settings.service.raft;
+
+    if (now - node->stepped <= raft->election_timeout.low - raft->heartbeat) {
+        node->awake += now - node->stepped;
+    }
+    node->stepped = now;
+}
+
+bool
+audit_is_over(const Audit *audit, const AuditCommand *command, AuditTime since,
+              SimTime limit)
+{
+    uint64_t margin =
+        audit->nodes[command->leader].settings.service.drift_margin;
+
+    /* The millisecond is for rounding. */
+    return (unsigned __int128)(command->time.least - since.least) *
+               (QUANTITY_ONE - (uint64_t)-audit->slowest_ppb) >
+           (unsigned __int128)(limit + SIM_MS) * (QUANTITY_ONE + margin);
+}
+
+static void
+on_append(Reader *reader, NodeId id, const uint64_t *values)
+{
+    SimTime now = checks_now(reader->audit.checks);
+    Proposal proposal = {values[0],
+                         values[1],
+                         id,
+                         now,
+                         now - reader->outages,
+                         reader->audit.nodes[id].awake};
+
+    /* Followers append it later, so on_apply() finds that of the leader. */
+    if (proposal.index > reader->entry.index) {
+        g_queue_push_tail(&reader->proposals,
+                          g_memdup2(&proposal, sizeof(proposal)));
+    }
+}
+
+static void
+on_apply(Reader *reader, uint64_t index, uint64_t term)
+{
+    while (index > reader->entry.index && reader->proposals.length > 0) {
+        g_autofree Proposal *proposal = g_queue_pop_head(&reader->proposals);
+
+        if (proposal->index == index && proposal->term == term) {
+            reader->entry = *proposal;
+        }
+    }
+}
+
+static Slice
+payload(const Effect *probe)
+{
+    return probe->part_count > 0 ? probe->parts[0] : slice_of("", 0);
+}
+
+static AuditEvent
+read_event(const Effect *probe, uint64_t index)
+{
+    g_autoptr(RosterEvent) event = roster_wire_event(payload(probe));
+
+    return event != NULL ? (AuditEvent){index, event->kind, event->node}
+                         : (AuditEvent){.index = index};
+}
+
+static void
+on_command(Reader *reader, const Effect *probe)
+{
+    g_autoptr(RosterRequest) request = roster_wire_request(payload(probe));
+    const Proposal *entry = &reader->entry;
+    Audit *audit = &reader->audit;
+    AuditCommand command = {.request = request,
+                            .index = entry->index,
+                            .term = entry->term,
+                            .leader = entry->leader,
+                            .status = (ServiceStatus)probe->probe.values[2],
+                            .answer = probe->probe.values[3],
+                            .event = reader->event};
+
+    if (entry->term == reader->last.term) {
+        reader->least += entry->awake - reader->last.awake;
+    }
+    reader->last = *entry;
+    reader->event = (AuditEvent){0};
+    command.time = (AuditTime){entry->at, entry->most, reader->least};
+    if (request == NULL) {
+        return;
+    }
+    checks_read_fact(audit->checks);
+    audit_members_command(audit, &command);
+    if (request->verb == ROSTER_NEXT) {
+        audit_events_asked(audit, &command);
+    }
+    if (entry->at > reader->round_ended) {
+        reader->round_ended = checks_now(audit->checks);
+        audit_members_round(audit, &command);
+        audit_raft_round(audit, entry->leader);
+    }
+}
+
+static void
+on_probe(Reader *reader, NodeId id, const Effect *probe)
+{
+    const uint64_t *values = probe->probe.values;
+    Audit *audit = &reader->audit;
+    bool first = probe->probe.count >= 2 && values[0] == SERVICE_CLUSTER &&
+                 values[1] == reader->entry.index &&
+                 values[1] > reader->last.index;
+
+    switch (probe->probe.id) {
+    case PROBE_RAFT_APPEND:
+        on_append(reader, id, values);
+        break;
+    case PROBE_RAFT_APPLY:
+        on_apply(reader, values[0], values[1]);
+        if (values[0] == audit->nodes[id].raft.index &&
+            values[0] > audit->raft.index) {
+            audit_raft_committed(audit, id);
+        }
+        break;
+    case PROBE_RAFT_MORE_MEMBERS:
+    case PROBE_RAFT_MEMBERS:
+        audit_raft_stated(audit, id, probe);
+        break;
+    case PROBE_SERVICE_EVENT:
+        if (first) {
+            reader->event = read_event(probe, values[1]);
+        }
+        break;
+    case PROBE_SERVICE_COMMAND:
+        if (first) {
+            on_command(reader, probe);
+        }
+        break;
+    default:
+        break;
+    }
+}
+
+static void
+on_start(Audit *audit, NodeId id, const Record *record)
+{
+    unsigned count = checks_node_count(audit->checks);
+    bool first = audit->nodes == NULL;
+    uint64_t founders;
+
+    if (first) {
+        audit->nodes = g_new0(AuditNode, count + 1);
+        audit->members = g_new0(AuditMember, NODE_SET_MAX + 1);
+    }
+    read_settings(audit, id, slice_text(record->config));
+    founders = audit->nodes[id].settings.service.raft.founders;
+    for (NodeId node = 1; first && node <= count; node++) {
+        if (founders == 0 || node <= founders) {
+            node_set_add(&audit->founders, node);
+            node_set_add(&audit->raft.voters, node);
+        }
+    }
+}
+
+static void
+observe(void *family, const Record *record)
+{
+    Reader *reader = family;
+    Audit *audit = &reader->audit;
+    const Input *input = record->input;
+    NodeId id = event_cell(record->event);
+    bool of_node = input != NULL && id <= checks_node_count(audit->checks);
+
+    if (of_node && input->kind == INPUT_START &&
+        g_strcmp0(record->program, roster_program.name) == 0) {
+        on_start(audit, id, record);
+    }
+    if (audit->nodes == NULL) {
+        return;
+    }
+    count_outage(reader);
+    if (of_node && input->kind == INPUT_CONFIG) {
+        read_settings(audit, id, input->config.bytes);
+    }
+    if (of_node) {
+        count_awake(&audit->nodes[id], checks_now(audit->checks));
+    }
+    for (unsigned i = 0; input != NULL && i < record->fx->count; i++) {
+        const Effect *effect = &record->fx->items[i];
+        const uint64_t *values = effect->probe.values;
+
+        if (effect->kind != EFFECT_PROBE) {
+            continue;
+        }
+        if (effect->probe.id == PROBE_EVENT_PROCESSED &&
+            values[0] == SERVICE_CLUSTER) {
+            audit_events_processed(audit, id, values[1],
+                                   read_event(effect, values[2]));
+        } else if (of_node) {
+            on_probe(reader, id, effect);
+        }
+    }
+}
+
+static void
+start(void *family, G_GNUC_UNUSED NodeId id)
+{
+    Reader *reader = family;
+
+    if (reader->audit.nodes == NULL) {
+        checks_unobserve(reader->audit.checks, family);
+    }
+}
+
+static void
+on_clock(void *family, const Fact *fact)
+{
+    Audit *audit = &((Reader *)family)->audit;
+
+    audit->slowest_ppb = MIN(audit->slowest_ppb, fact->drift_ppb);
+}
+
+const CompanionMetric audit_metrics[] = {
+    {"members_joined", "members-joined", false, "events",
+     "how often a node became a member, founders included"},
+    {"members_promoted", "members-promoted", false, "events",
+     "how often a new member became a voter"},
+    {"members_departed", "members-departed", false, "events",
+     "how often a member left or was removed"},
+    {"members_offline", "members-offline", false, "events",
+     "how often a member went offline"},
+    {"member_heartbeats", "member-heartbeats", false, "requests",
+     "committed heartbeats of members"},
+    {"member_silence_min_ns", "member-silence.min", true, "ns",
+     "the shortest time from a member's last heartbeat until it was offline"},
+    {"member_silence_max_ns", "member-silence.max", true, "ns",
+     "the longest time from a member's last heartbeat until it was offline"},
+    {"approvals_pending_max", "approvals-pending", false, "nodes",
+     "the most nodes that waited for approval at a time"},
+    {"approvals_expired", "approvals-expired", false, "events",
+     "requests to join that expired"},
+    {"member_events_processed", "member-events-processed", false, "events",
+     "events about members that subscribers processed"},
+    {"member_events_waiting", "member-events-waiting", false, "events",
+     "events about members that subscribers have yet to process"},
+    {0}};
+
+static void
+totals(const void *family, MetricsEach function, void *data)
+{
+    const Audit *audit = &((const Reader *)family)->audit;
+    const uint64_t *counts = audit->counts;
+    const uint64_t values[] = {counts[ROSTER_EVENT_JOINED],
+                               counts[ROSTER_EVENT_VOTER],
+                               counts[ROSTER_EVENT_LEFT] +
+                                   counts[ROSTER_EVENT_REMOVED],
+                               counts[ROSTER_EVENT_OFFLINE],
+                               audit->heartbeats,
+                               audit->silence_min,
+                               audit->silence_max,
+                               audit->pending_max,
+                               counts[ROSTER_EVENT_EXPIRED],
+                               audit->processed,
+                               audit_events_waiting(audit)};
+
+    G_STATIC_ASSERT(G_N_ELEMENTS(values) + 1 == G_N_ELEMENTS(audit_metrics));
+    for (unsigned i = 0; audit->nodes != NULL && i < G_N_ELEMENTS(values);
+         i++) {
+        function(data, audit_metrics[i].name, values[i]);
+    }
+}
+
+static void *
+make(Checks *checks, G_GNUC_UNUSED void *shared)
+{
+    Reader *reader = g_new0(Reader, 1);
+
+    reader->audit.checks = checks;
+    audit_events_init(&reader->audit);
+    return reader;
+}
+
+static void
+destroy(void *family)
+{
+    Reader *reader = family;
+
+    g_queue_clear_full(&reader->proposals, g_free);
+    g_array_unref(reader->audit.events);
+    g_array_unref(reader->audit.subscribers);
+    roster_wire_free(reader->audit.rules);
+    g_free(reader->audit.nodes);
+    g_free(reader->audit.members);
+    g_free(reader);
+}
+
+static const CheckFamily family = {
+    .name = "cluster",
+    .make = make,
+    .free = destroy,
+    .observe = observe,
+    .start = start,
+    .facts = CHECK_BIT(FACT_CLOCK),
+    .fact = on_clock,
+    .totals = totals,
+};
+
+static const CheckFamily *const families[] = {&family, NULL};
+
+const CheckGroup audit_checks = {.families = families};
