@@ -168,7 +168,7 @@ parse_value(const ConfigKey *key, const char *text, GError **error)
     }
     if (key->kind == CONFIG_RANGE) {
         *(QuantityRange *)key->target = range;
-    } else {
+    } else if (key->kind != CONFIG_TEXT) {
         *(uint64_t *)key->target = range.low;
     }
     return true;

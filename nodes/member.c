@@ -277,6 +277,7 @@ deliver_locals(Member *member, const Input *input, unsigned from, Effects *fx)
         local.kind = INPUT_LOCAL;
         local.local.from = fx->items[i].local.from;
         local.local.bytes = fx->items[i].parts[0];
+        remove_effect(fx, i--); /* hosts refuse it */
         to_one(member, place - 1, &local, fx);
     }
 }

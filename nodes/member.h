@@ -9,7 +9,7 @@
  * - START, CONFIG, MEMORY and STOP go to all protocols, in the order of the
  *   table. With START each sees its own files only.
  * - A LOCAL effect goes to another protocol in the same step. They are
- *   delivered in the order in which they were added. */
+ *   delivered in the order in which they were added, and leave the list. */
 #ifndef SEEDBED_MEMBER_H
 #define SEEDBED_MEMBER_H
 

@@ -31,5 +31,6 @@ static const Companion plain_companion = {.name = "plain",
                                           .operations = plain_operations};
 
 const Companion *const companion_table[] = {
-    &raft_companion,  &kv_companion,   &counter_companion, &duties_companion,
-    &views_companion, &swim_companion, &roster_companion, &plain_companion,   NULL};
+    &raft_companion,   &kv_companion,    &counter_companion,
+    &duties_companion, &views_companion, &swim_companion,
+    &roster_companion, &plain_companion, NULL};
