@@ -35,6 +35,7 @@ include tests/netmodel/local.mk
 include tests/nightly/local.mk
 include tests/nodes/local.mk
 include tests/nodes/host/local.mk
+include tests/nodes/cluster/local.mk
 include tests/nodes/counter/local.mk
 include tests/nodes/swim/local.mk
 include tests/nodes/kv/local.mk

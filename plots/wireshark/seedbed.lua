@@ -103,6 +103,7 @@ end
 
 learn("raft.proto")
 learn("kv.proto")
+learn("cluster.proto")
 learn("counter.proto")
 learn("swim.proto")
 
@@ -179,6 +180,17 @@ local function kv_message(_, pinfo, port)
     return "request", "seedbed.kv.Request"
 end
 
+local function agent_message()
+    return "datagram", "seedbed.cluster.Datagram"
+end
+
+local function cluster_message(_, pinfo, port)
+    if pinfo.src_port == port then
+        return "reply", "seedbed.kv.Reply"
+    end
+    return "request", "seedbed.cluster.Request"
+end
+
 -- All services answer in the same format.
 local function counter_message(_, pinfo, port)
     if pinfo.src_port == port then
@@ -212,9 +224,11 @@ local channels = {
     [46005] = { name = "Scheduler" },
     [46006] = { name = "Broker" },
     [46007] = { name = "Counter", message = counter_message, framed = true },
+    [46008] = { name = "Cluster", message = cluster_message, framed = true },
+    [46009] = { name = "Agent", message = agent_message },
 }
 -- Those of other programs too: Wireshark would guess at their bytes.
-for channel = 8, 63 do
+for channel = 10, 63 do
     channels[46000 + channel] = { name = "Channel " .. channel }
 end
 

@@ -153,6 +153,7 @@ START_TEST(local_is_first_in_first_out)
     input.timer.id = (uint64_t)10 << 48 | 5;
     right.replies = 1;
     give(input);
+    ck_assert_uint_eq(fx.count, 0);
     ck_assert_str_eq(seen->str, "left 3 5\n"
                                 "right 12 one from 10\n"
                                 "right 12 two from 10\n"

@@ -30,7 +30,7 @@ clients:
   - {program: cluster-events, count: 2, think: "200 ms"}
   - {program: cluster-operator, start: "4 s", stop: "6 s", think: "500 ms", config: {approve: "4", reject: "7"}}
   - {program: cluster-operator, start: "8 s", stop: "11 s", think: "1 s", config: {drain: "1", remove: "1"}}
-  - {program: cluster-operator, start: "33 s", stop: "35 s", think: "1 s", config: {remove: "6"}}
+  - {program: cluster-operator, start: "29 s", stop: "37 s", think: "500 ms", config: {remove: "6"}}
   - {program: kv, rate: "5/s"}
 
 faults:

@@ -118,6 +118,10 @@ some "$real" 'tcp.port == 46001 && pbf.seedbed.raft.AppendRequest.term'
 run counter-lease "1 s"
 none "$real" '_ws.malformed || seedbed.message == "damaged"'
 some "$real" 'tcp.port == 46007 && pbf.seedbed.counter.Request.lease'
+run members-lifecycle "1 s"
+none "$real" '_ws.malformed || seedbed.message == "damaged"'
+some "$real" 'tcp.port == 46008 && pbf.seedbed.cluster.Request.subscriber'
+some "$real" 'udp.port == 46009 && pbf.seedbed.cluster.Datagram.request'
 run raft-partition "8 s"
 sound "$real"
 follow "$real"
@@ -126,6 +130,7 @@ follow "$real"
 # checksum.
 mv "$folder/profile/protobuf_search_paths" "$folder/paths"
 mkdir "$folder/lacking"
+cp "$source/proto/cluster.proto" "$folder/lacking"
 cp "$source/proto/kv.proto" "$source/proto/counter.proto" "$folder/lacking"
 sed '/fixed64 checksum = 15/d' "$source/proto/raft.proto" \
     >"$folder/lacking/raft.proto"

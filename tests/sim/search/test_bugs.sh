@@ -112,6 +112,17 @@ raft-self-vote-early durable-candidacy
 raft-conflict-kept log-index
 raft-previous-is-own append-previous
 raft-reconnect-at-once flood
+cluster-wall-clock offline-early
+cluster-outage-counts offline-early
+cluster-timers-restart offline-late
+cluster-one-more-pending approval-limit
+cluster-pending-renewed approval-expiry
+cluster-pending-in-raft member-approved
+cluster-removed-returns member-approved
+cluster-worker-votes member-role
+cluster-dead-stays member-raft
+cluster-reelection-silent member-event
+cluster-event-twice event-once
 swim-old-alive view-order
 swim-never-merges view-wrong
 swim-unknown-ignored swim-news
