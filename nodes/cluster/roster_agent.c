@@ -28,7 +28,7 @@ typedef struct Agent {
     bool stopping;
     bool refused;  /* it may not leave now, so a heartbeat comes next */
     NodeId leader; /* the last node that answered as one */
-    NodeId guess;  /* the last node that was tried without a hint */
+    unsigned guesses;
     RosterVerb verb;
     uint64_t id;       /* of the last attempt */
     unsigned attempts; /* without an answer */
@@ -78,18 +78,20 @@ ask(Agent *agent, SimTime now, Effects *fx)
 }
 
 /* Returns the node to ask if this one does not lead. A hint may be old, so
- * every second attempt tries the other nodes in turn. */
+ * every second attempt guesses. Half of the guesses are founders, because most
+ * other nodes of a new cluster know no leader. */
 static NodeId
 choose(Agent *agent, NodeId hint)
 {
+    unsigned count;
+
     hint = hint != 0 ? hint : agent->leader;
     if (hint != 0 && hint != agent->self && agent->attempts % 2 == 1) {
         return hint;
     }
-    do {
-        agent->guess = agent->guess % agent->node_count + 1;
-    } while (agent->guess == agent->self && agent->node_count > 1);
-    return agent->guess;
+    count =
+        agent->guesses % 2 == 0 ? agent->settings->founders : agent->node_count;
+    return agent->guesses++ / 2 % count + 1;
 }
 
 static void

@@ -48,6 +48,22 @@ destroy(void *self)
     g_free(node);
 }
 
+/* The simulator tries a configuration only for node 1, so that node checks the
+ * keys of all others. */
+static bool
+check_others(NodeSetup setup, char *error, size_t error_size)
+{
+    g_autoptr(GString) rest = g_string_new(NULL);
+    RosterSettings settings;
+    bool good = true;
+
+    while (good && ++setup.self <= setup.node_count) {
+        good = roster_settings_read(
+            &settings, &setup, g_string_truncate(rest, 0), error, error_size);
+    }
+    return good;
+}
+
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
@@ -61,7 +77,8 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     node->setup = *setup;
     node->lines = g_string_new(NULL);
     good =
-        roster_settings_read(settings, setup, node->lines, error, error_size);
+        roster_settings_read(settings, setup, node->lines, error, error_size) &&
+        (setup->self != 1 || check_others(*setup, error, error_size));
     node->setup.config = node->lines->str;
     if (!good ||
         !service_protocol(&node->services, services, G_N_ELEMENTS(services),

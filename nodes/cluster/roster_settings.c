@@ -110,13 +110,13 @@ sort_line(const char *line, const NodeSetup *setup, GString *own, GString *rest,
     return config_parse(plain, keys, ROSTER_SETTINGS_KEYS, error, error_size);
 }
 
-static bool
-is_founder(const RosterSettings *settings, const NodeSetup *setup)
+static unsigned
+count_founders(const RosterSettings *settings, const NodeSetup *setup)
 {
-    uint64_t founders = settings->service.raft.founders;
+    unsigned founders = (unsigned)settings->service.raft.founders;
 
     founders = founders != 0 ? founders : setup->founders;
-    return founders == 0 || setup->self <= founders;
+    return founders != 0 ? MIN(founders, setup->node_count) : setup->node_count;
 }
 
 #define TAGS_EXPECTED                                                          \
@@ -140,7 +140,8 @@ mistake(const RosterSettings *settings, const NodeSetup *setup)
         return "offline_after: expected at least twice member_heartbeat "
                "(defaults: 15 s and 5 s)";
     }
-    if (settings->role.chosen == ROLE_WORKER && is_founder(settings, setup)) {
+    if (settings->role.chosen == ROLE_WORKER &&
+        setup->self <= settings->founders) {
         return "role: a founder cannot be a worker; set founders to a number "
                "below those of all workers";
     }
@@ -182,7 +183,8 @@ roster_settings_read(RosterSettings *settings, const NodeSetup *setup,
                                error_size)) {
         return false;
     }
-    if (is_founder(settings, setup)) {
+    settings->founders = count_founders(settings, setup);
+    if (setup->self <= settings->founders) {
         settings->join_after = 0;
     }
     wrong = mistake(settings, setup);

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The settings of the program "cluster". The table in roster_settings.c explains
- * them. */
+/* The settings of the program "cluster". The table in roster_settings.c
+ * explains them. */
 #ifndef SEEDBED_ROSTER_SETTINGS_H
 #define SEEDBED_ROSTER_SETTINGS_H
 
@@ -16,6 +16,7 @@ typedef struct RosterSettings {
     uint64_t cpus, memory, gpus, pending_max;
     SimTime interval, offline_after, approval_timeout, join_after;
     bool leave, leave_on_stop;
+    unsigned founders; /* from `service` or the host; never 0 */
     SwimSettings swim;
     ServiceSettings service;
 } RosterSettings;
@@ -28,7 +29,8 @@ void roster_settings_keys(RosterSettings *settings, ConfigKey *keys);
  * @error. */
 bool roster_settings_read(RosterSettings *settings, const NodeSetup *setup,
                           GString *rest, char *error, size_t error_size);
-/* Takes over the values of @fresh, except `service`, as config_change() does. */
+/* Takes over the values of @fresh, except `service`, as config_change()
+ * does. */
 void roster_settings_change(RosterSettings *settings,
                             const RosterSettings *fresh, uint64_t counts[2],
                             GString *kept);

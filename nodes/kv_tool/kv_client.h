@@ -26,7 +26,8 @@ typedef enum KvOperation {
     KV_ADMINISTER, /* about the members of the cluster */
     /* For another service: `value` is SERVICE_ADDRESS, the service, and a
      * protobuf message, to which the client adds its id as field 1. The first
-     * may be repeated and gets a value. SERVICE_EXPIRED becomes KV_MISMATCH with `absent`. */
+     * may be repeated and gets a value. SERVICE_EXPIRED becomes KV_MISMATCH
+     * with `absent`. */
     KV_OTHER_READ,
     KV_OTHER_WRITE,
 } KvOperation;

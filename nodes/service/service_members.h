@@ -36,7 +36,8 @@ service_members_asked(Slice bytes)
 
 /* Does what the request asks for, if it is valid and this node leads. The
  * caller releases the value of the answer: a line that says why it is refused,
- * or for LIST what service_members_read() reads. If the members are @owned by a service, changes are refused. */
+ * or for LIST what service_members_read() reads. If the members are @owned by a
+ * service, changes are refused. */
 void service_members_answer(Raft *raft, bool owned, Slice bytes,
                             ServiceReply *reply, Effects *fx);
 

@@ -8,7 +8,7 @@
 typedef struct Proposal {
     uint64_t index, term;
     NodeId leader;
-    SimTime at, most, awake;
+    SimTime at, most, awake, lifetime;
 } Proposal;
 
 typedef struct Reader {
@@ -29,7 +29,9 @@ read_settings(Audit *audit, NodeId id, Slice config)
     g_autofree char *text = g_strndup(
         config.size > 0 ? (const char *)config.data : "", config.size);
     g_autoptr(GString) rest = g_string_new(NULL);
-    NodeSetup setup = {.self = id, .config = text};
+    NodeSetup setup = {.self = id,
+                       .node_count = checks_node_count(audit->checks),
+                       .config = text};
     RosterSettings settings;
     char error[1];
 
@@ -90,12 +92,14 @@ static void
 on_append(Reader *reader, NodeId id, const uint64_t *values)
 {
     SimTime now = checks_now(reader->audit.checks);
-    Proposal proposal = {values[0],
-                         values[1],
-                         id,
-                         now,
-                         now - reader->outages,
-                         reader->audit.nodes[id].awake};
+    Proposal proposal = {
+        values[0],
+        values[1],
+        id,
+        now,
+        now - reader->outages,
+        reader->audit.nodes[id].awake,
+        reader->audit.nodes[id].settings.service.subscriber_timeout};
 
     /* Followers append it later, so on_apply() finds that of the leader. */
     if (proposal.index > reader->entry.index) {
@@ -141,6 +145,7 @@ on_command(Reader *reader, const Effect *probe)
                             .index = entry->index,
                             .term = entry->term,
                             .leader = entry->leader,
+                            .lifetime = entry->lifetime,
                             .status = (ServiceStatus)probe->probe.values[2],
                             .answer = probe->probe.values[3],
                             .event = reader->event};
@@ -210,16 +215,14 @@ on_start(Audit *audit, NodeId id, const Record *record)
 {
     unsigned count = checks_node_count(audit->checks);
     bool first = audit->nodes == NULL;
-    uint64_t founders;
 
     if (first) {
         audit->nodes = g_new0(AuditNode, count + 1);
         audit->members = g_new0(AuditMember, NODE_SET_MAX + 1);
     }
     read_settings(audit, id, slice_text(record->config));
-    founders = audit->nodes[id].settings.service.raft.founders;
     for (NodeId node = 1; first && node <= count; node++) {
-        if (founders == 0 || node <= founders) {
+        if (node <= audit->nodes[id].settings.founders) {
             node_set_add(&audit->founders, node);
             node_set_add(&audit->raft.voters, node);
         }

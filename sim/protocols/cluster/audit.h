@@ -45,6 +45,7 @@ typedef struct AuditCommand {
     uint64_t index, term;
     NodeId leader;
     AuditTime time;
+    SimTime lifetime; /* of subscriptions, as the leader had set it then */
     ServiceStatus status;
     uint64_t answer;  /* the index of the event that a subscriber gets, or 0 */
     AuditEvent event; /* the published one, or all 0 */
@@ -73,8 +74,8 @@ extern const CompanionMetric audit_metrics[];
 
 /* audit_members.c: judges the event of a command, and changes the members. */
 void audit_members_command(Audit *audit, const AuditCommand *command);
-/* Judges time-outs that are late. A round ends with a @command that was proposed
- * after the last round had ended. */
+/* Judges time-outs that are late. A round ends with a @command that was
+ * proposed after the last round had ended. */
 void audit_members_round(Audit *audit, const AuditCommand *command);
 
 /* audit_raft.c: judges a configuration that node @id states. */

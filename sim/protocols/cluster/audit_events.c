@@ -65,8 +65,7 @@ audit_events_asked(Audit *audit, const AuditCommand *command)
     one->ended =
         command->status == SERVICE_EXPIRED || request->after == UINT64_MAX;
     one->asked = command->time;
-    one->lifetime =
-        audit->nodes[command->leader].settings.service.subscriber_timeout;
+    one->lifetime = command->lifetime;
 }
 
 void

@@ -24,11 +24,16 @@ for each in approval lifecycle offline outage swarm; do
     run 1 $each --set 'network.links=loss 100%'
 done
 
+# Many new nodes soon find the only founder, and 100 of them may wait.
+run 0 outage --set nodes.count=120 --set duration=2s --set 'faults={}' \
+    --set nodes.config.approval=manual \
+    --set 'expect={criteria: [approvals-pending >= 100, approvals-pending <= 100]}'
+
 # The clocks of this scenario are faster than this margin allows.
 run 1 offline --set nodes.config.drift_margin=0.05%
 says 'offline-early'
 
-for setting in role-n1=worker role-n9-n8=worker role-n6=voter cpus-n9=x \
+for setting in role-n2=worker role-n9-n8=worker role-n6=voter cpus-n9=x \
     heartbeat-n1=1s 'tags=a b' offline_after=6s witnesses=3 names=2; do
     run 254 lifecycle --set "nodes.config.$setting"
     [ "$(wc -l <"$folder/stderr")" = 1 ] || fail "$(cat "$folder/stderr")"
