@@ -113,6 +113,9 @@ on_reply(Agent *agent, NodeId from, const ServiceReply *reply, SimTime now,
     if (agent->id - reply->id >= agent->attempts * ID_NODES) {
         return; /* it answers an earlier request */
     }
+    if (from == agent->self) { /* Raft may know nodes that came later */
+        agent->node_count = MAX(agent->node_count, reply->leader);
+    }
     if (reply->status == SERVICE_NOT_LEADER) {
         forward(agent,
                 from == agent->self ? choose(agent, reply->leader)

@@ -56,13 +56,13 @@ expect 3 "$build/seedbed-cluster" --timeout 50 --json members
 json outcome why
 
 for node in 1 2 3; do member $node; done
+member 4
+member 5 'config.role = worker\nconfig.tags = gpu,zone=b\nconfig.memory = 2 GiB'
 expect 0 kv --session put colour green
 watcher 8 --name audit
 stop 8
 watcher 9
 
-member 4
-member 5 'config.role = worker\nconfig.tags = gpu,zone=b\nconfig.memory = 2 GiB'
 shows '4  pending +voter +none .*expires in'
 shows '5  pending +worker +none .* 2 GiB .* gpu,zone=b'
 expect 1 kv add 4
