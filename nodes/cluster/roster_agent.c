@@ -91,6 +91,7 @@ choose(Agent *agent, NodeId hint)
     }
     count =
         agent->guesses % 2 == 0 ? agent->settings->founders : agent->node_count;
+    g_assert(count > 0);
     return agent->guesses++ / 2 % count + 1;
 }
 
