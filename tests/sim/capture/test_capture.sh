@@ -153,10 +153,10 @@ if awk -F '\t' '($1 == "udp.port" || $1 == "tcp.port") &&
 fi
 
 # Wireshark does not guess at the messages of other programs: here at half a
-# question to a DNS server, on channel 8.
+# question to a DNS server, on channel 32.
 echo '0000 12 34 01 00 00 01 00 00 00 00 00 00 03 77 77' >"$folder/bytes"
-text2pcap -q -u 46008,46008 "$folder/bytes" "$folder/other.pcap" 2>/dev/null
-some "$folder/other.pcap" 'seedbed.channel == "Channel 8"'
+text2pcap -q -u 46032,46032 "$folder/bytes" "$folder/other.pcap" 2>/dev/null
+some "$folder/other.pcap" 'seedbed.channel == "Channel 32"'
 none "$folder/other.pcap" '_ws.malformed || dns'
 
 # Nanoseconds since 2020, in order.
