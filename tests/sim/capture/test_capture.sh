@@ -130,8 +130,8 @@ follow "$real"
 # checksum.
 mv "$folder/profile/protobuf_search_paths" "$folder/paths"
 mkdir "$folder/lacking"
-cp "$source/proto/cluster.proto" "$folder/lacking"
-cp "$source/proto/kv.proto" "$source/proto/counter.proto" "$folder/lacking"
+cp "$source"/proto/*.proto "$folder/lacking"
+rm -f "$folder/lacking/raft.proto"
 sed '/fixed64 checksum = 15/d' "$source/proto/raft.proto" \
     >"$folder/lacking/raft.proto"
 printf '"%s","TRUE"\n' "$folder/lacking" \
