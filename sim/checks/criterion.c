@@ -116,9 +116,6 @@ criterion_parse(const char *text, Criterion *criterion, GError **error)
 static bool
 read_subject(const char *word, Criterion *criterion, GError **error)
 {
-    g_autoptr(GString) expected = NULL;
-    const CompanionMetric *metric;
-
     for (unsigned i = 0; i < G_N_ELEMENTS(subjects); i++) {
         if (strcmp(subjects[i].name, word) == 0 &&
             subjects[i].subject != CRITERION_LATENCY) {
@@ -136,15 +133,12 @@ read_subject(const char *word, Criterion *criterion, GError **error)
     if (read_metric(word, criterion)) {
         return true;
     }
-    expected = g_string_new(
+    return fail(
+        error, word,
         "leader, progress, stable, consistent, converged, availability, "
         "error-rate, throughput, latency.pN, latency.mean, "
-        "latency.max, messages-per-operation, leaders-per-term, outage");
-    for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
-        g_string_append_printf(expected, ", %s", metric->short_name);
-    }
-    g_string_append(expected, " or a metric of run.json");
-    return fail(error, word, expected->str);
+        "latency.max, messages-per-operation, leaders-per-term, outage or a "
+        "metric of `seedbed list metrics`");
 }
 
 /* Reads "p99.9", "mean" or "max". */
@@ -189,7 +183,8 @@ read_metric(const char *word, Criterion *criterion)
         }
     }
     for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
-        if (strcmp(metric->short_name, word) == 0) {
+        if (strcmp(metric->short_name, word) == 0 ||
+            strcmp(metric->name, word) == 0) {
             search = (Search){metric->name, true};
         }
     }

@@ -172,7 +172,8 @@ on_fact(void *family, const Fact *fact)
         }
         return;
     }
-    for (NodeId id = 1; fact->fault_kind != 0 && id <= views->node_count;
+    for (NodeId id = 1; fact->fault_kind != 0 && fact->hosts != NULL &&
+                        id <= views->node_count;
          id++) {
         ViewsNode *node = &views->nodes[id];
         unsigned before = node->hindrances;

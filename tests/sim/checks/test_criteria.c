@@ -47,14 +47,12 @@ static const struct {
      "found \"speed\", expected leader, progress, stable, consistent, "
      "converged, availability, error-rate, throughput, latency.pN, "
      "latency.mean, latency.max, messages-per-operation, leaders-per-term, "
-     "outage, memory, pending, inflight, log-size, compared or a metric of "
-     "run.json"},
+     "outage or a metric of `seedbed list metrics`"},
     {"latency >= 5 ms",
      "found \"latency\", expected leader, progress, stable, consistent, "
      "converged, availability, error-rate, throughput, latency.pN, "
      "latency.mean, latency.max, messages-per-operation, leaders-per-term, "
-     "outage, memory, pending, inflight, log-size, compared or a metric of "
-     "run.json"},
+     "outage or a metric of `seedbed list metrics`"},
     {"availability", "found \"no bound\", expected >= or <= and a value"},
     {"availability > 5%", "found \">\", expected >= or <= and a value"},
     {"availability >=",
