@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Carries out the effects of a live node. */
+#include <string.h>
+
+#include "nodes/live/live_log.h"
+#include "nodes/live/live_private.h"
+#include "nodes/probes.h"
+
+/* Returns true for an effect that a node can have while it only reads its
+ * files. Clients may connect by then, and are refused. */
+static bool
+comes_early(EffectKind kind)
+{
+    return kind == EFFECT_READ || kind == EFFECT_PROBE || kind == EFFECT_HALT ||
+           kind == EFFECT_SEND || kind == EFFECT_CLOSE || kind == EFFECT_PAUSE;
+}
+
+/* Returns true if a node that halts now has only read its files, and halts
+ * because of them. */
+static bool
+cannot_start(const Live *live)
+{
+    return !live->acted &&
+           (live->got == INPUT_START || live->got == INPUT_READ);
+}
+
+/* Call it before the program changes a file. If a forced recovery ends earlier,
+ * the node can start as before. Returns false if the node cannot go on. */
+static bool
+mark_recovery(Live *live)
+{
+    g_autoptr(GError) error = NULL;
+
+    if (live->config->unsafe_recover &&
+        !live_folders_begin_recovery(live->folders, &error)) {
+        live_log("halt: %s; run --unsafe-recover again", error->message);
+        live_end(live, LIVE_FAILED);
+        return false;
+    }
+    return true;
+}
+
+static void
+end_recovery(Live *live)
+{
+    g_autoptr(GError) error = NULL;
+
+    if (live->stopping) {
+        live_log("interrupted: run --unsafe-recover again");
+        live_end(live, LIVE_HALTED);
+    } else if (!live_folders_begin_recovery(live->folders, &error) ||
+               !live_folders_end_recovery(live->folders, &error)) {
+        live_log("halt: %s; run --unsafe-recover again", error->message);
+        live_end(live, LIVE_FAILED);
+    } else {
+        live_log(
+            "recovered: this node is the only member; start it with --config");
+        live_end(live, LIVE_STOPPED);
+    }
+}
+
+static void
+halt(Live *live, const Effect *effect)
+{
+    g_autofree char *reason =
+        effect->part_count == 0 ? g_strdup("")
+                                : g_strndup((const char *)effect->parts[0].data,
+                                            effect->parts[0].size);
+
+    if (live->config->unsafe_recover && strcmp(reason, "stopped") == 0) {
+        end_recovery(live);
+    } else if (live->stopping && strcmp(reason, "stopped") == 0) {
+        live_log("stopped");
+    } else {
+        live_log("%s: %s", live->stopping ? "stopped" : "halt", reason);
+    }
+    live_end(live, live->stopping       ? LIVE_STOPPED
+                   : cannot_start(live) ? LIVE_FAILED
+                                        : LIVE_HALTED);
+    live_network_flush(live->net);
+}
+
+static void
+log_probe(const Effect *effect)
+{
+    static const char *const texts[] = {
+        "",
+#define PROBE(name, text, values) text,
+#include "nodes/probes.def"
+#undef PROBE
+    };
+    g_autoptr(GString) line = g_string_new("probe ");
+
+    if (effect->probe.id < G_N_ELEMENTS(texts)) {
+        g_string_append(line, texts[effect->probe.id]);
+    } else {
+        g_string_append_printf(line, "%u", effect->probe.id);
+    }
+    for (uint32_t i = 0; i < effect->probe.count; i++) {
+        g_string_append_printf(line, " %llu",
+                               (unsigned long long)effect->probe.values[i]);
+    }
+    live_log("%s", line->str);
+}
+
+static void
+note_cluster(Live *live, uint64_t cluster)
+{
+    g_autoptr(GError) error = NULL;
+    bool was_spare = live_folders_spare(live->folders);
+
+    if (!live_folders_set_cluster(live->folders, cluster, &error)) {
+        live_end(live, LIVE_FAILED);
+        live_log("halt: %s", error->message);
+        return;
+    }
+    live_log("belongs to cluster %" G_GUINT64_FORMAT, cluster);
+    live_network_tell_cluster(live->net);
+    if (was_spare) {
+        live_network_check_again(live->net);
+    }
+}
+
+/* Tells the node that its child process ended at once: live nodes cannot start
+ * processes. */
+static void
+refuse_spawn(Live *live, const Effect *effect)
+{
+    Input input = {.kind = INPUT_CHILD};
+
+    live_log("cannot start child process %llu: a live node cannot have any",
+             (unsigned long long)effect->child.token);
+    input.child.token = effect->child.token;
+    input.child.exited = true;
+    input.child.status = 127; /* as a shell says "not found" */
+    live_deliver(live, &input);
+}
+
+void
+live_effects_apply(Live *live, const Effect *effect)
+{
+    live->acted = live->acted || !comes_early(effect->kind);
+    switch (effect->kind) {
+    case EFFECT_SEND:
+        live_network_send(live->net, effect);
+        break;
+    case EFFECT_TIMER:
+        live_timers_set(live->timers, effect->timer.id, effect->timer.at);
+        break;
+    case EFFECT_WRITE:
+    case EFFECT_TRUNCATE:
+    case EFFECT_ALLOCATE:
+    case EFFECT_RENAME:
+    case EFFECT_REMOVE:
+        if (mark_recovery(live)) {
+            live_disk_submit(live->disk, effect);
+        }
+        break;
+    case EFFECT_SYNC:
+    case EFFECT_READ:
+        live->asked++;
+        live_disk_submit(live->disk, effect);
+        break;
+    case EFFECT_OPEN:
+        if (live_join(live)) {
+            live_network_open(live->net, effect->stream.link);
+        }
+        break;
+    case EFFECT_CLOSE:
+        live_network_close(live->net, effect->stream.link);
+        break;
+    case EFFECT_PAUSE:
+        live_network_pause(live->net, effect->stream.link,
+                           effect->stream.paused);
+        break;
+    case EFFECT_SPAWN:
+        refuse_spawn(live, effect);
+        break;
+    case EFFECT_SIGNAL:
+        break; /* to a child that never was */
+    case EFFECT_LOCAL:
+        live_log(
+            "discarded bytes for channel %u: the node has no such protocol",
+            effect->local.to);
+        break;
+    case EFFECT_PROBE:
+        if (effect->probe.id == PROBE_CONFIG) {
+            live_reload_note(live->reload, effect);
+        } else if (effect->probe.id == PROBE_CLUSTER &&
+                   effect->probe.count > 0) {
+            note_cluster(live, effect->probe.values[0]);
+        }
+        live_leader_note(&live->leader, effect);
+        if (live->config->log_probes) {
+            log_probe(effect);
+        }
+        break;
+    case EFFECT_HALT:
+        halt(live, effect);
+        break;
+    }
+}

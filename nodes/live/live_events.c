@@ -1,0 +1,207 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns answers of the disk, timers and signals into inputs. */
+#include <errno.h>
+#include <signal.h>
+#include <sys/timerfd.h>
+#include <unistd.h>
+
+#include "nodes/live/live_log.h"
+#include "nodes/live/live_private.h"
+
+/* Timers fired in one go before sockets and disk are looked at again. */
+#define TIMERS_AT_ONCE 64
+
+/* ---- the disk answers ---- */
+
+void
+live_events_wake(void *user)
+{
+    Live *live = user;
+
+    uv_async_send(&live->disk_async);
+}
+
+/* Carries out the effects that waited for the token, then tells the node. */
+static void
+synced(Live *live, const LiveDiskDone *done)
+{
+    Input input = {.kind = INPUT_SYNCED};
+    GPtrArray *free_now;
+
+    if (done->error == 0 && !live_join(live)) {
+        return;
+    }
+    free_now = live_wait_settle(live->wait, done->token, done->error);
+    if (done->error != 0) {
+        live_log(
+            "cannot store %s durably: %s",
+            done->file[0] == '\0' ? "the names of files" : done->file,
+            done->error == ENOENT
+                ? "it was removed or replaced; see LOST DATA in seedbed-node(1)"
+                : g_strerror(done->error));
+    }
+    live->busy = true;
+    for (unsigned i = 0; free_now != NULL && i < free_now->len; i++) {
+        if (!live->halted) {
+            live_effects_apply(live, free_now->pdata[i]);
+        }
+    }
+    live->busy = false;
+    if (free_now != NULL) {
+        g_ptr_array_unref(free_now);
+    }
+    input.synced.token = done->token;
+    input.synced.error = done->error;
+    live_deliver(live, &input);
+}
+
+static void
+on_disk(uv_async_t *async)
+{
+    Live *live = async->data;
+    g_autoptr(GArray) answers = live_disk_take(live->disk);
+
+    for (unsigned i = 0; answers != NULL && i < answers->len; i++) {
+        LiveDiskDone *done = &g_array_index(answers, LiveDiskDone, i);
+        Input input = {.kind = INPUT_READ};
+
+        live->asked--;
+        if (done->kind == EFFECT_SYNC) {
+            synced(live, done);
+            continue;
+        }
+        input.read.token = done->token;
+        input.read.error = done->error;
+        if (done->bytes != NULL) {
+            input.read.bytes = slice_bytes(done->bytes);
+        }
+        live_deliver(live, &input);
+        bytes_unref(done->bytes);
+    }
+    if (live->asked == 0) {
+        live_join(live);
+    }
+}
+
+/* ---- time ---- */
+
+static void
+on_timer(uv_poll_t *poll, int status, int events)
+{
+    Live *live = poll->data;
+    SimTime now = live_clock_ns(NODE_CLOCK);
+    uint64_t fired;
+    TimerId id;
+
+    (void)status;
+    (void)events;
+    if (read(live->timer_fd, &fired, sizeof fired) < 0 && errno != EAGAIN) {
+        live_log("cannot read the timer: %s", g_strerror(errno));
+    }
+    live->armed = SIM_NEVER;
+    for (unsigned i = 0; i < TIMERS_AT_ONCE; i++) {
+        Input input = {.kind = INPUT_TIMER};
+
+        if (!live_timers_pop(live->timers, now, &id)) {
+            break;
+        }
+        input.timer.id = id;
+        live_deliver(live, &input);
+    }
+}
+
+/* Before the loop waits: bytes leave, and the clock is set. */
+static void
+on_prepare(uv_prepare_t *prepare)
+{
+    Live *live = prepare->data;
+    struct itimerspec spec = {{0, 0}, {0, 0}};
+    SimTime next;
+
+    live_network_flush(live->net);
+    next = live_timers_next(live->timers);
+    if (next == live->armed) {
+        return;
+    }
+    live->armed = next;
+    if (next != SIM_NEVER) {
+        next = MAX(next, 1); /* zero would disarm */
+        spec.it_value.tv_sec = (time_t)(next / SIM_S);
+        spec.it_value.tv_nsec = (long)(next % SIM_S);
+    }
+    timerfd_settime(live->timer_fd, TFD_TIMER_ABSTIME, &spec, NULL);
+}
+
+/* ---- signals ---- */
+
+static void
+on_hangup(uv_signal_t *handle, int number)
+{
+    Live *live = handle->data;
+    Input input;
+
+    (void)number;
+    if (live_reload_begin(live->reload, &input)) {
+        live_deliver(live, &input);
+        live_reload_end(live->reload);
+    }
+}
+
+static void
+on_stop_timeout(uv_timer_t *timer)
+{
+    Live *live = timer->data;
+
+    if (live_end(live, LIVE_HALTED)) {
+        live_log("did not stop within %u s: exiting at once",
+                 live->config->stop_timeout);
+    }
+}
+
+static void
+on_signal(uv_signal_t *handle, int number)
+{
+    Live *live = handle->data;
+    Input input = {.kind = INPUT_STOP};
+
+    if (live->halted) {
+        return;
+    }
+    if (live->stopping) {
+        live_log("second signal to stop: exiting at once");
+        live_end(live, LIVE_HALTED);
+        return;
+    }
+    live_log("stopping on signal %d", number);
+    live->stopping = true;
+    uv_timer_start(&live->stop_timer, on_stop_timeout,
+                   live->config->stop_timeout * 1000u, 0);
+    live_deliver(live, &input);
+}
+
+void
+live_events_init(Live *live)
+{
+    static const int numbers[3] = {SIGTERM, SIGINT, SIGHUP};
+
+    uv_async_init(&live->loop, &live->disk_async, on_disk);
+    live->disk_async.data = live;
+    uv_prepare_init(&live->loop, &live->prepare);
+    live->prepare.data = live;
+    uv_timer_init(&live->loop, &live->stop_timer);
+    live->stop_timer.data = live;
+    live->timer_fd = timerfd_create(NODE_CLOCK, TFD_NONBLOCK | TFD_CLOEXEC);
+    g_assert(live->timer_fd >= 0);
+    live->armed = SIM_NEVER;
+    uv_poll_init(&live->loop, &live->timer_poll, live->timer_fd);
+    live->timer_poll.data = live;
+    for (unsigned i = 0; i < G_N_ELEMENTS(numbers); i++) {
+        uv_signal_init(&live->loop, &live->signals[i]);
+        live->signals[i].data = live;
+        uv_signal_start(&live->signals[i],
+                        numbers[i] == SIGHUP ? on_hangup : on_signal,
+                        numbers[i]);
+    }
+    uv_poll_start(&live->timer_poll, UV_READABLE, on_timer);
+    uv_prepare_start(&live->prepare, on_prepare);
+}

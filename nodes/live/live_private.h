@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shared by live.c, live_effects.c and live_events.c. No other file includes
+ * it. */
+#ifndef SEEDBED_LIVE_PRIVATE_H
+#define SEEDBED_LIVE_PRIVATE_H
+
+#include <time.h>
+#include <uv.h>
+
+#include "nodes/live/live.h"
+#include "nodes/live/live_disk.h"
+#include "nodes/live/live_leader.h"
+#include "nodes/live/live_network.h"
+#include "nodes/live/live_reload.h"
+#include "nodes/live/live_timer.h"
+#include "nodes/live/live_wait.h"
+
+/* The monotonic clock of the node. It goes on while the machine is suspended;
+ * otherwise a promise that ends after some time, such as the lease of a leader,
+ * would last longer at this node than elsewhere. */
+#define NODE_CLOCK CLOCK_BOOTTIME
+
+typedef struct Live {
+    const LiveConfig *config; /* as it is now */
+    LiveReload *reload;
+    const NodeProgram *program;
+    void *node;
+    Effects fx;
+    uint64_t dice_key;
+    uint64_t dice_counter;
+    LiveDisk *disk;
+    LiveFolders *folders;
+    LiveNetwork *net;
+    LiveTimers *timers;
+    LiveWait *wait;
+    GArray *later;  /* Input: LINK that came while effects were carried out */
+    unsigned asked; /* READs and SYNCs that the disk has not answered yet */
+    bool busy;      /* carrying out effects */
+    bool joined;    /* others can hear of this node */
+    bool stopping;
+    bool halted;
+    bool acted;    /* it has done more than read its files */
+    InputKind got; /* the input of this step */
+    int code;
+    SimTime armed; /* deadline of timer_fd */
+    int timer_fd;
+    uv_loop_t loop;
+    uv_poll_t timer_poll;
+    uv_async_t disk_async;
+    uv_prepare_t prepare;
+    uv_signal_t signals[3];
+    uv_timer_t stop_timer;
+    LiveLeader leader;
+} Live;
+
+SimTime live_clock_ns(clockid_t clock);
+/* Starts the network. The first start of a node waits with it until a SYNC is
+ * done, or the program wants nothing from the disk. It counts from then on: if
+ * it ends before, the node has promised nothing to anybody, and the next start
+ * is the first one again. Returns false if the node cannot go on. */
+bool live_join(Live *live);
+/* Ends the loop. Returns false if it has ended already: only the first reason
+ * counts. */
+bool live_end(Live *live, int code);
+/* Gives @input to the program of @user, a Live. An input that an effect causes
+ * at once waits until the other effects are carried out. */
+void live_deliver(void *user, Input *input);
+
+/* Carries out an effect that waits for no SYNC any more. */
+void live_effects_apply(Live *live, const Effect *effect);
+
+/* Begins to watch the disk, the clock and signals. */
+void live_events_init(Live *live);
+/* Wakes the loop of @user, a Live. The threads of the disk call it. */
+void live_events_wake(void *user);
+
+#endif
