@@ -5,7 +5,6 @@
 #include "nodes/counter/raft_counter.h"
 
 #include <glib.h>
-#include <inttypes.h>
 #include <string.h>
 
 #include "nodes/counter/counter_wire.h"
@@ -31,18 +30,14 @@ decode(Slice bytes, ServiceRequest *request)
 {
     CounterRequest own;
     bool valid = counter_wire_decode(bytes, &own);
+    bool writes = own.verb == COUNTER_ADD || own.verb == COUNTER_ACQUIRE;
 
     request->id = own.id;
-    request->session = own.session;
     request->serial = own.id;
     request->reads = own.verb == COUNTER_READ;
-    request->once = own.verb == COUNTER_OPEN ||
-                    (own.once != 0 &&
-                     (own.verb == COUNTER_ADD || own.verb == COUNTER_ACQUIRE));
-    if (request->once) {
-        request->session = own.once;
-        request->acknowledged = own.acknowledged;
-    }
+    request->once = own.verb == COUNTER_OPEN || (own.once != 0 && writes);
+    request->session = request->once ? own.once : own.session;
+    request->acknowledged = request->once ? own.acknowledged : 0;
     request->subscribes = own.verb == COUNTER_NEXT;
     request->after = own.after;
     return valid;
@@ -50,14 +45,12 @@ decode(Slice bytes, ServiceRequest *request)
 
 /* Returns the count in decimal digits. */
 static Bytes *
-text(const Counter *counter)
+text(uint64_t count)
 {
     char digits[24];
-    int size = g_snprintf(digits, sizeof(digits), "%" PRIu64, counter->count);
-    Bytes *bytes = bytes_new((size_t)size);
+    int size = g_snprintf(digits, sizeof(digits), "%" G_GUINT64_FORMAT, count);
 
-    memcpy(bytes->data, digits, bytes->size);
-    return bytes;
+    return bytes_copy(digits, (size_t)size);
 }
 
 static void
@@ -72,10 +65,9 @@ apply(void *state, const ServiceCommand *command, ServiceReply *reply)
     if (!valid || request.verb > COUNTER_ACQUIRE) {
         reply->status = SERVICE_INVALID;
     } else if (request.verb == COUNTER_READ) {
-        reply->value = slice_bytes(text(counter));
+        reply->value = slice_bytes(text(counter->count));
     } else if (request.verb == COUNTER_ADD && held && ours) {
-        counter->count++;
-        reply->event = text(counter);
+        reply->event = text(++counter->count);
     } else if (request.verb == COUNTER_ACQUIRE && (!held || ours)) {
         counter->holder = request.session;
         counter->until = command->time + request.lease;
