@@ -452,6 +452,42 @@ START_TEST(answers_wait_for_the_name)
 }
 END_TEST
 
+START_TEST(log_names)
+{
+    static const char *const wrong[] = {
+        "",
+        "raft-log-",
+        "raft-log-0000000000012-000000a",
+        "raft-log-0000000000012-000000af0",
+        "raft-lug-0000000000012-000000af",
+        "raft-log_0000000000012-000000af",
+        "raft-log-0000000000012_000000af",
+        "raft-log-000000000012-0000000af",
+        "raft-log-000000000001a-000000af",
+        "raft-log-+000000000012-000000af",
+        "raft-log- 000000000012-000000af",
+        "raft-log-000000000001:-000000af",
+        "raft-log-000000000001/-000000af",
+        "raft-log-0000000000012-000000AF",
+        "raft-log-0000000000012-000000ag",
+        "raft-log-0000000000012-0x0000af",
+        "raft-log-0000000000012-000000a`",
+        "raft-log-0000000000012-000000a:",
+    };
+    uint64_t index;
+    uint32_t epoch;
+
+    ck_assert(raft_record_parse_name("raft-log-9000000000012-f00000a9", &index,
+                                     &epoch));
+    ck_assert_uint_eq(index, 9000000000012);
+    ck_assert_uint_eq(epoch, 0xf00000a9);
+    for (unsigned i = 0; i < G_N_ELEMENTS(wrong); i++) {
+        ck_assert_msg(!raft_record_parse_name(wrong[i], &index, &epoch),
+                      "accepted '%s'", wrong[i]);
+    }
+}
+END_TEST
+
 static Suite *
 suite(void)
 {
@@ -465,6 +501,7 @@ suite(void)
     tcase_add_test(t, entry_without_its_term);
     tcase_add_test(t, vote_file_lost_a_term);
     tcase_add_test(t, answers_wait_for_the_name);
+    tcase_add_test(t, log_names);
     suite_add_tcase(s, t);
     return s;
 }

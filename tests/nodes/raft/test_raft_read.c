@@ -10,6 +10,7 @@
 #include "nodes/bugs.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/raft/raft_replication.h"
+#include "nodes/raft/raft_transfer.h"
 
 static Raft *raft;
 static Effects fx;
@@ -250,6 +251,9 @@ act(const char *word)
                                                    .last_log_term = 9}});
     } else if (strcmp(word, "drop") == 0) {
         raft_read_drop_lease(raft, &fx);
+    } else if (strcmp(word, "transfer") == 0) {
+        ck_assert_ptr_null(raft_transfer_begin(raft, 2));
+        give((Input){.kind = INPUT_ROOM});
     } else if (g_ascii_isdigit(word[0])) { /* the node is paused */
         now += g_ascii_strtoull(word, NULL, 10) * SIM_MS;
     } else {
@@ -295,6 +299,11 @@ static const struct {
      " begin 1, 2 messages read 1 begin 2 read 2, 0 messages", -1},
     {"lead lease commit drop reads answer reads",
      " begin 1, 2 messages read 1 begin 2, 2 messages", -1},
+    /* A transfer ends the lease. It does not come back when the leader gives
+     * up, because the TimeoutNow may still arrive. */
+    {"lead lease commit transfer reads", " begin 1, 2 messages", -1},
+    {"lead lease commit transfer 300 beat answer reads", " begin 1, 2 messages",
+     -1},
     /* A node that has just started may have promised to vote for nobody. So has
      * one that hears of another term, but not yet of its leader. */
     {"candidate", "", BUG_RAFT_PROMISE_FORGOTTEN},

@@ -803,6 +803,49 @@ START_TEST(timeout_is_drawn_again)
 }
 END_TEST
 
+/* Node 3 replaces node 2. Bit 0 of _i: the old majority answers (node 2);
+ * bit 1: the new one does (node 3). */
+START_TEST(joint_pre_vote)
+{
+    start();
+    synced();
+    given("1", 1);
+    append_members(2, 1, "3:1");
+    synced();
+    timer();
+    for (NodeId id = 2; id <= 3; id++) {
+        if (_i & 1 << (id - 2)) {
+            vote_reply(id, 2, true, true);
+        }
+    }
+    ck_assert_int_eq(raft->role, _i == 3 ? RAFT_CANDIDATE : RAFT_PRE_CANDIDATE);
+    ck_assert_uint_eq(raft->term, _i == 3 ? 2 : 1);
+    end();
+}
+END_TEST
+
+START_TEST(joint_check_quorum)
+{
+    start();
+    synced();
+    members_joint_agree();
+    synced();
+    vote_reply(2, 2, true, false);
+    vote_reply(3, 2, true, false);
+    synced();
+    now += SIM_S;
+    for (NodeId id = 2; id <= 3; id++) {
+        if (_i & 1 << (id - 2)) {
+            append_reply(id, 2, 1);
+        }
+    }
+    ck_assert(raft->role == RAFT_LEADER && raft->configuration->joint);
+    give((Input){.kind = INPUT_TIMER, .timer = {RAFT_TIMER_ELECTION}});
+    ck_assert_int_eq(raft->role, _i == 3 ? RAFT_LEADER : RAFT_FOLLOWER);
+    end();
+}
+END_TEST
+
 /* A node that recovers cannot take a snapshot. It closes the stream, so that
  * the leader tries again at once. */
 START_TEST(snapshot_offered_during_recovery)
@@ -850,6 +893,8 @@ suite(void)
 
     tcase_add_loop_test(t, rule, 0, G_N_ELEMENTS(rules));
     tcase_add_loop_test(t, timeout_is_drawn_again, 0, 2);
+    tcase_add_loop_test(t, joint_pre_vote, 0, 4);
+    tcase_add_loop_test(t, joint_check_quorum, 0, 4);
     tcase_add_test(t, snapshot_offered_during_recovery);
 #if SEEDBED_BUGS
     tcase_add_loop_test(t, bug_is_noticed, 0, G_N_ELEMENTS(rules));
