@@ -230,6 +230,23 @@ typedef struct Input {
     };
 } Input;
 
+/* One node of a live cluster. */
+typedef struct NodePeer {
+    const char *client_address; /* where clients reach it, or NULL */
+    bool witness;               /* it must get no data; never changes */
+} NodePeer;
+
+/* The nodes that a live host knows. The host changes it only between steps. */
+typedef struct NodePeers {
+    /* Grows when new nodes appear, before their first message, up to 256. That
+     * happens only in a cluster that has stated PROBE_CLUSTER. A connected
+     * client keeps its id, even if a new node has the same. */
+    unsigned node_count;
+    const NodePeer *nodes; /* [1..node_count] */
+    /* The host has looked for an existing cluster and found none. */
+    bool may_found;
+} NodePeers;
+
 /* What a node program gets when a node is made: at each start of the node, and
  * before INPUT_START. Valid until make() returns. */
 typedef struct NodeSetup {
@@ -245,6 +262,9 @@ typedef struct NodeSetup {
      * and halt with the reason "stopped". Only for programs that have stated
      * PROBE_CLUSTER. */
     bool unsafe_recover;
+    /* Stays valid until the node is freed. NULL in a simulation, and if the
+     * host only tries a configuration. */
+    const NodePeers *peers;
 } NodeSetup;
 
 struct Effects;

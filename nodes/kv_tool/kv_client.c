@@ -40,7 +40,8 @@ typedef enum Phase {
 } Phase;
 
 struct KvClient {
-    LiveAddress *addresses;
+    LiveAddress *addresses; /* empty for nodes that are unknown */
+    unsigned given_count;   /* by the caller; nodes have named the others */
     unsigned address_count;
     unsigned current; /* position in the list, from 0 */
     unsigned timeout_ms;
@@ -259,6 +260,15 @@ kv_client_descriptor(const KvClient *client, short *events, int *wait_ms)
     return client->phase == PHASE_RESTING ? -1 : client->socket;
 }
 
+/* Chooses the next node that has an address. */
+static void
+advance(KvClient *client)
+{
+    do {
+        client->current = (client->current + 1) % client->address_count;
+    } while (client->addresses[client->current].size == 0);
+}
+
 /* The time is over. A question that was not sent completely has certainly had
  * no effect. */
 static KvOutcome
@@ -268,7 +278,7 @@ time_out(KvClient *client)
                  (client->phase == PHASE_RECEIVING && !client->greeting);
 
     disconnect(client);
-    client->current = (client->current + 1) % client->address_count;
+    advance(client);
     if (asked && !client->read_only) {
         client->why = "no answer in time";
         return KV_UNKNOWN;
@@ -412,10 +422,10 @@ next_node(KvClient *client, unsigned hint)
     disconnect(client);
     client->refusals++;
     if (hint >= 1 && hint <= client->address_count &&
-        hint != client->current + 1) {
+        client->addresses[hint - 1].size > 0 && hint != client->current + 1) {
         client->current = hint - 1;
     } else {
-        client->current = (client->current + 1) % client->address_count;
+        advance(client);
     }
     client->phase = PHASE_RESTING;
     client->until_ms = now_ms();
@@ -535,6 +545,25 @@ note_busy(KvClient *client, ProtobufCBinaryData reason)
     }
 }
 
+/* Remembers the address of a leader that the caller has not listed. */
+static void
+note_leader(KvClient *client, unsigned leader, ProtobufCBinaryData value)
+{
+    g_autofree char *text = g_strndup((const char *)value.data, value.len);
+    LiveAddress address;
+
+    if (leader <= client->given_count || leader > NODE_ID_MAX || text == NULL ||
+        !live_address_parse(&address, text, NULL)) {
+        return;
+    }
+    client->addresses = g_renew(LiveAddress, client->addresses,
+                                MAX(leader, client->address_count));
+    while (client->address_count < leader) {
+        client->addresses[client->address_count++] = (LiveAddress){0};
+    }
+    client->addresses[leader - 1] = address;
+}
+
 static KvOutcome
 judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
 {
@@ -556,6 +585,7 @@ judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
         return KV_MISMATCH;
     case SEEDBED__KV__STATUS__NOT_LEADER:
         client->busy = false;
+        note_leader(client, reply->leader, reply->value);
         next_node(client, reply->leader);
         return KV_WAITING;
     case SEEDBED__KV__STATUS__BUSY:
@@ -637,7 +667,7 @@ kv_client_new(const char *addresses, unsigned timeout_ms, GError **error)
     client->socket = -1;
     client->phase = PHASE_IDLE;
     client->timeout_ms = timeout_ms;
-    client->address_count = g_strv_length(list);
+    client->address_count = client->given_count = g_strv_length(list);
     client->addresses = g_new0(LiveAddress, client->address_count + 1);
     client->hello = g_byte_array_new();
     client->out = g_byte_array_new();

@@ -167,49 +167,100 @@ print_timeout(NodeId awaited)
     fputc('\n', stderr);
 }
 
+static bool
+is_unknown_node(const KvAnswer *answer)
+{
+    g_autoptr(GBytes) reason =
+        g_bytes_new_static(RAFT_MEMBERS_UNKNOWN, strlen(RAFT_MEMBERS_UNKNOWN));
+
+    return answer->outcome == KV_MISMATCH &&
+           g_bytes_equal(answer->value, reason);
+}
+
+/* Asks for @wanted. A new node may take until @until to greet the leader.
+ * Prints the reason if the result is KV_MISMATCH. */
+static KvOutcome
+request(KvClient *client, const ServiceAdminister *wanted, gint64 until,
+        KvAnswer *answer)
+{
+    while (ask(client, wanted, answer) == KV_MISMATCH) {
+        if (!is_unknown_node(answer)) {
+            return repeats(client, wanted, answer) ? KV_OK : KV_MISMATCH;
+        }
+        if (g_get_monotonic_time() >= until) {
+            fprintf(stderr,
+                    "seedbed-kv: not done: the leader does not know node %u; "
+                    "start it as in NEW NODES of seedbed-node(1)\n",
+                    wanted->add);
+            break;
+        }
+        g_usleep(POLL_MS * 1000);
+    }
+    return answer->outcome;
+}
+
+/* Returns true if the list in @answer shows the @wanted change, done or not. */
+static bool
+has_begun(const KvAnswer *answer, const ServiceAdminister *wanted)
+{
+    int removed = part_of(answer, wanted->remove);
+
+    return wanted->add != 0 ? part_of(answer, wanted->add) > 0
+                            : removed < 0 || (removed & RAFT_LEAVES) != 0;
+}
+
+/* Waits until the request that got @answer is carried out. If the leader fails,
+ * the next one may lack a change; then it is sent again. If a change vanishes
+ * under one leader, somebody has cancelled it, and it is not sent again. */
+static KvOutcome
+await(KvClient *client, const ServiceAdminister *wanted, gint64 until,
+      KvAnswer *answer)
+{
+    unsigned old_leader = answer->node, seen_at = 0;
+    NodeId awaited = 0;
+
+    while (ask(client, &list, answer) != KV_OK ||
+           !reached(answer, wanted, old_leader)) {
+        if (answer->outcome == KV_OK && wanted->verb == SERVICE_CHANGE) {
+            awaited = slowest(answer);
+            if (has_begun(answer, wanted)) {
+                seen_at = answer->node;
+            } else if (answer->node != seen_at &&
+                       request(client, wanted, until, answer) == KV_MISMATCH) {
+                return KV_MISMATCH;
+            }
+        }
+        if (g_get_monotonic_time() >= until) {
+            print_timeout(awaited);
+            return KV_UNKNOWN;
+        }
+        g_usleep(POLL_MS * 1000);
+    }
+    return KV_OK;
+}
+
 bool
 kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
                KvOutcome *outcome)
 {
-    gint64 until;
+    gint64 until = g_get_monotonic_time() + (gint64)timeout_ms * 1000;
     ServiceAdminister wanted;
     KvAnswer answer;
-    unsigned old_leader;
-    NodeId awaited = 0;
 
     if (!parse(words, &wanted)) {
         return false;
     }
-    until = g_get_monotonic_time() + (gint64)timeout_ms * 1000;
-    *outcome = ask(client, &wanted, &answer);
-    if (*outcome == KV_MISMATCH && !repeats(client, &wanted, &answer)) {
-        return true;
-    }
+    *outcome = request(client, &wanted, until, &answer);
     if (*outcome == KV_UNAVAILABLE || *outcome == KV_INVALID) {
         fprintf(stderr, "seedbed-kv: not done: %s\n",
                 answer.why != NULL ? answer.why
                                    : "the nodes are too old for this");
-        return true;
+    } else if (*outcome != KV_MISMATCH && wanted.verb != SERVICE_LIST) {
+        *outcome = await(client, &wanted, until, &answer);
     }
-    old_leader = answer.node;
-    /* The leader has begun. It may change before the end, but the next one goes
-     * on. */
-    while (wanted.verb != SERVICE_LIST) {
-        *outcome = ask(client, &list, &answer);
-        if (*outcome == KV_OK && reached(&answer, &wanted, old_leader)) {
-            break;
-        }
-        if (*outcome == KV_OK && wanted.verb == SERVICE_CHANGE) {
-            awaited = slowest(&answer);
-        }
-        if (g_get_monotonic_time() >= until) {
-            print_timeout(awaited);
-            *outcome = KV_UNKNOWN;
-            return true;
-        }
-        g_usleep(POLL_MS * 1000);
+    if (*outcome == KV_OK) {
+        print_members(&answer, json);
     }
-    print_members(&answer, json);
     return true;
 }
 

@@ -34,18 +34,44 @@ consult_folder(LiveConfig *config)
     return !config->unsafe_recover || known.cluster != 0;
 }
 
-int
-live_carry(const LiveConfig *config, const NodeProgram *program)
+/* Returns false after an error, which is printed; then the exit code is set. */
+static bool
+make_node(Live *live)
 {
-    Live live = {.program = program};
-    LiveConfig whole = *config;
-    NodeSetup setup = {
+    const LiveConfig *config = live->config;
+    g_autoptr(GError) error = NULL;
+    char text[256] = "";
+    NodeSetup setup;
+
+    if (!live_peers_load(&live->peers, &error)) {
+        fprintf(stderr, "seedbed-node: %s\n", error->message);
+        live->code = LIVE_FAILED;
+        return false;
+    }
+    setup = (NodeSetup){
         .self = config->self,
         .node_count = config->node_count,
         .config = config->program_config->str,
+        .founders = live_config_founders(config),
         .unsafe_recover = config->unsafe_recover,
+        .peers = &live->peers.shown,
     };
-    char error[256] = "";
+    live->node = live->program->make(&setup, text, sizeof text);
+    if (live->node == NULL) {
+        g_autofree char *refusal =
+            live_config_refusal(config, programs_refusal(text, sizeof text));
+
+        fprintf(stderr, "seedbed-node: %s\n", refusal);
+        live->code = LIVE_BAD_CONFIG;
+    }
+    return live->node != NULL;
+}
+
+int
+live_carry(const LiveConfig *config, const NodeProgram *program)
+{
+    LiveConfig whole = *config;
+    Live live = {.config = &whole, .program = program};
 
     if (!consult_folder(&whole)) {
         fprintf(stderr,
@@ -54,28 +80,22 @@ live_carry(const LiveConfig *config, const NodeProgram *program)
                 config->data);
         return LIVE_BAD_CONFIG;
     }
-    setup.founders = live_config_founders(&whole);
     live_log_name(program->name, config->self);
     g_assert(program->abi == NODE_ABI);
-    live.node = program->make(&setup, error, sizeof error);
-    if (live.node == NULL) {
-        g_autofree char *refusal =
-            live_config_refusal(config, programs_refusal(error, sizeof error));
-
-        fprintf(stderr, "seedbed-node: %s\n", refusal);
-        return LIVE_BAD_CONFIG;
-    }
-    live.reload = live_reload_new(&whole, program);
-    live.config = live_reload_config(live.reload);
-    if (open_all(&live)) {
-        start_node(&live);
-        if (!live.halted) {
-            uv_run(&live.loop, UV_RUN_DEFAULT);
+    live_peers_init(&live.peers, &whole);
+    live.reload = live_reload_new(&live.peers, program);
+    if (make_node(&live)) {
+        if (open_all(&live)) {
+            start_node(&live);
+            if (!live.halted) {
+                uv_run(&live.loop, UV_RUN_DEFAULT);
+            }
         }
+        close_all(&live);
+        program->free(live.node);
     }
-    close_all(&live);
-    program->free(live.node);
     live_reload_free(live.reload);
+    live_peers_clear(&live.peers);
     return live.code;
 }
 
@@ -250,7 +270,7 @@ open_all(Live *live)
     }
     if (live->disk != NULL) {
         live->folders = live_folders_open(
-            live->config->data, live->config->self, live->config->node_count,
+            live->config->data, live->config->self, live->peers.line_count,
             live->config->founders, &error);
     }
     if (live->folders == NULL ||
@@ -265,6 +285,7 @@ open_all(Live *live)
         return false;
     }
     live_network_check(live->net, live->folders, on_lost);
+    live_network_learn(live->net, &live->peers);
     return true;
 }
 

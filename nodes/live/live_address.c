@@ -97,3 +97,50 @@ live_address_any_port(const LiveAddress *address)
             ((const struct sockaddr_in6 *)(const void *)socket)->sin6_port ==
                 0);
 }
+
+static bool
+is_local(const LiveAddress *address)
+{
+    const struct sockaddr_in6 *ip6 = (const void *)&address->socket;
+
+    return address->socket.ss_family == AF_UNIX ||
+           g_str_has_prefix(address->text, "tcp:127.") ||
+           (address->socket.ss_family == AF_INET6 &&
+            IN6_IS_ADDR_LOOPBACK(&ip6->sin6_addr));
+}
+
+static bool
+is_any_host(const LiveAddress *address)
+{
+    const struct sockaddr_in6 *ip6 = (const void *)&address->socket;
+
+    return g_str_has_prefix(address->text, "tcp:0.0.0.0:") ||
+           (address->socket.ss_family == AF_INET6 &&
+            IN6_IS_ADDR_UNSPECIFIED(&ip6->sin6_addr));
+}
+
+bool
+live_address_for_others(LiveAddress *out, const LiveAddress *listener,
+                        const LiveAddress *node)
+{
+    g_autofree char *text = NULL;
+
+    if (live_address_any_port(listener) ||
+        (is_local(listener) && !is_local(node))) {
+        return false;
+    }
+    if (listener->socket.ss_family == AF_UNIX) {
+        g_autofree char *path =
+            g_canonicalize_filename(listener->text + strlen("unix:"), NULL);
+
+        text = g_strconcat("unix:", path, NULL);
+    } else if (!is_any_host(listener)) {
+        text = g_strdup(listener->text);
+    } else if (node->socket.ss_family != AF_UNIX && !is_any_host(node)) {
+        text = g_strdup_printf("%.*s%s",
+                               (int)(strrchr(node->text, ':') - node->text),
+                               node->text, strrchr(listener->text, ':'));
+    }
+    return text != NULL && strchr(text, '\n') == NULL &&
+           live_address_parse(out, text, NULL);
+}

@@ -18,5 +18,10 @@ typedef struct LiveAddress {
 bool live_address_parse(LiveAddress *address, const char *text, GError **error);
 /* Returns true if the port is 0: the system chooses one. */
 bool live_address_any_port(const LiveAddress *address);
+/* Sets @out to the address at which others reach @listener, on a node whose
+ * peers reach it at @node. Returns false if there is none: a local address
+ * would lead somewhere else on another machine. */
+bool live_address_for_others(LiveAddress *out, const LiveAddress *listener,
+                             const LiveAddress *node);
 
 #endif

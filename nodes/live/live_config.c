@@ -73,6 +73,8 @@ live_config_parse(const char *path, const char *text, GError **error)
     parser.config->send_buffer = 8 * MIB;
     parser.config->datagram_buffer = 1 * MIB;
     parser.config->stop_timeout = 5;
+    /* Members dial the founders at least every 1.25 s (live_datagrams.c). */
+    parser.config->founding_wait = 1500 * SIM_MS;
     parser.peers = g_new0(LiveAddress, NODE_ID_MAX + 1);
     parser.config->lines =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -252,10 +254,52 @@ parse_log_probes(Parser *parser, const char *value, GError **error)
     return true;
 }
 
+static bool
+read_nodes(const char *value, NodeSet *set)
+{
+    g_autofree char *line = g_strconcat("nodes=", value, NULL);
+    ConfigKey key = {.name = "nodes", .kind = CONFIG_NODES, .target = set};
+    char ignored[256];
+
+    return config_parse(line, &key, 1, ignored, sizeof ignored);
+}
+
+static bool
+parse_absent(Parser *parser, const char *value, GError **error)
+{
+    if (!read_nodes(value, &parser->config->absent)) {
+        fail(error, parser, "absent: found '%s', expected nodes such as 4,5",
+             value);
+        return false;
+    }
+    return true;
+}
+
+static bool
+parse_founding_wait(Parser *parser, const char *value, GError **error)
+{
+    g_autofree char *line = g_strconcat("founding_wait=", value, NULL);
+    ConfigKey key = {"founding_wait",
+                     CONFIG_DURATION,
+                     &parser->config->founding_wait,
+                     0,
+                     3600 * SIM_S,
+                     NULL};
+    char why[256];
+
+    if (!config_parse(line, &key, 1, why, sizeof why)) {
+        fail(error, parser, "%s", why);
+        return false;
+    }
+    return true;
+}
+
 static const Key keys[] = {
     {"self", parse_self, false},
     {"program", parse_program, false},
     {"data", parse_data, false},
+    {"absent", parse_absent, false},
+    {"founding_wait", parse_founding_wait, false},
     {"listen.peers", parse_listen_peers, true},
     {"listen.clients", parse_listen_clients, true},
     {"io_threads", parse_io_threads, false},
@@ -348,7 +392,7 @@ parse_line(Parser *parser, char *line, GError **error)
     fail(error, parser,
          "%s: found an unknown key, expected self, program, data, peer.N, "
          "listen.peers, listen.clients, config.KEY, io_threads, send_buffer, "
-         "datagram_buffer, stop_timeout or log_probes",
+         "datagram_buffer, absent, founding_wait, stop_timeout or log_probes",
          key);
     return false;
 }
@@ -391,15 +435,24 @@ parse_config(Parser *parser, const char *key, const char *value, GError **error)
 
         parser->config->founders = (unsigned)MIN(founders, G_MAXUINT);
     } else if (strcmp(name, "witnesses") == 0) {
-        g_autofree char *line = g_strconcat("witnesses=", value, NULL);
-        ConfigKey nodes = {.name = name,
-                           .kind = CONFIG_NODES,
-                           .target = &parser->config->witnesses};
-        char ignored[256]; /* the program reports a wrong value */
-
-        config_parse(line, &nodes, 1, ignored, sizeof ignored);
+        /* The program reports a wrong value. */
+        read_nodes(value, &parser->config->witnesses);
     }
     return true;
+}
+
+static bool
+check_nodes(Parser *parser, const char *key, const NodeSet *set, GError **error)
+{
+    NodeId stranger = node_set_next(set, parser->config->node_count);
+
+    if (stranger != 0) {
+        parser->line =
+            GPOINTER_TO_UINT(g_hash_table_lookup(parser->config->lines, key));
+        fail(error, parser, "%s: found %u, expected nodes with a peer line",
+             key, stranger);
+    }
+    return stranger == 0;
 }
 
 /* Checks that all required keys are there, and sets the address to listen
@@ -409,7 +462,6 @@ finish(Parser *parser, GError **error)
 {
     LiveConfig *config = parser->config;
     const char *missing = NULL;
-    NodeId stranger;
 
     if (config->self == 0) {
         missing = "self";
@@ -440,13 +492,8 @@ finish(Parser *parser, GError **error)
              config->founders, config->node_count);
         return false;
     }
-    stranger = node_set_next(&config->witnesses, config->node_count);
-    if (stranger != 0) {
-        parser->line = GPOINTER_TO_UINT(
-            g_hash_table_lookup(config->lines, "config.witnesses"));
-        fail(error, parser,
-             "config.witnesses: found %u, expected nodes with a peer line",
-             stranger);
+    if (!check_nodes(parser, "config.witnesses", &config->witnesses, error) ||
+        !check_nodes(parser, "absent", &config->absent, error)) {
         return false;
     }
     if (config->listen_peer_count == 0) {

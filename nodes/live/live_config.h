@@ -10,6 +10,10 @@
  *   peer.1 = tcp:10.0.0.1:7001    where each node of the cluster listens for
  *   peer.2 = tcp:10.0.0.2:7001    the others: 1..N without a gap, `self`
  *   peer.3 = tcp:10.0.0.3:7001    among them
+ *   absent = 4,5                  spare nodes that need not run while the
+ *                                 cluster is founded
+ *   founding_wait = 1.5 s         how long a founder listens for an existing
+ *                                 cluster
  *   listen.peers = tcp:0.0.0.0:7001
  *                                 where to accept peers, when that is not
  *                                 the address of peer.SELF; may be repeated
@@ -46,9 +50,11 @@ typedef struct LiveConfig {
     char *program;
     char *data;
     unsigned node_count;
-    unsigned founders;  /* config.founders: with how many nodes the cluster
+    unsigned founders; /* config.founders: with how many nodes the cluster
                          * begins; 0: all */
-    NodeSet witnesses;  /* config.witnesses */
+    NodeSet witnesses; /* config.witnesses */
+    NodeSet absent;
+    SimTime founding_wait;
     LiveAddress *peers; /* [1..node_count]; [0] is unused */
     LiveAddress listen_peers[LIVE_LISTEN_MAX];
     unsigned listen_peer_count;
@@ -68,6 +74,13 @@ static inline unsigned
 live_config_founders(const LiveConfig *config)
 {
     return config->founders != 0 ? config->founders : config->node_count;
+}
+
+/* Returns how many nodes a host can know if it starts with @node_count. */
+static inline unsigned
+live_config_capacity(unsigned node_count)
+{
+    return MAX(node_count, NODE_SET_MAX);
 }
 
 /* Parses @text. @path is its file and appears only in messages. The caller owns

@@ -421,6 +421,7 @@ on_close(uv_handle_t *handle)
     g_byte_array_unref(conn->out);
     g_byte_array_unref(conn->sending);
     g_free(conn->in);
+    g_free(conn->addresses);
     g_free(conn);
 }
 

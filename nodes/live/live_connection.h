@@ -61,6 +61,7 @@ struct LiveConnection {
     LiveChunks chunks; /* the owner's */
     uint64_t deadline; /* uv_now() when it is closed; 0: never */
     LiveOrigin origin; /* the owner's: of the peer's folder */
+    char *addresses;   /* the owner's: a note that waits; freed at the end */
     bool disagrees;    /* the owner's: the peer has other witnesses */
     bool admitted;     /* the owner's: the peer's notes were good */
     bool connected;

@@ -179,7 +179,7 @@ live_datagrams_accept(LiveNetwork *net, LiveConnection *conn,
     LivePeer *peer = &net->peers[hello->from];
 
     live_connection_become(conn, &in_ops, RECEIVE_BYTES);
-    if (peer->conn == NULL) {
+    if (peer->conn == NULL && peer->id <= net->dialled) {
         /* The peer is back, so dial it at once. */
         peer->wait_ms = AGAIN_FIRST_MS;
         uv_timer_start(&peer->again, dial, 0, 0);

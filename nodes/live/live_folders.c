@@ -135,7 +135,7 @@ parse_peer(LiveFolders *folders, const char *line)
         !is_end(parse(end + 1, &identity))) {
         return false;
     }
-    if (id <= folders->node_count) {
+    if (id <= folders->capacity) {
         folders->peers[id].identity = identity;
     }
     folders->largest = MAX(folders->largest, (NodeId)id);
@@ -154,7 +154,7 @@ parse_peer_start(LiveFolders *folders, const char *line)
     if (rest == NULL || *rest != ' ' || !live_start_parse(rest + 1, &start)) {
         return false;
     }
-    for (NodeId id = 1; id <= folders->node_count; id++) {
+    for (NodeId id = 1; id <= folders->capacity; id++) {
         if (same(&folders->peers[id].identity, &identity)) {
             folders->peers[id].start = start;
         }
@@ -190,7 +190,7 @@ store_peers(const LiveFolders *folders, GError **error)
 {
     g_autoptr(GString) text = g_string_new(NULL);
 
-    for (NodeId id = 1; id <= folders->node_count; id++) {
+    for (NodeId id = 1; id <= folders->capacity; id++) {
         if (!same(&folders->peers[id].identity, &unknown)) {
             g_string_append_printf(text, "%u ", id);
             append(text, &folders->peers[id].identity);
@@ -205,7 +205,7 @@ store_peer_starts(const LiveFolders *folders, GError **error)
 {
     g_autoptr(GString) text = g_string_new(NULL);
 
-    for (NodeId id = 1; id <= folders->node_count; id++) {
+    for (NodeId id = 1; id <= folders->capacity; id++) {
         if (folders->peers[id].start.number != 0) {
             append(text, &folders->peers[id].identity);
             g_string_append_c(text, ' ');
@@ -253,7 +253,8 @@ live_folders_open(const char *directory, NodeId self, unsigned node_count,
     folders->peer_starts_path =
         g_build_filename(directory, "PEER-STARTS", NULL);
     folders->node_count = node_count;
-    folders->peers = g_new0(Peer, node_count + 1);
+    folders->capacity = live_config_capacity(node_count);
+    folders->peers = g_new0(Peer, folders->capacity + 1);
     if ((known && !require(folders->self_path, error)) ||
         (known && !require(starts, error)) || !open_self(folders, error) ||
         (folders->needs_cluster && !require(cluster, error)) ||
@@ -379,7 +380,7 @@ live_folders_known(const LiveFolders *folders)
 {
     unsigned count = 0;
 
-    for (NodeId id = 1; id <= folders->node_count; id++) {
+    for (NodeId id = 1; id <= folders->capacity; id++) {
         count += !same(&folders->peers[id].identity, &unknown);
     }
     return count;
@@ -391,7 +392,7 @@ live_folders_note_peers(const LiveFolders *folders,
 {
     size_t size = 0;
 
-    for (NodeId id = 1; id <= folders->node_count && size < LIVE_PEERS_NOTE_MAX;
+    for (NodeId id = 1; id <= folders->capacity && size < LIVE_PEERS_NOTE_MAX;
          id++) {
         memcpy(note + size, &folders->peers[id].identity, LIVE_IDENTITY_SIZE);
         size += LIVE_IDENTITY_SIZE;
@@ -402,10 +403,14 @@ live_folders_note_peers(const LiveFolders *folders,
 LiveFolderVerdict
 live_folders_learn(LiveFolders *folders, Slice note)
 {
+    /* Without the file CLUSTER, PEERS tells the number of peer lines. */
+    NodeId last =
+        folders->unconfirmed ? folders->node_count : folders->capacity;
+
     if (note.size % LIVE_IDENTITY_SIZE != 0) {
         return LIVE_FOLDER_BAD_NOTE;
     }
-    for (NodeId id = 1; id <= folders->node_count && note.size > 0; id++) {
+    for (NodeId id = 1; id <= last && note.size > 0; id++) {
         Identity identity;
 
         memcpy(&identity, note.data, sizeof identity);

@@ -25,11 +25,12 @@ struct LiveFolders {
     char *self_path;
     char *peers_path;
     char *peer_starts_path;
-    unsigned node_count;
+    unsigned node_count; /* peer lines at the start */
+    unsigned capacity;
     NodeId largest; /* number in the file PEERS; 0: none */
     Identity self;
     LiveStarts starts;
-    Peer *peers; /* [1..node_count] */
+    Peer *peers; /* [1..capacity] */
 };
 
 static const Identity unknown;

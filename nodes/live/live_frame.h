@@ -27,10 +27,11 @@
 #define LIVE_FRAME_MAX    (LIVE_FRAME_HEADER + DATAGRAM_MAX)
 
 /* Frames of these channels are for the host, not the node (live_folders.h). */
-#define LIVE_CHANNEL_PEERS   28u
-#define LIVE_CHANNEL_CLUSTER 29u
-#define LIVE_CHANNEL_STARTS  30u
-#define LIVE_CHANNEL_FOLDERS 31u
+#define LIVE_CHANNEL_ADDRESSES 27u /* see live_peers.h */
+#define LIVE_CHANNEL_PEERS     28u
+#define LIVE_CHANNEL_CLUSTER   29u
+#define LIVE_CHANNEL_STARTS    30u
+#define LIVE_CHANNEL_FOLDERS   31u
 
 typedef enum LiveHelloKind {
     LIVE_HELLO_DATAGRAMS = 1, /* frames follow, from the dialler only */

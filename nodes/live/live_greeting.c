@@ -76,10 +76,10 @@ fits(const LiveConfig *config, const LiveHello *hello)
             "closed a connection: node %u counts %u founders, not %u; compare "
             "the peer lines and config.founders of both nodes",
             hello->from, founders, live_config_founders(config));
-    } else if (hello->from > config->node_count) {
-        live_log_seldom("closed a connection: node %u has no peer line here; "
-                        "add it and restart this node",
-                        hello->from);
+    } else if (hello->from > live_config_capacity(config->node_count)) {
+        live_log_seldom("closed a connection: node %u has no peer line here, "
+                        "and new nodes have numbers up to %u",
+                        hello->from, NODE_SET_MAX);
     } else {
         return true;
     }

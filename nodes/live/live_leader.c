@@ -9,20 +9,6 @@
 
 #define PATIENCE_MS 1000u
 
-/* Appends the founders that a new cluster waits for. */
-static void
-append_missing(const LiveLeader *leader, GString *line)
-{
-    const char *before = "; a new cluster needs all its founders and waits for";
-
-    for (NodeId id = 1; id <= leader->founders; id++) {
-        if (id != leader->self && !live_network_reaches(leader->net, id)) {
-            g_string_append_printf(line, "%s node %u", before, id);
-            before = ",";
-        }
-    }
-}
-
 static void
 on_patience(uv_timer_t *timer)
 {
@@ -33,7 +19,7 @@ on_patience(uv_timer_t *timer)
     g_string_printf(line, "no leader for %u s", PATIENCE_MS / 1000);
     if (!leader->own_role && !leader->has_log) {
         if (leader->self <= leader->founders) {
-            append_missing(leader, line);
+            live_founding_explain(leader->net, line);
         } else {
             g_string_append(line, "; this node waits to be added");
         }

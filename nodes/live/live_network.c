@@ -22,14 +22,14 @@ live_network_new(uv_loop_t *loop, const LiveConfig *config, LiveDeliver deliver,
     net->user = user;
     net->streams =
         g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
-    net->peers = g_new0(LivePeer, config->node_count + 1);
-    net->accepted_counts = g_new0(unsigned, config->node_count + 1);
+    net->capacity = live_config_capacity(config->node_count);
+    net->peers = g_new0(LivePeer, net->capacity + 1);
+    net->accepted_counts = g_new0(unsigned, net->capacity + 1);
     net->clients = g_new0(LiveConnection *, NODE_ID_MAX + 1);
-    net->client_next = config->node_count + 1;
     live_connections_init(&net->conns, loop);
     uv_timer_init(loop, &net->sweep);
     net->sweep.data = net;
-    for (NodeId id = 1; id <= config->node_count; id++) {
+    for (NodeId id = 1; id <= net->capacity; id++) {
         net->peers[id].net = net;
         net->peers[id].id = id;
         uv_timer_init(loop, &net->peers[id].again);
@@ -45,23 +45,43 @@ live_network_check(LiveNetwork *net, LiveFolders *folders, LiveLost lost)
     net->lost = lost;
 }
 
-bool
-live_network_reaches(const LiveNetwork *net, NodeId peer)
+void
+live_network_learn(LiveNetwork *net, LivePeers *known)
 {
-    const LivePeer *link = &net->peers[peer];
+    net->known = known;
+}
 
-    return link->conn != NULL && link->conn->connected && !link->told;
+static void
+dial_new_peers(LiveNetwork *net)
+{
+    while (net->dialled < net->config->node_count) {
+        if (++net->dialled != net->config->self) {
+            live_datagrams_start(&net->peers[net->dialled]);
+        }
+    }
+}
+
+void
+live_network_grow(LiveNetwork *net)
+{
+    if (!net->started || net->dialled == net->config->node_count) {
+        return;
+    }
+    for (NodeId id = 1; id <= net->dialled; id++) {
+        live_notes_send_addresses(&net->peers[id]);
+    }
+    dial_new_peers(net);
+    /* A message about a new node must not overtake the note. A peer refuses
+     * new streams until it knows as many nodes as their hello counts. */
+    live_streams_reset_opened(net);
 }
 
 void
 live_network_start(LiveNetwork *net)
 {
     uv_timer_start(&net->sweep, on_sweep, SWEEP_MS, SWEEP_MS);
-    for (NodeId id = 1; id <= net->config->node_count; id++) {
-        if (id != net->config->self) {
-            live_datagrams_start(&net->peers[id]);
-        }
-    }
+    dial_new_peers(net);
+    live_founding_judge(net, 0);
     net->started = true;
     live_listeners_start(net);
 }
@@ -98,6 +118,7 @@ on_sweep(uv_timer_t *timer)
     LiveNetwork *net = timer->data;
 
     live_connections_sweep(&net->conns);
+    live_founding_judge(net, SWEEP_MS * SIM_MS);
     live_log_counts();
 }
 
@@ -107,7 +128,7 @@ live_network_stop(LiveNetwork *net)
     for (unsigned i = 0; i < net->listener_count; i++) {
         uv_close(&net->listeners[i].uv.handle, NULL);
     }
-    for (NodeId id = 1; id <= net->config->node_count; id++) {
+    for (NodeId id = 1; id <= net->capacity; id++) {
         live_datagrams_stop(&net->peers[id]);
     }
     uv_close((uv_handle_t *)&net->sweep, NULL);

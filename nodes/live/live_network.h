@@ -34,6 +34,7 @@
 #include "nodes/effects.h"
 #include "nodes/live/live_config.h"
 #include "nodes/live/live_folders.h"
+#include "nodes/live/live_peers.h"
 
 typedef struct LiveNetwork LiveNetwork;
 
@@ -52,12 +53,18 @@ typedef void (*LiveLost)(void *user, NodeId peer, LiveFolderVerdict why);
 /* Check from now on that every node still has its data folder. @folders is
  * borrowed for the life of the network. Call it before live_network_start(). */
 void live_network_check(LiveNetwork *net, LiveFolders *folders, LiveLost lost);
+/* Exchanges addresses with other hosts from now on, and tells @known whether a
+ * cluster may be founded. @known is borrowed, and has the configuration of
+ * @net. Call it before live_network_start(). */
+void live_network_learn(LiveNetwork *net, LivePeers *known);
+/* If the configuration has new nodes, dials them and tells the peers. */
+void live_network_grow(LiveNetwork *net);
+/* Appends to @line why no cluster is founded, if the network knows. */
+void live_founding_explain(const LiveNetwork *net, GString *line);
 /* Tells the connected peers that the folder has got a cluster. */
 void live_network_tell_cluster(LiveNetwork *net);
 /* Makes all peers connect again, so that their folders are checked anew. */
 void live_network_check_again(LiveNetwork *net);
-/* Returns true if there is a lasting connection to @peer. */
-bool live_network_reaches(const LiveNetwork *net, NodeId peer);
 /* Listen on all addresses. Connections wait for live_network_start(). False:
  * @error says which one failed and why. */
 bool live_network_listen(LiveNetwork *net, GError **error);

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shared by live_network.c, live_listener.c, live_greeting.c, live_datagrams.c,
- * live_notes.c and live_streams.c. No other file includes it. */
+ * live_notes.c, live_founding.c and live_streams.c. No other file includes
+ * it. */
 #ifndef SEEDBED_LIVE_NETWORK_PRIVATE_H
 #define SEEDBED_LIVE_NETWORK_PRIVATE_H
 
@@ -15,8 +16,9 @@ typedef struct LivePeer {
     LiveConnection *conn; /* dialled by this node, or NULL */
     uv_timer_t again;
     uint64_t wait_ms;
-    bool told;  /* the log says that it cannot be reached */
-    bool brief; /* the last connection ended soon after its beginning */
+    bool told;    /* the log says that it cannot be reached */
+    bool greeted; /* its notes were good, at some time */
+    bool brief;   /* the last connection ended soon after its beginning */
     const char *refusal; /* why its own connections were closed, or NULL */
     uint64_t
         refusal_until; /* uv_now(); until then, the log does not repeat it */
@@ -40,6 +42,11 @@ struct LiveNetwork {
     const LiveConfig *config;
     LiveDeliver deliver;
     LiveFolders *folders; /* or NULL */
+    LivePeers *known;     /* or NULL */
+    unsigned capacity;    /* the largest id that a peer can have */
+    unsigned dialled;     /* the peers up to this one */
+    SimTime listened;     /* for members of an existing cluster */
+    NodeId member;        /* such a member, or 0 */
     LiveLost lost;
     bool has_lost; /* this node's folder is wrong: it will end at once */
     void *user;
@@ -48,7 +55,7 @@ struct LiveNetwork {
     unsigned listener_count;
     bool started;
     unsigned greeting_count; /* accepted, but the hello has not arrived */
-    LivePeer *peers;         /* [1..node_count] */
+    LivePeer *peers;         /* [1..capacity] */
     uv_timer_t sweep;
     GHashTable *streams;       /* LinkId -> LiveConnection, for look-up only */
     unsigned *accepted_counts; /* [peer] streams accepted from it */
@@ -69,6 +76,8 @@ void live_streams_accept_client(LiveNetwork *net, uv_stream_t *listener);
 
 /* Sends the notes with which a connection for datagrams begins. */
 void live_notes_send(const LivePeer *peer);
+/* Sends the note of live_peers.h, if @peer is connected. */
+void live_notes_send_addresses(const LivePeer *peer);
 /* Returns false if @frame is for the node. Otherwise it was a note, or its
  * sender is refused; @conn may be closed then. */
 bool live_notes_take(LiveConnection *conn, const LiveFrame *frame);
@@ -77,6 +86,12 @@ uint32_t live_notes_mark(const LiveNetwork *net);
 /* Returns false if the opener of a stream may have a wrong data folder. */
 bool live_notes_allow_stream(const LiveNetwork *net, const LiveHello *hello);
 
+/* Decides whether a cluster may be founded. @passed is the time for which
+ * the node has listened since the last call. */
+void live_founding_judge(LiveNetwork *net, SimTime passed);
+
+/* Resets the streams that this node has opened. */
+void live_streams_reset_opened(LiveNetwork *net);
 /* Takes the connections that came too early. */
 void live_listeners_start(LiveNetwork *net);
 void live_datagrams_start(LivePeer *peer);

@@ -27,7 +27,8 @@ static const char *const reasons[] = {
     [LIVE_FOLDER_SELF_LOST] = "it knows this node with another data folder",
     [LIVE_FOLDER_SELF_OLD] =
         "it remembers a later start of this node than the data folder",
-    [LIVE_FOLDER_NOT_STORED] = "cannot store its new identity or start",
+    [LIVE_FOLDER_NOT_STORED] =
+        "cannot store its new identity, start or addresses",
     [LIVE_FOLDER_FOREIGN] = "its data folder belongs to another cluster; see "
                             "LOST DATA in seedbed-node(1)",
     [LIVE_FOLDER_PEER_LATE] = "the cluster was founded without its data "
@@ -43,6 +44,8 @@ static const char *const reasons[] = {
         "stop one, see LOST MAJORITY in seedbed-node(1)",
     [LIVE_FOLDER_OTHER_WITNESSES] =
         "it has other witnesses; compare config.witnesses of both nodes",
+    [LIVE_FOLDER_PEER_EARLY] = "it has no peer line here, and only a cluster "
+                               "with an identity takes new nodes",
 };
 
 static uint64_t
@@ -71,6 +74,18 @@ send_peers(const LivePeer *peer)
     if (peer->conn != NULL && peer->conn->connected) {
         send_note(peer->conn, LIVE_CHANNEL_PEERS, note,
                   live_folders_note_peers(peer->net->folders, note));
+    }
+}
+
+void
+live_notes_send_addresses(const LivePeer *peer)
+{
+    if (peer->net->known != NULL && peer->conn != NULL &&
+        peer->conn->connected) {
+        g_autoptr(GString) note = live_peers_note(peer->net->known);
+
+        send_note(peer->conn, LIVE_CHANNEL_ADDRESSES,
+                  (const uint8_t *)note->str, note->len);
     }
 }
 
@@ -115,6 +130,7 @@ live_notes_send(const LivePeer *peer)
     send_note(peer->conn, LIVE_CHANNEL_FOLDERS, note, sizeof note);
     live_folders_note_starts(folders, peer->id, starts);
     send_note(peer->conn, LIVE_CHANNEL_STARTS, starts, sizeof starts);
+    live_notes_send_addresses(peer);
     send_peers(peer);
 }
 
@@ -153,15 +169,40 @@ enforce(LiveConnection *conn, LiveFolderVerdict verdict)
     return false;
 }
 
-/* Returns true if the program may hear from the peer of @conn. */
+/* Returns true if this node can tell whether the peer of @conn belongs to its
+ * cluster. A founder that lags can, because members know its folder. */
 static bool
-hear(LiveConnection *conn)
+knows_cluster(const LiveConnection *conn)
 {
     const LiveNetwork *net = conn->owner;
 
-    return net->folders == NULL ||
-           enforce(conn,
-                   live_folders_hear(net->folders, conn->peer, &conn->origin));
+    return live_folders_origin(net->folders).cluster != 0 ||
+           (conn->origin.cluster != 0 && !live_folders_spare(net->folders));
+}
+
+/* Returns true if the program may hear from the peer of @conn. Before that,
+ * this node learns the nodes that the peer knows. */
+static bool
+hear(LiveConnection *conn)
+{
+    LiveNetwork *net = conn->owner;
+
+    if (net->folders != NULL &&
+        (conn->admitted || conn->peer <= net->config->node_count) &&
+        !enforce(conn,
+                 live_folders_hear(net->folders, conn->peer, &conn->origin))) {
+        return false;
+    }
+    if (conn->addresses != NULL && conn->admitted && net->known != NULL &&
+        knows_cluster(conn)) {
+        g_autofree char *note = g_steal_pointer(&conn->addresses);
+
+        if (!enforce(conn, live_peers_learn(net->known, conn->peer, note))) {
+            return false;
+        }
+        live_network_grow(net);
+    }
+    return conn->peer <= net->config->node_count;
 }
 
 static LiveFolderVerdict
@@ -194,13 +235,22 @@ read_cluster(LiveConnection *conn, Slice bytes)
 static LiveFolderVerdict
 judge(LiveFolders *folders, LiveConnection *conn, const LiveFrame *frame)
 {
+    const LiveNetwork *net = conn->owner;
     LiveFolderVerdict verdict;
     Slice note = frame->bytes;
 
     switch (frame->channel) {
     case LIVE_CHANNEL_CLUSTER:
         return read_cluster(conn, note);
+    case LIVE_CHANNEL_ADDRESSES:
+        g_free(conn->addresses);
+        conn->addresses = g_strndup((const char *)note.data, note.size);
+        return LIVE_FOLDER_GOOD;
     case LIVE_CHANNEL_FOLDERS:
+        if (conn->peer > net->config->node_count && !knows_cluster(conn) &&
+            !live_folders_spare(folders)) {
+            return LIVE_FOLDER_PEER_EARLY;
+        }
         verdict = live_folders_judge_cluster(folders, conn->peer, &conn->origin,
                                              note);
         if (verdict == LIVE_FOLDER_GOOD && conn->disagrees) {
@@ -229,7 +279,16 @@ take_note(LiveNetwork *net, LiveConnection *conn, const LiveFrame *frame)
             send_peers(&net->peers[id]);
         }
     }
-    enforce(conn, verdict);
+    if (conn->origin.cluster != 0) {
+        net->member = conn->peer;
+        live_founding_judge(net, 0);
+    }
+    if (enforce(conn, verdict) && conn->admitted) {
+        net->peers[conn->peer].greeted = true;
+        if (knows_cluster(conn)) {
+            hear(conn);
+        }
+    }
 }
 
 bool
@@ -237,7 +296,7 @@ live_notes_take(LiveConnection *conn, const LiveFrame *frame)
 {
     LiveNetwork *net = conn->owner;
 
-    if (frame->channel < LIVE_CHANNEL_PEERS ||
+    if (frame->channel < LIVE_CHANNEL_ADDRESSES ||
         frame->channel > LIVE_CHANNEL_FOLDERS) {
         if (conn->admitted || cluster_of(net) == 0) {
             return !hear(conn);
@@ -283,13 +342,18 @@ live_notes_allow_stream(const LiveNetwork *net, const LiveHello *hello)
     if (mark != 0 && hello->mark != 0 && mark != hello->mark) {
         return false;
     }
-    return admitted != NULL ? hear(admitted) : mark == 0 && hello->mark == 0;
+    if (admitted == NULL) {
+        return mark == 0 && hello->mark == 0 &&
+               hello->from <= net->config->node_count;
+    }
+    return hear(admitted) &&
+           (hello->mark == 0 || hello->node_count <= net->config->node_count);
 }
 
 void
 live_network_check_again(LiveNetwork *net)
 {
-    for (NodeId id = 1; id <= net->config->node_count; id++) {
+    for (NodeId id = 1; id <= net->capacity; id++) {
         LiveConnection *conn;
 
         while ((conn = find_admitted(net, id)) != NULL) {

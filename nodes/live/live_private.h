@@ -22,6 +22,7 @@
 
 typedef struct Live {
     const LiveConfig *config; /* as it is now */
+    LivePeers peers;
     LiveReload *reload;
     const NodeProgram *program;
     void *node;

@@ -10,7 +10,8 @@
 
 struct LiveReload {
     const NodeProgram *program;
-    LiveConfig now;    /* borrows everything that it points to */
+    LivePeers *peers;
+    LiveConfig *now;   /* borrows everything that it points to */
     LiveConfig *fresh; /* the file as it was read last, or NULL */
     /* These are valid from begin to end. */
     uint64_t changed; /* settings */
@@ -27,7 +28,7 @@ static bool same_addresses(const LiveAddress *a, unsigned a_count,
 static bool listens_as_peer(const LiveConfig *config);
 
 bool
-live_reload_begin(LiveReload *reload, Input *input)
+live_reload_begin(LiveReload *reload, bool may_grow, Input *input)
 {
     g_autoptr(GError) error = NULL;
     LiveConfig *fresh = read_again(reload, &error);
@@ -38,10 +39,12 @@ live_reload_begin(LiveReload *reload, Input *input)
         return false;
     }
     g_string_truncate(reload->kept, 0);
+    reload->changed =
+        may_grow ? live_peers_take_lines(reload->peers, fresh) : 0;
     take(reload, fresh);
     live_config_free(reload->fresh);
     reload->fresh = fresh;
-    text = reload->now.program_config;
+    text = reload->now->program_config;
     *input = (Input){.kind = INPUT_CONFIG,
                      .config = {slice_of(text->str, text->len)}};
     return true;
@@ -52,7 +55,7 @@ live_reload_begin(LiveReload *reload, Input *input)
 static LiveConfig *
 read_again(const LiveReload *reload, GError **error)
 {
-    const LiveConfig *now = &reload->now;
+    const LiveConfig *now = reload->now;
     LiveConfig *fresh = live_config_load(now->path, error);
     char text[256] = "";
     LiveMembership wanted;
@@ -86,7 +89,7 @@ read_again(const LiveReload *reload, GError **error)
 static void
 take(LiveReload *reload, const LiveConfig *fresh)
 {
-    LiveConfig *now = &reload->now;
+    LiveConfig *now = reload->now;
     const struct {
         const char *name;
         bool differs;
@@ -101,6 +104,7 @@ take(LiveReload *reload, const LiveConfig *fresh)
         {"listen.clients",
          !same_addresses(now->listen_clients, now->listen_client_count,
                          fresh->listen_clients, fresh->listen_client_count)},
+        {"founding_wait", now->founding_wait != fresh->founding_wait},
         {"io_threads", now->io_threads != fresh->io_threads},
     };
 
@@ -110,11 +114,13 @@ take(LiveReload *reload, const LiveConfig *fresh)
         }
     }
     compare_peers(reload, fresh);
-    reload->changed = 0;
+    reload->changed +=
+        memcmp(&now->absent, &fresh->absent, sizeof(NodeSet)) != 0;
     reload->changed += now->send_buffer != fresh->send_buffer;
     reload->changed += now->datagram_buffer != fresh->datagram_buffer;
     reload->changed += now->stop_timeout != fresh->stop_timeout;
     reload->changed += now->log_probes != fresh->log_probes;
+    now->absent = fresh->absent;
     now->send_buffer = fresh->send_buffer;
     now->datagram_buffer = fresh->datagram_buffer;
     now->stop_timeout = fresh->stop_timeout;
@@ -128,10 +134,11 @@ take(LiveReload *reload, const LiveConfig *fresh)
 static void
 compare_peers(LiveReload *reload, const LiveConfig *fresh)
 {
-    const LiveConfig *now = &reload->now;
+    const LiveConfig *now = reload->now;
+    unsigned count = reload->peers->line_count;
 
-    for (NodeId id = 1; id <= MAX(now->node_count, fresh->node_count); id++) {
-        if (id > now->node_count || id > fresh->node_count ||
+    for (NodeId id = 1; id <= MAX(count, fresh->node_count); id++) {
+        if (id > count || id > fresh->node_count ||
             strcmp(now->peers[id].text, fresh->peers[id].text) != 0) {
             g_string_append_printf(reload->kept, " peer.%u", id);
         }
@@ -182,7 +189,7 @@ live_reload_end(LiveReload *reload)
                               reload->changed, reload->changed == 1 ? "" : "s")
             : g_strdup("no setting changed");
 
-    live_log("read %s again: %s%s%s%s", reload->now.path, changed,
+    live_log("read %s again: %s%s%s%s", reload->now->path, changed,
              reload->differs && !reload->told
                  ? "; the program does not report which config.* it changed"
                  : "",
@@ -191,19 +198,14 @@ live_reload_end(LiveReload *reload)
              reload->kept->str);
 }
 
-const LiveConfig *
-live_reload_config(const LiveReload *reload)
-{
-    return &reload->now;
-}
-
 LiveReload *
-live_reload_new(const LiveConfig *config, const NodeProgram *program)
+live_reload_new(LivePeers *peers, const NodeProgram *program)
 {
     LiveReload *reload = g_new0(LiveReload, 1);
 
     reload->program = program;
-    reload->now = *config;
+    reload->peers = peers;
+    reload->now = peers->config;
     reload->kept = g_string_new(NULL);
     return reload;
 }

@@ -1,29 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The configuration of a running node, whose file can be read again (SIGHUP).
  *
- * The host can change send_buffer, datagram_buffer, stop_timeout and
- * log_probes. The program gets all config.KEY in an INPUT_CONFIG and reports
- * with PROBE_CONFIG which of them it has changed. Everything else keeps its old
- * value until the node restarts. A file with a mistake changes nothing. One
- * line of the log says what has happened. */
+ * The host can add peers, and change absent, send_buffer, datagram_buffer,
+ * stop_timeout and log_probes. The program gets all config.KEY in an
+ * INPUT_CONFIG and reports with PROBE_CONFIG which of them it has changed.
+ * Everything else keeps its old value until the node restarts. A file with a
+ * mistake changes nothing. One line of the log says what has happened. */
 #ifndef SEEDBED_LIVE_RELOAD_H
 #define SEEDBED_LIVE_RELOAD_H
 
 #include "nodes/effects.h"
-#include "nodes/live/live_config.h"
+#include "nodes/live/live_peers.h"
 
 typedef struct LiveReload LiveReload;
 
-/* Begins with the settings of @config. Borrows @config and @program. */
-LiveReload *live_reload_new(const LiveConfig *config,
-                            const NodeProgram *program);
+/* Changes the configuration of @peers. Borrows @peers and @program. */
+LiveReload *live_reload_new(LivePeers *peers, const NodeProgram *program);
 void live_reload_free(LiveReload *reload);
-/* Returns the configuration as it is now. The pointer stays the same. */
-const LiveConfig *live_reload_config(const LiveReload *reload);
 
 /* Reads the file again. If the file is good, returns true and fills in @input,
- * which the program must get next. */
-bool live_reload_begin(LiveReload *reload, Input *input);
+ * which the program must get next. New peer lines count only if @may_grow. */
+bool live_reload_begin(LiveReload *reload, bool may_grow, Input *input);
 /* Takes a PROBE_CONFIG of the program. */
 void live_reload_note(LiveReload *reload, const Effect *probe);
 /* Call it when the program has handled the input. Logs which settings

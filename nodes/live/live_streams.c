@@ -55,7 +55,7 @@ is_client(const LiveConnection *conn)
 {
     const LiveNetwork *net = conn->owner;
 
-    return conn->peer > net->config->node_count;
+    return net->clients[conn->peer] == conn;
 }
 
 static void
@@ -190,6 +190,22 @@ live_streams_send(LiveNetwork *net, const Effect *effect)
     conn->active = uv_now(net->loop);
 }
 
+void
+live_streams_reset_opened(LiveNetwork *net)
+{
+    /* The node may open and close streams meanwhile. Closed connections are
+     * freed only when the loop runs again. */
+    g_autoptr(GPtrArray) all = g_ptr_array_copy(net->conns.all, NULL, NULL);
+
+    for (guint i = 0; i < all->len; i++) {
+        LiveConnection *conn = all->pdata[i];
+
+        if (find(net, conn->tag) == conn && (conn->tag & LINK_ACCEPTED) == 0) {
+            on_ended(conn, LIVE_CONNECTION_BROKEN, NULL);
+        }
+    }
+}
+
 /* ---- incoming streams ---- */
 
 void
@@ -229,7 +245,7 @@ client_id(LiveNetwork *net)
     NodeId first = net->config->node_count + 1;
 
     for (NodeId tries = first; tries <= NODE_ID_MAX; tries++) {
-        NodeId id = net->client_next;
+        NodeId id = MAX(net->client_next, first);
 
         net->client_next = id == NODE_ID_MAX ? first : id + 1;
         if (net->clients[id] == NULL) {
@@ -286,7 +302,7 @@ drop_idle(LiveNetwork *net)
             idlest->asked = true;
         }
         idlest = NULL;
-        for (NodeId id = net->config->node_count + 1; id <= NODE_ID_MAX; id++) {
+        for (NodeId id = 1; id <= NODE_ID_MAX; id++) {
             LiveConnection *conn = net->clients[id];
 
             if (conn != NULL && is_idle(conn) &&

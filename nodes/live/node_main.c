@@ -79,6 +79,12 @@ main(int argc, char **argv)
     }
     if (argc == 1) {
         fputs(usage, stderr);
+    } else if (strcmp(argv[1], "--config") == 0 ||
+               strcmp(argv[1], "--unsafe-recover") == 0) {
+        fprintf(stderr,
+                "seedbed-node: %s: found %d arguments, expected one "
+                "configuration file; see seedbed-node --help\n",
+                argv[1], argc - 2);
     } else {
         fprintf(stderr,
                 "seedbed-node: found '%s', expected --config FILE; see "

@@ -3,6 +3,8 @@
  * necessary. */
 #include "nodes/raft/raft.h"
 
+#include <string.h>
+
 #include "nodes/bugs.h"
 #include "nodes/cold.h"
 #include "nodes/probes.h"
@@ -44,6 +46,9 @@ raft_step(Raft *raft, const Input *input, Effects *fx)
 void
 raft_begin(Raft *raft, const Input *input)
 {
+    if (RARE(raft->host != NULL) && raft->host->node_count > raft->node_count) {
+        raft_set_host(raft, raft->host);
+    }
     raft->input = input;
     raft->now = input->now;
     raft->draws = 0;
@@ -529,6 +534,46 @@ raft_settings_check(const RaftSettings *settings)
     return NULL;
 }
 
+static void
+add_peers(Raft *raft, unsigned node_count)
+{
+    g_assert(node_count <= RAFT_MEMBERS_MAX);
+    raft->peers = g_renew(RaftPeer, raft->peers, node_count + 1);
+    while (raft->node_count < node_count) {
+        NodeId id = ++raft->node_count;
+        RaftPeer *peer = memset(&raft->peers[id], 0, sizeof(RaftPeer));
+
+        peer->witness = node_set_has(&raft->settings.witnesses, id);
+        frame_init(&peer->stream_frame, RAFT_WIRE_SMALL);
+        frame_init(&peer->accepted_frame, RAFT_FRAME_MAX);
+        if (raft->role == RAFT_LEADER) {
+            raft_replication_meet(raft, id);
+        }
+    }
+}
+
+void
+raft_set_host(Raft *raft, const NodePeers *host)
+{
+    raft->host = host;
+    if (host != NULL) {
+        add_peers(raft, MAX(host->node_count, raft->node_count));
+        for (NodeId id = 1; id <= host->node_count; id++) {
+            raft->peers[id].witness |= host->nodes[id].witness;
+        }
+    }
+}
+
+Slice
+raft_client_address(const Raft *raft, NodeId id)
+{
+    const char *address = raft->host != NULL && id - 1 < raft->host->node_count
+                              ? raft->host->nodes[id].client_address
+                              : NULL;
+
+    return address != NULL ? slice_text(address) : slice_of(NULL, 0);
+}
+
 Raft *
 raft_new(NodeId self, unsigned node_count, const RaftSettings *settings,
          const RaftMachine *machine, void *machine_self)
@@ -539,17 +584,12 @@ raft_new(NodeId self, unsigned node_count, const RaftSettings *settings,
     g_assert(self >= 1 && self <= node_count);
     raft->settings = *settings;
     raft->self = self;
-    raft->node_count = node_count;
     raft->witness = node_set_has(&settings->witnesses, self);
     raft->machine = raft->witness ? &raft_witness_machine : machine;
     raft->machine_self = machine_self;
     raft->early = g_new0(RaftMessage, RAFT_EARLY_MAX);
-    raft->peers = g_new0(RaftPeer, node_count + 1);
-    for (unsigned i = 1; i <= node_count; i++) {
-        raft->peers[i].witness = node_set_has(&settings->witnesses, i);
-        frame_init(&raft->peers[i].stream_frame, RAFT_WIRE_SMALL);
-        frame_init(&raft->peers[i].accepted_frame, RAFT_FRAME_MAX);
-    }
+    raft->peers = g_new0(RaftPeer, 1);
+    add_peers(raft, node_count);
     raft_log_init(&raft->log, settings->segment_size);
     raft_members_init(raft, settings->founders - 1 < node_count
                                 ? (unsigned)settings->founders

@@ -255,6 +255,7 @@ typedef struct Raft {
     bool witness;         /* this node is one */
     uint64_t incarnation; /* counts the starts of this node */
     unsigned node_count;
+    const NodePeers *host; /* NodeSetup.peers */
     const RaftMachine *machine;
     void *machine_self;
 
@@ -329,6 +330,11 @@ const char *raft_settings_check(const RaftSettings *settings);
 Raft *raft_new(NodeId self, unsigned node_count, const RaftSettings *settings,
                const RaftMachine *machine, void *machine_self);
 void raft_free(Raft *raft);
+/* From now on, the node knows all nodes of @host, which may be NULL. */
+void raft_set_host(Raft *raft, const NodePeers *host);
+/* Returns where clients reach node @id, or no bytes if that is unknown. They
+ * are valid during this step. */
+Slice raft_client_address(const Raft *raft, NodeId id);
 
 /* A step consists of raft_begin(), then raft_handle() or any number of calls to
  * raft_propose(), then raft_end(). raft_step() calls the three. */

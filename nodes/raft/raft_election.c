@@ -69,6 +69,9 @@ raft_election_request(Raft *raft, NodeId from, const RaftMessage *m,
     RaftMessage *reply;
     bool grant;
 
+    if (m->vote_request.last_log_index == 0 && !raft_members_may_found(raft)) {
+        return;
+    }
     /* A server that hears a leader ignores candidates: thesis 4.2.3. It neither
      * votes nor takes over their term. If it has only heard of their term,
      * its promise to the leader counts all the same. But the leader may have

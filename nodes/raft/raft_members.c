@@ -76,7 +76,14 @@ raft_members_may_stand(const Raft *raft)
     if (BUG(RAFT_REMOVED_SILENT)) {
         voted = false;
     }
-    return !raft->witness && (raft->votes || voted);
+    return !raft->witness && (raft->votes || voted) &&
+           (raft->log.last_index > 0 || raft_members_may_found(raft));
+}
+
+bool
+raft_members_may_found(const Raft *raft)
+{
+    return raft->host == NULL || raft->host->may_found;
 }
 
 const char *
@@ -446,7 +453,7 @@ change(const Raft *raft, const RaftChange *wanted, RaftMember *members,
     unsigned n = 0;
 
     if (wanted->add > raft->node_count) {
-        return "the new member is no node that this one knows";
+        return RAFT_MEMBERS_UNKNOWN;
     }
     for (unsigned i = 0; i < now->count; i++) {
         RaftMember member = now->members[i];

@@ -79,6 +79,11 @@ raft_part_votes(int part)
  * still may until that is committed, because it may be the only node that has
  * its newest entries: thesis section 4.2.2. */
 bool raft_members_may_stand(const Raft *raft);
+/* Returns true if this node may help to elect a leader with an empty log. */
+bool raft_members_may_found(const Raft *raft);
+
+/* A refusal that ends when the new node has greeted the leader's host. */
+#define RAFT_MEMBERS_UNKNOWN "the new member is no node that this one knows"
 
 /* Returns false if the leader cannot begin a change yet, because it was just
  * elected or another configuration is not committed. */

@@ -120,6 +120,7 @@ service_protocol(MemberProtocol *protocol, const Service *const *services,
     replica->raft = raft_new(setup->self, setup->node_count, &settings.raft,
                              &service_server_machine, replica->server);
     replica->raft->unsafe_recover = setup->unsafe_recover;
+    raft_set_host(replica->raft, setup->peers);
     replica->raft->buggify = setup->buggify;
     if ((cause = raft_witness_check(replica->raft)) != NULL) {
         g_snprintf(error, error_size, "witnesses: %s", cause);

@@ -27,6 +27,7 @@ service_members_answer(Raft *raft, bool owned, Slice bytes, ServiceReply *reply,
     if (raft->phase != RAFT_ACTIVE || raft->role != RAFT_LEADER) {
         reply->status = SERVICE_NOT_LEADER;
         reply->leader = raft->leader;
+        reply->value = raft_client_address(raft, raft->leader);
     } else if (ask.verb == SERVICE_LIST) {
         reply->value = slice_bytes(list(raft));
     } else if (ask.verb == SERVICE_TRANSFER && ask.to == raft->self) {

@@ -15,7 +15,8 @@
 
 typedef enum ServiceStatus {
     SERVICE_OK = 0,
-    SERVICE_NOT_LEADER = 1, /* it did not happen: ask node `leader` */
+    SERVICE_NOT_LEADER = 1, /* it did not happen: ask node `leader`; live, the
+ * value may be its address */
     SERVICE_MISMATCH = 2,   /* it did not happen: its condition did not hold */
     SERVICE_BUSY = 3,       /* it did not happen: try again later */
     SERVICE_UNKNOWN = 4,    /* it may or may not have happened */

@@ -13,7 +13,9 @@
 #include "live_cluster.h"
 #include "nodes/kv_tool/kv_client.h"
 
-#define FAST "config.election_timeout = 100..200 ms\nconfig.heartbeat = 30 ms\n"
+#define FAST                                                                   \
+    "founding_wait = 0 s\n"                                                    \
+    "config.election_timeout = 100..200 ms\nconfig.heartbeat = 30 ms\n"
 
 /* Run a program with @words behind it; its exit code, stdout in @out. */
 static int

@@ -173,6 +173,31 @@ START_TEST(test_file)
 }
 END_TEST
 
+/* A listener, the peer line of its node, and the address for clients. */
+static const char *const for_others[][3] = {
+    {"tcp:10.0.0.2:8", "tcp:10.0.0.1:7", "tcp:10.0.0.2:8"},
+    {"tcp:0.0.0.0:8", "tcp:10.0.0.1:7", "tcp:10.0.0.1:8"},
+    {"tcp:[::]:8", "tcp:[fd00::1]:7", "tcp:[fd00::1]:8"},
+    {"unix:/client", "tcp:127.0.0.1:7", "unix:/client"},
+    {"unix:/client", "tcp:10.0.0.1:7", ""},
+    {"tcp:127.0.0.1:8", "tcp:10.0.0.1:7", ""},
+    {"tcp:[::1]:8", "tcp:10.0.0.1:7", ""},
+    {"tcp:0.0.0.0:8", "unix:/peer", ""},
+    {"tcp:10.0.0.1:0", "tcp:10.0.0.1:7", ""},
+};
+
+START_TEST(test_address_for_others)
+{
+    LiveAddress listener, node, out;
+
+    ck_assert(live_address_parse(&listener, for_others[_i][0], NULL));
+    ck_assert(live_address_parse(&node, for_others[_i][1], NULL));
+    ck_assert_str_eq(live_address_for_others(&out, &listener, &node) ? out.text
+                                                                     : "",
+                     for_others[_i][2]);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -185,6 +210,8 @@ main(void)
     tcase_add_test(cases, test_any_port);
     tcase_add_test(cases, test_byte_order_mark);
     tcase_add_test(cases, test_file);
+    tcase_add_loop_test(cases, test_address_for_others, 0,
+                        G_N_ELEMENTS(for_others));
     suite_add_tcase(suite, cases);
 
     SRunner *runner = srunner_create(suite);

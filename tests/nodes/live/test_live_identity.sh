@@ -61,23 +61,12 @@ stop 1
 start 1
 start 4 '$a config.founders = 3'
 logs 1 'connected to node 4'
-logs 2 'node 4 has no peer line here'
+logs 2 'node 4 is at unix:peer4'
 stop 2
 start 2
 has_colour
 
-# Node 3 lacks the line. It halts instead of counting the old members.
-expect 0 kv members
-grep -q '^2 votes, leads' stdout || expect 0 kv transfer 2
-expect 2 kv --timeout 2000 replace 1 4
-logs 3 'halt: .* add its peer line'
-ends 3 1
-start 3
-for _ in $(seq 600); do
-    expect 0 kv members
-    grep -q '^1 ' stdout || break
-    sleep 0.05
-done
+expect 0 kv replace 1 4
 says '^4 votes'
 says_not '^1 '
 stop 1 2
@@ -91,7 +80,7 @@ sed -i /peer.4/d conf2
 expect 254 timeout 30 "$build/seedbed-node" --config conf2
 start 2
 
-# A node also halts if a snapshot has the member that it does not know.
+# A former member learns of node 4 before it gets a snapshot that names it.
 expect 0 kv bench --clients 4 --ops 400
 rm -r data1
 mv own data1
@@ -99,9 +88,8 @@ stop 4
 has_colour
 peers=3
 start 1
-expect 2 kv --timeout 1000 add 1
-logs 1 'halt: .* add its peer line'
-ends 1 1
+expect 0 kv add 1
+stop 1
 
 # A later member cannot come back with an empty folder either.
 peers=4

@@ -590,6 +590,86 @@ START_TEST(test_streams_of_clusters)
 }
 END_TEST
 
+/* Restarts host @id with @id peer lines. Node 1 has founded a cluster. */
+static LiveFolders *
+restart_learning(unsigned id, LiveConfig *config, LivePeers *known)
+{
+    Host *host = &hosts[id];
+    LiveFolders *folders;
+
+    live_network_stop(host->net);
+    uv_run(&loop, UV_RUN_NOWAIT);
+    live_network_free(host->net);
+    *config = *host->config;
+    config->data = g_strdup_printf("%s/data%u", directory, id);
+    config->node_count = id;
+    config->founders = 1;
+    ck_assert_int_eq(g_mkdir(config->data, 0700), 0);
+    folders = live_folders_open(config->data, id, id, 1, NULL);
+    ck_assert(id > 1 || live_folders_set_cluster(folders, 7, NULL));
+    live_peers_init(known, config);
+    host->net = live_network_new(&loop, config, deliver, host);
+    live_network_check(host->net, folders, NULL);
+    live_network_learn(host->net, known);
+    ck_assert(live_network_listen(host->net, NULL));
+    live_network_start(host->net);
+    return folders;
+}
+
+START_TEST(test_newcomer)
+{
+    static const char *const malformed[] = {"", "\n", "\n1 node unix:a\n",
+                                            "\n1 node unix:a\n3 node unix:b\n",
+                                            "\n1 node unix:a\n2 node b\n"};
+    static LiveConfig configs[3];
+    static LivePeers known[3];
+    LiveFolders *folders[3] = {NULL,
+                               restart_learning(1, &configs[1], &known[1])};
+    g_autofree char *three =
+        g_strdup_printf("\n1 node unix:a\n2 node %s\n3 node unix:%s/3\n",
+                        hosts[2].config->peers[2].text, directory);
+    int client = dial("client1");
+
+    /* The new node speaks first. A client has its id, and stays a client. */
+    await(1, "up 2\n");
+    folders[2] = restart_learning(2, &configs[2], &known[2]);
+    for (unsigned to = 1; to <= 2; to++) {
+        while (!has(to, "join")) {
+            send_text(3 - to, link_datagram(to), CHANNEL_MEMBERSHIP, "join");
+            turn();
+        }
+    }
+    ck_assert_int_eq(send(client, "hello", 5, 0), 5);
+    await(1, "2/2: hello\n");
+    for (unsigned i = 0; i < G_N_ELEMENTS(malformed); i++) {
+        ck_assert_int_eq(live_peers_learn(&known[1], 2, malformed[i]),
+                         LIVE_FOLDER_BAD_NOTE);
+    }
+
+    /* Neither a new stream nor an old one overtakes the news of node 3. */
+    live_network_open(hosts[1].net, link_stream(2, CHANNEL_RAFT, 1));
+    await(2, "up 1");
+    ck_assert_int_eq(live_peers_learn(&known[1], 2, three), LIVE_FOLDER_GOOD);
+    live_network_open(hosts[1].net, link_stream(2, CHANNEL_RAFT, 2));
+    await(1, "reset 2");
+    live_network_grow(hosts[1].net);
+    await(2, "reset 1");
+    while (known[2].shown.node_count < 3) {
+        turn();
+    }
+    close(client);
+    for (unsigned id = 1; id <= 2; id++) {
+        g_autofree char *quoted = g_shell_quote(configs[id].data);
+        g_autofree char *clean = g_strconcat("rm -r ", quoted, NULL);
+
+        ck_assert(g_spawn_command_line_sync(clean, NULL, NULL, NULL, NULL));
+        live_folders_free(folders[id]);
+        live_peers_clear(&known[id]);
+        g_free(configs[id].data);
+    }
+}
+END_TEST
+
 int
 main(void)
 {
@@ -618,6 +698,7 @@ main(void)
             tcase_add_test(cases, test_an_ordinary_file_stays);
         }
         tcase_add_loop_test(cases, test_streams_of_clusters, 0, 3);
+        tcase_add_test(cases, test_newcomer);
         suite_add_tcase(suite, cases);
     }
 

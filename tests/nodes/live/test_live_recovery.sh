@@ -8,7 +8,7 @@ set -eu
 
 up() {
     for node; do
-        start "$node" '$a config.founders = 3'
+        start "$node" '$a config.founders = 3\nabsent = 4,5,6'
     done
 }
 

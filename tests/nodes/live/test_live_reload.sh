@@ -46,7 +46,7 @@ reload 'read node.conf again: 1 setting changed'
 # The cluster can grow, but a restart would refuse other founders.
 expect 0 "$build/seedbed-kv" --connect unix:client --timeout 30000 --session put a b
 echo 'peer.2 = unix:peer2' >>node.conf
-reload 'read node.conf again: .* until a restart: peer\.2'
+reload 'node 2 is at unix:peer2'
 echo 'config.founders = 2' >>node.conf
 reload 'kept all settings: found 2 founders, .* it can never change, so correct config.founders.*'
 sed -i '$d; s/self = 1/self = 2/' node.conf
@@ -54,7 +54,7 @@ reload 'kept all settings: found node 2 of 2, .*'
 config <<CONFIG
 data = other
 listen.clients = unix:client
-peer.2 = unix:peer2
+peer.2 = unix:moved
 log_probes = yes
 config.heartbeat = 40 ms
 config.segment_size = 2 MiB
