@@ -22,6 +22,7 @@ typedef struct Agent {
     const RosterSettings *settings;
     NodeId self;
     unsigned node_count;
+    const NodePeers *peers; /* NULL in a simulation */
     uint64_t incarnation;
     bool started; /* it has made its first request */
     bool member;  /* according to the last answer */
@@ -114,8 +115,8 @@ on_reply(Agent *agent, NodeId from, const ServiceReply *reply, SimTime now,
     if (agent->id - reply->id >= agent->attempts * ID_NODES) {
         return; /* it answers an earlier request */
     }
-    if (from == agent->self) { /* Raft may know nodes that came later */
-        agent->node_count = MAX(agent->node_count, reply->leader);
+    if (agent->peers != NULL) { /* a live cluster may grow */
+        agent->node_count = agent->peers->node_count;
     }
     if (reply->status == SERVICE_NOT_LEADER) {
         forward(agent,
@@ -258,6 +259,7 @@ roster_agent_new(const NodeSetup *setup, const RosterSettings *settings)
     agent->settings = settings;
     agent->self = setup->self;
     agent->node_count = setup->node_count;
+    agent->peers = setup->peers;
     return (MemberProtocol){.name = "agent",
                             .channel = CHANNEL_AGENT,
                             .self = agent,

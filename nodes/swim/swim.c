@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Hands each input to the part that it is for. */
+#include "nodes/node_set.h"
 #include "nodes/swim/swim_private.h"
 
 static void
@@ -120,6 +121,9 @@ step(void *self, const Input *input, Effects *fx)
     swim->input = input;
     swim->fx = fx;
     swim->draws = 0;
+    if (swim->peers != NULL) {
+        swim->node_count = swim->peers->node_count;
+    }
     switch (input->kind) {
     case INPUT_START:
         on_start(swim);
@@ -150,14 +154,17 @@ Swim *
 swim_new(const NodeSetup *setup, const SwimSettings *settings)
 {
     Swim *swim = g_new0(Swim, 1);
-    unsigned count = setup->node_count;
+    /* A live cluster may grow. */
+    unsigned count =
+        MAX(setup->node_count, setup->peers != NULL ? NODE_SET_MAX : 0);
 
     G_STATIC_ASSERT(SWIM_NODES_MAX <= SWIM_WIRE_UPDATES_MAX);
     g_assert(count <= SWIM_NODES_MAX);
     swim->settings = *settings;
     swim->self = setup->self;
     swim->name = swim_settings_name(&swim->settings, setup->self);
-    swim->node_count = count;
+    swim->node_count = setup->node_count;
+    swim->peers = setup->peers;
     swim->rows = g_new0(SwimRow, count + 1);
     swim->rumours = g_new(SwimRumour, count);
     swim->rumoured = g_new0(bool, count + 1);

@@ -37,8 +37,9 @@ struct Swim {
     SwimSettings settings;
     NodeId self, name;
     unsigned node_count;
-    bool joined;     /* it has got the table of another member */
-    unsigned health; /* 0 is best */
+    const NodePeers *peers; /* NULL in a simulation */
+    bool joined;            /* it has got the table of another member */
+    unsigned health;        /* 0 is best */
 
     SwimRow *rows; /* by name, from 1 */
     unsigned live; /* rows that are alive or suspect */

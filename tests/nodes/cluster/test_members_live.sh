@@ -5,7 +5,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 . "$srcdir/tests/nodes/live/live_nodes.sh"
 unset SEEDBED_CLUSTER
-peers=5
+peers=4
 
 cluster() {
     "$build/seedbed-cluster" --timeout 30000 "$@"
@@ -57,8 +57,9 @@ json outcome why
 
 for node in 1 2 3; do member $node; done
 member 4
-member 5 'config.role = worker\nconfig.tags = gpu,zone=b\nconfig.memory = 2 GiB'
 expect 0 kv --session put colour green
+peers=5 # the others have no line for this node
+member 5 'config.role = worker\nconfig.tags = gpu,zone=b\nconfig.memory = 2 GiB'
 watcher 8 --name audit
 stop 8
 watcher 9
@@ -76,7 +77,7 @@ json outcome node index
 change 0 approve 5
 shows '4  active +voter +(voter|leader) +alive'
 change 0 drain 5
-shows '5  draining +worker +learner'
+shows '5  draining +worker +learner +alive'
 expect 0 cluster members --json
 json outcome leader term members
 says '"node":5,[^}]*"takes_work":false,[^}]*"tags":\["gpu","zone=b"\]'
