@@ -218,8 +218,9 @@ await(KvClient *client, const ServiceAdminister *wanted, gint64 until,
 {
     unsigned old_leader = answer->node, seen_at = 0;
     NodeId awaited = 0;
+    ServiceAdminister settled = {.verb = SERVICE_LIST, .committed = true};
 
-    while (ask(client, &list, answer) != KV_OK ||
+    while (ask(client, &settled, answer) != KV_OK ||
            !reached(answer, wanted, old_leader)) {
         if (answer->outcome == KV_OK && wanted->verb == SERVICE_CHANGE) {
             awaited = slowest(answer);

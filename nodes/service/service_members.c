@@ -29,7 +29,11 @@ service_members_answer(Raft *raft, bool owned, Slice bytes, ServiceReply *reply,
         reply->leader = raft->leader;
         reply->value = raft_client_address(raft, raft->leader);
     } else if (ask.verb == SERVICE_LIST) {
-        reply->value = slice_bytes(list(raft));
+        if (ask.committed && raft->configuration->index > raft->commit_index) {
+            reply->status = SERVICE_BUSY;
+        } else {
+            reply->value = slice_bytes(list(raft));
+        }
     } else if (ask.verb == SERVICE_TRANSFER && ask.to == raft->self) {
         /* There is nothing to do. */
     } else if (ask.verb == SERVICE_CHANGE && owned) {
@@ -74,7 +78,8 @@ service_members_encode(const ServiceAdminister *ask,
 {
     size_t size = packed_u64_size(ask->id) + packed_u64_size(ask->verb) +
                   packed_u64_size(ask->add) + packed_u64_size(ask->remove) +
-                  packed_u64_size(ask->learns) + packed_u64_size(ask->to);
+                  packed_u64_size(ask->learns) + packed_u64_size(ask->to) +
+                  packed_u64_size(ask->committed);
     uint8_t *end = packed_put_length(out + FRAME_HEADER, ADMINISTER, size);
 
     end = packed_put_u64(end, 1, ask->id);
@@ -83,6 +88,7 @@ service_members_encode(const ServiceAdminister *ask,
     end = packed_put_u64(end, 4, ask->remove);
     end = packed_put_u64(end, 5, ask->learns);
     end = packed_put_u64(end, 6, ask->to);
+    end = packed_put_u64(end, 7, ask->committed);
     frame_header(out, (size_t)(end - out) - FRAME_HEADER);
     return (size_t)(end - out);
 }
@@ -120,6 +126,7 @@ service_members_decode(Slice bytes, ServiceAdminister *ask)
     nodes[1] = packed_next_u64(&reader, 4);
     ask->learns = packed_next_u64(&reader, 5) != 0;
     nodes[2] = packed_next_u64(&reader, 6);
+    ask->committed = packed_next_u64(&reader, 7) != 0;
     ask->verb = (ServiceVerb)verb;
     ask->add = (NodeId)nodes[0];
     ask->remove = (NodeId)nodes[1];

@@ -24,6 +24,7 @@ typedef struct ServiceAdminister {
     NodeId add, remove; /* CHANGE: 0: none */
     bool learns;        /* CHANGE: the new member never votes */
     NodeId to;          /* TRANSFER; 0: any voter */
+    bool committed; /* LIST: answer "busy" until these members are committed */
 } ServiceAdminister;
 
 /* Returns true if a client's request is one of these, and not one of the

@@ -83,3 +83,6 @@ expect 0 kv remove 1
 members '2 3 4'
 expect 254 kv add four
 complains 'seedbed-kv: add: expected the numbers of nodes; see seedbed-kv --help'
+
+# Node 2 is dead, so the members 2 and 3 cannot commit that node 4 has left.
+expect 2 kv --timeout 1500 remove 4
