@@ -110,6 +110,10 @@ decide(DutyChanges *changes, const DutyLeader *leader, const DutyStep *step,
 {
     bool hands = ask->verb == SERVICE_TRANSFER;
 
+    if (ask->verb == SERVICE_LIST && ask->committed &&
+        members->index > step->before.commit) {
+        return SERVICE_BUSY;
+    }
     if (ask->verb == SERVICE_LIST || (hands && ask->to == step->self)) {
         return SERVICE_OK;
     }

@@ -88,9 +88,9 @@ duty_wire_administers(DutyRequest *request)
         return false;
     }
     ask = outer->administer;
-    request->ask = (ServiceAdminister){ask->id,     (ServiceVerb)ask->verb,
-                                       ask->add,    ask->remove,
-                                       ask->learns, ask->to};
+    request->ask = (ServiceAdminister){
+        ask->id, (ServiceVerb)ask->verb, ask->add, ask->remove, ask->learns,
+        ask->to, ask->committed};
     request->service.id = ask->id;
     request->administers = true;
     seedbed__service__administer__free_unpacked(outer, NULL);

@@ -36,7 +36,8 @@ members() {
 $(cat stdout)"
 }
 
-expect 0 kv put before 0
+# A session waits until the cluster has its identity.
+expect 0 kv --session put before 0
 members '1 2 3'
 for i in $(seq 200); do
     # The answer of the node that is killed may be lost.
