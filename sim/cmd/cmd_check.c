@@ -274,7 +274,10 @@ options_of(const Question *question, Check *check, LinearOptions *options)
         time < UINT64_MAX - check->started ? check->started + time : UINT64_MAX;
     *options = (LinearOptions){
         .model = check->model,
-        .limits = {UINT64_MAX, memory, time_is_up, check, false},
+        .limits = {.steps = UINT64_MAX,
+                   .memory = memory,
+                   .stop = time_is_up,
+                   .stop_data = check},
     };
     if (question->init != NULL && !linear_models_hold_a_value(check->model)) {
         command_complain("check", "--init: model %s has no value at the start",

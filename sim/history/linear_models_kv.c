@@ -1,26 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Registers: something that is written and read, with compare-and-set, with
  * appends and deletes. A state is the word of the value. */
+#include "sim/history/linear_models_kv.h"
+
 #include <glib.h>
-#include <inttypes.h>
 #include <string.h>
 
 #include "sim/history/linear_models.h"
 #include "sim/history/linear_models_private.h"
 
-/* words[]: the verb, the value, and what a cas expects; words[3] is the key
- * when all keys are one object. */
-typedef enum Verb {
-    VERB_READ = 1, /* not known to have ended, or known and the value read */
-    VERB_READ_VALUE,
-    VERB_WRITE,
-    VERB_CAS,
-    VERB_APPEND,
-    VERB_DELETE,
-    VERB_REFUSED_CAS, /* the value was another one */
-} Verb;
-
 #define FUNCTIONS_MAX 5u
+#define START_MAX     4u /* bytes that contains() looks for first */
 
 static const struct {
     const char *name;
@@ -210,24 +200,18 @@ step(LinearTools *tools, uint64_t state, const LinearCall *call, uint64_t *next)
     }
 }
 
-/* The service keeps bytes: a number is its digits. */
 static uint64_t
 append(LinearTools *tools, uint64_t state, uint64_t more)
 {
-    LinearValue head = tools->value_of(tools, state);
+    KvDigits digits;
+    Slice head = linear_models_kv_text(tools, state, &digits);
     LinearValue tail = tools->value_of(tools, more);
     LinearValue both = {.kind = LINEAR_BYTES};
-    char digits[24];
     uint8_t small[256], *data;
     uint64_t word;
 
-    if (head.kind == LINEAR_NULL) {
+    if (state == LINEAR_ABSENT) {
         return more;
-    }
-    if (head.kind == LINEAR_NUMBER) {
-        g_snprintf(digits, sizeof(digits), "%" PRId64, head.number);
-        head.data = digits;
-        head.size = strlen(digits);
     }
     both.size = head.size + tail.size;
     data = both.size <= sizeof(small) ? small : g_malloc(both.size);
@@ -258,6 +242,21 @@ leaves(LinearTools *tools, const LinearCall *call, uint64_t needed)
                    piece.data, piece.size) == 0);
 }
 
+/* For a long @piece, memmem() takes longer to prepare than to search. So this
+ * looks for its beginning first. */
+static bool
+contains(LinearValue value, LinearValue piece)
+{
+    size_t start = MIN(piece.size, START_MAX);
+    const char *data = value.data;
+    const char *at =
+        memmem(data, value.size - (piece.size - start), piece.data, start);
+
+    return at != NULL && (memcmp(at, piece.data, piece.size) == 0 ||
+                          memmem(at, value.size - (size_t)(at - data),
+                                 piece.data, piece.size) != NULL);
+}
+
 static bool
 helps(LinearTools *tools, const LinearCall *call, uint64_t needed)
 {
@@ -265,28 +264,22 @@ helps(LinearTools *tools, const LinearCall *call, uint64_t needed)
     LinearValue piece = tools->value_of(tools, call->words[1]);
 
     return value.kind == LINEAR_BYTES && value.size >= piece.size &&
-           (piece.size == 0 ||
-            memmem(value.data, value.size, piece.data, piece.size) != NULL);
+           (piece.size == 0 || contains(value, piece));
 }
 
 static bool
 begins(LinearTools *tools, uint64_t state, uint64_t needed)
 {
     LinearValue value = tools->value_of(tools, needed);
-    LinearValue head = tools->value_of(tools, state);
-    char digits[24];
+    KvDigits digits;
+    Slice head;
 
     if (value.kind != LINEAR_BYTES) {
         return false;
     }
-    if (head.kind == LINEAR_NUMBER) {
-        g_snprintf(digits, sizeof(digits), "%" PRId64, head.number);
-        head.data = digits;
-        head.size = strlen(digits);
-    }
-    return head.kind == LINEAR_NULL || head.size == 0 ||
-           (value.size >= head.size &&
-            memcmp(value.data, head.data, head.size) == 0);
+    head = linear_models_kv_text(tools, state, &digits);
+    return value.size >= head.size &&
+           memcmp(value.data, head.data, head.size) == 0;
 }
 
 static void

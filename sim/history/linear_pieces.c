@@ -232,6 +232,10 @@ check_rest(Linear *linear, Part *part)
     gather(linear, part);
     verdict = search(linear, part, &linear->options.limits, NULL);
     settle(linear, part, verdict);
+    /* The states of this search must not use up the memory of the next key. */
+    if (memory_of(linear) > linear->options.limits.memory / 2) {
+        sweep(linear);
+    }
 }
 
 static void

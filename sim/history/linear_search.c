@@ -7,11 +7,10 @@
 
 #include <string.h>
 
-#include "sim/history/linear_models_private.h"
-#include "sim/history/linear_queue.h"
 #include "sim/history/linear_search_private.h"
 
-#define STOP_EVERY 4096u
+#define STOP_EVERY   4096u
+#define MEMORY_EVERY 64u /* one visit may store many large states */
 
 /* How a value that is needed could come about. */
 typedef struct Hope {
@@ -21,7 +20,6 @@ typedef struct Hope {
 
 typedef enum Visit { VISIT_DEAD, VISIT_OPEN, VISIT_SOLVED } Visit;
 
-static LinearVerdict search_from(LinearSearch *search, const LinearEnd *from);
 static Visit visit(LinearSearch *search, uint64_t state, uint32_t undo,
                    bool by_info, uint64_t before);
 static bool settle(LinearSearch *search, Frame *frame);
@@ -48,51 +46,7 @@ static void take_back(LinearSearch *search, uint32_t trail_length);
 static bool add_end(LinearSearch *search, uint64_t state);
 
 LinearVerdict
-linear_search_one(LinearSearch *search, const LinearOp *ops, unsigned count,
-                  unsigned places, const GArray *from,
-                  const LinearLimits *limits)
-{
-    LinearVerdict verdict = LINEAR_BAD;
-
-    if (search->model == &linear_models_queue && !limits->order) {
-        verdict = linear_queue_judge(search->tools, ops, count, places, from);
-        if (verdict != LINEAR_UNKNOWN) {
-            search->steps = 0;
-            search->furthest = 1; /* the first place */
-            return verdict;
-        }
-        verdict = LINEAR_BAD;
-    }
-    search->ends = NULL;
-    linear_search_setup(search, ops, count, places, from, limits);
-    for (unsigned i = 0; verdict == LINEAR_BAD && i < from->len; i++) {
-        verdict = search_from(search, &g_array_index(from, LinearEnd, i));
-    }
-    return verdict;
-}
-
-LinearVerdict
-linear_search_all(LinearSearch *search, const LinearOp *ops, unsigned count,
-                  unsigned places, const GArray *from,
-                  const LinearLimits *limits, GArray *ends, unsigned ends_max)
-{
-    unsigned before = ends->len;
-
-    search->ends = ends;
-    linear_search_setup(search, ops, count, places, from, limits);
-    search->ends_first = before;
-    search->ends_max = ends_max;
-    for (unsigned i = 0; i < from->len; i++) {
-        if (search_from(search, &g_array_index(from, LinearEnd, i)) ==
-            LINEAR_UNKNOWN) {
-            return LINEAR_UNKNOWN;
-        }
-    }
-    return ends->len > before ? LINEAR_GOOD : LINEAR_BAD;
-}
-
-static LinearVerdict
-search_from(LinearSearch *search, const LinearEnd *from)
+linear_search_from(LinearSearch *search, const LinearEnd *from)
 {
     Visit seen;
 
@@ -463,6 +417,10 @@ static bool
 step(LinearSearch *search, uint64_t state, uint32_t op, uint64_t *next)
 {
     search->steps++;
+    if (search->unseen != NULL) {
+        return linear_unseen_step(search->unseen, state, &search->ops[op].call,
+                                  next);
+    }
     return search->model->step(search->tools, state, &search->ops[op].call,
                                next);
 }
@@ -474,8 +432,9 @@ give_up(LinearSearch *search)
 
     if (search->steps > limits->steps) {
         search->why = "the limit of steps was reached";
-    } else if (search->visits % STOP_EVERY == 1) {
-        if (limits->stop != NULL && limits->stop(limits->stop_data)) {
+    } else if (search->visits % MEMORY_EVERY == 1) {
+        if (search->visits % STOP_EVERY == 1 && limits->stop != NULL &&
+            limits->stop(limits->stop_data)) {
             search->why = "the time limit was reached";
         } else if (linear_search_size(search) +
                        linear_store_size(search->store) >

@@ -27,7 +27,10 @@
  * - If the search leaves a state that some operation still needs, and no
  *   remaining operation can restore it, it goes back at once.
  * - In a queue, the order in which items come out shows the order in which
- *   they went in. Orders that contradict this are not continued. */
+ *   they went in. Orders that contradict this are not continued.
+ * - If a search of the model kv is not short, it begins again with one state
+ *   for all values that no operation saw (linear_unseen.h). The limit of steps
+ *   applies to each of the two searches. */
 #ifndef SEEDBED_LINEAR_SEARCH_H
 #define SEEDBED_LINEAR_SEARCH_H
 
@@ -58,6 +61,8 @@ typedef struct LinearLimits {
     bool (*stop)(void *); /* called now and then; true: give up. Or NULL */
     void *stop_data;
     bool order; /* linear_search_order() is needed, too */
+    bool
+        merge_at_once; /* for tests: use linear_unseen.h in easy searches too */
 } LinearLimits;
 
 /* A state in which a search begins or ends, and the infos used up to there: one

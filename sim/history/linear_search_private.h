@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the three files of the search share. */
+/* What the files of the search share. */
 #ifndef SEEDBED_LINEAR_SEARCH_PRIVATE_H
 #define SEEDBED_LINEAR_SEARCH_PRIVATE_H
 
 #include "sim/history/linear_search.h"
+#include "sim/history/linear_unseen.h"
 
 #define NOBODY UINT32_MAX
 #define UNSEEN UINT64_C(0xfffffffffffffff1) /* for states alike */
@@ -67,6 +68,7 @@ struct LinearSearch {
     const LinearOp *ops;
     unsigned count;
     LinearLimits limits;
+    LinearUnseen *unseen; /* the source of `ops` if they are merged, or NULL */
     /* The problem, prepared. */
     Item *items;
     unsigned item_room;
@@ -102,6 +104,9 @@ struct LinearSearch {
     uint32_t *buckets;
     uint32_t bucket_count;
 };
+
+/* Searches from one start, after linear_search_setup(). */
+LinearVerdict linear_search_from(LinearSearch *search, const LinearEnd *from);
 
 /* Prepare for a search. */
 void linear_search_setup(LinearSearch *search, const LinearOp *ops,

@@ -13,10 +13,11 @@
 #include "sim/history/linear_models.h"
 #include "sim/history/linear_store.h"
 #include "sim/history/linear_text.h"
+#include "sim/history/linear_unseen.h"
 
-/* A history in short: "0:write=1" invokes, "0:ok", "0:ok=1", "0:fail" and
- * "0:info" end, "k2/" before the function names a key. Values are numbers,
- * null, 'text', or [lists]. */
+/* A history in short: "0:write=1" invokes, "0:ok", "0:ok=1", "0:fail",
+ * "0:refused" and "0:info" end, "k2/" before the function names a key. Values
+ * are numbers, null, 'text', or [lists]. */
 static const struct {
     const char *model, *name, *history;
     LinearVerdict want;
@@ -281,6 +282,9 @@ feed(Linear *linear, const char *text, GError **error)
             event.type = HISTORY_OK;
         } else if (strcmp(name, "fail") == 0) {
             event.type = HISTORY_FAIL;
+        } else if (strcmp(name, "refused") == 0) {
+            event.type = HISTORY_FAIL;
+            event.refused = true;
         } else if (strcmp(name, "info") == 0) {
             event.type = HISTORY_INFO;
         } else {
@@ -608,7 +612,7 @@ values_of(const HistoryEvent *event, LinearValue *room)
  * orders. */
 START_TEST(as_brute_force)
 {
-    enum { ROUNDS = 3000, PROCESSES = 4, CALLS = 8 };
+    enum { ROUNDS = 3000, PROCESSES = 4, CALLS = 8, WAYS = 6 };
     static const char *const models[] = {
         "register", "cas-register", "kv", "counter", "queue", "set", "lease"};
     const LinearModel *model = linear_models_find(models[_i], NULL);
@@ -622,7 +626,7 @@ START_TEST(as_brute_force)
         LinearStore *store = linear_store_new();
         Brute all = {.model = model, .tools = linear_store_tools(store)};
         LinearOptions options = options_of(model);
-        Linear *linear[4];
+        Linear *linear[WAYS];
         HistoryEvent open[PROCESSES];
         unsigned rows[PROCESSES];
         int doing[PROCESSES] = {-1, -1, -1, -1};
@@ -633,9 +637,10 @@ START_TEST(as_brute_force)
 
         random.values = 2 + round % 4;
         random.next_value = _i == 4 && round % 3 > 0;
-        for (unsigned i = 0; i < 4; i++) {
+        for (unsigned i = 0; i < WAYS; i++) {
             options.model = i == 3 ? &plain : model;
-            options.piece = i == 1 ? 1 : i == 2 ? 3 : 1000;
+            options.piece = i == 1 ? 1 : i == 2 || i == 4 ? 3 : 1000;
+            options.limits.merge_at_once = i >= 4;
             options.watch = i < 2;
             linear[i] = linear_new(&options);
         }
@@ -703,7 +708,7 @@ START_TEST(as_brute_force)
                 continue;
             }
             event.time = ++line;
-            for (unsigned i = 0; i < 4; i++) {
+            for (unsigned i = 0; i < WAYS; i++) {
                 ck_assert(linear_add(linear[i], &event, line, NULL));
             }
         }
@@ -711,7 +716,7 @@ START_TEST(as_brute_force)
         good += want == LINEAR_GOOD;
         with_infos += want == LINEAR_GOOD && infos > 0;
         stale += linear_stale(linear[0]);
-        for (unsigned i = 0; i < 4; i++) {
+        for (unsigned i = 0; i < WAYS; i++) {
             bool seen = linear_stale(linear[i]);
             LinearVerdict got = linear_finish(linear[i]);
 
@@ -730,6 +735,212 @@ START_TEST(as_brute_force)
         ck_assert_uint_ge(stale, ROUNDS / 100);
     }
     ck_assert(refusals > ROUNDS / 4 || (_i != 1 && _i != 2));
+}
+END_TEST
+
+/* Returns a value that is often part of another one, or has the same text. */
+static LinearValue
+kv_value(Stream *dice, bool text_only)
+{
+    static const char *const texts[] = {"a",  "b", "c", "d",     "e",
+                                        "ab", "1", "",  "aaaaa", "aaaab"};
+    uint64_t draw = stream_below(dice, G_N_ELEMENTS(texts) + !text_only);
+
+    if (draw == G_N_ELEMENTS(texts)) {
+        return (LinearValue){.kind = LINEAR_NUMBER, .number = 1};
+    }
+    return (LinearValue){LINEAR_BYTES, 0, texts[draw], strlen(texts[draw])};
+}
+
+/* Returns a random call. A read returns @known, and a cas expects it. */
+static LinearCall
+kv_call(Brute *all, Stream *dice, uint64_t known)
+{
+    static const char *const names[] = {"read",   "write",  "write", "append",
+                                        "append", "append", "cas",   "cas",
+                                        "cas",    "cas",    "delete"};
+    const char *name = names[stream_below(dice, G_N_ELEMENTS(names))];
+    LinearValue two[] = {all->tools->value_of(all->tools, known),
+                         kv_value(dice, strcmp(name, "append") == 0)};
+    LinearValues pair = {two, 2}, answer = {two, 1}, value = {two + 1, 1};
+    LinearCall call = {0};
+    const char *expected;
+
+    g_assert_true(all->model->asked(all->tools, name, LINEAR_ABSENT,
+                                    strcmp(name, "cas") == 0 ? pair : value,
+                                    &call, &expected));
+    if (call.reads_only) {
+        g_assert_true(all->model->told(all->tools, &call, &answer, &expected));
+    }
+    return call;
+}
+
+/* Fills @all with the history of a store that loses many answers, sometimes
+ * uses an old value, and refuses a cas at random. */
+static void
+kv_history(Brute *all, Stream *dice)
+{
+    enum { CALLS = 9, GAP = CALLS + 1 };
+    uint64_t states[CALLS + 1] = {LINEAR_ABSENT};
+    uint64_t overlap = 1 + stream_below(dice, 4);
+
+    all->count = CALLS;
+    all->places = 2 * CALLS * GAP;
+    for (unsigned i = 0; i < CALLS; i++) {
+        LinearOp *op = &all->ops[i];
+        uint64_t age =
+            stream_below(dice, 4) == 0 ? stream_below(dice, i + 1) : 0;
+        bool happens = true;
+
+        op->call = kv_call(all, dice, states[i - age]);
+        op->called = i * GAP;
+        op->ended = (i + (unsigned)stream_below(dice, overlap)) * GAP + i + 1;
+        if (!op->call.reads_only && stream_below(dice, 5) < 2) {
+            op->ended = LINEAR_NEVER;
+            happens = stream_below(dice, 2) == 0;
+        } else if (stream_below(dice, 3) > 0) {
+            linear_models_refuse(all->model, &op->call);
+        }
+        if (!happens || !all->model->step(all->tools, states[i], &op->call,
+                                          &states[i + 1])) {
+            states[i + 1] = states[i];
+        }
+    }
+}
+
+/* Returns true if the order of @search is right for the operations of @all. */
+static bool
+order_holds(const Brute *all, const LinearSearch *search)
+{
+    unsigned count;
+    const uint32_t *order = linear_search_order(search, &count);
+    uint64_t state = LINEAR_ABSENT;
+    uint32_t called = 0;
+
+    for (unsigned i = 0; i < count; i++) {
+        const LinearOp *op = &all->ops[order[i]];
+
+        called = MAX(called, op->called);
+        if (op->ended < called ||
+            !all->model->step(all->tools, state, &op->call, &state)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static unsigned
+count_merged(const Brute *all)
+{
+    LinearUnseen *unseen = linear_unseen_new(all->tools, all->ops, all->count);
+    const LinearOp *ops = linear_unseen_ops(unseen);
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < all->count; i++) {
+        count += ops[i].call.gives != all->ops[i].call.gives;
+    }
+    linear_unseen_free(unseen);
+    return count;
+}
+
+/* Merging unseen values changes no verdict, and gives a real order. */
+START_TEST(merged_as_brute_force)
+{
+    enum { ROUNDS = 20000 };
+    Stream dice = {815, (uint64_t)_i << 32};
+    LinearStore *store = linear_store_new();
+    Brute all = {.model = &linear_models_kv,
+                 .tools = linear_store_tools(store)};
+    LinearSearch *search = linear_search_new(all.model, store);
+    LinearLimits limits = options_of(all.model).limits;
+    g_autoptr(GArray) from = g_array_new(FALSE, TRUE, sizeof(LinearEnd));
+    unsigned merged[2] = {0}; /* histories, by verdict */
+
+    g_array_set_size(from, 1);
+    limits.order = true;
+    for (unsigned round = 0; round < ROUNDS; round++) {
+        LinearVerdict want, got;
+
+        kv_history(&all, &dice);
+        want = brute(&all, LINEAR_ABSENT) ? LINEAR_GOOD : LINEAR_BAD;
+        merged[want] += count_merged(&all) >= 2;
+        for (unsigned way = 0; way < 2; way++) {
+            limits.merge_at_once = way == 1;
+            got = linear_search_one(search, all.ops, all.count, all.places,
+                                    from, &limits);
+            if (got != want ||
+                (got == LINEAR_GOOD && !order_holds(&all, search))) {
+                ck_abort_msg("round %u, way %u: wrong %s", round, way,
+                             got != want ? "verdict" : "order");
+            }
+        }
+    }
+    ck_assert_uint_ge(merged[LINEAR_GOOD], ROUNDS / 4);
+    ck_assert_uint_ge(merged[LINEAR_BAD], ROUNDS / 20);
+    linear_search_free(search);
+    linear_store_free(store);
+}
+END_TEST
+
+/* Each of these follows many operations whose values are never read. */
+static const struct {
+    const char *history;
+    LinearVerdict want;
+} endings[] = {
+    {"0:cas=['v','w'] 0:refused 0:read 0:ok='v<7>'", LINEAR_GOOD},
+    {"0:cas=['v','w'] 0:refused 0:read 0:ok='v'", LINEAR_BAD},
+    {"0:append='w' 0:ok 0:read 0:ok='v<7>w'", LINEAR_GOOD},
+    {"0:append='w' 0:ok 0:read 0:ok='v'", LINEAR_BAD},
+};
+
+START_TEST(many_unseen)
+{
+    g_autoptr(GString) history = g_string_new(NULL);
+    LinearOptions options = options_of(&linear_models_kv);
+    Linear *linear;
+
+    for (unsigned i = 0; i < 40; i++) {
+        g_string_append_printf(history, "0:append='<%u>' 0:info ", i);
+    }
+    for (unsigned i = 0; i < 16; i++) {
+        g_string_append_printf(history, "%u:write=%u ", i, i);
+    }
+    for (unsigned i = 0; i < 16; i++) {
+        g_string_append_printf(history, "%u:ok ", i);
+    }
+    g_string_append_printf(history, "0:write='v' 0:ok %s", endings[_i].history);
+    options.verdict_only = true;
+    linear = linear_new(&options);
+    ck_assert(feed(linear, history->str, NULL));
+    ck_assert_int_eq(linear_finish(linear), endings[_i].want);
+    ck_assert_uint_le(linear_counts(linear)->steps, 20000);
+    linear_free(linear);
+}
+END_TEST
+
+/* The states of each key fit into the memory, but not those of all keys. */
+START_TEST(memory_of_many_keys)
+{
+    LinearOptions options = options_of(&linear_models_kv);
+    Linear *linear;
+
+    options.limits.memory = 4u << 20;
+    linear = linear_new(&options);
+    for (unsigned key = 0; key < 20; key++) {
+        g_autofree char *append =
+            g_strdup_printf("0:%u/append='%01000u' 0:ok", key, key);
+        g_autoptr(GString) read = g_string_new(NULL);
+
+        g_string_printf(read, "0:%u/read 0:ok='", key);
+        for (unsigned i = 0; i < 30; i++) {
+            ck_assert(feed(linear, append, NULL));
+            g_string_append_printf(read, "%01000u", key);
+        }
+        g_string_append(read, "'");
+        ck_assert(feed(linear, read->str, NULL));
+    }
+    ck_assert_int_eq(linear_finish(linear), LINEAR_GOOD);
+    linear_free(linear);
 }
 END_TEST
 
@@ -976,9 +1187,12 @@ suite(void)
     tcase_add_loop_test(verdict, reason_without_hints, 0, 2);
     tcase_add_loop_test(verdict, watch, 0, G_N_ELEMENTS(watched));
     tcase_add_test(verdict, bounded_memory);
+    tcase_add_test(verdict, memory_of_many_keys);
+    tcase_add_loop_test(verdict, many_unseen, 0, G_N_ELEMENTS(endings));
     tcase_add_test(verdict, limits);
     suite_add_tcase(suite, verdict);
     tcase_add_loop_test(random, as_brute_force, 0, 7);
+    tcase_add_loop_test(random, merged_as_brute_force, 0, 3);
     suite_add_tcase(suite, random);
     return suite;
 }
