@@ -37,7 +37,8 @@ check() {
     rm -f "$folder"/*.log
 }
 
-for name in echo-ring raft-chaos raft-disk raft-partition raft-streams; do
+for name in echo-ring raft-chaos raft-disk raft-partition raft-streams swim-slow-member \
+    members-swarm; do
     check "$name"
 done
 check raft-chaos --workers 2

@@ -25,7 +25,8 @@ for path in "$source"/tests/scenarios/*.yaml; do
     range=$others
     case $name in
     canary) continue ;;
-    raft-chaos | raft-swarm | raft-liveness) range=$seeds ;;
+    raft-chaos | *-swarm | raft-liveness) range=$seeds ;;
+    swim-thousand) range=1..100 ;; # a run takes half a second
     esac
     echo "$name, seeds $range:"
     code=0
