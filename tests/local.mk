@@ -3,6 +3,7 @@
 # local.mk there; a test_*.sh runs the programs as users do.
 
 AM_TESTS_ENVIRONMENT = \
+	SEEDBED_ALL_WORKERS=1; export SEEDBED_ALL_WORKERS; \
 	CK_DEFAULT_TIMEOUT=$(if $(SANITIZE_CFLAGS),600,120); \
 	export CK_DEFAULT_TIMEOUT; CC='$(CC)'; export CC;
 

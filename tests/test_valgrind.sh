@@ -15,6 +15,7 @@ command -v valgrind >/dev/null || exit 77
 # GLib's own pools look like leaks.
 G_SLICE=always-malloc
 export G_SLICE
+export SEEDBED_ALL_WORKERS=1
 
 # name, options
 check() {

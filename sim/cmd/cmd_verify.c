@@ -225,6 +225,9 @@ run_cell(const Verify *work, VerifyCell *cell, const char *out)
     g_autofree char *complaint = NULL;
     int status = 0;
 
+    if (variables != NULL) {
+        variables = g_environ_setenv(variables, RUN_ALL_WORKERS, "1", TRUE);
+    }
     fflush(stdout);
     if (variables == NULL ||
         !g_spawn_sync(NULL, (char **)words->pdata, variables, G_SPAWN_DEFAULT,

@@ -576,8 +576,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     cell->failed_tokens = g_array_new(FALSE, FALSE, sizeof(Token));
     cell->held = g_array_new(FALSE, FALSE, sizeof(CellHeld));
     cell->unsent = g_array_new(FALSE, FALSE, sizeof(CellHeld));
-    cell->spare = g_ptr_array_new();
-    cell->out = world->output != NULL ? world->output : cell_output_new();
+    cell->out = world->output;
     cell->inbox = g_queue_new();
     cell->streams = g_ptr_array_new();
     if (!is_client) {
@@ -623,13 +622,6 @@ cell_free(Cell *cell)
     g_array_free(cell->held, TRUE);
     g_array_free(cell->unsent, TRUE);
     g_queue_free(cell->inbox);
-    if (cell->out != cell->world->output) {
-        cell_output_free(cell->out);
-    }
-    for (unsigned i = 0; i < cell->spare->len; i++) {
-        cell_output_free(cell->spare->pdata[i]);
-    }
-    g_ptr_array_free(cell->spare, TRUE);
     g_free(cell->config);
     g_free(cell);
 }

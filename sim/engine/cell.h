@@ -117,7 +117,7 @@ typedef struct CellWorld {
     unsigned host_count; /* nodes and clients: cells 1..host_count */
     struct Cell **cells; /* for the world and the engine; cells don't use it */
     /* If events are handled one at a time, all cells share this output, which
-     * then stays in the first-level cache. NULL: each cell has its own. */
+     * then stays in the first-level cache. */
     struct CellOutput *output;
     /* When a run is repeated after a node ended the whole process: the program
      * does not get this input of this node, because it would die again. */
@@ -172,8 +172,8 @@ typedef struct Cell {
     char *config; /* for NodeSetup, see cell_configure() */
     unsigned node_count;
 
-    /* The queue for new events: the one of the run, or in a windowed run this
-     * cell's own. Then events for other cells go to the outbox. */
+    /* The queue for new events: the one of the run, or during a window that of
+     * the worker. Then events for other cells go to the outbox. */
     Queue *queue;
     GArray *outbox; /* Event; NULL: into queue as well */
     SimTime now;
@@ -232,7 +232,6 @@ typedef struct Cell {
     GQueue *inbox; /* Event, waiting for the CPU */
 
     CellOutput *out;  /* of the current event */
-    GPtrArray *spare; /* CellOutput to reuse */
     CellAhead *ahead; /* NULL until it is used */
 } Cell;
 
@@ -242,18 +241,18 @@ Cell *cell_new(CellWorld *world, NodeId id, Carrier *carrier,
                const char *config, bool is_client);
 void cell_free(Cell *cell);
 /* Handles an event of this cell at its time. Returns true if cell->out->record
- * is for the observers. Then either call cell_forget(), or take the output with
- * cell_output() and give it back later. */
+ * is for the observers. Then either call cell_forget(), or call
+ * cell_output_keep() and give the cell another output. */
 bool cell_handle(Cell *cell, const Event *event);
 /* @event comes next, and only the cell's own events can reach it before @end.
  * Where it saves time, hands over the inputs of several events at once. */
 void cell_look_ahead(Cell *cell, const Event *event, SimTime end);
 /* Releases everything that the output of the last event borrowed. */
 void cell_forget(Cell *cell);
-/* Takes the output of the last event. Give it back with
- * cell_output_return(). */
-CellOutput *cell_output(Cell *cell);
-void cell_output_return(Cell *cell, CellOutput *out);
+/* Copies the data that @out borrows from the node, so that the node can take
+ * its next input. cell_output_reset() releases all that @out has. */
+void cell_output_keep(CellOutput *out);
+void cell_output_reset(CellOutput *out);
 CellOutput *cell_output_new(void);
 void cell_output_free(CellOutput *out);
 /* Frees what @event owns. For events that are discarded without being

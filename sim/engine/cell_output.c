@@ -4,41 +4,17 @@
 
 #include <string.h>
 
-static void reset(CellOutput *out);
-static void output_own(CellOutput *out);
 static Slice own_slice(CellOutput *out, Slice slice);
 static const char *own_text(CellOutput *out, const char *text);
 
 void
 cell_forget(Cell *cell)
 {
-    reset(cell->out);
-}
-
-CellOutput *
-cell_output(Cell *cell)
-{
-    CellOutput *out = cell->out;
-
-    output_own(out);
-    cell->out =
-        cell->spare->len > 0
-            ? g_ptr_array_steal_index_fast(cell->spare, cell->spare->len - 1)
-            : cell_output_new();
-    return out;
+    cell_output_reset(cell->out);
 }
 
 void
-cell_output_return(Cell *cell, CellOutput *out)
-{
-    reset(out);
-    g_ptr_array_add(cell->spare, out);
-}
-
-/* Copies the data that the output borrows from the node, because the node will
- * change it. */
-static void
-output_own(CellOutput *out)
+cell_output_keep(CellOutput *out)
 {
     unsigned count = out->fx.count;
 
@@ -93,8 +69,8 @@ own_text(CellOutput *out, const char *text)
     return memcpy(effects_alloc(&out->fx, size), text, size);
 }
 
-static void
-reset(CellOutput *out)
+void
+cell_output_reset(CellOutput *out)
 {
     for (unsigned i = 0; i < out->scrap_count; i++) {
         bytes_unref(out->scraps[i]);
@@ -124,7 +100,7 @@ cell_output_new(void)
 void
 cell_output_free(CellOutput *out)
 {
-    reset(out);
+    cell_output_reset(out);
     effects_clear(&out->fx);
     g_free(out->files);
     g_free(out->facts.items);

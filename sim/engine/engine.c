@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The engine has two loops for the same events. run_direct() is the simple one,
- * with one queue. run_windows() gives each cell its own queue, and workers run
- * all cells up to the end of a window. Within a window, no cell can reach
- * another one. So both loops produce the same records in the same order. */
+/* The engine has two ways to handle the same events. run_direct() is the simple
+ * one. In run_window(), workers run cells up to the end of a window, in which
+ * no cell can reach another one. Both produce the same records in the same
+ * order, so a run may change between them. */
 #include "sim/engine/engine.h"
 
 #include <string.h>
@@ -11,31 +11,31 @@
 #include "sim/carriers/crash_box.h"
 #include "sim/carriers/placement.h"
 #include "sim/engine/client_program.h"
-#include "sim/engine/workers.h"
+#include "sim/engine/pace.h"
+#include "sim/engine/window.h"
 #include "sim/util/streams.h"
+
+/* Events between two looks at the real clock. */
+#define PACE_EVENTS 64u
 
 struct Engine {
     EngineConfig config;
     CellWorld shared;
     World *world;
-    Queue *queue; /* direct: all events; windows: those of the world */
-    bool windowed;
+    Queue *queue;
+    Window *window; /* NULL: events are only handled directly */
+    bool only_windows;
     Workers *workers;
     Placement *placement; /* of node processes; or NULL */
-    SimTime now;
-    SimTime window_end;
     uint64_t event_count;
     uint64_t record_count;
     EngineObserver observer;
     void *user;
-    GPtrArray **outputs; /* by cell: CellOutput of the window */
 };
 
-static bool run_direct(Engine *engine, SimTime until);
-static void run_windows(Engine *engine);
-static void run_cell(void *user, unsigned index);
-static bool merge(Engine *engine);
-static void exchange(Engine *engine);
+static bool run_direct(Engine *engine, SimTime until, uint64_t most);
+static bool run_window(Engine *engine);
+static void add_workers(Engine *engine);
 static bool show(Engine *engine, Record *record);
 static bool check_program(const Engine *engine, GError **error);
 static void refuse_config(const Scenario *scenario, const char *text,
@@ -48,11 +48,20 @@ static bool add_cells(Engine *engine, GError **error);
 void
 engine_run(Engine *engine, EngineObserver observer, void *user)
 {
+    bool more = true;
+    Pace pace;
+
     engine_start(engine, observer, user);
-    if (engine->windowed) {
-        run_windows(engine);
-    } else {
-        (void)run_direct(engine, SIM_NEVER);
+    if (engine->window == NULL) {
+        (void)engine_run_until(engine, SIM_NEVER);
+        return;
+    }
+    pace_init(&pace, pace_clock);
+    while (more) {
+        more = engine->only_windows ||
+                       pace_wants_windows(&pace, engine->event_count)
+                   ? run_window(engine)
+                   : run_direct(engine, SIM_NEVER, PACE_EVENTS);
     }
 }
 
@@ -67,8 +76,8 @@ engine_start(Engine *engine, EngineObserver observer, void *user)
 bool
 engine_run_until(Engine *engine, SimTime until)
 {
-    g_assert(!engine->windowed);
-    return run_direct(engine, until);
+    g_assert(engine->window == NULL);
+    return run_direct(engine, until, UINT64_MAX);
 }
 
 void
@@ -86,19 +95,18 @@ engine_doom(Engine *engine, NodeId node, uint64_t input,
     engine->shared.fatal_death = death;
 }
 
-/* Returns false when the run has ended. */
+/* Handles at most @most events. Returns false when the run has ended. */
 static bool
-run_direct(Engine *engine, SimTime until)
+run_direct(Engine *engine, SimTime until, uint64_t most)
 {
     /* The queue writes the event where the cell needs it, which saves a
      * copy. */
     Event *event = &engine->shared.output->event;
 
-    while (queue_pop_before(engine->queue, until, event)) {
+    while (most-- > 0 && queue_pop_before(engine->queue, until, event)) {
         NodeId id = event_cell(event);
         Cell *cell = engine->shared.cells[id];
 
-        engine->now = event_at(event);
         engine->event_count++;
         if (id == 0) {
             Record record;
@@ -117,121 +125,23 @@ run_direct(Engine *engine, SimTime until)
     return true;
 }
 
-static void
-run_windows(Engine *engine)
-{
-    unsigned hosts = engine->shared.host_count;
-
-    for (;;) {
-        SimTime world_at = queue_next_at(engine->queue);
-        SimTime first = SIM_NEVER;
-        Event event;
-
-        for (unsigned id = 1; id <= hosts; id++) {
-            first = MIN(first, queue_next_at(engine->shared.cells[id]->queue));
-        }
-        if (world_at <= first) {
-            Record record;
-            bool more;
-
-            if (!queue_pop(engine->queue, &event)) {
-                return;
-            }
-            engine->now = event_at(&event);
-            engine->event_count++;
-            more = world_handle(engine->world, &event, &record);
-            if (!show(engine, &record) || !more) {
-                return;
-            }
-            exchange(engine);
-            continue;
-        }
-        engine->window_end =
-            first + MIN(world_lookahead(engine->world), world_at - first);
-        workers_run(engine->workers, run_cell, engine, hosts);
-        if (!merge(engine)) {
-            return;
-        }
-        exchange(engine);
-    }
-}
-
-/* Runs one cell to the end of the window, on any worker. */
-static void
-run_cell(void *user, unsigned index)
-{
-    Engine *engine = user;
-    Cell *cell = engine->shared.cells[index + 1];
-    Event event;
-
-    while (queue_pop_before(cell->queue, engine->window_end, &event)) {
-        cell_look_ahead(cell, &event, engine->window_end);
-        if (cell_handle(cell, &event)) {
-            g_ptr_array_add(engine->outputs[index + 1], cell_output(cell));
-        } else {
-            cell_forget(cell);
-        }
-    }
-}
-
-/* Shows the records of this window in the total order. It compares the next
- * record of all cells each time, because there are few cells and windows are
- * short. */
+/* Returns false when the run has ended. */
 static bool
-merge(Engine *engine)
+run_window(Engine *engine)
 {
-    unsigned hosts = engine->shared.host_count;
-    g_autofree unsigned *next = g_new0(unsigned, hosts + 1);
-    bool more = true;
+    uint64_t count = window_run(engine->window, world_lookahead(engine->world));
+    Record *record;
 
-    for (;;) {
-        CellOutput *best = NULL;
-        unsigned from = 0;
-
-        for (unsigned id = 1; id <= hosts; id++) {
-            GPtrArray *outputs = engine->outputs[id];
-            CellOutput *head;
-
-            if (next[id] == outputs->len) {
-                continue;
-            }
-            head = outputs->pdata[next[id]];
-            if (best == NULL || event_before(&head->event, &best->event)) {
-                best = head;
-                from = id;
-            }
-        }
-        if (best == NULL) {
-            break;
-        }
-        next[from]++;
-        engine->now = event_at(&best->event);
-        if (more && !show(engine, &best->record)) {
-            more = false; /* discard the rest of the window */
-        }
-        cell_output_return(engine->shared.cells[from], best);
+    if (count == 0) {
+        return run_direct(engine, SIM_NEVER, 1); /* an event of the world */
     }
-    for (unsigned id = 1; id <= hosts; id++) {
-        g_ptr_array_set_size(engine->outputs[id], 0);
-    }
-    return more;
-}
-
-/* Delivers the events that cells have emitted for each other. */
-static void
-exchange(Engine *engine)
-{
-    for (unsigned id = 1; id <= engine->shared.host_count; id++) {
-        GArray *outbox = engine->shared.cells[id]->outbox;
-
-        for (unsigned i = 0; i < outbox->len; i++) {
-            const Event *event = &g_array_index(outbox, Event, i);
-
-            g_assert(event_at(event) >= engine->window_end);
-            queue_push(engine->shared.cells[event_cell(event)]->queue, event);
+    engine->event_count += count;
+    while ((record = window_next(engine->window)) != NULL) {
+        if (!show(engine, record)) {
+            return false;
         }
-        g_array_set_size(outbox, 0);
     }
+    return true;
 }
 
 static bool
@@ -293,10 +203,6 @@ engine_new(const EngineConfig *config, GError **error)
     }
     g_assert(hosts <= NODE_ID_MAX);
     engine->config = *config;
-    /* Handing several inputs to a process at once needs windows: they guarantee
-     * that no other event comes between. */
-    engine->windowed =
-        config->workers > 1 || config->isolation == ENGINE_PROCESS;
     engine->queue = queue_new();
     engine->shared = (CellWorld){.scenario = scenario,
                                  .partition = partition_new(hosts),
@@ -307,15 +213,8 @@ engine_new(const EngineConfig *config, GError **error)
                                  .fatal_input = config->fatal_input,
                                  .fatal_death = config->fatal_death};
     engine->shared.cells = g_new0(Cell *, hosts + 1);
-    if (!engine->windowed) {
-        engine->shared.output = cell_output_new();
-    }
-    engine->outputs = g_new0(GPtrArray *, hosts + 1);
-    /* Workers are pinned only for processes, which share their core. The
-     * scheduler places threads better. */
-    engine->workers = workers_new(MAX(config->workers, 1),
-                                  config->isolation == ENGINE_PROCESS,
-                                  config->thread_begin, config->thread_user);
+    engine->shared.output = cell_output_new();
+    add_workers(engine);
     engine->placement = config->alone ? place(engine) : NULL;
     if (!check_program(engine, error) ||
         !client_program_check(scenario, error) || !add_cells(engine, error)) {
@@ -324,6 +223,29 @@ engine_new(const EngineConfig *config, GError **error)
     }
     engine->world = world_new(&engine->shared, config->plan, engine->queue);
     return engine;
+}
+
+static void
+add_workers(Engine *engine)
+{
+    const EngineConfig *config = &engine->config;
+    bool processes = config->isolation == ENGINE_PROCESS;
+    unsigned count = MAX(config->workers, 1);
+
+    /* Handing several inputs to a process at once needs windows: they guarantee
+ * that no other event comes between. */
+    engine->only_windows = processes || (config->all_workers && count > 1);
+    if (!engine->only_windows && count > 1) {
+        count = MIN(count, workers_cores());
+    }
+    /* Workers are pinned only for processes, which share their core. The
+ * scheduler places threads better. */
+    engine->workers = workers_new(count, processes, config->thread_begin,
+                                  config->thread_user);
+    if (processes || count > 1) {
+        engine->window = window_new(&engine->shared, engine->queue,
+                                    engine->workers, engine->only_windows);
+    }
 }
 
 /* If a program refuses its configuration, that is a mistake of the user, not a
@@ -471,15 +393,7 @@ add_cells(Engine *engine, GError **error)
             config, true);
     }
     for (id = 1; id <= engine->shared.host_count; id++) {
-        Cell *cell = engine->shared.cells[id];
-
-        engine->outputs[id] = g_ptr_array_new();
-        if (engine->windowed) {
-            cell->queue = queue_new();
-            cell->outbox = g_array_new(FALSE, FALSE, sizeof(Event));
-        } else {
-            cell->queue = engine->queue;
-        }
+        engine->shared.cells[id]->queue = engine->queue;
     }
     return true;
 }
@@ -498,22 +412,10 @@ drain(Queue *queue)
 void
 engine_free(Engine *engine)
 {
+    g_clear_pointer(&engine->window, window_free);
     g_clear_pointer(&engine->world, world_free);
     for (unsigned id = 1; id <= engine->shared.host_count; id++) {
-        Cell *cell = engine->shared.cells[id];
-
-        if (cell == NULL) {
-            continue;
-        }
-        if (engine->windowed && cell->queue != NULL) {
-            for (unsigned i = 0; i < cell->outbox->len; i++) {
-                cell_event_drop(&g_array_index(cell->outbox, Event, i));
-            }
-            g_array_free(cell->outbox, TRUE);
-            drain(cell->queue);
-        }
-        cell_free(cell);
-        g_clear_pointer(&engine->outputs[id], g_ptr_array_unref);
+        g_clear_pointer(&engine->shared.cells[id], cell_free);
     }
     /* A node process dies with the thread that started it. So its carrier must
      * be freed, and its last output read, before the workers end. */
@@ -523,6 +425,5 @@ engine_free(Engine *engine)
     g_clear_pointer(&engine->shared.output, cell_output_free);
     partition_free(engine->shared.partition);
     g_free(engine->shared.cells);
-    g_free(engine->outputs);
     g_free(engine);
 }

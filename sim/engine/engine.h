@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The engine has the loop that ARCHITECTURE.md describes. It takes the earliest
  * event, lets its cell handle it, and shows the record to the observer. Records
- * come in the total order. With more than one worker, cells run independently
- * for a short window of time (world_lookahead()), and then their records are
- * merged into the same order. */
+ * come in the total order. If several workers are faster, cells run
+ * independently for a short window of time (world_lookahead()), and then their
+ * records are merged into the same order. */
 #ifndef SEEDBED_ENGINE_H
 #define SEEDBED_ENGINE_H
 
@@ -19,6 +19,7 @@ typedef struct EngineConfig {
     uint64_t seed;
     EngineIsolation isolation;
     unsigned workers;        /* at least 1; 0 means 1 */
+    bool all_workers;        /* use them even if one is faster */
     uint64_t explore;        /* --explore-order; 0: off */
     const char *node_binary; /* for processes */
     /* Nothing else is running: node processes may use the cores that no worker

@@ -12,6 +12,7 @@ libsim_a_SOURCES += %D%/client_program.c %D%/client_program.h
 libsim_a_SOURCES += %D%/clock.c %D%/clock.h
 libsim_a_SOURCES += %D%/engine.c %D%/engine.h
 libsim_a_SOURCES += %D%/event.h
+libsim_a_SOURCES += %D%/pace.c %D%/pace.h
 libsim_a_SOURCES += %D%/queue.c %D%/queue.h
 libsim_a_SOURCES += %D%/queue_heap.h
 libsim_a_SOURCES += %D%/queue_key.c %D%/queue_key.h
@@ -24,6 +25,7 @@ libsim_a_SOURCES += %D%/tcp_private.h
 libsim_a_SOURCES += %D%/tcp_read.c
 libsim_a_SOURCES += %D%/tcp_send.c
 libsim_a_SOURCES += %D%/ways.c %D%/ways.h
+libsim_a_SOURCES += %D%/window.c %D%/window.h
 libsim_a_SOURCES += %D%/workers.c %D%/workers.h
 libsim_a_SOURCES += %D%/world.c %D%/world.h
 libsim_a_SOURCES += %D%/world_account.c
@@ -33,6 +35,6 @@ libsim_a_SOURCES += %D%/world_private.h
 libsim_a_SOURCES += %D%/world_state.c
 
 # They deal with the real machine.
-HOST_FILES += %D%/workers
+HOST_FILES += %D%/pace %D%/workers
 
 EXTRA_DIST += %D%/README.md

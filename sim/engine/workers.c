@@ -1,30 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A pool with a generation counter. Windows are short, so workers spin for a
- * moment before they sleep. */
+/* Each worker has a state that it shares with the caller. Windows are short, so
+ * both spin for a moment before they sleep. */
 #include "sim/engine/workers.h"
 
 #include <glib.h>
 #include <sched.h>
 
-#define SPINS 2000
+/* Waking a thread takes about 50 us. But with workers_run(), other workers and
+ * node processes may need the core. */
+#define SPIN_SHARE_US 300
+#define SPIN_RUN_US   2
+
+typedef enum State { IDLE = 1, ASKED = 2, WORKING = 4, STOPPED = 8 } State;
 
 typedef struct Worker {
     Workers *workers;
     unsigned number;
-    GThread *thread;
+    GThread *thread; /* NULL: not started */
+    int state;       /* atomic: a State */
+    int sleepers;    /* atomic: threads that wait for `changed` */
+    GMutex mutex;
+    GCond changed;
 } Worker;
 
 struct Workers {
     unsigned count;
     Worker *members; /* [count]; member 0 is the caller */
-    GMutex mutex;
-    GCond wake, done;
-    unsigned generation; /* atomic: number of the current work */
-    unsigned running;    /* atomic: members that are not done */
-    int stop;            /* atomic */
     WorkersFunction function;
     void *user;
-    unsigned items;
+    int spin_us; /* atomic */
     WorkersBegin begin;
     void *begin_user;
     bool pin;
@@ -34,31 +38,49 @@ struct Workers {
 
 static void *work(void *data);
 static void pin_self(const Workers *workers, unsigned number);
-static void do_share(Workers *workers, unsigned number);
+static void ask(Worker *worker);
+static void set_state(Worker *worker, State state);
+static State await_state(Worker *worker, int states);
 
 void
 workers_run(Workers *workers, WorkersFunction function, void *user,
-            unsigned items)
+            uint64_t chosen)
 {
     workers->function = function;
     workers->user = user;
-    workers->items = items;
-    __atomic_store_n(&workers->running, workers->count - 1, __ATOMIC_RELEASE);
-    g_mutex_lock(&workers->mutex);
-    __atomic_add_fetch(&workers->generation, 1, __ATOMIC_RELEASE);
-    g_cond_broadcast(&workers->wake);
-    g_mutex_unlock(&workers->mutex);
-    do_share(workers, 0);
-    for (unsigned spin = 0;
-         __atomic_load_n(&workers->running, __ATOMIC_ACQUIRE) > 0; spin++) {
-        if (spin < SPINS) {
-            continue;
+    g_atomic_int_set(&workers->spin_us, SPIN_RUN_US);
+    for (unsigned i = 1; i < workers->count; i++) {
+        if ((chosen >> i & 1) != 0) {
+            ask(&workers->members[i]);
         }
-        g_mutex_lock(&workers->mutex);
-        while (__atomic_load_n(&workers->running, __ATOMIC_ACQUIRE) > 0) {
-            g_cond_wait(&workers->done, &workers->mutex);
+    }
+    if ((chosen & 1) != 0) {
+        function(user, 0);
+    }
+    for (unsigned i = 1; i < workers->count; i++) {
+        await_state(&workers->members[i], IDLE);
+    }
+}
+
+void
+workers_share(Workers *workers, WorkersFunction function, void *user,
+              unsigned most)
+{
+    unsigned count = MIN(most, workers->count);
+
+    workers->function = function;
+    workers->user = user;
+    g_atomic_int_set(&workers->spin_us, SPIN_SHARE_US);
+    for (unsigned i = 1; i < count; i++) {
+        ask(&workers->members[i]);
+    }
+    function(user, 0);
+    for (unsigned i = 1; i < count; i++) {
+        Worker *worker = &workers->members[i];
+
+        if (!g_atomic_int_compare_and_exchange(&worker->state, ASKED, IDLE)) {
+            await_state(worker, IDLE);
         }
-        g_mutex_unlock(&workers->mutex);
     }
 }
 
@@ -67,46 +89,81 @@ work(void *data)
 {
     Worker *worker = data;
     Workers *workers = worker->workers;
-    unsigned seen = 0;
 
     pin_self(workers, worker->number);
     if (workers->begin != NULL) {
         workers->begin(workers->begin_user, worker->number);
     }
-    for (;;) {
-        unsigned spin = 0;
+    while (await_state(worker, ASKED | STOPPED) == ASKED) {
+        if (g_atomic_int_compare_and_exchange(&worker->state, ASKED, WORKING)) {
+            workers->function(workers->user, worker->number);
+            set_state(worker, IDLE);
+        }
+    }
+    return NULL;
+}
 
-        while (__atomic_load_n(&workers->generation, __ATOMIC_ACQUIRE) ==
-               seen) {
-            if (spin++ < SPINS) {
-                continue;
-            }
-            g_mutex_lock(&workers->mutex);
-            while (__atomic_load_n(&workers->generation, __ATOMIC_ACQUIRE) ==
-                   seen) {
-                g_cond_wait(&workers->wake, &workers->mutex);
-            }
-            g_mutex_unlock(&workers->mutex);
-        }
-        seen++;
-        if (__atomic_load_n(&workers->stop, __ATOMIC_ACQUIRE)) {
-            return NULL;
-        }
-        do_share(workers, worker->number);
-        if (__atomic_sub_fetch(&workers->running, 1, __ATOMIC_ACQ_REL) == 0) {
-            g_mutex_lock(&workers->mutex);
-            g_cond_signal(&workers->done);
-            g_mutex_unlock(&workers->mutex);
-        }
+static void
+ask(Worker *worker)
+{
+    set_state(worker, ASKED);
+    if (worker->thread == NULL) {
+        worker->thread = g_thread_new("worker", work, worker);
     }
 }
 
 static void
-do_share(Workers *workers, unsigned number)
+set_state(Worker *worker, State state)
 {
-    for (unsigned i = number; i < workers->items; i += workers->count) {
-        workers->function(workers->user, i);
+    g_atomic_int_set(&worker->state, (int)state);
+    if (g_atomic_int_get(&worker->sleepers) > 0) {
+        g_mutex_lock(&worker->mutex);
+        g_cond_broadcast(&worker->changed);
+        g_mutex_unlock(&worker->mutex);
     }
+}
+
+/* Waits until @worker has one of @states, and returns it. A thread spins again
+ * whenever it wakes, because work that it has missed is followed by more. */
+static State
+await_state(Worker *worker, int states)
+{
+    gint64 until = 0;
+    int state;
+
+    while (((state = g_atomic_int_get(&worker->state)) & states) == 0) {
+        gint64 now = g_get_monotonic_time();
+
+        if (until == 0) {
+            until = now + g_atomic_int_get(&worker->workers->spin_us);
+        } else if (now >= until) {
+            g_mutex_lock(&worker->mutex);
+            g_atomic_int_inc(&worker->sleepers);
+            if ((g_atomic_int_get(&worker->state) & states) == 0) {
+                g_cond_wait(&worker->changed, &worker->mutex);
+            }
+            g_atomic_int_add(&worker->sleepers, -1);
+            g_mutex_unlock(&worker->mutex);
+            until = 0;
+        }
+    }
+    return (State)state;
+}
+
+unsigned
+workers_count(const Workers *workers)
+{
+    return workers->count;
+}
+
+unsigned
+workers_cores(void)
+{
+    cpu_set_t allowed;
+
+    return sched_getaffinity(0, sizeof(allowed), &allowed) == 0
+               ? (unsigned)CPU_COUNT(&allowed)
+               : g_get_num_processors();
 }
 
 int
@@ -149,7 +206,7 @@ workers_new(unsigned count, bool pin, WorkersBegin begin, void *user)
 {
     Workers *workers = g_new0(Workers, 1);
 
-    g_assert(count >= 1);
+    g_assert(count >= 1 && count <= 64);
     workers->count = count;
     workers->begin = begin;
     workers->begin_user = user;
@@ -161,13 +218,12 @@ workers_new(unsigned count, bool pin, WorkersBegin begin, void *user)
                    CPU_ISSET((size_t)workers->first_cpu, &workers->allowed);
     pin_self(workers, 0);
     workers->members = g_new0(Worker, count);
-    g_mutex_init(&workers->mutex);
-    g_cond_init(&workers->wake);
-    g_cond_init(&workers->done);
     for (unsigned i = 1; i < count; i++) {
-        workers->members[i] = (Worker){workers, i, NULL};
-        workers->members[i].thread =
-            g_thread_new("worker", work, &workers->members[i]);
+        Worker *worker = &workers->members[i];
+
+        *worker = (Worker){.workers = workers, .number = i, .state = IDLE};
+        g_mutex_init(&worker->mutex);
+        g_cond_init(&worker->changed);
     }
     return workers;
 }
@@ -175,20 +231,19 @@ workers_new(unsigned count, bool pin, WorkersBegin begin, void *user)
 void
 workers_free(Workers *workers)
 {
-    __atomic_store_n(&workers->stop, 1, __ATOMIC_RELEASE);
-    g_mutex_lock(&workers->mutex);
-    __atomic_add_fetch(&workers->generation, 1, __ATOMIC_RELEASE);
-    g_cond_broadcast(&workers->wake);
-    g_mutex_unlock(&workers->mutex);
     for (unsigned i = 1; i < workers->count; i++) {
-        g_thread_join(workers->members[i].thread);
+        Worker *worker = &workers->members[i];
+
+        if (worker->thread != NULL) {
+            set_state(worker, STOPPED);
+            g_thread_join(worker->thread);
+        }
+        g_mutex_clear(&worker->mutex);
+        g_cond_clear(&worker->changed);
     }
     if (workers->pin) {
         sched_setaffinity(0, sizeof(workers->allowed), &workers->allowed);
     }
-    g_mutex_clear(&workers->mutex);
-    g_cond_clear(&workers->wake);
-    g_cond_clear(&workers->done);
     g_free(workers->members);
     g_free(workers);
 }

@@ -16,7 +16,7 @@ static void on_fault(World *world, unsigned index);
 static void on_heal(World *world, unsigned index);
 static void on_step(World *world);
 static void on_cycle(World *world, unsigned index);
-static void take_facts(World *world, Cell *cell);
+static void take_facts(World *world);
 static void resolve(World *world, Active *active);
 static bool two_sides(const World *world, const Active *active);
 
@@ -28,8 +28,8 @@ world_handle(World *world, const Event *event, Record *record)
     world->now = event_at(event);
     for (unsigned id = 1; id <= shared->host_count; id++) {
         shared->cells[id]->now = world->now;
-        cell_forget(shared->cells[id]);
     }
+    cell_output_reset(shared->output);
     g_array_set_size(world->facts, 0);
     g_ptr_array_set_size(world->texts, 0);
     switch (event->kind) {
@@ -50,9 +50,7 @@ world_handle(World *world, const Event *event, Record *record)
     default:
         g_assert_not_reached();
     }
-    for (unsigned id = 1; id <= shared->host_count; id++) {
-        take_facts(world, shared->cells[id]);
-    }
+    take_facts(world);
     *record = (Record){.event = event, .absent_probes = UINT64_MAX};
     record->facts = &g_array_index(world->facts, Fact, 0);
     record->fact_count = world->facts->len;
@@ -271,11 +269,11 @@ push(World *world, EventKind kind, SimTime at, uint64_t a)
     queue_push(world->queue, &event);
 }
 
-/* Moves the facts of a cell into the world's record. */
+/* Moves the facts of the cells into the world's record. */
 static void
-take_facts(World *world, Cell *cell)
+take_facts(World *world)
 {
-    FactList *facts = &cell->out->facts;
+    FactList *facts = &world->shared->output->facts;
 
     if (facts->count > 0) {
         g_array_append_vals(world->facts, facts->items, facts->count);

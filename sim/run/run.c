@@ -435,6 +435,7 @@ body(void *data)
         .seed = options->seed,
         .isolation = options->isolation,
         .workers = MAX(options->workers, 1),
+        .all_workers = g_strcmp0(g_getenv(RUN_ALL_WORKERS), "1") == 0,
         .explore = options->explore,
         .node_binary = build_id_node_binary(),
         .thread_begin = work->box != NULL ? note_thread : NULL,

@@ -26,6 +26,9 @@ typedef enum RunVerdict {
 #define RUN_BAD_ARGUMENTS 254
 #define RUN_INTERNAL      255
 
+/* The environment variable for EngineConfig.all_workers. */
+#define RUN_ALL_WORKERS "SEEDBED_ALL_WORKERS"
+
 #define RUN_ERROR (g_quark_from_static_string("seedbed-run"))
 /* Error code: the process of the run died. Another seed may succeed. */
 #define RUN_DIED 1

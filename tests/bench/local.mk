@@ -6,6 +6,7 @@
 BENCH_CFLAGS = $(AM_CFLAGS) -DBENCH_SOURCE_TOP=\"$(abs_top_srcdir)\" \
 	-DBENCH_TRAINED=$(if $(wildcard trained),1,0)
 bench_common = %D%/bench.c %D%/bench.h
+bench_launch = %D%/launch.c %D%/launch.h
 benches =
 
 benches += %D%/bench_handoff
@@ -18,13 +19,23 @@ benches += %D%/bench_linear
 %C%_bench_linear_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_linear_LDADD = libsim.a $(LIBS_NODES)
 
+benches += %D%/bench_parallel
+%C%_bench_parallel_SOURCES = %D%/parallel.c %D%/costly.h $(bench_common) \
+	$(bench_launch)
+%C%_bench_parallel_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_parallel_LDADD = $(LIBS_SIM)
+EXTRA_%C%_bench_parallel_DEPENDENCIES = %D%/costly.so
+TEST_MODULES += %D%/costly.so
+%D%/costly.so: %D%/costly.c %D%/costly.h
+EXTRA_DIST += %D%/costly.c %D%/costly.yaml
+
 benches += %D%/bench_phold
 %C%_bench_phold_SOURCES = %D%/phold.c $(bench_common)
 %C%_bench_phold_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_phold_LDADD = libsim.a $(LIBS_NODES) -lm
 
 benches += %D%/bench_raft
-%C%_bench_raft_SOURCES = %D%/raft.c $(bench_common)
+%C%_bench_raft_SOURCES = %D%/raft.c $(bench_common) $(bench_launch)
 %C%_bench_raft_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_raft_LDADD = $(LIBS_SIM)
 EXTRA_DIST += %D%/raft.yaml %D%/raft-light.yaml
@@ -48,7 +59,7 @@ update-instructions: %D%/bench_raft
 .PHONY: bench
 bench:
 	@test -f trained || test -z "$(TRAIN_CFLAGS)" || $(MAKE) trained
-	@$(MAKE) $(AM_MAKEFLAGS) $(benches)
+	@$(MAKE) $(AM_MAKEFLAGS) all $(benches)
 	@for program in $(benches); do ./$$program || exit 1; done
 
 EXTRA_DIST += %D%/README.md

@@ -35,17 +35,14 @@
  *
  * Running cells in windows, to use the instruction cache better, costs more
  * than it saves. */
-#include <errno.h>
-#include <spawn.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/resource.h>
-#include <sys/wait.h>
-#include <unistd.h>
 
 #include "sim/run/run.h"
 #include "tests/bench/bench.h"
+#include "tests/bench/launch.h"
 
 #define SCENARIO BENCH_SOURCE_TOP "/tests/bench/raft.yaml"
 #define LIGHT    BENCH_SOURCE_TOP "/tests/bench/raft-light.yaml"
@@ -228,56 +225,20 @@ measure_fixture(Fixture *fixture, BenchPeers *peers)
     }
 }
 
-/* Returns the milliseconds of `seedbed run` from fork to exit, or 0 if it
- * failed. @kib gets the largest resident set of its processes, @seconds their
- * CPU time. */
-static double
-spawn_run(const char *program, const char *set, double *kib, double *seconds)
-{
-    g_autofree char *folder = g_dir_make_tmp("seedbed-bench-XXXXXX", NULL);
-    g_autofree char *out = g_build_filename(folder, "run", NULL);
-    char *arguments[] = {(char *)(uintptr_t)program,
-                         (char *)"run",
-                         (char *)LIGHT,
-                         (char *)"-q",
-                         (char *)"--set",
-                         (char *)(uintptr_t)set,
-                         (char *)"--out",
-                         out,
-                         NULL};
-    char *const remove[] = {(char *)"rm", (char *)"-rf", folder, NULL};
-    double start = bench_seconds(), milliseconds;
-    struct rusage usage;
-    int status = -1;
-    pid_t child;
-
-    if (posix_spawn(&child, program, NULL, NULL, arguments, environ) != 0) {
-        return 0;
-    }
-    while (wait4(child, &status, 0, &usage) < 0 && errno == EINTR) {
-    }
-    milliseconds = (bench_seconds() - start) * 1e3;
-    *kib = (double)usage.ru_maxrss;
-    *seconds = usage_seconds(&usage);
-    if (posix_spawnp(&child, remove[0], NULL, NULL, remove, environ) == 0) {
-        waitpid(child, NULL, 0);
-    }
-    return WIFEXITED(status) && WEXITSTATUS(status) == 0 ? milliseconds : 0;
-}
-
 static void
-measure_fresh(Fresh *fresh, const char *program)
+measure_fresh(Fresh *fresh, const char *self)
 {
-    for (unsigned i = 0; i < 4 * BENCH_ROUNDS; i++) {
-        double seconds = 0;
-        double milliseconds =
-            spawn_run(program, "duration=10 s", &fresh->kib_10_s, &seconds);
+    static const char *const brief[] = {"--set=duration=10 s", NULL};
+    static const char *const lasting[] = {"--set=duration=1000 s", NULL};
 
-        if (milliseconds > 0) {
-            bench_samples_add(&fresh->milliseconds, milliseconds);
-            bench_samples_add(&fresh->cpu_milliseconds, seconds * 1e3);
-        }
+    for (unsigned i = 0; i < 4 * BENCH_ROUNDS; i++) {
+        Launch launch = launch_run(self, LIGHT, brief);
+
+        bench_samples_add(&fresh->milliseconds, launch.seconds * 1e3);
+        bench_samples_add(&fresh->cpu_milliseconds, launch.cpu_seconds * 1e3);
+        fresh->kib_10_s = launch.kib;
     }
+    fresh->kib_1000_s = launch_run(self, LIGHT, lasting).kib;
 }
 
 static void
@@ -377,14 +338,11 @@ int
 main(int argc, char **argv)
 {
     g_autofree char *folder = g_path_get_dirname(argv[0]);
-    g_autofree char *program =
-        g_build_filename(folder, "..", "..", "seedbed", NULL);
     g_autofree char *node =
         g_build_filename(folder, "..", "..", "seedbed-node", NULL);
     BenchPeers peers;
     Fixture fixture = {0};
     Fresh fresh = {0};
-    double seconds;
 
     if (argc == 3 && strcmp(argv[1], "once") == 0) {
         return once(argv[2]);
@@ -396,8 +354,7 @@ main(int argc, char **argv)
         /* This comes first, while this process is small: the memory that a
          * child inherits counts as part of its largest resident set, even if it
          * then runs another program. */
-        measure_fresh(&fresh, program);
-        spawn_run(program, "duration=1000 s", &fresh.kib_1000_s, &seconds);
+        measure_fresh(&fresh, argv[0]);
     }
     for (unsigned round = 0; round < BENCH_ROUNDS; round++) {
         fprintf(stderr, "raft: round %u of %u\n", round + 1, BENCH_ROUNDS);

@@ -293,6 +293,7 @@ rig_new(const char *scenario, const char *plan, uint64_t seed, RigStep step_of)
         (CellWorld){.scenario = rig->scenario,
                     .partition = partition_new(rig->scenario->node_count),
                     .seed = seed,
+                    .output = cell_output_new(),
                     .host_count = rig->scenario->node_count,
                     .cells = g_new0(Cell *, rig->scenario->node_count + 1)};
     for (NodeId id = 1; id <= rig->shared.host_count; id++) {
@@ -321,6 +322,7 @@ rig_free(Rig *rig)
         cell_free(rig->shared.cells[id]);
     }
     queue_free(rig->queue);
+    cell_output_free(rig->shared.output);
     partition_free(rig->shared.partition);
     g_free(rig->shared.cells);
     plan_free(rig->plan);

@@ -157,6 +157,7 @@ hand_over(const CarrierOps *ops, const char *const *messages, SimTime gap,
     Scenario *scenario =
         scenario_parse(SCENARIO, strlen(SCENARIO), "test", NULL, 0, 1, &error);
     CellWorld world = {.scenario = scenario,
+                       .output = cell_output_new(),
                        .partition = partition_new(2),
                        .ways = ways_new(scenario, 1, 2),
                        .seed = 1,
@@ -187,6 +188,7 @@ hand_over(const CarrierOps *ops, const char *const *messages, SimTime gap,
     }
     queue_free(cell->queue);
     cell_free(cell);
+    cell_output_free(world.output);
     partition_free(world.partition);
     ways_free(world.ways);
     scenario_free(scenario);

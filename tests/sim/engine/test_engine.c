@@ -7,6 +7,8 @@
 #include <string.h>
 
 #include "sim/engine/engine.h"
+#include "sim/engine/pace.h"
+#include "sim/engine/workers.h"
 #include "sim/trace/digest_fields.h"
 
 typedef struct Seen {
@@ -45,6 +47,7 @@ run(const Scenario *scenario, const Plan *plan, uint64_t seed, unsigned workers,
                            .plan = plan,
                            .seed = seed,
                            .workers = workers,
+                           .all_workers = true,
                            .explore = explore,
                            .time_limit_scale = 1};
     GError *error = NULL;
@@ -157,7 +160,99 @@ START_TEST(workers_do_not_show)
 }
 END_TEST
 
-/* Here only the end of the run limits the length of windows. */
+static bool
+see_slowly(void *data, const Record *record)
+{
+    SimTime until = pace_clock(true) + 20000;
+
+    while (pace_clock(true) < until) {
+    }
+    return see(data, record);
+}
+
+static void
+note_thread(void *started, unsigned number)
+{
+    *(unsigned *)started = number;
+}
+
+/* Costly events make the engine try both ways in turn. The 1,500 clients start
+ * at the same time, and fill windows to their limit. */
+START_TEST(a_run_may_change_between_one_worker_and_two)
+{
+    static const char text[] = "duration: 1 s\nnodes: {count: 3}\n"
+                               "network: {links: delay 90ms 1ms}\n"
+                               "clients: [{count: 1500, think: 200 ms}]\n";
+    Scenario *scenario =
+        scenario_parse(text, strlen(text), "crowd", NULL, 0, 1, NULL);
+    Plan *plan = draw_plan(1);
+    unsigned started = 0;
+    EngineConfig config = {.scenario = scenario,
+                           .plan = plan,
+                           .seed = 1,
+                           .workers = 2,
+                           .thread_begin = note_thread,
+                           .thread_user = &started};
+    Engine *engine = engine_new(&config, NULL);
+    Seen direct, windows, mixed = {0};
+
+    digest_init(&mixed.digest, 0);
+    engine_run(engine, see_slowly, &mixed);
+    engine_free(engine);
+    run(scenario, plan, 1, 1, 0, 0, &direct);
+    run(scenario, plan, 1, 2, 0, 0, &windows);
+    ck_assert_uint_eq(started, workers_cores() > 1);
+    ck_assert_uint_eq(digest_value(&mixed.digest).low, direct.value.low);
+    ck_assert_uint_eq(windows.value.low, direct.value.low);
+    digest_clear(&mixed.digest);
+    plan_free(plan);
+    scenario_free(scenario);
+}
+END_TEST
+
+static SimTime fake_now;
+
+static SimTime
+fake_clock(bool cpu)
+{
+    (void)cpu;
+    return fake_now;
+}
+
+/* Handles events for 10 s of the fake clock, at these costs. Returns the
+ * milliseconds spent in windows. */
+static SimTime
+ms_in_windows(Pace *pace, uint64_t *events, SimTime direct_ns,
+              SimTime window_ns)
+{
+    SimTime spent = 0;
+
+    for (SimTime end = fake_now + 10 * SIM_S; fake_now < end; *events += 10) {
+        bool windows = pace_wants_windows(pace, *events);
+
+        fake_now += 10 * (windows ? window_ns : direct_ns);
+        spent += windows ? 10 * window_ns : 0;
+    }
+    return spent / SIM_MS;
+}
+
+START_TEST(the_faster_way_gets_most_of_the_time)
+{
+    uint64_t events = 0;
+    Pace pace;
+
+    pace_init(&pace, fake_clock);
+    ck_assert_uint_eq(ms_in_windows(&pace, &events, 2000, 3000), 0);
+    events = 0;
+    pace_init(&pace, fake_clock);
+    ck_assert_uint_gt(ms_in_windows(&pace, &events, 20000, 11000), 9800);
+    ck_assert_uint_lt(ms_in_windows(&pace, &events, 20000, 30000), 1200);
+    ck_assert_uint_lt(ms_in_windows(&pace, &events, 20000, 30000), 120);
+    ck_assert_uint_gt(ms_in_windows(&pace, &events, 20000, 11000), 9000);
+}
+END_TEST
+
+/* Here no link limits the length of windows. */
 START_TEST(a_lonely_node_comes_to_an_end)
 {
     static const char text[] = "duration: 1 s\nnodes: {count: 1}\n";
@@ -223,6 +318,8 @@ engine_suite(void)
     TCase *tcase = tcase_create("engine");
 
     tcase_add_loop_test(tcase, workers_do_not_show, 0, 50);
+    tcase_add_test(tcase, a_run_may_change_between_one_worker_and_two);
+    tcase_add_test(tcase, the_faster_way_gets_most_of_the_time);
     tcase_add_test(tcase, a_lonely_node_comes_to_an_end);
     tcase_add_loop_test(tcase, a_run_is_cut_at_the_same_event, 0, 20);
     tcase_add_test(tcase, seeds_and_orders_give_other_runs);

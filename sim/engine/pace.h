@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Chooses whether the engine handles events one by one, or in windows with
+ * several workers. Both give the same records, so real time may decide: the
+ * faster way runs, and now and then the other one gets a short trial. */
+#ifndef SEEDBED_PACE_H
+#define SEEDBED_PACE_H
+
+#include "nodes/node.h"
+
+/* Returns nanoseconds: of real time, or with @cpu of this thread's CPU time. */
+typedef SimTime (*PaceClock)(bool cpu);
+
+/* A stretch is the time between two decisions. */
+typedef struct Pace {
+    PaceClock read;
+    bool windows; /* the way of this stretch */
+    bool trial;   /* the other way has been faster so far */
+    bool costly;  /* events are costly enough for threads */
+    SimTime hold; /* the length of a stretch that is no trial */
+    SimTime began;
+    uint64_t began_events;
+    SimTime first_cpu;
+    SimTime best; /* for an event, in the stretch before the trial */
+} Pace;
+
+SimTime pace_clock(bool cpu);
+void pace_init(Pace *pace, PaceClock read);
+/* Returns true if the next events should run in windows. @events have been
+ * handled since pace_init(). Reads the clock. */
+bool pace_wants_windows(Pace *pace, uint64_t events);
+
+#endif
