@@ -21,21 +21,9 @@ typedef struct LinkQueue {
     } items[];
 } LinkQueue;
 
-/* The random events since the current configuration is in force, and how often
- * they hit. */
-typedef struct LinkAccount {
-    NetemConfig counted;
-    SimTime median;
-    uint8_t began[RATES_COUNT]; /* the state of each Markov chain at that
-                                 * time */
-    uint64_t trials[RATES_COUNT], hits[RATES_COUNT];
-    Rates rates; /* of earlier configurations */
-} LinkAccount;
-
 static void settle(const Link *link, Rates *rates);
 static void begin_account(Link *link);
-static uint8_t chain_state(const Link *link, const NetemConfig *config,
-                           RatesKind kind);
+static uint8_t chain_state(const Link *link, RatesKind kind);
 static inline void count(Link *link, RatesKind kind, bool hit);
 static uint64_t draw(const Stream *stream, uint64_t index);
 static bool event(Chance chance, Chance correlation, bool *last, uint64_t word);
@@ -67,10 +55,6 @@ link_send(Link *link, SimTime now, size_t bytes, const LinkStreams *streams,
     g_assert(bytes <= PACKET_MAX);
     memset(fate, 0, sizeof *fate);
     fate->fragments = 1;
-    if (G_UNLIKELY(link->account == NULL)) {
-        link->account = g_new0(LinkAccount, 1);
-        begin_account(link);
-    }
     if (config->mtu != 0 && bytes > config->mtu) {
         fate->fragments = (unsigned)((bytes + config->mtu - 1) / config->mtu);
         g_assert(fate->fragments < 1u << DRAWS_SHIFT);
@@ -87,8 +71,8 @@ link_send(Link *link, SimTime now, size_t bytes, const LinkStreams *streams,
     uint64_t damage = 0;
     bool damaged = false;
 
-    if (link->account->median != 0) {
-        count(link, RATES_DELAY, delay > link->account->median);
+    if (link->account.median != 0) {
+        count(link, RATES_DELAY, delay > link->account.median);
     }
     if (config->words & NETEM_CORRUPT) {
         damage = draw(&streams->corrupt, first);
@@ -140,37 +124,35 @@ link_refuse(Link *link, FateDrop drop, Fate *fate)
 void
 link_configure(Link *link, const NetemConfig *config)
 {
-    if (link->account != NULL) {
-        settle(link, &link->account->rates);
+    if (link->account.earlier == NULL) {
+        link->account.earlier = g_new0(Rates, 1);
     }
+    settle(link, link->account.earlier);
     link->config = config;
-    if (link->account != NULL) {
-        begin_account(link);
-    }
+    begin_account(link);
 }
 
 void
 link_rates(const Link *link, Rates *rates)
 {
-    if (link->account != NULL) {
-        rates_sum(rates, &link->account->rates);
-        settle(link, rates);
+    if (link->account.earlier != NULL) {
+        rates_sum(rates, link->account.earlier);
     }
+    settle(link, rates);
 }
 
 /* Adds what was counted under the current configuration to @rates. */
 static void
 settle(const Link *link, Rates *rates)
 {
-    const LinkAccount *account = link->account;
+    const LinkAccount *account = &link->account;
 
     for (unsigned i = 0; i < RATES_COUNT; i++) {
         if (account->trials[i] > 0) {
-            RatesLaw law = rates_law(&account->counted, (RatesKind)i);
+            RatesLaw law = rates_law(link->config, (RatesKind)i);
 
             rates_add(&rates->of[i], &law, account->trials[i], account->hits[i],
-                      account->began[i],
-                      chain_state(link, &account->counted, (RatesKind)i));
+                      account->began[i], chain_state(link, (RatesKind)i));
         }
     }
 }
@@ -178,24 +160,23 @@ settle(const Link *link, Rates *rates)
 static void
 begin_account(Link *link)
 {
-    LinkAccount *account = link->account;
+    LinkAccount *account = &link->account;
 
-    account->counted = *link->config;
     account->median = rates_median(link->config);
     for (unsigned i = 0; i < RATES_COUNT; i++) {
         account->trials[i] = account->hits[i] = 0;
-        account->began[i] = chain_state(link, link->config, (RatesKind)i);
+        account->began[i] = chain_state(link, (RatesKind)i);
     }
 }
 
-/* Returns the state of the Markov chain for @kind under @config. If the loss
+/* Returns the state of the Markov chain for @kind now. If the loss
  * model is another one than before, it is at its beginning. */
 static uint8_t
-chain_state(const Link *link, const NetemConfig *config, RatesKind kind)
+chain_state(const Link *link, RatesKind kind)
 {
     switch (kind) {
     case RATES_LOSS:
-        return link->loss.model == config->loss.model
+        return link->loss.model == link->config->loss.model
                    ? (uint8_t)link->loss.state
                    : 0;
     case RATES_DUPLICATE:
@@ -212,8 +193,8 @@ chain_state(const Link *link, const NetemConfig *config, RatesKind kind)
 static inline void
 count(Link *link, RatesKind kind, bool hit)
 {
-    link->account->trials[kind]++;
-    link->account->hits[kind] += hit;
+    link->account.trials[kind]++;
+    link->account.hits[kind] += hit;
 }
 
 static uint64_t
@@ -449,6 +430,7 @@ link_init(Link *link, const NetemConfig *config)
     memset(link, 0, sizeof *link);
     link->config = config;
     link->delay_last = DISTRIBUTION_MEDIAN;
+    begin_account(link);
 }
 
 void
@@ -456,5 +438,5 @@ link_clear(Link *link)
 {
     g_free(link->queue);
     link->queue = NULL;
-    g_clear_pointer(&link->account, g_free);
+    g_clear_pointer(&link->account.earlier, g_free);
 }

@@ -27,7 +27,16 @@ typedef struct LinkStreams {
     Stream reorder;
 } LinkStreams;
 
-/* Initialise it with link_init(); zeroes are not enough. A link takes about 100
+/* The random events since the current configuration is in force, and how often
+ * they hit. */
+typedef struct LinkAccount {
+    SimTime median;
+    uint8_t began[RATES_COUNT]; /* the state of each Markov chain then */
+    uint64_t trials[RATES_COUNT], hits[RATES_COUNT];
+    Rates *earlier; /* under other configurations; owned; may be NULL */
+} LinkAccount;
+
+/* Initialise it with link_init(); zeroes are not enough. A link takes about 170
  * bytes, so make it when the first packet is sent. */
 typedef struct Link {
     const NetemConfig *config; /* the configuration in force; borrowed */
@@ -38,13 +47,12 @@ typedef struct Link {
     bool duplicate_last;
     bool corrupt_last;
     bool reorder_last;
-    SimTime busy_until;          /* when the last packet in the queue has been
+    SimTime busy_until;      /* when the last packet in the queue has been
                                   * sent */
-    uint64_t backlog_bytes;      /* bytes in the queue when the last packet
+    uint64_t backlog_bytes;  /* bytes in the queue when the last packet
                                   * came */
-    struct LinkQueue *queue;     /* packets in the queue; owned; may be NULL */
-    struct LinkAccount *account; /* counts for link_rates(); owned; NULL before
-                                  * the first packet */
+    struct LinkQueue *queue; /* packets in the queue; owned; may be NULL */
+    LinkAccount account;     /* for link_rates() */
 } Link;
 
 /* @config must stay valid as long as it is in force. */
@@ -53,7 +61,7 @@ void link_clear(Link *link);
 
 /* Puts @config in force. Packets in the queue stay there and leave when they
  * would have left. The loss model keeps its state if the new configuration has
- * the same model. The old configuration may be freed before this call. */
+ * the same model. The old configuration may be freed after this call. */
 void link_configure(Link *link, const NetemConfig *config);
 
 /* Sends a packet of @bytes at @now, which is not before the previous packet,
@@ -69,7 +77,7 @@ void link_configure(Link *link, const NetemConfig *config);
  * - A reordered packet skips the queue and the delay.
  *
  * Takes about 17 ns with delay and jitter only, and 50 ns with everything but a
- * rate. Allocates memory for the first packet, and for a rate. */
+ * rate. Allocates memory only for a rate. */
 void link_send(Link *link, SimTime now, size_t bytes,
                const LinkStreams *streams, Fate *fate);
 

@@ -571,6 +571,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     cell->next_seq = 1;
     cell->next_disk_operation = 1;
     cell->timers = g_array_new(FALSE, FALSE, sizeof(CellTimer));
+    cell->timer_slots = g_hash_table_new(NULL, NULL);
     cell->waiting = g_array_new(FALSE, FALSE, sizeof(CellWaiting));
     cell->operations = g_array_new(FALSE, FALSE, sizeof(CellDiskOperation));
     cell->failed_tokens = g_array_new(FALSE, FALSE, sizeof(Token));
@@ -616,6 +617,7 @@ cell_free(Cell *cell)
     cell->carrier->ops->free(cell->carrier);
     g_clear_pointer(&cell->disk, disk_free);
     g_array_free(cell->timers, TRUE);
+    g_hash_table_unref(cell->timer_slots);
     g_array_free(cell->waiting, TRUE);
     g_array_free(cell->operations, TRUE);
     g_array_free(cell->failed_tokens, TRUE);

@@ -186,10 +186,11 @@ typedef struct Cell {
     uint64_t input_count;
     Stream explore_stream;
 
-    GArray *timers;        /* CellTimer */
-    GArray *waiting;       /* CellWaiting, in order */
-    GArray *operations;    /* CellDiskOperation, in order */
-    GArray *failed_tokens; /* Token */
+    GArray *timers;          /* CellTimer */
+    GHashTable *timer_slots; /* their places there, by id */
+    GArray *waiting;         /* CellWaiting, in order */
+    GArray *operations;      /* CellDiskOperation, in order */
+    GArray *failed_tokens;   /* Token */
     /* The latest SYNC of each channel. nodes/member.h puts the channel into a
      * token. */
     Token issued[CHANNEL_MAX + 1];

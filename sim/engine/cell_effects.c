@@ -10,12 +10,16 @@
 
 #include "sim/engine/tcp.h"
 
+/* So many timers of a cell are found without a hash table. */
+#define TIMERS_FEW 8u
+
 static Token *issued(Cell *cell, Token token);
 static void carry_out(Cell *cell, Effect *effect, uint64_t seq);
 static void send(Cell *cell, Effect *effect, uint64_t seq);
 COLD static void hold(Cell *cell, GArray *list, CellHeld held);
 static Bytes *whole(Effect *effect, size_t size);
 static void set_timer(Cell *cell, TimerId id, SimTime mono, uint64_t seq);
+static unsigned timer_slot(Cell *cell, TimerId id);
 static void change_disk(Cell *cell, Effect *effect);
 static bool token_failed(const Cell *cell, Token token);
 static void wait_for(Cell *cell, const Effect *effect, uint64_t seq);
@@ -252,21 +256,9 @@ cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
 static void
 set_timer(Cell *cell, TimerId id, SimTime mono, uint64_t seq)
 {
-    CellTimer *timer = NULL;
-    unsigned slot;
+    unsigned slot = timer_slot(cell, id);
+    CellTimer *timer = &g_array_index(cell->timers, CellTimer, slot);
 
-    for (slot = 0; slot < cell->timers->len; slot++) {
-        timer = &g_array_index(cell->timers, CellTimer, slot);
-        if (timer->id == id) {
-            break;
-        }
-    }
-    if (slot == cell->timers->len) {
-        CellTimer fresh = {.id = id, .queued_at = SIM_NEVER};
-
-        g_array_append_val(cell->timers, fresh);
-        timer = &g_array_index(cell->timers, CellTimer, slot);
-    }
     timer->mono_at = mono;
     timer->seq = seq;
     timer->retimed = false;
@@ -290,6 +282,28 @@ set_timer(Cell *cell, TimerId id, SimTime mono, uint64_t seq)
         timer->queued_at = timer->at;
         cell_emit(cell, cell->id, EVENT_CLASS_TIMER, timer->at, seq, 0, &event);
     }
+}
+
+/* Returns the place of timer @id in cell->timers. Adds the timer if it is new. */
+static unsigned
+timer_slot(Cell *cell, TimerId id)
+{
+    unsigned count = cell->timers->len;
+    void *key = GSIZE_TO_POINTER(id);
+    void *found;
+
+    for (unsigned slot = 0; slot < MIN(count, TIMERS_FEW); slot++) {
+        if (g_array_index(cell->timers, CellTimer, slot).id == id) {
+            return slot;
+        }
+    }
+    if (g_hash_table_lookup_extended(cell->timer_slots, key, NULL, &found)) {
+        return GPOINTER_TO_UINT(found);
+    }
+    g_hash_table_insert(cell->timer_slots, key, GUINT_TO_POINTER(count));
+    g_array_append_vals(cell->timers,
+                        &(CellTimer){.id = id, .queued_at = SIM_NEVER}, 1);
+    return count;
 }
 
 static void

@@ -95,6 +95,7 @@ cell_stop_program(Cell *cell)
     g_array_set_size(cell->failed_tokens, 0);
     memset(cell->issued, 0, sizeof(cell->issued));
     g_array_set_size(cell->timers, 0);
+    g_hash_table_remove_all(cell->timer_slots);
 }
 
 void

@@ -13,6 +13,7 @@
 
 static void push(World *world, EventKind kind, SimTime at, uint64_t a);
 static void on_fault(World *world, unsigned index);
+static void apply(World *world, unsigned index);
 static void on_heal(World *world, unsigned index);
 static void on_step(World *world);
 static void on_cycle(World *world, unsigned index);
@@ -79,6 +80,19 @@ on_fault(World *world, unsigned index)
     }
     active->in_force = true;
     world->counts[fault->kind].applied++;
+    apply(world, index);
+    if (fault->duration > 0 &&
+        (fault_kind_needs(fault->kind) & FAULT_FOR) != 0) {
+        push(world, EVENT_HEAL, world->now + fault->duration, index);
+    }
+}
+
+static void
+apply(World *world, unsigned index)
+{
+    Active *active = &world->actives[index];
+    const Fault *fault = active->fault;
+
     switch (fault->kind) {
     case FAULT_CRASH:
     case FAULT_KILL:
@@ -115,6 +129,9 @@ on_fault(World *world, unsigned index)
     case FAULT_BLOCK_RECEIVE:
         on_cycle(world, index);
         break;
+    case FAULT_LINK:
+        world_state_links(world);
+        break;
     case FAULT_HEAL_CORE:
         world_core_heal(world, active);
         break;
@@ -132,10 +149,6 @@ on_fault(World *world, unsigned index)
     default:
         world_state_recompute(world);
         break;
-    }
-    if (fault->duration > 0 &&
-        (fault_kind_needs(fault->kind) & FAULT_FOR) != 0) {
-        push(world, EVENT_HEAL, world->now + fault->duration, index);
     }
 }
 
@@ -186,6 +199,8 @@ on_heal(World *world, unsigned index)
         partition_remove(shared->partition, active->rule);
         active->rule = 0;
         world_network_changed(world);
+    } else if (active->fault->kind == FAULT_LINK) {
+        world_state_links(world);
     } else {
         world_state_recompute(world);
     }
@@ -358,8 +373,8 @@ two_sides(const World *world, const Active *active)
 
     if (active->fault->kind == FAULT_LINK) {
         for (unsigned a = 1; a <= hosts; a++) {
-            for (unsigned b = 1; b <= hosts; b++) {
-                if (a != b && active->nodes[a] && active->peers[b]) {
+            for (unsigned b = 1; active->nodes[a] && b <= hosts; b++) {
+                if (a != b && active->peers[b]) {
                     return true;
                 }
             }
@@ -426,6 +441,7 @@ world_start(World *world)
     CellWorld *shared = world->shared;
 
     world_state_clocks(world);
+    world_state_links(world);
     world_state_recompute(world);
     for (unsigned i = 0; i < world->plan->count; i++) {
         push(world, EVENT_FAULT, MAX(world->plan->faults[i].at, 1), i);

@@ -92,6 +92,7 @@ world_core_heal(World *world, Active *heal)
     }
     world_network_changed(world);
     world_state_recompute(world);
+    world_state_links(world);
 }
 
 /* Frees @id from @active. */

@@ -78,6 +78,8 @@ bool world_apply_disk(World *world, Active *active);
 /* world_state.c */
 void world_state_clocks(World *world);
 void world_state_recompute(World *world);
+/* Visits every link that was used, so call it only if links have changed. */
+void world_state_links(World *world);
 /* Recomputes only which of the nodes of @active are blocked. */
 void world_state_blocks(World *world, const Active *active);
 

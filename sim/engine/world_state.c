@@ -6,7 +6,6 @@
 
 static void recompute_node(World *world, Cell *cell);
 static void recompute_block(const World *world, Cell *cell);
-static void recompute_links(World *world);
 
 /* Applies the lines in force to each node. */
 void
@@ -18,7 +17,6 @@ world_state_recompute(World *world)
         recompute_node(world, shared->cells[id]);
         recompute_block(world, shared->cells[id]);
     }
-    recompute_links(world);
 }
 
 static void
@@ -54,7 +52,7 @@ recompute_node(World *world, Cell *cell)
             lost_sync = true;
             break;
         case FAULT_DISK_EIO:
-            break; /* see recompute_links() */
+            break; /* see below */
         default:
             break;
         }
@@ -116,8 +114,8 @@ recompute_block(const World *world, Cell *cell)
 }
 
 /* Applies the faults to each link, in the order of the plan. */
-static void
-recompute_links(World *world)
+void
+world_state_links(World *world)
 {
     CellWorld *shared = world->shared;
 

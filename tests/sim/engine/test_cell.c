@@ -421,6 +421,37 @@ START_TEST(a_slow_cpu_takes_its_time_for_each_input)
 }
 END_TEST
 
+/* Sets 100 timers, and cancels every other one. The second incarnation sets
+ * them in the opposite order. */
+static void
+many_timers(NodeId self, const Input *input, Effects *fx)
+{
+    (void)self;
+    if (input->kind == INPUT_TIMER) {
+        ck_assert_uint_eq((input->timer.id >> 32) % 2, 1);
+        return;
+    }
+    for (TimerId i = 0; i < 100; i++) {
+        effects_timer(fx, (input->start.incarnation == 1 ? i : 99 - i) << 32,
+                      input->now + SIM_MS);
+    }
+    for (TimerId i = 0; i < 100; i += 2) {
+        effects_timer(fx, i << 32, SIM_NEVER);
+    }
+}
+
+START_TEST(each_of_many_timers_is_found_again)
+{
+    Rig *rig = rig_new("duration: 1 s\nnodes: {count: 1}\n",
+                       "- {at: 10 ms, kind: kill, nodes: n1, for: 1 ms}", 1,
+                       many_timers);
+
+    rig_run(rig, SIM_NEVER);
+    ck_assert_uint_eq(rig_count(rig, "n1 timer"), 100);
+    rig_free(rig);
+}
+END_TEST
+
 START_TEST(a_full_inbox_drops_datagrams_and_nothing_else)
 {
     Rig *rig =
@@ -740,6 +771,7 @@ cell_suite(void)
     tcase_add_test(time,
                    a_paused_node_gets_everything_in_order_when_it_goes_on);
     tcase_add_test(time, a_slow_cpu_takes_its_time_for_each_input);
+    tcase_add_test(time, each_of_many_timers_is_found_again);
     tcase_add_test(time, a_full_inbox_drops_datagrams_and_nothing_else);
     tcase_add_test(time, a_timer_that_waits_for_the_cpu_can_still_be_moved);
     tcase_add_test(
