@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <json-glib/json-glib.h>
 #include <spawn.h>
+#include <stdint.h>
 #include <stdio.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
