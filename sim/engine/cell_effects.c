@@ -284,7 +284,7 @@ set_timer(Cell *cell, TimerId id, SimTime mono, uint64_t seq)
     }
 }
 
-/* Returns the place of timer @id in cell->timers. Adds the timer if it is new. */
+/* Returns the place of timer @id in cell->timers. Adds a new timer there. */
 static unsigned
 timer_slot(Cell *cell, TimerId id)
 {

@@ -15,8 +15,8 @@
 
 typedef enum FactKind {
     FACT_SEND = 1, /* a datagram, or bytes of a stream, left its node */
-    FACT_HELD, /* a datagram waits; value: 0 in a clog, 1 in a block */
-    FACT_WRITE, /* the disk took a change, which is not durable yet */
+    FACT_HELD,     /* a datagram waits; value: 0 in a clog, 1 in a block */
+    FACT_WRITE,    /* the disk took a change, which is not durable yet */
     FACT_TRUNCATE,
     FACT_ALLOCATE,
     FACT_RENAME,

@@ -114,7 +114,7 @@ run_cells(Window *window)
         workers_run(window->workers, run_own, window, owners);
         return;
     }
-    /* The busiest cell begins, so that the workers end at about the same time. */
+    /* The busiest cell begins, so that the workers end close together. */
     for (unsigned i = 1; i < window->busy_count; i++) {
         NodeId id = busy[i];
 
