@@ -38,11 +38,18 @@ ask_to_join(Swim *swim, NodeId node)
 static void
 settle_in(Swim *swim)
 {
+    SimTime interval = swim->settings.reconnect_interval;
+
+    /* A new member may have met only other new ones. So it soon tries the nodes
+     * that it lacks, from node 1 on. */
+    swim->reconnect_wait =
+        swim->joined ? interval : MIN(interval, swim->settings.probe_period);
+    swim->reconnected =
+        swim->joined ? (NodeId)swim_draw(swim, swim->node_count) : 0;
     swim->joined = true;
-    swim->reconnected = (NodeId)swim_draw(swim, swim->node_count);
     plan_first(swim, SWIM_TIMER_EXCHANGE,
                swim_limits_exchange(&swim->settings, swim->live));
-    plan_first(swim, SWIM_TIMER_RECONNECT, swim->settings.reconnect_interval);
+    plan_first(swim, SWIM_TIMER_RECONNECT, swim->reconnect_wait);
 }
 
 void
@@ -86,7 +93,9 @@ swim_exchange_reconnect(Swim *swim)
     const SwimUpdate *known;
 
     swim_timer(swim, SWIM_TIMER_RECONNECT, 0,
-               swim->input->now + swim->settings.reconnect_interval);
+               swim->input->now + swim->reconnect_wait);
+    swim->reconnect_wait =
+        MIN(swim->reconnect_wait / 2 * 3, swim->settings.reconnect_interval);
     /* All members together try each absent node about once in an interval. */
     if (BUG(SWIM_NEVER_MERGES) ||
         swim_draw(swim, swim->live) >= swim->node_count - swim->live) {
@@ -109,7 +118,7 @@ swim_exchange_handle(Swim *swim, NodeId from, const SwimMessage *message)
         /* The member that admits a new one tells the others. */
         bool own = message->kind == SWIM_EXCHANGE && update.address == from;
 
-        /* After a partition each side holds the other for dead. As suspects,
+        /* After a partition each side considers the other dead. As suspects,
          * they have time to refute that. */
         if (update.state == PROBE_VIEW_DEAD && swim->settings.rejoin &&
             swim->settings.suspicion &&

@@ -54,8 +54,9 @@ struct Swim {
     SimTime gossip_at; /* the next round of gossip, or the last */
     bool gossip_due;   /* its timer is set */
 
-    uint16_t *lots;     /* all names, for random choices */
-    NodeId reconnected; /* the node that was tried last */
+    uint16_t *lots;         /* all names, for random choices */
+    NodeId reconnected;     /* the node that was tried last */
+    SimTime reconnect_wait; /* grows up to reconnect_interval */
 
     /* Valid during a step: */
     const Input *input;

@@ -46,16 +46,15 @@ static const struct {
     size_t offset;
 } table[] = {
     KEY(probe_period, DURATION, SIM_MS, HOUR,
-        "Time from one probe of a member to its next."),
+        "Each member begins one probe in this time."),
     KEY(probe_timeout, DURATION, SIM_US, HOUR,
         "If a ping has no answer after this time, helpers are asked. It must "
         "be shorter than probe_period."),
     KEY(helpers, COUNT, 0, SWIM_CHOSEN_MAX,
         "Number of members that are asked to ping a silent one (k)."),
     KEY(retransmit_factor, COUNT, 1, 100,
-        "A member sends each update this many times log(n + 1), with the "
-        "logarithm rounded up (lambda). n counts the members that it considers "
-        "alive or suspect."),
+        "Lambda: a member sends each update lambda * ceil(log(n + 1)) times. n "
+        "counts the members that it considers alive or suspect."),
     KEY(piggyback_max, COUNT, 1, SWIM_PIGGYBACK_MAX,
         "The most updates that a message carries as gossip. One takes 6 to 14 "
         "bytes, unless its numbers are large."),
@@ -70,7 +69,7 @@ static const struct {
     KEY(suspicion, SWITCH, 0, 0,
         "off: a failed probe makes its target dead at once."),
     KEY(suspicion_factor, COUNT, 1, 100,
-        "A suspicion lasts at least this many times log(n) periods (alpha)."),
+        "Alpha: a suspicion lasts at least alpha * log(n) periods."),
     KEY(logarithm, CHOICE, 0, 0,
         "The logarithm for retransmit_factor and suspicion_factor. log10 is "
         "that of memberlist, and counts as at least 1. ln is that of the SWIM "
@@ -78,22 +77,23 @@ static const struct {
     KEY(dynamic_suspicion, SWITCH, 0, 0,
         "Lifeguard: a suspicion lasts longer unless other members confirm it."),
     KEY(suspicion_max_factor, COUNT, 1, 100,
-        "A suspicion without a confirmation lasts this many times the shortest "
-        "one (beta)."),
+        "Beta: without a confirmation, a suspicion lasts beta times as long as "
+        "the shortest one."),
     KEY(confirmations, COUNT, 0, SWIM_CONFIRMATIONS_MAX,
-        "With this many independent suspicions after the first, a suspicion is "
-        "shortest (K). In a group that is too small for that, it always is."),
+        "K: the number of further accusers that makes a suspicion shortest. "
+        "Groups of fewer than K + 2 members always use the shortest time. "
+        "memberlist uses suspicion_factor - 2."),
     KEY(local_health, SWITCH, 0, 0,
         "Lifeguard: a member that misses answers or is accused probes more "
         "slowly."),
     KEY(health_max, COUNT, 0, 100,
-        "Period and timeout grow to at most 1 + this many times their settings "
-        "(S)."),
+        "S: period and timeout grow by a factor of at most S + 1."),
     KEY(nacks, SWITCH, 0, 0,
-        "Lifeguard: a helper that gets no answer says so. Then only silent "
-        "helpers count against local health."),
+        "Lifeguard: a helper that gets no answer sends a negative "
+        "acknowledgement (nack). Then only silent helpers count against local "
+        "health."),
     KEY(nack_after, FRACTION, 0, QUANTITY_ONE,
-        "Share of probe_timeout after which a helper says so."),
+        "Share of probe_timeout after which a helper sends a nack."),
     KEY(buddy, SWITCH, 0, 0,
         "Lifeguard: each ping to a suspect tells it of the suspicion."),
     KEY(exchange_interval, DURATION, 0, HOUR,
@@ -102,13 +102,14 @@ static const struct {
         "never."),
     KEY(reconnect_interval, DURATION, 0, HOUR,
         "Time between a member's attempts to reach a node that is dead, has "
-        "left or is unknown. 0: never, so long partitions do not merge again."),
+        "left or is unknown. A member that has just joined tries sooner. 0: "
+        "never, so long partitions do not merge again."),
     KEY(multicast, SWITCH, 0, 0,
         "No gossip: a member sends its own news once to all others, as in the "
         "paper's basic SWIM."),
     KEY(rejoin, SWITCH, 0, 0,
-        "off: death is final, as in the SWIM paper. A member that hears of its "
-        "own falls silent."),
+        "off: death is final, as in the SWIM paper. A member stops sending "
+        "when it learns that it was declared dead."),
     KEY(acquainted, COUNT, 0, NODE_ID_MAX,
         "The nodes up to this one know each other at their first start. The "
         "others join: they ask node 1, and then a random node in each period."),
@@ -157,6 +158,12 @@ swim_settings_read(SwimSettings *settings, const char *text, GString *rest,
     if (settings->probe_timeout >= settings->probe_period) {
         wrong = "probe_timeout: expected less than probe_period (defaults: 500 "
                 "ms and 1 s)";
+    } else if (settings->exchange_interval != 0 &&
+               settings->exchange_interval < SIM_MS) {
+        wrong = "exchange_interval: expected 0, or at least 1 ms";
+    } else if (settings->reconnect_interval != 0 &&
+               settings->reconnect_interval < SIM_MS) {
+        wrong = "reconnect_interval: expected 0, or at least 1 ms";
     } else if (settings->names != 0 && settings->acquainted > settings->names) {
         wrong = "acquainted: expected no more nodes than there are names";
     }

@@ -39,7 +39,13 @@ run 1 crash "$@"
 says 'member 3 is still dead'
 run 0 crash "$@" --set nodes.config.reclaim_after=5s
 
-for wrong in probe_timeout=1s helpers=65 nack_after=101% logarithm=2 heartbeat=1s; do
+# Node 1 misses the first requests to join, so new members form groups of their own.
+expect 0 "$seedbed" sweep "$scenarios/swim-crash.yaml" --no-out --seeds 1..20 --set duration=20s \
+    --set 'nodes.config={}' --set 'expect={views_within: 10 s}' \
+    --set 'faults.timed=[{at: 0 s, kind: partition, nodes: n1, for: 100 ms}]'
+
+for wrong in probe_timeout=1s helpers=65 nack_after=101% logarithm=2 heartbeat=1s \
+    exchange_interval=1ns reconnect_interval=1ns; do
     run 254 crash --set "nodes.config.$wrong"
     grep -q "${wrong%=*}: " "$folder/stderr" || fail "$wrong: $(cat "$folder/stderr")"
 done
