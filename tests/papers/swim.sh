@@ -6,8 +6,8 @@
 #
 #     tests/papers/swim.sh [RUNS [SLOW]]
 #
-# RUNS (default 1500) is the number of seeds for detection and false positives,
-# SLOW (default 100) that for load and group sizes.
+# RUNS (default 1500) is the number of seeds for all figures but the load,
+# SLOW (default 100) that for the load.
 set -eu
 
 # shellcheck source=tests/papers/figures.sh
@@ -52,16 +52,16 @@ load() {
 }
 
 group_size() {
-    simulate sweep swim-group --repeat "$slow" --set nodes.count=17 \
+    simulate sweep swim-group --repeat "$runs" --set nodes.count=17 \
         --set "duration=175 s" --set network.links.loss=10% \
         --set nodes.config.acquainted=1 --set "nodes.config.join_interval=5 s" \
         --set "nodes.config.multicast=$1" --set "nodes.config.suspicion=$2"
     mean metric_group_size
 }
 
-# The paper shows one run, so the error is the standard deviation of one run.
-as_one_run() {
-    awk -v runs="$slow" '{ print $1, $2 * sqrt(runs) }'
+# Prints the difference of two means, less four standard errors.
+gain() {
+    echo "$1 $2" | awk '{ print $3 - $1 - 4 * sqrt($2 ^ 2 + $4 ^ 2), 0 }'
 }
 
 heading "SWIM: periods until a crash is first detected"
@@ -80,8 +80,12 @@ for members in 8 28 56; do
 done
 
 heading "SWIM: members left of 17 at 10 % loss"
-figure "basic" "$(group_size on off | as_one_run)" = 2
-figure "with gossip" "$(group_size off off | as_one_run)" = 4
-figure "with gossip and suspicion (not reproduced)" "$(group_size off on)" '>=' 12
+# The paper shows one run of each variant, so only their order can be judged.
+basic=$(group_size on off) gossip=$(group_size off off) suspicion=$(group_size off on)
+figure "basic" "$basic" shown 2
+figure "with gossip" "$gossip" shown 4
+figure "with gossip and suspicion (not reproduced)" "$suspicion" shown 12
+figure "gain by gossip, at least" "$(gain "$basic" "$gossip")" '>=' 0.00
+figure "gain by suspicion, at least" "$(gain "$gossip" "$suspicion")" '>=' 8.00
 
 verdict
