@@ -50,18 +50,18 @@
  *
  * - its own name;
  * - how many members it knows: those up to this name are alive in its view,
- * each at the node of the same number, with incarnation and metadata 0;
+ *   each at the node of the same number, with incarnation and metadata 0;
  * - the protocol's period in nanoseconds, and its channel, to measure the load;
- * or 0.
+ *   or 0.
  *
  * State PROBE_VIEW whenever its view of a member changes, also of itself:
  *
  * - the member's name, and its node;
  * - the member's incarnation. The member itself must have stated it first. If
- * your protocol has none, state PROBE_VIEW_UNORDERED;
+ *   your protocol has none, state PROBE_VIEW_UNORDERED;
  * - the member's metadata, or a hash of 32 bits of it, or 0;
  * - the accuser: the node that decided that it is suspect or dead. That is the
- * node itself, unless it was told; 0 if there is none or it is not known;
+ *   node itself, unless it was told; 0 if there is none or it is not known;
  * - the state, a ProbeView.
  *
  * State PROBE_VIEW_PING, with a name, when the node begins to wait for an

@@ -110,6 +110,27 @@ lack_of_leaders(const char *name, const ClusterView *view, GHashTable *totals)
 }
 
 static const char *
+lack_of_end(const Criterion *criterion, GHashTable *totals)
+{
+    uint64_t value = criteria_data_total(totals, criterion->metric);
+    bool decided = criterion->at_least ? value >= criterion->bound
+                                       : value > criterion->bound;
+    const Companion *companion;
+
+    for (unsigned i = 0; !decided && (companion = companion_at(i)) != NULL;
+         i++) {
+        for (const CompanionUnfinished *row = companion->unfinished;
+             row != NULL && row->prefix != NULL; row++) {
+            if (g_str_has_prefix(criterion->metric, row->prefix) &&
+                criteria_data_total(totals, row->count) > 0) {
+                return row->reason;
+            }
+        }
+    }
+    return NULL;
+}
+
+static const char *
 lack_of_metric(const Criterion *criterion, const ClusterView *view,
                GHashTable *totals)
 {
@@ -147,7 +168,7 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
             return "no node stated anything about it";
         }
     }
-    return NULL;
+    return lack_of_end(criterion, totals);
 }
 
 /* Returns true if @criterion can be judged only if clients began operations. A

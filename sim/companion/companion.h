@@ -87,6 +87,14 @@ typedef struct CompanionMetric {
     const char *manual;     /* what it is; "": not known */
 } CompanionMetric;
 
+/* Metrics that may be too low, because something was not over when the run
+ * ended. They can then break an upper bound, but not meet it. */
+typedef struct CompanionUnfinished {
+    const char *prefix; /* of their names */
+    const char *count;  /* the metric that is above 0 in this case */
+    const char *reason; /* for the summary */
+} CompanionUnfinished;
+
 /* A check that a violation may name, for `seedbed list checks` and reports. */
 typedef struct CompanionCheck {
     const char *name;   /* "log-index" */
@@ -133,6 +141,7 @@ typedef struct Companion {
     /* Each ended by one without a name; or NULL: */
     const CompanionCheck *check_names;
     const CompanionMetric *metrics;
+    const CompanionUnfinished *unfinished;
     const CompanionClient *clients;
     const CompanionOperation *operations;
     /* Names of the situations that its checks report (checks_situate()), at

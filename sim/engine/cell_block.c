@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A node that blocks before it sends or after it receives, as in the
- * experiments of the Lifeguard paper. Unlike with a clog, the messages wait in
- * the process: those in flight are held too, streams don't time out, and
- * nothing is left when the process ends. */
+/* A node that blocks before it sends or after it receives. Its timers still
+ * run. Unlike with a clog, the messages wait in the process: those in flight
+ * are held too, streams don't time out, and nothing is left when the process
+ * ends. */
 #include "sim/engine/cell_private.h"
 #include "sim/engine/tcp.h"
 

@@ -50,8 +50,8 @@ enum {
     FAULT_SYNC_FAILS = 1 << 14,
     /* The disk loses data that it had reported as durable. */
     FAULT_DESTROYS = 1 << 15,
-    FAULT_HINDERS = 1 << 16, /* the node runs, but may not answer in time */
-    FAULT_LINKS = 1 << 17,   /* its links are cut or changed */
+    FAULT_HINDERS = 1 << 16, /* the node is up, but cannot answer */
+    FAULT_LINKS = 1 << 17,   /* its messages may be lost or late */
 };
 
 /* One line. Selectors are kept as text (`leader`, `minority`, `[n1, n2]`,

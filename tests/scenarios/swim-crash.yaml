@@ -30,4 +30,4 @@ expect:
     - "all-know <= 25 s"
     - "all-know >= 4 s"  # no suspicion is shorter
     - "false-suspicions <= 0"
-    - "period-messages <= 3500"
+    - "messages-per-1000-periods <= 3500"

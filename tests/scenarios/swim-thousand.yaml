@@ -22,5 +22,6 @@ expect:
   safety: true
   criteria:
     - "detection <= 30 s"
+    - "all-know <= 30 s"
     - "false-suspicions <= 0"
-    - "period-messages <= 3200"
+    - "messages-per-1000-periods <= 3200"

@@ -16,13 +16,22 @@ views_right(const Views *views, NodeId member, const ViewsEntry *entry)
 }
 
 static void
+change_truth(Views *views, NodeId member)
+{
+    if (views->before_change != NULL) {
+        views->before_change(views->listener, member);
+    }
+    views->names[member].changed = checks_now(views->checks);
+}
+
+static void
 end(Views *views, ViewsNode *node)
 {
     if (node->view != NULL) {
+        change_truth(views, node->name);
         g_clear_pointer(&node->view, g_free);
         g_clear_pointer(&node->pinged, g_free);
         views->names[node->name].bearers--;
-        views->names[node->name].changed = checks_now(views->checks);
     }
 }
 
@@ -30,6 +39,7 @@ static void
 begin(Views *views, ViewsNode *node, NodeId name, unsigned known)
 {
     end(views, node);
+    change_truth(views, name);
     views->stated = true;
     node->name = name;
     node->began = node->back = checks_now(views->checks);
@@ -40,7 +50,6 @@ begin(Views *views, ViewsNode *node, NodeId name, unsigned known)
                                           .state = PROBE_VIEW_ALIVE};
     }
     views->names[name].bearers++;
-    views->names[name].changed = node->began;
 }
 
 /* Returns true if the accusation in views->change, in the view of node @id, has
@@ -76,25 +85,30 @@ change_view(Views *views, NodeId id, const uint64_t *values)
     change->member = (NodeId)values[0];
     change->accuser = (NodeId)values[4];
     change->before = *entry;
-    change->after =
-        (ViewsEntry){.address = (uint16_t)values[1],
-                     .incarnation = values[2],
-                     .metadata = (uint32_t)values[3],
-                     .state = (uint8_t)values[5],
-                     .right_until = views_right(views, change->member, entry)
-                                        ? now
-                                        : entry->right_until};
-    change->after.mistaken =
-        views_accuses(&change->after) && !has_reason(views, id);
+    change->after = (ViewsEntry){
+        .address = (uint16_t)values[1],
+        .incarnation = values[2],
+        .metadata = (uint32_t)values[3],
+        .state = (uint8_t)values[5],
+        .changed = now,
+        .right_until =
+            now > entry->changed && views_right(views, change->member, entry)
+                ? now
+                : entry->right_until};
+    if (change->member != node->name) {
+        bool dropped = !views_live(&change->after) &&
+                       (views_live(entry) || entry->mistaken);
+
+        change->after.mistaken = (dropped || views_accuses(&change->after)) &&
+                                 !has_reason(views, id);
+    } else if (change->after.metadata != entry->metadata) {
+        change_truth(views, node->name);
+    }
     *entry = change->after;
     node->size = node->size + views_live(entry) - views_live(&change->before);
-    if (change->member != node->name) {
-        return;
-    }
-    if (!views_live(entry)) {
+    if (change->member == node->name && !views_live(entry)) {
+        node->excused = MAX(node->excused, entry->incarnation + 1);
         end(views, node);
-    } else if (entry->metadata != change->before.metadata) {
-        views->names[node->name].changed = now;
     }
 }
 
@@ -186,8 +200,9 @@ on_fact(void *family, const Fact *fact)
         } else if (fault_kind_is((FaultKind)fact->fault_kind, FAULT_HINDERS)) {
             node->hindrances =
                 fact->kind == FACT_FAULT ? before + 1 : before - (before > 0);
-            node->ever_hindered = true;
         }
+        node->unhealthy |=
+            node->hindrances > 0 || fact->fault_kind == FAULT_SLOW;
         if (before > 0) {
             node->back = checks_now(views->checks);
         }
@@ -220,6 +235,7 @@ views_free(void *shared)
 {
     Views *views = shared;
 
+    views->before_change = NULL;
     for (NodeId id = 1; id <= views->node_count; id++) {
         end(views, &views->nodes[id]);
     }

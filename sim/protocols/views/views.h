@@ -11,11 +11,12 @@
 /* What one node believes about one member. */
 typedef struct ViewsEntry {
     uint64_t incarnation;
-    SimTime right_until; /* the last time that it was changed while right */
+    SimTime changed;
+    SimTime right_until; /* the last change that ended a time of being right */
     uint32_t metadata;
     uint16_t address;
     uint8_t state; /* a ProbeView */
-    bool mistaken; /* it accuses a member that was not away */
+    bool mistaken; /* it accuses or drops a member that was not away */
 } ViewsEntry;
 
 typedef struct ViewsNode {
@@ -24,9 +25,9 @@ typedef struct ViewsNode {
     NodeId name;
     SimTime began;
     SimTime *pinged;     /* by name: its last PROBE_VIEW_PING; or NULL */
-    unsigned hindrances; /* faults that pause, slow or block it now */
-    bool ever_hindered;
-    SimTime back; /* when it was last away */
+    unsigned hindrances; /* faults that pause or block it now */
+    bool unhealthy;      /* it has ever been paused, blocked or slow */
+    SimTime back;        /* when it was last away */
     uint64_t
         excused; /* incarnations below this one were accused with a reason */
 } ViewsNode;
@@ -51,6 +52,9 @@ typedef struct Views {
     ViewsName *names;
     ViewsChange change;
     NodeId ending; /* with this record; or 0 */
+    /* Called before the truth about @member changes; or NULL. */
+    void (*before_change)(void *listener, NodeId member);
+    void *listener;
 } Views;
 
 /* The facts that change which nodes are away. */
@@ -83,7 +87,7 @@ static inline bool
 views_accuses(const ViewsEntry *entry)
 {
     return entry->state == PROBE_VIEW_SUSPECT ||
-           entry->state == PROBE_VIEW_DEAD;
+           entry->state == PROBE_VIEW_DEAD || entry->mistaken;
 }
 
 static inline bool

@@ -9,7 +9,8 @@ typedef struct ViewsAgreement {
     const Views *views;
     SimTime within;
     unsigned disturbances; /* faults in force under which views may be wrong */
-    SimTime calm_since;
+    SimTime calm_since;    /* the last beginning or end of such a fault */
+    SimTime disturbed;     /* for how long, in all */
     SimTime look_at;
     SimTime longest; /* that an entry was wrong */
     bool broken;
@@ -76,6 +77,28 @@ look(void *family, SimTime now)
     agreement->look_at = oldest + agreement->within;
 }
 
+/* An entry may also become right because the member changes. */
+static void
+before_change(void *family, NodeId member)
+{
+    ViewsAgreement *agreement = family;
+    const Views *views = agreement->views;
+
+    for (NodeId id = 1; id <= views->node_count && agreement->disturbances == 0;
+         id++) {
+        const ViewsNode *node = &views->nodes[id];
+
+        if (node->view != NULL && node->name != member &&
+            !views_right(views, member, &node->view[member])) {
+            SimTime since =
+                wrong_since(agreement, id, member, &node->view[member]);
+
+            agreement->longest =
+                MAX(agreement->longest, checks_now(views->checks) - since);
+        }
+    }
+}
+
 static void
 on_alarm(void *family)
 {
@@ -115,12 +138,18 @@ on_fault(void *family, const Fact *fact)
 
     if (fact->fault_kind != 0 && fault_kind_is((FaultKind)fact->fault_kind,
                                                FAULT_HINDERS | FAULT_LINKS)) {
+        SimTime now = checks_now(agreement->views->checks);
+
+        look(agreement, now);
+        if (agreement->disturbances > 0) {
+            agreement->disturbed += now - agreement->calm_since;
+        }
         if (fact->kind == FACT_FAULT) {
             agreement->disturbances++;
         } else {
             agreement->disturbances--;
         }
-        agreement->calm_since = checks_now(agreement->views->checks);
+        agreement->calm_since = now;
     }
 }
 
@@ -163,6 +192,12 @@ fill_result(const void *family, CriterionResult *result)
     g_snprintf(result->text, sizeof(result->text), "views_within %s", within);
     g_strlcpy(result->check, "view-wrong", sizeof(result->check));
     g_strlcpy(result->lacks, lacks != NULL ? lacks : "", sizeof(result->lacks));
+    if (lacks == NULL && agreement->disturbed > 0) {
+        g_autofree char *time = quantity_text_duration(agreement->disturbed);
+
+        g_snprintf(result->lacks, sizeof(result->lacks),
+                   "not judged during %s of faults", time);
+    }
     result->unit = CRITERION_DURATION;
     result->bound = agreement->within;
     result->measured = agreement->broken ? UINT64_MAX : agreement->longest;
@@ -185,6 +220,10 @@ make(Checks *checks, void *shared)
     agreement->views = shared;
     agreement->look_at = agreement->within =
         checks_expect(checks)->views_within;
+    if (agreement->within > 0) {
+        ((Views *)shared)->before_change = before_change;
+        ((Views *)shared)->listener = agreement;
+    }
     return agreement;
 }
 

@@ -333,7 +333,7 @@ draw_heading(const Drawing *drawing)
         charts_printf(drawing->charts, CHART_NOTE,
                       "Accused members: %u of %u. False accusations: %u, of "
                       "which n%u began %u. An accusation is false (hatched) if "
-                      "the accused member was not down, paused, slow or "
+                      "the accused member was not down, paused or "
                       "blocked, even if the network cut it off.",
                       accused, drawing->node_count, errors, worst,
                       drawing->nodes[worst].errors);

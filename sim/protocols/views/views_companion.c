@@ -36,46 +36,68 @@ static const CompanionMetric metrics[] = {
     {"group_size", "group-size", false, "members",
      "the nodes that have a view at the end, and have not left the group"},
     {"smallest_view", "smallest-view", false, "members",
-     "the fewest members that one of them considers alive or suspect at the "
-     "end"},
+     "the fewest members that any view has as alive or suspect at the end"},
     {"member_failures", "member-failures", false, "failures",
-     "how often a member went away: down without leaving, paused, slow or "
-     "blocked"},
+     "how often a member went down without leaving, or was paused or blocked"},
     {"failures_known", "failures-known", false, "failures",
-     "those of which all other members learnt while they lasted"},
+     "failures that all other members detected before the member returned"},
     {"suspicion_mean_ns", "suspicion-mean", false, "ns",
-     "the mean time from a failure until the first member suspected it"},
+     "the mean time from a member's failure until the first member suspected "
+     "it"},
     {"suspicion_max_ns", "suspicion", false, "ns",
-     "the longest time that a failure lasted without a suspicion"},
+     "the longest time from a member's failure until the first member "
+     "suspected it, it returned or the run ended"},
+    {"failures_unsuspected", "failures-unsuspected", false, "failures",
+     "failures that still lack a time for `suspicion` at the end; all failures "
+     "if none has one"},
     {"detection_mean_ns", "detection-mean", false, "ns",
-     "the mean time from a failure until the first member considered it dead"},
+     "the mean time from a member's failure until the first member considered "
+     "it dead"},
     {"detection_max_ns", "detection", false, "ns",
-     "the longest time that a failure lasted before any member considered it "
-     "dead"},
+     "the longest time from a member's failure until the first member "
+     "considered it dead, it returned or the run ended"},
+    {"failures_undetected", "failures-undetected", false, "failures",
+     "failures that still lack a time for `detection` at the end; all failures "
+     "if none has one"},
     {"all_know_mean_ns", "all-know-mean", false, "ns",
-     "the mean time from a failure until all members that are not away "
+     "the mean time from a member's failure until all working members "
      "considered it dead"},
     {"all_know_max_ns", "all-know", false, "ns",
-     "the longest time that a failure lasted before they all did"},
+     "the longest time from a member's failure until all working members "
+     "considered it dead, it returned or the run ended"},
+    {"failures_unknown", "failures-unknown", false, "failures",
+     "failures that still lack a time for `all-know` at the end; all failures "
+     "if none has one"},
     {"false_suspicions", "false-suspicions", false, "accusations",
-     "how often a member, by its own decision, began to accuse one that was "
-     "not away"},
+     "how often a member, by its own decision, began to accuse one that had "
+     "not failed"},
     {"false_positives", "false-positives", false, "accusations",
-     "how often a member that was not away became dead in a view; each view "
-     "counts (Lifeguard's FP)"},
+     "how often a view dropped a member that had not failed; each view counts "
+     "(Lifeguard's FP)"},
     {"false_positives_healthy", "false-positives-healthy", false, "accusations",
-     "those in the views of members that had never been paused, slow or "
-     "blocked (FP-)"},
+     "false positives in the views of members that had never been paused, "
+     "blocked or slow (FP-)"},
     {"pings", "pings", false, "probes", "the probes that members began"},
-    {"messages_per_1000_periods", "period-messages", false, "messages",
-     "what a member of a failure detector sent in 1,000 periods, on average"},
+    {"messages_per_minute", "messages-per-minute", false, "messages",
+     "the messages that a member of a failure detector sent in a minute, on "
+     "average"},
+    {"messages_per_1000_periods", "messages-per-1000-periods", false,
+     "messages",
+     "the messages that a member sent in 1,000 periods, on average"},
     {"period_bytes", "period-bytes", false, "bytes",
-     "what it sent in one period, on average and without the headers of "
-     "packets"},
+     "the bytes that a member sent in one period, on average and without the "
+     "headers of packets"},
+    {0}};
+
+static const CompanionUnfinished unfinished[] = {
+    {"suspicion_", "failures_unsuspected", "a failure was not suspected"},
+    {"detection_", "failures_undetected", "a failure was not detected"},
+    {"all_know_", "failures_unknown", "a failure was not known to all"},
     {0}};
 
 const Companion views_companion = {.name = "views",
                                    .probes = probes,
                                    .checks = &checks,
                                    .check_names = check_names,
+                                   .unfinished = unfinished,
                                    .metrics = metrics};

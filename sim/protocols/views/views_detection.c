@@ -154,10 +154,10 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 static void
 totals(const void *family, MetricsEach function, void *data)
 {
-    static const char *const names[STAGES][2] = {
-        {"suspicion_mean_ns", "suspicion_max_ns"},
-        {"detection_mean_ns", "detection_max_ns"},
-        {"all_know_mean_ns", "all_know_max_ns"}};
+    static const char *const names[STAGES][3] = {
+        {"suspicion_mean_ns", "suspicion_max_ns", "failures_unsuspected"},
+        {"detection_mean_ns", "detection_max_ns", "failures_undetected"},
+        {"all_know_mean_ns", "all_know_max_ns", "failures_unknown"}};
     const ViewsDetection *detection = family;
     const Views *views = detection->views;
     Times times[STAGES];
@@ -172,6 +172,13 @@ totals(const void *family, MetricsEach function, void *data)
     function(data, "member_failures", detection->count);
     function(data, "failures_known", times[KNOWN].count);
     for (unsigned stage = 0; stage < STAGES; stage++) {
+        uint64_t open = 0;
+
+        for (NodeId id = 1; id <= views->node_count; id++) {
+            open += STAGES - detection->failures[id].lacks <= stage;
+        }
+        function(data, names[stage][2],
+                 times[stage].count > 0 ? open : detection->count);
         if (times[stage].count > 0) {
             function(data, names[stage][0],
                      times[stage].sum / times[stage].count);

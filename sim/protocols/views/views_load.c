@@ -14,8 +14,9 @@ typedef struct Sender {
 typedef struct ViewsLoad {
     const Views *views;
     uint64_t messages, bytes, pings;
-    uint64_t parts;   /* the periods of all members that have ended */
-    Sender senders[]; /* by node */
+    uint64_t parts;    /* the periods of all members that have ended */
+    uint64_t lived_us; /* their time */
+    Sender senders[];  /* by node */
 } ViewsLoad;
 
 static uint64_t
@@ -32,6 +33,16 @@ parts_of(const ViewsLoad *load, NodeId id)
 {
     return scaled(checks_now(load->views->checks) - load->senders[id].since,
                   PARTS, load->senders[id].period);
+}
+
+static uint64_t
+lived_us(const ViewsLoad *load, NodeId id)
+{
+    const Sender *sender = &load->senders[id];
+
+    return sender->period != 0
+               ? (checks_now(load->views->checks) - sender->since) / SIM_US
+               : 0;
 }
 
 static void
@@ -59,6 +70,7 @@ static void
 end(ViewsLoad *load, NodeId id)
 {
     load->parts += parts_of(load, id);
+    load->lived_us += lived_us(load, id);
     load->senders[id].period = 0;
 }
 
@@ -87,15 +99,19 @@ static void
 totals(const void *family, MetricsEach function, void *data)
 {
     const ViewsLoad *load = family;
-    uint64_t parts = load->parts;
+    uint64_t parts = load->parts, lived = load->lived_us;
 
     for (NodeId id = 1; id <= load->views->node_count; id++) {
         parts += parts_of(load, id);
+        lived += lived_us(load, id);
     }
     if (load->pings > 0) {
         function(data, "pings", load->pings);
     }
-    if (parts > 0) {
+    /* Without any message, the channel is probably the wrong one. */
+    if (parts > 0 && load->messages > 0) {
+        function(data, "messages_per_minute",
+                 scaled(load->messages, 60 * SIM_S / SIM_US, lived));
         function(data, "messages_per_1000_periods",
                  scaled(load->messages, UINT64_C(1000) * PARTS, parts));
         function(data, "period_bytes", scaled(load->bytes, PARTS, parts));

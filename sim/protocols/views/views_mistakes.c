@@ -17,7 +17,7 @@ on_view(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     ViewsMistakes *mistakes = family;
     const Views *views = mistakes->views;
     const ViewsChange *change = &views->change;
-    bool dead = change->after.state == PROBE_VIEW_DEAD;
+    bool dead = !views_live(&change->after);
 
     (void)values;
     (void)probe;
@@ -26,7 +26,7 @@ on_view(void *family, NodeId id, const uint64_t *values, uint32_t probe)
         return;
     }
     mistakes->deaths += dead;
-    mistakes->deaths_at_healthy += dead && !views->nodes[id].ever_hindered;
+    mistakes->deaths_at_healthy += dead && !views->nodes[id].unhealthy;
     if (change->accuser != id && change->accuser != 0) {
         return;
     }
@@ -48,10 +48,17 @@ static void
 totals(const void *family, MetricsEach function, void *data)
 {
     const ViewsMistakes *mistakes = family;
+    const Views *views = mistakes->views;
+    bool healthy = mistakes->deaths_at_healthy > 0;
 
-    if (mistakes->views->stated) {
+    for (NodeId id = 1; id <= views->node_count; id++) {
+        healthy |= views->nodes[id].name != 0 && !views->nodes[id].unhealthy;
+    }
+    if (views->stated) {
         function(data, "false_suspicions", mistakes->suspicions);
         function(data, "false_positives", mistakes->deaths);
+    }
+    if (healthy) {
         function(data, "false_positives_healthy", mistakes->deaths_at_healthy);
     }
 }

@@ -22,9 +22,9 @@ views_past_belief(const ViewsEntry *entry)
     case PROBE_VIEW_DEAD:
         return entry->mistaken ? BELIEF_FALSE_DEAD : BELIEF_DEAD;
     case PROBE_VIEW_LEFT:
-        return BELIEF_LEFT;
+        return entry->mistaken ? BELIEF_FALSE_DEAD : BELIEF_LEFT;
     default:
-        return BELIEF_UNKNOWN;
+        return entry->mistaken ? BELIEF_FALSE_DEAD : BELIEF_UNKNOWN;
     }
 }
 
@@ -99,7 +99,7 @@ accuse(ViewsPast *past, NodeId id)
                                  .mistaken = change->after.mistaken,
                                  .began = now};
     }
-    if (change->after.state == PROBE_VIEW_DEAD && node->open.declared == 0) {
+    if (!views_live(&change->after) && node->open.declared == 0) {
         node->open.declared = now;
         node->open.declarer = id;
     }

@@ -33,7 +33,8 @@ has() {
 }
 
 views 0 '' 'views_within: 5 s'
-has messages_per_1000_periods=2000 period_bytes=20 member_failures=0 group_size=3
+has messages_per_1000_periods=2000 period_bytes=20 member_failures=0 group_size=3 \
+    messages_per_minute=60
 views 2 '' 'criteria: [detection <= 5 s]'
 views 2 '' 'safety: true' "4 1 3 -1 1 $dead" "5 1 3 -1 0 $alive"
 
@@ -48,6 +49,17 @@ views 2 "$crash" 'views_within: 18 s' "$@"
 says 'ends too soon'
 views 1 "$crash" 'criteria: [all-know <= 15 s]' "$1" "$2"
 has failures_known=0
+# The run, or the failure, ends before the bound.
+views 2 "$crash" 'criteria: [all-know <= 30 s, detection <= 30 s]' "$1" "$2"
+says 'all-know .* not known to all'
+says 'ok detection'
+views 2 '{at: 2 s, kind: crash, nodes: n3, for: 3 s}' 'views_within: 5 s, criteria: [detection <= 9 s]'
+says 'ok views_within 5 s: 3(\.0*1)? s'
+# A view that is right for no time is wrong all the time.
+views 1 '' 'views_within: 12 s' "1 1 3 -1 1 $dead" "10 1 3 -1 0 $alive" "10 1 3 -1 1 $dead"
+# Any way to drop a member that runs is a false positive, also if it is slow.
+views 0 '{at: 0 s, kind: slow, amount: 1 ns, nodes: all}' '' "1 1 3 0 0 0" "1 2 3 0 0 $left"
+has false_positives=2
 
 # The same accusations without a crash. Node 2 was slow, so it is not healthy.
 views 0 '{at: 1 s, kind: slow, amount: 1 us, nodes: n2, for: 1 s}' '' "$@"
