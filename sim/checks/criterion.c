@@ -169,24 +169,52 @@ typedef struct Search {
     bool found;
 } Search;
 
+const char *
+criterion_short_name(const char *name)
+{
+    const CompanionMetric *metric;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(nicknames); i++) {
+        if (strcmp(nicknames[i].metric, name) == 0) {
+            return nicknames[i].name;
+        }
+    }
+    for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
+        if (strcmp(metric->name, name) == 0) {
+            return metric->short_name;
+        }
+    }
+    return name;
+}
+
+const char *
+criterion_long_name(const char *name)
+{
+    const CompanionMetric *metric;
+
+    for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
+        if (strcmp(metric->short_name, name) == 0) {
+            return metric->name;
+        }
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(nicknames); i++) {
+        if (strcmp(nicknames[i].name, name) == 0) {
+            return nicknames[i].metric;
+        }
+    }
+    return name;
+}
+
 static bool
 read_metric(const char *word, Criterion *criterion)
 {
     MetricsAbout about = {.node_count = 1};
-    Search search = {word, false};
+    Search search = {criterion_long_name(word), false};
     const CompanionMetric *metric;
     Metrics *metrics;
 
-    for (unsigned i = 0; i < G_N_ELEMENTS(nicknames); i++) {
-        if (strcmp(nicknames[i].name, word) == 0) {
-            search = (Search){nicknames[i].metric, true};
-        }
-    }
     for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
-        if (strcmp(metric->short_name, word) == 0 ||
-            strcmp(metric->name, word) == 0) {
-            search = (Search){metric->name, true};
-        }
+        match_metric(&search, metric->name, 0);
     }
     if (!search.found) {
         metrics = metrics_new(NULL, &about, NULL);
@@ -335,20 +363,7 @@ criterion_text(const Criterion *criterion)
         }
     }
     if (criterion->subject == CRITERION_METRIC) {
-        const char *name = criterion->metric;
-        const CompanionMetric *metric;
-
-        for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
-            name = strcmp(metric->name, criterion->metric) == 0
-                       ? metric->short_name
-                       : name;
-        }
-        for (unsigned i = 0; i < G_N_ELEMENTS(nicknames); i++) {
-            name = strcmp(nicknames[i].metric, criterion->metric) == 0
-                       ? nicknames[i].name
-                       : name;
-        }
-        g_string_append(text, name);
+        g_string_append(text, criterion_short_name(criterion->metric));
     } else if (criterion->subject == CRITERION_LATENCY) {
         if (criterion->ppm == CRITERION_MEAN) {
             g_string_append(text, ".mean");

@@ -10,7 +10,9 @@
 #include "nodes/bugs.h"
 #include "nodes/host/programs.h"
 #include "sim/checks/check_table.h"
+#include "sim/checks/criterion.h"
 #include "sim/checks/metrics.h"
+#include "sim/scenario/scenario_manual.h"
 #include "sim/checks/reached.h"
 #include "sim/cmd/command.h"
 #include "sim/companion/companion.h"
@@ -105,7 +107,7 @@ static const Subject subjects[] = {
      add_checks},
     {"metrics",
      "totals in run.json, for criteria and sweeps",
-     {"metric", "unit", "says"},
+     {"metric", "short", "unit", "says"},
      add_metrics},
     {"models",
      "data types that `seedbed check` knows",
@@ -327,16 +329,24 @@ add_checks(Table *table)
 }
 
 static void
+add_metric(Table *table, const char *name, const char *unit, const char *says)
+{
+    const char *other = criterion_short_name(name);
+
+    add(table, name, strcmp(other, name) != 0 ? other : "", unit, says, NULL);
+}
+
+static void
 add_metrics(Table *table)
 {
     const CompanionMetric *metric;
     const MetricsRow *row;
 
     for (unsigned i = 0; (row = metrics_row(i)) != NULL; i++) {
-        add(table, row->name, row->unit, row->manual, NULL);
+        add_metric(table, row->name, row->unit, row->manual);
     }
     for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
-        add(table, metric->name, metric->unit, metric->manual, NULL);
+        add_metric(table, metric->name, metric->unit, metric->manual);
     }
 }
 
@@ -562,13 +572,21 @@ add_rows(JsonBuilder *json, const Subject *subject)
 static void
 print_manual(void)
 {
-    static const Subject metrics = {.columns = {"metric", "unit", "says"},
-                                    .fill = add_metrics};
+    static const Subject metrics = {
+        .columns = {"metric", "short", "unit", "says"}, .fill = add_metrics};
     Table table = fill(&metrics);
     g_autofree char *page = NULL;
+    g_autoptr(GArray) settings = g_array_new(TRUE, TRUE, sizeof(void *));
+    const Companion *companion;
 
+    for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
+        if (companion->settings != NULL) {
+            g_array_append_val(settings, companion->settings);
+        }
+    }
     g_ptr_array_add(table.cells, NULL);
-    page = scenario_manual((const char *const *)table.cells->pdata);
+    page = scenario_manual((void *)settings->data,
+                           (const char *const *)table.cells->pdata);
     fputs(page, stdout);
     g_ptr_array_unref(table.cells);
 }

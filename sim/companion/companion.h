@@ -136,6 +136,8 @@ typedef struct Companion {
     const char *name;
     const CompanionChannel *channels; /* ended by one without a name; or NULL */
     const CompanionProbe *probes;     /* ended by one of probe 0; or NULL */
+    /* The settings of its program, for the manual; or NULL. */
+    const struct ScenarioManualSettings *settings;
     /* Its invariants (sim/checks/checks.h); or NULL. */
     const struct CheckGroup *checks;
     /* Each ended by one without a name; or NULL: */

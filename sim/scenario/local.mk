@@ -10,7 +10,7 @@ libsim_a_SOURCES += %D%/scenario.c %D%/scenario.h %D%/scenario.def
 libsim_a_SOURCES += %D%/scenario_chaos.c %D%/scenario_chaos.h
 libsim_a_SOURCES += %D%/scenario_clock.c
 libsim_a_SOURCES += %D%/scenario_keys.c %D%/scenario_keys.h
-libsim_a_SOURCES += %D%/scenario_manual.c
+libsim_a_SOURCES += %D%/scenario_manual.c %D%/scenario_manual.h
 libsim_a_SOURCES += %D%/scenario_name.c %D%/scenario_name.h
 libsim_a_SOURCES += %D%/scenario_read.c %D%/scenario_read.h
 libsim_a_SOURCES += %D%/scenario_read_private.h
@@ -33,8 +33,8 @@ dist_man_MANS += %D%/seedbed-scenario.5
 MAINTAINERCLEANFILES = %D%/seedbed-scenario.5
 %D%/seedbed-scenario.5: %D%/scenario.def %D%/scenario_keys.c \
 		%D%/faults.def %D%/plan.c %D%/scenario_manual.c \
-		nodes/service/service_settings.c \
-		sim/checks/metrics.def sim/protocols/raft/raft_companion.c \
+		sim/checks/metrics.def \
+		$(wildcard $(srcdir)/nodes/*/*_settings.c $(srcdir)/sim/protocols/*/*.c) \
 		| seedbed$(EXEEXT)
 	$(AM_V_GEN)$(MKDIR_P) %D% && \
 	  ./seedbed list keys --man >$@.tmp && mv $@.tmp $@

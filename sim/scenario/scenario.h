@@ -187,10 +187,5 @@ typedef struct ScenarioKey {
     bool needed; /* required in each item of its list */
 } ScenarioKey;
 const ScenarioKey *scenario_keys(unsigned *count);
-/* Returns the manual page seedbed-scenario(5) as roff, with an example for
- * every key, selector and kind of fault. @metrics has three texts for each
- * metric, its name, unit and meaning, and ends with NULL. The caller owns the
- * result. */
-char *scenario_manual(const char *const *metrics);
 
 #endif

@@ -1,13 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes seedbed-scenario(5) from the tables of the parsers, so that both
  * agree. */
+#include "sim/scenario/scenario_manual.h"
+
 #include <inttypes.h>
 #include <string.h>
 
 #include "netmodel/regions.h"
-#include "nodes/cluster/roster_settings.h"
-#include "nodes/service/service_settings.h"
-#include "nodes/swim/swim_settings.h"
+#include "nodes/quantity.h"
 #include "sim/scenario/scenario_keys.h"
 
 /* The width of an indented example on a terminal of 80 columns. */
@@ -19,9 +19,8 @@ static void append_head(GString *out, const char *text);
 static void append_example(GString *out, const char *text);
 static void append_keys(GString *out);
 static char *key_example(const ScenarioKey *key);
-static void append_settings(GString *out);
-static void append_cluster_settings(GString *out);
-static void append_swim_settings(GString *out);
+static void append_settings(GString *out,
+                            const ScenarioManualSettings *settings);
 static char *setting_kind(const ConfigKey *key);
 static char *choice_kind(const ConfigChoice *choice);
 static void append_selectors(GString *out);
@@ -128,7 +127,8 @@ static const char *const criteria[][2] = {
 };
 
 char *
-scenario_manual(const char *const *metrics)
+scenario_manual(const ScenarioManualSettings *const *settings,
+                const char *const *metrics)
 {
     GString *out = g_string_new(
         ".TH SEEDBED-SCENARIO 5 \"\" \"Seedbed\" \"Seedbed manual\"\n"
@@ -157,9 +157,9 @@ scenario_manual(const char *const *metrics)
         append_text(out, quantities[i][1]);
     }
     append_keys(out);
-    append_settings(out);
-    append_swim_settings(out);
-    append_cluster_settings(out);
+    for (; *settings != NULL; settings++) {
+        append_settings(out, *settings);
+    }
     append_selectors(out);
     append_kinds(out);
     append_criteria(out);
@@ -256,73 +256,25 @@ append_netem(GString *out)
     }
 }
 
-static void
-append_swim_settings(GString *out)
-{
-    SwimSettings defaults;
-    ConfigKey keys[SWIM_SETTINGS_KEYS];
-
-    swim_settings_keys(&defaults, keys);
-    g_string_append(
-        out, ".SH SETTINGS OF swim\n"
-             "Keys of nodes.config for the program swim. A running node takes "
-             "over only metadata; the others count from its next start on.\n");
-    for (unsigned i = 0; i < SWIM_SETTINGS_KEYS; i++) {
-        g_autofree char *kind = setting_kind(&keys[i]);
-
-        append_head(out, keys[i].name);
-        append_text(out, keys[i].about);
-        append_text(out, kind);
-    }
-}
-
-static void
-append_cluster_settings(GString *out)
-{
-    RosterSettings defaults;
-    ConfigKey keys[ROSTER_SETTINGS_KEYS];
-
-    roster_settings_keys(&defaults, keys);
-    g_string_append(out, ".SH SETTINGS OF cluster\n");
-    append_text(
-        out,
-        "Keys of nodes.config for the program cluster, which "
-        "seedbed-cluster(1) describes. It also has those of swim and raft-kv, "
-        "except names and witnesses. A key below may end with one node or a "
-        "range, as in role-n4 or tags-n4-n6; for these nodes it replaces the "
-        "plain key. A running node takes over all of them except role.");
-    for (unsigned i = 0; i < ROSTER_SETTINGS_KEYS; i++) {
-        g_autofree char *kind = setting_kind(&keys[i]);
-
-        append_head(out, keys[i].name);
-        append_text(out, keys[i].about);
-        append_text(out, kind);
-    }
-}
-
 /* Uses the table with which the program reads its settings. */
 static void
-append_settings(GString *out)
+append_settings(GString *out, const ScenarioManualSettings *settings)
 {
-    ServiceSettings defaults;
-    ConfigKey keys[SERVICE_SETTINGS_KEYS];
+    g_autofree ConfigKey *keys = g_new0(ConfigKey, settings->count);
 
-    service_settings_keys(&defaults, keys);
-    g_string_append(out, ".SH SETTINGS OF raft\\-kv\n"
-                         "Keys of nodes.config for the program raft\\-kv, and "
-                         "for all other replicated services. In "
-                         "the configuration of seedbed\\-node(1) they are "
-                         "written config.KEY. A running node takes new values "
-                         "over, unless this page says otherwise.\n");
-    for (unsigned i = 0; i < SERVICE_SETTINGS_KEYS; i++) {
+    settings->keys(keys);
+    g_string_append(out, ".SH SETTINGS OF ");
+    append_text(out, settings->program);
+    append_text(out, settings->about);
+    for (unsigned i = 0; i < settings->count; i++) {
         g_autofree char *kind = setting_kind(&keys[i]);
+        const char *note =
+            settings->note != NULL ? settings->note(keys[i].name) : NULL;
 
         append_head(out, keys[i].name);
         append_text(out, keys[i].about);
-        if (strcmp(keys[i].name, "founders") == 0) {
-            append_text(out, "It must never change after the first start.");
-        } else if (!service_settings_may_change(keys[i].name)) {
-            append_text(out, "A new value counts from the next start on.");
+        if (note != NULL) {
+            append_text(out, note);
         }
         append_text(out, kind);
     }
@@ -449,13 +401,18 @@ static void
 append_metrics(GString *out, const char *const *metrics)
 {
     g_string_append(out, ".SH METRICS\n");
-    append_text(out, "Every run counts these. They are in its run.json, and in "
-                     "the database of a sweep. A companion can add others.");
-    for (; metrics[0] != NULL; metrics += 3) {
-        g_autofree char *unit = g_strdup_printf("(%s)", metrics[1]);
+    append_text(out,
+                "A run counts those of these metrics that apply to its "
+                "program. A companion can add others. The first name is used "
+                "in run.json and in the database of a sweep. Criteria and "
+                "`seedbed plot` also accept the short name after it.");
+    for (; metrics[0] != NULL; metrics += 4) {
+        g_autofree char *names = g_strconcat(
+            metrics[0], metrics[1][0] != '\0' ? ", " : "", metrics[1], NULL);
+        g_autofree char *unit = g_strdup_printf("(%s)", metrics[2]);
 
-        append_head(out, metrics[0]);
-        append_text(out, metrics[2]);
+        append_head(out, names);
+        append_text(out, metrics[3]);
         append_text(out, unit);
     }
 }

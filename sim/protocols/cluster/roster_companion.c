@@ -5,6 +5,8 @@
 #include <inttypes.h>
 
 #include "nodes/cluster/roster_client.h"
+#include "nodes/cluster/roster_settings.h"
+#include "sim/scenario/scenario_manual.h"
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/cluster/audit.h"
 
@@ -160,8 +162,28 @@ static const CompanionClient clients[] = {
     {.name = "cluster-events", .program = &roster_client_subscriber},
     {0}};
 
+static void
+setting_keys(ConfigKey *keys)
+{
+    static RosterSettings defaults;
+
+    roster_settings_keys(&defaults, keys);
+}
+
+static const ScenarioManualSettings settings = {
+    .program = "cluster",
+    .about = "Keys of nodes.config for the program cluster, which "
+             "seedbed-cluster(1) describes. It also has those of swim and "
+             "raft-kv, except names and witnesses. A key below may end with "
+             "one node or a range, as in role-n4 or tags-n4-n6; for these "
+             "nodes it replaces the plain key. A running node applies changes "
+             "of the keys below, except role.",
+    .count = ROSTER_SETTINGS_KEYS,
+    .keys = setting_keys};
+
 const Companion roster_companion = {
     .name = "cluster",
+    .settings = &settings,
     .channels = channels,
     .probes = probes,
     .checks = &audit_checks,

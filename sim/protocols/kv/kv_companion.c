@@ -4,6 +4,8 @@
 
 #include "nodes/client.h"
 #include "nodes/service/members_client.h"
+#include "nodes/service/service_settings.h"
+#include "sim/scenario/scenario_manual.h"
 #include "sim/history/linear_models.h"
 #include "sim/protocols/kv/kv_words.h"
 #include "sim/protocols/kv/kv_workload.h"
@@ -25,7 +27,37 @@ static const CompanionOperation operations[] = {
     {CLIENT_MEMBERS, "members", COMPANION_VALUE_NONE},
     {0}};
 
+static void
+setting_keys(ConfigKey *keys)
+{
+    static ServiceSettings defaults;
+
+    service_settings_keys(&defaults, keys);
+}
+
+static const char *
+setting_note(const char *name)
+{
+    if (g_str_equal(name, "founders")) {
+        return "It must never change after the first start.";
+    }
+    return service_settings_may_change(name)
+               ? NULL
+               : "A new value counts from the next start on.";
+}
+
+static const ScenarioManualSettings settings = {
+    .program = "raft-kv",
+    .about = "Keys of nodes.config for the program raft-kv, and for all other "
+             "replicated services. In the configuration of seedbed-node(1) "
+             "they are written config.KEY. A running node takes new values "
+             "over, unless this page says otherwise.",
+    .count = SERVICE_SETTINGS_KEYS,
+    .keys = setting_keys,
+    .note = setting_note};
+
 const Companion kv_companion = {.name = "kv",
+                                .settings = &settings,
                                 .channels = channels,
                                 .clients = clients,
                                 .operations = operations};

@@ -2,6 +2,8 @@
 /* SWIM's messages in words, and the names of its checks. */
 #include "sim/protocols/swim/swim_companion.h"
 
+#include "nodes/swim/swim_settings.h"
+#include "sim/scenario/scenario_manual.h"
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/swim/swim_watch.h"
 
@@ -99,7 +101,24 @@ static const CompanionCheck check_names[] = {
      "SWIM section 3.1"},
     {0}};
 
+static void
+setting_keys(ConfigKey *keys)
+{
+    static SwimSettings defaults;
+
+    swim_settings_keys(&defaults, keys);
+}
+
+static const ScenarioManualSettings settings = {
+    .program = "swim",
+    .about =
+        "Keys of nodes.config for the program swim. A running node applies a "
+        "change of metadata; other changes count from its next start on.",
+    .count = SWIM_SETTINGS_KEYS,
+    .keys = setting_keys};
+
 const Companion swim_companion = {.name = "swim",
+                                  .settings = &settings,
                                   .channels = channels,
                                   .checks = &checks,
                                   .check_names = check_names};

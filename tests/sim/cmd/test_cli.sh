@@ -234,7 +234,7 @@ expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --no-out --json \
 sed -n '/^  "metrics" : {/,/}/s/^    "\([a-z0-9_]*\)" : .*/\1/p' stdout >counted
 grep -q '^faults_partition$' counted || fail "no metrics: $(cat counted)"
 sed 's/^faults_.*/faults_KIND/' counted | while read -r metric; do
-    grep -qE "^$metric +[a-z]+ +[a-z0-9]" metrics ||
+    grep -qE "^$metric +([a-z.-]+ +)?[a-z]+  +[a-z0-9]" metrics ||
         fail "\`seedbed list metrics\` does not explain $metric"
 done
 

@@ -86,7 +86,7 @@ done
 while read -r file; do
     case $file in
     # Only some runs leave these, and pictures need gnuplot.
-    linearizability.* | '*.dist' | *.png | *.svg) ;;
+    linearizability.* | charts.csv | '*.dist' | *.png | *.svg) ;;
     *) [ -e "run/$file" ] || fail "seedbed(1) names $file, which is not there" ;;
     esac
 done <named
@@ -150,8 +150,6 @@ if command -v groff >/dev/null; then
         [ ! -s warnings ] || fail "$file: $(head -5 warnings)"
     done
 fi
-nothing_left
-exit 0
 
 # The page about scenarios does not send readers to itself.
 "$seedbed" list keys --man >page
@@ -159,3 +157,17 @@ grep -q 'See CRITERIA\.' page || fail "no CRITERIA"
 if grep 'seedbed.*-scenario(5)' page; then
     fail "seedbed-scenario(5) names itself"
 fi
+
+# Companions bring the settings of their programs, and short names of metrics.
+expect 0 section page "SETTINGS OF raft-kv"
+says '^It must never change'
+expect 0 section page "SETTINGS OF swim"
+says '^.B "suspicion_factor"'
+expect 0 section page "SETTINGS OF cluster"
+says 'default: 15 s'
+expect 0 section page METRICS
+says '^.B "all_know_max_ns, all-know"'
+expect 0 "$seedbed" list metrics
+says '^all_know_max_ns +all-know +ns '
+says '^outage_max_ns +outage +ns '
+nothing_left

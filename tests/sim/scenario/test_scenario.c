@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "folders.h"
+#include "sim/scenario/scenario_manual.h"
 #include "sim/scenario/scenario.h"
 
 #include "tests/sim/scenario/scenario_mistakes.h"
@@ -280,13 +281,15 @@ START_TEST(every_key_has_an_example_that_parses)
 }
 END_TEST
 
-static const char *const metrics[] = {"late_stops", "count", "a - b", NULL};
+static const char *const metrics[] = {"late_stops", "late", "count", "a - b",
+                                      NULL};
+static const ScenarioManualSettings *const settings[] = {NULL};
 
 /* The manual page names every key and kind, and escapes what roff would
  * take for its own. */
 START_TEST(the_manual_is_complete)
 {
-    g_autofree char *page = scenario_manual(metrics);
+    g_autofree char *page = scenario_manual(settings, metrics);
     g_auto(GStrv) lines = g_strsplit(page, "\n", -1);
     unsigned count = 0;
     const ScenarioKey *keys = scenario_keys(&count);
@@ -306,8 +309,9 @@ START_TEST(the_manual_is_complete)
 
         ck_assert_msg(strstr(page, head) != NULL, "no %s", name);
     }
-    ck_assert(strstr(page, ".TP\n.B \"late_stops\"\na \\- b\n(count)\n") !=
-              NULL);
+    ck_assert(
+        strstr(page, ".TP\n.B \"late_stops, late\"\na \\- b\n(count)\n") !=
+        NULL);
     for (char **line = lines; *line != NULL; line++) {
         static const char *const macros[] = {".TH ", ".nh", ".nr HY 0", ".ad l",
                                              ".SH ", ".TP", ".B ",      ".PP",
@@ -343,7 +347,7 @@ shown_example(const char *page, const char *path)
 
 START_TEST(examples_of_the_manual_can_be_copied_into_a_file)
 {
-    g_autofree char *page = scenario_manual(metrics);
+    g_autofree char *page = scenario_manual(settings, metrics);
     unsigned count = 0;
     const ScenarioKey *keys = scenario_keys(&count);
 
