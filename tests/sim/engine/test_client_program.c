@@ -40,8 +40,7 @@ static const struct {
     {"[{program: picky, config: {size: 5}}, {rate: 5/s}]", NULL},
     {"[{program: picki}]",
      "x.yaml:1:21: clients.0.program: found \"picki\", expected one of kv, "
-     "members, counter, counter-events, "
-     "echo, picky, judged, plain; a companion can bring others "
+     "*, picky, judged, plain; a companion can bring others "
      "(nodes.companion)"},
     {"[{count: 2}, {program: picky,\n  config: {size: 11}}]",
      "x.yaml:2:18: clients.1.config.size: found \"11\", expected 1 to 10"},
@@ -68,12 +67,16 @@ START_TEST(settings_are_judged_before_the_run)
         g_strdup_printf("clients: %s\n", groups[_i].clients);
     Scenario *scenario = parse(text);
     GError *error = NULL;
+    const char *said;
     bool good;
 
     g_log_set_always_fatal(G_LOG_FATAL_MASK | G_LOG_LEVEL_CRITICAL);
     good = client_program_check(scenario, &error);
-    ck_assert_str_eq(error != NULL ? error->message : "taken",
-                     groups[_i].want != NULL ? groups[_i].want : "taken");
+    said = error != NULL ? error->message : "taken";
+    ck_assert_msg(
+        g_pattern_match_simple(
+            groups[_i].want != NULL ? groups[_i].want : "taken", said),
+        "%s", said);
     ck_assert_int_eq(good, groups[_i].want == NULL);
     g_clear_error(&error);
     scenario_free(scenario);

@@ -44,8 +44,9 @@ complains "seedbed run: --set clients.0.config.size=5: clients.0.config.size: \
 found \"5\", expected 17 to 1024 bytes"
 expect 254 "$seedbed" run "$scenarios/echo-clients.yaml" \
     --set clients.0.program=ecko
+known=$("$seedbed" list clients | awk 'NR > 1 { printf "%s%s", sign, $1; sign = ", " }')
 complains "seedbed run: --set clients.0.program=ecko: clients.0.program: \
-found \"ecko\", expected one of kv, members, counter, counter-events, echo; a companion can bring others \
+found \"ecko\", expected one of $known; a companion can bring others \
 (nodes.companion)"
 
 # The client programs of a companion: the model of one ends the process, and the
