@@ -15,6 +15,14 @@ stats numbers skip 1 using 3 nooutput
 least = STATS_min
 most = STATS_max
 
+# A curve is wider for each later one that would hide it.
+array shapes[curves]
+do for [curve = 1:curves] {
+    stats numbers skip 1 using (column(1) == curve ? column(3) : NaN) nooutput
+    shapes[curve] = sprintf("%g %g %g", STATS_min, STATS_mean, STATS_max)
+}
+thickness(curve) = 1.8 + 3 * (sum [later = curve + 1:curves] (shapes[later] eq shapes[curve]))
+
 colours = "#0072B2 #D55E00 #009E73 #CC79A7 #E69F00 #56B4E9 #222222"
 colour(curve) = word(colours, curve)
 set ylabel "share of seeds" textcolor rgb INK offset 1, 0
@@ -43,7 +51,7 @@ BANDS = "NaN notitle"
 LINES = "NaN notitle"
 do for [curve = 1:curves] {
     BANDS = BANDS . sprintf(", '%s' skip 1 using %s:5:6 with filledcurves fillcolor rgb '%s' fillstyle transparent solid 0.15 noborder notitle", numbers, of(curve, 3), colour(curve))
-    LINES = LINES . sprintf(", '%s' skip 1 using %s:4 with steps linewidth 1.8 dashtype %d linecolor rgb '%s' title word(words, %d)", numbers, of(curve, 3), curve > 4 ? 2 : 1, colour(curve), curve + 1)
+    LINES = LINES . sprintf(", '%s' skip 1 using %s:4 with steps linewidth %.1f dashtype %d linecolor rgb '%s' title word(words, %d)", numbers, of(curve, 3), thickness(curve), curve > 4 ? 2 : 1, colour(curve), curve + 1)
 }
 set macros
 plot @BANDS, @LINES

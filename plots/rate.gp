@@ -9,6 +9,8 @@ set grid y linecolor rgb "#DDDDDD"
 
 # At most 150 bins, each of whole intervals.
 bin = interval * ceil(seconds / 150.0 / interval)
+# Steady rates are often whole numbers. Bins of 0.6 s would show them as spikes.
+if (bin > 0.5) { bin = interval * ceil(ceil(bin - 1e-6) / interval - 1e-6) }
 set boxwidth bin absolute
 middle(at) = (floor(at / 1e9 / bin + 1e-6) + 0.5) * bin
 # Only the boxes have a fill style. With a general one, gnuplot 6 fills the steps

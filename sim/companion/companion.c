@@ -107,6 +107,23 @@ companion_operation(unsigned number)
     return &unknown;
 }
 
+const CompanionTitle *
+companion_title(unsigned number)
+{
+    const Companion *companion;
+
+    for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
+        const CompanionTitle *title = companion->titles;
+
+        for (; title != NULL && title->name != NULL; title++) {
+            if (number-- == 0) {
+                return title;
+            }
+        }
+    }
+    return NULL;
+}
+
 const CompanionMetric *
 companion_metric(unsigned number)
 {

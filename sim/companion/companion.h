@@ -95,6 +95,13 @@ typedef struct CompanionUnfinished {
     const char *reason; /* for the summary */
 } CompanionUnfinished;
 
+/* How a sweep shows a metric. */
+typedef struct CompanionTitle {
+    const char *name;  /* of the metric */
+    const char *title; /* of its pictures, without a unit */
+    bool main; /* it is in the table of variants and in the default pictures */
+} CompanionTitle;
+
 /* A check that a violation may name, for `seedbed list checks` and reports. */
 typedef struct CompanionCheck {
     const char *name;   /* "log-index" */
@@ -144,6 +151,7 @@ typedef struct Companion {
     const CompanionCheck *check_names;
     const CompanionMetric *metrics;
     const CompanionUnfinished *unfinished;
+    const CompanionTitle *titles;
     const CompanionClient *clients;
     const CompanionOperation *operations;
     /* Names of the situations that its checks report (checks_situate()), at
@@ -163,6 +171,7 @@ void companion_remove(const Companion *companion);
  * after the last one. */
 const Companion *companion_at(unsigned number);
 const CompanionMetric *companion_metric(unsigned number);
+const CompanionTitle *companion_title(unsigned number);
 const CompanionClient *companion_client_at(unsigned number);
 const char *companion_situation(unsigned number);
 

@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/companion/companion.h"
 #include "sim/sweep/results_private.h"
 
 #define PAIRS                                                                  \
@@ -22,15 +23,48 @@ static gint by_difference(gconstpointer left, gconstpointer right);
 static double difference(const SweepCompareMetric *metric);
 static double number_or_nan(sqlite3_stmt *row, int column);
 
+unsigned
+sweep_compare_main(Results *results, const char *names[SWEEP_COMPARE_MAIN_MAX])
+{
+    const CompanionTitle *row;
+    unsigned count = 0;
+
+    for (unsigned i = 0;
+         count < SWEEP_COMPARE_MAIN_MAX && (row = companion_title(i)) != NULL;
+         i++) {
+        g_autofree char *column = g_strconcat("metric_", row->name, NULL);
+
+        if (row->main && results_has_column(results, column)) {
+            names[count++] = row->name;
+        }
+    }
+    return count;
+}
+
+/* Sets the main metrics of @item, and returns SQL for their means. */
+static char *
+select_main(Results *results, SweepCompareVariant *item)
+{
+    GString *text = g_string_new(NULL);
+
+    item->main_count = sweep_compare_main(results, item->main_names);
+    for (unsigned i = 0; i < item->main_count; i++) {
+        g_string_append_printf(text, ", avg(metric_%s)", item->main_names[i]);
+    }
+    return g_string_free(text, FALSE);
+}
+
 GArray *
 sweep_compare_variants(Results *results, GError **error)
 {
+    SweepCompareVariant item = {0};
+    g_autofree char *means = select_main(results, &item);
     bool ok = results_has_column(results, "metric_operations_ok") &&
               results_has_column(results, "metric_operations_fail") &&
               results_has_column(results, "metric_operations_info");
     g_autofree char *text = g_strdup_printf(
         "SELECT variant, sum(verdict = 'pass'), sum(verdict = 'violated'),"
-        "  sum(verdict = 'unknown'), sum(verdict = 'error'), %s, %s, %s"
+        "  sum(verdict = 'unknown'), sum(verdict = 'error'), %s, %s, %s%s"
         "  FROM runs GROUP BY variant ORDER BY variant",
         results_has_column(results, "metric_elections")
             ? "avg(metric_elections)"
@@ -40,20 +74,22 @@ sweep_compare_variants(Results *results, GError **error)
            : "NULL",
         results_has_column(results, "metric_latency_p99_ns")
             ? "avg(nullif(metric_latency_p99_ns, 0))"
-            : "NULL");
+            : "NULL",
+        means);
     GArray *list = g_array_new(FALSE, TRUE, sizeof(SweepCompareVariant));
     sqlite3_stmt *rows = results_prepare(results, text, error);
 
     while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
-        SweepCompareVariant item = {
-            .variant = (unsigned)sqlite3_column_int64(rows, 0)};
-
+        item.variant = (unsigned)sqlite3_column_int64(rows, 0);
         for (unsigned i = 0; i < RESULTS_VERDICT_COUNT; i++) {
             item.counts[i] = (uint64_t)sqlite3_column_int64(rows, 1 + (int)i);
         }
         item.elections = number_or_nan(rows, 5);
         item.ok_share = number_or_nan(rows, 6);
         item.p99_ns = number_or_nan(rows, 7);
+        for (unsigned i = 0; i < item.main_count; i++) {
+            item.main_means[i] = number_or_nan(rows, 8 + (int)i);
+        }
         g_array_append_val(list, item);
     }
     if (!results_end(results, rows, error)) {

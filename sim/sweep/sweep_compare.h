@@ -5,11 +5,21 @@
 
 #include "sim/sweep/results.h"
 
+#define SWEEP_COMPARE_MAIN_MAX 8u
+
+/* Writes the names of the companions' main metrics that some run has to @names, and returns their number. The names are borrowed. */
+unsigned sweep_compare_main(Results *results,
+                            const char *names[SWEEP_COMPARE_MAIN_MAX]);
+
 /* The results of one variant. */
 typedef struct SweepCompareVariant {
     unsigned variant;
     uint64_t counts[RESULTS_VERDICT_COUNT];
     double elections, ok_share, p99_ns; /* means for each run; NAN: no data */
+    /* The same for the metrics of sweep_compare_main(). */
+    unsigned main_count;
+    const char *main_names[SWEEP_COMPARE_MAIN_MAX];
+    double main_means[SWEEP_COMPARE_MAIN_MAX];
 } SweepCompareVariant;
 
 /* Returns an array of them, by variant. The caller owns it. On an error,

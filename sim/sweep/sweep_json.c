@@ -332,6 +332,12 @@ add_variants(JsonBuilder *json, const SweepSummary *summary)
         add_mean(json, "elections_mean", item->elections);
         add_mean(json, "ok_share_mean", item->ok_share);
         add_mean(json, "latency_p99_ns_mean", item->p99_ns);
+        for (unsigned j = 0; j < item->main_count; j++) {
+            g_autofree char *name =
+                g_strconcat(item->main_names[j], "_mean", NULL);
+
+            add_mean(json, name, item->main_means[j]);
+        }
         json_builder_end_object(json);
     }
     json_builder_end_array(json);

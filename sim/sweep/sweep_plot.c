@@ -8,6 +8,7 @@
 
 #include "sim/report/gnuplot.h"
 #include "sim/report/plot.h"
+#include "sim/sweep/sweep_compare.h"
 #include "sim/sweep/sweep_plot_private.h"
 #include "sim/util/statistics.h"
 
@@ -46,7 +47,7 @@ static GPtrArray *axis_values(const SweepTable *table, unsigned axis);
 static bool heat_cell(const SweepPlotWork *work, const SweepTableMetric *metric,
                       const char *x, const char *y, GArray *values,
                       unsigned *pooled, GError **error);
-static char *legend(const Curve *curve);
+static char *legend(const Curve *curve, const SweepTableMetric *metric);
 static void free_curve(void *curve);
 
 /* Returns true if the metric @name is above 0 in any run. */
@@ -72,14 +73,38 @@ ever(const SweepTable *table, const char *name)
     return found;
 }
 
+/* Draws the main metrics of companions, and those of clients and leaders. Beside main metrics, the others are left out if there was no client or no election. */
+static bool
+plot_usual(SweepPlotWork *work, GError **error)
+{
+    const SweepTable *table = work->table;
+    const char *names[SWEEP_COMPARE_MAIN_MAX + 3];
+    unsigned count = sweep_compare_main(table->results, names);
+    bool all = count == 0, good = true;
+
+    if (all || ever(table, "operations_ok")) {
+        names[count++] = "latency_p99_ns";
+        names[count++] = "availability";
+    }
+    if (all || ever(table, "candidacies") || ever(table, "elections")) {
+        names[count++] = "leaderless_ns";
+    }
+    for (unsigned i = 0; good && i < count; i++) {
+        SweepTableMetric theirs = {0};
+
+        if (work->other == NULL ||
+            sweep_table_metric(work->other, names[i], &theirs, NULL)) {
+            good = plot_metric(work, names[i], error);
+        }
+        sweep_table_metric_clear(&theirs);
+    }
+    return good;
+}
+
 bool
 sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
 {
-    const char *usual[] = {"latency_p99_ns", "availability", "leaderless_ns",
-                           NULL};
-    const char *const *metrics = options->metrics != NULL
-                                     ? (const char *const *)options->metrics
-                                     : usual;
+    char **metrics = options->metrics;
     SweepPlotWork work = {.options = options,
                           .out = options->out != NULL ? options->out
                                                       : options->folder,
@@ -110,13 +135,8 @@ sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
         /* If this fails, creating the first file reports the error. */
         (void)g_mkdir_with_parents(options->out, 0777);
     }
-    if (good && ever(work.table, "group_size") &&
-        !ever(work.table, "candidacies")) {
-        usual[0] = "all_know_max_ns";
-        usual[1] = "false_suspicions";
-        usual[2] = "messages_per_1000_periods";
-    }
-    for (unsigned i = 0; good && metrics[i] != NULL; i++) {
+    good = good && (metrics != NULL || plot_usual(&work, error));
+    for (unsigned i = 0; good && metrics != NULL && metrics[i] != NULL; i++) {
         good = plot_metric(&work, metrics[i], error);
     }
     if (good && work.table->paths[1] != NULL) {
@@ -176,7 +196,7 @@ plot_cdf(SweepPlotWork *work, const SweepTableMetric *metric, GError **error)
         const Curve *curve = curves->pdata[i];
 
         if (curve->values->len > 0) {
-            g_ptr_array_add(words, legend(curve));
+            g_ptr_array_add(words, legend(curve, metric));
             write_curve(whole_file_stream(file), ++drawn, curve);
         }
     }
@@ -490,15 +510,16 @@ sweep_plot_quoted(const char *text)
 /* Returns the name of a curve for the legend. It says how many runs are left
  * out, because a run that failed has no value. */
 static char *
-legend(const Curve *curve)
+legend(const Curve *curve, const SweepTableMetric *metric)
 {
     return curve->values->len == curve->runs
                ? g_strdup_printf("%s (%u run%s)", curve->name,
                                  curve->values->len,
                                  curve->values->len == 1 ? "" : "s")
-               : g_strdup_printf("%s (%u of %" G_GUINT64_FORMAT
-                                 " runs, the others stopped early)",
-                                 curve->name, curve->values->len, curve->runs);
+               : g_strdup_printf(
+                     "%s (%u of %" G_GUINT64_FORMAT " runs, the others %s)",
+                     curve->name, curve->values->len, curve->runs,
+                     metric->titled ? "have no value" : "stopped early");
 }
 
 static void

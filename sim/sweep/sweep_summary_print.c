@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/checks/criterion.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_summary.h"
 #include "sim/util/shell_word.h"
@@ -206,6 +207,23 @@ print_unknowns(FILE *stream, const SweepSummary *summary)
     }
 }
 
+/* Prints the means of the main metrics, or their names if @heading. */
+static void
+print_main(FILE *stream, const SweepCompareVariant *item, bool heading)
+{
+    for (unsigned i = 0; i < item->main_count; i++) {
+        const char *name = criterion_short_name(item->main_names[i]);
+        double mean = item->main_means[i];
+        g_autofree char *text = isnan(mean) ? g_strdup("-")
+                                : g_str_has_suffix(item->main_names[i], "_ns")
+                                    ? g_strdup_printf("%.3f s", mean / 1e9)
+                                    : g_strdup_printf("%.2f", mean);
+
+        fprintf(stream, "%*s ", MAX((int)strlen(name), 10),
+                heading ? name : text);
+    }
+}
+
 static void
 print_variants(FILE *stream, const SweepSummary *summary)
 {
@@ -222,6 +240,11 @@ print_variants(FILE *stream, const SweepSummary *summary)
     if (means) {
         fprintf(stream, "%9s %8s %10s ", "elections", "ok", "p99");
     }
+    if (shown > 0) {
+        print_main(stream,
+                   &g_array_index(summary->variants, SweepCompareVariant, 0),
+                   true);
+    }
     fputs(" variant\n", stream);
     for (unsigned i = 0; i < shown; i++) {
         const SweepCompareVariant *item =
@@ -236,6 +259,7 @@ print_variants(FILE *stream, const SweepSummary *summary)
             print_mean(stream, "%7.2f%% ", 100 * item->ok_share);
             print_mean(stream, "%7.1f ms ", item->p99_ns / 1e6);
         }
+        print_main(stream, item, false);
         if (summary->options->against != NULL) {
             fprintf(stream, " %c", of->build);
         }

@@ -4,12 +4,15 @@
 
 #include <string.h>
 
+#include "sim/checks/criterion.h"
+#include "sim/companion/companion.h"
 #include "sim/sweep/results_private.h"
 
 #define FAILED "failed"
 
 static bool read_variants(SweepTable *table, GError **error);
 static bool read_axes(SweepTable *table, GError **error);
+static void set_label(SweepTableMetric *metric);
 static char *label_of(const char *name, double *scale);
 static bool no_metric(const SweepTable *table, const char *name,
                       GError **error);
@@ -42,9 +45,10 @@ sweep_table_metric(const SweepTable *table, const char *name,
                                           "virtual_ns",
                                           "wall_ns",
                                           "cpu_ns"};
-    g_autofree char *column = g_strconcat("metric_", name, NULL);
+    const char *long_name = criterion_long_name(name);
+    g_autofree char *column = g_strconcat("metric_", long_name, NULL);
 
-    *metric = (SweepTableMetric){.name = name};
+    *metric = (SweepTableMetric){.name = long_name};
     if (strcmp(name, FAILED) == 0) {
         metric->expression = g_strdup("verdict = 'violated'");
         metric->label = g_strdup("Failed (% of runs)");
@@ -60,7 +64,7 @@ sweep_table_metric(const SweepTable *table, const char *name,
         metric->scale = 100;
         return true;
     }
-    metric->label = label_of(name, &metric->scale);
+    set_label(metric);
     for (unsigned i = 0; i < G_N_ELEMENTS(columns); i++) {
         if (strcmp(name, columns[i]) == 0) {
             metric->expression = g_strdup(name);
@@ -73,6 +77,23 @@ sweep_table_metric(const SweepTable *table, const char *name,
     }
     sweep_table_metric_clear(metric);
     return no_metric(table, name, error);
+}
+
+static void
+set_label(SweepTableMetric *metric)
+{
+    bool time = g_str_has_suffix(metric->name, "_ns");
+    const CompanionTitle *row;
+
+    for (unsigned i = 0; (row = companion_title(i)) != NULL; i++) {
+        if (strcmp(row->name, metric->name) == 0) {
+            metric->label = g_strconcat(row->title, time ? " (s)" : "", NULL);
+            metric->scale = time ? 1e-9 : 1;
+            metric->titled = true;
+            return;
+        }
+    }
+    metric->label = label_of(metric->name, &metric->scale);
 }
 
 /* Makes a label from the name of a metric: "Latency p99 (ms)" from

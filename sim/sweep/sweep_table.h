@@ -29,6 +29,7 @@ typedef struct SweepTableMetric {
     const char *name; /* borrowed */
     char *expression; /* of SQL */
     char *label;      /* "Latency p99 (ms)" */
+    bool titled;      /* the label is that of a companion */
     double scale;     /* factor from the column's unit to the label's */
 } SweepTableMetric;
 
@@ -48,7 +49,7 @@ void sweep_table_free(SweepTable *table);
 bool sweep_table_runs(const SweepTable *table, unsigned variant, uint64_t *runs,
                       GError **error);
 
-/* Finds the metric @name: a metric of a run ("latency_p99_ns"), a number that
+/* Finds the metric @name: a metric of a run ("latency_p99_ns") or its short name, a number that
  * every run has ("events", "cpu_ns"), "availability" or "failed". If there is
  * none, returns false and lists the valid names in @error. Release it with
  * sweep_table_metric_clear(). */

@@ -95,9 +95,25 @@ static const CompanionUnfinished unfinished[] = {
     {"all_know_", "failures_unknown", "a failure was not known to all"},
     {0}};
 
+static const CompanionTitle titles[] = {
+    {"detection_mean_ns", "Mean time to detect a failure", true},
+    {"false_positives", "False positives in a run", true},
+    {"messages_per_minute", "Messages per member and minute", true},
+    {"detection_max_ns", "Longest time to detect a failure", false},
+    {"suspicion_mean_ns", "Mean time to suspect a failure", false},
+    {"suspicion_max_ns", "Longest time to suspect a failure", false},
+    {"all_know_mean_ns", "Mean time until all know of a failure", false},
+    {"all_know_max_ns", "Longest time until all know of a failure", false},
+    {"false_positives_healthy", "False positives at healthy members", false},
+    {"messages_per_1000_periods", "Messages per member in 1,000 periods",
+     false},
+    {"period_bytes", "Bytes per member and period", false},
+    {0}};
+
 const Companion views_companion = {.name = "views",
                                    .probes = probes,
                                    .checks = &checks,
                                    .check_names = check_names,
                                    .unfinished = unfinished,
+                                   .titles = titles,
                                    .metrics = metrics};

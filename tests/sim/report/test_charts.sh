@@ -112,9 +112,21 @@ grep -q 'No member was ever' "$run/chart-views.svg" || fail "calm: no word"
 
 expect 1 "$seedbed" sweep "$slow" --seeds 1..3 --jobs 1 --out "$folder/sweep" \
     --vary nodes.config.dynamic_suspicion=true,false
-says '^ +0 +3 +0  nodes.config.dynamic_suspicion=false'
+says ' other detection-mean false-positives messages-per-minute  variant'
+says '^ +0 +3 +0 +[0-9.]+ s +[0-9.]+ +[0-9.]+  nodes.config.dynamic_suspicion=false'
+says " $(tests/sim/sweep/ask_sqlite "$folder/sweep/results.sqlite" "SELECT printf(
+    '%.3f s +%.2f +%.2f', avg(metric_detection_mean_ns) / 1e9,
+    avg(metric_false_positives), avg(metric_messages_per_minute))
+    FROM runs WHERE variant = 2")  nodes"
 expect 0 "$seedbed" plot "$folder/sweep"
 says_not leaderless
+for metric in detection_mean_ns false_positives messages_per_minute; do
+    says "cdf-$metric.png"
+done
+expect 0 "$seedbed" plot "$folder/sweep" -m all-know -m period-bytes
+expect 0 cat "$folder/sweep/cdf-all_know_max_ns.svg" "$folder/sweep/cdf-period_bytes.svg"
+says 'until all know of a failure \(s\)'
+says 'Bytes per member and period'
 
 # Wireshark decodes all of SWIM's messages, and leaves other bytes alone.
 # shellcheck disable=SC2034  # tshark.sh reads it
