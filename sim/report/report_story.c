@@ -7,7 +7,7 @@
 
 #include "sim/util/html.h"
 
-static unsigned gap_of(const char *line);
+static void put_folded(GString *out, char **lines, unsigned count);
 static void put_line(GString *out, const char *line);
 
 void
@@ -28,37 +28,39 @@ report_story(GString *out, const ReportData *data)
         const char *line = json_node_get_value_type(node) == G_TYPE_STRING
                                ? json_node_get_string(node)
                                : "";
-        unsigned gap = gap_of(line);
+        unsigned place = next;
 
-        if (gap == 0 || gap > count - MIN(next, count)) {
+        while (place < count && strcmp(all[place], line) != 0) {
+            place++;
+        }
+        if (place < count) {
+            put_folded(out, all + next, place - next);
+            next = place + 1;
+        }
+        if (place < count || count == 0 ||
+            !g_str_has_prefix(line + strspn(line, " "), "... ")) {
             put_line(out, line);
-            next += MAX(gap, 1);
-            continue;
         }
-        g_string_append_printf(
-            out, "<li><details><summary>%u more</summary><ul>\n", gap);
-        for (; gap > 0; gap--) {
-            put_line(out, all[next++]);
-        }
-        g_string_append(out, "</ul></details></li>\n");
     }
+    /* The last item of `all` is the empty text after the last line. */
+    put_folded(out, all + next, count - MIN(next + 1, count));
     g_string_append(out, "</ul></section>\n");
 }
 
-/* Returns the number of missing lines for "... 57 more ...", or 0 for other
- * lines. */
-static unsigned
-gap_of(const char *line)
+/* A single line takes no more room than its fold, so it is shown. */
+static void
+put_folded(GString *out, char **lines, unsigned count)
 {
-    const char *at = line + strspn(line, " ");
-    uint64_t count = 0;
-
-    if (g_str_has_prefix(at, "... ") && g_str_has_suffix(at, " more ...")) {
-        g_autofree char *number = g_strndup(at + 4, strcspn(at + 4, " "));
-
-        (void)g_ascii_string_to_unsigned(number, 10, 1, G_MAXINT, &count, NULL);
+    if (count > 1) {
+        g_string_append_printf(
+            out, "<li><details><summary>%u more</summary><ul>\n", count);
     }
-    return (unsigned)count;
+    for (unsigned i = 0; i < count; i++) {
+        put_line(out, lines[i]);
+    }
+    if (count > 1) {
+        g_string_append(out, "</ul></details></li>\n");
+    }
 }
 
 /* The line with '>' is the beginning of a failure. */

@@ -28,9 +28,14 @@
 #define ENDS   4u
 #define BEFORE 8u
 
+/* Without a failure, this many faults are kept before any other line. */
+#define FAULTS_KEPT 8u
+
 typedef struct Line {
     SimTime at;
     char *text;
+    bool fault, refusal; /* what it tells */
+    bool kept;           /* in the short story */
 } Line;
 
 /* Similar things that share an open line. */
@@ -68,8 +73,7 @@ static void tell_unanswered(Story *story);
 static char *until(const Several *several, const char *word);
 static void add_line(Story *story, SimTime at, const char *text);
 static Line line_new(SimTime at, const char *sign, const char *text);
-static void put_lines(const Story *story, unsigned from, unsigned to,
-                      GString *out);
+static Line *line_at(const Story *story, unsigned place);
 static void put_gap(unsigned count, GString *out);
 static void line_clear(void *line);
 
@@ -149,6 +153,7 @@ on_fact(Story *story, const Fact *fact)
     case FACT_FAULT:
         tell(story, story->now, "fault %" PRIu64 ": %s", fact->value,
              fact->text);
+        line_at(story, story->lines->len - 1)->fault = true;
         story->silent = true;
         story->silent_at = story->now;
         break;
@@ -180,7 +185,7 @@ on_fact(Story *story, const Fact *fact)
         break;
     case FACT_RESTART:
         if (fact->value > 1) {
-            tell(story, story->now, "node %u is back, incarnation %" PRIu64,
+            tell(story, story->now, "node %u is back, start number %" PRIu64,
                  fact->node, fact->value);
         }
         break;
@@ -245,6 +250,7 @@ tell_refusals(Story *story)
         }
     }
     add_line(story, story->refusals.first, line->str);
+    line_at(story, story->lines->len - 1)->refusal = true;
     story->refusals = (Several){0};
 }
 
@@ -306,7 +312,9 @@ add_line(Story *story, SimTime at, const char *text)
 static Line
 line_new(SimTime at, const char *sign, const char *text)
 {
-    return (Line){at, g_strdup_printf("%s %9.3f s  %.*s\n", sign,
+    return (Line){.at = at,
+                  .text =
+                      g_strdup_printf("%s %9.3f s  %.*s\n", sign,
                                       (double)at / 1e9, LINE_MAX_BYTES, text)};
 }
 
@@ -329,47 +337,101 @@ story_centre(Story *story, SimTime at, const char *text)
     story->centre = place;
 }
 
-void
-story_finish(Story *story, char *text, GString *all)
+static Line *
+line_at(const Story *story, unsigned place)
 {
-    g_autoptr(GString) out = g_string_new(NULL);
-    unsigned count;
+    return &g_array_index(story->lines, Line, place);
+}
 
-    tell_open(story);
-    count = story->lines->len;
-    if (count <= STORY_LINES) {
-        put_lines(story, 0, count, out);
-    } else if (!story->failed) {
-        put_lines(story, 0, STORY_LINES / 2, out);
-        put_gap(count - STORY_LINES, out);
-        put_lines(story, count - STORY_LINES / 2, count, out);
-    } else {
+/* Removes lines about refusals while the story is too long, the earliest first. Returns their number. */
+static unsigned
+drop_refusals(Story *story)
+{
+    unsigned count = story->lines->len, centre = story->centre, dropped = 0;
+
+    for (unsigned i = 0; i < count; i++) {
+        Line line = *line_at(story, i);
+
+        line_at(story, i)->text = NULL;
+        if (line.refusal && count - dropped > STORY_LINES) {
+            line_clear(&line);
+            dropped++;
+            story->centre -= i < centre;
+        } else {
+            *line_at(story, i - dropped) = line;
+        }
+    }
+    g_array_set_size(story->lines, count - dropped);
+    return dropped;
+}
+
+/* Keeps up to @most more lines, from both ends inwards. Returns their number. */
+static unsigned
+keep_outer(Story *story, unsigned most, bool only_faults)
+{
+    unsigned count = story->lines->len, kept = 0;
+
+    for (unsigned i = 0; i < count && kept < most; i++) {
+        Line *line = line_at(story, i % 2 == 0 ? i / 2 : count - 1 - i / 2);
+
+        if (!line->kept && (line->fault || !only_faults)) {
+            line->kept = true;
+            kept++;
+        }
+    }
+    return kept;
+}
+
+static void
+choose_lines(Story *story)
+{
+    unsigned count = story->lines->len, kept = 0;
+
+    if (story->failed && count > STORY_LINES) {
         unsigned most = STORY_LINES - 2 * ENDS;
         unsigned first = MAX(story->centre, ENDS + BEFORE) - BEFORE;
         unsigned from = MIN(first, count - ENDS - most);
 
-        put_lines(story, 0, ENDS, out);
-        put_gap(from - ENDS, out);
-        put_lines(story, from, from + most, out);
-        put_gap(count - ENDS - most - from, out);
-        put_lines(story, count - ENDS, count, out);
+        while (kept < most) {
+            line_at(story, from + kept++)->kept = true;
+        }
+    } else {
+        kept = keep_outer(story, FAULTS_KEPT, true);
+    }
+    keep_outer(story, STORY_LINES - kept, false);
+}
+
+void
+story_finish(Story *story, char *text, GString *all)
+{
+    g_autoptr(GString) out = g_string_new(NULL);
+    unsigned dropped, gap = 0;
+
+    tell_open(story);
+    for (unsigned i = 0; all != NULL && i < story->lines->len; i++) {
+        g_string_append(all, line_at(story, i)->text);
+    }
+    dropped = drop_refusals(story);
+    choose_lines(story);
+    for (unsigned i = 0; i < story->lines->len; i++) {
+        if (line_at(story, i)->kept) {
+            put_gap(gap, out);
+            g_string_append(out, line_at(story, i)->text);
+            gap = 0;
+        } else {
+            gap++;
+        }
+    }
+    if (dropped > 0) {
+        g_string_append_printf(
+            out, "              ... and %u more about refused requests ...\n",
+            dropped);
     }
     g_strlcpy(text, out->str, STORY_SIZE);
-    if (all != NULL) {
-        put_lines(story, 0, count, all);
-    }
     g_array_unref(story->lines);
     g_free(story->roles);
     g_free(story->refused);
     g_free(story);
-}
-
-static void
-put_lines(const Story *story, unsigned from, unsigned to, GString *out)
-{
-    for (unsigned i = from; i < to; i++) {
-        g_string_append(out, g_array_index(story->lines, Line, i).text);
-    }
 }
 
 static void

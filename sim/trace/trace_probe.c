@@ -218,6 +218,9 @@ print_probe_value(GString *out, const char *name, size_t size, uint64_t value)
     if ((size == 4 && memcmp(name, "hash", 4) == 0) ||
         (size == 6 && memcmp(name, "digest", 6) == 0)) {
         g_string_append_printf(out, " %016" PRIx64, value);
+    } else if (value == PROBE_VIEW_UNORDERED &&
+               g_str_has_prefix(name, "incarnation ")) {
+        g_string_append(out, " none");
     } else {
         g_string_append_printf(out, " %" PRIu64, value);
     }

@@ -21,7 +21,7 @@ traced ' 7\.0000[0-9]*. node 8 . view.start: name 8,'
 traced 'ping_request .*: #[0-9]+ about n3'
 traced '< nack '
 traced '6 > gossip .*: n6 left\(0\)'
-traced 'node 8 . view: member 2, address 2, incarnation 1, metadata 7'
+traced 'node 8 . view: member 2, node 2, incarnation 1, metadata 7'
 
 # Only the member that decides something sends it, once to each of the others.
 run 0 crash --trace text --set nodes.config.multicast=on

@@ -88,7 +88,7 @@ START_TEST(a_story_is_told_in_order)
         "      1.100 s  nodes that do not lead refuse requests until 1.300 s: "
         "n3 2\n"
         "      1.200 s  1 operation ends without an answer\n"
-        "      1.500 s  node 1 is back, incarnation 2\n"
+        "      1.500 s  node 1 is back, start number 2\n"
         "      1.600 s  fault 1 (crash) ends\n"
         "      1.700 s  node 3 is elected leader of term 2\n"
         "      1.850 s  a new operation succeeds, 0.250 s after the last fault "
@@ -99,6 +99,31 @@ START_TEST(a_story_is_told_in_order)
         "      1.950 s  nodes that do not lead refuse requests: n3 1\n"
         "      2.000 s  node 2 halts: disk full\n"
         "      2.000 s  client 4 halts: done?at last\n");
+}
+END_TEST
+
+/* With 20 lines of a protocol all of them fit, with 60 they do not. */
+START_TEST(faults_stay_and_refusals_go_first)
+{
+    unsigned count = _i == 0 ? 20 : 60;
+    char text[STORY_SIZE];
+    Maker maker;
+
+    story = story_new(3, false);
+    maker_init(&maker, observe, NULL);
+    for (unsigned i = 1; i <= count; i++) {
+        probe(&maker, i * SIM_S, 2, PROBE_RAFT_REFUSE, 4, 0);
+        story_tell(story, i * SIM_S, "news");
+        if (i == count / 2) {
+            fact(&maker, i * SIM_S + 1, 0, FACT_FAULT, 1, "crash n1");
+        }
+    }
+    story_finish(story, text, NULL);
+    ck_assert_ptr_nonnull(strstr(text, "fault 1: crash n1"));
+    ck_assert_ptr_nonnull(strstr(text, _i == 0 ? "and 15 more about refused"
+                                               : "and 60 more about refused"));
+    ck_assert_int_eq(strstr(text, "more ...") != NULL, _i);
+    maker_clear(&maker);
 }
 END_TEST
 
@@ -200,6 +225,7 @@ story_suite(void)
                    a_long_story_loses_its_middle_and_long_lines_their_end);
     tcase_add_loop_test(tcase, a_failure_keeps_the_lines_around_its_beginning,
                         0, 3);
+    tcase_add_loop_test(tcase, faults_stay_and_refusals_go_first, 0, 2);
     suite_add_tcase(suite, tcase);
     return suite;
 }
