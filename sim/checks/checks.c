@@ -40,7 +40,7 @@ struct Checks {
     const Expect *expect;
     SimTime at, alarm_at;
     uint64_t record;
-    uint64_t facts_read;
+    uint64_t facts_read, facts_discounted;
     char *idle;        /* or NULL */
     const Record *now; /* valid while the families read it */
     ClusterView cluster;
@@ -226,13 +226,12 @@ checks_finish(Checks *checks, SimTime at)
     {
         reader->family->finish(reader->state, at);
     }
-    if (checks->expect->safety && checks->facts_read == 0) {
-        checks_tell_idle(checks, (checks->cluster.stated &
-                                  STATEMENT_BIT(STATEMENT_ROLE)) != 0
-                                     ? "no invariant was judged: no node "
-                                       "stated a term (nodes/probes.h)"
-                                     : "no invariant was judged: no check got "
-                                       "a fact (nodes/probes.h)");
+    if (checks->expect->safety && checks_why_unjudged(checks) != NULL) {
+        g_autofree char *text =
+            g_strdup_printf("no invariant was judged: %s (nodes/probes.h)",
+                            checks_why_unjudged(checks));
+
+        checks_tell_idle(checks, text);
     }
 }
 
@@ -252,7 +251,39 @@ checks_results(const Checks *checks, CriterionResult *results)
 uint64_t
 checks_facts_read(const Checks *checks)
 {
-    return checks->facts_read;
+    return checks->facts_read -
+           (checks_safe(checks) ? checks->facts_discounted : 0);
+}
+
+bool
+checks_safe(const Checks *checks)
+{
+    static const char *const others[] = {"crash", "liveness", "unanswered",
+                                         NULL};
+
+    for (unsigned i = 0; i < checks->violations->len; i++) {
+        const Violation *violation = checks->violations->pdata[i];
+
+        if (!g_strv_contains(others, violation->check) &&
+            !g_str_has_prefix(violation->check, "duty-")) {
+            return false;
+        }
+    }
+    return true;
+}
+
+const char *
+checks_why_unjudged(const Checks *checks)
+{
+    if (checks_facts_read(checks) > 0 || !checks_safe(checks)) {
+        return NULL;
+    }
+    if (checks->facts_discounted > 0) {
+        return "no check can use the stated facts";
+    }
+    return (checks->cluster.stated & STATEMENT_BIT(STATEMENT_ROLE)) != 0
+               ? "no node stated a term"
+               : "no check got a fact";
 }
 
 void
@@ -278,7 +309,7 @@ checks_read_fact(Checks *checks)
 void
 checks_discount_facts(Checks *checks, uint64_t count)
 {
-    checks->facts_read -= count;
+    checks->facts_discounted += count;
 }
 
 const char *

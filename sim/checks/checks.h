@@ -120,6 +120,10 @@ unsigned checks_results(const Checks *checks, CriterionResult *results);
 /* Returns how many facts of nodes were read by a check. Facts from messages
  * also count if a loaded companion reads them. */
 uint64_t checks_facts_read(const Checks *checks);
+/* Returns false if an invariant of expect.safety was violated. */
+bool checks_safe(const Checks *checks);
+/* Returns why no such invariant was judged, or NULL if one was. Static. */
+const char *checks_why_unjudged(const Checks *checks);
 /* Returns one line that names the invariants that judged nothing, or NULL.
  * Borrowed. */
 const char *checks_idle(const Checks *checks);
@@ -165,7 +169,7 @@ const uint64_t *checks_last_said(const Checks *checks, uint32_t probe);
 void checks_unobserve(Checks *checks, const void *family);
 /* Counts a fact that a family has taken from a record by itself. */
 void checks_read_fact(Checks *checks);
-/* Takes @count facts out of checks_facts_read(): no check could use them. */
+/* Takes @count facts out of checks_facts_read(): no check could use them. They count again if an invariant is violated. */
 void checks_discount_facts(Checks *checks, uint64_t count);
 /* Adds a line to the story of the run. */
 void checks_tell(const Checks *checks, const char *text);

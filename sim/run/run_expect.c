@@ -221,29 +221,17 @@ add_linearizable(const RunExpect *run, RunResult *result)
 static void
 add_safety(const RunExpect *run, RunResult *result)
 {
-    static const char *const others[] = {"crash", "liveness", "unanswered",
-                                         NULL};
     CriterionResult *row = add_row(result, "safety", "safety");
-    const GPtrArray *found = checks_violations(run->checks);
-    uint64_t facts = checks_facts_read(run->checks);
+    const char *why = checks_why_unjudged(run->checks);
 
     row->unit = CRITERION_FACTS;
-    row->measured = facts;
-    for (unsigned i = 0; i < found->len; i++) {
-        const Violation *violation = found->pdata[i];
+    row->measured = checks_facts_read(run->checks);
+    row->holds = checks_safe(run->checks);
+    if (why != NULL) {
+        g_autofree char *text = g_strconcat(
+            why, " (remove expect.safety if that is intended)", NULL);
 
-        row->holds =
-            row->holds && (g_strv_contains(others, violation->check) ||
-                           g_str_has_prefix(violation->check, "duty-"));
-    }
-    if (facts == 0 && row->holds) {
-        lack(row, true,
-             (checks_cluster(run->checks)->stated &
-              STATEMENT_BIT(STATEMENT_ROLE)) != 0
-                 ? "no node stated a term (remove expect.safety if that is "
-                   "intended)"
-                 : "no check got a fact of a node (remove expect.safety if "
-                   "that is intended)");
+        lack(row, true, text);
     }
 }
 

@@ -495,7 +495,8 @@ static const CheckScriptRow rows[] = {
      "no invariant was judged: no node stated a term "
      "(nodes/probes.h)\n" NO_KEYS},
     {"facts that no check can use", "# results\n# facts only\n1 restore 0 0\n",
-     NO_FACTS NO_KEYS},
+     "no invariant was judged: no check can use the stated facts "
+     "(nodes/probes.h)\n" NO_KEYS},
     {"a silent leader outside the core",
      "# results\n1 says 3 1 1\n2 says 0 1 1\n0 core 2 3\n0 wait 1000\n",
      "liveness within 1 us: no data, the leader is outside the core and sent "

@@ -37,6 +37,11 @@ has messages_per_1000_periods=2000 period_bytes=20 member_failures=0 group_size=
     messages_per_minute=60
 views 2 '' 'criteria: [detection <= 5 s]'
 views 2 '' 'safety: true' "4 1 3 -1 1 $dead" "5 1 3 -1 0 $alive"
+says 'safety: not judged, no check can use the stated facts'
+expect 2 "$seedbed" replay "$folder/run" --print-trace
+says 'view: member 3, node 3, incarnation none,'
+views 1 '' 'safety: true' "4 1 3 -1 1 7"
+says_not 'no invariant was judged|safety: 0 facts'
 
 set -- "4 1 3 0 1 $suspect" "6 1 3 0 1 $dead" "9 2 3 0 1 $dead"
 views 0 "$crash" 'views_within: 7 s' "$@"

@@ -27,7 +27,7 @@ availability: 90%|no client began an operation
 answer_within: 1 s|no request reached a node on a stream
 liveness: {within: 1 s}|no node stated its role, and no client asked
 linearizable: true|no client began an operation
-safety: true|no check got a fact of a node \(remove expect.safety if that is intended\)
+safety: true|no check got a fact \(remove expect.safety if that is intended\)
 criteria: [commits <= 5]|no node stated what is committed
 criteria: [commits >= 5]|no node stated what is committed
 criteria: [open_max_ns <= 1 s]|no client began an operation
@@ -37,7 +37,7 @@ EOF
 # A companion without checks has no invariants either.
 expect 2 "$seedbed" run silent.yaml --no-out --set 'expect={safety: true}' \
     --set "nodes.companion=$build/tests/nodes/stating.so"
-says '^  safety: not judged, no check got a fact of a node \(remove expect.safety if that is intended\)$'
+says '^  safety: not judged, no check got a fact \(remove expect.safety if that is intended\)$'
 
 # Criteria that nobody asked for don't count.
 printf 'duration: 3 s\nnodes: {program: echo}\n' >silent.yaml
