@@ -20,11 +20,14 @@ static void tell(const char *path, const char *reason, char *error,
 
 static const struct {
     const NodeProgram *program;
-    bool wall_clock; /* it reads Input.wall */
+    bool wall_clock;     /* it reads Input.wall */
+    const char *bugs[5]; /* BugRow.protocol of the bugs that it may have */
 } builtin[] = {
-    {&echo_program, false},        {&raft_kv_program, false},
-    {&raft_counter_program, true}, {&swim_program, false},
-    {&roster_program, true},
+    {&echo_program, false, {NULL}},
+    {&raft_kv_program, false, {"raft", "kv"}},
+    {&raft_counter_program, true, {"raft", "kv"}},
+    {&swim_program, false, {"swim"}},
+    {&roster_program, true, {"raft", "kv", "swim", "cluster"}},
 };
 
 const NodeProgram *
@@ -57,6 +60,17 @@ programs_may_read_wall_clock(const char *name)
     for (size_t i = 0; i < G_N_ELEMENTS(builtin); i++) {
         if (strcmp(builtin[i].program->name, name) == 0) {
             return builtin[i].wall_clock;
+        }
+    }
+    return true;
+}
+
+bool
+programs_may_run(const char *name, const char *protocol)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(builtin); i++) {
+        if (strcmp(builtin[i].program->name, name) == 0) {
+            return g_strv_contains(builtin[i].bugs, protocol);
         }
     }
     return true;

@@ -15,6 +15,8 @@ const NodeProgram *programs_find(const char *name, char *error,
 const NodeProgram *programs_builtin(unsigned number);
 /* Returns false if the program @name certainly never reads the wall clock. */
 bool programs_may_read_wall_clock(const char *name);
+/* Returns false if it certainly has no code of @protocol (BugRow.protocol). */
+bool programs_may_run(const char *name, const char *protocol);
 
 /* Returns why g_module_open() did not load @path, as one line. The caller owns
  * it. */

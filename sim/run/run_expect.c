@@ -6,6 +6,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "nodes/bugs.h"
+#include "nodes/host/programs.h"
 #include "nodes/quantity.h"
 #include "sim/scenario/selector.h"
 
@@ -285,4 +287,18 @@ run_expect_violate(RunResult *result, const char *check, SimTime at,
                 arguments);
     va_end(arguments);
     return violation;
+}
+
+void
+run_expect_idle_bugs(Checks *checks, const char *program)
+{
+    for (int i = 0; i < BUG_COUNT; i++) {
+        if (bugs_on[i] && !programs_may_run(program, bugs_row(i)->protocol)) {
+            g_autofree char *text = g_strdup_printf(
+                "--bug %s has no effect: the program %s does not run %s",
+                bugs_row(i)->name, program, bugs_row(i)->protocol);
+
+            checks_tell_idle(checks, text);
+        }
+    }
 }

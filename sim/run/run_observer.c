@@ -315,6 +315,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     engine_rates(observer->engine, &result->rates);
     memcpy(result->crash, observer->crash, sizeof(result->crash));
     checks_finish(observer->checks, observer->now);
+    run_expect_idle_bugs(observer->checks, observer->scenario->program);
     if (observer->metrics != NULL) {
         uint64_t bytes;
         unsigned files;
