@@ -16,6 +16,7 @@
 #define FAULTS_COLUMNS "line,kind,start_ns,end_ns,whom"
 
 static bool read_run(ReportData *data, const char *folder, GError **error);
+static bool are_whole(const char *folder, GError **error);
 static void read_onset(ReportData *data);
 static char *read_title(const ReportData *data);
 static bool read_rows(ReportData *data, const char *folder, const char *name,
@@ -49,7 +50,8 @@ report_data_load(const char *folder, GError **error)
     if (!read_run(data, folder, error) ||
         !read_rows(data, folder, "roles.csv", ROLES_COLUMNS, role_row, error) ||
         !read_rows(data, folder, "faults.csv", FAULTS_COLUMNS, fault_row,
-                   error)) {
+                   error) ||
+        !are_whole(folder, error)) {
         return NULL;
     }
     data->charts =
@@ -100,6 +102,30 @@ read_run(ReportData *data, const char *folder, GError **error)
     }
     data->end = report_json_count(data->run, "virtual_ns");
     read_onset(data);
+    return true;
+}
+
+/* Returns false if a table ends within a line. A table may be missing. */
+static bool
+are_whole(const char *folder, GError **error)
+{
+    static const char *const names[] = {"roles.csv", "faults.csv",
+                                        "metrics.csv", "operations.csv",
+                                        "clocks.csv"};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(names); i++) {
+        g_autofree char *path = g_build_filename(folder, names[i], NULL);
+        g_autoptr(GMappedFile) file = g_mapped_file_new(path, FALSE, NULL);
+        size_t size = file != NULL ? g_mapped_file_get_length(file) : 0;
+
+        if (file != NULL &&
+            (size == 0 || g_mapped_file_get_contents(file)[size - 1] != '\n')) {
+            g_set_error(error, DATA_ERROR, 0,
+                        "%s: found %s, expected a whole file", path,
+                        size == 0 ? "nothing" : "half a line at the end");
+            return false;
+        }
+    }
     return true;
 }
 

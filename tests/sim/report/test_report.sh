@@ -237,6 +237,10 @@ roles.csv|a,b\n|found other columns
 roles.csv|node,role,term,start_ns,end_ns\n1,9,0,0,1\n|roles.csv:2: found '1,9,0,0,1'
 roles.csv|node,role,term,start_ns,end_ns\n1,1\n|roles.csv:2: found '1,1'
 roles.csv|node,role,term,start_ns,end_ns\n\0\n|roles.csv: found a NUL byte
+roles.csv|node,role,term,start_ns,end_ns\n1,1,0,0,1|roles.csv: found half a line
+faults.csv|line,kind,start_ns,end_ns,whom,pa|faults.csv: found half a line
+metrics.csv|at_ns,ok|metrics.csv: found half a line
+operations.csv|invoke_ns|operations.csv: found half a line
 faults.csv||no faults.csv in it
 faults.csv|line,kind,start_ns,end_ns,whom\n1,crash,9,8,n1\n|faults.csv:2: found
 END
