@@ -9,6 +9,7 @@
 
 #include "nodes/quantity.h"
 #include "sim/cmd/check_hints.h"
+#include "sim/cmd/check_origin.h"
 #include "sim/cmd/command.h"
 #include "sim/history/linear.h"
 #include "sim/history/linear_draw.h"
@@ -44,6 +45,8 @@ typedef struct Check {
     CheckHints hints;
     LinearValue init;           /* of options.init */
     HistoryReader *init_reader; /* has the text of @init; or NULL */
+    const CheckOrigin *origin;
+    uint64_t left_out; /* operations that @origin excuses */
     uint64_t lines;
     uint64_t started, stop_at; /* of the real clock, ns */
 } Check;
@@ -69,7 +72,8 @@ cmd_check(int argc, char **argv)
     const GOptionEntry entries[] = {
         {"model", 'm', 0, G_OPTION_ARG_STRING, &question.model,
          "the data type: register, cas-register, kv, counter, queue, set, "
-         "kv-whole, or the path of a shared object (default kv)",
+         "kv-whole, or the path of a shared object (default: that of the run, "
+         "or kv)",
          "M"},
         {"init", 0, 0, G_OPTION_ARG_STRING, &question.init,
          "the value at the start, such as 0 or '\"\"', for register, "
@@ -156,7 +160,9 @@ judge(const Question *question)
 {
     static const int statuses[] = {RUN_PASS, RUN_VIOLATED, RUN_UNKNOWN};
     const char *svg = question->svg;
-    Check check = {.started = real_clock_now(),
+    g_auto(CheckOrigin) origin = check_origin_read(question->path);
+    Check check = {.origin = &origin,
+                   .started = real_clock_now(),
                    .path = question->path,
                    .name = strcmp(question->path, "-") == 0 ? "standard input"
                                                             : question->path,
@@ -248,7 +254,8 @@ options_of(const Question *question, Check *check, LinearOptions *options)
 {
     const char *time_limit = question->time_limit;
     const char *memory_limit = question->memory_limit;
-    const char *model = question->model;
+    const char *model =
+        question->model != NULL ? question->model : check->origin->model;
     GError *error = NULL;
     uint64_t time = 600 * SIM_S, memory = MEMORY_DEFAULT;
 
@@ -315,6 +322,11 @@ read_history(Check *check, GError **error)
         check->lines = history_reader_line(reader);
         check_hints_see(&check->hints, &event, check->lines);
         if (!linear_add(check->linear, &event, check->lines, &mistake)) {
+            if (check_origin_excuses(check->origin, &event)) {
+                check->left_out += event.type == HISTORY_INVOKE;
+                g_clear_error(&mistake);
+                continue;
+            }
             if (!check->tuples && linear_models_hold_a_value(check->model)) {
                 check_hints_refused(&event, &mistake);
             }
@@ -393,6 +405,16 @@ print_words(const Check *check, const char *svg)
                                "by time\n",
                                check->hints.backward);
     }
+    if (check->left_out > 0) {
+        g_autofree char *names =
+            g_strjoinv(", ", (char **)check->origin->unmodelled->pdata);
+
+        g_string_append_printf(
+            text,
+            "left out: %" PRIu64
+            " operation%s of client programs without a model (%s)\n",
+            check->left_out, check->left_out == 1 ? "" : "s", names);
+    }
     if (svg != NULL) {
         g_string_append_printf(text, "picture: %s\n", svg);
     }
@@ -441,6 +463,7 @@ print_json(const Check *check, const char *svg)
     json_builder_end_array(json);
     MEMBER("lines", int, (gint64)check->lines);
     MEMBER("operations", int, (gint64)counts->operations);
+    MEMBER("left_out", int, (gint64)check->left_out);
     MEMBER("infos", int, (gint64)linear_unknown(counts));
     MEMBER("fails", int, (gint64)counts->fails);
     MEMBER("keys", int, (gint64)counts->keys);

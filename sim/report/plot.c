@@ -22,7 +22,7 @@ static const char *const formats[] = {"svg", "png"};
 
 /* The data in a run folder. */
 typedef struct Contents {
-    char *title;
+    char *title, *program;
     ChartRun times;
     uint64_t interval_ns;
     Charts *charts;
@@ -102,6 +102,7 @@ draw_all(const char *folder, GPtrArray *files, GError **error)
     }
     charts_free(contents.charts);
     g_free(contents.title);
+    g_free(contents.program);
     return good;
 }
 
@@ -113,8 +114,9 @@ draw_chart(const char *folder, const Contents *contents, unsigned first,
     g_autoptr(ChartLayout) layout =
         chart_layout_new(contents->charts, first, &contents->times);
     g_autofree char *name = g_strconcat(CHARTS_PICTURE, row->meaning, NULL);
-    g_autofree char *title =
-        g_strconcat(row->text, ": ", contents->title, NULL);
+    g_autofree char *title = g_strconcat(
+        row->text, ": ", contents->title,
+        contents->program != NULL ? ", program " : "", contents->program, NULL);
     bool good = true;
 
     for (unsigned i = 0; good && i < G_N_ELEMENTS(formats); i++) {
@@ -207,6 +209,7 @@ read_run(const char *folder, Contents *contents, GError **error)
         "%s, seed %s",
         json_object_get_string_member_with_default(run, "scenario", "?"),
         json_object_get_string_member_with_default(run, "seed", "?"));
+    contents->program = g_strdup(report_json_text(run, "program", NULL));
     contents->times = report_json_times(run);
     contents->charts =
         charts_load(folder, report_json_count(run, "chart_rows"), error);

@@ -101,7 +101,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     Plan *drawn = NULL;
     const Scenario *scenario = options->scenario_given;
     const Plan *plan = options->plan_given;
-    g_autofree char *folder = NULL;
+    g_autofree char *folder = NULL, *program = NULL;
     WholeDir *dir = NULL;
     RunBody work = {.options = options, .result = result};
     unsigned set_count =
@@ -161,6 +161,8 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     if (status == RUN_BAD_ARGUMENTS || status == RUN_INTERNAL) {
         goto out;
     }
+    program = g_path_get_basename(scenario->program);
+    g_strlcpy(result->program, program, sizeof(result->program));
     result->node_count = scenario->node_count;
     result->wall_ns = real_clock_now() - started;
     if (dir != NULL) {

@@ -17,7 +17,7 @@ static void json_hash(JsonBuilder *json, const char *name, uint64_t hash);
 static void json_bugs(JsonBuilder *json, char **bugs);
 static void json_violations(JsonBuilder *json, const RunResult *result);
 static void json_faults(JsonBuilder *json, const RunResult *result);
-static void json_story(JsonBuilder *json, const RunResult *result);
+static void json_lines(JsonBuilder *json, const char *name, const char *text);
 static void json_failovers(JsonBuilder *json, const RunResult *result);
 static void json_criteria(JsonBuilder *json, const RunResult *result);
 static void json_rates(JsonBuilder *json, const Rates *rates);
@@ -84,8 +84,10 @@ run_json(const RunOptions *options, const RunResult *result)
     json_criteria(json, result);
     json_rates(json, &result->rates);
     json_reached(json, &result->reached);
-    json_builder_set_member_name(json, "story");
-    json_story(json, result);
+    json_lines(json, "story", result->story);
+    MEMBER("program", string, result->program);
+    MEMBER("model", string, result->model);
+    json_lines(json, "unmodelled", result->unmodelled);
     MEMBER("out", string, result->out);
     json_bugs(json, options->bugs);
     MEMBER("explore_order", string, explore);
@@ -99,12 +101,13 @@ run_json(const RunOptions *options, const RunResult *result)
     return json_text(json);
 }
 
-/* Each line of the story is a text. */
+/* Adds the lines of @text as an array. */
 static void
-json_story(JsonBuilder *json, const RunResult *result)
+json_lines(JsonBuilder *json, const char *name, const char *text)
 {
-    g_auto(GStrv) lines = g_strsplit(result->story, "\n", -1);
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
 
+    json_builder_set_member_name(json, name);
     json_builder_begin_array(json);
     for (unsigned i = 0; lines[i] != NULL; i++) {
         if (lines[i][0] != '\0') {

@@ -359,8 +359,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     }
     good = finish_files(observer, result, good ? error : NULL) && good;
     good = finish_story(observer, result, good ? error : NULL) && good;
-    run_clients_finish(observer->clients, result->unserved,
-                       sizeof(result->unserved));
+    run_clients_finish(observer->clients, result);
     digest_clear(&observer->digest);
     criteria_free(observer->criteria);
     criteria_free(observer->end_when);

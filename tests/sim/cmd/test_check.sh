@@ -237,3 +237,19 @@ awk -F'"' '/^<text.*>enqueue/ {
         x[$4] = $2; labels++
     } END { exit covered || labels < 8 }' "$folder/crowd.svg" ||
     fail "labels overlap"
+
+# The history of a run is judged as the run judged it.
+expect 0 "$seedbed" run "$scenarios/counter-events.yaml" --out own
+expect 0 "$seedbed" check own/history.jsonl
+says 'linearizable by model lease'
+says "^left out: $(grep -c '"invoke","f":"next"' own/history.jsonl) op.*\(next\)"
+expect 0 "$seedbed" run "$scenarios/raft-partition.yaml" --out own \
+    --set 'clients.1={program: members, rate: 1/s}' --set 'expect={}'
+expect 0 "$seedbed" check own/history.jsonl
+says '^left out: .*\(members\)'
+cp own/history.jsonl history.jsonl
+expect 254 "$seedbed" check history.jsonl
+sed 's/"members"/"member"/' history.jsonl >own/history.jsonl
+expect 254 "$seedbed" check own/history.jsonl
+sed '/"ok","f":"read"/s/"value":"/&x/' history.jsonl >own/history.jsonl
+expect 1 "$seedbed" check own/history.jsonl
