@@ -169,7 +169,8 @@ const uint64_t *checks_last_said(const Checks *checks, uint32_t probe);
 void checks_unobserve(Checks *checks, const void *family);
 /* Counts a fact that a family has taken from a record by itself. */
 void checks_read_fact(Checks *checks);
-/* Takes @count facts out of checks_facts_read(): no check could use them. They count again if an invariant is violated. */
+/* Takes @count facts out of checks_facts_read(): no check could use them. They
+ * count again if an invariant is violated. */
 void checks_discount_facts(Checks *checks, uint64_t count);
 /* Adds a line to the story of the run. */
 void checks_tell(const Checks *checks, const char *text);

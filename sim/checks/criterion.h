@@ -121,7 +121,8 @@ typedef struct CriterionResult {
 /* Returns true if a criterion may begin with @word: "leader", or the name of a
  * metric. */
 bool criterion_knows(const char *word);
-/* Return the short name of a metric, and its name in run.json. They return @name if it has no such name. */
+/* Return the short name of a metric, and its name in run.json. They return
+ * @name if it has no such name. */
 const char *criterion_short_name(const char *name);
 const char *criterion_long_name(const char *name);
 /* Parses @text. On an error, returns false and sets @error to "found ...,

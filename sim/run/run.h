@@ -147,7 +147,8 @@ typedef struct RunResult {
     } metrics[RUN_METRICS_MAX];
     unsigned metric_count;
     char program[256]; /* of the nodes, without its folder */
-    /* The built-in model of the history, or ""; and the operations that only client programs without a model began, one in each line. */
+    /* The built-in model of the history, or ""; and the operations that only
+     * client programs without a model began, one in each line. */
     char model[32], unmodelled[256];
     unsigned chart_rows; /* in charts.csv; 0: there is no such file */
     /* The first ones only. The metric `failovers` counts all. */

@@ -14,7 +14,8 @@ typedef struct RunClients RunClients;
 RunClients *run_clients_new(const Scenario *scenario);
 void run_clients_observe(RunClients *clients, NodeId id,
                          const RecordOperation *operation);
-/* Sets `model` and `unmodelled` of @result, and `unserved` if any operation succeeded. Frees @clients. */
+/* Sets `model` and `unmodelled` of @result, and `unserved` if any operation
+ * succeeded. Frees @clients. */
 void run_clients_finish(RunClients *clients, RunResult *result);
 
 #endif

@@ -16,7 +16,9 @@ typedef struct ScenarioManualSettings {
     const char *(*note)(const char *name);
 } ScenarioManualSettings;
 
-/* Returns the page as roff, with an example for every key, selector and kind of fault. @metrics has four texts for each metric: its name, short name (or ""), unit and meaning. Both lists end with NULL. The caller owns the result. */
+/* Returns the page as roff, with an example for every key, selector and kind of
+ * fault. @metrics has four texts for each metric: its name, short name (or ""),
+ * unit and meaning. Both lists end with NULL. The caller owns the result. */
 char *scenario_manual(const ScenarioManualSettings *const *settings,
                       const char *const *metrics);
 

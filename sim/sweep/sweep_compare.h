@@ -7,7 +7,8 @@
 
 #define SWEEP_COMPARE_MAIN_MAX 8u
 
-/* Writes the names of the companions' main metrics that some run has to @names, and returns their number. The names are borrowed. */
+/* Writes the names of the companions' main metrics that some run has to @names,
+ * and returns their number. The names are borrowed. */
 unsigned sweep_compare_main(Results *results,
                             const char *names[SWEEP_COMPARE_MAIN_MAX]);
 

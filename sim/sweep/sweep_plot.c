@@ -73,7 +73,9 @@ ever(const SweepTable *table, const char *name)
     return found;
 }
 
-/* Draws the main metrics of companions, and those of clients and leaders. Beside main metrics, the others are left out if there was no client or no election. */
+/* Draws the main metrics of companions, and those of clients and leaders.
+ * Beside main metrics, the others are left out if there was no client or no
+ * election. */
 static bool
 plot_usual(SweepPlotWork *work, GError **error)
 {

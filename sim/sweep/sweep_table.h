@@ -49,10 +49,10 @@ void sweep_table_free(SweepTable *table);
 bool sweep_table_runs(const SweepTable *table, unsigned variant, uint64_t *runs,
                       GError **error);
 
-/* Finds the metric @name: a metric of a run ("latency_p99_ns") or its short name, a number that
- * every run has ("events", "cpu_ns"), "availability" or "failed". If there is
- * none, returns false and lists the valid names in @error. Release it with
- * sweep_table_metric_clear(). */
+/* Finds the metric @name: a metric of a run ("latency_p99_ns") or its short
+ * name, a number that every run has ("events", "cpu_ns"), "availability" or
+ * "failed". If there is none, returns false and lists the valid names in
+ * @error. Release it with sweep_table_metric_clear(). */
 bool sweep_table_metric(const SweepTable *table, const char *name,
                         SweepTableMetric *metric, GError **error);
 void sweep_table_metric_clear(SweepTableMetric *metric);

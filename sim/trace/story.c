@@ -343,7 +343,8 @@ line_at(const Story *story, unsigned place)
     return &g_array_index(story->lines, Line, place);
 }
 
-/* Removes lines about refusals while the story is too long, the earliest first. Returns their number. */
+/* Removes lines about refusals while the story is too long, the earliest first.
+ * Returns their number. */
 static unsigned
 drop_refusals(Story *story)
 {
@@ -365,7 +366,8 @@ drop_refusals(Story *story)
     return dropped;
 }
 
-/* Keeps up to @most more lines, from both ends inwards. Returns their number. */
+/* Keeps up to @most more lines, from both ends inwards. Returns their
+ * number. */
 static unsigned
 keep_outer(Story *story, unsigned most, bool only_faults)
 {

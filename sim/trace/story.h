@@ -1,7 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tells what happened in a run in plain words and in order: elections, faults,
  * refused and lost requests, and when the service was available again. It has
- * at most STORY_LINES lines. From a longer story, it first leaves out lines about refusals, and then lines that are far from its ends and from the beginning of a failure. Without a failure, some faults stay wherever they are. */
+ * at most STORY_LINES lines. From a longer story, it first leaves out lines
+ * about refusals, and then lines that are far from its ends and from the
+ * beginning of a failure. Without a failure, some faults stay wherever they
+ * are. */
 #ifndef SEEDBED_STORY_H
 #define SEEDBED_STORY_H
 
