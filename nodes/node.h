@@ -233,7 +233,8 @@ typedef struct Input {
 /* One node of a live cluster. */
 typedef struct NodePeer {
     const char *client_address; /* where clients reach it, or NULL */
-    bool witness;               /* it must get no data; never changes */
+    bool witness;               /* it must get no data; never taken back */
+    bool upgraded;              /* it is newer than the first release */
 } NodePeer;
 
 /* The nodes that a live host knows. The host changes it only between steps. */
@@ -243,7 +244,7 @@ typedef struct NodePeers {
      * client keeps its id, even if a new node has the same. */
     unsigned node_count;
     const NodePeer *nodes; /* [1..node_count] */
-    /* The host has looked for an existing cluster and found none. */
+    /* The operator allows a new cluster, and the host found no other. */
     bool may_found;
 } NodePeers;
 
@@ -265,7 +266,13 @@ typedef struct NodeSetup {
     /* Stays valid until the node is freed. NULL in a simulation, and if the
      * host only tries a configuration. */
     const NodePeers *peers;
+    /* NULL, or NODE_SERVICES_SIZE bytes. A program with replicated services
+     * writes their numbers here, such as "0,2". The live host then refuses
+     * peers and folders of another program or with other services. */
+    char *services;
 } NodeSetup;
+
+#define NODE_SERVICES_SIZE 256u
 
 struct Effects;
 
@@ -287,7 +294,10 @@ typedef struct NodeProgram {
     void (*free)(void *node);
 } NodeProgram;
 
-#define NODE_ABI 1u
+/* A host runs programs from NODE_ABI_OLDEST up to its own NODE_ABI. In ABI 1,
+ * NodeSetup ends with `buggify`. */
+#define NODE_ABI        2u
+#define NODE_ABI_OLDEST 1u
 
 /* A program that is built as a shared object defines this function. It returns
  * the program, which must stay valid. */

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 bin_PROGRAMS += seedbed-cluster
 seedbed_cluster_SOURCES = nodes/kv_tool/kv_client.c
+seedbed_cluster_SOURCES += nodes/kv_tool/kv_route.c
 seedbed_cluster_SOURCES += %D%/steward.c %D%/steward.h
 seedbed_cluster_SOURCES += %D%/steward_main.c
 seedbed_cluster_SOURCES += %D%/steward_watch.c

@@ -27,7 +27,7 @@ static const char help[] =
     "  forget NODE   let a removed, rejected or expired node ask again\n"
     "  watch         print events as they happen\n"
     "\n"
-    "  --connect ADDR[,ADDR...]  where node 1, 2, ... accept clients:\n"
+    "  --connect ADDR[,ADDR...]  where nodes accept clients, in any order:\n"
     "                tcp:HOST:PORT or unix:PATH (default: the variable\n"
     "                SEEDBED_CLUSTER, or else SEEDBED_KV)\n"
     "  --timeout MS  time limit for a request (default 5000)\n"

@@ -112,7 +112,7 @@ child_run_setup(ChildSetup find)
 static bool
 shake_hands(Child *child, ChildSetup find)
 {
-    ControlHello hello = {.abi = NODE_ABI,
+    ControlHello hello = {.abi = CONTROL_ABI,
                           .capabilities =
                               CONTROL_CAN_RING | CONTROL_CAN_BUG_NAMES};
     ControlReady ready = {0};
@@ -169,9 +169,9 @@ make_node(Child *child, const ControlSetup *setup, ChildSetup find,
                       .config = setup->config,
                       .buggify = setup->buggify};
 
-    if (setup->abi != NODE_ABI) {
+    if (setup->abi != CONTROL_ABI) {
         snprintf(ready->error, sizeof ready->error,
-                 "the program has ABI %u, the simulator %u", NODE_ABI,
+                 "the program has ABI %u, the simulator %u", CONTROL_ABI,
                  setup->abi);
         return;
     }

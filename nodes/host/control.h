@@ -43,6 +43,10 @@ typedef enum ControlCapability {
     CONTROL_CAN_BUG_NAMES = 2, /* read Setup.bug_names */
 } ControlCapability;
 
+/* The version of this protocol. It is independent of NODE_ABI, because a child
+ * fills its own NodeSetup. */
+#define CONTROL_ABI 1u
+
 typedef struct ControlHello {
     uint32_t abi;
     uint64_t capabilities; /* bits of ControlCapability, and unknown ones */

@@ -76,6 +76,12 @@ programs_may_run(const char *name, const char *protocol)
     return true;
 }
 
+bool
+programs_founds_on_command(const char *name)
+{
+    return strcmp(name, roster_program.name) == 0;
+}
+
 const char *
 programs_refusal(char *text, size_t size)
 {
@@ -106,7 +112,7 @@ load(const char *path, char *error, size_t error_size)
         get == NULL || (program = get()) == NULL) {
         snprintf(error, error_size,
                  "%s: does not export seedbed_node_program()", path);
-    } else if (program->abi != NODE_ABI) {
+    } else if (program->abi < NODE_ABI_OLDEST || program->abi > NODE_ABI) {
         snprintf(error, error_size, "%s: built for ABI %u, this is ABI %u",
                  path, program->abi, NODE_ABI);
     } else if (program->make == NULL || program->step == NULL ||

@@ -17,6 +17,8 @@ const NodeProgram *programs_builtin(unsigned number);
 bool programs_may_read_wall_clock(const char *name);
 /* Returns false if it certainly has no code of @protocol (BugRow.protocol). */
 bool programs_may_run(const char *name, const char *protocol);
+/* Returns true if `founding = command` is the default for the program @name. */
+bool programs_founds_on_command(const char *name);
 
 /* Returns why g_module_open() did not load @path, as one line. The caller owns
  * it. */

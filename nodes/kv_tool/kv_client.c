@@ -19,6 +19,7 @@
 #include <unistd.h>
 
 #include "nodes/frame.h"
+#include "nodes/kv_tool/kv_route.h"
 #include "nodes/packed.h"
 #include "nodes/service/service_members.h"
 #include "proto/kv.pb-c.h"
@@ -40,10 +41,8 @@ typedef enum Phase {
 } Phase;
 
 struct KvClient {
-    LiveAddress *addresses; /* empty for nodes that are unknown */
-    unsigned given_count;   /* by the caller; nodes have named the others */
-    unsigned address_count;
-    unsigned current; /* position in the list, from 0 */
+    KvRoute *route;
+    NodeId answered; /* the node of the last answer, or 0 */
     unsigned timeout_ms;
     int socket; /* -1: none */
     Phase phase;
@@ -228,6 +227,9 @@ kv_client_begin(KvClient *client, const KvQuestion *question)
     client->doubtful = false;
     client->why = NULL;
     client->deadline_ms = now_ms() + client->timeout_ms;
+    if (client->refusals > 0) {
+        kv_route_begin(client->route);
+    }
     client->refusals = 0;
     client->met_old = false;
     client->busy = false;
@@ -260,15 +262,6 @@ kv_client_descriptor(const KvClient *client, short *events, int *wait_ms)
     return client->phase == PHASE_RESTING ? -1 : client->socket;
 }
 
-/* Chooses the next node that has an address. */
-static void
-advance(KvClient *client)
-{
-    do {
-        client->current = (client->current + 1) % client->address_count;
-    } while (client->addresses[client->current].size == 0);
-}
-
 /* The time is over. A question that was not sent completely has certainly had
  * no effect. */
 static KvOutcome
@@ -278,7 +271,7 @@ time_out(KvClient *client)
                  (client->phase == PHASE_RECEIVING && !client->greeting);
 
     disconnect(client);
-    advance(client);
+    kv_route_next(client->route, 0);
     if (asked && !client->read_only) {
         client->why = "no answer in time";
         return KV_UNKNOWN;
@@ -368,7 +361,8 @@ kv_client_continue(KvClient *client, KvAnswer *answer)
         client->phase = PHASE_IDLE;
         answer->outcome = outcome;
         answer->value = client->value;
-        answer->node = client->current + 1;
+        answer->node = client->answered != 0 ? client->answered
+                                             : kv_route_node(client->route);
         answer->why = client->why;
     }
     return outcome;
@@ -391,7 +385,7 @@ disconnect(KvClient *client)
 static void
 dial(KvClient *client)
 {
-    const LiveAddress *address = &client->addresses[client->current];
+    const LiveAddress *address = kv_route_dial(client->route);
     int one = 1;
 
     disconnect(client);
@@ -421,15 +415,10 @@ next_node(KvClient *client, unsigned hint)
 {
     disconnect(client);
     client->refusals++;
-    if (hint >= 1 && hint <= client->address_count &&
-        client->addresses[hint - 1].size > 0 && hint != client->current + 1) {
-        client->current = hint - 1;
-    } else {
-        advance(client);
-    }
+    kv_route_next(client->route, hint);
     client->phase = PHASE_RESTING;
     client->until_ms = now_ms();
-    if (client->refusals % (client->address_count + 1) == 0) {
+    if (client->refusals % (kv_route_count(client->route) + 1) == 0) {
         client->until_ms += AGAIN_MS;
     }
 }
@@ -545,25 +534,6 @@ note_busy(KvClient *client, ProtobufCBinaryData reason)
     }
 }
 
-/* Remembers the address of a leader that the caller has not listed. */
-static void
-note_leader(KvClient *client, unsigned leader, ProtobufCBinaryData value)
-{
-    g_autofree char *text = g_strndup((const char *)value.data, value.len);
-    LiveAddress address;
-
-    if (leader <= client->given_count || leader > NODE_ID_MAX || text == NULL ||
-        !live_address_parse(&address, text, NULL)) {
-        return;
-    }
-    client->addresses = g_renew(LiveAddress, client->addresses,
-                                MAX(leader, client->address_count));
-    while (client->address_count < leader) {
-        client->addresses[client->address_count++] = (LiveAddress){0};
-    }
-    client->addresses[leader - 1] = address;
-}
-
 static KvOutcome
 judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
 {
@@ -585,7 +555,8 @@ judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
         return KV_MISMATCH;
     case SEEDBED__KV__STATUS__NOT_LEADER:
         client->busy = false;
-        note_leader(client, reply->leader, reply->value);
+        kv_route_learn(client->route, reply->leader,
+                       slice_of(reply->value.data, reply->value.len));
         next_node(client, reply->leader);
         return KV_WAITING;
     case SEEDBED__KV__STATUS__BUSY:
@@ -631,6 +602,8 @@ take_reply(KvClient *client, const uint8_t *data, size_t size, KvAnswer *answer)
     if (reply == NULL) {
         return lost(client, strange);
     }
+    kv_route_answered(client->route, reply->node);
+    client->answered = kv_route_node(client->route);
     if (client->question.operation == KV_ADMINISTER && reply->id == 0 &&
         reply->status == SEEDBED__KV__STATUS__INVALID) {
         /* A node of the first release finds no id in such a question. */
@@ -662,26 +635,15 @@ KvClient *
 kv_client_new(const char *addresses, unsigned timeout_ms, GError **error)
 {
     KvClient *client = g_new0(KvClient, 1);
-    g_auto(GStrv) list = g_strsplit(addresses, ",", -1);
 
     client->socket = -1;
     client->phase = PHASE_IDLE;
     client->timeout_ms = timeout_ms;
-    client->address_count = client->given_count = g_strv_length(list);
-    client->addresses = g_new0(LiveAddress, client->address_count + 1);
     client->hello = g_byte_array_new();
     client->out = g_byte_array_new();
     client->in = g_byte_array_new();
-    for (unsigned i = 0; i < client->address_count; i++) {
-        if (!live_address_parse(&client->addresses[i], g_strstrip(list[i]),
-                                error)) {
-            kv_client_free(client);
-            return NULL;
-        }
-    }
-    if (client->address_count == 0) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "found no address, expected ADDR[,ADDR...]");
+    client->route = kv_route_new(addresses, error);
+    if (client->route == NULL) {
         kv_client_free(client);
         return NULL;
     }
@@ -701,7 +663,7 @@ kv_client_free(KvClient *client)
         return;
     }
     disconnect(client);
-    g_free(client->addresses);
+    kv_route_free(client->route);
     g_byte_array_unref(client->hello);
     g_byte_array_unref(client->out);
     g_byte_array_unref(client->in);

@@ -62,13 +62,12 @@ typedef struct KvAnswer {
                     * the next question. */
     bool absent;     /* for MISMATCH: the key does not exist */
     uint64_t index;  /* position in the log */
-    unsigned node;   /* that answered: position in the list, from 1 */
+    unsigned node;   /* that answered last; see kv_route_node() */
     const char *why; /* UNKNOWN, UNAVAILABLE: what happened, in words; INVALID:
                       * likewise, or NULL. Valid until the next question. */
 } KvAnswer;
 
-/* @addresses is `ADDR[,ADDR...]`, the addresses of nodes 1, 2, ... for clients.
- * The order matters, because a node names the leader by its number. @timeout_ms
+/* @addresses is `ADDR[,ADDR...]`, where nodes accept clients. @timeout_ms
  * is for one question with all attempts. The caller owns the client. On an
  * error, returns NULL and sets @error. */
 KvClient *kv_client_new(const char *addresses, unsigned timeout_ms,

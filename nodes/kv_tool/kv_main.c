@@ -40,7 +40,7 @@ static const char help[] =
     "       seedbed-kv [OPTIONS] bench [--gets] [--clients N] [--ops N]\n"
     "                                  [--value-size B]\n"
     "\n"
-    "  --connect ADDR[,ADDR...]  where node 1, 2, ... accept clients:\n"
+    "  --connect ADDR[,ADDR...]  where nodes accept clients, in any order:\n"
     "                            tcp:HOST:PORT or unix:PATH\n"
     "                            (default: the variable SEEDBED_KV)\n"
     "  --timeout MS              time limit for all attempts (default 5000)\n"

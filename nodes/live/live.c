@@ -12,8 +12,10 @@
 
 #include "nodes/host/programs.h"
 #include "nodes/live/live_log.h"
+#include "nodes/live/live_mark.h"
 #include "nodes/live/live_membership.h"
 #include "nodes/live/live_private.h"
+#include "nodes/live/live_program.h"
 
 static bool open_all(Live *live);
 static void close_all(Live *live);
@@ -21,7 +23,7 @@ static void start_node(Live *live);
 static void step(Live *live, Input *input);
 
 /* Gives @config the founders that its folder remembers. Returns false if it
- * asks for a recovery of a folder without an identity. */
+ * has a task that needs an identity, and the folder has none. */
 static bool
 consult_folder(LiveConfig *config)
 {
@@ -31,14 +33,15 @@ consult_folder(LiveConfig *config)
         return true; /* open_all() reports it */
     }
     config->founders = known.founders < config->node_count ? known.founders : 0;
-    return !config->unsafe_recover || known.cluster != 0;
+    return config->task == LIVE_RUN || config->task == LIVE_FOUND ||
+           known.cluster != 0;
 }
 
 /* Returns false after an error, which is printed; then the exit code is set. */
 static bool
-make_node(Live *live)
+make_node(Live *live, LiveConfig *config)
 {
-    const LiveConfig *config = live->config;
+    char services[NODE_SERVICES_SIZE] = "";
     g_autoptr(GError) error = NULL;
     char text[256] = "";
     NodeSetup setup;
@@ -53,8 +56,9 @@ make_node(Live *live)
         .node_count = config->node_count,
         .config = config->program_config->str,
         .founders = live_config_founders(config),
-        .unsafe_recover = config->unsafe_recover,
+        .unsafe_recover = config->task == LIVE_RECOVER,
         .peers = &live->peers.shown,
+        .services = services,
     };
     live->node = live->program->make(&setup, text, sizeof text);
     if (live->node == NULL) {
@@ -64,7 +68,48 @@ make_node(Live *live)
         fprintf(stderr, "seedbed-node: %s\n", refusal);
         live->code = LIVE_BAD_CONFIG;
     }
+    live_program_label(config, live->program->name, services);
     return live->node != NULL;
+}
+
+/* Prints @error and sets the exit code. */
+static void
+refuse_start(Live *live, const GError *error)
+{
+    bool mistake = error->domain == G_OPTION_ERROR;
+
+    fprintf(stderr, "seedbed-node: %s%s%s\n", mistake ? live->config->path : "",
+            mistake ? ": " : "", error->message);
+    live->code = mistake ? LIVE_BAD_CONFIG : LIVE_FAILED;
+}
+
+static void
+mark_folder(Live *live)
+{
+    g_autoptr(GError) error = NULL;
+
+    if (live_mark_set(live->config, &error)) {
+        live_log("the folder %s may found a cluster once", live->config->data);
+    } else {
+        refuse_start(live, error);
+    }
+}
+
+static void
+run(Live *live)
+{
+    bool opened = open_all(live);
+
+    if (opened && live->config->task == LIVE_CHANGE_PROGRAM) {
+        live_log("the folder %s now belongs to %s", live->config->data,
+                 live_program_words(live->config->label));
+    } else if (opened) {
+        start_node(live);
+        if (!live->halted) {
+            uv_run(&live->loop, UV_RUN_DEFAULT);
+        }
+    }
+    close_all(live);
 }
 
 int
@@ -75,23 +120,22 @@ live_carry(const LiveConfig *config, const NodeProgram *program)
 
     if (!consult_folder(&whole)) {
         fprintf(stderr,
-                "seedbed-node: nothing to recover: the folder %s belongs to no "
+                "seedbed-node: nothing to %s: the folder %s belongs to no "
                 "cluster with an identity\n",
+                config->task == LIVE_RECOVER ? "recover" : "change",
                 config->data);
         return LIVE_BAD_CONFIG;
     }
     live_log_name(program->name, config->self);
-    g_assert(program->abi == NODE_ABI);
+    g_assert(program->abi <= NODE_ABI);
     live_peers_init(&live.peers, &whole);
     live.reload = live_reload_new(&live.peers, program);
-    if (make_node(&live)) {
-        if (open_all(&live)) {
-            start_node(&live);
-            if (!live.halted) {
-                uv_run(&live.loop, UV_RUN_DEFAULT);
-            }
+    if (make_node(&live, &whole)) {
+        if (config->task == LIVE_FOUND) {
+            mark_folder(&live);
+        } else {
+            run(&live);
         }
-        close_all(&live);
         program->free(live.node);
     }
     live_reload_free(live.reload);
@@ -140,7 +184,7 @@ live_join(Live *live)
         return false;
     }
     live->joined = true;
-    if (!live->config->unsafe_recover) {
+    if (live->config->task != LIVE_RECOVER) {
         live_network_start(live->net);
     }
     return true;
@@ -268,20 +312,15 @@ open_all(Live *live)
             live_disk_open(live->config->data, live->config->io_threads,
                            live_events_wake, live, &error);
     }
-    if (live->disk != NULL) {
+    if (live->disk != NULL && live_program_claim(live->config, &error)) {
         live->folders = live_folders_open(
             live->config->data, live->config->self, live->peers.line_count,
             live->config->founders, &error);
     }
     if (live->folders == NULL ||
-        !(live->config->unsafe_recover ||
+        !(live->config->task == LIVE_RECOVER ||
           live_folders_may_run(live->folders, &error))) {
-        bool mistake = error->domain == G_OPTION_ERROR;
-
-        fprintf(stderr, "seedbed-node: %s%s%s\n",
-                mistake ? live->config->path : "", mistake ? ": " : "",
-                error->message);
-        live->code = mistake ? LIVE_BAD_CONFIG : LIVE_FAILED;
+        refuse_start(live, error);
         return false;
     }
     live_network_check(live->net, live->folders, on_lost);

@@ -24,7 +24,7 @@ enum {
  * process gets SIGTERM or SIGINT. Blocks. Meanwhile it handles SIGTERM, SIGINT,
  * SIGHUP and SIGPIPE of the process, so a process can run only one node.
  * Returns an exit code, see above. */
-int live_main(const char *config_path, bool unsafe_recover);
+int live_main(const char *config_path, LiveTask task);
 
 /* Like live_main(), for a configuration and a program that are already loaded.
  * Both are borrowed. */

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "nodes/config.h"
+#include "nodes/host/programs.h"
 #include "nodes/text_start.h"
 
 #define KIB 1024u
@@ -150,6 +151,9 @@ parse_program(Parser *parser, const char *value, GError **error)
 {
     (void)error;
     parser->config->program = g_strdup(value);
+    if (!g_hash_table_contains(parser->config->lines, "founding")) {
+        parser->config->founds_on_command = programs_founds_on_command(value);
+    }
     return true;
 }
 
@@ -276,6 +280,18 @@ parse_absent(Parser *parser, const char *value, GError **error)
 }
 
 static bool
+parse_founding(Parser *parser, const char *value, GError **error)
+{
+    if (strcmp(value, "command") != 0 && strcmp(value, "auto") != 0) {
+        fail(error, parser, "founding: found '%s', expected command or auto",
+             value);
+        return false;
+    }
+    parser->config->founds_on_command = value[0] == 'c';
+    return true;
+}
+
+static bool
 parse_founding_wait(Parser *parser, const char *value, GError **error)
 {
     g_autofree char *line = g_strconcat("founding_wait=", value, NULL);
@@ -299,6 +315,7 @@ static const Key keys[] = {
     {"program", parse_program, false},
     {"data", parse_data, false},
     {"absent", parse_absent, false},
+    {"founding", parse_founding, false},
     {"founding_wait", parse_founding_wait, false},
     {"listen.peers", parse_listen_peers, true},
     {"listen.clients", parse_listen_clients, true},
@@ -392,7 +409,8 @@ parse_line(Parser *parser, char *line, GError **error)
     fail(error, parser,
          "%s: found an unknown key, expected self, program, data, peer.N, "
          "listen.peers, listen.clients, config.KEY, io_threads, send_buffer, "
-         "datagram_buffer, absent, founding_wait, stop_timeout or log_probes",
+         "datagram_buffer, absent, founding, founding_wait, stop_timeout or "
+         "log_probes",
          key);
     return false;
 }

@@ -12,6 +12,7 @@
  *   peer.3 = tcp:10.0.0.3:7001    among them
  *   absent = 4,5                  spare nodes that need not run while the
  *                                 cluster is founded
+ *   founding = command            found a cluster only after --found; or auto
  *   founding_wait = 1.5 s         how long a founder listens for an existing
  *                                 cluster
  *   listen.peers = tcp:0.0.0.0:7001
@@ -43,6 +44,15 @@
 #include "nodes/node_set.h"
 
 #define LIVE_LISTEN_MAX 16u
+#define LIVE_LABEL_SIZE (NODE_SERVICES_SIZE + 80)
+
+/* The job that the command line asks for. */
+typedef enum LiveTask {
+    LIVE_RUN = 0,
+    LIVE_RECOVER,
+    LIVE_FOUND,
+    LIVE_CHANGE_PROGRAM,
+} LiveTask;
 
 typedef struct LiveConfig {
     char *path; /* of the file */
@@ -54,6 +64,7 @@ typedef struct LiveConfig {
                          * begins; 0: all */
     NodeSet witnesses; /* config.witnesses */
     NodeSet absent;
+    bool founds_on_command;
     SimTime founding_wait;
     LiveAddress *peers; /* [1..node_count]; [0] is unused */
     LiveAddress listen_peers[LIVE_LISTEN_MAX];
@@ -66,7 +77,8 @@ typedef struct LiveConfig {
     size_t datagram_buffer; /* bytes */
     unsigned stop_timeout;  /* seconds */
     bool log_probes;
-    bool unsafe_recover; /* from the command line */
+    LiveTask task;
+    char label[LIVE_LABEL_SIZE]; /* see live_program.h */
     GHashTable *lines; /* key -> number of its (last) line, for look-up only */
 } LiveConfig;
 

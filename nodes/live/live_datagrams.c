@@ -130,15 +130,17 @@ static void
 out_ended(LiveConnection *conn, LiveConnectionEnd end, const char *why)
 {
     LivePeer *peer = conn->owner;
+    bool soon = uv_now(conn->conns->loop) < conn->tag + AGAIN_LAST_MS;
 
     if (!peer->told) {
-        live_log("no connection to node %u: %s", peer->id,
-                 end == LIVE_CONNECTION_EOF ? "it closed the connection" : why);
+        live_log("no connection to node %u: %s%s", peer->id,
+                 end == LIVE_CONNECTION_EOF ? "it closed the connection" : why,
+                 conn->connected && soon ? "; its log may say why" : "");
     }
     peer->told = true;
     /* It has taken at least as long as the longest wait, so dial again soon:
      * the network may be back. */
-    if (uv_now(conn->conns->loop) >= conn->tag + AGAIN_LAST_MS) {
+    if (!soon) {
         peer->wait_ms = AGAIN_FIRST_MS;
         peer->brief = false;
     } else if (conn->connected) {
@@ -179,6 +181,11 @@ live_datagrams_accept(LiveNetwork *net, LiveConnection *conn,
     LivePeer *peer = &net->peers[hello->from];
 
     live_connection_become(conn, &in_ops, RECEIVE_BYTES);
+    /* The peer may have gone back to the first release. Its notes will tell. */
+    peer->other_program = false;
+    if (net->known != NULL) {
+        net->known->nodes[peer->id].upgraded = false;
+    }
     if (peer->conn == NULL && peer->id <= net->dialled) {
         /* The peer is back, so dial it at once. */
         peer->wait_ms = AGAIN_FIRST_MS;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "nodes/live/live_log.h"
+#include "nodes/live/live_mark.h"
 #include "nodes/live/live_private.h"
 #include "nodes/probes.h"
 
@@ -31,7 +32,7 @@ mark_recovery(Live *live)
 {
     g_autoptr(GError) error = NULL;
 
-    if (live->config->unsafe_recover &&
+    if (live->config->task == LIVE_RECOVER &&
         !live_folders_begin_recovery(live->folders, &error)) {
         live_log("halt: %s; run --unsafe-recover again", error->message);
         live_end(live, LIVE_FAILED);
@@ -67,7 +68,7 @@ halt(Live *live, const Effect *effect)
                                 : g_strndup((const char *)effect->parts[0].data,
                                             effect->parts[0].size);
 
-    if (live->config->unsafe_recover && strcmp(reason, "stopped") == 0) {
+    if (live->config->task == LIVE_RECOVER && strcmp(reason, "stopped") == 0) {
         end_recovery(live);
     } else if (live->stopping && strcmp(reason, "stopped") == 0) {
         live_log("stopped");
@@ -114,6 +115,7 @@ note_cluster(Live *live, uint64_t cluster)
         live_log("halt: %s", error->message);
         return;
     }
+    live_mark_remove(live->config);
     live_log("belongs to cluster %" G_GUINT64_FORMAT, cluster);
     live_network_tell_cluster(live->net);
     if (was_spare) {

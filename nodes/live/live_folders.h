@@ -8,7 +8,7 @@
  * (live_starts.h). A node remembers the identity and the latest start of each
  * peer's folder. Each connection for datagrams begins with these notes:
  *
- *   LIVE_CHANNEL_CLUSTER  the sender's origin (live_origin.h) and witnesses
+ *   LIVE_CHANNEL_CLUSTER  the sender's origin, witnesses and program
  *   LIVE_CHANNEL_FOLDERS  the identities of its folder and of the receiver's
  *   LIVE_CHANNEL_STARTS   the sender's starts, and one start of the receiver
  *   LIVE_CHANNEL_PEERS    the identities of the folders of nodes 1, 2, ...
@@ -66,6 +66,7 @@ typedef enum LiveFolderVerdict {
     LIVE_FOLDER_SELF_EXCLUDED,   /* this node has missed one */
     LIVE_FOLDER_OTHER_RECOVERY,  /* two survivors were recovered */
     LIVE_FOLDER_OTHER_WITNESSES, /* config.witnesses differs */
+    LIVE_FOLDER_OTHER_PROGRAM,   /* see live_program.h */
     LIVE_FOLDER_PEER_EARLY, /* a new node, but the cluster has no identity */
 } LiveFolderVerdict;
 

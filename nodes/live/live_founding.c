@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Looks for an existing cluster before the program may found one. If all
  * founders have lost their folders, only later members know of it. */
+#include "nodes/live/live_log.h"
+#include "nodes/live/live_mark.h"
 #include "nodes/live/live_network_private.h"
 
 /* The program itself waits for the founders. */
@@ -11,19 +13,49 @@ awaits_spare(const LiveNetwork *net, NodeId id)
            !node_set_has(&net->config->absent, id);
 }
 
+/* Warns once if this founder would not wait for a later node after the loss of
+ * its folder. */
+static void
+warn(LiveNetwork *net)
+{
+    const LiveConfig *config = net->config;
+
+    if (config->founds_on_command ||
+        config->self > live_config_founders(config)) {
+        return;
+    }
+    for (NodeId id = live_config_founders(config) + 1;
+         !net->warned && id <= config->node_count; id++) {
+        if (id > net->known->line_count ||
+            (net->peers[id].greeted && node_set_has(&config->absent, id))) {
+            net->warned = true;
+            live_log(
+                "add 'founding = command' to %s: if the founders lose their "
+                "folders, they can found a second cluster without node %u",
+                config->path, id);
+        }
+    }
+}
+
 void
 live_founding_judge(LiveNetwork *net, SimTime passed)
 {
     bool may;
 
+    if (net->known == NULL) {
+        return;
+    }
+    if (live_folders_cluster(net->folders) != 0) {
+        net->known->shown.may_found = false;
+        warn(net);
+        return;
+    }
     net->listened += passed;
     may = net->listened >= net->config->founding_wait && net->member == 0;
     for (NodeId id = 1; may && id <= net->config->node_count; id++) {
         may = !awaits_spare(net, id);
     }
-    if (net->known != NULL) {
-        net->known->shown.may_found = may;
-    }
+    net->known->shown.may_found = may && !live_mark_missing(net->config);
 }
 
 static bool
@@ -48,6 +80,12 @@ live_founding_explain(const LiveNetwork *net, GString *line)
             net->member);
         return;
     }
+    if (live_mark_missing(net->config)) {
+        g_string_append(line,
+                        "; the folder has no data: if the cluster is new, use "
+                        "--found, or else see LOST DATA in seedbed-node(1)");
+        return;
+    }
     for (NodeId id = 1; id <= net->config->node_count; id++) {
         if (awaits_founder(net, id) || awaits_spare(net, id)) {
             g_string_append_printf(line, "%s node %u", before, id);
@@ -57,5 +95,7 @@ live_founding_explain(const LiveNetwork *net, GString *line)
     if (line->len == size && net->listened < net->config->founding_wait) {
         g_string_append(line,
                         "; a new cluster first listens for an existing one");
+    } else if (line->len == size && net->config->founds_on_command) {
+        g_string_append(line, "; a new cluster needs --found on every founder");
     }
 }

@@ -54,12 +54,36 @@ tell(const LiveLeader *leader, uint64_t term)
                     (unsigned long long)term);
 }
 
+/* @values has the members among the 64 nodes from @first on. */
+static void
+note_members(LiveLeader *leader, uint64_t first, const uint64_t *values)
+{
+    uint64_t bit = leader->self - first;
+
+    if (bit >= 64 ||
+        ((values[1] | values[2] | values[3]) >> bit & 1) == leader->member) {
+        return;
+    }
+    if (leader->member || leader->removed) {
+        live_log("this node is %s",
+                 leader->member ? "no longer a member" : "a member again");
+    }
+    leader->removed = leader->member;
+    leader->member = !leader->member;
+}
+
 void
 live_leader_note(LiveLeader *leader, const Effect *probe)
 {
     const uint64_t *values = probe->probe.values;
     NodeId now;
 
+    if (probe->probe.id == PROBE_RAFT_MEMBERS && probe->probe.count >= 4) {
+        note_members(leader, 1, values);
+    } else if (probe->probe.id == PROBE_RAFT_MORE_MEMBERS &&
+               probe->probe.count >= 4) {
+        note_members(leader, values[0], values);
+    }
     leader->has_log = leader->has_log || probe->probe.id == PROBE_RAFT_APPEND ||
                       probe->probe.id == PROBE_RAFT_RESTORE;
     leader->own_role = leader->own_role || probe->probe.id == PROBE_ROLE;

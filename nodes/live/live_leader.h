@@ -22,6 +22,8 @@ typedef struct LiveLeader {
     NodeId told;    /* the leader that the log named last; 0: none */
     bool missing;   /* there is no leader now */
     bool own_role;  /* the node states PROBE_ROLE, which counts more */
+    bool member;    /* by the last configuration in the log */
+    bool removed;   /* it was a member, and no longer is */
 } LiveLeader;
 
 /* The loop must close its handles before @leader is freed. */

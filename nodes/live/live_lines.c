@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "nodes/live/live_log.h"
 
 #define CHECKSUM_SIZE 18u
 
@@ -73,7 +74,14 @@ live_lines_load(const char *path, bool editable, GError **error)
         g_propagate_error(error, cause);
         return NULL;
     }
-    lines = live_lines_unseal(text, size, editable);
+    if (size == 0 && editable) {
+        live_log("%s is empty; this node learns its content from its peers",
+                 path);
+    }
+    /* A line that was cut before its checksum also lacks its newline. */
+    lines = size == 0 || text[size - 1] == '\n'
+                ? live_lines_unseal(text, size, editable)
+                : NULL;
     if (lines == NULL) {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
                     "%s was damaged or cut; see LOST DATA in seedbed-node(1)",

@@ -8,7 +8,7 @@
 #include "nodes/host/programs.h"
 
 int
-live_main(const char *config_path, bool unsafe_recover)
+live_main(const char *config_path, LiveTask task)
 {
     GError *error = NULL;
     char text[256];
@@ -21,7 +21,7 @@ live_main(const char *config_path, bool unsafe_recover)
         g_error_free(error);
         return LIVE_BAD_CONFIG;
     }
-    config->unsafe_recover = unsafe_recover;
+    config->task = task;
     program = programs_find(config->program, text, sizeof text);
     if (program == NULL) {
         g_autofree char *place = live_config_place(config, "program");

@@ -16,9 +16,10 @@ typedef struct LivePeer {
     LiveConnection *conn; /* dialled by this node, or NULL */
     uv_timer_t again;
     uint64_t wait_ms;
-    bool told;    /* the log says that it cannot be reached */
-    bool greeted; /* its notes were good, at some time */
-    bool brief;   /* the last connection ended soon after its beginning */
+    bool told;          /* the log says that it cannot be reached */
+    bool greeted;       /* its notes were good, at some time */
+    bool other_program; /* by its last note */
+    bool brief;         /* the last connection ended soon after its beginning */
     const char *refusal; /* why its own connections were closed, or NULL */
     uint64_t
         refusal_until; /* uv_now(); until then, the log does not repeat it */
@@ -47,6 +48,7 @@ struct LiveNetwork {
     unsigned dialled;     /* the peers up to this one */
     SimTime listened;     /* for members of an existing cluster */
     NodeId member;        /* such a member, or 0 */
+    bool warned;          /* that a second cluster is possible */
     LiveLost lost;
     bool has_lost; /* this node's folder is wrong: it will end at once */
     void *user;

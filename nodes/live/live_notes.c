@@ -4,6 +4,7 @@
 
 #include "nodes/live/live_log.h"
 #include "nodes/live/live_network_private.h"
+#include "nodes/live/live_program.h"
 
 /* While a peer with a wrong data folder tries again and again, the log says so
  * once in this time. */
@@ -14,6 +15,7 @@ typedef struct ClusterNote {
     uint64_t cluster, recoveries, word; /* of LiveOrigin */
     uint64_t node_count;
     uint64_t witnesses[NODE_SET_WORDS];
+    char label[LIVE_LABEL_SIZE];
 } ClusterNote;
 
 static const char *const reasons[] = {
@@ -44,6 +46,8 @@ static const char *const reasons[] = {
         "stop one, see LOST MAJORITY in seedbed-node(1)",
     [LIVE_FOLDER_OTHER_WITNESSES] =
         "it has other witnesses; compare config.witnesses of both nodes",
+    [LIVE_FOLDER_OTHER_PROGRAM] = "it has another program or other services; "
+                                  "see OTHER PROGRAMS in seedbed-node(1)",
     [LIVE_FOLDER_PEER_EARLY] = "it has no peer line here, and only a cluster "
                                "with an identity takes new nodes",
 };
@@ -102,6 +106,7 @@ send_cluster(const LivePeer *peer)
     for (unsigned i = 0; i < NODE_SET_WORDS; i++) {
         note.witnesses[i] = GUINT64_TO_BE(config->witnesses.words[i]);
     }
+    g_strlcpy(note.label, config->label, sizeof note.label);
     send_note(peer->conn, LIVE_CHANNEL_CLUSTER, (const uint8_t *)&note,
               sizeof note);
 }
@@ -180,6 +185,21 @@ knows_cluster(const LiveConnection *conn)
            (conn->origin.cluster != 0 && !live_folders_spare(net->folders));
 }
 
+/* Returns the one of the two nodes that is new, if the other has a cluster.
+ * Otherwise returns 0. */
+static NodeId
+newcomer(const LiveConnection *conn)
+{
+    const LiveNetwork *net = conn->owner;
+
+    if (conn->origin.cluster != 0) {
+        return live_folders_spare(net->folders) ? net->config->self : 0;
+    }
+    return knows_cluster(conn) && conn->peer > live_config_founders(net->config)
+               ? conn->peer
+               : 0;
+}
+
 /* Returns true if the program may hear from the peer of @conn. Before that,
  * this node learns the nodes that the peer knows. */
 static bool
@@ -197,7 +217,8 @@ hear(LiveConnection *conn)
         knows_cluster(conn)) {
         g_autofree char *note = g_steal_pointer(&conn->addresses);
 
-        if (!enforce(conn, live_peers_learn(net->known, conn->peer, note))) {
+        if (!enforce(conn, live_peers_learn(net->known, conn->peer,
+                                            newcomer(conn), note))) {
             return false;
         }
         live_network_grow(net);
@@ -226,10 +247,13 @@ read_cluster(LiveConnection *conn, Slice bytes)
     /* While a cluster grows, only some nodes know the new witness. */
     count = GUINT64_FROM_BE(note.node_count);
     for (NodeId id = 1; id <= MIN(count, net->config->node_count); id++) {
-        conn->disagrees |= node_set_has(&witnesses, id) !=
-                           node_set_has(&net->config->witnesses, id);
+        conn->disagrees |=
+            !live_peers_agree(net->config, newcomer(conn), id, &witnesses);
     }
-    return LIVE_FOLDER_GOOD;
+    net->peers[conn->peer].other_program =
+        strncmp(note.label, net->config->label, sizeof note.label) != 0;
+    return net->peers[conn->peer].other_program ? LIVE_FOLDER_OTHER_PROGRAM
+                                                : LIVE_FOLDER_GOOD;
 }
 
 static LiveFolderVerdict
@@ -289,6 +313,16 @@ take_note(LiveNetwork *net, LiveConnection *conn, const LiveFrame *frame)
             hear(conn);
         }
     }
+    if (net->known != NULL) {
+        net->known->nodes[conn->peer].upgraded = net->peers[conn->peer].greeted;
+    }
+}
+
+/* Returns true if a peer may be of the first release, which sends no notes. */
+static bool
+allows_old_peers(const LiveNetwork *net)
+{
+    return cluster_of(net) == 0 && !live_program_is_new(net->config);
 }
 
 bool
@@ -298,7 +332,7 @@ live_notes_take(LiveConnection *conn, const LiveFrame *frame)
 
     if (frame->channel < LIVE_CHANNEL_ADDRESSES ||
         frame->channel > LIVE_CHANNEL_FOLDERS) {
-        if (conn->admitted || cluster_of(net) == 0) {
+        if (conn->admitted || allows_old_peers(net)) {
             return !hear(conn);
         }
         refuse(conn, "its program is too old for this cluster; see UPGRADE in "
@@ -343,7 +377,8 @@ live_notes_allow_stream(const LiveNetwork *net, const LiveHello *hello)
         return false;
     }
     if (admitted == NULL) {
-        return mark == 0 && hello->mark == 0 &&
+        return allows_old_peers(net) && hello->mark == 0 &&
+               !net->peers[hello->from].other_program &&
                hello->from <= net->config->node_count;
     }
     return hear(admitted) &&

@@ -79,6 +79,22 @@ take(LivePeers *peers, unsigned count, const LiveAddress *addresses,
     }
 }
 
+/* Takes a @list, with the witnesses that the configuration need not name. */
+static void
+take_list(LivePeers *peers, const List *list)
+{
+    LiveConfig *config = peers->config;
+
+    take(peers, list->count, list->addresses, &list->witnesses);
+    for (NodeId id = live_config_founders(config) + 1; id <= list->count;
+         id++) {
+        if (id != config->self && node_set_has(&list->witnesses, id)) {
+            node_set_add(&config->witnesses, id);
+            peers->nodes[id].witness = true;
+        }
+    }
+}
+
 static char *
 file_path(const LivePeers *peers)
 {
@@ -106,7 +122,7 @@ live_peers_load(LivePeers *peers, GError **error)
                     path);
         return false;
     }
-    take(peers, list->count, list->addresses, &list->witnesses);
+    take_list(peers, list);
     return true;
 }
 
@@ -133,10 +149,22 @@ live_peers_note(const LivePeers *peers)
     return note;
 }
 
+bool
+live_peers_agree(const LiveConfig *config, NodeId newcomer, NodeId id,
+                 const NodeSet *witnesses)
+{
+    bool here = node_set_has(&config->witnesses, id);
+    bool there = node_set_has(witnesses, id);
+
+    return here == there || (newcomer != 0 && id != newcomer &&
+                             id > live_config_founders(config) &&
+                             (newcomer == config->self ? there : here));
+}
+
 /* Corrects and completes the @list of node @from by the known nodes. Returns
  * false if they disagree about a witness. */
 static bool
-merge(const LivePeers *peers, NodeId from, List *list)
+merge(const LivePeers *peers, NodeId from, NodeId newcomer, List *list)
 {
     const LiveConfig *config = peers->config;
 
@@ -144,7 +172,7 @@ merge(const LivePeers *peers, NodeId from, List *list)
         bool witness = peers->nodes[id].witness;
 
         if (id <= list->count &&
-            witness != node_set_has(&list->witnesses, id)) {
+            !live_peers_agree(config, newcomer, id, &list->witnesses)) {
             return false;
         }
         if (witness) {
@@ -169,7 +197,8 @@ store(const LivePeers *peers, const List *list)
 }
 
 LiveFolderVerdict
-live_peers_learn(LivePeers *peers, NodeId from, const char *note)
+live_peers_learn(LivePeers *peers, NodeId from, NodeId newcomer,
+                 const char *note)
 {
     g_auto(GStrv) parts = g_strsplit(note, "\n", 2);
     g_autofree List *list = g_strv_length(parts) == 2 ? parse(parts[1]) : NULL;
@@ -180,13 +209,16 @@ live_peers_learn(LivePeers *peers, NodeId from, const char *note)
     if (list == NULL || from > list->count) {
         return LIVE_FOLDER_BAD_NOTE;
     }
-    if (!merge(peers, from, list)) {
+    if (!merge(peers, from, newcomer, list)) {
         return LIVE_FOLDER_OTHER_WITNESSES;
     }
-    if (list->count > peers->line_count && !store(peers, list)) {
+    if ((list->count > peers->line_count ||
+         memcmp(&list->witnesses, &peers->config->witnesses, sizeof(NodeSet)) !=
+             0) &&
+        !store(peers, list)) {
         return LIVE_FOLDER_NOT_STORED;
     }
-    take(peers, list->count, list->addresses, &list->witnesses);
+    take_list(peers, list);
     peers->nodes[from].client_address =
         live_address_parse(&peers->clients[from], parts[0], NULL)
             ? peers->clients[from].text

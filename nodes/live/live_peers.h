@@ -38,9 +38,14 @@ unsigned live_peers_take_lines(LivePeers *peers, const LiveConfig *fresh);
 
 /* Returns the note for other hosts. The caller frees it. */
 GString *live_peers_note(const LivePeers *peers);
+/* Returns true if the @witnesses of a peer fit @config for node @id. This node
+ * or the peer may be a @newcomer (0: neither). Its file need not name other
+ * witnesses that are no founders, because it learns them. */
+bool live_peers_agree(const LiveConfig *config, NodeId newcomer, NodeId id,
+                      const NodeSet *witnesses);
 /* Takes the @note of node @from, whose folder was accepted. News is stored
  * durably first. Unless the result is good, nothing changes. */
 LiveFolderVerdict live_peers_learn(LivePeers *peers, NodeId from,
-                                   const char *note);
+                                   NodeId newcomer, const char *note);
 
 #endif

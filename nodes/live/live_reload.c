@@ -120,6 +120,8 @@ take(LiveReload *reload, const LiveConfig *fresh)
     reload->changed += now->datagram_buffer != fresh->datagram_buffer;
     reload->changed += now->stop_timeout != fresh->stop_timeout;
     reload->changed += now->log_probes != fresh->log_probes;
+    reload->changed += now->founds_on_command != fresh->founds_on_command;
+    now->founds_on_command = fresh->founds_on_command;
     now->absent = fresh->absent;
     now->send_buffer = fresh->send_buffer;
     now->datagram_buffer = fresh->datagram_buffer;

@@ -14,7 +14,8 @@ static const char usage[] =
     "Example:\n"
     "  seedbed-node --config /etc/seedbed/1.conf\n"
     "\n"
-    "Usage: seedbed-node --config FILE | --unsafe-recover FILE | --simulated\n"
+    "Usage: seedbed-node --config FILE [--found | --change-program]\n"
+    "       seedbed-node --unsafe-recover FILE | --simulated\n"
     "  --config FILE   run the node that FILE describes on real sockets and\n"
     "                  files until SIGTERM; FILE has `key = value` lines:\n"
     "                    self = 1\n"
@@ -27,6 +28,10 @@ static const char usage[] =
     "                    config.election_timeout = 150..300 ms\n"
     "                  Exit codes: 0 stopped, 1 halted, 254 bad FILE,\n"
     "                  255 failed\n"
+    "  --found         let this node found a new cluster once, and exit\n"
+    "  --change-program\n"
+    "                  give the folder to the program in FILE, and exit; read\n"
+    "                  OTHER PROGRAMS in seedbed-node(1) first\n"
     "  --unsafe-recover FILE\n"
     "                  make this stopped node the only member of its cluster,\n"
     "                  and exit. Writes that it lacks are LOST; read\n"
@@ -56,6 +61,23 @@ find(const ControlSetup *setup, char *error, size_t error_size)
     return programs_find(setup->program, error, error_size);
 }
 
+/* Runs `--config @path @option`. */
+static int
+run_task(const char *path, const char *option)
+{
+    if (strcmp(option, "--found") == 0) {
+        return live_main(path, LIVE_FOUND);
+    }
+    if (strcmp(option, "--change-program") == 0) {
+        return live_main(path, LIVE_CHANGE_PROGRAM);
+    }
+    fprintf(stderr,
+            "seedbed-node: found '%s', expected --found or --change-program; "
+            "see seedbed-node --help\n",
+            option);
+    return LIVE_BAD_CONFIG;
+}
+
 int
 main(int argc, char **argv)
 {
@@ -64,10 +86,16 @@ main(int argc, char **argv)
     }
     live_standard_hold();
     if (argc == 3 && strcmp(argv[1], "--config") == 0) {
-        return live_main(argv[2], false);
+        return live_main(argv[2], LIVE_RUN);
+    }
+    if (argc == 4 && strcmp(argv[1], "--config") == 0) {
+        return run_task(argv[2], argv[3]);
+    }
+    if (argc == 4 && strcmp(argv[2], "--config") == 0) {
+        return run_task(argv[3], argv[1]);
     }
     if (argc == 3 && strcmp(argv[1], "--unsafe-recover") == 0) {
-        return live_main(argv[2], true);
+        return live_main(argv[2], LIVE_RECOVER);
     }
     if (argc == 2 && strcmp(argv[1], "--version") == 0) {
         printf("seedbed-node %s\n", PACKAGE_VERSION);

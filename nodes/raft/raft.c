@@ -46,7 +46,9 @@ raft_step(Raft *raft, const Input *input, Effects *fx)
 void
 raft_begin(Raft *raft, const Input *input)
 {
-    if (RARE(raft->host != NULL) && raft->host->node_count > raft->node_count) {
+    /* A node without a cluster may also learn of further witnesses. */
+    if (RARE(raft->host != NULL) &&
+        (raft->host->node_count > raft->node_count || raft->cluster == 0)) {
         raft_set_host(raft, raft->host);
     }
     raft->input = input;

@@ -207,9 +207,12 @@ raft_members_outdated(const Raft *raft)
     const RaftConfiguration *now = raft->configuration;
 
     for (unsigned i = 0; now->cluster == 0 && i < now->count; i++) {
-        if (!raft->peers[now->members[i].id].upgraded &&
+        NodeId id = now->members[i].id;
+        bool greeted = raft->host != NULL && raft->host->nodes[id].upgraded;
+
+        if (!raft->peers[id].upgraded && !greeted &&
             !BUG(RAFT_IDENTITY_EARLY)) {
-            return now->members[i].id;
+            return id;
         }
     }
     return 0;

@@ -118,7 +118,7 @@ bool raft_members_restore(Raft *raft, uint64_t index, Slice words, Effects *fx);
 const RaftConfiguration *raft_members_at(const Raft *raft, uint64_t index);
 /* The configuration of entry @index is committed. */
 void raft_members_commit(Raft *raft, uint64_t index, Effects *fx);
-/* Returns a member that has not told this leader that it is upgraded, or 0. */
+/* Returns a member that may still have the first release, or 0. */
 NodeId raft_members_outdated(const Raft *raft);
 
 /* A packed configuration has little-endian words. If there is an identity, the

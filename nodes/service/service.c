@@ -90,6 +90,19 @@ service_make_all(const Service *const *services, unsigned count,
                : NULL;
 }
 
+/* Writes NodeSetup.services. */
+static void
+list_services(const Service *const *services, unsigned count, char *out)
+{
+    size_t size = 0;
+
+    for (unsigned i = 0; out != NULL && i < count; i++) {
+        size +=
+            (size_t)g_snprintf(out + size, NODE_SERVICES_SIZE - size, "%s%u",
+                               i > 0 ? "," : "", (unsigned)services[i]->number);
+    }
+}
+
 bool
 service_protocol(MemberProtocol *protocol, const Service *const *services,
                  unsigned count, const void *context, const NodeSetup *setup,
@@ -111,6 +124,7 @@ service_protocol(MemberProtocol *protocol, const Service *const *services,
     if (!service_settings_read(&settings, setup->config, error, error_size)) {
         return false;
     }
+    list_services(services, count, setup->services);
     replica = g_new0(Replica, 1);
     replica->settings = settings;
     replica->server = service_server_new(services, count, &replica->settings);

@@ -23,6 +23,7 @@ typedef struct Client {
 
 struct ServiceClients {
     size_t request_max;
+    NodeId self;       /* for ServiceReply.node, or 0 */
     GHashTable *table; /* LinkId -> Client; never walked through */
     Client *last;      /* the result of the last look-up, or NULL */
     /* The last SEND of this step: more answers to the same client are added to
@@ -123,7 +124,7 @@ answer_local(Channel to, const ServiceReply *reply, Effects *fx)
 
 void
 service_clients_answer(ServiceClients *clients, LinkId link,
-                       const ServiceReply *reply, Effects *fx)
+                       ServiceReply *reply, Effects *fx)
 {
     uint8_t tail[SERVICE_WIRE_HEAD_MAX];
     size_t head_size, tail_size;
@@ -136,6 +137,7 @@ service_clients_answer(ServiceClients *clients, LinkId link,
         }
         return;
     }
+    reply->node = clients->self;
     if (reply->value.size <= COPY_MAX) {
         join(clients, link, reply, fx);
         return;
@@ -201,6 +203,12 @@ service_clients_new(size_t request_max)
     clients->table =
         g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, client_free);
     return clients;
+}
+
+void
+service_clients_sign(ServiceClients *clients, NodeId self)
+{
+    clients->self = self;
 }
 
 void

@@ -13,6 +13,8 @@ typedef struct ServiceClients ServiceClients;
  * result. */
 ServiceClients *service_clients_new(size_t request_max);
 void service_clients_free(ServiceClients *clients);
+/* From now on, answers say that they come from node @self. */
+void service_clients_sign(ServiceClients *clients, NodeId self);
 
 /* Call it first in each step. */
 void service_clients_begin(ServiceClients *clients);
@@ -37,6 +39,6 @@ service_clients_local(Channel channel)
 /* Sends an answer, unless the client is gone. Its value must be valid until the
  * next step. */
 void service_clients_answer(ServiceClients *clients, LinkId link,
-                            const ServiceReply *reply, Effects *fx);
+                            ServiceReply *reply, Effects *fx);
 
 #endif

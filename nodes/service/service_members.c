@@ -38,7 +38,7 @@ service_members_answer(Raft *raft, bool owned, Slice bytes, ServiceReply *reply,
         /* There is nothing to do. */
     } else if (ask.verb == SERVICE_CHANGE && owned) {
         refused = "a service of this cluster decides about its members; use "
-                  "the tool of that service";
+                  "its tool, such as seedbed-cluster for the program cluster";
     } else if (!raft_members_may_change(raft) || raft->transfer_to != 0) {
         reply->status = SERVICE_BUSY;
     } else if (ask.verb == SERVICE_TRANSFER) {

@@ -466,6 +466,9 @@ void
 service_server_attach(ServiceServer *server, Raft *raft)
 {
     server->raft = raft;
+    if (raft->host != NULL) {
+        service_clients_sign(server->clients, raft->self);
+    }
 }
 
 ServiceGroup *

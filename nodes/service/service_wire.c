@@ -60,6 +60,7 @@ service_wire_encode(const ServiceReply *reply, uint8_t *head, size_t *head_size,
     end = packed_put_u64(end, 4, reply->absent);
     end = packed_put_u64(end, 5, reply->leader);
     end = packed_put_u64(end, 6, reply->index);
+    end = packed_put_u64(end, 7, reply->node);
     *head_size = (size_t)(at - head);
     *tail_size = (size_t)(end - tail);
     size = *head_size - FRAME_HEADER + reply->value.size + *tail_size;

@@ -38,6 +38,7 @@ typedef struct ServiceReply {
                       * subscriber, the id of the event */
     Bytes *event;    /* what the service tells its subscribers; not a part of
                       * the answer */
+    uint32_t node;   /* that answers; the layer sets it in a live node */
 } ServiceReply;
 
 bool service_wire_decode(Slice bytes, ServiceReply *reply);

@@ -288,10 +288,10 @@ shake_hands(Process *process, const NodeSetup *setup, GError **error)
                   sizeof transport->error.text);
         result = TRANSPORT_NONSENSE;
     }
-    if (result == TRANSPORT_DONE && hello.abi != NODE_ABI) {
+    if (result == TRANSPORT_DONE && hello.abi != CONTROL_ABI) {
         g_set_error(error, CARRIER_ERROR, 0,
                     "%s: built for ABI %u, this is ABI %u", process->binary,
-                    hello.abi, NODE_ABI);
+                    hello.abi, CONTROL_ABI);
         process_kill(&process->carrier);
         return false;
     }
@@ -328,7 +328,7 @@ static TransportResult
 send_setup(Process *process, const NodeSetup *setup, uint64_t capabilities)
 {
     Transport *transport = &process->transport;
-    ControlSetup told = {.abi = NODE_ABI,
+    ControlSetup told = {.abi = CONTROL_ABI,
                          .self = setup->self,
                          .node_count = setup->node_count,
                          .config = (char *)setup->config,

@@ -18,6 +18,7 @@ check_LIBRARIES += %D%/libhelpers.a
 %C%_libhelpers_a_SOURCES += tests/sim/checks/check_script.c \
 	tests/sim/checks/check_script.h
 %C%_libhelpers_a_SOURCES += nodes/kv_tool/kv_client.c nodes/kv_tool/kv_client.h
+%C%_libhelpers_a_SOURCES += nodes/kv_tool/kv_route.c nodes/kv_tool/kv_route.h
 
 EXTRA_DIST += %D%/command.sh %D%/tshark.sh
 check_PROGRAMS += %D%/check_json

@@ -186,6 +186,30 @@ upgrade() {
     join "$1"
 }
 
+# module VERSION HEADERS: builds a program that refuses every configuration.
+module() {
+    ${CC:-cc} -shared -fPIC -I"$2" -o "$1.so" -x c - <<'END'
+#include "nodes/node.h"
+#include <stdio.h>
+#include <stdlib.h>
+static void *make(const NodeSetup *setup, char *error, size_t size)
+{ snprintf(error, size, "made node %u", setup->self); return NULL; }
+static void step(void *node, const Input *input, struct Effects *fx) {}
+static const NodeProgram program = {NODE_ABI, "m", "", make, step, free};
+const NodeProgram *seedbed_node_program(void) { return &program; }
+END
+    printf '%s\n' 'self = 1' "program = ./$1.so" 'data = d' 'peer.1 = unix:p' >module.conf
+}
+
+# An old module runs in today's host. An old host has a shorter NodeSetup, and
+# refuses today's modules.
+module old old
+expect 254 new/seedbed-node --config module.conf
+grep -q 'made node 1' stderr || fail "old module: $(cat stderr)"
+module new "$srcdir"
+expect 254 old/seedbed-node --config module.conf
+grep -q 'built for ABI' stderr || fail "new module: $(cat stderr)"
+
 upgraded=0
 start 1
 start 2
@@ -196,6 +220,20 @@ await test -s acknowledged-a -a -s acknowledged-b
 try 1 2
 expect 3 new/seedbed-kv --timeout 2000 members
 grep -q 'too old' stderr || fail "members: $(cat stderr)"
+
+# A new program gets neither an old folder nor messages of old nodes.
+await stop_with_log 1
+sed s/raft-kv/cluster/ conf1 >other.conf
+cp -r data1 copy
+sed -i s/data1/copy/ other.conf
+expect 254 timeout 30 new/seedbed-node --config other.conf
+grep -q 'belongs to raft-kv' stderr || fail "old folder: $(cat stderr)"
+rm -r copy
+new/seedbed-node --config other.conf 2>log1 &
+echo $! >pid1
+await grep -q 'its program is too old' log1
+stop 1
+join 1
 
 upgrade 1
 excluded old 1

@@ -56,6 +56,7 @@ expect 3 "$build/seedbed-cluster" --timeout 50 --json members
 json outcome why
 
 for node in 1 2 3; do member $node; done
+for node in 1 2 3; do task $node 0 --found; done
 member 4
 expect 0 kv --session put colour green
 peers=5 # the others have no line for this node

@@ -47,6 +47,11 @@ stop() {
     done
 }
 
+# task NODE CODE [OPTION]: runs seedbed-node with its file, until it ends.
+task() {
+    expect "$2" timeout 30 "$build/seedbed-node" --config "conf$1" ${3:+"$3"}
+}
+
 no_leader() {
     expect 3 kv --timeout 1000 get colour
 }

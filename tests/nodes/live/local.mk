@@ -13,17 +13,22 @@ UNIT_TESTS += %D%/test_live_log
 UNIT_TESTS += %D%/test_live_network
 UNIT_TESTS += %D%/test_live_silence
 UNIT_TESTS += %D%/test_live_wait
+SHELL_TESTS += %D%/test_kv_addresses.sh
 SHELL_TESTS += %D%/test_kv_refusals.sh
 SHELL_TESTS += %D%/test_live_damage.sh
+SHELL_TESTS += %D%/test_live_early_loss.sh
 SHELL_TESTS += %D%/test_live_founding.sh
 SHELL_TESTS += %D%/test_live_identity.sh
+SHELL_TESTS += %D%/test_live_mark.sh
 SHELL_TESTS += %D%/test_live_membership.sh
 SHELL_TESTS += %D%/test_live_newcomer.sh
 SHELL_TESTS += %D%/test_live_old_folder.sh
+SHELL_TESTS += %D%/test_live_program.sh
 SHELL_TESTS += %D%/test_live_recovery.sh
 SHELL_TESTS += %D%/test_live_reload.sh
 SHELL_TESTS += %D%/test_live_removed.sh
 SHELL_TESTS += %D%/test_live_replace.sh
+SHELL_TESTS += %D%/test_live_stray.sh
 EXTRA_DIST += %D%/live_nodes.sh
 
 %C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync

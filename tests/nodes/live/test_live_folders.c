@@ -322,20 +322,16 @@ START_TEST(test_every_damage_is_noticed)
                       bit);
         text[bit / 8] = before;
     }
-    for (gsize left = 0; left < size - 1; left += 3) {
-        g_autofree char *rest = g_strndup(text, left);
-        g_autofree char *before = plain(rest);
+    for (gsize left = 0; left < size; left++) {
+        bool whole = left == 0 || text[left - 1] == '\n';
 
-        /* What is left may be a whole line of an earlier version. */
-        if (strcmp(before, rest) != 0 || left == 0) {
-            put_file(path, text, left);
-            one = open_node(1, &error);
-            ck_assert_msg((one != NULL) == editable, "%s: %zu bytes: %s",
-                          files[_i], left,
-                          error == NULL ? "opened" : error->message);
-            g_clear_error(&error);
-            live_folders_free(one);
-        }
+        put_file(path, text, left);
+        one = open_node(1, &error);
+        ck_assert_msg((one != NULL) == (editable && whole), "%s: %zu bytes: %s",
+                      files[_i], left,
+                      error == NULL ? "opened" : error->message);
+        g_clear_error(&error);
+        live_folders_free(one);
     }
 }
 END_TEST
@@ -379,9 +375,9 @@ START_TEST(test_damaged_files_are_refused)
     static const struct {
         const char *name, *text, *error;
     } rows[] = {
-        {"1/IDENTITY", "0123", "IDENTITY: expected 32 hexadecimal digits"},
+        {"1/IDENTITY", "0123\n", "IDENTITY: expected 32 hexadecimal digits"},
         {"1/PEERS", "2 0123\n", "PEERS:1: expected a node's number and"},
-        {"1/PEERS", "\nx", "PEERS:2: expected a node's number and"},
+        {"1/PEERS", "\nx\n", "PEERS:2: expected a node's number and"},
         {"1/PEER-STARTS", "00112233445566778899aabbccddeeff 1 12\n",
          "PEER-STARTS:1: expected an identity and a start"},
         {"1/STARTS", "1 0011223344556677\n3 0011223344556677\n",

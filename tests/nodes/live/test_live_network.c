@@ -642,14 +642,15 @@ START_TEST(test_newcomer)
     ck_assert_int_eq(send(client, "hello", 5, 0), 5);
     await(1, "2/2: hello\n");
     for (unsigned i = 0; i < G_N_ELEMENTS(malformed); i++) {
-        ck_assert_int_eq(live_peers_learn(&known[1], 2, malformed[i]),
+        ck_assert_int_eq(live_peers_learn(&known[1], 2, 0, malformed[i]),
                          LIVE_FOLDER_BAD_NOTE);
     }
 
     /* Neither a new stream nor an old one overtakes the news of node 3. */
     live_network_open(hosts[1].net, link_stream(2, CHANNEL_RAFT, 1));
     await(2, "up 1");
-    ck_assert_int_eq(live_peers_learn(&known[1], 2, three), LIVE_FOLDER_GOOD);
+    ck_assert_int_eq(live_peers_learn(&known[1], 2, 0, three),
+                     LIVE_FOLDER_GOOD);
     live_network_open(hosts[1].net, link_stream(2, CHANNEL_RAFT, 2));
     await(1, "reset 2");
     live_network_grow(hosts[1].net);
