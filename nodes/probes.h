@@ -196,6 +196,7 @@ typedef enum ProbeView {
     PROBE_VIEW_DEAD = 3,
     PROBE_VIEW_LEFT = 4, /* it has said that it leaves */
 } ProbeView;
+#define PROBE_VIEW_NAMES "unknown", "alive", "suspect", "dead", "left"
 
 /* Stands for the incarnation in a protocol without any. */
 #define PROBE_VIEW_UNORDERED 0xffffffffffffffffu

@@ -88,7 +88,7 @@ refuse_in_status(const Change *change)
         "it waits for approval; approve or reject it",
         "it is a member; remove it first",
         "it is leaving; wait until it has left",
-        "it has left",
+        "it has left; remove it to keep it out",
         "it was removed; forget it, so that it can ask again",
         "it was rejected; forget it, so that it can ask again",
         "its request has expired; restart or forget it, so that it asks again"};
@@ -100,6 +100,9 @@ static RosterKind
 become(const Change *change, RosterStatus status, RosterKind event)
 {
     change->member->status = status;
+    if (event == ROSTER_EVENT_REMOVED || event == ROSTER_EVENT_FORGOTTEN) {
+        change->member->draining = false;
+    }
     return event;
 }
 
@@ -174,7 +177,7 @@ static RosterKind
 begin_to_leave(const Change *change)
 {
     RosterMember *member = change->member;
-    unsigned voters = 0, online = 0;
+    unsigned voters = 0, answering = 0;
 
     for (size_t i = 0; i < change->roster->n_members; i++) {
         const RosterMember *other = change->roster->members[i];
@@ -182,16 +185,16 @@ begin_to_leave(const Change *change)
         if (other != member && other->status == ROSTER_ACTIVE &&
             other->raft == SERVICE_VOTER) {
             voters++;
-            online += !other->offline;
+            answering += !other->offline && !other->unheard;
         }
     }
     if (voters == 0) {
         return refuse(change, "it is the last voter");
     }
-    if (member->raft == SERVICE_VOTER && !member->offline &&
-        online <= voters / 2) {
-        return refuse(change, "no majority of the other voters is online; "
-                              "remove the offline ones first");
+    if (member->raft == SERVICE_VOTER && !member->offline && !member->unheard &&
+        answering <= voters / 2) {
+        return refuse(change, "too few other voters answer to keep a quorum; "
+                              "start or remove the failed ones first");
     }
     member->removed = change->request->verb == ROSTER_REMOVE;
     return become(change, ROSTER_LEAVING, ROSTER_EVENT_LEAVING);
@@ -255,6 +258,9 @@ from_operator(const Change *change)
         if (status == ROSTER_ACTIVE) {
             return begin_to_leave(change);
         }
+        if (status == ROSTER_LEFT) {
+            return become(change, ROSTER_REMOVED, ROSTER_EVENT_REMOVED);
+        }
         member->removed |= status == ROSTER_LEAVING;
         done = status == ROSTER_LEAVING || status == ROSTER_REMOVED;
         break;
@@ -265,7 +271,7 @@ from_operator(const Change *change)
         done = status == ROSTER_UNKNOWN;
         break;
     default:
-        done = status == ROSTER_ACTIVE;
+        done = status >= ROSTER_ACTIVE && status <= ROSTER_LEFT;
         if (done && member->draining != (verb == ROSTER_DRAIN)) {
             member->draining = verb == ROSTER_DRAIN;
             return member->draining ? ROSTER_EVENT_DRAINING
@@ -331,12 +337,13 @@ from_leader(const Change *change)
     case ROSTER_OBSERVE:
         member->raft = request->raft;
         member->swim = request->swim;
+        member->unheard = request->unheard;
         return !voted && member->raft == SERVICE_VOTER ? ROSTER_EVENT_VOTER
                                                        : ROSTER_EVENT_NONE;
     default: /* ROSTER_RELEASE */
         member->raft = SERVICE_ABSENT;
         member->swim = PROBE_VIEW_UNKNOWN;
-        member->offline = member->draining = false;
+        member->offline = member->unheard = false;
         return member->removed
                    ? become(change, ROSTER_REMOVED, ROSTER_EVENT_REMOVED)
                    : become(change, ROSTER_LEFT, ROSTER_EVENT_LEFT);

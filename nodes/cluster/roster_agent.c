@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "nodes/service/service.h"
+#include "nodes/swim/swim.h"
 
 /* An id has the incarnation, a count, and in its lowest bits the node. */
 #define ID_NODES          ((uint64_t)NODE_ID_MAX + 1)
@@ -15,8 +16,17 @@
 #define RETRY_MAX         (200 * SIM_MS)
 /* How long a node that stops tries to leave. */
 #define FAREWELL (800 * SIM_MS)
+/* The service may answer all waiting requests in one step. */
+#define WAITING_MAX (MEMBER_LOCAL_MAX / 2)
 
 enum { TIMER_ASK, TIMER_HALT };
+
+/* The last request of a node that this agent gave to the service. */
+typedef struct Handed {
+    uint64_t id; /* 0: it is answered */
+    RosterVerb verb;
+    SimTime at;
+} Handed;
 
 typedef struct Agent {
     const RosterSettings *settings;
@@ -36,17 +46,31 @@ typedef struct Agent {
     unsigned redirects;
     SimTime asked_at; /* the first of these attempts */
     Bytes *request;
+    unsigned waiting; /* requests that the service has not answered */
+    Handed handed[NODE_SET_MAX + 1];
 } Agent;
 
+/* While the leader commits nothing, agents repeat their requests often. One in
+ * each interval is enough to keep a member online. */
 static void
-to_service(Slice request, Effects *fx)
+to_service(Agent *agent, const RosterRequest *request, Slice bytes, SimTime now,
+           Effects *fx)
 {
-    uint8_t *out = effects_alloc(fx, 2 + request.size);
+    Handed *last = &agent->handed[request->node];
+    uint8_t *out;
 
+    if (agent->waiting == WAITING_MAX ||
+        (last->id != 0 && last->verb == request->verb &&
+         now - last->at < agent->settings->interval)) {
+        return;
+    }
+    agent->waiting++;
+    *last = (Handed){request->id, request->verb, now};
+    out = effects_alloc(fx, 2 + bytes.size);
     out[0] = SERVICE_ADDRESS;
     out[1] = SERVICE_CLUSTER;
-    memcpy(out + 2, request.data, request.size);
-    effects_local(fx, CHANNEL_RAFT, slice_of(out, 2 + request.size));
+    memcpy(out + 2, bytes.data, bytes.size);
+    effects_local(fx, CHANNEL_RAFT, slice_of(out, 2 + bytes.size));
 }
 
 static void
@@ -74,7 +98,7 @@ ask(Agent *agent, SimTime now, Effects *fx)
     request.offer = &offer;
     bytes_unref(agent->request);
     agent->request = roster_wire_pack(&request);
-    to_service(slice_bytes(agent->request), fx);
+    to_service(agent, &request, slice_bytes(agent->request), now, fx);
     effects_timer(fx, TIMER_ASK, now + MIN(settings->interval / 2, RETRY_MAX));
 }
 
@@ -105,11 +129,19 @@ forward(Agent *agent, NodeId to, Effects *fx)
     }
 }
 
+static bool
+has_status(const ServiceReply *reply, RosterStatus status)
+{
+    Slice name = slice_text(roster_wire_statuses[status]);
+
+    return reply->value.size == name.size &&
+           memcmp(reply->value.data, name.data, name.size) == 0;
+}
+
 static void
 on_reply(Agent *agent, NodeId from, const ServiceReply *reply, SimTime now,
          Effects *fx)
 {
-    Slice active = slice_text(roster_wire_statuses[ROSTER_ACTIVE]);
     SimTime interval = agent->settings->interval;
 
     if (agent->id - reply->id >= agent->attempts * ID_NODES) {
@@ -130,9 +162,8 @@ on_reply(Agent *agent, NodeId from, const ServiceReply *reply, SimTime now,
     agent->attempts = 0;
     agent->leader = from;
     agent->refused = agent->verb == ROSTER_LEAVE && reply->status != SERVICE_OK;
-    agent->member = agent->refused ||
-                    (reply->value.size == active.size &&
-                     memcmp(reply->value.data, active.data, active.size) == 0);
+    agent->member = agent->refused || has_status(reply, ROSTER_ACTIVE);
+    swim_admit(agent->member || has_status(reply, ROSTER_LEAVING), fx);
     if (agent->stopping) {
         effects_halt(fx, "stopped");
     } else if (agent->refused) {
@@ -148,10 +179,14 @@ on_local(Agent *agent, const Input *input, Effects *fx)
     ServiceReply reply;
     NodeId asker;
 
+    agent->waiting--;
     if (!service_wire_decode(input->local.bytes, &reply)) {
         return;
     }
     asker = (NodeId)(reply.id % ID_NODES);
+    if (agent->handed[asker].id == reply.id) {
+        agent->handed[asker].id = 0;
+    }
     if (asker == agent->self) {
         on_reply(agent, asker, &reply, input->now, fx);
     } else if (asker != 0) {
@@ -177,7 +212,7 @@ on_message(Agent *agent, const Input *input, Effects *fx)
         /* An agent speaks only for itself, and cannot approve itself. */
         if (request != NULL && request->verb >= ROSTER_JOIN &&
             request->node == from && request->id % ID_NODES == from) {
-            to_service(bytes, fx);
+            to_service(agent, request, bytes, input->now, fx);
         }
     } else if (service_wire_decode(
                    slice_of(datagram->reply.data, datagram->reply.len),

@@ -26,6 +26,7 @@ typedef struct Client {
     unsigned node_count;
     /* An operator. */
     NodeSet orders[ORDERS]; /* that are not done, by verb */
+    NodeSet refused;        /* the orders for these nodes wait for the others */
     bool draws;
     /* A subscriber. */
     bool subscribes;
@@ -34,7 +35,21 @@ typedef struct Client {
 } Client;
 
 static RosterRequest
-next_order(const Client *client, Stream *dice)
+first_order(const Client *client)
+{
+    for (unsigned i = 0; i < ORDERS; i++) {
+        for (NodeId node = 0;
+             (node = node_set_next(&client->orders[i], node)) != 0;) {
+            if (!node_set_has(&client->refused, node)) {
+                return roster_wire_ask(ROSTER_APPROVE + i, node);
+            }
+        }
+    }
+    return roster_wire_ask(ROSTER_LIST, 0);
+}
+
+static RosterRequest
+next_order(Client *client, Stream *dice)
 {
     static const RosterVerb verbs[] = {
         ROSTER_LIST,    ROSTER_APPROVE, ROSTER_APPROVE, ROSTER_APPROVE,
@@ -47,13 +62,10 @@ next_order(const Client *client, Stream *dice)
         return roster_wire_ask(
             verb, 1 + (NodeId)stream_below(dice, client->node_count));
     }
-    for (unsigned i = 0; i < ORDERS; i++) {
-        if (!node_set_is_empty(&client->orders[i])) {
-            return roster_wire_ask(ROSTER_APPROVE + i,
-                                   node_set_next(&client->orders[i], 0));
-        }
+    if (first_order(client).verb == ROSTER_LIST) {
+        client->refused = (NodeSet){0};
     }
-    return roster_wire_ask(ROSTER_LIST, 0);
+    return first_order(client);
 }
 
 static void
@@ -129,10 +141,13 @@ answer(void *self, Slice bytes, Effects *fx)
         } else {
             reply.absent = true;
         }
-        if (reply.status == SERVICE_OK && reply.id == request->id &&
-            request->verb >= ROSTER_APPROVE) {
-            node_set_remove(&client->orders[request->verb - ROSTER_APPROVE],
-                            request->node);
+        if (reply.id == request->id && request->verb >= ROSTER_APPROVE) {
+            if (reply.status == SERVICE_OK) {
+                node_set_remove(&client->orders[request->verb - ROSTER_APPROVE],
+                                request->node);
+            } else if (reply.status == SERVICE_MISMATCH) {
+                node_set_add(&client->refused, request->node);
+            }
         }
         service_client_end(client->loop, NULL, &reply, fx);
     }

@@ -88,6 +88,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     }
     node->setup.config = NULL;
     node->context.swim = swim_new(setup, &settings->swim);
+    swim_need_admission(node->context.swim, setup->self <= settings->founders);
     protocols[0] = swim_protocol(node->context.swim);
     protocols[1] = roster_agent_new(setup, settings);
     protocols[2] = node->services;
@@ -128,20 +129,15 @@ add_to_probe(Effect *probe, const uint64_t counts[2], GString *kept,
 static void
 on_config(Node *node, const Input *input, Effects *fx)
 {
-    Slice bytes = input->config.bytes;
-    g_autofree char *text =
-        g_strndup(bytes.size > 0 ? (const char *)bytes.data : "", bytes.size);
     g_autoptr(GString) kept = g_string_new(NULL);
-    NodeSetup setup = node->setup;
     unsigned first = fx->count;
     uint64_t counts[2] = {0};
     RosterSettings fresh;
     char error[256];
 
-    setup.config = text;
     g_string_truncate(node->lines, 0);
-    if (!roster_settings_read(&fresh, &setup, node->lines, error,
-                              sizeof(error))) {
+    if (!roster_settings_parse(&fresh, node->setup, input->config.bytes,
+                               node->lines, error, sizeof(error))) {
         effects_probe(fx, PROBE_CONFIG, counts, 2, copy_text(error, fx));
         return;
     }

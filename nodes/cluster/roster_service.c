@@ -68,7 +68,10 @@ keep(const RosterMember *member, ServiceLead *lead)
     if (request.raft != SERVICE_ABSENT) {
         request.swim = swim_state(context->swim, member->node);
     }
-    if (request.raft != member->raft || request.swim != member->swim) {
+    request.unheard = request.raft == SERVICE_VOTER &&
+                      !service_lead_hears(lead, member->node);
+    if (request.raft != member->raft || request.unheard != member->unheard ||
+        request.swim != member->swim) {
         propose(lead, request);
     }
     service_lead_member(lead, member->node,

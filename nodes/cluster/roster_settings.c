@@ -53,20 +53,25 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
         {"offline_after", CONFIG_DURATION, &settings->offline_after, SIM_MS,
          DAYS_30,
          "A member is offline after this time without a heartbeat. It is at "
-         "least twice member_heartbeat. Of this and the following settings, "
-         "those of the leader count."},
+         "least twice member_heartbeat. "
+         "The leader's value is used."},
         {"approval", CONFIG_CHOICE, &settings->approval, 0, 0,
          "manual: each new node waits for an operator. rule: a node with one "
          "of approve_tags joins at once, and the others wait. auto: all join "
-         "at once."},
+         "at once. "
+         "The leader's value is used."},
         {"approve_tags", CONFIG_TEXT, settings->approve_tags, 0,
          ROSTER_TAGS_MAX,
-         "The tags for approval=rule, with commas between them."},
+         "The tags for approval=rule, with commas between them. "
+         "The leader's value is used."},
         {"approval_timeout", CONFIG_DURATION, &settings->approval_timeout,
-         SIM_MS, DAYS_30, "A request to join expires after this time."},
+         SIM_MS, DAYS_30,
+         "A request to join expires after this time. "
+         "The leader's value is used."},
         {"approvals_max", CONFIG_COUNT, &settings->pending_max, 0, NODE_SET_MAX,
          "Maximum number of nodes that wait for approval. Further nodes are "
-         "refused, and ask again after member_heartbeat."},
+         "refused, and ask again after member_heartbeat. "
+         "The leader's value is used."},
     };
 
     G_STATIC_ASSERT(G_N_ELEMENTS(table) == ROSTER_SETTINGS_KEYS);
@@ -74,22 +79,35 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
     memcpy(keys, table, sizeof(table));
 }
 
-/* Reads a @line such as "role-n4-n6=worker". Appends it without the nodes to
- * @own if this node is one of them. Appends a line without nodes to @rest. */
+/* The lines that have no plain key of this table. */
+typedef struct Sorted {
+    GString *own;  /* for this node, without the nodes in their keys */
+    GString *rest; /* without nodes */
+    const char *sources[ROSTER_SETTINGS_KEYS]; /* the line of each in `own` */
+    const char *idle; /* a line that names no existing node */
+} Sorted;
+
+static int
+key_size(const char *line)
+{
+    return (int)strcspn(line, "=");
+}
+
+/* Adds a @line such as "role-n4-n6=worker" to @sorted, which borrows it. */
 static bool
-sort_line(const char *line, const NodeSetup *setup, GString *own, GString *rest,
-          char *error, size_t error_size)
+sort_line(const char *line, const NodeSetup *setup, Sorted *sorted, char *error,
+          size_t error_size)
 {
     size_t size = strcspn(line, "=");
     g_autofree char *key = g_strndup(line, size), *plain = NULL;
     g_auto(GStrv) parts = g_strsplit(key, "-n", 3);
-    unsigned count = g_strv_length(parts);
+    unsigned count = g_strv_length(parts), place = 0;
     ConfigKey keys[ROSTER_SETTINGS_KEYS];
     RosterSettings unused;
     guint64 first, last;
 
     if (count < 2) {
-        g_string_append_printf(rest, "%s\n", line);
+        g_string_append_printf(sorted->rest, "%s\n", line);
         return true;
     }
     if (!g_ascii_string_to_unsigned(parts[1], 10, 1, NODE_SET_MAX, &first,
@@ -102,11 +120,31 @@ sort_line(const char *line, const NodeSetup *setup, GString *own, GString *rest,
                    key);
         return false;
     }
+    roster_settings_keys(&unused, keys);
+    while (strcmp(keys[place].name, parts[0]) != 0) {
+        if (++place == ROSTER_SETTINGS_KEYS) {
+            g_snprintf(error, error_size,
+                       "%.60s: only the keys under SETTINGS OF cluster in "
+                       "seedbed-scenario(5) can be set for single nodes",
+                       key);
+            return false;
+        }
+    }
     plain = g_strconcat(parts[0], line + size, "\n", NULL);
     if (first <= setup->self && setup->self <= last) {
-        g_string_append(own, plain);
+        const char *other = sorted->sources[place];
+
+        if (other != NULL) {
+            g_snprintf(error, error_size,
+                       "%s: node %u already gets this setting from %.*s", key,
+                       setup->self, key_size(other), other);
+            return false;
+        }
+        sorted->sources[place] = line;
+        g_string_append(sorted->own, plain);
+    } else if (first > setup->node_count) {
+        sorted->idle = line;
     }
-    roster_settings_keys(&unused, keys);
     return config_parse(plain, keys, ROSTER_SETTINGS_KEYS, error, error_size);
 }
 
@@ -148,6 +186,9 @@ mistake(const RosterSettings *settings, const NodeSetup *setup)
     if (!node_set_is_empty(&settings->service.raft.witnesses)) {
         return "witnesses: the program cluster has only voters and workers";
     }
+    if (settings->swim.acquainted > settings->founders) {
+        return "acquainted: expected no more nodes than there are founders";
+    }
     return settings->swim.names != 0
                ? "names: in the program cluster, each node has its own name"
                : NULL;
@@ -161,6 +202,7 @@ roster_settings_read(RosterSettings *settings, const NodeSetup *setup,
     g_autoptr(GString) own = g_string_new(NULL);
     g_auto(GStrv) lines = NULL;
     ConfigKey keys[ROSTER_SETTINGS_KEYS];
+    Sorted sorted = {.own = own, .rest = others, .idle = ""};
     const char *wrong;
 
     roster_settings_keys(settings, keys);
@@ -171,7 +213,7 @@ roster_settings_read(RosterSettings *settings, const NodeSetup *setup,
     lines = g_strsplit(others->str, "\n", -1);
     g_string_truncate(others, 0);
     for (unsigned i = 0; lines[i] != NULL; i++) {
-        if (!sort_line(lines[i], setup, own, others, error, error_size)) {
+        if (!sort_line(lines[i], setup, &sorted, error, error_size)) {
             return false;
         }
     }
@@ -183,6 +225,8 @@ roster_settings_read(RosterSettings *settings, const NodeSetup *setup,
                                error_size)) {
         return false;
     }
+    g_snprintf(settings->idle_key, sizeof(settings->idle_key), "%.*s",
+               key_size(sorted.idle), sorted.idle);
     settings->founders = count_founders(settings, setup);
     if (setup->self <= settings->founders) {
         settings->join_after = 0;
@@ -192,6 +236,17 @@ roster_settings_read(RosterSettings *settings, const NodeSetup *setup,
         g_strlcpy(error, wrong, error_size);
     }
     return wrong == NULL;
+}
+
+bool
+roster_settings_parse(RosterSettings *settings, NodeSetup setup, Slice bytes,
+                      GString *rest, char *error, size_t error_size)
+{
+    g_autofree char *text =
+        g_strndup(bytes.size > 0 ? (const char *)bytes.data : "", bytes.size);
+
+    setup.config = text;
+    return roster_settings_read(settings, &setup, rest, error, error_size);
 }
 
 static bool

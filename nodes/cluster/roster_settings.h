@@ -17,6 +17,7 @@ typedef struct RosterSettings {
     SimTime interval, offline_after, approval_timeout, join_after;
     bool leave, leave_on_stop;
     unsigned founders; /* from `service` or the host; never 0 */
+    char idle_key[40]; /* a key that names no existing node, or "" */
     SwimSettings swim;
     ServiceSettings service;
 } RosterSettings;
@@ -29,6 +30,10 @@ void roster_settings_keys(RosterSettings *settings, ConfigKey *keys);
  * @error. */
 bool roster_settings_read(RosterSettings *settings, const NodeSetup *setup,
                           GString *rest, char *error, size_t error_size);
+/* The same for the @bytes of INPUT_CONFIG instead of @setup.config. */
+bool roster_settings_parse(RosterSettings *settings, NodeSetup setup,
+                           Slice bytes, GString *rest, char *error,
+                           size_t error_size);
 /* Takes over the values of @fresh, except `service`, as config_change()
  * does. */
 void roster_settings_change(RosterSettings *settings,

@@ -39,7 +39,7 @@ typedef enum RosterVerb {
     /* Only from the leader's step. */
     ROSTER_LEAD,    /* a new term, or new rules */
     ROSTER_FOUND,   /* the node was in Raft before there was a roster */
-    ROSTER_OBSERVE, /* its role in Raft or its state in SWIM has changed */
+    ROSTER_OBSERVE, /* its state in Raft or SWIM has changed */
     ROSTER_TIME_OUT,
     ROSTER_RELEASE, /* the leaving node is out of Raft */
     ROSTER_VERBS

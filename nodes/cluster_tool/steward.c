@@ -8,8 +8,7 @@
 #include "nodes/quantity.h"
 
 static const char *const raft_words[] = {"none", "learner", "voter"};
-static const char *const swim_words[] = {"unknown", "alive", "suspect", "dead",
-                                         "left"};
+static const char *const swim_words[] = {PROBE_VIEW_NAMES};
 
 Slice
 steward_ask(const Steward *steward, RosterRequest request, KvAnswer *answer)
@@ -137,6 +136,10 @@ print_row(const Roster *roster, const RosterMember *member)
     if (member->status == ROSTER_PENDING) {
         printf("  (expires in %" PRIu64 " s)",
                span_ms(roster->now, roster_deadline(roster, member)) / 1000);
+    }
+    if (member->draining &&
+        (member->offline || member->status != ROSTER_ACTIVE)) {
+        printf("  (draining)");
     }
     printf("\n");
 }

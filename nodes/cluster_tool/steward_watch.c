@@ -50,7 +50,14 @@ is_answered(const KvAnswer *answer)
 static int
 fail(const Steward *steward, KvAnswer *answer)
 {
-    if (answer->outcome == KV_MISMATCH) {
+    if (answer->outcome == KV_MISMATCH && steward->after == 0) {
+        answer->why =
+            answer->absent
+                ? "the subscription has expired, so events may be lost; "
+                  "run watch again"
+                : "another watch with this name has taken events; "
+                  "give each its own --name";
+    } else if (answer->outcome == KV_MISMATCH) {
         answer->why =
             answer->absent
                 ? "the subscription has expired or never began, so events may "

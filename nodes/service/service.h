@@ -44,8 +44,9 @@
  * - An event is kept until every subscriber has acknowledged it; without
  *   subscribers, it is dropped at once. A new subscriber begins with the oldest
  *   event that is still there.
- * - A subscription ends only if `after` is UINT64_MAX. Any other id beyond the
+ * - If `after` is UINT64_MAX, the subscription ends. Any other id beyond the
  *   end of the log gets SERVICE_INVALID and changes nothing.
+ * - Subscriptions expire only with Service.steady; see below.
  *
  * STEADY TIME is for time-outs. A service gets it with Service.steady.
  *
@@ -180,9 +181,10 @@ typedef struct Service {
     /* The step that only the leader runs, or NULL: see service_lead.h. Returns
      * the ServiceLead.time at which it wants to run next, or SIM_NEVER. */
     SimTime (*lead)(const void *state, ServiceLead *lead);
-    /* It uses STEADY TIME. Then lead() returns a ServiceLead.steady, and nodes
-     * state its commands and events as facts. Snapshots depend on this, so it
-     * cannot change later. */
+    /* It uses STEADY TIME, which has three effects. lead() returns a
+     * ServiceLead.steady. Subscriptions have the rules under STEADY TIME. Nodes
+     * state its commands and events as facts. Snapshots depend on this field,
+     * so it cannot change later. */
     bool steady;
     /* Only lead() changes Raft's members; clients that try are refused. */
     bool owns_members;

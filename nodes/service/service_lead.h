@@ -48,6 +48,10 @@ typedef enum ServiceRole {
 /* Returns the committed role of @node. */
 ServiceRole service_lead_role(const ServiceLead *lead, NodeId node);
 
+/* Returns true if @node is the leader, or has answered it within the shortest
+ * "election_timeout". A new leader at first assumes that all members answer. */
+bool service_lead_hears(const ServiceLead *lead, NodeId node);
+
 /* Moves @node towards @role among Raft's members. Returns
  *
  * - SERVICE_OK if it has this role, and that is committed;
@@ -55,7 +59,11 @@ ServiceRole service_lead_role(const ServiceLead *lead, NodeId node);
  *   call. That proposes no change twice;
  * - SERVICE_MISMATCH if there is no such node, if the last voter would leave,
  *   if a voter would become a learner, or if witnesses alone would be a
- *   majority of the voters. */
+ *   majority of the voters.
+ *
+ * A voter is removed only when most other voters answer and have all entries
+ * that were applied at the first call. The promotion of a learner that stops
+ * answering is put off, so that other changes can go on. */
 ServiceStatus service_lead_member(ServiceLead *lead, NodeId node,
                                   ServiceRole role);
 

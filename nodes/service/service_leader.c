@@ -23,6 +23,8 @@ typedef struct Turn {
     uint64_t proposed; /* the index of its last command */
     SimTime wanted;    /* what it returned */
     SimTime retry;     /* for a change of members; monotonic clock */
+    /* By node: the applied index when its removal was first asked for, or 0. */
+    uint64_t removals[RAFT_MEMBERS_MAX + 1];
 } Turn;
 
 struct ServiceLeader {
@@ -36,7 +38,8 @@ struct ServiceLeader {
 
 static bool may_lead(const Raft *raft);
 static SimTime take_turn(ServiceLeader *leader, unsigned place);
-static bool follows(const Raft *raft, NodeId node);
+static bool follows(const Turn *turn, NodeId node, uint64_t index);
+static bool can_spare(const Turn *turn, NodeId voter);
 
 ServiceLeader *
 service_leader_new(ServiceGroup *group, Raft *raft, const void *context)
@@ -186,14 +189,22 @@ service_lead_member(ServiceLead *lead, NodeId node, ServiceRole role)
     if (node < 1 || node > raft->node_count) {
         return SERVICE_MISMATCH;
     }
+    if (role != SERVICE_ABSENT) {
+        turn->removals[node] = 0;
+    } else if (turn->removals[node] == 0) {
+        turn->removals[node] = raft->applied_index;
+    }
     if (ready && part == goal) {
         return SERVICE_OK;
     }
     if (role == SERVICE_ABSENT) {
         change = (RaftChange){.remove = node};
-        ready = ready && (part & RAFT_LEAVES) == 0;
+        ready = ready && (part & RAFT_LEAVES) == 0 &&
+                (!raft_part_votes(part) || can_spare(turn, node));
+    } else if (part == RAFT_JOINS && !service_lead_hears(lead, node)) {
+        change = (RaftChange){.remove = node, .add = node, .learns = true};
     } else if (role == SERVICE_VOTER && part >= 0) {
-        ready = ready && part == 0 && follows(raft, node);
+        ready = ready && part == 0 && follows(turn, node, 0);
     }
     if (ready && raft->votes && raft->configuration->cluster != 0 &&
         raft_members_change(raft, &change, turn->leader->fx) != NULL) {
@@ -203,15 +214,45 @@ service_lead_member(ServiceLead *lead, NodeId node, ServiceRole role)
     return SERVICE_BUSY;
 }
 
-/* Returns true if a learner answers and knows the members. Only then is it
- * promoted, because other changes of voters wait for a member that joins. */
-static bool
-follows(const Raft *raft, NodeId node)
+bool
+service_lead_hears(const ServiceLead *lead, NodeId node)
 {
-    const RaftPeer *peer = &raft->peers[node];
+    const Raft *raft = ((const Turn *)lead)->leader->raft;
 
-    return peer->match_index >= raft->configuration->index &&
-           raft->now - peer->heard_at < raft->settings.election_timeout.low;
+    return node == raft->self || (raft_members_part(raft, node) >= 0 &&
+                                  raft->now - raft->peers[node].heard_at <
+                                      raft->settings.election_timeout.low);
+}
+
+/* Returns true if @node answers, knows the members and has the entry @index. */
+static bool
+follows(const Turn *turn, NodeId node, uint64_t index)
+{
+    const Raft *raft = turn->leader->raft;
+
+    return raft->peers[node].match_index >=
+               MAX(index, raft->configuration->index) &&
+           service_lead_hears(&turn->lead, node);
+}
+
+/* Returns true if the others could commit without @voter. During a promotion,
+ * Raft would remove it only later, when that may no longer be true. */
+static bool
+can_spare(const Turn *turn, NodeId voter)
+{
+    const RaftConfiguration *all = turn->leader->raft->configuration;
+    unsigned others = 0, following = 0;
+
+    for (unsigned i = 0; i < all->count; i++) {
+        RaftMember member = all->members[i];
+
+        if (member.id != voter && member.part == RAFT_VOTES) {
+            others++;
+            following += follows(turn, member.id, turn->removals[voter]);
+        }
+    }
+    /* Raft itself refuses to remove the last voter. */
+    return !all->changes && (others == 0 || following > others / 2);
 }
 
 const void *

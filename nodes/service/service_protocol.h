@@ -5,7 +5,8 @@
  * effects_local() for CHANNEL_RAFT, and gets the answer as INPUT_LOCAL. Neither
  * has a length before it. Ask at most once for each input of the node, and
  * only for an input that Raft does not get: each step of Raft frees the bytes
- * of the effects of its last one. */
+ * of the effects of its last one. One step may answer all requests that wait,
+ * so keep their number below MEMBER_LOCAL_MAX. */
 #ifndef SEEDBED_SERVICE_PROTOCOL_H
 #define SEEDBED_SERVICE_PROTOCOL_H
 

@@ -19,10 +19,65 @@ begin(Swim *swim, unsigned known)
 }
 
 static void
+say_farewell(Swim *swim)
+{
+    if (swim_takes_part(swim)) {
+        swim_table_announce(swim, PROBE_VIEW_LEFT,
+                            swim->rows[swim->name].known.incarnation);
+        swim_gossip_farewell(swim);
+    }
+}
+
+/* Forgets the group, so that the member can begin again as after a restart. */
+static void
+leave(Swim *swim)
+{
+    say_farewell(swim);
+    for (NodeId member = 1; member <= swim->node_count; member++) {
+        if (swim->rows[member].suspicion != NULL) {
+            swim_timer(swim, SWIM_TIMER_SUSPICION, member, SIM_NEVER);
+            g_free(swim->rows[member].suspicion);
+        }
+        swim->rows[member] = (SwimRow){0};
+        swim->rumoured[member] = false;
+    }
+    for (SwimTimer timer = SWIM_TIMER_PERIOD; timer <= SWIM_TIMER_RECONNECT;
+         timer++) {
+        swim_timer(swim, timer, 0, SIM_NEVER);
+    }
+    swim->probe = (SwimProbe){0};
+    swim->health = swim->turn = swim->rumour_count = 0;
+    swim->gossip_due = false;
+    /* The timers of nacks have run out by then. */
+    swim->rests_until = swim->input->now + swim->settings.probe_period;
+}
+
+/* Timers give the change a step of its own, which checks can recognise. */
+static void
+on_admission(Swim *swim, bool admitted)
+{
+    SimTime now = swim->input->now;
+
+    if (admitted != swim->admitted) {
+        swim->admitted = admitted;
+        swim_timer(swim, SWIM_TIMER_LEAVE, 0, admitted ? SIM_NEVER : now);
+        swim_timer(swim, SWIM_TIMER_BEGIN, 0,
+                   admitted &&
+                           swim_state(swim, swim->name) == PROBE_VIEW_UNKNOWN
+                       ? MAX(now, swim->rests_until)
+                       : SIM_NEVER);
+    }
+}
+
+static void
 on_start(Swim *swim)
 {
     unsigned known = MIN((unsigned)swim->settings.acquainted, swim->node_count);
 
+    swim->admitted &= swim->input->start.incarnation == 1;
+    if (swim->needs_admission && !swim->admitted) {
+        return;
+    }
     if (swim->input->start.incarnation > 1) {
         begin(swim, 0);
     } else if (swim->self <= known) {
@@ -45,6 +100,9 @@ on_timer(Swim *swim, TimerId id)
     switch (timer) {
     case SWIM_TIMER_BEGIN:
         begin(swim, 0);
+        break;
+    case SWIM_TIMER_LEAVE:
+        leave(swim);
         break;
     case SWIM_TIMER_PERIOD:
         swim_probe_period(swim);
@@ -137,12 +195,11 @@ step(void *self, const Input *input, Effects *fx)
     case INPUT_CONFIG:
         on_config(swim, input->config.bytes);
         break;
+    case INPUT_LOCAL:
+        on_admission(swim, input->local.bytes.data[0] != 0);
+        break;
     case INPUT_STOP:
-        if (swim_takes_part(swim)) {
-            swim_table_announce(swim, PROBE_VIEW_LEFT,
-                                swim->rows[swim->name].known.incarnation);
-            swim_gossip_farewell(swim);
-        }
+        say_farewell(swim);
         effects_halt(fx, "stopped");
         break;
     default:
@@ -200,6 +257,19 @@ swim_protocol(Swim *swim)
                             .self = swim,
                             .step = step,
                             .free = destroy};
+}
+
+void
+swim_need_admission(Swim *swim, bool founder)
+{
+    swim->needs_admission = true;
+    swim->admitted = founder;
+}
+
+void
+swim_admit(bool admitted, Effects *fx)
+{
+    effects_local(fx, CHANNEL_MEMBERSHIP, slice_of(admitted ? "\1" : "", 1));
 }
 
 ProbeView

@@ -27,6 +27,7 @@ typedef enum SwimTimer {
     SWIM_TIMER_RECONNECT,
     SWIM_TIMER_SUSPICION, /* number: the member */
     SWIM_TIMER_NACK,      /* number: the node that asked << 32 | its sequence */
+    SWIM_TIMER_LEAVE,
 } SwimTimer;
 #define SWIM_TIMER_BITS 4
 
@@ -36,6 +37,12 @@ Swim *swim_new(const NodeSetup *setup, const SwimSettings *settings);
  * it tells others that it leaves, and halts. Of INPUT_CONFIG it takes over the
  * setting "metadata". */
 MemberProtocol swim_protocol(Swim *swim);
+/* Makes @swim wait for swim_admit() after each start. A @founder does not wait
+ * after its first start. Call this before the first step. */
+void swim_need_admission(Swim *swim, bool founder);
+/* Another protocol of the same member calls this to make SWIM join the group
+ * or, if @admitted is false, leave it. A repeated call has no effect. */
+void swim_admit(bool admitted, Effects *fx);
 /* Returns what this node believes about @member now. */
 ProbeView swim_state(const Swim *swim, NodeId member);
 

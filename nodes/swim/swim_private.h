@@ -41,6 +41,9 @@ struct Swim {
     bool joined;            /* it has got the table of another member */
     unsigned health;        /* 0 is best */
 
+    bool needs_admission, admitted;
+    SimTime rests_until; /* after it has left */
+
     SwimRow *rows; /* by name, from 1 */
     unsigned live; /* rows that are alive or suspect */
 

@@ -164,6 +164,12 @@ swim_settings_read(SwimSettings *settings, const char *text, GString *rest,
     } else if (settings->reconnect_interval != 0 &&
                settings->reconnect_interval < SIM_MS) {
         wrong = "reconnect_interval: expected 0, or at least 1 ms";
+    } else if (settings->exchange_interval != 0 &&
+               settings->exchange_interval < SIM_MS) {
+        wrong = "exchange_interval: expected 0 (never), or at least 1 ms";
+    } else if (settings->reconnect_interval != 0 &&
+               settings->reconnect_interval < SIM_MS) {
+        wrong = "reconnect_interval: expected 0 (never), or at least 1 ms";
     } else if (settings->names != 0 && settings->acquainted > settings->names) {
         wrong = "acquainted: expected no more nodes than there are names";
     }

@@ -5,6 +5,8 @@
 
 #include <inttypes.h>
 
+#include "nodes/probes.h"
+
 /* The bits of a message's number in its id, see record.h. */
 #define MESSAGE_NUMBER_BITS 40
 
@@ -48,8 +50,7 @@ trace_words_message(GString *name, GString *says, Channel channel,
     trace_words_plain(name, says, data, size);
 }
 
-const char *const trace_words_views[] = {"unknown", "alive", "suspect",
-                                         "dead",    "left",  NULL};
+const char *const trace_words_views[] = {PROBE_VIEW_NAMES, NULL};
 
 void
 trace_words_plain(GString *name, GString *says, const uint8_t *data,

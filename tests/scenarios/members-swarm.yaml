@@ -21,7 +21,7 @@ nodes:
     leave_on_stop: {choose: ["on", "off"]}
     role-n5-n6: worker
     tags-n4-n5: "trusted,ssd"
-    cpus-n6: "16"
+    cpus-n5: "16"
     join_after-n5: "3 s"
     snapshot_threshold: {choose: ["10", "50", "8192"]}
     snapshot_trailing: {choose: ["0", "10"]}

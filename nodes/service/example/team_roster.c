@@ -7,28 +7,28 @@
 #define LIFETIME_MAX (3600 * SIM_S)
 
 /* Both are indexed by the node. */
-typedef struct Roster {
+typedef struct Lineup {
     SimTime heard[TEAM_NODES + 1];    /* its last heartbeat */
     SimTime lifetime[TEAM_NODES + 1]; /* of that; 0: it is offline */
-} Roster;
+} Lineup;
 
 static void *
 make(void)
 {
-    return g_new0(Roster, 1);
+    return g_new0(Lineup, 1);
 }
 
 bool
 team_online(const void *state, uint64_t node)
 {
-    const Roster *roster = state;
+    const Lineup *roster = state;
 
     return node <= TEAM_NODES && roster->lifetime[node] != 0;
 }
 
 /* Returns one digit for each node that is online. */
 static Bytes *
-list(const Roster *roster)
+list(const Lineup *roster)
 {
     char digits[TEAM_NODES + 1] = "";
 
@@ -43,7 +43,7 @@ list(const Roster *roster)
 static void
 apply(void *state, const ServiceCommand *command, ServiceReply *reply)
 {
-    Roster *roster = state;
+    Lineup *roster = state;
     TeamRequest request = team_unpack(command->request);
     NodeId node = request.who <= TEAM_NODES ? (NodeId)request.who : 0;
     bool online = team_online(roster, node);
@@ -68,7 +68,7 @@ apply(void *state, const ServiceCommand *command, ServiceReply *reply)
 static SimTime
 step(const void *state, ServiceLead *lead)
 {
-    const Roster *roster = state;
+    const Lineup *roster = state;
     SimTime next = SIM_NEVER;
 
     for (NodeId node = 1; node <= TEAM_NODES; node++) {
@@ -91,7 +91,7 @@ step(const void *state, ServiceLead *lead)
 static uint64_t
 digest(void *state)
 {
-    const Roster *roster = state;
+    const Lineup *roster = state;
 
     return hash_words(roster->heard, TEAM_NODES + 1,
                       hash_words(roster->lifetime, TEAM_NODES + 1, 0));
@@ -100,7 +100,7 @@ digest(void *state)
 static void *
 freeze(void *state)
 {
-    const Roster *roster = state;
+    const Lineup *roster = state;
     GByteArray *picture = g_byte_array_new();
 
     for (NodeId node = 1; node <= TEAM_NODES; node++) {
@@ -113,7 +113,7 @@ freeze(void *state)
 static bool
 restore(void *state, Slice bytes)
 {
-    Roster *roster = state;
+    Lineup *roster = state;
 
     for (NodeId node = 1; node <= TEAM_NODES; node++) {
         if (!service_words_take(&bytes, &roster->heard[node]) ||

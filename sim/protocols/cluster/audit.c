@@ -18,7 +18,6 @@ typedef struct Reader {
     Proposal last;    /* that of the last command */
     AuditEvent event;
     SimTime least;
-    SimTime round_ended;
     bool led; /* a leader was awake after the last record */
     SimTime led_until, outages;
 } Reader;
@@ -26,16 +25,14 @@ typedef struct Reader {
 static void
 read_settings(Audit *audit, NodeId id, Slice config)
 {
-    g_autofree char *text = g_strndup(
-        config.size > 0 ? (const char *)config.data : "", config.size);
     g_autoptr(GString) rest = g_string_new(NULL);
     NodeSetup setup = {.self = id,
-                       .node_count = checks_node_count(audit->checks),
-                       .config = text};
+                       .node_count = checks_node_count(audit->checks)};
     RosterSettings settings;
     char error[1];
 
-    if (roster_settings_read(&settings, &setup, rest, error, sizeof(error))) {
+    if (roster_settings_parse(&settings, setup, config, rest, error,
+                              sizeof(error))) {
         audit->nodes[id].settings = settings;
     }
 }
@@ -164,10 +161,10 @@ on_command(Reader *reader, const Effect *probe)
     if (request->verb == ROSTER_NEXT) {
         audit_events_asked(audit, &command);
     }
-    if (entry->at > reader->round_ended) {
-        reader->round_ended = checks_now(audit->checks);
+    if (entry->at > audit->round_began) {
         audit_members_round(audit, &command);
         audit_raft_round(audit, entry->leader);
+        audit->round_began = checks_now(audit->checks);
     }
 }
 
@@ -252,6 +249,13 @@ observe(void *family, const Record *record)
     if (of_node) {
         count_awake(&audit->nodes[id], checks_now(audit->checks));
     }
+    if (of_node && input->kind == INPUT_MESSAGE &&
+        input->message.channel == CHANNEL_RAFT &&
+        link_peer(input->message.link) <= checks_node_count(audit->checks) &&
+        cluster_view_leads(checks_cluster(audit->checks), id)) {
+        audit->nodes[link_peer(input->message.link)].heard =
+            checks_now(audit->checks);
+    }
     for (unsigned i = 0; input != NULL && i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
         const uint64_t *values = effect->probe.values;
@@ -306,6 +310,12 @@ const CompanionMetric audit_metrics[] = {
      "the most nodes that waited for approval at a time"},
     {"approvals_expired", "approvals-expired", false, "events",
      "requests to join that expired"},
+    {"approvals_rejected", "approvals-rejected", false, "events",
+     "requests to join that an operator rejected"},
+    {"members_drained", "members-drained", false, "events",
+     "how often an operator drained a member"},
+    {"member_commands_refused", "member-commands-refused", false, "requests",
+     "commands of operators that the cluster refused, repetitions included"},
     {"member_events_processed", "member-events-processed", false, "events",
      "events about members that subscribers processed"},
     {"member_events_waiting", "member-events-waiting", false, "events",
@@ -319,22 +329,70 @@ totals(const void *family, MetricsEach function, void *data)
     const uint64_t *counts = audit->counts;
     const uint64_t values[] = {counts[ROSTER_EVENT_JOINED],
                                counts[ROSTER_EVENT_VOTER],
-                               counts[ROSTER_EVENT_LEFT] +
-                                   counts[ROSTER_EVENT_REMOVED],
+                               audit->departed,
                                counts[ROSTER_EVENT_OFFLINE],
                                audit->heartbeats,
                                audit->silence_min,
                                audit->silence_max,
                                audit->pending_max,
                                counts[ROSTER_EVENT_EXPIRED],
+                               counts[ROSTER_EVENT_REJECTED],
+                               counts[ROSTER_EVENT_DRAINING],
+                               audit->refused,
                                audit->processed,
                                audit_events_waiting(audit)};
+    /* Without a subscriber, the last one measures nothing. */
+    size_t count = G_N_ELEMENTS(values) - (audit->subscribers->len == 0);
 
     G_STATIC_ASSERT(G_N_ELEMENTS(values) + 1 == G_N_ELEMENTS(audit_metrics));
-    for (unsigned i = 0; audit->nodes != NULL && i < G_N_ELEMENTS(values);
-         i++) {
+    for (unsigned i = 0; audit->nodes != NULL && i < count; i++) {
         function(data, audit_metrics[i].name, values[i]);
     }
+}
+
+/* Settings without an effect are no errors, because a sweep may vary the number
+ * of nodes. */
+static void
+finish(void *family, G_GNUC_UNUSED SimTime at)
+{
+    const Audit *audit = &((Reader *)family)->audit;
+    unsigned count = checks_node_count(audit->checks);
+    bool unmatched =
+        audit->rules != NULL && audit->rules->approval == ROSTER_RULE;
+    char line[160];
+
+    if (audit->nodes == NULL) {
+        return;
+    }
+    if (audit->nodes[1].settings.idle_key[0] != '\0') {
+        g_snprintf(line, sizeof(line),
+                   "nodes.config.%s has no effect: the last node is n%u",
+                   audit->nodes[1].settings.idle_key, count);
+        checks_tell_idle(audit->checks, line);
+    }
+    for (NodeId id = 1; unmatched && id <= count; id++) {
+        unmatched = !roster_wire_tags_meet(audit->rules->approve_tags,
+                                           audit->nodes[id].settings.tags);
+    }
+    if (unmatched) {
+        g_snprintf(line, sizeof(line),
+                   "nodes.config.approve_tags has no effect: no node has a tag "
+                   "of \"%.60s\"",
+                   audit->rules->approve_tags);
+        checks_tell_idle(audit->checks, line);
+    }
+}
+
+static void
+draw(void *family, Charts *charts, SimTime end)
+{
+    audit_chart_draw(&((Reader *)family)->audit, charts, end);
+}
+
+static void
+describe(const void *family, GString *out)
+{
+    audit_chart_describe(&((const Reader *)family)->audit, out);
 }
 
 static void *
@@ -352,6 +410,11 @@ destroy(void *family)
 {
     Reader *reader = family;
 
+    for (NodeId id = 1; reader->audit.nodes != NULL &&
+                        id <= checks_node_count(reader->audit.checks);
+         id++) {
+        g_clear_pointer(&reader->audit.nodes[id].past, g_array_unref);
+    }
     g_queue_clear_full(&reader->proposals, g_free);
     g_array_unref(reader->audit.events);
     g_array_unref(reader->audit.subscribers);
@@ -369,7 +432,10 @@ static const CheckFamily family = {
     .start = start,
     .facts = CHECK_BIT(FACT_CLOCK),
     .fact = on_clock,
+    .finish = finish,
     .totals = totals,
+    .draw = draw,
+    .describe = describe,
 };
 
 static const CheckFamily *const families[] = {&family, NULL};

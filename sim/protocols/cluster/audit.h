@@ -21,6 +21,8 @@ typedef struct AuditMember {
     bool worker, offline, draining, removed, votes;
     uint64_t last_id, incarnation;
     AuditTime since;   /* its last heartbeat, its approval or its request */
+    uint64_t index;    /* of the command that gave it its status */
+    unsigned refused;  /* bit n: the story has a refusal of verb n */
     unsigned overdue;  /* rounds since its time-out was due */
     unsigned unplaced; /* rounds in which Raft did not follow its status */
 } AuditMember;
@@ -31,6 +33,8 @@ typedef struct AuditNode {
         awake; /* its last step; the sum of short gaps between steps */
     MembershipConfiguration raft; /* its latest one */
     NodeSet joining;              /* in that one */
+    SimTime heard; /* when a leader last got a message of its Raft */
+    GArray *past;  /* for the chart, or NULL */
 } AuditNode;
 
 typedef struct AuditEvent {
@@ -59,12 +63,13 @@ typedef struct Audit {
     uint64_t term;                /* of the last event about a leader */
     MembershipConfiguration raft; /* the last committed one */
     NodeSet founders;             /* those that have not joined yet */
-    int64_t slowest_ppb;          /* of all clocks */
-    GArray *events;               /* AuditEvent */
+    SimTime round_began;
+    int64_t slowest_ppb; /* of all clocks */
+    GArray *events;      /* AuditEvent */
     GArray *subscribers;
     /* For metrics. */
     uint64_t counts[ROSTER_KINDS];
-    uint64_t heartbeats, processed, pending_max;
+    uint64_t heartbeats, processed, pending_max, departed, refused;
     SimTime silence_min, silence_max;
 } Audit;
 
@@ -93,6 +98,12 @@ void audit_events_processed(Audit *audit, NodeId client, uint64_t name,
                             AuditEvent event);
 /* Returns how many events the subscribers have yet to process. */
 uint64_t audit_events_waiting(const Audit *audit);
+
+/* audit_chart.c: notes the present state of node @id for the chart. */
+void audit_chart_note(Audit *audit, NodeId id);
+void audit_chart_draw(const Audit *audit, Charts *charts, SimTime end);
+/* Appends the nodes in each state to @out. */
+void audit_chart_describe(const Audit *audit, GString *out);
 
 /* Returns true if the steady time of @command is certainly more than @limit
  * after @since. */

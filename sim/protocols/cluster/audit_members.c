@@ -82,6 +82,9 @@ on_departure(AuditMember *member, const AuditCommand *command)
         return when(command->status == SERVICE_OK || !member->votes,
                     ROSTER_EVENT_LEAVING);
     }
+    if (member->status == ROSTER_LEFT) {
+        return when(removes, ROSTER_EVENT_REMOVED);
+    }
     member->removed |= removes;
     return when(member->status == ROSTER_PENDING && !removes,
                 ROSTER_EVENT_CANCELLED);
@@ -129,7 +132,8 @@ expect(Audit *audit, AuditMember *member, const AuditCommand *command)
 {
     const RosterRequest *request = command->request;
     bool pending = member->status == ROSTER_PENDING;
-    bool active = member->status == ROSTER_ACTIVE;
+    bool drains =
+        member->status >= ROSTER_ACTIVE && member->status <= ROSTER_LEFT;
 
     switch (request->verb) {
     case ROSTER_JOIN:
@@ -149,9 +153,9 @@ expect(Audit *audit, AuditMember *member, const AuditCommand *command)
     case ROSTER_REJECT:
         return when(pending, ROSTER_EVENT_REJECTED);
     case ROSTER_DRAIN:
-        return when(active && !member->draining, ROSTER_EVENT_DRAINING);
+        return when(drains && !member->draining, ROSTER_EVENT_DRAINING);
     case ROSTER_RESUME:
-        return when(active && member->draining, ROSTER_EVENT_RESUMED);
+        return when(drains && member->draining, ROSTER_EVENT_RESUMED);
     case ROSTER_REMOVE:
         return on_departure(member, command);
     case ROSTER_FORGET:
@@ -215,9 +219,13 @@ change(Audit *audit, AuditMember *member, const AuditCommand *command)
         member->draining = kind == ROSTER_EVENT_DRAINING;
         break;
     default:
+        audit->departed += member->status == ROSTER_LEAVING;
         member->status = statuses[kind];
+        member->index = command->index;
         member->since = command->time;
-        member->offline = member->draining = false;
+        member->offline = false;
+        member->draining &=
+            kind != ROSTER_EVENT_REMOVED && kind != ROSTER_EVENT_FORGOTTEN;
         member->votes &= member->status <= ROSTER_LEAVING;
         member->overdue = member->unplaced = 0;
         node_set_remove(&audit->founders, command->event.node);
@@ -252,6 +260,26 @@ tell(const Audit *audit, const AuditMember *member, const AuditCommand *command)
                                                      : "automatically");
     }
     checks_tell(audit->checks, line->str);
+}
+
+/* Operators repeat a refused command, so the story has only the first one. */
+static void
+on_refusal(Audit *audit, AuditMember *member, const RosterRequest *request)
+{
+    bool needed =
+        request->verb == ROSTER_REMOVE && member->status == ROSTER_ACTIVE;
+    g_autofree char *line = g_strdup_printf(
+        "the command \"%s %u\" is refused: the node is %s",
+        roster_wire_verbs[request->verb], request->node,
+        needed                          ? "needed for the quorum"
+        : member->status == ROSTER_LEFT ? "no longer a member"
+                                        : roster_wire_statuses[member->status]);
+
+    if ((member->refused >> request->verb & 1) == 0) {
+        checks_tell(audit->checks, line);
+    }
+    member->refused |= 1u << request->verb;
+    audit->refused++;
 }
 
 /* Returns the check that an unexpected event of @kind violates. */
@@ -296,7 +324,12 @@ audit_members_command(Audit *audit, const AuditCommand *command)
         g_array_append_val(audit->events, command->event);
         tell(audit, member, command);
         change(audit, member, command);
+    } else if (command->status == SERVICE_MISMATCH &&
+               command->request->verb >= ROSTER_APPROVE &&
+               command->request->verb <= ROSTER_FORGET) {
+        on_refusal(audit, member, command->request);
     }
+    audit_chart_note(audit, node);
 }
 
 void

@@ -12,6 +12,39 @@ audit_raft_has(const MembershipConfiguration *configuration, NodeId node)
            node_set_has(&configuration->learners, node);
 }
 
+typedef bool (*Fits)(const Audit *audit, NodeId id, const AuditMember *leaver);
+
+static bool
+has_run(const Audit *audit, NodeId id, const AuditMember *leaver)
+{
+    return audit->nodes[id].stepped >= leaver->since.at;
+}
+
+static bool
+keeps_up(const Audit *audit, NodeId id, const AuditMember *leaver)
+{
+    const ClusterView *view = checks_cluster(audit->checks);
+    const AuditNode *node = &audit->nodes[id];
+
+    return view->nodes[id].up &&
+           view->nodes[id].applied > MAX(leaver->index, audit->raft.index) &&
+           node->heard >= audit->round_began;
+}
+
+/* Returns true if most committed voters other than @leaver fit. */
+static bool
+most_others(const Audit *audit, NodeId leaver, Fits fits)
+{
+    int lead = 0;
+
+    for (NodeId id = 0; (id = node_set_next(&audit->raft.voters, id)) != 0;) {
+        if (id != leaver) {
+            lead += fits(audit, id, &audit->members[leaver]) ? 1 : -1;
+        }
+    }
+    return lead > 0;
+}
+
 static void
 judge(Audit *audit, const MembershipConfiguration *next, NodeId node)
 {
@@ -26,6 +59,12 @@ judge(Audit *audit, const MembershipConfiguration *next, NodeId node)
             checks_violate(
                 audit->checks, "member-raft", node,
                 "node %u is taken out of Raft, but is still a member", node);
+        } else if (membership_votes(&audit->raft, node) &&
+                   !most_others(audit, node, has_run)) {
+            checks_violate(audit->checks, "member-quorum", node,
+                           "voter %u is taken out of Raft, but no majority of "
+                           "the other voters has run since it began to leave",
+                           node);
         }
     } else if (member->status != ROSTER_ACTIVE &&
                member->status != ROSTER_LEAVING) {
@@ -87,12 +126,16 @@ audit_raft_round(Audit *audit, NodeId leader)
                       node_set_is_empty(&audit->nodes[leader].joining) &&
                       membership_votes(&audit->raft, leader);
 
+    audit->nodes[leader].heard = checks_now(audit->checks);
     for (NodeId node = 1; node <= checks_node_count(audit->checks); node++) {
         AuditMember *member = &audit->members[node];
         bool leaves = member->status == ROSTER_LEAVING;
         bool due = leaves || (member->status == ROSTER_ACTIVE &&
                               !audit_raft_has(&audit->raft, node));
 
+        if (leaves && membership_votes(&audit->raft, node)) {
+            due = most_others(audit, node, keeps_up);
+        }
         member->unplaced = due && may_change ? member->unplaced + 1 : 0;
         if (member->unplaced == ROUNDS_MAX) {
             checks_violate(audit->checks, "member-raft", node,

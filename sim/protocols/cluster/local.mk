@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/audit.c %D%/audit.h
+libsim_a_SOURCES += %D%/audit_chart.c
 libsim_a_SOURCES += %D%/audit_events.c
 libsim_a_SOURCES += %D%/audit_members.c
 libsim_a_SOURCES += %D%/audit_raft.c

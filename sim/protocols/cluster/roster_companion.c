@@ -147,6 +147,9 @@ static const CompanionCheck check_names[] = {
     {"member-raft",
      "approved members are added to Raft, and leaving ones are taken out",
      MANUAL},
+    {"member-quorum",
+     "a voter is not taken out of Raft if the others would have no quorum",
+     MANUAL},
     {"member-event",
      "each change of a member and each new leader has one event, and there are "
      "no others",

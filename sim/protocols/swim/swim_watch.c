@@ -88,7 +88,10 @@ judge(SwimWatch *watch, NodeId id, const Record *record)
     swim_watch_table(&step);
     swim_watch_own_row(&step);
     if (member->rows[member->name].known.state != PROBE_VIEW_ALIVE) {
+        char *config = g_steal_pointer(&member->config);
+
         forget(watch, member);
+        member->config = config; /* it may begin again */
         return;
     }
     swim_watch_messages(&step);

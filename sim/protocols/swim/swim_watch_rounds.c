@@ -10,7 +10,9 @@ swim_watch_own_row(const SwimWatchStep *step)
     const SwimUpdate *own = &member->rows[member->name].known;
     const uint64_t *changes = checks_last_said(step->checks, PROBE_CONFIG);
     ProbeView due =
-        step->input->kind == INPUT_STOP ? PROBE_VIEW_LEFT : PROBE_VIEW_ALIVE;
+        step->input->kind == INPUT_STOP || step->timer == SWIM_TIMER_LEAVE
+            ? PROBE_VIEW_LEFT
+            : PROBE_VIEW_ALIVE;
     uint64_t metadata = step->input->kind == INPUT_START
                             ? member->settings.metadata
                             : own->metadata;

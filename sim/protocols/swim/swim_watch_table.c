@@ -129,7 +129,8 @@ judge_change(SwimWatchStep *step, Evidence *evidence, const SwimUpdate *update)
 
     if (update->member == step->member->name) {
         if (step->begins || step->input->kind == INPUT_CONFIG ||
-            step->input->kind == INPUT_STOP) {
+            step->input->kind == INPUT_STOP ||
+            step->timer == SWIM_TIMER_LEAVE) {
             return;
         }
         if (step->member->settings.rejoin || swim_wire_is_live(update)) {

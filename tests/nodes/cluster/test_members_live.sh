@@ -100,8 +100,11 @@ shows "$leader  removed +voter +none"
 member "$leader"
 shows "$leader  removed +voter +none +unknown +0 s"
 has_colour
+change 0 drain 5
 stop 5
-shows '5  left'
+shows '5  left .*\(draining\)'
+change 0 remove 5
+shows '5  removed'
 
 # The watch that was interrupted gets the same events as the one that ran.
 ln -sf events9 log9
@@ -118,3 +121,16 @@ done
 tail -n "$(wc -l <events9)" events8 | diff - events9 || fail "the events differ"
 expect 1 cluster watch --name audit --after 2
 expect 1 cluster watch --name nobody --after 2
+
+# A second watch with the same name takes the events of the first.
+watcher 7 --name twin
+node=$((leader % 3 + 1))
+change 0 drain "$node"
+ln -s events7 log6
+logs 6 draining
+kill -STOP "$(cat pid7)"
+for verb in resume drain resume; do change 0 $verb "$node"; done
+expect 0 cluster watch --name twin --count 3
+kill -CONT "$(cat pid7)"
+logs 6 'another watch with this name'
+ends 7 1

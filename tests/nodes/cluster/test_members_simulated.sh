@@ -19,6 +19,46 @@ for line in 'agent 5 > join .* as worker, tags \[trusted,gpu\]' \
     grep -q "$line" "$folder/run/trace.txt" || fail "the trace lacks '$line'"
 done
 
+# The rejected node 7 never takes part in SWIM, and the removed node 1 leaves it.
+! grep -q 'view.start: name 7' "$folder/run/trace.txt" || fail "node 7 is in SWIM"
+grep -q 'view.start: name 4' "$folder/run/trace.txt" || fail "node 4 is not in SWIM"
+grep -q 'view: member 1,.* left' "$folder/run/trace.txt" || fail "node 1 stays in SWIM"
+
+for state in pending learner voter worker draining offline removed rejected; do
+    grep -q ",\"*$state\"*\$" "$folder/run/charts.csv" || fail "the chart lacks $state"
+done
+expect 0 "$seedbed" replay "$folder/run" --until 28.5s
+says 'voter: n2 n3 n4$'
+says 'offline: n6$'
+
+# A refused command is shown, and does not block those for other nodes.
+run 0 lifecycle --set duration=8s --set 'faults={}' \
+    --set 'clients=[{program: cluster-operator, start: 4 s, think: 1 s, config: {reject: "5,7", drain: "6"}}]' \
+    --set 'expect={criteria: [members-drained >= 1, approvals-rejected >= 1, member-commands-refused >= 2]}'
+says '"reject 5" is refused: the node is active'
+
+# A removal just after a failure waits until the failed voter is back.
+run 0 offline --set duration=12s \
+    --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n3, for: 5 s}]' \
+    --set 'clients=[{program: cluster-operator, start: 3 s, think: 10 ms, config: {remove: "2"}}]' \
+    --set 'expect={criteria: [members-departed >= 1]}'
+
+# stall TIME CRITERION: the leader commits nothing for a while.
+stall() {
+    run 0 outage --set duration=130s --set 'clients=[]' \
+        --set nodes.config.member_heartbeat=40ms --set nodes.config.offline_after=1s \
+        --set "faults.timed=[{at: 5 s, kind: disk-slow, nodes: n1, amount: $1, for: 1 s}]" \
+        --set "expect={criteria: [$2]}"
+}
+stall 25s 'members-offline <= 0'
+stall 120s 'member-heartbeats >= 2500'
+
+run 2 outage --set 'clients=[]' --set 'expect={criteria: [member-events-waiting <= 0]}'
+run 0 outage --set nodes.config.role-n9=worker
+says 'role-n9 has no effect'
+run 1 lifecycle --set nodes.config.approve_tags=null
+says 'approve_tags has no effect'
+
 for each in approval lifecycle offline outage swarm; do
     run 0 $each
     run 1 $each --set 'network.links=loss 100%'
@@ -34,7 +74,12 @@ run 1 offline --set nodes.config.drift_margin=0.05%
 says 'offline-early'
 
 for setting in role-n2=worker role-n9-n8=worker role-n6=voter cpus-n9=x \
-    heartbeat-n1=1s 'tags=a b' offline_after=6s witnesses=3 names=2; do
+    heartbeat-n1=1s 'tags=a b' offline_after=6s witnesses=3 names=2 acquainted=4 \
+    exchange_interval=1ns reconnect_interval=1ns; do
     run 254 lifecycle --set "nodes.config.$setting"
     [ "$(wc -l <"$folder/stderr")" = 1 ] || fail "$(cat "$folder/stderr")"
 done
+run 254 lifecycle --set nodes.config.role-n6=voter
+grep -q 'role-n6: node 6 .* from role-n5-n7' "$folder/stderr" || fail "$(cat "$folder/stderr")"
+run 254 lifecycle --set nodes.config.metadata-n2=3
+grep -q 'metadata-n2: .* single nodes' "$folder/stderr" || fail "$(cat "$folder/stderr")"

@@ -132,6 +132,71 @@ START_TEST(removals_keep_a_quorum)
 }
 END_TEST
 
+/* The request comes before the leader can notice the failure, or after. */
+START_TEST(a_removal_just_after_a_failure_keeps_the_quorum)
+{
+    NodeId leader = raft_net_leader(net), failed = leader % 3 + 1;
+    NodeId node = _i % 2 == 0 ? leader : failed % 3 + 1;
+    bool noticed = _i >= 2;
+
+    raft_net_crash(net, failed);
+    raft_net_run(net, noticed ? 1500 * SIM_MS : 0);
+    ck_assert_int_eq(ask(ROSTER_REMOVE, node),
+                     noticed ? SERVICE_MISMATCH : SERVICE_OK);
+    raft_net_run(net, 3 * SIM_S);
+    ck_assert_uint_eq(raft_net_leader(net), leader);
+    ck_assert_int_eq(member(node)->raft, SERVICE_VOTER);
+    raft_net_restart(net, failed);
+    raft_net_run(net, 3 * SIM_S);
+    ck_assert_int_eq(member(node)->status,
+                     noticed ? ROSTER_ACTIVE : ROSTER_REMOVED);
+}
+END_TEST
+
+START_TEST(a_failed_promotion_holds_up_no_removal)
+{
+    NodeId leader;
+    unsigned before;
+
+    raft_net_free(net);
+    net = raft_net_new(&roster_program, 4, "founders=3\n");
+    raft_net_run(net, 2 * SIM_S);
+    leader = raft_net_leader(net);
+    before = raft_net_probes(net, leader, PROBE_RAFT_MEMBERS);
+    ck_assert_int_eq(ask(ROSTER_APPROVE, 4), SERVICE_OK);
+    /* The second configuration begins the promotion. */
+    while (raft_net_probes(net, leader, PROBE_RAFT_MEMBERS) < before + 2) {
+        raft_net_run(net, 10 * SIM_US);
+    }
+    raft_net_crash(net, 4);
+    ck_assert_int_eq(ask(ROSTER_REMOVE, leader), SERVICE_OK);
+    raft_net_run(net, 2 * SIM_S);
+    ck_assert_int_eq(member(leader)->status, ROSTER_REMOVED);
+    ck_assert_int_eq(member(4)->raft, SERVICE_LEARNER);
+    raft_net_restart(net, 4);
+    raft_net_run(net, 2 * SIM_S);
+    ck_assert_int_eq(member(4)->raft, SERVICE_VOTER);
+}
+END_TEST
+
+START_TEST(a_node_that_has_left_stays_drained_and_can_be_removed)
+{
+    for (unsigned i = 0; i < 2; i++) {
+        ask(ROSTER_JOIN, 10);
+        ask(ROSTER_APPROVE, 10);
+        ck_assert_int_eq(roster_takes_work(member(10)), i == 0);
+        ask(ROSTER_DRAIN, 10);
+        ask(ROSTER_LEAVE, 10);
+        raft_net_run(net, SIM_S);
+        ck_assert_int_eq(member(10)->status, ROSTER_LEFT);
+    }
+    ck_assert_int_eq(ask(ROSTER_REMOVE, 10), SERVICE_OK);
+    ask(ROSTER_JOIN, 10);
+    ck_assert_int_eq(member(10)->status, ROSTER_REMOVED);
+    ck_assert(!member(10)->draining);
+}
+END_TEST
+
 START_TEST(requests_that_change_nothing)
 {
     RosterRequest late = roster_wire_ask(ROSTER_JOIN, 10);
@@ -199,6 +264,11 @@ main(void)
     tcase_add_test(tests, a_hundred_wait_for_five_minutes);
     tcase_add_test(tests, swim_only_informs_placement);
     tcase_add_test(tests, removals_keep_a_quorum);
+    tcase_add_loop_test(tests, a_removal_just_after_a_failure_keeps_the_quorum,
+                        0, 4);
+    tcase_add_test(tests, a_failed_promotion_holds_up_no_removal);
+    tcase_add_test(tests,
+                   a_node_that_has_left_stays_drained_and_can_be_removed);
     tcase_add_test(tests, requests_that_change_nothing);
     tcase_add_test(tests, a_member_keeps_its_role);
     tcase_add_test(tests, subscriptions_resume_and_expire);
