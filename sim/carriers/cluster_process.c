@@ -38,7 +38,7 @@ static int start_program(Process *process,
 static bool shake_hands(Process *process, const NodeSetup *setup,
                         GError **error);
 static TransportResult send_setup(Process *process, const NodeSetup *setup,
-                                  uint64_t capabilities);
+                                  const ControlHello *hello);
 static bool fail(Process *process, TransportResult result, GError **error);
 static char **environment(void);
 static int high(int fd);
@@ -288,15 +288,17 @@ shake_hands(Process *process, const NodeSetup *setup, GError **error)
                   sizeof transport->error.text);
         result = TRANSPORT_NONSENSE;
     }
-    if (result == TRANSPORT_DONE && hello.abi != CONTROL_ABI) {
+    /* A program may send the NODE_ABI of its headers, and expect it back. */
+    if (result == TRANSPORT_DONE &&
+        (hello.abi < CONTROL_ABI || hello.abi > NODE_ABI)) {
         g_set_error(error, CARRIER_ERROR, 0,
                     "%s: built for ABI %u, this is ABI %u", process->binary,
-                    hello.abi, CONTROL_ABI);
+                    hello.abi, NODE_ABI);
         process_kill(&process->carrier);
         return false;
     }
     if (result == TRANSPORT_DONE) {
-        result = send_setup(process, setup, hello.capabilities);
+        result = send_setup(process, setup, &hello);
     }
     if (result == TRANSPORT_DONE) {
         result = transport_receive(transport, &kind, &message);
@@ -325,10 +327,11 @@ shake_hands(Process *process, const NodeSetup *setup, GError **error)
 }
 
 static TransportResult
-send_setup(Process *process, const NodeSetup *setup, uint64_t capabilities)
+send_setup(Process *process, const NodeSetup *setup, const ControlHello *hello)
 {
     Transport *transport = &process->transport;
-    ControlSetup told = {.abi = CONTROL_ABI,
+    uint64_t capabilities = hello->capabilities;
+    ControlSetup told = {.abi = hello->abi,
                          .self = setup->self,
                          .node_count = setup->node_count,
                          .config = (char *)setup->config,
