@@ -160,12 +160,6 @@ swim_settings_read(SwimSettings *settings, const char *text, GString *rest,
                 "ms and 1 s)";
     } else if (settings->exchange_interval != 0 &&
                settings->exchange_interval < SIM_MS) {
-        wrong = "exchange_interval: expected 0, or at least 1 ms";
-    } else if (settings->reconnect_interval != 0 &&
-               settings->reconnect_interval < SIM_MS) {
-        wrong = "reconnect_interval: expected 0, or at least 1 ms";
-    } else if (settings->exchange_interval != 0 &&
-               settings->exchange_interval < SIM_MS) {
         wrong = "exchange_interval: expected 0 (never), or at least 1 ms";
     } else if (settings->reconnect_interval != 0 &&
                settings->reconnect_interval < SIM_MS) {

@@ -140,7 +140,7 @@ put_member(GString *out, const Views *views, NodeId member)
 
     g_string_append_printf(
         out, "            member %u%s:", member,
-        views->names[member].bearers == 0 ? " (not in the group)" : "");
+        views->names[member].bearers == 0 ? " (down or not in the group)" : "");
     for (ViewsBelief belief = BELIEF_FALSE_DEAD; belief <= BELIEF_UNKNOWN;
          belief++) {
         g_autoptr(GString) names = g_string_new(NULL);
