@@ -318,9 +318,11 @@ shake_hands(Process *process, const NodeSetup *setup, GError **error)
         return false;
     }
     transport->ring_used = ready.ring && transport->ring.memory != NULL;
-    if (process->config.placement != NULL && transport->ring_used) {
+    if (process->config.placement != NULL) {
         process->placed =
-            (Placed){.process = process->pid, .ring = &transport->ring};
+            (Placed){.process = process->pid,
+                     .node = setup->self,
+                     .ring = transport->ring_used ? &transport->ring : NULL};
         placement_add(process->config.placement, &process->placed);
     }
     return true;

@@ -20,6 +20,8 @@ struct Placement {
     int *cores;
     unsigned core_count;
     GPtrArray *processes; /* Placed */
+    GMutex mutex;         /* for adding and removing them */
+    unsigned workers;     /* above 1: no trials */
     Phase phase;
     unsigned asked;      /* hand-offs in this phase */
     unsigned keep;       /* measurements */
@@ -32,6 +34,7 @@ static void begin(Placement *placement, Phase phase, bool apart);
 static void decide(Placement *placement, bool apart);
 static void arrange(Placement *placement, bool apart);
 static gint compare_busy(gconstpointer a, gconstpointer b);
+static int home(const Placement *placement, const Placed *placed);
 static void move(const Placed *placed, int core, bool apart);
 
 void
@@ -39,6 +42,9 @@ placement_ask(Placement *placement, Placed *placed, uint64_t now)
 {
     uint64_t took = now - placement->began;
 
+    if (placement->workers > 1) {
+        return;
+    }
     placement->now = now;
     if (placement->phase == KEPT) {
         if (placement->asked == placement->keep * MEASURED) {
@@ -54,6 +60,21 @@ placement_ask(Placement *placement, Placed *placed, uint64_t now)
     }
     placement->asked++;
     placed->asked++;
+}
+
+void
+placement_spread(Placement *placement, unsigned workers)
+{
+    if (workers == placement->workers) {
+        return;
+    }
+    g_assert(workers <= placement->core_count);
+    placement->workers = workers;
+    if (placement->phase != KEPT) { /* repeat the interrupted trial */
+        placement->phase = KEPT;
+        placement->asked = placement->keep * MEASURED;
+    }
+    arrange(placement, workers == 1 && placement->apart);
 }
 
 static void
@@ -87,9 +108,11 @@ arrange(Placement *placement, bool apart)
     }
     for (unsigned i = 0; i < processes->len; i++) {
         Placed *placed = processes->pdata[i];
-        bool own = apart && i + 1 < placement->core_count;
+        bool own =
+            apart && placed->ring != NULL && i + 1 < placement->core_count;
 
-        move(placed, placement->cores[own ? i + 1 : 0], own);
+        move(placed, own ? placement->cores[i + 1] : home(placement, placed),
+             own);
         placed->asked = 0;
     }
 }
@@ -103,6 +126,13 @@ compare_busy(gconstpointer a, gconstpointer b)
     return x->asked > y->asked ? -1 : x->asked < y->asked;
 }
 
+/* Returns the core of the worker that runs @placed. */
+static int
+home(const Placement *placement, const Placed *placed)
+{
+    return placement->cores[(placed->node - 1) % placement->workers];
+}
+
 static void
 move(const Placed *placed, int core, bool apart)
 {
@@ -113,19 +143,26 @@ move(const Placed *placed, int core, bool apart)
     /* This fails if the process has just ended. Its carrier will notice
      * that. */
     sched_setaffinity(placed->process, sizeof one, &one);
-    ring_part(placed->ring, apart);
+    if (placed->ring != NULL) {
+        ring_part(placed->ring, apart);
+    }
 }
 
 void
 placement_add(Placement *placement, Placed *placed)
 {
+    move(placed, home(placement, placed), false);
+    g_mutex_lock(&placement->mutex);
     g_ptr_array_add(placement->processes, placed);
+    g_mutex_unlock(&placement->mutex);
 }
 
 void
 placement_remove(Placement *placement, Placed *placed)
 {
+    g_mutex_lock(&placement->mutex);
     g_ptr_array_remove(placement->processes, placed);
+    g_mutex_unlock(&placement->mutex);
 }
 
 Placement *
@@ -138,12 +175,15 @@ placement_new(const int *cores, unsigned core_count)
     placement->processes = g_ptr_array_new();
     placement->phase = KEPT;
     placement->keep = 1;
+    placement->workers = 1;
+    g_mutex_init(&placement->mutex);
     return placement;
 }
 
 void
 placement_free(Placement *placement)
 {
+    g_mutex_clear(&placement->mutex);
     g_free(placement->cores);
     g_ptr_array_unref(placement->processes);
     g_free(placement);

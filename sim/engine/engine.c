@@ -17,6 +17,8 @@
 
 /* Events between two looks at the real clock. */
 #define PACE_EVENTS 64u
+/* Limits the memory for the records of a window. */
+#define WINDOW_LENGTH_MAX (100 * SIM_MS)
 
 struct Engine {
     EngineConfig config;
@@ -24,17 +26,21 @@ struct Engine {
     World *world;
     Queue *queue;
     Window *window; /* NULL: events are only handled directly */
-    bool only_windows;
     Workers *workers;
     Placement *placement; /* of node processes; or NULL */
     uint64_t event_count;
     uint64_t record_count;
+    SimTime
+        stopped_at; /* by the observer, at a record of a cell; or SIM_NEVER */
     EngineObserver observer;
     void *user;
 };
 
 static bool run_direct(Engine *engine, SimTime until, uint64_t most);
-static bool run_window(Engine *engine);
+static bool run_some(Engine *engine, bool parallel);
+static bool run_window(Engine *engine, WindowMode mode);
+static SimTime window_end(const Engine *engine, SimTime begin);
+static void run_unseen(Engine *engine);
 static void add_workers(Engine *engine);
 static bool show(Engine *engine, Record *record);
 static bool check_program(const Engine *engine, GError **error);
@@ -48,6 +54,8 @@ static bool add_cells(Engine *engine, GError **error);
 void
 engine_run(Engine *engine, EngineObserver observer, void *user)
 {
+    bool processes = engine->config.isolation == ENGINE_PROCESS;
+    bool several = workers_count(engine->workers) > 1;
     bool more = true;
     Pace pace;
 
@@ -56,12 +64,16 @@ engine_run(Engine *engine, EngineObserver observer, void *user)
         (void)engine_run_until(engine, SIM_NEVER);
         return;
     }
-    pace_init(&pace, pace_clock);
+    pace_init(&pace, processes ? pace_real_clock : pace_clock);
     while (more) {
-        more = engine->only_windows ||
-                       pace_wants_windows(&pace, engine->event_count)
-                   ? run_window(engine)
-                   : run_direct(engine, SIM_NEVER, PACE_EVENTS);
+        bool parallel =
+            several && (engine->config.all_workers ||
+                        pace_wants_workers(&pace, engine->event_count));
+
+        more = run_some(engine, parallel);
+    }
+    if (!processes && engine->stopped_at != SIM_NEVER) {
+        run_unseen(engine);
     }
 }
 
@@ -125,11 +137,31 @@ run_direct(Engine *engine, SimTime until, uint64_t most)
     return true;
 }
 
+/* Handles a few events, with all workers if @parallel. Returns false when the
+ * run has ended. */
+static bool
+run_some(Engine *engine, bool parallel)
+{
+    if (engine->placement != NULL) {
+        placement_spread(engine->placement,
+                         parallel ? workers_count(engine->workers) : 1);
+    }
+    /* Handing several inputs to a process at once needs windows: they guarantee
+     * that no other event comes between. */
+    if (engine->config.isolation == ENGINE_PROCESS ||
+        engine->config.all_workers) {
+        return run_window(engine, parallel ? WINDOW_FIXED : WINDOW_ALONE);
+    }
+    return parallel ? run_window(engine, WINDOW_SHARED)
+                    : run_direct(engine, SIM_NEVER, PACE_EVENTS);
+}
+
 /* Returns false when the run has ended. */
 static bool
-run_window(Engine *engine)
+run_window(Engine *engine, WindowMode mode)
 {
-    uint64_t count = window_run(engine->window, world_lookahead(engine->world));
+    SimTime end = window_end(engine, queue_next_at(engine->queue));
+    uint64_t count = window_run(engine->window, end, mode);
     Record *record;
 
     if (count == 0) {
@@ -144,12 +176,39 @@ run_window(Engine *engine)
     return true;
 }
 
+/* Returns the latest end of a window that begins at @begin. */
+static SimTime
+window_end(const Engine *engine, SimTime begin)
+{
+    return begin + MIN(world_lookahead(engine->world), WINDOW_LENGTH_MAX);
+}
+
+/* If a run stops within a window, cells have already counted later events. Real
+ * time decides where windows are. So this runs the cells as far as any window
+ * could have, which makes their counts the same in every run. */
+static void
+run_unseen(Engine *engine)
+{
+    SimTime end = window_end(engine, engine->stopped_at);
+
+    do {
+        while (window_next(engine->window) != NULL) {
+        }
+    } while (window_run(engine->window, end, WINDOW_ALONE) > 0);
+}
+
 static bool
 show(Engine *engine, Record *record)
 {
     record->number = ++engine->record_count;
     world_observe(engine->world, record);
-    return engine->observer(engine->user, record);
+    if (engine->observer(engine->user, record)) {
+        return true;
+    }
+    if (event_cell(record->event) != 0) {
+        engine->stopped_at = event_at(record->event);
+    }
+    return false;
 }
 
 void
@@ -203,6 +262,7 @@ engine_new(const EngineConfig *config, GError **error)
     }
     g_assert(hosts <= NODE_ID_MAX);
     engine->config = *config;
+    engine->stopped_at = SIM_NEVER;
     engine->queue = queue_new();
     engine->shared = (CellWorld){.scenario = scenario,
                                  .partition = partition_new(hosts),
@@ -215,7 +275,7 @@ engine_new(const EngineConfig *config, GError **error)
     engine->shared.cells = g_new0(Cell *, hosts + 1);
     engine->shared.output = cell_output_new();
     add_workers(engine);
-    engine->placement = config->alone ? place(engine) : NULL;
+    engine->placement = place(engine);
     if (!check_program(engine, error) ||
         !client_program_check(scenario, error) || !add_cells(engine, error)) {
         engine_free(engine);
@@ -232,19 +292,16 @@ add_workers(Engine *engine)
     bool processes = config->isolation == ENGINE_PROCESS;
     unsigned count = MAX(config->workers, 1);
 
-    /* Handing several inputs to a process at once needs windows: they guarantee
- * that no other event comes between. */
-    engine->only_windows = processes || (config->all_workers && count > 1);
-    if (!engine->only_windows && count > 1) {
+    if (!config->all_workers && count > 1) {
         count = MIN(count, workers_cores());
     }
     /* Workers are pinned only for processes, which share their core. The
- * scheduler places threads better. */
+     * scheduler places threads better. */
     engine->workers = workers_new(count, processes, config->thread_begin,
                                   config->thread_user);
-    if (processes || count > 1) {
-        engine->window = window_new(&engine->shared, engine->queue,
-                                    engine->workers, engine->only_windows);
+    if (processes || config->workers > 1) {
+        engine->window =
+            window_new(&engine->shared, engine->queue, engine->workers);
     }
 }
 
@@ -338,14 +395,18 @@ refuse_config(const Scenario *scenario, const char *text, GError **error)
     }
 }
 
-/* With several workers, there are no free cores for processes. */
+/* Returns NULL if node processes stay on the cores where they start. */
 static Placement *
 place(const Engine *engine)
 {
     unsigned count = workers_cpu_count(engine->workers);
     g_autofree int *cores = g_new(int, count + 1);
 
-    if (count < 2 || engine->config.workers > 1 ||
+    if (!engine->config.alone) {
+        count = MIN(count, workers_count(engine->workers));
+    }
+    if (count < 2 ||
+        (engine->config.all_workers && engine->config.workers > 1) ||
         engine->config.gdb_node != 0) {
         return NULL;
     }
@@ -371,7 +432,9 @@ add_cells(Engine *engine, GError **error)
         Carrier *carrier;
 
         carrier_config.cpu = workers_cpu(
-            engine->workers, (id - 1) % MAX(engine->config.workers, 1));
+            engine->workers, engine->placement != NULL
+                                 ? 0
+                                 : (id - 1) % workers_count(engine->workers));
         carrier_config.gdb = id == engine->config.gdb_node;
         carrier = engine->config.isolation == ENGINE_PROCESS
                       ? cluster_process_new(&carrier_config, id, error)

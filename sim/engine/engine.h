@@ -43,7 +43,9 @@ typedef bool (*EngineObserver)(void *user, const Record *record);
  * caller frees the engine. */
 Engine *engine_new(const EngineConfig *config, GError **error);
 void engine_free(Engine *engine);
-/* Runs to the end of the scenario, or until @observer returns false. */
+/* Runs to the end of the scenario, or until @observer returns false. In the
+ * second case, with several workers or processes, the counts of links, disks
+ * and faults include up to one window of later events. */
 void engine_run(Engine *engine, EngineObserver observer, void *user);
 /* These two do the same in pieces, with one worker only. engine_run_until()
  * handles all events before @until. It returns false if the run has ended. */

@@ -9,20 +9,20 @@
 #define TRIAL    (5 * SIM_MS)
 #define HOLD_MIN (16 * SIM_MS)
 #define HOLD_MAX (512 * SIM_MS)
-/* Cheaper events get no trial. Windows cannot win with them, and the first
+/* Cheaper events get no trial. Threads cannot win with them, and the first
  * thread makes malloc() and reference counts slower for the rest of the run. */
 #define COSTLY_NS 6000u
 
 static void decide(Pace *pace, SimTime cost);
 
 bool
-pace_wants_windows(Pace *pace, uint64_t events)
+pace_wants_workers(Pace *pace, uint64_t events)
 {
     SimTime now = pace->read(false);
 
     if (now - pace->began < (pace->trial ? TRIAL : pace->hold) ||
         events == pace->began_events) {
-        return pace->windows;
+        return pace->parallel;
     }
     if (!pace->costly) {
         SimTime cpu = pace->read(true) - pace->first_cpu;
@@ -35,24 +35,24 @@ pace_wants_windows(Pace *pace, uint64_t events)
     }
     pace->began = now;
     pace->began_events = events;
-    return pace->windows;
+    return pace->parallel;
 }
 
 /* A stretch has ended in which an event took @cost. */
 static void
 decide(Pace *pace, SimTime cost)
 {
-    if (pace->windows) {
+    if (pace->parallel) {
         cost += cost / 8; /* a small gain is not worth more cores */
     }
     if (!pace->trial) {
         pace->best = cost;
-        pace->windows = !pace->windows;
+        pace->parallel = !pace->parallel;
     } else if (cost < pace->best) {
         pace->hold = HOLD_MIN;
     } else {
         pace->hold = MIN(2 * pace->hold, HOLD_MAX);
-        pace->windows = !pace->windows;
+        pace->parallel = !pace->parallel;
     }
     pace->trial = !pace->trial;
 }
@@ -64,6 +64,13 @@ pace_clock(bool cpu)
 
     clock_gettime(cpu ? CLOCK_THREAD_CPUTIME_ID : CLOCK_MONOTONIC, &now);
     return (SimTime)now.tv_sec * SIM_S + (SimTime)now.tv_nsec;
+}
+
+SimTime
+pace_real_clock(bool cpu)
+{
+    (void)cpu;
+    return pace_clock(false);
 }
 
 void

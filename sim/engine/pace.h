@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Chooses whether the engine handles events one by one, or in windows with
- * several workers. Both give the same records, so real time may decide: the
+/* Chooses whether the engine handles events with one worker or with
+ * several. Both give the same records, so real time may decide: the
  * faster way runs, and now and then the other one gets a short trial. */
 #ifndef SEEDBED_PACE_H
 #define SEEDBED_PACE_H
@@ -13,10 +13,10 @@ typedef SimTime (*PaceClock)(bool cpu);
 /* A stretch is the time between two decisions. */
 typedef struct Pace {
     PaceClock read;
-    bool windows; /* the way of this stretch */
-    bool trial;   /* the other way has been faster so far */
-    bool costly;  /* events are costly enough for threads */
-    SimTime hold; /* the length of a stretch that is no trial */
+    bool parallel; /* the way of this stretch */
+    bool trial;    /* the other way has been faster so far */
+    bool costly;   /* events are costly enough for threads */
+    SimTime hold;  /* the length of a stretch that is no trial */
     SimTime began;
     uint64_t began_events;
     SimTime first_cpu;
@@ -24,9 +24,11 @@ typedef struct Pace {
 } Pace;
 
 SimTime pace_clock(bool cpu);
+/* Always returns real time, which includes the work of node processes. */
+SimTime pace_real_clock(bool cpu);
 void pace_init(Pace *pace, PaceClock read);
-/* Returns true if the next events should run in windows. @events have been
- * handled since pace_init(). Reads the clock. */
-bool pace_wants_windows(Pace *pace, uint64_t events);
+/* Returns true if the next events should run on several workers. @events have
+ * been handled since pace_init(). Reads the clock. */
+bool pace_wants_workers(Pace *pace, uint64_t events);
 
 #endif

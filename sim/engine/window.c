@@ -3,9 +3,8 @@
  * the cells, and a second queue sorts their records. */
 #include "sim/engine/window.h"
 
-/* All records of a window are kept until its end. These limit their memory. */
+/* All records of a window are kept until its end. This limits their memory. */
 #define EVENTS_ENOUGH 1024u
-#define LENGTH_MAX    (100 * SIM_MS)
 
 /* What a worker lends to the cell that it runs, and what the cells leave. */
 typedef struct Lane {
@@ -21,7 +20,6 @@ struct Window {
     CellWorld *shared;
     Queue *queue;
     Workers *workers;
-    bool fixed;
     SimTime end;
     Lane *lanes; /* by worker */
     unsigned lane_count;
@@ -35,20 +33,20 @@ struct Window {
 
 static void gather(Window *window);
 static void add_due(Window *window, const Event *event);
-static void run_cells(Window *window);
+static void run_cells(Window *window, WindowMode mode);
 static void run_own(void *user, unsigned worker);
 static void run_any(void *user, unsigned worker);
 static void run_cell(Window *window, Lane *lane, NodeId id);
 static uint64_t collect(Window *window, Lane *lane);
 
 uint64_t
-window_run(Window *window, SimTime lookahead)
+window_run(Window *window, SimTime end, WindowMode mode)
 {
     uint64_t count = 0;
 
-    window->end = queue_next_at(window->queue) + MIN(lookahead, LENGTH_MAX);
+    window->end = end;
     gather(window);
-    run_cells(window);
+    run_cells(window, mode);
     for (unsigned i = 0; i < window->lane_count; i++) {
         count += collect(window, &window->lanes[i]);
     }
@@ -102,12 +100,18 @@ add_due(Window *window, const Event *event)
 }
 
 static void
-run_cells(Window *window)
+run_cells(Window *window, WindowMode mode)
 {
     NodeId *busy = window->busy;
     uint64_t owners = 0;
 
-    if (window->fixed) {
+    if (mode == WINDOW_ALONE) {
+        for (unsigned i = 0; i < window->busy_count; i++) {
+            run_cell(window, &window->lanes[0], busy[i]);
+        }
+        return;
+    }
+    if (mode == WINDOW_FIXED) {
         for (unsigned i = 0; i < window->busy_count; i++) {
             owners |= (uint64_t)1 << (busy[i] - 1) % window->lane_count;
         }
@@ -215,7 +219,7 @@ collect(Window *window, Lane *lane)
 }
 
 Window *
-window_new(CellWorld *shared, Queue *queue, Workers *workers, bool fixed)
+window_new(CellWorld *shared, Queue *queue, Workers *workers)
 {
     Window *window = g_new(Window, 1);
     unsigned lanes = workers_count(workers);
@@ -223,7 +227,6 @@ window_new(CellWorld *shared, Queue *queue, Workers *workers, bool fixed)
     *window = (Window){.shared = shared,
                        .queue = queue,
                        .workers = workers,
-                       .fixed = fixed,
                        .lanes = g_new0(Lane, lanes),
                        .lane_count = lanes,
                        .due = g_new0(GArray *, shared->host_count + 1),

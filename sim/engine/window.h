@@ -11,14 +11,20 @@
 
 typedef struct Window Window;
 
-/* Borrows all pointers. With @fixed, cell i always runs on worker i - 1 modulo
- * their number. Otherwise the first free worker takes it. */
-Window *window_new(CellWorld *shared, Queue *queue, Workers *workers,
-                   bool fixed);
+/* Which worker runs a cell. */
+typedef enum WindowMode {
+    WINDOW_ALONE, /* the first one */
+    WINDOW_FIXED, /* for cell i, worker i - 1 modulo their number */
+    WINDOW_SHARED /* the first that is free */
+} WindowMode;
+
+/* Borrows all pointers. */
+Window *window_new(CellWorld *shared, Queue *queue, Workers *workers);
 void window_free(Window *window);
-/* Handles the next events, for at most @lookahead and up to the next event of
- * the world. Returns how many it has handled: 0 if the world comes next. */
-uint64_t window_run(Window *window, SimTime lookahead);
+/* Handles the next events before @end, up to the next event of the world. No
+ * cell may be able to reach another one before @end. Returns how many it has
+ * handled: 0 if the world or @end comes next. */
+uint64_t window_run(Window *window, SimTime end, WindowMode mode);
 /* Returns the next record of the window, which is valid until the next call.
  * Returns NULL after the last one; only then may other events be handled. */
 Record *window_next(Window *window);

@@ -27,6 +27,7 @@ static const Case cases[] = {
     {"costly_short_windows",
      true,
      {"--set=network.links=delay 20ms 20ms", "--set=duration=5 s"}},
+    {"costly_process", true, {"--isolation=process", "--set=duration=5 s"}},
     {"raft", false, {"--isolation=inline", "--set=duration=60 s"}},
     {"raft_process", false, {"--isolation=process", "--set=duration=5 s"}},
 };

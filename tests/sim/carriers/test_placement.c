@@ -32,7 +32,8 @@ setup(void)
 
         ck_assert(ring_map(&rings[i], fd, RING_SIZE, 0));
         close(fd);
-        nodes[i] = (Placed){.process = fork(), .ring = &rings[i]};
+        nodes[i] =
+            (Placed){.process = fork(), .node = i + 1, .ring = &rings[i]};
         if (nodes[i].process == 0) {
             pause();
             _exit(0);
@@ -118,6 +119,25 @@ START_TEST(ended_process_is_forgotten)
 }
 END_TEST
 
+START_TEST(processes_follow_their_workers)
+{
+    const Costs costs = {.together = 10000, .apart = 2000};
+
+    hand_off(5000, 2, costs);
+    placement_spread(placement, 2);
+    hand_off(20000, 0, costs); /* long enough for a trial */
+    ck_assert(!has_own_core(0) && has_own_core(1) && !has_own_core(2));
+    placement_spread(placement, 1);
+    ck_assert(!has_own_core(0) && !has_own_core(1) && has_own_core(2));
+    /* A node restarts, and uses a socket. */
+    placement_remove(placement, &nodes[1]);
+    placement_spread(placement, 2);
+    nodes[1].ring = NULL;
+    placement_add(placement, &nodes[1]);
+    ck_assert(has_own_core(1));
+}
+END_TEST
+
 /* Returns false if there is only one core. */
 static bool
 find_cores(void)
@@ -151,6 +171,7 @@ main(void)
     tcase_add_test(tests, busiest_gets_the_free_core);
     tcase_add_test(tests, slow_cores_are_left);
     tcase_add_test(tests, ended_process_is_forgotten);
+    tcase_add_test(tests, processes_follow_their_workers);
     suite_add_tcase(suite, tests);
     srunner_run_all(runner, CK_ENV);
     failed = srunner_ntests_failed(runner);

@@ -228,7 +228,7 @@ ms_in_windows(Pace *pace, uint64_t *events, SimTime direct_ns,
     SimTime spent = 0;
 
     for (SimTime end = fake_now + 10 * SIM_S; fake_now < end; *events += 10) {
-        bool windows = pace_wants_windows(pace, *events);
+        bool windows = pace_wants_workers(pace, *events);
 
         fake_now += 10 * (windows ? window_ns : direct_ns);
         spent += windows ? 10 * window_ns : 0;
@@ -295,6 +295,42 @@ START_TEST(a_run_is_cut_at_the_same_event)
 }
 END_TEST
 
+/* Cheap events run directly, unless all workers are forced into windows. */
+START_TEST(counts_of_a_cut_run_do_not_depend_on_windows)
+{
+    uint64_t seed = (uint64_t)_i;
+    Scenario *scenario = draw_scenario(seed);
+    Plan *plan = draw_plan(seed);
+    WorldCount counts[2][FAULT_KIND_COUNT];
+    Rates rates[2];
+    Seen whole;
+
+    run(scenario, plan, seed, 1, 0, 0, &whole);
+    for (unsigned i = 0; i < 2; i++) {
+        EngineConfig config = {.scenario = scenario,
+                               .plan = plan,
+                               .seed = seed,
+                               .workers = 2,
+                               .all_workers = i == 1};
+        Engine *engine = engine_new(&config, NULL);
+        Seen seen = {.stop_at = whole.records / 2};
+
+        digest_init(&seen.digest, 0);
+        engine_run(engine, see, &seen);
+        ck_assert_uint_eq(seen.records, seen.stop_at);
+        engine_rates(engine, &rates[i]);
+        memcpy(counts[i], world_counts(engine_world(engine)),
+               sizeof(counts[i]));
+        digest_clear(&seen.digest);
+        engine_free(engine);
+    }
+    ck_assert_mem_eq(&rates[0], &rates[1], sizeof(rates[0]));
+    ck_assert_mem_eq(counts[0], counts[1], sizeof(counts[0]));
+    plan_free(plan);
+    scenario_free(scenario);
+}
+END_TEST
+
 START_TEST(seeds_and_orders_give_other_runs)
 {
     Scenario *scenario = draw_scenario(0);
@@ -322,6 +358,8 @@ engine_suite(void)
     tcase_add_test(tcase, the_faster_way_gets_most_of_the_time);
     tcase_add_test(tcase, a_lonely_node_comes_to_an_end);
     tcase_add_loop_test(tcase, a_run_is_cut_at_the_same_event, 0, 20);
+    tcase_add_loop_test(tcase, counts_of_a_cut_run_do_not_depend_on_windows, 0,
+                        50);
     tcase_add_test(tcase, seeds_and_orders_give_other_runs);
     suite_add_tcase(suite, tcase);
     return suite;
