@@ -64,7 +64,7 @@ engine_run(Engine *engine, EngineObserver observer, void *user)
         (void)engine_run_until(engine, SIM_NEVER);
         return;
     }
-    pace_init(&pace, processes ? pace_real_clock : pace_clock);
+    pace_init(&pace, pace_clock, processes);
     while (more) {
         bool parallel =
             several && (engine->config.all_workers ||

@@ -12,6 +12,8 @@
 /* Cheaper events get no trial. Threads cannot win with them, and the first
  * thread makes malloc() and reference counts slower for the rest of the run. */
 #define COSTLY_NS 6000u
+/* Hand-offs and starts of processes make even cheap steps take longer. */
+#define COSTLY_PROCESS_NS 15000u
 
 static void decide(Pace *pace, SimTime cost);
 
@@ -25,10 +27,12 @@ pace_wants_workers(Pace *pace, uint64_t events)
         return pace->parallel;
     }
     if (!pace->costly) {
-        SimTime cpu = pace->read(true) - pace->first_cpu;
+        /* Only real time includes the work of other processes. */
+        SimTime work = pace->read(!pace->processes) - pace->first_work;
+        SimTime least = pace->processes ? COSTLY_PROCESS_NS : COSTLY_NS;
 
         /* The first events of every run are slow, because memory is new. */
-        pace->costly = cpu >= HOLD_MIN / 2 + events * COSTLY_NS;
+        pace->costly = work >= HOLD_MIN / 2 + events * least;
     }
     if (pace->costly) {
         decide(pace, (now - pace->began) / (events - pace->began_events));
@@ -66,18 +70,12 @@ pace_clock(bool cpu)
     return (SimTime)now.tv_sec * SIM_S + (SimTime)now.tv_nsec;
 }
 
-SimTime
-pace_real_clock(bool cpu)
-{
-    (void)cpu;
-    return pace_clock(false);
-}
-
 void
-pace_init(Pace *pace, PaceClock read)
+pace_init(Pace *pace, PaceClock read, bool processes)
 {
     *pace = (Pace){.read = read,
+                   .processes = processes,
                    .hold = HOLD_MIN,
                    .began = read(false),
-                   .first_cpu = read(true)};
+                   .first_work = read(!processes)};
 }

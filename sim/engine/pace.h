@@ -13,20 +13,20 @@ typedef SimTime (*PaceClock)(bool cpu);
 /* A stretch is the time between two decisions. */
 typedef struct Pace {
     PaceClock read;
+    bool processes;
     bool parallel; /* the way of this stretch */
     bool trial;    /* the other way has been faster so far */
     bool costly;   /* events are costly enough for threads */
     SimTime hold;  /* the length of a stretch that is no trial */
     SimTime began;
     uint64_t began_events;
-    SimTime first_cpu;
+    SimTime first_work;
     SimTime best; /* for an event, in the stretch before the trial */
 } Pace;
 
 SimTime pace_clock(bool cpu);
-/* Always returns real time, which includes the work of node processes. */
-SimTime pace_real_clock(bool cpu);
-void pace_init(Pace *pace, PaceClock read);
+/* With @processes, nodes run in processes of their own. */
+void pace_init(Pace *pace, PaceClock read, bool processes);
 /* Returns true if the next events should run on several workers. @events have
  * been handled since pace_init(). Reads the clock. */
 bool pace_wants_workers(Pace *pace, uint64_t events);

@@ -15,7 +15,7 @@
 typedef struct Case {
     const char *name;
     bool costly;
-    const char *options[2];
+    const char *options[3]; /* the third only if costly */
 } Case;
 
 static const Case cases[] = {
@@ -28,6 +28,9 @@ static const Case cases[] = {
      true,
      {"--set=network.links=delay 20ms 20ms", "--set=duration=5 s"}},
     {"costly_process", true, {"--isolation=process", "--set=duration=5 s"}},
+    {"costly_process_5_nodes",
+     true,
+     {"--isolation=process", "--set=nodes.count=5", "--set=duration=50 s"}},
     {"raft", false, {"--isolation=inline", "--set=duration=60 s"}},
     {"raft_process", false, {"--isolation=process", "--set=duration=5 s"}},
 };
@@ -71,6 +74,7 @@ measure(BenchReport *report, const char *self, const Case *one)
                                      one->options[1],
                                      one->costly ? program : NULL,
                                      work,
+                                     one->options[2],
                                      NULL};
 
             runs[i] = launch_run(self, one->costly ? COSTLY : RAFT, options);

@@ -241,14 +241,20 @@ START_TEST(the_faster_way_gets_most_of_the_time)
     uint64_t events = 0;
     Pace pace;
 
-    pace_init(&pace, fake_clock);
+    pace_init(&pace, fake_clock, false);
     ck_assert_uint_eq(ms_in_windows(&pace, &events, 2000, 3000), 0);
     events = 0;
-    pace_init(&pace, fake_clock);
+    pace_init(&pace, fake_clock, false);
     ck_assert_uint_gt(ms_in_windows(&pace, &events, 20000, 11000), 9800);
     ck_assert_uint_lt(ms_in_windows(&pace, &events, 20000, 30000), 1200);
     ck_assert_uint_lt(ms_in_windows(&pace, &events, 20000, 30000), 120);
     ck_assert_uint_gt(ms_in_windows(&pace, &events, 20000, 11000), 9000);
+    events = 0;
+    pace_init(&pace, fake_clock, true);
+    ck_assert_uint_eq(ms_in_windows(&pace, &events, 8000, 24000), 0);
+    events = 0;
+    pace_init(&pace, fake_clock, true);
+    ck_assert_uint_gt(ms_in_windows(&pace, &events, 24000, 14000), 9800);
 }
 END_TEST
 
