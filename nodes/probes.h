@@ -46,11 +46,12 @@
  * positives, draws the views, and can judge `expect.views_within`. Members have
  * names from 1 to the number of nodes; usually a name is the node's id.
  *
- * State PROBE_VIEW_START when the node begins to take part, after each start:
+ * Each member states PROBE_VIEW_START when it begins, after each start:
  *
  * - its own name;
  * - how many members it knows: those up to this name are alive in its view,
- *   each at the node of the same number, with incarnation and metadata 0;
+ *   each at the node of the same number, with incarnation and metadata 0. A
+ *   member that is only watched by others states PROBE_VIEW_NOBODY;
  * - the protocol's period in nanoseconds, and its channel, to measure the load;
  *   or 0.
  *
@@ -58,7 +59,8 @@
  *
  * - the member's name, and its node;
  * - the member's incarnation. The member itself must have stated it first. If
- *   your protocol has none, state PROBE_VIEW_UNORDERED;
+ *   your protocol has none, or a dead member may return without a higher one,
+ *   state PROBE_VIEW_UNORDERED;
  * - the member's metadata, or a hash of 32 bits of it, or 0;
  * - the accuser: the node that decided that it is suspect or dead. That is the
  *   node itself, unless it was told; 0 if there is none or it is not known;
@@ -200,5 +202,7 @@ typedef enum ProbeView {
 
 /* Stands for the incarnation in a protocol without any. */
 #define PROBE_VIEW_UNORDERED 0xffffffffffffffffu
+/* Stands for the number of known members in a node that watches none. */
+#define PROBE_VIEW_NOBODY 0xffffffffffffffffu
 
 #endif

@@ -214,7 +214,7 @@ fill_result(const void *family, CriterionResult *result)
     result->no_data = !result->judged;
     if (result->no_data) {
         g_strlcpy(result->lacks,
-                  "they need a built-in replicated service on up to 64 nodes",
+                  "they need raft-kv or raft-counter on up to 64 nodes",
                   sizeof(result->lacks));
     }
 }

@@ -45,6 +45,7 @@ begin(Views *views, ViewsNode *node, NodeId name, unsigned known)
     node->began = node->back = checks_now(views->checks);
     node->view = g_new0(ViewsEntry, views->node_count + 1);
     node->size = known;
+    views->met |= known > (name == 1);
     for (unsigned member = 1; member <= known; member++) {
         node->view[member] = (ViewsEntry){.address = (uint16_t)member,
                                           .state = PROBE_VIEW_ALIVE};
@@ -99,6 +100,7 @@ change_view(Views *views, NodeId id, const uint64_t *values)
         bool dropped = !views_live(&change->after) &&
                        (views_live(entry) || entry->mistaken);
 
+        views->met = true;
         change->after.mistaken = (dropped || views_accuses(&change->after)) &&
                                  !has_reason(views, id);
     } else if (change->after.metadata != entry->metadata) {
@@ -120,7 +122,8 @@ malformed(const Views *views, NodeId id, const uint64_t *values, uint32_t probe)
         return "with a name that is no node's number";
     }
     if (probe == PROBE_VIEW_START) {
-        return values[1] > views->node_count ? "with more members than nodes"
+        return values[1] > views->node_count && values[1] != PROBE_VIEW_NOBODY
+                   ? "with more members than nodes"
                : values[3] > CHANNEL_MAX ? "with a channel that does not exist"
                                          : NULL;
     }
@@ -154,7 +157,9 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
                                                    : "view.ping",
                        wrong);
     } else if (probe == PROBE_VIEW_START) {
-        begin(views, node, (NodeId)values[0], (unsigned)values[1]);
+        node->watches = values[1] != PROBE_VIEW_NOBODY;
+        begin(views, node, (NodeId)values[0],
+              node->watches ? (unsigned)values[1] : 0);
     } else if (node->view != NULL && probe == PROBE_VIEW) {
         change_view(views, id, values);
     } else if (node->view != NULL) {
@@ -186,23 +191,30 @@ on_fact(void *family, const Fact *fact)
         }
         return;
     }
+    if (fact->kind == FACT_BLOCK) {
+        ViewsNode *node = &views->nodes[fact->node];
+
+        node->blocked = fact->value != FACT_BLOCK_NONE;
+        node->unhealthy = true;
+        node->back = checks_now(views->checks);
+        return;
+    }
     for (NodeId id = 1; fact->fault_kind != 0 && fact->hosts != NULL &&
                         id <= views->node_count;
          id++) {
         ViewsNode *node = &views->nodes[id];
-        unsigned before = node->hindrances;
+        unsigned before = node->pauses;
 
         if (!fact->hosts[id]) {
             continue;
         }
         if (fact->fault_kind == FAULT_HEAL_CORE) {
-            node->hindrances = 0;
-        } else if (fault_kind_is((FaultKind)fact->fault_kind, FAULT_HINDERS)) {
-            node->hindrances =
+            node->pauses = 0;
+        } else if (fact->fault_kind == FAULT_PAUSE) {
+            node->pauses =
                 fact->kind == FACT_FAULT ? before + 1 : before - (before > 0);
         }
-        node->unhealthy |=
-            node->hindrances > 0 || fact->fault_kind == FAULT_SLOW;
+        node->unhealthy |= node->pauses > 0 || fact->fault_kind == FAULT_SLOW;
         if (before > 0) {
             node->back = checks_now(views->checks);
         }
@@ -255,17 +267,18 @@ static void
 totals(const void *family, MetricsEach function, void *data)
 {
     const Views *views = family;
-    unsigned members = 0, smallest = views->node_count;
+    unsigned members = 0, watchers = 0, smallest = views->node_count;
 
     for (NodeId id = 1; id <= views->node_count; id++) {
-        if (views->nodes[id].view != NULL) {
-            members++;
+        members += views->nodes[id].view != NULL;
+        if (views->nodes[id].view != NULL && views->nodes[id].watches) {
+            watchers++;
             smallest = MIN(smallest, views->nodes[id].size);
         }
     }
     if (views->stated) {
         function(data, "group_size", members);
-        function(data, "smallest_view", members > 0 ? smallest : 0);
+        function(data, "smallest_view", watchers > 0 ? smallest : 0);
     }
 }
 

@@ -24,10 +24,12 @@ typedef struct ViewsNode {
     unsigned size;    /* members that are alive or suspect in it */
     NodeId name;
     SimTime began;
-    SimTime *pinged;     /* by name: its last PROBE_VIEW_PING; or NULL */
-    unsigned hindrances; /* faults that pause or block it now */
-    bool unhealthy;      /* it has ever been paused, blocked or slow */
-    SimTime back;        /* when it was last away */
+    SimTime *pinged; /* by name: its last PROBE_VIEW_PING; or NULL */
+    bool watches;    /* false: PROBE_VIEW_NOBODY */
+    unsigned pauses; /* faults that pause it now */
+    bool blocked;
+    bool unhealthy; /* it has ever been paused, blocked or slow */
+    SimTime back;   /* when it was last away */
     uint64_t
         excused; /* incarnations below this one were accused with a reason */
 } ViewsNode;
@@ -48,6 +50,7 @@ typedef struct Views {
     Checks *checks;
     unsigned node_count;
     bool stated;      /* by any node */
+    bool met;         /* a view has had another member */
     ViewsNode *nodes; /* by id */
     ViewsName *names;
     ViewsChange change;
@@ -60,7 +63,7 @@ typedef struct Views {
 /* The facts that change which nodes are away. */
 #define VIEWS_FACTS                                                            \
     (CHECK_BIT(FACT_CRASH) | CHECK_BIT(FACT_HALT) | CHECK_BIT(FACT_FAULT) |    \
-     CHECK_BIT(FACT_HEAL))
+     CHECK_BIT(FACT_HEAL) | CHECK_BIT(FACT_BLOCK))
 
 /* For CheckGroup. */
 void *views_new(Checks *checks);
@@ -93,7 +96,7 @@ views_accuses(const ViewsEntry *entry)
 static inline bool
 views_away(const ViewsNode *node)
 {
-    return node->view == NULL || node->hindrances > 0;
+    return node->view == NULL || node->pauses > 0 || node->blocked;
 }
 
 #endif

@@ -33,8 +33,10 @@ violate(ViewsAgreement *agreement, NodeId id, NodeId member,
 {
     const Views *views = agreement->views;
     g_autofree char *within = quantity_text_duration(agreement->within);
-    const char *truth = views->names[member].bearers == 0  ? "it is gone"
-                        : entry->state != PROBE_VIEW_ALIVE ? "it runs"
+    const char *truth = views->names[member].changed == 0
+                            ? "it has never stated view.start"
+                        : views->names[member].bearers == 0 ? "it is gone"
+                        : entry->state != PROBE_VIEW_ALIVE  ? "it runs"
                         : views->nodes[entry->address].view == NULL
                             ? "another node has that name now"
                             : "it has other metadata";
@@ -59,8 +61,8 @@ look(void *family, SimTime now)
         const ViewsNode *node = &views->nodes[id];
 
         for (NodeId member = 1;
-             node->view != NULL && member <= views->node_count &&
-             !agreement->broken;
+             node->view != NULL && node->watches &&
+             member <= views->node_count && !agreement->broken;
              member++) {
             const ViewsEntry *entry = &node->view[member];
 
@@ -88,7 +90,7 @@ before_change(void *family, NodeId member)
          id++) {
         const ViewsNode *node = &views->nodes[id];
 
-        if (node->view != NULL && node->name != member &&
+        if (node->view != NULL && node->watches && node->name != member &&
             !views_right(views, member, &node->view[member])) {
             SimTime since =
                 wrong_since(agreement, id, member, &node->view[member]);
@@ -163,15 +165,17 @@ lack(const ViewsAgreement *agreement)
 
     for (NodeId id = 1; id <= views->node_count; id++) {
         last = MAX(last, views->names[id].changed);
-        members += views->names[id].bearers;
+        members += views->nodes[id].view != NULL && views->nodes[id].watches;
         if (checks_cluster(views->checks)->nodes[id].up &&
-            views->nodes[id].name == 0) {
-            return views->stated ? "a running node has stated no view"
-                                 : "no node stated a view";
+            views->nodes[id].name == 0 && views->nodes[id].began != 0) {
+            return "a member has not stated view.start since its restart";
         }
     }
+    if (!views->met) {
+        return "no node stated a view of another one";
+    }
     if (members == 0) {
-        return "no member is left";
+        return "no member with a view is left";
     }
     if (agreement->disturbances > 0) {
         return "a fault keeps members apart until the end";
@@ -188,11 +192,20 @@ fill_result(const void *family, CriterionResult *result)
     const ViewsAgreement *agreement = family;
     g_autofree char *within = quantity_text_duration(agreement->within);
     const char *lacks = agreement->broken ? NULL : lack(agreement);
+    unsigned outsiders = 0;
 
+    for (NodeId id = 1; id <= agreement->views->node_count; id++) {
+        outsiders += agreement->views->nodes[id].began == 0;
+    }
     g_snprintf(result->text, sizeof(result->text), "views_within %s", within);
     g_strlcpy(result->check, "view-wrong", sizeof(result->check));
     g_strlcpy(result->lacks, lacks != NULL ? lacks : "", sizeof(result->lacks));
-    if (lacks == NULL && agreement->disturbed > 0) {
+    if (lacks == NULL && outsiders > 0) {
+        g_snprintf(result->lacks, sizeof(result->lacks),
+                   "nodes that never stated a view: %u%s", outsiders,
+                   agreement->disturbed > 0 ? "; not judged during faults"
+                                            : "");
+    } else if (lacks == NULL && agreement->disturbed > 0) {
         g_autofree char *time = quantity_text_duration(agreement->disturbed);
 
         g_snprintf(result->lacks, sizeof(result->lacks),

@@ -38,7 +38,8 @@ static const CompanionMetric metrics[] = {
     {"smallest_view", "smallest-view", false, "members",
      "the fewest members that any view has as alive or suspect at the end"},
     {"member_failures", "member-failures", false, "failures",
-     "how often a member went down without leaving, or was paused or blocked"},
+     "how often a member went down without leaving, or was paused or blocked, "
+     "while a working member had it in its view"},
     {"failures_known", "failures-known", false, "failures",
      "failures that all other members detected before the member returned"},
     {"suspicion_mean_ns", "suspicion-mean", false, "ns",
@@ -48,8 +49,10 @@ static const CompanionMetric metrics[] = {
      "the longest time from a member's failure until the first member "
      "suspected it, it returned or the run ended"},
     {"failures_unsuspected", "failures-unsuspected", false, "failures",
-     "failures that still lack a time for `suspicion` at the end; all failures "
-     "if none has one"},
+     "failures that no member suspected; `suspicion-mean` leaves them out"},
+    {"open_suspicion", "open-suspicion", false, "failures",
+     "failures that keep `suspicion` from meeting a bound: it was not measured "
+     "for any, or not for these when the run ended"},
     {"detection_mean_ns", "detection-mean", false, "ns",
      "the mean time from a member's failure until the first member considered "
      "it dead"},
@@ -57,8 +60,10 @@ static const CompanionMetric metrics[] = {
      "the longest time from a member's failure until the first member "
      "considered it dead, it returned or the run ended"},
     {"failures_undetected", "failures-undetected", false, "failures",
-     "failures that still lack a time for `detection` at the end; all failures "
-     "if none has one"},
+     "failures that no member detected; `detection-mean` leaves them out"},
+    {"open_detection", "open-detection", false, "failures",
+     "failures that keep `detection` from meeting a bound: it was not measured "
+     "for any, or not for these when the run ended"},
     {"all_know_mean_ns", "all-know-mean", false, "ns",
      "the mean time from a member's failure until all working members "
      "considered it dead"},
@@ -66,8 +71,10 @@ static const CompanionMetric metrics[] = {
      "the longest time from a member's failure until all working members "
      "considered it dead, it returned or the run ended"},
     {"failures_unknown", "failures-unknown", false, "failures",
-     "failures that still lack a time for `all-know` at the end; all failures "
-     "if none has one"},
+     "failures that not all members detected; `all-know-mean` leaves them out"},
+    {"open_all_know", "open-all-know", false, "failures",
+     "failures that keep `all-know` from meeting a bound: it was not measured "
+     "for any, or not for these when the run ended"},
     {"false_suspicions", "false-suspicions", false, "accusations",
      "how often a member, by its own decision, began to accuse one that had "
      "not failed"},
@@ -77,6 +84,9 @@ static const CompanionMetric metrics[] = {
     {"false_positives_healthy", "false-positives-healthy", false, "accusations",
      "false positives in the views of members that had never been paused, "
      "blocked or slow (FP-)"},
+    {"accusations_unjudged", "accusations-unjudged", false, "accusations",
+     "how often a view accused a running node that had never stated "
+     "view.start"},
     {"pings", "pings", false, "probes", "the probes that members began"},
     {"messages_per_minute", "messages-per-minute", false, "messages",
      "the messages that a member of a failure detector sent in a minute, on "
@@ -90,9 +100,11 @@ static const CompanionMetric metrics[] = {
     {0}};
 
 static const CompanionUnfinished unfinished[] = {
-    {"suspicion_", "failures_unsuspected", "a failure was not suspected"},
-    {"detection_", "failures_undetected", "a failure was not detected"},
-    {"all_know_", "failures_unknown", "a failure was not known to all"},
+    {"false_", "accusations_unjudged",
+     "an accused node has never stated view.start"},
+    {"suspicion_", "open_suspicion", "a failure was not suspected"},
+    {"detection_", "open_detection", "a failure was not detected"},
+    {"all_know_", "open_all_know", "a failure was not known to all"},
     {0}};
 
 static const CompanionTitle titles[] = {

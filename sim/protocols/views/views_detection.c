@@ -9,6 +9,7 @@ typedef struct Failure {
     bool away;
     NodeId name;
     SimTime since;
+    SimTime known_after; /* 0 unless it has reached the last stage */
     unsigned
         lacks; /* how many stages it has not reached; 0: none is measured */
 } Failure;
@@ -95,13 +96,20 @@ follow(ViewsDetection *detection, NodeId id)
 
     if (failure->away != views_away(node)) {
         add_open(failure, now, detection->times);
-        *failure = (Failure){views_away(node), node->name, now, 0};
+        *failure = (Failure){views_away(node), node->name, now, 0, 0};
         if (failure->away && is_held(views, id, node->name)) {
             failure->lacks = STAGES;
             detection->count++;
         }
     } else if (failure->lacks == 1 && !is_held(views, id, failure->name)) {
         reach(detection, KNOWN, 0, id);
+        failure->known_after = now - failure->since;
+    } else if (failure->known_after != 0 && is_held(views, id, failure->name)) {
+        /* A member is back that has missed the news. */
+        detection->times[KNOWN].count--;
+        detection->times[KNOWN].sum -= failure->known_after;
+        failure->known_after = 0;
+        failure->lacks = 1;
     }
 }
 
@@ -147,17 +155,22 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     } else if (!views_away(&detection->views->nodes[id])) {
         reach(detection, views_live(after) ? SUSPECTED : DECLARED, id,
               after->address);
-        follow(detection, after->address);
+        if (detection->failures[after->address].lacks > 0) {
+            follow(detection, after->address);
+        }
     }
 }
 
 static void
 totals(const void *family, MetricsEach function, void *data)
 {
-    static const char *const names[STAGES][3] = {
-        {"suspicion_mean_ns", "suspicion_max_ns", "failures_unsuspected"},
-        {"detection_mean_ns", "detection_max_ns", "failures_undetected"},
-        {"all_know_mean_ns", "all_know_max_ns", "failures_unknown"}};
+    static const char *const names[STAGES][4] = {
+        {"suspicion_mean_ns", "suspicion_max_ns", "failures_unsuspected",
+         "open_suspicion"},
+        {"detection_mean_ns", "detection_max_ns", "failures_undetected",
+         "open_detection"},
+        {"all_know_mean_ns", "all_know_max_ns", "failures_unknown",
+         "open_all_know"}};
     const ViewsDetection *detection = family;
     const Views *views = detection->views;
     Times times[STAGES];
@@ -177,7 +190,8 @@ totals(const void *family, MetricsEach function, void *data)
         for (NodeId id = 1; id <= views->node_count; id++) {
             open += STAGES - detection->failures[id].lacks <= stage;
         }
-        function(data, names[stage][2],
+        function(data, names[stage][2], detection->count - times[stage].count);
+        function(data, names[stage][3],
                  times[stage].count > 0 ? open : detection->count);
         if (times[stage].count > 0) {
             function(data, names[stage][0],

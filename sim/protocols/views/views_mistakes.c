@@ -7,7 +7,7 @@
 
 typedef struct ViewsMistakes {
     const Views *views;
-    uint64_t suspicions, deaths, deaths_at_healthy;
+    uint64_t suspicions, deaths, deaths_at_healthy, unjudged;
     unsigned told[2]; /* suspicions, deaths */
 } ViewsMistakes;
 
@@ -21,6 +21,11 @@ on_view(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 
     (void)values;
     (void)probe;
+    /* The node runs, but has never said that it is a member. */
+    mistakes->unjudged +=
+        change->member != 0 && change->after.state != PROBE_VIEW_ALIVE &&
+        views->nodes[change->after.address].began == 0 &&
+        checks_cluster(views->checks)->nodes[change->after.address].up;
     if (change->member == 0 || !change->after.mistaken ||
         !views_live(&change->before) || change->after.address == id) {
         return;
@@ -54,11 +59,12 @@ totals(const void *family, MetricsEach function, void *data)
     for (NodeId id = 1; id <= views->node_count; id++) {
         healthy |= views->nodes[id].name != 0 && !views->nodes[id].unhealthy;
     }
-    if (views->stated) {
+    if (views->met) {
         function(data, "false_suspicions", mistakes->suspicions);
         function(data, "false_positives", mistakes->deaths);
+        function(data, "accusations_unjudged", mistakes->unjudged);
     }
-    if (healthy) {
+    if (views->met && healthy) {
         function(data, "false_positives_healthy", mistakes->deaths_at_healthy);
     }
 }

@@ -47,12 +47,13 @@ on_view(void *family, NodeId id, const uint64_t *values, uint32_t probe)
                        change->member, after->incarnation,
                        order->highest[after->address]);
     } else if (goes_back(before, after)) {
-        checks_violate(checks, "view-order", id,
-                       "considers member %u %s in incarnation %" PRIu64
-                       ", after %s in %" PRIu64,
-                       change->member, trace_words_views[after->state],
-                       after->incarnation, trace_words_views[before->state],
-                       before->incarnation);
+        checks_violate(
+            checks, "view-order", id,
+            "considers member %u %s in incarnation %" PRIu64
+            ", after %s in %" PRIu64
+            " (if the protocol allows that, state PROBE_VIEW_UNORDERED)",
+            change->member, trace_words_views[after->state], after->incarnation,
+            trace_words_views[before->state], before->incarnation);
     }
 }
 

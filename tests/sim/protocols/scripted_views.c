@@ -34,10 +34,14 @@ step(void *self, const Input *input, Effects *fx)
     NodeId id = node->setup.self;
     Slice none = slice_of(NULL, 0), bytes = slice_of("0123456789", 10);
 
-    if (input->kind == INPUT_START) {
-        effects_probe(fx, PROBE_VIEW_START,
-                      (uint64_t[]){id, node->setup.node_count, 2 * SIM_S, 32},
-                      4, none);
+    /* Node 20 watches nobody, and node 21 states nothing. */
+    if (input->kind == INPUT_START && id != 21) {
+        effects_probe(
+            fx, PROBE_VIEW_START,
+            (uint64_t[]){id,
+                         id == 20 ? PROBE_VIEW_NOBODY : node->setup.node_count,
+                         2 * SIM_S, 32},
+            4, none);
         effects_timer(fx, 1, input->now + SIM_S);
     }
     if (input->kind != INPUT_TIMER) {

@@ -44,6 +44,9 @@ expect 0 "$seedbed" sweep "$scenarios/swim-crash.yaml" --no-out --seeds 1..20 --
     --set 'nodes.config={}' --set 'expect={views_within: 10 s}' \
     --set 'faults.timed=[{at: 0 s, kind: partition, nodes: n1, for: 100 ms}]'
 
+# Members that have never met cannot show that they accuse nobody.
+run 2 crash --set network.links.loss=100% --set 'expect={criteria: [false-positives <= 0]}'
+
 for wrong in probe_timeout=1s helpers=65 nack_after=101% logarithm=2 heartbeat=1s \
     exchange_interval=1ns reconnect_interval=1ns; do
     run 254 crash --set "nodes.config.$wrong"

@@ -18,7 +18,7 @@ views() {
     done
     cat >"$folder/views.yaml" <<END
 duration: 20000001 us
-nodes: {count: 3, program: $build/tests/sim/protocols/scripted_views.so, config: {$lines}}
+nodes: {count: ${count:-3}, program: $build/tests/sim/protocols/scripted_views.so, config: {$lines}}
 faults: {timed: [$faults]}
 expect: {$wanted}
 END
@@ -93,3 +93,20 @@ views 1 '' '' "1 1 4 0 0 $alive"
 says '^ +view-facts '
 expect 2 "$seedbed" run "$scenarios/raft-steady.yaml" --no-out --set expect.views_within=1s
 says 'no node stated a view'
+
+# A member is not away between two blocks.
+views 0 '{at: 500 ms, kind: block, nodes: n3, amount: 1 ms, period: 10 s, for: 19 s}' '' "$@"
+has false_positives=2
+# A failure that is missed counts, even if another one is detected.
+views 0 "$crash, {at: 12 s, kind: crash, nodes: n2, for: 1 s}" '' "$@"
+has failures_undetected=1
+# A short pause does not excuse the last member that has not heard of a crash.
+views 0 "$crash, {at: 7 s, kind: pause, nodes: n2, for: 1 ns}" '' "$@"
+grep -Eq '"all_know_max_ns" : 65[0-9]{8}' "$folder/run/run.json" || fail "node 2 was excused"
+
+count=20
+views 0 '' 'views_within: 5 s' "1 1 20 -1 1 $dead" "2 1 20 -1 0 $alive"
+has false_positives=1 smallest_view=20
+count=21
+views 2 '' 'criteria: [false-positives <= 0]' "1 1 21 -1 1 $dead"
+says 'never stated view.start'
