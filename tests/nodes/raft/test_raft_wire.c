@@ -358,7 +358,8 @@ START_TEST(kv_reply_same_as_protobuf_c)
                               number() & 1,
                               (uint32_t)number(),
                               number(),
-                              NULL},
+                              NULL,
+                              0},
                      got;
         size_t head_size, tail_size, size;
         Seedbed__Kv__Reply *theirs;
