@@ -184,7 +184,6 @@ typedef struct Cell {
     uint64_t incarnation;
     uint64_t dice_key;
     uint64_t input_count;
-    Stream explore_stream;
 
     GArray *timers;          /* CellTimer */
     GHashTable *timer_slots; /* their places there, by id */

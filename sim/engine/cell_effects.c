@@ -10,7 +10,7 @@
 
 #include "sim/engine/tcp.h"
 
-/* So many timers of a cell are found without a hash table. */
+/* Up to TIMERS_FEW timers of a cell are searched linearly. */
 #define TIMERS_FEW 8u
 
 static Token *issued(Cell *cell, Token token);

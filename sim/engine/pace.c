@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The longer one way wins, the rarer are the trials of the other. In the end
+/* The longer one mode wins, the rarer are the trials of the other. In the end
  * they take 1 % of the time. */
 #include "sim/engine/pace.h"
 
@@ -42,7 +42,8 @@ pace_wants_workers(Pace *pace, uint64_t events)
     return pace->parallel;
 }
 
-/* A stretch has ended in which an event took @cost. */
+/* Chooses the next mode. @cost is the mean time per event in the last
+ * interval. */
 static void
 decide(Pace *pace, SimTime cost)
 {

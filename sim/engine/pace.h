@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Chooses whether the engine handles events with one worker or with
  * several. Both give the same records, so real time may decide: the
- * faster way runs, and now and then the other one gets a short trial. */
+ * faster mode runs, and now and then the other one gets a short trial. */
 #ifndef SEEDBED_PACE_H
 #define SEEDBED_PACE_H
 
@@ -10,18 +10,18 @@
 /* Returns nanoseconds: of real time, or with @cpu of this thread's CPU time. */
 typedef SimTime (*PaceClock)(bool cpu);
 
-/* A stretch is the time between two decisions. */
+/* An interval is the time between two decisions. */
 typedef struct Pace {
     PaceClock read;
     bool processes;
-    bool parallel; /* the way of this stretch */
-    bool trial;    /* the other way has been faster so far */
+    bool parallel; /* this interval uses several workers */
+    bool trial;    /* the other mode has been faster so far */
     bool costly;   /* events are costly enough for threads */
-    SimTime hold;  /* the length of a stretch that is no trial */
+    SimTime hold;  /* the length of an interval between trials */
     SimTime began;
     uint64_t began_events;
     SimTime first_work;
-    SimTime best; /* for an event, in the stretch before the trial */
+    SimTime best; /* time per event before the trial */
 } Pace;
 
 SimTime pace_clock(bool cpu);
