@@ -10,7 +10,7 @@
 
 #include "sim/engine/tcp.h"
 
-/* Up to TIMERS_FEW timers of a cell are searched linearly. */
+/* The first TIMERS_FEW timers of a cell are searched linearly. */
 #define TIMERS_FEW 8u
 
 static Token *issued(Cell *cell, Token token);

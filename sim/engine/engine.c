@@ -17,6 +17,10 @@
 
 /* Events between two looks at the real clock. */
 #define PACE_EVENTS 64u
+/* With all_workers: the events in one mode. Turns grow from the first number to
+ * the second, so that even a short run uses every mode. */
+#define TURN_EVENTS_MIN 16u
+#define TURN_EVENTS_MAX 1024u
 /* Limits the memory for the records of a window. */
 #define WINDOW_LENGTH_MAX (100 * SIM_MS)
 
@@ -30,6 +34,8 @@ struct Engine {
     Placement *placement; /* of node processes; or NULL */
     uint64_t event_count;
     uint64_t record_count;
+    unsigned turn;       /* with all_workers: how often the mode has changed */
+    uint64_t turn_began; /* event_count at the last change */
     SimTime
         stopped_at; /* by the observer, at a record of a cell; or SIM_NEVER */
     EngineObserver observer;
@@ -37,7 +43,9 @@ struct Engine {
 };
 
 static bool run_direct(Engine *engine, SimTime until, uint64_t most);
-static bool run_some(Engine *engine, bool parallel);
+static WindowMode choose_mode(Engine *engine, Pace *pace);
+static WindowMode take_turns(Engine *engine);
+static bool run_some(Engine *engine, WindowMode mode);
 static bool run_window(Engine *engine, WindowMode mode);
 static SimTime window_end(const Engine *engine, SimTime begin);
 static void run_unseen(Engine *engine);
@@ -55,8 +63,6 @@ void
 engine_run(Engine *engine, EngineObserver observer, void *user)
 {
     bool processes = engine->config.isolation == ENGINE_PROCESS;
-    bool several = workers_count(engine->workers) > 1;
-    bool more = true;
     Pace pace;
 
     engine_start(engine, observer, user);
@@ -65,12 +71,7 @@ engine_run(Engine *engine, EngineObserver observer, void *user)
         return;
     }
     pace_init(&pace, pace_clock, processes);
-    while (more) {
-        bool parallel =
-            several && (engine->config.all_workers ||
-                        pace_wants_workers(&pace, engine->event_count));
-
-        more = run_some(engine, parallel);
+    while (run_some(engine, choose_mode(engine, &pace))) {
     }
     if (!processes && engine->stopped_at != SIM_NEVER) {
         run_unseen(engine);
@@ -137,22 +138,53 @@ run_direct(Engine *engine, SimTime until, uint64_t most)
     return true;
 }
 
-/* Handles a few events, with all workers if @parallel. Returns false when the
- * run has ended. */
-static bool
-run_some(Engine *engine, bool parallel)
+static WindowMode
+choose_mode(Engine *engine, Pace *pace)
 {
+    if (workers_count(engine->workers) == 1) {
+        return WINDOW_ALONE;
+    }
+    if (engine->config.all_workers) {
+        return take_turns(engine);
+    }
+    return pace_wants_workers(pace, engine->event_count) ? WINDOW_SHARED
+                                                         : WINDOW_ALONE;
+}
+
+/* Returns each mode in turn. On a busy machine, WINDOW_SHARED may leave all
+ * cells to the first worker. WINDOW_FIXED moves them to other threads even
+ * there. */
+static WindowMode
+take_turns(Engine *engine)
+{
+    static const WindowMode modes[] = {WINDOW_FIXED, WINDOW_ALONE,
+                                       WINDOW_SHARED, WINDOW_ALONE};
+    uint64_t length = MIN(TURN_EVENTS_MIN + engine->turn, TURN_EVENTS_MAX);
+
+    if (engine->event_count - engine->turn_began >= length) {
+        engine->turn++;
+        engine->turn_began = engine->event_count;
+    }
+    return modes[engine->turn % G_N_ELEMENTS(modes)];
+}
+
+/* Handles a few events. Returns false when the run has ended. */
+static bool
+run_some(Engine *engine, WindowMode mode)
+{
+    bool parallel = mode != WINDOW_ALONE;
+
     if (engine->placement != NULL) {
         placement_spread(engine->placement,
                          parallel ? workers_count(engine->workers) : 1);
     }
     /* Handing several inputs to a process at once needs windows: they guarantee
-     * that no other event comes between. */
-    if (engine->config.isolation == ENGINE_PROCESS ||
-        engine->config.all_workers) {
+     * that no other event comes between. A process stays with the worker whose
+     * core it shares. */
+    if (engine->config.isolation == ENGINE_PROCESS) {
         return run_window(engine, parallel ? WINDOW_FIXED : WINDOW_ALONE);
     }
-    return parallel ? run_window(engine, WINDOW_SHARED)
+    return parallel ? run_window(engine, mode)
                     : run_direct(engine, SIM_NEVER, PACE_EVENTS);
 }
 
@@ -405,8 +437,7 @@ place(const Engine *engine)
     if (!engine->config.alone) {
         count = MIN(count, workers_count(engine->workers));
     }
-    if (count < 2 ||
-        (engine->config.all_workers && engine->config.workers > 1) ||
+    if (count < 2 || count < workers_count(engine->workers) ||
         engine->config.gdb_node != 0) {
         return NULL;
     }

@@ -18,8 +18,10 @@ typedef struct EngineConfig {
     const Plan *plan;
     uint64_t seed;
     EngineIsolation isolation;
-    unsigned workers;        /* at least 1; 0 means 1 */
-    bool all_workers;        /* use them even if one is faster */
+    unsigned workers; /* at least 1; 0 means 1 */
+    /* For tests: alternate between all workers and one, whatever their speed
+     * and the number of cores. */
+    bool all_workers;
     uint64_t explore;        /* --explore-order; 0: off */
     const char *node_binary; /* for processes */
     /* Nothing else is running: node processes may use the cores that no worker

@@ -4,6 +4,8 @@
  * - address: sends the address of a variable
  * - rubbish: sends memory that was never written
  * - day: sends the date
+ * - thread: on every timer, sends a count from a thread-local variable
+ * - core: sends 0 after it has moved to another core MOVES_MANY times
  * - assert: fails; perhaps: fails with a chance of one half; seldom: fails on
  *   one of 500 timers
  * - order: orders the next node to fail, with the chance `percent`
@@ -16,6 +18,7 @@
  * Two environment variables: UNSTEADY_LOAD ends the process that loads this
  * program. UNSTEADY_ONCE names a file; if it exists, the program fails once. */
 #include <assert.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -25,16 +28,38 @@
 
 #include "nodes/effects.h"
 
-enum { ORDER = 66 };
+enum { ORDER = 66, MOVES_MANY = 4 };
 enum { TIMER_BEAT = 1, BEAT_NODE = 2, BEAT_COUNT = 3 };
 
 typedef struct Unsteady {
     NodeId self, next;
     uint64_t count;
     bool address, day, fail, perhaps, fresh, ahead, seldom, order, damage;
+    bool thread, core;
+    int last_core;
+    unsigned moves;
     uint64_t percent;
     uint64_t *rubbish;
 } Unsteady;
+
+/* Returns the number of beats, unless the mode depends on where they ran. */
+static uint64_t
+count_beat(Unsteady *unsteady)
+{
+    static _Thread_local uint64_t thread_count;
+
+    unsteady->count++;
+    if (unsteady->self == BEAT_NODE && unsteady->thread) {
+        return ++thread_count;
+    }
+    if (unsteady->self == BEAT_NODE && unsteady->core) {
+        int core = sched_getcpu();
+
+        unsteady->moves += unsteady->count > 1 && core != unsteady->last_core;
+        unsteady->last_core = core;
+    }
+    return unsteady->moves < MOVES_MANY ? unsteady->count : 0;
+}
 
 static void
 beat(Unsteady *unsteady, const Input *input, Effects *fx)
@@ -42,8 +67,7 @@ beat(Unsteady *unsteady, const Input *input, Effects *fx)
     uint64_t *text = effects_alloc(fx, sizeof(*text));
     Slice part = slice_of(text, sizeof(*text));
 
-    unsteady->count++;
-    *text = unsteady->count;
+    *text = count_beat(unsteady);
     assert(!unsteady->seldom || unsteady->self != BEAT_NODE ||
            dice_u64(&input->dice, 0) % 500 != 0);
     if (unsteady->self == BEAT_NODE && unsteady->count == BEAT_COUNT) {
@@ -94,6 +118,8 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     unsteady->next = setup->self % setup->node_count + 1;
     unsteady->address = strstr(setup->config, "mode=address") != NULL;
     unsteady->day = strstr(setup->config, "mode=day") != NULL;
+    unsteady->thread = strstr(setup->config, "mode=thread") != NULL;
+    unsteady->core = strstr(setup->config, "mode=core") != NULL;
     unsteady->fail = strstr(setup->config, "mode=assert") != NULL;
     unsteady->perhaps = strstr(setup->config, "mode=perhaps") != NULL;
     unsteady->ahead = strstr(setup->config, "mode=ahead") != NULL;

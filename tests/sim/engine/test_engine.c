@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests that one loop and windows with any number of workers give the same
  * records in the same order, for any network and faults, and also if the run is
- * handled in parts. */
+ * handled in parts. With several workers, run() alternates between the loop and
+ * both kinds of parallel windows. */
 #include <check.h>
 #include <inttypes.h>
 #include <string.h>
@@ -301,7 +302,7 @@ START_TEST(a_run_is_cut_at_the_same_event)
 }
 END_TEST
 
-/* Cheap events run directly, unless all workers are forced into windows. */
+/* Cheap events run directly, unless all_workers forces some into windows. */
 START_TEST(counts_of_a_cut_run_do_not_depend_on_windows)
 {
     uint64_t seed = (uint64_t)_i;
