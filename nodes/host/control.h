@@ -43,8 +43,9 @@ typedef enum ControlCapability {
     CONTROL_CAN_BUG_NAMES = 2, /* read Setup.bug_names */
 } ControlCapability;
 
-/* The version of this protocol. It is independent of NODE_ABI, because a child
- * fills its own NodeSetup. */
+/* The number with which a child greets. Some children send their NODE_ABI
+ * instead, so all numbers from CONTROL_ABI to NODE_ABI mean the same protocol.
+ * To extend the protocol, add a ControlCapability and keep this number. */
 #define CONTROL_ABI 1u
 
 typedef struct ControlHello {

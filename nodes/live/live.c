@@ -77,9 +77,12 @@ static void
 refuse_start(Live *live, const GError *error)
 {
     bool mistake = error->domain == G_OPTION_ERROR;
+    bool running = live->config->task != LIVE_RUN &&
+                   g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_AGAIN);
 
-    fprintf(stderr, "seedbed-node: %s%s%s\n", mistake ? live->config->path : "",
-            mistake ? ": " : "", error->message);
+    fprintf(stderr, "seedbed-node: %s%s%s%s\n",
+            mistake ? live->config->path : "", mistake ? ": " : "",
+            error->message, running ? "; stop the node first" : "");
     live->code = mistake ? LIVE_BAD_CONFIG : LIVE_FAILED;
 }
 
@@ -89,7 +92,8 @@ mark_folder(Live *live)
     g_autoptr(GError) error = NULL;
 
     if (live_mark_set(live->config, &error)) {
-        live_log("the folder %s may found a cluster once", live->config->data);
+        live_log("marked %s: this node may now found a new cluster",
+                 live->config->data);
     } else {
         refuse_start(live, error);
     }
@@ -101,8 +105,9 @@ run(Live *live)
     bool opened = open_all(live);
 
     if (opened && live->config->task == LIVE_CHANGE_PROGRAM) {
-        live_log("the folder %s now belongs to %s", live->config->data,
-                 live_program_words(live->config->label));
+        g_autofree char *words = live_program_words(live->config->label);
+
+        live_log("the folder %s now belongs to %s", live->config->data, words);
     } else if (opened) {
         start_node(live);
         if (!live->halted) {
@@ -117,6 +122,7 @@ live_carry(const LiveConfig *config, const NodeProgram *program)
 {
     LiveConfig whole = *config;
     Live live = {.config = &whole, .program = program};
+    g_autoptr(GError) error = NULL;
 
     if (!consult_folder(&whole)) {
         fprintf(stderr,
@@ -125,6 +131,11 @@ live_carry(const LiveConfig *config, const NodeProgram *program)
                 config->task == LIVE_RECOVER ? "recover" : "change",
                 config->data);
         return LIVE_BAD_CONFIG;
+    }
+    if (config->task == LIVE_CHANGE_PROGRAM &&
+        !live_program_may_change(config, &error)) {
+        refuse_start(&live, error);
+        return live.code;
     }
     live_log_name(program->name, config->self);
     g_assert(program->abi <= NODE_ABI);
@@ -307,7 +318,8 @@ open_all(Live *live)
     live_events_init(live);
     live->net = live_network_new(&live->loop, live->config, live_deliver, live);
     live_leader_init(&live->leader, &live->loop, live->config, live->net);
-    if (live_network_listen(live->net, &error)) {
+    if (live->config->task != LIVE_RUN ||
+        live_network_listen(live->net, &error)) {
         live->disk =
             live_disk_open(live->config->data, live->config->io_threads,
                            live_events_wake, live, &error);

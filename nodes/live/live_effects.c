@@ -5,6 +5,7 @@
 #include "nodes/live/live_log.h"
 #include "nodes/live/live_mark.h"
 #include "nodes/live/live_private.h"
+#include "nodes/live/live_witnesses.h"
 #include "nodes/probes.h"
 
 /* Returns true for an effect that a node can have while it only reads its
@@ -123,6 +124,18 @@ note_cluster(Live *live, uint64_t cluster)
     }
 }
 
+static void
+note_witnesses(Live *live, const Effect *probe)
+{
+    g_autoptr(GError) error = NULL;
+
+    if (!live_witnesses_note(&live->members, live->config, probe,
+                             live->leader.told != 0, &error)) {
+        live_end(live, LIVE_FAILED);
+        live_log("halt: %s", error->message);
+    }
+}
+
 /* Tells the node that its child process ended at once: live nodes cannot start
  * processes. */
 static void
@@ -193,6 +206,7 @@ live_effects_apply(Live *live, const Effect *effect)
             note_cluster(live, effect->probe.values[0]);
         }
         live_leader_note(&live->leader, effect);
+        note_witnesses(live, effect);
         if (live->config->log_probes) {
             log_probe(effect);
         }

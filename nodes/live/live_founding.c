@@ -50,12 +50,19 @@ live_founding_judge(LiveNetwork *net, SimTime passed)
         warn(net);
         return;
     }
+    if (net->member != 0) {
+        /* At the next start, that member may be down. */
+        live_mark_remove(net->config);
+    } else if (net->unmarked != live_mark_missing(net->config)) {
+        net->unmarked = !net->unmarked;
+        live_network_tell_cluster(net);
+    }
     net->listened += passed;
     may = net->listened >= net->config->founding_wait && net->member == 0;
     for (NodeId id = 1; may && id <= net->config->node_count; id++) {
         may = !awaits_spare(net, id);
     }
-    net->known->shown.may_found = may && !live_mark_missing(net->config);
+    net->known->shown.may_found = may && !net->unmarked;
 }
 
 static bool
@@ -65,6 +72,19 @@ awaits_founder(const LiveNetwork *net, NodeId id)
 
     return id <= live_config_founders(net->config) && id != net->config->self &&
            (peer->conn == NULL || !peer->conn->connected || peer->told);
+}
+
+static void
+name_unmarked(const LiveNetwork *net, GString *line)
+{
+    const char *before = "; a new cluster still needs --found on";
+
+    for (NodeId id = 1; id <= live_config_founders(net->config); id++) {
+        if (net->peers[id].unmarked) {
+            g_string_append_printf(line, "%s node %u", before, id);
+            before = ",";
+        }
+    }
 }
 
 void
@@ -95,7 +115,7 @@ live_founding_explain(const LiveNetwork *net, GString *line)
     if (line->len == size && net->listened < net->config->founding_wait) {
         g_string_append(line,
                         "; a new cluster first listens for an existing one");
-    } else if (line->len == size && net->config->founds_on_command) {
-        g_string_append(line, "; a new cluster needs --found on every founder");
+    } else if (line->len == size) {
+        name_unmarked(net, line);
     }
 }

@@ -3,7 +3,10 @@
  * digits. */
 #include "nodes/live/live_lines.h"
 
+#include <errno.h>
+#include <fcntl.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "nodes/hash.h"
 #include "nodes/live/live_log.h"
@@ -123,4 +126,27 @@ live_lines_store(const char *path, bool editable, const GString *text,
                                     G_FILE_SET_CONTENTS_CONSISTENT |
                                         G_FILE_SET_CONTENTS_DURABLE,
                                     0600, error);
+}
+
+bool
+live_lines_remove(const char *path, GError **error)
+{
+    g_autofree char *directory = g_path_get_dirname(path);
+    int fd = -1;
+    bool good;
+
+    if (unlink(path) == 0) {
+        fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        good = fd >= 0 && fsync(fd) == 0;
+    } else {
+        good = errno == ENOENT;
+    }
+    if (!good) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
+                    "cannot remove %s: %s", path, g_strerror(errno));
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return good;
 }

@@ -23,6 +23,9 @@ char *live_lines_load(const char *path, bool editable, GError **error);
  * false and sets @error, which may be NULL. */
 bool live_lines_store(const char *path, bool editable, const GString *text,
                       GError **error);
+/* Removes the file at @path durably, if it exists. On an error, returns false
+ * and sets @error. */
+bool live_lines_remove(const char *path, GError **error);
 
 /* For callers that read and write the file themselves. */
 /* Returns @text, whole lines, with checksums. The caller frees it. */

@@ -3,9 +3,9 @@
 #include "nodes/live/live_mark.h"
 
 #include <errno.h>
-#include <glib/gstdio.h>
 
 #include "nodes/live/live_lines.h"
+#include "nodes/live/live_log.h"
 #include "nodes/live/live_membership.h"
 
 static char *
@@ -73,6 +73,9 @@ void
 live_mark_remove(const LiveConfig *config)
 {
     g_autofree char *path = mark_path(config);
+    g_autoptr(GError) error = NULL;
 
-    g_unlink(path);
+    if (!live_lines_remove(path, &error)) {
+        live_log_seldom("%s; remove it before the next start", error->message);
+    }
 }

@@ -11,6 +11,7 @@
 bool live_mark_set(const LiveConfig *config, GError **error);
 /* Returns true if the node needs the mark and does not have it. */
 bool live_mark_missing(const LiveConfig *config);
+/* Removes the mark durably, or logs why it cannot. */
 void live_mark_remove(const LiveConfig *config);
 /* Returns true if @directory has a replicated log or a snapshot. */
 bool live_mark_has_data(const char *directory);

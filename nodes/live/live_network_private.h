@@ -19,6 +19,7 @@ typedef struct LivePeer {
     bool told;          /* the log says that it cannot be reached */
     bool greeted;       /* its notes were good, at some time */
     bool other_program; /* by its last note */
+    bool unmarked;      /* it needs --found, by its last note */
     bool brief;         /* the last connection ended soon after its beginning */
     const char *refusal; /* why its own connections were closed, or NULL */
     uint64_t
@@ -49,6 +50,7 @@ struct LiveNetwork {
     SimTime listened;     /* for members of an existing cluster */
     NodeId member;        /* such a member, or 0 */
     bool warned;          /* that a second cluster is possible */
+    bool unmarked;        /* this node needs --found */
     LiveLost lost;
     bool has_lost; /* this node's folder is wrong: it will end at once */
     void *user;

@@ -14,6 +14,7 @@
 typedef struct ClusterNote {
     uint64_t cluster, recoveries, word; /* of LiveOrigin */
     uint64_t node_count;
+    uint64_t unmarked; /* 1: the sender needs --found to found a cluster */
     uint64_t witnesses[NODE_SET_WORDS];
     char label[LIVE_LABEL_SIZE];
 } ClusterNote;
@@ -101,7 +102,8 @@ send_cluster(const LivePeer *peer)
     ClusterNote note = {.cluster = GUINT64_TO_BE(origin.cluster),
                         .recoveries = GUINT64_TO_BE(origin.recoveries),
                         .word = GUINT64_TO_BE(origin.word),
-                        .node_count = GUINT64_TO_BE(config->node_count)};
+                        .node_count = GUINT64_TO_BE(config->node_count),
+                        .unmarked = GUINT64_TO_BE(peer->net->unmarked)};
 
     for (unsigned i = 0; i < NODE_SET_WORDS; i++) {
         note.witnesses[i] = GUINT64_TO_BE(config->witnesses.words[i]);
@@ -250,6 +252,7 @@ read_cluster(LiveConnection *conn, Slice bytes)
         conn->disagrees |=
             !live_peers_agree(net->config, newcomer(conn), id, &witnesses);
     }
+    net->peers[conn->peer].unmarked = note.unmarked != 0;
     net->peers[conn->peer].other_program =
         strncmp(note.label, net->config->label, sizeof note.label) != 0;
     return net->peers[conn->peer].other_program ? LIVE_FOLDER_OTHER_PROGRAM

@@ -52,6 +52,7 @@ typedef struct Live {
     uv_signal_t signals[3];
     uv_timer_t stop_timer;
     LiveLeader leader;
+    NodeSet members; /* as the program last stated them */
 } Live;
 
 SimTime live_clock_ns(clockid_t clock);

@@ -6,6 +6,8 @@
 
 #include "nodes/live/live_lines.h"
 #include "nodes/live/live_mark.h"
+#include "nodes/live/live_membership.h"
+#include "nodes/live/live_witnesses.h"
 
 /* The only such program of the first release, which has no labels. */
 #define FIRST_LABEL "raft-kv with services 0"
@@ -27,10 +29,50 @@ live_program_is_new(const LiveConfig *config)
     return config->label[0] != '\0' && strcmp(config->label, FIRST_LABEL) != 0;
 }
 
-const char *
+char *
 live_program_words(const char *label)
 {
-    return label[0] != '\0' ? label : "a program without services";
+    const char *end = g_strrstr(label, " with services ");
+
+    return end == NULL
+               ? g_strdup("a program without services")
+               : g_strdup_printf("%.*s (service ids:%s)", (int)(end - label),
+                                 label, strrchr(end, ' '));
+}
+
+static char *
+file_path(const LiveConfig *config)
+{
+    return g_build_filename(config->data, "PROGRAM", NULL);
+}
+
+bool
+live_program_may_change(const LiveConfig *config, GError **error)
+{
+    g_autofree char *path = file_path(config);
+
+    /* Without the file, the command only restores it. */
+    return !g_file_test(path, G_FILE_TEST_EXISTS) ||
+           live_witnesses_allow_change(config, error);
+}
+
+/* Returns false and sets @error if the folder must have had a label. Folders of
+ * the first release have neither a label nor the identity of a cluster. */
+static bool
+may_lack_label(const LiveConfig *config, GError **error)
+{
+    LiveMembership known;
+
+    if (!live_membership_of(config, &known, error)) {
+        return false;
+    }
+    if (known.cluster != 0) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "%s/PROGRAM is missing; copy it from another member, or "
+                    "see LOST DATA in seedbed-node(1)",
+                    config->data);
+    }
+    return known.cluster == 0;
 }
 
 /* Returns true if the services of @label begin with those of @old. */
@@ -46,7 +88,7 @@ extends(const char *label, const char *old)
 bool
 live_program_claim(const LiveConfig *config, GError **error)
 {
-    g_autofree char *path = g_build_filename(config->data, "PROGRAM", NULL);
+    g_autofree char *path = file_path(config);
     g_autofree char *text = live_lines_load(path, false, error);
     g_autoptr(GString) line = g_string_new(config->label);
     bool change = config->task == LIVE_CHANGE_PROGRAM;
@@ -58,13 +100,19 @@ live_program_claim(const LiveConfig *config, GError **error)
     old = g_strchomp(text);
     if (old[0] == '\0' && line->len > 0 && !change &&
         live_mark_has_data(config->data)) {
+        if (!may_lack_label(config, error)) {
+            return false;
+        }
         old = FIRST_LABEL;
     }
     if (old[0] != '\0' && strcmp(old, config->label) != 0 &&
         !(change && extends(config->label, old))) {
+        g_autofree char *found = live_program_words(config->label);
+        g_autofree char *owner = live_program_words(old);
+
         g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE,
-                    "found %s, but the folder %s belongs to %s; %s",
-                    live_program_words(config->label), config->data, old,
+                    "found %s, but the folder %s belongs to %s; %s", found,
+                    config->data, owner,
                     change ? "services can only be added at the end"
                            : "see OTHER PROGRAMS in seedbed-node(1)");
         return false;

@@ -40,6 +40,7 @@ liblive_a_SOURCES += %D%/live_starts.c %D%/live_starts.h
 liblive_a_SOURCES += %D%/live_streams.c
 liblive_a_SOURCES += %D%/live_timer.c %D%/live_timer.h
 liblive_a_SOURCES += %D%/live_wait.c %D%/live_wait.h
+liblive_a_SOURCES += %D%/live_witnesses.c %D%/live_witnesses.h
 liblive_a_CFLAGS = $(AM_CFLAGS) $(UV_CFLAGS)
 LIBS_LIVE = liblive.a libnodes.a libproto.a $(UV_LIBS) $(PROTOBUFC_LIBS) \
 	$(XXHASH_LIBS) $(DEFLATE_LIBS) $(GMODULE_LIBS) $(GLIB_LIBS) -lpthread

@@ -29,6 +29,7 @@ SHELL_TESTS += %D%/test_live_reload.sh
 SHELL_TESTS += %D%/test_live_removed.sh
 SHELL_TESTS += %D%/test_live_replace.sh
 SHELL_TESTS += %D%/test_live_stray.sh
+SHELL_TESTS += %D%/test_live_witnesses.sh
 EXTRA_DIST += %D%/live_nodes.sh
 
 %C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync

@@ -24,7 +24,7 @@ task 1 0 --found
 start 1 "$command"
 start 2 "$command"
 no_leader
-logs 1 'needs --found on every founder'
+logs 1 'needs --found on node 2$'
 task 2 0 --found
 expect 0 kv --session put colour green
 logs 1 'belongs to cluster'
@@ -40,6 +40,7 @@ start 3 '$a config.founders = 2'
 task 3 254 --found
 complains 'seedbed-node: conf3: node 3 is not a founder; start it without --found'
 expect 0 kv add 3
+logs 3 'belongs to cluster'
 logs 2 "add 'founding = command' to conf2: .* node 3"
 ! grep "add 'founding" log1 log3 || fail 'a needless warning'
 
@@ -49,6 +50,30 @@ peers=2
 start 1 "$command"
 start 2 "$command"
 no_leader
+
+# The log follows the marks of the other founders.
+stop 1 2
+rm -r data1 data2
+task 1 0 --found
+task 2 0 --found
+start 1 "$command"
+start 2 '$a founding = command\nfounding_wait = 60 s'
+logs 1 'no leader for 1 s$'
+rm data2/FOUND
+logs 1 'needs --found on node 2$'
+
+# A founder loses a mistaken mark when it meets a member.
+stop 2
+start 3 '$a peer.3 = unix:peer3\nconfig.founders = 2'
+logs 1 'halt: the data folder'
+ends 1 1
+stop 3
+[ ! -e data1/FOUND ] || fail 'the mark has survived a member'
+task 2 0 --found
+start 1 "$command"
+start 2 "$command"
+no_leader
+
 task 1 254 --fond
 echo 'founding = yes' >>conf3
 task 3 254

@@ -24,14 +24,21 @@ start 4 '$a config.founders = 3'
 expect 0 kv add 4
 logs 4 'belongs to cluster'
 
+running='seedbed-node: data1: the directory is in use by another process; stop the node first'
+task 1 255 --change-program
+grep -qx "$running" stderr || fail "$(cat stderr)"
+expect 255 "$build/seedbed-node" --unsafe-recover conf1
+grep -qx "$running" stderr || fail "$(cat stderr)"
+
 stop 1 2 3 4
-rm data2/PROGRAM # as in a folder of the first release
+mv data2/PROGRAM data2/CLUSTER . # as in a folder of the first release
 sed -i s/raft-kv/cluster/ conf?
 for node in 1 2; do
     task $node 254
-    grep -q 'found cluster with services 0,2, but .* belongs to raft-kv' stderr ||
+    grep -q 'found cluster (service ids: 0,2), but .* belongs to raft-kv' stderr ||
         fail "$(cat stderr)"
 done
+mv PROGRAM CLUSTER data2
 
 # The way of the manual. It keeps data and members, and has no way back.
 for node in 1 2 3 4; do
@@ -50,6 +57,16 @@ for program in raft-kv raft-counter echo; do
     sed -i "s/^program.*/program = $program/; /^config/d" conf1
     for option in '' --change-program; do
         task 1 254 "$option"
-        grep -q 'belongs to cluster with' stderr || fail "$(cat stderr)"
+        grep -q 'belongs to cluster (' stderr || fail "$(cat stderr)"
     done
 done
+
+# A lost PROGRAM is not guessed. The operator can restore it.
+rm data1/PROGRAM
+for program in raft-kv cluster; do
+    sed -i "s/^program.*/program = $program/" conf1
+    task 1 255
+    grep -q 'data1/PROGRAM is missing; copy it' stderr || fail "$(cat stderr)"
+done
+task 1 0 --change-program
+cmp data1/PROGRAM data2/PROGRAM
