@@ -57,7 +57,10 @@ struct KvClient {
     bool greeting;    /* the node has not answered on this connection yet */
     bool busy;        /* this was the last answer to this question */
     char busy_why[160];
-    bool met_old; /* a node was too old for this question */
+    bool met_old;   /* a node was too old for this question */
+    NodeId refuser; /* the last node that said it does not lead, or 0 */
+    bool several_refused;
+    char lone_why[160];
     int64_t deadline_ms;
     int64_t until_ms;
     unsigned refusals; /* in a row, for this question */
@@ -232,6 +235,8 @@ kv_client_begin(KvClient *client, const KvQuestion *question)
     }
     client->refusals = 0;
     client->met_old = false;
+    client->refuser = 0;
+    client->several_refused = false;
     client->busy = false;
     g_clear_pointer(&client->value, g_bytes_unref);
     prepare(client);
@@ -262,6 +267,20 @@ kv_client_descriptor(const KvClient *client, short *events, int *wait_ms)
     return client->phase == PHASE_RESTING ? -1 : client->socket;
 }
 
+/* A removed node cannot name the leader, even if the cluster has one. */
+static const char *
+explain_no_leader(KvClient *client)
+{
+    if (client->refuser == 0 || client->several_refused) {
+        return silent;
+    }
+    g_snprintf(client->lone_why, sizeof client->lone_why,
+               "%s: only node %u answered; if it is no longer a member, "
+               "add a member to --connect",
+               silent, client->refuser);
+    return client->lone_why;
+}
+
 /* The time is over. A question that was not sent completely has certainly had
  * no effect. */
 static KvOutcome
@@ -278,7 +297,7 @@ time_out(KvClient *client)
     }
     client->why = client->busy      ? client->busy_why
                   : client->met_old ? too_old
-                                    : silent;
+                                    : explain_no_leader(client);
     return KV_UNAVAILABLE;
 }
 
@@ -555,6 +574,9 @@ judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
         return KV_MISMATCH;
     case SEEDBED__KV__STATUS__NOT_LEADER:
         client->busy = false;
+        client->several_refused |=
+            client->refuser != 0 && client->refuser != client->answered;
+        client->refuser = client->answered;
         kv_route_learn(client->route, reply->leader,
                        slice_of(reply->value.data, reply->value.len));
         next_node(client, reply->leader);
