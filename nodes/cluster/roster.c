@@ -268,9 +268,15 @@ from_operator(const Change *change)
         if (status > ROSTER_LEAVING) {
             return become(change, ROSTER_UNKNOWN, ROSTER_EVENT_FORGOTTEN);
         }
-        done = status == ROSTER_UNKNOWN;
+        /* A forgotten node has asked to join before, or was a founder. */
+        done = status == ROSTER_UNKNOWN &&
+               (member->last_id != 0 || member->joined != 0);
         break;
     default:
+        if (verb == ROSTER_RESUME && status == ROSTER_LEAVING) {
+            return refuse(change,
+                          "it is leaving, and resume only undoes drain");
+        }
         done = status >= ROSTER_ACTIVE && status <= ROSTER_LEFT;
         if (done && member->draining != (verb == ROSTER_DRAIN)) {
             member->draining = verb == ROSTER_DRAIN;
@@ -344,7 +350,7 @@ from_leader(const Change *change)
         member->raft = SERVICE_ABSENT;
         member->swim = PROBE_VIEW_UNKNOWN;
         member->offline = member->unheard = false;
-        return member->removed
+        return member->removed || member->status == ROSTER_ACTIVE
                    ? become(change, ROSTER_REMOVED, ROSTER_EVENT_REMOVED)
                    : become(change, ROSTER_LEFT, ROSTER_EVENT_LEFT);
     }

@@ -67,6 +67,10 @@ keep(const RosterMember *member, ServiceLead *lead)
     request.raft = service_lead_role(lead, member->node);
     if (request.raft != SERVICE_ABSENT) {
         request.swim = swim_state(context->swim, member->node);
+    } else if (member->raft != SERVICE_ABSENT) {
+        /* Only --unsafe-recover takes an active member out of Raft. */
+        propose(lead, roster_wire_ask(ROSTER_RELEASE, member->node));
+        return;
     }
     request.unheard = request.raft == SERVICE_VOTER &&
                       !service_lead_hears(lead, member->node);

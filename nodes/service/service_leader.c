@@ -200,7 +200,8 @@ service_lead_member(ServiceLead *lead, NodeId node, ServiceRole role)
     if (role == SERVICE_ABSENT) {
         change = (RaftChange){.remove = node};
         ready = ready && (part & RAFT_LEAVES) == 0 &&
-                (!raft_part_votes(part) || can_spare(turn, node));
+                (!raft_part_votes(part) || can_spare(turn, node) ||
+                 BUG(CLUSTER_QUORUM_UNCHECKED));
     } else if (part == RAFT_JOINS && !service_lead_hears(lead, node)) {
         change = (RaftChange){.remove = node, .add = node, .learns = true};
     } else if (role == SERVICE_VOTER && part >= 0) {

@@ -8,6 +8,7 @@ dist_scenario_DATA += %D%/members-approval.yaml
 dist_scenario_DATA += %D%/members-lifecycle.yaml
 dist_scenario_DATA += %D%/members-offline.yaml
 dist_scenario_DATA += %D%/members-outage.yaml
+dist_scenario_DATA += %D%/members-quorum.yaml
 dist_scenario_DATA += %D%/members-swarm.yaml
 dist_scenario_DATA += %D%/echo-clients.yaml
 dist_scenario_DATA += %D%/echo-ring.yaml

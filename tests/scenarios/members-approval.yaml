@@ -35,6 +35,7 @@ faults:
 expect:
   safety: true
   criteria:
+    - members-joined >= 4
     - members-joined <= 4
     - members-promoted >= 1
     - members-offline <= 0

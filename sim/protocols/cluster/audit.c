@@ -226,6 +226,29 @@ on_start(Audit *audit, NodeId id, const Record *record)
     }
 }
 
+/* If node @id leads, notes that the sender of @input has reached it. */
+static void
+note_contact(Audit *audit, NodeId id, const Input *input)
+{
+    const ClusterView *view = checks_cluster(audit->checks);
+    SimTime now = checks_now(audit->checks);
+
+    if (view->nodes[id].role != PROBE_ROLE_LEADER) {
+        return;
+    }
+    audit->nodes[id].answered = now;
+    if (input->kind == INPUT_MESSAGE &&
+        input->message.channel == CHANNEL_RAFT &&
+        link_peer(input->message.link) <= view->node_count) {
+        AuditNode *sender = &audit->nodes[link_peer(input->message.link)];
+
+        sender->answered = now;
+        if (cluster_view_leads(view, id)) {
+            sender->heard = now;
+        }
+    }
+}
+
 static void
 observe(void *family, const Record *record)
 {
@@ -248,13 +271,7 @@ observe(void *family, const Record *record)
     }
     if (of_node) {
         count_awake(&audit->nodes[id], checks_now(audit->checks));
-    }
-    if (of_node && input->kind == INPUT_MESSAGE &&
-        input->message.channel == CHANNEL_RAFT &&
-        link_peer(input->message.link) <= checks_node_count(audit->checks) &&
-        cluster_view_leads(checks_cluster(audit->checks), id)) {
-        audit->nodes[link_peer(input->message.link)].heard =
-            checks_now(audit->checks);
+        note_contact(audit, id, input);
     }
     for (unsigned i = 0; input != NULL && i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
@@ -327,26 +344,34 @@ totals(const void *family, MetricsEach function, void *data)
 {
     const Audit *audit = &((const Reader *)family)->audit;
     const uint64_t *counts = audit->counts;
-    const uint64_t values[] = {counts[ROSTER_EVENT_JOINED],
-                               counts[ROSTER_EVENT_VOTER],
-                               audit->departed,
-                               counts[ROSTER_EVENT_OFFLINE],
-                               audit->heartbeats,
-                               audit->silence_min,
-                               audit->silence_max,
-                               audit->pending_max,
-                               counts[ROSTER_EVENT_EXPIRED],
-                               counts[ROSTER_EVENT_REJECTED],
-                               counts[ROSTER_EVENT_DRAINING],
-                               audit->refused,
-                               audit->processed,
-                               audit_events_waiting(audit)};
-    /* Without a subscriber, the last one measures nothing. */
-    size_t count = G_N_ELEMENTS(values) - (audit->subscribers->len == 0);
+    bool founded = audit->rules != NULL;
+    bool silent = counts[ROSTER_EVENT_OFFLINE] > 0;
+    bool subscribed = audit->subscribers->len > 0;
+    const struct {
+        uint64_t value;
+        bool measured;
+    } rows[] = {
+        {counts[ROSTER_EVENT_JOINED], audit->nodes != NULL},
+        {counts[ROSTER_EVENT_VOTER], founded},
+        {audit->departed, founded},
+        {counts[ROSTER_EVENT_OFFLINE], founded},
+        {audit->heartbeats, founded},
+        {audit->silence_min, silent},
+        {audit->silence_max, silent},
+        {audit->pending_max, founded},
+        {counts[ROSTER_EVENT_EXPIRED], founded},
+        {counts[ROSTER_EVENT_REJECTED], audit->operated},
+        {counts[ROSTER_EVENT_DRAINING], audit->operated},
+        {audit->refused, audit->operated},
+        {audit->processed, subscribed},
+        {audit_events_waiting(audit), subscribed},
+    };
 
-    G_STATIC_ASSERT(G_N_ELEMENTS(values) + 1 == G_N_ELEMENTS(audit_metrics));
-    for (unsigned i = 0; audit->nodes != NULL && i < count; i++) {
-        function(data, audit_metrics[i].name, values[i]);
+    G_STATIC_ASSERT(G_N_ELEMENTS(rows) + 1 == G_N_ELEMENTS(audit_metrics));
+    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
+        if (rows[i].measured) {
+            function(data, audit_metrics[i].name, rows[i].value);
+        }
     }
 }
 

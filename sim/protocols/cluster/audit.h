@@ -33,8 +33,9 @@ typedef struct AuditNode {
         awake; /* its last step; the sum of short gaps between steps */
     MembershipConfiguration raft; /* its latest one */
     NodeSet joining;              /* in that one */
-    SimTime heard; /* when a leader last got a message of its Raft */
-    GArray *past;  /* for the chart, or NULL */
+    SimTime heard;    /* when a leader last got a message of its Raft */
+    SimTime answered; /* when it last led or reached a leader of any term */
+    GArray *past;     /* for the chart, or NULL */
 } AuditNode;
 
 typedef struct AuditEvent {
@@ -70,6 +71,7 @@ typedef struct Audit {
     /* For metrics. */
     uint64_t counts[ROSTER_KINDS];
     uint64_t heartbeats, processed, pending_max, departed, refused;
+    bool operated; /* a command of an operator was committed */
     SimTime silence_min, silence_max;
 } Audit;
 

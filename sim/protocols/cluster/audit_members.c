@@ -90,8 +90,8 @@ on_departure(AuditMember *member, const AuditCommand *command)
                 ROSTER_EVENT_CANCELLED);
 }
 
-/* Returns true if the time-out of @member has ended. Between the two bounds of
- * the time, the node's @claim decides. */
+/* Returns true if the time-out of @member has ended. If the clocks allow both
+ * answers, returns @claim. */
 static bool
 has_timed_out(const Audit *audit, const AuditMember *member,
               const AuditCommand *command, bool claim)
@@ -155,7 +155,9 @@ expect(Audit *audit, AuditMember *member, const AuditCommand *command)
     case ROSTER_DRAIN:
         return when(drains && !member->draining, ROSTER_EVENT_DRAINING);
     case ROSTER_RESUME:
-        return when(drains && member->draining, ROSTER_EVENT_RESUMED);
+        return when(drains && member->draining &&
+                        member->status != ROSTER_LEAVING,
+                    ROSTER_EVENT_RESUMED);
     case ROSTER_REMOVE:
         return on_departure(member, command);
     case ROSTER_FORGET:
@@ -301,7 +303,10 @@ audit_members_command(Audit *audit, const AuditCommand *command)
     NodeId node = command->request->node;
     AuditMember *member = &audit->members[node];
     RosterKind found = command->event.kind, due;
+    bool by_operator = command->request->verb >= ROSTER_APPROVE &&
+                       command->request->verb <= ROSTER_FORGET;
 
+    audit->operated |= by_operator;
     if (command->term != audit->term && command->request->verb != ROSTER_LEAD) {
         checks_violate(audit->checks, "member-event", command->leader,
                        "node %u serves requests in term %" PRIu64
@@ -324,9 +329,7 @@ audit_members_command(Audit *audit, const AuditCommand *command)
         g_array_append_val(audit->events, command->event);
         tell(audit, member, command);
         change(audit, member, command);
-    } else if (command->status == SERVICE_MISMATCH &&
-               command->request->verb >= ROSTER_APPROVE &&
-               command->request->verb <= ROSTER_FORGET) {
+    } else if (command->status == SERVICE_MISMATCH && by_operator) {
         on_refusal(audit, member, command->request);
     }
     audit_chart_note(audit, node);

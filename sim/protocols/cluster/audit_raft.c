@@ -15,9 +15,9 @@ audit_raft_has(const MembershipConfiguration *configuration, NodeId node)
 typedef bool (*Fits)(const Audit *audit, NodeId id, const AuditMember *leaver);
 
 static bool
-has_run(const Audit *audit, NodeId id, const AuditMember *leaver)
+has_answered(const Audit *audit, NodeId id, const AuditMember *leaver)
 {
-    return audit->nodes[id].stepped >= leaver->since.at;
+    return audit->nodes[id].answered >= leaver->since.at;
 }
 
 static bool
@@ -60,10 +60,11 @@ judge(Audit *audit, const MembershipConfiguration *next, NodeId node)
                 audit->checks, "member-raft", node,
                 "node %u is taken out of Raft, but is still a member", node);
         } else if (membership_votes(&audit->raft, node) &&
-                   !most_others(audit, node, has_run)) {
+                   !most_others(audit, node, has_answered)) {
             checks_violate(audit->checks, "member-quorum", node,
                            "voter %u is taken out of Raft, but no majority of "
-                           "the other voters has run since it began to leave",
+                           "the other voters has reached a leader since it "
+                           "began to leave",
                            node);
         }
     } else if (member->status != ROSTER_ACTIVE &&

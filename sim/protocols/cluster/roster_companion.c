@@ -148,7 +148,8 @@ static const CompanionCheck check_names[] = {
      "approved members are added to Raft, and leaving ones are taken out",
      MANUAL},
     {"member-quorum",
-     "a voter is not taken out of Raft if the others would have no quorum",
+     "a voter is taken out of Raft only if most other voters have led or "
+     "reached a leader since it began to leave",
      MANUAL},
     {"member-event",
      "each change of a member and each new leader has one event, and there are "

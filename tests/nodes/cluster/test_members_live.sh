@@ -99,6 +99,8 @@ change 0 remove "$leader"
 shows "$leader  removed +voter +none"
 member "$leader"
 shows "$leader  removed +voter +none +unknown +0 s"
+expect 3 "$build/seedbed-cluster" --timeout 2000 --connect "unix:client$leader" --json members
+says "only node $leader answered; if it is no longer a member"
 has_colour
 change 0 drain 5
 stop 5
@@ -134,3 +136,16 @@ expect 0 cluster watch --name twin --count 3
 kill -CONT "$(cat pid7)"
 logs 6 'another watch with this name'
 ends 7 1
+
+# After a recovery, the former members are removed, and a new node can join.
+stop 1 2 3 4
+expect 0 timeout 60 "$build/seedbed-node" --unsafe-recover conf4
+member 4
+for node in 1 2 3; do shows "$node  removed +voter +none"; done
+rm log6
+peers=6
+member 6
+shows '6  pending'
+change 0 approve 6
+shows '6  active +voter +(voter|leader)'
+has_colour

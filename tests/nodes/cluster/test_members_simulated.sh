@@ -53,13 +53,24 @@ stall() {
 stall 25s 'members-offline <= 0'
 stall 120s 'member-heartbeats >= 2500'
 
-run 2 outage --set 'clients=[]' --set 'expect={criteria: [member-events-waiting <= 0]}'
+# A metric that nothing measured is unknown.
+for metric in members-promoted members-departed members-offline member-heartbeats \
+    approvals-pending approvals-expired; do
+    run 2 quorum --set 'network.links=loss 100%' --set 'clients=[]' \
+        --set "expect={criteria: [$metric <= 0]}"
+done
+for criterion in 'approvals-rejected <= 0' 'members-drained <= 0' \
+    'member-commands-refused <= 0' 'member-events-processed <= 0' \
+    'member-events-waiting <= 0' 'member-silence.max <= 1 s'; do
+    run 2 quorum --set 'clients=[]' --set "expect={criteria: [$criterion]}"
+done
+
 run 0 outage --set nodes.config.role-n9=worker
 says 'role-n9 has no effect'
 run 1 lifecycle --set nodes.config.approve_tags=null
 says 'approve_tags has no effect'
 
-for each in approval lifecycle offline outage swarm; do
+for each in approval lifecycle offline outage quorum swarm; do
     run 0 $each
     run 1 $each --set 'network.links=loss 100%'
 done

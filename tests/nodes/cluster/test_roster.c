@@ -146,6 +146,8 @@ START_TEST(a_removal_just_after_a_failure_keeps_the_quorum)
     raft_net_run(net, 3 * SIM_S);
     ck_assert_uint_eq(raft_net_leader(net), leader);
     ck_assert_int_eq(member(node)->raft, SERVICE_VOTER);
+    ck_assert_int_eq(ask(ROSTER_RESUME, node),
+                     noticed ? SERVICE_OK : SERVICE_MISMATCH);
     raft_net_restart(net, failed);
     raft_net_run(net, 3 * SIM_S);
     ck_assert_int_eq(member(node)->status,
@@ -194,6 +196,10 @@ START_TEST(a_node_that_has_left_stays_drained_and_can_be_removed)
     ask(ROSTER_JOIN, 10);
     ck_assert_int_eq(member(10)->status, ROSTER_REMOVED);
     ck_assert(!member(10)->draining);
+    for (unsigned i = 0; i < 2; i++) {
+        ck_assert_int_eq(ask(ROSTER_FORGET, 10), SERVICE_OK);
+        ck_assert_int_eq(ask(ROSTER_FORGET, 99), SERVICE_MISMATCH);
+    }
 }
 END_TEST
 

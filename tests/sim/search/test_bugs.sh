@@ -121,6 +121,7 @@ cluster-pending-in-raft member-approved
 cluster-removed-returns member-approved
 cluster-worker-votes member-role
 cluster-dead-stays member-raft
+cluster-quorum-unchecked member-quorum
 cluster-reelection-silent member-event
 cluster-event-twice event-once
 swim-old-alive view-order
