@@ -24,7 +24,7 @@ START_TEST(as_protobuf)
 {
     Seedbed__Swim__Message *read;
     SwimMessage message;
-    uint8_t again[100];
+    uint8_t again[100] = {0};
     Effects fx;
     Slice bytes;
 
@@ -41,11 +41,11 @@ START_TEST(as_protobuf)
               read->updates[1]->metadata == UINT32_MAX &&
               read->updates[1]->state == SEEDBED__SWIM__UPDATE__STATE__DEAD);
     ck_assert_uint_eq(seedbed__swim__message__pack(read, again), bytes.size);
-    ck_assert_mem_eq(again, bytes.data, bytes.size);
+    ck_assert(memcmp(again, bytes.data, bytes.size) == 0);
     seedbed__swim__message__free_unpacked(read, NULL);
 
     ck_assert(swim_wire_decode(bytes, NODE_ID_MAX, &message, room));
-    ck_assert_mem_eq(room, updates, sizeof(updates));
+    ck_assert(memcmp(room, updates, sizeof(updates)) == 0);
     ck_assert(swim_wire_decode(bytes, 4094, &message, room));
     ck_assert_uint_eq(message.update_count, 1);
     ck_assert(!swim_wire_decode(bytes, 2, &message, room));
