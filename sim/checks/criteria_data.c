@@ -142,7 +142,9 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
     const CompanionMetric *metric;
 
     if (!g_hash_table_contains(totals, name)) {
-        return "nothing in this run measured it";
+        const char *reason = lack_of_end(criterion, totals);
+
+        return reason != NULL ? reason : "nothing in this run measured it";
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(about_roles); i++) {
         if (strcmp(name, about_roles[i]) == 0) {

@@ -146,7 +146,8 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 
     (void)values;
     if (probe == PROBE_VIEW_START) {
-        follow(detection, id);
+        /* Its new view may have members that failed before. */
+        on_fact(detection, NULL);
     } else if (change->member == 0 || after->state == PROBE_VIEW_ALIVE) {
         return;
     } else if (after->address == id) {
@@ -180,6 +181,9 @@ totals(const void *family, MetricsEach function, void *data)
     }
     memcpy(times, detection->times, sizeof(times));
     for (NodeId id = 1; id <= views->node_count; id++) {
+        if (views->nodes[id].began == 0 && is_held(views, id, id)) {
+            return; /* without its view.start, its failures are not seen */
+        }
         add_open(&detection->failures[id], checks_now(views->checks), times);
     }
     function(data, "member_failures", detection->count);

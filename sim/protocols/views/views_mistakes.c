@@ -59,12 +59,17 @@ totals(const void *family, MetricsEach function, void *data)
     for (NodeId id = 1; id <= views->node_count; id++) {
         healthy |= views->nodes[id].name != 0 && !views->nodes[id].unhealthy;
     }
-    if (views->met) {
-        function(data, "false_suspicions", mistakes->suspicions);
-        function(data, "false_positives", mistakes->deaths);
-        function(data, "accusations_unjudged", mistakes->unjudged);
+    if (!views->met) {
+        return;
     }
-    if (views->met && healthy) {
+    function(data, "accusations_unjudged", mistakes->unjudged);
+    if (mistakes->unjudged > 0 &&
+        mistakes->suspicions + mistakes->deaths == 0) {
+        return; /* 0 would look like a good result */
+    }
+    function(data, "false_suspicions", mistakes->suspicions);
+    function(data, "false_positives", mistakes->deaths);
+    if (healthy) {
         function(data, "false_positives_healthy", mistakes->deaths_at_healthy);
     }
 }

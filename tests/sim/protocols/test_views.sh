@@ -103,6 +103,8 @@ has failures_undetected=1
 # A short pause does not excuse the last member that has not heard of a crash.
 views 0 "$crash, {at: 7 s, kind: pause, nodes: n2, for: 1 ns}" '' "$@"
 grep -Eq '"all_know_max_ns" : 65[0-9]{8}' "$folder/run/run.json" || fail "node 2 was excused"
+views 0 "$crash, {at: 7 s, kind: crash, nodes: n2, for: 1 ms}" '' "$1" "$2"
+has failures_known=0
 
 count=20
 views 0 '' 'views_within: 5 s' "1 1 20 -1 1 $dead" "2 1 20 -1 0 $alive"
@@ -110,3 +112,5 @@ has false_positives=1 smallest_view=20
 count=21
 views 2 '' 'criteria: [false-positives <= 0]' "1 1 21 -1 1 $dead"
 says 'never stated view.start'
+! grep '"false_positives" :' "$folder/run/run.json" || fail "a count that means nothing"
+views 2 '{at: 2 s, kind: crash, nodes: n21}' 'criteria: [failures-undetected <= 0]'
