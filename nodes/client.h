@@ -30,6 +30,7 @@ typedef enum ClientOperation {
     CLIENT_ACQUIRE = 7,
     CLIENT_NEXT = 8,
     CLIENT_MEMBERS = 9, /* of every replicated service: a change of members */
+    CLIENT_TASK = 10,   /* of the scheduler; the key is the verb */
 } ClientOperation;
 
 #define CLIENT_OPERATION_MAX 255u

@@ -22,6 +22,7 @@ libnodes_a_SOURCES += %D%/packed.c %D%/packed.h
 libnodes_a_SOURCES += %D%/probes.h %D%/probes.def
 libnodes_a_SOURCES += %D%/quantity.c %D%/quantity.h
 libnodes_a_SOURCES += %D%/sometimes.h %D%/sometimes.def
+libnodes_a_SOURCES += %D%/tags.c %D%/tags.h
 libnodes_a_SOURCES += %D%/text_start.h
 
 # What a node program built out of tree links, and what it includes. Installed
@@ -44,6 +45,8 @@ include nodes/service/local.mk
 include nodes/kv/local.mk
 include nodes/counter/local.mk
 include nodes/swim/local.mk
+include nodes/scheduler/local.mk
+include nodes/executor/local.mk
 include nodes/cluster/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk

@@ -2,7 +2,8 @@
 # The messages of every protocol; protoc makes the C.
 
 PROTO_FILES = %D%/control.proto %D%/raft.proto %D%/kv.proto \
-	%D%/service.proto %D%/counter.proto %D%/cluster.proto %D%/swim.proto
+	%D%/service.proto %D%/counter.proto %D%/cluster.proto %D%/swim.proto \
+	%D%/scheduler.proto
 PROTO_C = $(PROTO_FILES:.proto=.pb-c.c)
 PROTO_H = $(PROTO_FILES:.proto=.pb-c.h)
 
@@ -12,6 +13,7 @@ nodist_libproto_a_SOURCES = \
 	%D%/raft.pb-c.c %D%/raft.pb-c.h \
 	%D%/swim.pb-c.c %D%/swim.pb-c.h \
 	%D%/cluster.pb-c.c %D%/cluster.pb-c.h \
+	%D%/scheduler.pb-c.c %D%/scheduler.pb-c.h \
 	%D%/kv.pb-c.c %D%/kv.pb-c.h \
 	%D%/service.pb-c.c %D%/service.pb-c.h \
 	%D%/counter.pb-c.c %D%/counter.pb-c.h

@@ -21,7 +21,7 @@ roster_new(void)
     RosterRules rules = SEEDBED__CLUSTER__RULES__INIT;
 
     roster.rules = &rules;
-    return roster_wire_copy(&roster);
+    return service_message_copy(&roster);
 }
 
 RosterMember *
@@ -68,7 +68,7 @@ add(Roster *roster, NodeId node)
     for (; place > 0 && roster->members[place - 1]->node > node; place--) {
         roster->members[place] = roster->members[place - 1];
     }
-    roster->members[place] = roster_wire_copy(&member);
+    roster->members[place] = service_message_copy(&member);
     return roster->members[place];
 }
 
@@ -123,8 +123,7 @@ ask_to_join(const Change *change)
 
     if (rules->approval == ROSTER_AUTO ||
         (rules->approval == ROSTER_RULE &&
-         roster_wire_tags_meet(rules->approve_tags,
-                               change->member->offer->tags))) {
+         tags_any(rules->approve_tags, change->member->offer->tags))) {
         return admit(change);
     }
     if (change->member->status == ROSTER_PENDING) {
@@ -150,8 +149,8 @@ hear(const Change *change)
 
     member->heard = change->command->steady;
     member->incarnation = change->request->incarnation;
-    roster_wire_free(member->offer);
-    member->offer = roster_wire_copy(change->request->offer);
+    service_message_free(member->offer);
+    member->offer = service_message_copy(change->request->offer);
     switch (member->status) {
     case ROSTER_ACTIVE:
         member->offer->worker = worker; /* it was approved with this role */
@@ -300,8 +299,8 @@ lead(const Change *change)
          i++) {
         roster->members[i]->heard = change->command->steady;
     }
-    roster_wire_free(roster->rules);
-    roster->rules = roster_wire_copy(change->request->rules);
+    service_message_free(roster->rules);
+    roster->rules = service_message_copy(change->request->rules);
     roster->leader = change->request->node;
     roster->term = change->request->term;
     return elected ? ROSTER_EVENT_LEADER : ROSTER_EVENT_NONE;
@@ -368,7 +367,7 @@ roster_apply(Roster *roster, const RosterRequest *request,
         Roster answer = *roster;
 
         answer.now = command->steady;
-        reply->value = slice_bytes(roster_wire_pack(&answer));
+        reply->value = slice_bytes(service_message_pack(&answer));
         return;
     }
     if (change.member == NULL) {
@@ -381,6 +380,6 @@ roster_apply(Roster *roster, const RosterRequest *request,
         event.node = request->node;
         event.term = roster->term;
         event.time = command->time;
-        reply->event = roster_wire_pack(&event);
+        reply->event = service_message_pack(&event);
     }
 }

@@ -8,7 +8,7 @@
 #include "nodes/cluster/roster_wire.h"
 #include "nodes/service/service_lead.h"
 
-/* Returns an empty roster. Free it with roster_wire_free(). */
+/* Returns an empty roster. Free it with service_message_free(). */
 Roster *roster_new(void);
 /* Carries out @request, which is the unpacked request of @command. */
 void roster_apply(Roster *roster, const RosterRequest *request,

@@ -6,7 +6,7 @@
 
 #include <string.h>
 
-#include "nodes/service/service.h"
+#include "nodes/service/service_protocol.h"
 #include "nodes/swim/swim.h"
 
 /* An id has the incarnation, a count, and in its lowest bits the node. */
@@ -57,7 +57,6 @@ to_service(Agent *agent, const RosterRequest *request, Slice bytes, SimTime now,
            Effects *fx)
 {
     Handed *last = &agent->handed[request->node];
-    uint8_t *out;
 
     if (agent->waiting == WAITING_MAX ||
         (last->id != 0 && last->verb == request->verb &&
@@ -66,11 +65,7 @@ to_service(Agent *agent, const RosterRequest *request, Slice bytes, SimTime now,
     }
     agent->waiting++;
     *last = (Handed){request->id, request->verb, now};
-    out = effects_alloc(fx, 2 + bytes.size);
-    out[0] = SERVICE_ADDRESS;
-    out[1] = SERVICE_CLUSTER;
-    memcpy(out + 2, bytes.data, bytes.size);
-    effects_local(fx, CHANNEL_RAFT, slice_of(out, 2 + bytes.size));
+    service_protocol_ask(SERVICE_CLUSTER, bytes, fx);
 }
 
 static void
@@ -97,7 +92,7 @@ ask(Agent *agent, SimTime now, Effects *fx)
     request.incarnation = agent->incarnation;
     request.offer = &offer;
     bytes_unref(agent->request);
-    agent->request = roster_wire_pack(&request);
+    agent->request = service_message_pack(&request);
     to_service(agent, &request, slice_bytes(agent->request), now, fx);
     effects_timer(fx, TIMER_ASK, now + MIN(settings->interval / 2, RETRY_MAX));
 }

@@ -1,17 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Makes a member of three protocols, and gives each its settings. */
+/* Makes a member of four protocols, and gives each its settings. */
 #include "nodes/cluster/roster_program.h"
 
 #include <string.h>
 
 #include "nodes/cluster/roster_agent.h"
 #include "nodes/cluster/roster_service.h"
+#include "nodes/executor/executor.h"
 #include "nodes/kv/raft_kv.h"
 #include "nodes/service/service_protocol.h"
+
+static const Service *const services[] = {&raft_kv_service, &roster_service,
+                                          &scheduler_service};
 
 typedef struct Node {
     NodeSetup setup; /* without its config */
     RosterContext context;
+    SchedulerContext scheduler;
+    const void *contexts[G_N_ELEMENTS(services)];
+    Executor *executor;
     MemberProtocol services;
     GString *lines; /* the settings of `services` */
     Member *member;
@@ -28,6 +35,7 @@ services_step(void *self, const Input *input, Effects *fx)
         own.config.bytes = slice_text(node->lines->str);
     }
     node->services.step(node->services.self, &own, fx);
+    executor_notice(node->executor, fx);
 }
 
 static void
@@ -67,14 +75,16 @@ check_others(NodeSetup setup, char *error, size_t error_size)
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
-    static const Service *const services[] = {&raft_kv_service,
-                                              &roster_service};
     Node *node = g_new0(Node, 1);
     RosterSettings *settings = &node->context.settings;
-    MemberProtocol protocols[3];
+    MemberProtocol protocols[4];
     bool good;
 
     node->setup = *setup;
+    node->scheduler =
+        (SchedulerContext){&settings->scheduler, roster_service_member};
+    node->contexts[1] = &node->context;
+    node->contexts[2] = &node->scheduler;
     node->lines = g_string_new(NULL);
     good =
         roster_settings_read(settings, setup, node->lines, error, error_size) &&
@@ -82,7 +92,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     node->setup.config = node->lines->str;
     if (!good ||
         !service_protocol(&node->services, services, G_N_ELEMENTS(services),
-                          &node->context, &node->setup, error, error_size)) {
+                          node->contexts, &node->setup, error, error_size)) {
         destroy(node);
         return NULL;
     }
@@ -95,6 +105,9 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     protocols[2].self = node;
     protocols[2].step = services_step;
     protocols[2].free = services_free;
+    protocols[3] =
+        executor_new(setup->self, &node->services, &settings->run_tasks);
+    node->executor = protocols[3].self;
     node->member = member_new(protocols, G_N_ELEMENTS(protocols));
     return node;
 }
@@ -166,7 +179,8 @@ step(void *self, const Input *input, Effects *fx)
 const NodeProgram roster_program = {
     .abi = NODE_ABI,
     .name = "cluster",
-    .summary = "approved members and a key-value store on Raft, with SWIM",
+    .summary =
+        "approved members, tasks and a key-value store on Raft, with SWIM",
     .make = make,
     .step = step,
     .free = destroy,

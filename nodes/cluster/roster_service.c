@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "nodes/bugs.h"
-#include "nodes/hash.h"
 
 const Roster *
 roster_service_state(const ServiceLead *lead)
@@ -15,20 +14,47 @@ roster_service_state(const ServiceLead *lead)
     return *(Roster *const *)service_lead_state(lead, SERVICE_CLUSTER);
 }
 
-static uint64_t
-hash_message(const void *message)
+static TaskMode
+mode_of(const RosterMember *member)
 {
-    Bytes *bytes = roster_wire_pack(message);
-    uint64_t hash = hash_bytes(bytes->data, bytes->size, 0);
+    if (member->status != ROSTER_ACTIVE && member->status != ROSTER_LEAVING) {
+        return TASK_MODE_GONE;
+    }
+    if (member->draining || member->status == ROSTER_LEAVING) {
+        return member->offline ? TASK_MODE_GONE : TASK_MODE_DRAINING;
+    }
+    if (member->offline) {
+        return TASK_MODE_OFFLINE;
+    }
+    return roster_takes_work(member) && !member->unheard ? TASK_MODE_OPEN
+                                                         : TASK_MODE_SUSPECT;
+}
 
-    bytes_unref(bytes);
-    return hash;
+bool
+roster_service_member(const ServiceLead *lead, size_t place,
+                      SchedulerMember *out)
+{
+    const Roster *roster = roster_service_state(lead);
+    const RosterMember *member;
+
+    if (place >= roster->n_members) {
+        return false;
+    }
+    member = roster->members[place];
+    *out = (SchedulerMember){.node = member->node,
+                             .mode = mode_of(member),
+                             .tags = member->offer->tags,
+                             .cpus = member->offer->cpus,
+                             .memory = member->offer->memory,
+                             .gpus = member->offer->gpus,
+                             .slots = member->offer->slots};
+    return true;
 }
 
 static void
 propose(ServiceLead *lead, RosterRequest request)
 {
-    Bytes *bytes = roster_wire_pack(&request);
+    Bytes *bytes = service_message_pack(&request);
 
     service_lead_propose(lead, slice_bytes(bytes));
     bytes_unref(bytes);
@@ -91,7 +117,7 @@ step(G_GNUC_UNUSED const void *state, ServiceLead *lead)
     SimTime next = lead->steady + context->settings.swim.probe_period;
 
     if (roster->term != lead->term ||
-        hash_message(&rules) != hash_message(roster->rules)) {
+        service_message_hash(&rules) != service_message_hash(roster->rules)) {
         announce(roster, lead, &rules);
         return next;
     }
@@ -159,20 +185,20 @@ make(void)
 static void
 destroy(void *state)
 {
-    roster_wire_free(*(Roster **)state);
+    service_message_free(*(Roster **)state);
     g_free(state);
 }
 
 static uint64_t
 digest(void *state)
 {
-    return hash_message(*(Roster **)state);
+    return service_message_hash(*(Roster **)state);
 }
 
 static void *
 freeze(void *state)
 {
-    Slice unread = slice_bytes(roster_wire_pack(*(Roster **)state));
+    Slice unread = slice_bytes(service_message_pack(*(Roster **)state));
 
     return g_memdup2(&unread, sizeof(unread));
 }
@@ -201,7 +227,7 @@ restore(void *state, Slice bytes)
     Roster *roster = roster_wire_roster(bytes);
 
     if (roster != NULL) {
-        roster_wire_free(*(Roster **)state);
+        service_message_free(*(Roster **)state);
         *(Roster **)state = roster;
     }
     return roster != NULL;

@@ -4,7 +4,8 @@
 
 #include <string.h>
 
-#define DAYS_30 (SIM_S * 3600 * 24 * 30)
+#define ALL_KEYS (ROSTER_SETTINGS_KEYS + SCHEDULER_KEYS)
+#define DAYS_30  (SIM_S * 3600 * 24 * 30)
 
 enum { ROLE_VOTER, ROLE_WORKER };
 
@@ -15,6 +16,7 @@ static const RosterSettings defaults = {
     .role = {roles, ROLE_VOTER},
     .approval = {approvals, ROSTER_MANUAL},
     .cpus = 1,
+    .slots = 10,
     .pending_max = 100,
     .interval = 5 * SIM_S,
     .offline_after = 15 * SIM_S,
@@ -29,7 +31,7 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
          "A voter votes when it has caught up. A worker gets the log, but "
          "never votes. Founders are voters. A member keeps the role with which "
          "it was approved."},
-        {"tags", CONFIG_TEXT, settings->tags, 0, ROSTER_TAGS_MAX,
+        {"tags", CONFIG_TEXT, settings->tags, 0, TAGS_MAX,
          "Words that describe the node, with commas between them: gpu,zone=a."},
         {"cpus", CONFIG_COUNT, &settings->cpus, 0, 1000000,
          "Number of CPUs that the node offers."},
@@ -37,6 +39,12 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
          "Memory that the node offers."},
         {"gpus", CONFIG_COUNT, &settings->gpus, 0, 1000000,
          "Number of GPUs that the node offers."},
+        {"slots", CONFIG_COUNT, &settings->slots, 0, 100000,
+         "The most tasks that the node runs at a time."},
+        {"run_tasks", CONFIG_SWITCH, &settings->run_tasks, 0, 0,
+         "The node runs tasks. Live, this lets every client and peer of the "
+         "cluster run any command as the node's user. In a simulation the "
+         "default is on."},
         {"join_after", CONFIG_DURATION, &settings->join_after, 0, DAYS_30,
          "At its first start, a node that is no founder asks to join after "
          "this time."},
@@ -60,8 +68,7 @@ roster_settings_keys(RosterSettings *settings, ConfigKey *keys)
          "of approve_tags joins at once, and the others wait. auto: all join "
          "at once. "
          "The leader's value is used."},
-        {"approve_tags", CONFIG_TEXT, settings->approve_tags, 0,
-         ROSTER_TAGS_MAX,
+        {"approve_tags", CONFIG_TEXT, settings->approve_tags, 0, TAGS_MAX,
          "The tags for approval=rule, with commas between them. "
          "The leader's value is used."},
         {"approval_timeout", CONFIG_DURATION, &settings->approval_timeout,
@@ -157,17 +164,14 @@ count_founders(const RosterSettings *settings, const NodeSetup *setup)
     return founders != 0 ? MIN(founders, setup->node_count) : setup->node_count;
 }
 
-#define TAGS_EXPECTED                                                          \
-    "expected letters, digits and -_.:=/ with one comma between two tags"
-
 /* Returns what is wrong with @settings, or NULL. */
 static const char *
 mistake(const RosterSettings *settings, const NodeSetup *setup)
 {
-    if (!roster_wire_tags_valid(settings->tags)) {
+    if (!tags_valid(settings->tags)) {
         return "tags: " TAGS_EXPECTED;
     }
-    if (!roster_wire_tags_valid(settings->approve_tags)) {
+    if (!tags_valid(settings->approve_tags)) {
         return "approve_tags: " TAGS_EXPECTED;
     }
     if (settings->approval.chosen == ROSTER_RULE &&
@@ -201,12 +205,14 @@ roster_settings_read(RosterSettings *settings, const NodeSetup *setup,
     g_autoptr(GString) others = g_string_new(NULL);
     g_autoptr(GString) own = g_string_new(NULL);
     g_auto(GStrv) lines = NULL;
-    ConfigKey keys[ROSTER_SETTINGS_KEYS];
+    ConfigKey keys[ALL_KEYS];
     Sorted sorted = {.own = own, .rest = others, .idle = ""};
     const char *wrong;
 
     roster_settings_keys(settings, keys);
-    if (!config_take(setup->config, keys, ROSTER_SETTINGS_KEYS, others, error,
+    scheduler_keys(&settings->scheduler, keys + ROSTER_SETTINGS_KEYS);
+    settings->run_tasks = setup->peers == NULL;
+    if (!config_take(setup->config, keys, ALL_KEYS, others, error,
                      error_size)) {
         return false;
     }
@@ -259,17 +265,17 @@ void
 roster_settings_change(RosterSettings *settings, const RosterSettings *fresh,
                        uint64_t counts[2], GString *kept)
 {
-    ConfigKey keys[2][ROSTER_SETTINGS_KEYS], swim[2][SWIM_SETTINGS_KEYS];
+    ConfigKey keys[2][ALL_KEYS], swim[2][SWIM_SETTINGS_KEYS];
     RosterSettings both[2];
 
     for (unsigned i = 0; i < 2; i++) {
         roster_settings_keys(&both[i], keys[i]);
+        scheduler_keys(&both[i].scheduler, keys[i] + ROSTER_SETTINGS_KEYS);
         swim_settings_keys(&both[i].swim, swim[i]);
     }
     both[0] = *settings;
     both[1] = *fresh;
-    config_change(keys[0], keys[1], ROSTER_SETTINGS_KEYS, may_change, counts,
-                  kept);
+    config_change(keys[0], keys[1], ALL_KEYS, may_change, counts, kept);
     config_change(swim[0], swim[1], SWIM_SETTINGS_KEYS,
                   swim_settings_may_change, counts, kept);
     *settings = both[0];
@@ -285,6 +291,7 @@ roster_settings_offer(const RosterSettings *settings)
     offer.cpus = settings->cpus;
     offer.memory = settings->memory;
     offer.gpus = settings->gpus;
+    offer.slots = settings->run_tasks ? settings->slots : 0;
     return offer;
 }
 

@@ -5,19 +5,21 @@
 #define SEEDBED_ROSTER_SETTINGS_H
 
 #include "nodes/cluster/roster_wire.h"
+#include "nodes/scheduler/scheduler.h"
 #include "nodes/service/service_settings.h"
 #include "nodes/swim/swim_settings.h"
 
-#define ROSTER_SETTINGS_KEYS 14u
+#define ROSTER_SETTINGS_KEYS 16u
 
 typedef struct RosterSettings {
     ConfigChoice role, approval;
-    char tags[ROSTER_TAGS_MAX + 1], approve_tags[ROSTER_TAGS_MAX + 1];
-    uint64_t cpus, memory, gpus, pending_max;
+    char tags[TAGS_MAX + 1], approve_tags[TAGS_MAX + 1];
+    uint64_t cpus, memory, gpus, slots, pending_max;
     SimTime interval, offline_after, approval_timeout, join_after;
-    bool leave, leave_on_stop;
+    bool leave, leave_on_stop, run_tasks;
     unsigned founders; /* from `service` or the host; never 0 */
     char idle_key[40]; /* a key that names no existing node, or "" */
+    TaskRules scheduler;
     SwimSettings swim;
     ServiceSettings service;
 } RosterSettings;

@@ -46,37 +46,10 @@ roster_wire_ask(RosterVerb verb, NodeId node)
     return request;
 }
 
-Bytes *
-roster_wire_pack(const void *message)
-{
-    Bytes *bytes = bytes_new(protobuf_c_message_get_packed_size(message));
-
-    protobuf_c_message_pack(message, bytes->data);
-    return bytes;
-}
-
-void *
-roster_wire_copy(const void *message)
-{
-    const ProtobufCMessage *base = message;
-    Bytes *bytes = roster_wire_pack(message);
-    void *copy = protobuf_c_message_unpack(base->descriptor, NULL, bytes->size,
-                                           bytes->data);
-
-    bytes_unref(bytes);
-    return copy;
-}
-
-void
-roster_wire_free(void *message)
-{
-    protobuf_c_message_free_unpacked(message, NULL);
-}
-
 static bool
 offer_valid(const RosterOffer *offer)
 {
-    return offer != NULL && roster_wire_tags_valid(offer->tags);
+    return offer != NULL && tags_valid(offer->tags);
 }
 
 RosterRequest *
@@ -165,31 +138,4 @@ roster_wire_send(NodeId to, bool asks, Slice bytes, Effects *fx)
     out = effects_alloc(fx, protobuf_c_message_get_packed_size(&datagram.base));
     part = slice_of(out, protobuf_c_message_pack(&datagram.base, out));
     effects_send(fx, link_datagram(to), CHANNEL_AGENT, &part, 1);
-}
-
-bool
-roster_wire_tags_valid(const char *tags)
-{
-    for (const char *at = tags; *at != '\0'; at++) {
-        if (*at == ','
-                ? at == tags || at[1] == ',' || at[1] == '\0'
-                : !g_ascii_isalnum(*at) && strchr("-_.:=/", *at) == NULL) {
-            return false;
-        }
-    }
-    return strlen(tags) <= ROSTER_TAGS_MAX;
-}
-
-bool
-roster_wire_tags_meet(const char *one, const char *other)
-{
-    g_auto(GStrv) left = g_strsplit(one, ",", -1);
-    g_auto(GStrv) right = g_strsplit(other, ",", -1);
-
-    for (unsigned i = 0; left[i] != NULL; i++) {
-        if (g_strv_contains((const char *const *)right, left[i])) {
-            return true;
-        }
-    }
-    return false;
 }

@@ -8,9 +8,10 @@
 
 #include "nodes/effects.h"
 #include "nodes/probes.h"
+#include "nodes/service/service_message.h"
+#include "nodes/tags.h"
 #include "proto/cluster.pb-c.h"
 
-#define ROSTER_TAGS_MAX    255u /* bytes of all tags of a node */
 #define ROSTER_REQUEST_MAX 512u
 
 typedef Seedbed__Cluster__Offer RosterOffer;
@@ -95,11 +96,6 @@ extern const RosterWords roster_wire_kinds[ROSTER_KINDS];
 /* Returns a request that has only these two fields. */
 RosterRequest roster_wire_ask(RosterVerb verb, NodeId node);
 
-/* These take any of the messages. The caller owns the results. */
-Bytes *roster_wire_pack(const void *message);
-void *roster_wire_copy(const void *message);
-void roster_wire_free(void *message);
-
 /* Return a message that the caller frees, or NULL if @bytes are malformed or a
  * number is out of range. */
 RosterRequest *roster_wire_request(Slice bytes);
@@ -110,15 +106,9 @@ RosterDatagram *roster_wire_datagram(Slice bytes);
 /* Sends a request or, if @asks is false, a reply to the agent of node @to. */
 void roster_wire_send(NodeId to, bool asks, Slice bytes, Effects *fx);
 
-/* Returns true if @tags has only letters, digits and "-_.:=/", with commas
- * between the tags. */
-bool roster_wire_tags_valid(const char *tags);
-/* Returns true if the two lists have a tag in common. */
-bool roster_wire_tags_meet(const char *one, const char *other);
-
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(RosterRequest, roster_wire_free)
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(Roster, roster_wire_free)
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(RosterEvent, roster_wire_free)
-G_DEFINE_AUTOPTR_CLEANUP_FUNC(RosterDatagram, roster_wire_free)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(RosterRequest, service_message_free)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(Roster, service_message_free)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(RosterEvent, service_message_free)
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(RosterDatagram, service_message_free)
 
 #endif

@@ -21,13 +21,13 @@ static void tell(const char *path, const char *reason, char *error,
 static const struct {
     const NodeProgram *program;
     bool wall_clock;     /* it reads Input.wall */
-    const char *bugs[5]; /* BugRow.protocol of the bugs that it may have */
+    const char *bugs[6]; /* BugRow.protocol of the bugs that it may have */
 } builtin[] = {
     {&echo_program, false, {NULL}},
     {&raft_kv_program, false, {"raft", "kv"}},
     {&raft_counter_program, true, {"raft", "kv"}},
     {&swim_program, false, {"swim"}},
-    {&roster_program, true, {"raft", "kv", "swim", "cluster"}},
+    {&roster_program, true, {"raft", "kv", "swim", "cluster", "scheduler"}},
 };
 
 const NodeProgram *

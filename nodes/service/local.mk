@@ -9,6 +9,7 @@ libnodes_a_SOURCES += %D%/service_lead.h
 libnodes_a_SOURCES += %D%/service_leader.c %D%/service_leader.h
 libnodes_a_SOURCES += %D%/service_log.c %D%/service_log.h
 libnodes_a_SOURCES += %D%/service_members.c %D%/service_members.h
+libnodes_a_SOURCES += %D%/service_message.c %D%/service_message.h
 libnodes_a_SOURCES += %D%/members_client.c %D%/members_client.h
 libnodes_a_SOURCES += %D%/service_picture.c %D%/service_picture.h
 libnodes_a_SOURCES += %D%/service_protocol.h

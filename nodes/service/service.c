@@ -105,8 +105,8 @@ list_services(const Service *const *services, unsigned count, char *out)
 
 bool
 service_protocol(MemberProtocol *protocol, const Service *const *services,
-                 unsigned count, const void *context, const NodeSetup *setup,
-                 char *error, size_t error_size)
+                 unsigned count, const void *const *contexts,
+                 const NodeSetup *setup, char *error, size_t error_size)
 {
     ServiceGroup *group;
     ServiceSettings settings;
@@ -144,7 +144,7 @@ service_protocol(MemberProtocol *protocol, const Service *const *services,
     service_server_attach(replica->server, replica->raft);
     group = service_server_group(replica->server);
     if (group->leads) {
-        replica->leader = service_leader_new(group, replica->raft, context);
+        replica->leader = service_leader_new(group, replica->raft, contexts);
     }
     *protocol = (MemberProtocol){.name = "raft",
                                  .channel = CHANNEL_RAFT,
@@ -154,6 +154,31 @@ service_protocol(MemberProtocol *protocol, const Service *const *services,
                                                       : protocol_step,
                                  .free = protocol_free};
     return true;
+}
+
+void
+service_protocol_ask(ServiceNumber number, Slice request, Effects *fx)
+{
+    uint8_t *out = effects_alloc(fx, 2 + request.size);
+
+    out[0] = SERVICE_ADDRESS;
+    out[1] = (uint8_t)number;
+    memcpy(out + 2, request.data, request.size);
+    effects_local(fx, CHANNEL_RAFT, slice_of(out, 2 + request.size));
+}
+
+void *
+service_protocol_state(const MemberProtocol *protocol, ServiceNumber number)
+{
+    const Replica *replica = protocol->self;
+
+    return service_server_group(replica->server)->by_number[number]->state;
+}
+
+NodeId
+service_protocol_leader(const MemberProtocol *protocol)
+{
+    return ((const Replica *)protocol->self)->raft->leader;
 }
 
 void

@@ -84,6 +84,7 @@ typedef enum ServiceNumber {
                      * no time. */
     SERVICE_COUNTER = 1,
     SERVICE_CLUSTER = 2,
+    SERVICE_SCHEDULER = 3,
     SERVICE_OWN = 32, /* from here on, numbers are free for your own */
     SERVICE_NUMBER_MAX = 63,
 } ServiceNumber;
@@ -143,12 +144,11 @@ typedef struct ServiceCommand {
 typedef struct Service {
     const char *name; /* for messages */
     ServiceNumber number;
-    Channel channel; /* for its simulated clients; those of live nodes use
+    Channel channel;    /* for its simulated clients; those of live nodes use
                          * CHANNEL_CLIENT */
-    size_t
-        request_max; /* bytes, with the address. A longer request is refused; if
-                      * it is too long for all services and has more than 64
-                      * bytes, the client is disconnected. */
+    size_t request_max; /* bytes, with the address. A longer request is refused;
+                         * if it is too long for all services and has more than
+                         * 64 bytes, the client is disconnected. */
     /* Returns the state before the first command. free() frees it. */
     void *(*make)(void);
     void (*free)(void *state);

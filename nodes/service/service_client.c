@@ -62,3 +62,60 @@ service_client_end(ClientLoop *loop, ServiceSession *session,
         break;
     }
 }
+
+static void
+on_bytes(void *self, Slice bytes, Effects *fx)
+{
+    ServiceClient *client = self;
+    FrameStatus status;
+    ServiceReply reply;
+    Slice message;
+
+    frame_feed(&client->frame, bytes);
+    while ((status = frame_next(&client->frame, &message)) == FRAME_READY &&
+           service_wire_decode(message, &reply)) {
+        if (client->answer != NULL) {
+            client->answer(self, &reply, fx);
+        }
+        service_client_end(client->loop, &client->session, &reply, fx);
+    }
+    if (status != FRAME_MORE) {
+        client_loop_leave(client->loop);
+    }
+}
+
+static void
+on_opened(void *self)
+{
+    ServiceClient *client = self;
+
+    service_client_opened(&client->session);
+    frame_clear(&client->frame);
+    frame_init(&client->frame, client->reply_max);
+}
+
+bool
+service_client_init(ServiceClient *client, const NodeSetup *setup,
+                    const ConfigKey *keys, unsigned key_count, char *error,
+                    size_t error_size)
+{
+    client->protocol.answer = on_bytes;
+    client->protocol.opened = on_opened;
+    frame_init(&client->frame, client->reply_max);
+    client->loop = client_loop_new(setup, &client->protocol, client, keys,
+                                   key_count, error, error_size);
+    return client->loop != NULL;
+}
+
+void
+service_client_clear(ServiceClient *client)
+{
+    client_loop_free(client->loop);
+    frame_clear(&client->frame);
+}
+
+void
+service_client_step(void *self, const Input *input, Effects *fx)
+{
+    client_loop_step(((ServiceClient *)self)->loop, input, fx);
+}

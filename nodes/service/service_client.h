@@ -4,6 +4,7 @@
 #define SEEDBED_SERVICE_CLIENT_H
 
 #include "nodes/client_loop.h"
+#include "nodes/frame.h"
 #include "nodes/service/service_wire.h"
 
 /* The session of a client (SESSIONS in service.h). It is zero at first. */
@@ -29,5 +30,27 @@ void service_client_opened(ServiceSession *session);
  * never has one. */
 void service_client_end(ClientLoop *loop, ServiceSession *session,
                         const ServiceReply *reply, Effects *fx);
+
+/* The first member of a client program's state. It reads the answers, and
+ * passes them to service_client_end(). */
+typedef struct ServiceClient {
+    /* Set these before service_client_init(); of `protocol`, only `channel` and
+     * `next`. */
+    ClientProtocol protocol;
+    size_t reply_max;
+    /* Sees each answer first, and may change it for the history; or NULL. */
+    void (*answer)(void *self, ServiceReply *reply, Effects *fx);
+    ClientLoop *loop;
+    ServiceSession session;
+    Frame frame;
+} ServiceClient;
+
+/* Returns false on an error, as client_loop_new() does. */
+bool service_client_init(ServiceClient *client, const NodeSetup *setup,
+                         const ConfigKey *keys, unsigned key_count, char *error,
+                         size_t error_size);
+void service_client_clear(ServiceClient *client);
+/* For NodeProgram.step. */
+void service_client_step(void *self, const Input *input, Effects *fx);
 
 #endif

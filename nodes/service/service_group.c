@@ -119,10 +119,11 @@ void
 service_group_say_lacking(const char *where, uint64_t number, char *reason,
                           size_t size)
 {
-    const char *name = number == SERVICE_KV        ? " (raft-kv)"
-                       : number == SERVICE_COUNTER ? " (raft-counter)"
-                       : number == SERVICE_CLUSTER ? " (cluster)"
-                                                   : "";
+    const char *name = number == SERVICE_KV          ? " (raft-kv)"
+                       : number == SERVICE_COUNTER   ? " (raft-counter)"
+                       : number == SERVICE_CLUSTER   ? " (cluster)"
+                       : number == SERVICE_SCHEDULER ? " (scheduler)"
+                                                     : "";
 
     g_snprintf(reason, size,
                "%s has service %" G_GUINT64_FORMAT

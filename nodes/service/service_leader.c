@@ -29,7 +29,7 @@ typedef struct Turn {
 
 struct ServiceLeader {
     ServiceGroup *group;
-    const void *context;
+    const void *const *contexts;
     Raft *raft;
     Effects *fx;   /* of the current step */
     SimTime timer; /* its deadline, or SIM_NEVER */
@@ -42,14 +42,14 @@ static bool follows(const Turn *turn, NodeId node, uint64_t index);
 static bool can_spare(const Turn *turn, NodeId voter);
 
 ServiceLeader *
-service_leader_new(ServiceGroup *group, Raft *raft, const void *context)
+service_leader_new(ServiceGroup *group, Raft *raft, const void *const *contexts)
 {
     ServiceLeader *leader =
         g_malloc0(sizeof(*leader) + group->count * sizeof(Turn));
 
     leader->group = group;
     leader->raft = raft;
-    leader->context = context;
+    leader->contexts = contexts;
     leader->timer = SIM_NEVER;
     return leader;
 }
@@ -114,7 +114,9 @@ take_turn(ServiceLeader *leader, unsigned place)
         *turn = (Turn){.lead = {.self = raft->self,
                                 .term = raft->term,
                                 .since = time,
-                                .context = leader->context},
+                                .context = leader->contexts != NULL
+                                               ? leader->contexts[place]
+                                               : NULL},
                        .leader = leader,
                        .part = &leader->group->parts[place]};
     }

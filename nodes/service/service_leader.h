@@ -11,7 +11,7 @@ typedef struct ServiceLeader ServiceLeader;
 /* @group and @raft must outlive the result, which the caller frees with
  * g_free(). */
 ServiceLeader *service_leader_new(ServiceGroup *group, Raft *raft,
-                                  const void *context);
+                                  const void *const *contexts);
 /* Returns true if @input is the timer of @leader. Raft must not get it. */
 bool service_leader_handle(ServiceLeader *leader, const Input *input);
 /* Call it in each step, just before raft_end(). */

@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Replicated services as one protocol of a member that has others, too.
  *
- * Another protocol can be a client: it passes a request with SERVICE_ADDRESS to
- * effects_local() for CHANNEL_RAFT, and gets the answer as INPUT_LOCAL. Neither
+ * Another protocol can be a client: it passes a request to
+ * service_protocol_ask(), and gets the answer as INPUT_LOCAL. Neither
  * has a length before it. Ask at most once for each input of the node, and
  * only for an input that Raft does not get: each step of Raft frees the bytes
  * of the effects of its last one. One step may answer all requests that wait,
@@ -14,9 +14,19 @@
 #include "nodes/service/service.h"
 
 /* Like service_make_all(), but fills in @protocol. Returns false on an error.
- * @context becomes ServiceLead.context. */
+ * @contexts is borrowed, and has the ServiceLead.context of each service; or it
+ * is NULL. */
 bool service_protocol(MemberProtocol *protocol, const Service *const *services,
-                      unsigned count, const void *context,
+                      unsigned count, const void *const *contexts,
                       const NodeSetup *setup, char *error, size_t error_size);
+
+/* Copies @request, and hands it to the service @number of this node. */
+void service_protocol_ask(ServiceNumber number, Slice request, Effects *fx);
+/* Returns this node's state of the service @number. It may be old, and is valid
+ * until the next step of @protocol. */
+void *service_protocol_state(const MemberProtocol *protocol,
+                             ServiceNumber number);
+/* Returns the leader as far as this node knows, or 0. */
+NodeId service_protocol_leader(const MemberProtocol *protocol);
 
 #endif

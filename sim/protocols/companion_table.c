@@ -8,14 +8,14 @@
 #include "sim/protocols/duties/duties_companion.h"
 #include "sim/protocols/kv/kv_companion.h"
 #include "sim/protocols/raft/raft_companion.h"
+#include "sim/protocols/scheduler/task_companion.h"
 #include "sim/protocols/swim/swim_companion.h"
 #include "sim/protocols/views/views_companion.h"
 
-/* The example's messages are plain bytes. The other channels are reserved for
- * future protocols, but a user's program may use them now. */
+/* The example's messages are plain bytes. The other channel is reserved for
+ * a future protocol, but a user's program may use it now. */
 static const CompanionChannel plain_channels[] = {
     {.channel = CHANNEL_ECHO, .name = "echo"},
-    {.channel = CHANNEL_SCHEDULER, .name = "scheduler"},
     {.channel = CHANNEL_BROKER, .name = "broker"},
     {0}};
 
@@ -31,6 +31,8 @@ static const Companion plain_companion = {.name = "plain",
                                           .operations = plain_operations};
 
 const Companion *const companion_table[] = {
-    &raft_companion,   &kv_companion,    &counter_companion,
-    &duties_companion, &views_companion, &swim_companion,
-    &roster_companion, &plain_companion, NULL};
+    &raft_companion,    &kv_companion,
+    &counter_companion, &duties_companion,
+    &views_companion,   &swim_companion,
+    &roster_companion,  &task_companion,
+    &plain_companion,   NULL};

@@ -6,6 +6,7 @@ include sim/protocols/duties/local.mk
 include sim/protocols/external/local.mk
 include sim/protocols/kv/local.mk
 include sim/protocols/raft/local.mk
+include sim/protocols/scheduler/local.mk
 include sim/protocols/swim/local.mk
 include sim/protocols/views/local.mk
 

@@ -2,6 +2,7 @@
 scenariodir = $(pkgdatadir)/scenarios
 dist_scenario_DATA =
 dist_scenario_DATA += %D%/canary.yaml
+dist_scenario_DATA += %D%/cluster.yaml
 dist_scenario_DATA += %D%/counter-events.yaml
 dist_scenario_DATA += %D%/counter-lease.yaml
 dist_scenario_DATA += %D%/members-approval.yaml
@@ -70,5 +71,6 @@ dist_scenario_DATA += %D%/swim-restarts.yaml
 dist_scenario_DATA += %D%/swim-slow-member.yaml
 dist_scenario_DATA += %D%/swim-swarm.yaml
 dist_scenario_DATA += %D%/swim-thousand.yaml
+dist_scenario_DATA += %D%/tasks-swarm.yaml
 
 EXTRA_DIST += %D%/README.md

@@ -396,8 +396,8 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
         checks_tell_idle(audit->checks, line);
     }
     for (NodeId id = 1; unmatched && id <= count; id++) {
-        unmatched = !roster_wire_tags_meet(audit->rules->approve_tags,
-                                           audit->nodes[id].settings.tags);
+        unmatched = !tags_any(audit->rules->approve_tags,
+                              audit->nodes[id].settings.tags);
     }
     if (unmatched) {
         g_snprintf(line, sizeof(line),
@@ -443,7 +443,7 @@ destroy(void *family)
     g_queue_clear_full(&reader->proposals, g_free);
     g_array_unref(reader->audit.events);
     g_array_unref(reader->audit.subscribers);
-    roster_wire_free(reader->audit.rules);
+    service_message_free(reader->audit.rules);
     g_free(reader->audit.nodes);
     g_free(reader->audit.members);
     g_free(reader);

@@ -60,7 +60,7 @@ on_heartbeat(Audit *audit, AuditMember *member, const AuditCommand *command)
     member->worker = request->offer->worker;
     if (rules->approval == ROSTER_AUTO ||
         (rules->approval == ROSTER_RULE &&
-         roster_wire_tags_meet(rules->approve_tags, request->offer->tags))) {
+         tags_any(rules->approve_tags, request->offer->tags))) {
         return ROSTER_EVENT_JOINED;
     }
     if (member->status == ROSTER_PENDING) {
@@ -116,8 +116,8 @@ has_timed_out(const Audit *audit, const AuditMember *member,
 static RosterKind
 on_lead(Audit *audit, const AuditCommand *command)
 {
-    roster_wire_free(audit->rules);
-    audit->rules = roster_wire_copy(command->request->rules);
+    service_message_free(audit->rules);
+    audit->rules = service_message_copy(command->request->rules);
     for (NodeId node = 1; node <= NODE_SET_MAX; node++) {
         audit->members[node].overdue = audit->members[node].unplaced = 0;
     }

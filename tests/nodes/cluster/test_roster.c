@@ -38,7 +38,7 @@ ask(RosterVerb verb, NodeId node)
 static const RosterMember *
 member(NodeId node)
 {
-    roster_wire_free(roster);
+    service_message_free(roster);
     roster = roster_wire_roster(
         send_to(raft_net_leader(net), roster_wire_ask(ROSTER_LIST, 0)).value);
     return roster_find(roster, node);
@@ -67,7 +67,7 @@ static void
 finish(void)
 {
     ck_assert_pstr_eq(raft_net_violation(net), NULL);
-    g_clear_pointer(&roster, roster_wire_free);
+    g_clear_pointer(&roster, service_message_free);
     raft_net_free(net);
 }
 

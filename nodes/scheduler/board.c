@@ -1,0 +1,407 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Keeps the indexes of the board. */
+#include "nodes/scheduler/board.h"
+
+#include <string.h>
+
+#include "nodes/hash.h"
+#include "nodes/scheduler/fit.h"
+
+static int
+compare_ids(gconstpointer one, gconstpointer other)
+{
+    const uint64_t *left = one, *right = other;
+
+    return (*left > *right) - (*left < *right);
+}
+
+static int
+compare_places(gconstpointer one, gconstpointer other)
+{
+    const BacklogKey *left = one, *right = other;
+
+    return backlog_before(*right, *left) - backlog_before(*left, *right);
+}
+
+/* The order depends on the machine, but no result depends on the order. */
+static int
+compare_classes(gconstpointer one, gconstpointer other,
+                G_GNUC_UNUSED gpointer data)
+{
+    return memcmp(one, other, offsetof(BoardClass, backlog));
+}
+
+Card *
+board_find(const Board *board, uint64_t id)
+{
+    return g_tree_lookup(board->cards, &id);
+}
+
+Card *
+board_first(GTree *tree)
+{
+    GTreeNode *first = g_tree_node_first(tree);
+
+    return first != NULL ? g_tree_node_value(first) : NULL;
+}
+
+static GHashTable *
+keys_for(const Board *board, const TaskSpec *spec)
+{
+    return board->keys[spec->cron[0] != '\0'];
+}
+
+Card *
+board_holder(const Board *board, const TaskSpec *spec)
+{
+    return g_hash_table_lookup(keys_for(board, spec), spec->unique);
+}
+
+bool
+board_is_full(const Board *board)
+{
+    const TaskHead *head = board->head;
+
+    return head->counts[TASK_WAITING] + head->counts[TASK_QUEUED] >=
+           head->rules->queue_max;
+}
+
+/* All tasks age equally fast, so their order never changes while they wait. */
+BacklogKey
+board_key(const Board *board, const Task *task, SimTime ready)
+{
+    SimTime ageing = board->head->rules->ageing;
+    SimTime level = ageing != 0 ? ageing : SIM_NEVER / 16;
+
+    return (BacklogKey){
+        ready + (TASK_PRIORITY_MAX - task->spec->priority) * level, task->id};
+}
+
+SimTime
+board_deadline(const Board *board, const Task *task, TaskCause *cause)
+{
+    const TaskAttempt *attempt = task_wire_current(task);
+    const TaskSpec *spec = task->spec;
+    bool runs = attempt != NULL && attempt->life != 0;
+    SimTime limit = SIM_NEVER;
+    TaskMode mode;
+    bool drained;
+
+    *cause = runs ? TASK_CAUSE_TIMEOUT : TASK_CAUSE_START_TIMEOUT;
+    if (!runs && spec->start_timeout != 0) {
+        limit = task->queued + spec->start_timeout;
+    } else if (runs && spec->run_timeout != 0) {
+        limit = attempt->since + spec->run_timeout +
+                board->head->rules->kill_after + BOARD_REPORT_TIME;
+    }
+    if (attempt == NULL) {
+        return limit;
+    }
+    mode = board->desks[attempt->node].worker->mode;
+    drained = mode == TASK_MODE_DRAINING || mode == TASK_MODE_GONE;
+    if (mode == TASK_MODE_OFFLINE || mode == TASK_MODE_GONE ||
+        (!runs && mode != TASK_MODE_OPEN)) {
+        *cause = drained ? TASK_CAUSE_DRAINED : TASK_CAUSE_OFFLINE;
+        return 0;
+    }
+    if (attempt->renewed + spec->lease < limit) {
+        *cause = drained ? TASK_CAUSE_DRAINED : TASK_CAUSE_LEASE;
+        return attempt->renewed + spec->lease;
+    }
+    return limit;
+}
+
+/* Returns the list for @task, and stores its rank there or SIM_NEVER. */
+static GTree *
+choose_list(const Board *board, const Task *task, uint64_t *rank)
+{
+    const Desk *submitter = &board->desks[task->spec->submitter];
+    BoardList list = BOARD_STEADY;
+    TaskCause cause;
+
+    if (submitter->worker != NULL &&
+        task->result > submitter->worker->delivered) {
+        *rank = task->result;
+        return submitter->results;
+    }
+    if (task_wire_is_final(task->state)) {
+        list = task->state == TASK_DEAD_LETTER ? BOARD_DEAD : BOARD_ENDED;
+        *rank = task->order;
+    } else if (task->state == TASK_RECURRING) {
+        list = BOARD_CRON;
+        *rank = task->fire;
+    } else if (task->state != TASK_WAITING) {
+        *rank = board_deadline(board, task, &cause);
+    } else if (task->blocker != 0) {
+        *rank = 0;
+    } else if (task->parents_left > 0) {
+        *rank = SIM_NEVER;
+    } else if (task->spec->at != 0 && task->n_attempts == 0) {
+        list = BOARD_WALL;
+        *rank = task->spec->at;
+    } else {
+        *rank = task->not_before;
+    }
+    return board->lists[list];
+}
+
+/* A task that no node can ever run gets no class. */
+static void
+enqueue(Board *board, Card *card)
+{
+    const TaskSpec *spec = card->task->spec;
+    BoardClass class = {.cpus = spec->cpus, .gpus = spec->gpus};
+
+    for (size_t i = 0; i < board->head->n_workers; i++) {
+        const TaskWorker *worker = board->head->workers[i];
+
+        if (fit_into(spec, worker->capacity) && fit_allows(spec, worker)) {
+            node_set_add(&class.nodes, worker->node);
+        }
+    }
+    if (node_set_is_empty(&class.nodes)) {
+        return;
+    }
+    card->class = g_tree_lookup(board->classes, &class);
+    if (card->class == NULL) {
+        card->class = g_memdup2(&class, sizeof(class));
+        g_tree_insert(board->classes, card->class, card->class);
+    }
+    card->item.key = board_key(board, card->task, card->task->ready);
+    card->item.memory = spec->memory;
+    backlog_add(&card->class->backlog, &card->item);
+}
+
+static void
+sort_in(Board *board, Card *card)
+{
+    GTree *list = choose_list(board, card->task, &card->place.rank);
+
+    if (card->place.rank != SIM_NEVER) {
+        card->list = list;
+        g_tree_insert(list, &card->place, card);
+    }
+    if (card->task->state == TASK_QUEUED) {
+        enqueue(board, card);
+    }
+}
+
+static void
+sort_out(Board *board, Card *card)
+{
+    if (card->list != NULL) {
+        g_tree_remove(g_steal_pointer(&card->list), &card->place);
+    }
+    if (card->class != NULL) {
+        BoardClass *class = g_steal_pointer(&card->class);
+
+        backlog_remove(&class->backlog, &card->item);
+        if (class->backlog == NULL) {
+            g_tree_remove(board->classes, class);
+        }
+    }
+}
+
+void
+board_file(Board *board, Card *card)
+{
+    Task *task = card->task;
+    const TaskAttempt *attempt = task_wire_current(task);
+
+    sort_in(board, card);
+    if (attempt != NULL) {
+        g_tree_insert(board->desks[attempt->node].attempts, &task->id, card);
+    }
+    if (task->spec->unique[0] != '\0' && !task_wire_is_final(task->state)) {
+        g_hash_table_insert(keys_for(board, task->spec), task->spec->unique,
+                            card);
+    }
+    for (size_t i = 0; i < task->n_attempts; i++) {
+        node_set_add(&board->news, task->attempts[i]->node);
+    }
+    if (task->result != 0 && task->spec->submitter != 0) {
+        node_set_add(&board->news, task->spec->submitter);
+    }
+}
+
+void
+board_unfile(Board *board, Card *card)
+{
+    const Task *task = card->task;
+    const TaskAttempt *attempt = task_wire_current(task);
+
+    sort_out(board, card);
+    if (attempt != NULL) {
+        g_tree_remove(board->desks[attempt->node].attempts, &task->id);
+    }
+    if (board_holder(board, task->spec) == card) {
+        g_hash_table_remove(keys_for(board, task->spec), task->spec->unique);
+    }
+    if (card->packed != NULL) {
+        board->sum -= hash_bytes(card->packed->data, card->packed->size, 0);
+        g_clear_pointer(&card->packed, bytes_unref);
+        g_queue_push_tail_link(&board->changed, &card->changed);
+    }
+}
+
+void
+board_refile(Board *board, GTree *cards)
+{
+    BOARD_EACH (at, cards) {
+        sort_out(board, g_tree_node_value(at));
+        sort_in(board, g_tree_node_value(at));
+    }
+}
+
+Card *
+board_add(Board *board, Task *task)
+{
+    Card *card = g_new0(Card, 1);
+
+    card->task = task;
+    card->place.id = task->id;
+    card->changed.data = card;
+    g_queue_push_tail_link(&board->changed, &card->changed);
+    for (size_t i = 0; i < task->spec->n_parents; i++) {
+        Card *parent = board_find(board, task->spec->parents[i]->task);
+        BoardChild child = {task->id, task->spec->parents[i]->condition};
+
+        if (parent != NULL && !task_wire_is_final(parent->task->state)) {
+            if (parent->children == NULL) {
+                parent->children = g_array_new(FALSE, FALSE, sizeof(child));
+            }
+            g_array_append_val(parent->children, child);
+        }
+    }
+    g_tree_insert(board->cards, &task->id, card);
+    return card;
+}
+
+static void
+free_card(Card *card)
+{
+    g_clear_pointer(&card->children, g_array_unref);
+    bytes_unref(card->packed);
+    service_message_free(card->task);
+    g_free(card);
+}
+
+void
+board_prune(Board *board)
+{
+    for (unsigned i = BOARD_ENDED; i <= BOARD_DEAD; i++) {
+        while ((uint64_t)g_tree_nnodes(board->lists[i]) >
+               board->head->rules->tasks_kept) {
+            Card *card = board_first(board->lists[i]);
+
+            board_unfile(board, card);
+            g_queue_unlink(&board->changed, &card->changed);
+            g_tree_remove(board->cards, &card->task->id);
+            free_card(card);
+        }
+    }
+}
+
+/* Each card is packed as a listing, because listings that follow each other
+ * read as one. */
+uint64_t
+board_digest(Board *board)
+{
+    while (board->changed.length > 0) {
+        Card *card = g_queue_pop_head_link(&board->changed)->data;
+        TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
+
+        listing.n_tasks = 1;
+        listing.tasks = &card->task;
+        card->packed = service_message_pack(&listing);
+        board->sum += hash_bytes(card->packed->data, card->packed->size, 0);
+    }
+    return board->sum + service_message_hash(board->head);
+}
+
+static void
+add_desk(Board *board, TaskWorker *worker)
+{
+    board->desks[worker->node] =
+        (Desk){worker, g_tree_new(compare_ids), g_tree_new(compare_places)};
+    node_set_add(&board->news, worker->node);
+}
+
+TaskWorker *
+board_worker(Board *board, NodeId node)
+{
+    if (board->desks[node].worker == NULL) {
+        TaskResources none = SEEDBED__SCHEDULER__RESOURCES__INIT;
+        TaskWorker worker = SEEDBED__SCHEDULER__WORKER__INIT;
+        TaskHead *head = board->head;
+        size_t place = head->n_workers++;
+
+        worker.node = node;
+        worker.capacity = worker.used = &none;
+        head->workers = g_renew(TaskWorker *, head->workers, place + 1);
+        for (; place > 0 && head->workers[place - 1]->node > node; place--) {
+            head->workers[place] = head->workers[place - 1];
+        }
+        head->workers[place] = service_message_copy(&worker);
+        add_desk(board, head->workers[place]);
+    }
+    return board->desks[node].worker;
+}
+
+static TaskHead *
+empty_head(void)
+{
+    TaskRules rules = SEEDBED__SCHEDULER__RULES__INIT;
+    TaskHead head = SEEDBED__SCHEDULER__HEAD__INIT;
+    uint64_t counts[TASK_STATES] = {0};
+
+    head.rules = &rules;
+    head.n_counts = TASK_STATES;
+    head.counts = counts;
+    return service_message_copy(&head);
+}
+
+void
+board_init(Board *board, TaskListing *listing)
+{
+    *board =
+        (Board){.head = listing != NULL ? g_steal_pointer(&listing->head)
+                                        : empty_head(),
+                .cards = g_tree_new(compare_ids),
+                .classes = g_tree_new_full(compare_classes, NULL, g_free, NULL),
+                .keys = {g_hash_table_new(g_str_hash, g_str_equal),
+                         g_hash_table_new(g_str_hash, g_str_equal)}};
+    for (unsigned i = 0; i < BOARD_LISTS; i++) {
+        board->lists[i] = g_tree_new(compare_places);
+    }
+    for (size_t i = 0; i < board->head->n_workers; i++) {
+        add_desk(board, board->head->workers[i]);
+    }
+    for (size_t i = 0; listing != NULL && i < listing->n_tasks; i++) {
+        board_file(board,
+                   board_add(board, g_steal_pointer(&listing->tasks[i])));
+    }
+    service_message_free(listing);
+}
+
+void
+board_clear(Board *board)
+{
+    for (size_t i = 0; i < board->head->n_workers; i++) {
+        const Desk *desk = &board->desks[board->head->workers[i]->node];
+
+        g_tree_unref(desk->attempts);
+        g_tree_unref(desk->results);
+    }
+    for (unsigned i = 0; i < BOARD_LISTS; i++) {
+        g_tree_unref(board->lists[i]);
+    }
+    BOARD_EACH (at, board->cards) {
+        free_card(g_tree_node_value(at));
+    }
+    g_tree_unref(board->cards);
+    g_tree_unref(board->classes);
+    g_hash_table_unref(board->keys[0]);
+    g_hash_table_unref(board->keys[1]);
+    service_message_free(board->head);
+}

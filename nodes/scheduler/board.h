@@ -1,0 +1,109 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The board is the replicated state of the scheduler: a head and the tasks.
+ * Each task has a card, which is filed in indexes. The indexes follow from the
+ * state alone, so snapshots leave them out.
+ *
+ * To change a task, call board_unfile() before and board_file() after. */
+#ifndef SEEDBED_BOARD_H
+#define SEEDBED_BOARD_H
+
+#include "nodes/node_set.h"
+#include "nodes/scheduler/backlog.h"
+#include "nodes/scheduler/task_wire.h"
+
+/* The leader gives an executor this long to report a task that it has killed.
+ */
+#define BOARD_REPORT_TIME SIM_S
+
+/* The queued tasks that may run on the same nodes, and whose needs differ only
+ * in memory. */
+typedef struct BoardClass {
+    NodeSet nodes;
+    uint64_t cpus, gpus;
+    BacklogItem *backlog;
+} BoardClass;
+
+typedef struct Card {
+    BacklogItem item; /* first; its place in `class` */
+    Task *task;
+    BoardClass *class; /* if it is queued */
+    GTree *list;       /* the one of Board.lists or Desk.results that has it */
+    BacklogKey place;  /* in `list` */
+    GArray *children;  /* BoardChild, or NULL */
+    Bytes *packed;     /* NULL if the task has changed since the last digest */
+    GList changed;     /* in Board.changed, if so */
+} Card;
+
+typedef struct BoardChild {
+    uint64_t task;
+    TaskCondition condition;
+} BoardChild;
+
+/* The cards of one node. */
+typedef struct Desk {
+    TaskWorker *worker; /* NULL if the node is unknown */
+    GTree *attempts;    /* assigned or running there, by id */
+    GTree *results;     /* that it has not received, ranked by Task.result */
+} Desk;
+
+typedef enum BoardList {
+    /* Ranked by the time at which TASK_DUE changes the task. */
+    BOARD_STEADY,
+    BOARD_WALL,
+    BOARD_CRON,
+    /* Ranked by Task.order. The first ones are forgotten. */
+    BOARD_ENDED,
+    BOARD_DEAD,
+    BOARD_LISTS
+} BoardList;
+
+typedef struct Board {
+    TaskHead *head;
+    GTree *cards; /* by id */
+    GTree *lists[BOARD_LISTS];
+    GTree *classes;
+    GHashTable *keys[2]; /* cards by unique key; [1] has the recurring ones */
+    Desk desks[NODE_SET_MAX + 1];
+    GQueue changed;
+    uint64_t sum; /* of the hashes of all packed cards */
+    NodeSet news; /* the nodes whose executors have something to look at */
+} Board;
+
+/* Walks over the values of a tree that does not change meanwhile. */
+#define BOARD_EACH(at, tree)                                                   \
+    for (GTreeNode *at = g_tree_node_first(tree); (at) != NULL;                \
+         (at) = g_tree_node_next(at))
+
+/* Makes @board of @listing, which it takes. NULL gives an empty board. */
+void board_init(Board *board, TaskListing *listing);
+void board_clear(Board *board);
+
+/* Return a card, or NULL. */
+Card *board_find(const Board *board, uint64_t id);
+Card *board_first(GTree *tree);
+/* Returns the card of a task with the unique key of @spec that has not ended,
+ * or NULL. */
+Card *board_holder(const Board *board, const TaskSpec *spec);
+/* Returns the worker @node, and adds it if it is unknown. */
+TaskWorker *board_worker(Board *board, NodeId node);
+
+/* Takes @task, and returns its card, which is not filed yet. */
+Card *board_add(Board *board, Task *task);
+void board_unfile(Board *board, Card *card);
+void board_file(Board *board, Card *card);
+/* Files @cards again, after a change of the rules or a worker. */
+void board_refile(Board *board, GTree *cards);
+/* Forgets the tasks beyond the setting tasks_kept. */
+void board_prune(Board *board);
+/* Packs the changed cards, and returns a hash of the state. */
+uint64_t board_digest(Board *board);
+
+/* Returns the place in the queue of a @task that is ready since @ready. */
+BacklogKey board_key(const Board *board, const Task *task, SimTime ready);
+/* Returns the steady time at which a task stops being queued, assigned or
+ * running, or SIM_NEVER. Stores the reason in @cause. */
+SimTime board_deadline(const Board *board, const Task *task, TaskCause *cause);
+/* Returns true if the queue takes no more tasks. */
+bool board_is_full(const Board *board);
+
+#endif

@@ -1,0 +1,153 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each task that waits is listed with the reason. */
+#include "nodes/scheduler/listing.h"
+
+#include <inttypes.h>
+
+#include "nodes/scheduler/fit.h"
+#include "nodes/scheduler/placement.h"
+
+/* A list ends with the task that makes it longer than this, in bytes. */
+#define PAGE (128u * 1024)
+
+Card *
+listing_find(const Board *board, uint64_t id, ServiceReply *reply)
+{
+    Card *card = board_find(board, id);
+    char text[128];
+
+    if (card == NULL) {
+        g_snprintf(
+            text, sizeof(text), "task %" PRIu64 " %s", id,
+            id == 0 || id > board->head->last_task
+                ? "does not exist"
+                : "has ended and is forgotten; see the setting tasks_kept");
+        reply->status = SERVICE_MISMATCH;
+        reply->value = slice_keep(slice_text(text));
+    }
+    return card;
+}
+
+static char *
+why_waiting(const Board *board, const Task *task, SimTime now)
+{
+    uint64_t seconds = (MAX(task->not_before, now) - now + SIM_S - 1) / SIM_S;
+
+    for (size_t i = 0; i < task->spec->n_parents; i++) {
+        const Card *parent = board_find(board, task->spec->parents[i]->task);
+
+        if (parent != NULL && !task_wire_is_final(parent->task->state)) {
+            return g_strdup_printf("waits for task %" PRIu64 "%s",
+                                   parent->task->id,
+                                   task->parents_left > 1 ? " and others" : "");
+        }
+    }
+    if (task->failures > 0) {
+        return g_strdup_printf("retry %u of %u in %" PRIu64 " s",
+                               task->failures, task->spec->retries, seconds);
+    }
+    return task->spec->at != 0
+               ? g_strdup("its time has not come")
+               : g_strdup_printf("queued in %" PRIu64 " s", seconds);
+}
+
+/* The reason is the first condition that no node meets. */
+static char *
+why_queued(const Placement *placement, const Task *task)
+{
+    static const char *const reasons[] = {
+        "no member runs tasks; see the settings run_tasks and slots",
+        "no member that runs tasks meets its constraints",
+        "no suitable member offers enough CPUs, memory and GPUs",
+        "all suitable members are offline, suspected or draining",
+        "all suitable members are busy",
+        NULL, /* reserved */
+        "the leader is about to place tasks"};
+    const TaskHead *head = placement->board->head;
+    unsigned most = 0;
+
+    for (size_t i = 0; i < head->n_workers; i++) {
+        const TaskWorker *worker = head->workers[i];
+        TaskResources room = fit_free(worker, worker->used);
+        bool conditions[] = {worker->capacity->slots > 0,
+                             fit_allows(task->spec, worker),
+                             fit_into(task->spec, worker->capacity),
+                             worker->mode == TASK_MODE_OPEN,
+                             fit_into(task->spec, &room),
+                             worker->node != placement->reserved,
+                             false};
+        unsigned met = 0;
+
+        while (conditions[met]) {
+            met++;
+        }
+        most = MAX(most, met);
+    }
+    return reasons[most] != NULL
+               ? g_strdup(reasons[most])
+               : g_strdup_printf("node %u is reserved for task %" PRIu64,
+                                 placement->reserved,
+                                 placement->blocked->task->id);
+}
+
+/* Listings that follow each other read as one. */
+static void
+append(GByteArray *out, const TaskListing *listing)
+{
+    guint size = out->len;
+
+    g_byte_array_set_size(
+        out, size + (guint)protobuf_c_message_get_packed_size(&listing->base));
+    protobuf_c_message_pack(&listing->base, out->data + size);
+}
+
+static void
+append_task(GByteArray *out, const Placement *placement, Task task,
+            bool with_output)
+{
+    TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
+    g_autofree char *why = NULL;
+
+    if (task.state == TASK_WAITING) {
+        task.why = why = why_waiting(placement->board, &task, placement->now);
+    } else if (task.state == TASK_QUEUED) {
+        task.why = why = why_queued(placement, &task);
+    }
+    task.n_output = with_output ? task.n_output : 0;
+    listing.n_tasks = 1;
+    listing.tasks = (Task *[]){&task};
+    append(out, &listing);
+}
+
+void
+listing_answer(const Board *board, const TaskRequest *request, SimTime now,
+               ServiceReply *reply)
+{
+    TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
+    g_autoptr(GByteArray) out = g_byte_array_new();
+    GTreeNode *at = NULL;
+    Placement placement;
+    const Card *card;
+    NodeId node;
+
+    placement_begin(&placement, board, now);
+    placement_next(&placement, &node); /* finds the reservation */
+    if (request->verb == TASK_LIST) {
+        at = g_tree_upper_bound(board->cards, &request->task);
+    } else if ((card = listing_find(board, request->task, reply)) != NULL) {
+        append_task(out, &placement, *card->task, true);
+    } else {
+        return;
+    }
+    for (; at != NULL && out->len < PAGE; at = g_tree_node_next(at)) {
+        card = g_tree_node_value(at);
+        if (request->states == 0 ||
+            (request->states >> card->task->state & 1) != 0) {
+            append_task(out, &placement, *card->task, false);
+        }
+    }
+    listing.head = board->head;
+    listing.more = at != NULL;
+    append(out, &listing);
+    reply->value = slice_keep(slice_of(out->data, out->len));
+}

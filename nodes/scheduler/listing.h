@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Answers the requests that only read the board. */
+#ifndef SEEDBED_LISTING_H
+#define SEEDBED_LISTING_H
+
+#include "nodes/scheduler/board.h"
+#include "nodes/service/service.h"
+
+/* Answers TASK_LIST or TASK_GET at the steady time @now. */
+void listing_answer(const Board *board, const TaskRequest *request, SimTime now,
+                    ServiceReply *reply);
+/* Returns the card of task @id. If there is none, returns NULL and makes
+ * @reply a refusal. */
+Card *listing_find(const Board *board, uint64_t id, ServiceReply *reply);
+
+#endif

@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Requests and snapshots. A snapshot shares the packed cards of the board, so
+ * it packs only the tasks that have changed. */
+#include "nodes/scheduler/scheduler.h"
+
+#include <string.h>
+
+#include "nodes/scheduler/lifecycle.h"
+#include "nodes/scheduler/listing.h"
+
+typedef struct Frozen {
+    GPtrArray *parts; /* Bytes */
+    unsigned next;
+    Slice unread; /* of the part before `next` */
+} Frozen;
+
+static bool
+decode(Slice bytes, ServiceRequest *request)
+{
+    g_autoptr(TaskRequest) own = task_wire_request(bytes);
+
+    if (own == NULL) {
+        return false;
+    }
+    *request = (ServiceRequest){
+        .id = own->id,
+        .reads = own->verb <= TASK_GET,
+        .subscribes = own->verb == TASK_NEXT,
+        .after = own->after,
+        .once = own->verb == TASK_OPEN ||
+                (own->verb == TASK_SUBMIT && own->session != 0),
+        .session = own->session,
+        .serial = own->serial,
+        .acknowledged = own->acknowledged};
+    return own->verb < TASK_RULES;
+}
+
+static void
+apply(void *state, const ServiceCommand *command, ServiceReply *reply)
+{
+    g_autoptr(TaskRequest) request = task_wire_request(command->request);
+
+    if (request != NULL && request->verb >= TASK_SUBMIT) {
+        lifecycle_apply(state, request, command, reply);
+    } else if (request != NULL && request->verb <= TASK_GET) {
+        listing_answer(state, request, command->steady, reply);
+    } else {
+        reply->status = SERVICE_INVALID;
+    }
+}
+
+static void *
+make(void)
+{
+    Board *board = g_new(Board, 1);
+
+    board_init(board, NULL);
+    return board;
+}
+
+static void
+destroy(void *state)
+{
+    board_clear(state);
+    g_free(state);
+}
+
+static uint64_t
+digest(void *state)
+{
+    return board_digest(state);
+}
+
+static void *
+freeze(void *state)
+{
+    TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
+    Frozen *frozen = g_new0(Frozen, 1);
+    Board *board = state;
+
+    board_digest(board);
+    listing.head = board->head;
+    frozen->parts = g_ptr_array_new_with_free_func((GDestroyNotify)bytes_unref);
+    g_ptr_array_add(frozen->parts, service_message_pack(&listing));
+    BOARD_EACH (at, board->cards) {
+        const Card *card = g_tree_node_value(at);
+
+        g_ptr_array_add(frozen->parts, bytes_ref(card->packed));
+    }
+    return frozen;
+}
+
+static size_t
+frozen_read(void *self, uint8_t *out, size_t size)
+{
+    Frozen *frozen = self;
+    size_t done = 0;
+
+    while (done < size &&
+           (frozen->unread.size > 0 || frozen->next < frozen->parts->len)) {
+        size_t count;
+
+        if (frozen->unread.size == 0) {
+            frozen->unread = slice_bytes(frozen->parts->pdata[frozen->next++]);
+        }
+        count = MIN(size - done, frozen->unread.size);
+        memcpy(out + done, frozen->unread.data, count);
+        frozen->unread = slice_sub(frozen->unread, count, SIZE_MAX);
+        done += count;
+    }
+    return done;
+}
+
+static void
+frozen_free(void *self)
+{
+    Frozen *frozen = self;
+
+    g_ptr_array_unref(frozen->parts);
+    g_free(frozen);
+}
+
+static bool
+restore(void *state, Slice bytes)
+{
+    TaskListing *listing = task_wire_listing(bytes);
+
+    if (listing == NULL) {
+        return false;
+    }
+    board_clear(state);
+    board_init(state, listing);
+    return true;
+}
+
+const Service scheduler_service = {
+    .name = "scheduler",
+    .number = SERVICE_SCHEDULER,
+    .channel = CHANNEL_SCHEDULER,
+    .request_max = TASK_REQUEST_MAX,
+    .make = make,
+    .free = destroy,
+    .decode = decode,
+    .apply = apply,
+    .digest = digest,
+    .freeze = freeze,
+    .frozen_read = frozen_read,
+    .frozen_free = frozen_free,
+    .restore = restore,
+    .lead = scheduler_lead,
+    .steady = true,
+};

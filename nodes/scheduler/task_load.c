@@ -1,0 +1,232 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* seedbed-cluster(1) lists the settings. */
+#include "nodes/scheduler/task_load.h"
+
+#include <inttypes.h>
+
+#include "nodes/quantity.h"
+#include "nodes/scheduler/task_client.h"
+#include "nodes/tags.h"
+
+#define PARENTS_MAX 3u
+/* Parents and cancelled tasks are among this many of the latest. */
+#define RECENT 8u
+
+typedef struct Load {
+    TaskClient client;
+    unsigned node_count;
+    uint64_t tasks, cpus, memory, gpus, retries;
+    QuantityRange duration;
+    SimTime start_timeout, run_timeout;
+    /* Chances, in parts per billion. */
+    uint64_t failing, stubborn, cancelled, prioritised, constrained, delayed,
+        dependent, unique, recurring;
+    char tags[TAGS_MAX + 1];
+    uint64_t submitted, latest;
+} Load;
+
+/* A spec and what it points to. */
+typedef struct Drawn {
+    TaskSpec spec;
+    char script[192], key[8], node[8];
+    char *command[3];
+    TaskParent edges[PARENTS_MAX], *parents[PARENTS_MAX];
+} Drawn;
+
+static bool
+happens(uint64_t chance, Stream *dice)
+{
+    return stream_below(dice, QUANTITY_ONE) < chance;
+}
+
+static uint64_t
+draw_recent(const Load *load, Stream *dice)
+{
+    return load->latest - stream_below(dice, MIN(load->latest, RECENT));
+}
+
+static SimTime
+draw_duration(const Load *load, Stream *dice)
+{
+    return load->duration.low +
+           stream_below(dice, load->duration.high - load->duration.low + 1);
+}
+
+static void
+draw_command(const Load *load, Drawn *drawn, Stream *dice)
+{
+    SimTime duration = draw_duration(load, dice);
+    bool stubborn = happens(load->stubborn, dice);
+    unsigned failures = 0;
+
+    while (failures <= TASK_RETRIES_MAX && happens(load->failing, dice)) {
+        failures++;
+    }
+    g_snprintf(drawn->script, sizeof(drawn->script),
+               "%secho begun; sleep %" PRIu64 ".%06" PRIu64
+               "; test $SEEDBED_ATTEMPT -gt %u && echo done",
+               stubborn ? "trap '' TERM; " : "", duration / SIM_S,
+               duration % SIM_S / SIM_US, failures);
+    drawn->command[0] = (char *)"sh";
+    drawn->command[1] = (char *)"-c";
+    drawn->command[2] = drawn->script;
+    drawn->spec.command = drawn->command;
+    drawn->spec.n_command = G_N_ELEMENTS(drawn->command);
+}
+
+static void
+draw_place(const Load *load, Drawn *drawn, Stream *dice)
+{
+    TaskSpec *spec = &drawn->spec;
+    char **lists[] = {&spec->require, &spec->allow, &spec->exclude,
+                      &spec->prefer, &spec->avoid};
+
+    spec->submitter = 1 + (NodeId)stream_below(dice, load->node_count);
+    spec->cpus = 1 + stream_below(dice, load->cpus);
+    spec->memory = stream_below(dice, load->memory + 1);
+    spec->gpus = stream_below(dice, load->gpus + 1);
+    if (happens(load->prioritised, dice)) {
+        spec->priority = (uint32_t)stream_below(dice, TASK_PRIORITY_MAX + 1);
+    }
+    if (happens(load->constrained, dice)) {
+        char **list = lists[stream_below(dice, G_N_ELEMENTS(lists))];
+
+        g_snprintf(drawn->node, sizeof(drawn->node), "n%u",
+                   1 + (NodeId)stream_below(dice, load->node_count));
+        *list = load->tags[0] != '\0' && stream_below(dice, 2) == 0
+                    ? (char *)load->tags
+                    : drawn->node;
+        spec->prefer_local = stream_below(dice, 2) == 0;
+    }
+}
+
+static void
+draw_start(const Load *load, Drawn *drawn, Stream *dice)
+{
+    TaskSpec *spec = &drawn->spec;
+
+    if (happens(load->unique, dice)) {
+        g_snprintf(drawn->key, sizeof(drawn->key), "key%u",
+                   (unsigned)stream_below(dice, 3));
+        spec->unique = drawn->key;
+    }
+    if (happens(load->recurring, dice)) {
+        spec->cron = (char *)(stream_below(dice, 2) == 0 ? "@every 1500 ms"
+                                                         : "*/2 * * * * *");
+        spec->missed = (uint32_t)stream_below(dice, TASK_MISSED_RULES);
+        return;
+    }
+    if (happens(load->delayed, dice)) {
+        spec->delay = draw_duration(load, dice);
+    }
+    spec->parents = drawn->parents;
+    while (load->latest > 0 && spec->n_parents < PARENTS_MAX &&
+           happens(load->dependent, dice)) {
+        TaskParent *edge = &drawn->edges[spec->n_parents];
+
+        *edge = (TaskParent)SEEDBED__SCHEDULER__PARENT__INIT;
+        edge->task = draw_recent(load, dice);
+        if (stream_below(dice, 2) == 0) {
+            edge->condition = (uint32_t)stream_below(dice, TASK_CONDITIONS);
+        }
+        spec->parents[spec->n_parents++] = edge;
+    }
+}
+
+static void
+next(void *self, ClientCall *call, Stream *dice)
+{
+    Load *load = self;
+    TaskRequest request = task_wire_ask(TASK_SUBMIT, 0);
+    Drawn drawn = {.spec = task_wire_spec()};
+
+    if (load->submitted == load->tasks) {
+        request = task_wire_ask(TASK_GET, load->latest);
+    } else if (load->latest > 0 && happens(load->cancelled, dice)) {
+        request = task_wire_ask(TASK_CANCEL, draw_recent(load, dice));
+    } else {
+        draw_command(load, &drawn, dice);
+        draw_place(load, &drawn, dice);
+        draw_start(load, &drawn, dice);
+        drawn.spec.retries = (uint32_t)load->retries;
+        drawn.spec.start_timeout = load->start_timeout;
+        drawn.spec.run_timeout = load->run_timeout;
+        request.spec = &drawn.spec;
+        load->submitted++;
+    }
+    task_client_ask(&load->client, call, request);
+}
+
+static void
+answer(void *self, const ServiceReply *reply, G_GNUC_UNUSED Effects *fx)
+{
+    g_autoptr(TaskReceipt) receipt = task_wire_receipt(reply->value);
+    Load *load = self;
+
+    if (reply->status == SERVICE_OK && receipt != NULL) {
+        load->latest = MAX(load->latest, receipt->task);
+    }
+}
+
+static void
+destroy(void *self)
+{
+    task_client_clear(self);
+    g_free(self);
+}
+
+#define CHANCE(name)                                                           \
+    {                                                                          \
+#name, CONFIG_FRACTION, &load->name, 0, QUANTITY_ONE, NULL             \
+    }
+
+static void *
+make(const NodeSetup *setup, char *error, size_t error_size)
+{
+    Load *load = g_new(Load, 1);
+    const ConfigKey keys[] = {
+        {"tasks", CONFIG_COUNT, &load->tasks, 1, UINT32_MAX, NULL},
+        {"duration", CONFIG_RANGE, &load->duration, 0, TASK_DURATION_MAX, NULL},
+        {"cpus", CONFIG_COUNT, &load->cpus, 1, TASK_COUNT_MAX, NULL},
+        {"memory", CONFIG_SIZE, &load->memory, 0, TASK_MEMORY_MAX, NULL},
+        {"gpus", CONFIG_COUNT, &load->gpus, 0, TASK_COUNT_MAX, NULL},
+        {"retries", CONFIG_COUNT, &load->retries, 0, TASK_RETRIES_MAX, NULL},
+        {"start_timeout", CONFIG_DURATION, &load->start_timeout, 0,
+         TASK_DURATION_MAX, NULL},
+        {"run_timeout", CONFIG_DURATION, &load->run_timeout, 0,
+         TASK_DURATION_MAX, NULL},
+        {"tags", CONFIG_TEXT, load->tags, 0, TAGS_MAX, NULL},
+        CHANCE(failing),
+        CHANCE(stubborn),
+        CHANCE(cancelled),
+        CHANCE(prioritised),
+        CHANCE(constrained),
+        CHANCE(delayed),
+        CHANCE(dependent),
+        CHANCE(unique),
+        CHANCE(recurring)};
+
+    *load = (Load){.client = {.next = next, .answer = answer},
+                   .node_count = setup->node_count,
+                   .tasks = UINT32_MAX,
+                   .cpus = 1,
+                   .retries = task_wire_spec().retries,
+                   .duration = {100 * SIM_MS, 2 * SIM_S}};
+    if (!task_client_init(&load->client, setup, keys, G_N_ELEMENTS(keys), error,
+                          error_size)) {
+        g_clear_pointer(&load, g_free);
+    } else if (!tags_valid(load->tags)) {
+        g_strlcpy(error, "tags: " TAGS_EXPECTED, error_size);
+        g_clear_pointer(&load, destroy);
+    }
+    return load;
+}
+
+const NodeProgram task_load_program = {
+    .abi = NODE_ABI,
+    .name = "cluster-tasks",
+    .summary = "submits random tasks to cluster",
+    .make = make,
+    .step = service_client_step,
+    .free = destroy,
+};

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* For services whose requests and states are messages of protobuf-c. */
+#ifndef SEEDBED_SERVICE_MESSAGE_H
+#define SEEDBED_SERVICE_MESSAGE_H
+
+#include "nodes/bytes.h"
+
+/* These take a message of any type. The caller owns the results. */
+Bytes *service_message_pack(const void *message);
+void *service_message_copy(const void *message);
+uint64_t service_message_hash(const void *message);
+/* Frees a copied or unpacked message. GLib allocates with malloc(), so its
+ * parts may also come from there. */
+void service_message_free(void *message);
+
+#endif

@@ -1,0 +1,42 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Channels, settings and client programs. */
+#include "sim/protocols/scheduler/task_companion.h"
+
+#include "nodes/client.h"
+#include "nodes/scheduler/scheduler.h"
+#include "nodes/scheduler/task_load.h"
+#include "sim/scenario/scenario_manual.h"
+
+static const CompanionChannel channels[] = {
+    {.channel = CHANNEL_SCHEDULER, .name = "scheduler"},
+    {.channel = CHANNEL_EXECUTOR, .name = "executor"},
+    {0}};
+
+static const CompanionClient clients[] = {
+    {.name = "cluster-tasks", .program = &task_load_program}, {0}};
+
+static const CompanionOperation operations[] = {
+    {CLIENT_TASK, "task", COMPANION_VALUE_NONE}, {0}};
+
+static void
+setting_keys(ConfigKey *keys)
+{
+    static TaskRules defaults;
+
+    scheduler_keys(&defaults, keys);
+}
+
+static const ScenarioManualSettings settings = {
+    .program = "the scheduler",
+    .about = "More keys of nodes.config for the program cluster. The leader's "
+             "values are used, and a running node applies changes.",
+    .count = SCHEDULER_KEYS,
+    .keys = setting_keys};
+
+const Companion task_companion = {
+    .name = "scheduler",
+    .settings = &settings,
+    .channels = channels,
+    .clients = clients,
+    .operations = operations,
+};

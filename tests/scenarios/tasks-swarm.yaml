@@ -1,0 +1,87 @@
+# Every seed draws the cluster, its tasks and its faults. Tasks fail, ignore SIGTERM, wait for each
+# other, recur and are cancelled. All time-outs are short, so that they often end during a fault.
+
+title: Tasks of all kinds under faults of all kinds
+duration: "25 s"
+
+nodes:
+  count: {choose: [3, 4, 5]}
+  program: cluster
+  clock: {offset: "0..2 s", drift: "0..1000 ppm"}
+  config:
+    founders: {choose: ["1", "3", "3"]}
+    approval: auto
+    role-n4-n5: worker
+    member_heartbeat: "500 ms"
+    offline_after: {choose: ["1500 ms", "15 s"]}
+    cpus: "4"
+    cpus-n2: "8"
+    memory: "8 GiB"
+    gpus-n2-n4: "2"
+    slots: {choose: ["1", "3", "10"]}
+    tags-n1-n2: "ssd,zone=a"
+    tags-n3: ssd
+    queue_max: {choose: ["5", "1000"]}
+    tasks_kept: {choose: ["2", "1000"]}
+    task_lease: {choose: ["600 ms", "2 s"]}
+    retry_backoff: {choose: ["100 ms", "1 s"]}
+    kill_after: "500 ms"
+    ageing: {choose: ["0", "300 ms"]}
+    reserve_after: {choose: ["0", "1 s", "60 s"]}
+    missed_after: "300 ms"
+    snapshot_threshold: {choose: ["30", "200", "8192"]}
+    snapshot_trailing: {choose: ["0", "20"]}
+
+network:
+  links:
+    choose:
+      - "delay 1ms 500us"
+      - "delay 2ms 1ms loss 3% duplicate 3% corrupt 1% reorder 5% 25%"
+      - "delay 15ms 10ms loss 0.5%"
+  checksums: false
+  stream: {retry: "50 ms", reset: "2 s"}
+
+disk:
+  sync: "0.2..8 ms"
+
+clients:
+  - program: cluster-tasks
+    think: "50..400 ms"
+    stop: "14 s"
+    config:
+      duration: "10..2000 ms"
+      cpus: "4"
+      memory: "6 GiB"
+      gpus: {choose: ["0", "1"]}
+      retries: {choose: ["0", "1", "3"]}
+      start_timeout: {choose: ["0", "2 s"]}
+      run_timeout: {choose: ["0", "1 s"]}
+      tags: "ssd,zone=a"
+      failing: "30%"
+      stubborn: "30%"
+      cancelled: "15%"
+      prioritised: "50%"
+      constrained: "40%"
+      delayed: "15%"
+      dependent: "30%"
+      unique: "15%"
+      recurring: {choose: ["0%", "4%"]}
+  - {program: cluster-operator, start: "6 s", stop: "8 s", think: "1 s", config: {drain: "2"}}
+  - {program: cluster-operator, start: "10 s", think: "1 s", config: {resume: "2"}}
+
+faults:
+  start: "3 s"
+  stop: "15 s"
+  random:
+    - {kind: crash, every: "4 s", nodes: one, for: "0.1..3 s"}
+    - {kind: kill, every: "6 s", nodes: leader, for: "50..1500 ms"}
+    - {kind: stop, every: "5 s", nodes: one, for: "0.5..2 s"}
+    - {kind: pause, every: "4 s", nodes: one, for: "0.3..3 s"}
+    - {kind: partition, every: "5 s", for: "0.3..3 s"}
+    - {kind: clog, every: "6 s", nodes: one, for: "0.3..2 s"}
+    - {kind: disk-slow, every: "6 s", nodes: all, amount: "20..100 ms", for: "1..2 s"}
+    - {kind: clock-step, every: "5 s", nodes: leader, amount: "-5..5 s"}
+  swarm: {on: "70%", strength: "0.5..2"}
+
+expect:
+  safety: true
