@@ -174,11 +174,28 @@ Effect *effects_close(Effects *fx, LinkId link);
  * they wait at the peer, whose send buffer fills up. */
 Effect *effects_pause(Effects *fx, LinkId link, bool paused);
 
-/* Start a process, and send it a signal. No host can do that yet: in the
- * simulator a SPAWN counts as a bug of the node; seedbed-node answers that the
- * process exited with status 127. */
+/* Starts a child process. Leading @arguments of the form NAME=VALUE are added
+ * to its environment, as with env(1). The others are the command, which is
+ * searched in PATH, and its arguments. @token must not be 0, and must not be
+ * used for another child before the exit has come.
+ *
+ * - Output comes as INPUT_CHILD, in pieces of any size. The order between
+ *   stdout and stderr is not defined.
+ * - After all output comes exactly one INPUT_CHILD with `exited`. Its status is
+ *   the exit code, or 128 + n after signal n. It is 127 if the command was not
+ *   found, and 126 if it cannot be run or resources are lacking; both come with
+ *   one line on stderr.
+ * - The child has its own process group. When the child exits, or the node ends
+ *   for any reason, the whole group is killed.
+ * - While the node is paused, its children run on and their inputs wait.
+ *
+ * The simulator knows only the commands that seedbed-scenario(5) lists. Any
+ * other command fails the run. */
 Effect *effects_spawn(Effects *fx, Token token, const Slice *arguments,
                       unsigned argument_count);
+/* Sends signal @number, 1 to 64 as on Linux, to the child's process group. Does
+ * nothing if the child has ended or is unknown. A child is still unknown while
+ * its SPAWN waits for a SYNC. */
 Effect *effects_signal(Effects *fx, Token token, int number);
 
 /* Hands @bytes to another protocol of the same node, within this step and in

@@ -212,7 +212,8 @@ typedef struct Input {
         struct {
             Token token; /* of the SPAWN */
             bool exited; /* false: @bytes are output */
-            int status;  /* exit status */
+            int status;  /* of output: 1 for stdout, 2 for stderr; of the
+ * exit: see effects_spawn() */
             Slice bytes;
         } child;
         struct {

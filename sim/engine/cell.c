@@ -59,6 +59,9 @@ cell_handle(Cell *cell, const Event *event)
     case EVENT_BLOCK:
         cell_on_block(cell);
         break;
+    case EVENT_CHILD_WAKE:
+        cell_child_wake(cell, event);
+        break;
     case EVENT_STOP_LATE:
         cell_on_late(cell, event);
         break;
@@ -109,6 +112,8 @@ deliver(Cell *cell, const Event *event)
         return on_memory(cell, event);
     case EVENT_STOP:
         return cell_on_stop(cell, event);
+    case EVENT_CHILD:
+        return cell_child_input(cell, event);
     case EVENT_CONFIG:
         return cell_on_config(cell, event);
     default:

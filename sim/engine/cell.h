@@ -48,6 +48,8 @@ typedef enum EventKind {
     EVENT_CONFIG,        /* c = incarnation */
     EVENT_BLOCK,         /* Cell.block_wanted has changed */
     EVENT_CYCLE,         /* of the world; a = plan index of a block */
+    EVENT_CHILD_WAKE,    /* a = token: the child takes its next steps */
+    EVENT_CHILD,         /* a = token, c = incarnation: output or exit */
 } EventKind;
 
 /* A timer of the program. If a deadline moves to an earlier time, another event
@@ -71,7 +73,7 @@ typedef struct CellWaiting {
     Effect effect;
     Bytes *bytes;
     char *names[2];
-    Slice *files; /* SYNC: their names */
+    Slice *parts; /* SYNC: file names; SPAWN: arguments */
 } CellWaiting;
 
 /* A datagram held by a clog or a block. */
@@ -230,6 +232,8 @@ typedef struct Cell {
     SimTime busy_until;
     bool cpu_queued;
     GQueue *inbox; /* Event, waiting for the CPU */
+
+    GHashTable *children; /* by token; NULL until the first SPAWN */
 
     CellOutput *out;  /* of the current event */
     CellAhead *ahead; /* NULL until it is used */

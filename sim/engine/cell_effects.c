@@ -121,8 +121,10 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
         cell_end_process(cell);
         break;
     case EFFECT_SPAWN:
+        cell_child_spawn(cell, effect);
+        break;
     case EFFECT_SIGNAL:
-        cell_nonsense(cell, "spawned a process: this world has none");
+        cell_child_signal(cell, effect->child.token, effect->child.number);
         break;
     case EFFECT_LOCAL:
         cell_nonsense(cell, "a LOCAL effect for channel %u left its member",
@@ -415,10 +417,11 @@ wait_for(Cell *cell, const Effect *effect, uint64_t seq)
     waiting.bytes = bytes_new(size);
     out = waiting.bytes->data;
     effects_parts_gather(effect, out);
-    if (effect->kind == EFFECT_SYNC && effect->part_count > 0) {
-        waiting.files = g_new0(Slice, effect->part_count);
+    if ((effect->kind == EFFECT_SYNC || effect->kind == EFFECT_SPAWN) &&
+        effect->part_count > 0) {
+        waiting.parts = g_new0(Slice, effect->part_count);
         for (unsigned i = 0; i < effect->part_count; i++) {
-            waiting.files[i] = slice_of(out, effect->parts[i].size);
+            waiting.parts[i] = slice_of(out, effect->parts[i].size);
             out += effect->parts[i].size;
         }
     }
@@ -472,8 +475,8 @@ release(Cell *cell, CellWaiting *waiting)
     Effect *effect = &waiting->effect;
     Slice bytes = slice_bytes(waiting->bytes);
 
-    effect->parts = waiting->files;
-    if (effect->kind != EFFECT_SYNC) {
+    effect->parts = waiting->parts;
+    if (effect->kind != EFFECT_SYNC && effect->kind != EFFECT_SPAWN) {
         effect->parts = &bytes;
         effect->part_count = 1;
     }
@@ -486,5 +489,5 @@ cell_effects_waiting_clear(CellWaiting *waiting)
     bytes_unref(waiting->bytes);
     g_free(waiting->names[0]);
     g_free(waiting->names[1]);
-    g_free(waiting->files);
+    g_free(waiting->parts);
 }

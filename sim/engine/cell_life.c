@@ -96,6 +96,7 @@ cell_stop_program(Cell *cell)
     memset(cell->issued, 0, sizeof(cell->issued));
     g_array_set_size(cell->timers, 0);
     g_hash_table_remove_all(cell->timer_slots);
+    g_clear_pointer(&cell->children, g_hash_table_unref);
 }
 
 void

@@ -30,6 +30,11 @@ bool cell_token_pending(const Cell *cell, Token token);
 /* Handle the end of a SYNC or READ. */
 bool cell_disk_synced(Cell *cell, const Event *event);
 bool cell_disk_read(Cell *cell, const Event *event);
+void cell_child_spawn(Cell *cell, const Effect *effect);
+void cell_child_signal(Cell *cell, Token token, int number);
+/* Handle EVENT_CHILD_WAKE and EVENT_CHILD. */
+void cell_child_wake(Cell *cell, const Event *event);
+bool cell_child_input(Cell *cell, const Event *event);
 void cell_effects_waiting_clear(CellWaiting *waiting);
 COLD void cell_nonsense(Cell *cell, const char *format, ...)
     G_GNUC_PRINTF(2, 3);

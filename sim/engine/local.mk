@@ -2,6 +2,7 @@
 libsim_a_SOURCES += %D%/cell.c %D%/cell.h
 libsim_a_SOURCES += %D%/cell_ahead.c
 libsim_a_SOURCES += %D%/cell_block.c
+libsim_a_SOURCES += %D%/cell_child.c
 libsim_a_SOURCES += %D%/cell_disk.c
 libsim_a_SOURCES += %D%/cell_effects.c
 libsim_a_SOURCES += %D%/cell_life.c

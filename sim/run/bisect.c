@@ -216,7 +216,8 @@ step_at(BisectStep *step, const Record *record)
         [EVENT_START] = "start",      [EVENT_SYNCED] = "disk",
         [EVENT_READ] = "disk",        [EVENT_DATAGRAM] = "message",
         [EVENT_CHUNK] = "message",    [EVENT_TIMER] = "timer",
-        [EVENT_CPU] = "timer",        [EVENT_CYCLE] = "world"};
+        [EVENT_CPU] = "timer",        [EVENT_CYCLE] = "world",
+        [EVENT_CHILD_WAKE] = "child", [EVENT_CHILD] = "child"};
     unsigned kind = record->event->kind;
 
     step->event = record->number;

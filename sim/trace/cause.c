@@ -29,6 +29,8 @@ cause_of(const Record *record)
         return (Cause){CAUSE_SYNC, self, input->synced.token};
     case INPUT_READ:
         return (Cause){CAUSE_READ, self, input->read.token};
+    case INPUT_CHILD:
+        return (Cause){CAUSE_SPAWN, self, input->child.token};
     case INPUT_LINK:
         return of_link(record);
     case INPUT_ROOM:
@@ -119,6 +121,12 @@ has_effect(const Record *record, const Cause *cause)
                 return true;
             }
             break;
+        case EFFECT_SPAWN:
+            if (cause->kind == CAUSE_SPAWN &&
+                effect->child.token == cause->id) {
+                return true;
+            }
+            break;
         case EFFECT_OPEN:
         case EFFECT_CLOSE:
             if (cause->kind == CAUSE_RESET &&
@@ -194,7 +202,8 @@ cause_words(CauseKind kind)
         [CAUSE_READ] = "read issued by",    [CAUSE_UP] = "stream touched by",
         [CAUSE_DOWN] = "stream touched by", [CAUSE_RESET] = "stream touched by",
         [CAUSE_RETRY] = "sent again after", [CAUSE_SENT] = "after sending in",
-        [CAUSE_CRASH] = "crashed in",       [CAUSE_FAULT] = "fault of"};
+        [CAUSE_CRASH] = "crashed in",       [CAUSE_FAULT] = "fault of",
+        [CAUSE_SPAWN] = "child started by"};
 
     return words[kind];
 }

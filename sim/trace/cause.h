@@ -20,6 +20,7 @@ typedef enum CauseKind {
     CAUSE_SENT,  /* likewise; now it has room again, or gave up */
     CAUSE_CRASH, /* @node crashed */
     CAUSE_FAULT, /* line @id of the plan took effect */
+    CAUSE_SPAWN, /* @node started the child with token @id */
 } CauseKind;
 
 typedef struct Cause {

@@ -13,6 +13,7 @@
 #include "sim/trace/trace_line.h"
 #include "sim/trace/trace_probe.h"
 #include "sim/trace/trace_talk.h"
+#include "sim/util/shell_word.h"
 
 struct TraceText {
     TraceLine line;
@@ -24,6 +25,8 @@ static void print_start(TraceLine *line, const Input *input, NodeId self);
 static void print_link(TraceLine *line, const Record *record, NodeId self);
 static void print_effect(TraceLine *line, const Input *input,
                          const Effect *effect, NodeId self);
+static void print_child(TraceLine *line, const Input *input, NodeId self);
+static void print_to_child(TraceLine *line, const Effect *effect, NodeId self);
 static void print_waiting(TraceLine *line, const Effect *effect, NodeId self);
 
 void
@@ -96,10 +99,7 @@ print_input(TraceLine *line, const Record *record, NodeId self)
         trace_line_error(out, input->read.error);
         break;
     case INPUT_CHILD:
-        trace_line_token(line, self, '<', "child", input->child.token);
-        g_string_append_printf(out, " %s %d, %zu bytes",
-                               input->child.exited ? "left with" : "said",
-                               input->child.status, input->child.bytes.size);
+        print_child(line, input, self);
         break;
     default:
         print_plain_input(line, input, self);
@@ -218,9 +218,7 @@ print_effect(TraceLine *line, const Input *input, const Effect *effect,
         break;
     case EFFECT_SPAWN:
     case EFFECT_SIGNAL:
-        trace_line_token(line, self, '>',
-                         effect->kind == EFFECT_SPAWN ? "spawn" : "signal",
-                         effect->child.token);
+        print_to_child(line, effect, self);
         break;
     case EFFECT_LOCAL:
         trace_line_cell(line, self, '>');
@@ -237,6 +235,45 @@ print_effect(TraceLine *line, const Input *input, const Effect *effect,
     g_string_append_c(out, '\n');
 }
 
+static void
+print_child(TraceLine *line, const Input *input, NodeId self)
+{
+    Slice text = input->child.bytes;
+
+    trace_line_token(line, self, '<', "child", input->child.token);
+    if (input->child.exited) {
+        g_string_append_printf(line->out, " exited with %d",
+                               input->child.status);
+        return;
+    }
+    g_string_append(line->out,
+                    input->child.status == 2 ? " stderr" : " stdout");
+    text.size -= text.size > 0 && text.data[text.size - 1] == '\n';
+    trace_line_names(line->out, &text, 1);
+}
+
+/* Prints a SPAWN or a SIGNAL. */
+static void
+print_to_child(TraceLine *line, const Effect *effect, NodeId self)
+{
+    if (effect->kind == EFFECT_SIGNAL) {
+        trace_line_open_token(line, self, '>', effect->child.token);
+        g_string_append_printf(line->out, "signal %d to child #%" PRIu64,
+                               effect->child.number,
+                               trace_line_token_number(effect->child.token));
+        return;
+    }
+    trace_line_token(line, self, '>', "spawn child", effect->child.token);
+    g_string_assign(line->says, ":");
+    for (unsigned i = 0; i < effect->part_count; i++) {
+        g_autofree char *word = g_strndup((const char *)effect->parts[i].data,
+                                          effect->parts[i].size);
+
+        shell_word(line->says, word != NULL ? word : "");
+    }
+    trace_words_text(line->out, line->says->str, line->says->len);
+}
+
 /* Prints an effect that will be carried out when a token is durable. */
 static void
 print_waiting(TraceLine *line, const Effect *effect, NodeId self)
@@ -251,6 +288,10 @@ print_waiting(TraceLine *line, const Effect *effect, NodeId self)
     switch (effect->kind) {
     case EFFECT_SEND:
         trace_talk_held(line, effect, self);
+        break;
+    case EFFECT_SPAWN:
+    case EFFECT_SIGNAL:
+        print_to_child(line, effect, self);
         break;
     case EFFECT_WRITE:
     case EFFECT_TRUNCATE:

@@ -141,6 +141,8 @@ show_input(Rig *rig, NodeId id, const Input *input)
         g_string_append(rig->log, " config");
         show_bytes(rig, input->config.bytes);
         break;
+    case INPUT_CHILD: /* test_cell_child.c keeps its own notes */
+        break;
     default:
         ck_abort_msg("input kind %d", (int)input->kind);
     }

@@ -2,6 +2,7 @@
 UNIT_TESTS += %D%/test_block
 UNIT_TESTS += %D%/test_cell
 UNIT_TESTS += %D%/test_cell_ahead
+UNIT_TESTS += %D%/test_cell_child
 UNIT_TESTS += %D%/test_client_program
 UNIT_TESTS += %D%/test_clock
 UNIT_TESTS += %D%/test_engine

@@ -604,7 +604,9 @@ talks_nonsense(NodeId self, const Input *input, Effects *fx)
         effects_spawn(fx, 1, &part, 1);
         break;
     case 8:
-        effects_signal(fx, 1, 9);
+        part = slice_text("true");
+        effects_spawn(fx, 1, &part, 1);
+        effects_spawn(fx, 1, &part, 1);
         break;
     case 9:
         effects_local(fx, CHANNEL_RAFT, slice_text("x"));
