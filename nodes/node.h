@@ -213,7 +213,7 @@ typedef struct Input {
             Token token; /* of the SPAWN */
             bool exited; /* false: @bytes are output */
             int status;  /* of output: 1 for stdout, 2 for stderr; of the
- * exit: see effects_spawn() */
+                          * exit: see effects_spawn() */
             Slice bytes;
         } child;
         struct {

@@ -219,7 +219,7 @@ live_deliver(void *user, Input *input)
     Live *live = user;
 
     if (live->busy) {
-        g_assert(input->kind == INPUT_LINK || input->kind == INPUT_CHILD);
+        g_assert(input->kind == INPUT_LINK);
         g_array_append_val(live->later, *input);
         return;
     }
@@ -316,6 +316,7 @@ open_all(Live *live)
     live->later = g_array_new(FALSE, FALSE, sizeof(Input));
     uv_loop_init(&live->loop);
     live_events_init(live);
+    live_children_init(live);
     live->net = live_network_new(&live->loop, live->config, live_deliver, live);
     live_leader_init(&live->leader, &live->loop, live->config, live->net);
     if (live->config->task != LIVE_RUN ||
@@ -353,6 +354,7 @@ static void
 close_all(Live *live)
 {
     live->halted = true;
+    live_children_close(live);
     live_disk_close(live->disk);
     live_network_stop(live->net);
     uv_walk(&live->loop, close_handle, NULL);

@@ -136,21 +136,6 @@ note_witnesses(Live *live, const Effect *probe)
     }
 }
 
-/* Tells the node that its child process ended at once: live nodes cannot start
- * processes. */
-static void
-refuse_spawn(Live *live, const Effect *effect)
-{
-    Input input = {.kind = INPUT_CHILD};
-
-    live_log("cannot start child process %llu: a live node cannot have any",
-             (unsigned long long)effect->child.token);
-    input.child.token = effect->child.token;
-    input.child.exited = true;
-    input.child.status = 127; /* as a shell says "not found" */
-    live_deliver(live, &input);
-}
-
 void
 live_effects_apply(Live *live, const Effect *effect)
 {
@@ -189,10 +174,11 @@ live_effects_apply(Live *live, const Effect *effect)
                            effect->stream.paused);
         break;
     case EFFECT_SPAWN:
-        refuse_spawn(live, effect);
+        live_children_spawn(live, effect);
         break;
     case EFFECT_SIGNAL:
-        break; /* to a child that never was */
+        live_children_signal(live, effect);
+        break;
     case EFFECT_LOCAL:
         live_log(
             "discarded bytes for channel %u: the node has no such protocol",

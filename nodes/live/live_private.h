@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared by live.c, live_effects.c and live_events.c. No other file includes
- * it. */
+/* Shared by live.c, live_children.c, live_effects.c and live_events.c. No other
+ * file includes it. */
 #ifndef SEEDBED_LIVE_PRIVATE_H
 #define SEEDBED_LIVE_PRIVATE_H
 
@@ -52,7 +52,8 @@ typedef struct Live {
     uv_signal_t signals[3];
     uv_timer_t stop_timer;
     LiveLeader leader;
-    NodeSet members; /* as the program last stated them */
+    NodeSet members;      /* as the program last stated them */
+    GHashTable *children; /* by token */
 } Live;
 
 SimTime live_clock_ns(clockid_t clock);
@@ -70,6 +71,13 @@ void live_deliver(void *user, Input *input);
 
 /* Carries out an effect that waits for no SYNC any more. */
 void live_effects_apply(Live *live, const Effect *effect);
+
+/* Child processes. They need a main() that calls live_keeper_main(). */
+void live_children_init(Live *live);
+void live_children_spawn(Live *live, const Effect *effect);
+void live_children_signal(Live *live, const Effect *effect);
+/* Kills all children, and does not wait for them. */
+void live_children_close(Live *live);
 
 /* Begins to watch the disk, the clock and signals. */
 void live_events_init(Live *live);

@@ -8,6 +8,7 @@
 #include "nodes/host/child_setup.h"
 #include "nodes/host/programs.h"
 #include "nodes/live/live.h"
+#include "nodes/live/live_keeper.h"
 #include "nodes/live/live_standard.h"
 
 static const char usage[] =
@@ -83,6 +84,9 @@ main(int argc, char **argv)
 {
     if (argc == 2 && strcmp(argv[1], "--simulated") == 0) {
         return child_run_setup(find);
+    }
+    if (argc == 1 && strcmp(argv[0], LIVE_KEEPER_NAME) == 0) {
+        return live_keeper_main();
     }
     live_standard_hold();
     if (argc == 3 && strcmp(argv[1], "--config") == 0) {

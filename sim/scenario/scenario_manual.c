@@ -28,6 +28,7 @@ static void append_kinds(GString *out);
 static void append_criteria(GString *out);
 static void append_metrics(GString *out, const char *const *metrics);
 static void append_netem(GString *out);
+static void append_children(GString *out);
 static void append_regions(GString *out);
 
 static const char *const quantities[][2] = {
@@ -164,6 +165,7 @@ scenario_manual(const ScenarioManualSettings *const *settings,
     append_kinds(out);
     append_criteria(out);
     append_metrics(out, metrics);
+    append_children(out);
     append_regions(out);
     append_netem(out);
     g_string_append(out,
@@ -414,6 +416,45 @@ append_metrics(GString *out, const char *const *metrics)
         append_head(out, names);
         append_text(out, metrics[3]);
         append_text(out, unit);
+    }
+}
+
+static void
+append_children(GString *out)
+{
+    static const char *const commands[][2] = {
+        {"sleep DURATION", "Seconds, such as 1.5, or a number with s, m, h or "
+                           "d. Clock faults do not change it."},
+        {"echo WORD...", "Without options and backslashes."},
+        {"true, false", "Exit with 0 and 1."},
+        {"test A OPERATOR B", "= and != compare texts. -lt, -le, -eq, -ne, -ge "
+                              "and -gt compare integers."},
+        {"sh -c SCRIPT",
+         "The commands above and below, joined by ;, &&, || or new lines. "
+         "Words may have single and double quotes, $NAME and ${NAME}. The node "
+         "program must have set the variable; it cannot set PATH. >&2 sends "
+         "output to stderr."},
+        {"exit [N]", "Only in a script. N is 0 to 255."},
+        {"trap '' TERM", "Only in a script. Ignores SIGTERM from then on."},
+        {"kill -N $$", "Only in a script. Sends it signal N, 1 to 31."},
+    };
+
+    g_string_append(out, ".SH CHILD PROCESSES\n");
+    append_text(out,
+                "If a node program starts a process, the simulator runs "
+                "nothing. It works out the duration, output and exit code that "
+                "the command would have on a live node. A child takes 1 ms to "
+                "start; after that only sleep takes time. Signals have their "
+                "default actions of Linux. Children run on while their node is "
+                "paused, and die when it ends. If a node needs more than 1 s "
+                "to end its children, give stop faults a larger amount.");
+    g_string_append(out, ".PP\n");
+    append_text(out,
+                "Only these commands are known. Any other fails the run as a "
+                "crash of the node, even if the script would skip it.");
+    for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
+        append_head(out, commands[i][0]);
+        append_text(out, commands[i][1]);
     }
 }
 

@@ -6,6 +6,8 @@ UNIT_TESTS += %D%/test_frame
 UNIT_TESTS += %D%/test_packed
 UNIT_TESTS += %D%/test_member
 UNIT_TESTS += %D%/test_quantity
+UNIT_TESTS += %D%/test_script
+SHELL_TESTS += %D%/test_children.sh
 SHELL_TESTS += %D%/test_client_model.sh
 SHELL_TESTS += %D%/test_companion.sh
 SHELL_TESTS += %D%/test_other_raft.sh
@@ -25,7 +27,10 @@ TEST_MODULES += %D%/echo_stuck.so
 
 TEST_MODULES += %D%/other_raft.so
 %D%/other_raft.so: %D%/other_raft.c
+TEST_MODULES += %D%/spawner.so
+%D%/spawner.so: %D%/spawner.c nodes/member.c
 TEST_MODULES += %D%/stating.so
 %D%/stating.so: %D%/stating.c
 
 EXTRA_DIST += %D%/border.cc %D%/echo_stuck.c %D%/other_raft.c %D%/stating.c
+EXTRA_DIST += %D%/spawner.c
