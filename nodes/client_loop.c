@@ -32,6 +32,7 @@ typedef struct Process {
     unsigned operation;
     unsigned place;   /* in ClientLoop.order */
     SimTime wake;     /* when something is due: idle: the next operation */
+    SimTime rested;   /* idle in a closed loop: the end of its pause */
     SimTime deadline; /* of the operation */
     SimTime sent_at;
     uint64_t id;
@@ -58,6 +59,7 @@ struct ClientLoop {
     unsigned sent;     /* requests that are not answered yet */
     uint64_t calls;
     SimTime now, next_arrival;
+    SimTime due; /* no call begins before */
     Stream dice; /* of this input */
     SimTime wake_at;
     /* The connection. */
@@ -88,6 +90,7 @@ static void finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
 static void go_to(ClientLoop *loop, NodeId node, Effects *fx);
 static void leave(ClientLoop *loop, NodeId next, Effects *fx);
 static void set_timer(ClientLoop *loop, Effects *fx);
+static void rest(ClientLoop *loop, unsigned number, SimTime until);
 static void set_wake(ClientLoop *loop, unsigned number, SimTime at);
 static void put(ClientLoop *loop, unsigned place, unsigned number);
 static unsigned add_process(ClientLoop *loop);
@@ -106,7 +109,7 @@ client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
         loop->calls = (input->start.incarnation - 1) << INCARNATION_BITS;
         loop->next_arrival = input->now + loop->start;
         for (unsigned i = 0; i < loop->processes->len; i++) {
-            set_wake(loop, i, loop->next_arrival);
+            rest(loop, i, loop->next_arrival);
         }
         loop->node = 1 + (NodeId)stream_below(&loop->dice, loop->node_count);
     } else if (input->kind == INPUT_LINK) {
@@ -196,7 +199,8 @@ do_what_is_due(ClientLoop *loop, Effects *fx)
 static void
 begin_arrivals(ClientLoop *loop, Effects *fx)
 {
-    while (loop->interval > 0 && loop->now >= loop->next_arrival) {
+    while (loop->interval > 0 &&
+           loop->now >= MAX(loop->next_arrival, loop->due)) {
         unsigned idle = loop->idle->len;
         unsigned number;
 
@@ -207,6 +211,9 @@ begin_arrivals(ClientLoop *loop, Effects *fx)
             number = add_process(loop);
         } else {
             return; /* late: when a process is idle */
+        }
+        if (loop->next_arrival < loop->due) {
+            loop->next_arrival = loop->now; /* don't catch up */
         }
         loop->next_arrival += draw_gap(&loop->dice, loop->interval);
         begin(loop, number, fx);
@@ -440,7 +447,7 @@ finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
         g_array_append_val(loop->idle, number);
         set_wake(loop, number, SIM_NEVER);
     } else {
-        set_wake(loop, number, loop->now + loop->think);
+        rest(loop, number, loop->now + loop->think);
     }
 }
 
@@ -499,7 +506,7 @@ set_timer(ClientLoop *loop, Effects *fx)
 
     if (loop->interval > 0 &&
         (loop->idle->len > 0 || loop->processes->len < PROCESSES_MAX)) {
-        wake = MIN(wake, loop->next_arrival);
+        wake = MIN(wake, MAX(loop->next_arrival, loop->due));
     }
     if (loop->opening) {
         wake = MIN(wake, loop->opened_at + loop->patience);
@@ -512,6 +519,24 @@ set_timer(ClientLoop *loop, Effects *fx)
         loop->wake_at = wake;
         effects_timer(fx, CLIENT_LOOP_TIMER, wake);
     }
+}
+
+void
+client_loop_due(ClientLoop *loop, SimTime at)
+{
+    loop->due = MAX(at, loop->now);
+    for (unsigned i = 0; loop->interval == 0 && i < loop->processes->len; i++) {
+        if (process_at(loop, i)->state == PROCESS_IDLE) {
+            rest(loop, i, process_at(loop, i)->rested);
+        }
+    }
+}
+
+static void
+rest(ClientLoop *loop, unsigned number, SimTime until)
+{
+    process_at(loop, number)->rested = until;
+    set_wake(loop, number, MAX(until, loop->due));
 }
 
 /* Moves the process to its place in the heap: no child is due earlier than its

@@ -84,6 +84,12 @@ void client_loop_free(ClientLoop *loop);
 /* Handles @input. Call it once in each step(). */
 void client_loop_step(ClientLoop *loop, const Input *input, Effects *fx);
 
+/* No further call begins before @at, a time like Input.now. With SIM_NEVER the
+ * program has no more calls, until it gives another time. Calls that are under
+ * way go on, and the scenario's start, stop, think and rate still hold. Call it
+ * in make(), next() or answer(), or before client_loop_step(). */
+void client_loop_due(ClientLoop *loop, SimTime at);
+
 /* The next four are for answer(). They ignore a call that has ended, or whose
  * request is not at this node any more. */
 

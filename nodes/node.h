@@ -250,6 +250,14 @@ typedef struct NodePeers {
     bool may_found;
 } NodePeers;
 
+/* The text that a scenario gives to a client program, with clients[].input or
+ * input_file. To refuse it, make() writes "input:LINE: what is wrong" as its
+ * error. Lines count from 1, and 0 is the whole text. */
+typedef struct NodeInput {
+    const char *text; /* ends with NUL; valid until the node is freed */
+    bool taken;       /* make() must set it, or the scenario is refused */
+} NodeInput;
+
 /* What a node program gets when a node is made: at each start of the node, and
  * before INPUT_START. Valid until make() returns. */
 typedef struct NodeSetup {
@@ -272,6 +280,7 @@ typedef struct NodeSetup {
      * writes their numbers here, such as "0,2". The live host then refuses
      * peers and folders of another program or with other services. */
     char *services;
+    NodeInput *input; /* NULL, except for a client that is given a text */
 } NodeSetup;
 
 #define NODE_SERVICES_SIZE 256u

@@ -187,6 +187,9 @@ start(Cell *cell)
     NodeSetup setup = {.self = cell->id,
                        .node_count = cell->node_count,
                        .config = cell->config};
+    const ClientGroup *group =
+        scenario_client_group(cell->world->scenario, cell->id);
+    NodeInput given = {.text = group != NULL ? group->input.text : NULL};
     FileInfo *files = NULL;
     unsigned file_count = 0;
     Fact *fact;
@@ -201,6 +204,7 @@ start(Cell *cell)
             "its disk lost what it had acknowledged: not started again";
         return true;
     }
+    setup.input = given.text != NULL ? &given : NULL;
     if (cell->world->scenario->buggify && !cell->is_client) {
         setup.buggify = streams_key(cell->world->seed, "buggify", 0, 0) | 1;
     }

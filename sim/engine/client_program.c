@@ -8,11 +8,14 @@
 
 #include "nodes/host/programs.h"
 #include "sim/carriers/crash_box.h"
+#include "sim/scenario/scenario_input.h"
 
 static bool check_group(const Scenario *scenario, const ClientGroup *group,
                         NodeId id, GError **error);
 static bool check_models(const Scenario *scenario, GError **error);
 static bool refuse_program(const ClientGroup *group, GError **error);
+static bool refuse_input(const ClientGroup *group, const char *text,
+                         GError **error);
 static bool refuse_config(const ClientGroup *group, const char *text,
                           GError **error);
 
@@ -95,6 +98,7 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
     const CompanionClient *client = client_program_of(group);
     g_autofree char *config = NULL;
     NodeSetup setup = {.self = id, .node_count = scenario->node_count};
+    NodeInput input = {.text = group->input.text};
     char text[256] = "";
     void *node;
 
@@ -103,16 +107,26 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
     }
     config = client_program_config(scenario, group);
     setup.config = config;
+    setup.input = input.text != NULL ? &input : NULL;
     crash_box_call(CRASH_TRY, id);
     node = client->program->make(&setup, text, sizeof(text));
     crash_box_called();
     if (node == NULL) {
-        return refuse_config(group, programs_refusal(text, sizeof(text)),
-                             error);
+        const char *why = programs_refusal(text, sizeof(text));
+
+        return g_str_has_prefix(why, "input:") && g_ascii_isdigit(why[6])
+                   ? refuse_input(group, why + 6, error)
+                   : refuse_config(group, why, error);
     }
     crash_box_call(CRASH_FREE, id);
     client->program->free(node);
     crash_box_called();
+    if (input.text != NULL && !input.taken) {
+        g_set_error(error, CARRIER_ERROR, 0,
+                    "%sthe client program %s takes no input",
+                    group->input.place, group->program);
+        return false;
+    }
     return true;
 }
 
@@ -153,6 +167,21 @@ refuse_program(const ClientGroup *group, GError **error)
                 "%sprogram: found \"%s\", expected one of %s; a companion can "
                 "bring others (nodes.companion)",
                 group->place, group->program, known->str);
+    return false;
+}
+
+/* @text is "LINE: what is wrong". A program may also miss its input. */
+static bool
+refuse_input(const ClientGroup *group, const char *text, GError **error)
+{
+    char *rest;
+    unsigned line = (unsigned)g_ascii_strtoull(text, &rest, 10);
+    g_autofree char *place = group->input.text != NULL
+                                 ? scenario_input_place(&group->input, line)
+                                 : g_strconcat(group->place, "input: ", NULL);
+
+    g_set_error(error, CARRIER_ERROR, 0, "%s%s", place,
+                rest + strspn(rest, ": "));
     return false;
 }
 

@@ -9,6 +9,7 @@
 
 #include "sim/checks/charts.h"
 #include "sim/report/report.h"
+#include "sim/scenario/scenario_input.h"
 #include "sim/util/backtrace.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
@@ -16,6 +17,8 @@
 
 static bool write_crash(const char *folder, RunResult *result, GError **error);
 static void remove_partial(const char *folder);
+static char *write_inputs(const Scenario *scenario, const char *folder,
+                          GError **error);
 static bool write_files(DistributionFiles *files, const char *folder,
                         GString *scenario, GString *plan, GError **error);
 static char *name_inside(const char *name, unsigned index);
@@ -28,7 +31,7 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
               const Plan *plan, const char *folder, RunResult *result,
               GError **error)
 {
-    g_autofree char *scenario_whole = scenario_text(scenario);
+    g_autofree char *scenario_whole = write_inputs(scenario, folder, error);
     g_autofree char *plan_whole = plan_text(plan);
     g_autoptr(GString) scenario_yaml = g_string_new(scenario_whole);
     g_autoptr(GString) plan_yaml = g_string_new(plan_whole);
@@ -41,7 +44,8 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
     bool good;
 
     remove_partial(folder);
-    if (!write_files(scenario->files, folder, scenario_yaml, plan_yaml,
+    if (scenario_whole == NULL ||
+        !write_files(scenario->files, folder, scenario_yaml, plan_yaml,
                      error) ||
         !write_text(folder, "scenario.yaml", scenario_yaml->str, error) ||
         !write_text(folder, "plan.yaml", plan_yaml->str, error) ||
@@ -132,6 +136,31 @@ remove_partial(const char *folder)
     }
 }
 
+/* Copies the input files of the clients. Returns the text of a scenario that
+ * names the copies, or NULL after an error. The caller owns it. */
+static char *
+write_inputs(const Scenario *scenario, const char *folder, GError **error)
+{
+    g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
+    g_autofree ClientGroup *groups = g_memdup2(
+        scenario->clients, scenario->client_group_count * sizeof(*groups));
+    Scenario inside = *scenario;
+
+    inside.clients = groups;
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        ScenarioInput *input = &groups[i].input;
+
+        if (input->file != NULL) {
+            input->file = scenario_input_copy_name(input);
+            g_ptr_array_add(names, input->file);
+            if (!write_text(folder, input->file, input->text, error)) {
+                return NULL;
+            }
+        }
+    }
+    return scenario_text(&inside);
+}
+
 static bool
 write_files(DistributionFiles *files, const char *folder, GString *scenario,
             GString *plan, GError **error)
@@ -216,5 +245,6 @@ capsule_made(const char *name)
         (g_str_has_suffix(name, ".svg") || g_str_has_suffix(name, ".png"))) {
         return true;
     }
-    return g_str_has_suffix(name, ".dist"); /* copied from the scenario */
+    /* These are copied from the scenario. */
+    return g_str_has_suffix(name, ".dist") || scenario_input_is_copy(name);
 }

@@ -6,7 +6,7 @@
 
 #include "sim/run/run.h"
 
-/* Writes scenario.yaml, plan.yaml, the `.dist` files that they name, crash.txt
+/* Writes scenario.yaml, plan.yaml, the data files that they name, crash.txt
  * and run.json into @folder, and fills in the hashes of @result. A failed run
  * also gets report.html. */
 bool capsule_write(const RunOptions *options, const Scenario *scenario,

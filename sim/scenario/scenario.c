@@ -9,6 +9,7 @@
 #include "netmodel/topology.h"
 #include "sim/scenario/plan_read.h"
 #include "sim/scenario/scenario_chaos.h"
+#include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_name.h"
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_set.h"
@@ -189,7 +190,6 @@ read_client(ScenarioReader *reader, const Scenario *scenario,
     g_autofree char *place =
         yaml_tree_place(program != NULL ? program : node, false);
 
-    (void)scenario;
     group->place = g_strconcat(place, reader->path->str, NULL);
     if (!scenario_read_map(reader, SCENARIO_CLIENTS, node, group)) {
         return false;
@@ -210,7 +210,7 @@ read_client(ScenarioReader *reader, const Scenario *scenario,
         return scenario_read_fail(reader, stop != NULL ? stop : node, "stop",
                                   "a time after the group's start");
     }
-    return true;
+    return scenario_input_read(reader, scenario, node, &group->input);
 }
 
 static bool
@@ -485,6 +485,7 @@ scenario_client_clear(ClientGroup *group)
     g_free(group->place);
     g_strfreev(group->config.lines);
     g_strfreev(group->config.places);
+    scenario_input_clear(&group->input);
     g_free(group->region);
 }
 

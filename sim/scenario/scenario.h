@@ -18,6 +18,16 @@ typedef struct ScenarioLines {
     char **places; /* "x.yaml:2:42: expect.criteria.1: ", for errors */
 } ScenarioLines;
 
+/* The text for a client program, see scenario_input.h. */
+typedef struct ScenarioInput {
+    char *written, *file; /* the values of the two keys; at most one is set */
+    const char *text;     /* borrowed; NULL: there is no input */
+    uint64_t hash;        /* of the text of `file` */
+    char *place;          /* "x.yaml:2:5: clients.0.input: ", for errors */
+    char *source;         /* the file that has the text line by line, or NULL */
+    unsigned first_line;  /* of the text in `source` */
+} ScenarioInput;
+
 /* The client program for which the last members of ClientGroup are valid. */
 #define CLIENT_GROUP_KV "kv"
 
@@ -27,6 +37,7 @@ typedef struct ClientGroup {
     char *program;        /* CLIENT_GROUP_KV, or another CompanionClient */
     char *place;          /* "x.yaml:2:5: clients.0.", for errors */
     ScenarioLines config; /* "key=value", for the program */
+    ScenarioInput input;  /* likewise */
     bool open_loop;       /* a rate is given: operations start on time */
     uint64_t rate_milli;  /* open loop: operations per 1,000 s and client */
     SimTime think;        /* closed loop: pause between operations */

@@ -34,6 +34,7 @@ static const char *const type_names[] = {
     [SCENARIO_TYPE_AMOUNT_RANGE] = "quantity of the kind, or a range",
     [SCENARIO_TYPE_DECIMAL_RANGE] = "decimal number, or a range of them",
     [SCENARIO_TYPE_TEXT] = "text",
+    [SCENARIO_TYPE_LINES] = "lines of text",
     [SCENARIO_TYPE_NAME] = "name",
     [SCENARIO_TYPE_SELECTOR] = "selector",
     [SCENARIO_TYPE_GROUPS] = "list of selectors",

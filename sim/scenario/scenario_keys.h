@@ -30,6 +30,7 @@ typedef enum ScenarioType {
     SCENARIO_TYPE_DECIMAL_RANGE,  /* uint64_t: thousandths */
     /* Text: char *, owned. */
     SCENARIO_TYPE_TEXT,
+    SCENARIO_TYPE_LINES,
     SCENARIO_TYPE_NAME,
     SCENARIO_TYPE_SELECTOR,
     SCENARIO_TYPE_GROUPS,

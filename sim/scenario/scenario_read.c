@@ -242,6 +242,7 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
     case SCENARIO_TYPE_DECIMAL_RANGE:
         return read_pair(reader, field, key, node, member);
     case SCENARIO_TYPE_TEXT:
+    case SCENARIO_TYPE_LINES:
     case SCENARIO_TYPE_NAME:
     case SCENARIO_TYPE_SELECTOR:
     case SCENARIO_TYPE_GROUPS:

@@ -267,7 +267,7 @@ text_of(ScenarioReader *reader, ScenarioType type, const char *key,
                            "that does not begin with - or .");
         return NULL;
     }
-    if (type != SCENARIO_TYPE_NETEM_TEXT &&
+    if (type != SCENARIO_TYPE_NETEM_TEXT && type != SCENARIO_TYPE_LINES &&
         strpbrk(node->text, "\n\r") != NULL) {
         scenario_read_fail(reader, node, key, "text of one line");
         return NULL;

@@ -173,6 +173,7 @@ append_value(GString *out, const ScenarioField *field, const void *from,
     case SCENARIO_TYPE_DECIMAL_RANGE:
         return append_pair(out, field, member, kind);
     case SCENARIO_TYPE_TEXT:
+    case SCENARIO_TYPE_LINES:
     case SCENARIO_TYPE_NAME:
     case SCENARIO_TYPE_TOPOLOGY:
     case SCENARIO_TYPE_REGION:

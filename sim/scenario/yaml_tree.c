@@ -350,6 +350,7 @@ take_scalar(Builder *builder, const yaml_event_t *event)
     node = node_new(builder, YAML_KIND_SCALAR, event->start_mark);
     node->text = g_strndup(text, size);
     node->quoted = event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
+    node->literal = event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE;
     return take_value(builder, node);
 }
 

@@ -28,6 +28,7 @@ typedef struct YamlNode YamlNode;
 struct YamlNode {
     YamlKind kind;
     bool quoted;       /* scalar: in quotes or a block, "5" instead of 5 */
+    bool literal;      /* scalar: a block after |, which keeps its lines */
     char *text;        /* scalar: UTF-8 without a NUL; else NULL */
     YamlNode **items;  /* list and map: in the order of the file */
     unsigned count;    /* of items */

@@ -339,7 +339,7 @@ definitions(const SweepWork *work)
         {"build", "build", g_strdup(build_id_text())},
         {"scenario", "scenario", g_strdup(work->scenario_name)},
         {"scenario_hash", "scenario file, by its hash", hash_scenario(work)},
-        {"files_hash", "node program or .dist file, by their hash",
+        {"files_hash", "node program, input or .dist file, by their hash",
          g_strdup_printf("%016" PRIx64, work->files_hash)},
         {"sets", "--set",
          run->sets != NULL ? g_strjoinv(" ", run->sets) : g_strdup("")},

@@ -412,6 +412,13 @@ hash_files(const Scenario *scenario, EngineIsolation isolation, uint64_t hash)
         hash = hash_bytes(table->values, table->count * sizeof(*table->values),
                           hash);
     }
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        const ScenarioInput *input = &scenario->clients[i].input;
+
+        if (input->file != NULL) {
+            hash = hash_bytes(&input->hash, sizeof(input->hash), hash);
+        }
+    }
     return hash;
 }
 

@@ -27,7 +27,9 @@ typedef struct Row {
     const char *config;
     const char *nodes;
     const char *how;  /* d: by datagrams; r: requests can be repeated;
-                       * x: answers are exact then, too */
+                       * x: answers are exact then, too;
+                       * p: the next call is due at the next full second;
+                       * n: no call is due until an answer has come */
     const char *want; /* in 10 s: operations begun, ended ok, fail and info */
 } Row;
 
@@ -42,6 +44,13 @@ static const Row rows[] = {
     {"interval=10 ms", "aaa", "", "992: 992 0 0"},
     {"interval=10 ms, timeout=2 s", "sss", "d", "975: 0 0 800"},
     {"interval=10 ms, timeout=5 s", "sss", "dr", "963: 0 0 490"},
+    /* The program says when calls are due. */
+    {"think=8 ms, outstanding=4", "aaa", "p", "10: 10 0 0"},
+    {"think=3 s", "aaa", "p", "4: 4 0 0"},
+    {"interval=10 ms", "aaa", "p", "10: 10 0 0"},
+    {"think=8 ms", "aaa", "n", "1000: 1000 0 0"},
+    {"think=8 ms", "sss", "n", "1: 0 0 1"},
+    {"interval=10 ms", "sss", "n", "1: 0 0 1"},
     /* All nodes are silent, or all are down. In the second case, nothing was
      * sent. */
     {"timeout=1 s", "sss", "", "10: 0 0 9"},
@@ -95,7 +104,8 @@ typedef struct Coming {
 typedef struct Client {
     ClientLoop *loop;
     uint8_t request[8];
-    bool repeat, exact;
+    bool repeat, exact, paced, waits;
+    unsigned calls;
     unsigned overlaps; /* operations that began while others were under way */
 } Client;
 
@@ -123,6 +133,10 @@ next(void *user, ClientCall *call, Stream *dice)
     call->request = slice_of(client->request, 8);
     call->repeat = client->repeat;
     call->exact = client->exact;
+    if (client->paced || client->waits) {
+        client_loop_due(client->loop,
+                        client->waits ? SIM_NEVER : ++client->calls * SIM_S);
+    }
 }
 
 static void
@@ -146,6 +160,9 @@ answer(void *user, Slice bytes, Effects *fx)
                         : bytes.data[8] == 'm' ? CLIENT_MISMATCH
                                                : CLIENT_OK,
                         &value, fx);
+    }
+    if (client->waits) {
+        client_loop_due(client->loop, 0);
     }
 }
 
@@ -243,6 +260,8 @@ run(World *world, const Row *row)
     g_autofree char *config = g_strdup_printf("clients=2\n%s\n", row->config);
     NodeSetup setup = {.self = SELF + 1, .node_count = NODES, .config = config};
     Client client = {.repeat = strchr(row->how, 'r') != NULL,
+                     .paced = strchr(row->how, 'p') != NULL,
+                     .waits = strchr(row->how, 'n') != NULL,
                      .exact = strchr(row->how, 'x') != NULL};
     char error[100] = "";
     Input input = {.kind = INPUT_START, .start = {.incarnation = 1}};
@@ -271,7 +290,7 @@ run(World *world, const Row *row)
             break;
         }
     }
-    if (strstr(row->config, "interval") == NULL) {
+    if (strstr(row->config, "interval") == NULL && !client.paced) {
         ck_assert_int_eq(client.overlaps > 0,
                          strstr(row->config, "outstanding") != NULL);
     }

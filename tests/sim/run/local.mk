@@ -4,7 +4,12 @@ UNIT_TESTS += %D%/test_signature
 UNIT_TESTS += %D%/test_size
 SHELL_TESTS += %D%/test_bisect.sh
 SHELL_TESTS += %D%/test_end_when.sh
+SHELL_TESTS += %D%/test_input.sh
 SHELL_TESTS += %D%/test_members_judged.sh
 SHELL_TESTS += %D%/test_replay.sh
 SHELL_TESTS += %D%/test_summary.sh
 SHELL_TESTS += %D%/test_unproved.sh
+
+TEST_MODULES += %D%/timetable.so
+EXTRA_DIST += %D%/timetable.c
+%D%/timetable.so: %D%/timetable.c

@@ -227,6 +227,9 @@ START_TEST(every_key_has_an_example_that_parses)
                       "%s has no example", path);
         ck_assert_uint_gt(strlen(keys[i].manual), 10);
         ck_assert_uint_ge(strlen(keys[i].type), 3);
+        if (strcmp(path, "clients[].input_file") == 0) {
+            continue; /* it needs a file, as in test_input.sh */
+        }
         if (item == NULL) {
             sets[0] = "title=t";
             set = g_strdup_printf("%s=%s", path, keys[i].example);
