@@ -7,7 +7,6 @@
 
 #include "nodes/bugs.h"
 #include "nodes/cluster/roster_wire.h"
-#include "nodes/frame.h"
 #include "nodes/node_set.h"
 #include "nodes/probes.h"
 #include "nodes/service/service.h"
@@ -17,8 +16,7 @@
 #define REPLY_MAX (2 * NODE_SET_MAX * ROSTER_REQUEST_MAX)
 
 typedef struct Client {
-    ClientLoop *loop;
-    Frame frame;
+    ServiceClient service;
     RosterRequest request; /* the last one */
     uint8_t bytes[ROSTER_REQUEST_MAX];
     char text[32];
@@ -125,53 +123,29 @@ process(Client *client, ServiceReply *reply, Effects *fx)
 }
 
 static void
-answer(void *self, Slice bytes, Effects *fx)
+answer(void *self, ServiceReply *reply, Effects *fx)
 {
     Client *client = self;
     const RosterRequest *request = &client->request;
-    FrameStatus status;
-    ServiceReply reply;
-    Slice message;
 
-    frame_feed(&client->frame, bytes);
-    while ((status = frame_next(&client->frame, &message)) == FRAME_READY &&
-           service_wire_decode(message, &reply)) {
-        if (client->subscribes && reply.id > client->stale) {
-            process(client, &reply, fx);
-        } else {
-            reply.absent = true;
-        }
-        if (reply.id == request->id && request->verb >= ROSTER_APPROVE) {
-            if (reply.status == SERVICE_OK) {
-                node_set_remove(&client->orders[request->verb - ROSTER_APPROVE],
-                                request->node);
-            } else if (reply.status == SERVICE_MISMATCH) {
-                node_set_add(&client->refused, request->node);
-            }
-        }
-        service_client_end(client->loop, NULL, &reply, fx);
+    if (client->subscribes && reply->id > client->stale) {
+        process(client, reply, fx);
+    } else {
+        reply->absent = true;
     }
-    if (status != FRAME_MORE) {
-        client_loop_leave(client->loop);
+    if (reply->id == request->id && request->verb >= ROSTER_APPROVE) {
+        if (reply->status == SERVICE_OK) {
+            node_set_remove(&client->orders[request->verb - ROSTER_APPROVE],
+                            request->node);
+        } else if (reply->status == SERVICE_MISMATCH) {
+            node_set_add(&client->refused, request->node);
+        }
     }
-}
-
-static void
-opened(void *self)
-{
-    Client *client = self;
-
-    frame_clear(&client->frame);
-    frame_init(&client->frame, REPLY_MAX);
 }
 
 static void *
 make(bool subscribes, const NodeSetup *setup, char *error, size_t error_size)
 {
-    static const ClientProtocol protocol = {.channel = CHANNEL_CLUSTER,
-                                            .next = next,
-                                            .answer = answer,
-                                            .opened = opened};
     Client *client = g_new0(Client, 1);
     ConfigKey keys[ORDERS];
 
@@ -180,9 +154,12 @@ make(bool subscribes, const NodeSetup *setup, char *error, size_t error_size)
                               .kind = CONFIG_NODES,
                               .target = &client->orders[i]};
     }
-    client->loop = client_loop_new(setup, &protocol, client, keys,
-                                   subscribes ? 0 : ORDERS, error, error_size);
-    if (client->loop == NULL) {
+    client->service =
+        (ServiceClient){.protocol = {.channel = CHANNEL_CLUSTER, .next = next},
+                        .reply_max = REPLY_MAX,
+                        .answer = answer};
+    if (!service_client_init(&client->service, setup, keys,
+                             subscribes ? 0 : ORDERS, error, error_size)) {
         g_free(client);
         return NULL;
     }
@@ -193,7 +170,6 @@ make(bool subscribes, const NodeSetup *setup, char *error, size_t error_size)
     for (unsigned i = 0; i < ORDERS; i++) {
         client->draws &= node_set_is_empty(&client->orders[i]);
     }
-    frame_init(&client->frame, REPLY_MAX);
     return client;
 }
 
@@ -217,7 +193,7 @@ step(void *self, const Input *input, Effects *fx)
     if (input->kind == INPUT_START) {
         client->name = (input->start.incarnation - 1) << 32 | client->self;
     }
-    client_loop_step(client->loop, input, fx);
+    client_loop_step(client->service.loop, input, fx);
 }
 
 static void
@@ -225,8 +201,7 @@ destroy(void *self)
 {
     Client *client = self;
 
-    client_loop_free(client->loop);
-    frame_clear(&client->frame);
+    service_client_clear(&client->service);
     g_free(client);
 }
 

@@ -6,14 +6,12 @@
 #include <glib.h>
 
 #include "nodes/counter/counter_wire.h"
-#include "nodes/frame.h"
 #include "nodes/service/service_client.h"
 
 #define REPLY_MAX 1024u
 
 typedef struct Client {
-    ClientLoop *loop;
-    ServiceSession session;
+    ServiceClient service;
     NodeId self;
     uint64_t lease; /* a setting, in ns */
     bool holds;     /* it was given the lease and not refused since */
@@ -21,7 +19,6 @@ typedef struct Client {
     bool subscribes;      /* a setting */
     uint64_t last, count; /* the last event that it has processed */
     uint8_t request[2 * COUNTER_WIRE_MAX];
-    Frame frame;
 } Client;
 
 static void
@@ -53,11 +50,12 @@ next(void *node, ClientCall *call, Stream *dice)
         client->holds = true; /* until a refusal says otherwise */
     }
     if (!client->subscribes) {
-        service_client_number(&client->session, client->loop, call);
-        request.once = client->session.id;
-        request.acknowledged = client->session.acknowledged;
+        service_client_number(&client->service.session, client->service.loop,
+                              call);
+        request.once = client->service.session.id;
+        request.acknowledged = client->service.session.acknowledged;
     }
-    if (client->session.opens) {
+    if (client->service.session.opens) {
         size = counter_wire_encode(&open, client->request);
     }
     size += counter_wire_encode(&request, client->request + size);
@@ -83,43 +81,17 @@ process(Client *client, const ServiceReply *event)
 }
 
 static void
-answer(void *node, Slice bytes, Effects *fx)
-{
-    Client *client = node;
-    FrameStatus status;
-    ServiceReply reply;
-    Slice message;
-
-    frame_feed(&client->frame, bytes);
-    while ((status = frame_next(&client->frame, &message)) == FRAME_READY &&
-           service_wire_decode(message, &reply)) {
-        if (reply.status == SERVICE_MISMATCH) {
-            client->holds = false;
-        }
-        if (client->subscribes && reply.status == SERVICE_OK && !reply.absent) {
-            process(client, &reply);
-        }
-        service_client_end(client->loop, &client->session, &reply, fx);
-    }
-    if (status != FRAME_MORE) {
-        client_loop_leave(client->loop);
-    }
-}
-
-static void
-opened(void *node)
+answer(void *node, ServiceReply *reply, G_GNUC_UNUSED Effects *fx)
 {
     Client *client = node;
 
-    frame_clear(&client->frame);
-    frame_init(&client->frame, REPLY_MAX);
-    service_client_opened(&client->session);
+    if (reply->status == SERVICE_MISMATCH) {
+        client->holds = false;
+    }
+    if (client->subscribes && reply->status == SERVICE_OK && !reply->absent) {
+        process(client, reply);
+    }
 }
-
-static const ClientProtocol protocol = {.channel = CHANNEL_COUNTER,
-                                        .next = next,
-                                        .answer = answer,
-                                        .opened = opened};
 
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
@@ -129,16 +101,19 @@ make(const NodeSetup *setup, char *error, size_t error_size)
                                3600 * SIM_S, "length of a lease"},
                               {"subscribe", CONFIG_SWITCH, &client->subscribes,
                                0, 0, "only process events"},
-                              {"sessions", CONFIG_SWITCH, &client->session.used,
-                               0, 0, "repeat requests in a session"}};
+                              {"sessions", CONFIG_SWITCH,
+                               &client->service.session.used, 0, 0,
+                               "repeat requests in a session"}};
 
     client->self = setup->self;
     client->lease = 200 * SIM_MS;
     g_snprintf(client->name, sizeof(client->name), "c%u", setup->self);
-    frame_init(&client->frame, REPLY_MAX);
-    client->loop = client_loop_new(setup, &protocol, client, keys,
-                                   G_N_ELEMENTS(keys), error, error_size);
-    if (client->loop == NULL) {
+    client->service =
+        (ServiceClient){.protocol = {.channel = CHANNEL_COUNTER, .next = next},
+                        .reply_max = REPLY_MAX,
+                        .answer = answer};
+    if (!service_client_init(&client->service, setup, keys, G_N_ELEMENTS(keys),
+                             error, error_size)) {
         g_free(client);
         return NULL;
     }
@@ -146,20 +121,11 @@ make(const NodeSetup *setup, char *error, size_t error_size)
 }
 
 static void
-step(void *node, const Input *input, Effects *fx)
-{
-    Client *client = node;
-
-    client_loop_step(client->loop, input, fx);
-}
-
-static void
 destroy(void *node)
 {
     Client *client = node;
 
-    client_loop_free(client->loop);
-    frame_clear(&client->frame);
+    service_client_clear(&client->service);
     g_free(client);
 }
 
@@ -168,6 +134,6 @@ const NodeProgram counter_client_program = {
     .name = "counter-client",
     .summary = "clients of raft-counter",
     .make = make,
-    .step = step,
+    .step = service_client_step,
     .free = destroy,
 };

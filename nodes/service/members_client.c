@@ -5,21 +5,19 @@
 
 #include <glib.h>
 
-#include "nodes/frame.h"
 #include "nodes/service/service_client.h"
 #include "nodes/service/service_members.h"
 
 #define REPLY_MAX 4096u
 
 typedef struct Client {
-    ClientLoop *loop;
+    ServiceClient service;
     uint64_t nodes;           /* how many there are */
     uint64_t add, remove, to; /* settings: one change */
     uint64_t spare;           /* the node that is no member; 0: none */
     bool any;                 /* a setting */
     ServiceAdminister ask;    /* the last request */
     uint8_t request[SERVICE_MEMBERS_MAX];
-    Frame frame;
 } Client;
 
 /* Draws a change: a node leaves, comes back, or replaces another one; or
@@ -87,40 +85,15 @@ next(void *node, ClientCall *call, Stream *dice)
 }
 
 static void
-answer(void *node, Slice bytes, Effects *fx)
-{
-    Client *client = node;
-    FrameStatus status;
-    ServiceReply reply;
-    Slice message;
-
-    frame_feed(&client->frame, bytes);
-    while ((status = frame_next(&client->frame, &message)) == FRAME_READY &&
-           service_wire_decode(message, &reply)) {
-        if (reply.status == SERVICE_OK && reply.id == client->ask.id &&
-            client->ask.verb == SERVICE_CHANGE) {
-            client->spare = client->ask.remove;
-        }
-        service_client_end(client->loop, NULL, &reply, fx);
-    }
-    if (status != FRAME_MORE) {
-        client_loop_leave(client->loop);
-    }
-}
-
-static void
-opened(void *node)
+answer(void *node, ServiceReply *reply, G_GNUC_UNUSED Effects *fx)
 {
     Client *client = node;
 
-    frame_clear(&client->frame);
-    frame_init(&client->frame, REPLY_MAX);
+    if (reply->status == SERVICE_OK && reply->id == client->ask.id &&
+        client->ask.verb == SERVICE_CHANGE) {
+        client->spare = client->ask.remove;
+    }
 }
-
-static const ClientProtocol protocol = {.channel = CHANNEL_CLIENT,
-                                        .next = next,
-                                        .answer = answer,
-                                        .opened = opened};
 
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
@@ -142,10 +115,12 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     };
 
     client->nodes = setup->node_count;
-    frame_init(&client->frame, REPLY_MAX);
-    client->loop = client_loop_new(setup, &protocol, client, keys,
-                                   G_N_ELEMENTS(keys), error, error_size);
-    if (client->loop == NULL) {
+    client->service =
+        (ServiceClient){.protocol = {.channel = CHANNEL_CLIENT, .next = next},
+                        .reply_max = REPLY_MAX,
+                        .answer = answer};
+    if (!service_client_init(&client->service, setup, keys, G_N_ELEMENTS(keys),
+                             error, error_size)) {
         g_free(client);
         return NULL;
     }
@@ -153,20 +128,11 @@ make(const NodeSetup *setup, char *error, size_t error_size)
 }
 
 static void
-step(void *node, const Input *input, Effects *fx)
-{
-    Client *client = node;
-
-    client_loop_step(client->loop, input, fx);
-}
-
-static void
 destroy(void *node)
 {
     Client *client = node;
 
-    client_loop_free(client->loop);
-    frame_clear(&client->frame);
+    service_client_clear(&client->service);
     g_free(client);
 }
 
@@ -175,6 +141,6 @@ const NodeProgram members_client_program = {
     .name = "members-client",
     .summary = "changes the members of a replicated service",
     .make = make,
-    .step = step,
+    .step = service_client_step,
     .free = destroy,
 };

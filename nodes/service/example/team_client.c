@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A simulated client, and the companion that names it. It asks for the captain,
  * and sends heartbeats for random nodes. */
-#include "nodes/frame.h"
 #include "nodes/node_companion.h"
 #include "nodes/service/service_client.h"
 #include "team.h"
@@ -9,10 +8,9 @@
 #define REPLY_MAX 256u
 
 typedef struct Client {
-    ClientLoop *loop;
+    ServiceClient service;
     unsigned node_count;
     GByteArray *request;
-    Frame frame;
 } Client;
 
 static void
@@ -38,60 +36,22 @@ next(void *node, ClientCall *call, Stream *dice)
     call->repeat = true;
 }
 
-static void
-answer(void *node, Slice bytes, Effects *fx)
-{
-    Client *client = node;
-    FrameStatus status;
-    ServiceReply reply;
-    Slice message;
-
-    frame_feed(&client->frame, bytes);
-    while ((status = frame_next(&client->frame, &message)) == FRAME_READY &&
-           service_wire_decode(message, &reply)) {
-        service_client_end(client->loop, NULL, &reply, fx);
-    }
-    if (status != FRAME_MORE) {
-        client_loop_leave(client->loop);
-    }
-}
-
-static void
-opened(void *node)
-{
-    Client *client = node;
-
-    frame_clear(&client->frame);
-    frame_init(&client->frame, REPLY_MAX);
-}
-
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
-    static const ClientProtocol protocol = {.channel = TEAM_CAPTAIN,
-                                            .next = next,
-                                            .answer = answer,
-                                            .opened = opened};
     Client *client = g_new0(Client, 1);
 
-    client->loop =
-        client_loop_new(setup, &protocol, client, NULL, 0, error, error_size);
-    if (client->loop == NULL) {
+    client->service =
+        (ServiceClient){.protocol = {.channel = TEAM_CAPTAIN, .next = next},
+                        .reply_max = REPLY_MAX};
+    if (!service_client_init(&client->service, setup, NULL, 0, error,
+                             error_size)) {
         g_free(client);
         return NULL;
     }
     client->node_count = setup->node_count;
     client->request = g_byte_array_new();
-    frame_init(&client->frame, REPLY_MAX);
     return client;
-}
-
-static void
-step(void *node, const Input *input, Effects *fx)
-{
-    Client *client = node;
-
-    client_loop_step(client->loop, input, fx);
 }
 
 static void
@@ -99,9 +59,8 @@ destroy(void *node)
 {
     Client *client = node;
 
-    client_loop_free(client->loop);
+    service_client_clear(&client->service);
     g_byte_array_unref(client->request);
-    frame_clear(&client->frame);
     g_free(client);
 }
 
@@ -111,7 +70,7 @@ seedbed_companion(void)
     static const NodeProgram program = {.abi = NODE_ABI,
                                         .name = "team-client",
                                         .make = make,
-                                        .step = step,
+                                        .step = service_client_step,
                                         .free = destroy};
     static const NodeClient clients[] = {{.name = "team", .program = &program},
                                          {0}};

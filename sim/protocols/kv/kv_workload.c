@@ -11,7 +11,6 @@
 #include "netmodel/zipf.h"
 #include "nodes/client_loop.h"
 #include "nodes/cold.h"
-#include "nodes/frame.h"
 #include "nodes/kv/kv_wire.h"
 #include "nodes/service/service_client.h"
 
@@ -19,8 +18,7 @@
 #define VERBS     5u
 
 typedef struct Client {
-    ClientLoop *loop;
-    ServiceSession session;
+    ServiceClient service;
     NodeId self;
     uint64_t incarnation, next_value;
     /* Settings. */
@@ -31,7 +29,6 @@ typedef struct Client {
     Zipf zipf;    /* of the keys, if they are not uniform */
     char key[24]; /* from here on: about the last operation */
     Bytes *value, *expected, *request;
-    Frame frame;
 } Client;
 
 static Bytes *encode(Client *client, ClientCall *call, KvRequest *request);
@@ -48,35 +45,7 @@ client_step(void *node, const Input *input, Effects *fx)
         client->incarnation = input->start.incarnation;
         client->next_value = 1;
     }
-    client_loop_step(client->loop, input, fx);
-}
-
-static void
-opened(void *node)
-{
-    Client *client = node;
-
-    frame_clear(&client->frame);
-    frame_init(&client->frame, REPLY_MAX);
-    service_client_opened(&client->session);
-}
-
-static void
-answer(void *node, Slice bytes, Effects *fx)
-{
-    Client *client = node;
-    Slice message;
-    FrameStatus status;
-    ServiceReply reply;
-
-    frame_feed(&client->frame, bytes);
-    while ((status = frame_next(&client->frame, &message)) == FRAME_READY &&
-           service_wire_decode(message, &reply)) {
-        service_client_end(client->loop, &client->session, &reply, fx);
-    }
-    if (RARE(status != FRAME_MORE)) {
-        client_loop_leave(client->loop);
-    }
+    client_loop_step(client->service.loop, input, fx);
 }
 
 static void
@@ -127,11 +96,11 @@ static Bytes *
 encode(Client *client, ClientCall *call, KvRequest *request)
 {
     const KvRequest open = {.verb = KV_VERB_OPEN};
-    ServiceSession *session = &client->session;
+    ServiceSession *session = &client->service.session;
     size_t before;
     Bytes *bytes;
 
-    service_client_number(session, client->loop, call);
+    service_client_number(session, client->service.loop, call);
     request->session = session->id;
     request->serial = session->serial;
     request->acknowledged = session->acknowledged;
@@ -209,11 +178,6 @@ put_number(char *out, uint64_t number)
     return out;
 }
 
-static const ClientProtocol protocol = {.channel = CHANNEL_CLIENT,
-                                        .next = next,
-                                        .answer = answer,
-                                        .opened = opened};
-
 static void *
 client_make(const NodeSetup *setup, char *error, size_t error_size)
 {
@@ -230,11 +194,13 @@ client_make(const NodeSetup *setup, char *error, size_t error_size)
         {"cas", CONFIG_COUNT, &weight[KV_VERB_CAS], 0, most, ""},
         {"append", CONFIG_COUNT, &weight[KV_VERB_APPEND], 0, most, ""},
         {"delete", CONFIG_COUNT, &weight[KV_VERB_DELETE], 0, most, ""},
-        {"sessions", CONFIG_SWITCH, &client->session.used, 0, 0, ""}};
+        {"sessions", CONFIG_SWITCH, &client->service.session.used, 0, 0, ""}};
 
-    client->loop = client_loop_new(setup, &protocol, client, keys,
-                                   G_N_ELEMENTS(keys), error, error_size);
-    if (client->loop == NULL) {
+    client->service =
+        (ServiceClient){.protocol = {.channel = CHANNEL_CLIENT, .next = next},
+                        .reply_max = REPLY_MAX};
+    if (!service_client_init(&client->service, setup, keys, G_N_ELEMENTS(keys),
+                             error, error_size)) {
         g_free(client);
         return NULL;
     }
@@ -247,7 +213,6 @@ client_make(const NodeSetup *setup, char *error, size_t error_size)
         zipf_init(&client->zipf, (unsigned)MIN(client->keys, ZIPF_RANKS_MAX),
                   (unsigned)client->zipf_milli);
     }
-    frame_init(&client->frame, REPLY_MAX);
     return client;
 }
 
@@ -256,11 +221,10 @@ client_free(void *node)
 {
     Client *client = node;
 
-    client_loop_free(client->loop);
+    service_client_clear(&client->service);
     bytes_unref(client->value);
     bytes_unref(client->expected);
     bytes_unref(client->request);
-    frame_clear(&client->frame);
     zipf_clear(&client->zipf);
     g_free(client);
 }
