@@ -36,6 +36,8 @@ include tests/netmodel/local.mk
 include tests/nightly/local.mk
 include tests/nodes/local.mk
 include tests/nodes/host/local.mk
+include tests/nodes/scheduler/local.mk
+include tests/nodes/executor/local.mk
 include tests/nodes/cluster/local.mk
 include tests/nodes/counter/local.mk
 include tests/nodes/swim/local.mk

@@ -34,6 +34,11 @@ benches += %D%/bench_phold
 %C%_bench_phold_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_phold_LDADD = libsim.a $(LIBS_NODES) -lm
 
+benches += %D%/bench_placing
+%C%_bench_placing_SOURCES = %D%/placing.c $(bench_common)
+%C%_bench_placing_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_placing_LDADD = libsim.a $(LIBS_NODES)
+
 benches += %D%/bench_raft
 %C%_bench_raft_SOURCES = %D%/raft.c $(bench_common) $(bench_launch)
 %C%_bench_raft_CFLAGS = $(BENCH_CFLAGS)
