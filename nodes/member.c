@@ -5,7 +5,6 @@
 #include <glib.h>
 #include <string.h>
 
-#define TOKEN_SHIFT      56
 #define NAME_MASK(shift) (((uint64_t)1 << (shift)) - 1)
 
 struct Member {
@@ -109,16 +108,16 @@ route(const Member *member, const Input *input, Input *renamed)
         renamed->timer.id &= NAME_MASK(MEMBER_TIMER_BITS);
         break;
     case INPUT_SYNCED:
-        channel = input->synced.token >> TOKEN_SHIFT;
-        renamed->synced.token &= NAME_MASK(TOKEN_SHIFT);
+        channel = input->synced.token >> MEMBER_TOKEN_BITS;
+        renamed->synced.token &= NAME_MASK(MEMBER_TOKEN_BITS);
         break;
     case INPUT_READ:
-        channel = input->read.token >> TOKEN_SHIFT;
-        renamed->read.token &= NAME_MASK(TOKEN_SHIFT);
+        channel = input->read.token >> MEMBER_TOKEN_BITS;
+        renamed->read.token &= NAME_MASK(MEMBER_TOKEN_BITS);
         break;
     case INPUT_CHILD:
-        channel = input->child.token >> TOKEN_SHIFT;
-        renamed->child.token &= NAME_MASK(TOKEN_SHIFT);
+        channel = input->child.token >> MEMBER_TOKEN_BITS;
+        renamed->child.token &= NAME_MASK(MEMBER_TOKEN_BITS);
         break;
     default:
         break;
@@ -175,7 +174,7 @@ name_effects(Member *member, unsigned number, unsigned from, Effects *fx)
 {
     const MemberProtocol *protocol = &member->protocols[number];
     uint64_t timer = member_timer(protocol->channel, 0);
-    uint64_t token = (uint64_t)protocol->channel << TOKEN_SHIFT;
+    uint64_t token = (uint64_t)protocol->channel << MEMBER_TOKEN_BITS;
 
     for (unsigned i = from; i < fx->count; i++) {
         Effect *effect = &fx->items[i];

@@ -29,6 +29,7 @@ typedef struct MemberProtocol {
 } MemberProtocol;
 
 #define MEMBER_TIMER_BITS 48
+#define MEMBER_TOKEN_BITS 56
 
 /* Returns the id that the host sees for timer @id of the protocol on @channel.
  */

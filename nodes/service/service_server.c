@@ -236,7 +236,8 @@ static void
 apply_steady(ServiceServer *server, ServicePart *part, uint64_t index,
              const ServiceCommand *command, ServiceReply *reply, Effects *fx)
 {
-    uint64_t values[4] = {part->service->number, index};
+    uint64_t values[6] = {part->service->number, index, [4] = command->steady,
+                          command->time};
 
     service_steady_follow(&server->group.steady, server->raft, command->steady);
     service_events_advance(part->events, command->steady);
@@ -247,7 +248,7 @@ apply_steady(ServiceServer *server, ServicePart *part, uint64_t index,
     }
     values[2] = reply->status;
     values[3] = reply->index;
-    effects_probe(fx, PROBE_SERVICE_COMMAND, values, 4, command->request);
+    effects_probe(fx, PROBE_SERVICE_COMMAND, values, 6, command->request);
 }
 
 /* Other nodes apply the command, so this one must not go on without it. */

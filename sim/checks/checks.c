@@ -300,6 +300,17 @@ checks_unobserve(Checks *checks, const void *family)
     *kept = (Reader){0};
 }
 
+void *
+checks_family(const Checks *checks, const CheckFamily *family)
+{
+    for (unsigned i = 0; i < checks->all->len; i++) {
+        if (g_array_index(checks->all, Reader, i).family == family) {
+            return g_array_index(checks->all, Reader, i).state;
+        }
+    }
+    g_assert_not_reached();
+}
+
 void
 checks_read_fact(Checks *checks)
 {

@@ -167,6 +167,8 @@ const uint64_t *checks_last_said(const Checks *checks, uint32_t probe);
 /* Stops the calls of observe() for @family, which saves time if the nodes run
  * another program. Do not call it from observe(). */
 void checks_unobserve(Checks *checks, const void *family);
+/* Returns the state of @family, which must come before the caller's. */
+void *checks_family(const Checks *checks, const CheckFamily *family);
 /* Counts a fact that a family has taken from a record by itself. */
 void checks_read_fact(Checks *checks);
 /* Takes @count facts out of checks_facts_read(): no check could use them. They

@@ -9,6 +9,7 @@ typedef struct Proposal {
     uint64_t index, term;
     NodeId leader;
     SimTime at, most, awake, lifetime;
+    uint64_t seen;
 } Proposal;
 
 typedef struct Reader {
@@ -16,7 +17,9 @@ typedef struct Reader {
     GQueue proposals; /* Proposal: not applied yet, in the order of time */
     Proposal entry;   /* the last one that was applied */
     Proposal last;    /* that of the last command */
-    AuditEvent event;
+    Slice event;      /* of the command that follows in this record */
+    AuditListener listener;
+    void *listener_data;
     SimTime least;
     bool led; /* a leader was awake after the last record */
     SimTime led_until, outages;
@@ -34,6 +37,7 @@ read_settings(Audit *audit, NodeId id, Slice config)
     if (roster_settings_parse(&settings, setup, config, rest, error,
                               sizeof(error))) {
         audit->nodes[id].settings = settings;
+        audit->nodes[id].configured = checks_now(audit->checks);
     }
 }
 
@@ -96,7 +100,8 @@ on_append(Reader *reader, NodeId id, const uint64_t *values)
         now,
         now - reader->outages,
         reader->audit.nodes[id].awake,
-        reader->audit.nodes[id].settings.service.subscriber_timeout};
+        reader->audit.nodes[id].settings.service.subscriber_timeout,
+        reader->entry.index};
 
     /* Followers append it later, so on_apply() finds that of the leader. */
     if (proposal.index > reader->entry.index) {
@@ -124,48 +129,64 @@ payload(const Effect *probe)
 }
 
 static AuditEvent
-read_event(const Effect *probe, uint64_t index)
+read_event(Slice bytes, uint64_t index)
 {
-    g_autoptr(RosterEvent) event = roster_wire_event(payload(probe));
+    g_autoptr(RosterEvent) event = roster_wire_event(bytes);
 
     return event != NULL ? (AuditEvent){index, event->kind, event->node}
                          : (AuditEvent){.index = index};
 }
 
 static void
+judge(Audit *audit, AuditCommand *command, Slice event)
+{
+    if (event.size > 0) {
+        command->event = read_event(event, command->index);
+    }
+    checks_read_fact(audit->checks);
+    audit_members_command(audit, command);
+    if (command->request->verb == ROSTER_NEXT) {
+        audit_events_asked(audit, command);
+    }
+    if (command->time.at > audit->round_began) {
+        audit_members_round(audit, command);
+        audit_raft_round(audit, command->leader);
+        audit->round_began = checks_now(audit->checks);
+    }
+}
+
+static void
 on_command(Reader *reader, const Effect *probe)
 {
-    g_autoptr(RosterRequest) request = roster_wire_request(payload(probe));
+    const uint64_t *values = probe->probe.values;
+    g_autoptr(RosterRequest) request = values[0] == SERVICE_CLUSTER
+                                           ? roster_wire_request(payload(probe))
+                                           : NULL;
     const Proposal *entry = &reader->entry;
-    Audit *audit = &reader->audit;
     AuditCommand command = {.request = request,
                             .index = entry->index,
                             .term = entry->term,
+                            .seen = entry->seen,
+                            .steady = values[4],
+                            .wall = values[5],
                             .leader = entry->leader,
                             .lifetime = entry->lifetime,
-                            .status = (ServiceStatus)probe->probe.values[2],
-                            .answer = probe->probe.values[3],
-                            .event = reader->event};
+                            .status = (ServiceStatus)values[2],
+                            .answer = values[3]};
 
     if (entry->term == reader->last.term) {
         reader->least += entry->awake - reader->last.awake;
     }
     reader->last = *entry;
-    reader->event = (AuditEvent){0};
     command.time = (AuditTime){entry->at, entry->most, reader->least};
-    if (request == NULL) {
-        return;
+    if (request != NULL) {
+        judge(&reader->audit, &command, reader->event);
     }
-    checks_read_fact(audit->checks);
-    audit_members_command(audit, &command);
-    if (request->verb == ROSTER_NEXT) {
-        audit_events_asked(audit, &command);
+    if (reader->listener != NULL) {
+        reader->listener(reader->listener_data, (ServiceNumber)values[0],
+                         &command, payload(probe), reader->event);
     }
-    if (entry->at > audit->round_began) {
-        audit_members_round(audit, &command);
-        audit_raft_round(audit, entry->leader);
-        audit->round_began = checks_now(audit->checks);
-    }
+    reader->event = (Slice){0};
 }
 
 static void
@@ -173,8 +194,7 @@ on_probe(Reader *reader, NodeId id, const Effect *probe)
 {
     const uint64_t *values = probe->probe.values;
     Audit *audit = &reader->audit;
-    bool first = probe->probe.count >= 2 && values[0] == SERVICE_CLUSTER &&
-                 values[1] == reader->entry.index &&
+    bool first = probe->probe.count >= 2 && values[1] == reader->entry.index &&
                  values[1] > reader->last.index;
 
     switch (probe->probe.id) {
@@ -194,7 +214,7 @@ on_probe(Reader *reader, NodeId id, const Effect *probe)
         break;
     case PROBE_SERVICE_EVENT:
         if (first) {
-            reader->event = read_event(probe, values[1]);
+            reader->event = payload(probe);
         }
         break;
     case PROBE_SERVICE_COMMAND:
@@ -283,7 +303,7 @@ observe(void *family, const Record *record)
         if (effect->probe.id == PROBE_EVENT_PROCESSED &&
             values[0] == SERVICE_CLUSTER) {
             audit_events_processed(audit, id, values[1],
-                                   read_event(effect, values[2]));
+                                   read_event(payload(effect), values[2]));
         } else if (of_node) {
             on_probe(reader, id, effect);
         }
@@ -306,6 +326,7 @@ on_clock(void *family, const Fact *fact)
     Audit *audit = &((Reader *)family)->audit;
 
     audit->slowest_ppb = MIN(audit->slowest_ppb, fact->drift_ppb);
+    audit->fastest_ppb = MAX(audit->fastest_ppb, fact->drift_ppb);
 }
 
 const CompanionMetric audit_metrics[] = {
@@ -440,6 +461,10 @@ destroy(void *family)
          id++) {
         g_clear_pointer(&reader->audit.nodes[id].past, g_array_unref);
     }
+    for (NodeId id = 1; reader->audit.members != NULL && id <= NODE_SET_MAX;
+         id++) {
+        service_message_free(reader->audit.members[id].offer);
+    }
     g_queue_clear_full(&reader->proposals, g_free);
     g_array_unref(reader->audit.events);
     g_array_unref(reader->audit.subscribers);
@@ -466,3 +491,14 @@ static const CheckFamily family = {
 static const CheckFamily *const families[] = {&family, NULL};
 
 const CheckGroup audit_checks = {.families = families};
+
+const Audit *
+audit_listen(Checks *checks, AuditListener listener, void *data)
+{
+    Reader *reader = checks_family(checks, &family);
+
+    g_assert(reader->listener == NULL);
+    reader->listener = listener;
+    reader->listener_data = data;
+    return &reader->audit;
+}

@@ -18,7 +18,8 @@ typedef struct AuditTime {
 
 typedef struct AuditMember {
     RosterStatus status;
-    bool worker, offline, draining, removed, votes;
+    bool worker, offline, draining, removed, votes, suspected;
+    RosterOffer *offer; /* its last one, or NULL */
     uint64_t last_id, incarnation;
     AuditTime since;   /* its last heartbeat, its approval or its request */
     uint64_t index;    /* of the command that gave it its status */
@@ -29,6 +30,7 @@ typedef struct AuditMember {
 
 typedef struct AuditNode {
     RosterSettings settings;
+    SimTime configured; /* when it got them */
     SimTime stepped,
         awake; /* its last step; the sum of short gaps between steps */
     MembershipConfiguration raft; /* its latest one */
@@ -46,8 +48,10 @@ typedef struct AuditEvent {
 
 /* A command at its first application. */
 typedef struct AuditCommand {
-    const RosterRequest *request;
+    const RosterRequest *request; /* NULL for another service */
     uint64_t index, term;
+    uint64_t seen;        /* the last applied index when it was proposed */
+    SimTime steady, wall; /* as the leader wrote them into the log */
     NodeId leader;
     AuditTime time;
     SimTime lifetime; /* of subscriptions, as the leader had set it then */
@@ -65,8 +69,8 @@ typedef struct Audit {
     MembershipConfiguration raft; /* the last committed one */
     NodeSet founders;             /* those that have not joined yet */
     SimTime round_began;
-    int64_t slowest_ppb; /* of all clocks */
-    GArray *events;      /* AuditEvent */
+    int64_t slowest_ppb, fastest_ppb; /* of all clocks */
+    GArray *events;                   /* AuditEvent */
     GArray *subscribers;
     /* For metrics. */
     uint64_t counts[ROSTER_KINDS];
@@ -78,6 +82,14 @@ typedef struct Audit {
 /* audit.c: reads the records. */
 extern const CheckGroup audit_checks;
 extern const CompanionMetric audit_metrics[];
+
+/* Gets each command of a service with steady time, after the audit. @event is
+ * empty if none was published. */
+typedef void (*AuditListener)(void *data, ServiceNumber service,
+                              const AuditCommand *command, Slice request,
+                              Slice event);
+/* Sets the one listener, and returns the audit of @checks. */
+const Audit *audit_listen(Checks *checks, AuditListener listener, void *data);
 
 /* audit_members.c: judges the event of a command, and changes the members. */
 void audit_members_command(Audit *audit, const AuditCommand *command);

@@ -47,6 +47,8 @@ on_heartbeat(Audit *audit, AuditMember *member, const AuditCommand *command)
     bool restarted = request->incarnation > member->incarnation;
 
     member->incarnation = request->incarnation;
+    service_message_free(member->offer);
+    member->offer = service_message_copy(request->offer);
     if (member->status == ROSTER_ACTIVE) {
         audit->heartbeats++;
         member->since = command->time;
@@ -169,6 +171,8 @@ expect(Audit *audit, AuditMember *member, const AuditCommand *command)
         return when(node_set_has(&audit->founders, request->node),
                     ROSTER_EVENT_JOINED);
     case ROSTER_OBSERVE:
+        member->suspected =
+            request->unheard || request->swim > PROBE_VIEW_ALIVE;
         return when(!member->votes && request->raft == SERVICE_VOTER &&
                         membership_votes(&audit->raft, request->node),
                     ROSTER_EVENT_VOTER);
@@ -225,7 +229,8 @@ change(Audit *audit, AuditMember *member, const AuditCommand *command)
         member->status = statuses[kind];
         member->index = command->index;
         member->since = command->time;
-        member->offline = false;
+        member->offline &= kind == ROSTER_EVENT_LEAVING;
+        member->suspected &= member->status <= ROSTER_LEAVING;
         member->draining &=
             kind != ROSTER_EVENT_REMOVED && kind != ROSTER_EVENT_FORGOTTEN;
         member->votes &= member->status <= ROSTER_LEAVING;

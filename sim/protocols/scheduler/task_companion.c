@@ -5,6 +5,7 @@
 #include "nodes/client.h"
 #include "nodes/scheduler/scheduler.h"
 #include "nodes/scheduler/task_load.h"
+#include "sim/protocols/scheduler/ledger.h"
 #include "sim/scenario/scenario_manual.h"
 
 static const CompanionChannel channels[] = {
@@ -37,6 +38,8 @@ const Companion task_companion = {
     .name = "scheduler",
     .settings = &settings,
     .channels = channels,
+    .checks = &ledger_checks,
+    .check_names = ledger_names,
     .clients = clients,
     .operations = operations,
 };
