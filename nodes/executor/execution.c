@@ -6,6 +6,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "nodes/bugs.h"
 #include "nodes/scheduler/fit.h"
 
 enum { SIGNAL_KILL = 9, SIGNAL_TERM = 15 };
@@ -51,6 +52,9 @@ report(Execution *execution, ExecutionSite *site, TaskVerb verb)
     } else if (verb == TASK_FINISH) {
         request.cause = execution->cause;
         request.exit = execution->exit;
+        if (BUG(TASK_TAIL_LOST) && request.cause != TASK_CAUSE_EXIT) {
+            request.n_lines = 0;
+        }
     }
     courier_send(&site->courier, &execution->errand, request);
 }
@@ -134,7 +138,7 @@ claim(Execution *execution, ExecutionSite *site)
     if (site->stopping) {
         end(execution, site, TASK_CAUSE_STOPPED);
     } else if (execution->phase == EXECUTION_OFFERED && site->enabled &&
-               fit_into(execution->spec, &room)) {
+               (fit_into(execution->spec, &room) || BUG(TASK_OVERLAP))) {
         fit_take(&site->used, execution->spec);
         execution->phase = EXECUTION_CLAIMED;
     }
@@ -151,14 +155,15 @@ begin(Execution *execution, ExecutionSite *site, const Task *task,
     SimTime limit = task->spec->start_timeout;
     TaskCause cause;
 
-    if (attempt->life != site->life) {
+    if (attempt->life != site->life && !BUG(TASK_RERUN_AT_START)) {
         cause = TASK_CAUSE_RESTARTED;
     } else if (limit != 0 && (attempt->since - task->queued) +
                                      (site->courier.now - attempt->claimed) >=
                                  limit) {
         cause = TASK_CAUSE_START_TIMEOUT;
     } else {
-        cause = objection(execution, site, attempt);
+        cause = BUG(TASK_STARTS_EXPIRED) ? TASK_CAUSE_NONE
+                                         : objection(execution, site, attempt);
     }
     if (cause == TASK_CAUSE_NONE) {
         spawn(execution, site, attempt);
@@ -178,7 +183,8 @@ send_signals(Execution *execution, ExecutionSite *site,
         if (execution->cause == TASK_CAUSE_NONE) {
             return;
         }
-        effects_signal(courier->fx, execution->token, SIGNAL_TERM);
+        effects_signal(courier->fx, execution->token,
+                       BUG(TASK_NO_GRACE) ? SIGNAL_KILL : SIGNAL_TERM);
         execution->phase = EXECUTION_TERMINATED;
         execution->deadline =
             courier->now + site->board->head->rules->kill_after;
@@ -187,7 +193,7 @@ send_signals(Execution *execution, ExecutionSite *site,
         execution->deadline =
             MIN(execution->deadline, courier->now + STOP_KILL_AFTER);
     }
-    if (execution->phase == EXECUTION_TERMINATED &&
+    if (execution->phase == EXECUTION_TERMINATED && !BUG(TASK_NO_SIGKILL) &&
         courier_reached(courier, execution->deadline)) {
         effects_signal(courier->fx, execution->token, SIGNAL_KILL);
         execution->phase = EXECUTION_KILLED;
@@ -204,7 +210,7 @@ keep_in_touch(Execution *execution, ExecutionSite *site,
 
     if (courier->now < attempt->stamp + lease &&
         courier_reached(courier, attempt->stamp + lease / 3)) {
-        site->renews = true;
+        site->renews = !BUG(TASK_NEVER_RENEWED);
     }
     if (execution->phase == EXECUTION_OVER) {
         return;
@@ -245,7 +251,9 @@ execution_follow(Execution *execution, ExecutionSite *site)
             (!lasts && execution->exit == TASK_EXIT_UNKNOWN)) {
             return false;
         }
-        report(execution, site, TASK_FINISH);
+        if (!BUG(TASK_FINISH_ONCE) || execution->errand.pause == 0) {
+            report(execution, site, TASK_FINISH);
+        }
     } else if (execution->phase >= EXECUTION_RUNNING) {
         send_signals(execution, site, lasts ? attempt : NULL);
     }
@@ -268,5 +276,9 @@ execution_child(Execution *execution, ExecutionSite *site, const Input *input)
     }
     transcript_end(&execution->transcript, input->wall);
     execution->exit = input->child.status;
+    if (BUG(TASK_DRAIN_COMPLETES) && cause == TASK_CAUSE_DRAINED) {
+        cause = TASK_CAUSE_EXIT;
+        execution->exit = 0;
+    }
     end(execution, site, cause);
 }

@@ -5,6 +5,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "nodes/bugs.h"
+
 static void
 format_line(char *line, const Task *task)
 {
@@ -37,6 +39,7 @@ write_new(Inbox *inbox, const Desk *desk, Effects *fx)
     size_t size = (desk->worker->results - after.rank) * INBOX_LINE;
     char *lines = effects_alloc(fx, size);
     Slice part = slice_of(lines, 0);
+    uint64_t place = BUG(TASK_RESULT_OVERWRITES) ? inbox->written : after.rank;
 
     for (GTreeNode *at = g_tree_upper_bound(desk->results, &after);
          at != NULL && part.size < size; at = g_tree_node_next(at)) {
@@ -46,7 +49,7 @@ write_new(Inbox *inbox, const Desk *desk, Effects *fx)
         part.size += INBOX_LINE;
     }
     inbox->written = desk->worker->results;
-    effects_write(fx, INBOX_FILE, after.rank * INBOX_LINE, &part, 1);
+    effects_write(fx, INBOX_FILE, place * INBOX_LINE, &part, 1);
     effects_sync(fx, inbox->written, (const char *[]){INBOX_FILE}, 1);
 }
 
@@ -62,7 +65,8 @@ inbox_follow(Inbox *inbox, const Desk *desk, Courier *courier)
     if (inbox->durable > worker->delivered) {
         TaskRequest request = task_wire_ask(TASK_DELIVER, 0);
 
-        request.result = inbox->durable;
+        request.result =
+            BUG(TASK_RESULT_UNSYNCED) ? inbox->written : inbox->durable;
         courier_send(courier, &inbox->errand, request);
     }
 }

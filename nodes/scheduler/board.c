@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "nodes/bugs.h"
 #include "nodes/hash.h"
 #include "nodes/scheduler/fit.h"
 
@@ -62,7 +63,8 @@ board_is_full(const Board *board)
 {
     const TaskHead *head = board->head;
 
-    return head->counts[TASK_WAITING] + head->counts[TASK_QUEUED] >=
+    return (BUG(TASK_WAITING_UNLIMITED) ? 0 : head->counts[TASK_WAITING]) +
+               head->counts[TASK_QUEUED] >=
            head->rules->queue_max;
 }
 
@@ -72,9 +74,12 @@ board_key(const Board *board, const Task *task, SimTime ready)
 {
     SimTime ageing = board->head->rules->ageing;
     SimTime level = ageing != 0 ? ageing : SIM_NEVER / 16;
+    unsigned priority = BUG(TASK_RETRY_UNRANKED) && task->failures > 0
+                            ? 0
+                            : task->spec->priority;
 
-    return (BacklogKey){
-        ready + (TASK_PRIORITY_MAX - task->spec->priority) * level, task->id};
+    return (BacklogKey){ready + (TASK_PRIORITY_MAX - priority) * level,
+                        task->id};
 }
 
 SimTime
@@ -99,8 +104,8 @@ board_deadline(const Board *board, const Task *task, TaskCause *cause)
     }
     mode = board->desks[attempt->node].worker->mode;
     drained = mode == TASK_MODE_DRAINING || mode == TASK_MODE_GONE;
-    if (mode == TASK_MODE_OFFLINE || mode == TASK_MODE_GONE ||
-        (!runs && mode != TASK_MODE_OPEN)) {
+    if ((mode == TASK_MODE_OFFLINE && !BUG(TASK_OFFLINE_KEEPS)) ||
+        mode == TASK_MODE_GONE || (!runs && mode != TASK_MODE_OPEN)) {
         *cause = drained ? TASK_CAUSE_DRAINED : TASK_CAUSE_OFFLINE;
         return 0;
     }
@@ -134,7 +139,8 @@ choose_list(const Board *board, const Task *task, uint64_t *rank)
         *rank = board_deadline(board, task, &cause);
     } else if (task->blocker != 0) {
         *rank = 0;
-    } else if (task->parents_left > 0) {
+    } else if (task->parents_left > 0 &&
+               !(BUG(TASK_PARENTS_IGNORED) && task->spec->delay != 0)) {
         *rank = SIM_NEVER;
     } else if (task->spec->at != 0 && task->n_attempts == 0) {
         list = BOARD_WALL;
@@ -212,14 +218,17 @@ board_file(Board *board, Card *card)
     if (attempt != NULL) {
         g_tree_insert(board->desks[attempt->node].attempts, &task->id, card);
     }
-    if (task->spec->unique[0] != '\0' && !task_wire_is_final(task->state)) {
+    if (task->spec->unique[0] != '\0' &&
+        (!task_wire_is_final(task->state) ||
+         (BUG(TASK_DEAD_KEEPS_KEY) && task->state == TASK_DEAD_LETTER))) {
         g_hash_table_insert(keys_for(board, task->spec), task->spec->unique,
                             card);
     }
     for (size_t i = 0; i < task->n_attempts; i++) {
         node_set_add(&board->news, task->attempts[i]->node);
     }
-    if (task->result != 0 && task->spec->submitter != 0) {
+    if (task->result != 0 && task->spec->submitter != 0 &&
+        !BUG(TASK_RESULT_UNNOTICED)) {
         node_set_add(&board->news, task->spec->submitter);
     }
 }
@@ -380,6 +389,9 @@ board_init(Board *board, TaskListing *listing)
     for (size_t i = 0; listing != NULL && i < listing->n_tasks; i++) {
         board_file(board,
                    board_add(board, g_steal_pointer(&listing->tasks[i])));
+    }
+    if (BUG(TASK_KEYS_NOT_RESTORED)) {
+        g_hash_table_remove_all(board->keys[0]);
     }
     service_message_free(listing);
 }

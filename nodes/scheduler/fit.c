@@ -2,6 +2,7 @@
 /* Arithmetic of resources, constraints and the score. */
 #include "nodes/scheduler/fit.h"
 
+#include "nodes/bugs.h"
 #include "nodes/tags.h"
 
 #define POINT INT64_C(1000)
@@ -82,7 +83,7 @@ fit_score(const Task *task, const TaskWorker *worker, const TaskResources *used)
     if (tags_any(worker->tags, spec->avoid)) {
         score -= 40 * POINT;
     }
-    if (last != NULL && last->node == worker->node) {
+    if (last != NULL && last->node == worker->node && !BUG(TASK_SAME_NODE)) {
         score -= 40 * POINT;
     }
     return score;

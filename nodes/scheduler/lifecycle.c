@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "nodes/bugs.h"
 #include "nodes/scheduler/listing.h"
 
 TaskKind
@@ -76,7 +77,8 @@ cancel(Change *change)
 {
     const Task *task = change->task;
 
-    if (!task_wire_is_final(task->state)) {
+    if (!task_wire_is_final(task->state) ||
+        (BUG(TASK_CANCEL_ENDED) && task->state == TASK_COMPLETED)) {
         return lifecycle_attempt_end(change, TASK_CAUSE_CANCELLED);
     }
     return task->state == TASK_CANCELLED

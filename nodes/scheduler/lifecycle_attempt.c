@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "nodes/bugs.h"
 #include "nodes/scheduler/fit.h"
 
 static bool
@@ -61,7 +62,7 @@ fail(Change *change, TaskCause cause)
             change, task->spec->retries > 0 ? TASK_DEAD_LETTER : TASK_FAILED,
             cause);
     }
-    for (unsigned i = 1; i < task->failures; i++) {
+    for (unsigned i = 1; i < task->failures && !BUG(TASK_BACKOFF_FLAT); i++) {
         backoff = MIN(2 * backoff, TASK_BACKOFF_MAX);
     }
     task->cause = cause;
@@ -79,6 +80,9 @@ lifecycle_attempt_end(Change *change, TaskCause cause)
     if (attempt != NULL) {
         attempt->cause = cause;
         attempt->ended = change->wall;
+    }
+    if (attempt != NULL &&
+        !(BUG(TASK_CANCEL_LEAKS) && cause == TASK_CAUSE_CANCELLED)) {
         fit_release(change->board->desks[attempt->node].worker->used,
                     task->spec);
     }
@@ -93,7 +97,9 @@ lifecycle_attempt_end(Change *change, TaskCause cause)
         if (cause == TASK_CAUSE_EXIT && attempt->exit == 0) {
             return lifecycle_end(change, TASK_COMPLETED, cause);
         }
-        if (cause != TASK_CAUSE_DRAINED && cause != TASK_CAUSE_STOPPED) {
+        if ((cause != TASK_CAUSE_DRAINED || BUG(TASK_DRAIN_COUNTS)) &&
+            cause != TASK_CAUSE_STOPPED &&
+            !(BUG(TASK_CRASH_IS_FREE) && cause == TASK_CAUSE_RESTARTED)) {
             return fail(change, cause);
         }
         task->queued = change->steady;
@@ -116,7 +122,8 @@ start(Change *change)
     attempt->since = attempt->renewed = change->steady;
     attempt->started = change->wall;
     lifecycle_become(change, TASK_RUNNING);
-    return TASK_EVENT_STARTED;
+    return BUG(TASK_START_SILENT) && attempt->number > 1 ? TASK_EVENT_NONE
+                                                         : TASK_EVENT_STARTED;
 }
 
 /* Adds the new lines of the request, and drops the oldest beyond the limit. */
@@ -178,7 +185,8 @@ lifecycle_attempt_report(Change *change)
     }
     attempt->reported = true;
     attempt->exit = request->exit;
-    if (fenced) {
+    if (fenced &&
+        !(BUG(TASK_NO_FENCING) && change->task->state == TASK_RUNNING)) {
         attempt->late = true;
         lifecycle_refuse(change, "the attempt has ended");
         return TASK_EVENT_REFUSED;

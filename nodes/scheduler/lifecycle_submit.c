@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "nodes/bugs.h"
 #include "nodes/scheduler/cron.h"
 #include "nodes/scheduler/listing.h"
 
@@ -52,7 +53,9 @@ add_task(Change *change, TaskSpec spec, const Task *source)
     if (spec.submitter != 0) {
         board_worker(board, spec.submitter);
     }
-    board->head->counts[task.state]++;
+    if (source == NULL || !BUG(TASK_CHILD_UNCOUNTED)) {
+        board->head->counts[task.state]++;
+    }
     change->task = service_message_copy(&task);
     board_file(board, board_add(board, change->task));
 }
@@ -156,5 +159,8 @@ lifecycle_submit_fire(Change *change)
     }
     source->fire = next_fire(
         source->spec, late ? change->wall - missed_after - 1 : source->fire);
+    if (BUG(TASK_CRON_FROM_NOW)) {
+        source->fire = next_fire(source->spec, change->wall);
+    }
     return change->task != source ? TASK_EVENT_FIRED : TASK_EVENT_MISSED;
 }

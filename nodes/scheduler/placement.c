@@ -3,6 +3,7 @@
  * later, and each search begins behind the last choice. */
 #include "nodes/scheduler/placement.h"
 
+#include "nodes/bugs.h"
 #include "nodes/scheduler/fit.h"
 
 void
@@ -115,7 +116,11 @@ placement_next(Placement *placement, NodeId *node)
         }
         g_assert(placement->blocked == NULL);
         placement->blocked = card;
-        if (placement->now >= card->task->ready + rules->reserve_after) {
+        if (BUG(TASK_HEAD_BLOCKS)) {
+            return NULL;
+        }
+        if (placement->now >= card->task->ready + rules->reserve_after &&
+            !BUG(TASK_NO_RESERVATION)) {
             placement->reserved = choose(placement, card, true);
         }
     }

@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "nodes/bugs.h"
 #include "nodes/scheduler/lifecycle.h"
 #include "nodes/scheduler/listing.h"
 
@@ -22,16 +23,17 @@ decode(Slice bytes, ServiceRequest *request)
     if (own == NULL) {
         return false;
     }
-    *request = (ServiceRequest){
-        .id = own->id,
-        .reads = own->verb <= TASK_GET,
-        .subscribes = own->verb == TASK_NEXT,
-        .after = own->after,
-        .once = own->verb == TASK_OPEN ||
-                (own->verb == TASK_SUBMIT && own->session != 0),
-        .session = own->session,
-        .serial = own->serial,
-        .acknowledged = own->acknowledged};
+    *request = (ServiceRequest){.id = own->id,
+                                .reads = own->verb <= TASK_GET,
+                                .subscribes = own->verb == TASK_NEXT,
+                                .after = own->after,
+                                .once = own->verb == TASK_OPEN ||
+                                        (own->verb == TASK_SUBMIT &&
+                                         own->session != 0 &&
+                                         !BUG(TASK_SUBMITTED_TWICE)),
+                                .session = own->session,
+                                .serial = own->serial,
+                                .acknowledged = own->acknowledged};
     return own->verb < TASK_RULES;
 }
 

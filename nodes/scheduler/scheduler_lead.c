@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "nodes/bugs.h"
 #include "nodes/scheduler/placement.h"
 
 /* The most commands of one kind in a step. */
@@ -33,7 +34,7 @@ is_known(const TaskWorker *worker, const SchedulerMember *member)
            worker->capacity->cpus == member->cpus &&
            worker->capacity->memory == member->memory &&
            worker->capacity->gpus == member->gpus &&
-           worker->capacity->slots == member->slots;
+           (worker->capacity->slots == member->slots || BUG(TASK_SLOTS_STALE));
 }
 
 static void

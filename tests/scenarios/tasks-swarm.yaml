@@ -1,11 +1,12 @@
 # Every seed draws the cluster, its tasks and its faults. Tasks fail, ignore SIGTERM, wait for each
 # other, recur and are cancelled. All time-outs are short, so that they often end during a fault.
+# Members are drained and removed, and change their offers and the rules.
 
 title: Tasks of all kinds under faults of all kinds
 duration: "25 s"
 
 nodes:
-  count: {choose: [3, 4, 5]}
+  count: {choose: [4, 5, 6]}
   program: cluster
   clock: {offset: "0..2 s", drift: "0..1000 ppm"}
   config:
@@ -25,7 +26,9 @@ nodes:
     tasks_kept: {choose: ["2", "1000"]}
     task_lease: {choose: ["600 ms", "2 s"]}
     retry_backoff: {choose: ["100 ms", "1 s"]}
-    kill_after: "500 ms"
+    kill_after: {choose: ["0", "500 ms", "500 ms", "6 s"]}
+    leave_on_stop: {choose: ["on", "off", "off"]}
+    check_quorum: {choose: ["on", "on", "off"]}
     ageing: {choose: ["0", "300 ms"]}
     reserve_after: {choose: ["0", "1 s", "60 s"]}
     missed_after: "300 ms"
@@ -48,6 +51,7 @@ clients:
   - program: cluster-tasks
     think: "50..400 ms"
     stop: "14 s"
+    outstanding: {choose: [1, 3]}
     config:
       duration: "10..2000 ms"
       cpus: "4"
@@ -68,6 +72,7 @@ clients:
       recurring: {choose: ["0%", "4%"]}
   - {program: cluster-operator, start: "6 s", stop: "8 s", think: "1 s", config: {drain: "2"}}
   - {program: cluster-operator, start: "10 s", think: "1 s", config: {resume: "2"}}
+  - {program: cluster-operator, start: "4 s", stop: "15 s", think: {choose: ["400 ms", "10 s"]}}
 
 faults:
   start: "3 s"
@@ -75,12 +80,25 @@ faults:
   random:
     - {kind: crash, every: "4 s", nodes: one, for: "0.1..3 s"}
     - {kind: kill, every: "6 s", nodes: leader, for: "50..1500 ms"}
-    - {kind: stop, every: "5 s", nodes: one, for: "0.5..2 s"}
+    - {kind: stop, every: "5 s", nodes: one, amount: "0.3..7 s", for: "0.5..2 s"}
     - {kind: pause, every: "4 s", nodes: one, for: "0.3..3 s"}
     - {kind: partition, every: "5 s", for: "0.3..3 s"}
     - {kind: clog, every: "6 s", nodes: one, for: "0.3..2 s"}
     - {kind: disk-slow, every: "6 s", nodes: all, amount: "20..100 ms", for: "1..2 s"}
     - {kind: clock-step, every: "5 s", nodes: leader, amount: "-5..5 s"}
+    - {kind: clock-drift, every: "8 s", nodes: one, amount: "-1000..1000 ppm", for: "1..3 s"}
+    - {kind: slow, every: "10 s", nodes: one, amount: "1..5 ms", for: "0.5..2 s"}
+    - {kind: block, every: "12 s", nodes: one, for: "0.2..2 s"}
+    - {kind: memory, every: "12 s", nodes: leader, amount: "100..800 B", for: "0.2..1 s"}
+    - {kind: disk-eio, every: "12 s", nodes: one, file: task, for: "0.5..1 s"}
+    - {kind: disk-full, every: "20 s", nodes: one, for: "0.2..1 s"}
+    - {kind: config, every: "8 s", nodes: one, config: {run_tasks: "off"}, for: "0.1..2 s"}
+    - {kind: config, every: "8 s", nodes: one, config: {cpus: "2", slots: "2", tags: ssd}, for: "1..3 s"}
+    - kind: config
+      every: "8 s"
+      nodes: leader
+      for: "1..3 s"
+      config: {ageing: "50 ms", kill_after: "100 ms", queue_max: "8", tasks_kept: "4", task_lease: "300 ms"}
   swarm: {on: "70%", strength: "0.5..2"}
 
 expect:

@@ -30,7 +30,7 @@ refuse() {
         complain "bugs $words: $(cat "$folder/said")"
 }
 
-rows=$(./seedbed bugs | grep -c -E '^[a-z-]+ +(raft|kv|swim|cluster) ')
+rows=$(./seedbed bugs | grep -c -E '^[a-z-]+ +(raft|kv|swim|cluster|scheduler) ')
 [ "$rows" -ge 24 ] || complain "only $rows planted bugs are listed"
 refuse '--tries 3' 'expected --measure with it'
 
@@ -134,6 +134,38 @@ swim-suspect-early swim-accusation
 swim-name-taken-early swim-name
 swim-gossip-for-ever swim-gossip
 swim-health-unbounded swim-health
+task-no-fencing task-fencing
+task-never-renewed task-renewal
+task-crash-is-free task-retries
+task-cancel-ended task-final
+task-cancel-leaks task-resources
+task-dead-keeps-key task-unique
+task-child-uncounted task-count
+task-retry-unranked task-order
+task-head-blocks task-starved
+task-no-reservation task-reserved
+task-parents-ignored task-parents
+task-rerun-at-start process-once
+task-overlap process-room
+task-no-sigkill process-stop
+task-no-grace process-signal
+task-drain-completes task-exit
+task-tail-lost task-output
+task-cron-from-now task-cron
+task-drain-counts task-retries
+task-start-silent task-state
+task-keys-not-restored task-replicas
+task-waiting-unlimited task-limit
+task-submitted-twice task-repeated
+task-backoff-flat task-early
+task-offline-keeps task-late
+task-slots-stale task-workers
+task-same-node task-node
+task-finish-once task-stalled
+task-starts-expired process-start
+task-result-overwrites result-once
+task-result-unsynced result-durable
+task-result-unnoticed result-delivered
 EOF
 
 # A duty notices many bugs first. The invariants must find them without it, except
