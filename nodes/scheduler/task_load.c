@@ -20,16 +20,17 @@ typedef struct Load {
     SimTime start_timeout, run_timeout;
     /* Chances, in parts per billion. */
     uint64_t failing, stubborn, cancelled, prioritised, constrained, delayed,
-        dependent, unique, recurring;
+        dependent, unique, recurring, dated, noisy;
     char tags[TAGS_MAX + 1];
     uint64_t submitted, latest;
+    SimTime wall; /* of this step */
 } Load;
 
 /* A spec and what it points to. */
 typedef struct Drawn {
     TaskSpec spec;
-    char script[192], key[8], node[8];
-    char *command[3];
+    char script[320], noise[1280], key[8], node[8];
+    char *command[3], *environment[1];
     TaskParent edges[PARENTS_MAX], *parents[PARENTS_MAX];
 } Drawn;
 
@@ -52,21 +53,39 @@ draw_duration(const Load *load, Stream *dice)
            stream_below(dice, load->duration.high - load->duration.low + 1);
 }
 
+/* Returns commands that write lines of about TASK_LINE_MAX bytes. */
+static const char *
+draw_noise(Drawn *drawn, Stream *dice)
+{
+    char *end = g_stpcpy(drawn->noise, "NOISE=");
+    const char *limit = end + TASK_LINE_MAX - 10 + stream_below(dice, 20);
+
+    while (end < limit) {
+        end = g_stpcpy(end, stream_below(dice, 2) == 0 ? "e" : "\u20ac");
+    }
+    drawn->environment[0] = drawn->noise;
+    drawn->spec.environment = drawn->environment;
+    drawn->spec.n_environment = 1;
+    return "echo $NOISE; echo; echo $NOISE$NOISE >&2; ";
+}
+
 static void
 draw_command(const Load *load, Drawn *drawn, Stream *dice)
 {
     SimTime duration = draw_duration(load, dice);
     bool stubborn = happens(load->stubborn, dice);
+    bool noisy = load->noisy > 0 && happens(load->noisy, dice);
+    const char *noise = noisy ? draw_noise(drawn, dice) : "";
     unsigned failures = 0;
 
     while (failures <= TASK_RETRIES_MAX && happens(load->failing, dice)) {
         failures++;
     }
     g_snprintf(drawn->script, sizeof(drawn->script),
-               "%secho begun; sleep %" PRIu64 ".%06" PRIu64
-               "; test $SEEDBED_ATTEMPT -gt %u && echo done",
-               stubborn ? "trap '' TERM; " : "", duration / SIM_S,
-               duration % SIM_S / SIM_US, failures);
+               "%s%secho begun; sleep %" PRIu64 ".%06" PRIu64
+               "; %stest $SEEDBED_ATTEMPT -gt %u && echo done",
+               stubborn ? "trap '' TERM; " : "", noise, duration / SIM_S,
+               duration % SIM_S / SIM_US, noise, failures);
     drawn->command[0] = (char *)"sh";
     drawn->command[1] = (char *)"-c";
     drawn->command[2] = drawn->script;
@@ -118,6 +137,8 @@ draw_start(const Load *load, Drawn *drawn, Stream *dice)
     }
     if (happens(load->delayed, dice)) {
         spec->delay = draw_duration(load, dice);
+    } else if (load->dated > 0 && happens(load->dated, dice)) {
+        spec->at = load->wall + draw_duration(load, dice);
     }
     spec->parents = drawn->parents;
     while (load->latest > 0 && spec->n_parents < PARENTS_MAX &&
@@ -169,6 +190,13 @@ answer(void *self, const ServiceReply *reply, G_GNUC_UNUSED Effects *fx)
 }
 
 static void
+step(void *self, const Input *input, Effects *fx)
+{
+    ((Load *)self)->wall = input->wall;
+    service_client_step(self, input, fx);
+}
+
+static void
 destroy(void *self)
 {
     task_client_clear(self);
@@ -202,6 +230,8 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         CHANCE(prioritised),
         CHANCE(constrained),
         CHANCE(delayed),
+        CHANCE(dated),
+        CHANCE(noisy),
         CHANCE(dependent),
         CHANCE(unique),
         CHANCE(recurring)};
@@ -227,6 +257,6 @@ const NodeProgram task_load_program = {
     .name = "cluster-tasks",
     .summary = "submits random tasks to cluster",
     .make = make,
-    .step = service_client_step,
+    .step = step,
     .free = destroy,
 };

@@ -32,6 +32,7 @@ nodes:
     ageing: {choose: ["0", "300 ms"]}
     reserve_after: {choose: ["0", "1 s", "60 s"]}
     missed_after: "300 ms"
+    output_max: {choose: ["1 KiB", "4 KiB", "16 KiB"]}
     snapshot_threshold: {choose: ["30", "200", "8192"]}
     snapshot_trailing: {choose: ["0", "20"]}
 
@@ -67,6 +68,8 @@ clients:
       prioritised: "50%"
       constrained: "40%"
       delayed: "15%"
+      dated: "10%"
+      noisy: "10%"
       dependent: "30%"
       unique: "15%"
       recurring: {choose: ["0%", "4%"]}
@@ -100,6 +103,8 @@ faults:
       for: "1..3 s"
       config: {ageing: "50 ms", kill_after: "100 ms", queue_max: "8", tasks_kept: "4", task_lease: "300 ms"}
   swarm: {on: "70%", strength: "0.5..2"}
+
+buggify: {choose: [on, off]}
 
 expect:
   safety: true

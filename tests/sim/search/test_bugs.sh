@@ -139,13 +139,10 @@ task-never-renewed task-renewal
 task-crash-is-free task-retries
 task-cancel-ended task-final
 task-cancel-leaks task-resources
-task-dead-keeps-key task-unique
 task-child-uncounted task-count
-task-retry-unranked task-order
 task-head-blocks task-starved
 task-no-reservation task-reserved
 task-parents-ignored task-parents
-task-rerun-at-start process-once
 task-overlap process-room
 task-no-sigkill process-stop
 task-no-grace process-signal
@@ -154,11 +151,9 @@ task-tail-lost task-output
 task-cron-from-now task-cron
 task-drain-counts task-retries
 task-start-silent task-state
-task-keys-not-restored task-replicas
 task-waiting-unlimited task-limit
 task-submitted-twice task-repeated
 task-backoff-flat task-early
-task-offline-keeps task-late
 task-slots-stale task-workers
 task-same-node task-node
 task-finish-once task-stalled
@@ -166,6 +161,18 @@ task-starts-expired process-start
 task-result-overwrites result-once
 task-result-unsynced result-durable
 task-result-unnoticed result-delivered
+EOF
+
+# Which check notices these bugs first depends on the seed.
+while read -r bug check; do
+    ./seedbed sweep tasks-swarm --bug "$bug" --no-out --seeds 1..40 >"$folder/said" 2>&1 || true
+    grep -q " $check" "$folder/said" || complain "not found by $check: $bug"
+done <<EOF
+task-dead-keeps-key task-unique
+task-retry-unranked task-order
+task-rerun-at-start process-once
+task-keys-not-restored task-replicas
+task-offline-keeps task-late
 EOF
 
 # A duty notices many bugs first. The invariants must find them without it, except
