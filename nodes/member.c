@@ -23,6 +23,7 @@ static void start_one(Member *member, unsigned number, const Input *input,
                       Effects *fx);
 static void name_effects(Member *member, unsigned number, unsigned from,
                          Effects *fx);
+static bool is_orderly(const Effect *halt);
 static bool one_goes_on(const Member *member);
 static void remove_effect(Effects *fx, unsigned number);
 static void check_file(const MemberProtocol *protocol, const char *file);
@@ -133,6 +134,9 @@ to_one(Member *member, unsigned number, const Input *input, Effects *fx)
     Input own;
 
     if (member->halted[number]) {
+        if (input->kind == INPUT_SYNCED && input->synced.error != 0) {
+            effects_halt(fx, "a sync has failed while the node was stopping");
+        }
         return;
     }
     if (member->steps++ > 0) {
@@ -210,7 +214,7 @@ name_effects(Member *member, unsigned number, unsigned from, Effects *fx)
             break;
         case EFFECT_HALT:
             member->halted[number] = true;
-            if (member->stopping && one_goes_on(member)) {
+            if (member->stopping && is_orderly(effect) && one_goes_on(member)) {
                 remove_effect(fx, i--);
             }
             break;
@@ -218,6 +222,14 @@ name_effects(Member *member, unsigned number, unsigned from, Effects *fx)
             break;
         }
     }
+}
+
+/* Any other reason is a failure, which ends the whole node at once. */
+static bool
+is_orderly(const Effect *halt)
+{
+    return halt->parts[0].size == strlen("stopped") &&
+           memcmp(halt->parts[0].data, "stopped", strlen("stopped")) == 0;
 }
 
 /* A node that is told to stop does so when all its protocols have halted. */

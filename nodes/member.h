@@ -8,6 +8,8 @@
  * - The names of a protocol's files begin with the protocol's name and a dash.
  * - START, CONFIG, MEMORY and STOP go to all protocols, in the order of the
  *   table. With START each sees its own files only.
+ * - After STOP, the node ends when all protocols have halted with the reason
+ *   "stopped". Any other reason ends it at once.
  * - A LOCAL effect goes to another protocol in the same step. They are
  *   delivered in the order in which they were added, and leave the list. */
 #ifndef SEEDBED_MEMBER_H

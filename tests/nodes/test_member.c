@@ -8,7 +8,8 @@
 
 #include "nodes/member.h"
 
-static GString *seen; /* the inputs of the protocols */
+static const char *reasons[2]; /* of left and right to halt at STOP, or NULL */
+static GString *seen;          /* the inputs of the protocols */
 
 typedef struct Protocol {
     const char *name;
@@ -54,7 +55,9 @@ step(void *self, const Input *input, Effects *fx)
         }
         break;
     case INPUT_STOP:
-        effects_halt(fx, "stopped");
+        if (reasons[protocol->channel % 2] != NULL) {
+            effects_halt(fx, reasons[protocol->channel % 2]);
+        }
         break;
     default:
         break;
@@ -82,6 +85,7 @@ setup(void)
     };
 
     seen = g_string_new(NULL);
+    reasons[0] = reasons[1] = "stopped";
     effects_init(&fx);
     member = member_new(protocols, 2);
 }
@@ -170,6 +174,28 @@ START_TEST(halts_when_all_have)
 }
 END_TEST
 
+START_TEST(a_failure_ends_the_stop)
+{
+    reasons[0] = "the disk is full";
+    reasons[1] = NULL;
+    give((Input){.kind = INPUT_STOP});
+    ck_assert_uint_eq(fx.count, 1);
+    ck_assert_int_eq(fx.items[0].kind, EFFECT_HALT);
+}
+END_TEST
+
+START_TEST(a_late_failed_sync_ends_the_stop)
+{
+    reasons[1] = NULL;
+    give((Input){.kind = INPUT_STOP});
+    ck_assert_uint_eq(fx.count, 0);
+    give((Input){.kind = INPUT_SYNCED,
+                 .synced = {(Token)10 << MEMBER_TOKEN_BITS | 9, .error = 5}});
+    ck_assert_uint_eq(fx.count, 1);
+    ck_assert_int_eq(fx.items[0].kind, EFFECT_HALT);
+}
+END_TEST
+
 /* A node may run a protocol on every channel. */
 START_TEST(a_protocol_on_every_channel)
 {
@@ -214,6 +240,8 @@ suite(void)
     tcase_add_test(t, by_channel);
     tcase_add_test(t, local_is_first_in_first_out);
     tcase_add_test(t, halts_when_all_have);
+    tcase_add_test(t, a_failure_ends_the_stop);
+    tcase_add_test(t, a_late_failed_sync_ends_the_stop);
     tcase_add_test(t, a_protocol_on_every_channel);
     suite_add_tcase(s, t);
     return s;
