@@ -208,7 +208,8 @@ keep_in_touch(Execution *execution, ExecutionSite *site,
     Courier *courier = &site->courier;
     SimTime lease = execution->spec->lease;
 
-    if (courier->now < attempt->stamp + lease &&
+    /* A node that stops applies nothing, so it cannot see its renewals. */
+    if ((site->stopping || courier->now < attempt->stamp + lease) &&
         courier_reached(courier, attempt->stamp + lease / 3)) {
         site->renews = !BUG(TASK_NEVER_RENEWED);
     }

@@ -278,12 +278,26 @@ has_room(const Ledger *ledger, const LedgerSite *site)
            ledger_model_within(needs, ledger_model_amount(worker->capacity));
 }
 
+/* A node that stops sees no leader and no renewal, but has to keep asking. */
+static bool
+misses_renewal(const LedgerSite *site, const LedgerRun *run)
+{
+    SimTime third = renewal_of(site, run), lease = run->attempt->task->lease;
+
+    if (third > site->now) {
+        return ledger_executor_misses(site, third);
+    }
+    if (site->stopping) {
+        return ledger_executor_misses(site, site->now + RENEW_AGAIN);
+    }
+    return site->now < third - lease / 3 + lease &&
+           ledger_executor_is_silent(site, site->renew_at);
+}
+
 /* Judges the request that is due for @run, which has not ended. */
 static void
 judge_requests(Ledger *ledger, const LedgerSite *site, const LedgerRun *run)
 {
-    SimTime renewal = renewal_of(site, run);
-
     if (run->started == UINT64_MAX) {
         if (ledger_executor_is_silent(site, run->claim_at) &&
             has_room(ledger, site)) {
@@ -291,15 +305,13 @@ judge_requests(Ledger *ledger, const LedgerSite *site, const LedgerRun *run)
                 ledger, "task-stalled", run,
                 "the node has room, but does not ask to start");
         }
-    } else if (run->phase == LEDGER_RUNS) {
-        if (renewal > site->now
-                ? ledger_executor_misses(site, renewal)
-                : ledger_executor_is_silent(site, site->renew_at)) {
+    } else if (ledger_process_lives(run)) {
+        if (misses_renewal(site, run)) {
             ledger_process_violate(
                 ledger, "task-renewal", run,
                 "the node does not renew the lease after a third of its time");
         }
-    } else if (!ledger_process_lives(run) && site->applied >= run->started &&
+    } else if (site->applied >= run->started &&
                ledger_executor_is_silent(site, run->report_at)) {
         ledger_process_violate(
             ledger, "task-stalled", run,
@@ -317,7 +329,8 @@ settle(Ledger *ledger, LedgerSite *site)
             g_ptr_array_remove_index(site->runs, i--);
         } else if (site->applied >= run->assigned) {
             ledger_process_settle(ledger, run);
-            if (run->ended == UINT64_MAX && !site->stopping && !site->failed) {
+            if (run->ended == UINT64_MAX && !site->failed &&
+                (!site->stopping || ledger_process_lives(run))) {
                 judge_requests(ledger, site, run);
             }
         }
