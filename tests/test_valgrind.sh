@@ -39,7 +39,7 @@ check() {
 }
 
 for name in echo-ring raft-chaos raft-disk raft-partition raft-streams swim-slow-member \
-    members-swarm; do
+    members-swarm tasks-swarm; do
     check "$name"
 done
 check raft-chaos --workers 2
