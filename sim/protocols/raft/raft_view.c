@@ -92,7 +92,8 @@ find_next(RaftView *view, const RaftViewNode *node, const uint64_t *values)
         /* The first entry of a log that begins after a snapshot. */
         known = index == 1 || (index_ring_has(&view->committed, index - 1) &&
                                (view->ours || index - 1 <= node->commit));
-        /* A crash may leave the end of a log that the snapshot has replaced. Its earlier entries need not be the committed ones. */
+        /* A crash may leave the end of a log that the snapshot has replaced.
+         * Its earlier entries need not be the committed ones. */
         if (index > 1 && index <= node->snapshot &&
             index_ring_has(&view->committed, index) &&
             raft_view_differ(index_ring_at(&view->committed, index)->term,

@@ -169,13 +169,13 @@ interrupt(LedgerModel *model, LedgerTask *task, TaskCause cause)
         end_task(model, task, TASK_FAILED);
     } else if (!ran || cause == TASK_CAUSE_DRAINED ||
                cause == TASK_CAUSE_STOPPED) {
-        model->check = "task-retries";
+        model->check = "task-retry";
         task->queued = ran ? model->steady : task->queued;
         move(model, task, TASK_QUEUED, TASK_EVENT_REQUEUED);
     } else if (cause == TASK_CAUSE_EXIT && task->last->exit == 0) {
         end_task(model, task, TASK_COMPLETED);
     } else {
-        model->check = "task-retries";
+        model->check = "task-retry";
         count_failure(model, task);
     }
 }

@@ -19,7 +19,7 @@ const CompanionCheck ledger_names[] = {
     {"task-fencing",
      "tokens grow, and only the current attempt of a task can change it",
      MANUAL},
-    {"task-retries",
+    {"task-retry",
      "a failed attempt is retried until the retries are used up; one that was "
      "drained or stopped, or never started, does not count",
      MANUAL},

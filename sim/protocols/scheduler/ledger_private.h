@@ -138,7 +138,8 @@ void ledger_output_judge(Ledger *ledger, LedgerRun *run,
                          const TaskRequest *request);
 void ledger_output_clear(LedgerRun *run);
 
-/* ledger_results.c: judges the submitter's file. The model has ended a task that has a submitter. */
+/* ledger_results.c: judges the submitter's file. Call this function when the
+ * model has ended a task that has a submitter. */
 void ledger_results_add(Ledger *ledger, uint64_t index);
 /* Reads an effect on any file. */
 void ledger_results_effect(Ledger *ledger, LedgerSite *site,

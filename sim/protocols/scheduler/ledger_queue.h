@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sorts the tasks of a model, and says which one the leader must handle next. */
+/* Sorts the tasks of a model, and says which one the leader handles next. */
 #ifndef SEEDBED_LEDGER_QUEUE_H
 #define SEEDBED_LEDGER_QUEUE_H
 

@@ -136,7 +136,7 @@ swim-gossip-for-ever swim-gossip
 swim-health-unbounded swim-health
 task-no-fencing task-fencing
 task-never-renewed task-renewal
-task-crash-is-free task-retries
+task-crash-is-free task-retry
 task-cancel-ended task-final
 task-cancel-leaks task-resources
 task-child-uncounted task-count
@@ -149,7 +149,7 @@ task-no-grace process-signal
 task-drain-completes task-exit
 task-tail-lost task-output
 task-cron-from-now task-cron
-task-drain-counts task-retries
+task-drain-counts task-retry
 task-start-silent task-state
 task-waiting-unlimited task-limit
 task-submitted-twice task-repeated
