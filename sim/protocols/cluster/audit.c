@@ -3,6 +3,7 @@
 #include "sim/protocols/cluster/audit.h"
 
 #include "nodes/cluster/roster_program.h"
+#include "nodes/member.h"
 
 /* An entry as its leader appended it. */
 typedef struct Proposal {
@@ -63,6 +64,18 @@ count_outage(Reader *reader)
             now - MIN(now, reader->led_until + timeout.low + timeout.high);
     }
     reader->led = id != 0;
+}
+
+/* Steady time grows only in Raft's steps. A slow node may be busy with other
+ * protocols for so long that it counts as paused. */
+static bool
+reaches_raft(const Input *input)
+{
+    return input->kind == INPUT_CONFIG ||
+           (input->kind == INPUT_MESSAGE &&
+            input->message.channel == CHANNEL_RAFT) ||
+           (input->kind == INPUT_TIMER &&
+            member_timer_channel(input->timer.id) == CHANNEL_RAFT);
 }
 
 static void
@@ -199,6 +212,7 @@ on_probe(Reader *reader, NodeId id, const Effect *probe)
 
     switch (probe->probe.id) {
     case PROBE_RAFT_APPEND:
+        count_awake(&audit->nodes[id], checks_now(audit->checks));
         on_append(reader, id, values);
         break;
     case PROBE_RAFT_APPLY:
@@ -286,11 +300,13 @@ observe(void *family, const Record *record)
         return;
     }
     count_outage(reader);
+    if (of_node && reaches_raft(input)) {
+        count_awake(&audit->nodes[id], checks_now(audit->checks));
+    }
     if (of_node && input->kind == INPUT_CONFIG) {
         read_settings(audit, id, input->config.bytes);
     }
     if (of_node) {
-        count_awake(&audit->nodes[id], checks_now(audit->checks));
         note_contact(audit, id, input);
     }
     for (unsigned i = 0; input != NULL && i < record->fx->count; i++) {
