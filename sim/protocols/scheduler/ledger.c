@@ -126,12 +126,15 @@ compare(Ledger *ledger, const AuditCommand *command, const TaskRequest *request,
     }
     if ((request->verb == TASK_SUBMIT || request->verb == TASK_CANCEL) &&
         model->refused != (command->status != SERVICE_OK)) {
-        ledger_violate(ledger, model->check, command->leader,
-                       "\"%s\" at index %" PRIu64
-                       " gets the answer \"%s\", but must %s",
-                       task_wire_verbs[request->verb], command->index,
-                       service_wire_statuses[command->status],
-                       model->refused ? "be refused" : "succeed");
+        /* Only a duplicate submission succeeds without an event. */
+        bool duplicate = request->verb == TASK_SUBMIT && model->refused;
+
+        ledger_violate(
+            ledger, duplicate ? "task-unique" : model->check, command->leader,
+            "\"%s\" at index %" PRIu64 " gets the answer \"%s\", but must %s",
+            task_wire_verbs[request->verb], command->index,
+            service_wire_statuses[command->status],
+            model->refused ? "be refused" : "succeed");
     }
 }
 

@@ -142,8 +142,8 @@ rules_differ(const LedgerLeader *leader, const AuditCommand *command,
     const AuditNode *node = &leader->ledger->audit->nodes[command->leader];
 
     return node->configured < command->time.at &&
-           memcmp(&rules->base + 1, &node->settings.scheduler.base + 1,
-                  sizeof(TaskRules) - sizeof(rules->base)) != 0;
+           service_message_hash(rules) !=
+               service_message_hash(&node->settings.scheduler);
 }
 
 static Debt

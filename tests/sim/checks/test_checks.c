@@ -139,8 +139,9 @@ static const CheckScriptRow rows[] = {
               "2 append 3 1 13\n2 restore 2 78\n2 append 4 1 14\n",
      ""},
     {"a crash leaves the end of a log that a snapshot has replaced",
-     TWO_COMMITTED "3 append 1 2 21\n3 append 2 2 22\n3 start\n3 restore 2 "
-                   "78\n3 append 2 2 22\n",
+     TWO_COMMITTED
+     "3 role 0 2\n3 append 1 2 21\n3 append 2 2 22\n3 start\n3 restore 2 "
+     "78\n3 append 2 2 22\n",
      ""},
     {"a log read again from index 1 is looked at",
      TWO_COMMITTED
