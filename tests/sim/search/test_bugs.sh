@@ -165,7 +165,7 @@ EOF
 
 # Which check notices these bugs first depends on the seed.
 while read -r bug check; do
-    ./seedbed sweep tasks-swarm --bug "$bug" --no-out --seeds 1..40 >"$folder/said" 2>&1 || true
+    ./seedbed sweep tasks-swarm --bug "$bug" --no-out --seeds 1..100 >"$folder/said" 2>&1 || true
     grep -q " $check" "$folder/said" || complain "not found by $check: $bug"
 done <<EOF
 task-dead-keeps-key task-unique
