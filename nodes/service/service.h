@@ -7,7 +7,7 @@
  * writes and reads pictures of its state. This layer does the rest: streams,
  * commands that wait for Raft, and the answers "not leader", "busy" and
  * "unknown". Reads are linearizable, whether they go through the log or not
- * (the setting "reads").
+ * (the setting "reads"). ServiceRequest.peeks is the exception.
  *
  * The functions must be deterministic: the same commands give the same state,
  * answers and pictures on all nodes. So a service has no clock but the time of
@@ -121,6 +121,10 @@ typedef struct ServiceRequest {
      * it: see EVENTS above. */
     bool subscribes;
     uint64_t after;
+    /* With `reads`: a leader answers at once, without a message or an entry of
+     * the log. If it has been replaced, the answer may be outdated. This is for
+     * clients that poll. */
+    bool peeks;
 } ServiceRequest;
 
 /* A request that is committed. */

@@ -95,6 +95,18 @@ on_bytes(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
 }
 
 static void
+read_state(ServiceServer *server, ServicePart *part, Slice request,
+           ServiceReply *reply)
+{
+    apply(server, part, server->raft->applied_index,
+          &(ServiceCommand){.request = request,
+                            .time = server->group.time,
+                            .steady = server->group.steady.time},
+          reply);
+    reply->index = server->raft->applied_index;
+}
+
+static void
 on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
 {
     ServiceRequest request = {0};
@@ -132,6 +144,9 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
                !service_steady_leads(&server->group.steady, server->raft)) {
         reply.status = SERVICE_BUSY;
         reply.value = slice_text("the new leader has committed nothing yet");
+    } else if (request.peeks && request.reads &&
+               server->raft->role == RAFT_LEADER) {
+        read_state(server, part, bytes, &reply);
     } else if (request.reads && (number = raft_read(server->raft)) != 0) {
         service_reads_add(server->reads,
                           (ServiceRead){number, request.id, link, bytes, part},
@@ -362,12 +377,7 @@ machine_read(void *self, uint64_t number, bool good, Effects *fx)
         ServiceReply reply = {0};
 
         if (good) {
-            apply(server, read.part, index,
-                  &(ServiceCommand){.request = read.request,
-                                    .time = server->group.time,
-                                    .steady = server->group.steady.time},
-                  &reply);
-            reply.index = index;
+            read_state(server, read.part, read.request, &reply);
         } else {
             refuse(server, read.link, &reply, fx);
         }
