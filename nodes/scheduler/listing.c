@@ -51,30 +51,33 @@ why_waiting(const Board *board, const Task *task, SimTime now)
                : g_strdup_printf("queued in %" PRIu64 " s", seconds);
 }
 
-/* The reason is the first condition that no node meets. */
-static char *
-why_queued(const Placement *placement, const Task *task)
+/* A task's reason is the first condition that no node meets. */
+static const char *const reasons[] = {
+    "no member runs tasks; see the settings run_tasks and slots",
+    "no member that runs tasks meets its constraints",
+    "no suitable member offers enough CPUs, memory and GPUs",
+    "all suitable members are offline, suspected or draining",
+    "all suitable members are busy",
+    NULL, /* reserved */
+    "the leader is about to place tasks"};
+/* Waiting does not help with this many of the first reasons. */
+#define LASTING_REASONS 3u
+
+static unsigned
+find_reason(const TaskHead *head, const Task *task, NodeId reserved)
 {
-    static const char *const reasons[] = {
-        "no member runs tasks; see the settings run_tasks and slots",
-        "no member that runs tasks meets its constraints",
-        "no suitable member offers enough CPUs, memory and GPUs",
-        "all suitable members are offline, suspected or draining",
-        "all suitable members are busy",
-        NULL, /* reserved */
-        "the leader is about to place tasks"};
-    const TaskHead *head = placement->board->head;
     unsigned most = 0;
 
     for (size_t i = 0; i < head->n_workers; i++) {
         const TaskWorker *worker = head->workers[i];
         TaskResources room = fit_free(worker, worker->used);
-        bool conditions[] = {worker->capacity->slots > 0,
+        bool conditions[] = {worker->capacity->slots > 0 &&
+                                 worker->mode != TASK_MODE_GONE,
                              fit_allows(task->spec, worker),
                              fit_into(task->spec, worker->capacity),
                              worker->mode == TASK_MODE_OPEN,
                              fit_into(task->spec, &room),
-                             worker->node != placement->reserved,
+                             worker->node != reserved,
                              false};
         unsigned met = 0;
 
@@ -83,8 +86,25 @@ why_queued(const Placement *placement, const Task *task)
         }
         most = MAX(most, met);
     }
-    return reasons[most] != NULL
-               ? g_strdup(reasons[most])
+    return most;
+}
+
+const char *
+listing_obstacle(const TaskHead *head, const Task *task)
+{
+    unsigned reason = find_reason(head, task, 0);
+
+    return reason < LASTING_REASONS ? reasons[reason] : NULL;
+}
+
+static char *
+why_queued(const Placement *placement, const Task *task)
+{
+    unsigned reason =
+        find_reason(placement->board->head, task, placement->reserved);
+
+    return reasons[reason] != NULL
+               ? g_strdup(reasons[reason])
                : g_strdup_printf("node %u is reserved for task %" PRIu64,
                                  placement->reserved,
                                  placement->blocked->task->id);

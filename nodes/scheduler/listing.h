@@ -12,5 +12,7 @@ void listing_answer(const Board *board, const TaskRequest *request, SimTime now,
 /* Returns the card of task @id. If there is none, returns NULL and makes
  * @reply a refusal. */
 Card *listing_find(const Board *board, uint64_t id, ServiceReply *reply);
+/* Returns why no member could run @task even if all were idle, or NULL. */
+const char *listing_obstacle(const TaskHead *head, const Task *task);
 
 #endif
