@@ -43,6 +43,7 @@ typedef enum Phase {
 struct KvClient {
     KvRoute *route;
     NodeId answered; /* the node of the last answer, or 0 */
+    GArray *reached; /* NodeId */
     unsigned timeout_ms;
     int socket; /* -1: none */
     Phase phase;
@@ -226,7 +227,8 @@ kv_client_begin(KvClient *client, const KvQuestion *question)
     client->question = *question;
     client->in_session = client->sessions && !client->read_only &&
                          question->operation < KV_ADMINISTER;
-    client->repeats = client->read_only || client->in_session;
+    client->repeats = client->read_only || client->in_session ||
+                      question->operation == KV_OTHER_REPEATABLE;
     client->doubtful = false;
     client->why = NULL;
     client->deadline_ms = now_ms() + client->timeout_ms;
@@ -563,7 +565,8 @@ judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
         if (client->read_only && reply->absent) {
             return KV_ABSENT;
         }
-        if (client->read_only) {
+        if (client->read_only ||
+            client->question.operation == KV_OTHER_REPEATABLE) {
             client->value = g_bytes_new(reply->value.data, reply->value.len);
         }
         return KV_OK;
@@ -615,6 +618,25 @@ judge(KvClient *client, const Seedbed__Kv__Reply *reply, KvAnswer *answer)
     }
 }
 
+const NodeId *
+kv_client_reached(const KvClient *client)
+{
+    return &g_array_index(client->reached, NodeId, 0);
+}
+
+static void
+note_reached(KvClient *client, NodeId node)
+{
+    const NodeId *at = kv_client_reached(client);
+
+    while (*at != 0 && *at != node) {
+        at++;
+    }
+    if (*at != node) {
+        g_array_append_val(client->reached, node);
+    }
+}
+
 static KvOutcome
 take_reply(KvClient *client, const uint8_t *data, size_t size, KvAnswer *answer)
 {
@@ -624,6 +646,7 @@ take_reply(KvClient *client, const uint8_t *data, size_t size, KvAnswer *answer)
     if (reply == NULL) {
         return lost(client, strange);
     }
+    note_reached(client, reply->node);
     kv_route_answered(client->route, reply->node);
     client->answered = kv_route_node(client->route);
     if (client->question.operation == KV_ADMINISTER && reply->id == 0 &&
@@ -661,6 +684,7 @@ kv_client_new(const char *addresses, unsigned timeout_ms, GError **error)
     client->socket = -1;
     client->phase = PHASE_IDLE;
     client->timeout_ms = timeout_ms;
+    client->reached = g_array_new(TRUE, FALSE, sizeof(NodeId));
     client->hello = g_byte_array_new();
     client->out = g_byte_array_new();
     client->in = g_byte_array_new();
@@ -686,6 +710,7 @@ kv_client_free(KvClient *client)
     }
     disconnect(client);
     kv_route_free(client->route);
+    g_array_unref(client->reached);
     g_byte_array_unref(client->hello);
     g_byte_array_unref(client->out);
     g_byte_array_unref(client->in);

@@ -30,6 +30,7 @@ typedef enum KvOperation {
      * with `absent`. */
     KV_OTHER_READ,
     KV_OTHER_WRITE,
+    KV_OTHER_REPEATABLE, /* a write that may be repeated, and gets a value */
 } KvOperation;
 
 typedef enum KvOutcome {
@@ -96,6 +97,10 @@ KvOutcome kv_client_continue(KvClient *client, KvAnswer *answer);
 /* Ends the open question at once, as if its time were over. Returns the
  * outcome: KV_UNKNOWN or KV_UNAVAILABLE. */
 KvOutcome kv_client_abandon(KvClient *client);
+
+/* Returns the nodes that have answered so far, in this order, and then 0. The
+ * list is valid until the next question. */
+const NodeId *kv_client_reached(const KvClient *client);
 
 /* Returns a word for each outcome: "ok", "absent", ... */
 const char *kv_outcome_text(KvOutcome outcome);

@@ -135,6 +135,12 @@ read_option(Draft *draft, const char *name, char *value)
                                      : read_number(draft, name, value);
 }
 
+bool
+task_options_is_flag(const char *word)
+{
+    return strcmp(word, "--prefer-local") == 0;
+}
+
 /* Returns the command, or NULL on an error. */
 static char **
 read_options(Draft *draft, char **words)
@@ -146,7 +152,7 @@ read_options(Draft *draft, char **words)
         if (strcmp(word, "--") == 0) {
             break;
         }
-        if (strcmp(word, "--prefer-local") == 0) {
+        if (task_options_is_flag(word)) {
             draft->spec.prefer_local = true;
         } else if (!read_option(draft, name,
                                 equals != NULL ? equals + 1 : *words++)) {

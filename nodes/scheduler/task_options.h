@@ -9,5 +9,7 @@
  * that the caller frees, or NULL with one line in @error. Without --from, the
  * submitter is 0. */
 TaskSpec *task_options_read(char **words, char *error, size_t error_size);
+/* Returns true if the option @word takes no value. */
+bool task_options_is_flag(const char *word);
 
 #endif

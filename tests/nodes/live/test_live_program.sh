@@ -35,7 +35,7 @@ mv data2/PROGRAM data2/CLUSTER . # as in a folder of the first release
 sed -i s/raft-kv/cluster/ conf?
 for node in 1 2; do
     task $node 254
-    grep -q 'found cluster (service ids: 0,2), but .* belongs to raft-kv' stderr ||
+    grep -q 'found cluster (service ids: 0,2,3), but .* belongs to raft-kv' stderr ||
         fail "$(cat stderr)"
 done
 mv PROGRAM CLUSTER data2

@@ -1,0 +1,107 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Lists, shows and cancels tasks. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "nodes/cluster_tool/dossier.h"
+#include "nodes/cluster_tool/steward.h"
+
+static int
+show(const Steward *steward, uint64_t id)
+{
+    KvAnswer answer;
+    g_autoptr(TaskListing) listing = steward_get(steward, id, false, &answer);
+    g_autoptr(GString) out = g_string_new(NULL);
+
+    if (listing == NULL) {
+        return steward_fail(steward, id, &answer);
+    }
+    dossier_details(out, listing->tasks[0], steward->json);
+    printf(steward->json ? "{\"outcome\":\"ok\",%s}\n" : "%s", out->str);
+    return STEWARD_OK;
+}
+
+static void
+add_page(GString *out, const TaskListing *page, bool json)
+{
+    SimTime now = (SimTime)g_get_real_time() * SIM_US;
+
+    for (size_t i = 0; i < page->n_tasks; i++) {
+        if (json) {
+            g_string_append(out, out->len > 0 ? ",{" : "{");
+            dossier_details(out, page->tasks[i], true);
+            g_string_append_c(out, '}');
+        } else {
+            dossier_row(out, page->tasks[i], now);
+        }
+    }
+}
+
+/* Prints nothing before the last page, so that a list is whole or absent. */
+static int
+list(const Steward *steward)
+{
+    TaskRequest request = task_wire_ask(TASK_LIST, 0);
+    g_autoptr(GString) out = g_string_new(NULL);
+    g_autoptr(TaskListing) page = NULL;
+    KvAnswer answer;
+
+    request.states = steward->states;
+    do {
+        service_message_free(page);
+        page =
+            task_wire_listing(steward_ask_scheduler(steward, request, &answer));
+        if (answer.outcome != KV_OK || page == NULL) {
+            return steward_fail(steward, 0, &answer);
+        }
+        add_page(out, page, steward->json);
+        request.task =
+            page->n_tasks > 0 ? page->tasks[page->n_tasks - 1]->id : UINT64_MAX;
+    } while (page->more);
+    if (steward->json) {
+        printf("{\"outcome\":\"ok\",\"index\":%" PRIu64 ",\"counts\":{",
+               answer.index);
+        for (unsigned i = 0; i < TASK_STATES; i++) {
+            printf("%s\"%s\":%" PRIu64, i > 0 ? "," : "", task_wire_states[i],
+                   page->head->counts[i]);
+        }
+    }
+    fputs(steward->json ? "},\"tasks\":[" : DOSSIER_HEADING, stdout);
+    fputs(out->str, stdout);
+    fputs(steward->json ? "]}\n" : "", stdout);
+    return STEWARD_OK;
+}
+
+int
+steward_tasks(const Steward *steward)
+{
+    return steward->numbers->len > 0
+               ? show(steward, g_array_index(steward->numbers, uint64_t, 0))
+               : list(steward);
+}
+
+int
+steward_cancel(const Steward *steward)
+{
+    int code = STEWARD_OK;
+
+    for (unsigned i = 0; i < steward->numbers->len; i++) {
+        uint64_t id = g_array_index(steward->numbers, uint64_t, i);
+        KvAnswer answer = {.outcome = KV_UNAVAILABLE,
+                           .why = "not tried after the last failure"};
+
+        if (code > STEWARD_REFUSED) {
+            steward_fail(steward, id, &answer);
+            continue;
+        }
+        steward_ask_scheduler(steward, task_wire_ask(TASK_CANCEL, id), &answer);
+        if (answer.outcome != KV_OK) {
+            code = steward_fail(steward, id, &answer);
+        } else if (steward->json) {
+            printf("{\"outcome\":\"ok\",\"task\":%" PRIu64 ",\"index\":%" PRIu64
+                   "}\n",
+                   id, answer.index);
+        }
+    }
+    return code;
+}
