@@ -281,6 +281,10 @@ typedef struct NodeSetup {
      * peers and folders of another program or with other services. */
     char *services;
     NodeInput *input; /* NULL, except for a client that is given a text */
+    /* If this is not NULL, make() may store the constant name of one file that
+     * users may delete, move or cut at any time. Live, that is then no damage,
+     * each READ opens the file anew if needed, and each WRITE appends. */
+    const char **user_file;
 } NodeSetup;
 
 #define NODE_SERVICES_SIZE 256u

@@ -7,6 +7,7 @@
 #include "nodes/cluster/roster_agent.h"
 #include "nodes/cluster/roster_service.h"
 #include "nodes/executor/executor.h"
+#include "nodes/executor/inbox.h"
 #include "nodes/kv/raft_kv.h"
 #include "nodes/service/service_protocol.h"
 
@@ -97,6 +98,9 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         return NULL;
     }
     node->setup.config = NULL;
+    if (setup->user_file != NULL) {
+        *setup->user_file = INBOX_FILE;
+    }
     node->context.swim = swim_new(setup, &settings->swim);
     swim_need_admission(node->context.swim, setup->self <= settings->founders);
     protocols[0] = swim_protocol(node->context.swim);

@@ -103,8 +103,9 @@ may_halt(Executor *executor)
     if (executor->site.used.slots == 0) {
         executor->halt_at = MIN(executor->halt_at, courier->now + FAREWELL);
     }
-    return executor->executions->len == 0 ||
-           courier_reached(courier, executor->halt_at);
+    return executor->inbox.phase == INBOX_IDLE &&
+           (executor->executions->len == 0 ||
+            courier_reached(courier, executor->halt_at));
 }
 
 /* Raft halts first when the node stops, so the leader is unknown then. */
@@ -133,10 +134,13 @@ step(void *self, const Input *input, Effects *fx)
     begin_step(executor, input, fx);
     if (input->kind == INPUT_START) {
         executor->site.life = dice_u64(&input->dice, 0) | 1;
+        inbox_start(&executor->inbox, input);
     } else if (input->kind == INPUT_TIMER) {
         executor->timer = SIM_NEVER;
     } else if (input->kind == INPUT_CHILD) {
         on_child(executor, input);
+    } else if (input->kind == INPUT_READ) {
+        inbox_read(&executor->inbox, input, fx);
     } else if (input->kind == INPUT_SYNCED) {
         inbox_synced(&executor->inbox, input, fx);
     }
@@ -175,6 +179,7 @@ destroy(void *self)
     Executor *executor = self;
 
     g_ptr_array_unref(executor->executions);
+    inbox_clear(&executor->inbox);
     courier_clear(&executor->site.courier);
     g_free(executor);
 }
@@ -189,6 +194,7 @@ executor_new(NodeId self, const MemberProtocol *services, const bool *enabled)
     executor->site.courier.self = self;
     executor->executions =
         g_ptr_array_new_with_free_func((GDestroyNotify)execution_free);
+    inbox_init(&executor->inbox);
     executor->timer = executor->halt_at = SIM_NEVER;
     return (MemberProtocol){.name = "task",
                             .channel = CHANNEL_EXECUTOR,

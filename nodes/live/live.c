@@ -59,6 +59,7 @@ make_node(Live *live, LiveConfig *config)
         .unsafe_recover = config->task == LIVE_RECOVER,
         .peers = &live->peers.shown,
         .services = services,
+        .user_file = &live->user_file,
     };
     live->node = live->program->make(&setup, text, sizeof text);
     if (live->node == NULL) {
@@ -170,6 +171,7 @@ start_node(Live *live)
 {
     Input input = {.kind = INPUT_START};
 
+    live_disk_share(live->disk, live->user_file);
     input.start.incarnation = live_disk_incarnation(live->disk);
     input.start.files = live_disk_files(live->disk, &input.start.file_count);
     live_log("started: incarnation %llu, %u files",

@@ -80,6 +80,12 @@ live_disk_take(LiveDisk *disk)
     return taken;
 }
 
+void
+live_disk_share(LiveDisk *disk, const char *name)
+{
+    disk->user_file = name;
+}
+
 uint64_t
 live_disk_incarnation(const LiveDisk *disk)
 {
@@ -212,6 +218,10 @@ file_new(LiveDisk *disk, const char *name, int fd)
 
     file->ref_count = 1;
     file->fd = fd;
+    file->shared = g_strcmp0(name, disk->user_file) == 0;
+    if (fd >= 0 && file->shared) {
+        fcntl(fd, F_SETFL, O_APPEND); /* a cut then leaves no hole */
+    }
     if (fd >= 0 && fstat(fd, &status) == 0) {
         file->inode = status.st_ino;
         file->size = (uint64_t)status.st_size;
@@ -498,11 +508,22 @@ change_directory(LiveDisk *disk, const Job *job)
     }
 }
 
+static LiveFile *
+open_to_read(LiveDisk *disk, const char *name)
+{
+    const LiveFile *file = g_hash_table_lookup(disk->open, name);
+
+    if (file != NULL && file->shared && live_disk_is_gone(disk, file)) {
+        g_hash_table_remove(disk->open, name);
+    }
+    return file_open(disk, name, false);
+}
+
 static void
 read_file(LiveDisk *disk, const Job *job)
 {
     LiveDiskDone done = {.kind = EFFECT_READ, .token = job->token};
-    LiveFile *file = file_open(disk, job->names[0], false);
+    LiveFile *file = open_to_read(disk, job->names[0]);
     struct stat status;
     size_t size = 0;
 

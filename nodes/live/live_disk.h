@@ -64,6 +64,10 @@ void live_disk_close(LiveDisk *disk);
  * Blocks on the disk. On an error, returns false and sets @error. */
 bool live_disk_count_first(LiveDisk *disk, GError **error);
 
+/* Names the NodeSetup.user_file, or NULL. Call it before the first effect.
+ * @name must stay valid. */
+void live_disk_share(LiveDisk *disk, const char *name);
+
 /* Returns the number of this opening: 1, 2, ... */
 uint64_t live_disk_incarnation(const LiveDisk *disk);
 /* Returns the files that existed at opening, by name (strcmp). Borrowed. */

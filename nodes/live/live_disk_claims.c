@@ -128,7 +128,7 @@ add_claim(LiveDisk *disk, const LivePromise *promise)
         number = find(disk, "");
     }
     /* If a line cannot be written, less is noticed. */
-    if (file->revision == promise->revision && file->fd >= 0 &&
+    if (!file->shared && file->revision == promise->revision && file->fd >= 0 &&
         (number < disk->claims->len || grow(disk))) {
         g_strlcpy(claim.name, file->name, sizeof claim.name);
         claim.hash = hash_tail(file->fd, claim.size);

@@ -13,6 +13,7 @@ typedef struct LiveFile {
     gint ref_count; /* atomic */
     int fd;         /* -1: it could not be made */
     uint64_t inode;
+    bool shared;   /* it is LiveDisk.user_file */
     uint64_t size; /* up to the last byte written; the ordered thread's */
     /* Under the claims' mutex. The ordered thread changes them, so it may read
      * them without. */
@@ -68,6 +69,7 @@ struct LiveDisk {
     GArray *files; /* FileInfo */
     void (*notify)(void *user);
     void *user;
+    const char *user_file; /* or NULL */
     bool sync_apart;
     unsigned thread_count; /* running */
     uv_thread_t ordered;
@@ -101,6 +103,8 @@ struct LiveDisk {
 void live_disk_start(LiveDisk *disk, unsigned thread_count);
 void live_disk_stop(LiveDisk *disk);
 void live_file_unref(LiveFile *file);
+/* Returns true if somebody else has removed, renamed or replaced @file. */
+bool live_disk_is_gone(const LiveDisk *disk, const LiveFile *file);
 
 /* Adds a SYNC to those that wait. Only the ordered thread calls it. */
 void live_disk_enqueue_sync(LiveDisk *disk, const Job *job);

@@ -22,12 +22,11 @@ promise(PendingSync *sync, LiveFile *file)
     promise->revision = file->revision;
 }
 
-/* Returns true if somebody else has removed, renamed or replaced @file. Writes
- * to it still succeed, but the next start would not find them. It asks only for
+/* Writes to such a file still succeed, but the next start would not find them. It asks only for
  * the inode: after a query of the times, Linux updates them at the next
  * write. */
-static bool
-is_gone(const LiveDisk *disk, const LiveFile *file)
+bool
+live_disk_is_gone(const LiveDisk *disk, const LiveFile *file)
 {
     struct statx status;
 
@@ -52,7 +51,8 @@ live_disk_enqueue_sync(LiveDisk *disk, const Job *job)
 
         /* Not open: not changed since START, hence durable. */
         if (file != NULL) {
-            gone[sync->file_count] = is_gone(disk, file);
+            gone[sync->file_count] =
+                !file->shared && live_disk_is_gone(disk, file);
             promise(sync, file);
         }
     }

@@ -30,6 +30,7 @@ typedef struct Live {
     uint64_t dice_key;
     uint64_t dice_counter;
     LiveDisk *disk;
+    const char *user_file; /* see NodeSetup */
     LiveFolders *folders;
     LiveNetwork *net;
     LiveTimers *timers;

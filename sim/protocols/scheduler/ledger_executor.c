@@ -206,7 +206,7 @@ on_effect(Ledger *ledger, LedgerSite *site, const Effect *effect)
         }
         break;
     default:
-        if (effect->kind >= EFFECT_WRITE && effect->kind <= EFFECT_SYNC) {
+        if (effect->kind >= EFFECT_WRITE && effect->kind <= EFFECT_READ) {
             ledger_results_effect(ledger, site, effect);
         }
     }
@@ -217,8 +217,8 @@ on_start(LedgerSite *site)
 {
     site->timer = SIM_NEVER;
     site->stopping = site->failed = false;
-    site->renew_at = site->deliver_at = site->sync = 0;
-    site->written = site->durable;
+    site->renew_at = site->deliver_at = site->pending = 0;
+    site->written = site->syncing = site->durable;
     for (unsigned i = 0; i < site->runs->len; i++) {
         LedgerRun *run = site->runs->pdata[i];
 
@@ -250,13 +250,8 @@ on_input(Ledger *ledger, LedgerSite *site, const Input *input)
         site->timer = SIM_NEVER;
         return true;
     case INPUT_SYNCED:
-        if (input->synced.token != site->sync) {
-            return false;
-        }
-        site->sync = 0;
-        site->failed = input->synced.error != 0;
-        site->durable = site->failed ? site->durable : site->syncing;
-        return true;
+    case INPUT_READ:
+        return ledger_results_done(site, input);
     default:
         return input->kind == INPUT_CONFIG;
     }
@@ -378,6 +373,7 @@ ledger_executor_init(Ledger *ledger)
             .node = node,
             .runs = g_ptr_array_new(),
             .workers = g_array_new(FALSE, FALSE, sizeof(LedgerNote)),
+            .text = g_string_new(NULL),
             .results = g_array_new(FALSE, FALSE, sizeof(LedgerNote)),
             .timer = SIM_NEVER};
     }
@@ -396,6 +392,7 @@ ledger_executor_clear(Ledger *ledger)
         g_ptr_array_unref(ledger->sites[node].runs);
         g_array_unref(ledger->sites[node].workers);
         g_array_unref(ledger->sites[node].results);
+        g_string_free(ledger->sites[node].text, TRUE);
     }
     g_free(ledger->sites);
     g_ptr_array_unref(ledger->runs);

@@ -61,9 +61,11 @@ typedef struct LedgerSite {
     SimTime now, timer, renew_at, deliver_at;
     bool stopping, failed;
     /* Its file of results. */
-    GArray *results; /* LedgerNote with the hash of each line */
-    uint64_t written, syncing, durable; /* the last such result */
-    Token sync;                         /* under way, or 0 */
+    GString *text;   /* with the lines of all results */
+    GArray *results; /* LedgerNote with the end of each line */
+    uint64_t written, syncing, durable; /* bytes that equal `text` */
+    uint64_t reading; /* the offset of a READ of this file, or UINT64_MAX */
+    Token pending;    /* the executor's last READ or SYNC, until it is done */
 } LedgerSite;
 
 typedef struct Ledger {
@@ -144,6 +146,8 @@ void ledger_results_add(Ledger *ledger, uint64_t index);
 /* Reads an effect on any file. */
 void ledger_results_effect(Ledger *ledger, LedgerSite *site,
                            const Effect *effect);
+/* Reads the answer to a READ or SYNC. Returns true if it is the executor's. */
+bool ledger_results_done(LedgerSite *site, const Input *input);
 void ledger_results_acknowledged(Ledger *ledger, const LedgerSite *site,
                                  uint64_t result);
 void ledger_results_settle(Ledger *ledger, const LedgerSite *site);

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Each write to the file of results must put result n into line n. So the file
- * has none twice, whichever writes survive a crash. */
-#include <string.h>
+/* The file of results must be a prefix of one text, which has a line for each
+ * result. So it has none twice, whichever writes survive a crash. */
+#include <errno.h>
 
-#include "nodes/hash.h"
+#include "nodes/member.h"
 #include "sim/protocols/scheduler/ledger_private.h"
 
 #define RESULTS "task-results.jsonl"
-#define LINE    128u /* bytes */
 
 void
 ledger_results_add(Ledger *ledger, uint64_t index)
@@ -16,79 +15,132 @@ ledger_results_add(Ledger *ledger, uint64_t index)
     const TaskEvent *event = &ledger->model->event;
     const LedgerTask *task = ledger->model->tasks->pdata[event->task];
     const LedgerAttempt *last = task->last != NULL ? task->last : &none;
-    char code[12] = "null", text[LINE], line[LINE + 1];
+    char code[12] = "null";
+    LedgerSite *site = &ledger->sites[task->submitter];
     LedgerNote note = {.index = index};
 
     if (last->exit != TASK_EXIT_UNKNOWN && !last->late) {
         g_snprintf(code, sizeof(code), "%d", last->exit);
     }
-    g_snprintf(text, sizeof(text),
-               "{\"task\":%" PRIu64
-               ",\"state\":\"%s\",\"cause\":\"%s\",\"exit\":%s,"
-               "\"node\":%u,\"attempt\":%u}",
-               task->id, task_wire_states[task->state],
-               task_wire_causes[event->cause], code, last->node, last->number);
-    g_snprintf(line, sizeof(line), "%-*s\n", (int)LINE - 1, text);
-    note.number = hash_bytes(line, LINE, 0);
-    g_array_append_val(ledger->sites[task->submitter].results, note);
+    g_string_append_printf(
+        site->text,
+        "{\"task\":%" PRIu64 ",\"state\":\"%s\",\"cause\":\"%s\",\"exit\":%s,"
+        "\"node\":%u,\"attempt\":%u}\n",
+        task->id, task_wire_states[task->state], task_wire_causes[event->cause],
+        code, last->node, last->number);
+    note.number = site->text->len;
+    g_array_append_val(site->results, note);
+}
+
+/* Returns the size of the first @count lines. */
+static uint64_t
+size_of(const LedgerSite *site, uint64_t count)
+{
+    if (count > site->results->len) {
+        return UINT64_MAX;
+    }
+    return count > 0
+               ? g_array_index(site->results, LedgerNote, count - 1).number
+               : 0;
+}
+
+/* The file has @bytes at @offset. Returns how many of the first are right. */
+static size_t
+note_bytes(LedgerSite *site, uint64_t offset, Slice bytes)
+{
+    size_t count = 0;
+
+    if (offset > site->written) {
+        return 0;
+    }
+    while (count < bytes.size && offset + count < site->text->len &&
+           bytes.data[count] == (uint8_t)site->text->str[offset + count]) {
+        count++;
+    }
+    site->written = MAX(site->written, offset + count);
+    return count;
 }
 
 static void
-on_write(Ledger *ledger, LedgerSite *site, const Effect *effect)
+on_change(Ledger *ledger, LedgerSite *site, const Effect *effect)
 {
-    size_t size = effects_parts_size(effect);
-    g_autofree uint8_t *bytes = g_malloc(size);
-    uint64_t place = effect->disk.offset / LINE;
+    uint64_t delivered = ledger->model->workers[site->node].delivered;
 
-    if (effect->kind != EFFECT_WRITE || effect->disk.offset % LINE != 0 ||
-        size % LINE != 0 || place > site->written) {
+    if (effect->kind == EFFECT_WRITE) {
+        size_t size = effects_parts_size(effect);
+        g_autofree char *text = g_malloc0(size + 1);
+
+        effects_parts_gather(effect, (uint8_t *)text);
+        if (note_bytes(site, effect->disk.offset, slice_of(text, size)) <
+            size) {
+            ledger_violate(ledger, "result-once", site->node,
+                           "node %u writes wrong lines at byte %" PRIu64
+                           " of " RESULTS ": %.200s",
+                           site->node, effect->disk.offset,
+                           g_strdelimit(text, "\n", ' '));
+        }
+    } else if (effect->kind == EFFECT_TRUNCATE &&
+               effect->disk.size <= site->written &&
+               effect->disk.size >= size_of(site, delivered)) {
+        site->written = effect->disk.size;
+        site->syncing = site->durable = MIN(site->durable, site->written);
+    } else {
         ledger_violate(ledger, "result-once", site->node,
                        "node %u cuts " RESULTS ", or leaves a gap in it",
                        site->node);
-        return;
     }
-    effects_parts_gather(effect, bytes);
-    for (size_t at = 0; at < size; at += LINE, place++) {
-        if (place >= site->results->len ||
-            hash_bytes(bytes + at, LINE, 0) !=
-                g_array_index(site->results, LedgerNote, place).number) {
-            g_autofree char *text = g_strndup((char *)bytes + at, LINE);
-
-            ledger_violate(ledger, "result-once", site->node,
-                           "node %u writes a wrong line %" PRIu64 " to " RESULTS
-                           ": %s",
-                           site->node, place + 1, g_strchomp(text));
-        }
-    }
-    site->written = MAX(site->written, place);
 }
 
 void
 ledger_results_effect(Ledger *ledger, LedgerSite *site, const Effect *effect)
 {
-    if (effect->kind != EFFECT_SYNC) {
-        if (strcmp(effect->disk.file, RESULTS) == 0) {
-            on_write(ledger, site, effect);
+    bool syncs = effect->kind == EFFECT_SYNC;
+    bool ours = !syncs && strcmp(effect->disk.file, RESULTS) == 0;
+    Token token = syncs ? effect->sync.token : effect->disk.token;
+
+    if (!syncs && effect->kind != EFFECT_READ) {
+        if (ours) {
+            on_change(ledger, site, effect);
         }
-        return;
+    } else if (token >> MEMBER_TOKEN_BITS == CHANNEL_EXECUTOR) {
+        site->pending = token;
+        site->reading = ours ? effect->disk.offset : UINT64_MAX;
     }
-    for (unsigned i = 0; i < effect->part_count; i++) {
+    for (unsigned i = 0; syncs && i < effect->part_count; i++) {
         if (ledger_is_text(effect->parts[i], RESULTS)) {
-            site->sync = effect->sync.token;
             site->syncing = site->written;
         }
     }
+}
+
+bool
+ledger_results_done(LedgerSite *site, const Input *input)
+{
+    bool reads = input->kind == INPUT_READ;
+
+    if ((reads ? input->read.token : input->synced.token) != site->pending) {
+        return false;
+    }
+    site->pending = 0;
+    if (reads) {
+        site->failed = input->read.error != 0 && input->read.error != ENOENT;
+        note_bytes(site, site->reading, input->read.bytes);
+    } else {
+        site->failed = input->synced.error != 0;
+        site->durable = site->failed ? site->durable : site->syncing;
+    }
+    return true;
 }
 
 void
 ledger_results_acknowledged(Ledger *ledger, const LedgerSite *site,
                             uint64_t result)
 {
-    if (result > site->durable) {
+    if (size_of(site, result) > site->durable) {
         ledger_violate(ledger, "result-durable", site->node,
                        "node %u acknowledges result %" PRIu64
-                       ", but only %" PRIu64 " are durable",
-                       site->node, result, site->durable);
+                       ", but its line is not durable",
+                       site->node, result);
     }
 }
 
@@ -96,16 +148,15 @@ void
 ledger_results_settle(Ledger *ledger, const LedgerSite *site)
 {
     uint64_t next = ledger->model->workers[site->node].delivered;
+    bool stored = size_of(site, next + 1) <= site->durable;
 
-    if (site->sync != 0 || next == site->results->len ||
+    if (site->pending != 0 || next == site->results->len ||
         g_array_index(site->results, LedgerNote, next).index > site->applied) {
         return;
     }
-    if (next >= site->durable ||
-        ledger_executor_is_silent(site, site->deliver_at)) {
+    if (!stored || ledger_executor_is_silent(site, site->deliver_at)) {
         ledger_violate(ledger, "result-delivered", site->node,
                        "node %u knows result %" PRIu64 ", but does not %s it",
-                       site->node, next + 1,
-                       next >= site->durable ? "store" : "acknowledge");
+                       site->node, next + 1, stored ? "acknowledge" : "store");
     }
 }
