@@ -38,23 +38,43 @@ execution_free(Execution *execution)
     g_free(execution);
 }
 
-static void
-report(Execution *execution, ExecutionSite *site, TaskVerb verb)
+TaskRequest
+execution_request(const Execution *execution, TaskVerb verb)
 {
     TaskRequest request = task_wire_ask(verb, execution->task);
 
     request.token = execution->token;
     request.n_lines = execution->transcript.lines->len;
     request.lines = (TaskLine **)execution->transcript.lines->pdata;
-    if (verb == TASK_START) {
-        request.life = site->life;
-        request.stamp = site->courier.now;
-    } else if (verb == TASK_FINISH) {
+    if (verb == TASK_FINISH) {
         request.cause = execution->cause;
         request.exit = execution->exit;
         if (BUG(TASK_TAIL_LOST) && request.cause != TASK_CAUSE_EXIT) {
             request.n_lines = 0;
         }
+    }
+    return request;
+}
+
+void
+execution_restore(Execution *execution, const TaskRequest *report)
+{
+    execution->phase = EXECUTION_OVER;
+    execution->cause = report->cause;
+    execution->exit = report->exit;
+    for (size_t i = 0; i < report->n_lines; i++) {
+        transcript_keep(&execution->transcript, *report->lines[i]);
+    }
+}
+
+static void
+report(Execution *execution, ExecutionSite *site, TaskVerb verb)
+{
+    TaskRequest request = execution_request(execution, verb);
+
+    if (verb == TASK_START) {
+        request.life = site->life;
+        request.stamp = site->courier.now;
     }
     courier_send(&site->courier, &execution->errand, request);
 }

@@ -52,6 +52,11 @@ Execution *execution_new(const ExecutionSite *site, const Task *task,
                          uint64_t token);
 void execution_free(Execution *execution);
 
+/* Returns a request about the attempt, which borrows its lines. */
+TaskRequest execution_request(const Execution *execution, TaskVerb verb);
+/* Ends a new @execution with the @report of an earlier life. */
+void execution_restore(Execution *execution, const TaskRequest *report);
+
 /* Does what the board and the time demand. Returns false if nothing is left to
  * do; the caller then frees @execution. */
 bool execution_follow(Execution *execution, ExecutionSite *site);

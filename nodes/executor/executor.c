@@ -5,6 +5,7 @@
 
 #include "nodes/executor/execution.h"
 #include "nodes/executor/inbox.h"
+#include "nodes/executor/outbox.h"
 #include "nodes/service/service_protocol.h"
 
 /* How long a node that stops tries to report, after its last process. */
@@ -18,6 +19,7 @@ struct Executor {
     uint64_t last_token;   /* of all that it has ever had */
     CourierErrand renewal;
     Inbox inbox;
+    Outbox outbox;
     SimTime timer; /* its deadline, or SIM_NEVER */
     SimTime halt_at;
 };
@@ -35,6 +37,7 @@ static void
 add_new(Executor *executor, const Desk *desk)
 {
     uint64_t known = executor->last_token;
+    unsigned first = executor->executions->len;
 
     BOARD_EACH (at, desk->attempts) {
         const Task *task = ((const Card *)g_tree_node_value(at))->task;
@@ -49,6 +52,9 @@ add_new(Executor *executor, const Desk *desk)
     if (executor->last_token > known) {
         g_ptr_array_sort(executor->executions, compare_tokens);
     }
+    for (unsigned i = first; i < executor->executions->len; i++) {
+        outbox_restore(&executor->outbox, executor->executions->pdata[i]);
+    }
 }
 
 static void
@@ -59,7 +65,7 @@ follow(Executor *executor)
     TaskRequest renewal = task_wire_ask(TASK_RENEW, 0);
 
     site->worker = desk->worker;
-    if (desk->worker == NULL) {
+    if (desk->worker == NULL || executor->outbox.busy) {
         return;
     }
     add_new(executor, desk);
@@ -103,9 +109,20 @@ may_halt(Executor *executor)
     if (executor->site.used.slots == 0) {
         executor->halt_at = MIN(executor->halt_at, courier->now + FAREWELL);
     }
-    return executor->inbox.phase == INBOX_IDLE &&
+    return !executor->outbox.busy && executor->inbox.phase == INBOX_IDLE &&
            (executor->executions->len == 0 ||
             courier_reached(courier, executor->halt_at));
+}
+
+static void
+halt(Executor *executor, Effects *fx)
+{
+    if (executor->executions->len > 0) {
+        outbox_store(&executor->outbox, executor->executions,
+                     executor->site.courier.self, fx);
+    } else {
+        effects_halt(fx, "stopped");
+    }
 }
 
 /* Raft halts first when the node stops, so the leader is unknown then. */
@@ -135,10 +152,20 @@ step(void *self, const Input *input, Effects *fx)
     if (input->kind == INPUT_START) {
         executor->site.life = dice_u64(&input->dice, 0) | 1;
         inbox_start(&executor->inbox, input);
+        outbox_start(&executor->outbox, input, fx);
     } else if (input->kind == INPUT_TIMER) {
         executor->timer = SIM_NEVER;
     } else if (input->kind == INPUT_CHILD) {
         on_child(executor, input);
+    } else if (input->kind == INPUT_READ && input->read.token == OUTBOX_TOKEN) {
+        outbox_read(&executor->outbox, input);
+    } else if (input->kind == INPUT_SYNCED &&
+               input->synced.token == OUTBOX_TOKEN) {
+        effects_halt(fx, input->synced.error == 0
+                             ? "stopped"
+                             : "executor: the disk cannot make " OUTBOX_FILE
+                               " durable");
+        return;
     } else if (input->kind == INPUT_READ) {
         inbox_read(&executor->inbox, input, fx);
     } else if (input->kind == INPUT_SYNCED) {
@@ -152,7 +179,7 @@ step(void *self, const Input *input, Effects *fx)
     }
     courier_flush(courier, input);
     if (executor->site.stopping && may_halt(executor)) {
-        effects_halt(fx, "stopped");
+        halt(executor, fx);
     } else if (courier->wake < executor->timer) {
         executor->timer = courier->wake;
         effects_timer(fx, 0, executor->timer);
@@ -179,6 +206,7 @@ destroy(void *self)
     Executor *executor = self;
 
     g_ptr_array_unref(executor->executions);
+    outbox_clear(&executor->outbox);
     inbox_clear(&executor->inbox);
     courier_clear(&executor->site.courier);
     g_free(executor);

@@ -40,20 +40,32 @@ transcript_drop(Transcript *transcript, uint64_t number)
     return count > 0;
 }
 
+void
+transcript_keep(Transcript *transcript, TaskLine line)
+{
+    TaskLine *copy = g_malloc(sizeof(TaskLine) + line.text.len);
+
+    *copy = line;
+    copy->text.data = (uint8_t *)(copy + 1);
+    if (line.text.len > 0) {
+        memcpy(copy->text.data, line.text.data, line.text.len);
+    }
+    transcript->size += line.text.len + TASK_LINE_HEAD;
+    g_ptr_array_add(transcript->lines, copy);
+}
+
 /* Makes a line of the first @size bytes that were begun. */
 static void
 end_line(Transcript *transcript, bool error, size_t size, SimTime time)
 {
     GString *text = transcript->begun[error];
-    TaskLine *line = g_malloc(sizeof(TaskLine) + size);
+    TaskLine line = SEEDBED__SCHEDULER__LINE__INIT;
 
-    *line = (TaskLine)SEEDBED__SCHEDULER__LINE__INIT;
-    line->number = ++transcript->count;
-    line->time = time;
-    line->error = error;
-    line->text = (ProtobufCBinaryData){size, memcpy(line + 1, text->str, size)};
-    transcript->size += size + TASK_LINE_HEAD;
-    g_ptr_array_add(transcript->lines, line);
+    line.number = ++transcript->count;
+    line.time = time;
+    line.error = error;
+    line.text = (ProtobufCBinaryData){size, (uint8_t *)text->str};
+    transcript_keep(transcript, line);
     g_string_erase(text, 0, (gssize)size);
 }
 

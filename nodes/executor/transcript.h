@@ -20,6 +20,8 @@ void transcript_clear(Transcript *transcript);
 /* Adds @bytes that came at the wall time @time. */
 void transcript_add(Transcript *transcript, bool error, Slice bytes,
                     SimTime time);
+/* Adds a copy of a whole @line. */
+void transcript_keep(Transcript *transcript, TaskLine line);
 /* Finishes lines that have no newline. */
 void transcript_end(Transcript *transcript, SimTime time);
 /* Drops the lines up to @number. Returns true if there were any. */

@@ -294,7 +294,9 @@ static void
 judge_requests(Ledger *ledger, const LedgerSite *site, const LedgerRun *run)
 {
     if (run->started == UINT64_MAX) {
-        if (ledger_executor_is_silent(site, run->claim_at) &&
+        /* After a stop, the node gives the attempt back instead. */
+        if (ledger_executor_is_silent(site,
+                                      MAX(run->claim_at, run->report_at)) &&
             has_room(ledger, site)) {
             ledger_process_violate(
                 ledger, "task-stalled", run,
