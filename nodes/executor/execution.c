@@ -155,7 +155,9 @@ claim(Execution *execution, ExecutionSite *site)
 {
     TaskResources room = fit_free(site->worker, &site->used);
 
-    if (site->stopping) {
+    /* While the board shows slots, the leader would offer the task again. */
+    if (site->stopping ||
+        (!site->enabled && site->worker->capacity->slots == 0)) {
         end(execution, site, TASK_CAUSE_STOPPED);
     } else if (execution->phase == EXECUTION_OFFERED && site->enabled &&
                (fit_into(execution->spec, &room) || BUG(TASK_OVERLAP))) {
