@@ -306,6 +306,7 @@ open_all(Live *live)
 {
     g_autoptr(GError) error = NULL;
 
+    live_disk_await(live->config->data);
     raise_file_limit();
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN); /* a file too large is a failed write */

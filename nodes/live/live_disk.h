@@ -45,6 +45,10 @@ typedef struct LiveDiskDone {
     Bytes *bytes; /* of a READ without error; the caller releases it */
 } LiveDiskDone;
 
+/* Waits for up to a second until no process uses @directory. If a node is
+ * killed while it starts a child, that child holds the node's locks and sockets
+ * for a moment. */
+void live_disk_await(const char *directory);
 /* Opens @directory, which is made if it is missing, counts the incarnation
  * durably unless it is the first, and starts @thread_count threads (1 or 2; the
  * second one only syncs). One of them calls @notify(@user) whenever

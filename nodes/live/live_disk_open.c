@@ -81,6 +81,22 @@ in_use(GError **error)
     return false;
 }
 
+void
+live_disk_await(const char *directory)
+{
+    gint64 until = g_get_monotonic_time() + G_USEC_PER_SEC;
+    int fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+
+    if (fd < 0) {
+        return;
+    }
+    while (flock(fd, LOCK_SH | LOCK_NB) != 0 && errno == EWOULDBLOCK &&
+           g_get_monotonic_time() < until) {
+        g_usleep(10000);
+    }
+    close(fd);
+}
+
 /* Takes two locks. That of the directory holds even if somebody removes LOCK.
  * That of LOCK also excludes earlier versions, and works on file systems that
  * cannot lock a directory. */

@@ -150,6 +150,8 @@ done
 kill -9 "$(cat pid1)"
 ends 1 137
 printf '{"task":\0\0\0' >>$results # as after a power loss
+# As a child that the node was starting, this holds the folder for a moment.
+(flock 9 && { sleep 0.1 & }) 9<data1
 member 1
 one_more_result
 
