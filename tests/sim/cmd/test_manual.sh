@@ -60,6 +60,11 @@ done
 section "$srcdir/nodes/kv_tool/seedbed-kv.1" OPTIONS | explained |
     sed 's/^/  /' | sort >explained
 diff options explained || fail "seedbed-kv(1) has other options than --help"
+"$build/seedbed-cluster" --help | grep -oE -- '^  --[a-z-]+' |
+    grep -v -- --help | sort >options
+section "$srcdir/nodes/cluster_tool/seedbed-cluster.1" OPTIONS | explained |
+    sed 's/^/  /' | sort >explained
+diff options explained || fail "seedbed-cluster(1) has other options than --help"
 section "$page" "seedbed list" >list
 "$seedbed" list | awk '{ print $3 }' >subjects
 [ -s subjects ] || fail "seedbed list explains nothing"
