@@ -4,6 +4,7 @@
 #include "nodes/cluster_tool/dossier.h"
 
 #include <inttypes.h>
+#include <string.h>
 
 #include "nodes/cluster_tool/legible.h"
 #include "nodes/quantity.h"
@@ -107,15 +108,17 @@ dossier_row(GString *out, const Task *task, SimTime now)
     g_string_append_c(out, '\n');
 }
 
-/* Begins a field. In JSON, @unit follows its name. Returns @applies. */
+/* Begins a field. As text, its name loses the ending "_ms". Returns @applies. */
 static bool
-field(Form form, const char *name, const char *unit, bool applies)
+field(Form form, const char *name, bool applies)
 {
+    int size = (int)strlen(name) - (g_str_has_suffix(name, "_ms") ? 3 : 0);
+
     if (form.json) {
-        g_string_append_printf(form.out, ",\"%s%s\":%s", name, unit,
+        g_string_append_printf(form.out, ",\"%s\":%s", name,
                                applies ? "" : "null");
     } else if (applies) {
-        g_string_append_printf(form.out, "\n  %-15s", name);
+        g_string_append_printf(form.out, "\n  %-15.*s", size, name);
     }
     return applies;
 }
@@ -123,7 +126,7 @@ field(Form form, const char *name, const char *unit, bool applies)
 static void
 add_text(Form form, const char *name, const char *text)
 {
-    if (!field(form, name, "", text[0] != '\0')) {
+    if (!field(form, name, text[0] != '\0')) {
         return;
     }
     if (form.json) {
@@ -136,7 +139,7 @@ add_text(Form form, const char *name, const char *text)
 static void
 add_number(Form form, const char *name, uint64_t number, bool applies)
 {
-    if (field(form, name, "", applies)) {
+    if (field(form, name, applies)) {
         g_string_append_printf(form.out, "%" PRIu64, number);
     }
 }
@@ -144,7 +147,7 @@ add_number(Form form, const char *name, uint64_t number, bool applies)
 static void
 add_flag(Form form, const char *name, bool flag, const char *text)
 {
-    if (field(form, name, "", form.json || flag)) {
+    if (field(form, name, form.json || flag)) {
         g_string_append(form.out, !form.json ? text : flag ? "true" : "false");
     }
 }
@@ -161,7 +164,7 @@ static void
 add_time(Form form, const char *name, SimTime time,
          void (*write)(GString *, SimTime))
 {
-    if (!field(form, name, "_ms", time != 0)) {
+    if (!field(form, name, time != 0)) {
         return;
     }
     if (form.json) {
@@ -174,7 +177,7 @@ add_time(Form form, const char *name, SimTime time,
 static void
 add_words(Form form, const char *name, char *const *words, size_t count)
 {
-    if (field(form, name, "", form.json || count > 0)) {
+    if (field(form, name, form.json || count > 0)) {
         legible_words(form.out, words, count, form.json);
     }
 }
@@ -199,7 +202,7 @@ add_parents(Form form, const char *name, const TaskSpec *spec,
                                    spec->parents[i]->task);
         }
     }
-    if (field(form, name, "", form.json || ids->len > 0)) {
+    if (field(form, name, form.json || ids->len > 0)) {
         g_string_append_printf(form.out, form.json ? "[%s]" : "%s", ids->str);
     }
 }
@@ -237,12 +240,12 @@ add_spec(Form form, const TaskSpec *spec)
     add_tags(form, "avoid", spec->avoid);
     add_flag(form, "prefer_local", spec->prefer_local, "yes");
     add_number(form, "retries", spec->retries, true);
-    add_time(form, "backoff", spec->backoff, write_duration);
-    add_time(form, "lease", spec->lease, write_duration);
-    add_time(form, "start_timeout", spec->start_timeout, write_duration);
-    add_time(form, "run_timeout", spec->run_timeout, write_duration);
-    add_time(form, "delay", spec->delay, write_duration);
-    add_time(form, "at", spec->at, legible_time);
+    add_time(form, "backoff_ms", spec->backoff, write_duration);
+    add_time(form, "lease_ms", spec->lease, write_duration);
+    add_time(form, "start_timeout_ms", spec->start_timeout, write_duration);
+    add_time(form, "run_timeout_ms", spec->run_timeout, write_duration);
+    add_time(form, "delay_ms", spec->delay, write_duration);
+    add_time(form, "at_ms", spec->at, legible_time);
     add_text(form, "cron", spec->cron);
     add_text(form, "missed",
              spec->cron[0] != '\0' ? task_wire_missed[spec->missed] : "");
@@ -259,9 +262,9 @@ add_attempt(Form form, const TaskAttempt *attempt)
                            attempt->number);
     add_number(form, "node", attempt->node, true);
     add_number(form, "token", attempt->token, true);
-    add_time(form, "assigned", attempt->assigned, legible_time);
-    add_time(form, "started", attempt->started, legible_time);
-    add_time(form, "ended", attempt->ended, legible_time);
+    add_time(form, "assigned_ms", attempt->assigned, legible_time);
+    add_time(form, "started_ms", attempt->started, legible_time);
+    add_time(form, "ended_ms", attempt->ended, legible_time);
     add_end(form, attempt->cause, attempt->exit);
     add_flag(form, "late", attempt->late,
              "its result came after the end, and was refused");
@@ -282,10 +285,10 @@ dossier_details(GString *out, const Task *task, bool json)
     add_text(form, "why", why->str);
     add_end(form, task->cause, exit_of(task));
     add_number(form, "failures", task->failures, true);
-    add_time(form, "submitted", task->submitted, legible_time);
-    add_time(form, "ended", task->ended, legible_time);
+    add_time(form, "submitted_ms", task->submitted, legible_time);
+    add_time(form, "ended_ms", task->ended, legible_time);
     add_number(form, "recurring", task->recurring, task->recurring != 0);
-    add_time(form, "due",
+    add_time(form, "due_ms",
              task->recurring != 0 || task->state == TASK_RECURRING ? task->fire
                                                                    : 0,
              legible_time);

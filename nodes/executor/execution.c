@@ -96,7 +96,7 @@ variable(const char *name, uint64_t value, Effects *fx)
 {
     char *text = effects_alloc(fx, 48);
 
-    g_snprintf(text, 48, "SEEDBED_%s=%" PRIu64, name, value);
+    g_snprintf(text, 48, "%s=%" PRIu64, name, value);
     return slice_text(text);
 }
 
@@ -112,10 +112,10 @@ spawn(Execution *execution, ExecutionSite *site, const TaskAttempt *attempt)
     for (size_t i = 0; i < spec->n_environment; i++) {
         arguments[count++] = slice_text(spec->environment[i]);
     }
-    arguments[count++] = variable("TASK", execution->task, fx);
-    arguments[count++] = variable("ATTEMPT", attempt->number, fx);
-    arguments[count++] = variable("TOKEN", attempt->token, fx);
-    arguments[count++] = variable("NODE", attempt->node, fx);
+    arguments[count++] = variable("SEEDBED_TASK", execution->task, fx);
+    arguments[count++] = variable("SEEDBED_ATTEMPT", attempt->number, fx);
+    arguments[count++] = variable("SEEDBED_TOKEN", attempt->token, fx);
+    arguments[count++] = variable("SEEDBED_NODE", attempt->node, fx);
     for (size_t i = 0; i < spec->n_command; i++) {
         arguments[count++] = slice_text(spec->command[i]);
     }

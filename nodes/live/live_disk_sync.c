@@ -22,9 +22,9 @@ promise(PendingSync *sync, LiveFile *file)
     promise->revision = file->revision;
 }
 
-/* Writes to such a file still succeed, but the next start would not find them. It asks only for
- * the inode: after a query of the times, Linux updates them at the next
- * write. */
+/* Writes to such a file still succeed, but the next start would not find them.
+ * This asks only for the inode: after a query of the times, Linux updates them
+ * at the next write. */
 bool
 live_disk_is_gone(const LiveDisk *disk, const LiveFile *file)
 {

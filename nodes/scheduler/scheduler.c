@@ -26,7 +26,7 @@ decode(Slice bytes, ServiceRequest *request)
     *request = (ServiceRequest){.id = own->id,
                                 .reads = own->verb <= TASK_GET,
                                 .peeks = own->peek,
-        .subscribes = own->verb == TASK_NEXT,
+                                .subscribes = own->verb == TASK_NEXT,
                                 .after = own->after,
                                 .once = own->verb == TASK_OPEN ||
                                         (own->verb == TASK_SUBMIT &&
