@@ -108,7 +108,7 @@ dossier_row(GString *out, const Task *task, SimTime now)
     g_string_append_c(out, '\n');
 }
 
-/* Begins a field. As text, its name loses the ending "_ms". Returns @applies. */
+/* Begins a field. As text, the name loses its "_ms". Returns @applies. */
 static bool
 field(Form form, const char *name, bool applies)
 {

@@ -129,10 +129,11 @@ append_task(GByteArray *out, const Placement *placement, Task task,
     g_autofree char *why = NULL;
 
     if (task.state == TASK_WAITING) {
-        task.why = why = why_waiting(placement->board, &task, placement->now);
+        why = why_waiting(placement->board, &task, placement->now);
     } else if (task.state == TASK_QUEUED) {
-        task.why = why = why_queued(placement, &task);
+        why = why_queued(placement, &task);
     }
+    task.why = why != NULL ? why : task.why;
     task.n_output = with_output ? task.n_output : 0;
     listing.n_tasks = 1;
     listing.tasks = (Task *[]){&task};
