@@ -184,7 +184,9 @@ draw_rate(Draw *draw, unsigned index)
     for (uint64_t i = 0;; i++) {
         Fault fault = {0};
 
-        at += distribution_exponential(&gaps, rate->mean_between);
+        at += rate->regular
+                  ? rate->mean_between
+                  : distribution_exponential(&gaps, rate->mean_between);
         if (at >= stop) {
             break;
         }

@@ -57,6 +57,7 @@ typedef struct ClientGroup {
 typedef struct FaultRate {
     FaultKind kind;
     SimTime mean_between; /* intervals have an exponential distribution */
+    bool regular;         /* or are all equal */
     SimTime duration_min, duration_max;
     int64_t amount_min, amount_max;
     char *nodes; /* selector; NULL: the kind's default */
