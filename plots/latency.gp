@@ -14,7 +14,7 @@ set grid y linecolor rgb "#DDDDDD"
 thin_ok = operations > 20000 ? ceil(operations / 20000.0) : 1
 thin_bad = operations > 500000 ? ceil(operations / 500000.0) : 1
 if (thin_ok > 1) {
-    set xlabel sprintf("virtual time (s); one ok operation in %d is drawn", thin_ok)
+    set xlabel sprintf("%s; one ok operation in %d is drawn", time_label, thin_ok)
 }
 # Many points must be small, so that their density shows.
 small = operations > 20000 ? 0.15 : operations > 2000 ? 0.3 : 0.55
@@ -30,8 +30,8 @@ KEY = "NaN with points pointtype 7 pointsize 0.7 linecolor rgb SKY title 'ok', "
     "NaN with points pointtype 4 pointsize 0.7 linecolor rgb INK title 'open at the end'"
 # An interval without operations interrupts the line.
 quantile(text) = strlen(text) > 0 ? text / 1e6 : NaN
-QUANTILES = "'metrics.csv' skip 1 using ($1 / 1e9 + interval):(quantile(strcol(5))) with lines linewidth 1.6 linecolor rgb INK title 'p50 over 1 s', " . \
-    "'metrics.csv' skip 1 using ($1 / 1e9 + interval):(quantile(strcol(6))) with lines linewidth 1.4 dashtype '-' linecolor rgb GREEN title 'p99 over 1 s'"
+QUANTILES = "'metrics.csv' skip 1 using ($1 / 1e9 + interval):(quantile(strcol(5))) with lines linewidth 1.6 linecolor rgb INK title sprintf('p50 over %g s', 10 * interval), " . \
+    "'metrics.csv' skip 1 using ($1 / 1e9 + interval):(quantile(strcol(6))) with lines linewidth 1.4 dashtype '-' linecolor rgb GREEN title sprintf('p99 over %g s', 10 * interval)"
 
 low = 0.1
 high = 1000.0

@@ -34,7 +34,16 @@ set title sprintf("%s: %s", picture_title, about) font title_font \
 set border 3 linecolor rgb "#666666"
 set tics nomirror textcolor rgb INK
 set xrange [0:(seconds > 0 ? seconds : 1)]
-set xlabel "virtual time (s)" textcolor rgb INK
+time_label = "virtual time (s)"
+if (seconds > 10000) {
+    time_unit = seconds > 3 * 86400 ? 86400 : 3600
+    time_label = time_unit == 3600 ? "virtual time (hours)" : "virtual time (days)"
+    set xtics ("0" 0)
+    do for [i = 0:int(seconds / time_unit):ceil(seconds / time_unit / 12)] {
+        set xtics add (sprintf("%d", i) i * time_unit)
+    }
+}
+set xlabel time_label textcolor rgb INK
 set y2range [0:1]
 unset y2tics
 set key at screen 0.5, screen 7.0 / picture_height center bottom horizontal maxrows 1 \

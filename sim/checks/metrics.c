@@ -630,6 +630,17 @@ metrics_latency(const Metrics *metrics, unsigned ppm)
                          : histogram_quantile(metrics->latency, ppm);
 }
 
+SimTime
+metrics_interval(SimTime duration, unsigned rows_max)
+{
+    SimTime interval = METRICS_INTERVAL_DEFAULT;
+
+    while (duration > interval * rows_max) {
+        interval *= 10;
+    }
+    return interval;
+}
+
 Metrics *
 metrics_new(const char *folder, const MetricsAbout *about, GError **error)
 {

@@ -31,6 +31,10 @@ typedef struct MetricsAbout {
     SimTime interval; /* 0: the default */
 } MetricsAbout;
 
+/* Returns the default interval, times 10 as often as needed for a run of
+ * @duration to have at most @rows_max rows. */
+SimTime metrics_interval(SimTime duration, unsigned rows_max);
+
 typedef struct Metrics Metrics;
 
 /* Counts, and also writes the files above if @folder is not NULL (borrowed for

@@ -583,7 +583,10 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
 {
     RunObserver *observer = g_new0(RunObserver, 1);
     TraceAbout about;
-    MetricsAbout metrics = {.node_count = scenario->node_count};
+    /* With end_when, most rows are never written. */
+    unsigned rows = scenario->end_when.lines != NULL ? 1000000 : 100000;
+    MetricsAbout metrics = {scenario->node_count,
+                            metrics_interval(scenario->duration, rows)};
     const Expect end_when = {.elections_max = UINT64_MAX,
                              .criteria = scenario->end_when};
     bool good;
