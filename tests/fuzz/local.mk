@@ -4,6 +4,7 @@ FUZZERS =
 FUZZERS += %D%/fuzz_control
 FUZZERS += %D%/fuzz_frame
 FUZZERS += %D%/fuzz_history
+FUZZERS += %D%/fuzz_job_trace
 FUZZERS += %D%/fuzz_kv_request
 FUZZERS += %D%/fuzz_linear
 FUZZERS += %D%/fuzz_live_frame

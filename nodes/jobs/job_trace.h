@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads a job trace, in the Standard Workload Format or as CSV. The section JOB
+ * TRACES of seedbed-cluster(1) describes both. */
+#ifndef SEEDBED_JOB_TRACE_H
+#define SEEDBED_JOB_TRACE_H
+
+#include <glib.h>
+#include <stdint.h>
+
+typedef struct Job {
+    int64_t submit_ms; /* after the first job */
+    int64_t run_ms;
+    int64_t cpus, gpus, memory; /* bytes; fractions are rounded up */
+    int64_t priority;
+    const char *name; /* belongs to the trace; may be "" */
+    unsigned line;
+    uint8_t exit_code;
+} Job;
+
+typedef struct JobTrace {
+    GArray *jobs; /* Job, by submit time and then by line; at least one */
+    /* Lines that are left out. */
+    unsigned never_ran;  /* cancelled before the start, or without a run time */
+    unsigned incomplete; /* without a submit time or a size */
+    unsigned parts;      /* they describe a part of another line's job */
+    GStringChunk *names;
+} JobTrace;
+
+/* Returns the trace in @text, which the caller owns. If the text is wrong,
+ * returns NULL and writes "input:LINE: what is wrong" to @error. */
+JobTrace *job_trace_read(const char *text, char *error, size_t error_size);
+void job_trace_free(JobTrace *trace);
+
+#endif
