@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+libnodes_a_SOURCES += %D%/job_client.c %D%/job_client.h
 libnodes_a_SOURCES += %D%/job_columns.c %D%/job_columns.h
 libnodes_a_SOURCES += %D%/job_csv.c
 libnodes_a_SOURCES += %D%/job_reader.c %D%/job_reader.h

@@ -8,7 +8,7 @@ task_client_ask(TaskClient *client, ClientCall *call, TaskRequest request)
     ServiceSession *session = &client->service.session;
     size_t size;
 
-    if (request.verb == TASK_SUBMIT) {
+    if (request.verb == TASK_SUBMIT && request.session == 0) {
         service_client_number(session, client->service.loop, call);
         request.session = session->id;
         request.serial = session->serial;

@@ -4,6 +4,7 @@ include sim/protocols/cluster/local.mk
 include sim/protocols/counter/local.mk
 include sim/protocols/duties/local.mk
 include sim/protocols/external/local.mk
+include sim/protocols/jobs/local.mk
 include sim/protocols/kv/local.mk
 include sim/protocols/raft/local.mk
 include sim/protocols/scheduler/local.mk

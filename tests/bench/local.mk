@@ -14,6 +14,11 @@ benches += %D%/bench_handoff
 %C%_bench_handoff_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_handoff_LDADD = libsim.a $(LIBS_NODES)
 
+benches += %D%/bench_jobs
+%C%_bench_jobs_SOURCES = %D%/jobs.c $(bench_common) $(bench_launch)
+%C%_bench_jobs_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_jobs_LDADD = $(LIBS_SIM)
+
 benches += %D%/bench_linear
 %C%_bench_linear_SOURCES = %D%/linear.c $(bench_common)
 %C%_bench_linear_CFLAGS = $(BENCH_CFLAGS)

@@ -26,7 +26,7 @@ for path in "$source"/tests/scenarios/*.yaml; do
     case $name in
     canary) continue ;;
     raft-chaos | *-swarm | raft-liveness) range=$seeds ;;
-    swim-thousand) range=1..100 ;; # a run takes half a second
+    swim-thousand | jobs-trace) range=1..100 ;; # a run takes half a second
     esac
     echo "$name, seeds $range:"
     code=0

@@ -11,6 +11,7 @@ dist_scenario_DATA += %D%/members-offline.yaml
 dist_scenario_DATA += %D%/members-outage.yaml
 dist_scenario_DATA += %D%/members-quorum.yaml
 dist_scenario_DATA += %D%/members-swarm.yaml
+dist_scenario_DATA += %D%/jobs-trace.yaml %D%/jobs-sample.swf %D%/jobs-sample.csv
 dist_scenario_DATA += %D%/echo-clients.yaml
 dist_scenario_DATA += %D%/echo-ring.yaml
 dist_scenario_DATA += %D%/raft-broken-link.yaml

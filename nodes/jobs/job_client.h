@@ -1,0 +1,22 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The client program cluster-jobs. It submits the jobs of its input in order,
+ * each at its time.
+ *
+ * It states PROBE_JOB_TRACE at its first start. For each job it states
+ * PROBE_JOB with JOB_DUE, and later with one of the other fates. */
+#ifndef SEEDBED_JOB_CLIENT_H
+#define SEEDBED_JOB_CLIENT_H
+
+#include "nodes/node.h"
+
+typedef enum JobFate {
+    JOB_DUE,
+    JOB_SUBMITTED,
+    JOB_TOO_LARGE, /* for each node that runs tasks */
+    JOB_UNSURE,    /* its session ended before an answer came */
+    JOB_FATES
+} JobFate;
+
+extern const NodeProgram job_client_program;
+
+#endif

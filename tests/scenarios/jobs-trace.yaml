@@ -1,0 +1,55 @@
+# The jobs of a trace are scheduled while the leader is killed every hour. Three voters run no
+# tasks, and node 4 stands for the whole traced machine. For a trace of your own:
+#
+#   seedbed run jobs-trace --set clients.0.input_file=X.swf --set duration="20 d" \
+#       --set nodes.config.cpus-n4=256
+#
+# See JOB TRACES in seedbed-cluster(1).
+
+title: A job trace, scheduled while the leader is killed every hour
+duration: "4 h"
+
+nodes:
+  count: 4
+  program: cluster
+  config:
+    founders: "3"
+    approval: auto
+    slots-n1-n3: "0"
+    # The machine.
+    role-n4: worker
+    cpus-n4: "128"
+    memory-n4: "1024 TiB"
+    gpus-n4: "8"
+    slots: "100000"
+    # The policy. With reserve_after 0 it is first come, first served.
+    reserve_after: "1 h"
+    ageing: "1 h"
+    queue_max: "100000"
+    # Slow timers make long runs cheap.
+    heartbeat: "500 ms"
+    election_timeout: "1500..3000 ms"
+    task_lease: "10 min"
+    member_heartbeat: "2 min"
+    offline_after: "10 min"
+    probe_period: "30 s"
+    exchange_interval: "10 min"
+
+network:
+  links: "delay 1ms 200us"
+
+clients:
+  - program: cluster-jobs
+    input_file: jobs-sample.swf
+    start: "10 s"
+    think: "0"
+    timeout: "30 s"
+
+faults:
+  random:
+    - {kind: kill, nodes: leader, every: "1 h", regular: true, for: "30 s"}
+
+expect:
+  safety: true
+  criteria:
+    - jobs-submitted >= 1
