@@ -172,7 +172,8 @@ void checks_read_fact(Checks *checks);
 /* Takes @count facts out of checks_facts_read(): no check could use them. They
  * count again if an invariant is violated. */
 void checks_discount_facts(Checks *checks, uint64_t count);
-/* Adds a line to the story of the run. */
+/* Adds a line to the story of the run. A summary that shortens the story keeps
+ * the lines from finish(). */
 void checks_tell(const Checks *checks, const char *text);
 /* Adds a line to the result of checks_idle(). */
 void checks_tell_idle(Checks *checks, const char *text);

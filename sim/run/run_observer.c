@@ -314,6 +314,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     result->reached = observer->reached;
     engine_rates(observer->engine, &result->rates);
     memcpy(result->crash, observer->crash, sizeof(result->crash));
+    checks_listen(observer->checks, story_conclude, observer->story);
     checks_finish(observer->checks, observer->now);
     run_expect_idle_bugs(observer->checks, observer->scenario->program);
     if (observer->metrics != NULL) {

@@ -31,6 +31,8 @@
 /* Without a failure, this many faults are kept before any other line. */
 #define FAULTS_KEPT 8u
 
+#define CONCLUSIONS_KEPT 12u
+
 typedef struct Line {
     SimTime at;
     char *text;
@@ -45,6 +47,7 @@ typedef struct Several {
 } Several;
 
 struct Story {
+    unsigned conclusions;
     unsigned node_count;
     SimTime now;
     GArray *lines; /* Line */
@@ -206,6 +209,16 @@ void
 story_tell(void *story, SimTime at, const char *text)
 {
     tell(story, at, "%s", text);
+}
+
+void
+story_conclude(void *self, SimTime at, const char *text)
+{
+    Story *story = self;
+
+    story_tell(story, at, text);
+    line_at(story, story->lines->len - 1)->kept =
+        story->conclusions++ < CONCLUSIONS_KEPT;
 }
 
 static void

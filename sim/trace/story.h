@@ -11,7 +11,7 @@
 #include "sim/engine/record.h"
 
 #define STORY_LINES 26u
-#define STORY_SIZE  4608u
+#define STORY_SIZE  6656u
 
 typedef struct Story Story;
 
@@ -21,6 +21,9 @@ Story *story_new(unsigned node_count, bool aloud);
 void story_observe(Story *story, const Record *record);
 /* Adds a line from another source, with its virtual time. */
 void story_tell(void *story, SimTime at, const char *text);
+/* The same for a line about the whole run. The first 12 of these are shown in
+ * addition to STORY_LINES. */
+void story_conclude(void *story, SimTime at, const char *text);
 /* Call it if the run has a failure that began at @at: then story_finish() keeps
  * the lines around that moment. @text says what happened then, or is "" if
  * another line does. */

@@ -7,7 +7,7 @@
 # See JOB TRACES in seedbed-cluster(1).
 
 title: A job trace, scheduled while the leader is killed every hour
-duration: "4 h"
+duration: "125 min"
 
 nodes:
   count: 4

@@ -121,7 +121,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     tell(tally, tally->trace[PARTS], "left out: only a part of another job");
     tell(tally, tally->trace[SKIPPED], "left out by the setting skip");
     g_snprintf(text, sizeof(text),
-               "left out: too large for every node (first in line %" PRIu64
+               "left out: too large (as in line %" PRIu64
                "); give one node cpus %" PRIu64 ", memory %" PRIu64
                " GiB, gpus %" PRIu64,
                needs[LINE], needs[CPUS], (needs[MEMORY] + (1 << 30) - 1) >> 30,
