@@ -207,7 +207,7 @@ answer(void *self, const ServiceReply *reply, Effects *fx)
 }
 
 static void
-start(Client *client, uint64_t incarnation, Effects *fx)
+start(Client *client, Effects *fx)
 {
     const JobTrace *trace = client->trace;
     unsigned count = trace->jobs->len;
@@ -219,11 +219,7 @@ start(Client *client, uint64_t incarnation, Effects *fx)
                          (uint64_t)job_at(client, count - 1)->submit_ms};
 
     client->start += client->now;
-    if (incarnation == 1) {
-        effects_probe(fx, PROBE_JOB_TRACE, values, 6, slice_of(NULL, 0));
-    } else {
-        client->current = count; /* it has forgotten what it has submitted */
-    }
+    effects_probe(fx, PROBE_JOB_TRACE, values, 6, slice_of(NULL, 0));
     client->not_due = client->current;
     go_on_at(client, time_of(client, client->current));
 }
@@ -236,7 +232,7 @@ step(void *self, const Input *input, Effects *fx)
 
     client->now = input->now;
     if (input->kind == INPUT_START) {
-        start(client, input->start.incarnation, fx);
+        start(client, fx);
     }
     while (time_of(client, client->not_due) <= client->now) {
         state_fate(client, client->not_due++, JOB_DUE, fx);

@@ -2,7 +2,7 @@
 /* The client program cluster-jobs. It submits the jobs of its input in order,
  * each at its time.
  *
- * It states PROBE_JOB_TRACE at its first start. For each job it states
+ * It states PROBE_JOB_TRACE at its start. For each job it states
  * PROBE_JOB with JOB_DUE, and later with one of the other fates. */
 #ifndef SEEDBED_JOB_CLIENT_H
 #define SEEDBED_JOB_CLIENT_H

@@ -41,54 +41,61 @@ static const struct {
     JobScale plain; /* without a unit */
     const char *expected;
 } fields[JOB_FIELDS] = {
-    [JOB_SUBMIT] =
-        {"submittime submit submittedtime submitted submissiontime timesubmit "
-         "subtime arrivaltime arrival creationtime queuedtimestamp timestamp",
-         times,
-         {1, 3},
-         MOMENT},
-    [JOB_START] = {"starttime start timestart scheduledtime starttimestamp",
+    [JOB_SUBMIT] = {"submit_time submit submitted_time submitted "
+                    "submission_time time_submit subtime arrival_time arrival "
+                    "creation_time queued_timestamp timestamp",
+                    times,
+                    {1, 3},
+                    MOMENT},
+    [JOB_START] = {"start_time start time_start scheduled_time start_timestamp",
                    times,
                    {1, 3},
                    MOMENT},
-    [JOB_END] = {"endtime end timeend finishtime deletiontime endtimestamp",
-                 times,
-                 {1, 3},
-                 MOMENT},
-    [JOB_RUN] = {"runtime run duration executiontime elapsedraw elapsed",
+    [JOB_END] =
+        {"end_time end time_end finish_time deletion_time end_timestamp",
+         times,
+         {1, 3},
+         MOMENT},
+    [JOB_RUN] = {"run_time run duration execution_time elapsed_raw elapsed",
                  times,
                  {1, 3},
                  "seconds, or a time such as 01:30:00"},
     [JOB_CPUS] =
-        {"cpus cpu ncpus alloccpus numcpus numcpu cpunum cpurequest reqcpus "
-         "cpusreq cores numcores coresused processors procs nprocs",
+        {"cpus cpu ncpus alloc_cpus num_cpus num_cpu cpu_num cpu_request "
+         "req_cpus cpus_req cores num_cores cores_used processors procs nprocs",
          pieces,
          {1, 0},
          "a number"},
-    [JOB_GPUS] = {"gpus ngpus numgpus numgpu gpunum gpurequest gpu",
+    [JOB_GPUS] = {"gpus ngpus num_gpus num_gpu gpu_num gpu_request gpu",
                   pieces,
                   {1, 0},
                   "a number"},
-    [JOB_MEMORY] = {"memory mem reqmem memreq memoryrequest",
+    [JOB_MEMORY] = {"memory mem req_mem mem_req memory_request",
                     sizes,
                     {0, 0},
                     "a size with a unit, as in 4 GiB, or a column name with "
                     "one, as in memory_mib"},
-    [JOB_WORKERS] = {"workernum", NULL, {1, 0}, "a number"},
+    [JOB_WORKERS] = {"worker_num", NULL, {1, 0}, "a number"},
     [JOB_PRIORITY] = {"priority prio", NULL, {1, 0}, "a number"},
-    [JOB_EXIT_CODE] = {"exitcode exitstatus exit", NULL, {1, 0}, "a number"},
-    [JOB_STATE] = {.names = "state status jobstatus podphase"},
-    [JOB_NAME] = {.names = "name jobid jobname job id"},
+    [JOB_EXIT_CODE] = {"exit_code exit_status exit", NULL, {1, 0}, "a number"},
+    [JOB_STATE] = {.names = "state status job_status pod_phase"},
+    [JOB_NAME] = {.names = "name job_id job_name job id"},
 };
 
-/* Returns the place, from 1, of the @size bytes at @text among @words; or 0. */
+/* Returns the place, from 1, of the @size bytes at @text among @words; or 0.
+ * Underscores in @words are skipped. */
 static unsigned
 find_word(const char *words, const char *text, size_t size)
 {
     for (unsigned place = 1; *words != '\0'; place++) {
-        size_t length = strcspn(words, " ");
+        size_t length = strcspn(words, " "), at = 0, same = 0;
 
-        if (length == size && g_ascii_strncasecmp(words, text, size) == 0) {
+        while (at < length && same < size &&
+               words[at] == g_ascii_tolower(text[same])) {
+            at += words[at + 1] == '_' ? 2 : 1;
+            same++;
+        }
+        if (at == length && same == size) {
             return place;
         }
         words += length + (words[length] == ' ');

@@ -24,7 +24,8 @@ bool task_client_init(TaskClient *client, const NodeSetup *setup,
                       const ConfigKey *keys, unsigned key_count, char *error,
                       size_t error_size);
 void task_client_clear(TaskClient *client);
-/* Makes @request that of @call. A submission without a session gets that of the client, and a new serial number. */
+/* Makes @request that of @call. A submission without a session gets that of
+ * the client, and a new serial number. */
 void task_client_ask(TaskClient *client, ClientCall *call, TaskRequest request);
 
 #endif

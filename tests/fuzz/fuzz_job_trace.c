@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Any text is refused in one line, or gives jobs in the order of their times. */
+/* Any text is refused in one line, or gives jobs that are sorted by time. */
 #include <string.h>
 
 #include "nodes/jobs/job_trace.h"

@@ -132,10 +132,9 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     tell(tally, held_back(tally),
          "due but not submitted: the queue is full, there is no leader or "
          "worker, or the client has stopped");
-    g_snprintf(
-        text, sizeof(text),
-        "after the end of the run or of the client; the trace spans %.2f days",
-        (double)tally->trace[SPAN_MS] / 864e5);
+    g_snprintf(text, sizeof(text),
+               "after the end of the run; the trace spans %.2f days",
+               (double)tally->trace[SPAN_MS] / 864e5);
     tell(tally, after_end(tally), text);
 }
 
@@ -149,8 +148,7 @@ static const CompanionMetric metrics[] = {
     {"jobs_unconfirmed", "jobs-unconfirmed", false, "jobs",
      "other jobs that were due, but are not known to be accepted"},
     {"jobs_after_end", "jobs-after-end", false, "jobs",
-     "jobs of a trace whose time had not come when the run or the client "
-     "ended"},
+     "jobs of a trace whose time had not come when the run ended"},
     {"job_delay_max_ns", "job-delay.max", true, "ns",
      "the longest time from a job's submit time until it was accepted"},
     {0}};

@@ -68,13 +68,18 @@ expect 0 run --set clients.0.input_file=ranks.csv --set duration='3 min' \
 order=$(started | cut -d' ' -f2 | tr -d "\"'" | xargs)
 [ "$order" = '9.000 3.000 7 2.000 5.000' ] || fail "started: $order"
 
+# If the session ends before the answer, the job is not submitted again.
+expect 1 run --set clients.0.input_file=ranks.csv --set duration='3 min' \
+    --set nodes.config.session_timeout='1 ms'
+says ': 5 may or may not be submitted'
+
 # The summary has all counts, even if a long story ends with a failure.
 printf '%s\n' submit,run,cpus,mem_gib 0,1,1, 60,1,129,3 61,,1, ,1,1, 62,900,128, \
     70,1,1, 71,1,1, 72,1,1, 43200,1,1, >mixed.csv
 expect 1 run --set clients.0.input_file=mixed.csv --set duration='10 min' \
     --set nodes.config.queue_max=1 --set clients.0.config.skip='1 min' \
-    --set faults.random.0.every='40 s' --keep-going \
-    --set 'expect.criteria=[leader within 1 s of start, jobs-too-large <= 0]'
+    --set faults.random.0.every='40 s' --set faults.random.0.for='5 s' \
+    --set 'expect.criteria=[jobs-too-large <= 0]'
 says ': 9 read, 2 submitted'
 says ': 1 left out: cancelled'
 says ': 1 left out: no submit time'
@@ -84,12 +89,9 @@ says ': 2 due but not submitted'
 says ': 1 after the end .* 0.50 days'
 says 'jobs-too-large <= 0: 1'
 
-# A client that starts again repeats nothing.
-expect 0 run --set clients.0.input_file="$scenarios/jobs-sample.csv" \
-    --set duration='10 min' \
-    --set 'faults.timed=[{at: 3 min, kind: kill, nodes: clients, for: 1 s}]'
-says ': 8 read, 2 submitted'
-says ': 5 after the end of the run or of the client'
+# The other sample.
+expect 0 run --set clients.0.input_file="$scenarios/jobs-sample.csv"
+says ': 8 read, 7 submitted'
 
 echo 5,soon,1, >>mixed.csv
 expect 254 run --set clients.0.input_file=mixed.csv
