@@ -86,7 +86,7 @@ done
 while read -r file; do
     case $file in
     # Only some runs leave these, and pictures need gnuplot.
-    linearizability.* | charts.csv | '*.dist' | *.png | *.svg) ;;
+    linearizability.* | charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
     *) [ -e "run/$file" ] || fail "seedbed(1) names $file, which is not there" ;;
     esac
 done <named

@@ -15,7 +15,7 @@ EOF
 printf '    input: |\n      100\n      200\n' | cat in/none.yaml - >in/block.yaml
 echo '    input_file: times' | cat in/none.yaml - >in/file.yaml
 printf '\357\273\277100\n200\n1500\n' >in/times
-seq 100 100 500 >times
+seq 100 100 500 >./times
 
 expect 0 "$seedbed" run in/block.yaml --out block
 says 'clients +2 ok'
@@ -64,7 +64,7 @@ refused() {
 }
 key='in/file.yaml:5:17: clients.0.input_file'
 refused "$key: in/times: No such file or directory" in/file.yaml
-gzip <times >in/times
+gzip <./times >in/times
 refused "$key: in/times: found a compressed file, expected text; unpack it first" \
     in/file.yaml
 printf '10\n\0' >in/times

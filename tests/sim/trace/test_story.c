@@ -102,6 +102,24 @@ START_TEST(a_story_is_told_in_order)
 }
 END_TEST
 
+START_TEST(conclusions_stay_in_a_short_story)
+{
+    Story *story = story_new(3, false);
+    char text[STORY_SIZE];
+
+    for (unsigned i = 0; i < 100; i++) {
+        story_tell(story, i * SIM_S, "something happens");
+    }
+    for (unsigned i = 0; i < 9; i++) {
+        story_conclude(story, 100 * SIM_S, i == 0 ? "first count" : "count");
+    }
+    story_centre(story, 20 * SIM_S, "it fails");
+    story_finish(story, text, NULL);
+    ck_assert_ptr_nonnull(strstr(text, "first count"));
+    ck_assert_ptr_nonnull(strstr(text, "more ..."));
+}
+END_TEST
+
 /* With 20 lines of a protocol all of them fit, with 60 they do not. */
 START_TEST(faults_stay_and_refusals_go_first)
 {
@@ -219,6 +237,7 @@ story_suite(void)
     Suite *suite = suite_create("story");
     TCase *tcase = tcase_create("story");
 
+    tcase_add_test(tcase, conclusions_stay_in_a_short_story);
     tcase_add_test(tcase, a_story_is_told_in_order);
     tcase_add_test(tcase, any_protocol_may_have_a_leader);
     tcase_add_test(tcase,
