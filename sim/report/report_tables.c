@@ -248,13 +248,20 @@ put_metric(GString *out, const char *name, uint64_t value)
     size_t size = strlen(name);
     bool time = g_str_has_suffix(name, "_ns");
     bool bytes = g_str_has_suffix(name, "_bytes");
+    bool share = g_str_has_suffix(name, "_ppb");
 
     g_string_append_printf(out, "<div%s><dt>",
                            value == 0 ? " class=\"zero\"" : "");
-    put_name(out, name, time ? size - 3 : bytes ? size - 6 : size);
+    put_name(out, name,
+             time    ? size - 3
+             : bytes ? size - 6
+             : share ? size - 4
+                     : size);
     g_string_append(out, "</dt><dd>");
     if (time) {
         html_duration(out, value);
+    } else if (share) {
+        g_string_append_printf(out, "%.1f %%", (double)value / 1e7);
     } else {
         html_count(out, value);
         g_string_append(out, bytes ? " B" : "");

@@ -125,7 +125,7 @@ typedef struct RunDifference {
 } RunDifference;
 
 #define RUN_VIOLATIONS_MAX 16u
-#define RUN_METRICS_MAX    128u
+#define RUN_METRICS_MAX    192u
 #define RUN_FAILOVERS_MAX  64u
 #define RUN_IDLE_SIZE      192u
 

@@ -217,6 +217,8 @@ print_main(FILE *stream, const SweepCompareVariant *item, bool heading)
         g_autofree char *text = isnan(mean) ? g_strdup("-")
                                 : g_str_has_suffix(item->main_names[i], "_ns")
                                     ? g_strdup_printf("%.3f s", mean / 1e9)
+                                : g_str_has_suffix(item->main_names[i], "_ppb")
+                                    ? g_strdup_printf("%.1f %%", mean / 1e7)
                                     : g_strdup_printf("%.2f", mean);
 
         fprintf(stream, "%*s ", MAX((int)strlen(name), 10),

@@ -83,12 +83,17 @@ static void
 set_label(SweepTableMetric *metric)
 {
     bool time = g_str_has_suffix(metric->name, "_ns");
+    bool share = g_str_has_suffix(metric->name, "_ppb");
     const CompanionTitle *row;
 
     for (unsigned i = 0; (row = companion_title(i)) != NULL; i++) {
         if (strcmp(row->name, metric->name) == 0) {
-            metric->label = g_strconcat(row->title, time ? " (s)" : "", NULL);
-            metric->scale = time ? 1e-9 : 1;
+            metric->label = g_strconcat(row->title,
+                                        time    ? " (s)"
+                                        : share ? " (%)"
+                                                : "",
+                                        NULL);
+            metric->scale = time ? 1e-9 : share ? 1e-7 : 1;
             metric->titled = true;
             return;
         }

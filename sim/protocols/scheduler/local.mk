@@ -2,3 +2,5 @@
 libsim_a_SOURCES += %D%/task_companion.c %D%/task_companion.h
 
 EXTRA_DIST += %D%/README.md
+
+libsim_a_SOURCES += %D%/census.c %D%/census.h %D%/census_metrics.c
