@@ -106,6 +106,7 @@ learn("kv.proto")
 learn("cluster.proto")
 learn("counter.proto")
 learn("swim.proto")
+learn("scheduler.proto")
 
 -- The varint at @at: its low bits (enough for lengths) and what follows it, or
 -- nil when it does not end within @stop or ten bytes.
@@ -199,6 +200,40 @@ local function counter_message(_, pinfo, port)
     return "request", "seedbed.counter.Request"
 end
 
+local TASK_VERBS = { [0] = "list", "get", "next", "open", "submit", "cancel",
+                     "start", "renew", "output", "finish", "deliver" }
+
+-- A request is called by its verb, which comes first or after the id.
+local function task_request(tvb)
+    local bytes, at = tvb:raw(), 1
+    if bytes:byte(1) == 0x08 then
+        at = select(2, varint(bytes, 2, #bytes)) or 1
+    end
+    local verb = bytes:byte(at) == 0x10 and bytes:byte(at + 1) or 0
+    return TASK_VERBS[verb] or "request", "seedbed.scheduler.Request"
+end
+
+local function scheduler_message(tvb, pinfo, port)
+    if pinfo.port_type == 3 then -- a datagram of another program
+        return nil
+    elseif pinfo.src_port == port then
+        return "reply", "seedbed.kv.Reply"
+    end
+    return task_request(tvb)
+end
+
+-- Also returns the request inside the datagram, which is shown in its place.
+local function executor_message(tvb)
+    local bytes = tvb:raw()
+    local size, at = varint(bytes, 2, #bytes)
+    if bytes:byte(1) ~= 0x0a or not size or at + size + 8 ~= #bytes then
+        return nil
+    end
+    local inner = tvb:bytes(at - 1, size):tvb("Request")
+    local name, kind = task_request(inner)
+    return name, kind, inner
+end
+
 local SWIM_KINDS = { "ping", "ack", "ping_request", "nack", "gossip",
                      "exchange", "exchange_reply" }
 
@@ -221,14 +256,15 @@ local channels = {
     [46002] = { name = "KV", message = kv_message, framed = true },
     [46003] = { name = "Echo" },
     [46004] = { name = "Membership", message = swim_message },
-    [46005] = { name = "Scheduler" },
+    [46005] = { name = "Scheduler", message = scheduler_message, framed = true },
     [46006] = { name = "Broker" },
     [46007] = { name = "Counter", message = counter_message, framed = true },
     [46008] = { name = "Cluster", message = cluster_message, framed = true },
     [46009] = { name = "Agent", message = agent_message },
+    [46010] = { name = "Executor", message = executor_message },
 }
 -- Those of other programs too: Wireshark would guess at their bytes.
-for channel = 10, 63 do
+for channel = 11, 63 do
     channels[46000 + channel] = { name = "Channel " .. channel }
 end
 
@@ -245,9 +281,10 @@ local words = {}
 
 -- One message without its length. @tree is ours.
 local function dissect_message(tvb, pinfo, tree, root, channel, port)
-    local name, kind
+    local name, kind, inner
     if channel.message then
-        name, kind = channel.message(tvb, pinfo, port)
+        name, kind, inner = channel.message(tvb, pinfo, port)
+        tvb = inner or tvb
     end
     if name and not well_formed(tvb:raw(), 1, tvb:len(), kinds[kind]) then
         name = nil

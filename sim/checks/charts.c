@@ -10,20 +10,11 @@
 #define CHARTS_ERROR (g_quark_from_static_string("seedbed-charts"))
 #define COLUMNS      "look,start_ns,end_ns,low,high,meaning,text"
 
-static const char *const looks[CHART_LOOKS] = {"title",
-                                               "group",
-                                               "lane",
-                                               "note",
-                                               "calm",
-                                               "idle",
-                                               "disturbed",
-                                               "off",
-                                               "warning",
-                                               "severe",
-                                               "warning-hatched",
-                                               "severe-hatched",
-                                               "triangle",
-                                               "circle"};
+static const char *const looks[CHART_LOOKS] = {
+    "title",          "group",    "legend",  "lane",   "note",
+    "calm",           "scale",    "level",   "good",   "idle",
+    "disturbed",      "off",      "warning", "severe", "warning-hatched",
+    "severe-hatched", "triangle", "circle"};
 
 /* Returns a copy of @text with spaces for control and @banned characters. */
 static const char *
@@ -99,6 +90,51 @@ charts_next(const Charts *charts, unsigned first)
         next++;
     }
     return next;
+}
+
+void
+charts_include(Charts *charts, const char *name)
+{
+    unsigned first = 0, end;
+
+    while (first < charts->rows->len &&
+           strcmp(charts_row(charts, first)->meaning, name) != 0) {
+        first = charts_next(charts, first);
+    }
+    if (first == charts->rows->len) {
+        return;
+    }
+    end = charts_next(charts, first);
+    charts_printf(charts, CHART_GROUP, "%s", charts_row(charts, first)->text);
+    charts_add(charts, (ChartRow){.look = CHART_LEGEND});
+    for (unsigned i = first + 1; i < end; i++) {
+        charts_add(charts, *charts_row(charts, i));
+    }
+}
+
+void
+charts_promote(Charts *charts, unsigned first)
+{
+    for (unsigned i = 0; i < first; i++) {
+        charts_add(charts, *charts_row(charts, i));
+    }
+    g_array_remove_range(charts->rows, 0, first);
+}
+
+ChartUnit
+charts_unit(SimTime time)
+{
+    static const ChartUnit units[] = {{SIM_MS, "ms"},
+                                      {SIM_S, "s"},
+                                      {60 * SIM_S, "min"},
+                                      {3600 * SIM_S, "h"},
+                                      {86400 * SIM_S, "d"}};
+    unsigned i = G_N_ELEMENTS(units) - 1;
+
+    while (i > 0 && units[i].size > time) {
+        i--;
+    }
+    return units[i];
 }
 
 bool

@@ -44,7 +44,7 @@ struct Checks {
     char *idle;        /* or NULL */
     const Record *now; /* valid while the families read it */
     ClusterView cluster;
-    ChecksTell tell; /* or NULL */
+    ChecksTell tell, detail, headline; /* or NULL */
     void *story;
     GPtrArray *violations;
     bool settle, drawing;
@@ -54,7 +54,7 @@ struct Checks {
     Readers facts[FACT_KINDS], probes[PROBE_COUNT];
     Readers statements[STATEMENT_KINDS];
     Readers observers, synced, starters, alarmed, settlers, finishers, counters;
-    Readers judges, drawers, describers;
+    Readers judges, drawers, describers, summarisers;
     GPtrArray *lists; /* the lists of the Readers above */
 };
 
@@ -360,6 +360,15 @@ checks_describe(const Checks *checks, GString *out)
     }
 }
 
+void
+checks_summarise(const Checks *checks, GString *out)
+{
+    EACH_READER(reader, checks->summarisers)
+    {
+        reader->family->summarise(reader->state, out);
+    }
+}
+
 const ClusterView *
 checks_cluster(const Checks *checks)
 {
@@ -455,6 +464,29 @@ checks_tell(const Checks *checks, const char *text)
 {
     if (checks->tell != NULL) {
         checks->tell(checks->story, checks->at, text);
+    }
+}
+
+void
+checks_listen_ranks(Checks *checks, ChecksTell detail, ChecksTell headline)
+{
+    checks->detail = detail;
+    checks->headline = headline;
+}
+
+void
+checks_tell_detail(const Checks *checks, const char *text)
+{
+    if (checks->detail != NULL) {
+        checks->detail(checks->story, checks->at, text);
+    }
+}
+
+void
+checks_tell_headline(const Checks *checks, SimTime at, const char *text)
+{
+    if (checks->headline != NULL) {
+        checks->headline(checks->story, at, text);
     }
 }
 
@@ -606,7 +638,8 @@ enum {
     TOTALS,
     RESULT,
     DRAW,
-    DESCRIBE
+    DESCRIBE,
+    SUMMARISE
 };
 
 static bool
@@ -623,6 +656,7 @@ has_function(const CheckFamily *family, unsigned number)
         [RESULT] = family->result != NULL,
         [DRAW] = family->draw != NULL,
         [DESCRIBE] = family->describe != NULL,
+        [SUMMARISE] = family->summarise != NULL,
     };
 
     return has[number];
@@ -671,6 +705,7 @@ list_readers(Checks *checks)
     checks->judges = readers_of(checks, 0, count, has_function, RESULT);
     checks->drawers = readers_of(checks, 0, count, has_function, DRAW);
     checks->describers = readers_of(checks, 0, count, has_function, DESCRIBE);
+    checks->summarisers = readers_of(checks, 0, count, has_function, SUMMARISE);
     for (unsigned i = 0; i < FACT_KINDS; i++) {
         checks->facts[i] = readers_of(checks, 0, count, reads_fact, i);
     }

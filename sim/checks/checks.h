@@ -85,6 +85,8 @@ typedef struct CheckFamily {
     void (*draw)(void *family, Charts *charts, SimTime end);
     /* Appends lines about the current state, for `seedbed replay`. */
     void (*describe)(const void *family, GString *out);
+    /* Appends lines for the summary of the run, after finish(). */
+    void (*summarise)(const void *family, GString *out);
 } CheckFamily;
 
 /* The families of a protocol, in the order in which they are called. */
@@ -143,10 +145,15 @@ void checks_want_charts(Checks *checks);
 Charts *checks_draw(Checks *checks, SimTime end);
 /* Appends what the active families say about the current state. */
 void checks_describe(const Checks *checks, GString *out);
+/* Appends their lines for the summary. */
+void checks_summarise(const Checks *checks, GString *out);
 
 typedef void (*ChecksTell)(void *story, SimTime at, const char *text);
 /* Passes the lines of checks_tell() to @function, with @story. */
 void checks_listen(Checks *checks, ChecksTell function, void *story);
+/* The same for checks_tell_detail() and checks_tell_headline(). */
+void checks_listen_ranks(Checks *checks, ChecksTell detail,
+                         ChecksTell headline);
 
 /* The functions below are for families. */
 unsigned checks_node_count(const Checks *checks);
@@ -177,6 +184,10 @@ void checks_discount_facts(Checks *checks, uint64_t count);
 void checks_tell(const Checks *checks, const char *text);
 /* Adds a line to the result of checks_idle(). */
 void checks_tell_idle(Checks *checks, const char *text);
+/* Like checks_tell(). A summary that lacks room leaves out details in favour of
+ * headlines. A headline may be about an earlier time. */
+void checks_tell_detail(const Checks *checks, const char *text);
+void checks_tell_headline(const Checks *checks, SimTime at, const char *text);
 /* Sets the situations that the cluster is in now, a set of bits: see
  * Companion.situations. */
 void checks_situate(Checks *checks, uint32_t situations);

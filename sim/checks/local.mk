@@ -19,5 +19,8 @@ libsim_a_SOURCES += %D%/metrics.c %D%/metrics.h %D%/metrics.def
 libsim_a_SOURCES += %D%/outage.c %D%/outage.h
 libsim_a_SOURCES += %D%/reached.c %D%/reached.h
 libsim_a_SOURCES += %D%/charts.c %D%/charts.h
+libsim_a_SOURCES += %D%/backdrop.c %D%/backdrop.h
+libsim_a_SOURCES += %D%/bars.c %D%/bars.h
+libsim_a_SOURCES += %D%/curve.c %D%/curve.h
 
 EXTRA_DIST += %D%/README.md

@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "sim/checks/charts.h"
 #include "sim/companion/trace_words.h"
 #include "sim/report/report.h"
 #include "sim/run/run_output.h"
@@ -42,6 +43,7 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
             (double)result->virtual_ns / 1e9, (double)result->wall_ns / 1e9,
             result->events, result->events == 1 ? "" : "s");
     print_traffic(stream, result);
+    fputs(result->summary, stream);
     print_faults(stream, result);
     print_criteria(stream, result);
     fprintf(stream, "  digest      %s\n", digest);
@@ -55,6 +57,13 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
             fprintf(stream, "  printed     %s\n", printed);
         }
         fprintf(stream, "  replay      %s\n", replay);
+        if (result->chart_rows > 0) {
+            g_autofree char *plot = shell_word_command("plot", result->out);
+
+            fprintf(stream,
+                    "  picture     %s  # draws " CHARTS_PICTURE "%s.png\n",
+                    plot, result->chart);
+        }
         if (result->crash[0] != '\0') {
             fprintf(stream, "  backtrace   %s/crash.txt\n", result->out);
         }

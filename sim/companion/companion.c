@@ -71,6 +71,25 @@ companion_probe(uint32_t probe)
     return NULL;
 }
 
+bool
+companion_payload(GString *out, uint32_t probe, const uint64_t *values,
+                  Slice bytes)
+{
+    const Companion *companion;
+
+    for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
+        const CompanionProbe *row = companion->probes;
+
+        for (; row != NULL && row->probe != 0; row++) {
+            if (row->probe == probe && row->payload != NULL &&
+                row->payload(out, values, bytes)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* Only the companion of the running program has situations. */
 const char *
 companion_situation(unsigned number)

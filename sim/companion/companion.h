@@ -73,7 +73,8 @@ typedef struct CompanionProbe {
     const char *name, *values;
     /* Words for its last value, counted from 0 and ended by NULL; or NULL. */
     const char *const *words;
-    /* Appends its payload in words, or returns false. May be NULL. */
+    /* Appends its payload in words, or returns false. Then the next companion
+ * with this probe is asked. May be NULL. */
     bool (*payload)(GString *out, const uint64_t *values, Slice bytes);
 } CompanionProbe;
 
@@ -183,5 +184,8 @@ const CompanionOperation *companion_operation(unsigned number);
 const CompanionChannel *companion_channel(Channel channel);
 /* Returns what a companion says about @probe, or NULL if none does. */
 const CompanionProbe *companion_probe(uint32_t probe);
+/* Appends the payload of @probe in words. Returns false if no companion can. */
+bool companion_payload(GString *out, uint32_t probe, const uint64_t *values,
+                       Slice bytes);
 
 #endif

@@ -8,6 +8,7 @@
 #define MARGIN    12
 #define LINE      15   /* the height of a line of text, and of a lane */
 #define TALL      36   /* that of a lane with shares */
+#define LANE_GAP  5    /* below a lane with bars */
 #define LETTER    6.1  /* the average width of a letter */
 #define NOTE_SIZE 128u /* letters in a line */
 #define TICKS_MAX 9u
@@ -15,6 +16,9 @@
 #define FAILURE   0xC00000u
 
 static const unsigned colours[CHART_LOOKS] = {[CHART_CALM] = 0xE1EEF7,
+                                              [CHART_SCALE] = 0xC8C8C8,
+                                              [CHART_LEVEL] = 0x3C8DC0,
+                                              [CHART_GOOD] = 0x9AD9C2,
                                               [CHART_IDLE] = 0xA0A0A0,
                                               [CHART_DISTURBED] = 0x005A94,
                                               [CHART_OFF] = 0x1A1A1A,
@@ -83,6 +87,9 @@ add_legend(ChartLayout *layout, const ChartRow *first, const ChartRow *end)
 {
     double x = MARGIN;
 
+    for (const ChartRow *row = first; row < end; row++) {
+        end = row->look == CHART_LEGEND ? row : end;
+    }
     for (ChartLook look = CHART_CALM; look < CHART_LOOKS; look++) {
         g_autoptr(GHashTable) told = g_hash_table_new(g_str_hash, g_str_equal);
         Shape shape = shape_of(look);
@@ -95,14 +102,15 @@ add_legend(ChartLayout *layout, const ChartRow *first, const ChartRow *end)
             }
         }
     }
-    if (layout->failure[0].start != SIM_NEVER) {
+    if (layout->failure[0].start != SIM_NEVER &&
+        first[-1].look == CHART_TITLE) {
         add_key(layout, (Shape){.width = 2, .colour = FAILURE},
                 layout->failure[1].start < layout->failure[0].start
                     ? "the failure began; the run failed"
                     : "the run failed",
                 &x);
     }
-    layout->height += LINE + 8;
+    layout->height += x > MARGIN ? LINE + 8 : 0;
 }
 
 static void
@@ -129,45 +137,75 @@ add_note(ChartLayout *layout, double x, const char *text)
 }
 
 static bool
-has_room(const Shape *label)
+has_room(const Shape *label, double indent)
 {
-    return label->width >= (double)strlen(label->text) * LETTER + 12;
+    return label->width >= (double)strlen(label->text) * LETTER + 1.5 * indent;
 }
 
-/* Adds a span with its label, or a mark, to a lane of @height. A label without
- * room is cut at its colon. */
+/* Adds the label of @shape. A label without room is cut at its colon. */
 static void
-add_span(ChartLayout *layout, const ChartRow *row, double height)
+add_label(ChartLayout *layout, Shape shape, bool bar)
 {
-    unsigned high = row->high > 0 ? row->high : 100;
+    const ChartRow *row = shape.row;
     const char *label = row->text[0] != '\0' ? row->text : row->meaning;
+    double indent = bar ? 2 : 8;
+
+    shape.kind = SHAPE_LABEL;
+    shape.colour = row->look == CHART_OFF || row->look == CHART_DISTURBED ||
+                           row->look == CHART_SEVERE
+                       ? 0xFFFFFF
+                       : INK;
+    shape.text = row->high > 0 && label == row->text && !bar
+                     ? g_strconcat(label, " ", row->meaning, NULL)
+                     : g_strdup(label);
+    shape.x += indent;
+    if (!has_room(&shape, indent)) {
+        shape.text[strcspn(shape.text, ":")] = '\0';
+    }
+    if (!has_room(&shape, indent)) {
+        shape.width = 0;
+    }
+    add(layout, shape);
+}
+
+/* Adds a span or a mark to a lane of @height. Bars have gaps between them. */
+static void
+add_span(ChartLayout *layout, const ChartRow *row, double height, bool bar)
+{
+    bool level = row->look == CHART_LEVEL;
+    unsigned high = row->high > 0 || level ? row->high : 100;
+    double gap = bar && !level ? 1 : 0;
     Shape shape = shape_of(row->look);
 
     shape.row = row;
     shape.x = place(layout, row->start);
-    shape.width = MAX(place(layout, row->end) - shape.x, 2);
+    shape.width =
+        MAX(place(layout, row->end) - shape.x - gap, gap > 0 ? 0.7 : 2);
     shape.y = layout->height + 1 + (height - 2) * (200 - high - row->low) / 200;
     shape.height = (height - 2) * (high - row->low) / 100;
+    shape.height -= MIN(gap, shape.height / 4);
     add(layout, shape);
-    if (shape.kind == SHAPE_BOX && shape.height >= 11 &&
+    if (shape.kind == SHAPE_BOX && shape.height >= 11 && !level &&
         (row->look != CHART_CALM || row->text[0] != '\0')) {
-        shape.kind = SHAPE_LABEL;
-        shape.colour = row->look == CHART_OFF || row->look == CHART_DISTURBED ||
-                               row->look == CHART_SEVERE
-                           ? 0xFFFFFF
-                           : INK;
-        shape.text = row->high > 0 && label == row->text
-                         ? g_strconcat(label, " ", row->meaning, NULL)
-                         : g_strdup(label);
-        shape.x += 8;
-        if (!has_room(&shape)) {
-            shape.text[strcspn(shape.text, ":")] = '\0';
-        }
-        if (!has_room(&shape)) {
-            shape.width = 0;
-        }
-        add(layout, shape);
+        add_label(layout, shape, bar);
     }
+}
+
+static void
+add_scale(ChartLayout *layout, const ChartRow *row, double height)
+{
+    double y = layout->height + 1 + (height - 2) * (100 - row->high) / 100;
+
+    add(layout, (Shape){.x = CHART_LAYOUT_LEFT,
+                        .y = y,
+                        .width = CHART_LAYOUT_SPAN,
+                        .height = 0.6,
+                        .colour = colours[CHART_SCALE]});
+    add(layout, (Shape){.kind = SHAPE_NAME,
+                        .x = CHART_LAYOUT_LEFT - 8,
+                        .y = y + (row->high > 0 ? 3 : -3),
+                        .colour = 0x666666,
+                        .text = g_strdup(row->text)});
 }
 
 /* Adds the lane that begins at @lane. Returns the row after it. */
@@ -180,6 +218,12 @@ add_lane(ChartLayout *layout, const ChartRow *lane, const ChartRow *end)
     for (; after < end && after->look >= CHART_CALM; after++) {
         height = after->high > 0 ? TALL : height;
     }
+    height = lane->high > 0 ? lane->high * LINE + 2 : height;
+    for (const ChartRow *row = lane + 1; row < after; row++) {
+        if (row->look == CHART_SCALE) {
+            add_scale(layout, row, height);
+        }
+    }
     add(layout, (Shape){.kind = SHAPE_NAME,
                         .x = CHART_LAYOUT_LEFT - 8,
                         .y = layout->height + height / 2,
@@ -188,8 +232,8 @@ add_lane(ChartLayout *layout, const ChartRow *lane, const ChartRow *end)
     /* Short spans are widened. Calm ones must not cover the others. */
     for (ChartLook look = CHART_CALM; look < CHART_LOOKS; look++) {
         for (const ChartRow *row = lane + 1; row < after; row++) {
-            if (row->look == look) {
-                add_span(layout, row, height);
+            if (row->look == look && look != CHART_SCALE) {
+                add_span(layout, row, height, lane->high > 0);
             }
         }
     }
@@ -205,7 +249,7 @@ add_lane(ChartLayout *layout, const ChartRow *lane, const ChartRow *end)
                                 .row = row});
         }
     }
-    layout->height += height;
+    layout->height += height + (lane->high > 0 ? LANE_GAP : 0);
     return after;
 }
 
@@ -213,7 +257,8 @@ add_lane(ChartLayout *layout, const ChartRow *lane, const ChartRow *end)
 static void
 add_axis(ChartLayout *layout)
 {
-    uint64_t step = 1;
+    ChartUnit unit = charts_axis_unit(layout->end);
+    uint64_t step = unit.size > SIM_S ? unit.size : 1;
 
     for (unsigned turn = 0; layout->end / step > TICKS_MAX; turn++) {
         step = turn % 3 == 1 ? step / 2 * 5 : step * 2;
@@ -221,7 +266,9 @@ add_axis(ChartLayout *layout)
     layout->height += 3;
     for (uint64_t i = 0; i <= layout->end / step; i++) {
         add_text(layout, SHAPE_TICK, place(layout, i * step),
-                 g_strdup_printf("%g s", (double)(i * step) / 1e9));
+                 g_strdup_printf("%g %s",
+                                 (double)(i * step) / (double)unit.size,
+                                 unit.name));
     }
     layout->height += LINE + 1;
 }
@@ -259,6 +306,8 @@ chart_layout_new(const Charts *charts, unsigned first, const ChartRun *run)
             add_text(layout, SHAPE_HEADING, MARGIN, g_strdup(row++->text));
             layout->height += LINE + 2;
             indent = CHART_LAYOUT_LEFT;
+        } else if (row->look == CHART_LEGEND) {
+            add_legend(layout, ++row, end);
         } else if (row->look == CHART_NOTE) {
             add_note(layout, indent, row++->text);
         } else {

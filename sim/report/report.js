@@ -55,6 +55,8 @@ document.querySelectorAll('svg[data-span]').forEach(function (svg) {
     var to = element.dataset.b === undefined ? from : +element.dataset.b;
     return { element: element, kind: element.tagName, from: from, to: to,
       room: element.tagName === 'text' ? element.textContent.length * 6.1 + 6 : 0,
+      // Bars keep the gap between them.
+      gap: (to - from) * width - element.getAttribute('width') > 0.2 ? 1 : 0,
       unless: +element.dataset.unless || Infinity };
   });
   var name = 'http://www.w3.org/2000/svg';
@@ -81,7 +83,7 @@ document.querySelectorAll('svg[data-span]').forEach(function (svg) {
         thing.element.setAttribute('x', a + 4);
       } else if (thing.kind === 'rect') {
         thing.element.setAttribute('x', a);
-        thing.element.setAttribute('width', Math.max(b - a, 1.5));
+        thing.element.setAttribute('width', Math.max(b - a - thing.gap, 1.5 - thing.gap));
       } else {
         thing.element.setAttribute('transform', 'translate(' + a + ' 0)');
       }

@@ -22,7 +22,8 @@ static void
 put_title(GString *out, const ChartRow *row, const char *lane)
 {
     g_string_append(out, "<title>");
-    html_printf(out, "%s: %s, %s%s", lane, row->meaning, row->text,
+    html_printf(out, "%s: %s%s%s%s", lane, row->meaning,
+                row->meaning[0] != '\0' ? ", " : "", row->text,
                 row->text[0] != '\0' ? ", " : "");
     html_time(out, row->start, false);
     if (row->end > row->start) {
@@ -92,11 +93,12 @@ put_text(GString *out, const Shape *shape, SimTime end)
 
 /* Writes the ticks from @shape on. Returns the shape after them. */
 static const Shape *
-put_axis(GString *out, const Shape *shape, const Shape *end)
+put_axis(GString *out, const Shape *shape, const Shape *end, ChartUnit unit)
 {
     double y = shape->y - 11;
 
-    g_string_append_printf(out, "<g data-ticks=\"%.1f\" data-unit=\" s\">", y);
+    g_string_append_printf(out, "<g data-ticks=\"%.1f\" data-unit=\" %s\">", y,
+                           unit.name);
     for (; shape < end && shape->kind == SHAPE_TICK; shape++) {
         g_string_append_printf(out,
                                "<path class=\"axis\" d=\"M%.1f %.1fv5\"/><text "
@@ -115,6 +117,7 @@ report_chart(GString *out, const ReportData *data, unsigned first)
     const ChartRow *title = charts_row(data->charts, first);
     const Shape *shape = (const Shape *)(void *)layout->shapes->data;
     const Shape *end = shape != NULL ? shape + layout->shapes->len : NULL;
+    ChartUnit unit = charts_axis_unit(layout->end);
     const char *lane = "";
 
     g_string_append(out, "<h2>");
@@ -125,7 +128,8 @@ report_chart(GString *out, const ReportData *data, unsigned first)
         "chart\" viewBox=\"0 0 %u %.0f\" data-left=\"%u\" data-width=\"%u\" "
         "data-span=\"%.9f\" data-axis=\"%.0f\">\n",
         title->meaning, CHART_LAYOUT_WIDTH, layout->height, CHART_LAYOUT_LEFT,
-        CHART_LAYOUT_SPAN, (double)layout->end / 1e9, layout->height);
+        CHART_LAYOUT_SPAN, (double)layout->end / (double)unit.size,
+        layout->height);
     if (first == 0) {
         g_string_append(out, "<defs><pattern id=\"hatch\" width=\"5\" "
                              "height=\"5\" patternUnits=\"userSpaceOnUse\" "
@@ -135,7 +139,7 @@ report_chart(GString *out, const ReportData *data, unsigned first)
     while (shape != end) {
         lane = shape->kind == SHAPE_NAME ? shape->text : lane;
         if (shape->kind == SHAPE_TICK) {
-            shape = put_axis(out, shape, end);
+            shape = put_axis(out, shape, end, unit);
         } else if (shape->kind >= SHAPE_TEXT) {
             put_text(out, shape++, layout->end);
         } else {

@@ -82,7 +82,8 @@ report_timeline(GString *out, const ReportData *data)
         "0 %u %u\" data-left=\"%u\" data-width=\"%u\" data-span=\"%.9f\" "
         "data-axis=\"%u\" role=\"img\" aria-label=\"Roles of each node and "
         "faults over virtual time\">\n",
-        WIDTH, height, LEFT, PLOT_WIDTH, timeline.span / 1e9,
+        WIDTH, height, LEFT, PLOT_WIDTH,
+        timeline.span / (double)charts_axis_unit((SimTime)timeline.span).size,
         timeline.axis_top);
     draw_faults(&timeline);
     draw_nodes(&timeline);
@@ -283,7 +284,8 @@ static void
 draw_axis(const Timeline *timeline)
 {
     GString *out = timeline->out;
-    uint64_t step = 1;
+    ChartUnit unit = charts_axis_unit((SimTime)timeline->span);
+    uint64_t step = unit.size > SIM_S ? unit.size : 1;
     unsigned turn = 0;
 
     while (timeline->span / (double)step > TICKS_MAX) {
@@ -303,12 +305,13 @@ draw_axis(const Timeline *timeline)
             "<line class=\"axis\" x1=\"%.1f\" x2=\"%.1f\" y1=\"%u\" y2=\"%u\"/>"
             "<text class=\"tick\" x=\"%.1f\" y=\"%u\">%g</text>",
             x, x, timeline->axis_top, timeline->axis_top + 5, x,
-            timeline->axis_top + 18, (double)at / 1e9);
+            timeline->axis_top + 18, (double)at / (double)unit.size);
     }
     g_string_append_printf(out,
                            "</g>\n<text class=\"tick\" x=\"%u\" y=\"%u\">"
-                           "virtual time (s)</text>\n",
-                           LEFT + PLOT_WIDTH / 2, timeline->axis_top + 31);
+                           "virtual time (%s)</text>\n",
+                           LEFT + PLOT_WIDTH / 2, timeline->axis_top + 31,
+                           unit.name);
 }
 
 /* Draws a dashed line at the beginning of a failure that was found later. */

@@ -151,6 +151,8 @@ typedef struct RunResult {
      * client programs without a model began, one in each line. */
     char model[32], unmodelled[256];
     unsigned chart_rows; /* in charts.csv; 0: there is no such file */
+    char chart[33];      /* the name of the first chart */
+    char summary[1024];  /* lines of CheckFamily.summarise */
     /* The first ones only. The metric `failovers` counts all. */
     Failover failovers[RUN_FAILOVERS_MAX];
     unsigned failover_count;

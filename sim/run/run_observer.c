@@ -398,7 +398,10 @@ static void
 tell_checks(const RunObserver *observer, RunResult *result)
 {
     const GPtrArray *found = checks_violations(observer->checks);
+    g_autoptr(GString) summary = g_string_new(NULL);
 
+    checks_summarise(observer->checks, summary);
+    g_strlcpy(result->summary, summary->str, sizeof(result->summary));
     for (unsigned i = 0; i < found->len; i++) {
         const Violation *violation = found->pdata[i];
         RunViolation *kept = run_expect_violate(
@@ -531,6 +534,10 @@ finish_files(RunObserver *observer, RunResult *result, GError **error)
         good = digest_checkpoints_save(&observer->digest, path, error) &&
                charts_save(charts, observer->folder, error);
         result->chart_rows = charts->rows->len;
+        if (result->chart_rows > 0) {
+            g_strlcpy(result->chart, charts_row(charts, 0)->meaning,
+                      sizeof(result->chart));
+        }
     }
     if (observer->history != NULL) {
         good =
@@ -605,6 +612,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->roles = g_ptr_array_new();
     observer->checks = checks_new(scenario->node_count, &scenario->expect);
     checks_listen(observer->checks, story_tell, observer->story);
+    checks_listen_ranks(observer->checks, story_detail, story_headline);
     if (folder != NULL || options->trace_perfetto) {
         checks_want_charts(observer->checks);
     }

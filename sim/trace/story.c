@@ -23,6 +23,14 @@
 #define STATEMENTS_TOLD                                                        \
     (STATEMENT_BIT(STATEMENT_ROLE) | STATEMENT_BIT(STATEMENT_REFUSED))
 
+typedef enum LineKind {
+    LINE_PLAIN,
+    LINE_FAULT,
+    LINE_REFUSAL,
+    LINE_DETAIL,
+    LINE_HEADLINE
+} LineKind;
+
 /* The lines to keep from a long story about a failure: the first and last ones,
  * and those before the failure began. */
 #define ENDS   4u
@@ -36,8 +44,8 @@
 typedef struct Line {
     SimTime at;
     char *text;
-    bool fault, refusal; /* what it tells */
-    bool kept;           /* in the short story */
+    LineKind kind;
+    bool kept; /* in the short story */
 } Line;
 
 /* Similar things that share an open line. */
@@ -59,7 +67,7 @@ struct Story {
     Several unanswered; /* operations without an answer */
     bool silent;        /* no operation begun since silent_at has succeeded */
     SimTime silent_at;
-    bool any_ok;
+    bool any_ok, any_headline;
     bool aloud;
     uint64_t began; /* real time */
 };
@@ -77,6 +85,7 @@ static char *until(const Several *several, const char *word);
 static void add_line(Story *story, SimTime at, const char *text);
 static Line line_new(SimTime at, const char *sign, const char *text);
 static Line *line_at(const Story *story, unsigned place);
+static void mark(Story *story, LineKind kind);
 static void put_gap(unsigned count, GString *out);
 static void line_clear(void *line);
 
@@ -140,10 +149,12 @@ on_end(Story *story, const RecordOperation *operation)
     }
     if (!story->any_ok) {
         tell(story, story->now, "the first operation succeeds");
+        mark(story, LINE_DETAIL);
     } else if (story->silent && began >= story->silent_at) {
         tell(story, story->now,
              "a new operation succeeds, %.3f s after the last fault or heal",
              (double)(story->now - story->silent_at) / 1e9);
+        mark(story, LINE_DETAIL);
     }
     story->silent = story->silent && began < story->silent_at;
     story->any_ok = true;
@@ -156,7 +167,7 @@ on_fact(Story *story, const Fact *fact)
     case FACT_FAULT:
         tell(story, story->now, "fault %" PRIu64 ": %s", fact->value,
              fact->text);
-        line_at(story, story->lines->len - 1)->fault = true;
+        mark(story, LINE_FAULT);
         story->silent = true;
         story->silent_at = story->now;
         break;
@@ -190,6 +201,7 @@ on_fact(Story *story, const Fact *fact)
         if (fact->value > 1) {
             tell(story, story->now, "node %u is back, start number %" PRIu64,
                  fact->node, fact->value);
+            mark(story, LINE_DETAIL);
         }
         break;
     case FACT_HALT:
@@ -263,7 +275,7 @@ tell_refusals(Story *story)
         }
     }
     add_line(story, story->refusals.first, line->str);
-    line_at(story, story->lines->len - 1)->refusal = true;
+    mark(story, LINE_REFUSAL);
     story->refusals = (Several){0};
 }
 
@@ -331,16 +343,55 @@ line_new(SimTime at, const char *sign, const char *text)
                                       (double)at / 1e9, LINE_MAX_BYTES, text)};
 }
 
+/* Sets the kind of the last line. */
+static void
+mark(Story *story, LineKind kind)
+{
+    line_at(story, story->lines->len - 1)->kind = kind;
+}
+
 void
-story_centre(Story *story, SimTime at, const char *text)
+story_detail(void *story, SimTime at, const char *text)
+{
+    story_tell(story, at, text);
+    mark(story, LINE_DETAIL);
+}
+
+/* Writes the open lines, and returns the place for a line of time @at. */
+static unsigned
+place_of(Story *story, SimTime at)
 {
     unsigned place;
 
     tell_open(story);
     place = story->lines->len;
-    while (place > 0 && g_array_index(story->lines, Line, place - 1).at > at) {
+    while (place > 0 && line_at(story, place - 1)->at > at) {
         place--;
     }
+    return place;
+}
+
+void
+story_headline(void *self, SimTime at, const char *text)
+{
+    Story *story = self;
+    unsigned place = place_of(story, at), last = story->lines->len;
+    Line line;
+
+    add_line(story, at, text);
+    mark(story, LINE_HEADLINE);
+    line = *line_at(story, last);
+    memmove(line_at(story, place + 1), line_at(story, place),
+            (last - place) * sizeof(Line));
+    *line_at(story, place) = line;
+    story->any_headline = true;
+}
+
+void
+story_centre(Story *story, SimTime at, const char *text)
+{
+    unsigned place = place_of(story, at);
+
     if (text[0] != '\0') {
         Line line = line_new(at, ">", text);
 
@@ -356,10 +407,10 @@ line_at(const Story *story, unsigned place)
     return &g_array_index(story->lines, Line, place);
 }
 
-/* Removes lines about refusals while the story is too long, the earliest first.
+/* Removes lines of @kind while the story has more than @most, the earliest first.
  * Returns their number. */
 static unsigned
-drop_refusals(Story *story)
+drop(Story *story, LineKind kind, unsigned most)
 {
     unsigned count = story->lines->len, centre = story->centre, dropped = 0;
 
@@ -367,7 +418,7 @@ drop_refusals(Story *story)
         Line line = *line_at(story, i);
 
         line_at(story, i)->text = NULL;
-        if (line.refusal && count - dropped > STORY_LINES) {
+        if (line.kind == kind && count - dropped > most) {
             line_clear(&line);
             dropped++;
             story->centre -= i < centre;
@@ -379,17 +430,17 @@ drop_refusals(Story *story)
     return dropped;
 }
 
-/* Keeps up to @most more lines, from both ends inwards. Returns their
+/* Keeps up to @most more lines of @kind, or of any kind for LINE_PLAIN, from both ends inwards. Returns their
  * number. */
 static unsigned
-keep_outer(Story *story, unsigned most, bool only_faults)
+keep_outer(Story *story, unsigned most, LineKind kind)
 {
     unsigned count = story->lines->len, kept = 0;
 
     for (unsigned i = 0; i < count && kept < most; i++) {
         Line *line = line_at(story, i % 2 == 0 ? i / 2 : count - 1 - i / 2);
 
-        if (!line->kept && (line->fault || !only_faults)) {
+        if (!line->kept && (line->kind == kind || kind == LINE_PLAIN)) {
             line->kept = true;
             kept++;
         }
@@ -411,22 +462,28 @@ choose_lines(Story *story)
             line_at(story, from + kept++)->kept = true;
         }
     } else {
-        kept = keep_outer(story, FAULTS_KEPT, true);
+        kept = keep_outer(story, FAULTS_KEPT, LINE_FAULT);
+        kept += keep_outer(story, STORY_LINES - kept, LINE_HEADLINE);
     }
-    keep_outer(story, STORY_LINES - kept, false);
+    keep_outer(story, STORY_LINES - kept, LINE_PLAIN);
 }
 
 void
 story_finish(Story *story, char *text, GString *all)
 {
     g_autoptr(GString) out = g_string_new(NULL);
-    unsigned dropped, gap = 0;
+    unsigned dropped, details = 0, gap = 0;
 
     tell_open(story);
     for (unsigned i = 0; all != NULL && i < story->lines->len; i++) {
         g_string_append(all, line_at(story, i)->text);
     }
-    dropped = drop_refusals(story);
+    if (story->any_headline && !story->failed &&
+        story->lines->len > STORY_LINES) {
+        details = drop(story, LINE_REFUSAL, 0);
+        details += drop(story, LINE_DETAIL, 0);
+    }
+    dropped = drop(story, LINE_REFUSAL, STORY_LINES);
     choose_lines(story);
     for (unsigned i = 0; i < story->lines->len; i++) {
         if (line_at(story, i)->kept) {
@@ -437,7 +494,10 @@ story_finish(Story *story, char *text, GString *all)
             gap++;
         }
     }
-    if (dropped > 0) {
+    if (details > 0) {
+        g_string_append_printf(
+            out, "              ... and %u more with details ...\n", details);
+    } else if (dropped > 0) {
         g_string_append_printf(
             out, "              ... and %u more about refused requests ...\n",
             dropped);

@@ -4,7 +4,7 @@
  * at most STORY_LINES lines. From a longer story, it first leaves out lines
  * about refusals, and then lines that are far from its ends and from the
  * beginning of a failure. Without a failure, some faults stay wherever they
- * are. */
+ * are, and so do headlines; a story with headlines loses all its details. */
 #ifndef SEEDBED_STORY_H
 #define SEEDBED_STORY_H
 
@@ -28,6 +28,9 @@ void story_conclude(void *story, SimTime at, const char *text);
  * the lines around that moment. @text says what happened then, or is "" if
  * another line does. */
 void story_centre(Story *story, SimTime at, const char *text);
+/* Like story_tell(). A headline may be earlier than other lines. */
+void story_detail(void *story, SimTime at, const char *text);
+void story_headline(void *story, SimTime at, const char *text);
 /* Writes the story to @text (STORY_SIZE bytes), and all lines to @all, which
  * may be NULL. Frees @story. */
 void story_finish(Story *story, char *text, GString *all);

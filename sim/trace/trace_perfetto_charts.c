@@ -11,6 +11,7 @@ typedef struct Layer {
 typedef struct ChartTracks {
     PerfettoWriter *writer;
     uint64_t chart, group; /* the current tracks */
+    uint64_t counter;      /* of the current lane, or 0 */
     const char *lane;
     GArray *layers; /* Layer: of the current lane */
 } ChartTracks;
@@ -18,12 +19,13 @@ typedef struct ChartTracks {
 /* Describes a track for row @index, and returns its uuid. */
 static uint64_t
 add_track(const ChartTracks *tracks, unsigned index, uint64_t parent,
-          const char *name)
+          const char *name, bool counter)
 {
     bool top = parent == trace_perfetto_uuid(TRACK_RUN, 0);
     PerfettoTrack track = {.uuid = trace_perfetto_uuid(TRACK_CHART, index),
                            .parent = parent,
                            .name = name,
+                           .counter = counter,
                            .rank = top ? TRACK_HOST * TRACK_RANKS : index};
 
     perfetto_writer_track(tracks->writer, &track);
@@ -44,7 +46,7 @@ free_track(ChartTracks *tracks, unsigned index, const ChartRow *row)
             return layer->track;
         }
     }
-    fresh.track = add_track(tracks, index, tracks->group, tracks->lane);
+    fresh.track = add_track(tracks, index, tracks->group, tracks->lane, false);
     g_array_append_val(tracks->layers, fresh);
     return fresh.track;
 }
@@ -71,6 +73,21 @@ add_event(ChartTracks *tracks, unsigned index, const ChartRow *row)
     }
 }
 
+static void
+add_level(ChartTracks *tracks, unsigned index, const ChartRow *row)
+{
+    PerfettoEvent event = {.at = row->start,
+                           .type = PERFETTO_COUNTER,
+                           .value = g_ascii_strtoll(row->text, NULL, 10)};
+
+    if (tracks->counter == 0) {
+        tracks->counter =
+            add_track(tracks, index, tracks->group, tracks->lane, true);
+    }
+    event.track = tracks->counter;
+    perfetto_writer_event(tracks->writer, &event);
+}
+
 void
 trace_perfetto_charts(TracePerfetto *perfetto, const Charts *charts)
 {
@@ -81,15 +98,20 @@ trace_perfetto_charts(TracePerfetto *perfetto, const Charts *charts)
         const ChartRow *row = charts_row(charts, i);
 
         if (row->look == CHART_TITLE) {
-            tracks.chart = tracks.group = add_track(
-                &tracks, i, trace_perfetto_uuid(TRACK_RUN, 0), row->text);
+            tracks.chart = tracks.group =
+                add_track(&tracks, i, trace_perfetto_uuid(TRACK_RUN, 0),
+                          row->text, false);
         } else if (row->look == CHART_GROUP) {
-            tracks.group = add_track(&tracks, i, tracks.chart, row->text);
+            tracks.group =
+                add_track(&tracks, i, tracks.chart, row->text, false);
         } else if (row->look <= CHART_NOTE) {
             tracks.lane = row->look == CHART_LANE ? row->text : "notes";
             g_array_set_size(layers, 0);
+            tracks.counter = 0;
         }
-        if (row->look >= CHART_NOTE) {
+        if (row->look == CHART_LEVEL) {
+            add_level(&tracks, i, row);
+        } else if (row->look >= CHART_NOTE && row->look != CHART_SCALE) {
             add_event(&tracks, i, row);
         }
     }

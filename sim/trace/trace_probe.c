@@ -72,8 +72,8 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
     }
     if (effect->part_count > 0 && effect->parts[0].size > 0) {
         g_string_append(line->out, first ? ": " : ", ");
-        if (own == NULL || own->payload == NULL ||
-            !own->payload(line->out, effect->probe.values, effect->parts[0])) {
+        if (!companion_payload(line->out, id, effect->probe.values,
+                               effect->parts[0])) {
             trace_words_bytes(line->out, effect->parts[0].data,
                               effect->parts[0].size);
         }

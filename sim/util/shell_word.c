@@ -21,9 +21,15 @@ shell_word(GString *command, const char *word)
 char *
 shell_word_replay(const char *out)
 {
+    return shell_word_command("replay", out);
+}
+
+char *
+shell_word_command(const char *verb, const char *out)
+{
     GString *text = g_string_new(program_invocation_name);
 
-    g_string_append(text, " replay");
+    shell_word(text, verb);
     shell_word(text, out);
     return g_string_free(text, FALSE);
 }

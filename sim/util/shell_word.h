@@ -10,6 +10,8 @@ void shell_word(GString *command, const char *word);
 /* Returns the command that replays the run folder @out. It begins with the name
  * by which this program was called. The caller owns it. */
 char *shell_word_replay(const char *out);
+/* The same with another @verb. */
+char *shell_word_command(const char *verb, const char *out);
 /* Like shell_word_replay(), but with absolute paths, so that it works in any
  * folder. */
 char *shell_word_replay_anywhere(const char *out);

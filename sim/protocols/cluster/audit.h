@@ -63,6 +63,7 @@ typedef struct Audit {
     RosterRules *rules;           /* NULL before the first command */
     uint64_t term;                /* of the last event about a leader */
     MembershipConfiguration raft; /* the last committed one */
+    unsigned founded;             /* founders that have joined */
     NodeSet founders;             /* those that have not joined yet */
     SimTime round_began;
     int64_t slowest_ppb; /* of all clocks */

@@ -235,14 +235,20 @@ change(Audit *audit, AuditMember *member, const AuditCommand *command)
     }
 }
 
-/* The story has elections already, and no room for the founders. */
+/* The story has elections already. The founders share one line. */
 static void
-tell(const Audit *audit, const AuditMember *member, const AuditCommand *command)
+tell(Audit *audit, const AuditMember *member, const AuditCommand *command)
 {
     RosterKind kind = command->event.kind;
     SimTime silence = (checks_now(audit->checks) - member->since.at) / SIM_MS;
     g_autoptr(GString) line = g_string_new(NULL);
 
+    if (command->request->verb == ROSTER_FOUND &&
+        ++audit->founded == node_set_count(&audit->founders)) {
+        g_string_printf(line, "%u %s a cluster", audit->founded,
+                        audit->founded == 1 ? "node forms" : "nodes form");
+        checks_tell(audit->checks, line->str);
+    }
     if (kind == ROSTER_EVENT_LEADER || kind == ROSTER_EVENT_LEAVING ||
         command->request->verb == ROSTER_FOUND) {
         return;

@@ -7,7 +7,7 @@
 #include "nodes/cluster/roster_client.h"
 #include "nodes/cluster/roster_settings.h"
 #include "sim/scenario/scenario_manual.h"
-#include "sim/companion/trace_words.h"
+#include "sim/companion/service_words.h"
 #include "sim/protocols/cluster/audit.h"
 
 static bool
@@ -20,32 +20,6 @@ event_words(GString *says, Slice bytes)
                                roster_wire_kinds[event->kind].text);
     }
     return event != NULL;
-}
-
-static bool
-reply_words(GString *name, GString *says, Slice bytes)
-{
-    ServiceReply reply;
-
-    if (!service_wire_decode(bytes, &reply)) {
-        return false;
-    }
-    g_string_append(name, "reply");
-    g_string_append_printf(says, "#%" PRIu64 " %s", reply.id,
-                           service_wire_statuses[reply.status]);
-    if (reply.leader != 0) {
-        g_string_append_printf(says, ", ask n%u", reply.leader);
-    }
-    if (reply.value.size > 0) {
-        g_string_append(says, ", ");
-        if (reply.status != SERVICE_OK) {
-            trace_words_text(says, (const char *)reply.value.data,
-                             reply.value.size);
-        } else if (!event_words(says, reply.value)) {
-            trace_words_bytes(says, reply.value.data, reply.value.size);
-        }
-    }
-    return true;
 }
 
 static bool
@@ -89,7 +63,7 @@ message_words(Channel channel, GString *name, GString *says, bool to_opener,
                     ? slice_of(datagram->reply.data, datagram->reply.len)
                     : slice_of(datagram->request.data, datagram->request.len);
     }
-    return to_opener ? reply_words(name, says, bytes)
+    return to_opener ? service_words_reply(name, says, bytes, event_words)
                      : request_words(name, says, bytes);
 }
 

@@ -6,6 +6,7 @@
 #include "nodes/cluster/roster_program.h"
 #include "nodes/node_set.h"
 #include "nodes/service/service.h"
+#include "sim/protocols/scheduler/task_words.h"
 
 static void
 advance(Census *census, SimTime now)
@@ -15,6 +16,12 @@ advance(Census *census, SimTime now)
     if (census->submitted > 0) {
         census->use.busy += passed * census->busy;
         census->use.offered += passed * census->offered;
+    }
+    if (census->chart != NULL) {
+        curve_add(&census->chart->use, census->now, now, 100 * census->busy,
+                  census->offered);
+        curve_add(&census->chart->queue, census->now, now,
+                  census->states[TASK_QUEUED], 1);
     }
     census->now = now;
 }
@@ -33,6 +40,7 @@ set_busy(Census *census, CensusNode *node, uint64_t busy)
     census->offered += offered - node->offered;
     node->busy = busy;
     node->offered = offered;
+    node->offered_max = MAX(node->offered_max, offered);
 }
 
 /* Counts the wait of @task until now, unless it is counted or has not begun. */
@@ -41,6 +49,10 @@ end_wait(Census *census, const CensusTask *task)
 {
     if (!task->started && task->queued != SIM_NEVER) {
         histogram_add(census->waits, census->now - task->queued);
+        if (census->chart != NULL) {
+            curve_add(&census->chart->waits, task->queued, task->queued + 1,
+                      census->now - task->queued, 1);
+        }
     }
 }
 
@@ -52,7 +64,9 @@ add_task(Census *census, uint64_t id, const TaskSpec *spec)
     *task = (CensusTask){
         .id = id, .spec = service_message_copy(spec), .queued = SIM_NEVER};
     g_tree_replace(census->tasks, &task->id, task);
-    census->submitted++;
+    if (census->submitted++ == 0) {
+        census->first_task = census->now;
+    }
     census->unstarted++;
     census->addressed |= spec->submitter != 0;
 }
@@ -68,6 +82,7 @@ start_attempt(Census *census, CensusTask *task, const TaskEvent *event)
     task->node = event->node;
     task->attempt = event->attempt;
     task->since = census->now;
+    node->attempts++;
     set_busy(census, node, node->busy + task->spec->cpus);
 }
 
@@ -80,6 +95,9 @@ end_attempt(Census *census, CensusTask *task, const TaskEvent *event)
         census->useful_nodes++;
     }
     set_busy(census, node, node->busy - task->spec->cpus);
+    if (census->chart != NULL) {
+        census_chart_attempt(census, task, event);
+    }
     task->node = 0;
 }
 
@@ -120,7 +138,10 @@ on_event(Census *census, const TaskRequest *request, const TaskEvent *event)
     } else if (event->kind == TASK_EVENT_DELIVERED) {
         census->delivered += event->result - node->delivered;
         node->delivered = event->result;
+    } else if (event->kind == TASK_EVENT_REFUSED && census->chart != NULL) {
+        census_chart_late(census, event);
     }
+    census_text_note(census, event);
     task = g_tree_lookup(census->tasks, &event->task);
     if (task != NULL && event->kind != TASK_EVENT_REFUSED) {
         change_task(census, task, event);
@@ -182,6 +203,14 @@ observe(void *family, const Record *record)
 {
     Census *census = family;
 
+    /* A fault may begin before the first node starts. */
+    if (census->nodes == NULL && census->chart == NULL &&
+        checks_drawing(census->checks)) {
+        census->chart = census_chart_new();
+    }
+    if (census->chart != NULL) {
+        census_chart_observe(census, record);
+    }
     if (record->input == NULL) {
         return;
     }
@@ -215,6 +244,7 @@ finish(void *family, SimTime end)
     CENSUS_EACH (at, census) {
         end_wait(census, g_tree_node_value(at));
     }
+    census_text_tell(census);
 }
 
 static int
@@ -250,6 +280,12 @@ destroy(void *family)
     for (NodeId id = 1; census->nodes != NULL && id <= NODE_SET_MAX; id++) {
         service_message_free(census->nodes[id].worker);
     }
+    for (unsigned kind = 0; kind < CENSUS_TROUBLES; kind++) {
+        for (unsigned i = 0; i < CENSUS_TOLD; i++) {
+            service_message_free(census->incidents[kind][i].first);
+        }
+    }
+    g_clear_pointer(&census->chart, census_chart_free);
     g_tree_unref(census->tasks);
     g_free(census->nodes);
     g_free(census->waits);
@@ -271,6 +307,9 @@ static const CheckFamily family = {
     .start = start,
     .finish = finish,
     .totals = census_metrics_totals,
+    .draw = census_chart_draw,
+    .describe = census_text_describe,
+    .summarise = census_text_summarise,
 };
 
 static const CheckFamily *const families[] = {&family, NULL};
@@ -278,6 +317,8 @@ static const CheckGroup group = {.families = families};
 
 const Companion census_companion = {
     .name = "tasks",
+    .channels = task_words_channels,
+    .probes = task_words_probes,
     .checks = &group,
     .metrics = census_metrics,
     .unfinished = census_metrics_unfinished,

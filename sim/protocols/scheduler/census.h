@@ -5,7 +5,9 @@
 #define SEEDBED_CENSUS_H
 
 #include "nodes/scheduler/task_wire.h"
+#include "sim/checks/backdrop.h"
 #include "sim/checks/checks.h"
+#include "sim/checks/curve.h"
 #include "sim/util/histogram.h"
 
 /* A task that has not ended. */
@@ -24,13 +26,36 @@ typedef struct CensusTask {
 typedef struct CensusNode {
     TaskWorker *worker;     /* or NULL */
     uint64_t busy, offered; /* CPUs */
-    uint64_t completed, delivered;
+    uint64_t offered_max, attempts, completed, delivered;
 } CensusNode;
 
 /* Sums of CPUs times nanoseconds. */
 typedef struct CensusUse {
     unsigned __int128 busy, offered;
 } CensusUse;
+
+#define CENSUS_TOLD 3u /* incidents of each kind in the story */
+
+typedef enum CensusTrouble {
+    CENSUS_LOST,
+    CENSUS_LATE,
+    CENSUS_GIVEN_UP,
+    CENSUS_TROUBLES
+} CensusTrouble;
+
+/* Similar events at one node within a second. */
+typedef struct CensusIncident {
+    TaskEvent *first; /* or NULL */
+    SimTime at;
+    uint64_t count;
+} CensusIncident;
+
+typedef struct CensusChart {
+    Backdrop backdrop;
+    Bars attempts; /* the lane is the node */
+    GArray *marks;
+    Curve use, queue, waits;
+} CensusChart;
 
 typedef struct Census {
     Checks *checks;
@@ -43,8 +68,11 @@ typedef struct Census {
     bool addressed;     /* a task has a submitter */
     Histogram *waits;
     uint64_t busy, offered; /* CPUs of all nodes */
-    SimTime now, last_end;
+    SimTime now, first_task, last_end;
     CensusUse use, use_at_last_end; /* since the first task */
+    CensusIncident incidents[CENSUS_TROUBLES][CENSUS_TOLD];
+    uint64_t untold[CENSUS_TROUBLES];
+    CensusChart *chart; /* NULL: nothing is drawn */
 } Census;
 
 extern const Companion census_companion;
@@ -54,6 +82,21 @@ census_unfinished(const Census *census)
 {
     return census->states[TASK_WAITING] + census->states[TASK_QUEUED] +
            census->states[TASK_ASSIGNED] + census->states[TASK_RUNNING];
+}
+
+/* Returns true if an attempt with this end was lost with its node. */
+static inline bool
+census_is_loss(TaskCause cause)
+{
+    return cause == TASK_CAUSE_OFFLINE || cause == TASK_CAUSE_RESTARTED ||
+           cause == TASK_CAUSE_LEASE;
+}
+
+/* Returns false for the @late result of a cancelled task, which is normal. */
+static inline bool
+census_is_surprise(const TaskEvent *late)
+{
+    return late->cause != TASK_CAUSE_CANCELLED;
 }
 
 #define CENSUS_EACH(at, census)                                                \
@@ -68,5 +111,25 @@ void census_metrics_totals(const void *family, MetricsEach function,
                            void *data);
 /* Returns false if no CPU was offered while there were tasks. */
 bool census_metrics_utilisation(const Census *census, uint64_t *ppb);
+
+/* census_text.c */
+void census_text_note(Census *census, const TaskEvent *event);
+void census_text_tell(const Census *census);
+void census_text_summarise(const void *family, GString *out);
+void census_text_describe(const void *family, GString *out);
+/* Appends what became of the tasks, with @gap between the lines. */
+void census_text_outcomes(const Census *census, GString *out, const char *gap);
+/* Appends the waits and the utilisation. */
+void census_text_load(const Census *census, GString *out);
+
+/* census_chart.c */
+CensusChart *census_chart_new(void);
+void census_chart_free(CensusChart *chart);
+void census_chart_observe(Census *census, const Record *record);
+/* The attempt of @task ends with @event, or with the run if that is NULL. */
+void census_chart_attempt(Census *census, const CensusTask *task,
+                          const TaskEvent *event);
+void census_chart_late(Census *census, const TaskEvent *event);
+void census_chart_draw(void *family, Charts *charts, SimTime end);
 
 #endif

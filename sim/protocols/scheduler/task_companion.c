@@ -1,16 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Channels, settings and client programs. */
+/* Settings and client programs. */
 #include "sim/protocols/scheduler/task_companion.h"
 
 #include "nodes/client.h"
 #include "nodes/scheduler/scheduler.h"
 #include "nodes/scheduler/task_load.h"
 #include "sim/scenario/scenario_manual.h"
-
-static const CompanionChannel channels[] = {
-    {.channel = CHANNEL_SCHEDULER, .name = "scheduler"},
-    {.channel = CHANNEL_EXECUTOR, .name = "executor"},
-    {0}};
 
 static const CompanionClient clients[] = {
     {.name = "cluster-tasks", .program = &task_load_program}, {0}};
@@ -36,7 +31,6 @@ static const ScenarioManualSettings settings = {
 const Companion task_companion = {
     .name = "scheduler",
     .settings = &settings,
-    .channels = channels,
     .clients = clients,
     .operations = operations,
 };

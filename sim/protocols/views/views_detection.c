@@ -55,7 +55,7 @@ tell(const Views *views, Stage stage, NodeId id, NodeId failed)
                               id, failed)
             : g_strdup_printf("all members know that node %u is gone", failed);
 
-    checks_tell(views->checks, text);
+    checks_tell_detail(views->checks, text);
 }
 
 static void

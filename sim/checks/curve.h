@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A value over time, for a lane of a chart. Its columns get twice as wide
+ * whenever the run outgrows them, so its size is fixed. */
+#ifndef SEEDBED_CURVE_H
+#define SEEDBED_CURVE_H
+
+#include "sim/checks/charts.h"
+
+#define CURVE_COLUMNS 256u
+
+typedef struct CurveColumn {
+    unsigned __int128 sum, weight;
+    uint64_t max;
+} CurveColumn;
+
+/* All zero is an empty curve. */
+typedef struct Curve {
+    unsigned doublings;
+    CurveColumn columns[CURVE_COLUMNS];
+} Curve;
+
+typedef enum CurveFigure { CURVE_MEAN, CURVE_MAX } CurveFigure;
+
+/* Adds @value and @weight for each nanosecond from @start to @end. The mean of
+ * a column is the sum of its values divided by that of its weights. */
+void curve_add(Curve *curve, SimTime start, SimTime end, uint64_t value,
+               uint64_t weight);
+/* Appends a lane with a scale, in whole multiples of @unit. The run has ended
+ * at @end. */
+void curve_draw(Curve *curve, Charts *charts, const char *name,
+                CurveFigure figure, uint64_t unit, SimTime end);
+
+#endif
