@@ -243,8 +243,9 @@ tell(Audit *audit, const AuditMember *member, const AuditCommand *command)
     SimTime silence = (checks_now(audit->checks) - member->since.at) / SIM_MS;
     g_autoptr(GString) line = g_string_new(NULL);
 
+    audit->founded += command->request->verb == ROSTER_FOUND;
     if (command->request->verb == ROSTER_FOUND &&
-        ++audit->founded == node_set_count(&audit->founders)) {
+        node_set_count(&audit->founders) == 1) {
         g_string_printf(line, "%u %s a cluster", audit->founded,
                         audit->founded == 1 ? "node forms" : "nodes form");
         checks_tell(audit->checks, line->str);

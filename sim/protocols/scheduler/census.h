@@ -53,6 +53,7 @@ typedef struct CensusIncident {
 typedef struct CensusChart {
     Backdrop backdrop;
     Bars attempts; /* the lane is the node */
+    bool thick;    /* an attempt has several CPUs */
     GArray *marks;
     Curve use, queue, waits;
 } CensusChart;
@@ -82,6 +83,12 @@ census_unfinished(const Census *census)
 {
     return census->states[TASK_WAITING] + census->states[TASK_QUEUED] +
            census->states[TASK_ASSIGNED] + census->states[TASK_RUNNING];
+}
+
+static inline uint64_t
+census_unstarted(const Census *census)
+{
+    return census->unstarted - census->states[TASK_RECURRING];
 }
 
 /* Returns true if an attempt with this end was lost with its node. */

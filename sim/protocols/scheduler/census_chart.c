@@ -98,6 +98,7 @@ census_chart_attempt(Census *census, const CensusTask *task,
     bar.end = census->now;
     bar.size = MAX(task->spec->cpus, 1);
     bar.notable = bar.look == CHART_SEVERE;
+    census->chart->thick |= bar.size > 1;
     bars_add(&census->chart->attempts, bar);
 }
 
@@ -159,6 +160,11 @@ draw_nodes(const Census *census, Charts *charts)
         }
     }
     bars_note(&census->chart->attempts, charts, "attempts");
+    if (census->chart->thick) {
+        charts_printf(charts, CHART_NOTE,
+                      "A stack of bars has gaps, so it may be higher than the "
+                      "CPUs of its node.");
+    }
     if (workers > LANES_MAX) {
         charts_printf(charts, CHART_NOTE,
                       "Of %u nodes, the %u with the most attempts are shown.",
@@ -187,11 +193,16 @@ draw_load(const Census *census, Charts *charts, SimTime end)
     charts_printf(charts, CHART_GROUP, "Utilisation of the offered CPUs");
     curve_draw(&chart->use, charts, "busy (%)", CURVE_MEAN, 1, end);
     charts_printf(charts, CHART_GROUP, "Length of the queue");
-    curve_draw(&chart->queue, charts, "most tasks", CURVE_MAX, 1, end);
+    curve_draw(&chart->queue, charts, "tasks (peak)", CURVE_MAX, 1, end);
     charts_printf(charts, CHART_GROUP,
                   "Wait of the tasks that entered the queue at this time");
     curve_draw(&chart->waits, charts, mean, CURVE_MEAN, unit.size, end);
     curve_draw(&chart->waits, charts, longest, CURVE_MAX, unit.size, end);
+    if (census_unstarted(census) > 0) {
+        charts_printf(charts, CHART_NOTE,
+                      "Some waits are too low: a task that never started "
+                      "counts only until it or the run ended.");
+    }
 }
 
 void
@@ -214,7 +225,7 @@ census_chart_draw(void *family, Charts *charts, SimTime end)
     }
     charts_add(charts, (ChartRow){.look = CHART_TITLE,
                                   .meaning = "tasks",
-                                  .text = "The cluster and its tasks"});
+                                  .text = "Members, faults and tasks"});
     census_text_outcomes(census, text, ". ");
     charts_printf(charts, CHART_NOTE, "%s.", text->str);
     backdrop_draw(&census->chart->backdrop, charts, end);

@@ -92,7 +92,7 @@ report(const Census *census, MetricsEach function, void *data)
         {states[TASK_CANCELLED], any},
         {states[TASK_SKIPPED], any},
         {census_unfinished(census), any},
-        {census->unstarted - states[TASK_RECURRING], any},
+        {census_unstarted(census), any},
         {census->useful_nodes, any},
         {events[TASK_EVENT_ASSIGNED], any},
         {events[TASK_EVENT_RETRY], tried},

@@ -212,8 +212,7 @@ census_text_load(const Census *census, GString *out)
     put_time(out, ", p50", histogram_quantile(waits, 500000));
     put_time(out, ", p99", histogram_quantile(waits, 990000));
     put_time(out, ", max", waits->max);
-    put(out, census->unstarted - census->states[TASK_RECURRING],
-        "never started");
+    put(out, census_unstarted(census), "never started");
     if (census_metrics_utilisation(census, &ppb)) {
         g_string_append_printf(out, "; utilisation %.1f %%", (double)ppb / 1e7);
     }

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_catch_up
+UNIT_TESTS += %D%/test_chart_lanes
 UNIT_TESTS += %D%/test_checks
 UNIT_TESTS += %D%/test_coverage
 UNIT_TESTS += %D%/test_criteria

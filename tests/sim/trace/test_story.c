@@ -104,7 +104,7 @@ END_TEST
 
 START_TEST(conclusions_stay_in_a_short_story)
 {
-    Story *story = story_new(3, false);
+    story = story_new(3, false);
     char text[STORY_SIZE];
 
     for (unsigned i = 0; i < 100; i++) {
@@ -142,6 +142,28 @@ START_TEST(faults_stay_and_refusals_go_first)
                                                : "and 60 more about refused"));
     ck_assert_int_eq(strstr(text, "more ...") != NULL, _i);
     maker_clear(&maker);
+}
+END_TEST
+
+/* In the second turn the run fails, so its details may matter. */
+START_TEST(a_headline_stays_in_its_place_and_displaces_details)
+{
+    char text[STORY_SIZE];
+
+    story = story_new(3, false);
+    for (unsigned i = 1; i <= 60; i++) {
+        story_tell(story, i * SIM_S, "news");
+        story_detail(story, i * SIM_S, "gossip");
+    }
+    story_headline(story, 30 * SIM_S, "done");
+    if (_i == 1) {
+        story_centre(story, 30 * SIM_S, "");
+    }
+    story_finish(story, text, NULL);
+    ck_assert_ptr_nonnull(strstr(text, "30.000 s  done"));
+    ck_assert(strstr(text, "done") < strstr(text, "60.000"));
+    ck_assert_int_eq(strstr(text, "gossip") != NULL, _i);
+    ck_assert_int_eq(strstr(text, "60 more with details") == NULL, _i);
 }
 END_TEST
 
@@ -245,6 +267,8 @@ story_suite(void)
     tcase_add_loop_test(tcase, a_failure_keeps_the_lines_around_its_beginning,
                         0, 3);
     tcase_add_loop_test(tcase, faults_stay_and_refusals_go_first, 0, 2);
+    tcase_add_loop_test(
+        tcase, a_headline_stays_in_its_place_and_displaces_details, 0, 2);
     suite_add_tcase(suite, tcase);
     return suite;
 }

@@ -1,0 +1,84 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Metrics and summaries of tasks, in runs whose figures can be worked out by hand.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+# Five tasks of 2 s arrive at once for two CPUs. They wait 0, 0, 2, 2 and 4 s,
+# and use 10 of 12 CPU-seconds.
+cat >"$folder/five.yaml" <<END
+duration: 30 s
+nodes: {count: 3, program: cluster, config: {cpus: "2", slots-n2-n3: "0"}}
+network: {links: delay 100us}
+clients:
+  - {program: cluster-tasks, start: 1 s, stop: 2 s, think: 1 ms,
+     config: {tasks: "5", duration: 2 s}}
+END
+load=clients.0.config
+
+# run CODE CRITERIA OPTIONS...
+run() {
+    code=$1 criteria=$2
+    shift 2
+    expect "$code" "$seedbed" run "$folder/five.yaml" --out "$folder/run" \
+        --set "expect.criteria=[$criteria]" "$@"
+}
+
+# NAME=VALUE...: the metrics of the last run.
+counts() {
+    for pair; do
+        grep -qE "\"${pair%=*}\" : ${pair#*=},?$" "$folder/run/run.json" ||
+            fail "expected $pair: $(grep '"task' "$folder/run/run.json")"
+    done
+}
+
+run 0 'utilisation >= 82%, utilisation <= 84%, task-wait.max <= 4.1 s' --set expect.safety=false
+says 'wait mean 1.6 s, p50 2.0 s, p99 4.0 s, max 4.0 s'
+says ' 7\.... s  the last task ends: 5 of 5 completed'
+counts tasks_submitted=5 tasks_completed=5 task_attempts=5 task_nodes=1 tasks_unfinished=0 \
+    task_results_delivered=5 task_results_waiting=0 'task_wait_mean_ns=1[56].{8}'
+expect 0 "$seedbed" replay "$folder/run" --until 4s
+says '3 unfinished: 1 queued, 2 running$'
+says 'queued: #5$'
+says 'running on n1: #3 #4$'
+
+# A delay is not a wait, and a node that applies its log again counts nothing.
+run 0 'task-wait.max <= 4.1 s' --set $load.delayed=100% \
+    --set 'faults.timed=[{at: 12 s, kind: crash, nodes: all, for: 1 s}]'
+counts tasks_submitted=5 task_attempts=5
+
+# Tasks that never start cannot meet a bound, but can break it.
+run 2 'task-wait.max <= 5 s' --set duration=4s
+says 'a task never started'
+grep -q 'waits are too low' "$folder/run/charts.csv" || fail "the chart has no warning"
+says_not 'last task ends|no node has'
+run 1 'task-wait.max <= 2.5 s' --set duration=4s
+run 2 'task-wait.p50 <= 5 s' --set $load.start_timeout=1s
+says 'task 3 fails \(start-timeout\)'
+counts tasks_failed=3 tasks_unstarted=3
+run 1 'task-wait.mean <= 20 s' --set $load.gpus=1000
+says '5 unfinished: 5 queued; no node has the resources or tags for 5 of them'
+
+for criterion in 'tasks-dead <= 0' 'task-wait.max <= 1 s' 'utilisation <= 50%'; do
+    run 2 "$criterion" --set 'clients=[]'
+    says_not '^  tasks'
+done
+
+run 0 'tasks-dead >= 5' --set $load.failing=100% --set $load.retries=1
+says 'is a dead letter \(exit 1\); 2 more in the rest of the run'
+counts task_attempts=10 task_retries=5 task_nodes=0
+run 0 'tasks-refused >= 3' --set nodes.config.queue_max=2 --set $load.delayed=100%
+counts tasks_submitted=2 tasks_refused=3
+run 0 'tasks-completed >= 5' \
+    --set 'faults.timed=[{at: 2 s, kind: stop, nodes: n1, amount: 7 s, for: 8 s}]'
+counts task_requeues=2 task_retries=0
+run 0 'task-results-waiting >= 1' --set $load.tasks=20 \
+    --set 'faults.timed=[{at: 2 s, kind: crash, nodes: n3}]'
+run 0 'tasks-cancelled >= 1, tasks-skipped >= 1' --set $load.tasks=20 \
+    --set $load.cancelled=30% --set $load.dependent=50%
+run 0 'tasks-submitted >= 14, utilisation >= 40%' --set $load.tasks=1 --set $load.recurring=100%
+says ', 1 recurring'
+
+expect 0 "$seedbed" sweep "$folder/five.yaml" --seeds 1..2 --jobs 1 --out "$folder/sweep" \
+    --vary nodes.config.cpus=1,2
+says ' 5.00 +1\.[56].. s +8[23]\.. % +nodes.config.cpus=2'

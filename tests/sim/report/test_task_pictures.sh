@@ -1,0 +1,68 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The scenario cluster tells the same story in every form of output.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+for tool in gnuplot protoc tshark; do
+    command -v $tool >/dev/null || exit 77
+done
+run=$folder/run
+
+expect 0 "$seedbed" run "$scenarios/cluster.yaml" --out "$run" --trace text --capture pcap
+says '5 nodes form a cluster'
+says 'node 6 joins .* approved by an operator'
+says 'node 2 has lost 2 running tasks \(offline\)'
+says 'refuses 2 late results of node 4'
+says '100 submitted, 100 completed; 100 results delivered'
+says 'picture .* plot .*chart-tasks.png'
+says_not 'suspect|succeeds'
+
+expect 0 cat "$run/trace.txt"
+says 'scheduler 7 > submit .* cpus 1, command: sh -c echo'
+says 'scheduler 7 < reply .* ok, task 100$'
+says 'executor 6 > finish .* task [0-9]+, token [0-9]+, n6.* exit 0'
+says 'service.command: .* assign task 1, n'
+says 'service.event: .* node 6 joins'
+says_not 'noise|service\.(event|command).* bytes$'
+
+# Each attempt has a bar on its node, from its first event to the next one.
+sed -nE 's/^\[ *([0-9]+)\.([0-9]+).*service.event.* task ([0-9]+) (started|retry|ended).*attempt ([0-9]+), token [0-9]+, (n[0-9]).*/\1\2 \6:#\3:\5 \4/p' \
+    "$run/trace.txt" | awk '$3 == "started" { if (!since[$2]) since[$2] = $1; next }
+        !seen[$2]++ { print $2, since[$2], $1 }' | sort >"$folder/events"
+awk -F '[,"]' '$1 == "lane" { node = substr($8, 1, 3) }
+    sub(/ attempt /, "", $8) { print node $8, $2, $3 }' "$run/charts.csv" | sort >"$folder/bars"
+[ "$(wc -l <"$folder/bars")" -gt 100 ] || fail "too few bars"
+diff "$folder/events" "$folder/bars" || fail "the bars differ from the events"
+expect 0 cat "$run/charts.csv"
+says '^off,17000000000,23000000000,.*"crash n2"'
+says '^disturbed,[0-9]+,11000000000,.*"n.: term'
+says '^level,.*,100,,"100"'
+
+expect 0 "$seedbed" plot "$run"
+expect 0 "$seedbed" report "$run"
+expect 0 "$seedbed" replay "$run" --trace perfetto
+protoc --decode=perfetto.protos.Trace -I"$srcdir/tests/sim/trace" \
+    perfetto.proto <"$run/trace.perfetto-trace" >"$folder/decoded"
+expect 0 awk -f "$srcdir/tests/sim/trace/check_perfetto.awk" "$folder/decoded"
+cat "$run/chart-tasks.svg" "$run/chart-load.svg" >"$folder/pictures"
+for file in pictures decoded run/report.html; do
+    for text in 'pause n4' 'waits for approval' 'n6: 4 CPUs' 'lost with its node' \
+        'completed in a later attempt' 'late result refused' 'busy (%)' 'longest (ms)'; do
+        grep -qF "$text" "$folder/$file" || fail "$file lacks '$text'"
+    done
+done
+
+# shellcheck disable=SC2034  # tshark.sh reads it
+source=$srcdir
+. "$srcdir/tests/helpers/tshark.sh"
+expect 0 read_capture "$run/capture.pcap" -T fields -e _ws.col.Info \
+    -e pbf.seedbed.scheduler.Request.task \
+    -Y 'seedbed.channel == "Scheduler" or seedbed.channel == "Executor"'
+says '^submit'
+says '^reply'
+says '^finish.100$'
+says_not 'bytes|damaged'
+
+expect 0 "$seedbed" run "$scenarios/jobs-trace.yaml" --out "$run"
+expect 0 "$seedbed" report "$run"
+grep -q '>120 min<' "$run/report.html" || fail "the axis is not in minutes"
