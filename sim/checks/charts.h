@@ -45,7 +45,8 @@ typedef struct ChartRow {
     SimTime start, end;
     /* The part of its lane's height that a span fills, in percent from below.
      * Both 0: all of it. Use it for shares, and for spans that overlap.
- * If a lane has `high`, it is that many lines high, and its spans are separate bars. */
+ * If a lane has `high`, it is that many lines high, and its spans are
+     * separate bars. */
     unsigned low, high;
     const char *meaning; /* of the look, for the legend: "running"; or NULL */
     const char *text;    /* of this row: "task 7"; or NULL */

@@ -407,8 +407,8 @@ line_at(const Story *story, unsigned place)
     return &g_array_index(story->lines, Line, place);
 }
 
-/* Removes lines of @kind while the story has more than @most, the earliest first.
- * Returns their number. */
+/* Removes lines of @kind while the story has more than @most, the earliest
+ * first. Returns their number. */
 static unsigned
 drop(Story *story, LineKind kind, unsigned most)
 {
@@ -430,8 +430,8 @@ drop(Story *story, LineKind kind, unsigned most)
     return dropped;
 }
 
-/* Keeps up to @most more lines of @kind, or of any kind for LINE_PLAIN, from both ends inwards. Returns their
- * number. */
+/* Keeps up to @most more lines of @kind, or of any kind for LINE_PLAIN, from
+ * both ends inwards. Returns their number. */
 static unsigned
 keep_outer(Story *story, unsigned most, LineKind kind)
 {

@@ -7,7 +7,7 @@
 #include "nodes/cluster/roster_client.h"
 #include "nodes/cluster/roster_settings.h"
 #include "sim/scenario/scenario_manual.h"
-#include "sim/companion/service_words.h"
+#include "sim/companion/reply_words.h"
 #include "sim/protocols/cluster/audit.h"
 
 static bool
@@ -63,7 +63,7 @@ message_words(Channel channel, GString *name, GString *says, bool to_opener,
                     ? slice_of(datagram->reply.data, datagram->reply.len)
                     : slice_of(datagram->request.data, datagram->request.len);
     }
-    return to_opener ? service_words_reply(name, says, bytes, event_words)
+    return to_opener ? reply_words(name, says, bytes, event_words)
                      : request_words(name, says, bytes);
 }
 

@@ -6,7 +6,7 @@
 
 #include "nodes/probes.h"
 #include "nodes/service/service.h"
-#include "sim/companion/service_words.h"
+#include "sim/companion/reply_words.h"
 
 #define COMMAND_SHOWN 80u /* bytes */
 
@@ -151,7 +151,7 @@ message_words(Channel channel, GString *name, GString *says, bool to_opener,
     Slice bytes = slice_of(data, size);
 
     if (channel == CHANNEL_SCHEDULER && to_opener) {
-        return service_words_reply(name, says, bytes, value_words);
+        return reply_words(name, says, bytes, value_words);
     }
     request = channel == CHANNEL_EXECUTOR ? task_wire_unseal(bytes)
                                           : task_wire_request(bytes);

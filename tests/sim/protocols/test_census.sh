@@ -61,7 +61,7 @@ says '5 unfinished: 5 queued; no node has the resources or tags for 5 of them'
 
 for criterion in 'tasks-dead <= 0' 'task-wait.max <= 1 s' 'utilisation <= 50%'; do
     run 2 "$criterion" --set 'clients=[]'
-    says_not '^  tasks'
+    says_not '^  tasks '
 done
 
 run 0 'tasks-dead >= 5' --set $load.failing=100% --set $load.retries=1

@@ -104,9 +104,9 @@ END_TEST
 
 START_TEST(conclusions_stay_in_a_short_story)
 {
-    story = story_new(3, false);
     char text[STORY_SIZE];
 
+    story = story_new(3, false);
     for (unsigned i = 0; i < 100; i++) {
         story_tell(story, i * SIM_S, "something happens");
     }

@@ -1,14 +1,14 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The value of a refusal is its reason. */
-#include "sim/companion/service_words.h"
+#include "sim/companion/reply_words.h"
 
 #include <inttypes.h>
 
 #include "nodes/service/service_wire.h"
 
 bool
-service_words_reply(GString *name, GString *says, Slice bytes,
-                    bool (*value_words)(GString *says, Slice value))
+reply_words(GString *name, GString *says, Slice bytes,
+            bool (*value_words)(GString *says, Slice value))
 {
     ServiceReply reply;
 
