@@ -107,7 +107,7 @@ census_is_surprise(const TaskEvent *late)
 }
 
 #define CENSUS_EACH(at, census)                                                \
-    for (GTreeNode *at = g_tree_node_first((census)->tasks); (at) != NULL;     \
+    for (GTreeNode * (at) = g_tree_node_first((census)->tasks); (at) != NULL;  \
          (at) = g_tree_node_next(at))
 
 /* census_metrics.c */

@@ -69,9 +69,10 @@ says 'is a dead letter \(exit 1\); 2 more in the rest of the run'
 counts task_attempts=10 task_retries=5 task_nodes=0
 run 0 'tasks-refused >= 3' --set nodes.config.queue_max=2 --set $load.delayed=100%
 counts tasks_submitted=2 tasks_refused=3
-run 0 'tasks-completed >= 5' \
+run 0 'tasks-completed >= 5, task-requeues >= 2' --trace text \
     --set 'faults.timed=[{at: 2 s, kind: stop, nodes: n1, amount: 7 s, for: 8 s}]'
-counts task_requeues=2 task_retries=0
+# A stopping node may also get new attempts before it is suspected.
+counts task_retries=0 task_requeues="$(grep -c 'node 2 .* requeued' "$folder/run/trace.txt")"
 run 0 'task-results-waiting >= 1' --set $load.tasks=20 \
     --set 'faults.timed=[{at: 2 s, kind: crash, nodes: n3}]'
 run 0 'tasks-cancelled >= 1, tasks-skipped >= 1' --set $load.tasks=20 \
