@@ -125,7 +125,7 @@ typedef struct RunDifference {
 } RunDifference;
 
 #define RUN_VIOLATIONS_MAX 16u
-#define RUN_METRICS_MAX    128u
+#define RUN_METRICS_MAX    192u
 #define RUN_FAILOVERS_MAX  64u
 #define RUN_IDLE_SIZE      192u
 
@@ -151,6 +151,8 @@ typedef struct RunResult {
      * client programs without a model began, one in each line. */
     char model[32], unmodelled[256];
     unsigned chart_rows; /* in charts.csv; 0: there is no such file */
+    char chart[33];      /* the name of the first chart */
+    char summary[1024];  /* lines of CheckFamily.summarise */
     /* The first ones only. The metric `failovers` counts all. */
     Failover failovers[RUN_FAILOVERS_MAX];
     unsigned failover_count;

@@ -314,6 +314,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     result->reached = observer->reached;
     engine_rates(observer->engine, &result->rates);
     memcpy(result->crash, observer->crash, sizeof(result->crash));
+    checks_listen(observer->checks, story_conclude, observer->story);
     checks_finish(observer->checks, observer->now);
     run_expect_idle_bugs(observer->checks, observer->scenario->program);
     if (observer->metrics != NULL) {
@@ -397,7 +398,10 @@ static void
 tell_checks(const RunObserver *observer, RunResult *result)
 {
     const GPtrArray *found = checks_violations(observer->checks);
+    g_autoptr(GString) summary = g_string_new(NULL);
 
+    checks_summarise(observer->checks, summary);
+    g_strlcpy(result->summary, summary->str, sizeof(result->summary));
     for (unsigned i = 0; i < found->len; i++) {
         const Violation *violation = found->pdata[i];
         RunViolation *kept = run_expect_violate(
@@ -530,6 +534,10 @@ finish_files(RunObserver *observer, RunResult *result, GError **error)
         good = digest_checkpoints_save(&observer->digest, path, error) &&
                charts_save(charts, observer->folder, error);
         result->chart_rows = charts->rows->len;
+        if (result->chart_rows > 0) {
+            g_strlcpy(result->chart, charts_row(charts, 0)->meaning,
+                      sizeof(result->chart));
+        }
     }
     if (observer->history != NULL) {
         good =
@@ -583,7 +591,10 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
 {
     RunObserver *observer = g_new0(RunObserver, 1);
     TraceAbout about;
-    MetricsAbout metrics = {.node_count = scenario->node_count};
+    /* With end_when, most rows are never written. */
+    unsigned rows = scenario->end_when.lines != NULL ? 1000000 : 100000;
+    MetricsAbout metrics = {scenario->node_count,
+                            metrics_interval(scenario->duration, rows)};
     const Expect end_when = {.elections_max = UINT64_MAX,
                              .criteria = scenario->end_when};
     bool good;
@@ -601,6 +612,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->roles = g_ptr_array_new();
     observer->checks = checks_new(scenario->node_count, &scenario->expect);
     checks_listen(observer->checks, story_tell, observer->story);
+    checks_listen_ranks(observer->checks, story_detail, story_headline);
     if (folder != NULL || options->trace_perfetto) {
         checks_want_charts(observer->checks);
     }

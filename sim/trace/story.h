@@ -4,14 +4,14 @@
  * at most STORY_LINES lines. From a longer story, it first leaves out lines
  * about refusals, and then lines that are far from its ends and from the
  * beginning of a failure. Without a failure, some faults stay wherever they
- * are. */
+ * are, and so do headlines; a story with headlines loses all its details. */
 #ifndef SEEDBED_STORY_H
 #define SEEDBED_STORY_H
 
 #include "sim/engine/record.h"
 
 #define STORY_LINES 26u
-#define STORY_SIZE  4608u
+#define STORY_SIZE  6656u
 
 typedef struct Story Story;
 
@@ -21,10 +21,16 @@ Story *story_new(unsigned node_count, bool aloud);
 void story_observe(Story *story, const Record *record);
 /* Adds a line from another source, with its virtual time. */
 void story_tell(void *story, SimTime at, const char *text);
+/* The same for a line about the whole run. The first 12 of these are shown in
+ * addition to STORY_LINES. */
+void story_conclude(void *story, SimTime at, const char *text);
 /* Call it if the run has a failure that began at @at: then story_finish() keeps
  * the lines around that moment. @text says what happened then, or is "" if
  * another line does. */
 void story_centre(Story *story, SimTime at, const char *text);
+/* Like story_tell(). A headline may be earlier than other lines. */
+void story_detail(void *story, SimTime at, const char *text);
+void story_headline(void *story, SimTime at, const char *text);
 /* Writes the story to @text (STORY_SIZE bytes), and all lines to @all, which
  * may be NULL. Frees @story. */
 void story_finish(Story *story, char *text, GString *all);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Channels, settings and client programs. */
+/* Settings and client programs. */
 #include "sim/protocols/scheduler/task_companion.h"
 
 #include "nodes/client.h"
@@ -7,11 +7,6 @@
 #include "nodes/scheduler/task_load.h"
 #include "sim/protocols/scheduler/ledger.h"
 #include "sim/scenario/scenario_manual.h"
-
-static const CompanionChannel channels[] = {
-    {.channel = CHANNEL_SCHEDULER, .name = "scheduler"},
-    {.channel = CHANNEL_EXECUTOR, .name = "executor"},
-    {0}};
 
 static const CompanionClient clients[] = {
     {.name = "cluster-tasks", .program = &task_load_program}, {0}};
@@ -37,7 +32,6 @@ static const ScenarioManualSettings settings = {
 const Companion task_companion = {
     .name = "scheduler",
     .settings = &settings,
-    .channels = channels,
     .checks = &ledger_checks,
     .check_names = ledger_names,
     .clients = clients,

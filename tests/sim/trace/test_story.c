@@ -102,6 +102,24 @@ START_TEST(a_story_is_told_in_order)
 }
 END_TEST
 
+START_TEST(conclusions_stay_in_a_short_story)
+{
+    char text[STORY_SIZE];
+
+    story = story_new(3, false);
+    for (unsigned i = 0; i < 100; i++) {
+        story_tell(story, i * SIM_S, "something happens");
+    }
+    for (unsigned i = 0; i < 9; i++) {
+        story_conclude(story, 100 * SIM_S, i == 0 ? "first count" : "count");
+    }
+    story_centre(story, 20 * SIM_S, "it fails");
+    story_finish(story, text, NULL);
+    ck_assert_ptr_nonnull(strstr(text, "first count"));
+    ck_assert_ptr_nonnull(strstr(text, "more ..."));
+}
+END_TEST
+
 /* With 20 lines of a protocol all of them fit, with 60 they do not. */
 START_TEST(faults_stay_and_refusals_go_first)
 {
@@ -124,6 +142,28 @@ START_TEST(faults_stay_and_refusals_go_first)
                                                : "and 60 more about refused"));
     ck_assert_int_eq(strstr(text, "more ...") != NULL, _i);
     maker_clear(&maker);
+}
+END_TEST
+
+/* In the second turn the run fails, so its details may matter. */
+START_TEST(a_headline_stays_in_its_place_and_displaces_details)
+{
+    char text[STORY_SIZE];
+
+    story = story_new(3, false);
+    for (unsigned i = 1; i <= 60; i++) {
+        story_tell(story, i * SIM_S, "news");
+        story_detail(story, i * SIM_S, "gossip");
+    }
+    story_headline(story, 30 * SIM_S, "done");
+    if (_i == 1) {
+        story_centre(story, 30 * SIM_S, "");
+    }
+    story_finish(story, text, NULL);
+    ck_assert_ptr_nonnull(strstr(text, "30.000 s  done"));
+    ck_assert(strstr(text, "done") < strstr(text, "60.000"));
+    ck_assert_int_eq(strstr(text, "gossip") != NULL, _i);
+    ck_assert_int_eq(strstr(text, "60 more with details") == NULL, _i);
 }
 END_TEST
 
@@ -219,6 +259,7 @@ story_suite(void)
     Suite *suite = suite_create("story");
     TCase *tcase = tcase_create("story");
 
+    tcase_add_test(tcase, conclusions_stay_in_a_short_story);
     tcase_add_test(tcase, a_story_is_told_in_order);
     tcase_add_test(tcase, any_protocol_may_have_a_leader);
     tcase_add_test(tcase,
@@ -226,6 +267,8 @@ story_suite(void)
     tcase_add_loop_test(tcase, a_failure_keeps_the_lines_around_its_beginning,
                         0, 3);
     tcase_add_loop_test(tcase, faults_stay_and_refusals_go_first, 0, 2);
+    tcase_add_loop_test(
+        tcase, a_headline_stays_in_its_place_and_displaces_details, 0, 2);
     suite_add_tcase(suite, tcase);
     return suite;
 }
