@@ -204,7 +204,7 @@ Effect *effects_signal(Effects *fx, Token token, int number);
 Effect *effects_local(Effects *fx, Channel to, Slice bytes);
 /* States a fact for checks and traces (probes.h): @count values, at most
  * PROBE_VALUES_MAX, and optional bytes in @payload. It changes nothing in the
- * run. */
+ * run, except for PROBE_FAULT. */
 Effect *effects_probe(Effects *fx, uint32_t id, const uint64_t *values,
                       unsigned count, Slice payload);
 /* Ends the node. Effects behind this one, and those that still wait, are lost.

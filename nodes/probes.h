@@ -39,6 +39,11 @@
  * the serial number; then the index at which the request took effect and a hash
  * of the answer, or 0 and 0 if it was refused. The check session-once reads it.
  *
+ * PROBE_FAULT is the only probe that changes a run. With it a simulated client
+ * asks for a fault of a node. The payload is "kill", "crash" or "pause"; an
+ * empty one ends these faults of the node. That happens before any later
+ * message of the client arrives. Other payloads and nodes are ignored.
+ *
  * Facts of failure detectors
  * --------------------------
  * A node's view is what it believes about the members of its group. Any

@@ -158,7 +158,7 @@ on_heal(World *world, unsigned index)
     Active *active = &world->actives[index];
     CellWorld *shared = world->shared;
 
-    if (active->for_good) {
+    if (active->for_good || !active->applied) {
         return;
     }
     world_account_settle(world, active);
@@ -452,22 +452,21 @@ world_start(World *world)
     }
 }
 
-/* The line is added at the end, so that the others keep their numbers. */
+/* The line is added at the end, so that the others keep their places. */
 void
-world_redraw(World *world, SimTime at, unsigned number, uint64_t salt)
+world_add_line(World *world, const Fault *fault)
 {
-    Fault fault = {
-        .number = number, .kind = FAULT_REDRAW, .at = at, .salt = salt};
     unsigned count = world->plan->count;
     size_t hosts = world->shared->host_count;
 
-    g_assert(world->longer == NULL);
-    world->longer = plan_new();
-    for (unsigned i = 0; i < count; i++) {
-        plan_add(world->longer, &world->plan->faults[i]);
+    if (world->longer == NULL) {
+        world->longer = plan_new();
+        for (unsigned i = 0; i < count; i++) {
+            plan_add(world->longer, &world->plan->faults[i]);
+        }
+        world->plan = world->longer;
     }
-    plan_add(world->longer, &fault);
-    world->plan = world->longer;
+    plan_add(world->longer, fault);
     world->actives = g_renew(Active, world->actives, count + 1);
     for (unsigned i = 0; i < count; i++) {
         world->actives[i].fault = &world->plan->faults[i];
@@ -475,7 +474,22 @@ world_redraw(World *world, SimTime at, unsigned number, uint64_t salt)
     world->actives[count] = (Active){.fault = &world->plan->faults[count],
                                      .nodes = g_new0(uint8_t, hosts + 1),
                                      .peers = g_new0(uint8_t, hosts + 1)};
-    push(world, EVENT_FAULT, at, count);
+    push(world, EVENT_FAULT, fault->at, count);
+}
+
+void
+world_end_line(World *world, unsigned index, SimTime at)
+{
+    push(world, EVENT_HEAL, at, index);
+}
+
+void
+world_redraw(World *world, SimTime at, unsigned number, uint64_t salt)
+{
+    Fault fault = {
+        .number = number, .kind = FAULT_REDRAW, .at = at, .salt = salt};
+
+    world_add_line(world, &fault);
 }
 
 World *

@@ -30,6 +30,10 @@ world_observe(World *world, Record *record)
         world->roles[id].role = role->values[0];
         world->roles[id].term = role->values[1];
     }
+    if ((record->absent_probes & PROBE_BIT(FAULT)) == 0 &&
+        record->input != NULL && id > world->shared->scenario->node_count) {
+        world_orders_take(world, record);
+    }
     if (world->counts[FAULT_MEMORY].applied > 0 && record->input != NULL) {
         observe_memory(world, record);
     }

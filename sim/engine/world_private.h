@@ -25,6 +25,7 @@ typedef struct Active {
                            * stopped none */
     uint32_t rule;        /* of the partition, or 0 */
     NetemConfig netem;    /* for FAULT_LINK */
+    NodeId ordered;       /* its node, until the client ends its order; or 0 */
 } Active;
 
 typedef struct WorldRole {
@@ -36,7 +37,9 @@ typedef struct WorldRole {
 struct World {
     CellWorld *shared;
     const Plan *plan;
-    Plan *longer; /* the plan with the line of world_redraw(), or NULL */
+    Plan *longer; /* the plan with the lines of world_add_line(), or NULL */
+    unsigned order_number; /* of the last line that a client has ordered */
+    SimTime order_at;      /* when the last order takes effect */
     Queue *queue;
     Statements *statements;
     uint64_t next_seq;
@@ -65,6 +68,13 @@ void world_say(World *world, FactKind kind, const Active *active,
 char *world_text(const World *world, const Active *active);
 /* Tells every cell that the network has changed. */
 void world_network_changed(World *world);
+
+/* Queue the beginning of a new line, and the end of one without a duration. */
+void world_add_line(World *world, const Fault *fault);
+void world_end_line(World *world, unsigned index, SimTime at);
+
+/* In world_orders.c: carries out each PROBE_FAULT in the record of a client. */
+void world_orders_take(World *world, const Record *record);
 
 /* In world_apply.c: a line takes effect. */
 void world_apply_life(World *world, Active *active);
