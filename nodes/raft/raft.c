@@ -174,7 +174,8 @@ raft_commit(Raft *raft, uint64_t index, Effects *fx)
         } else if (entry->kind == RAFT_CONFIGURATION) {
             raft_members_commit(raft, raft->applied_index, fx);
         }
-        if (raft->applied_index % STATE_EVERY(raft->applied_index) == 0) {
+        if (raft->applied_index % STATE_EVERY(raft->applied_index) == 0 ||
+            raft->settings.hash_states) {
             tell_state(raft, fx);
         }
     }

@@ -124,6 +124,7 @@ typedef struct RaftSettings {
     ConfigChoice reads; /* RaftReadsKind */
     uint64_t lease_margin; /* ns */
     bool follower_reads;
+    bool hash_states; /* PROBE_RAFT_STATE after every entry */
     NodeSet witnesses;
 } RaftSettings;
 

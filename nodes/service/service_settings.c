@@ -137,6 +137,9 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          "A follower carries out reads itself, after it has asked the leader "
          "which entries it must have applied. Otherwise it refuses them. All "
          "nodes must know this setting."},
+        {"hash_states", CONFIG_SWITCH, &raft->hash_states, 0, 0,
+         "For tests: a node states the hash of its state after every entry, "
+         "so that checks can compare the nodes at each index."},
         {"pending_max_bytes", CONFIG_SIZE, &settings->pending_max, 1, gib,
          "Maximum size of all requests that wait to be committed. Further "
          "requests are answered with BUSY."},
