@@ -49,6 +49,7 @@ include nodes/swim/local.mk
 include nodes/scheduler/local.mk
 include nodes/executor/local.mk
 include nodes/cluster/local.mk
+include nodes/steps/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk
 include nodes/kv_tool/local.mk

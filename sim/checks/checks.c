@@ -47,7 +47,7 @@ struct Checks {
     ChecksTell tell; /* or NULL */
     void *story;
     GPtrArray *violations;
-    bool settle, drawing;
+    bool settle, drawing, cut;
     GArray *all;    /* Reader: every family */
     GArray *groups; /* Group */
     Group *by_channel[CHANNEL_MAX + 1];
@@ -219,6 +219,18 @@ settle(Checks *checks)
 }
 
 void
+checks_cut(Checks *checks)
+{
+    checks->cut = true;
+}
+
+bool
+checks_whole(const Checks *checks)
+{
+    return !checks->cut && checks->violations->len == 0;
+}
+
+void
 checks_finish(Checks *checks, SimTime at)
 {
     checks->at = at;
@@ -265,7 +277,8 @@ checks_safe(const Checks *checks)
         const Violation *violation = checks->violations->pdata[i];
 
         if (!g_strv_contains(others, violation->check) &&
-            !g_str_has_prefix(violation->check, "duty-")) {
+            !g_str_has_prefix(violation->check, "duty-") &&
+            !g_str_has_prefix(violation->check, "step-")) {
             return false;
         }
     }

@@ -110,6 +110,8 @@ Checks *checks_new(unsigned node_count, const Expect *expect);
 void checks_free(Checks *checks);
 /* Returns false if the record violated something. The run may stop then. */
 bool checks_observe(Checks *checks, const Record *record);
+/* Call it before checks_finish() if the run was stopped before its end. */
+void checks_cut(Checks *checks);
 void checks_finish(Checks *checks, SimTime at);
 const GPtrArray *checks_violations(const Checks *checks); /* Violation */
 /* Reports the totals of all active families, in their order. */
@@ -152,6 +154,8 @@ void checks_listen(Checks *checks, ChecksTell function, void *story);
 unsigned checks_node_count(const Checks *checks);
 const Expect *checks_expect(const Checks *checks);
 SimTime checks_now(const Checks *checks);
+/* For finish(): returns true if the run was neither cut nor violated. */
+bool checks_whole(const Checks *checks);
 /* Returns true if draw() will be called. Not known yet in make(). */
 bool checks_drawing(const Checks *checks);
 /* Returns the number of the record, from 1. */

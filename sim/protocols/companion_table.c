@@ -9,6 +9,7 @@
 #include "sim/protocols/kv/kv_companion.h"
 #include "sim/protocols/raft/raft_companion.h"
 #include "sim/protocols/scheduler/task_companion.h"
+#include "sim/protocols/steps/jury_companion.h"
 #include "sim/protocols/swim/swim_companion.h"
 #include "sim/protocols/views/views_companion.h"
 
@@ -30,9 +31,14 @@ static const Companion plain_companion = {.name = "plain",
                                           .clients = plain_clients,
                                           .operations = plain_operations};
 
-const Companion *const companion_table[] = {
-    &raft_companion,    &kv_companion,
-    &counter_companion, &duties_companion,
-    &views_companion,   &swim_companion,
-    &roster_companion,  &task_companion,
-    &plain_companion,   NULL};
+const Companion *const companion_table[] = {&raft_companion,
+                                            &kv_companion,
+                                            &counter_companion,
+                                            &duties_companion,
+                                            &views_companion,
+                                            &swim_companion,
+                                            &roster_companion,
+                                            &task_companion,
+                                            &jury_companion,
+                                            &plain_companion,
+                                            NULL};

@@ -7,6 +7,7 @@ include sim/protocols/external/local.mk
 include sim/protocols/kv/local.mk
 include sim/protocols/raft/local.mk
 include sim/protocols/scheduler/local.mk
+include sim/protocols/steps/local.mk
 include sim/protocols/swim/local.mk
 include sim/protocols/views/local.mk
 

@@ -314,6 +314,11 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     result->reached = observer->reached;
     engine_rates(observer->engine, &result->rates);
     memcpy(result->crash, observer->crash, sizeof(result->crash));
+    if (observer->options->stop_at != SIM_NEVER ||
+        observer->options->stop_event != 0 || observer->cut ||
+        (observer->linear != NULL && linear_stale(observer->linear))) {
+        checks_cut(observer->checks);
+    }
     checks_finish(observer->checks, observer->now);
     run_expect_idle_bugs(observer->checks, observer->scenario->program);
     if (observer->metrics != NULL) {
@@ -471,10 +476,7 @@ judge_expectations(const RunObserver *observer, RunResult *result)
         .onset = observer->onset,
         .now = observer->now,
         .last_fault_at = observer->last_fault_at,
-        .whole = checks_violations(observer->checks)->len == 0 &&
-                 options->stop_at == SIM_NEVER && options->stop_event == 0 &&
-                 !observer->cut &&
-                 !(observer->linear != NULL && linear_stale(observer->linear)),
+        .whole = checks_whole(observer->checks),
         .passed = options->passed,
         .history_asked = observer->scenario->expect.linearizable &&
                          observer->scenario->expect.linearizable_asked &&
