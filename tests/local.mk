@@ -65,6 +65,7 @@ include tests/sim/sweep/local.mk
 include tests/sim/trace/local.mk
 include tests/sim/util/local.mk
 include tests/style/local.mk
+include tests/suite/local.mk
 
 # Node programs and models as shared objects, from the sources in their lines.
 $(TEST_MODULES): libseedbed-node.a

@@ -174,6 +174,9 @@ live_effects_apply(Live *live, const Effect *effect)
                            effect->stream.paused);
         break;
     case EFFECT_SPAWN:
+        if (live->config->log_probes) {
+            live_log("spawn %" G_GUINT64_FORMAT, effect->child.token);
+        }
         live_children_spawn(live, effect);
         break;
     case EFFECT_SIGNAL:

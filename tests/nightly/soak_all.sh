@@ -26,6 +26,7 @@ for path in "$source"/tests/scenarios/*.yaml; do
     case $name in
     canary) continue ;;
     raft-chaos | *-swarm | raft-liveness) range=$seeds ;;
+    cluster-*-*) range=1..1000 ;;
     swim-thousand) range=1..100 ;; # a run takes half a second
     esac
     echo "$name, seeds $range:"
