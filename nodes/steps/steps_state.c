@@ -14,8 +14,10 @@ static void
 on_roster(Steps *steps, const ServiceReply *reply)
 {
     steps->roster = roster_wire_roster(reply->value);
-    if (reply->status != SERVICE_OK || steps->roster == NULL) {
+    if (reply->status != SERVICE_OK) {
         steps_unexpected(steps, reply);
+    } else if (steps->roster == NULL) {
+        steps_fail(steps, "the answer is malformed");
     } else {
         steps->term = MAX(steps->term, steps->roster->term);
     }
@@ -33,9 +35,11 @@ static void
 on_listing(Steps *steps, const ServiceReply *reply)
 {
     steps->listing = task_wire_listing(reply->value);
-    if (reply->status != SERVICE_OK || steps->listing == NULL ||
-        (steps->step->subject != 0 && steps->listing->n_tasks != 1)) {
+    if (reply->status != SERVICE_OK) {
         steps_unexpected(steps, reply);
+    } else if (steps->listing == NULL ||
+               (steps->step->subject != 0 && steps->listing->n_tasks != 1)) {
+        steps_fail(steps, "the answer is malformed");
     }
 }
 
