@@ -223,7 +223,7 @@ static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
     Steps *steps = g_new(Steps, 1);
-    uint64_t unused;
+    uint64_t unused, interval = 0;
     const ConfigKey keys[] = {
         {"subscribers", CONFIG_COUNT, &steps->subscribers, 1,
          STEPS_SUBSCRIBERS_MAX, NULL},
@@ -232,6 +232,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         {"think", CONFIG_DURATION, &steps->think, 1, TASK_DURATION_MAX, NULL},
         {"timeout", CONFIG_DURATION, &steps->caller.timeout, 1,
          TASK_DURATION_MAX, NULL},
+        {"interval", CONFIG_DURATION, &interval, 0, SIM_NEVER, NULL},
         {"outstanding", CONFIG_COUNT, &unused, 1, 1, NULL},
         {"clients", CONFIG_COUNT, &unused, 1, NODE_ID_MAX, NULL}};
     NodeInput none = {.text = ""};
@@ -250,6 +251,12 @@ make(const NodeSetup *setup, char *error, size_t error_size)
                      MIN(setup->node_count, NODE_SET_MAX), error, error_size) ||
         !config_parse(setup->config, keys, G_N_ELEMENTS(keys), error,
                       error_size)) {
+        destroy(steps);
+        return NULL;
+    }
+    if (interval != 0) {
+        g_strlcpy(error, "steps have no rate; remove clients[].rate",
+                  error_size);
         destroy(steps);
         return NULL;
     }
