@@ -47,6 +47,12 @@ jobs:
           KEEP: 1
           # Seeds that depend on the commit and the night.
           SEED: ${{ github.run_id }}000000
+      - name: 1,000 seeds of each integration test
+        if: always()
+        run: |
+          for file in tests/scenarios/cluster-*-*.yaml; do
+            build/seedbed sweep "$file" --seeds 1..1000
+          done
       - name: keep for the next night
         if: always()
         uses: actions/cache/save@v4
