@@ -71,7 +71,7 @@ typedef struct Board {
 
 /* Walks over the values of a tree that does not change meanwhile. */
 #define BOARD_EACH(at, tree)                                                   \
-    for (GTreeNode *at = g_tree_node_first(tree); (at) != NULL;                \
+    for (GTreeNode * (at) = g_tree_node_first(tree); (at) != NULL;             \
          (at) = g_tree_node_next(at))
 
 /* Makes @board of @listing, which it takes. NULL gives an empty board. */

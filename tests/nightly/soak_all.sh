@@ -27,6 +27,7 @@ for path in "$source"/tests/scenarios/*.yaml; do
     canary) continue ;;
     raft-chaos | *-swarm | raft-liveness) range=$seeds ;;
     swim-thousand | jobs-trace) range=1..100 ;; # a run takes half a second
+    cluster-*-*) range=1..1000 ;;
     esac
     echo "$name, seeds $range:"
     code=0
