@@ -5,7 +5,7 @@
 #include <inttypes.h>
 
 #include "nodes/scheduler/fit.h"
-#include "nodes/scheduler/placement.h"
+#include "nodes/scheduler/dispatch.h"
 
 /* A list ends with the task that makes it longer than this, in bytes. */
 #define PAGE (128u * 1024)
@@ -98,16 +98,16 @@ listing_obstacle(const TaskHead *head, const Task *task)
 }
 
 static char *
-why_queued(const Placement *placement, const Task *task)
+why_queued(const Dispatch *dispatch, const Task *task)
 {
     unsigned reason =
-        find_reason(placement->board->head, task, placement->reserved);
+        find_reason(dispatch->board->head, task, dispatch->reserved);
 
     return reasons[reason] != NULL
                ? g_strdup(reasons[reason])
                : g_strdup_printf("node %u is reserved for task %" PRIu64,
-                                 placement->reserved,
-                                 placement->blocked->task->id);
+                                 dispatch->reserved,
+                                 dispatch->blocked->task->id);
 }
 
 /* Listings that follow each other read as one. */
@@ -122,16 +122,16 @@ append(GByteArray *out, const TaskListing *listing)
 }
 
 static void
-append_task(GByteArray *out, const Placement *placement, Task task,
+append_task(GByteArray *out, const Dispatch *dispatch, Task task,
             bool with_output)
 {
     TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
     g_autofree char *why = NULL;
 
     if (task.state == TASK_WAITING) {
-        why = why_waiting(placement->board, &task, placement->now);
+        why = why_waiting(dispatch->board, &task, dispatch->now);
     } else if (task.state == TASK_QUEUED) {
-        why = why_queued(placement, &task);
+        why = why_queued(dispatch, &task);
     }
     task.why = why != NULL ? why : task.why;
     task.n_output = with_output ? task.n_output : 0;
@@ -147,16 +147,16 @@ listing_answer(const Board *board, const TaskRequest *request, SimTime now,
     TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
     g_autoptr(GByteArray) out = g_byte_array_new();
     GTreeNode *at = NULL;
-    Placement placement;
+    Dispatch dispatch;
     const Card *card;
     NodeId node;
 
-    placement_begin(&placement, board, now);
-    placement_next(&placement, &node); /* finds the reservation */
+    dispatch_begin(&dispatch, board, now);
+    dispatch_next(&dispatch, &node); /* finds the reservation */
     if (request->verb == TASK_LIST) {
         at = g_tree_upper_bound(board->cards, &request->task);
     } else if ((card = listing_find(board, request->task, reply)) != NULL) {
-        append_task(out, &placement, *card->task, true);
+        append_task(out, &dispatch, *card->task, true);
     } else {
         return;
     }
@@ -164,7 +164,7 @@ listing_answer(const Board *board, const TaskRequest *request, SimTime now,
         card = g_tree_node_value(at);
         if (request->states == 0 ||
             (request->states >> card->task->state & 1) != 0) {
-            append_task(out, &placement, *card->task, false);
+            append_task(out, &dispatch, *card->task, false);
         }
     }
     listing.head = board->head;

@@ -2,13 +2,13 @@
 libnodes_a_SOURCES += %D%/backlog.c %D%/backlog.h
 libnodes_a_SOURCES += %D%/board.c %D%/board.h
 libnodes_a_SOURCES += %D%/cron.c %D%/cron.h
+libnodes_a_SOURCES += %D%/dispatch.c %D%/dispatch.h
 libnodes_a_SOURCES += %D%/fit.c %D%/fit.h
 libnodes_a_SOURCES += %D%/lifecycle.c %D%/lifecycle.h
 libnodes_a_SOURCES += %D%/lifecycle_attempt.c
 libnodes_a_SOURCES += %D%/lifecycle_private.h
 libnodes_a_SOURCES += %D%/lifecycle_submit.c
 libnodes_a_SOURCES += %D%/listing.c %D%/listing.h
-libnodes_a_SOURCES += %D%/placement.c %D%/placement.h
 libnodes_a_SOURCES += %D%/scheduler.c %D%/scheduler.h
 libnodes_a_SOURCES += %D%/scheduler_keys.c
 libnodes_a_SOURCES += %D%/scheduler_lead.c

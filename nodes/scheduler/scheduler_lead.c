@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "nodes/bugs.h"
-#include "nodes/scheduler/placement.h"
+#include "nodes/scheduler/dispatch.h"
 
 /* The most commands of one kind in a step. */
 #define BATCH 256u
@@ -115,13 +115,13 @@ static void
 place(const Board *board, ServiceLead *lead, BacklogKey limit)
 {
     TaskRequest request = task_wire_ask(TASK_ASSIGN, 0);
-    Placement placement;
+    Dispatch dispatch;
     const Card *card;
 
-    placement_begin(&placement, board, lead->steady);
+    dispatch_begin(&dispatch, board, lead->steady);
     for (unsigned i = 0;
          i < BATCH &&
-         (card = placement_next(&placement, &request.node)) != NULL &&
+         (card = dispatch_next(&dispatch, &request.node)) != NULL &&
          backlog_before(card->item.key, limit);
          i++) {
         request.task = card->task->id;

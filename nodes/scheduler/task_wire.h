@@ -13,7 +13,7 @@
 #define TASK_REQUEST_MAX   (48u * 1024) /* bytes; it fits into a datagram */
 #define TASK_REPLY_MAX     (1024u * 1024)
 #define TASK_SPEC_MAX      (32u * 1024)
-#define TASK_OUTPUT_MAX    (32u * 1024) /* the limit of the setting output_max */
+#define TASK_OUTPUT_MAX    (32u * 1024) /* the limit of output_max */
 #define TASK_LINE_MAX      1000u        /* a longer line becomes several */
 #define TASK_LINE_HEAD     24u /* bytes that a line counts besides its text */
 #define TASK_NAME_MAX      200u

@@ -4,7 +4,7 @@
  * fits. */
 #include "nodes/scheduler/fit.h"
 #include "nodes/scheduler/lifecycle.h"
-#include "nodes/scheduler/placement.h"
+#include "nodes/scheduler/dispatch.h"
 #include "nodes/scheduler/scheduler.h"
 #include "tests/bench/bench.h"
 
@@ -74,10 +74,10 @@ place(Board *board, Stream *dice)
     for (unsigned i = 0; i < PLACED; i++) {
         TaskRequest request = task_wire_ask(TASK_ASSIGN, 0);
         double start = bench_seconds();
-        Placement placement;
+        Dispatch dispatch;
 
-        placement_begin(&placement, board, board->head->last_task * SIM_S);
-        request.task = placement_next(&placement, &request.node)->task->id;
+        dispatch_begin(&dispatch, board, board->head->last_task * SIM_S);
+        request.task = dispatch_next(&dispatch, &request.node)->task->id;
         apply(board, request);
         seconds += bench_seconds() - start;
         apply(board, task_wire_ask(TASK_CANCEL, request.task));

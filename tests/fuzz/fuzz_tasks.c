@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Applies any commands to the scheduler. Each has a byte with its size before
  * it. A snapshot of the result has to give the same state. */
-#include "nodes/scheduler/placement.h"
+#include "nodes/scheduler/dispatch.h"
 #include "nodes/scheduler/scheduler.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
@@ -62,11 +62,11 @@ LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
     for (SimTime now = 0; rest.size > 0; now += 3 * SIM_S) {
         TaskRequest assign = task_wire_ask(TASK_ASSIGN, 0);
         Slice request = slice_sub(rest, 1, rest.data[0]);
-        Placement placement;
+        Dispatch dispatch;
         const Card *card;
 
-        placement_begin(&placement, board, now);
-        if ((card = placement_next(&placement, &assign.node)) != NULL) {
+        dispatch_begin(&dispatch, board, now);
+        if ((card = dispatch_next(&dispatch, &assign.node)) != NULL) {
             assign.task = card->task->id;
             lead(board, assign, now);
         }

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "nodes/scheduler/fit.h"
-#include "nodes/scheduler/placement.h"
+#include "nodes/scheduler/dispatch.h"
 #include "nodes/scheduler/scheduler.h"
 #include "nodes/scheduler/task_options.h"
 
@@ -21,13 +21,13 @@ static GString *answer, *choices;
 static const char *
 plan(const Board *state)
 {
-    Placement placement;
+    Dispatch dispatch;
     const Card *card;
     NodeId node;
 
     g_string_truncate(choices, 0);
-    placement_begin(&placement, state, now);
-    while ((card = placement_next(&placement, &node)) != NULL) {
+    dispatch_begin(&dispatch, state, now);
+    while ((card = dispatch_next(&dispatch, &node)) != NULL) {
         g_string_append_printf(choices, "%s%u:%u", choices->len > 0 ? " " : "",
                                (unsigned)card->task->id, node);
     }

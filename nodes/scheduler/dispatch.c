@@ -1,38 +1,38 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Room only shrinks during a round. So a task that was passed over never fits
  * later, and each search begins behind the last choice. */
-#include "nodes/scheduler/placement.h"
+#include "nodes/scheduler/dispatch.h"
 
 #include "nodes/bugs.h"
 #include "nodes/scheduler/fit.h"
 
 void
-placement_begin(Placement *placement, const Board *board, SimTime now)
+dispatch_begin(Dispatch *dispatch, const Board *board, SimTime now)
 {
-    placement->board = board;
-    placement->now = now;
-    placement->last = (BacklogKey){0};
-    placement->blocked = NULL;
-    placement->reserved = 0;
+    dispatch->board = board;
+    dispatch->now = now;
+    dispatch->last = (BacklogKey){0};
+    dispatch->blocked = NULL;
+    dispatch->reserved = 0;
     for (size_t i = 0; i < board->head->n_workers; i++) {
         const TaskWorker *worker = board->head->workers[i];
 
-        placement->used[worker->node] = *worker->used;
+        dispatch->used[worker->node] = *worker->used;
     }
 }
 
 /* Returns the next worker of @class that takes tasks, or NULL. @last is NULL
  * at first. */
 static const TaskWorker *
-next_open(const Placement *placement, const BoardClass *class,
+next_open(const Dispatch *dispatch, const BoardClass *class,
           const TaskWorker *last)
 {
     NodeId node = last != NULL ? last->node : 0;
 
     while ((node = node_set_next(&class->nodes, node)) != 0) {
-        const TaskWorker *worker = placement->board->desks[node].worker;
+        const TaskWorker *worker = dispatch->board->desks[node].worker;
 
-        if (worker->mode == TASK_MODE_OPEN && node != placement->reserved) {
+        if (worker->mode == TASK_MODE_OPEN && node != dispatch->reserved) {
             return worker;
         }
     }
@@ -42,21 +42,21 @@ next_open(const Placement *placement, const BoardClass *class,
 /* Returns the first task that fits an open node now or, if @idle, when that
  * node runs nothing. Returns NULL if there is none. */
 static const Card *
-find_first(const Placement *placement, bool idle)
+find_first(const Dispatch *dispatch, bool idle)
 {
     const BacklogItem *first = NULL;
 
-    BOARD_EACH (at, placement->board->classes) {
+    BOARD_EACH (at, dispatch->board->classes) {
         const BoardClass *class = g_tree_node_value(at);
         const TaskWorker *worker = NULL;
         const BacklogItem *item;
         uint64_t memory = 0;
         bool fits = false;
 
-        while ((worker = next_open(placement, class, worker)) != NULL) {
+        while ((worker = next_open(dispatch, class, worker)) != NULL) {
             TaskResources room =
                 idle ? *worker->capacity
-                     : fit_free(worker, &placement->used[worker->node]);
+                     : fit_free(worker, &dispatch->used[worker->node]);
 
             if (room.slots > 0 && room.cpus >= class->cpus &&
                 room.gpus >= class->gpus) {
@@ -65,7 +65,7 @@ find_first(const Placement *placement, bool idle)
             }
         }
         item =
-            fits ? backlog_find(class->backlog, placement->last, memory) : NULL;
+            fits ? backlog_find(class->backlog, dispatch->last, memory) : NULL;
         if (item != NULL &&
             (first == NULL || backlog_before(item->key, first->key))) {
             first = item;
@@ -77,15 +77,15 @@ find_first(const Placement *placement, bool idle)
 /* Returns the node with room and the best score, or 0. If @reserves, returns
  * the node that lacks the least. The lowest node wins a tie. */
 static NodeId
-choose(const Placement *placement, const Card *card, bool reserves)
+choose(const Dispatch *dispatch, const Card *card, bool reserves)
 {
     const TaskSpec *spec = card->task->spec;
     const TaskWorker *worker = NULL;
     int64_t best = INT64_MIN;
     NodeId chosen = 0;
 
-    while ((worker = next_open(placement, card->class, worker)) != NULL) {
-        const TaskResources *used = &placement->used[worker->node];
+    while ((worker = next_open(dispatch, card->class, worker)) != NULL) {
+        const TaskResources *used = &dispatch->used[worker->node];
         TaskResources room = fit_free(worker, used);
         int64_t score = reserves ? -fit_lack(spec, &room)
                         : fit_into(spec, &room)
@@ -101,27 +101,27 @@ choose(const Placement *placement, const Card *card, bool reserves)
 }
 
 const Card *
-placement_next(Placement *placement, NodeId *node)
+dispatch_next(Dispatch *dispatch, NodeId *node)
 {
-    const TaskRules *rules = placement->board->head->rules;
+    const TaskRules *rules = dispatch->board->head->rules;
     const Card *card;
 
     /* The second search finds only tasks that fit. */
-    while ((card = find_first(placement, placement->blocked == NULL)) != NULL) {
-        *node = choose(placement, card, false);
+    while ((card = find_first(dispatch, dispatch->blocked == NULL)) != NULL) {
+        *node = choose(dispatch, card, false);
         if (*node != 0) {
-            placement->last = card->item.key;
-            fit_take(&placement->used[*node], card->task->spec);
+            dispatch->last = card->item.key;
+            fit_take(&dispatch->used[*node], card->task->spec);
             break;
         }
-        g_assert(placement->blocked == NULL);
-        placement->blocked = card;
+        g_assert(dispatch->blocked == NULL);
+        dispatch->blocked = card;
         if (BUG(TASK_HEAD_BLOCKS)) {
             return NULL;
         }
-        if (placement->now >= card->task->ready + rules->reserve_after &&
+        if (dispatch->now >= card->task->ready + rules->reserve_after &&
             !BUG(TASK_NO_RESERVATION)) {
-            placement->reserved = choose(placement, card, true);
+            dispatch->reserved = choose(dispatch, card, true);
         }
     }
     return card;

@@ -4,13 +4,13 @@
  *
  * With n queued tasks in c classes (BoardClass) and w workers, one choice takes
  * O(c (w + log n)) steps. */
-#ifndef SEEDBED_PLACEMENT_H
-#define SEEDBED_PLACEMENT_H
+#ifndef SEEDBED_DISPATCH_H
+#define SEEDBED_DISPATCH_H
 
 #include "nodes/scheduler/board.h"
 
 /* A round of choices. It does not change the board. */
-typedef struct Placement {
+typedef struct Dispatch {
     const Board *board;
     SimTime now;     /* steady */
     BacklogKey last; /* of the last task that was placed */
@@ -18,11 +18,11 @@ typedef struct Placement {
     const Card *blocked;
     NodeId reserved;                      /* for this task, or 0 */
     TaskResources used[NODE_SET_MAX + 1]; /* with the choices so far */
-} Placement;
+} Dispatch;
 
-void placement_begin(Placement *placement, const Board *board, SimTime now);
+void dispatch_begin(Dispatch *dispatch, const Board *board, SimTime now);
 /* Returns the next task and stores its node in @node. Returns NULL if no more
  * tasks fit. */
-const Card *placement_next(Placement *placement, NodeId *node);
+const Card *dispatch_next(Dispatch *dispatch, NodeId *node);
 
 #endif
