@@ -65,7 +65,7 @@ typedef struct Audit {
     AuditNode *nodes;             /* by id; NULL if they run another program */
     AuditMember *members;         /* by id, up to NODE_SET_MAX */
     RosterRules *rules;           /* NULL before the first command */
-    uint64_t term;                /* of the last event about a leader */
+    uint64_t term, term_index;    /* of the last event about a leader */
     MembershipConfiguration raft; /* the last committed one */
     unsigned founded;             /* founders that have joined */
     NodeSet founders;             /* those that have not joined yet */

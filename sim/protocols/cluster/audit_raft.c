@@ -28,6 +28,7 @@ keeps_up(const Audit *audit, NodeId id, const AuditMember *leaver)
 
     return view->nodes[id].up &&
            view->nodes[id].applied > MAX(leaver->index, audit->raft.index) &&
+           view->nodes[id].applied > audit->term_index &&
            node->heard >= audit->round_began;
 }
 
