@@ -195,9 +195,9 @@ executor_notice(Executor *executor, Effects *fx)
 
     if (node_set_has(&board->news, courier->self) ||
         courier->leader != service_protocol_leader(executor->services)) {
-        node_set_remove(&board->news, courier->self);
         effects_local(fx, CHANNEL_EXECUTOR, slice_of("", 0));
     }
+    service_protocol_hurry(executor->services, &board->news, fx);
 }
 
 static void

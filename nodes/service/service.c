@@ -10,6 +10,7 @@
 #include "nodes/service/service_protocol.h"
 #include "nodes/service/service_server.h"
 #include "nodes/service/service_settings.h"
+#include "nodes/raft/raft_replication.h"
 #include "nodes/raft/raft_witness.h"
 
 typedef struct Replica {
@@ -179,6 +180,23 @@ NodeId
 service_protocol_leader(const MemberProtocol *protocol)
 {
     return ((const Replica *)protocol->self)->raft->leader;
+}
+
+void
+service_protocol_hurry(const MemberProtocol *protocol, NodeSet *nodes,
+                       Effects *fx)
+{
+    Raft *raft = ((const Replica *)protocol->self)->raft;
+    bool leads = raft->role == RAFT_LEADER && raft->phase == RAFT_ACTIVE;
+
+    for (NodeId id = 0; (id = node_set_next(nodes, id)) != 0;) {
+        if (!leads || id == raft->self || raft_members_part(raft, id) < 0) {
+            node_set_remove(nodes, id);
+        } else if (raft->peers[id].match_index >= raft->commit_index) {
+            raft_replication_ask(raft, id, fx);
+            node_set_remove(nodes, id);
+        }
+    }
 }
 
 void

@@ -11,6 +11,7 @@
 #define SEEDBED_SERVICE_PROTOCOL_H
 
 #include "nodes/member.h"
+#include "nodes/node_set.h"
 #include "nodes/service/service.h"
 
 /* Like service_make_all(), but fills in @protocol. Returns false on an error.
@@ -28,5 +29,10 @@ void *service_protocol_state(const MemberProtocol *protocol,
                              ServiceNumber number);
 /* Returns the leader as far as this node knows, or 0. */
 NodeId service_protocol_leader(const MemberProtocol *protocol);
+/* Followers normally learn of a commit with the next entry or heartbeat. If
+ * this node leads, tells @nodes at once. Leaves in @nodes only those that still
+ * lack committed entries. Call it at the end of a step of @protocol. */
+void service_protocol_hurry(const MemberProtocol *protocol, NodeSet *nodes,
+                            Effects *fx);
 
 #endif

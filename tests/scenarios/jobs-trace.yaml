@@ -53,3 +53,4 @@ expect:
   safety: true
   criteria:
     - jobs-submitted >= 1
+    - tasks-completed >= 1

@@ -108,3 +108,6 @@ buggify: {choose: [on, off]}
 
 expect:
   safety: true
+  criteria:
+    - task-attempts >= 1
+    - task-results-delivered >= 1
