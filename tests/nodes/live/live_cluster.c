@@ -134,7 +134,7 @@ await_listening(LiveCluster *cluster, unsigned node)
 }
 
 void
-live_cluster_start(LiveCluster *cluster, unsigned node)
+live_cluster_spawn(LiveCluster *cluster, unsigned node)
 {
     g_autofree char *config = live_cluster_path(cluster, node, "conf");
     g_autofree char *log = live_cluster_path(cluster, node, "log");
@@ -159,6 +159,12 @@ live_cluster_start(LiveCluster *cluster, unsigned node)
         _exit(127);
     }
     cluster->pids[node] = pid;
+}
+
+void
+live_cluster_start(LiveCluster *cluster, unsigned node)
+{
+    live_cluster_spawn(cluster, node);
     await_listening(cluster, node);
 }
 

@@ -31,6 +31,8 @@ void live_cluster_clear(LiveCluster *cluster, bool keep);
  * does not give them to connections of other processes. */
 void live_cluster_ports(uint16_t *ports, unsigned count);
 
+/* Starts a node, and does not wait for it. */
+void live_cluster_spawn(LiveCluster *cluster, unsigned node);
 /* Start a node and wait until it listens. */
 void live_cluster_start(LiveCluster *cluster, unsigned node);
 void live_cluster_start_all(LiveCluster *cluster);

@@ -289,7 +289,14 @@ expect_halt(LiveCluster *cluster, unsigned node)
     int status = 0;
 
     g_unlink(path);
-    live_cluster_start(cluster, node);
+    /* It may halt before a client can connect, so only its log can tell. */
+    live_cluster_spawn(cluster, node);
+    for (bool began = false; !began; g_usleep(1000)) {
+        began = g_file_get_contents(path, &text, NULL, NULL) &&
+                (strstr(text, "listening for clients") != NULL ||
+                 strstr(text, " halt: ") != NULL);
+        g_clear_pointer(&text, g_free);
+    }
     kill(cluster->pids[node], SIGSTOP);
     g_usleep(1500000); /* by now, both peers have dialled */
     kill(cluster->pids[node], SIGCONT);
