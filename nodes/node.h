@@ -64,12 +64,11 @@ enum {
     CHANNEL_CLIENT = 2,
     CHANNEL_ECHO = 3,       /* the example program, nodes/echo */
     CHANNEL_MEMBERSHIP = 4, /* datagrams of nodes/swim */
-    CHANNEL_SCHEDULER =
-        5,               /* streams from simulated clients of nodes/scheduler */
-    CHANNEL_BROKER = 6,  /* reserved; no program uses it yet */
-    CHANNEL_COUNTER = 7, /* streams from simulated clients of nodes/counter */
-    CHANNEL_CLUSTER = 8, /* streams from simulated clients of nodes/cluster */
-    CHANNEL_AGENT = 9,   /* datagrams between the agents of nodes/cluster */
+    CHANNEL_SCHEDULER = 5,  /* simulated clients of nodes/scheduler */
+    CHANNEL_BROKER = 6,     /* reserved; no program uses it yet */
+    CHANNEL_COUNTER = 7,   /* streams from simulated clients of nodes/counter */
+    CHANNEL_CLUSTER = 8,   /* streams from simulated clients of nodes/cluster */
+    CHANNEL_AGENT = 9,     /* datagrams between the agents of nodes/cluster */
     CHANNEL_EXECUTOR = 10, /* datagrams of nodes/executor */
 };
 
