@@ -114,6 +114,27 @@ parse_line(char *line, const ConfigKey *keys, unsigned key_count,
 }
 
 static bool
+refuse_range(const ConfigKey *key, const char *text, GError **error)
+{
+    if (key->kind == CONFIG_DURATION || key->kind == CONFIG_RANGE) {
+        g_autofree char *low = quantity_text_duration(key->min);
+        g_autofree char *high = quantity_text_duration(key->max);
+
+        g_set_error(error, quantity_error_quark(), 0,
+                    "found \"%.60s\", expected %s to %s", text, low, high);
+    } else {
+        g_set_error(error, quantity_error_quark(), 0,
+                    "found \"%.60s\", expected %" G_GUINT64_FORMAT
+                    " to %" G_GUINT64_FORMAT "%s",
+                    text, key->min, key->max,
+                    key->kind == CONFIG_COUNT      ? ""
+                    : key->kind == CONFIG_FRACTION ? " parts per billion"
+                                                   : " bytes");
+    }
+    return false;
+}
+
+static bool
 parse_value(const ConfigKey *key, const char *text, GError **error)
 {
     QuantityRange range = {0, 0};
@@ -155,16 +176,7 @@ parse_value(const ConfigKey *key, const char *text, GError **error)
         return false;
     }
     if (range.low < key->min || range.high > key->max) {
-        g_set_error(error, quantity_error_quark(), 0,
-                    "found \"%.60s\", expected %" G_GUINT64_FORMAT
-                    " to %" G_GUINT64_FORMAT "%s",
-                    text, key->min, key->max,
-                    key->kind == CONFIG_COUNT      ? ""
-                    : key->kind == CONFIG_SIZE     ? " bytes"
-                    : key->kind == CONFIG_TEXT     ? " bytes"
-                    : key->kind == CONFIG_FRACTION ? " parts per billion"
-                                                   : " ns");
-        return false;
+        return refuse_range(key, text, error);
     }
     if (key->kind == CONFIG_RANGE) {
         *(QuantityRange *)key->target = range;
