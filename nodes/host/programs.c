@@ -82,6 +82,13 @@ programs_founds_on_command(const char *name)
     return strcmp(name, roster_program.name) == 0;
 }
 
+unsigned
+programs_stop_timeout(const char *name)
+{
+    /* Its executor gives processes 5 s to end. */
+    return strcmp(name, roster_program.name) == 0 ? 10 : 5;
+}
+
 const char *
 programs_refusal(char *text, size_t size)
 {

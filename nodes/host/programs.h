@@ -19,6 +19,8 @@ bool programs_may_read_wall_clock(const char *name);
 bool programs_may_run(const char *name, const char *protocol);
 /* Returns true if `founding = command` is the default for the program @name. */
 bool programs_founds_on_command(const char *name);
+/* Returns the default of a live node's stop_timeout, in seconds. */
+unsigned programs_stop_timeout(const char *name);
 
 /* Returns why g_module_open() did not load @path, as one line. The caller owns
  * it. */

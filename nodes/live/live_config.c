@@ -73,7 +73,6 @@ live_config_parse(const char *path, const char *text, GError **error)
     parser.config->io_threads = 1;
     parser.config->send_buffer = 8 * MIB;
     parser.config->datagram_buffer = 1 * MIB;
-    parser.config->stop_timeout = 10;
     /* Members dial the founders at least every 1.25 s (live_datagrams.c). */
     parser.config->founding_wait = 1500 * SIM_MS;
     parser.peers = g_new0(LiveAddress, NODE_ID_MAX + 1);
@@ -88,6 +87,10 @@ live_config_parse(const char *path, const char *text, GError **error)
     if (!good) {
         live_config_free(parser.config);
         return NULL;
+    }
+    if (parser.config->stop_timeout == 0) {
+        parser.config->stop_timeout =
+            programs_stop_timeout(parser.config->program);
     }
     return parser.config;
 }

@@ -29,7 +29,7 @@
  *                                 reset (64 KiB..1 GiB, KiB and MiB known)
  *   datagram_buffer = 1 MiB       bytes kept for one peer before datagrams
  *                                 to it are dropped
- *   stop_timeout = 10             seconds to leave after SIGTERM (1..600)
+ *   stop_timeout = 5              seconds to leave after SIGTERM (1..600)
  *   log_probes = no               yes: one log line for each probe
  *
  * An address is tcp:HOST:PORT with a numeric HOST ([::1] for IPv6), or
@@ -61,7 +61,7 @@ typedef struct LiveConfig {
     char *data;
     unsigned node_count;
     unsigned founders; /* config.founders: with how many nodes the cluster
-                         * begins; 0: all */
+                        * begins; 0: all */
     NodeSet witnesses; /* config.witnesses */
     NodeSet absent;
     bool founds_on_command;

@@ -126,6 +126,22 @@ watch(pid_t child, int exits)
     }
 }
 
+/* Descendants outside of the group, such as timeout(1), become children of the
+ * keeper when their parents end. */
+static void
+kill_orphans(void)
+{
+    g_autofree char *ids = NULL;
+    pid_t orphan;
+
+    if (g_file_get_contents("/proc/thread-self/children", &ids, NULL, NULL)) {
+        for (char *at = ids;
+             (orphan = (pid_t)g_ascii_strtoll(at, &at, 10)) > 0;) {
+            kill(orphan, SIGKILL);
+        }
+    }
+}
+
 static int
 end_group(pid_t child)
 {
@@ -135,9 +151,9 @@ end_group(pid_t child)
 
     signal_group(child, SIGKILL);
     waitpid(child, &status, 0);
-    while (waited_ms < REAP_MS &&
-           (ended = waitpid(-child, NULL, WNOHANG)) >= 0) {
+    while (waited_ms < REAP_MS && (ended = waitpid(-1, NULL, WNOHANG)) >= 0) {
         if (ended == 0) {
+            kill_orphans();
             g_usleep(1000);
             waited_ms++;
         }

@@ -100,7 +100,10 @@ runs 'sleep 60 & echo $! >pids' 'exit 0'
 soon all_dead
 rm pids
 runs 'setsid sh -c "echo \$\$ >pids; exec yes >&2" & until test -s pids; do sleep 0.01; done' 'exit 0'
-soon all_dead # of SIGPIPE
+soon all_dead
+rm pids
+runs 'timeout 600 sh -c "echo \$\$ >pids; exec sleep 600" & until test -s pids; do sleep 0.01; done' 'exit 0'
+soon all_dead
 
 starts 'sleep 60 & trap "" TERM; echo $! >pids; wait $!; exit $(($? - 100))'
 kill "$node"
