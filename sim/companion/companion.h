@@ -74,7 +74,7 @@ typedef struct CompanionProbe {
     /* Words for its last value, counted from 0 and ended by NULL; or NULL. */
     const char *const *words;
     /* Appends its payload in words, or returns false. Then the next companion
- * with this probe is asked. May be NULL. */
+     * with this probe is asked. May be NULL. */
     bool (*payload)(GString *out, const uint64_t *values, Slice bytes);
 } CompanionProbe;
 
@@ -138,6 +138,8 @@ typedef struct CompanionClient {
     char *(*settings)(const struct ClientGroup *group);
     /* Judges the history of the run; NULL: it is not judged. */
     const LinearModel *model;
+    /* The protocol that the nodes have to run (programs_may_run()), or NULL. */
+    const char *needs;
 } CompanionClient;
 
 typedef struct Companion {

@@ -105,6 +105,14 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
     if (client == NULL) {
         return refuse_program(group, error);
     }
+    if (client->needs != NULL &&
+        !programs_may_run(scenario->program, client->needs)) {
+        g_set_error(
+            error, CARRIER_ERROR, 0,
+            "nodes.program: found %s, but the client program %s needs %s",
+            scenario->program, client->name, client->needs);
+        return false;
+    }
     config = client_program_config(scenario, group);
     setup.config = config;
     setup.input = input.text != NULL ? &input : NULL;

@@ -135,10 +135,13 @@ static const CompanionCheck check_names[] = {
      MANUAL},
     {0}};
 
-static const CompanionClient clients[] = {
-    {.name = "cluster-operator", .program = &roster_client_operator},
-    {.name = "cluster-events", .program = &roster_client_subscriber},
-    {0}};
+static const CompanionClient clients[] = {{.name = "cluster-operator",
+                                           .program = &roster_client_operator,
+                                           .needs = "cluster"},
+                                          {.name = "cluster-events",
+                                           .program = &roster_client_subscriber,
+                                           .needs = "cluster"},
+                                          {0}};
 
 static void
 setting_keys(ConfigKey *keys)

@@ -201,8 +201,10 @@ static const char *const fates[] = {"due", "submitted", "too-large", "unsure",
                                     NULL};
 static const CompanionProbe probes[] = {{.probe = PROBE_JOB, .words = fates},
                                         {0}};
-static const CompanionClient clients[] = {
-    {.name = "cluster-jobs", .program = &job_client_program}, {0}};
+static const CompanionClient clients[] = {{.name = "cluster-jobs",
+                                           .program = &job_client_program,
+                                           .needs = "cluster"},
+                                          {0}};
 
 const Companion job_companion = {.name = "jobs",
                                  .probes = probes,

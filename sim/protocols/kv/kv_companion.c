@@ -14,7 +14,7 @@ static const CompanionChannel channels[] = {
     {CHANNEL_CLIENT, "kv", COMPANION_FRAMING_LENGTH, kv_words_message}, {0}};
 
 static const CompanionClient clients[] = {
-    {"kv", &kv_workload_program, kv_workload_settings, &linear_models_kv},
+    {"kv", &kv_workload_program, kv_workload_settings, &linear_models_kv, NULL},
     {.name = "members", .program = &members_client_program},
     {0}};
 

@@ -8,8 +8,10 @@
 #include "sim/protocols/scheduler/ledger.h"
 #include "sim/scenario/scenario_manual.h"
 
-static const CompanionClient clients[] = {
-    {.name = "cluster-tasks", .program = &task_load_program}, {0}};
+static const CompanionClient clients[] = {{.name = "cluster-tasks",
+                                           .program = &task_load_program,
+                                           .needs = "cluster"},
+                                          {0}};
 
 static const CompanionOperation operations[] = {
     {CLIENT_TASK, "task", COMPANION_VALUE_NONE}, {0}};

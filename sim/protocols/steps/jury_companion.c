@@ -161,7 +161,8 @@ static const CompanionCheck check_names[] = {
     {0}};
 
 static const CompanionClient clients[] = {
-    {.name = "cluster-steps", .program = &steps_program}, {0}};
+    {.name = "cluster-steps", .program = &steps_program, .needs = "cluster"},
+    {0}};
 
 const Companion jury_companion = {
     .name = "steps",
