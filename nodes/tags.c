@@ -54,3 +54,16 @@ tags_all(const char *tags, const char *wanted)
     }
     return *wanted == '\0';
 }
+
+bool
+tags_name_a_node(const char *tags)
+{
+    for (; *tags != '\0'; tags = next(tags)) {
+        size_t digits = strspn(tags + 1, G_CSET_DIGITS);
+
+        if (tags[0] == 'n' && digits > 0 && digits + 1 == strcspn(tags, ",")) {
+            return true;
+        }
+    }
+    return false;
+}

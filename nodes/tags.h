@@ -10,6 +10,9 @@
     "expected letters, digits and -_.:=/ with one comma between two tags"
 
 bool tags_valid(const char *tags);
+/* Returns true if a tag is "n" and a number. Node 4 has the tag n4 for tasks.
+ */
+bool tags_name_a_node(const char *tags);
 /* Return true if @tags has one of @wanted, or all of them. */
 bool tags_any(const char *tags, const char *wanted);
 bool tags_all(const char *tags, const char *wanted);

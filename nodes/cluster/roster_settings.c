@@ -171,6 +171,10 @@ mistake(const RosterSettings *settings, const NodeSetup *setup)
     if (!tags_valid(settings->tags)) {
         return "tags: " TAGS_EXPECTED;
     }
+    if (tags_name_a_node(settings->tags)) {
+        return "tags: a tag such as n4 stands for the node with that number; "
+               "choose another one";
+    }
     if (!tags_valid(settings->approve_tags)) {
         return "approve_tags: " TAGS_EXPECTED;
     }

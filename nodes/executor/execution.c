@@ -12,7 +12,8 @@
 enum { SIGNAL_KILL = 9, SIGNAL_TERM = 15 };
 /* The time between two requests with output, and before the first. */
 #define OUTPUT_PAUSE (500 * SIM_MS)
-/* Hosts wait only so long for a node that stops. */
+/* The limit of kill_after while the node stops. Its host would not wait longer.
+ */
 #define STOP_KILL_AFTER (5 * SIM_S)
 
 Execution *
@@ -150,12 +151,38 @@ objection(const Execution *execution, ExecutionSite *site,
                : TASK_CAUSE_NONE;
 }
 
+/* Returns true if another node has room for @task. Each node gives a task back
+ * only once, so that it does not go round in circles. */
+static bool
+may_give_back(const ExecutionSite *site, const Task *task)
+{
+    const TaskHead *head = site->board->head;
+
+    for (size_t i = 0; i < task->n_attempts; i++) {
+        if (task->attempts[i]->cause == TASK_CAUSE_BUSY &&
+            task->attempts[i]->node == site->worker->node) {
+            return false;
+        }
+    }
+    for (size_t i = 0; i < head->n_workers; i++) {
+        const TaskWorker *other = head->workers[i];
+        TaskResources room = fit_free(other, other->used);
+
+        if (other != site->worker && other->mode == TASK_MODE_OPEN &&
+            fit_into(task->spec, &room) && fit_allows(task->spec, other)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
-claim(Execution *execution, ExecutionSite *site)
+claim(Execution *execution, ExecutionSite *site, const Task *task)
 {
     TaskResources room = fit_free(site->worker, &site->used);
 
-    /* While the board shows slots, the leader would offer the task again. */
+    /* If run_tasks is off, wait until the leader knows that. Before, it would
+     * assign the task here again. */
     if (site->stopping ||
         (!site->enabled && site->worker->capacity->slots == 0)) {
         end(execution, site, TASK_CAUSE_STOPPED);
@@ -163,6 +190,9 @@ claim(Execution *execution, ExecutionSite *site)
                (fit_into(execution->spec, &room) || BUG(TASK_OVERLAP))) {
         fit_take(&site->used, execution->spec);
         execution->phase = EXECUTION_CLAIMED;
+    } else if (execution->phase == EXECUTION_OFFERED && site->enabled &&
+               may_give_back(site, task)) {
+        end(execution, site, TASK_CAUSE_BUSY);
     }
     if (execution->phase == EXECUTION_CLAIMED) {
         report(execution, site, TASK_START);
@@ -260,7 +290,7 @@ execution_follow(Execution *execution, ExecutionSite *site)
         if (!lasts) {
             end(execution, site, TASK_CAUSE_NONE);
         } else if (attempt->life == 0) {
-            claim(execution, site);
+            claim(execution, site, card->task);
         } else {
             begin(execution, site, card->task, attempt);
         }

@@ -16,7 +16,7 @@ struct Executor {
     const bool *enabled;
     ExecutionSite site;
     GPtrArray *executions; /* by token */
-    uint64_t last_token;   /* of all that it has ever had */
+    uint64_t last_token;   /* the highest one so far */
     CourierErrand renewal;
     Inbox inbox;
     Outbox outbox;

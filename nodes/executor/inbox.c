@@ -142,7 +142,8 @@ inbox_read(Inbox *inbox, const Input *input, Effects *fx)
     Slice bytes = input->read.bytes;
 
     if (input->read.error != 0 && input->read.error != ENOENT) {
-        effects_halt(fx, "executor: cannot read " INBOX_FILE);
+        effects_halt(fx, "executor: cannot read " INBOX_FILE
+                         "; repair it or move it away");
     } else if (inbox->phase == INBOX_SEARCHING) {
         search(inbox, bytes, fx);
     } else if (inbox->mark.size == 0) {

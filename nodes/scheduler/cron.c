@@ -77,7 +77,10 @@ read_field(const char *at, const Field *field)
             if (!read_value(&at, field, &low)) {
                 return 0;
             }
-            high = *at == '/' ? high : low;
+            /* Sunday is also 7, but mon/2 ends with the week. */
+            high = *at != '/'                       ? low
+                   : field == &fields[CRON_WEEKDAY] ? MAX(low, 6)
+                                                    : high;
             if (skip(&at, '-') && !read_value(&at, field, &high)) {
                 return 0;
             }

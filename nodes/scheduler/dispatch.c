@@ -12,12 +12,12 @@ dispatch_begin(Dispatch *dispatch, const Board *board, SimTime now)
     dispatch->board = board;
     dispatch->now = now;
     dispatch->last = (BacklogKey){0};
-    dispatch->blocked = NULL;
-    dispatch->reserved = 0;
+    dispatch->reserving = !BUG(TASK_NO_RESERVATION);
     for (size_t i = 0; i < board->head->n_workers; i++) {
         const TaskWorker *worker = board->head->workers[i];
 
         dispatch->used[worker->node] = *worker->used;
+        dispatch->reserved[worker->node] = 0;
     }
 }
 
@@ -32,7 +32,7 @@ next_open(const Dispatch *dispatch, const BoardClass *class,
     while ((node = node_set_next(&class->nodes, node)) != 0) {
         const TaskWorker *worker = dispatch->board->desks[node].worker;
 
-        if (worker->mode == TASK_MODE_OPEN && node != dispatch->reserved) {
+        if (worker->mode == TASK_MODE_OPEN && dispatch->reserved[node] == 0) {
             return worker;
         }
     }
@@ -106,22 +106,24 @@ dispatch_next(Dispatch *dispatch, NodeId *node)
     const TaskRules *rules = dispatch->board->head->rules;
     const Card *card;
 
-    /* The second search finds only tasks that fit. */
-    while ((card = find_first(dispatch, dispatch->blocked == NULL)) != NULL) {
-        *node = choose(dispatch, card, false);
-        if (*node != 0) {
-            dispatch->last = card->item.key;
+    while ((card = find_first(dispatch, false)) != NULL) {
+        const Card *first =
+            dispatch->reserving ? find_first(dispatch, true) : card;
+
+        g_assert(first != NULL);
+        dispatch->last = first->item.key;
+        if (first == card) {
+            *node = choose(dispatch, card, false);
             fit_take(&dispatch->used[*node], card->task->spec);
             break;
         }
-        g_assert(dispatch->blocked == NULL);
-        dispatch->blocked = card;
         if (BUG(TASK_HEAD_BLOCKS)) {
             return NULL;
         }
-        if (dispatch->now >= card->task->ready + rules->reserve_after &&
-            !BUG(TASK_NO_RESERVATION)) {
-            dispatch->reserved = choose(dispatch, card, true);
+        dispatch->reserving =
+            dispatch->now >= first->task->ready + rules->reserve_after;
+        if (dispatch->reserving) {
+            dispatch->reserved[choose(dispatch, first, true)] = first->task->id;
         }
     }
     return card;

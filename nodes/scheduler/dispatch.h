@@ -2,8 +2,8 @@
 /* Chooses which queued task runs next, and where. Only the leader does this,
  * and the log has its choices. So a new policy can still read old logs.
  *
- * With n queued tasks in c classes (BoardClass) and w workers, one choice takes
- * O(c (w + log n)) steps. */
+ * With n queued tasks in c classes (BoardClass) and w workers, each choice or
+ * reservation takes O(c (w + log n)) steps. */
 #ifndef SEEDBED_DISPATCH_H
 #define SEEDBED_DISPATCH_H
 
@@ -13,10 +13,9 @@
 typedef struct Dispatch {
     const Board *board;
     SimTime now;     /* steady */
-    BacklogKey last; /* of the last task that was placed */
-    /* The first task that has to wait for room, if one was found. */
-    const Card *blocked;
-    NodeId reserved;                      /* for this task, or 0 */
+    BacklogKey last; /* of the last task that was placed or reserved a node */
+    bool reserving;  /* no task so far was too young to reserve a node */
+    uint64_t reserved[NODE_SET_MAX + 1];  /* by node: the task, or 0 */
     TaskResources used[NODE_SET_MAX + 1]; /* with the choices so far */
 } Dispatch;
 

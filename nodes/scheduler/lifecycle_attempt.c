@@ -168,6 +168,7 @@ lifecycle_attempt_report(Change *change)
 
     if (attempt == NULL || attempt->node != request->node ||
         attempt->reported ||
+        (request->cause == TASK_CAUSE_BUSY && attempt->life != 0) ||
         (fenced && (request->verb != TASK_FINISH ||
                     request->exit == TASK_EXIT_UNKNOWN))) {
         return lifecycle_refuse(change, "the attempt has ended");
@@ -190,6 +191,13 @@ lifecycle_attempt_report(Change *change)
         attempt->late = true;
         lifecycle_refuse(change, "the attempt has ended");
         return TASK_EVENT_REFUSED;
+    }
+    /* The drain would have ended the process anyway. */
+    if ((request->cause == TASK_CAUSE_RESTARTED ||
+         request->cause == TASK_CAUSE_LEASE) &&
+        change->board->desks[attempt->node].worker->mode ==
+            TASK_MODE_DRAINING) {
+        return lifecycle_attempt_end(change, TASK_CAUSE_DRAINED);
     }
     return lifecycle_attempt_end(change, request->cause);
 }

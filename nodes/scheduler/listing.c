@@ -58,13 +58,12 @@ static const char *const reasons[] = {
     "no suitable member offers enough CPUs, memory and GPUs",
     "all suitable members are offline, suspected or draining",
     "all suitable members are busy",
-    NULL, /* reserved */
     "the leader is about to place tasks"};
 /* Waiting does not help with this many of the first reasons. */
 #define LASTING_REASONS 3u
 
 static unsigned
-find_reason(const TaskHead *head, const Task *task, NodeId reserved)
+find_reason(const TaskHead *head, const Task *task)
 {
     unsigned most = 0;
 
@@ -77,7 +76,7 @@ find_reason(const TaskHead *head, const Task *task, NodeId reserved)
                              fit_into(task->spec, worker->capacity),
                              worker->mode == TASK_MODE_OPEN,
                              fit_into(task->spec, &room),
-                             worker->node != reserved,
+
                              false};
         unsigned met = 0;
 
@@ -92,7 +91,7 @@ find_reason(const TaskHead *head, const Task *task, NodeId reserved)
 const char *
 listing_obstacle(const TaskHead *head, const Task *task)
 {
-    unsigned reason = find_reason(head, task, 0);
+    unsigned reason = find_reason(head, task);
 
     return reason < LASTING_REASONS ? reasons[reason] : NULL;
 }
@@ -100,14 +99,20 @@ listing_obstacle(const TaskHead *head, const Task *task)
 static char *
 why_queued(const Dispatch *dispatch, const Task *task)
 {
-    unsigned reason =
-        find_reason(dispatch->board->head, task, dispatch->reserved);
+    const TaskHead *head = dispatch->board->head;
 
-    return reasons[reason] != NULL
-               ? g_strdup(reasons[reason])
-               : g_strdup_printf("node %u is reserved for task %" PRIu64,
-                                 dispatch->reserved,
-                                 dispatch->blocked->task->id);
+    for (size_t i = 0; i < head->n_workers; i++) {
+        const TaskWorker *worker = head->workers[i];
+        TaskResources room = fit_free(worker, worker->used);
+
+        if (dispatch->reserved[worker->node] != 0 &&
+            fit_into(task->spec, &room) && fit_allows(task->spec, worker)) {
+            return g_strdup_printf("node %u is reserved for task %" PRIu64,
+                                   worker->node,
+                                   dispatch->reserved[worker->node]);
+        }
+    }
+    return g_strdup(reasons[find_reason(head, task)]);
 }
 
 /* Listings that follow each other read as one. */

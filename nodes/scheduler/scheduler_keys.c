@@ -28,15 +28,15 @@ scheduler_keys(TaskRules *rules, ConfigKey *keys)
          "The wait before the first retry. It doubles with each further one, "
          "up to an hour. A task may have its own value."},
         {"kill_after", CONFIG_DURATION, &rules->kill_after, 0, 3600 * SIM_S,
-         "Time between SIGTERM and SIGKILL when an executor ends a task."},
+         "Time between SIGTERM and SIGKILL when an executor ends a task. A "
+         "node that stops waits for at most 5 s."},
         {"ageing", CONFIG_DURATION, &rules->ageing, 0, TASK_DURATION_MAX,
          "A queued task gains one level of priority in this time. 0 switches "
          "ageing off."},
         {"reserve_after", CONFIG_DURATION, &rules->reserve_after, 0,
          TASK_DURATION_MAX,
-         "If the first task in the queue has waited this long for room, one "
-         "node is kept free for it. Until then, later tasks may pass it on "
-         "every node."},
+         "If a task at the front of the queue has waited this long for room, "
+         "one node is kept free for it. Until then, later tasks may pass it."},
         {"missed_after", CONFIG_DURATION, &rules->missed_after, 10 * SIM_MS,
          TASK_DURATION_MAX,
          "A time of a cron counts as missed if its task cannot be made within "

@@ -50,9 +50,9 @@ read_time(Draft *draft, const char *value)
     gint64 seconds = at != NULL ? g_date_time_to_unix(at) : 0;
 
     if (seconds <= 0 || (uint64_t)seconds >= INT64_MAX / SIM_S) {
-        return refuse(
-            draft, "--at",
-            "expected a time with its zone, such as 2030-01-31T08:00:00Z");
+        return refuse(draft, "--at",
+                      "expected a time from 1970 to 2261 with its zone, such "
+                      "as 2030-01-31T08:00:00Z");
     }
     draft->spec.at = (uint64_t)seconds * SIM_S +
                      (uint64_t)g_date_time_get_microsecond(at) * SIM_US;
@@ -108,7 +108,9 @@ read_option(Draft *draft, const char *name, char *value)
                  {"--avoid", &spec->avoid},     {"--cron", &spec->cron}};
 
     if (value == NULL || value[0] == '\0' || strcmp(value, "--") == 0) {
-        return refuse(draft, name, "expected an option of submit with a value");
+        return refuse(
+            draft, name,
+            "the value is missing or empty, or submit has no such option");
     }
     if (strcmp(name, "--env") == 0) {
         g_ptr_array_add(draft->environment, value);

@@ -17,9 +17,9 @@ const char *const task_wire_states[] = {
     "waiting", "queued",      "assigned",  "running", "recurring", "completed",
     "failed",  "dead-letter", "cancelled", "skipped", NULL};
 const char *const task_wire_causes[] = {
-    "none",    "exit",      "timeout", "start-timeout", "lease",  "drained",
-    "stopped", "restarted", "offline", "cancelled",     "parent", "late",
-    "unique",  NULL};
+    "none",      "exit",    "timeout",   "start-timeout", "lease",
+    "drained",   "stopped", "restarted", "busy",          "offline",
+    "cancelled", "parent",  "late",      "unique",        NULL};
 const char *const task_wire_kinds[] = {
     "none",     "submitted", "fired", "missed",   "ready",
     "assigned", "started",   "retry", "requeued", "ended",
@@ -177,7 +177,7 @@ request_valid(const TaskRequest *request)
         return is_node(request->node) && request->life != 0;
     case TASK_FINISH:
         return is_node(request->node) && request->cause >= TASK_CAUSE_EXIT &&
-               request->cause <= TASK_CAUSE_RESTARTED &&
+               request->cause <= TASK_CAUSE_BUSY &&
                request->exit >= TASK_EXIT_UNKNOWN && request->exit <= 255;
     case TASK_OUTPUT:
     case TASK_DELIVER:

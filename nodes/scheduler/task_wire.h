@@ -88,6 +88,7 @@ typedef enum TaskCause {
     TASK_CAUSE_DRAINED,   /* does not count as a failure */
     TASK_CAUSE_STOPPED,   /* the node was told to stop; does not count either */
     TASK_CAUSE_RESTARTED, /* the node lost the process */
+    TASK_CAUSE_BUSY,      /* processes of ended attempts still take the room */
     /* Only the scheduler finds these. */
     TASK_CAUSE_OFFLINE,
     TASK_CAUSE_CANCELLED,

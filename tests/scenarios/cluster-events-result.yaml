@@ -28,6 +28,9 @@ clients:
       start 1
       next bad delivered node=1
       result bad
+
+      submit last --from 1 --on n2 true
+      result last
       sleep 500ms
       quiet good
       quiet bad

@@ -3,7 +3,7 @@
 # attempt would fail the run.
 
 title: Tasks survive a change of the leader
-duration: "12 s"
+duration: "20 s"
 
 nodes:
   count: 3
@@ -28,6 +28,14 @@ clients:
       crash leader
       elected
       start all
+
+      # Node 1 loses this process, whichever node leads.
+      submit e --on n1 sleep 2
+      await e started
+      crash 1
+      start 1
+      next e retry cause=restarted
+      await e completed exit=0
 
       await a completed exit=0
       await b completed exit=0

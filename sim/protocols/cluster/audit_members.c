@@ -107,7 +107,8 @@ has_timed_out(const Audit *audit, const AuditMember *member,
         checks_violate(
             audit->checks, pending ? "approval-expiry" : "offline-early", node,
             "node %u %s after %" PRIu64
-            " ms in which there was a leader, expected %" PRIu64 " ms",
+            " ms in which there was a leader, expected %" PRIu64
+            " ms; if clocks drift, see drift_margin",
             node, pending ? "loses its request to join" : "is offline",
             waited / SIM_MS, limit / SIM_MS);
     }

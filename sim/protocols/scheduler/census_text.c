@@ -153,7 +153,7 @@ put_unfinished(const Census *census, GString *out)
     if (unfit > 0) {
         g_string_append_printf(
             out,
-            "; no node has the resources or tags for %" PRIu64
+            "; no node offers the slots, resources or tags for %" PRIu64
             " of them, such as task %" PRIu64,
             unfit, first);
     }

@@ -326,6 +326,9 @@ settle(Ledger *ledger, LedgerSite *site)
             g_ptr_array_remove_index(site->runs, i--);
         } else if (site->applied >= run->assigned) {
             ledger_process_settle(ledger, run);
+            if (site->applied < run->started && !has_room(ledger, site)) {
+                run->excuses |= 1u << TASK_CAUSE_BUSY;
+            }
             if (run->ended == UINT64_MAX && !site->failed &&
                 (!site->stopping || ledger_process_lives(run))) {
                 judge_requests(ledger, site, run);

@@ -203,10 +203,10 @@ judge_placement(LedgerLeader *leader, const AuditCommand *command,
         ledger_queue_take(leader->queue, choice);
         return;
     }
-    if (choice.reserved == request->node) {
+    if (node_set_has(&choice.reserved, request->node)) {
         check = "task-reserved";
         g_snprintf(reason, sizeof(reason),
-                   "that node is reserved for task %" PRIu64, choice.blocked);
+                   "that node is reserved for an earlier task");
     } else if (choice.task == request->task) {
         g_snprintf(reason, sizeof(reason), "node %u is the best suitable one",
                    choice.node);

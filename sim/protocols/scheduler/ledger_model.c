@@ -259,10 +259,16 @@ on_report(LedgerModel *model, LedgerTask *task, const TaskRequest *request)
         return;
     }
     model->check = "task-state";
-    if (finishes) {
+    if (finishes &&
+        (request->cause != TASK_CAUSE_BUSY || task->state == TASK_ASSIGNED)) {
+        bool lost = request->cause == TASK_CAUSE_RESTARTED ||
+                    request->cause == TASK_CAUSE_LEASE;
+        bool drains = model->workers[attempt->node].mode == TASK_MODE_DRAINING;
+
         attempt->reported = true;
         attempt->exit = request->exit;
-        interrupt(model, task, request->cause);
+        interrupt(model, task,
+                  lost && drains ? TASK_CAUSE_DRAINED : request->cause);
     } else if (request->verb == TASK_START && task->state == TASK_ASSIGNED &&
                !is_due(model, task)) {
         attempt->life = request->life;

@@ -159,9 +159,11 @@ nodes_of(const LedgerQueue *queue, Shape *shape)
     return &shape->nodes;
 }
 
-/* Returns the first task that fits into @rooms of a suitable node, or NULL. */
+/* Returns the first task behind @after that fits into @rooms of a suitable
+ * node, or NULL. */
 static const LedgerTask *
-first_within(const LedgerQueue *queue, const LedgerAmount *rooms)
+first_within(const LedgerQueue *queue, BacklogKey after,
+             const LedgerAmount *rooms)
 {
     BacklogKey first = {SIM_NEVER, 0};
 
@@ -178,9 +180,8 @@ first_within(const LedgerQueue *queue, const LedgerAmount *rooms)
                 too_much = MAX(too_much, rooms[node].of[LEDGER_MEMORY] + 1);
             }
         }
-        item = too_much > 0
-                   ? backlog_find(shape->tasks, (BacklogKey){0}, too_much - 1)
-                   : NULL;
+        item = too_much > 0 ? backlog_find(shape->tasks, after, too_much - 1)
+                            : NULL;
         if (item != NULL && backlog_before(item->key, first)) {
             first = item->key;
         }
@@ -233,16 +234,16 @@ nearness(const LedgerQueue *queue, const LedgerTask *task, NodeId node)
         weights, ledger_model_less(needs, room_of(queue, node)), needs);
 }
 
-/* Returns the suitable node other than @except with the highest value, or 0. */
+/* Returns the suitable node outside of @except with the highest value, or 0. */
 static NodeId
-best(const LedgerQueue *queue, const LedgerTask *task, NodeId except,
+best(const LedgerQueue *queue, const LedgerTask *task, const NodeSet *except,
      int64_t (*rate)(const LedgerQueue *, const LedgerTask *, NodeId))
 {
     int64_t highest = INT64_MIN;
     NodeId found = 0;
 
     for (NodeId node = 1; node <= queue->node_count; node++) {
-        if (node != except &&
+        if (!node_set_has(except, node) &&
             ledger_model_suits(&queue->model->workers[node], task->spec)) {
             int64_t value = rate(queue, task, node);
 
@@ -256,7 +257,8 @@ best(const LedgerQueue *queue, const LedgerTask *task, NodeId except,
 LedgerChoice
 ledger_queue_choose(LedgerQueue *queue, SimTime steady)
 {
-    LedgerAmount rooms[NODE_SET_MAX + 1];
+    LedgerAmount sizes[NODE_SET_MAX + 1], rooms[NODE_SET_MAX + 1];
+    BacklogKey after = {0};
     LedgerChoice choice = {0};
     const LedgerTask *task;
 
@@ -264,23 +266,25 @@ ledger_queue_choose(LedgerQueue *queue, SimTime steady)
         return queue->none;
     }
     for (NodeId node = 0; node <= queue->node_count; node++) {
-        rooms[node] = queue->model->workers[node].capacity;
+        sizes[node] = queue->model->workers[node].capacity;
+        rooms[node] = room_of(queue, node);
     }
-    task = first_within(queue, rooms);
-    if (task != NULL && best(queue, task, 0, score) == 0) {
-        choice.blocked = task->id;
-        if (steady >= task->ready + queue->model->rules->reserve_after) {
-            choice.reserved = best(queue, task, 0, nearness);
+    while ((task = first_within(queue, after, rooms)) != NULL) {
+        const LedgerTask *passed = first_within(queue, after, sizes);
+        NodeId node;
+
+        if (passed == task ||
+            steady < passed->ready + queue->model->rules->reserve_after) {
+            break;
         }
-        for (NodeId node = 1; node <= queue->node_count; node++) {
-            rooms[node] = room_of(queue, node);
-        }
-        rooms[choice.reserved] = (LedgerAmount){{0}};
-        task = first_within(queue, rooms);
+        node = best(queue, passed, &choice.reserved, nearness);
+        node_set_add(&choice.reserved, node);
+        sizes[node] = rooms[node] = (LedgerAmount){{0}};
+        after = ((const Entry *)queue->entries->pdata[passed->id])->place.key;
     }
     if (task != NULL) {
         choice.task = task->id;
-        choice.node = best(queue, task, choice.reserved, score);
+        choice.node = best(queue, task, &choice.reserved, score);
     }
     queue->stuck = task == NULL;
     queue->none = choice;

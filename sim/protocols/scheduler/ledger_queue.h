@@ -10,8 +10,7 @@ typedef struct LedgerQueue LedgerQueue;
 typedef struct LedgerChoice {
     uint64_t task; /* 0: none can be placed */
     NodeId node;
-    uint64_t blocked; /* the first task that lacks only room, or 0 */
-    NodeId reserved;  /* for that task, or 0 */
+    NodeSet reserved; /* for earlier tasks */
 } LedgerChoice;
 
 /* Borrows @model. */

@@ -86,7 +86,7 @@ says 'offline-early'
 
 for setting in role-n2=worker role-n9-n8=worker role-n6=voter cpus-n9=x \
     heartbeat-n1=1s 'tags=a b' offline_after=6s witnesses=3 names=2 acquainted=4 \
-    exchange_interval=1ns reconnect_interval=1ns; do
+    tags=ssd,n3 exchange_interval=1ns reconnect_interval=1ns; do
     run 254 lifecycle --set "nodes.config.$setting"
     [ "$(wc -l <"$folder/stderr")" = 1 ] || fail "$(cat "$folder/stderr")"
 done

@@ -277,6 +277,25 @@ START_TEST(small_tasks_pass_a_large_one_for_a_minute)
 }
 END_TEST
 
+START_TEST(a_task_that_waits_elsewhere_takes_no_reservation_away)
+{
+    TaskRequest assign = task_wire_ask(TASK_ASSIGN, submit(""));
+
+    assign.node = 2;
+    set_worker(2, 4, "n2", TASK_MODE_OPEN);
+    apply(assign);
+    start(submit(""));
+    submit("--on n1 --cpus 4");
+    now += SIM_S;
+    submit("--cpus 4");
+    submit("");
+    now += 59 * SIM_S;
+    ck_assert_str_eq(plan(board), "5:2");
+    now += SIM_S;
+    ck_assert_str_eq(plan(board), "");
+}
+END_TEST
+
 /* Node 1 has 27.5 points, and the nodes 2 and 3 have 60. */
 static const char *const placements[][2] = {{"", "2:2"},
                                             {"--prefer n1", "2:1"},
@@ -401,6 +420,8 @@ main(void)
     tcase_add_test(tests, small_tasks_pass_a_large_one_for_a_minute);
     tcase_add_loop_test(tests, the_best_suitable_node_wins, 0,
                         G_N_ELEMENTS(placements));
+    tcase_add_test(tests,
+                   a_task_that_waits_elsewhere_takes_no_reservation_away);
     tcase_add_test(tests, children_follow_their_conditions);
     tcase_add_loop_test(tests, missed_times_follow_their_rule, 0, 4);
     tcase_add_test(tests, limits_hold_and_results_are_kept);

@@ -57,7 +57,7 @@ run 2 'task-wait.p50 <= 5 s' --set $load.start_timeout=1s
 says 'task 3 fails \(start-timeout\)'
 counts tasks_failed=3 tasks_unstarted=3
 run 1 'task-wait.mean <= 20 s' --set $load.gpus=1000
-says '5 unfinished: 5 queued; no node has the resources or tags for 5 of them'
+says '5 unfinished: 5 queued; no node offers the slots, resources or tags for 5 of them'
 
 for criterion in 'tasks-dead <= 0' 'task-wait.max <= 1 s' 'utilisation <= 50%'; do
     run 2 "$criterion" --set 'clients=[]'
