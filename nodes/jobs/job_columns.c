@@ -33,7 +33,8 @@ static const Unit sizes[] = {{"b bytes", {1, 0}},
                              {0}};
 static const Unit pieces[] = {{"milli", {1, -3}}, {0}};
 
-#define MOMENT "seconds, or a date such as 2024-05-01 12:00:00"
+#define NOTHING "- 0? na n/a nan nat none null unknown"
+#define MOMENT  "seconds, or a date such as 2024-05-01 12:00:00"
 
 static const struct {
     const char *names; /* the better ones first */
@@ -79,7 +80,11 @@ static const struct {
     [JOB_PRIORITY] = {"priority prio", NULL, {1, 0}, "a number"},
     [JOB_EXIT_CODE] = {"exit_code exit_status exit", NULL, {1, 0}, "a number"},
     [JOB_STATE] = {.names = "state status job_status pod_phase"},
-    [JOB_NAME] = {.names = "name job_id job_name job id"},
+    [JOB_NAME] = {.names = "name job_id job_id_raw job_name job id"},
+    [JOB_NODES] = {.names = "nnodes alloc_nodes req_nodes"},
+    [JOB_ALLOC_TRES] = {.names = "alloc_tres"},
+    [JOB_REQ_TRES] = {.names = "req_tres"},
+    [JOB_GRES] = {.names = "alloc_gres req_gres"},
 };
 
 /* Returns the place, from 1, of the @size bytes at @text among @words; or 0.
@@ -188,8 +193,7 @@ job_columns_read(JobColumn *column, const char *text, int64_t *value)
 
     if (read_number(column, text, value)) {
         column->numbers |= *value >= 0;
-    } else if (*text == '\0' || find_word("- na n/a nan nat none null unknown",
-                                          text, strlen(text)) != 0) {
+    } else if (*text == '\0' || find_word(NOTHING, text, strlen(text)) != 0) {
         *value = JOB_UNKNOWN;
     } else if (field < JOB_RUN && job_value_date(text, value)) {
         column->dates = true;
@@ -204,4 +208,29 @@ job_columns_read(JobColumn *column, const char *text, int64_t *value)
     return column->dates && column->numbers
                ? "only dates or only numbers in this column"
                : NULL;
+}
+
+JobOutcome
+job_columns_outcome(const char *state)
+{
+    static const char *const words[JOB_OUTCOMES] = {
+        [JOB_GOOD] = "completed complete completing succeeded success pass "
+                     "done finished ok terminated running suspended resizing "
+                     "cd cg r s rs " NOTHING,
+        [JOB_FAILED] = "failed fail failure error timeout out_of_memory "
+                       "out_of_me node_fail f to oom nf",
+        [JOB_WITHDRAWN] =
+            "cancelled canceled killed pending waiting queued preempted "
+            "requeued revoked deadline boot_fail ca pd pr rq rv dl bf"};
+    /* Slurm writes "CANCELLED by 1000", and ends a shortened word with +. */
+    g_autoptr(GString) word =
+        g_string_new_len(state, (gssize)strcspn(state, " +"));
+    JobOutcome outcome = JOB_GOOD;
+
+    g_string_replace(word, "_", "", 0);
+    while (*state != '\0' && outcome < JOB_OUTCOMES &&
+           find_word(words[outcome], word->str, word->len) == 0) {
+        outcome++;
+    }
+    return outcome;
 }

@@ -18,6 +18,10 @@ typedef enum JobField {
     JOB_EXIT_CODE,
     JOB_STATE,
     JOB_NAME,
+    JOB_NODES,
+    JOB_ALLOC_TRES,
+    JOB_REQ_TRES,
+    JOB_GRES,
     JOB_FIELDS
 } JobField;
 
@@ -37,5 +41,15 @@ JobColumn job_columns_find(const char *title);
  * pieces. An empty cell is JOB_UNKNOWN. Returns NULL, or what was expected. */
 const char *job_columns_read(JobColumn *column, const char *text,
                              int64_t *value);
+
+typedef enum JobOutcome {
+    JOB_GOOD,
+    JOB_FAILED,
+    JOB_WITHDRAWN, /* it has failed, or never ran if its run time is 0 */
+    JOB_OUTCOMES
+} JobOutcome;
+
+/* Returns the meaning of a @state, or JOB_OUTCOMES if it is not known. */
+JobOutcome job_columns_outcome(const char *state);
 
 #endif

@@ -4,6 +4,7 @@
 
 #include "nodes/jobs/job_columns.h"
 #include "nodes/jobs/job_reader.h"
+#include "nodes/jobs/job_slurm.h"
 
 #define TITLE_LINES_MAX 100u /* above the header */
 
@@ -14,6 +15,7 @@ typedef struct Table {
     JobColumn columns[JOB_FIELDS];
     unsigned places[JOB_FIELDS]; /* of the columns among the cells */
     const char *twice;           /* a title that the header repeats, or NULL */
+    GString *last;               /* the name of the last job, and a point */
 } Table;
 
 /* Reads the rest of a cell that began with a quote. Returns false if the quote
@@ -114,7 +116,8 @@ find_header(Table *table)
     reader->line = 1;
     return job_reader_fail(
         reader, "found no job trace, expected the Standard Workload Format, or "
-                "CSV with a header such as submit_time,run_time,cpus");
+                "CSV with a header such as submit_time,run_time,cpus, or the "
+                "output of sacct -P");
 }
 
 static bool
@@ -133,8 +136,9 @@ judge_header(const Table *table)
                !(has(table, JOB_START) && has(table, JOB_END))) {
         missing =
             "run time, expected one named run_time, or start_time and end_time";
-    } else if (!has(table, JOB_CPUS) && !has(table, JOB_GPUS)) {
-        missing = "size of a job, expected one named cpus or gpus";
+    } else if (!has(table, JOB_CPUS) && !has(table, JOB_GPUS) &&
+               !has(table, JOB_ALLOC_TRES) && !has(table, JOB_REQ_TRES)) {
+        missing = "size of a job, expected one named cpus, gpus or AllocTRES";
     }
     return missing == NULL ||
            job_reader_fail(table->reader, "found no column for the %s",
@@ -160,59 +164,126 @@ is_ambiguous(const Table *table, const char *text)
            strspn(text + size + 1, "0123456789") == 3;
 }
 
+static const char *
+title_of(const Table *table, JobField field)
+{
+    return has(table, field) ? table->header->pdata[table->places[field]] : "";
+}
+
+static bool
+refuse(const Table *table, JobField field, const char *expected)
+{
+    return job_reader_refuse(table->reader, title_of(table, field),
+                             cell_of(table, field), expected);
+}
+
 static bool
 read_value(Table *table, JobField field, int64_t *value)
 {
-    const char *cell = cell_of(table, field);
+    const char *cell = cell_of(table, field), *expected;
     g_autofree char *text = g_strdelimit(g_strdup(cell), ",", '.');
-    const char *expected =
+
+    if (field == JOB_MEMORY && job_slurm_memory_per(text) != JOB_FIELDS) {
+        text[strlen(text) - 1] = '\0';
+    }
+    expected =
         is_ambiguous(table, cell)
             ? "a number that cannot be read as thousands, such as 1234 or "
               "1.2340"
             : job_columns_read(&table->columns[field], text, value);
-
-    return expected == NULL ||
-           job_reader_refuse(table->reader,
-                             table->header->pdata[table->places[field]], cell,
-                             expected);
+    return expected == NULL || refuse(table, field, expected);
 }
 
 static bool
-state_is(const Table *table, const char *prefix)
+is_step_name(const char *name)
 {
-    return g_ascii_strncasecmp(cell_of(table, JOB_STATE), prefix,
-                               strlen(prefix)) == 0;
+    return strcmp(name, "batch") == 0 || strcmp(name, "extern") == 0;
 }
 
-/* Returns true for a step of a job, such as 17.batch. Slurm's sacct lists steps
- * unless it is given -X. */
+/* Returns true for a step of a job, such as 17.batch or 17.0. Slurm's sacct lists steps unless it is given -X. Other traces may have a point in the id of a job. */
 static bool
 is_step(const Table *table)
 {
-    const char *name = cell_of(table, JOB_NAME);
+    const char *name = cell_of(table, JOB_NAME), *point = strchr(name, '.');
 
-    return strcmp(table->header->pdata[table->places[JOB_NAME]], "JobID") ==
-               0 &&
-           table->separator == '|' && strchr(name, '.') != NULL;
+    return g_ascii_strncasecmp(title_of(table, JOB_NAME), "JobID", 5) == 0 &&
+           point != NULL &&
+           (table->separator == '|' || is_step_name(point + 1) ||
+            g_str_has_prefix(name, table->last->str));
 }
 
 static int64_t
-for_all_workers(const int64_t *values, JobField field)
+multiply(int64_t amount, int64_t count)
 {
     int64_t all;
 
-    return __builtin_mul_overflow(MAX(values[field], -1),
-                                  MAX(values[JOB_WORKERS], 1), &all)
+    return __builtin_mul_overflow(MAX(amount, -1), MAX(count, 1), &all)
                ? INT64_MAX
                : all;
+}
+
+/* Completes the sizes in @values. AllocTRES counts before the other columns, and ReqTRES after them. */
+static bool
+read_resources(const Table *table, int64_t *values)
+{
+    JobField per = job_slurm_memory_per(cell_of(table, JOB_MEMORY));
+    const char *nodes = cell_of(table, JOB_NODES);
+
+    if (!job_value_number(nodes, strlen(nodes), (JobScale){1, 0},
+                          &values[JOB_NODES])) {
+        values[JOB_NODES] = JOB_UNKNOWN;
+    }
+    for (JobField list = JOB_ALLOC_TRES; list <= JOB_REQ_TRES; list++) {
+        int64_t listed[JOB_FIELDS];
+
+        for (JobField field = 0; field < JOB_FIELDS; field++) {
+            listed[field] = JOB_UNKNOWN;
+        }
+        if (!job_slurm_tres(cell_of(table, list), listed)) {
+            return refuse(table, list,
+                          "a whole list such as cpu=8,gres/gpu=1,mem=4G");
+        }
+        for (JobField field = 0; field < JOB_FIELDS; field++) {
+            if (listed[field] >= 0 &&
+                (list == JOB_ALLOC_TRES || values[field] <= 0)) {
+                values[field] = listed[field];
+                per = field == JOB_MEMORY ? JOB_FIELDS : per;
+            }
+        }
+    }
+    if (values[JOB_GPUS] < 0 &&
+        strstr(cell_of(table, JOB_GRES), "gpu") != NULL) {
+        return refuse(table, JOB_GRES,
+                      "the total of GPUs in AllocTRES or in a column gpus");
+    }
+    if (per == JOB_FIELDS || values[JOB_MEMORY] <= 0) {
+        return true;
+    }
+    values[JOB_MEMORY] = multiply(values[JOB_MEMORY], values[per]);
+    return values[per] > 0 ||
+           refuse(table, JOB_MEMORY,
+                  per == JOB_CPUS ? "a count in NCPUS or AllocTRES with it"
+                                  : "a count in NNodes or AllocTRES with it");
 }
 
 static bool
 add_job(Table *table)
 {
-    int64_t values[JOB_STATE] = {0}, code;
+    JobOutcome outcome = job_columns_outcome(cell_of(table, JOB_STATE));
+    int64_t values[JOB_FIELDS] = {0}, code;
     Job job = {.name = cell_of(table, JOB_NAME)};
 
+    if (outcome == JOB_OUTCOMES) {
+        return refuse(table, JOB_STATE,
+                      "a state such as completed, failed or cancelled; rename "
+                      "the column to ignore it");
+    }
+    if (strcmp(title_of(table, JOB_NAME), "JobName") == 0 &&
+        is_step_name(job.name)) {
+        return refuse(table, JOB_NAME,
+                      "a column JobID to tell jobs from their steps");
+    }
+    g_string_printf(table->last, "%s.", job.name);
     for (JobField field = 0; field < JOB_STATE; field++) {
         if (!read_value(table, field, &values[field])) {
             return false;
@@ -223,18 +294,22 @@ add_job(Table *table)
     if (job.run_ms < 0 && values[JOB_START] >= 0 && values[JOB_END] >= 0) {
         job.run_ms = values[JOB_END] - values[JOB_START];
     }
-    if (job.run_ms == 0 &&
-        (state_is(table, "cancel") || state_is(table, "pending"))) {
+    if (job.run_ms == 0 && (outcome == JOB_WITHDRAWN ||
+                            (has(table, JOB_START) && values[JOB_START] < 0))) {
         job.run_ms = -1;
     }
-    job.cpus = for_all_workers(values, JOB_CPUS);
-    job.gpus = for_all_workers(values, JOB_GPUS);
-    job.memory = for_all_workers(values, JOB_MEMORY);
+    if (job.run_ms >= 0 && !read_resources(table, values)) {
+        return false;
+    }
+    job.cpus = multiply(values[JOB_CPUS], values[JOB_WORKERS]);
+    job.gpus = multiply(values[JOB_GPUS], values[JOB_WORKERS]);
+    job.memory = multiply(values[JOB_MEMORY], values[JOB_WORKERS]);
     job.priority =
         values[JOB_PRIORITY] != JOB_UNKNOWN ? values[JOB_PRIORITY] : 0;
     code = values[JOB_EXIT_CODE];
-    job.exit_code = code == JOB_UNKNOWN ? state_is(table, "fail")
-                                        : (uint8_t)MIN((uint64_t)code, 255);
+    job.exit_code = code == JOB_UNKNOWN || code == 0
+                        ? outcome != JOB_GOOD
+                        : (uint8_t)MIN((uint64_t)code, 255);
     job_reader_add(table->reader, job);
     return true;
 }
@@ -289,7 +364,9 @@ job_csv_read(JobReader *reader)
 {
     g_autoptr(GPtrArray) header = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GPtrArray) cells = g_ptr_array_new_with_free_func(g_free);
-    Table table = {.reader = reader, .header = header, .cells = cells};
+    g_autoptr(GString) last = g_string_new(".");
+    Table table = {
+        .reader = reader, .last = last, .header = header, .cells = cells};
     bool good = find_header(&table) && judge_header(&table);
 
     while (good && *reader->at != '\0') {

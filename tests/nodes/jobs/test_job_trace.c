@@ -6,8 +6,9 @@
 
 #include "nodes/jobs/job_trace.h"
 
-#define REST " -1 -1 -1 -1 -1 -1 -1\n"
-#define HEAD "submit,run_time,cpus\n"
+#define REST  " -1 -1 -1 -1 -1 -1 -1\n"
+#define SACCT "JobID|Submit|Elapsed|"
+#define HEAD  "submit,run_time,cpus\n"
 
 /* A job is name@submit+run cpus/gpus/memory priority exit code. The counts of
  * lines that are left out follow. An error is given by its beginning. */
@@ -48,6 +49,23 @@ static const char *const rows[][2] = {
     {"JobID|Submit|Elapsed|NCPUS|ReqMem|ExitCode\n7|2024-01-01T00:00:00|1-01:"
      "01:01|2|1K|0:9\n7.batch|2024-01-01T00:00:00|1-01:01:01|2||0:9\n",
      "7@0+90061000 2/0/1024 0 137; 0 0 1"},
+    {SACCT "AllocTRES|ReqTRES|ReqMem\n"
+           "1|0|1|billing=9,cpu=8,gres/gpu:a=2,gres/gpu=2,mem=2K|cpu=1|1Kc\n"
+           "2|0|1||cpu=2,gres/gpu:a=1,gres/gpu:b=2,gres/gpumem=9G,node=3|1Kn\n",
+     "1@0+1000 8/2/2048 0 0; 2@0+1000 2/3/3072 0 0; 0 0 0"},
+    {SACCT "NCPUS|NNodes|ReqMem\n1|0|1|4|2|1Kc\n2|0|1|4|2|1Kn\n3|0|1|4||0n\n",
+     "1@0+1000 4/0/4096 0 0; 2@0+1000 4/0/2048 0 0; 3@0+1000 4/0/0 0 0; 0 0 0"},
+    {SACCT "NCPUS|State|ExitCode\n1|0|1|1|TIMEOUT|0:0\n2|0|1|1|NODE_FAIL|0:0\n"
+           "3|0|1|1|CANCELLED by 5|0:0\n4|0|0|1|DEADLINE|0:0\n",
+     "1@0+1000 1/0/0 0 1; 2@0+1000 1/0/0 0 1; 3@0+1000 1/0/0 0 1; 1 0 0"},
+    {"JobIDRaw," HEAD "6.extern,0,1,1\n7,0,1,1\n7.0,0,1,1\n8.pbs,0,1,1\n",
+     "7@0+1000 1/0/0 0 0; 8.pbs@0+1000 1/0/0 0 0; 0 0 2"},
+    {"JobName," HEAD "batch,0,1,1\n", "input:2: JobName: found \"batch\""},
+    {SACCT "NCPUS|ReqMem\n1|0|1|4|1Gn\n", "input:2: ReqMem: found \"1Gn\""},
+    {SACCT "NCPUS|State\n1|0|1|4|ODD\n", "input:2: State: found \"ODD\""},
+    {SACCT "NCPUS|ReqGRES\n1|0|1|4|gpu:2\n", "input:2: ReqGRES: found"},
+    {SACCT "AllocTRES\n1|0|1|billing=1+\n", "input:2: AllocTRES: found"},
+    {SACCT "AllocTRES\n1|0|1|1=8,2=100\n", "input:2: AllocTRES: found"},
     {"", "input:0: found no job with"},
     {HEAD "1,,1\n", "input:0: found no job with"},
     {";\r\n1 0 -1 5\r\n", "input:2: found 4 fields, expected the 18"},
