@@ -257,6 +257,13 @@ read_submit(Reader *reader)
         g_ptr_array_add(tasks, g_strdup(name));
         step->subject = reader->recipe->node_count + tasks->len;
     }
+    if (step->spec != NULL &&
+        step->spec->submitter > reader->recipe->node_count) {
+        g_snprintf(reader->error, sizeof(reader->error),
+                   "--from: found %u, expected a node from 1 to %u",
+                   step->spec->submitter, reader->recipe->node_count);
+        return false;
+    }
     if (step->spec != NULL && step->spec->name[0] == '\0') {
         g_autoptr(TaskSpec) nameless = step->spec;
         TaskSpec named = *nameless;

@@ -34,6 +34,7 @@ submit b --after=a,b true|"b", expected a task
 submit b --colour red true|unknown option
 submit b make all|make
 submit b echo 'a|closing quote
+submit b --from 4 true|--from: found 4, expected a node from 1 to 3
 approve 4|a node from 1 to 3
 kill 1,|found nothing
 start leader|expected all
