@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 libnodes_a_SOURCES += %D%/caller.c
 libnodes_a_SOURCES += %D%/caller.h
+libnodes_a_SOURCES += %D%/ending.c
+libnodes_a_SOURCES += %D%/ending.h
+libnodes_a_SOURCES += %D%/steps_why.c
 libnodes_a_SOURCES += %D%/recipe.c
 libnodes_a_SOURCES += %D%/recipe.h
 libnodes_a_SOURCES += %D%/steps.c

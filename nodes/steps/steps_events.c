@@ -12,6 +12,7 @@ void
 steps_event_free(void *event)
 {
     g_ptr_array_unref(((StepsEvent *)event)->fields);
+    g_free(((StepsEvent *)event)->why);
     g_free(event);
 }
 
@@ -35,7 +36,7 @@ on_member_event(Steps *steps, uint64_t id, const RosterEvent *event)
     } else if (event->node <= steps->recipe.node_count) {
         file(&steps->subjects[event->node],
              (StepsEvent){id, event->time, roster_wire_kinds[event->kind].name,
-                          0, g_ptr_array_new()});
+                          0, g_ptr_array_new(), g_strdup("")});
     }
 }
 
@@ -92,13 +93,17 @@ on_task_event(Steps *steps, uint64_t id, const TaskEvent *event)
         if (event->kind == TASK_EVENT_ENDED) {
             name = task->end = task_wire_states[event->state];
             task->result = event->result;
+            task->last = (TaskEvent){.state = event->state,
+                                     .cause = event->cause,
+                                     .node = event->node,
+                                     .exit = event->exit};
         }
         task->delivered |= event->kind == TASK_EVENT_DELIVERED;
         follow_attempts(steps, task, event);
-        file(task,
-             (StepsEvent){id, event->time, name,
-                          event->kind == TASK_EVENT_STARTED ? event->token : 0,
-                          steps_task_fields(event)});
+        file(task, (StepsEvent){
+                       id, event->time, name,
+                       event->kind == TASK_EVENT_STARTED ? event->token : 0,
+                       steps_task_fields(event), steps_why(steps, i, event)});
     }
 }
 
@@ -270,15 +275,17 @@ steps_event(Steps *steps)
         const char *other = steps_difference(step, event->fields);
 
         if (strcmp(event->name, step->event) == 0) {
-            return other == NULL ? is_on_time(steps, subject, event)
-                                 : steps_fail(steps, "found %s", other);
+            return other == NULL
+                       ? is_on_time(steps, subject, event)
+                       : steps_fail(steps, "found %s%s", other, event->why);
         }
         /* Only two kinds of events can follow the end of a task. */
         if (step->verb == RECIPE_NEXT ||
             (event->name == subject->end &&
              strcmp(step->event, "refused") != 0 &&
              strcmp(step->event, "delivered") != 0)) {
-            return steps_fail(steps, "found the event %s", event->name);
+            return steps_fail(steps, "found the event %s%s", event->name,
+                              event->why);
         }
     }
     return wait_for_event(steps);
@@ -292,7 +299,8 @@ steps_quiet(Steps *steps)
     if (subject->used < subject->events->len) {
         const StepsEvent *event = subject->events->pdata[subject->used];
 
-        return steps_fail(steps, "found the event %s", event->name);
+        return steps_fail(steps, "found the event %s%s", event->name,
+                          event->why);
     }
     return feed_of(steps)->drained || fetch(steps, feed_of(steps));
 }

@@ -18,6 +18,7 @@ typedef struct StepsEvent {
     const char *name;
     uint64_t started; /* the token of the attempt that it starts, or 0 */
     GPtrArray *fields;
+    char *why; /* from steps_why(), or empty */
 } StepsEvent;
 
 typedef struct StepsSubject {
@@ -29,6 +30,7 @@ typedef struct StepsSubject {
     NodeId submitter;
     uint32_t attempt;
     const char *end; /* its final state, or NULL */
+    TaskEvent last;  /* state, cause, node and exit of its end */
     bool delivered;
 } StepsSubject;
 
@@ -107,5 +109,8 @@ bool steps_result(Steps *steps);
 GPtrArray *steps_task_fields(const TaskEvent *event);
 /* Returns the first of @fields for which @step has another value, or NULL. */
 const char *steps_difference(const RecipeStep *step, const GPtrArray *fields);
+
+/* steps_why.c. Returns an ending for a message about @event of the task @subject, such as ", because link ended as failed (node 1 restarted)". It is empty if the event has no cause. The caller owns it. */
+char *steps_why(const Steps *steps, unsigned subject, const TaskEvent *event);
 
 #endif

@@ -207,6 +207,8 @@ steps_state(Steps *steps)
     const RecipeStep *step = steps->step;
     bool of_task = step->subject > steps->recipe.node_count;
     g_autoptr(GPtrArray) fields = NULL;
+    g_autofree char *why = NULL;
+    TaskEvent end = {0};
     const char *other;
 
     if (!(of_task ? have_listing(steps) : steps_have_roster(steps))) {
@@ -219,8 +221,13 @@ steps_state(Steps *steps)
     if (other == NULL) {
         return true;
     }
-    return step->verb == RECIPE_UNTIL ? steps_wait(steps, "found %s", other)
-                                      : steps_fail(steps, "found %s", other);
+    if (of_task && steps->listing->tasks[0]->state > TASK_COMPLETED) {
+        end = sum_up(steps->listing->tasks[0]);
+    }
+    why = steps_why(steps, step->subject, &end);
+    return step->verb == RECIPE_UNTIL
+               ? steps_wait(steps, "found %s%s", other, why)
+               : steps_fail(steps, "found %s%s", other, why);
 }
 
 bool

@@ -58,6 +58,8 @@ await a completed exit=1|found exit=0
 await a started after=0..1s|needs an earlier
 await a started/next a completed after=1..2s|came after
 await a started/next a completed after=0..1us|came after
+submit b --after-failure a true/await b started|because a ended as completed
+submit b --retries 0 false/sleep 1s/check b state=completed|state=failed .exit code 1
 quiet a|found the event submitted
 check 2 offline=yes|found offline=no
 check cluster voters=1,2|found voters=1,2,3
@@ -74,6 +76,15 @@ pause 3/within 1s agree 3|the time is over; node 3
 start 1|no step has stopped node 1
 kill 1/pause 1|an earlier step has stopped node 1
 END
+
+# The verdict and the story name the first cause in a graph.
+run 1 'ready/submit a true/submit link --retries 0 sleep 9/submit b --after a,link true
+submit c --after b true/await link started/sleep 500ms/crash all/start all/await c completed'
+says 'skipped, because link ended as failed \(node . restarted\)'
+expect 0 cat out/story.txt
+says 'node . restarted and has lost task 2 \(link\)'
+says 'task 2 \(link\) fails and is not retried: node . restarted'
+
 run 1 'agree all' --set nodes.config.hash_states=off
 says 'set nodes.config.hash_states'
 run 1 'sleep 3s' --set 'end_when=["elections >= 1"]'

@@ -45,7 +45,8 @@ typedef enum CensusTrouble {
 
 /* Similar events at one node within a second. */
 typedef struct CensusIncident {
-    TaskEvent *first; /* or NULL */
+    TaskEvent *first;             /* or NULL */
+    char name[TASK_NAME_MAX + 1]; /* of its task */
     SimTime at;
     uint64_t count;
 } CensusIncident;

@@ -6,6 +6,7 @@
 
 #include "nodes/node_set.h"
 #include "nodes/scheduler/fit.h"
+#include "nodes/steps/ending.h"
 #include "sim/protocols/scheduler/task_words.h"
 
 #define TASKS_LISTED 8u /* in a line */
@@ -20,8 +21,12 @@ note(Census *census, CensusTrouble kind, const TaskEvent *event)
         CensusIncident *incident = &census->incidents[kind][i];
 
         if (incident->first == NULL) {
-            *incident =
-                (CensusIncident){service_message_copy(event), census->now, 1};
+            const CensusTask *task = g_tree_lookup(census->tasks, &event->task);
+
+            *incident = (CensusIncident){service_message_copy(event), "",
+                                         census->now, 1};
+            g_strlcpy(incident->name, task != NULL ? task->spec->name : "",
+                      sizeof(incident->name));
             return;
         }
         if (kind != CENSUS_GIVEN_UP && incident->first->node == event->node &&
@@ -52,25 +57,37 @@ census_text_note(Census *census, const TaskEvent *event)
 }
 
 static void
+put_task(GString *out, uint64_t id, const char *name)
+{
+    g_string_append_printf(out, "task %" PRIu64, id);
+    if (name[0] != '\0') {
+        g_string_append_printf(out, " (%s)", name);
+    }
+}
+
+static void
 put_incident(GString *out, CensusTrouble kind, const CensusIncident *incident)
 {
     const TaskEvent *event = incident->first;
 
     if (kind == CENSUS_LOST) {
-        g_string_append_printf(out, "node %u has lost ", event->node);
-        task_words_count(out, incident->count, "running task");
-        g_string_append_printf(out, " (%s)", task_wire_causes[event->cause]);
+        ending_cause(out, event);
+        g_string_append(out, " and has lost ");
+        if (incident->count == 1) {
+            put_task(out, event->task, incident->name);
+        } else {
+            task_words_count(out, incident->count, "running task");
+        }
     } else if (kind == CENSUS_LATE) {
         g_string_append(out, "the scheduler refuses ");
         task_words_count(out, incident->count, "late result");
         g_string_append_printf(out, " of node %u", event->node);
     } else {
-        g_string_append_printf(out, "task %" PRIu64 " %s (", event->task,
-                               event->state == TASK_FAILED
-                                   ? "fails"
-                                   : "has no retry left and is a dead letter");
-        task_words_cause(out, event->cause, event->exit);
-        g_string_append_c(out, ')');
+        put_task(out, event->task, incident->name);
+        g_string_append(out, event->state == TASK_FAILED
+                                 ? " fails and is not retried: "
+                                 : " has no retry left and is a dead letter: ");
+        ending_cause(out, event);
     }
 }
 
@@ -136,7 +153,8 @@ fits(const Census *census, const CensusTask *task)
 static void
 put_unfinished(const Census *census, GString *out)
 {
-    uint64_t unfit = 0, first = 0;
+    const CensusTask *first = NULL;
+    uint64_t unfit = 0;
 
     g_string_append_printf(
         out, "%" PRIu64 " unfinished:", census_unfinished(census));
@@ -147,15 +165,16 @@ put_unfinished(const Census *census, GString *out)
         const CensusTask *task = g_tree_node_value(at);
 
         if (task->state <= TASK_QUEUED && !fits(census, task) && unfit++ == 0) {
-            first = task->id;
+            first = task;
         }
     }
-    if (unfit > 0) {
+    if (first != NULL) {
         g_string_append_printf(
             out,
             "; no node has the resources or tags for %" PRIu64
-            " of them, such as task %" PRIu64,
-            unfit, first);
+            " of them, such as ",
+            unfit);
+        put_task(out, first->id, first->spec->name);
     }
 }
 

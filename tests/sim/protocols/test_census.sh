@@ -54,7 +54,7 @@ grep -q 'waits are too low' "$folder/run/charts.csv" || fail "the chart has no w
 says_not 'last task ends|no node has'
 run 1 'task-wait.max <= 2.5 s' --set duration=4s
 run 2 'task-wait.p50 <= 5 s' --set $load.start_timeout=1s
-says 'task 3 fails \(start-timeout\)'
+says 'task 3 fails and is not retried: it did not start in time'
 counts tasks_failed=3 tasks_unstarted=3
 run 1 'task-wait.mean <= 20 s' --set $load.gpus=1000
 says '5 unfinished: 5 queued; no node has the resources or tags for 5 of them'
@@ -65,7 +65,7 @@ for criterion in 'tasks-dead <= 0' 'task-wait.max <= 1 s' 'utilisation <= 50%'; 
 done
 
 run 0 'tasks-dead >= 5' --set $load.failing=100% --set $load.retries=1
-says 'is a dead letter \(exit 1\); 2 more in the rest of the run'
+says 'is a dead letter: exit code 1; 2 more in the rest of the run'
 counts task_attempts=10 task_retries=5 task_nodes=0
 run 0 'tasks-refused >= 3' --set nodes.config.queue_max=2 --set $load.delayed=100%
 counts tasks_submitted=2 tasks_refused=3

@@ -11,7 +11,7 @@ run=$folder/run
 expect 0 "$seedbed" run "$scenarios/cluster.yaml" --out "$run" --trace text --capture pcap
 says '5 nodes form a cluster'
 says 'node 6 joins .* approved by an operator'
-says 'node 2 has lost 2 running tasks \(offline\)'
+says 'node 2 went offline and has lost 2 running tasks'
 says 'refuses 2 late results of node 4'
 says '100 submitted, 100 completed; 100 results delivered'
 says 'picture .* plot .*chart-tasks.png'
