@@ -40,14 +40,33 @@ exit_of(const Task *task)
                : TASK_EXIT_UNKNOWN;
 }
 
+static void
+add_blocker(GString *out, const Task *task)
+{
+    bool needs[TASK_CONDITIONS] = {false};
+
+    for (size_t i = 0; i < task->spec->n_parents; i++) {
+        const TaskParent *parent = task->spec->parents[i];
+
+        for (TaskCondition each = 0; each < TASK_CONDITIONS; each++) {
+            needs[each] |=
+                parent->task == task->blocker && parent->condition == each;
+        }
+    }
+    g_string_append_printf(out, "task %" PRIu64 " %s", task->blocker,
+                           !needs[TASK_IF_FAILED] ? "did not complete"
+                           : needs[TASK_IF_COMPLETED]
+                               ? "cannot both complete and fail"
+                               : "did not fail (--after-failure)");
+}
+
 void
 dossier_reason(GString *out, const Task *task)
 {
     if (task->state == TASK_FAILED || task->state == TASK_DEAD_LETTER) {
         dossier_cause(out, task->cause, exit_of(task));
     } else if (task->state == TASK_SKIPPED) {
-        g_string_append_printf(out, "task %" PRIu64 " did not end as required",
-                               task->blocker);
+        add_blocker(out, task);
     } else if (task->state == TASK_RECURRING) {
         legible_time(g_string_append(out, "next at "), task->fire);
     } else {

@@ -96,6 +96,7 @@ warns 'attempt 1 on node 1 ended: exit code 3'
 expect 0 cluster logs 5
 says 'Z  2  stderr  oh$'
 expect 13 cluster submit --wait --after 5 true
+warns 'task 5 did not complete'
 expect 0 cluster submit --wait printf 'a\033[2J\377\000"\302\233\303\251'
 says '^a\\x1b\[2J\\xff\\x00"\\xc2\\x9bé$'
 expect 0 cluster logs 7 --json
@@ -174,3 +175,6 @@ expect 0 cluster tasks
 [ "$(awk 'NR > 1 { print $1 }' stdout)" = "$(seq $((id + 12)))" ] || fail "$(cat stdout)"
 expect 0 cluster tasks --json
 json outcome index counts tasks
+
+expect 13 cluster submit --wait --after-failure 1 true
+warns 'task 1 did not fail'
