@@ -210,7 +210,8 @@ steward_logs(const Steward *steward)
     }
     if (listing->tasks[0]->spec->cron[0] != '\0') {
         answer.outcome = KV_INVALID;
-        answer.why = "a recurring task has no output; name a task that it made";
+        answer.why = "a recurring task has no output; name a task that it made "
+                     "(see 'tasks ID')";
         return steward_fail(steward, id, &answer);
     }
     print_new(&reader, listing->tasks[0]);

@@ -6,6 +6,54 @@
 #include "nodes/cluster_tool/dossier.h"
 #include "nodes/cluster_tool/steward.h"
 
+#define MADE_SHOWN 10u
+
+/* Replaces @page by the next one, or by the first if it is NULL. Returns false on a failure. */
+static bool
+turn_page(const Steward *steward, TaskListing **page, KvAnswer *answer)
+{
+    TaskRequest request = task_wire_ask(TASK_LIST, 0);
+    TaskListing *last = *page;
+
+    if (last != NULL) {
+        request.task =
+            last->n_tasks > 0 ? last->tasks[last->n_tasks - 1]->id : UINT64_MAX;
+    }
+    request.states = steward->states;
+    service_message_free(last);
+    *page = task_wire_listing(steward_ask_scheduler(steward, request, answer));
+    return answer->outcome == KV_OK && *page != NULL;
+}
+
+/* Appends the last tasks that @cron has made. Returns false on a failure. */
+static bool
+add_made(const Steward *steward, GString *out, uint64_t cron, KvAnswer *answer)
+{
+    g_autoptr(TaskListing) page = NULL;
+    uint64_t made[MADE_SHOWN], count = 0;
+
+    do {
+        if (!turn_page(steward, &page, answer)) {
+            return false;
+        }
+        for (size_t i = 0; i < page->n_tasks; i++) {
+            if (page->tasks[i]->recurring == cron) {
+                made[count++ % MADE_SHOWN] = page->tasks[i]->id;
+            }
+        }
+    } while (page->more);
+    g_string_append(out,
+                    steward->json ? ",\"last_made\":[" : "  last_made      ");
+    for (uint64_t i = count - MIN(count, MADE_SHOWN); i < count; i++) {
+        g_string_append_printf(out, "%" PRIu64 "%s", made[i % MADE_SHOWN],
+                               i + 1 < count ? "," : "");
+    }
+    g_string_append(out, steward->json ? "]"
+                         : count > 0   ? "\n"
+                                       : "none that the cluster remembers\n");
+    return true;
+}
+
 static int
 show(const Steward *steward, uint64_t id)
 {
@@ -17,6 +65,10 @@ show(const Steward *steward, uint64_t id)
         return steward_fail(steward, id, &answer);
     }
     dossier_details(out, listing->tasks[0], steward->json);
+    if (listing->tasks[0]->spec->cron[0] != '\0' &&
+        !add_made(steward, out, id, &answer)) {
+        return steward_fail(steward, id, &answer);
+    }
     printf(steward->json ? "{\"outcome\":\"ok\",%s}\n" : "%s", out->str);
     return STEWARD_OK;
 }
@@ -41,22 +93,15 @@ add_page(GString *out, const TaskListing *page, bool json)
 static int
 list(const Steward *steward)
 {
-    TaskRequest request = task_wire_ask(TASK_LIST, 0);
     g_autoptr(GString) out = g_string_new(NULL);
     g_autoptr(TaskListing) page = NULL;
     KvAnswer answer;
 
-    request.states = steward->states;
     do {
-        service_message_free(page);
-        page =
-            task_wire_listing(steward_ask_scheduler(steward, request, &answer));
-        if (answer.outcome != KV_OK || page == NULL) {
+        if (!turn_page(steward, &page, &answer)) {
             return steward_fail(steward, 0, &answer);
         }
         add_page(out, page, steward->json);
-        request.task =
-            page->n_tasks > 0 ? page->tasks[page->n_tasks - 1]->id : UINT64_MAX;
     } while (page->more);
     if (steward->json) {
         printf("{\"outcome\":\"ok\",\"index\":%" PRIu64 ",\"counts\":{",

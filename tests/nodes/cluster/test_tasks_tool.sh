@@ -178,3 +178,12 @@ json outcome index counts tasks
 
 expect 13 cluster submit --wait --after-failure 1 true
 warns 'task 1 did not fail'
+
+# A cron names its tasks, here from the last page.
+id=$(cluster submit --cron '@every 1s' true)
+shows "last_made +$((id + 1)),$((id + 2))" cluster tasks "$id"
+expect 0 cluster cancel "$id"
+expect 0 cluster tasks "$id" --json
+json last_made
+expect 0 cluster tasks $((id + 1))
+says_not last_made
