@@ -72,7 +72,7 @@ curve_draw(Curve *curve, Charts *charts, const char *name, CurveFigure figure,
 {
     const ChartRow scale = {.look = CHART_SCALE, .end = end};
     SimTime width = widen(curve, end);
-    uint64_t values[CURVE_COLUMNS], top = 1;
+    uint64_t values[CURVE_COLUMNS], top = figure == CURVE_PERCENT ? 100 : 1;
 
     for (unsigned i = 0; i < CURVE_COLUMNS; i++) {
         const CurveColumn *column = &curve->columns[i];

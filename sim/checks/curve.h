@@ -19,7 +19,11 @@ typedef struct Curve {
     CurveColumn columns[CURVE_COLUMNS];
 } Curve;
 
-typedef enum CurveFigure { CURVE_MEAN, CURVE_MAX } CurveFigure;
+typedef enum CurveFigure {
+    CURVE_MEAN,
+    CURVE_MAX,
+    CURVE_PERCENT /* the mean, on a scale up to 100 */
+} CurveFigure;
 
 /* Adds @value and @weight for each nanosecond from @start to @end. The mean of
  * a column is the sum of its values divided by that of its weights. */

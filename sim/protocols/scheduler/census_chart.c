@@ -182,7 +182,7 @@ draw_load(const Census *census, Charts *charts, SimTime end)
     ChartUnit unit = charts_unit(census->waits->max / 20);
     g_autofree char *mean = g_strdup_printf("mean (%s)", unit.name);
     g_autofree char *longest = g_strdup_printf("longest (%s)", unit.name);
-    g_autoptr(GString) text = g_string_new("Whole run: ");
+    g_autoptr(GString) text = g_string_new("Tasks: ");
     CensusChart *chart = census->chart;
 
     charts_add(charts, (ChartRow){.look = CHART_TITLE,
@@ -191,7 +191,7 @@ draw_load(const Census *census, Charts *charts, SimTime end)
     census_text_load(census, text);
     charts_printf(charts, CHART_NOTE, "%s.", text->str);
     charts_printf(charts, CHART_GROUP, "Utilisation of the offered CPUs");
-    curve_draw(&chart->use, charts, "busy (%)", CURVE_MEAN, 1, end);
+    curve_draw(&chart->use, charts, "busy (%)", CURVE_PERCENT, 1, end);
     charts_printf(charts, CHART_GROUP, "Length of the queue");
     curve_draw(&chart->queue, charts, "tasks (peak)", CURVE_MAX, 1, end);
     charts_printf(charts, CHART_GROUP,

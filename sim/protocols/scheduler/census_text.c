@@ -234,6 +234,10 @@ census_text_load(const Census *census, GString *out)
     put(out, census_unstarted(census), "never started");
     if (census_metrics_utilisation(census, &ppb)) {
         g_string_append_printf(out, "; utilisation %.1f %%", (double)ppb / 1e7);
+        put_time(out, " from", census->first_task);
+        put_time(out, " to",
+                 census_unfinished(census) > 0 ? census->now
+                                               : census->last_end);
     }
 }
 

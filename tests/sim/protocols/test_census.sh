@@ -34,6 +34,7 @@ counts() {
 
 run 0 'utilisation >= 82%, utilisation <= 84%, task-wait.max <= 4.1 s' --set expect.safety=false
 says 'wait mean 1.6 s, p50 2.0 s, p99 4.0 s, max 4.0 s'
+says 'utilisation 8... % from [0-9.]+ m?s to 7.. s'
 says ' 7\.... s  the last task ends: 5 of 5 completed'
 counts tasks_submitted=5 tasks_completed=5 task_attempts=5 task_nodes=1 tasks_unfinished=0 \
     task_results_delivered=5 task_results_waiting=0 'task_wait_mean_ns=1[56].{8}'
@@ -41,6 +42,9 @@ expect 0 "$seedbed" replay "$folder/run" --until 4s
 says '3 unfinished: 1 queued, 2 running$'
 says 'queued: #5$'
 says 'running on n1: #3 #4$'
+
+run 0 'utilisation <= 30%' --set nodes.config.cpus=20
+grep -q '^scale,.*"100"' "$folder/run/charts.csv" || fail "the axis does not end at 100 %"
 
 # A delay is not a wait, and a node that applies its log again counts nothing.
 run 0 'task-wait.max <= 4.1 s' --set $load.delayed=100% \
