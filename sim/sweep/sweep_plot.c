@@ -22,9 +22,9 @@
 /* The values that make one curve. */
 typedef struct Curve {
     char *name;
-    uint64_t runs;
-    GArray *values;    /* of double, of the runs that have one */
-    unsigned variants; /* how many are combined in it */
+    uint64_t runs, whole; /* whole: no failure has stopped them early */
+    GArray *values;       /* of double, of the runs that have one */
+    unsigned variants;    /* how many are combined in it */
 } Curve;
 
 static bool plot_metric(SweepPlotWork *work, const char *name, GError **error);
@@ -47,7 +47,7 @@ static GPtrArray *axis_values(const SweepTable *table, unsigned axis);
 static bool heat_cell(const SweepPlotWork *work, const SweepTableMetric *metric,
                       const char *x, const char *y, GArray *values,
                       unsigned *pooled, GError **error);
-static char *legend(const Curve *curve, const SweepTableMetric *metric);
+static char *legend(const Curve *curve);
 static void free_curve(void *curve);
 
 /* Returns true if the metric @name is above 0 in any run. */
@@ -198,7 +198,7 @@ plot_cdf(SweepPlotWork *work, const SweepTableMetric *metric, GError **error)
         const Curve *curve = curves->pdata[i];
 
         if (curve->values->len > 0) {
-            g_ptr_array_add(words, legend(curve, metric));
+            g_ptr_array_add(words, legend(curve));
             write_curve(whole_file_stream(file), ++drawn, curve);
         }
     }
@@ -268,10 +268,10 @@ add_curve(GPtrArray *curves, const SweepTable *table,
     g_autoptr(GArray) values =
         sweep_table_values(table, metric, variant->number, error);
     Curve *curve = NULL;
-    uint64_t runs = 0;
+    uint64_t runs = 0, whole = 0;
 
     if (values == NULL ||
-        !sweep_table_runs(table, variant->number, &runs, error)) {
+        !sweep_table_runs(table, variant->number, &runs, &whole, error)) {
         return false;
     }
     for (unsigned i = 0; i < curves->len && curve == NULL; i++) {
@@ -286,6 +286,7 @@ add_curve(GPtrArray *curves, const SweepTable *table,
         g_ptr_array_add(curves, curve);
     }
     curve->runs += runs;
+    curve->whole += MAX(whole, values->len);
     curve->variants++;
     for (unsigned i = 0; i < values->len; i++) {
         g_array_append_val(curve->values,
@@ -510,18 +511,25 @@ sweep_plot_quoted(const char *text)
 }
 
 /* Returns the name of a curve for the legend. It says how many runs are left
- * out, because a run that failed has no value. */
+ * out, and why. */
 static char *
-legend(const Curve *curve, const SweepTableMetric *metric)
+legend(const Curve *curve)
 {
-    return curve->values->len == curve->runs
-               ? g_strdup_printf("%s (%u run%s)", curve->name,
-                                 curve->values->len,
-                                 curve->values->len == 1 ? "" : "s")
-               : g_strdup_printf(
-                     "%s (%u of %" G_GUINT64_FORMAT " runs, the others %s)",
-                     curve->name, curve->values->len, curve->runs,
-                     metric->titled ? "have no value" : "stopped early");
+    GString *out = g_string_new(curve->name);
+    unsigned drawn = curve->values->len;
+
+    g_string_append_printf(out, " (%u run%s", drawn, drawn == 1 ? "" : "s");
+    if (curve->runs > curve->whole) {
+        g_string_append_printf(
+            out, "; %" G_GUINT64_FORMAT " more failed and stopped early",
+            curve->runs - curve->whole);
+    }
+    if (curve->whole > drawn) {
+        g_string_append_printf(out,
+                               "; %" G_GUINT64_FORMAT " more without a value",
+                               curve->whole - drawn);
+    }
+    return g_string_free(g_string_append_c(out, ')'), FALSE);
 }
 
 static void

@@ -9,6 +9,10 @@
 #include "sim/sweep/results_private.h"
 
 #define FAILED "failed"
+/* The verdict of a run that was not stopped early. */
+#define WHOLE                                                                  \
+    "<> 'error' AND (verdict <> 'violated' OR virtual_ns ="                    \
+    "  (SELECT max(virtual_ns) FROM runs))"
 
 static bool read_variants(SweepTable *table, GError **error);
 static bool read_axes(SweepTable *table, GError **error);
@@ -20,15 +24,18 @@ static void clear_variant(void *variant);
 
 bool
 sweep_table_runs(const SweepTable *table, unsigned variant, uint64_t *runs,
-                 GError **error)
+                 uint64_t *whole, GError **error)
 {
-    sqlite3_stmt *count = results_prepare(
-        table->results, "SELECT count(*) FROM runs WHERE variant = ?", error);
+    sqlite3_stmt *count = results_prepare(table->results,
+                                          "SELECT count(*), sum(verdict " WHOLE
+                                          ") FROM runs WHERE variant = ?",
+                                          error);
 
     if (count != NULL) {
         sqlite3_bind_int64(count, 1, variant);
         if (sqlite3_step(count) == SQLITE_ROW) {
             *runs = (uint64_t)sqlite3_column_int64(count, 0);
+            *whole = (uint64_t)sqlite3_column_int64(count, 1);
         }
     }
     return results_end(table->results, count, error);
@@ -94,7 +101,6 @@ set_label(SweepTableMetric *metric)
                                                 : "",
                                         NULL);
             metric->scale = time ? 1e-9 : share ? 1e-7 : 1;
-            metric->titled = true;
             return;
         }
     }
@@ -162,10 +168,7 @@ sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
         "  WHERE variant = ? AND value IS NOT NULL AND verdict %s"
         "  ORDER BY seed < 0, seed",
         metric->expression,
-        strcmp(metric->name, FAILED) == 0
-            ? "<> 'error'"
-            : "<> 'error' AND (verdict <> 'violated' OR virtual_ns ="
-              "  (SELECT max(virtual_ns) FROM runs))");
+        strcmp(metric->name, FAILED) == 0 ? "<> 'error'" : WHOLE);
     sqlite3_stmt *list = results_prepare(table->results, text, error);
 
     if (list == NULL) {

@@ -29,7 +29,6 @@ typedef struct SweepTableMetric {
     const char *name; /* borrowed */
     char *expression; /* of SQL */
     char *label;      /* "Latency p99 (ms)" */
-    bool titled;      /* the label is that of a companion */
     double scale;     /* factor from the column's unit to the label's */
 } SweepTableMetric;
 
@@ -45,9 +44,9 @@ SweepTable *sweep_table_open(const char *path, GError **error);
 void sweep_table_free(SweepTable *table);
 
 /* Counts all runs of a variant, whatever their verdict. On an error, returns
- * false and sets @error. */
+ * false and sets @error. @whole counts those that no failure has stopped early. */
 bool sweep_table_runs(const SweepTable *table, unsigned variant, uint64_t *runs,
-                      GError **error);
+                      uint64_t *whole, GError **error);
 
 /* Finds the metric @name: a metric of a run ("latency_p99_ns") or its short
  * name, a number that every run has ("events", "cpu_ns"), "availability" or

@@ -67,6 +67,10 @@ add_task(Census *census, uint64_t id, const TaskSpec *spec)
     if (census->submitted++ == 0) {
         census->first_task = census->now;
     }
+    task->periodic = spec->cron[0] != '\0';
+    if (!task->periodic && census->batch.submitted++ == 0) {
+        census->batch.start = census->now;
+    }
     census->unstarted++;
     census->addressed |= spec->submitter != 0;
 }
@@ -118,6 +122,10 @@ change_task(Census *census, CensusTask *task, const TaskEvent *event)
         census->results += event->result != 0;
         census->last_end = census->now;
         census->use_at_last_end = census->use;
+        if (!task->periodic) {
+            census->batch.ended++;
+            census->batch.end = census->now;
+        }
         g_tree_remove(census->tasks, &event->task);
     }
 }

@@ -16,6 +16,7 @@ typedef struct CensusTask {
     TaskSpec *spec;
     TaskState state;
     SimTime queued; /* for the first time; SIM_NEVER: not yet */
+    bool periodic;  /* it has a cron, or a cron made it */
     bool started;   /* ever */
     /* The attempt that runs, unless `node` is 0. */
     NodeId node;
@@ -71,6 +72,11 @@ typedef struct Census {
     Histogram *waits;
     uint64_t busy, offered; /* CPUs of all nodes */
     SimTime now, first_task, last_end;
+    /* Of the tasks that are not periodic. */
+    struct {
+        uint64_t submitted, ended;
+        SimTime start, end;
+    } batch;
     CensusUse use, use_at_last_end; /* since the first task */
     CensusIncident incidents[CENSUS_TROUBLES][CENSUS_TOLD];
     uint64_t untold[CENSUS_TROUBLES];

@@ -46,6 +46,8 @@ const CompanionMetric census_metrics[] = {
      "the longest wait of a task"},
     {"utilisation_ppb", "utilisation", false, "ppb",
      "the share of the offered CPU time that running tasks held"},
+    {"makespan_ns", "makespan", false, "ns",
+     "the time from the first submission to the last end, without crons"},
     {0}};
 
 const CompanionUnfinished census_metrics_unfinished[] = {
@@ -55,6 +57,7 @@ const CompanionTitle census_metrics_titles[] = {
     {"tasks_completed", "Completed tasks", true},
     {"task_wait_mean_ns", "Mean wait of a task", true},
     {"utilisation_ppb", "Utilisation of the CPUs", true},
+    {"makespan_ns", "First submission to last end", true},
     {"task_wait_p50_ns", "Median wait of a task", false},
     {"task_wait_p99_ns", "99th percentile of the waits of tasks", false},
     {"task_wait_max_ns", "Longest wait of a task", false},
@@ -105,6 +108,9 @@ report(const Census *census, MetricsEach function, void *data)
         {histogram_quantile(waits, 990000), waited},
         {waits->max, waited},
         {utilisation, offered},
+        {census->batch.end - census->batch.start,
+         census->batch.ended > 0 &&
+             census->batch.ended == census->batch.submitted},
     };
 
     G_STATIC_ASSERT(G_N_ELEMENTS(rows) + 1 == G_N_ELEMENTS(census_metrics));

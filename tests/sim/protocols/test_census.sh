@@ -46,6 +46,10 @@ says 'running on n1: #3 #4$'
 run 0 'utilisation <= 30%' --set nodes.config.cpus=20
 grep -q '^scale,.*"100"' "$folder/run/charts.csv" || fail "the axis does not end at 100 %"
 
+run 0 'makespan >= 6 s, makespan <= 6.2 s'
+run 2 'makespan <= 1 h' --set duration=4s
+run 2 'makespan <= 1 h' --set $load.tasks=1 --set $load.recurring=100%
+
 # A delay is not a wait, and a node that applies its log again counts nothing.
 run 0 'task-wait.max <= 4.1 s' --set $load.delayed=100% \
     --set 'faults.timed=[{at: 12 s, kind: crash, nodes: all, for: 1 s}]'
@@ -86,4 +90,4 @@ says ', 1 recurring'
 
 expect 0 "$seedbed" sweep "$folder/five.yaml" --seeds 1..2 --jobs 1 --out "$folder/sweep" \
     --vary nodes.config.cpus=1,2
-says ' 5.00 +1\.[56].. s +8[23]\.. % +nodes.config.cpus=2'
+says ' 5.00 +1\.[56].. s +8[23]\.. % +6\.[01].. s +nodes.config.cpus=2'
