@@ -187,6 +187,9 @@ update_truth(ViewsPast *past, NodeId id)
     ViewsPastNode *node = &past->nodes[id];
     ViewsStep truth = {.state = node->observes ? TRUTH_RUNNING : node->absent};
 
+    if (truth.state == TRUTH_DOWN && node->returning) {
+        truth.state = TRUTH_OUTSIDE;
+    }
     for (unsigned i = 0; node->observes && i < past->faults->len; i++) {
         const PastFault *fault = &g_array_index(past->faults, PastFault, i);
 
@@ -218,6 +221,7 @@ on_view_start(ViewsPast *past, NodeId id)
         mark_stale(past);
     }
     past->nodes[id].absent = TRUTH_DOWN;
+    past->nodes[id].returning = false;
     copy_view(past, id);
     update_truth(past, id);
 }
@@ -254,6 +258,9 @@ on_fact(void *family, const Fact *fact)
         mark_stale(past);
     }
     if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
+        if (past->nodes != NULL && fact->node <= past->views->node_count) {
+            past->nodes[fact->node].returning = false;
+        }
         return;
     }
     for (unsigned i = past->faults->len; i-- > 0;) {
@@ -271,6 +278,17 @@ on_fact(void *family, const Fact *fact)
         g_string_chunk_insert_const(past->texts, views_words_fault(fact));
     fault.hosts = g_memdup2(fact->hosts, past->views->node_count + 1);
     g_array_append_val(past->faults, fault);
+}
+
+static void
+on_start(void *family, NodeId id)
+{
+    ViewsPast *past = family;
+
+    if (past->nodes != NULL && past->views->nodes[id].view == NULL) {
+        past->nodes[id].returning = true;
+        mark_stale(past);
+    }
 }
 
 static void
@@ -358,6 +376,7 @@ const CheckFamily views_past_family = {
     .fact = on_fact,
     .probes = CHECK_PROBES(PROBE_VIEW_START, PROBE_VIEW),
     .probe = on_probe,
+    .start = on_start,
     .settle = settle,
     .draw = draw,
     .describe = describe,

@@ -64,6 +64,7 @@ typedef struct ViewsPastNode {
     unsigned case_count, false_count;
     ViewsCase open, cases[VIEWS_PAST_CASES]; /* false ones are preferred */
     ViewsTally seen, sees, was; /* beliefs about it, its own, and the truth */
+    bool returning;             /* it has started again, and has no view yet */
 } ViewsPastNode;
 
 typedef struct ViewsPast {

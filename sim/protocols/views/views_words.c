@@ -186,7 +186,8 @@ views_words_now(GString *out, const Views *views)
         }
     }
     g_string_append_printf(
-        out, "  views     %u of %u members run and are alive in all views\n%s",
+        out,
+        "  views     %u of %u members take part and are alive in all views\n%s",
         views->node_count - others, views->node_count, lines->str);
     if (others > MEMBERS_SHOWN) {
         g_string_append_printf(out, "            ... and %u more members\n",
