@@ -67,14 +67,13 @@ expect 0 "$seedbed" run "$scenarios/jobs-trace.yaml" --out "$run"
 expect 0 "$seedbed" report "$run"
 grep -q '>120 min<' "$run/report.html" || fail "the axis is not in minutes"
 
-# The picture of a sweep says why runs are missing.
+# The picture of a sweep says why runs are missing. Runs fail unless node 1 leads.
 cat >"$folder/one.yaml" <<'END'
 duration: 9 s
 nodes: {count: 3, program: cluster}
-clients: [{program: cluster-steps, input: "submit a sleep 1\nwithin 3s await a completed"}]
+clients: [{program: cluster-steps, input: "submit a sleep 1\nawait a completed\ncrash leader\nstart 1"}]
 END
-expect 1 "$seedbed" sweep "$folder/one.yaml" --seeds 1..2 --jobs 1 --out "$folder/sweep" \
-    --vary nodes.config.slots=0,1
+expect 1 "$seedbed" sweep "$folder/one.yaml" --seeds 1..16 --jobs 1 --out "$folder/sweep"
 expect 0 "$seedbed" plot "$folder/sweep"
 expect 0 cat "$folder/sweep/cdf-makespan_ns.svg"
-says '2 more failed and stopped early'
+says 'runs?; [0-9]+ more failed and stopped early'
