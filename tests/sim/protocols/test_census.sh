@@ -34,6 +34,7 @@ counts() {
 
 run 0 'utilisation >= 82%, utilisation <= 84%, task-wait.max <= 4.1 s' --set expect.safety=false
 says 'wait mean 1.6 s, p50 2.0 s, p99 4.0 s, max 4.0 s'
+says 'utilisation 8... % from [0-9.]+ m?s to 7.. s'
 says ' 7\.... s  the last task ends: 5 of 5 completed'
 counts tasks_submitted=5 tasks_completed=5 task_attempts=5 task_nodes=1 tasks_unfinished=0 \
     task_results_delivered=5 task_results_waiting=0 'task_wait_mean_ns=1[56].{8}'
@@ -41,6 +42,13 @@ expect 0 "$seedbed" replay "$folder/run" --until 4s
 says '3 unfinished: 1 queued, 2 running$'
 says 'queued: #5$'
 says 'running on n1: #3 #4$'
+
+run 0 'utilisation <= 30%' --set nodes.config.cpus=20
+grep -q '^scale,.*"100"' "$folder/run/charts.csv" || fail "the axis does not end at 100 %"
+
+run 0 'makespan >= 6 s, makespan <= 6.2 s'
+run 2 'makespan <= 1 h' --set duration=4s
+run 2 'makespan <= 1 h' --set $load.tasks=1 --set $load.recurring=100%
 
 # A delay is not a wait, and a node that applies its log again counts nothing.
 run 0 'task-wait.max <= 4.1 s' --set $load.delayed=100% \
@@ -54,7 +62,7 @@ grep -q 'waits are too low' "$folder/run/charts.csv" || fail "the chart has no w
 says_not 'last task ends|no node has'
 run 1 'task-wait.max <= 2.5 s' --set duration=4s
 run 2 'task-wait.p50 <= 5 s' --set $load.start_timeout=1s
-says 'task 3 fails \(start-timeout\)'
+says 'task 3 fails and is not retried: it did not start in time'
 counts tasks_failed=3 tasks_unstarted=3
 run 1 'task-wait.mean <= 20 s' --set $load.gpus=1000
 says '5 unfinished: 5 queued; no node offers the slots, resources or tags for 5 of them'
@@ -65,7 +73,7 @@ for criterion in 'tasks-dead <= 0' 'task-wait.max <= 1 s' 'utilisation <= 50%'; 
 done
 
 run 0 'tasks-dead >= 5' --set $load.failing=100% --set $load.retries=1
-says 'is a dead letter \(exit 1\); 2 more in the rest of the run'
+says 'is a dead letter: exit code 1; 2 more in the rest of the run'
 counts task_attempts=10 task_retries=5 task_nodes=0
 run 0 'tasks-refused >= 3' --set nodes.config.queue_max=2 --set $load.delayed=100%
 counts tasks_submitted=2 tasks_refused=3
@@ -82,4 +90,12 @@ says ', 1 recurring'
 
 expect 0 "$seedbed" sweep "$folder/five.yaml" --seeds 1..2 --jobs 1 --out "$folder/sweep" \
     --vary nodes.config.cpus=1,2
-says ' 5.00 +1\.[56].. s +8[23]\.. % +nodes.config.cpus=2'
+says ' 5.00 +1\.[56].. s +8[23]\.. % +6\.[01].. s +nodes.config.cpus=2'
+
+# Without a majority, node 3 runs from 4 s to 6 s but cannot rejoin. It is not down then.
+run 0 'tasks-submitted >= 5' --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1},
+    {at: 3 s, kind: crash, nodes: n2}, {at: 3 s, kind: crash, nodes: n3, for: 1 s},
+    {at: 6 s, kind: crash, nodes: n3}]'
+expect 0 sed -n '/n3 really is/,/^lane/p' "$folder/run/charts.csv"
+says '^off,3000000000,4000000000,.*down'
+says '^off,6000000000,30000000000,.*down'

@@ -11,7 +11,7 @@ run=$folder/run
 expect 0 "$seedbed" run "$scenarios/cluster.yaml" --out "$run" --trace text --capture pcap
 says '5 nodes form a cluster'
 says 'node 6 joins .* approved by an operator'
-says 'node 2 has lost 2 running tasks \(offline\)'
+says 'node 2 went offline and has lost 2 running tasks'
 says 'refuses 2 late results of node 4'
 says '100 submitted, 100 completed; 100 results delivered'
 says 'picture .* plot .*chart-tasks.png'
@@ -66,3 +66,14 @@ says_not 'bytes|damaged'
 expect 0 "$seedbed" run "$scenarios/jobs-trace.yaml" --out "$run"
 expect 0 "$seedbed" report "$run"
 grep -q '>120 min<' "$run/report.html" || fail "the axis is not in minutes"
+
+# The picture of a sweep says why runs are missing. Runs fail unless node 1 leads.
+cat >"$folder/one.yaml" <<'END'
+duration: 9 s
+nodes: {count: 3, program: cluster}
+clients: [{program: cluster-steps, input: "submit a sleep 1\nawait a completed\ncrash leader\nstart 1"}]
+END
+expect 1 "$seedbed" sweep "$folder/one.yaml" --seeds 1..16 --jobs 1 --out "$folder/sweep"
+expect 0 "$seedbed" plot "$folder/sweep"
+expect 0 cat "$folder/sweep/cdf-makespan_ns.svg"
+says 'runs?; [0-9]+ more failed and stopped early'
