@@ -28,6 +28,7 @@ typedef struct Client {
     TaskVerb verb;             /* of the last call */
     uint64_t call;             /* its id; 0: it is answered */
     uint64_t answered;         /* the last serial number that has an answer */
+    uint64_t session;          /* of a submission without an answer, or 0 */
 } Client;
 
 static const Job *
@@ -124,7 +125,11 @@ submit(Client *client, ClientCall *call)
         spec.name = line;
     }
     request.spec = &spec;
-    request.session = client->task.service.session.id;
+    /* In a new session, a repetition would make a second task. */
+    if (client->session == 0) {
+        client->session = client->task.service.session.id;
+    }
+    request.session = client->session;
     request.acknowledged = client->answered;
     request.serial = client->answered + 1;
     call->exact = true;
@@ -195,7 +200,7 @@ answer(void *self, const ServiceReply *reply, Effects *fx)
           reply->status == SERVICE_EXPIRED)) {
         return;
     }
-    client->call = 0;
+    client->call = client->session = 0;
     client->answered++;
     if (reply->status == SERVICE_MISMATCH) {
         try_later(client); /* the queue is full */

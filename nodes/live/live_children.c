@@ -142,6 +142,7 @@ on_failure(uv_idle_t *idle)
     g_autofree char *line = g_strdup_printf(
         "seedbed-node: cannot start a process: %s\n", g_strerror(child->error));
 
+    live_log("cannot start a process: %s", g_strerror(child->error));
     tell_output(child, ERR, slice_text(line));
     tell_exit(child, LIVE_KEEPER_CANNOT_RUN);
 }

@@ -59,7 +59,8 @@
  * - A new leader goes on where the last one stopped. If it was restarted or cut
  *   off, the time since the last command may be lost.
  *
- * The subscriptions of such a service have other rules:
+ * The sessions of such a service end by steady time. Its subscriptions have
+ * other rules:
  *
  * - A subscription begins with `after` 0, and gets only later events.
  * - It ends if it is unused for the setting "subscriber_timeout". Without a
@@ -185,10 +186,10 @@ typedef struct Service {
     /* The step that only the leader runs, or NULL: see service_lead.h. Returns
      * the ServiceLead.time at which it wants to run next, or SIM_NEVER. */
     SimTime (*lead)(const void *state, ServiceLead *lead);
-    /* It uses STEADY TIME, which has three effects. lead() returns a
-     * ServiceLead.steady. Subscriptions have the rules under STEADY TIME. Nodes
-     * state its commands and events as facts. Snapshots depend on this field,
-     * so it cannot change later. */
+    /* It uses STEADY TIME, which has these effects. lead() returns a
+     * ServiceLead.steady. Sessions and subscriptions have the rules under
+     * STEADY TIME. Nodes state its commands and events as facts. Snapshots
+     * depend on this field, so it cannot change later. */
     bool steady;
     /* Only lead() changes Raft's members; clients that try are refused. */
     bool owns_members;

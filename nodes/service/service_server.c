@@ -225,6 +225,16 @@ may_read_past_log(const ServiceServer *server)
            (BUG(KV_READ_UNCONFIRMED) && server->raft->role == RAFT_LEADER);
 }
 
+static bool
+admit(ServicePart *part, uint64_t index, ServiceCommand command,
+      ServiceReply *reply)
+{
+    if (part->service->steady) {
+        command.time = command.steady;
+    }
+    return service_sessions_admit(part->sessions, index, &command, reply);
+}
+
 /* Carries out the command at @index, and keeps the value of the answer for this
  * step. */
 static void
@@ -233,8 +243,7 @@ apply(ServiceServer *server, ServicePart *part, uint64_t index,
 {
     if (G_UNLIKELY(command->subscribes)) {
         service_events_answer(part->events, index, command, reply);
-    } else if (!command->once ||
-               service_sessions_admit(part->sessions, index, command, reply)) {
+    } else if (!command->once || admit(part, index, *command, reply)) {
         part->service->apply(part->state, command, reply);
     }
     if (G_UNLIKELY(reply->event != NULL)) {

@@ -149,7 +149,7 @@ process(Steps *steps, const ServiceReply *reply)
     effects_probe(steps->fx, PROBE_EVENT_PROCESSED, values, 3,
                   slice_of(copy, size));
     feed->after[feed->turn] = reply->index;
-    if (reply->index < steps->session) {
+    if (reply->index < steps->subscribed) {
         return; /* not all subscriptions had begun */
     }
     if (feed->turn > 0 && hash != feed->hash) {
@@ -207,6 +207,10 @@ static void
 on_session(Steps *steps, const ServiceReply *reply)
 {
     steps->session = reply->index;
+    steps->opened = steps->now;
+    if (steps->subscribed == 0) {
+        steps->subscribed = reply->index;
+    }
     if (reply->status != SERVICE_OK) {
         steps_unexpected(steps, reply);
     }
@@ -221,6 +225,11 @@ steps_subscribe(Steps *steps)
     }
     if (steps->tasks.after[steps->tasks.turn] == 0) {
         return fetch(steps, &steps->tasks);
+    }
+    /* An old session may have ended. A held command has no leader to ask. */
+    if (steps->step->verb == RECIPE_SUBMIT && steps->step != steps->command &&
+        steps->step->duration == 0 && steps->now - steps->opened > 60 * SIM_S) {
+        steps->session = 0;
     }
     return steps->session != 0 ||
            steps_ask_tasks(steps, task_wire_ask(TASK_OPEN, 0), 0, on_session);

@@ -61,6 +61,8 @@ struct Steps {
     StepsAnswer answer;
     const RecipeStep *command; /* the last one that was sent */
     uint64_t session;
+    uint64_t subscribed;         /* the index of its first session */
+    SimTime opened;              /* its last one */
     uint64_t index, term, token; /* the highest so far */
     uint64_t fault_term;         /* `term` at the last fault */
     uint64_t elected;            /* the term of the last leader event */

@@ -52,6 +52,7 @@ prepare(Board *board, unsigned queued, bool blocked, Stream *dice)
     scheduler_keys(board->head->rules, keys);
     board->head->rules->queue_max = queued;
     board->head->rules->tasks_kept = 1;
+    board->head->rules->reserve_after = TASK_DURATION_MAX;
     for (NodeId node = 1; node <= WORKERS; node++) {
         TaskWorker *worker = board_worker(board, node);
 

@@ -34,3 +34,11 @@ passes 'submit a --on n1 --retries 0 --lease 100ms sleep 1' 'await a completed' 
     'submit b --on n2 --retries 0 --lease 100ms sleep 1' 'await b completed'
 
 expect 254 "$seedbed" run "$folder/steps.yaml" --no-out --set nodes.program=raft-kv
+
+# A session ends by steady time, and the client then opens another one.
+passes 'submit a true' 'sleep 9s' 'submit b true'
+expect 0 "$seedbed" run "$folder/steps.yaml" --no-out \
+    --set 'faults.timed=[{at: 5 s, kind: clock-step, nodes: all, amount: 2 h}]'
+sed -i 's/9s/90s/' "$folder/steps.yaml"
+expect 0 "$seedbed" run "$folder/steps.yaml" --no-out --set duration=100s \
+    --set nodes.config.session_timeout=70s
