@@ -8,7 +8,8 @@
 
 #define MADE_SHOWN 10u
 
-/* Replaces @page by the next one, or by the first if it is NULL. Returns false on a failure. */
+/* Replaces @page by the next one, or by the first if it is NULL. Returns false
+ * on a failure. */
 static bool
 turn_page(const Steward *steward, TaskListing **page, KvAnswer *answer)
 {

@@ -200,7 +200,9 @@ is_step_name(const char *name)
     return strcmp(name, "batch") == 0 || strcmp(name, "extern") == 0;
 }
 
-/* Returns true for a step of a job, such as 17.batch or 17.0. Slurm's sacct lists steps unless it is given -X. Other traces may have a point in the id of a job. */
+/* Returns true for a step of a job, such as 17.batch or 17.0. Slurm's sacct
+ * lists steps unless it is given -X. Other traces may have a point in the id of
+ * a job. */
 static bool
 is_step(const Table *table)
 {
@@ -222,7 +224,8 @@ multiply(int64_t amount, int64_t count)
                : all;
 }
 
-/* Completes the sizes in @values. AllocTRES counts before the other columns, and ReqTRES after them. */
+/* Completes the sizes in @values. AllocTRES counts before the other columns,
+ * and ReqTRES after them. */
 static bool
 read_resources(const Table *table, int64_t *values)
 {

@@ -110,7 +110,9 @@ GPtrArray *steps_task_fields(const TaskEvent *event);
 /* Returns the first of @fields for which @step has another value, or NULL. */
 const char *steps_difference(const RecipeStep *step, const GPtrArray *fields);
 
-/* steps_why.c. Returns an ending for a message about @event of the task @subject, such as ", because link ended as failed (node 1 restarted)". It is empty if the event has no cause. The caller owns it. */
+/* steps_why.c. Returns an ending for a message about @event of the task
+ * @subject, such as ", because link ended as failed (node 1 restarted)". It is
+ * empty if the event has no cause. The caller owns it. */
 char *steps_why(const Steps *steps, unsigned subject, const TaskEvent *event);
 
 #endif

@@ -44,7 +44,8 @@ SweepTable *sweep_table_open(const char *path, GError **error);
 void sweep_table_free(SweepTable *table);
 
 /* Counts all runs of a variant, whatever their verdict. On an error, returns
- * false and sets @error. @whole counts those that no failure has stopped early. */
+ * false and sets @error. @whole counts those that no failure has stopped
+ * early. */
 bool sweep_table_runs(const SweepTable *table, unsigned variant, uint64_t *runs,
                       uint64_t *whole, GError **error);
 

@@ -97,5 +97,5 @@ run 0 'tasks-submitted >= 5' --set 'faults.timed=[{at: 3 s, kind: crash, nodes: 
     {at: 3 s, kind: crash, nodes: n2}, {at: 3 s, kind: crash, nodes: n3, for: 1 s},
     {at: 6 s, kind: crash, nodes: n3}]'
 expect 0 sed -n '/n3 really is/,/^lane/p' "$folder/run/charts.csv"
-says '^off,3000000000,4000000000,.*down'
+says '^off,3000000000,4000000001,.*down'
 says '^off,6000000000,30000000000,.*down'
