@@ -29,7 +29,7 @@ held 1s ready|expected a command
 refused|expected a step
 submit a true|expected a new name
 submit b|command
-submit b --after|with a value
+submit b --after|the value is missing
 submit b --after=a,b true|"b", expected a task
 submit b --colour red true|unknown option
 submit b make all|make
