@@ -108,6 +108,14 @@ keep(const RosterMember *member, ServiceLead *lead)
                         learns ? SERVICE_LEARNER : SERVICE_VOTER);
 }
 
+/* A node that is out of Raft would not learn that it has to end its tasks. */
+static bool
+is_ending_tasks(const RosterMember *member, const ServiceLead *lead)
+{
+    return scheduler_lead_uses(lead, member->node) &&
+           service_lead_hears(lead, member->node);
+}
+
 static SimTime
 step(G_GNUC_UNUSED const void *state, ServiceLead *lead)
 {
@@ -134,6 +142,7 @@ step(G_GNUC_UNUSED const void *state, ServiceLead *lead)
              member->status == ROSTER_PENDING)) {
             keep(member, lead);
         } else if (member->status != ROSTER_LEAVING ||
+                   is_ending_tasks(member, lead) ||
                    (BUG(CLUSTER_DEAD_STAYS) && member->offline)) {
             continue;
         } else if (service_lead_member(lead, member->node, SERVICE_ABSENT) !=

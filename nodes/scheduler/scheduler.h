@@ -32,5 +32,8 @@ extern const Service scheduler_service;
 void scheduler_keys(TaskRules *rules, ConfigKey *keys);
 /* Service.lead() of the service. */
 SimTime scheduler_lead(const void *state, ServiceLead *lead);
+/* For the steps of other services. Returns true if @node has an attempt that
+ * has not ended. */
+bool scheduler_lead_uses(const ServiceLead *lead, NodeId node);
 
 #endif

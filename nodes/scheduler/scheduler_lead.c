@@ -148,3 +148,12 @@ scheduler_lead(const void *state, ServiceLead *lead)
     place(board, lead, first);
     return lead->steady + wait;
 }
+
+bool
+scheduler_lead_uses(const ServiceLead *lead, NodeId node)
+{
+    const Board *board = service_lead_state(lead, SERVICE_SCHEDULER);
+    const TaskWorker *worker = board->desks[node].worker;
+
+    return worker != NULL && worker->used->slots > 0;
+}

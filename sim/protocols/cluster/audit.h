@@ -26,6 +26,9 @@ typedef struct AuditMember {
     unsigned refused;  /* bit n: the story has a refusal of verb n */
     unsigned overdue;  /* rounds since its time-out was due */
     unsigned unplaced; /* rounds in which Raft did not follow its status */
+    /* The ledger of tasks sets these. */
+    bool works;          /* it has an attempt */
+    uint64_t work_index; /* of the last command about one */
 } AuditMember;
 
 typedef struct AuditNode {

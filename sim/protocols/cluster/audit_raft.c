@@ -28,7 +28,8 @@ keeps_up(const Audit *audit, NodeId id, const AuditMember *leaver)
 
     return view->nodes[id].up &&
            view->nodes[id].applied > MAX(leaver->index, audit->raft.index) &&
-           view->nodes[id].applied > audit->term_index &&
+           view->nodes[id].applied >
+               MAX(audit->term_index, leaver->work_index) &&
            node->heard >= audit->round_began;
 }
 
@@ -138,6 +139,7 @@ audit_raft_round(Audit *audit, NodeId leader)
         if (leaves && membership_votes(&audit->raft, node)) {
             due = most_others(audit, node, keeps_up);
         }
+        due &= !(leaves && member->works);
         member->unplaced = due && may_change ? member->unplaced + 1 : 0;
         if (member->unplaced == ROUNDS_MAX) {
             checks_violate(audit->checks, "member-raft", node,

@@ -84,6 +84,10 @@ ledger_executor_command(Ledger *ledger, const TaskRequest *request,
     LedgerRun *run = find_run(ledger, request->node, request->token);
 
     if (event->attempt != 0) {
+        AuditMember *member = &ledger->audit->members[event->node];
+
+        member->works = model->workers[event->node].attempts.length > 0;
+        member->work_index = index;
         on_attempt(ledger, model->attempts->pdata[event->token], index);
     }
     if (event->kind == TASK_EVENT_ENDED && event->result != 0) {

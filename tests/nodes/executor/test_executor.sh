@@ -29,6 +29,10 @@ passes "$stubborn" 'until old stdout=up node=1' 'cancel old' \
 passes "$stubborn" 'until old stdout=up node=1' 'drain 1' 'sleep 1s' 'kill 1' 'start 1' \
     'await old requeued cause=drained' 'await old completed'
 
+# A node ends its processes before it is removed, whether it leads or not.
+passes "$stubborn" 'until old stdout=up node=1' 'remove 1' \
+    'await old requeued cause=drained exit=137' 'await 1 removed' 'await old completed'
+
 # Followers do not wait for Raft's heartbeat, so even the shortest lease holds.
 passes 'submit a --on n1 --retries 0 --lease 100ms sleep 1' 'await a completed' \
     'submit b --on n2 --retries 0 --lease 100ms sleep 1' 'await b completed'
