@@ -143,5 +143,6 @@ configure
 expect 1 prlimit --nofile=64 "$build/seedbed-node" --config conf
 says 'exit 0'
 says 'exit 126'
-[ "$(grep -c 'exit 126' stdout)" = "$(grep -c 'Too many open' stderr)" ] &&
+[ "$(grep -c 'exit 126' stdout)" = "$(grep -c '^seedbed-node: .*Too many open' stderr)" ] &&
+    grep -q 'spawner 1: cannot start a process' stderr &&
     [ "$(wc -l <stdout)" = 40 ] || fail "$(cat stdout stderr)"

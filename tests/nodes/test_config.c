@@ -25,8 +25,7 @@ static const struct {
     {"count=11", "count: found \"11\", expected 1 to 10"},
     {"switch=maybe", "switch: found \"maybe\", expected on or off"},
     {"switch=FALSE", NULL},
-    {"range=0..5 s", "range: found \"0..5 s\", expected 1 to 1000000000000 "
-                     "ns"},
+    {"range=0..5 s", "range: found \"0..5 s\", expected 1 ns to 1000 s"},
     {"size=1 GiB", "size: found \"1 GiB\", expected 0 to 1048576 bytes"},
     {"nodes=256, n3 65", NULL},
     {"nodes=none", NULL},
