@@ -51,6 +51,8 @@ include nodes/executor/local.mk
 include nodes/cluster/local.mk
 include nodes/jobs/local.mk
 include nodes/steps/local.mk
+include nodes/topics/local.mk
+include nodes/broker/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk
 include nodes/kv_tool/local.mk

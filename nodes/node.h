@@ -65,11 +65,12 @@ enum {
     CHANNEL_ECHO = 3,       /* the example program, nodes/echo */
     CHANNEL_MEMBERSHIP = 4, /* datagrams of nodes/swim */
     CHANNEL_SCHEDULER = 5,  /* simulated clients of nodes/scheduler */
-    CHANNEL_BROKER = 6,     /* reserved; no program uses it yet */
+    CHANNEL_BROKER = 6,     /* simulated clients of nodes/broker */
     CHANNEL_COUNTER = 7,   /* streams from simulated clients of nodes/counter */
     CHANNEL_CLUSTER = 8,   /* streams from simulated clients of nodes/cluster */
     CHANNEL_AGENT = 9,     /* datagrams between the agents of nodes/cluster */
     CHANNEL_EXECUTOR = 10, /* datagrams of nodes/executor */
+    CHANNEL_HTTP = 11,     /* streams from listen.http of a live node */
 };
 
 /* A connection to another node or client, the peer. There are two kinds:
@@ -257,6 +258,21 @@ typedef struct NodeInput {
     bool taken;       /* make() must set it, or the scenario is refused */
 } NodeInput;
 
+/* What a program does by itself, so that a live host need not. */
+typedef struct NodeTraits {
+    /* It states PROBE_READY. Otherwise it is ready after INPUT_START. */
+    bool states_ready;
+    /* It closes silent clients. If there are too many, the host then refuses
+     * the new one, and does not close an idle one. */
+    bool watches_clients;
+    bool serves_http; /* on CHANNEL_HTTP */
+    /* NULL, or a constant prefix of names. It finds damage within these files,
+     * and goes on. The host only refuses to start if one is missing or cut. */
+    const char *checked_files;
+    /* NULL, or a constant prefix of the files that it removes at each start. */
+    const char *scratch_files;
+} NodeTraits;
+
 /* What a node program gets when a node is made: at each start of the node, and
  * before INPUT_START. Valid until make() returns. */
 typedef struct NodeSetup {
@@ -284,6 +300,7 @@ typedef struct NodeSetup {
      * users may delete, move or cut at any time. Live, that is then no damage,
      * each READ opens the file anew if needed, and each WRITE appends. */
     const char **user_file;
+    NodeTraits *traits; /* NULL, or all zero for make() to fill in */
 } NodeSetup;
 
 #define NODE_SERVICES_SIZE 256u

@@ -195,6 +195,14 @@ typedef enum ProbeRole {
     PROBE_ROLE_LEADER = 3,        /* or primary, coordinator, active */
 } ProbeRole;
 
+/* The value of PROBE_LOG. Its payload is a line for the log of a live node. */
+typedef enum ProbeLog {
+    PROBE_LOG_INFO = 0,
+    PROBE_LOG_WARNING = 1,
+    PROBE_LOG_ERROR = 2,
+    PROBE_LOG_AUDIT = 3, /* never left out, however many there are */
+} ProbeLog;
+
 /* Within one incarnation, a view of a member changes only in this order. */
 typedef enum ProbeView {
     PROBE_VIEW_UNKNOWN = 0, /* may follow any state: the member is forgotten */

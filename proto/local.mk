@@ -3,7 +3,7 @@
 
 PROTO_FILES = %D%/control.proto %D%/raft.proto %D%/kv.proto \
 	%D%/service.proto %D%/counter.proto %D%/cluster.proto %D%/swim.proto \
-	%D%/scheduler.proto
+	%D%/scheduler.proto %D%/broker.proto
 PROTO_C = $(PROTO_FILES:.proto=.pb-c.c)
 PROTO_H = $(PROTO_FILES:.proto=.pb-c.h)
 
@@ -14,6 +14,7 @@ nodist_libproto_a_SOURCES = \
 	%D%/swim.pb-c.c %D%/swim.pb-c.h \
 	%D%/cluster.pb-c.c %D%/cluster.pb-c.h \
 	%D%/scheduler.pb-c.c %D%/scheduler.pb-c.h \
+	%D%/broker.pb-c.c %D%/broker.pb-c.h \
 	%D%/kv.pb-c.c %D%/kv.pb-c.h \
 	%D%/service.pb-c.c %D%/service.pb-c.h \
 	%D%/counter.pb-c.c %D%/counter.pb-c.h
