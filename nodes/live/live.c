@@ -60,6 +60,7 @@ make_node(Live *live, LiveConfig *config)
         .peers = &live->peers.shown,
         .services = services,
         .user_file = &live->user_file,
+        .traits = &live->traits,
     };
     live->node = live->program->make(&setup, text, sizeof text);
     if (live->node == NULL) {

@@ -26,6 +26,7 @@ typedef struct Live {
     LiveReload *reload;
     const NodeProgram *program;
     void *node;
+    NodeTraits traits;
     Effects fx;
     uint64_t dice_key;
     uint64_t dice_counter;
