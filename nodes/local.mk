@@ -51,6 +51,7 @@ include nodes/executor/local.mk
 include nodes/cluster/local.mk
 include nodes/jobs/local.mk
 include nodes/steps/local.mk
+include nodes/tlv/local.mk
 include nodes/topics/local.mk
 include nodes/broker/local.mk
 include nodes/host/local.mk

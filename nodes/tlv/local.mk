@@ -1,0 +1,7 @@
+# SPDX-License-Identifier: Apache-2.0
+# These files need only libdeflate, so that a client library can have them too.
+TLV_FILES = %D%/tlv.c %D%/tlv_policy.c %D%/tlv_wire.h
+libnodes_a_SOURCES += $(TLV_FILES)
+nobase_pkginclude_HEADERS += %D%/tlv.h %D%/tlv_types.def %D%/tlv_policy.h
+
+EXTRA_DIST += %D%/README.md
