@@ -92,10 +92,10 @@ scenario_read_settings(ScenarioReader *reader, const char *key,
         g_autofree char *path = g_strdup_printf("%s.%s", key, item->key);
         g_autofree char *value = NULL;
 
-        if (!is_word(item->key, "-_", 80)) {
+        if (!is_word(item->key, "-_.*>", 320)) {
             scenario_read_refuse(reader, item, true, key,
                                  "found a key with other characters, expected "
-                                 "letters, digits, - and _");
+                                 "up to 320 letters, digits and any of -_.*>");
         } else {
             value = draw_config(reader, path, item);
         }

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out which paths end in a netem word, and replaces this word. */
+/* Finds out which paths end in a netem word, and replaces this word. Keeps
+ * the dots in the name of a setting. */
 #include "sim/scenario/scenario_set.h"
 
 #include <string.h>
@@ -13,6 +14,27 @@ static bool holds_words(const char *path);
 static const char *text_at(const YamlTree *tree, const char *path);
 static char *replaced(const char *text, const char *word, const char *value);
 
+/* All words after "config" name one setting, except for a way into its value:
+ * "draw", "choose" or "choose.1". */
+static unsigned
+key_words(char **path, unsigned first)
+{
+    unsigned end = g_strv_length(path);
+
+    if (first == 0 || strcmp(path[first - 1], "config") != 0) {
+        return 1;
+    }
+    for (unsigned i = end - 1; i > first; i--) {
+        if (strcmp(path[i], "draw") == 0 || strcmp(path[i], "choose") == 0) {
+            end = i;
+        } else if (!g_ascii_string_to_unsigned(path[i], 10, 0, G_MAXUINT, NULL,
+                                               NULL)) {
+            break;
+        }
+    }
+    return end - first;
+}
+
 bool
 scenario_set(YamlTree *tree, const char *option, GError **error)
 {
@@ -25,16 +47,16 @@ scenario_set(YamlTree *tree, const char *option, GError **error)
     g_autofree char *longer = NULL;
 
     if (dot == NULL || !is_word(dot + 1)) {
-        return yaml_tree_set(tree, option, error);
+        return yaml_tree_set(tree, option, key_words, error);
     }
     *dot = '\0';
     text = holds_words(path) ? text_at(tree, path) : NULL;
     if (text == NULL) {
-        return yaml_tree_set(tree, option, error);
+        return yaml_tree_set(tree, option, key_words, error);
     }
     all = replaced(text, dot + 1, equals + 1);
     longer = g_strdup_printf("%s=%s", path, all);
-    return yaml_tree_set(tree, longer, error);
+    return yaml_tree_set(tree, longer, key_words, error);
 }
 
 static bool

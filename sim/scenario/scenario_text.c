@@ -307,12 +307,13 @@ append_settings(GString *out, char **lines)
     g_string_append_c(out, '{');
     for (char **line = lines; *line != NULL; line++) {
         char *equals = strchr(*line, '=');
+        const char *quote = **line == '*' || **line == '>' ? "\"" : "";
 
         if (equals == NULL) {
             continue;
         }
-        g_string_append_printf(out, "%s%.*s: ", first ? "" : ", ",
-                               (int)(equals - *line), *line);
+        g_string_append_printf(out, "%s%s%.*s%s: ", first ? "" : ", ", quote,
+                               (int)(equals - *line), *line, quote);
         yaml_tree_quote(out, equals + 1);
         first = false;
     }

@@ -59,10 +59,16 @@ const YamlNode *yaml_tree_get(const YamlNode *node, const char *key);
 /* Returns true if the value is empty: nothing, ~ or null. */
 bool yaml_tree_is_null(const YamlNode *node);
 
+/* For keys with dots: returns how many @words of a path, from @first on, form
+ * one key. That is at least 1. */
+typedef unsigned (*YamlKeyWords)(char **words, unsigned first);
+
 /* Applies @option, "path.to.key=value", to @tree: parses the value as YAML and
  * replaces the one at the path. Missing maps are added. Items of a list have an
- * index from 0; its length as index appends an item. Errors name the option. */
-bool yaml_tree_set(YamlTree *tree, const char *option, GError **error);
+ * index from 0; its length as index appends an item. Errors name the option.
+ * If @key_words is NULL, each dot ends a key. */
+bool yaml_tree_set(YamlTree *tree, const char *option, YamlKeyWords key_words,
+                   GError **error);
 
 /* Returns a hash of the document that does not depend on comments and
  * layout. */

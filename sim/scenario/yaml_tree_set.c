@@ -5,7 +5,8 @@
 #include "sim/scenario/yaml_tree_private.h"
 
 static YamlNode **find_slot(YamlTree *tree, const char *path,
-                            const char *source, GError **error);
+                            YamlKeyWords key_words, const char *source,
+                            GError **error);
 static YamlNode **enter_list(YamlNode *list, const char *word,
                              const char *source, GError **error);
 static YamlNode **enter_map(YamlNode *map, const char *word, const char *source,
@@ -15,7 +16,8 @@ static bool parse_index(const char *word, unsigned *index);
 static void node_source(YamlNode *node, const char *source);
 
 bool
-yaml_tree_set(YamlTree *tree, const char *option, GError **error)
+yaml_tree_set(YamlTree *tree, const char *option, YamlKeyWords key_words,
+              GError **error)
 {
     const char *equals = strchr(option, '=');
     char *source = g_strconcat("--set ", option, NULL);
@@ -56,7 +58,7 @@ yaml_tree_set(YamlTree *tree, const char *option, GError **error)
         value->text = g_strdup("");
     }
     node_source(value, source);
-    slot = find_slot(tree, path, source, error);
+    slot = find_slot(tree, path, key_words, source, error);
     if (slot == NULL) {
         yaml_tree_drop(value);
         return false;
@@ -80,12 +82,32 @@ node_source(YamlNode *node, const char *source)
     }
 }
 
-/* Returns the place of the value at @path, and adds missing maps on the way. */
-static YamlNode **
-find_slot(YamlTree *tree, const char *path, const char *source, GError **error)
+/* Returns the keys and indexes of @path. The caller frees them. */
+static char **
+split_path(const char *path, YamlKeyWords key_words)
 {
     g_autofree char *plain = dotted(path);
     g_auto(GStrv) words = g_strsplit(plain, ".", 0);
+    char **keys = g_new0(char *, g_strv_length(words) + 1);
+
+    for (unsigned i = 0, count = 0; words[i] != NULL; count++) {
+        unsigned end = i + (key_words != NULL ? key_words(words, i) : 1);
+        GString *key = g_string_new(words[i]);
+
+        while (++i < end) {
+            g_string_append_printf(key, ".%s", words[i]);
+        }
+        keys[count] = g_string_free(key, FALSE);
+    }
+    return keys;
+}
+
+/* Returns the place of the value at @path, and adds missing maps on the way. */
+static YamlNode **
+find_slot(YamlTree *tree, const char *path, YamlKeyWords key_words,
+          const char *source, GError **error)
+{
+    g_auto(GStrv) words = split_path(path, key_words);
     YamlNode **slot = &tree->root;
     unsigned ignored = 0;
 

@@ -167,7 +167,7 @@ static const struct {
      "program"},
     {"nodes:\n  config:\n    a=b: 1\n", NULL,
      "x.yaml:3:5: nodes.config: found a key with other characters, expected "
-     "letters, digits, - and _"},
+     "up to 320 letters, digits and any of -_.*>"},
     {"nodes:\n  config:\n    a: [1]\n", NULL,
      "x.yaml:3:8: nodes.config.a: found a list, expected text of one line, "
      "{draw: \"A..B\"} or {choose: [...]}"},

@@ -193,7 +193,7 @@ START_TEST(options_lie_over_the_tree)
     GError *error = NULL;
     g_autoptr(GString) out = g_string_new(NULL);
 
-    if (yaml_tree_set(tree, sets[_i].option, &error)) {
+    if (yaml_tree_set(tree, sets[_i].option, NULL, &error)) {
         dump(out, yaml_tree_root(tree));
     } else {
         g_string_assign(out, error->message);
