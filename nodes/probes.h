@@ -34,6 +34,16 @@
  * a random number, not 0. State it when it can no longer change, and again
  * after each restart.
  *
+ * PROBE_LOG is a line for the log of a live node; a simulation shows it in the
+ * trace. Its value is a ProbeLog, and the payload is the text, without a line
+ * end. Control characters, backslashes and bytes that are not UTF-8 are shown
+ * as \xNN, and the text is cut after PROBE_LOG_SIZE bytes. A live node writes
+ * at most 100 lines a second of each level but PROBE_LOG_AUDIT.
+ *
+ * PROBE_READY says that the node has loaded its files and serves clients. It
+ * has no values, and counts once after each start. If NodeTraits.states_ready
+ * is set, a live node waits for it before it tells its log and systemd.
+ *
  * PROBE_SESSION_ANSWER says how a replica answered an entry that has a request
  * of a client's session. Its values are the index of the entry, the session and
  * the serial number; then the index at which the request took effect and a hash
@@ -200,8 +210,9 @@ typedef enum ProbeLog {
     PROBE_LOG_INFO = 0,
     PROBE_LOG_WARNING = 1,
     PROBE_LOG_ERROR = 2,
-    PROBE_LOG_AUDIT = 3, /* never left out, however many there are */
+    PROBE_LOG_AUDIT = 3, /* has no limit of lines a second */
 } ProbeLog;
+#define PROBE_LOG_SIZE 900u
 
 /* Within one incarnation, a view of a member changes only in this order. */
 typedef enum ProbeView {

@@ -6,6 +6,7 @@ libnodes_a_SOURCES += %D%/control_handshake.c
 libnodes_a_SOURCES += %D%/control_rules.c
 libnodes_a_SOURCES += %D%/fatal.c %D%/fatal.h
 libnodes_a_SOURCES += %D%/printed.c %D%/printed.h
+libnodes_a_SOURCES += %D%/log_line.h
 libnodes_a_SOURCES += %D%/programs.c %D%/programs.h
 libnodes_a_SOURCES += %D%/ring.c %D%/ring.h
 libnodes_a_SOURCES += %D%/transport.c %D%/transport.h

@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <signal.h>
-#include <stdio.h>
 #include <sys/random.h>
 #include <sys/resource.h>
 #include <unistd.h>
@@ -47,7 +46,7 @@ make_node(Live *live, LiveConfig *config)
     NodeSetup setup;
 
     if (!live_peers_load(&live->peers, &error)) {
-        fprintf(stderr, "seedbed-node: %s\n", error->message);
+        live_log_refusal("%s", error->message);
         live->code = LIVE_FAILED;
         return false;
     }
@@ -67,7 +66,7 @@ make_node(Live *live, LiveConfig *config)
         g_autofree char *refusal =
             live_config_refusal(config, programs_refusal(text, sizeof text));
 
-        fprintf(stderr, "seedbed-node: %s\n", refusal);
+        live_log_refusal("%s", refusal);
         live->code = LIVE_BAD_CONFIG;
     }
     live_program_label(config, live->program->name, services);
@@ -82,9 +81,9 @@ refuse_start(Live *live, const GError *error)
     bool running = live->config->task != LIVE_RUN &&
                    g_error_matches(error, G_FILE_ERROR, G_FILE_ERROR_AGAIN);
 
-    fprintf(stderr, "seedbed-node: %s%s%s%s\n",
-            mistake ? live->config->path : "", mistake ? ": " : "",
-            error->message, running ? "; stop the node first" : "");
+    live_log_refusal("%s%s%s%s", mistake ? live->config->path : "",
+                     mistake ? ": " : "", error->message,
+                     running ? "; stop the node first" : "");
     live->code = mistake ? LIVE_BAD_CONFIG : LIVE_FAILED;
 }
 
@@ -117,6 +116,7 @@ run(Live *live)
         }
     }
     close_all(live);
+    live_log_close();
 }
 
 int
@@ -126,12 +126,13 @@ live_carry(const LiveConfig *config, const NodeProgram *program)
     Live live = {.config = &whole, .program = program};
     g_autoptr(GError) error = NULL;
 
+    live_log_name(program->name, config->self);
+    live_log_format(config->log_json);
     if (!consult_folder(&whole)) {
-        fprintf(stderr,
-                "seedbed-node: nothing to %s: the folder %s belongs to no "
-                "cluster with an identity\n",
-                config->task == LIVE_RECOVER ? "recover" : "change",
-                config->data);
+        live_log_refusal("nothing to %s: the folder %s belongs to no "
+                         "cluster with an identity",
+                         config->task == LIVE_RECOVER ? "recover" : "change",
+                         config->data);
         return LIVE_BAD_CONFIG;
     }
     if (config->task == LIVE_CHANGE_PROGRAM &&
@@ -139,7 +140,6 @@ live_carry(const LiveConfig *config, const NodeProgram *program)
         refuse_start(&live, error);
         return live.code;
     }
-    live_log_name(program->name, config->self);
     g_assert(program->abi <= NODE_ABI);
     live_peers_init(&live.peers, &whole);
     live.reload = live_reload_new(&live.peers, program);
@@ -194,7 +194,8 @@ live_join(Live *live)
     }
     if (!live_disk_count_first(live->disk, &error)) {
         live_end(live, LIVE_FAILED);
-        live_log("halt: cannot count the first start: %s", error->message);
+        live_log_error("halt: cannot count the first start: %s",
+                       error->message);
         return false;
     }
     live->joined = true;
@@ -277,16 +278,18 @@ on_lost(void *user, NodeId peer, LiveFolderVerdict why)
         return;
     }
     if (why == LIVE_FOLDER_SELF_EXCLUDED) {
-        live_log("halt: the data folder %s is from before a forced recovery of "
-                 "its cluster; see LOST MAJORITY in seedbed-node(1)",
-                 live->config->data);
+        live_log_error(
+            "halt: the data folder %s is from before a forced recovery of "
+            "its cluster; see LOST MAJORITY in seedbed-node(1)",
+            live->config->data);
     } else {
-        live_log("halt: the data folder %s is %s that this node had when node "
-                 "%u last heard of it; see LOST DATA in seedbed-node(1)",
-                 live->config->data,
-                 why == LIVE_FOLDER_SELF_OLD ? "an older copy of the one"
-                                             : "not the one",
-                 peer);
+        live_log_error(
+            "halt: the data folder %s is %s that this node had when node "
+            "%u last heard of it; see LOST DATA in seedbed-node(1)",
+            live->config->data,
+            why == LIVE_FOLDER_SELF_OLD ? "an older copy of the one"
+                                        : "not the one",
+            peer);
     }
 }
 

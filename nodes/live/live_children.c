@@ -142,7 +142,7 @@ on_failure(uv_idle_t *idle)
     g_autofree char *line = g_strdup_printf(
         "seedbed-node: cannot start a process: %s\n", g_strerror(child->error));
 
-    live_log("cannot start a process: %s", g_strerror(child->error));
+    live_log_error("cannot start a process: %s", g_strerror(child->error));
     tell_output(child, ERR, slice_text(line));
     tell_exit(child, LIVE_KEEPER_CANNOT_RUN);
 }
@@ -243,8 +243,8 @@ live_children_spawn(Live *live, const Effect *effect)
     Child *child;
 
     if (g_hash_table_contains(live->children, &token)) {
-        live_log("halt: a SPAWN has token %llu, which is in use",
-                 (unsigned long long)token);
+        live_log_error("halt: a SPAWN has token %llu, which is in use",
+                       (unsigned long long)token);
         live_end(live, LIVE_HALTED);
         return;
     }
@@ -281,8 +281,8 @@ live_children_signal(Live *live, const Effect *effect)
     if (number == SIGKILL) {
         shutdown(child->fds[CONTROL], SHUT_WR); /* works on a full socket */
     } else if (write(child->fds[CONTROL], &number, 1) < 0 && errno == EAGAIN) {
-        live_log("dropped signal %u for a child: too many signals wait",
-                 number);
+        live_log_warning("dropped signal %u for a child: too many signals wait",
+                         number);
     }
 }
 

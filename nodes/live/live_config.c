@@ -262,6 +262,18 @@ parse_log_probes(Parser *parser, const char *value, GError **error)
 }
 
 static bool
+parse_log_format(Parser *parser, const char *value, GError **error)
+{
+    if (strcmp(value, "text") != 0 && strcmp(value, "json") != 0) {
+        fail(error, parser, "log_format: found '%s', expected text or json",
+             value);
+        return false;
+    }
+    parser->config->log_json = value[0] == 'j';
+    return true;
+}
+
+static bool
 read_nodes(const char *value, NodeSet *set)
 {
     g_autofree char *line = g_strconcat("nodes=", value, NULL);
@@ -326,6 +338,7 @@ static const Key keys[] = {
     {"send_buffer", parse_send_buffer, false},
     {"datagram_buffer", parse_datagram_buffer, false},
     {"stop_timeout", parse_stop_timeout, false},
+    {"log_format", parse_log_format, false},
     {"log_probes", parse_log_probes, false},
 };
 
@@ -412,8 +425,8 @@ parse_line(Parser *parser, char *line, GError **error)
     fail(error, parser,
          "%s: found an unknown key, expected self, program, data, peer.N, "
          "listen.peers, listen.clients, config.KEY, io_threads, send_buffer, "
-         "datagram_buffer, absent, founding, founding_wait, stop_timeout or "
-         "log_probes",
+         "datagram_buffer, absent, founding, founding_wait, stop_timeout, "
+         "log_format or log_probes",
          key);
     return false;
 }

@@ -31,6 +31,7 @@
  *                                 to it are dropped
  *   stop_timeout = 5              seconds to leave after SIGTERM (1..600)
  *   log_probes = no               yes: one log line for each probe
+ *   log_format = text             or json
  *
  * An address is tcp:HOST:PORT with a numeric HOST ([::1] for IPv6), or
  * unix:PATH of at most 107 bytes. Port 0 asks the system for a free one,
@@ -77,6 +78,7 @@ typedef struct LiveConfig {
     size_t datagram_buffer; /* bytes */
     unsigned stop_timeout;  /* seconds */
     bool log_probes;
+    bool log_json;
     LiveTask task;
     char label[LIVE_LABEL_SIZE]; /* see live_program.h */
     GHashTable *lines; /* key -> number of its (last) line, for look-up only */

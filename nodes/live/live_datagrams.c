@@ -133,9 +133,10 @@ out_ended(LiveConnection *conn, LiveConnectionEnd end, const char *why)
     bool soon = uv_now(conn->conns->loop) < conn->tag + AGAIN_LAST_MS;
 
     if (!peer->told) {
-        live_log("no connection to node %u: %s%s", peer->id,
-                 end == LIVE_CONNECTION_EOF ? "it closed the connection" : why,
-                 conn->connected && soon ? "; its log may say why" : "");
+        live_log_warning(
+            "no connection to node %u: %s%s", peer->id,
+            end == LIVE_CONNECTION_EOF ? "it closed the connection" : why,
+            conn->connected && soon ? "; its log may say why" : "");
     }
     peer->told = true;
     /* It has taken at least as long as the longest wait, so dial again soon:
@@ -237,7 +238,8 @@ static void
 in_ended(LiveConnection *conn, LiveConnectionEnd end, const char *why)
 {
     if (end == LIVE_CONNECTION_BROKEN) {
-        live_log("closed the connection from node %u: %s", conn->peer, why);
+        live_log_warning("closed the connection from node %u: %s", conn->peer,
+                         why);
     }
     live_connection_kill(conn);
 }

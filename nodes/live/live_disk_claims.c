@@ -302,8 +302,9 @@ check_claims(LiveDisk *disk, uint64_t incarnation, GError **error)
                           : g_array_index(disk->claims, LiveClaim, 0).size;
 
     if (incarnation > 0 && listed == 0) {
-        live_log("DURABLE is missing: cannot tell whether files were lost "
-                 "while the node was stopped");
+        live_log_warning(
+            "DURABLE is missing: cannot tell whether files were lost "
+            "while the node was stopped");
     } else if (incarnation > 0 && listed != incarnation &&
                listed != incarnation + 1) {
         return live_disk_refuse(

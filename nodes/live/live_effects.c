@@ -35,7 +35,7 @@ mark_recovery(Live *live)
 
     if (live->config->task == LIVE_RECOVER &&
         !live_folders_begin_recovery(live->folders, &error)) {
-        live_log("halt: %s; run --unsafe-recover again", error->message);
+        live_log_error("halt: %s; run --unsafe-recover again", error->message);
         live_end(live, LIVE_FAILED);
         return false;
     }
@@ -48,11 +48,11 @@ end_recovery(Live *live)
     g_autoptr(GError) error = NULL;
 
     if (live->stopping) {
-        live_log("interrupted: run --unsafe-recover again");
+        live_log_error("interrupted: run --unsafe-recover again");
         live_end(live, LIVE_HALTED);
     } else if (!live_folders_begin_recovery(live->folders, &error) ||
                !live_folders_end_recovery(live->folders, &error)) {
-        live_log("halt: %s; run --unsafe-recover again", error->message);
+        live_log_error("halt: %s; run --unsafe-recover again", error->message);
         live_end(live, LIVE_FAILED);
     } else {
         live_log(
@@ -73,8 +73,10 @@ halt(Live *live, const Effect *effect)
         end_recovery(live);
     } else if (live->stopping && strcmp(reason, "stopped") == 0) {
         live_log("stopped");
+    } else if (live->stopping) {
+        live_log("stopped: %s", reason);
     } else {
-        live_log("%s: %s", live->stopping ? "stopped" : "halt", reason);
+        live_log_error("halt: %s", reason);
     }
     live_end(live, live->stopping       ? LIVE_STOPPED
                    : cannot_start(live) ? LIVE_FAILED
@@ -113,7 +115,7 @@ note_cluster(Live *live, uint64_t cluster)
 
     if (!live_folders_set_cluster(live->folders, cluster, &error)) {
         live_end(live, LIVE_FAILED);
-        live_log("halt: %s", error->message);
+        live_log_error("halt: %s", error->message);
         return;
     }
     live_mark_remove(live->config);
@@ -132,7 +134,26 @@ note_witnesses(Live *live, const Effect *probe)
     if (!live_witnesses_note(&live->members, live->config, probe,
                              live->leader.told != 0, &error)) {
         live_end(live, LIVE_FAILED);
-        live_log("halt: %s", error->message);
+        live_log_error("halt: %s", error->message);
+    }
+}
+
+static void
+note_probe(Live *live, const Effect *effect)
+{
+    if (effect->probe.id == PROBE_LOG) {
+        live_log_program(effect);
+        return;
+    }
+    if (effect->probe.id == PROBE_CONFIG) {
+        live_reload_note(live->reload, effect);
+    } else if (effect->probe.id == PROBE_CLUSTER && effect->probe.count > 0) {
+        note_cluster(live, effect->probe.values[0]);
+    }
+    live_leader_note(&live->leader, effect);
+    note_witnesses(live, effect);
+    if (live->config->log_probes) {
+        log_probe(effect);
     }
 }
 
@@ -183,22 +204,12 @@ live_effects_apply(Live *live, const Effect *effect)
         live_children_signal(live, effect);
         break;
     case EFFECT_LOCAL:
-        live_log(
+        live_log_warning(
             "discarded bytes for channel %u: the node has no such protocol",
             effect->local.to);
         break;
     case EFFECT_PROBE:
-        if (effect->probe.id == PROBE_CONFIG) {
-            live_reload_note(live->reload, effect);
-        } else if (effect->probe.id == PROBE_CLUSTER &&
-                   effect->probe.count > 0) {
-            note_cluster(live, effect->probe.values[0]);
-        }
-        live_leader_note(&live->leader, effect);
-        note_witnesses(live, effect);
-        if (live->config->log_probes) {
-            log_probe(effect);
-        }
+        note_probe(live, effect);
         break;
     case EFFECT_HALT:
         halt(live, effect);

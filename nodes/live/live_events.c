@@ -33,7 +33,7 @@ synced(Live *live, const LiveDiskDone *done)
     }
     free_now = live_wait_settle(live->wait, done->token, done->error);
     if (done->error != 0) {
-        live_log(
+        live_log_error(
             "cannot store %s durably: %s",
             done->file[0] == '\0' ? "the names of files" : done->file,
             done->error == ENOENT
@@ -96,7 +96,7 @@ on_timer(uv_poll_t *poll, int status, int events)
     (void)status;
     (void)events;
     if (read(live->timer_fd, &fired, sizeof fired) < 0 && errno != EAGAIN) {
-        live_log("cannot read the timer: %s", g_strerror(errno));
+        live_log_error("cannot read the timer: %s", g_strerror(errno));
     }
     live->armed = SIM_NEVER;
     for (unsigned i = 0; i < TIMERS_AT_ONCE; i++) {
@@ -155,8 +155,8 @@ on_stop_timeout(uv_timer_t *timer)
     Live *live = timer->data;
 
     if (live_end(live, LIVE_HALTED)) {
-        live_log("did not stop within %u s: exiting at once",
-                 live->config->stop_timeout);
+        live_log_error("did not stop within %u s: exiting at once",
+                       live->config->stop_timeout);
     }
 }
 
@@ -170,7 +170,7 @@ on_signal(uv_signal_t *handle, int number)
         return;
     }
     if (live->stopping) {
-        live_log("second signal to stop: exiting at once");
+        live_log_warning("second signal to stop: exiting at once");
         live_end(live, LIVE_HALTED);
         return;
     }

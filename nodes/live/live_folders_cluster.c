@@ -129,9 +129,10 @@ exclude_self(LiveFolders *folders, const LiveOrigin *theirs)
 
     next.excluded = theirs->recoveries;
     if (!store(folders, next, &error)) {
-        live_log("cannot store that this node is excluded, so do not start it "
-                 "again: %s",
-                 error->message);
+        live_log_error(
+            "cannot store that this node is excluded, so do not start it "
+            "again: %s",
+            error->message);
     }
     return LIVE_FOLDER_SELF_EXCLUDED;
 }

@@ -29,7 +29,7 @@ warn(LiveNetwork *net)
         if (id > net->known->line_count ||
             (net->peers[id].greeted && node_set_has(&config->absent, id))) {
             net->warned = true;
-            live_log(
+            live_log_warning(
                 "add 'founding = command' to %s: if the founders lose their "
                 "folders, they can found a second cluster without node %u",
                 config->path, id);

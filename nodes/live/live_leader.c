@@ -26,7 +26,7 @@ on_patience(uv_timer_t *timer)
     }
     if (strncmp(line->str, leader->said, sizeof leader->said - 1) != 0) {
         g_strlcpy(leader->said, line->str, sizeof leader->said);
-        live_log("not ready: %s", line->str);
+        live_log_warning("not ready: %s", line->str);
     }
 }
 
@@ -50,8 +50,8 @@ tell(const LiveLeader *leader, uint64_t term)
     if (leader->told != leader->self) {
         g_snprintf(name, sizeof name, "node %u", leader->told);
     }
-    live_log_seldom("ready: %s leads in term %llu", name,
-                    (unsigned long long)term);
+    live_log_seldom_info("ready: %s leads in term %llu", name,
+                         (unsigned long long)term);
 }
 
 /* @values has the members among the 64 nodes from @first on. */

@@ -78,8 +78,8 @@ live_lines_load(const char *path, bool editable, GError **error)
         return NULL;
     }
     if (size == 0 && editable) {
-        live_log("%s is empty; this node learns its content from its peers",
-                 path);
+        live_log_warning(
+            "%s is empty; this node learns its content from its peers", path);
     }
     /* A line that was cut before its checksum also lacks its newline. */
     lines = size == 0 || text[size - 1] == '\n'

@@ -99,8 +99,8 @@ live_network_send(LiveNetwork *net, const Effect *effect)
     g_assert(effects_parts_size(effect) <= DATAGRAM_MAX);
     if (peer < 1 || peer > net->config->node_count ||
         peer == net->config->self) {
-        live_log("discarded a datagram to node %u: there is no such peer",
-                 peer);
+        live_log_warning(
+            "discarded a datagram to node %u: there is no such peer", peer);
         return;
     }
     live_datagrams_send(&net->peers[peer], effect);

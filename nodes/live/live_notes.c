@@ -150,7 +150,8 @@ refuse(LiveConnection *conn, const char *why)
     uint64_t now = uv_now(net->loop);
 
     if (peer->refusal != why || now >= peer->refusal_until) {
-        live_log("refused a connection from node %u: %s", conn->peer, why);
+        live_log_warning("refused a connection from node %u: %s", conn->peer,
+                         why);
         peer->refusal = why;
         peer->refusal_until = now + REFUSAL_MS;
     }

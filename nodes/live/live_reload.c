@@ -35,7 +35,7 @@ live_reload_begin(LiveReload *reload, bool may_grow, Input *input)
     GString *text;
 
     if (fresh == NULL) {
-        live_log("kept all settings: %s", error->message);
+        live_log_error("kept all settings: %s", error->message);
         return false;
     }
     g_string_truncate(reload->kept, 0);
@@ -126,6 +126,9 @@ take(LiveReload *reload, const LiveConfig *fresh)
     now->send_buffer = fresh->send_buffer;
     now->datagram_buffer = fresh->datagram_buffer;
     now->stop_timeout = fresh->stop_timeout;
+    reload->changed += now->log_json != fresh->log_json;
+    now->log_json = fresh->log_json;
+    live_log_format(now->log_json);
     now->log_probes = fresh->log_probes;
     reload->told = false;
     reload->differs =

@@ -80,12 +80,12 @@ live_network_open(LiveNetwork *net, LinkId link)
 
     g_assert(link_is_stream(link) && (link & LINK_ACCEPTED) == 0);
     if (find(net, link) != NULL) {
-        live_log("the stream to node %u is already open", peer);
+        live_log_warning("the stream to node %u is already open", peer);
         return;
     }
     if (peer < 1 || peer > config->node_count || peer == config->self) {
-        live_log("cannot open a stream to node %u: there is no such peer",
-                 peer);
+        live_log_warning(
+            "cannot open a stream to node %u: there is no such peer", peer);
         tell(net, link, LINK_RESET);
         return;
     }

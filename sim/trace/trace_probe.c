@@ -7,10 +7,12 @@
 #include <string.h>
 
 #include "nodes/client.h"
+#include "nodes/host/log_line.h"
 #include "nodes/probes.h"
 #include "sim/companion/trace_words.h"
 
 static void print_printed(TraceLine *line, const Effect *effect, NodeId self);
+static void print_log(TraceLine *line, const Effect *effect, NodeId self);
 static void print_client(TraceLine *line, const Effect *effect, NodeId self);
 static void print_members(GString *out, const Effect *effect,
                           const char *names);
@@ -36,6 +38,10 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
 
     if (id == PROBE_CLIENT_INVOKE || id == PROBE_CLIENT_OUTCOME) {
         print_client(line, effect, self);
+        return;
+    }
+    if (id == PROBE_LOG) {
+        print_log(line, effect, self);
         return;
     }
     if (id == PROBE_PRINTED) {
@@ -79,6 +85,16 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
         }
     }
     g_string_append_c(line->out, '\n');
+}
+
+static void
+print_log(TraceLine *line, const Effect *effect, NodeId self)
+{
+    g_autofree char *text = log_line_text(effect);
+
+    trace_line_cell(line, self, '*');
+    g_string_append_printf(line->out, "log %s: %s\n",
+                           log_line_level_name(log_line_level(effect)), text);
 }
 
 /* Prints ": index 7, voters n1 n3, learners n4". Empty sets are left out. */

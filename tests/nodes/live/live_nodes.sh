@@ -25,6 +25,23 @@ start() {
     logs "$1" 'started: '
 }
 
+# module NAME [LINE]...: writes the file of a single node that runs
+# tests/nodes/NAME.so.
+module() {
+    printf '%s\n' 'self = 1' "program = $build/tests/nodes/$1.so" \
+        'data = data1' 'peer.1 = unix:peer1' >conf1
+    shift
+    printf '%s\n' "$@" >>conf1
+}
+
+# launch [VARIABLE=VALUE]...: starts that node.
+launch() {
+    : >log1
+    env "$@" "$build/seedbed-node" --config conf1 2>>log1 &
+    echo $! >pid1
+    logs 1 'started: '
+}
+
 # logs NODE PATTERN: waits for such a line.
 logs() {
     for _ in $(seq 1200); do

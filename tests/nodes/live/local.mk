@@ -21,6 +21,7 @@ SHELL_TESTS += %D%/test_live_founding.sh
 SHELL_TESTS += %D%/test_live_identity.sh
 SHELL_TESTS += %D%/test_live_mark.sh
 SHELL_TESTS += %D%/test_live_membership.sh
+SHELL_TESTS += %D%/test_live_messages.sh
 SHELL_TESTS += %D%/test_live_newcomer.sh
 SHELL_TESTS += %D%/test_live_old_folder.sh
 SHELL_TESTS += %D%/test_live_program.sh
@@ -31,6 +32,9 @@ SHELL_TESTS += %D%/test_live_replace.sh
 SHELL_TESTS += %D%/test_live_stray.sh
 SHELL_TESTS += %D%/test_live_witnesses.sh
 EXTRA_DIST += %D%/live_nodes.sh
+EXTRA_DIST += %D%/talker.c
+TEST_MODULES += %D%/talker.so
+%D%/talker.so: %D%/talker.c
 
 %C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync
 %C%_test_live_disk_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
