@@ -54,6 +54,7 @@ include nodes/steps/local.mk
 include nodes/tlv/local.mk
 include nodes/topics/local.mk
 include nodes/broker/local.mk
+include nodes/pubsub/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk
 include nodes/kv_tool/local.mk

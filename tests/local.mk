@@ -44,6 +44,7 @@ include tests/nodes/counter/local.mk
 include tests/nodes/swim/local.mk
 include tests/nodes/kv/local.mk
 include tests/nodes/live/local.mk
+include tests/nodes/pubsub/local.mk
 include tests/nodes/raft/local.mk
 include tests/nodes/service/local.mk
 include tests/papers/local.mk

@@ -1,0 +1,489 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Hands out delivered messages, and sends credit and acknowledgements. */
+#include "nodes/pubsub/pubsub_consumer.h"
+
+#include "nodes/pubsub/pubsub_positions.h"
+#include "nodes/pubsub/pubsub_role.h"
+
+#define CREDIT_LINGER (10 * PUBSUB_MS)
+
+/* The messages of one DELIVER that the application has not taken. */
+typedef struct Delivery {
+    PubsubMessage next; /* `data` has all their frames */
+    uint64_t count;
+    uint64_t credit; /* the size of the packet */
+    PubsubPosition *position;
+} Delivery;
+
+/* One SETTLE, which may stand for several calls. */
+typedef struct Settle {
+    uint64_t tag, count, delay, calls;
+    BrokerAction action;
+    bool cumulative;
+} Settle;
+
+typedef struct Consumer {
+    Pubsub client;
+    PubsubConsumerSettings settings; /* owns its texts */
+    PubsubPositions positions;
+    GQueue deliveries;
+    uint64_t queued_bytes;
+    Bytes *lent; /* the buffer of the last message taken */
+    /* Ids. A tag of this connection is the id minus `base`. */
+    uint64_t base, last_delivered, last_taken, last_redelivered;
+    GQueue planned, sent; /* of Settle */
+    uint64_t planned_calls;
+    uint64_t window, credit;
+    uint64_t due; /* of `credit` and `planned` */
+} Consumer;
+
+static bool
+uses_acks(const Consumer *consumer)
+{
+    return consumer->settings.max_unacked > 0;
+}
+
+static void
+add_credit(Consumer *consumer, uint64_t now, uint64_t size)
+{
+    consumer->credit += size;
+    if (size > 0) {
+        consumer->due = consumer->credit >= consumer->window / 4
+                            ? 0
+                            : MIN(consumer->due, now + CREDIT_LINGER);
+    }
+}
+
+/* Each connection brings another window of messages. So a consumer that keeps
+ * too many must not connect again yet. */
+static void
+limit_memory(Consumer *consumer)
+{
+    consumer->client.paused =
+        !uses_acks(consumer) &&
+        consumer->queued_bytes > 2 * (consumer->window + BROKER_PACKET_MAX);
+}
+
+static void
+drop_delivery(Consumer *consumer, GList *link)
+{
+    Delivery *delivery = link->data;
+
+    consumer->client.metrics.prefetched -= delivery->count;
+    consumer->queued_bytes -= delivery->credit;
+    delivery->position->missed += delivery->next.missed;
+    slice_drop(&delivery->next.data);
+    g_free(delivery);
+    g_queue_delete_link(&consumer->deliveries, link);
+    limit_memory(consumer);
+}
+
+static void
+on_welcome(Pubsub *client, uint64_t now G_GNUC_UNUSED,
+           const BrokerPacket *packet)
+{
+    Consumer *consumer = (Consumer *)client;
+    const PubsubConsumerSettings *settings = &consumer->settings;
+
+    consumer->window = packet->size;
+    for (guint i = 0; i < consumer->positions.all->len; i++) {
+        const PubsubPosition *known = consumer->positions.all->pdata[i];
+
+        pubsub_put(client, &(BrokerPacket){.kind = BROKER_POSITION,
+                                           .topic = slice_text(known->topic),
+                                           .epoch = known->epoch,
+                                           .floor = known->floor});
+    }
+    pubsub_put(client, &(BrokerPacket){.kind = BROKER_SUBSCRIBE,
+                                       .count = settings->max_unacked,
+                                       .start = settings->start,
+                                       .offset = settings->offset,
+                                       .time = settings->time,
+                                       .name = slice_text(settings->group),
+                                       .body = slice_text(settings->patterns)});
+}
+
+static void
+on_subscribed(Consumer *consumer, uint64_t now)
+{
+    GList *next;
+
+    if (consumer->settings.start <= BROKER_START_NEW) {
+        consumer->settings.start = BROKER_START_OLDEST;
+    }
+    for (GList *link = consumer->deliveries.head; link != NULL; link = next) {
+        const Delivery *old = link->data;
+
+        next = link->next;
+        if (uses_acks(consumer) && old->position->epoch == old->next.epoch &&
+            old->position->attempt == consumer->client.metrics.attempts) {
+            drop_delivery(consumer, link);
+        }
+    }
+    pubsub_ready(&consumer->client, now);
+}
+
+static bool
+on_position(Consumer *consumer, const BrokerPacket *packet)
+{
+    PubsubPosition *position =
+        pubsub_positions_get(&consumer->positions, packet);
+
+    if (position == NULL) {
+        return false;
+    }
+    pubsub_positions_set_floor(position, packet->floor);
+    position->attempt = consumer->client.metrics.attempts;
+    position->missed += packet->count;
+    consumer->client.metrics.missed += packet->count;
+    return true;
+}
+
+static Delivery *
+add_delivery(Consumer *consumer, PubsubPosition *position,
+             const BrokerPacket *packet)
+{
+    Delivery *delivery = g_new(Delivery, 1);
+
+    *delivery = (Delivery){.next = {.data = slice_keep(packet->body),
+                                    .topic = position->topic,
+                                    .id = consumer->base + packet->tag,
+                                    .epoch = packet->epoch,
+                                    .offset = packet->offset,
+                                    .producer = packet->producer,
+                                    .sequence = packet->sequence,
+                                    .time = packet->time,
+                                    .priority = packet->priority,
+                                    .deliveries = packet->deliveries,
+                                    .missed = position->missed},
+                           .count = packet->count,
+                           .position = position};
+    position->missed = 0;
+    consumer->client.metrics.prefetched += packet->count;
+    g_queue_push_tail(&consumer->deliveries, delivery);
+    return delivery;
+}
+
+static bool
+on_deliver(Consumer *consumer, uint64_t now, const BrokerPacket *packet)
+{
+    size_t packet_size = consumer->client.frame.size;
+    PubsubPosition *position;
+    BrokerPacket part = *packet;
+    Slice rest = packet->body;
+    Delivery *last = NULL;
+
+    if (consumer->base + packet->tag != consumer->last_delivered + 1 ||
+        packet->offset > INT64_MAX ||
+        !topic_frames_check(packet->body, packet->count)) {
+        return false;
+    }
+    position = pubsub_positions_get(&consumer->positions, packet);
+    if (position == NULL) {
+        return false;
+    }
+    for (uint64_t left = packet->count; left > 0; left -= part.count) {
+        bool wanted;
+
+        part.count = left;
+        wanted = uses_acks(consumer) ||
+                 pubsub_positions_see(position, part.offset, &part.count);
+        part.body =
+            part.count == left ? rest : topic_frames_take(&rest, part.count);
+        if (wanted) {
+            last = add_delivery(consumer, position, &part);
+        }
+        part.tag += part.count;
+        part.offset += part.count;
+        part.sequence += part.count;
+    }
+    consumer->last_delivered += packet->count;
+    pubsub_positions_set_floor(position, packet->floor);
+    if (last != NULL) {
+        last->credit = packet_size;
+        consumer->queued_bytes += packet_size;
+    } else {
+        add_credit(consumer, now, packet_size);
+    }
+    return true;
+}
+
+/* Reports and frees @settle. @answer is NULL if the connection has ended. */
+static void
+conclude(Consumer *consumer, Settle *settle, const BrokerPacket *answer)
+{
+    PubsubMetrics *metrics = &consumer->client.metrics;
+    PubsubSettled settled = {.id = consumer->base + settle->tag,
+                             .count = settle->count,
+                             .action = settle->action,
+                             .durable = answer != NULL,
+                             .held = answer != NULL ? answer->count : 0};
+
+    metrics->unsettled--;
+    if (answer == NULL || !settle->cumulative) {
+        metrics->settles_lost += settle->calls - settled.held;
+    }
+    if (settle->action == BROKER_ACK) {
+        metrics->acknowledged += settled.held;
+    }
+    if (consumer->settings.settled != NULL) {
+        consumer->settings.settled(consumer->settings.context, &settled);
+    }
+    g_free(settle);
+}
+
+static bool
+on_settled(Consumer *consumer, const BrokerPacket *packet)
+{
+    const Settle *settle = g_queue_peek_head(&consumer->sent);
+
+    if (settle == NULL || packet->tag != settle->tag ||
+        packet->action != settle->action || packet->count > settle->count) {
+        return false;
+    }
+    conclude(consumer, g_queue_pop_head(&consumer->sent), packet);
+    return true;
+}
+
+static bool
+on_packet(Pubsub *client, uint64_t now, const BrokerPacket *packet)
+{
+    Consumer *consumer = (Consumer *)client;
+
+    switch (packet->kind) {
+    case BROKER_SUBSCRIBED:
+        if (client->state == PUBSUB_JOINING) {
+            on_subscribed(consumer, now);
+        }
+        return true;
+    case BROKER_POSITION:
+        return on_position(consumer, packet);
+    case BROKER_DELIVER:
+        return client->state != PUBSUB_JOINING &&
+               on_deliver(consumer, now, packet);
+    case BROKER_SETTLED:
+        return on_settled(consumer, packet);
+    default:
+        return false;
+    }
+}
+
+static void
+on_lost(Pubsub *client)
+{
+    Consumer *consumer = (Consumer *)client;
+
+    while (consumer->sent.length > 0) {
+        conclude(consumer, g_queue_pop_head(&consumer->sent), NULL);
+    }
+    while (consumer->planned.length > 0) {
+        conclude(consumer, g_queue_pop_head(&consumer->planned), NULL);
+    }
+    consumer->base = consumer->last_delivered;
+    consumer->credit = consumer->planned_calls = 0;
+    consumer->due = PUBSUB_NEVER;
+    limit_memory(consumer);
+}
+
+static void
+put_settles(Consumer *consumer)
+{
+    GList *link;
+
+    while ((link = g_queue_pop_head_link(&consumer->planned)) != NULL) {
+        const Settle *settle = link->data;
+
+        pubsub_put(&consumer->client, &(BrokerPacket){.kind = BROKER_SETTLE,
+                                                      .tag = settle->tag,
+                                                      .count = settle->count,
+                                                      .action = settle->action,
+                                                      .delay = settle->delay});
+        g_queue_push_tail_link(&consumer->sent, link);
+    }
+    consumer->planned_calls = 0;
+}
+
+static uint64_t
+output_due(const Pubsub *client)
+{
+    return ((const Consumer *)client)->due;
+}
+
+static Slice
+output(Pubsub *client)
+{
+    Consumer *consumer = (Consumer *)client;
+
+    put_settles(consumer);
+    if (consumer->credit > 0) {
+        pubsub_put(client, &(BrokerPacket){.kind = BROKER_CREDIT,
+                                           .size = consumer->credit});
+    }
+    consumer->credit = 0;
+    consumer->due = PUBSUB_NEVER;
+    return pubsub_take_control(client);
+}
+
+static void
+on_leave(Pubsub *client, BrokerPacket *bye)
+{
+    Consumer *consumer = (Consumer *)client;
+
+    put_settles(consumer);
+    bye->tag = MAX(consumer->last_taken, consumer->base) - consumer->base;
+}
+
+bool
+pubsub_consumer_has_message(const Pubsub *client)
+{
+    return client->metrics.prefetched > 0 &&
+           (client->state == PUBSUB_READY ||
+            !uses_acks((const Consumer *)client));
+}
+
+bool
+pubsub_consumer_take(Pubsub *client, uint64_t now, PubsubMessage *message)
+{
+    Consumer *consumer = (Consumer *)client;
+    Delivery *delivery;
+
+    if (!pubsub_consumer_has_message(client)) {
+        return false;
+    }
+    delivery = consumer->deliveries.head->data;
+    *message = delivery->next;
+    topic_frames_next(&delivery->next.data, &message->data);
+    if (consumer->lent != message->data.owner) {
+        bytes_unref(consumer->lent);
+        consumer->lent = bytes_ref(message->data.owner);
+    }
+    consumer->last_taken = delivery->next.id++;
+    delivery->next.offset++;
+    delivery->next.sequence++;
+    delivery->next.missed = 0;
+    client->metrics.prefetched--;
+    client->metrics.received++;
+    if (message->deliveries > 1) {
+        client->metrics.redelivered++;
+        consumer->last_redelivered = message->id;
+        pubsub_consumer_flush(client);
+    }
+    if (--delivery->count == 0) {
+        if (message->id > consumer->base) {
+            add_credit(consumer, now, delivery->credit);
+        }
+        drop_delivery(consumer, consumer->deliveries.head);
+    }
+    return true;
+}
+
+/* Returns true if it has made @next a part of @last, which may be NULL. */
+static bool
+merge(Settle *last, const Settle *next)
+{
+    if (last == NULL || last->action != next->action ||
+        last->delay != next->delay || last->cumulative != next->cumulative) {
+        return false;
+    }
+    if (next->cumulative) {
+        last->count = MAX(last->count, next->count);
+    } else if (next->tag == last->tag + last->count) {
+        last->count++;
+    } else {
+        return false;
+    }
+    last->calls++;
+    return true;
+}
+
+static bool
+plan(Consumer *consumer, uint64_t now, uint64_t id, Settle *settle)
+{
+    Pubsub *client = &consumer->client;
+    GList *last = consumer->planned.tail;
+    bool urgent;
+
+    if (!uses_acks(consumer) || client->state != PUBSUB_READY ||
+        id <= consumer->base || id > consumer->last_taken) {
+        client->metrics.settles_lost++;
+        return false;
+    }
+    settle->tag = settle->cumulative ? 1 : id - consumer->base;
+    settle->count = settle->cumulative ? id - consumer->base : 1;
+    settle->calls = 1;
+    if (!merge(last != NULL ? last->data : NULL, settle)) {
+        g_queue_push_tail(&consumer->planned,
+                          g_memdup2(settle, sizeof *settle));
+        client->metrics.unsettled++;
+    }
+    /* If a consumer crashes, the broker blames its oldest message. So the
+     * acknowledgement of a redelivered one must leave before the next crash. */
+    urgent = ++consumer->planned_calls >= consumer->settings.max_unacked / 4 ||
+             settle->action != BROKER_ACK || id <= consumer->last_redelivered ||
+             id == consumer->last_delivered;
+    consumer->due = urgent ? 0 : MIN(consumer->due, now + PUBSUB_LINGER);
+    return true;
+}
+
+bool
+pubsub_consumer_settle(Pubsub *client, uint64_t now, uint64_t id,
+                       BrokerAction action, uint64_t delay)
+{
+    return plan((Consumer *)client, now, id,
+                &(Settle){.action = action, .delay = delay});
+}
+
+bool
+pubsub_consumer_ack_through(Pubsub *client, uint64_t now, uint64_t id)
+{
+    return plan((Consumer *)client, now, id,
+                &(Settle){.action = BROKER_ACK, .cumulative = true});
+}
+
+void
+pubsub_consumer_flush(Pubsub *client)
+{
+    Consumer *consumer = (Consumer *)client;
+
+    if (consumer->planned.length > 0) {
+        consumer->due = 0;
+    }
+}
+
+static void
+clear(Pubsub *client)
+{
+    Consumer *consumer = (Consumer *)client;
+
+    while (consumer->deliveries.head != NULL) {
+        drop_delivery(consumer, consumer->deliveries.head);
+    }
+    g_queue_clear_full(&consumer->planned, g_free);
+    g_queue_clear_full(&consumer->sent, g_free);
+    pubsub_positions_clear(&consumer->positions);
+    bytes_unref(consumer->lent);
+    g_free((char *)consumer->settings.patterns);
+    g_free((char *)consumer->settings.group);
+}
+
+Pubsub *
+pubsub_consumer_new(const PubsubSettings *settings,
+                    const PubsubConsumerSettings *own)
+{
+    static const PubsubRole role = {.welcome = on_welcome,
+                                    .packet = on_packet,
+                                    .due = output_due,
+                                    .output = output,
+                                    .leave = on_leave,
+                                    .lost = on_lost,
+                                    .clear = clear};
+    Consumer *consumer = g_new0(Consumer, 1);
+
+    pubsub_init(&consumer->client, &role, settings);
+    pubsub_positions_init(&consumer->positions);
+    consumer->settings = *own;
+    consumer->settings.patterns = g_strdup(own->patterns);
+    consumer->settings.group = g_strdup(own->group ?: "");
+    consumer->due = PUBSUB_NEVER;
+    return &consumer->client;
+}

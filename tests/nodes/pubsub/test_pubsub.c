@@ -1,0 +1,408 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The logic of the broker's clients. The test plays the host and the broker. */
+#include <check.h>
+
+#include "nodes/pubsub/pubsub_consumer.h"
+#include "nodes/pubsub/pubsub_deletion.h"
+#include "nodes/pubsub/pubsub_producer.h"
+#include "nodes/tlv/tlv.h"
+
+#define SECOND   (1000 * PUBSUB_MS)
+#define EQ       ck_assert_uint_eq
+#define SAY(...) say(&(BrokerPacket){.kind = __VA_ARGS__})
+/* The next packet has exactly these numbers. */
+#define EXPECT(...)                                                            \
+    ck_assert(hear() && is(&(BrokerPacket){.kind = __VA_ARGS__}))
+
+static const PubsubSettings one = {.seed = 1, .server_count = 1};
+static Pubsub *client;
+static uint64_t now, outcomes;
+static PubsubOutcome outcome;
+static BrokerPacket heard;
+static Slice written;
+static Frame frame;
+
+static void
+set_up(void)
+{
+    now = outcomes = 0;
+    outcome = (PubsubOutcome){0};
+    frame_init(&frame, BROKER_PACKET_MAX);
+}
+
+static void
+tear_down(void)
+{
+    pubsub_free(client);
+    slice_drop(&written);
+}
+
+static void
+say(const BrokerPacket *packet)
+{
+    uint8_t head[1024];
+
+    pubsub_feed(client, now, slice_of(head, broker_packet_head(packet, head)));
+    pubsub_feed(client, now, packet->body);
+}
+
+static bool
+hear(void)
+{
+    Slice packet;
+
+    if (frame.input.size == 0) {
+        slice_drop(&written);
+        if (!pubsub_output(client, now, &written)) {
+            return false;
+        }
+        frame_feed(&frame, written);
+    }
+    EQ(frame_next(&frame, &packet), FRAME_READY);
+    return broker_packet_read(packet, &heard);
+}
+
+static bool
+is(const BrokerPacket *packet)
+{
+    return memcmp(heard.numbers, packet->numbers, sizeof heard.numbers) == 0;
+}
+
+/* Waits for the next attempt. Returns the length of the pause. */
+static uint64_t
+attempt(void)
+{
+    uint64_t before = now;
+
+    while (pubsub_step(client, now) != PUBSUB_OPEN) {
+        now = MAX(now, pubsub_deadline(client, true));
+        ck_assert(now != PUBSUB_NEVER);
+    }
+    pubsub_opened(client);
+    EXPECT(BROKER_HELLO, .instance = client->instance,
+           .round = client->metrics.attempts, .producer = client->producer);
+    return now - before;
+}
+
+static void
+reconnect(void)
+{
+    pubsub_closed(client, now, "cut");
+    attempt();
+    SAY(BROKER_WELCOME, .timeout = 3 * SECOND, .size = 400);
+}
+
+static void
+on_outcome(void *context G_GNUC_UNUSED, const PubsubOutcome *next)
+{
+    ck_assert_uint_ge(next->sequence, outcome.sequence + outcome.count);
+    outcome = *next;
+    outcomes += next->count;
+}
+
+static void
+producer(PubsubProducerSettings own)
+{
+    own.outcome = on_outcome;
+    client = pubsub_producer_new(&one, &own);
+    reconnect();
+}
+
+#define PUBLISH(text, ...)                                                     \
+    pubsub_producer_publish(client, now,                                       \
+                            &(PubsubEnvelope){.topic = __VA_ARGS__},           \
+                            slice_text(text))
+
+static void
+consumer(uint64_t max_unacked)
+{
+    client = pubsub_consumer_new(
+        &one,
+        &(PubsubConsumerSettings){.patterns = "t", .max_unacked = max_unacked});
+    reconnect();
+    EXPECT(BROKER_SUBSCRIBE, .count = max_unacked);
+    SAY(BROKER_SUBSCRIBED);
+}
+
+static void
+resubscribe(uint64_t max_unacked, uint64_t floor, uint64_t epoch)
+{
+    reconnect();
+    EXPECT(BROKER_POSITION, .epoch = 7, .floor = floor);
+    EXPECT(BROKER_SUBSCRIBE, .count = max_unacked,
+           .start = BROKER_START_OLDEST);
+    SAY(BROKER_POSITION, .topic = slice_text("t"), .epoch = epoch,
+        .floor = floor);
+    SAY(BROKER_SUBSCRIBED);
+}
+
+/* Each message is one byte, its offset. */
+static void
+deliver(uint64_t tag, uint64_t offset, uint64_t count, uint64_t deliveries)
+{
+    uint8_t body[500];
+
+    for (uint64_t i = 0; i < count; i++) {
+        topic_frames_header(body + 5 * i, 1);
+        body[5 * i + 4] = (uint8_t)(offset + i);
+    }
+    SAY(BROKER_DELIVER, .tag = tag, .offset = offset, .count = count,
+        .epoch = 7, .floor = 10, .deliveries = deliveries,
+        .topic = slice_text("t"), .body = slice_of(body, 5 * count));
+}
+
+static PubsubMessage
+take(uint64_t offset)
+{
+    PubsubMessage message;
+
+    ck_assert(pubsub_consumer_take(client, now, &message));
+    EQ(message.offset, offset);
+    EQ(message.data.data[0], offset);
+    return message;
+}
+
+static bool
+ack(uint64_t id)
+{
+    return pubsub_consumer_settle(client, now, id, BROKER_ACK, 0);
+}
+
+START_TEST(back_off_and_circuit)
+{
+    producer((PubsubProducerSettings){0});
+    EQ(PUBLISH("a", "t"), PUBSUB_ACCEPTED);
+    for (uint64_t i = 0, most = 10 * PUBSUB_MS; i < 100; i++) {
+        bool open = now >= 5 * SECOND;
+        uint64_t pause;
+
+        pubsub_closed(client, now, "cut");
+        EQ(client->circuit, open ? PUBSUB_CIRCUIT_OPEN : PUBSUB_CIRCUIT_CLOSED);
+        pause = attempt();
+        ck_assert(pause >= most / 2 && pause < most);
+        most = MIN(2 * most, SECOND);
+    }
+    EQ(client->circuit, PUBSUB_CIRCUIT_HALF_OPEN);
+    EQ(PUBLISH("b", "t"), PUBSUB_OUTAGE);
+    reconnect();
+    EQ(PUBLISH("c", "t"), PUBSUB_ACCEPTED);
+    EXPECT(BROKER_PUBLISH, .sequence = 1, .count = 2);
+    EQ(client->metrics.circuit_opens, 1);
+}
+END_TEST
+
+START_TEST(heartbeats)
+{
+    producer((PubsubProducerSettings){0});
+    now = pubsub_deadline(client, true);
+    EQ(now, SECOND);
+    EXPECT(BROKER_PING);
+    SAY(BROKER_PING);
+    EQ(pubsub_deadline(client, false), 4 * SECOND);
+    EQ(pubsub_step(client, 4 * SECOND - 1), PUBSUB_IDLE);
+    EQ(pubsub_step(client, 4 * SECOND), PUBSUB_CLOSE);
+}
+END_TEST
+
+START_TEST(hints_and_deletion)
+{
+    client = pubsub_deletion_new(
+        &(PubsubSettings){.server_count = 3, .by_node = true}, "t", "g");
+    for (unsigned i = 0; i < 4; i++) {
+        EQ(attempt(), 0);
+        SAY(BROKER_BYE, .status = BROKER_NOT_LEADER, .node = 5);
+        EQ(client->target.hinted && client->target.node == 5, i < 3);
+    }
+    ck_assert(attempt() > 0 && client->target.server == 1);
+    reconnect();
+    EXPECT(BROKER_DELETE);
+    SAY(BROKER_DELETED, .status = BROKER_IN_USE, .body = slice_text("a\nb"));
+    ck_assert(client->state == PUBSUB_ENDED && client->status == BROKER_IN_USE);
+    ck_assert_str_eq(client->reason, "a?b");
+}
+END_TEST
+
+START_TEST(batches)
+{
+    producer((PubsubProducerSettings){.max_bytes = 25});
+    PUBLISH("a", "t");
+    EXPECT(BROKER_PUBLISH, .sequence = 1, .count = 1);
+    PUBLISH("b", "t");
+    PUBLISH("c", "t");
+    ck_assert(!hear());
+    PUBLISH("d", "t", .priority = 3);
+    PUBLISH("e", "u", .priority = 3);
+    EXPECT(BROKER_PUBLISH, .sequence = 2, .count = 2);
+    EXPECT(BROKER_PUBLISH, .sequence = 4, .count = 1, .priority = 3);
+    EQ(pubsub_deadline(client, true), PUBSUB_MS);
+    EQ(PUBLISH("f", "t"), PUBSUB_NO_ROOM);
+    SAY(BROKER_CONFIRM, .sequence = 1, .count = 2, .offset = 40);
+    ck_assert(outcomes == 2 && outcome.offset == 41);
+    EQ(PUBLISH("f", "t"), PUBSUB_ACCEPTED);
+    SAY(BROKER_CONFIRM, .sequence = 2, .count = 1);
+    EQ(client->state, PUBSUB_WAITING);
+    reconnect();
+    EXPECT(BROKER_PUBLISH, .sequence = 3, .count = 1);
+    ck_assert(heard.body.size == 5 && heard.body.data[4] == 'c');
+    SAY(BROKER_BYE, .status = BROKER_FENCED);
+    ck_assert(outcomes == 6 && outcome.abandoned);
+    EQ(client->metrics.unconfirmed_bytes, 0);
+}
+END_TEST
+
+START_TEST(names_and_types)
+{
+    static const uint8_t types[] = {3, 4, 31, 31};
+
+    producer((PubsubProducerSettings){.name = "a"});
+    EQ(client->producer, 0xaf63dc4c8601ec8c);
+    EQ(PUBLISH("a", "t"), PUBSUB_BAD_SEQUENCE);
+    EQ(PUBLISH("a", NULL, .sequence = 1), PUBSUB_BAD_TOPIC);
+    for (unsigned i = 0; i < 4; i++) {
+        uint8_t bytes[64];
+        TlvBuilder builder = tlv_begin(bytes, sizeof bytes);
+
+        tlv_add(&builder, types[i], "x", 1);
+        EQ(tlv_finish(&builder, &(TlvHeader){0}), TLV_OK);
+        pubsub_producer_publish(
+            client, now, &(PubsubEnvelope){.sequence = i < 3 ? 5 + i : 20},
+            slice_of(bytes, builder.size));
+    }
+    EQ(PUBLISH("a", "t", .sequence = 20), PUBSUB_BAD_SEQUENCE);
+    pubsub_producer_flush(client);
+    EXPECT(BROKER_PUBLISH, .sequence = 5, .count = 2);
+    EXPECT(BROKER_PUBLISH, .sequence = 7, .count = 1);
+    EXPECT(BROKER_PUBLISH, .sequence = 20, .count = 1);
+    EQ(heard.topic.size, 0);
+}
+END_TEST
+
+START_TEST(refusals_cost_linear_time)
+{
+    producer((PubsubProducerSettings){.batch_bytes = 500});
+    for (unsigned i = 0; i < 1000; i++) {
+        PUBLISH(((char[]){(char)('a' + i % 26), 0}), "t");
+    }
+    for (unsigned i = 0; i < 1000; i++) {
+        ck_assert(hear() && heard.sequence == i + 1);
+        do {
+            EQ(heard.round, i);
+            EQ(heard.body.data[4], 'a' + (heard.sequence - 1) % 26);
+            ck_assert(topic_frames_check(heard.body, heard.count));
+        } while (hear());
+        SAY(BROKER_CONFIRM, .sequence = i + 1, .count = 1,
+            .status = BROKER_INVALID);
+    }
+    ck_assert(outcomes == 1000 && client->metrics.refused == 1000);
+    ck_assert_uint_le(client->metrics.resent, 2000);
+}
+END_TEST
+
+START_TEST(acknowledgements)
+{
+    consumer(100);
+    deliver(1, 10, 4, 1);
+    deliver(5, 14, 3, 2);
+    ck_assert(ack(take(10).id) && ack(take(11).id) && !ack(3) && !hear());
+    take(12);
+    ack(take(13).id);
+    now += PUBSUB_MS;
+    EXPECT(BROKER_SETTLE, .tag = 1, .count = 2);
+    EXPECT(BROKER_SETTLE, .tag = 4, .count = 1);
+    ck_assert(hear() && heard.kind == BROKER_CREDIT);
+    ack(take(14).id);
+    EXPECT(BROKER_SETTLE, .tag = 5, .count = 1);
+    pubsub_consumer_settle(client, now, 3, BROKER_NACK, 9);
+    pubsub_consumer_ack_through(client, now, take(15).id);
+    pubsub_leave(client, now);
+    EXPECT(BROKER_SETTLE, .tag = 3, .count = 1, .action = BROKER_NACK,
+           .delay = 9);
+    EXPECT(BROKER_SETTLE, .tag = 1, .count = 6);
+    EXPECT(BROKER_BYE, .tag = 6);
+    SAY(BROKER_SETTLED, .tag = 1, .count = 2);
+    ck_assert(client->metrics.acknowledged == 2 &&
+              client->metrics.unsettled == 4);
+    pubsub_closed(client, now, "cut");
+    ck_assert(client->state == PUBSUB_ENDED &&
+              client->metrics.settles_lost == 5);
+}
+END_TEST
+
+START_TEST(credit_and_missed)
+{
+    uint64_t before;
+
+    consumer(0);
+    SAY(BROKER_POSITION, .topic = slice_text("t"), .epoch = 7, .count = 3);
+    before = client->metrics.bytes_received;
+    deliver(1, 10, 20, 1);
+    for (unsigned i = 10; i < 30; i++) {
+        ck_assert(!hear());
+        EQ(take(i).missed, i == 10 ? 3 : 0);
+    }
+    EXPECT(BROKER_CREDIT, .size = client->metrics.bytes_received - before - 4);
+}
+END_TEST
+
+START_TEST(resuming_with_acks)
+{
+    uint64_t old;
+
+    consumer(100);
+    deliver(1, 10, 3, 1);
+    old = take(10).id;
+    ack(old);
+    resubscribe(100, 10, 7);
+    deliver(1, 10, 3, 2);
+    ck_assert(ack(take(10).id) && !ack(old));
+    EXPECT(BROKER_SETTLE, .tag = 1, .count = 1);
+    /* The broker has lost the topic, so the old copies are the only ones. */
+    resubscribe(100, 10, 8);
+    ck_assert(!ack(take(11).id) && !ack(take(12).id));
+    now += 100 * PUBSUB_MS;
+    ck_assert(!pubsub_consumer_has_message(client) && !hear());
+}
+END_TEST
+
+START_TEST(resuming_without_acks)
+{
+    consumer(0);
+    deliver(1, 11, 2, 1);
+    take(11);
+    resubscribe(0, 10, 7);
+    deliver(1, 10, 4, 1);
+    take(12);
+    take(10);
+    take(13);
+    ck_assert(!pubsub_consumer_has_message(client));
+    SAY(BROKER_DELIVER, .tag = 5, .count = 2, .topic = slice_text("t"),
+        .body = slice_text("short"));
+    EQ(client->state, PUBSUB_WAITING);
+}
+END_TEST
+
+int
+main(void)
+{
+    Suite *suite = suite_create("pubsub");
+    TCase *t = tcase_create("pubsub");
+    SRunner *runner = srunner_create(suite);
+    int failed;
+
+    tcase_add_checked_fixture(t, set_up, tear_down);
+    tcase_add_test(t, back_off_and_circuit);
+    tcase_add_test(t, heartbeats);
+    tcase_add_test(t, hints_and_deletion);
+    tcase_add_test(t, batches);
+    tcase_add_test(t, names_and_types);
+    tcase_add_test(t, refusals_cost_linear_time);
+    tcase_add_test(t, acknowledgements);
+    tcase_add_test(t, credit_and_missed);
+    tcase_add_test(t, resuming_with_acks);
+    tcase_add_test(t, resuming_without_acks);
+    suite_add_tcase(suite, t);
+    srunner_run_all(runner, CK_ENV);
+    failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed != 0;
+}
