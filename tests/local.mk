@@ -42,6 +42,7 @@ include tests/nodes/jobs/local.mk
 include tests/nodes/cluster/local.mk
 include tests/nodes/counter/local.mk
 include tests/nodes/swim/local.mk
+include tests/nodes/tlv/local.mk
 include tests/nodes/kv/local.mk
 include tests/nodes/live/local.mk
 include tests/nodes/pubsub/local.mk

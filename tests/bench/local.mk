@@ -9,6 +9,11 @@ bench_common = %D%/bench.c %D%/bench.h
 bench_launch = %D%/launch.c %D%/launch.h
 benches =
 
+benches += %D%/bench_codec
+%C%_bench_codec_SOURCES = %D%/codec.c $(bench_common)
+%C%_bench_codec_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_codec_LDADD = libsim.a $(LIBS_NODES)
+
 benches += %D%/bench_handoff
 %C%_bench_handoff_SOURCES = %D%/handoff.c $(bench_common)
 %C%_bench_handoff_CFLAGS = $(BENCH_CFLAGS)

@@ -14,6 +14,7 @@ FUZZERS += %D%/fuzz_raft_wire
 FUZZERS += %D%/fuzz_report
 FUZZERS += %D%/fuzz_scenario
 FUZZERS += %D%/fuzz_tasks
+FUZZERS += %D%/fuzz_tlv
 FUZZERS += %D%/fuzz_trace
 EXTRA_PROGRAMS += $(FUZZERS)
 %D%/%: LTO_LINK = -fsanitize=fuzzer
