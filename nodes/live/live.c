@@ -69,6 +69,9 @@ make_node(Live *live, LiveConfig *config)
         live_log_refusal("%s", refusal);
         live->code = LIVE_BAD_CONFIG;
     }
+    config->founds_at_once =
+        live->traits.states_ready && config->node_count == 1 &&
+        !g_hash_table_contains(config->lines, "founding_wait");
     live_program_label(config, live->program->name, services);
     return live->node != NULL;
 }
@@ -322,6 +325,7 @@ open_all(Live *live)
     live->wait = live_wait_new();
     live->later = g_array_new(FALSE, FALSE, sizeof(Input));
     uv_loop_init(&live->loop);
+    live_notify_open(&live->notify, &live->loop);
     live_events_init(live);
     live_children_init(live);
     live->net = live_network_new(&live->loop, live->config, live_deliver, live);
@@ -361,6 +365,9 @@ static void
 close_all(Live *live)
 {
     live->halted = true;
+    if (live->ready && !live->stopping) {
+        live_notify_send(&live->notify, "STOPPING=1");
+    }
     live_children_close(live);
     live_disk_close(live->disk);
     live_network_stop(live->net);
@@ -368,6 +375,7 @@ close_all(Live *live)
     uv_run(&live->loop, UV_RUN_DEFAULT);
     live_network_free(live->net);
     live_folders_free(live->folders);
+    live_notify_close(&live->notify);
     close(live->timer_fd);
     uv_loop_close(&live->loop);
     live_timers_free(live->timers);

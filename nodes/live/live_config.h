@@ -67,7 +67,8 @@ typedef struct LiveConfig {
     NodeSet absent;
     bool founds_on_command;
     SimTime founding_wait;
-    LiveAddress *peers; /* [1..node_count]; [0] is unused */
+    bool founds_at_once; /* founding_wait does not apply */
+    LiveAddress *peers;  /* [1..node_count]; [0] is unused */
     LiveAddress listen_peers[LIVE_LISTEN_MAX];
     unsigned listen_peer_count;
     LiveAddress listen_clients[LIVE_LISTEN_MAX];

@@ -145,7 +145,9 @@ note_probe(Live *live, const Effect *effect)
         live_log_program(effect);
         return;
     }
-    if (effect->probe.id == PROBE_CONFIG) {
+    if (effect->probe.id == PROBE_READY) {
+        live->stated_ready = true;
+    } else if (effect->probe.id == PROBE_CONFIG) {
         live_reload_note(live->reload, effect);
     } else if (effect->probe.id == PROBE_CLUSTER && effect->probe.count > 0) {
         note_cluster(live, effect->probe.values[0]);

@@ -110,6 +110,26 @@ on_timer(uv_poll_t *poll, int status, int events)
     }
 }
 
+/* If a program has leaders and states no PROBE_READY, "ready" in the log means
+ * that it knows a leader (live_leader.h). */
+static void
+announce_ready(Live *live)
+{
+    bool has_leaders = live->config->label[0] != '\0' || live->leader.missing ||
+                       live->leader.told != 0;
+
+    if (live->ready || !live->joined || live->stopping || live->halted ||
+        live->config->task != LIVE_RUN ||
+        (live->traits.states_ready && !live->stated_ready)) {
+        return;
+    }
+    live->ready = true;
+    if (live->traits.states_ready || !has_leaders) {
+        live_log("ready");
+    }
+    live_notify_send(&live->notify, "READY=1");
+}
+
 /* Before the loop waits: bytes leave, and the clock is set. */
 static void
 on_prepare(uv_prepare_t *prepare)
@@ -118,6 +138,7 @@ on_prepare(uv_prepare_t *prepare)
     struct itimerspec spec = {{0, 0}, {0, 0}};
     SimTime next;
 
+    announce_ready(live);
     live_network_flush(live->net);
     next = live_timers_next(live->timers);
     if (next == live->armed) {
@@ -138,14 +159,21 @@ static void
 on_hangup(uv_signal_t *handle, int number)
 {
     Live *live = handle->data;
+    bool serving = live->ready && !live->stopping;
     Input input;
 
     (void)number;
+    if (serving) {
+        live_notify_reloading(&live->notify);
+    }
     if (live_reload_begin(live->reload,
                           live_folders_cluster(live->folders) != 0, &input)) {
         live_network_grow(live->net);
         live_deliver(live, &input);
         live_reload_end(live->reload);
+    }
+    if (serving) {
+        live_notify_send(&live->notify, "READY=1");
     }
 }
 
@@ -176,6 +204,7 @@ on_signal(uv_signal_t *handle, int number)
     }
     live_log("stopping on signal %d", number);
     live->stopping = true;
+    live_notify_send(&live->notify, "STOPPING=1");
     uv_timer_start(&live->stop_timer, on_stop_timeout,
                    live->config->stop_timeout * 1000u, 0);
     live_deliver(live, &input);

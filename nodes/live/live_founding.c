@@ -13,6 +13,13 @@ awaits_spare(const LiveNetwork *net, NodeId id)
            !node_set_has(&net->config->absent, id);
 }
 
+static bool
+has_listened(const LiveNetwork *net)
+{
+    return net->config->founds_at_once ||
+           net->listened >= net->config->founding_wait;
+}
+
 /* Warns once if this founder would not wait for a later node after the loss of
  * its folder. */
 static void
@@ -58,7 +65,7 @@ live_founding_judge(LiveNetwork *net, SimTime passed)
         live_network_tell_cluster(net);
     }
     net->listened += passed;
-    may = net->listened >= net->config->founding_wait && net->member == 0;
+    may = has_listened(net) && net->member == 0;
     for (NodeId id = 1; may && id <= net->config->node_count; id++) {
         may = !awaits_spare(net, id);
     }
@@ -112,7 +119,7 @@ live_founding_explain(const LiveNetwork *net, GString *line)
             before = ",";
         }
     }
-    if (line->len == size && net->listened < net->config->founding_wait) {
+    if (line->len == size && !has_listened(net)) {
         g_string_append(line,
                         "; a new cluster first listens for an existing one");
     } else if (line->len == size) {

@@ -11,6 +11,7 @@
 #include "nodes/live/live_disk.h"
 #include "nodes/live/live_leader.h"
 #include "nodes/live/live_network.h"
+#include "nodes/live/live_notify.h"
 #include "nodes/live/live_reload.h"
 #include "nodes/live/live_timer.h"
 #include "nodes/live/live_wait.h"
@@ -40,6 +41,8 @@ typedef struct Live {
     unsigned asked; /* READs and SYNCs that the disk has not answered yet */
     bool busy;      /* carrying out effects */
     bool joined;    /* others can hear of this node */
+    bool stated_ready; /* the program has stated PROBE_READY */
+    bool ready;        /* systemd was told */
     bool stopping;
     bool halted;
     bool acted;    /* it has done more than read its files */
@@ -54,6 +57,7 @@ typedef struct Live {
     uv_signal_t signals[3];
     uv_timer_t stop_timer;
     LiveLeader leader;
+    LiveNotify notify;
     NodeSet members;      /* as the program last stated them */
     GHashTable *children; /* by token */
 } Live;

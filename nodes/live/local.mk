@@ -32,6 +32,7 @@ liblive_a_SOURCES += %D%/live_membership.c %D%/live_membership.h
 liblive_a_SOURCES += %D%/live_network.c %D%/live_network.h
 liblive_a_SOURCES += %D%/live_network_private.h
 liblive_a_SOURCES += %D%/live_notes.c
+liblive_a_SOURCES += %D%/live_notify.c %D%/live_notify.h
 liblive_a_SOURCES += %D%/live_origin.h
 liblive_a_SOURCES += %D%/live_peers.c %D%/live_peers.h
 liblive_a_SOURCES += %D%/live_private.h
@@ -53,5 +54,14 @@ seedbed_node_CPPFLAGS = $(AM_CPPFLAGS)
 seedbed_node_CFLAGS = $(AM_CFLAGS)
 seedbed_node_LDADD = $(LIBS_LIVE)
 dist_man_MANS += %D%/seedbed-node.1
+
+unitexampledir = $(pkgdatadir)/examples
+dist_unitexample_DATA = %D%/seedbed-node.socket
+nodist_unitexample_DATA = %D%/seedbed-node.service
+EXTRA_DIST += %D%/seedbed-node.service.in
+CLEANFILES += %D%/seedbed-node.service
+%D%/seedbed-node.service: %D%/seedbed-node.service.in Makefile
+	$(AM_V_GEN)$(MKDIR_P) %D% && sed 's,[@]bindir[@],$(bindir),' \
+	  $(srcdir)/%D%/seedbed-node.service.in >$@
 
 EXTRA_DIST += %D%/README.md

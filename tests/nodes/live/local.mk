@@ -30,9 +30,12 @@ SHELL_TESTS += %D%/test_live_reload.sh
 SHELL_TESTS += %D%/test_live_removed.sh
 SHELL_TESTS += %D%/test_live_replace.sh
 SHELL_TESTS += %D%/test_live_stray.sh
+SHELL_TESTS += %D%/test_live_systemd.sh
 SHELL_TESTS += %D%/test_live_witnesses.sh
 EXTRA_DIST += %D%/live_nodes.sh
 EXTRA_DIST += %D%/talker.c
+check_PROGRAMS += %D%/notify_sink
+%C%_notify_sink_LDADD =
 TEST_MODULES += %D%/talker.so
 %D%/talker.so: %D%/talker.c
 
