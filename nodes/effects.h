@@ -138,7 +138,8 @@ Effect *effects_timer(Effects *fx, TimerId id, SimTime at);
 
 /* Changes of files. None is durable before a SYNC. The first three create the
  * file if it is missing. If a change fails, because the disk is full for
- * instance, the next SYNC that covers it fails. */
+ * instance, the next SYNC that covers it fails. The file then grows no more,
+ * so a READ of bytes that could not be appended is short or fails. */
 
 /* Writes @parts, one behind the other, from byte @offset on. */
 Effect *effects_write(Effects *fx, const char *file, uint64_t offset,

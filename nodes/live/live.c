@@ -334,7 +334,7 @@ open_all(Live *live)
         live_network_listen(live->net, &error)) {
         live->disk =
             live_disk_open(live->config->data, live->config->io_threads,
-                           live_events_wake, live, &error);
+                           &live->traits, live_events_wake, live, &error);
     }
     if (live->disk != NULL && live_program_claim(live->config, &error)) {
         live->folders = live_folders_open(

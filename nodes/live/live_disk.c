@@ -7,7 +7,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <sys/uio.h>
@@ -16,7 +15,7 @@
 #include "nodes/live/live_disk_private.h"
 
 /* With one thread, a SYNC waits for writes queued behind it, to share their
- * fdatasync, up to this many bytes. */
+ * fdatasync, up to this many bytes. Reads count too, each as a page or more. */
 #define GROUP_BYTES (4u * 1024u * 1024u)
 
 static void run_ordered(void *user);
@@ -153,6 +152,8 @@ run_ordered(void *user)
             disk->idle = false;
         }
     }
+    disk->ordered_ended = true;
+    uv_cond_signal(&disk->sync_work);
     uv_mutex_unlock(&disk->mutex);
 }
 
@@ -162,7 +163,7 @@ run_syncs(void *user)
     LiveDisk *disk = user;
 
     uv_mutex_lock(&disk->mutex);
-    while (!disk->closing) {
+    while (!disk->ordered_ended) {
         if (disk->syncs.length > 0) {
             live_disk_flush(disk);
         } else {
@@ -179,7 +180,6 @@ live_disk_stop(LiveDisk *disk)
         uv_mutex_lock(&disk->mutex);
         disk->closing = true;
         uv_cond_broadcast(&disk->work);
-        uv_cond_broadcast(&disk->sync_work);
         uv_mutex_unlock(&disk->mutex);
         uv_thread_join(&disk->ordered);
         if (disk->thread_count == 2) {
@@ -189,82 +189,15 @@ live_disk_stop(LiveDisk *disk)
     for (Job *job; (job = g_queue_pop_head(&disk->jobs)) != NULL;) {
         job_free(job);
     }
+    for (Job *job; (job = g_queue_pop_head(&disk->stuck)) != NULL;) {
+        job_free(job);
+    }
     for (PendingSync *sync; (sync = g_queue_pop_head(&disk->syncs)) != NULL;) {
         for (unsigned i = 0; i < sync->file_count; i++) {
             live_file_unref(sync->promises[i].file);
         }
         g_free(sync);
     }
-}
-
-/* ---- files ---- */
-
-void
-live_file_unref(LiveFile *file)
-{
-    if (g_atomic_int_dec_and_test(&file->ref_count)) {
-        if (file->fd >= 0) {
-            close(file->fd);
-        }
-        g_free(file);
-    }
-}
-
-static LiveFile *
-file_new(LiveDisk *disk, const char *name, int fd)
-{
-    LiveFile *file = g_new0(LiveFile, 1);
-    struct stat status;
-
-    file->ref_count = 1;
-    file->fd = fd;
-    file->shared = g_strcmp0(name, disk->user_file) == 0;
-    if (fd >= 0 && file->shared) {
-        fcntl(fd, F_SETFL, O_APPEND); /* a cut then leaves no hole */
-    }
-    if (fd >= 0 && fstat(fd, &status) == 0) {
-        file->inode = status.st_ino;
-        file->size = (uint64_t)status.st_size;
-    }
-    g_strlcpy(file->name, name, sizeof file->name);
-    g_hash_table_insert(disk->open, g_strdup(name), file);
-    return file;
-}
-
-/* The file called @name, opened; NULL with errno when it is not there and
- * not to be made. One that cannot be made carries its error from now on. */
-static LiveFile *
-file_open(LiveDisk *disk, const char *name, bool create)
-{
-    LiveFile *file = g_hash_table_lookup(disk->open, name);
-    int flags = O_RDWR | O_CLOEXEC | O_NOFOLLOW;
-
-    if (file != NULL) {
-        return file;
-    }
-
-    int fd = openat(disk->directory, name, flags);
-
-    if (fd < 0 && errno == ENOENT && create) {
-        fd = openat(disk->directory, name, flags | O_CREAT | O_EXCL, 0600);
-        if (fd >= 0) {
-            uv_mutex_lock(&disk->mutex);
-            disk->directory_dirty = true;
-            uv_mutex_unlock(&disk->mutex);
-        }
-    }
-    if (fd < 0) {
-        if (!create) {
-            return NULL;
-        }
-
-        int error = errno;
-
-        file = file_new(disk, name, -1);
-        file->change_error = error;
-        return file;
-    }
-    return file_new(disk, name, fd);
 }
 
 /* ---- jobs ---- */
@@ -347,26 +280,37 @@ changes_old_bytes(const LiveFile *file, const Job *job)
            (job->kind == EFFECT_TRUNCATE && job->size < file->size);
 }
 
+/* A file does not grow after a failed change. Otherwise a READ would find zeros
+ * in place of the lost bytes. */
+static bool
+may_reach(const LiveFile *file, uint64_t end)
+{
+    return file->change_error == 0 || file->shared ||
+           (off_t)end <= lseek(file->fd, 0, SEEK_END);
+}
+
 static void
 change_content(LiveDisk *disk, const Job *job)
 {
-    LiveFile *file = file_open(disk, job->names[0], true);
+    LiveFile *file = live_disk_find(disk, job->names[0], true);
+    int error = live_disk_use(disk, file);
     uint64_t bytes = 0;
-    int error = 0;
 
-    if (file->fd < 0) {
+    for (unsigned i = 0; i < job->part_count; i++) {
+        bytes += job->parts[i].size;
+    }
+    if (error == 0 &&
+        !may_reach(file, job->kind == EFFECT_WRITE ? job->offset + bytes
+                                                   : job->size)) {
         return;
     }
-    if (changes_old_bytes(file, job)) {
+    if (error == 0 && changes_old_bytes(file, job)) {
         error = live_disk_unclaim(disk, job->names[0], file);
         file->size = 0; /* up to the end of this write */
     }
     if (error != 0) {
         /* Nothing is changed. */
     } else if (job->kind == EFFECT_WRITE) {
-        for (unsigned i = 0; i < job->part_count; i++) {
-            bytes += job->parts[i].size;
-        }
         file->size = MAX(file->size, job->offset + bytes);
         error = write_parts(file->fd, job->offset, job->parts, job->part_count);
     } else if (job->kind == EFFECT_ALLOCATE) {
@@ -391,146 +335,70 @@ change_content(LiveDisk *disk, const Job *job)
 }
 
 static bool
-is_clean(LiveDisk *disk, const LiveFile *file)
+changes_name(const Job *job)
 {
-    bool clean;
-
-    uv_mutex_lock(&disk->mutex);
-    clean = !file->dirty && !file->syncing && file->change_error == 0 &&
-            file->sync_error == 0;
-    uv_mutex_unlock(&disk->mutex);
-    return clean;
+    return job->kind == EFFECT_RENAME || job->kind == EFFECT_REMOVE;
 }
 
-/* Makes renames durable, and claims the files under their new names. Returns 0
- * or an errno value. */
-static int
-settle_names(LiveDisk *disk)
+/* Returns true if @job must not overtake a failed RENAME or REMOVE. */
+static bool
+is_stuck(const LiveDisk *disk, const Job *job)
 {
-    int error;
+    return disk->stuck.length > 0 &&
+           (changes_name(job) ||
+            g_hash_table_contains(disk->stuck_names, job->names[0]));
+}
 
-    if (!disk->renamed) {
-        return 0;
+/* Returns false if @job must be tried again. */
+static bool
+change(LiveDisk *disk, const Job *job)
+{
+    if (!changes_name(job)) {
+        change_content(disk, job);
+        return true;
     }
-    uv_mutex_lock(&disk->mutex);
-    error = live_disk_sync_descriptor(disk, disk->directory, false);
-    if (error != 0 && disk->directory_error == 0) {
-        disk->directory_error = error;
-    }
-    uv_mutex_unlock(&disk->mutex);
-    for (unsigned i = 0; i < disk->moved->len && error == 0; i++) {
-        LiveFile *file = disk->moved->pdata[i];
+    disk->stuck_error = live_disk_change_name(disk, job);
+    return disk->stuck_error == 0;
+}
 
-        if (g_hash_table_lookup(disk->open, file->name) == file &&
-            is_clean(disk, file)) {
-            live_disk_claim(disk, &(LivePromise){.file = file,
-                                                 .size = file->size,
-                                                 .revision = file->revision});
+static void
+retry_stuck(LiveDisk *disk)
+{
+    while (disk->stuck.length > 0 && change(disk, disk->stuck.head->data)) {
+        job_free(g_queue_pop_head(&disk->stuck));
+        if (disk->stuck.length == 0) {
+            g_hash_table_remove_all(disk->stuck_names);
         }
-    }
-    g_ptr_array_set_size(disk->moved, 0);
-    disk->renamed = error != 0;
-    return error;
-}
-
-/* Makes renames durable before a file is removed: a power loss must not keep
- * the removal of an old snapshot and lose the name of the new one. Then drops
- * the claims about the files. Returns 0 or an errno value. */
-static int
-prepare_directory(LiveDisk *disk, const Job *job)
-{
-    unsigned name_count = job->kind == EFFECT_RENAME ? 2 : 1;
-    int error = job->kind == EFFECT_REMOVE ? settle_names(disk) : 0;
-
-    for (unsigned i = 0; i < name_count && error == 0; i++) {
-        error =
-            live_disk_unclaim(disk, job->names[i],
-                              g_hash_table_lookup(disk->open, job->names[i]));
-    }
-    return error;
-}
-
-/* The file @from is called @to now. */
-static void
-move_file(LiveDisk *disk, const char *from, const char *to)
-{
-    LiveFile *file = g_hash_table_lookup(disk->open, from);
-
-    if (file != NULL) {
-        g_atomic_int_inc(&file->ref_count);
-        g_hash_table_remove(disk->open, from);
-        live_disk_claim_as(disk, file, to);
-        g_hash_table_replace(disk->open, g_strdup(to), file);
-    } else {
-        g_hash_table_remove(disk->open, to);
-        file = file_open(disk, to, false);
-    }
-    if (file != NULL) {
-        g_atomic_int_inc(&file->ref_count);
-        g_ptr_array_add(disk->moved, file);
-    }
-}
-
-static void
-change_directory(LiveDisk *disk, const Job *job)
-{
-    int error = prepare_directory(disk, job);
-    int result;
-
-    if (error != 0) {
-        errno = error;
-        result = -1;
-    } else if (job->kind == EFFECT_RENAME) {
-        disk->renamed = true;
-        result = renameat(disk->directory, job->names[0], disk->directory,
-                          job->names[1]);
-    } else {
-        result = unlinkat(disk->directory, job->names[0], 0);
-    }
-
-    error = result == 0 ? 0 : errno;
-    if (error == ENOENT) {
-        return; /* nothing there, nothing done */
-    }
-    uv_mutex_lock(&disk->mutex);
-    disk->directory_dirty = true;
-    if (error != 0 && disk->directory_error == 0) {
-        disk->directory_error = error;
-    }
-    uv_mutex_unlock(&disk->mutex);
-    if (error != 0) {
-        return;
-    }
-    if (job->kind == EFFECT_REMOVE) {
-        g_hash_table_remove(disk->open, job->names[0]);
-    } else if (strcmp(job->names[0], job->names[1]) != 0) {
-        move_file(disk, job->names[0], job->names[1]);
     }
 }
 
 static LiveFile *
 open_to_read(LiveDisk *disk, const char *name)
 {
-    const LiveFile *file = g_hash_table_lookup(disk->open, name);
+    const LiveFile *file = g_hash_table_lookup(disk->known, name);
 
     if (file != NULL && file->shared && live_disk_is_gone(disk, file)) {
-        g_hash_table_remove(disk->open, name);
+        live_disk_forget(disk, name);
     }
-    return file_open(disk, name, false);
+    return live_disk_find(disk, name, false);
 }
 
 static void
 read_file(LiveDisk *disk, const Job *job)
 {
     LiveDiskDone done = {.kind = EFFECT_READ, .token = job->token};
-    LiveFile *file = open_to_read(disk, job->names[0]);
+    bool stuck = is_stuck(disk, job);
+    LiveFile *file = stuck ? NULL : open_to_read(disk, job->names[0]);
     struct stat status;
     size_t size = 0;
 
     if (file == NULL) {
-        done.error = errno;
-    } else if (file->fd < 0) {
-        done.error = file->change_error;
+        done.error = stuck ? disk->stuck_error : errno;
+    } else {
+        done.error = live_disk_use(disk, file);
+    }
+    if (file == NULL || done.error != 0) {
+        /* There is nothing to read. */
     } else if (fstat(file->fd, &status) != 0) {
         done.error = errno;
     } else if (job->offset < (uint64_t)status.st_size) {
@@ -561,6 +429,7 @@ read_file(LiveDisk *disk, const Job *job)
         live_disk_claim_found(disk, file);
     }
     uv_mutex_lock(&disk->mutex);
+    disk->group_bytes += MAX(have, 4096);
     live_disk_answer(disk, &done);
     uv_mutex_unlock(&disk->mutex);
 }
@@ -568,25 +437,21 @@ read_file(LiveDisk *disk, const Job *job)
 static void
 carry_out(LiveDisk *disk, Job *job)
 {
-    switch (job->kind) {
-    case EFFECT_WRITE:
-    case EFFECT_TRUNCATE:
-    case EFFECT_ALLOCATE:
-        change_content(disk, job);
-        break;
-    case EFFECT_RENAME:
-    case EFFECT_REMOVE:
-        change_directory(disk, job);
-        break;
-    case EFFECT_SYNC:
-        settle_names(disk);
+    if (job->kind == EFFECT_SYNC || is_stuck(disk, job)) {
+        retry_stuck(disk);
+    }
+    if (job->kind == EFFECT_SYNC) {
+        live_disk_settle_names(disk);
         live_disk_enqueue_sync(disk, job);
-        break;
-    case EFFECT_READ:
+    } else if (job->kind == EFFECT_READ) {
         read_file(disk, job);
-        break;
-    default:
-        g_assert_not_reached();
+    } else if (is_stuck(disk, job) || !change(disk, job)) {
+        g_queue_push_tail(&disk->stuck, job);
+        g_hash_table_add(disk->stuck_names, g_strdup(job->names[0]));
+        if (job->kind == EFFECT_RENAME) {
+            g_hash_table_add(disk->stuck_names, g_strdup(job->names[1]));
+        }
+        return;
     }
     job_free(job);
 }

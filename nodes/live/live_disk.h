@@ -14,8 +14,13 @@
  *   Once a SYNC of a file has failed, every later one fails, too: after a
  *   failed fsync the kernel may have marked the lost pages clean, so a retry
  *   may succeed although data is lost (Rebello et al., "Can Applications
- *   Recover from fsync Failures?", USENIX ATC 2020). A failed directory change
- *   or fsync of the directory fails every later SYNC.
+ *   Recover from fsync Failures?", USENIX ATC 2020). After a failed change, a
+ *   file does not grow any more.
+ * - A failed RENAME or REMOVE is tried again at each SYNC. Until it succeeds,
+ *   all SYNCs fail. Later renames and removals wait for it, and so do changes
+ *   of their files. READs of these files fail.
+ * - A failed fsync of the directory fails every later SYNC.
+ * - A READ never waits for a SYNC that was submitted after it.
  * - A SYNC fails with ENOENT if another process has removed or replaced a file
  *   that it covers.
  * - Renames are durable before a later REMOVE happens.
@@ -39,7 +44,8 @@ typedef struct LiveDisk LiveDisk;
 typedef struct LiveDiskDone {
     EffectKind kind; /* EFFECT_SYNC or EFFECT_READ */
     Token token;
-    int error; /* 0, or an errno value */
+    int error;  /* 0, or an errno value */
+    bool final; /* no SYNC can succeed any more */
     /* The file because of which a SYNC failed; empty: the directory. */
     char file[FILE_NAME_MAX + 1];
     Bytes *bytes; /* of a READ without error; the caller releases it */
@@ -55,10 +61,10 @@ void live_disk_await(const char *directory);
  * live_disk_take() has something new. Blocks on the disk. Returns NULL and sets
  * @error on a failure, also if another process uses the directory or files were
  * lost while the node was stopped (live_disk_claims.c). The caller owns the
- * disk. */
+ * disk. @traits may be NULL. */
 LiveDisk *live_disk_open(const char *directory, unsigned thread_count,
-                         void (*notify)(void *user), void *user,
-                         GError **error);
+                         const NodeTraits *traits, void (*notify)(void *user),
+                         void *user, GError **error);
 /* Discards the effects that are not done yet, as a crash does. Waits for the
  * one system call that is running. */
 void live_disk_close(LiveDisk *disk);

@@ -12,6 +12,8 @@
  * only what comes before the end of this write; so if a file is filled that was
  * allocated earlier, not every write costs a claim.
  *
+ * NodeTraits.checked_files have the hash 0, and scratch_files have no claims.
+ *
  * A file that a start finds without a claim gets one when the program reads it.
  * So files that somebody else has put into the folder get none. There are no
  * claims before INCARNATION has the first start. If it is missing beside them,
@@ -86,34 +88,39 @@ write_line(LiveDisk *disk, unsigned number)
                : errno;
 }
 
-/* Adds a page of free lines. Returns false if the disk has no room. */
+/* Adds free lines until there are @count. */
+static void
+add_lines(LiveDisk *disk, unsigned count)
+{
+    for (unsigned i = disk->claims->len; i < count; i++) {
+        g_queue_push_tail(&disk->free_lines, GUINT_TO_POINTER(i));
+    }
+    g_array_set_size(disk->claims, count);
+}
+
+/* Adds a page of free lines. Returns false if the disk has no room. The page is
+ * written, so that a claim in it can be dropped even on a full disk. */
 static bool
 grow(LiveDisk *disk)
 {
-    unsigned count = disk->claims->len + PAGE_LINES;
+    static const char page[PAGE_LINES * LINE_SIZE];
 
-    if (ftruncate(disk->claims_fd, (off_t)count * LINE_SIZE) != 0 ||
+    if (pwrite(disk->claims_fd, page, sizeof page,
+               (off_t)disk->claims->len * LINE_SIZE) != sizeof page ||
         fdatasync(disk->claims_fd) != 0) {
         return false;
     }
-    g_array_set_size(disk->claims, count);
-    g_array_index(disk->claims, LiveClaim, 0).hash = count;
+    add_lines(disk, disk->claims->len + PAGE_LINES);
+    g_array_index(disk->claims, LiveClaim, 0).hash = disk->claims->len;
     write_line(disk, 0);
     return true;
 }
 
-/* Returns the number of the line about @name; an empty name finds a free one.
- * Without such a line, returns the number of lines. */
+/* Returns the number of the line about @name, or 0 if there is none. */
 static unsigned
 find(const LiveDisk *disk, const char *name)
 {
-    unsigned i = 0;
-
-    while (i < disk->claims->len &&
-           strcmp(g_array_index(disk->claims, LiveClaim, i).name, name) != 0) {
-        i++;
-    }
-    return i;
+    return GPOINTER_TO_UINT(g_hash_table_lookup(disk->lines, name));
 }
 
 /* Call it with the claims' mutex held. */
@@ -124,18 +131,25 @@ add_claim(LiveDisk *disk, const LivePromise *promise)
     LiveClaim claim = {.size = promise->size};
     unsigned number = find(disk, file->name);
 
-    if (number == disk->claims->len) {
-        number = find(disk, "");
+    if (file->shared || file->revision != promise->revision ||
+        live_disk_has_prefix(file->name, disk->traits.scratch_files)) {
+        return;
     }
-    /* If a line cannot be written, less is noticed. */
-    if (!file->shared && file->revision == promise->revision && file->fd >= 0 &&
-        (number < disk->claims->len || grow(disk))) {
-        g_strlcpy(claim.name, file->name, sizeof claim.name);
-        claim.hash = hash_tail(file->fd, claim.size);
-        g_array_index(disk->claims, LiveClaim, number) = claim;
-        if (disk->counted) {
-            write_line(disk, number);
+    if (number == 0) {
+        if (disk->free_lines.length == 0 && !grow(disk)) {
+            return; /* the next SYNC of the file tries again */
         }
+        number = GPOINTER_TO_UINT(g_queue_pop_head(&disk->free_lines));
+        g_hash_table_insert(disk->lines, g_strdup(file->name),
+                            GUINT_TO_POINTER(number));
+    }
+    g_strlcpy(claim.name, file->name, sizeof claim.name);
+    if (!live_disk_has_prefix(file->name, disk->traits.checked_files)) {
+        claim.hash = hash_tail(file->fd, claim.size);
+    }
+    g_array_index(disk->claims, LiveClaim, number) = claim;
+    if (disk->counted) {
+        write_line(disk, number); /* if this fails, less is noticed */
     }
 }
 
@@ -184,7 +198,7 @@ live_disk_unclaim(LiveDisk *disk, const char *name, LiveFile *file)
         file->revision++;
     }
     number = find(disk, name);
-    if (number < disk->claims->len) {
+    if (number != 0) {
         LiveClaim *claim = &g_array_index(disk->claims, LiveClaim, number);
         LiveClaim before = *claim;
 
@@ -195,6 +209,9 @@ live_disk_unclaim(LiveDisk *disk, const char *name, LiveFile *file)
         }
         if (error != 0) {
             *claim = before;
+        } else {
+            g_hash_table_remove(disk->lines, name);
+            g_queue_push_head(&disk->free_lines, GUINT_TO_POINTER(number));
         }
     }
     uv_mutex_unlock(&disk->claims_mutex);
@@ -283,7 +300,7 @@ check_claim(const LiveDisk *disk, const LiveClaim *claim, GError **error)
         what = "was removed";
     } else if (lseek(fd, 0, SEEK_END) < (off_t)claim->size) {
         what = "was cut";
-    } else if (hash_tail(fd, claim->size) != claim->hash) {
+    } else if (claim->hash != 0 && hash_tail(fd, claim->size) != claim->hash) {
         what = "was changed";
     }
     if (fd >= 0) {
@@ -332,7 +349,7 @@ note_unclaimed(LiveDisk *disk)
     for (unsigned i = 0; i < disk->files->len; i++) {
         FileInfo *info = &g_array_index(disk->files, FileInfo, i);
 
-        if (find(disk, info->name) == disk->claims->len) {
+        if (find(disk, info->name) == 0) {
             g_hash_table_insert(disk->unclaimed, info->name, info);
         }
     }
@@ -378,11 +395,17 @@ live_disk_open_claims(LiveDisk *disk, uint64_t incarnation, bool required,
     if (disk->claims->len == 0) {
         g_array_set_size(disk->claims, 1); /* the first line is no claim */
     }
+    for (unsigned i = 1; i < disk->claims->len; i++) {
+        g_hash_table_insert(
+            disk->lines,
+            g_strdup(g_array_index(disk->claims, LiveClaim, i).name),
+            GUINT_TO_POINTER(i));
+    }
     if (incarnation > 0) {
         note_unclaimed(disk);
     }
-    g_array_set_size(disk->claims, (disk->claims->len + PAGE_LINES - 1) /
-                                       PAGE_LINES * PAGE_LINES);
+    add_lines(disk,
+              (disk->claims->len + PAGE_LINES - 1) / PAGE_LINES * PAGE_LINES);
     first.hash = disk->claims->len;
     g_array_index(disk->claims, LiveClaim, 0) = first;
     return write_claims(disk, error);

@@ -11,6 +11,7 @@
 #include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
@@ -39,9 +40,21 @@ live_disk_refuse(GError **error, const char *name, const char *what)
     return false;
 }
 
+/* Clients and children leave a quarter of the descriptors. Files get half of
+ * that. */
+static unsigned
+open_max(void)
+{
+    struct rlimit limit = {0};
+
+    getrlimit(RLIMIT_NOFILE, &limit);
+    return (unsigned)CLAMP(limit.rlim_cur / 8, 2 * SYNC_FILES_MAX, 8192);
+}
+
 LiveDisk *
 live_disk_open(const char *directory, unsigned thread_count,
-               void (*notify)(void *user), void *user, GError **error)
+               const NodeTraits *traits, void (*notify)(void *user), void *user,
+               GError **error)
 {
     LiveDisk *disk = g_new0(LiveDisk, 1);
 
@@ -50,17 +63,23 @@ live_disk_open(const char *directory, unsigned thread_count,
     disk->claims_fd = -1;
     disk->claims = g_array_new(FALSE, TRUE, sizeof(LiveClaim));
     disk->unclaimed = g_hash_table_new(g_str_hash, g_str_equal);
+    disk->lines = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    disk->stuck_names =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    disk->traits = traits != NULL ? *traits : (NodeTraits){0};
+    disk->open_max = open_max();
     disk->notify = notify;
     disk->user = user;
     disk->files = g_array_new(FALSE, TRUE, sizeof(FileInfo));
     disk->done = g_array_new(FALSE, FALSE, sizeof(LiveDiskDone));
     disk->moved = g_ptr_array_new_with_free_func(
         (GDestroyNotify)(void (*)(void))live_file_unref);
-    disk->open =
+    disk->known =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free,
                               (GDestroyNotify)(void (*)(void))live_file_unref);
     uv_mutex_init(&disk->mutex);
     uv_mutex_init(&disk->claims_mutex);
+    uv_cond_init(&disk->flushed);
     uv_cond_init(&disk->work);
     uv_cond_init(&disk->sync_work);
     if (!open_directory(disk, directory, error) || !settle_files(disk, error) ||
@@ -139,7 +158,9 @@ settle_file(LiveDisk *disk, const char *name, GError **error)
     if (fd < 0) {
         return live_disk_fail(error, name);
     }
-    good = fstat(fd, &status) == 0 && fsync(fd) == 0;
+    good = fstat(fd, &status) == 0 &&
+           (live_disk_has_prefix(name, disk->traits.scratch_files) ||
+            fsync(fd) == 0);
     if (!good) {
         live_disk_fail(error, name);
     } else {
@@ -328,10 +349,13 @@ live_disk_close(LiveDisk *disk)
     }
     g_array_unref(disk->done);
     g_hash_table_unref(disk->unclaimed);
+    g_hash_table_unref(disk->lines);
+    g_hash_table_unref(disk->stuck_names);
+    g_queue_clear(&disk->free_lines);
     g_array_unref(disk->files);
     g_array_unref(disk->claims);
     g_ptr_array_unref(disk->moved);
-    g_hash_table_unref(disk->open);
+    g_hash_table_unref(disk->known);
     if (disk->directory >= 0) {
         close(disk->directory);
     }
@@ -341,6 +365,7 @@ live_disk_close(LiveDisk *disk)
     if (disk->lock >= 0) {
         close(disk->lock);
     }
+    uv_cond_destroy(&disk->flushed);
     uv_cond_destroy(&disk->work);
     uv_cond_destroy(&disk->sync_work);
     uv_mutex_destroy(&disk->mutex);

@@ -7,11 +7,14 @@
 
 #include "nodes/live/live_disk.h"
 
-/* An open file. Kept by its name in the table and by SYNCs under way, so that
- * a rename or removal pulls nothing from under a fdatasync. */
+/* A file that was used since the start. The table and the SYNCs under way have
+ * references to it. */
 typedef struct LiveFile {
     gint ref_count; /* atomic */
-    int fd;         /* -1: it could not be made */
+    int fd;         /* -1: closed */
+    bool exists;    /* false: it could not be made */
+    off_t closed_size;
+    GList link; /* in LiveDisk.recent */
     uint64_t inode;
     bool shared;   /* it is LiveDisk.user_file */
     uint64_t size; /* up to the last byte written; the ordered thread's */
@@ -19,17 +22,19 @@ typedef struct LiveFile {
      * them without. */
     unsigned revision; /* counts changes that a claim does not survive */
     char name[FILE_NAME_MAX + 1];
-    bool dirty;       /* changed since the last fdatasync */
-    bool syncing;     /* an fdatasync is under way */
-    int change_error; /* first failed change, sticky */
-    int sync_error;   /* first failed fdatasync, sticky */
+    /* Under the mutex. */
+    unsigned sync_count; /* SYNCs under way */
+    bool dirty;          /* changed since the last fdatasync */
+    bool syncing;        /* an fdatasync is under way */
+    int change_error;    /* first failed change, sticky */
+    int sync_error;      /* first failed fdatasync, sticky */
 } LiveFile;
 
 /* A line of the file DURABLE (live_disk_claims.c). */
 typedef struct LiveClaim {
     char name[FILE_NAME_MAX + 1]; /* empty: the line is free */
     uint64_t size;
-    uint64_t hash;
+    uint64_t hash; /* 0: the program checks the content */
 } LiveClaim;
 
 typedef struct Job {
@@ -70,6 +75,8 @@ struct LiveDisk {
     void (*notify)(void *user);
     void *user;
     const char *user_file; /* or NULL */
+    NodeTraits traits;
+    unsigned open_max; /* descriptors in `recent` */
     bool sync_apart;
     unsigned thread_count; /* running */
     uv_thread_t ordered;
@@ -77,25 +84,32 @@ struct LiveDisk {
     /* Under their own mutex, after the start. */
     uv_mutex_t claims_mutex;
     int claims_fd;
-    bool counted;   /* INCARNATION has this start */
-    GArray *claims; /* LiveClaim */
+    bool counted;      /* INCARNATION has this start */
+    GArray *claims;    /* LiveClaim */
+    GHashTable *lines; /* name -> its index in claims */
+    GQueue free_lines; /* indexes */
     /* Name -> FileInfo: found without a claim, and at most appended to. */
     GHashTable *unclaimed;
-    /* The ordered thread's alone: name -> LiveFile. */
-    GHashTable *open;
-    bool renamed;     /* a file, since this was made durable */
-    GPtrArray *moved; /* LiveFile: the renamed ones */
+    /* The ordered thread's alone. */
+    GHashTable *known; /* name -> LiveFile */
+    GQueue recent;     /* open files; the last one was used last */
+    GQueue stuck; /* Job: a failed RENAME or REMOVE, and what waits for it */
+    GHashTable *stuck_names; /* of these jobs */
+    int stuck_error;         /* of the first one, or 0 */
+    bool renamed;            /* a file, since this was made durable */
+    GPtrArray *moved;        /* LiveFile: the renamed ones */
     /* Under the mutex, as are the flags of a LiveFile. */
     uv_mutex_t mutex;
     uv_cond_t work;       /* jobs, or closing */
-    uv_cond_t sync_work;  /* syncs, or closing */
+    uv_cond_t sync_work;  /* syncs, or ordered_ended */
+    uv_cond_t flushed;    /* SYNCs were answered */
     GQueue jobs;          /* Job */
     GQueue syncs;         /* PendingSync */
     uint64_t group_bytes; /* written since the first of syncs */
     bool idle;            /* the ordered thread waits for work */
     bool closing;
+    bool ordered_ended;
     bool directory_dirty;
-    int directory_error;      /* first failed rename or removal, sticky */
     int directory_sync_error; /* first failed fsync, sticky */
     GArray *done;             /* LiveDiskDone */
 };
@@ -106,17 +120,36 @@ void live_file_unref(LiveFile *file);
 /* Returns true if somebody else has removed, renamed or replaced @file. */
 bool live_disk_is_gone(const LiveDisk *disk, const LiveFile *file);
 
-/* Adds a SYNC to those that wait. Only the ordered thread calls it. */
+static inline bool
+live_disk_has_prefix(const char *name, const char *prefix)
+{
+    return prefix != NULL && g_str_has_prefix(name, prefix);
+}
+
+/* Only the ordered thread calls these. An int is 0 or an errno value. */
+/* Returns the file @name, which may be closed. Without @create, returns NULL and
+ * sets errno if it is missing. A file that cannot be made keeps its error. */
+LiveFile *live_disk_find(LiveDisk *disk, const char *name, bool create);
+/* Makes sure that @file is open. This may close another one. */
+int live_disk_use(LiveDisk *disk, LiveFile *file);
+/* Call it when the file @name is gone. */
+void live_disk_forget(LiveDisk *disk, const char *name);
+/* Carries out a RENAME or REMOVE. After an error it can be tried again. */
+int live_disk_change_name(LiveDisk *disk, const Job *job);
+/* Makes renames durable, and claims the files under their new names. */
+int live_disk_settle_names(LiveDisk *disk);
+/* Adds a SYNC to those that wait. */
 void live_disk_enqueue_sync(LiveDisk *disk, const Job *job);
 
-/* Call these with the mutex held. The first two release it while they wait for
+/* Call these with the mutex held. The first three release it while they wait for
  * the disk. */
 /* Makes durable what the waiting SYNCs cover, each file once, and answers them
  * in order. */
 void live_disk_flush(LiveDisk *disk);
-/* Returns 0 or an errno value. Tries again only after EINTR, when nothing has
- * happened yet. */
-int live_disk_sync_descriptor(LiveDisk *disk, int fd, bool data_only);
+/* Syncs @file if it has changed, and notes an error in it. */
+void live_disk_sync_file(LiveDisk *disk, LiveFile *file);
+/* Returns 0, or the errno value of the first sync that ever failed. */
+int live_disk_sync_directory(LiveDisk *disk);
 void live_disk_answer(LiveDisk *disk, const LiveDiskDone *done);
 
 /* Sets @error from errno and says @what failed. Returns false. */

@@ -43,26 +43,29 @@ void
 live_disk_enqueue_sync(LiveDisk *disk, const Job *job)
 {
     PendingSync *sync = g_new0(PendingSync, 1);
-    bool gone[SYNC_FILES_MAX] = {false};
+    int errors[SYNC_FILES_MAX] = {0};
 
     sync->token = job->token;
     for (unsigned i = 0; i < job->name_count; i++) {
-        LiveFile *file = g_hash_table_lookup(disk->open, job->names[i]);
+        LiveFile *file = g_hash_table_lookup(disk->known, job->names[i]);
 
-        /* Not open: not changed since START, hence durable. */
+        /* An unknown file has not changed since START, so it is durable. The claim of another one needs its descriptor. */
         if (file != NULL) {
-            gone[sync->file_count] =
-                !file->shared && live_disk_is_gone(disk, file);
+            errors[sync->file_count] =
+                !file->shared && live_disk_is_gone(disk, file)
+                    ? ENOENT
+                    : live_disk_use(disk, file);
             promise(sync, file);
         }
     }
     uv_mutex_lock(&disk->mutex);
-    sync->error = disk->directory_error;
+    sync->error = disk->stuck_error;
     for (unsigned i = 0; i < sync->file_count; i++) {
         LiveFile *file = sync->promises[i].file;
 
-        if (gone[i] && file->change_error == 0) {
-            file->change_error = ENOENT;
+        file->sync_count++;
+        if (file->change_error == 0) {
+            file->change_error = errors[i];
         }
         if (sync->error == 0 && file->change_error != 0) {
             sync->error = file->change_error;
@@ -77,8 +80,10 @@ live_disk_enqueue_sync(LiveDisk *disk, const Job *job)
     uv_mutex_unlock(&disk->mutex);
 }
 
-int
-live_disk_sync_descriptor(LiveDisk *disk, int fd, bool data_only)
+/* Returns 0 or an errno value. Tries again only after EINTR, when nothing has
+ * happened yet. */
+static int
+sync_descriptor(LiveDisk *disk, int fd, bool data_only)
 {
     int error = 0;
 
@@ -94,6 +99,31 @@ live_disk_sync_descriptor(LiveDisk *disk, int fd, bool data_only)
     return error;
 }
 
+void
+live_disk_sync_file(LiveDisk *disk, LiveFile *file)
+{
+    if (file->dirty && file->fd >= 0 && file->sync_error == 0) {
+        file->dirty = false;
+        file->syncing = true;
+        file->sync_error = sync_descriptor(disk, file->fd, true);
+        file->syncing = false;
+    }
+}
+
+int
+live_disk_sync_directory(LiveDisk *disk)
+{
+    int error = disk->directory_sync_error;
+
+    if (error == 0) {
+        error = sync_descriptor(disk, disk->directory, false);
+    }
+    if (disk->directory_sync_error == 0) {
+        disk->directory_sync_error = error;
+    }
+    return disk->directory_sync_error;
+}
+
 /* Notes that the files of @sync are durable, before anybody hears of it. The
  * lock is held before and after, not meanwhile. */
 static void
@@ -106,12 +136,13 @@ claim(LiveDisk *disk, const PendingSync *sync)
     uv_mutex_lock(&disk->mutex);
 }
 
-/* Adds the errors of the fsyncs. The first error counts. */
+/* Adds the errors of the fsyncs. That of the directory counts most. */
 static void
 judge(const LiveDisk *disk, PendingSync *sync)
 {
-    if (sync->error == 0) {
+    if (disk->directory_sync_error != 0) {
         sync->error = disk->directory_sync_error;
+        sync->file = NULL;
     }
     for (unsigned i = 0; i < sync->file_count && sync->error == 0; i++) {
         if (sync->promises[i].file->sync_error != 0) {
@@ -132,27 +163,19 @@ live_disk_flush(LiveDisk *disk)
         PendingSync *sync = link->data;
 
         for (unsigned i = 0; i < sync->file_count; i++) {
-            LiveFile *file = sync->promises[i].file;
-
-            if (file->dirty && file->fd >= 0 && file->sync_error == 0) {
-                file->dirty = false;
-                file->syncing = true;
-                file->sync_error =
-                    live_disk_sync_descriptor(disk, file->fd, true);
-                file->syncing = false;
-            }
+            live_disk_sync_file(disk, sync->promises[i].file);
         }
     }
-    if (disk->directory_dirty && disk->directory_sync_error == 0) {
+    if (disk->directory_dirty) {
         disk->directory_dirty = false;
-        disk->directory_sync_error =
-            live_disk_sync_descriptor(disk, disk->directory, false);
+        live_disk_sync_directory(disk);
     }
     for (PendingSync *sync; (sync = g_queue_pop_head(&group)) != NULL;) {
         LiveDiskDone done = {.kind = EFFECT_SYNC, .token = sync->token};
 
         judge(disk, sync);
         done.error = sync->error;
+        done.final = disk->directory_sync_error != 0;
         if (sync->file != NULL) {
             g_strlcpy(done.file, sync->file, sizeof done.file);
         }
@@ -160,11 +183,13 @@ live_disk_flush(LiveDisk *disk)
             claim(disk, sync);
         }
         for (unsigned i = 0; i < sync->file_count; i++) {
+            sync->promises[i].file->sync_count--;
             live_file_unref(sync->promises[i].file);
         }
         live_disk_answer(disk, &done);
         g_free(sync);
     }
+    uv_cond_signal(&disk->flushed);
 }
 
 void

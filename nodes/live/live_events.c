@@ -28,12 +28,20 @@ synced(Live *live, const LiveDiskDone *done)
     Input input = {.kind = INPUT_SYNCED};
     GPtrArray *free_now;
 
+    if (done->final && live_end(live, LIVE_HALTED)) {
+        live_log_error("halt: cannot sync the folder %s: %s; check its disk, "
+                       "and start the node again",
+                       live->config->data, g_strerror(done->error));
+    }
+    if (live->halted) {
+        return;
+    }
     if (done->error == 0 && !live_join(live)) {
         return;
     }
     free_now = live_wait_settle(live->wait, done->token, done->error);
     if (done->error != 0) {
-        live_log_error(
+        live_log_seldom_error(
             "cannot store %s durably: %s",
             done->file[0] == '\0' ? "the names of files" : done->file,
             done->error == ENOENT

@@ -6,14 +6,61 @@
 
 #define TOKEN_CLASS_SHIFT 48
 
+/* The tokens above `before`, up to `last`. A SYNC stands for those since the SYNC
+ * before it, so that failures in a row take the memory of one. */
+typedef struct Span {
+    Token last; /* first, because it is the key of a table */
+    Token before;
+} Span;
+
 struct LiveWait {
-    GHashTable *waiting; /* pending token -> GPtrArray of Effect */
-    GHashTable *failed;  /* set of tokens */
+    GHashTable *waiting; /* pending Span -> GPtrArray of Effect */
+    GArray *failed;      /* Span, in order */
     GHashTable *issued;  /* upper 16 bits -> highest token issued */
 };
 
 static Effect *effect_keep(const Effect *effect);
 static void effect_drop(gpointer data);
+
+/* Returns the number of failed spans that end before @token. */
+static unsigned
+failed_before(const LiveWait *wait, Token token)
+{
+    unsigned low = 0, high = wait->failed->len;
+
+    while (low < high) {
+        unsigned middle = low + (high - low) / 2;
+
+        if (g_array_index(wait->failed, Span, middle).last < token) {
+            low = middle + 1;
+        } else {
+            high = middle;
+        }
+    }
+    return low;
+}
+
+static bool
+has_failed(const LiveWait *wait, Token token)
+{
+    unsigned i = failed_before(wait, token);
+
+    return i < wait->failed->len &&
+           g_array_index(wait->failed, Span, i).before < token;
+}
+
+static void
+add_failed(LiveWait *wait, const Span *span)
+{
+    unsigned i = failed_before(wait, span->last);
+
+    if (i > 0 &&
+        g_array_index(wait->failed, Span, i - 1).last == span->before) {
+        g_array_index(wait->failed, Span, i - 1).last = span->last;
+    } else {
+        g_array_insert_vals(wait->failed, i, span, 1);
+    }
+}
 
 /* Returns the pending entry of @token, and creates it if it is missing. */
 static GPtrArray *
@@ -22,8 +69,10 @@ entry(LiveWait *wait, Token token)
     GPtrArray *effects = g_hash_table_lookup(wait->waiting, &token);
 
     if (effects == NULL) {
+        Span span = {token, token - 1};
+
         effects = g_ptr_array_new_with_free_func(effect_drop);
-        g_hash_table_insert(wait->waiting, g_memdup2(&token, sizeof token),
+        g_hash_table_insert(wait->waiting, g_memdup2(&span, sizeof span),
                             effects);
     }
     return effects;
@@ -35,12 +84,19 @@ live_wait_announce(LiveWait *wait, const Effects *fx)
     for (unsigned i = 0; i < fx->count; i++) {
         Token token = fx->items[i].sync.token;
         Token class = token >> TOKEN_CLASS_SHIFT;
+        const Token *highest;
+        gpointer span;
 
         if (fx->items[i].kind != EFFECT_SYNC) {
             continue;
         }
         g_assert(token != 0);
         entry(wait, token);
+        highest = g_hash_table_lookup(wait->issued, &class);
+        if (highest != NULL && *highest < token &&
+            g_hash_table_lookup_extended(wait->waiting, &token, &span, NULL)) {
+            ((Span *)span)->before = *highest;
+        }
         g_hash_table_insert(wait->issued, g_memdup2(&class, sizeof class),
                             g_memdup2(&token, sizeof token));
     }
@@ -55,7 +111,7 @@ live_wait_state(const LiveWait *wait, Token token)
     if (token == 0) {
         return LIVE_WAIT_DURABLE;
     }
-    if (g_hash_table_contains(wait->failed, &token)) {
+    if (has_failed(wait, token)) {
         return LIVE_WAIT_FAILED;
     }
     if (g_hash_table_contains(wait->waiting, &token) || highest == NULL ||
@@ -91,7 +147,8 @@ live_wait_settle(LiveWait *wait, Token token, int error)
         }
         return effects;
     }
-    g_hash_table_add(wait->failed, key);
+    add_failed(wait, key);
+    g_free(key);
     for (unsigned i = 0; i < effects->len; i++) {
         const Effect *effect = effects->pdata[i];
 
@@ -147,8 +204,7 @@ live_wait_new(void)
 
     wait->waiting = g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free,
                                           (GDestroyNotify)g_ptr_array_unref);
-    wait->failed =
-        g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, NULL);
+    wait->failed = g_array_new(FALSE, FALSE, sizeof(Span));
     wait->issued =
         g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, g_free);
     return wait;
@@ -161,7 +217,7 @@ live_wait_free(LiveWait *wait)
         return;
     }
     g_hash_table_unref(wait->waiting);
-    g_hash_table_unref(wait->failed);
+    g_array_unref(wait->failed);
     g_hash_table_unref(wait->issued);
     g_free(wait);
 }

@@ -353,7 +353,7 @@ fits(Disk *disk, DiskFile *file, uint64_t end)
                 end - file->size <= disk->config.size - disk->used;
 
     if (room && !disk->full) {
-        return true;
+        return file->error != ENOSPC; /* lost bytes must not become a hole */
     }
     rare();
     disk->mattered[FAULT_DISK_FULL] += room;

@@ -21,6 +21,7 @@
  *   become durable, because a repeated fsync that succeeds may hide lost data
  *   (Rebello et al., "Can Applications Recover from fsync Failures?", USENIX
  *   ATC 2020).
+ * - A file that has found the disk full does not grow while its SYNCs fail.
  * - A node is not told that the bytes it reads are corrupt.
  *
  * The device does one operation after the other. A SYNC takes `sync` and the

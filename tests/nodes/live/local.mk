@@ -5,6 +5,7 @@ UNIT_TESTS += %D%/test_live_claims
 UNIT_TESTS += %D%/test_live_cluster
 UNIT_TESTS += %D%/test_live_config
 UNIT_TESTS += %D%/test_live_disk
+UNIT_TESTS += %D%/test_live_files
 UNIT_TESTS += %D%/test_live_first
 UNIT_TESTS += %D%/test_live_folders
 UNIT_TESTS += %D%/test_live_frame
@@ -33,11 +34,12 @@ SHELL_TESTS += %D%/test_live_stray.sh
 SHELL_TESTS += %D%/test_live_systemd.sh
 SHELL_TESTS += %D%/test_live_witnesses.sh
 EXTRA_DIST += %D%/live_nodes.sh
-EXTRA_DIST += %D%/talker.c
+EXTRA_DIST += %D%/disk_rig.h %D%/talker.c
 check_PROGRAMS += %D%/notify_sink
 %C%_notify_sink_LDADD =
 TEST_MODULES += %D%/talker.so
 %D%/talker.so: %D%/talker.c
 
-%C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync
+%C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
+%C%_test_live_files_LDFLAGS = $(%C%_test_live_disk_LDFLAGS)
 %C%_test_live_disk_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync

@@ -24,6 +24,8 @@
 
 int __real_fdatasync(int fd);
 int __wrap_fdatasync(int fd);
+int __real_fsync(int fd);
+int __wrap_fsync(int fd);
 
 static char *directory, *hold_path, *fail_path, *log_path;
 static pid_t host;
@@ -39,6 +41,16 @@ __wrap_fdatasync(int fd)
         return -1;
     }
     return __real_fdatasync(fd);
+}
+
+int
+__wrap_fsync(int fd)
+{
+    if (access(fail_path, F_OK) == 0) {
+        errno = EIO;
+        return -1;
+    }
+    return __real_fsync(fd);
 }
 
 /* ---- the program: a client's byte says what to do ---- */
@@ -370,6 +382,22 @@ START_TEST(test_failed_sync)
 }
 END_TEST
 
+START_TEST(test_failed_folder)
+{
+    int fd;
+
+    start(_i, "");
+    fd = connect_client();
+    say(fd, "t");
+    hear(fd, "t");
+    make_file(fail_path);
+    say(fd, "w");
+    ck_assert_int_eq(await_exit(), LIVE_HALTED);
+    await_log("halt: cannot sync the folder");
+    close(fd);
+}
+END_TEST
+
 /* Clients have numbers only for the node program. */
 START_TEST(test_too_much)
 {
@@ -436,6 +464,7 @@ main(void)
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_loop_test(cases, test_persist_then_answer, 1, 3);
     tcase_add_loop_test(cases, test_failed_sync, 1, 3);
+    tcase_add_loop_test(cases, test_failed_folder, 1, 3);
     tcase_add_test(cases, test_too_much);
     tcase_add_test(cases, test_stopping);
     tcase_add_loop_test(cases, test_damaged, 0, 2);

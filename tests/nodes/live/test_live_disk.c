@@ -15,179 +15,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-int __real_fdatasync(int fd);
-int __wrap_fdatasync(int fd);
-int __real_fsync(int fd);
-int __wrap_fsync(int fd);
-
-static gint sync_error; /* errno of the next fdatasync or fsync, once */
-static gint sync_count;
-static gint sync_held; /* fdatasync waits while this is set */
-
-static char *directory;
-static char culprit[FILE_NAME_MAX + 1]; /* of the last SYNC; see LiveDiskDone */
-
-static int
-wrapped(int fd, int (*real)(int))
-{
-    int error = g_atomic_int_get(&sync_error);
-
-    g_atomic_int_inc(&sync_count);
-    while (g_atomic_int_get(&sync_held)) {
-        g_usleep(500);
-    }
-    if (error != 0) {
-        g_atomic_int_set(&sync_error, 0);
-        errno = error;
-        return -1;
-    }
-    return real(fd);
-}
-
-int
-__wrap_fdatasync(int fd)
-{
-    return wrapped(fd, __real_fdatasync);
-}
-
-int
-__wrap_fsync(int fd)
-{
-    return wrapped(fd, __real_fsync);
-}
-
-static void
-set_up(void)
-{
-    directory = g_dir_make_tmp("seedbed-disk-XXXXXX", NULL);
-    ck_assert_ptr_nonnull(directory);
-}
-
-static void
-tear_down(void)
-{
-    GDir *entries = g_dir_open(directory, 0, NULL);
-
-    for (const char *name; (name = g_dir_read_name(entries)) != NULL;) {
-        g_autofree char *path = g_build_filename(directory, name, NULL);
-
-        g_unlink(path);
-    }
-    g_dir_close(entries);
-    ck_assert_int_eq(g_rmdir(directory), 0);
-    g_free(directory);
-}
-
-static void
-notify(void *user)
-{
-    (void)user;
-}
-
-static LiveDisk *
-open_disk(int variant)
-{
-    GError *error = NULL;
-    LiveDisk *disk =
-        live_disk_open(directory, (unsigned)variant, notify, NULL, &error);
-
-    ck_assert_msg(disk != NULL, "%s", error == NULL ? "" : error->message);
-    ck_assert(live_disk_count_first(disk, NULL));
-    return disk;
-}
-
-static void
-submit(LiveDisk *disk, Effects *fx)
-{
-    for (unsigned i = 0; i < fx->count; i++) {
-        live_disk_submit(disk, &fx->items[i]);
-    }
-    effects_reset(fx);
-}
-
-/* The next @count answers. */
-static GArray *
-await(LiveDisk *disk, unsigned count)
-{
-    GArray *all = g_array_new(FALSE, FALSE, sizeof(LiveDiskDone));
-
-    for (unsigned tries = 0; all->len < count && tries < 20000; tries++) {
-        g_autoptr(GArray) some = live_disk_take(disk);
-
-        if (some == NULL) {
-            g_usleep(500);
-        } else {
-            g_array_append_vals(all, some->data, some->len);
-        }
-    }
-    ck_assert_uint_eq(all->len, count);
-    return all;
-}
-
-static void
-write_text(Effects *fx, const char *file, uint64_t offset, const char *text)
-{
-    Slice part = slice_of(text, strlen(text));
-
-    effects_write(fx, file, offset, &part, 1);
-}
-
-/* The answer to a READ of everything, as text. */
-static char *
-content(LiveDisk *disk, const char *file)
-{
-    Effects fx;
-    char *text;
-
-    effects_init(&fx);
-    effects_read(&fx, 99, file, 0, 1u << 30);
-    submit(disk, &fx);
-    effects_clear(&fx);
-
-    g_autoptr(GArray) answers = await(disk, 1);
-    const LiveDiskDone *done = &g_array_index(answers, LiveDiskDone, 0);
-
-    ck_assert_int_eq(done->kind, EFFECT_READ);
-    ck_assert_uint_eq(done->token, 99);
-    if (done->error != 0) {
-        ck_assert_ptr_null(done->bytes);
-        return g_strdup_printf("error %d", done->error);
-    }
-    text = g_strndup((const char *)done->bytes->data, done->bytes->size);
-    bytes_unref(done->bytes);
-    return text;
-}
-
-static void
-assert_content(LiveDisk *disk, const char *file, const char *want)
-{
-    g_autofree char *text = content(disk, file);
-
-    ck_assert_str_eq(text, want);
-}
-
-/* SYNC @token of @file, and its outcome. If that is an error, it is the file's
- * or the directory's. */
-static int
-sync_one(LiveDisk *disk, Token token, const char *file)
-{
-    Effects fx;
-
-    effects_init(&fx);
-    effects_sync(&fx, token, &file, file == NULL ? 0 : 1);
-    submit(disk, &fx);
-    effects_clear(&fx);
-
-    g_autoptr(GArray) answers = await(disk, 1);
-    const LiveDiskDone *done = &g_array_index(answers, LiveDiskDone, 0);
-
-    ck_assert_int_eq(done->kind, EFFECT_SYNC);
-    ck_assert_uint_eq(done->token, token);
-    ck_assert(done->file[0] == '\0' ||
-              (done->error != 0 && strcmp(done->file, file) == 0));
-    g_strlcpy(culprit, done->file, sizeof culprit);
-    return done->error;
-}
+#include "tests/nodes/live/disk_rig.h"
 
 START_TEST(test_order)
 {
@@ -297,7 +125,7 @@ START_TEST(test_second_opening)
     GError *error = NULL;
 
     ck_assert_ptr_null(
-        live_disk_open(directory, (unsigned)_i, notify, NULL, &error));
+        live_disk_open(directory, (unsigned)_i, NULL, notify, NULL, &error));
     ck_assert(g_str_has_suffix(error->message, "in use by another process"));
     g_error_free(error);
     live_disk_close(disk);
@@ -445,12 +273,6 @@ START_TEST(test_group_commit)
 }
 END_TEST
 
-static char *
-path_of(const char *file)
-{
-    return g_build_filename(directory, file, NULL);
-}
-
 /* Somebody else changes a file of the stopped node. */
 START_TEST(test_lost_files)
 {
@@ -487,8 +309,8 @@ START_TEST(test_lost_files)
         for (unsigned tries = 0; tries < 2 && rows[i].error != NULL; tries++) {
             g_autoptr(GError) error = NULL;
 
-            ck_assert_ptr_null(
-                live_disk_open(directory, (unsigned)_i, notify, NULL, &error));
+            ck_assert_ptr_null(live_disk_open(directory, (unsigned)_i, NULL,
+                                              notify, NULL, &error));
             ck_assert_ptr_nonnull(strstr(error->message, rows[i].error));
         }
         if (rows[i].error == NULL) {
@@ -545,8 +367,8 @@ START_TEST(test_changed_files_stay_listed)
         }
         ck_assert(g_file_get_contents(path, &text, NULL, NULL));
         ck_assert_int_eq(truncate(path, 2), 0);
-        ck_assert_ptr_null(
-            live_disk_open(directory, (unsigned)_i, notify, NULL, &error));
+        ck_assert_ptr_null(live_disk_open(directory, (unsigned)_i, NULL, notify,
+                                          NULL, &error));
         ck_assert_msg(strstr(error->message, want) != NULL, "%s, expected %s",
                       error->message, want);
         ck_assert(g_file_set_contents(path, text, -1, NULL));
@@ -649,6 +471,7 @@ END_TEST
 START_TEST(test_removal_waits)
 {
     for (unsigned claimed = 0; claimed < 2; claimed++) {
+        g_autofree char *path = path_of("old"), *text = NULL;
         LiveDisk *disk = open_disk(_i);
         Effects fx;
 
@@ -662,11 +485,22 @@ START_TEST(test_removal_waits)
             submit(disk, &fx);
         }
         assert_content(disk, "old", "1");
+        g_atomic_int_set(&sync_stays, 1);
         g_atomic_int_set(&sync_error, EIO);
         effects_remove(&fx, "old");
+        write_text(&fx, "old", 0, "again");
+        effects_rename(&fx, "old", "last");
         submit(disk, &fx);
-        assert_content(disk, "old", "1");
+        assert_content(disk, "old", "error 5");
         ck_assert_int_eq(sync_one(disk, 2, NULL), EIO);
+        ck_assert_int_eq(sync_one(disk, 3, NULL), EIO);
+        ck_assert(g_file_get_contents(path, &text, NULL, NULL));
+        ck_assert_str_eq(text, "1");
+        /* Only a failed sync of the directory is final. */
+        g_atomic_int_set(&sync_error, 0);
+        g_atomic_int_set(&sync_stays, 0);
+        ck_assert_int_eq(sync_one(disk, 4, NULL), claimed ? 0 : EIO);
+        assert_content(disk, "last", claimed ? "again" : "error 5");
         effects_clear(&fx);
         live_disk_close(disk);
         tear_down();

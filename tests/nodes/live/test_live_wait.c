@@ -27,6 +27,8 @@ static const struct {
     {"the sync may stand behind", "a1b#1 +1", "bSa"},
     {"not issued yet", "a1 b #1 +1", "bSa"},
     {"failed is dropped", "#1a1b -1 c1d +1", "bFd"},
+    {"failures in a row", "#1#3#4#6#8 -1 -3 +4 -6 -8 a1b3c4d6e8", "FFSFFc"},
+    {"failures in any order", "#1#3#5#7 -7 -1 -5 a1b3c5d7 +3", "FFFSb"},
     {"later tokens live on", "#1a1 #2b2 -1 +2", "FSb"},
     {"a dropped sync takes its waiters", "#1#2/1a2b -1 c2 +2", "bF"},
     {"a sync that waits", "#1#2/1a2b +1 +2", "bS2Sa"},

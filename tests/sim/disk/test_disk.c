@@ -395,6 +395,16 @@ START_TEST(full_disk_fails_the_next_sync)
     write_text(disk, "a", 6, "7");
     ck_assert_int_eq(sync_now(disk, "a", NULL), ENOSPC);
     ck_assert_uint_eq(disk_mattered(disk, FAULT_DISK_FULL), 1);
+    /* With space again, new files work. A failed one gets no hole. */
+    write_text(disk, "e", 0, "1");
+    disk_set_full(disk, false);
+    write_text(disk, "e", 1, "2");
+    want_text(disk, "e", "");
+    write_text(disk, "f", 0, "1");
+    ck_assert_int_eq(sync_now(disk, "f", NULL), 0);
+    disk_remove(disk, "e");
+    write_text(disk, "e", 0, "1");
+    ck_assert_int_eq(sync_now(disk, "e", NULL), 0);
     disk_free(disk);
 }
 END_TEST
