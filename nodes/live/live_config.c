@@ -17,6 +17,7 @@ typedef struct Parser {
     unsigned line;
     LiveConfig *config;
     LiveAddress *peers; /* [0..NODE_ID_MAX] */
+    bool has_peers;
 } Parser;
 
 typedef struct Key {
@@ -36,8 +37,8 @@ static bool check_peers(Parser *parser, GError **error);
 static void fail(GError **error, const Parser *parser, const char *format, ...)
     G_GNUC_PRINTF(3, 4);
 
-LiveConfig *
-live_config_load(const char *path, GError **error)
+char *
+live_config_read(const char *path, GError **error)
 {
     g_autofree char *text = NULL;
     gsize size;
@@ -56,7 +57,15 @@ live_config_load(const char *path, GError **error)
                     "%s: found a zero byte, expected text", path);
         return NULL;
     }
-    return live_config_parse(path, text, error);
+    return g_steal_pointer(&text);
+}
+
+LiveConfig *
+live_config_load(const char *path, GError **error)
+{
+    g_autofree char *text = live_config_read(path, error);
+
+    return text != NULL ? live_config_parse(path, text, error) : NULL;
 }
 
 LiveConfig *
@@ -69,6 +78,7 @@ live_config_parse(const char *path, const char *text, GError **error)
 
     parser.config = g_new0(LiveConfig, 1);
     parser.config->path = g_strdup(path);
+    parser.config->load = live_config_load;
     parser.config->program_config = g_string_new(NULL);
     parser.config->io_threads = 1;
     parser.config->send_buffer = 8 * MIB;
@@ -417,6 +427,7 @@ parse_line(Parser *parser, char *line, GError **error)
         return known->parse(parser, value, error);
     }
     if (g_str_has_prefix(key, "peer.")) {
+        parser->has_peers = true;
         return parse_peer(parser, key, value, error);
     }
     if (g_str_has_prefix(key, "config.")) {
@@ -503,6 +514,9 @@ finish(Parser *parser, GError **error)
         missing = "program";
     } else if (config->data == NULL) {
         missing = "data";
+    } else if (!parser->has_peers && config->self == 1 &&
+               config->listen_peer_count == 0) {
+        config->node_count = 1;
     } else if (parser->peers[config->self].text[0] == '\0') {
         fail(error, parser,
              "peer.%u: missing, expected this node's own address",
@@ -530,7 +544,7 @@ finish(Parser *parser, GError **error)
         !check_nodes(parser, "absent", &config->absent, error)) {
         return false;
     }
-    if (config->listen_peer_count == 0) {
+    if (parser->has_peers && config->listen_peer_count == 0) {
         config->listen_peers[0] = config->peers[config->self];
         config->listen_peer_count = 1;
     }

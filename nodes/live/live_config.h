@@ -9,7 +9,7 @@
  *   data = /var/lib/seedbed/1     its directory; made when absent
  *   peer.1 = tcp:10.0.0.1:7001    where each node of the cluster listens for
  *   peer.2 = tcp:10.0.0.2:7001    the others: 1..N without a gap, `self`
- *   peer.3 = tcp:10.0.0.3:7001    among them
+ *   peer.3 = tcp:10.0.0.3:7001    among them; a single node needs none
  *   absent = 4,5                  spare nodes that need not run while the
  *                                 cluster is founded
  *   founding = command            found a cluster only after --found; or auto
@@ -57,6 +57,8 @@ typedef enum LiveTask {
 
 typedef struct LiveConfig {
     char *path; /* of the file */
+    /* Reads the file for a reload. Replace it for another format. */
+    struct LiveConfig *(*load)(const char *path, GError **error);
     NodeId self;
     char *program;
     char *data;
@@ -105,6 +107,9 @@ LiveConfig *live_config_parse(const char *path, const char *text,
                               GError **error);
 /* Like live_config_parse(), for the file at @path. */
 LiveConfig *live_config_load(const char *path, GError **error);
+/* Returns the text of the file, which the caller owns. Returns NULL and sets
+ * @error if it cannot be read or is not text. */
+char *live_config_read(const char *path, GError **error);
 void live_config_free(LiveConfig *config);
 
 /* Returns "path:line" of @key, or "path" if the file does not have it. The

@@ -206,7 +206,9 @@ live_log_refusal(const char *format, ...)
     } else {
         g_autofree char *text = g_strdup_vprintf(format, arguments);
 
-        fprintf(stderr, "seedbed-node: %s\n", text);
+        fprintf(stderr, "%s: %s\n",
+                g_get_prgname() != NULL ? g_get_prgname() : "seedbed-node",
+                text);
     }
     va_end(arguments);
 }

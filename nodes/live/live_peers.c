@@ -131,7 +131,9 @@ live_peers_take_lines(LivePeers *peers, const LiveConfig *fresh)
 {
     unsigned before = peers->line_count;
 
-    if (fresh->node_count > before && fresh->node_count <= NODE_SET_MAX) {
+    /* New nodes could not reach a node that has no socket for peers. */
+    if (peers->config->listen_peer_count > 0 && fresh->node_count > before &&
+        fresh->node_count <= NODE_SET_MAX) {
         take(peers, fresh->node_count, fresh->peers, &fresh->witnesses);
         peers->line_count = fresh->node_count;
     }

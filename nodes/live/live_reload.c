@@ -56,7 +56,7 @@ static LiveConfig *
 read_again(const LiveReload *reload, GError **error)
 {
     const LiveConfig *now = reload->now;
-    LiveConfig *fresh = live_config_load(now->path, error);
+    LiveConfig *fresh = now->load(now->path, error);
     char text[256] = "";
     LiveMembership wanted;
     NodeSetup setup;

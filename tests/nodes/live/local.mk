@@ -16,6 +16,7 @@ UNIT_TESTS += %D%/test_live_silence
 UNIT_TESTS += %D%/test_live_wait
 SHELL_TESTS += %D%/test_kv_addresses.sh
 SHELL_TESTS += %D%/test_kv_refusals.sh
+SHELL_TESTS += %D%/test_live_alone.sh
 SHELL_TESTS += %D%/test_live_damage.sh
 SHELL_TESTS += %D%/test_live_early_loss.sh
 SHELL_TESTS += %D%/test_live_founding.sh
