@@ -225,6 +225,9 @@ live_deliver(void *user, Input *input)
 {
     Live *live = user;
 
+    if (live->halted) {
+        return;
+    }
     if (live->busy) {
         g_assert(input->kind == INPUT_LINK);
         g_array_append_val(live->later, *input);
@@ -326,6 +329,7 @@ open_all(Live *live)
     live->later = g_array_new(FALSE, FALSE, sizeof(Input));
     uv_loop_init(&live->loop);
     live_notify_open(&live->notify, &live->loop);
+    live_memory_init(&live->memory, &live->loop);
     live_events_init(live);
     live_children_init(live);
     live->net = live_network_new(&live->loop, live->config, live_deliver, live);
@@ -352,11 +356,13 @@ open_all(Live *live)
     return true;
 }
 
+/* The network closes its own sockets. */
 static void
 close_handle(uv_handle_t *handle, void *unused)
 {
     (void)unused;
-    if (!uv_is_closing(handle)) {
+    if (!uv_is_closing(handle) && handle->type != UV_TCP &&
+        handle->type != UV_NAMED_PIPE) {
         uv_close(handle, NULL);
     }
 }
@@ -372,6 +378,7 @@ close_all(Live *live)
     live_disk_close(live->disk);
     live_network_stop(live->net);
     uv_walk(&live->loop, close_handle, NULL);
+    live_network_drain(live->net);
     uv_run(&live->loop, UV_RUN_DEFAULT);
     live_network_free(live->net);
     live_folders_free(live->folders);

@@ -2,19 +2,24 @@
 /* A connection on libuv's loop. */
 #include "nodes/live/live_connection.h"
 
+#include <linux/sockios.h>
+#include <poll.h>
+#include <sys/ioctl.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
 #include <string.h>
 #include <sys/un.h>
 
+#include "nodes/live/live_memory.h"
+
+#define READ_BYTES (256u * 1024u)
 /* The largest write request. It is small, so that free space in the send buffer
  * is noticed early. */
 #define WRITE_BYTES (256u * 1024u)
-/* A send buffer that has grown beyond this size is freed when its bytes are
- * written. */
-#define BUFFER_KEEP (1024u * 1024u)
+#define WRITE_PARTS 512u
 /* Time for a connection that is closing to send the rest. */
 #define LEAVE_MS 5000u
+#define DRAIN_MS 2000u
 /* How long connecting may take. The kernel waits longer after each attempt, so
  * it would notice late that a network is back. */
 #define DIAL_MS 1000u
@@ -23,6 +28,7 @@
 /* An idle connection is probed after this time, and again every second. */
 #define PROBE_AFTER_S 10u
 
+static void update_reading(LiveConnection *conn);
 static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer);
 static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer);
 static void notice_silence(uv_tcp_t *tcp);
@@ -52,8 +58,6 @@ conn_new(LiveConnections *conns, bool is_unix, const LiveConnectionOps *ops,
     conn->owner = owner;
     conn->in_size = in_size;
     conn->in = in_size > 0 ? g_malloc(in_size) : NULL;
-    conn->out = g_byte_array_new();
-    conn->sending = g_byte_array_new();
     g_ptr_array_add(conns->all, conn);
     return conn;
 }
@@ -74,7 +78,7 @@ live_connection_accept(LiveConnections *conns, uv_stream_t *listener,
         notice_silence(&conn->uv.tcp);
     }
     conn->connected = true;
-    live_connection_read(conn, true);
+    update_reading(conn);
     return conn;
 }
 
@@ -122,6 +126,14 @@ live_connection_dial(LiveConnections *conns, const LiveAddress *address,
     return conn;
 }
 
+int
+live_connection_fd(const LiveConnection *conn)
+{
+    int fd;
+
+    return uv_fileno(&conn->uv.handle, &fd) == 0 ? fd : -1;
+}
+
 void
 live_connection_become(LiveConnection *conn, const LiveConnectionOps *ops,
                        size_t in_size)
@@ -151,7 +163,7 @@ on_connect(uv_connect_t *request, int status)
     if (conn->uv.handle.type == UV_TCP) {
         notice_silence(&conn->uv.tcp);
     }
-    live_connection_read(conn, true);
+    update_reading(conn);
     if (!conn->leaving && conn->ops->connected != NULL) {
         conn->ops->connected(conn);
     }
@@ -161,8 +173,17 @@ on_connect(uv_connect_t *request, int status)
 /* ---- receiving ---- */
 
 void
-live_connection_read(LiveConnection *conn, bool on)
+live_connection_pause(LiveConnection *conn, bool paused)
 {
+    conn->paused = paused;
+    update_reading(conn);
+}
+
+static void
+update_reading(LiveConnection *conn)
+{
+    bool on = !conn->paused || conn->leaving;
+
     if (conn->dead || conn->eof || conn->reading == on || !conn->connected) {
         return;
     }
@@ -174,55 +195,40 @@ live_connection_read(LiveConnection *conn, bool on)
     }
 }
 
-static void
-on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
+/* Returns the place for the next bytes. */
+static uv_buf_t
+room(const LiveConnection *conn)
 {
-    LiveConnection *conn = handle->data;
-
-    (void)suggested;
     if (conn->in == NULL || conn->leaving) {
-        *buffer =
-            uv_buf_init((char *)conn->conns->scratch, LIVE_CONNECTION_SCRATCH);
-        return;
+        return uv_buf_init((char *)conn->conns->block->data, READ_BYTES);
     }
     /* The owner takes all it can, so there is always room. */
     g_assert(conn->in_used < conn->in_size);
-    *buffer = uv_buf_init((char *)conn->in + conn->in_used,
-                          (unsigned)(conn->in_size - conn->in_used));
+    return uv_buf_init((char *)conn->in + conn->in_used,
+                       (unsigned)(conn->in_size - conn->in_used));
 }
 
+/* Gives the owner the @count bytes that were put into room(). */
 static void
-on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
+hand_over(LiveConnection *conn, size_t count)
 {
-    LiveConnection *conn = stream->data;
+    const LiveConnectionOps *ops = conn->ops;
+    size_t have = conn->in_used + count;
+    size_t used;
 
-    if (conn->dead || count == 0) {
-        return;
-    }
-    if (count < 0) {
-        conn->eof = true;
-        uv_read_stop(stream);
-        ended(conn,
-              count == UV_EOF ? LIVE_CONNECTION_EOF : LIVE_CONNECTION_BROKEN,
-              uv_strerror((int)count));
-        return;
-    }
     if (conn->leaving) {
         return;
     }
     if (conn->in == NULL) {
-        size_t used = conn->ops->received(conn, (const uint8_t *)buffer->base,
-                                          (size_t)count);
+        Bytes *bytes = live_memory_cut(&conn->conns->block, count);
 
-        g_assert(conn->dead || conn->leaving || used == (size_t)count);
+        used = ops->received(conn, slice_bytes(bytes));
+        bytes_unref(bytes);
+        g_assert(conn->dead || conn->leaving || used == count);
         return;
     }
-
-    const uint8_t *before = conn->in;
-    size_t have = conn->in_used + (size_t)count;
-    size_t used = conn->ops->received(conn, conn->in, have);
-
-    if (conn->dead || conn->leaving || conn->in != before) {
+    used = ops->received(conn, slice_of(conn->in, have));
+    if (conn->dead || conn->leaving || conn->ops != ops) {
         conn->in_used = 0;
         return;
     }
@@ -233,12 +239,43 @@ on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
     }
 }
 
+/* libuv would read 32 blocks in a row, while nothing is sent and all others
+ * wait. Without a buffer, it goes on in the next turn of the loop. */
+static void
+on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
+{
+    LiveConnection *conn = handle->data;
+
+    (void)suggested;
+    *buffer = conn->yields ? uv_buf_init(NULL, 0) : room(conn);
+}
+
+static void
+on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
+{
+    LiveConnection *conn = stream->data;
+
+    conn->yields = count == READ_BYTES;
+    if (conn->dead || count == 0 || (count == UV_ENOBUFS && buffer->len == 0)) {
+        return;
+    }
+    if (count < 0) {
+        conn->eof = true;
+        uv_read_stop(stream);
+        ended(conn,
+              count == UV_EOF ? LIVE_CONNECTION_EOF : LIVE_CONNECTION_BROKEN,
+              uv_strerror((int)count));
+        return;
+    }
+    hand_over(conn, (size_t)count);
+}
+
 /* ---- sending ---- */
 
 size_t
 live_connection_unsent(const LiveConnection *conn)
 {
-    return conn->out->len + conn->sending->len - conn->sent;
+    return conn->out.size;
 }
 
 static void
@@ -253,11 +290,20 @@ list_unsent(LiveConnection *conn)
 void
 live_connection_send(LiveConnection *conn, const void *data, size_t size)
 {
+    Slice bytes = slice_of(data, size);
+
+    live_connection_send_parts(conn, &bytes, 1);
+}
+
+void
+live_connection_send_parts(LiveConnection *conn, const Slice *parts,
+                           unsigned count)
+{
     g_assert(!conn->leaving);
-    if (!conn->dead && size > 0) {
-        g_byte_array_append(conn->out, data, (guint)size);
-        list_unsent(conn);
+    for (unsigned i = 0; i < count && !conn->dead; i++) {
+        live_queue_add(&conn->out, parts[i]);
     }
+    list_unsent(conn);
 }
 
 void
@@ -271,48 +317,42 @@ live_connections_flush(LiveConnections *conns)
     }
 }
 
-/* Offers all unsent bytes to the kernel. The bytes that it does not take now
- * are written by a request, one at a time. */
+/* Writes the first bytes of @queue. If the kernel takes none now, a request
+ * writes them later. Returns 0 or an error of libuv. */
+static int
+write_some(LiveConnection *conn, LiveQueue *queue)
+{
+    uv_buf_t buffers[WRITE_PARTS];
+    size_t size = 4 * WRITE_BYTES;
+    unsigned count = live_queue_peek(queue, buffers, WRITE_PARTS, &size);
+    int wrote = uv_try_write(&conn->uv.stream, buffers, count);
+
+    if (wrote == UV_EAGAIN) {
+        conn->writing = WRITE_BYTES;
+        count = live_queue_peek(queue, buffers, WRITE_PARTS, &conn->writing);
+        conn->write.data = conn;
+        return uv_write(&conn->write, &conn->uv.stream, buffers, count,
+                        on_written);
+    }
+    if (wrote > 0) {
+        live_queue_drop(queue, (size_t)wrote);
+    }
+    return MIN(wrote, 0);
+}
+
+/* Offers all unsent bytes to the kernel. */
 static void
 push(LiveConnection *conn)
 {
     size_t before = live_connection_unsent(conn);
 
-    while (!conn->dead && !conn->writing && live_connection_unsent(conn) > 0) {
-        uv_buf_t buffer;
-        int wrote;
+    while (!conn->dead && conn->writing == 0 && conn->out.size > 0) {
+        int status = write_some(conn, &conn->out);
 
-        if (conn->sent == conn->sending->len) {
-            GByteArray *empty = conn->sending;
-
-            if (empty->len > BUFFER_KEEP) {
-                g_byte_array_unref(empty);
-                empty = g_byte_array_new();
-            }
-            g_byte_array_set_size(empty, 0);
-            conn->sending = conn->out;
-            conn->out = empty;
-            conn->sent = 0;
-        }
-        buffer = uv_buf_init(
-            (char *)conn->sending->data + conn->sent,
-            (unsigned)MIN(conn->sending->len - conn->sent, WRITE_BYTES));
-        wrote = uv_try_write(&conn->uv.stream, &buffer, 1);
-        if (wrote == UV_EAGAIN) {
-            conn->writing = true;
-            conn->write.data = conn;
-            wrote = uv_write(&conn->write, &conn->uv.stream, &buffer, 1,
-                             on_written);
-            if (wrote == 0) {
-                break;
-            }
-            conn->writing = false;
-        }
-        if (wrote < 0) {
-            ended(conn, LIVE_CONNECTION_BROKEN, uv_strerror(wrote));
+        if (status != 0) {
+            ended(conn, LIVE_CONNECTION_BROKEN, uv_strerror(status));
             return;
         }
-        conn->sent += (size_t)wrote;
     }
     if (conn->dead) {
         return;
@@ -330,7 +370,6 @@ on_written(uv_write_t *request, int status)
 {
     LiveConnection *conn = request->data;
 
-    conn->writing = false;
     if (conn->dead) {
         return;
     }
@@ -338,7 +377,8 @@ on_written(uv_write_t *request, int status)
         ended(conn, LIVE_CONNECTION_BROKEN, uv_strerror(status));
         return;
     }
-    conn->sent += MIN(conn->sending->len - conn->sent, WRITE_BYTES);
+    live_queue_drop(&conn->out, conn->writing);
+    conn->writing = 0;
     if (!conn->leaving && conn->ops->drained != NULL) {
         conn->ops->drained(conn);
     }
@@ -370,7 +410,7 @@ live_connection_leave(LiveConnection *conn)
     }
     conn->leaving = true;
     conn->deadline = uv_now(conn->conns->loop) + LEAVE_MS;
-    live_connection_read(conn, true);
+    update_reading(conn);
     if (conn->connected) {
         list_unsent(conn); /* push() continues with it */
     }
@@ -380,7 +420,7 @@ live_connection_leave(LiveConnection *conn)
 static void
 leave_on(LiveConnection *conn)
 {
-    if (live_connection_unsent(conn) > 0 || conn->writing || conn->shut) {
+    if (live_connection_unsent(conn) > 0 || conn->shut) {
         return;
     }
     conn->shut = true;
@@ -418,11 +458,26 @@ on_close(uv_handle_t *handle)
 {
     LiveConnection *conn = handle->data;
 
-    g_byte_array_unref(conn->out);
-    g_byte_array_unref(conn->sending);
+    live_queue_clear(&conn->out);
     g_free(conn->in);
     g_free(conn->addresses);
     g_free(conn);
+}
+
+/* With TCP, the first write to a dead process succeeds. The error comes later,
+ * and the loop does not watch a paused connection. */
+static void
+check_paused(LiveConnection *conn)
+{
+    int error = 0;
+    socklen_t size = sizeof error;
+
+    if (conn->connected && conn->paused && conn->uv.handle.type == UV_TCP &&
+        getsockopt(live_connection_fd(conn), SOL_SOCKET, SO_ERROR, &error,
+                   &size) == 0 &&
+        (error == EPIPE || error == ECONNRESET || error == ETIMEDOUT)) {
+        ended(conn, LIVE_CONNECTION_BROKEN, g_strerror(error));
+    }
 }
 
 void
@@ -440,12 +495,42 @@ live_connections_sweep(LiveConnections *conns)
         LiveConnection *conn = conns->all->pdata[i];
 
         if (conn->deadline == 0 || now < conn->deadline) {
-            continue;
-        }
-        if (conn->leaving) {
+            check_paused(conn);
+        } else if (conn->leaving) {
             live_connection_kill(conn);
         } else {
             ended(conn, LIVE_CONNECTION_BROKEN, "it does not answer");
+        }
+    }
+}
+
+/* If bytes arrive at a closed TCP socket, it discards its own bytes that are
+ * not acknowledged yet. The end of the stream counts as one byte. */
+static bool
+is_delivered(const LiveConnection *conn)
+{
+    int left = 0;
+
+    if (conn->uv.handle.type == UV_TCP) {
+        ioctl(live_connection_fd(conn), SIOCOUTQ, &left);
+    }
+    return conn->shut && left <= 1;
+}
+
+void
+live_connections_drain(LiveConnections *conns)
+{
+    struct pollfd events = {uv_backend_fd(conns->loop), POLLIN, 0};
+    uint64_t deadline = uv_hrtime() + DRAIN_MS * SIM_MS;
+
+    while (conns->all->len > 0) {
+        live_connections_flush(conns);
+        poll(&events, 1, 2);
+        uv_run(conns->loop, UV_RUN_NOWAIT);
+        for (guint i = conns->all->len; i-- > 0;) {
+            if (is_delivered(conns->all->pdata[i]) || uv_hrtime() > deadline) {
+                live_connection_kill(conns->all->pdata[i]);
+            }
         }
     }
 }
@@ -456,7 +541,7 @@ live_connections_init(LiveConnections *conns, uv_loop_t *loop)
     conns->loop = loop;
     conns->all = g_ptr_array_new();
     conns->unsent = g_ptr_array_new();
-    conns->scratch = g_malloc(LIVE_CONNECTION_SCRATCH);
+    conns->block = bytes_new(READ_BYTES);
 }
 
 void
@@ -464,5 +549,5 @@ live_connections_clear(LiveConnections *conns)
 {
     g_ptr_array_unref(conns->unsent);
     g_ptr_array_unref(conns->all);
-    g_free(conns->scratch);
+    bytes_unref(conns->block);
 }

@@ -14,6 +14,7 @@
 #include "nodes/live/live_config.h"
 #include "nodes/live/live_frame.h"
 #include "nodes/live/live_origin.h"
+#include "nodes/live/live_queue.h"
 
 typedef struct LiveConnection LiveConnection;
 
@@ -27,9 +28,9 @@ typedef enum LiveConnectionEnd {
 typedef struct LiveConnectionOps {
     void (*connected)(
         LiveConnection *conn); /* of live_connection_dial(); may be NULL */
-    /* Gets @size bytes at @data and returns how many of them it has handled.
+    /* Returns how many of @bytes it has handled.
      * The others are passed again, together with the bytes that follow them. */
-    size_t (*received)(LiveConnection *conn, const uint8_t *data, size_t size);
+    size_t (*received)(LiveConnection *conn, Slice bytes);
     /* The kernel took bytes of the send buffer. May be NULL. */
     void (*drained)(LiveConnection *conn);
     void (*ended)(LiveConnection *conn, LiveConnectionEnd end, const char *why);
@@ -41,10 +42,8 @@ typedef struct LiveConnections {
     uv_loop_t *loop;
     GPtrArray *all; /* not closing */
     GPtrArray *unsent;
-    uint8_t *scratch; /* shared receive buffer, LIVE_CONNECTION_SCRATCH bytes */
+    Bytes *block; /* for the next read of any connection */
 } LiveConnections;
-
-#define LIVE_CONNECTION_SCRATCH (64u * 1024u)
 
 struct LiveConnection {
     union {
@@ -66,6 +65,8 @@ struct LiveConnection {
     bool admitted;     /* the owner's: the peer's notes were good */
     bool connected;
     bool reading;
+    bool paused;
+    bool yields; /* it has read a full block in this turn of the loop */
     bool eof;
     bool leaving;
     bool shut;       /* shutdown under way or done */
@@ -76,12 +77,10 @@ struct LiveConnection {
     bool asked;      /* the owner's: bytes came since some were sent */
     bool answered;   /* the owner's: some were sent */
     uint64_t active; /* the owner's: uv_now() at the last bytes */
-    uint8_t *in;     /* own receive buffer, or NULL: the scratch buffer */
+    uint8_t *in;     /* own receive buffer, or NULL: the shared block */
     size_t in_size, in_used;
-    GByteArray *out;     /* not yet handed to the kernel */
-    GByteArray *sending; /* being written, from `sent` on */
-    size_t sent;
-    bool writing;
+    LiveQueue out;  /* not yet taken by the kernel */
+    size_t writing; /* bytes in `write` */
     uv_write_t write;
     uv_connect_t connect;
     uv_shutdown_t shutdown;
@@ -94,9 +93,13 @@ void live_connections_flush(LiveConnections *conns);
 /* Closes the connections whose deadline has passed. Call it now and then. May
  * call ended(). */
 void live_connections_sweep(LiveConnections *conns);
+/* Runs the loop until all bytes are delivered, for at most 2 s, and closes the
+ * connections. All of them must be leaving. */
+void live_connections_drain(LiveConnections *conns);
 
 /* Accepts a connection from @listener and begins to read. @in_size is the size
- * of its own receive buffer; with 0, received() must always handle all bytes.
+ * of its own receive buffer; with 0, received() must always handle all bytes,
+ * and they have an owner of their size.
  * Returns NULL if the system refuses. */
 LiveConnection *live_connection_accept(LiveConnections *conns,
                                        uv_stream_t *listener,
@@ -116,9 +119,14 @@ void live_connection_become(LiveConnection *conn, const LiveConnectionOps *ops,
 
 /* Appends to the send buffer. The connection need not be established yet. */
 void live_connection_send(LiveConnection *conn, const void *data, size_t size);
+/* The same for the parts of a SEND. It may take references to their owners. */
+void live_connection_send_parts(LiveConnection *conn, const Slice *parts,
+                                unsigned count);
+/* Returns the socket, or -1 if there is none. */
+int live_connection_fd(const LiveConnection *conn);
 /* Returns how many bytes of the send buffer the kernel has not taken yet. */
 size_t live_connection_unsent(const LiveConnection *conn);
-void live_connection_read(LiveConnection *conn, bool on);
+void live_connection_pause(LiveConnection *conn, bool paused);
 
 /* Sends the rest, ends the outgoing direction, waits some seconds for the other
  * side to end its own, and closes. Received bytes are discarded. ended() is not

@@ -15,12 +15,10 @@
 static void dial(uv_timer_t *timer);
 static void connected_at_last(uv_timer_t *timer);
 static void out_connected(LiveConnection *conn);
-static size_t out_received(LiveConnection *conn, const uint8_t *data,
-                           size_t size);
+static size_t out_received(LiveConnection *conn, Slice bytes);
 static void out_ended(LiveConnection *conn, LiveConnectionEnd end,
                       const char *why);
-static size_t in_received(LiveConnection *conn, const uint8_t *data,
-                          size_t size);
+static size_t in_received(LiveConnection *conn, Slice bytes);
 static void in_ended(LiveConnection *conn, LiveConnectionEnd end,
                      const char *why);
 
@@ -118,12 +116,11 @@ out_connected(LiveConnection *conn)
 
 /* Closes the connection: the other node must not send on it. */
 static size_t
-out_received(LiveConnection *conn, const uint8_t *data, size_t size)
+out_received(LiveConnection *conn, Slice bytes)
 {
-    (void)data;
     out_ended(conn, LIVE_CONNECTION_BROKEN,
               "it sent data on a one-way connection");
-    return size;
+    return bytes.size;
 }
 
 static void
@@ -167,10 +164,7 @@ live_datagrams_send(LivePeer *peer, const Effect *effect)
     }
     live_frame_put(effect->send.channel, peer->net->config->self, size, header);
     live_connection_send(conn, header, sizeof header);
-    for (unsigned i = 0; i < effect->part_count; i++) {
-        live_connection_send(conn, effect->parts[i].data,
-                             effect->parts[i].size);
-    }
+    live_connection_send_parts(conn, effect->parts, effect->part_count);
 }
 
 /* ---- incoming ---- */
@@ -195,7 +189,7 @@ live_datagrams_accept(LiveNetwork *net, LiveConnection *conn,
 }
 
 static size_t
-in_received(LiveConnection *conn, const uint8_t *data, size_t size)
+in_received(LiveConnection *conn, Slice bytes)
 {
     LiveNetwork *net = conn->owner;
     size_t done = 0;
@@ -204,8 +198,8 @@ in_received(LiveConnection *conn, const uint8_t *data, size_t size)
         LiveFrame frame;
         const char *why;
         size_t used = 0;
-        LiveParse parse =
-            live_frame_parse(data + done, size - done, &frame, &used, &why);
+        LiveParse parse = live_frame_parse(bytes.data + done, bytes.size - done,
+                                           &frame, &used, &why);
 
         if (parse == LIVE_PARSE_MORE) {
             break;

@@ -81,7 +81,7 @@ halt(Live *live, const Effect *effect)
     live_end(live, live->stopping       ? LIVE_STOPPED
                    : cannot_start(live) ? LIVE_FAILED
                                         : LIVE_HALTED);
-    live_network_flush(live->net);
+    live_network_leave(live->net);
 }
 
 static void

@@ -9,8 +9,7 @@
 #define GREETINGS_MAX 256u
 #define GREETING_MS   5000u
 
-static size_t greeting_received(LiveConnection *conn, const uint8_t *data,
-                                size_t size);
+static size_t greeting_received(LiveConnection *conn, Slice bytes);
 static void greeting_ended(LiveConnection *conn, LiveConnectionEnd end,
                            const char *why);
 
@@ -87,13 +86,13 @@ fits(const LiveConfig *config, const LiveHello *hello)
 }
 
 static size_t
-greeting_received(LiveConnection *conn, const uint8_t *data, size_t size)
+greeting_received(LiveConnection *conn, Slice bytes)
 {
     LiveNetwork *net = conn->owner;
     LiveHello hello;
     const char *why;
 
-    switch (live_hello_parse(data, size, &hello, &why)) {
+    switch (live_hello_parse(bytes.data, bytes.size, &hello, &why)) {
     case LIVE_PARSE_MORE:
         return 0;
     case LIVE_PARSE_BAD:

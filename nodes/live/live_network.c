@@ -123,6 +123,24 @@ on_sweep(uv_timer_t *timer)
 }
 
 void
+live_network_leave(LiveNetwork *net)
+{
+    for (NodeId id = 1; id <= NODE_ID_MAX; id++) {
+        if (net->clients[id] != NULL) {
+            live_network_close(net, net->clients[id]->tag);
+        }
+    }
+    net->leaving = true;
+    live_network_flush(net);
+}
+
+void
+live_network_drain(LiveNetwork *net)
+{
+    live_connections_drain(&net->conns);
+}
+
+void
 live_network_stop(LiveNetwork *net)
 {
     for (unsigned i = 0; i < net->listener_count; i++) {
@@ -132,8 +150,12 @@ live_network_stop(LiveNetwork *net)
         live_datagrams_stop(&net->peers[id]);
     }
     uv_close((uv_handle_t *)&net->sweep, NULL);
-    while (net->conns.all->len > 0) {
-        live_connection_kill(net->conns.all->pdata[0]);
+    for (guint i = net->conns.all->len; i-- > 0;) {
+        LiveConnection *conn = net->conns.all->pdata[i];
+
+        if (!net->leaving || !conn->leaving) {
+            live_connection_kill(conn);
+        }
     }
 }
 

@@ -74,6 +74,10 @@ void live_network_start(LiveNetwork *net);
 /* Close everything; run the loop until it is empty, then free. Bytes that the
  * kernel has not taken are lost. */
 void live_network_stop(LiveNetwork *net);
+/* For a halt in order, call these before and after live_network_stop(). Clients
+ * then get the rest of their bytes. The second runs the loop for up to 2 s. */
+void live_network_leave(LiveNetwork *net);
+void live_network_drain(LiveNetwork *net);
 void live_network_free(LiveNetwork *net);
 
 /* Carry out a SEND. A stream that is not there swallows it. */

@@ -58,6 +58,7 @@ struct LiveNetwork {
     LiveListener listeners[2 * LIVE_LISTEN_MAX];
     unsigned listener_count;
     bool started;
+    bool leaving;            /* see live_network_leave() */
     unsigned greeting_count; /* accepted, but the hello has not arrived */
     LivePeer *peers;         /* [1..capacity] */
     uv_timer_t sweep;

@@ -10,6 +10,7 @@
 #include "nodes/live/live.h"
 #include "nodes/live/live_disk.h"
 #include "nodes/live/live_leader.h"
+#include "nodes/live/live_memory.h"
 #include "nodes/live/live_network.h"
 #include "nodes/live/live_notify.h"
 #include "nodes/live/live_reload.h"
@@ -35,6 +36,7 @@ typedef struct Live {
     const char *user_file; /* see NodeSetup */
     LiveFolders *folders;
     LiveNetwork *net;
+    LiveMemory memory;
     LiveTimers *timers;
     LiveWait *wait;
     GArray *later;  /* Input: LINK that came while effects were carried out */

@@ -13,6 +13,9 @@
  * requests at once. After this time it has all of them, because a node that
  * cannot commit steps down and tells its clients. */
 #define ANSWERS_MS 1000u
+/* The kernel's send buffer for a client on a Unix socket. The default is smaller
+ * than one batch. TCP enlarges its buffers by itself, unless they are set. */
+#define SOCKET_BYTES (1 << 20)
 
 /* So many messages of the largest size always fit into the send buffer: a few
  * on their way, and their headers. Otherwise a large one would reset the stream
@@ -20,8 +23,7 @@
 #define MESSAGES_MIN 5u
 
 static void on_connected(LiveConnection *conn);
-static size_t on_received(LiveConnection *conn, const uint8_t *data,
-                          size_t size);
+static size_t on_received(LiveConnection *conn, Slice bytes);
 static void on_drained(LiveConnection *conn);
 static void on_ended(LiveConnection *conn, LiveConnectionEnd end,
                      const char *why);
@@ -135,7 +137,7 @@ live_network_pause(LiveNetwork *net, LinkId link, bool paused)
     LiveConnection *conn = find(net, link);
 
     if (conn != NULL) {
-        live_connection_read(conn, !paused);
+        live_connection_pause(conn, paused);
     }
 }
 
@@ -178,10 +180,7 @@ live_streams_send(LiveNetwork *net, const Effect *effect)
         live_chunk_put(size, header);
         live_connection_send(conn, header, sizeof header);
     }
-    for (unsigned i = 0; i < effect->part_count; i++) {
-        live_connection_send(conn, effect->parts[i].data,
-                             effect->parts[i].size);
-    }
+    live_connection_send_parts(conn, effect->parts, effect->part_count);
     if (live_connection_unsent(conn) >= net->config->send_buffer / 2) {
         conn->above_half = true;
     }
@@ -343,6 +342,9 @@ live_streams_accept_client(LiveNetwork *net, uv_stream_t *listener)
                         "longest: there are too many");
         id = id == 0 ? client_id(net) : id;
     }
+    if (conn->uv.handle.type == UV_NAMED_PIPE) {
+        uv_send_buffer_size(&conn->uv.handle, &(int){SOCKET_BYTES});
+    }
     link =
         link_stream(id, CHANNEL_CLIENT, net->client_number++) | LINK_ACCEPTED;
     enter(net, conn, link);
@@ -376,31 +378,32 @@ hear(LiveConnection *conn, Slice bytes)
 }
 
 static size_t
-on_received(LiveConnection *conn, const uint8_t *data, size_t size)
+on_received(LiveConnection *conn, Slice bytes)
 {
-    Slice bytes;
+    Slice chunk;
     size_t used = 0;
     LiveParse parse = LIVE_PARSE_GOOD;
 
     if (is_client(conn)) {
-        hear(conn, slice_of(data, size));
-        return size;
+        hear(conn, bytes);
+        return bytes.size;
     }
-    for (size_t at = 0; at < size && !conn->dead && !conn->leaving;
+    for (size_t at = 0; at < bytes.size && !conn->dead && !conn->leaving;
          at += used) {
-        parse = live_chunks_parse(&conn->chunks, data + at, size - at, &bytes,
-                                  &used);
+        parse = live_chunks_parse(&conn->chunks, bytes.data + at,
+                                  bytes.size - at, &chunk, &used);
         if (parse != LIVE_PARSE_GOOD) {
             break;
         }
-        hear(conn, bytes);
+        chunk.owner = bytes.owner;
+        hear(conn, chunk);
     }
     if (parse == LIVE_PARSE_BAD) {
         live_log_seldom("reset a stream of node %u: it has bytes after its end",
                         conn->peer);
         on_ended(conn, LIVE_CONNECTION_BROKEN, NULL);
     }
-    return size;
+    return bytes.size;
 }
 
 static void

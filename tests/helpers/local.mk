@@ -6,6 +6,8 @@ check_LIBRARIES += %D%/libhelpers.a
 %C%_libhelpers_a_SOURCES += %D%/rig.c %D%/rig.h
 %C%_libhelpers_a_SOURCES += tests/nodes/live/live_cluster.c \
 	tests/nodes/live/live_cluster.h
+%C%_libhelpers_a_SOURCES += tests/nodes/live/mirror_node.c \
+	tests/nodes/live/mirror_node.h
 %C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net.c tests/nodes/raft/raft_net.h
 %C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_checks.c
 %C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_client.c

@@ -2,6 +2,7 @@
 UNIT_TESTS += %D%/test_kv_client
 UNIT_TESTS += %D%/test_live
 UNIT_TESTS += %D%/test_live_claims
+UNIT_TESTS += %D%/test_live_clients
 UNIT_TESTS += %D%/test_live_cluster
 UNIT_TESTS += %D%/test_live_config
 UNIT_TESTS += %D%/test_live_disk
@@ -12,6 +13,7 @@ UNIT_TESTS += %D%/test_live_frame
 UNIT_TESTS += %D%/test_live_kill
 UNIT_TESTS += %D%/test_live_log
 UNIT_TESTS += %D%/test_live_network
+UNIT_TESTS += %D%/test_live_queue
 UNIT_TESTS += %D%/test_live_silence
 UNIT_TESTS += %D%/test_live_wait
 SHELL_TESTS += %D%/test_kv_addresses.sh
@@ -44,3 +46,7 @@ TEST_MODULES += %D%/talker.so
 %C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
 %C%_test_live_files_LDFLAGS = $(%C%_test_live_disk_LDFLAGS)
 %C%_test_live_disk_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
+
+TEST_MODULES += %D%/mirror.so
+EXTRA_DIST += %D%/mirror.c
+%D%/mirror.so: %D%/mirror.c

@@ -21,10 +21,10 @@ static LiveConnection
 static const char *reasons[2];
 
 static size_t
-received(LiveConnection *conn, const uint8_t *data, size_t size)
+received(LiveConnection *conn, Slice bytes)
 {
-    (void)conn, (void)data;
-    return size;
+    (void)conn;
+    return bytes.size;
 }
 
 static void
