@@ -48,6 +48,17 @@ void frame_feed(Frame *frame, Slice bytes);
  * are not copied. After FRAME_BAD all later calls return FRAME_BAD. */
 FrameStatus frame_next(Frame *frame, Slice *message);
 
+/* Takes the owner from a small @message that came with many others. Then
+ * slice_keep() copies it, and does not keep all of them in memory. */
+static inline void
+frame_detach(Slice *message)
+{
+    if (message->owner != NULL &&
+        message->owner->size > 2 * message->size + 256) {
+        message->owner = NULL;
+    }
+}
+
 /* Writes the length that precedes a message of @size bytes. */
 void frame_header(uint8_t out[FRAME_HEADER], size_t size);
 

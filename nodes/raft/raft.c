@@ -343,6 +343,7 @@ on_stream(Raft *raft, LinkId link, Slice bytes, Effects *fx)
     frame = accepted ? &peer->accepted_frame : &peer->stream_frame;
     frame_feed(frame, bytes);
     while ((status = frame_next(frame, &message)) == FRAME_READY) {
+        frame_detach(&message);
         handle_message(raft, id, message, fx);
         if (raft->phase != RAFT_ACTIVE ||
             (accepted ? peer->accepted != link

@@ -86,7 +86,9 @@ service_clients_next(ServiceClients *clients, LinkId link, Slice *request,
                        * way */
     }
     status = frame_next(&client->frame, request);
-    if (status == FRAME_BAD) {
+    if (status == FRAME_READY) {
+        frame_detach(request);
+    } else if (status == FRAME_BAD) {
         disconnect(clients, link, fx);
     }
     return status == FRAME_READY;
