@@ -64,7 +64,7 @@ topic_name_copy(Slice name, char out[TOPIC_NAME_SIZE])
 bool
 topic_name_matches(const char *pattern, const char *name)
 {
-    if (topic_name_is_dead(name) != topic_name_is_dead(pattern)) {
+    if (topic_name_is_dead(name) && !topic_name_is_dead(pattern)) {
         return false;
     }
     for (; *pattern != '\0' && *name != '\0'; pattern++) {
@@ -90,4 +90,19 @@ bool
 topic_name_is_dead(const char *name)
 {
     return strncmp(name, TOPIC_DEAD, strlen(TOPIC_DEAD)) == 0;
+}
+
+bool
+topic_name_source(const char *name, char source[TOPIC_NAME_SIZE])
+{
+    const char *dot;
+
+    if (!topic_name_is_dead(name)) {
+        return false;
+    }
+    name += strlen(TOPIC_DEAD);
+    dot = strrchr(name, '.');
+    topic_name_copy(slice_of(name, dot != NULL ? (size_t)(dot - name) : 0),
+                    source);
+    return true;
 }

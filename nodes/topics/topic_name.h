@@ -32,5 +32,8 @@ char *topic_name_copy(Slice name, char out[TOPIC_NAME_SIZE]);
 bool topic_name_matches(const char *pattern, const char *name);
 bool topic_name_is_pattern(const char *name);
 bool topic_name_is_dead(const char *name);
+/* If @name has dead letters, writes the topic that they come from and returns
+ * true. */
+bool topic_name_source(const char *name, char source[TOPIC_NAME_SIZE]);
 
 #endif
