@@ -7,6 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "nodes/broker/broker_program.h"
 #include "nodes/cluster/roster_program.h"
 #include "nodes/counter/raft_counter.h"
 #include "nodes/echo/echo.h"
@@ -28,6 +29,7 @@ static const struct {
     {&raft_counter_program, true, {"raft", "kv"}},
     {&swim_program, false, {"swim"}},
     {&roster_program, true, {"raft", "kv", "swim", "cluster", "scheduler"}},
+    {&broker_program, true, {"raft", "broker"}},
 };
 
 const NodeProgram *

@@ -86,6 +86,8 @@ typedef enum ServiceNumber {
     SERVICE_COUNTER = 1,
     SERVICE_CLUSTER = 2,
     SERVICE_SCHEDULER = 3,
+    SERVICE_BROKER =
+        4,            /* it only labels the folders and peers of nodes/broker */
     SERVICE_OWN = 32, /* from here on, numbers are free for your own */
     SERVICE_NUMBER_MAX = 63,
 } ServiceNumber;

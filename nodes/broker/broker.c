@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What concerns all clients and topics at once. */
+#include "nodes/broker/broker.h"
+
+#include "nodes/broker/broker_client.h"
+#include "nodes/broker/broker_cluster.h"
+#include "nodes/broker/broker_topic.h"
+
+#define TICK (50 * SIM_MS)
+
+/* Clients come first, so that their records share a SYNC. */
+void
+broker_work(Broker *broker)
+{
+    BrokerClient *client;
+    BrokerTopic *topic;
+
+    for (;;) {
+        if ((client = g_queue_peek_head(&broker->awake_clients)) != NULL) {
+            broker_seat(&client->awake, NULL);
+            broker_client_work(client);
+        } else if ((topic = g_queue_peek_head(&broker->awake_topics)) != NULL) {
+            broker_seat(&topic->awake, NULL);
+            broker_topic_work(topic);
+        } else {
+            break;
+        }
+    }
+    while ((client = g_queue_pop_head(&broker->closed_clients)) != NULL) {
+        broker_client_free(client);
+    }
+    topic_evict(&broker->memory,
+                MIN(broker->settings.cache_size, broker->memory_budget / 4));
+}
+
+void
+broker_tick(Broker *broker)
+{
+    g_autoptr(GPtrArray) topics = broker_topic_list(broker);
+
+    broker->turn.thorough = true;
+    broker->tick_at = broker->turn.now + TICK;
+    for (BrokerClient *client = ladder_first(broker->clients); client != NULL;
+         client = ladder_above(broker->clients, client->link)) {
+        broker_client_tick(client);
+    }
+    for (unsigned i = 0; broker->serving && i < topics->len; i++) {
+        if (broker_topic_is_unused(topics->pdata[i])) {
+            broker_topic_remove(topics->pdata[i]);
+        } else {
+            broker_wake_topic(topics->pdata[i]);
+        }
+    }
+}
+
+void
+broker_resign(Broker *broker)
+{
+    g_autoptr(GPtrArray) topics = broker_topic_list(broker);
+
+    broker->serving = false;
+    for (BrokerClient *client = ladder_first(broker->clients); client != NULL;
+         client = ladder_above(broker->clients, client->link)) {
+        if (client->welcomed) {
+            broker_client_send_away(client);
+        }
+    }
+    for (unsigned i = 0; i < topics->len; i++) {
+        BrokerTopic *topic = topics->pdata[i];
+
+        if (topic->durable &&
+            (topic->stored->recorded || topic->journal != NULL)) {
+            broker_topic_close(topic);
+        } else {
+            broker_topic_remove(topic);
+        }
+    }
+}
+
+static bool
+has_undelivered(const BrokerTopic *topic)
+{
+    for (unsigned i = 0; i < topic->groups->len; i++) {
+        const BrokerGroup *group = topic->groups->pdata[i];
+
+        if (group->members->len > 0 && g_tree_nnodes(group->ready) > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+broker_is_drained(const Broker *broker)
+{
+    bool patient = broker->turn.now < broker->stop_by;
+
+    LADDER_EACH (node, broker->topics) {
+        const BrokerTopic *topic = ladder_item(node);
+
+        if (topic->durable && topic->journal != NULL
+                ? !journal_is_quiet(topic->journal)
+                : patient && (topic->durable ? topic->applied < topic->proposed
+                                             : has_undelivered(topic))) {
+            return false;
+        }
+    }
+    LADDER_EACH (node, broker->clients) {
+        const BrokerClient *client = ladder_item(node);
+        const BrokerSubscription *subscription = client->subscription;
+
+        if (patient && subscription != NULL &&
+            subscription->unread + subscription->unacked > 0) {
+            return false;
+        }
+    }
+    return true;
+}
+
+const char *
+broker_trouble(Broker *broker)
+{
+    if (!broker->ready || broker->stopping) {
+        return broker->stopping ? "the broker is stopping"
+                                : "the broker is starting";
+    }
+    if (!broker->serving && broker_cluster_leader(broker->cluster, NULL) == 0) {
+        return "the cluster has no leader";
+    }
+    LADDER_EACH (node, broker->topics) {
+        const char *trouble = broker_topic_trouble(ladder_item(node));
+
+        if (trouble != NULL) {
+            return trouble;
+        }
+    }
+    return NULL;
+}

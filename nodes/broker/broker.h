@@ -1,0 +1,234 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state of a broker, for the files of this folder.
+ *
+ * The broker decides, and *proposes* each decision as a record of nodes/topics.
+ * The record is *applied* at once if the topic is only in memory, or else when
+ * a journal or Raft has made it durable. Consumers see only what is applied.
+ * Everything in this header is rebuilt from the stored topics after a restart.
+ *
+ * An input only wakes clients and topics. They do their work at the end of the
+ * step, until none is awake. */
+#ifndef SEEDBED_BROKER_H
+#define SEEDBED_BROKER_H
+
+#include <inttypes.h>
+
+#include "nodes/broker/broker_packet.h"
+#include "nodes/broker/broker_settings.h"
+#include "nodes/tlv/tlv_policy.h"
+#include "nodes/topics/journal_recovery.h"
+
+typedef struct Broker Broker;
+typedef struct BrokerClient BrokerClient;
+
+/* The place of a client or a topic in at most one queue. */
+typedef struct BrokerSeat {
+    GList link; /* its data is that client or topic */
+    GQueue *queue;
+} BrokerSeat;
+
+/* Moves @seat to @queue, or out of its queue if that is NULL. */
+static inline void
+broker_seat(BrokerSeat *seat, GQueue *queue)
+{
+    if (seat->queue == queue) {
+        return;
+    }
+    if (seat->queue != NULL) {
+        g_queue_unlink(seat->queue, &seat->link);
+    }
+    if (queue != NULL) {
+        g_queue_push_tail_link(queue, &seat->link);
+    }
+    seat->queue = queue;
+}
+
+#define BROKER_BUCKETS 14u
+
+typedef struct BrokerHistogram {
+    uint64_t counts[BROKER_BUCKETS];
+    uint64_t sum_us;
+} BrokerHistogram;
+
+/* Of a topic or a client, in messages. */
+typedef struct BrokerCounts {
+    uint64_t published, published_bytes, duplicates, refused;
+    uint64_t delivered, delivered_bytes, redelivered, acknowledged, missed,
+        dead;
+    BrokerHistogram confirm, delivery, ack;
+} BrokerCounts;
+
+/* Adds @amount to the count @name of a topic and a client. */
+#define BROKER_COUNT(topic, client, name, amount)                              \
+    ((topic)->counts.name += (amount), (client)->counts.name += (amount))
+
+typedef struct BrokerTopic {
+    Broker *broker;
+    Topic *stored;
+    BrokerTopicSettings settings;
+    bool durable;
+    Journal *journal; /* its log, or for spilled messages, or NULL */
+    bool open;        /* all records from before are applied; it has groups */
+    SimTime used;     /* when a client last named or left it */
+    SimTime warn_at;  /* it is not logged as full before */
+
+    /* Counts of records. The value of `proposed` after a record is its
+     * *ticket*. */
+    uint64_t proposed, applied;
+    /* What the stored topic will have when all are applied. */
+    uint64_t first, end, time;
+    GTree *promised;       /* a ladder of TopicProducer with pending batches */
+    uint64_t pending_size; /* the memory of pending batches */
+    uint64_t trim_ticket;
+    /* When it last looked for silent producers, and its `time` then. */
+    SimTime looked, looked_time;
+
+    GPtrArray *groups; /* BrokerGroup */
+    BrokerSeat awake;
+    GQueue confirming, blocked; /* clients that wait for it */
+    uint64_t replies;           /* queued answers that refer to it */
+    BrokerCounts counts;
+} BrokerTopic;
+
+/* Consecutive messages that a group has not acknowledged. */
+typedef struct BrokerRun {
+    uint64_t offset, end, priority, failures, due;
+} BrokerRun;
+
+typedef struct BrokerMember {
+    BrokerClient *client;
+    uint64_t told; /* the last floor that it got, or UINT64_MAX */
+} BrokerMember;
+
+/* Each message that is not done is in one place: in `ready`, `waiting`, `dead`
+ * or `buried`, held by a member, or in a pending record. */
+typedef struct BrokerGroup {
+    BrokerTopic *topic;
+    char name[TOPIC_GROUP_MAX + 1]; /* empty if it is private */
+    Cursor *cursor;                 /* NULL while its TOPIC_GROUP is pending */
+    uint64_t start;                 /* the floor until then */
+    bool deleting;
+    GArray *members; /* BrokerMember */
+    unsigned next_member;
+
+    uint64_t filled;    /* it has sorted the offsets below this one */
+    GTree *ready;       /* BrokerRun by priority and offset */
+    GTree *waiting;     /* BrokerRun by time */
+    GQueue dead;        /* BrokerRun */
+    GQueue buried;      /* their dead letters are pending */
+    uint64_t returning; /* pending TOPIC_RETURN */
+    uint64_t missed;    /* no member has been told of so many */
+
+    /* It has kept the topic full since then, with this backlog; 0: it has not.
+     * It is `lagging` once it has lost messages for that. */
+    SimTime slow_since;
+    uint64_t slow_backlog;
+    bool lagging;
+} BrokerGroup;
+
+typedef struct BrokerSubscription {
+    char **patterns;
+    char group[TOPIC_NAME_SIZE];
+    uint64_t start, offset, time;
+    uint64_t unacked_max; /* 0: it acknowledges nothing */
+    bool confirmed;       /* it has got SUBSCRIBED */
+    GPtrArray *groups;    /* BrokerGroup, one for each topic */
+    unsigned next_group;
+
+    uint64_t last_tag;
+    uint64_t unread; /* bytes for which no CREDIT has come */
+    GTree *held;     /* its unacknowledged messages: see broker_settle.c */
+    uint64_t unacked;
+    SimTime progress; /* when it last settled its oldest message */
+    bool stalled;     /* a message has timed out since then */
+} BrokerSubscription;
+
+struct BrokerClient {
+    LinkId link; /* the key in Broker.clients */
+    Broker *broker;
+    uint64_t number; /* counts the connections */
+    char name[TOPIC_GROUP_MAX + 1];
+    bool spoke, welcomed, paused, closed;
+    SimTime heard, sent, timeout;
+    uint64_t window;
+    Frame frame;
+    GString *http; /* the request so far, if it speaks HTTP */
+
+    GQueue requests; /* that wait for a topic */
+    GQueue replies;  /* that wait for a record */
+    BrokerSeat awake, confirming, blocked;
+
+    uint64_t instance, attempt, producer;
+    uint64_t refusals;
+    TlvGuard *guard;       /* NULL until it is needed */
+    GHashTable *positions; /* before SUBSCRIBE, or NULL */
+    BrokerSubscription *subscription;
+    BrokerCounts counts;
+};
+
+typedef struct BrokerCluster BrokerCluster;
+
+struct Broker {
+    BrokerSettings settings;
+    Turn turn;
+    Token last_token;
+    uint64_t epochs; /* a random number that rises with each topic */
+    TopicMemory memory;
+    uint64_t pending_size;  /* of all topics */
+    uint64_t memory_budget; /* from the host */
+    JournalShelf shelf;
+    JournalRecovery recovery;
+    BrokerCluster *cluster; /* NULL for a single broker */
+
+    bool ready;   /* it has read its files */
+    bool serving; /* it takes clients */
+    bool stopping, halted;
+    SimTime stop_by;
+    SimTime tick_at, timer_at; /* the next thorough step: wanted, and set */
+
+    GTree *topics;  /* BrokerTopic by name */
+    GTree *clients; /* a ladder of BrokerClient */
+    GQueue awake_topics, awake_clients, closed_clients;
+    uint64_t connections, welcomed, turned_away;
+};
+
+static inline void
+broker_wake_topic(BrokerTopic *topic)
+{
+    broker_seat(&topic->awake, &topic->broker->awake_topics);
+}
+
+static inline void
+broker_wake_client(BrokerClient *client)
+{
+    broker_seat(&client->awake, &client->broker->awake_clients);
+}
+
+/* Returns @left - @right, or 0 if that is negative. */
+static inline uint64_t
+broker_excess(uint64_t left, uint64_t right)
+{
+    return left > right ? left - right : 0;
+}
+
+/* Returns the wall time after a @delay that a client has chosen, or 0. */
+static inline SimTime
+broker_due(const Broker *broker, SimTime delay)
+{
+    SimTime wall = broker->turn.wall;
+
+    return delay == 0 ? 0 : wall + MIN(delay, SIM_NEVER - wall);
+}
+
+/* Ends all connections, and forgets all that is not stored durably. */
+void broker_resign(Broker *broker);
+/* Lets all clients and topics that are awake do their work. */
+void broker_work(Broker *broker);
+/* Makes this step a thorough one: time-outs, heartbeats and retention. */
+void broker_tick(Broker *broker);
+/* Returns true if a broker that stops has nothing left to wait for. */
+bool broker_is_drained(const Broker *broker);
+/* Returns why the broker is not healthy, or NULL. */
+const char *broker_trouble(Broker *broker);
+
+#endif

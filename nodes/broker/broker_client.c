@@ -1,0 +1,421 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Greets clients, reads their packets in order, and ends connections. */
+#include "nodes/broker/broker_client.h"
+
+#include "nodes/broker/broker_cluster.h"
+#include "nodes/broker/broker_http.h"
+#include "nodes/broker/broker_publish.h"
+#include "nodes/broker/broker_reply.h"
+#include "nodes/broker/broker_settle.h"
+#include "nodes/broker/broker_subscribe.h"
+
+/* The broker stops reading from a client for which so many answers wait. */
+#define REPLIES_MAX 16384u
+/* The most bytes of a packet other than a producer's. */
+#define REQUEST_MAX   (32u * 1024u)
+#define HELLO_TIMEOUT (5 * SIM_S)
+
+/* An item of BrokerClient.requests. */
+typedef struct Request {
+    Slice bytes; /* kept */
+    bool read;
+    BrokerPacket packet;
+    SimTime received;
+} Request;
+
+static void
+free_request(void *request)
+{
+    slice_drop(&((Request *)request)->bytes);
+    g_free(request);
+}
+
+size_t
+broker_client_send(BrokerClient *client, const BrokerPacket *packet)
+{
+    Turn *turn = &client->broker->turn;
+    uint8_t *head = effects_alloc(turn->fx, broker_packet_head_max(packet));
+    Slice parts[2] = {slice_of(head, broker_packet_head(packet, head)),
+                      turn_keep(turn, packet->body)};
+
+    effects_send(turn->fx, client->link, link_channel(client->link), parts,
+                 parts[1].size > 0 ? 2 : 1);
+    client->sent = turn->now;
+    return parts[0].size + parts[1].size - FRAME_HEADER;
+}
+
+/* ---- the end of a connection ---- */
+
+static void
+unseat(BrokerClient *client)
+{
+    broker_reply_discard(client);
+    broker_seat(&client->awake, NULL);
+    broker_seat(&client->blocked, NULL);
+}
+
+/* If the broker no longer serves, it is about to drop all groups. */
+static void
+forget(BrokerClient *client, uint64_t seen)
+{
+    Broker *broker = client->broker;
+
+    client->closed = true;
+    broker->welcomed -= client->welcomed;
+    g_tree_steal(broker->clients, client);
+    g_queue_push_tail(&broker->closed_clients, client);
+    unseat(client);
+    if (client->subscription != NULL && broker->serving) {
+        broker_settle_abandon(client, seen);
+        broker_subscribe_leave(client);
+    }
+}
+
+static void
+close_client(BrokerClient *client, uint64_t seen)
+{
+    effects_close(client->broker->turn.fx, client->link);
+    forget(client, seen);
+}
+
+void
+broker_client_dismiss(BrokerClient *client, BrokerStatus status,
+                      const char *line)
+{
+    TURN_LOG(&client->broker->turn, WARNING,
+             "closed connection %" PRIu64 " (%s): %s", client->number,
+             client->name, line);
+    broker_reply_flush(client);
+    broker_client_send(client, &(BrokerPacket){.kind = BROKER_BYE,
+                                               .status = status,
+                                               .body = slice_text(line)});
+    close_client(client, UINT64_MAX);
+}
+
+void
+broker_client_send_away(BrokerClient *client)
+{
+    Broker *broker = client->broker;
+    const char *trouble = broker_trouble(broker);
+    BrokerPacket bye = {
+        .kind = BROKER_BYE,
+        .status = BROKER_UNAVAILABLE,
+        .body = slice_text(trouble != NULL ? trouble : "another node leads")};
+
+    if (broker->cluster != NULL) {
+        bye.status = BROKER_NOT_LEADER;
+        bye.node = broker_cluster_leader(broker->cluster, &bye.name);
+    }
+    broker_client_send(client, &bye);
+    close_client(client, UINT64_MAX);
+}
+
+void
+broker_client_free(BrokerClient *client)
+{
+    unseat(client);
+    frame_clear(&client->frame);
+    g_queue_clear_full(&client->requests, free_request);
+    g_clear_pointer(&client->subscription, broker_subscribe_free);
+    g_clear_pointer(&client->positions, g_hash_table_unref);
+    if (client->http != NULL) {
+        g_string_free(client->http, true);
+    }
+    g_free(client->guard);
+    g_free(client);
+}
+
+/* ---- HELLO ---- */
+
+/* Ends the connections that this one replaces. Their packets could otherwise
+ * come after its own. Returns false if it is the outdated one itself. */
+static bool
+replace_others(BrokerClient *client)
+{
+    GTree *clients = client->broker->clients;
+
+    for (BrokerClient *other = ladder_first(clients); other != NULL;
+         other = ladder_above(clients, other->link)) {
+        bool same =
+            client->instance != 0 && other->instance == client->instance;
+
+        if (!other->welcomed) {
+            continue;
+        }
+        if (same && other->attempt > client->attempt) {
+            return false;
+        }
+        if (same) {
+            close_client(other, UINT64_MAX);
+        } else if (client->producer != 0 &&
+                   other->producer == client->producer) {
+            broker_client_dismiss(
+                other, BROKER_FENCED,
+                "another producer with the same name has connected");
+        }
+    }
+    return true;
+}
+
+static void
+on_hello(BrokerClient *client, const BrokerPacket *packet)
+{
+    Broker *broker = client->broker;
+    const BrokerSettings *settings = &broker->settings;
+    char name[TOPIC_NAME_SIZE];
+
+    if (packet->name.size > 0) {
+        g_strlcpy(client->name, topic_name_copy(packet->name, name),
+                  sizeof client->name);
+        g_strcanon(client->name,
+                   G_CSET_a_2_z G_CSET_A_2_Z G_CSET_DIGITS " .:/@-", '_');
+    }
+    client->instance = packet->instance;
+    client->attempt = packet->round;
+    client->producer = packet->producer;
+    if (!broker->serving || broker->stopping) {
+        broker_client_send_away(client);
+    } else if (!replace_others(client)) {
+        close_client(client, 0);
+    } else if (broker->welcomed >= settings->max_connections) {
+        broker->turned_away++;
+        broker_client_dismiss(
+            client, BROKER_LIMIT,
+            turn_text(&broker->turn,
+                      "too many clients: max_connections is %" PRIu64,
+                      settings->max_connections));
+    } else {
+        broker->welcomed++;
+        client->welcomed = true;
+        client->timeout = settings->connection_timeout;
+        client->window = settings->consumer_window;
+        client->frame.limit =
+            client->producer != 0 ? BROKER_PACKET_MAX : REQUEST_MAX;
+        broker_client_send(client, &(BrokerPacket){.kind = BROKER_WELCOME,
+                                                   .timeout = client->timeout,
+                                                   .size = client->window,
+                                                   .time = broker->turn.wall});
+    }
+}
+
+/* ---- packets ---- */
+
+/* Returns why @client must not send @packet now, or NULL. */
+static const char *
+mistake(const BrokerClient *client, const BrokerPacket *packet)
+{
+    if (client->welcomed == (packet->kind == BROKER_HELLO)) {
+        return "this is a message broker; expected HELLO first, and only once";
+    }
+    switch (packet->kind) {
+    case BROKER_PUBLISH:
+        return client->producer == 0 ? "only a producer may publish"
+                                     : broker_publish_mistake(packet);
+    case BROKER_SUBSCRIBE:
+    case BROKER_POSITION:
+        return client->producer != 0 || client->subscription != NULL
+                   ? "a subscription needs a connection of its own"
+                   : NULL;
+    case BROKER_CREDIT:
+    case BROKER_SETTLE:
+        return client->subscription == NULL    ? "there is no subscription"
+               : packet->action > BROKER_TOUCH ? "the action is unknown"
+                                               : NULL;
+    case BROKER_HELLO:
+    case BROKER_PING:
+    case BROKER_BYE:
+    case BROKER_DELETE:
+        return NULL;
+    default:
+        return "the kind of a packet is unknown";
+    }
+}
+
+/* Returns false if @request needs no more handling. */
+static bool
+read_request(BrokerClient *client, Request *request)
+{
+    BrokerCluster *cluster = client->broker->cluster;
+    const char *wrong;
+
+    if (!client->welcomed && cluster != NULL &&
+        broker_cluster_administer(cluster, client->link, request->bytes)) {
+        return false;
+    }
+    wrong = broker_packet_read(request->bytes, &request->packet)
+                ? mistake(client, &request->packet)
+                : "a packet is malformed";
+    if (wrong != NULL) {
+        broker_client_dismiss(client, BROKER_INVALID, wrong);
+    }
+    request->read = true;
+    return wrong == NULL;
+}
+
+/* Returns NULL, or the topic that @request has to wait for. */
+static BrokerTopic *
+handle(BrokerClient *client, Request *request)
+{
+    BrokerSubscription *subscription = client->subscription;
+    BrokerPacket *packet = &request->packet;
+
+    if (!request->read && !read_request(client, request)) {
+        return NULL;
+    }
+    switch (packet->kind) {
+    case BROKER_PUBLISH:
+        return broker_publish(client, packet, request->received);
+    case BROKER_SUBSCRIBE:
+        return broker_subscribe(client, packet);
+    case BROKER_DELETE:
+        return broker_subscribe_delete(client, packet);
+    case BROKER_HELLO:
+        on_hello(client, packet);
+        break;
+    case BROKER_POSITION:
+        broker_subscribe_position(client, packet);
+        break;
+    case BROKER_CREDIT:
+        subscription->unread =
+            broker_excess(subscription->unread, packet->size);
+        broker_subscribe_wake(client);
+        break;
+    case BROKER_SETTLE:
+        broker_subscribe_wake(client);
+        broker_settle(client, packet);
+        break;
+    case BROKER_BYE:
+        broker_reply_flush(client);
+        close_client(client, packet->tag);
+        break;
+    default:
+        break;
+    }
+    return NULL;
+}
+
+void
+broker_client_work(BrokerClient *client)
+{
+    Turn *turn = &client->broker->turn;
+    BrokerTopic *awaited = NULL;
+    Request *request;
+    bool paused;
+
+    while (!client->closed &&
+           (request = g_queue_peek_head(&client->requests)) != NULL &&
+           (awaited = handle(client, request)) == NULL) {
+        free_request(g_queue_pop_head(&client->requests));
+        /* Other producers get the next room. */
+        broker_seat(&client->blocked, NULL);
+    }
+    if (client->closed) {
+        return;
+    }
+    broker_seat(&client->blocked, awaited != NULL ? &awaited->blocked : NULL);
+    broker_reply_flush(client);
+    if (awaited != NULL && awaited->awake.queue != NULL) {
+        return; /* it is woken again in this step */
+    }
+    paused = awaited != NULL || client->replies.length >= REPLIES_MAX;
+    if (paused != client->paused) {
+        client->paused = paused;
+        client->heard = turn->now;
+        effects_pause(turn->fx, client->link, paused);
+    }
+}
+
+/* ---- inputs ---- */
+
+void
+broker_client_link(Broker *broker, LinkId link, LinkState state)
+{
+    BrokerClient *client = ladder_find(broker->clients, link);
+
+    if (client != NULL && state == LINK_DOWN) {
+        close_client(client, UINT64_MAX);
+    } else if (client != NULL) {
+        forget(client, UINT64_MAX);
+    }
+    if (state != LINK_UP) {
+        return;
+    }
+    client = ladder_add(
+        broker->clients,
+        &(BrokerClient){
+            .link = link,
+            .broker = broker,
+            .number = ++broker->connections,
+            .name = "unnamed",
+            .heard = broker->turn.now,
+            .timeout = MIN(HELLO_TIMEOUT, broker->settings.connection_timeout)},
+        sizeof *client);
+    client->awake.link.data = client;
+    client->confirming.link.data = client;
+    client->blocked.link.data = client;
+    frame_init(&client->frame, REQUEST_MAX);
+}
+
+void
+broker_client_bytes(Broker *broker, LinkId link, Slice bytes)
+{
+    BrokerClient *client = ladder_find(broker->clients, link);
+    Request request = {.received = broker->turn.now};
+    FrameStatus status;
+
+    if (client == NULL || bytes.size == 0) {
+        return;
+    }
+    /* The length of a packet begins with 0. */
+    if (!client->spoke && (link_channel(link) == CHANNEL_HTTP ||
+                           g_ascii_isupper(bytes.data[0]))) {
+        client->http = g_string_new(NULL);
+    }
+    client->spoke = true;
+    if (client->http != NULL) {
+        if (broker_http(client, bytes)) {
+            close_client(client, 0);
+        }
+        return;
+    }
+    frame_feed(&client->frame, bytes);
+    while ((status = frame_next(&client->frame, &request.bytes)) ==
+           FRAME_READY) {
+        request.bytes = slice_keep(request.bytes);
+        g_queue_push_tail(&client->requests,
+                          g_memdup2(&request, sizeof request));
+    }
+    if (client->welcomed || client->requests.length > 0) {
+        client->heard = broker->turn.now;
+    }
+    if (status == FRAME_BAD) {
+        broker_client_dismiss(client, BROKER_TOO_LARGE,
+                              "a packet is too large, or of another protocol");
+    } else {
+        broker_wake_client(client);
+    }
+}
+
+/* While the broker does not read from a client, it cannot blame it. */
+void
+broker_client_tick(BrokerClient *client)
+{
+    SimTime now = client->broker->turn.now;
+
+    if (!client->paused && now - client->heard >= client->timeout) {
+        if (client->welcomed) {
+            broker_client_dismiss(
+                client, BROKER_UNAVAILABLE,
+                "the client was silent for connection_timeout");
+        } else {
+            close_client(client, 0);
+        }
+        return;
+    }
+    if (client->welcomed && now - client->sent >= client->timeout / 6) {
+        broker_client_send(client, &(BrokerPacket){.kind = BROKER_PING});
+    }
+    if (client->subscription != NULL && !client->paused) {
+        broker_settle_expire(client);
+    }
+}

@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The connection of one client. A closed client is freed only at the end of the
+ * step. */
+#ifndef SEEDBED_BROKER_CLIENT_H
+#define SEEDBED_BROKER_CLIENT_H
+
+#include "nodes/broker/broker.h"
+
+/* These handle INPUT_LINK and INPUT_MESSAGE. */
+void broker_client_link(Broker *broker, LinkId link, LinkState state);
+void broker_client_bytes(Broker *broker, LinkId link, Slice bytes);
+/* Handles its requests and sends its answers, as far as they need not wait. */
+void broker_client_work(BrokerClient *client);
+/* Heartbeats and time-outs. */
+void broker_client_tick(BrokerClient *client);
+
+/* Sends @packet at once; its body is not copied if it has an owner. Returns its
+ * size as CREDIT counts it. */
+size_t broker_client_send(BrokerClient *client, const BrokerPacket *packet);
+/* Sends BYE and closes. */
+void broker_client_dismiss(BrokerClient *client, BrokerStatus status,
+                           const char *line);
+/* The same because the broker does not serve. */
+void broker_client_send_away(BrokerClient *client);
+void broker_client_free(BrokerClient *client);
+
+#endif

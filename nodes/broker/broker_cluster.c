@@ -1,0 +1,350 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the durable topics a state machine of Raft. */
+#include "nodes/broker/broker_cluster.h"
+
+#include "nodes/broker/broker_topic.h"
+#include "nodes/raft/raft_witness.h"
+#include "nodes/service/service_members.h"
+
+/* Raft counts entries, but batches can be large, and its log is in memory. So a
+ * snapshot is also due after so many bytes, and then few entries trail. */
+#define SNAPSHOT_BYTES (UINT64_C(64) << 20)
+#define HEAVY_TRAILING 64u
+
+struct BrokerCluster {
+    Broker *broker;
+    Raft *raft;
+    ServiceSettings settings;
+    bool refused;     /* a proposal was lost since the broker began to serve */
+    uint64_t applied; /* bytes since the last snapshot */
+    bool heavy;       /* its bytes have made the last snapshot due */
+};
+
+/* ---- the state machine ---- */
+
+static bool
+apply_bytes(Broker *broker, Slice bytes)
+{
+    char name[TOPIC_NAME_SIZE];
+    TopicRecord record;
+    BrokerTopic *topic;
+
+    if (!topic_record_read(bytes, &record)) {
+        return false;
+    }
+    topic = g_tree_lookup(broker->topics, topic_name_copy(record.topic, name));
+    broker_topic_apply(
+        topic != NULL ? topic : broker_topic_new(broker, name, true), &record);
+    return true;
+}
+
+static void
+apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
+{
+    BrokerCluster *cluster = self;
+
+    (void)index;
+    cluster->applied += entry->data.size;
+    if (cluster->raft->phase != RAFT_HALTED &&
+        !apply_bytes(cluster->broker, entry->data)) {
+        raft_halt(cluster->raft,
+                  "broker: the log has a command of another program or version",
+                  fx);
+    }
+}
+
+/* The next entries may be those of another leader. */
+static void
+role(void *self, Effects *fx)
+{
+    BrokerCluster *cluster = self;
+
+    (void)fx;
+    if (cluster->broker->serving && cluster->raft->role != RAFT_LEADER) {
+        broker_resign(cluster->broker);
+    }
+}
+
+static bool
+is_replicated(const BrokerTopic *topic)
+{
+    return topic->durable && topic->stored->recorded;
+}
+
+static uint64_t
+digest(void *self)
+{
+    BrokerCluster *cluster = self;
+    uint64_t hash = 1;
+
+    LADDER_EACH (node, cluster->broker->topics) {
+        const BrokerTopic *topic = ladder_item(node);
+
+        hash += is_replicated(topic) ? topic_digest(topic->stored) : 0;
+    }
+    return hash;
+}
+
+/* A picture is a queue of slices. Together they are frames with records. */
+static void
+add_piece(GQueue *picture, Slice bytes)
+{
+    if (bytes.size > 0) {
+        bytes = slice_keep(bytes);
+        g_queue_push_tail(picture, g_memdup2(&bytes, sizeof bytes));
+    }
+}
+
+static void
+free_piece(void *piece)
+{
+    slice_drop(piece);
+    g_free(piece);
+}
+
+static void
+add_record(void *picture, const TopicRecord *record)
+{
+    uint8_t head[TOPIC_FRAME_HEADER + TOPIC_RECORD_HEAD_MAX];
+    size_t size = topic_record_head(record, head + TOPIC_FRAME_HEADER);
+
+    topic_frames_header(head, size + record->frames.size);
+    add_piece(picture, slice_of(head, TOPIC_FRAME_HEADER + size));
+    add_piece(picture, record->frames);
+}
+
+static bool
+is_heavy(const BrokerCluster *cluster)
+{
+    return cluster->applied > MAX(SNAPSHOT_BYTES, cluster->broker->memory.held);
+}
+
+static void *
+freeze(void *self)
+{
+    BrokerCluster *cluster = self;
+    GQueue *picture = g_queue_new();
+
+    cluster->heavy = is_heavy(cluster);
+    cluster->applied = 0;
+    LADDER_EACH (node, cluster->broker->topics) {
+        const BrokerTopic *topic = ladder_item(node);
+
+        if (is_replicated(topic)) {
+            topic_describe(topic->stored, true, add_record, picture);
+        }
+    }
+    return picture;
+}
+
+static size_t
+frozen_read(void *picture, uint8_t *out, size_t size)
+{
+    size_t done = 0;
+    Slice *piece;
+
+    while (done < size && (piece = g_queue_peek_head(picture)) != NULL) {
+        size_t count = MIN(size - done, piece->size);
+
+        memcpy(out + done, piece->data, count);
+        done += count;
+        *piece = slice_sub(*piece, count, SIZE_MAX);
+        if (piece->size == 0) {
+            free_piece(g_queue_pop_head(picture));
+        }
+    }
+    return done;
+}
+
+static void
+frozen_free(void *picture)
+{
+    g_queue_free_full(picture, free_piece);
+}
+
+static bool
+restore(void *self, Slice bytes)
+{
+    Broker *broker = ((BrokerCluster *)self)->broker;
+    BrokerTopic *topic;
+    Slice record;
+
+    g_assert(!broker->serving);
+    while ((topic = ladder_first(broker->topics)) != NULL) {
+        broker_topic_free(topic);
+    }
+    while (topic_frames_next(&bytes, &record)) {
+        if (!apply_bytes(broker, record)) {
+            return false;
+        }
+    }
+    return bytes.size == 0;
+}
+
+static const RaftMachine machine = {.apply = apply,
+                                    .role = role,
+                                    .freeze = freeze,
+                                    .frozen_read = frozen_read,
+                                    .frozen_free = frozen_free,
+                                    .restore = restore,
+                                    .digest = digest};
+
+/* ---- the node ---- */
+
+bool
+broker_cluster_make(Broker *broker, const NodeSetup *setup, char *error,
+                    size_t error_size)
+{
+    BrokerCluster *cluster;
+    RaftSettings settings;
+    const char *cause;
+
+    if (setup->node_count > RAFT_MEMBERS_MAX) {
+        g_snprintf(error, error_size, "broker: %u nodes, expected 1 to %u",
+                   setup->node_count, RAFT_MEMBERS_MAX);
+        return false;
+    }
+    cluster = broker->cluster = g_new0(BrokerCluster, 1);
+    cluster->broker = broker;
+    service_settings_read(&cluster->settings, broker->settings.raft->str, error,
+                          error_size);
+    settings = cluster->settings.raft;
+    if (settings.founders == 0) {
+        settings.founders = setup->founders;
+    }
+    cluster->raft =
+        raft_new(setup->self, setup->node_count, &settings, &machine, cluster);
+    cluster->raft->unsafe_recover = setup->unsafe_recover;
+    cluster->raft->buggify = setup->buggify;
+    raft_set_host(cluster->raft, setup->peers);
+    broker->turn.last_token = &cluster->raft->last_token;
+    if ((cause = raft_witness_check(cluster->raft)) != NULL) {
+        g_snprintf(error, error_size, "witnesses: %s", cause);
+    }
+    return cause == NULL;
+}
+
+void
+broker_cluster_free(BrokerCluster *cluster)
+{
+    raft_free(cluster->raft);
+    g_free(cluster);
+}
+
+uint64_t
+broker_cluster_configure(BrokerCluster *cluster, GString *kept)
+{
+    uint64_t founders = cluster->raft->settings.founders; /* maybe the host's */
+    uint64_t counts[2];
+
+    service_settings_change(&cluster->settings,
+                            cluster->broker->settings.raft->str, counts, kept);
+    cluster->raft->settings = cluster->settings.raft;
+    cluster->raft->settings.founders = founders;
+    return counts[1];
+}
+
+void
+broker_cluster_begin(BrokerCluster *cluster, const Input *input)
+{
+    const RaftSettings *wanted = &cluster->settings.raft;
+    RaftSettings *settings = &cluster->raft->settings;
+
+    settings->snapshot_threshold =
+        MIN(wanted->snapshot_threshold, is_heavy(cluster) ? 1 : UINT64_MAX);
+    settings->snapshot_trailing =
+        MIN(wanted->snapshot_trailing,
+            cluster->heavy ? HEAVY_TRAILING : UINT64_MAX);
+    cluster->refused = cluster->refused && cluster->broker->serving;
+    raft_begin(cluster->raft, input);
+}
+
+void
+broker_cluster_handle(BrokerCluster *cluster, const Input *input)
+{
+    raft_handle(cluster->raft, input, cluster->broker->turn.fx);
+    cluster->broker->halted = cluster->raft->phase == RAFT_HALTED;
+}
+
+void
+broker_cluster_end(BrokerCluster *cluster)
+{
+    raft_end(cluster->raft, cluster->broker->turn.fx);
+    cluster->broker->halted = cluster->raft->phase == RAFT_HALTED;
+}
+
+bool
+broker_cluster_is_ready(const BrokerCluster *cluster)
+{
+    return cluster->raft->phase == RAFT_ACTIVE;
+}
+
+bool
+broker_cluster_leads(const BrokerCluster *cluster)
+{
+    return cluster->raft->role == RAFT_LEADER &&
+           cluster->raft->transfer_to == 0 && !cluster->refused;
+}
+
+/* A new leader appends an entry, so its log ends in its own term. */
+bool
+broker_cluster_may_serve(const BrokerCluster *cluster)
+{
+    return broker_cluster_leads(cluster) &&
+           cluster->raft->applied_index == cluster->raft->log.last_index;
+}
+
+NodeId
+broker_cluster_leader(const BrokerCluster *cluster, Slice *address)
+{
+    const Raft *raft = cluster->raft;
+    NodeId leader = raft->leader == raft->self ? 0 : raft->leader;
+
+    if (address != NULL) {
+        *address = raft_client_address(raft, leader);
+    }
+    return leader;
+}
+
+void
+broker_cluster_propose(BrokerCluster *cluster, const TopicRecord *record)
+{
+    uint8_t head[TOPIC_RECORD_HEAD_MAX];
+    size_t size = topic_record_head(record, head);
+    Bytes *data = bytes_new(size + record->frames.size);
+
+    memcpy(data->data, head, size);
+    if (record->frames.size > 0) {
+        memcpy(data->data + size, record->frames.data, record->frames.size);
+    }
+    cluster->refused =
+        cluster->refused ||
+        raft_propose(cluster->raft, RAFT_COMMAND, slice_bytes(data),
+                     cluster->broker->turn.fx) == 0;
+    bytes_unref(data);
+}
+
+bool
+broker_cluster_administer(BrokerCluster *cluster, LinkId link, Slice bytes)
+{
+    Turn *turn = &cluster->broker->turn;
+    ServiceReply reply = {0};
+    uint8_t *head, *tail;
+    Slice parts[3];
+
+    if (!service_members_asked(bytes)) {
+        return false;
+    }
+    service_members_answer(cluster->raft, false, bytes, &reply, turn->fx);
+    reply.node = cluster->raft->self;
+    head = effects_alloc(turn->fx, SERVICE_WIRE_HEAD_MAX);
+    tail = effects_alloc(turn->fx, SERVICE_WIRE_HEAD_MAX);
+    parts[0] = slice_of(head, 0);
+    parts[1] =
+        reply.value.size > 0 ? turn_keep(turn, reply.value) : slice_text("");
+    parts[2] = slice_of(tail, 0);
+    service_wire_encode(&reply, head, &parts[0].size, tail, &parts[2].size);
+    effects_send(turn->fx, link, link_channel(link), parts, 3);
+    slice_drop(&reply.value);
+    return true;
+}

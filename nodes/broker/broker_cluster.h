@@ -1,0 +1,36 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A broker on Raft. Each record of a durable topic is one entry of the log, and
+ * a snapshot is the records that describe these topics. */
+#ifndef SEEDBED_BROKER_CLUSTER_H
+#define SEEDBED_BROKER_CLUSTER_H
+
+#include "nodes/broker/broker.h"
+
+/* Sets broker->cluster. Returns false on an error, as NodeProgram.make(). */
+bool broker_cluster_make(Broker *broker, const NodeSetup *setup, char *error,
+                         size_t error_size);
+void broker_cluster_free(BrokerCluster *cluster);
+/* Takes over the broker's new settings. Returns how many keep their value, and
+ * appends their names to @kept. */
+uint64_t broker_cluster_configure(BrokerCluster *cluster, GString *kept);
+
+/* The parts of a step, as in raft.h. */
+void broker_cluster_begin(BrokerCluster *cluster, const Input *input);
+void broker_cluster_handle(BrokerCluster *cluster, const Input *input);
+void broker_cluster_end(BrokerCluster *cluster);
+
+/* Returns true if Raft has read its files. */
+bool broker_cluster_is_ready(const BrokerCluster *cluster);
+/* Returns true if Raft takes proposals, and has refused none. */
+bool broker_cluster_leads(const BrokerCluster *cluster);
+/* Returns true if it leads, and has applied its whole log. */
+bool broker_cluster_may_serve(const BrokerCluster *cluster);
+/* Returns the leader if that is another node, or 0. @address may be NULL. */
+NodeId broker_cluster_leader(const BrokerCluster *cluster, Slice *address);
+
+void broker_cluster_propose(BrokerCluster *cluster, const TopicRecord *record);
+/* Answers a request about Raft's members. Returns false if it is none. */
+bool broker_cluster_administer(BrokerCluster *cluster, LinkId link,
+                               Slice bytes);
+
+#endif

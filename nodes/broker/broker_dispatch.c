@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Chooses a member for each batch, and tells members how far the group is. */
+#include "nodes/broker/broker_dispatch.h"
+
+#include "nodes/broker/broker_client.h"
+#include "nodes/broker/broker_dead.h"
+#include "nodes/broker/broker_group.h"
+#include "nodes/broker/broker_metrics.h"
+#include "nodes/broker/broker_settle.h"
+
+static BrokerMember *
+member_at(const BrokerGroup *group, unsigned place)
+{
+    return &g_array_index(group->members, BrokerMember, place);
+}
+
+static void
+tell(BrokerGroup *group, BrokerMember *member)
+{
+    const Topic *stored = group->topic->stored;
+
+    member->told = broker_group_floor(group);
+    member->client->counts.missed += group->missed;
+    broker_client_send(member->client,
+                       &(BrokerPacket){.kind = BROKER_POSITION,
+                                       .topic = slice_text(stored->name),
+                                       .epoch = stored->epoch,
+                                       .floor = member->told,
+                                       .count = group->missed});
+    group->missed = 0;
+}
+
+void
+broker_dispatch_greet(BrokerGroup *group, const BrokerClient *client)
+{
+    for (unsigned i = 0; i < group->members->len; i++) {
+        if (member_at(group, i)->client == client) {
+            tell(group, member_at(group, i));
+        }
+    }
+}
+
+/* After a time-out, a consumer first has to show that it reads. */
+static bool
+listens(const BrokerClient *client)
+{
+    const BrokerSubscription *subscription = client->subscription;
+
+    return subscription->confirmed &&
+           subscription->unread < (subscription->stalled ? 1 : client->window);
+}
+
+/* Returns how many more messages @client may get. */
+static uint64_t
+appetite(const BrokerClient *client)
+{
+    const BrokerSubscription *subscription = client->subscription;
+
+    return !listens(client) ? 0
+           : subscription->unacked_max == 0
+               ? UINT64_MAX
+               : subscription->unacked_max - subscription->unacked;
+}
+
+/* Members take turns. Returns NULL if none can take a message. */
+static BrokerMember *
+next_member(BrokerGroup *group)
+{
+    for (unsigned i = 0; i < group->members->len; i++) {
+        group->next_member %= group->members->len;
+        if (appetite(member_at(group, group->next_member)->client) > 0) {
+            return member_at(group, group->next_member);
+        }
+        group->next_member++;
+    }
+    return NULL;
+}
+
+static void
+deliver(BrokerGroup *group, BrokerMember *member, const TopicBatch *batch,
+        BrokerRun run)
+{
+    BrokerTopic *topic = group->topic;
+    BrokerClient *client = member->client;
+    BrokerSubscription *subscription = client->subscription;
+    uint64_t count = run.end - run.offset;
+    BrokerPacket packet = {.kind = BROKER_DELIVER,
+                           .count = count,
+                           .tag = subscription->last_tag + 1,
+                           .offset = run.offset,
+                           .sequence =
+                               batch->sequence + (run.offset - batch->offset),
+                           .producer = batch->producer,
+                           .epoch = topic->stored->epoch,
+                           .time = batch->time,
+                           .deliveries = run.failures + 1,
+                           .priority = batch->priority,
+                           .topic = slice_text(topic->stored->name),
+                           .body = topic_slice(batch, run.offset, count)};
+
+    if (group->missed > 0 || member->told == UINT64_MAX) {
+        tell(group, member);
+    }
+    subscription->last_tag += count;
+    if (subscription->unacked_max == 0) {
+        broker_group_propose(group, TOPIC_DONE, run);
+    } else {
+        broker_settle_hold(client, group, run);
+    }
+    packet.floor = member->told = group->cursor->floor;
+    subscription->unread += broker_client_send(client, &packet);
+    BROKER_COUNT(topic, client, delivered, count);
+    BROKER_COUNT(topic, client, delivered_bytes,
+                 packet.body.size - count * TOPIC_FRAME_HEADER);
+    if (run.failures > 0) {
+        BROKER_COUNT(topic, client, redelivered, count);
+    } else {
+        broker_metrics_observe(&topic->counts.delivery,
+                               &client->counts.delivery,
+                               broker_excess(topic->broker->turn.wall,
+                                             MAX(batch->time, batch->due)),
+                               count);
+    }
+}
+
+static void
+deliver_ready(BrokerGroup *group)
+{
+    BrokerMember *member;
+    BrokerRun *run;
+
+    while ((run = ladder_first(group->ready)) != NULL &&
+           (member = next_member(group)) != NULL) {
+        const TopicBatch *batch = broker_group_batch(group, run);
+
+        if (batch != NULL) {
+            /* Several members share a batch, so that all have work. */
+            uint64_t share =
+                (batch->end - batch->offset - 1) / group->members->len + 1;
+            uint64_t end = MIN(run->end, batch->end);
+            BrokerRun part = *run;
+
+            share = MIN(share, appetite(member->client));
+            part.end = run->offset = MIN(end, part.offset + share);
+            deliver(group, member, batch, part);
+            group->next_member++;
+        }
+        if (run->offset == run->end) {
+            g_tree_remove(group->ready, run);
+        } else if (batch == NULL) {
+            break;
+        }
+    }
+}
+
+void
+broker_dispatch(BrokerGroup *group)
+{
+    const Broker *broker = group->topic->broker;
+    /* Only a private group needs its floor to resume. */
+    bool eager = broker_group_is_private(group) || broker->turn.thorough;
+
+    if (group->cursor == NULL || group->deleting) {
+        return;
+    }
+    if (broker_group_backlog(group) <= group->slow_backlog / 2) {
+        group->slow_backlog = 0;
+        group->lagging = false;
+    }
+    broker_group_release(group);
+    broker_dead_bury(group);
+    /* Later messages must not pass those that are on their way back. */
+    if (group->returning == 0 && !(broker->stopping && group->topic->durable)) {
+        deliver_ready(group);
+    }
+    for (unsigned i = 0;
+         (eager || group->missed > 0) && i < group->members->len; i++) {
+        BrokerMember *member = member_at(group, i);
+
+        if ((member->told != group->cursor->floor || group->missed > 0) &&
+            listens(member->client)) {
+            tell(group, member);
+        }
+    }
+}

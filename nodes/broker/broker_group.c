@@ -1,0 +1,297 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sorts the messages of a group by what its cursor and their batches say. */
+#include "nodes/broker/broker_group.h"
+
+#include "nodes/broker/broker_topic.h"
+
+/* Runs do not overlap, and shrink only at their start. */
+static int
+compare_ready(const void *left, const void *right, void *unused)
+{
+    const BrokerRun *a = left, *b = right;
+
+    return a->priority != b->priority
+               ? ladder_compare(&b->priority, &a->priority, unused)
+               : ladder_compare(&a->end, &b->end, unused);
+}
+
+static int
+compare_waiting(const void *left, const void *right, void *unused)
+{
+    const BrokerRun *a = left, *b = right;
+
+    return a->due != b->due ? ladder_compare(&a->due, &b->due, unused)
+                            : ladder_compare(&a->end, &b->end, unused);
+}
+
+static void
+add_run(BrokerGroup *group, BrokerRun run)
+{
+    BrokerRun key = {.end = run.offset, .priority = run.priority};
+    BrokerRun *before = g_tree_lookup(group->ready, &key);
+
+    if (run.failures == CURSOR_DEAD) {
+        g_queue_push_tail(&group->dead, g_memdup2(&run, sizeof run));
+    } else if (run.due > group->topic->broker->turn.wall) {
+        ladder_add(group->waiting, &run, sizeof run);
+    } else if (before != NULL && before->failures == run.failures) {
+        before->end = run.end;
+    } else {
+        ladder_add(group->ready, &run, sizeof run);
+    }
+}
+
+/* Sorts the offsets from @offset to @end, also those without a message. */
+static void
+sort(BrokerGroup *group, uint64_t offset, uint64_t end)
+{
+    while (offset < end) {
+        CursorRange range = cursor_at(group->cursor, offset);
+        const TopicBatch *batch = topic_batch(group->topic->stored, offset);
+        BrokerRun run = {offset, MIN(range.end, end), 0, range.failures,
+                         range.due};
+
+        if (range.done) {
+            offset = range.end;
+            continue;
+        }
+        if (batch != NULL && batch->offset > offset) {
+            run.end = MIN(run.end, batch->offset);
+        } else if (batch != NULL) {
+            run.end = MIN(run.end, batch->end);
+            run.priority = batch->priority;
+            run.due = MAX(run.due, batch->due);
+        }
+        add_run(group, run);
+        offset = run.end;
+    }
+}
+
+static void
+fill(BrokerGroup *group)
+{
+    sort(group, group->filled, group->topic->stored->end);
+    group->filled = group->topic->stored->end;
+}
+
+BrokerGroup *
+broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
+{
+    BrokerGroup *group = g_new0(BrokerGroup, 1);
+
+    group->topic = topic;
+    g_strlcpy(group->name, name, sizeof group->name);
+    group->start = start;
+    group->members = g_array_new(false, false, sizeof(BrokerMember));
+    group->ready = g_tree_new_full(compare_ready, NULL, NULL, g_free);
+    group->waiting = g_tree_new_full(compare_waiting, NULL, NULL, g_free);
+    g_ptr_array_add(topic->groups, group);
+    if (broker_group_is_private(group)) {
+        group->cursor = cursor_new();
+        cursor_raise(group->cursor, start);
+    } else {
+        group->cursor = g_tree_lookup(topic->stored->cursors, name);
+    }
+    if (group->cursor != NULL) {
+        fill(group);
+    } else {
+        broker_group_propose(group, TOPIC_GROUP, (BrokerRun){0});
+    }
+    return group;
+}
+
+void
+broker_group_free(void *item)
+{
+    BrokerGroup *group = item;
+
+    if (broker_group_is_private(group)) {
+        cursor_free(group->cursor);
+    }
+    g_array_unref(group->members);
+    g_tree_unref(group->ready);
+    g_tree_unref(group->waiting);
+    g_queue_clear_full(&group->dead, g_free);
+    g_queue_clear_full(&group->buried, g_free);
+    g_free(group);
+}
+
+BrokerGroup *
+broker_group_find(const BrokerTopic *topic, const char *name)
+{
+    for (unsigned i = 0; name[0] != '\0' && i < topic->groups->len; i++) {
+        BrokerGroup *group = topic->groups->pdata[i];
+
+        if (strcmp(group->name, name) == 0) {
+            return group;
+        }
+    }
+    return NULL;
+}
+
+uint64_t
+broker_group_floor(const BrokerGroup *group)
+{
+    return group->cursor != NULL ? group->cursor->floor : group->start;
+}
+
+uint64_t
+broker_group_backlog(const BrokerGroup *group)
+{
+    return broker_excess(group->topic->end,
+                         broker_group_floor(group) +
+                             (group->cursor != NULL ? group->cursor->done : 0));
+}
+
+/* ---- records ---- */
+
+static void
+miss(BrokerGroup *group, uint64_t count)
+{
+    group->missed += count;
+    group->topic->counts.missed += count;
+}
+
+static void
+follow(BrokerGroup *group, const TopicRecord *record)
+{
+    uint64_t end = record->offset + record->count;
+
+    if (record->kind == TOPIC_GROUP) {
+        group->cursor =
+            g_tree_lookup(group->topic->stored->cursors, group->name);
+        fill(group);
+    } else if (record->kind == TOPIC_RETURN) {
+        group->returning--;
+        miss(group,
+             broker_excess(MIN(end, group->cursor->floor), record->offset));
+        sort(group, record->offset, end);
+    } else if (record->kind == TOPIC_DELETE) {
+        g_ptr_array_remove(group->topic->groups, group);
+    }
+}
+
+void
+broker_group_propose(BrokerGroup *group, TopicRecordKind kind, BrokerRun run)
+{
+    TopicRecord record = {.kind = kind,
+                          .group = slice_text(group->name),
+                          .floor = broker_group_floor(group),
+                          .offset = run.offset,
+                          .count = run.end - run.offset};
+
+    if (kind == TOPIC_RETURN) {
+        record.failures = run.failures;
+        record.due = run.due;
+        group->returning++;
+    }
+    if (broker_group_is_private(group)) {
+        cursor_apply(group->cursor, &record);
+        follow(group, &record);
+        broker_wake_topic(group->topic);
+    } else {
+        broker_topic_propose(group->topic, &record);
+    }
+}
+
+void
+broker_group_follow(BrokerTopic *topic, const TopicRecord *record)
+{
+    char name[TOPIC_NAME_SIZE];
+    BrokerGroup *group =
+        broker_group_find(topic, topic_name_copy(record->group, name));
+
+    if (group != NULL) {
+        follow(group, record);
+        return;
+    }
+    for (unsigned i = 0; i < topic->groups->len; i++) {
+        group = topic->groups->pdata[i];
+        if (group->cursor != NULL && record->kind == TOPIC_BATCH) {
+            fill(group);
+        } else if (group->cursor != NULL && record->kind == TOPIC_TRIM) {
+            broker_group_skip(group, record->floor);
+        }
+    }
+}
+
+/* Takes the offsets below @floor off @run. Returns true if it is empty then. */
+static bool
+clip(BrokerGroup *group, BrokerRun *run, uint64_t floor)
+{
+    uint64_t count = broker_excess(MIN(floor, run->end), run->offset);
+
+    miss(group, count);
+    run->offset += count;
+    return run->offset == run->end;
+}
+
+/* Waiting runs further back are noticed when their time has come. */
+void
+broker_group_skip(BrokerGroup *group, uint64_t floor)
+{
+    BrokerRun *run = ladder_first(group->ready);
+
+    cursor_raise(group->cursor, floor);
+    while (run != NULL) {
+        BrokerRun key = *run;
+
+        if (clip(group, run, floor)) {
+            g_tree_remove(group->ready, run);
+        } else {
+            key.end = UINT64_MAX; /* go on with the next priority */
+        }
+        run = ladder_item(g_tree_upper_bound(group->ready, &key));
+    }
+    while ((run = ladder_first(group->waiting)) != NULL &&
+           clip(group, run, floor)) {
+        g_tree_remove(group->waiting, run);
+    }
+}
+
+/* ---- messages that leave ---- */
+
+void
+broker_group_release(BrokerGroup *group)
+{
+    Broker *broker = group->topic->broker;
+    const Turn *turn = &broker->turn;
+    BrokerRun *run;
+
+    while ((run = ladder_first(group->waiting)) != NULL &&
+           run->due <= turn->wall) {
+        add_run(group, *run);
+        g_tree_remove(group->waiting, run);
+    }
+    if (run != NULL) {
+        SimTime pause = CLAMP(run->due - turn->wall, SIM_MS, SIM_S);
+
+        broker->tick_at = MIN(broker->tick_at, turn->now + pause);
+    }
+}
+
+const TopicBatch *
+broker_group_batch(BrokerGroup *group, BrokerRun *run)
+{
+    const TopicBatch *batch;
+
+    if (clip(group, run, group->cursor->floor)) {
+        return NULL;
+    }
+    batch = topic_batch(group->topic->stored, run->offset);
+    if (batch == NULL || batch->offset > run->offset) {
+        BrokerRun gone = *run;
+
+        clip(group, run, batch != NULL ? batch->offset : UINT64_MAX);
+        gone.end = run->offset;
+        broker_group_propose(group, TOPIC_DONE, gone);
+    }
+    if (batch == NULL || run->offset == run->end) {
+        return NULL;
+    }
+    if (batch->frames.size == 0) {
+        journal_load(group->topic->journal, batch);
+        return NULL;
+    }
+    return batch;
+}

@@ -1,0 +1,278 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The life of a broker: its start, each step, new settings and its stop. */
+#include "nodes/broker/broker_program.h"
+
+#include "nodes/broker/broker_client.h"
+#include "nodes/broker/broker_cluster.h"
+#include "nodes/broker/broker_topic.h"
+#include "nodes/member.h"
+#include "nodes/service/service.h"
+
+#define TIMER member_timer(CHANNEL_BROKER, 1)
+
+static void
+halt(Broker *broker, const char *reason)
+{
+    effects_halt(broker->turn.fx, reason);
+    broker->halted = true;
+}
+
+static void
+on_start(Broker *broker, const Input *input)
+{
+    bool clustered = broker->cluster != NULL;
+
+    for (unsigned i = 0; i < input->start.file_count; i++) {
+        if (g_str_has_prefix(input->start.files[i].name,
+                             clustered ? JOURNAL_PREFIX : "raft-")) {
+            halt(broker, clustered ? "broker: the files are those of a single "
+                                     "broker, which cannot join a cluster"
+                                   : "broker: the files are those of a "
+                                     "cluster; list all its nodes as peers");
+            return;
+        }
+    }
+    broker->epochs = dice_u64(&input->dice, UINT64_MAX) >> 16;
+    journal_recovery_begin(&broker->recovery, input);
+}
+
+static void
+on_config(Broker *broker, Slice bytes)
+{
+    g_autofree char *text =
+        g_strndup(bytes.size > 0 ? (const char *)bytes.data : "", bytes.size);
+    g_autoptr(GString) kept = g_string_new(NULL);
+    uint64_t values[2] = {0, 0}; /* changed, kept */
+    BrokerSettings fresh, old = broker->settings;
+    char error[256];
+
+    if (!broker_settings_read(&fresh, text, error, sizeof error)) {
+        g_string_append(kept, error);
+        broker_settings_clear(&fresh);
+    } else {
+        broker->settings = fresh;
+        if (broker->cluster != NULL) {
+            values[1] = broker_cluster_configure(broker->cluster, kept);
+        }
+        LADDER_EACH (node, broker->topics) {
+            BrokerTopic *topic = ladder_item(node);
+
+            broker_topic_configure(topic);
+            if (topic->settings.durable && !topic->durable) {
+                g_string_append_printf(kept, "%stopic.%s.durable",
+                                       values[1]++ > 0 ? " " : "",
+                                       topic->stored->name);
+            }
+        }
+        values[0] = broker_settings_differences(&old, &fresh);
+        broker_settings_clear(&old);
+    }
+    effects_probe(broker->turn.fx, PROBE_CONFIG, values, 2,
+                  turn_keep(&broker->turn, slice_of(kept->str, kept->len)));
+}
+
+/* Returns false if the answer is for Raft. */
+static bool
+on_disk(Broker *broker, const Input *input)
+{
+    void *topic;
+
+    if (broker->recovery.files.length > 0) {
+        const char *reason = journal_recovery_read(&broker->recovery, input);
+
+        if (reason != NULL) {
+            halt(broker, reason);
+        }
+    } else if (!journal_answer(&broker->shelf, input, &topic)) {
+        return false;
+    } else if (topic != NULL) {
+        broker_wake_topic(topic);
+    }
+    return true;
+}
+
+/* Returns false if Raft has to get @input. */
+static bool
+handle(Broker *broker, const Input *input)
+{
+    switch (input->kind) {
+    case INPUT_START:
+        on_start(broker, input);
+        return broker->halted;
+    case INPUT_MESSAGE:
+        broker_client_bytes(broker, input->message.link, input->message.bytes);
+        return input->message.channel != CHANNEL_RAFT;
+    case INPUT_LINK:
+        if (link_channel(input->link.link) == CHANNEL_RAFT) {
+            return false;
+        }
+        broker_client_link(broker, input->link.link, input->link.state);
+        return true;
+    case INPUT_TIMER:
+        if (input->timer.id != TIMER) {
+            return false;
+        }
+        broker->timer_at = SIM_NEVER;
+        broker_tick(broker);
+        return true;
+    case INPUT_SYNCED:
+    case INPUT_READ:
+        return on_disk(broker, input);
+    case INPUT_CONFIG:
+        on_config(broker, input->config.bytes);
+        return true;
+    case INPUT_MEMORY:
+        broker->memory_budget = input->memory.budget;
+        return true;
+    case INPUT_STOP:
+        if (!broker->stopping) {
+            broker->stopping = true;
+            broker->stop_by = input->now + broker->settings.drain_timeout;
+            broker_tick(broker);
+        }
+        return true;
+    default:
+        return true;
+    }
+}
+
+/* Begins or ends serving clients, if that is due. */
+static void
+change_phase(Broker *broker)
+{
+    BrokerCluster *cluster = broker->cluster;
+
+    if (!broker->ready && broker->recovery.files.length == 0 &&
+        (cluster == NULL || broker_cluster_is_ready(cluster))) {
+        broker->ready = true;
+        effects_probe(broker->turn.fx, PROBE_READY, NULL, 0, slice_of(NULL, 0));
+        broker_tick(broker);
+    }
+    if (broker->serving && cluster != NULL && !broker_cluster_leads(cluster)) {
+        broker_resign(broker);
+    } else if (!broker->serving && broker->ready && !broker->stopping &&
+               (cluster == NULL || broker_cluster_may_serve(cluster))) {
+        broker->serving = true;
+        LADDER_EACH (node, broker->topics) {
+            broker_topic_resume(ladder_item(node));
+        }
+    }
+}
+
+/* After drain_timeout, clients must not keep the journals busy. */
+static void
+go_on_stopping(Broker *broker)
+{
+    bool drained = broker_is_drained(broker);
+
+    if (broker->serving && (drained || broker->turn.now >= broker->stop_by)) {
+        broker_resign(broker);
+    }
+    if (drained && broker->cluster != NULL) {
+        broker_cluster_handle(broker->cluster, &(Input){.kind = INPUT_STOP});
+    } else if (drained) {
+        halt(broker, "stopped");
+    }
+}
+
+static void
+step(void *node, const Input *input, Effects *fx)
+{
+    Broker *broker = node;
+    BrokerCluster *cluster = broker->cluster;
+
+    if (broker->halted) {
+        return;
+    }
+    turn_begin(&broker->turn, input, fx);
+    broker->turn.thorough = broker->stopping;
+    if (cluster != NULL) {
+        broker_cluster_begin(cluster, input);
+    }
+    if (!handle(broker, input) && cluster != NULL) {
+        broker_cluster_handle(cluster, input);
+    }
+    if (broker->halted) {
+        return;
+    }
+    change_phase(broker);
+    broker_work(broker);
+    if (broker->ready && broker->tick_at != broker->timer_at) {
+        broker->timer_at = broker->tick_at;
+        effects_timer(fx, TIMER, broker->tick_at);
+    }
+    if (broker->stopping) {
+        go_on_stopping(broker);
+    }
+    if (cluster != NULL) {
+        broker_cluster_end(cluster);
+    }
+}
+
+static void
+destroy(void *node)
+{
+    Broker *broker = node;
+    BrokerClient *client;
+    BrokerTopic *topic;
+
+    while ((client = ladder_first(broker->clients)) != NULL ||
+           (client = g_queue_pop_head(&broker->closed_clients)) != NULL) {
+        g_tree_steal(broker->clients, client);
+        broker_client_free(client);
+    }
+    while ((topic = ladder_first(broker->topics)) != NULL) {
+        broker_topic_free(topic);
+    }
+    g_clear_pointer(&broker->cluster, broker_cluster_free);
+    journal_recovery_clear(&broker->recovery);
+    g_tree_unref(broker->shelf.requests);
+    g_tree_unref(broker->topics);
+    g_tree_unref(broker->clients);
+    turn_clear(&broker->turn);
+    broker_settings_clear(&broker->settings);
+    g_free(broker);
+}
+
+static void *
+make(const NodeSetup *setup, char *error, size_t error_size)
+{
+    Broker *broker = g_new0(Broker, 1);
+
+    turn_init(&broker->turn, &broker->last_token);
+    broker->memory_budget = UINT64_MAX;
+    broker->topics = g_tree_new((GCompareFunc)strcmp);
+    broker->clients = ladder_new();
+    broker->shelf = (JournalShelf){.turn = &broker->turn,
+                                   .apply = broker_topic_apply,
+                                   .requests = ladder_new()};
+    broker->recovery = (JournalRecovery){
+        .shelf = &broker->shelf, .adopt = broker_topic_adopt, .user = broker};
+    if (!broker_settings_read(&broker->settings, setup->config, error,
+                              error_size) ||
+        (setup->node_count > 1 &&
+         !broker_cluster_make(broker, setup, error, error_size))) {
+        destroy(broker);
+        return NULL;
+    }
+    if (setup->services != NULL) {
+        g_snprintf(setup->services, NODE_SERVICES_SIZE, "%d", SERVICE_BROKER);
+    }
+    if (setup->traits != NULL) {
+        *setup->traits = (NodeTraits){.states_ready = true,
+                                      .watches_clients = true,
+                                      .serves_http = true,
+                                      .checked_files = JOURNAL_PREFIX,
+                                      .scratch_files = JOURNAL_SCRATCH_PREFIX};
+    }
+    return broker;
+}
+
+const NodeProgram broker_program = {
+    .abi = NODE_ABI,
+    .name = "broker",
+    .summary = "a message broker, single or on Raft",
+    .make = make,
+    .step = step,
+    .free = destroy,
+};

@@ -1,0 +1,121 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Decides what a topic no longer needs, and proposes TOPIC_TRIM. */
+#include "nodes/broker/broker_retention.h"
+
+#include "nodes/broker/broker_group.h"
+#include "nodes/broker/broker_room.h"
+#include "nodes/broker/broker_topic.h"
+
+/* Returns 0 if all groups are done with @batch. Otherwise returns an offset
+ * behind it, before which no batch can be removed. */
+static uint64_t
+needed_until(const BrokerTopic *topic, const TopicBatch *batch)
+{
+    if (topic->groups->len == 0 &&
+        topic->settings.routing.chosen == BROKER_QUEUE) {
+        return UINT64_MAX;
+    }
+    for (unsigned i = 0; i < topic->groups->len; i++) {
+        const BrokerGroup *group = topic->groups->pdata[i];
+        CursorRange range;
+
+        if (batch->end <= broker_group_floor(group)) {
+            continue;
+        }
+        if (group->cursor == NULL) {
+            return UINT64_MAX;
+        }
+        range = cursor_at(group->cursor, batch->offset);
+        if (!range.done || range.end < batch->end) {
+            return MAX(range.end, batch->end);
+        }
+    }
+    return 0;
+}
+
+static void
+trim(BrokerTopic *topic, uint64_t offset, uint64_t end)
+{
+    TopicRecord start = {.kind = TOPIC_TRIM, .floor = end};
+    TopicRecord middle = {
+        .kind = TOPIC_TRIM, .offset = offset, .count = end - offset};
+
+    if (offset < end) {
+        broker_topic_propose(topic, offset == topic->first ? &start : &middle);
+    }
+}
+
+/* One delayed message must not keep all later ones in memory, so a thorough
+ * step looks behind those that are needed. */
+static void
+remove_messages(BrokerTopic *topic, uint64_t shortage)
+{
+    const Turn *turn = &topic->broker->turn;
+    uint64_t excess =
+        broker_excess(topic->stored->size, topic->settings.retention_size);
+    SimTime oldest = broker_excess(turn->wall, topic->settings.retention_age);
+    /* A log frees only whole files from its start. */
+    bool searches = turn->thorough &&
+                    (shortage > 0 || !topic->durable || topic->journal == NULL);
+    uint64_t offset = topic->first, end = offset;
+    const TopicBatch *batch;
+
+    while ((batch = topic_batch(topic->stored, end)) != NULL &&
+           (excess > 0 || shortage > 0 || batch->time < oldest)) {
+        uint64_t needed = needed_until(topic, batch);
+
+        if (needed == 0) {
+            excess = broker_excess(excess, TOPIC_OVERHEAD + batch->size);
+            shortage = broker_excess(shortage, topic_held(batch));
+            end = batch->end;
+        } else if (searches) {
+            trim(topic, offset, end);
+            offset = end = needed;
+        } else {
+            break;
+        }
+    }
+    trim(topic, offset, end);
+}
+
+/* A producer is forgotten if it was silent since the last look, a whole window
+ * ago on the monotonic clock. So neither an outage nor a jump of the wall clock
+ * shortens the window. */
+static void
+forget_producers(BrokerTopic *topic)
+{
+    const Turn *turn = &topic->broker->turn;
+    TopicRecord record = {.kind = TOPIC_TRIM, .time = topic->looked_time};
+
+    if (turn->now - topic->looked < topic->settings.dedup_window) {
+        return;
+    }
+    topic->looked = turn->now;
+    topic->looked_time = ++topic->time;
+    LADDER_EACH (node, topic->stored->producers) {
+        const TopicProducer *producer = ladder_item(node);
+
+        if (producer->time < record.time) {
+            broker_topic_propose(topic, &record);
+            break;
+        }
+    }
+}
+
+/* A record of a durable topic costs a SYNC, so that waits if it can. */
+void
+broker_retention(BrokerTopic *topic)
+{
+    bool thorough = topic->broker->turn.thorough;
+    uint64_t shortage = broker_room_shortage(topic);
+
+    if (topic->applied < topic->trim_ticket || topic->broker->stopping) {
+        return;
+    }
+    if (thorough || shortage > 0 || !topic->durable) {
+        remove_messages(topic, shortage);
+    }
+    if (thorough) {
+        forget_producers(topic);
+    }
+}

@@ -1,0 +1,254 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The tables of settings, and which lines count for a topic. */
+#include "nodes/broker/broker_settings.h"
+
+#include "nodes/tlv/tlv_policy.h"
+#include "nodes/topics/ladder.h"
+#include "nodes/topics/topic_frames.h"
+#include "nodes/topics/topic_name.h"
+
+#define KIB    UINT64_C(1024)
+#define MIB    (KIB * KIB)
+#define VAST   (UINT64_C(1) << 50)
+#define DAY    (86400 * SIM_S)
+#define PREFIX "topic."
+
+static bool
+take_broker(BrokerSettings *to, const char *text, GString *rest, char *error,
+            size_t error_size)
+{
+#define KEY(name, kind, min, max)                                              \
+    {                                                                          \
+#name, CONFIG_##kind, &to->name, min, max, ""                          \
+    }
+    const ConfigKey keys[] = {
+        KEY(max_connections, COUNT, 1, 1000000),
+        KEY(max_topics, COUNT, 1, 100000),
+        KEY(max_groups, COUNT, 1, 100000),
+        KEY(auto_create_topics, SWITCH, 0, 0),
+        KEY(connection_timeout, DURATION, 300 * SIM_MS, DAY),
+        KEY(drain_timeout, DURATION, 0, 600 * SIM_S),
+        KEY(memory_limit, SIZE, 4 * KIB, VAST),
+        KEY(cache_size, SIZE, 0, VAST),
+        KEY(consumer_window, SIZE, 256, 4 * MIB),
+    };
+
+    return config_take(text, keys, G_N_ELEMENTS(keys), rest, error, error_size);
+}
+
+static bool
+take_topic(BrokerTopicSettings *to, const char *text, GString *rest,
+           char *error, size_t error_size)
+{
+    const ConfigKey keys[] = {
+        KEY(routing, CHOICE, 0, 0),
+        KEY(when_full, CHOICE, 0, 0),
+        KEY(validation, CHOICE, 0, 0),
+        KEY(durable, SWITCH, 0, 0),
+        KEY(log_segment_size, SIZE, 512, 256 * MIB),
+        KEY(buffer_size, COUNT, 1, VAST),
+        KEY(buffer_bytes, SIZE, 4 * KIB, VAST),
+        KEY(max_message_size, SIZE, 1, TOPIC_MESSAGE_MAX),
+        KEY(slow_consumer_timeout, DURATION, 0, DAY),
+        KEY(retention_size, SIZE, 0, VAST),
+        KEY(retention_age, DURATION, 0, 36500 * DAY),
+        KEY(ack_timeout, DURATION, 10 * SIM_MS, 365 * DAY),
+        KEY(max_deliveries, COUNT, 0, 1000000),
+        KEY(dedup_window, DURATION, 100 * SIM_MS, 36500 * DAY),
+    };
+#undef KEY
+
+    return config_take(text, keys, G_N_ELEMENTS(keys), rest, error, error_size);
+}
+
+static BrokerTopicSettings
+defaults(const char *name, bool durable, bool clustered)
+{
+    static const char *const routings[] = {"fanout", "queue", NULL};
+    static const char *const policies[] = {"block", "reject", "drop_oldest",
+                                           "spill", NULL};
+    static const char *const validations[] = {"none", "performance",
+                                              "reliability", "security", NULL};
+    uint64_t validation = strcmp(name, "market_data") == 0 ? TLV_PERFORMANCE
+                          : strcmp(name, "signals") == 0   ? TLV_RELIABILITY
+                          : strcmp(name, "system") == 0    ? TLV_RELIABILITY
+                          : strcmp(name, "execution") == 0 ? TLV_SECURITY
+                                                           : 0;
+
+    return (BrokerTopicSettings){.routing = {routings, BROKER_FANOUT},
+                                 .when_full = {policies, BROKER_BLOCK},
+                                 .validation = {validations, validation},
+                                 .log_segment_size = 64 * MIB,
+                                 .buffer_size = durable ? 100000000 : 100000,
+                                 .buffer_bytes = 256 * MIB,
+                                 .max_message_size = TOPIC_MESSAGE_MAX,
+                                 .slow_consumer_timeout = 2 * SIM_S,
+                                 .retention_size = !durable    ? MIB
+                                                   : clustered ? 16 * MIB
+                                                               : 256 * MIB,
+                                 .retention_age =
+                                     durable ? 7 * DAY : 60 * SIM_S,
+                                 .ack_timeout = 30 * SIM_S,
+                                 .max_deliveries = 20,
+                                 .dedup_window = 600 * SIM_S};
+}
+
+BrokerTopicSettings
+broker_settings_topic(const BrokerSettings *settings, const char *name,
+                      bool durable, bool clustered)
+{
+    BrokerTopicSettings topic = defaults(name, durable, clustered);
+    g_autoptr(GString) rest = g_string_new(NULL);
+    char error[1], source[TOPIC_NAME_SIZE];
+    bool dead = topic_name_source(name, source);
+
+    take_topic(&topic, settings->general->str, rest, error, sizeof error);
+    if (dead) {
+        topic.routing.chosen = BROKER_QUEUE;
+        topic.when_full.chosen = BROKER_BLOCK;
+        topic.durable = broker_settings_durable(settings, source);
+        topic.named = true;
+    }
+    LADDER_EACH (node, settings->rules) {
+        const GString *lines = ladder_item(node);
+
+        if (topic_name_matches(g_tree_node_key(node), name)) {
+            take_topic(&topic, lines->str, NULL, error, sizeof error);
+            topic.named = true;
+        }
+    }
+    topic.max_deliveries = dead ? 0 : topic.max_deliveries;
+    return topic;
+}
+
+bool
+broker_settings_durable(const BrokerSettings *settings, const char *name)
+{
+    return broker_settings_topic(settings, name, false, false).durable;
+}
+
+/* ---- reading ---- */
+
+static int
+compare_patterns(const void *left, const void *right, void *unused)
+{
+    int order = topic_name_is_pattern(right) - topic_name_is_pattern(left);
+
+    (void)unused;
+    order = order != 0 ? order : (int)strlen(left) - (int)strlen(right);
+    return order != 0 ? order : strcmp(right, left); /* "a.>" before "a.*" */
+}
+
+static void
+free_lines(void *lines)
+{
+    g_string_free(lines, true);
+}
+
+/* Takes a @line such as "topic.orders.*.durable=yes". */
+static bool
+add_rule(BrokerSettings *settings, const char *line, char *error,
+         size_t error_size)
+{
+    int length = (int)strcspn(line, "=");
+    const char *name = line + strlen(PREFIX);
+    const char *dot = g_strrstr_len(line, length, ".");
+    g_autofree char *pattern =
+        g_strndup(name, dot > name ? (size_t)(dot - name) : 0);
+    const char *wrong =
+        topic_name_check(slice_text(pattern), TOPIC_NAME_PATTERN);
+    BrokerTopicSettings trial = defaults("", false, false);
+    GString *lines = g_tree_lookup(settings->rules, pattern);
+    char cause[256];
+
+    if (wrong != NULL) {
+        g_snprintf(error, error_size, "%.*s: %s", length, line,
+                   dot > name ? wrong : "expected topic.NAME.KEY");
+        return false;
+    }
+    if (lines == NULL) {
+        lines = g_string_new(NULL);
+        g_tree_insert(settings->rules, g_strdup(pattern), lines);
+    }
+    g_string_append_printf(lines, "%s\n", dot + 1);
+    if (!take_topic(&trial, lines->str, NULL, cause, sizeof cause)) {
+        g_snprintf(error, error_size, PREFIX "%s.%s", pattern, cause);
+        return false;
+    }
+    return true;
+}
+
+bool
+broker_settings_read(BrokerSettings *settings, const char *text, char *error,
+                     size_t error_size)
+{
+    g_autoptr(GString) rest = g_string_new(NULL);
+    g_auto(GStrv) lines = NULL;
+    BrokerTopicSettings trial = defaults("", false, false);
+    ServiceSettings raft;
+
+    *settings = (BrokerSettings){
+        .max_connections = 1000,
+        .max_topics = 1000,
+        .max_groups = 1000,
+        .auto_create_topics = true,
+        .connection_timeout = 30 * SIM_S,
+        .drain_timeout = 2 * SIM_S,
+        .memory_limit = 1024 * MIB,
+        .cache_size = 32 * MIB,
+        .consumer_window = 2 * MIB,
+        .text = g_strdup(text),
+        .general = g_string_new(NULL),
+        .raft = g_string_new(NULL),
+        .rules = g_tree_new_full(compare_patterns, NULL, g_free, free_lines)};
+    if (!take_broker(settings, text, rest, error, error_size)) {
+        return false;
+    }
+    lines = g_strsplit(rest->str, "\n", -1);
+    for (char **line = lines; *line != NULL; line++) {
+        if (!g_str_has_prefix(*line, PREFIX)) {
+            g_string_append_printf(settings->general, "%s\n", *line);
+        } else if (!add_rule(settings, *line, error, error_size)) {
+            return false;
+        }
+    }
+    return take_topic(&trial, settings->general->str, settings->raft, error,
+                      error_size) &&
+           service_settings_read(&raft, settings->raft->str, error, error_size);
+}
+
+void
+broker_settings_clear(BrokerSettings *settings)
+{
+    g_free(settings->text);
+    free_lines(settings->general);
+    free_lines(settings->raft);
+    g_tree_unref(settings->rules);
+}
+
+/* Adds to @keys those of the lines of @text that @other lacks. */
+static void
+add_differences(GHashTable *keys, const char *text, const char *other)
+{
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    g_auto(GStrv) others = g_strsplit(other, "\n", -1);
+
+    for (char **line = lines; *line != NULL; line++) {
+        if (**line != '\0' &&
+            !g_strv_contains((const char *const *)others, *line)) {
+            g_hash_table_add(keys, g_strndup(*line, strcspn(*line, "=")));
+        }
+    }
+}
+
+uint64_t
+broker_settings_differences(const BrokerSettings *old,
+                            const BrokerSettings *fresh)
+{
+    g_autoptr(GHashTable) keys =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+
+    add_differences(keys, old->text, fresh->text);
+    add_differences(keys, fresh->text, old->text);
+    return g_hash_table_size(keys);
+}

@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The settings of a broker and of its topics. seedbed-broker(7) explains
+ * them. */
+#ifndef SEEDBED_BROKER_SETTINGS_H
+#define SEEDBED_BROKER_SETTINGS_H
+
+#include "nodes/service/service_settings.h"
+
+enum { BROKER_FANOUT, BROKER_QUEUE };
+enum { BROKER_BLOCK, BROKER_REFUSE, BROKER_DROP_OLDEST, BROKER_SPILL };
+
+typedef struct BrokerTopicSettings {
+    ConfigChoice routing, when_full;
+    ConfigChoice validation; /* 0, or a TlvPolicy */
+    bool durable;
+    uint64_t log_segment_size, buffer_size, buffer_bytes, max_message_size;
+    uint64_t slow_consumer_timeout, retention_size, retention_age;
+    uint64_t ack_timeout, max_deliveries, dedup_window;
+    bool named; /* a setting has its name, or a pattern for it */
+} BrokerTopicSettings;
+
+typedef struct BrokerSettings {
+    uint64_t max_connections, max_topics, max_groups;
+    bool auto_create_topics;
+    uint64_t connection_timeout, drain_timeout;
+    uint64_t memory_limit, cache_size, consumer_window;
+    char *text;       /* all lines */
+    GString *general; /* those that are not for certain topics */
+    GString *raft;    /* those that are for Raft */
+    GTree *rules;     /* the lines of each pattern, the weakest first */
+} BrokerSettings;
+
+/* Reads "key=value" lines. Returns false if they are wrong, with one line in
+ * @error. Clear @settings in both cases. */
+bool broker_settings_read(BrokerSettings *settings, const char *text,
+                          char *error, size_t error_size);
+void broker_settings_clear(BrokerSettings *settings);
+/* Returns how many keys have another text in @fresh. */
+uint64_t broker_settings_differences(const BrokerSettings *old,
+                                     const BrokerSettings *fresh);
+
+/* Returns true if a new topic with @name would be durable. */
+bool broker_settings_durable(const BrokerSettings *settings, const char *name);
+/* Returns the settings of a topic. Some defaults depend on whether it is in
+ * fact @durable, and on whether the broker is @clustered. */
+BrokerTopicSettings broker_settings_topic(const BrokerSettings *settings,
+                                          const char *name, bool durable,
+                                          bool clustered);
+
+#endif

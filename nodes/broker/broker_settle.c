@@ -1,0 +1,191 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns tags into records of groups, and counts failed deliveries. */
+#include "nodes/broker/broker_settle.h"
+
+#include "nodes/broker/broker_group.h"
+#include "nodes/broker/broker_metrics.h"
+#include "nodes/broker/broker_reply.h"
+
+/* An item of the ladder BrokerSubscription.held. */
+typedef struct Held {
+    uint64_t end, tag; /* the tags of `run` */
+    BrokerGroup *group;
+    BrokerRun run;
+    SimTime delivered, touched;
+} Held;
+
+static void
+put(BrokerSubscription *subscription, Held held)
+{
+    if (held.tag < held.end) {
+        ladder_add(subscription->held, &held, sizeof held);
+        subscription->unacked += held.end - held.tag;
+    }
+}
+
+static Held
+part_of(Held held, uint64_t tag, uint64_t end)
+{
+    held.run.offset += tag - held.tag;
+    held.run.end -= held.end - end;
+    held.tag = tag;
+    held.end = end;
+    return held;
+}
+
+/* Takes out the first run with tags from @tag to @end, if there is one. */
+static bool
+take(BrokerSubscription *subscription, uint64_t tag, uint64_t end, Held *taken)
+{
+    Held *found = ladder_above(subscription->held, tag), whole;
+
+    if (found == NULL || MAX(found->tag, tag) >= end) {
+        return false;
+    }
+    whole = *found;
+    g_tree_remove(subscription->held, found);
+    subscription->unacked -= whole.end - whole.tag;
+    *taken = part_of(whole, MAX(whole.tag, tag), MIN(whole.end, end));
+    put(subscription, part_of(whole, whole.tag, taken->tag));
+    put(subscription, part_of(whole, taken->end, whole.end));
+    return true;
+}
+
+void
+broker_settle_hold(BrokerClient *client, BrokerGroup *group, BrokerRun run)
+{
+    uint64_t end = client->subscription->last_tag + 1;
+    SimTime now = client->broker->turn.now;
+
+    run.due = 0;
+    put(client->subscription,
+        (Held){end, end - (run.end - run.offset), group, run, now, now});
+}
+
+/* Counts a failed delivery. After the last one, the messages become dead
+ * letters only if they are @guilty, and did not just wait behind another. */
+static void
+fail(const Held *held, bool guilty, SimTime due)
+{
+    uint64_t most = held->group->topic->settings.max_deliveries;
+    BrokerRun run = held->run;
+
+    if (most == 0 || run.failures + 1 < most) {
+        run.failures = MIN(run.failures + 1, CURSOR_DEAD - 1);
+    } else if (guilty) {
+        run.failures = CURSOR_DEAD;
+    }
+    run.due = due;
+    broker_group_propose(held->group, TOPIC_RETURN, run);
+}
+
+/* Acknowledges @held. To save records, it extends that to the runs before the
+ * tag @end that continue it. */
+static void
+acknowledge(BrokerClient *client, Held *held, uint64_t end)
+{
+    BrokerTopic *topic = held->group->topic;
+    const Held *next;
+    Held part = *held;
+
+    do {
+        BROKER_COUNT(topic, client, acknowledged, part.end - part.tag);
+        broker_metrics_observe(&topic->counts.ack, &client->counts.ack,
+                               client->broker->turn.now - part.delivered,
+                               part.end - part.tag);
+        held->end = part.end;
+        held->run.end = part.run.end;
+        next = ladder_above(client->subscription->held, held->end);
+    } while (next != NULL && next->group == held->group &&
+             next->run.offset == held->run.end &&
+             take(client->subscription, held->end, end, &part));
+    broker_group_propose(held->group, TOPIC_DONE, held->run);
+}
+
+static void
+act(BrokerClient *client, const BrokerPacket *packet, Held *held, uint64_t end)
+{
+    if (packet->action == BROKER_TOUCH) {
+        held->touched = client->broker->turn.now;
+        put(client->subscription, *held);
+    } else if (packet->action == BROKER_NACK) {
+        fail(held, true, broker_due(client->broker, packet->delay));
+    } else if (packet->action == BROKER_REJECT &&
+               !topic_name_is_dead(held->group->topic->stored->name)) {
+        held->run.failures = CURSOR_DEAD;
+        broker_group_propose(held->group, TOPIC_RETURN, held->run);
+    } else {
+        acknowledge(client, held, end);
+    }
+}
+
+void
+broker_settle(BrokerClient *client, const BrokerPacket *packet)
+{
+    BrokerSubscription *subscription = client->subscription;
+    const Held *oldest = ladder_first(subscription->held);
+    uint64_t end = packet->tag + MIN(packet->count, UINT64_MAX - packet->tag);
+    BrokerPacket answer = {
+        .kind = BROKER_SETTLED, .tag = packet->tag, .action = packet->action};
+    Held held;
+
+    if (oldest != NULL && oldest->tag >= packet->tag && oldest->tag < end) {
+        subscription->progress = client->broker->turn.now;
+        subscription->stalled = false;
+    }
+    for (uint64_t tag = packet->tag; take(subscription, tag, end, &held);
+         tag = held.end) {
+        act(client, packet, &held, end);
+        answer.count += held.run.end - held.run.offset;
+        if (!broker_group_is_private(held.group)) {
+            broker_reply_await(client, held.group->topic);
+        }
+    }
+    broker_reply(client, &answer);
+}
+
+static bool
+is_overdue(const BrokerClient *client, const Held *held, SimTime since)
+{
+    return held != NULL &&
+           client->broker->turn.now - MAX(held->touched, since) >=
+               held->group->topic->settings.ack_timeout;
+}
+
+void
+broker_settle_expire(BrokerClient *client)
+{
+    BrokerSubscription *subscription = client->subscription;
+    const Held *oldest = ladder_first(subscription->held);
+    Held held;
+
+    for (bool guilty = true;
+         is_overdue(client, oldest, subscription->progress) &&
+         take(subscription, 0, guilty ? oldest->tag + 1 : oldest->end, &held);
+         guilty = false) {
+        fail(&held, guilty, 0);
+        subscription->stalled = true;
+        oldest = ladder_first(subscription->held);
+    }
+}
+
+void
+broker_settle_abandon(BrokerClient *client, uint64_t seen)
+{
+    BrokerSubscription *subscription = client->subscription;
+    const Held *oldest = ladder_first(subscription->held);
+    uint64_t unseen = MIN(seen, subscription->last_tag) + 1;
+    Held held;
+
+    if (oldest != NULL &&
+        take(subscription, 0, MIN(oldest->tag + 1, unseen), &held)) {
+        /* A private group gets the message again if it resumes. */
+        fail(&held, !broker_group_is_private(held.group), 0);
+    }
+    while (take(subscription, 0, unseen, &held)) {
+        fail(&held, false, 0);
+    }
+    while (take(subscription, 0, UINT64_MAX, &held)) {
+        broker_group_propose(held.group, TOPIC_RETURN, held.run);
+    }
+}

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The messages that a consumer holds, until it acknowledges them or fails. */
+#ifndef SEEDBED_BROKER_SETTLE_H
+#define SEEDBED_BROKER_SETTLE_H
+
+#include "nodes/broker/broker.h"
+
+/* @client now holds @run, which has its latest tags. */
+void broker_settle_hold(BrokerClient *client, BrokerGroup *group,
+                        BrokerRun run);
+/* Handles SETTLE. */
+void broker_settle(BrokerClient *client, const BrokerPacket *packet);
+/* Takes back what it has held for too long. */
+void broker_settle_expire(BrokerClient *client);
+/* Takes back all that it holds. Its application has seen no tag after @seen. */
+void broker_settle_abandon(BrokerClient *client, uint64_t seen);
+
+#endif

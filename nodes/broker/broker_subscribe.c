@@ -1,0 +1,370 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the topics of a subscription, its group in each, and where it begins.
+ */
+#include "nodes/broker/broker_subscribe.h"
+
+#include "nodes/broker/broker_client.h"
+#include "nodes/broker/broker_dead.h"
+#include "nodes/broker/broker_dispatch.h"
+#include "nodes/broker/broker_group.h"
+#include "nodes/broker/broker_reply.h"
+#include "nodes/broker/broker_topic.h"
+
+/* A value of BrokerClient.positions. */
+typedef struct Position {
+    uint64_t epoch, floor;
+} Position;
+
+/* A topic that does not exist begins at 0 in any case. */
+void
+broker_subscribe_position(BrokerClient *client, const BrokerPacket *packet)
+{
+    Position position = {packet->epoch, packet->floor};
+    char name[TOPIC_NAME_SIZE];
+
+    if (client->positions == NULL) {
+        client->positions =
+            g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    }
+    if (g_tree_lookup(client->broker->topics,
+                      topic_name_copy(packet->topic, name)) != NULL) {
+        g_hash_table_insert(client->positions, g_strdup(name),
+                            g_memdup2(&position, sizeof position));
+    }
+}
+
+static bool
+wants(const BrokerSubscription *subscription, const BrokerTopic *topic)
+{
+    for (char **pattern = subscription->patterns; *pattern != NULL; pattern++) {
+        if (topic_name_matches(*pattern, topic->stored->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static const char *
+group_name(const BrokerSubscription *subscription, const BrokerTopic *topic)
+{
+    return subscription->group[0] == '\0' &&
+                   topic->settings.routing.chosen == BROKER_QUEUE
+               ? "default"
+               : subscription->group;
+}
+
+static uint64_t
+offset_at(const Topic *stored, SimTime time)
+{
+    LADDER_EACH (node, stored->batches) {
+        const TopicBatch *batch = ladder_item(node);
+
+        if (batch->time >= time) {
+            return MAX(batch->offset, stored->first);
+        }
+    }
+    return stored->end;
+}
+
+/* Returns where a new group begins. If that is below the topic's first offset,
+ * it has missed the messages between them. */
+static uint64_t
+start_of(const BrokerClient *client, const BrokerTopic *topic)
+{
+    const BrokerSubscription *subscription = client->subscription;
+    const Topic *stored = topic->stored;
+    const Position *position =
+        client->positions != NULL
+            ? g_hash_table_lookup(client->positions, stored->name)
+            : NULL;
+    bool queue = topic->settings.routing.chosen == BROKER_QUEUE;
+
+    if (position != NULL) {
+        return position->epoch == stored->epoch
+                   ? MIN(position->floor, stored->end)
+                   : 0;
+    }
+    switch (subscription->start) {
+    case BROKER_START_OFFSET:
+        return MIN(subscription->offset, stored->end);
+    case BROKER_START_TIME:
+        return offset_at(stored, subscription->time);
+    case BROKER_START_OLDEST:
+        return topic->first;
+    case BROKER_START_USUAL:
+        return queue ? topic->first : stored->end;
+    default:
+        return stored->end;
+    }
+}
+
+static void
+join(BrokerClient *client, BrokerTopic *topic)
+{
+    const char *name = group_name(client->subscription, topic);
+    BrokerGroup *group = broker_group_find(topic, name);
+    BrokerMember member = {client, UINT64_MAX};
+
+    if (group == NULL) {
+        uint64_t start = start_of(client, topic);
+
+        group = broker_group_new(topic, name, MAX(start, topic->first));
+        group->missed = broker_excess(topic->first, start);
+        topic->counts.missed += group->missed;
+    }
+    g_array_append_val(group->members, member);
+    g_ptr_array_add(client->subscription->groups, group);
+    if (group->cursor == NULL && !client->subscription->confirmed) {
+        broker_reply_await(client, topic);
+    }
+    broker_wake_topic(topic);
+}
+
+void
+broker_subscribe_offer(BrokerTopic *topic)
+{
+    LADDER_EACH (node, topic->broker->clients) {
+        BrokerClient *client = ladder_item(node);
+
+        if (client->subscription != NULL &&
+            wants(client->subscription, topic)) {
+            join(client, topic);
+        }
+    }
+}
+
+/* ---- SUBSCRIBE ---- */
+
+static BrokerSubscription *
+read_subscription(const BrokerPacket *packet)
+{
+    BrokerSubscription *subscription = g_new0(BrokerSubscription, 1);
+    g_autofree char *text =
+        g_strndup((const char *)packet->body.data, packet->body.size);
+
+    subscription->patterns = g_strsplit(text, " ", BROKER_PATTERNS_MAX + 1);
+    topic_name_copy(packet->name, subscription->group);
+    subscription->start = packet->start;
+    subscription->offset = packet->offset;
+    subscription->time = packet->time;
+    subscription->unacked_max = packet->count;
+    subscription->groups = g_ptr_array_new();
+    subscription->held = ladder_new();
+    return subscription;
+}
+
+void
+broker_subscribe_free(BrokerSubscription *subscription)
+{
+    g_strfreev(subscription->patterns);
+    g_ptr_array_unref(subscription->groups);
+    g_tree_unref(subscription->held);
+    g_free(subscription);
+}
+
+static const char *
+mistake(const BrokerSubscription *subscription, const BrokerPacket *packet)
+{
+    unsigned count = g_strv_length(subscription->patterns);
+    const char *wrong = packet->name.size > 0
+                            ? topic_name_check(packet->name, TOPIC_NAME_GROUP)
+                            : NULL;
+
+    if (count == 0 || count > BROKER_PATTERNS_MAX) {
+        return "expected 1 to 64 patterns";
+    }
+    for (unsigned i = 0; wrong == NULL && i < count; i++) {
+        wrong = topic_name_check(slice_text(subscription->patterns[i]),
+                                 TOPIC_NAME_PATTERN);
+    }
+    return packet->start > BROKER_START_TIME ? "unknown start" : wrong;
+}
+
+/* Makes the topics that it names. Returns why that is refused, or NULL. */
+static const char *
+use_topics(const BrokerClient *client, const BrokerSubscription *subscription)
+{
+    Broker *broker = client->broker;
+    const char *refusal = NULL;
+
+    for (char **name = subscription->patterns; *name != NULL && refusal == NULL;
+         name++) {
+        const BrokerTopic *topic =
+            topic_name_is_pattern(*name)
+                ? NULL
+                : broker_topic_use(broker, *name, &refusal);
+
+        if (topic != NULL && client->positions == NULL &&
+            subscription->start == BROKER_START_OFFSET &&
+            subscription->offset > topic->end) {
+            refusal = turn_text(&broker->turn,
+                                "the topic %s has no offset %" PRIu64
+                                "; its next is %" PRIu64,
+                                *name, subscription->offset, topic->end);
+        }
+    }
+    return refusal;
+}
+
+static uint64_t
+count_named(const BrokerTopic *topic)
+{
+    uint64_t count = 0;
+
+    for (unsigned i = 0; i < topic->groups->len; i++) {
+        count += !broker_group_is_private(topic->groups->pdata[i]);
+    }
+    return count;
+}
+
+/* Returns a topic that cannot be joined, or NULL. Sets @refusal if waiting does
+ * not help. */
+static BrokerTopic *
+obstacle(Broker *broker, const BrokerSubscription *subscription,
+         const char **refusal)
+{
+    LADDER_EACH (node, broker->topics) {
+        BrokerTopic *topic = ladder_item(node);
+        const char *name = group_name(subscription, topic);
+        const BrokerGroup *group;
+
+        if (!wants(subscription, topic)) {
+            continue;
+        }
+        group = broker_group_find(topic, name);
+        if (!topic->open || (group != NULL && group->deleting)) {
+            return topic;
+        }
+        if (group == NULL && name[0] != '\0' &&
+            count_named(topic) >= broker->settings.max_groups) {
+            *refusal = turn_text(
+                &broker->turn,
+                "cannot create the group %s of %s: max_groups is %" PRIu64,
+                name, topic->stored->name, broker->settings.max_groups);
+            return topic;
+        }
+    }
+    return NULL;
+}
+
+BrokerTopic *
+broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
+{
+    Broker *broker = client->broker;
+    BrokerSubscription *subscription = read_subscription(packet);
+    const char *wrong = mistake(subscription, packet);
+    const char *refusal =
+        wrong != NULL ? wrong : use_topics(client, subscription);
+    BrokerTopic *awaited =
+        refusal == NULL ? obstacle(broker, subscription, &refusal) : NULL;
+
+    if (refusal != NULL) {
+        broker_client_dismiss(
+            client, wrong != NULL ? BROKER_INVALID : BROKER_NOT_FOUND, refusal);
+    }
+    if (refusal != NULL || awaited != NULL) {
+        broker_subscribe_free(subscription);
+        return refusal == NULL ? awaited : NULL;
+    }
+    client->subscription = subscription;
+    LADDER_EACH (node, broker->topics) {
+        if (wants(subscription, ladder_item(node))) {
+            join(client, ladder_item(node));
+        }
+    }
+    g_clear_pointer(&client->positions, g_hash_table_unref);
+    broker_reply(client, &(BrokerPacket){.kind = BROKER_SUBSCRIBED});
+    return NULL;
+}
+
+void
+broker_subscribe_confirm(BrokerClient *client)
+{
+    BrokerSubscription *subscription = client->subscription;
+
+    subscription->confirmed = true;
+    for (unsigned i = 0; i < subscription->groups->len; i++) {
+        broker_dispatch_greet(subscription->groups->pdata[i], client);
+    }
+    broker_subscribe_wake(client);
+}
+
+/* The topics take turns to be first, so that a busy one starves no other. */
+void
+broker_subscribe_wake(BrokerClient *client)
+{
+    BrokerSubscription *subscription = client->subscription;
+    unsigned count = subscription->groups->len,
+             first = subscription->next_group;
+    bool found = false;
+
+    for (unsigned i = 0; i < count; i++) {
+        const BrokerGroup *group =
+            subscription->groups->pdata[(first + i) % count];
+
+        if (g_tree_nnodes(group->ready) == 0) {
+            continue;
+        }
+        if (!found && group->topic->awake.queue == NULL) {
+            subscription->next_group = (first + i + 1) % count;
+        }
+        found = true;
+        broker_wake_topic(group->topic);
+    }
+}
+
+/* ---- leaving ---- */
+
+void
+broker_subscribe_leave(BrokerClient *client)
+{
+    GPtrArray *groups = client->subscription->groups;
+
+    for (unsigned i = 0; i < groups->len; i++) {
+        BrokerGroup *group = groups->pdata[i];
+        unsigned place = 0;
+
+        while (g_array_index(group->members, BrokerMember, place).client !=
+               client) {
+            place++;
+        }
+        g_array_remove_index(group->members, place);
+        group->topic->used = client->broker->turn.now;
+        broker_wake_topic(group->topic);
+        if (broker_group_is_private(group)) {
+            broker_dead_bury(group);
+            g_ptr_array_remove(group->topic->groups, group);
+        }
+    }
+}
+
+BrokerTopic *
+broker_subscribe_delete(BrokerClient *client, const BrokerPacket *packet)
+{
+    char name[TOPIC_NAME_SIZE];
+    BrokerTopic *topic = g_tree_lookup(client->broker->topics,
+                                       topic_name_copy(packet->topic, name));
+    BrokerGroup *group =
+        topic != NULL
+            ? broker_group_find(topic, topic_name_copy(packet->name, name))
+            : NULL;
+    BrokerPacket answer = {.kind = BROKER_DELETED};
+
+    if (topic != NULL && (!topic->open || (group != NULL && group->deleting))) {
+        return topic;
+    }
+    if (group == NULL) {
+        answer.status = BROKER_NOT_FOUND;
+        answer.body = slice_text(topic == NULL ? "there is no such topic"
+                                               : "the topic has no such group");
+    } else if (group->members->len > 0) {
+        answer.status = BROKER_IN_USE;
+        answer.body = slice_text("the group has members; stop them first");
+    } else {
+        group->deleting = true;
+        broker_group_propose(group, TOPIC_DELETE, (BrokerRun){0});
+        broker_reply_await(client, topic);
+    }
+    broker_reply(client, &answer);
+    return NULL;
+}

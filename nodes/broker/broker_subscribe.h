@@ -1,0 +1,27 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which consumers belong to which groups. */
+#ifndef SEEDBED_BROKER_SUBSCRIBE_H
+#define SEEDBED_BROKER_SUBSCRIBE_H
+
+#include "nodes/broker/broker.h"
+
+/* These handle SUBSCRIBE and DELETE. They return NULL, or a topic that the
+ * packet has to wait for. */
+BrokerTopic *broker_subscribe(BrokerClient *client, const BrokerPacket *packet);
+BrokerTopic *broker_subscribe_delete(BrokerClient *client,
+                                     const BrokerPacket *packet);
+/* Handles a client's POSITION. */
+void broker_subscribe_position(BrokerClient *client,
+                               const BrokerPacket *packet);
+
+/* Call it just before SUBSCRIBED is sent. */
+void broker_subscribe_confirm(BrokerClient *client);
+/* Lets all consumers join a new topic if they have a pattern for it. */
+void broker_subscribe_offer(BrokerTopic *topic);
+/* @client may take more messages: wakes the topics that have some. */
+void broker_subscribe_wake(BrokerClient *client);
+/* @client leaves all its groups. It holds no messages. */
+void broker_subscribe_leave(BrokerClient *client);
+void broker_subscribe_free(BrokerSubscription *subscription);
+
+#endif
