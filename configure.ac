@@ -14,6 +14,7 @@ AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
 AM_PROG_AR
 AC_PROG_RANLIB
+AC_CHECK_TOOL([OBJCOPY],[objcopy],[objcopy])
 AC_PROG_MKDIR_P
 AC_SYS_LARGEFILE
 PKG_PROG_PKG_CONFIG([0.29])
@@ -147,6 +148,7 @@ SEEDBED_NEED([ZSTD],[libzstd],[libzstd-dev])
 SEEDBED_NEED([SQLITE],[sqlite3 >= 3.24],[libsqlite3-dev])
 SEEDBED_NEED([JSON],[json-glib-1.0 >= 1.6],[libjson-glib-dev])
 SEEDBED_NEED([UV],[libuv >= 1.40],[libuv1-dev])
+SEEDBED_NEED([OPENSSL],[openssl >= 3.0],[libssl-dev])
 SEEDBED_NEED([CHECK],[check >= 0.15],[check])
 DEFLATE_CFLAGS=
 DEFLATE_LIBS=
@@ -194,6 +196,7 @@ AC_SUBST([WARN_CFLAGS])
 AC_DEFINE_UNQUOTED([SEEDBED_CC],["`$CC --version 2>/dev/null | head -n 1 | tr -d '\"'`"],[The compiler])
 
 AC_CONFIG_FILES([Makefile nodes/seedbed.pc nodes/service/seedbed-service.pc])
+AC_CONFIG_FILES([nodes/client_lib/seedbed-client.pc])
 AC_OUTPUT
 
 seedbed_gnuplot=$GNUPLOT

@@ -59,5 +59,7 @@ include nodes/host/local.mk
 include nodes/live/local.mk
 include nodes/kv_tool/local.mk
 include nodes/cluster_tool/local.mk
+include nodes/client_lib/local.mk
+include nodes/broker_tool/local.mk
 
 EXTRA_DIST += %D%/README.md

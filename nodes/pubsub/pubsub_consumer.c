@@ -348,6 +348,7 @@ pubsub_consumer_take(Pubsub *client, uint64_t now, PubsubMessage *message)
     Delivery *delivery;
 
     if (!pubsub_consumer_has_message(client)) {
+        g_clear_pointer(&consumer->lent, bytes_unref);
         return false;
     }
     delivery = consumer->deliveries.head->data;

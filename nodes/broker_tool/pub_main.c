@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* seedbed-pub: publishes messages, and waits for their outcomes. */
+#include <errno.h>
+
+#include "nodes/broker_tool/postal.h"
+#include "nodes/broker_tool/stencil.h"
+#include "nodes/live/live_standard.h"
+
+static const char usage[] =
+    "Usage: seedbed-pub [OPTION]... TOPIC [MESSAGE]\n"
+    "       seedbed-pub [OPTION]... --tlv [TOPIC]\n"
+    "Publishes MESSAGE, or else stdin, and waits for the confirmation.\n"
+    "\n"
+    "  -l, --lines          each line of stdin is a message\n"
+    "  --tlv                stdin has TLV messages; their types select topics\n"
+    "  -n, --count N        publish N times; MESSAGE may contain {{Count}}\n"
+    "  --sleep DURATION     the pause between messages\n"
+    "  --level LEVEL        received, written, synced or majority (strongest)\n"
+    "  --priority N         0 to 9; 9 is delivered first\n"
+    "  --delay DURATION     deliver after this time\n"
+    "  --at TIME            deliver at a time such as 2030-01-31T12:00:00Z\n"
+    "  --producer NAME --sequence N\n"
+    "                       number messages from N; repeats are stored once\n"
+    "  --json               print the outcome of each message\n";
+
+static const char *const levels[] = {"strongest", "received", "written",
+                                     "synced",    "majority", NULL};
+
+static struct {
+    char *count, *sleep, *level, *priority, *delay, *at, *producer, *sequence;
+    gboolean lines, tlv;
+} given;
+
+typedef struct Pub {
+    Postal postal;
+    SeedbedClient *client;
+    SeedbedPublishOptions options;
+    const char *topic, *text;
+    GString *message;
+    uint64_t count, sleep_ns, published;
+    /* on_outcome() writes these; read them after closing the client. */
+    uint64_t duplicates;
+    SeedbedLevel weakest;
+} Pub;
+
+static void
+on_outcome(void *context, const SeedbedOutcome *outcome)
+{
+    Pub *pub = context;
+
+    pub->duplicates += outcome->duplicate ? outcome->count : 0;
+    pub->weakest = MIN(pub->weakest, outcome->level);
+    for (uint64_t i = 0; pub->postal.json && i < outcome->count; i++) {
+        printf("{\"topic\":\"%s\",\"sequence\":%" PRIu64 ",\"outcome\":",
+               outcome->topic, outcome->sequence + i);
+        if (outcome->status != SEEDBED_OK) {
+            printf("\"%s\",\"error\":", outcome->status == SEEDBED_UNCONFIRMED
+                                            ? "unconfirmed"
+                                            : "refused");
+            postal_print_json(outcome->text, strlen(outcome->text));
+        } else if (outcome->duplicate) {
+            printf("\"duplicate\",\"level\":\"%s\"", levels[outcome->level]);
+        } else {
+            printf("\"confirmed\",\"level\":\"%s\",\"offset\":%" PRIu64,
+                   levels[outcome->level], outcome->offset + i);
+        }
+        puts("}");
+    }
+    fflush(stdout);
+}
+
+/* Appends stdin to @message until it has @size bytes, or up to the byte @end.
+ * Returns false if the input has ended and the message is empty. */
+static bool
+read_until(GString *message, size_t size, int end)
+{
+    int byte = 0;
+
+    while (message->len < size && (byte = getchar_unlocked()) != EOF &&
+           byte != end) {
+        g_string_append_c(message, (char)byte);
+    }
+    return byte != EOF || message->len > 0;
+}
+
+static bool
+read_tlv(GString *message, TlvError *error)
+{
+    size_t size;
+
+    if (!read_until(message, TLV_HEADER_SIZE, EOF)) {
+        return false;
+    }
+    *error = tlv_measure(message->str, message->len, &size);
+    if (*error == TLV_OK) {
+        read_until(message, size, EOF);
+        *error = message->len < size ? TLV_TRUNCATED : TLV_OK;
+    }
+    return true;
+}
+
+/* Sets `message`. Returns false if there is no further one. */
+static bool
+next_message(Pub *pub, TlvError *error)
+{
+    if (given.lines || given.tlv) {
+        g_string_truncate(pub->message, 0);
+        return given.tlv
+                   ? read_tlv(pub->message, error)
+                   : read_until(pub->message, SEEDBED_MESSAGE_MAX + 1, '\n');
+    }
+    if (pub->text == NULL && pub->published == 0) {
+        read_until(pub->message, SEEDBED_MESSAGE_MAX + 1, EOF);
+    } else if (pub->text != NULL && given.count != NULL) {
+        stencil_fill(pub->message, pub->text, pub->published + 1);
+    }
+    return pub->published < pub->count;
+}
+
+/* Returns the exit code. */
+static int
+publish_all(Pub *pub)
+{
+    TlvError error = TLV_OK;
+    SeedbedStatus status;
+
+    while (next_message(pub, &error) && !ferror(stdin)) {
+        if (error != TLV_OK) {
+            return postal_say(POSTAL_USAGE, "message %" PRIu64 ": %s",
+                              pub->published + 1, tlv_error_text(error));
+        }
+        if (pub->published > 0 && pub->sleep_ns > 0) {
+            g_usleep(pub->sleep_ns / 1000);
+        }
+        status = seedbed_producer_publish(
+            pub->client, pub->topic, pub->message->str, pub->message->len,
+            &pub->options, pub->postal.timeout_ms);
+        if (status != SEEDBED_OK) {
+            return postal_say(status == SEEDBED_INVALID ||
+                                      status == SEEDBED_TOO_LARGE
+                                  ? POSTAL_USAGE
+                              : status == SEEDBED_TIMEOUT ? POSTAL_UNCONFIRMED
+                                                          : POSTAL_REFUSED,
+                              "stopped at message %" PRIu64 ": %s",
+                              pub->published + 1, seedbed_client_error());
+        }
+        pub->published++;
+        pub->options.sequence++;
+    }
+    return ferror(stdin)
+               ? postal_say(POSTAL_USAGE, "cannot read standard input: %s",
+                            g_strerror(errno))
+               : POSTAL_OK;
+}
+
+static void
+read_arguments(Pub *pub, int argc, char **argv)
+{
+    const GOptionEntry entries[] = {POSTAL_FLAG("lines", 'l', &given.lines),
+                                    POSTAL_FLAG("tlv", 0, &given.tlv),
+                                    POSTAL_TEXT("count", 'n', &given.count),
+                                    POSTAL_TEXT("sleep", 0, &given.sleep),
+                                    POSTAL_TEXT("level", 0, &given.level),
+                                    POSTAL_TEXT("priority", 0, &given.priority),
+                                    POSTAL_TEXT("delay", 0, &given.delay),
+                                    POSTAL_TEXT("at", 0, &given.at),
+                                    POSTAL_TEXT("producer", 0, &given.producer),
+                                    POSTAL_TEXT("sequence", 0, &given.sequence),
+                                    {0}};
+    Postal *postal = &pub->postal;
+
+    postal_begin(postal, "seedbed-pub", usage, entries, argc, argv);
+    pub->topic = postal->word_count > 0 ? postal->words[0] : NULL;
+    pub->text = postal->word_count > 1 ? postal->words[1] : NULL;
+    postal_forbid(pub->topic == NULL && !given.tlv,
+                  "found no topic; see --help");
+    postal_forbid(postal->word_count > 2,
+                  "found more than one message; put quotes around its words");
+    postal_forbid(given.lines + given.tlv +
+                          (pub->text != NULL || given.count != NULL) >
+                      1,
+                  "--lines and --tlv do not go with each other, with MESSAGE "
+                  "or with --count");
+    postal_forbid((given.producer == NULL) != (given.sequence == NULL),
+                  "--producer and --sequence need each other");
+    pub->message = g_string_new(pub->text);
+    postal_forbid(
+        pub->text != NULL && given.count != NULL &&
+            !stencil_fill(pub->message, pub->text, 1),
+        "found an unknown template, expected {{Count}}, {{ID}}, {{TimeStamp}}, "
+        "{{Unix}}, {{UnixNano}} or {{Random MIN MAX}}");
+    pub->count = postal_number("--count", given.count, 1, INT64_MAX) ?: 1;
+    pub->sleep_ns = postal_duration("--sleep", given.sleep);
+    pub->options = (SeedbedPublishOptions){
+        .size = sizeof pub->options,
+        .level = postal_choice("--level", given.level, levels),
+        .priority = (unsigned)postal_number("--priority", given.priority, 0, 9),
+        .delay_ns = postal_duration("--delay", given.delay),
+        .not_before_ns = postal_time("--at", given.at),
+        .sequence =
+            postal_number("--sequence", given.sequence, 1, INT64_MAX) ?: 1};
+}
+
+static void
+print_summary(const Pub *pub)
+{
+    g_autoptr(GString) line = g_string_new(NULL);
+
+    g_string_printf(line, "published %" PRIu64 " message%s", pub->published,
+                    pub->published == 1 ? "" : "s");
+    if (pub->published > 0) {
+        g_string_append_printf(line, " (%s)", levels[pub->weakest]);
+    }
+    if (pub->duplicates > 0) {
+        g_string_append_printf(line, "; the broker already had %" PRIu64,
+                               pub->duplicates);
+    }
+    postal_say(POSTAL_OK, "%s", line->str);
+}
+
+/* Closes the client. The time-out begins again with each new outcome. */
+static SeedbedStatus
+finish(Pub *pub, int timeout_ms)
+{
+    SeedbedMetrics metrics = {.size = sizeof metrics};
+    SeedbedStatus flushed, closed;
+    uint64_t before;
+
+    seedbed_client_metrics(pub->client, &metrics);
+    do {
+        before = metrics.unconfirmed;
+        flushed = seedbed_client_flush(pub->client, timeout_ms);
+        seedbed_client_metrics(pub->client, &metrics);
+    } while (flushed == SEEDBED_TIMEOUT && metrics.unconfirmed < before);
+    closed = seedbed_client_close(pub->client, 0);
+    return flushed == SEEDBED_TIMEOUT ? closed : flushed;
+}
+
+int
+main(int argc, char **argv)
+{
+    static Pub pub = {.weakest = SEEDBED_LEVEL_MAJORITY};
+    SeedbedProducerOptions own = {
+        .size = sizeof own, .on_outcome = on_outcome, .context = &pub};
+    int code, timeout_ms;
+
+    read_arguments(&pub, argc, argv);
+    own.name = given.producer;
+    timeout_ms = pub.postal.timeout_ms;
+    code = postal_opened(
+        seedbed_producer_open(&pub.client, &pub.postal.options, &own));
+    if (code != POSTAL_OK) {
+        return code;
+    }
+    code = postal_result(seedbed_client_wait_ready(pub.client, timeout_ms));
+    if (code == POSTAL_OK) {
+        code = publish_all(&pub);
+    }
+    code =
+        postal_result(finish(&pub, code == POSTAL_UNCONFIRMED ? 0 : timeout_ms))
+            ?: code;
+    if (code == POSTAL_OK && !pub.postal.quiet && !pub.postal.json) {
+        print_summary(&pub);
+    }
+    return live_standard_end("seedbed-pub", code);
+}

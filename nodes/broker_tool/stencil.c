@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Fills in templates. */
+#include "nodes/broker_tool/stencil.h"
+
+#include <inttypes.h>
+
+#include "nodes/client_lib/seedbed_client.h"
+
+static bool
+append_random(GString *out, const char *range)
+{
+    g_auto(GStrv) words = g_strsplit(range, " ", -1);
+    guint64 least, most;
+
+    if (g_strv_length(words) != 2 ||
+        !g_ascii_string_to_unsigned(words[0], 10, 0, SEEDBED_MESSAGE_MAX,
+                                    &least, NULL) ||
+        !g_ascii_string_to_unsigned(words[1], 10, least, SEEDBED_MESSAGE_MAX,
+                                    &most, NULL)) {
+        return false;
+    }
+    for (int left = g_random_int_range((int)least, (int)most + 1);
+         left > 0 && out->len <= SEEDBED_MESSAGE_MAX; left--) {
+        g_string_append_c(out, (char)g_random_int_range('a', 'z' + 1));
+    }
+    return true;
+}
+
+static bool
+append_value(GString *out, const char *name, uint64_t count)
+{
+    g_autofree char *value = NULL;
+
+    if (strcmp(name, "Count") == 0) {
+        value = g_strdup_printf("%" PRIu64, count);
+    } else if (strcmp(name, "Unix") == 0) {
+        value = g_strdup_printf("%" PRId64, g_get_real_time() / G_USEC_PER_SEC);
+    } else if (strcmp(name, "UnixNano") == 0) {
+        value = g_strdup_printf("%" PRId64, g_get_real_time() * 1000);
+    } else if (strcmp(name, "TimeStamp") == 0) {
+        g_autoptr(GDateTime) now = g_date_time_new_now_utc();
+
+        value = g_date_time_format_iso8601(now);
+    } else if (strcmp(name, "ID") == 0) {
+        value = g_uuid_string_random();
+    } else {
+        return g_str_has_prefix(name, "Random ") &&
+               append_random(out, name + strlen("Random "));
+    }
+    g_string_append(out, value);
+    return true;
+}
+
+bool
+stencil_fill(GString *out, const char *text, uint64_t count)
+{
+    const char *open, *close;
+
+    g_string_truncate(out, 0);
+    while ((open = strstr(text, "{{")) != NULL &&
+           (close = strstr(open, "}}")) != NULL) {
+        g_autofree char *name = g_strndup(open + 2, (gsize)(close - open - 2));
+
+        g_string_append_len(out, text, open - text);
+        if (!append_value(out, g_strstrip(name), count)) {
+            return false;
+        }
+        text = close + 2;
+    }
+    g_string_append(out, text);
+    return true;
+}

@@ -1,0 +1,34 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The live host of a Pubsub: moves bytes between it and a socket. It has no
+ * lock and never waits. */
+#ifndef SEEDBED_PUMP_H
+#define SEEDBED_PUMP_H
+
+#include <poll.h>
+
+#include "nodes/client_lib/dial.h"
+#include "nodes/pubsub/pubsub.h"
+
+typedef struct Pump {
+    Pubsub *core;
+    DialAddress *servers;
+    Dial dial;
+    DialAddress failed; /* the server that the core's `reason` is about */
+    int epoll;          /* watches the socket for an event loop, or is -1 */
+    short watched;      /* its events */
+    Slice unsent;
+    Bytes *block;       /* received bytes, which messages point into */
+    size_t fed, filled; /* an incomplete packet lies between these offsets */
+} Pump;
+
+/* Returns the monotonic time in nanoseconds. */
+uint64_t pump_now(void);
+/* Does all work that is possible now. Without @read, it reads the socket only
+ * before it would give up the connection. */
+void pump_run(Pump *pump, uint64_t now, bool read);
+/* These return the time and the events that need the next pump_run(). */
+uint64_t pump_deadline(const Pump *pump);
+struct pollfd pump_events(const Pump *pump);
+void pump_clear(Pump *pump);
+
+#endif
