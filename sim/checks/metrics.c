@@ -3,92 +3,20 @@
  * for each interval. Nothing here influences the run. */
 #include "sim/checks/metrics.h"
 
-#include <inttypes.h>
-#include <string.h>
-
 #include "nodes/client.h"
 #include "nodes/cold.h"
 #include "nodes/probes.h"
-#include "sim/checks/membership.h"
+#include "sim/checks/metrics_private.h"
 #include "sim/engine/tcp.h"
-#include "sim/scenario/nemesis.h"
 #include "sim/scenario/plan.h"
 #include "sim/util/histogram.h"
 #include "sim/util/whole_file.h"
 
-enum {
-    ROLE_LEADER = 3,
-    ROLE_CANDIDATE = 2,
-    ROLE_DOWN = 4,
-    ROLE_UP = 5,
-    ROLE_OUTSIDE = 6
-};
-enum { OUTCOME_OPEN = 0, OUTCOME_OK, OUTCOME_FAIL, OUTCOME_INFO, OUTCOMES };
-
-/* The number of rows that latency quantiles cover: a second by default. */
-#define WINDOW_ROWS 10u
 #define STATEMENTS_COUNTED                                                     \
     (STATEMENT_BIT(STATEMENT_ROLE) | STATEMENT_BIT(STATEMENT_COMMIT))
 
 /* The low bits of an operation are its number; the others say more about it. */
 #define OPERATION_MASK 0xffu
-
-/* A node's state between two changes of its role or term. */
-typedef struct NodeState {
-    unsigned role;
-    uint64_t term;
-    SimTime since;
-    bool paused;
-    bool stopping; /* it was told to stop */
-    bool outside;  /* it is not a member */
-} NodeState;
-
-typedef struct Operation {
-    bool open;
-    SimTime invoked_at;
-    uint64_t operation;
-} Operation;
-
-typedef struct FaultBand {
-    uint64_t line;
-    FaultKind kind;
-    char *text;
-    SimTime start, end; /* SIM_NEVER: still in force */
-} FaultBand;
-
-/* Counted for the totals and for each row of metrics.csv. */
-typedef struct Counts {
-    uint64_t outcome[OUTCOMES];
-    uint64_t sent, delivered, dropped, bytes_sent;
-} Counts;
-
-struct Metrics {
-    unsigned node_count;
-    SimTime interval, row_end, now;
-    WholeFile *rows, *roles, *operations_file, *faults_file; /* or NULL */
-    Counts total, row;
-    Histogram *window;                /* of the last WINDOW_ROWS rows */
-    GArray *window_rows[WINDOW_ROWS]; /* uint64_t: their latencies */
-    uint64_t row_count;
-    Histogram *latency;
-    NodeState *nodes;   /* 1..node_count */
-    GArray *operations; /* Operation, by process */
-    GArray *bands;      /* FaultBand */
-    NodeId halted;      /* the node that halted in this record, or 0 */
-    uint64_t events, bytes_delivered, duplicated, corrupted;
-    uint64_t dropped_by[FATE_DROPS], dropped_at_receiver;
-    uint64_t node_inputs;
-    uint64_t candidacies, term_max, commit_max;
-    Leadership leadership;
-    Outage outage;
-    Membership members;
-    SimTime open_max; /* the longest time that an open operation has waited */
-    uint64_t crashes, halts, late_stops, restarts, writes, bytes_written, syncs,
-        bytes_lost;
-    uint64_t disk_max_bytes, disk_max_files;
-    uint64_t reads, removals, streams_opened;
-    uint64_t faults[FAULT_KIND_COUNT];
-};
 
 static const MetricsRow rows[] = {
 #define METRIC(name, unit, value, manual) {#name, unit, manual},
@@ -114,7 +42,6 @@ static const unsigned fault_needs[FAULT_KIND_COUNT] = {
 #undef FAULT
 };
 
-COLD static void end_row(Metrics *metrics);
 static void on_fact(Metrics *metrics, const Fact *fact);
 static void on_send(Metrics *metrics, const Fact *fact);
 COLD static void on_fault(Metrics *metrics, const Fact *fact);
@@ -126,13 +53,8 @@ COLD static void on_role(Metrics *metrics, NodeId node, unsigned role,
 COLD static void on_pause(Metrics *metrics, NodeId node, bool paused);
 COLD static void on_halt(Metrics *metrics, NodeId node);
 COLD static void on_members(Metrics *metrics);
-static void end_role(Metrics *metrics, NodeId node);
 static void on_invoke(Metrics *metrics, const uint64_t *values);
 static void on_outcome(Metrics *metrics, const uint64_t *values);
-COLD static void write_operation(Metrics *metrics, const Operation *operation,
-                                 unsigned outcome, uint64_t process);
-static void write_bands(Metrics *metrics);
-static bool open_files(Metrics *metrics, const char *folder, GError **error);
 
 void
 metrics_observe(Metrics *metrics, const Record *record)
@@ -141,7 +63,7 @@ metrics_observe(Metrics *metrics, const Record *record)
     SimTime at = event_at(record->event);
 
     while (metrics->rows != NULL && at >= metrics->row_end) {
-        end_row(metrics);
+        metrics_end_row(metrics);
     }
     metrics->now = at;
     metrics->events++;
@@ -349,7 +271,7 @@ on_role(Metrics *metrics, NodeId node, unsigned role, uint64_t term)
     if (role == state->role && term == state->term) {
         return;
     }
-    end_role(metrics, node);
+    metrics_end_role(metrics, node);
     if (role == ROLE_LEADER) {
         leadership_begins(&metrics->leadership, metrics->now, node, term,
                           state->role == ROLE_LEADER);
@@ -395,30 +317,10 @@ on_members(Metrics *metrics)
         NodeState *state = &metrics->nodes[node];
 
         if (state->outside != metrics->members.nodes[node].outside) {
-            end_role(metrics, node);
+            metrics_end_role(metrics, node);
             state->since = metrics->now;
             state->outside = !state->outside;
         }
-    }
-}
-
-/* A removed leader is shown as a leader until it has handed over. */
-static unsigned
-shown_role(const NodeState *state)
-{
-    return state->outside && state->role < ROLE_LEADER ? ROLE_OUTSIDE
-                                                       : state->role;
-}
-
-static void
-end_role(Metrics *metrics, NodeId node)
-{
-    const NodeState *state = &metrics->nodes[node];
-
-    if (metrics->roles != NULL && metrics->now > state->since) {
-        fprintf(whole_file_stream(metrics->roles),
-                "%" PRIu32 ",%u,%" PRIu64 ",%" PRIu64 ",%" PRIu64 "\n", node,
-                shown_role(state), state->term, state->since, metrics->now);
     }
 }
 
@@ -473,54 +375,7 @@ on_outcome(Metrics *metrics, const uint64_t *values)
             g_array_append_val(row, latency);
         }
     }
-    write_operation(metrics, operation, outcome, process);
-}
-
-static void
-write_operation(Metrics *metrics, const Operation *operation, unsigned outcome,
-                uint64_t process)
-{
-    if (metrics->operations_file != NULL) {
-        fprintf(whole_file_stream(metrics->operations_file),
-                "%" PRIu64 ",%" PRIu64 ",%u,%" PRIu64 ",%" PRIu64 "\n",
-                operation->invoked_at, metrics->now, outcome,
-                operation->operation, process);
-    }
-}
-
-static void
-end_row(Metrics *metrics)
-{
-    FILE *file = whole_file_stream(metrics->rows);
-    const Counts *row = &metrics->row;
-    GArray *oldest;
-
-    fprintf(file, "%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",",
-            metrics->row_end - metrics->interval, row->outcome[OUTCOME_OK],
-            row->outcome[OUTCOME_FAIL], row->outcome[OUTCOME_INFO]);
-    if (metrics->window->count > 0) {
-        fprintf(file, "%" PRIu64 ",%" PRIu64,
-                histogram_quantile(metrics->window, 500000),
-                histogram_quantile(metrics->window, 990000));
-    } else {
-        fputc(',', file);
-    }
-    fprintf(file, ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64 ",%" PRIu64,
-            row->sent, row->delivered, row->dropped, row->bytes_sent,
-            metrics->term_max);
-    for (NodeId node = 1; node <= metrics->node_count; node++) {
-        fprintf(file, ",%u", shown_role(&metrics->nodes[node]));
-    }
-    fputc('\n', file);
-    memset(&metrics->row, 0, sizeof metrics->row);
-    metrics->row_end += metrics->interval;
-    metrics->row_count++;
-    /* The next row replaces the oldest one. */
-    oldest = metrics->window_rows[metrics->row_count % WINDOW_ROWS];
-    for (guint i = 0; i < oldest->len; i++) {
-        histogram_remove(metrics->window, g_array_index(oldest, uint64_t, i));
-    }
-    g_array_set_size(oldest, 0);
+    metrics_write_operation(metrics, operation, outcome, process);
 }
 
 bool
@@ -532,16 +387,16 @@ metrics_close(Metrics *metrics, SimTime end, GError **error)
 
     g_assert(end >= metrics->now);
     while (metrics->rows != NULL && end >= metrics->row_end) {
-        end_row(metrics);
+        metrics_end_row(metrics);
     }
     metrics->now = end;
     if (metrics->rows != NULL && metrics->row_end - metrics->interval < end) {
-        end_row(metrics);
+        metrics_end_row(metrics);
     }
     leadership_close(&metrics->leadership, end);
     outage_close(&metrics->outage, end);
     for (NodeId node = 1; node <= metrics->node_count; node++) {
-        end_role(metrics, node);
+        metrics_end_role(metrics, node);
         metrics->nodes[node].since = end;
     }
     for (guint i = 0; i < metrics->operations->len; i++) {
@@ -553,10 +408,10 @@ metrics_close(Metrics *metrics, SimTime end, GError **error)
             metrics->open_max =
                 MAX(metrics->open_max, end - operation->invoked_at);
             operation->open = false;
-            write_operation(metrics, operation, OUTCOME_OPEN, i);
+            metrics_write_operation(metrics, operation, OUTCOME_OPEN, i);
         }
     }
-    write_bands(metrics);
+    metrics_write_bands(metrics);
     for (unsigned i = 0; i < G_N_ELEMENTS(files); i++) {
         WholeFile *file = g_steal_pointer(files[i]);
 
@@ -567,24 +422,6 @@ metrics_close(Metrics *metrics, SimTime end, GError **error)
         }
     }
     return good;
-}
-
-static void
-write_bands(Metrics *metrics)
-{
-    for (guint i = 0; i < metrics->bands->len; i++) {
-        const FaultBand *band = &g_array_index(metrics->bands, FaultBand, i);
-        size_t kind = strcspn(band->text, " :");
-        SimTime end = MIN(band->end, metrics->now);
-
-        if (metrics->faults_file != NULL) {
-            fprintf(whole_file_stream(metrics->faults_file),
-                    "%" PRIu64 ",%.*s,%" PRIu64 ",%" PRIu64 ",%s,%s\n",
-                    band->line, (int)kind, band->text, band->start, end,
-                    band->text + kind + strspn(band->text + kind, " :"),
-                    nemesis_of(band->kind));
-        }
-    }
 }
 
 void
@@ -663,43 +500,10 @@ metrics_new(const char *folder, const MetricsAbout *about, GError **error)
     for (NodeId node = 1; node <= metrics->node_count; node++) {
         metrics->nodes[node].role = ROLE_DOWN;
     }
-    if (folder != NULL && !open_files(metrics, folder, error)) {
+    if (folder != NULL && !metrics_open_files(metrics, folder, error)) {
         g_clear_pointer(&metrics, metrics_free);
     }
     return metrics;
-}
-
-static bool
-open_files(Metrics *metrics, const char *folder, GError **error)
-{
-    const struct {
-        WholeFile **file;
-        const char *name, *header;
-    } files[] = {
-        {&metrics->rows, "metrics.csv",
-         "at_ns,ok,fail,info,latency_p50_ns,latency_p99_ns,sent,delivered,"
-         "dropped,sent_bytes,term"},
-        {&metrics->roles, "roles.csv", "node,role,term,start_ns,end_ns\n"},
-        {&metrics->operations_file, "operations.csv",
-         "invoke_ns,end_ns,outcome,operation,process\n"},
-        {&metrics->faults_file, "faults.csv",
-         "line,kind,start_ns,end_ns,whom,package\n"},
-    };
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(files); i++) {
-        g_autofree char *path = g_build_filename(folder, files[i].name, NULL);
-
-        *files[i].file = whole_file_new(path, error);
-        if (*files[i].file == NULL) {
-            return false;
-        }
-        fputs(files[i].header, whole_file_stream(*files[i].file));
-    }
-    for (NodeId node = 1; node <= metrics->node_count; node++) {
-        fprintf(whole_file_stream(metrics->rows), ",role_n%" PRIu32, node);
-    }
-    fputc('\n', whole_file_stream(metrics->rows));
-    return true;
 }
 
 const GArray *
