@@ -89,7 +89,10 @@ EXTRA_DIST += %D%/bugs/README.md %D%/bugs/bugs.csv %D%/bugs/bugs.svg
 # The two lines of the manual, against what was installed; and the border for
 # programs in C++. The service gets copies of the .pc files, because
 # --define-variable would move GLib's headers, too.
-installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_node
+installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_node \
+	%D%/nodes/live/test_live_replay
+	srcdir=$(srcdir) SEEDBED_NODE=$(DESTDIR)$(bindir)/seedbed-node \
+	  %D%/nodes/live/test_live_replay
 	rm -rf installed
 	cp -r $(DESTDIR)$(exampledir) installed
 	cd installed && flags=`PKG_CONFIG_PATH=$(DESTDIR)$(pkgconfigdir) \

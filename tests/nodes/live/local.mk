@@ -14,6 +14,7 @@ UNIT_TESTS += %D%/test_live_kill
 UNIT_TESTS += %D%/test_live_log
 UNIT_TESTS += %D%/test_live_network
 UNIT_TESTS += %D%/test_live_queue
+UNIT_TESTS += %D%/test_live_replay
 UNIT_TESTS += %D%/test_live_silence
 UNIT_TESTS += %D%/test_live_wait
 SHELL_TESTS += %D%/test_kv_addresses.sh
