@@ -127,8 +127,9 @@ live_disk_has_prefix(const char *name, const char *prefix)
 }
 
 /* Only the ordered thread calls these. An int is 0 or an errno value. */
-/* Returns the file @name, which may be closed. Without @create, returns NULL and
- * sets errno if it is missing. A file that cannot be made keeps its error. */
+/* Returns the file @name, which may be closed. Without @create, returns NULL
+ * and sets errno if it is missing. A file that cannot be made keeps its
+ * error. */
 LiveFile *live_disk_find(LiveDisk *disk, const char *name, bool create);
 /* Makes sure that @file is open. This may close another one. */
 int live_disk_use(LiveDisk *disk, LiveFile *file);
@@ -141,8 +142,8 @@ int live_disk_settle_names(LiveDisk *disk);
 /* Adds a SYNC to those that wait. */
 void live_disk_enqueue_sync(LiveDisk *disk, const Job *job);
 
-/* Call these with the mutex held. The first three release it while they wait for
- * the disk. */
+/* Call these with the mutex held. The first three release it while they wait
+ * for the disk. */
 /* Makes durable what the waiting SYNCs cover, each file once, and answers them
  * in order. */
 void live_disk_flush(LiveDisk *disk);

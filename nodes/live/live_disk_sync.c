@@ -49,7 +49,8 @@ live_disk_enqueue_sync(LiveDisk *disk, const Job *job)
     for (unsigned i = 0; i < job->name_count; i++) {
         LiveFile *file = g_hash_table_lookup(disk->known, job->names[i]);
 
-        /* An unknown file has not changed since START, so it is durable. The claim of another one needs its descriptor. */
+        /* An unknown file has not changed since START, so it is durable. The
+         * claim of another one needs its descriptor. */
         if (file != NULL) {
             errors[sync->file_count] =
                 !file->shared && live_disk_is_gone(disk, file)

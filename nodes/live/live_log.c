@@ -71,7 +71,7 @@ append_text(GString *line, const char *text)
     }
 }
 
-/* Returns a whole line, which is shorter than PIPE_BUF. The caller frees it. */
+/* Returns a whole line, which a pipe takes at once. The caller frees it. */
 static char *
 make_line(ProbeLog level, const char *text)
 {

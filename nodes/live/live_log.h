@@ -24,7 +24,8 @@ void live_log(const char *format, ...) G_GNUC_PRINTF(1, 2);
 /* The same with other levels, which only JSON shows. */
 void live_log_warning(const char *format, ...) G_GNUC_PRINTF(1, 2);
 void live_log_error(const char *format, ...) G_GNUC_PRINTF(1, 2);
-/* Says why the node does not start. As text, it is `seedbed-node: text`, or has the name from g_set_prgname(). */
+/* Says why the node does not start. As text, it is `seedbed-node: text`, or has
+ * the name from g_set_prgname(). */
 void live_log_refusal(const char *format, ...) G_GNUC_PRINTF(1, 2);
 /* Writes a PROBE_LOG. An audit line that would block is written later. */
 void live_log_program(const Effect *probe);

@@ -6,8 +6,8 @@
 
 #define TOKEN_CLASS_SHIFT 48
 
-/* The tokens above `before`, up to `last`. A SYNC stands for those since the SYNC
- * before it, so that failures in a row take the memory of one. */
+/* The tokens above `before`, up to `last`. A SYNC stands for those since the
+ * SYNC before it, so that failures in a row take the memory of one. */
 typedef struct Span {
     Token last; /* first, because it is the key of a table */
     Token before;

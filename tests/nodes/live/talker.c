@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A node program that logs each line of its settings, at its start and when they
- * change. Some settings have a meaning:
+/* A node program that logs each line of its settings, at its start and when
+ * they change. Some settings have a meaning:
  *
  *     flood=LEVEL  logs 5000 lines of this level
  *     odd=yes      logs bytes that are no text, and a long line

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The live disk with many logs: few descriptors, a full disk, and files that the
- * program checks itself. Every test runs with one and with two threads. */
+/* The live disk with many logs: few descriptors, a full disk, and files that
+ * the program checks itself. Every test runs with one and with two threads. */
 #include <fcntl.h>
 #include <signal.h>
 #include <stdlib.h>

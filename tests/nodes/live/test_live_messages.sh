@@ -2,6 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The log lines of a program: as text, as JSON and in a trace. They show that
 # settings with dots and wildcards reach it in every way.
+# shellcheck disable=SC2154 # command.sh sets $seedbed
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 . "$srcdir/tests/nodes/live/live_nodes.sh"

@@ -185,7 +185,8 @@ replay(const Scenario *scenario, NodeId id)
     return number;
 }
 
-/* The comparison must notice one other input, and one other bit of an effect. */
+/* The comparison must notice one other input, and one other bit of an
+ * effect. */
 static void
 spoil(const Scenario *scenario)
 {
