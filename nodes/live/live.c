@@ -72,6 +72,17 @@ make_node(Live *live, LiveConfig *config)
     config->founds_at_once =
         live->traits.states_ready && config->node_count == 1 &&
         !g_hash_table_contains(config->lines, "founding_wait");
+    if (live->node != NULL && config->listen_http_count > 0 &&
+        !live->traits.serves_http) {
+        g_autofree char *place = live_config_place(config, "listen.http");
+
+        live_log_refusal("%s: listen.http: the program %s does not serve HTTP; "
+                         "remove this line",
+                         place, live->program->name);
+        live->code = LIVE_BAD_CONFIG;
+        live->program->free(g_steal_pointer(&live->node));
+    }
+    config->watches_clients = live->traits.watches_clients;
     live_program_label(config, live->program->name, services);
     return live->node != NULL;
 }
@@ -299,15 +310,17 @@ on_lost(void *user, NodeId peer, LiveFolderVerdict why)
     }
 }
 
-static void
+/* Returns the old soft limit. */
+static uint64_t
 raise_file_limit(void)
 {
-    struct rlimit limit;
+    struct rlimit old, raised;
 
-    if (getrlimit(RLIMIT_NOFILE, &limit) == 0) {
-        limit.rlim_cur = MIN(limit.rlim_max, 65536);
-        setrlimit(RLIMIT_NOFILE, &limit);
-    }
+    getrlimit(RLIMIT_NOFILE, &old);
+    raised = old;
+    raised.rlim_cur = CLAMP(65536, old.rlim_cur, old.rlim_max);
+    setrlimit(RLIMIT_NOFILE, &raised);
+    return old.rlim_cur;
 }
 
 /* Returns false after an error, which is printed; then the exit code is set. */
@@ -317,7 +330,7 @@ open_all(Live *live)
     g_autoptr(GError) error = NULL;
 
     live_disk_await(live->config->data);
-    raise_file_limit();
+    live->file_limit = raise_file_limit();
     signal(SIGPIPE, SIG_IGN);
     signal(SIGXFSZ, SIG_IGN); /* a file too large is a failed write */
     while (getrandom(&live->dice_key, sizeof live->dice_key, 0) < 0) {

@@ -149,9 +149,10 @@ on_failure(uv_idle_t *idle)
 
 /* This function and the next three return 0 or an errno value. */
 static int
-write_arguments(int fd, const Effect *effect)
+write_arguments(int fd, uint64_t file_limit, const Effect *effect)
 {
-    g_autoptr(GString) all = g_string_new(NULL);
+    g_autoptr(GString) all =
+        g_string_new_len((const char *)&file_limit, sizeof file_limit);
 
     for (unsigned i = 0; i < effect->part_count; i++) {
         Slice part = effect->parts[i];
@@ -224,7 +225,7 @@ start(Child *child, const Effect *effect)
     if (arguments < 0) {
         return errno;
     }
-    error = write_arguments(arguments, effect);
+    error = write_arguments(arguments, child->live->file_limit, effect);
     if (error == 0) {
         error = open_fds(child->fds, theirs);
     }

@@ -222,6 +222,14 @@ parse_listen_clients(Parser *parser, const char *value, GError **error)
 }
 
 static bool
+parse_listen_http(Parser *parser, const char *value, GError **error)
+{
+    return parse_listen(parser, "listen.http", value,
+                        parser->config->listen_http,
+                        &parser->config->listen_http_count, error);
+}
+
+static bool
 parse_io_threads(Parser *parser, const char *value, GError **error)
 {
     uint64_t number;
@@ -344,6 +352,7 @@ static const Key keys[] = {
     {"founding_wait", parse_founding_wait, false},
     {"listen.peers", parse_listen_peers, true},
     {"listen.clients", parse_listen_clients, true},
+    {"listen.http", parse_listen_http, true},
     {"io_threads", parse_io_threads, false},
     {"send_buffer", parse_send_buffer, false},
     {"datagram_buffer", parse_datagram_buffer, false},
@@ -435,7 +444,8 @@ parse_line(Parser *parser, char *line, GError **error)
     }
     fail(error, parser,
          "%s: found an unknown key, expected self, program, data, peer.N, "
-         "listen.peers, listen.clients, config.KEY, io_threads, send_buffer, "
+         "listen.peers, listen.clients, listen.http, "
+         "config.KEY, io_threads, send_buffer, "
          "datagram_buffer, absent, founding, founding_wait, stop_timeout, "
          "log_format or log_probes",
          key);

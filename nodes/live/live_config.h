@@ -20,6 +20,8 @@
  *                                 the address of peer.SELF; may be repeated
  *   listen.clients = unix:/run/seedbed/1.client
  *                                 where to accept clients; may be repeated
+ *   listen.http = tcp:127.0.0.1:9090
+ *                                 the same for streams on CHANNEL_HTTP
  *   config.KEY = VALUE            handed to the program as it is, for example
  *                                 config.election_timeout = 150..300 ms
  *   io_threads = 1                1: disk work in order in one thread;
@@ -75,6 +77,9 @@ typedef struct LiveConfig {
     unsigned listen_peer_count;
     LiveAddress listen_clients[LIVE_LISTEN_MAX];
     unsigned listen_client_count;
+    LiveAddress listen_http[LIVE_LISTEN_MAX];
+    unsigned listen_http_count;
+    bool watches_clients;    /* from the NodeTraits of the program */
     GString *program_config; /* "key=value" lines for NodeSetup */
     unsigned io_threads;
     size_t send_buffer;     /* bytes */

@@ -99,6 +99,17 @@ notice_silence(uv_tcp_t *tcp)
     }
 }
 
+/* Linux also applies SILENCE_MS to a receiver whose buffer is full. */
+void
+live_connection_allow_stalls(LiveConnection *conn)
+{
+    const int no_limit = 0, probes = 2;
+    int fd = live_connection_fd(conn);
+
+    setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &no_limit, sizeof no_limit);
+    setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
+}
+
 LiveConnection *
 live_connection_dial(LiveConnections *conns, const LiveAddress *address,
                      const LiveConnectionOps *ops, void *owner, size_t in_size)

@@ -112,8 +112,7 @@ LiveConnection *live_connection_dial(LiveConnections *conns,
                                      const LiveConnectionOps *ops, void *owner,
                                      size_t in_size);
 
-/* Replaces the callbacks and the receive buffer. Call it only within
- * received(), which must then handle all its bytes. */
+/* Replaces the callbacks and the receive buffer. If received() calls it, it must then handle all its bytes. */
 void live_connection_become(LiveConnection *conn, const LiveConnectionOps *ops,
                             size_t in_size);
 
@@ -122,6 +121,8 @@ void live_connection_send(LiveConnection *conn, const void *data, size_t size);
 /* The same for the parts of a SEND. It may take references to their owners. */
 void live_connection_send_parts(LiveConnection *conn, const Slice *parts,
                                 unsigned count);
+/* Lets the other side of a TCP connection stop reading for any time. */
+void live_connection_allow_stalls(LiveConnection *conn);
 /* Returns the socket, or -1 if there is none. */
 int live_connection_fd(const LiveConnection *conn);
 /* Returns how many bytes of the send buffer the kernel has not taken yet. */

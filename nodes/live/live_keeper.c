@@ -9,6 +9,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <sys/prctl.h>
+#include <sys/resource.h>
 #include <sys/signalfd.h>
 #include <sys/syscall.h>
 #include <sys/wait.h>
@@ -31,7 +32,21 @@ cannot_run(const char *command)
     return error == ENOENT ? LIVE_KEEPER_NOT_FOUND : LIVE_KEEPER_CANNOT_RUN;
 }
 
-/* Sets the variables, and returns the other arguments. */
+/* The node has raised its own limit. That would break a child with select(). */
+static void
+read_file_limit(void)
+{
+    struct rlimit limit;
+    uint64_t soft;
+
+    if (fread(&soft, sizeof soft, 1, stdin) == 1 &&
+        getrlimit(RLIMIT_NOFILE, &limit) == 0) {
+        limit.rlim_cur = soft;
+        setrlimit(RLIMIT_NOFILE, &limit);
+    }
+}
+
+/* Sets the limit and the variables, and returns the other arguments. */
 static char **
 read_command(void)
 {
@@ -39,6 +54,7 @@ read_command(void)
     char *word = NULL;
     size_t size = 0;
 
+    read_file_limit();
     while (getdelim(&word, &size, '\0', stdin) > 0) {
         Slice text = slice_text(word);
 

@@ -10,10 +10,10 @@
 #include "nodes/live/live_log.h"
 #include "nodes/live/live_network_private.h"
 
-#define BACKLOG 511
+#define BACKLOG 4096
 
 static bool listen_on(LiveNetwork *net, const LiveAddress *address,
-                      bool for_clients, GError **error);
+                      Channel channel, GError **error);
 static void on_connection(uv_stream_t *stream, int status);
 
 bool
@@ -23,10 +23,14 @@ live_network_listen(LiveNetwork *net, GError **error)
     bool good = true;
 
     for (unsigned i = 0; good && i < config->listen_peer_count; i++) {
-        good = listen_on(net, &config->listen_peers[i], false, error);
+        good = listen_on(net, &config->listen_peers[i], 0, error);
     }
     for (unsigned i = 0; good && i < config->listen_client_count; i++) {
-        good = listen_on(net, &config->listen_clients[i], true, error);
+        good =
+            listen_on(net, &config->listen_clients[i], CHANNEL_CLIENT, error);
+    }
+    for (unsigned i = 0; good && i < config->listen_http_count; i++) {
+        good = listen_on(net, &config->listen_http[i], CHANNEL_HTTP, error);
     }
     return good;
 }
@@ -68,6 +72,9 @@ bind_unix(LiveNetwork *net, LiveListener *listener, const LiveAddress *address)
 static void
 log_listening(const LiveListener *listener, const LiveAddress *address)
 {
+    const char *whom = listener->channel == CHANNEL_CLIENT ? "clients"
+                       : listener->channel == CHANNEL_HTTP ? "HTTP"
+                                                           : "peers";
     struct sockaddr_storage bound;
     int size = sizeof bound;
     unsigned port = 0;
@@ -80,12 +87,9 @@ log_listening(const LiveListener *listener, const LiveAddress *address)
                    : ntohs(((struct sockaddr_in6 *)&bound)->sin6_port);
     }
     if (port != 0) {
-        live_log("listening for %s on %s, port %u",
-                 listener->for_clients ? "clients" : "peers", address->text,
-                 port);
+        live_log("listening for %s on %s, port %u", whom, address->text, port);
     } else {
-        live_log("listening for %s on %s",
-                 listener->for_clients ? "clients" : "peers", address->text);
+        live_log("listening for %s on %s", whom, address->text);
     }
 }
 
@@ -109,14 +113,14 @@ explain(const LiveAddress *address, int status)
 }
 
 static bool
-listen_on(LiveNetwork *net, const LiveAddress *address, bool for_clients,
+listen_on(LiveNetwork *net, const LiveAddress *address, Channel channel,
           GError **error)
 {
     LiveListener *listener = &net->listeners[net->listener_count++];
     int status;
 
     listener->net = net;
-    listener->for_clients = for_clients;
+    listener->channel = channel;
     if (address->socket.ss_family == AF_UNIX) {
         status = bind_unix(net, listener, address);
     } else {
@@ -162,8 +166,8 @@ on_connection(uv_stream_t *stream, int status)
         listener->waiting = true; /* libuv reports no other until it is taken */
         return;
     }
-    if (listener->for_clients) {
-        live_streams_accept_client(net, stream);
+    if (listener->channel != 0) {
+        live_clients_accept(listener);
         return;
     }
     live_greeting_accept(net, stream);

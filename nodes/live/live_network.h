@@ -21,7 +21,8 @@
  * - A connection to an address of listen.clients is a stream of CHANNEL_CLIENT.
  *   The host gives each client a peer id above node_count that no other
  *   connected client has. If there are too many clients, a new one takes the
- *   place of the one that has been idle for longest.
+ *   place of the one that has been idle for longest, unless the program watches
+ *   its clients. The same holds for listen.http and CHANNEL_HTTP.
  * - Peers are not authenticated. Use only addresses on a trusted network or in
  *   a protected directory.
  * - Invalid bytes close the connection and write one line to the log. */

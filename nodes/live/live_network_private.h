@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared by live_network.c, live_listener.c, live_greeting.c, live_datagrams.c,
- * live_notes.c, live_founding.c and live_streams.c. No other file includes
- * it. */
+/* Shared by the parts of live_network.h. No other file includes it. */
 #ifndef SEEDBED_LIVE_NETWORK_PRIVATE_H
 #define SEEDBED_LIVE_NETWORK_PRIVATE_H
 
@@ -35,8 +33,8 @@ typedef struct LiveListener {
         uv_pipe_t pipe;
     } uv;
     LiveNetwork *net;
-    bool for_clients;
-    bool waiting; /* a connection came before live_network_start() */
+    Channel channel; /* of its clients; 0: it is for peers */
+    bool waiting;    /* a connection came before live_network_start() */
 } LiveListener;
 
 struct LiveNetwork {
@@ -55,7 +53,7 @@ struct LiveNetwork {
     bool has_lost; /* this node's folder is wrong: it will end at once */
     void *user;
     LiveConnections conns;
-    LiveListener listeners[2 * LIVE_LISTEN_MAX];
+    LiveListener listeners[3 * LIVE_LISTEN_MAX];
     unsigned listener_count;
     bool started;
     bool leaving;            /* see live_network_leave() */
@@ -77,7 +75,13 @@ void live_datagrams_accept(LiveNetwork *net, LiveConnection *conn,
                            const LiveHello *hello);
 void live_streams_accept(LiveNetwork *net, LiveConnection *conn,
                          const LiveHello *hello);
-void live_streams_accept_client(LiveNetwork *net, uv_stream_t *listener);
+/* Accepts a connection of a client, or refuses it. */
+void live_clients_accept(LiveListener *listener);
+/* Takes over the connection of a client that was admitted with @id. */
+void live_streams_accept_client(LiveNetwork *net, LiveConnection *conn,
+                                NodeId id, Channel channel);
+/* Closes the connection of a stream at once, and tells the node. */
+void live_streams_reset(LiveConnection *conn);
 
 /* Sends the notes with which a connection for datagrams begins. */
 void live_notes_send(const LivePeer *peer);

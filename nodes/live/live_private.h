@@ -62,6 +62,7 @@ typedef struct Live {
     LiveNotify notify;
     NodeSet members;      /* as the program last stated them */
     GHashTable *children; /* by token */
+    uint64_t file_limit;  /* of open files, for the children */
 } Live;
 
 SimTime live_clock_ns(clockid_t clock);

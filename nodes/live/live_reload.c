@@ -104,6 +104,9 @@ take(LiveReload *reload, const LiveConfig *fresh)
         {"listen.clients",
          !same_addresses(now->listen_clients, now->listen_client_count,
                          fresh->listen_clients, fresh->listen_client_count)},
+        {"listen.http",
+         !same_addresses(now->listen_http, now->listen_http_count,
+                         fresh->listen_http, fresh->listen_http_count)},
         {"founding_wait", now->founding_wait != fresh->founding_wait},
         {"io_threads", now->io_threads != fresh->io_threads},
     };

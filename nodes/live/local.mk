@@ -5,6 +5,7 @@ liblive_a_SOURCES =
 liblive_a_SOURCES += %D%/live.c %D%/live.h
 liblive_a_SOURCES += %D%/live_address.c %D%/live_address.h
 liblive_a_SOURCES += %D%/live_children.c
+liblive_a_SOURCES += %D%/live_clients.c
 liblive_a_SOURCES += %D%/live_config.c %D%/live_config.h
 liblive_a_SOURCES += %D%/live_connection.c %D%/live_connection.h
 liblive_a_SOURCES += %D%/live_datagrams.c

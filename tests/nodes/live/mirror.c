@@ -10,7 +10,9 @@
  *   f  sends a flood of 6 MB
  *   c  sends the flood and closes
  *   h  sends the flood and halts
- */
+ *   n  logs the limit of open files that a child process has
+ *
+ * With any setting, it watches its clients and serves HTTP. */
 #include <glib.h>
 #include <stdio.h>
 #include <string.h>
@@ -65,6 +67,12 @@ begin(Mirror *mirror, LinkId link, uint8_t mode, Effects *fx)
         flood(fx, link);
         effects_halt(fx, "asked to");
         break;
+    case 'n':
+        effects_spawn(fx, 1,
+                      (Slice[]){slice_text("sh"), slice_text("-c"),
+                                slice_text("ulimit -n")},
+                      3);
+        break;
     default:
         break;
     }
@@ -102,6 +110,9 @@ step(void *node, const Input *input, Effects *fx)
         g_clear_slist(&mirror->kept, (GDestroyNotify)bytes_unref);
         fprintf(stderr, "mirror: %s\n",
                 input->link.state == LINK_DOWN ? "down" : "reset");
+    } else if (input->kind == INPUT_CHILD && !input->child.exited) {
+        fprintf(stderr, "mirror: child %.*s", (int)input->child.bytes.size,
+                (const char *)input->child.bytes.data);
     } else if (input->kind == INPUT_STOP) {
         effects_halt(fx, "stopped");
     }
@@ -110,7 +121,10 @@ step(void *node, const Input *input, Effects *fx)
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
-    (void)setup, (void)error, (void)error_size;
+    (void)error, (void)error_size;
+    if (setup->traits != NULL && setup->config[0] != '\0') {
+        setup->traits->watches_clients = setup->traits->serves_http = true;
+    }
     return g_new0(Mirror, 1);
 }
 

@@ -4,6 +4,7 @@
 #include <malloc.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <sys/socket.h>
 #include <time.h>
 #include <unistd.h>
@@ -12,6 +13,7 @@
 
 #define UNIX   "unix:client"
 #define TCP    "tcp:127.0.0.1:0"
+#define TRAITS "config.traits = yes\n"
 #define LISTEN "listen.clients = " UNIX "\nlisten.clients = " TCP "\n"
 
 static const char *const addresses[] = {UNIX, TCP};
@@ -126,6 +128,53 @@ START_TEST(test_memory_goes_back)
 }
 END_TEST
 
+START_TEST(test_http)
+{
+    mirror_node_spawn("listen.http = " TCP);
+    ck_assert_int_eq(mirror_node_wait(), 254);
+    mirror_node_logs("conf:1: listen.http: the program mirror does not serve");
+    mirror_node_start(TRAITS "listen.http = " TCP);
+    ck_assert(mirror_node_echoes(mirror_node_dial(TCP)));
+    mirror_node_logs("up on channel 11");
+}
+END_TEST
+
+START_TEST(test_many_clients)
+{
+    struct rlimit limit;
+    unsigned count = 1;
+    int idle;
+
+    getrlimit(RLIMIT_NOFILE, &limit);
+    limit.rlim_cur = 100;
+    setrlimit(RLIMIT_NOFILE, &limit);
+    mirror_node_start(TRAITS LISTEN);
+    limit.rlim_cur = MIN(limit.rlim_max, 6000);
+    setrlimit(RLIMIT_NOFILE, &limit);
+    idle = mirror_node_dial(UNIX);
+    mirror_node_ask(UNIX, 'n');
+    mirror_node_logs("mirror: child 100\n");
+    do {
+        count++;
+    } while (mirror_node_echoes(mirror_node_dial(UNIX)));
+    ck_assert_uint_ge(count, MIN(4094, limit.rlim_cur * 7 / 10));
+    ck_assert_uint_le(count, 4094);
+    mirror_node_logs("closed a new client connection: there are too many ");
+    ck_assert(mirror_node_echoes(idle));
+}
+END_TEST
+
+START_TEST(test_stalled_reader)
+{
+    int fd;
+
+    mirror_node_start(TRAITS LISTEN);
+    fd = mirror_node_ask(TCP, 'f');
+    g_usleep(3500000);
+    ck_assert_int_eq(recv(fd, got, sizeof got, MSG_WAITALL), sizeof got);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -140,6 +189,9 @@ main(void)
     tcase_add_loop_test(cases, test_last_bytes, 0, 4);
     tcase_add_test(cases, test_halt_without_reader);
     tcase_add_loop_test(cases, test_dead_paused_client, 0, 2);
+    tcase_add_test(cases, test_http);
+    tcase_add_test(cases, test_many_clients);
+    tcase_add_test(cases, test_stalled_reader);
     if (mallinfo2().uordblks > 0) { /* a sanitizer has its own heap */
         tcase_add_test(cases, test_memory_goes_back);
     }
