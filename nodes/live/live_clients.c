@@ -125,13 +125,16 @@ admit(LiveConnection *conn)
 {
     const LiveListener *listener = conn->owner;
     LiveNetwork *net = listener->net;
-    NodeId id = find_room(net, conn);
+    bool is_unix = conn->uv.handle.type == UV_NAMED_PIPE;
+    bool allowed = !is_unix || live_unix_admits(live_connection_fd(conn),
+                                                &net->config->access);
+    NodeId id = allowed ? find_room(net, conn) : 0;
 
     if (id == 0) {
         live_connection_kill(conn);
         return;
     }
-    if (conn->uv.handle.type == UV_NAMED_PIPE) {
+    if (is_unix) {
         uv_send_buffer_size(&conn->uv.handle, &(int){SOCKET_BYTES});
     } else if (net->config->watches_clients) {
         live_connection_allow_stalls(conn);

@@ -343,6 +343,16 @@ parse_founding_wait(Parser *parser, const char *value, GError **error)
     return true;
 }
 
+static bool
+parse_access(Parser *parser, const char *key, const char *value, GError **error)
+{
+    if (!live_access_parse(&parser->config->access, key, value, error)) {
+        g_prefix_error(error, "%s:%u: %s: ", parser->path, parser->line, key);
+        return false;
+    }
+    return true;
+}
+
 static const Key keys[] = {
     {"self", parse_self, false},
     {"program", parse_program, false},
@@ -435,6 +445,9 @@ parse_line(Parser *parser, char *line, GError **error)
     if (known != NULL) {
         return known->parse(parser, value, error);
     }
+    if (live_access_has_key(key)) {
+        return parse_access(parser, key, value, error);
+    }
     if (g_str_has_prefix(key, "peer.")) {
         parser->has_peers = true;
         return parse_peer(parser, key, value, error);
@@ -444,7 +457,7 @@ parse_line(Parser *parser, char *line, GError **error)
     }
     fail(error, parser,
          "%s: found an unknown key, expected self, program, data, peer.N, "
-         "listen.peers, listen.clients, listen.http, "
+         "listen.peers, listen.clients, listen.http, " LIVE_ACCESS_KEYS ", "
          "config.KEY, io_threads, send_buffer, "
          "datagram_buffer, absent, founding, founding_wait, stop_timeout, "
          "log_format or log_probes",

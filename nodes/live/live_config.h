@@ -35,6 +35,8 @@
  *   log_probes = no               yes: one log line for each probe
  *   log_format = text             or json
  *
+ * live_access.h has further keys.
+ *
  * An address is tcp:HOST:PORT with a numeric HOST ([::1] for IPv6), or
  * unix:PATH of at most 107 bytes. Port 0 asks the system for a free one,
  * which the log tells. */
@@ -43,6 +45,7 @@
 
 #include <glib.h>
 
+#include "nodes/live/live_access.h"
 #include "nodes/live/live_address.h"
 #include "nodes/node_set.h"
 
@@ -79,6 +82,7 @@ typedef struct LiveConfig {
     unsigned listen_client_count;
     LiveAddress listen_http[LIVE_LISTEN_MAX];
     unsigned listen_http_count;
+    LiveAccess access;
     bool watches_clients;    /* from the NodeTraits of the program */
     GString *program_config; /* "key=value" lines for NodeSetup */
     unsigned io_threads;

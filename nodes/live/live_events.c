@@ -177,6 +177,7 @@ on_hangup(uv_signal_t *handle, int number)
     if (live_reload_begin(live->reload,
                           live_folders_cluster(live->folders) != 0, &input)) {
         live_network_grow(live->net);
+        live_network_guard(live->net);
         live_deliver(live, &input);
         live_reload_end(live->reload);
     }

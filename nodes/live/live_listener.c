@@ -65,7 +65,11 @@ bind_unix(LiveNetwork *net, LiveListener *listener, const LiveAddress *address)
 
     remove_stale(address);
     uv_pipe_init(net->loop, &listener->uv.pipe, 0);
-    return uv_pipe_bind(&listener->uv.pipe, un->sun_path);
+    if (listener->channel == 0) {
+        return uv_pipe_bind(&listener->uv.pipe, un->sun_path);
+    }
+    return live_unix_bind(&listener->file, &listener->uv.pipe, un->sun_path,
+                          &net->config->access);
 }
 
 /* Logs the address, with the port that the system chose. */
@@ -113,6 +117,34 @@ explain(const LiveAddress *address, int status)
 }
 
 static bool
+guard(LiveListener *listener, GError **error)
+{
+    const LiveAccess *access = &listener->net->config->access;
+
+    if (listener->channel == CHANNEL_CLIENT &&
+        g_str_has_prefix(listener->address->text, "tcp:") &&
+        access->users.count + access->groups.count > 0) {
+        live_log_warning("allow_users and allow_groups do not protect %s: they "
+                         "apply only to Unix sockets",
+                         listener->address->text);
+    }
+    return listener->file.path == NULL ||
+           live_unix_set_rights(&listener->file, access, error);
+}
+
+void
+live_network_guard(LiveNetwork *net)
+{
+    for (unsigned i = 0; i < net->listener_count; i++) {
+        g_autoptr(GError) error = NULL;
+
+        if (!guard(&net->listeners[i], &error)) {
+            live_log_error("%s; it keeps its old rights", error->message);
+        }
+    }
+}
+
+static bool
 listen_on(LiveNetwork *net, const LiveAddress *address, Channel channel,
           GError **error)
 {
@@ -120,6 +152,7 @@ listen_on(LiveNetwork *net, const LiveAddress *address, Channel channel,
     int status;
 
     listener->net = net;
+    listener->address = address;
     listener->channel = channel;
     if (address->socket.ss_family == AF_UNIX) {
         status = bind_unix(net, listener, address);
@@ -129,6 +162,9 @@ listen_on(LiveNetwork *net, const LiveAddress *address, Channel channel,
                              (const struct sockaddr *)&address->socket, 0);
     }
     listener->uv.handle.data = listener;
+    if (status == 0 && !guard(listener, error)) {
+        return false;
+    }
     if (status == 0) {
         status = uv_listen(&listener->uv.stream, BACKLOG, on_connection);
     }

@@ -69,6 +69,8 @@ void live_network_check_again(LiveNetwork *net);
 /* Listen on all addresses. Connections wait for live_network_start(). False:
  * @error says which one failed and why. */
 bool live_network_listen(LiveNetwork *net, GError **error);
+/* Applies new settings of live_access.h to the sockets, and logs failures. */
+void live_network_guard(LiveNetwork *net);
 /* Begin to dial the peers and to accept connections. Inputs may come from now
  * on. */
 void live_network_start(LiveNetwork *net);

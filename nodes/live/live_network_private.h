@@ -6,6 +6,7 @@
 #include "nodes/live/live_connection.h"
 #include "nodes/live/live_frame.h"
 #include "nodes/live/live_network.h"
+#include "nodes/live/live_unix.h"
 
 /* The datagram link to a peer. */
 typedef struct LivePeer {
@@ -33,8 +34,10 @@ typedef struct LiveListener {
         uv_pipe_t pipe;
     } uv;
     LiveNetwork *net;
-    Channel channel; /* of its clients; 0: it is for peers */
-    bool waiting;    /* a connection came before live_network_start() */
+    const LiveAddress *address;
+    LiveUnixFile file; /* its path is NULL unless it was made for clients */
+    Channel channel;   /* of its clients; 0: it is for peers */
+    bool waiting;      /* a connection came before live_network_start() */
 } LiveListener;
 
 struct LiveNetwork {

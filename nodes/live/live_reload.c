@@ -117,6 +117,8 @@ take(LiveReload *reload, const LiveConfig *fresh)
         }
     }
     compare_peers(reload, fresh);
+    reload->changed += live_access_changes(&now->access, &fresh->access);
+    now->access = fresh->access;
     reload->changed +=
         memcmp(&now->absent, &fresh->absent, sizeof(NodeSet)) != 0;
     reload->changed += now->send_buffer != fresh->send_buffer;

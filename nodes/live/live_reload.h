@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The configuration of a running node, whose file can be read again (SIGHUP).
  *
- * The host can add peers, and change absent, send_buffer, datagram_buffer,
+ * The host can add peers, and change the keys of live_access.h, absent, send_buffer, datagram_buffer,
  * stop_timeout and log_probes. The program gets all config.KEY in an
  * INPUT_CONFIG and reports with PROBE_CONFIG which of them it has changed.
  * Everything else keeps its old value until the node restarts. A file with a

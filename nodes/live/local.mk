@@ -3,6 +3,7 @@
 noinst_LIBRARIES += liblive.a
 liblive_a_SOURCES =
 liblive_a_SOURCES += %D%/live.c %D%/live.h
+liblive_a_SOURCES += %D%/live_access.c %D%/live_access.h
 liblive_a_SOURCES += %D%/live_address.c %D%/live_address.h
 liblive_a_SOURCES += %D%/live_children.c
 liblive_a_SOURCES += %D%/live_clients.c
@@ -47,6 +48,7 @@ liblive_a_SOURCES += %D%/live_standard.c %D%/live_standard.h
 liblive_a_SOURCES += %D%/live_starts.c %D%/live_starts.h
 liblive_a_SOURCES += %D%/live_streams.c
 liblive_a_SOURCES += %D%/live_timer.c %D%/live_timer.h
+liblive_a_SOURCES += %D%/live_unix.c %D%/live_unix.h
 liblive_a_SOURCES += %D%/live_wait.c %D%/live_wait.h
 liblive_a_SOURCES += %D%/live_witnesses.c %D%/live_witnesses.h
 liblive_a_CFLAGS = $(AM_CFLAGS) $(UV_CFLAGS)

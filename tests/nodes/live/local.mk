@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_kv_client
 UNIT_TESTS += %D%/test_live
+UNIT_TESTS += %D%/test_live_access
 UNIT_TESTS += %D%/test_live_claims
 UNIT_TESTS += %D%/test_live_clients
 UNIT_TESTS += %D%/test_live_cluster

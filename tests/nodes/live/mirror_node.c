@@ -82,6 +82,14 @@ mirror_node_start(const char *lines)
     return node;
 }
 
+void
+mirror_node_reload(const char *lines, const char *text)
+{
+    configure(lines);
+    kill(node, SIGHUP);
+    mirror_node_logs(text);
+}
+
 int
 mirror_node_wait(void)
 {

@@ -17,6 +17,8 @@ void mirror_node_tear_down(void);
 /* Starts the node with more @lines in its file. The first does not wait. */
 pid_t mirror_node_spawn(const char *lines);
 pid_t mirror_node_start(const char *lines);
+/* Gives the node other @lines, empties the log and waits for @text in it. */
+void mirror_node_reload(const char *lines, const char *text);
 /* Waits for the end of the node, and returns its exit code. */
 int mirror_node_wait(void);
 bool mirror_node_has_logged(const char *text);
