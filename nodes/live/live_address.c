@@ -3,6 +3,7 @@
 #include "nodes/live/live_address.h"
 
 #include <arpa/inet.h>
+#include <netdb.h>
 #include <netinet/in.h>
 #include <stddef.h>
 #include <string.h>
@@ -83,6 +84,30 @@ live_address_parse(LiveAddress *address, const char *text, GError **error)
     }
     g_strlcpy(address->text, text, sizeof address->text);
     return true;
+}
+
+void
+live_address_of(LiveAddress *address, int fd, bool remote)
+{
+    struct sockaddr *socket = (struct sockaddr *)&address->socket;
+    const struct sockaddr_un *un = (const void *)&address->socket;
+    char host[64], port[8];
+
+    *address = (LiveAddress){.text = "an unknown address",
+                             .size = sizeof address->socket};
+    if ((remote ? getpeername(fd, socket, &address->size)
+                : getsockname(fd, socket, &address->size)) != 0) {
+        return;
+    }
+    if (socket->sa_family == AF_UNIX) {
+        g_snprintf(address->text, sizeof address->text, "unix:%s",
+                   un->sun_path);
+    } else if (getnameinfo(socket, address->size, host, sizeof host, port,
+                           sizeof port, NI_NUMERICHOST | NI_NUMERICSERV) == 0) {
+        g_snprintf(address->text, sizeof address->text,
+                   socket->sa_family == AF_INET ? "tcp:%s:%s" : "tcp:[%s]:%s",
+                   host, port);
+    }
 }
 
 bool

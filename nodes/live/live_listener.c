@@ -7,30 +7,52 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "nodes/live/live_activation.h"
 #include "nodes/live/live_log.h"
 #include "nodes/live/live_network_private.h"
 
 #define BACKLOG 4096
 
-static bool listen_on(LiveNetwork *net, const LiveAddress *address,
-                      Channel channel, GError **error);
+static bool listen_on(LiveListener *listener, int fd, GError **error);
 static void on_connection(uv_stream_t *stream, int status);
+
+static void
+add(LiveNetwork *net, const LiveAddress *addresses, unsigned count,
+    Channel channel)
+{
+    for (unsigned i = 0; i < count; i++) {
+        LiveListener *listener = &net->listeners[net->listener_count++];
+
+        listener->net = net;
+        listener->address = &addresses[i];
+        listener->channel = channel;
+        if (addresses[i].socket.ss_family == AF_UNIX) {
+            uv_pipe_init(net->loop, &listener->uv.pipe, 0);
+        } else {
+            uv_tcp_init(net->loop, &listener->uv.tcp);
+        }
+        listener->uv.handle.data = listener;
+    }
+}
 
 bool
 live_network_listen(LiveNetwork *net, GError **error)
 {
     const LiveConfig *config = net->config;
-    bool good = true;
+    const LiveAddress *addresses[G_N_ELEMENTS(net->listeners)] = {NULL};
+    int fds[G_N_ELEMENTS(net->listeners)];
+    bool good;
 
-    for (unsigned i = 0; good && i < config->listen_peer_count; i++) {
-        good = listen_on(net, &config->listen_peers[i], 0, error);
+    add(net, config->listen_peers, config->listen_peer_count, 0);
+    add(net, config->listen_clients, config->listen_client_count,
+        CHANNEL_CLIENT);
+    add(net, config->listen_http, config->listen_http_count, CHANNEL_HTTP);
+    for (unsigned i = 0; i < net->listener_count; i++) {
+        addresses[i] = net->listeners[i].address;
     }
-    for (unsigned i = 0; good && i < config->listen_client_count; i++) {
-        good =
-            listen_on(net, &config->listen_clients[i], CHANNEL_CLIENT, error);
-    }
-    for (unsigned i = 0; good && i < config->listen_http_count; i++) {
-        good = listen_on(net, &config->listen_http[i], CHANNEL_HTTP, error);
+    good = live_activation_take(addresses, fds, net->listener_count, error);
+    for (unsigned i = 0; good && i < net->listener_count; i++) {
+        good = listen_on(&net->listeners[i], fds[i], error);
     }
     return good;
 }
@@ -64,7 +86,6 @@ bind_unix(LiveNetwork *net, LiveListener *listener, const LiveAddress *address)
     const struct sockaddr_un *un = (const void *)&address->socket;
 
     remove_stale(address);
-    uv_pipe_init(net->loop, &listener->uv.pipe, 0);
     if (listener->channel == 0) {
         return uv_pipe_bind(&listener->uv.pipe, un->sun_path);
     }
@@ -144,24 +165,25 @@ live_network_guard(LiveNetwork *net)
     }
 }
 
+/* @fd is a socket of the service manager, or -1. */
 static bool
-listen_on(LiveNetwork *net, const LiveAddress *address, Channel channel,
-          GError **error)
+listen_on(LiveListener *listener, int fd, GError **error)
 {
-    LiveListener *listener = &net->listeners[net->listener_count++];
+    const LiveAddress *address = listener->address;
+    bool is_unix = address->socket.ss_family == AF_UNIX;
     int status;
 
-    listener->net = net;
-    listener->address = address;
-    listener->channel = channel;
-    if (address->socket.ss_family == AF_UNIX) {
-        status = bind_unix(net, listener, address);
+    if (fd >= 0) {
+        live_log("got %s by socket activation%s", address->text,
+                 is_unix ? "; it keeps its mode and group" : "");
+        status = is_unix ? uv_pipe_open(&listener->uv.pipe, fd)
+                         : uv_tcp_open(&listener->uv.tcp, fd);
+    } else if (is_unix) {
+        status = bind_unix(listener->net, listener, address);
     } else {
-        uv_tcp_init(net->loop, &listener->uv.tcp);
         status = uv_tcp_bind(&listener->uv.tcp,
                              (const struct sockaddr *)&address->socket, 0);
     }
-    listener->uv.handle.data = listener;
     if (status == 0 && !guard(listener, error)) {
         return false;
     }

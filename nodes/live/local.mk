@@ -4,6 +4,7 @@ noinst_LIBRARIES += liblive.a
 liblive_a_SOURCES =
 liblive_a_SOURCES += %D%/live.c %D%/live.h
 liblive_a_SOURCES += %D%/live_access.c %D%/live_access.h
+liblive_a_SOURCES += %D%/live_activation.c %D%/live_activation.h
 liblive_a_SOURCES += %D%/live_address.c %D%/live_address.h
 liblive_a_SOURCES += %D%/live_children.c
 liblive_a_SOURCES += %D%/live_clients.c

@@ -2,6 +2,7 @@
 UNIT_TESTS += %D%/test_kv_client
 UNIT_TESTS += %D%/test_live
 UNIT_TESTS += %D%/test_live_access
+UNIT_TESTS += %D%/test_live_activation
 UNIT_TESTS += %D%/test_live_claims
 UNIT_TESTS += %D%/test_live_clients
 UNIT_TESTS += %D%/test_live_cluster

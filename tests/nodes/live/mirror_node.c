@@ -17,6 +17,8 @@
 
 static char *build, *folder;
 static pid_t node;
+static int passed[2];
+static const char *passed_count;
 
 void
 mirror_node_set_up(void)
@@ -56,6 +58,14 @@ configure(const char *lines)
     ck_assert_int_eq(close(creat("log", 0600)), 0);
 }
 
+void
+mirror_node_pass(int first, int second, const char *count)
+{
+    passed[0] = fcntl(first, F_DUPFD_CLOEXEC, 10);
+    passed[1] = fcntl(second, F_DUPFD_CLOEXEC, 10);
+    passed_count = count;
+}
+
 pid_t
 mirror_node_spawn(const char *lines)
 {
@@ -65,6 +75,12 @@ mirror_node_spawn(const char *lines)
     node = fork();
     if (node == 0) {
         prctl(PR_SET_PDEATHSIG, SIGKILL);
+        if (passed_count != NULL) {
+            dup2(passed[0], 3);
+            dup2(passed[1], 4);
+            g_setenv("LISTEN_FDS", passed_count, TRUE);
+            g_setenv("LISTEN_PID", g_strdup_printf("%d", getpid()), FALSE);
+        }
         if (freopen("log", "a", stderr) != NULL) {
             execl(program, program, "--config", "conf", (char *)NULL);
         }

@@ -14,6 +14,9 @@ void mirror_node_set_up(void);
 /* Stops the node if it runs, and expects exit code 0. */
 void mirror_node_tear_down(void);
 
+/* Passes two sockets to all later nodes, as systemd does. @count is the value
+ * of LISTEN_FDS. */
+void mirror_node_pass(int first, int second, const char *count);
 /* Starts the node with more @lines in its file. The first does not wait. */
 pid_t mirror_node_spawn(const char *lines);
 pid_t mirror_node_start(const char *lines);
