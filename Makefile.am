@@ -55,7 +55,7 @@ LTO =
 LTO_LINK = $(LTO_OFF)
 nodes/%.o netmodel/%.o sim/%.o tests/bench/%.o: LTO = $(LTO_CFLAGS) $(TRAINING)
 nodes/libseedbed_node_a-%.o nodes/host/libseedbed_node_a-%.o: LTO =
-seedbed$(EXEEXT) seedbed-node$(EXEEXT) tests/bench/%: \
+seedbed$(EXEEXT) seedbed-node$(EXEEXT) mycelium-broker$(EXEEXT) tests/bench/%: \
 	LTO_LINK = $(LTO_CFLAGS) $(TRAINING)
 
 include proto/local.mk

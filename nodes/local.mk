@@ -57,6 +57,7 @@ include nodes/broker/local.mk
 include nodes/pubsub/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk
+include nodes/mycelium/local.mk
 include nodes/kv_tool/local.mk
 include nodes/cluster_tool/local.mk
 include nodes/client_lib/local.mk

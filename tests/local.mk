@@ -43,6 +43,7 @@ include tests/nodes/cluster/local.mk
 include tests/nodes/counter/local.mk
 include tests/nodes/swim/local.mk
 include tests/nodes/tlv/local.mk
+include tests/nodes/mycelium/local.mk
 include tests/nodes/kv/local.mk
 include tests/nodes/live/local.mk
 include tests/nodes/pubsub/local.mk

@@ -15,6 +15,8 @@ FUZZERS += %D%/fuzz_report
 FUZZERS += %D%/fuzz_scenario
 FUZZERS += %D%/fuzz_tasks
 FUZZERS += %D%/fuzz_tlv
+FUZZERS += %D%/fuzz_toml
+%C%_fuzz_toml_LDADD = libmycelium.a $(LDADD)
 FUZZERS += %D%/fuzz_trace
 EXTRA_PROGRAMS += $(FUZZERS)
 %D%/%: LTO_LINK = -fsanitize=fuzzer
