@@ -47,6 +47,8 @@ include tests/nodes/mycelium/local.mk
 include tests/nodes/kv/local.mk
 include tests/nodes/live/local.mk
 include tests/nodes/pubsub/local.mk
+include tests/nodes/client_lib/local.mk
+include tests/nodes/broker_tool/local.mk
 include tests/nodes/raft/local.mk
 include tests/nodes/service/local.mk
 include tests/papers/local.mk
@@ -123,6 +125,9 @@ installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_n
 	  $(CC) $(CFLAGS) $(SANITIZE_CFLAGS) -shared -fPIC -o team.so team*.c $$flags
 	$(srcdir)/%D%/nodes/service/test_own_service.sh $(DESTDIR)$(bindir) \
 	  installed/service/team.so installed/service/team.yaml
+	CC="$(CC)" CFLAGS="$(SANITIZE_CFLAGS)" srcdir=$(srcdir) \
+	  $(srcdir)/%D%/nodes/client_lib/test_examples.sh "$(DESTDIR)" \
+	  $(bindir) $(libdir) $(mandir)
 	sh $(srcdir)/%D%/test_install.sh $(DESTDIR)$(bindir) \
 	  $(DESTDIR)$(pkgdatadir) $(DESTDIR)$(mandir)
 	rm -rf installed

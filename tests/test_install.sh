@@ -27,7 +27,8 @@ has() {
     passed=$((passed + 1))
 }
 
-for program in seedbed seedbed-node seedbed-kv seedbed-cluster; do
+for program in seedbed seedbed-node seedbed-kv seedbed-cluster seedbed-pub \
+    seedbed-sub; do
     "$bin/$program" --version >/dev/null || fail "$program --version: exit $?"
     has "$man/man1/$program.1"
 done
