@@ -15,7 +15,8 @@ LIBS_SIM = libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) \
 	$(SQLITE_LIBS) -lpthread -lm
 
 # What unit tests are compiled and linked with.
-LDADD = tests/helpers/libhelpers.a liblive.a $(LIBS_SIM) $(UV_LIBS) $(CHECK_LIBS)
+LDADD = tests/helpers/libhelpers.a liblive.a $(LIBS_SIM) $(UV_LIBS) $(OPENSSL_LIBS) \
+	$(CHECK_LIBS)
 tests/%.o: AM_CFLAGS += $(CHECK_CFLAGS) $(SQLITE_CFLAGS) $(UV_CFLAGS)
 
 UNIT_TESTS =

@@ -24,6 +24,19 @@ add(KvRoute *route, const LiveAddress *address, NodeId node)
     route->places[route->count++] = (Place){.address = *address, .node = node};
 }
 
+static bool
+parse_plain(LiveAddress *address, const char *text, GError **error)
+{
+    if (g_str_has_prefix(text, "tls:")) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "found '%s', but this tool does not speak TLS; use a tcp: "
+                    "or unix: address of listen.clients",
+                    text);
+        return false;
+    }
+    return live_address_parse(address, text, error);
+}
+
 KvRoute *
 kv_route_new(const char *addresses, GError **error)
 {
@@ -39,7 +52,7 @@ kv_route_new(const char *addresses, GError **error)
     for (unsigned i = 0; list[i] != NULL; i++) {
         LiveAddress address;
 
-        if (!live_address_parse(&address, g_strstrip(list[i]), error)) {
+        if (!parse_plain(&address, g_strstrip(list[i]), error)) {
             kv_route_free(route);
             return NULL;
         }
@@ -100,7 +113,7 @@ kv_route_learn(KvRoute *route, NodeId node, Slice text)
     LiveAddress address;
 
     if (node == 0 || copy == NULL || route->count >= NODE_ID_MAX ||
-        !live_address_parse(&address, copy, NULL)) {
+        !parse_plain(&address, copy, NULL)) {
         return;
     }
     for (unsigned i = 0; i < route->count; i++) {

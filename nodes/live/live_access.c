@@ -86,11 +86,38 @@ parse_groups(LiveAccess *access, const char *value, GError **error)
     return add_ids(&access->groups, value, true, error);
 }
 
+static bool
+parse_certificate(LiveAccess *access, const char *value, GError **error)
+{
+    (void)error;
+    access->tls.certificate = g_strdup(value);
+    return true;
+}
+
+static bool
+parse_key(LiveAccess *access, const char *value, GError **error)
+{
+    (void)error;
+    access->tls.key = g_strdup(value);
+    return true;
+}
+
+static bool
+parse_ca(LiveAccess *access, const char *value, GError **error)
+{
+    (void)error;
+    access->tls.ca = g_strdup(value);
+    return true;
+}
+
 static const Key keys[] = {
     {"socket_mode", parse_socket_mode},
     {"socket_group", parse_socket_group},
     {"allow_users", parse_users},
     {"allow_groups", parse_groups},
+    {"tls.certificate", parse_certificate},
+    {"tls.key", parse_key},
+    {"tls.ca", parse_ca},
 };
 
 static const Key *
@@ -128,5 +155,8 @@ live_access_changes(const LiveAccess *a, const LiveAccess *b)
     count += memcmp(&a->socket_group, &b->socket_group, sizeof(LiveIds)) != 0;
     count += memcmp(&a->users, &b->users, sizeof(LiveIds)) != 0;
     count += memcmp(&a->groups, &b->groups, sizeof(LiveIds)) != 0;
+    count += g_strcmp0(a->tls.certificate, b->tls.certificate) != 0;
+    count += g_strcmp0(a->tls.key, b->tls.key) != 0;
+    count += g_strcmp0(a->tls.ca, b->tls.ca) != 0;
     return count;
 }

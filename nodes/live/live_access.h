@@ -8,8 +8,12 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#define LIVE_ACCESS_KEYS "socket_mode, socket_group, allow_users, allow_groups"
-#define LIVE_IDS_MAX     64u
+#include "nodes/live/live_certificates.h"
+
+#define LIVE_ACCESS_KEYS                                                       \
+    "socket_mode, socket_group, allow_users, allow_groups, "                   \
+    "tls.certificate, tls.key, tls.ca"
+#define LIVE_IDS_MAX 64u
 
 /* Users or groups. */
 typedef struct LiveIds {
@@ -21,6 +25,7 @@ typedef struct LiveAccess {
     mode_t socket_mode;   /* 0: not set */
     LiveIds socket_group; /* at most one */
     LiveIds users, groups;
+    LiveCertificates tls;
 } LiveAccess;
 
 bool live_access_has_key(const char *key);

@@ -67,19 +67,20 @@ live_address_parse(LiveAddress *address, const char *text, GError **error)
     bool good = false;
 
     memset(address, 0, sizeof *address);
+    address->tls = g_str_has_prefix(text, "tls:");
     if (strlen(text) < sizeof address->text) {
         if (g_str_has_prefix(text, "unix:")) {
             good = parse_unix(address, text + strlen("unix:"));
-        } else if (g_str_has_prefix(text, "tcp:")) {
+        } else if (address->tls || g_str_has_prefix(text, "tcp:")) {
             good = parse_tcp(address, text + strlen("tcp:"));
         }
     }
     if (!good) {
         memset(address, 0, sizeof *address);
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "found '%s', expected tcp:HOST:PORT (numeric host) or "
+                    "found '%s', expected %s:HOST:PORT (numeric host) or "
                     "unix:PATH (at most 107 bytes)",
-                    text);
+                    text, g_str_has_prefix(text, "tls:") ? "tls" : "tcp");
         return false;
     }
     g_strlcpy(address->text, text, sizeof address->text);
@@ -123,13 +124,20 @@ live_address_any_port(const LiveAddress *address)
                 0);
 }
 
+/* Returns the text behind "tcp:" or "tls:". */
+static const char *
+host_of(const LiveAddress *address)
+{
+    return address->text + strlen("tcp:");
+}
+
 static bool
 is_local(const LiveAddress *address)
 {
     const struct sockaddr_in6 *ip6 = (const void *)&address->socket;
 
     return address->socket.ss_family == AF_UNIX ||
-           g_str_has_prefix(address->text, "tcp:127.") ||
+           g_str_has_prefix(host_of(address), "127.") ||
            (address->socket.ss_family == AF_INET6 &&
             IN6_IS_ADDR_LOOPBACK(&ip6->sin6_addr));
 }
@@ -139,7 +147,7 @@ is_any_host(const LiveAddress *address)
 {
     const struct sockaddr_in6 *ip6 = (const void *)&address->socket;
 
-    return g_str_has_prefix(address->text, "tcp:0.0.0.0:") ||
+    return g_str_has_prefix(host_of(address), "0.0.0.0:") ||
            (address->socket.ss_family == AF_INET6 &&
             IN6_IS_ADDR_UNSPECIFIED(&ip6->sin6_addr));
 }
@@ -162,9 +170,9 @@ live_address_for_others(LiveAddress *out, const LiveAddress *listener,
     } else if (!is_any_host(listener)) {
         text = g_strdup(listener->text);
     } else if (node->socket.ss_family != AF_UNIX && !is_any_host(node)) {
-        text = g_strdup_printf("%.*s%s",
-                               (int)(strrchr(node->text, ':') - node->text),
-                               node->text, strrchr(listener->text, ':'));
+        text = g_strdup_printf("%s:%.*s%s", listener->tls ? "tls" : "tcp",
+                               (int)(strrchr(node->text, ':') - host_of(node)),
+                               host_of(node), strrchr(listener->text, ':'));
     }
     return text != NULL && strchr(text, '\n') == NULL &&
            live_address_parse(out, text, NULL);

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where a node listens: `tcp:HOST:PORT` with a numeric host, or `unix:PATH`. */
+/* Where a node listens: `tcp:HOST:PORT` or `tls:HOST:PORT` with a numeric host, or `unix:PATH`. */
 #ifndef SEEDBED_LIVE_ADDRESS_H
 #define SEEDBED_LIVE_ADDRESS_H
 
@@ -11,9 +11,10 @@ typedef struct LiveAddress {
     char text[128]; /* as written; empty: none */
     struct sockaddr_storage socket;
     socklen_t size;
+    bool tls;
 } LiveAddress;
 
-/* Parses `tcp:HOST:PORT` or `unix:PATH`. On an error, returns false and sets
+/* Parses @text. On an error, returns false and sets
  * @error. */
 bool live_address_parse(LiveAddress *address, const char *text, GError **error);
 /* Sets @address to that of the socket @fd, or of its other end if @remote. Its

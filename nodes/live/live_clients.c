@@ -142,13 +142,55 @@ admit(LiveConnection *conn)
     live_streams_accept_client(net, conn, id, listener->channel);
 }
 
+static void
+on_handshake(LiveConnection *conn)
+{
+    const LiveListener *listener = conn->owner;
+
+    listener->net->handshake_count--;
+    admit(conn);
+}
+
+static void
+on_no_handshake(LiveConnection *conn, LiveConnectionEnd end, const char *why)
+{
+    const LiveListener *listener = conn->owner;
+
+    (void)end, (void)why;
+    listener->net->handshake_count--;
+    live_connection_kill(conn);
+}
+
+/* A client gets no id before its handshake is done. Until then it can take the
+ * place only of another handshake. */
+static void
+await_handshake(LiveNetwork *net, LiveConnection *conn)
+{
+    static const LiveConnectionOps ops = {.connected = on_handshake,
+                                          .ended = on_no_handshake};
+    struct rlimit limit;
+
+    getrlimit(RLIMIT_NOFILE, &limit);
+    if (net->handshake_count >= CLAMP(limit.rlim_cur / 16, 1, NODE_ID_MAX)) {
+        live_log_seldom("closed the oldest of %u unfinished TLS handshakes",
+                        net->handshake_count);
+        on_no_handshake(live_connections_oldest(&net->conns, &ops),
+                        LIVE_CONNECTION_BROKEN, NULL);
+    }
+    net->handshake_count++;
+    live_connection_become(conn, &ops, 0);
+    live_connection_secure(conn, LIVE_TLS_CLIENT);
+}
+
 void
 live_clients_accept(LiveListener *listener)
 {
     LiveConnection *conn = live_connection_accept(
         &listener->net->conns, &listener->uv.stream, NULL, listener, 0);
 
-    if (conn != NULL) {
+    if (conn != NULL && listener->address->tls) {
+        await_handshake(listener->net, conn);
+    } else if (conn != NULL) {
         admit(conn);
     }
 }

@@ -92,7 +92,8 @@ live_config_parse(const char *path, const char *text, GError **error)
         parser.line = i + 1;
         good = parse_line(&parser, lines[i], error);
     }
-    good = good && finish(&parser, error);
+    good = good && finish(&parser, error) &&
+           live_config_load_tls(parser.config, error);
     g_free(parser.peers);
     if (!good) {
         live_config_free(parser.config);
@@ -668,6 +669,7 @@ live_config_free(LiveConfig *config)
     if (config == NULL) {
         return;
     }
+    live_certificates_clear(&config->access.tls);
     g_free(config->path);
     g_free(config->program);
     g_free(config->data);

@@ -37,7 +37,7 @@
  *
  * live_access.h has further keys.
  *
- * An address is tcp:HOST:PORT with a numeric HOST ([::1] for IPv6), or
+ * An address is tcp:HOST:PORT or tls:HOST:PORT with a numeric HOST ([::1] for IPv6), or
  * unix:PATH of at most 107 bytes. Port 0 asks the system for a free one,
  * which the log tells. */
 #ifndef SEEDBED_LIVE_CONFIG_H
@@ -120,6 +120,11 @@ LiveConfig *live_config_load(const char *path, GError **error);
  * @error if it cannot be read or is not text. */
 char *live_config_read(const char *path, GError **error);
 void live_config_free(LiveConfig *config);
+/* Reads the files for TLS. live_config_parse() calls it. */
+bool live_config_load_tls(LiveConfig *config, GError **error);
+/* Returns false if an address of @config needs a file that @files lacks. */
+bool live_config_fits_tls(const LiveConfig *config,
+                          const LiveCertificates *files, GError **error);
 
 /* Returns "path:line" of @key, or "path" if the file does not have it. The
  * caller owns it. */

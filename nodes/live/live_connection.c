@@ -10,9 +10,9 @@
 #include <string.h>
 #include <sys/un.h>
 
-#include "nodes/live/live_memory.h"
+#include "nodes/live/live_connection_private.h"
+#include "nodes/live/live_log.h"
 
-#define READ_BYTES (256u * 1024u)
 /* The largest write request. It is small, so that free space in the send buffer
  * is noticed early. */
 #define WRITE_BYTES (256u * 1024u)
@@ -22,15 +22,13 @@
 #define DRAIN_MS 2000u
 /* How long connecting may take. The kernel waits longer after each attempt, so
  * it would notice late that a network is back. */
-#define DIAL_MS 1000u
+#define DIAL_MS      1000u
+#define HANDSHAKE_MS 5000u
 /* A connection ends if sent bytes are not acknowledged for this time. */
 #define SILENCE_MS 2000u
 /* An idle connection is probed after this time, and again every second. */
 #define PROBE_AFTER_S 10u
 
-static void update_reading(LiveConnection *conn);
-static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer);
-static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer);
 static void notice_silence(uv_tcp_t *tcp);
 static void on_connect(uv_connect_t *request, int status);
 static void on_written(uv_write_t *request, int status);
@@ -38,8 +36,6 @@ static void on_shutdown(uv_shutdown_t *request, int status);
 static void on_close(uv_handle_t *handle);
 static void push(LiveConnection *conn);
 static void leave_on(LiveConnection *conn);
-static void ended(LiveConnection *conn, LiveConnectionEnd end, const char *why);
-static void list_unsent(LiveConnection *conn);
 
 static LiveConnection *
 conn_new(LiveConnections *conns, bool is_unix, const LiveConnectionOps *ops,
@@ -77,9 +73,20 @@ live_connection_accept(LiveConnections *conns, uv_stream_t *listener,
     if (!is_unix) {
         notice_silence(&conn->uv.tcp);
     }
-    conn->connected = true;
-    update_reading(conn);
+    conn->open = conn->connected = true;
+    live_connection_update_reading(conn);
     return conn;
+}
+
+void
+live_connection_secure(LiveConnection *conn, LiveTlsSide side)
+{
+    LiveAddress remote;
+
+    live_address_of(&remote, live_connection_fd(conn), true);
+    conn->tls = live_tls_new(conn->conns->certificates, side, &remote);
+    conn->connected = false;
+    conn->deadline = uv_now(conn->conns->loop) + HANDSHAKE_MS;
 }
 
 /* By default, TCP gives up a silent peer only after a quarter of an hour, and
@@ -120,7 +127,11 @@ live_connection_dial(LiveConnections *conns, const LiveAddress *address,
     int status = 0;
 
     conn->connect.data = conn;
-    if (is_unix) {
+    if (address->tls && conns->certificates->ca == NULL) {
+        live_log_seldom("cannot connect to %s: this node has no tls.ca",
+                        address->text);
+        status = UV_EINVAL;
+    } else if (is_unix) {
         uv_pipe_connect(
             &conn->connect, &conn->uv.pipe,
             ((const struct sockaddr_un *)(const void *)socket)->sun_path,
@@ -132,6 +143,10 @@ live_connection_dial(LiveConnections *conns, const LiveAddress *address,
     if (status != 0) {
         live_connection_kill(conn);
         return NULL;
+    }
+    if (address->tls) {
+        conn->tls =
+            live_tls_new(conns->certificates, LIVE_TLS_DIALLED_PEER, address);
     }
     conn->deadline = uv_now(conns->loop) + DIAL_MS;
     return conn;
@@ -164,121 +179,35 @@ on_connect(uv_connect_t *request, int status)
         return;
     }
     if (status != 0) {
-        ended(conn, LIVE_CONNECTION_BROKEN, uv_strerror(status));
+        live_connection_ended(conn, LIVE_CONNECTION_BROKEN,
+                              uv_strerror(status));
         return;
     }
+    conn->open = true;
+    if (conn->uv.handle.type == UV_TCP) {
+        notice_silence(&conn->uv.tcp);
+    }
+    if (conn->tls == NULL) {
+        live_connection_established(conn);
+        return;
+    }
+    conn->deadline = uv_now(conn->conns->loop) + HANDSHAKE_MS;
+    live_connection_update_reading(conn);
+    live_connection_decrypt(conn);
+}
+
+void
+live_connection_established(LiveConnection *conn)
+{
     conn->connected = true;
     if (!conn->leaving) {
         conn->deadline = 0;
     }
-    if (conn->uv.handle.type == UV_TCP) {
-        notice_silence(&conn->uv.tcp);
-    }
-    update_reading(conn);
+    live_connection_update_reading(conn);
     if (!conn->leaving && conn->ops->connected != NULL) {
         conn->ops->connected(conn);
     }
-    list_unsent(conn);
-}
-
-/* ---- receiving ---- */
-
-void
-live_connection_pause(LiveConnection *conn, bool paused)
-{
-    conn->paused = paused;
-    update_reading(conn);
-}
-
-static void
-update_reading(LiveConnection *conn)
-{
-    bool on = !conn->paused || conn->leaving;
-
-    if (conn->dead || conn->eof || conn->reading == on || !conn->connected) {
-        return;
-    }
-    conn->reading = on;
-    if (on) {
-        uv_read_start(&conn->uv.stream, on_alloc, on_read);
-    } else {
-        uv_read_stop(&conn->uv.stream);
-    }
-}
-
-/* Returns the place for the next bytes. */
-static uv_buf_t
-room(const LiveConnection *conn)
-{
-    if (conn->in == NULL || conn->leaving) {
-        return uv_buf_init((char *)conn->conns->block->data, READ_BYTES);
-    }
-    /* The owner takes all it can, so there is always room. */
-    g_assert(conn->in_used < conn->in_size);
-    return uv_buf_init((char *)conn->in + conn->in_used,
-                       (unsigned)(conn->in_size - conn->in_used));
-}
-
-/* Gives the owner the @count bytes that were put into room(). */
-static void
-hand_over(LiveConnection *conn, size_t count)
-{
-    const LiveConnectionOps *ops = conn->ops;
-    size_t have = conn->in_used + count;
-    size_t used;
-
-    if (conn->leaving) {
-        return;
-    }
-    if (conn->in == NULL) {
-        Bytes *bytes = live_memory_cut(&conn->conns->block, count);
-
-        used = ops->received(conn, slice_bytes(bytes));
-        bytes_unref(bytes);
-        g_assert(conn->dead || conn->leaving || used == count);
-        return;
-    }
-    used = ops->received(conn, slice_of(conn->in, have));
-    if (conn->dead || conn->leaving || conn->ops != ops) {
-        conn->in_used = 0;
-        return;
-    }
-    g_assert(used <= have);
-    conn->in_used = have - used;
-    if (used > 0 && conn->in_used > 0) {
-        memmove(conn->in, conn->in + used, conn->in_used);
-    }
-}
-
-/* libuv would read 32 blocks in a row, while nothing is sent and all others
- * wait. Without a buffer, it goes on in the next turn of the loop. */
-static void
-on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
-{
-    LiveConnection *conn = handle->data;
-
-    (void)suggested;
-    *buffer = conn->yields ? uv_buf_init(NULL, 0) : room(conn);
-}
-
-static void
-on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
-{
-    LiveConnection *conn = stream->data;
-
-    conn->yields = count == READ_BYTES;
-    if (conn->dead || count == 0 || (count == UV_ENOBUFS && buffer->len == 0)) {
-        return;
-    }
-    if (count < 0) {
-        conn->eof = true;
-        uv_read_stop(stream);
-        ended(conn,
-              count == UV_EOF ? LIVE_CONNECTION_EOF : LIVE_CONNECTION_BROKEN,
-              uv_strerror((int)count));
-        return;
-    }
-    hand_over(conn, (size_t)count);
+    live_connection_list(conn);
 }
 
 /* ---- sending ---- */
@@ -286,13 +215,13 @@ on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
 size_t
 live_connection_unsent(const LiveConnection *conn)
 {
-    return conn->out.size;
+    return conn->out.size + (conn->tls != NULL ? conn->tls->out.size : 0);
 }
 
-static void
-list_unsent(LiveConnection *conn)
+void
+live_connection_list(LiveConnection *conn)
 {
-    if (!conn->listed && conn->connected && !conn->dead) {
+    if (!conn->listed && conn->open && !conn->dead) {
         conn->listed = true;
         g_ptr_array_add(conn->conns->unsent, conn);
     }
@@ -314,7 +243,7 @@ live_connection_send_parts(LiveConnection *conn, const Slice *parts,
     for (unsigned i = 0; i < count && !conn->dead; i++) {
         live_queue_add(&conn->out, parts[i]);
     }
-    list_unsent(conn);
+    live_connection_list(conn);
 }
 
 void
@@ -324,8 +253,28 @@ live_connections_flush(LiveConnections *conns)
         LiveConnection *conn = g_ptr_array_steal_index_fast(conns->unsent, 0);
 
         conn->listed = false;
+        if (conn->held && conn->reading) {
+            live_connection_decrypt(conn);
+        }
         push(conn);
     }
+}
+
+/* Returns the queue whose bytes go to the socket. */
+static LiveQueue *
+wire(LiveConnection *conn)
+{
+    return conn->tls != NULL ? &conn->tls->out : &conn->out;
+}
+
+/* Encrypts the next bytes if needed. Returns false if there are none to write. */
+static bool
+fill_wire(LiveConnection *conn)
+{
+    if (conn->tls != NULL && conn->connected) {
+        live_tls_write(conn->tls, &conn->out, WRITE_BYTES, conn->leaving);
+    }
+    return wire(conn)->size > 0;
 }
 
 /* Writes the first bytes of @queue. If the kernel takes none now, a request
@@ -357,18 +306,21 @@ push(LiveConnection *conn)
 {
     size_t before = live_connection_unsent(conn);
 
-    while (!conn->dead && conn->writing == 0 && conn->out.size > 0) {
-        int status = write_some(conn, &conn->out);
+    while (!conn->dead && conn->writing == 0 && fill_wire(conn)) {
+        int status = write_some(conn, wire(conn));
 
         if (status != 0) {
-            ended(conn, LIVE_CONNECTION_BROKEN, uv_strerror(status));
+            live_connection_ended(conn, LIVE_CONNECTION_BROKEN,
+                                  uv_strerror(status));
             return;
         }
     }
     if (conn->dead) {
         return;
     }
-    if (conn->leaving) {
+    if (conn->tls != NULL && conn->tls->failure != NULL) {
+        live_connection_ended(conn, LIVE_CONNECTION_BROKEN, conn->tls->failure);
+    } else if (conn->leaving) {
         leave_on(conn);
     } else if (live_connection_unsent(conn) < before &&
                conn->ops->drained != NULL) {
@@ -385,10 +337,11 @@ on_written(uv_write_t *request, int status)
         return;
     }
     if (status != 0) {
-        ended(conn, LIVE_CONNECTION_BROKEN, uv_strerror(status));
+        live_connection_ended(conn, LIVE_CONNECTION_BROKEN,
+                              uv_strerror(status));
         return;
     }
-    live_queue_drop(&conn->out, conn->writing);
+    live_queue_drop(wire(conn), conn->writing);
     conn->writing = 0;
     if (!conn->leaving && conn->ops->drained != NULL) {
         conn->ops->drained(conn);
@@ -400,9 +353,17 @@ on_written(uv_write_t *request, int status)
 
 /* ---- the end ---- */
 
-static void
-ended(LiveConnection *conn, LiveConnectionEnd end, const char *why)
+void
+live_connection_ended(LiveConnection *conn, LiveConnectionEnd end,
+                      const char *why)
 {
+    const LiveTls *tls = conn->tls;
+
+    if (tls != NULL && conn->open &&
+        (!conn->connected || tls->failure != NULL)) {
+        live_log_seldom("TLS with %s failed: %s", tls->remote.text,
+                        tls->failure != NULL ? tls->failure : why);
+    }
     if (conn->leaving) {
         if (end == LIVE_CONNECTION_BROKEN || conn->shut) {
             live_connection_kill(conn);
@@ -421,9 +382,9 @@ live_connection_leave(LiveConnection *conn)
     }
     conn->leaving = true;
     conn->deadline = uv_now(conn->conns->loop) + LEAVE_MS;
-    update_reading(conn);
+    live_connection_update_reading(conn);
     if (conn->connected) {
-        list_unsent(conn); /* push() continues with it */
+        live_connection_list(conn); /* push() continues with it */
     }
 }
 
@@ -431,7 +392,7 @@ live_connection_leave(LiveConnection *conn)
 static void
 leave_on(LiveConnection *conn)
 {
-    if (live_connection_unsent(conn) > 0 || conn->shut) {
+    if (live_connection_unsent(conn) > 0 || !conn->connected || conn->shut) {
         return;
     }
     conn->shut = true;
@@ -472,6 +433,7 @@ on_close(uv_handle_t *handle)
     live_queue_clear(&conn->out);
     g_free(conn->in);
     g_free(conn->addresses);
+    live_tls_free(conn->tls);
     g_free(conn);
 }
 
@@ -487,7 +449,7 @@ check_paused(LiveConnection *conn)
         getsockopt(live_connection_fd(conn), SOL_SOCKET, SO_ERROR, &error,
                    &size) == 0 &&
         (error == EPIPE || error == ECONNRESET || error == ETIMEDOUT)) {
-        ended(conn, LIVE_CONNECTION_BROKEN, g_strerror(error));
+        live_connection_ended(conn, LIVE_CONNECTION_BROKEN, g_strerror(error));
     }
 }
 
@@ -510,7 +472,10 @@ live_connections_sweep(LiveConnections *conns)
         } else if (conn->leaving) {
             live_connection_kill(conn);
         } else {
-            ended(conn, LIVE_CONNECTION_BROKEN, "it does not answer");
+            live_connection_ended(conn, LIVE_CONNECTION_BROKEN,
+                                  conn->open && !conn->connected
+                                      ? "the handshake took more than 5 s"
+                                      : "it does not answer");
         }
     }
 }
@@ -544,6 +509,24 @@ live_connections_drain(LiveConnections *conns)
             }
         }
     }
+}
+
+LiveConnection *
+live_connections_oldest(const LiveConnections *conns,
+                        const LiveConnectionOps *ops)
+{
+    LiveConnection *oldest = NULL;
+
+    for (guint i = 0; i < conns->all->len; i++) {
+        LiveConnection *conn = conns->all->pdata[i];
+
+        if (conn->ops == ops &&
+            (oldest == NULL || conn->deadline < oldest->deadline)) {
+            oldest = conn;
+        }
+    }
+    g_assert(oldest != NULL);
+    return oldest;
 }
 
 void

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One connection of a live node, TCP or Unix: it dials, reads into a buffer,
+/* One connection of a live node, TCP, TLS or Unix: it dials, reads into a buffer,
  * writes from a bounded one, and closes without losing sent bytes. The bytes
  * have no meaning here.
  *
@@ -15,6 +15,7 @@
 #include "nodes/live/live_frame.h"
 #include "nodes/live/live_origin.h"
 #include "nodes/live/live_queue.h"
+#include "nodes/live/live_tls.h"
 
 typedef struct LiveConnection LiveConnection;
 
@@ -26,8 +27,8 @@ typedef enum LiveConnectionEnd {
 /* Calls to the owner of a connection. After ended(), the owner calls
  * live_connection_leave() or live_connection_kill(). */
 typedef struct LiveConnectionOps {
-    void (*connected)(
-        LiveConnection *conn); /* of live_connection_dial(); may be NULL */
+    /* After live_connection_dial() or live_connection_secure(). May be NULL. */
+    void (*connected)(LiveConnection *conn);
     /* Returns how many of @bytes it has handled.
      * The others are passed again, together with the bytes that follow them. */
     size_t (*received)(LiveConnection *conn, Slice bytes);
@@ -42,6 +43,7 @@ typedef struct LiveConnections {
     uv_loop_t *loop;
     GPtrArray *all; /* not closing */
     GPtrArray *unsent;
+    const LiveCertificates *certificates; /* set it before TLS is used */
     Bytes *block; /* for the next read of any connection */
 } LiveConnections;
 
@@ -63,7 +65,10 @@ struct LiveConnection {
     char *addresses;   /* the owner's: a note that waits; freed at the end */
     bool disagrees;    /* the owner's: the peer has other witnesses */
     bool admitted;     /* the owner's: the peer's notes were good */
-    bool connected;
+    LiveTls *tls;      /* or NULL */
+    bool open;         /* the socket is connected */
+    bool connected;    /* and the TLS handshake is done, if there is one */
+    bool held;         /* a pause may have left bytes in `tls` */
     bool reading;
     bool paused;
     bool yields; /* it has read a full block in this turn of the loop */
@@ -88,11 +93,14 @@ struct LiveConnection {
 
 void live_connections_init(LiveConnections *conns, uv_loop_t *loop);
 void live_connections_clear(LiveConnections *conns);
-/* Hands the bytes sent since the last call to the kernel. May call ended(). */
+/* Hands the bytes sent since the last call to the kernel. May call the owners. */
 void live_connections_flush(LiveConnections *conns);
 /* Closes the connections whose deadline has passed. Call it now and then. May
  * call ended(). */
 void live_connections_sweep(LiveConnections *conns);
+/* Returns the connection with @ops that has the first deadline. One must exist. */
+LiveConnection *live_connections_oldest(const LiveConnections *conns,
+                                        const LiveConnectionOps *ops);
 /* Runs the loop until all bytes are delivered, for at most 2 s, and closes the
  * connections. All of them must be leaving. */
 void live_connections_drain(LiveConnections *conns);
@@ -105,6 +113,9 @@ LiveConnection *live_connection_accept(LiveConnections *conns,
                                        uv_stream_t *listener,
                                        const LiveConnectionOps *ops,
                                        void *owner, size_t in_size);
+/* Begins TLS on a connection that was just accepted. Calls connected() or
+ * ended() within 5 s. A failed handshake is logged. */
+void live_connection_secure(LiveConnection *conn, LiveTlsSide side);
 /* Dials @address. Calls connected() or ended() later, never during this
  * call. */
 LiveConnection *live_connection_dial(LiveConnections *conns,

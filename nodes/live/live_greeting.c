@@ -8,53 +8,58 @@
  * time. */
 #define GREETINGS_MAX 256u
 #define GREETING_MS   5000u
+/* The first byte of a TLS connection. */
+#define TLS_HANDSHAKE 22u
 
+static void await_hello(LiveConnection *conn);
 static size_t greeting_received(LiveConnection *conn, Slice bytes);
 static void greeting_ended(LiveConnection *conn, LiveConnectionEnd end,
                            const char *why);
 
 static const LiveConnectionOps greeting_ops = {
+    .connected = await_hello,
     .received = greeting_received,
     .ended = greeting_ended,
 };
 
 /* Closes the connection that has waited longest for its hello, so that silent
- * connections don't keep peers away. @fresh stays. */
+ * connections don't keep peers away. */
 static void
-drop_mute(LiveNetwork *net, const LiveConnection *fresh)
+drop_mute(LiveNetwork *net)
 {
-    LiveConnection *oldest = NULL;
-
-    for (guint i = 0; i < net->conns.all->len; i++) {
-        LiveConnection *conn = net->conns.all->pdata[i];
-
-        if (conn->ops == &greeting_ops && conn != fresh &&
-            (oldest == NULL || conn->deadline < oldest->deadline)) {
-            oldest = conn;
-        }
-    }
-    g_assert(oldest != NULL);
     live_log_seldom("closed a connection to the port for peers: %u others have "
                     "not sent a hello either",
                     GREETINGS_MAX);
     net->greeting_count--;
-    live_connection_kill(oldest);
+    live_connection_kill(live_connections_oldest(&net->conns, &greeting_ops));
+}
+
+static void
+await_hello(LiveConnection *conn)
+{
+    conn->deadline = uv_now(conn->conns->loop) + GREETING_MS;
 }
 
 void
-live_greeting_accept(LiveNetwork *net, uv_stream_t *listener)
+live_greeting_accept(LiveListener *listener)
 {
-    LiveConnection *conn = live_connection_accept(
-        &net->conns, listener, &greeting_ops, net, LIVE_HELLO_SIZE);
+    LiveNetwork *net = listener->net;
+    LiveConnection *conn;
 
+    if (net->greeting_count >= GREETINGS_MAX) {
+        drop_mute(net);
+    }
+    conn = live_connection_accept(&net->conns, &listener->uv.stream,
+                                  &greeting_ops, net, LIVE_HELLO_SIZE);
     if (conn == NULL) {
         return;
     }
-    if (net->greeting_count >= GREETINGS_MAX) {
-        drop_mute(net, conn);
-    }
     net->greeting_count++;
-    conn->deadline = uv_now(net->loop) + GREETING_MS;
+    if (listener->address->tls) {
+        live_connection_secure(conn, LIVE_TLS_ACCEPTED_PEER);
+    } else {
+        await_hello(conn);
+    }
 }
 
 /* Returns false, and logs why, if the sender's configuration contradicts this
@@ -96,6 +101,9 @@ greeting_received(LiveConnection *conn, Slice bytes)
     case LIVE_PARSE_MORE:
         return 0;
     case LIVE_PARSE_BAD:
+        if (bytes.data[0] == TLS_HANDSHAKE) {
+            why = "it speaks TLS, but this address does not begin with tls:";
+        }
         greeting_ended(conn, LIVE_CONNECTION_BROKEN, why);
         return 0;
     case LIVE_PARSE_GOOD:
@@ -122,7 +130,7 @@ greeting_ended(LiveConnection *conn, LiveConnectionEnd end, const char *why)
 {
     LiveNetwork *net = conn->owner;
 
-    if (end == LIVE_CONNECTION_BROKEN) {
+    if (end == LIVE_CONNECTION_BROKEN && conn->connected) {
         live_log_seldom("closed a connection to the port for peers: %s", why);
     }
     net->greeting_count--;

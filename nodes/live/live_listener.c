@@ -54,6 +54,9 @@ live_network_listen(LiveNetwork *net, GError **error)
     for (unsigned i = 0; good && i < net->listener_count; i++) {
         good = listen_on(&net->listeners[i], fds[i], error);
     }
+    if (good) {
+        live_certificates_log(&config->access.tls);
+    }
     return good;
 }
 
@@ -143,7 +146,8 @@ guard(LiveListener *listener, GError **error)
     const LiveAccess *access = &listener->net->config->access;
 
     if (listener->channel == CHANNEL_CLIENT &&
-        g_str_has_prefix(listener->address->text, "tcp:") &&
+        listener->uv.handle.type == UV_TCP &&
+        !(listener->address->tls && access->tls.ca != NULL) &&
         access->users.count + access->groups.count > 0) {
         live_log_warning("allow_users and allow_groups do not protect %s: they "
                          "apply only to Unix sockets",
@@ -156,6 +160,7 @@ guard(LiveListener *listener, GError **error)
 void
 live_network_guard(LiveNetwork *net)
 {
+    live_certificates_log(&net->config->access.tls);
     for (unsigned i = 0; i < net->listener_count; i++) {
         g_autoptr(GError) error = NULL;
 
@@ -228,5 +233,5 @@ on_connection(uv_stream_t *stream, int status)
         live_clients_accept(listener);
         return;
     }
-    live_greeting_accept(net, stream);
+    live_greeting_accept(listener);
 }

@@ -27,6 +27,7 @@ live_network_new(uv_loop_t *loop, const LiveConfig *config, LiveDeliver deliver,
     net->accepted_counts = g_new0(unsigned, net->capacity + 1);
     net->clients = g_new0(LiveConnection *, NODE_ID_MAX + 1);
     live_connections_init(&net->conns, loop);
+    net->conns.certificates = &config->access.tls;
     uv_timer_init(loop, &net->sweep);
     net->sweep.data = net;
     for (NodeId id = 1; id <= net->capacity; id++) {

@@ -23,8 +23,8 @@
  *   connected client has. If there are too many clients, a new one takes the
  *   place of the one that has been idle for longest, unless the program watches
  *   its clients. The same holds for listen.http and CHANNEL_HTTP.
- * - Peers are not authenticated. Use only addresses on a trusted network or in
- *   a protected directory.
+ * - Only TLS authenticates peers. Use other addresses only on a trusted
+ *   network or in a protected directory.
  * - Invalid bytes close the connection and write one line to the log. */
 #ifndef SEEDBED_LIVE_NETWORK_H
 #define SEEDBED_LIVE_NETWORK_H

@@ -59,9 +59,10 @@ struct LiveNetwork {
     LiveListener listeners[3 * LIVE_LISTEN_MAX];
     unsigned listener_count;
     bool started;
-    bool leaving;            /* see live_network_leave() */
-    unsigned greeting_count; /* accepted, but the hello has not arrived */
-    LivePeer *peers;         /* [1..capacity] */
+    bool leaving;             /* see live_network_leave() */
+    unsigned greeting_count;  /* accepted, but the hello has not arrived */
+    unsigned handshake_count; /* of TLS clients */
+    LivePeer *peers;          /* [1..capacity] */
     uv_timer_t sweep;
     GHashTable *streams;       /* LinkId -> LiveConnection, for look-up only */
     unsigned *accepted_counts; /* [peer] streams accepted from it */
@@ -71,7 +72,7 @@ struct LiveNetwork {
 };
 
 /* Accepts a connection of a peer and waits for its hello. */
-void live_greeting_accept(LiveNetwork *net, uv_stream_t *listener);
+void live_greeting_accept(LiveListener *listener);
 /* Takes over a connection whose hello has arrived. Called within received() of
  * the connection. */
 void live_datagrams_accept(LiveNetwork *net, LiveConnection *conn,

@@ -228,6 +228,23 @@ live_peers_learn(LivePeers *peers, NodeId from, NodeId newcomer,
     return LIVE_FOLDER_GOOD;
 }
 
+/* Returns false if no address of this kind is suitable for clients of others. */
+static bool
+choose_client_address(LivePeers *peers, bool tls)
+{
+    const LiveConfig *config = peers->config;
+
+    for (unsigned i = 0; i < config->listen_client_count; i++) {
+        if (config->listen_clients[i].tls == tls &&
+            live_address_for_others(&peers->clients[config->self],
+                                    &config->listen_clients[i],
+                                    &config->peers[config->self])) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 live_peers_init(LivePeers *peers, LiveConfig *config)
 {
@@ -245,12 +262,9 @@ live_peers_init(LivePeers *peers, LiveConfig *config)
         config->peers[id] = lines[id];
         peers->nodes[id].witness = node_set_has(&config->witnesses, id);
     }
-    for (unsigned i = 0; i < config->listen_client_count; i++) {
-        if (live_address_for_others(&peers->clients[config->self],
-                                    &config->listen_clients[i],
-                                    &lines[config->self])) {
-            break;
-        }
+    /* A plain address comes first, because not every tool speaks TLS. */
+    if (!choose_client_address(peers, false)) {
+        choose_client_address(peers, true);
     }
 }
 

@@ -65,7 +65,8 @@ read_again(const LiveReload *reload, GError **error)
     if (fresh == NULL) {
         return NULL;
     }
-    if (!live_membership_of(fresh, &wanted, error)) {
+    if (!live_membership_of(fresh, &wanted, error) ||
+        !live_config_fits_tls(now, &fresh->access.tls, error)) {
         live_config_free(fresh);
         return NULL;
     }

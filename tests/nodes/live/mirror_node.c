@@ -17,6 +17,7 @@
 
 static char *build, *folder;
 static pid_t node;
+static long port; /* that the system chose for the node */
 static int passed[2];
 static const char *passed_count;
 
@@ -90,11 +91,26 @@ mirror_node_spawn(const char *lines)
     return node;
 }
 
+static char *
+read_log(void)
+{
+    char *log = NULL;
+
+    ck_assert(g_file_get_contents("log", &log, NULL, NULL));
+    return log;
+}
+
 pid_t
 mirror_node_start(const char *lines)
 {
+    g_autofree char *log = NULL;
+    const char *line;
+
     mirror_node_spawn(lines);
     mirror_node_logs("started: ");
+    log = read_log();
+    line = strstr(log, ":0, port ");
+    port = line == NULL ? 0 : strtol(line + strlen(":0, port "), NULL, 10);
     return node;
 }
 
@@ -115,15 +131,6 @@ mirror_node_wait(void)
     node = 0;
     ck_assert(WIFEXITED(status));
     return WEXITSTATUS(status);
-}
-
-static char *
-read_log(void)
-{
-    char *log = NULL;
-
-    ck_assert(g_file_get_contents("log", &log, NULL, NULL));
-    return log;
 }
 
 bool
@@ -149,20 +156,12 @@ int
 mirror_node_dial(const char *address)
 {
     const struct timeval patience = {15, 0};
-    g_autofree char *text = g_strdup(address);
+    g_autofree char *text = g_str_has_suffix(address, ":0")
+                                ? g_strdup_printf("tcp:127.0.0.1:%ld", port)
+                                : g_strdup(address);
     LiveAddress where;
     int fd;
 
-    if (g_str_has_suffix(address, ":0")) {
-        g_autofree char *log = read_log();
-        g_autofree char *start = g_strconcat(address, ", port ", NULL);
-        const char *line = strstr(log, start);
-
-        ck_assert_ptr_nonnull(line);
-        g_free(text);
-        text = g_strdup_printf("tcp:127.0.0.1:%ld",
-                               strtol(line + strlen(start), NULL, 10));
-    }
     ck_assert(live_address_parse(&where, text, NULL));
     fd = socket(where.socket.ss_family, SOCK_STREAM | SOCK_CLOEXEC, 0);
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);

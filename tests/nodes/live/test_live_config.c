@@ -72,6 +72,10 @@ static const struct {
     {"users", "allow_users = root, no one",
      "f:1: allow_users: found 'no one', expected an existing user or a number"},
     {"empty list", "allow_groups = ,", NULL},
+    {"no certificate", GOOD "listen.clients = tls:[::1]:1",
+     "f: tls.certificate: missing, expected a PEM file for tls:[::1]:1"},
+    {"no CA", GOOD "peer.3 = tls:[::1]:1",
+     "f: tls.ca: missing, expected a PEM file for tls:[::1]:1"},
     {"threads", "io_threads = 3",
      "f:1: io_threads: found '3', expected a number 1..2"},
     {"yes", "log_probes = maybe",
@@ -182,6 +186,8 @@ END_TEST
 
 /* A listener, the peer line of its node, and the address for clients. */
 static const char *const for_others[][3] = {
+    {"tls:0.0.0.0:8", "tcp:10.0.0.1:7", "tls:10.0.0.1:8"},
+    {"tcp:0.0.0.0:8", "tls:10.0.0.1:7", "tcp:10.0.0.1:8"},
     {"tcp:10.0.0.2:8", "tcp:10.0.0.1:7", "tcp:10.0.0.2:8"},
     {"tcp:0.0.0.0:8", "tcp:10.0.0.1:7", "tcp:10.0.0.1:8"},
     {"tcp:[::]:8", "tcp:[fd00::1]:7", "tcp:[fd00::1]:8"},
