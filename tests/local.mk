@@ -40,6 +40,7 @@ include tests/nodes/host/local.mk
 include tests/nodes/scheduler/local.mk
 include tests/nodes/executor/local.mk
 include tests/nodes/jobs/local.mk
+include tests/nodes/broker/local.mk
 include tests/nodes/cluster/local.mk
 include tests/nodes/counter/local.mk
 include tests/nodes/swim/local.mk

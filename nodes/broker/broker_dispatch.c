@@ -163,7 +163,7 @@ broker_dispatch(BrokerGroup *group)
     if (group->cursor == NULL || group->deleting) {
         return;
     }
-    if (broker_group_backlog(group) <= group->slow_backlog / 2) {
+    if (2 * broker_group_backlog(group) < group->slow_backlog) {
         group->slow_backlog = 0;
         group->lagging = false;
     }

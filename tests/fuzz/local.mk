@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # libFuzzer targets. All that they call is instrumented: --enable-fuzz.
 FUZZERS =
+FUZZERS += %D%/fuzz_broker
 FUZZERS += %D%/fuzz_control
 FUZZERS += %D%/fuzz_frame
 FUZZERS += %D%/fuzz_history

@@ -32,3 +32,4 @@ EXTRA_DIST += %D%/unsteady.c
 %D%/unsteady.so: %D%/unsteady.c
 
 EXTRA_DIST += %D%/README.md
+%C%_libhelpers_a_SOURCES += %D%/broker_rig.c %D%/broker_rig.h

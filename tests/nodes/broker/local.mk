@@ -1,0 +1,4 @@
+# SPDX-License-Identifier: Apache-2.0
+UNIT_TESTS += %D%/test_broker
+UNIT_TESTS += %D%/test_broker_files
+UNIT_TESTS += %D%/test_cursor

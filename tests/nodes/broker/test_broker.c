@@ -1,0 +1,202 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The promises of seedbed-broker(7), one dialogue each. */
+#include <check.h>
+#include <stdlib.h>
+
+#include "nodes/broker/broker_program.h"
+#include "tests/helpers/broker_rig.h"
+
+#define PUB   "1 publish topic=t body="
+#define SUB   " subscribe body=t"
+#define GROUP " subscribe body=t name=g count=9"
+
+/* Settings; then lines of broker_rig.h, each with what the clients get. */
+static const struct {
+    const char *name, *config, *steps[9][2];
+} dialogues[] = {
+    {"fanout and groups",
+     "",
+     {{PUB "x; 3" SUB "; 4" GROUP "; 5" GROUP, "1 received 1"},
+      {PUB "abcd", "1 received 4; 3 t@1 abcd; 4 t@1 ab; 5 t@3 cd"},
+      {"4 drop", "5 t@1 ab #2"}}},
+    {"a queue waits for its first group",
+     "routing=queue retention_size=0",
+     {{PUB "a; wait 100; 3" SUB "; 4" SUB, "1 received 1; 3 t@0 a"},
+      {PUB "bc", "1 received 2; 4 t@1 b; 3 t@2 c"}}},
+    {"patterns",
+     "",
+     {{"3 subscribe body=a.*; 4 subscribe body=a.>,*.b", ""},
+      {"1 publish topic=a body=x", "1 received 1"},
+      {"1 publish topic=a.b body=x", "1 received 1; 3 a.b@0 x; 4 a.b@0 x"},
+      {"1 publish topic=a.b.c body=x", "1 received 1; 4 a.b.c@0 x"},
+      {"5 subscribe body=a.>.b; 1 publish topic=a.* body=x",
+       "5 INVALID; 1 INVALID 1"}}},
+    {"the most exact setting counts",
+     "topic.a.b.durable=yes topic.a.*.durable=no topic.>.durable=yes",
+     {{"1 publish topic=a.b body=x; 1 publish topic=a.c body=x; " PUB "x",
+       "1 synced 1; 1 received 1; 1 synced 1"}}},
+    {"levels",
+     "durable=yes",
+     {{"3" SUB "; hold; " PUB "a level=received", "1 received 1"},
+      {"release; hold; " PUB "b level=written; " PUB "c", "3 t@0 a"},
+      {"release", "3 t@1 b; 1 written 1; 3 t@2 c; 1 synced 1"},
+      {"hold; " PUB "d level=written", "1 written 1"},
+      {PUB "e level=majority", "1 UNSUPPORTED 1"}}},
+    {"duplicates",
+     "durable=yes dedup_window=1s",
+     {{"hold; " PUB "ab; 1 drop; " PUB "ab sequence=1", ""},
+      {"release; wait 900; restart; wait 900; " PUB "abc sequence=1",
+       "1 DUPLICATE 2; 1 DUPLICATE 2; 1 synced 1"},
+      {"wait 1000; " PUB "c sequence=3", "1 DUPLICATE 1"},
+      {"wait 1100; " PUB "c sequence=3", "1 synced 1"}}},
+    {"a refusal must be read first",
+     "routing=queue buffer_size=2 when_full=reject",
+     {{PUB "abc", "1 received 2; 1 FULL 1"},
+      {"3" SUB "; " PUB "d", "3 t@0 ab"},
+      {PUB "d sequence=4 round=1", "1 received 1; 3 t@2 d"}}},
+    {"block, and reload",
+     "routing=queue buffer_size=2",
+     {{PUB "abcd", "1 received 2; 1 paused"},
+      {"config routing=queue buffer_size=3; wait 40000", "1 received 1"},
+      {"3" SUB, "3 t@0 ab; 3 t@2 c; 1 received 1; 1 resumed; 3 t@3 d"}}},
+    {"drop_oldest",
+     "durable=yes buffer_size=3 when_full=drop_oldest",
+     {{"3" GROUP "; 3 drop; " PUB "abc; " PUB "de",
+       "1 synced 3; 1 paused; 1 resumed; 1 synced 2"},
+      {"3" GROUP, "3 missed 2; 3 t@2 c; 3 t@3 de"}}},
+    {"a slow consumer",
+     "buffer_size=2",
+     {{"3" SUB " count=1; " PUB "ab; 4" SUB, "1 received 2; 3 t@0 a"},
+      {PUB "c; wait 1900", "1 paused"},
+      {"wait 200", "1 received 1; 1 resumed; 4 t@2 c"},
+      {PUB "d", "3 missed 1; 1 received 1; 4 t@3 d"}}},
+    {"priorities and times",
+     "routing=queue",
+     {{PUB "a delay=70; " PUB "b time=30; " PUB "c; " PUB "d priority=9",
+       "1 received 1; 1 received 1; 1 received 1; 1 received 1"},
+      {"3" SUB "; wait 29", "3 t@3 d; 3 t@2 c"},
+      {"wait 40", "3 t@1 b"},
+      {"wait 1", "3 t@0 a"}}},
+    {"failures survive a restart",
+     "durable=yes max_deliveries=2",
+     {{"3" GROUP "; " PUB "abc", "3 t@0 abc; 1 synced 3"},
+      {"3 settle tag=2 count=1 action=nack delay=500; 3 settle tag=1 count=3",
+       "3 settled 1; 3 settled 2"},
+      {"restart; 3" GROUP "; wait 499", ""},
+      {"wait 1; 3 settle tag=1 count=1 action=nack; wait 100",
+       "3 t@1 b #2; 3 settled 1"},
+      {"restart; 3" GROUP "; 4 subscribe body=>; 5 subscribe body=dead.>",
+       "5 dead.t.g@0 b"}}},
+    {"only the oldest is guilty",
+     "max_deliveries=1 ack_timeout=1s",
+     {{"3" GROUP "; 5 subscribe body=dead.>; " PUB "abc",
+       "1 received 3; 3 t@0 abc"},
+      {"wait 900; 3 settle tag=1 count=1; wait 900", "3 settled 1"},
+      {"3 settle tag=2 count=1 action=touch; wait 900", "3 settled 1"},
+      {"wait 200", "5 dead.t.g@0 b"},
+      {"3 credit size=999", "3 t@2 c"}}},
+    {"unseen messages have not failed",
+     "",
+     {{"3" GROUP "; " PUB "abc; 3 bye tag=1", "1 received 3; 3 t@0 abc"},
+      {"4" GROUP, "4 t@0 a #2; 4 t@1 bc"}}},
+    {"replay",
+     "",
+     {{PUB "ab; wait 100; " PUB "c", "1 received 2; 1 received 1"},
+      {"3" SUB " start=offset offset=1; 4" SUB " start=time time=50",
+       "3 t@1 b; 3 t@2 c; 4 t@2 c"},
+      {"5" SUB " start=offset offset=4", "5 NOT_FOUND"}}},
+    {"retention",
+     "retention_age=1s",
+     {{"3" GROUP "; " PUB "a; " PUB "b; 3 settle tag=2 count=1; wait 2000",
+       "1 received 1; 3 t@0 a; 1 received 1; 3 t@1 b; 3 settled 1"},
+      {"4" SUB " start=oldest", "4 t@0 a; 4 missed 1"},
+      {"4 delete topic=t name=g; 3 drop; 4 delete topic=t name=g",
+       "4 IN_USE; 4 OK"},
+      {"5" SUB " start=offset", "5 missed 1; 5 missed 1"}}},
+    {"a full disk",
+     "topic.t.durable=yes",
+     {{PUB "a; full; " PUB "b; wait 1000", "1 synced 1"},
+      {"2 publish topic=u body=x; 2 publish topic=t body=y",
+       "2 received 1; 2 DISK 1"},
+      {"free; wait 300", "1 synced 1"},
+      {"restart; 3" SUB " start=oldest", "3 t@0 a; 3 t@1 b"}}},
+    {"limits",
+     "max_connections=2 max_topics=1 max_groups=1 connection_timeout=1s",
+     {{"3" GROUP "; 4" SUB " name=h; 1 publish topic=u body=x; 4 ping",
+       "4 NOT_FOUND; 1 NOT_FOUND 1; 4 LIMIT"},
+      {"wait 900; 4 hello producer=1; wait 200", "1 FENCED; 3 UNAVAILABLE"}}},
+    {"stop",
+     "",
+     {{"3" SUB " count=1; " PUB "ab; stop; " PUB "c", "1 received 2; 3 t@0 a"},
+      {"3 settle tag=1 count=1; wait 1900", "3 settled 1; 3 t@1 b"},
+      {"wait 200", "1 UNAVAILABLE; 3 UNAVAILABLE; 0 stopped"}}},
+};
+
+START_TEST(keeps_its_promises)
+{
+    BrokerRig *rig = broker_rig_new(dialogues[_i].config);
+
+    for (unsigned i = 0; dialogues[_i].steps[i][0] != NULL; i++) {
+        const char *const *step = dialogues[_i].steps[i];
+        const char *said = broker_rig_do(rig, step[0]);
+
+        ck_assert_msg(strcmp(said, step[1]) == 0,
+                      "%s: after \"%s\": found \"%s\", expected \"%s\"",
+                      dialogues[_i].name, step[0], said, step[1]);
+    }
+    broker_rig_free(rig);
+}
+END_TEST
+
+START_TEST(sends_a_batch_from_the_block_that_it_came_in)
+{
+    BrokerRig *rig = broker_rig_new(_i == 0 ? "" : "durable=yes");
+
+    broker_rig_do(rig, "3" SUB "; " PUB "abcdefgh");
+    ck_assert_ptr_eq(rig->delivered.owner, rig->sent);
+    ck_assert_uint_eq(rig->delivered.size, 40);
+    ck_assert_ptr_eq(rig->delivered.data + 40,
+                     rig->sent->data + rig->sent->size);
+    broker_rig_free(rig);
+}
+END_TEST
+
+static const char *const mistakes[][2] = {
+    {"topic.t.routing=ring", "topic.t.routing: found \"ring\""},
+    {"topic.t.max_topics=1", "topic.t.max_topics: found an unknown key"},
+    {"topic.durable=yes", "topic.durable: expected topic.NAME.KEY"},
+    {"topic.a..b.durable=yes", "topic.a..b.durable: expected a topic"},
+    {"buffersize=1", "buffersize: found an unknown key"},
+};
+
+START_TEST(names_a_wrong_setting)
+{
+    NodeSetup setup = {.self = 1, .node_count = 1, .config = mistakes[_i][0]};
+    char error[256];
+
+    ck_assert_ptr_null(broker_program.make(&setup, error, sizeof error));
+    ck_assert_msg(g_str_has_prefix(error, mistakes[_i][1]), "%s", error);
+}
+END_TEST
+
+int
+main(void)
+{
+    Suite *suite = suite_create("broker");
+    TCase *tests = tcase_create("broker");
+    SRunner *runner;
+    int failed;
+
+    tcase_set_timeout(tests, 120);
+    tcase_add_loop_test(tests, keeps_its_promises, 0, G_N_ELEMENTS(dialogues));
+    tcase_add_loop_test(tests, sends_a_batch_from_the_block_that_it_came_in, 0,
+                        2);
+    tcase_add_loop_test(tests, names_a_wrong_setting, 0,
+                        G_N_ELEMENTS(mistakes));
+    suite_add_tcase(suite, tests);
+    runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}

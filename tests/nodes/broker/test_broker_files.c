@@ -1,0 +1,137 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A broker's files with damage at every byte, torn at every byte, and their
+ * removal. */
+#include <check.h>
+#include <stdlib.h>
+
+#include "nodes/topics/ladder.h"
+#include "tests/helpers/broker_rig.h"
+
+#define PUB   "1 publish topic=t body="
+#define GROUP "3 subscribe body=t name=g count=99"
+
+/* Returns byte @place of all files together, or NULL behind them. */
+static uint8_t *
+byte_at(const BrokerRig *rig, unsigned place)
+{
+    LADDER_EACH (node, rig->files) {
+        const GByteArray *file = ladder_item(node);
+
+        if (place < file->len) {
+            return &file->data[place];
+        }
+        place -= file->len;
+    }
+    return NULL;
+}
+
+/* With _i 1, the damage is found by a start, and otherwise by a consumer. */
+START_TEST(a_flipped_bit_costs_at_most_one_record)
+{
+    static const char *const messages[] = {"t@0 A", "t@1 B", "t@2 C",
+                                           "t@3 D", "t@4 E", "t@5 F"};
+    unsigned losses = 0;
+    uint8_t *byte = NULL;
+
+    for (unsigned place = 0; place == 0 || byte != NULL; place++) {
+        BrokerRig *rig =
+            broker_rig_new("durable=yes log_segment_size=512 cache_size=0");
+        unsigned lost = 0;
+        const char *said;
+
+        broker_rig_do(rig,
+                      GROUP "; 3 drop; " PUB "A; " PUB "B; " PUB "C; hold; " PUB
+                            "D; " PUB "E; " PUB "F; release");
+        ck_assert_int_ge(g_tree_nnodes(rig->files), 2);
+        if ((byte = byte_at(rig, place)) != NULL) {
+            *byte ^= (uint8_t)(1u << place % 8);
+        }
+        said = broker_rig_do(rig, _i == 1 ? "restart; " GROUP "; " PUB "G"
+                                          : GROUP "; " PUB "G");
+        for (unsigned i = 0; i < G_N_ELEMENTS(messages); i++) {
+            lost += strstr(said, messages[i]) == NULL;
+        }
+        ck_assert_msg(
+            lost <= 1 && strstr(said, "t@6 G") != NULL &&
+                (strstr(said, "missed 1") != NULL) == lost &&
+                (lost == 0 || strstr(rig->log->str, "damaged bytes") != NULL),
+            "byte %u: %s\n%s", place, said, rig->log->str);
+        losses += lost;
+        broker_rig_free(rig);
+    }
+    ck_assert_uint_gt(losses, 300);
+}
+END_TEST
+
+/* If C survived without B, a repeated B would look like a duplicate. */
+START_TEST(a_torn_write_loses_nothing_that_is_repeated)
+{
+    bool inside = true;
+
+    for (unsigned place = 0; inside; place++) {
+        BrokerRig *rig = broker_rig_new("durable=yes");
+        GByteArray *file;
+        unsigned durable;
+
+        broker_rig_do(rig, PUB "A");
+        file = ladder_first(rig->files);
+        durable = file->len;
+        broker_rig_do(rig,
+                      "hold; " PUB "B level=written; " PUB "C level=written");
+        ck_assert_uint_gt(file->len, durable + 100);
+        inside = durable + place < file->len;
+        memset(file->data + durable + place, 0,
+               MIN(8, file->len - durable - place));
+        broker_rig_do(rig, "restart; restart; release; " PUB
+                           "B sequence=2; " PUB "C");
+        ck_assert_str_eq(broker_rig_do(rig, "restart; " GROUP " start=oldest"),
+                         "3 t@0 A; 3 t@1 B; 3 t@2 C");
+        ck_assert_ptr_null(strstr(rig->log->str, "damaged"));
+        broker_rig_free(rig);
+    }
+}
+END_TEST
+
+START_TEST(files_go_when_their_messages_are_acknowledged)
+{
+    BrokerRig *rig = broker_rig_new(
+        "topic.t.durable=yes routing=queue when_full=spill buffer_size=1 "
+        "log_segment_size=512 cache_size=0 retention_size=0");
+    const char *said;
+
+    for (unsigned i = 0; i < 40; i++) {
+        broker_rig_do(rig, PUB "A; 2 publish topic=u body=B; wait 50");
+    }
+    ck_assert_int_gt(g_tree_nnodes(rig->files), 12);
+    said = broker_rig_do(rig, "3 subscribe body=*; wait 500");
+    ck_assert_msg(strstr(said, "t@39 A") != NULL &&
+                      strstr(said, "u@39 B") != NULL &&
+                      strstr(said, "missed") == NULL,
+                  "%s", said);
+    ck_assert_int_eq(g_tree_nnodes(rig->files), 1);
+    ck_assert_str_eq(broker_rig_do(rig, "restart; 3 subscribe body=*; " PUB
+                                        "AC sequence=40"),
+                     "1 DUPLICATE 1; 3 t@40 C; 1 synced 1");
+    broker_rig_free(rig);
+}
+END_TEST
+
+int
+main(void)
+{
+    Suite *suite = suite_create("broker_files");
+    TCase *tests = tcase_create("broker_files");
+    SRunner *runner;
+    int failed;
+
+    tcase_set_timeout(tests, 120);
+    tcase_add_loop_test(tests, a_flipped_bit_costs_at_most_one_record, 0, 2);
+    tcase_add_test(tests, a_torn_write_loses_nothing_that_is_repeated);
+    tcase_add_test(tests, files_go_when_their_messages_are_acknowledged);
+    suite_add_tcase(suite, tests);
+    runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
