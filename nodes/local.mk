@@ -55,6 +55,7 @@ include nodes/tlv/local.mk
 include nodes/topics/local.mk
 include nodes/broker/local.mk
 include nodes/pubsub/local.mk
+include nodes/traffic/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk
 include nodes/mycelium/local.mk

@@ -3,6 +3,7 @@
 #include "nodes/client.h"
 #include "nodes/echo/echo_client.h"
 #include "sim/companion/companion.h"
+#include "sim/protocols/broker/broker_companion.h"
 #include "sim/protocols/cluster/roster_companion.h"
 #include "sim/protocols/counter/counter_companion.h"
 #include "sim/protocols/duties/duties_companion.h"
@@ -33,16 +34,11 @@ static const Companion plain_companion = {.name = "plain",
                                           .clients = plain_clients,
                                           .operations = plain_operations};
 
-const Companion *const companion_table[] = {&raft_companion,
-                                            &kv_companion,
-                                            &counter_companion,
-                                            &duties_companion,
-                                            &views_companion,
-                                            &swim_companion,
-                                            &roster_companion,
-                                            &task_companion,
-                                            &census_companion,
-                                            &job_companion,
-                                            &jury_companion,
-                                            &plain_companion,
-                                            NULL};
+const Companion *const companion_table[] = {
+    &raft_companion,    &kv_companion,
+    &counter_companion, &duties_companion,
+    &views_companion,   &swim_companion,
+    &roster_companion,  &task_companion,
+    &census_companion,  &job_companion,
+    &jury_companion,    &broker_companion,
+    &plain_companion,   NULL};

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/companion_table.c
+include sim/protocols/broker/local.mk
 include sim/protocols/cluster/local.mk
 include sim/protocols/counter/local.mk
 include sim/protocols/duties/local.mk

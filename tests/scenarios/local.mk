@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 scenariodir = $(pkgdatadir)/scenarios
 dist_scenario_DATA =
+dist_scenario_DATA += %D%/broker.yaml
 dist_scenario_DATA += %D%/canary.yaml
 dist_scenario_DATA += %D%/cluster.yaml
 dist_scenario_DATA += %D%/cluster-events-chain.yaml
