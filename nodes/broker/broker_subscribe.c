@@ -247,6 +247,22 @@ obstacle(Broker *broker, const BrokerSubscription *subscription,
     return NULL;
 }
 
+/* Returns true if its group exists in one of its topics. Then the others may
+ * have been made while it was away. */
+static bool
+has_begun(const Broker *broker, const BrokerSubscription *subscription)
+{
+    LADDER_EACH (node, broker->topics) {
+        const BrokerTopic *topic = ladder_item(node);
+
+        if (wants(subscription, topic) &&
+            broker_group_find(topic, subscription->group) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 BrokerTopic *
 broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
 {
@@ -265,6 +281,10 @@ broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
     if (refusal != NULL || awaited != NULL) {
         broker_subscribe_free(subscription);
         return refusal == NULL ? awaited : NULL;
+    }
+    if (subscription->start == BROKER_START_USUAL &&
+        has_begun(broker, subscription)) {
+        subscription->start = BROKER_START_OLDEST;
     }
     client->subscription = subscription;
     LADDER_EACH (node, broker->topics) {
