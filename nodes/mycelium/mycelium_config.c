@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Setting number N becomes line number N of a configuration for the live host.
- * The host and the broker judge the values, so their keys are not listed here. */
+ * The host and the broker judge the values, so their keys are not listed
+ * here. */
 #include "nodes/mycelium/mycelium_config.h"
 
 #include "nodes/config.h"
@@ -66,6 +67,22 @@ find_rule(const char *key)
     return NULL;
 }
 
+static bool
+lacks_port(const char *address)
+{
+    return *address == '\0' || strcmp(address, "localhost") == 0 ||
+           g_hostname_is_ip_address(address);
+}
+
+static bool
+is_address(const char *value)
+{
+    g_autofree char *text = g_strconcat("tcp:", value, NULL);
+    LiveAddress address;
+
+    return lacks_port(value) || live_address_parse(&address, text, NULL);
+}
+
 /* Returns NULL if @value is good, or else what was expected. A line of the host
  * has no quotes, so it cannot hold every text. */
 static const char *
@@ -78,6 +95,9 @@ check_value(const Rule *rule, const char *value)
                                     NULL)) {
         return positive ? "a whole number above 0" : "a whole number";
     }
+    if (rule->kind == KIND_ADDRESS && !is_address(value)) {
+        return "a numeric address such as 127.0.0.1:7400";
+    }
     if (*value == '\0' && rule->kind != KIND_ADDRESS) {
         return "a value";
     }
@@ -89,13 +109,6 @@ check_value(const Rule *rule, const char *value)
         return "no word that begins with #";
     }
     return NULL;
-}
-
-static bool
-lacks_port(const char *address)
-{
-    return *address == '\0' || strcmp(address, "localhost") == 0 ||
-           g_hostname_is_ip_address(address);
 }
 
 /* Returns the value of @entry as the host and the broker spell it. */

@@ -96,8 +96,9 @@ add_file(GPtrArray *settings, GPtrArray *names, const GPtrArray *file,
     return true;
 }
 
-/* A variable cannot show the case or the hyphens of a topic's name. Returns @key
- * with the name as the file spells it, or NULL unless exactly one topic fits. */
+/* A variable cannot show the case or the hyphens of a topic's name. Returns
+ * @key with the name as the file spells it, or NULL unless exactly one topic
+ * fits. */
 static char *
 spell_topic(const GPtrArray *names, const char *key)
 {
@@ -118,8 +119,8 @@ spell_topic(const GPtrArray *names, const char *key)
     return g_steal_pointer(&found);
 }
 
-/* Variables without "__" are not ours. For example, Kubernetes sets some with our
- * prefix if a service is called mycelium-broker. */
+/* Variables without "__" are not ours. For example, Kubernetes sets some with
+ * our prefix if a service is called mycelium-broker. */
 static bool
 add_variable(GPtrArray *settings, const GPtrArray *names, const char *variable,
              GError **error)

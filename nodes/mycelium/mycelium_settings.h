@@ -5,9 +5,9 @@
 
 #include "nodes/mycelium/outline.h"
 
-/* Returns an outline in which each entry has a value, and the keys of topics are
- * "topics.NAME.KEY". The caller owns it. The end of @path selects the format.
- * Returns NULL and sets @error after a mistake. */
+/* Returns an outline in which each entry has a value, and the keys of topics
+ * are "topics.NAME.KEY". The caller owns it. The end of @path selects the
+ * format. Returns NULL and sets @error after a mistake. */
 GPtrArray *mycelium_settings_read(const char *path, const char *text,
                                   char *const *environment, GError **error);
 /* Returns the first entry with @key, or NULL. */

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* TLV messages that are built and parsed per second, in memory. The peer is a
- * minimal codec for messages of about the same size, with zlib's CRC-32 and with
- * one from tables. */
+ * minimal codec for messages of about the same size, with zlib's CRC-32 and
+ * with one from tables. */
 #include "nodes/tlv/tlv_record.h"
 #include "tests/bench/bench.h"
 

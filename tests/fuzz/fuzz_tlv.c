@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The items of an accepted TLV message must be the same after it is built again.
- * The input is tried as a message, as its items, and as an amount. */
+/* The items of an accepted TLV message must be the same after it is built
+ * again. The input is tried as a message, as its items, and as an amount. */
 #include <glib.h>
 
 #include "nodes/tlv/tlv_amount.h"
