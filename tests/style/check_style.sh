@@ -103,7 +103,7 @@ is_layered() {
                     "right of " from[1] (from[1] == "sim" ? "/" from[2] : "")
             }
             if (to[2] ~ /^nodes\/(host|live)\// && from[1] == "nodes" &&
-                FILENAME !~ /^nodes\/(host|live|[a-z]+_tool)\// &&
+                FILENAME !~ /^nodes\/(host|live|mycelium|[a-z]+_tool)\// &&
                 FILENAME !~ /_process\.c$/) {
                 print FILENAME ":" FNR ": found " to[2] " in a node program"
             }
