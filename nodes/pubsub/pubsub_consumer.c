@@ -13,6 +13,7 @@ typedef struct Delivery {
     uint64_t count;
     uint64_t credit; /* the size of the packet */
     PubsubPosition *position;
+    bool rescued; /* the broker no longer has these messages */
 } Delivery;
 
 /* One SETTLE, which may stand for several calls. */
@@ -103,6 +104,31 @@ on_welcome(Pubsub *client, uint64_t now G_GNUC_UNUSED,
                                        .body = slice_text(settings->patterns)});
 }
 
+/* Cuts @old, from an earlier connection, down to the messages that the broker
+ * no longer has. Returns false if there are none. */
+static bool
+rescue(Pubsub *client, Delivery *old)
+{
+    PubsubPosition *position = old->position;
+    uint64_t count;
+
+    if (old->rescued || position->epoch != old->next.epoch ||
+        position->attempt != client->metrics.attempts) {
+        return true;
+    }
+    if (old->next.offset >= position->gone) {
+        return false;
+    }
+    count = MIN(old->count, position->gone - old->next.offset);
+    client->metrics.prefetched -= old->count - count;
+    old->count = count;
+    old->rescued = true;
+    count = MIN(count, position->missed);
+    position->missed -= count;
+    client->metrics.missed -= count;
+    return true;
+}
+
 static void
 on_subscribed(Consumer *consumer, uint64_t now)
 {
@@ -112,11 +138,8 @@ on_subscribed(Consumer *consumer, uint64_t now)
         consumer->settings.start = BROKER_START_OLDEST;
     }
     for (GList *link = consumer->deliveries.head; link != NULL; link = next) {
-        const Delivery *old = link->data;
-
         next = link->next;
-        if (uses_acks(consumer) && old->position->epoch == old->next.epoch &&
-            old->position->attempt == consumer->client.metrics.attempts) {
+        if (uses_acks(consumer) && !rescue(&consumer->client, link->data)) {
             drop_delivery(consumer, link);
         }
     }
@@ -131,6 +154,12 @@ on_position(Consumer *consumer, const BrokerPacket *packet)
 
     if (position == NULL) {
         return false;
+    }
+    /* If all messages up to the new floor were missed, no other member has
+     * processed one of them. */
+    if (consumer->client.state == PUBSUB_JOINING && packet->count > 0 &&
+        position->floor + packet->count == packet->floor) {
+        position->gone = packet->floor;
     }
     pubsub_positions_set_floor(position, packet->floor);
     position->attempt = consumer->client.metrics.attempts;

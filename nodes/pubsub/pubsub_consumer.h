@@ -4,7 +4,7 @@
  * A connection may end while messages wait for the application. Without
  * acknowledgements, the application still gets them. With acknowledgements,
  * the broker delivers them again. So the application gets the old copies only
- * if the next connection shows that the broker has lost their topic. */
+ * if the next connection shows that the broker no longer has them. */
 #ifndef SEEDBED_PUBSUB_CONSUMER_H
 #define SEEDBED_PUBSUB_CONSUMER_H
 

@@ -51,6 +51,7 @@ pubsub_positions_get(PubsubPositions *positions, const BrokerPacket *packet)
     }
     if (position->epoch != packet->epoch) {
         position->epoch = packet->epoch;
+        position->floor = position->gone = 0;
         g_array_set_size(position->seen, 0);
     }
     return position;

@@ -10,6 +10,7 @@ typedef struct PubsubPosition {
     uint64_t epoch, floor;
     uint64_t attempt; /* the last connection that has named the topic */
     uint64_t missed;  /* not yet attached to a message */
+    uint64_t gone;    /* the broker will deliver no offset below this again */
     GArray *seen;     /* sorted ranges of offsets above the floor */
 } PubsubPosition;
 

@@ -7,6 +7,7 @@
 
 /* Holds the head of a PUBLISH, apart from the bytes of its topic. */
 #define HEAD_ROOM   96u
+#define SPARES_MAX  16u
 #define WINDOW_OPEN ((uint64_t)INT64_MAX)
 
 typedef struct Batch {
@@ -32,7 +33,40 @@ typedef struct Producer {
     size_t expected_size; /* of the next batch */
     uint64_t sequence, highest_sent, round;
     uint64_t in_flight, window; /* messages */
+    /* Buffers for full batches. free() would give their pages back to the
+     * system, and the page faults cost more than all other work. */
+    Bytes *spares[SPARES_MAX];
+    unsigned spare_count;
 } Producer;
+
+static size_t
+spare_size(const Producer *producer)
+{
+    return HEAD_ROOM + TOPIC_NAME_SIZE + producer->settings.batch_bytes;
+}
+
+static Bytes *
+take_buffer(Producer *producer, size_t size)
+{
+    if (size <= spare_size(producer) / 2 || size > spare_size(producer)) {
+        return bytes_new(size);
+    }
+    return producer->spare_count > 0 ? producer->spares[--producer->spare_count]
+                                     : bytes_new(spare_size(producer));
+}
+
+static void
+release_buffer(Producer *producer, Bytes *bytes)
+{
+    if (bytes->size == spare_size(producer) &&
+        producer->spare_count < SPARES_MAX &&
+        __atomic_load_n(&bytes->ref_count, __ATOMIC_ACQUIRE) == 1) {
+        bytes->hashed = 0;
+        producer->spares[producer->spare_count++] = bytes;
+    } else {
+        bytes_unref(bytes);
+    }
+}
 
 static void
 drop_first(Producer *producer)
@@ -43,7 +77,7 @@ drop_first(Producer *producer)
     if (producer->first == NULL) {
         producer->last = NULL;
     }
-    slice_drop(&batch->frames);
+    release_buffer(producer, batch->frames.owner);
     g_free(batch);
 }
 
@@ -172,10 +206,11 @@ output_due(const Pubsub *client)
 /* Returns a copy of @frames in a buffer with room for the head of @batch and
  * @capacity bytes of frames. */
 static Slice
-copy_frames(const Batch *batch, Slice frames, size_t capacity)
+copy_frames(Producer *producer, const Batch *batch, Slice frames,
+            size_t capacity)
 {
     size_t room = HEAD_ROOM + strlen(batch->topic);
-    Bytes *bytes = bytes_new(room + capacity);
+    Bytes *bytes = take_buffer(producer, room + capacity);
 
     if (frames.size > 0) {
         memcpy(bytes->data + room, frames.data, frames.size);
@@ -185,13 +220,13 @@ copy_frames(const Batch *batch, Slice frames, size_t capacity)
 
 /* Returns @packet, whose body is a part of @batch, as one slice. */
 static Slice
-pack(Batch *batch, const BrokerPacket *packet)
+pack(Producer *producer, Batch *batch, const BrokerPacket *packet)
 {
     uint8_t head[HEAD_ROOM + TOPIC_NAME_SIZE];
     size_t size = broker_packet_head(packet, head);
-    Slice body = batch->sealed
-                     ? copy_frames(batch, packet->body, packet->body.size)
-                     : slice_keep(packet->body);
+    Slice body = batch->sealed ? copy_frames(producer, batch, packet->body,
+                                             packet->body.size)
+                               : slice_keep(packet->body);
 
     g_assert(size <= (size_t)(body.data - body.owner->data));
     batch->sealed = true;
@@ -233,7 +268,7 @@ output(Pubsub *client)
     producer->highest_sent =
         MAX(producer->highest_sent, packet.sequence + packet.count - 1);
     client->metrics.batches++;
-    return pack(batch, &packet);
+    return pack(producer, batch, &packet);
 }
 
 /* Returns true if a frame of @size bytes can join the last batch. */
@@ -263,8 +298,8 @@ add_batch(Producer *producer, const PubsubEnvelope *envelope, const char *topic,
     *batch = (Batch){.envelope = *envelope};
     memcpy(batch->topic, topic, topic_size);
     batch->envelope.topic = envelope->topic != NULL ? batch->topic : NULL;
-    batch->frames =
-        copy_frames(batch, batch->frames, MAX(size, producer->expected_size));
+    batch->frames = copy_frames(producer, batch, batch->frames,
+                                MAX(size, producer->expected_size));
     *(producer->last != NULL ? &producer->last->next : &producer->first) =
         batch;
     producer->last = batch;
@@ -281,8 +316,9 @@ append(Producer *producer, Slice message)
     uint8_t *at;
 
     if ((size_t)(old.data - old.owner->data) + size > old.owner->size) {
-        batch->frames = copy_frames(
-            batch, old, MIN(4 * size, producer->settings.batch_bytes));
+        batch->frames =
+            copy_frames(producer, batch, old,
+                        MIN(4 * size, producer->settings.batch_bytes));
         bytes_unref(old.owner);
     }
     at = (uint8_t *)batch->frames.data + old.size;
@@ -370,6 +406,9 @@ clear(Pubsub *client)
 
     while (producer->first != NULL) {
         drop_first(producer);
+    }
+    while (producer->spare_count > 0) {
+        bytes_unref(producer->spares[--producer->spare_count]);
     }
 }
 

@@ -1,3 +1,4 @@
 # SPDX-License-Identifier: Apache-2.0
 SHELL_TESTS += %D%/test_pub_sub.sh
+SHELL_TESTS += %D%/test_pub_sub_tls.sh
 EXTRA_DIST += %D%/brokers.sh

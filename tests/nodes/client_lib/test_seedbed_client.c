@@ -311,6 +311,29 @@ START_TEST(prefetched_messages_survive_a_restart)
 }
 END_TEST
 
+START_TEST(prefetched_messages_survive_retention)
+{
+    SeedbedClient *in, *out;
+
+    start(1, 1, "config.connection_timeout = 1 s\nconfig.retention_size = 1");
+    out = PRODUCER();
+    options.event_loop = true; /* so that it can fall silent */
+    in = CONSUMER("t");
+    put_range(out, "t", 1, 10);
+    UNTIL(!seedbed_client_process(in) && metrics(in).prefetched == 10);
+    g_usleep(1600000);
+    put_range(out, "t", 11, 13);
+    OK(seedbed_client_flush(out, WAIT));
+    UNTIL(!seedbed_client_process(in) && metrics(in).connections == 2);
+    put_range(out, "t", 14, 14);
+    for (unsigned i = 1; i <= 10; i++) {
+        EQ(get(in, i)->missed, 0);
+    }
+    EQ(get(in, 14)->missed, 3);
+    finish(out, in);
+}
+END_TEST
+
 START_TEST(named_producers)
 {
     SeedbedClient *first, *second;
@@ -468,6 +491,7 @@ main(void)
     tcase_add_test(t, refusals);
     tcase_add_test(t, outage);
     tcase_add_loop_test(t, prefetched_messages_survive_a_restart, 0, 4);
+    tcase_add_test(t, prefetched_messages_survive_retention);
     tcase_add_test(t, named_producers);
     tcase_add_test(t, event_loop);
     tcase_add_test(t, filter);
