@@ -76,6 +76,7 @@ read_until(GString *message, size_t size, int end)
 {
     int byte = 0;
 
+    g_assert(message != NULL);
     while (message->len < size && (byte = getchar_unlocked()) != EOF &&
            byte != end) {
         g_string_append_c(message, (char)byte);

@@ -13,7 +13,7 @@ PATH=$1$2:$PATH
 lib=$1$3
 sed "s,^\([a-z_]*\)=/,\1=$1/," "$lib/pkgconfig/seedbed-client.pc" >seedbed-client.pc
 for example in produce consume loop; do
-    sed -n "/^.SS $example.c/,/^.EE/p" "$1$4/man3/seedbed-client.3" |
+    sed -n "/^.SS $example/,/^.EE/p" "$1$4/man3/seedbed-client.3" |
         sed '/^\./d; s/\\&//; s/\\-/-/g; s/\\e/\\/g' >$example.c
 done
 
