@@ -175,6 +175,9 @@ is_valid(Offer *offer, Slice message)
                       message.size, name, settings->max_message_size));
     }
     if (settings->validation.chosen == 0) {
+        if (client->guard != NULL) {
+            tlv_policy_note(client->guard, message.data, message.size);
+        }
         return true;
     }
     if (client->guard == NULL) {

@@ -93,6 +93,16 @@ follow(TlvGuard *guard, const TlvHeader *header, uint64_t wall_ns)
     return TLV_OK;
 }
 
+void
+tlv_policy_note(TlvGuard *guard, const void *message, size_t size)
+{
+    TlvMessage parsed;
+
+    if (tlv_parse_trusted(message, size, &parsed) == TLV_OK) {
+        guard->jump[parsed.header.source] = parsed.header.sequence;
+    }
+}
+
 TlvError
 tlv_policy_check(TlvGuard *guard, TlvPolicy policy, const void *message,
                  size_t size, uint64_t wall_ns)

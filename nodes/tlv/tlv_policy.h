@@ -32,6 +32,9 @@ typedef struct TlvGuard {
  * for all topics. The caller limits the size. */
 TlvError tlv_policy_check(TlvGuard *guard, TlvPolicy policy,
                           const void *message, size_t size, uint64_t wall_ns);
+/* Notes a message that no policy checks, so that its sequence number leaves no
+ * gap. Other bytes are ignored. */
+void tlv_policy_note(TlvGuard *guard, const void *message, size_t size);
 /* Returns the size limit for a receiver that has none of its own. Returns 0 if
  * @domain is not valid. */
 size_t tlv_policy_size_max(const TlvGuard *guard, TlvDomain domain);
