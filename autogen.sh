@@ -28,6 +28,24 @@ packages() {
     [ $# = 0 ] || printf '%s\n' "$@"
 }
 
+# The tests need promtool, but Debian would also start the server in its package,
+# now and at each boot. A temporary policy forbids the start, unless the machine
+# has its own policy.
+install_promtool() (
+    policy=/usr/sbin/policy-rc.d
+    if [ ! -e $policy ]; then
+        trap '$sudo rm -f $policy' EXIT
+        trap 'exit 1' HUP INT TERM
+        printf '#!/bin/sh\ncase "$*" in *prometheus*) exit 101 ;; esac\n' |
+            $sudo tee $policy >/dev/null
+        $sudo chmod 755 $policy
+    fi
+    $apt_get install -y -qq --no-install-recommends prometheus >/dev/null ||
+        fail "apt-get could not install: prometheus"
+    $sudo update-rc.d prometheus disable
+    $sudo invoke-rc.d --quiet prometheus stop
+)
+
 install_missing() {
     if ! command -v dpkg-query >/dev/null 2>&1; then
         echo "autogen.sh: this is not Debian; install these packages" \
@@ -38,6 +56,9 @@ install_missing() {
     fi
     missing=
     for package in $(packages "$@"); do
+        if [ "$package" = prometheus ] && command -v promtool >/dev/null; then
+            continue
+        fi
         # config-files and half-installed packages are not installed.
         status=$(dpkg-query -W -f '${db:Status-Status}' "$package" \
             2>/dev/null || true)
@@ -54,6 +75,7 @@ install_missing() {
     apt_get="$sudo env DEBIAN_FRONTEND=noninteractive apt-get"
     $apt_get update -qq ||
         fail "apt-get update failed; these packages are missing:$missing"
+    case "$missing " in *" prometheus "*) install_promtool ;; esac
     # shellcheck disable=SC2086  # a list of words
     $apt_get install -y -qq --no-install-recommends $missing >/dev/null ||
         fail "apt-get could not install:$missing"

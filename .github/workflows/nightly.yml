@@ -22,9 +22,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - name: packages
-        run: |
-          sudo apt-get update
-          sed 's/#.*//' debian-packages | xargs sudo apt-get install -y
+        run: ./autogen.sh setup
       - name: build
         run: |
           ./autogen.sh
@@ -82,9 +80,7 @@ jobs:
     steps:
       - uses: actions/checkout@v4
       - name: packages
-        run: |
-          sudo apt-get update
-          sed 's/#.*//' debian-packages | xargs sudo apt-get install -y
+        run: ./autogen.sh setup
       - name: build
         run: |
           ./autogen.sh
