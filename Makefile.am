@@ -125,9 +125,13 @@ SEEDS = 1..10000
 SOAK_OTHERS = 1..200
 SOAK_OUT = soak
 SOAK_OPTIONS =
-soak: all
-	@sh $(top_srcdir)/tests/nightly/soak_all.sh $(top_srcdir) $(SEEDS) $(SOAK_OTHERS) \
-	  $(SOAK_OUT) $(SOAK_OPTIONS)
+# The broker's long live tests come first. A slow machine does not fail them.
+SOAK_LIVE = throughput scaling memory sustained
+soak: all $(MYCELIUM_CLIENTS)
+	@$(if $(SOAK_LIVE),$(MYCELIUM_FULL) $(SOAK_LIVE),true); live=$$?; \
+	sh $(top_srcdir)/tests/nightly/soak_all.sh $(top_srcdir) $(SEEDS) $(SOAK_OTHERS) \
+	  $(SOAK_OUT) $(SOAK_OPTIONS) && case $$live in 0 | 2) ;; *) \
+	  echo "make soak: a live test of the broker has failed" >&2; exit 1 ;; esac
 
 # How soon the planted bugs are found, for a night: goes on where it was when it
 # was stopped. bugs-publish puts what came out into the source tree.

@@ -33,6 +33,7 @@ include tests/fuzz/local.mk
 include tests/golden/local.mk
 include tests/helpers/local.mk
 include tests/mutants/local.mk
+include tests/mycelium/local.mk
 include tests/netmodel/local.mk
 include tests/nightly/local.mk
 include tests/nodes/local.mk

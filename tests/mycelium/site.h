@@ -1,0 +1,47 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The environment of one test: a mycelium-broker in the working directory, its
+ * settings, its metrics and its use of the machine. */
+#ifndef SEEDBED_SITE_H
+#define SEEDBED_SITE_H
+
+#include "tests/mycelium/actor.h"
+
+typedef struct Site {
+    bool full;      /* use the full sizes, and judge speed */
+    unsigned unmet; /* figures that missed their requirement */
+    Actor broker;
+    unsigned idle_descriptors; /* before the first client came */
+} Site;
+
+typedef struct SiteUsage {
+    double memory, peak_memory; /* resident bytes */
+    double cpu_s;
+    unsigned descriptors;
+} SiteUsage;
+
+/* Writes the usual settings and @more. If @more is NULL, the file only names
+ * the socket. */
+void site_configure(const char *more);
+/* Starts the broker, and waits until it is healthy. */
+void site_start(Site *site);
+/* Stops it with SIGTERM, and demands an orderly end. */
+void site_stop(Site *site);
+/* Demands that no connection, descriptor or process is left. */
+void site_finish(Site *site);
+SiteUsage site_usage(const Site *site);
+/* Returns how often the broker's log has @text. */
+unsigned site_logged(const char *text);
+
+/* Returns the body, or NULL unless the status is 200. The caller frees it. */
+char *site_get(const char *path);
+bool site_healthy(void);
+/* Returns the sum of the series of a metric that have a label with this
+ * @value, or of all if it is NULL. There must be such a series. */
+uint64_t site_metric(const char *name, const char *value);
+
+/* With full sizes, prints a figure beside its requirement. @relation is '<' or
+ * '>'. */
+void site_figure(Site *site, const char *what, double value, char relation,
+                 double limit, const char *unit);
+
+#endif

@@ -1,0 +1,38 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# test_mycelium.sh [short|full [NAME]...]
+# Runs the live tests one after another, each in its own folder. Exits with 1 if
+# a test fails, and with 2 if only a figure misses its requirement.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+trap 'exit 1' HUP INT TERM
+PATH=$build:$build/tests/mycelium:$PATH
+# The sanitizer keeps freed memory, which would look like a leak.
+export ASAN_OPTIONS="${ASAN_OPTIONS:-}:quarantine_size_mb=4"
+
+size=${1:-short}
+[ $# = 0 ] || shift
+names=${*:-$(trial)}
+passed=0 unmet='' failed=''
+for name in $names; do
+    echo "$name"
+    if [ "$name" = monitoring ] && ! command -v promtool >/dev/null; then
+        echo "  SKIPPED: found no promtool; run ./autogen.sh setup"
+        continue
+    fi
+    own=$(mktemp -d)
+    code=0
+    (cd "$own" && exec trial "$size" "$name") || code=$?
+    case $code in
+    0) passed=$((passed + 1)) ;;
+    2) unmet="$unmet $name" ;;
+    *)
+        failed="$failed $name"
+        [ ! -f "$own/broker.log" ] || tail "$own/broker.log"
+        ;;
+    esac
+    rm -rf "$own"
+done
+echo "$passed passed; too slow:${unmet:- none}; failed:${failed:- none}"
+[ -z "$failed" ] || exit 1
+[ -z "$unmet" ] || exit 2
