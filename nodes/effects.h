@@ -24,6 +24,8 @@
  * the next input, because effects are carried out after step() has returned.
  * So never pass a local variable of step(). Pass constants, bytes of the input,
  * buffers that the node keeps, or memory of effects_alloc().
+ * If a slice has an owner, the host may keep a reference for longer. Change
+ * those bytes only while yours is the only reference.
  *
  * The functions that add an effect return it, so that you can set `after`. The
  * pointer is valid until the next effect is added. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The keys of the configuration file that say who may connect. All of them can
- * change while the node runs. Without any of them, the settings are all zero. */
+ * change while the node runs. Without any of them, the settings are all
+ * zero. */
 #ifndef SEEDBED_LIVE_ACCESS_H
 #define SEEDBED_LIVE_ACCESS_H
 

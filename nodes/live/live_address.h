@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Where a node listens: `tcp:HOST:PORT` or `tls:HOST:PORT` with a numeric host, or `unix:PATH`. */
+/* Where a node listens: `tcp:HOST:PORT` or `tls:HOST:PORT` with a numeric host,
+ * or `unix:PATH`. */
 #ifndef SEEDBED_LIVE_ADDRESS_H
 #define SEEDBED_LIVE_ADDRESS_H
 

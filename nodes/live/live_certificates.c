@@ -40,7 +40,8 @@ new_context(void)
     if (SSL_CTX_get_min_proto_version(context) < TLS1_2_VERSION) {
         SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
     }
-    /* No session is resumed, so each connection has its certificates checked. */
+    /* No session is resumed, so each connection has its certificates
+     * checked. */
     SSL_CTX_set_options(context, SSL_OP_NO_RENEGOTIATION | SSL_OP_NO_TICKET);
     SSL_CTX_set_session_cache_mode(context, SSL_SESS_CACHE_OFF);
     SSL_CTX_set_num_tickets(context, 0);

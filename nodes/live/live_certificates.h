@@ -12,8 +12,9 @@ typedef struct LiveCertificates {
     struct ssl_ctx_st *context;
 } LiveCertificates;
 
-/* Reads the files, if there are any, and sets the context. On a mistake, returns
- * false and sets *@key to the configuration key that @error is about. */
+/* Reads the files, if there are any, and sets the context. On a mistake,
+ * returns false and sets *@key to the configuration key that @error is
+ * about. */
 bool live_certificates_load(LiveCertificates *files, const char **key,
                             GError **error);
 /* Logs the name and the end of the certificate, if there is one. */

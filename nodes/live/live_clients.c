@@ -10,8 +10,9 @@
  * requests at once. After this time it has all of them, because a node that
  * cannot commit steps down and tells its clients. */
 #define ANSWERS_MS 1000u
-/* The kernel's send buffer for a client on a Unix socket. The default is smaller
- * than one batch. TCP enlarges its buffers by itself, unless they are set. */
+/* The kernel's send buffer for a client on a Unix socket. The default is
+ * smaller than one batch. TCP enlarges its buffers by itself, unless they are
+ * set. */
 #define SOCKET_BYTES (1 << 20)
 
 /* Returns a peer id above node_count that no connected client has, or 0 if all

@@ -37,9 +37,9 @@
  *
  * live_access.h has further keys.
  *
- * An address is tcp:HOST:PORT or tls:HOST:PORT with a numeric HOST ([::1] for IPv6), or
- * unix:PATH of at most 107 bytes. Port 0 asks the system for a free one,
- * which the log tells. */
+ * An address is tcp:HOST:PORT or tls:HOST:PORT with a numeric HOST ([::1] for
+ * IPv6), or unix:PATH of at most 107 bytes. Port 0 asks the system for a free
+ * one, which the log tells. */
 #ifndef SEEDBED_LIVE_CONFIG_H
 #define SEEDBED_LIVE_CONFIG_H
 

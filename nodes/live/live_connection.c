@@ -267,7 +267,8 @@ wire(LiveConnection *conn)
     return conn->tls != NULL ? &conn->tls->out : &conn->out;
 }
 
-/* Encrypts the next bytes if needed. Returns false if there are none to write. */
+/* Encrypts the next bytes if needed. Returns false if there are none to
+ * write. */
 static bool
 fill_wire(LiveConnection *conn)
 {

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* One connection of a live node, TCP, TLS or Unix: it dials, reads into a buffer,
- * writes from a bounded one, and closes without losing sent bytes. The bytes
- * have no meaning here.
+/* One connection of a live node, TCP, TLS or Unix: it dials, reads into a
+ * buffer, writes from a bounded one, and closes without losing sent bytes. The
+ * bytes have no meaning here.
  *
  * Everything runs on the loop. Functions of this file call the owner back only
  * where their comment says so. */
@@ -93,12 +93,14 @@ struct LiveConnection {
 
 void live_connections_init(LiveConnections *conns, uv_loop_t *loop);
 void live_connections_clear(LiveConnections *conns);
-/* Hands the bytes sent since the last call to the kernel. May call the owners. */
+/* Hands the bytes sent since the last call to the kernel. May call the
+ * owners. */
 void live_connections_flush(LiveConnections *conns);
 /* Closes the connections whose deadline has passed. Call it now and then. May
  * call ended(). */
 void live_connections_sweep(LiveConnections *conns);
-/* Returns the connection with @ops that has the first deadline. One must exist. */
+/* Returns the connection with @ops that has the first deadline. One must
+ * exist. */
 LiveConnection *live_connections_oldest(const LiveConnections *conns,
                                         const LiveConnectionOps *ops);
 /* Runs the loop until all bytes are delivered, for at most 2 s, and closes the
@@ -123,7 +125,8 @@ LiveConnection *live_connection_dial(LiveConnections *conns,
                                      const LiveConnectionOps *ops, void *owner,
                                      size_t in_size);
 
-/* Replaces the callbacks and the receive buffer. If received() calls it, it must then handle all its bytes. */
+/* Replaces the callbacks and the receive buffer. If received() calls it, it
+ * must then handle all its bytes. */
 void live_connection_become(LiveConnection *conn, const LiveConnectionOps *ops,
                             size_t in_size);
 

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared by live_connection.c and live_connection_read.c. No other file includes it. */
+/* Shared by live_connection.c and live_connection_read.c. No other file
+ * includes it. */
 #ifndef SEEDBED_LIVE_CONNECTION_PRIVATE_H
 #define SEEDBED_LIVE_CONNECTION_PRIVATE_H
 

@@ -3,9 +3,10 @@
  * child's process group even if the node is paused or was killed.
  *
  * The node starts its own executable under the name LIVE_KEEPER_NAME, with all
- * signals blocked. Standard input is a file with the soft limit of open files for the child, as a uint64_t, and then the arguments of the SPAWN,
- * each followed by a NUL. Each byte on the socket LIVE_KEEPER_FD is a signal
- * for the group. If that socket is closed, the group is killed. */
+ * signals blocked. Standard input is a file with the soft limit of open files
+ * for the child, as a uint64_t, and then the arguments of the SPAWN, each
+ * followed by a NUL. Each byte on the socket LIVE_KEEPER_FD is a signal for the
+ * group. If that socket is closed, the group is killed. */
 #ifndef SEEDBED_LIVE_KEEPER_H
 #define SEEDBED_LIVE_KEEPER_H
 

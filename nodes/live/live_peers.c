@@ -228,7 +228,8 @@ live_peers_learn(LivePeers *peers, NodeId from, NodeId newcomer,
     return LIVE_FOLDER_GOOD;
 }
 
-/* Returns false if no address of this kind is suitable for clients of others. */
+/* Returns false if no address of this kind is suitable for clients of
+ * others. */
 static bool
 choose_client_address(LivePeers *peers, bool tls)
 {

@@ -6,7 +6,7 @@
 #include <stdbool.h>
 #include <string.h>
 
-/* Smaller slices are copied, so that one writev() takes many of them. */
+/* Smaller slices are copied, so that one system call takes many of them. */
 #define SHARE_MIN 1024u
 /* References keep at most this much memory, plus four times the queued bytes.
  * Otherwise a slow reader of small slices would keep many large blocks. */

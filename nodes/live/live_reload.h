@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The configuration of a running node, whose file can be read again (SIGHUP).
  *
- * The host can add peers, and change the keys of live_access.h, absent, send_buffer, datagram_buffer,
- * stop_timeout and log_probes. The program gets all config.KEY in an
- * INPUT_CONFIG and reports with PROBE_CONFIG which of them it has changed.
- * Everything else keeps its old value until the node restarts. A file with a
- * mistake changes nothing. One line of the log says what has happened. */
+ * The host can add peers, and change the keys of live_access.h, absent,
+ * send_buffer, datagram_buffer, stop_timeout and log_probes. The program gets
+ * all config.KEY in an INPUT_CONFIG and reports with PROBE_CONFIG which of them
+ * it has changed. Everything else keeps its old value until the node restarts.
+ * A file with a mistake changes nothing. One line of the log says what has
+ * happened. */
 #ifndef SEEDBED_LIVE_RELOAD_H
 #define SEEDBED_LIVE_RELOAD_H
 

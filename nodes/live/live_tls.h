@@ -34,8 +34,8 @@ bool live_tls_shake(LiveTls *tls);
 /* Decrypts up to @size bytes. Returns their number. After 0, look at `closed`
  * and `failure`. */
 size_t live_tls_read(LiveTls *tls, char *data, size_t size);
-/* Moves bytes from @plain to `out` until that has @size bytes. If @last, the end
- * of @plain ends this direction. */
+/* Moves bytes from @plain to `out` until that has @size bytes. If @last, the
+ * end of @plain ends this direction. */
 void live_tls_write(LiveTls *tls, LiveQueue *plain, size_t size, bool last);
 
 #endif
