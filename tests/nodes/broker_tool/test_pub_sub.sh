@@ -52,7 +52,7 @@ expect 0 sub orders -g kitchen -n 1 --max-unacked 100
 prints '[orders 0] order 1'
 expect 0 sub orders -g kitchen -n 2 --no-ack
 prints '[orders 1] order 2' '[orders 2] order 3'
-expect 255 sh -c 'seedbed-sub -q orders -g kitchen -n 1 >/dev/full'
+expect 255 sh -c 'seedbed-sub -q orders -g kitchen -n 1 -w 20s >/dev/full'
 tells 'cannot write to standard output: No space'
 expect 0 sub orders -g kitchen -n 2 --reject
 prints '[orders 3, delivery 2] order 4' '[orders 4] order 5'
