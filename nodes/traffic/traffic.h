@@ -12,6 +12,7 @@
  *     PROBE_MESSAGE_SETTLE     it chooses a BrokerAction for `id`, and if that
  *                              is `cumulative`, for all before it
  *     PROBE_MESSAGE_SETTLED    a PubsubSettled
+ *     PROBE_MESSAGE_EXPECTED   it must take `count` of the topic in the payload
  *     PROBE_TRAFFIC            a TrafficEvent */
 #ifndef SEEDBED_TRAFFIC_H
 #define SEEDBED_TRAFFIC_H

@@ -11,6 +11,7 @@ enum { POISON_NACK, POISON_REJECT, POISON_CRASH, POISON_IGNORE };
 typedef struct Consumer {
     Traffic traffic;
     char topics[TRAFFIC_TEXT_MAX + 1], group[TOPIC_GROUP_MAX + 1];
+    char expect[TRAFFIC_TEXT_MAX + 1];
     ConfigChoice from, acks, on_poison;
     uint64_t offset, ago, messages, prefetch, ack_batch, nack, poison,
         stall_every;
@@ -167,6 +168,36 @@ work(Traffic *traffic)
     return consumer->busy_until;
 }
 
+/* Cuts "=COUNT" off @word. Returns false if it is not there. */
+static bool
+cut_count(char *word, guint64 *count)
+{
+    char *sign = strchr(word, '=');
+
+    if (sign == NULL ||
+        !g_ascii_string_to_unsigned(sign + 1, 10, 0, INT32_MAX, count, NULL)) {
+        return false;
+    }
+    *sign = '\0';
+    return true;
+}
+
+static void
+step(void *node, const Input *input, Effects *fx)
+{
+    Consumer *consumer = node;
+
+    traffic_step(node, input, fx);
+    if (input->kind == INPUT_START) {
+        g_auto(GStrv) words = traffic_words(consumer->expect);
+        guint64 count;
+
+        for (char **at = words; *at != NULL && cut_count(*at, &count); at++) {
+            TRAFFIC_STATE(node, MESSAGE_EXPECTED, *at, count);
+        }
+    }
+}
+
 /* ---- settings ---- */
 
 static void
@@ -211,6 +242,10 @@ list_keys(Consumer *to, ConfigKey *keys)
          "mean time until a message takes longer; 0: never"},
         {"stall", CONFIG_RANGE, &to->stall, 0, TRAFFIC_TIME_MAX,
          "how much longer; the connection stays alive"},
+        {"expect", CONFIG_TEXT, to->expect, 0, TRAFFIC_TEXT_MAX,
+         "such as \"orders=10 prices=5\": the run fails unless each client "
+         "takes exactly this many different messages, and none of other "
+         "topics"},
     };
 
     *to = (Consumer){.topics = ">",
@@ -229,6 +264,26 @@ traffic_consumer_keys(ConfigKey *keys)
     static Consumer defaults;
 
     list_keys(&defaults, keys);
+}
+
+static bool
+check_expect(const Consumer *consumer, char *error, size_t error_size)
+{
+    g_auto(GStrv) words = traffic_words(consumer->expect);
+    guint64 count;
+
+    for (unsigned i = g_strv_length(words); i-- > 0;) {
+        if (!cut_count(words[i], &count) ||
+            g_strv_contains((const char *const *)words + i + 1, words[i])) {
+            g_snprintf(error, error_size,
+                       "expect: found \"%.64s\", expected TOPIC=COUNT, once "
+                       "for each topic",
+                       words[i]);
+            return false;
+        }
+    }
+    return traffic_check_names("expect", words, TOPIC_NAME_TOPIC, error,
+                               error_size);
 }
 
 static bool
@@ -254,7 +309,7 @@ check_settings(Consumer *consumer, char *error, size_t error_size)
         wrong = "nack: cannot be combined with `acks: none`";
     }
     g_strlcpy(error, wrong ?: "", error_size);
-    return wrong == NULL &&
+    return wrong == NULL && check_expect(consumer, error, error_size) &&
            traffic_check_names("topics", patterns, TOPIC_NAME_PATTERN, error,
                                error_size) &&
            traffic_check_names("group", group, TOPIC_NAME_GROUP, error,
@@ -295,6 +350,6 @@ const NodeProgram traffic_consumer_program = {
     .name = "consumer",
     .summary = "takes messages from the broker, and acknowledges them",
     .make = make,
-    .step = traffic_step,
+    .step = step,
     .free = destroy,
 };

@@ -4,6 +4,7 @@
 #include "nodes/echo/echo_client.h"
 #include "sim/companion/companion.h"
 #include "sim/protocols/broker/broker_companion.h"
+#include "sim/protocols/broker/quota.h"
 #include "sim/protocols/cluster/roster_companion.h"
 #include "sim/protocols/counter/counter_companion.h"
 #include "sim/protocols/duties/duties_companion.h"
@@ -35,10 +36,8 @@ static const Companion plain_companion = {.name = "plain",
                                           .operations = plain_operations};
 
 const Companion *const companion_table[] = {
-    &raft_companion,    &kv_companion,
-    &counter_companion, &duties_companion,
-    &views_companion,   &swim_companion,
-    &roster_companion,  &task_companion,
-    &census_companion,  &job_companion,
-    &jury_companion,    &broker_companion,
-    &plain_companion,   NULL};
+    &raft_companion,   &kv_companion,    &counter_companion,
+    &duties_companion, &views_companion, &swim_companion,
+    &roster_companion, &task_companion,  &census_companion,
+    &job_companion,    &jury_companion,  &broker_companion,
+    &quota_companion,  &plain_companion, NULL};
