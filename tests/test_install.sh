@@ -37,7 +37,7 @@ has "$man/man5/seedbed-sweep.5"
 has "$man/man7/seedbed-output.7"
 for file in scenarios/raft-partition.yaml plots/draw.gp plots/roles.gp \
     wireshark/seedbed/preferences wireshark/seedbed/seedbed.lua \
-    wireshark/seedbed/protobuf_search_paths proto/raft.proto; do
+    wireshark/seedbed/protobuf_search_paths proto/raft.proto proto/broker.proto; do
     has "$data/$file"
 done
 

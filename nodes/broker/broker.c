@@ -2,6 +2,7 @@
 /* What concerns all clients and topics at once. */
 #include "nodes/broker/broker.h"
 
+#include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_topic.h"
@@ -59,6 +60,7 @@ broker_resign(Broker *broker)
     g_autoptr(GPtrArray) topics = broker_topic_list(broker);
 
     broker->serving = false;
+    broker_facts_serving(broker);
     for (BrokerClient *client = ladder_first(broker->clients); client != NULL;
          client = ladder_above(broker->clients, client->link)) {
         if (client->welcomed) {

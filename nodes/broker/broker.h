@@ -124,6 +124,8 @@ typedef struct BrokerGroup {
     SimTime slow_since;
     uint64_t slow_backlog;
     bool lagging;
+
+    uint64_t stated_backlog; /* in its last fact, or UINT64_MAX */
 } BrokerGroup;
 
 typedef struct BrokerSubscription {

@@ -2,6 +2,7 @@
 /* Makes the durable topics a state machine of Raft. */
 #include "nodes/broker/broker_cluster.h"
 
+#include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_topic.h"
 #include "nodes/raft/raft_witness.h"
 #include "nodes/service/service_members.h"
@@ -43,7 +44,7 @@ apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
 {
     BrokerCluster *cluster = self;
 
-    (void)index;
+    broker_facts_entry(cluster->broker, index, true, entry->data);
     cluster->applied += entry->data.size;
     if (cluster->raft->phase != RAFT_HALTED &&
         !apply_bytes(cluster->broker, entry->data)) {
@@ -321,6 +322,10 @@ broker_cluster_propose(BrokerCluster *cluster, const TopicRecord *record)
         cluster->refused ||
         raft_propose(cluster->raft, RAFT_COMMAND, slice_bytes(data),
                      cluster->broker->turn.fx) == 0;
+    if (!cluster->refused) {
+        broker_facts_entry(cluster->broker, cluster->raft->log.last_index,
+                           false, slice_bytes(data));
+    }
     bytes_unref(data);
 }
 

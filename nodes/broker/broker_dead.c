@@ -2,6 +2,7 @@
 /* Copies messages that have failed too often to another topic. */
 #include "nodes/broker/broker_dead.h"
 
+#include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_group.h"
 #include "nodes/broker/broker_room.h"
 #include "nodes/broker/broker_topic.h"
@@ -54,6 +55,7 @@ copy(BrokerGroup *group, BrokerTopic *to, BrokerRun *run)
                            .sequence =
                                batch->sequence + (run->offset - batch->offset),
                            .frames = topic_slice(batch, run->offset, count)});
+    broker_facts_dead(group, run->offset, count);
     burial.run.end = run->offset += count;
     burial.ticket = to->proposed;
     g_queue_push_tail(&group->buried, g_memdup2(&burial, sizeof burial));

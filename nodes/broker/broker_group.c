@@ -2,6 +2,7 @@
 /* Sorts the messages of a group by what its cursor and their batches say. */
 #include "nodes/broker/broker_group.h"
 
+#include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_topic.h"
 
 /* Runs do not overlap, and shrink only at their start. */
@@ -82,6 +83,7 @@ broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
     group->topic = topic;
     g_strlcpy(group->name, name, sizeof group->name);
     group->start = start;
+    group->stated_backlog = UINT64_MAX;
     group->members = g_array_new(false, false, sizeof(BrokerMember));
     group->ready = g_tree_new_full(compare_ready, NULL, NULL, g_free);
     group->waiting = g_tree_new_full(compare_waiting, NULL, NULL, g_free);
@@ -162,11 +164,13 @@ follow(BrokerGroup *group, const TopicRecord *record)
             g_tree_lookup(group->topic->stored->cursors, group->name);
         fill(group);
     } else if (record->kind == TOPIC_RETURN) {
+        g_assert(group->cursor != NULL);
         group->returning--;
         miss(group,
              broker_excess(MIN(end, group->cursor->floor), record->offset));
         sort(group, record->offset, end);
     } else if (record->kind == TOPIC_DELETE) {
+        broker_facts_group(group, NULL, BROKER_GROUP_DELETED);
         g_ptr_array_remove(group->topic->groups, group);
     }
 }

@@ -2,6 +2,7 @@
 /* The life of a broker: its start, each step, new settings and its stop. */
 #include "nodes/broker/broker_program.h"
 
+#include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_topic.h"
@@ -153,6 +154,7 @@ change_phase(Broker *broker)
     } else if (!broker->serving && broker->ready && !broker->stopping &&
                (cluster == NULL || broker_cluster_may_serve(cluster))) {
         broker->serving = true;
+        broker_facts_serving(broker);
         LADDER_EACH (node, broker->topics) {
             broker_topic_resume(ladder_item(node));
         }

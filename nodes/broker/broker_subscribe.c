@@ -3,6 +3,7 @@
  */
 #include "nodes/broker/broker_subscribe.h"
 
+#include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_dead.h"
 #include "nodes/broker/broker_dispatch.h"
@@ -113,6 +114,7 @@ join(BrokerClient *client, BrokerTopic *topic)
         topic->counts.missed += group->missed;
     }
     g_array_append_val(group->members, member);
+    broker_facts_group(group, client, BROKER_GROUP_JOINED);
     g_ptr_array_add(client->subscription->groups, group);
     if (group->cursor == NULL && !client->subscription->confirmed) {
         broker_reply_await(client, topic);
@@ -349,6 +351,7 @@ broker_subscribe_leave(BrokerClient *client)
             place++;
         }
         g_array_remove_index(group->members, place);
+        broker_facts_group(group, client, BROKER_GROUP_LEFT);
         group->topic->used = client->broker->turn.now;
         broker_wake_topic(group->topic);
         if (broker_group_is_private(group)) {

@@ -3,6 +3,7 @@
  * Raft. */
 #include "nodes/broker/broker_topic.h"
 
+#include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_dispatch.h"
 #include "nodes/broker/broker_group.h"
@@ -320,6 +321,9 @@ broker_topic_work(BrokerTopic *topic)
             broker_dispatch(topic->groups->pdata[i]);
         }
         broker_retention(topic);
+        for (unsigned i = 0; i < topic->groups->len; i++) {
+            broker_facts_backlog(topic->groups->pdata[i]);
+        }
     }
     if (topic->journal != NULL && topic->journal->scratch &&
         topic->broker->turn.thorough && !journal_is_used(topic->journal)) {

@@ -107,6 +107,7 @@ learn("cluster.proto")
 learn("counter.proto")
 learn("swim.proto")
 learn("scheduler.proto")
+learn("broker.proto")
 
 -- The varint at @at: its low bits (enough for lengths) and what follows it, or
 -- nil when it does not end within @stop or ten bytes.
@@ -250,6 +251,40 @@ local function swim_message(tvb, pinfo)
     return SWIM_KINDS[tvb(1, 1):uint()], kind
 end
 
+local BROKER_KINDS = { "hello", "welcome", "ping", "bye", "publish", "confirm",
+                       "subscribe", "subscribed", "position", "deliver",
+                       "credit", "settle", "settled", "delete", "deleted" }
+
+local function broker_message(tvb)
+    local tag, kind = tvb:raw():byte(1, 2)
+    return tag == 0x08 and BROKER_KINDS[kind] or nil, "seedbed.broker.Packet"
+end
+
+local tcp_stream = Field.new("tcp.stream")
+local broker_streams = {}
+
+function seedbed.init()
+    broker_streams = {}
+end
+
+-- Programs of users have the broker's port, too. So a stream counts as the
+-- broker's only if it begins with a whole HELLO that has an instance, or a BYE.
+local function is_broker_stream(tvb, pinfo)
+    if pinfo.port_type == 3 then
+        return false
+    end
+    local stream = tcp_stream().value
+    if broker_streams[stream] == nil then
+        local bytes = tvb:raw()
+        local stop = #bytes > 6 and LENGTH_SIZE + tvb(0, LENGTH_SIZE):uint()
+        local first = stop and stop <= #bytes and bytes:sub(5, stop) or ""
+        broker_streams[stream] =
+            (first:find("^\8\1.*\152\1") or first:find("^\8\4\104")) ~= nil and
+            well_formed(first, 1, #first, kinds["seedbed.broker.Packet"])
+    end
+    return broker_streams[stream]
+end
+
 -- port -> its channel. Without `message`, the bytes are just bytes.
 local channels = {
     [46001] = { name = "Raft", message = raft_message, framed = true },
@@ -257,7 +292,8 @@ local channels = {
     [46003] = { name = "Echo" },
     [46004] = { name = "Membership", message = swim_message },
     [46005] = { name = "Scheduler", message = scheduler_message, framed = true },
-    [46006] = { name = "Broker" },
+    [46006] = { name = "Broker", message = broker_message, framed = true,
+                accepts = is_broker_stream },
     [46007] = { name = "Counter", message = counter_message, framed = true },
     [46008] = { name = "Cluster", message = cluster_message, framed = true },
     [46009] = { name = "Agent", message = agent_message },
@@ -330,6 +366,9 @@ function seedbed.dissector(tvb, pinfo, root)
     local channel, port = channel_of(pinfo)
     if not channel then
         return 0
+    end
+    if channel.accepts and not channel.accepts(tvb, pinfo) then
+        channel = { name = channel.name }
     end
     words = {}
     if pinfo.port_type == 3 or not channel.framed then -- 3: UDP

@@ -8,6 +8,7 @@
 
 #define BARS_MAX    600u /* in each lane */
 #define FAULT_LINES 4u
+#define FAULTS_TOLD 6u
 
 typedef struct OpenFault {
     uint64_t line;
@@ -20,6 +21,7 @@ end_fault(Backdrop *backdrop, unsigned index, SimTime now)
     Bar bar = g_array_index(backdrop->open, OpenFault, index).bar;
 
     bar.end = now;
+    curve_add(&backdrop->shade, bar.start, now, 1, 1);
     bars_add(&backdrop->faults, bar);
     g_array_remove_index(backdrop->open, index);
 }
@@ -44,6 +46,7 @@ on_fault(Backdrop *backdrop, const Fact *fact, SimTime now)
     if (fault_kind_is((FaultKind)fact->fault_kind, FAULT_FOR)) {
         g_array_append_val(backdrop->open, fault);
     } else {
+        curve_add(&backdrop->shade, now, now + 1, 1, 1);
         bars_add(&backdrop->faults, fault.bar);
     }
 }
@@ -101,15 +104,40 @@ backdrop_observe(Backdrop *backdrop, const ClusterView *view,
 void
 backdrop_draw(Backdrop *backdrop, Charts *charts, SimTime end)
 {
+    bool led = backdrop->leader != 0 || backdrop->leaders.count > 0;
+
     set_leader(backdrop, 0, 0, end);
     while (backdrop->open->len > 0) {
         end_fault(backdrop, 0, end);
     }
-    charts_printf(charts, CHART_GROUP, "Faults and leaders");
+    if (!led && backdrop->faults.count == 0) {
+        return;
+    }
+    charts_printf(charts, CHART_GROUP, led ? "Faults and leaders" : "Faults");
     bars_draw(&backdrop->faults, charts, 0, "faults", 1, FAULT_LINES);
-    bars_draw(&backdrop->leaders, charts, 0, "leader", 1, 1);
+    if (led) {
+        bars_draw(&backdrop->leaders, charts, 0, "leader", 1, 1);
+    }
     bars_note(&backdrop->faults, charts, "faults");
     bars_note(&backdrop->leaders, charts, "terms");
+}
+
+void
+backdrop_list(const Backdrop *backdrop, Charts *charts)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    const GArray *bars = backdrop->faults.kept;
+
+    if (bars->len == 0 || bars->len > FAULTS_TOLD) {
+        return;
+    }
+    for (unsigned i = 0; i < bars->len; i++) {
+        const Bar *bar = &g_array_index(bars, Bar, i);
+
+        g_string_append_printf(text, "%s%.3f s: %s", i > 0 ? "; " : "",
+                               (double)bar->start / 1e9, bar->text);
+    }
+    charts_printf(charts, CHART_NOTE, "%s", text->str);
 }
 
 void

@@ -5,9 +5,11 @@
 
 #include "sim/checks/bars.h"
 #include "sim/checks/cluster_view.h"
+#include "sim/checks/curve.h"
 
 typedef struct Backdrop {
     Bars faults, leaders;
+    Curve shade;   /* of the faults, for curve_shade() after backdrop_draw() */
     GArray *open;  /* the faults that are in force */
     NodeId leader; /* of the highest term, or 0 */
     uint64_t term;
@@ -19,7 +21,11 @@ void backdrop_clear(Backdrop *backdrop);
 /* @view has seen @record already. */
 void backdrop_observe(Backdrop *backdrop, const ClusterView *view,
                       const Record *record);
-/* Call it once, when the run has ended at @end. */
+/* Call it when the run has ended at @end. A run without leaders has no lane for
+ * them. */
 void backdrop_draw(Backdrop *backdrop, Charts *charts, SimTime end);
+/* If there are few faults, names them in a note, because a short bar has no
+ * label. Call it after backdrop_draw(). */
+void backdrop_list(const Backdrop *backdrop, Charts *charts);
 
 #endif

@@ -10,11 +10,25 @@
 #define CHARTS_ERROR (g_quark_from_static_string("seedbed-charts"))
 #define COLUMNS      "look,start_ns,end_ns,low,high,meaning,text"
 
-static const char *const looks[CHART_LOOKS] = {
-    "title",          "group",    "legend",  "lane",   "note",
-    "calm",           "scale",    "level",   "good",   "idle",
-    "disturbed",      "off",      "warning", "severe", "warning-hatched",
-    "severe-hatched", "triangle", "circle"};
+static const char *const looks[CHART_LOOKS] = {"title",
+                                               "group",
+                                               "legend",
+                                               "lane",
+                                               "note",
+                                               "calm",
+                                               "shade",
+                                               "scale",
+                                               "level",
+                                               "good",
+                                               "idle",
+                                               "disturbed",
+                                               "off",
+                                               "warning",
+                                               "severe",
+                                               "warning-hatched",
+                                               "severe-hatched",
+                                               "triangle",
+                                               "circle"};
 
 /* Returns a copy of @text with spaces for control and @banned characters. */
 static const char *

@@ -24,6 +24,7 @@ typedef enum ChartLook {
     CHART_NOTE,   /* sentences about the group or chart, from `start` on */
     /* Spans. They differ in brightness as well as in colour. */
     CHART_CALM,
+    CHART_SHADE, /* a background, which has no label and no track */
     CHART_SCALE, /* a line at the height `high`, with its text at the left */
     CHART_LEVEL, /* a column of a curve; its text is a whole number */
     CHART_GOOD,

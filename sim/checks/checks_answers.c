@@ -89,7 +89,7 @@ carries_requests(const ChecksAnswers *answers, LinkId link)
 
     return link_channel(link) == CHANNEL_CLIENT ||
            (link_peer(link) > answers->node_count && known != NULL &&
-            known->framing == COMPANION_FRAMING_LENGTH);
+            !known->unpaired && known->framing == COMPANION_FRAMING_LENGTH);
 }
 
 static void

@@ -225,11 +225,12 @@ read_metric(const char *word, Criterion *criterion)
         return false;
     }
     criterion->subject = CRITERION_METRIC;
-    criterion->unit = g_str_has_suffix(search.name, "_ns") ? CRITERION_DURATION
-                      : g_str_has_suffix(search.name, "_bytes") ? CRITERION_SIZE
-                      : g_str_has_suffix(search.name, "_ppb")
-                          ? CRITERION_FRACTION
-                          : CRITERION_COUNT;
+    criterion->unit =
+        g_str_has_suffix(search.name, "_ns")            ? CRITERION_DURATION
+        : g_str_has_suffix(search.name, "_bytes")       ? CRITERION_SIZE
+        : g_str_has_suffix(search.name, COMPANION_RATE) ? CRITERION_RATE
+        : g_str_has_suffix(search.name, "_ppb")         ? CRITERION_FRACTION
+                                                        : CRITERION_COUNT;
     g_strlcpy(criterion->metric, search.name, sizeof(criterion->metric));
     return true;
 }

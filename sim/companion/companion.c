@@ -5,6 +5,13 @@
 #include <string.h>
 
 static GPtrArray *added;
+static const char *program;
+
+void
+companion_set_program(const char *name)
+{
+    program = g_intern_string(name);
+}
 
 void
 companion_add(const Companion *companion)
@@ -46,7 +53,9 @@ companion_channel(Channel channel)
         const CompanionChannel *row = companion->channels;
 
         for (; row != NULL && row->name != NULL; row++) {
-            if (row->channel == channel) {
+            if (row->channel == channel &&
+                (row->program == NULL ||
+                 g_strcmp0(row->program, program) == 0)) {
                 found = row;
             }
         }

@@ -36,6 +36,9 @@ typedef struct CompanionChannel {
      * If the function is NULL, messages have no names. */
     bool (*message)(Channel channel, GString *name, GString *says,
                     bool to_opener, const uint8_t *data, size_t size);
+    bool unpaired; /* its messages are not requests with one reply each */
+    /* If this is set, the row counts only while the nodes run this program. */
+    const char *program;
 } CompanionChannel;
 
 /* What a node says about itself, in terms that all protocols share. The node
@@ -76,7 +79,13 @@ typedef struct CompanionProbe {
     /* Appends its payload in words, or returns false. Then the next companion
      * with this probe is asked. May be NULL. */
     bool (*payload)(GString *out, const uint64_t *values, Slice bytes);
+    /* Appends all values and the payload in words. Perfetto shows such a fact,
+     * too. May be NULL. */
+    void (*says)(GString *out, const uint64_t *values, Slice bytes);
 } CompanionProbe;
+
+/* The name of a metric ends with this if it counts per 1,000 seconds. */
+#define COMPANION_RATE "_milli_per_s"
 
 /* A number that the protocol's checks count (CheckFamily.totals), for criteria
  * and run.json. */
@@ -98,8 +107,10 @@ typedef struct CompanionUnfinished {
 
 /* How a sweep shows a metric. */
 typedef struct CompanionTitle {
-    const char *name;  /* of the metric */
-    const char *title; /* of its pictures, without a unit */
+    const char *name; /* of the metric */
+    /* Of its pictures, without a unit; times are in seconds. If it is NULL, the
+     * title is made from the name, and times are in milliseconds. */
+    const char *title;
     bool main; /* it is in the table of variants and in the default pictures */
 } CompanionTitle;
 
@@ -169,6 +180,8 @@ extern const Companion *const companion_table[];
  * have the same channel, the last one counts. */
 void companion_add(const Companion *companion);
 void companion_remove(const Companion *companion);
+/* Names the program of the nodes, for CompanionChannel.program. */
+void companion_set_program(const char *name);
 
 /* Return an item by its number, counted from 0 over all companions, or NULL
  * after the last one. */

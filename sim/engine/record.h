@@ -178,6 +178,13 @@ record_next_probe(const Record *record, uint64_t kinds, unsigned *at)
     return NULL;
 }
 
+/* Returns the payload of @probe, which may be empty. */
+static inline Slice
+record_payload(const Effect *probe)
+{
+    return probe->part_count > 0 ? probe->parts[0] : slice_of("", 0);
+}
+
 /* Returns the next statement of @kinds, a set of STATEMENT_BIT(), or NULL if
  * there is none. Set *@at to 0 before the first call. */
 static inline const Statement *

@@ -5,6 +5,7 @@
 #include "sim/companion/companion.h"
 #include "sim/protocols/broker/broker_companion.h"
 #include "sim/protocols/broker/quota.h"
+#include "sim/protocols/broker/meter.h"
 #include "sim/protocols/cluster/roster_companion.h"
 #include "sim/protocols/counter/counter_companion.h"
 #include "sim/protocols/duties/duties_companion.h"
@@ -17,8 +18,8 @@
 #include "sim/protocols/swim/swim_companion.h"
 #include "sim/protocols/views/views_companion.h"
 
-/* The example's messages are plain bytes. The other channel is reserved for
- * a future protocol, but a user's program may use it now. */
+/* The example's messages are plain bytes. So are those that a user's program
+ * sends on the broker's channel. */
 static const CompanionChannel plain_channels[] = {
     {.channel = CHANNEL_ECHO, .name = "echo"},
     {.channel = CHANNEL_BROKER, .name = "broker"},
@@ -36,8 +37,7 @@ static const Companion plain_companion = {.name = "plain",
                                           .operations = plain_operations};
 
 const Companion *const companion_table[] = {
-    &raft_companion,   &kv_companion,    &counter_companion,
-    &duties_companion, &views_companion, &swim_companion,
-    &roster_companion, &task_companion,  &census_companion,
-    &job_companion,    &jury_companion,  &broker_companion,
-    &quota_companion,  &plain_companion, NULL};
+    &raft_companion,   &kv_companion,    &counter_companion, &duties_companion,
+    &views_companion,  &swim_companion,  &roster_companion,  &task_companion,
+    &census_companion, &job_companion,   &jury_companion,    &broker_companion,
+    &quota_companion,  &plain_companion, &meter_companion,   NULL};

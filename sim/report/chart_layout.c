@@ -16,6 +16,7 @@
 #define FAILURE   0xC00000u
 
 static const unsigned colours[CHART_LOOKS] = {[CHART_CALM] = 0xE1EEF7,
+                                              [CHART_SHADE] = 0xFBE3CF,
                                               [CHART_SCALE] = 0xC8C8C8,
                                               [CHART_LEVEL] = 0x3C8DC0,
                                               [CHART_GOOD] = 0x9AD9C2,
@@ -186,6 +187,7 @@ add_span(ChartLayout *layout, const ChartRow *row, double height, bool bar)
     shape.height -= MIN(gap, shape.height / 4);
     add(layout, shape);
     if (shape.kind == SHAPE_BOX && shape.height >= 11 && !level &&
+        row->look != CHART_SHADE &&
         (row->look != CHART_CALM || row->text[0] != '\0')) {
         add_label(layout, shape, bar);
     }
@@ -220,6 +222,11 @@ add_lane(ChartLayout *layout, const ChartRow *lane, const ChartRow *end)
     }
     height = lane->high > 0 ? lane->high * LINE + 2 : height;
     for (const ChartRow *row = lane + 1; row < after; row++) {
+        if (row->look == CHART_SHADE) {
+            add_span(layout, row, height, false);
+        }
+    }
+    for (const ChartRow *row = lane + 1; row < after; row++) {
         if (row->look == CHART_SCALE) {
             add_scale(layout, row, height);
         }
@@ -232,7 +239,8 @@ add_lane(ChartLayout *layout, const ChartRow *lane, const ChartRow *end)
     /* Short spans are widened. Calm ones must not cover the others. */
     for (ChartLook look = CHART_CALM; look < CHART_LOOKS; look++) {
         for (const ChartRow *row = lane + 1; row < after; row++) {
-            if (row->look == look && look != CHART_SCALE) {
+            if (row->look == look && look != CHART_SCALE &&
+                look != CHART_SHADE) {
                 add_span(layout, row, height, lane->high > 0);
             }
         }

@@ -461,3 +461,16 @@ clear_fault(gpointer fault)
     g_free(((ReportFault *)fault)->kind);
     g_free(((ReportFault *)fault)->whom);
 }
+
+bool
+report_data_has_operations(const ReportData *data)
+{
+    JsonObject *metrics = report_json_object(data->run, "metrics");
+
+    return metrics != NULL &&
+           report_json_count(metrics, "operations_ok") +
+                   report_json_count(metrics, "operations_fail") +
+                   report_json_count(metrics, "operations_info") +
+                   report_json_count(metrics, "operations_open") >
+               0;
+}

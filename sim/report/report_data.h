@@ -81,4 +81,7 @@ JsonArray *report_json_array(JsonObject *object, const char *name);
 /* Returns item @index if it is an object, and otherwise NULL. */
 JsonObject *report_json_item(JsonArray *array, unsigned index);
 
+/* Returns true if a client has begun an operation (nodes/client.h). */
+bool report_data_has_operations(const ReportData *data);
+
 #endif

@@ -187,7 +187,9 @@ is_major(const Diagram *diagram, const Row *row)
         case REPORT_SEND:
         case REPORT_WAIT:
         case REPORT_DROP:
-            if (event->peer <= diagram->data->node_count &&
+            /* Without operations, only messages show what clients do. */
+            if ((event->peer <= diagram->data->node_count ||
+                 !report_data_has_operations(diagram->data)) &&
                 event->cell <= diagram->data->node_count) {
                 return true;
             }

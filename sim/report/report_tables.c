@@ -197,11 +197,7 @@ report_tables_faults(GString *out, const ReportData *data)
 static bool
 applies(const ReportData *data, JsonObject *metrics, const char *name)
 {
-    bool clients = report_json_count(metrics, "operations_ok") +
-                       report_json_count(metrics, "operations_fail") +
-                       report_json_count(metrics, "operations_info") +
-                       report_json_count(metrics, "operations_open") >
-                   0;
+    bool clients = report_data_has_operations(data);
     const CompanionMetric *metric;
 
     for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
@@ -217,9 +213,9 @@ applies(const ReportData *data, JsonObject *metrics, const char *name)
     return data->has_roles ||
            (strcmp(name, "leaderless_ns") != 0 &&
             (report_json_count(metrics, name) > 0 ||
-             !g_regex_match_simple(
-                 "leader|_term|^(elections|candidacies|commits|failover)", name,
-                 0, 0)));
+             !g_regex_match_simple("leader|_term|^(elections|candidacies|"
+                                   "commits|compared|failover)",
+                                   name, 0, 0)));
 }
 
 void
@@ -249,6 +245,7 @@ put_metric(GString *out, const char *name, uint64_t value)
     bool time = g_str_has_suffix(name, "_ns");
     bool bytes = g_str_has_suffix(name, "_bytes");
     bool share = g_str_has_suffix(name, "_ppb");
+    bool rate = g_str_has_suffix(name, COMPANION_RATE);
 
     g_string_append_printf(out, "<div%s><dt>",
                            value == 0 ? " class=\"zero\"" : "");
@@ -256,10 +253,13 @@ put_metric(GString *out, const char *name, uint64_t value)
              time    ? size - 3
              : bytes ? size - 6
              : share ? size - 4
+             : rate  ? size - strlen(COMPANION_RATE)
                      : size);
     g_string_append(out, "</dt><dd>");
     if (time) {
         html_duration(out, value);
+    } else if (rate) {
+        put_measured(out, "milli_per_s", value);
     } else if (share) {
         g_string_append_printf(out, "%.1f %%", (double)value / 1e7);
     } else {

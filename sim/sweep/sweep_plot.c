@@ -50,17 +50,18 @@ static bool heat_cell(const SweepPlotWork *work, const SweepTableMetric *metric,
 static char *legend(const Curve *curve);
 static void free_curve(void *curve);
 
-/* Returns true if the metric @name is above 0 in any run. */
-static bool
-ever(const SweepTable *table, const char *name)
+/* Returns the number of variants in which the metric @name is ever above 0. */
+static unsigned
+variants_with(const SweepTable *table, const char *name)
 {
     SweepTableMetric metric;
-    bool found = false;
+    unsigned count = 0;
 
     if (!sweep_table_metric(table, name, &metric, NULL)) {
-        return false;
+        return 0;
     }
-    for (unsigned i = 0; !found && i < table->variants->len; i++) {
+    for (unsigned i = 0; i < table->variants->len; i++) {
+        bool found = false;
         g_autoptr(GArray) values = sweep_table_values(
             table, &metric,
             g_array_index(table->variants, SweepTableVariant, i).number, NULL);
@@ -68,14 +69,15 @@ ever(const SweepTable *table, const char *name)
         for (unsigned j = 0; values != NULL && j < values->len; j++) {
             found |= g_array_index(values, SweepTableValue, j).value > 0;
         }
+        count += found;
     }
     sweep_table_metric_clear(&metric);
-    return found;
+    return count;
 }
 
 /* Draws the main metrics of companions, and those of clients and leaders.
- * Beside main metrics, the others are left out if there was no client or no
- * election. */
+ * Beside main metrics, the others are left out if there was no client, or if a
+ * variant had no election. */
 static bool
 plot_usual(SweepPlotWork *work, GError **error)
 {
@@ -84,11 +86,12 @@ plot_usual(SweepPlotWork *work, GError **error)
     unsigned count = sweep_compare_main(table->results, names);
     bool all = count == 0, good = true;
 
-    if (all || ever(table, "operations_ok")) {
+    if (all || variants_with(table, "operations_ok") > 0) {
         names[count++] = "latency_p99_ns";
         names[count++] = "availability";
     }
-    if (all || ever(table, "candidacies") || ever(table, "elections")) {
+    if (all || variants_with(table, "candidacies") == table->variants->len ||
+        variants_with(table, "elections") == table->variants->len) {
         names[count++] = "leaderless_ns";
     }
     for (unsigned i = 0; good && i < count; i++) {

@@ -94,7 +94,7 @@ set_label(SweepTableMetric *metric)
     const CompanionTitle *row;
 
     for (unsigned i = 0; (row = companion_title(i)) != NULL; i++) {
-        if (strcmp(row->name, metric->name) == 0) {
+        if (row->title != NULL && strcmp(row->name, metric->name) == 0) {
             metric->label = g_strconcat(row->title,
                                         time    ? " (s)"
                                         : share ? " (%)"
@@ -115,7 +115,9 @@ label_of(const char *name, double *scale)
     static const struct {
         const char *ending, *unit;
         double scale;
-    } units[] = {{"_ns", " (ms)", 1e-6}, {"_bytes", " (KiB)", 1.0 / 1024}};
+    } units[] = {{"_ns", " (ms)", 1e-6},
+                 {"_bytes", " (KiB)", 1.0 / 1024},
+                 {COMPANION_RATE, " (per second)", 1e-3}};
     g_autofree char *words = g_strdelimit(g_strdup(name), "_", ' ');
 
     *scale = 1;

@@ -274,7 +274,11 @@ state_text(const Situation *situation)
                                (double)fault->since / 1e9);
     }
     g_string_append(out, situation->extra->str);
-    if (situation->client_count == 0) {
+    /* Clients without operations are described by their protocol. */
+    if (situation->client_count == 0 ||
+        (situation->extra->len > 0 &&
+         situation->open + situation->ok + situation->fail + situation->info ==
+             0)) {
         return out;
     }
     g_string_append_printf(

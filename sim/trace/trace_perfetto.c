@@ -7,6 +7,7 @@
 #include "nodes/client.h"
 #include "nodes/probes.h"
 #include "sim/companion/trace_words.h"
+#include "sim/trace/trace_probe.h"
 #include "sim/scenario/plan.h"
 #include "sim/trace/trace_perfetto_private.h"
 
@@ -31,6 +32,7 @@ static void on_invoke(TracePerfetto *perfetto, const Effect *probe,
 static void on_outcome(TracePerfetto *perfetto, const Effect *probe);
 static void on_printed(TracePerfetto *perfetto, const Effect *probe,
                        NodeId self);
+static void tell_facts(TracePerfetto *perfetto, const Effects *fx, NodeId self);
 static void on_statement(TracePerfetto *perfetto, const Statement *statement,
                          NodeId self);
 static void tell_operation(TracePerfetto *perfetto, TracePerfettoSlot *slot,
@@ -70,6 +72,7 @@ trace_perfetto_observe(TracePerfetto *perfetto, const Record *record)
         for (unsigned i = 0; i < record->statement_count; i++) {
             on_statement(perfetto, &record->statements[i], self);
         }
+        tell_facts(perfetto, record->fx, self);
     }
     /* The input of a host and the messages that it sends because of it are
      * shown as one instant. */
@@ -395,6 +398,36 @@ on_printed(TracePerfetto *perfetto, const Effect *probe, NodeId self)
 
     event.name = g_strchomp(text);
     perfetto_writer_event(perfetto->writer, &event);
+}
+
+/* Shows the facts of a step that have words as one instant, with a note
+ * each. */
+static void
+tell_facts(TracePerfetto *perfetto, const Effects *fx, NodeId self)
+{
+    PerfettoEvent event = {.at = perfetto->at,
+                           .track = trace_perfetto_uuid(TRACK_HOST, self),
+                           .type = PERFETTO_INSTANT,
+                           .category = "fact"};
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < fx->count; i++) {
+        GString *says = g_string_truncate(perfetto->name, 0);
+        const char *name = fx->items[i].kind == EFFECT_PROBE
+                               ? trace_probe_says(says, &fx->items[i])
+                               : NULL;
+
+        if (name != NULL) {
+            event.name = count == 0 ? name : event.name;
+            g_string_prepend(g_string_prepend(says, ": "), name);
+            g_string_printf(perfetto->id, "fact %u", ++count);
+            perfetto_writer_note(perfetto->writer, perfetto->id->str,
+                                 says->str);
+        }
+    }
+    if (count > 0) {
+        perfetto_writer_event(perfetto->writer, &event);
+    }
 }
 
 /* Writes the operation when its outcome is known. */

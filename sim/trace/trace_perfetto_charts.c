@@ -111,7 +111,8 @@ trace_perfetto_charts(TracePerfetto *perfetto, const Charts *charts)
         }
         if (row->look == CHART_LEVEL) {
             add_level(&tracks, i, row);
-        } else if (row->look >= CHART_NOTE && row->look != CHART_SCALE) {
+        } else if (row->look >= CHART_NOTE && row->look != CHART_SCALE &&
+                   row->look != CHART_SHADE) {
             add_event(&tracks, i, row);
         }
     }

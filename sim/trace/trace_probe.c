@@ -11,6 +11,8 @@
 #include "nodes/probes.h"
 #include "sim/companion/trace_words.h"
 
+static void print_values(GString *out, const Effect *effect, const char *names,
+                         const char *const *words);
 static void print_printed(TraceLine *line, const Effect *effect, NodeId self);
 static void print_log(TraceLine *line, const Effect *effect, NodeId self);
 static void print_client(TraceLine *line, const Effect *effect, NodeId self);
@@ -19,22 +21,34 @@ static void print_members(GString *out, const Effect *effect,
 static void print_probe_value(GString *out, const char *name, size_t size,
                               uint64_t value);
 
-void
-trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
-{
-    static const struct {
-        const char *name, *values;
-    } probes[] = {
-        {"probe", ""},
+static const struct {
+    const char *name, *values;
+} probes[] = {
+    {"probe", ""},
 #define PROBE(name, text, values) {text, values},
 #include "nodes/probes.def"
 #undef PROBE
-    };
+};
+
+const char *
+trace_probe_says(GString *out, const Effect *effect)
+{
+    const CompanionProbe *own = companion_probe(effect->probe.id);
+
+    if (own == NULL || own->says == NULL) {
+        return NULL;
+    }
+    own->says(out, effect->probe.values, record_payload(effect));
+    return own->name != NULL ? own->name : probes[own->probe].name;
+}
+
+void
+trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
+{
     uint32_t id = effect->probe.id;
     const CompanionProbe *own = companion_probe(id);
     const char *const *words = own != NULL ? own->words : NULL;
     const char *names = "";
-    bool first = true;
 
     if (id == PROBE_CLIENT_INVOKE || id == PROBE_CLIENT_OUTCOME) {
         print_client(line, effect, self);
@@ -62,29 +76,43 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
         print_members(line->out, effect, names);
         return;
     }
+    if (own != NULL && own->says != NULL) {
+        own->says(g_string_append(line->out, ": "), effect->probe.values,
+                  record_payload(effect));
+    } else {
+        print_values(line->out, effect, names, words);
+    }
+    g_string_append_c(line->out, '\n');
+}
+
+static void
+print_values(GString *out, const Effect *effect, const char *names,
+             const char *const *words)
+{
+    bool first = true;
+
     for (unsigned i = 0; i < MIN(effect->probe.count, PROBE_VALUES_MAX); i++) {
         size_t size = strcspn(names, " ");
 
-        g_string_append(line->out, first ? ": " : ", ");
+        g_string_append(out, first ? ": " : ", ");
         first = false;
         if (words != NULL && i + 1 == effect->probe.count &&
             effect->probe.values[i] < g_strv_length((char **)words)) {
-            g_string_append(line->out, words[effect->probe.values[i]]);
+            g_string_append(out, words[effect->probe.values[i]]);
             break;
         }
-        print_probe_value(line->out, size > 0 ? names : "value",
-                          size > 0 ? size : 5, effect->probe.values[i]);
+        print_probe_value(out, size > 0 ? names : "value", size > 0 ? size : 5,
+                          effect->probe.values[i]);
         names += size + (names[size] == ' ');
     }
     if (effect->part_count > 0 && effect->parts[0].size > 0) {
-        g_string_append(line->out, first ? ": " : ", ");
-        if (!companion_payload(line->out, id, effect->probe.values,
+        g_string_append(out, first ? ": " : ", ");
+        if (!companion_payload(out, effect->probe.id, effect->probe.values,
                                effect->parts[0])) {
-            trace_words_bytes(line->out, effect->parts[0].data,
+            trace_words_bytes(out, effect->parts[0].data,
                               effect->parts[0].size);
         }
     }
-    g_string_append_c(line->out, '\n');
 }
 
 static void
@@ -123,7 +151,7 @@ print_members(GString *out, const Effect *effect, const char *names)
 static void
 print_printed(TraceLine *line, const Effect *effect, NodeId self)
 {
-    Slice text = effect->part_count > 0 ? effect->parts[0] : slice_of("", 0);
+    Slice text = record_payload(effect);
     bool readable =
         g_utf8_validate((const char *)text.data, (gssize)text.size, NULL);
     bool fresh = true;
@@ -162,7 +190,7 @@ print_client(TraceLine *line, const Effect *effect, NodeId self)
     const CompanionOperation *operation = companion_operation(
         (invoke ? values[1] : values[2]) & CLIENT_OPERATION_MAX);
     bool swaps = operation->value == COMPANION_VALUE_SWAPPED;
-    Slice payload = effect->part_count > 0 ? effect->parts[0] : slice_of("", 0);
+    Slice payload = record_payload(effect);
     GString *out = line->out;
 
     trace_line_cell(line, self, '*');

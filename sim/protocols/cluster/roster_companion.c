@@ -86,8 +86,9 @@ event_payload(GString *out, const uint64_t *values, Slice bytes)
 }
 
 static const CompanionChannel channels[] = {
-    {CHANNEL_CLUSTER, "cluster", COMPANION_FRAMING_LENGTH, message_words},
-    {CHANNEL_AGENT, "agent", COMPANION_FRAMING_NONE, message_words},
+    {CHANNEL_CLUSTER, "cluster", COMPANION_FRAMING_LENGTH,
+     .message = message_words},
+    {CHANNEL_AGENT, "agent", COMPANION_FRAMING_NONE, .message = message_words},
     {0}};
 
 static const CompanionProbe probes[] = {

@@ -54,8 +54,10 @@ message_words(Channel channel, GString *name, GString *says, bool to_opener,
     return true;
 }
 
-static const CompanionChannel channels[] = {
-    {CHANNEL_COUNTER, "counter", COMPANION_FRAMING_LENGTH, message_words}, {0}};
+static const CompanionChannel channels[] = {{CHANNEL_COUNTER, "counter",
+                                             COMPANION_FRAMING_LENGTH,
+                                             .message = message_words},
+                                            {0}};
 
 static char *
 subscriber_settings(const struct ClientGroup *group)

@@ -10,8 +10,10 @@
 #include "sim/protocols/kv/kv_words.h"
 #include "sim/protocols/kv/kv_workload.h"
 
-static const CompanionChannel channels[] = {
-    {CHANNEL_CLIENT, "kv", COMPANION_FRAMING_LENGTH, kv_words_message}, {0}};
+static const CompanionChannel channels[] = {{CHANNEL_CLIENT, "kv",
+                                             COMPANION_FRAMING_LENGTH,
+                                             .message = kv_words_message},
+                                            {0}};
 
 static const CompanionClient clients[] = {
     {"kv", &kv_workload_program, kv_workload_settings, &linear_models_kv, NULL},

@@ -6,8 +6,10 @@
 #include "sim/protocols/raft/raft_checks.h"
 #include "sim/protocols/raft/raft_words.h"
 
-static const CompanionChannel channels[] = {
-    {CHANNEL_RAFT, "raft", COMPANION_FRAMING_LENGTH, raft_words_message}, {0}};
+static const CompanionChannel channels[] = {{CHANNEL_RAFT, "raft",
+                                             COMPANION_FRAMING_LENGTH,
+                                             .message = raft_words_message},
+                                            {0}};
 
 static const CompanionProbe probes[] = {
     {.probe = PROBE_RAFT_ROLE, .meaning = STATEMENT_ROLE},

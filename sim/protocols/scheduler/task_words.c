@@ -182,8 +182,10 @@ event_payload(GString *out, const uint64_t *values, Slice bytes)
 }
 
 const CompanionChannel task_words_channels[] = {
-    {CHANNEL_SCHEDULER, "scheduler", COMPANION_FRAMING_LENGTH, message_words},
-    {CHANNEL_EXECUTOR, "executor", COMPANION_FRAMING_NONE, message_words},
+    {CHANNEL_SCHEDULER, "scheduler", COMPANION_FRAMING_LENGTH,
+     .message = message_words},
+    {CHANNEL_EXECUTOR, "executor", COMPANION_FRAMING_NONE,
+     .message = message_words},
     {0}};
 
 const CompanionProbe task_words_probes[] = {

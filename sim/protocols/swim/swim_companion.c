@@ -49,9 +49,10 @@ message_words(Channel channel, GString *name, GString *says, bool to_opener,
     return true;
 }
 
-static const CompanionChannel channels[] = {
-    {CHANNEL_MEMBERSHIP, "membership", COMPANION_FRAMING_NONE, message_words},
-    {0}};
+static const CompanionChannel channels[] = {{CHANNEL_MEMBERSHIP, "membership",
+                                             COMPANION_FRAMING_NONE,
+                                             .message = message_words},
+                                            {0}};
 
 static const CheckFamily *const families[] = {&swim_watch_family, NULL};
 static const CheckGroup checks = {.families = families};

@@ -4,6 +4,7 @@ UNIT_TESTS += %D%/test_other_client
 SHELL_TESTS += %D%/test_census.sh
 SHELL_TESTS += %D%/test_counter.sh
 SHELL_TESTS += %D%/test_echo_client.sh
+SHELL_TESTS += %D%/test_broker_words.sh %D%/test_meter.sh
 
 TEST_MODULES += %D%/bad_client.so
 EXTRA_DIST += %D%/bad_client.c
@@ -14,3 +15,7 @@ SHELL_TESTS += %D%/test_views.sh
 TEST_MODULES += %D%/scripted_views.so
 EXTRA_DIST += %D%/scripted_views.c
 %D%/scripted_views.so: %D%/scripted_views.c
+
+TEST_MODULES += %D%/own_bytes.so
+EXTRA_DIST += %D%/own_bytes.c
+%D%/own_bytes.so: %D%/own_bytes.c

@@ -1,0 +1,108 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counts the messages of a broker, and judges nothing. Backlogs and dead
+ * letters come from the broker's facts, and all else from those of its clients.
+ * Times are true times. seedbed-broker(7) defines the metrics. */
+#ifndef SEEDBED_METER_H
+#define SEEDBED_METER_H
+
+#include "nodes/broker/broker_facts.h"
+#include "sim/checks/backdrop.h"
+#include "sim/checks/checks.h"
+#include "sim/checks/outage.h"
+#include "sim/util/histogram.h"
+
+typedef enum MeterCount {
+    METER_PUBLISHED,
+    METER_CONFIRMED,
+    METER_DELIVERED,
+    METER_DUPLICATES,
+    METER_REFUSED,
+    METER_ABANDONED,
+    METER_REDELIVERED,
+    METER_DEAD,
+    METER_MISSED,
+    METER_COUNTS
+} MeterCount;
+
+/* From publishing to the confirmation, and to the first delivery to a group. */
+typedef enum MeterWay { METER_CONFIRM, METER_DELIVERY, METER_WAYS } MeterWay;
+
+/* A named group of a topic, or all private groups that one client has in it. */
+typedef struct MeterGroup {
+    char *topic, *name; /* "workers" or "client 7" */
+    bool private;
+    /* The backlog of each private group by its connection, as a ladder. A named
+     * group has the connection 0. It is empty if the group has ended. */
+    GTree *shares;
+    uint64_t backlog, peak, members;
+    SimTime since;
+    GArray *taken; /* a bit for each message of the run */
+    Curve *curve;  /* NULL: nothing is drawn */
+} MeterGroup;
+
+typedef struct MeterClient {
+    uint64_t id;
+    uint64_t unconfirmed;
+    bool running, connected;
+    GHashTable *groups; /* the MeterGroup that it has joined, by topic */
+} MeterClient;
+
+typedef struct MeterChart {
+    Backdrop backdrop;
+    Curve counts[METER_COUNTS], latencies[METER_WAYS];
+} MeterChart;
+
+typedef struct Meter {
+    Checks *checks;
+    Histogram *latencies; /* by MeterWay; NULL: the nodes are no brokers */
+    uint64_t counts[METER_COUNTS];
+    SimTime first, last, end; /* of all counts, and of the run */
+    SimTime last_outcome;
+    Outage gap;       /* `open` is the number of unconfirmed messages */
+    GTree *clients;   /* a ladder of MeterClient */
+    GTree *producers; /* a ladder with the messages of each */
+    GTree *groups;    /* MeterGroup, by topic and name */
+    NodeId server;    /* the last node that began to serve, or 0 */
+    uint64_t term;    /* in which it began */
+    bool serving;
+    MeterChart *chart; /* NULL: nothing is drawn */
+} Meter;
+
+extern const Companion meter_companion;
+
+/* Returns the client @id, which is added if it is new. */
+MeterClient *meter_client(Meter *meter, uint64_t id);
+
+/* meter_groups.c */
+GTree *meter_groups_new(void);
+void meter_groups_serving(Meter *meter, NodeId node, bool serving);
+void meter_groups_fact(Meter *meter, NodeId node, const Effect *probe);
+/* Returns true if the group of @client takes message @number for the first
+ * time. */
+bool meter_groups_take(MeterClient *client, const char *topic, uint64_t number);
+/* Returns the groups by falling peak or present backlog. The caller owns the
+ * array. */
+GPtrArray *meter_groups_ranked(const Meter *meter, bool by_peak);
+/* Returns the sum of the present backlogs. */
+uint64_t meter_groups_backlog(const Meter *meter);
+
+/* meter_metrics.c */
+extern const CompanionMetric meter_metrics[];
+extern const CompanionUnfinished meter_metrics_unfinished[];
+extern const CompanionTitle meter_metrics_titles[];
+void meter_metrics_totals(const void *family, MetricsEach function, void *data);
+/* Returns the messages in 1,000 s. */
+uint64_t meter_metrics_rate(const Meter *meter, MeterWay way);
+
+/* meter_text.c */
+extern const char *const meter_text_names[METER_COUNTS];
+/* Appends the counts of producers, @gap, and the counts of consumers. */
+void meter_text_counts(const Meter *meter, GString *out, const char *gap);
+void meter_text_latency(const Meter *meter, GString *out, MeterWay way);
+void meter_text_summarise(const void *family, GString *out);
+void meter_text_describe(const void *family, GString *out);
+
+/* meter_chart.c */
+void meter_chart_draw(void *family, Charts *charts, SimTime end);
+
+#endif

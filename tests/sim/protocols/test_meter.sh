@@ -1,0 +1,137 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Metrics, summaries and charts of a broker. The figures are worked out by hand,
+# or from the trace.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+run=$folder/run
+
+# Ten messages are published at 1 s. The handshake, HELLO and PUBLISH take three
+# round trips, or 6 ms. The consumer takes them after 6, 106, ... 906 ms.
+cat >"$folder/ten.yaml" <<END
+duration: 6 s
+nodes: {count: 1, program: broker}
+network: {links: delay 1ms}
+clients:
+  - {program: producer, start: 1 s, config: {topics: t, messages: 10, batch: 10}}
+  - {program: consumer, config: {topics: t, group: g, processing: 100 ms}}
+END
+producer=clients.0.config consumer=clients.1.config
+
+# ten CODE CRITERIA OPTIONS...
+ten() {
+    code=$1 criteria=$2
+    shift 2
+    expect "$code" "$seedbed" run "$folder/ten.yaml" --out "$run" \
+        --set "expect.criteria=[$criteria]" "$@"
+}
+
+# NAME=PATTERN...: the metrics of the last run.
+counts() {
+    for pair; do
+        grep -qE "\"broker_${pair%=*}\" : ${pair#*=},?$" "$run/run.json" ||
+            fail "expected $pair: $(grep '"broker_' "$run/run.json")"
+    done
+}
+
+# NAME: prints the area below the curve of this lane, with time in seconds.
+area() {
+    tr -d '"' <"$run/charts.csv" | awk -F, -v name="$1" '$1 == "lane" { on = $7 == name }
+        on && $1 == "level" { sum += $7 * ($3 - $2) / 1e9 } END { printf "%.0f\n", sum }'
+}
+
+ten 0 'confirm-rate >= 1660/s, confirm-rate <= 1670/s, end-to-end.p99.9 <= 1 s' \
+    --trace text
+says '10 delivered; 11.0/s'
+says 'longest gap in service 6.0.. ms, from 1.000 s'
+says 'largest backlog 10 \(t, g\)$'
+says_not 'leader|elections|operation'
+counts published=10 confirmed=10 redelivered=0 backlog_end=0 'confirm_p50_ns=60.{5}' \
+    'end_to_end_p50_ns=40[6-9].{6}' 'end_to_end_max_ns=906.{6}'
+# The backlog is 10, 9, ... 1 for 0.1 s each, and columns round it up.
+[ "$(area confirmed) $(area messages)" = "10 6" ] || fail "wrong areas below the curves"
+# On a scale from 0.1 to 1 s, 456 ms are at 65.9 %, and 906 ms at 95.7 %.
+expect 0 cat "$run/charts.csv"
+says '^level,.*,0,6[56],,"456..."'
+says '^level,.*,0,9[56],,"906..."'
+says_not 'leader|^shade'
+expect 0 "$seedbed" replay "$run" --until 1.35s
+says 'node 1 serves'
+says ' 4 delivered$'
+says 't, g: backlog 7, members 1'
+says_not operations
+expect 0 "$seedbed" plot "$run"
+says chart-backlog.png
+says_not '/(roles|rate|latency)\.'
+expect 0 "$seedbed" report "$run"
+expect 0 cat "$run/report.html"
+says '<dt>broker deliveries</dt><dd>11.0/s'
+says 'settled to client 3.*</text>'
+says_not '<dt>(leaderless|elections|latency|operations|compared)'
+
+ten 0 'end-to-end.max <= 910 ms' --set $producer.delayed=100% --set $producer.delay=2s
+ten 0 '' --set $consumer.poison=100% --set nodes.config.max_deliveries=3
+counts delivered=30 redelivered=20 dead_letters=10 backlog_end=0
+ten 0 '' --set nodes.config.buffer_size=4 --set nodes.config.when_full=reject
+counts confirmed=4 refused=6 delivered=4 backlog_max=4
+ten 0 '' --set clients.1.count=9 --set "$consumer={topics: t}"
+counts delivered=90 redelivered=0 backlog_max=10
+grep -q 'other groups (3)' "$run/charts.csv" || fail "3 of 9 groups should share a curve"
+ten 1 'service-gap <= 1 s' --set 'faults.timed=[{at: 0.5 s, kind: pause, nodes: n1, for: 2 s}]'
+counts 'gap_max_ns=1[56].{8}'
+grep -qE '^shade,4[6-9].{7},25.{8},' "$run/charts.csv" || fail "the pause is not shaded"
+
+# A crash ends a backlog, unless the topic is durable.
+for pair in no=0 yes=7; do
+    ten 0 '' --set $consumer.messages=3 --set "nodes.config.durable='${pair%=*}'" \
+        --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 1 s}]'
+    counts "backlog_end=${pair#*=}"
+done
+
+# A metric that is unfinished or unmeasured meets no bound.
+ten 2 'end-to-end.max <= 1 s' --set duration=1.35s
+says 'a group has a backlog at the end'
+counts 'deliveries_milli_per_s=11428' # 4 in 0.35 s
+ten 2 'end-to-end.max <= 1 s' --set $consumer.topics=other
+expect 1 grep '"broker_end_to_end_.*" :' "$run/run.json"
+
+expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 \
+    --vary nodes.count=1,3 --out "$folder/sweep"
+says 'elections confirm-rate end-to-end.p99 backlog.max service-gap'
+says '166.../s +0.906 s +10.00 +6.0.. ms  nodes.count=1'
+expect 0 "$seedbed" plot "$folder/sweep"
+says broker_backlog_max
+says_not 'leaderless|availability'
+
+# A cluster with faults. Each count that the trace gives must be above 0.
+expect 0 "$seedbed" run "$folder/ten.yaml" --out "$run" --trace text --set nodes.count=3 \
+    --set 'nodes.config={durable: "yes", buffer_size: 200, connection_timeout: 1 s,
+        when_full: drop_oldest}' \
+    --set "$producer={topics: t, crash_every: 3 s}" --set clients.0.count=6 \
+    --set clients.0.rate=150/s --set clients.0.stop=4s --set $consumer.nack=30% \
+    --set $consumer.processing=2ms --set $consumer.prefetch=4 --set duration=12s \
+    --set 'faults.timed=[{at: 2 s, kind: crash, nodes: leader, for: 1 s}]'
+# shellcheck disable=SC2046  # a word for each count
+counts $(awk '/ message\./ {
+        split($0, parts, /[][]/); now = parts[2] * 1e9
+        match($0, /sequence [0-9.]+ of producer [0-9]+/)
+        split(substr($0, RSTART, RLENGTH), word, " ")
+        ends = split(word[2], range, /\.\./); key = word[5] " " range[1]
+    }
+    /message.published/ { n["published"]++; at[key] = now }
+    /message.outcome: t, (ok|duplicate)/ {
+        n["confirmed"] += range[ends] - range[1] + 1
+        n["duplicates"] += /duplicate/ ? range[ends] - range[1] + 1 : 0
+        if (now - at[key] > n["confirm_max_ns"]) n["confirm_max_ns"] = now - at[key]
+    }
+    /message.missed/ { n["missed"] += $NF }
+    /message.taken/ {
+        n["delivered"]++
+        if (seen[key]++) n["redelivered"]++
+        else if (now - at[key] > n["end_to_end_max_ns"]) n["end_to_end_max_ns"] = now - at[key]
+    }
+    END {
+        n["abandoned"] = n["published"] - n["confirmed"]
+        n["missed"] += 0; n["redelivered"] += 0
+        for (name in n) printf "%s=%.0f\n", name, (n[name] > 0 ? n[name] : -1)
+    }' "$run/trace.txt" || echo awk=failed)
