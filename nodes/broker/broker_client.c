@@ -66,7 +66,9 @@ forget(BrokerClient *client, uint64_t seen)
     g_queue_push_tail(&broker->closed_clients, client);
     unseat(client);
     if (client->subscription != NULL && broker->serving) {
-        broker_settle_abandon(client, seen);
+        if (!BUG(BROKER_UNACKED_STUCK)) {
+            broker_settle_abandon(client, seen);
+        }
         broker_subscribe_leave(client);
     }
 }
@@ -146,6 +148,7 @@ replace_others(BrokerClient *client)
             return false;
         }
         if (same) {
+            SOMETIMES(client->broker->turn.fx, BROKER_REPLACED);
             close_client(other, UINT64_MAX);
         } else if (client->producer != 0 &&
                    other->producer == client->producer) {
@@ -312,6 +315,10 @@ broker_client_work(BrokerClient *client)
     if (client->closed) {
         return;
     }
+    if (BUG(BROKER_RETRY_REORDERED) && awaited != NULL) {
+        g_queue_reverse(&client->requests);
+        awaited = NULL;
+    }
     broker_seat(&client->blocked, awaited != NULL ? &awaited->blocked : NULL);
     broker_reply_flush(client);
     if (awaited != NULL && awaited->awake.queue != NULL) {
@@ -319,6 +326,9 @@ broker_client_work(BrokerClient *client)
     }
     paused = awaited != NULL || client->replies.length >= REPLIES_MAX;
     if (paused != client->paused) {
+        if (paused) {
+            SOMETIMES(turn->fx, BROKER_BLOCKED);
+        }
         client->paused = paused;
         client->heard = turn->now;
         effects_pause(turn->fx, client->link, paused);
@@ -402,8 +412,10 @@ broker_client_tick(BrokerClient *client)
 {
     SimTime now = client->broker->turn.now;
 
-    if (!client->paused && now - client->heard >= client->timeout) {
+    if (!client->paused && now - client->heard >= client->timeout &&
+        !(BUG(BROKER_GHOST_CONSUMER) && client->subscription != NULL)) {
         if (client->welcomed) {
+            SOMETIMES(client->broker->turn.fx, BROKER_CLIENT_SILENT);
             broker_client_dismiss(
                 client, BROKER_UNAVAILABLE,
                 "the client was silent for connection_timeout");

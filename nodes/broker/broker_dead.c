@@ -58,6 +58,7 @@ copy(BrokerGroup *group, BrokerTopic *to, BrokerRun *run)
     broker_facts_dead(group, run->offset, count);
     burial.run.end = run->offset += count;
     burial.ticket = to->proposed;
+    SOMETIMES(to->broker->turn.fx, BROKER_DEAD_LETTER);
     g_queue_push_tail(&group->buried, g_memdup2(&burial, sizeof burial));
     group->topic->counts.dead += count;
     to->counts.published += count;
@@ -72,6 +73,11 @@ broker_dead_bury(BrokerGroup *group)
     BrokerRun *run;
     Burial *burial;
 
+    while (BUG(BROKER_DEAD_LETTER_LOST) &&
+           (run = g_queue_pop_head(&group->dead)) != NULL) {
+        broker_group_propose(group, TOPIC_DONE, *run);
+        g_free(run);
+    }
     if (group->dead.length + group->buried.length == 0) {
         return;
     }

@@ -170,7 +170,8 @@ broker_dispatch(BrokerGroup *group)
     broker_group_release(group);
     broker_dead_bury(group);
     /* Later messages must not pass those that are on their way back. */
-    if (group->returning == 0 && !(broker->stopping && group->topic->durable)) {
+    if ((group->returning == 0 || BUG(BROKER_RETURN_OVERTAKEN)) &&
+        !(broker->stopping && group->topic->durable)) {
         deliver_ready(group);
     }
     for (unsigned i = 0;

@@ -33,7 +33,8 @@ add_run(BrokerGroup *group, BrokerRun run)
 
     if (run.failures == CURSOR_DEAD) {
         g_queue_push_tail(&group->dead, g_memdup2(&run, sizeof run));
-    } else if (run.due > group->topic->broker->turn.wall) {
+    } else if (run.due > group->topic->broker->turn.wall +
+                             (BUG(BROKER_DELAY_EARLY) ? 50 * SIM_MS : 0)) {
         ladder_add(group->waiting, &run, sizeof run);
     } else if (before != NULL && before->failures == run.failures) {
         before->end = run.end;
@@ -60,7 +61,11 @@ sort(BrokerGroup *group, uint64_t offset, uint64_t end)
             run.end = MIN(run.end, batch->offset);
         } else if (batch != NULL) {
             run.end = MIN(run.end, batch->end);
-            run.priority = batch->priority;
+            run.priority =
+                BUG(BROKER_PRIORITY_LOST) &&
+                        group->topic->broker->recovery.journal != NULL
+                    ? 0
+                    : batch->priority;
             run.due = MAX(run.due, batch->due);
         }
         add_run(group, run);
@@ -91,8 +96,17 @@ broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
     if (broker_group_is_private(group)) {
         group->cursor = cursor_new();
         cursor_raise(group->cursor, start);
+        if (BUG(BROKER_BATCH_REST_SKIPPED)) {
+            const TopicBatch *batch = topic_batch(topic->stored, start);
+
+            group->filled =
+                batch != NULL && batch->offset < start ? batch->end : 0;
+        }
     } else {
         group->cursor = g_tree_lookup(topic->stored->cursors, name);
+        if (BUG(BROKER_OFFSET_RESET) && group->cursor != NULL) {
+            group->cursor->floor = topic->stored->first;
+        }
     }
     if (group->cursor != NULL) {
         fill(group);
@@ -288,6 +302,7 @@ broker_group_batch(BrokerGroup *group, BrokerRun *run)
 
         clip(group, run, batch != NULL ? batch->offset : UINT64_MAX);
         gone.end = run->offset;
+        SOMETIMES(group->topic->broker->turn.fx, BROKER_GAP);
         broker_group_propose(group, TOPIC_DONE, gone);
     }
     if (batch == NULL || run->offset == run->end) {

@@ -79,6 +79,7 @@ refuse(Offer *offer)
     }
     offer->client->counts.refused += offer->count;
     offer->client->refusals++;
+    SOMETIMES(offer->turn->fx, BROKER_REFUSED);
     broker_reply(offer->client,
                  &(BrokerPacket){.kind = BROKER_CONFIRM,
                                  .status = offer->status,
@@ -226,6 +227,7 @@ confirm(Offer *offer, uint64_t count, BrokerStatus status)
                                   : topic_frames_take(&packet->body, count)};
 
     if (status == BROKER_DUPLICATE) {
+        SOMETIMES(offer->turn->fx, BROKER_DUPLICATE);
         BROKER_COUNT(offer->topic, client, duplicates, count);
     } else {
         broker_topic_propose(offer->topic, &record);
@@ -263,7 +265,7 @@ consider(Offer *offer)
     BrokerRoom room;
     uint64_t valid;
 
-    if (last >= packet->sequence) {
+    if (last >= packet->sequence && !BUG(BROKER_RETRY_REORDERED)) {
         confirm(offer, MIN(offer->count, last - packet->sequence + 1),
                 BROKER_DUPLICATE);
         return true;

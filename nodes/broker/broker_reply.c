@@ -21,7 +21,10 @@ push(BrokerClient *client, Reply reply)
         reply.packet.body = slice_keep(reply.packet.body);
     }
     if (reply.topic != NULL) {
-        reply.ticket = reply.topic->proposed;
+        reply.ticket = BUG(BROKER_DUPLICATE_UNSTORED) &&
+                               reply.packet.status == BROKER_DUPLICATE
+                           ? 0
+                           : reply.topic->proposed;
         reply.topic->replies++;
     }
     g_queue_push_tail(&client->replies, g_memdup2(&reply, sizeof reply));

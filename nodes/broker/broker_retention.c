@@ -19,7 +19,8 @@ needed_until(const BrokerTopic *topic, const TopicBatch *batch)
         const BrokerGroup *group = topic->groups->pdata[i];
         CursorRange range;
 
-        if (batch->end <= broker_group_floor(group)) {
+        if (batch->end <= broker_group_floor(group) ||
+            (BUG(BROKER_RETENTION_UNACKED) && i > 0)) {
             continue;
         }
         if (group->cursor == NULL) {
@@ -96,6 +97,7 @@ forget_producers(BrokerTopic *topic)
         const TopicProducer *producer = ladder_item(node);
 
         if (producer->time < record.time) {
+            SOMETIMES(turn->fx, BROKER_PRODUCER_FORGOTTEN);
             broker_topic_propose(topic, &record);
             break;
         }

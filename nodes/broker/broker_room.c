@@ -101,6 +101,7 @@ drop_oldest(BrokerTopic *topic, uint64_t count)
                 (backlog(topic) - most) + MIN(count, most);
     }
     if (floor > topic->first) {
+        SOMETIMES(topic->broker->turn.fx, BROKER_DROPPED);
         broker_topic_propose(
             topic, &(TopicRecord){.kind = TOPIC_TRIM, .floor = floor});
     }
@@ -134,6 +135,7 @@ shed(BrokerGroup *group, uint64_t behind)
                  topic->stored->name, client->number, client->name, behind);
     }
     group->lagging = true;
+    SOMETIMES(topic->broker->turn.fx, BROKER_SLOW_CONSUMER);
     broker_group_skip(group, group->cursor->floor + behind / 8 + 1);
     broker_wake_topic(topic);
 }

@@ -114,6 +114,9 @@ act(BrokerClient *client, const BrokerPacket *packet, Held *held, uint64_t end)
                !topic_name_is_dead(held->group->topic->stored->name)) {
         held->run.failures = CURSOR_DEAD;
         broker_group_propose(held->group, TOPIC_RETURN, held->run);
+    } else if (BUG(BROKER_ACK_OVER_GAP) && packet->count > 1) {
+        broker_group_propose(held->group, TOPIC_DONE,
+                             (BrokerRun){.end = held->run.end});
     } else {
         acknowledge(client, held, end);
     }
@@ -165,6 +168,7 @@ broker_settle_expire(BrokerClient *client)
          guilty = false) {
         fail(&held, guilty, 0);
         subscription->stalled = true;
+        SOMETIMES(client->broker->turn.fx, BROKER_ACK_TIMEOUT);
         oldest = ladder_first(subscription->held);
     }
 }
@@ -174,7 +178,8 @@ broker_settle_abandon(BrokerClient *client, uint64_t seen)
 {
     BrokerSubscription *subscription = client->subscription;
     const Held *oldest = ladder_first(subscription->held);
-    uint64_t unseen = MIN(seen, subscription->last_tag) + 1;
+    uint64_t unseen =
+        BUG(BROKER_CRASH_IS_FREE) ? 0 : MIN(seen, subscription->last_tag) + 1;
     Held held;
 
     if (oldest != NULL &&

@@ -135,6 +135,9 @@ broker_topic_adopt(void *user, Journal *journal, const TopicRecord *record)
 void
 broker_topic_close(BrokerTopic *topic)
 {
+    if (topic->applied < topic->proposed) {
+        SOMETIMES(topic->broker->turn.fx, BROKER_RESIGNED_PENDING);
+    }
     topic->open = false;
     topic->proposed = topic->applied = topic->trim_ticket = 0;
     topic->broker->pending_size -= topic->pending_size;
@@ -219,9 +222,20 @@ broker_topic_resume(BrokerTopic *topic)
 {
     GList *at = topic->journal != NULL ? topic->journal->pending.head : NULL;
 
+    if (BUG(BROKER_DEDUP_LOST)) {
+        g_tree_unref(topic->stored->producers);
+        topic->stored->producers = ladder_new();
+    }
     topic->first = topic->stored->first;
     topic->end = topic->stored->end;
+    if (BUG(BROKER_OFFSET_REUSED) && topic->end > 0 &&
+        topic->end == topic->first) {
+        topic->end--;
+    }
     topic->time = topic->stored->time;
+    if (at != NULL) {
+        SOMETIMES(topic->broker->turn.fx, BROKER_RECOVER_PENDING);
+    }
     for (; at != NULL; at = at->next) {
         promise(topic, &((const JournalEntry *)at->data)->record);
     }
@@ -261,6 +275,13 @@ broker_topic_apply(void *owner, const TopicRecord *record)
 {
     BrokerTopic *topic = owner;
 
+    if (!topic->broker->serving &&
+        ((BUG(BROKER_COUNT_LOST) && record->kind == TOPIC_RETURN &&
+          record->failures != CURSOR_DEAD) ||
+         (BUG(BROKER_ACK_HOLES_LOST) && record->kind == TOPIC_DONE &&
+          record->offset > record->floor + 8))) {
+        return;
+    }
     topic_apply(topic->stored, record);
     if (topic->broker->serving) {
         fulfil(topic, record);
@@ -274,6 +295,10 @@ broker_topic_reached(const BrokerTopic *topic, uint64_t ticket, uint64_t level)
 {
     const Journal *journal = topic->journal;
 
+    if ((BUG(BROKER_CONFIRM_UNSYNCED) && level == BROKER_SYNCED) ||
+        (BUG(BROKER_STALE_REPLICA) && level == BROKER_MAJORITY)) {
+        return true;
+    }
     return level == BROKER_RECEIVED || ticket <= topic->applied ||
            (level == BROKER_WRITTEN &&
             ticket <= topic->applied + (journal->written - journal->committed));

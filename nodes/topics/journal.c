@@ -17,6 +17,9 @@ journal_new(JournalShelf *shelf, uint64_t number, bool scratch)
     journal->shelf = shelf;
     journal->number = number != 0 ? number : shelf->last_number + 1;
     journal->scratch = scratch;
+    if (scratch) {
+        SOMETIMES(shelf->turn->fx, BROKER_SPILLED);
+    }
     shelf->last_number = MAX(shelf->last_number, journal->number);
     return journal;
 }
@@ -111,6 +114,7 @@ remove_unused(Journal *journal)
             break;
         }
         remove_segment(journal, oldest);
+        SOMETIMES(journal->shelf->turn->fx, BROKER_FILE_REMOVED);
     }
 }
 
@@ -232,6 +236,7 @@ on_synced(const JournalRequest *request, int error, Slice bytes)
     }
     journal->open = false;
     journal->write_at = turn->now + RETRY_PAUSE;
+    SOMETIMES(turn->fx, BROKER_SYNC_FAILED);
     if (!newest(journal)->needed) {
         remove_segment(journal, newest(journal));
     }

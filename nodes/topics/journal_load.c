@@ -12,6 +12,7 @@ void
 journal_report_damage(Journal *journal, TopicPlace place)
 {
     journal->damaged++;
+    SOMETIMES(journal->shelf->turn->fx, BROKER_DAMAGE);
     TURN_LOG(journal->shelf->turn, ERROR,
              "topic %s: skipped %" PRIu64 " damaged bytes at byte %" PRIu64
              " of %s",
@@ -34,6 +35,7 @@ on_loaded(const JournalRequest *request, int error, Slice bytes)
                  journal_file(journal, request->place.segment),
                  journal_error_text(error));
         journal->load_at = turn->now + RETRY_PAUSE;
+        SOMETIMES(turn->fx, BROKER_LOAD_FAILED);
         return;
     }
     while ((batch = topic_batch(journal->topic, offset)) != NULL &&
@@ -78,6 +80,7 @@ journal_load(Journal *journal, const TopicBatch *batch)
              batch->place.segment == place->segment &&
              batch->place.position - place->position < READ_AHEAD);
     journal->loading = true;
+    SOMETIMES(turn->fx, BROKER_LOADED);
     effects_read(turn->fx, journal_request(request),
                  journal_file(journal, place->segment), place->position,
                  place->size);

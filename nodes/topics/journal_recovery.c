@@ -142,11 +142,15 @@ take_file(Journal *journal, uint64_t number, Slice file)
     while (journal_entry_find(file, number, position, &entry)) {
         if (entry.place.position > position) {
             if (!was_synced(file, entry, entry.place.position - 1)) {
+                SOMETIMES(journal->shelf->turn->fx, BROKER_RECOVER_GAP);
                 break;
             }
             journal_report_damage(
                 journal, (TopicPlace){number, position,
                                       entry.place.position - position});
+            if (BUG(BROKER_FLIP_CUTS_LOG)) {
+                break;
+            }
         }
         take(journal, segment, &entry);
         position = end_of(&entry);
@@ -203,6 +207,7 @@ journal_recovery_read(JournalRecovery *recovery, const Input *input)
     }
     /* take() notices if an older file lacks a committed record. */
     if (used < bytes.size && (next_number != number || used == 0)) {
+        SOMETIMES(turn->fx, BROKER_RECOVER_TORN);
         TURN_LOG(turn, WARNING,
                  "ignored the last %" PRIu64
                  " bytes of %s: an unfinished write, or damage",

@@ -5,8 +5,10 @@
 
 #include <glib.h>
 
+#include "nodes/bugs.h"
 #include "nodes/effects.h"
 #include "nodes/probes.h"
+#include "nodes/sometimes.h"
 
 typedef struct Turn {
     Effects *fx;

@@ -219,7 +219,7 @@ bool
 checks_safe(const Checks *checks)
 {
     static const char *const others[] = {"crash", "liveness", "unanswered",
-                                         NULL};
+                                         "drained", NULL};
 
     for (unsigned i = 0; i < checks->violations->len; i++) {
         const Violation *violation = checks->violations->pdata[i];

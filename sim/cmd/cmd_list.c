@@ -580,8 +580,9 @@ print_manual(void)
     const Companion *companion;
 
     for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
-        if (companion->settings != NULL) {
-            g_array_append_val(settings, companion->settings);
+        for (const ScenarioManualSettings *section = companion->settings;
+             section != NULL; section = section->next) {
+            g_array_append_val(settings, section);
         }
     }
     g_ptr_array_add(table.cells, NULL);

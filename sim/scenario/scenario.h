@@ -91,6 +91,7 @@ typedef struct Expect {
                                * committed so long before the end */
     ScenarioLines criteria;   /* criteria_read() judges them */
     SimTime views_within;     /* for wrong views; 0: not demanded */
+    SimTime drained_within;   /* for messages; 0: not demanded */
     SimTime answer_within;    /* for requests at a node; 0: not demanded */
     SimTime liveness_within;  /* after heal-core; 0: not demanded */
     char *liveness_core;      /* selector */

@@ -14,6 +14,7 @@ typedef struct ScenarioManualSettings {
     void (*keys)(ConfigKey *keys);
     /* Returns one more sentence about a key, or NULL. May be NULL. */
     const char *(*note)(const char *name);
+    const struct ScenarioManualSettings *next; /* another section, or NULL */
 } ScenarioManualSettings;
 
 /* Returns the page as roff, with an example for every key, selector and kind of

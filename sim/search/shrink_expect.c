@@ -59,6 +59,7 @@ shrink_expect_narrow(Expect *expect, const RunFolder *folder, bool loosely)
         {"caught-up", &expect->caught_up_within, 0},
         {"unanswered", &expect->answer_within, 0},
         {"view-wrong", &expect->views_within, 0},
+        {"drained", &expect->drained_within, 0},
         {"liveness", &expect->liveness_within, 0},
     };
     const char *colon = strstr(folder->signature, ": ");

@@ -29,3 +29,7 @@ clients:
 faults:
   timed:
     - {at: "2 s", kind: crash, nodes: n1, for: "300 ms"}
+
+expect:
+  safety: true
+  drained_within: "2 s"

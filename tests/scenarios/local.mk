@@ -2,6 +2,10 @@
 scenariodir = $(pkgdatadir)/scenarios
 dist_scenario_DATA =
 dist_scenario_DATA += %D%/broker.yaml
+dist_scenario_DATA += %D%/broker-chaos.yaml
+dist_scenario_DATA += %D%/broker-cluster.yaml
+dist_scenario_DATA += %D%/broker-full.yaml
+dist_scenario_DATA += %D%/broker-rot.yaml
 dist_scenario_DATA += %D%/canary.yaml
 dist_scenario_DATA += %D%/cluster.yaml
 dist_scenario_DATA += %D%/cluster-events-chain.yaml

@@ -4,6 +4,8 @@
 
 #include "nodes/traffic/traffic_consumer.h"
 #include "nodes/traffic/traffic_producer.h"
+#include "sim/protocols/broker/tracker.h"
+#include "sim/scenario/scenario_manual.h"
 
 static const CompanionClient clients[] = {{.name = "producer",
                                            .program = &traffic_producer_program,
@@ -13,7 +15,51 @@ static const CompanionClient clients[] = {{.name = "producer",
                                            .needs = "broker"},
                                           {0}};
 
+static const ScenarioManualSettings consumer_settings = {
+    .program = "consumer",
+    .about = "More keys of clients[].config. A consumer processes one message "
+             "at a time. It leaves at clients[].stop, and has no rate.",
+    .count = TRAFFIC_CONSUMER_KEYS,
+    .keys = traffic_consumer_keys};
+
+static const ScenarioManualSettings producer_settings = {
+    .program = "producer",
+    .about = "More keys of clients[].config; topics or types is required. "
+             "clients[].rate counts messages, at even intervals. Without it, "
+             "clients[].outstanding batches are under way, with "
+             "clients[].think between an outcome and the next batch. After "
+             "clients[].stop, the producer waits for its outcomes and leaves. "
+             "It does not repeat a refused message.",
+    .count = TRAFFIC_PRODUCER_KEYS,
+    .keys = traffic_producer_keys,
+    .next = &consumer_settings};
+
+static void
+shared_keys(ConfigKey *keys)
+{
+    static Traffic defaults;
+
+    traffic_keys(&defaults, keys);
+}
+
+static const ScenarioManualSettings shared_settings = {
+    .program = "the broker's clients",
+    .about =
+        "seedbed-broker(7) has the keys of nodes.config for the program "
+        "broker. Its client programs are producer and consumer. With them, "
+        "expect.safety checks each message: its level, bytes, topic, offset, "
+        "order and time, its deliveries and its acknowledgements (`seedbed "
+        "list checks`). expect.drained_within checks that it arrives in the "
+        "end. Both programs connect at clients[].start, give up an attempt "
+        "after clients[].timeout, and have these keys of clients[].config.",
+    .count = TRAFFIC_KEYS,
+    .keys = shared_keys,
+    .next = &producer_settings};
+
 const Companion broker_companion = {
     .name = "broker",
+    .settings = &shared_settings,
+    .checks = &tracker_checks,
+    .check_names = tracker_names,
     .clients = clients,
 };

@@ -30,7 +30,7 @@ refuse() {
         complain "bugs $words: $(cat "$folder/said")"
 }
 
-rows=$(./seedbed bugs | grep -c -E '^[a-z-]+ +(raft|kv|swim|cluster|scheduler) ')
+rows=$(./seedbed bugs | grep -c -E '^[a-z-]+ +(raft|kv|swim|cluster|scheduler|broker) ')
 [ "$rows" -ge 24 ] || complain "only $rows planted bugs are listed"
 refuse '--tries 3' 'expected --measure with it'
 
@@ -173,6 +173,34 @@ task-retry-unranked task-order
 task-rerun-at-start process-once
 task-keys-not-restored task-replicas
 task-offline-keeps task-late
+EOF
+
+while read -r bug scenario check; do
+    ./seedbed sweep "$scenario" --bug "$bug" --no-out --json --jobs 1 --seeds 1..200 \
+        --fail-fast 20 >"$folder/said" 2>&1 || true
+    grep -q "\"${check}[: ]" "$folder/said" || complain "not found by $check: $bug"
+done <<EOF
+broker-confirm-unsynced broker-chaos confirm-level
+broker-stale-replica broker-cluster message-lost
+broker-offset-reset broker-chaos group-position
+broker-dedup-lost broker-chaos message-duplicate
+broker-flip-cuts-log broker-rot damage-contained
+broker-count-lost broker-chaos delivery-count
+broker-ack-holes-lost broker-chaos delivery-acked
+broker-ghost-consumer broker-chaos consumer-silent
+broker-ack-over-gap broker-chaos group-progress
+broker-delay-early broker-chaos message-early
+broker-retention-unacked broker-chaos message-lost
+broker-unacked-stuck broker-chaos delivery-again
+broker-crash-is-free broker-chaos delivery-count
+broker-return-overtaken broker-chaos delivery-again
+broker-priority-lost broker-chaos delivery-priority
+broker-offset-reused broker-chaos offset-unique
+broker-duplicate-unstored broker-chaos confirm-level
+broker-retry-reordered broker-full producer-order
+broker-batch-rest-skipped broker-chaos delivery-order
+broker-dead-letter-lost broker-chaos drained
+broker-stale-replica broker-cluster confirm-leader
 EOF
 
 # A duty notices many bugs first. The invariants must find them without it, except

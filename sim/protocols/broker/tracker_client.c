@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the facts of nodes/traffic/traffic.h, and compares what applications
+ * see with the packets. */
+#include "nodes/traffic/traffic.h"
+#include "sim/protocols/broker/tracker_private.h"
+
+void
+tracker_client_clear(void *item)
+{
+    TrackedClient *client = item;
+
+    if (client->known) {
+        g_ptr_array_unref(client->taken);
+        g_array_unref(client->flags);
+    }
+}
+
+TrackedMessage *
+tracker_client_message(const Tracker *tracker, uint64_t producer,
+                       uint64_t sequence)
+{
+    const GPtrArray *all = g_hash_table_lookup(tracker->producers, &producer);
+
+    return all != NULL && sequence - 1 < all->len ? all->pdata[sequence - 1]
+                                                  : NULL;
+}
+
+uint8_t *
+tracker_client_flags(const Tracker *tracker, NodeId id,
+                     const TrackedMessage *message)
+{
+    GArray *flags = tracker_client(tracker, id)->flags;
+
+    return TRACKED_AT(flags, uint8_t, message->number);
+}
+
+/* The acknowledgements of the last process may still be on their way. */
+static void
+begin_process(const Tracker *tracker, TrackedClient *client)
+{
+    if (!client->known) {
+        client->known = true;
+        client->first_began = tracker->now;
+        client->taken = g_ptr_array_new();
+        client->flags = g_array_new(false, true, 1);
+    }
+    client->began = tracker->now;
+    client->producer = client->outcomes = client->acked_through = 0;
+    g_ptr_array_set_size(client->taken, 0);
+    for (unsigned i = 0; i < client->flags->len; i++) {
+        client->flags->data[i] &= TRACKED_ACKED;
+    }
+}
+
+static void
+on_event(Tracker *tracker, NodeId id, TrafficEvent event, Slice text)
+{
+    TrackedClient *client = tracker_client(tracker, id);
+
+    if (event == TRAFFIC_BEGAN) {
+        begin_process(tracker, client);
+    } else if (event == TRAFFIC_REFUSED) {
+        g_autofree char *line =
+            g_strdup_printf("the broker refuses client %u: %.*s", id,
+                            (int)text.size, text.data);
+
+        checks_tell(tracker->checks, line);
+    }
+    if (event != TRAFFIC_STALLED) {
+        client->running = event <= TRAFFIC_LOST || event == TRAFFIC_REFUSED;
+        client->ready = event == TRAFFIC_READY;
+        client->ready_changed = tracker->now;
+    }
+}
+
+static void
+on_published(Tracker *tracker, NodeId id, const uint64_t *values, Slice topic)
+{
+    TrackedMessage *message = tracker_topic_add(
+        tracker, (TrackedMessage){.producer = values[0],
+                                  .sequence = values[1],
+                                  .hash = values[3],
+                                  .priority = values[4],
+                                  .delay = values[5],
+                                  .topic = tracker_topic(tracker, topic),
+                                  .client = id});
+    GPtrArray *all =
+        g_hash_table_lookup(tracker->producers, &message->producer);
+
+    if (all == NULL) {
+        all = g_ptr_array_new();
+        g_hash_table_insert(tracker->producers, &message->producer, all);
+    }
+    g_ptr_array_add(all, message);
+    tracker_client(tracker, id)->producer = message->producer;
+}
+
+static void
+on_outcome(Tracker *tracker, NodeId id, const uint64_t *values)
+{
+    TrackedClient *client = tracker_client(tracker, id);
+    bool confirmed = values[5] <= BROKER_DUPLICATE;
+    bool refused = !confirmed && values[5] != BROKER_UNAVAILABLE;
+
+    for (uint64_t sequence = values[1]; sequence < values[1] + values[2];
+         sequence++) {
+        TrackedMessage *message =
+            tracker_client_message(tracker, values[0], sequence);
+
+        if (message == NULL || sequence != ++client->outcomes ||
+            (confirmed && message->pledge.level < values[4]) ||
+            (refused && message->refuser == NULL)) {
+            tracker_violate(tracker, "client-library",
+                            (TrackedPlace){.client = id},
+                            "the outcome of message %" PRIu64
+                            " is out of order, or not the broker's",
+                            sequence);
+            return;
+        }
+        checks_read_fact(tracker->checks);
+        tracker->confirmed += confirmed;
+        message->refused = refused;
+        tracker_log_refused(tracker, message);
+    }
+}
+
+/* Without acknowledgements, a private group gets each offset at most once. */
+static bool
+comes_once(const TrackedClient *client, const TrackedMessage *message)
+{
+    const TrackedGroup *group =
+        g_hash_table_lookup(client->link->groups, message->topic);
+
+    return client->link->prefetch == 0 && group != NULL &&
+           group->owner != NULL && !group->log->cut && message->arrivals == 1;
+}
+
+static void
+on_taken(Tracker *tracker, NodeId id, const uint64_t *values, Slice name)
+{
+    TrackedClient *client = tracker_client(tracker, id);
+    const TrackedTopic *topic = tracker_topic(tracker, name);
+    TrackedMessage *message = tracker_topic_find(topic, values[1], values[2]);
+    TrackedPlace at = {topic, values[3], message, NULL, id};
+    uint8_t *flags;
+
+    if (message == NULL || message->hash != values[5] ||
+        values[0] < client->taken->len ||
+        (message->arrivals == 1 && message->log != NULL &&
+         message->offset != values[3])) {
+        tracker_violate(
+            tracker, "client-library", at,
+            "the application gets another message than the broker has sent");
+        return;
+    }
+    flags = tracker_client_flags(tracker, id, message);
+    if ((*flags & TRACKED_TAKEN) && comes_once(client, message)) {
+        tracker_violate(tracker, "client-library", at,
+                        "the application gets the message twice, although it "
+                        "uses no acknowledgements");
+    }
+    *flags |= TRACKED_TAKEN;
+    g_ptr_array_set_size(client->taken, (int)values[0]);
+    g_ptr_array_add(client->taken, message);
+    checks_read_fact(tracker->checks);
+    tracker->taken++;
+}
+
+static void
+on_ack(const Tracker *tracker, NodeId id, uint64_t last, bool cumulative)
+{
+    TrackedClient *client = tracker_client(tracker, id);
+
+    for (uint64_t at = cumulative ? client->acked_through : last;
+         at <= last && at < client->taken->len; at++) {
+        if (client->taken->pdata[at] != NULL) {
+            *tracker_client_flags(tracker, id, client->taken->pdata[at]) |=
+                TRACKED_ACKED;
+        }
+    }
+    client->acked_through = cumulative ? last : client->acked_through;
+}
+
+void
+tracker_client_fact(Tracker *tracker, NodeId id, const Effect *probe)
+{
+    TrackedClient *client = tracker_client(tracker, id);
+    const uint64_t *values = probe->probe.values;
+    Slice text = probe->part_count > 0 ? probe->parts[0] : slice_text("");
+
+    switch (probe->probe.id) {
+    case PROBE_TRAFFIC:
+        on_event(tracker, id, (TrafficEvent)values[0], text);
+        break;
+    case PROBE_MESSAGE_PUBLISHED:
+        on_published(tracker, id, values, text);
+        break;
+    case PROBE_MESSAGE_OUTCOME:
+        on_outcome(tracker, id, values);
+        break;
+    case PROBE_MESSAGE_TAKEN:
+        on_taken(tracker, id, values, text);
+        break;
+    case PROBE_MESSAGE_SETTLE:
+        if (values[3] == BROKER_ACK) {
+            on_ack(tracker, id, values[0], values[1] != 0);
+        }
+        break;
+    case PROBE_MESSAGE_MISSED:
+        client->missed += values[0];
+        if (client->missed > client->told) {
+            tracker_violate(tracker, "client-library",
+                            (TrackedPlace){tracker_topic(tracker, text),
+                                           TRACKED_NOWHERE, .client = id},
+                            "the application hears of more missed messages "
+                            "than the broker has reported");
+        }
+        break;
+    default:
+        break;
+    }
+}

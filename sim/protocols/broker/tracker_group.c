@@ -1,0 +1,332 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Judges where a group begins, how its floor moves, and what it misses. */
+#include "sim/protocols/broker/tracker_private.h"
+
+void
+tracker_group_free(void *group)
+{
+    g_array_unref(((TrackedGroup *)group)->marks);
+    g_free(group);
+}
+
+bool
+tracker_group_wants(const TrackedLink *link, const TrackedTopic *topic)
+{
+    for (char **pattern = link->patterns; pattern != NULL && *pattern != NULL;
+         pattern++) {
+        if (topic_name_matches(*pattern, topic->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *
+tracker_group_name(const Tracker *tracker, const TrackedLink *link,
+                   const TrackedTopic *topic)
+{
+    const TrackedGroup *group = g_hash_table_lookup(link->groups, topic);
+
+    if (group != NULL || link->group[0] != '\0') {
+        return group != NULL ? group->name : link->group;
+    }
+    return broker_settings_topic(tracker->nodes[link->node].settings,
+                                 topic->name, false, false)
+                       .routing.chosen == BROKER_QUEUE
+               ? "default"
+               : "";
+}
+
+bool
+tracker_group_is_served(const TrackedGroup *group, const TrackedLink *link)
+{
+    return group != NULL && !group->log->cut &&
+           (group->owner != NULL ? group->owner == link
+                                 : group->log->tenure != NULL ||
+                                       link->tenure->replaced == SIM_NEVER);
+}
+
+/* ---- the floor ---- */
+
+bool
+tracker_group_came_late(const Tracker *tracker, const TrackedGroup *group,
+                        uint64_t offset)
+{
+    return offset < group->joined_end &&
+           tracker_mark(group, offset)->sent == 0 &&
+           tracker_topic_may_trim(tracker, group->log->topic);
+}
+
+/* Returns true if the topic may have been so full that @group loses @offset. */
+static bool
+may_drop(const Tracker *tracker, const TrackedGroup *group, uint64_t offset)
+{
+    const TrackedTopic *topic = group->log->topic;
+    /* A topic may make room for a batch that its disk then refuses. */
+    uint64_t backlog = group->log->slots->len +
+                       MAX(topic->unanswered, topic->largest_batch) - offset;
+    bool sheds =
+        group->owner != NULL && group->log->groups->len > 1 &&
+        tracker->now - group->owner->asked >= topic->slow_timeout / 100 * 99;
+
+    return (topic->drops || sheds) &&
+           (backlog >=
+                topic->buffer_size - (sheds ? topic->buffer_size / 4 : 0) ||
+            tracker_topic_may_lack_memory(tracker, topic));
+}
+
+/* The dead letter is as durable as its source, unless a setting names it. */
+static void
+expect_dead_letter(Tracker *tracker, const TrackedLink *link,
+                   const TrackedGroup *group, const TrackedMessage *message)
+{
+    TrackedMessage *letter = tracker_topic_doom(tracker, message, group->name);
+
+    if (!broker_settings_durable(tracker->nodes[link->node].settings,
+                                 letter->topic->name)) {
+        letter->pledge = (Pledge){group->log->tenure, BROKER_RECEIVED};
+    } else {
+        letter->pledge = (Pledge){link->tenure, BROKER_SYNCED};
+    }
+}
+
+/* The floor of @group passes @offset. */
+static void
+pass(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
+     uint64_t offset)
+{
+    TrackedSlot slot = *tracker_slot(group->log, offset);
+    TrackedMark mark = *tracker_mark(group, offset);
+    TrackedPlace at = tracker_at_group(group, offset, link->client);
+
+    group->missable += !mark.done;
+    if (mark.acked) {
+        return;
+    }
+    if (may_drop(tracker, group, offset) ||
+        tracker_group_came_late(tracker, group, offset) || slot.reported) {
+        group->missed += mark.sent == 0 && group->tenure == link->tenure;
+        group->skipped_unknown |= at.message == NULL && !slot.damaged;
+    } else if (mark.doomed) {
+        expect_dead_letter(tracker, link, group, slot.message);
+    } else if (slot.damaged) {
+        tracker_violate(
+            tracker, "damage-reported", at,
+            "the message is damaged, but the broker has not logged that");
+    } else if (mark.sent > 0) {
+        tracker_violate(
+            tracker, "group-progress", at,
+            "the group has passed the message, which it has not acknowledged");
+    } else {
+        tracker_violate(tracker, "message-lost", at,
+                        "the group has passed the message, which it never got");
+    }
+}
+
+void
+tracker_group_advance(Tracker *tracker, const TrackedLink *link,
+                      TrackedGroup *group, uint64_t floor)
+{
+    if (floor < group->floor &&
+        (floor < group->base || !tracker_mark(group, floor)->forgotten)) {
+        tracker_violate(tracker, "group-position",
+                        tracker_at_group(group, floor, link->client),
+                        "the group goes back to here from offset %" PRIu64,
+                        group->floor);
+    }
+    for (uint64_t offset = group->floor; offset < floor && !tracker->stopped;
+         offset++) {
+        pass(tracker, link, group, offset);
+    }
+    group->floor = floor;
+    group->tenure = link->tenure;
+}
+
+/* The broker has lost all about @group that was not durable. */
+static void
+change_tenure(TrackedGroup *group)
+{
+    for (unsigned i = 0; i < group->marks->len; i++) {
+        TrackedMark *mark = &g_array_index(group->marks, TrackedMark, i);
+
+        mark->holder = NULL;
+        mark->failed = 0;
+        mark->done = mark->settled;
+    }
+    memset(group->next, 0, sizeof group->next);
+    group->missable = group->told = 0;
+    group->missed = MIN(group->missed, group->told_ever);
+}
+
+/* ---- joining ---- */
+
+static bool
+wants_oldest(const TrackedLink *link, const TrackedTopic *topic)
+{
+    return link->start == BROKER_START_OLDEST ||
+           (link->start == BROKER_START_USUAL && !topic->fans_out);
+}
+
+/* A connection may have made a group and ended before any packet showed that. */
+static bool
+all_want_oldest(const Tracker *tracker, const TrackedTopic *topic)
+{
+    for (unsigned i = 0; i < tracker->links->len; i++) {
+        const TrackedLink *link = tracker->links->pdata[i];
+
+        if (tracker_group_wants(link, topic) && !wants_oldest(link, topic)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Returns the offset at which the new @group had to begin. If that cannot be
+ * known, returns @claimed. */
+static uint64_t
+due_start(const Tracker *tracker, const TrackedLink *link,
+          const TrackedGroup *group, uint64_t claimed)
+{
+    const TrackedLog *log = group->log;
+    bool kept =
+        !tracker_topic_may_trim(tracker, log->topic) ||
+        (!log->topic->fans_out && !log->topic->drops && log->groups->len == 1);
+
+    if (link->subscribed) {
+        return 0; /* the topic is new */
+    }
+    if (group->owner == NULL) {
+        return kept && all_want_oldest(tracker, log->topic) ? 0 : claimed;
+    }
+    if (link->start == BROKER_START_OFFSET) {
+        return MIN(claimed, link->offset);
+    }
+    return kept && wants_oldest(link, log->topic) ? 0 : claimed;
+}
+
+static TrackedGroup *
+find(const TrackedLog *log, const TrackedLink *link, const char *name)
+{
+    for (unsigned i = 0; i < log->groups->len; i++) {
+        TrackedGroup *group = log->groups->pdata[i];
+
+        if (strcmp(group->name, name) == 0 &&
+            (group->owner == NULL ||
+             group->owner->instance == link->instance)) {
+            return group;
+        }
+    }
+    return NULL;
+}
+
+/* A private group begins again on each connection. */
+static void
+begin(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
+      const BrokerPacket *packet)
+{
+    const BrokerPacket *resumed =
+        g_hash_table_lookup(link->positions, group->log->topic);
+    uint64_t claimed = packet->floor - MIN(packet->count, packet->floor), start;
+
+    group->owner = group->name[0] == '\0' ? link : NULL;
+    if (resumed != NULL && group->owner != NULL) {
+        start = resumed->epoch == packet->epoch ? resumed->floor : 0;
+    } else {
+        start = due_start(tracker, link, group, claimed);
+    }
+    if (start != claimed && !group->log->cut &&
+        (start > claimed || !group->log->topic->drops)) {
+        tracker_violate(
+            tracker, "group-start",
+            tracker_at_group(group, start, link->client),
+            "the group has to begin here, but begins at offset %" PRIu64,
+            claimed);
+    }
+    if (resumed == NULL || start < group->base || start > group->floor) {
+        group->base = start;
+    }
+    g_array_set_size(group->marks, (guint)(start - group->base));
+    change_tenure(group);
+    memset(group->high, 0, sizeof group->high);
+    group->floor = start;
+    group->tenure = link->tenure;
+    group->joined = tracker->now;
+    group->joined_end =
+        link->subscribed ? 0 : MAX(group->log->visible, packet->floor);
+}
+
+/* Returns NULL if a later leader serves the group. */
+static TrackedGroup *
+join(Tracker *tracker, TrackedLink *link, TrackedLog *log,
+     const BrokerPacket *packet)
+{
+    const char *name = tracker_group_name(tracker, link, log->topic);
+    TrackedGroup *group = find(log, link, name);
+
+    if (!tracker_group_wants(link, log->topic)) {
+        tracker_violate(
+            tracker, "message-topic",
+            (TrackedPlace){log->topic, packet->floor, .client = link->client},
+            "the consumer has not subscribed to this topic");
+    }
+    if (group == NULL && (name[0] == '\0' || log->tenure != NULL ||
+                          tracker_serves(link->tenure))) {
+        group = g_new0(TrackedGroup, 1);
+        group->log = log;
+        g_strlcpy(group->name, name, sizeof group->name);
+        group->marks = g_array_new(false, true, sizeof(TrackedMark));
+        g_ptr_array_add(log->groups, group);
+        begin(tracker, link, group, packet);
+    } else if (group != NULL && group->owner != NULL &&
+               group->owner->attempt < link->attempt) {
+        begin(tracker, link, group, packet);
+    }
+    g_hash_table_insert(link->groups, log->topic, group);
+    return group;
+}
+
+/* Returns how many offsets above the floor may have no message any more. */
+static uint64_t
+count_holes(const Tracker *tracker, const TrackedGroup *group)
+{
+    uint64_t count = 0;
+
+    for (uint64_t offset = group->floor; offset < group->log->slots->len;
+         offset++) {
+        count += tracker_slot(group->log, offset)->damaged ||
+                 tracker_group_came_late(tracker, group, offset);
+    }
+    return count;
+}
+
+void
+tracker_group_position(Tracker *tracker, TrackedLink *link,
+                       const BrokerPacket *packet)
+{
+    TrackedLog *log = tracker_log(tracker, link, packet);
+    TrackedGroup *group = g_hash_table_lookup(link->groups, log->topic);
+
+    if (group == NULL && !tracker->stopped) {
+        group = join(tracker, link, log, packet);
+    }
+    tracker_client(tracker, link->client)->told += packet->count;
+    if (tracker->stopped || !tracker_group_is_served(group, link)) {
+        return;
+    }
+    if (group->tenure != link->tenure) {
+        change_tenure(group);
+    }
+    tracker_group_advance(tracker, link, group, packet->floor);
+    group->told += packet->count;
+    group->told_ever += packet->count;
+    if (packet->count > 0 && !tracker->stopped &&
+        group->told > group->missable &&
+        group->told - group->missable > count_holes(tracker, group)) {
+        tracker_violate(
+            tracker, log->damaged ? "damage-contained" : "missed-count",
+            tracker_at_group(group, group->floor, link->client),
+            "the group is told of %" PRIu64
+            " missed messages, but at most %" PRIu64 " may be gone",
+            group->told, group->missable + count_holes(tracker, group));
+    }
+}
