@@ -16,7 +16,7 @@ typedef struct Position {
     uint64_t epoch, floor;
 } Position;
 
-/* A topic that does not exist begins at 0 in any case. */
+/* A missing topic may be made while SUBSCRIBE waits, so its position counts. */
 void
 broker_subscribe_position(BrokerClient *client, const BrokerPacket *packet)
 {
@@ -28,7 +28,9 @@ broker_subscribe_position(BrokerClient *client, const BrokerPacket *packet)
             g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     }
     if (g_tree_lookup(client->broker->topics,
-                      topic_name_copy(packet->topic, name)) != NULL) {
+                      topic_name_copy(packet->topic, name)) != NULL ||
+        g_hash_table_size(client->positions) <
+            client->broker->settings.max_topics) {
         g_hash_table_insert(client->positions, g_strdup(name),
                             g_memdup2(&position, sizeof position));
     }
