@@ -182,10 +182,9 @@ const char *
 journal_recovery_read(JournalRecovery *recovery, const Input *input)
 {
     g_autofree FileInfo *file = g_queue_pop_head(&recovery->files);
-    const FileInfo *next = g_queue_peek_head(&recovery->files);
     Turn *turn = recovery->shelf->turn;
     Slice bytes = input->read.bytes;
-    uint64_t number = 0, segment = 0, used = 0, next_number = 0;
+    uint64_t number = 0, segment = 0, used = 0;
 
     if (input->read.error != 0 || bytes.size != file->size) {
         return turn_text(turn, "broker: cannot read %s: %s", file->name,
@@ -202,11 +201,8 @@ journal_recovery_read(JournalRecovery *recovery, const Input *input)
     if (recovery->journal != NULL) {
         used = take_file(recovery->journal, segment, bytes);
     }
-    if (next != NULL) {
-        parse_name(next->name, &next_number, &segment);
-    }
-    /* take() notices if an older file lacks a committed record. */
-    if (used < bytes.size && (next_number != number || used == 0)) {
+
+    if (used < bytes.size) {
         SOMETIMES(turn->fx, BROKER_RECOVER_TORN);
         TURN_LOG(turn, WARNING,
                  "ignored the last %" PRIu64
