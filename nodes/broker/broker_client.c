@@ -197,6 +197,8 @@ on_hello(BrokerClient *client, const BrokerPacket *packet)
         broker_client_send(client, &(BrokerPacket){.kind = BROKER_WELCOME,
                                                    .timeout = client->timeout,
                                                    .size = client->window,
+                                                   .epoch = broker_cluster_term(
+                                                       broker->cluster),
                                                    .time = broker->turn.wall});
     }
 }

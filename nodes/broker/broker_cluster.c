@@ -295,6 +295,12 @@ broker_cluster_may_serve(const BrokerCluster *cluster)
            cluster->raft->applied_index == cluster->raft->log.last_index;
 }
 
+uint64_t
+broker_cluster_term(const BrokerCluster *cluster)
+{
+    return cluster != NULL ? cluster->raft->term : 0;
+}
+
 NodeId
 broker_cluster_leader(const BrokerCluster *cluster, Slice *address)
 {

@@ -25,6 +25,8 @@ bool broker_cluster_is_ready(const BrokerCluster *cluster);
 bool broker_cluster_leads(const BrokerCluster *cluster);
 /* Returns true if it leads, and has applied its whole log. */
 bool broker_cluster_may_serve(const BrokerCluster *cluster);
+/* Returns 0 if @cluster is NULL. */
+uint64_t broker_cluster_term(const BrokerCluster *cluster);
 /* Returns the leader if that is another node, or 0. @address may be NULL. */
 NodeId broker_cluster_leader(const BrokerCluster *cluster, Slice *address);
 

@@ -261,6 +261,12 @@ on_packet(Pubsub *client, uint64_t now, const BrokerPacket *packet)
     if (packet->kind != BROKER_WELCOME) {
         return false;
     }
+    if (packet->epoch < client->term &&
+        client->circuit == PUBSUB_CIRCUIT_CLOSED) {
+        retry(client, now, "a later leader has replaced this one", NULL);
+        return true;
+    }
+    client->term = packet->epoch;
     client->state = PUBSUB_JOINING;
     client->timeout = MAX(packet->timeout, TIMEOUT_MIN);
     client->ping_due = after(now, client->timeout / 3);

@@ -103,7 +103,8 @@ typedef struct Pubsub {
     bool paused; /* the role wants no new connection yet */
     unsigned failures, hints;
     uint64_t instance, timeout;
-    uint64_t due; /* of the next attempt, or of the time-out */
+    uint64_t term; /* of the last leader that it has used */
+    uint64_t due;  /* of the next attempt, or of the time-out */
     uint64_t ping_due, ready_since, down_since;
 } Pubsub;
 
