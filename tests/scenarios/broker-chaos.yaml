@@ -29,7 +29,7 @@ nodes:
 
 network:
   links: "delay 1ms 500us loss 0.5% duplicate 1% reorder 2%"
-  stream: {retry: "30 ms", reset: "1 s", read: {choose: [none, none, "2 KiB"]}}
+  stream: {retry: "30 ms", reset: {choose: ["200 ms", "1 s"]}, read: {choose: [none, none, "2 KiB"]}}
 
 disk:
   sync: "0.5..8 ms"

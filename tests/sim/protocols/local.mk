@@ -11,6 +11,7 @@ EXTRA_DIST += %D%/bad_client.c
 %D%/bad_client.so: %D%/bad_client.c nodes/echo/echo_client.c
 
 SHELL_TESTS += %D%/test_swim.sh
+SHELL_TESTS += %D%/test_tracker.sh
 SHELL_TESTS += %D%/test_views.sh
 TEST_MODULES += %D%/scripted_views.so
 EXTRA_DIST += %D%/scripted_views.c

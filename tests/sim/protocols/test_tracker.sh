@@ -1,0 +1,69 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The broker under faults, runs that prove nothing, and the settings of its clients.
+# tests/sim/search/test_bugs.sh shows that the invariants find bugs.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+# exit code, options
+run() {
+    code=$1
+    shift
+    expect "$code" "$seedbed" run "$scenarios/broker.yaml" --no-out \
+        --set 'expect={safety: true, drained_within: 2 s}' "$@"
+}
+
+# The scenarios pass, and together they reach each rare path.
+for kind in chaos cluster full rot; do
+    for seed in $(seq "$([ $kind = chaos ] && echo 60 || echo 10)"); do
+        expect 0 "$seedbed" run "$scenarios/broker-$kind.yaml" --seed "$seed" --json --no-out
+        cat "$folder/stdout" >>"$folder/all"
+    done
+done
+for fact in $("$seedbed" list sometimes | grep -o '^broker-[a-z-]*'); do
+    grep -q "\"$fact\" *: *[1-9]" "$folder/all" || fail "$fact never reached"
+done
+
+# Two leaders serve for seconds, and clients move between them.
+expect 0 "$seedbed" sweep "$scenarios/broker-cluster.yaml" --no-out --jobs 1 --seeds 1..30 \
+    --set nodes.config.check_quorum=off --set nodes.config.connection_timeout=300ms \
+    --set 'faults={stop: 4 s,
+        timed: [{at: 1 s, kind: partition, nodes: leader, to: followers, for: 3 s}],
+        random: [{kind: partition-one-way, every: 500 ms, nodes: one, to: clients, for: 500 ms}]}'
+
+# Without confirmed and consumed messages, even the facts of Raft prove nothing.
+producer='{program: producer, stop: 3 s, config: {topics: orders}}'
+for nodes in 1 3; do
+    for key in 'safety: true' 'drained_within: 2 s'; do
+        run 2 --set nodes.count=$nodes --set "expect={$key}" --set "clients=[$producer]"
+        says 'no message was consumed'
+        run 2 --set nodes.count=$nodes --set "expect={$key}" --set 'clients=[{program: consumer}]'
+        says 'no message was confirmed'
+    done
+done
+run 2 --set 'faults.timed=[{at: 7 s, kind: kill, nodes: n1, for: 10 ms}]'
+says 'too soon after the last fault'
+
+# A slow consumer, a broker that stays down, and a disk that lies.
+run 1 --set "clients=[$producer, {program: consumer, config: {processing: 100 ms}}]"
+says 'drained .*topic orders, offset [0-9]+ .*group default, client 3: the group is not done'
+run 1 --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1}]'
+says 'the client has no connection'
+run 1 --beyond-budget --set 'faults.timed=[{at: 1 s, kind: disk-lost-sync, nodes: n1, for: 1100 ms},
+    {at: 2 s, kind: crash, nodes: n1, for: 300 ms}]'
+says '(offset-unique|message-lost|group-position) at .*topic '
+
+while IFS='|' read -r client text; do
+    run 254 --set "clients=[{program: $client}]"
+    grep -q -- "$text" "$folder/stderr" || fail "$client: expected '$text'"
+done <<'EOF'
+producer|needs topics or types
+producer, config: {topics: "a.*"}|found "a.\*"
+producer, config: {types: 9..3}|expected 1 to 119
+producer, config: {types: 3, size: 1 MiB}|at most 65535 B
+producer, config: {topics: a, size_max: 1 B}|at least the value of size
+consumer, config: {group: a.b}|found "a.b"
+consumer, config: {offset: 3}|from: offset
+consumer, config: {acks: none, nack: 1%}|acks: none
+consumer, rate: 5/s|has no rate
+EOF
