@@ -5,15 +5,15 @@
  * They state these facts. The payload of the first four is the topic. A `hash`
  * is hash_bytes() of the message with the seed 0.
  *
- *     PROBE_MESSAGE_PUBLISHED  the library has accepted a message
- *     PROBE_MESSAGE_OUTCOME    a PubsubOutcome
- *     PROBE_MESSAGE_MISSED     the next message comes after `count` lost ones
- *     PROBE_MESSAGE_TAKEN      the application begins with a PubsubMessage
- *     PROBE_MESSAGE_SETTLE     it chooses a BrokerAction for `id`, and if that
- *                              is `cumulative`, for all before it
- *     PROBE_MESSAGE_SETTLED    a PubsubSettled
- *     PROBE_MESSAGE_EXPECTED   it must take `count` of the topic in the payload
- *     PROBE_TRAFFIC            a TrafficEvent */
+ *     MESSAGE_PUBLISHED  the library has accepted a message
+ *     MESSAGE_OUTCOME    a PubsubOutcome
+ *     MESSAGE_MISSED     the next message comes after `count` lost ones
+ *     MESSAGE_TAKEN      the application begins with a PubsubMessage
+ *     MESSAGE_SETTLE     it chooses a BrokerAction for `id`, and if that
+ *                        is `cumulative`, for all before it
+ *     MESSAGE_SETTLED    a PubsubSettled
+ *     MESSAGE_EXPECTED   it must take `count` of the topic in the payload
+ *     TRAFFIC            a TrafficEvent */
 #ifndef SEEDBED_TRAFFIC_H
 #define SEEDBED_TRAFFIC_H
 

@@ -167,7 +167,7 @@ wants_oldest(const TrackedLink *link, const TrackedTopic *topic)
            (link->start == BROKER_START_USUAL && !topic->fans_out);
 }
 
-/* A connection may have made a group and ended before any packet showed that. */
+/* A connection may have made a group and ended before a packet showed that. */
 static bool
 all_want_oldest(const Tracker *tracker, const TrackedTopic *topic)
 {

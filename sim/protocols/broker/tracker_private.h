@@ -217,7 +217,7 @@ tracker_serves(const Tenure *tenure)
     return !tenure->ended && tenure->replaced == SIM_NEVER;
 }
 
-/* Returns item @index of @array, which grows if needed. This moves the items. */
+/* Returns item @index of @array, which grows if needed. Items may move. */
 #define TRACKED_AT(array, type, index)                                         \
     ((type *)tracker_grow((array), (index)) + (index))
 

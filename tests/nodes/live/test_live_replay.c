@@ -16,7 +16,8 @@
 #include "sim/engine/world_private.h"
 
 /* In each of them, a node must restart and read its files. */
-static const char *const scenarios[] = {"raft-power", "raft-disk"};
+static const char *const scenarios[] = {"raft-power", "raft-disk",
+                                        "broker-chaos", "broker-cluster"};
 
 typedef struct Step {
     NodeId node;
