@@ -25,7 +25,7 @@
 
 #define TRAFFIC_KEYS     6u
 #define TRAFFIC_TEXT_MAX 1023u
-#define TRAFFIC_TIME_MAX (UINT64_MAX / 64)
+#define TRAFFIC_TIME_MAX (SIM_S * 86400 * 30)
 #define TRAFFIC_ALWAYS   1000000000u /* a share of 100 % */
 
 typedef enum TrafficEvent {
