@@ -154,9 +154,10 @@ broker_group_floor(const BrokerGroup *group)
 uint64_t
 broker_group_backlog(const BrokerGroup *group)
 {
-    return broker_excess(group->topic->end,
-                         broker_group_floor(group) +
-                             (group->cursor != NULL ? group->cursor->done : 0));
+    uint64_t done = broker_group_floor(group) +
+                    (group->cursor != NULL ? group->cursor->done : 0);
+
+    return broker_excess(group->topic->end, MAX(done, group->topic->first));
 }
 
 /* ---- records ---- */

@@ -87,23 +87,43 @@ broker_room_spills(const BrokerTopic *topic)
             broker_room_shortage(topic) > 0);
 }
 
-/* Drops what keeps @count more messages out, or else the oldest batch. */
+/* Drops what keeps @count more messages out. This need not wait for pending
+ * records, unless it would drop them, or would have to guess their effect. */
 static void
-drop_oldest(BrokerTopic *topic, uint64_t count)
+drop_messages(BrokerTopic *topic, uint64_t count)
 {
     const BrokerGroup *group = slowest(topic);
-    const TopicBatch *oldest = topic_batch(topic->stored, topic->first);
     uint64_t most = topic->settings.buffer_size;
-    uint64_t floor = oldest != NULL ? oldest->end : 0;
+    uint64_t from =
+        MAX(group != NULL ? broker_group_floor(group) : 0, topic->first);
+    uint64_t floor = MIN(from + (backlog(topic) - most) + MIN(count, most),
+                         topic->stored->end);
+    bool gaps =
+        group != NULL && group->cursor != NULL && group->cursor->done > 0;
 
-    if (backlog(topic) >= most) {
-        floor = (group != NULL ? broker_group_floor(group) : topic->first) +
-                (backlog(topic) - most) + MIN(count, most);
-    }
-    if (floor > topic->first) {
+    if (floor > from && !(gaps && topic->applied < topic->trim_ticket)) {
         SOMETIMES(topic->broker->turn.fx, BROKER_DROPPED);
         broker_topic_propose(
             topic, &(TopicRecord){.kind = TOPIC_TRIM, .floor = floor});
+    }
+}
+
+/* Drops a sixteenth of the bytes, because producers wait until that is applied.
+ */
+static void
+drop_bytes(BrokerTopic *topic)
+{
+    TopicRecord record = {.kind = TOPIC_TRIM, .floor = topic->first};
+    const TopicBatch *batch;
+    uint64_t freed = 0;
+
+    while (freed <= topic->stored->held / 16 &&
+           (batch = topic_batch(topic->stored, record.floor)) != NULL) {
+        freed += topic_held(batch);
+        record.floor = batch->end;
+    }
+    if (freed > 0) {
+        broker_topic_propose(topic, &record);
     }
 }
 
@@ -197,12 +217,17 @@ when_full(BrokerTopic *topic, uint64_t count, bool memory)
     Turn *turn = &topic->broker->turn;
 
     /* Consumers and retention get their chance first. */
+    if (topic->awake.queue == NULL && policy == BROKER_DROP_OLDEST &&
+        backlog(topic) >= topic->settings.buffer_size) {
+        drop_messages(topic, count);
+        return (BrokerRoom){0};
+    }
     if (topic->awake.queue != NULL || topic->pending_size > 0 ||
         topic->applied < topic->trim_ticket) {
         return (BrokerRoom){0};
     }
     if (policy == BROKER_DROP_OLDEST) {
-        drop_oldest(topic, count);
+        drop_bytes(topic);
     } else {
         shed_slow(topic);
     }
