@@ -56,6 +56,11 @@ copy(BrokerGroup *group, BrokerTopic *to, BrokerRun *run)
                                batch->sequence + (run->offset - batch->offset),
                            .frames = topic_slice(batch, run->offset, count)});
     broker_facts_dead(group, run->offset, count);
+    TURN_LOG(&to->broker->turn, WARNING,
+             "topic %s: %" PRIu64 " dead letter%s from offset %" PRIu64
+             ", now in %s from offset %" PRIu64,
+             group->topic->stored->name, count, count == 1 ? "" : "s",
+             run->offset, to->stored->name, to->end - count);
     burial.run.end = run->offset += count;
     burial.ticket = to->proposed;
     SOMETIMES(to->broker->turn.fx, BROKER_DEAD_LETTER);

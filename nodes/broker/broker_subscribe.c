@@ -11,6 +11,9 @@
 #include "nodes/broker/broker_reply.h"
 #include "nodes/broker/broker_topic.h"
 
+/* How far the clock of a client may be ahead. */
+#define CLOCKS_APART (60 * SIM_S)
+
 /* A value of BrokerClient.positions. */
 typedef struct Position {
     uint64_t epoch, floor;
@@ -191,6 +194,10 @@ use_topics(const BrokerClient *client, const BrokerSubscription *subscription)
     Broker *broker = client->broker;
     const char *refusal = NULL;
 
+    if (client->positions == NULL && subscription->start == BROKER_START_TIME &&
+        broker_excess(subscription->time, broker->turn.wall) > CLOCKS_APART) {
+        return "the time to begin at is in the broker's future";
+    }
     for (char **name = subscription->patterns; *name != NULL && refusal == NULL;
          name++) {
         const BrokerTopic *topic =
@@ -286,7 +293,7 @@ broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
         broker_subscribe_free(subscription);
         return refusal == NULL ? awaited : NULL;
     }
-    if (subscription->start == BROKER_START_USUAL &&
+    if (subscription->start <= BROKER_START_NEW &&
         has_begun(broker, subscription)) {
         subscription->start = BROKER_START_OLDEST;
     }

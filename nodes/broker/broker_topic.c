@@ -13,6 +13,8 @@
 
 /* An empty topic stays for so long, with its offsets and its metrics. */
 #define UNUSED_AFTER (60 * SIM_S)
+/* At max_topics, one without groups makes room after this time. */
+#define SPARE_AFTER (10 * SIM_S)
 
 void
 broker_topic_configure(BrokerTopic *topic)
@@ -68,6 +70,40 @@ count_topics(const Broker *broker, bool dead)
     return count;
 }
 
+/* Returns true if nothing is durable in @topic or refers to it, and no client
+ * has used it for this @time. */
+static bool
+is_idle(const BrokerTopic *topic, SimTime time)
+{
+    return topic->groups->len == 0 && topic->journal == NULL &&
+           topic->applied == topic->proposed &&
+           !(topic->durable && topic->stored->recorded) &&
+           topic->blocked.length == 0 && topic->replies == 0 &&
+           topic->broker->turn.now - topic->used > time;
+}
+
+/* Removes the idle fanout topic that was used least recently, if there is one.
+ */
+static bool
+remove_spare(Broker *broker)
+{
+    BrokerTopic *spare = NULL;
+
+    LADDER_EACH (node, broker->topics) {
+        BrokerTopic *topic = ladder_item(node);
+
+        if (topic->settings.routing.chosen == BROKER_FANOUT &&
+            is_idle(topic, SPARE_AFTER) &&
+            (spare == NULL || topic->used < spare->used)) {
+            spare = topic;
+        }
+    }
+    if (spare != NULL) {
+        broker_topic_remove(spare);
+    }
+    return spare != NULL;
+}
+
 BrokerTopic *
 broker_topic_use(Broker *broker, const char *name, const char **refusal)
 {
@@ -89,7 +125,8 @@ broker_topic_use(Broker *broker, const char *name, const char **refusal)
     if ((uint64_t)g_tree_nnodes(broker->topics) >= settings->max_topics &&
         g_tree_lookup(settings->rules, name) == NULL &&
         count_topics(broker, topic_name_is_dead(name)) >=
-            settings->max_topics) {
+            settings->max_topics &&
+        !remove_spare(broker)) {
         *refusal = turn_text(
             &broker->turn, "cannot create the topic %s: max_topics is %" PRIu64,
             name, settings->max_topics);
@@ -150,11 +187,7 @@ broker_topic_close(BrokerTopic *topic)
 bool
 broker_topic_is_unused(const BrokerTopic *topic)
 {
-    return topic->groups->len == 0 && topic->stored->held == 0 &&
-           topic->journal == NULL && topic->applied == topic->proposed &&
-           !(topic->durable && topic->stored->recorded) &&
-           topic->blocked.length == 0 && topic->replies == 0 &&
-           topic->broker->turn.now - topic->used > UNUSED_AFTER;
+    return topic->stored->held == 0 && is_idle(topic, UNUSED_AFTER);
 }
 
 void
