@@ -35,6 +35,7 @@ on_start(Broker *broker, const Input *input)
     }
     broker->epochs = dice_u64(&input->dice, UINT64_MAX) >> 16;
     journal_recovery_begin(&broker->recovery, input);
+    broker_tick(broker);
 }
 
 static void
@@ -147,7 +148,6 @@ change_phase(Broker *broker)
         (cluster == NULL || broker_cluster_is_ready(cluster))) {
         broker->ready = true;
         effects_probe(broker->turn.fx, PROBE_READY, NULL, 0, slice_of(NULL, 0));
-        broker_tick(broker);
     }
     if (broker->serving && cluster != NULL && !broker_cluster_leads(cluster)) {
         broker_resign(broker);
@@ -199,7 +199,8 @@ step(void *node, const Input *input, Effects *fx)
     }
     change_phase(broker);
     broker_work(broker);
-    if (broker->ready && broker->tick_at != broker->timer_at) {
+    if ((broker->ready || broker->recovery.failed) &&
+        broker->tick_at != broker->timer_at) {
         broker->timer_at = broker->tick_at;
         effects_timer(fx, TIMER, broker->tick_at);
     }

@@ -5,6 +5,9 @@
 #include <inttypes.h>
 #include <string.h>
 
+/* The disk may fail for a moment. After so many READs the broker gives up. */
+#define FAILURES_MAX 60u
+
 /* Returns false if @name is not one that journal_file() gives. */
 static bool
 parse_name(const char *name, uint64_t *number, uint64_t *segment)
@@ -47,6 +50,15 @@ journal_recovery_begin(JournalRecovery *recovery, const Input *start)
         }
     }
     read_next(recovery);
+}
+
+void
+journal_recovery_retry(JournalRecovery *recovery)
+{
+    if (recovery->failed) {
+        recovery->failed = false;
+        read_next(recovery);
+    }
 }
 
 void
@@ -186,6 +198,11 @@ journal_recovery_read(JournalRecovery *recovery, const Input *input)
     Slice bytes = input->read.bytes;
     uint64_t number = 0, segment = 0, used = 0;
 
+    if (input->read.error != 0 && ++recovery->failures < FAILURES_MAX) {
+        g_queue_push_head(&recovery->files, g_steal_pointer(&file));
+        recovery->failed = true;
+        return NULL;
+    }
     if (input->read.error != 0 || bytes.size != file->size) {
         return turn_text(turn, "broker: cannot read %s: %s", file->name,
                          journal_error_text(input->read.error));

@@ -14,6 +14,8 @@ typedef struct JournalRecovery {
     void *user;
     GQueue files;     /* FileInfo; empty when it is done */
     Journal *journal; /* the last one that was adopted */
+    bool failed;      /* the last READ has to be repeated */
+    unsigned failures;
 } JournalRecovery;
 
 /* The caller has set the first three members, and the others are zero. */
@@ -21,6 +23,8 @@ void journal_recovery_begin(JournalRecovery *recovery, const Input *start);
 /* Handles INPUT_READ. Returns NULL, or a reason to halt. */
 const char *journal_recovery_read(JournalRecovery *recovery,
                                   const Input *input);
+/* Repeats a READ that has failed. Call it now and then. */
+void journal_recovery_retry(JournalRecovery *recovery);
 void journal_recovery_clear(JournalRecovery *recovery);
 
 #endif

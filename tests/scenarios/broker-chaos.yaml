@@ -68,9 +68,6 @@ clients:
 faults:
   stop: "4 s"
   swarm: {on: "70%", strength: "0.5..2"}
-  # A broker halts if it cannot read its files at a start. This starts it again.
-  timed:
-    - {at: "4800 ms", kind: kill, nodes: n1, for: "10 ms"}
   random:
     - {kind: crash, every: "1 s", for: "1..150 ms"}
     - {kind: kill, every: "2 s", for: "1..150 ms"}

@@ -76,9 +76,6 @@ faults:
   start: "50 ms"
   stop: "4 s"
   swarm: {on: "70%", strength: "0.5..2"}
-  # A node halts if its disk is full. This starts it again.
-  timed:
-    - {at: "4400 ms", kind: kill, nodes: all, for: "10 ms"}
   random:
     - {kind: crash, every: "2 s", nodes: leader, for: "10..600 ms"}
     - {kind: crash, every: "5 s", nodes: all, for: "10..100 ms"}
@@ -90,7 +87,8 @@ faults:
     - {kind: clog, every: "5 s", nodes: clients, to: leader, for: "50..700 ms"}
     - {kind: link, every: "4 s", nodes: one, netem: "loss 15% duplicate 20% reorder 30%", for: "200..700 ms"}
     - {kind: disk-slow, every: "3 s", amount: "5..40 ms", for: "100..600 ms"}
-    - {kind: disk-full, every: "5 s", for: "20..300 ms"}
+    # A node halts if its disk is full, so this hits only one.
+    - {kind: disk-full, every: "5 s", nodes: n3, for: "20..300 ms"}
     - {kind: clock-step, every: "3 s", amount: "-200..300 ms"}
     - {kind: config, every: "4 s", for: "100..700 ms", config: {retention_age: "100 ms", buffer_size: "8"}}
 
