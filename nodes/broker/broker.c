@@ -5,9 +5,11 @@
 #include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_cluster.h"
+#include "nodes/broker/broker_room.h"
 #include "nodes/broker/broker_topic.h"
 
-#define TICK (50 * SIM_MS)
+#define TICK           (50 * SIM_MS)
+#define QUIET_PER_TICK 100u
 
 /* Clients come first, so that their records share a SYNC. */
 void
@@ -34,11 +36,26 @@ broker_work(Broker *broker)
                 MIN(broker->settings.cache_size, broker->memory_budget / 4));
 }
 
+static void
+tick_topics(Broker *broker)
+{
+    for (unsigned i = 0; i < QUIET_PER_TICK && broker->quiet.length > 0; i++) {
+        BrokerTopic *topic = g_queue_peek_head(&broker->quiet);
+
+        if (broker_topic_is_unused(topic)) {
+            broker_topic_remove(topic);
+        } else {
+            broker_seat(&topic->ticking, &broker->restless);
+        }
+    }
+    for (GList *at = broker->restless.head; at != NULL; at = at->next) {
+        broker_wake_topic(at->data);
+    }
+}
+
 void
 broker_tick(Broker *broker)
 {
-    g_autoptr(GPtrArray) topics = broker_topic_list(broker);
-
     broker->turn.thorough = true;
     broker->tick_at = broker->turn.now + TICK;
     journal_recovery_retry(&broker->recovery);
@@ -46,12 +63,20 @@ broker_tick(Broker *broker)
          client = ladder_above(broker->clients, client->link)) {
         broker_client_tick(client);
     }
-    for (unsigned i = 0; broker->serving && i < topics->len; i++) {
-        if (broker_topic_is_unused(topics->pdata[i])) {
-            broker_topic_remove(topics->pdata[i]);
-        } else {
-            broker_wake_topic(topics->pdata[i]);
-        }
+    if (broker->serving) {
+        tick_topics(broker);
+    }
+}
+
+static void
+warn_of_loss(const BrokerTopic *topic)
+{
+    uint64_t count = broker_room_backlog(topic);
+
+    if (!topic->durable && count > 0) {
+        TURN_LOG(&topic->broker->turn, WARNING,
+                 "topic %s is not durable: dropped a backlog of %" PRIu64,
+                 topic->stored->name, count);
     }
 }
 
@@ -75,6 +100,7 @@ broker_resign(Broker *broker)
             (topic->stored->recorded || topic->journal != NULL)) {
             broker_topic_close(topic);
         } else {
+            warn_of_loss(topic);
             broker_topic_remove(topic);
         }
     }

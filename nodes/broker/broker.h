@@ -79,12 +79,15 @@ typedef struct BrokerTopic {
     uint64_t first, end, time;
     GTree *promised;       /* a ladder of TopicProducer with pending batches */
     uint64_t pending_size; /* the memory of pending batches */
+    uint64_t runs_size;    /* the memory of the runs of its groups */
     uint64_t trim_ticket;
+    uint64_t searched; /* retention goes on at this offset, or 0 */
     /* When it last looked for silent producers, and its `time` then. */
     SimTime looked, looked_time;
 
     GPtrArray *groups; /* BrokerGroup */
     BrokerSeat awake;
+    BrokerSeat ticking;         /* in Broker.restless or Broker.quiet */
     GQueue confirming, blocked; /* clients that wait for it */
     uint64_t replies;           /* queued answers that refer to it */
     BrokerCounts counts;
@@ -100,8 +103,8 @@ typedef struct BrokerMember {
     uint64_t told; /* the last floor that it got, or UINT64_MAX */
 } BrokerMember;
 
-/* Each message that is not done is in one place: in `ready`, `waiting`, `dead`
- * or `buried`, held by a member, or in a pending record. */
+/* Each message that is not done is in one place: behind `filled`, in `ready`,
+ * `waiting`, `dead` or `buried`, held by a member, or in a pending record. */
 typedef struct BrokerGroup {
     BrokerTopic *topic;
     char name[TOPIC_GROUP_MAX + 1]; /* empty if it is private */
@@ -176,8 +179,8 @@ struct Broker {
     Token last_token;
     uint64_t epochs; /* a random number that rises with each topic */
     TopicMemory memory;
-    uint64_t pending_size;  /* of all topics */
-    uint64_t memory_budget; /* from the host */
+    uint64_t pending_size, runs_size; /* of all topics */
+    uint64_t memory_budget;           /* from the host */
     JournalShelf shelf;
     JournalRecovery recovery;
     BrokerCluster *cluster; /* NULL for a single broker */
@@ -191,6 +194,8 @@ struct Broker {
     GTree *topics;  /* BrokerTopic by name */
     GTree *clients; /* a ladder of BrokerClient */
     GQueue awake_topics, awake_clients, closed_clients;
+    /* A thorough step wakes all restless topics, but only some quiet ones. */
+    GQueue restless, quiet;
     uint64_t connections, welcomed, turned_away;
 };
 
@@ -204,6 +209,19 @@ static inline void
 broker_wake_client(BrokerClient *client)
 {
     broker_seat(&client->awake, &client->broker->awake_clients);
+}
+
+/* Return the memory as memory_limit and buffer_bytes count it. */
+static inline uint64_t
+broker_memory(const Broker *broker)
+{
+    return broker->memory.held + broker->pending_size + broker->runs_size;
+}
+
+static inline uint64_t
+broker_memory_of(const BrokerTopic *topic)
+{
+    return topic->stored->held + topic->pending_size + topic->runs_size;
 }
 
 /* Returns @left - @right, or 0 if that is negative. */

@@ -73,11 +73,19 @@ sort(BrokerGroup *group, uint64_t offset, uint64_t end)
     }
 }
 
+/* Sorting costs memory and time. So a group without members sorts only as far
+ * as messages were delivered, which may have to become dead letters. */
 static void
 fill(BrokerGroup *group)
 {
-    sort(group, group->filled, group->topic->stored->end);
-    group->filled = group->topic->stored->end;
+    const CursorRange *last =
+        ladder_item(g_tree_node_last(group->cursor->ranges));
+    uint64_t end = group->members->len > 0 ? group->topic->stored->end
+                   : last != NULL          ? last->end
+                                           : group->cursor->floor;
+
+    sort(group, group->filled, end);
+    group->filled = MAX(group->filled, end);
 }
 
 BrokerGroup *
@@ -224,11 +232,10 @@ broker_group_follow(BrokerTopic *topic, const TopicRecord *record)
         follow(group, record);
         return;
     }
-    for (unsigned i = 0; i < topic->groups->len; i++) {
+    for (unsigned i = 0; record->kind == TOPIC_TRIM && i < topic->groups->len;
+         i++) {
         group = topic->groups->pdata[i];
-        if (group->cursor != NULL && record->kind == TOPIC_BATCH) {
-            fill(group);
-        } else if (group->cursor != NULL && record->kind == TOPIC_TRIM) {
+        if (group->cursor != NULL) {
             broker_group_skip(group, record->floor);
         }
     }
@@ -252,6 +259,8 @@ broker_group_skip(BrokerGroup *group, uint64_t floor)
     BrokerRun *run = ladder_first(group->ready);
 
     cursor_raise(group->cursor, floor);
+    miss(group, broker_excess(floor, group->filled));
+    group->filled = MAX(group->filled, floor);
     while (run != NULL) {
         BrokerRun key = *run;
 
@@ -277,6 +286,7 @@ broker_group_release(BrokerGroup *group)
     const Turn *turn = &broker->turn;
     BrokerRun *run;
 
+    fill(group);
     while ((run = ladder_first(group->waiting)) != NULL &&
            run->due <= turn->wall) {
         add_run(group, *run);

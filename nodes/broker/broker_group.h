@@ -32,7 +32,7 @@ void broker_group_follow(BrokerTopic *topic, const TopicRecord *record);
 /* The group loses its messages below @floor. */
 void broker_group_skip(BrokerGroup *group, uint64_t floor);
 
-/* Makes the waiting runs ready whose time has come. */
+/* Sorts new messages, and makes the waiting runs ready whose time has come. */
 void broker_group_release(BrokerGroup *group);
 /* Returns the batch with the first message of @run. Messages that are gone are
  * taken off the run first, and count as missed. Returns NULL if the run is

@@ -136,7 +136,7 @@ write_topic(Page *page, const BrokerTopic *topic)
     value(page, "next_offset", stored->end, "Offset of the next message.");
     value(page, "size_bytes", stored->size,
           "Size as retention_size counts it.");
-    value(page, "memory_bytes", stored->held,
+    value(page, "memory_bytes", broker_memory_of(topic),
           "Memory as buffer_bytes counts it.");
     value(page, "blocked_clients", topic->blocked.length,
           "Clients that wait for the topic.");
@@ -209,7 +209,7 @@ broker_metrics_write(Broker *broker, GString *out)
           "Connections of all kinds.");
     value(&page, "refused_clients_total", broker->turned_away,
           "Clients beyond max_connections.");
-    value(&page, "memory_bytes", broker->memory.held + broker->pending_size,
+    value(&page, "memory_bytes", broker_memory(broker),
           "Memory as memory_limit counts it.");
     value(&page, "cache_bytes", broker->memory.cached,
           "Memory as cache_size counts it.");

@@ -6,6 +6,9 @@
 #include "nodes/broker/broker_room.h"
 #include "nodes/broker/broker_topic.h"
 
+/* One step skips at most so many places with messages that are needed. */
+#define SKIPS_MAX 2000u
+
 /* Returns 0 if all groups are done with @batch. Otherwise returns an offset
  * behind it, before which no batch can be removed. */
 static uint64_t
@@ -59,8 +62,11 @@ remove_messages(BrokerTopic *topic, uint64_t shortage)
     bool searches = turn->thorough &&
                     (shortage > 0 || !topic->durable || topic->journal == NULL);
     uint64_t offset = topic->first, end = offset;
+    uint64_t resume = topic->searched;
+    unsigned skips = 0;
     const TopicBatch *batch;
 
+    topic->searched = turn->thorough ? 0 : resume;
     while ((batch = topic_batch(topic->stored, end)) != NULL &&
            (excess > 0 || shortage > 0 || batch->time < oldest)) {
         uint64_t needed = needed_until(topic, batch);
@@ -69,11 +75,14 @@ remove_messages(BrokerTopic *topic, uint64_t shortage)
             excess = broker_excess(excess, TOPIC_OVERHEAD + batch->size);
             shortage = broker_excess(shortage, topic_held(batch));
             end = batch->end;
-        } else if (searches) {
-            trim(topic, offset, end);
-            offset = end = needed;
-        } else {
+        } else if (!searches) {
             break;
+        } else if (++skips == SKIPS_MAX) {
+            topic->searched = end;
+            break;
+        } else {
+            trim(topic, offset, end);
+            offset = end = MAX(needed, resume);
         }
     }
     trim(topic, offset, end);

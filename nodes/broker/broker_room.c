@@ -26,10 +26,11 @@ broker_room_shortage(const BrokerTopic *topic)
     const Broker *broker = topic->broker;
     uint64_t most = topic->settings.buffer_bytes / 4 * 3;
 
-    if (broker->memory.held > memory_limit(broker) / 4 * 3) {
+    if (broker->memory.held + broker->runs_size >
+        memory_limit(broker) / 4 * 3) {
         most = MIN(most, fair_share(broker) / 2);
     }
-    return broker_excess(topic->stored->held, most);
+    return broker_excess(topic->stored->held + topic->runs_size, most);
 }
 
 /* A topic that needs little goes on when others have used up the memory. */
@@ -38,9 +39,8 @@ lacks_memory(const BrokerTopic *topic, uint64_t size)
 {
     const Broker *broker = topic->broker;
 
-    return broker->memory.held + broker->pending_size >= memory_limit(broker) &&
-           topic->stored->held + topic->pending_size + size >
-               fair_share(broker) / 2;
+    return broker_memory(broker) >= memory_limit(broker) &&
+           broker_memory_of(topic) + size > fair_share(broker) / 2;
 }
 
 /* Returns the group with the largest backlog, or NULL. */
@@ -60,8 +60,8 @@ slowest(const BrokerTopic *topic)
     return worst;
 }
 
-static uint64_t
-backlog(const BrokerTopic *topic)
+uint64_t
+broker_room_backlog(const BrokerTopic *topic)
 {
     const BrokerGroup *group = slowest(topic);
 
@@ -74,8 +74,7 @@ backlog(const BrokerTopic *topic)
 static bool
 lacks_bytes(const BrokerTopic *topic)
 {
-    return topic->stored->held + topic->pending_size >=
-           topic->settings.buffer_bytes;
+    return broker_memory_of(topic) >= topic->settings.buffer_bytes;
 }
 
 bool
@@ -83,7 +82,7 @@ broker_room_spills(const BrokerTopic *topic)
 {
     return !topic->durable &&
            topic->settings.when_full.chosen == BROKER_SPILL &&
-           (backlog(topic) >= topic->settings.buffer_size ||
+           (broker_room_backlog(topic) >= topic->settings.buffer_size ||
             broker_room_shortage(topic) > 0);
 }
 
@@ -96,8 +95,9 @@ drop_messages(BrokerTopic *topic, uint64_t count)
     uint64_t most = topic->settings.buffer_size;
     uint64_t from =
         MAX(group != NULL ? broker_group_floor(group) : 0, topic->first);
-    uint64_t floor = MIN(from + (backlog(topic) - most) + MIN(count, most),
-                         topic->stored->end);
+    uint64_t floor =
+        MIN(from + (broker_room_backlog(topic) - most) + MIN(count, most),
+            topic->stored->end);
     bool gaps =
         group != NULL && group->cursor != NULL && group->cursor->done > 0;
 
@@ -165,7 +165,7 @@ shed(BrokerGroup *group, uint64_t behind)
 static void
 shed_slow(BrokerTopic *topic)
 {
-    uint64_t worst = backlog(topic),
+    uint64_t worst = broker_room_backlog(topic),
              timeout = topic->settings.slow_consumer_timeout;
     SimTime now = topic->broker->turn.now;
     bool useful = timeout > 0 && worst > 0 && one_is_far_ahead(topic, worst);
@@ -207,7 +207,7 @@ why_full(const BrokerTopic *topic, bool memory)
         memory               ? "memory_limit"
         : lacks_bytes(topic) ? "buffer_bytes"
                              : "buffer_size",
-        backlog(topic), who);
+        broker_room_backlog(topic), who);
 }
 
 static BrokerRoom
@@ -218,7 +218,7 @@ when_full(BrokerTopic *topic, uint64_t count, bool memory)
 
     /* Consumers and retention get their chance first. */
     if (topic->awake.queue == NULL && policy == BROKER_DROP_OLDEST &&
-        backlog(topic) >= topic->settings.buffer_size) {
+        broker_room_backlog(topic) >= topic->settings.buffer_size) {
         drop_messages(topic, count);
         return (BrokerRoom){0};
     }
@@ -251,10 +251,10 @@ broker_room(BrokerTopic *topic, uint64_t count, uint64_t size)
                               : NULL;
     uint64_t pending = topic->journal != NULL ? topic->journal->pending_size
                                               : topic->pending_size;
-    uint64_t fit =
-        lacks_bytes(topic)
-            ? 0
-            : broker_excess(topic->settings.buffer_size, backlog(topic));
+    uint64_t fit = lacks_bytes(topic)
+                       ? 0
+                       : broker_excess(topic->settings.buffer_size,
+                                       broker_room_backlog(topic));
 
     if (trouble != NULL || !topic->open || pending >= PENDING_MAX) {
         return (BrokerRoom){.status = BROKER_DISK, .refusal = trouble};

@@ -12,6 +12,8 @@
 #define VAST   (UINT64_C(1) << 50)
 #define DAY    (86400 * SIM_S)
 #define PREFIX "topic."
+/* Hosts have NODE_ID_MAX ids. Some must remain for peers, HTTP and refusals. */
+#define CONNECTIONS_MAX 4000u
 
 static bool
 take_broker(BrokerSettings *to, const char *text, GString *rest, char *error,
@@ -172,7 +174,12 @@ add_rule(BrokerSettings *settings, const char *line, char *error,
     }
     g_string_append_printf(lines, "%s\n", dot + 1);
     if (!take_topic(&trial, lines->str, NULL, cause, sizeof cause)) {
-        g_snprintf(error, error_size, PREFIX "%s.%s", pattern, cause);
+        BrokerSettings other;
+        bool general = take_broker(&other, dot + 1, NULL, error, error_size);
+
+        g_snprintf(error, error_size, PREFIX "%s.%s%s", pattern, cause,
+                   general ? " for a topic; it is a setting of the whole broker"
+                           : "");
         return false;
     }
     return true;
@@ -204,6 +211,7 @@ broker_settings_read(BrokerSettings *settings, const char *text, char *error,
     if (!take_broker(settings, text, rest, error, error_size)) {
         return false;
     }
+    settings->max_connections = MIN(settings->max_connections, CONNECTIONS_MAX);
     lines = g_strsplit(rest->str, "\n", -1);
     for (char **line = lines; *line != NULL; line++) {
         if (!g_str_has_prefix(*line, PREFIX)) {

@@ -15,6 +15,8 @@
 #define UNUSED_AFTER (60 * SIM_S)
 /* At max_topics, one without groups makes room after this time. */
 #define SPARE_AFTER (10 * SIM_S)
+/* The memory that is charged for a BrokerRun in a tree. */
+#define RUN_SIZE 96u
 
 void
 broker_topic_configure(BrokerTopic *topic)
@@ -48,7 +50,8 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
     topic->durable = durable;
     topic->promised = ladder_new();
     topic->groups = g_ptr_array_new_with_free_func(broker_group_free);
-    topic->awake.link.data = topic;
+    topic->awake.link.data = topic->ticking.link.data = topic;
+    broker_seat(&topic->ticking, &broker->quiet);
     broker_topic_configure(topic);
     g_tree_insert(broker->topics, topic->stored->name, topic);
     if (broker->serving) {
@@ -113,6 +116,7 @@ broker_topic_use(Broker *broker, const char *name, const char **refusal)
 
     if (topic != NULL) {
         topic->used = broker->turn.now;
+        broker_seat(&topic->ticking, &broker->restless);
         return topic;
     }
     own = broker_settings_topic(settings, name, false, false);
@@ -178,7 +182,8 @@ broker_topic_close(BrokerTopic *topic)
     topic->open = false;
     topic->proposed = topic->applied = topic->trim_ticket = 0;
     topic->broker->pending_size -= topic->pending_size;
-    topic->pending_size = 0;
+    topic->broker->runs_size -= topic->runs_size;
+    topic->pending_size = topic->runs_size = 0;
     g_ptr_array_set_size(topic->groups, 0);
     g_tree_unref(topic->promised);
     topic->promised = ladder_new();
@@ -201,7 +206,9 @@ void
 broker_topic_free(BrokerTopic *topic)
 {
     topic->broker->pending_size -= topic->pending_size;
+    topic->broker->runs_size -= topic->runs_size;
     broker_seat(&topic->awake, NULL);
+    broker_seat(&topic->ticking, NULL);
     g_tree_remove(topic->broker->topics, topic->stored->name);
     g_ptr_array_unref(topic->groups);
     g_tree_unref(topic->promised);
@@ -367,6 +374,44 @@ wake_clients(const GQueue *clients)
     }
 }
 
+static void
+count_runs(BrokerTopic *topic)
+{
+    uint64_t count = 0;
+
+    for (unsigned i = 0; i < topic->groups->len; i++) {
+        const BrokerGroup *group = topic->groups->pdata[i];
+
+        count += (uint64_t)g_tree_nnodes(group->ready) +
+                 (uint64_t)g_tree_nnodes(group->waiting);
+    }
+    topic->broker->runs_size += count * RUN_SIZE - topic->runs_size;
+    topic->runs_size = count * RUN_SIZE;
+}
+
+/* Returns true if @topic has work that no input is going to start. */
+static bool
+is_restless(const BrokerTopic *topic)
+{
+    const Turn *turn = &topic->broker->turn;
+    const Journal *journal = topic->journal;
+
+    if (!turn->thorough || topic->blocked.length > 0 || topic->searched > 0 ||
+        (journal != NULL &&
+         (journal->error != 0 || turn->now < journal->load_at))) {
+        return true;
+    }
+    for (unsigned i = 0; i < topic->groups->len; i++) {
+        const BrokerGroup *group = topic->groups->pdata[i];
+
+        if (g_tree_nnodes(group->waiting) > 0 ||
+            group->dead.length + group->buried.length > 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 broker_topic_work(BrokerTopic *topic)
 {
@@ -378,6 +423,7 @@ broker_topic_work(BrokerTopic *topic)
         for (unsigned i = 0; i < topic->groups->len; i++) {
             broker_dispatch(topic->groups->pdata[i]);
         }
+        count_runs(topic);
         broker_retention(topic);
         for (unsigned i = 0; i < topic->groups->len; i++) {
             broker_facts_backlog(topic->groups->pdata[i]);
@@ -392,4 +438,6 @@ broker_topic_work(BrokerTopic *topic)
     }
     wake_clients(&topic->confirming);
     wake_clients(&topic->blocked);
+    broker_seat(&topic->ticking, is_restless(topic) ? &topic->broker->restless
+                                                    : &topic->broker->quiet);
 }

@@ -172,9 +172,44 @@ START_TEST(sends_a_batch_from_the_block_that_it_came_in)
 }
 END_TEST
 
+/* A tick visits only some of the quiet topics. */
+START_TEST(keeps_time_among_many_topics)
+{
+    BrokerRig *rig = broker_rig_new("retention_age=1s");
+
+    for (unsigned i = 0; i < 900; i++) {
+        g_autofree char *line =
+            g_strdup_printf("1 publish topic=n%u body=x", i);
+
+        broker_rig_do(rig, line);
+    }
+    ck_assert_str_eq(
+        broker_rig_do(rig, "3" SUB "; " PUB "a delay=222; wait 222"),
+        "1 received 1; 3 t@0 a");
+    ck_assert_str_eq(
+        broker_rig_do(rig, "wait 1600; 4 subscribe body=* start=oldest"), "");
+    broker_rig_free(rig);
+}
+END_TEST
+
+START_TEST(counts_the_memory_of_groups_with_members)
+{
+    BrokerRig *rig = broker_rig_new("");
+
+    broker_rig_do(rig, "3" GROUP "; 3 drop; 4" SUB "; " PUB "a delay=5; " PUB
+                       "b delay=9");
+    broker_rig_bytes(rig, 5, slice_text("GET /metrics HTTP/1.1\r\n\r\n"));
+    /* One producer, two batches of 5 bytes, and two runs of client 4. */
+    ck_assert_ptr_nonnull(
+        strstr(rig->said->str, "\nseedbed_broker_memory_bytes 970\n"));
+    broker_rig_free(rig);
+}
+END_TEST
+
 static const char *const mistakes[][2] = {
     {"topic.t.routing=ring", "topic.t.routing: found \"ring\""},
-    {"topic.t.max_topics=1", "topic.t.max_topics: found an unknown key"},
+    {"topic.t.max_topics=1",
+     "topic.t.max_topics: found an unknown key for a topic"},
     {"topic.durable=yes", "topic.durable: expected topic.NAME.KEY"},
     {"topic.a..b.durable=yes", "topic.a..b.durable: expected a topic"},
     {"buffersize=1", "buffersize: found an unknown key"},
@@ -204,6 +239,8 @@ main(void)
                         2);
     tcase_add_loop_test(tests, names_a_wrong_setting, 0,
                         G_N_ELEMENTS(mistakes));
+    tcase_add_test(tests, keeps_time_among_many_topics);
+    tcase_add_test(tests, counts_the_memory_of_groups_with_members);
     suite_add_tcase(suite, tests);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
