@@ -237,6 +237,8 @@ typedef struct NodePeer {
     const char *client_address; /* where clients reach it, or NULL */
     bool witness;               /* it must get no data; never taken back */
     bool upgraded;              /* it is newer than the first release */
+    /* One address of each kind, with commas between them, or NULL. */
+    const char *client_addresses;
 } NodePeer;
 
 /* The nodes that a live host knows. The host changes it only between steps. */

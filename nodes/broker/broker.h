@@ -71,6 +71,7 @@ typedef struct BrokerTopic {
     bool open;        /* all records from before are applied; it has groups */
     SimTime used;     /* when a client last named or left it */
     SimTime warn_at;  /* it is not logged as full before */
+    SimTime warn_late_at; /* no ack_timeout is logged before */
 
     /* Counts of records. The value of `proposed` after a record is its
      * *ticket*. */
@@ -144,8 +145,8 @@ typedef struct BrokerSubscription {
     uint64_t unread; /* bytes for which no CREDIT has come */
     GTree *held;     /* its unacknowledged messages: see broker_settle.c */
     uint64_t unacked;
-    SimTime progress; /* when it last settled its oldest message */
-    bool stalled;     /* a message has timed out since then */
+    SimTime progress; /* when it last settled its oldest message, or resumed */
+    uint64_t expired; /* the tag of an EXPIRED that awaits RESUME, or 0 */
 } BrokerSubscription;
 
 struct BrokerClient {
@@ -154,6 +155,7 @@ struct BrokerClient {
     uint64_t number; /* counts the connections */
     char name[TOPIC_GROUP_MAX + 1];
     bool spoke, welcomed, paused, closed;
+    bool explained; /* the last packet told it why it waits */
     SimTime heard, sent, timeout;
     uint64_t window;
     Frame frame;

@@ -6,14 +6,18 @@
 #include "nodes/broker/broker_http.h"
 #include "nodes/broker/broker_publish.h"
 #include "nodes/broker/broker_reply.h"
+#include "nodes/broker/broker_room.h"
 #include "nodes/broker/broker_settle.h"
 #include "nodes/broker/broker_subscribe.h"
+#include "nodes/broker/broker_topic.h"
 
 /* The broker stops reading from a client for which so many answers wait. */
 #define REPLIES_MAX 16384u
 /* The most bytes of a packet other than a producer's. */
 #define REQUEST_MAX   (32u * 1024u)
 #define HELLO_TIMEOUT (5 * SIM_S)
+/* A client that waits is told why after this time without a packet. */
+#define EXPLAIN_AFTER (100 * SIM_MS)
 
 /* An item of BrokerClient.requests. */
 typedef struct Request {
@@ -21,6 +25,7 @@ typedef struct Request {
     bool read;
     BrokerPacket packet;
     SimTime received;
+    const BrokerTopic *awaited; /* valid while the client is blocked */
 } Request;
 
 static void
@@ -41,6 +46,7 @@ broker_client_send(BrokerClient *client, const BrokerPacket *packet)
     effects_send(turn->fx, client->link, link_channel(client->link), parts,
                  parts[1].size > 0 ? 2 : 1);
     client->sent = turn->now;
+    client->explained = packet->kind == BROKER_PING && packet->body.size > 0;
     return parts[0].size + parts[1].size - FRAME_HEADER;
 }
 
@@ -222,6 +228,7 @@ mistake(const BrokerClient *client, const BrokerPacket *packet)
                    ? "a subscription needs a connection of its own"
                    : NULL;
     case BROKER_CREDIT:
+    case BROKER_RESUME:
     case BROKER_SETTLE:
         return client->subscription == NULL    ? "there is no subscription"
                : packet->action > BROKER_TOUCH ? "the action is unknown"
@@ -289,6 +296,10 @@ handle(BrokerClient *client, Request *request)
         broker_subscribe_wake(client);
         broker_settle(client, packet);
         break;
+    case BROKER_RESUME:
+        broker_subscribe_wake(client);
+        broker_settle_resume(client, packet->tag);
+        break;
     case BROKER_BYE:
         broker_reply_flush(client);
         close_client(client, packet->tag);
@@ -320,6 +331,9 @@ broker_client_work(BrokerClient *client)
     if (BUG(BROKER_RETRY_REORDERED) && awaited != NULL) {
         g_queue_reverse(&client->requests);
         awaited = NULL;
+    }
+    if (awaited != NULL) {
+        request->awaited = awaited;
     }
     broker_seat(&client->blocked, awaited != NULL ? &awaited->blocked : NULL);
     broker_reply_flush(client);
@@ -408,6 +422,38 @@ broker_client_bytes(Broker *broker, LinkId link, Slice bytes)
     }
 }
 
+/* Returns why a request of @client has no answer, or NULL. */
+static const char *
+why_waiting(BrokerClient *client)
+{
+    const BrokerTopic *topic = broker_reply_awaited(client);
+    const char *why = topic != NULL ? broker_topic_trouble(topic) : NULL;
+    const Request *request = g_queue_peek_head(&client->requests);
+
+    if (why != NULL || client->blocked.queue == NULL) {
+        return why;
+    }
+    why = broker_topic_trouble(request->awaited);
+    return why == NULL && request->packet.kind == BROKER_PUBLISH
+               ? broker_room_why_full(request->awaited,
+                                      request->packet.body.size)
+               : why;
+}
+
+static void
+ping(BrokerClient *client)
+{
+    const char *why = why_waiting(client);
+    SimTime silence = client->broker->turn.now - client->sent;
+
+    if (silence >= client->timeout / 6 ||
+        (silence >= EXPLAIN_AFTER && client->explained != (why != NULL))) {
+        broker_client_send(client,
+                           &(BrokerPacket){.kind = BROKER_PING,
+                                           .body = slice_text(why ?: "")});
+    }
+}
+
 /* While the broker does not read from a client, it cannot blame it. */
 void
 broker_client_tick(BrokerClient *client)
@@ -426,8 +472,8 @@ broker_client_tick(BrokerClient *client)
         }
         return;
     }
-    if (client->welcomed && now - client->sent >= client->timeout / 6) {
-        broker_client_send(client, &(BrokerPacket){.kind = BROKER_PING});
+    if (client->welcomed) {
+        ping(client);
     }
     if (client->subscription != NULL && !client->paused) {
         broker_settle_expire(client);

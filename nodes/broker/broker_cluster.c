@@ -308,7 +308,13 @@ broker_cluster_leader(const BrokerCluster *cluster, Slice *address)
     NodeId leader = raft->leader == raft->self ? 0 : raft->leader;
 
     if (address != NULL) {
-        *address = raft_client_address(raft, leader);
+        const NodePeers *host = raft->host;
+        const char *all = host != NULL && leader - 1 < host->node_count
+                              ? host->nodes[leader].client_addresses
+                              : NULL;
+
+        *address =
+            all != NULL ? slice_text(all) : raft_client_address(raft, leader);
     }
     return leader;
 }

@@ -40,14 +40,12 @@ broker_dispatch_greet(BrokerGroup *group, const BrokerClient *client)
     }
 }
 
-/* After a time-out, a consumer first has to show that it reads. */
 static bool
 listens(const BrokerClient *client)
 {
     const BrokerSubscription *subscription = client->subscription;
 
-    return subscription->confirmed &&
-           subscription->unread < (subscription->stalled ? 1 : client->window);
+    return subscription->confirmed && subscription->unread < client->window;
 }
 
 /* Returns how many more messages @client may get. */
@@ -55,8 +53,9 @@ static uint64_t
 appetite(const BrokerClient *client)
 {
     const BrokerSubscription *subscription = client->subscription;
+    bool busy = subscription->expired != 0 && !BUG(BROKER_BUSY_CONSUMER_FED);
 
-    return !listens(client) ? 0
+    return busy || !listens(client) ? 0
            : subscription->unacked_max == 0
                ? UINT64_MAX
                : subscription->unacked_max - subscription->unacked;
@@ -84,6 +83,7 @@ deliver(BrokerGroup *group, BrokerMember *member, const TopicBatch *batch,
     BrokerClient *client = member->client;
     BrokerSubscription *subscription = client->subscription;
     uint64_t count = run.end - run.offset;
+    uint64_t most = topic->settings.max_deliveries;
     BrokerPacket packet = {.kind = BROKER_DELIVER,
                            .count = count,
                            .tag = subscription->last_tag + 1,
@@ -94,6 +94,7 @@ deliver(BrokerGroup *group, BrokerMember *member, const TopicBatch *batch,
                            .epoch = topic->stored->epoch,
                            .time = batch->time,
                            .deliveries = run.failures + 1,
+                           .last = most != 0 && run.failures + 1 >= most,
                            .priority = batch->priority,
                            .topic = slice_text(topic->stored->name),
                            .body = topic_slice(batch, run.offset, count)};

@@ -29,6 +29,8 @@ typedef enum BrokerKind {
     BROKER_SETTLED,
     BROKER_DELETE,
     BROKER_DELETED,
+    BROKER_EXPIRED,
+    BROKER_RESUME,
 } BrokerKind;
 
 typedef enum BrokerStatus {
@@ -73,14 +75,14 @@ typedef enum BrokerAction {
 /* The name of each BrokerLevel, and NULL. */
 extern const char *const broker_packet_levels[];
 
-#define BROKER_PACKET_NUMBERS 21u
+#define BROKER_PACKET_NUMBERS 22u
 
 /* The fields are in the order of their numbers. */
 typedef union BrokerPacket {
     struct {
         uint64_t kind, count, sequence, offset, tag, floor, producer, epoch;
         uint64_t time, deliveries, priority, level, status, size, round, delay;
-        uint64_t action, start, instance, timeout, node;
+        uint64_t action, start, instance, timeout, node, last;
         Slice topic, name, body;
     };
     struct {

@@ -96,6 +96,14 @@ broker_reply_flush(BrokerClient *client)
     broker_seat(&client->confirming, NULL);
 }
 
+const BrokerTopic *
+broker_reply_awaited(BrokerClient *client)
+{
+    const Reply *reply = g_queue_peek_head(&client->replies);
+
+    return reply != NULL ? reply->topic : NULL;
+}
+
 void
 broker_reply_discard(BrokerClient *client)
 {

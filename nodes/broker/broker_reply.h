@@ -18,5 +18,7 @@ void broker_reply_confirm(BrokerClient *client, BrokerTopic *topic,
 /* Sends the answers that need not wait. */
 void broker_reply_flush(BrokerClient *client);
 void broker_reply_discard(BrokerClient *client);
+/* Returns the topic that the next answer waits for, or NULL. */
+const BrokerTopic *broker_reply_awaited(BrokerClient *client);
 
 #endif

@@ -210,6 +210,25 @@ why_full(const BrokerTopic *topic, bool memory)
         broker_room_backlog(topic), who);
 }
 
+static bool
+may_spill(const BrokerTopic *topic)
+{
+    return topic->settings.when_full.chosen == BROKER_SPILL &&
+           !(topic->durable && topic->broker->cluster != NULL);
+}
+
+const char *
+broker_room_why_full(const BrokerTopic *topic, uint64_t size)
+{
+    bool memory = lacks_memory(topic, size);
+    bool full = lacks_bytes(topic) ||
+                broker_room_backlog(topic) >= topic->settings.buffer_size;
+
+    return topic->open && (memory || (full && !may_spill(topic)))
+               ? why_full(topic, memory)
+               : NULL;
+}
+
 static BrokerRoom
 when_full(BrokerTopic *topic, uint64_t count, bool memory)
 {
@@ -262,8 +281,7 @@ broker_room(BrokerTopic *topic, uint64_t count, uint64_t size)
     if (lacks_memory(topic, size)) {
         return when_full(topic, count, true);
     }
-    if (fit == 0 && topic->settings.when_full.chosen == BROKER_SPILL &&
-        !(topic->durable && topic->broker->cluster != NULL)) {
+    if (fit == 0 && may_spill(topic)) {
         fit = count;
     }
     return fit > 0 ? (BrokerRoom){.count = MIN(fit, count)}

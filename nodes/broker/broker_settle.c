@@ -2,6 +2,7 @@
 /* Turns tags into records of groups, and counts failed deliveries. */
 #include "nodes/broker/broker_settle.h"
 
+#include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_group.h"
 #include "nodes/broker/broker_metrics.h"
 #include "nodes/broker/broker_reply.h"
@@ -134,7 +135,6 @@ broker_settle(BrokerClient *client, const BrokerPacket *packet)
 
     if (oldest != NULL && oldest->tag >= packet->tag && oldest->tag < end) {
         subscription->progress = client->broker->turn.now;
-        subscription->stalled = false;
     }
     for (uint64_t tag = packet->tag; take(subscription, tag, end, &held);
          tag = held.end) {
@@ -155,21 +155,61 @@ is_overdue(const BrokerClient *client, const Held *held, SimTime since)
                held->group->topic->settings.ack_timeout;
 }
 
+static void
+log_timeout(const BrokerClient *client, const Held *held)
+{
+    BrokerTopic *topic = held->group->topic;
+    Turn *turn = &client->broker->turn;
+
+    SOMETIMES(turn->fx, BROKER_ACK_TIMEOUT);
+    if (turn->now >= topic->warn_late_at) {
+        topic->warn_late_at = turn->now + 60 * SIM_S;
+        TURN_LOG(
+            turn, WARNING,
+            "topic %s: connection %" PRIu64
+            " (%s) did not acknowledge offset %" PRIu64
+            " in time; raise ack_timeout, or touch messages during long work",
+            topic->stored->name, client->number, client->name,
+            held->run.offset);
+    }
+}
+
 void
 broker_settle_expire(BrokerClient *client)
 {
     BrokerSubscription *subscription = client->subscription;
     const Held *oldest = ladder_first(subscription->held);
+    uint64_t before = subscription->expired;
     Held held;
 
-    for (bool guilty = true;
+    for (bool guilty = before == 0;
          is_overdue(client, oldest, subscription->progress) &&
          take(subscription, 0, guilty ? oldest->tag + 1 : oldest->end, &held);
          guilty = false) {
-        fail(&held, guilty, 0);
-        subscription->stalled = true;
-        SOMETIMES(client->broker->turn.fx, BROKER_ACK_TIMEOUT);
+        if (guilty || BUG(BROKER_EXPIRY_BLAMES_ALL)) {
+            log_timeout(client, &held);
+            fail(&held, guilty, 0);
+        } else {
+            broker_group_propose(held.group, TOPIC_RETURN, held.run);
+        }
+        subscription->expired = BUG(BROKER_EXPIRY_UNTOLD) ? 0 : held.end - 1;
         oldest = ladder_first(subscription->held);
+    }
+    if (subscription->expired != before) {
+        broker_client_send(client,
+                           &(BrokerPacket){.kind = BROKER_EXPIRED,
+                                           .tag = subscription->expired});
+    }
+}
+
+void
+broker_settle_resume(BrokerClient *client, uint64_t tag)
+{
+    BrokerSubscription *subscription = client->subscription;
+
+    if (tag != 0 && tag == subscription->expired) {
+        subscription->expired = 0;
+        subscription->progress = client->broker->turn.now;
     }
 }
 
@@ -178,8 +218,9 @@ broker_settle_abandon(BrokerClient *client, uint64_t seen)
 {
     BrokerSubscription *subscription = client->subscription;
     const Held *oldest = ladder_first(subscription->held);
-    uint64_t unseen =
-        BUG(BROKER_CRASH_IS_FREE) ? 0 : MIN(seen, subscription->last_tag) + 1;
+    uint64_t unseen = subscription->expired != 0 || BUG(BROKER_CRASH_IS_FREE)
+                          ? 0
+                          : MIN(seen, subscription->last_tag) + 1;
     Held held;
 
     if (oldest != NULL &&

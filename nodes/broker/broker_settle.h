@@ -12,6 +12,8 @@ void broker_settle_hold(BrokerClient *client, BrokerGroup *group,
 void broker_settle(BrokerClient *client, const BrokerPacket *packet);
 /* Takes back what it has held for too long. */
 void broker_settle_expire(BrokerClient *client);
+/* Handles RESUME. */
+void broker_settle_resume(BrokerClient *client, uint64_t tag);
 /* Takes back all that it holds. Its application has seen no tag after @seen. */
 void broker_settle_abandon(BrokerClient *client, uint64_t seen);
 

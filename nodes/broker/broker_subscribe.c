@@ -104,14 +104,16 @@ start_of(const BrokerClient *client, const BrokerTopic *topic)
     }
 }
 
-static void
+/* Returns true if the group existed. */
+static bool
 join(BrokerClient *client, BrokerTopic *topic)
 {
     const char *name = group_name(client->subscription, topic);
     BrokerGroup *group = broker_group_find(topic, name);
     BrokerMember member = {client, UINT64_MAX};
+    bool existed = group != NULL;
 
-    if (group == NULL) {
+    if (!existed) {
         uint64_t start = start_of(client, topic);
 
         group = broker_group_new(topic, name, MAX(start, topic->first));
@@ -125,6 +127,7 @@ join(BrokerClient *client, BrokerTopic *topic)
         broker_reply_await(client, topic);
     }
     broker_wake_topic(topic);
+    return existed;
 }
 
 void
@@ -284,6 +287,7 @@ broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
         wrong != NULL ? wrong : use_topics(client, subscription);
     BrokerTopic *awaited =
         refusal == NULL ? obstacle(broker, subscription, &refusal) : NULL;
+    BrokerPacket answer = {.kind = BROKER_SUBSCRIBED};
 
     if (refusal != NULL) {
         broker_client_dismiss(
@@ -300,11 +304,11 @@ broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
     client->subscription = subscription;
     LADDER_EACH (node, broker->topics) {
         if (wants(subscription, ladder_item(node))) {
-            join(client, ladder_item(node));
+            answer.count += join(client, ladder_item(node));
         }
     }
     g_clear_pointer(&client->positions, g_hash_table_unref);
-    broker_reply(client, &(BrokerPacket){.kind = BROKER_SUBSCRIBED});
+    broker_reply(client, &answer);
     return NULL;
 }
 

@@ -72,6 +72,30 @@ postal_result(SeedbedStatus status)
                       "%s", seedbed_client_error());
 }
 
+int
+postal_step(int left_ms)
+{
+    return left_ms == SEEDBED_FOREVER ? 1000 : MIN(left_ms, 1000);
+}
+
+bool
+postal_waits(Postal *postal, SeedbedClient *client, SeedbedStatus status,
+             int *left_ms)
+{
+    if (*left_ms != SEEDBED_FOREVER) {
+        *left_ms -= postal_step(*left_ms);
+    }
+    if (status != SEEDBED_TIMEOUT || *left_ms == 0) {
+        return false;
+    }
+    if (!postal->quiet && g_get_monotonic_time() >= postal->explain_at &&
+        seedbed_client_health(client) == SEEDBED_HEALTH_BLOCKED) {
+        postal->explain_at = g_get_monotonic_time() + G_TIME_SPAN_MINUTE;
+        postal_say(POSTAL_OK, "%s", seedbed_client_error());
+    }
+    return true;
+}
+
 uint64_t
 postal_number(const char *option, const char *text, uint64_t least,
               uint64_t most)

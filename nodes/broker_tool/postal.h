@@ -34,6 +34,7 @@ typedef struct Postal {
     gboolean json, quiet;
     char **words; /* the arguments that are no options */
     unsigned word_count;
+    gint64 explain_at; /* the reason for a wait is not printed before */
 } Postal;
 
 /* Reads @entries and the common options. Exits after --help and --version. */
@@ -59,5 +60,14 @@ unsigned postal_choice(const char *option, const char *text,
 
 /* Prints UTF-8 text as a JSON string. */
 void postal_print_json(const char *text, size_t size);
+
+/* Cuts a wait into steps, between which the user is told why it lasts:
+ *
+ *     do {
+ *         status = a call with the time-out postal_step(left_ms);
+ *     } while (postal_waits(postal, client, status, &left_ms)); */
+int postal_step(int left_ms);
+bool postal_waits(Postal *postal, SeedbedClient *client, SeedbedStatus status,
+                  int *left_ms);
 
 #endif

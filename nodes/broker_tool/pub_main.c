@@ -126,6 +126,8 @@ publish_all(Pub *pub)
     SeedbedStatus status;
 
     while (next_message(pub, &error) && !ferror(stdin)) {
+        int left_ms = pub->postal.timeout_ms;
+
         if (error != TLV_OK) {
             return postal_say(POSTAL_USAGE, "message %" PRIu64 ": %s",
                               pub->published + 1, tlv_error_text(error));
@@ -133,9 +135,11 @@ publish_all(Pub *pub)
         if (pub->published > 0 && pub->sleep_ns > 0) {
             g_usleep(pub->sleep_ns / 1000);
         }
-        status = seedbed_producer_publish(
-            pub->client, pub->topic, pub->message->str, pub->message->len,
-            &pub->options, pub->postal.timeout_ms);
+        do {
+            status = seedbed_producer_publish(
+                pub->client, pub->topic, pub->message->str, pub->message->len,
+                &pub->options, postal_step(left_ms));
+        } while (postal_waits(&pub->postal, pub->client, status, &left_ms));
         if (status != SEEDBED_OK) {
             return postal_say(status == SEEDBED_INVALID ||
                                       status == SEEDBED_TOO_LARGE
@@ -206,15 +210,21 @@ static void
 print_summary(const Pub *pub)
 {
     g_autoptr(GString) line = g_string_new(NULL);
+    /* Without a name, duplicates are only the library's own repetitions. */
+    uint64_t skipped = given.producer != NULL ? pub->duplicates : 0;
+    uint64_t stored = pub->published - skipped;
 
-    g_string_printf(line, "published %" PRIu64 " message%s", pub->published,
-                    pub->published == 1 ? "" : "s");
-    if (pub->published > 0) {
+    g_string_printf(line, "published %" PRIu64 " message%s", stored,
+                    stored == 1 ? "" : "s");
+    if (stored > 0) {
         g_string_append_printf(line, " (%s)", levels[pub->weakest]);
     }
-    if (pub->duplicates > 0) {
-        g_string_append_printf(line, "; the broker already had %" PRIu64,
-                               pub->duplicates);
+    if (skipped > 0) {
+        g_string_append_printf(
+            line,
+            "; skipped %" PRIu64
+            " whose sequence number this producer had already reached",
+            skipped);
     }
     postal_say(POSTAL_OK, "%s", line->str);
 }
@@ -229,8 +239,12 @@ finish(Pub *pub, int timeout_ms)
 
     seedbed_client_metrics(pub->client, &metrics);
     do {
+        int left_ms = timeout_ms;
+
         before = metrics.unconfirmed;
-        flushed = seedbed_client_flush(pub->client, timeout_ms);
+        do {
+            flushed = seedbed_client_flush(pub->client, postal_step(left_ms));
+        } while (postal_waits(&pub->postal, pub->client, flushed, &left_ms));
         seedbed_client_metrics(pub->client, &metrics);
     } while (flushed == SEEDBED_TIMEOUT && metrics.unconfirmed < before);
     closed = seedbed_client_close(pub->client, 0);

@@ -23,7 +23,7 @@ static const char usage[] =
     "  --delimiter newline|nul|none\n"
     "  --json               print one object for each message\n"
     "  --nack DURATION      have each message delivered again after this time\n"
-    "  --reject             make each message a dead letter\n"
+    "  --reject             make each message a dead letter, or discard one\n"
     "  --no-ack             no acknowledgements; messages may be lost\n"
     "  --max-unacked N      the most messages to hold (4096)\n"
     "  --type N, --instrument VENUE:TYPE:ASSET\n"
@@ -43,7 +43,7 @@ typedef struct Sub {
     SeedbedClient *client;
     uint64_t count, wait_ns, nack_ns, printed, missed;
     unsigned delimiter;
-    bool disconnected;
+    bool disconnected, blocked;
     uint64_t held[HELD_MAX]; /* ids of messages that may not be written yet */
     unsigned held_count;
 } Sub;
@@ -147,9 +147,14 @@ static void
 warn(Sub *sub)
 {
     SeedbedMetrics metrics = {.size = sizeof metrics};
+    SeedbedHealth health = seedbed_client_health(sub->client);
 
-    if (sub->disconnected !=
-        (seedbed_client_health(sub->client) != SEEDBED_HEALTH_READY)) {
+    if (health == SEEDBED_HEALTH_BLOCKED && !sub->blocked) {
+        postal_say(POSTAL_OK, "%s", seedbed_client_error());
+    }
+    sub->blocked = health == SEEDBED_HEALTH_BLOCKED;
+    if (!sub->blocked &&
+        sub->disconnected != (health != SEEDBED_HEALTH_READY)) {
         sub->disconnected = !sub->disconnected;
         postal_say(POSTAL_OK, "%s",
                    sub->disconnected ? seedbed_client_error()
@@ -220,6 +225,34 @@ print_all(Sub *sub)
                           sub->printed, sub->count);
     }
     return POSTAL_OK;
+}
+
+/* Returns the exit code. */
+static int
+await_subscription(Sub *sub)
+{
+    SeedbedMetrics metrics = {.size = sizeof metrics};
+    int left_ms = sub->postal.timeout_ms;
+    const char *option = given.start != NULL    ? "--start"
+                         : given.offset != NULL ? "--offset"
+                         : given.since != NULL  ? "--since"
+                                                : NULL;
+    SeedbedStatus status;
+
+    do {
+        status = seedbed_client_wait_ready(sub->client, postal_step(left_ms));
+    } while (postal_waits(&sub->postal, sub->client, status, &left_ms));
+    seedbed_client_metrics(sub->client, &metrics);
+    if (option != NULL && metrics.existing_groups > 0) {
+        postal_say(POSTAL_OK,
+                   "%s is ignored in %" PRIu64
+                   " topic%s where the group %s already exists; use a new "
+                   "--group, or --delete-group first",
+                   option, metrics.existing_groups,
+                   metrics.existing_groups == 1 ? "" : "s",
+                   given.group ?: "default");
+    }
+    return postal_result(status);
 }
 
 static TlvInstrument
@@ -357,8 +390,7 @@ main(int argc, char **argv)
     code = postal_opened(seedbed_consumer_open(&sub.client, &postal->options,
                                                patterns, &sub.options));
     if (code == POSTAL_OK) {
-        code = postal_result(
-            seedbed_client_wait_ready(sub.client, postal->timeout_ms));
+        code = await_subscription(&sub);
     }
     if (code == POSTAL_OK) {
         sigaction(SIGINT, &action, NULL);

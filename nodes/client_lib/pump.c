@@ -3,6 +3,7 @@
 #include "nodes/client_lib/pump.h"
 
 #include <errno.h>
+#include <inttypes.h>
 #include <sys/epoll.h>
 #include <unistd.h>
 
@@ -77,18 +78,41 @@ may_follow(const Dial *dial, const DialAddress *hint)
                                   : hint->kind >= dial->address.kind;
 }
 
+/* Chooses one of @addresses, if possible of the kind that @dial has used.
+ * Returns false if none is allowed. */
+static bool
+choose_hint(const Dial *dial, const char *addresses, DialAddress *chosen)
+{
+    g_auto(GStrv) texts = g_strsplit(addresses, ",", -1);
+    bool found = false;
+    DialAddress hint;
+
+    for (char **text = texts; *text != NULL; text++) {
+        if (dial_parse(*text, &hint) && may_follow(dial, &hint) &&
+            (!found || hint.kind == dial->address.kind)) {
+            *chosen = hint;
+            found = true;
+        }
+    }
+    return found;
+}
+
 static void
 open_target(Pump *pump)
 {
     const PubsubTarget *target = &pump->core->target;
     DialAddress address = pump->servers[target->server];
 
-    if (target->hinted && !(dial_parse(target->address, &address) &&
-                            may_follow(&pump->dial, &address))) {
+    if (target->hinted &&
+        !choose_hint(&pump->dial, target->addresses, &address)) {
+        /* A longer list may have the leader under another address. */
         g_snprintf(pump->dial.error, sizeof pump->dial.error,
-                   "the leader is at %s, which is another kind of address; add "
-                   "the leader to the servers",
-                   target->address);
+                   "node %" PRIu64
+                   " leads, but announces no address of this kind, only %s%s",
+                   target->node, target->addresses,
+                   pump->core->settings.server_count == 1
+                       ? "; add the leader to the servers"
+                       : "");
         fail(pump);
     } else if (!dial_open(&pump->dial, &address)) {
         fail(pump);
@@ -241,6 +265,23 @@ pump_run(Pump *pump, uint64_t now, bool read)
     }
     if (!watch(pump, pump_events(pump).events)) {
         dial_fail(dial, errno);
+        fail(pump);
+    }
+}
+
+void
+pump_catch_up(Pump *pump, uint64_t now)
+{
+    ssize_t count;
+
+    if (!pump->dial.established || now - pump->caught_up < PUBSUB_LINGER) {
+        return;
+    }
+    pump->caught_up = now;
+    do {
+        count = receive(pump, now);
+    } while (count > 0 && pump->core->state == PUBSUB_READY);
+    if (count < 0) {
         fail(pump);
     }
 }

@@ -19,6 +19,7 @@ typedef struct Pump {
     Slice unsent;
     Bytes *block;       /* received bytes, which messages point into */
     size_t fed, filled; /* an incomplete packet lies between these offsets */
+    uint64_t caught_up; /* when pump_catch_up() last read */
 } Pump;
 
 /* Returns the monotonic time in nanoseconds. */
@@ -26,6 +27,8 @@ uint64_t pump_now(void);
 /* Does all work that is possible now. Without @read, it reads the socket only
  * before it would give up the connection. */
 void pump_run(Pump *pump, uint64_t now, bool read);
+/* Reads all that has arrived, at most once in PUBSUB_LINGER. */
+void pump_catch_up(Pump *pump, uint64_t now);
 /* These return the time and the events that need the next pump_run(). */
 uint64_t pump_deadline(const Pump *pump);
 struct pollfd pump_events(const Pump *pump);

@@ -52,6 +52,9 @@ seedbed_explain(SeedbedClient *client, SeedbedStatus status, const char *what)
         return seedbed_fail(seedbed_status_of(core->status),
                             "refused by the broker: %s", core->reason);
     }
+    if (core->obstacle[0] != '\0') {
+        return seedbed_fail(status, "%s: %s", what, core->obstacle);
+    }
     if (core->state == PUBSUB_READY) {
         return seedbed_fail(status, "%s", what);
     }
@@ -91,7 +94,10 @@ seedbed_client_wait_ready(SeedbedClient *client, int timeout_ms)
     standby_enter(&client->standby);
     if (!standby_wait(&client->standby, is_ready, client->pump.core,
                       timeout_ms)) {
-        status = seedbed_explain(client, SEEDBED_TIMEOUT, "cannot connect");
+        status = seedbed_explain(client, SEEDBED_TIMEOUT,
+                                 client->pump.core->state == PUBSUB_JOINING
+                                     ? "cannot subscribe"
+                                     : "cannot connect");
     }
     standby_leave(&client->standby);
     return status;
@@ -234,7 +240,8 @@ seedbed_client_timeout(SeedbedClient *client)
     due = pump_deadline(&client->pump);
     /* Any call may have read messages, which the descriptor no longer shows. */
     if (!client->is_producer &&
-        pubsub_consumer_has_message(client->pump.core)) {
+        (pubsub_consumer_has_message(client->pump.core) ||
+         pubsub_consumer_is_suspended(client->pump.core))) {
         due = 0;
     }
     span = due - MIN(due, client->standby.now);
@@ -269,7 +276,10 @@ seedbed_client_health(SeedbedClient *client)
     Pubsub *core = client->pump.core;
 
     pthread_mutex_lock(&client->standby.lock);
-    if (!is_ready(core)) {
+    if (core->obstacle[0] != '\0') {
+        health = SEEDBED_HEALTH_BLOCKED;
+        seedbed_explain(client, SEEDBED_TIMEOUT, "waiting");
+    } else if (!is_ready(core)) {
         health =
             has_ended(core) ? SEEDBED_HEALTH_FAILED : by_circuit[core->circuit];
         seedbed_explain(client, SEEDBED_UNAVAILABLE, "not connected");
@@ -312,6 +322,7 @@ seedbed_client_metrics(SeedbedClient *client, SeedbedMetrics *metrics)
                            .acknowledged = core->acknowledged,
                            .received = core->received - client->filtered,
                            .filtered = client->filtered,
+                           .existing_groups = core->existing_groups,
                            .acks_lost = core->settles_lost};
     pthread_mutex_unlock(&client->standby.lock);
     memcpy(metrics, &all, MIN(all.size, sizeof all));

@@ -27,9 +27,9 @@ typedef enum SeedbedStatus {
     SEEDBED_TIMEOUT,
     SEEDBED_UNAVAILABLE, /* the circuit is open, or no broker was reached */
     SEEDBED_UNCONFIRMED, /* it may or may not have taken effect */
-    SEEDBED_STALE,       /* the message came on an earlier connection */
-    SEEDBED_SYSTEM,      /* the process has no more descriptors or threads */
-    SEEDBED_FULL,        /* the topic, or the broker's memory */
+    SEEDBED_STALE,  /* the message has timed out, or its connection ended */
+    SEEDBED_SYSTEM, /* the process has no more descriptors or threads */
+    SEEDBED_FULL,   /* the topic, or the broker's memory */
     SEEDBED_TOO_LARGE,
     SEEDBED_INVALID,     /* an argument, or a message under validation */
     SEEDBED_NOT_FOUND,   /* the topic or the group */
@@ -60,7 +60,8 @@ typedef enum SeedbedHealth {
     SEEDBED_HEALTH_CONNECTING,
     SEEDBED_HEALTH_CIRCUIT_OPEN,
     SEEDBED_HEALTH_CIRCUIT_HALF_OPEN,
-    SEEDBED_HEALTH_FAILED, /* the broker has refused the client for good */
+    SEEDBED_HEALTH_FAILED,  /* the broker has refused the client for good */
+    SEEDBED_HEALTH_BLOCKED, /* it waits for a full topic or a failed disk */
 } SeedbedHealth;
 
 typedef struct SeedbedOptions {
@@ -152,6 +153,8 @@ typedef struct SeedbedMetrics {
     uint64_t received, filtered, redelivered, missed, prefetched;
     uint64_t acknowledged; /* messages, as confirmed by the broker */
     uint64_t acks_lost;    /* calls that may have had no effect */
+    /* Topics in which `start` had no effect, because the group existed. */
+    uint64_t existing_groups;
 } SeedbedMetrics;
 
 /* These two do not wait for the connection. @own may be NULL. After an error,

@@ -146,6 +146,16 @@ take(void *context)
     return false;
 }
 
+/* Messages may have expired since the last call. */
+static void
+enter_and_read(SeedbedClient *client)
+{
+    standby_enter(&client->standby);
+    if (!client->consumer.no_ack) {
+        pump_catch_up(&client->pump, client->standby.now);
+    }
+}
+
 static void
 send_and_leave(SeedbedClient *client)
 {
@@ -165,7 +175,7 @@ seedbed_consumer_receive(SeedbedClient *client, const SeedbedMessage **message,
     if (client->is_producer) {
         return seedbed_fail(SEEDBED_INVALID, "a producer cannot receive");
     }
-    standby_enter(&client->standby);
+    enter_and_read(client);
     if (standby_wait(&client->standby, take, client, timeout_ms)) {
         *message = &client->message;
     } else {
@@ -180,7 +190,7 @@ settle(SeedbedClient *client, uint64_t id, BrokerAction action, uint64_t delay,
        bool cumulative)
 {
     Pubsub *core = client->pump.core;
-    bool planned;
+    bool planned, expired;
 
     if (id == 0 || id > client->message.id) {
         return seedbed_fail(
@@ -191,12 +201,19 @@ settle(SeedbedClient *client, uint64_t id, BrokerAction action, uint64_t delay,
         return seedbed_fail(SEEDBED_INVALID,
                             "the consumer was opened with no_ack");
     }
-    standby_enter(&client->standby);
+    enter_and_read(client);
     planned = cumulative
                   ? pubsub_consumer_ack_through(core, client->standby.now, id)
                   : pubsub_consumer_settle(core, client->standby.now, id,
                                            action, delay);
+    expired = !planned && pubsub_consumer_has_expired(core, id);
     send_and_leave(client);
+    if (expired) {
+        return seedbed_fail(
+            SEEDBED_STALE,
+            "the broker took the message back after ack_timeout; touch it "
+            "during long work, or raise ack_timeout");
+    }
     return planned ? SEEDBED_OK
                    : seedbed_fail(SEEDBED_STALE,
                                   "the message's connection has ended, so it "

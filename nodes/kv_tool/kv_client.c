@@ -18,6 +18,7 @@
 #include <sys/socket.h>
 #include <unistd.h>
 
+#include "nodes/broker/broker_packet.h"
 #include "nodes/frame.h"
 #include "nodes/kv_tool/kv_route.h"
 #include "nodes/packed.h"
@@ -637,12 +638,34 @@ note_reached(KvClient *client, NodeId node)
     }
 }
 
+/* A Reply has no fields with the numbers of `timeout` and `status`. */
+static bool
+is_from_broker(Slice bytes)
+{
+    BrokerPacket packet;
+
+    return broker_packet_read(bytes, &packet) &&
+           ((packet.kind == BROKER_WELCOME && packet.timeout != 0) ||
+            (packet.kind == BROKER_BYE && packet.status != BROKER_OK));
+}
+
 static KvOutcome
 take_reply(KvClient *client, const uint8_t *data, size_t size, KvAnswer *answer)
 {
-    Seedbed__Kv__Reply *reply = seedbed__kv__reply__unpack(NULL, size, data);
+    Seedbed__Kv__Reply *reply;
     KvOutcome outcome;
 
+    if (is_from_broker(slice_of(data, size))) {
+        next_node(client, 0);
+        client->why =
+            client->question.operation == KV_ADMINISTER
+                ? "the node is a single message broker, which has no members"
+                : "the node is a message broker; use seedbed-pub and "
+                  "seedbed-sub";
+        return client->doubtful && !client->read_only ? KV_UNKNOWN
+                                                      : KV_UNAVAILABLE;
+    }
+    reply = seedbed__kv__reply__unpack(NULL, size, data);
     if (reply == NULL) {
         return lost(client, strange);
     }

@@ -144,10 +144,11 @@ GString *
 live_peers_note(const LivePeers *peers)
 {
     const LiveConfig *config = peers->config;
-    GString *note = g_string_new(peers->clients[config->self].text);
+    GString *note = g_string_new(peers->clients[config->self].preferred.text);
 
     g_string_append_c(note, '\n');
     print(note, config->node_count, config->peers, &config->witnesses);
+    g_string_append_printf(note, "\n%s\n", peers->clients[config->self].all);
     return note;
 }
 
@@ -198,6 +199,24 @@ store(const LivePeers *peers, const List *list)
     return live_lines_store(path, false, text, NULL);
 }
 
+/* Reads the @first line of a note, and the end of its @rest. */
+static void
+take_client_addresses(LivePeers *peers, NodeId from, const char *first,
+                      const char *rest)
+{
+    LiveClientAddresses *known = &peers->clients[from];
+    const char *gap = strstr(rest, "\n\n");
+
+    g_strlcpy(known->all, gap != NULL ? gap + 2 : "", sizeof known->all);
+    known->all[strcspn(known->all, "\n")] = '\0';
+    peers->nodes[from].client_addresses =
+        known->all[0] != '\0' ? known->all : NULL;
+    peers->nodes[from].client_address =
+        live_address_parse(&known->preferred, first, NULL)
+            ? known->preferred.text
+            : NULL;
+}
+
 LiveFolderVerdict
 live_peers_learn(LivePeers *peers, NodeId from, NodeId newcomer,
                  const char *note)
@@ -221,29 +240,36 @@ live_peers_learn(LivePeers *peers, NodeId from, NodeId newcomer,
         return LIVE_FOLDER_NOT_STORED;
     }
     take_list(peers, list);
-    peers->nodes[from].client_address =
-        live_address_parse(&peers->clients[from], parts[0], NULL)
-            ? peers->clients[from].text
-            : NULL;
+    take_client_addresses(peers, from, parts[0], parts[1]);
     return LIVE_FOLDER_GOOD;
 }
 
-/* Returns false if no address of this kind is suitable for clients of
- * others. */
-static bool
-choose_client_address(LivePeers *peers, bool tls)
+/* Chooses the first address of each kind that suits the clients of others. */
+static void
+choose_client_addresses(const LiveConfig *config, LiveClientAddresses *own)
 {
-    const LiveConfig *config = peers->config;
+    g_autoptr(GString) all = g_string_new(NULL);
 
     for (unsigned i = 0; i < config->listen_client_count; i++) {
-        if (config->listen_clients[i].tls == tls &&
-            live_address_for_others(&peers->clients[config->self],
-                                    &config->listen_clients[i],
-                                    &config->peers[config->self])) {
-            return true;
+        LiveAddress address;
+        char kind[sizeof ",tcp"];
+
+        if (!live_address_for_others(&address, &config->listen_clients[i],
+                                     &config->peers[config->self])) {
+            continue;
+        }
+        /* A plain address is preferred, because not every tool speaks TLS. */
+        if (own->preferred.text[0] == '\0' ||
+            (own->preferred.tls && !address.tls)) {
+            own->preferred = address;
+        }
+        g_snprintf(kind, sizeof kind, ",%.3s", address.text);
+        if (strstr(all->str, kind) == NULL &&
+            strchr(address.text, ',') == NULL) {
+            g_string_append_printf(all, ",%s", address.text);
         }
     }
-    return false;
+    g_strlcpy(own->all, all->len > 0 ? all->str + 1 : "", sizeof own->all);
 }
 
 void
@@ -255,7 +281,7 @@ live_peers_init(LivePeers *peers, LiveConfig *config)
     peers->config = config;
     peers->line_count = config->node_count;
     peers->nodes = g_new0(NodePeer, size);
-    peers->clients = g_new0(LiveAddress, size);
+    peers->clients = g_new0(LiveClientAddresses, size);
     peers->shown =
         (NodePeers){.node_count = config->node_count, .nodes = peers->nodes};
     config->peers = g_new0(LiveAddress, size);
@@ -263,10 +289,7 @@ live_peers_init(LivePeers *peers, LiveConfig *config)
         config->peers[id] = lines[id];
         peers->nodes[id].witness = node_set_has(&config->witnesses, id);
     }
-    /* A plain address comes first, because not every tool speaks TLS. */
-    if (!choose_client_address(peers, false)) {
-        choose_client_address(peers, true);
-    }
+    choose_client_addresses(config, &peers->clients[config->self]);
 }
 
 void

@@ -11,20 +11,28 @@
  *   2 witness tcp:10.0.0.2:7001
  *
  * The note of LIVE_CHANNEL_ADDRESSES has the same lines. Before them comes one
- * with the sender's address for clients, which may be empty. That address is
- * not stored: a node only names a leader that has greeted it. */
+ * with the sender's address for clients, which may be empty. After them may
+ * come an empty line, where older hosts stop reading, and a line with
+ * NodePeer.client_addresses. Addresses for clients are not stored: a node only
+ * names a leader that has greeted it. */
 #ifndef SEEDBED_LIVE_PEERS_H
 #define SEEDBED_LIVE_PEERS_H
 
 #include "nodes/live/live_config.h"
 #include "nodes/live/live_folders.h"
 
+/* The texts of a NodePeer. */
+typedef struct LiveClientAddresses {
+    LiveAddress preferred;
+    char all[3 * G_SIZEOF_MEMBER(LiveAddress, text)];
+} LiveClientAddresses;
+
 typedef struct LivePeers {
     LiveConfig *config;
     unsigned line_count; /* the nodes 1 to this one have a peer line */
     NodePeers shown;     /* to the program */
     NodePeer *nodes;
-    LiveAddress *clients; /* by NodeId */
+    LiveClientAddresses *clients; /* by NodeId */
 } LivePeers;
 
 /* Borrows @config and keeps its nodes up to date. @config must be a shallow

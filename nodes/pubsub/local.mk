@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 PUBSUB_FILES = %D%/pubsub.c %D%/pubsub.h %D%/pubsub_role.h
 PUBSUB_FILES += %D%/pubsub_consumer.c %D%/pubsub_consumer.h
+PUBSUB_FILES += %D%/pubsub_consumer_acks.c %D%/pubsub_consumer_private.h
 PUBSUB_FILES += %D%/pubsub_deletion.c %D%/pubsub_deletion.h
 PUBSUB_FILES += %D%/pubsub_positions.c %D%/pubsub_positions.h
 PUBSUB_FILES += %D%/pubsub_producer.c %D%/pubsub_producer.h

@@ -72,6 +72,7 @@ static void
 disconnect(Pubsub *client, PubsubState state)
 {
     client->state = state;
+    client->obstacle[0] = '\0';
     client->due = PUBSUB_NEVER;
     g_byte_array_set_size(client->control, 0);
     if (client->role->lost != NULL) {
@@ -129,11 +130,8 @@ retry(Pubsub *client, uint64_t now, const char *reason,
     }
     target->hinted = hint != NULL && client->hints < HINTS_MAX;
     if (target->hinted) {
-        char address[PUBSUB_TEXT_SIZE];
-
         target->node = hint->node;
-        g_strlcpy(target->address, pubsub_text(hint->name, address),
-                  sizeof target->address);
+        pubsub_text(hint->name, target->addresses);
         client->hints++;
         client->metrics.redirects++;
         client->due = now;
@@ -248,7 +246,9 @@ on_bye(Pubsub *client, uint64_t now, const BrokerPacket *bye)
 static bool
 on_packet(Pubsub *client, uint64_t now, const BrokerPacket *packet)
 {
+    client->obstacle[0] = '\0';
     if (packet->kind == BROKER_PING) {
+        pubsub_text(packet->body, client->obstacle);
         return true;
     }
     if (packet->kind == BROKER_BYE) {

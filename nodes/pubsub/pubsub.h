@@ -60,13 +60,13 @@ typedef enum PubsubStep {
     PUBSUB_CLOSE, /* the host reports nothing more about this stream */
 } PubsubStep;
 
-/* If `hinted`, the host connects to `node` or `address`, else to `server`. To
- * decline a hint, it calls pubsub_closed(). */
+/* If `hinted`, the host connects to `node` or one of `addresses`, else to
+ * `server`. To decline a hint, it calls pubsub_closed(). */
 typedef struct PubsubTarget {
     unsigned server; /* from 0 */
     bool hinted;
     uint64_t node;
-    char address[TOPIC_NAME_SIZE];
+    char addresses[PUBSUB_TEXT_SIZE]; /* with commas between them */
 } PubsubTarget;
 
 typedef struct PubsubMetrics {
@@ -79,6 +79,7 @@ typedef struct PubsubMetrics {
      * and `unsettled` the packets that have no answer yet. */
     uint64_t received, redelivered, missed, prefetched;
     uint64_t acknowledged, settles_lost, unsettled;
+    uint64_t existing_groups; /* `count` of the first SUBSCRIBED */
 } PubsubMetrics;
 
 typedef struct PubsubRole PubsubRole;
@@ -89,9 +90,10 @@ typedef struct Pubsub {
     PubsubCircuit circuit;
     PubsubTarget target;
     PubsubMetrics metrics;
-    uint64_t producer;             /* its id, or 0 */
-    BrokerStatus status;           /* the refusal that has ended the client */
-    char reason[PUBSUB_TEXT_SIZE]; /* why the last connection ended */
+    uint64_t producer;               /* its id, or 0 */
+    BrokerStatus status;             /* the refusal that has ended the client */
+    char reason[PUBSUB_TEXT_SIZE];   /* why the last connection ended */
+    char obstacle[PUBSUB_TEXT_SIZE]; /* why the broker lets it wait, or empty */
 
     const PubsubRole *role;
     PubsubSettings settings;

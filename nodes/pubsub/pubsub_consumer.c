@@ -1,9 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Hands out delivered messages, and sends credit and acknowledgements. */
-#include "nodes/pubsub/pubsub_consumer.h"
-
-#include "nodes/pubsub/pubsub_positions.h"
-#include "nodes/pubsub/pubsub_role.h"
+/* Hands out delivered messages, and sends credit. */
+#include "nodes/pubsub/pubsub_consumer_private.h"
 
 #define CREDIT_LINGER (10 * PUBSUB_MS)
 
@@ -14,35 +11,8 @@ typedef struct Delivery {
     uint64_t credit; /* the size of the packet */
     PubsubPosition *position;
     bool rescued; /* the broker no longer has these messages */
+    bool urgent;  /* their acknowledgements must not wait */
 } Delivery;
-
-/* One SETTLE, which may stand for several calls. */
-typedef struct Settle {
-    uint64_t tag, count, delay, calls;
-    BrokerAction action;
-    bool cumulative;
-} Settle;
-
-typedef struct Consumer {
-    Pubsub client;
-    PubsubConsumerSettings settings; /* owns its texts */
-    PubsubPositions positions;
-    GQueue deliveries;
-    uint64_t queued_bytes;
-    Bytes *lent; /* the buffer of the last message taken */
-    /* Ids. A tag of this connection is the id minus `base`. */
-    uint64_t base, last_delivered, last_taken, last_redelivered;
-    GQueue planned, sent; /* of Settle */
-    uint64_t planned_calls;
-    uint64_t window, credit;
-    uint64_t due; /* of `credit` and `planned` */
-} Consumer;
-
-static bool
-uses_acks(const Consumer *consumer)
-{
-    return consumer->settings.max_unacked > 0;
-}
 
 static void
 add_credit(Consumer *consumer, uint64_t now, uint64_t size)
@@ -130,10 +100,13 @@ rescue(Pubsub *client, Delivery *old)
 }
 
 static void
-on_subscribed(Consumer *consumer, uint64_t now)
+on_subscribed(Consumer *consumer, uint64_t now, const BrokerPacket *packet)
 {
     GList *next;
 
+    if (consumer->client.metrics.connections == 0) {
+        consumer->client.metrics.existing_groups = packet->count;
+    }
     if (consumer->settings.start <= BROKER_START_NEW) {
         consumer->settings.start = BROKER_START_OLDEST;
     }
@@ -186,6 +159,7 @@ add_delivery(Consumer *consumer, PubsubPosition *position,
                                     .deliveries = packet->deliveries,
                                     .missed = position->missed},
                            .count = packet->count,
+                           .urgent = packet->deliveries > 1 || packet->last,
                            .position = position};
     position->missed = 0;
     consumer->client.metrics.prefetched += packet->count;
@@ -237,40 +211,49 @@ on_deliver(Consumer *consumer, uint64_t now, const BrokerPacket *packet)
     return true;
 }
 
-/* Reports and frees @settle. @answer is NULL if the connection has ended. */
+/* Counts @count messages as gone, whose frames were cut off the Delivery at
+ * @link. Frees it if it has no more. */
 static void
-conclude(Consumer *consumer, Settle *settle, const BrokerPacket *answer)
+advance(Consumer *consumer, uint64_t now, GList *link, uint64_t count)
 {
-    PubsubMetrics *metrics = &consumer->client.metrics;
-    PubsubSettled settled = {.id = consumer->base + settle->tag,
-                             .count = settle->count,
-                             .action = settle->action,
-                             .durable = answer != NULL,
-                             .held = answer != NULL ? answer->count : 0};
+    Delivery *delivery = link->data;
+    bool current = delivery->next.id > consumer->base;
 
-    metrics->unsettled--;
-    if (answer == NULL || !settle->cumulative) {
-        metrics->settles_lost += settle->calls - settled.held;
+    delivery->next.id += count;
+    delivery->next.offset += count;
+    delivery->next.sequence += count;
+    delivery->count -= count;
+    consumer->client.metrics.prefetched -= count;
+    if (delivery->count == 0) {
+        add_credit(consumer, now, current ? delivery->credit : 0);
+        drop_delivery(consumer, link);
     }
-    if (settle->action == BROKER_ACK) {
-        metrics->acknowledged += settled.held;
-    }
-    if (consumer->settings.settled != NULL) {
-        consumer->settings.settled(consumer->settings.context, &settled);
-    }
-    g_free(settle);
 }
 
 static bool
-on_settled(Consumer *consumer, const BrokerPacket *packet)
+on_expired(Consumer *consumer, uint64_t now, uint64_t tag)
 {
-    const Settle *settle = g_queue_peek_head(&consumer->sent);
+    uint64_t last = consumer->base + tag;
+    GList *next;
 
-    if (settle == NULL || packet->tag != settle->tag ||
-        packet->action != settle->action || packet->count > settle->count) {
+    if (!uses_acks(consumer) ||
+        last <= MAX(consumer->base, consumer->last_expired) ||
+        last > consumer->last_delivered) {
         return false;
     }
-    conclude(consumer, g_queue_pop_head(&consumer->sent), packet);
+    consumer->last_expired = last;
+    consumer->suspended = true;
+    for (GList *link = consumer->deliveries.head; link != NULL; link = next) {
+        Delivery *delivery = link->data;
+
+        next = link->next;
+        if (pubsub_consumer_has_expired(&consumer->client, delivery->next.id)) {
+            uint64_t count = MIN(delivery->count, last + 1 - delivery->next.id);
+
+            topic_frames_take(&delivery->next.data, count);
+            advance(consumer, now, link, count);
+        }
+    }
     return true;
 }
 
@@ -282,7 +265,7 @@ on_packet(Pubsub *client, uint64_t now, const BrokerPacket *packet)
     switch (packet->kind) {
     case BROKER_SUBSCRIBED:
         if (client->state == PUBSUB_JOINING) {
-            on_subscribed(consumer, now);
+            on_subscribed(consumer, now, packet);
         }
         return true;
     case BROKER_POSITION:
@@ -290,8 +273,10 @@ on_packet(Pubsub *client, uint64_t now, const BrokerPacket *packet)
     case BROKER_DELIVER:
         return client->state != PUBSUB_JOINING &&
                on_deliver(consumer, now, packet);
+    case BROKER_EXPIRED:
+        return on_expired(consumer, now, packet->tag);
     case BROKER_SETTLED:
-        return on_settled(consumer, packet);
+        return pubsub_consumer_settled(consumer, packet);
     default:
         return false;
     }
@@ -302,34 +287,12 @@ on_lost(Pubsub *client)
 {
     Consumer *consumer = (Consumer *)client;
 
-    while (consumer->sent.length > 0) {
-        conclude(consumer, g_queue_pop_head(&consumer->sent), NULL);
-    }
-    while (consumer->planned.length > 0) {
-        conclude(consumer, g_queue_pop_head(&consumer->planned), NULL);
-    }
+    pubsub_consumer_lose_settles(consumer);
     consumer->base = consumer->last_delivered;
+    consumer->suspended = false;
     consumer->credit = consumer->planned_calls = 0;
     consumer->due = PUBSUB_NEVER;
     limit_memory(consumer);
-}
-
-static void
-put_settles(Consumer *consumer)
-{
-    GList *link;
-
-    while ((link = g_queue_pop_head_link(&consumer->planned)) != NULL) {
-        const Settle *settle = link->data;
-
-        pubsub_put(&consumer->client, &(BrokerPacket){.kind = BROKER_SETTLE,
-                                                      .tag = settle->tag,
-                                                      .count = settle->count,
-                                                      .action = settle->action,
-                                                      .delay = settle->delay});
-        g_queue_push_tail_link(&consumer->sent, link);
-    }
-    consumer->planned_calls = 0;
 }
 
 static uint64_t
@@ -343,7 +306,7 @@ output(Pubsub *client)
 {
     Consumer *consumer = (Consumer *)client;
 
-    put_settles(consumer);
+    pubsub_consumer_put_settles(consumer);
     if (consumer->credit > 0) {
         pubsub_put(client, &(BrokerPacket){.kind = BROKER_CREDIT,
                                            .size = consumer->credit});
@@ -358,7 +321,7 @@ on_leave(Pubsub *client, BrokerPacket *bye)
 {
     Consumer *consumer = (Consumer *)client;
 
-    put_settles(consumer);
+    pubsub_consumer_put_settles(consumer);
     bye->tag = MAX(consumer->last_taken, consumer->base) - consumer->base;
 }
 
@@ -376,6 +339,7 @@ pubsub_consumer_take(Pubsub *client, uint64_t now, PubsubMessage *message)
     Consumer *consumer = (Consumer *)client;
     Delivery *delivery;
 
+    pubsub_consumer_resume(consumer);
     if (!pubsub_consumer_has_message(client)) {
         g_clear_pointer(&consumer->lent, bytes_unref);
         return false;
@@ -387,97 +351,17 @@ pubsub_consumer_take(Pubsub *client, uint64_t now, PubsubMessage *message)
         bytes_unref(consumer->lent);
         consumer->lent = bytes_ref(message->data.owner);
     }
-    consumer->last_taken = delivery->next.id++;
-    delivery->next.offset++;
-    delivery->next.sequence++;
+    consumer->last_taken = message->id;
+    consumer->taken_at = now;
     delivery->next.missed = 0;
-    client->metrics.prefetched--;
     client->metrics.received++;
-    if (message->deliveries > 1) {
-        client->metrics.redelivered++;
-        consumer->last_redelivered = message->id;
+    client->metrics.redelivered += message->deliveries > 1;
+    if (delivery->urgent) {
+        consumer->last_urgent = message->id;
         pubsub_consumer_flush(client);
     }
-    if (--delivery->count == 0) {
-        if (message->id > consumer->base) {
-            add_credit(consumer, now, delivery->credit);
-        }
-        drop_delivery(consumer, consumer->deliveries.head);
-    }
+    advance(consumer, now, consumer->deliveries.head, 1);
     return true;
-}
-
-/* Returns true if it has made @next a part of @last, which may be NULL. */
-static bool
-merge(Settle *last, const Settle *next)
-{
-    if (last == NULL || last->action != next->action ||
-        last->delay != next->delay || last->cumulative != next->cumulative) {
-        return false;
-    }
-    if (next->cumulative) {
-        last->count = MAX(last->count, next->count);
-    } else if (next->tag == last->tag + last->count) {
-        last->count++;
-    } else {
-        return false;
-    }
-    last->calls++;
-    return true;
-}
-
-static bool
-plan(Consumer *consumer, uint64_t now, uint64_t id, Settle *settle)
-{
-    Pubsub *client = &consumer->client;
-    GList *last = consumer->planned.tail;
-    bool urgent;
-
-    if (!uses_acks(consumer) || client->state != PUBSUB_READY ||
-        id <= consumer->base || id > consumer->last_taken) {
-        client->metrics.settles_lost++;
-        return false;
-    }
-    settle->tag = settle->cumulative ? 1 : id - consumer->base;
-    settle->count = settle->cumulative ? id - consumer->base : 1;
-    settle->calls = 1;
-    if (!merge(last != NULL ? last->data : NULL, settle)) {
-        g_queue_push_tail(&consumer->planned,
-                          g_memdup2(settle, sizeof *settle));
-        client->metrics.unsettled++;
-    }
-    /* If a consumer crashes, the broker blames its oldest message. So the
-     * acknowledgement of a redelivered one must leave before the next crash. */
-    urgent = ++consumer->planned_calls >= consumer->settings.max_unacked / 4 ||
-             settle->action != BROKER_ACK || id <= consumer->last_redelivered ||
-             id == consumer->last_delivered;
-    consumer->due = urgent ? 0 : MIN(consumer->due, now + PUBSUB_LINGER);
-    return true;
-}
-
-bool
-pubsub_consumer_settle(Pubsub *client, uint64_t now, uint64_t id,
-                       BrokerAction action, uint64_t delay)
-{
-    return plan((Consumer *)client, now, id,
-                &(Settle){.action = action, .delay = delay});
-}
-
-bool
-pubsub_consumer_ack_through(Pubsub *client, uint64_t now, uint64_t id)
-{
-    return plan((Consumer *)client, now, id,
-                &(Settle){.action = BROKER_ACK, .cumulative = true});
-}
-
-void
-pubsub_consumer_flush(Pubsub *client)
-{
-    Consumer *consumer = (Consumer *)client;
-
-    if (consumer->planned.length > 0) {
-        consumer->due = 0;
-    }
 }
 
 static void

@@ -43,13 +43,18 @@ Pubsub *pubsub_consumer_new(const PubsubSettings *settings,
                             const PubsubConsumerSettings *own);
 /* Returns true if pubsub_consumer_take() would return a message. */
 bool pubsub_consumer_has_message(const Pubsub *client);
+/* Returns true if messages have expired, and the broker sends no more until
+ * the application tries to take one or finishes its latest. */
+bool pubsub_consumer_is_suspended(const Pubsub *client);
+/* Returns true if the broker has taken back @id on this connection. */
+bool pubsub_consumer_has_expired(const Pubsub *client, uint64_t id);
 /* Returns false if no message waits. */
 bool pubsub_consumer_take(Pubsub *client, uint64_t now, PubsubMessage *message);
 
 /* Plans @action for the message @id; @delay is for BROKER_NACK. Returns false,
  * and does nothing, unless the message was taken from the present connection
- * with acknowledgements. All actions have their result when the metric
- * `unsettled` is 0. */
+ * with acknowledgements, and has not expired. All actions have their result
+ * when the metric `unsettled` is 0. */
 bool pubsub_consumer_settle(Pubsub *client, uint64_t now, uint64_t id,
                             BrokerAction action, uint64_t delay);
 /* The same, with BROKER_ACK for all messages of the connection up to @id. */

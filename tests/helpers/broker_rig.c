@@ -67,6 +67,13 @@ on_send(BrokerRig *rig, const Effect *effect)
     } else if (packet->kind == SEEDBED__BROKER__KIND__POSITION &&
                packet->count > 0) {
         say(rig, link, "missed %" PRIu64, packet->count);
+    } else if (packet->kind == SEEDBED__BROKER__KIND__EXPIRED) {
+        say(rig, link, "expired %" PRIu64, packet->tag);
+    } else if (packet->kind == SEEDBED__BROKER__KIND__PING &&
+               packet->body.len > 0) {
+        g_string_append_printf(rig->log, "%u waits: %.*s\n",
+                               link_peer(link) - 10, (int)packet->body.len,
+                               (const char *)packet->body.data);
     } else if (packet->kind == SEEDBED__BROKER__KIND__SETTLED) {
         say(rig, link, "settled %" PRIu64, packet->count);
     } else if (packet->kind == SEEDBED__BROKER__KIND__BYE ||

@@ -180,8 +180,13 @@ put_packet(GString *out, const BrokerPacket *packet, bool from_broker)
     case BROKER_DELIVER:
         put_range(out, "offset ", packet->offset, packet->count);
         put_range(out, "tag ", packet->tag, packet->count);
-        put(out, "delivery ", packet->deliveries);
+        put(out, packet->last ? "last delivery " : "delivery ",
+            packet->deliveries);
         put_messages(out, packet->producer, packet->sequence, packet->count);
+        break;
+    case BROKER_EXPIRED:
+    case BROKER_RESUME:
+        put_number(out, from_broker ? "up to tag " : "after tag ", packet->tag);
         break;
     case BROKER_CREDIT:
         g_string_append_printf(item(out, ""), "%" PRIu64 " bytes",
@@ -198,6 +203,7 @@ put_packet(GString *out, const BrokerPacket *packet, bool from_broker)
         break;
     default:
         put_text(out, "group ", packet->name);
+        put_text(out, "", packet->body);
     }
 }
 
@@ -206,9 +212,9 @@ message_words(G_GNUC_UNUSED Channel channel, GString *name, GString *says,
               bool to_opener, const uint8_t *data, size_t size)
 {
     static const char *const kinds[] = {
-        "hello",   "welcome",   "ping",       "bye",      "publish",
-        "confirm", "subscribe", "subscribed", "position", "deliver",
-        "credit",  "settle",    "settled",    "delete",   "deleted"};
+        "hello",     "welcome",    "ping",     "bye",     "publish", "confirm",
+        "subscribe", "subscribed", "position", "deliver", "credit",  "settle",
+        "settled",   "delete",     "deleted",  "expired", "resume"};
     BrokerPacket packet;
 
     if (!broker_packet_read(slice_of(data, size), &packet) ||

@@ -179,6 +179,8 @@ observe(void *family, const Record *record)
     tracker->node = of_node ? id : 0;
     if (of_node) {
         on_broker_input(tracker, record);
+    } else {
+        tracker_client_input(tracker, id);
     }
     for (unsigned i = 0; i < record->fx->count && !tracker->stopped; i++) {
         const Effect *effect = &record->fx->items[i];
@@ -189,8 +191,8 @@ observe(void *family, const Record *record)
         if (of_node) {
             tracker_disk_effect(tracker, effect);
             tracker_link_effect(tracker, effect);
-        } else if (effect->kind == EFFECT_PROBE) {
-            tracker_client_fact(tracker, id, effect);
+        } else {
+            tracker_client_effect(tracker, id, effect);
         }
     }
 }

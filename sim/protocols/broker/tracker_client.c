@@ -12,6 +12,7 @@ tracker_client_clear(void *item)
     if (client->known) {
         g_ptr_array_unref(client->taken);
         g_array_unref(client->flags);
+        frame_clear(&client->in);
     }
 }
 
@@ -40,11 +41,13 @@ begin_process(const Tracker *tracker, TrackedClient *client)
 {
     if (!client->known) {
         client->known = true;
+        frame_init(&client->in, BROKER_PACKET_MAX);
         client->first_began = tracker->now;
         client->taken = g_ptr_array_new();
         client->flags = g_array_new(false, true, 1);
     }
     client->began = tracker->now;
+    client->stream = client->base = client->last_tag = client->expired_tag = 0;
     client->producer = client->outcomes = client->acked_through = 0;
     g_ptr_array_set_size(client->taken, 0);
     for (unsigned i = 0; i < client->flags->len; i++) {
@@ -153,6 +156,12 @@ on_taken(Tracker *tracker, NodeId id, const uint64_t *values, Slice name)
             "the application gets another message than the broker has sent");
         return;
     }
+    if (values[0] > client->base &&
+        values[0] <= client->base + client->expired_tag) {
+        tracker_violate(
+            tracker, "delivery-expired", at,
+            "the application gets a message that the broker has taken back");
+    }
     flags = tracker_client_flags(tracker, id, message);
     if ((*flags & TRACKED_TAKEN) && comes_once(client, message)) {
         tracker_violate(tracker, "client-library", at,
@@ -181,8 +190,8 @@ on_ack(const Tracker *tracker, NodeId id, uint64_t last, bool cumulative)
     client->acked_through = cumulative ? last : client->acked_through;
 }
 
-void
-tracker_client_fact(Tracker *tracker, NodeId id, const Effect *probe)
+static void
+on_fact(Tracker *tracker, NodeId id, const Effect *probe)
 {
     TrackedClient *client = tracker_client(tracker, id);
     const uint64_t *values = probe->probe.values;
@@ -218,5 +227,45 @@ tracker_client_fact(Tracker *tracker, NodeId id, const Effect *probe)
         break;
     default:
         break;
+    }
+}
+
+void
+tracker_client_effect(Tracker *tracker, NodeId id, const Effect *effect)
+{
+    TrackedClient *client = tracker_client(tracker, id);
+
+    if (effect->kind == EFFECT_PROBE) {
+        on_fact(tracker, id, effect);
+    } else if (effect->kind == EFFECT_OPEN && client->known) {
+        frame_clear(&client->in);
+        client->stream = effect->stream.link;
+        client->base += client->last_tag;
+        client->last_tag = client->expired_tag = 0;
+    } else if (effect->kind == EFFECT_CLOSE &&
+               effect->stream.link == client->stream) {
+        client->stream = 0;
+    }
+}
+
+void
+tracker_client_input(Tracker *tracker, NodeId id)
+{
+    TrackedClient *client = tracker_client(tracker, id);
+    const Input *input = tracker->input;
+    BrokerPacket packet;
+    Slice bytes;
+
+    if (input->kind != INPUT_MESSAGE || input->message.link != client->stream) {
+        return;
+    }
+    frame_feed(&client->in, input->message.bytes);
+    while (frame_next(&client->in, &bytes) == FRAME_READY &&
+           broker_packet_read(bytes, &packet)) {
+        if (packet.kind == BROKER_DELIVER) {
+            client->last_tag += packet.count;
+        } else if (packet.kind == BROKER_EXPIRED) {
+            client->expired_tag = packet.tag;
+        }
     }
 }

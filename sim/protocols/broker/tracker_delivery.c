@@ -6,20 +6,14 @@
 typedef struct Settle {
     BrokerAction action;
     SimTime due;
-    unsigned count, certain; /* tags that it may hold, and that it must hold */
-    unsigned places[];       /* in TrackedLink.tags */
+    unsigned count;    /* tags that the consumer held */
+    unsigned places[]; /* in TrackedLink.tags */
 } Settle;
 
 static TrackedTag *
 tag_at(const TrackedLink *link, uint64_t place)
 {
     return &g_array_index(link->tags, TrackedTag, place);
-}
-
-static bool
-may_have_expired(const Tracker *tracker, const TrackedTag *tag)
-{
-    return tracker->input->now - tag->at >= tag->message->topic->ack_timeout;
 }
 
 /* Returns true if the message at @offset certainly waits for a member. */
@@ -90,12 +84,10 @@ static void
 check_repetition(Tracker *tracker, TrackedPlace at, const TrackedMark *mark,
                  uint64_t deliveries)
 {
-    const TrackedTag *held =
-        mark->holder != NULL ? tag_at(mark->holder, mark->tag) : NULL;
-    uint64_t failed = held != NULL ? held->deliveries : mark->failed;
     uint64_t least =
-        MAX(mark->least, MIN(failed + 1, at.topic->deliveries_min));
-    uint64_t most = MIN(mark->sent + 1, at.topic->deliveries_max);
+        MAX(mark->least, MIN(mark->failed + 1, at.topic->deliveries_min));
+    uint64_t most =
+        MIN(mark->sent - mark->excused + 1, at.topic->deliveries_max);
 
     if (mark->done) {
         tracker_violate(tracker, "delivery-acked", at,
@@ -103,7 +95,7 @@ check_repetition(Tracker *tracker, TrackedPlace at, const TrackedMark *mark,
     } else if (mark->buried) {
         tracker_violate(tracker, "dead-letter", at,
                         "delivered again, although it has to be a dead letter");
-    } else if (held != NULL && !may_have_expired(tracker, held)) {
+    } else if (mark->holder != NULL) {
         tracker_violate(tracker, "delivery-exclusive", at,
                         "delivered while client %u holds it",
                         mark->holder->client);
@@ -138,13 +130,11 @@ hand_out(Tracker *tracker, TrackedLink *link, TrackedGroup *group,
     check_order(tracker, link, group, tag);
     mark = tracker_mark(group, tag->offset);
     check_repetition(tracker, at, mark, tag->deliveries);
-    if (mark->holder != NULL) {
-        tag_at(mark->holder, mark->tag)->open = false;
-    }
     tag->group = group;
     *mark = (TrackedMark){.holder = tag->open ? link : NULL,
                           .tag = place,
                           .sent = mark->sent + 1,
+                          .excused = mark->excused,
                           .least = tag->deliveries,
                           .acked = !tag->open,
                           .done = !tag->open,
@@ -169,6 +159,13 @@ tracker_delivery(Tracker *tracker, TrackedLink *link,
                                        link->client},
                         "DELIVER comes before SUBSCRIBED or POSITION, or has a "
                         "wrong tag or count");
+    }
+    if (link->expired != 0) {
+        tracker_violate(
+            tracker, "delivery-expired",
+            (TrackedPlace){log->topic, packet->offset, NULL, group,
+                           link->client},
+            "delivered to a consumer that is still busy after a time-out");
     }
     tracker_log_deliver(tracker, link, log, packet);
     for (unsigned place = first; place < link->tags->len && !tracker->stopped;
@@ -215,8 +212,38 @@ tracker_delivery_abandon(TrackedLink *link)
         TrackedMark *mark = tag->open ? mark_of(link, tag) : NULL;
 
         if (mark != NULL) {
-            release(mark, tag, place < link->seen);
+            release(mark, tag, place < link->seen && link->expired == 0);
         }
+    }
+}
+
+void
+tracker_delivery_expired(Tracker *tracker, TrackedLink *link, uint64_t last)
+{
+    bool guilty = link->expired == 0;
+
+    link->expired = last;
+    for (; link->first_open < MIN(last, link->tags->len); link->first_open++) {
+        TrackedTag *tag = tag_at(link, link->first_open);
+        const TrackedTopic *topic = tag->message->topic;
+        TrackedMark *mark;
+
+        if (!tag->open) {
+            continue;
+        }
+        if (tracker->input->now - tag->at < topic->ack_timeout) {
+            tracker_violate(tracker, "delivery-expired",
+                            (TrackedPlace){topic, tag->offset, tag->message,
+                                           tag->group, link->client},
+                            "taken back before ack_timeout");
+        }
+        mark = mark_of(link, tag);
+        if (mark != NULL) {
+            release(mark, tag, guilty);
+            mark->excused += !guilty;
+            mark->doomed &= guilty;
+        }
+        tag->open = guilty = false;
     }
 }
 
@@ -253,7 +280,7 @@ act(Tracker *tracker, const TrackedLink *link, const Settle *settle,
     if (mark != NULL) {
         release(mark, tag, true);
         mark->acked = acknowledges(settle, tag);
-        mark->done = mark->acked && !may_have_expired(tracker, tag);
+        mark->done = mark->acked;
         mark->doomed |= rejects;
         mark->postponed |= settle->due > 0;
     }
@@ -275,7 +302,6 @@ tracker_delivery_settle(Tracker *tracker, TrackedLink *link,
 
         if (tag->open) {
             settle->places[settle->count++] = (unsigned)place;
-            settle->certain += !may_have_expired(tracker, tag);
         }
         if (tag->open && settle->action != BROKER_TOUCH) {
             act(tracker, link, settle, tag);
@@ -311,8 +337,7 @@ tracker_delivery_settled(Tracker *tracker, TrackedLink *link,
 {
     g_autofree Settle *settle = g_queue_pop_head(&link->settles);
 
-    if (settle == NULL || packet->count < settle->certain ||
-        packet->count > settle->count) {
+    if (settle == NULL || packet->count != settle->count) {
         tracker_violate(
             tracker, "broker-protocol", (TrackedPlace){.client = link->client},
             "SETTLED from tag %" PRIu64 " counts %" PRIu64
@@ -320,9 +345,8 @@ tracker_delivery_settled(Tracker *tracker, TrackedLink *link,
             packet->tag, packet->count, settle != NULL ? settle->count : 0);
         return;
     }
-    /* The oldest messages time out first. */
-    for (uint64_t i = settle->count - packet->count;
-         i < settle->count && settle->action != BROKER_TOUCH; i++) {
+    for (uint64_t i = 0; i < settle->count && settle->action != BROKER_TOUCH;
+         i++) {
         const TrackedTag *tag = tag_at(link, settle->places[i]);
         TrackedMark *mark = mark_of(link, tag);
 

@@ -124,6 +124,9 @@ from_broker(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
     case BROKER_DELIVER:
         tracker_delivery(tracker, link, packet);
         break;
+    case BROKER_EXPIRED:
+        tracker_delivery_expired(tracker, link, packet->tag);
+        break;
     case BROKER_SETTLED:
         tracker_delivery_settled(tracker, link, packet);
         break;
@@ -179,6 +182,9 @@ from_client(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
     case BROKER_SUBSCRIBE:
         link->asked = tracker->now;
         on_subscribe(link, packet);
+        break;
+    case BROKER_RESUME:
+        link->expired = packet->tag == link->expired ? 0 : link->expired;
         break;
     case BROKER_SETTLE:
         tracker_delivery_settle(tracker, link, packet);

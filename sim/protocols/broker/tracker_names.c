@@ -43,6 +43,10 @@ const CompanionCheck tracker_names[] = {
      "seedbed-broker(7), GROUPS"},
     {"delivery-exclusive", "one member of a group holds a message at a time",
      "seedbed-broker(7), GROUPS"},
+    {"delivery-expired",
+     "a message expires only after ack_timeout; then the application does not "
+     "get that copy, and the consumer gets nothing until it resumes",
+     "seedbed-broker(7), ACKNOWLEDGEMENTS OF CONSUMERS"},
     {"delivery-again",
      "the messages of a failed consumer are delivered again, before later ones",
      "seedbed-broker(7), ACKNOWLEDGEMENTS OF CONSUMERS"},

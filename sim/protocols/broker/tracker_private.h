@@ -86,19 +86,20 @@ struct TrackedLog {
 
 /* One offset, for one group. */
 typedef struct TrackedMark {
-    TrackedLink *holder; /* it may have timed out there */
+    TrackedLink *holder;
     SimTime due; /* after a negative acknowledgement, like a message's */
     uint32_t tag;
-    uint32_t sent;   /* how often it was delivered */
-    uint32_t least;  /* the lowest legal count of the next delivery */
-    uint32_t failed; /* a delivery that has failed in this tenure */
-    bool acked;      /* maybe in vain */
-    bool done;       /* certainly, as long as the tenure lasts */
-    bool settled;    /* the broker has confirmed the acknowledgement */
-    bool doomed;     /* it may become a dead letter */
-    bool buried;     /* it must become one */
-    bool postponed;  /* it may have a delay */
-    bool forgotten;  /* a record about it is damaged */
+    uint32_t sent;    /* how often it was delivered */
+    uint32_t excused; /* deliveries that expired behind another message */
+    uint32_t least;   /* the lowest legal count of the next delivery */
+    uint32_t failed;  /* a delivery that has failed in this tenure */
+    bool acked;       /* maybe in vain */
+    bool done;        /* certainly, as long as the tenure lasts */
+    bool settled;     /* the broker has confirmed the acknowledgement */
+    bool doomed;      /* it may become a dead letter */
+    bool buried;      /* it must become one */
+    bool postponed;   /* it may have a delay */
+    bool forgotten;   /* a record about it is damaged */
 } TrackedMark;
 
 typedef struct TrackedGroup {
@@ -125,7 +126,7 @@ typedef struct TrackedTag {
     uint64_t offset;
     SimTime at; /* on the broker's clock */
     uint32_t deliveries;
-    bool open; /* no SETTLE has named it */
+    bool open; /* no SETTLE or EXPIRED has named it */
 } TrackedTag;
 
 /* A connection, as the broker's end sees it. */
@@ -146,7 +147,8 @@ struct TrackedLink {
     GHashTable *groups;    /* TrackedGroup by TrackedTopic */
     GArray *tags;          /* TrackedTag; tag 1 is first */
     unsigned first_open;
-    GQueue settles; /* that have no answer yet */
+    uint64_t expired; /* the tag of an EXPIRED that awaits RESUME, or 0 */
+    GQueue settles;   /* that have no answer yet */
 };
 
 enum { TRACKED_TAKEN = 1, TRACKED_ACKED = 2 };
@@ -160,6 +162,10 @@ typedef struct TrackedClient {
     GPtrArray *taken; /* TrackedMessage or NULL, by id */
     uint64_t acked_through;
     GArray *flags; /* a byte for each TrackedMessage.number */
+    /* Its own end of its connection. An id is `base` plus a tag. */
+    LinkId stream;
+    Frame in;
+    uint64_t base, last_tag, expired_tag;
 } TrackedClient;
 
 typedef struct TrackedNode {
@@ -316,6 +322,8 @@ void tracker_delivery_settle(Tracker *tracker, TrackedLink *link,
                              const BrokerPacket *packet);
 void tracker_delivery_settled(Tracker *tracker, TrackedLink *link,
                               const BrokerPacket *packet);
+void tracker_delivery_expired(Tracker *tracker, TrackedLink *link,
+                              uint64_t last);
 void tracker_delivery_abandon(TrackedLink *link);
 
 /* tracker_link.c */
@@ -325,7 +333,8 @@ void tracker_link_end_process(TrackedNode *node);
 void tracker_link_free(void *link);
 
 /* tracker_client.c */
-void tracker_client_fact(Tracker *tracker, NodeId id, const Effect *probe);
+void tracker_client_input(Tracker *tracker, NodeId id);
+void tracker_client_effect(Tracker *tracker, NodeId id, const Effect *effect);
 /* Returns NULL if no client has published this message. */
 TrackedMessage *tracker_client_message(const Tracker *tracker,
                                        uint64_t producer, uint64_t sequence);

@@ -97,8 +97,15 @@ static const struct {
        "1 received 3; 3 t@0 abc"},
       {"wait 900; 3 settle tag=1 count=1; wait 900", "3 settled 1"},
       {"3 settle tag=2 count=1 action=touch; wait 900", "3 settled 1"},
-      {"wait 200", "5 dead.t.g@0 b"},
-      {"3 credit size=999", "3 t@2 c"}}},
+      {"wait 200", "3 expired 3; 5 dead.t.g@0 b"},
+      {"3 credit size=999", ""},
+      {"3 resume tag=3", "3 t@2 c"}}},
+    {"a busy consumer fails only once",
+     "ack_timeout=1s",
+     {{"3" GROUP "; " PUB "ab; wait 500; " PUB "c",
+       "1 received 2; 3 t@0 ab; 1 received 1; 3 t@2 c"},
+      {"wait 5000; 3 resume tag=2", "3 expired 2; 3 expired 3"},
+      {"3 resume tag=3", "3 t@0 a #2; 3 t@1 b; 3 t@2 c"}}},
     {"unseen messages have not failed",
      "",
      {{"3" GROUP "; " PUB "abc; 3 bye tag=1", "1 received 3; 3 t@0 abc"},
@@ -206,6 +213,24 @@ START_TEST(counts_the_memory_of_groups_with_members)
 }
 END_TEST
 
+static const char *const waits[][2] = {
+    {"3" GROUP "; " PUB "abc", "1 waits: the topic t is full"},
+    {"full; " PUB "b", "1 waits: cannot write the topic t"},
+    {"full; 3" GROUP, "3 waits: cannot write the topic t"},
+};
+
+START_TEST(says_why_a_client_waits)
+{
+    BrokerRig *rig = broker_rig_new("durable=yes buffer_size=2");
+
+    broker_rig_do(rig, PUB "a");
+    broker_rig_do(rig, waits[_i][0]);
+    broker_rig_do(rig, "wait 300");
+    ck_assert_msg(strstr(rig->log->str, waits[_i][1]), "%s", rig->log->str);
+    broker_rig_free(rig);
+}
+END_TEST
+
 static const char *const mistakes[][2] = {
     {"topic.t.routing=ring", "topic.t.routing: found \"ring\""},
     {"topic.t.max_topics=1",
@@ -241,6 +266,7 @@ main(void)
                         G_N_ELEMENTS(mistakes));
     tcase_add_test(tests, keeps_time_among_many_topics);
     tcase_add_test(tests, counts_the_memory_of_groups_with_members);
+    tcase_add_loop_test(tests, says_why_a_client_waits, 0, G_N_ELEMENTS(waits));
     suite_add_tcase(suite, tests);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);

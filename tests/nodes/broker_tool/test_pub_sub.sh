@@ -57,6 +57,8 @@ tells 'cannot write to standard output: No space'
 expect 0 sub orders -g kitchen -n 2 --reject
 prints '[orders 3, delivery 2] order 4' '[orders 4] order 5'
 expect 4 seedbed-sub orders -g kitchen -n 1 --wait 50ms
+expect 0 sub 'dead.>' -n 2 --raw --nack 100ms
+prints 'order 4' 'order 5'
 expect 0 sub 'dead.>' -n 2 --raw
 prints 'order 4' 'order 5'
 expect 0 sub orders -g replay --offset 4 -n 2 --nack 10ms
@@ -65,6 +67,16 @@ expect 0 sub orders --delete-group kitchen
 expect 1 sub orders --delete-group kitchen
 expect 0 sub orders -g kitchen --since 1h -n 1 --raw
 prints 'order 1'
+[ ! -s stderr ] || fail "a notice for a new group: $(cat stderr)"
+expect 0 sub orders -g kitchen --offset 0 -n 1
+tells '--offset is ignored in 1 topic where the group kitchen already exists'
+expect 0 sub 'dead.>' --start oldest --wait 1ms
+tells '--start is ignored .* group default'
+for command in 'put k v' 'put k v --session' 'get k' members; do
+    # shellcheck disable=SC2086
+    expect 3 seedbed-kv --connect unix:broker $command
+    tells 'is a .*message broker'
+done
 
 # Any bytes.
 head -c 1048576 /dev/urandom >large
@@ -91,11 +103,19 @@ seedbed-pub -q once m --producer p --sequence 7
 expect 0 seedbed-pub once m --producer p --sequence 7 -n 2 --json
 prints '{"topic":"once","sequence":7,"outcome":"duplicate","level":"received"}' \
     '{"topic":"once","sequence":8,"outcome":"confirmed","level":"received","offset":1}'
+expect 0 seedbed-pub once m --producer p --sequence 7
+tells 'published 0 messages; skipped 1 whose sequence number'
 expect 1 seedbed-pub once m --level synced
 tells 'refused message 1: '
 seedbed-pub -q tiny m
-expect 2 seedbed-pub tiny m --timeout 500ms
-tells '1 message is unconfirmed'
+expect 2 seedbed-pub tiny m --timeout 1s
+tells '1 message is unconfirmed: the topic tiny is full'
+seedbed-pub tiny m --timeout 0s 2>waiting &
+writer=$!
+pids="$pids $writer"
+await 'waiting: the topic tiny is full .* its first group' waiting
+expect 0 sub tiny -n 2
+wait $writer
 
 # Two TLV messages for market_data, which tests no checksum.
 tlv() {

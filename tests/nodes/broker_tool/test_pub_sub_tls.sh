@@ -59,7 +59,27 @@ tells 'missing.pem: No such file'
 expect 254 "$@" "$one" --tls-cert client.pem --tls-key other.key
 tells 'cannot use the key in other.key'
 
-# The follower names the leader's plain address.
+# With port 0, the follower can name only the leader's unix address.
 { trusted "$@" "$one" && trusted "$@" "$two"; } 2>notes &&
     fail "a client followed a hint from TLS to plain text"
-await 'the leader is at .* another kind of address' notes
+await 'announces no address of this kind, only unix:.*; add the leader' notes
+
+# With fixed ports, each client follows the hint of its own kind.
+# shellcheck disable=SC2086
+kill $pids
+wait
+pids=
+for n in 1 2; do
+    sed -i -e "/= tls:/s/:0/:$(port $n tls)/" -e "/= tcp:/s/:0/:$(port $n tcp)/" $n.conf
+    seedbed-node --config $n.conf 2>$n.log &
+    pids="$pids $!"
+done
+for server in "$one" "$two"; do
+    expect 0 trusted seedbed-pub t m --timeout 20s -s "$server"
+done
+for server in "${tcp%,*}" "${tcp#*,}" unix:plain1 unix:plain2; do
+    expect 0 seedbed-pub t m --timeout 20s -s "$server"
+    expect 0 seedbed-kv --connect "$server" members
+done
+expect 3 seedbed-kv --connect unix:plain1 put k v
+tells 'is a message broker'

@@ -334,6 +334,80 @@ START_TEST(prefetched_messages_survive_retention)
 }
 END_TEST
 
+START_TEST(a_slow_job_harms_no_other)
+{
+    SeedbedClient *in, *out, *dead;
+    uint64_t id;
+
+    start(1, 1, "config.ack_timeout = 1 s\nconfig.max_deliveries = 1");
+    out = PRODUCER();
+    dead = CONSUMER("dead.>", .no_ack = true);
+    put_range(out, "jobs", 1, 11);
+    OK(seedbed_client_flush(out, WAIT));
+    options.event_loop = _i > 0;
+    in = CONSUMER("jobs");
+    id = get(in, 1)->id;
+    get(dead, 1);
+    if (_i < 2) {
+        EQ(seedbed_consumer_ack(in, id), SEEDBED_STALE);
+        ck_assert(strstr(seedbed_client_error(), "ack_timeout"));
+        EQ(seedbed_client_flush(in, WAIT), SEEDBED_UNCONFIRMED);
+    }
+    for (unsigned i = 2; i <= 11; i++) {
+        OK(seedbed_consumer_ack(in, get(in, i)->id));
+    }
+    finish(out, in);
+    finish(NULL, dead);
+}
+END_TEST
+
+START_TEST(a_crash_buries_only_its_cause)
+{
+    SeedbedClient *out, *dead;
+    pid_t worker;
+
+    options.event_loop = true;
+    start(1, 1, "config.routing = queue\nconfig.max_deliveries = 1");
+    out = PRODUCER();
+    dead = CONSUMER("dead.>", .no_ack = true);
+    for (unsigned poison = 10; poison <= 500; poison += 10) {
+        put_range(out, "t", poison - 9, poison);
+        OK(seedbed_client_flush(out, WAIT));
+        worker = fork();
+        if (worker == 0) {
+            SeedbedClient *in = CONSUMER("t");
+
+            for (unsigned i = poison - 9; i < poison; i++) {
+                OK(seedbed_consumer_ack(in, get(in, i)->id));
+            }
+            get(in, poison);
+            _exit(0);
+        }
+        waitpid(worker, NULL, 0);
+        get(dead, poison);
+    }
+    finish(out, dead);
+}
+END_TEST
+
+START_TEST(blocked_producer)
+{
+    SeedbedClient *in, *out;
+
+    start(1, 1, "config.buffer_size = 1");
+    in = CONSUMER("t", .group = "lazy");
+    out = PRODUCER();
+    put_range(out, "t", 1, 2);
+    UNTIL(seedbed_client_health(out) == SEEDBED_HEALTH_BLOCKED);
+    ck_assert(strstr(seedbed_client_error(), "the group lazy"));
+    OK(seedbed_consumer_ack(in, get(in, 1)->id));
+    OK(seedbed_client_flush(out, WAIT));
+    EQ(seedbed_client_health(out), SEEDBED_HEALTH_READY);
+    get(in, 2);
+    finish(out, in);
+}
+END_TEST
+
 START_TEST(named_producers)
 {
     SeedbedClient *first, *second;
@@ -497,6 +571,9 @@ main(void)
     tcase_add_test(t, filter);
     tcase_add_test(t, leaders_die);
     tcase_add_test(t, options_of_other_versions);
+    tcase_add_loop_test(t, a_slow_job_harms_no_other, 0, 3);
+    tcase_add_test(t, a_crash_buries_only_its_cause);
+    tcase_add_test(t, blocked_producer);
     suite_add_tcase(suite, t);
     srunner_run_all(runner, CK_ENV);
     failed = srunner_ntests_failed(runner);

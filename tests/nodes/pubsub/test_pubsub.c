@@ -328,6 +328,40 @@ START_TEST(acknowledgements)
 }
 END_TEST
 
+START_TEST(expiry)
+{
+    uint64_t before, size;
+
+    consumer(100);
+    before = client->metrics.bytes_received;
+    deliver(1, 10, 20, 1);
+    size = client->metrics.bytes_received - before - FRAME_HEADER;
+    deliver(21, 30, 4, 1);
+    take(10);
+    SAY(BROKER_EXPIRED, .tag = 21);
+    EXPECT(BROKER_CREDIT, .size = size);
+    ck_assert(!pubsub_consumer_settle(client, now, 1, BROKER_TOUCH, 0));
+    ck_assert(!hear() && !ack(1));
+    EXPECT(BROKER_RESUME, .tag = 21);
+    SAY(BROKER_EXPIRED, .tag = 22);
+    ck_assert(ack(take(32).id));
+    EXPECT(BROKER_RESUME, .tag = 22);
+    SAY(BROKER_EXPIRED, .tag = 25);
+    EQ(client->state, PUBSUB_WAITING);
+}
+END_TEST
+
+START_TEST(slow_work_is_acknowledged_at_once)
+{
+    consumer(100);
+    deliver(1, 10, 2, 1);
+    take(10);
+    now += PUBSUB_LINGER;
+    ack(1);
+    EXPECT(BROKER_SETTLE, .tag = 1, .count = 1);
+}
+END_TEST
+
 START_TEST(credit_and_missed)
 {
     uint64_t before;
@@ -400,6 +434,8 @@ main(void)
     tcase_add_test(t, credit_and_missed);
     tcase_add_test(t, resuming_with_acks);
     tcase_add_test(t, resuming_without_acks);
+    tcase_add_test(t, expiry);
+    tcase_add_test(t, slow_work_is_acknowledged_at_once);
     suite_add_tcase(suite, t);
     srunner_run_all(runner, CK_ENV);
     failed = srunner_ntests_failed(runner);

@@ -200,6 +200,9 @@ broker-duplicate-unstored broker-chaos confirm-level
 broker-retry-reordered broker-full producer-order
 broker-batch-rest-skipped broker-chaos delivery-order
 broker-dead-letter-lost broker-chaos drained
+broker-expiry-untold broker-chaos delivery-exclusive
+broker-expiry-blames-all broker-chaos delivery-count
+broker-busy-consumer-fed broker-chaos delivery-expired
 broker-stale-replica broker-cluster confirm-leader
 EOF
 
