@@ -311,8 +311,7 @@ push(LiveConnection *conn)
         int status = write_some(conn, wire(conn));
 
         if (status != 0) {
-            live_connection_ended(conn, LIVE_CONNECTION_BROKEN,
-                                  uv_strerror(status));
+            live_connection_write_failed(conn, status);
             return;
         }
     }
@@ -338,8 +337,7 @@ on_written(uv_write_t *request, int status)
         return;
     }
     if (status != 0) {
-        live_connection_ended(conn, LIVE_CONNECTION_BROKEN,
-                              uv_strerror(status));
+        live_connection_write_failed(conn, status);
         return;
     }
     live_queue_drop(wire(conn), conn->writing);

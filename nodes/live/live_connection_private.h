@@ -18,5 +18,8 @@ void live_connection_list(LiveConnection *conn);
 void live_connection_update_reading(LiveConnection *conn);
 /* Continues the TLS handshake, and gives the owner the bytes behind it. */
 void live_connection_decrypt(LiveConnection *conn);
+/* Ends @conn after a write failed with libuv's @status. Unless it is paused,
+ * the owner first gets the bytes that have arrived. */
+void live_connection_write_failed(LiveConnection *conn, int status);
 
 #endif

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The receiving half of a connection. */
 #include <string.h>
+#include <sys/ioctl.h>
 
 #include "nodes/live/live_connection_private.h"
 #include "nodes/live/live_memory.h"
@@ -157,5 +158,31 @@ on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
         live_connection_decrypt(conn);
     } else {
         hand_over(conn, (size_t)count);
+    }
+}
+
+void
+live_connection_write_failed(LiveConnection *conn, int status)
+{
+    int fd = live_connection_fd(conn), left = 0;
+
+    ioctl(fd, FIONREAD, &left);
+    while (left > 0 && conn->reading && !conn->eof && !conn->dead) {
+        uv_buf_t buffer;
+        ssize_t count;
+
+        conn->yields = false;
+        on_alloc(&conn->uv.handle, 0, &buffer);
+        count = buffer.len > 0 ? recv(fd, buffer.base, buffer.len, MSG_DONTWAIT)
+                               : 0;
+        if (count <= 0) {
+            break;
+        }
+        left -= (int)count;
+        on_read(&conn->uv.stream, count, &buffer);
+    }
+    if (!conn->dead) {
+        live_connection_ended(conn, LIVE_CONNECTION_BROKEN,
+                              uv_strerror(status));
     }
 }

@@ -616,6 +616,19 @@ restart_learning(unsigned id, LiveConfig *config, LivePeers *known)
     return folders;
 }
 
+START_TEST(test_failed_write_keeps_input)
+{
+    int client = dial("client1");
+
+    await(1, "up 3\n");
+    ck_assert_int_eq(send(client, "last", 4, 0), 4);
+    close(client);
+    send_text(1, hosts[1].link, link_channel(hosts[1].link), "answer");
+    live_network_flush(hosts[1].net);
+    await(1, "3/2: last\nreset 3\n");
+}
+END_TEST
+
 START_TEST(test_newcomer)
 {
     static const char *const malformed[] = {"", "\n", "\n1 node unix:a\n",
@@ -700,6 +713,7 @@ main(void)
         }
         tcase_add_loop_test(cases, test_streams_of_clusters, 0, 3);
         tcase_add_test(cases, test_newcomer);
+        tcase_add_test(cases, test_failed_write_keeps_input);
         suite_add_tcase(suite, cases);
     }
 
