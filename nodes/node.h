@@ -262,14 +262,16 @@ typedef struct NodeInput {
 
 /* What a program does by itself, so that a live host need not. */
 typedef struct NodeTraits {
-    /* It states PROBE_READY. Otherwise it is ready after INPUT_START. */
+    /* The program states PROBE_READY. Otherwise it is ready after INPUT_START.
+     */
     bool states_ready;
-    /* It closes silent clients. If there are too many, the host then refuses
-     * the new one, and does not close an idle one. */
+    /* The program closes silent clients. If there are too many, the host then
+     * refuses the new one, and does not close an idle one. */
     bool watches_clients;
     bool serves_http; /* on CHANNEL_HTTP */
-    /* NULL, or a constant prefix of names. It finds damage within these files,
-     * and goes on. The host only refuses to start if one is missing or cut. */
+    /* NULL, or a constant prefix of names. The program finds damage within
+     * these files, and goes on. The host only refuses to start if one is
+     * missing or cut. */
     const char *checked_files;
     /* NULL, or a constant prefix of the files that it removes at each start. */
     const char *scratch_files;

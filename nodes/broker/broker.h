@@ -121,7 +121,7 @@ typedef struct BrokerGroup {
     GQueue dead;        /* BrokerRun */
     GQueue buried;      /* their dead letters are pending */
     uint64_t returning; /* pending TOPIC_RETURN */
-    uint64_t missed;    /* no member has been told of so many */
+    uint64_t missed;    /* messages; not yet reported to a member */
 
     /* It has kept the topic full since then, with this backlog; 0: it has not.
      * It is `lagging` once it has lost messages for that. */
@@ -213,7 +213,7 @@ broker_wake_client(BrokerClient *client)
     broker_seat(&client->awake, &client->broker->awake_clients);
 }
 
-/* Return the memory as memory_limit and buffer_bytes count it. */
+/* Return the memory as memory_limit counts it. */
 static inline uint64_t
 broker_memory(const Broker *broker)
 {

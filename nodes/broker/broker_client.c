@@ -435,8 +435,7 @@ why_waiting(BrokerClient *client)
     }
     why = broker_topic_trouble(request->awaited);
     return why == NULL && request->packet.kind == BROKER_PUBLISH
-               ? broker_room_why_full(request->awaited,
-                                      request->packet.body.size)
+               ? broker_room_why_full(request->awaited)
                : why;
 }
 

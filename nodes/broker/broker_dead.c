@@ -39,7 +39,7 @@ copy(BrokerGroup *group, BrokerTopic *to, BrokerRun *run)
     uint64_t count;
 
     /* Reading first would go on for ever if the cache is small. */
-    if (broker_room(to, 1, 0).count == 0) {
+    if (broker_room(to, 1).count == 0) {
         return false;
     }
     batch = broker_group_batch(group, run);

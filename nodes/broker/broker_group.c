@@ -45,7 +45,7 @@ add_run(BrokerGroup *group, BrokerRun run)
 
 /* Sorts the offsets from @offset to @end, also those without a message. */
 static void
-sort(BrokerGroup *group, uint64_t offset, uint64_t end)
+enqueue(BrokerGroup *group, uint64_t offset, uint64_t end)
 {
     while (offset < end) {
         CursorRange range = cursor_at(group->cursor, offset);
@@ -84,7 +84,7 @@ fill(BrokerGroup *group)
                    : last != NULL          ? last->end
                                            : group->cursor->floor;
 
-    sort(group, group->filled, end);
+    enqueue(group, group->filled, end);
     group->filled = MAX(group->filled, end);
 }
 
@@ -191,7 +191,7 @@ follow(BrokerGroup *group, const TopicRecord *record)
         group->returning--;
         miss(group,
              broker_excess(MIN(end, group->cursor->floor), record->offset));
-        sort(group, record->offset, end);
+        enqueue(group, record->offset, end);
     } else if (record->kind == TOPIC_DELETE) {
         broker_facts_group(group, NULL, BROKER_GROUP_DELETED);
         g_ptr_array_remove(group->topic->groups, group);

@@ -137,7 +137,7 @@ write_topic(Page *page, const BrokerTopic *topic)
     value(page, "size_bytes", stored->size,
           "Size as retention_size counts it.");
     value(page, "memory_bytes", broker_memory_of(topic),
-          "Memory as buffer_bytes counts it.");
+          "Its share of the memory that memory_limit counts.");
     value(page, "blocked_clients", topic->blocked.length,
           "Clients that wait for the topic.");
     value(page, "dead_letters_total", topic->counts.dead,

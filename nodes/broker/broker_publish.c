@@ -39,7 +39,7 @@ broker_publish_mistake(const BrokerPacket *packet)
 }
 
 static bool
-object(Offer *offer, BrokerStatus status, const char *refusal)
+note_refusal(Offer *offer, BrokerStatus status, const char *refusal)
 {
     offer->status = status;
     offer->refusal = refusal;
@@ -118,20 +118,22 @@ find_topic(Offer *offer)
         given.size > 0 ? topic_name_check(given, TOPIC_NAME_TOPIC) : NULL;
 
     if (name == NULL) {
-        return object(offer, BROKER_INVALID,
-                      "the message has no TLV type with a topic; name a topic");
+        return note_refusal(
+            offer, BROKER_INVALID,
+            "the message has no TLV type with a topic; name a topic");
     }
     if (wrong != NULL) {
-        return object(offer, BROKER_INVALID,
-                      turn_text(offer->turn, "bad name of a topic: %s", wrong));
+        return note_refusal(
+            offer, BROKER_INVALID,
+            turn_text(offer->turn, "bad name of a topic: %s", wrong));
     }
     if (topic_name_is_dead(name)) {
-        return object(
+        return note_refusal(
             offer, BROKER_INVALID,
             "topics that begin with \"dead.\" are only for dead letters");
     }
     offer->topic = broker_topic_use(offer->client->broker, name, &wrong);
-    return offer->topic != NULL || object(offer, BROKER_NOT_FOUND, wrong);
+    return offer->topic != NULL || note_refusal(offer, BROKER_NOT_FOUND, wrong);
 }
 
 static bool
@@ -145,11 +147,11 @@ find_level(Offer *offer)
                                          : BROKER_SYNCED;
 
     if (asked > strongest) {
-        return object(
+        return note_refusal(
             offer, BROKER_UNSUPPORTED,
             turn_text(offer->turn, "the topic %s cannot give the level %s: %s",
                       topic->stored->name, broker_packet_levels[asked],
-                      topic->durable ? "the broker is no cluster"
+                      topic->durable ? "that needs a cluster"
                                      : "it is not durable"));
     }
     offer->level =
@@ -168,7 +170,7 @@ is_valid(Offer *offer, Slice message)
     TlvError error;
 
     if (message.size > settings->max_message_size) {
-        return object(
+        return note_refusal(
             offer, BROKER_TOO_LARGE,
             turn_text(offer->turn,
                       "the message has %zu bytes; max_message_size of "
@@ -184,14 +186,16 @@ is_valid(Offer *offer, Slice message)
     if (client->guard == NULL) {
         client->guard = g_new0(TlvGuard, 1);
     }
+    client->guard->production = settings->production_limits;
     error =
         tlv_policy_check(client->guard, (TlvPolicy)settings->validation.chosen,
                          message.data, message.size, offer->turn->wall);
     return error == TLV_OK ||
-           object(offer, BROKER_INVALID,
-                  turn_text(offer->turn,
-                            "the topic %s takes only valid TLV messages: %s",
-                            name, tlv_error_text(error)));
+           note_refusal(
+               offer, BROKER_INVALID,
+               turn_text(offer->turn,
+                         "the topic %s takes only valid TLV messages: %s", name,
+                         tlv_error_text(error)));
 }
 
 /* Returns how many of the first @count messages come before an invalid one. */
@@ -206,6 +210,26 @@ count_valid(Offer *offer, uint64_t count)
         valid++;
     }
     return valid;
+}
+
+/* Returns for how many messages it asks for room. Invalid ones must not push
+ * old messages out, so that takes a trial which leaves no trace. */
+static uint64_t
+count_promising(const Offer *offer)
+{
+    const BrokerTopicSettings *settings = &offer->topic->settings;
+    TlvGuard *guard = offer->client->guard;
+    Offer trial = *offer;
+    uint64_t count;
+
+    if (settings->when_full.chosen != BROKER_DROP_OLDEST) {
+        return offer->count;
+    }
+    offer->client->guard = g_memdup2(guard, sizeof *guard);
+    count = count_valid(&trial, MIN(offer->count, settings->buffer_size));
+    g_free(offer->client->guard);
+    offer->client->guard = guard;
+    return count;
 }
 
 /* Takes @count messages off the packet. They are stored if @status is OK. */
@@ -270,9 +294,11 @@ consider(Offer *offer)
                 BROKER_DUPLICATE);
         return true;
     }
-    room = broker_room(offer->topic, offer->count, packet->body.size);
+    valid = count_promising(offer);
+    room =
+        valid > 0 ? broker_room(offer->topic, valid) : (BrokerRoom){.count = 1};
     if (room.count == 0) {
-        object(offer, room.status, room.refusal);
+        note_refusal(offer, room.status, room.refusal);
         return room.refusal != NULL;
     }
     valid = count_valid(offer, room.count);

@@ -49,7 +49,7 @@ trim(BrokerTopic *topic, uint64_t offset, uint64_t end)
     }
 }
 
-/* One delayed message must not keep all later ones in memory, so a thorough
+/* One delayed message must not keep all later ones, so a thorough
  * step looks behind those that are needed. */
 static void
 remove_messages(BrokerTopic *topic, uint64_t shortage)
@@ -58,9 +58,6 @@ remove_messages(BrokerTopic *topic, uint64_t shortage)
     uint64_t excess =
         broker_excess(topic->stored->size, topic->settings.retention_size);
     SimTime oldest = broker_excess(turn->wall, topic->settings.retention_age);
-    /* A log frees only whole files from its start. */
-    bool searches = turn->thorough &&
-                    (shortage > 0 || !topic->durable || topic->journal == NULL);
     uint64_t offset = topic->first, end = offset;
     uint64_t resume = topic->searched;
     unsigned skips = 0;
@@ -75,7 +72,7 @@ remove_messages(BrokerTopic *topic, uint64_t shortage)
             excess = broker_excess(excess, TOPIC_OVERHEAD + batch->size);
             shortage = broker_excess(shortage, topic_held(batch));
             end = batch->end;
-        } else if (!searches) {
+        } else if (!turn->thorough) {
             break;
         } else if (++skips == SKIPS_MAX) {
             topic->searched = end;

@@ -35,12 +35,12 @@ broker_room_shortage(const BrokerTopic *topic)
 
 /* A topic that needs little goes on when others have used up the memory. */
 static bool
-lacks_memory(const BrokerTopic *topic, uint64_t size)
+lacks_memory(const BrokerTopic *topic)
 {
     const Broker *broker = topic->broker;
 
     return broker_memory(broker) >= memory_limit(broker) &&
-           broker_memory_of(topic) + size > fair_share(broker) / 2;
+           broker_memory_of(topic) > fair_share(broker) / 2;
 }
 
 /* Returns the group with the largest backlog, or NULL. */
@@ -71,10 +71,15 @@ broker_room_backlog(const BrokerTopic *topic)
                : 0;
 }
 
+/* Only memory_limit bounds the index of a log, and remembered producers. */
 static bool
 lacks_bytes(const BrokerTopic *topic)
 {
-    return broker_memory_of(topic) >= topic->settings.buffer_bytes;
+    uint64_t producers =
+        TOPIC_OVERHEAD * (uint64_t)g_tree_nnodes(topic->stored->producers);
+
+    return !(topic->durable && topic->broker->cluster == NULL) &&
+           broker_memory_of(topic) - producers >= topic->settings.buffer_bytes;
 }
 
 bool
@@ -86,8 +91,9 @@ broker_room_spills(const BrokerTopic *topic)
             broker_room_shortage(topic) > 0);
 }
 
-/* Drops what keeps @count more messages out. This need not wait for pending
- * records, unless it would drop them, or would have to guess their effect. */
+/* Drops old messages to make room for @count new ones. This need not wait for
+ * pending records, unless it would drop them, or would have to guess their
+ * effect. */
 static void
 drop_messages(BrokerTopic *topic, uint64_t count)
 {
@@ -141,6 +147,17 @@ one_is_far_ahead(const BrokerTopic *topic, uint64_t worst)
     return false;
 }
 
+/* Returns false if most of the backlog of a private group is not due yet. */
+static bool
+is_to_blame(const BrokerGroup *group)
+{
+    const BrokerClient *client =
+        g_array_index(group->members, BrokerMember, 0).client;
+
+    return g_tree_nnodes(group->ready) > 0 ||
+           2 * client->subscription->unacked >= broker_group_backlog(group);
+}
+
 static void
 shed(BrokerGroup *group, uint64_t behind)
 {
@@ -179,7 +196,7 @@ shed_slow(BrokerTopic *topic)
     for (unsigned i = 0; useful && i < topic->groups->len; i++) {
         BrokerGroup *group = topic->groups->pdata[i];
 
-        if (broker_group_backlog(group) < worst) {
+        if (broker_group_backlog(group) < worst || !is_to_blame(group)) {
             continue;
         }
         if (group->slow_backlog == 0) {
@@ -218,9 +235,9 @@ may_spill(const BrokerTopic *topic)
 }
 
 const char *
-broker_room_why_full(const BrokerTopic *topic, uint64_t size)
+broker_room_why_full(const BrokerTopic *topic)
 {
-    bool memory = lacks_memory(topic, size);
+    bool memory = lacks_memory(topic);
     bool full = lacks_bytes(topic) ||
                 broker_room_backlog(topic) >= topic->settings.buffer_size;
 
@@ -257,13 +274,14 @@ when_full(BrokerTopic *topic, uint64_t count, bool memory)
         topic->warn_at = turn->now + 60 * SIM_S;
         turn_log(turn, PROBE_LOG_WARNING, why_full(topic, memory));
     }
-    return (BrokerRoom){
-        .status = BROKER_FULL,
-        .refusal = policy == BROKER_REFUSE ? why_full(topic, memory) : NULL};
+    return (BrokerRoom){.status = BROKER_FULL,
+                        .refusal = policy == BROKER_REJECT_NEW
+                                       ? why_full(topic, memory)
+                                       : NULL};
 }
 
 BrokerRoom
-broker_room(BrokerTopic *topic, uint64_t count, uint64_t size)
+broker_room(BrokerTopic *topic, uint64_t count)
 {
     const char *trouble = topic->durable || broker_room_spills(topic)
                               ? broker_topic_trouble(topic)
@@ -278,7 +296,7 @@ broker_room(BrokerTopic *topic, uint64_t count, uint64_t size)
     if (trouble != NULL || !topic->open || pending >= PENDING_MAX) {
         return (BrokerRoom){.status = BROKER_DISK, .refusal = trouble};
     }
-    if (lacks_memory(topic, size)) {
+    if (lacks_memory(topic)) {
         return when_full(topic, count, true);
     }
     if (fit == 0 && may_spill(topic)) {

@@ -12,13 +12,13 @@ typedef struct BrokerRoom {
     BrokerStatus status;
 } BrokerRoom;
 
-/* Asks for room for @count messages with @size bytes. This may drop old
+/* Asks for room for @count messages. This may drop old
  * messages, and then wakes the topic. */
-BrokerRoom broker_room(BrokerTopic *topic, uint64_t count, uint64_t size);
+BrokerRoom broker_room(BrokerTopic *topic, uint64_t count);
 /* Returns the messages as buffer_size counts them. */
 uint64_t broker_room_backlog(const BrokerTopic *topic);
-/* Returns why @topic is too full for @size more bytes, or NULL. */
-const char *broker_room_why_full(const BrokerTopic *topic, uint64_t size);
+/* Returns why @topic is full, or NULL. */
+const char *broker_room_why_full(const BrokerTopic *topic);
 /* Returns true if the next batch goes to a scratch journal. */
 bool broker_room_spills(const BrokerTopic *topic);
 /* Returns the bytes that retention should free, so that it does not fill up. */

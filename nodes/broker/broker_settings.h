@@ -7,12 +7,12 @@
 #include "nodes/service/service_settings.h"
 
 enum { BROKER_FANOUT, BROKER_QUEUE };
-enum { BROKER_BLOCK, BROKER_REFUSE, BROKER_DROP_OLDEST, BROKER_SPILL };
+enum { BROKER_BLOCK, BROKER_REJECT_NEW, BROKER_DROP_OLDEST, BROKER_SPILL };
 
 typedef struct BrokerTopicSettings {
     ConfigChoice routing, when_full;
     ConfigChoice validation; /* 0, or a TlvPolicy */
-    bool durable;
+    bool durable, production_limits;
     uint64_t log_segment_size, buffer_size, buffer_bytes, max_message_size;
     uint64_t slow_consumer_timeout, retention_size, retention_age;
     uint64_t ack_timeout, max_deliveries, dedup_window;

@@ -102,19 +102,40 @@ journal_remove(Journal *journal)
     journal_free(journal);
 }
 
+void
+journal_note_batch(JournalSegment *segment, const TopicRecord *record)
+{
+    if (record->kind == TOPIC_BATCH) {
+        segment->first = segment->end == 0 ? record->offset : segment->first;
+        segment->end = record->offset + record->count;
+    }
+}
+
+static bool
+has_messages(const Journal *journal, const JournalSegment *segment)
+{
+    const TopicBatch *batch = topic_batch(journal->topic, segment->first);
+
+    return batch != NULL && batch->offset < segment->end;
+}
+
 /* Older segments may go once the description in the newest is durable. */
 static void
 remove_unused(Journal *journal)
 {
-    while (journal->open && journal->synced > 0 &&
-           journal->segments.length > 1) {
-        JournalSegment *oldest = g_queue_peek_head(&journal->segments);
+    GList *at = journal->segments.head;
 
-        if (oldest->end > journal->topic->first) {
+    while (journal->open && journal->synced > 0 &&
+           at != journal->segments.tail) {
+        JournalSegment *segment = at->data;
+
+        at = at->next;
+        if (!has_messages(journal, segment)) {
+            remove_segment(journal, segment);
+            SOMETIMES(journal->shelf->turn->fx, BROKER_FILE_REMOVED);
+        } else if (!journal->shelf->turn->thorough) {
             break;
         }
-        remove_segment(journal, oldest);
-        SOMETIMES(journal->shelf->turn->fx, BROKER_FILE_REMOVED);
     }
 }
 
@@ -242,8 +263,8 @@ on_synced(const JournalRequest *request, int error, Slice bytes)
     }
 }
 
-/* The system has a WRITE if it returns its last byte. That counts only if it
- * has all before it, too. */
+/* A WRITE has reached the operating system if a READ returns its last byte.
+ * That counts only if all earlier ones have, too. */
 static void
 on_written(const JournalRequest *request, int error, Slice bytes)
 {
@@ -299,9 +320,7 @@ put(Write *write, JournalEntry *entry)
         g_byte_array_set_size(write->small, 0);
     }
     segment->size += entry->place.size;
-    if (record->kind == TOPIC_BATCH) {
-        segment->end = record->offset + record->count;
-    }
+    journal_note_batch(segment, record);
     journal->marked = true;
 }
 

@@ -4,7 +4,7 @@
  * - A record is *pending* until a SYNC has covered it, and then *committed*.
  *   One SYNC is under way at a time; what comes meanwhile shares the next.
  * - The files, or segments, only grow. Each begins with a description of the
- *   topic without its messages, so older ones can be removed.
+ *   topic without its messages, so any older one can be removed.
  * - After a failure or a restart, the old segment is never written again. The
  *   pending records go into a new one, with the same numbers.
  * - Each entry says how much of its file was durable. Bad bytes in that part
@@ -42,8 +42,8 @@ typedef struct JournalRequest {
 
 typedef struct JournalSegment {
     uint64_t number, size;
-    uint64_t end; /* of its last batch, or 0 */
-    bool needed;  /* a promise may depend on it */
+    uint64_t first, end; /* the offsets of its batches, or 0 */
+    bool needed;         /* a promise may depend on it */
 } JournalSegment;
 
 struct Journal {
@@ -101,6 +101,7 @@ const char *journal_file(const Journal *journal, uint64_t segment);
 const char *journal_error_text(int error);
 Token journal_request(JournalRequest request);
 JournalSegment *journal_add_segment(Journal *journal, uint64_t number);
+void journal_note_batch(JournalSegment *segment, const TopicRecord *record);
 void journal_push(Journal *journal, const JournalEntry *entry);
 void journal_commit(Journal *journal, uint64_t number);
 void journal_report_damage(Journal *journal, TopicPlace place);

@@ -106,6 +106,18 @@ move(Journal *journal, const JournalEntry *entry)
     journal->unwritten = at; /* the next search begins here */
 }
 
+/* Retention has removed the segments before @entry. They may have deleted
+ * groups, so only the next description counts. */
+static void
+bridge(Journal *journal, const JournalEntry *entry)
+{
+    if (entry->committed > journal->appended) {
+        journal->unwritten = NULL;
+        journal_commit(journal, entry->committed);
+        topic_forget_clients(journal->topic);
+    }
+}
+
 static void
 take(Journal *journal, JournalSegment *segment, const JournalEntry *entry)
 {
@@ -137,15 +149,14 @@ take(Journal *journal, JournalSegment *segment, const JournalEntry *entry)
     } else {
         move(journal, entry);
     }
-    if (record->kind == TOPIC_BATCH) {
-        segment->end = record->offset + record->count;
-    }
+    journal_note_batch(segment, record);
 }
 
 /* Returns how many bytes of @file come before an unfinished write. */
 static uint64_t
 take_file(Journal *journal, uint64_t number, Slice file)
 {
+    bool gap = number > journal->last_segment + 1;
     JournalSegment *segment = journal_add_segment(journal, number);
     uint64_t position = 0;
     JournalEntry entry;
@@ -163,6 +174,9 @@ take_file(Journal *journal, uint64_t number, Slice file)
             if (BUG(BROKER_FLIP_CUTS_LOG)) {
                 break;
             }
+        }
+        if (gap && position == 0) {
+            bridge(journal, &entry);
         }
         take(journal, segment, &entry);
         position = end_of(&entry);
@@ -207,6 +221,7 @@ journal_recovery_read(JournalRecovery *recovery, const Input *input)
         return turn_text(turn, "broker: cannot read %s: %s", file->name,
                          journal_error_text(input->read.error));
     }
+    recovery->failures = 0;
     parse_name(file->name, &number, &segment);
     if ((recovery->journal == NULL || recovery->journal->number != number) &&
         !adopt(recovery, number, segment, bytes)) {

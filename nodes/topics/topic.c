@@ -66,7 +66,7 @@ topic_free(Topic *topic)
 /* ---- frames in memory ---- */
 
 /* Frames stay in the block in which they arrived. They are copied only if they
- * would keep a much larger block alive. */
+ * would keep a much larger block alive. frame_detach() would copy too often. */
 static Slice
 keep(Slice frames)
 {
@@ -184,6 +184,17 @@ forget_producers(Topic *topic, uint64_t time)
             refund(topic, TOPIC_OVERHEAD);
         }
         producer = ladder_above(topic->producers, id);
+    }
+}
+
+void
+topic_forget_clients(Topic *topic)
+{
+    GTreeNode *node;
+
+    forget_producers(topic, UINT64_MAX);
+    while ((node = g_tree_node_first(topic->cursors)) != NULL) {
+        g_tree_remove(topic->cursors, g_tree_node_key(node));
     }
 }
 

@@ -59,6 +59,8 @@ void topic_free(Topic *topic);
 
 /* Applies a valid record, and keeps its frames. */
 void topic_apply(Topic *topic, const TopicRecord *record);
+/* Removes all groups and producers, before a description replaces them. */
+void topic_forget_clients(Topic *topic);
 
 typedef void (*TopicVisit)(void *user, const TopicRecord *record);
 /* Passes records to @visit that give a new topic the same state, with or

@@ -116,6 +116,30 @@ START_TEST(files_go_when_their_messages_are_acknowledged)
 }
 END_TEST
 
+/* The record that deletes the group h is in a file that goes. */
+START_TEST(a_delayed_message_keeps_only_its_own_file)
+{
+    BrokerRig *rig =
+        broker_rig_new("durable=yes log_segment_size=512 retention_size=0");
+
+    broker_rig_do(
+        rig,
+        "4 subscribe body=t name=h; 4 drop; 3 subscribe body=t name=g; " PUB
+        "A delay=9000");
+    for (unsigned i = 0; i < 80; i++) {
+        broker_rig_do(rig,
+                      i == 40 ? "4 delete topic=t name=h" : PUB "B; wait 50");
+    }
+    ck_assert_int_le(g_tree_nnodes(rig->files), 3);
+    ck_assert_str_eq(
+        broker_rig_do(rig, "restart; 4 delete topic=t name=h; " GROUP
+                           "; wait 6000; " PUB "BC sequence=80"),
+        "4 NOT_FOUND; 3 t@0 A; 1 DUPLICATE 1; 3 t@80 C; 1 synced 1");
+    ck_assert_str_eq(rig->log->str, "");
+    broker_rig_free(rig);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -128,6 +152,7 @@ main(void)
     tcase_add_loop_test(tests, a_flipped_bit_costs_at_most_one_record, 0, 2);
     tcase_add_test(tests, a_torn_write_loses_nothing_that_is_repeated);
     tcase_add_test(tests, files_go_when_their_messages_are_acknowledged);
+    tcase_add_test(tests, a_delayed_message_keeps_only_its_own_file);
     suite_add_tcase(suite, tests);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
