@@ -156,7 +156,8 @@ struct BrokerClient {
     char name[TOPIC_GROUP_MAX + 1];
     bool spoke, welcomed, paused, closed;
     bool explained; /* the last packet told it why it waits */
-    SimTime heard, sent, timeout;
+    SimTime heard, sent;
+    SimTime timeout, silence; /* as in WELCOME */
     uint64_t window;
     Frame frame;
     GString *http; /* the request so far, if it speaks HTTP */

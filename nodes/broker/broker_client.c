@@ -197,11 +197,14 @@ on_hello(BrokerClient *client, const BrokerPacket *packet)
         broker->welcomed++;
         client->welcomed = true;
         client->timeout = settings->connection_timeout;
+        client->silence =
+            MIN(client->timeout, broker_cluster_silence(broker->cluster));
         client->window = settings->consumer_window;
         client->frame.limit =
             client->producer != 0 ? BROKER_PACKET_MAX : REQUEST_MAX;
         broker_client_send(client, &(BrokerPacket){.kind = BROKER_WELCOME,
                                                    .timeout = client->timeout,
+                                                   .silence = client->silence,
                                                    .size = client->window,
                                                    .epoch = broker_cluster_term(
                                                        broker->cluster),
@@ -445,7 +448,7 @@ ping(BrokerClient *client)
     const char *why = why_waiting(client);
     SimTime silence = client->broker->turn.now - client->sent;
 
-    if (silence >= client->timeout / 6 ||
+    if (silence >= client->silence / 6 ||
         (silence >= EXPLAIN_AFTER && client->explained != (why != NULL))) {
         broker_client_send(client,
                            &(BrokerPacket){.kind = BROKER_PING,

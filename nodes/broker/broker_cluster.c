@@ -11,6 +11,8 @@
  * snapshot is also due after so many bytes, and then few entries trail. */
 #define SNAPSHOT_BYTES (UINT64_C(64) << 20)
 #define HEAVY_TRAILING 64u
+/* A few lost packets must not end a client's connection. */
+#define SILENCE_MIN (2 * SIM_S)
 
 struct BrokerCluster {
     Broker *broker;
@@ -299,6 +301,16 @@ uint64_t
 broker_cluster_term(const BrokerCluster *cluster)
 {
     return cluster != NULL ? cluster->raft->term : 0;
+}
+
+/* The other nodes have time for two elections. */
+SimTime
+broker_cluster_silence(const BrokerCluster *cluster)
+{
+    return cluster != NULL
+               ? MAX(SILENCE_MIN,
+                     2 * cluster->settings.raft.election_timeout.high)
+               : SIM_NEVER;
 }
 
 NodeId

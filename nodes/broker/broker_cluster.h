@@ -27,6 +27,9 @@ bool broker_cluster_leads(const BrokerCluster *cluster);
 bool broker_cluster_may_serve(const BrokerCluster *cluster);
 /* Returns 0 if @cluster is NULL. */
 uint64_t broker_cluster_term(const BrokerCluster *cluster);
+/* Returns how long clients should wait for a silent leader, or SIM_NEVER if
+ * @cluster is NULL. */
+SimTime broker_cluster_silence(const BrokerCluster *cluster);
 /* Returns the leader if that is another node, or 0. @address may be NULL; it
  * gets the `name` of a BYE. */
 NodeId broker_cluster_leader(const BrokerCluster *cluster, Slice *address);

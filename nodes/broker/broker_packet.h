@@ -75,14 +75,14 @@ typedef enum BrokerAction {
 /* The name of each BrokerLevel, and NULL. */
 extern const char *const broker_packet_levels[];
 
-#define BROKER_PACKET_NUMBERS 22u
+#define BROKER_PACKET_NUMBERS 23u
 
 /* The fields are in the order of their numbers. */
 typedef union BrokerPacket {
     struct {
         uint64_t kind, count, sequence, offset, tag, floor, producer, epoch;
         uint64_t time, deliveries, priority, level, status, size, round, delay;
-        uint64_t action, start, instance, timeout, node, last;
+        uint64_t action, start, instance, timeout, node, last, silence;
         Slice topic, name, body;
     };
     struct {

@@ -8,6 +8,10 @@
 #include "nodes/live/live_standard.h"
 #include "nodes/quantity.h"
 
+/* The most whole days whose nanoseconds fit into 63 bits. */
+#define DAYS_MAX 106751
+#define DAY_NS   ((uint64_t)G_TIME_SPAN_DAY * 1000)
+
 static const char common_usage[] =
     "\n"
     "  -s, --server LIST    unix:PATH, tcp:HOST:PORT or tls:HOST:PORT, with\n"
@@ -118,8 +122,10 @@ postal_duration(const char *option, const char *text)
     uint64_t ns = 0;
 
     if (text != NULL && strcmp(text, "0") != 0 &&
-        (!quantity_duration(text, &ns, NULL) || ns > INT64_MAX)) {
-        refuse(option, text, "a duration such as 250ms, 5s, 10min or 2h");
+        (!quantity_duration(text, &ns, NULL) || ns > DAYS_MAX * DAY_NS)) {
+        refuse(option, text,
+               "a duration such as 250ms, 5s or 2h, of at most " G_STRINGIFY(
+                   DAYS_MAX) "d");
     }
     return ns;
 }

@@ -21,6 +21,7 @@ static const char usage[] =
     "  --at TIME            deliver at a time such as 2030-01-31T12:00:00Z\n"
     "  --producer NAME --sequence N\n"
     "                       number messages from N; repeats are stored once\n"
+    "  --keep-going         with --producer, do not stop at the first refusal\n"
     "  --json               print the outcome of each message\n";
 
 static const char *const levels[] = {"strongest", "received", "written",
@@ -28,7 +29,7 @@ static const char *const levels[] = {"strongest", "received", "written",
 
 static struct {
     char *count, *sleep, *level, *priority, *delay, *at, *producer, *sequence;
-    gboolean lines, tlv;
+    gboolean lines, tlv, keep_going;
 } given;
 
 typedef struct Pub {
@@ -39,7 +40,7 @@ typedef struct Pub {
     GString *message;
     uint64_t count, sleep_ns, published;
     /* on_outcome() writes these; read them after closing the client. */
-    uint64_t duplicates;
+    uint64_t confirmed, duplicates;
     SeedbedLevel weakest;
 } Pub;
 
@@ -48,6 +49,7 @@ on_outcome(void *context, const SeedbedOutcome *outcome)
 {
     Pub *pub = context;
 
+    pub->confirmed += outcome->status == SEEDBED_OK ? outcome->count : 0;
     pub->duplicates += outcome->duplicate ? outcome->count : 0;
     pub->weakest = MIN(pub->weakest, outcome->level);
     for (uint64_t i = 0; pub->postal.json && i < outcome->count; i++) {
@@ -118,6 +120,30 @@ next_message(Pub *pub, TlvError *error)
     return pub->published < pub->count;
 }
 
+static bool
+stops_at_refusal(void)
+{
+    return given.producer != NULL && !given.keep_going;
+}
+
+/* Reports why the library took no further message. Returns the exit code. */
+static int
+report_stop(const Pub *pub, SeedbedStatus status)
+{
+    SeedbedMetrics metrics = {.size = sizeof metrics};
+
+    seedbed_client_metrics(pub->client, &metrics);
+    if (stops_at_refusal() && metrics.refused > 0) {
+        return POSTAL_REFUSED; /* finish() returns the reason */
+    }
+    return postal_say(status == SEEDBED_INVALID || status == SEEDBED_TOO_LARGE
+                          ? POSTAL_USAGE
+                      : status == SEEDBED_TIMEOUT ? POSTAL_UNCONFIRMED
+                                                  : POSTAL_REFUSED,
+                      "stopped at message %" PRIu64 ": %s", pub->published + 1,
+                      seedbed_client_error());
+}
+
 /* Returns the exit code. */
 static int
 publish_all(Pub *pub)
@@ -141,13 +167,7 @@ publish_all(Pub *pub)
                 &pub->options, postal_step(left_ms));
         } while (postal_waits(&pub->postal, pub->client, status, &left_ms));
         if (status != SEEDBED_OK) {
-            return postal_say(status == SEEDBED_INVALID ||
-                                      status == SEEDBED_TOO_LARGE
-                                  ? POSTAL_USAGE
-                              : status == SEEDBED_TIMEOUT ? POSTAL_UNCONFIRMED
-                                                          : POSTAL_REFUSED,
-                              "stopped at message %" PRIu64 ": %s",
-                              pub->published + 1, seedbed_client_error());
+            return report_stop(pub, status);
         }
         pub->published++;
         pub->options.sequence++;
@@ -161,17 +181,19 @@ publish_all(Pub *pub)
 static void
 read_arguments(Pub *pub, int argc, char **argv)
 {
-    const GOptionEntry entries[] = {POSTAL_FLAG("lines", 'l', &given.lines),
-                                    POSTAL_FLAG("tlv", 0, &given.tlv),
-                                    POSTAL_TEXT("count", 'n', &given.count),
-                                    POSTAL_TEXT("sleep", 0, &given.sleep),
-                                    POSTAL_TEXT("level", 0, &given.level),
-                                    POSTAL_TEXT("priority", 0, &given.priority),
-                                    POSTAL_TEXT("delay", 0, &given.delay),
-                                    POSTAL_TEXT("at", 0, &given.at),
-                                    POSTAL_TEXT("producer", 0, &given.producer),
-                                    POSTAL_TEXT("sequence", 0, &given.sequence),
-                                    {0}};
+    const GOptionEntry entries[] = {
+        POSTAL_FLAG("lines", 'l', &given.lines),
+        POSTAL_FLAG("tlv", 0, &given.tlv),
+        POSTAL_TEXT("count", 'n', &given.count),
+        POSTAL_TEXT("sleep", 0, &given.sleep),
+        POSTAL_TEXT("level", 0, &given.level),
+        POSTAL_TEXT("priority", 0, &given.priority),
+        POSTAL_TEXT("delay", 0, &given.delay),
+        POSTAL_TEXT("at", 0, &given.at),
+        POSTAL_TEXT("producer", 0, &given.producer),
+        POSTAL_TEXT("sequence", 0, &given.sequence),
+        POSTAL_FLAG("keep-going", 0, &given.keep_going),
+        {0}};
     Postal *postal = &pub->postal;
 
     postal_begin(postal, "seedbed-pub", usage, entries, argc, argv);
@@ -261,6 +283,7 @@ main(int argc, char **argv)
 
     read_arguments(&pub, argc, argv);
     own.name = given.producer;
+    own.keep_going = given.keep_going;
     timeout_ms = pub.postal.timeout_ms;
     code = postal_opened(
         seedbed_producer_open(&pub.client, &pub.postal.options, &own));
@@ -276,6 +299,12 @@ main(int argc, char **argv)
             ?: code;
     if (code == POSTAL_OK && !pub.postal.quiet && !pub.postal.json) {
         print_summary(&pub);
+    } else if (code != POSTAL_OK && stops_at_refusal() && pub.published > 0) {
+        postal_say(code,
+                   "to go on, publish the input from message %" PRIu64
+                   " on with --sequence %" PRIu64,
+                   pub.confirmed + 1,
+                   pub.options.sequence - pub.published + pub.confirmed);
     }
     return live_standard_end("seedbed-pub", code);
 }

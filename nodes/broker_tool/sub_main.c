@@ -170,6 +170,18 @@ warn(Sub *sub)
     }
 }
 
+/* Returns the exit code for a subscription that was not made in time. */
+static int
+unsubscribed_code(const Sub *sub)
+{
+    SeedbedHealth health = seedbed_client_health(sub->client);
+
+    return health == SEEDBED_HEALTH_BLOCKED ||
+                   health == SEEDBED_HEALTH_SUBSCRIBING
+               ? POSTAL_UNCONFIRMED
+               : POSTAL_NO_BROKER;
+}
+
 /* Prints the messages that are there, after a short wait for the first. */
 static SeedbedStatus
 print_some(Sub *sub)
@@ -214,7 +226,7 @@ print_all(Sub *sub)
                    (uint64_t)(g_get_monotonic_time() - last) >=
                        sub->wait_ns / 1000) {
             if (sub->disconnected) {
-                return POSTAL_NO_BROKER;
+                return unsubscribed_code(sub);
             }
             break;
         }
@@ -232,7 +244,7 @@ static int
 await_subscription(Sub *sub)
 {
     SeedbedMetrics metrics = {.size = sizeof metrics};
-    int left_ms = sub->postal.timeout_ms;
+    int code, left_ms = sub->postal.timeout_ms;
     const char *option = given.start != NULL    ? "--start"
                          : given.offset != NULL ? "--offset"
                          : given.since != NULL  ? "--since"
@@ -252,7 +264,8 @@ await_subscription(Sub *sub)
                    metrics.existing_groups == 1 ? "" : "s",
                    given.group ?: "default");
     }
-    return postal_result(status);
+    code = postal_result(status);
+    return code == POSTAL_NO_BROKER ? unsubscribed_code(sub) : code;
 }
 
 static TlvInstrument

@@ -59,14 +59,17 @@ hang_up(Pump *pump)
     dial_close(&pump->dial);
     slice_drop(&pump->unsent);
     pump->filled = pump->fed;
-    pump->failed = pump->dial.address;
+    if (pump->core != NULL &&
+        pump->core->reason_attempt == pump->core->metrics.attempts) {
+        pump->failed = pump->dial.address;
+    }
 }
 
 static void
 fail(Pump *pump)
 {
-    hang_up(pump);
     pubsub_closed(pump->core, pump_now(), pump->dial.error);
+    hang_up(pump);
 }
 
 /* A hint must not lead from TLS to plain text, or from the network to a socket
@@ -162,7 +165,7 @@ make_room(Pump *pump)
 /* Feeds only whole packets, so that the core copies nothing. Returns the result
  * of the last dial_read(). */
 static ssize_t
-receive(Pump *pump, uint64_t now)
+receive(Pump *pump)
 {
     ssize_t count;
 
@@ -181,8 +184,9 @@ receive(Pump *pump, uint64_t now)
                pump->filled - pump->fed) {
             pump->fed += size;
         }
+        /* The process may have been stopped since it last read the clock. */
         pubsub_feed(
-            pump->core, now,
+            pump->core, pump_now(),
             slice_sub(slice_bytes(pump->block), from, pump->fed - from));
     } while (dial_tls_pending(&pump->dial));
     return count;
@@ -222,7 +226,7 @@ transmit(Pump *pump, uint64_t now)
 
         if (count < 0) {
             /* Messages, outcomes and the broker's BYE may still be unread. */
-            while (receive(pump, now) > 0) {
+            while (receive(pump) > 0) {
             }
             fail(pump);
             return;
@@ -242,7 +246,7 @@ pump_run(Pump *pump, uint64_t now, bool read)
 
     if (dial->established &&
         (read || now >= pubsub_deadline(pump->core, false)) &&
-        receive(pump, now) < 0) {
+        receive(pump) < 0) {
         fail(pump);
     }
     while ((step = pubsub_step(pump->core, now)) != PUBSUB_IDLE) {
@@ -279,7 +283,7 @@ pump_catch_up(Pump *pump, uint64_t now)
     }
     pump->caught_up = now;
     do {
-        count = receive(pump, now);
+        count = receive(pump);
     } while (count > 0 && pump->core->state == PUBSUB_READY);
     if (count < 0) {
         fail(pump);

@@ -48,6 +48,12 @@ seedbed_explain(SeedbedClient *client, SeedbedStatus status, const char *what)
     const Pump *pump = &client->pump;
     const Pubsub *core = pump->core;
 
+    if (client->stopped) {
+        return seedbed_fail(client->refusal,
+                            "the broker refused sequence number %" PRIu64
+                            ", so the producer stopped there: %s",
+                            client->refusal_sequence, client->refusal_text);
+    }
     if (core->status != BROKER_OK) {
         return seedbed_fail(seedbed_status_of(core->status),
                             "refused by the broker: %s", core->reason);
@@ -57,6 +63,11 @@ seedbed_explain(SeedbedClient *client, SeedbedStatus status, const char *what)
     }
     if (core->state == PUBSUB_READY) {
         return seedbed_fail(status, "%s", what);
+    }
+    if (core->state == PUBSUB_JOINING) {
+        return seedbed_fail(status,
+                            "%s: %s has not confirmed the subscription yet",
+                            what, pump->dial.address.text);
     }
     if (core->reason[0] == '\0') {
         return seedbed_fail(status, "%s: %s has not answered yet", what,
@@ -119,6 +130,9 @@ flush_messages(SeedbedClient *client, int timeout_ms)
         return has_ended(core) ? seedbed_fail(SEEDBED_UNCONFIRMED, "%s: %s",
                                               what, core->reason)
                                : seedbed_explain(client, SEEDBED_TIMEOUT, what);
+    }
+    if (client->stopped) {
+        return seedbed_explain(client, client->refusal, "stopped");
     }
     count = client->refusal_count;
     client->refusal_count = 0;
@@ -278,6 +292,9 @@ seedbed_client_health(SeedbedClient *client)
     pthread_mutex_lock(&client->standby.lock);
     if (core->obstacle[0] != '\0') {
         health = SEEDBED_HEALTH_BLOCKED;
+        seedbed_explain(client, SEEDBED_TIMEOUT, "waiting");
+    } else if (core->state == PUBSUB_JOINING) {
+        health = SEEDBED_HEALTH_SUBSCRIBING;
         seedbed_explain(client, SEEDBED_TIMEOUT, "waiting");
     } else if (!is_ready(core)) {
         health =

@@ -60,8 +60,9 @@ typedef enum SeedbedHealth {
     SEEDBED_HEALTH_CONNECTING,
     SEEDBED_HEALTH_CIRCUIT_OPEN,
     SEEDBED_HEALTH_CIRCUIT_HALF_OPEN,
-    SEEDBED_HEALTH_FAILED,  /* the broker has refused the client for good */
-    SEEDBED_HEALTH_BLOCKED, /* it waits for a full topic or a failed disk */
+    SEEDBED_HEALTH_FAILED,      /* a refusal has ended the client */
+    SEEDBED_HEALTH_BLOCKED,     /* by a full topic or a failed disk */
+    SEEDBED_HEALTH_SUBSCRIBING, /* connected, but not yet subscribed */
 } SeedbedHealth;
 
 typedef struct SeedbedOptions {
@@ -101,6 +102,9 @@ typedef struct SeedbedProducerOptions {
      * and must not use this client. @outcome is borrowed. */
     void (*on_outcome)(void *context, const SeedbedOutcome *outcome);
     void *context;
+    /* A refusal does not end a named producer. If a refused message is repeated
+     * with its old number, it may then be skipped as a duplicate. */
+    bool keep_going;
 } SeedbedProducerOptions;
 
 typedef struct SeedbedPublishOptions {

@@ -17,6 +17,7 @@ struct SeedbedClient {
     /* The refusals that no flush has returned, and the first of them. */
     uint64_t refusal_count, refusal_sequence;
     SeedbedStatus refusal;
+    bool stopped; /* this refusal has ended the producer */
     char refusal_text[PUBSUB_TEXT_SIZE];
 
     SeedbedConsumerOptions consumer; /* owns the lists of the filter */

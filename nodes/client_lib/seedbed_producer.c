@@ -36,6 +36,8 @@ on_outcome(void *context, const PubsubOutcome *core)
     if (outcome.status != SEEDBED_OK && !core->abandoned) {
         if (client->refusal_count == 0) {
             client->refusal = outcome.status;
+            client->stopped =
+                client->producer.name != NULL && !client->producer.keep_going;
             client->refusal_sequence = outcome.sequence;
             g_strlcpy(client->refusal_text, outcome.text,
                       sizeof client->refusal_text);
@@ -70,6 +72,7 @@ seedbed_producer_open(SeedbedClient **client, const SeedbedOptions *options,
     (*client)->is_producer = true;
     (*client)->producer = copy;
     producer = (PubsubProducerSettings){.name = copy.name,
+                                        .keep_going = copy.keep_going,
                                         .max_messages = copy.max_unconfirmed,
                                         .max_bytes = copy.max_unconfirmed_bytes,
                                         .batch_bytes = copy.batch_bytes,

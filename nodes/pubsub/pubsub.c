@@ -4,6 +4,9 @@
 
 #define HINTS_MAX   3u /* in a row; nodes may name each other */
 #define TIMEOUT_MIN (3 * PUBSUB_MS)
+/* A host that misses a time-out by this much was stopped or busy. It gets this
+ * time once more, to read its stream. */
+#define GRACE (100 * PUBSUB_MS)
 
 static uint64_t
 after(uint64_t now, uint64_t span)
@@ -104,12 +107,27 @@ back_off(Pubsub *client)
     return pause - stream_below(&client->dice, pause / 2);
 }
 
-/* Gives up the connection, and plans the next attempt. @hint may be NULL. */
 static void
-retry(Pubsub *client, uint64_t now, const char *reason,
-      const BrokerPacket *hint)
+note_reason(Pubsub *client, const char *reason, bool explained)
+{
+    if (explained || !client->explained ||
+        client->reason_server == client->target.server) {
+        g_strlcpy(client->reason, reason, sizeof client->reason);
+        client->reason_attempt = client->metrics.attempts;
+        client->reason_server = client->target.server;
+        client->explained = explained;
+    }
+}
+
+/* Gives up the connection, and plans the next attempt. @bye may be NULL. */
+static void
+retry(Pubsub *client, uint64_t now, const char *reason, const BrokerPacket *bye)
 {
     PubsubTarget *target = &client->target;
+    bool hint = bye != NULL && bye->status == BROKER_NOT_LEADER &&
+                (client->settings.by_node ? bye->node : bye->name.size) != 0;
+    /* The next server may be the lost leader. The one that named it is not. */
+    bool ask_again = target->hinted && is_welcome(client);
 
     if (client->state == PUBSUB_LEAVING) {
         disconnect(client, PUBSUB_ENDED);
@@ -120,7 +138,7 @@ retry(Pubsub *client, uint64_t now, const char *reason,
         now - client->ready_since >= client->settings.backoff_max) {
         client->failures = client->hints = 0;
     }
-    g_strlcpy(client->reason, reason, sizeof client->reason);
+    note_reason(client, reason, bye != NULL && !hint);
     disconnect(client, PUBSUB_WAITING);
     client->down_since = MIN(client->down_since, now);
     if (now - client->down_since >= client->settings.circuit_after) {
@@ -128,15 +146,16 @@ retry(Pubsub *client, uint64_t now, const char *reason,
             client->circuit == PUBSUB_CIRCUIT_CLOSED;
         client->circuit = PUBSUB_CIRCUIT_OPEN;
     }
-    target->hinted = hint != NULL && client->hints < HINTS_MAX;
+    target->hinted = hint && client->hints < HINTS_MAX;
     if (target->hinted) {
-        target->node = hint->node;
-        pubsub_text(hint->name, target->addresses);
+        target->node = bye->node;
+        pubsub_text(bye->name, target->addresses);
         client->hints++;
         client->metrics.redirects++;
         client->due = now;
     } else {
-        target->server = (target->server + 1) % client->settings.server_count;
+        target->server =
+            (target->server + !ask_again) % client->settings.server_count;
         client->hints = 0;
         client->due = after(now, back_off(client));
     }
@@ -162,7 +181,12 @@ PubsubStep
 pubsub_step(Pubsub *client, uint64_t now)
 {
     if (needs_stream(client) && now >= client->due) {
-        retry(client, now, "the broker did not answer in time", NULL);
+        if (now - client->due >= GRACE && !client->extended) {
+            client->extended = true;
+            client->due = after(now, GRACE);
+        } else {
+            retry(client, now, "the broker did not answer in time", NULL);
+        }
     }
     if (client->has_stream && !needs_stream(client)) {
         client->has_stream = false;
@@ -178,6 +202,7 @@ pubsub_step(Pubsub *client, uint64_t now)
     frame_clear(&client->frame);
     client->state = PUBSUB_OPENING;
     client->has_stream = true;
+    client->extended = false;
     client->due = after(now, client->settings.connect_timeout);
     client->down_since = MIN(client->down_since, now);
     client->metrics.attempts++;
@@ -232,13 +257,11 @@ static void
 on_bye(Pubsub *client, uint64_t now, const BrokerPacket *bye)
 {
     char text[PUBSUB_TEXT_SIZE];
-    bool hint = bye->status == BROKER_NOT_LEADER &&
-                (client->settings.by_node ? bye->node : bye->name.size) != 0;
 
     if (bye->status > BROKER_DUPLICATE && bye->status < BROKER_NOT_LEADER) {
         pubsub_end(client, bye);
     } else {
-        retry(client, now, pubsub_text(bye->body, text), hint ? bye : NULL);
+        retry(client, now, pubsub_text(bye->body, text), bye);
     }
 }
 
@@ -269,6 +292,8 @@ on_packet(Pubsub *client, uint64_t now, const BrokerPacket *packet)
     client->term = packet->epoch;
     client->state = PUBSUB_JOINING;
     client->timeout = MAX(packet->timeout, TIMEOUT_MIN);
+    client->silence = MAX(packet->silence ?: packet->timeout, TIMEOUT_MIN);
+    client->explained = false;
     client->ping_due = after(now, client->timeout / 3);
     client->role->welcome(client, now, packet);
     return true;
@@ -294,7 +319,8 @@ pubsub_feed(Pubsub *client, uint64_t now, Slice bytes)
         }
     }
     if (is_welcome(client)) {
-        client->due = after(now, client->timeout);
+        client->due = after(now, client->silence);
+        client->extended = false;
     }
 }
 

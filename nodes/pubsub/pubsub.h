@@ -92,8 +92,11 @@ typedef struct Pubsub {
     PubsubMetrics metrics;
     uint64_t producer;               /* its id, or 0 */
     BrokerStatus status;             /* the refusal that has ended the client */
-    char reason[PUBSUB_TEXT_SIZE];   /* why the last connection ended */
     char obstacle[PUBSUB_TEXT_SIZE]; /* why the broker lets it wait, or empty */
+    /* Why it has no connection, and the attempt that showed this. A broker's
+     * explanation is kept while the other servers give none. */
+    char reason[PUBSUB_TEXT_SIZE];
+    uint64_t reason_attempt;
 
     const PubsubRole *role;
     PubsubSettings settings;
@@ -104,9 +107,13 @@ typedef struct Pubsub {
     bool has_stream;
     bool paused; /* the role wants no new connection yet */
     unsigned failures, hints;
-    uint64_t instance, timeout;
-    uint64_t term; /* of the last leader that it has used */
-    uint64_t due;  /* of the next attempt, or of the time-out */
+    bool extended;  /* `due` was moved because the host was late */
+    bool explained; /* `reason` is a broker's explanation */
+    unsigned reason_server;
+    uint64_t instance;
+    uint64_t timeout, silence; /* as in WELCOME */
+    uint64_t term;             /* of the last leader that it has used */
+    uint64_t due;              /* of the next attempt, or of the time-out */
     uint64_t ping_due, ready_since, down_since;
 } Pubsub;
 

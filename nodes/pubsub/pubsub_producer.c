@@ -120,6 +120,26 @@ conclude(Producer *producer, PubsubOutcome *outcome)
     metrics->unconfirmed_bytes -= size;
 }
 
+/* Ends the producer. The broker ignores the messages behind @refusal. */
+static void
+stop(Producer *producer, const BrokerPacket *refusal)
+{
+    char text[PUBSUB_TEXT_SIZE];
+
+    g_snprintf(text, sizeof text,
+               "the producer stopped at the refused sequence number "
+               "%" G_GUINT64_FORMAT,
+               refusal->sequence);
+    while (producer->first != NULL) {
+        producer->client.metrics.refused += producer->first->count;
+        conclude(producer,
+                 &(PubsubOutcome){.count = producer->first->count,
+                                  .status = (BrokerStatus)refusal->status,
+                                  .text = text});
+    }
+    pubsub_end(&producer->client, refusal);
+}
+
 static bool
 on_packet(Pubsub *client, uint64_t now G_GNUC_UNUSED,
           const BrokerPacket *packet)
@@ -153,7 +173,9 @@ on_packet(Pubsub *client, uint64_t now G_GNUC_UNUSED,
     }
     producer->in_flight -= packet->count;
     producer->window += packet->count;
-    if (refused) {
+    if (refused && producer->named && !producer->settings.keep_going) {
+        stop(producer, packet);
+    } else if (refused) {
         /* The next refusal wastes all that is in flight. This window keeps the
          * waste in proportion to the outcomes. */
         producer->window = 2 * packet->count;
@@ -443,6 +465,7 @@ pubsub_producer_new(const PubsubSettings *settings,
         .max_messages = own->max_messages ?: 65536,
         .max_bytes = own->max_bytes ?: 8u << 20,
         .batch_bytes = MIN(own->batch_bytes ?: 256u << 10, BROKER_BODY_MAX),
+        .keep_going = own->keep_going,
         .outcome = own->outcome,
         .context = own->context};
     client->producer =

@@ -2,6 +2,10 @@
 /* A producer. It keeps each message until the message has its one outcome, and
  * sends it again after a new connection or the refusal of an earlier one.
  *
+ * A named producer ends at its first refusal. Its later messages are refused
+ * with the same status. Storing one of them would make the refused message look
+ * like a duplicate when the application repeats it.
+ *
  * A batch leaves when no other is on its way, when it is full, when a message
  * with other properties follows, or after PUBSUB_LINGER. */
 #ifndef SEEDBED_PUBSUB_PRODUCER_H
@@ -24,6 +28,7 @@ typedef struct PubsubOutcome {
 /* 0 selects the default in brackets. */
 typedef struct PubsubProducerSettings {
     const char *name;      /* decides the id; NULL: the id is random */
+    bool keep_going;       /* a refusal does not end a named producer */
     uint64_t max_messages; /* unconfirmed (65536) */
     uint64_t max_bytes;    /* unconfirmed (8 MiB); one message always fits */
     uint64_t batch_bytes;  /* (256 KiB) */

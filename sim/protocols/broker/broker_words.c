@@ -155,6 +155,9 @@ put_packet(GString *out, const BrokerPacket *packet, bool from_broker)
     case BROKER_WELCOME:
         put_time(out, "timeout ", packet->timeout);
         put(out, "window ", packet->size);
+        if (packet->silence != packet->timeout) {
+            put_time(out, "silence ", packet->silence);
+        }
         break;
     case BROKER_BYE:
     case BROKER_DELETED:

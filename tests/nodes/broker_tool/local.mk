@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 SHELL_TESTS += %D%/test_pub_sub.sh
 SHELL_TESTS += %D%/test_pub_sub_tls.sh
+SHELL_TESTS += %D%/test_pub_sub_outage.sh
 EXTRA_DIST += %D%/brokers.sh

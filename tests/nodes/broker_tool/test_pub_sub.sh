@@ -25,6 +25,8 @@ pub t m --tls-ca ca.pem|need a server of the form tls:
 pub t m --priority 10|from 0 to 9
 pub t m --level safe|synced or majority
 pub t m --delay 5|expected a duration
+pub t m --delay 5000000h|at most 106751d
+sub t --wait 99999999999999999999d|at most 106751d
 pub t m --at noon|expected a time
 pub t m --producer p|need each other
 pub t {{Cnt}} -n 2|unknown template
@@ -43,6 +45,8 @@ done
 
 start 1 'listen.clients = unix:broker' 'config.routing = queue' \
     'config.topic.orders.durable = yes' 'config.topic.tiny.buffer_size = 1' \
+    'config.topic.import.buffer_size = 10' 'config.topic.import.when_full = reject' \
+    'config.topic.short.max_message_size = 64' \
     'config.topic.news.*.routing = fanout'
 
 # --count and a failed write leave the other messages to the group.
@@ -116,6 +120,20 @@ pids="$pids $writer"
 await 'waiting: the topic tiny is full .* its first group' waiting
 expect 0 sub tiny -n 2
 wait $writer
+
+# A named producer stops at a refusal, so a repeated import loses nothing.
+set -- seedbed-pub import '{{Count}}' -n 15 --producer p --sequence 101
+expect 1 "$@" --sleep 5ms
+await 'refused sequence number 111, so the producer stopped there: .*full' stderr
+await 'from message 11 on with --sequence 111$' stderr
+sub import -n 10 --raw >imported
+expect 0 "$@"
+sub import -n 5 --raw >>imported
+seq 15 | cmp - imported
+printf 'a\n%065d\nc\n' 0 >input
+expect 1 sh -c 'seedbed-pub short -l --producer p --sequence 1 <input'
+expect 1 sh -c 'seedbed-pub short -l --producer p --sequence 1 --keep-going --json <input'
+says '"sequence":3,"outcome":"confirmed"'
 
 # Two TLV messages for market_data, which tests no checksum.
 tlv() {

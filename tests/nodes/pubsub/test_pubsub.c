@@ -204,6 +204,56 @@ START_TEST(heartbeats)
 }
 END_TEST
 
+START_TEST(silent_leader)
+{
+    client = pubsub_producer_new(
+        &(PubsubSettings){.server_count = 3, .by_node = true},
+        &(PubsubProducerSettings){0});
+    attempt();
+    SAY(BROKER_BYE, .status = BROKER_NOT_LEADER, .node = 2);
+    attempt();
+    SAY(BROKER_WELCOME, .timeout = 30 * SECOND, .silence = 2 * SECOND);
+    EQ(pubsub_deadline(client, true), 2 * SECOND);
+    /* A late host gets one chance to read. */
+    now = 9 * SECOND;
+    EQ(pubsub_step(client, now), PUBSUB_IDLE);
+    SAY(BROKER_PING);
+    EQ(pubsub_step(client, 20 * SECOND), PUBSUB_IDLE);
+    EQ(pubsub_step(client, 21 * SECOND), PUBSUB_CLOSE);
+    ck_assert(!client->target.hinted && client->target.server == 0);
+}
+END_TEST
+
+START_TEST(explanation_lasts_one_round)
+{
+    client =
+        pubsub_deletion_new(&(PubsubSettings){.server_count = 3}, "t", "g");
+    attempt();
+    SAY(BROKER_BYE, .status = BROKER_NOT_LEADER, .body = slice_text("why"));
+    for (unsigned i = 0; i < 3; i++) {
+        attempt();
+        pubsub_closed(client, now, "cut");
+        ck_assert_str_eq(client->reason, i < 2 ? "why" : "cut");
+    }
+}
+END_TEST
+
+START_TEST(named_producer_stops)
+{
+    producer((PubsubProducerSettings){.name = "a"});
+    for (unsigned i = 1; i <= 3; i++) {
+        PUBLISH("a", "t", .sequence = i);
+    }
+    EXPECT(BROKER_PUBLISH, .sequence = 1, .count = 3);
+    PUBLISH("a", "u", .sequence = 4);
+    SAY(BROKER_CONFIRM, .sequence = 1, .count = 1);
+    SAY(BROKER_CONFIRM, .sequence = 2, .count = 1, .status = BROKER_FULL);
+    ck_assert(!hear() && outcomes == 4 && client->metrics.refused == 3);
+    ck_assert(outcome.status == BROKER_FULL && !outcome.abandoned);
+    EQ(PUBLISH("a", "t", .sequence = 5), PUBSUB_OUTAGE);
+}
+END_TEST
+
 START_TEST(hints_and_deletion)
 {
     client = pubsub_deletion_new(
@@ -427,6 +477,9 @@ main(void)
     tcase_add_test(t, back_off_and_circuit);
     tcase_add_test(t, heartbeats);
     tcase_add_test(t, hints_and_deletion);
+    tcase_add_test(t, silent_leader);
+    tcase_add_test(t, explanation_lasts_one_round);
+    tcase_add_test(t, named_producer_stops);
     tcase_add_test(t, batches);
     tcase_add_test(t, names_and_types);
     tcase_add_test(t, refusals_cost_linear_time);
