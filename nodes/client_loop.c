@@ -98,7 +98,6 @@ static Process *process_at(const ClientLoop *loop, unsigned number);
 static Process *process_in(const ClientLoop *loop, unsigned place);
 static uint64_t process_name(const ClientLoop *loop, unsigned number);
 static LinkId link_of(const ClientLoop *loop);
-static SimTime draw_gap(Stream *dice, SimTime mean);
 
 void
 client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
@@ -215,7 +214,7 @@ begin_arrivals(ClientLoop *loop, Effects *fx)
         if (loop->next_arrival < loop->due) {
             loop->next_arrival = loop->now; /* don't catch up */
         }
-        loop->next_arrival += draw_gap(&loop->dice, loop->interval);
+        loop->next_arrival += stream_exponential(&loop->dice, loop->interval);
         begin(loop, number, fx);
     }
 }
@@ -612,30 +611,6 @@ link_of(const ClientLoop *loop)
     return loop->protocol->datagrams
                ? link_datagram(loop->node)
                : link_stream(loop->node, loop->protocol->channel, loop->number);
-}
-
-/* Returns a random time to the next of events that are independent of each
- * other and happen every @mean on average. This is von Neumann's method (1951):
- * it only compares random numbers, so there is no logarithm to round. The
- * length of a falling sequence decides whether its first number is taken. */
-static SimTime
-draw_gap(Stream *dice, SimTime mean)
-{
-    for (SimTime whole = 0;; whole += mean) {
-        uint64_t first = stream_u64(dice);
-        uint64_t last = first;
-        uint64_t number = stream_u64(dice);
-        bool taken = true;
-
-        while (number < last) {
-            taken = !taken;
-            last = number;
-            number = stream_u64(dice);
-        }
-        if (taken) {
-            return whole + dice_below(first, mean);
-        }
-    }
 }
 
 ClientLoop *

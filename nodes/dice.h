@@ -91,6 +91,30 @@ stream_below(Stream *stream, uint64_t bound)
     return dice_below(stream_u64(stream), bound);
 }
 
+/* Returns a random time to the next of events that are independent of each
+ * other and happen every @mean on average. This is von Neumann's method (1951):
+ * it only compares random numbers, so there is no logarithm to round. The
+ * length of a falling sequence decides whether its first number is taken. */
+static inline uint64_t
+stream_exponential(Stream *stream, uint64_t mean)
+{
+    for (uint64_t whole = 0;; whole += mean) {
+        uint64_t first = stream_u64(stream);
+        uint64_t last = first;
+        uint64_t number = stream_u64(stream);
+        int taken = 1;
+
+        while (number < last) {
+            taken = !taken;
+            last = number;
+            number = stream_u64(stream);
+        }
+        if (taken) {
+            return whole + dice_below(first, mean);
+        }
+    }
+}
+
 #ifdef __cplusplus
 }
 #endif

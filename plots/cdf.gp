@@ -9,7 +9,7 @@ label = ARG5
 words = ARG6
 curves = int(word(words, 1))
 picture_title = label
-picture_height = 460 + 22 * curves
+picture_height = 482 + 22 * curves
 load scripts . "/sweep_style.gp"
 stats numbers skip 1 using 3 nooutput
 least = STATS_min
@@ -30,8 +30,8 @@ set yrange [0:1.02]
 set xlabel label textcolor rgb INK
 set grid x y linecolor rgb "#DDDDDD"
 set key at screen 0.5, screen 7.0 / picture_height center bottom vertical \
-    maxrows curves Left reverse samplen 2.5
-set bmargin 4.6 + 1.35 * curves
+    maxrows curves + 1 Left reverse samplen 2.5
+set bmargin 4.6 + 1.35 * (curves + 1)
 
 # Beyond two decades, a linear axis would hide all but the largest values.
 if (least > 0 && most / least > 100) {
@@ -54,5 +54,6 @@ do for [curve = 1:curves] {
     LINES = LINES . sprintf(", '%s' skip 1 using %s:4 with steps linewidth %.1f dashtype %d linecolor rgb '%s' title word(words, %d)", numbers, of(curve, 3), thickness(curve), curve > 4 ? 2 : 1, colour(curve), curve + 1)
 }
 set macros
-plot @BANDS, @LINES
+plot @BANDS, @LINES, keyentry with boxes fillcolor rgb GREY fillstyle solid 0.25 noborder \
+    title "shaded: 95 % confidence band; more seeds make it narrower"
 unset output

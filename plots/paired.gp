@@ -33,5 +33,5 @@ set arrow 2 from graph 0, first mean to graph 1, first mean nohead linewidth 1.4
 set key maxrows 2 Left reverse
 set bmargin 7.5
 plot numbers skip 1 using 1:6 with points pointtype 7 pointsize (count > 2000 ? 0.2 : 0.5) linecolor rgb BLUE title sprintf("%s minus %s: higher in %.0f %% of seeds, lower in %.0f %%", after, before, more, less), \
-    NaN with lines dashtype 2 linewidth 1.4 linecolor rgb RED title sprintf("mean %.4g (95 %% interval: %.4g to %.4g)", mean, low, high)
+    NaN with lines dashtype 2 linewidth 1.4 linecolor rgb RED title sprintf("mean %.4g (shaded 95 %% interval: %.4g to %.4g)", mean, low, high)
 unset output

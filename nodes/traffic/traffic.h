@@ -13,6 +13,10 @@
  *                        is `cumulative`, for all before it
  *     MESSAGE_SETTLED    a PubsubSettled
  *     MESSAGE_EXPECTED   it must take `count` of the topic in the payload
+ *     MESSAGE_BLOCKED    `waiting` more messages wait for the library to accept
+ *                        them, and `skipped` more will never be published
+ *     MESSAGE_BUFFERED   without acknowledgements, the library now has `count`
+ *                        messages of the patterns in the payload
  *     TRAFFIC            a TrafficEvent */
 #ifndef SEEDBED_TRAFFIC_H
 #define SEEDBED_TRAFFIC_H

@@ -14,12 +14,13 @@ typedef struct Consumer {
     char expect[TRAFFIC_TEXT_MAX + 1];
     ConfigChoice from, acks, on_poison;
     uint64_t offset, ago, messages, prefetch, ack_batch, nack, poison,
-        stall_every;
+        stall_every, processing_exponential;
     QuantityRange processing, nack_delay, stall;
 
     uint64_t taken;
-    uint64_t current; /* the id of the message that it processes, or 0 */
-    bool poisoned;    /* this message fails each time */
+    uint64_t buffered; /* as last stated */
+    uint64_t current;  /* the id of the message that it processes, or 0 */
+    bool poisoned;     /* this message fails each time */
     SimTime busy_until, stall_at;
     GArray *processed; /* ids that it has not acknowledged yet */
 } Consumer;
@@ -36,7 +37,7 @@ begin(Traffic *traffic, const PubsubSettings *settings)
 {
     Consumer *consumer = (Consumer *)traffic;
 
-    consumer->current = consumer->busy_until = 0;
+    consumer->current = consumer->busy_until = consumer->buffered = 0;
     consumer->stall_at = traffic_next_mishap(traffic, consumer->stall_every);
     g_array_set_size(consumer->processed, 0);
     return pubsub_consumer_new(
@@ -133,6 +134,10 @@ take(Consumer *consumer)
         consumer->poison;
     consumer->busy_until =
         traffic->now + traffic_draw(traffic, consumer->processing);
+    if (consumer->processing_exponential > 0) {
+        consumer->busy_until += stream_exponential(
+            &traffic->dice, consumer->processing_exponential);
+    }
     if (traffic->now >= consumer->stall_at && traffic->now < traffic->calm) {
         TRAFFIC_STATE(traffic, TRAFFIC, "", TRAFFIC_STALLED);
         consumer->busy_until += traffic_draw(traffic, consumer->stall);
@@ -143,6 +148,19 @@ take(Consumer *consumer)
         }
     }
     return true;
+}
+
+/* Without acknowledgements, the broker's backlog lacks these messages. */
+static void
+state_buffered(Consumer *consumer)
+{
+    uint64_t count = consumer->traffic.client->metrics.prefetched;
+
+    if (consumer->acks.chosen == ACKS_NONE && count != consumer->buffered) {
+        consumer->buffered = count;
+        TRAFFIC_STATE(&consumer->traffic, MESSAGE_BUFFERED, consumer->topics,
+                      count);
+    }
 }
 
 static SimTime
@@ -162,9 +180,11 @@ work(Traffic *traffic)
             consumer->taken >= (consumer->messages ?: UINT64_MAX);
         if (traffic->finished || !take(consumer)) {
             acknowledge_processed(consumer);
+            state_buffered(consumer);
             return traffic->finished ? SIM_NEVER : traffic->stop;
         }
     }
+    state_buffered(consumer);
     return consumer->busy_until;
 }
 
@@ -223,6 +243,10 @@ list_keys(Consumer *to, ConfigKey *keys)
          "each client leaves after this many; 0: no limit"},
         {"processing", CONFIG_RANGE, &to->processing, 0, TRAFFIC_TIME_MAX,
          "time for one message"},
+        {"processing_exponential", CONFIG_DURATION, &to->processing_exponential,
+         0, TRAFFIC_TIME_MAX,
+         "mean of a time with an exponential distribution, which is added to "
+         "processing"},
         {"prefetch", CONFIG_COUNT, &to->prefetch, 1, 1000000,
          "the most messages that it holds without an acknowledgement"},
         {"acks", CONFIG_CHOICE, &to->acks, 0, 0,

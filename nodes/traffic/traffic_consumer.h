@@ -5,7 +5,7 @@
 
 #include "nodes/traffic/traffic.h"
 
-#define TRAFFIC_CONSUMER_KEYS 17u
+#define TRAFFIC_CONSUMER_KEYS 18u
 
 extern const NodeProgram traffic_consumer_program;
 

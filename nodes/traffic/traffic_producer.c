@@ -9,13 +9,15 @@
 /* Fits into the send buffer of a simulated stream. */
 #define UNCONFIRMED_BYTES (2u << 20)
 
+enum { ARRIVALS_EVEN, ARRIVALS_POISSON };
+
 typedef struct Producer {
     Traffic traffic;
     char topics_text[TRAFFIC_TEXT_MAX + 1], types_text[TRAFFIC_TEXT_MAX + 1];
     uint64_t messages, size, size_max, batch, priorities, max_unconfirmed;
     uint64_t delayed, scheduled;
     QuantityRange delay;
-    ConfigChoice level;
+    ConfigChoice level, arrivals;
     char **topics;
     unsigned topic_count;
     GByteArray *types, *message;
@@ -25,6 +27,7 @@ typedef struct Producer {
     GArray *due;       /* SimTime: when the next batches begin, in order */
     /* The batch that it is publishing. */
     uint64_t left;
+    bool blocked; /* the library did not accept all of it at once */
     PubsubEnvelope envelope;
     uint8_t type;
 } Producer;
@@ -46,13 +49,27 @@ on_outcome(void *context, const PubsubOutcome *outcome)
     }
 }
 
+/* Returns the time between two batches of a producer that has a rate. */
+static SimTime
+draw_gap(Producer *producer)
+{
+    Traffic *traffic = &producer->traffic;
+    SimTime mean = MIN(traffic->interval, TRAFFIC_TIME_MAX / producer->batch) *
+                   producer->batch;
+
+    return producer->arrivals.chosen == ARRIVALS_POISSON
+               ? stream_exponential(&traffic->dice, mean)
+               : mean;
+}
+
 static Pubsub *
 begin(Traffic *traffic, const PubsubSettings *settings)
 {
     Producer *producer = (Producer *)traffic;
-    SimTime due =
-        traffic->now +
-        stream_below(&traffic->dice, traffic->interval * producer->batch);
+    SimTime gap = draw_gap(producer);
+    SimTime due = traffic->now + (producer->arrivals.chosen == ARRIVALS_EVEN
+                                      ? stream_below(&traffic->dice, gap)
+                                      : gap);
 
     producer->left = producer->outcomes = 0;
     g_array_set_size(producer->due, 0);
@@ -67,6 +84,12 @@ begin(Traffic *traffic, const PubsubSettings *settings)
                                   .context = producer});
 }
 
+static uint64_t
+remaining(const Producer *producer)
+{
+    return (producer->messages ?: UINT64_MAX) - producer->published;
+}
+
 static void
 begin_batch(Producer *producer)
 {
@@ -75,13 +98,12 @@ begin_batch(Producer *producer)
     uint64_t number = producer->batches++;
 
     if (traffic->interval > 0) {
-        SimTime *due = &g_array_index(producer->due, SimTime, 0);
-
-        *due = MAX(*due + traffic->interval * producer->batch, traffic->now);
+        g_array_index(producer->due, SimTime, 0) += draw_gap(producer);
     } else {
         g_array_remove_index(producer->due, 0);
     }
-    producer->left = producer->batch;
+    producer->left = MIN(producer->batch, remaining(producer));
+    producer->blocked = false;
     *envelope = (PubsubEnvelope){
         .level = producer->level.chosen,
         .priority = stream_below(&traffic->dice, producer->priorities)};
@@ -163,13 +185,36 @@ publish(Producer *producer)
     return true;
 }
 
+/* The rest of the batch waits, and batches that become due meanwhile are
+ * skipped. Returns when the next one is due. */
+static SimTime
+block(Producer *producer)
+{
+    Traffic *traffic = &producer->traffic;
+    uint64_t waiting = producer->blocked ? 0 : producer->left, skipped = 0;
+    SimTime next = SIM_NEVER;
+
+    if (traffic->interval > 0 && remaining(producer) > producer->left) {
+        SimTime *due = &g_array_index(producer->due, SimTime, 0);
+
+        for (; *due <= traffic->now; *due += draw_gap(producer)) {
+            skipped += producer->batch;
+        }
+        next = *due;
+    }
+    if (waiting + skipped > 0) {
+        TRAFFIC_STATE(traffic, MESSAGE_BLOCKED, "", waiting, skipped);
+    }
+    producer->blocked = true;
+    return next;
+}
+
 static SimTime
 work(Traffic *traffic)
 {
     Producer *producer = (Producer *)traffic;
 
-    while (traffic->now < traffic->stop &&
-           producer->published < (producer->messages ?: UINT64_MAX)) {
+    while (traffic->now < traffic->stop && remaining(producer) > 0) {
         SimTime due = producer->due->len > 0
                           ? g_array_index(producer->due, SimTime, 0)
                           : SIM_NEVER;
@@ -181,7 +226,7 @@ work(Traffic *traffic)
             begin_batch(producer);
         }
         if (!publish(producer)) {
-            return SIM_NEVER;
+            return block(producer);
         }
     }
     traffic->finished = traffic->client->metrics.unconfirmed == 0;
@@ -193,6 +238,7 @@ work(Traffic *traffic)
 static void
 list_keys(Producer *to, ConfigKey *keys)
 {
+    static const char *const arrivals[] = {"even", "poisson", NULL};
     const ConfigKey table[TRAFFIC_PRODUCER_KEYS] = {
         {"topics", CONFIG_TEXT, to->topics_text, 0, TRAFFIC_TEXT_MAX,
          "topics, with spaces between them; each batch goes to the next one"},
@@ -210,6 +256,9 @@ list_keys(Producer *to, ConfigKey *keys)
         {"batch", CONFIG_COUNT, &to->batch, 1, 100000,
          "messages that are published together, with the same priority and "
          "delay"},
+        {"arrivals", CONFIG_CHOICE, &to->arrivals, 0, 0,
+         "with a rate, the times between batches are equal, or have an "
+         "exponential distribution"},
         {"level", CONFIG_CHOICE, &to->level, 0, 0,
          "the level of confirmations"},
         {"priorities", CONFIG_COUNT, &to->priorities, 1, TOPIC_PRIORITY_MAX + 1,
@@ -228,6 +277,7 @@ list_keys(Producer *to, ConfigKey *keys)
 
     *to = (Producer){.size = 64,
                      .batch = 1,
+                     .arrivals = {arrivals, ARRIVALS_EVEN},
                      .level = {broker_packet_levels, BROKER_STRONGEST},
                      .priorities = 1,
                      .delay = {10 * SIM_MS, 500 * SIM_MS},
@@ -283,6 +333,9 @@ check_settings(Producer *producer, char *error, size_t error_size)
     }
     if (producer->topic_count + producer->types->len == 0) {
         wrong = "a producer needs topics or types";
+    } else if (producer->arrivals.chosen == ARRIVALS_POISSON &&
+               producer->traffic.interval == 0) {
+        wrong = "arrivals: poisson needs a rate";
     } else if (producer->size_max < producer->size) {
         wrong = "size_max: expected at least the value of size";
     } else if (producer->types->len > 0 && producer->size_max > TLV_VALUE_MAX) {

@@ -5,7 +5,7 @@
 
 #include "nodes/traffic/traffic.h"
 
-#define TRAFFIC_PRODUCER_KEYS 12u
+#define TRAFFIC_PRODUCER_KEYS 13u
 
 extern const NodeProgram traffic_producer_program;
 

@@ -174,6 +174,8 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
     print_row("nodes", before->nodes, after->nodes);
     if (before->clients > 0) {
         print_row("clients", before->clients, after->clients);
+    }
+    if (before->operations + after->operations > 0) {
         print_row("operations", before->operations, after->operations);
     }
     print_row("events", before->events, after->events);

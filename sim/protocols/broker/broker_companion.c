@@ -25,7 +25,8 @@ static const ScenarioManualSettings consumer_settings = {
 static const ScenarioManualSettings producer_settings = {
     .program = "producer",
     .about = "More keys of clients[].config; topics or types is required. "
-             "clients[].rate counts messages, at even intervals. Without it, "
+             "clients[].rate counts messages. While a batch waits for the "
+             "library, later ones are skipped. Without a rate, "
              "clients[].outstanding batches are under way, with "
              "clients[].think between an outcome and the next batch. After "
              "clients[].stop, the producer waits for its outcomes and leaves. "

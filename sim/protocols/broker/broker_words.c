@@ -237,6 +237,12 @@ const CompanionChannel broker_words_channels[] = {
      .unpaired = true, .program = "broker"},
     {0}};
 
+const char *
+broker_words_status(uint64_t status)
+{
+    return WORD(statuses, status);
+}
+
 /* ---- facts of clients ---- */
 
 static void
@@ -267,7 +273,7 @@ say_outcome(GString *out, const uint64_t *values, Slice topic)
 }
 
 static void
-say_missed(GString *out, const uint64_t *values, Slice topic)
+say_count(GString *out, const uint64_t *values, Slice topic)
 {
     put_text(out, "", topic);
     put_number(out, "count ", values[0]);
@@ -392,7 +398,8 @@ say_entry(GString *out, const uint64_t *values, Slice bytes)
 const CompanionProbe broker_words_probes[] = {
     {.probe = PROBE_MESSAGE_PUBLISHED, .says = say_published},
     {.probe = PROBE_MESSAGE_OUTCOME, .says = say_outcome},
-    {.probe = PROBE_MESSAGE_MISSED, .says = say_missed},
+    {.probe = PROBE_MESSAGE_MISSED, .says = say_count},
+    {.probe = PROBE_MESSAGE_BUFFERED, .says = say_count},
     {.probe = PROBE_MESSAGE_TAKEN, .says = say_taken},
     {.probe = PROBE_MESSAGE_SETTLE, .says = say_settle},
     {.probe = PROBE_MESSAGE_SETTLED, .says = say_settled},

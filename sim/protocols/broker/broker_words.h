@@ -8,4 +8,7 @@
 extern const CompanionChannel broker_words_channels[];
 extern const CompanionProbe broker_words_probes[];
 
+/* Returns the name of a BrokerStatus. */
+const char *broker_words_status(uint64_t status);
+
 #endif

@@ -16,4 +16,4 @@ EXTRA_DIST += %D%/README.md
 
 libsim_a_SOURCES += %D%/broker_words.c %D%/broker_words.h
 libsim_a_SOURCES += %D%/meter.c %D%/meter.h %D%/meter_chart.c \
-	%D%/meter_groups.c %D%/meter_metrics.c %D%/meter_text.c
+	%D%/meter_groups.c %D%/meter_metrics.c %D%/meter_text.c %D%/meter_topics.c

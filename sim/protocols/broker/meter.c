@@ -8,6 +8,8 @@
 typedef struct Message {
     uint64_t number; /* among all messages of the run */
     SimTime published, due;
+    MeterTopic *topic;
+    bool confirmed, taken;
 } Message;
 
 typedef struct Producer {
@@ -26,6 +28,15 @@ meter_client(Meter *meter, uint64_t id)
         client->groups = g_hash_table_new(g_str_hash, g_str_equal);
     }
     return client;
+}
+
+uint64_t
+meter_unconfirmed(const Meter *meter)
+{
+    const uint64_t *counts = meter->counts;
+
+    return counts[METER_PUBLISHED] - counts[METER_CONFIRMED] -
+           counts[METER_REFUSED] - counts[METER_ABANDONED];
 }
 
 static void
@@ -60,7 +71,7 @@ measure(Meter *meter, MeterWay way, SimTime start)
 }
 
 /* Returns NULL if no client has published this message. */
-static const Message *
+static Message *
 find(const Meter *meter, uint64_t id, uint64_t sequence)
 {
     const Producer *producer = ladder_find(meter->producers, id);
@@ -72,10 +83,26 @@ find(const Meter *meter, uint64_t id, uint64_t sequence)
 }
 
 static void
-on_published(Meter *meter, MeterClient *client, const uint64_t *values)
+on_blocked(Meter *meter, MeterClient *client, const uint64_t *values)
+{
+    for (uint64_t i = 0; i < values[0]; i++) {
+        client->waiting++;
+        client->waiting_since = checks_now(meter->checks);
+        outage_invoke(&meter->gap, client->waiting_since);
+    }
+    count(meter, METER_SKIPPED, values[1]);
+}
+
+static void
+on_published(Meter *meter, MeterClient *client, const uint64_t *values,
+             Slice topic)
 {
     SimTime now = checks_now(meter->checks);
-    Message message = {meter->counts[METER_PUBLISHED], now, now + values[5]};
+    SimTime start = client->waiting > 0 ? client->waiting_since : now;
+    Message message = {.number = meter->counts[METER_PUBLISHED],
+                       .published = start,
+                       .due = start + values[5],
+                       .topic = meter_topics_use(meter, topic)};
     Producer *producer = ladder_find(meter->producers, values[0]);
 
     if (producer == NULL) {
@@ -86,7 +113,11 @@ on_published(Meter *meter, MeterClient *client, const uint64_t *values)
     }
     g_array_append_val(producer->messages, message);
     client->unconfirmed++;
-    outage_invoke(&meter->gap, now);
+    if (client->waiting > 0) {
+        client->waiting--;
+    } else {
+        outage_invoke(&meter->gap, now);
+    }
     count(meter, METER_PUBLISHED, 1);
 }
 
@@ -104,11 +135,27 @@ conclude(Meter *meter, MeterClient *client, MeterCount outcome, uint64_t amount)
 }
 
 static void
+confirm(Meter *meter, Message *message)
+{
+    measure(meter, METER_CONFIRM, message->published);
+    message->confirmed = true;
+    if (!message->taken) {
+        meter->untaken++;
+        message->topic->untaken++;
+        meter_groups_queue(meter, message->topic);
+    }
+}
+
+static void
 on_outcome(Meter *meter, MeterClient *client, const uint64_t *values)
 {
     uint64_t amount = MIN(values[2], client->unconfirmed), status = values[5];
 
     if (status > BROKER_DUPLICATE) {
+        if (status != BROKER_UNAVAILABLE &&
+            status < G_N_ELEMENTS(meter->refusals)) {
+            meter->refusals[status] += amount;
+        }
         conclude(meter, client,
                  status == BROKER_UNAVAILABLE ? METER_ABANDONED : METER_REFUSED,
                  amount);
@@ -117,10 +164,10 @@ on_outcome(Meter *meter, MeterClient *client, const uint64_t *values)
     conclude(meter, client, METER_CONFIRMED, amount);
     count(meter, METER_DUPLICATES, status == BROKER_DUPLICATE ? amount : 0);
     for (uint64_t i = 0; i < amount; i++) {
-        const Message *message = find(meter, values[0], values[1] + i);
+        Message *message = find(meter, values[0], values[1] + i);
 
         if (message != NULL) {
-            measure(meter, METER_CONFIRM, message->published);
+            confirm(meter, message);
         }
     }
 }
@@ -128,7 +175,7 @@ on_outcome(Meter *meter, MeterClient *client, const uint64_t *values)
 static void
 on_taken(Meter *meter, MeterClient *client, const uint64_t *values, Slice name)
 {
-    const Message *message = find(meter, values[1], values[2]);
+    Message *message = find(meter, values[1], values[2]);
     char topic[TOPIC_NAME_SIZE];
 
     topic_name_copy(slice_sub(name, 0, sizeof topic - 1), topic);
@@ -136,10 +183,29 @@ on_taken(Meter *meter, MeterClient *client, const uint64_t *values, Slice name)
     if (message == NULL) {
         return;
     }
+    if (!message->taken && !topic_name_is_dead(topic)) {
+        message->taken = true;
+        meter->untaken -= message->confirmed;
+        message->topic->untaken -= message->confirmed;
+    }
     if (!meter_groups_take(client, topic, message->number)) {
         count(meter, METER_REDELIVERED, 1);
     } else if (!topic_name_is_dead(topic)) {
         measure(meter, METER_DELIVERY, message->due);
+    }
+}
+
+static void
+end_process(Meter *meter, MeterClient *client)
+{
+    conclude(meter, client, METER_ABANDONED, client->unconfirmed);
+    count(meter, METER_SKIPPED, client->waiting);
+    for (; client->waiting > 0; client->waiting--) {
+        outage_end(&meter->gap, checks_now(meter->checks), false);
+    }
+    if (client->buffer != NULL) {
+        count(meter, METER_MISSED, client->buffer->backlog);
+        meter_groups_buffer(meter, client, slice_text(""), 0);
     }
 }
 
@@ -152,7 +218,7 @@ on_traffic(Meter *meter, MeterClient *client, uint64_t event, Slice reason)
     client->connected = event == TRAFFIC_READY;
     client->running = event <= TRAFFIC_LOST;
     if (event == TRAFFIC_BEGAN || !client->running) {
-        conclude(meter, client, METER_ABANDONED, client->unconfirmed);
+        end_process(meter, client);
     }
     if (event == TRAFFIC_REFUSED) {
         g_autoptr(GString) line = g_string_new(NULL);
@@ -171,7 +237,15 @@ on_probe(Meter *meter, NodeId id, const Effect *probe)
 
     switch (probe->probe.id) {
     case PROBE_MESSAGE_PUBLISHED:
-        on_published(meter, meter_client(meter, id), values);
+        on_published(meter, meter_client(meter, id), values,
+                     record_payload(probe));
+        break;
+    case PROBE_MESSAGE_BLOCKED:
+        on_blocked(meter, meter_client(meter, id), values);
+        break;
+    case PROBE_MESSAGE_BUFFERED:
+        meter_groups_buffer(meter, meter_client(meter, id),
+                            record_payload(probe), values[0]);
         break;
     case PROBE_MESSAGE_OUTCOME:
         on_outcome(meter, meter_client(meter, id), values);
@@ -224,6 +298,10 @@ observe(void *family, const Record *record)
         g_strcmp0(record->program, "broker") == 0) {
         meter->latencies = meter->latencies ?: g_new0(Histogram, METER_WAYS);
         meter_groups_serving(meter, id, false);
+        meter_topics_configure(meter, slice_text(record->config));
+    } else if (record->input->kind == INPUT_CONFIG && meter->settings != NULL &&
+               id <= checks_node_count(meter->checks)) {
+        meter_topics_configure(meter, record->input->config.bytes);
     }
     for (unsigned i = 0; i < record->fx->count; i++) {
         if (record->fx->items[i].kind == EFFECT_PROBE) {
@@ -249,6 +327,15 @@ finish(void *family, SimTime end)
 
     meter->end = end;
     outage_close(&meter->gap, end);
+    LADDER_EACH (node, meter->clients) {
+        count(meter, METER_SKIPPED,
+              ((MeterClient *)ladder_item(node))->waiting);
+    }
+    if (meter->server != 0 &&
+        !(meter->serving &&
+          checks_cluster(meter->checks)->nodes[meter->server].up)) {
+        meter_groups_lose(meter);
+    }
 }
 
 static void *
@@ -261,6 +348,7 @@ make(Checks *checks, G_GNUC_UNUSED void *shared)
     meter->clients = ladder_new();
     meter->producers = ladder_new();
     meter->groups = meter_groups_new();
+    meter_topics_init(meter);
     return meter;
 }
 
@@ -281,6 +369,7 @@ destroy(void *family)
     g_tree_unref(meter->clients);
     g_tree_unref(meter->producers);
     g_tree_unref(meter->groups);
+    meter_topics_clear(meter);
     g_free(meter->chart);
     g_free(meter->latencies);
     g_free(meter);

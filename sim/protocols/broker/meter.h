@@ -21,15 +21,27 @@ typedef enum MeterCount {
     METER_REDELIVERED,
     METER_DEAD,
     METER_MISSED,
+    METER_SKIPPED,
     METER_COUNTS
 } MeterCount;
 
 /* From publishing to the confirmation, and to the first delivery to a group. */
 typedef enum MeterWay { METER_CONFIRM, METER_DELIVERY, METER_WAYS } MeterWay;
 
-/* A named group of a topic, or all private groups that one client has in it. */
+typedef struct MeterTopic {
+    char name[TOPIC_NAME_SIZE];
+    bool durable, grouped;
+    uint64_t capacity; /* the messages that it keeps while it has no group */
+    uint64_t untaken, lost;
+    uint64_t losing; /* the largest backlog, during meter_groups_lose() */
+    struct MeterGroup *queue; /* its backlog without a group, or NULL */
+} MeterTopic;
+
+/* A named group of a topic, or all private groups that one client has in it.
+ * A queue without a group and the buffer of a consumer have one, too. */
 typedef struct MeterGroup {
     char *topic, *name; /* "workers" or "client 7" */
+    MeterTopic *source; /* NULL: it is a buffer */
     bool private;
     /* The backlog of each private group by its connection, as a ladder. A named
      * group has the connection 0. It is empty if the group has ended. */
@@ -43,6 +55,9 @@ typedef struct MeterGroup {
 typedef struct MeterClient {
     uint64_t id;
     uint64_t unconfirmed;
+    uint64_t waiting; /* messages that its library has not accepted yet */
+    SimTime waiting_since;
+    MeterGroup *buffer; /* or NULL */
     bool running, connected;
     GHashTable *groups; /* the MeterGroup that it has joined, by topic */
 } MeterClient;
@@ -56,14 +71,19 @@ typedef struct Meter {
     Checks *checks;
     Histogram *latencies; /* by MeterWay; NULL: the nodes are no brokers */
     uint64_t counts[METER_COUNTS];
-    SimTime first, last, end; /* of all counts, and of the run */
+    uint64_t refusals[BROKER_LIMIT + 1]; /* by BrokerStatus */
+    uint64_t untaken, lost;              /* the sums over all topics */
+    SimTime first, last, end;            /* of all counts, and of the run */
     SimTime last_outcome;
-    Outage gap;       /* `open` is the number of unconfirmed messages */
+    Outage gap;       /* `open` counts unconfirmed and waiting messages */
     GTree *clients;   /* a ladder of MeterClient */
     GTree *producers; /* a ladder with the messages of each */
     GTree *groups;    /* MeterGroup, by topic and name */
-    NodeId server;    /* the last node that began to serve, or 0 */
-    uint64_t term;    /* in which it began */
+    GTree *topics;    /* MeterTopic, by name */
+    GTree *patterns;  /* of all settings for topics so far */
+    BrokerSettings *settings; /* the latest, or NULL */
+    NodeId server;            /* the last node that began to serve, or 0 */
+    uint64_t term;            /* in which it began */
     bool serving;
     MeterChart *chart; /* NULL: nothing is drawn */
 } Meter;
@@ -72,11 +92,29 @@ extern const Companion meter_companion;
 
 /* Returns the client @id, which is added if it is new. */
 MeterClient *meter_client(Meter *meter, uint64_t id);
+uint64_t meter_unconfirmed(const Meter *meter);
+
+/* meter_topics.c */
+void meter_topics_init(Meter *meter);
+void meter_topics_clear(Meter *meter);
+void meter_topics_configure(Meter *meter, Slice text);
+/* Call it when a node begins to serve. */
+void meter_topics_begin(const Meter *meter, MeterTopic *topic);
+/* Returns the topic @name, which is added if it is new. */
+MeterTopic *meter_topics_use(Meter *meter, Slice name);
+/* Returns true if @pattern matches a topic that was used. */
+bool meter_topics_match(const Meter *meter, const char *pattern);
 
 /* meter_groups.c */
 GTree *meter_groups_new(void);
 void meter_groups_serving(Meter *meter, NodeId node, bool serving);
 void meter_groups_fact(Meter *meter, NodeId node, const Effect *probe);
+/* Counts the backlogs of topics that are not durable as lost. */
+void meter_groups_lose(Meter *meter);
+/* Adds a message to the backlog of @topic if it is a queue without a group. */
+void meter_groups_queue(Meter *meter, MeterTopic *topic);
+void meter_groups_buffer(Meter *meter, MeterClient *client, Slice patterns,
+                         uint64_t count);
 /* Returns true if the group of @client takes message @number for the first
  * time. */
 bool meter_groups_take(MeterClient *client, const char *topic, uint64_t number);

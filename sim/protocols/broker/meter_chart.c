@@ -93,7 +93,7 @@ draw_latencies(Meter *meter, Charts *charts)
     begin(meter, charts, "latency", "Latency",
           "A message counts at the time when it was published or due, unless "
           "it never arrived. The scales are logarithmic, with a line at each "
-          "power of ten. Numbers without a unit are microseconds");
+          "power of ten");
     for (MeterWay way = 0; way < METER_WAYS; way++) {
         g_autoptr(GString) text = g_string_new(
             way == METER_CONFIRM ? "Until the confirmation: " : "End to end: ");

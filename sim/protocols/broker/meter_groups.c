@@ -42,6 +42,8 @@ use_group(Meter *meter, const MeterGroup *key)
         group = g_new0(MeterGroup, 1);
         group->topic = g_strdup(key->topic);
         group->name = g_strdup(key->name);
+        group->source = key->source;
+        group->private = key->private;
         group->shares = ladder_new();
         group->taken = g_array_new(false, true, 1);
         group->curve = meter->chart != NULL ? g_new0(Curve, 1) : NULL;
@@ -69,6 +71,71 @@ update(const Meter *meter, MeterGroup *group)
     group->peak = MAX(group->peak, group->backlog);
 }
 
+/* A @backlog of 0 ends @group. */
+static void
+set_backlog(const Meter *meter, MeterGroup *group, uint64_t backlog)
+{
+    g_tree_unref(group->shares);
+    group->shares = ladder_new();
+    if (backlog > 0) {
+        ladder_add(group->shares, &(Share){0, backlog}, sizeof(Share));
+    }
+    update(meter, group);
+}
+
+void
+meter_groups_queue(Meter *meter, MeterTopic *topic)
+{
+    if (topic->grouped || topic->capacity == 0) {
+        return;
+    }
+    if (topic->queue == NULL) {
+        char name[] = "no group";
+
+        topic->queue = use_group(
+            meter,
+            &(MeterGroup){.topic = topic->name, .name = name, .source = topic});
+    }
+    set_backlog(meter, topic->queue,
+                MIN(topic->queue->backlog + 1, topic->capacity));
+}
+
+void
+meter_groups_buffer(Meter *meter, MeterClient *client, Slice patterns,
+                    uint64_t count)
+{
+    if (client->buffer == NULL) {
+        char topic[TOPIC_NAME_SIZE], name[48];
+
+        g_snprintf(name, sizeof name, "buffer of client %" PRIu64, client->id);
+        client->buffer = use_group(
+            meter, &(MeterGroup){.topic = topic_name_copy(patterns, topic),
+                                 .name = name,
+                                 .private = true});
+        client->buffer->members = 1;
+    }
+    set_backlog(meter, client->buffer, count);
+}
+
+void
+meter_groups_lose(Meter *meter)
+{
+    LADDER_EACH (at, meter->groups) {
+        const MeterGroup *group = ladder_item(at);
+
+        if (group->source != NULL && !group->source->durable) {
+            group->source->losing = MAX(group->source->losing, group->backlog);
+        }
+    }
+    LADDER_EACH (at, meter->topics) {
+        MeterTopic *topic = ladder_item(at);
+
+        topic->lost += topic->losing;
+        meter->lost += topic->losing;
+        topic->losing = 0;
+    }
+}
+
 void
 meter_groups_serving(Meter *meter, NodeId node, bool serving)
 {
@@ -82,12 +149,17 @@ meter_groups_serving(Meter *meter, NodeId node, bool serving)
     meter->serving = true;
     meter->server = node;
     meter->term = view->nodes[node].term;
+    meter_groups_lose(meter);
     LADDER_EACH (at, meter->groups) {
         MeterGroup *group = ladder_item(at);
+        const MeterTopic *topic = group->source;
 
-        g_tree_unref(group->shares);
-        group->shares = ladder_new();
-        update(meter, group);
+        if (topic != NULL && !(topic->durable && group == topic->queue)) {
+            set_backlog(meter, group, 0);
+        }
+    }
+    LADDER_EACH (at, meter->topics) {
+        meter_topics_begin(meter, ladder_item(at));
     }
 }
 
@@ -105,8 +177,10 @@ meter_groups_fact(Meter *meter, NodeId node, const Effect *probe)
     g_strdelimit(topic, " ", '\0');
     g_snprintf(owner, sizeof owner, "client %" PRIu64, values[0]);
     group = use_group(meter, &(MeterGroup){.topic = topic,
+                                           .source = meter_topics_use(
+                                               meter, slice_text(topic)),
+                                           .private = private,
                                            .name = private ? owner : name + 1});
-    group->private = private;
     if (event == BROKER_GROUP_JOINED) {
         g_hash_table_insert(meter_client(meter, values[0])->groups,
                             group->topic, group);
@@ -114,6 +188,10 @@ meter_groups_fact(Meter *meter, NodeId node, const Effect *probe)
     if (node != meter->server) {
         return;
     }
+    if (!group->source->grouped && group->source->queue != NULL) {
+        set_backlog(meter, group->source->queue, 0);
+    }
+    group->source->grouped = true;
     g_tree_remove(group->shares, &share);
     if (event != (private ? BROKER_GROUP_LEFT : BROKER_GROUP_DELETED)) {
         ladder_add(group->shares, &share, sizeof share);

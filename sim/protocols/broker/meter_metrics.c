@@ -23,7 +23,14 @@ const CompanionMetric meter_metrics[] = {
     {"broker_dead_letters", "dead-letters", false, "messages",
      "messages that the broker copied to a topic of dead letters"},
     {"broker_missed", "broker-missed", false, "messages",
-     "messages that consumers were told they had missed"},
+     "messages that consumers were told they had missed, or had in their "
+     "buffer when they ended with `acks: none`"},
+    {"broker_skipped", "broker-skipped", false, "messages",
+     "messages that were due, but that a blocked producer did not publish"},
+    {"broker_untaken", "broker-untaken", false, "messages",
+     "confirmed messages that no consumer took"},
+    {"broker_lost", "broker-lost", false, "messages",
+     "the backlog that topics lost because they are not durable"},
     {"broker_backlog_max", "backlog.max", false, "messages",
      "the most messages that one group had not acknowledged in one topic"},
     {"broker_backlog_end", "backlog.end", false, "messages",
@@ -56,6 +63,11 @@ const CompanionMetric meter_metrics[] = {
     {"broker_end_to_end_max_ns", "end-to-end.max", false, "ns",
      "the longest time from publishing a message to its first delivery to a "
      "group"},
+    {"broker_confirm_mean_ns", "confirm.mean", false, "ns",
+     "the mean time from publishing a message to its confirmation"},
+    {"broker_end_to_end_mean_ns", "end-to-end.mean", false, "ns",
+     "the mean time from publishing a message to its first delivery to a "
+     "group"},
     {0}};
 
 const CompanionUnfinished meter_metrics_unfinished[] = {
@@ -65,6 +77,16 @@ const CompanionUnfinished meter_metrics_unfinished[] = {
      "a message is unconfirmed at the end (set clients[].stop)"},
     {"broker_end_to_end_", "broker_backlog_end",
      "a group has a backlog at the end"},
+    {"broker_end_to_end_", "broker_skipped",
+     "a blocked producer skipped messages"},
+    {"broker_confirm_", "broker_skipped",
+     "a blocked producer skipped messages"},
+    {"broker_end_to_end_", "broker_abandoned", "a producer abandoned messages"},
+    {"broker_confirm_", "broker_abandoned", "a producer abandoned messages"},
+    {"broker_end_to_end_", "broker_lost", "a topic lost its backlog"},
+    {"broker_end_to_end_", "broker_missed", "a consumer missed messages"},
+    {"broker_end_to_end_", "broker_untaken",
+     "a confirmed message was never taken"},
     {0}};
 
 const CompanionTitle meter_metrics_titles[] = {
@@ -110,11 +132,14 @@ report(const Meter *meter, MetricsEach function, void *data)
         {counts[METER_DUPLICATES], sent},
         {counts[METER_REFUSED], sent},
         {counts[METER_ABANDONED], sent},
-        {meter->gap.open, sent},
+        {meter_unconfirmed(meter), sent},
         {counts[METER_DELIVERED], sent},
         {counts[METER_REDELIVERED], taken},
         {counts[METER_DEAD], grouped},
         {counts[METER_MISSED], taken},
+        {counts[METER_SKIPPED], sent || counts[METER_SKIPPED] > 0},
+        {meter->untaken, counts[METER_CONFIRMED] > 0},
+        {meter->lost, grouped},
         {grouped ? ((MeterGroup *)groups->pdata[0])->peak : 0, grouped},
         {meter_groups_backlog(meter), grouped},
         {meter->gap.longest, sent},
@@ -128,6 +153,8 @@ report(const Meter *meter, MetricsEach function, void *data)
         {histogram_quantile(delivery, 990000), delivery->count > 0},
         {histogram_quantile(delivery, 999000), delivery->count > 0},
         {histogram_quantile(delivery, 1000000), delivery->count > 0},
+        {histogram_mean(confirm), confirm->count > 0},
+        {histogram_mean(delivery), delivery->count > 0},
     };
 
     G_STATIC_ASSERT(G_N_ELEMENTS(rows) + 1 == G_N_ELEMENTS(meter_metrics));

@@ -2,13 +2,15 @@
 /* The lines of a broker in the summary of a run and in `seedbed replay`. */
 #include "sim/protocols/broker/meter.h"
 
+#include "sim/protocols/broker/broker_words.h"
+
 #define SUMMARY_GAP "\n              "
 #define REPLAY_GAP  "\n            "
-#define LISTED      8u /* groups, and clients */
+#define LISTED      8u /* groups, clients, and notes */
 
 const char *const meter_text_names[METER_COUNTS] = {
     "published", "confirmed",   "delivered",    "duplicates", "refused",
-    "abandoned", "redelivered", "dead letters", "missed"};
+    "abandoned", "redelivered", "dead letters", "missed",     "skipped"};
 
 /* Appends nothing if @count is 0. */
 static void
@@ -27,6 +29,25 @@ put_time(GString *out, const char *before, SimTime time)
 }
 
 static void
+put_refused(const Meter *meter, GString *out)
+{
+    uint64_t all = meter->counts[METER_REFUSED];
+    unsigned most = 0;
+
+    if (all == 0) {
+        return;
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(meter->refusals); i++) {
+        most = meter->refusals[i] > meter->refusals[most] ? i : most;
+    }
+    put(out, ", ", all, "refused (");
+    if (meter->refusals[most] < all) {
+        put(out, "", meter->refusals[most], "of them: ");
+    }
+    g_string_append_printf(out, "%s)", broker_words_status(most));
+}
+
+static void
 put_counts(const Meter *meter, GString *out, MeterWay way)
 {
     const uint64_t *counts = meter->counts;
@@ -37,9 +58,10 @@ put_counts(const Meter *meter, GString *out, MeterWay way)
             counts[METER_PUBLISHED], counts[METER_CONFIRMED]);
         put(out, " (", counts[METER_DUPLICATES],
             counts[METER_DUPLICATES] == 1 ? "duplicate)" : "duplicates)");
-        put(out, ", ", counts[METER_REFUSED], "refused");
+        put_refused(meter, out);
         put(out, ", ", counts[METER_ABANDONED], "abandoned");
-        put(out, ", ", meter->gap.open, "unconfirmed");
+        put(out, ", ", meter_unconfirmed(meter), "unconfirmed");
+        put(out, ", ", counts[METER_SKIPPED], "skipped while blocked");
     } else {
         g_string_append_printf(out, "%" PRIu64 " delivered",
                                counts[METER_DELIVERED]);
@@ -62,7 +84,8 @@ meter_text_latency(const Meter *meter, GString *out, MeterWay way)
 {
     const Histogram *times = &meter->latencies[way];
 
-    put_time(out, "p50 ", histogram_quantile(times, 500000));
+    put_time(out, "mean ", histogram_mean(times));
+    put_time(out, ", p50 ", histogram_quantile(times, 500000));
     put_time(out, ", p99 ", histogram_quantile(times, 990000));
     put_time(out, ", max ", times->max);
 }
@@ -77,6 +100,58 @@ put_way(const Meter *meter, GString *out, MeterWay way)
                                way == METER_CONFIRM ? "confirm" : "end-to-end");
         meter_text_latency(meter, out, way);
     }
+}
+
+static void
+put_untaken(const Meter *meter, GString *out)
+{
+    const MeterTopic *worst = NULL;
+
+    LADDER_EACH (node, meter->topics) {
+        const MeterTopic *topic = ladder_item(node);
+
+        if (topic->untaken > (worst != NULL ? worst->untaken : 0)) {
+            worst = topic;
+        }
+    }
+    if (worst != NULL) {
+        put(out, SUMMARY_GAP, meter->untaken, "confirmed but never taken");
+        g_string_append_printf(out, " (%" PRIu64 " in %s)", worst->untaken,
+                               worst->name);
+    }
+}
+
+static void
+put_topics(const Meter *meter, GString *out)
+{
+    const char *label = "\n  topics      ";
+    unsigned notes = 0;
+
+    LADDER_EACH (node, meter->patterns) {
+        const char *pattern = ladder_item(node);
+
+        /* A run without dead letters is no sign of a misspelling. */
+        if (!topic_name_is_dead(pattern) &&
+            !meter_topics_match(meter, pattern) && notes++ < LISTED) {
+            g_string_append_printf(
+                out, "%sthe settings of topic.%s match no topic of this run",
+                notes == 1 ? label : SUMMARY_GAP, pattern);
+        }
+    }
+    LADDER_EACH (node, meter->topics) {
+        const MeterTopic *topic = ladder_item(node);
+
+        if (topic->lost > 0 && notes++ < LISTED) {
+            g_string_append_printf(
+                out,
+                "%s%s is not durable, and lost a backlog of %" PRIu64
+                " when its node %s",
+                notes == 1 ? label : SUMMARY_GAP, topic->name, topic->lost,
+                checks_node_count(meter->checks) > 1 ? "stopped leading"
+                                                     : "went down");
+        }
+    }
+    put(out, SUMMARY_GAP "... and ", broker_excess(notes, LISTED), "more");
 }
 
 void
@@ -96,7 +171,7 @@ meter_text_summarise(const void *family, GString *out)
         g_string_append_printf(out, ", from %.3f s",
                                (double)meter->gap.longest_at / 1e9);
     }
-    if (worst != NULL) {
+    if (worst != NULL || meter->untaken > 0) {
         put_way(meter, g_string_append(out, "\n  consumers   "),
                 METER_DELIVERY);
     }
@@ -107,6 +182,8 @@ meter_text_summarise(const void *family, GString *out)
         put(out, "; ", meter_groups_backlog(meter),
             "left in all groups at the end");
     }
+    put_untaken(meter, out);
+    put_topics(meter, out);
     g_string_append_c(out, '\n');
 }
 

@@ -73,7 +73,8 @@ ten 0 'end-to-end.max <= 910 ms' --set $producer.delayed=100% --set $producer.de
 ten 0 '' --set $consumer.poison=100% --set nodes.config.max_deliveries=3
 counts delivered=30 redelivered=20 dead_letters=10 backlog_end=0
 ten 0 '' --set nodes.config.buffer_size=4 --set nodes.config.when_full=reject
-counts confirmed=4 refused=6 delivered=4 backlog_max=4
+counts confirmed=4 refused=6 delivered=4 backlog_max=4 untaken=0
+says '6 refused \(full\)'
 ten 0 '' --set clients.1.count=9 --set "$consumer={topics: t}"
 counts delivered=90 redelivered=0 backlog_max=10
 grep -q 'other groups (3)' "$run/charts.csv" || fail "3 of 9 groups should share a curve"
@@ -85,8 +86,56 @@ grep -qE '^shade,4[6-9].{7},25.{8},' "$run/charts.csv" || fail "the pause is not
 for pair in no=0 yes=7; do
     ten 0 '' --set $consumer.messages=3 --set "nodes.config.durable='${pair%=*}'" \
         --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 1 s}]'
-    counts "backlog_end=${pair#*=}"
+    counts "backlog_end=${pair#*=}" "lost=$((7 - ${pair#*=}))" untaken=7
 done
+says_not 'not durable'
+ten 2 'end-to-end.max <= 9 s' --set $consumer.messages=3 \
+    --set 'nodes.config={topic.tt.durable: "yes", topic.t.routing: queue}' \
+    --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 1 s}]'
+says '7 confirmed but never taken \(7 in t\)'
+says 't is not durable, and lost a backlog of 7 '
+says 'topic.tt match no topic'
+says_not 'topic.t match'
+
+# Messages wait in a consumer's buffer, or in a queue without a group.
+ten 1 'backlog.end <= 0' --set $consumer.acks=none --set duration=1.35s
+counts backlog_end=6 untaken=6
+ten 0 'backlog.end <= 0, end-to-end.max <= 1 s' --set $consumer.acks=none
+ten 2 'end-to-end.max <= 1 s' --set $consumer.acks=none --set $consumer.messages=3
+counts backlog_end=0 missed=7
+ten 1 'backlog.end <= 0' --set "$producer={topics: t u, messages: 10}" \
+    --set nodes.config.routing=queue
+counts backlog_end=5 untaken=5
+ten 0 'backlog.end <= 0' --set nodes.config.routing=queue --set clients.1.start=2s
+ten 2 'end-to-end.max <= 1 s' --set "$producer={topics: t u, messages: 10}"
+says 'a confirmed message was never taken'
+
+# Of 30 messages, 10 are due in a pause of 1 s. One is sent, and one waits.
+# paused CODE PAUSE
+paused() {
+    ten "$1" 'confirm.p50 <= 50 ms' --set "$producer={topics: t, max_unconfirmed: 1}" \
+        --set clients.0.rate=10/s --set clients.0.stop=4s \
+        --set "faults.timed=[{at: 2 s, kind: pause, nodes: n1, for: $2}]"
+}
+paused 0 10ms
+counts published=30 skipped=0
+paused 2 1s
+says '22 confirmed, 8 skipped'
+for pause in 3s 9s; do
+    paused 2 $pause
+    counts published=11 skipped=19
+done
+# A batch that goes out one by one is confirmed after 6, 8, ... 24 ms.
+ten 0 '' --set $producer.max_unconfirmed=1
+counts skipped=0 'confirm_mean_ns=15.{6}' 'confirm_max_ns=24.{6}'
+
+# Erlang C: with 2 servers, 1 arrival/s and a mean service of 1 s, a third of
+# the messages wait, for 1 s on average. So p99 is ln(100 / 3) = 3.51 s.
+ten 0 'end-to-end.mean >= 303 ms, end-to-end.mean <= 363 ms,
+    end-to-end.p99 >= 3.1 s, end-to-end.p99 <= 3.9 s' --set 'network.links=delay 10us' \
+    --set "$producer={topics: t, arrivals: poisson}" --set clients.0.rate=1/s \
+    --set "$consumer={topics: t, group: g, processing_exponential: 1 s, prefetch: 1}" \
+    --set clients.1.count=2 --set clients.0.stop=40000s --set duration=40060s
 
 # A metric that is unfinished or unmeasured meets no bound.
 ten 2 'end-to-end.max <= 1 s' --set duration=1.35s
@@ -102,6 +151,13 @@ says '166.../s +0.906 s +10.00 +6.0.. ms  nodes.count=1'
 expect 0 "$seedbed" plot "$folder/sweep"
 says broker_backlog_max
 says_not 'leaderless|availability'
+expect 0 cat "$folder/sweep/cdf-broker_backlog_max.svg"
+says 'shaded: 95 % confidence band'
+
+ten 1 'backlog.max <= 5'
+expect 0 "$seedbed" shrink "$run" --jobs 1
+says '^  clients '
+says_not '^  operations '
 
 # A cluster with faults. Each count that the trace gives must be above 0.
 expect 0 "$seedbed" run "$folder/ten.yaml" --out "$run" --trace text --set nodes.count=3 \
