@@ -112,6 +112,7 @@ typedef struct BrokerGroup {
     Cursor *cursor;                 /* NULL while its TOPIC_GROUP is pending */
     uint64_t start;                 /* the floor until then */
     bool deleting;
+    bool watching;   /* it is private, and a queue does not count it */
     GArray *members; /* BrokerMember */
     unsigned next_member;
 
@@ -136,6 +137,7 @@ typedef struct BrokerSubscription {
     char **patterns;
     char group[TOPIC_NAME_SIZE];
     uint64_t start, offset, time;
+    bool watch;
     uint64_t unacked_max; /* 0: it acknowledges nothing */
     bool confirmed;       /* it has got SUBSCRIBED */
     GPtrArray *groups;    /* BrokerGroup, one for each topic */
@@ -170,6 +172,7 @@ struct BrokerClient {
     uint64_t refusals;
     TlvGuard *guard;       /* NULL until it is needed */
     GHashTable *positions; /* before SUBSCRIBE, or NULL */
+    uint64_t ranges;       /* how many came with them */
     BrokerSubscription *subscription;
     BrokerCounts counts;
 };

@@ -26,6 +26,7 @@ tell(BrokerGroup *group, BrokerMember *member)
                                        .topic = slice_text(stored->name),
                                        .epoch = stored->epoch,
                                        .floor = member->told,
+                                       .name = slice_text(group->name),
                                        .count = group->missed});
     group->missed = 0;
 }

@@ -153,6 +153,19 @@ broker_group_find(const BrokerTopic *topic, const char *name)
     return NULL;
 }
 
+bool
+broker_group_is_awaited(const BrokerTopic *topic)
+{
+    for (unsigned i = 0; i < topic->groups->len; i++) {
+        const BrokerGroup *group = topic->groups->pdata[i];
+
+        if (!group->watching) {
+            return false;
+        }
+    }
+    return topic->settings.routing.chosen == BROKER_QUEUE;
+}
+
 uint64_t
 broker_group_floor(const BrokerGroup *group)
 {

@@ -20,6 +20,8 @@ broker_group_is_private(const BrokerGroup *group)
     return group->name[0] == '\0';
 }
 
+/* Returns true if @topic is a queue that waits for its first group. */
+bool broker_group_is_awaited(const BrokerTopic *topic);
 uint64_t broker_group_floor(const BrokerGroup *group);
 /* Returns how many messages it has not acknowledged, with pending ones. */
 uint64_t broker_group_backlog(const BrokerGroup *group);

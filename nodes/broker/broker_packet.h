@@ -31,6 +31,7 @@ typedef enum BrokerKind {
     BROKER_DELETED,
     BROKER_EXPIRED,
     BROKER_RESUME,
+    BROKER_FORGET,
 } BrokerKind;
 
 typedef enum BrokerStatus {
@@ -75,14 +76,14 @@ typedef enum BrokerAction {
 /* The name of each BrokerLevel, and NULL. */
 extern const char *const broker_packet_levels[];
 
-#define BROKER_PACKET_NUMBERS 23u
+#define BROKER_PACKET_NUMBERS 24u
 
 /* The fields are in the order of their numbers. */
 typedef union BrokerPacket {
     struct {
         uint64_t kind, count, sequence, offset, tag, floor, producer, epoch;
         uint64_t time, deliveries, priority, level, status, size, round, delay;
-        uint64_t action, start, instance, timeout, node, last, silence;
+        uint64_t action, start, instance, timeout, node, last, silence, watch;
         Slice topic, name, body;
     };
     struct {

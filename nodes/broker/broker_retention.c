@@ -14,8 +14,7 @@
 static uint64_t
 needed_until(const BrokerTopic *topic, const TopicBatch *batch)
 {
-    if (topic->groups->len == 0 &&
-        topic->settings.routing.chosen == BROKER_QUEUE) {
+    if (broker_group_is_awaited(topic)) {
         return UINT64_MAX;
     }
     for (unsigned i = 0; i < topic->groups->len; i++) {

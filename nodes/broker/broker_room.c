@@ -43,7 +43,8 @@ lacks_memory(const BrokerTopic *topic)
            broker_memory_of(topic) > fair_share(broker) / 2;
 }
 
-/* Returns the group with the largest backlog, or NULL. */
+/* Returns the group with the largest backlog. Returns NULL if there is none, or
+ * if a queue has only watchers. */
 static BrokerGroup *
 slowest(const BrokerTopic *topic)
 {
@@ -57,7 +58,7 @@ slowest(const BrokerTopic *topic)
             worst = group;
         }
     }
-    return worst;
+    return broker_group_is_awaited(topic) ? NULL : worst;
 }
 
 uint64_t
@@ -185,7 +186,9 @@ shed_slow(BrokerTopic *topic)
     uint64_t worst = broker_room_backlog(topic),
              timeout = topic->settings.slow_consumer_timeout;
     SimTime now = topic->broker->turn.now;
-    bool useful = timeout > 0 && worst > 0 && one_is_far_ahead(topic, worst);
+    const BrokerGroup *last = slowest(topic);
+    bool useful = timeout > 0 && worst > 0 && last != NULL &&
+                  (last->watching || one_is_far_ahead(topic, worst));
 
     for (unsigned i = 0; i < topic->groups->len; i++) {
         const BrokerGroup *group = topic->groups->pdata[i];

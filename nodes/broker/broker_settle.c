@@ -63,6 +63,17 @@ broker_settle_hold(BrokerClient *client, BrokerGroup *group, BrokerRun run)
         (Held){end, end - (run.end - run.offset), group, run, now, now});
 }
 
+bool
+broker_settle_holds(const BrokerClient *client, const BrokerGroup *group)
+{
+    LADDER_EACH (node, client->subscription->held) {
+        if (((const Held *)ladder_item(node))->group == group) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Counts a failed delivery. After the last one, the messages become dead
  * letters only if they are @guilty, and did not just wait behind another. */
 static void

@@ -16,5 +16,7 @@ void broker_settle_expire(BrokerClient *client);
 void broker_settle_resume(BrokerClient *client, uint64_t tag);
 /* Takes back all that it holds. Its application has seen no tag after @seen. */
 void broker_settle_abandon(BrokerClient *client, uint64_t seen);
+/* Returns true if @client has an unsettled message of @group. */
+bool broker_settle_holds(const BrokerClient *client, const BrokerGroup *group);
 
 #endif

@@ -9,34 +9,68 @@
 #include "nodes/broker/broker_dispatch.h"
 #include "nodes/broker/broker_group.h"
 #include "nodes/broker/broker_reply.h"
+#include "nodes/broker/broker_settle.h"
 #include "nodes/broker/broker_topic.h"
 
 /* How far the clock of a client may be ahead. */
 #define CLOCKS_APART (60 * SIM_S)
+/* The most ranges with which a connection resumes. */
+#define RANGES_MAX 100000u
+
+typedef struct Range {
+    uint64_t offset, count;
+} Range;
 
 /* A value of BrokerClient.positions. */
 typedef struct Position {
     uint64_t epoch, floor;
+    GArray *done; /* Range */
 } Position;
+
+static void
+free_position(void *position)
+{
+    g_array_unref(((Position *)position)->done);
+    g_free(position);
+}
 
 /* A missing topic may be made while SUBSCRIBE waits, so its position counts. */
 void
 broker_subscribe_position(BrokerClient *client, const BrokerPacket *packet)
 {
-    Position position = {packet->epoch, packet->floor};
+    Range range = {packet->offset, packet->count};
+    Position *position;
     char name[TOPIC_NAME_SIZE];
 
     if (client->positions == NULL) {
-        client->positions =
-            g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+        client->positions = g_hash_table_new_full(g_str_hash, g_str_equal,
+                                                  g_free, free_position);
     }
-    if (g_tree_lookup(client->broker->topics,
-                      topic_name_copy(packet->topic, name)) != NULL ||
-        g_hash_table_size(client->positions) <
-            client->broker->settings.max_topics) {
-        g_hash_table_insert(client->positions, g_strdup(name),
-                            g_memdup2(&position, sizeof position));
+    position = g_hash_table_lookup(client->positions,
+                                   topic_name_copy(packet->topic, name));
+    if (position == NULL) {
+        if (g_tree_lookup(client->broker->topics, name) == NULL &&
+            g_hash_table_size(client->positions) >=
+                client->broker->settings.max_topics) {
+            return;
+        }
+        position = g_new(Position, 1);
+        *position = (Position){packet->epoch, packet->floor,
+                               g_array_new(false, false, sizeof range)};
+        g_hash_table_insert(client->positions, g_strdup(name), position);
     }
+    if (range.count > 0 && client->ranges++ < RANGES_MAX) {
+        g_array_append_val(position->done, range);
+    }
+}
+
+/* Returns NULL if @client does not resume in @topic. */
+static const Position *
+position_in(const BrokerClient *client, const BrokerTopic *topic)
+{
+    return client->positions != NULL
+               ? g_hash_table_lookup(client->positions, topic->stored->name)
+               : NULL;
 }
 
 static bool
@@ -53,7 +87,7 @@ wants(const BrokerSubscription *subscription, const BrokerTopic *topic)
 static const char *
 group_name(const BrokerSubscription *subscription, const BrokerTopic *topic)
 {
-    return subscription->group[0] == '\0' &&
+    return subscription->group[0] == '\0' && !subscription->watch &&
                    topic->settings.routing.chosen == BROKER_QUEUE
                ? "default"
                : subscription->group;
@@ -79,10 +113,7 @@ start_of(const BrokerClient *client, const BrokerTopic *topic)
 {
     const BrokerSubscription *subscription = client->subscription;
     const Topic *stored = topic->stored;
-    const Position *position =
-        client->positions != NULL
-            ? g_hash_table_lookup(client->positions, stored->name)
-            : NULL;
+    const Position *position = position_in(client, topic);
     bool queue = topic->settings.routing.chosen == BROKER_QUEUE;
 
     if (position != NULL) {
@@ -98,10 +129,37 @@ start_of(const BrokerClient *client, const BrokerTopic *topic)
     case BROKER_START_OLDEST:
         return topic->first;
     case BROKER_START_USUAL:
-        return queue ? topic->first : stored->end;
+        return queue && !subscription->watch ? topic->first : stored->end;
     default:
         return stored->end;
     }
+}
+
+/* Lets a new private group skip the messages that its client is done with. */
+static void
+restore(BrokerGroup *group, const Position *position)
+{
+    const BrokerTopic *topic = group->topic;
+    uint64_t end = 0;
+
+    if (position == NULL || position->epoch != topic->stored->epoch ||
+        position->done->len == 0) {
+        return;
+    }
+    for (unsigned i = 0; i < position->done->len; i++) {
+        Range range = g_array_index(position->done, Range, i);
+
+        if (range.offset >= MAX(end, position->floor) &&
+            range.offset < topic->stored->end) {
+            end = range.offset +
+                  MIN(range.count, topic->stored->end - range.offset);
+            group->missed -=
+                broker_excess(MIN(end, topic->first), range.offset);
+            cursor_finish(group->cursor, range.offset, end);
+        }
+    }
+    /* broker_group_skip() would count unsorted offsets as missed. */
+    broker_group_release(group);
 }
 
 /* Returns true if the group existed. */
@@ -118,9 +176,13 @@ join(BrokerClient *client, BrokerTopic *topic)
 
         group = broker_group_new(topic, name, MAX(start, topic->first));
         group->missed = broker_excess(topic->first, start);
-        topic->counts.missed += group->missed;
     }
     g_array_append_val(group->members, member);
+    if (broker_group_is_private(group)) {
+        group->watching = client->subscription->watch;
+        restore(group, position_in(client, topic));
+    }
+    topic->counts.missed += existed ? 0 : group->missed;
     broker_facts_group(group, client, BROKER_GROUP_JOINED);
     g_ptr_array_add(client->subscription->groups, group);
     if (group->cursor == NULL && !client->subscription->confirmed) {
@@ -155,6 +217,7 @@ read_subscription(const BrokerPacket *packet)
     subscription->patterns = g_strsplit(text, " ", BROKER_PATTERNS_MAX + 1);
     topic_name_copy(packet->name, subscription->group);
     subscription->start = packet->start;
+    subscription->watch = packet->watch != 0;
     subscription->offset = packet->offset;
     subscription->time = packet->time;
     subscription->unacked_max = packet->count;
@@ -180,6 +243,9 @@ mistake(const BrokerSubscription *subscription, const BrokerPacket *packet)
                             ? topic_name_check(packet->name, TOPIC_NAME_GROUP)
                             : NULL;
 
+    if (subscription->watch && packet->name.size > 0) {
+        return "a consumer that only watches cannot name a group";
+    }
     if (count == 0 || count > BROKER_PATTERNS_MAX) {
         return "expected 1 to 64 patterns";
     }
@@ -349,6 +415,53 @@ broker_subscribe_wake(BrokerClient *client)
 }
 
 /* ---- leaving ---- */
+
+/* A consumer may hold messages that are dropped, and so in no backlog. */
+static bool
+is_dispensable(const BrokerGroup *group)
+{
+    const BrokerClient *client;
+
+    if (!broker_group_is_private(group) || broker_group_backlog(group) > 0 ||
+        group->missed > 0 || g_tree_nnodes(group->waiting) > 0 ||
+        group->dead.length + group->buried.length > 0) {
+        return false;
+    }
+    client = g_array_index(group->members, BrokerMember, 0).client;
+    return !g_strv_contains((const char *const *)client->subscription->patterns,
+                            group->topic->stored->name) &&
+           !broker_settle_holds(client, group);
+}
+
+bool
+broker_subscribe_needs(const BrokerTopic *topic)
+{
+    for (unsigned i = 0; i < topic->groups->len; i++) {
+        if (!is_dispensable(topic->groups->pdata[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+broker_subscribe_withdraw(BrokerTopic *topic)
+{
+    BrokerPacket packet = {.kind = BROKER_FORGET,
+                           .topic = slice_text(topic->stored->name)};
+
+    for (unsigned i = 0; i < topic->groups->len; i++) {
+        BrokerGroup *group = topic->groups->pdata[i];
+        BrokerMember member = g_array_index(group->members, BrokerMember, 0);
+
+        g_array_set_size(group->members, 0);
+        broker_facts_group(group, member.client, BROKER_GROUP_LEFT);
+        g_ptr_array_remove(member.client->subscription->groups, group);
+        if (member.told != UINT64_MAX) {
+            broker_client_send(member.client, &packet);
+        }
+    }
+}
 
 void
 broker_subscribe_leave(BrokerClient *client)

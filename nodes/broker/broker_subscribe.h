@@ -18,6 +18,11 @@ void broker_subscribe_position(BrokerClient *client,
 void broker_subscribe_confirm(BrokerClient *client);
 /* Lets all consumers join a new topic if they have a pattern for it. */
 void broker_subscribe_offer(BrokerTopic *topic);
+/* Returns false if all groups of @topic are private, have nothing left to do,
+ * and have joined it through a wildcard. */
+bool broker_subscribe_needs(const BrokerTopic *topic);
+/* Takes a topic that no group needs out of all subscriptions. */
+void broker_subscribe_withdraw(BrokerTopic *topic);
 /* @client may take more messages: wakes the topics that have some. */
 void broker_subscribe_wake(BrokerClient *client);
 /* @client leaves all its groups. It holds no messages. */

@@ -13,7 +13,7 @@
 
 /* An empty topic stays for so long, with its offsets and its metrics. */
 #define UNUSED_AFTER (60 * SIM_S)
-/* At max_topics, one without groups makes room after this time. */
+/* At max_topics, an idle one makes room after this time. */
 #define SPARE_AFTER (10 * SIM_S)
 /* The memory that is charged for a BrokerRun in a tree. */
 #define RUN_SIZE 96u
@@ -78,11 +78,11 @@ count_topics(const Broker *broker, bool dead)
 static bool
 is_idle(const BrokerTopic *topic, SimTime time)
 {
-    return topic->groups->len == 0 && topic->journal == NULL &&
-           topic->applied == topic->proposed &&
+    return topic->journal == NULL && topic->applied == topic->proposed &&
            !(topic->durable && topic->stored->recorded) &&
            topic->blocked.length == 0 && topic->replies == 0 &&
-           topic->broker->turn.now - topic->used > time;
+           topic->broker->turn.now - topic->used > time &&
+           !broker_subscribe_needs(topic);
 }
 
 /* Removes the idle fanout topic that was used least recently, if there is one.
@@ -96,8 +96,9 @@ remove_spare(Broker *broker)
         BrokerTopic *topic = ladder_item(node);
 
         if (topic->settings.routing.chosen == BROKER_FANOUT &&
-            is_idle(topic, SPARE_AFTER) &&
-            (spare == NULL || topic->used < spare->used)) {
+
+            (spare == NULL || topic->used < spare->used) &&
+            is_idle(topic, SPARE_AFTER)) {
             spare = topic;
         }
     }
@@ -198,6 +199,9 @@ broker_topic_is_unused(const BrokerTopic *topic)
 void
 broker_topic_remove(BrokerTopic *topic)
 {
+    if (topic->broker->serving) {
+        broker_subscribe_withdraw(topic);
+    }
     g_clear_pointer(&topic->journal, journal_remove);
     broker_topic_free(topic);
 }

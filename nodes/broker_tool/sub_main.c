@@ -15,6 +15,8 @@ static const char usage[] =
     "Prints the messages of topics such as orders, 'orders.*' or 'orders.>'.\n"
     "\n"
     "  -g, --group NAME     share the messages; the broker keeps the position\n"
+    "  --watch              only look; take nothing from the workers of a "
+    "queue\n"
     "  --start new|oldest, --offset N, --since DURATION|TIME\n"
     "                       where a new group begins\n"
     "  -n, --count N        end after N messages\n"
@@ -34,7 +36,7 @@ enum { DELIMITER_NEWLINE, DELIMITER_NUL, DELIMITER_NONE };
 static struct {
     char *group, *start, *offset, *since, *count, *wait, *delimiter, *nack;
     char *max_unacked, *delete_group, **types, **instruments;
-    gboolean raw, reject, no_ack;
+    gboolean raw, reject, no_ack, watch;
 } given;
 
 typedef struct Sub {
@@ -44,6 +46,7 @@ typedef struct Sub {
     uint64_t count, wait_ns, nack_ns, printed, missed;
     unsigned delimiter;
     bool disconnected, blocked;
+    bool wildcard; /* it has one, and has not warned of the group default */
     uint64_t held[HELD_MAX]; /* ids of messages that may not be written yet */
     unsigned held_count;
 } Sub;
@@ -161,6 +164,13 @@ warn(Sub *sub)
                                      : "connected again");
     }
     seedbed_client_metrics(sub->client, &metrics);
+    if (sub->wildcard && metrics.default_groups > 0) {
+        postal_say(POSTAL_OK,
+                   "joined the group default of a matching queue; it consumes "
+                   "messages and stays until --delete-group default (to only "
+                   "look, use --watch)");
+        sub->wildcard = false;
+    }
     if (metrics.missed > sub->missed) {
         postal_say(POSTAL_OK,
                    "missed %" PRIu64
@@ -337,6 +347,7 @@ read_arguments(Sub *sub, int argc, char **argv)
     static const char *const delimiters[] = {"newline", "nul", "none", NULL};
     const GOptionEntry entries[] = {
         POSTAL_TEXT("group", 'g', &given.group),
+        POSTAL_FLAG("watch", 0, &given.watch),
         POSTAL_TEXT("start", 0, &given.start),
         POSTAL_TEXT("offset", 0, &given.offset),
         POSTAL_TEXT("since", 0, &given.since),
@@ -362,6 +373,9 @@ read_arguments(Sub *sub, int argc, char **argv)
                   "--delimiter needs --raw");
     postal_forbid(!!given.nack + given.reject + given.no_ack > 1,
                   "use only one of --nack, --reject and --no-ack");
+    postal_forbid(given.watch && (given.group != NULL || given.reject ||
+                                  given.delete_group != NULL),
+                  "--watch takes no --group, --reject or --delete-group");
     postal_forbid(given.no_ack && given.max_unacked != NULL,
                   "use only one of --no-ack and --max-unacked");
     postal_forbid(given.delete_group != NULL &&
@@ -375,6 +389,7 @@ read_arguments(Sub *sub, int argc, char **argv)
     sub->delimiter = postal_choice("--delimiter", given.delimiter, delimiters);
     options->size = sizeof *options;
     options->group = given.group;
+    options->watch = given.watch;
     /* Without acknowledgements, the messages after the last would be lost. */
     options->no_ack = given.no_ack && given.count == NULL;
     options->max_unacked =
@@ -400,6 +415,7 @@ main(int argc, char **argv)
                                  given.delete_group, postal->timeout_ms));
     }
     patterns = g_strjoinv(" ", postal->words);
+    sub.wildcard = strpbrk(patterns, "*>") != NULL;
     code = postal_opened(seedbed_consumer_open(&sub.client, &postal->options,
                                                patterns, &sub.options));
     if (code == POSTAL_OK) {

@@ -10,6 +10,7 @@ libclient_a_SOURCES += %D%/pump.c %D%/pump.h
 libclient_a_SOURCES += %D%/seedbed_client.c %D%/seedbed_consumer.c
 libclient_a_SOURCES += %D%/seedbed_private.h %D%/seedbed_producer.c
 libclient_a_SOURCES += %D%/seedbed_setup.c
+libclient_a_SOURCES += nodes/topics/cursor.c
 libclient_a_SOURCES += %D%/standby.c %D%/standby.h
 libclient_a_CFLAGS = $(AM_CFLAGS) $(OPENSSL_CFLAGS)
 $(libclient_a_OBJECTS): LTO =

@@ -340,6 +340,7 @@ seedbed_client_metrics(SeedbedClient *client, SeedbedMetrics *metrics)
                            .received = core->received - client->filtered,
                            .filtered = client->filtered,
                            .existing_groups = core->existing_groups,
+                           .default_groups = core->default_groups,
                            .acks_lost = core->settles_lost};
     pthread_mutex_unlock(&client->standby.lock);
     memcpy(metrics, &all, MIN(all.size, sizeof all));

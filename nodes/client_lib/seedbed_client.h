@@ -94,7 +94,10 @@ typedef struct SeedbedOutcome {
 
 typedef struct SeedbedProducerOptions {
     size_t size;
-    const char *name; /* then each message needs a `sequence` (a random id) */
+    /* Identifies the producer across restarts. With a name, the caller must
+     * give each message a rising `sequence`. Without one, the producer gets a
+     * random identity. */
+    const char *name;
     uint64_t max_unconfirmed;       /* messages (65536) */
     uint64_t max_unconfirmed_bytes; /* (8 MiB) */
     uint64_t batch_bytes;           /* (256 KiB) */
@@ -130,6 +133,9 @@ typedef struct SeedbedConsumerOptions {
     size_t type_count;
     const TlvInstrument *instruments;
     size_t instrument_count;
+    /* Only watch: take no messages from the workers of a queue, and begin with
+     * new messages by default. `group` must be NULL. */
+    bool watch;
 } SeedbedConsumerOptions;
 
 typedef struct SeedbedMessage {
@@ -159,6 +165,8 @@ typedef struct SeedbedMetrics {
     uint64_t acks_lost;    /* calls that may have had no effect */
     /* Topics in which `start` had no effect, because the group existed. */
     uint64_t existing_groups;
+    /* Queues whose group "default" it has joined, because `group` is NULL. */
+    uint64_t default_groups;
 } SeedbedMetrics;
 
 /* These two do not wait for the connection. @own may be NULL. After an error,

@@ -27,6 +27,9 @@ check(const char *patterns, const SeedbedConsumerOptions *own)
         !seedbed_check_name(own->group, TOPIC_NAME_GROUP)) {
         return SEEDBED_INVALID;
     }
+    if (own->watch && own->group != NULL) {
+        return seedbed_fail(SEEDBED_INVALID, "set only one of watch and group");
+    }
     if (own->start > SEEDBED_START_TIME ||
         (own->start_offset != 0 && own->start != SEEDBED_START_OFFSET) ||
         (own->start_time_ns != 0 && own->start != SEEDBED_START_TIME)) {
@@ -66,6 +69,7 @@ seedbed_consumer_open(SeedbedClient **client, const SeedbedOptions *options,
     consumer = (PubsubConsumerSettings){
         .patterns = patterns,
         .group = copy.group,
+        .watch = copy.watch,
         .start = (BrokerStart)copy.start,
         .offset = copy.start_offset,
         .time = copy.start_time_ns,

@@ -5,6 +5,7 @@ PUBSUB_FILES += %D%/pubsub_consumer_acks.c %D%/pubsub_consumer_private.h
 PUBSUB_FILES += %D%/pubsub_deletion.c %D%/pubsub_deletion.h
 PUBSUB_FILES += %D%/pubsub_positions.c %D%/pubsub_positions.h
 PUBSUB_FILES += %D%/pubsub_producer.c %D%/pubsub_producer.h
+PUBSUB_FILES += %D%/pubsub_receipts.c %D%/pubsub_receipts.h
 libnodes_a_SOURCES += $(PUBSUB_FILES)
 
 EXTRA_DIST += %D%/README.md

@@ -80,6 +80,7 @@ typedef struct PubsubMetrics {
     uint64_t received, redelivered, missed, prefetched;
     uint64_t acknowledged, settles_lost, unsettled;
     uint64_t existing_groups; /* `count` of the first SUBSCRIBED */
+    uint64_t default_groups;  /* queues that it joined without naming a group */
 } PubsubMetrics;
 
 typedef struct PubsubRole PubsubRole;

@@ -43,6 +43,7 @@ drop_delivery(Consumer *consumer, GList *link)
     consumer->client.metrics.prefetched -= delivery->count;
     consumer->queued_bytes -= delivery->credit;
     delivery->position->missed += delivery->next.missed;
+    pubsub_positions_unref(delivery->position);
     slice_drop(&delivery->next.data);
     g_free(delivery);
     g_queue_delete_link(&consumer->deliveries, link);
@@ -57,17 +58,11 @@ on_welcome(Pubsub *client, uint64_t now G_GNUC_UNUSED,
     const PubsubConsumerSettings *settings = &consumer->settings;
 
     consumer->window = packet->size;
-    for (guint i = 0; i < consumer->positions.all->len; i++) {
-        const PubsubPosition *known = consumer->positions.all->pdata[i];
-
-        pubsub_put(client, &(BrokerPacket){.kind = BROKER_POSITION,
-                                           .topic = slice_text(known->topic),
-                                           .epoch = known->epoch,
-                                           .floor = known->floor});
-    }
+    pubsub_positions_put(consumer->positions, client);
     pubsub_put(client, &(BrokerPacket){.kind = BROKER_SUBSCRIBE,
                                        .count = settings->max_unacked,
                                        .start = settings->start,
+                                       .watch = settings->watch,
                                        .offset = settings->offset,
                                        .time = settings->time,
                                        .name = slice_text(settings->group),
@@ -107,14 +102,18 @@ on_subscribed(Consumer *consumer, uint64_t now, const BrokerPacket *packet)
     if (consumer->client.metrics.connections == 0) {
         consumer->client.metrics.existing_groups = packet->count;
     }
-    if (consumer->settings.start <= BROKER_START_NEW) {
-        consumer->settings.start = BROKER_START_OLDEST;
-    }
+    consumer->settings.start = BROKER_START_OLDEST;
     for (GList *link = consumer->deliveries.head; link != NULL; link = next) {
         next = link->next;
         if (uses_acks(consumer) && !rescue(&consumer->client, link->data)) {
             drop_delivery(consumer, link);
         }
+    }
+    pubsub_positions_prune(consumer->positions,
+                           consumer->client.metrics.attempts);
+    /* A rescued message may be a copy of one that the application holds. */
+    if (consumer->deliveries.length == 0) {
+        pubsub_receipts_prune(consumer->receipts);
     }
     pubsub_ready(&consumer->client, now);
 }
@@ -123,21 +122,31 @@ static bool
 on_position(Consumer *consumer, const BrokerPacket *packet)
 {
     PubsubPosition *position =
-        pubsub_positions_get(&consumer->positions, packet);
+        pubsub_positions_get(consumer->positions, packet);
+    uint64_t missed = packet->count, passed;
 
     if (position == NULL) {
         return false;
     }
+    consumer->client.metrics.default_groups +=
+        packet->name.size > 0 && !position->shared &&
+        consumer->settings.group[0] == '\0';
+    position->shared = packet->name.size > 0;
     /* If all messages up to the new floor were missed, no other member has
      * processed one of them. */
     if (consumer->client.state == PUBSUB_JOINING && packet->count > 0 &&
-        position->floor + packet->count == packet->floor) {
+        (!position->shared ||
+         position->floor + packet->count == packet->floor)) {
         position->gone = packet->floor;
     }
-    pubsub_positions_set_floor(position, packet->floor);
+    passed = pubsub_positions_set_floor(position, packet->floor);
+    /* The application may have acknowledged more since SUBSCRIBE. */
+    if (consumer->client.state == PUBSUB_JOINING && !position->shared) {
+        missed = MIN(missed, passed);
+    }
     position->attempt = consumer->client.metrics.attempts;
-    position->missed += packet->count;
-    consumer->client.metrics.missed += packet->count;
+    position->missed += missed;
+    consumer->client.metrics.missed += missed;
     return true;
 }
 
@@ -160,7 +169,19 @@ add_delivery(Consumer *consumer, PubsubPosition *position,
                                     .missed = position->missed},
                            .count = packet->count,
                            .urgent = packet->deliveries > 1 || packet->last,
-                           .position = position};
+                           .position = pubsub_positions_ref(position)};
+    if (!uses_acks(consumer)) {
+        pubsub_positions_see(position, packet->offset, packet->count);
+    } else if (!position->shared) {
+        pubsub_receipts_add(
+            consumer->receipts,
+            (PubsubReceipt){.id = delivery->next.id,
+                            .end = delivery->next.id + packet->count,
+                            .base = consumer->base,
+                            .epoch = packet->epoch,
+                            .offset = packet->offset,
+                            .position = position});
+    }
     position->missed = 0;
     consumer->client.metrics.prefetched += packet->count;
     g_queue_push_tail(&consumer->deliveries, delivery);
@@ -181,7 +202,7 @@ on_deliver(Consumer *consumer, uint64_t now, const BrokerPacket *packet)
         !topic_frames_check(packet->body, packet->count)) {
         return false;
     }
-    position = pubsub_positions_get(&consumer->positions, packet);
+    position = pubsub_positions_get(consumer->positions, packet);
     if (position == NULL) {
         return false;
     }
@@ -189,12 +210,15 @@ on_deliver(Consumer *consumer, uint64_t now, const BrokerPacket *packet)
         bool wanted;
 
         part.count = left;
-        wanted = uses_acks(consumer) ||
-                 pubsub_positions_see(position, part.offset, &part.count);
+        wanted =
+            !pubsub_positions_is_repeat(position, part.offset, &part.count);
         part.body =
             part.count == left ? rest : topic_frames_take(&rest, part.count);
         if (wanted) {
             last = add_delivery(consumer, position, &part);
+        } else {
+            pubsub_consumer_ack_repeats(consumer, consumer->base + part.tag,
+                                        part.count);
         }
         part.tag += part.count;
         part.offset += part.count;
@@ -230,6 +254,50 @@ advance(Consumer *consumer, uint64_t now, GList *link, uint64_t count)
     }
 }
 
+/* Moves the first @count messages at @link to a Delivery before it. */
+static void
+split(Consumer *consumer, uint64_t now, GList *link, uint64_t count)
+{
+    Delivery *rest = link->data, *front = g_memdup2(rest, sizeof *rest);
+
+    front->next.data = slice_keep(topic_frames_take(&rest->next.data, count));
+    front->count = count;
+    front->credit = rest->next.missed = 0;
+    pubsub_positions_ref(front->position);
+    g_queue_insert_before(&consumer->deliveries, link, front);
+    consumer->client.metrics.prefetched += count;
+    advance(consumer, now, link, count);
+}
+
+void
+pubsub_consumer_drop_repeats(Consumer *consumer, uint64_t now,
+                             const PubsubReceipt *acked)
+{
+    GList *next;
+
+    for (GList *link = consumer->deliveries.head; link != NULL; link = next) {
+        Delivery *delivery = link->data;
+        PubsubMessage *copy = &delivery->next;
+        uint64_t first = MAX(copy->offset, acked->offset);
+        uint64_t end = MIN(copy->offset + delivery->count,
+                           acked->offset + (acked->end - acked->id));
+
+        next = link->next;
+        if (delivery->position != acked->position ||
+            copy->epoch != acked->epoch || first >= end) {
+            continue;
+        }
+        if (first > copy->offset) {
+            split(consumer, now, link, first - copy->offset);
+        }
+        pubsub_receipts_remove(consumer->receipts, copy->id,
+                               copy->id + (end - first), false);
+        pubsub_consumer_ack_repeats(consumer, copy->id, end - first);
+        topic_frames_take(&copy->data, end - first);
+        advance(consumer, now, link, end - first);
+    }
+}
+
 static bool
 on_expired(Consumer *consumer, uint64_t now, uint64_t tag)
 {
@@ -242,6 +310,8 @@ on_expired(Consumer *consumer, uint64_t now, uint64_t tag)
         return false;
     }
     consumer->last_expired = last;
+    pubsub_receipts_remove(consumer->receipts, consumer->base + 1, last + 1,
+                           false);
     consumer->suspended = true;
     for (GList *link = consumer->deliveries.head; link != NULL; link = next) {
         Delivery *delivery = link->data;
@@ -261,6 +331,7 @@ static bool
 on_packet(Pubsub *client, uint64_t now, const BrokerPacket *packet)
 {
     Consumer *consumer = (Consumer *)client;
+    char topic[TOPIC_NAME_SIZE];
 
     switch (packet->kind) {
     case BROKER_SUBSCRIBED:
@@ -270,6 +341,10 @@ on_packet(Pubsub *client, uint64_t now, const BrokerPacket *packet)
         return true;
     case BROKER_POSITION:
         return on_position(consumer, packet);
+    case BROKER_FORGET:
+        g_tree_remove(consumer->positions,
+                      topic_name_copy(packet->topic, topic));
+        return true;
     case BROKER_DELIVER:
         return client->state != PUBSUB_JOINING &&
                on_deliver(consumer, now, packet);
@@ -288,6 +363,8 @@ on_lost(Pubsub *client)
     Consumer *consumer = (Consumer *)client;
 
     pubsub_consumer_lose_settles(consumer);
+    pubsub_receipts_remove(consumer->receipts, consumer->last_taken + 1,
+                           UINT64_MAX, false);
     consumer->base = consumer->last_delivered;
     consumer->suspended = false;
     consumer->credit = consumer->planned_calls = 0;
@@ -351,6 +428,10 @@ pubsub_consumer_take(Pubsub *client, uint64_t now, PubsubMessage *message)
         bytes_unref(consumer->lent);
         consumer->lent = bytes_ref(message->data.owner);
     }
+    if (consumer->lent_position != delivery->position) {
+        g_clear_pointer(&consumer->lent_position, pubsub_positions_unref);
+        consumer->lent_position = pubsub_positions_ref(delivery->position);
+    }
     consumer->last_taken = message->id;
     consumer->taken_at = now;
     delivery->next.missed = 0;
@@ -374,7 +455,9 @@ clear(Pubsub *client)
     }
     g_queue_clear_full(&consumer->planned, g_free);
     g_queue_clear_full(&consumer->sent, g_free);
-    pubsub_positions_clear(&consumer->positions);
+    g_tree_unref(consumer->receipts);
+    g_tree_unref(consumer->positions);
+    g_clear_pointer(&consumer->lent_position, pubsub_positions_unref);
     bytes_unref(consumer->lent);
     g_free((char *)consumer->settings.patterns);
     g_free((char *)consumer->settings.group);
@@ -394,7 +477,8 @@ pubsub_consumer_new(const PubsubSettings *settings,
     Consumer *consumer = g_new0(Consumer, 1);
 
     pubsub_init(&consumer->client, &role, settings);
-    pubsub_positions_init(&consumer->positions);
+    consumer->positions = pubsub_positions_new();
+    consumer->receipts = pubsub_receipts_new();
     consumer->settings = *own;
     consumer->settings.patterns = g_strdup(own->patterns);
     consumer->settings.group = g_strdup(own->group ?: "");

@@ -4,7 +4,10 @@
  * A connection may end while messages wait for the application. Without
  * acknowledgements, the application still gets them. With acknowledgements,
  * the broker delivers them again. So the application gets the old copies only
- * if the next connection shows that the broker no longer has them. */
+ * if the next connection shows that the broker no longer has them.
+ *
+ * In a private group, the application never gets a message again that it has
+ * acknowledged before it expired, even if the connection had ended by then. */
 #ifndef SEEDBED_PUBSUB_CONSUMER_H
 #define SEEDBED_PUBSUB_CONSUMER_H
 
@@ -13,7 +16,7 @@
 /* See DELIVER in proto/broker.proto. */
 typedef struct PubsubMessage {
     Slice data;        /* valid until the next take, or use slice_keep() */
-    const char *topic; /* valid as long as the consumer */
+    const char *topic; /* valid until the next take */
     uint64_t id;       /* from 1; unlike a tag, it rises over all connections */
     uint64_t epoch, offset, producer, sequence, time, priority, deliveries;
     uint64_t missed; /* messages of the topic that were lost before this one */
@@ -31,6 +34,7 @@ typedef struct PubsubSettled {
 typedef struct PubsubConsumerSettings {
     const char *patterns; /* with a space between them */
     const char *group;    /* or NULL */
+    bool watch;           /* private groups in queues, too */
     BrokerStart start;
     uint64_t offset, time;
     uint64_t max_unacked; /* 0: no acknowledgements */
@@ -52,7 +56,7 @@ bool pubsub_consumer_has_expired(const Pubsub *client, uint64_t id);
 bool pubsub_consumer_take(Pubsub *client, uint64_t now, PubsubMessage *message);
 
 /* Plans @action for the message @id; @delay is for BROKER_NACK. Returns false,
- * and does nothing, unless the message was taken from the present connection
+ * and sends nothing, unless the message was taken from the present connection
  * with acknowledgements, and has not expired. All actions have their result
  * when the metric `unsettled` is 0. */
 bool pubsub_consumer_settle(Pubsub *client, uint64_t now, uint64_t id,

@@ -121,6 +121,53 @@ merge(Settle *last, const Settle *next)
     return true;
 }
 
+void
+pubsub_consumer_ack_repeats(Consumer *consumer, uint64_t id, uint64_t count)
+{
+    Settle settle = {.tag = id - consumer->base,
+                     .count = count,
+                     .calls = count,
+                     .action = BROKER_ACK};
+
+    if (uses_acks(consumer) && id > consumer->base) {
+        g_queue_push_tail(&consumer->planned,
+                          g_memdup2(&settle, sizeof settle));
+        consumer->client.metrics.unsettled++;
+        consumer->due = 0;
+    }
+}
+
+/* Notes the action for private groups. If the connection of @last has ended,
+ * new copies of the messages may be waiting already. */
+static void
+remember(Consumer *consumer, uint64_t now, uint64_t last, const Settle *settle)
+{
+    bool done = settle->action == BROKER_ACK;
+    const PubsubReceipt *found;
+
+    if (last > consumer->base) {
+        pubsub_receipts_remove(consumer->receipts,
+                               settle->cumulative ? consumer->base + 1 : last,
+                               last + 1, done);
+        return;
+    }
+    found = ladder_above(consumer->receipts, last);
+    for (uint64_t id = settle->cumulative && found != NULL ? found->base + 1
+                                                           : last;
+         id <= last && (found = ladder_above(consumer->receipts, id)) != NULL &&
+         found->id <= last;) {
+        PubsubReceipt part = *found;
+
+        part.id = MAX(found->id, id);
+        part.offset += part.id - found->id;
+        part.end = id = MIN(found->end, last + 1);
+        if (done) {
+            pubsub_consumer_drop_repeats(consumer, now, &part);
+        }
+        pubsub_receipts_remove(consumer->receipts, part.id, part.end, done);
+    }
+}
+
 static bool
 plan(Consumer *consumer, uint64_t now, uint64_t id, Settle *settle)
 {
@@ -128,6 +175,9 @@ plan(Consumer *consumer, uint64_t now, uint64_t id, Settle *settle)
     GList *last = consumer->planned.tail;
     bool urgent;
 
+    if (id <= consumer->last_taken && settle->action != BROKER_TOUCH) {
+        remember(consumer, now, id, settle);
+    }
     if (id == consumer->last_taken && settle->action != BROKER_TOUCH) {
         pubsub_consumer_resume(consumer);
     }

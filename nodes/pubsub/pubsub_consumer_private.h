@@ -4,16 +4,17 @@
 #define SEEDBED_PUBSUB_CONSUMER_PRIVATE_H
 
 #include "nodes/pubsub/pubsub_consumer.h"
-#include "nodes/pubsub/pubsub_positions.h"
+#include "nodes/pubsub/pubsub_receipts.h"
 #include "nodes/pubsub/pubsub_role.h"
 
 typedef struct Consumer {
     Pubsub client;
     PubsubConsumerSettings settings; /* owns its texts */
-    PubsubPositions positions;
+    GTree *positions, *receipts;
     GQueue deliveries;
     uint64_t queued_bytes;
-    Bytes *lent; /* the buffer of the last message taken */
+    Bytes *lent;                   /* the buffer of the last message taken */
+    PubsubPosition *lent_position; /* has the name of its topic */
     /* Ids. A tag of this connection is the id minus `base`. */
     uint64_t base, last_delivered, last_taken, last_urgent, last_expired;
     bool suspended; /* the broker waits for RESUME */
@@ -30,6 +31,13 @@ uses_acks(const Consumer *consumer)
     return consumer->settings.max_unacked > 0;
 }
 
+/* Acknowledges @count messages from @id on, if they are of this connection. The
+ * application has acknowledged earlier copies of them. */
+void pubsub_consumer_ack_repeats(Consumer *consumer, uint64_t id,
+                                 uint64_t count);
+/* Drops the waiting copies of the messages of @acked. */
+void pubsub_consumer_drop_repeats(Consumer *consumer, uint64_t now,
+                                  const PubsubReceipt *acked);
 /* Adds the planned actions to the output. */
 void pubsub_consumer_put_settles(Consumer *consumer);
 /* Handles SETTLED. Returns false if @packet breaks the protocol. */

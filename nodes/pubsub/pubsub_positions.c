@@ -2,109 +2,149 @@
 /* The table of a consumer's topics. */
 #include "nodes/pubsub/pubsub_positions.h"
 
-#define RANGES_MAX 1024u
+#include "nodes/pubsub/pubsub_role.h"
 
-typedef struct Range {
-    uint64_t first, end;
-} Range;
+/* The messages of other members leave gaps that may never close. */
+#define SHARED_RANGES_MAX 1024
 
 static void
-free_position(void *data)
+clear_position(void *position)
 {
-    PubsubPosition *position = data;
-
-    g_array_unref(position->seen);
-    g_free(position);
-}
-
-void
-pubsub_positions_init(PubsubPositions *positions)
-{
-    positions->all = g_ptr_array_new_with_free_func(free_position);
-    positions->by_topic = g_hash_table_new(g_str_hash, g_str_equal);
-}
-
-void
-pubsub_positions_clear(PubsubPositions *positions)
-{
-    g_hash_table_unref(positions->by_topic);
-    g_ptr_array_unref(positions->all);
+    cursor_free(((PubsubPosition *)position)->done);
 }
 
 PubsubPosition *
-pubsub_positions_get(PubsubPositions *positions, const BrokerPacket *packet)
+pubsub_positions_ref(PubsubPosition *position)
+{
+    return g_rc_box_acquire(position);
+}
+
+void
+pubsub_positions_unref(PubsubPosition *position)
+{
+    g_rc_box_release_full(position, clear_position);
+}
+
+static void
+end_position(void *position)
+{
+    ((PubsubPosition *)position)->ended = true;
+    pubsub_positions_unref(position);
+}
+
+static int
+compare_topics(const void *left, const void *right, void *unused G_GNUC_UNUSED)
+{
+    return strcmp(left, right);
+}
+
+GTree *
+pubsub_positions_new(void)
+{
+    return g_tree_new_full(compare_topics, NULL, NULL, end_position);
+}
+
+static void
+reset(PubsubPosition *position)
+{
+    position->floor = position->gone = 0;
+    cursor_free(position->done);
+    position->done = cursor_new();
+}
+
+PubsubPosition *
+pubsub_positions_get(GTree *positions, const BrokerPacket *packet)
 {
     char topic[TOPIC_NAME_SIZE];
-    PubsubPosition *position = g_hash_table_lookup(
-        positions->by_topic, topic_name_copy(packet->topic, topic));
+    PubsubPosition *position =
+        g_tree_lookup(positions, topic_name_copy(packet->topic, topic));
 
     if (position == NULL) {
         if (topic_name_check(packet->topic, TOPIC_NAME_TOPIC) != NULL) {
             return NULL;
         }
-        position = g_new0(PubsubPosition, 1);
-        position->seen = g_array_new(FALSE, FALSE, sizeof(Range));
-        g_ptr_array_add(positions->all, position);
-        g_hash_table_insert(positions->by_topic,
-                            topic_name_copy(packet->topic, position->topic),
-                            position);
+        position = g_rc_box_new0(PubsubPosition);
+        position->done = cursor_new();
+        g_tree_insert(positions,
+                      topic_name_copy(packet->topic, position->topic),
+                      position);
     }
     if (position->epoch != packet->epoch) {
         position->epoch = packet->epoch;
-        position->floor = position->gone = 0;
-        g_array_set_size(position->seen, 0);
+        reset(position);
     }
     return position;
 }
 
-/* Returns the number of ranges that lie wholly below @offset. */
-static guint
-count_below(const GArray *seen, uint64_t offset)
+void
+pubsub_positions_prune(GTree *positions, uint64_t attempt)
 {
-    guint low = 0, high = seen->len;
+    PubsubPosition *next;
 
-    while (low < high) {
-        guint middle = (low + high) / 2;
-
-        if (g_array_index(seen, Range, middle).end <= offset) {
-            low = middle + 1;
-        } else {
-            high = middle;
+    for (PubsubPosition *at = ladder_first(positions); at != NULL; at = next) {
+        next = ladder_item(g_tree_upper_bound(positions, at->topic));
+        if (at->attempt != attempt) {
+            g_tree_remove(positions, at->topic);
         }
     }
-    return low;
 }
 
 void
-pubsub_positions_set_floor(PubsubPosition *position, uint64_t floor)
+pubsub_positions_put(GTree *positions, Pubsub *client)
 {
-    guint count = count_below(position->seen, floor);
+    LADDER_EACH (node, positions) {
+        const PubsubPosition *known = ladder_item(node);
+        BrokerPacket packet = {.kind = BROKER_POSITION,
+                               .topic = slice_text(known->topic),
+                               .epoch = known->epoch,
+                               .floor = known->floor};
+        CursorRange range;
 
-    position->floor = floor;
-    if (count > 0) {
-        g_array_remove_range(position->seen, 0, count);
+        pubsub_put(client, &packet);
+        for (packet.offset = known->floor;
+             !known->shared && packet.offset < UINT64_MAX;
+             packet.offset = range.end) {
+            range = cursor_at(known->done, packet.offset);
+            packet.count = range.end - packet.offset;
+            if (range.done) {
+                pubsub_put(client, &packet);
+            }
+        }
     }
 }
 
-bool
-pubsub_positions_see(PubsubPosition *position, uint64_t offset, uint64_t *count)
+uint64_t
+pubsub_positions_set_floor(PubsubPosition *position, uint64_t floor)
 {
-    GArray *seen = position->seen;
-    guint at = count_below(seen, offset);
+    uint64_t before;
 
-    if (at < seen->len) {
-        Range next = g_array_index(seen, Range, at);
+    /* After damage to its log, the broker may give offsets again. */
+    if (floor < position->floor) {
+        reset(position);
+    }
+    position->floor = floor;
+    before = position->done->floor + position->done->done;
+    cursor_raise(position->done, floor);
+    return position->done->floor + position->done->done - before;
+}
 
-        if (next.first <= offset) {
-            *count = MIN(*count, next.end - offset);
-            return false;
-        }
-        *count = MIN(*count, next.first - offset);
+bool
+pubsub_positions_is_repeat(const PubsubPosition *position, uint64_t offset,
+                           uint64_t *count)
+{
+    CursorRange range = offset < position->floor
+                            ? (CursorRange){.end = position->floor}
+                            : cursor_at(position->done, offset);
+
+    *count = MIN(*count, range.end - offset);
+    return range.done;
+}
+
+void
+pubsub_positions_see(PubsubPosition *position, uint64_t offset, uint64_t count)
+{
+    if (!position->shared ||
+        g_tree_nnodes(position->done->ranges) < SHARED_RANGES_MAX) {
+        cursor_finish(position->done, offset, offset + count);
     }
-    if (at > 0 && g_array_index(seen, Range, at - 1).end == offset) {
-        g_array_index(seen, Range, at - 1).end += *count;
-    } else if (seen->len < RANGES_MAX) {
-        g_array_insert_vals(seen, at, &(Range){offset, offset + *count}, 1);
-    }
-    return true;
 }

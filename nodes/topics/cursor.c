@@ -78,6 +78,12 @@ cursor_raise(Cursor *cursor, uint64_t floor)
 }
 
 void
+cursor_finish(Cursor *cursor, uint64_t offset, uint64_t end)
+{
+    set(cursor, (CursorRange){.offset = offset, .end = end, .done = true});
+}
+
+void
 cursor_apply(Cursor *cursor, const TopicRecord *record)
 {
     cursor_raise(cursor, record->floor);

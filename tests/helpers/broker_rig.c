@@ -59,6 +59,7 @@ on_send(BrokerRig *rig, const Effect *effect)
     status = seedbed__broker__status__descriptor.values[packet->status].name;
     if (packet->kind == SEEDBED__BROKER__KIND__DELIVER) {
         rig->delivered = effect->parts[1];
+        rig->epoch = packet->epoch;
         say_delivery(rig, link, packet);
     } else if (packet->kind == SEEDBED__BROKER__KIND__CONFIRM) {
         say(rig, link, "%s %" PRIu64,
@@ -67,6 +68,9 @@ on_send(BrokerRig *rig, const Effect *effect)
     } else if (packet->kind == SEEDBED__BROKER__KIND__POSITION &&
                packet->count > 0) {
         say(rig, link, "missed %" PRIu64, packet->count);
+    } else if (packet->kind == SEEDBED__BROKER__KIND__FORGET) {
+        say(rig, link, "forget %.*s", (int)packet->topic.len,
+            (const char *)packet->topic.data);
     } else if (packet->kind == SEEDBED__BROKER__KIND__EXPIRED) {
         say(rig, link, "expired %" PRIu64, packet->tag);
     } else if (packet->kind == SEEDBED__BROKER__KIND__PING &&
@@ -358,6 +362,9 @@ send_line(BrokerRig *rig, unsigned client, const char *line)
     }
     packet.delay *= SIM_MS;
     packet.time *= SIM_MS;
+    if (packet.kind == BROKER_POSITION && packet.epoch == 0) {
+        packet.epoch = rig->epoch;
+    }
     if (packet.kind == BROKER_PUBLISH) {
         for (; packet.count < packet.body.size; packet.count++) {
             g_byte_array_append(

@@ -64,6 +64,9 @@ clients:
     start: "0..1 s"
     config: {topics: "news.>", from: {choose: [new, oldest]}, acks: {choose: [none, single]}, prefetch: 3,
              processing: "0..20 ms", stall_every: "1 s", stall: "50..400 ms", calm: "4 s", backoff: "100 ms"}
+  - program: consumer
+    config: {topics: "news.>", acks: {choose: [single, cumulative, shuffled]}, prefetch: 16,
+             processing: "0..4 ms", nack: "3%", nack_delay: "0..300 ms", backoff: "100 ms"}
 
 faults:
   stop: "4 s"

@@ -137,6 +137,7 @@ put_subscribe(GString *out, const BrokerPacket *packet)
               packet->start == BROKER_START_OFFSET);
     put_time(out, "time ",
              packet->start == BROKER_START_TIME ? packet->time : 0);
+    put_text(out, "", slice_text(packet->watch ? "only watches" : ""));
     put(out, "prefetch ", packet->count);
     if (packet->count == 0) {
         item(out, "no acknowledgements");
@@ -177,7 +178,11 @@ put_packet(GString *out, const BrokerPacket *packet, bool from_broker)
         break;
     case BROKER_POSITION:
         put_number(out, "done below ", packet->floor);
-        put(out, "missed ", packet->count);
+        if (from_broker) {
+            put(out, "missed ", packet->count);
+        } else {
+            put_range(out, "done with offset ", packet->offset, packet->count);
+        }
         put(out, "epoch ", packet->epoch);
         break;
     case BROKER_DELIVER:
@@ -217,7 +222,7 @@ message_words(G_GNUC_UNUSED Channel channel, GString *name, GString *says,
     static const char *const kinds[] = {
         "hello",     "welcome",    "ping",     "bye",     "publish", "confirm",
         "subscribe", "subscribed", "position", "deliver", "credit",  "settle",
-        "settled",   "delete",     "deleted",  "expired", "resume"};
+        "settled",   "delete",     "deleted",  "expired", "resume",  "forget"};
     BrokerPacket packet;
 
     if (!broker_packet_read(slice_of(data, size), &packet) ||

@@ -127,15 +127,15 @@ on_outcome(Tracker *tracker, NodeId id, const uint64_t *values)
     }
 }
 
-/* Without acknowledgements, a private group gets each offset at most once. */
+/* Returns true if @message has one offset, and the group is private. */
 static bool
 comes_once(const TrackedClient *client, const TrackedMessage *message)
 {
     const TrackedGroup *group =
         g_hash_table_lookup(client->link->groups, message->topic);
 
-    return client->link->prefetch == 0 && group != NULL &&
-           group->owner != NULL && !group->log->cut && message->arrivals == 1;
+    return group != NULL && group->owner != NULL && !group->log->cut &&
+           message->arrivals == 1;
 }
 
 static void
@@ -163,7 +163,13 @@ on_taken(Tracker *tracker, NodeId id, const uint64_t *values, Slice name)
             "the application gets a message that the broker has taken back");
     }
     flags = tracker_client_flags(tracker, id, message);
-    if ((*flags & TRACKED_TAKEN) && comes_once(client, message)) {
+    if ((*flags & TRACKED_FINISHED) && comes_once(client, message)) {
+        tracker_violate(
+            tracker, "client-library", at,
+            "the application gets a message that it has acknowledged");
+    }
+    if ((*flags & TRACKED_TAKEN) && client->link->prefetch == 0 &&
+        comes_once(client, message)) {
         tracker_violate(tracker, "client-library", at,
                         "the application gets the message twice, although it "
                         "uses no acknowledgements");
@@ -175,6 +181,15 @@ on_taken(Tracker *tracker, NodeId id, const uint64_t *values, Slice name)
     tracker->taken++;
 }
 
+/* An acknowledgement no longer applies to the ids from @first to @last. */
+static void
+give_back(TrackedClient *client, uint64_t first, uint64_t last)
+{
+    for (uint64_t at = first; at <= last && at < client->taken->len; at++) {
+        client->taken->pdata[at] = NULL;
+    }
+}
+
 static void
 on_ack(const Tracker *tracker, NodeId id, uint64_t last, bool cumulative)
 {
@@ -184,7 +199,8 @@ on_ack(const Tracker *tracker, NodeId id, uint64_t last, bool cumulative)
          at <= last && at < client->taken->len; at++) {
         if (client->taken->pdata[at] != NULL) {
             *tracker_client_flags(tracker, id, client->taken->pdata[at]) |=
-                TRACKED_ACKED;
+                TRACKED_ACKED |
+                (at == last || at > client->base ? TRACKED_FINISHED : 0);
         }
     }
     client->acked_through = cumulative ? last : client->acked_through;
@@ -213,6 +229,8 @@ on_fact(Tracker *tracker, NodeId id, const Effect *probe)
     case PROBE_MESSAGE_SETTLE:
         if (values[3] == BROKER_ACK) {
             on_ack(tracker, id, values[0], values[1] != 0);
+        } else if (values[3] != BROKER_TOUCH) {
+            give_back(client, values[0], values[0]);
         }
         break;
     case PROBE_MESSAGE_MISSED:
@@ -265,6 +283,8 @@ tracker_client_input(Tracker *tracker, NodeId id)
         if (packet.kind == BROKER_DELIVER) {
             client->last_tag += packet.count;
         } else if (packet.kind == BROKER_EXPIRED) {
+            give_back(client, client->base + client->expired_tag + 1,
+                      client->base + packet.tag);
             client->expired_tag = packet.tag;
         }
     }

@@ -85,6 +85,7 @@ check_topic(Drain *drain, const TrackedClient *client,
         if (!is_due(drain, message)) {
             all_due = false;
         } else if (!message->damaged &&
+                   (message->log == NULL || !message->log->ended) &&
                    tracker_log_binds(message->pledge, message)) {
             check_message(drain, link, group, message);
         }

@@ -219,6 +219,62 @@ find(const TrackedLog *log, const TrackedLink *link, const char *name)
     return NULL;
 }
 
+/* Returns the flags of the consumer for the message at @offset. */
+static unsigned
+flags_at(const Tracker *tracker, const TrackedGroup *group, uint64_t offset)
+{
+    const TrackedMessage *message = tracker_slot(group->log, offset)->message;
+
+    return message != NULL
+               ? *tracker_client_flags(tracker, group->owner->client, message)
+               : 0;
+}
+
+/* Marks the offsets that the owner of @group resumes with. Returns how many are
+ * below the floor of @packet. */
+static uint64_t
+restore(Tracker *tracker, TrackedGroup *group, const BrokerPacket *packet)
+{
+    const TrackedLink *link = group->owner;
+    uint64_t count = 0;
+
+    for (unsigned i = 0; i < link->ranges->len; i++) {
+        TrackedRange range = g_array_index(link->ranges, TrackedRange, i);
+
+        if (range.topic != group->log->topic || range.epoch != packet->epoch) {
+            continue;
+        }
+        for (uint64_t offset = range.offset; offset < range.end; offset++) {
+            if (link->prefetch > 0 &&
+                !(flags_at(tracker, group, offset) & TRACKED_ACKED)) {
+                tracker_violate(tracker, "client-library",
+                                tracker_at_group(group, offset, link->client),
+                                "the consumer skips a message that its "
+                                "application has not acknowledged");
+            }
+            *tracker_mark(group, offset) =
+                (TrackedMark){.acked = true, .done = true, .settled = true};
+            count += offset < packet->floor;
+        }
+    }
+    return count;
+}
+
+/* Forgets the marks from @start on. Acknowledgements stay, so such a message
+ * may be neither delivered nor missed. */
+static void
+reset_marks(const Tracker *tracker, TrackedGroup *group, uint64_t start)
+{
+    for (uint64_t offset = start; offset < group->base + group->marks->len;
+         offset++) {
+        TrackedMark *mark = tracker_mark(group, offset);
+        bool done = mark->acked &&
+                    (flags_at(tracker, group, offset) & TRACKED_FINISHED);
+
+        *mark = (TrackedMark){.acked = done, .done = done, .settled = done};
+    }
+}
+
 /* A private group begins again on each connection. */
 static void
 begin(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
@@ -234,6 +290,14 @@ begin(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
     } else {
         start = due_start(tracker, link, group, claimed);
     }
+    if (resumed == NULL || start < group->base || start > group->floor) {
+        group->base = start;
+        g_array_set_size(group->marks, 0);
+    }
+    if (group->owner != NULL && !group->log->cut) {
+        reset_marks(tracker, group, start);
+        claimed -= restore(tracker, group, packet);
+    }
     if (start != claimed && !group->log->cut &&
         (start > claimed || !group->log->topic->drops)) {
         tracker_violate(
@@ -242,10 +306,6 @@ begin(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
             "the group has to begin here, but begins at offset %" PRIu64,
             claimed);
     }
-    if (resumed == NULL || start < group->base || start > group->floor) {
-        group->base = start;
-    }
-    g_array_set_size(group->marks, (guint)(start - group->base));
     change_tenure(group);
     memset(group->high, 0, sizeof group->high);
     group->floor = start;
@@ -293,10 +353,29 @@ count_holes(const Tracker *tracker, const TrackedGroup *group)
 
     for (uint64_t offset = group->floor; offset < group->log->slots->len;
          offset++) {
-        count += tracker_slot(group->log, offset)->damaged ||
-                 tracker_group_came_late(tracker, group, offset);
+        count += (group->owner == NULL || !tracker_mark(group, offset)->done) &&
+                 (tracker_slot(group->log, offset)->damaged ||
+                  tracker_group_came_late(tracker, group, offset));
     }
     return count;
+}
+
+/* A topic may end only if the group is done with all its messages. */
+void
+tracker_group_forget(Tracker *tracker, TrackedLink *link,
+                     const BrokerPacket *packet)
+{
+    TrackedTopic *topic = tracker_topic(tracker, packet->topic);
+    TrackedGroup *group = g_hash_table_lookup(link->groups, topic);
+
+    if (tracker_group_is_served(group, link) && group->log->tenure != NULL) {
+        tracker_group_advance(tracker, link, group,
+                              MAX(group->floor, group->log->visible));
+        group->log->ended = true;
+        g_hash_table_remove(link->tenure->logs, topic);
+    }
+    g_hash_table_remove(link->groups, topic);
+    g_hash_table_remove(link->positions, topic);
 }
 
 void

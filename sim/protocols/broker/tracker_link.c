@@ -19,6 +19,7 @@ open_link(Tracker *tracker, LinkId id)
     frame_init(&link->out, BROKER_PACKET_MAX);
     link->positions = g_hash_table_new_full(NULL, NULL, NULL, g_free);
     link->groups = g_hash_table_new(NULL, NULL);
+    link->ranges = g_array_new(false, false, sizeof(TrackedRange));
     link->tags = g_array_new(false, false, sizeof(TrackedTag));
     g_ptr_array_add(tracker->links, link);
     g_tree_insert(tracker->nodes[link->node].links, link, link);
@@ -49,6 +50,7 @@ tracker_link_free(void *item)
     g_strfreev(link->patterns);
     g_hash_table_unref(link->positions);
     g_hash_table_unref(link->groups);
+    g_array_unref(link->ranges);
     g_array_unref(link->tags);
     g_queue_clear_full(&link->settles, g_free);
     g_free(link);
@@ -121,6 +123,9 @@ from_broker(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
     case BROKER_POSITION:
         tracker_group_position(tracker, link, packet);
         break;
+    case BROKER_FORGET:
+        tracker_group_forget(tracker, link, packet);
+        break;
     case BROKER_DELIVER:
         tracker_delivery(tracker, link, packet);
         break;
@@ -175,6 +180,12 @@ from_client(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
         tracker_log_publish(tracker, link, packet);
         break;
     case BROKER_POSITION:
+        g_array_append_vals(
+            link->ranges,
+            &(TrackedRange){tracker_topic(tracker, packet->topic),
+                            packet->epoch, packet->offset,
+                            packet->offset + packet->count},
+            1);
         g_hash_table_insert(link->positions,
                             tracker_topic(tracker, packet->topic),
                             g_memdup2(packet, sizeof *packet));

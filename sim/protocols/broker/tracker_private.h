@@ -81,7 +81,8 @@ struct TrackedLog {
     SimTime used;
     GPtrArray *groups;
     bool damaged;
-    bool cut; /* damage looked like an unfinished write; no promise is left */
+    bool ended; /* the broker has removed the idle topic */
+    bool cut;   /* damage looked like an unfinished write; no promise is left */
 };
 
 /* One offset, for one group. */
@@ -129,6 +130,12 @@ typedef struct TrackedTag {
     bool open; /* no SETTLE or EXPIRED has named it */
 } TrackedTag;
 
+/* A consumer that resumes says that it is done with these offsets. */
+typedef struct TrackedRange {
+    const TrackedTopic *topic;
+    uint64_t epoch, offset, end;
+} TrackedRange;
+
 /* A connection, as the broker's end sees it. */
 struct TrackedLink {
     LinkId id;
@@ -144,6 +151,7 @@ struct TrackedLink {
     char group[TOPIC_NAME_SIZE];
     uint64_t start, offset, prefetch;
     GHashTable *positions; /* BrokerPacket without slices, by TrackedTopic */
+    GArray *ranges;        /* TrackedRange */
     GHashTable *groups;    /* TrackedGroup by TrackedTopic */
     GArray *tags;          /* TrackedTag; tag 1 is first */
     unsigned first_open;
@@ -151,7 +159,11 @@ struct TrackedLink {
     GQueue settles;   /* that have no answer yet */
 };
 
-enum { TRACKED_TAKEN = 1, TRACKED_ACKED = 2 };
+enum {
+    TRACKED_TAKEN = 1,
+    TRACKED_ACKED = 2,
+    TRACKED_FINISHED = 4, /* acknowledged in time by this process */
+};
 
 typedef struct TrackedClient {
     bool known, running, ready;
@@ -311,6 +323,8 @@ bool tracker_group_came_late(const Tracker *tracker, const TrackedGroup *group,
                              uint64_t offset);
 void tracker_group_position(Tracker *tracker, TrackedLink *link,
                             const BrokerPacket *packet);
+void tracker_group_forget(Tracker *tracker, TrackedLink *link,
+                          const BrokerPacket *packet);
 void tracker_group_advance(Tracker *tracker, const TrackedLink *link,
                            TrackedGroup *group, uint64_t floor);
 void tracker_group_free(void *group);

@@ -35,6 +35,7 @@ sub t -g a.b|found the group
 sub t -n 0|from 1 to
 sub t --offset 1 --start new|only one of
 sub t --instrument AAPL|VENUE:TYPE:ASSET
+sub t --watch -g g|--watch takes no --group
 sub t --nonsense|Unknown option
 END
 for command in 'pub t m' 'sub t' 'sub t --delete-group g'; do
@@ -61,7 +62,12 @@ tells 'cannot write to standard output: No space'
 expect 0 sub orders -g kitchen -n 2 --reject
 prints '[orders 3, delivery 2] order 4' '[orders 4] order 5'
 expect 4 seedbed-sub orders -g kitchen -n 1 --wait 50ms
+expect 0 sub 'dead.>' -n 2 --raw --watch --start oldest
+prints 'order 4' 'order 5'
+[ ! -s stderr ] || fail "a notice for a watcher: $(cat stderr)"
+expect 1 sub dead.orders.kitchen --delete-group default
 expect 0 sub 'dead.>' -n 2 --raw --nack 100ms
+tells 'joined the group default .* --watch'
 prints 'order 4' 'order 5'
 expect 0 sub 'dead.>' -n 2 --raw
 prints 'order 4' 'order 5'
@@ -74,7 +80,7 @@ prints 'order 1'
 [ ! -s stderr ] || fail "a notice for a new group: $(cat stderr)"
 expect 0 sub orders -g kitchen --offset 0 -n 1
 tells '--offset is ignored in 1 topic where the group kitchen already exists'
-expect 0 sub 'dead.>' --start oldest --wait 1ms
+expect 0 sub dead.orders.kitchen --start oldest --wait 1ms
 tells '--start is ignored .* group default'
 for command in 'put k v' 'put k v --session' 'get k' members; do
     # shellcheck disable=SC2086

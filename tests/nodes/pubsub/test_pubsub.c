@@ -124,16 +124,24 @@ consumer(uint64_t max_unacked)
     SAY(BROKER_SUBSCRIBED);
 }
 
-static void
+/* Returns a bit for each offset from @floor on that the client is done with. */
+static unsigned
 resubscribe(uint64_t max_unacked, uint64_t floor, uint64_t epoch)
 {
+    unsigned done = 0;
+
     reconnect();
     EXPECT(BROKER_POSITION, .epoch = 7, .floor = floor);
-    EXPECT(BROKER_SUBSCRIBE, .count = max_unacked,
-           .start = BROKER_START_OLDEST);
+    while (hear() && heard.kind == BROKER_POSITION) {
+        done |= ((1u << heard.count) - 1) << (heard.offset - floor);
+    }
+    ck_assert(is(&(BrokerPacket){.kind = BROKER_SUBSCRIBE,
+                                 .count = max_unacked,
+                                 .start = BROKER_START_OLDEST}));
     SAY(BROKER_POSITION, .topic = slice_text("t"), .epoch = epoch,
         .floor = floor);
     SAY(BROKER_SUBSCRIBED);
+    return done;
 }
 
 /* Each message is one byte, its offset. */
@@ -433,6 +441,8 @@ START_TEST(resuming_with_acks)
     uint64_t old;
 
     consumer(100);
+    SAY(BROKER_POSITION, .topic = slice_text("t"), .epoch = 7,
+        .name = slice_text("default"));
     deliver(1, 10, 3, 1);
     old = take(10).id;
     ack(old);
@@ -448,12 +458,73 @@ START_TEST(resuming_with_acks)
 }
 END_TEST
 
+START_TEST(resuming_a_private_group)
+{
+    consumer(100);
+    deliver(1, 10, 8, 1);
+    for (unsigned offset = 10; offset < 17; offset++) {
+        take(offset);
+    }
+    pubsub_consumer_settle(client, now, 1, BROKER_NACK, 0);
+    ack(4);
+    pubsub_consumer_ack_through(client, now, 2);
+    EQ(resubscribe(100, 10, 7), 0xa);
+    /* Late acknowledgements, before and after the new copy arrives. */
+    ack(3);
+    deliver(1, 12, 1, 1);
+    deliver(2, 14, 4, 1);
+    ack(6);
+    EXPECT(BROKER_SETTLE, .tag = 1, .count = 1);
+    EXPECT(BROKER_SETTLE, .tag = 3, .count = 1);
+    take(14);
+    pubsub_consumer_ack_through(client, now, 7);
+    take(17);
+    ck_assert(!pubsub_consumer_has_message(client));
+}
+END_TEST
+
+START_TEST(late_acks_of_removed_messages)
+{
+    consumer(100);
+    deliver(1, 10, 2, 1);
+    take(10);
+    take(11);
+    resubscribe(100, 10, 7);
+    deliver(1, 10, 2, 1);
+    reconnect();
+    ack(1);
+    SAY(BROKER_POSITION, .topic = slice_text("t"), .epoch = 7, .floor = 13,
+        .count = 3);
+    SAY(BROKER_SUBSCRIBED);
+    ack(2);
+    ck_assert(!pubsub_consumer_has_message(client));
+    EQ(client->metrics.missed, 1);
+}
+END_TEST
+
+/* The broker ends the topic, or has not got it on the next connection. */
+START_TEST(forgetting_a_topic)
+{
+    consumer(0);
+    deliver(1, 10, 1, 1);
+    if (_i == 0) {
+        SAY(BROKER_FORGET, .topic = slice_text("t"));
+    } else {
+        reconnect();
+        SAY(BROKER_SUBSCRIBED);
+    }
+    ck_assert_str_eq(take(10).topic, "t");
+    reconnect();
+    EXPECT(BROKER_SUBSCRIBE, .start = BROKER_START_OLDEST);
+}
+END_TEST
+
 START_TEST(resuming_without_acks)
 {
     consumer(0);
     deliver(1, 11, 2, 1);
     take(11);
-    resubscribe(0, 10, 7);
+    EQ(resubscribe(0, 10, 7), 0x6);
     deliver(1, 10, 4, 1);
     take(12);
     take(10);
@@ -487,6 +558,9 @@ main(void)
     tcase_add_test(t, credit_and_missed);
     tcase_add_test(t, resuming_with_acks);
     tcase_add_test(t, resuming_without_acks);
+    tcase_add_test(t, resuming_a_private_group);
+    tcase_add_loop_test(t, forgetting_a_topic, 0, 2);
+    tcase_add_test(t, late_acks_of_removed_messages);
     tcase_add_test(t, expiry);
     tcase_add_test(t, slow_work_is_acknowledged_at_once);
     suite_add_tcase(suite, t);
