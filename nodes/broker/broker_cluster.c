@@ -259,6 +259,11 @@ broker_cluster_begin(BrokerCluster *cluster, const Input *input)
         MIN(wanted->snapshot_trailing,
             cluster->heavy ? HEAVY_TRAILING : UINT64_MAX);
     cluster->refused = cluster->refused && cluster->broker->serving;
+    if (BUG(BROKER_STALE_REPLICA)) {
+        cluster->raft->votes_blindly =
+            input->kind == INPUT_START ||
+            (cluster->raft->votes_blindly && cluster->raft->leader == 0);
+    }
     raft_begin(cluster->raft, input);
 }
 

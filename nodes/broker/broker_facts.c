@@ -26,6 +26,15 @@ broker_facts_serving(Broker *broker)
 }
 
 void
+broker_facts_topic(const BrokerTopic *topic)
+{
+    Turn *turn = &topic->broker->turn;
+
+    effects_probe(turn->fx, PROBE_BROKER_TOPIC, &(uint64_t){topic->durable}, 1,
+                  slice_text(turn_text(turn, "%s", topic->stored->name)));
+}
+
+void
 broker_facts_group(BrokerGroup *group, const BrokerClient *client,
                    BrokerGroupEvent event)
 {

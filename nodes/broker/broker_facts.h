@@ -3,13 +3,14 @@
  *
  *     PROBE_BROKER_SERVING  it begins or ends serving clients. After the
  *                           beginning, it states all its groups again
+ *     PROBE_BROKER_TOPIC    it creates or recovers the topic in the payload
  *     PROBE_BROKER_GROUP    a BrokerGroupEvent. `client` joins, leaves or owns
  *                           the group, with the broker's `connection` number
  *     PROBE_BROKER_DEAD     it makes dead letters of these offsets
  *     PROBE_BROKER_ENTRY    it proposes or applies an entry of Raft, whose
  *                           TopicRecord is the payload
  *
- * The payload of the middle two is the topic, a space and the group. The name
+ * The payload of GROUP and DEAD is the topic, a space and the group. The name
  * of a private group is empty. */
 #ifndef SEEDBED_BROKER_FACTS_H
 #define SEEDBED_BROKER_FACTS_H
@@ -24,6 +25,7 @@ typedef enum BrokerGroupEvent {
 } BrokerGroupEvent;
 
 void broker_facts_serving(Broker *broker);
+void broker_facts_topic(const BrokerTopic *topic);
 /* @client may be NULL. */
 void broker_facts_group(BrokerGroup *group, const BrokerClient *client,
                         BrokerGroupEvent event);

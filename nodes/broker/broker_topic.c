@@ -54,6 +54,7 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
     broker_seat(&topic->ticking, &broker->quiet);
     broker_topic_configure(topic);
     g_tree_insert(broker->topics, topic->stored->name, topic);
+    broker_facts_topic(topic);
     if (broker->serving) {
         open_topic(topic);
         broker_subscribe_offer(topic);
@@ -340,7 +341,7 @@ broker_topic_reached(const BrokerTopic *topic, uint64_t ticket, uint64_t level)
     const Journal *journal = topic->journal;
 
     if ((BUG(BROKER_CONFIRM_UNSYNCED) && level == BROKER_SYNCED) ||
-        (BUG(BROKER_STALE_REPLICA) && level == BROKER_MAJORITY)) {
+        (BUG(BROKER_CONFIRM_UNREPLICATED) && level == BROKER_MAJORITY)) {
         return true;
     }
     return level == BROKER_RECEIVED || ticket <= topic->applied ||

@@ -301,7 +301,8 @@ typedef struct Raft {
     SimTime timer_base; /* when the current election timeout began */
     SimTime timeout;    /* its length; 0: not drawn yet */
     SimTime leader_heard_at;
-    bool self_vote; /* this node's own vote is durable and counts */
+    bool votes_blindly; /* only a planted bug sets this */
+    bool self_vote;     /* this node's own vote is durable and counts */
     uint64_t sequence;
     /* Leader: hands over to this voter until @transfer_by; 0: it does not. */
     NodeId transfer_to;

@@ -371,6 +371,9 @@ up_to_date(const Raft *raft, uint64_t last_index, uint64_t last_term)
 {
     uint64_t our_term = raft_log_term(&raft->log, raft->log.last_index);
 
+    if (SEEDBED_BUGS && raft->votes_blindly) {
+        return true;
+    }
     if (BUG(RAFT_STALE_LOG_VOTE)) {
         return last_index >= raft->log.last_index;
     }

@@ -175,7 +175,31 @@ checks_cut(Checks *checks)
 bool
 checks_whole(const Checks *checks)
 {
-    return !checks->cut && checks->violations->len == 0;
+    return !checks->cut && checks->violations->len == checks->kept_whole;
+}
+
+void
+checks_keep_whole(Checks *checks)
+{
+    checks->kept_whole++;
+}
+
+void
+checks_explain(Checks *checks, const char *check, const char *why)
+{
+    if (checks->explanations == NULL) {
+        checks->explanations =
+            g_hash_table_new_full(g_str_hash, g_str_equal, NULL, g_free);
+    }
+    g_hash_table_insert(checks->explanations, (char *)check, g_strdup(why));
+}
+
+const char *
+checks_explanation(const Checks *checks, const char *check)
+{
+    return checks->explanations != NULL
+               ? g_hash_table_lookup(checks->explanations, check)
+               : NULL;
 }
 
 void
@@ -186,7 +210,8 @@ checks_finish(Checks *checks, SimTime at)
     {
         reader->family->finish(reader->state, at);
     }
-    if (checks->expect->safety && checks_why_unjudged(checks) != NULL) {
+    if (checks->expect->safety && checks_why_unjudged(checks) != NULL &&
+        checks_explanation(checks, "safety") == NULL) {
         g_autofree char *text =
             g_strdup_printf("no invariant was judged: %s (nodes/probes.h)",
                             checks_why_unjudged(checks));

@@ -128,6 +128,8 @@ uint64_t checks_facts_read(const Checks *checks);
 bool checks_safe(const Checks *checks);
 /* Returns why no such invariant was judged, or NULL if one was. Static. */
 const char *checks_why_unjudged(const Checks *checks);
+/* Returns the text of checks_explain() for @check, or NULL. Borrowed. */
+const char *checks_explanation(const Checks *checks, const char *check);
 /* Returns one line that names the invariants that judged nothing, or NULL.
  * Borrowed. */
 const char *checks_idle(const Checks *checks);
@@ -185,6 +187,9 @@ void checks_read_fact(Checks *checks);
 /* Takes @count facts out of checks_facts_read(): no check could use them. They
  * count again if an invariant is violated. */
 void checks_discount_facts(Checks *checks, uint64_t count);
+/* Replaces the reason that is given if the key of `expect` with this
+ * CriterionResult.check has no data. @check is static; @why is copied. */
+void checks_explain(Checks *checks, const char *check, const char *why);
 /* Adds a line to the story of the run. A summary that shortens the story keeps
  * the lines from finish(). */
 void checks_tell(const Checks *checks, const char *text);
@@ -203,6 +208,9 @@ COLD void checks_violate(Checks *checks, const char *check, NodeId node,
 /* Says that the latest violation is about something that was due from @since on
  * and did not happen. */
 void checks_since(Checks *checks, SimTime since);
+/* For finish(): the latest violation does not count for checks_whole(), so the
+ * other expectations are still judged. */
+void checks_keep_whole(Checks *checks);
 /* Sets the time of the latest violation to @at, if it was found only later. */
 void checks_date(Checks *checks, SimTime at);
 

@@ -36,6 +36,8 @@ struct Checks {
     ChecksTell tell, detail, headline; /* or NULL */
     void *story;
     GPtrArray *violations;
+    GHashTable *explanations; /* by check; or NULL */
+    unsigned kept_whole;      /* calls of checks_keep_whole() */
     bool settle, drawing, cut;
     GArray *all;    /* Reader: every family */
     GArray *groups; /* Group */

@@ -57,6 +57,7 @@ typedef enum StatementKind {
     STATEMENT_MEMBERS,   /* the values of PROBE_RAFT_MEMBERS */
     STATEMENT_MORE_MEMBERS, /* those of PROBE_RAFT_MORE_MEMBERS */
     STATEMENT_WITNESS,      /* it votes, but has no data and never leads */
+    STATEMENT_SERVING,      /* 1 if it serves clients, 0 if no longer */
     STATEMENT_KINDS
 } StatementKind;
 

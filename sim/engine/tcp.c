@@ -178,6 +178,15 @@ accept(Cell *cell, Chunk *chunk)
     cell_input_link(cell, end->link, LINK_UP);
 }
 
+void
+tcp_abandon(Cell *cell, StreamEnd *end)
+{
+    if (end->paused) {
+        answer_sender(cell, end->link, end->instance);
+    }
+    tcp_drop(cell, end);
+}
+
 bool
 tcp_reset(Cell *cell, const Event *event)
 {
@@ -188,7 +197,7 @@ tcp_reset(Cell *cell, const Event *event)
         return false;
     }
     told = !end->closing;
-    tcp_drop(cell, end);
+    tcp_abandon(cell, end);
     if (told) {
         cell_input_link(cell, event->a, LINK_RESET);
     }
@@ -361,8 +370,10 @@ tcp_crash(Cell *cell)
         StreamEnd *end = cell->streams->pdata[cell->streams->len - 1];
         const Chunk *first = g_queue_peek_head(end->unsent);
 
-        /* The peer still waits for the answer to its SYN. */
-        if (!cell->powered && first != NULL && first->kind == CHUNK_SYN_ACK) {
+        /* The peer still waits for the answer to its SYN, or it probes the
+         * closed window. */
+        if (!cell->powered &&
+            (end->paused || (first != NULL && first->kind == CHUNK_SYN_ACK))) {
             answer_sender(cell, end->link, end->instance);
         }
         tcp_drop(cell, end);

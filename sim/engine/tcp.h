@@ -6,7 +6,7 @@
  * lasts longer than network.stream.reset, or if the process at the other end is
  * gone. After its own CLOSE, a program gets no more inputs about a stream. A
  * PAUSE closes the window: then the other end's bytes stay in the other end's
- * buffer.
+ * buffer. That end probes the window, so it is reset if this end is gone.
  *
  * SYN, SYN-ACK and FIN are chunks, too, and keep their order with the data.
  * There is no event for an acknowledgement: the sender knows at once whether a

@@ -47,6 +47,8 @@ void tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind,
  * its place. */
 StreamEnd *tcp_lookup(const Cell *cell, LinkId link, uint64_t instance);
 void tcp_drop(Cell *cell, StreamEnd *end);
+/* Like tcp_drop(). A peer that probes the closed window of @end is reset. */
+void tcp_abandon(Cell *cell, StreamEnd *end);
 /* Returns the delay to @peer without jitter. */
 SimTime tcp_delay(const Cell *cell, NodeId peer);
 void tcp_emit_reset(Cell *cell, NodeId peer, SimTime at, LinkId far_link,

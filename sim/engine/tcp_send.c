@@ -206,7 +206,7 @@ tcp_retry(Cell *cell, LinkId link, uint64_t instance)
     StreamEnd *end = cell->up ? tcp_lookup(cell, link, instance) : NULL;
 
     if (end != NULL && end->finished) {
-        tcp_drop(cell, end);
+        tcp_abandon(cell, end);
         return;
     }
     if (end == NULL || !end->retrying || end->retry_at != cell->now) {

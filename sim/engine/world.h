@@ -43,7 +43,7 @@ SimTime world_lookahead(const World *world);
 
 /* Returns the leader that the trace shows: of the running nodes, the one that
  * was the last to state this role in the highest term. Returns 0 if there is
- * none. */
+ * none. A single node also leads once it has stated that it serves. */
 NodeId world_leader(const World *world);
 const WorldCount *world_counts(const World *world); /* by FaultKind */
 

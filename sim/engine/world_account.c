@@ -30,6 +30,10 @@ world_observe(World *world, Record *record)
         world->roles[id].role = role->values[0];
         world->roles[id].term = role->values[1];
     }
+    if (RARE(record->statement_kinds & STATEMENT_BIT(STATEMENT_SERVING)) &&
+        world->shared->scenario->node_count == 1) {
+        world->roles[id].role = PROBE_ROLE_LEADER; /* without an election */
+    }
     if ((record->absent_probes & PROBE_BIT(FAULT)) == 0 &&
         record->input != NULL && id > world->shared->scenario->node_count) {
         world_orders_take(world, record);

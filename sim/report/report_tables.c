@@ -136,6 +136,9 @@ put_criterion(GString *out, JsonObject *row)
 static void
 put_measured(GString *out, const char *unit, uint64_t value)
 {
+    static const char *const counted[] = {"operations", "entries", "facts",
+                                          "steps", NULL};
+
     if (strcmp(unit, "ns") == 0) {
         html_duration(out, value);
     } else if (strcmp(unit, "ppb") == 0) {
@@ -148,6 +151,8 @@ put_measured(GString *out, const char *unit, uint64_t value)
         html_count(out, value);
         if (strcmp(unit, "bytes") == 0) {
             g_string_append(out, " B");
+        } else if (g_strv_contains(counted, unit)) {
+            g_string_append_printf(out, " %s", unit);
         }
     }
 }

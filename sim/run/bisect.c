@@ -334,8 +334,8 @@ say_lines(GString *out, const GString *lines, const GString *other)
         bool alike = i < their_count && strcmp(ours[i], theirs[i]) == 0;
 
         if (i == LINES_MAX) {
-            g_string_append_printf(out, "     ... %u more lines\n",
-                                   count - 1 - i);
+            g_string_append_printf(out, "     ... %u more line%s\n",
+                                   count - 1 - i, count - i == 2 ? "" : "s");
             break;
         }
         g_string_append_printf(out, "   %c %s\n", alike ? ' ' : '*', ours[i]);

@@ -48,7 +48,11 @@ run_expect_judge(const RunExpect *run, RunResult *result)
         checks_results(run->checks, &result->criteria[result->criterion_count]);
     for (unsigned i = 0; i < result->criterion_count; i++) {
         CriterionResult *row = &result->criteria[i];
+        const char *why = checks_explanation(run->checks, row->check);
 
+        if (row->no_data && why != NULL) {
+            lack(row, true, why);
+        }
         if (strcmp(row->check, "unanswered") == 0) {
             add_answers(run, row);
         }
@@ -58,7 +62,7 @@ run_expect_judge(const RunExpect *run, RunResult *result)
         }
         if (row->no_data && !run->passed && result->unknown[0] == '\0') {
             g_snprintf(result->unknown, sizeof(result->unknown),
-                       "%s: not judged, %s", row->text, row->lacks);
+                       "%s: not judged, %s", row->text, why ?: row->lacks);
         }
     }
 }
@@ -253,7 +257,9 @@ lack(CriterionResult *row, bool no_data, const char *why)
 {
     row->judged = false;
     row->no_data = no_data;
-    g_strlcpy(row->lacks, why, sizeof(row->lacks));
+    if (g_strlcpy(row->lacks, why, sizeof(row->lacks)) >= sizeof(row->lacks)) {
+        memset(row->lacks + sizeof(row->lacks) - 4, '.', 3);
+    }
 }
 
 static bool
@@ -287,6 +293,23 @@ run_expect_violate(RunResult *result, const char *check, SimTime at,
                 arguments);
     va_end(arguments);
     return violation;
+}
+
+void
+run_expect_idle_faults(Checks *checks, const Scenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->rate_count; i++) {
+        const FaultRate *rate = &scenario->rates[i];
+
+        if (scenario->node_count == 1 &&
+            (g_strcmp0(rate->package, "partition") == 0 ||
+             g_strcmp0(rate->package, "packet") == 0)) {
+            checks_tell_idle(checks,
+                             "the packages partition and packet need several "
+                             "nodes; use faults with `to: clients`");
+            return;
+        }
+    }
 }
 
 void

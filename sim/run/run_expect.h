@@ -39,6 +39,8 @@ RunViolation *run_expect_violate(RunResult *result, const char *check,
                                  SimTime at, const char *format, ...)
     G_GNUC_PRINTF(4, 5);
 
+/* Tells @checks if a package of faults.nemesis can hit no link. */
+void run_expect_idle_faults(Checks *checks, const Scenario *scenario);
 /* Tells @checks which planted bugs are on although @program lacks their
  * protocol. */
 void run_expect_idle_bugs(Checks *checks, const char *program);

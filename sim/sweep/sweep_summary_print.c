@@ -116,8 +116,9 @@ print_groups(FILE *stream, const SweepSummary *summary)
     }
     if (summary->groups->len > GROUPS_SHOWN) {
         fprintf(stream,
-                "  ... and %u more kinds of failures in summary.json\n\n",
-                summary->groups->len - GROUPS_SHOWN);
+                "  ... and %u more kind%s of failure in summary.json\n\n",
+                summary->groups->len - GROUPS_SHOWN,
+                summary->groups->len - GROUPS_SHOWN == 1 ? "" : "s");
     }
     for (unsigned i = 0; i < summary->resolved->len; i++) {
         const char *signature = summary->resolved->pdata[i];
@@ -202,8 +203,9 @@ print_unknowns(FILE *stream, const SweepSummary *summary)
                 one->first_seed, command);
     }
     if (all->len > GROUPS_SHOWN) {
-        fprintf(stream, "  ... and %u more reasons in summary.json\n\n",
-                all->len - GROUPS_SHOWN);
+        fprintf(stream, "  ... and %u more reason%s in summary.json\n\n",
+                all->len - GROUPS_SHOWN,
+                all->len - GROUPS_SHOWN == 1 ? "" : "s");
     }
 }
 

@@ -317,7 +317,8 @@ say_nodes(const Situation *situation, GString *out)
         }
     }
     if (rest > 0) {
-        g_string_append_printf(out, "  ... and %u more nodes\n", rest);
+        g_string_append_printf(out, "  ... and %u more node%s\n", rest,
+                               rest == 1 ? "" : "s");
     }
 }
 

@@ -61,6 +61,7 @@ struct Story {
     GArray *lines; /* Line */
     bool failed;   /* the failure is at line `centre` */
     unsigned centre;
+    uint64_t *terms;    /* by node, from its latest statement */
     uint64_t *roles;    /* by node, from its latest statement */
     uint64_t *refused;  /* by node, since the last line about it */
     Several refusals;   /* of all nodes */
@@ -128,8 +129,9 @@ on_role(Story *story, NodeId id, const uint64_t *values)
              id, values[1]);
     } else if (story->roles[id] == PROBE_ROLE_LEADER) {
         tell(story, story->now, "node %u no longer leads (term %" PRIu64 ")",
-             id, values[1]);
+             id, story->terms[id]);
     }
+    story->terms[id] = values[1];
     story->roles[id] = values[0];
 }
 
@@ -505,6 +507,7 @@ story_finish(Story *story, char *text, GString *all)
     g_strlcpy(text, out->str, STORY_SIZE);
     g_array_unref(story->lines);
     g_free(story->roles);
+    g_free(story->terms);
     g_free(story->refused);
     g_free(story);
 }
@@ -533,6 +536,7 @@ story_new(unsigned node_count, bool aloud)
     story->began = aloud ? real_clock_now() : 0;
     story->lines = g_array_new(FALSE, FALSE, sizeof(Line));
     g_array_set_clear_func(story->lines, line_clear);
+    story->terms = g_new0(uint64_t, node_count + 1);
     story->roles = g_new0(uint64_t, node_count + 1);
     story->refused = g_new0(uint64_t, node_count + 1);
     return story;

@@ -5,6 +5,7 @@ dist_scenario_DATA += %D%/broker.yaml
 dist_scenario_DATA += %D%/broker-chaos.yaml
 dist_scenario_DATA += %D%/broker-cluster.yaml
 dist_scenario_DATA += %D%/broker-full.yaml
+dist_scenario_DATA += %D%/broker-reload.yaml
 dist_scenario_DATA += %D%/broker-rot.yaml
 dist_scenario_DATA += %D%/canary.yaml
 dist_scenario_DATA += %D%/cluster.yaml

@@ -363,6 +363,13 @@ say_group(GString *out, const uint64_t *values, Slice names)
 }
 
 static void
+say_topic(GString *out, const uint64_t *values, Slice name)
+{
+    put_text(out, "", name);
+    item(out, values[0] != 0 ? "durable" : "in memory");
+}
+
+static void
 say_dead(GString *out, const uint64_t *values, Slice names)
 {
     put_group(out, names);
@@ -409,7 +416,10 @@ const CompanionProbe broker_words_probes[] = {
     {.probe = PROBE_MESSAGE_SETTLE, .says = say_settle},
     {.probe = PROBE_MESSAGE_SETTLED, .says = say_settled},
     {.probe = PROBE_TRAFFIC, .says = say_traffic},
-    {.probe = PROBE_BROKER_SERVING, .says = say_serving},
+    {.probe = PROBE_BROKER_SERVING,
+     .meaning = STATEMENT_SERVING,
+     .says = say_serving},
+    {.probe = PROBE_BROKER_TOPIC, .says = say_topic},
     {.probe = PROBE_BROKER_GROUP, .says = say_group},
     {.probe = PROBE_BROKER_DEAD, .says = say_dead},
     {.probe = PROBE_BROKER_ENTRY, .says = say_entry},

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Hands each record to the parts of the tracker, and words violations. */
+#include "nodes/broker/broker_facts.h"
 #include "nodes/topics/ladder.h"
 #include "sim/protocols/broker/tracker_private.h"
 
@@ -61,6 +62,21 @@ tracker_violate(Tracker *tracker, const char *check, TrackedPlace place,
     }
 }
 
+/* Returns why the run proves nothing, or NULL. The caller owns the text. */
+static char *
+why_idle(const Tracker *tracker)
+{
+    if (tracker->stopped) {
+        return g_strdup("the broker was not judged to the end");
+    }
+    if (tracker->confirmed == 0) {
+        return g_strconcat("no message was confirmed",
+                           tracker->refusal != NULL ? "; refused: " : "",
+                           tracker->refusal, NULL);
+    }
+    return tracker->taken == 0 ? g_strdup("no message was consumed") : NULL;
+}
+
 static void
 free_settings(void *settings)
 {
@@ -89,6 +105,7 @@ begin(Tracker *tracker)
     tracker->nodes = g_new0(TrackedNode, count + 1);
     for (NodeId id = 1; id <= count; id++) {
         tracker->nodes[id].links = g_tree_new_with_data(ladder_compare, NULL);
+        tracker->nodes[id].in_memory = g_hash_table_new(NULL, NULL);
     }
     tracker->clients = g_array_new(false, true, sizeof(TrackedClient));
     g_array_set_clear_func(tracker->clients, tracker_client_clear);
@@ -112,6 +129,7 @@ destroy(void *shared)
     if (tracker->nodes != NULL) {
         for (NodeId id = 1; id <= checks_node_count(tracker->checks); id++) {
             g_tree_unref(tracker->nodes[id].links);
+            g_hash_table_unref(tracker->nodes[id].in_memory);
         }
         g_free(tracker->nodes);
         g_array_unref(tracker->clients);
@@ -123,6 +141,7 @@ destroy(void *shared)
         g_tree_unref(tracker->topics);
         tracker_disk_free(tracker->disk);
     }
+    g_free(tracker->refusal);
     g_free(tracker);
 }
 
@@ -138,15 +157,38 @@ on_broker_input(Tracker *tracker, const Record *record)
     tracker->wall_max = MAX(tracker->wall_max, input->wall);
     if (input->kind == INPUT_START) {
         node->tenure = NULL;
+        node->halted = false;
         tracker_topic_configure(tracker, slice_text(record->config));
     } else if (input->kind == INPUT_CONFIG) {
         tracker_topic_configure(tracker, input->config.bytes);
+        LADDER_EACH (at, node->links) {
+            tracker_delivery_reload(tracker, ladder_item(at));
+        }
     } else if (input->kind == INPUT_MEMORY) {
         tracker->memory_limit =
             MIN(tracker->memory_limit, input->memory.budget / 2);
     }
     tracker_disk_input(tracker);
     tracker_link_input(tracker);
+}
+
+static void
+on_broker_probe(Tracker *tracker, const Effect *effect)
+{
+    const uint64_t *values = effect->probe.values;
+
+    if (effect->probe.id == PROBE_BROKER_TOPIC) {
+        tracker_log_created(tracker, tracker_topic(tracker, effect->parts[0]),
+                            values[0] != 0);
+    } else if (effect->probe.id == PROBE_BROKER_GROUP &&
+               values[4] == BROKER_GROUP_JOINED) {
+        Slice name = effect->parts[0];
+        const uint8_t *space = memchr(name.data, ' ', name.size);
+
+        name.size = (size_t)(space - name.data);
+        tracker_group_joined(tracker, (NodeId)values[0],
+                             tracker_topic(tracker, name));
+    }
 }
 
 /* A client may start before the first broker. */
@@ -188,6 +230,9 @@ observe(void *family, const Record *record)
         if (effect->kind == EFFECT_HALT && effect->after == 0) {
             break;
         }
+        if (of_node && effect->kind == EFFECT_PROBE) {
+            on_broker_probe(tracker, effect);
+        }
         if (of_node) {
             tracker_disk_effect(tracker, effect);
             tracker_link_effect(tracker, effect);
@@ -218,6 +263,7 @@ on_fact(void *family, const Fact *fact)
         return;
     }
     node = &tracker->nodes[fact->node];
+    node->halted |= fact->kind == FACT_HALT;
     tracker_link_end_process(node);
     if (node->tenure != NULL &&
         (fact->kind == FACT_LOST ||
@@ -242,14 +288,19 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
 {
     Tracker *tracker = family;
     Checks *checks = tracker->checks;
+    g_autofree char *why = why_idle(tracker);
 
-    if (tracker->nodes != NULL && checks_whole(checks) &&
-        (tracker->confirmed == 0 || tracker->taken == 0 || tracker->stopped)) {
+    if (tracker->nodes == NULL) {
+        return;
+    }
+    checks_explain(
+        checks, "recovery",
+        "messages are not operations; use the criterion service-gap");
+    if (checks_whole(checks) && why != NULL) {
         checks_discount_facts(checks, checks_facts_read(checks));
-        checks_tell(checks,
-                    tracker->stopped ? "the broker was not judged to the end"
-                    : tracker->confirmed == 0 ? "no message was confirmed"
-                                              : "no message was consumed");
+        checks_explain(checks, "safety", why);
+        checks_explain(checks, "drained", why);
+        checks_tell(checks, why);
     }
 }
 

@@ -122,12 +122,14 @@ on_outcome(Tracker *tracker, NodeId id, const uint64_t *values)
         }
         checks_read_fact(tracker->checks);
         tracker->confirmed += confirmed;
+        message->answered = tracker->now;
         message->refused = refused;
         tracker_log_refused(tracker, message);
     }
 }
 
-/* Returns true if @message has one offset, and the group is private. */
+/* Returns true if @message has one offset, and the group is private.
+ * A change of routing may move the consumer to a group that is behind. */
 static bool
 comes_once(const TrackedClient *client, const TrackedMessage *message)
 {
@@ -135,7 +137,23 @@ comes_once(const TrackedClient *client, const TrackedMessage *message)
         g_hash_table_lookup(client->link->groups, message->topic);
 
     return group != NULL && group->owner != NULL && !group->log->cut &&
-           message->arrivals == 1;
+           message->arrivals == 1 && !message->topic->queues;
+}
+
+/* Without acknowledgements, a group is done with a message when it is taken. */
+static void
+finish_taken(const Tracker *tracker, const TrackedLink *link, TrackedPlace at)
+{
+    const TrackedGroup *group = g_hash_table_lookup(link->groups, at.topic);
+    TrackedMark *mark =
+        group != NULL && at.offset - group->base < group->marks->len
+            ? tracker_mark(group, at.offset)
+            : NULL;
+
+    if (mark != NULL && mark->receiver == link) {
+        mark->receiver = NULL;
+        mark->finished = tracker->now;
+    }
 }
 
 static void
@@ -175,6 +193,7 @@ on_taken(Tracker *tracker, NodeId id, const uint64_t *values, Slice name)
                         "uses no acknowledgements");
     }
     *flags |= TRACKED_TAKEN;
+    finish_taken(tracker, client->link, at);
     g_ptr_array_set_size(client->taken, (int)values[0]);
     g_ptr_array_add(client->taken, message);
     checks_read_fact(tracker->checks);

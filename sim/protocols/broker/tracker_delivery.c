@@ -132,6 +132,7 @@ hand_out(Tracker *tracker, TrackedLink *link, TrackedGroup *group,
     check_repetition(tracker, at, mark, tag->deliveries);
     tag->group = group;
     *mark = (TrackedMark){.holder = tag->open ? link : NULL,
+                          .receiver = tag->open ? NULL : link,
                           .tag = place,
                           .sent = mark->sent + 1,
                           .excused = mark->excused,
@@ -202,6 +203,26 @@ release(TrackedMark *mark, const TrackedTag *tag, bool failed)
     mark->holder = NULL;
     mark->failed = failed ? tag->deliveries : 0;
     *next = MIN(*next, tag->offset);
+}
+
+void
+tracker_delivery_reload(Tracker *tracker, const TrackedLink *link)
+{
+    for (unsigned place = link->first_open; place < link->tags->len; place++) {
+        const TrackedTag *tag = tag_at(link, place);
+        const TrackedTopic *topic = tag->message->topic;
+        TrackedMark *mark;
+
+        if (!tag->open || tag->deliveries < topic->deliveries_min) {
+            continue;
+        }
+        tracker_topic_doom(tracker, tag->message,
+                           tracker_group_name(tracker, link, topic));
+        mark = mark_of(link, tag);
+        if (mark != NULL) {
+            mark->doomed = true;
+        }
+    }
 }
 
 void
@@ -281,6 +302,7 @@ act(Tracker *tracker, const TrackedLink *link, const Settle *settle,
         release(mark, tag, true);
         mark->acked = acknowledges(settle, tag);
         mark->done = mark->acked;
+        mark->finished = tracker->now;
         mark->doomed |= rejects;
         mark->postponed |= settle->due > 0;
     }

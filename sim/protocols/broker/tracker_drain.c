@@ -7,28 +7,92 @@
 typedef struct Drain {
     Tracker *tracker;
     SimTime within;
-    SimTime calm;   /* the last start or end of a fault */
-    SimTime cutoff; /* everything that was due by then must be done */
+    SimTime calm;    /* the last start or end of a fault */
+    SimTime cutoff;  /* everything that was due by then must be done */
+    SimTime start;   /* from when the time counts for the current topic */
+    SimTime longest; /* that anything took from its start */
+    TrackedPlace slowest;
+    bool any_due;
     const char *lacks;
     bool broken;
 } Drain;
 
-static bool
-is_due(const Drain *drain, const TrackedMessage *message)
+static SimTime
+due_at(const Drain *drain, const TrackedMessage *message)
 {
-    return message != NULL &&
-           message->published + message->delay +
-                   (message->due > 0 ? drain->tracker->setback : 0) <=
-               drain->cutoff;
+    return message->published + message->delay +
+           (message->due > 0 ? drain->tracker->setback : 0);
+}
+
+/* Returns true if consumers have to get @message by now. */
+static bool
+is_owed(const Drain *drain, const TrackedMessage *message)
+{
+    return due_at(drain, message) <= drain->cutoff && !message->damaged &&
+           (message->log == NULL || !message->log->ended) &&
+           tracker_log_binds(message->pledge, message);
 }
 
 static void
-check_message(Drain *drain, const TrackedLink *link, const TrackedGroup *group,
+measure(Drain *drain, TrackedPlace at, SimTime done)
+{
+    SimTime start = MAX(drain->start, at.group != NULL ? at.group->founded : 0);
+
+    if (done > start + drain->longest) {
+        drain->longest = done - start;
+        drain->slowest = at;
+    }
+}
+
+static void
+report_undone(Drain *drain, TrackedPlace at, const char *text)
+{
+    if (at.group->founded > drain->cutoff) {
+        drain->lacks = "the run ends too soon after a consumer has started";
+    } else {
+        tracker_violate(drain->tracker, "drained", at, "%s%s", text,
+                        at.client != 0 ? ""
+                        : at.topic->fans_out &&
+                                strcmp(at.group->name, "default") == 0
+                            ? "; the group stays when a queue becomes fanout"
+                            : "; no member was connected in time");
+    }
+}
+
+/* Without acknowledgements, a named group may lose the messages of a broken
+ * connection. The library drops a message that its application already has. */
+static bool
+is_untaken(const Tracker *tracker, const TrackedGroup *group,
+           const TrackedMark *mark, const TrackedMessage *message)
+{
+    const TrackedLink *link = group->owner ?: mark->receiver;
+
+    return mark->acked && link != NULL &&
+           link == tracker_client(tracker, link->client)->link &&
+           !(*tracker_client_flags(tracker, link->client, message) &
+             TRACKED_TAKEN);
+}
+
+/* A message may be stored again after dedup_window, and lose its later copy. */
+static uint64_t
+offset_in(const TrackedLog *log, const TrackedMessage *message)
+{
+    for (uint64_t end = message->log == log ? message->offset + 1 : 0; end > 0;
+         end--) {
+        if (tracker_log_message(log, end - 1) == message) {
+            return end - 1;
+        }
+    }
+    return TRACKED_NOWHERE;
+}
+
+/* @member is 0 if @group has none. Then no packet shows its floor. */
+static void
+check_message(Drain *drain, NodeId member, const TrackedGroup *group,
               const TrackedMessage *message)
 {
     Tracker *tracker = drain->tracker;
-    TrackedPlace at = {message->topic, TRACKED_NOWHERE, message, group,
-                       link->client};
+    TrackedPlace at = {message->topic, TRACKED_NOWHERE, message, group, member};
     const TrackedMark *mark;
 
     if (group == NULL) {
@@ -36,63 +100,61 @@ check_message(Drain *drain, const TrackedLink *link, const TrackedGroup *group,
                         "the consumer has heard nothing of this topic");
         return;
     }
-    if (message->log != group->log ||
-        tracker_log_message(group->log, message->offset) != message) {
+    at.offset = offset_in(group->log, message);
+    if (at.offset == TRACKED_NOWHERE) {
         if (!group->skipped_unknown &&
             (group->base == 0 || message->published > group->joined)) {
-            tracker_violate(
-                tracker, "drained", at,
+            report_undone(
+                drain, at,
                 "the broker has accepted the message, but never delivered it");
         }
         return;
     }
-    at.offset = message->offset;
     if (at.offset < group->base) {
         return;
     }
     mark = tracker_mark(group, at.offset);
-    if (at.offset == group->floor ||
-        (at.offset > group->floor && !mark->acked && !mark->doomed &&
+    if ((at.offset == group->floor && member != 0) ||
+        (at.offset >= group->floor && !mark->acked && !mark->doomed &&
          !tracker_group_came_late(tracker, group, at.offset))) {
-        tracker_violate(tracker, "drained", at,
-                        "the group is not done with the message, which was "
-                        "delivered %u times",
-                        mark->sent);
-    } else if (group->owner != NULL && mark->acked &&
-               !(*tracker_client_flags(tracker, link->client, message) &
-                 TRACKED_TAKEN)) {
-        tracker_violate(
-            tracker, "drained", at,
-            "the message was sent, but the application has not got it");
+        g_autofree char *text = g_strdup_printf(
+            "the group is not done with the message (deliveries: %u)",
+            mark->sent);
+
+        report_undone(drain, at, text);
+    } else if (is_untaken(tracker, group, mark, message)) {
+        report_undone(
+            drain, at,
+            "the message was sent, but the application has not taken it");
     }
+    measure(drain, at, mark->finished);
 }
 
+/* @group is NULL if @member should have one in @topic, but has none. */
 static void
-check_topic(Drain *drain, const TrackedClient *client,
+check_group(Drain *drain, NodeId member, const TrackedGroup *group,
             const TrackedTopic *topic)
 {
-    const TrackedLink *link = client->link;
-    const TrackedGroup *group = g_hash_table_lookup(link->groups, topic);
     bool all_due = true;
 
-    if (group != NULL && (group->log->cut || (group->owner != NULL &&
-                                              client->began > drain->cutoff))) {
+    if (group != NULL &&
+        (group->log->cut ||
+         (group->owner != NULL &&
+          tracker_client(drain->tracker, member)->began > drain->cutoff))) {
         return;
     }
     for (unsigned i = 0; i < topic->messages->len; i++) {
         const TrackedMessage *message = topic->messages->pdata[i];
 
-        if (!is_due(drain, message)) {
-            all_due = false;
-        } else if (!message->damaged &&
-                   (message->log == NULL || !message->log->ended) &&
-                   tracker_log_binds(message->pledge, message)) {
-            check_message(drain, link, group, message);
+        all_due &= due_at(drain, message) <= drain->cutoff;
+        if (is_owed(drain, message)) {
+            check_message(drain, member, group, message);
         }
     }
-    if (group != NULL && all_due && group->told_ever < group->missed) {
+    if (group != NULL && member != 0 && all_due &&
+        group->told_ever < group->missed) {
         tracker_violate(drain->tracker, "missed-count",
-                        tracker_at_group(group, group->floor, link->client),
+                        tracker_at_group(group, group->floor, member),
                         "the group has missed %" PRIu64
                         " messages, but was told of %" PRIu64,
                         group->missed, group->told_ever);
@@ -100,44 +162,131 @@ check_topic(Drain *drain, const TrackedClient *client,
 }
 
 static void
-check_client(Drain *drain, NodeId id)
+check_members(Drain *drain, const TrackedTopic *topic)
 {
-    Tracker *tracker = drain->tracker;
-    const TrackedClient *client = tracker_client(tracker, id);
-    const TrackedMessage *open =
-        tracker_client_message(tracker, client->producer, client->outcomes + 1);
+    for (NodeId id = 1; id < drain->tracker->clients->len; id++) {
+        const TrackedClient *client = tracker_client(drain->tracker, id);
 
-    if (!client->running || client->first_began > drain->cutoff) {
-        return;
-    }
-    if (!client->ready && client->ready_changed <= drain->cutoff) {
-        tracker_violate(tracker, "drained", (TrackedPlace){.client = id},
-                        "the client has no connection");
-    } else if (open != NULL && open->published <= drain->cutoff) {
-        tracker_violate(tracker, "drained", tracker_at_message(open),
-                        "the message is neither confirmed nor refused");
-    }
-    LADDER_EACH (node, tracker->topics) {
-        if (client->ready && tracker_serves(client->link->tenure) &&
-            tracker_group_wants(client->link, ladder_item(node))) {
-            check_topic(drain, client, ladder_item(node));
+        if (client->ready && client->first_began <= drain->cutoff &&
+            tracker_serves(client->link->tenure) &&
+            tracker_group_wants(client->link, topic)) {
+            check_group(drain, id,
+                        g_hash_table_lookup(client->link->groups, topic),
+                        topic);
         }
     }
 }
 
-static bool
-has_due_message(const Drain *drain)
+/* Named groups keep their messages without members, and so does a queue without
+ * groups. Dead letters may stay. */
+static void
+check_kept(Drain *drain, const TrackedLog *log)
 {
-    LADDER_EACH (node, drain->tracker->topics) {
-        const TrackedTopic *topic = ladder_item(node);
+    const TrackedTopic *topic = log->topic;
+    bool unread = log->groups->len == 0 && !topic->fans_out && !topic->dead;
 
-        for (unsigned i = 0; i < topic->messages->len; i++) {
-            if (is_due(drain, topic->messages->pdata[i])) {
-                return true;
-            }
+    for (unsigned i = 0; i < log->groups->len; i++) {
+        const TrackedGroup *group = log->groups->pdata[i];
+
+        if (group->owner == NULL) {
+            check_group(drain, 0, group, topic);
         }
     }
-    return false;
+    for (unsigned i = 0; unread && i < topic->messages->len; i++) {
+        const TrackedMessage *message = topic->messages->pdata[i];
+
+        if (message->log == log && is_owed(drain, message)) {
+            tracker_violate(drain->tracker, "drained",
+                            tracker_at_message(message),
+                            "no consumer has subscribed to this queue");
+        }
+    }
+}
+
+static void
+check_topic(Drain *drain, const TrackedTopic *topic)
+{
+    const Tracker *tracker = drain->tracker;
+
+    drain->start = drain->calm;
+    /* Each message that counts may move the start. */
+    for (unsigned i = 0; i < topic->messages->len; i++) {
+        SimTime due = due_at(drain, topic->messages->pdata[i]);
+
+        if (due <= drain->cutoff) {
+            drain->start = MAX(drain->start, due);
+            drain->any_due = true;
+        }
+    }
+    for (unsigned i = 0; i < topic->messages->len; i++) {
+        const TrackedMessage *message = topic->messages->pdata[i];
+
+        if (message->published <= drain->start) {
+            measure(drain, tracker_at_message(message), message->answered);
+        }
+    }
+    check_members(drain, topic);
+    for (unsigned i = 0; i < tracker->logs->len && tracker->taken > 0; i++) {
+        const TrackedLog *log = tracker->logs->pdata[i];
+
+        if (log->topic == topic && !log->ended &&
+            (log->tenure == NULL || tracker_serves(log->tenure))) {
+            check_kept(drain, log);
+        }
+    }
+}
+
+static void
+report_unconnected(Tracker *tracker, NodeId client)
+{
+    g_autoptr(GString) halted = g_string_new(NULL);
+
+    for (NodeId id = 1; id <= checks_node_count(tracker->checks); id++) {
+        if (tracker->nodes[id].halted) {
+            g_string_append_printf(halted, "; node %u has halted", id);
+        }
+    }
+    tracker_violate(tracker, "drained", (TrackedPlace){.client = client},
+                    "the client has no connection%s", halted->str);
+}
+
+static void
+check_connection(Drain *drain, NodeId id)
+{
+    Tracker *tracker = drain->tracker;
+    const TrackedClient *client = tracker_client(tracker, id);
+
+    if (client->running && !client->ready &&
+        client->ready_changed <= drain->cutoff) {
+        report_unconnected(tracker, id);
+    }
+}
+
+static void
+check_outcomes(Drain *drain, const TrackedClient *client)
+{
+    const TrackedMessage *open = tracker_client_message(
+        drain->tracker, client->producer, client->outcomes + 1);
+
+    if (client->running && open != NULL && open->published <= drain->cutoff) {
+        tracker_violate(drain->tracker, "drained", tracker_at_message(open),
+                        "the message is neither confirmed nor refused");
+    }
+}
+
+static void
+check_deadline(Drain *drain)
+{
+    if (drain->tracker->stopped) {
+        drain->longest = SIM_NEVER;
+    } else if (drain->longest > drain->within) {
+        tracker_violate(drain->tracker, "drained", drain->slowest,
+                        "%s %.3f s after the deadline",
+                        drain->slowest.group != NULL
+                            ? "the group was done with the message"
+                            : "the message was confirmed or refused",
+                        (double)(drain->longest - drain->within) / 1e9);
+    }
 }
 
 static void
@@ -158,7 +307,14 @@ finish(void *family, SimTime at)
     tracker->node = 0;
     drain->cutoff = at - drain->within;
     for (NodeId id = 1; id < tracker->clients->len; id++) {
-        check_client(drain, id);
+        check_connection(drain, id);
+    }
+    LADDER_EACH (node, tracker->topics) {
+        check_topic(drain, ladder_item(node));
+    }
+    /* A group that blocks producers is reported first. */
+    for (NodeId id = 1; id < tracker->clients->len; id++) {
+        check_outcomes(drain, tracker_client(tracker, id));
     }
     if (tracker->disk_refused >
         MAX(drain->calm, tracker->sync_failed) + drain->within) {
@@ -166,12 +322,16 @@ finish(void *family, SimTime at)
             tracker, "drained", (TrackedPlace){0},
             "the broker refuses messages, although its disk works again");
     }
+    check_deadline(drain);
     drain->broken = tracker->stopped;
+    if (!checks_whole(tracker->checks)) {
+        checks_keep_whole(tracker->checks);
+    }
     drain->lacks = drain->broken             ? NULL
                    : tracker->confirmed == 0 ? "no message was confirmed"
                    : tracker->taken == 0     ? "no message was consumed"
-                   : !has_due_message(drain) ? "no message was due early enough"
-                                             : NULL;
+                   : !drain->any_due         ? "no message was due early enough"
+                                             : drain->lacks;
 }
 
 static void
@@ -183,10 +343,9 @@ fill_result(const void *family, CriterionResult *result)
     g_snprintf(result->text, sizeof result->text, "drained_within %s", within);
     g_strlcpy(result->check, "drained", sizeof result->check);
     g_strlcpy(result->lacks, drain->lacks ?: "", sizeof result->lacks);
-    result->unit = CRITERION_FACTS;
-    result->at_least = true;
-    result->bound = 1;
-    result->measured = drain->tracker->confirmed + drain->tracker->taken;
+    result->unit = CRITERION_DURATION;
+    result->bound = drain->within;
+    result->measured = drain->longest;
     result->holds = !drain->broken;
     result->judged = drain->lacks == NULL;
     result->no_data = drain->lacks != NULL;

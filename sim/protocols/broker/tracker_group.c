@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Judges where a group begins, how its floor moves, and what it misses. */
+#include "nodes/topics/ladder.h"
 #include "sim/protocols/broker/tracker_private.h"
 
 void
@@ -25,16 +26,30 @@ const char *
 tracker_group_name(const Tracker *tracker, const TrackedLink *link,
                    const TrackedTopic *topic)
 {
-    const TrackedGroup *group = g_hash_table_lookup(link->groups, topic);
+    const char *joined = g_hash_table_lookup(link->names, topic);
 
-    if (group != NULL || link->group[0] != '\0') {
-        return group != NULL ? group->name : link->group;
+    if (joined != NULL || link->group[0] != '\0') {
+        return joined ?: link->group;
     }
     return broker_settings_topic(tracker->nodes[link->node].settings,
                                  topic->name, false, false)
                        .routing.chosen == BROKER_QUEUE
                ? "default"
                : "";
+}
+
+void
+tracker_group_joined(Tracker *tracker, NodeId client, TrackedTopic *topic)
+{
+    LADDER_EACH (at, tracker->nodes[tracker->node].links) {
+        TrackedLink *link = ladder_item(at);
+
+        if (link->client == client && link->patterns != NULL) {
+            g_hash_table_insert(
+                link->names, topic,
+                (char *)tracker_group_name(tracker, link, topic));
+        }
+    }
 }
 
 bool
@@ -82,8 +97,8 @@ expect_dead_letter(Tracker *tracker, const TrackedLink *link,
 {
     TrackedMessage *letter = tracker_topic_doom(tracker, message, group->name);
 
-    if (!broker_settings_durable(tracker->nodes[link->node].settings,
-                                 letter->topic->name)) {
+    if (g_hash_table_contains(tracker->nodes[link->node].in_memory,
+                              letter->topic)) {
         letter->pledge = (Pledge){group->log->tenure, BROKER_RECEIVED};
     } else {
         letter->pledge = (Pledge){link->tenure, BROKER_SYNCED};
@@ -103,6 +118,7 @@ pass(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
     if (mark.acked) {
         return;
     }
+    tracker_mark(group, offset)->finished = tracker->now;
     if (may_drop(tracker, group, offset) ||
         tracker_group_came_late(tracker, group, offset) || slot.reported) {
         group->missed += mark.sent == 0 && group->tenure == link->tenure;
@@ -174,7 +190,9 @@ all_want_oldest(const Tracker *tracker, const TrackedTopic *topic)
     for (unsigned i = 0; i < tracker->links->len; i++) {
         const TrackedLink *link = tracker->links->pdata[i];
 
-        if (tracker_group_wants(link, topic) && !wants_oldest(link, topic)) {
+        if (tracker_group_wants(link, topic) &&
+            (!wants_oldest(link, topic) ||
+             g_hash_table_contains(link->positions, topic))) {
             return false;
         }
     }
@@ -290,7 +308,9 @@ begin(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
     } else {
         start = due_start(tracker, link, group, claimed);
     }
-    if (resumed == NULL || start < group->base || start > group->floor) {
+    if (resumed == NULL || start < group->base || start > group->floor ||
+        group->left) {
+        group->left = false;
         group->base = start;
         g_array_set_size(group->marks, 0);
     }
@@ -322,7 +342,11 @@ join(Tracker *tracker, TrackedLink *link, TrackedLog *log,
 {
     const char *name = tracker_group_name(tracker, link, log->topic);
     TrackedGroup *group = find(log, link, name);
+    TrackedGroup *own = find(log, link, "");
 
+    if (own != NULL && own != group) {
+        own->left = true;
+    }
     if (!tracker_group_wants(link, log->topic)) {
         tracker_violate(
             tracker, "message-topic",
@@ -331,8 +355,11 @@ join(Tracker *tracker, TrackedLink *link, TrackedLog *log,
     }
     if (group == NULL && (name[0] == '\0' || log->tenure != NULL ||
                           tracker_serves(link->tenure))) {
+        const TrackedClient *client = tracker_client(tracker, link->client);
+
         group = g_new0(TrackedGroup, 1);
         group->log = log;
+        group->founded = name[0] == '\0' ? client->began : client->first_began;
         g_strlcpy(group->name, name, sizeof group->name);
         group->marks = g_array_new(false, true, sizeof(TrackedMark));
         g_ptr_array_add(log->groups, group);
@@ -375,6 +402,7 @@ tracker_group_forget(Tracker *tracker, TrackedLink *link,
         g_hash_table_remove(link->tenure->logs, topic);
     }
     g_hash_table_remove(link->groups, topic);
+    g_hash_table_remove(link->names, topic);
     g_hash_table_remove(link->positions, topic);
 }
 

@@ -20,6 +20,7 @@ open_link(Tracker *tracker, LinkId id)
     link->positions = g_hash_table_new_full(NULL, NULL, NULL, g_free);
     link->groups = g_hash_table_new(NULL, NULL);
     link->ranges = g_array_new(false, false, sizeof(TrackedRange));
+    link->names = g_hash_table_new(NULL, NULL);
     link->tags = g_array_new(false, false, sizeof(TrackedTag));
     g_ptr_array_add(tracker->links, link);
     g_tree_insert(tracker->nodes[link->node].links, link, link);
@@ -51,6 +52,7 @@ tracker_link_free(void *item)
     g_hash_table_unref(link->positions);
     g_hash_table_unref(link->groups);
     g_array_unref(link->ranges);
+    g_hash_table_unref(link->names);
     g_array_unref(link->tags);
     g_queue_clear_full(&link->settles, g_free);
     g_free(link);

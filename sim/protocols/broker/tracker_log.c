@@ -39,6 +39,24 @@ tracker_log_durable(Tracker *tracker, TrackedTopic *topic)
     return topic->durable;
 }
 
+/* A topic keeps its kind through reloads, and a log makes it durable. */
+void
+tracker_log_created(Tracker *tracker, TrackedTopic *topic, bool durable)
+{
+    TrackedNode *node = &tracker->nodes[tracker->node];
+    bool changed = !durable ? g_hash_table_add(node->in_memory, topic)
+                            : g_hash_table_remove(node->in_memory, topic);
+
+    if (!durable && broker_settings_durable(node->settings, topic->name)) {
+        tracker_violate(tracker, "confirm-level",
+                        (TrackedPlace){topic, .offset = TRACKED_NOWHERE},
+                        "the new topic is not durable, despite its settings");
+    }
+    if (changed && node->tenure != NULL) {
+        g_hash_table_remove(node->tenure->logs, topic);
+    }
+}
+
 static bool
 begins_again(const Tracker *tracker, const TrackedLog *log,
              const BrokerPacket *packet)
@@ -65,9 +83,10 @@ tracker_log(Tracker *tracker, const TrackedLink *link,
     TrackedLog *log = g_hash_table_lookup(link->tenure->logs, topic);
 
     if (log == NULL || begins_again(tracker, log, packet)) {
-        log = (topic->durable != NULL && topic->durable->visible > 0) ||
-                      broker_settings_durable(
-                          tracker->nodes[link->node].settings, topic->name)
+        log = (topic->durable != NULL && topic->durable->visible > 0 &&
+               tracker_serves(link->tenure)) ||
+                      !g_hash_table_contains(
+                          tracker->nodes[link->node].in_memory, topic)
                   ? tracker_log_durable(tracker, topic)
                   : add_log(tracker, topic, link->tenure);
         g_hash_table_insert(link->tenure->logs, topic, log);
@@ -288,6 +307,10 @@ tracker_log_confirm(Tracker *tracker, const TrackedLink *link,
     Pledge pledge = {link->tenure,
                      (BrokerLevel)MIN(packet->level, BROKER_MAJORITY)};
 
+    if (log == NULL && tracker->refusal == NULL) {
+        tracker->refusal =
+            g_strndup((const char *)packet->body.data, packet->body.size);
+    }
     if (packet->status == BROKER_DISK) {
         tracker->disk_refused = tracker->now;
     }

@@ -93,6 +93,6 @@ const CompanionCheck tracker_names[] = {
      "seedbed-client(3)"},
     {"drained",
      "within expect.drained_within, each message has an outcome, and each "
-     "group with a member is done with it",
+     "group is done with it",
      "seedbed-scenario(5)"},
     {0}};

@@ -42,7 +42,7 @@ typedef struct TrackedTopic {
     uint64_t ack_timeout, dedup_window, deliveries_min, deliveries_max;
     uint64_t buffer_size, buffer_bytes, retention_size, retention_age,
         slow_timeout;
-    bool drops, fans_out;
+    bool drops, fans_out, queues;
 } TrackedTopic;
 
 /* In a topic with dead letters, it exists once it may become one. */
@@ -54,7 +54,8 @@ struct TrackedMessage {
     NodeId client;
     unsigned arrivals;
     SimTime published, delay, arrived;
-    SimTime due; /* as tracker_wall() counts; 0: at once */
+    SimTime answered; /* when its producer got the outcome, or 0 */
+    SimTime due;      /* as tracker_wall() counts; 0: at once */
     BrokerLevel asked;
     Pledge pledge;
     const Tenure *refuser;
@@ -88,7 +89,10 @@ struct TrackedLog {
 /* One offset, for one group. */
 typedef struct TrackedMark {
     TrackedLink *holder;
-    SimTime due; /* after a negative acknowledgement, like a message's */
+    /* It was sent there without acknowledgements, and is not taken yet. */
+    const TrackedLink *receiver;
+    SimTime finished; /* when it was acknowledged, taken or passed; or 0 */
+    SimTime due;      /* after a negative acknowledgement, like a message's */
     uint32_t tag;
     uint32_t sent;    /* how often it was delivered */
     uint32_t excused; /* deliveries that expired behind another message */
@@ -108,6 +112,7 @@ typedef struct TrackedGroup {
     char name[TOPIC_NAME_SIZE]; /* empty if it is private */
     const TrackedLink *owner;   /* of a private group */
     const Tenure *tenure;       /* the last one that told its floor */
+    SimTime founded;            /* when its first consumer started */
     SimTime joined;
     uint64_t joined_end; /* retention may have removed offsets below this */
     uint64_t base, floor;
@@ -117,6 +122,7 @@ typedef struct TrackedGroup {
     uint64_t next[TOPIC_PRIORITY_MAX + 1], high[TOPIC_PRIORITY_MAX + 1];
     /* Missed messages. The first two count within the tenure. */
     uint64_t missable, told, missed, told_ever;
+    bool left; /* its owner has since taken the position of the group default */
     bool skipped_unknown; /* it has missed an offset with an unknown message */
 } TrackedGroup;
 
@@ -153,7 +159,8 @@ struct TrackedLink {
     GHashTable *positions; /* BrokerPacket without slices, by TrackedTopic */
     GArray *ranges;        /* TrackedRange */
     GHashTable *groups;    /* TrackedGroup by TrackedTopic */
-    GArray *tags;          /* TrackedTag; tag 1 is first */
+    GHashTable *names; /* of the groups that it has joined, by TrackedTopic */
+    GArray *tags;      /* TrackedTag; tag 1 is first */
     unsigned first_open;
     uint64_t expired; /* the tag of an EXPIRED that awaits RESUME, or 0 */
     GQueue settles;   /* that have no answer yet */
@@ -182,9 +189,11 @@ typedef struct TrackedClient {
 
 typedef struct TrackedNode {
     const BrokerSettings *settings;
-    Tenure *tenure; /* the last one of this process, or NULL */
-    GTree *links;   /* a ladder of the open ones */
+    Tenure *tenure;        /* the last one of this process, or NULL */
+    GTree *links;          /* a ladder of the open ones */
+    GHashTable *in_memory; /* each TrackedTopic that it made without a log */
     SimTime wall;
+    bool halted;
 } TrackedNode;
 
 typedef struct TrackedDisk TrackedDisk;
@@ -208,6 +217,7 @@ typedef struct Tracker {
     unsigned message_count;
     uint64_t size, memory_limit; /* as in TrackedTopic */
     uint64_t confirmed, taken;
+    char *refusal; /* why the first message was refused, or NULL */
     SimTime sync_failed, disk_refused; /* the last time, or 0 */
 } Tracker;
 
@@ -294,6 +304,8 @@ bool tracker_topic_may_trim(const Tracker *tracker, const TrackedTopic *topic);
 
 /* tracker_log.c */
 TrackedLog *tracker_log_durable(Tracker *tracker, TrackedTopic *topic);
+/* The broker has created or recovered @topic. */
+void tracker_log_created(Tracker *tracker, TrackedTopic *topic, bool durable);
 /* Returns the log that @packet of a broker is about. */
 TrackedLog *tracker_log(Tracker *tracker, const TrackedLink *link,
                         const BrokerPacket *packet);
@@ -315,6 +327,8 @@ void tracker_log_deliver(Tracker *tracker, TrackedLink *link, TrackedLog *log,
 bool tracker_group_wants(const TrackedLink *link, const TrackedTopic *topic);
 const char *tracker_group_name(const Tracker *tracker, const TrackedLink *link,
                                const TrackedTopic *topic);
+/* @client joins a group of @topic. A packet may show that after a reload. */
+void tracker_group_joined(Tracker *tracker, NodeId client, TrackedTopic *topic);
 /* Returns false if a later leader or connection has taken over @group. */
 bool tracker_group_is_served(const TrackedGroup *group,
                              const TrackedLink *link);
@@ -338,6 +352,8 @@ void tracker_delivery_settled(Tracker *tracker, TrackedLink *link,
                               const BrokerPacket *packet);
 void tracker_delivery_expired(Tracker *tracker, TrackedLink *link,
                               uint64_t last);
+/* A lower max_deliveries also applies to the messages that @link holds. */
+void tracker_delivery_reload(Tracker *tracker, const TrackedLink *link);
 void tracker_delivery_abandon(TrackedLink *link);
 
 /* tracker_link.c */

@@ -29,6 +29,7 @@ widen(const Tracker *tracker, TrackedTopic *topic, const BrokerSettings *all)
     topic->deliveries_max = MAX(topic->deliveries_max, deliveries);
     topic->drops |= own.when_full.chosen == BROKER_DROP_OLDEST;
     topic->fans_out |= own.routing.chosen == BROKER_FANOUT;
+    topic->queues |= own.routing.chosen == BROKER_QUEUE;
 }
 
 void

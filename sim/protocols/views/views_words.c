@@ -190,7 +190,8 @@ views_words_now(GString *out, const Views *views)
         "  views     %u of %u members take part and are alive in all views\n%s",
         views->node_count - others, views->node_count, lines->str);
     if (others > MEMBERS_SHOWN) {
-        g_string_append_printf(out, "            ... and %u more members\n",
-                               others - MEMBERS_SHOWN);
+        g_string_append_printf(out, "            ... and %u more member%s\n",
+                               others - MEMBERS_SHOWN,
+                               others - MEMBERS_SHOWN == 1 ? "" : "s");
     }
 }

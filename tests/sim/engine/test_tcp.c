@@ -543,6 +543,18 @@ START_TEST(a_reader_that_pauses_holds_the_writer_back)
 }
 END_TEST
 
+START_TEST(a_writer_that_is_held_back_learns_of_a_power_loss)
+{
+    Rig *rig =
+        rig_new(QUIET, "- {at: 200 ms, kind: crash, nodes: n2, for: 100 ms}\n",
+                1, flood);
+
+    rig_run(rig, SIM_NEVER);
+    check_inputs(rig, "reset", "360.000 n1 link n2/1 reset\n");
+    rig_free(rig);
+}
+END_TEST
+
 static void
 reopen(NodeId self, const Input *input, Effects *fx)
 {
@@ -723,6 +735,7 @@ tcp_suite(void)
     tcase_add_test(tcase, what_comes_while_a_stream_is_paused_is_held);
     tcase_add_test(tcase, a_program_hears_of_room_below_half);
     tcase_add_test(tcase, a_reader_that_pauses_holds_the_writer_back);
+    tcase_add_test(tcase, a_writer_that_is_held_back_learns_of_a_power_loss);
     tcase_add_test(tcase, a_stream_that_was_reset_is_followed_by_a_fresh_one);
     tcase_add_test(tcase, an_opener_that_forgot_resets_the_old_stream_first);
     tcase_add_test(tcase, a_half_open_stream_is_reset_when_it_is_used);

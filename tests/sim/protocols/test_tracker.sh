@@ -14,7 +14,7 @@ run() {
 }
 
 # The scenarios pass, and together they reach each rare path.
-for kind in chaos cluster full rot; do
+for kind in chaos cluster full reload rot; do
     for seed in $(seq "$([ $kind = chaos ] && echo 60 || echo 10)"); do
         expect 0 "$seedbed" run "$scenarios/broker-$kind.yaml" --seed "$seed" --json --no-out
         cat "$folder/stdout" >>"$folder/all"
@@ -52,6 +52,67 @@ says 'the client has no connection'
 run 1 --beyond-budget --set 'faults.timed=[{at: 1 s, kind: disk-lost-sync, nodes: n1, for: 1100 ms},
     {at: 2 s, kind: crash, nodes: n1, for: 300 ms}]'
 says '(offset-unique|message-lost|group-position) at .*topic '
+
+# exit code, settings
+queue() {
+    code=$1
+    shift
+    for setting; do
+        set -- "$@" --set "$setting"
+        shift
+    done
+    run "$code" --set 'faults={}' --set 'nodes.config={durable: yes, routing: queue}' \
+        --set 'clients=[{program: producer, rate: 50/s, stop: 2 s, config: {topics: orders}},
+            {program: consumer, config: {topics: orders}}]' "$@"
+}
+
+# Draining has a deadline, and the other expectations are still judged.
+for acks in none single; do
+    queue 0 clients.1.config.acks=$acks clients.1.config.processing=35ms
+    says 'ok drained_within 2 s: 1[.][45][0-9]* s'
+    queue 1 clients.1.config.acks=$acks clients.1.config.processing=45ms \
+        'expect.criteria=[service-gap <= 1 s]'
+    says ' 0[.][45][0-9]* s after the deadline'
+    says 'ok safety'
+    says 'ok service-gap'
+done
+queue 1 clients.1.config.acks=none clients.1.config.processing=100ms
+says 'the application has not taken it'
+queue 1 'clients.0.config.topics=orders payments'
+says 'topic payments.*no consumer has subscribed'
+queue 1 clients.1.stop=1s
+says 'no member was connected'
+queue 0 clients.1.start=5s
+queue 2 clients.1.start=7s clients.1.config.processing=15ms
+says 'too soon after a consumer has started'
+queue 1 nodes.count=3 faults.beyond_budget=true \
+    'faults.timed=[{at: 1 s, kind: disk-full, nodes: all, for: 1 s}]'
+says 'no connection; node 1 has halted'
+queue 1 'faults.timed=[{at: 500 ms, kind: config, nodes: n1, config: {routing: fanout}},
+    {at: 1 s, kind: kill, nodes: n1, for: 10 ms}]'
+says 'the group stays when a queue becomes fanout'
+
+queue 2 clients.0.config.level=majority
+says 'not judged.*refused: .*that needs a cluster'
+says_not 'probes.h|remove expect'
+queue 2 expect.recovery_within=1s
+says 'use the criterion service-gap'
+queue 0 nodes.config.connection_timeout=1s \
+    'faults.timed=[{at: 1 s, kind: crash, nodes: leader, for: 100 ms}]'
+says 'crash 1 of 1'
+queue 0 'faults={nemesis: [partition], stop: 2 s}'
+says 'need several nodes'
+
+# Reloads while a consumer holds a message, and before a topic's first packet.
+queue 0 clients.0.rate=1/s clients.1.config.processing=300ms clients.1.config.poison=100% \
+    'faults.timed=[{at: 1500 ms, kind: config, nodes: n1, config: {max_deliveries: 1}}]'
+says '2 dead letters'
+queue 0 disk.sync=50ms 'faults.timed=[{at: 30 ms, kind: config, nodes: n1, config: {durable: no}}]'
+
+# Consumers move between private groups and the group default.
+expect 0 "$seedbed" sweep "$scenarios/broker-chaos.yaml" --no-out --jobs 1 --seeds 1..30 \
+    --set 'expect={safety: true}' --set 'faults.random.13={kind: config, every: 1 s,
+        for: 0.1..1 s, config: {routing: queue, topic.jobs.routing: fanout}}'
 
 while IFS='|' read -r client text; do
     run 254 --set "clients=[{program: $client}]"

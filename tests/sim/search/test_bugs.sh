@@ -181,7 +181,7 @@ while read -r bug scenario check; do
     grep -q "\"${check}[: ]" "$folder/said" || complain "not found by $check: $bug"
 done <<EOF
 broker-confirm-unsynced broker-chaos confirm-level
-broker-stale-replica broker-cluster message-lost
+broker-confirm-unreplicated broker-cluster message-lost
 broker-offset-reset broker-chaos group-position
 broker-dedup-lost broker-chaos message-duplicate
 broker-flip-cuts-log broker-rot damage-contained
@@ -203,7 +203,8 @@ broker-dead-letter-lost broker-chaos drained
 broker-expiry-untold broker-chaos delivery-exclusive
 broker-expiry-blames-all broker-chaos delivery-count
 broker-busy-consumer-fed broker-chaos delivery-expired
-broker-stale-replica broker-cluster confirm-leader
+broker-confirm-unreplicated broker-cluster confirm-leader
+broker-stale-replica broker-cluster leader-completeness
 EOF
 
 # A duty notices many bugs first. The invariants must find them without it, except

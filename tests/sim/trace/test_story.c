@@ -93,7 +93,7 @@ START_TEST(a_story_is_told_in_order)
         "      1.700 s  node 3 is elected leader of term 2\n"
         "      1.850 s  a new operation succeeds, 0.250 s after the last fault "
         "or heal\n"
-        "      1.900 s  node 3 no longer leads (term 3)\n"
+        "      1.900 s  node 3 no longer leads (term 2)\n"
         "      1.910 s  2 operations end without an answer, the last at 1.920 "
         "s\n"
         "      1.950 s  nodes that do not lead refuse requests: n3 1\n"
@@ -180,7 +180,7 @@ START_TEST(any_protocol_may_have_a_leader)
     maker_clear(&maker);
     story_finish(story, text, NULL);
     ck_assert_str_eq(text, "      0.100 s  node 1 is elected leader of term 1\n"
-                           "      0.300 s  node 1 no longer leads (term 2)\n");
+                           "      0.300 s  node 1 no longer leads (term 1)\n");
 }
 END_TEST
 
