@@ -191,11 +191,11 @@ is_valid(Offer *offer, Slice message)
         tlv_policy_check(client->guard, (TlvPolicy)settings->validation.chosen,
                          message.data, message.size, offer->turn->wall);
     return error == TLV_OK ||
-           note_refusal(
-               offer, BROKER_INVALID,
-               turn_text(offer->turn,
-                         "the topic %s takes only valid TLV messages: %s", name,
-                         tlv_error_text(error)));
+           note_refusal(offer, BROKER_INVALID,
+                        turn_text(offer->turn,
+                                  "the topic %s takes only valid TLV messages: "
+                                  "%s (see the setting validation)",
+                                  name, tlv_error_text(error)));
 }
 
 /* Returns how many of the first @count messages come before an invalid one. */

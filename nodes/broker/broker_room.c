@@ -43,8 +43,8 @@ lacks_memory(const BrokerTopic *topic)
            broker_memory_of(topic) > fair_share(broker) / 2;
 }
 
-/* Returns the group with the largest backlog. Returns NULL if there is none, or
- * if a queue has only watchers. */
+/* Returns the group with the largest backlog; a watcher loses a tie. Returns
+ * NULL if there is none, or if a queue has only watchers. */
 static BrokerGroup *
 slowest(const BrokerTopic *topic)
 {
@@ -53,8 +53,8 @@ slowest(const BrokerTopic *topic)
     for (unsigned i = 0; i < topic->groups->len; i++) {
         BrokerGroup *group = topic->groups->pdata[i];
 
-        if (worst == NULL ||
-            broker_group_backlog(group) > broker_group_backlog(worst)) {
+        if (worst == NULL || broker_group_backlog(group) + worst->watching >
+                                 broker_group_backlog(worst)) {
             worst = group;
         }
     }
@@ -140,7 +140,7 @@ one_is_far_ahead(const BrokerTopic *topic, uint64_t worst)
     for (unsigned i = 0; i < topic->groups->len; i++) {
         const BrokerGroup *group = topic->groups->pdata[i];
 
-        if (group->members->len > 0 &&
+        if (group->members->len > 0 && !group->watching &&
             broker_group_backlog(group) <= worst / 8) {
             return true;
         }
@@ -186,9 +186,7 @@ shed_slow(BrokerTopic *topic)
     uint64_t worst = broker_room_backlog(topic),
              timeout = topic->settings.slow_consumer_timeout;
     SimTime now = topic->broker->turn.now;
-    const BrokerGroup *last = slowest(topic);
-    bool useful = timeout > 0 && worst > 0 && last != NULL &&
-                  (last->watching || one_is_far_ahead(topic, worst));
+    bool useful = timeout > 0 && worst > 0 && one_is_far_ahead(topic, worst);
 
     for (unsigned i = 0; i < topic->groups->len; i++) {
         const BrokerGroup *group = topic->groups->pdata[i];
@@ -254,6 +252,7 @@ when_full(BrokerTopic *topic, uint64_t count, bool memory)
 {
     uint64_t policy = topic->settings.when_full.chosen;
     Turn *turn = &topic->broker->turn;
+    BrokerGroup *last = slowest(topic);
 
     /* Consumers and retention get their chance first. */
     if (topic->awake.queue == NULL && policy == BROKER_DROP_OLDEST &&
@@ -265,7 +264,9 @@ when_full(BrokerTopic *topic, uint64_t count, bool memory)
         topic->applied < topic->trim_ticket) {
         return (BrokerRoom){0};
     }
-    if (policy == BROKER_DROP_OLDEST) {
+    if (last != NULL && last->watching && broker_group_backlog(last) > 0) {
+        shed(last, broker_group_backlog(last));
+    } else if (policy == BROKER_DROP_OLDEST) {
         drop_bytes(topic);
     } else {
         shed_slow(topic);

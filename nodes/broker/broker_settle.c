@@ -82,7 +82,7 @@ fail(const Held *held, bool guilty, SimTime due)
     uint64_t most = held->group->topic->settings.max_deliveries;
     BrokerRun run = held->run;
 
-    if (most == 0 || run.failures + 1 < most) {
+    if (most == 0 || run.failures + 1 < most || held->group->watching) {
         run.failures = MIN(run.failures + 1, CURSOR_DEAD - 1);
     } else if (guilty) {
         run.failures = CURSOR_DEAD;
@@ -122,7 +122,7 @@ act(BrokerClient *client, const BrokerPacket *packet, Held *held, uint64_t end)
         put(client->subscription, *held);
     } else if (packet->action == BROKER_NACK) {
         fail(held, true, broker_due(client->broker, packet->delay));
-    } else if (packet->action == BROKER_REJECT &&
+    } else if (packet->action == BROKER_REJECT && !held->group->watching &&
                !topic_name_is_dead(held->group->topic->stored->name)) {
         held->run.failures = CURSOR_DEAD;
         broker_group_propose(held->group, TOPIC_RETURN, held->run);

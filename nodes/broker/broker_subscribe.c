@@ -276,7 +276,8 @@ use_topics(const BrokerClient *client, const BrokerSubscription *subscription)
 
         if (topic != NULL && client->positions == NULL &&
             subscription->start == BROKER_START_OFFSET &&
-            subscription->offset > topic->end) {
+            subscription->offset > topic->end &&
+            broker_group_find(topic, group_name(subscription, topic)) == NULL) {
             refusal = turn_text(&broker->turn,
                                 "the topic %s has no offset %" PRIu64
                                 "; its next is %" PRIu64,
@@ -365,7 +366,8 @@ broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
     }
     if (subscription->start <= BROKER_START_NEW &&
         has_begun(broker, subscription)) {
-        subscription->start = BROKER_START_OLDEST;
+        subscription->start = BROKER_START_OFFSET;
+        subscription->offset = 0;
     }
     client->subscription = subscription;
     LADDER_EACH (node, broker->topics) {

@@ -97,13 +97,15 @@ remove_spare(Broker *broker)
         BrokerTopic *topic = ladder_item(node);
 
         if (topic->settings.routing.chosen == BROKER_FANOUT &&
-
             (spare == NULL || topic->used < spare->used) &&
             is_idle(topic, SPARE_AFTER)) {
             spare = topic;
         }
     }
     if (spare != NULL) {
+        TURN_LOG(&broker->turn, INFO,
+                 "removed the idle topic %s, because max_topics is reached",
+                 spare->stored->name);
         broker_topic_remove(spare);
     }
     return spare != NULL;

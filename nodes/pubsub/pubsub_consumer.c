@@ -102,7 +102,8 @@ on_subscribed(Consumer *consumer, uint64_t now, const BrokerPacket *packet)
     if (consumer->client.metrics.connections == 0) {
         consumer->client.metrics.existing_groups = packet->count;
     }
-    consumer->settings.start = BROKER_START_OLDEST;
+    consumer->settings.start = BROKER_START_OFFSET;
+    consumer->settings.offset = 0;
     for (GList *link = consumer->deliveries.head; link != NULL; link = next) {
         next = link->next;
         if (uses_acks(consumer) && !rescue(&consumer->client, link->data)) {

@@ -30,7 +30,7 @@ topic_name_check(Slice name, TopicNameKind kind)
         "expected a topic such as orders.eu, or a pattern such as orders.* or "
         "orders.>, at most 128 bytes",
         "expected 1 to 64 letters, digits, '_' and '-'"};
-    char text[TOPIC_NAME_SIZE];
+    char text[TOPIC_NAME_SIZE] = "";
     const char *at = topic_name_copy(name, text);
     size_t most = kind == TOPIC_NAME_GROUP   ? TOPIC_GROUP_MAX
                   : topic_name_is_dead(text) ? TOPIC_NAME_SIZE - 1

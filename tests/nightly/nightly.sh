@@ -24,7 +24,7 @@ night=$(date -u +%Y-%m-%dT%H%M%SZ)
 # Twelve digits leave room for a million seeds before the next minute's.
 seed=${SEED:-$(date -u +%Y%m%d%H%M)000000}
 [ $# -gt 0 ] || set -- raft-chaos raft-swarm swim-swarm members-swarm tasks-swarm \
-    broker-chaos broker-cluster broker-full broker-rot
+    broker-chaos broker-cluster broker-full broker-reload broker-rot
 
 # Prints a time such as "8h" in seconds, so that the scenarios can share it.
 seconds() {

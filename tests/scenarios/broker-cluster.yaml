@@ -14,7 +14,7 @@ nodes:
     snapshot_trailing: {choose: ["0", "16"]}
     segment_size: "16 KiB"
     check_quorum: {choose: ["on", "off"]}
-    connection_timeout: {choose: ["600 ms", "1500 ms"]}
+    connection_timeout: {choose: ["600 ms", "1500 ms", "2200 ms"]}
     drain_timeout: "100 ms"
     durable: "yes"
     consumer_window: {choose: ["512 B", "64 KiB"]}

@@ -137,7 +137,7 @@ resubscribe(uint64_t max_unacked, uint64_t floor, uint64_t epoch)
     }
     ck_assert(is(&(BrokerPacket){.kind = BROKER_SUBSCRIBE,
                                  .count = max_unacked,
-                                 .start = BROKER_START_OLDEST}));
+                                 .start = BROKER_START_OFFSET}));
     SAY(BROKER_POSITION, .topic = slice_text("t"), .epoch = epoch,
         .floor = floor);
     SAY(BROKER_SUBSCRIBED);
@@ -515,7 +515,7 @@ START_TEST(forgetting_a_topic)
     }
     ck_assert_str_eq(take(10).topic, "t");
     reconnect();
-    EXPECT(BROKER_SUBSCRIBE, .start = BROKER_START_OLDEST);
+    EXPECT(BROKER_SUBSCRIBE, .start = BROKER_START_OFFSET);
 }
 END_TEST
 
