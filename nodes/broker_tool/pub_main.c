@@ -211,11 +211,11 @@ read_arguments(Pub *pub, int argc, char **argv)
     postal_forbid((given.producer == NULL) != (given.sequence == NULL),
                   "--producer and --sequence need each other");
     pub->message = g_string_new(pub->text);
-    postal_forbid(
-        pub->text != NULL && given.count != NULL &&
-            !stencil_fill(pub->message, pub->text, 1),
-        "found an unknown template, expected {{Count}}, {{ID}}, {{TimeStamp}}, "
-        "{{Unix}}, {{UnixNano}} or {{Random MIN MAX}}");
+    if (pub->text != NULL && given.count != NULL) {
+        const char *complaint = stencil_fill(pub->message, pub->text, 1);
+
+        postal_forbid(complaint != NULL, complaint);
+    }
     pub->count = postal_number("--count", given.count, 1, INT64_MAX) ?: 1;
     pub->sleep_ns = postal_duration("--sleep", given.sleep);
     pub->options = (SeedbedPublishOptions){

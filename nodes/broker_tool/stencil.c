@@ -26,7 +26,8 @@ append_random(GString *out, const char *range)
     return true;
 }
 
-static bool
+/* Returns NULL, or a complaint. */
+static const char *
 append_value(GString *out, const char *name, uint64_t count)
 {
     g_autofree char *value = NULL;
@@ -43,18 +44,23 @@ append_value(GString *out, const char *name, uint64_t count)
         value = g_date_time_format_iso8601(now);
     } else if (strcmp(name, "ID") == 0) {
         value = g_uuid_string_random();
+    } else if (g_str_has_prefix(name, "Random ")) {
+        return append_random(out, name + strlen("Random "))
+                   ? NULL
+                   : "found a wrong range in {{Random MIN MAX}}, expected two "
+                     "numbers of bytes with MIN <= MAX <= 1 MiB";
     } else {
-        return g_str_has_prefix(name, "Random ") &&
-               append_random(out, name + strlen("Random "));
+        return "found an unknown template, expected {{Count}}, {{ID}}, "
+               "{{TimeStamp}}, {{Unix}}, {{UnixNano}} or {{Random MIN MAX}}";
     }
     g_string_append(out, value);
-    return true;
+    return NULL;
 }
 
-bool
+const char *
 stencil_fill(GString *out, const char *text, uint64_t count)
 {
-    const char *open, *close;
+    const char *open, *close, *complaint;
 
     g_string_truncate(out, 0);
     while ((open = strstr(text, "{{")) != NULL &&
@@ -62,11 +68,12 @@ stencil_fill(GString *out, const char *text, uint64_t count)
         g_autofree char *name = g_strndup(open + 2, (gsize)(close - open - 2));
 
         g_string_append_len(out, text, open - text);
-        if (!append_value(out, g_strstrip(name), count)) {
-            return false;
+        complaint = append_value(out, g_strstrip(name), count);
+        if (complaint != NULL) {
+            return complaint;
         }
         text = close + 2;
     }
     g_string_append(out, text);
-    return true;
+    return NULL;
 }

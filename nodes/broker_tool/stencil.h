@@ -8,7 +8,7 @@
 #include <stdint.h>
 
 /* Sets @out to @text with its templates filled in for message @count. Returns
- * false if a template is unknown. */
-bool stencil_fill(GString *out, const char *text, uint64_t count);
+ * NULL, or a complaint if a template is wrong. */
+const char *stencil_fill(GString *out, const char *text, uint64_t count);
 
 #endif

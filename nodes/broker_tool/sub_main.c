@@ -5,6 +5,7 @@
 #include <stdio_ext.h>
 
 #include "nodes/broker_tool/postal.h"
+#include "nodes/broker_tool/toucher.h"
 
 #define HELD_MAX 256u
 #define LOOK_MS  50 /* between looks at signals and the connection */
@@ -25,7 +26,8 @@ static const char usage[] =
     "  --delimiter newline|nul|none\n"
     "  --json               print one object for each message\n"
     "  --nack DURATION      have each message delivered again after this time\n"
-    "  --reject             make each message a dead letter, or discard one\n"
+    "  --reject             make each message a dead letter; a message that\n"
+    "                       is a dead letter already is discarded\n"
     "  --no-ack             no acknowledgements; messages may be lost\n"
     "  --max-unacked N      the most messages to hold (4096)\n"
     "  --type N, --instrument VENUE:TYPE:ASSET\n"
@@ -43,7 +45,11 @@ typedef struct Sub {
     Postal postal;
     SeedbedConsumerOptions options;
     SeedbedClient *client;
-    uint64_t count, wait_ns, nack_ns, printed, missed;
+    Toucher toucher;
+    char *patterns;
+    uint64_t count, wait_ns, nack_ns, printed;
+    uint64_t missed;   /* the sum of `missed` of the printed messages */
+    uint64_t reported; /* the missed messages that notices have counted */
     unsigned delimiter;
     bool disconnected, blocked;
     bool wildcard; /* it has one, and has not warned of the group default */
@@ -105,9 +111,31 @@ print_line(const SeedbedMessage *message)
     putchar('\n');
 }
 
+/* Reports the part of @total that no notice has counted yet. */
+static void
+report_missed(Sub *sub, uint64_t total, const char *where)
+{
+    if (total > sub->reported) {
+        postal_say(POSTAL_OK,
+                   "missed %" PRIu64
+                   " of the messages in %s; the broker no longer has them",
+                   total - sub->reported, where);
+        sub->reported = total;
+    }
+}
+
 static void
 print_message(Sub *sub, const SeedbedMessage *message)
 {
+    /* With a filter, `missed` may include other topics. */
+    bool one_topic = given.types == NULL && given.instruments == NULL &&
+                     sub->missed == sub->reported;
+
+    sub->held[sub->held_count++] = message->id;
+    /* ack_timeout runs only for the oldest message. */
+    toucher_set(&sub->toucher, sub->held[0]);
+    sub->missed += message->missed;
+    report_missed(sub, sub->missed, one_topic ? message->topic : sub->patterns);
     if (given.raw) {
         fwrite(message->data, 1, message->size, stdout);
         if (sub->delimiter != DELIMITER_NONE) {
@@ -118,7 +146,7 @@ print_message(Sub *sub, const SeedbedMessage *message)
     } else {
         print_line(message);
     }
-    sub->held[sub->held_count++] = message->id;
+    toucher_set(&sub->toucher, 0);
     sub->printed++;
 }
 
@@ -127,7 +155,12 @@ print_message(Sub *sub, const SeedbedMessage *message)
 static bool
 commit(Sub *sub)
 {
-    if (ferror(stdout) || fflush(stdout) != 0) {
+    bool failed;
+
+    toucher_set(&sub->toucher, sub->held_count > 0 ? sub->held[0] : 0);
+    failed = ferror(stdout) || fflush(stdout) != 0;
+    toucher_set(&sub->toucher, 0);
+    if (failed) {
         postal_say(POSTAL_FAILED, "cannot write to standard output: %s",
                    g_strerror(errno));
         __fpurge(stdout); /* exit() must not block on it again */
@@ -171,12 +204,9 @@ warn(Sub *sub)
                    "look, use --watch)");
         sub->wildcard = false;
     }
-    if (metrics.missed > sub->missed) {
-        postal_say(POSTAL_OK,
-                   "missed %" PRIu64
-                   " of the messages; the broker no longer has them",
-                   metrics.missed - sub->missed);
-        sub->missed = metrics.missed;
+    /* Otherwise a waiting message may still name the topic. */
+    if (metrics.prefetched == 0 || stopped || sub->printed == sub->count) {
+        report_missed(sub, metrics.missed, sub->patterns);
     }
 }
 
@@ -218,7 +248,13 @@ static int
 print_all(Sub *sub)
 {
     gint64 last = g_get_monotonic_time();
+    int error =
+        sub->options.no_ack ? 0 : toucher_start(&sub->toucher, sub->client);
 
+    if (error != 0) {
+        return postal_say(POSTAL_FAILED, "cannot start a thread: %s",
+                          g_strerror(error));
+    }
     while (!stopped && sub->printed < sub->count) {
         SeedbedStatus status = print_some(sub);
         bool idle = sub->held_count == 0;
@@ -405,7 +441,6 @@ main(int argc, char **argv)
     static Sub sub;
     const Postal *postal = &sub.postal;
     const struct sigaction action = {.sa_handler = on_signal};
-    g_autofree char *patterns = NULL;
     int code, closed;
 
     read_arguments(&sub, argc, argv);
@@ -414,10 +449,10 @@ main(int argc, char **argv)
             seedbed_group_delete(&postal->options, postal->words[0],
                                  given.delete_group, postal->timeout_ms));
     }
-    patterns = g_strjoinv(" ", postal->words);
-    sub.wildcard = strpbrk(patterns, "*>") != NULL;
+    sub.patterns = g_strjoinv(" ", postal->words);
+    sub.wildcard = strpbrk(sub.patterns, "*>") != NULL;
     code = postal_opened(seedbed_consumer_open(&sub.client, &postal->options,
-                                               patterns, &sub.options));
+                                               sub.patterns, &sub.options));
     if (code == POSTAL_OK) {
         code = await_subscription(&sub);
     }
@@ -425,9 +460,10 @@ main(int argc, char **argv)
         sigaction(SIGINT, &action, NULL);
         sigaction(SIGTERM, &action, NULL);
         if (!postal->quiet) {
-            postal_say(POSTAL_OK, "subscribed to %s", patterns);
+            postal_say(POSTAL_OK, "subscribed to %s", sub.patterns);
         }
         code = print_all(&sub);
+        toucher_stop(&sub.toucher);
     }
     closed =
         postal_result(seedbed_client_close(sub.client, postal->timeout_ms));

@@ -38,6 +38,10 @@ sub t --instrument AAPL|VENUE:TYPE:ASSET
 sub t --watch -g g|--watch takes no --group
 sub t --nonsense|Unknown option
 END
+for range in '5 1' 5 'a b' '1 1048577'; do
+    expect 254 seedbed-pub t "{{Random $range}}" -n 2
+    tells 'wrong range .* MIN <= MAX'
+done
 for command in 'pub t m' 'sub t' 'sub t --delete-group g'; do
     # shellcheck disable=SC2086
     expect 3 seedbed-$command --timeout 20ms
@@ -48,6 +52,8 @@ start 1 'listen.clients = unix:broker' 'config.routing = queue' \
     'config.topic.orders.durable = yes' 'config.topic.tiny.buffer_size = 1' \
     'config.topic.import.buffer_size = 10' 'config.topic.import.when_full = reject' \
     'config.topic.short.max_message_size = 64' \
+    'config.topic.slow.*.ack_timeout = 700 ms' \
+    'config.topic.lossy.*.buffer_size = 5' 'config.topic.lossy.*.when_full = drop_oldest' \
     'config.topic.news.*.routing = fanout'
 
 # --count and a failed write leave the other messages to the group.
@@ -87,6 +93,23 @@ for command in 'put k v' 'put k v --session' 'get k' members; do
     expect 3 seedbed-kv --connect unix:broker $command
     tells 'is a .*message broker'
 done
+
+# A slow reader gets each message once. Small messages block in the flush, and
+# large ones before it.
+for size in 1 70000; do
+    count=$((size == 1 ? 20000 : 4))
+    seedbed-pub -q slow.$size "{{Count}} {{Random $size $size}}" -n $count
+    sub slow.$size -n $count --raw 2>notes | (sleep 1.5 && cut -d' ' -f1) >slow
+    seq $count | cmp - slow
+    [ ! -s notes ] || fail "a notice for a slow reader: $(cat notes)"
+done
+
+# The notice of missed messages names the topic.
+seedbed-pub -q lossy.a m
+expect 0 sub 'lossy.*' -g g -n 1
+seedbed-pub -q lossy.a m -n 15 --sleep 1ms
+expect 0 sub 'lossy.*' -g g -n 5
+tells 'missed 10 of the messages in lossy.a;'
 
 # Any bytes.
 head -c 1048576 /dev/urandom >large
