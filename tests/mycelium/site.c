@@ -91,7 +91,8 @@ site_finish(Site *site)
     DEMAND(waitpid(-1, NULL, WNOHANG) < 0, "the test has left a process");
 }
 
-static char *
+/* If this is inlined, gcc 12 wrongly warns of a dangling pointer. */
+__attribute__((noinline)) static char *
 contents(const char *path)
 {
     char *text;

@@ -180,6 +180,7 @@ static bool
 wants_oldest(const TrackedLink *link, const TrackedTopic *topic)
 {
     return link->start == BROKER_START_OLDEST ||
+           (link->start == BROKER_START_OFFSET && link->offset == 0) ||
            (link->start == BROKER_START_USUAL && !topic->fans_out);
 }
 

@@ -91,7 +91,8 @@ mirror_node_spawn(const char *lines)
     return node;
 }
 
-static char *
+/* If this is inlined, gcc 12 wrongly warns of a dangling pointer. */
+__attribute__((noinline)) static char *
 read_log(void)
 {
     char *log = NULL;
