@@ -7,6 +7,7 @@ libsim_a_SOURCES += %D%/tracker_delivery.c
 libsim_a_SOURCES += %D%/tracker_disk.c
 libsim_a_SOURCES += %D%/tracker_drain.c
 libsim_a_SOURCES += %D%/tracker_group.c
+libsim_a_SOURCES += %D%/tracker_idle.c
 libsim_a_SOURCES += %D%/tracker_link.c
 libsim_a_SOURCES += %D%/tracker_log.c
 libsim_a_SOURCES += %D%/tracker_names.c

@@ -9,6 +9,7 @@ typedef struct Message {
     uint64_t number; /* among all messages of the run */
     SimTime published, due;
     MeterTopic *topic;
+    unsigned tenure; /* in which it was confirmed */
     bool confirmed, taken;
 } Message;
 
@@ -139,9 +140,12 @@ confirm(Meter *meter, Message *message)
 {
     measure(meter, METER_CONFIRM, message->published);
     message->confirmed = true;
+    message->tenure = meter->tenure;
+    message->topic->confirmed++;
     if (!message->taken) {
         meter->untaken++;
         message->topic->untaken++;
+        message->topic->at_risk++;
         meter_groups_queue(meter, message->topic);
     }
 }
@@ -187,6 +191,8 @@ on_taken(Meter *meter, MeterClient *client, const uint64_t *values, Slice name)
         message->taken = true;
         meter->untaken -= message->confirmed;
         message->topic->untaken -= message->confirmed;
+        message->topic->at_risk -=
+            message->confirmed && message->tenure == meter->tenure;
     }
     if (!meter_groups_take(client, topic, message->number)) {
         count(meter, METER_REDELIVERED, 1);
@@ -214,6 +220,9 @@ on_traffic(Meter *meter, MeterClient *client, uint64_t event, Slice reason)
 {
     if (event == TRAFFIC_STALLED) {
         return;
+    }
+    if (event != TRAFFIC_READY && event != TRAFFIC_LOST) {
+        meter_groups_leave(meter, client);
     }
     client->connected = event == TRAFFIC_READY;
     client->running = event <= TRAFFIC_LOST;

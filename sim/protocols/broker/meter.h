@@ -32,8 +32,9 @@ typedef struct MeterTopic {
     char name[TOPIC_NAME_SIZE];
     bool durable, grouped;
     uint64_t capacity; /* the messages that it keeps while it has no group */
-    uint64_t untaken, lost;
-    uint64_t losing; /* the largest backlog, during meter_groups_lose() */
+    uint64_t confirmed, untaken, lost;
+    uint64_t at_risk; /* untaken, and confirmed in this Meter.tenure */
+    uint64_t losing;  /* the largest backlog, during meter_groups_lose() */
     struct MeterGroup *queue; /* its backlog without a group, or NULL */
 } MeterTopic;
 
@@ -47,6 +48,8 @@ typedef struct MeterGroup {
      * group has the connection 0. It is empty if the group has ended. */
     GTree *shares;
     uint64_t backlog, peak, members;
+    uint64_t stated; /* the last backlog while its consumer was connected */
+    uint64_t taken_count;
     SimTime since;
     GArray *taken; /* a bit for each message of the run */
     Curve *curve;  /* NULL: nothing is drawn */
@@ -75,6 +78,8 @@ typedef struct Meter {
     uint64_t untaken, lost;              /* the sums over all topics */
     SimTime first, last, end;            /* of all counts, and of the run */
     SimTime last_outcome;
+    uint64_t left_behind;
+    unsigned tenure;  /* counts the calls of meter_groups_lose() */
     Outage gap;       /* `open` counts unconfirmed and waiting messages */
     GTree *clients;   /* a ladder of MeterClient */
     GTree *producers; /* a ladder with the messages of each */
@@ -109,8 +114,10 @@ bool meter_topics_match(const Meter *meter, const char *pattern);
 GTree *meter_groups_new(void);
 void meter_groups_serving(Meter *meter, NodeId node, bool serving);
 void meter_groups_fact(Meter *meter, NodeId node, const Effect *probe);
-/* Counts the backlogs of topics that are not durable as lost. */
+/* Counts the waiting messages of topics that are not durable as lost. */
 void meter_groups_lose(Meter *meter);
+/* Counts the backlogs of the private groups of @client as left behind. */
+void meter_groups_leave(Meter *meter, const MeterClient *client);
 /* Adds a message to the backlog of @topic if it is a queue without a group. */
 void meter_groups_queue(Meter *meter, MeterTopic *topic);
 void meter_groups_buffer(Meter *meter, MeterClient *client, Slice patterns,

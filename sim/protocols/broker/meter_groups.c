@@ -130,9 +130,30 @@ meter_groups_lose(Meter *meter)
     LADDER_EACH (at, meter->topics) {
         MeterTopic *topic = ladder_item(at);
 
+        if (!topic->durable) {
+            topic->losing = MAX(topic->losing, topic->at_risk);
+        }
         topic->lost += topic->losing;
         meter->lost += topic->losing;
-        topic->losing = 0;
+        topic->losing = topic->at_risk = 0;
+    }
+    meter->tenure++;
+}
+
+/* A backlog also has taken messages whose acknowledgement is on its way. */
+void
+meter_groups_leave(Meter *meter, const MeterClient *client)
+{
+    LADDER_EACH (at, meter->topics) {
+        const MeterTopic *topic = ladder_item(at);
+        MeterGroup *group = g_hash_table_lookup(client->groups, topic->name);
+
+        if (client->running && group != NULL && group->private) {
+            meter->left_behind +=
+                MIN(group->stated,
+                    broker_excess(topic->confirmed, group->taken_count));
+            group->stated = 0;
+        }
     }
 }
 
@@ -195,6 +216,7 @@ meter_groups_fact(Meter *meter, NodeId node, const Effect *probe)
     g_tree_remove(group->shares, &share);
     if (event != (private ? BROKER_GROUP_LEFT : BROKER_GROUP_DELETED)) {
         ladder_add(group->shares, &share, sizeof share);
+        group->stated = share.backlog;
     }
     group->members = values[2];
     update(meter, group);
@@ -215,6 +237,7 @@ meter_groups_take(MeterClient *client, const char *topic, uint64_t number)
     byte = &g_array_index(group->taken, uint8_t, number / 8);
     before = *byte;
     *byte |= (uint8_t)(1u << number % 8);
+    group->taken_count += *byte != before;
     return *byte != before;
 }
 

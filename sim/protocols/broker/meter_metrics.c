@@ -30,7 +30,9 @@ const CompanionMetric meter_metrics[] = {
     {"broker_untaken", "broker-untaken", false, "messages",
      "confirmed messages that no consumer took"},
     {"broker_lost", "broker-lost", false, "messages",
-     "the backlog that topics lost because they are not durable"},
+     "waiting messages that topics lost because they are not durable"},
+    {"broker_left_behind", "broker-left-behind", false, "messages",
+     "the backlog of private groups when their consumers ended"},
     {"broker_backlog_max", "backlog.max", false, "messages",
      "the most messages that one group had not acknowledged in one topic"},
     {"broker_backlog_end", "backlog.end", false, "messages",
@@ -87,6 +89,8 @@ const CompanionUnfinished meter_metrics_unfinished[] = {
     {"broker_end_to_end_", "broker_missed", "a consumer missed messages"},
     {"broker_end_to_end_", "broker_untaken",
      "a confirmed message was never taken"},
+    {"broker_end_to_end_", "broker_left_behind",
+     "a consumer ended with a backlog"},
     {0}};
 
 const CompanionTitle meter_metrics_titles[] = {
@@ -139,7 +143,8 @@ report(const Meter *meter, MetricsEach function, void *data)
         {counts[METER_MISSED], taken},
         {counts[METER_SKIPPED], sent || counts[METER_SKIPPED] > 0},
         {meter->untaken, counts[METER_CONFIRMED] > 0},
-        {meter->lost, grouped},
+        {meter->lost, grouped || meter->lost > 0},
+        {meter->left_behind, grouped},
         {grouped ? ((MeterGroup *)groups->pdata[0])->peak : 0, grouped},
         {meter_groups_backlog(meter), grouped},
         {meter->gap.longest, sent},

@@ -182,6 +182,8 @@ meter_text_summarise(const void *family, GString *out)
         put(out, "; ", meter_groups_backlog(meter),
             "left in all groups at the end");
     }
+    put(out, SUMMARY_GAP, meter->left_behind,
+        "left behind by private consumers that ended");
     put_untaken(meter, out);
     put_topics(meter, out);
     g_string_append_c(out, '\n');

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the facts of nodes/traffic/traffic.h, and compares what applications
  * see with the packets. */
+#include "nodes/topics/ladder.h"
 #include "nodes/traffic/traffic.h"
 #include "sim/protocols/broker/tracker_private.h"
 
@@ -56,6 +57,19 @@ begin_process(const Tracker *tracker, TrackedClient *client)
 }
 
 static void
+end_private_groups(const Tracker *tracker, const TrackedLink *link)
+{
+    LADDER_EACH (node, tracker->topics) {
+        TrackedGroup *group =
+            g_hash_table_lookup(link->groups, ladder_item(node));
+
+        if (group != NULL && group->owner != NULL && group->ended == 0) {
+            group->ended = tracker->now;
+        }
+    }
+}
+
+static void
 on_event(Tracker *tracker, NodeId id, TrafficEvent event, Slice text)
 {
     TrackedClient *client = tracker_client(tracker, id);
@@ -73,6 +87,9 @@ on_event(Tracker *tracker, NodeId id, TrafficEvent event, Slice text)
         client->running = event <= TRAFFIC_LOST || event == TRAFFIC_REFUSED;
         client->ready = event == TRAFFIC_READY;
         client->ready_changed = tracker->now;
+    }
+    if (client->link != NULL && (event == TRAFFIC_BEGAN || !client->running)) {
+        end_private_groups(tracker, client->link);
     }
 }
 

@@ -49,6 +49,10 @@ report_undone(Drain *drain, TrackedPlace at, const char *text)
 {
     if (at.group->founded > drain->cutoff) {
         drain->lacks = "the run ends too soon after a consumer has started";
+    } else if (at.group->ended != 0) {
+        at.client = at.group->owner->client;
+        tracker_violate(drain->tracker, "drained", at,
+                        "%s; the consumer ended after the deadline", text);
     } else {
         tracker_violate(drain->tracker, "drained", at, "%s%s", text,
                         at.client != 0 ? ""
@@ -67,6 +71,11 @@ is_untaken(const Tracker *tracker, const TrackedGroup *group,
 {
     const TrackedLink *link = group->owner ?: mark->receiver;
 
+    /* A new process has cleared the flags. */
+    if (group->ended != 0 &&
+        tracker_client(tracker, link->client)->began >= group->ended) {
+        return mark->acked && mark->receiver != NULL && mark->sent == 1;
+    }
     return mark->acked && link != NULL &&
            link == tracker_client(tracker, link->client)->link &&
            !(*tracker_client_flags(tracker, link->client, message) &
@@ -178,7 +187,8 @@ check_members(Drain *drain, const TrackedTopic *topic)
 }
 
 /* Named groups keep their messages without members, and so does a queue without
- * groups. Dead letters may stay. */
+ * groups. Dead letters may stay. A private group that has ended counts if it
+ * existed at its deadline. */
 static void
 check_kept(Drain *drain, const TrackedLog *log)
 {
@@ -188,7 +198,8 @@ check_kept(Drain *drain, const TrackedLog *log)
     for (unsigned i = 0; i < log->groups->len; i++) {
         const TrackedGroup *group = log->groups->pdata[i];
 
-        if (group->owner == NULL) {
+        if (group->owner == NULL ||
+            group->ended > MAX(drain->start, group->founded) + drain->within) {
             check_group(drain, 0, group, topic);
         }
     }
@@ -240,11 +251,17 @@ static void
 report_unconnected(Tracker *tracker, NodeId client)
 {
     g_autoptr(GString) halted = g_string_new(NULL);
+    unsigned nodes = checks_node_count(tracker->checks), count = 0;
 
-    for (NodeId id = 1; id <= checks_node_count(tracker->checks); id++) {
+    for (NodeId id = 1; id <= nodes; id++) {
         if (tracker->nodes[id].halted) {
             g_string_append_printf(halted, "; node %u has halted", id);
+            count++;
         }
+    }
+    if (nodes > 2 && 2 * count >= nodes) {
+        g_string_append(halted, "; no majority is left (for random faults, try "
+                                "`faults.budget: quorum`)");
     }
     tracker_violate(tracker, "drained", (TrackedPlace){.client = client},
                     "the client has no connection%s", halted->str);

@@ -114,6 +114,7 @@ typedef struct TrackedGroup {
     const Tenure *tenure;       /* the last one that told its floor */
     SimTime founded;            /* when its first consumer started */
     SimTime joined;
+    SimTime ended;       /* when the process of its owner ended, or 0 */
     uint64_t joined_end; /* retention may have removed offsets below this */
     uint64_t base, floor;
     GArray *marks; /* from `base` on */
@@ -371,6 +372,9 @@ TrackedMessage *tracker_client_message(const Tracker *tracker,
 uint8_t *tracker_client_flags(const Tracker *tracker, NodeId id,
                               const TrackedMessage *message);
 void tracker_client_clear(void *client);
+
+/* tracker_idle.c */
+void tracker_idle_tell(const Tracker *tracker);
 
 /* tracker_disk.c */
 TrackedDisk *tracker_disk_new(void);

@@ -49,6 +49,7 @@ run 1 --set "clients=[$producer, {program: consumer, config: {processing: 100 ms
 says 'drained .*topic orders, offset [0-9]+ .*group default, client 3: the group is not done'
 run 1 --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1}]'
 says 'the client has no connection'
+says_not 'faults.budget'
 run 1 --beyond-budget --set 'faults.timed=[{at: 1 s, kind: disk-lost-sync, nodes: n1, for: 1100 ms},
     {at: 2 s, kind: crash, nodes: n1, for: 300 ms}]'
 says '(offset-unique|message-lost|group-position) at .*topic '
@@ -88,9 +89,33 @@ says 'too soon after a consumer has started'
 queue 1 nodes.count=3 faults.beyond_budget=true \
     'faults.timed=[{at: 1 s, kind: disk-full, nodes: all, for: 1 s}]'
 says 'no connection; node 1 has halted'
+says 'try .faults.budget: quorum.'
 queue 1 'faults.timed=[{at: 500 ms, kind: config, nodes: n1, config: {routing: fanout}},
     {at: 1 s, kind: kill, nodes: n1, for: 10 ms}]'
 says 'the group stays when a queue becomes fanout'
+
+# A slow private consumer leaves after the deadline, or before it.
+for acks in none single; do
+    slow="clients.2={program: consumer, stop: 5 s, config: {processing: 1 s, acks: $acks}}"
+    queue 1 nodes.config.routing=fanout "$slow"
+    says 'private group, client 4: .*ended after the deadline'
+done
+latency='expect.criteria=[end-to-end.p50 <= 1 s]'
+queue 2 nodes.config.routing=fanout "$slow" clients.2.stop=3s "$latency"
+says 'a consumer ended with a backlog'
+queue 0 nodes.config.routing=fanout clients.1.stop=5s "$latency"
+says_not 'nobody publishes|were refused'
+
+# A crash destroys messages that have no group yet.
+queue 1 'nodes.config={}' clients.1.start=4s 'expect={criteria: [broker-lost <= 0]}' \
+    clients.0.config.messages=10 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 10 ms}]'
+says 'lost a backlog of 10 '
+
+# A sweep names a refused topic and a misspelled subscription.
+expect 0 "$seedbed" sweep "$scenarios/broker.yaml" --no-out --jobs 1 --seeds 1..2 \
+    --set 'expect={safety: true}' --set 'nodes.config={topic.orders.max_message_size: 10 B}' \
+    --set clients.2.config.topics=odrers
+says 'all messages of topic orders were refused; client 5 subscribes to odrers'
 
 queue 2 clients.0.config.level=majority
 says 'not judged.*refused: .*that needs a cluster'
