@@ -216,6 +216,8 @@ checks_finish(Checks *checks, SimTime at)
             g_strdup_printf("no invariant was judged: %s (nodes/probes.h)",
                             checks_why_unjudged(checks));
 
+        /* This line replaces those about single invariants. */
+        g_clear_pointer(&checks->idle, g_free);
         checks_tell_idle(checks, text);
     }
 }
@@ -490,8 +492,9 @@ checks_tell_headline(const Checks *checks, SimTime at, const char *text)
 void
 checks_tell_idle(Checks *checks, const char *text)
 {
-    g_free(checks->idle);
-    checks->idle = g_strdup(text);
+    g_autofree char *earlier = checks->idle;
+
+    checks->idle = g_strjoin("; ", text, earlier, NULL);
     checks_tell(checks, text);
 }
 

@@ -111,10 +111,10 @@ queue 1 'nodes.config={}' clients.1.start=4s 'expect={criteria: [broker-lost <= 
     clients.0.config.messages=10 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 10 ms}]'
 says 'lost a backlog of 10 '
 
-# A sweep names a refused topic and a misspelled subscription.
+# A sweep names a refused topic and a misspelled subscription, beside other warnings.
 expect 0 "$seedbed" sweep "$scenarios/broker.yaml" --no-out --jobs 1 --seeds 1..2 \
     --set 'expect={safety: true}' --set 'nodes.config={topic.orders.max_message_size: 10 B}' \
-    --set clients.2.config.topics=odrers
+    --set clients.2.config.topics=odrers --set 'faults={nemesis: [partition]}'
 says 'all messages of topic orders were refused; client 5 subscribes to odrers'
 
 queue 2 clients.0.config.level=majority
