@@ -206,6 +206,8 @@ follow(BrokerGroup *group, const TopicRecord *record)
              broker_excess(MIN(end, group->cursor->floor), record->offset));
         enqueue(group, record->offset, end);
     } else if (record->kind == TOPIC_DELETE) {
+        group->cursor = NULL; /* the record has freed it */
+        group->start = group->topic->end;
         broker_facts_group(group, NULL, BROKER_GROUP_DELETED);
         g_ptr_array_remove(group->topic->groups, group);
     }
