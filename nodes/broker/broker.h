@@ -111,6 +111,7 @@ typedef struct BrokerGroup {
     char name[TOPIC_GROUP_MAX + 1]; /* empty if it is private */
     Cursor *cursor;                 /* NULL while its TOPIC_GROUP is pending */
     uint64_t start;                 /* the floor until then */
+    uint64_t trim_ticket; /* of the last TOPIC_TRIM that did not consider it */
     bool deleting;
     bool watching;   /* it is private, and a queue does not count it */
     GArray *members; /* BrokerMember */

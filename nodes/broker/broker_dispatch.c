@@ -162,7 +162,8 @@ broker_dispatch(BrokerGroup *group)
     /* Only a private group needs its floor to resume. */
     bool eager = broker_group_is_private(group) || broker->turn.thorough;
 
-    if (group->cursor == NULL || group->deleting) {
+    if (group->cursor == NULL || group->deleting ||
+        group->topic->applied < group->trim_ticket) {
         return;
     }
     if (2 * broker_group_backlog(group) < group->slow_backlog) {

@@ -96,6 +96,7 @@ broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
     group->topic = topic;
     g_strlcpy(group->name, name, sizeof group->name);
     group->start = start;
+    group->trim_ticket = topic->trim_ticket;
     group->stated_backlog = UINT64_MAX;
     group->members = g_array_new(false, false, sizeof(BrokerMember));
     group->ready = g_tree_new_full(compare_ready, NULL, NULL, g_free);

@@ -301,6 +301,10 @@ broker_room(BrokerTopic *topic, uint64_t count)
         return (BrokerRoom){.status = BROKER_DISK, .refusal = trouble};
     }
     if (lacks_memory(topic)) {
+        if (memory_limit(topic->broker) <
+            topic->broker->settings.memory_limit) {
+            SOMETIMES(topic->broker->turn.fx, MEMORY_SHORT);
+        }
         return when_full(topic, count, true);
     }
     if (fit == 0 && may_spill(topic)) {

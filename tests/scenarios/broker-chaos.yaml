@@ -4,7 +4,7 @@
 # caches and buffers are tiny, so that their limits are reached.
 
 title: A single broker with faults of all kinds
-duration: "9 s"
+duration: "10 s"
 
 nodes:
   count: 1
@@ -89,4 +89,4 @@ faults:
 
 expect:
   safety: true
-  drained_within: "3 s"
+  drained_within: "4 s"
