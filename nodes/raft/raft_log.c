@@ -105,7 +105,11 @@ raft_log_compact(RaftLog *log, uint64_t first_index, Effects *fx)
             keep = i;
             break;
         }
-        limit = MIN(limit, segment->first_index);
+        /* If a power loss tore the header of the oldest file, a start could
+         * not tell that from damage. */
+        if (segment->offset < log->durable_offset) {
+            limit = MIN(limit, segment->first_index);
+        }
     }
     for (unsigned i = 0; i < keep; i++) {
         RaftSegment *segment = g_ptr_array_index(

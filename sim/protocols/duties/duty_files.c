@@ -68,7 +68,8 @@ judge_kept(const GArray *files, const DutyStep *step)
             DEMAND(step, index == is->snapshot, "duty-disk",
                    "keeps the old snapshot %" PRIu64, index);
         } else if (raft_record_parse_name(file->name, &index, &epoch)) {
-            early += index <= is->first;
+            /* A file replaces older ones only when it is durable. */
+            early += index <= is->first && (is->rests || index <= is->durable);
             if (epoch >= newest_epoch) {
                 newest_epoch = epoch;
                 newest_index = index;
