@@ -154,39 +154,52 @@ bench_peers_make(BenchPeers *peers, const char *target, const char *program)
     return why != NULL ? why : g_strdup("make built nothing");
 }
 
-bool
-bench_peers_run(BenchPeers *peers, const char *const *arguments,
-                const char *pattern, double *number, char **why)
+char *
+bench_peers_output(BenchPeers *peers, const char *const *arguments, char **why)
 {
     g_assert(peers->folder != NULL);
 
     g_autofree char *program =
         g_build_filename(peers->folder, arguments[0], NULL);
     g_autoptr(GPtrArray) line = g_ptr_array_new();
-    g_autoptr(GRegex) regex = g_regex_new(pattern, G_REGEX_MULTILINE, 0, NULL);
-    g_autoptr(GMatchInfo) match = NULL;
 
-    g_assert(regex != NULL);
     g_ptr_array_add(line, program);
     for (unsigned i = 1; arguments[i] != NULL; i++) {
         g_ptr_array_add(line, (gpointer)(uintptr_t)arguments[i]);
     }
     g_ptr_array_add(line, NULL);
+    return run(peers->folder, (const char *const *)line->pdata, why);
+}
 
-    g_autofree char *output =
-        run(peers->folder, (const char *const *)line->pdata, why);
+bool
+bench_find(const char *output, const char *pattern, double *number)
+{
+    g_autoptr(GRegex) regex = g_regex_new(pattern, G_REGEX_MULTILINE, 0, NULL);
+    g_autoptr(GMatchInfo) match = NULL;
+    g_autofree char *found = NULL;
+
+    g_assert(regex != NULL);
+    if (!g_regex_match(regex, output, 0, &match)) {
+        return false;
+    }
+    found = g_match_info_fetch(match, 1);
+    *number = g_ascii_strtod(found, NULL);
+    return true;
+}
+
+bool
+bench_peers_run(BenchPeers *peers, const char *const *arguments,
+                const char *pattern, double *number, char **why)
+{
+    g_autofree char *output = bench_peers_output(peers, arguments, why);
 
     if (output == NULL) {
         return false;
     }
-    if (!g_regex_match(regex, output, 0, &match)) {
+    if (!bench_find(output, pattern, number)) {
         *why = g_strdup_printf("%s printed no figure", arguments[0]);
         return false;
     }
-
-    g_autofree char *found = g_match_info_fetch(match, 1);
-
-    *number = g_ascii_strtod(found, NULL);
     return true;
 }
 

@@ -43,8 +43,14 @@ char *bench_peers_make(BenchPeers *peers, const char *target,
                        const char *program);
 
 /* Runs @arguments, which end with NULL; the first is a path in the copy.
- * Searches the output for @pattern and stores its first group in @number. On an
- * error, returns false and sets @why, which the caller frees. */
+ * Returns the output. On an error, returns NULL and sets @why. The caller frees
+ * both. */
+char *bench_peers_output(BenchPeers *peers, const char *const *arguments,
+                         char **why);
+/* Searches @output for @pattern, and stores its first group in @number. Returns
+ * false if it is not there. */
+bool bench_find(const char *output, const char *pattern, double *number);
+/* Does both. On an error, returns false and sets @why. */
 bool bench_peers_run(BenchPeers *peers, const char *const *arguments,
                      const char *pattern, double *number, char **why);
 

@@ -7,6 +7,8 @@ BENCH_CFLAGS = $(AM_CFLAGS) -DBENCH_SOURCE_TOP=\"$(abs_top_srcdir)\" \
 	-DBENCH_TRAINED=$(if $(wildcard trained),1,0)
 bench_common = %D%/bench.c %D%/bench.h
 bench_launch = %D%/launch.c %D%/launch.h
+bench_server = %D%/server.c %D%/server.h
+EXTRA_DIST += $(bench_server)
 benches =
 
 benches += %D%/bench_codec
