@@ -9,6 +9,10 @@
 #include <sys/un.h>
 #include <unistd.h>
 
+#ifndef TCP_RTO_MAX_MS
+#define TCP_RTO_MAX_MS 44 /* Linux has it from 6.15 on */
+#endif
+
 bool
 dial_parse(const char *text, DialAddress *address)
 {
@@ -80,6 +84,10 @@ connect_to(Dial *dial, const struct sockaddr *address, socklen_t size)
                    sizeof(int));
     } else {
         setsockopt(dial->fd, IPPROTO_TCP, TCP_NODELAY, &(int){1}, sizeof(int));
+        /* TCP doubles its pause after each lost packet. Without a limit, it
+         * would stay silent for seconds after the network is back. */
+        setsockopt(dial->fd, IPPROTO_TCP, TCP_RTO_MAX_MS, &(int){1000},
+                   sizeof(int));
     }
     dial->wants_write = true;
     return connect(dial->fd, address, size) == 0 || errno == EINPROGRESS ||

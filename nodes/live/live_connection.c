@@ -28,6 +28,9 @@
 #define SILENCE_MS 2000u
 /* An idle connection is probed after this time, and again every second. */
 #define PROBE_AFTER_S 10u
+#ifndef TCP_RTO_MAX_MS
+#define TCP_RTO_MAX_MS 44 /* Linux has it from 6.15 on */
+#endif
 
 static void notice_silence(uv_tcp_t *tcp);
 static void on_connect(uv_connect_t *request, int status);
@@ -106,15 +109,19 @@ notice_silence(uv_tcp_t *tcp)
     }
 }
 
-/* Linux also applies SILENCE_MS to a receiver whose buffer is full. */
+/* Linux also applies SILENCE_MS to a receiver whose buffer is full. Without
+ * that limit, TCP doubles its pause after each lost packet, and would stay
+ * silent for seconds after the network is back. */
 void
 live_connection_allow_stalls(LiveConnection *conn)
 {
-    const int no_limit = 0, probes = 2;
+    const int no_limit = 0, probes = 2, longest_pause_ms = 1000;
     int fd = live_connection_fd(conn);
 
     setsockopt(fd, IPPROTO_TCP, TCP_USER_TIMEOUT, &no_limit, sizeof no_limit);
     setsockopt(fd, IPPROTO_TCP, TCP_KEEPCNT, &probes, sizeof probes);
+    setsockopt(fd, IPPROTO_TCP, TCP_RTO_MAX_MS, &longest_pause_ms,
+               sizeof longest_pause_ms);
 }
 
 LiveConnection *
