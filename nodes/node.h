@@ -275,6 +275,9 @@ typedef struct NodeTraits {
     const char *checked_files;
     /* NULL, or a constant prefix of the files that it removes at each start. */
     const char *scratch_files;
+    /* The program is of use on a full disk. The host then keeps the space that
+     * it needs for a start. */
+    bool survives_full_disk;
 } NodeTraits;
 
 /* What a node program gets when a node is made: at each start of the node, and

@@ -262,11 +262,13 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         g_snprintf(setup->services, NODE_SERVICES_SIZE, "%d", SERVICE_BROKER);
     }
     if (setup->traits != NULL) {
-        *setup->traits = (NodeTraits){.states_ready = true,
-                                      .watches_clients = true,
-                                      .serves_http = true,
-                                      .checked_files = JOURNAL_PREFIX,
-                                      .scratch_files = JOURNAL_SCRATCH_PREFIX};
+        *setup->traits =
+            (NodeTraits){.states_ready = true,
+                         .watches_clients = true,
+                         .serves_http = true,
+                         .survives_full_disk = broker->cluster == NULL,
+                         .checked_files = JOURNAL_PREFIX,
+                         .scratch_files = JOURNAL_SCRATCH_PREFIX};
     }
     return broker;
 }

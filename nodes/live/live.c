@@ -15,6 +15,7 @@
 #include "nodes/live/live_membership.h"
 #include "nodes/live/live_private.h"
 #include "nodes/live/live_program.h"
+#include "nodes/live/live_reserve.h"
 
 static bool open_all(Live *live);
 static void close_all(Live *live);
@@ -213,6 +214,9 @@ live_join(Live *live)
         return false;
     }
     live->joined = true;
+    if (live->traits.survives_full_disk) {
+        live_reserve_take(live->config->data);
+    }
     if (live->config->task != LIVE_RECOVER) {
         live_network_start(live->net);
     }

@@ -17,6 +17,7 @@
 
 #include "nodes/live/live_disk_private.h"
 #include "nodes/live/live_lines.h"
+#include "nodes/live/live_reserve.h"
 
 static bool open_directory(LiveDisk *disk, const char *path, GError **error);
 static bool settle_files(LiveDisk *disk, GError **error);
@@ -142,6 +143,7 @@ open_directory(LiveDisk *disk, const char *path, GError **error)
         return errno == EWOULDBLOCK ? in_use(error)
                                     : live_disk_fail(error, "cannot lock LOCK");
     }
+    live_reserve_release(path);
     return true;
 }
 

@@ -49,6 +49,7 @@ liblive_a_SOURCES += %D%/live_private.h
 liblive_a_SOURCES += %D%/live_program.c %D%/live_program.h
 liblive_a_SOURCES += %D%/live_queue.c %D%/live_queue.h
 liblive_a_SOURCES += %D%/live_reload.c %D%/live_reload.h
+liblive_a_SOURCES += %D%/live_reserve.c %D%/live_reserve.h
 liblive_a_SOURCES += %D%/live_standard.c %D%/live_standard.h
 liblive_a_SOURCES += %D%/live_starts.c %D%/live_starts.h
 liblive_a_SOURCES += %D%/live_streams.c
