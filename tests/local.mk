@@ -56,6 +56,7 @@ include tests/nodes/raft/local.mk
 include tests/nodes/service/local.mk
 include tests/papers/local.mk
 include tests/released/local.mk
+include tests/reliability/local.mk
 include tests/scenarios/local.mk
 include tests/seeds/local.mk
 include tests/sim/capture/local.mk

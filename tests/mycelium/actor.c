@@ -52,6 +52,22 @@ actor_start(const char *format, ...)
     return actor;
 }
 
+Actor
+actor_fork(const char *name, void (*run)(void *context), void *context)
+{
+    pid_t self = getpid();
+    Actor actor = {.pid = fork(), .commands = -1};
+
+    DEMAND(actor.pid >= 0, "cannot start %s", name);
+    if (actor.pid == 0) {
+        die_with_parent(&self);
+        run(context);
+        _exit(0);
+    }
+    g_strlcpy(actor.name, name, sizeof actor.name);
+    return actor;
+}
+
 void
 actor_tell(Actor *actor, const char *command)
 {
@@ -88,12 +104,14 @@ reap(Actor *actor, int expected)
 {
     int status;
 
-    close(actor->commands);
+    if (actor->commands >= 0) {
+        close(actor->commands);
+    }
     DEMAND_SOON(waitpid(actor->pid, &status, WNOHANG) == actor->pid);
     DEMAND(status == expected, "%s has ended with %s %d", actor->name,
            WIFEXITED(status) ? "exit code" : "signal",
            WIFEXITED(status) ? WEXITSTATUS(status) : WTERMSIG(status));
-    fclose(actor->answers);
+    g_clear_pointer(&actor->answers, fclose);
     actor->pid = 0;
 }
 
@@ -108,4 +126,22 @@ actor_kill(Actor *actor)
 {
     kill(actor->pid, SIGKILL);
     reap(actor, W_EXITCODE(0, SIGKILL));
+}
+
+void
+actor_pause(Actor *actor)
+{
+    int status;
+
+    kill(actor->pid, SIGSTOP);
+    DEMAND(waitpid(actor->pid, &status, WUNTRACED) == actor->pid &&
+               WIFSTOPPED(status),
+           "%s has ended", actor->name);
+}
+
+void
+actor_check(const Actor *actor)
+{
+    DEMAND(waitpid(actor->pid, NULL, WNOHANG) == 0, "%s has ended",
+           actor->name);
 }

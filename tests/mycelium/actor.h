@@ -18,6 +18,9 @@ typedef struct Actor {
 Actor actor_spawn(const char *command, int log_fd);
 /* Starts a client, and waits until it reports that it is healthy. */
 Actor actor_start(const char *format, ...) G_GNUC_PRINTF(1, 2);
+/* Runs a function in a copy of this process. That has no input or answers, and
+ * exits with 0 when the function returns. */
+Actor actor_fork(const char *name, void (*run)(void *context), void *context);
 void actor_tell(Actor *actor, const char *command);
 /* Waits for the next answer. */
 void actor_listen(Actor *actor);
@@ -26,6 +29,11 @@ void actor_ask(Actor *actor, const char *command);
 double actor_value(const Actor *actor, const char *key);
 /* Closes its input, and demands that it exits with 0. */
 void actor_finish(Actor *actor);
+/* Sends SIGKILL, and demands that this is what ends it. */
 void actor_kill(Actor *actor);
+/* Sends SIGSTOP, and waits until it has stopped. */
+void actor_pause(Actor *actor);
+/* Demands that it has not ended. */
+void actor_check(const Actor *actor);
 
 #endif

@@ -8,6 +8,7 @@ MYCELIUM_CLIENTS = %D%/trial %D%/trader %D%/traffic
 check_PROGRAMS += $(MYCELIUM_CLIENTS)
 %C%_trial_SOURCES = %D%/trial.c %D%/trial.h %D%/trial_load.c \
 	%D%/trial_operation.c %D%/trial_services.c %D%/trial_topics.c \
+	%D%/trial_table.c \
 	%D%/actor.c %D%/actor.h %D%/demand.c %D%/demand.h %D%/market.c %D%/market.h \
 	%D%/pair.c %D%/pair.h %D%/site.c %D%/site.h tests/nodes/tlv/tlv_samples.c
 %C%_trial_LDADD = $(LIBS_CLIENT)

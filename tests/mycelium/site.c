@@ -51,17 +51,42 @@ is_running(const Site *site)
 }
 
 void
-site_start(Site *site)
+site_use_node(Site *site, const char *more)
+{
+    g_autofree char *text =
+        g_strconcat("self = 1\nprogram = broker\ndata = data\n"
+                    "listen.clients = " SERVERS "\n",
+                    more, NULL);
+
+    DEMAND(g_file_set_contents("broker.conf", text, -1, NULL),
+           "cannot write broker.conf");
+    site->command = "seedbed-node --config broker.conf";
+}
+
+Actor
+site_spawn(const char *command)
 {
     int log =
         open("broker.log", O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    Actor daemon = actor_spawn(command, log);
+
+    close(log);
+    return daemon;
+}
+
+void
+site_start(Site *site)
+{
     uint64_t start = demand_now_ns();
 
-    site->broker = actor_spawn("mycelium-broker --config broker.toml", log);
-    close(log);
+    site->broker =
+        site_spawn(site->command ?: "mycelium-broker --config broker.toml");
     DEMAND_SOON(site_healthy() || !is_running(site));
     DEMAND(is_running(site), "the broker did not start");
-    site_figure(site, "broker ready", demand_ms_since(start), '<', 500, "ms");
+    if (site->command == NULL) {
+        site_figure(site, "broker ready", demand_ms_since(start), '<', 500,
+                    "ms");
+    }
     site->idle_descriptors = site_usage(site).descriptors;
 }
 
@@ -120,13 +145,19 @@ site_usage(const Site *site)
     g_autofree char *path = g_strdup_printf("/proc/%d/fd", pid);
     g_autoptr(GDir) folder = g_dir_open(path, 0, NULL);
     SiteUsage usage = {.memory = status_bytes(pid, "VmRSS:"),
-                       .peak_memory = status_bytes(pid, "VmHWM:")};
+                       .peak_memory = status_bytes(pid, "VmHWM:"),
+                       .addresses = status_bytes(pid, "VmSize:")};
     struct timespec cpu;
     clockid_t clock;
 
     DEMAND(folder != NULL, "cannot read %s", path);
-    while (g_dir_read_name(folder) != NULL) {
-        usage.descriptors++;
+    for (const char *name; (name = g_dir_read_name(folder)) != NULL;) {
+        g_autofree char *link = g_build_filename(path, name, NULL);
+        g_autofree char *file = g_file_read_link(link, NULL) ?: g_strdup("");
+
+        usage.descriptors += (strstr(file, "data/broker-") == NULL &&
+                              strstr(file, "data/spill-") == NULL) ||
+                             g_str_has_suffix(file, " (deleted)");
     }
     DEMAND(clock_getcpuclockid(pid, &clock) == 0 &&
                clock_gettime(clock, &cpu) == 0,
@@ -148,14 +179,15 @@ site_logged(const char *text)
 }
 
 char *
-site_get(const char *path)
+site_get_from(const char *socket_path, const char *path)
 {
-    struct sockaddr_un address = {AF_UNIX, SOCKET_PATH};
+    struct sockaddr_un address = {.sun_family = AF_UNIX};
     struct timeval patience = {.tv_sec = PATIENCE_MS / 1000};
     int fd = socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0);
     g_autoptr(GString) answer = g_string_new(NULL);
     const char *body;
 
+    g_strlcpy(address.sun_path, socket_path, sizeof address.sun_path);
     setsockopt(fd, SOL_SOCKET, SO_RCVTIMEO, &patience, sizeof patience);
     if (connect(fd, (struct sockaddr *)&address, sizeof address) == 0) {
         char part[16384];
@@ -171,6 +203,12 @@ site_get(const char *path)
     return body != NULL && g_str_has_prefix(answer->str, "HTTP/1.1 200 ")
                ? g_strdup(body + 4)
                : NULL;
+}
+
+char *
+site_get(const char *path)
+{
+    return site_get_from(SOCKET_PATH, path);
 }
 
 bool

@@ -6,7 +6,8 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 trap 'exit 1' HUP INT TERM
-PATH=$build:$build/tests/mycelium:$PATH
+# tests/reliability sets TRIAL_FOLDER, to run its own program `trial`.
+PATH=$build:$build/${TRIAL_FOLDER:-tests/mycelium}:$build/tests/mycelium:$PATH
 # The sanitizer keeps freed memory, which would look like a leak.
 export ASAN_OPTIONS="${ASAN_OPTIONS:-}:quarantine_size_mb=4"
 
@@ -26,9 +27,10 @@ for name in $names; do
     case $code in
     0) passed=$((passed + 1)) ;;
     2) unmet="$unmet $name" ;;
+    77) ;; # It has said why it was skipped.
     *)
         failed="$failed $name"
-        [ ! -f "$own/broker.log" ] || tail "$own/broker.log"
+        [ ! -f "$own/broker.log" ] || tail -n 60 "$own/broker.log"
         ;;
     esac
     rm -rf "$own"

@@ -4,29 +4,6 @@
  * arguments, it lists the names. */
 #include "tests/mycelium/trial.h"
 
-static const struct {
-    const char *name;
-    void (*run)(Site *site);
-} trials[] = {
-    {"flow", trial_flow},
-    {"routing", trial_routing},
-    {"throughput", trial_throughput},
-    {"scaling", trial_scaling},
-    {"restart", trial_restart},
-    {"isolation", trial_isolation},
-    {"format", trial_format},
-    {"interfaces", trial_interfaces},
-    {"sustained", trial_sustained},
-    {"memory", trial_memory},
-    {"limits", trial_limits},
-    {"reload", trial_reload},
-    {"shutdown", trial_shutdown},
-    {"crash", trial_crash},
-    {"slow", trial_slow},
-    {"circuit", trial_circuit},
-    {"monitoring", trial_monitoring},
-};
-
 /* Unlike SIG_IGN, a handler is not passed on to the programs under test. */
 static void
 ignore(int number)
@@ -40,8 +17,8 @@ main(int argc, char **argv)
     Site site = {.full = argc == 3 && strcmp(argv[1], "full") == 0};
 
     if (argc == 1) {
-        for (size_t i = 0; i < G_N_ELEMENTS(trials); i++) {
-            puts(trials[i].name);
+        for (const Trial *trial = trial_table; trial->name != NULL; trial++) {
+            puts(trial->name);
         }
         return 0;
     }
@@ -49,10 +26,10 @@ main(int argc, char **argv)
            "usage: trial short|full NAME");
     setlinebuf(stdout);
     signal(SIGPIPE, ignore);
-    for (size_t i = 0; i < G_N_ELEMENTS(trials); i++) {
-        if (strcmp(argv[2], trials[i].name) == 0) {
+    for (const Trial *trial = trial_table; trial->name != NULL; trial++) {
+        if (strcmp(argv[2], trial->name) == 0) {
             site_configure("");
-            trials[i].run(&site);
+            trial->run(&site);
             site_finish(&site);
             return site.unmet > 0 ? 2 : 0;
         }

@@ -7,6 +7,14 @@
 #include "tests/mycelium/pair.h"
 #include "tests/mycelium/site.h"
 
+typedef struct Trial {
+    const char *name;
+    void (*run)(Site *site);
+} Trial;
+
+/* The tests of this program. The last row has no name. */
+extern const Trial trial_table[];
+
 void trial_flow(Site *site);
 void trial_routing(Site *site);
 void trial_throughput(Site *site);

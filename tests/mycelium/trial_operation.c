@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The tests of failures, and of an operator's actions. */
-#include <sys/wait.h>
-
 #include "tests/mycelium/trial.h"
 
 static void
@@ -189,7 +187,6 @@ trial_crash(Site *site)
     printf("  %.0f messages during 3 crashes, %.0f delivered again\n", count,
            actor_value(&pair.receiver, "repeated"));
     pair_finish(&pair);
-    site_stop(site); /* its open log files would look like a leak */
 }
 
 void
@@ -238,8 +235,7 @@ trial_circuit(Site *site)
     DEMAND_OK(seedbed_producer_open(&producer, &options, NULL));
     DEMAND_SOON(seedbed_client_health(producer) == SEEDBED_HEALTH_READY);
     /* The library accepts a message that the broker never reads. */
-    kill(site->broker.pid, SIGSTOP);
-    waitpid(site->broker.pid, NULL, WUNTRACED);
+    actor_pause(&site->broker);
     DEMAND_OK(
         seedbed_producer_publish(producer, "circuit", "kept", 4, NULL, 0));
     actor_kill(&site->broker);

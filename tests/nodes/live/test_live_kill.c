@@ -2,7 +2,8 @@
 /* The live leader is killed (kill -9) twenty times under client load, and all
  * nodes three times, and restarted each time. What must hold, meanwhile and
  * afterwards: every acknowledged write is there, no write happened twice, and
- * no read that began after a write was acknowledged shows an older value. */
+ * no read that began after a write was acknowledged shows an older value.
+ * An argument sets another number of killings, with more writers. */
 #include <check.h>
 #include <signal.h>
 #include <stdio.h>
@@ -14,9 +15,11 @@
 #include "nodes/kv_tool/kv_client.h"
 
 #define NODES       3u
-#define WRITERS     4u
-#define KILLS       23u /* 20 of the leader alone, 3 of all nodes */
-#define APPEND_EACH 8u  /* every so many rounds of a writer */
+#define WRITERS_MAX 16u
+#define APPEND_EACH 8u /* every so many rounds of a writer */
+
+static unsigned writer_count = 4;
+static unsigned kill_count = 23; /* 20 of the leader alone, 3 of all nodes */
 
 /* One thread each. Of a round i it remembers what became of it. */
 typedef struct Writer {
@@ -32,7 +35,7 @@ typedef struct Writer {
 
 typedef struct Load {
     LiveCluster cluster;
-    Writer writers[WRITERS];
+    Writer writers[WRITERS_MAX];
     GThread *reader;
     KvClient *reading;
     gint stop;  /* atomic */
@@ -172,7 +175,7 @@ read_on(void *user)
     Load *load = user;
 
     for (unsigned i = 0; !g_atomic_int_get(&load->stop); i++) {
-        check_counter(load, load->reading, i % WRITERS, "a reader");
+        check_counter(load, load->reading, i % writer_count, "a reader");
     }
     return NULL;
 }
@@ -189,7 +192,7 @@ begin(Load *load)
     live_cluster_leader(&load->cluster);
     g_mutex_init(&load->mutex);
     load->reading = kv_client_new(load->cluster.addresses, 3000, NULL);
-    for (unsigned id = 0; id < WRITERS; id++) {
+    for (unsigned id = 0; id < writer_count; id++) {
         Writer *writer = &load->writers[id];
 
         writer->load = load;
@@ -198,7 +201,7 @@ begin(Load *load)
         writer->unique = g_array_new(FALSE, FALSE, sizeof(KvOutcome));
         writer->appended = g_array_new(FALSE, FALSE, sizeof(KvOutcome));
     }
-    for (unsigned id = 0; id < WRITERS; id++) {
+    for (unsigned id = 0; id < writer_count; id++) {
         load->writers[id].thread =
             g_thread_new("writer", write_on, &load->writers[id]);
     }
@@ -209,7 +212,7 @@ static void
 end(Load *load)
 {
     g_atomic_int_set(&load->stop, 1);
-    for (unsigned id = 0; id < WRITERS; id++) {
+    for (unsigned id = 0; id < writer_count; id++) {
         g_thread_join(load->writers[id].thread);
     }
     g_thread_join(load->reader);
@@ -234,12 +237,22 @@ await_progress(Load *load, int count)
     }
 }
 
+static void
+kill_node(Load *load, unsigned node)
+{
+    int status = live_cluster_kill(&load->cluster, node, SIGKILL);
+
+    if (!WIFSIGNALED(status) || WTERMSIG(status) != SIGKILL) {
+        failed(load, "node %u had ended before it was killed", node);
+    }
+}
+
 /* All at once, so that nothing but the files remembers. */
 static void
 kill_all(Load *load)
 {
     for (unsigned node = 1; node <= NODES; node++) {
-        live_cluster_kill(&load->cluster, node, SIGKILL);
+        kill_node(load, node);
     }
     live_cluster_start_all(&load->cluster);
 }
@@ -249,15 +262,16 @@ kill_all(Load *load)
 static void
 kill_leaders(Load *load)
 {
-    for (unsigned i = 0; i < KILLS && !g_atomic_int_get(&load->stop); i++) {
+    for (unsigned i = 0; i < kill_count && !g_atomic_int_get(&load->stop);
+         i++) {
         unsigned leader = live_cluster_leader(&load->cluster);
 
-        await_progress(load, 20 + 7 * (int)(i % 5));
+        await_progress(load, (int)(writer_count * writer_count * (2 + i % 5)));
         if (i % 7 == 6) {
             kill_all(load);
             continue;
         }
-        live_cluster_kill(&load->cluster, leader, SIGKILL);
+        kill_node(load, leader);
         if (i % 3 == 0) {
             live_cluster_leader(&load->cluster);
             await_progress(load, 10);
@@ -276,7 +290,7 @@ check_unique(Load *load, KvClient *client)
 {
     unsigned checked = 0;
 
-    for (unsigned id = 0; id < WRITERS; id++) {
+    for (unsigned id = 0; id < writer_count; id++) {
         const Writer *writer = &load->writers[id];
 
         for (unsigned i = 1; i <= writer->unique->len; i++) {
@@ -324,7 +338,7 @@ check_appended(Load *load, KvClient *client)
     gsize size = 0;
     const char *data;
     g_auto(GStrv) words = NULL;
-    unsigned next[WRITERS] = {0};
+    unsigned next[WRITERS_MAX] = {0};
 
     if (ask(client, KV_GET, "log", NULL, &answer) != KV_OK) {
         failed(load, "the log is gone");
@@ -338,10 +352,10 @@ check_appended(Load *load, KvClient *client)
     for (unsigned w = 0; words[w] != NULL && words[w][0] != '\0'; w++) {
         unsigned id = 0, i = 0;
 
-        if (sscanf(words[w], "%u:%u", &id, &i) != 2 || id >= WRITERS ||
+        if (sscanf(words[w], "%u:%u", &id, &i) != 2 || id >= writer_count ||
             i <= next[id] || i > load->writers[id].appended->len) {
             failed(load, "found '%s' in the log after %u", words[w],
-                   id < WRITERS ? next[id] : 0);
+                   id < writer_count ? next[id] : 0);
             return;
         }
         for (unsigned k = next[id] + 1; k <= i; k++) {
@@ -357,7 +371,7 @@ check_appended(Load *load, KvClient *client)
         }
         next[id] = i;
     }
-    for (unsigned id = 0; id < WRITERS; id++) {
+    for (unsigned id = 0; id < writer_count; id++) {
         const GArray *appended = load->writers[id].appended;
 
         for (unsigned k = next[id] + 1; k <= appended->len; k++) {
@@ -381,7 +395,7 @@ START_TEST(test_kill_the_leader)
 
     live_cluster_leader(&load.cluster);
     client = kv_client_new(load.cluster.addresses, 15000, NULL);
-    for (unsigned id = 0; id < WRITERS; id++) {
+    for (unsigned id = 0; id < writer_count; id++) {
         check_counter(&load, client, id, "the end");
     }
     checked = check_unique(&load, client);
@@ -391,14 +405,14 @@ START_TEST(test_kill_the_leader)
     }
     printf("%u killings: %d writes acknowledged, %u found again by "
            "key, %d reads judged\n",
-           KILLS, load.acks, checked, load.reads);
+           kill_count, load.acks, checked, load.reads);
     ck_assert_uint_gt(checked, 100);
     for (unsigned node = 1; node <= NODES; node++) {
         int status = live_cluster_kill(&load.cluster, node, SIGTERM);
 
         ck_assert(WIFEXITED(status) && WEXITSTATUS(status) == 0);
     }
-    for (unsigned id = 0; id < WRITERS; id++) {
+    for (unsigned id = 0; id < writer_count; id++) {
         kv_client_free(load.writers[id].client);
         g_array_unref(load.writers[id].unique);
         g_array_unref(load.writers[id].appended);
@@ -410,13 +424,17 @@ START_TEST(test_kill_the_leader)
 END_TEST
 
 int
-main(void)
+main(int argc, char **argv)
 {
     Suite *suite = suite_create("live_kill");
     TCase *cases = tcase_create("live_kill");
 
     tcase_add_test(cases, test_kill_the_leader);
-    if (getenv("CK_DEFAULT_TIMEOUT") == NULL) {
+    if (argc == 2) {
+        kill_count = (unsigned)strtoul(argv[1], NULL, 10);
+        writer_count = WRITERS_MAX;
+        tcase_set_timeout(cases, 120 + 3.0 * kill_count);
+    } else if (getenv("CK_DEFAULT_TIMEOUT") == NULL) {
         tcase_set_timeout(cases, 120); /* run by hand */
     }
     suite_add_tcase(suite, cases);
