@@ -8,8 +8,17 @@ BENCH_CFLAGS = $(AM_CFLAGS) -DBENCH_SOURCE_TOP=\"$(abs_top_srcdir)\" \
 bench_common = %D%/bench.c %D%/bench.h
 bench_launch = %D%/launch.c %D%/launch.h
 bench_server = %D%/server.c %D%/server.h
-EXTRA_DIST += $(bench_server)
 benches =
+
+benches += %D%/bench_broker
+%C%_bench_broker_SOURCES = %D%/broker.c %D%/broker_load.c %D%/broker_load.h \
+	$(bench_common) $(bench_server)
+%C%_bench_broker_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_broker_LDADD = $(LIBS_CLIENT)
+
+.PHONY: bench-broker
+bench-broker: seedbed-node$(EXEEXT) %D%/bench_broker %D%/bench_codec
+	@%D%/bench_broker $(CASES) && { test -n "$(CASES)" || %D%/bench_codec; }
 
 benches += %D%/bench_codec
 %C%_bench_codec_SOURCES = %D%/codec.c $(bench_common)
