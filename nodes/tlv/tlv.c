@@ -21,6 +21,8 @@ enum {
 #define STANDARD_HEAD 2u
 #define EXTENDED_HEAD 5u
 #define INDEX_SIZE    4u
+#define CHECKSUM_SIZE 4u
+#define SHORT_PAYLOAD 64u
 
 static const TlvTypeInfo types[256] = {
 #define TLV_TYPE(number, constant, name, least, most)                          \
@@ -99,11 +101,22 @@ check_item(uint8_t type, size_t size)
     return TLV_OK;
 }
 
+/* For a short message, most of the cost is in the end of each call of
+ * libdeflate. So it is faster to join the bytes around the checksum. */
 static uint32_t
 checksum(const uint8_t *message, size_t size)
 {
-    return libdeflate_crc32(libdeflate_crc32(0, message, AT_CHECKSUM),
-                            message + TLV_HEADER_SIZE, size - TLV_HEADER_SIZE);
+    const uint8_t *payload = message + TLV_HEADER_SIZE;
+    size_t payload_size = size - TLV_HEADER_SIZE;
+    uint8_t joined[AT_CHECKSUM + SHORT_PAYLOAD];
+
+    if (payload_size > SHORT_PAYLOAD) {
+        return libdeflate_crc32(libdeflate_crc32(0, message, AT_CHECKSUM),
+                                payload, payload_size);
+    }
+    memcpy(joined, message, AT_CHECKSUM);
+    memcpy(joined + AT_CHECKSUM, payload, payload_size);
+    return libdeflate_crc32(0, joined, AT_CHECKSUM + payload_size);
 }
 
 /* @at must be before @end. */
@@ -361,6 +374,20 @@ tlv_add_large(TlvBuilder *builder, uint8_t type, const void *value, size_t size)
     }
 }
 
+/* Writes the header up to its checksum. */
+static inline void
+put_header(uint8_t *at, const TlvHeader *header, uint8_t domain, size_t size)
+{
+    tlv_wire_put(at, 4, TLV_MAGIC);
+    at[AT_DOMAIN] = domain;
+    at[AT_VERSION] = TLV_VERSION;
+    at[AT_SOURCE] = header->source;
+    at[AT_FLAGS] = header->flags;
+    tlv_wire_put(at + AT_SEQUENCE, 8, header->sequence);
+    tlv_wire_put(at + AT_TIMESTAMP, 8, header->timestamp_ns);
+    tlv_wire_put(at + AT_PAYLOAD_SIZE, 4, size - TLV_HEADER_SIZE);
+}
+
 TlvError
 tlv_finish(TlvBuilder *builder, const TlvHeader *header)
 {
@@ -377,14 +404,13 @@ tlv_finish(TlvBuilder *builder, const TlvHeader *header)
     if (!is_domain(domain)) {
         return TLV_BAD_DOMAIN;
     }
-    tlv_wire_put(at, 4, TLV_MAGIC);
-    at[AT_DOMAIN] = domain;
-    at[AT_VERSION] = TLV_VERSION;
-    at[AT_SOURCE] = header->source;
-    at[AT_FLAGS] = header->flags;
-    tlv_wire_put(at + AT_SEQUENCE, 8, header->sequence);
-    tlv_wire_put(at + AT_TIMESTAMP, 8, header->timestamp_ns);
-    tlv_wire_put(at + AT_PAYLOAD_SIZE, 4, size - TLV_HEADER_SIZE);
-    tlv_wire_put(at + AT_CHECKSUM, 4, checksum(at, size));
+    /* The header first stands next to the payload, so that the checksum needs
+     * neither two calls nor a copy. */
+    put_header(at + CHECKSUM_SIZE, header, domain, size);
+    uint32_t sum =
+        libdeflate_crc32(0, at + CHECKSUM_SIZE, size - CHECKSUM_SIZE);
+
+    put_header(at, header, domain, size);
+    tlv_wire_put(at + AT_CHECKSUM, CHECKSUM_SIZE, sum);
     return TLV_OK;
 }

@@ -1,22 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* TLV messages that are built and parsed per second, in memory. The peer is a
- * minimal codec for messages of about the same size, with zlib's CRC-32 and
+ * minimal codec for messages with the same value, with zlib's CRC-32 and
  * with one from tables. */
-#include "nodes/tlv/tlv_record.h"
+#include <string.h>
+
+#include "nodes/tlv/tlv_instrument.h"
 #include "tests/bench/bench.h"
 
 #define COUNT 2000000
 #define SLOTS 4096u
-#define SIZE  74u /* of a message with one trade */
+#define VALUE 24
+#define SIZE  (TLV_HEADER_SIZE + 2 + VALUE)
 
-static uint8_t messages[SLOTS][160];
+static uint8_t messages[SLOTS][160], values[SLOTS][VALUE];
 
 static void
 build(unsigned i)
 {
     TlvBuilder builder = tlv_begin(messages[i % SLOTS], SIZE);
 
-    tlv_record_add_trade(&builder, &(TlvTrade){.price = i % SLOTS});
+    tlv_add(&builder, TLV_TYPE_ORDER_STATUS, values[i % SLOTS], VALUE);
     TlvError error = tlv_finish(&builder, &(TlvHeader){.sequence = i});
 
     g_assert(error == TLV_OK);
@@ -26,13 +29,11 @@ static void
 parse(unsigned i)
 {
     TlvMessage message;
-    TlvTrade trade;
     TlvItem item;
     bool good = tlv_parse(messages[i % SLOTS], SIZE, &message) == TLV_OK &&
-                tlv_find(&message, TLV_TYPE_TRADE, &item) &&
-                tlv_record_read_trade(&item, &trade) == TLV_OK;
+                tlv_find(&message, TLV_TYPE_ORDER_STATUS, &item);
 
-    g_assert(good && trade.price == i % SLOTS);
+    g_assert(good && item.value[0] == (uint8_t)i);
 }
 
 static void
@@ -69,8 +70,8 @@ measure(BenchReport *report, const char *name, void (*operation)(unsigned),
         }
         bench_samples_add(&ours, COUNT / (bench_seconds() - start));
         for (unsigned i = 0; i < 2 && pattern != NULL && *why == NULL; i++) {
-            const char *arguments[] = {"bin/tlv", G_STRINGIFY(COUNT), "38",
-                                       checksums[i], NULL};
+            const char *arguments[] = {"bin/tlv", G_STRINGIFY(COUNT),
+                                       G_STRINGIFY(VALUE), checksums[i], NULL};
 
             if (bench_peers_run(peers, arguments, pattern, &millions, why)) {
                 bench_samples_add(&theirs[i], millions * 1e6);
@@ -93,6 +94,9 @@ main(void)
     BenchReport report;
     BenchPeers peers;
 
+    for (unsigned i = 0; i < SLOTS; i++) {
+        memset(values[i], (uint8_t)i, VALUE);
+    }
     bench_report_init(&report, "codec");
     bench_peers_init(&peers);
     g_autofree char *why = bench_peers_make(&peers, "floor", "bin/tlv");
