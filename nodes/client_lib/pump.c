@@ -136,6 +136,23 @@ packet_size(const Pump *pump, size_t at)
     return FRAME_HEADER + (size <= BROKER_PACKET_MAX ? size : 0);
 }
 
+/* Returns a block of at least @size bytes in exchange for @old. A new block
+ * would cost a page fault for each 4 KiB, so old ones are used again when their
+ * messages are gone. */
+static Bytes *
+exchange(Pump *pump, Bytes *old, size_t size)
+{
+    for (unsigned i = 0; i < PUMP_SPARES; i++) {
+        Bytes *spare = pump->spares[i];
+
+        if (spare == NULL || (spare->ref_count == 1 && size <= spare->size)) {
+            pump->spares[i] = bytes_ref(old);
+            return spare ?: bytes_new(MAX(size, BLOCK_BYTES));
+        }
+    }
+    return bytes_new(MAX(size, BLOCK_BYTES));
+}
+
 /* Makes room for the rest of the incomplete packet. A block without messages in
  * use is filled from its start again, where it is still in the cache. */
 static void
@@ -155,7 +172,7 @@ make_room(Pump *pump)
     }
     pump->block = old->ref_count == 1 && need <= old->size
                       ? bytes_ref(old)
-                      : bytes_new(MAX(need, BLOCK_BYTES));
+                      : exchange(pump, old, need);
     memmove(pump->block->data, old->data + pump->fed, held);
     bytes_unref(old);
     pump->fed = 0;
@@ -239,15 +256,21 @@ transmit(Pump *pump, uint64_t now)
 }
 
 void
+pump_read(Pump *pump)
+{
+    if (pump->dial.established && receive(pump) < 0) {
+        fail(pump);
+    }
+}
+
+void
 pump_run(Pump *pump, uint64_t now, bool read)
 {
     Dial *dial = &pump->dial;
     PubsubStep step;
 
-    if (dial->established &&
-        (read || now >= pubsub_deadline(pump->core, false)) &&
-        receive(pump) < 0) {
-        fail(pump);
+    if (read || now >= pubsub_deadline(pump->core, false)) {
+        pump_read(pump);
     }
     while ((step = pubsub_step(pump->core, now)) != PUBSUB_IDLE) {
         if (step == PUBSUB_OPEN) {
@@ -297,6 +320,9 @@ pump_clear(Pump *pump)
     dial_tls_clear(&pump->dial);
     g_clear_pointer(&pump->core, pubsub_free);
     bytes_unref(pump->block);
+    for (unsigned i = 0; i < PUMP_SPARES; i++) {
+        bytes_unref(pump->spares[i]);
+    }
     g_free(pump->servers);
     if (pump->epoll >= 0) {
         close(pump->epoll);

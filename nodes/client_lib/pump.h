@@ -9,6 +9,8 @@
 #include "nodes/client_lib/dial.h"
 #include "nodes/pubsub/pubsub.h"
 
+#define PUMP_SPARES 6u
+
 typedef struct Pump {
     Pubsub *core;
     DialAddress *servers;
@@ -17,7 +19,8 @@ typedef struct Pump {
     int epoll;          /* watches the socket for an event loop, or is -1 */
     short watched;      /* its events */
     Slice unsent;
-    Bytes *block;       /* received bytes, which messages point into */
+    Bytes *block;               /* received bytes, which messages point into */
+    Bytes *spares[PUMP_SPARES]; /* earlier blocks, or NULL */
     size_t fed, filled; /* an incomplete packet lies between these offsets */
     uint64_t caught_up; /* when pump_catch_up() last read */
 } Pump;
@@ -27,6 +30,8 @@ uint64_t pump_now(void);
 /* Does all work that is possible now. Without @read, it reads the socket only
  * before it would give up the connection. */
 void pump_run(Pump *pump, uint64_t now, bool read);
+/* Reads the socket once, and sends nothing. */
+void pump_read(Pump *pump);
 /* Reads all that has arrived, at most once in PUBSUB_LINGER. */
 void pump_catch_up(Pump *pump, uint64_t now);
 /* These return the time and the events that need the next pump_run(). */

@@ -187,7 +187,7 @@ SeedbedStatus seedbed_client_flush(SeedbedClient *client, int timeout_ms);
  * SEEDBED_UNCONFIRMED if the time was too short, else the flush's result. */
 SeedbedStatus seedbed_client_close(SeedbedClient *client, int timeout_ms);
 
-/* Copies a message for sending. Waits only while too much is unconfirmed. The
+/* Copies a message for sending. Waits while too much is unconfirmed. The
  * message gets an outcome only if this returns SEEDBED_OK. If @topic is NULL,
  * the TLV type selects it. @options may be NULL. */
 SeedbedStatus seedbed_producer_publish(SeedbedClient *client, const char *topic,

@@ -6,7 +6,8 @@
 /* A message after such a pause is not part of a burst, and leaves at once. */
 #define LONE_NS 10000u
 /* During a burst, the socket is used at most this often. */
-#define BURST_NS 30000u
+#define BURST_NS  30000u
+#define AHEAD_MAX ((size_t)256 << 10)
 
 G_STATIC_ASSERT((int)SEEDBED_LEVEL_MAJORITY == (int)BROKER_MAJORITY);
 G_STATIC_ASSERT(SEEDBED_MESSAGE_MAX == TOPIC_MESSAGE_MAX);
@@ -71,6 +72,7 @@ seedbed_producer_open(SeedbedClient **client, const SeedbedOptions *options,
     }
     (*client)->is_producer = true;
     (*client)->producer = copy;
+    (*client)->standby.reports = copy.on_outcome != NULL;
     producer = (PubsubProducerSettings){.name = copy.name,
                                         .keep_going = copy.keep_going,
                                         .max_messages = copy.max_unconfirmed,
@@ -144,9 +146,32 @@ send_if_due(SeedbedClient *client, bool lone)
     if (lone || (now - client->pumped_at >= BURST_NS &&
                  (pump->unsent.size > 0 || pump_deadline(pump) <= now))) {
         pump_run(pump, now, !lone);
+        if (lone) {
+            pump_read(pump); /* outcomes must not delay the message */
+        }
         client->pumped_at = now = pump_now();
     }
     client->published_at = now;
+}
+
+static bool
+has_sent_all(void *pump)
+{
+    return ((Pump *)pump)->unsent.size == 0;
+}
+
+/* A producer that is faster than its socket would fill all its buffers, and
+ * each byte would leave the cache before it is sent. That costs a fifth of the
+ * throughput. So it pauses for a moment after each batch. */
+static void
+keep_pace(SeedbedClient *client, size_t size)
+{
+    client->ahead = has_sent_all(&client->pump) ? 0 : client->ahead + size;
+    if (client->ahead >= AHEAD_MAX) {
+        client->ahead = 0;
+        standby_wait(&client->standby, has_sent_all, &client->pump, 1);
+        client->published_at = client->standby.now;
+    }
 }
 
 SeedbedStatus
@@ -181,6 +206,9 @@ seedbed_producer_publish(SeedbedClient *client, const char *topic,
     standby_wait(&client->standby, try_offer, &offer, timeout_ms);
     if (offer.verdict == PUBSUB_ACCEPTED) {
         send_if_due(client, lone);
+        if (timeout_ms != 0) {
+            keep_pace(client, size);
+        }
     } else {
         status = explain(&offer);
     }

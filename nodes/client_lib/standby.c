@@ -30,11 +30,12 @@ arm(Standby *standby, uint64_t at)
 
 /* Returns when the thread has to look if the application stops its calls. */
 static uint64_t
-next_look(const Pump *pump, uint64_t now)
+next_look(const Standby *standby, uint64_t now)
 {
+    const Pump *pump = standby->pump;
     uint64_t due = pump_deadline(pump);
     bool urgent = pump->core->state < PUBSUB_READY || pump->unsent.size > 0 ||
-                  pump->core->metrics.unconfirmed > 0;
+                  (standby->reports && pump->core->metrics.unconfirmed > 0);
 
     if (due <= now) {
         return now + PUBSUB_LINGER;
@@ -57,7 +58,7 @@ run(void *data)
             arm(standby, PUBSUB_NEVER);
         } else if (standby->called) {
             pump_run(pump, now, true);
-            arm(standby, next_look(pump, now));
+            arm(standby, next_look(standby, now));
         } else {
             pump_run(pump, now, true);
             arm(standby, pump_deadline(pump));
@@ -122,14 +123,20 @@ standby_enter(Standby *standby)
     standby->now = pump_now();
 }
 
+/* A thread that wakes during calls holds their lock, and takes a core from the
+ * broker: that made the slowest tenth of all messages. So after half of the
+ * time, the call does the thread's work and sets the timer anew. */
 void
 standby_leave(Standby *standby)
 {
     if (standby->timer >= 0) {
-        uint64_t at = next_look(standby->pump, standby->now);
+        uint64_t now = standby->now, at = next_look(standby, now);
 
         if (at < standby->armed) {
             arm(standby, at);
+        } else if (standby->armed < now + (at - now) / 2) {
+            pump_run(standby->pump, now, true);
+            arm(standby, next_look(standby, now));
         }
         standby->called = true;
     }

@@ -2,8 +2,8 @@
 /* Shares a pump between the application and a background thread.
  *
  * The application's calls do the I/O themselves, because a hand-over between
- * threads costs more than a message. While calls keep coming, the thread wakes
- * only by a timer. When they stop, it also watches the socket. */
+ * threads costs more than a message. While calls keep coming, they put off the
+ * thread's timer. When they stop, the thread wakes and watches the socket. */
 #ifndef SEEDBED_STANDBY_H
 #define SEEDBED_STANDBY_H
 
@@ -21,6 +21,7 @@ typedef struct Standby {
     bool called;    /* since the thread last woke */
     bool waiting;   /* the application is in standby_wait() */
     bool stopping;
+    bool reports; /* the application wants each outcome soon */
 } Standby;
 
 void standby_init(Standby *standby, Pump *pump);

@@ -231,6 +231,28 @@ START_TEST(work_goes_on_between_calls)
 }
 END_TEST
 
+/* The pauses at a full socket end, even if the broker never reads. */
+START_TEST(a_stopped_broker_blocks_no_call)
+{
+    SeedbedClient *in, *out;
+
+    start(1, 1, "");
+    in = CONSUMER("t", .no_ack = true);
+    out = PRODUCER();
+    kill(pids[1], SIGSTOP);
+    for (unsigned i = 1; i <= 100; i++) {
+        OK(put(out, "t", i, 60000));
+    }
+    EQ(metrics(out).bytes_sent < 5000000, true);
+    kill(pids[1], SIGCONT);
+    for (unsigned i = 1; i <= 100; i++) {
+        get(in, i);
+    }
+    EQ(metrics(out).connections, 1);
+    finish(out, in);
+}
+END_TEST
+
 START_TEST(refusals)
 {
     SeedbedClient *in, *out;
@@ -574,6 +596,7 @@ main(void)
     tcase_add_loop_test(t, a_slow_job_harms_no_other, 0, 3);
     tcase_add_test(t, a_crash_buries_only_its_cause);
     tcase_add_test(t, blocked_producer);
+    tcase_add_test(t, a_stopped_broker_blocks_no_call);
     suite_add_tcase(suite, t);
     srunner_run_all(runner, CK_ENV);
     failed = srunner_ntests_failed(runner);
