@@ -17,6 +17,9 @@
  * is noticed early. */
 #define WRITE_BYTES (256u * 1024u)
 #define WRITE_PARTS 512u
+/* The usual buffer of a Unix socket is smaller than a batch of messages, so each
+ * batch would wait for its reader. TCP grows its buffer itself. */
+#define UNIX_BUFFER_BYTES (512 * 1024)
 /* Time for a connection that is closing to send the rest. */
 #define LEAVE_MS 5000u
 #define DRAIN_MS 2000u
@@ -73,7 +76,9 @@ live_connection_accept(LiveConnections *conns, uv_stream_t *listener,
         live_connection_kill(conn);
         return NULL;
     }
-    if (!is_unix) {
+    if (is_unix) {
+        uv_send_buffer_size(&conn->uv.handle, &(int){UNIX_BUFFER_BYTES});
+    } else {
         notice_silence(&conn->uv.tcp);
     }
     conn->open = conn->connected = true;
@@ -228,10 +233,21 @@ live_connection_unsent(const LiveConnection *conn)
 void
 live_connection_list(LiveConnection *conn)
 {
-    if (!conn->listed && conn->open && !conn->dead) {
-        conn->listed = true;
-        g_ptr_array_add(conn->conns->unsent, conn);
+    if (conn->listed.data == NULL && conn->open && !conn->dead) {
+        conn->listed.data = conn;
+        g_queue_push_tail_link(&conn->conns->unsent, &conn->listed);
     }
+}
+
+/* Returns false if @conn was not listed. */
+static bool
+unlist(LiveConnection *conn)
+{
+    if (g_steal_pointer(&conn->listed.data) == NULL) {
+        return false;
+    }
+    g_queue_unlink(&conn->conns->unsent, &conn->listed);
+    return true;
 }
 
 void
@@ -256,10 +272,15 @@ live_connection_send_parts(LiveConnection *conn, const Slice *parts,
 void
 live_connections_flush(LiveConnections *conns)
 {
-    while (conns->unsent->len > 0) {
-        LiveConnection *conn = g_ptr_array_steal_index_fast(conns->unsent, 0);
+    LiveConnection *conn = g_steal_pointer(&conns->heard);
 
-        conn->listed = false;
+    /* A write takes as long as a step. A message that is passed on should not
+     * wait for the confirmation to its sender. */
+    if (conn != NULL && unlist(conn)) {
+        live_connection_list(conn);
+    }
+    while ((conn = g_queue_peek_head(&conns->unsent)) != NULL) {
+        unlist(conn);
         if (conn->held && conn->reading) {
             live_connection_decrypt(conn);
         }
@@ -423,8 +444,9 @@ live_connection_kill(LiveConnection *conn)
 {
     if (!conn->dead) {
         conn->dead = true;
-        if (conn->listed) {
-            g_ptr_array_remove_fast(conn->conns->unsent, conn);
+        unlist(conn);
+        if (conn->conns->heard == conn) {
+            conn->conns->heard = NULL;
         }
         g_ptr_array_remove_fast(conn->conns->all, conn);
         uv_close(&conn->uv.handle, on_close);
@@ -538,16 +560,14 @@ live_connections_oldest(const LiveConnections *conns,
 void
 live_connections_init(LiveConnections *conns, uv_loop_t *loop)
 {
-    conns->loop = loop;
+    *conns = (LiveConnections){.loop = loop};
     conns->all = g_ptr_array_new();
-    conns->unsent = g_ptr_array_new();
-    conns->block = bytes_new(READ_BYTES);
+    conns->block = bytes_new(BLOCK_BYTES);
 }
 
 void
 live_connections_clear(LiveConnections *conns)
 {
-    g_ptr_array_unref(conns->unsent);
     g_ptr_array_unref(conns->all);
     bytes_unref(conns->block);
 }

@@ -42,7 +42,8 @@ typedef struct LiveConnectionOps {
 typedef struct LiveConnections {
     uv_loop_t *loop;
     GPtrArray *all; /* not closing */
-    GPtrArray *unsent;
+    GQueue unsent;
+    LiveConnection *heard; /* the last one that was read, or NULL */
     const LiveCertificates *certificates; /* set it before TLS is used */
     Bytes *block; /* for the next read of any connection */
 } LiveConnections;
@@ -76,7 +77,7 @@ struct LiveConnection {
     bool leaving;
     bool shut;       /* shutdown under way or done */
     bool dead;       /* handle is closing */
-    bool listed;     /* in conns->unsent */
+    GList listed;    /* in conns->unsent, if it has data */
     bool above_half; /* the owner's, for ROOM */
     size_t largest;  /* the owner's: bytes in one message sent so far */
     bool asked;      /* the owner's: bytes came since some were sent */
@@ -84,8 +85,9 @@ struct LiveConnection {
     uint64_t active; /* the owner's: uv_now() at the last bytes */
     uint8_t *in;     /* own receive buffer, or NULL: the shared block */
     size_t in_size, in_used;
-    LiveQueue out;  /* not yet taken by the kernel */
-    size_t writing; /* bytes in `write` */
+    LivePackets packets; /* if it has no receive buffer of its own */
+    LiveQueue out;       /* not yet taken by the kernel */
+    size_t writing;      /* bytes in `write` */
     uv_write_t write;
     uv_connect_t connect;
     uv_shutdown_t shutdown;
@@ -93,8 +95,9 @@ struct LiveConnection {
 
 void live_connections_init(LiveConnections *conns, uv_loop_t *loop);
 void live_connections_clear(LiveConnections *conns);
-/* Hands the bytes sent since the last call to the kernel. May call the
- * owners. */
+/* Hands the bytes sent since the last call to the kernel, in the order in which
+ * the connections got their first ones. The connection that was read last comes
+ * last. May call the owners. */
 void live_connections_flush(LiveConnections *conns);
 /* Closes the connections whose deadline has passed. Call it now and then. May
  * call ended(). */

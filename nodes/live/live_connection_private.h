@@ -7,6 +7,8 @@
 #include "nodes/live/live_connection.h"
 
 #define READ_BYTES (256u * 1024u)
+/* A block also has room for the rest of the packet in which a read ends. */
+#define BLOCK_BYTES (2u * READ_BYTES + 4096u)
 
 /* These two tell the owner, unless the connection is leaving. */
 void live_connection_established(LiveConnection *conn);

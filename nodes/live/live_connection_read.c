@@ -48,6 +48,31 @@ room(const LiveConnection *conn)
                        (unsigned)(conn->in_size - conn->in_used));
 }
 
+/* The node has to copy a packet that spans two blocks. Nearly all large ones
+ * did, and that took an eighth of a broker's time. So a full read goes on to
+ * the end of its last packet. Returns the number of bytes in the block. */
+static size_t
+finish_packet(LiveConnection *conn, size_t count)
+{
+    uint8_t *block = conn->conns->block->data;
+    int fd = live_connection_fd(conn), waiting = 0;
+    uint32_t left;
+    ssize_t more;
+
+    live_packets_skip(&conn->packets, block, count);
+    left = conn->packets.left;
+    /* A read of an empty socket could swallow the news of a reset. */
+    if (count != READ_BYTES || conn->tls != NULL || left == 0 ||
+        left > BLOCK_BYTES - count || ioctl(fd, FIONREAD, &waiting) != 0 ||
+        waiting < (int)left) {
+        return count;
+    }
+    more = recv(fd, block + count, left, MSG_DONTWAIT);
+    more = MAX(more, 0);
+    conn->packets.left -= (uint32_t)more;
+    return count + (size_t)more;
+}
+
 /* Gives the owner the @count bytes that were put into room(). */
 static void
 hand_over(LiveConnection *conn, size_t count)
@@ -60,8 +85,10 @@ hand_over(LiveConnection *conn, size_t count)
         return;
     }
     if (conn->in == NULL) {
-        Bytes *bytes = live_memory_cut(&conn->conns->block, count);
+        Bytes *bytes;
 
+        count = finish_packet(conn, count);
+        bytes = live_memory_cut(&conn->conns->block, count);
         used = ops->received(conn, slice_bytes(bytes));
         bytes_unref(bytes);
         g_assert(conn->dead || conn->leaving || used == count);
@@ -140,6 +167,7 @@ on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer)
     if (conn->dead || count == 0 || (count == UV_ENOBUFS && buffer->len == 0)) {
         return;
     }
+    conn->conns->heard = conn;
     if (count == UV_EOF && conn->tls != NULL) {
         /* Only TLS's own end shows that no bytes are missing. */
         end_reading(

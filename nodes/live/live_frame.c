@@ -167,3 +167,19 @@ live_chunks_parse(LiveChunks *chunks, const uint8_t *data, size_t size,
     }
     return LIVE_PARSE_MORE;
 }
+
+void
+live_packets_skip(LivePackets *packets, const uint8_t *data, size_t size)
+{
+    size_t at = 0;
+
+    while (size - at > packets->left) {
+        at += packets->left;
+        packets->left = 0;
+        packets->head = packets->head << 8 | data[at++];
+        if (++packets->head_size == sizeof packets->head) {
+            *packets = (LivePackets){.left = packets->head};
+        }
+    }
+    packets->left -= (uint32_t)(size - at);
+}

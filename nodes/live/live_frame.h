@@ -65,6 +65,14 @@ typedef struct LiveChunks {
 
 #define LIVE_CHUNK_HEADER 4u
 
+/* The position in a row of packets, each after its length (nodes/frame.h). The
+ * chunks of peers have this form, too. All zero at the beginning. */
+typedef struct LivePackets {
+    uint32_t left; /* bytes of the packet that are still to come */
+    uint32_t head; /* the first bytes of the next length */
+    unsigned head_size;
+} LivePackets;
+
 typedef enum LiveParse {
     LIVE_PARSE_MORE = 1, /* a good start; more bytes are needed */
     LIVE_PARSE_GOOD,
@@ -92,5 +100,9 @@ void live_chunk_put(size_t size, uint8_t out[LIVE_CHUNK_HEADER]);
  * bytes follow the chunk that closed the stream. */
 LiveParse live_chunks_parse(LiveChunks *chunks, const uint8_t *data,
                             size_t size, Slice *bytes, size_t *used);
+
+/* Moves @packets over the next @size bytes of the stream. Any bytes are
+ * allowed. */
+void live_packets_skip(LivePackets *packets, const uint8_t *data, size_t size);
 
 #endif

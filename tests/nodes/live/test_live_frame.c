@@ -150,6 +150,25 @@ START_TEST(test_chunks)
 }
 END_TEST
 
+/* Packets of 3, 0 and 258 bytes, cut at any two places. */
+START_TEST(test_packets)
+{
+    uint8_t stream[273] = "\0\0\0\3abc\0\0\0\0\0\0\1\2";
+
+    for (size_t end = 0; end <= sizeof stream; end++) {
+        size_t left = end >= 15 ? 273 - end : end >= 4 && end < 7 ? 7 - end : 0;
+
+        for (size_t cut = 0; cut <= end; cut += 1 + cut / 20) {
+            LivePackets packets = {0};
+
+            live_packets_skip(&packets, stream, cut);
+            live_packets_skip(&packets, stream + cut, end - cut);
+            ck_assert_uint_eq(packets.left, left);
+        }
+    }
+}
+END_TEST
+
 int
 main(void)
 {
@@ -161,6 +180,7 @@ main(void)
                         (int)G_N_ELEMENTS(changes));
     tcase_add_loop_test(cases, test_frame, 0, 4);
     tcase_add_test(cases, test_chunks);
+    tcase_add_test(cases, test_packets);
     tcase_add_loop_test(cases, test_strange_frame, 0, 6);
     suite_add_tcase(suite, cases);
 

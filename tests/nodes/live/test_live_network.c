@@ -23,10 +23,11 @@
 typedef struct Host {
     LiveConfig *config;
     LiveNetwork *net;
-    GString *log; /* "up 2", "down 2", "reset 2", "room 2", "2: bytes" */
-    LinkId link;  /* of the last INPUT_LINK */
-    size_t bytes; /* of streams, when `quiet` */
-    bool quiet;   /* count bytes instead of writing them down */
+    GString *log;   /* "up 2", "down 2", "reset 2", "room 2", "2: bytes" */
+    LinkId link;    /* of the last INPUT_LINK */
+    size_t bytes;   /* of streams, when `quiet` */
+    size_t largest; /* of these pieces */
+    bool quiet;     /* count bytes instead of writing them down */
 } Host;
 
 static uv_loop_t loop;
@@ -43,6 +44,7 @@ deliver(void *user, Input *input)
     case INPUT_MESSAGE:
         if (host->quiet) {
             host->bytes += input->message.bytes.size;
+            host->largest = MAX(host->largest, input->message.bytes.size);
             break;
         }
         g_string_append_printf(host->log,
@@ -629,6 +631,45 @@ START_TEST(test_failed_write_keeps_input)
 }
 END_TEST
 
+/* A packet that is a little longer than a read, and then another one. */
+START_TEST(test_packet_in_one_piece)
+{
+    static uint8_t bytes[(256 << 10) + 1000] = {0, 4, 0, 100};
+    int client = dial("client1");
+
+    await(1, "up 3\n");
+    hosts[1].quiet = true;
+    setsockopt(client, SOL_SOCKET, SO_SNDBUF, &(int){sizeof bytes},
+               sizeof(int));
+    ck_assert_int_eq(send(client, bytes, sizeof bytes, MSG_DONTWAIT),
+                     sizeof bytes);
+    close(client);
+    await(1, "down 3\n");
+    ck_assert_uint_eq(hosts[1].bytes, sizeof bytes);
+    ck_assert_uint_eq(hosts[1].largest, 4 + (256 << 10) + 100);
+}
+END_TEST
+
+/* Both writes fail, and the resets show their order. */
+START_TEST(test_sender_is_answered_last)
+{
+    int sender = dial("client1"), other;
+    LinkId first;
+
+    await(1, "up 3\n");
+    first = hosts[1].link;
+    other = dial("client1");
+    await(1, "up 4\n");
+    ck_assert_int_eq(send(sender, "news", 4, 0), 4);
+    await(1, "3/2: news\n");
+    send_text(1, first, link_channel(first), "thanks");
+    send_text(1, hosts[1].link, link_channel(first), "news");
+    close(sender);
+    close(other);
+    await(1, "reset 4\nreset 3\n");
+}
+END_TEST
+
 START_TEST(test_newcomer)
 {
     static const char *const malformed[] = {"", "\n", "\n1 node unix:a\n",
@@ -714,6 +755,8 @@ main(void)
         tcase_add_loop_test(cases, test_streams_of_clusters, 0, 3);
         tcase_add_test(cases, test_newcomer);
         tcase_add_test(cases, test_failed_write_keeps_input);
+        tcase_add_test(cases, test_packet_in_one_piece);
+        tcase_add_test(cases, test_sender_is_answered_last);
         suite_add_tcase(suite, cases);
     }
 
