@@ -106,6 +106,21 @@ move(Journal *journal, const JournalEntry *entry)
     journal->unwritten = at; /* the next search begins here */
 }
 
+/* Evicts each batch at once, so that the next one reuses its memory. Thousands
+ * at a time made malloc() take a third of a start. */
+static void
+commit(Journal *journal, uint64_t number)
+{
+    journal->unwritten = NULL;
+    while (journal->committed < number) {
+        const JournalEntry *next = g_queue_peek_head(&journal->pending);
+
+        journal_commit(journal,
+                       next != NULL ? MIN(next->number, number) : number);
+        topic_evict(journal->topic->memory, 0);
+    }
+}
+
 /* Retention has removed the segments before @entry. They may have deleted
  * groups, so only the next description counts. */
 static void
@@ -133,9 +148,7 @@ take(Journal *journal, JournalSegment *segment, const JournalEntry *entry)
                  journal_file(journal, segment->number));
     }
     if (entry->committed > journal->committed) {
-        journal->unwritten = NULL;
-        journal_commit(journal, entry->committed);
-        topic_evict(journal->topic->memory, 0);
+        commit(journal, entry->committed);
     }
     /* The offsets of a damaged batch must not be given again. */
     journal->topic->end = MAX(journal->topic->end, entry->end);
