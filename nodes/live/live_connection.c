@@ -17,8 +17,8 @@
  * is noticed early. */
 #define WRITE_BYTES (256u * 1024u)
 #define WRITE_PARTS 512u
-/* The usual buffer of a Unix socket is smaller than a batch of messages, so each
- * batch would wait for its reader. TCP grows its buffer itself. */
+/* The usual buffer of a Unix socket is smaller than a batch of messages, so
+ * each batch would wait for its reader. TCP grows its buffer itself. */
 #define UNIX_BUFFER_BYTES (512 * 1024)
 /* Time for a connection that is closing to send the rest. */
 #define LEAVE_MS 5000u
