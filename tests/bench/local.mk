@@ -79,6 +79,17 @@ benches += %D%/bench_sweep
 EXTRA_PROGRAMS += $(benches)
 CLEANFILES += $(benches)
 
+# Live nodes beside other servers. It takes minutes, so `make bench` omits it.
+EXTRA_PROGRAMS += %D%/bench_kv
+CLEANFILES += %D%/bench_kv
+%C%_bench_kv_SOURCES = %D%/kv.c %D%/kv_load.c %D%/kv_load.h $(bench_common) \
+	$(bench_server)
+%C%_bench_kv_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_kv_LDADD = libsim.a $(LIBS_NODES)
+.PHONY: bench-kv
+bench-kv: %D%/bench_kv seedbed-node$(EXEEXT)
+	@%D%/bench_kv
+
 # Instruction counts: compared, never timed.
 EXTRA_DIST += %D%/callgrind.sh %D%/instructions.txt %D%/train.sh
 bench-instructions: %D%/bench_raft
