@@ -255,6 +255,8 @@ broker_cluster_begin(BrokerCluster *cluster, const Input *input)
 
     settings->snapshot_threshold =
         MIN(wanted->snapshot_threshold, is_heavy(cluster) ? 1 : UINT64_MAX);
+    settings->snapshot_spacing =
+        is_heavy(cluster) ? 0 : wanted->snapshot_spacing;
     settings->snapshot_trailing =
         MIN(wanted->snapshot_trailing,
             cluster->heavy ? HEAVY_TRAILING : UINT64_MAX);

@@ -11,6 +11,7 @@
 #include "nodes/raft/raft_election.h"
 #include "nodes/raft/raft_install.h"
 #include "nodes/raft/raft_read.h"
+#include "nodes/raft/raft_record.h"
 #include "nodes/raft/raft_recovery.h"
 #include "nodes/raft/raft_replication.h"
 #include "nodes/raft/raft_snapshot.h"
@@ -164,6 +165,7 @@ raft_commit(Raft *raft, uint64_t index, Effects *fx)
 
         raft->applied_index++;
         entry = raft_log_at(&raft->log, raft->applied_index);
+        raft->applied_bytes += raft_record_size(entry);
         values[0] = raft->applied_index;
         values[1] = entry->term;
         values[2] = raft_entry_origin(entry);
@@ -514,6 +516,7 @@ raft_settings_init(RaftSettings *settings)
         .batch_max_bytes = 256 * 1024,
         .inflight_max = 256,
         .snapshot_threshold = 8192,
+        .snapshot_spacing = 64 * 1024 * 1024,
         .snapshot_trailing = 1024,
         .snapshot_chunk = 256 * 1024,
         .segment_size = 1024 * 1024,

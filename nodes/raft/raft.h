@@ -114,6 +114,8 @@ typedef struct RaftSettings {
     uint64_t inflight_max;       /* AppendRequests not yet answered */
     uint64_t snapshot_threshold; /* entries from one to the next; 0: no
                                   * snapshots */
+    uint64_t snapshot_spacing;   /* the most bytes of the log that the next
+                                  * one waits for, if the last one is large */
     uint64_t snapshot_trailing;  /* entries kept although a snapshot has them */
     uint64_t snapshot_chunk;     /* bytes written or sent at a time */
     uint64_t segment_size;       /* bytes after which a new log file begins */
@@ -298,8 +300,9 @@ typedef struct Raft {
     NodeId leader;
     uint64_t commit_index;
     uint64_t applied_index;
-    SimTime timer_base; /* when the current election timeout began */
-    SimTime timeout;    /* its length; 0: not drawn yet */
+    uint64_t applied_bytes; /* of records, since the last snapshot began */
+    SimTime timer_base;     /* when the current election timeout began */
+    SimTime timeout;        /* its length; 0: not drawn yet */
     SimTime leader_heard_at;
     bool votes_blindly; /* only a planted bug sets this */
     bool self_vote;     /* this node's own vote is durable and counts */

@@ -39,15 +39,26 @@ static Slice header_of(const Raft *raft, uint64_t index, uint64_t term,
 static void put(Raft *raft, Slice part, Effects *fx);
 static void finish(Raft *raft, Effects *fx);
 
+/* A snapshot costs as much as the state is large, so it waits until the log has
+ * grown by as much (thesis 5.1.2). With a state of 70 MB and one snapshot for
+ * 8,192 writes, a node spent most of its time on snapshots. */
+static bool
+is_due(const Raft *raft)
+{
+    return raft->applied_index >=
+               raft->snapshot.index + raft->settings.snapshot_threshold &&
+           raft->applied_bytes >=
+               MIN(raft->snapshot.size, raft->settings.snapshot_spacing);
+}
+
 void
 raft_snapshot_flush(Raft *raft, Effects *fx)
 {
-    uint64_t threshold = raft->settings.snapshot_threshold;
-
-    if (threshold == 0 || raft->saving != NULL || BUG(RAFT_NO_SNAPSHOT)) {
+    if (raft->settings.snapshot_threshold == 0 || raft->saving != NULL ||
+        BUG(RAFT_NO_SNAPSHOT)) {
         return;
     }
-    if (raft->applied_index < raft->snapshot.index + threshold &&
+    if (!is_due(raft) &&
         (raft->applied_index < raft->snapshot.index + BUGGIFY_ENTRIES ||
          !RAFT_BUGGIFY(raft, EARLY_SNAPSHOT, fx))) {
         return;
@@ -147,6 +158,7 @@ raft_snapshot_restore(Raft *raft, const RaftSnapshotView *view, uint64_t size,
         return explain(raft, view, fx);
     }
     raft->applied_index = view->index;
+    raft->applied_bytes = 0;
     raft->commit_index = MAX(raft->commit_index, view->index);
     raft->snapshot =
         (RaftSnapshot){view->index, view->term, size, view->checksum};
@@ -218,6 +230,7 @@ begin(Raft *raft, Effects *fx)
     saving->hash = XXH3_createState();
     XXH3_64bits_reset(saving->hash);
     raft->saving = saving;
+    raft->applied_bytes = 0;
     values[0] = saving->index;
     values[1] = saving->term;
     values[2] = raft->machine->digest(raft->machine_self);

@@ -5,6 +5,8 @@
 #include <glib.h>
 #include <string.h>
 
+#define NOT_SET UINT64_MAX
+
 static bool parse(const char *text, ServiceSettings *settings, ConfigKey *keys,
                   char *error, size_t error_size);
 
@@ -49,11 +51,22 @@ static bool
 parse(const char *text, ServiceSettings *settings, ConfigKey *keys, char *error,
       size_t error_size)
 {
+    RaftSettings *raft = &settings->raft, defaults;
     const char *cause;
 
     service_settings_keys(settings, keys);
+    defaults = *raft;
+    raft->snapshot_threshold = raft->snapshot_spacing = NOT_SET;
     if (!config_parse(text, keys, SERVICE_SETTINGS_KEYS, error, error_size)) {
         return false;
+    }
+    /* A threshold that the user has chosen is followed exactly. */
+    if (raft->snapshot_spacing == NOT_SET) {
+        raft->snapshot_spacing =
+            raft->snapshot_threshold == NOT_SET ? defaults.snapshot_spacing : 0;
+    }
+    if (raft->snapshot_threshold == NOT_SET) {
+        raft->snapshot_threshold = defaults.snapshot_threshold;
     }
     cause = raft_settings_check(&settings->raft);
     if (cause != NULL) {
@@ -89,6 +102,12 @@ service_settings_keys(ServiceSettings *settings, ConfigKey *keys)
          UINT64_C(1) << 40,
          "Number of entries after which a node takes the next snapshot. 0: no "
          "snapshots."},
+        {"snapshot_spacing", CONFIG_SIZE, &raft->snapshot_spacing, 0,
+         UINT64_C(1) << 40,
+         "The next snapshot also waits until the log has grown by the size of "
+         "the last one, but for no more bytes than this. A node keeps that "
+         "part of the log in memory, too. If snapshot_threshold is set, the "
+         "default is 0."},
         {"snapshot_trailing", CONFIG_COUNT, &raft->snapshot_trailing, 0,
          UINT64_C(1) << 40,
          "Number of entries that stay in the log although a snapshot covers "

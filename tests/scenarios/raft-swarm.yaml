@@ -20,6 +20,7 @@ nodes:
     batch_max_entries: {choose: ["1", "3", "1024"]}
     inflight_max: {choose: ["1", "4", "256"]}
     snapshot_threshold: {choose: ["5", "30", "200", "8192"]}
+    snapshot_spacing: {choose: ["0", "0", "2 KiB", "64 MiB"]}
     snapshot_trailing: {choose: ["0", "10", "100"]}
     snapshot_chunk: {choose: ["512 B", "4 KiB", "256 KiB"]}
     segment_size: {choose: ["1 KiB", "64 KiB", "1 MiB"]}

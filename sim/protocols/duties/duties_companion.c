@@ -139,6 +139,9 @@ judge(Duties *duties, Node *node)
     if (step->input->kind == INPUT_SYNCED && step->input->synced.error != 0) {
         return; /* it has to halt: the check failed-sync */
     }
+    if (step->input->kind == INPUT_START) {
+        duty_disk_start(&node->disk, step->input);
+    }
     duty_files_judge(node->files, step);
     if (step->after.active) {
         duty_configurations_judge(duties->configurations, &node->step);

@@ -42,8 +42,62 @@ on_write(DutyDisk *disk, const DutyStep *step, const Effect *write)
         disk->unsynced = true;
     } else if (strcmp(write->disk.file, RAFT_SNAPSHOT_SAVING) == 0) {
         disk->saving = true;
+        disk->saved_size = write->disk.offset + effects_parts_size(write);
     } else {
         disk->received = true;
+        disk->received_size = write->disk.offset + effects_parts_size(write);
+    }
+}
+
+void
+duty_disk_start(DutyDisk *disk, const Input *input)
+{
+    uint64_t newest = 0, index;
+
+    for (unsigned i = 0; i < input->start.file_count; i++) {
+        const FileInfo *file = &input->start.files[i];
+
+        if (raft_snapshot_parse_name(file->name, &index) && index > newest) {
+            newest = index;
+            disk->snapshot_size = file->size;
+        }
+    }
+}
+
+/* Returns true if the log has grown enough since the last snapshot. */
+static bool
+is_spaced(const DutyDisk *disk, const DutyStep *step)
+{
+    return disk->applied_bytes >= disk->snapshot_size ||
+           disk->applied_bytes >= step->settings.raft.snapshot_spacing;
+}
+
+static void
+on_probe(DutyDisk *disk, const DutyStep *step, const Effect *probe,
+         uint64_t threshold)
+{
+    uint64_t entries = step->after.commit - step->after.snapshot;
+    uint32_t id = probe->probe.id;
+
+    if (id == PROBE_RAFT_TRUNCATE || id == PROBE_RAFT_RESTORE) {
+        disk->may_begin = disk->may_sync = true;
+        disk->unsynced = false;
+    } else if (id == PROBE_RAFT_APPLY &&
+               index_ring_has(&step->log, probe->probe.values[0])) {
+        disk->applied_bytes +=
+            RAFT_LOG_RECORD +
+            (index_ring_at(&step->log, probe->probe.values[0])->prefix >> 8);
+    } else if (id == PROBE_RAFT_SNAPSHOT) {
+        DEMAND(step,
+               (entries >= threshold && is_spaced(disk, step)) ||
+                   DUTY_TURN(step, EARLY_SNAPSHOT),
+               "duty-snapshot",
+               "took a snapshot after only %" PRIu64 " entries of %" PRIu64
+               " bytes",
+               entries, disk->applied_bytes);
+    }
+    if (id == PROBE_RAFT_SNAPSHOT || id == PROBE_RAFT_RESTORE) {
+        disk->applied_bytes = 0;
     }
 }
 
@@ -51,12 +105,15 @@ static void
 on_effect(DutyDisk *disk, const DutyStep *step, const Effect *effect,
           uint64_t threshold)
 {
-    uint64_t entries = step->after.commit - step->after.snapshot;
-
     if (effect->kind == EFFECT_WRITE) {
         on_write(disk, step, effect);
     } else if (effect->kind == EFFECT_RENAME || effect->kind == EFFECT_REMOVE) {
-        disk->saving &= strcmp(effect->disk.file, RAFT_SNAPSHOT_SAVING) != 0;
+        bool own = strcmp(effect->disk.file, RAFT_SNAPSHOT_SAVING) == 0;
+
+        disk->saving &= !own;
+        if (effect->kind == EFFECT_RENAME) {
+            disk->snapshot_size = own ? disk->saved_size : disk->received_size;
+        }
     } else if (effect->kind == EFFECT_SYNC && !duty_step_of_snapshot(effect)) {
         DEMAND(step,
                (disk->unsynced || disk->may_sync) &&
@@ -71,16 +128,8 @@ on_effect(DutyDisk *disk, const DutyStep *step, const Effect *effect,
         DEMAND(step, disk->received || disk->saving, "duty-disk",
                "synced a snapshot again");
         disk->received &= disk->saving;
-    } else if (effect->kind != EFFECT_PROBE) {
-        return;
-    } else if (effect->probe.id == PROBE_RAFT_TRUNCATE ||
-               effect->probe.id == PROBE_RAFT_RESTORE) {
-        disk->may_begin = disk->may_sync = true;
-        disk->unsynced = false;
-    } else if (effect->probe.id == PROBE_RAFT_SNAPSHOT) {
-        DEMAND(step, entries >= threshold || DUTY_TURN(step, EARLY_SNAPSHOT),
-               "duty-snapshot",
-               "took a snapshot after only %" PRIu64 " entries", entries);
+    } else if (effect->kind == EFFECT_PROBE) {
+        on_probe(disk, step, effect, threshold);
     }
 }
 
@@ -123,7 +172,8 @@ duty_disk_judge(DutyDisk *disk, const DutyStep *step, uint64_t threshold)
            "duty-disk", "does not sync what it has written");
     DEMAND(step,
            disk->saving ? is->snapshot_syncs > 0
-                        : is->commit - is->snapshot < threshold,
+                        : is->commit - is->snapshot < threshold ||
+                              !is_spaced(disk, step),
            "duty-snapshot", "writes no snapshot after %" PRIu64 " entries",
            is->commit - is->snapshot);
 }

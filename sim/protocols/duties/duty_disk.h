@@ -15,9 +15,14 @@ typedef struct DutyDisk {
     bool saving;        /* a snapshot */
     bool received;  /* it may have written bytes of a snapshot since its SYNC */
     unsigned files; /* of the log, written since all was durable */
+    /* Sizes of the last complete snapshot, and of those that are written. */
+    uint64_t snapshot_size, saved_size, received_size;
+    uint64_t applied_bytes; /* of records, since the last snapshot began */
 } DutyDisk;
 
-/* A snapshot is due after @threshold entries. */
+/* Notes the size of the newest snapshot in an INPUT_START. */
+void duty_disk_start(DutyDisk *disk, const Input *input);
+/* A snapshot is due after @threshold entries, if snapshot_spacing allows it. */
 void duty_disk_judge(DutyDisk *disk, const DutyStep *step, uint64_t threshold);
 
 #endif

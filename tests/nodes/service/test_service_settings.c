@@ -20,6 +20,10 @@ static const struct {
      "0 2 inflight_max segment_size"},
     {"heartbeat=40 ms\nreads=index\n", "1 0 "},
     {"pending_max_bytes=1 KiB\nsegment_size=2 MiB\n", "2 1 segment_size"},
+    /* With a threshold, the default of snapshot_spacing is 0. */
+    {"heartbeat=40 ms\nsnapshot_threshold=8192\n", "1 0 "},
+    {"heartbeat=40 ms\nsnapshot_threshold=8192\nsnapshot_spacing=64 MiB\n",
+     "0 0 "},
     /* Either all settings are valid, or none is changed. */
     {"snapshot_threshold=5\nbeat=20 ms\n", "0 0 beat: found an unknown key"},
     {"heartbeat=100 ms\n",
