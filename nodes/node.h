@@ -278,6 +278,11 @@ typedef struct NodeTraits {
     /* The program is of use on a full disk. The host then keeps the space that
      * it needs for a start. */
     bool survives_full_disk;
+    /* NULL, or a constant prefix of logs whose reader ignores zeros at the end.
+     * To make SYNCs faster, the host may fill them with zeros ahead of the
+     * WRITEs, up to a multiple of @padding bytes. */
+    const char *padded_files;
+    uint32_t padding;
 } NodeTraits;
 
 /* What a node program gets when a node is made: at each start of the node, and

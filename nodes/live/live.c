@@ -232,6 +232,9 @@ live_end(Live *live, int code)
     live->code = code;
     live->halted = true;
     uv_stop(&live->loop);
+    if (live->disk != NULL) {
+        live_disk_begin(live->disk); /* the loop will not do that any more */
+    }
     return true;
 }
 

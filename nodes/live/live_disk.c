@@ -17,17 +17,67 @@
 /* With one thread, a SYNC waits for writes queued behind it, to share their
  * fdatasync, up to this many bytes. Reads count too, each as a page or more. */
 #define GROUP_BYTES (4u * 1024u * 1024u)
+/* Joined WRITEs share buffers of this size, and have about so many parts. */
+#define JOIN_BYTES (16u * 1024u)
+#define JOIN_PARTS 64u
 
 static void run_ordered(void *user);
 static void run_syncs(void *user);
 static void carry_out(LiveDisk *disk, Job *job);
 static void job_free(Job *job);
 
+static void
+add_part(Job *job, Slice part)
+{
+    Slice *last;
+
+    job->size += part.size;
+    if (part.owner != NULL || part.size > job->room) {
+        job->parts = g_renew(Slice, job->parts, job->part_count + 1);
+        last = &job->parts[job->part_count++];
+        if (part.owner != NULL || part.size > JOIN_BYTES / 4) {
+            *last = slice_keep(part);
+            job->room = 0;
+            return;
+        }
+        *last = slice_sub(slice_bytes(bytes_new(JOIN_BYTES)), 0, 0);
+        job->room = JOIN_BYTES;
+    }
+    if (part.size > 0) {
+        last = &job->parts[job->part_count - 1];
+        memcpy(last->owner->data + last->size, part.data, part.size);
+        last->size += part.size;
+        job->room -= part.size;
+    }
+}
+
+/* Adds @effect to @job and returns true if both are WRITEs, and one continues
+ * the other. A log gets a small WRITE in each step. A job and a system call for
+ * each of them took longer than the steps. */
+static bool
+join(Job *job, const Effect *effect)
+{
+    if (job == NULL || job->kind != EFFECT_WRITE ||
+        effect->kind != EFFECT_WRITE || job->part_count >= JOIN_PARTS ||
+        effect->disk.offset != job->offset + job->size ||
+        strcmp(effect->disk.file, job->names[0]) != 0) {
+        return false;
+    }
+    for (unsigned i = 0; i < effect->part_count; i++) {
+        add_part(job, effect->parts[i]);
+    }
+    return true;
+}
+
 void
 live_disk_submit(LiveDisk *disk, const Effect *effect)
 {
-    Job *job = g_new0(Job, 1);
+    Job *job;
 
+    if (join(g_queue_peek_tail(&disk->submitted), effect)) {
+        return;
+    }
+    job = g_new0(Job, 1);
     job->kind = effect->kind;
     if (effect->kind == EFFECT_SYNC) {
         g_assert(effect->part_count <= SYNC_FILES_MAX);
@@ -50,19 +100,36 @@ live_disk_submit(LiveDisk *disk, const Effect *effect)
         g_strlcpy(job->names[1], effect->disk.to, sizeof job->names[1]);
     }
     if (effect->kind == EFFECT_WRITE) {
+        job->size = effects_parts_size(effect);
         job->part_count = effect->part_count;
         job->parts = g_new(Slice, effect->part_count);
         for (unsigned i = 0; i < effect->part_count; i++) {
             job->parts[i] = slice_keep(effect->parts[i]);
         }
     }
+    g_queue_push_tail(&disk->submitted, job);
+}
 
+/* Waking a thread costs more than a small write. So it is woken once for all
+ * effects of a turn of the loop, and only when it can get the lock. */
+void
+live_disk_begin(LiveDisk *disk)
+{
+    bool idle;
+
+    if (disk->submitted.length == 0) {
+        return;
+    }
     uv_mutex_lock(&disk->mutex);
-    g_queue_push_tail(&disk->jobs, job);
-    if (disk->idle) {
+    while (disk->submitted.length > 0) {
+        g_queue_push_tail_link(&disk->jobs,
+                               g_queue_pop_head_link(&disk->submitted));
+    }
+    idle = disk->idle;
+    uv_mutex_unlock(&disk->mutex);
+    if (idle) {
         uv_cond_signal(&disk->work);
     }
-    uv_mutex_unlock(&disk->mutex);
 }
 
 GArray *
@@ -186,6 +253,9 @@ live_disk_stop(LiveDisk *disk)
             uv_thread_join(&disk->syncer);
         }
     }
+    for (Job *job; (job = g_queue_pop_head(&disk->submitted)) != NULL;) {
+        job_free(job);
+    }
     for (Job *job; (job = g_queue_pop_head(&disk->jobs)) != NULL;) {
         job_free(job);
     }
@@ -273,6 +343,37 @@ allocate(int fd, uint64_t size)
     return result == 0 ? 0 : errno;
 }
 
+/* If a file has got new blocks, fdatasync must also write its inode or a
+ * journal. With 64 clients of three Raft nodes, that doubled its time. So zeros
+ * are written ahead, after @job; blocks of fallocate() are not much better than
+ * new ones. This does not pay for large WRITEs, nor for a log that is hardly
+ * used. The WRITE that passes the end of the zeros may be the last one of the
+ * file, so only the next one adds more. */
+static void
+pad(const LiveDisk *disk, LiveFile *file, const Job *job)
+{
+    static const uint8_t zeros[32 * 1024];
+    uint32_t step = disk->traits.padding;
+    off_t at;
+
+    if (job->offset < file->padded_size || file->size <= PAGE_BYTES ||
+        job->size >= step / 8 ||
+        !live_disk_has_prefix(job->names[0], disk->traits.padded_files)) {
+        return;
+    }
+    file->padded_size = (job->offset / step + 1) * step;
+    at = lseek(file->fd, 0, SEEK_END);
+    while (at >= 0 && (uint64_t)at < file->padded_size) {
+        uint64_t size = MIN(file->padded_size - (uint64_t)at,
+                            sizeof zeros - (uint64_t)at % sizeof zeros);
+
+        if (pwrite(file->fd, zeros, size, at) != (ssize_t)size) {
+            return; /* the WRITEs find out whether there is room for them */
+        }
+        at += (off_t)size;
+    }
+}
+
 static bool
 changes_old_bytes(const LiveFile *file, const Job *job)
 {
@@ -294,11 +395,8 @@ change_content(LiveDisk *disk, const Job *job)
 {
     LiveFile *file = live_disk_find(disk, job->names[0], true);
     int error = live_disk_use(disk, file);
-    uint64_t bytes = 0;
+    uint64_t bytes = job->kind == EFFECT_WRITE ? job->size : 0;
 
-    for (unsigned i = 0; i < job->part_count; i++) {
-        bytes += job->parts[i].size;
-    }
     if (error == 0 &&
         !may_reach(file, job->kind == EFFECT_WRITE ? job->offset + bytes
                                                    : job->size)) {
@@ -313,6 +411,9 @@ change_content(LiveDisk *disk, const Job *job)
     } else if (job->kind == EFFECT_WRITE) {
         file->size = MAX(file->size, job->offset + bytes);
         error = write_parts(file->fd, job->offset, job->parts, job->part_count);
+        if (error == 0) {
+            pad(disk, file, job);
+        }
     } else if (job->kind == EFFECT_ALLOCATE) {
         error = allocate(file->fd, job->size);
     } else {

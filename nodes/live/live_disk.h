@@ -23,6 +23,7 @@
  * - A READ never waits for a SYNC that was submitted after it.
  * - A SYNC fails with ENOENT if another process has removed or replaced a file
  *   that it covers.
+ * - NodeTraits.padded_files may get zeros at their end.
  * - Renames are durable before a later REMOVE happens.
  * - The files in INPUT_START are durable. A killed process may leave changes in
  *   the page cache that no SYNC covered. Opening makes them durable first. It
@@ -87,6 +88,8 @@ const FileInfo *live_disk_files(const LiveDisk *disk, unsigned *count);
  * Bytes with an owner are referenced, others copied. Never blocks on the
  * disk. A bad file name is a bug of the program and aborts. */
 void live_disk_submit(LiveDisk *disk, const Effect *effect);
+/* Hands the queued effects to the threads. Call it before waiting. */
+void live_disk_begin(LiveDisk *disk);
 
 /* Returns the answers so far as LiveDiskDone in the order of completion, or
  * NULL if there is none. The caller frees the array and releases the bytes. */

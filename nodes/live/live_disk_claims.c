@@ -172,10 +172,24 @@ live_disk_claim_found(LiveDisk *disk, LiveFile *file)
     if (info != NULL) {
         g_hash_table_remove(disk->unclaimed, file->name);
         add_claim(disk, &(LivePromise){.file = file,
-                                       .size = info->size,
+                                       .size = MIN(info->size, file->size),
                                        .revision = file->revision});
     }
     uv_mutex_unlock(&disk->claims_mutex);
+}
+
+uint64_t
+live_disk_claimed_size(LiveDisk *disk, const char *name)
+{
+    unsigned number;
+    uint64_t size;
+
+    uv_mutex_lock(&disk->claims_mutex);
+    number = find(disk, name);
+    size =
+        number == 0 ? 0 : g_array_index(disk->claims, LiveClaim, number).size;
+    uv_mutex_unlock(&disk->claims_mutex);
+    return size;
 }
 
 void

@@ -67,6 +67,28 @@ open_name(LiveDisk *disk, const char *name, int flags)
     return fd;
 }
 
+/* Returns the size of a file of @size bytes without its padding. A claim about
+ * zeros would not notice that the bytes before them were overwritten. */
+static uint64_t
+size_without_padding(int fd, uint64_t size)
+{
+    uint8_t tail[PAGE_BYTES];
+    size_t left = 0; /* bytes of the tail that are before @size */
+
+    for (; size > 0; size--, left--) {
+        if (left == 0) {
+            left = (size_t)MIN(size, sizeof tail);
+            if (pread(fd, tail, left, (off_t)(size - left)) != (ssize_t)left) {
+                break;
+            }
+        }
+        if (tail[left - 1] != 0) {
+            break;
+        }
+    }
+    return size;
+}
+
 /* Gives @fd to @file. Returns 0, or an errno value if it has closed @fd. */
 static int
 adopt(LiveDisk *disk, LiveFile *file, int fd)
@@ -87,6 +109,12 @@ adopt(LiveDisk *disk, LiveFile *file, int fd)
         file->exists = true;
         file->inode = status.st_ino;
         file->size = (uint64_t)status.st_size;
+        if (live_disk_has_prefix(file->name, disk->traits.padded_files)) {
+            uint64_t written = size_without_padding(fd, file->size);
+            uint64_t claimed = live_disk_claimed_size(disk, file->name);
+
+            file->size = MAX(written, claimed);
+        }
     }
     uv_mutex_lock(&disk->mutex);
     file->fd = fd;

@@ -7,6 +7,8 @@
 
 #include "nodes/live/live_disk.h"
 
+#define PAGE_BYTES 4096u
+
 /* A file that was used since the start. The table and the SYNCs under way have
  * references to it. */
 typedef struct LiveFile {
@@ -18,6 +20,7 @@ typedef struct LiveFile {
     uint64_t inode;
     bool shared;   /* it is LiveDisk.user_file */
     uint64_t size; /* up to the last byte written; the ordered thread's */
+    uint64_t padded_size; /* with the zeros ahead; the ordered thread's */
     /* Under the claims' mutex. The ordered thread changes them, so it may read
      * them without. */
     unsigned revision; /* counts changes that a claim does not survive */
@@ -46,6 +49,7 @@ typedef struct Job {
     char names[SYNC_FILES_MAX][FILE_NAME_MAX + 1];
     unsigned part_count;
     Slice *parts; /* kept */
+    size_t room;  /* behind the last part, in a buffer of this job */
 } Job;
 
 /* What is claimed of a file when a SYNC is done, if nothing has changed it
@@ -90,6 +94,7 @@ struct LiveDisk {
     GQueue free_lines; /* indexes */
     /* Name -> FileInfo: found without a claim, and at most appended to. */
     GHashTable *unclaimed;
+    GQueue submitted; /* Job, before live_disk_begin(); the caller's alone */
     /* The ordered thread's alone. */
     GHashTable *known; /* name -> LiveFile */
     GQueue recent;     /* open files; the last one was used last */
@@ -142,8 +147,7 @@ int live_disk_settle_names(LiveDisk *disk);
 /* Adds a SYNC to those that wait. */
 void live_disk_enqueue_sync(LiveDisk *disk, const Job *job);
 
-/* Call these with the mutex held. The first three release it while they wait
- * for the disk. */
+/* Call these with the mutex held. They release it during system calls. */
 /* Makes durable what the waiting SYNCs cover, each file once, and answers them
  * in order. */
 void live_disk_flush(LiveDisk *disk);
@@ -172,6 +176,8 @@ void live_disk_claim(LiveDisk *disk, const LivePromise *promise);
 /* Call it when the program reads @file. Claims what the start has found of it,
  * unless it has a claim or was changed. */
 void live_disk_claim_found(LiveDisk *disk, LiveFile *file);
+/* Returns how many bytes of the file @name are claimed; 0 without a claim. */
+uint64_t live_disk_claimed_size(LiveDisk *disk, const char *name);
 /* Call it before the file @name is renamed, removed, cut or written in place.
  * @file is that file, or NULL if it is not open. Blocks on the disk if there is
  * a claim. Returns 0 or an errno value. */

@@ -198,6 +198,9 @@ live_disk_answer(LiveDisk *disk, const LiveDiskDone *done)
 {
     g_array_append_val(disk->done, *done);
     if (disk->done->len == 1) {
+        /* The loop needs the lock as soon as it wakes. */
+        uv_mutex_unlock(&disk->mutex);
         disk->notify(disk->user);
+        uv_mutex_lock(&disk->mutex);
     }
 }

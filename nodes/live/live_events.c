@@ -148,6 +148,7 @@ on_prepare(uv_prepare_t *prepare)
 
     announce_ready(live);
     live_network_flush(live->net);
+    live_disk_begin(live->disk);
     next = live_timers_next(live->timers);
     if (next == live->armed) {
         return;

@@ -106,11 +106,12 @@ LiveWaitState
 live_wait_state(const LiveWait *wait, Token token)
 {
     Token class = token >> TOKEN_CLASS_SHIFT;
-    const Token *highest = g_hash_table_lookup(wait->issued, &class);
+    const Token *highest;
 
     if (token == 0) {
         return LIVE_WAIT_DURABLE;
     }
+    highest = g_hash_table_lookup(wait->issued, &class);
     if (has_failed(wait, token)) {
         return LIVE_WAIT_FAILED;
     }

@@ -11,7 +11,8 @@
  * data. No place in a file is written twice. When entries are removed (Raft
  * section 5.3), and after every restart, a new file with the next epoch begins
  * at that index. It replaces everything from there on. So new entries cannot be
- * damaged by what a power loss left of old ones.
+ * damaged by what a power loss left of old ones. Zeros may follow the last
+ * record of a file (NodeTraits.padded_files).
  *
  * An offset counts the bytes of all records from the beginning of the log,
  * through all files. Each record says up to which offset the log was known to
@@ -23,6 +24,7 @@
 #include "nodes/effects.h"
 #include "nodes/raft/raft_wire.h"
 
+#define RAFT_LOG_PREFIX   "raft-log-"
 #define RAFT_LOG_NAME_MAX 32u
 #define RAFT_LOG_HEADER   64u
 #define RAFT_LOG_RECORD   56u

@@ -373,10 +373,13 @@ take_file(Raft *raft, LogFile *file, Slice bytes, Effects *fx)
         }
         return;
     }
-    if (!recovery->damaged && !file->good &&
+    if (!file->good &&
         (!recovery->began || file->first_index == raft->log.last_index + 1)) {
+        /* Earlier damage may only be the padding of the file before. */
         recovery->rotten |= !raft_record_is_torn(bytes, 0, RAFT_LOG_HEADER);
-        damage(recovery, raft->log.end_offset, file->epoch);
+        if (!recovery->damaged) {
+            damage(recovery, raft->log.end_offset, file->epoch);
+        }
     }
     if (!recovery->damaged && file->good && begin_file(raft, file)) {
         at = take_records(raft, file, limit, bytes, fx);

@@ -13,6 +13,9 @@
 #include "nodes/raft/raft_replication.h"
 #include "nodes/raft/raft_witness.h"
 
+/* The zeros ahead of the log delay one SYNC, so there must not be too many. */
+#define PADDING_MAX (1024u * 1024)
+
 typedef struct Replica {
     Raft *raft;
     ServiceServer *server;
@@ -126,6 +129,11 @@ service_protocol(MemberProtocol *protocol, const Service *const *services,
         return false;
     }
     list_services(services, count, setup->services);
+    if (setup->traits != NULL) {
+        setup->traits->padded_files = RAFT_LOG_PREFIX;
+        setup->traits->padding =
+            (uint32_t)MIN(settings.raft.segment_size, PADDING_MAX);
+    }
     replica = g_new0(Replica, 1);
     replica->settings = settings;
     replica->server = service_server_new(services, count, &replica->settings);

@@ -22,7 +22,9 @@ static gint sync_count;
 static gint sync_held; /* fdatasync waits while this is set */
 
 static const NodeTraits traits = {.checked_files = "checked-",
-                                  .scratch_files = "scratch-"};
+                                  .scratch_files = "scratch-",
+                                  .padded_files = "padded-",
+                                  .padding = 65536};
 static char *directory;
 static char culprit[FILE_NAME_MAX + 1]; /* of the last SYNC; see LiveDiskDone */
 
@@ -102,6 +104,7 @@ submit(LiveDisk *disk, Effects *fx)
     for (unsigned i = 0; i < fx->count; i++) {
         live_disk_submit(disk, &fx->items[i]);
     }
+    live_disk_begin(disk);
     effects_reset(fx);
 }
 

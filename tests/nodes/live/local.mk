@@ -3,6 +3,7 @@ UNIT_TESTS += %D%/test_kv_client
 UNIT_TESTS += %D%/test_live
 UNIT_TESTS += %D%/test_live_access
 UNIT_TESTS += %D%/test_live_activation
+UNIT_TESTS += %D%/test_live_appends
 UNIT_TESTS += %D%/test_live_claims
 UNIT_TESTS += %D%/test_live_clients
 UNIT_TESTS += %D%/test_live_cluster
@@ -49,6 +50,8 @@ TEST_MODULES += %D%/talker.so
 %D%/talker.so: %D%/talker.c
 
 %C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
+%C%_test_live_appends_LDFLAGS = $(%C%_test_live_disk_LDFLAGS) \
+	-Wl,--wrap=pwritev -Wl,--wrap=pwritev64
 %C%_test_live_files_LDFLAGS = $(%C%_test_live_disk_LDFLAGS)
 %C%_test_live_disk_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
 

@@ -83,6 +83,7 @@ make_files(unsigned count)
         live_disk_submit(disk, &fx.items[1]);
         effects_reset(&fx);
     }
+    live_disk_begin(disk);
     effects_clear(&fx);
     for (unsigned done = 0, tries = 0; done < count; tries++) {
         g_autoptr(GArray) answers = live_disk_take(disk);

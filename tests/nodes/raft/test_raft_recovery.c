@@ -100,6 +100,61 @@ START_TEST(torn_tail_is_dropped)
 }
 END_TEST
 
+/* A live host leaves zeros behind the last record of a file. They must not hide
+ * a wrong bit in the header of the next file. */
+START_TEST(padding_hides_no_rot)
+{
+    RaftNet *net = alone("snapshot_threshold=0\n", 5);
+    GByteArray *file =
+        raft_net_file(net, 1, raft_net_last_file(net, 1, "raft-log-"));
+    static const uint8_t zeros[64 * 1024];
+
+    g_byte_array_append(file, zeros, sizeof zeros - file->len);
+    raft_net_restart(net, 1);
+    ck_assert(raft_net_run_until(net, 2 * SIM_S, has_leader));
+    raft_net_run(net, 100 * SIM_MS);
+    raft_net_crash(net, 1);
+    file = raft_net_file(net, 1, raft_net_last_file(net, 1, "raft-log-"));
+    file->data[20] ^= (uint8_t)_i;
+    raft_net_restart(net, 1);
+    raft_net_run(net, 2 * SIM_S);
+    ck_assert_uint_eq(raft_net_probes(net, 1, PROBE_RAFT_CORRUPT),
+                      (unsigned)_i);
+    ck_assert_int_eq(raft_net_halted(net, 1) != NULL, _i);
+    raft_net_free(net);
+}
+END_TEST
+
+static const struct {
+    const char *config;
+    unsigned least, most;
+} spacings[] = {
+    {"snapshot_threshold=10\n", 39, 40},
+    {"snapshot_threshold=10\nsnapshot_spacing=8 KiB\n", 3, 4},
+    {"snapshot_threshold=10\nsnapshot_spacing=64 MiB\n", 1, 1},
+};
+
+/* The state has 20 KB, and 400 small writes add about 32 KB to the log. */
+START_TEST(large_snapshots_are_spaced)
+{
+    static const uint8_t large[20000];
+    RaftNet *net = raft_net_new(&raft_kv_program, 1, spacings[_i].config);
+    unsigned count;
+
+    ck_assert(raft_net_run_until(net, SIM_S, has_leader));
+    ck_assert(raft_net_write(net, "large", slice_of(large, sizeof large)));
+    write_some(net, 10);
+    ck_assert_uint_eq(raft_net_probes(net, 1, PROBE_RAFT_SNAPSHOT), 1);
+    for (unsigned i = 0; i < 40; i++) {
+        write_some(net, 10);
+    }
+    count = raft_net_probes(net, 1, PROBE_RAFT_SNAPSHOT) - 1;
+    ck_assert_uint_ge(count, spacings[_i].least);
+    ck_assert_uint_le(count, spacings[_i].most);
+    raft_net_free(net);
+}
+END_TEST
+
 /* One wrong bit in the latest durable record, with no later record to prove
  * that it was durable. A power loss can't cause that. */
 START_TEST(rot_at_the_end_of_the_log)
@@ -271,6 +326,9 @@ suite(void)
     tcase_add_test(t, torn_tail_is_dropped);
     tcase_add_loop_test(t, torn_vote, 0, 4);
     tcase_add_test(t, rot_at_the_end_of_the_log);
+    tcase_add_loop_test(t, padding_hides_no_rot, 0, 2);
+    tcase_add_loop_test(t, large_snapshots_are_spaced, 0,
+                        G_N_ELEMENTS(spacings));
     tcase_add_test(t, wiped_disk_is_refused);
     tcase_add_loop_test(t, damaged_snapshot, 0, 10);
     tcase_add_test(t, disk_stays_small);
