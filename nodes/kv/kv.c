@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A hash table: the items are in one array, and chains connect those in the
- * same bucket. */
+/* A hash table: the items are in one array, and buckets with linear probing
+ * refer to them (Knuth, The Art of Computer Programming, section 6.4). */
 #include "nodes/kv/kv.h"
 
 #include <glib.h>
@@ -18,14 +18,20 @@ typedef struct Item {
     Slice key, value;
     uint64_t hash;   /* of the key */
     uint64_t digest; /* of key and value; valid if not dirty */
-    uint32_t next;   /* the next item in the chain, or NONE */
     bool dirty;
     bool growing; /* value.owner was made here and may be written to */
 } Item;
 
+/* With the hash here, a search does not read the items of other keys. In a
+ * large table, those cache misses were half of the time of kv_apply(). */
+typedef struct Bucket {
+    uint32_t number; /* of an item, or NONE */
+    uint32_t hash;   /* the low bits of that of its key */
+} Bucket;
+
 struct Kv {
     Item *items;
-    uint32_t *buckets;
+    Bucket *buckets; /* at most three quarters are used */
     uint32_t count, capacity, bucket_count;
     uint64_t digest_sum; /* of the digests of all items that are not dirty */
     GArray *dirty;       /* numbers of all dirty items, and maybe of others */
@@ -255,39 +261,75 @@ kv_digest(Kv *kv)
 static uint32_t
 find(const Kv *kv, Slice key, uint64_t hash)
 {
-    uint32_t number = kv->buckets[hash & (kv->bucket_count - 1)];
+    uint32_t mask = kv->bucket_count - 1;
 
-    while (number != NONE) {
-        const Item *item = &kv->items[number];
+    for (uint32_t at = (uint32_t)hash & mask;; at = (at + 1) & mask) {
+        Bucket bucket = kv->buckets[at];
 
-        if (item->hash == hash && item->key.size == key.size &&
-            memcmp(item->key.data, key.data, key.size) == 0) {
-            return number;
+        if (bucket.number == NONE ||
+            (bucket.hash == (uint32_t)hash &&
+             kv->items[bucket.number].key.size == key.size &&
+             memcmp(kv->items[bucket.number].key.data, key.data, key.size) ==
+                 0)) {
+            return bucket.number;
         }
-        number = item->next;
     }
-    return NONE;
+}
+
+/* Returns the first bucket that has @number, from where @hash belongs. */
+static Bucket *
+find_bucket(const Kv *kv, uint64_t hash, uint32_t number)
+{
+    uint32_t mask = kv->bucket_count - 1, at = (uint32_t)hash & mask;
+
+    while (kv->buckets[at].number != number) {
+        at = (at + 1) & mask;
+    }
+    return &kv->buckets[at];
+}
+
+static void
+fill_bucket(Kv *kv, uint32_t number)
+{
+    uint64_t hash = kv->items[number].hash;
+
+    *find_bucket(kv, hash, NONE) = (Bucket){number, (uint32_t)hash};
+}
+
+/* Later buckets move up if a search for them would end at the gap. */
+static void
+empty_bucket(Kv *kv, const Bucket *bucket)
+{
+    uint32_t mask = kv->bucket_count - 1;
+    uint32_t gap = (uint32_t)(bucket - kv->buckets);
+
+    for (uint32_t at = (gap + 1) & mask; kv->buckets[at].number != NONE;
+         at = (at + 1) & mask) {
+        if (((at - kv->buckets[at].hash) & mask) >= ((at - gap) & mask)) {
+            kv->buckets[gap] = kv->buckets[at];
+            gap = at;
+        }
+    }
+    kv->buckets[gap].number = NONE;
 }
 
 static uint32_t
 insert(Kv *kv, Slice key, uint64_t hash)
 {
-    uint32_t number = kv->count++, *bucket;
+    uint32_t number = kv->count++;
 
-    g_assert(kv->count < NONE);
+    g_assert(kv->count < UINT32_C(1) << 30);
     if (number == kv->capacity) {
         kv->capacity = MAX(BUCKETS_MIN, kv->capacity * 2);
         kv->items = g_renew(Item, kv->items, kv->capacity);
     }
-    kv->items[number] = (Item){
-        .key = keep_close(key), .hash = hash, .next = NONE, .dirty = true};
+    kv->items[number] =
+        (Item){.key = keep_close(key), .hash = hash, .dirty = true};
     g_array_append_val(kv->dirty, number);
-    if (kv->count > kv->bucket_count) {
+    if (kv->count > kv->bucket_count / 4 * 3) {
         rehash(kv, kv->bucket_count * 2);
     } else {
-        bucket = &kv->buckets[hash & (kv->bucket_count - 1)];
-        kv->items[number].next = *bucket;
-        *bucket = number;
+        fill_bucket(kv, number);
     }
     return number;
 }
@@ -358,22 +400,14 @@ erase(Kv *kv, uint32_t number)
 {
     Item *item = &kv->items[number];
     uint32_t last = kv->count - 1;
-    uint32_t *link = &kv->buckets[item->hash & (kv->bucket_count - 1)];
 
     touch(kv, number);
-    while (*link != number) {
-        link = &kv->items[*link].next;
-    }
-    *link = item->next;
+    empty_bucket(kv, find_bucket(kv, item->hash, number));
     slice_drop(&item->key);
     slice_drop(&item->value);
     if (number != last) {
         /* Move the last item into the gap. */
-        link = &kv->buckets[kv->items[last].hash & (kv->bucket_count - 1)];
-        while (*link != last) {
-            link = &kv->items[*link].next;
-        }
-        *link = number;
+        find_bucket(kv, kv->items[last].hash, last)->number = number;
         *item = kv->items[last];
         if (item->dirty) {
             g_array_append_val(kv->dirty, number);
@@ -400,13 +434,10 @@ rehash(Kv *kv, uint32_t bucket_count)
 {
     g_free(kv->buckets);
     kv->bucket_count = bucket_count;
-    kv->buckets = g_new(uint32_t, bucket_count);
-    memset(kv->buckets, 0xff, bucket_count * sizeof(uint32_t));
+    kv->buckets = g_new(Bucket, bucket_count);
+    memset(kv->buckets, 0xff, bucket_count * sizeof(Bucket));
     for (uint32_t i = 0; i < kv->count; i++) {
-        uint32_t *bucket = &kv->buckets[kv->items[i].hash & (bucket_count - 1)];
-
-        kv->items[i].next = *bucket;
-        *bucket = i;
+        fill_bucket(kv, i);
     }
 }
 

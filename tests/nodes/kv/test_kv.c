@@ -160,6 +160,33 @@ START_TEST(pictures_restore)
 }
 END_TEST
 
+/* Keys come and go while the table is as full as it gets, and while it grows. */
+START_TEST(finds_exactly_its_keys)
+{
+    Stream dice = {11, 0};
+    bool present[3000] = {false};
+    Kv *kv = kv_new();
+
+    for (unsigned i = 0; i < 60000; i++) {
+        uint64_t number = stream_below(&dice, i < 20000 ? 70 : 3000);
+        KvVerb verb = stream_below(&dice, 2) ? KV_VERB_WRITE : KV_VERB_DELETE;
+        ServiceReply reply;
+        char key[8];
+
+        g_snprintf(key, sizeof(key), "k%u", (unsigned)number);
+        reply = apply(kv, KV_VERB_READ, key, "", NULL);
+        ck_assert(reply.absent != present[number] &&
+                  (reply.absent ||
+                   (reply.value.size == strlen(key) &&
+                    memcmp(reply.value.data, key, strlen(key)) == 0)));
+        slice_drop(&reply.value);
+        apply(kv, verb, key, key, NULL);
+        present[number] = verb == KV_VERB_WRITE;
+    }
+    kv_free(kv);
+}
+END_TEST
+
 START_TEST(append_is_bounded)
 {
     static uint8_t half[KV_VALUE_MAX / 2 + 1];
@@ -188,6 +215,7 @@ suite(void)
     tcase_add_test(t, verbs);
     tcase_add_test(t, values_do_not_change_under_a_reader);
     tcase_add_test(t, pictures_restore);
+    tcase_add_test(t, finds_exactly_its_keys);
     tcase_add_test(t, append_is_bounded);
     suite_add_tcase(s, t);
     return s;
