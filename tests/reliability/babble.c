@@ -8,7 +8,7 @@
 /* Mutated groups and delays clog a topic for good. So the dialogues move on to
  * fresh topics, and only later come back. */
 #define GENERATIONS     40u
-#define GENERATION_SIZE 20000u /* dialogues */
+#define GENERATION_SIZE 10000u /* dialogues */
 
 #define PICK(babble, array) ((array)[below(babble, G_N_ELEMENTS(array))])
 

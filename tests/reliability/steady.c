@@ -9,6 +9,7 @@
 #define WORDS        32u /* of a message */
 #define WRITERS      32u
 #define SETTLE_EVERY 1000u
+#define LEAD_MOST    30000u
 
 static void
 make_message(uint64_t number, uint64_t words[WORDS])
@@ -110,9 +111,12 @@ produce(void *context)
 
     DEMAND_OK(seedbed_producer_open(&client, &options, &own));
     while (!steady->stopping) {
+        bool held = steady->settles && steady->begun > steady->done + LEAD_MOST;
+
         await_due(steady, steady->begun);
         make_message(steady->begun, words);
-        if (has_worked(seedbed_producer_publish(client, FLEET_TOPIC, words,
+        if (!held &&
+            has_worked(seedbed_producer_publish(client, FLEET_TOPIC, words,
                                                 sizeof words, NULL, 100))) {
             steady->begun++;
         } else {

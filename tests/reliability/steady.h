@@ -33,7 +33,8 @@ typedef struct Steady {
 } Steady;
 
 /* If the consumer @settles, it often waits until its acknowledgements are
- * durable. Those messages must never come again. */
+ * durable. Those messages must never come again. The producer then waits if it
+ * is far ahead, so that the logs stay small. */
 Steady *steady_start(const Fleet *fleet, unsigned rate, bool settles);
 /* Returns the number of the operation that is due now. */
 uint64_t steady_due(const Steady *steady);
