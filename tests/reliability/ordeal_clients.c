@@ -159,7 +159,9 @@ void
 ordeal_churn(Site *site)
 {
     Crowd crowd;
-    OrdealWitness witness = begin(site, &crowd, "");
+    /* The broker has to notice each end, and not just time the client out. */
+    OrdealWitness witness =
+        begin(site, &crowd, "config.connection_timeout = 1 h\n");
     uint64_t before = site_metric("connections_total", NULL);
 
     crowd.goal = site->full ? 10000 : 1000;
@@ -330,6 +332,7 @@ ordeal_deaf(Site *site)
     Crowd crowd;
     OrdealWitness witness =
         begin(site, &crowd,
+              "config.connection_timeout = 1 h\n"
               "config.topic.flood.buffer_size = 20000\n"
               "config.topic.flood.slow_consumer_timeout = 200 ms\n");
     Plague plague = {.flood = pair_start("flood", 1024),
