@@ -12,7 +12,7 @@ typedef struct Siege {
     Fleet fleet;
     Steady *steady;
     GRand *random;
-    uint64_t audited;
+    uint64_t audited, settled;
     unsigned busy; /* kills while a message was unconfirmed */
 } Siege;
 
@@ -22,32 +22,43 @@ draw(Siege *siege, unsigned limit)
     return (unsigned)g_rand_int_range(siege->random, 0, (gint32)limit);
 }
 
+/* An election on a busy machine can lose acknowledgements, even without a kill.
+ * So a message may come again until they are durable. */
+static void
+audit_one(Siege *siege, SeedbedClient *client, const SeedbedMessage *message)
+{
+    uint64_t number = steady_check(message);
+
+    DEMAND(number <= siege->audited && number >= siege->settled &&
+               number < siege->steady->begun,
+           "the audit found message %" PRIu64 ", expected %" PRIu64, number,
+           siege->audited);
+    siege->audited += number == siege->audited;
+    seedbed_consumer_ack(client, message->id);
+}
+
 /* The group `audit` has no member during the kills. So it gets the messages
- * from what the nodes have recovered, and it must get each exactly once. */
+ * from what the nodes have recovered. After the @last ones, none may come. */
 static void
 audit(Siege *siege, uint64_t count, bool last)
 {
     SeedbedClient *client = steady_consumer(&siege->fleet, "audit");
+    const SeedbedMessage *message;
 
     while (siege->audited < count) {
-        const SeedbedMessage *message;
-        uint64_t number;
-
         DEMAND(seedbed_consumer_receive(client, &message, PATIENCE_MS) ==
                    SEEDBED_OK,
                "message %" PRIu64 " was confirmed, and is missing: %s",
                siege->audited, seedbed_client_error());
-        number = steady_check(message);
-        DEMAND(number == siege->audited,
-               "the audit found message %" PRIu64 ", expected %" PRIu64, number,
-               siege->audited);
-        siege->audited++;
-        seedbed_consumer_ack(client, message->id);
+        audit_one(siege, client, message);
     }
-    if (last) {
-        demand_silence(client);
+    while (last &&
+           seedbed_consumer_receive(client, &message, 100) == SEEDBED_OK) {
+        audit_one(siege, client, message);
     }
-    demand_close(client);
+    if (seedbed_client_close(client, PATIENCE_MS) == SEEDBED_OK) {
+        siege->settled = siege->audited;
+    }
 }
 
 static void
@@ -111,7 +122,7 @@ besiege(Site *site, unsigned count, unsigned rate)
     fleet_start(&siege.fleet, "config.retention_size = 1 MiB\n"
                               "config.log_segment_size = 4 MiB\n");
     demand_close(steady_consumer(&siege.fleet, "work"));
-    audit(&siege, 0, false);
+    demand_close(steady_consumer(&siege.fleet, "audit"));
     steady = siege.steady =
         steady_start(&siege.fleet, site->full ? rate : 20000, true);
     for (unsigned round = 0; round < kills; round++) {

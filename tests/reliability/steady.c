@@ -131,7 +131,8 @@ SeedbedClient *
 steady_consumer(const Fleet *fleet, const char *group)
 {
     SeedbedOptions options = {.size = sizeof options,
-                              .servers = fleet->servers};
+                              .servers = fleet->servers,
+                              .circuit_after_ms = PATIENCE_MS};
     SeedbedConsumerOptions own = {.size = sizeof own, .group = group};
     SeedbedClient *client;
 
