@@ -14,7 +14,8 @@ struct SeedbedClient {
 
     SeedbedProducerOptions producer;
     uint64_t published_at, pumped_at;
-    size_t ahead; /* bytes published while the socket was full */
+    uint64_t dense_until; /* see is_sparse() */
+    size_t ahead;         /* bytes published while the socket was full */
     /* The refusals that no flush has returned, and the first of them. */
     uint64_t refusal_count, refusal_sequence;
     SeedbedStatus refusal;

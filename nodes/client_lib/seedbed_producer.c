@@ -6,8 +6,10 @@
 /* A message after such a pause is not part of a burst, and leaves at once. */
 #define LONE_NS 10000u
 /* During a burst, the socket is used at most this often. */
-#define BURST_NS  30000u
-#define AHEAD_MAX ((size_t)256 << 10)
+#define BURST_NS     30000u
+#define SPARSE_NS    UINT64_C(8000)
+#define SPARSE_BURST 64u
+#define AHEAD_MAX    ((size_t)256 << 10)
 
 G_STATIC_ASSERT((int)SEEDBED_LEVEL_MAJORITY == (int)BROKER_MAJORITY);
 G_STATIC_ASSERT(SEEDBED_MESSAGE_MAX == TOPIC_MESSAGE_MAX);
@@ -134,24 +136,36 @@ explain(const Offer *offer)
     }
 }
 
+/* Counts a message. Returns false if SPARSE_BURST messages have come faster
+ * than one in SPARSE_NS. */
+static bool
+is_sparse(SeedbedClient *client, uint64_t now)
+{
+    client->dense_until =
+        CLAMP(client->dense_until, now, now + 2 * PUBSUB_LINGER) + SPARSE_NS;
+    return client->dense_until - now <= SPARSE_BURST * SPARSE_NS;
+}
+
 static void
 send_if_due(SeedbedClient *client, bool lone)
 {
     Pump *pump = &client->pump;
     uint64_t now = client->standby.now;
+    bool sparse = is_sparse(client, now);
 
-    if (lone) {
-        pubsub_producer_flush(pump->core);
-    }
+    /* Only the thread's timer notices the end of a burst. In a stream, such a
+     * short timer would halve the throughput. */
+    pubsub_producer_idle_at(pump->core, lone     ? now
+                                        : sparse ? now + BURST_NS
+                                                 : PUBSUB_NEVER);
     if (lone || (now - client->pumped_at >= BURST_NS &&
                  (pump->unsent.size > 0 || pump_deadline(pump) <= now))) {
         pump_run(pump, now, !lone);
         if (lone) {
             pump_read(pump); /* outcomes must not delay the message */
         }
-        client->pumped_at = now = pump_now();
+        client->pumped_at = client->standby.now = pump_now();
     }
-    client->published_at = now;
 }
 
 static bool
@@ -170,7 +184,6 @@ keep_pace(SeedbedClient *client, size_t size)
     if (client->ahead >= AHEAD_MAX) {
         client->ahead = 0;
         standby_wait(&client->standby, has_sent_all, &client->pump, 1);
-        client->published_at = client->standby.now;
     }
 }
 
@@ -213,5 +226,6 @@ seedbed_producer_publish(SeedbedClient *client, const char *topic,
         status = explain(&offer);
     }
     standby_leave(&client->standby);
+    client->published_at = client->standby.now;
     return status;
 }

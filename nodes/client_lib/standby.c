@@ -134,9 +134,11 @@ standby_leave(Standby *standby)
 
         if (at < standby->armed) {
             arm(standby, at);
+            standby->now = pump_now();
         } else if (standby->armed < now + (at - now) / 2) {
             pump_run(standby->pump, now, true);
-            arm(standby, next_look(standby, now));
+            standby->now = pump_now();
+            arm(standby, next_look(standby, standby->now));
         }
         standby->called = true;
     }

@@ -17,7 +17,7 @@ typedef struct Standby {
     pthread_t thread;
     int timer;      /* wakes the thread; -1 if there is no thread */
     uint64_t armed; /* the time of the timer */
-    uint64_t now;   /* in a call: the last reading of the clock */
+    uint64_t now;   /* the application's last reading of the clock */
     bool called;    /* since the thread last woke */
     bool waiting;   /* the application is in standby_wait() */
     bool stopping;

@@ -31,7 +31,7 @@ typedef struct Producer {
     Batch *first, *last;
     Batch *unsent;        /* the first with messages to send */
     size_t expected_size; /* of the next batch */
-    uint64_t sequence, highest_sent, round;
+    uint64_t sequence, highest_sent, round, idle_at;
     uint64_t in_flight, window; /* messages */
     /* Buffers for full batches. free() would give their pages back to the
      * system, and the page faults cost more than all other work. */
@@ -222,7 +222,7 @@ output_due(const Pubsub *client)
     }
     return producer->in_flight == 0 || batch->sealed || batch->next != NULL
                ? 0
-               : batch->due;
+               : MIN(batch->due, producer->idle_at);
 }
 
 /* Returns a copy of @frames in a buffer with room for the head of @batch and
@@ -421,6 +421,12 @@ pubsub_producer_flush(Pubsub *client)
     }
 }
 
+void
+pubsub_producer_idle_at(Pubsub *client, uint64_t at)
+{
+    ((Producer *)client)->idle_at = at;
+}
+
 static void
 clear(Pubsub *client)
 {
@@ -460,6 +466,7 @@ pubsub_producer_new(const PubsubSettings *settings,
     Pubsub *client = &producer->client;
 
     pubsub_init(client, &role, settings);
+    producer->idle_at = PUBSUB_NEVER;
     producer->named = own->name != NULL;
     producer->settings = (PubsubProducerSettings){
         .max_messages = own->max_messages ?: 65536,

@@ -308,6 +308,21 @@ START_TEST(batches)
 }
 END_TEST
 
+START_TEST(an_idle_producer_sends_early)
+{
+    producer((PubsubProducerSettings){0});
+    PUBLISH("a", "t");
+    EXPECT(BROKER_PUBLISH, .sequence = 1, .count = 1);
+    PUBLISH("b", "t");
+    pubsub_producer_idle_at(client, now + 30);
+    EQ(pubsub_deadline(client, true), now + 30);
+    pubsub_producer_idle_at(client, PUBSUB_NEVER);
+    EQ(pubsub_deadline(client, true), now + PUBSUB_LINGER);
+    pubsub_producer_idle_at(client, now);
+    EXPECT(BROKER_PUBLISH, .sequence = 2, .count = 1);
+}
+END_TEST
+
 START_TEST(names_and_types)
 {
     static const uint8_t types[] = {3, 4, 31, 31};
@@ -552,6 +567,7 @@ main(void)
     tcase_add_test(t, explanation_lasts_one_round);
     tcase_add_test(t, named_producer_stops);
     tcase_add_test(t, batches);
+    tcase_add_test(t, an_idle_producer_sends_early);
     tcase_add_test(t, names_and_types);
     tcase_add_test(t, refusals_cost_linear_time);
     tcase_add_test(t, acknowledgements);
