@@ -253,6 +253,9 @@ live_disk_stop(LiveDisk *disk)
             uv_thread_join(&disk->syncer);
         }
     }
+    if (disk->closer != NULL) {
+        g_thread_pool_free(g_steal_pointer(&disk->closer), FALSE, TRUE);
+    }
     for (Job *job; (job = g_queue_pop_head(&disk->submitted)) != NULL;) {
         job_free(job);
     }

@@ -25,6 +25,8 @@
  *   that it covers.
  * - NodeTraits.padded_files may get zeros at their end.
  * - Renames are durable before a later REMOVE happens.
+ * - The space of a large removed file may become free a moment later, unless
+ *   the program has NodeTraits.survives_full_disk.
  * - The files in INPUT_START are durable. A killed process may leave changes in
  *   the page cache that no SYNC covered. Opening makes them durable first. It
  *   also drops clean pages that a failed fsync may have left, so that reads

@@ -10,7 +10,8 @@
 
 #include "nodes/live/live_disk_private.h"
 
-#define OPEN_FLAGS (O_RDWR | O_CLOEXEC | O_NOFOLLOW)
+#define OPEN_FLAGS  (O_RDWR | O_CLOEXEC | O_NOFOLLOW)
+#define LARGE_BYTES (256 * 1024)
 
 void
 live_file_unref(LiveFile *file)
@@ -20,6 +21,28 @@ live_file_unref(LiveFile *file)
             close(file->fd);
         }
         g_free(file);
+    }
+}
+
+static void
+close_now(gpointer fd, gpointer unused G_GNUC_UNUSED)
+{
+    close(GPOINTER_TO_INT(fd) - 1);
+}
+
+/* The kernel frees the pages and blocks of a removed file when it is closed,
+ * which takes about 1 ms for a MiB. After a snapshot, that held up the SYNCs of
+ * the log for 100 ms. So another thread does it. */
+static void
+close_later(LiveDisk *disk, int fd)
+{
+    if (disk->closer == NULL) {
+        disk->closer = g_thread_pool_new(close_now, NULL, 1, TRUE, NULL);
+    }
+    if (disk->closer == NULL) {
+        close(fd);
+    } else {
+        g_thread_pool_push(disk->closer, GINT_TO_POINTER(fd + 1), NULL);
     }
 }
 
@@ -45,7 +68,13 @@ close_file(LiveDisk *disk, LiveFile *file, bool stays)
         g_queue_unlink(&disk->recent, &file->link);
     }
     file->closed_size = lseek(file->fd, 0, SEEK_END);
-    close(file->fd);
+    /* A program that goes on with a full disk needs the space at once. */
+    if (!stays && file->closed_size >= LARGE_BYTES &&
+        !disk->traits.survives_full_disk) {
+        close_later(disk, file->fd);
+    } else {
+        close(file->fd);
+    }
     file->fd = -1;
 }
 

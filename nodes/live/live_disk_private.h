@@ -96,8 +96,9 @@ struct LiveDisk {
     GHashTable *unclaimed;
     GQueue submitted; /* Job, before live_disk_begin(); the caller's alone */
     /* The ordered thread's alone. */
-    GHashTable *known; /* name -> LiveFile */
-    GQueue recent;     /* open files; the last one was used last */
+    GHashTable *known;   /* name -> LiveFile */
+    GQueue recent;       /* open files; the last one was used last */
+    GThreadPool *closer; /* closes large removed files; NULL: none so far */
     GQueue stuck; /* Job: a failed RENAME or REMOVE, and what waits for it */
     GHashTable *stuck_names; /* of these jobs */
     int stuck_error;         /* of the first one, or 0 */

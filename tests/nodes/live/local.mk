@@ -51,7 +51,7 @@ TEST_MODULES += %D%/talker.so
 
 %C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
 %C%_test_live_appends_LDFLAGS = $(%C%_test_live_disk_LDFLAGS) \
-	-Wl,--wrap=pwritev -Wl,--wrap=pwritev64
+	-Wl,--wrap=pwritev -Wl,--wrap=pwritev64 -Wl,--wrap=close
 %C%_test_live_files_LDFLAGS = $(%C%_test_live_disk_LDFLAGS)
 %C%_test_live_disk_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
 

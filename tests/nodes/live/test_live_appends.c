@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What makes appends to a log cheap on a live disk: joined WRITEs, and padding.
+/* What makes appends to a log cheap on a live disk: joined WRITEs, padding, and
+ * removals that hold up nothing.
  * Every test runs with one and with two threads. */
 #include <fcntl.h>
 #include <stdlib.h>
+#include <sys/stat.h>
 #include <sys/uio.h>
 #include <unistd.h>
 
@@ -11,8 +13,26 @@
 ssize_t __wrap_pwritev(int fd, const struct iovec *parts, int count, off_t at);
 ssize_t __wrap_pwritev64(int fd, const struct iovec *parts, int count,
                          off_t at);
+int __real_close(int fd);
+int __wrap_close(int fd);
 
 static gint write_count;
+static gint close_held;  /* closing a removed file waits while this is set */
+static gint close_count; /* of removed files */
+
+int
+__wrap_close(int fd)
+{
+    struct stat status;
+
+    if (fstat(fd, &status) == 0 && status.st_nlink == 0) {
+        while (g_atomic_int_get(&close_held)) {
+            g_usleep(500);
+        }
+        g_atomic_int_inc(&close_count);
+    }
+    return __real_close(fd);
+}
 
 ssize_t
 __wrap_pwritev(int fd, const struct iovec *parts, int count, off_t at)
@@ -161,6 +181,26 @@ START_TEST(test_claims_of_padded_files)
 }
 END_TEST
 
+START_TEST(test_slow_removal)
+{
+    LiveDisk *disk = open_disk(_i);
+    int before = g_atomic_int_get(&close_count);
+    Effects fx;
+
+    effects_init(&fx);
+    g_atomic_int_set(&close_held, 1);
+    write_text(&fx, "old", 1000000, "end");
+    effects_remove(&fx, "old");
+    submit(disk, &fx);
+    append(disk, "new", 0, 1);
+    assert_content(disk, "old", "error 2");
+    g_atomic_int_set(&close_held, 0);
+    effects_clear(&fx);
+    live_disk_close(disk);
+    ck_assert_int_eq(g_atomic_int_get(&close_count) - before, 1);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -175,6 +215,7 @@ main(void)
     tcase_add_loop_test(cases, test_joined_parts, 1, 3);
     tcase_add_loop_test(cases, test_padding, 1, 3);
     tcase_add_loop_test(cases, test_claims_of_padded_files, 0, 4);
+    tcase_add_loop_test(cases, test_slow_removal, 1, 3);
     suite_add_tcase(suite, cases);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
