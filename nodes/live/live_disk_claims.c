@@ -200,36 +200,58 @@ live_disk_write_claims(LiveDisk *disk)
     }
 }
 
-int
-live_disk_unclaim(LiveDisk *disk, const char *name, LiveFile *file)
+/* Writes line @number as a free one, but keeps its claim in memory. */
+static int
+write_free_line(LiveDisk *disk, unsigned number)
 {
+    LiveClaim *claim = &g_array_index(disk->claims, LiveClaim, number);
+    LiveClaim before = *claim;
+    int error;
+
+    memset(claim, 0, sizeof *claim);
+    error = write_line(disk, number);
+    *claim = before;
+    return error;
+}
+
+int
+live_disk_drop_claims(LiveDisk *disk, const char *const *names, unsigned count)
+{
+    bool written = false;
     unsigned number;
     int error = 0;
 
     uv_mutex_lock(&disk->claims_mutex);
-    g_hash_table_remove(disk->unclaimed, name);
-    if (file != NULL) {
-        file->revision++;
-    }
-    number = find(disk, name);
-    if (number != 0) {
-        LiveClaim *claim = &g_array_index(disk->claims, LiveClaim, number);
-        LiveClaim before = *claim;
-
-        memset(claim, 0, sizeof *claim);
-        error = write_line(disk, number);
-        if (error == 0 && fdatasync(disk->claims_fd) != 0) {
-            error = errno;
+    for (unsigned i = 0; i < count && error == 0; i++) {
+        if ((number = find(disk, names[i])) != 0) {
+            error = write_free_line(disk, number);
+            written = true;
         }
-        if (error != 0) {
-            *claim = before;
-        } else {
-            g_hash_table_remove(disk->lines, name);
+    }
+    if (written && error == 0 && fdatasync(disk->claims_fd) != 0) {
+        error = errno;
+    }
+    for (unsigned i = 0; i < count && error == 0; i++) {
+        if ((number = find(disk, names[i])) != 0) {
+            g_array_index(disk->claims, LiveClaim, number) = (LiveClaim){0};
+            g_hash_table_remove(disk->lines, names[i]);
             g_queue_push_head(&disk->free_lines, GUINT_TO_POINTER(number));
         }
     }
     uv_mutex_unlock(&disk->claims_mutex);
     return error;
+}
+
+int
+live_disk_unclaim(LiveDisk *disk, const char *name, LiveFile *file)
+{
+    uv_mutex_lock(&disk->claims_mutex);
+    g_hash_table_remove(disk->unclaimed, name);
+    if (file != NULL) {
+        file->revision++; /* so no SYNC under way brings the claim back */
+    }
+    uv_mutex_unlock(&disk->claims_mutex);
+    return live_disk_drop_claims(disk, &name, 1);
 }
 
 void

@@ -9,6 +9,8 @@
 
 #include "nodes/live/live_disk_private.h"
 
+#define REMOVALS_MAX 128u
+
 static bool
 is_clean(LiveDisk *disk, const LiveFile *file)
 {
@@ -47,6 +49,29 @@ live_disk_settle_names(LiveDisk *disk)
     return error;
 }
 
+/* Drops the claims of the REMOVE @job and of those that follow it. A snapshot
+ * replaces many log files at once, and an fdatasync for each would hold up the
+ * log. */
+static int
+drop_claims_ahead(LiveDisk *disk, const Job *job)
+{
+    const char *names[REMOVALS_MAX] = {job->names[0]};
+    unsigned count = 1;
+
+    uv_mutex_lock(&disk->mutex);
+    for (GList *link = disk->jobs.head; link != NULL && count < REMOVALS_MAX;
+         link = link->next) {
+        const Job *next = link->data;
+
+        if (next->kind != EFFECT_REMOVE) {
+            break;
+        }
+        names[count++] = next->names[0];
+    }
+    uv_mutex_unlock(&disk->mutex);
+    return live_disk_drop_claims(disk, names, count);
+}
+
 /* Makes renames durable before a file is removed: a power loss must not keep
  * the removal of an old snapshot and lose the name of the new one. Then drops
  * the claims about the files. Returns 0 or an errno value. */
@@ -56,6 +81,10 @@ prepare_directory(LiveDisk *disk, const Job *job)
     unsigned name_count = job->kind == EFFECT_RENAME ? 2 : 1;
     int error = job->kind == EFFECT_REMOVE ? live_disk_settle_names(disk) : 0;
 
+    if (error == 0 && job->kind == EFFECT_REMOVE && disk->stuck.length == 0 &&
+        live_disk_claimed_size(disk, job->names[0]) > 0) {
+        error = drop_claims_ahead(disk, job);
+    }
     for (unsigned i = 0; i < name_count && error == 0; i++) {
         error =
             live_disk_unclaim(disk, job->names[i],

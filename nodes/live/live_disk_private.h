@@ -183,6 +183,11 @@ uint64_t live_disk_claimed_size(LiveDisk *disk, const char *name);
  * @file is that file, or NULL if it is not open. Blocks on the disk if there is
  * a claim. Returns 0 or an errno value. */
 int live_disk_unclaim(LiveDisk *disk, const char *name, LiveFile *file);
+/* Drops the claims of @count files with one fdatasync. Each file still needs
+ * live_disk_unclaim(), because a SYNC under way may claim it again. Returns 0
+ * or an errno value. */
+int live_disk_drop_claims(LiveDisk *disk, const char *const *names,
+                          unsigned count);
 /* Gives an open file another name for later claims. */
 void live_disk_claim_as(LiveDisk *disk, LiveFile *file, const char *name);
 

@@ -201,6 +201,39 @@ START_TEST(test_slow_removal)
 }
 END_TEST
 
+/* Removals in a row share one fdatasync of the claims. Other claims stay. */
+START_TEST(test_many_removals)
+{
+    static const char *const names[] = {"a", "b", "c", "d", "kept"};
+    g_autofree char *path = path_of("kept");
+    LiveDisk *disk = open_disk(_i);
+    g_autoptr(GError) error = NULL;
+    Effects fx;
+    int before;
+
+    effects_init(&fx);
+    for (unsigned i = 0; i < G_N_ELEMENTS(names); i++) {
+        append(disk, names[i], 0, 1);
+    }
+    for (unsigned i = 0; i < 4; i++) {
+        effects_remove(&fx, names[i]);
+    }
+    write_text(&fx, "kept", 1000, "more");
+    before = g_atomic_int_get(&sync_count);
+    submit(disk, &fx);
+    assert_content(disk, "d", "error 2");
+    ck_assert_int_eq(g_atomic_int_get(&sync_count) - before, 1);
+    effects_clear(&fx);
+    live_disk_close(disk);
+    live_disk_close(open_disk(_i));
+
+    ck_assert_int_eq(g_unlink(path), 0);
+    ck_assert_ptr_null(
+        live_disk_open(directory, 1, &traits, notify, NULL, &error));
+    ck_assert_ptr_nonnull(strstr(error->message, "kept was removed"));
+}
+END_TEST
+
 int
 main(void)
 {
@@ -216,6 +249,7 @@ main(void)
     tcase_add_loop_test(cases, test_padding, 1, 3);
     tcase_add_loop_test(cases, test_claims_of_padded_files, 0, 4);
     tcase_add_loop_test(cases, test_slow_removal, 1, 3);
+    tcase_add_loop_test(cases, test_many_removals, 1, 3);
     suite_add_tcase(suite, cases);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
