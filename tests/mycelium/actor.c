@@ -145,3 +145,16 @@ actor_check(const Actor *actor)
     DEMAND(waitpid(actor->pid, NULL, WNOHANG) == 0, "%s has ended",
            actor->name);
 }
+
+bool
+actor_has_halted(Actor *actor)
+{
+    siginfo_t end = {0};
+
+    waitid(P_PID, (id_t)actor->pid, &end, WEXITED | WNOHANG | WNOWAIT);
+    if (end.si_pid != 0) {
+        reap(actor, end.si_code == CLD_EXITED ? W_EXITCODE(1, 0)
+                                              : W_EXITCODE(0, SIGKILL));
+    }
+    return end.si_pid != 0;
+}

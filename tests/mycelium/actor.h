@@ -33,6 +33,9 @@ void actor_finish(Actor *actor);
 void actor_kill(Actor *actor);
 /* Sends SIGSTOP, and waits until it has stopped. */
 void actor_pause(Actor *actor);
+/* Returns true if it has ended, which must be with the exit code 1 or by
+ * SIGKILL. */
+bool actor_has_halted(Actor *actor);
 /* Demands that it has not ended. */
 void actor_check(const Actor *actor);
 

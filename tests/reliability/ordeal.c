@@ -2,7 +2,10 @@
 /* The names of the tests, and the correct clients that run beside them. */
 #include "tests/reliability/ordeal.h"
 
+#include <errno.h>
 #include <poll.h>
+
+#include "tests/reliability/sandbox.h"
 
 #define WITNESS_RATE  10000u
 #define WITNESS_ROUND 2500u /* messages */
@@ -13,6 +16,7 @@ const Trial trial_table[] = {
     {"half-open", ordeal_half_open},
     {"deaf", ordeal_deaf},
     {"full-disk", ordeal_full_disk},
+    {"full-cluster", ordeal_full_cluster},
     {"kill-broker", ordeal_kill_broker},
     {"kill-cluster", ordeal_kill_cluster},
     {"kill-kv", ordeal_kill_kv},
@@ -32,6 +36,16 @@ ordeal_setting(const char *name, unsigned usual)
                g_ascii_string_to_unsigned(text, 10, 1, UINT_MAX, &value, NULL),
            "%s is '%s', expected a number from 1 on", name, text);
     return (unsigned)value;
+}
+
+void
+ordeal_mount(const char *folder, unsigned megabytes)
+{
+    if (!sandbox_mount(folder, megabytes)) {
+        printf("  SKIPPED: cannot mount a tmpfs in a namespace: %s\n",
+               g_strerror(errno));
+        exit(ORDEAL_SKIPPED);
+    }
 }
 
 /* The sanitizer reserves terabytes of addresses. */

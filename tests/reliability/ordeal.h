@@ -13,6 +13,7 @@ void ordeal_churn(Site *site);
 void ordeal_half_open(Site *site);
 void ordeal_deaf(Site *site);
 void ordeal_full_disk(Site *site);
+void ordeal_full_cluster(Site *site);
 void ordeal_kill_broker(Site *site);
 void ordeal_kill_cluster(Site *site);
 void ordeal_kill_kv(Site *site);
@@ -22,6 +23,8 @@ void ordeal_recover_kv(Site *site);
 
 /* Returns the number in the environment's variable @name, or @usual. */
 unsigned ordeal_setting(const char *name, unsigned usual);
+/* Mounts a tmpfs at @folder, or skips the test. */
+void ordeal_mount(const char *folder, unsigned megabytes);
 /* Returns true if the broker was built with AddressSanitizer. */
 bool ordeal_is_sanitized(const Site *site);
 /* Adds an option for the sanitizer of the programs that start later. */

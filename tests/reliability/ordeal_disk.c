@@ -1,7 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A broker whose disk fills up, again and again. */
-#include <errno.h>
-#include <fcntl.h>
 #include <unistd.h>
 
 #include "tests/reliability/ordeal.h"
@@ -63,19 +61,6 @@ publish_until_blocked(Ledger *ledger)
            strstr(seedbed_client_error(), REASON) != NULL;
 }
 
-/* Takes all space that is left. */
-static void
-add_ballast(void)
-{
-    static const char block[4096];
-    int fd = open(BALLAST, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
-
-    while (write(fd, block, sizeof block) > 0) {
-    }
-    DEMAND(errno == ENOSPC, "cannot fill the disk: %s", g_strerror(errno));
-    close(fd);
-}
-
 /* A new producer is refused with the reason, and topics in memory work. */
 static void
 check_full(void)
@@ -117,17 +102,17 @@ fill_and_free(Site *site, Ledger *ledger, unsigned round)
     double ms;
 
     /* The broker itself takes the last megabytes. */
-    add_ballast();
+    sandbox_fill(BALLAST);
     DEMAND(truncate(BALLAST, (8 << 20) + round * 50000) == 0,
            "cannot shorten the ballast");
     DEMAND_SOON(publish_until_blocked(ledger));
-    add_ballast();
+    sandbox_fill(BALLAST);
     check_full();
     if (round % 2 == 1) {
         unsigned failures = site_logged("orders: cannot write");
 
         actor_kill(&site->broker);
-        add_ballast();
+        sandbox_fill(BALLAST);
         site->broker = site_spawn(site->command);
         DEMAND_SOON((actor_check(&site->broker),
                      site_logged("orders: cannot write") > failures));
@@ -160,11 +145,7 @@ ordeal_full_disk(Site *site)
     unsigned rounds = site->full ? 20 : 2;
     double worst_ms = 0;
 
-    if (!sandbox_mount("data", DISK_MB)) {
-        printf("  SKIPPED: cannot mount a tmpfs in a namespace: %s\n",
-               g_strerror(errno));
-        exit(ORDEAL_SKIPPED);
-    }
+    ordeal_mount("data", DISK_MB);
     site_use_node(site, "config.topic.orders.durable = yes\n"
                         "config.topic.orders.routing = queue\n"
                         "config.topic.orders.retention_size = 0\n"

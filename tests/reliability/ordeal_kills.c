@@ -1,12 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Kills nodes under load, and then looks for all that they have confirmed. */
+/* Kills nodes under load, or makes them halt. Then looks for all that they have
+ * confirmed. */
 #include <unistd.h>
 
 #include "tests/reliability/ordeal.h"
+#include "tests/reliability/sandbox.h"
 #include "tests/reliability/steady.h"
 
-#define KILLS       200u
+#define KILLS       200
 #define AUDIT_EVERY 10u /* kills */
+#define ALL_NODES   0xeu
 
 typedef struct Siege {
     Fleet fleet;
@@ -111,45 +114,59 @@ strike(Siege *siege, unsigned round)
     }
 }
 
-/* Small files and early retention let the kills also hit their removal. */
+/* Small files and early retention let the faults also hit their removal. */
+static void
+begin(Siege *siege, unsigned rate)
+{
+    siege->random = g_rand_new_with_seed(1);
+    fleet_start(&siege->fleet, "config.retention_size = 1 MiB\n"
+                               "config.log_segment_size = 4 MiB\n");
+    demand_close(steady_consumer(&siege->fleet, "work"));
+    demand_close(steady_consumer(&siege->fleet, "audit"));
+    siege->steady = steady_start(&siege->fleet, rate, true);
+}
+
+static void
+finish(Siege *siege, unsigned count, const char *faults)
+{
+    Steady *steady = siege->steady;
+
+    await_progress(siege);
+    steady_stop(steady);
+    kill_all(&siege->fleet);
+    fleet_revive(&siege->fleet);
+    audit(siege, steady->confirmed, true);
+    printf("  %u %s in %.0f s: %" PRIu64 " messages confirmed, delivered in "
+           "order, and stored once\n",
+           count, faults, demand_ms_since(steady->start_ns) / 1000,
+           siege->audited);
+    printf("  %" PRIu64 " sent again and recognised, %" PRIu64
+           " delivered again, none after a durable acknowledgement\n",
+           (uint64_t)steady->duplicates, (uint64_t)steady->repeated);
+    DEMAND(steady->settled > 0, "no acknowledgement has become durable");
+    fleet_stop(&siege->fleet);
+    steady_free(steady);
+    g_rand_free(siege->random);
+}
+
 static void
 besiege(Site *site, unsigned count, unsigned rate)
 {
-    Siege siege = {.fleet.count = count, .random = g_rand_new_with_seed(1)};
+    Siege siege = {.fleet.count = count};
     unsigned kills = site->full ? KILLS : 4;
-    Steady *steady;
 
-    fleet_start(&siege.fleet, "config.retention_size = 1 MiB\n"
-                              "config.log_segment_size = 4 MiB\n");
-    demand_close(steady_consumer(&siege.fleet, "work"));
-    demand_close(steady_consumer(&siege.fleet, "audit"));
-    steady = siege.steady =
-        steady_start(&siege.fleet, site->full ? rate : 20000, true);
+    begin(&siege, site->full ? rate : 20000);
     for (unsigned round = 0; round < kills; round++) {
-        uint64_t confirmed = steady->confirmed;
+        uint64_t confirmed = siege.steady->confirmed;
 
         strike(&siege, round);
         if (round % AUDIT_EVERY == AUDIT_EVERY - 1) {
             audit(&siege, confirmed, false);
         }
     }
-    await_progress(&siege);
-    steady_stop(steady);
-    kill_all(&siege.fleet);
-    fleet_revive(&siege.fleet);
-    audit(&siege, steady->confirmed, true);
-    printf("  %u kills in %.0f s: %" PRIu64 " messages confirmed, delivered in "
-           "order, and stored once\n",
-           kills, demand_ms_since(steady->start_ns) / 1000, siege.audited);
-    printf("  %" PRIu64 " sent again and recognised, %" PRIu64
-           " delivered again, none after a durable acknowledgement\n",
-           (uint64_t)steady->duplicates, (uint64_t)steady->repeated);
-    DEMAND(steady->settled > 0, "no acknowledgement has become durable");
+    finish(&siege, kills, "kills");
     site_figure(site, "kills amid a publication", siege.busy, '>', KILLS / 2.0,
                 "");
-    fleet_stop(&siege.fleet);
-    steady_free(steady);
-    g_rand_free(siege.random);
 }
 
 void
@@ -164,19 +181,77 @@ ordeal_kill_cluster(Site *site)
     besiege(site, 3, 30000);
 }
 
+/* Fills the disks of the nodes whose bits are set. They must halt with the
+ * reason, and come back when there is space again. */
+static void
+fill_disks(Siege *siege, unsigned nodes)
+{
+    Fleet *fleet = &siege->fleet;
+    unsigned reasons = site_logged("halt: "), halted = 0;
+    char paths[4][32];
+
+    for (unsigned node = 1; node <= fleet->count; node++) {
+        g_snprintf(paths[node], sizeof paths[node], "%u.data/BALLAST", node);
+    }
+    /* A node frees space when it removes an old file. */
+    for (uint64_t start = demand_now_ns(); halted == 0; g_usleep(2000)) {
+        DEMAND(demand_ms_since(start) < PATIENCE_MS, "no node has halted");
+        for (unsigned node = 1; node <= fleet->count; node++) {
+            if (nodes & 1u << node) {
+                sandbox_fill(paths[node]);
+                halted += actor_has_halted(&fleet->nodes[node]);
+            }
+        }
+    }
+    DEMAND(site_logged("halt: ") > reasons, "the node has given no reason");
+    if (nodes != ALL_NODES) {
+        await_progress(siege);
+    }
+    for (unsigned node = 1; node <= fleet->count; node++) {
+        Actor *actor = &fleet->nodes[node];
+
+        /* It may be about to halt, too. */
+        if (nodes == ALL_NODES && actor->pid != 0) {
+            kill(actor->pid, SIGKILL);
+            DEMAND_SOON(actor_has_halted(actor));
+        }
+        unlink(paths[node]);
+    }
+    fleet_revive(fleet);
+    await_progress(siege);
+}
+
+void
+ordeal_full_cluster(Site *site)
+{
+    Siege siege = {.fleet.count = 3};
+    unsigned rounds = site->full ? 20 : 1;
+
+    ordeal_mount("1.data", 200);
+    ordeal_mount("2.data", 200);
+    ordeal_mount("3.data", 200);
+    begin(&siege, site->full ? 20000 : 10000);
+    for (unsigned round = 0; round < rounds; round++) {
+        unsigned leader = fleet_leader(&siege.fleet);
+        unsigned victims[] = {1u << leader, 2u << leader % 3, ALL_NODES};
+
+        fill_disks(&siege, victims[round % 3]);
+        audit(&siege, siege.steady->confirmed, false);
+    }
+    finish(&siege, rounds, "full disks");
+}
+
 /* `make check` runs the short form as a unit test of its own. */
 void
 ordeal_kill_kv(Site *site)
 {
-    g_autofree char *program =
-        g_build_filename(g_getenv("SEEDBED_PROGRAMS") ?: ".",
-                         "tests/nodes/live/test_live_kill", NULL);
-    g_autofree char *kills = g_strdup_printf("%u", KILLS);
-
     if (!site->full) {
         puts("  its short form is test_live_kill");
         exit(ORDEAL_SKIPPED);
     }
-    execl(program, program, kills, (char *)NULL);
-    err(1, "cannot run %s", program);
+    DEMAND(chdir(g_getenv("SEEDBED_PROGRAMS") ?: ".") == 0,
+           "cannot go to the build folder");
+    execl("tests/nodes/live/test_live_kill", "test_live_kill",
+          G_STRINGIFY(KILLS), (char *)NULL);
+    err(1, "cannot run test_live_kill");
 }

@@ -3,7 +3,10 @@
 #include "tests/reliability/sandbox.h"
 
 #include <arpa/inet.h>
+#include <errno.h>
 #include <fcntl.h>
+#include <linux/magic.h>
+#include <sys/vfs.h>
 #include <linux/if_tun.h>
 #include <net/if.h>
 #include <poll.h>
@@ -55,6 +58,21 @@ sandbox_mount(const char *folder, unsigned megabytes)
            mount("none", "/", NULL, MS_REC | MS_PRIVATE, NULL) == 0 &&
            mkdir(folder, 0700) == 0 &&
            mount("test", folder, "tmpfs", 0, options) == 0;
+}
+
+void
+sandbox_fill(const char *path)
+{
+    static const char block[1 << 16];
+    int fd = open(path, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+    struct statfs disk;
+
+    DEMAND(fd >= 0 && fstatfs(fd, &disk) == 0 && disk.f_type == TMPFS_MAGIC,
+           "%s is not on a tmpfs", path);
+    while (write(fd, block, sizeof block) > 0) {
+    }
+    DEMAND(errno == ENOSPC, "cannot fill the disk: %s", g_strerror(errno));
+    close(fd);
 }
 
 /* Makes a namespace for @host, and in it a device with its address. */

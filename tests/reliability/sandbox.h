@@ -15,6 +15,8 @@
 /* Makes @folder, and mounts a tmpfs there. Returns false and sets errno if that
  * is not allowed. */
 bool sandbox_mount(const char *folder, unsigned megabytes);
+/* Lets the file @path take all space that is left. It must be on a tmpfs. */
+void sandbox_fill(const char *path);
 
 /* Makes the hosts, and a thread that passes packets between them. Returns false
  * and sets errno if that is not allowed. */

@@ -5,4 +5,12 @@
 SEEDBED_PROGRAMS=$(pwd)
 TRIAL_FOLDER=tests/reliability
 export SEEDBED_PROGRAMS TRIAL_FOLDER
-exec "${srcdir:-.}/tests/mycelium/test_mycelium.sh" "$@"
+run=${srcdir:-.}/tests/mycelium/test_mycelium.sh
+[ $# = 0 ] || exec "$run" "$@"
+
+# half-open mostly waits, so it runs beside the others.
+"$run" short half-open &
+# shellcheck disable=SC2046  # one name on each line
+"$run" short $(tests/reliability/trial | grep -vx half-open)
+code=$?
+wait $! && exit $code
