@@ -184,16 +184,16 @@ ordeal_churn(Site *site)
 }
 
 /* From now on, the kernel drops all packets for @fd and acknowledges none. To
- * the broker, the other machine has lost its power. */
-static void
+ * the broker, the other machine has lost its power. Returns false and sets
+ * errno if that is not allowed. */
+static bool
 vanish(int fd)
 {
     struct sock_filter drop = BPF_STMT(BPF_RET | BPF_K, 0);
     struct sock_fprog program = {1, &drop};
 
-    DEMAND(setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program,
-                      sizeof program) == 0,
-           "cannot attach a filter to a socket");
+    return setsockopt(fd, SOL_SOCKET, SO_ATTACH_FILTER, &program,
+                      sizeof program) == 0;
 }
 
 /* The connections on the Unix socket stay open and silent. */
@@ -227,7 +227,11 @@ ordeal_half_open(Site *site)
     holder = raw_connect(crowd.port);
     subscribe(holder, "jobs", "", 10);
     raw_await(holder, BROKER_DELIVER);
-    vanish(holder);
+    if (!vanish(holder)) {
+        printf("  SKIPPED the loss of packets; the clients are only silent: "
+               "cannot attach a filter to a socket: %s\n",
+               g_strerror(errno));
+    }
     crowd.fds[crowd.held++] = holder;
     crowd.goal = site->full ? 900 : 50;
     ordeal_during(&witness, open_and_vanish, &crowd);

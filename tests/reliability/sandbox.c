@@ -25,10 +25,10 @@ static struct pollfd devices[SANDBOX_HOSTS];
 static gint cut_hosts, dropped; /* atomic */
 
 static bool
-map_self(const char *path, const char *format, unsigned id)
+put_text(const char *path, const char *text)
 {
     int fd = open(path, O_WRONLY | O_CLOEXEC);
-    bool good = fd >= 0 && dprintf(fd, format, id) > 0;
+    bool good = fd >= 0 && dprintf(fd, "%s", text) > 0;
 
     if (fd >= 0) {
         close(fd);
@@ -40,13 +40,13 @@ map_self(const char *path, const char *format, unsigned id)
 static bool
 isolate(int kind)
 {
-    unsigned user = geteuid(), group = getegid();
+    g_autofree char *user = g_strdup_printf("0 %u 1", geteuid());
+    g_autofree char *group = g_strdup_printf("0 %u 1", getegid());
 
-    return unshare(kind) == 0 ||
-           (unshare(CLONE_NEWUSER | kind) == 0 &&
-            map_self("/proc/self/setgroups", "deny", 0) &&
-            map_self("/proc/self/uid_map", "0 %u 1", user) &&
-            map_self("/proc/self/gid_map", "0 %u 1", group));
+    return unshare(kind) == 0 || (unshare(CLONE_NEWUSER | kind) == 0 &&
+                                  put_text("/proc/self/setgroups", "deny") &&
+                                  put_text("/proc/self/uid_map", user) &&
+                                  put_text("/proc/self/gid_map", group));
 }
 
 bool
