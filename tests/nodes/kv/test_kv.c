@@ -160,7 +160,7 @@ START_TEST(pictures_restore)
 }
 END_TEST
 
-/* Keys come and go while the table is as full as it gets, and while it grows. */
+/* Keys come and go while the table is nearly full, and while it grows. */
 START_TEST(finds_exactly_its_keys)
 {
     Stream dice = {11, 0};
