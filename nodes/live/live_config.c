@@ -653,14 +653,16 @@ live_config_place(const LiveConfig *config, const char *key)
 char *
 live_config_refusal(const LiveConfig *config, const char *text)
 {
-    size_t size = strcspn(text, ": ");
-    g_autofree char *key = text[size] == ':'
-                               ? g_strdup_printf("config.%.*s", (int)size, text)
-                               : g_strdup("program");
+    size_t size = strcspn(text, ":");
+    g_autofree char *named = g_strdup_printf("config.%.*s", (int)size, text);
+    bool is_key =
+        text[size] == ':' && (strchr(named, ' ') == NULL ||
+                              g_hash_table_contains(config->lines, named));
+    const char *key = is_key ? named : "program";
     g_autofree char *place = live_config_place(config, key);
 
-    return g_strconcat(place, ": ", key, text[size] == ':' ? "" : ": ",
-                       text[size] == ':' ? text + size : text, NULL);
+    return g_strconcat(place, ": ", key, is_key ? "" : ": ",
+                       is_key ? text + size : text, NULL);
 }
 
 void

@@ -17,9 +17,6 @@
  * is noticed early. */
 #define WRITE_BYTES (256u * 1024u)
 #define WRITE_PARTS 512u
-/* The usual buffer of a Unix socket is smaller than a batch of messages, so
- * each batch would wait for its reader. TCP grows its buffer itself. */
-#define UNIX_BUFFER_BYTES (512 * 1024)
 /* Time for a connection that is closing to send the rest. */
 #define LEAVE_MS 5000u
 #define DRAIN_MS 2000u
@@ -76,9 +73,7 @@ live_connection_accept(LiveConnections *conns, uv_stream_t *listener,
         live_connection_kill(conn);
         return NULL;
     }
-    if (is_unix) {
-        uv_send_buffer_size(&conn->uv.handle, &(int){UNIX_BUFFER_BYTES});
-    } else {
+    if (!is_unix) {
         notice_silence(&conn->uv.tcp);
     }
     conn->open = conn->connected = true;

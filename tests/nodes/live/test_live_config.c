@@ -211,6 +211,18 @@ START_TEST(test_address_for_others)
 }
 END_TEST
 
+START_TEST(test_refusal_of_a_key_with_a_space)
+{
+    LiveConfig *config = live_config_parse("f", "config.a b = 1\n" GOOD, NULL);
+    g_autofree char *known = live_config_refusal(config, "a b: wrong");
+    g_autofree char *other = live_config_refusal(config, "no room: wrong");
+
+    ck_assert_str_eq(known, "f:1: config.a b: wrong");
+    ck_assert(g_str_has_suffix(other, ": program: no room: wrong"));
+    live_config_free(config);
+}
+END_TEST
+
 int
 main(void)
 {
@@ -219,6 +231,7 @@ main(void)
 
     tcase_add_loop_test(cases, test_mistake, 0, (int)G_N_ELEMENTS(mistakes));
     tcase_add_test(cases, test_defaults);
+    tcase_add_test(cases, test_refusal_of_a_key_with_a_space);
     tcase_add_test(cases, test_everything);
     tcase_add_test(cases, test_any_port);
     tcase_add_test(cases, test_byte_order_mark);
