@@ -100,7 +100,8 @@ print_line(const SeedbedMessage *message)
     while (at < end) {
         gunichar letter = g_utf8_get_char_validated(at, end - at);
 
-        if (!g_unichar_validate(letter) || !g_unichar_isprint(letter)) {
+        if (!g_unichar_validate(letter) || !g_unichar_isprint(letter) ||
+            (letter == '\\' && at + 1 < end && at[1] == 'x')) {
             printf("\\x%02x", (uint8_t)*at++);
             continue;
         }

@@ -120,6 +120,9 @@ tells 'larger than 1 MiB'
 printf '"é\\\t\n\n\377\000' | seedbed-pub -q lines --lines
 expect 0 sub lines -n 3
 prints '[lines 0] "é\\x09' '[lines 1] ' '[lines 2] \xff\x00'
+seedbed-pub -q escaped '\x0a'
+expect 0 sub escaped -n 1
+prints '[escaped 0] \x5cx0a'
 expect 0 sub lines -g json -n 1 --json
 json topic offset producer sequence time_ns priority deliveries missed data
 expect 0 sub lines -g json -n 2 --json
