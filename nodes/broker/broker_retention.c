@@ -48,14 +48,24 @@ trim(BrokerTopic *topic, uint64_t offset, uint64_t end)
     }
 }
 
+/* Spilled messages must not keep a disk full once they are acknowledged. */
+static uint64_t
+retained_size(const BrokerTopic *topic)
+{
+    const Journal *journal = topic->journal;
+
+    return journal != NULL && journal->scratch && journal->error != 0
+               ? 0
+               : topic->settings.retention_size;
+}
+
 /* One delayed message must not keep all later ones, so a thorough
  * step looks behind those that are needed. */
 static void
 remove_messages(BrokerTopic *topic, uint64_t shortage)
 {
     const Turn *turn = &topic->broker->turn;
-    uint64_t excess =
-        broker_excess(topic->stored->size, topic->settings.retention_size);
+    uint64_t excess = broker_excess(topic->stored->size, retained_size(topic));
     SimTime oldest = broker_excess(turn->wall, topic->settings.retention_age);
     uint64_t offset = topic->first, end = offset;
     uint64_t resume = topic->searched;

@@ -116,6 +116,20 @@ START_TEST(files_go_when_their_messages_are_acknowledged)
 }
 END_TEST
 
+START_TEST(acknowledged_spills_free_a_full_disk)
+{
+    BrokerRig *rig =
+        broker_rig_new("routing=queue when_full=spill buffer_size=1");
+
+    broker_rig_do(rig, PUB "A; " PUB "B; wait 50; full; " PUB "C; wait 500");
+    ck_assert_int_gt(g_tree_nnodes(rig->files), 0);
+    ck_assert_str_eq(broker_rig_do(rig, "3 subscribe body=t; wait 500"),
+                     "3 t@0 A; 3 t@1 B; 3 t@2 C");
+    ck_assert_int_eq(g_tree_nnodes(rig->files), 0);
+    broker_rig_free(rig);
+}
+END_TEST
+
 /* The record that deletes the group h is in a file that goes. */
 START_TEST(a_delayed_message_keeps_only_its_own_file)
 {
@@ -152,6 +166,7 @@ main(void)
     tcase_add_loop_test(tests, a_flipped_bit_costs_at_most_one_record, 0, 2);
     tcase_add_test(tests, a_torn_write_loses_nothing_that_is_repeated);
     tcase_add_test(tests, files_go_when_their_messages_are_acknowledged);
+    tcase_add_test(tests, acknowledged_spills_free_a_full_disk);
     tcase_add_test(tests, a_delayed_message_keeps_only_its_own_file);
     suite_add_tcase(suite, tests);
     runner = srunner_create(suite);
