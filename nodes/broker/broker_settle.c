@@ -179,7 +179,8 @@ log_timeout(const BrokerClient *client, const Held *held)
             turn, WARNING,
             "topic %s: connection %" PRIu64
             " (%s) did not acknowledge offset %" PRIu64
-            " in time; raise ack_timeout, or touch messages during long work",
+            " in time; touch messages during long work, or raise ack_timeout "
+            "for slow consumers and links",
             topic->stored->name, client->number, client->name,
             held->run.offset);
     }

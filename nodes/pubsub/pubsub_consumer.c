@@ -311,6 +311,10 @@ on_expired(Consumer *consumer, uint64_t now, uint64_t tag)
         return false;
     }
     consumer->last_expired = last;
+    /* An acknowledgement that waited during slow work makes the broker blame
+     * the wrong message. That must not happen again when they come back. */
+    consumer->careful_until =
+        consumer->last_delivered + consumer->settings.max_unacked;
     pubsub_receipts_remove(consumer->receipts, consumer->base + 1, last + 1,
                            false);
     consumer->suspended = true;
@@ -438,7 +442,7 @@ pubsub_consumer_take(Pubsub *client, uint64_t now, PubsubMessage *message)
     delivery->next.missed = 0;
     client->metrics.received++;
     client->metrics.redelivered += message->deliveries > 1;
-    if (delivery->urgent) {
+    if (delivery->urgent || message->id <= consumer->careful_until) {
         consumer->last_urgent = message->id;
         pubsub_consumer_flush(client);
     }

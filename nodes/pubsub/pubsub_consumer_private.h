@@ -17,7 +17,8 @@ typedef struct Consumer {
     PubsubPosition *lent_position; /* has the name of its topic */
     /* Ids. A tag of this connection is the id minus `base`. */
     uint64_t base, last_delivered, last_taken, last_urgent, last_expired;
-    bool suspended; /* the broker waits for RESUME */
+    uint64_t careful_until; /* no acknowledgement up to this id waits */
+    bool suspended;         /* the broker waits for RESUME */
     uint64_t taken_at;
     GQueue planned, sent; /* of Settle */
     uint64_t planned_calls;

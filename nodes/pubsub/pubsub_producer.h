@@ -63,8 +63,8 @@ PubsubVerdict pubsub_producer_publish(Pubsub *client, uint64_t now,
 uint64_t pubsub_producer_sequence(const Pubsub *client);
 /* Lets the last batch leave without waiting for more messages. */
 void pubsub_producer_flush(Pubsub *client);
-/* From the time @at on, no batch waits for more messages. Each call replaces the
- * time of the one before. */
+/* From the time @at on, no batch waits for more messages. Each call replaces
+ * the time of the one before. */
 void pubsub_producer_idle_at(Pubsub *client, uint64_t at);
 
 #endif

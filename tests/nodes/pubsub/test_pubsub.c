@@ -424,6 +424,21 @@ START_TEST(expiry)
 }
 END_TEST
 
+START_TEST(no_acknowledgement_waits_after_an_expiry)
+{
+    consumer(100);
+    deliver(1, 10, 3, 1);
+    SAY(BROKER_EXPIRED, .tag = 3);
+    ck_assert(!pubsub_consumer_take(client, now, &(PubsubMessage){0}));
+    EXPECT(BROKER_RESUME, .tag = 3);
+    while (hear()) {
+    }
+    deliver(4, 11, 2, 1);
+    ack(take(11).id);
+    EXPECT(BROKER_SETTLE, .tag = 4, .count = 1);
+}
+END_TEST
+
 START_TEST(slow_work_is_acknowledged_at_once)
 {
     consumer(100);
@@ -578,6 +593,7 @@ main(void)
     tcase_add_loop_test(t, forgetting_a_topic, 0, 2);
     tcase_add_test(t, late_acks_of_removed_messages);
     tcase_add_test(t, expiry);
+    tcase_add_test(t, no_acknowledgement_waits_after_an_expiry);
     tcase_add_test(t, slow_work_is_acknowledged_at_once);
     suite_add_tcase(suite, t);
     srunner_run_all(runner, CK_ENV);
