@@ -3,6 +3,7 @@
  * Each round measures all of them once. */
 #include <err.h>
 #include <stdio.h>
+#include <stdlib.h>
 
 #include "tests/bench/bench.h"
 #include "tests/bench/broker_load.h"
@@ -17,25 +18,33 @@ typedef struct Contender {
     char *why; /* it is skipped */
 } Contender;
 
-/* The window is the number of messages that a peer's producer may be ahead of
- * its consumers. NATS and Redis drop consumers that are too far behind. */
 typedef struct Case {
     const char *name;
     BrokerLoad load;
     bool compared;
+    /* The messages that a peer's producer may be ahead of its consumers. NATS
+     * and Redis drop consumers that are too far behind. */
     unsigned window;
 } Case;
+
+#define PAIR    .producers = 1, .consumers = 1, .size = 1024, .count = 1000000
+#define FANOUT  .producers = 1, .consumers = 50, .size = 1024, .count = 40000
+#define LATENCY .producers = 1, .consumers = 1, .size = 1024, .count = 20000
+#define SYNCED  .producers = 64, .unconfirmed = 64, .size = 256, .count = 16000
 
 /* Neither NATS nor Redis acknowledges anything in these cases. So our consumers
  * do not either, except in the cases that say so. */
 static const Case cases[] = {
-    {"pair", {"pair", 1, 1, 1000000, 1024, 0, 0, false}, true, 4096},
-    {"pair_acks", {"pair", 1, 1, 1000000, 1024, 0, 0, true}, false, 0},
-    {"fanout", {"fanout", 1, 50, 40000, 1024, 0, 0, false}, true, 1024},
-    {"fanout_acks", {"fanout", 1, 50, 40000, 1024, 0, 0, true}, false, 0},
-    {"latency", {"latency", 1, 1, 20000, 1024, 10000, 0, false}, true, 0},
-    {"latency_acks", {"latency", 1, 1, 20000, 1024, 10000, 0, true}, false, 0},
-    {"synced", {"synced", 64, 0, 16000, 256, 0, 64, false}, false, 0},
+    {"pair", {"pair", PAIR}, true, 4096},
+    {"pair_acks", {"pair", PAIR, .acks = true}, false, 0},
+    {"fanout", {"fanout", FANOUT}, true, 1024},
+    {"fanout_acks", {"fanout", FANOUT, .acks = true}, false, 0},
+    {"latency", {"latency", LATENCY, .rate = 10000}, true, 0},
+    {"latency_acks",
+     {"latency", LATENCY, .rate = 10000, .acks = true},
+     false,
+     0},
+    {"synced", {"synced", SYNCED, .synced = true}, false, 0},
 };
 
 /* CPU seconds are for a million deliveries, or confirmations if there is no
@@ -204,6 +213,24 @@ report_contender(BenchReport *report, Who who)
     }
 }
 
+/* Synced rates mean little without the speed of the disk. */
+static void
+report_disk(BenchReport *report)
+{
+    g_autofree char *file = g_canonicalize_filename("probe", NULL);
+    g_autofree char *why = bench_peers_make(&peers, "floor", "bin/fsyncb");
+    const char *arguments[] = {"bin/fsyncb", file, "1", "4096", "1", NULL};
+    double us;
+
+    if (why == NULL &&
+        bench_peers_run(&peers, arguments, "p50=([0-9.]+)", &us, &why)) {
+        bench_report_peer_metric(report, "fdatasync_4_kib_p50_us", us);
+        bench_report_peer(report, "disk");
+    } else {
+        bench_report_skipped(report, "disk", why);
+    }
+}
+
 static void
 report_all(void)
 {
@@ -220,7 +247,14 @@ report_all(void)
             bench_report_peer(&report, contenders[who].name);
         }
     }
+    report_disk(&report);
     bench_report_print(&report);
+}
+
+static void
+clear_peers(void)
+{
+    bench_peers_clear(&peers);
 }
 
 static void
@@ -252,6 +286,7 @@ main(int argc, char **argv)
 
     check_names(argv + 1);
     bench_peers_init(&peers);
+    atexit(clear_peers);
     server_enter_folder();
     start_ours(program);
     start_peers();
@@ -272,6 +307,5 @@ main(int argc, char **argv)
         server_stop(&contenders[who].server);
     }
     report_all();
-    bench_peers_clear(&peers);
     return 0;
 }

@@ -72,6 +72,8 @@ sleep_until(uint64_t ns)
 static bool
 publish(Side *side, unsigned client, int timeout_ms)
 {
+    static const SeedbedPublishOptions synced = {.size = sizeof synced,
+                                                 .level = SEEDBED_LEVEL_SYNCED};
     const BrokerLoad *load = side->load;
     Head head = {.index = side->done[client]};
     SeedbedStatus status;
@@ -82,9 +84,9 @@ publish(Side *side, unsigned client, int timeout_ms)
         head.sent_ns = now_ns();
     }
     memcpy(side->message, &head, sizeof head);
-    status =
-        seedbed_producer_publish(side->clients[client], load->topic,
-                                 side->message, load->size, NULL, timeout_ms);
+    status = seedbed_producer_publish(
+        side->clients[client], load->topic, side->message, load->size,
+        load->synced ? &synced : NULL, timeout_ms);
     if (status != SEEDBED_TIMEOUT) {
         demand(status);
     }

@@ -18,6 +18,7 @@ typedef struct BrokerLoad {
     unsigned rate;                 /* messages a second; 0: no limit */
     unsigned unconfirmed;          /* of each producer; 0: the default */
     bool acks;                     /* consumers acknowledge each message */
+    bool synced;                   /* producers ask for this level */
 } BrokerLoad;
 
 typedef struct BrokerLoadResult {
