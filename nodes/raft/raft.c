@@ -102,10 +102,33 @@ raft_handle(Raft *raft, const Input *input, Effects *fx)
     }
 }
 
+/* A live host reads many clients in a row, and only then sends and writes. If
+ * each of these steps ended as usual, each entry would be a request of its own,
+ * and the first would get a SYNC alone. So a timer that is due at once ends them
+ * together, as if all had come in one input. Returns true if this step waits
+ * for that. */
+static bool
+gathers(Raft *raft, Effects *fx)
+{
+    const Input *input = raft->input;
+
+    if (input->kind != INPUT_MESSAGE ||
+        input->message.channel == CHANNEL_RAFT || raft->role != RAFT_LEADER ||
+        raft->log.written_index == raft->log.last_index) {
+        return false;
+    }
+    if (!raft->gathering) {
+        raft->gathering = true;
+        effects_timer(fx, RAFT_TIMER_GATHER, raft->now);
+    }
+    return true;
+}
+
 void
 raft_end(Raft *raft, Effects *fx)
 {
-    if (raft->phase == RAFT_ACTIVE) {
+    if (raft->phase == RAFT_ACTIVE &&
+        !(RARE(raft->host != NULL) && gathers(raft, fx))) {
         /* Messages and writes go out at the same time: thesis 10.2.1. */
         if (raft->role == RAFT_LEADER) {
             raft_transfer_flush(raft, fx);
@@ -430,6 +453,9 @@ on_timer(Raft *raft, TimerId id, Effects *fx)
         break;
     case RAFT_TIMER_READ:
         raft_read_timer(raft, fx);
+        break;
+    case RAFT_TIMER_GATHER:
+        raft->gathering = false;
         break;
     default:
         raft_strange(raft, raft->self, RAFT_STRANGE_INPUT, fx);

@@ -277,6 +277,7 @@ typedef struct Raft {
     RaftPhase phase;
     bool unsafe_recover; /* as in NodeSetup */
     bool stopping;
+    bool gathering;  /* RAFT_TIMER_GATHER is set */
     SimTime stop_by; /* a leader that is stopping waits no longer for commits */
     Token last_token;
 
@@ -396,6 +397,7 @@ enum {
     RAFT_TIMER_ELECTION = 1,
     RAFT_TIMER_HEARTBEAT = 2,
     RAFT_TIMER_READ = 3,
+    RAFT_TIMER_GATHER = 9, /* only live */
 };
 
 #endif

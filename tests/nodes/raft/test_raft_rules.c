@@ -846,6 +846,39 @@ START_TEST(joint_check_quorum)
 }
 END_TEST
 
+/* Requests of three clients in one turn of a live host. */
+START_TEST(live_requests_are_gathered)
+{
+    static const NodePeer nodes[4];
+    static const NodePeers host = {.node_count = 3, .nodes = nodes};
+    Input input = {.kind = INPUT_MESSAGE, .message.channel = CHANNEL_CLIENT};
+
+    start();
+    synced();
+    lead();
+    append_reply(2, 1, 1);
+    raft_set_host(raft, &host);
+    for (unsigned i = 0; i < 6; i++) {
+        input.now = now;
+        effects_reset(&fx);
+        raft_begin(raft, &input);
+        raft_propose(raft, RAFT_COMMAND, slice_text("x"), &fx);
+        raft_end(raft, &fx);
+        ck_assert_uint_eq(fx.count, i % 3 == 0 ? 2 : 1); /* one is a fact */
+        ck_assert(i % 3 != 0 || (fx.items[1].kind == EFFECT_TIMER &&
+                                 fx.items[1].timer.at == now));
+        if (i % 3 == 2) {
+            give((Input){.kind = INPUT_TIMER, .timer.id = RAFT_TIMER_GATHER});
+            ck_assert_msg(strstr(text->str, " entries 3\n") != NULL &&
+                              strstr(text->str, "sync raft-log") != NULL,
+                          "%s", text->str);
+            synced();
+        }
+    }
+    end();
+}
+END_TEST
+
 /* A node that recovers cannot take a snapshot. It closes the stream, so that
  * the leader tries again at once. */
 START_TEST(snapshot_offered_during_recovery)
@@ -896,6 +929,7 @@ suite(void)
     tcase_add_loop_test(t, joint_pre_vote, 0, 4);
     tcase_add_loop_test(t, joint_check_quorum, 0, 4);
     tcase_add_test(t, snapshot_offered_during_recovery);
+    tcase_add_test(t, live_requests_are_gathered);
 #if SEEDBED_BUGS
     tcase_add_loop_test(t, bug_is_noticed, 0, G_N_ELEMENTS(rules));
 #endif
