@@ -404,6 +404,7 @@ close_all(Live *live)
     live_folders_free(live->folders);
     live_notify_close(&live->notify);
     close(live->timer_fd);
+    close(live->disk_fd);
     uv_loop_close(&live->loop);
     live_timers_free(live->timers);
     live_wait_free(live->wait);

@@ -2,6 +2,7 @@
 /* Turns answers of the disk, timers and signals into inputs. */
 #include <errno.h>
 #include <signal.h>
+#include <sys/eventfd.h>
 #include <sys/timerfd.h>
 #include <unistd.h>
 
@@ -13,12 +14,14 @@
 
 /* ---- the disk answers ---- */
 
+/* With uv_async_send(), the loop spins until that call has returned. It often
+ * wakes on the same core, so it then waits for the thread that it has stopped. */
 void
 live_events_wake(void *user)
 {
     Live *live = user;
 
-    uv_async_send(&live->disk_async);
+    eventfd_write(live->disk_fd, 1);
 }
 
 /* Carries out the effects that waited for the token, then tells the node. */
@@ -64,11 +67,16 @@ synced(Live *live, const LiveDiskDone *done)
 }
 
 static void
-on_disk(uv_async_t *async)
+on_disk(uv_poll_t *poll, int status, int events)
 {
-    Live *live = async->data;
-    g_autoptr(GArray) answers = live_disk_take(live->disk);
+    Live *live = poll->data;
+    g_autoptr(GArray) answers = NULL;
+    eventfd_t count;
 
+    (void)status;
+    (void)events;
+    eventfd_read(live->disk_fd, &count);
+    answers = live_disk_take(live->disk);
     for (unsigned i = 0; answers != NULL && i < answers->len; i++) {
         LiveDiskDone *done = &g_array_index(answers, LiveDiskDone, i);
         Input input = {.kind = INPUT_READ};
@@ -94,12 +102,25 @@ on_disk(uv_async_t *async)
 /* ---- time ---- */
 
 static void
+fire_timers(Live *live)
+{
+    SimTime now = live_clock_ns(NODE_CLOCK);
+    unsigned count = 0;
+    Input input = {.kind = INPUT_TIMER};
+
+    while (count < TIMERS_AT_ONCE &&
+           live_timers_pop(live->timers, now, &input.timer.id)) {
+        live_deliver(live, &input);
+        count++;
+    }
+}
+
+/* Timers fire in on_prepare(), after the inputs of this turn. */
+static void
 on_timer(uv_poll_t *poll, int status, int events)
 {
     Live *live = poll->data;
-    SimTime now = live_clock_ns(NODE_CLOCK);
     uint64_t fired;
-    TimerId id;
 
     (void)status;
     (void)events;
@@ -107,15 +128,6 @@ on_timer(uv_poll_t *poll, int status, int events)
         live_log_error("cannot read the timer: %s", g_strerror(errno));
     }
     live->armed = SIM_NEVER;
-    for (unsigned i = 0; i < TIMERS_AT_ONCE; i++) {
-        Input input = {.kind = INPUT_TIMER};
-
-        if (!live_timers_pop(live->timers, now, &id)) {
-            break;
-        }
-        input.timer.id = id;
-        live_deliver(live, &input);
-    }
 }
 
 /* If a program has leaders and states no PROBE_READY, "ready" in the log means
@@ -138,7 +150,9 @@ announce_ready(Live *live)
     live_notify_send(&live->notify, "READY=1");
 }
 
-/* Before the loop waits: bytes leave, and the clock is set. */
+/* Before the loop waits: timers fire, bytes leave, and the clock is set. A
+ * follower puts off its timer with each request. So the clock is only set to
+ * earlier times, and may ring for nothing. */
 static void
 on_prepare(uv_prepare_t *prepare)
 {
@@ -146,19 +160,18 @@ on_prepare(uv_prepare_t *prepare)
     struct itimerspec spec = {{0, 0}, {0, 0}};
     SimTime next;
 
+    fire_timers(live);
     announce_ready(live);
     live_network_flush(live->net);
     live_disk_begin(live->disk);
     next = live_timers_next(live->timers);
-    if (next == live->armed) {
+    if (next >= live->armed) {
         return;
     }
     live->armed = next;
-    if (next != SIM_NEVER) {
-        next = MAX(next, 1); /* zero would disarm */
-        spec.it_value.tv_sec = (time_t)(next / SIM_S);
-        spec.it_value.tv_nsec = (long)(next % SIM_S);
-    }
+    next = MAX(next, 1); /* zero would disarm */
+    spec.it_value.tv_sec = (time_t)(next / SIM_S);
+    spec.it_value.tv_nsec = (long)(next % SIM_S);
     timerfd_settime(live->timer_fd, TFD_TIMER_ABSTIME, &spec, NULL);
 }
 
@@ -225,8 +238,11 @@ live_events_init(Live *live)
 {
     static const int numbers[3] = {SIGTERM, SIGINT, SIGHUP};
 
-    uv_async_init(&live->loop, &live->disk_async, on_disk);
-    live->disk_async.data = live;
+    live->disk_fd = eventfd(0, EFD_NONBLOCK | EFD_CLOEXEC);
+    g_assert(live->disk_fd >= 0);
+    uv_poll_init(&live->loop, &live->disk_poll, live->disk_fd);
+    live->disk_poll.data = live;
+    uv_poll_start(&live->disk_poll, UV_READABLE, on_disk);
     uv_prepare_init(&live->loop, &live->prepare);
     live->prepare.data = live;
     uv_timer_init(&live->loop, &live->stop_timer);

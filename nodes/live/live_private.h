@@ -52,9 +52,10 @@ typedef struct Live {
     int code;
     SimTime armed; /* deadline of timer_fd */
     int timer_fd;
+    int disk_fd; /* readable when the disk has answers */
     uv_loop_t loop;
     uv_poll_t timer_poll;
-    uv_async_t disk_async;
+    uv_poll_t disk_poll;
     uv_prepare_t prepare;
     uv_signal_t signals[3];
     uv_timer_t stop_timer;
