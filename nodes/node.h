@@ -283,6 +283,9 @@ typedef struct NodeTraits {
      * WRITEs, up to a multiple of @padding bytes. */
     const char *padded_files;
     uint32_t padding;
+    /* A follower of this program is of no use while its log cannot be synced.
+     * So the host may hold up its inputs for a SYNC of the padded_files. */
+    bool followers_may_wait;
 } NodeTraits;
 
 /* What a node program gets when a node is made: at each start of the node, and

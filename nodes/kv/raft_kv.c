@@ -105,6 +105,9 @@ const Service raft_kv_service = {
 static void *
 program_make(const NodeSetup *setup, char *error, size_t error_size)
 {
+    if (setup->traits != NULL) {
+        setup->traits->followers_may_wait = true;
+    }
     return service_make(&raft_kv_service, setup, error, error_size);
 }
 

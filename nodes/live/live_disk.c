@@ -20,6 +20,7 @@
 /* Joined WRITEs share buffers of this size, and have about so many parts. */
 #define JOIN_BYTES (16u * 1024u)
 #define JOIN_PARTS 64u
+#define HERE_BYTES ((uint64_t)128 << 10)
 
 static void run_ordered(void *user);
 static void run_syncs(void *user);
@@ -129,6 +130,35 @@ live_disk_begin(LiveDisk *disk)
     uv_mutex_unlock(&disk->mutex);
     if (idle) {
         uv_cond_signal(&disk->work);
+    }
+}
+
+/* The two hand-overs between the threads of a follower took a fifth of the
+ * time of a single client's write. */
+void
+live_disk_try_here(LiveDisk *disk)
+{
+    const Job *write = g_queue_peek_head(&disk->submitted);
+    const Job *sync = g_queue_peek_tail(&disk->submitted);
+    bool unhindered;
+
+    if (disk->submitted.length != 2 || write->kind != EFFECT_WRITE ||
+        write->size > HERE_BYTES || sync->kind != EFFECT_SYNC ||
+        sync->name_count != 1 || strcmp(sync->names[0], write->names[0]) != 0 ||
+        !live_disk_has_prefix(write->names[0], disk->traits.padded_files)) {
+        return;
+    }
+    /* Only the caller gives the idle thread work, so it stays idle. */
+    uv_mutex_lock(&disk->mutex);
+    unhindered =
+        disk->fast && !disk->sync_apart && disk->idle && disk->jobs.length == 0;
+    uv_mutex_unlock(&disk->mutex);
+    if (unhindered) {
+        carry_out(disk, g_queue_pop_head(&disk->submitted));
+        carry_out(disk, g_queue_pop_head(&disk->submitted));
+        uv_mutex_lock(&disk->mutex);
+        live_disk_flush(disk);
+        uv_mutex_unlock(&disk->mutex);
     }
 }
 

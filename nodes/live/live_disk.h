@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The real disk of a live node: a directory of files. Threads carry out disk
- * effects in the order in which they were submitted, so the loop never waits
- * for a device.
+ * effects in the order in which they were submitted, so the loop does not wait
+ * for a device, except in live_disk_try_here().
  *
  * The rules are those of the virtual disk:
  * - A READ sees every change submitted before it. A WRITE, TRUNCATE or
@@ -92,6 +92,10 @@ const FileInfo *live_disk_files(const LiveDisk *disk, unsigned *count);
 void live_disk_submit(LiveDisk *disk, const Effect *effect);
 /* Hands the queued effects to the threads. Call it before waiting. */
 void live_disk_begin(LiveDisk *disk);
+/* Carries out the queued effects in this thread, if they are a small WRITE to a
+ * padded file and a SYNC, nothing else is under way, and the last SYNC was
+ * fast. Then it blocks on the disk. Otherwise it does nothing. */
+void live_disk_try_here(LiveDisk *disk);
 
 /* Returns the answers so far as LiveDiskDone in the order of completion, or
  * NULL if there is none. The caller frees the array and releases the bytes. */

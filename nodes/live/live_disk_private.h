@@ -113,6 +113,7 @@ struct LiveDisk {
     GQueue syncs;         /* PendingSync */
     uint64_t group_bytes; /* written since the first of syncs */
     bool idle;            /* the ordered thread waits for work */
+    bool fast;            /* the last SYNCs took less than FAST_NS */
     bool closing;
     bool ordered_ended;
     bool directory_dirty;

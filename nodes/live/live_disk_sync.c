@@ -9,6 +9,8 @@
 
 #include "nodes/live/live_disk_private.h"
 
+#define FAST_NS SIM_MS
+
 /* Takes note of what may be claimed of @file when the SYNC is done. */
 static void
 promise(PendingSync *sync, LiveFile *file)
@@ -157,6 +159,7 @@ void
 live_disk_flush(LiveDisk *disk)
 {
     GQueue group = disk->syncs;
+    uint64_t began = uv_hrtime();
 
     g_queue_init(&disk->syncs);
     disk->group_bytes = 0;
@@ -171,6 +174,7 @@ live_disk_flush(LiveDisk *disk)
         disk->directory_dirty = false;
         live_disk_sync_directory(disk);
     }
+    disk->fast = uv_hrtime() - began < FAST_NS;
     for (PendingSync *sync; (sync = g_queue_pop_head(&group)) != NULL;) {
         LiveDiskDone done = {.kind = EFFECT_SYNC, .token = sync->token};
 

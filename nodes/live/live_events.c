@@ -163,6 +163,11 @@ on_prepare(uv_prepare_t *prepare)
     fire_timers(live);
     announce_ready(live);
     live_network_flush(live->net);
+    if (live->traits.followers_may_wait && !live->halted &&
+        live->leader.told != 0 && live->leader.told != live->leader.self &&
+        !live->leader.missing) {
+        live_disk_try_here(live->disk);
+    }
     live_disk_begin(live->disk);
     next = live_timers_next(live->timers);
     if (next >= live->armed) {

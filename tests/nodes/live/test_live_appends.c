@@ -181,6 +181,66 @@ START_TEST(test_claims_of_padded_files)
 }
 END_TEST
 
+/* Appends a byte. Returns the result of its SYNC if this thread did that, or
+ * else -1. */
+static int
+try_here(LiveDisk *disk, const char *file, uint64_t offset)
+{
+    g_autoptr(GArray) answers = NULL;
+    Effects fx;
+
+    g_usleep(2000); /* the disk's thread goes to sleep */
+    effects_init(&fx);
+    write_text(&fx, file, offset, "x");
+    effects_sync(&fx, 1, &file, 1);
+    live_disk_submit(disk, &fx.items[0]);
+    live_disk_submit(disk, &fx.items[1]);
+    effects_clear(&fx);
+    live_disk_try_here(disk);
+    answers = live_disk_take(disk);
+    if (answers != NULL) {
+        return g_array_index(answers, LiveDiskDone, 0).error;
+    }
+    live_disk_begin(disk);
+    answers = await(disk, 1);
+    return -1;
+}
+
+/* A SYNC of nothing counts as a fast one, unless the machine is very busy. */
+START_TEST(test_sync_in_the_caller)
+{
+    LiveDisk *disk = open_disk(1);
+    unsigned size = 0;
+    Effects fx;
+
+    do {
+        ck_assert_uint_lt(size, 1000);
+        sync_one(disk, 1, NULL);
+        ck_assert_int_eq(try_here(disk, "other", size), -1);
+        sync_one(disk, 1, NULL);
+    } while (try_here(disk, "padded-log", size++) != 0);
+
+    effects_init(&fx);
+    g_atomic_int_set(&sync_held, 1);
+    write_text(&fx, "padded-log", size++, "x");
+    effects_sync(&fx, 1, (const char *[]){"padded-log"}, 1);
+    for (int before = g_atomic_int_get(&sync_count);
+         g_atomic_int_get(&sync_count) == before; g_usleep(1000)) {
+        submit(disk, &fx);
+    }
+    g_usleep(2000);
+    g_atomic_int_set(&sync_held, 0);
+    g_array_unref(await(disk, 1));
+    ck_assert_int_eq(try_here(disk, "padded-log", size++), -1);
+    effects_clear(&fx);
+
+    g_autofree char *text = content(disk, "padded-log");
+
+    ck_assert_uint_eq(strspn(text, "x"), size);
+    live_disk_close(disk);
+}
+END_TEST
+
 START_TEST(test_slow_removal)
 {
     LiveDisk *disk = open_disk(_i);
@@ -248,6 +308,7 @@ main(void)
     tcase_add_loop_test(cases, test_joined_parts, 1, 3);
     tcase_add_loop_test(cases, test_padding, 1, 3);
     tcase_add_loop_test(cases, test_claims_of_padded_files, 0, 4);
+    tcase_add_test(cases, test_sync_in_the_caller);
     tcase_add_loop_test(cases, test_slow_removal, 1, 3);
     tcase_add_loop_test(cases, test_many_removals, 1, 3);
     suite_add_tcase(suite, cases);
