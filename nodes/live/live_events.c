@@ -14,8 +14,8 @@
 
 /* ---- the disk answers ---- */
 
-/* With uv_async_send(), the loop spins until that call has returned. It often
- * wakes on the same core, so it then waits for the thread that it has stopped. */
+/* With an async handle of libuv, the loop spins until the waking call has
+ * returned. It often wakes on the caller's core, which stops that call. */
 void
 live_events_wake(void *user)
 {

@@ -104,9 +104,9 @@ raft_handle(Raft *raft, const Input *input, Effects *fx)
 
 /* A live host reads many clients in a row, and only then sends and writes. If
  * each of these steps ended as usual, each entry would be a request of its own,
- * and the first would get a SYNC alone. So a timer that is due at once ends them
- * together, as if all had come in one input. Returns true if this step waits
- * for that. */
+ * and the first would get a SYNC alone. So a timer that is due at once ends
+ * them together, as if all had come in one input. Returns true if this step
+ * waits for that. */
 static bool
 gathers(Raft *raft, Effects *fx)
 {
