@@ -34,8 +34,11 @@ next_look(const Standby *standby, uint64_t now)
 {
     const Pump *pump = standby->pump;
     uint64_t due = pump_deadline(pump);
+    const PubsubMetrics *metrics = &pump->core->metrics;
+    /* After a refusal, further batches may wait for outcomes. */
+    bool needs_outcomes = standby->reports || metrics->refused > 0;
     bool urgent = pump->core->state < PUBSUB_READY || pump->unsent.size > 0 ||
-                  (standby->reports && pump->core->metrics.unconfirmed > 0);
+                  (needs_outcomes && metrics->unconfirmed > 0);
 
     if (due <= now) {
         return now + PUBSUB_LINGER;

@@ -140,7 +140,6 @@ live_disk_try_here(LiveDisk *disk)
 {
     const Job *write = g_queue_peek_head(&disk->submitted);
     const Job *sync = g_queue_peek_tail(&disk->submitted);
-    bool unhindered;
 
     if (disk->submitted.length != 2 || write->kind != EFFECT_WRITE ||
         write->size > HERE_BYTES || sync->kind != EFFECT_SYNC ||
@@ -148,18 +147,18 @@ live_disk_try_here(LiveDisk *disk)
         !live_disk_has_prefix(write->names[0], disk->traits.padded_files)) {
         return;
     }
-    /* Only the caller gives the idle thread work, so it stays idle. */
     uv_mutex_lock(&disk->mutex);
-    unhindered =
-        disk->fast && !disk->sync_apart && disk->idle && disk->jobs.length == 0;
-    uv_mutex_unlock(&disk->mutex);
-    if (unhindered) {
+    if (disk->fast && !disk->sync_apart && disk->idle &&
+        disk->jobs.length == 0) {
+        disk->borrowed = true;
+        uv_mutex_unlock(&disk->mutex);
         carry_out(disk, g_queue_pop_head(&disk->submitted));
         carry_out(disk, g_queue_pop_head(&disk->submitted));
         uv_mutex_lock(&disk->mutex);
         live_disk_flush(disk);
-        uv_mutex_unlock(&disk->mutex);
+        disk->borrowed = false;
     }
+    uv_mutex_unlock(&disk->mutex);
 }
 
 GArray *
@@ -245,7 +244,9 @@ run_ordered(void *user)
             live_disk_flush(disk);
         } else {
             disk->idle = true;
-            uv_cond_wait(&disk->work, &disk->mutex);
+            do {
+                uv_cond_wait(&disk->work, &disk->mutex);
+            } while (disk->borrowed);
             disk->idle = false;
         }
     }

@@ -114,6 +114,7 @@ struct LiveDisk {
     uint64_t group_bytes; /* written since the first of syncs */
     bool idle;            /* the ordered thread waits for work */
     bool fast;            /* the last SYNCs took less than FAST_NS */
+    bool borrowed; /* live_disk_try_here() acts as the idle ordered thread */
     bool closing;
     bool ordered_ended;
     bool directory_dirty;

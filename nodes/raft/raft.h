@@ -9,7 +9,8 @@
  * A step takes one input and adds effects. At its end raft_end() does, once,
  * all that the step has made necessary: it writes and syncs new entries,
  * answers what is durable, and sends followers what they lack. So many
- * proposals in one step cost one write and one message.
+ * proposals in one step cost one write and one message. A live leader also
+ * ends the steps of several clients together; the simulator never does that.
  *
  * The parts:
  *
@@ -114,8 +115,8 @@ typedef struct RaftSettings {
     uint64_t inflight_max;       /* AppendRequests not yet answered */
     uint64_t snapshot_threshold; /* entries from one to the next; 0: no
                                   * snapshots */
-    uint64_t snapshot_spacing;   /* the most bytes of the log that the next
-                                  * one waits for, if the last one is large */
+    uint64_t snapshot_spacing;   /* after a large snapshot, the log may grow by
+                                  * up to so many bytes until the next */
     uint64_t snapshot_trailing;  /* entries kept although a snapshot has them */
     uint64_t snapshot_chunk;     /* bytes written or sent at a time */
     uint64_t segment_size;       /* bytes after which a new log file begins */
