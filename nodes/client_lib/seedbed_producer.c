@@ -7,8 +7,8 @@
 #define LONE_NS 10000u
 /* During a burst, the socket is used at most this often. */
 #define BURST_NS     30000u
-#define SPARSE_NS    UINT64_C(8000)
-#define SPARSE_BURST 64u
+#define SPARSE_NS    UINT64_C(4000)
+#define SPARSE_BURST 256u
 #define AHEAD_MAX    ((size_t)256 << 10)
 
 G_STATIC_ASSERT((int)SEEDBED_LEVEL_MAJORITY == (int)BROKER_MAJORITY);
