@@ -2,8 +2,6 @@
 /* bench_broker [CASE...]: the live broker beside NATS, Redis and a bare relay.
  * Each round measures all of them once. */
 #include <err.h>
-#include <stdio.h>
-#include <stdlib.h>
 
 #include "tests/bench/bench.h"
 #include "tests/bench/broker_load.h"
@@ -252,12 +250,6 @@ report_all(void)
 }
 
 static void
-clear_peers(void)
-{
-    bench_peers_clear(&peers);
-}
-
-static void
 check_names(char **names)
 {
     g_autoptr(GString) known = g_string_new(" ");
@@ -286,7 +278,7 @@ main(int argc, char **argv)
 
     check_names(argv + 1);
     bench_peers_init(&peers);
-    atexit(clear_peers);
+    server_remove_later(peers.folder);
     server_enter_folder();
     start_ours(program);
     start_peers();
@@ -295,6 +287,7 @@ main(int argc, char **argv)
             !g_strv_contains((const char *const *)argv + 1, at->name)) {
             continue;
         }
+        warnx("measuring %s", at->name);
         for (unsigned i = 0; i < BENCH_ROUNDS * WHO_COUNT; i++) {
             Who who = i % WHO_COUNT;
 

@@ -49,12 +49,6 @@ static double seconds = 2;
 static gboolean over_tcp;
 static BenchPeers peers;
 
-static void
-clear_peers(void)
-{
-    bench_peers_clear(&peers);
-}
-
 /* etcd wants a colon and a number even in the name of a Unix socket. */
 static void
 make_address(char address[32])
@@ -377,16 +371,19 @@ parse_options(int argc, char **argv)
 
     g_option_context_add_main_entries(context, entries, NULL);
     if (!g_option_context_parse(context, &argc, &argv, &error)) {
-        errx(2, "%s", error->message);
+        errx(254, "%s", error->message);
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(cases); i++) {
         known |= only_case == NULL || strcmp(only_case, cases[i].name) == 0;
     }
     if (!known) {
-        errx(2, "there is no case %s", only_case);
+        errx(254,
+             "found the case %s, expected 1_client, or 64 or 256 with _clients "
+             "or _connections",
+             only_case);
     }
     if (argc > 1 || round_count < 1 || round_count > 64 || !(seconds > 0)) {
-        errx(2, "expected only options, 1 to 64 rounds and a positive time");
+        errx(254, "expected only options, 1 to 64 rounds and a positive time");
     }
     node_program =
         g_canonicalize_filename(node_program ?: "seedbed-node", NULL);
@@ -400,11 +397,12 @@ main(int argc, char **argv)
 
     parse_options(argc, argv);
     bench_peers_init(&peers);
-    atexit(clear_peers);
+    server_remove_later(peers.folder);
     etcd.skipped = bench_peers_make(&peers, "etcd", "bin/etcdbench");
     bare.skipped = bench_peers_make(&peers, "floor", "bin/logfloor");
     server_enter_folder();
     for (int i = 0; i < round_count; i++) {
+        warnx("round %d of %d", i + 1, round_count);
         run_round(&ours, &etcd, &bare);
     }
     bench_report_init(&report, over_tcp ? "kv-tcp" : "kv");

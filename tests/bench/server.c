@@ -5,7 +5,6 @@
 #include <arpa/inet.h>
 #include <err.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <sys/prctl.h>
@@ -17,34 +16,33 @@
 
 #define START_MS 20000u
 
-static char *folder;
-static pid_t owner; /* of the folder; forked children exit, too */
-
-static int
-remove_entry(const char *path, const struct stat *status G_GNUC_UNUSED,
-             int kind G_GNUC_UNUSED, struct FTW *place G_GNUC_UNUSED)
+/* A shell waits for the end of a pipe that this process never closes. */
+void
+server_remove_later(const char *folder)
 {
-    remove(path);
-    return 0;
-}
+    const char *words[] = {
+        "sh", "-c",
+        "trap '' HUP INT TERM; read -r _; sleep 0.2; rm -rf -- \"$0\"", folder,
+        NULL};
+    int pipe;
 
-static void
-remove_folder(void)
-{
-    if (getpid() == owner) {
-        nftw(folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS);
+    if (folder != NULL &&
+        !g_spawn_async_with_pipes_and_fds(
+            NULL, words, NULL, G_SPAWN_SEARCH_PATH, NULL, NULL, -1, -1, -1,
+            NULL, NULL, 0, NULL, &pipe, NULL, NULL, NULL)) {
+        warnx("the folder %s will stay", folder);
     }
 }
 
 void
 server_enter_folder(void)
 {
-    folder = g_canonicalize_filename("bench-XXXXXX", NULL);
+    g_autofree char *folder = g_canonicalize_filename("bench-XXXXXX", NULL);
+
     if (mkdtemp(folder) == NULL || chdir(folder) != 0) {
         err(1, "cannot make the folder %s", folder);
     }
-    owner = getpid();
-    atexit(remove_folder);
+    server_remove_later(folder);
 }
 
 static struct sockaddr_in
@@ -158,7 +156,9 @@ server_await(const Server *server, const char *address)
     }
     last = strrchr(g_strchomp(log), '\n');
     return g_strdup_printf("the server did not start: %s",
-                           last != NULL ? last + 1 : log);
+                           last != NULL     ? last + 1
+                           : log[0] != '\0' ? log
+                                            : "it printed nothing");
 }
 
 void

@@ -11,8 +11,11 @@ typedef struct Server {
     char log[64];
 } Server;
 
+/* Removes @folder when this process has ended, in whatever way. NULL is
+ * allowed. */
+void server_remove_later(const char *folder);
 /* Makes a new folder in the current one, and goes there. $TMPDIR would often
- * be in memory, where a sync costs nothing. It is removed at the exit. */
+ * be in memory, where a sync costs nothing. It is removed at the end. */
 void server_enter_folder(void);
 /* Returns a TCP port of 127.0.0.1 that is free now. */
 unsigned server_free_port(void);
