@@ -230,10 +230,11 @@ consume(Side *side)
     run_side(side);
     side->board->delivered_ns = now_ns();
     if (side->latencies != NULL) {
+        unsigned median = load->count / 2, p99 = load->count * 99 / 100;
+
         qsort(side->latencies, load->count, sizeof(uint64_t), ascending);
-        side->board->p50_us = (double)side->latencies[load->count / 2] / 1e3;
-        side->board->p99_us =
-            (double)side->latencies[load->count - load->count / 100] / 1e3;
+        side->board->p50_us = (double)side->latencies[median] / 1e3;
+        side->board->p99_us = (double)side->latencies[p99] / 1e3;
     }
     close_side(side);
 }

@@ -202,7 +202,7 @@ try_here(LiveDisk *disk, const char *file, uint64_t offset)
         return g_array_index(answers, LiveDiskDone, 0).error;
     }
     live_disk_begin(disk);
-    answers = await(disk, 1);
+    g_array_unref(await(disk, 1));
     return -1;
 }
 
