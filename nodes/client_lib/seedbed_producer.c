@@ -7,8 +7,8 @@
 #define LONE_NS 10000u
 /* During a burst, the socket is used at most this often. */
 #define BURST_NS     30000u
-#define SPARSE_NS    UINT64_C(4000)
-#define SPARSE_BURST 256u
+#define SPARSE_NS    UINT64_C(30000)
+#define SPARSE_BURST 16u
 #define AHEAD_MAX    ((size_t)256 << 10)
 
 G_STATIC_ASSERT((int)SEEDBED_LEVEL_MAJORITY == (int)BROKER_MAJORITY);
@@ -137,7 +137,8 @@ explain(const Offer *offer)
 }
 
 /* Counts a message. Returns false if SPARSE_BURST messages have come faster
- * than one in SPARSE_NS. */
+ * than one in SPARSE_NS. That time must exceed the cost of sending a message
+ * alone, or a stream on a slow machine would stay sparse. */
 static bool
 is_sparse(SeedbedClient *client, uint64_t now)
 {
@@ -161,8 +162,10 @@ send_if_due(SeedbedClient *client, bool lone)
     if (lone || (now - client->pumped_at >= BURST_NS &&
                  (pump->unsent.size > 0 || pump_deadline(pump) <= now))) {
         pump_run(pump, now, !lone);
-        if (lone) {
-            pump_read(pump); /* outcomes must not delay the message */
+        /* Outcomes must not delay a lone message, so they are read after it.
+         * In a burst, a fast confirmation would make the next one lone, too. */
+        if (lone && now - client->published_at >= LONE_NS) {
+            pump_read(pump);
         }
         client->pumped_at = client->standby.now = pump_now();
     }
