@@ -29,7 +29,7 @@ BUILT_SOURCES =
 ARFLAGS = cr
 CLEANFILES =
 EXTRA_DIST = LICENSE README.md ARCHITECTURE.md HACKING.md autogen.sh \
-	debian-packages .clang-format .clang-tidy .ci/run \
+	debian-packages .clang-format .clang-tidy .gitattributes .ci/run \
 	.github/workflows/nightly.yml
 dist_man_MANS =
 
@@ -63,6 +63,7 @@ include nodes/local.mk
 include netmodel/local.mk
 include sim/local.mk
 include plots/local.mk
+include packaging/local.mk
 include tests/local.mk
 
 $(foreach file,$(HOST_FILES),$(dir $(file))libsim_a-$(notdir $(file)).o): \

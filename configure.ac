@@ -18,6 +18,7 @@ AC_CHECK_TOOL([OBJCOPY],[objcopy],[objcopy])
 AC_PROG_MKDIR_P
 AC_SYS_LARGEFILE
 PKG_PROG_PKG_CONFIG([0.29])
+AM_CONDITIONAL([NATIVE],[test "x$cross_compiling" != xyes])
 
 AC_ARG_ENABLE([bugs],
   [AS_HELP_STRING([--enable-bugs],[compile the planted bugs in, to be switched on one by one with --bug NAME])],

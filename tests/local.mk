@@ -54,6 +54,7 @@ include tests/nodes/client_lib/local.mk
 include tests/nodes/broker_tool/local.mk
 include tests/nodes/raft/local.mk
 include tests/nodes/service/local.mk
+include tests/packaging/local.mk
 include tests/papers/local.mk
 include tests/released/local.mk
 include tests/reliability/local.mk

@@ -31,6 +31,9 @@ for program in seedbed seedbed-node seedbed-kv seedbed-cluster seedbed-pub \
     seedbed-sub; do
     "$bin/$program" --version >/dev/null || fail "$program --version: exit $?"
     has "$man/man1/$program.1"
+    has "$data/../bash-completion/completions/$program"
+    has "$data/../zsh/site-functions/_$program"
+    has "$data/../fish/vendor_completions.d/$program.fish"
 done
 has "$man/man5/seedbed-scenario.5"
 has "$man/man5/seedbed-sweep.5"

@@ -4,7 +4,7 @@
 
 #include <signal.h>
 
-#include "config.h"
+#include "nodes/host/stamp.h"
 #include "nodes/live/live_standard.h"
 #include "nodes/quantity.h"
 
@@ -220,9 +220,12 @@ postal_begin(Postal *postal, const char *program, const char *usage,
     if (!g_option_context_parse(context, &argc, &argv, &error)) {
         exit(postal_say(POSTAL_USAGE, "%s; see --help", error->message));
     }
+    if (help) {
+        printf("%s%s", usage, common_usage);
+    } else if (version) {
+        stamp_print_version(program);
+    }
     if (help || version) {
-        printf("%s%s", help ? usage : program,
-               help ? common_usage : " " PACKAGE_VERSION "\n");
         exit(live_standard_end(program, POSTAL_OK));
     }
     options->size = sizeof *options;

@@ -16,6 +16,7 @@ static const char usage[] =
     "Prints the messages of topics such as orders, 'orders.*' or 'orders.>'.\n"
     "\n"
     "  -g, --group NAME     share the messages; the broker keeps the position\n"
+    "  --delete-group NAME  delete this group of TOPIC, and end\n"
     "  --watch              only look; take nothing from the workers of a "
     "queue\n"
     "  --start new|oldest, --offset N, --since DURATION|TIME\n"

@@ -1,12 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* seedbed-cluster: its options and commands. */
-#include <config.h>
-
 #include <stdio.h>
 #include <string.h>
 
 #include "nodes/cluster_tool/legible.h"
 #include "nodes/cluster_tool/steward.h"
+#include "nodes/host/stamp.h"
 #include "nodes/live/live_standard.h"
 #include "nodes/node_set.h"
 #include "nodes/scheduler/task_options.h"
@@ -383,7 +382,7 @@ main(int argc, char **argv)
     } else if (options.help) {
         fputs(help, stdout);
     } else if (options.version) {
-        printf("seedbed-cluster %s\n", PACKAGE_VERSION);
+        stamp_print_version("seedbed-cluster");
     } else if (argc < 2) {
         code = usage_error("found no command, expected " COMMANDS);
     } else {

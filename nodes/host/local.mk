@@ -9,6 +9,7 @@ libnodes_a_SOURCES += %D%/printed.c %D%/printed.h
 libnodes_a_SOURCES += %D%/log_line.h
 libnodes_a_SOURCES += %D%/programs.c %D%/programs.h
 libnodes_a_SOURCES += %D%/ring.c %D%/ring.h
+libnodes_a_SOURCES += %D%/stamp.c %D%/stamp.h
 libnodes_a_SOURCES += %D%/transport.c %D%/transport.h
 libnodes_a_SOURCES += %D%/wire.h
 

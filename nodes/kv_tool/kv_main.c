@@ -1,14 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* seedbed-kv: the command-line client of the key-value service of live
  * nodes. */
-#include "config.h"
-
 #include <errno.h>
 #include <glib.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "nodes/host/stamp.h"
 #include "nodes/kv_tool/kv_bench.h"
 #include "nodes/kv_tool/kv_client.h"
 #include "nodes/kv_tool/kv_members.h"
@@ -168,7 +167,7 @@ run(int argc, char **argv)
         return EXIT_OK;
     }
     if (options.version) {
-        printf("seedbed-kv %s\n", PACKAGE_VERSION);
+        stamp_print_version("seedbed-kv");
         return EXIT_OK;
     }
     if (words[0] == NULL) {

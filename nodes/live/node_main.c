@@ -7,6 +7,7 @@
 #include "nodes/bugs.h"
 #include "nodes/host/child_setup.h"
 #include "nodes/host/programs.h"
+#include "nodes/host/stamp.h"
 #include "nodes/live/live.h"
 #include "nodes/live/live_keeper.h"
 #include "nodes/live/live_standard.h"
@@ -102,7 +103,7 @@ main(int argc, char **argv)
         return live_main(argv[2], LIVE_RECOVER);
     }
     if (argc == 2 && strcmp(argv[1], "--version") == 0) {
-        printf("seedbed-node %s\n", PACKAGE_VERSION);
+        stamp_print_version("seedbed-node");
         return live_standard_end("seedbed-node", 0);
     }
     if (argc == 2 && strcmp(argv[1], "--help") == 0) {

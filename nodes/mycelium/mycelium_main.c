@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* mycelium-broker: runs a live broker with settings in TOML or YAML. */
-#include <config.h>
 #include <stdio.h>
 #include <unistd.h>
 
+#include "nodes/host/stamp.h"
 #include "nodes/live/live_log.h"
 #include "nodes/live/live_standard.h"
 #include "nodes/mycelium/mycelium_config.h"
@@ -87,7 +87,8 @@ main(int argc, char **argv)
         } else if (strcmp(argv[i], "--help") == 0) {
             return print(usage);
         } else if (strcmp(argv[i], "--version") == 0) {
-            return print(NAME " " PACKAGE_VERSION "\n");
+            stamp_print_version(NAME);
+            return live_standard_end(NAME, 0);
         } else {
             live_log_refusal(
                 "found '%s', expected one --config FILE, or --check", argv[i]);

@@ -9,7 +9,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "config.h"
+#include "nodes/host/stamp.h"
 #include "sim/cmd/command.h"
 #include "sim/util/build_id.h"
 
@@ -129,7 +129,7 @@ main(int argc, char **argv)
         return printed(0);
     }
     if (strcmp(argv[1], "--version") == 0) {
-        puts(build_id_text());
+        printf("%s commit %s\n", build_id_text(), stamp_commit());
         return printed(0);
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {

@@ -9,6 +9,7 @@
 
 #include "folders.h"
 #include "sim/report/plot.h"
+#include "sim/util/build_id.h"
 #include "sim/util/whole_file.h"
 
 static bool keep(const char *partial, const char *final, const char *format,
@@ -102,16 +103,13 @@ static char *
 find_scripts(void)
 {
     const char *asked = g_getenv("SEEDBED_PLOTS");
-    g_autofree char *program = g_file_read_link("/proc/self/exe", NULL);
     const char *installed = SEEDBED_PKGDATADIR "/plots";
     const char *source = SEEDBED_SOURCEDIR "/plots";
-    bool is_installed =
-        program != NULL && g_str_has_prefix(program, SEEDBED_BINDIR "/");
 
     if (asked != NULL && asked[0] != '\0') {
         return g_canonicalize_filename(asked, NULL);
     }
-    if (!is_installed && g_file_test(source, G_FILE_TEST_IS_DIR)) {
+    if (!build_id_installed() && g_file_test(source, G_FILE_TEST_IS_DIR)) {
         return g_strdup(source);
     }
     return g_strdup(installed);

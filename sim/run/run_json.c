@@ -6,6 +6,7 @@
 #include <json-glib/json-glib.h>
 #include <string.h>
 
+#include "nodes/host/stamp.h"
 #include "sim/run/run.h"
 #include "sim/run/signature.h"
 #include "sim/util/build_id.h"
@@ -93,6 +94,7 @@ run_json(const RunOptions *options, const RunResult *result)
     MEMBER("explore_order", string, explore);
     MEMBER("keep_going", boolean, options->keep_going);
     MEMBER("build", string, build_id_text());
+    MEMBER("commit", string, stamp_commit());
     json_hash(json, "scenario_hash", result->scenario_hash);
     json_hash(json, "plan_hash", result->plan_hash);
     json_hash(json, "program_hash", result->program_hash);

@@ -28,15 +28,13 @@ libsim_a_SOURCES += %D%/yaml_tree_set.c
 # They deal with the real machine.
 HOST_FILES += %D%/catalogue
 
-# Written from the tables that the parsers use. The tarball has the page, newer
-# than the tables, so that a build for another machine need not run seedbed.
-dist_man_MANS += %D%/seedbed-scenario.5
-MAINTAINERCLEANFILES = %D%/seedbed-scenario.5
-%D%/seedbed-scenario.5: %D%/scenario.def %D%/scenario_keys.c \
-		%D%/faults.def %D%/plan.c %D%/scenario_manual.c \
-		sim/checks/metrics.def \
-		$(wildcard $(srcdir)/nodes/*/*_settings.c $(srcdir)/sim/protocols/*/*.c) \
-		| seedbed$(EXEEXT)
+# Written from the tables that the parsers use. A build for another kind of
+# machine cannot run seedbed, and lacks this page.
+if NATIVE
+nodist_man_MANS = %D%/seedbed-scenario.5
+endif
+CLEANFILES += %D%/seedbed-scenario.5
+%D%/seedbed-scenario.5: seedbed$(EXEEXT)
 	$(AM_V_GEN)$(MKDIR_P) %D% && \
 	  ./seedbed list keys --man >$@.tmp && mv $@.tmp $@
 

@@ -6,6 +6,7 @@
 #include <json-glib/json-glib.h>
 #include <math.h>
 
+#include "nodes/host/stamp.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_summary.h"
 #include "sim/util/build_id.h"
@@ -76,6 +77,7 @@ sweep_summary_json(const SweepSummary *summary)
     MEMBER("stopped_early", boolean, outcome->fail_fast);
     MEMBER("out", string, options->no_capsules ? "" : options->out);
     MEMBER("build", string, build_id_text());
+    MEMBER("commit", string, stamp_commit());
     MEMBER("command", string, options->command);
     json_builder_end_object(json);
     return json_text(json);

@@ -81,12 +81,17 @@ sweep_other_build(const char *against)
 {
     char *arguments_of[] = {(char *)(uintptr_t)against, (char *)"--version",
                             NULL};
-    char *text = NULL;
+    char *text = NULL, *commit;
 
     if (against == NULL ||
         !g_spawn_sync(NULL, arguments_of, NULL, G_SPAWN_STDERR_TO_DEV_NULL,
                       NULL, NULL, &text, NULL, NULL, NULL)) {
         return g_strdup("");
+    }
+    /* Commits with the same code are the same build. */
+    commit = strstr(text, " commit ");
+    if (commit != NULL) {
+        *commit = '\0';
     }
     return g_strchomp(text);
 }

@@ -14,6 +14,7 @@
 
 #include "config.h"
 #include "folders.h"
+#include "nodes/host/stamp.h"
 
 static char *
 own_path(void)
@@ -71,10 +72,29 @@ uint64_t
 build_id_file(const char *path)
 {
     g_autoptr(GMappedFile) file = g_mapped_file_new(path, FALSE, NULL);
+    const char *data, *stamp;
+    size_t size, before;
 
-    return file != NULL ? XXH3_64bits(g_mapped_file_get_contents(file),
-                                      g_mapped_file_get_length(file))
-                        : 0;
+    if (file == NULL) {
+        return 0;
+    }
+    data = g_mapped_file_get_contents(file);
+    size = g_mapped_file_get_length(file);
+    stamp = stamp_find(data, size);
+    if (stamp == NULL) {
+        return XXH3_64bits(data, size);
+    }
+    before = (size_t)(stamp - data);
+    return XXH3_64bits_withSeed(stamp + STAMP_SIZE, size - before - STAMP_SIZE,
+                                XXH3_64bits(data, before));
+}
+
+bool
+build_id_installed(void)
+{
+    g_autofree char *self = own_path();
+
+    return g_str_has_prefix(self, SEEDBED_BINDIR "/");
 }
 
 const char *

@@ -3,12 +3,17 @@
 #ifndef SEEDBED_BUILD_ID_H
 #define SEEDBED_BUILD_ID_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
-/* Returns "seedbed 0.1.0 (gcc ..., bugs, sanitize)". Static. */
+/* Returns "seedbed 0.1.0 HASH (gcc ..., bugs, sanitize)". Static. The text
+ * lacks the commit, because commits with the same code are the same build. */
 const char *build_id_text(void);
-/* Returns a hash of the file at @path, or 0 if it cannot be read. */
+/* Returns a hash of the file at @path, or 0 if it cannot be read. The hash of
+ * a program of Seedbed does not depend on its commit. */
 uint64_t build_id_file(const char *path);
+/* Returns true if this program runs from where `make install` puts it. */
+bool build_id_installed(void);
 /* Returns the path of seedbed-node: $SEEDBED_NODE, or the file beside this
  * program, or the installed one. Static. */
 const char *build_id_node_binary(void);

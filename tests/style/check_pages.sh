@@ -15,7 +15,7 @@ export LC_ALL=C
 shopt -s nullglob
 
 folders() {
-    find proto nodes netmodel sim tests plots -name local.mk 2>/dev/null |
+    find proto nodes netmodel sim tests plots packaging -name local.mk 2>/dev/null |
         sed 's,/local.mk$,,' | grep -vE '^tests/(netmodel|nodes|sim)(/|$)' | sort
 }
 
@@ -24,7 +24,8 @@ source_files() {
     find "$1" -mindepth 1 \( -type d -exec test -f '{}/local.mk' \; -prune \) \
         -o -type f \( -name '*.[ch]' -o -name '*.def' -o -name '*.proto' \
         -o -name '*.py' -o -name '*.pl' -o -name '*.sh' -o -name '*.yaml' \
-        -o -name '*.gp' -o -name '*.lua' -o -name '*.js' -o -name '*.css' \) \
+        -o -name '*.gp' -o -name '*.lua' -o -name '*.js' -o -name '*.css' \
+        -o -name '*.awk' \) \
         ! -name '*.pb-c.[ch]' -print
 }
 
@@ -77,7 +78,7 @@ links_lead_somewhere() {
     local page line link
 
     grep -ronE --include='*.md' '\]\([^):#]+[)#]' \
-        ./*.md proto nodes netmodel sim tests plots 2>/dev/null |
+        ./*.md proto nodes netmodel sim tests plots packaging 2>/dev/null |
         sed 's,^\./,,' | while IFS=: read -r page line link; do
         link=${link#](}
         link=${link%[)#]}

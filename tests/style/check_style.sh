@@ -34,7 +34,7 @@ complain() {
 }
 
 sources() {
-    find proto nodes netmodel sim tests plots .ci -type f "$@" \
+    find proto nodes netmodel sim tests plots packaging .ci -type f "$@" \
         ! -name '*.pb-c.[ch]' 2>/dev/null | sort
 }
 

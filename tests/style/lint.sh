@@ -22,7 +22,7 @@ shift
 export flags="$*"
 
 sources() {
-    find proto nodes netmodel sim tests plots .ci autogen.sh -type f "$@" \
+    find proto nodes netmodel sim tests plots packaging .ci autogen.sh -type f "$@" \
         ! -name '*.pb-c.c' 2>/dev/null | sort
 }
 

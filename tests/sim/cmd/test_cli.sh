@@ -130,7 +130,7 @@ for verb in run replay verify bisect plot bugs list; do
     says "^  $verb "
 done
 expect 0 "$seedbed" --version
-says '^seedbed [0-9.]+ [0-9a-f]{16} \('
+says '^seedbed [0-9.]+ [0-9a-f]{16} \(.*\) commit ([0-9a-f]{12}(-dirty)?|unknown)$'
 
 # What cannot be printed is no success, whatever was to be said.
 while read -r arguments; do

@@ -146,11 +146,8 @@ done <keys
 
 # Formatted without a warning.
 if command -v groff >/dev/null; then
-    # A tarball has the generated page in $srcdir.
     for file in "$page" "$sweep" "$srcdir"/nodes/*/*.1 "$srcdir"/plots/*.7 \
-        "$srcdir/sim/scenario/seedbed-scenario.5" \
         "$build/sim/scenario/seedbed-scenario.5"; do
-        [ -e "$file" ] || continue
         groff -t -man -ww -Tutf8 "$file" 2>warnings >/dev/null
         [ ! -s warnings ] || fail "$file: $(head -5 warnings)"
     done

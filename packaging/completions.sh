@@ -1,0 +1,30 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+#
+# Prints the completions of a program for a shell. They are made from --help,
+# which `seedbed` prints from its tables of verbs and options.
+#
+#     completions.sh bash|zsh|fish PROGRAM
+set -eu
+export LC_ALL=C
+
+here=$(dirname "$0")
+shell=$1
+program=$2
+name=$(basename "$program")
+
+# rows [VERB]: prints the rows of read_help.awk for the program or for a verb.
+rows() {
+    help=$("$program" "$@" --help) || exit
+    printf '%s\n' "$help" | awk -v verb="${1:-}" -f "$here/read_help.awk"
+}
+
+table=$(rows)
+if "$program" --help | grep -q 'VERB --help'; then
+    for verb in $(printf '%s\n' "$table" | awk '$1 == "verb" { print $2 }'); do
+        table="$table
+$(rows "$verb")"
+    done
+fi
+printf '%s\n' "$table" | awk -F '\t' -v program="$name" \
+    -v prefix="_$(echo "$name" | tr - _)" -f "$here/write_$shell.awk"

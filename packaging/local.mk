@@ -1,0 +1,50 @@
+# SPDX-License-Identifier: Apache-2.0
+# What packages need: the commit in each program, completions for shells, and
+# the files of debian/.
+
+# Each program gets its commit when it is linked, and again after each commit.
+COMMIT_SH = OBJCOPY='$(OBJCOPY)' $(SHELL) $(srcdir)/%D%/commit.sh
+$(bin_PROGRAMS): private LIBS += && $(COMMIT_SH) stamp $@
+all-local: $(bin_PROGRAMS)
+	@$(COMMIT_SH) stamp $(bin_PROGRAMS)
+dist-hook:
+	rm -f $(distdir)/%D%/commit
+	$(COMMIT_SH) record >$(distdir)/%D%/commit
+EXTRA_DIST += %D%/commit %D%/commit.sh
+
+# A build for another kind of machine cannot run the programs, and lacks these.
+bashdir = $(datadir)/bash-completion/completions
+zshdir = $(datadir)/zsh/site-functions
+fishdir = $(datadir)/fish/vendor_completions.d
+if NATIVE
+bash_DATA = $(bin_PROGRAMS:%=completions/bash/%)
+zsh_DATA = $(bin_PROGRAMS:%=completions/zsh/_%)
+fish_DATA = $(bin_PROGRAMS:%=completions/fish/%.fish)
+endif
+CLEANFILES += $(bash_DATA) $(zsh_DATA) $(fish_DATA)
+COMPLETING = %D%/completions.sh %D%/read_help.awk %D%/write_bash.awk \
+	%D%/write_fish.awk %D%/write_zsh.awk
+EXTRA_DIST += $(COMPLETING)
+COMPLETE = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
+	$(SHELL) $(srcdir)/%D%/completions.sh $(notdir $(@D)) ./$* >$@.tmp && \
+	mv $@.tmp $@
+completions/bash/%: % $(COMPLETING)
+	$(COMPLETE)
+completions/zsh/_%: % $(COMPLETING)
+	$(COMPLETE)
+completions/fish/%.fish: % $(COMPLETING)
+	$(COMPLETE)
+
+install-data-hook:
+	@test -n "$(DESTDIR)" || \
+	  test "`$(PKG_CONFIG) --variable=pcfiledir seedbed 2>/dev/null`" \
+	    -ef "$(pkgconfigdir)" || { \
+	  echo "pkg-config does not search this installation. To build programs with it:"; \
+	  echo "    export PKG_CONFIG_PATH=$(pkgconfigdir)"; }
+
+EXTRA_DIST += debian/changelog debian/control debian/copyright debian/rules \
+	debian/libseedbed-client0.install debian/libseedbed-dev.install \
+	debian/seedbed.install debian/seedbed-doc.docs debian/seedbed-doc.install \
+	debian/source/format
+
+EXTRA_DIST += %D%/README.md
