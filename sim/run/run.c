@@ -19,6 +19,7 @@
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/capsule.h"
 #include "sim/run/run_death.h"
+#include "sim/run/run_files.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
 #include "sim/util/build_id.h"
@@ -173,6 +174,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
             goto out;
         }
         keep_other(dir, options, result);
+        run_files_keep(folder, work.folder);
         if (!whole_dir_finish(g_steal_pointer(&dir), error)) {
             status = RUN_INTERNAL;
         }

@@ -3,13 +3,16 @@
  * records. */
 #include "sim/run/run_files.h"
 
+#include <errno.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "netmodel/regions.h"
 #include "sim/capture/capture.h"
 #include "sim/trace/trace.h"
 #include "sim/trace/trace_perfetto.h"
 #include "sim/trace/trace_shiviz.h"
+#include "sim/util/json_text.h"
 
 /* The number of records shown for a failure. */
 #define TAIL_RECORDS 200u
@@ -24,6 +27,19 @@ struct RunFiles {
     bool none; /* nothing to write, the usual case */
 };
 
+static const struct {
+    glong asked; /* the offset of a bool in RunOptions */
+    const char *name;
+} forms[] = {
+    {offsetof(RunOptions, trace_text), "trace.txt"},
+    {offsetof(RunOptions, trace_binary), "trace.sbt.zst"},
+    {offsetof(RunOptions, trace_perfetto), "trace.perfetto-trace"},
+    {offsetof(RunOptions, trace_shiviz), "trace.shiviz"},
+    {offsetof(RunOptions, capture_pcap), "capture.pcap"},
+    {offsetof(RunOptions, capture_pcapng), "capture.pcapng"},
+};
+
+static bool is_same_run(const char *one, const char *other);
 static bool is_of_tail(RunFiles *files, SimTime at);
 static bool open_traces(RunFiles *files, const TraceAbout *about,
                         const char *folder, GError **error);
@@ -44,23 +60,53 @@ run_files_asked(const RunOptions *options)
 void
 run_files_print(FILE *stream, const RunOptions *options, const char *folder)
 {
-    const struct {
-        bool asked;
-        const char *name;
-    } files[] = {
-        {options->trace_text, "trace.txt"},
-        {options->trace_binary, "trace.sbt.zst"},
-        {options->trace_perfetto, "trace.perfetto-trace"},
-        {options->trace_shiviz, "trace.shiviz"},
-        {options->capture_pcap, "capture.pcap"},
-        {options->capture_pcapng, "capture.pcapng"},
-    };
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(files); i++) {
-        if (files[i].asked) {
-            fprintf(stream, "%s/%s\n", folder, files[i].name);
+    for (unsigned i = 0; i < G_N_ELEMENTS(forms); i++) {
+        if (G_STRUCT_MEMBER(bool, options, forms[i].asked)) {
+            fprintf(stream, "%s/%s\n", folder, forms[i].name);
         }
     }
+}
+
+void
+run_files_keep(const char *earlier, const char *folder)
+{
+    if (!is_same_run(earlier, folder)) {
+        return;
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(forms); i++) {
+        g_autofree char *from = g_build_filename(earlier, forms[i].name, NULL);
+        g_autofree char *to = g_build_filename(folder, forms[i].name, NULL);
+
+        /* A link leaves the earlier folder complete. Some file systems have no
+         * links. */
+        if (link(from, to) != 0 && errno != EEXIST && errno != ENOENT) {
+            (void)rename(from, to);
+        }
+    }
+}
+
+static bool
+is_same_run(const char *one, const char *other)
+{
+    static const char *const keys[] = {
+        "digest", "seed",          "explore_order", "isolation",   "bugs",
+        "build",  "scenario_hash", "plan_hash",     "program_hash"};
+    g_autofree char *one_path = g_build_filename(one, "run.json", NULL);
+    g_autofree char *other_path = g_build_filename(other, "run.json", NULL);
+    g_autoptr(JsonParser) first = json_text_load(one_path, NULL);
+    g_autoptr(JsonParser) second =
+        first != NULL ? json_text_load(other_path, NULL) : NULL;
+    bool same = second != NULL;
+
+    for (unsigned i = 0; same && i < G_N_ELEMENTS(keys); i++) {
+        JsonNode *was = json_object_get_member(
+            json_node_get_object(json_parser_get_root(first)), keys[i]);
+        JsonNode *is = json_object_get_member(
+            json_node_get_object(json_parser_get_root(second)), keys[i]);
+
+        same = was != NULL && is != NULL && json_node_equal(was, is);
+    }
+    return same;
 }
 
 void

@@ -18,6 +18,9 @@ bool run_files_asked(const RunOptions *options);
  * in each line. */
 void run_files_print(FILE *stream, const RunOptions *options,
                      const char *folder);
+/* Gives the new run folder @folder the traces and captures that only @earlier
+ * has, if both folders are of the same run and build. */
+void run_files_keep(const char *earlier, const char *folder);
 /* Writes files into @folder, or none if it is NULL. @options must stay valid;
  * everything else is borrowed for the call. On an error, returns NULL and sets
  * @error. */

@@ -7,11 +7,12 @@
 
 #include "folders.h"
 #include "sim/scenario/scenario_keys.h"
+#include "sim/util/build_id.h"
 
 #define SUFFIX ".yaml"
 
-#define FOLDERS 4u
-
+static char *nearest(const char *path);
+static unsigned folder_count(void);
 static const char *folder(unsigned number);
 static void add_folder(GArray *entries, const char *path);
 static int by_name(const void *left, const void *right);
@@ -23,7 +24,7 @@ catalogue_find(const char *name)
     if (strchr(name, '/') != NULL || g_str_has_suffix(name, SUFFIX)) {
         return g_strdup(name);
     }
-    for (unsigned i = 0; i < FOLDERS; i++) {
+    for (unsigned i = 0; i < folder_count(); i++) {
         char *path = g_strdup_printf("%s/%s" SUFFIX, folder(i), name);
 
         if (g_file_test(path, G_FILE_TEST_IS_REGULAR)) {
@@ -40,24 +41,48 @@ catalogue_scenarios(void)
     GArray *entries = g_array_new(FALSE, FALSE, sizeof(CatalogueEntry));
 
     g_array_set_clear_func(entries, clear);
-    for (unsigned i = 0; i < FOLDERS; i++) {
+    for (unsigned i = 0; i < folder_count(); i++) {
         add_folder(entries, folder(i));
     }
     g_array_sort(entries, by_name);
     return entries;
 }
 
-char *
-catalogue_nearest(const char *path)
+YamlTree *
+catalogue_load(const char *path, GError **error)
+{
+    g_autoptr(GError) reason = NULL;
+    YamlTree *tree = yaml_tree_load(path, &reason);
+    g_autofree char *near = NULL;
+
+    if (tree != NULL) {
+        return tree;
+    }
+    if (!g_error_matches(reason, G_FILE_ERROR, G_FILE_ERROR_NOENT) ||
+        strchr(path, '/') != NULL) {
+        g_propagate_error(error, g_steal_pointer(&reason));
+    } else if ((near = nearest(path)) != NULL) {
+        g_set_error(error, reason->domain, reason->code,
+                    "%s; did you mean the scenario \"%s\"?", reason->message,
+                    near);
+    } else {
+        g_set_error(error, reason->domain, reason->code,
+                    "%s or scenario; see `seedbed list scenarios`",
+                    reason->message);
+    }
+    return NULL;
+}
+
+/* Returns the scenario whose name is similar to @path, or NULL. The caller owns
+ * it. */
+static char *
+nearest(const char *path)
 {
     g_autofree char *word = g_strdup(path);
     g_autofree const char **names = NULL;
     GArray *entries;
     char *near;
 
-    if (strchr(path, '/') != NULL) {
-        return NULL;
-    }
     if (g_str_has_suffix(word, SUFFIX)) {
         word[strlen(word) - strlen(SUFFIX)] = '\0';
     }
@@ -69,6 +94,14 @@ catalogue_nearest(const char *path)
     near = g_strdup(scenario_keys_nearest(word, names, entries->len));
     g_array_unref(entries);
     return near;
+}
+
+/* An installed program does not search the source tree, which is the last
+ * folder. For a package, that path belongs to another machine. */
+static unsigned
+folder_count(void)
+{
+    return build_id_installed() ? 3 : 4;
 }
 
 /* Returns the folders to search, in order. */

@@ -6,6 +6,8 @@
 
 #include <glib.h>
 
+#include "sim/scenario/yaml_tree.h"
+
 typedef struct CatalogueEntry {
     char *name; /* "raft-partition" */
     char *path;
@@ -14,16 +16,15 @@ typedef struct CatalogueEntry {
 /* Returns all scenarios by name, as an array of CatalogueEntry; release it with
  * g_array_unref(). The folders are that of the environment variable
  * SEEDBED_SCENARIOS, tests/scenarios, that of the installation, and that of the
- * checkout from which the program was built. If several have the same name, the
+ * checkout if the program is not installed. If several have the same name, the
  * first one counts. */
 GArray *catalogue_scenarios(void);
 /* Returns the path of the scenario that the user called @name. A path is
  * returned unchanged. A word without '/' and ".yaml" is the name of a scenario;
  * if there is none, @name itself is returned. The caller owns the result. */
 char *catalogue_find(const char *name);
-
-/* Returns the scenario that a user may have meant by the unknown name or file
- * @path, or NULL. The caller owns it. */
-char *catalogue_nearest(const char *path);
+/* Like yaml_tree_load(), for a scenario. If @path is an unknown name, @error
+ * says which scenario the user may have meant, or how to list them. */
+YamlTree *catalogue_load(const char *path, GError **error);
 
 #endif

@@ -8,6 +8,7 @@
 
 #include "netmodel/topology.h"
 #include "sim/scenario/plan_read.h"
+#include "sim/scenario/catalogue.h"
 #include "sim/scenario/scenario_chaos.h"
 #include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_name.h"
@@ -54,7 +55,7 @@ Scenario *
 scenario_load(const char *path, const char *const *sets, unsigned set_count,
               uint64_t seed, GError **error)
 {
-    YamlTree *tree = yaml_tree_load(path, error);
+    YamlTree *tree = catalogue_load(path, error);
 
     return resolve(tree, path, sets, set_count, seed, error);
 }

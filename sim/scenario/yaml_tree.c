@@ -9,7 +9,6 @@
 
 #include "nodes/hash.h"
 #include "nodes/text_start.h"
-#include "sim/scenario/catalogue.h"
 #include "sim/scenario/yaml_tree_private.h"
 #include "sim/scenario/yaml_tree_problem.h"
 
@@ -63,19 +62,15 @@ yaml_tree_load(const char *path, GError **error)
     if (!g_file_get_contents(path, &text, &size, &reason)) {
         /* GLib's message already contains the path, in another form. */
         const char *word = "cannot be read";
-        g_autofree char *near = NULL;
 
         if (g_error_matches(reason, G_FILE_ERROR, G_FILE_ERROR_NOENT)) {
             word = "no such file";
-            near = catalogue_nearest(path);
         } else if (g_error_matches(reason, G_FILE_ERROR, G_FILE_ERROR_ISDIR)) {
             word = "is a directory, not a file";
         } else if (g_error_matches(reason, G_FILE_ERROR, G_FILE_ERROR_ACCES)) {
             word = "permission denied";
         }
-        g_set_error(error, reason->domain, reason->code, "%s: %s%s%s%s", path,
-                    word, near != NULL ? "; did you mean the scenario \"" : "",
-                    near != NULL ? near : "", near != NULL ? "\"?" : "");
+        g_set_error(error, reason->domain, reason->code, "%s: %s", path, word);
         g_error_free(reason);
         return NULL;
     }

@@ -8,7 +8,7 @@
 #include <signal.h>
 #include <string.h>
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/catalogue.h"
 #include "sim/sweep/sweep_other.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/util/real_clock.h"
@@ -96,7 +96,7 @@ load(Sweep *sweep, GError **error)
     sweep->progress.total = sweep->total;
     /* Reports a missing or empty file with the same message as `seedbed
      * run`. */
-    tree = yaml_tree_load(options->run->scenario, error);
+    tree = catalogue_load(options->run->scenario, error);
     if (tree == NULL) {
         return false;
     }

@@ -88,6 +88,27 @@ for arguments in 'run raft-partiton' 'verify raft-partition.yaml' \
     complains "seedbed ${arguments%% *}: ${arguments#* }: no such file; did \
 you mean the scenario \"raft-partition\"?"
 done
+for verb in run verify sweep; do
+    expect 254 "$seedbed" $verb nonsense
+    complains "seedbed $verb: nonsense: no such file or scenario; see \
+\`seedbed list scenarios\`"
+done
+expect 254 "$seedbed" run "$steady" --plan raft-partitions
+complains "seedbed run: raft-partitions: no such file"
+
+# The same run keeps the traces and captures of its folder. Another run does not.
+again() {
+    expect 0 "$seedbed" run "$scenarios/echo-ring.yaml" --out again "$@"
+}
+again --trace text --capture pcap
+cp again/trace.txt first.txt
+again --trace shiviz
+again
+cmp first.txt again/trace.txt || fail "the same run has lost its trace"
+[ -s again/capture.pcap ] && [ -s again/trace.shiviz ] ||
+    fail "the same run has lost files: $(ls again)"
+again --seed 2
+[ ! -e again/trace.txt ] || fail "another run has the earlier trace"
 
 # A run that the nodes' program refuses leaves no folder behind.
 mkdir refused
