@@ -3,24 +3,20 @@
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
+#include "sim/cmd/sweep_output.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/sweep/sweep_export.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_progress.h"
-#include "sim/sweep/sweep_summary.h"
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/scratch.h"
 #include "sim/util/shell_word.h"
-#include "sim/util/whole_file.h"
 
 #define VERB          "sweep"
 #define SEEDS_DEFAULT 1000u
 #define JOBS_MOST     1024u
-#define SHARDS_MOST   1000000u
 #define CANARY        "canary" /* the scenario that must fail */
 
 /* The options of this verb alone, as they were given. */
@@ -28,29 +24,22 @@ typedef struct Given {
     CommandOptions shared;
     char *seeds, *repeat, *duration, *jobs, *fail_fast, *shard;
     char **vary;
-    char *against, *since, *junit, *csv;
+    char *against;
+    SweepOutput output;
     gboolean resume, restart, canary;
 } Given;
 
-static int begin(const Given *given, const char *scenario, const char *command);
+static int begin(Given *given, const char *scenario, const char *command);
 static bool judge(const Given *given, SweepOptions *options, RunOptions *run);
 static bool judge_seeds(const Given *given, SweepOptions *options,
                         RunOptions *run);
 static bool judge_shard(const char *text, SweepOptions *options);
 static bool judge_numbers(const Given *given, SweepOptions *options);
-static bool judge_output(const char *option, const char *path);
-static bool read_since(const Given *given, const char *name,
-                       SweepSince **since);
 static char *program_path(const char *name);
 static bool take_up(const Given *given, SweepOptions *options, RunOptions *run,
                     GError **error);
 static bool canary(const Given *given, const RunOptions *run);
-static int sweep(const Given *given, const SweepOptions *options,
-                 const SweepSince *since);
-static bool export(const Given *given, const SweepSummary *summary,
-                   GError **error);
-static bool write_summary(const SweepOptions *options, const char *json,
-                          GError **error);
+static int sweep(const Given *given, const SweepOptions *options);
 static char *scenario_name(const SweepOptions *options);
 static char *typed(int argc, char **argv);
 static void given_clear(Given *given);
@@ -58,8 +47,8 @@ static void given_clear(Given *given);
 int
 cmd_sweep(int argc, char **argv)
 {
-    Given given = {0};
-    const GOptionEntry entries[] = {
+    Given given = {.output.verb = VERB};
+    const GOptionEntry own[] = {
         {"seeds", 0, 0, G_OPTION_ARG_STRING, &given.seeds,
          "the first and the last seed (default: 1000 seeds from --seed on)",
          "A..B"},
@@ -85,17 +74,10 @@ cmd_sweep(int argc, char **argv)
          "run the same seeds with another build of seedbed too, and compare "
          "(A/B)",
          "PROGRAM"},
-        {"junit", 0, 0, G_OPTION_ARG_FILENAME, &given.junit,
-         "also write the results as JUnit's XML", "FILE"},
-        {"csv", 0, 0, G_OPTION_ARG_FILENAME, &given.csv,
-         "also write the table of runs", "FILE"},
         {"canary", 0, 0, G_OPTION_ARG_NONE, &given.canary,
          "first check that a scenario that must fail does fail", NULL},
-        {"since", 0, 0, G_OPTION_ARG_FILENAME, &given.since,
-         "compare with an older sweep: mark failures as new, ongoing or "
-         "resolved",
-         "SWEEP"},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
+    g_autofree GOptionEntry *entries = sweep_output_entries(&given.output, own);
     g_autofree char *command = typed(argc, argv);
     char *operands[1];
     int status;
@@ -107,6 +89,8 @@ cmd_sweep(int argc, char **argv)
                       "network.links.loss=0,1,5% --vary nodes.count=3,5 "
                       "--repeat 100",
                       entries, &given.shared, 1, 1, operands, &status)) {
+        given.output.json = given.shared.json;
+        given.output.quiet = given.shared.quiet;
         status = begin(&given, operands[0], command);
     }
     given_clear(&given);
@@ -115,23 +99,20 @@ cmd_sweep(int argc, char **argv)
 
 /* Checks all options before anything is written. */
 static int
-begin(const Given *given, const char *scenario, const char *command)
+begin(Given *given, const char *scenario, const char *command)
 {
     g_autofree char *path = catalogue_find(scenario);
     g_autofree char *name = NULL;
     g_autofree char *against = NULL;
     g_autofree char *out = NULL;
     g_autoptr(GArray) variants = NULL;
-    g_autoptr(SweepSince) since = NULL;
     SweepOptions options = {.command = command};
     RunOptions run;
     GError *error = NULL;
     int status = RUN_BAD_ARGUMENTS;
 
     if (!command_run_options(&given->shared, &run) ||
-        !judge(given, &options, &run) ||
-        !judge_output("--junit", given->junit) ||
-        !judge_output("--csv", given->csv)) {
+        !judge(given, &options, &run)) {
         return RUN_BAD_ARGUMENTS;
     }
     if (given->against != NULL) {
@@ -149,7 +130,7 @@ begin(const Given *given, const char *scenario, const char *command)
         options.variants = (const SweepVariant *)(gconstpointer)variants->data;
         options.variant_count = variants->len;
         name = scenario_name(&options);
-        if (!read_since(given, name, &since)) {
+        if (!sweep_output_prepare(&given->output, name)) {
             return RUN_BAD_ARGUMENTS;
         }
         out = given->shared.no_out        ? scratch_new(&error)
@@ -162,8 +143,8 @@ begin(const Given *given, const char *scenario, const char *command)
         options.no_capsules = given->shared.no_out;
         options.against = against;
         if (take_up(given, &options, &run, &error)) {
-            status = canary(given, &run) ? sweep(given, &options, since)
-                                         : RUN_INTERNAL;
+            status =
+                canary(given, &run) ? sweep(given, &options) : RUN_INTERNAL;
         }
         if (options.no_capsules) {
             scratch_free(g_steal_pointer(&out));
@@ -174,44 +155,6 @@ begin(const Given *given, const char *scenario, const char *command)
         g_error_free(error);
     }
     return status;
-}
-
-/* Checks now that the file can be written, although it is written at the
- * end. */
-static bool
-judge_output(const char *option, const char *path)
-{
-    g_autofree char *folder = NULL;
-
-    if (path == NULL) {
-        return true;
-    }
-    folder = g_path_get_dirname(path);
-    if (path[0] == '\0' || access(folder, W_OK | X_OK) != 0 ||
-        g_file_test(path, G_FILE_TEST_IS_DIR)) {
-        command_complain(VERB,
-                         "%s: found '%s', expected a file in a writable folder",
-                         option, path);
-        return false;
-    }
-    return true;
-}
-
-/* Returns false after one line about what is wrong. */
-static bool
-read_since(const Given *given, const char *name, SweepSince **since)
-{
-    GError *error = NULL;
-
-    if (given->since == NULL) {
-        return true;
-    }
-    *since = sweep_summary_since(given->since, name, &error);
-    if (*since == NULL) {
-        command_complain(VERB, "--since: %s", error->message);
-        g_error_free(error);
-    }
-    return *since != NULL;
 }
 
 /* Returns the path of a program given by its path or by its name in $PATH, or
@@ -394,7 +337,7 @@ judge_shard(const char *text, SweepOptions *options)
     uint64_t shard, shards;
 
     if (g_strv_length(words) != 2 ||
-        !command_number(words[1], 1, SHARDS_MOST, &shards) ||
+        !command_number(words[1], 1, SWEEP_SHARDS_MAX, &shards) ||
         !command_number(words[0], 1, shards, &shard)) {
         command_complain(VERB,
                          "--shard: found '%s', expected K/N such as 1/4 with K "
@@ -408,13 +351,11 @@ judge_shard(const char *text, SweepOptions *options)
 }
 
 static int
-sweep(const Given *given, const SweepOptions *judged, const SweepSince *since)
+sweep(const Given *given, const SweepOptions *judged)
 {
     SweepOptions options = *judged;
     SweepProgressView view;
     SweepOutcome outcome;
-    SweepSummary *summary = NULL;
-    g_autofree char *json = NULL;
     GError *error = NULL;
     int status;
 
@@ -430,48 +371,11 @@ sweep(const Given *given, const SweepOptions *judged, const SweepSince *since)
                 outcome.kept);
     }
     if (status == 0) {
-        summary = sweep_summary_new(&options, &outcome, since, &error);
-        status = summary != NULL ? sweep_summary_status(summary) : RUN_INTERNAL;
+        return sweep_output_write(&given->output, &options, &outcome);
     }
-    if (summary != NULL) {
-        json = sweep_summary_json(summary);
-        if (!options.no_capsules && !write_summary(&options, json, &error)) {
-            status = RUN_INTERNAL;
-        }
-        if (!export(given, summary, &error)) {
-            status = RUN_INTERNAL;
-        }
-        if (given->shared.json) {
-            puts(json);
-        } else if (!given->shared.quiet) {
-            sweep_summary_print(stdout, summary);
-        }
-    }
-    sweep_summary_free(summary);
-    if (error != NULL) {
-        command_complain(VERB, "%s", error->message);
-        g_error_free(error);
-    }
+    command_complain(VERB, "%s", error->message);
+    g_error_free(error);
     return status;
-}
-
-static bool export(const Given *given, const SweepSummary *summary,
-                   GError **error)
-{
-    return *error == NULL &&
-           (given->junit == NULL ||
-            sweep_export_junit(summary, given->junit, error)) &&
-           (given->csv == NULL || sweep_export_csv(summary, given->csv, error));
-}
-
-static bool
-write_summary(const SweepOptions *options, const char *json, GError **error)
-{
-    g_autofree char *path =
-        g_build_filename(options->out, "summary.json", NULL);
-    g_autofree char *text = g_strconcat(json, "\n", NULL);
-
-    return whole_file_write(path, text, strlen(text), error);
 }
 
 /* Returns the scenario's own name or that of its file. Returns NULL if it
@@ -515,11 +419,9 @@ given_clear(Given *given)
     g_free(given->repeat);
     g_strfreev(given->vary);
     g_free(given->against);
-    g_free(given->junit);
-    g_free(given->csv);
     g_free(given->duration);
     g_free(given->jobs);
     g_free(given->fail_fast);
     g_free(given->shard);
-    g_free(given->since);
+    sweep_output_clear(&given->output);
 }

@@ -22,6 +22,8 @@ static const Command commands[] = {
      cmd_verify},
     {"sweep", "SCENARIO",
      "run many seeds in parallel and sort the failures by kind", cmd_sweep},
+    {"merge", "INTO DIR...",
+     "combine sweeps, such as those of several machines", cmd_merge},
     {"bisect", "A B",
      "find the first event in which two runs differ, and its causes",
      cmd_bisect},
@@ -50,7 +52,7 @@ usage(FILE *stream)
                     "--seed 7\n\n"
                     "Usage: seedbed VERB ...\n");
     for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
-        fprintf(stream, "  %-7s %-9s %s\n", commands[i].name,
+        fprintf(stream, "  %-7s %-11s %s\n", commands[i].name,
                 commands[i].arguments, commands[i].does);
     }
     fprintf(stream, "\n"

@@ -1,4 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/merge.c %D%/merge.h
+libsim_a_SOURCES += %D%/merge_failures.c
+libsim_a_SOURCES += %D%/merge_part.c %D%/merge_part.h
+libsim_a_SOURCES += %D%/merge_print.c
+libsim_a_SOURCES += %D%/merge_private.h
+libsim_a_SOURCES += %D%/merge_seeds.c
+libsim_a_SOURCES += %D%/merge_tables.c
 libsim_a_SOURCES += %D%/results.c %D%/results.h
 libsim_a_SOURCES += %D%/results_coverage.c
 libsim_a_SOURCES += %D%/results_criteria.c

@@ -18,6 +18,8 @@
 
 #define RESULTS_FORMAT 3 /* PRAGMA user_version */
 #define RESULTS_FILE   "results.sqlite"
+/* The path of a database that disappears with its process. */
+#define RESULTS_TEMPORARY ""
 
 typedef enum ResultsVerdict {
     RESULTS_PASS = RUN_PASS,
@@ -87,6 +89,9 @@ typedef struct ResultsReached {
  * NULL and sets @error, also if the file is another kind of database, or has a
  * later format. */
 Results *results_open(const char *path, bool create, GError **error);
+/* Replaces all of @results with the content of @from, in one transaction. On an
+ * error, returns false and sets @error. */
+bool results_replace(Results *results, const Results *from, GError **error);
 /* NULL is allowed. */
 void results_close(Results *results);
 /* Returns the database for other queries. Borrowed. */

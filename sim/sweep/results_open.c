@@ -60,7 +60,8 @@ results_open(const char *path, bool create, GError **error)
     Results *results = g_new0(Results, 1);
     GError *reason = NULL;
 
-    results->path = g_strdup(path);
+    results->path =
+        g_strdup(path[0] != '\0' ? path : "the temporary database in $TMPDIR");
     results->states = g_hash_table_new(NULL, NULL);
     results->columns =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
@@ -200,6 +201,21 @@ make_tables(Results *results, GError **error)
         return false;
     }
     return results_commit(results, error);
+}
+
+bool
+results_replace(Results *results, const Results *from, GError **error)
+{
+    sqlite3_backup *copy =
+        sqlite3_backup_init(results->database, "main", from->database, "main");
+    int status = copy != NULL ? sqlite3_backup_step(copy, -1) : SQLITE_ERROR;
+
+    sqlite3_backup_finish(copy);
+    if (status != SQLITE_DONE) {
+        g_set_error(error, RESULTS_ERROR_DOMAIN, 0, "%s: %s", results->path,
+                    sqlite3_errstr(status));
+    }
+    return status == SQLITE_DONE;
 }
 
 void

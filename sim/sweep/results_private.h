@@ -35,6 +35,10 @@ sqlite3_stmt *results_prepare(const Results *results, const char *text,
  * already set @error. */
 bool results_end(const Results *results, sqlite3_stmt *statement,
                  GError **error);
+/* Reads the first @count columns of the first row of @query. NULL and a missing
+ * row are 0. On an error, returns false and sets @error. */
+bool results_numbers(const Results *results, const char *query,
+                     uint64_t *numbers, unsigned count, GError **error);
 /* Returns true if the table of runs has the column. */
 bool results_has_column(const Results *results, const char *column);
 /* Runs statements without results. */

@@ -34,6 +34,19 @@ results_count(Results *results, uint64_t counts[RESULTS_VERDICT_COUNT],
     return results_end(results, count, error);
 }
 
+bool
+results_numbers(const Results *results, const char *query, uint64_t *numbers,
+                unsigned count, GError **error)
+{
+    sqlite3_stmt *row = results_prepare(results, query, error);
+    bool found = row != NULL && sqlite3_step(row) == SQLITE_ROW;
+
+    for (unsigned i = 0; i < count; i++) {
+        numbers[i] = found ? (uint64_t)sqlite3_column_int64(row, (int)i) : 0;
+    }
+    return results_end(results, row, error);
+}
+
 GArray *
 results_groups(Results *results, GError **error)
 {

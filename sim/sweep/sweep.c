@@ -59,8 +59,9 @@ sweep_run(const SweepOptions *options, SweepOutcome *outcome, GError **error)
         } else if (!is_complete(&sweep, &complete, error)) {
             sweep.status = RUN_INTERNAL;
         }
-        if (!sweep_folder_leave(&sweep.folder, complete,
-                                sweep.status == 0 ? error : NULL) &&
+        if (!sweep_folder_leave(&sweep.folder,
+                                sweep.status == 0 && !outcome->interrupted,
+                                complete, sweep.status == 0 ? error : NULL) &&
             sweep.status == 0) {
             sweep.status = RUN_INTERNAL;
         }

@@ -12,6 +12,10 @@
 #include "sim/run/run.h"
 #include "sim/sweep/results.h"
 
+#define SWEEP_SHARDS_MAX 1000000u
+
+typedef struct Merge Merge; /* see merge.h */
+
 /* One way of running every seed. */
 typedef struct SweepVariant {
     char *name;  /* "network.links.loss=1%, nodes.count=5", or "" */
@@ -56,7 +60,8 @@ typedef struct SweepOutcome {
     bool fail_fast;           /* stopped after enough failures */
     uint64_t wall_ns, cpu_ns; /* of this sweep */
     unsigned jobs;
-    char kept[1024]; /* the new path of a sweep of another scenario, or "" */
+    char kept[1024];    /* the new path of a sweep of another scenario, or "" */
+    const Merge *merge; /* borrowed; NULL unless the runs come from parts */
 } SweepOutcome;
 
 /* Runs a sweep. Returns 0 if all runs are in the database, whatever their

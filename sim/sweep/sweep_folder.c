@@ -42,7 +42,6 @@ static void let_go(SweepFolder *folder, const SweepWork *work, char *aside);
 static bool is_other(const char *folder, const SweepWork *work);
 static void put_back(SweepFolder *folder, char *aside);
 static bool worked_in(const char *folder);
-static bool is_strange(const char *folder);
 static GArray *definitions(const SweepWork *work);
 static void clear_definition(void *definition);
 static char *variants_text(const SweepOptions *options);
@@ -82,7 +81,7 @@ enter(SweepFolder *folder, const SweepWork *work, GError **error)
     for (;;) {
         bool live, finished;
 
-        if (is_strange(options->out)) {
+        if (sweep_folder_is_strange(options->out)) {
             g_set_error(error, FOLDER_ERROR, 0,
                         "--out %s: found a folder with other files, expected a "
                         "new one, an empty one or one with " RESULTS_FILE,
@@ -312,10 +311,8 @@ worked_in(const char *folder)
     return found;
 }
 
-/* Returns true if the folder holds files but no sweep: a wrong --out must not
- * move a user's own files. */
-static bool
-is_strange(const char *folder)
+bool
+sweep_folder_is_strange(const char *folder)
 {
     g_autofree char *results = g_build_filename(folder, RESULTS_FILE, NULL);
     g_autofree char *lock = g_build_filename(folder, RESULTS_OWNER_FILE, NULL);
@@ -448,14 +445,19 @@ write_plan(Results *results, const SweepOptions *options, GError **error)
     return results_set_value(results, "first_seed", first, error) &&
            results_set_value(results, "seed_count", count, error) &&
            results_set_value(results, "command", options->command, error) &&
+           results_set_value(results, "shard_finished", "no", error) &&
            results_set_value(results, "finished", "no", error);
 }
 
 bool
-sweep_folder_leave(SweepFolder *folder, bool finished, GError **error)
+sweep_folder_leave(SweepFolder *folder, bool shard_finished, bool finished,
+                   GError **error)
 {
-    bool good = folder->results == NULL || !finished ||
-                results_set_value(folder->results, "finished", "yes", error);
+    bool good =
+        (!shard_finished ||
+         results_set_value(folder->results, "shard_finished", "yes", error)) &&
+        (!finished ||
+         results_set_value(folder->results, "finished", "yes", error));
 
     results_close(g_steal_pointer(&folder->results));
     results_owner_free(g_steal_pointer(&folder->owner));

@@ -19,8 +19,12 @@ typedef struct SweepFolder {
  * Returns 0, or RUN_BAD_ARGUMENTS or RUN_INTERNAL with one line in @error. */
 int sweep_folder_enter(SweepFolder *folder, const SweepWork *work,
                        GError **error);
-/* Notes whether everything is done, and leaves the folder. On an error, returns
- * false and sets @error. */
-bool sweep_folder_leave(SweepFolder *folder, bool finished, GError **error);
+/* Notes whether this shard is done and whether all shards are, and leaves the
+ * folder. On an error, returns false and sets @error. */
+bool sweep_folder_leave(SweepFolder *folder, bool shard_finished, bool finished,
+                        GError **error);
+/* Returns true if @folder holds files but no sweep. Nothing may be written
+ * there, because the user has probably named the wrong folder. */
+bool sweep_folder_is_strange(const char *folder);
 
 #endif

@@ -7,6 +7,7 @@
 #include <math.h>
 
 #include "nodes/host/stamp.h"
+#include "sim/sweep/merge.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_summary.h"
 #include "sim/util/build_id.h"
@@ -39,6 +40,9 @@ sweep_summary_json(const SweepSummary *summary)
     const SweepOptions *options = summary->options;
     const SweepOutcome *outcome = &summary->outcome;
     JsonBuilder *json = json_builder_new();
+    const char *build = outcome->merge != NULL
+                            ? merge_part_value(outcome->merge->whole, "build")
+                            : build_id_text();
     double seconds = (double)outcome->wall_ns / 1e9;
 
     json_builder_begin_object(json);
@@ -76,9 +80,14 @@ sweep_summary_json(const SweepSummary *summary)
     MEMBER("interrupted", boolean, outcome->interrupted);
     MEMBER("stopped_early", boolean, outcome->fail_fast);
     MEMBER("out", string, options->no_capsules ? "" : options->out);
-    MEMBER("build", string, build_id_text());
-    MEMBER("commit", string, stamp_commit());
+    MEMBER("build", string, build);
+    /* The parts of a merge may come from another build. */
+    MEMBER("commit", string,
+           g_str_equal(build, build_id_text()) ? stamp_commit() : "unknown");
     MEMBER("command", string, options->command);
+    if (outcome->merge != NULL) {
+        merge_print_json(json, outcome->merge);
+    }
     json_builder_end_object(json);
     return json_text(json);
 }

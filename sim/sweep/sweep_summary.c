@@ -5,6 +5,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "sim/sweep/merge.h"
 #include "sim/sweep/results_private.h"
 
 static bool read_all(SweepSummary *summary, Results *results, GError **error);
@@ -227,6 +228,8 @@ sweep_summary_runs(const SweepSummary *summary)
 int
 sweep_summary_status(const SweepSummary *summary)
 {
+    const Merge *merge = summary->outcome.merge;
+
     if (summary->counts[RESULTS_ERROR] > 0) {
         return RUN_INTERNAL;
     }
@@ -237,6 +240,10 @@ sweep_summary_status(const SweepSummary *summary)
         if (summary->rates[i].out_of_band) {
             return RUN_VIOLATED;
         }
+    }
+    if (merge != NULL &&
+        (!merge_is_complete(merge) || !merge_has_one_build(merge))) {
+        return RUN_UNKNOWN;
     }
     return summary->counts[RESULTS_UNKNOWN] > 0 ||
                    summary->outcome.interrupted ||

@@ -75,7 +75,8 @@ void sweep_summary_free(SweepSummary *summary);
 /* Returns the number of runs in the database. */
 uint64_t sweep_summary_runs(const SweepSummary *summary);
 /* Returns the exit code: 255 if the simulator failed, else 1 if a seed was
- * violated, else 2 if a verdict is unknown or runs are missing. */
+ * violated, else 2 if a verdict is unknown, runs are missing, or they are of
+ * different builds. */
 int sweep_summary_status(const SweepSummary *summary);
 void sweep_summary_print(FILE *stream, const SweepSummary *summary);
 /* Returns the object for --json and summary.json. The caller owns the text. */

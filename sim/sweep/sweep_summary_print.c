@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/checks/criterion.h"
+#include "sim/sweep/merge.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_summary.h"
 #include "sim/util/shell_word.h"
@@ -46,6 +47,7 @@ static bool nodes_state_facts(const SweepSummary *summary);
 static bool is_of_node(const char *name);
 static char *unseen_name(const GArray *list, const char *name);
 static void add_name(GString *names, const char *name);
+static void print_speed(FILE *stream, const SweepSummary *summary);
 static void print_end(FILE *stream, const SweepSummary *summary);
 static void print_continue(FILE *stream, const SweepSummary *summary);
 
@@ -97,7 +99,8 @@ print_head(FILE *stream, const SweepSummary *summary)
             " unknown, %" PRIu64 " errors\n\n",
             summary->counts[RESULTS_PASS], summary->counts[RESULTS_VIOLATED],
             summary->counts[RESULTS_UNKNOWN], summary->counts[RESULTS_ERROR]);
-    if (sweep_summary_runs(summary) == 0 && !summary->outcome.interrupted) {
+    if (sweep_summary_runs(summary) == 0 && !summary->outcome.interrupted &&
+        summary->outcome.merge == NULL) {
         const SweepOptions *options = summary->options;
 
         fprintf(
@@ -590,7 +593,7 @@ add_name(GString *names, const char *name)
 }
 
 static void
-print_end(FILE *stream, const SweepSummary *summary)
+print_speed(FILE *stream, const SweepSummary *summary)
 {
     const SweepOutcome *outcome = &summary->outcome;
     double seconds = (double)outcome->wall_ns / 1e9;
@@ -610,6 +613,16 @@ print_end(FILE *stream, const SweepSummary *summary)
                 outcome->there == 1 ? " that was" : "s that were");
     } else if (summary->options->resume) {
         fprintf(stream, "  reused      no runs: the folder had none\n");
+    }
+}
+
+static void
+print_end(FILE *stream, const SweepSummary *summary)
+{
+    if (summary->outcome.merge != NULL) {
+        merge_print(stream, summary->outcome.merge);
+    } else {
+        print_speed(stream, summary);
     }
     fprintf(stream, "  run twice   %" PRIu64 " (%" PRIu64 " by process), %s\n",
             summary->rechecked, summary->rechecked_by_process,

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/arguments.c %D%/arguments.h
 libsim_a_SOURCES += %D%/backtrace.c %D%/backtrace.h
 libsim_a_SOURCES += %D%/build_id.c %D%/build_id.h
 libsim_a_SOURCES += %D%/ddmin.c %D%/ddmin.h

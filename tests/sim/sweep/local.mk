@@ -3,6 +3,7 @@ UNIT_TESTS += %D%/test_results
 UNIT_TESTS += %D%/test_sweep_export
 UNIT_TESTS += %D%/test_sweep_plot
 UNIT_TESTS += %D%/test_sweep_vary
+SHELL_TESTS += %D%/test_merge.sh
 SHELL_TESTS += %D%/test_short_runs.sh
 SHELL_TESTS += %D%/test_sweep.sh
 
@@ -10,3 +11,7 @@ check_PROGRAMS += %D%/ask_sqlite %D%/check_junit
 %C%_ask_sqlite_LDADD = $(SQLITE_LIBS)
 %C%_check_junit_LDADD = $(GLIB_LIBS)
 SHELL_TESTS += %D%/test_sweep_summary.sh
+
+TEST_MODULES += %D%/odd_disk.so
+EXTRA_DIST += %D%/odd_disk.c
+%D%/odd_disk.so: %D%/odd_disk.c

@@ -1,0 +1,55 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* `seedbed merge`: combines sweeps and prints the summary of the whole. */
+#include "sim/cmd/command.h"
+#include "sim/cmd/sweep_output.h"
+#include "sim/sweep/merge.h"
+
+#define VERB "merge"
+
+static int merge(SweepOutput *output, const char *into, char *const *folders);
+
+int
+cmd_merge(int argc, char **argv)
+{
+    SweepOutput output = {.verb = VERB};
+    const GOptionEntry own[] = {
+        {"json", 0, 0, G_OPTION_ARG_NONE, &output.json,
+         "print one JSON object and nothing else", NULL},
+        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &output.quiet,
+         "print nothing but errors", NULL},
+        {NULL, 0, 0, 0, NULL, NULL, NULL}};
+    g_autofree GOptionEntry *entries = sweep_output_entries(&output, own);
+    /* There are fewer operands than words, so the last entry is NULL. */
+    g_autofree char **operands = g_new0(char *, (size_t)argc);
+    int status;
+
+    if (command_parse(&argc, &argv, "INTO DIR...",
+                      "seedbed sweep raft-chaos --shard 1/2 --out parts/1\n"
+                      "  seedbed sweep raft-chaos --shard 2/2 --out parts/2\n"
+                      "  seedbed merge all parts/*",
+                      entries, NULL, 2, (unsigned)argc, operands, &status)) {
+        status = merge(&output, operands[0], operands + 1);
+    }
+    sweep_output_clear(&output);
+    return status;
+}
+
+static int
+merge(SweepOutput *output, const char *into, char *const *folders)
+{
+    g_autoptr(GError) error = NULL;
+    g_autoptr(Merge) merged = merge_new(into, folders, &error);
+    int status = RUN_BAD_ARGUMENTS;
+
+    if (merged != NULL &&
+        sweep_output_prepare(
+            output, merge_part_value(merged->parts->pdata[0], "scenario"))) {
+        status = merge_run(merged, into, &error);
+    }
+    if (error != NULL) {
+        command_complain(VERB, "%s", error->message);
+    }
+    return status != 0 ? status
+                       : sweep_output_write(output, &merged->whole->options,
+                                            &merged->outcome);
+}

@@ -1,0 +1,62 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Combines sweeps of one scenario into one, as if one machine had run all their
+ * seeds. The sweeps that are combined are called parts. They are only read.
+ *
+ * A sweep that is already in the target folder counts as another part, so a
+ * merge never loses a run. If the process dies, the folder has its earlier
+ * database or the complete new one. */
+#ifndef SEEDBED_MERGE_H
+#define SEEDBED_MERGE_H
+
+#include <json-glib/json-glib.h>
+#include <stdio.h>
+
+#include "sim/sweep/merge_part.h"
+
+/* Seeds from @first to @last, both included. */
+typedef struct MergeRange {
+    uint64_t first, last;
+} MergeRange;
+
+/* The most ranges of missing seeds that are listed. */
+#define MERGE_GAPS_MAX 100u
+
+struct Merge {
+    GPtrArray *parts;    /* of MergePart */
+    GPtrArray *left_out; /* a line for each folder that cannot be read */
+    GPtrArray *builds;   /* the different values of MergePart.build */
+    uint64_t overlap;    /* runs that several of the given parts have */
+    /* Runs that count more than once in the sums of rates, facts and criteria.
+     * A part has only the sums, so single runs cannot be taken out of them. */
+    uint64_t twice;
+    uint64_t missing;       /* seeds that lack a run */
+    GArray *gaps;           /* of MergeRange: the first of these seeds */
+    unsigned shards;        /* the N of --shard K/N */
+    GArray *missing_shards; /* of unsigned: each K that has no run */
+    /* The time limit of the parts was meant to end them before their last
+     * seed. */
+    bool timed;
+    MergePart *whole;     /* the result; its options are for a summary */
+    SweepOutcome outcome; /* likewise */
+};
+
+/* Reads @folders, which end with NULL, for a merge into the folder @into.
+ * Writes nothing. If they cannot be merged, returns NULL and sets @error. */
+Merge *merge_new(const char *into, char *const *folders, GError **error);
+/* Merges the parts. Returns 0, also if runs are missing. Otherwise returns
+ * RUN_BAD_ARGUMENTS or RUN_INTERNAL, and sets @error to one line. */
+int merge_run(Merge *merge, const char *into, GError **error);
+/* Returns true if all parts could be read, and no run is missing. */
+bool merge_is_complete(const Merge *merge);
+/* Returns true if all runs are of the same build. */
+bool merge_has_one_build(const Merge *merge);
+/* NULL is allowed. */
+void merge_free(Merge *merge);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(Merge, merge_free)
+
+/* Prints the lines of a summary that are about the parts. */
+void merge_print(FILE *stream, const Merge *merge);
+/* Adds the same as the member "merge" of an open object. */
+void merge_print_json(JsonBuilder *json, const Merge *merge);
+
+#endif

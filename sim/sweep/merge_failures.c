@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Chooses a run folder for each kind of failure by the rule of a sweep, and
+ * copies it with everything in it, such as stored programs. */
+#include <errno.h>
+#include <string.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "sim/run/capsule.h"
+#include "sim/sweep/merge_private.h"
+#include "sim/util/whole_dir.h"
+
+static bool replace_folder(const char *from, const char *to, GError **error);
+static bool copy_entries(const char *from, const char *to, GError **error);
+static bool copy_entry(const char *from, const char *to, GError **error);
+static bool fail(const char *path, GError **error);
+
+/* If the target already has the best run, its folder stays as it is. */
+bool
+merge_failures(const Merge *merge, Results *all, const char *into,
+               GError **error)
+{
+    sqlite3_stmt *offers = results_prepare(
+        all,
+        "SELECT signature, variant, seed, part FROM offers"
+        "  JOIN runs USING(signature, variant, seed) ORDER BY signature,"
+        "  events, virtual_ns, seed < 0, seed, variant, part <> ?, part",
+        error);
+    g_autofree char *done = NULL;
+    bool good = offers != NULL;
+
+    sqlite3_bind_int(offers, 1, -1);
+    for (unsigned i = 0; i < merge->parts->len; i++) {
+        if (((const MergePart *)merge->parts->pdata[i])->is_target) {
+            sqlite3_bind_int64(offers, 1, i);
+        }
+    }
+    while (good && sqlite3_step(offers) == SQLITE_ROW) {
+        const char *signature = results_column(offers, 0);
+        const MergePart *part =
+            merge->parts->pdata[sqlite3_column_int(offers, 3)];
+        g_autofree char *from = NULL, *to = NULL, *mark = NULL;
+        char slug[SIGNATURE_SLUG_SIZE];
+
+        signature_slug(signature, slug);
+        from = g_build_filename(part->folder, "failures", slug, NULL);
+        to = g_build_filename(into, "failures", slug, NULL);
+        mark = g_build_filename(from, "run.json", NULL);
+        if (g_strcmp0(signature, done) == 0 ||
+            !g_file_test(mark, G_FILE_TEST_EXISTS)) {
+            continue;
+        }
+        g_free(done);
+        done = g_strdup(signature);
+        good = (part->is_target || replace_folder(from, to, error)) &&
+               results_set_capsule(
+                   all, signature, (unsigned)sqlite3_column_int64(offers, 1),
+                   (uint64_t)sqlite3_column_int64(offers, 2), error);
+    }
+    return results_end(all, offers, good ? error : NULL) && good;
+}
+
+/* An earlier folder in which somebody has worked is kept beside the new one. */
+static bool
+replace_folder(const char *from, const char *to, GError **error)
+{
+    WholeDir *dir = whole_dir_new(to, "run.json", error);
+    char kept[1];
+
+    if (dir == NULL || !copy_entries(from, whole_dir_path(dir), error)) {
+        whole_dir_free(dir);
+        return false;
+    }
+    whole_dir_spare(dir, capsule_made, kept, sizeof(kept));
+    return whole_dir_finish(dir, error);
+}
+
+static bool
+copy_entries(const char *from, const char *to, GError **error)
+{
+    g_autoptr(GDir) entries = g_dir_open(from, 0, error);
+    bool good = entries != NULL;
+    const char *name;
+
+    while (good && (name = g_dir_read_name(entries)) != NULL) {
+        g_autofree char *old = g_build_filename(from, name, NULL);
+        g_autofree char *copy = g_build_filename(to, name, NULL);
+
+        good = copy_entry(old, copy, error);
+    }
+    return good;
+}
+
+/* Keeps links, and the permission to execute. Leaves out pipes and devices. */
+static bool
+copy_entry(const char *from, const char *to, GError **error)
+{
+    g_autoptr(GMappedFile) file = NULL;
+    struct stat status;
+
+    if (lstat(from, &status) != 0) {
+        return fail(from, error);
+    }
+    if (S_ISDIR(status.st_mode)) {
+        return (mkdir(to, 0777) == 0 || fail(to, error)) &&
+               copy_entries(from, to, error);
+    }
+    if (S_ISLNK(status.st_mode)) {
+        g_autofree char *link = g_file_read_link(from, error);
+
+        return link != NULL && (symlink(link, to) == 0 || fail(to, error));
+    }
+    if (!S_ISREG(status.st_mode)) {
+        return true;
+    }
+    file = g_mapped_file_new(from, FALSE, error);
+    return file != NULL && g_file_set_contents_full(
+                               to, g_mapped_file_get_contents(file),
+                               (gssize)g_mapped_file_get_length(file),
+                               G_FILE_SET_CONTENTS_DURABLE,
+                               status.st_mode & S_IXUSR ? 0777 : 0666, error);
+}
+
+static bool
+fail(const char *path, GError **error)
+{
+    g_set_error(error, RESULTS_ERROR_DOMAIN, 0, "%s: cannot copy: %s", path,
+                g_strerror(errno));
+    return false;
+}

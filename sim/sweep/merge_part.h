@@ -1,0 +1,56 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A sweep that is read from its folder: which seeds it was to run, whether it
+ * has finished, and with which options. */
+#ifndef SEEDBED_MERGE_PART_H
+#define SEEDBED_MERGE_PART_H
+
+#include "sim/sweep/sweep.h"
+
+/* The names of the values that identify a build; they end with NULL. */
+extern const char *const merge_part_build_values[];
+/* Separates the builds in these values if a merge has found several. */
+#define MERGE_PART_BUILDS " + "
+
+typedef struct MergePart {
+    char *folder;       /* as the user typed it */
+    GHashTable *values; /* the table `sweep` */
+    /* Names seedbed, the user's program and the other files of the runs. */
+    char *build;
+    uint64_t runs, wall_ns, cpu_ns;
+    bool finished;
+    /* The command without the options for seeds, shard and output. */
+    GPtrArray *words;
+    char *duration; /* the value of --for, or NULL */
+    /* Enough of them to print a summary, and commands that repeat a run. */
+    SweepOptions options;
+    RunOptions run;
+    char *plan, *against; /* owned for these two */
+    GArray *variants;     /* likewise; of SweepVariant */
+
+    /* A merge sets these. */
+    bool is_target;  /* it is the folder that is merged into */
+    bool is_implied; /* and the user did not name it as a part */
+    uint64_t shared; /* runs that other parts have, too */
+    bool is_covered; /* other parts have all its runs */
+} MergePart;
+
+/* Reads the sweep in @folder. With @check, also looks for damage in the whole
+ * database. On an error, returns NULL and sets @error. */
+MergePart *merge_part_new(const char *folder, bool check, GError **error);
+/* Opens the database of @part. On an error, returns NULL and sets @error. */
+Results *merge_part_open(const MergePart *part, GError **error);
+/* Returns a value of the table `sweep`, or "" if it is missing. Borrowed. */
+const char *merge_part_value(const MergePart *part, const char *name);
+/* Returns true if a seed means the same run in both parts, apart from their
+ * builds. Otherwise returns false and sets @error. */
+bool merge_part_fits(const MergePart *part, const MergePart *other,
+                     GError **error);
+/* Returns true if the builds of @part include that of @other. */
+bool merge_part_has_build(const MergePart *part, const MergePart *other);
+/* Returns true if @part was stopped or still runs. The result of an earlier
+ * merge does not count if the given parts have all its runs. */
+bool merge_part_is_unfinished(const MergePart *part);
+/* NULL is allowed. */
+void merge_part_free(void *part);
+
+#endif

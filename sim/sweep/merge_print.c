@@ -1,0 +1,252 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Says what a merge found out about its parts. The screen shows the first few
+ * entries of each list. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/sweep/merge.h"
+
+#define SHOWN 4u
+/* Begins another line of the same subject. */
+#define MORE "\n              "
+
+#define MEMBER(name, kind, value)                                              \
+    json_builder_set_member_name(json, name);                                  \
+    json_builder_add_##kind##_value(json, value)
+
+static void print_overlap(FILE *stream, const Merge *merge);
+static void print_gaps(FILE *stream, const Merge *merge);
+static void print_builds(FILE *stream, const Merge *merge);
+static void print_unfinished(FILE *stream, const Merge *merge);
+static void print_list(FILE *stream, const GPtrArray *texts,
+                       const char *between);
+static GPtrArray *texts_new(void);
+static GPtrArray *gap_texts(const Merge *merge);
+static GPtrArray *shard_texts(const Merge *merge);
+static void add_texts(JsonBuilder *json, const char *name,
+                      const GPtrArray *texts);
+
+void
+merge_print(FILE *stream, const Merge *merge)
+{
+    const MergePart *last = merge->parts->pdata[merge->parts->len - 1];
+    unsigned given = merge->parts->len - last->is_implied;
+    double seconds = (double)merge->whole->cpu_ns / 1e9;
+
+    fprintf(stream, "  merged      %u part%s%s: %.1f %s of CPU\n", given,
+            given == 1 ? "" : "s",
+            last->is_implied && !last->is_covered ? " and the folder's own runs"
+                                                  : "",
+            seconds < 3600 ? seconds : seconds / 3600,
+            seconds < 3600 ? "s" : "h");
+    print_overlap(stream, merge);
+    print_builds(stream, merge);
+    print_unfinished(stream, merge);
+    if (merge->left_out->len > 0) {
+        fputs("  left out    ", stream);
+        print_list(stream, merge->left_out, MORE);
+    }
+    print_gaps(stream, merge);
+}
+
+static void
+print_overlap(FILE *stream, const Merge *merge)
+{
+    g_autoptr(GPtrArray) texts = texts_new();
+
+    for (unsigned i = 0; i < merge->parts->len; i++) {
+        const MergePart *part = merge->parts->pdata[i];
+
+        if (part->shared > 0) {
+            g_ptr_array_add(
+                texts, g_strdup_printf("%s (%" PRIu64 " of %" PRIu64 ")",
+                                       part->folder, part->shared, part->runs));
+        }
+    }
+    if (merge->overlap > 0) {
+        fprintf(stream,
+                "  overlap     %" PRIu64 " run%s in more than one part, and "
+                "listed once:" MORE,
+                merge->overlap, merge->overlap == 1 ? " is" : "s are");
+        print_list(stream, texts, ", ");
+    }
+    if (merge->twice > 0) {
+        fprintf(stream,
+                "  %-11s the sums for links, facts and criteria count %" PRIu64
+                " run%s repeatedly\n",
+                merge->overlap > 0 ? "" : "overlap", merge->twice,
+                merge->twice == 1 ? "" : "s");
+    }
+}
+
+static void
+print_builds(FILE *stream, const Merge *merge)
+{
+    g_autoptr(GPtrArray) texts = texts_new();
+
+    if (merge_has_one_build(merge)) {
+        return;
+    }
+    for (unsigned i = 0; i < merge->builds->len; i++) {
+        const MergePart *first = NULL;
+        unsigned count = 0;
+        g_autofree char *more = NULL;
+
+        for (unsigned j = 0; j < merge->parts->len; j++) {
+            const MergePart *part = merge->parts->pdata[j];
+
+            if (strcmp(part->build, merge->builds->pdata[i]) == 0 &&
+                count++ == 0) {
+                first = part;
+            }
+        }
+        g_assert(first != NULL);
+        more = g_strdup_printf(" and %u more", count - 1);
+        g_ptr_array_add(texts,
+                        g_strdup_printf("%s%s: %s", first->folder,
+                                        count > 1 ? more : "", first->build));
+    }
+    fputs("  builds      differ, so a seed may replay only with the build of "
+          "its part:" MORE,
+          stream);
+    print_list(stream, texts, MORE);
+}
+
+static void
+print_unfinished(FILE *stream, const Merge *merge)
+{
+    g_autoptr(GPtrArray) texts = texts_new();
+
+    for (unsigned i = 0; i < merge->parts->len; i++) {
+        const MergePart *part = merge->parts->pdata[i];
+
+        if (merge_part_is_unfinished(part)) {
+            g_ptr_array_add(texts, g_strdup_printf("%s (%" PRIu64 " run%s)",
+                                                   part->folder, part->runs,
+                                                   part->runs == 1 ? "" : "s"));
+        }
+    }
+    if (texts->len > 0) {
+        fputs("  unfinished  ", stream);
+        print_list(stream, texts, ", ");
+    }
+}
+
+static void
+print_gaps(FILE *stream, const Merge *merge)
+{
+    g_autoptr(GPtrArray) shards = shard_texts(merge);
+    g_autoptr(GPtrArray) gaps = gap_texts(merge);
+
+    if (shards->len > 0) {
+        fprintf(stream, "  gap         no runs of shard%s ",
+                shards->len == 1 ? "" : "s");
+        print_list(stream, shards, ", ");
+    }
+    if (merge->missing == 0) {
+        return;
+    }
+    fprintf(stream,
+            "  gap         %" PRIu64 " of %" PRIu64 " seeds %s missing: ",
+            merge->missing, merge->whole->options.seed_count,
+            merge->missing == 1 ? "is" : "are");
+    print_list(stream, gaps, ", ");
+    if (merge_has_one_build(merge)) {
+        fprintf(stream, "              to run them: %s --resume\n",
+                merge->whole->options.command);
+    }
+}
+
+/* Ends the line. */
+static void
+print_list(FILE *stream, const GPtrArray *texts, const char *between)
+{
+    for (unsigned i = 0; i < MIN(texts->len, SHOWN + 1); i++) {
+        fprintf(stream, "%s%s", i > 0 ? between : "",
+                i < SHOWN ? (const char *)texts->pdata[i]
+                          : "... (see summary.json)");
+    }
+    fputc('\n', stream);
+}
+
+static GPtrArray *
+texts_new(void)
+{
+    return g_ptr_array_new_with_free_func(g_free);
+}
+
+static GPtrArray *
+gap_texts(const Merge *merge)
+{
+    GPtrArray *texts = texts_new();
+
+    for (unsigned i = 0; i < merge->gaps->len; i++) {
+        MergeRange gap = g_array_index(merge->gaps, MergeRange, i);
+
+        g_ptr_array_add(texts, gap.first == gap.last
+                                   ? g_strdup_printf("%" PRIu64, gap.first)
+                                   : g_strdup_printf("%" PRIu64 "..%" PRIu64,
+                                                     gap.first, gap.last));
+    }
+    return texts;
+}
+
+static GPtrArray *
+shard_texts(const Merge *merge)
+{
+    GPtrArray *texts = texts_new();
+
+    for (unsigned i = 0; i < merge->missing_shards->len; i++) {
+        unsigned shard = g_array_index(merge->missing_shards, unsigned, i);
+
+        g_ptr_array_add(texts, g_strdup_printf("%u/%u", shard, merge->shards));
+    }
+    return texts;
+}
+
+void
+merge_print_json(JsonBuilder *json, const Merge *merge)
+{
+    g_autoptr(GPtrArray) shards = shard_texts(merge);
+    g_autoptr(GPtrArray) gaps = gap_texts(merge);
+
+    json_builder_set_member_name(json, "merge");
+    json_builder_begin_object(json);
+    MEMBER("complete", boolean, merge_is_complete(merge));
+    json_builder_set_member_name(json, "parts");
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < merge->parts->len; i++) {
+        const MergePart *part = merge->parts->pdata[i];
+
+        if (part->is_implied && part->is_covered) {
+            continue;
+        }
+        json_builder_begin_object(json);
+        MEMBER("folder", string, part->folder);
+        MEMBER("build", string, part->build);
+        MEMBER("runs", int, (gint64)part->runs);
+        MEMBER("overlap", int, (gint64)part->shared);
+        MEMBER("finished", boolean, part->finished);
+        json_builder_end_object(json);
+    }
+    json_builder_end_array(json);
+    add_texts(json, "left_out", merge->left_out);
+    add_texts(json, "builds", merge->builds);
+    MEMBER("overlap", int, (gint64)merge->overlap);
+    MEMBER("repeated_in_sums", int, (gint64)merge->twice);
+    MEMBER("missing_seeds", int, (gint64)MIN(merge->missing, INT64_MAX));
+    add_texts(json, "gaps", gaps);
+    add_texts(json, "missing_shards", shards);
+    json_builder_end_object(json);
+}
+
+static void
+add_texts(JsonBuilder *json, const char *name, const GPtrArray *texts)
+{
+    json_builder_set_member_name(json, name);
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < texts->len; i++) {
+        json_builder_add_string_value(json, texts->pdata[i]);
+    }
+    json_builder_end_array(json);
+}

@@ -1,0 +1,276 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# merge: the parts give the same as one sweep, and what is wrong with them is
+# reported.
+# shellcheck disable=SC2154  # $seedbed and others come from command.sh
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+cd "$folder"
+sed '/^  liveness:/d' "$scenarios/raft-chaos.yaml" >chaos.yaml
+
+# sweep folder, SQL: prints the answer of the database.
+ask() {
+    "$build/tests/sim/sweep/ask_sqlite" "$1/results.sqlite" "$2"
+}
+
+# folder, options: a sweep with two variants and two kinds of failures.
+sweep() {
+    "$seedbed" sweep chaos.yaml --set 'duration=2 s' --vary nodes.count=3,5 \
+        --set expect.elections=1..2 --set 'expect.criteria=[latency.p99 <= 150 ms]' \
+        -q --out "$@" || [ $? -le 2 ] || fail "cannot sweep $*"
+}
+
+# Prints the runs, states and run folders of a sweep, without real times.
+runs() {
+    ask "$1" "SELECT $(ask "$1" "SELECT group_concat(name) FROM (SELECT name FROM
+        pragma_table_info('runs') WHERE name NOT IN ('wall_ns', 'cpu_ns',
+        'recheck') ORDER BY name)") FROM runs ORDER BY variant, seed"
+    ask "$1" "SELECT state, words, again, iif(again, 0, seed) FROM states"
+    ask "$1" "SELECT * FROM capsules"
+    ask "$1" "SELECT * FROM variants JOIN variant_values USING(variant)"
+    (cd "$1/failures" && find . | sort && cat ./*/plan.yaml ./*/history.jsonl &&
+        grep -E '^  "(seed|digest)"' ./*/run.json)
+}
+
+sums() {
+    ask "$1" "SELECT name, variant, trials, observed, round(expected, 5),
+        round(variance, 5) FROM rates"
+    for table in reached criteria idle; do
+        ask "$1" "SELECT * FROM $table"
+    done
+}
+
+# folder, runs or sums: it has the same as one sweep over all seeds.
+same() {
+    "$2" "$1" | diff "whole.$2" - >difference ||
+        fail "$1 has other $2: $(head -c 2000 difference)"
+}
+
+is_whole() {
+    same "$1" runs
+    same "$1" sums
+}
+
+# Prints the summary on the screen without the lines about the parts.
+screen() {
+    sed -E "/^  (this sweep|reused|merged|folder) /d; s| $1/| FOLDER/|" stdout
+}
+
+sweep whole --seeds 1..30 --junit whole.xml
+runs whole >whole.runs
+sums whole >whole.sums
+[ "$(ask whole 'SELECT count(*) FROM capsules')" -ge 2 ] &&
+    [ "$(ask whole 'SELECT count(DISTINCT again) FROM states')" = 2 ] &&
+    grep -q '^loss|2|' whole.sums || fail "the sweep has too little to compare"
+for shard in 1 2 3; do
+    sweep parts/$shard --seeds 1..30 --shard $shard/3
+done
+
+# Shards give the whole: tables, run folders, summary and JUnit.
+expect 1 "$seedbed" merge all parts/* --junit all.xml --csv all.csv
+is_whole all
+says '^  merged      3 parts: '
+says_not '^  (overlap|gap|builds|unfinished|left out) '
+screen all >all.screen
+expect 1 "$seedbed" sweep chaos.yaml --set 'duration=2 s' --seeds 1..30 \
+    --vary nodes.count=3,5 --set expect.elections=1..2 --out whole --resume \
+    --set 'expect.criteria=[latency.p99 <= 150 ms]'
+screen whole | diff - all.screen || fail "the summaries differ"
+sed -i 's/ time="[0-9.]*"//' all.xml whole.xml
+diff whole.xml all.xml || fail "the JUnit files differ"
+[ "$(wc -l <all.csv)" = 61 ] || fail "all.csv does not have all runs"
+for capsule in all/failures/*; do
+    expect 1 "$seedbed" replay "$capsule" -q
+done
+
+# Merging again changes nothing, and keeps the user's work.
+touch "$capsule/notes" all/notes
+expect 1 "$seedbed" merge all parts/* --json --since whole
+json merge.complete=true merge.overlap=0 merge.missing_seeds=0 seed_count=30 \
+    runs_done=60 since
+says '"state" : "ongoing"'
+rm "$capsule/notes" all/notes || fail "the user's files are lost"
+is_whole all
+expect 1 "$seedbed" merge all all parts/2
+is_whole all
+
+# A gap is reported. A later part fills it, and so does the printed command.
+expect 1 "$seedbed" merge most parts/1 parts/3
+says '^  gap         no runs of shard 2/3$'
+says '^  gap         10 of 30 seeds are missing: 2, 5, 8, 11, \.\.\.'
+command=$(sed -n 's/^ *to run them: //p' stdout)
+cp -r most filled
+expect 1 "$seedbed" merge filled parts/2 parts/3
+says "^  merged      2 parts and the folder's own runs: "
+says_not '^  (overlap|gap) '
+is_whole filled
+cp -r most before
+expect 1 eval "$command"
+is_whole most
+
+# Overlaps: a part that is in the others adds nothing.
+sweep low --seeds 1..20
+sweep high --seeds 16..30
+expect 1 "$seedbed" merge covered low parts/*
+says '^  overlap     40 runs are in more than one part'
+says '^ +low \(40 of 40\), parts/1 \(14 of 20\), '
+says_not repeatedly
+is_whole covered
+expect 1 "$seedbed" merge halves low high
+says '^  overlap     10 runs are in more than one part'
+says 'facts and criteria count 10 runs repeatedly$'
+same halves runs
+
+# An error gives way to a verdict, in either order.
+cp -r low erred
+ask erred "UPDATE runs SET verdict = 'error', signature = NULL WHERE seed = 17"
+expect 255 "$seedbed" merge mended erred
+expect 1 "$seedbed" merge mended high
+same mended runs
+expect 1 "$seedbed" merge mended erred
+same mended runs
+
+# Killed at any write, the target has the old or the new runs, and whole run
+# folders. The steps are larger than one, because most writes are alike.
+old=0
+at=1
+while :; do
+    rm -rf killed
+    cp -r before killed
+    status=0
+    { ODD_DISK_KILL=$at LD_PRELOAD=$build/tests/sim/sweep/odd_disk.so \
+        ASAN_OPTIONS=verify_asan_link_order=0 \
+        "$seedbed" merge killed parts/2 -q || status=$?; } 2>stderr
+    [ $status != 1 ] || break
+    [ $status = 137 ] || fail "write $at: exit code $status: $(cat stderr)"
+    case $(ask killed 'SELECT count(*) FROM runs') in
+    40) old=$((old + 1)) ;;
+    60) ;;
+    *) fail "killed at write $at: a part of the runs" ;;
+    esac
+    for slug in $(ask killed 'SELECT slug FROM capsules'); do
+        [ -s "killed/failures/$slug/run.json" ] || fail "write $at: no $slug"
+    done
+    expect 1 "$seedbed" merge killed parts/2 -q
+    is_whole killed
+    at=$((at + 1 + at / 4))
+done
+[ $old -ge 5 ] || fail "only $old kills before the end"
+
+# The rest needs only runs that pass.
+ring() {
+    "$seedbed" sweep echo-ring -q --out "$@" || fail "cannot sweep $*"
+}
+ring a --seeds 1..5
+ring b --seeds 6..10
+ring c --seeds 14..20
+expect 0 "$seedbed" merge ab a b
+says '^PASS  echo-ring, 10 seeds: '
+expect 2 "$seedbed" merge abc c ab
+says '^  gap         3 of 20 seeds are missing: 11\.\.13$'
+
+# With a time limit, the parts end at different seeds. That is no gap.
+for shard in 1 2; do
+    ring timed/$shard --for 1h --seeds 1..$((shard * 10)) --shard $shard/2
+    ask timed/$shard "UPDATE sweep SET value = '' WHERE name = 'seed_count'"
+done
+expect 0 "$seedbed" merge night timed/*
+says_not '^  gap '
+expect 2 "$seedbed" merge half timed/1
+says '^  gap         no runs of shard 2/2$'
+
+# A part that is still running, and then killed.
+"$seedbed" sweep echo-ring --for 1h --shard 2/2 -j1 -q --out running &
+running=$!
+trap 'kill -9 $running 2>/dev/null || :; rm -rf "$folder"' EXIT
+until [ "$(ask running 'SELECT count(*) FROM runs' 2>&1)" -ge 1 ] 2>/dev/null; do
+    sleep 0.02
+done
+expect 2 "$seedbed" merge early timed/1 running
+says '^  unfinished  running \([0-9]+ runs?\)$'
+expect 254 "$seedbed" merge running timed/1
+complains "seedbed merge: running: found a sweep that is running, expected \
+another folder to merge into"
+kill -9 $running
+wait $running 2>/dev/null || :
+expect 2 "$seedbed" merge early timed/1 running
+says '^  unfinished  running \([0-9]+ runs?\)$'
+says_not '^  overlap '
+
+# Parts that cannot be read cost only their own runs.
+mkdir empty
+cp -r c damaged
+page=$(ask c "SELECT rootpage FROM sqlite_master WHERE name = 'reached'")
+head -c 64 /dev/zero | tr '\0' '\377' |
+    dd of=damaged/results.sqlite bs=4096 seek=$((page - 1)) conv=notrunc 2>dd.log
+expect 2 "$seedbed" merge rest a empty damaged b
+says '^UNKNOWN  echo-ring, 10 seeds: 10 passed'
+says '^  left out    empty: found no results.sqlite'
+says '^ +damaged/results.sqlite: .*(damaged|malformed)'
+
+# The same seed must have the same digest everywhere.
+cp -r a odd
+ask odd "UPDATE runs SET digest = '0' WHERE seed = 3"
+expect 1 "$seedbed" merge odds a odd
+says '^  determinism: the seed came to different digests'
+says 'seedbed verify .*echo-ring.yaml --seed 3$'
+
+# A sweep of the first release, and one of today's build.
+tar -xzf "$srcdir/tests/released/75ca445.tar.gz" sweep small.yaml
+expect 1 "$seedbed" merge released sweep
+says '^VIOLATED  small, 2 seeds: '
+expect 1 "$seedbed" sweep small.yaml --seeds 3..4 --out today -q
+expect 1 "$seedbed" merge mixed sweep today
+says '^VIOLATED  small, 4 seeds: '
+says '^  builds      differ'
+says '^ +sweep: seedbed 0.1.0 c86c974c53512aaf '
+expect 1 "$seedbed" merge mixed sweep today
+expect 254 "$seedbed" sweep small.yaml --out mixed --resume
+expect 254 "$seedbed" merge released today
+grep -q 'released: found a sweep of another build' stderr || fail "$(cat stderr)"
+
+# A node program that was rebuilt is another build. Files of any kind in a run
+# folder are copied.
+cp "$build/tests/helpers/unsteady.so" own.so
+echo '{duration: 100 ms, nodes: {count: 3, program: ./own.so}}' >own.yaml
+expect 0 "$seedbed" sweep own.yaml --seeds 1..2 --out first -q
+echo >>own.so
+expect 0 "$seedbed" sweep own.yaml --seeds 3..4 --out second -q
+expect 2 "$seedbed" merge both first second
+says '^  builds      differ'
+expect 1 "$seedbed" sweep own.yaml --set nodes.config.mode=assert --seeds 1..2 \
+    --out failed -q
+capsule=$(cd failed && echo failures/*)
+mkdir "failed/$capsule/more"
+cp own.so "failed/$capsule/more/program"
+ln -s program "failed/$capsule/more/link"
+touch "failed/$capsule/more/empty"
+expect 1 "$seedbed" merge copied failed
+diff -r "failed/$capsule" "copied/$capsule" || fail "the run folders differ"
+[ -x "copied/$capsule/more/program" ] && [ -L "copied/$capsule/more/link" ] ||
+    fail "a program or a link has become a plain file"
+
+# Mistakes: one line, and nothing is written.
+wrong() {
+    line=$1
+    shift
+    expect 254 "$seedbed" merge "$@"
+    complains "seedbed merge: $line"
+    [ ! -e new ] || fail "written in spite of: $line"
+}
+ring longer --seeds 6..7 --set 'duration=3 s'
+wrong "found 1 operand, expected: seedbed merge INTO DIR..." new
+wrong "none: found no such folder, expected the folder of a sweep" new a none
+wrong "empty: found no results.sqlite, expected the folder of a sweep" new empty
+wrong "low: found a sweep with another scenario (chaos), expected echo-ring as \
+in a" new a low
+wrong "longer: found a sweep with another --set (duration=3 s), expected none \
+as in a" new a longer
+wrong "longer: found a sweep with another --set (duration=3 s), expected none \
+as in a" longer a
+wrong "parts: found a folder with other files, expected a new one, an empty one \
+or one with results.sqlite to merge into" parts a
+wrong "--junit: found 'none/x', expected a file in a writable folder" new a \
+    --junit none/x
+nothing_left
