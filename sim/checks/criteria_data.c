@@ -146,6 +146,14 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
 
         return reason != NULL ? reason : "nothing in this run measured it";
     }
+    if (g_str_has_prefix(name, "failover_time_")) {
+        const char *reason = lack_of_leaders("failover_max_ns", view, totals);
+
+        return reason == NULL &&
+                       criteria_data_total(totals, "operations_ok") == 0
+                   ? "no operation succeeded"
+                   : reason;
+    }
     for (unsigned i = 0; i < G_N_ELEMENTS(about_roles); i++) {
         if (strcmp(name, about_roles[i]) == 0) {
             return lack_of_leaders(name, view, totals);
@@ -179,6 +187,8 @@ static bool
 about_clients(const Criterion *criterion)
 {
     return g_str_has_prefix(criterion->metric, "outage") ||
+           strcmp(criterion->metric, "recovery_ns") == 0 ||
+           strcmp(criterion->metric, "unrecovered") == 0 ||
            (!criterion->at_least &&
             (g_str_has_prefix(criterion->metric, "operations_") ||
              strcmp(criterion->metric, "open_max_ns") == 0));

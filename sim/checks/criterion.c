@@ -36,6 +36,7 @@ static const struct {
 static const struct {
     const char *name, *metric;
 } nicknames[] = {
+    {"failover-time", "failover_time_max_ns"},
     {"leaders-per-term", "leaders_per_term_max"},
     {"operations", "operations_ok"},
     {"outage", "outage_max_ns"},

@@ -14,6 +14,7 @@ libsim_a_SOURCES += %D%/criteria_data.c %D%/criteria_data.h
 libsim_a_SOURCES += %D%/criteria_private.h
 libsim_a_SOURCES += %D%/criteria_result.c %D%/criteria_setup.c
 libsim_a_SOURCES += %D%/criterion.c %D%/criterion.h
+libsim_a_SOURCES += %D%/failover_time.c %D%/failover_time.h
 libsim_a_SOURCES += %D%/leadership.c %D%/leadership.h
 libsim_a_SOURCES += %D%/membership.c %D%/membership.h
 libsim_a_SOURCES += %D%/metrics.c %D%/metrics.h %D%/metrics.def

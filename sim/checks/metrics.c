@@ -53,8 +53,8 @@ COLD static void on_role(Metrics *metrics, NodeId node, unsigned role,
 COLD static void on_pause(Metrics *metrics, NodeId node, bool paused);
 COLD static void on_halt(Metrics *metrics, NodeId node);
 COLD static void on_members(Metrics *metrics);
-static void on_invoke(Metrics *metrics, const uint64_t *values);
-static void on_outcome(Metrics *metrics, const uint64_t *values);
+static void on_invoke(Metrics *metrics, const uint64_t *values, NodeId client);
+static void on_outcome(Metrics *metrics, const uint64_t *values, NodeId from);
 
 void
 metrics_observe(Metrics *metrics, const Record *record)
@@ -180,6 +180,8 @@ on_fault(Metrics *metrics, const Fact *fact)
 
     if (kind > 0 && kind < FAULT_KIND_COUNT) { /* otherwise it hit no node */
         metrics->faults[kind]++;
+        failover_time_fault(&metrics->failover_time, metrics->now);
+        outage_disturb(&metrics->outage, metrics->now);
         begin_band(metrics, fact);
     }
 }
@@ -205,6 +207,7 @@ on_heal(Metrics *metrics, const Fact *fact)
 
         if (band->line == fact->value && band->end == SIM_NEVER) {
             band->end = metrics->now;
+            outage_disturb(&metrics->outage, metrics->now);
             return;
         }
     }
@@ -236,9 +239,9 @@ on_input(Metrics *metrics, const Record *record, NodeId self)
             continue;
         }
         if (operation->ends) {
-            on_outcome(metrics, operation->probe->probe.values);
+            on_outcome(metrics, operation->probe->probe.values, record->peer);
         } else {
-            on_invoke(metrics, operation->probe->probe.values);
+            on_invoke(metrics, operation->probe->probe.values, self);
         }
     }
     while ((statement = record_next_statement(record, STATEMENTS_COUNTED,
@@ -275,8 +278,14 @@ on_role(Metrics *metrics, NodeId node, unsigned role, uint64_t term)
     if (role == ROLE_LEADER) {
         leadership_begins(&metrics->leadership, metrics->now, node, term,
                           state->role == ROLE_LEADER);
+        failover_time_elected(&metrics->failover_time, metrics->now, node);
     } else if (state->role == ROLE_LEADER && !state->paused) {
         leadership_ends(&metrics->leadership, metrics->now);
+        if (role == ROLE_DOWN) {
+            failover_time_stops(&metrics->failover_time, metrics->now, node);
+        } else {
+            failover_time_gives_up(&metrics->failover_time, node);
+        }
     }
     metrics->candidacies += role == ROLE_CANDIDATE;
     *state = (NodeState){role,
@@ -295,8 +304,10 @@ on_pause(Metrics *metrics, NodeId node, bool paused)
     state->paused = paused;
     if (state->role == ROLE_LEADER && paused) {
         leadership_ends(&metrics->leadership, metrics->now);
+        failover_time_stops(&metrics->failover_time, metrics->now, node);
     } else if (state->role == ROLE_LEADER) {
         leadership_resumes(&metrics->leadership, metrics->now, state->term);
+        failover_time_resumes(&metrics->failover_time, node);
     }
 }
 
@@ -325,7 +336,7 @@ on_members(Metrics *metrics)
 }
 
 static void
-on_invoke(Metrics *metrics, const uint64_t *values)
+on_invoke(Metrics *metrics, const uint64_t *values, NodeId client)
 {
     uint64_t process = values[0];
     Operation *operation;
@@ -340,11 +351,12 @@ on_invoke(Metrics *metrics, const uint64_t *values)
     if (!operation->open) {
         outage_invoke(&metrics->outage, metrics->now);
     }
-    *operation = (Operation){true, metrics->now, values[1] & OPERATION_MASK};
+    *operation =
+        (Operation){true, metrics->now, values[1] & OPERATION_MASK, client};
 }
 
 static void
-on_outcome(Metrics *metrics, const uint64_t *values)
+on_outcome(Metrics *metrics, const uint64_t *values, NodeId from)
 {
     uint64_t process = values[0];
     unsigned outcome = client_answered(values[1]) ? OUTCOME_OK
@@ -366,6 +378,9 @@ on_outcome(Metrics *metrics, const uint64_t *values)
     if (outcome == OUTCOME_OK) {
         uint64_t latency = metrics->now - operation->invoked_at;
 
+        outage_success(&metrics->outage, operation->invoked_at, metrics->now);
+        failover_time_success(&metrics->failover_time, operation->invoked_at,
+                              metrics->now, from);
         histogram_add(metrics->latency, latency);
         if (metrics->rows != NULL) {
             GArray *row =
@@ -394,7 +409,8 @@ metrics_close(Metrics *metrics, SimTime end, GError **error)
         metrics_end_row(metrics);
     }
     leadership_close(&metrics->leadership, end);
-    outage_close(&metrics->outage, end);
+    failover_time_close(&metrics->failover_time,
+                        outage_close(&metrics->outage, end));
     for (NodeId node = 1; node <= metrics->node_count; node++) {
         metrics_end_role(metrics, node);
         metrics->nodes[node].since = end;
@@ -435,6 +451,7 @@ void
 metrics_each(const Metrics *metrics, MetricsEach function, void *data)
 {
     const Leadership *leadership = &metrics->leadership;
+    const FailoverTime *failover = &metrics->failover_time;
     const uint64_t values[] = {
 #define METRIC(name, unit, value, manual) value,
 #include "sim/checks/metrics.def"
@@ -484,6 +501,7 @@ metrics_new(const char *folder, const MetricsAbout *about, GError **error)
     Metrics *metrics = g_new0(Metrics, 1);
 
     metrics->node_count = about->node_count;
+    metrics->scenario = about->scenario;
     metrics->interval =
         about->interval != 0 ? about->interval : METRICS_INTERVAL_DEFAULT;
     metrics->row_end = metrics->interval;

@@ -6,7 +6,7 @@
  *                   outcome, latency quantiles of the last 10 rows,
  *                   messages, the highest term, each node's role at its end
  *   roles.csv       node, role, term, start_ns, end_ns
- *   operations.csv  invoke_ns, end_ns, outcome, operation, process
+ *   operations.csv  invoke_ns, end_ns, outcome, operation, process, region
  *   faults.csv      line, kind, start_ns, end_ns, whom, package (nemesis.h)
  *
  * Roles are numbers: 0 follower, 1 pre-candidate, 2 candidate, 3 leader, 4
@@ -23,12 +23,15 @@
 #include "sim/checks/leadership.h"
 #include "sim/checks/outage.h"
 #include "sim/engine/record.h"
+#include "sim/scenario/scenario.h"
 
 #define METRICS_INTERVAL_DEFAULT (100 * SIM_MS)
 
 typedef struct MetricsAbout {
     unsigned node_count;
     SimTime interval; /* 0: the default */
+    /* For the regions of clients, or NULL. It must outlive the metrics. */
+    const Scenario *scenario;
 } MetricsAbout;
 
 /* Returns the default interval, times 10 as often as needed for a run of

@@ -31,10 +31,16 @@ metrics_write_operation(Metrics *metrics, const Operation *operation,
                         unsigned outcome, uint64_t process)
 {
     if (metrics->operations_file != NULL) {
+        const ClientGroup *group =
+            metrics->scenario != NULL
+                ? scenario_client_group(metrics->scenario, operation->client)
+                : NULL;
+
         fprintf(whole_file_stream(metrics->operations_file),
-                "%" PRIu64 ",%" PRIu64 ",%u,%" PRIu64 ",%" PRIu64 "\n",
+                "%" PRIu64 ",%" PRIu64 ",%u,%" PRIu64 ",%" PRIu64 ",%s\n",
                 operation->invoked_at, metrics->now, outcome,
-                operation->operation, process);
+                operation->operation, process,
+                group != NULL && group->region != NULL ? group->region : "");
     }
 }
 
@@ -103,7 +109,7 @@ metrics_open_files(Metrics *metrics, const char *folder, GError **error)
          "dropped,sent_bytes,term"},
         {&metrics->roles, "roles.csv", "node,role,term,start_ns,end_ns\n"},
         {&metrics->operations_file, "operations.csv",
-         "invoke_ns,end_ns,outcome,operation,process\n"},
+         "invoke_ns,end_ns,outcome,operation,process,region\n"},
         {&metrics->faults_file, "faults.csv",
          "line,kind,start_ns,end_ns,whom,package\n"},
     };

@@ -4,6 +4,7 @@
 #define SEEDBED_METRICS_PRIVATE_H
 
 #include "nodes/cold.h"
+#include "sim/checks/failover_time.h"
 #include "sim/checks/membership.h"
 #include "sim/checks/metrics.h"
 #include "sim/scenario/plan.h"
@@ -36,6 +37,7 @@ typedef struct Operation {
     bool open;
     SimTime invoked_at;
     uint64_t operation;
+    NodeId client;
 } Operation;
 
 typedef struct FaultBand {
@@ -53,6 +55,7 @@ typedef struct Counts {
 
 struct Metrics {
     unsigned node_count;
+    const Scenario *scenario; /* or NULL */
     SimTime interval, row_end, now;
     WholeFile *rows, *roles, *operations_file, *faults_file; /* or NULL */
     Counts total, row;
@@ -69,6 +72,7 @@ struct Metrics {
     uint64_t node_inputs;
     uint64_t candidacies, term_max, commit_max;
     Leadership leadership;
+    FailoverTime failover_time;
     Outage outage;
     Membership members;
     SimTime open_max; /* the longest time that an open operation has waited */

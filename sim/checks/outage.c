@@ -33,14 +33,37 @@ outage_end(Outage *outage, SimTime at, bool ok)
 }
 
 void
+outage_success(Outage *outage, SimTime began, SimTime at)
+{
+    if (outage->disturbed && began >= outage->disturbed_at) {
+        outage->disturbed = false;
+        outage->recovery = at - outage->disturbed_at;
+    }
+}
+
+void
+outage_disturb(Outage *outage, SimTime at)
+{
+    outage->disturbed = true;
+    outage->disturbed_at = at;
+    outage->recovery = 0;
+}
+
+SimTime
 outage_close(Outage *outage, SimTime at)
 {
-    if (outage->waiting) {
-        SimTime end = outage->open > 0 ? at : outage->ended;
+    SimTime end = outage->open > 0 ? at : outage->ended;
 
-        lasts(outage, end);
-        add(outage, end);
+    if (!outage->waiting) {
+        return 0;
     }
+    lasts(outage, end);
+    add(outage, end);
+    if (outage->disturbed && end > outage->disturbed_at) {
+        outage->recovery = end - outage->disturbed_at;
+        outage->unrecovered = outage->recovery >= OUTAGE_MIN;
+    }
+    return end;
 }
 
 /* Adds the time without a success up to @at. */

@@ -2,7 +2,8 @@
 /* Measures the longest time in which clients waited and no operation succeeded.
  * It begins at the last success or, if no client waited then, at the beginning
  * of the next operation. A client that pauses before it tries again counts as
- * waiting, but for at most OUTAGE_PAUSE. */
+ * waiting, but for at most OUTAGE_PAUSE. Also measures whether the service
+ * recovered from the last fault. */
 #ifndef SEEDBED_OUTAGE_H
 #define SEEDBED_OUTAGE_H
 
@@ -17,8 +18,14 @@
 typedef struct Outage {
     SimTime longest_at, longest; /* its beginning and its length */
     SimTime total;               /* of all outages of at least OUTAGE_MIN */
-    unsigned open;               /* the number of open operations */
-    bool waiting;                /* an operation began after the last success */
+    /* From the last fault or heal until an operation succeeded that began after
+     * it. If none did, until the clients stopped waiting. */
+    SimTime recovery;
+    bool unrecovered; /* none did, and clients waited for at least OUTAGE_MIN */
+    bool disturbed;   /* none did so far */
+    SimTime disturbed_at;
+    unsigned open; /* the number of open operations */
+    bool waiting;  /* an operation began after the last success */
     SimTime since;
     SimTime ended; /* end of the last operation, if none is open */
     SimTime idle;  /* long pauses since then, which don't count */
@@ -27,7 +34,12 @@ typedef struct Outage {
 void outage_invoke(Outage *outage, SimTime at);
 /* An operation that had begun ends at @at. */
 void outage_end(Outage *outage, SimTime at, bool ok);
-/* The run ends at @at. */
-void outage_close(Outage *outage, SimTime at);
+/* Only `recovery` and `unrecovered` need these two: a fault begins or ends, and
+ * an operation succeeds. */
+void outage_disturb(Outage *outage, SimTime at);
+void outage_success(Outage *outage, SimTime began, SimTime at);
+/* The run ends at @at. Returns until when clients waited without a success, or
+ * 0 if they did not. */
+SimTime outage_close(Outage *outage, SimTime at);
 
 #endif

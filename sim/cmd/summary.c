@@ -118,6 +118,12 @@ print_traffic(FILE *stream, const RunResult *result)
     if (result->failover_count > 0) {
         print_failovers(stream, result);
     }
+    if (run_metric(result, "failover_time_max_ns") > 0) {
+        fprintf(stream,
+                "  failover    clients waited up to %.3f s after the loss of a "
+                "leader\n",
+                (double)run_metric(result, "failover_time_max_ns") / 1e9);
+    }
     if (compared > 0) {
         fprintf(stream, "  states      compared up to index %" PRIu64 "\n",
                 compared);

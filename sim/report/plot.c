@@ -178,7 +178,7 @@ read_contents(const char *folder, Contents *contents, GError **error)
                       "line,kind,start_ns,end_ns,whom,package\n",
                       &contents->faults, error) &&
            count_rows(folder, "operations.csv",
-                      "invoke_ns,end_ns,outcome,operation,process\n",
+                      "invoke_ns,end_ns,outcome,operation,process",
                       &contents->operations, error) &&
            count_rows(folder, "roles.csv", "node,role,term,start_ns,end_ns\n",
                       NULL, error) &&

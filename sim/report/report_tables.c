@@ -210,8 +210,9 @@ applies(const ReportData *data, JsonObject *metrics, const char *name)
             return data->has_roles || report_json_count(metrics, name) > 0;
         }
     }
-    if (g_regex_match_simple("^(operations_|open_max|outage|latency_)", name, 0,
-                             0)) {
+    if (g_regex_match_simple(
+            "^(operations_|open_max|outage|latency_|recovery_|unrecovered)",
+            name, 0, 0)) {
         return clients || report_json_count(metrics, name) > 0;
     }
     /* Without roles, the whole run counts as leaderless. */

@@ -597,7 +597,8 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     /* With end_when, most rows are never written. */
     unsigned rows = scenario->end_when.lines != NULL ? 1000000 : 100000;
     MetricsAbout metrics = {scenario->node_count,
-                            metrics_interval(scenario->duration, rows)};
+                            metrics_interval(scenario->duration, rows),
+                            scenario};
     const Expect end_when = {.elections_max = UINT64_MAX,
                              .criteria = scenario->end_when};
     bool good;

@@ -79,6 +79,9 @@ static const char *const criteria[][2] = {
     {"outage <= 2 s",
      "longest time in which clients waited and no operation succeeded, the "
      "start of the run included"},
+    {"failover-time <= 1 s",
+     "longest time from the loss of a leader to the first successful "
+     "operation under the next one"},
     {"messages-per-operation <= 40",
      "messages sent for each operation that succeeded"},
     {"leaders-per-term <= 1",

@@ -274,6 +274,8 @@ char *
 results_metric_value(const char *table, const char *column)
 {
     bool zero_is_none = g_str_has_prefix(column, "metric_latency_") ||
+                        g_str_has_prefix(column, "metric_failover_time_") ||
+                        g_str_has_prefix(column, "metric_recovery_") ||
                         g_str_has_prefix(column, "metric_first_leader_");
 
     return zero_is_none ? g_strdup_printf("nullif(%s.\"%s\", 0)", table, column)

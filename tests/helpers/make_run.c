@@ -64,7 +64,7 @@ main(int count, char **arguments)
                         number(count, arguments, 3, 2)};
     uint8_t regions[NODE_ID_MAX + 1] = {0, 1, 1, 2};
     unsigned seconds = number(count, arguments, 4, 6);
-    MetricsAbout metrics = {about.node_count, 0};
+    MetricsAbout metrics = {.node_count = about.node_count};
     CaptureAbout capture = {.node_count = about.node_count,
                             .client_count = about.client_count,
                             .regions = regions};

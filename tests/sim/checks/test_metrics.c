@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Totals, series and quantiles of small runs whose numbers are known. */
 #include <check.h>
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -253,9 +254,9 @@ static const struct {
      "operations_open 1 latency_mean_ns 20 latency_p50_ns 20 "
      "latency_p90_ns 30 latency_max_ns 30 ",
      "operations.csv",
-     "invoke_ns,end_ns,outcome,operation,process\n"
-     "10,20,1,2,0\n20,50,1,2,0\n60,160,2,2,3\n170,201,3,2,0\n"
-     "210,230,1,2,0\n240,700,0,2,1\n"},
+     "invoke_ns,end_ns,outcome,operation,process,region\n"
+     "10,20,1,2,0,\n20,50,1,2,0,\n60,160,2,2,3,\n170,201,3,2,0,\n"
+     "210,230,1,2,0,\n240,700,0,2,1,\n"},
     {"window", window, "", "metrics.csv",
      "at_ns,ok,fail,info,latency_p50_ns,latency_p99_ns,sent,delivered,"
      "dropped,sent_bytes,term,role_n1,role_n2,role_n3\n"
@@ -292,7 +293,7 @@ append_total(void *totals, const char *name, uint64_t value)
 
 START_TEST(test_runs)
 {
-    MetricsAbout about = {3, 100};
+    MetricsAbout about = {3, 100, NULL};
     GError *error = NULL;
     Metrics *metrics = metrics_new(folder, &about, &error);
     GString *totals = g_string_new(" ");
@@ -334,9 +335,116 @@ START_TEST(test_runs)
 }
 END_TEST
 
+/* Each step is a letter, a time in ms and a number:
+ *   L, F  the node becomes leader, follower
+ *   X     a fault crashes the node      N, H  a partition begins, ends
+ *   P, R  the node is paused, resumed   B     operation 1 begins
+ *   A     the node answers operation 1  O     operation 0 succeeds within 1 ms
+ * Runs end at 5000 ms. */
+static const struct {
+    const char *name, *steps;
+    uint64_t longest_ms, mean_ms, recovery_ms, unrecovered;
+} failovers[] = {
+    {"first election", "L100:1 O200:1", 0, 0, 0, 0},
+    {"crash", "L100:1 O200:1 X300:1 L500:2 O600:2", 301, 301, 301, 0},
+    {"a leader that serves nobody",
+     "L100:1 O200:1 X300:1 L400:2 F450:2 L500:3 O700:3", 401, 401, 401, 0},
+    {"two", "L100:1 O200:1 X300:1 L350:2 O399:2 X1000:2 L1200:3 O1299:3", 300,
+     200, 300, 0},
+    {"an answer on its way", "L100:1 O200:1 B250:0 X300:1 L310:2 A320:1 O499:2",
+     200, 200, 200, 0},
+    {"a request that is repeated", "L100:1 O200:1 B250:0 X300:1 L310:2 A320:2",
+     20, 20, 0, 0},
+    {"cut off and replaced", "L100:1 O200:1 N300:0 L600:2 O699:2 F900:1", 400,
+     400, 400, 0},
+    {"cut off and gives up",
+     "L100:1 O200:1 B290:0 N300:0 A310:1 F500:1 L600:2 O699:2", 400, 400, 400,
+     0},
+    {"no fault", "N50:0 H60:0 L100:1 O199:1 F300:1 L400:2 O499:2", 300, 300,
+     140, 0},
+    {"a short pause", "L100:1 O200:1 P300:1 R400:1 O500:1", 0, 0, 0, 0},
+    {"a long pause", "L100:1 O200:1 P300:1 L400:2 R450:1 F460:1 O499:2", 200,
+     200, 0, 0},
+    {"never", "L100:1 O200:1 X300:1 B400:0", 4700, 4700, 4700, 1},
+    {"no client waits", "L100:1 O200:1 X300:1", 0, 0, 0, 0},
+    {"too late to tell", "L100:1 O200:1 N300:0 B400:0 H4500:0", 0, 0, 500, 0},
+};
+
+static void
+client_step(Maker *maker, SimTime at, uint64_t process, NodeId answers)
+{
+    uint64_t values[] = {process, answers != 0 ? CLIENT_OK : 2, 2, 0};
+
+    maker_begin(maker, at, 4);
+    if (answers != 0) {
+        maker_message(maker, answers, link_datagram(answers), CHANNEL_ECHO,
+                      slice_text("ok"));
+    } else {
+        maker_timer(maker, 1);
+    }
+    effects_probe(&maker->fx,
+                  answers != 0 ? PROBE_CLIENT_OUTCOME : PROBE_CLIENT_INVOKE,
+                  values, 4, slice_text("k1"));
+    maker_end(maker);
+}
+
+static void
+failover_step(Maker *maker, char letter, SimTime at, NodeId node)
+{
+    if (letter == 'L' || letter == 'F') {
+        role(maker, at, node, letter == 'L' ? 3 : 0, at);
+    } else if (letter == 'X') {
+        fault(maker, at, FAULT_CRASH, node, "crash", node);
+    } else if (letter == 'N' || letter == 'H') {
+        fault(maker, at, FAULT_PARTITION, 9, letter == 'N' ? "partition" : NULL,
+              0);
+    } else if (letter == 'P' || letter == 'R') {
+        maker_begin(maker, at, node);
+        maker_fact(maker, letter == 'P' ? FACT_PAUSE : FACT_RESUME);
+        maker_end(maker);
+    } else if (letter == 'O') {
+        client_step(maker, at, 0, 0);
+        client_step(maker, at + SIM_MS, 0, node);
+    } else {
+        client_step(maker, at, 1, node);
+    }
+}
+
+START_TEST(test_failover_time)
+{
+    MetricsAbout about = {.node_count = 3};
+    Metrics *metrics = metrics_new(NULL, &about, NULL);
+    g_auto(GStrv) steps = g_strsplit(failovers[_i].steps, " ", 0);
+    g_autoptr(GString) totals = g_string_new(NULL);
+    g_autofree char *times = g_strdup_printf(
+        "failover_time_max_ns %" PRIu64 " failover_time_mean_ns %" PRIu64 " ",
+        failovers[_i].longest_ms * SIM_MS, failovers[_i].mean_ms * SIM_MS);
+    g_autofree char *recovery = g_strdup_printf(
+        "recovery_ns %" PRIu64 " unrecovered %" PRIu64 " ",
+        failovers[_i].recovery_ms * SIM_MS, failovers[_i].unrecovered);
+    Maker maker;
+
+    maker_init(&maker, observe, metrics);
+    for (char **step = steps; *step != NULL; step++) {
+        char *colon;
+        SimTime at = g_ascii_strtoull(*step + 1, &colon, 10) * SIM_MS;
+
+        failover_step(&maker, **step, at, (NodeId)(colon[1] - '0'));
+    }
+    maker_clear(&maker);
+    ck_assert(metrics_close(metrics, 5000 * SIM_MS, NULL));
+    metrics_each(metrics, append_total, totals);
+    ck_assert_msg(strstr(totals->str, times) != NULL &&
+                      strstr(totals->str, recovery) != NULL,
+                  "%s: %s", failovers[_i].name,
+                  strstr(totals->str, "failover_time"));
+    metrics_free(metrics);
+}
+END_TEST
+
 START_TEST(test_no_folder)
 {
-    MetricsAbout about = {3, 0};
+    MetricsAbout about = {3, 0, NULL};
     GError *error = NULL;
     Metrics *metrics = metrics_new("/nowhere/at/all", &about, &error);
 
@@ -422,6 +530,7 @@ main(void)
 
     tcase_add_checked_fixture(tcase, set_up, tear_down);
     tcase_add_loop_test(tcase, test_runs, 0, G_N_ELEMENTS(runs));
+    tcase_add_loop_test(tcase, test_failover_time, 0, G_N_ELEMENTS(failovers));
     tcase_add_test(tcase, test_no_folder);
     tcase_add_test(tcase, test_histogram);
     suite_add_tcase(suite, tcase);

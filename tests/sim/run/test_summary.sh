@@ -39,6 +39,13 @@ says '^  safety: not judged, no node stated a term \(remove expect.safety if tha
 says '^  elections   2$'
 says '^  failovers   1, without a leader for 0\.[0-9]+ s$'
 
+# A leader that is cut off is lost with the partition at 5 s, although the next
+# one is elected before it gives up.
+expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 \
+    --out out --set 'expect={criteria: [failover-time <= 500 ms]}'
+says ' 5.674 s  a new operation succeeds'
+says '^  failover    clients waited up to 0.674 s after the loss of a leader$'
+
 # A paused node does not lead, and is not elected again when it continues.
 run 1 '{at: 1 s, kind: pause, nodes: all, for: 20 ms}' \
     'criteria: [leader within 1 ms of pause, leader within 1 s of pause]'

@@ -1,0 +1,52 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Measures the time from the loss of a leader to the first successful operation
+ * under the next one. Leaders that serve nobody don't end that time.
+ *
+ * A leader that goes down or is paused is lost at that moment. A leader that is
+ * cut off keeps running, and gives up or is replaced only later. It counts as
+ * lost at the first fault after its last successful operation began or, without
+ * such a fault, when that operation ended. */
+#ifndef SEEDBED_FAILOVER_TIME_H
+#define SEEDBED_FAILOVER_TIME_H
+
+#include <stdbool.h>
+
+#include "nodes/node.h"
+
+/* The most recent faults that are remembered. */
+#define FAILOVER_TIME_FAULTS 16u
+
+/* Initialise it with {0}. */
+typedef struct FailoverTime {
+    uint64_t count;
+    SimTime longest, total;
+    /* private */
+    NodeId leader; /* the node that was elected last */
+    SimTime elected_at;
+    bool served; /* an operation has succeeded since the last loss */
+    SimTime served_began, served_at; /* the last one that did */
+    NodeId lost; /* the leader whose loss is being measured, or 0 */
+    SimTime lost_at;
+    bool replaced;                        /* there was an election since then */
+    SimTime faults[FAILOVER_TIME_FAULTS]; /* a ring of their beginnings */
+    uint64_t fault_count;
+} FailoverTime;
+
+void failover_time_fault(FailoverTime *time, SimTime at);
+void failover_time_elected(FailoverTime *time, SimTime at, NodeId node);
+/* @node no longer leads, but keeps running. */
+void failover_time_gives_up(FailoverTime *time, NodeId node);
+/* The leader @node goes down or is paused. */
+void failover_time_stops(FailoverTime *time, SimTime at, NodeId node);
+/* The leader @node continues after a pause. Unless it has been replaced, it was
+ * not lost. */
+void failover_time_resumes(FailoverTime *time, NodeId node);
+/* An operation succeeds at @at, with an answer from the node @from (0: not
+ * known). */
+void failover_time_success(FailoverTime *time, SimTime began, SimTime at,
+                           NodeId from);
+/* Clients waited in vain until @at, and the run is over. A failover that has
+ * not ended counts with its time so far. */
+void failover_time_close(FailoverTime *time, SimTime at);
+
+#endif
