@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 # rate.svg: client operations that ended, per second and by outcome.
 picture_title = "Client operations"
-picture_height = 405
-load scripts . "/style.gp"
+picture_height = 385
+load scripts . "/run_style.gp"
 
 set ylabel "operations per second" textcolor rgb INK offset 1, 0
 set grid y linecolor rgb "#DDDDDD"
@@ -23,19 +23,12 @@ OUTCOMES = "'metrics.csv' skip 1 using (middle($1)):($2 / bin) smooth frequency 
 set macros
 if (operations == 0) {
     set yrange [0:10]
-    set label 1 "no client operations" at graph 0.5, 0.5 center textcolor rgb GREY
-    if (faults == 0) {
-        plot NaN notitle
-    } else {
-        plot @BANDS, @LANES, NaN notitle
-    }
+    set label "no client operations" at graph 0.5, 0.5 center textcolor rgb GREY front
+    plot @SHADE, NaN notitle
 } else {
     set yrange [0:*]
-    set offsets 0, 0, graph 0.18, 0
-    if (faults == 0) {
-        plot @OUTCOMES
-    } else {
-        plot @BANDS, @OUTCOMES, @LANES
-    }
+    set offsets 0, 0, graph 0.04, 0
+    plot @SHADE, @OUTCOMES
 }
+unset multiplot
 unset output

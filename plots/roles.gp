@@ -6,16 +6,14 @@ set datafile separator ","
 has_roles = 0
 stats [*:*][*:*] 'roles.csv' using (has_roles = has_roles || ($0 > 0 && strcol(2) ne "4" && strcol(2) ne "5")) nooutput
 picture_title = has_roles ? "Roles and terms" : "Nodes up and down"
-picture_height = 180 + row_height * (nodes > 4 ? nodes : 4)
-load scripts . "/style.gp"
+picture_height = 160 + row_height * (nodes > 4 ? nodes : 4)
+load scripts . "/run_style.gp"
 
 # The key names nodes that are not members only if there are any.
 outside = 0
 stats [*:*][*:*] 'roles.csv' using (outside = outside || strcol(2) eq "6") nooutput
 
-# Room for the lanes of the faults.
-above = (nodes + 1) * lanes * lane
-set yrange [-(nodes + 0.6):(faults > 0 && name_faults ? 0.3 : -0.4) + above]
+set yrange [-(nodes + 0.6):-0.4]
 set ylabel "node" textcolor rgb INK offset -1, 0
 node_font = font_of(nodes > 30 ? 9 : 12)
 term_font = font_of(nodes > 30 ? 8 : 10)
@@ -24,16 +22,14 @@ do for [node = 1:nodes] {
     set ytics add (sprintf("n%d", node) -node)
 }
 
-colour(role) = role == 0 ? 0xA9D5F2 : role == 1 ? 0xF0E442 : \
+paint(role) = role == 0 ? 0xA9D5F2 : role == 1 ? 0xF0E442 : \
     role == 2 ? 0xE69F00 : role == 3 ? 0x0072B2 : role == 4 ? 0x555555 : \
     role == 5 ? 0x9FD9C6 : 0xDDDDDD
 half = 0.4
-# Even a very short role must be visible.
-ends(start, end) = end - start < sliver ? start + sliver : end
 # Label the terms for which there is room.
 fits(start, end) = end - start > seconds * 0.07
 
-roles(role) = sprintf("'roles.csv' skip 1 using ($2 == %d ? ($4 + $5) / 2e9 : NaN):(-$1):($4 / 1e9):(ends($4 / 1e9, $5 / 1e9)):(-$1 - half):(-$1 + half):(colour($2)) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle", role)
+roles(role) = sprintf("'roles.csv' skip 1 using ($2 == %d ? ($4 + $5) / 2e9 : NaN):(-$1):($4 / 1e9):(ends($4 / 1e9, $5 / 1e9)):(-$1 - half):(-$1 + half):(paint($2)) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle", role)
 # Rare and short roles are drawn last, above the others.
 ROWS = roles(6) . ", " . roles(5) . ", " . roles(0) . ", " . roles(4) . ", " . roles(3) . \
     ", " . roles(1) . ", " . roles(2)
@@ -56,16 +52,17 @@ before(text, mark) = strstrt(text, mark) > 0 ? text[1:strstrt(text, mark) - 1] :
 hits(whom, node) = (place = strstrt(" " . whom . " ", sprintf(" n%d ", node)), \
     place > 0 && (strstrt(whom, "|") == 0 || strstrt(whom[place:*], "|") > 0))
 shift(kind, package) = kind eq "pause" ? 0 : package eq "partition" ? -half : half
-reach(kind) = kind eq "pause" ? 0.27 : 0.08
+reach(kind) = kind eq "pause" ? 0.13 : 0.08
 MARKS = "for [node = 1:nodes] 'faults.csv' skip 1 using " . \
     "(hits(before(before(strcol(5), ':'), ' ('), node) ? ($3 / 1e9 + ends($3 / 1e9, $4 / 1e9)) / 2 : NaN):" . \
     "(shift(strcol(2), strcol(6)) - node):((ends($3 / 1e9, $4 / 1e9) - $3 / 1e9) / 2):(reach(strcol(2))):" . \
-    "(int('0x' . look(strcol(6))[2:7])) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle"
+    "(look(strcol(6))) with boxxyerror fillcolor rgb variable fillstyle solid noborder notitle"
 
 set macros
 if (faults == 0) {
     plot @ROWS, @TERMS, @KEY
 } else {
-    plot @BANDS, @ROWS, @MARKS, @TERMS, @KEY, @LANES
+    plot @SHADE, @ROWS, @MARKS, @TERMS, @KEY
 }
+unset multiplot
 unset output

@@ -11,6 +11,7 @@ libsim_a_SOURCES += %D%/report_timeline.c %D%/report_timeline.h
 libsim_a_SOURCES += %D%/report_words.c %D%/report_words.h
 libsim_a_SOURCES += %D%/chart_layout.c %D%/chart_layout.h
 libsim_a_SOURCES += %D%/plot_chart.c %D%/plot_chart.h
+libsim_a_SOURCES += %D%/plot_latency.c %D%/plot_latency.h
 libsim_a_SOURCES += %D%/report_chart.c %D%/report_chart.h
 
 # They deal with the real machine.

@@ -11,6 +11,7 @@
 
 #include "sim/report/gnuplot.h"
 #include "sim/report/plot_chart.h"
+#include "sim/report/plot_latency.h"
 #include "sim/report/report_data.h"
 #include "sim/util/json_text.h"
 
@@ -142,8 +143,14 @@ draw(const char *folder, const char *picture, const char *format,
     g_autofree char *interval = seconds_text(contents->interval_ns);
     const char *const arguments[] = {contents->title, times,    nodes, faults,
                                      operations,      interval, NULL};
+    g_autofree char *lines = g_build_filename(folder, PLOT_LATENCY_FILE, NULL);
+    bool good = strcmp(picture, "latency") != 0 ||
+                plot_latency_write(folder, contents->times.end, error);
 
-    return gnuplot_draw(folder, "draw.gp", picture, format, arguments, error);
+    good = good &&
+           gnuplot_draw(folder, "draw.gp", picture, format, arguments, error);
+    (void)remove(lines);
+    return good;
 }
 
 bool

@@ -25,10 +25,6 @@
 /* A larger picture is not put into the page. */
 #define PICTURE_MAX ((size_t)8 * 1024 * 1024)
 
-/* The legend names the kinds of faults. If there are more than this, it names
- * their packages. plots/style.gp has the same rule. */
-#define KINDS_MOST 12u
-
 static void put_head(GString *out, const ReportData *data);
 static void put_failures(GString *out, const ReportData *data);
 static void put_failure(GString *out, const ReportData *data,
@@ -390,7 +386,7 @@ put_timeline(GString *out, const ReportData *data)
             g_string_append_printf(
                 out, "<li><i style=\"background:var(--f-%s)\"></i>",
                 packages[i]);
-            html_text(out, strlen(kinds) <= KINDS_MOST ? kinds : packages[i]);
+            html_text(out, kinds);
             g_string_append(out, "</li>");
         }
     }

@@ -23,6 +23,10 @@
 #define HEAD_WIDTH 30.0
 #define LETTER     6.1 /* the average width of a letter */
 #define BOLD       6.9
+/* The most whole arrows side by side, and the most from one node to another.
+ * More would merge into a black area. */
+#define ARROWS_MAX  10u
+#define BETWEEN_MAX 3u
 
 typedef struct Row {
     SimTime at;
@@ -33,12 +37,19 @@ typedef struct Row {
     unsigned place;
 } Row;
 
+/* A whole arrow. */
+typedef struct Arrow {
+    NodeId from, to;
+    unsigned end; /* the place of the row at which it arrives */
+} Arrow;
+
 typedef struct Diagram {
     GString *out;
     const ReportData *data;
-    GArray *lines; /* ReportLine */
-    GArray *rows;  /* Row, all of them */
-    GArray *shown; /* unsigned: numbers of rows */
+    GArray *lines;  /* ReportLine */
+    GArray *rows;   /* Row, all of them */
+    GArray *shown;  /* unsigned: numbers of rows */
+    GArray *arrows; /* Arrow */
     double lane_width;
     unsigned left_out;
     bool clients; /* a row on the picture is about clients */
@@ -59,6 +70,10 @@ static void draw_sync(const Diagram *diagram, const Row *row,
 static void draw_messages(const Diagram *diagram, const Row *row);
 static void draw_send(const Diagram *diagram, const Row *row,
                       const ReportLine *line);
+static void draw_arrival(const Diagram *diagram, const Row *from,
+                         const ReportLine *sent, const Row *to,
+                         const ReportLine *arrived);
+static bool take_room(const Diagram *diagram, const Row *from, const Row *to);
 static bool is_said_before(const Diagram *diagram, const Row *row,
                            const ReportLine *line);
 static void draw_stub(const Diagram *diagram, const Row *row,
@@ -91,6 +106,7 @@ report_diagram(GString *out, const ReportData *data)
     diagram.lines = g_array_new(FALSE, TRUE, sizeof(ReportLine));
     diagram.rows = g_array_new(FALSE, TRUE, sizeof(Row));
     diagram.shown = g_array_new(FALSE, TRUE, sizeof(unsigned));
+    diagram.arrows = g_array_new(FALSE, TRUE, sizeof(Arrow));
     diagram.lane_width = MIN(LANES_ROOM / (data->node_count + 1), LANE_MAX);
     read_lines(&diagram);
     group_rows(&diagram);
@@ -119,8 +135,10 @@ report_diagram(GString *out, const ReportData *data)
         draw_verdict(&diagram);
         draw_onset(&diagram);
         g_string_append(out, "</svg></div>\n<p class=\"note\">");
-        g_string_append(out, "Each row is an event. The distance between rows "
-                             "does not show time.");
+        g_string_append(out,
+                        "Each row is an event. The distance between rows "
+                        "does not show time. Where messages crowd, an arrow "
+                        "has only its tip until you point at it.");
         if (diagram.left_out > 0) {
             g_string_append_printf(out, " %u %s left out.", diagram.left_out,
                                    diagram.left_out == 1
@@ -132,6 +150,7 @@ report_diagram(GString *out, const ReportData *data)
     g_array_unref(diagram.lines);
     g_array_unref(diagram.rows);
     g_array_unref(diagram.shown);
+    g_array_unref(diagram.arrows);
     return any;
 }
 
@@ -402,6 +421,7 @@ draw_send(const Diagram *diagram, const Row *row, const ReportLine *line)
 {
     double x = lane_x(diagram, row->cell), y = row_y(row);
     double far = lane_x(diagram, line->event.peer);
+    double end_x = x + (far - x) * 0.62, end_y = y + ROW_HEIGHT * 0.62;
     unsigned arrivals = 0;
 
     if (line->event.peer > diagram->data->node_count) {
@@ -412,9 +432,6 @@ draw_send(const Diagram *diagram, const Row *row, const ReportLine *line)
         return;
     }
     if (line->event.lost_size > 0) {
-        double end_x = x + (far - x) * 0.62;
-        double end_y = y + ROW_HEIGHT * 0.62;
-
         open_arrow(diagram, "lost", line, NULL);
         g_string_append_printf(
             diagram->out,
@@ -429,32 +446,74 @@ draw_send(const Diagram *diagram, const Row *row, const ReportLine *line)
         for (unsigned j = 0;
              later->cell == line->event.peer && j < later->count; j++) {
             const ReportLine *other = line_of(diagram, later, j);
-            bool dropped = other->event.kind == REPORT_DROP;
 
-            if ((dropped || other->event.kind == REPORT_RECEIVE) &&
+            if ((other->event.kind == REPORT_DROP ||
+                 other->event.kind == REPORT_RECEIVE) &&
                 same_message(&line->event, &other->event)) {
-                open_arrow(diagram, dropped ? "lost" : "arrived", line, other);
-                g_string_append_printf(
-                    diagram->out, "<path d=\"M%.1f %.1fL%.1f %.1f\"/>", x, y,
-                    far + (far > x ? -5 : 5), row_y(later));
-                if (dropped) {
-                    g_string_append_printf(diagram->out,
-                                           "<path class=\"cross\" d=\"M%.1f "
-                                           "%.1fl8 8m0 -8l-8 8\"/>",
-                                           far - 4 + (far > x ? -5 : 5),
-                                           row_y(later) - 4);
-                }
-                g_string_append(diagram->out, "</g>\n");
+                draw_arrival(diagram, row, line, later, other);
                 arrivals++;
             }
         }
     }
-    if (arrivals == 0 && !is_said_before(diagram, row, line)) {
+    /* The trace does not tell when the handshake of a stream arrives. */
+    if (arrivals == 0 && !is_said_before(diagram, row, line) &&
+        g_strstr_len(line->text, (gssize)line->size, " of stream ") == NULL) {
         open_arrow(diagram, "flying", line, NULL);
         g_string_append_printf(diagram->out,
                                "<path d=\"M%.1f %.1fL%.1f %.1f\"/></g>\n", x, y,
-                               far, bottom(diagram) + 14);
+                               end_x, end_y);
     }
+}
+
+static void
+draw_arrival(const Diagram *diagram, const Row *from, const ReportLine *sent,
+             const Row *to, const ReportLine *arrived)
+{
+    bool dropped = arrived->event.kind == REPORT_DROP;
+    bool whole = take_room(diagram, from, to);
+    double x = lane_x(diagram, from->cell), y = row_y(to);
+    double side = lane_x(diagram, to->cell) > x ? -1 : 1;
+    double tip = lane_x(diagram, to->cell) + side * 5;
+
+    open_arrow(diagram, dropped ? "lost" : "arrived", sent, arrived);
+    g_string_append_printf(diagram->out, "<path %sd=\"M%.1f %.1fL%.1f %.1f\"/>",
+                           whole ? "" : "class=\"shaft\" ", x, row_y(from), tip,
+                           y);
+    if (!whole) {
+        g_string_append_printf(
+            diagram->out, "<path class=\"tip\" d=\"M%.1f %.1fL%.1f %.1f\"/>",
+            tip + side * 14, y - 9, tip, y);
+    }
+    if (dropped) {
+        g_string_append_printf(
+            diagram->out,
+            "<path class=\"cross\" d=\"M%.1f %.1fl8 8m0 -8l-8 8\"/>", tip - 4,
+            y - 4);
+    }
+    g_string_append(diagram->out, "</g>\n");
+}
+
+/* Returns true if there is room for a whole arrow, and then notes it. Arrows
+ * come in the order of their beginnings. */
+static bool
+take_room(const Diagram *diagram, const Row *from, const Row *to)
+{
+    const Arrow fresh = {from->cell, to->cell, to->place};
+    unsigned all = 0, between = 0;
+
+    for (unsigned i = 0; i < diagram->arrows->len; i++) {
+        const Arrow *arrow = &g_array_index(diagram->arrows, Arrow, i);
+
+        if (arrow->end > from->place) {
+            all++;
+            between += arrow->from == fresh.from && arrow->to == fresh.to;
+        }
+    }
+    if (all >= ARROWS_MAX || between >= BETWEEN_MAX) {
+        return false;
+    }
+    g_array_append_val(diagram->arrows, fresh);
+    return true;
 }
 
 /* Returns true if a similar message to the same node at the same moment was

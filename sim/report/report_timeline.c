@@ -16,7 +16,9 @@
 #define PLOT_WIDTH   (WIDTH - LEFT - RIGHT)
 #define FAULT_HEIGHT 17u
 #define AXIS_HEIGHT  34u
-#define LANES_MAX    32u
+#define LANES_ROOM   832u /* lanes of faults get thinner to fit into it */
+#define LANE_LEAST   4u
+#define LANE_NAMED   13u /* a thinner lane has no room for names */
 #define LETTER       6.1 /* the average width of a letter */
 #define TICKS_MAX    9u
 #define CROWD        4000u /* with more bands, the shortest are left out */
@@ -36,7 +38,7 @@ typedef struct Timeline {
     unsigned *lane_of;    /* by fault */
     GArray *rows;         /* Row */
     unsigned *row_of;     /* by node */
-    unsigned node_height, nodes_top, axis_top;
+    unsigned fault_height, node_height, nodes_top, axis_top;
 } Timeline;
 
 static void pack_nodes(Timeline *timeline);
@@ -68,7 +70,9 @@ report_timeline(GString *out, const ReportData *data)
     timeline.lane_of = g_new0(unsigned, data->faults->len + 1);
     pack_faults(&timeline);
     pack_nodes(&timeline);
-    timeline.nodes_top = 22 + timeline.fault_lanes * FAULT_HEIGHT +
+    timeline.fault_height = CLAMP(LANES_ROOM / MAX(timeline.fault_lanes, 1),
+                                  LANE_LEAST, FAULT_HEIGHT);
+    timeline.nodes_top = 22 + timeline.fault_lanes * timeline.fault_height +
                          (timeline.fault_lanes > 0 ? 8 : 0);
     timeline.node_height = timeline.rows->len > NODES_MAX ? 11
                            : timeline.rows->len > 12      ? 17
@@ -140,11 +144,11 @@ pack_nodes(Timeline *timeline)
 static void
 pack_faults(Timeline *timeline)
 {
-    SimTime free_from[LANES_MAX] = {0};
+    g_autofree SimTime *free_from = g_new0(SimTime, CROWD);
     const GArray *faults = timeline->data->faults;
     double gap = timeline->span / 300;
 
-    for (unsigned i = 0; i < faults->len; i++) {
+    for (unsigned i = 0; i < MIN(faults->len, CROWD); i++) {
         const ReportFault *fault = &g_array_index(faults, ReportFault, i);
         unsigned before = i;
         unsigned lane = 0;
@@ -155,8 +159,7 @@ pack_faults(Timeline *timeline)
         if (before > 0) {
             lane = timeline->lane_of[before - 1];
         }
-        while (before == 0 && lane < LANES_MAX - 1 &&
-               free_from[lane] > fault->start) {
+        while (before == 0 && free_from[lane] > fault->start) {
             lane++;
         }
         free_from[lane] = fault->end + (SimTime)gap;
@@ -185,14 +188,10 @@ draw_faults(const Timeline *timeline)
                                "</text>\n",
                                LEFT - 8);
     }
-    for (unsigned i = 0; i < faults->len; i++) {
+    for (unsigned i = 0; i < MIN(faults->len, CROWD); i++) {
         const ReportFault *fault = &g_array_index(faults, ReportFault, i);
-        double y = 22 + (double)timeline->lane_of[i] * FAULT_HEIGHT;
-
-        if (i >= CROWD) {
-            break;
-        }
-
+        unsigned height = timeline->fault_height;
+        double y = 22 + (double)timeline->lane_of[i] * height;
         char number[24];
         const char *package = nemesis_of(fault_kind_find(fault->kind));
         g_autofree char *class = g_strdup_printf("fault f-%s", package);
@@ -209,11 +208,15 @@ draw_faults(const Timeline *timeline)
             html_time(out, fault->end, false);
         }
         g_string_append(out, "</title>");
-        put_bar(timeline, class, fault->start, fault->end, y, FAULT_HEIGHT - 3);
-        put_label(timeline, on, fault->start, fault->end, y + 11, label, 0);
-        g_snprintf(number, sizeof(number), "#%" PRIu64, fault->line);
-        put_label(timeline, on, fault->start, fault->end, y + 11, number,
-                  room_of(label));
+        put_bar(timeline, class, fault->start, fault->end, y,
+                height >= LANE_NAMED ? height - 2 : height - 1);
+        if (height >= LANE_NAMED) {
+            y += height / 2.0 + 2.5;
+            put_label(timeline, on, fault->start, fault->end, y, label, 0);
+            g_snprintf(number, sizeof(number), "#%" PRIu64, fault->line);
+            put_label(timeline, on, fault->start, fault->end, y, number,
+                      room_of(label));
+        }
         g_string_append(out, "</g>\n");
     }
 }

@@ -68,18 +68,44 @@ marks() {
 [ "$(marks 'n1 | n2 n3 | n4 n5')" -eq $(($(marks 'n1 (not among n2 n3)') + 2)) ] ||
     fail "roles.svg does not mark the nodes of a partition"
 
-# Latencies of 3 and 200 ms: the numbers of the axis are far enough apart for
+# Latencies of 3 and 300 ms: the numbers of the axis are far enough apart for
 # their text.
 mkdir "$folder/decades"
 cp "$folder/calm"/*.csv "$folder/calm/run.json" "$folder/decades"
 printf '%s\n' "$(head -n 1 "$folder/calm/operations.csv")" \
-    100000000,103000000,1,0,4 200000000,400000000,1,0,4 \
+    100000000,103000000,1,0,4 200000000,500000000,1,0,4 \
     >"$folder/decades/operations.csv"
 ./seedbed plot "$folder/decades" >/dev/null || fail "decades: no pictures"
 numbers=$(grep -oE '>(<tspan[^>]*>)? *[0-9]+ *<' "$folder/decades/latency.svg" |
     tr -dc '0-9\n' | head -n 8 | paste -sd ' ')
 [ "$numbers" = "2 5 10 20 50 100 200 500" ] ||
     fail "decades: the axis has the numbers $numbers"
+
+# An operation that is open for long does not change the axis.
+axis() {
+    grep -oE '>(<tspan[^>]*>)? *[0-9]+ *<' "$folder/decades/latency.svg" |
+        tr -dc '0-9\n' | paste -sd ' '
+}
+before=$(axis)
+echo 1000,900000000000,0,0,5, >>"$folder/decades/operations.csv"
+./seedbed plot "$folder/decades" >/dev/null || fail "open: no pictures"
+[ "$(axis)" = "$before" ] || fail "open: the axis has the numbers $(axis)"
+grep -q 'off the scale' "$folder/decades/latency.svg" || fail "open: no word"
+
+# Each region has a line. The lines place operations at their beginning: these
+# begin in one interval of 20 ms and end in others.
+printf '%s\n' invoke_ns,end_ns,outcome,operation,process,region \
+    100000000,200000000,1,0,4,east 110000000,410000000,1,0,5,east \
+    100000000,107000000,1,0,6,west 100000000,900000000,3,0,7,west \
+    >"$folder/decades/operations.csv"
+cp -r "$SEEDBED_PLOTS" "$folder/scripts"
+chmod -R u+w "$folder/scripts"
+echo 'system "cp latency.lines.partial lines"' >>"$folder/scripts/latency.gp"
+SEEDBED_PLOTS=$folder/scripts ./seedbed plot "$folder/decades" >/dev/null
+[ "$(grep -v NaN "$folder/decades/lines" | cut -d, -f1-3 | paste -sd ' ')" = \
+    '"east",0.1,200 "east",0.12,200 "west",0.1,7 "west",0.12,7' ] ||
+    fail "regions: $(grep -v NaN "$folder/decades/lines")"
+grep -q 'p50, west' "$folder/decades/latency.svg" || fail "regions: no name"
 
 # What is no run, or not all of one, is the user's mistake: one line, and no
 # picture. file, what is in it (nothing: there is none), what is said

@@ -141,11 +141,26 @@ has "$folder/words/report.html" '</i>crash</li>'
 has "$folder/words/report.html" '</i>link</li>'
 if command -v gnuplot >/dev/null; then
     for picture in roles latency rate; do
-        for word in 'partition, crash' failed began; do
+        for word in partition crash link failed began; do
             has "$folder/words/$picture.svg" ">$word<"
         done
     done
 fi
+
+# Seventy faults at once get a lane each. A clog releases dozens of messages at
+# once, of which only a few get whole arrows.
+faults=$(seq 70 | sed 's/.*/{at: & ms, kind: slow, nodes: n1, amount: 1 us},/')
+"$seedbed" run "$source/tests/scenarios/raft-steady.yaml" --quiet --trace text \
+    --out "$folder/crowd" --set 'expect={}' --set 'duration=2001 ms' \
+    --set 'clients=[]' --set 'nodes.config.heartbeat=10 ms' --set "faults.timed=[
+        $faults {at: 1900 ms, kind: clog, nodes: leader, for: 100 ms}]"
+"$seedbed" report "$folder/crowd" --quiet
+page=$folder/crowd/report.html
+judge "$page"
+[ "$(grep -o 'class="z fault [^>]* y="[0-9]*"' "$page" | sed 's/.* y=//' |
+    sort -u | wc -l)" -eq 71 ] || fail "faults share a lane"
+[ "$(grep -c 'class="tip"' "$page")" -ge 20 ] || fail "too many whole arrows"
+has "$page" '</i>slow</li>'
 
 # A client is no node.
 if "$seedbed" run "$source/tests/scenarios/echo-clients.yaml" --quiet \
