@@ -13,6 +13,7 @@
 #include "sim/run/run_files.h"
 #include "sim/run/run_folder.h"
 #include "sim/util/build_id.h"
+#include "sim/util/shell_word.h"
 
 typedef struct ReplayOptions {
     const char *until, *gdb; /* borrowed */
@@ -31,6 +32,7 @@ typedef struct Replay {
     FILE *out; /* for everything but --json */
 } Replay;
 
+static RunFolder *load(const char *path, const char *program);
 static int replay_folder(Replay *replay, SimTime until, NodeId gdb);
 static bool judge_options(const ReplayOptions *given, SimTime *until,
                           NodeId *gdb);
@@ -51,6 +53,7 @@ cmd_replay(int argc, char **argv)
     ReplayOptions given = {0};
     g_autofree char *until_text = NULL;
     g_autofree char *gdb_text = NULL;
+    g_autofree char *program = NULL;
     g_auto(GStrv) traces = NULL;
     g_auto(GStrv) captures = NULL;
     const GOptionEntry entries[] = {
@@ -62,6 +65,9 @@ cmd_replay(int argc, char **argv)
          "report what happens while it runs, with virtual and real time", NULL},
         {"gdb", 'g', 0, G_OPTION_ARG_STRING, &gdb_text,
          "run this node in its own process, under gdb", "NODE"},
+        {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
+         "run this node program instead of the run's, such as a new build",
+         "FILE"},
         {"trace", 0, 0, G_OPTION_ARG_STRING_ARRAY, &traces,
          "write the trace into DIR; may be repeated",
          "text|binary|perfetto|shiviz"},
@@ -76,7 +82,6 @@ cmd_replay(int argc, char **argv)
     g_autoptr(RunFolder) folder = NULL;
     SimTime until;
     NodeId gdb;
-    GError *error = NULL;
     char *operands[1];
     int status;
 
@@ -90,10 +95,8 @@ cmd_replay(int argc, char **argv)
     if (!judge_options(&given, &until, &gdb)) {
         return RUN_BAD_ARGUMENTS;
     }
-    folder = run_folder_load(operands[0], &error);
+    folder = load(operands[0], program);
     if (folder == NULL) {
-        command_complain("replay", "%s", error->message);
-        g_error_free(error);
         return RUN_BAD_ARGUMENTS;
     }
     run_folder_options(folder, &replay->options);
@@ -105,6 +108,30 @@ cmd_replay(int argc, char **argv)
     replay->folder = folder;
     replay->out = given.print_trace ? stderr : stdout;
     return replay_folder(replay, until, gdb);
+}
+
+/* Returns NULL after one line if the run cannot be repeated. */
+static RunFolder *
+load(const char *path, const char *program)
+{
+    g_autoptr(RunFolder) folder = NULL;
+    g_autoptr(GError) error = NULL;
+
+    if (program != NULL && !g_file_test(program, G_FILE_TEST_IS_REGULAR)) {
+        command_complain("replay",
+                         "--program: found '%s', expected the file of a shared "
+                         "object or an executable",
+                         program);
+        return NULL;
+    }
+    folder = run_folder_load(path, program, &error);
+    if (folder == NULL || folder->code.problem != NULL) {
+        command_complain("replay", "%s",
+                         folder != NULL ? folder->code.problem
+                                        : error->message);
+        return NULL;
+    }
+    return g_steal_pointer(&folder);
 }
 
 /* Returns the exit code: that of the verdict if both runs are the same, else
@@ -285,6 +312,16 @@ say_changes(const Replay *replay)
                 "%s, the program of the nodes, has changed since the run\n",
                 folder->program);
     }
+    if (folder->code.changed != NULL) {
+        g_autoptr(GString) option = g_string_new("--program");
+
+        shell_word(option, folder->code.changed);
+        fprintf(
+            replay->out,
+            "%s, the program of the nodes, has changed since the run\n"
+            "the nodes run the stored copy; for the changed program, add %s\n",
+            folder->code.changed, option->str);
+    }
 }
 
 static void
@@ -399,7 +436,11 @@ print_json(const Replay *replay)
     MEMBER("folder_build", string, replay->folder->build);
     MEMBER("scenario_edited", boolean, replay->folder->scenario_edited);
     MEMBER("plan_edited", boolean, replay->folder->plan_edited);
-    MEMBER("program_changed", boolean, replay->folder->program != NULL);
+    MEMBER("program_changed", boolean,
+           replay->folder->program != NULL ||
+               replay->folder->code.changed != NULL);
+    MEMBER("program_stored", boolean,
+           replay->folder->code.copies[STORED_CODE_PROGRAM] != NULL);
     MEMBER("checkpoints_alike", int, replay->result.checkpoints_alike);
     MEMBER("checkpoints", int, replay->folder->checkpoints->len);
     json_builder_set_member_name(json, "difference");

@@ -3,8 +3,8 @@
 #include <stdio.h>
 
 #include "sim/cmd/command.h"
-#include "sim/protocols/external/external_companion.h"
 #include "sim/report/report.h"
+#include "sim/run/run_folder.h"
 #include "sim/util/shell_word.h"
 
 int
@@ -24,7 +24,8 @@ cmd_report(int argc, char **argv)
                        1, operands, &status)) {
         return status;
     }
-    external_companion_use_of(operands[0]);
+    /* Loads the companion, which has names for the page. */
+    run_folder_free(run_folder_load(operands[0], NULL, NULL));
     replay = shell_word_replay_anywhere(operands[0]);
     if (!report_write(operands[0], replay, &error)) {
         status = g_error_matches(error, REPORT_ERROR, REPORT_ERROR_NO_RUN)

@@ -415,7 +415,7 @@ compare_again(Verify *work, const char *folder, bool *different)
         cells[i].verdict = cells[i].out = NULL;
         status = run_cell(work, &cells[i], out);
         if (status == 0) {
-            sides[i] = run_folder_load(out, &error);
+            sides[i] = run_folder_load(out, NULL, &error);
         }
         cell_clear(&cells[i]);
         if (status == 0 && sides[i] == NULL) {

@@ -457,6 +457,10 @@ trace_of(const RunFolder *folder, char name, char *scratch, GString *out,
                                folder->path);
         return NULL;
     }
+    if (folder->code.problem != NULL) {
+        g_set_error_literal(error, RUN_ERROR, 0, folder->code.problem);
+        return NULL;
+    }
     result = g_new0(RunResult, 1);
     run_folder_options(folder, &options);
     options.no_folder = false;

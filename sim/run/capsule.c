@@ -9,6 +9,7 @@
 
 #include "sim/checks/charts.h"
 #include "sim/report/report.h"
+#include "sim/run/stored_code.h"
 #include "sim/scenario/scenario_input.h"
 #include "sim/util/backtrace.h"
 #include "sim/util/build_id.h"
@@ -54,7 +55,13 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
     }
     result->scenario_hash = capsule_hash(scenario_path);
     result->plan_hash = capsule_hash(plan_path);
-    result->program_hash = program != NULL ? capsule_hash(program) : 0;
+    result->program_hash =
+        stored_code_hash(scenario, folder, STORED_CODE_PROGRAM);
+    if (result->program_hash == 0 && program != NULL) {
+        result->program_hash = capsule_hash(program);
+    }
+    result->companion_hash =
+        stored_code_hash(scenario, folder, STORED_CODE_COMPANION);
     json = run_json(options, result);
     good = write_text(folder, "run.json", json, error);
     if (good && result->verdict == RUN_VIOLATED) {
@@ -246,5 +253,6 @@ capsule_made(const char *name)
         return true;
     }
     /* These are copied from the scenario. */
-    return g_str_has_suffix(name, ".dist") || scenario_input_is_copy(name);
+    return g_str_has_suffix(name, ".dist") || scenario_input_is_copy(name) ||
+           stored_code_is_part(name);
 }

@@ -15,6 +15,7 @@ libsim_a_SOURCES += %D%/run_observer.c %D%/run_observer.h
 libsim_a_SOURCES += %D%/run_output.c %D%/run_output.h
 libsim_a_SOURCES += %D%/run_watch.c %D%/run_watch.h
 libsim_a_SOURCES += %D%/signature.c %D%/signature.h
+libsim_a_SOURCES += %D%/stored_code.c %D%/stored_code.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/run

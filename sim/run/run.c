@@ -22,6 +22,7 @@
 #include "sim/run/run_files.h"
 #include "sim/run/run_observer.h"
 #include "sim/run/run_watch.h"
+#include "sim/run/stored_code.h"
 #include "sim/util/build_id.h"
 #include "sim/util/heap.h"
 #include "sim/util/real_clock.h"
@@ -154,6 +155,11 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
         }
         whole_dir_spare(dir, capsule_made, result->kept, sizeof(result->kept));
         work.folder = whole_dir_path(dir);
+        /* Before the run, because a build may replace the files meanwhile. */
+        if (!stored_code_write(scenario, work.folder, error)) {
+            status = RUN_INTERNAL;
+            goto out;
+        }
     }
     work.scenario = scenario;
     work.plan = plan;

@@ -171,9 +171,9 @@ typedef struct RunResult {
     char crash[6144];         /* how and where a node crashed, or "" */
     /* Client programs that never succeeded while others did, or "". */
     char unserved[256];
-    /* Hashes of scenario.yaml, plan.yaml and the file of the node program. 0:
-     * there is none. */
-    uint64_t scenario_hash, plan_hash, program_hash;
+    /* Hashes of scenario.yaml, plan.yaml and the files of node program and
+     * companion. 0: there is none. */
+    uint64_t scenario_hash, plan_hash, program_hash, companion_hash;
     char out[1024]; /* the run folder, or "" */
     /* The new path of an earlier run folder to which somebody had added files,
      * or which is of another scenario; or "". */

@@ -26,7 +26,8 @@ static bool read_object(RunFolder *folder, JsonObject *object,
 static bool read_bugs(RunFolder *folder, JsonObject *object);
 static void read_hashes(RunFolder *folder, JsonObject *object);
 static uint64_t hash_member(JsonObject *object, const char *name);
-static bool find_program(RunFolder *folder, GError **error);
+static void find_code(RunFolder *folder, const Scenario *scenario,
+                      const char *program);
 static void read_violation(RunFolder *folder, JsonObject *object);
 static bool text_member(JsonObject *object, const char *name,
                         const char **text);
@@ -39,7 +40,7 @@ static bool word_member(JsonObject *object, const char *name,
 static bool has_file(const RunFolder *folder, const char *path, GError **error);
 
 RunFolder *
-run_folder_load(const char *path, GError **error)
+run_folder_read(const char *path, GError **error)
 {
     g_autoptr(RunFolder) folder = g_new0(RunFolder, 1);
     g_autofree char *json = g_build_filename(path, "run.json", NULL);
@@ -54,7 +55,6 @@ run_folder_load(const char *path, GError **error)
                     "%s: found no folder, expected a run folder", path);
         return NULL;
     }
-    external_companion_use_of(path);
     if (!has_file(folder, json, error) || !read_json(folder, json, error) ||
         !has_file(folder, folder->scenario_path, error) ||
         !has_file(folder, folder->plan_path, error) ||
@@ -62,7 +62,7 @@ run_folder_load(const char *path, GError **error)
         return NULL;
     }
     folder->checkpoints = digest_checkpoints_load(checkpoints, error);
-    if (folder->checkpoints == NULL || !find_program(folder, error)) {
+    if (folder->checkpoints == NULL) {
         return NULL;
     }
     if (!g_file_test(folder->trace_path, G_FILE_TEST_IS_REGULAR)) {
@@ -71,31 +71,66 @@ run_folder_load(const char *path, GError **error)
     return g_steal_pointer(&folder);
 }
 
-/* Sets folder->program if the nodes' program is a file that has changed since
- * the run. */
-static bool
-find_program(RunFolder *folder, GError **error)
+RunFolder *
+run_folder_load(const char *path, const char *program, GError **error)
 {
+    g_autoptr(RunFolder) folder = run_folder_read(path, error);
     Scenario *scenario;
-    const char *program;
 
-    if (folder->program_hash == 0) {
-        return true;
+    if (folder == NULL) {
+        return NULL;
     }
-    scenario =
-        scenario_load(folder->scenario_path, NULL, 0, folder->seed, error);
-    if (scenario == NULL) {
-        return false;
+    /* A scenario or a companion that cannot be used is no error yet, because
+     * stored traces can be read without them. Repeating the run reports it. */
+    scenario = run_folder_scenario(folder, NULL);
+    if (scenario != NULL) {
+        find_code(folder, scenario, program);
+        scenario_free(scenario);
+        stored_code_warn(&folder->code);
+        scenario = run_folder_scenario(folder, NULL);
     }
-    program = capsule_program(scenario->program, folder->isolation);
-    if (program != NULL && !g_file_test(program, G_FILE_TEST_EXISTS)) {
-        folder->missing = g_strdup(program);
-    } else if (program != NULL &&
-               capsule_hash(program) != folder->program_hash) {
-        folder->program = g_strdup(program);
+    if (scenario != NULL) {
+        (void)external_companion_use(scenario, NULL);
+        scenario_free(scenario);
     }
-    scenario_free(scenario);
-    return true;
+    return g_steal_pointer(&folder);
+}
+
+static void
+find_code(RunFolder *folder, const Scenario *scenario, const char *program)
+{
+    StoredCode *code = &folder->code;
+    uint64_t hash = folder->hashes[STORED_CODE_PROGRAM];
+    const char *used = program;
+
+    if (program != NULL) {
+        stored_code_choose(code, program);
+    } else {
+        stored_code_find(code, scenario, folder->path, STORED_CODE_PROGRAM,
+                         hash);
+        used = capsule_program(scenario->program, folder->isolation);
+    }
+    /* Today's program goes with today's companion, if there is one. */
+    if (program == NULL || scenario->companion == NULL ||
+        !g_file_test(scenario->companion, G_FILE_TEST_EXISTS)) {
+        stored_code_find(code, scenario, folder->path, STORED_CODE_COMPANION,
+                         folder->hashes[STORED_CODE_COMPANION]);
+    }
+    if (used != NULL && code->copies[STORED_CODE_PROGRAM] == NULL &&
+        (hash != 0 || program != NULL) &&
+        g_file_test(used, G_FILE_TEST_EXISTS) && capsule_hash(used) != hash) {
+        folder->program = g_strdup(used);
+    }
+}
+
+Scenario *
+run_folder_scenario(const RunFolder *folder, GError **error)
+{
+    char **sets = folder->code.sets;
+
+    return scenario_load(folder->scenario_path, (const char *const *)sets,
+                         sets != NULL ? g_strv_length(sets) : 0, folder->seed,
+                         error);
 }
 
 static bool
@@ -211,7 +246,9 @@ read_hashes(RunFolder *folder, JsonObject *object)
     folder->scenario_edited =
         scenario != 0 && scenario != capsule_hash(folder->scenario_path);
     folder->plan_edited = plan != 0 && plan != capsule_hash(folder->plan_path);
-    folder->program_hash = hash_member(object, "program_hash");
+    folder->hashes[STORED_CODE_PROGRAM] = hash_member(object, "program_hash");
+    folder->hashes[STORED_CODE_COMPANION] =
+        hash_member(object, "companion_hash");
 }
 
 static uint64_t
@@ -324,6 +361,7 @@ run_folder_options(const RunFolder *folder, RunOptions *options)
 {
     run_options_init(options);
     options->scenario = folder->scenario_path;
+    options->sets = folder->code.sets;
     options->plan = folder->plan_path;
     options->seed = folder->seed;
     options->isolation = folder->isolation;
@@ -350,6 +388,10 @@ run_folder_command(const RunFolder *folder, const char *verb, const char *plan)
     shell_word(text, folder->scenario_path);
     g_string_append_printf(text, " --seed %" PRIu64 " --plan", folder->seed);
     shell_word(text, plan);
+    for (char **set = folder->code.sets; set != NULL && *set != NULL; set++) {
+        g_string_append(text, " --set");
+        shell_word(text, *set);
+    }
     for (char **bug = folder->bugs; bug != NULL && *bug != NULL; bug++) {
         g_string_append_printf(text, " --bug %s", *bug);
     }
@@ -387,7 +429,7 @@ run_folder_free(RunFolder *folder)
     g_free(folder->onset);
     g_free(folder->build);
     g_free(folder->program);
-    g_free(folder->missing);
+    stored_code_clear(&folder->code);
     if (folder->checkpoints != NULL) {
         g_array_unref(folder->checkpoints);
     }

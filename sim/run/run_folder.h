@@ -4,7 +4,7 @@
 #ifndef SEEDBED_RUN_FOLDER_H
 #define SEEDBED_RUN_FOLDER_H
 
-#include "sim/run/run.h"
+#include "sim/run/stored_code.h"
 
 typedef struct RunFolder {
     char *path;
@@ -28,16 +28,25 @@ typedef struct RunFolder {
     char *build;
     /* What has changed since the run, as far as run.json shows. */
     bool scenario_edited, plan_edited;
-    uint64_t program_hash; /* 0: the program is in the build */
-    char *program;         /* the nodes' program file, if it has changed */
-    char *missing;         /* the nodes' program file, if it is missing */
-    GArray *checkpoints;   /* of DigestCheckpoint */
+    uint64_t hashes[STORED_CODE_PARTS]; /* 0: the part is no file */
+    StoredCode code;
+    char *program;       /* of a repetition, if the run had another one */
+    GArray *checkpoints; /* of DigestCheckpoint */
 } RunFolder;
 
 /* Reads the run folder at @path. The caller owns the result. On an error,
  * returns NULL and sets @error to one line that names the file and what is
- * wrong with it. */
-RunFolder *run_folder_load(const char *path, GError **error);
+ * wrong with it. Runs none of the user's code. */
+RunFolder *run_folder_read(const char *path, GError **error);
+/* Like run_folder_read(), but also chooses the files that repeat the run, and
+ * loads its companion, so that messages can be described. Warns on standard
+ * error before it uses code from the folder. If @program is not NULL, the nodes
+ * run this file. */
+RunFolder *run_folder_load(const char *path, const char *program,
+                           GError **error);
+/* Loads the scenario of @folder, with the files that repeat the run. The caller
+ * owns it. On an error, returns NULL and sets @error. */
+Scenario *run_folder_scenario(const RunFolder *folder, GError **error);
 void run_folder_free(RunFolder *folder);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(RunFolder, run_folder_free)
 

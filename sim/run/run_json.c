@@ -98,6 +98,7 @@ run_json(const RunOptions *options, const RunResult *result)
     json_hash(json, "scenario_hash", result->scenario_hash);
     json_hash(json, "plan_hash", result->plan_hash);
     json_hash(json, "program_hash", result->program_hash);
+    json_hash(json, "companion_hash", result->companion_hash);
     MEMBER("replay", string, command);
     json_builder_end_object(json);
     return json_text(json);

@@ -132,7 +132,7 @@ load_earlier(const ShrinkOptions *options)
     g_autofree char *path = place_of(options);
     g_autoptr(GError) error = NULL;
     g_autoptr(RunFolder) folder =
-        options->no_folder ? NULL : run_folder_load(path, &error);
+        options->no_folder ? NULL : run_folder_load(path, NULL, &error);
 
     return folder == NULL ? NULL : trials_one_load(folder, NULL);
 }

@@ -336,7 +336,7 @@ trials_judge(const TrialsConfig *config, const RunResult *result,
 RunFolder *
 trials_folder(const char *path, TrialsConfig *config, GError **error)
 {
-    g_autoptr(RunFolder) folder = run_folder_load(path, error);
+    g_autoptr(RunFolder) folder = run_folder_load(path, NULL, error);
 
     if (folder == NULL) {
         return NULL;
@@ -348,10 +348,8 @@ trials_folder(const char *path, TrialsConfig *config, GError **error)
             run_verdict_name(folder->verdict));
         return NULL;
     }
-    if (folder->missing != NULL) {
-        g_set_error(error, TRIALS_ERROR, 0,
-                    "%s: cannot load its program %s: no such file", path,
-                    folder->missing);
+    if (folder->code.problem != NULL) {
+        g_set_error_literal(error, TRIALS_ERROR, 0, folder->code.problem);
         return NULL;
     }
     if (!run_bugs(folder->bugs, error)) {
@@ -418,8 +416,7 @@ trials_one_load(const RunFolder *folder, GError **error)
     Plan *plan;
 
     trial->seed = folder->seed;
-    scenario = trial->scenario =
-        scenario_load(folder->scenario_path, NULL, 0, folder->seed, error);
+    scenario = trial->scenario = run_folder_scenario(folder, error);
     if (scenario == NULL) {
         trials_one_free(trial);
         return NULL;

@@ -84,14 +84,14 @@ expect 1 "$seedbed" run crash.yaml --out run --trace text --trace binary \
     --trace perfetto --trace shiviz --capture pcap --capture pcapng
 section "$page" "RUN FOLDER" |
     awk 'tag { print } { tag = /^\.TP/ }' | tr -d '",' |
-    grep -oE '[a-z_*]+\.[a-z-]+(\.zst)?' | sort >named
+    grep -oE '[a-z_*]+\.[a-z-]+(\.zst)?|[a-z]+/' | tr -d / | sort >named
 for file in run/*; do
     grep -qxF "${file#run/}" named || fail "seedbed(1) does not name $file"
 done
 while read -r file; do
     case $file in
     # Only some runs leave these, and pictures need gnuplot.
-    linearizability.* | charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
+    linearizability.* | companion | charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
     *) [ -e "run/$file" ] || fail "seedbed(1) names $file, which is not there" ;;
     esac
 done <named

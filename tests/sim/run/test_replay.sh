@@ -261,8 +261,10 @@ sed 's|program: .*|program: ./near.so}|' own.yaml >far/own.yaml
 expect 0 "$seedbed" run far/own.yaml --out near --quiet
 (cd / && expect 0 "$seedbed" replay "$folder/near") || exit 1
 says '^the same: PASS'
-# Gone, it is missing and not another one; it may come with the folder.
+# Gone without a copy, it is missing and not another one; it may come with the
+# folder.
 mv far/near.so .
+rm -r near/program
 expect 254 "$seedbed" replay near
 says_not 'has changed since'
 [ "$(wc -l <stderr)" = 1 ] || fail "more than a line: $(cat stderr)"

@@ -1,0 +1,268 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* scenario.yaml goes on naming the original files. So `seedbed run` with that
+ * scenario tests today's program, and never runs a copy by accident. */
+#include "sim/run/stored_code.h"
+
+#include <elf.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <glib/gstdio.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/util/build_id.h"
+
+/* Copies are read-only, because several folders may share one. */
+#define COPY_MODE 0555
+/* The most folders in which an equal copy is looked for. */
+#define NEIGHBOURS_MAX 16u
+
+static const char *const parts[] = {"program", "companion"};
+
+static const char *file_of(const Scenario *scenario, StoredCodePart part);
+static char *copy_path(const char *folder, StoredCodePart part,
+                       const char *file);
+static bool write_copy(const char *file, const char *folder,
+                       StoredCodePart part, GError **error);
+static bool share_copy(const char *file, const char *folder,
+                       StoredCodePart part, const char *copy);
+static bool is_copy(const char *path);
+static char *judge_copy(const char *copy, const char *folder, uint64_t hash);
+static unsigned machine_of(const char *path);
+static const char *machine_name(unsigned machine);
+static void add_set(StoredCode *code, StoredCodePart part, const char *path);
+
+bool
+stored_code_write(const Scenario *scenario, const char *folder, GError **error)
+{
+    for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
+        const char *file = file_of(scenario, part);
+
+        if (file != NULL && !write_copy(file, folder, part, error)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Returns NULL if @part is built in, or if the scenario has none. */
+static const char *
+file_of(const Scenario *scenario, StoredCodePart part)
+{
+    if (part == STORED_CODE_COMPANION) {
+        return scenario->companion;
+    }
+    return strchr(scenario->program, '/') != NULL ? scenario->program : NULL;
+}
+
+/* A copy keeps its name, which tells a shared object from an executable. */
+static char *
+copy_path(const char *folder, StoredCodePart part, const char *file)
+{
+    g_autofree char *name = g_path_get_basename(file);
+
+    return g_build_filename(folder, parts[part], name, NULL);
+}
+
+static bool
+write_copy(const char *file, const char *folder, StoredCodePart part,
+           GError **error)
+{
+    g_autofree char *place = g_build_filename(folder, parts[part], NULL);
+    g_autofree char *copy = copy_path(folder, part, file);
+    g_autofree char *bytes = NULL;
+    gsize size;
+
+    if (!g_file_test(file, G_FILE_TEST_IS_REGULAR) ||
+        !g_file_get_contents(file, &bytes, &size, NULL)) {
+        return true;
+    }
+    (void)g_mkdir(place, 0777); /* if it fails, so does the write */
+    return share_copy(file, folder, part, copy) ||
+           g_file_set_contents_full(copy, bytes, (gssize)size,
+                                    G_FILE_SET_CONTENTS_NONE, COPY_MODE, error);
+}
+
+/* Returns true if @copy is now a link to an equal copy in a folder beside
+ * @folder. So the failures of a sweep take the room for one program. */
+static bool
+share_copy(const char *file, const char *folder, StoredCodePart part,
+           const char *copy)
+{
+    g_autofree char *parent = g_path_get_dirname(folder);
+    g_autoptr(GDir) entries = g_dir_open(parent, 0, NULL);
+    uint64_t hash = build_id_file(file);
+
+    for (unsigned i = 0; entries != NULL && i < NEIGHBOURS_MAX; i++) {
+        const char *name = g_dir_read_name(entries);
+        g_autofree char *neighbour = NULL;
+        g_autofree char *other = NULL;
+
+        if (name == NULL) {
+            break;
+        }
+        neighbour = g_build_filename(parent, name, NULL);
+        other = copy_path(neighbour, part, file);
+        if (is_copy(other) && build_id_file(other) == hash &&
+            link(other, copy) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A file that may be written could be a user's own, which the next build
+ * changes. */
+static bool
+is_copy(const char *path)
+{
+    GStatBuf status;
+
+    return g_lstat(path, &status) == 0 && S_ISREG(status.st_mode) &&
+           (status.st_mode & 0222) == 0;
+}
+
+uint64_t
+stored_code_hash(const Scenario *scenario, const char *folder,
+                 StoredCodePart part)
+{
+    const char *file = file_of(scenario, part);
+    g_autofree char *copy = file != NULL ? copy_path(folder, part, file) : NULL;
+
+    return copy != NULL ? build_id_file(copy) : 0;
+}
+
+bool
+stored_code_is_part(const char *name)
+{
+    return strcmp(name, parts[STORED_CODE_PROGRAM]) == 0 ||
+           strcmp(name, parts[STORED_CODE_COMPANION]) == 0;
+}
+
+void
+stored_code_find(StoredCode *code, const Scenario *scenario, const char *folder,
+                 StoredCodePart part, uint64_t hash)
+{
+    const char *file = file_of(scenario, part);
+    g_autofree char *copy = NULL;
+    g_autofree char *problem = NULL;
+    bool there;
+
+    if (file == NULL || hash == 0 || build_id_file(file) == hash) {
+        return;
+    }
+    there = g_file_test(file, G_FILE_TEST_EXISTS);
+    copy = copy_path(folder, part, file);
+    problem = g_file_test(copy, G_FILE_TEST_IS_REGULAR)
+                  ? judge_copy(copy, folder, hash)
+                  : g_strdup_printf("%s: cannot load its %s %s: no such file",
+                                    folder, parts[part], file);
+    if (problem == NULL) {
+        /* ZIP files and the artifacts of CI servers lose permissions. */
+        if (access(copy, X_OK) != 0) {
+            (void)g_chmod(copy, COPY_MODE);
+        }
+        if (there && part == STORED_CODE_PROGRAM) {
+            code->changed = g_strdup(file);
+        }
+        add_set(code, part, copy);
+        code->copies[part] = g_steal_pointer(&copy);
+    } else if (!there && code->problem == NULL) {
+        code->problem = g_steal_pointer(&problem);
+    }
+}
+
+/* Returns why @copy cannot run here, or NULL if it can. */
+static char *
+judge_copy(const char *copy, const char *folder, uint64_t hash)
+{
+    unsigned machine = machine_of(copy);
+    unsigned own = machine_of("/proc/self/exe");
+
+    if (machine != EM_NONE && own != EM_NONE && machine != own) {
+        return g_strdup_printf("%s: found code for %s, expected %s; build it "
+                               "here, and put it under this name into %s",
+                               copy, machine_name(machine), machine_name(own),
+                               folder);
+    }
+    if (build_id_file(copy) != hash) {
+        return g_strdup_printf("%s: found a damaged copy, expected the hash in "
+                               "run.json; fetch the folder again, or put a "
+                               "build of this name into %s",
+                               copy, folder);
+    }
+    return NULL;
+}
+
+/* Returns the processor of an ELF file, or EM_NONE for others, such as
+ * scripts. */
+static unsigned
+machine_of(const char *path)
+{
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    Elf64_Ehdr header;
+    bool elf;
+
+    if (file < 0) {
+        return EM_NONE;
+    }
+    elf = read(file, &header, sizeof(header)) == (ssize_t)sizeof(header) &&
+          memcmp(header.e_ident, ELFMAG, SELFMAG) == 0;
+    close(file);
+    return elf ? header.e_machine : EM_NONE;
+}
+
+static const char *
+machine_name(unsigned machine)
+{
+    return machine == EM_X86_64    ? "x86-64"
+           : machine == EM_AARCH64 ? "64-bit Arm"
+                                   : "another processor";
+}
+
+void
+stored_code_choose(StoredCode *code, const char *path)
+{
+    add_set(code, STORED_CODE_PROGRAM, path);
+}
+
+/* The value of a set is YAML, so the path is quoted. */
+static void
+add_set(StoredCode *code, StoredCodePart part, const char *path)
+{
+    g_autofree char *whole = g_canonicalize_filename(path, NULL);
+    g_autoptr(GString) quoted = g_string_new(whole);
+
+    g_string_replace(quoted, "\\", "\\\\", 0);
+    g_string_replace(quoted, "\"", "\\\"", 0);
+    if (code->sets == NULL) {
+        code->sets = g_new0(char *, STORED_CODE_PARTS + 1);
+    }
+    code->sets[g_strv_length(code->sets)] =
+        g_strdup_printf("nodes.%s=\"%s\"", parts[part], quoted->str);
+}
+
+void
+stored_code_warn(const StoredCode *code)
+{
+    for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
+        if (code->copies[part] != NULL) {
+            fprintf(stderr,
+                    "seedbed: running the stored %s %s with your rights; use "
+                    "only folders that you trust\n",
+                    parts[part], code->copies[part]);
+        }
+    }
+}
+
+void
+stored_code_clear(StoredCode *code)
+{
+    for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
+        g_free(code->copies[part]);
+    }
+    g_free(code->changed);
+    g_free(code->problem);
+    g_strfreev(code->sets);
+}

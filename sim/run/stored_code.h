@@ -1,0 +1,50 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The copies of a user's node program and companion in a run folder. With them,
+ * the run can be repeated on another machine, or after the next build. Built-in
+ * programs are part of the simulator, and are not stored. */
+#ifndef SEEDBED_STORED_CODE_H
+#define SEEDBED_STORED_CODE_H
+
+#include "sim/run/run.h"
+
+/* Each part has a folder of its name in the run folder. */
+typedef enum StoredCodePart {
+    STORED_CODE_PROGRAM,
+    STORED_CODE_COMPANION,
+    STORED_CODE_PARTS,
+} StoredCodePart;
+
+/* The files that repeat a run. All members are NULL if the files that the
+ * scenario names are still the same. */
+typedef struct StoredCode {
+    char *copies[STORED_CODE_PARTS]; /* used instead of the scenario's files */
+    char *changed; /* the scenario's program, if it differs from its copy */
+    char *problem; /* one line, if a file is gone and has no usable copy */
+    char **sets;   /* for RunOptions: they choose the files */
+} StoredCode;
+
+/* Copies the files of @scenario into the new run folder @folder. If a folder
+ * beside it has the same copy, the two share it by a hard link. A file that
+ * cannot be read is left out, because the run reports it. On an error, returns
+ * false and sets @error. */
+bool stored_code_write(const Scenario *scenario, const char *folder,
+                       GError **error);
+/* Returns the hash of the copy of @part in @folder, or 0 if there is none. */
+uint64_t stored_code_hash(const Scenario *scenario, const char *folder,
+                          StoredCodePart part);
+/* Returns true if @name is the folder of a part. */
+bool stored_code_is_part(const char *name);
+
+/* Chooses the file of @part for the run in @folder, which had the hash @hash.
+ * This is the file of @scenario if it has not changed, else the copy. Loads
+ * neither of them. */
+void stored_code_find(StoredCode *code, const Scenario *scenario,
+                      const char *folder, StoredCodePart part, uint64_t hash);
+/* Chooses @path as the node program. Call it before stored_code_find(), and
+ * don't call that for the program. */
+void stored_code_choose(StoredCode *code, const char *path);
+/* Prints a line to standard error for each copy that is going to run. */
+void stored_code_warn(const StoredCode *code);
+void stored_code_clear(StoredCode *code);
+
+#endif

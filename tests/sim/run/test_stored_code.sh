@@ -1,0 +1,102 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# A run folder has the user's program, and repeats its run without the original.
+# shellcheck disable=SC2154  # $seedbed and others come from command.sh
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+cd "$folder"
+ring=$scenarios/echo-ring.yaml
+mkdir mine
+cp "$build/tests/nodes/echo_stuck.so" mine/node.so
+cp "$build/tests/nodes/echo" mine/server
+cp "$build/tests/nodes/echo.so" mine/names.so
+
+# PART FILE: stderr says that this copy runs.
+warns() {
+    grep -qxF "seedbed: running the stored $1 $2 with your rights; use only \
+folders that you trust" stderr || fail "no warning about $2: $(cat stderr)"
+}
+
+expect 1 "$seedbed" run "$ring" --set nodes.program=mine/node.so --out stuck
+expect 0 "$seedbed" run "$ring" --set nodes.program=mine/server \
+    --set nodes.companion=mine/names.so --isolation process --out process
+cmp mine/node.so stuck/program/node.so || fail "no copy"
+expect 1 "$seedbed" replay stuck
+[ ! -s stderr ] || fail "a warning about the original: $(cat stderr)"
+
+# A copy is no reason to keep an earlier folder, and neighbours share it.
+expect 1 "$seedbed" run "$ring" --set nodes.program=mine/node.so --out stuck
+[ ! -e stuck.~1~ ] || fail "the earlier folder was kept"
+expect 1 "$seedbed" sweep "$ring" --set nodes.program=mine/node.so --seeds 1..2 \
+    --set 'expect={}' --set 'expect.criteria=["echo_answers >= 100000"]' \
+    --vary expect.safety=true,false --out sweep
+[ "$(stat -c %h sweep/failures/*/program/node.so | xargs)" = '2 2' ] ||
+    fail "the failures of a sweep do not share their program"
+
+# The next build does not change the replay, unless it is asked for.
+cp "$build/tests/nodes/echo.so" mine/node.so
+expect 1 "$seedbed" replay stuck
+says '^the same: VIOLATED'
+says "for the changed program, add --program $folder/mine/node.so\$"
+warns program stuck/program/node.so
+expect 1 "$seedbed" replay stuck --program mine/node.so
+says '^The likely reason: the program of the nodes has changed'
+[ ! -s stderr ] || fail "a warning about no copy: $(cat stderr)"
+expect 0 "$seedbed" run stuck/scenario.yaml --plan stuck/plan.yaml --out fixed
+cmp mine/node.so fixed/program/node.so || fail "another build shares the copy"
+expect 254 "$seedbed" replay stuck --program none.so
+complains "seedbed replay: --program: found 'none.so', expected the file of a \
+shared object or an executable"
+
+# Another machine: no originals, an odd path, and no permission to execute.
+rm -r mine
+far='a "far": #place'
+mkdir "$far"
+cp -R stuck process "$far"
+chmod 644 "$far/process/program/server"
+expect 1 "$seedbed" replay "$far/stuck" --json
+json same=true program_stored=true program_changed=false
+expect 0 "$seedbed" replay "$far/process" --print-trace
+says 'echo 2 > answer to 1'
+warns program "$far/process/program/server"
+warns companion "$far/process/companion/names.so"
+expect 0 "$seedbed" report "$far/stuck"
+warns program "$far/stuck/program/node.so"
+expect 0 "$seedbed" bisect stuck "$far/stuck"
+expect 0 "$seedbed" shrink "$far/stuck" --jobs 1
+mv "$far/stuck/shrunk" shrunk
+rm -r "$far"
+expect 1 "$seedbed" replay shrunk
+says '^the same: VIOLATED'
+# Only the verbs that repeat a run use the copy.
+expect 254 "$seedbed" run stuck/scenario.yaml --no-out
+
+# A damaged copy is not loaded.
+cp -R stuck damaged
+chmod u+w damaged/program/node.so
+truncate -s 2000 damaged/program/node.so
+for verb in replay shrink why; do
+    expect 254 "$seedbed" $verb damaged
+    complains "seedbed $verb: damaged/program/node.so: found a damaged copy, \
+expected the hash in run.json; fetch the folder again, or put a build of this \
+name into damaged"
+done
+
+# Neither is one for another processor, which byte 18 of an ELF file names.
+cp -R stuck foreign
+chmod u+w foreign/program/node.so
+printf '\363' | dd of=foreign/program/node.so bs=1 seek=18 conv=notrunc status=none
+expect 254 "$seedbed" replay foreign
+grep -q '^seedbed replay: foreign/program/node.so: found code for another processor, expected .*; build it here' stderr ||
+    fail "another processor: $(cat stderr)"
+cp "$build/tests/nodes/echo_stuck.so" foreign/node.so
+expect 1 "$seedbed" replay foreign
+says '^the same: VIOLATED'
+
+# A folder of an earlier release has no copy.
+rm -r stuck/program
+expect 254 "$seedbed" replay stuck
+complains "seedbed replay: stuck: cannot load its program $folder/mine/node.so: \
+no such file"
+nothing_left
