@@ -73,7 +73,10 @@ live_connection_accept(LiveConnections *conns, uv_stream_t *listener,
         live_connection_kill(conn);
         return NULL;
     }
-    if (!is_unix) {
+    if (is_unix) {
+        /* The default does not hold a whole batch. That left a core idle. */
+        uv_send_buffer_size(&conn->uv.handle, &(int){READ_BYTES});
+    } else {
         notice_silence(&conn->uv.tcp);
     }
     conn->open = conn->connected = true;
