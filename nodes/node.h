@@ -286,6 +286,8 @@ typedef struct NodeTraits {
     /* A follower of this program is of no use while its log cannot be synced.
      * So the host may hold up its inputs for a SYNC of the padded_files. */
     bool followers_may_wait;
+    /* The default of busy_poll in seedbed-node(1). */
+    SimTime busy_poll;
 } NodeTraits;
 
 /* What a node program gets when a node is made: at each start of the node, and

@@ -107,6 +107,7 @@ program_make(const NodeSetup *setup, char *error, size_t error_size)
 {
     if (setup->traits != NULL) {
         setup->traits->followers_may_wait = true;
+        setup->traits->busy_poll = 400 * SIM_US;
     }
     return service_make(&raft_kv_service, setup, error, error_size);
 }

@@ -270,6 +270,9 @@ step(Live *live, Input *input)
     input->now = live_clock_ns(NODE_CLOCK);
     input->wall = live_clock_ns(CLOCK_REALTIME);
     input->dice = (Dice){live->dice_key, live->dice_counter++};
+    if (input->kind != INPUT_TIMER) {
+        live->poll.heard = input->now;
+    }
     effects_reset(&live->fx);
     live->program->step(live->node, input, &live->fx);
     live_wait_announce(live->wait, &live->fx);

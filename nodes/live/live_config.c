@@ -81,6 +81,7 @@ live_config_parse(const char *path, const char *text, GError **error)
     parser.config->load = live_config_load;
     parser.config->program_config = g_string_new(NULL);
     parser.config->io_threads = 1;
+    parser.config->busy_poll = SIM_NEVER;
     parser.config->send_buffer = 8 * MIB;
     parser.config->datagram_buffer = 1 * MIB;
     /* Members dial the founders at least every 1.25 s (live_datagrams.c). */
@@ -326,15 +327,11 @@ parse_founding(Parser *parser, const char *value, GError **error)
 }
 
 static bool
-parse_founding_wait(Parser *parser, const char *value, GError **error)
+parse_duration(Parser *parser, const char *name, const char *value,
+               SimTime most, SimTime *time, GError **error)
 {
-    g_autofree char *line = g_strconcat("founding_wait=", value, NULL);
-    ConfigKey key = {"founding_wait",
-                     CONFIG_DURATION,
-                     &parser->config->founding_wait,
-                     0,
-                     3600 * SIM_S,
-                     NULL};
+    g_autofree char *line = g_strconcat(name, "=", value, NULL);
+    ConfigKey key = {name, CONFIG_DURATION, time, 0, most, NULL};
     char why[256];
 
     if (!config_parse(line, &key, 1, why, sizeof why)) {
@@ -342,6 +339,20 @@ parse_founding_wait(Parser *parser, const char *value, GError **error)
         return false;
     }
     return true;
+}
+
+static bool
+parse_founding_wait(Parser *parser, const char *value, GError **error)
+{
+    return parse_duration(parser, "founding_wait", value, 3600 * SIM_S,
+                          &parser->config->founding_wait, error);
+}
+
+static bool
+parse_busy_poll(Parser *parser, const char *value, GError **error)
+{
+    return parse_duration(parser, "busy_poll", value, SIM_S,
+                          &parser->config->busy_poll, error);
 }
 
 static bool
@@ -365,6 +376,7 @@ static const Key keys[] = {
     {"listen.clients", parse_listen_clients, true},
     {"listen.http", parse_listen_http, true},
     {"io_threads", parse_io_threads, false},
+    {"busy_poll", parse_busy_poll, false},
     {"send_buffer", parse_send_buffer, false},
     {"datagram_buffer", parse_datagram_buffer, false},
     {"stop_timeout", parse_stop_timeout, false},
@@ -459,7 +471,7 @@ parse_line(Parser *parser, char *line, GError **error)
     fail(error, parser,
          "%s: found an unknown key, expected self, program, data, peer.N, "
          "listen.peers, listen.clients, listen.http, " LIVE_ACCESS_KEYS ", "
-         "config.KEY, io_threads, send_buffer, "
+         "config.KEY, io_threads, busy_poll, send_buffer, "
          "datagram_buffer, absent, founding, founding_wait, stop_timeout, "
          "log_format or log_probes",
          key);

@@ -27,6 +27,7 @@
  *   io_threads = 1                1: disk work in order in one thread;
  *                                 2: fdatasync in a second one, so that
  *                                 reads and writes need not wait for it
+ *   busy_poll = 400 us            see live_poll.h (0..1 s)
  *   send_buffer = 8 MiB           bytes kept for one stream before it is
  *                                 reset (64 KiB..1 GiB, KiB and MiB known)
  *   datagram_buffer = 1 MiB       bytes kept for one peer before datagrams
@@ -86,6 +87,7 @@ typedef struct LiveConfig {
     bool watches_clients;    /* from the NodeTraits of the program */
     GString *program_config; /* "key=value" lines for NodeSetup */
     unsigned io_threads;
+    SimTime busy_poll;      /* SIM_NEVER: as the program suggests */
     size_t send_buffer;     /* bytes */
     size_t datagram_buffer; /* bytes */
     unsigned stop_timeout;  /* seconds */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Turns answers of the disk, timers and signals into inputs. */
 #include <errno.h>
+#include <sched.h>
 #include <signal.h>
 #include <sys/eventfd.h>
 #include <sys/timerfd.h>
@@ -150,15 +151,54 @@ announce_ready(Live *live)
     live_notify_send(&live->notify, "READY=1");
 }
 
-/* Before the loop waits: timers fire, bytes leave, and the clock is set. A
- * follower puts off its timer with each request. So the clock is only set to
+/* A follower puts off its timer with each request. So the clock is only set to
  * earlier times, and may ring for nothing. */
+static void
+set_clock(Live *live)
+{
+    struct itimerspec spec = {{0, 0}, {0, 0}};
+    SimTime next = live_timers_next(live->timers);
+
+    if (next >= live->armed) {
+        return;
+    }
+    live->armed = next;
+    next = MAX(next, 1); /* zero would disarm */
+    spec.it_value.tv_sec = (time_t)(next / SIM_S);
+    spec.it_value.tv_nsec = (long)(next % SIM_S);
+    timerfd_settime(live->timer_fd, TFD_TIMER_ABSTIME, &spec, NULL);
+}
+
+static void
+stay_awake(uv_idle_t *idle)
+{
+    (void)idle;
+}
+
+/* While the loop polls, it offers its core to others in each turn. */
+static void
+poll_or_sleep(Live *live)
+{
+    SimTime window = live->config->busy_poll != SIM_NEVER
+                         ? live->config->busy_poll
+                         : live->traits.busy_poll;
+    SimTime before = live_clock_ns(NODE_CLOCK), after;
+
+    if (!live_poll_is_due(&live->poll, before, window)) {
+        uv_idle_stop(&live->awake);
+        return;
+    }
+    uv_idle_start(&live->awake, stay_awake);
+    sched_yield();
+    after = live_clock_ns(NODE_CLOCK);
+    live_poll_yielded(&live->poll, after, after - before);
+}
+
+/* Before the loop waits: timers fire, bytes leave, and the clock is set. */
 static void
 on_prepare(uv_prepare_t *prepare)
 {
     Live *live = prepare->data;
-    struct itimerspec spec = {{0, 0}, {0, 0}};
-    SimTime next;
 
     fire_timers(live);
     announce_ready(live);
@@ -169,15 +209,8 @@ on_prepare(uv_prepare_t *prepare)
         live_disk_try_here(live->disk);
     }
     live_disk_begin(live->disk);
-    next = live_timers_next(live->timers);
-    if (next >= live->armed) {
-        return;
-    }
-    live->armed = next;
-    next = MAX(next, 1); /* zero would disarm */
-    spec.it_value.tv_sec = (time_t)(next / SIM_S);
-    spec.it_value.tv_nsec = (long)(next % SIM_S);
-    timerfd_settime(live->timer_fd, TFD_TIMER_ABSTIME, &spec, NULL);
+    set_clock(live);
+    poll_or_sleep(live);
 }
 
 /* ---- signals ---- */
@@ -250,6 +283,7 @@ live_events_init(Live *live)
     uv_poll_start(&live->disk_poll, UV_READABLE, on_disk);
     uv_prepare_init(&live->loop, &live->prepare);
     live->prepare.data = live;
+    uv_idle_init(&live->loop, &live->awake);
     uv_timer_init(&live->loop, &live->stop_timer);
     live->stop_timer.data = live;
     live->timer_fd = timerfd_create(NODE_CLOCK, TFD_NONBLOCK | TFD_CLOEXEC);

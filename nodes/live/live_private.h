@@ -13,6 +13,7 @@
 #include "nodes/live/live_memory.h"
 #include "nodes/live/live_network.h"
 #include "nodes/live/live_notify.h"
+#include "nodes/live/live_poll.h"
 #include "nodes/live/live_reload.h"
 #include "nodes/live/live_timer.h"
 #include "nodes/live/live_wait.h"
@@ -57,6 +58,8 @@ typedef struct Live {
     uv_poll_t timer_poll;
     uv_poll_t disk_poll;
     uv_prepare_t prepare;
+    uv_idle_t awake; /* while it is active, the loop does not sleep */
+    LivePoll poll;
     uv_signal_t signals[3];
     uv_timer_t stop_timer;
     LiveLeader leader;

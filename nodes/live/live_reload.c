@@ -128,6 +128,8 @@ take(LiveReload *reload, const LiveConfig *fresh)
     reload->changed += now->log_probes != fresh->log_probes;
     reload->changed += now->founds_on_command != fresh->founds_on_command;
     now->founds_on_command = fresh->founds_on_command;
+    reload->changed += now->busy_poll != fresh->busy_poll;
+    now->busy_poll = fresh->busy_poll;
     now->absent = fresh->absent;
     now->send_buffer = fresh->send_buffer;
     now->datagram_buffer = fresh->datagram_buffer;

@@ -43,6 +43,7 @@ liblive_a_SOURCES += %D%/live_network.c %D%/live_network.h
 liblive_a_SOURCES += %D%/live_network_private.h
 liblive_a_SOURCES += %D%/live_notes.c
 liblive_a_SOURCES += %D%/live_notify.c %D%/live_notify.h
+liblive_a_SOURCES += %D%/live_poll.c %D%/live_poll.h
 liblive_a_SOURCES += %D%/live_origin.h
 liblive_a_SOURCES += %D%/live_peers.c %D%/live_peers.h
 liblive_a_SOURCES += %D%/live_private.h

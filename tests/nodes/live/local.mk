@@ -16,6 +16,7 @@ UNIT_TESTS += %D%/test_live_frame
 UNIT_TESTS += %D%/test_live_kill
 UNIT_TESTS += %D%/test_live_log
 UNIT_TESTS += %D%/test_live_network
+UNIT_TESTS += %D%/test_live_poll
 UNIT_TESTS += %D%/test_live_queue
 UNIT_TESTS += %D%/test_live_replay
 UNIT_TESTS += %D%/test_live_silence

@@ -76,6 +76,7 @@ static const struct {
      "f: tls.certificate: missing, expected a PEM file for tls:[::1]:1"},
     {"no CA", GOOD "peer.3 = tls:[::1]:1",
      "f: tls.ca: missing, expected a PEM file for tls:[::1]:1"},
+    {"poll", "busy_poll = 2 s", NULL},
     {"threads", "io_threads = 3",
      "f:1: io_threads: found '3', expected a number 1..2"},
     {"yes", "log_probes = maybe",
@@ -114,6 +115,7 @@ START_TEST(test_defaults)
     ck_assert_int_eq(config->peers[1].socket.ss_family, AF_INET);
     ck_assert_uint_eq(config->listen_client_count, 0);
     ck_assert_uint_eq(config->io_threads, 1);
+    ck_assert_uint_eq(config->busy_poll, SIM_NEVER);
     ck_assert_uint_eq(config->send_buffer, 8u << 20);
     ck_assert_str_eq(config->program_config->str, "");
     live_config_free(config);
