@@ -4,8 +4,10 @@
  * After the command "COUNT RATE", the sender sends a series of messages. A rate
  * of 0 has no limit. If it has a rate, a further line ends the series early.
  * After any command, the receiver takes one series and checks order and bytes.
- * Both then answer with their figures. */
+ * After the command "poll", it does so without sleeping. Both then answer with
+ * their figures. */
 #include <poll.h>
+#include <sched.h>
 
 #include "tests/mycelium/demand.h"
 
@@ -21,6 +23,7 @@ typedef struct Head {
 } Head;
 
 static uint8_t pattern[SIZE_MOST + SHIFTS];
+static bool polls;
 
 /* Sleeps until @due_ns. Returns false if a line has ended the series. */
 static bool
@@ -101,13 +104,26 @@ print_latencies(double *us, size_t count)
            us[count - 1]);
 }
 
+static SeedbedStatus
+take(SeedbedClient *client, const SeedbedMessage **message)
+{
+    for (uint64_t start = polls ? demand_now_ns() : 0;
+         polls && demand_ms_since(start) < PATIENCE_MS; sched_yield()) {
+        SeedbedStatus status = seedbed_consumer_receive(client, message, 0);
+
+        if (status != SEEDBED_TIMEOUT) {
+            return status;
+        }
+    }
+    return seedbed_consumer_receive(client, message, PATIENCE_MS);
+}
+
 /* Takes message number @index, or an earlier one that comes again. */
 static Head
 receive_one(SeedbedClient *client, size_t size, uint64_t index)
 {
     const SeedbedMessage *message;
-    SeedbedStatus status =
-        seedbed_consumer_receive(client, &message, PATIENCE_MS);
+    SeedbedStatus status = take(client, &message);
     Head head;
 
     DEMAND(status == SEEDBED_OK, "after %" PRIu64 " messages: %s", index,
@@ -182,6 +198,7 @@ main(int argc, char **argv)
         if (sends) {
             send_series(client, argv[2], size, command);
         } else {
+            polls = strcmp(command, "poll\n") == 0;
             receive_series(client, size);
         }
         printf("connections=%" PRIu64 "\n", demand_metrics(client).connections);

@@ -36,17 +36,38 @@ measure_codec(Site *site, unsigned count)
                 1.6e6, "msg/s");
 }
 
-/* Sends one message each millisecond, so all three processes sleep between. */
-static void
-measure_latency(Site *site, unsigned size)
+/* Sends one message each millisecond. The receiver gets @command. */
+static Pair
+send_singly(const Site *site, unsigned size, const char *command)
 {
     unsigned count = site->full ? 3000 : 50;
     Pair pair = pair_start("perf_test", size);
 
-    printf("  single messages of %u bytes:\n", size);
-    pair_begin(&pair, count, 1000);
+    actor_tell(&pair.receiver, command);
+    pair_send(&pair, count, 1000);
     pair_wait(&pair, count);
     pair_print(&pair);
+    return pair;
+}
+
+/* This is mostly the time in which the machine wakes two idle cores. */
+static void
+show_latency_asleep(const Site *site)
+{
+    Pair pair;
+
+    printf("  single messages of 1024 bytes, without polling:\n");
+    pair = send_singly(site, 1024, "go");
+    pair_finish(&pair);
+}
+
+static void
+measure_latency(Site *site, unsigned size)
+{
+    Pair pair;
+
+    printf("  single messages of %u bytes:\n", size);
+    pair = send_singly(site, size, "poll");
     site_figure(site, "end-to-end latency, P50",
                 actor_value(&pair.receiver, "p50"), '<', 100, "us");
     site_figure(site, "end-to-end latency, P99",
@@ -74,6 +95,11 @@ trial_throughput(Site *site)
     site_figure(site, "receive rate", actor_value(&pair.receiver, "rate"), '>',
                 1.6e6, "msg/s");
     pair_finish(&pair);
+    show_latency_asleep(site);
+    /* The profile for latency. */
+    site_stop(site);
+    site_configure("[node]\nbusy_poll = \"2 ms\"\n");
+    site_start(site);
     measure_latency(site, 74); /* the size of a trade */
     measure_latency(site, 1024);
     measure_codec(site, count);
