@@ -19,6 +19,7 @@ include sim/protocols/local.mk
 include sim/report/local.mk
 include sim/run/local.mk
 include sim/sweep/local.mk
+include sim/nights/local.mk
 include sim/search/local.mk
 include sim/cmd/local.mk
 

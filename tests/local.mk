@@ -73,6 +73,7 @@ include tests/sim/run/local.mk
 include tests/sim/scenario/local.mk
 include tests/sim/search/local.mk
 include tests/sim/sweep/local.mk
+include tests/sim/nights/local.mk
 include tests/sim/trace/local.mk
 include tests/sim/util/local.mk
 include tests/style/local.mk

@@ -179,7 +179,7 @@ compare(SweepSummary *summary)
 {
     const SweepSince *since = summary->since;
     g_autoptr(GHashTable) known = NULL;
-    double runs = (double)sweep_summary_runs(summary);
+    uint64_t runs = sweep_summary_runs(summary);
 
     g_array_set_size(summary->news, summary->groups->len);
     if (since == NULL) {
@@ -201,17 +201,22 @@ compare(SweepSummary *summary)
     for (unsigned i = 0; i < since->groups->len; i++) {
         const ResultsGroup *group =
             &g_array_index(since->groups, ResultsGroup, i);
-        /* The chance that the new sweep missed this failure only by luck: if
-         * nothing has changed, each failing run was as likely to be in either
-         * sweep. */
-        double missed = pow((double)since->runs / ((double)since->runs + runs),
-                            (double)group->count);
+        double missed = sweep_summary_missed(group->count, since->runs, runs);
 
         if (g_hash_table_contains(known, group->signature)) {
             g_ptr_array_add(summary->resolved, g_strdup(group->signature));
             g_array_append_val(summary->missed, missed);
         }
     }
+}
+
+/* If nothing has changed, each failing run was as likely to be any of all the
+ * runs. */
+double
+sweep_summary_missed(uint64_t failures, uint64_t before, uint64_t since)
+{
+    return pow((double)before / ((double)before + (double)since),
+               (double)failures);
 }
 
 uint64_t

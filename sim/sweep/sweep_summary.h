@@ -10,6 +10,10 @@
 #include "sim/sweep/sweep.h"
 #include "sim/sweep/sweep_compare.h"
 
+/* A failure that is missing counts as resolved if chance alone would hide it
+ * with at most this probability. */
+#define SWEEP_SUMMARY_RESOLVED 0.05
+
 /* Whether an older database already had this kind of failure. */
 typedef enum SweepNews {
     SWEEP_NEWS_UNKNOWN, /* there is no older database */
@@ -72,6 +76,9 @@ SweepSummary *sweep_summary_new(const SweepOptions *options,
                                 const SweepOutcome *outcome,
                                 const SweepSince *since, GError **error);
 void sweep_summary_free(SweepSummary *summary);
+/* Returns the chance that @since runs miss a failure only by luck, if it
+ * happened in @failures of @before earlier runs. */
+double sweep_summary_missed(uint64_t failures, uint64_t before, uint64_t since);
 /* Returns the number of runs in the database. */
 uint64_t sweep_summary_runs(const SweepSummary *summary);
 /* Returns the exit code: 255 if the simulator failed, else 1 if a seed was

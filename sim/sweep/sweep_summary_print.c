@@ -22,9 +22,6 @@
 #define SIGNATURE_SHOWN 200 /* bytes of a signature */
 /* Above this chance, nearly every seed shows a new state. */
 #define CHANCE_SURE 0.99
-/* A failure that is missing counts as resolved if chance alone would hide it
- * with at most this probability. */
-#define RESOLVED_CHANCE 0.05
 
 static void print_head(FILE *stream, const SweepSummary *summary);
 static void print_groups(FILE *stream, const SweepSummary *summary);
@@ -127,7 +124,7 @@ print_groups(FILE *stream, const SweepSummary *summary)
         const char *signature = summary->resolved->pdata[i];
         double missed = g_array_index(summary->missed, double, i);
 
-        if (missed <= RESOLVED_CHANCE) {
+        if (missed <= SWEEP_SUMMARY_RESOLVED) {
             fprintf(stream, "  resolved    %.*s\n", SIGNATURE_SHOWN, signature);
         } else {
             fprintf(stream,

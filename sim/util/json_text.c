@@ -46,3 +46,12 @@ json_text_load(const char *path, GError **error)
                 g_ascii_isdigit(reason[0]) ? "" : " ", reason);
     return NULL;
 }
+
+void
+json_text_member(JsonBuilder *json, const char *name, const char *text)
+{
+    g_autofree char *valid = g_utf8_make_valid(text != NULL ? text : "", -1);
+
+    json_builder_set_member_name(json, name);
+    json_builder_add_string_value(json, valid);
+}

@@ -8,6 +8,9 @@
 /* Returns the finished object as indented text, which the caller owns. Takes
  * @json. */
 char *json_text(JsonBuilder *json);
+/* Adds the member @name to an open object. Bytes of @text that are not UTF-8
+ * are replaced, and NULL becomes "". */
+void json_text_member(JsonBuilder *json, const char *name, const char *text);
 /* Reads a file with one JSON object. The caller owns the parser, whose root is
  * that object. On an error, returns NULL and sets @error to one line. */
 JsonParser *json_text_load(const char *path, GError **error);

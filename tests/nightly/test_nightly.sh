@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # The script of a night: the canary first, results kept by night, the night
-# before compared with, old nights gone, and its exit code.
+# before compared with, old plans run again, old nights gone, only news printed,
+# and its exit code.
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
@@ -18,9 +19,24 @@ END
 sed '/^expect/d' bad.yaml >good.yaml
 mkdir -p tests/scenarios
 
+silent() {
+    if [ -s stdout ] || [ -s stderr ]; then
+        fail "output without news: $(cat stdout stderr)"
+    fi
+}
+
+# Waits until a night gets another name than the last one.
+next_night() {
+    while [ "$(date -u +%Y-%m-%dT%H%M%SZ)" = "$(readlink nights/last)" ]; do
+        sleep 0.1
+    done
+}
+
 cp bad.yaml tests/scenarios/canary.yaml
 expect 0 sh "$nightly" good.yaml
-says '^PASS  raft, [1-9][0-9]* seeds'
+silent
+grep -q '^PASS  raft, [1-9][0-9]* seeds' nights/last/good.txt || fail "no summary"
+[ -s nights/trend.html ] || fail "no page"
 [ -s nights/last/good/results.sqlite ] || fail "no results"
 [ -s nights/last/good.xml ] || fail "no JUnit"
 first=$(readlink nights/last)
@@ -29,27 +45,45 @@ first=$(readlink nights/last)
 export SEED=5eed5eed5eed5eed5eed5eed5eed5eed5eed5eed
 mkdir -p nights/last/bad
 cp nights/last/good/results.sqlite nights/last/bad/
-while [ "$(date -u +%Y-%m-%dT%H%M%SZ)" = "$first" ]; do sleep 0.1; done
-expect 1 sh "$nightly" good.yaml bad.yaml
+next_night
+expect 1 env VERBOSE=1 sh "$nightly" good.yaml bad.yaml
+says '^  new in raft \(bad.yaml\), [0-9]+ of [0-9]+ runs$'
+says " replay $folder/nights/[^/]*Z/bad/failures/"
 says '^    new, [1-9][0-9]* seeds, first seed [0-9]+'
 second=$(readlink nights/last)
 [ "$first" != "$second" ] || fail "the same night"
-while [ "$(date -u +%Y-%m-%dT%H%M%SZ)" = "$second" ]; do sleep 0.1; done
-expect 1 env KEEP=2 sh "$nightly" bad.yaml
-says '^    ongoing, '
+next_night
+expect 1 env KEEP=2 sh "$nightly" good.yaml bad.yaml
+silent
+grep -q '^    ongoing, ' nights/last/bad.txt || fail "not ongoing"
+grep -q ' fails as before$' nights/last/bad.retest.txt || fail "no retest"
+[ "$(find nights/plans -name run.json | wc -l)" = 1 ] || fail "a kind is kept twice"
 [ ! -e "nights/$first" ] || fail "old nights stay"
 [ -e "nights/$second" ] || fail "the night before is gone"
 
 # A night that did not come to a scenario is no night to compare it with.
-third=$(readlink nights/last)
-while [ "$(date -u +%Y-%m-%dT%H%M%SZ)" = "$third" ]; do sleep 0.1; done
+next_night
 expect 0 sh "$nightly" good.yaml
-expect 1 env RESULTS="$folder/nights" sh "$nightly" bad.yaml
+says '^  raft \(bad.yaml\): no results'
+expect 1 env RESULTS="$folder/nights" VERBOSE=1 sh "$nightly" bad.yaml
 says '^    ongoing, '
+
+# A fix, here by OPTIONS. The plan outlives its nights, and finds the bug again
+# when the new seeds do not.
+next_night
+expect 0 env KEEP=1 OPTIONS="--jobs 1 --set expect={}" sh "$nightly" bad.yaml
+says '^  an old plan of raft passes now$'
+next_night
+cp good.yaml bad.yaml
+expect 1 sh "$nightly" bad.yaml
+says '^  an old plan of raft fails again$'
+next_night
 
 # A canary that lives ends the night.
 cp good.yaml tests/scenarios/canary.yaml
 expect 255 sh "$nightly" good.yaml
+says '^  the canary must fail, but 1 of 1 runs did not'
+: >stdout
 complains "seedbed sweep: --canary: tests/scenarios/canary.yaml with seed \
 $("$seedbed" run good.yaml --seed "$SEED" --no-out --json |
     sed -n 's/.*"seed" : "\(.*\)",/\1/p') must be violated, but it was not; \

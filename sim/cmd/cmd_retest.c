@@ -1,0 +1,123 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* `seedbed retest`: runs the fault plans of old failures with this build. */
+#include <errno.h>
+#include <string.h>
+
+#include "sim/cmd/command.h"
+#include "sim/nights/retest.h"
+#include "sim/util/whole_file.h"
+
+#define VERB          "retest"
+#define SEEDS_DEFAULT 20u
+#define JOBS_MOST     1024u
+
+static bool judge(const char *repeat, const char *jobs, RetestOptions *options);
+static int retest(const char *folder, const RetestOptions *options, bool json,
+                  bool quiet);
+
+int
+cmd_retest(int argc, char **argv)
+{
+    gboolean json = FALSE, quiet = FALSE;
+    g_autofree char *repeat = NULL, *jobs = NULL, *out = NULL;
+    g_auto(GStrv) sets = NULL;
+    g_auto(GStrv) bugs = NULL;
+    const GOptionEntry entries[] = {
+        {"repeat", 0, 0, G_OPTION_ARG_STRING, &repeat,
+         "number of seeds for each plan, from its own on (default 20)", "N"},
+        {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &sets,
+         "set a key of each scenario, such as nodes.program; may be repeated",
+         "path.to.key=VALUE"},
+        {"bug", 0, 0, G_OPTION_ARG_STRING_ARRAY, &bugs,
+         "switch on a planted bug (the build needs --enable-bugs)", "NAME"},
+        {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs,
+         "number of worker processes (default: one per core)", "N"},
+        {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
+         "write " RETEST_FILE " and the run folders of failures there", "DIR"},
+        {"json", 0, 0, G_OPTION_ARG_NONE, &json,
+         "print one JSON object and nothing else", NULL},
+        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
+         NULL},
+        {NULL, 0, 0, 0, NULL, NULL, NULL}};
+    RetestOptions options;
+    char *operands[1];
+    int status;
+
+    if (!command_parse(&argc, &argv, "FOLDER",
+                       "seedbed retest out/raft-chaos/sweep\n  seedbed retest "
+                       "old-failures --set nodes.program=./server.so",
+                       entries, NULL, 1, 1, operands, &status)) {
+        return status;
+    }
+    options = (RetestOptions){sets, bugs, SEEDS_DEFAULT, .out = out};
+    return judge(repeat, jobs, &options)
+               ? retest(operands[0], &options, json, quiet)
+               : RUN_BAD_ARGUMENTS;
+}
+
+/* Returns false after one line about what is wrong. */
+static bool
+judge(const char *repeat, const char *jobs, RetestOptions *options)
+{
+    g_autoptr(GError) error = NULL;
+    uint64_t number = 0;
+
+    if (repeat != NULL &&
+        !command_number(repeat, 1, UINT64_MAX, &options->seeds)) {
+        command_complain(VERB,
+                         "--repeat: found '%s', expected a number of 1 or more",
+                         repeat);
+        return false;
+    }
+    if (jobs != NULL && !command_number(jobs, 1, JOBS_MOST, &number)) {
+        command_complain(VERB, "--jobs: found '%s', expected 1 to %u", jobs,
+                         JOBS_MOST);
+        return false;
+    }
+    options->jobs = (unsigned)number;
+    if (!run_bugs(options->bugs, &error)) {
+        command_complain(VERB, "%s", error->message);
+        return false;
+    }
+    return true;
+}
+
+static int
+retest(const char *folder, const RetestOptions *options, bool json, bool quiet)
+{
+    g_autoptr(GArray) plans = retest_find(folder);
+    g_autoptr(GError) error = NULL;
+    g_autofree char *text = NULL;
+    g_autofree char *file = NULL;
+
+    if (plans->len == 0) {
+        command_complain(
+            VERB,
+            "%s: found no %s, expected run folders of failures in or below it",
+            folder,
+            g_file_test(folder, G_FILE_TEST_IS_DIR) ? "failed run" : "folder");
+        return RUN_BAD_ARGUMENTS;
+    }
+    if (options->out != NULL && g_mkdir_with_parents(options->out, 0777) != 0) {
+        command_complain(VERB, "--out %s: cannot make the folder: %s",
+                         options->out, g_strerror(errno));
+        return RUN_BAD_ARGUMENTS;
+    }
+    retest_run(plans, options);
+    text = retest_json(plans, options);
+    if (json) {
+        puts(text);
+    } else if (!quiet) {
+        retest_print(stdout, plans, options);
+    } else {
+        retest_print_errors(stderr, plans);
+    }
+    if (options->out != NULL) {
+        file = g_build_filename(options->out, RETEST_FILE, NULL);
+        if (!whole_file_write(file, text, strlen(text), &error)) {
+            command_complain(VERB, "%s", error->message);
+            return RUN_INTERNAL;
+        }
+    }
+    return retest_status(plans);
+}

@@ -1,0 +1,26 @@
+# SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/retest.c %D%/retest.h
+libsim_a_SOURCES += %D%/retest_print.c
+libsim_a_SOURCES += %D%/subfolders.c %D%/subfolders.h
+libsim_a_SOURCES += %D%/trend.c %D%/trend.h
+libsim_a_SOURCES += %D%/trend_json.c
+libsim_a_SOURCES += %D%/trend_judge.c
+libsim_a_SOURCES += %D%/trend_news.c
+libsim_a_SOURCES += %D%/trend_page.c
+libsim_a_SOURCES += %D%/trend_private.h
+libsim_a_SOURCES += %D%/trend_read.c
+libsim_a_SOURCES += %D%/trend_table.c
+
+# The style sheet of the page, as a text for C.
+EXTRA_DIST += %D%/trend.css
+BUILT_SOURCES += %D%/trend_style.h
+CLEANFILES += %D%/trend_style.h
+%D%/trend_style.h: %D%/trend.css
+	$(AM_V_GEN)$(MKDIR_P) %D% && { \
+	  echo '/* Generated from trend.css. */'; \
+	  echo '#define TREND_STYLE \'; \
+	  sed 's/[\\"]/\\&/g; s/^/"/; s/$$/\\n" \\/' $(srcdir)/%D%/trend.css; \
+	  echo '""'; } >$@.tmp && mv $@.tmp $@
+%D%/libsim_a-trend_page.$(OBJEXT): %D%/trend_style.h sim/report/report_assets.h
+
+EXTRA_DIST += %D%/README.md

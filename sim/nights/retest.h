@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runs the fault plans of old failures with today's build and today's node
+ * program, to see whether fixed bugs stay fixed. Changed code takes another
+ * course with the same seed, so each plan is tried with several seeds. */
+#ifndef SEEDBED_RETEST_H
+#define SEEDBED_RETEST_H
+
+#include <stdio.h>
+
+#include "sim/run/run_folder.h"
+#include "sim/run/signature.h"
+
+#define RETEST_FILE "retest.json"
+
+typedef enum RetestOutcome {
+    RETEST_PASSES,
+    RETEST_FAILS,   /* in the same way as before, with any of the seeds */
+    RETEST_DIFFERS, /* its own seed fails in another way */
+    RETEST_UNKNOWN, /* its own seed has no verdict */
+    RETEST_ERROR,   /* it cannot be run */
+    RETEST_OUTCOMES,
+} RetestOutcome;
+
+typedef struct RetestOptions {
+    char **sets, **bugs; /* as in RunOptions */
+    uint64_t seeds;      /* for each plan, from its own on */
+    unsigned jobs;       /* 0: one for each core */
+    const char *out;     /* for the run folders of failures, or NULL */
+} RetestOptions;
+
+/* Plain data, because workers send it through a pipe. */
+typedef struct RetestResult {
+    RetestOutcome outcome;
+    uint64_t seed; /* of the run that decided */
+    uint64_t runs;
+    char message[512];
+    char kept[SIGNATURE_SLUG_SIZE + 16]; /* its folder in `out`, or "" */
+} RetestResult;
+
+typedef struct RetestPlan {
+    char *path;
+    RunFolder *folder; /* NULL: it cannot be read */
+    RetestResult result;
+} RetestPlan;
+
+/* Returns the failed runs in and below the folder @path, in the order of their
+ * names. The caller owns the array (of RetestPlan). */
+GArray *retest_find(const char *path);
+/* Runs @plans, and fills in their results. */
+void retest_run(GArray *plans, const RetestOptions *options);
+/* Returns "passes", "fails" and so on, as in RETEST_FILE. */
+const char *retest_outcome_name(RetestOutcome outcome);
+/* Returns the exit code: 1 if a plan fails, else 254 if one cannot be run, else
+ * 2 if one has no verdict. */
+int retest_status(const GArray *plans);
+void retest_print(FILE *stream, const GArray *plans,
+                  const RetestOptions *options);
+/* Prints a line for each plan that cannot be run. */
+void retest_print_errors(FILE *stream, const GArray *plans);
+/* Returns the object for --json and RETEST_FILE. The caller owns the text. */
+char *retest_json(const GArray *plans, const RetestOptions *options);
+
+#endif

@@ -1,0 +1,176 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The result of a retest, on the screen and as JSON. The names of the keys
+ * never change. */
+#include <inttypes.h>
+
+#include "sim/nights/retest.h"
+#include "sim/sweep/sweep_job.h"
+#include "sim/util/build_id.h"
+#include "sim/util/json_text.h"
+#include "sim/util/shell_word.h"
+
+#define MEMBER(name, kind, value)                                              \
+    json_builder_set_member_name(json, name);                                  \
+    json_builder_add_##kind##_value(json, value)
+
+static void count(const GArray *plans, unsigned counts[RETEST_OUTCOMES]);
+static void print_plan(FILE *stream, const RetestPlan *plan,
+                       const RetestOptions *options);
+static char *run_command(const RetestPlan *plan, const RetestOptions *options);
+static void add_plan(JsonBuilder *json, const RetestPlan *plan,
+                     const RetestOptions *options);
+
+const char *
+retest_outcome_name(RetestOutcome outcome)
+{
+    static const char *const names[] = {"passes", "fails", "differs", "unknown",
+                                        "error"};
+
+    return names[outcome];
+}
+
+int
+retest_status(const GArray *plans)
+{
+    unsigned counts[RETEST_OUTCOMES] = {0};
+
+    count(plans, counts);
+    return counts[RETEST_FAILS] + counts[RETEST_DIFFERS] > 0 ? RUN_VIOLATED
+           : counts[RETEST_ERROR] > 0                        ? RUN_BAD_ARGUMENTS
+           : counts[RETEST_UNKNOWN] > 0                      ? RUN_UNKNOWN
+                                                             : RUN_PASS;
+}
+
+static void
+count(const GArray *plans, unsigned counts[RETEST_OUTCOMES])
+{
+    for (unsigned i = 0; i < plans->len; i++) {
+        counts[g_array_index(plans, RetestPlan, i).result.outcome]++;
+    }
+}
+
+void
+retest_print(FILE *stream, const GArray *plans, const RetestOptions *options)
+{
+    static const char *const words[] = {"PASS", "VIOLATED", "UNKNOWN"};
+    unsigned counts[RETEST_OUTCOMES] = {0};
+    int status = retest_status(plans);
+
+    count(plans, counts);
+    fprintf(stream,
+            "%s  %u old plan%s, up to %" PRIu64 " seed%s each: %u passed, %u "
+            "violated, %u unknown, %u errors\n",
+            status < 3 ? words[status] : "ERROR", plans->len,
+            plans->len == 1 ? "" : "s", options->seeds,
+            options->seeds == 1 ? "" : "s", counts[RETEST_PASSES],
+            counts[RETEST_FAILS] + counts[RETEST_DIFFERS],
+            counts[RETEST_UNKNOWN], counts[RETEST_ERROR]);
+    for (unsigned i = 0; i < plans->len; i++) {
+        print_plan(stream, &g_array_index(plans, RetestPlan, i), options);
+    }
+}
+
+static void
+print_plan(FILE *stream, const RetestPlan *plan, const RetestOptions *options)
+{
+    static const char *const words[] = {"", "fails as before",
+                                        "fails in another way",
+                                        "has no verdict", "cannot be run"};
+    const RetestResult *result = &plan->result;
+    g_autofree char *command = NULL;
+
+    if (result->outcome == RETEST_PASSES) {
+        return;
+    }
+    fprintf(stream, "\n  %s %s\n    %s\n", plan->path, words[result->outcome],
+            result->message);
+    if (result->kept[0] != '\0') {
+        g_autofree char *kept =
+            g_build_filename(options->out, result->kept, NULL);
+
+        command = shell_word_replay(kept);
+    } else if (result->outcome != RETEST_ERROR) {
+        command = run_command(plan, options);
+    }
+    if (command != NULL) {
+        fprintf(stream, "    %s\n", command);
+    }
+}
+
+void
+retest_print_errors(FILE *stream, const GArray *plans)
+{
+    for (unsigned i = 0; i < plans->len; i++) {
+        const RetestPlan *plan = &g_array_index(plans, RetestPlan, i);
+
+        if (plan->result.outcome == RETEST_ERROR) {
+            fprintf(stream, "seedbed retest: %s cannot be run: %s\n",
+                    plan->path, plan->result.message);
+        }
+    }
+}
+
+/* Returns the command for the run that decided. The caller owns it. */
+static char *
+run_command(const RetestPlan *plan, const RetestOptions *options)
+{
+    char *no_sets[] = {NULL};
+    const SweepVariant only = {.sets = no_sets, .build = 'A'};
+    const SweepUnit unit = {1, plan->result.seed};
+    RunOptions run;
+    const SweepOptions sweep = {
+        .run = &run, .variants = &only, .variant_count = 1};
+
+    run_folder_options(plan->folder, &run);
+    run.sets = options->sets;
+    run.bugs = options->bugs;
+    return sweep_job_command(&sweep, &unit, "run");
+}
+
+char *
+retest_json(const GArray *plans, const RetestOptions *options)
+{
+    static const char *const words[] = {"pass", "violated", "unknown"};
+    JsonBuilder *json = json_builder_new();
+    int status = retest_status(plans);
+
+    json_builder_begin_object(json);
+    MEMBER("verdict", string, status < 3 ? words[status] : "error");
+    MEMBER("build", string, build_id_text());
+    json_builder_set_member_name(json, "plans");
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < plans->len; i++) {
+        add_plan(json, &g_array_index(plans, RetestPlan, i), options);
+    }
+    json_builder_end_array(json);
+    json_builder_end_object(json);
+    return json_text(json);
+}
+
+static void
+add_plan(JsonBuilder *json, const RetestPlan *plan,
+         const RetestOptions *options)
+{
+    const RetestResult *result = &plan->result;
+    g_autofree char *seed = g_strdup_printf("%" PRIu64, result->seed);
+    g_autofree char *command =
+        plan->folder != NULL ? run_command(plan, options) : NULL;
+    /* The digest names a plan wherever its folder is moved. */
+    char digest[DIGEST_TEXT_SIZE];
+
+    json_builder_begin_object(json);
+    json_text_member(json, "folder", plan->path);
+    MEMBER("outcome", string, retest_outcome_name(result->outcome));
+    json_text_member(json, "message", result->message);
+    if (plan->folder != NULL) {
+        digest_text(plan->folder->digest, digest);
+        json_text_member(json, "scenario", plan->folder->name);
+        json_text_member(json, "signature", plan->folder->signature);
+        MEMBER("old_digest", string, digest);
+        MEMBER("runs", int, (gint64)result->runs);
+        MEMBER("seed", string, seed);
+        json_text_member(json, "run", command);
+        MEMBER("capsule", string, result->kept);
+    }
+    json_builder_end_object(json);
+}

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Looks for results in trees of folders. */
+#ifndef SEEDBED_SUBFOLDERS_H
+#define SEEDBED_SUBFOLDERS_H
+
+#include <glib.h>
+#include <stdbool.h>
+
+/* Returns the paths of the folders in @path, sorted so that "night-9" comes
+ * before "night-10". Leaves out symbolic links, hidden folders, and those that
+ * are still being written (whole_dir.h). The caller owns the array. */
+GPtrArray *subfolders_list(const char *path);
+/* Returns true if the folder @path has a file @name. */
+bool subfolders_has(const char *path, const char *name);
+
+#endif

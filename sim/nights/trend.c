@@ -1,0 +1,280 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the nights, puts them in order, and owns the parts of a trend. */
+#include <string.h>
+
+#include "sim/nights/subfolders.h"
+#include "sim/nights/trend_private.h"
+#include "sim/sweep/results.h"
+
+/* Sweeps are looked for this many folders below a night. */
+#define DEPTH_MAX 3u
+
+static TrendNight *night_new(const char *path);
+static void find_sweeps(TrendNight *night, const char *path, unsigned depth);
+static void sort_nights(GPtrArray *nights);
+static gint by_begin(gconstpointer left, gconstpointer right);
+static void night_free(void *night);
+static void scenario_drop(void *scenario);
+static void row_free(void *row);
+static void clear_trouble(void *trouble);
+
+Trend *
+trend_new(const char *path, GError **error)
+{
+    g_autoptr(Trend) trend = g_new0(Trend, 1);
+    g_autoptr(GPtrArray) folders = subfolders_list(path);
+
+    trend->path = g_canonicalize_filename(path, NULL);
+    trend->nights = g_ptr_array_new_with_free_func(night_free);
+    trend->scenarios = g_ptr_array_new_with_free_func(scenario_drop);
+    trend->plans = g_ptr_array_new_with_free_func(row_free);
+    if (subfolders_has(path, RESULTS_FILE)) {
+        g_set_error(error, TREND_ERROR, 0,
+                    "%s: found one sweep, expected a folder with a folder for "
+                    "each night",
+                    path);
+        return NULL;
+    }
+    for (unsigned i = 0; i < folders->len; i++) {
+        TrendNight *night = night_new(folders->pdata[i]);
+
+        if (night->sweeps->len > 0) {
+            g_ptr_array_add(trend->nights, night);
+        } else {
+            night_free(night);
+        }
+    }
+    if (trend->nights->len == 0) {
+        g_set_error(error, TREND_ERROR, 0,
+                    "%s: found no %s, expected a folder with sweeps such as "
+                    "2026-01-31/raft-chaos/" RESULTS_FILE,
+                    path,
+                    g_file_test(path, G_FILE_TEST_IS_DIR) ? "sweep" : "folder");
+        return NULL;
+    }
+    sort_nights(trend->nights);
+    for (unsigned i = 0; i < trend->nights->len; i++) {
+        trend_read_night(trend, i);
+    }
+    trend_judge(trend);
+    return g_steal_pointer(&trend);
+}
+
+/* Paths are absolute, so that commands with them work in any folder. */
+static TrendNight *
+night_new(const char *path)
+{
+    TrendNight *night = g_new0(TrendNight, 1);
+
+    night->path = g_canonicalize_filename(path, NULL);
+    night->name = g_filename_display_basename(path);
+    night->dated =
+        g_regex_match_simple("^[0-9]{4}-[0-9]{2}-[0-9]{2}", night->name, 0, 0);
+    night->begun = g_strdup("");
+    night->sweeps = g_ptr_array_new_with_free_func(g_free);
+    night->builds = g_ptr_array_new_with_free_func(g_free);
+    night->troubles = g_array_new(FALSE, FALSE, sizeof(TrendTrouble));
+    g_array_set_clear_func(night->troubles, clear_trouble);
+    find_sweeps(night, night->path, 0);
+    return night;
+}
+
+static void
+find_sweeps(TrendNight *night, const char *path, unsigned depth)
+{
+    g_autofree char *file = g_build_filename(path, RESULTS_FILE, NULL);
+    g_autofree char *begun = NULL;
+    Results *results;
+
+    if (!g_file_test(file, G_FILE_TEST_EXISTS)) {
+        g_autoptr(GPtrArray) below = subfolders_list(path);
+
+        for (unsigned i = 0; depth < DEPTH_MAX && i < below->len; i++) {
+            find_sweeps(night, below->pdata[i], depth + 1);
+        }
+        return;
+    }
+    g_ptr_array_add(night->sweeps, g_strdup(path));
+    results = results_open(file, false, NULL);
+    if (results != NULL && results_value(results, "begun", &begun, NULL) &&
+        begun != NULL &&
+        (night->begun[0] == '\0' || strcmp(begun, night->begun) < 0)) {
+        g_free(night->begun);
+        night->begun = g_steal_pointer(&begun);
+    }
+    results_close(results);
+}
+
+/* The nights come in the order of their names. That order stays if all names
+ * begin with a date; others, such as commit hashes, say nothing about it. */
+static void
+sort_nights(GPtrArray *nights)
+{
+    for (unsigned i = 0; i < nights->len; i++) {
+        const TrendNight *night = nights->pdata[i];
+
+        if (!night->dated) {
+            g_ptr_array_sort(nights, by_begin); /* stable */
+            return;
+        }
+    }
+}
+
+static gint
+by_begin(gconstpointer left, gconstpointer right)
+{
+    return strcmp((*(TrendNight *const *)left)->begun,
+                  (*(TrendNight *const *)right)->begun);
+}
+
+TrendScenario *
+trend_scenario(Trend *trend, const char *name)
+{
+    TrendScenario *scenario;
+
+    for (unsigned i = 0; i < trend->scenarios->len; i++) {
+        scenario = trend->scenarios->pdata[i];
+        if (strcmp(scenario->name, name) == 0) {
+            return scenario;
+        }
+    }
+    scenario = g_new0(TrendScenario, 1);
+    scenario->name = g_strdup(name);
+    scenario->work = g_new0(TrendWork, trend->nights->len);
+    scenario->kinds = g_ptr_array_new_with_free_func(row_free);
+    scenario->states = g_hash_table_new(NULL, NULL);
+    g_ptr_array_add(trend->scenarios, scenario);
+    return scenario;
+}
+
+TrendRow *
+trend_row(const Trend *trend, GPtrArray *rows, const char *key,
+          const char *scenario, const char *signature)
+{
+    TrendRow *row;
+
+    for (unsigned i = 0; i < rows->len; i++) {
+        row = rows->pdata[i];
+        if (strcmp(row->key, key) == 0) {
+            return row;
+        }
+    }
+    row = g_new0(TrendRow, 1);
+    row->key = g_strdup(key);
+    row->scenario = g_utf8_make_valid(scenario, -1);
+    row->signature = g_utf8_make_valid(signature, -1);
+    row->cells = g_new0(TrendCell, trend->nights->len);
+    row->cell_count = trend->nights->len;
+    g_ptr_array_add(rows, row);
+    return row;
+}
+
+void
+trend_trouble(TrendNight *night, char *command, const char *format, ...)
+{
+    TrendTrouble trouble;
+    va_list arguments;
+
+    trouble.command = command;
+    va_start(arguments, format);
+    trouble.text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    g_array_append_val(night->troubles, trouble);
+}
+
+unsigned
+trend_count(const Trend *trend, unsigned night, TrendState state)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < trend->scenarios->len; i++) {
+        const TrendScenario *scenario = trend->scenarios->pdata[i];
+
+        for (unsigned j = 0; j < scenario->kinds->len; j++) {
+            const TrendRow *kind = scenario->kinds->pdata[j];
+
+            count += kind->cells[night].state == state;
+        }
+    }
+    return count;
+}
+
+TrendWork
+trend_work(const Trend *trend, unsigned night)
+{
+    TrendWork sum = {0};
+
+    for (unsigned i = 0; i < trend->scenarios->len; i++) {
+        const TrendScenario *scenario = trend->scenarios->pdata[i];
+
+        sum.sweeps += scenario->work[night].sweeps;
+        sum.runs += scenario->work[night].runs;
+        sum.cpu_ns += scenario->work[night].cpu_ns;
+    }
+    return sum;
+}
+
+void
+trend_free(Trend *trend)
+{
+    if (trend == NULL) {
+        return;
+    }
+    g_ptr_array_unref(trend->nights);
+    g_ptr_array_unref(trend->scenarios);
+    g_ptr_array_unref(trend->plans);
+    g_free(trend->path);
+    g_free(trend);
+}
+
+static void
+night_free(void *data)
+{
+    TrendNight *night = data;
+
+    g_ptr_array_unref(night->sweeps);
+    g_ptr_array_unref(night->builds);
+    g_array_unref(night->troubles);
+    g_free(night->path);
+    g_free(night->name);
+    g_free(night->begun);
+    g_free(night);
+}
+
+static void
+scenario_drop(void *data)
+{
+    TrendScenario *scenario = data;
+
+    g_ptr_array_unref(scenario->kinds);
+    g_hash_table_unref(scenario->states);
+    g_free(scenario->work);
+    g_free(scenario->name);
+    g_free(scenario);
+}
+
+static void
+row_free(void *data)
+{
+    TrendRow *row = data;
+
+    for (unsigned i = 0; i < row->cell_count; i++) {
+        g_free(row->cells[i].message);
+        g_free(row->cells[i].command);
+        g_free(row->cells[i].folder);
+    }
+    g_free(row->cells);
+    g_free(row->key);
+    g_free(row->scenario);
+    g_free(row->signature);
+    g_free(row);
+}
+
+static void
+clear_trouble(void *data)
+{
+    TrendTrouble *trouble = data;
+
+    g_free(trouble->text);
+    g_free(trouble->command);
+}

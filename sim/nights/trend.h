@@ -1,0 +1,114 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The sweeps of many nights, side by side. Each folder below the given one that
+ * has sweeps is a night. Nothing is stored but the sweeps, so the same folders
+ * always give the same trend. */
+#ifndef SEEDBED_TREND_H
+#define SEEDBED_TREND_H
+
+#include <glib.h>
+#include <stdbool.h>
+#include <stdint.h>
+#include <stdio.h>
+
+#define TREND_FILE  "trend.html"
+#define TREND_ERROR (g_quark_from_static_string("seedbed-trend"))
+
+/* What became of a kind of failure, or of an old plan, in one night. */
+typedef enum TrendState {
+    TREND_NONE, /* it was not tried, or had never been seen */
+    TREND_NEW,
+    TREND_BACK, /* seen after it was gone */
+    TREND_ONGOING,
+    TREND_UNSEEN, /* not seen, but perhaps by chance */
+    TREND_GONE,   /* from this night on */
+    TREND_ABSENT, /* gone since an earlier night */
+    TREND_STATES,
+} TrendState;
+
+typedef struct TrendCell {
+    TrendState state;
+    bool tried;     /* only for plans */
+    uint64_t count; /* runs that failed */
+    /* About one of these runs; NULL if there is none. */
+    char *message;
+    char *command; /* repeats it */
+    char *folder;  /* its run folder, which may be NULL as well */
+} TrendCell;
+
+/* A kind of failure, or an old plan. */
+typedef struct TrendRow {
+    char *key; /* identifies it */
+    char *scenario, *signature;
+    TrendCell *cells; /* one for each night */
+    unsigned cell_count;
+} TrendRow;
+
+/* The sweeps of one scenario in one night. */
+typedef struct TrendWork {
+    unsigned sweeps;
+    uint64_t runs, cpu_ns;
+    uint64_t states, new_states; /* new: no earlier night had them */
+    uint64_t covering, lonely;   /* for coverage_chance() */
+} TrendWork;
+
+typedef struct TrendScenario {
+    char *name;
+    TrendWork *work;    /* one for each night */
+    GPtrArray *kinds;   /* of TrendRow; the most urgent one first */
+    GHashTable *states; /* abstract state -> 1 + the last night with it */
+} TrendScenario;
+
+typedef enum TrendCanary {
+    TREND_CANARY_NONE,   /* it was not run */
+    TREND_CANARY_FAILED, /* as it must */
+    TREND_CANARY_MISSED,
+} TrendCanary;
+
+/* A reason why the results of a night are incomplete or doubtful. */
+typedef struct TrendTrouble {
+    char *text;
+    char *command; /* that helps, or NULL */
+} TrendTrouble;
+
+typedef struct TrendNight {
+    char *path, *name;
+    bool dated;        /* its name begins with a date */
+    char *begun;       /* of its first sweep, in UTC; or "" */
+    GPtrArray *sweeps; /* paths */
+    GPtrArray *builds; /* "scenario: build" for each sweep */
+    TrendCanary canary;
+    GArray *troubles; /* of TrendTrouble */
+} TrendNight;
+
+typedef struct Trend {
+    char *path;
+    GPtrArray *nights;    /* of TrendNight, the oldest first; at least one */
+    GPtrArray *scenarios; /* of TrendScenario */
+    GPtrArray *plans;     /* of TrendRow */
+} Trend;
+
+/* Reads the nights in the folder @path. A sweep that cannot be read is a
+ * trouble of its night. If there is no night, returns NULL and sets @error. */
+Trend *trend_new(const char *path, GError **error);
+/* NULL is allowed. */
+void trend_free(Trend *trend);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(Trend, trend_free)
+
+/* Returns "new", "back" and so on. */
+const char *trend_state_name(TrendState state);
+/* Returns the number of kinds of failure that have @state in @night. */
+unsigned trend_count(const Trend *trend, unsigned night, TrendState state);
+/* Returns the runs and the CPU time of all scenarios in @night. */
+TrendWork trend_work(const Trend *trend, unsigned night);
+
+/* Returns true if the last night has a trouble, or if a kind of failure or an
+ * old plan is new, back or gone. */
+bool trend_has_news(const Trend *trend);
+/* Prints one screenful about the last night. @page is the path of the page. */
+void trend_print(FILE *stream, const Trend *trend, const char *page);
+/* Returns the object for --json. The caller owns the text. */
+char *trend_json(const Trend *trend, const char *page);
+/* Writes the page to @path. On an error, returns false and sets @error. */
+bool trend_page_write(const Trend *trend, const char *path, GError **error);
+
+#endif

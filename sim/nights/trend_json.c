@@ -1,0 +1,112 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A trend as JSON. The names of the keys never change. */
+#include "sim/checks/coverage.h"
+#include "sim/nights/trend_private.h"
+#include "sim/util/json_text.h"
+
+#define MEMBER(name, kind, value)                                              \
+    json_builder_set_member_name(json, name);                                  \
+    json_builder_add_##kind##_value(json, value)
+
+static void add_night(JsonBuilder *json, const Trend *trend, unsigned at);
+static void add_scenario(JsonBuilder *json, const TrendScenario *scenario,
+                         unsigned at);
+static void add_rows(JsonBuilder *json, const char *name, const GPtrArray *rows,
+                     unsigned at);
+
+char *
+trend_json(const Trend *trend, const char *page)
+{
+    JsonBuilder *json = json_builder_new();
+    g_autofree char *headline = trend_headline(trend);
+
+    json_builder_begin_object(json);
+    MEMBER("news", boolean, trend_has_news(trend));
+    MEMBER("headline", string, headline);
+    json_text_member(json, "page", page);
+    json_builder_set_member_name(json, "nights");
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < trend->nights->len; i++) {
+        add_night(json, trend, i);
+    }
+    json_builder_end_array(json);
+    json_builder_end_object(json);
+    return json_text(json);
+}
+
+static void
+add_night(JsonBuilder *json, const Trend *trend, unsigned at)
+{
+    static const char *const canaries[] = {"not run", "violated", "missed"};
+    const TrendNight *night = trend->nights->pdata[at];
+
+    json_builder_begin_object(json);
+    json_text_member(json, "name", night->name);
+    json_text_member(json, "begun", night->begun);
+    MEMBER("canary", string, canaries[night->canary]);
+    json_builder_set_member_name(json, "warnings");
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < night->troubles->len; i++) {
+        const TrendTrouble *trouble =
+            &g_array_index(night->troubles, TrendTrouble, i);
+
+        json_builder_begin_object(json);
+        json_text_member(json, "text", trouble->text);
+        json_text_member(json, "command", trouble->command);
+        json_builder_end_object(json);
+    }
+    json_builder_end_array(json);
+    json_builder_set_member_name(json, "scenarios");
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < trend->scenarios->len; i++) {
+        add_scenario(json, trend->scenarios->pdata[i], at);
+    }
+    json_builder_end_array(json);
+    add_rows(json, "plans", trend->plans, at);
+    json_builder_end_object(json);
+}
+
+static void
+add_scenario(JsonBuilder *json, const TrendScenario *scenario, unsigned at)
+{
+    const TrendWork *work = &scenario->work[at];
+
+    if (work->sweeps == 0) {
+        return;
+    }
+    json_builder_begin_object(json);
+    json_text_member(json, "scenario", scenario->name);
+    MEMBER("runs", int, (gint64)work->runs);
+    MEMBER("cpu_ns", int, (gint64)work->cpu_ns);
+    MEMBER("states", int, (gint64)work->states);
+    MEMBER("new_states", int, (gint64)work->new_states);
+    MEMBER("next_new_probability", double,
+           coverage_chance(work->covering, work->lonely).likely);
+    add_rows(json, "failures", scenario->kinds, at);
+    json_builder_end_object(json);
+}
+
+static void
+add_rows(JsonBuilder *json, const char *name, const GPtrArray *rows,
+         unsigned at)
+{
+    json_builder_set_member_name(json, name);
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < rows->len; i++) {
+        const TrendRow *row = rows->pdata[i];
+        const TrendCell *cell = &row->cells[at];
+
+        if (cell->state == TREND_NONE) {
+            continue;
+        }
+        json_builder_begin_object(json);
+        json_text_member(json, "scenario", row->scenario);
+        json_text_member(json, "signature", row->signature);
+        MEMBER("state", string, trend_state_name(cell->state));
+        MEMBER("count", int, (gint64)cell->count);
+        json_text_member(json, "capsule", cell->folder);
+        json_text_member(json, "command", cell->command);
+        json_builder_end_object(json);
+    }
+    json_builder_end_array(json);
+}

@@ -1,0 +1,197 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The news of the last night, and the screenful about them for mail. */
+#include <inttypes.h>
+
+#include "sim/nights/trend_private.h"
+
+#define SCREEN_LINES 24u
+#define TEXT_SHOWN   75 /* characters of a signature */
+/* Lines that are not news: two at the top, four at the end. */
+#define FRAME_LINES 6u
+
+static void add_kinds(GArray *list, const Trend *trend, TrendState state);
+static void add_plans(GArray *list, const Trend *trend, TrendState state);
+static void add_troubles(GArray *list, const TrendNight *night);
+static void clear_news(void *news);
+static void print_news(FILE *stream, const GArray *list);
+static void print_text(FILE *stream, const char *text);
+
+GArray *
+trend_news(const Trend *trend)
+{
+    GArray *list = g_array_new(FALSE, FALSE, sizeof(TrendNews));
+    const TrendNight *night = trend->nights->pdata[trend->nights->len - 1];
+
+    g_array_set_clear_func(list, clear_news);
+    add_plans(list, trend, TREND_BACK);
+    add_kinds(list, trend, TREND_BACK);
+    add_kinds(list, trend, TREND_NEW);
+    add_troubles(list, night);
+    add_kinds(list, trend, TREND_GONE);
+    add_plans(list, trend, TREND_GONE);
+    return list;
+}
+
+static void
+add_kinds(GArray *list, const Trend *trend, TrendState state)
+{
+    unsigned last = trend->nights->len - 1;
+
+    for (unsigned i = 0; i < trend->scenarios->len; i++) {
+        const TrendScenario *scenario = trend->scenarios->pdata[i];
+
+        for (unsigned j = 0; j < scenario->kinds->len; j++) {
+            const TrendRow *kind = scenario->kinds->pdata[j];
+            const TrendCell *cell = &kind->cells[last];
+            TrendNews news = {NULL, kind->signature, cell->command,
+                              cell->folder, state == TREND_GONE};
+
+            if (cell->state != state) {
+                continue;
+            }
+            news.head = news.good
+                            ? g_strdup_printf("gone from %s", scenario->name)
+                            : g_strdup_printf(
+                                  "%s in %s, %" PRIu64 " of %" PRIu64 " runs",
+                                  trend_state_name(state), scenario->name,
+                                  cell->count, scenario->work[last].runs);
+            g_array_append_val(list, news);
+        }
+    }
+}
+
+static void
+add_plans(GArray *list, const Trend *trend, TrendState state)
+{
+    for (unsigned i = 0; i < trend->plans->len; i++) {
+        const TrendRow *plan = trend->plans->pdata[i];
+        const TrendCell *cell = &plan->cells[plan->cell_count - 1];
+        TrendNews news = {NULL, plan->signature, cell->command, cell->folder,
+                          state == TREND_GONE};
+
+        if (cell->state == state) {
+            news.head =
+                g_strdup_printf("an old plan of %s %s", plan->scenario,
+                                news.good ? "passes now" : "fails again");
+            g_array_append_val(list, news);
+        }
+    }
+}
+
+static void
+add_troubles(GArray *list, const TrendNight *night)
+{
+    for (unsigned i = 0; i < night->troubles->len; i++) {
+        const TrendTrouble *trouble =
+            &g_array_index(night->troubles, TrendTrouble, i);
+        TrendNews news = {g_strdup(trouble->text), .command = trouble->command};
+
+        g_array_append_val(list, news);
+    }
+}
+
+static void
+clear_news(void *news)
+{
+    g_free(((TrendNews *)news)->head);
+}
+
+bool
+trend_has_news(const Trend *trend)
+{
+    g_autoptr(GArray) list = trend_news(trend);
+
+    return list->len > 0;
+}
+
+char *
+trend_headline(const Trend *trend)
+{
+    unsigned last = trend->nights->len - 1;
+    const TrendNight *night = trend->nights->pdata[last];
+    GString *text = g_string_new(NULL);
+    unsigned failing = 0;
+
+    for (TrendState state = TREND_NEW; state <= TREND_GONE; state++) {
+        unsigned count = trend_count(trend, last, state);
+
+        if (count > 0) {
+            g_string_append_printf(text, "%s%u %s", text->len > 0 ? ", " : "",
+                                   count, trend_state_name(state));
+        }
+    }
+    if (text->len == 0) {
+        g_string_append(text, trend_work(trend, last).runs > 0 ? "no failures"
+                                                               : "no results");
+    }
+    for (unsigned i = 0; i < trend->plans->len; i++) {
+        failing += ((TrendRow *)trend->plans->pdata[i])->cells[last].count > 0;
+    }
+    if (failing > 0) {
+        g_string_append_printf(text, "; %u old %s", failing,
+                               failing == 1 ? "plan fails" : "plans fail");
+    }
+    if (night->troubles->len > 0) {
+        g_string_append_printf(text, "; %u warning%s", night->troubles->len,
+                               night->troubles->len == 1 ? "" : "s");
+    }
+    return g_string_free(text, FALSE);
+}
+
+void
+trend_print(FILE *stream, const Trend *trend, const char *page)
+{
+    static const char *const canaries[] = {"no canary",
+                                           "the canary failed, as it must",
+                                           "THE CANARY DID NOT FAIL"};
+    unsigned last = trend->nights->len - 1;
+    const TrendNight *night = trend->nights->pdata[last];
+    TrendWork work = trend_work(trend, last);
+    g_autoptr(GArray) list = trend_news(trend);
+    g_autofree char *headline = trend_headline(trend);
+
+    fprintf(stream, "Night %s: %s\n\n", night->name, headline);
+    print_news(stream, list);
+    fprintf(stream,
+            "\n  %" PRIu64 " runs in %.2f CPU hours; %s\n  all nights: %s\n",
+            work.runs, (double)work.cpu_ns / 3600e9, canaries[night->canary],
+            page);
+}
+
+/* Prints as many entries as fit on the screen. Commands are never cut. */
+static void
+print_news(FILE *stream, const GArray *list)
+{
+    unsigned lines = FRAME_LINES;
+
+    if (list->len == 0) {
+        fputs("  no news\n", stream);
+    }
+    for (unsigned i = 0; i < list->len; i++) {
+        const TrendNews *news = &g_array_index(list, TrendNews, i);
+
+        lines += 1u + (news->text != NULL) + (news->command != NULL);
+        if (lines > SCREEN_LINES) {
+            fprintf(stream, "  ... and %u more on the page\n", list->len - i);
+            return;
+        }
+        fprintf(stream, "  %s\n", news->head);
+        if (news->text != NULL) {
+            print_text(stream, news->text);
+        }
+        if (news->command != NULL) {
+            fprintf(stream, "    %s\n", news->command);
+        }
+    }
+}
+
+static void
+print_text(FILE *stream, const char *text)
+{
+    bool cut = g_utf8_strlen(text, -1) > TEXT_SHOWN;
+    g_autofree char *shown =
+        cut ? g_utf8_substring(text, 0, TEXT_SHOWN - 3) : g_strdup(text);
+
+    fprintf(stream, "    %s%s\n", g_strdelimit(shown, "\n\r", ' '),
+            cut ? "..." : "");
+}

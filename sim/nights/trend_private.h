@@ -1,0 +1,53 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shared by the files of trend. */
+#ifndef SEEDBED_TREND_PRIVATE_H
+#define SEEDBED_TREND_PRIVATE_H
+
+#include "sim/nights/trend.h"
+
+/* Adds the sweeps and the retests of night number @night. Call it for the
+ * nights in their order. */
+void trend_read_night(Trend *trend, unsigned night);
+/* Sets the state of each cell, and sorts the rows. */
+void trend_judge(Trend *trend);
+
+/* Returns the scenario @name, which is added if it is missing. Borrowed. */
+TrendScenario *trend_scenario(Trend *trend, const char *name);
+/* Returns the row of @rows that has @key, which is added if it is missing.
+ * Borrowed. */
+TrendRow *trend_row(const Trend *trend, GPtrArray *rows, const char *key,
+                    const char *scenario, const char *signature);
+/* Adds a trouble to @night. Takes @command, which may be NULL. */
+void trend_trouble(TrendNight *night, char *command, const char *format, ...)
+    G_GNUC_PRINTF(3, 4);
+
+/* An entry of the news of the last night. */
+typedef struct TrendNews {
+    char *head;          /* "new in raft-chaos, 3 of 1000 runs" */
+    const char *text;    /* borrowed, like the next two; NULL: none */
+    const char *command; /* likewise */
+    const char *folder;  /* likewise */
+    bool good;
+} TrendNews;
+
+/* Returns the news, the most urgent first. The caller owns the array (of
+ * TrendNews). */
+GArray *trend_news(const Trend *trend);
+/* Returns "2 new, 1 gone" or "no failures" for the last night. The caller owns
+ * the text. */
+char *trend_headline(const Trend *trend);
+
+/* The page while it is written. */
+typedef struct TrendPage {
+    const Trend *trend;
+    GString *out;
+    const char *folder; /* of the page; an absolute path */
+} TrendPage;
+
+/* Adds the table of all nights. */
+void trend_table(const TrendPage *page);
+/* Returns the address of the report in the run folder @folder, or NULL if it
+ * has none or is NULL. The caller owns the text, which needs no escaping. */
+char *trend_page_link(const TrendPage *page, const char *folder);
+
+#endif

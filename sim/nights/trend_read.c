@@ -1,0 +1,406 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the sweeps and retests of one night. It reads databases and not
+ * summary.json, because a sweep that was killed has no summary. */
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/nights/retest.h"
+#include "sim/nights/subfolders.h"
+#include "sim/nights/trend_private.h"
+#include "sim/sweep/merge_part.h"
+#include "sim/sweep/results_private.h"
+#include "sim/sweep/sweep_job.h"
+#include "sim/util/json_text.h"
+#include "sim/util/shell_word.h"
+
+#define CANARY "canary"
+
+/* One sweep while it is read. */
+typedef struct Reading {
+    Trend *trend;
+    unsigned at; /* the number of the night */
+    TrendNight *night;
+    const MergePart *part;
+    Results *results;
+    TrendScenario *scenario;
+} Reading;
+
+static char *name_of(const MergePart *part);
+static bool is_merged_in(const MergePart *part, const GPtrArray *parts);
+static void read_sweep(Trend *trend, unsigned at, const MergePart *part);
+static bool read_canary(const Reading *reading, GError **error);
+static bool read_work(const Reading *reading, GError **error);
+static bool read_troubles(const Reading *reading, GError **error);
+static bool read_kinds(const Reading *reading, GError **error);
+static bool read_errors(const Reading *reading, GError **error);
+static void add_kind(const Reading *reading, const char *signature,
+                     uint64_t count, const char *message, SweepUnit unit,
+                     const char *slug);
+static bool read_states(const Reading *reading, GError **error);
+static void read_retest(Trend *trend, unsigned at, const char *folder);
+static void read_plan(Trend *trend, unsigned at, const char *folder,
+                      JsonObject *plan);
+static const char *text_of(JsonObject *object, const char *name);
+static void note_missing(Trend *trend, unsigned at);
+
+void
+trend_read_night(Trend *trend, unsigned at)
+{
+    TrendNight *night = trend->nights->pdata[at];
+    g_autoptr(GPtrArray) parts =
+        g_ptr_array_new_with_free_func(merge_part_free);
+    g_autoptr(GPtrArray) below = subfolders_list(night->path);
+
+    for (unsigned i = 0; i < night->sweeps->len; i++) {
+        g_autoptr(GError) error = NULL;
+        MergePart *part =
+            merge_part_new(night->sweeps->pdata[i], false, &error);
+
+        if (part != NULL) {
+            g_ptr_array_add(parts, part);
+        } else {
+            trend_trouble(night, NULL, "%s", error->message);
+        }
+    }
+    for (unsigned i = 0; i < parts->len; i++) {
+        if (!is_merged_in(parts->pdata[i], parts)) {
+            read_sweep(trend, at, parts->pdata[i]);
+        }
+    }
+    for (unsigned i = 0; i < below->len; i++) {
+        if (subfolders_has(below->pdata[i], RETEST_FILE)) {
+            read_retest(trend, at, below->pdata[i]);
+        }
+    }
+    note_missing(trend, at);
+}
+
+/* Returns the name of the scenario, and that of its file if it is another one,
+ * because two files may have the same `name`. The caller owns the text. */
+static char *
+name_of(const MergePart *part)
+{
+    const char *name = merge_part_value(part, "scenario");
+    g_autofree char *file = g_filename_display_basename(part->run.scenario);
+    g_autofree char *usual = scenario_name_of(part->run.scenario);
+
+    return strcmp(name, usual) == 0 ? g_strdup(name)
+                                    : g_strdup_printf("%s (%s)", name, file);
+}
+
+/* Returns true if @parts has the result of a merge of sweeps like @part. */
+static bool
+is_merged_in(const MergePart *part, const GPtrArray *parts)
+{
+    for (unsigned i = 0; i < parts->len; i++) {
+        const MergePart *whole = parts->pdata[i];
+
+        if (merge_part_value(whole, "shards")[0] != '\0' &&
+            merge_part_value(part, "shards")[0] == '\0' &&
+            merge_part_fits(part, whole, NULL)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+read_sweep(Trend *trend, unsigned at, const MergePart *part)
+{
+    g_autoptr(GError) error = NULL;
+    g_autofree char *name = name_of(part);
+    g_autofree char *file = scenario_name_of(part->run.scenario);
+    Reading reading = {trend, at, trend->nights->pdata[at], part,
+                       merge_part_open(part, &error), NULL};
+    bool good = reading.results != NULL;
+
+    if (good && strcmp(file, CANARY) == 0) {
+        good = read_canary(&reading, &error);
+    } else if (good) {
+        reading.scenario = trend_scenario(trend, name);
+        good = read_kinds(&reading, &error) && read_errors(&reading, &error) &&
+               read_work(&reading, &error) && read_states(&reading, &error) &&
+               read_troubles(&reading, &error);
+    }
+    if (!good) {
+        trend_trouble(reading.night, NULL, "%s", error->message);
+    }
+    results_close(reading.results);
+}
+
+/* Each seed of a sweep of the canary must be violated. */
+static bool
+read_canary(const Reading *reading, GError **error)
+{
+    const MergePart *part = reading->part;
+    const SweepUnit first = {1, part->run.seed};
+    uint64_t counts[RESULTS_VERDICT_COUNT], runs, missed;
+
+    if (!results_count(reading->results, counts, &runs, error)) {
+        return false;
+    }
+    missed = runs - counts[RESULTS_VIOLATED];
+    if (missed > 0) {
+        reading->night->canary = TREND_CANARY_MISSED;
+        trend_trouble(reading->night,
+                      sweep_job_command(&part->options, &first, "run"),
+                      "the canary must fail, but %" PRIu64 " of %" PRIu64
+                      " runs did not; the sweeps may miss failures",
+                      missed, runs);
+    } else if (runs > 0) {
+        reading->night->canary =
+            MAX(reading->night->canary, TREND_CANARY_FAILED);
+    }
+    return true;
+}
+
+static bool
+read_work(const Reading *reading, GError **error)
+{
+    const MergePart *part = reading->part;
+    TrendWork *work = &reading->scenario->work[reading->at];
+    ResultsCoverage coverage;
+
+    if (!results_coverage(reading->results, &coverage, error)) {
+        return false;
+    }
+    work->sweeps++;
+    work->runs += part->runs;
+    work->cpu_ns += part->cpu_ns;
+    work->covering += coverage.runs;
+    work->lonely += coverage.lonely;
+    g_ptr_array_add(reading->night->builds,
+                    g_strconcat(reading->scenario->name, ": ", part->build, NULL));
+    return true;
+}
+
+static bool
+read_troubles(const Reading *reading, GError **error)
+{
+    const MergePart *part = reading->part;
+    const char *name = reading->scenario->name;
+    TrendNight *night = reading->night;
+    ResultsRate rates[RATES_COUNT];
+
+    if (!results_rates(reading->results, rates, error)) {
+        return false;
+    }
+    /* With --canary, a sweep begins only after the canary has failed. */
+    if (g_ptr_array_find_with_equal_func(part->words, "--canary", g_str_equal,
+                                         NULL)) {
+        night->canary = MAX(night->canary, TREND_CANARY_FAILED);
+    }
+    if (!part->finished) {
+        trend_trouble(night,
+                      g_strconcat(part->options.command, " --resume", NULL),
+                      "%s: the sweep is unfinished after %" PRIu64 " runs",
+                      name, part->runs);
+    } else if (part->runs == 0) {
+        trend_trouble(night, NULL, "%s: the sweep ran no seed", name);
+    }
+    for (unsigned i = 0; i < RATES_COUNT; i++) {
+        if (rates[i].out_of_band) {
+            trend_trouble(night, NULL,
+                          "%s: the rate of %s is outside the expected range; "
+                          "don't trust these verdicts",
+                          name, rates_name((RatesKind)i));
+        }
+    }
+    return true;
+}
+
+/* Runs without a verdict count as kinds, too, so that they are news once. */
+static bool
+read_kinds(const Reading *reading, GError **error)
+{
+    g_autoptr(GArray) groups = results_groups(reading->results, error);
+    g_autoptr(GArray) unknowns = groups != NULL ? results_unknowns(reading->results, error) : NULL;
+
+    if (unknowns == NULL) {
+        return false;
+    }
+    for (unsigned i = 0; i < groups->len; i++) {
+        const ResultsGroup *group =
+            &g_array_index(groups, ResultsGroup, i);
+
+        add_kind(reading, group->signature, group->count, group->message,
+                 (SweepUnit){group->fastest_variant, group->fastest_seed},
+                 group->capsule_variant != 0 ? group->slug : NULL);
+    }
+    for (unsigned i = 0; i < unknowns->len; i++) {
+        const ResultsUnknown *unknown =
+            &g_array_index(unknowns, ResultsUnknown, i);
+        g_autofree char *reason = signature_of_message(unknown->message);
+        g_autofree char *signature = g_strconcat("unknown: ", reason, NULL);
+
+        add_kind(reading, signature, unknown->count, unknown->message,
+                 (SweepUnit){unknown->first_variant, unknown->first_seed},
+                 NULL);
+    }
+    return true;
+}
+
+/* All errors are one kind. SQLite takes the other columns from the row with the
+ * smallest seed. */
+static bool
+read_errors(const Reading *reading, GError **error)
+{
+    sqlite3_stmt *row = results_prepare(
+        reading->results,
+        "SELECT count(*), message, variant, min(seed) FROM runs"
+        "  WHERE verdict <> 'pass' AND verdict = 'error'",
+        error);
+
+    if (row != NULL && sqlite3_step(row) == SQLITE_ROW &&
+        sqlite3_column_int64(row, 0) > 0) {
+        add_kind(reading, "error: the simulator failed",
+                 (uint64_t)sqlite3_column_int64(row, 0), results_column(row, 1),
+                 (SweepUnit){(unsigned)sqlite3_column_int64(row, 2),
+                             (uint64_t)sqlite3_column_int64(row, 3)},
+                 NULL);
+    }
+    return results_end(reading->results, row, error);
+}
+
+/* @slug is the name of the run folder, or NULL. */
+static void
+add_kind(const Reading *reading, const char *signature, uint64_t count,
+         const char *message, SweepUnit unit, const char *slug)
+{
+    const MergePart *part = reading->part;
+    TrendRow *kind = trend_row(reading->trend, reading->scenario->kinds,
+                               signature, reading->scenario->name, signature);
+    TrendCell *cell = &kind->cells[reading->at];
+    bool odd = g_str_has_prefix(signature, "determinism:");
+
+    cell->count += count;
+    if (cell->message != NULL) {
+        return; /* another sweep of this night has given the example */
+    }
+    cell->message = g_strdup(message);
+    if (slug != NULL) {
+        cell->folder = g_build_filename(part->folder, "failures", slug, NULL);
+    }
+    if (cell->folder != NULL && !subfolders_has(cell->folder, "run.json")) {
+        g_clear_pointer(&cell->folder, g_free);
+    }
+    cell->command =
+        cell->folder != NULL && !odd
+            ? shell_word_replay_anywhere(cell->folder)
+            : sweep_job_command(&part->options, &unit, odd ? "verify" : "run");
+}
+
+static bool
+read_states(const Reading *reading, GError **error)
+{
+    GHashTable *known = reading->scenario->states;
+    TrendWork *work = &reading->scenario->work[reading->at];
+    sqlite3_stmt *rows = results_prepare(reading->results, "SELECT state FROM states", error);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        gpointer state = GSIZE_TO_POINTER(sqlite3_column_int64(rows, 0));
+        unsigned last = GPOINTER_TO_UINT(g_hash_table_lookup(known, state));
+
+        work->states += last != reading->at + 1;
+        work->new_states += last == 0;
+        g_hash_table_insert(known, state, GUINT_TO_POINTER(reading->at + 1));
+    }
+    return results_end(reading->results, rows, error);
+}
+
+static void
+read_retest(Trend *trend, unsigned at, const char *folder)
+{
+    g_autofree char *path = g_build_filename(folder, RETEST_FILE, NULL);
+    g_autoptr(GError) error = NULL;
+    g_autoptr(JsonParser) parser = json_text_load(path, &error);
+    JsonNode *plans =
+        parser != NULL
+            ? json_object_get_member(
+                  json_node_get_object(json_parser_get_root(parser)), "plans")
+            : NULL;
+    JsonArray *list;
+
+    if (plans == NULL || !JSON_NODE_HOLDS_ARRAY(plans)) {
+        trend_trouble(trend->nights->pdata[at], NULL,
+                      "%s: found no list of plans, expected the result of "
+                      "`seedbed retest`",
+                      path);
+        return;
+    }
+    list = json_node_get_array(plans);
+    for (unsigned i = 0; i < json_array_get_length(list); i++) {
+        JsonNode *plan = json_array_get_element(list, i);
+
+        if (JSON_NODE_HOLDS_OBJECT(plan)) {
+            read_plan(trend, at, folder, json_node_get_object(plan));
+        }
+    }
+}
+
+static void
+read_plan(Trend *trend, unsigned at, const char *folder, JsonObject *plan)
+{
+    const char *outcome = text_of(plan, "outcome");
+    bool passes = strcmp(outcome, retest_outcome_name(RETEST_PASSES)) == 0;
+    bool fails = strcmp(outcome, retest_outcome_name(RETEST_FAILS)) == 0 ||
+                 strcmp(outcome, retest_outcome_name(RETEST_DIFFERS)) == 0;
+    TrendRow *row;
+    TrendCell *cell;
+
+    if (!passes && !fails) {
+        trend_trouble(trend->nights->pdata[at], NULL,
+                      "the old plan %s was not judged: %s",
+                      text_of(plan, "folder"), text_of(plan, "message"));
+        return;
+    }
+    row = trend_row(trend, trend->plans, text_of(plan, "old_digest"),
+                    text_of(plan, "scenario"), text_of(plan, "signature"));
+    cell = &row->cells[at];
+    cell->tried = true;
+    if (passes || cell->count > 0) {
+        return;
+    }
+    cell->count = 1;
+    cell->message = g_strdup(text_of(plan, "message"));
+    cell->folder = g_build_filename(folder, text_of(plan, "capsule"), NULL);
+    if (subfolders_has(cell->folder, "run.json")) {
+        cell->command = shell_word_replay_anywhere(cell->folder);
+    } else {
+        g_clear_pointer(&cell->folder, g_free);
+        cell->command = g_strdup(text_of(plan, "run"));
+    }
+}
+
+/* Returns "" if @object has no such text. */
+static const char *
+text_of(JsonObject *object, const char *name)
+{
+    JsonNode *node = json_object_get_member(object, name);
+
+    return node != NULL && json_node_get_value_type(node) == G_TYPE_STRING
+               ? json_node_get_string(node)
+               : "";
+}
+
+/* A sweep that could not begin leaves no folder. This is noticed only if each
+ * night is a folder of sweeps, and not a single sweep. */
+static void
+note_missing(Trend *trend, unsigned at)
+{
+    TrendNight *night = trend->nights->pdata[at];
+
+    if (at == 0 || subfolders_has(night->path, RESULTS_FILE)) {
+        return;
+    }
+    for (unsigned i = 0; i < trend->scenarios->len; i++) {
+        const TrendScenario *scenario = trend->scenarios->pdata[i];
+
+        if (scenario->work[at].sweeps == 0 &&
+            scenario->work[at - 1].sweeps > 0) {
+            trend_trouble(night, NULL,
+                          "%s: no results, although the night before has some",
+                          scenario->name);
+        }
+    }
+}

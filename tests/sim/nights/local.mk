@@ -1,0 +1,3 @@
+# SPDX-License-Identifier: Apache-2.0
+SHELL_TESTS += %D%/test_retest.sh
+SHELL_TESTS += %D%/test_trend.sh

@@ -1,0 +1,66 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Old failures are run again with today's program, never with the stored one.
+# shellcheck disable=SC2154  # $seedbed and others come from command.sh
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+cd "$folder"
+ring=$scenarios/echo-ring.yaml
+cp "$build/tests/nodes/echo_stuck.so" node.so
+expect 1 "$seedbed" run "$ring" --set nodes.program=./node.so --out old/a/stuck
+expect 0 "$seedbed" run "$ring" --out old/passed
+
+# The bug is still there, and the printed command shows it.
+expect 1 "$seedbed" retest old
+says '^VIOLATED  1 old plan, up to 20 seeds each: 0 passed, 1 violated'
+says '^  old/a/stuck fails as before$'
+expect 1 sh -c "$(tail -n 1 stdout)"
+expect 1 "$seedbed" retest old --out old/again
+expect 1 sh -c "$(tail -n 1 stdout)"
+says '^the same: VIOLATED'
+
+# It is fixed. The folders of the retest are no further plans.
+cp "$build/tests/nodes/echo.so" node.so
+expect 0 "$seedbed" retest old --repeat 3 --json
+json 'verdict="pass"'
+says '"runs" : 3,'
+[ "$(grep -c '"outcome"' stdout)" = 1 ] || fail "not one plan: $(cat stdout)"
+expect 1 "$seedbed" retest old --repeat 2 --set expect.operations=100000
+says '^  old/a/stuck fails in another way$'
+
+# The new build is in another place.
+mv node.so new.so
+expect 254 "$seedbed" retest old
+says '^  old/a/stuck cannot be run$'
+expect 254 "$seedbed" retest old --quiet
+grep -q 'node.so: no such file$' stderr || fail "no reason: $(cat stderr)"
+expect 0 "$seedbed" retest old --repeat 2 --set nodes.program=./new.so
+
+# Only some seeds show this failure, and after a change not the plan's own.
+cat >slow.yaml <<END
+duration: "1 s"
+nodes: {count: 3, program: raft-kv}
+expect: {leader_within: "200 ms"}
+END
+expect 1 "$seedbed" sweep slow.yaml --seeds 1..40 --out slow
+lucky=$("$build/tests/sim/sweep/ask_sqlite" slow/results.sqlite \
+    "SELECT min(seed) FROM runs WHERE verdict = 'pass'")
+sed -i "s/^\(  \"seed\" : \"\)[0-9]*/\1$lucky/" slow/failures/*/run.json
+expect 0 "$seedbed" retest slow --repeat 1
+expect 1 "$seedbed" retest slow
+
+# A damaged folder does not hide the others.
+mkdir slow/broken
+echo '{' >slow/broken/run.json
+expect 1 "$seedbed" retest slow
+says '1 violated, 0 unknown, 1 errors$'
+
+expect 254 "$seedbed" retest old/passed
+complains "seedbed retest: old/passed: found no failed run, expected run folders \
+of failures in or below it"
+expect 254 "$seedbed" retest old --repeat 0
+complains "seedbed retest: --repeat: found '0', expected a number of 1 or more"
+expect 254 "$seedbed" retest old --out new.so/x
+complains "seedbed retest: --out new.so/x: cannot make the folder: Not a directory"
+nothing_left

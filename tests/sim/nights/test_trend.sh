@@ -1,0 +1,134 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The life of a failure over several nights: on the screen, as JSON, on the page.
+# shellcheck disable=SC2154  # $seedbed and others come from command.sh
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+cd "$folder"
+SEEDBED_SCENARIOS=$scenarios
+export SEEDBED_SCENARIOS
+cat >tiny.yaml <<END
+duration: "500 ms"
+nodes: {count: 3, program: raft-kv}
+END
+bug=expect.elections=500..
+nights='the <nights>'
+
+# night CODE DAY SEEDS OPTION...: sweeps, and prints the news.
+night() {
+    code=$1 out=$nights/2026-01-$2/tiny seeds=$3
+    shift 3
+    expect "$code" "$seedbed" sweep tiny.yaml --seeds "$seeds" --out "$out" "$@"
+    expect 0 "$seedbed" trend "$nights" --news
+}
+
+no_news() {
+    [ ! -s stdout ] || fail "news: $(cat stdout)"
+}
+
+night 0 01 1..4 --canary
+no_news
+expect 0 "$seedbed" trend "$nights"
+says '^Night 2026-01-01: no failures$'
+says '^  4 runs in .* CPU hours; the canary failed, as it must$'
+
+night 1 02 5..6 --set $bug
+says '^  new in tiny, 2 of 2 runs$'
+(cd / && expect 1 sh -c "$(grep ' replay ' "$folder/stdout")") || exit 1
+says '^the same: VIOLATED'
+night 1 03 7..7 --set $bug
+no_news
+
+# Three runs without it may be chance: (3/6)^3. Six are not: (3/9)^3 < 5 %.
+night 0 04 8..10
+no_news
+night 0 05 11..13
+says '^  gone from tiny$'
+night 0 06 14..15
+no_news
+night 1 07 16..16 --set $bug
+says '^  back in tiny, 1 of 1 runs$'
+ln -s 2026-01-07 "$nights/last"
+expect 0 "$seedbed" trend "$nights" --json
+json news=true
+[ "$(sed -n 's/.*"state" : "\(.*\)",/\1/p' stdout | paste -s -d ,)" = \
+    'new,ongoing,not seen,gone,absent,back' ] || fail "states: $(cat stdout)"
+[ "$(grep -m 1 '"states"' stdout | tr -dc 0-9)" = \
+    "$(grep -m 1 '"states"' "$nights/2026-01-01/tiny/summary.json" | tr -dc 0-9)" ] ||
+    fail "the sweep has another coverage"
+
+# A failure is not gone while its old plan fails.
+expect 1 "$seedbed" retest "$nights/2026-01-07" --out "$nights/2026-01-08/retest"
+night 0 08 17..60
+no_news
+
+# The page loads nothing, escapes names, and its links lead to reports.
+mkdir elsewhere
+expect 0 "$seedbed" trend "$nights" --out elsewhere/page.html
+if grep -E '<script|src=|<link|<nights>' elsewhere/page.html; then
+    fail "the page is not plain"
+fi
+sed 's/href="/\n&/g' elsewhere/page.html | sed -n 's/^href="\([^"]*\)".*/\1/p' |
+    sed 's/%20/ /g; s/%3C/</g; s/%3E/>/g' >links
+[ "$(wc -l <links)" = 4 ] || fail "links: $(cat links)"
+while read -r link; do
+    [ -s "elsewhere/$link" ] || fail "a link to nothing: $link"
+done <links
+
+# Parts count only until they are merged.
+for shard in 1 2; do
+    expect 0 "$seedbed" sweep tiny.yaml --seeds 61..66 --shard $shard/2 \
+        --out "$nights/2026-01-09/parts/$shard"
+done
+expect 0 "$seedbed" trend "$nights"
+says '^  6 runs in '
+expect 0 "$seedbed" merge "$nights/2026-01-09/tiny" "$nights"/2026-01-09/parts/*
+expect 0 "$seedbed" trend "$nights"
+says '^  6 runs in '
+
+# A night in which things went wrong.
+night 1 10 70..71 --set $bug --vary nodes.count=3,5
+"$build/tests/sim/sweep/ask_sqlite" "$nights/2026-01-10/tiny/results.sqlite" \
+    "UPDATE sweep SET value = 'no' WHERE name GLOB '*finished'"
+mkdir "$nights/2026-01-10/broken"
+echo rubbish >"$nights/2026-01-10/broken/results.sqlite"
+cp tiny.yaml canary.yaml
+expect 0 "$seedbed" sweep canary.yaml --repeat 2 --out "$nights/2026-01-10/canary"
+expect 0 "$seedbed" trend "$nights" --news
+says '^  tiny: the sweep is unfinished after '
+says 'broken/results.sqlite: '
+says '^  the canary must fail, but 2 of 2 runs did not'
+
+# Runs without a verdict are kinds, too.
+"$build/tests/sim/sweep/ask_sqlite" "$nights/2026-01-10/tiny/results.sqlite" \
+    "UPDATE runs SET verdict = iif(seed = 70, 'unknown', 'error'),
+         signature = NULL, message = 'gave up after 7 s' WHERE variant = 2"
+expect 0 "$seedbed" trend "$nights" --news
+says '^    unknown: gave up after # s$'
+says '^    error: the simulator failed$'
+says ' run tiny.yaml --seed 71 .*--set nodes.count=5$'
+
+# Many news still fit on one screen. Other names than dates sort by time.
+for count in 1 2 3 4 5 6 7 8 9; do
+    expect 1 "$seedbed" sweep tiny.yaml --repeat 1 --set "name=n$count" \
+        --set $bug --out "builds/aaa/$count"
+done
+expect 0 "$seedbed" trend builds --news
+says '^  \.\.\. and 3 more on the page$'
+[ "$(wc -l <stdout)" -le 24 ] || fail "more than a screen: $(cat stdout)"
+tar -xzf "$srcdir/tests/released/75ca445.tar.gz" -C elsewhere
+mv "$(dirname "$(find elsewhere -name results.sqlite)")" builds/zzz
+expect 0 "$seedbed" trend builds --json
+[ "$(sed -n 's/^      "name" : "\(.*\)",/\1/p' stdout | xargs)" = 'zzz aaa' ] ||
+    fail "the order of the nights: $(cat stdout)"
+says '"signature" : "elections: elections <= 1"'
+
+expect 254 "$seedbed" trend builds/zzz
+complains "seedbed trend: builds/zzz: found one sweep, expected a folder with a \
+folder for each night"
+expect 254 "$seedbed" trend none
+complains "seedbed trend: none: found no folder, expected a folder with sweeps \
+such as 2026-01-31/raft-chaos/results.sqlite"
+expect 254 "$seedbed" trend builds --out none/page.html
+nothing_left
