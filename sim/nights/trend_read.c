@@ -110,8 +110,12 @@ read_sweep(Trend *trend, unsigned at, const MergePart *part)
     g_autoptr(GError) error = NULL;
     g_autofree char *name = name_of(part);
     g_autofree char *file = scenario_name_of(part->run.scenario);
-    Reading reading = {trend, at, trend->nights->pdata[at], part,
-                       merge_part_open(part, &error), NULL};
+    Reading reading = {trend,
+                       at,
+                       trend->nights->pdata[at],
+                       part,
+                       merge_part_open(part, &error),
+                       NULL};
     bool good = reading.results != NULL;
 
     if (good && strcmp(file, CANARY) == 0) {
@@ -169,8 +173,9 @@ read_work(const Reading *reading, GError **error)
     work->cpu_ns += part->cpu_ns;
     work->covering += coverage.runs;
     work->lonely += coverage.lonely;
-    g_ptr_array_add(reading->night->builds,
-                    g_strconcat(reading->scenario->name, ": ", part->build, NULL));
+    g_ptr_array_add(
+        reading->night->builds,
+        g_strconcat(reading->scenario->name, ": ", part->build, NULL));
     return true;
 }
 
@@ -214,14 +219,14 @@ static bool
 read_kinds(const Reading *reading, GError **error)
 {
     g_autoptr(GArray) groups = results_groups(reading->results, error);
-    g_autoptr(GArray) unknowns = groups != NULL ? results_unknowns(reading->results, error) : NULL;
+    g_autoptr(GArray) unknowns =
+        groups != NULL ? results_unknowns(reading->results, error) : NULL;
 
     if (unknowns == NULL) {
         return false;
     }
     for (unsigned i = 0; i < groups->len; i++) {
-        const ResultsGroup *group =
-            &g_array_index(groups, ResultsGroup, i);
+        const ResultsGroup *group = &g_array_index(groups, ResultsGroup, i);
 
         add_kind(reading, group->signature, group->count, group->message,
                  (SweepUnit){group->fastest_variant, group->fastest_seed},
@@ -245,11 +250,11 @@ read_kinds(const Reading *reading, GError **error)
 static bool
 read_errors(const Reading *reading, GError **error)
 {
-    sqlite3_stmt *row = results_prepare(
-        reading->results,
-        "SELECT count(*), message, variant, min(seed) FROM runs"
-        "  WHERE verdict <> 'pass' AND verdict = 'error'",
-        error);
+    sqlite3_stmt *row =
+        results_prepare(reading->results,
+                        "SELECT count(*), message, variant, min(seed) FROM runs"
+                        "  WHERE verdict <> 'pass' AND verdict = 'error'",
+                        error);
 
     if (row != NULL && sqlite3_step(row) == SQLITE_ROW &&
         sqlite3_column_int64(row, 0) > 0) {
@@ -295,7 +300,8 @@ read_states(const Reading *reading, GError **error)
 {
     GHashTable *known = reading->scenario->states;
     TrendWork *work = &reading->scenario->work[reading->at];
-    sqlite3_stmt *rows = results_prepare(reading->results, "SELECT state FROM states", error);
+    sqlite3_stmt *rows =
+        results_prepare(reading->results, "SELECT state FROM states", error);
 
     while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
         gpointer state = GSIZE_TO_POINTER(sqlite3_column_int64(rows, 0));
