@@ -3,7 +3,7 @@
  * variant. Several sweeps can write to it at once. seedbed-sweep(5) describes
  * the schema, so that users can make their own queries.
  *
- * The database is in WAL mode. If results_commit() returned true, the data
+ * The database is in WAL mode, except on network file systems. If results_commit() returned true, the data
  * survive the death of any process. A power loss may destroy the latest rows,
  * but no others. */
 #ifndef SEEDBED_RESULTS_H
@@ -94,6 +94,9 @@ Results *results_open(const char *path, bool create, GError **error);
 bool results_replace(Results *results, const Results *from, GError **error);
 /* NULL is allowed. */
 void results_close(Results *results);
+/* Returns true if the database is on a network file system, where each
+ * transaction takes milliseconds. */
+bool results_on_network(const Results *results);
 /* Returns the database for other queries. Borrowed. */
 sqlite3 *results_database(const Results *results);
 

@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Opens the database of a sweep and makes its tables. */
 #include <string.h>
+#include <sys/stat.h>
 
 #include "sim/sweep/results_private.h"
+#include "sim/util/network_fs.h"
 
 #define STRING_OF(text)  #text
 #define STRING(text)     STRING_OF(text)
@@ -52,6 +54,8 @@ static bool open_archive(Results *results, GError **reason);
 static bool set_up(Results *results, bool create, GError **error);
 static bool read_format(Results *results, int *format, bool *empty,
                         GError **error);
+static bool choose_journal(Results *results, bool create, bool empty,
+                           GError **error);
 static bool make_tables(Results *results, GError **error);
 
 Results *
@@ -81,8 +85,7 @@ results_open(const char *path, bool create, GError **error)
     return NULL;
 }
 
-/* SQLite needs to write beside a database in WAL mode, even to read it. If the
- * folder is read-only and there is no log, the database can be opened as
+/* SQLite needs to write beside a database in WAL mode, even to read it. That fails in a read-only folder, and on some network file systems. If the log is missing or empty, the database can be opened as
  * immutable. */
 static bool
 open_archive(Results *results, GError **reason)
@@ -92,9 +95,11 @@ open_archive(Results *results, GError **reason)
     g_autofree char *escaped = g_uri_escape_string(
         results->path, G_URI_RESERVED_CHARS_ALLOWED_IN_PATH, FALSE);
     g_autofree char *uri = g_strdup_printf("file:%s?immutable=1", escaped);
+    struct stat log_status;
 
-    if ((status != SQLITE_CANTOPEN && status != SQLITE_READONLY) ||
-        g_file_test(log, G_FILE_TEST_EXISTS) ||
+    if ((status != SQLITE_CANTOPEN && status != SQLITE_READONLY &&
+         sqlite3_extended_errcode(results->database) != SQLITE_IOERR_SHMMAP) ||
+        (stat(log, &log_status) == 0 && log_status.st_size > 0) ||
         !g_file_test(results->path, G_FILE_TEST_EXISTS)) {
         return false;
     }
@@ -113,20 +118,25 @@ set_up(Results *results, bool create, GError **error)
     bool empty;
 
     sqlite3_busy_timeout(results->database, BUSY_MS);
-    if (!read_format(results, &format, &empty, error)) {
+    results->on_network = network_fs_has(results->path);
+    /* With an exclusive lock, SQLite reads a database in WAL mode without shared memory. */
+    if ((create && results->on_network &&
+         !results_execute(results, "PRAGMA locking_mode = EXCLUSIVE", error)) ||
+        !read_format(results, &format, &empty, error)) {
         return false;
     }
-    if (format == 0 && empty && create) {
-        if (!make_tables(results, error)) {
-            return false;
-        }
-    } else if (format < 1 || format > RESULTS_FORMAT) {
+    empty = empty && format == 0 && create;
+    if (!empty && (format < 1 || format > RESULTS_FORMAT)) {
         /* Newer formats only add columns and tables. So older databases can be
          * read, but only the build that made them may add rows. */
         g_set_error(error, RESULTS_ERROR_DOMAIN, 0,
                     "%s: found a database of format %d, expected the results "
                     "of a sweep in format " STRING(RESULTS_FORMAT),
                     results->path, format);
+        return false;
+    }
+    if (!choose_journal(results, create, empty, error) ||
+        (empty && !make_tables(results, error))) {
         return false;
     }
     results->find = results_prepare(
@@ -143,8 +153,33 @@ set_up(Results *results, bool create, GError **error)
                   results, "DELETE FROM claims WHERE variant = ? AND seed = ?",
                   error)
             : NULL;
-    return results->unclaim != NULL &&
+    return results->unclaim != NULL;
+}
+
+/* WAL mode needs memory that all users of the database share, so it corrupts a
+ * database that two machines use. A rollback journal needs only locks. It is
+ * safe from power losses only with full syncs. The last query gives up the
+ * exclusive lock. */
+static bool
+choose_journal(Results *results, bool create, bool empty, GError **error)
+{
+    if (results->on_network) {
+        return !create || results_execute(results,
+                                          "PRAGMA journal_mode = DELETE;"
+                                          "PRAGMA synchronous = FULL;"
+                                          "PRAGMA locking_mode = NORMAL;"
+                                          "PRAGMA user_version",
+                                          error);
+    }
+    return (!empty ||
+            results_execute(results, "PRAGMA journal_mode = WAL", error)) &&
            results_execute(results, "PRAGMA synchronous = NORMAL", error);
+}
+
+bool
+results_on_network(const Results *results)
+{
+    return results->on_network;
 }
 
 /* Reads the version of the database. A foreign database also has version 0, but
@@ -191,8 +226,7 @@ make_tables(Results *results, GError **error)
                     "  WHERE verdict <> 'pass';"
                     "PRAGMA application_id = " APPLICATION_TEXT ";"
                     "PRAGMA user_version = " STRING(RESULTS_FORMAT) ";");
-    if (!results_execute(results, "PRAGMA journal_mode = WAL", error) ||
-        !results_begin(results, error)) {
+    if (!results_begin(results, error)) {
         return false;
     }
     if (!results_execute(results, schema, error) ||

@@ -21,7 +21,7 @@ struct Results {
     GHashTable *columns;      /* of a metric: name -> parameter of insert */
     unsigned first_metric;    /* parameter of the first metric */
     unsigned parameter_count; /* of insert */
-    bool in_transaction;
+    bool in_transaction, on_network;
 };
 
 /* Sets @error to "path: what SQLite says". Returns false. */

@@ -5,6 +5,9 @@
 /* The duration of a batch. It is long enough that forking and writing cost
  * little, and short enough that little is lost if the sweep is killed. */
 #define BATCH_NS (100 * SIM_MS)
+/* On a network file system, a batch takes this much longer for each worker. So
+ * more workers do not need more transactions a second. */
+#define BATCH_NETWORK_NS (100 * SIM_MS)
 /* The most seeds that are looked up in one transaction. */
 #define LOOK_MAX 4096u
 
@@ -34,7 +37,11 @@ batch_size(const Sweep *sweep)
 {
     uint64_t left = sweep->total - sweep->next;
     uint64_t share = left / (2 * (uint64_t)pool_jobs(sweep->pool));
-    double size = sweep->run_ns > 0 ? (double)BATCH_NS / sweep->run_ns : 1;
+    uint64_t batch_ns =
+        BATCH_NS + (results_on_network(sweep->folder.results)
+                        ? BATCH_NETWORK_NS * pool_jobs(sweep->pool)
+                        : 0);
+    double size = sweep->run_ns > 0 ? (double)batch_ns / sweep->run_ns : 1;
 
     return (unsigned)CLAMP(MIN((uint64_t)size, share), 1, SWEEP_BATCH_MAX);
 }

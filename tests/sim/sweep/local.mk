@@ -4,6 +4,7 @@ UNIT_TESTS += %D%/test_sweep_export
 UNIT_TESTS += %D%/test_sweep_plot
 UNIT_TESTS += %D%/test_sweep_vary
 SHELL_TESTS += %D%/test_merge.sh
+SHELL_TESTS += %D%/test_network_fs.sh
 SHELL_TESTS += %D%/test_short_runs.sh
 SHELL_TESTS += %D%/test_sweep.sh
 

@@ -1,11 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Preloaded into seedbed. If ODD_DISK_KILL is N, the process is killed before
- * its N-th call that changes a file or a folder. */
+ * its N-th call that changes a file or a folder. If ODD_DISK_NFS is set, all files
+ * seem to be on NFS, and SQLite cannot map its shared memory. */
 #include <dlfcn.h>
+#include <errno.h>
+#include <linux/magic.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <sys/stat.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 #define EXPORTED __attribute__((visibility("default")))
@@ -56,4 +61,25 @@ remove(const char *path)
 {
     count();
     return NEXT(remove)(path);
+}
+
+EXPORTED int
+statfs(const char *path, struct statfs *status)
+{
+    int result = NEXT(statfs)(path, status);
+
+    if (getenv("ODD_DISK_NFS") != NULL) {
+        status->f_type = NFS_SUPER_MAGIC;
+    }
+    return result;
+}
+
+EXPORTED void *
+mmap64(void *at, size_t size, int access, int flags, int file, off64_t offset)
+{
+    if (getenv("ODD_DISK_NFS") != NULL && file >= 0 && (flags & MAP_SHARED)) {
+        errno = ENODEV;
+        return MAP_FAILED;
+    }
+    return NEXT(mmap64)(at, size, access, flags, file, offset);
 }
