@@ -76,6 +76,7 @@ include tests/sim/sweep/local.mk
 include tests/sim/nights/local.mk
 include tests/sim/trace/local.mk
 include tests/sim/util/local.mk
+include tests/slurm/local.mk
 include tests/style/local.mk
 include tests/suite/local.mk
 

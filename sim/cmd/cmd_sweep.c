@@ -12,7 +12,6 @@
 #include "sim/sweep/sweep_progress.h"
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/scratch.h"
-#include "sim/util/shell_word.h"
 
 #define VERB          "sweep"
 #define SEEDS_DEFAULT 1000u
@@ -26,7 +25,7 @@ typedef struct Given {
     char **vary;
     char *against;
     SweepOutput output;
-    gboolean resume, restart, canary;
+    gboolean resume, restart, canary, dry_run;
 } Given;
 
 static int begin(Given *given, const char *scenario, const char *command);
@@ -41,7 +40,6 @@ static bool take_up(const Given *given, SweepOptions *options, RunOptions *run,
 static bool canary(const Given *given, const RunOptions *run);
 static int sweep(const Given *given, const SweepOptions *options);
 static char *scenario_name(const SweepOptions *options);
-static char *typed(int argc, char **argv);
 static void given_clear(Given *given);
 
 int
@@ -76,9 +74,11 @@ cmd_sweep(int argc, char **argv)
          "PROGRAM"},
         {"canary", 0, 0, G_OPTION_ARG_NONE, &given.canary,
          "first check that a scenario that must fail does fail", NULL},
+        {"dry-run", 0, 0, G_OPTION_ARG_NONE, &given.dry_run,
+         "only check the scenario and the options", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     g_autofree GOptionEntry *entries = sweep_output_entries(&given.output, own);
-    g_autofree char *command = typed(argc, argv);
+    g_autofree char *command = command_typed(argv);
     char *operands[1];
     int status;
 
@@ -143,8 +143,9 @@ begin(Given *given, const char *scenario, const char *command)
         options.no_capsules = given->shared.no_out;
         options.against = against;
         if (take_up(given, &options, &run, &error)) {
-            status =
-                canary(given, &run) ? sweep(given, &options) : RUN_INTERNAL;
+            status = given->dry_run        ? sweep_check(&options, &error)
+                     : canary(given, &run) ? sweep(given, &options)
+                                           : RUN_INTERNAL;
         }
         if (options.no_capsules) {
             scratch_free(g_steal_pointer(&out));
@@ -393,22 +394,6 @@ scenario_name(const SweepOptions *options)
         scenario_free(scenario);
     }
     return name;
-}
-
-/* Returns the command as it was typed, without --resume and --restart, which
- * are added when it is printed. */
-static char *
-typed(int argc, char **argv)
-{
-    GString *text = g_string_new(program_invocation_name);
-
-    for (int i = 0; i < argc; i++) {
-        if (strcmp(argv[i], "--resume") != 0 &&
-            strcmp(argv[i], "--restart") != 0) {
-            shell_word(text, argv[i]);
-        }
-    }
-    return g_string_free(text, FALSE);
 }
 
 static void

@@ -11,6 +11,7 @@
 
 #include "config.h"
 #include "sim/run/run_files.h"
+#include "sim/util/arguments.h"
 
 #define COMMIT_DIGITS 40u
 #define WORKERS_MOST  64u
@@ -305,6 +306,17 @@ command_seed(const char *text, uint64_t *seed)
         text, &end,
         g_str_has_prefix(text, "0x") || g_str_has_prefix(text, "0X") ? 16 : 10);
     return errno == 0 && *end == '\0';
+}
+
+char *
+command_typed(char **argv)
+{
+    g_autoptr(GPtrArray) words = arguments_new(argv);
+
+    g_ptr_array_insert(words, 0, g_strdup(program_invocation_name));
+    arguments_take_flag(words, "--resume");
+    arguments_take_flag(words, "--restart");
+    return arguments_text(words);
 }
 
 void

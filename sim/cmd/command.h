@@ -26,6 +26,7 @@ int cmd_report(int argc, char **argv);
 int cmd_replay(int argc, char **argv);
 int cmd_retest(int argc, char **argv);
 int cmd_run(int argc, char **argv);
+int cmd_sbatch(int argc, char **argv);
 int cmd_sweep(int argc, char **argv);
 int cmd_shrink(int argc, char **argv);
 int cmd_trend(int argc, char **argv);
@@ -74,6 +75,9 @@ bool command_number(const char *text, uint64_t low, uint64_t high,
 /* Parses a decimal number, 0x..., or a commit hash of 40 digits (reduced by
  * XXH3-64). */
 bool command_seed(const char *text, uint64_t *seed);
+/* Returns the command as the user typed it, but without --resume and --restart.
+ * @argv begins with the verb and ends with NULL. The caller owns the text. */
+char *command_typed(char **argv);
 /* Prints "seedbed VERB: ..." as one line on standard error. */
 void command_complain(const char *verb, const char *format, ...)
     G_GNUC_PRINTF(2, 3);

@@ -24,6 +24,8 @@ static const Command commands[] = {
      "run many seeds in parallel and sort the failures by kind", cmd_sweep},
     {"merge", "INTO DIR...",
      "combine sweeps, such as those of several machines", cmd_merge},
+    {"sbatch", "SCENARIO", "submit a sweep and its merge as jobs of Slurm",
+     cmd_sbatch},
     {"trend", "FOLDER", "write an HTML page about the sweeps of many nights",
      cmd_trend},
     {"retest", "FOLDER", "run the fault plans of old failures with this build",

@@ -74,6 +74,21 @@ sweep_run(const SweepOptions *options, SweepOutcome *outcome, GError **error)
     return sweep.status;
 }
 
+int
+sweep_check(const SweepOptions *options, GError **error)
+{
+    Sweep sweep = {.options = options, .work.options = options};
+    int status =
+        load(&sweep, error) ? try_variants(&sweep, error) : RUN_BAD_ARGUMENTS;
+
+    if (status == 0 && options->resume &&
+        !sweep_folder_fits(&sweep.work, error)) {
+        status = RUN_BAD_ARGUMENTS;
+    }
+    clear(&sweep);
+    return status;
+}
+
 static bool
 load(Sweep *sweep, GError **error)
 {

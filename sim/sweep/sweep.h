@@ -70,6 +70,11 @@ typedef struct SweepOutcome {
 int sweep_run(const SweepOptions *options, SweepOutcome *outcome,
               GError **error);
 
+/* Looks for the mistakes that sweep_run() reports before its first run, and
+ * writes nothing. With `resume`, compares the options with those in the folder.
+ * Returns 0, or an exit code with one line in @error. */
+int sweep_check(const SweepOptions *options, GError **error);
+
 /* Returns true if @seed is one of the 1 % that are run twice. The first seed of
  * a sweep always is. The result depends only on the arguments, so it does not
  * matter which process runs the seed. */

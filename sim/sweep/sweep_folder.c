@@ -36,6 +36,8 @@ static void refuse_unfinished(Results *results, const char *out,
 static int begin(SweepFolder *folder, const SweepWork *work, GError **error);
 static int join(SweepFolder *folder, const SweepWork *work, bool live,
                 GError **error);
+static bool compare(Results *results, const SweepWork *work, bool live,
+                    bool *defined, GError **error);
 static bool is_finished(Results *results, bool *finished, GError **error);
 static int set_aside(const char *folder, char **aside, GError **error);
 static void let_go(SweepFolder *folder, const SweepWork *work, char *aside);
@@ -161,31 +163,14 @@ begin(SweepFolder *folder, const SweepWork *work, GError **error)
 static int
 join(SweepFolder *folder, const SweepWork *work, bool live, GError **error)
 {
-    g_autoptr(GArray) list = definitions(work);
-    const char *out = work->options->out;
+    bool defined;
 
-    for (unsigned i = 0; i < list->len; i++) {
-        const Definition *item = &g_array_index(list, Definition, i);
-        g_autofree char *there = NULL;
-
-        if (!results_value(folder->results, item->name, &there, error)) {
-            return RUN_BAD_ARGUMENTS;
-        }
-        if (there == NULL) {
-            /* The earlier sweep was killed before it wrote its definition. */
-            return write_definition(folder->results, work, error)
-                       ? 0
-                       : RUN_INTERNAL;
-        }
-        if (strcmp(there, item->value) != 0) {
-            g_set_error(error, FOLDER_ERROR, 0,
-                        "%s: found a sweep %swith another %s (%s), expected "
-                        "%s; use --out DIR for another folder",
-                        out, live ? "that is running " : "", item->words,
-                        there[0] != '\0' ? there : "none",
-                        item->value[0] != '\0' ? item->value : "none");
-            return RUN_BAD_ARGUMENTS;
-        }
+    if (!compare(folder->results, work, live, &defined, error)) {
+        return RUN_BAD_ARGUMENTS;
+    }
+    if (!defined) {
+        return write_definition(folder->results, work, error) ? 0
+                                                              : RUN_INTERNAL;
     }
     /* Memory or the disk may have been short for a while. */
     if (!live && work->options->resume &&
@@ -193,6 +178,53 @@ join(SweepFolder *folder, const SweepWork *work, bool live, GError **error)
         return RUN_INTERNAL;
     }
     return write_plan(folder->results, work->options, error) ? 0 : RUN_INTERNAL;
+}
+
+bool
+sweep_folder_fits(const SweepWork *work, GError **error)
+{
+    g_autofree char *path =
+        g_build_filename(work->options->out, RESULTS_FILE, NULL);
+    Results *results;
+    bool good, defined;
+
+    if (!g_file_test(path, G_FILE_TEST_EXISTS)) {
+        return true;
+    }
+    results = results_open(path, false, error);
+    good = results != NULL && compare(results, work, false, &defined, error);
+    results_close(results);
+    return good;
+}
+
+/* Returns false if @results has other settings. *@defined is false if its sweep
+ * was killed before it wrote them. */
+static bool
+compare(Results *results, const SweepWork *work, bool live, bool *defined,
+        GError **error)
+{
+    g_autoptr(GArray) list = definitions(work);
+
+    *defined = true;
+    for (unsigned i = 0; *defined && i < list->len; i++) {
+        const Definition *item = &g_array_index(list, Definition, i);
+        g_autofree char *there = NULL;
+
+        if (!results_value(results, item->name, &there, error)) {
+            return false;
+        }
+        *defined = there != NULL;
+        if (there != NULL && strcmp(there, item->value) != 0) {
+            g_set_error(error, FOLDER_ERROR, 0,
+                        "%s: found a sweep %swith another %s (%s), expected "
+                        "%s; use --out DIR for another folder",
+                        work->options->out, live ? "that is running " : "",
+                        item->words, there[0] != '\0' ? there : "none",
+                        item->value[0] != '\0' ? item->value : "none");
+            return false;
+        }
+    }
+    return true;
 }
 
 static bool

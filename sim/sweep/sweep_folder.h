@@ -19,6 +19,9 @@ typedef struct SweepFolder {
  * Returns 0, or RUN_BAD_ARGUMENTS or RUN_INTERNAL with one line in @error. */
 int sweep_folder_enter(SweepFolder *folder, const SweepWork *work,
                        GError **error);
+/* Returns true if SweepOptions.out has no sweep, or one with the same settings.
+ * Otherwise returns false and sets @error. */
+bool sweep_folder_fits(const SweepWork *work, GError **error);
 /* Notes whether this shard is done and whether all shards are, and leaves the
  * folder. On an error, returns false and sets @error. */
 bool sweep_folder_leave(SweepFolder *folder, bool shard_finished, bool finished,

@@ -25,7 +25,7 @@ explained() {
 verbs_without() {
     for verb in $verbs; do
         grep -q -- "$1" "$verb.help" || echo "$verb"
-    done | sort | paste -s -d '&' | sed 's/&/ and /g'
+    done | sort | paste -s -d '&' | sed -E 's/&([a-z]*)$/ and \1/; s/&/, /g'
 }
 
 # Each verb has the options that the page explains for it, and no others.

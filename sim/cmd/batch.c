@@ -1,0 +1,294 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds mistakes before the jobs wait in the queue for hours. Never removes an
+ * earlier sweep, because it may have cost a cluster's night. */
+#include "sim/cmd/batch.h"
+
+#include <errno.h>
+#include <glib/gstdio.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/cmd/command.h"
+#include "sim/sweep/merge_part.h"
+#include "sim/sweep/sweep_folder.h"
+#include "sim/util/scratch.h"
+#include "sim/util/whole_dir.h"
+#include "sim/util/whole_file.h"
+
+#define VERB        "sbatch"
+#define BATCH_ERROR (g_quark_from_static_string("seedbed-batch"))
+
+static bool check_folder(const Batch *batch, GError **error);
+static bool has_sweep(const Batch *batch);
+static MergePart *earlier_part(const Batch *batch);
+static int check_sweep(const Batch *batch, GError **error);
+static int test_only(const Batch *batch, GError **error);
+static bool make_folder(const Batch *batch, GError **error);
+static int submit_both(Batch *batch, GError **error);
+static char *submit(GPtrArray *options, const char *folder, const char *name,
+                    char *script, int *status, GError **error);
+static int print_report(const Batch *batch, int status, GError **error);
+static char *scripts_folder(const Batch *batch);
+
+int
+batch_submit(Batch *batch)
+{
+    g_autoptr(GError) error = NULL;
+    int status = check_sweep(batch, &error);
+
+    if (status == 0 && !check_folder(batch, &error)) {
+        status = RUN_BAD_ARGUMENTS;
+    } else if (status == 0 && batch->test_only) {
+        status = test_only(batch, &error);
+    } else if (status == 0) {
+        status = make_folder(batch, &error) ? submit_both(batch, &error)
+                                            : RUN_BAD_ARGUMENTS;
+    }
+    if (error != NULL) {
+        command_complain(VERB, "%s", error->message);
+    }
+    return status;
+}
+
+/* Lets `seedbed sweep` check its options, and compare them with those of an
+ * earlier part. It prints its own messages. */
+static int
+check_sweep(const Batch *batch, GError **error)
+{
+    MergePart *part = batch->resume ? earlier_part(batch) : NULL;
+    g_autoptr(GPtrArray) words = g_ptr_array_new();
+    int status = RUN_BAD_ARGUMENTS;
+
+    g_ptr_array_add(words, (gpointer) "sweep");
+    g_ptr_array_extend(words, batch->sweep_words, NULL, NULL);
+    g_ptr_array_extend(words, batch->merge_words, NULL, NULL);
+    g_ptr_array_add(words, (gpointer) "--dry-run");
+    if (part != NULL) {
+        g_ptr_array_add(words, (gpointer) "--resume");
+    }
+    g_ptr_array_add(words, (gpointer) "--out");
+    g_ptr_array_add(words, part != NULL ? part->folder : batch->out);
+    g_ptr_array_add(words, NULL);
+    if (part != NULL && part->options.shards != batch->array.count) {
+        g_set_error(error, BATCH_ERROR, 0,
+                    "--array: found %u tasks, expected %u as in %s",
+                    batch->array.count, part->options.shards, batch->out);
+    } else {
+        status = cmd_sweep((int)words->len - 1, (char **)words->pdata);
+    }
+    merge_part_free(part);
+    return status;
+}
+
+/* Returns a part that can be read, or NULL. */
+static MergePart *
+earlier_part(const Batch *batch)
+{
+    g_autofree char *parts = g_build_filename(batch->out, "parts", NULL);
+    g_autoptr(GDir) names = g_dir_open(parts, 0, NULL);
+    MergePart *part = NULL;
+    const char *name;
+
+    while (names != NULL && part == NULL &&
+           (name = g_dir_read_name(names)) != NULL) {
+        g_autofree char *folder = g_build_filename(parts, name, NULL);
+
+        part = merge_part_new(folder, false, NULL);
+    }
+    return part;
+}
+
+static bool
+check_folder(const Batch *batch, GError **error)
+{
+    g_autofree char *scripts = scripts_folder(batch);
+    g_autofree char *jobs = NULL;
+
+    if (sweep_folder_is_strange(batch->out)) {
+        g_set_error(error, BATCH_ERROR, 0,
+                    "--out %s: found a folder with other files, expected a new "
+                    "one, an empty one or one with a sweep",
+                    batch->out);
+        return false;
+    }
+    jobs = slurm_jobs_in(scripts, error);
+    if (jobs == NULL) {
+        return false;
+    }
+    if (jobs[0] != '\0') {
+        g_set_error(error, BATCH_ERROR, 0,
+                    "%s: found jobs that still work on it; wait for them, or "
+                    "end them with: scancel%s",
+                    batch->out, jobs);
+        return false;
+    }
+    if (has_sweep(batch) && !batch->resume && !batch->restart) {
+        g_set_error(error, BATCH_ERROR, 0,
+                    "%s: found an earlier sweep, expected --resume to continue "
+                    "it, --restart to set it aside, or --out DIR for another "
+                    "folder",
+                    batch->out);
+        return false;
+    }
+    return true;
+}
+
+static bool
+has_sweep(const Batch *batch)
+{
+    g_autofree char *parts = g_build_filename(batch->out, "parts", NULL);
+    g_autofree char *results = g_build_filename(batch->out, RESULTS_FILE, NULL);
+
+    return g_file_test(parts, G_FILE_TEST_EXISTS) ||
+           g_file_test(results, G_FILE_TEST_EXISTS);
+}
+
+/* sbatch says when the array would start. */
+static int
+test_only(const Batch *batch, GError **error)
+{
+    char *folder = scratch_new(error);
+    g_autofree char *job = NULL;
+    int status;
+
+    if (folder != NULL) {
+        g_ptr_array_add(batch->array_options, g_strdup("--test-only"));
+        job = submit(batch->array_options, folder, "sweep.sbatch",
+                     batch_script_array(batch), &status, error);
+    }
+    scratch_free(folder);
+    return job != NULL ? 0 : RUN_BAD_ARGUMENTS;
+}
+
+/* The file of the lock marks the folder as that of a sweep. */
+static bool
+make_folder(const Batch *batch, GError **error)
+{
+    g_autofree char *scripts = scripts_folder(batch);
+    g_autofree char *out = g_path_get_dirname(scripts);
+    g_autofree char *report = g_build_filename(out, "report.txt", NULL);
+    ResultsOwner *owner;
+
+    if (batch->restart && has_sweep(batch)) {
+        g_autofree char *kept = whole_dir_number(out, out);
+
+        if (kept == NULL) {
+            g_set_error(error, BATCH_ERROR, 0, "%s: cannot rename it: %s",
+                        batch->out, g_strerror(errno));
+            return false;
+        }
+        command_complain(VERB, "the earlier sweep is kept as %s", kept);
+    }
+    owner = results_owner_new(out, error);
+    if (owner == NULL) {
+        return false;
+    }
+    results_owner_free(owner);
+    /* If one of these fails, the script or the report cannot be written, which
+     * is reported. */
+    (void)g_mkdir(scripts, 0777);
+    (void)g_remove(report);
+    return true;
+}
+
+/* The merge waits for the end of all tasks, whether they succeed or not. */
+static int
+submit_both(Batch *batch, GError **error)
+{
+    g_autofree char *folder = scripts_folder(batch);
+    g_autofree char *array = NULL, *merge = NULL;
+    int status, digits;
+
+    g_ptr_array_insert(batch->array_options, 0,
+                       slurm_output_option(folder, "slurm-%A_%a.out"));
+    array = submit(batch->array_options, folder, "sweep.sbatch",
+                   batch_script_array(batch), &status, error);
+    if (array == NULL) {
+        return RUN_BAD_ARGUMENTS;
+    }
+    digits = (int)strcspn(array, ";");
+    if (!batch->parsable) {
+        printf("Submitted batch job %.*s\n", digits, array);
+        fflush(stdout);
+    }
+    g_ptr_array_insert(batch->merge_options, 0,
+                       slurm_output_option(folder, "slurm-%j.out"));
+    g_ptr_array_add(
+        batch->merge_options,
+        g_strdup_printf("--dependency=afterany:%.*s", digits, array));
+    merge = submit(batch->merge_options, folder, "merge.sbatch",
+                   batch_script_merge(batch), &status, error);
+    if (merge == NULL) {
+        slurm_cancel(array);
+        g_prefix_error(error,
+                       "the sweep is cancelled, as it cannot be merged: ");
+        return RUN_BAD_ARGUMENTS;
+    }
+    if (batch->parsable) {
+        puts(merge);
+    } else if (!batch->wait) {
+        merge[strcspn(merge, ";")] = '\0';
+        printf("Submitted batch job %s\n\n"
+               "  sweep       job %.*s, %u part%s; logs in %s/slurm\n"
+               "  merge       job %s, writes %s/report.txt\n"
+               "  to stop     scancel %.*s\n"
+               "  to continue %s --resume\n",
+               merge, digits, array, batch->array.count,
+               batch->array.count == 1 ? "" : "s", batch->out, merge,
+               batch->out, digits, array, batch->command);
+    }
+    return batch->wait ? print_report(batch, status, error) : 0;
+}
+
+/* Takes @script, writes it to the file @name, and submits that. */
+static char *
+submit(GPtrArray *options, const char *folder, const char *name, char *script,
+       int *status, GError **error)
+{
+    g_autofree char *path = g_build_filename(folder, name, NULL);
+    bool written = whole_file_write(path, script, strlen(script), error);
+
+    g_free(script);
+    return written ? slurm_submit(options, path, status, error) : NULL;
+}
+
+/* A merge that was cancelled has no verdict, whatever sbatch returns. */
+static int
+print_report(const Batch *batch, int status, GError **error)
+{
+    g_autofree char *path = g_build_filename(batch->out, "report.txt", NULL);
+    g_autofree char *report = NULL;
+
+    if (!g_file_get_contents(path, &report, NULL, NULL) || report[0] == '\0') {
+        g_set_error(
+            error, BATCH_ERROR, 0,
+            "the merge ended without a report; see the logs in %s/slurm",
+            batch->out);
+        return RUN_INTERNAL;
+    }
+    if (!batch->parsable) {
+        printf("\n%s", report);
+    }
+    return status;
+}
+
+/* Returns an absolute path. */
+static char *
+scripts_folder(const Batch *batch)
+{
+    g_autofree char *folder = g_build_filename(batch->out, "slurm", NULL);
+
+    return g_canonicalize_filename(folder, NULL);
+}
+
+void
+batch_clear(Batch *batch)
+{
+    g_free(batch->out);
+    g_free(batch->name);
+    g_free(batch->command);
+    g_ptr_array_unref(batch->sweep_words);
+    g_ptr_array_unref(batch->merge_words);
+    g_ptr_array_unref(batch->array_options);
+    g_ptr_array_unref(batch->merge_options);
+}

@@ -1,0 +1,103 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# sbatch: what it passes to Slurm, and its messages. The commands of Slurm only
+# note their arguments here; tests/slurm has the real ones.
+# shellcheck disable=SC2154  # $seedbed and others come from command.sh
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+cd "$folder"
+unset SBATCH_TIMELIMIT
+mkdir bin
+cat >bin/sbatch <<'END'
+#!/bin/sh
+case $* in *--mail-type=NONSENSE*) exit 1 ;; esac
+echo "$*" >>calls
+wc -l <calls
+END
+printf '#!/bin/sh\n' >bin/squeue
+printf '#!/bin/sh\necho "$*" >cancelled\n' >bin/scancel
+chmod +x bin/*
+PATH=$folder/bin:$PATH
+
+# The scripts sweep and merge when they are run as Slurm would.
+expect 0 "$seedbed" sbatch --array 5-6%1 -c4 -pnight --mail-user=me --hold \
+    echo-ring --seeds 1..9 --set 'duration=2 s' --csv all.csv -o night
+says '^Submitted batch job 1$'
+says '^  to stop     scancel 1$'
+here=$(pwd -P)/night/slurm
+cat >wanted <<END
+--parsable --output=$here/slurm-%A_%a.out --hold --array=5-6%1 \
+--cpus-per-task=4 --partition=night $here/sweep.sbatch
+--parsable --output=$here/slurm-%j.out --hold --mail-user=me --partition=night \
+--dependency=afterany:1 $here/merge.sbatch
+END
+diff wanted calls || fail "other calls of sbatch"
+SLURM_CPUS_ON_NODE=1
+export SLURM_CPUS_ON_NODE
+expect 0 env SLURM_ARRAY_TASK_ID=6 sh night/slurm/sweep.sbatch
+expect 2 sh night/slurm/merge.sbatch
+says '^  gap         no runs of shard 1/2$'
+says "^  to continue .*seedbed sbatch .* 'duration=2 s' .* --resume\$"
+expect 0 env SLURM_ARRAY_TASK_ID=5 sh night/slurm/sweep.sbatch
+expect 0 sh night/slurm/merge.sbatch
+says '^PASS  echo-ring, 9 seeds: '
+cmp stdout night/report.txt && [ -s all.csv ] || fail "files are missing"
+
+# Each form of a time limit gives a shorter --for, and the other way round.
+while read -r limit minutes seconds; do
+    expect 0 "$seedbed" sbatch -a 1-2 -t "$limit" echo-ring
+    grep -qx "#SBATCH --time=$minutes" out/echo-ring/cluster/slurm/sweep.sbatch &&
+        grep -q -- "--for=${seconds}s " out/echo-ring/cluster/slurm/sweep.sbatch ||
+        fail "--time $limit: $(cat out/echo-ring/cluster/slurm/sweep.sbatch)"
+done <<END
+1 1 30
+59:30 60 3420
+8:00:00 480 28200
+1-2 1560 93000
+1-0:30 1470 87600
+0-1:00:00 60 3420
+END
+expect 0 "$seedbed" sbatch -a 1-2 echo-ring --for 1h
+grep -qx '#SBATCH --time=63' out/echo-ring/cluster/slurm/sweep.sbatch ||
+    fail "--for gives no time limit"
+
+# An array without its merge is cancelled.
+rm calls
+expect 254 "$seedbed" sbatch -a 1-2 --mail-type=NONSENSE echo-ring
+[ "$(cat cancelled)" = 1 ] || fail "the array is not cancelled"
+
+# Mistakes: one line, and nothing is submitted.
+rm calls
+wrong() {
+    line=$1
+    shift
+    expect 254 "$seedbed" sbatch "$@"
+    complains "seedbed $line"
+    [ ! -e calls ] || fail "submitted in spite of: $line"
+}
+wrong "sbatch: --array: found '4', expected FIRST-LAST such as --array=1-20, \
+before the scenario" -a 4 echo-ring
+wrong "sbatch: found '8h', expected a scenario; write options of sbatch before \
+it as --name=value, and those of the sweep after it" -a 1-2 --for 8h echo-ring
+wrong "sbatch: --time: found '8h', expected minutes, H:MM:SS or DAYS-HOURS" \
+    -a 1-2 -t 8h echo-ring
+wrong "sbatch: --for: found 1h, expected less than the time limit 60" \
+    -a 1-2 -t 60 echo-ring --for 1h
+wrong "sbatch: --shard: expected only --array, which makes a shard of each task" \
+    -a 1-2 echo-ring --shard 1/2
+wrong "sweep: --jobs: found '0', expected 1 to 1024" -a 1-2 echo-ring --jobs 0
+wrong "sbatch: night: found an earlier sweep, expected --resume to continue it, \
+--restart to set it aside, or --out DIR for another folder" \
+    -a 1-2 echo-ring --out night
+wrong "sbatch: --out bin: found a folder with other files, expected a new one, \
+an empty one or one with a sweep" -a 1-2 echo-ring --out bin
+expect 254 env PATH=/none "$seedbed" sbatch -a 1-2 echo-ring
+complains "seedbed sbatch: cannot start squeue; run this on a machine that can \
+submit jobs to Slurm"
+
+# The check of the sweep alone writes nothing.
+expect 0 "$seedbed" sweep echo-ring --dry-run --out dry
+[ ! -e dry ] || fail "--dry-run has written a folder"
+expect 254 "$seedbed" sweep echo-ring --dry-run --out night --resume
+nothing_left
