@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A sweep as two jobs of Slurm: an array with a task for each shard, and a merge
- * that waits for it. Everything is in the folder of the merged sweep:
+/* A sweep as two jobs of Slurm: an array with a task for each shard, and a
+ * merge that waits for it. Everything is in the folder of the merged sweep:
  *
  *     parts/K/      the sweep of shard K
  *     slurm/        the scripts and the logs of the jobs

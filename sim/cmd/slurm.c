@@ -44,7 +44,7 @@ slurm_parse_time(const char *text, uint64_t *minutes)
         return g_ascii_strcasecmp(text, "UNLIMITED") == 0 ||
                g_ascii_strcasecmp(text, "INFINITE") == 0;
     }
-    for (unsigned i = 0; i < count; i++) {
+    for (unsigned i = 0; i < count && unit + i < G_N_ELEMENTS(units); i++) {
         seconds += g_ascii_strtoull(numbers[i], NULL, 10) * units[unit + i];
     }
     *minutes = (seconds + 59) / 60;

@@ -91,7 +91,8 @@ copy_entries(const char *from, const char *to, GError **error)
     return good;
 }
 
-/* Keeps links, and the permission to execute. Leaves out pipes and devices. */
+/* Keeps symbolic links and permissions. Leaves out pipes and devices. Stored
+ * programs are large and read-only, so they are shared if possible. */
 static bool
 copy_entry(const char *from, const char *to, GError **error)
 {
@@ -106,19 +107,20 @@ copy_entry(const char *from, const char *to, GError **error)
                copy_entries(from, to, error);
     }
     if (S_ISLNK(status.st_mode)) {
-        g_autofree char *link = g_file_read_link(from, error);
+        g_autofree char *target = g_file_read_link(from, error);
 
-        return link != NULL && (symlink(link, to) == 0 || fail(to, error));
+        return target != NULL && (symlink(target, to) == 0 || fail(to, error));
     }
-    if (!S_ISREG(status.st_mode)) {
+    if (!S_ISREG(status.st_mode) ||
+        (!(status.st_mode & S_IWUSR) && link(from, to) == 0)) {
         return true;
     }
     file = g_mapped_file_new(from, FALSE, error);
-    return file != NULL && g_file_set_contents_full(
-                               to, g_mapped_file_get_contents(file),
-                               (gssize)g_mapped_file_get_length(file),
-                               G_FILE_SET_CONTENTS_DURABLE,
-                               status.st_mode & S_IXUSR ? 0777 : 0666, error);
+    return file != NULL &&
+           g_file_set_contents_full(to, g_mapped_file_get_contents(file),
+                                    (gssize)g_mapped_file_get_length(file),
+                                    G_FILE_SET_CONTENTS_DURABLE,
+                                    (int)(status.st_mode & 0777), error);
 }
 
 static bool

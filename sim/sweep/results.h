@@ -3,9 +3,9 @@
  * variant. Several sweeps can write to it at once. seedbed-sweep(5) describes
  * the schema, so that users can make their own queries.
  *
- * The database is in WAL mode, except on network file systems. If results_commit() returned true, the data
- * survive the death of any process. A power loss may destroy the latest rows,
- * but no others. */
+ * The database is in WAL mode, except on network file systems. If
+ * results_commit() returned true, the data survive the death of any process. A
+ * power loss may destroy the latest rows, but no others. */
 #ifndef SEEDBED_RESULTS_H
 #define SEEDBED_RESULTS_H
 

@@ -85,8 +85,9 @@ results_open(const char *path, bool create, GError **error)
     return NULL;
 }
 
-/* SQLite needs to write beside a database in WAL mode, even to read it. That fails in a read-only folder, and on some network file systems. If the log is missing or empty, the database can be opened as
- * immutable. */
+/* SQLite needs to write beside a database in WAL mode, even to read it. That
+ * fails in a read-only folder, and on some network file systems. If the log is
+ * missing or empty, the database can be opened as immutable. */
 static bool
 open_archive(Results *results, GError **reason)
 {
@@ -119,7 +120,8 @@ set_up(Results *results, bool create, GError **error)
 
     sqlite3_busy_timeout(results->database, BUSY_MS);
     results->on_network = network_fs_has(results->path);
-    /* With an exclusive lock, SQLite reads a database in WAL mode without shared memory. */
+    /* With an exclusive lock, SQLite reads a database in WAL mode without
+     * shared memory. */
     if ((create && results->on_network &&
          !results_execute(results, "PRAGMA locking_mode = EXCLUSIVE", error)) ||
         !read_format(results, &format, &empty, error)) {

@@ -18,7 +18,7 @@ section() {
 # Prints the options that a part of a page explains: "-s, --seed" and so on.
 explained() {
     awk 'tag && /--/ { print } { tag = /^\.TP/ }' |
-        grep -oE -- '(-[a-z], )?--[a-z-]+'
+        grep -oE -- '(-[a-zA-Z], )?--[a-z-]+'
 }
 
 # Prints the verbs whose --help lacks an option: "plot and report".
@@ -34,7 +34,7 @@ verbs=$(sed -n 's/^  \([a-z]*\)  .*/\1/p' help)
 [ "$(echo "$verbs" | wc -l)" -ge 12 ] || fail "verbs: $verbs"
 for verb in $verbs; do
     "$seedbed" "$verb" --help >"$verb.help"
-    grep -oE -- '^  (-[a-z], )?--[a-z-]+' "$verb.help" | sed 's/^  //' |
+    grep -oE -- '^  (-[a-zA-Z], )?--[a-z-]+' "$verb.help" | sed 's/^  //' |
         grep -vE -- '--(json|quiet)$' | sort >options
     {
         section "$page" "seedbed $verb" | explained || true

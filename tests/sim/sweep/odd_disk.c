@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Preloaded into seedbed. If ODD_DISK_KILL is N, the process is killed before
- * its N-th call that changes a file or a folder. If ODD_DISK_NFS is set, all files
- * seem to be on NFS, and SQLite cannot map its shared memory. */
+ * its N-th call that changes a file or a folder. If ODD_DISK_NFS is set, all
+ * files seem to be on NFS, and SQLite cannot map its shared memory. */
 #include <dlfcn.h>
 #include <errno.h>
 #include <linux/magic.h>

@@ -250,6 +250,10 @@ expect 1 "$seedbed" merge copied failed
 diff -r "failed/$capsule" "copied/$capsule" || fail "the run folders differ"
 [ -x "copied/$capsule/more/program" ] && [ -L "copied/$capsule/more/link" ] ||
     fail "a program or a link has become a plain file"
+rm -r failed own.so
+expect 1 "$seedbed" replay "copied/$capsule"
+grep -q "copied/$capsule/program/own.so" stderr ||
+    fail "the stored program is not used: $(cat stderr)"
 
 # Mistakes: one line, and nothing is written.
 wrong() {
