@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "nodes/host/stamp.h"
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
 #include "sim/run/run_files.h"
@@ -282,6 +283,8 @@ say_begin(const Replay *replay)
     if (!run_folder_own_build(folder)) {
         fprintf(replay->out, "another build made this folder: %s; this is %s\n",
                 folder->build, build_id_text());
+        fprintf(replay->out, "its commit is %s; this one is %s\n",
+                folder->commit, stamp_commit());
     }
     say_changes(replay);
     if (replay->options.gdb != 0) {

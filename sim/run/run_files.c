@@ -89,8 +89,9 @@ static bool
 is_same_run(const char *one, const char *other)
 {
     static const char *const keys[] = {
-        "digest", "seed",          "explore_order", "isolation",   "bugs",
-        "build",  "scenario_hash", "plan_hash",     "program_hash"};
+        "digest",       "seed",          "explore_order", "isolation",
+        "bugs",         "build",         "scenario_hash", "plan_hash",
+        "program_hash", "companion_hash"};
     g_autofree char *one_path = g_build_filename(one, "run.json", NULL);
     g_autofree char *other_path = g_build_filename(other, "run.json", NULL);
     g_autoptr(JsonParser) first = json_text_load(one_path, NULL);

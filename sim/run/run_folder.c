@@ -169,7 +169,7 @@ read_json(RunFolder *folder, const char *path, GError **error)
 static bool
 read_object(RunFolder *folder, JsonObject *object, const char **missing)
 {
-    const char *name, *digest, *build;
+    const char *name, *digest, *build, *commit = "unknown";
     unsigned isolation, verdict;
     uint64_t workers;
 
@@ -199,6 +199,8 @@ read_object(RunFolder *folder, JsonObject *object, const char **missing)
     NEED("virtual_ns", count_member(object, "virtual_ns", &folder->virtual_ns));
     NEED("build", text_member(object, "build", &build));
     folder->build = g_strdup(build);
+    text_member(object, "commit", &commit);
+    folder->commit = g_strdup(commit);
     NEED("explore_order",
          number_member(object, "explore_order", &folder->explore));
     NEED("bugs", read_bugs(folder, object));
@@ -428,6 +430,7 @@ run_folder_free(RunFolder *folder)
     g_free(folder->signature);
     g_free(folder->onset);
     g_free(folder->build);
+    g_free(folder->commit);
     g_free(folder->program);
     stored_code_clear(&folder->code);
     if (folder->checkpoints != NULL) {

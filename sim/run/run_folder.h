@@ -26,6 +26,7 @@ typedef struct RunFolder {
     uint64_t events;
     SimTime virtual_ns;
     char *build;
+    char *commit; /* "unknown" in folders of older builds */
     /* What has changed since the run, as far as run.json shows. */
     bool scenario_edited, plan_edited;
     uint64_t hashes[STORED_CODE_PARTS]; /* 0: the part is no file */

@@ -166,9 +166,11 @@ grep -q '^3,pause,1200000000,2000000000,n3,pause$' core/faults.csv ||
 
 # Another build: a line about it, and on it goes.
 cp -r run elsewhere
-sed -i 's/"build" : "[^"]*"/"build" : "seedbed 0.0"/' elsewhere/run.json
+sed -i 's/"build" : "[^"]*"/"build" : "seedbed 0.0"/
+    s/"commit" : "[^"]*"/"commit" : "75ca445e01d2"/' elsewhere/run.json
 expect 0 "$seedbed" replay elsewhere
 says '^another build made this folder: seedbed 0\.0; this is seedbed '
+says '^its commit is 75ca445e01d2; this one is [0-9a-z-]+$'
 says '^the same: PASS'
 sed -i '2s/ [0-9a-f]\{32\}$/ 00000000000000000000000000000000/' \
     elsewhere/digest.ckpt
