@@ -5,7 +5,7 @@
 # answer in the file `commit` beside this script.
 #
 #     commit.sh record            prints the content of that file for a tarball
-#     commit.sh suffix            prints +git20300131.080000.75ca445e01d2, which
+#     commit.sh suffix            prints +git20300131080000.75ca445e, which
 #                                 makes later packages newer; or nothing
 #     commit.sh stamp PROGRAM...  writes the commit into linked programs
 set -eu
@@ -50,7 +50,8 @@ record)
     ;;
 suffix)
     [ -z "$hash" ] ||
-        echo "+git$(date -u -d "@$time" +%Y%m%d.%H%M%S).$commit${dirty:+.dirty}"
+        printf '+git%s.%.8s%s\n' "$(date -u -d "@$time" +%Y%m%d%H%M%S)" \
+            "$hash" "${dirty:+.dirty}"
     ;;
 stamp)
     shift

@@ -66,7 +66,7 @@ sweep
 expect 0 bin/seedbed replay run
 says_not 'another|changed'
 expect 0 sh tree/packaging/commit.sh suffix
-says "^\+git20300131\.080000\.$hash\$"
+says "^\+git20300131080000\.$(echo "$hash" | cut -c 1-8)\$"
 
 # A tarball keeps its commit, also inside of another repository.
 commit third

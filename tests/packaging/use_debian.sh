@@ -24,7 +24,7 @@ chown nobody .
 
 # The programs need neither a compiler nor the other packages.
 add "$packages"/seedbed_*.deb
-dpkg-query -W seedbed | grep "$commit"
+dpkg-query -W seedbed | grep "$(echo "$commit" | cut -c 1-8)"
 seedbed --version | grep "commit $commit"
 as_user <<'END'
 seedbed run raft-partition --seed 7 --trace text --capture pcap
@@ -45,6 +45,7 @@ ls /usr/share/bash-completion/completions/seedbed \
 
 add "$packages"/libseedbed-client0_*.deb "$packages"/libseedbed-dev_*.deb \
     "$packages"/seedbed-doc_*.deb gcc libc6-dev
+ls /usr/share/doc/seedbed/README.md /usr/share/doc/seedbed/plots/demo.svg
 as_user <<END
 cp $examples/echo/* $examples/service/* .
 flags=\$(pkg-config --cflags --libs seedbed)
