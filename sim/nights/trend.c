@@ -38,7 +38,9 @@ trend_new(const char *path, GError **error)
     for (unsigned i = 0; i < folders->len; i++) {
         TrendNight *night = night_new(folders->pdata[i]);
 
-        if (night->sweeps->len > 0) {
+        /* In a night without results, no sweep could begin. */
+        if (night->sweeps->len > 0 ||
+            (night->dated && trend->nights->len > 0)) {
             g_ptr_array_add(trend->nights, night);
         } else {
             night_free(night);

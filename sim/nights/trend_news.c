@@ -115,9 +115,14 @@ trend_headline(const Trend *trend)
     for (TrendState state = TREND_NEW; state <= TREND_GONE; state++) {
         unsigned count = trend_count(trend, last, state);
 
-        if (count > 0) {
-            g_string_append_printf(text, "%s%u %s", text->len > 0 ? ", " : "",
-                                   count, trend_state_name(state));
+        if (count > 0 && text->len == 0) {
+            g_string_printf(text, "%u %s %s", count,
+                            count == 1 ? "kind of failure is"
+                                       : "kinds of failure are",
+                            trend_state_name(state));
+        } else if (count > 0) {
+            g_string_append_printf(text, ", %u %s", count,
+                                   trend_state_name(state));
         }
     }
     if (text->len == 0) {

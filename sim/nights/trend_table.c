@@ -17,7 +17,8 @@
 typedef enum Measure { RUNS, HOURS, STATES, NEW_STATES, MEASURES } Measure;
 
 static void begin_part(const TrendPage *page, const char *title);
-static char *label_of(const TrendNight *night);
+static char *label_of(const GPtrArray *nights, unsigned at);
+static bool shares_date(const GPtrArray *nights, unsigned at);
 static void add_all(const TrendPage *page);
 static void add_counts(const TrendPage *page, TrendState state);
 static void add_checks(const TrendPage *page);
@@ -73,7 +74,7 @@ begin_part(const TrendPage *page, const char *title)
     g_string_append(page->out, "</th>");
     for (unsigned i = 0; i < page->trend->nights->len; i++) {
         const TrendNight *night = page->trend->nights->pdata[i];
-        g_autofree char *label = label_of(night);
+        g_autofree char *label = label_of(page->trend->nights, i);
 
         g_string_append(page->out, "<th scope=\"col\" title=\"");
         html_printf(page->out, "%s, begun %s", night->name, night->begun);
@@ -87,17 +88,37 @@ begin_part(const TrendPage *page, const char *title)
 /* Returns month and day of a date, the beginning of a commit hash, or the end
  * of another name. The caller owns the text. */
 static char *
-label_of(const TrendNight *night)
+label_of(const GPtrArray *nights, unsigned at)
 {
+    const TrendNight *night = nights->pdata[at];
     glong length = g_utf8_strlen(night->name, -1);
 
     if (night->dated) {
-        return g_strndup(night->name + strlen("2026-"), strlen("01-31"));
+        const char *time = strchr(night->begun, 'T');
+
+        return g_strdup_printf(
+            "%.5s %.5s", night->name + strlen("2026-"),
+            time != NULL && shares_date(nights, at) ? time + 1 : "");
     }
     return g_regex_match_simple("^[0-9a-f]{40}$", night->name, 0, 0)
                ? g_strndup(night->name, LABEL_SHOWN)
                : g_utf8_substring(night->name, MAX(length - LABEL_SHOWN, 0),
                                   length);
+}
+
+/* Returns true if another night is of the same day, so that the time is needed. */
+static bool
+shares_date(const GPtrArray *nights, unsigned at)
+{
+    const TrendNight *night = nights->pdata[at];
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < nights->len; i++) {
+        const TrendNight *other = nights->pdata[i];
+
+        count += strncmp(night->name, other->name, strlen("2026-01-31")) == 0;
+    }
+    return count > 1;
 }
 
 static void
@@ -163,21 +184,26 @@ add_checks(const TrendPage *page)
 static void
 add_builds(const TrendPage *page)
 {
-    g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);
+    const TrendNight *before = page->trend->nights->pdata[0];
 
-    begin_row(page->out, "build");
+    begin_row(page->out, "build, compared with the night before");
     for (unsigned i = 0; i < page->trend->nights->len; i++) {
         const TrendNight *night = page->trend->nights->pdata[i];
-        bool fresh = false;
+        bool changed = false;
 
         g_string_append(page->out, "<td class=\"zero\" title=\"");
         for (unsigned j = 0; j < night->builds->len; j++) {
-            fresh |= g_hash_table_add(known, night->builds->pdata[j]) != FALSE;
+            changed = changed || !g_ptr_array_find_with_equal_func(
+                                     before->builds, night->builds->pdata[j],
+                                     g_str_equal, NULL);
             html_text(page->out, night->builds->pdata[j]);
             g_string_append(page->out, "&#10;");
         }
         g_string_append_printf(page->out, "\">%s</td>",
-                               fresh ? "<b>new</b>" : "");
+                               changed ? "<b>other</b>"
+                               : i > 0 && night->builds->len > 0 ? "same"
+                                                                 : "");
+        before = night;
     }
     g_string_append(page->out, "</tr>\n");
 }

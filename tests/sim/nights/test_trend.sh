@@ -109,6 +109,11 @@ says '^    unknown: gave up after # s$'
 says '^    error: the simulator failed$'
 says ' run tiny.yaml --seed 71 .*--set nodes.count=5$'
 
+# A night without any sweep does not repeat the news of the one before.
+mkdir "$nights/2026-01-11"
+expect 0 "$seedbed" trend "$nights" --news
+says '^Night 2026-01-11: no results; 1 warning$'
+
 # Many news still fit on one screen. Other names than dates sort by time.
 for count in 1 2 3 4 5 6 7 8 9; do
     expect 1 "$seedbed" sweep tiny.yaml --repeat 1 --set "name=n$count" \
