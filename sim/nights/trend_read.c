@@ -26,6 +26,7 @@ typedef struct Reading {
 } Reading;
 
 static char *name_of(const MergePart *part);
+static bool is_merge(const MergePart *part);
 static bool is_merged_in(const MergePart *part, const GPtrArray *parts);
 static void read_sweep(Trend *trend, unsigned at, const MergePart *part);
 static bool read_canary(const Reading *reading, GError **error);
@@ -88,6 +89,12 @@ name_of(const MergePart *part)
                                     : g_strdup_printf("%s (%s)", name, file);
 }
 
+static bool
+is_merge(const MergePart *part)
+{
+    return merge_part_value(part, "shards")[0] != '\0';
+}
+
 /* Returns true if @parts has the result of a merge of sweeps like @part. */
 static bool
 is_merged_in(const MergePart *part, const GPtrArray *parts)
@@ -95,8 +102,7 @@ is_merged_in(const MergePart *part, const GPtrArray *parts)
     for (unsigned i = 0; i < parts->len; i++) {
         const MergePart *whole = parts->pdata[i];
 
-        if (merge_part_value(whole, "shards")[0] != '\0' &&
-            merge_part_value(part, "shards")[0] == '\0' &&
+        if (is_merge(whole) && !is_merge(part) &&
             merge_part_fits(part, whole, NULL)) {
             return true;
         }
@@ -200,6 +206,10 @@ read_troubles(const Reading *reading, GError **error)
                       g_strconcat(part->options.command, " --resume", NULL),
                       "%s: the sweep is unfinished after %" PRIu64 " runs",
                       name, part->runs);
+    } else if (is_merge(part) &&
+               strcmp(merge_part_value(part, "finished"), "yes") != 0) {
+        trend_trouble(night, NULL, "%s: the merge lacks a part or some seeds",
+                      name);
     } else if (part->runs == 0) {
         trend_trouble(night, NULL, "%s: the sweep ran no seed", name);
     }

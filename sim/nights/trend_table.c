@@ -106,7 +106,7 @@ label_of(const GPtrArray *nights, unsigned at)
                                   length);
 }
 
-/* Returns true if another night is of the same day, so that the time is needed. */
+/* Returns true if another night is of the same day. */
 static bool
 shares_date(const GPtrArray *nights, unsigned at)
 {

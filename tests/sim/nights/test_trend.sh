@@ -83,9 +83,13 @@ for shard in 1 2; do
 done
 expect 0 "$seedbed" trend "$nights"
 says '^  6 runs in '
+expect 2 "$seedbed" merge "$nights/2026-01-09/tiny" "$nights/2026-01-09/parts/1"
+expect 0 "$seedbed" trend "$nights" --news
+says '^  tiny: the merge lacks a part or some seeds$'
 expect 0 "$seedbed" merge "$nights/2026-01-09/tiny" "$nights"/2026-01-09/parts/*
 expect 0 "$seedbed" trend "$nights"
 says '^  6 runs in '
+says_not 'merge lacks'
 
 # A night in which things went wrong.
 night 1 10 70..71 --set $bug --vary nodes.count=3,5
