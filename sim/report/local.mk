@@ -4,6 +4,7 @@ libsim_a_SOURCES += %D%/plot.c %D%/plot.h
 libsim_a_SOURCES += %D%/report.c %D%/report.h
 libsim_a_SOURCES += %D%/report_data.c %D%/report_data.h
 libsim_a_SOURCES += %D%/report_diagram.c %D%/report_diagram.h
+libsim_a_SOURCES += %D%/report_diagram_arrows.c %D%/report_diagram_private.h
 libsim_a_SOURCES += %D%/report_event.c %D%/report_event.h
 libsim_a_SOURCES += %D%/report_story.c %D%/report_story.h
 libsim_a_SOURCES += %D%/report_tables.c %D%/report_tables.h
