@@ -146,7 +146,8 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
 
         return reason != NULL ? reason : "nothing in this run measured it";
     }
-    if (g_str_has_prefix(name, "failover_time_")) {
+    if (g_str_has_prefix(name, "failover_time_") ||
+        strcmp(name, "failover_unfinished") == 0) {
         const char *reason = lack_of_leaders("failover_max_ns", view, totals);
 
         return reason == NULL &&

@@ -70,6 +70,7 @@ void
 failover_time_close(FailoverTime *time, SimTime at)
 {
     if (time->lost != 0 && at > time->lost_at) {
+        time->unfinished = true;
         finish(time, at);
     }
 }

@@ -45,6 +45,7 @@ void
 outage_disturb(Outage *outage, SimTime at)
 {
     outage->disturbed = true;
+    outage->disturbances++;
     outage->disturbed_at = at;
     outage->recovery = 0;
 }
@@ -59,9 +60,13 @@ outage_close(Outage *outage, SimTime at)
     }
     lasts(outage, end);
     add(outage, end);
-    if (outage->disturbed && end > outage->disturbed_at) {
-        outage->recovery = end - outage->disturbed_at;
-        outage->unrecovered = outage->recovery >= OUTAGE_MIN;
+    if (outage->disturbances > 0 && end > outage->disturbed_at) {
+        bool relapsed = end - outage->since - outage->idle >= OUTAGE_MIN;
+
+        if (outage->disturbed || relapsed) {
+            outage->recovery = end - outage->disturbed_at;
+            outage->unrecovered = outage->recovery >= OUTAGE_MIN;
+        }
     }
     return end;
 }

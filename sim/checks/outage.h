@@ -19,10 +19,12 @@ typedef struct Outage {
     SimTime longest_at, longest; /* its beginning and its length */
     SimTime total;               /* of all outages of at least OUTAGE_MIN */
     /* From the last fault or heal until an operation succeeded that began after
-     * it. If none did, until the clients stopped waiting. */
+     * it. If none did, or if the run ends in an outage of at least OUTAGE_MIN,
+     * until the clients stopped waiting. */
     SimTime recovery;
-    bool unrecovered; /* none did, and clients waited for at least OUTAGE_MIN */
-    bool disturbed;   /* none did so far */
+    bool unrecovered; /* the latter, and it took at least OUTAGE_MIN */
+    bool disturbed;   /* no such operation has succeeded so far */
+    uint64_t disturbances;
     SimTime disturbed_at;
     unsigned open; /* the number of open operations */
     bool waiting;  /* an operation began after the last success */

@@ -121,8 +121,11 @@ print_traffic(FILE *stream, const RunResult *result)
     if (run_metric(result, "failover_time_max_ns") > 0) {
         fprintf(stream,
                 "  failover    clients waited up to %.3f s after the loss of a "
-                "leader\n",
-                (double)run_metric(result, "failover_time_max_ns") / 1e9);
+                "leader%s\n",
+                (double)run_metric(result, "failover_time_max_ns") / 1e9,
+                run_metric(result, "failover_unfinished") > 0
+                    ? ", and still wait"
+                    : "");
     }
     if (compared > 0) {
         fprintf(stream, "  states      compared up to index %" PRIu64 "\n",

@@ -366,6 +366,7 @@ static const struct {
     {"a long pause", "L100:1 O200:1 P300:1 L400:2 R450:1 F460:1 O499:2", 200,
      200, 0, 0},
     {"never", "L100:1 O200:1 X300:1 B400:0", 4700, 4700, 4700, 1},
+    {"a relapse", "L100:1 N300:0 H400:0 O500:1 B600:0", 0, 0, 4600, 1},
     {"no client waits", "L100:1 O200:1 X300:1", 0, 0, 0, 0},
     {"too late to tell", "L100:1 O200:1 N300:0 B400:0 H4500:0", 0, 0, 500, 0},
 };
@@ -417,8 +418,10 @@ START_TEST(test_failover_time)
     g_auto(GStrv) steps = g_strsplit(failovers[_i].steps, " ", 0);
     g_autoptr(GString) totals = g_string_new(NULL);
     g_autofree char *times = g_strdup_printf(
-        "failover_time_max_ns %" PRIu64 " failover_time_mean_ns %" PRIu64 " ",
-        failovers[_i].longest_ms * SIM_MS, failovers[_i].mean_ms * SIM_MS);
+        "failover_time_max_ns %" PRIu64 " failover_time_mean_ns %" PRIu64
+        " failover_unfinished %d ",
+        failovers[_i].longest_ms * SIM_MS, failovers[_i].mean_ms * SIM_MS,
+        strcmp(failovers[_i].name, "never") == 0);
     g_autofree char *recovery = g_strdup_printf(
         "recovery_ns %" PRIu64 " unrecovered %" PRIu64 " ",
         failovers[_i].recovery_ms * SIM_MS, failovers[_i].unrecovered);
