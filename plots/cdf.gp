@@ -1,37 +1,28 @@
 # SPDX-License-Identifier: Apache-2.0
 # cdf-METRIC.svg: the share of seeds with at most this value, with one curve per
-# variant and its 95 % band. The words are the number of curves and their names.
+# variant and its 95 % band.
 scripts = ARG1
 picture = ARG2
 format = ARG3
 about = ARG4
 label = ARG5
-words = ARG6
-curves = int(word(words, 1))
-picture_title = label
-picture_height = 482 + 22 * curves
-load scripts . "/sweep_style.gp"
+given = ARG6
+load scripts . "/sweep_words.gp"
 stats numbers skip 1 using 3 nooutput
 least = STATS_min
 most = STATS_max
 
-# A curve is wider for each later one that would hide it.
-array shapes[curves]
-do for [curve = 1:curves] {
-    stats numbers skip 1 using (column(1) == curve ? column(3) : NaN) nooutput
-    shapes[curve] = sprintf("%g %g %g", STATS_min, STATS_mean, STATS_max)
-}
-thickness(curve) = 1.8 + 3 * (sum [later = curve + 1:curves] (shapes[later] eq shapes[curve]))
-
-colours = "#0072B2 #D55E00 #009E73 #CC79A7 #E69F00 #56B4E9 #222222"
-colour(curve) = word(colours, curve)
-set ylabel "share of seeds" textcolor rgb INK offset 1, 0
+across = 3
+plot_height = panels == 1 ? 350 : panels <= 3 ? 280 : 180
+left = 72
+right = 26
+tics_height = 30
+x_title = label
+y_title = "share of seeds"
+notes = "'Shaded: 95 % confidence band; more seeds make it narrower.'"
+load scripts . "/panels.gp"
 set yrange [0:1.02]
-set xlabel label textcolor rgb INK
-set grid x y linecolor rgb "#DDDDDD"
-set key at screen 0.5, screen 7.0 / picture_height center bottom vertical \
-    maxrows curves + 1 Left reverse samplen 2.5
-set bmargin 4.6 + 1.35 * (curves + 1)
+set grid x y linetype 1 linewidth 0.6 linecolor rgb "#E6E6E6"
 
 # Beyond two decades, a linear axis would hide all but the largest values.
 if (least > 0 && most / least > 100) {
@@ -40,20 +31,30 @@ if (least > 0 && most / least > 100) {
     high = most * 1.1
     set xrange [low:high]
     load scripts . "/log_tics.gp"
-    eval "set xtics " . log_tics
+    if (across == 1) { eval "set xtics " . log_tics }
 } else {
     margin = (most - least) * 0.03
     margin = margin > 0 ? margin : abs(most) * 0.05 + 0.5
     set xrange [least - margin:most + margin]
+    if (across > 1) { set xtics round_step((most - least + margin) / 5) }
 }
-of(curve, field) = sprintf("(column(1) == %d ? column(%d) : NaN)", curve, field)
-BANDS = "NaN notitle"
-LINES = "NaN notitle"
-do for [curve = 1:curves] {
-    BANDS = BANDS . sprintf(", '%s' skip 1 using %s:5:6 with filledcurves fillcolor rgb '%s' fillstyle transparent solid 0.15 noborder notitle", numbers, of(curve, 3), colour(curve))
-    LINES = LINES . sprintf(", '%s' skip 1 using %s:4 with steps linewidth %.1f dashtype %d linecolor rgb '%s' title word(words, %d)", numbers, of(curve, 3), thickness(curve), curve > 4 ? 2 : 1, colour(curve), curve + 1)
+x(curve) = column(1) == curve && column(7) == panel ? column(3) : NaN
+
+# A curve is wider for each later one that would hide it.
+array sums[lines * shown]
+do for [i = 1:lines * shown] { sums[i] = 0 }
+slot(curve, panel) = int((panel - 1) * lines + curve)
+stats [*:*][*:*] numbers skip 1 using ($1 <= lines && $7 <= shown ? (sums[slot($1, $7)] = sums[slot($1, $7)] + $3 + 1) : 0) nooutput
+thickness(curve) = 1.8 + 3 * (sum [later = curve + 1:lines] (sums[slot(later, panel)] == sums[slot(curve, panel)]))
+
+do for [panel = 1:shown] {
+    eval PANEL
+    set format y first_in_row ? "%g" : ""
+    plot for [curve = 1:lines] numbers skip 1 using (x(curve)):5:6 with filledcurves \
+            fillcolor rgb colour(curve) fillstyle transparent solid faint noborder, \
+        for [curve = 1:lines] numbers skip 1 using (x(curve)):4 with steps \
+            linewidth thickness(curve) dashtype dashes(curve) linecolor rgb colour(curve), \
+        -1
 }
-set macros
-plot @BANDS, @LINES, keyentry with boxes fillcolor rgb GREY fillstyle solid 0.25 noborder \
-    title "shaded: 95 % confidence band; more seeds make it narrower"
+unset multiplot
 unset output

@@ -1,44 +1,76 @@
 # SPDX-License-Identifier: Apache-2.0
-# heat-METRIC.svg: the median of a metric (or the share of failures) for each pair
-# of values of two scenario keys. The words are the two keys, the numbers of
-# columns and rows, and the length of the longest row name.
+# heat-METRIC.svg: a metric for each pair of values of the first two varied keys,
+# with a panel for each value of the others. The extra words are the ends of the
+# scale, what a cell is, and the titles of the two keys.
 scripts = ARG1
 picture = ARG2
 format = ARG3
 about = ARG4
 label = ARG5
-words = ARG6
-columns = int(word(words, 3))
-rows = int(word(words, 4))
-longest = int(word(words, 5))
-picture_title = label . (picture eq "heat-failed" ? "" : ", median")
-picture_height = 190 + 54 * (rows > 3 ? rows : 3)
-load scripts . "/sweep_style.gp"
-stats numbers skip 1 using 6 nooutput
+given = ARG6
+load scripts . "/sweep_words.gp"
+low = extra(1) + 0.0
+high = extra(2) + 0.0
+x_letters = 0
+y_letters = 0
+partial = 0
+empty = 0
+endless = 0
+stats numbers skip 1 using (x_letters = larger(x_letters, strlen(strcol(3))), \
+    y_letters = larger(y_letters, strlen(strcol(4))), partial = partial || ($5 > 0 && $9 > 0), \
+    empty = empty || $5 == 0, endless = endless || never(6), $1):2 nooutput
+columns = int(STATS_max_x) + 1
+rows = int(STATS_max_y) + 1
 
-set xlabel word(words, 1) textcolor rgb INK
-set ylabel word(words, 2) textcolor rgb INK offset -1, 0
-set lmargin (longest < 8 ? 15 : longest > 40 ? 47 : longest + 7)
-set rmargin 15
-set bmargin 4.5
+left = 44 + 6.6 * (y_letters > 40 ? 40 : y_letters)
+right = 104
+across = int(larger(1, (900 - left - right) / (36 * columns + 16)))
+across = across > 3 ? 3 : across
+plot_height = larger(150, (panels == 1 ? 54 : 40) * rows)
+slanted = x_letters * 6.6 + 6 > (900 - left - right) / (panels < across ? panels : across) / columns
+tics_height = slanted ? 26 + 4.8 * (x_letters > 45 ? 45 : x_letters) : 30
+x_title = extra(4)
+y_title = extra(5)
+notes = sprintf("'%s in each cell. The CSV file has the 95 %% confidence intervals.'", extra(3)) . \
+    (partial ? " '* Some runs are left out, because they have no value or a failure stopped them.'" : "") . \
+    (endless ? " 'never: clients still waited at the end of the run.'" : "") . \
+    (empty ? " 'none: no run has a value.'" : "")
+load scripts . "/panels.gp"
 set xrange [-0.5:columns - 0.5]
 set yrange [rows - 0.5:-0.5]
 set border 0
 set xtics scale 0
 set ytics scale 0
+if (slanted) { set xtics right rotate by 45 }
+
 # Cividis (Nunez, Anderton, Renslow, 2018), which colour-blind readers see in the
 # same order.
 set palette defined (0 "#00224E", 0.25 "#35456C", 0.5 "#7C7B78", \
     0.75 "#BCAF6F", 1 "#FEE838")
-low = STATS_min
-high = STATS_max > STATS_min ? STATS_max : STATS_min + 1
 set cbrange [low:high]
-set cblabel label textcolor rgb INK offset 2, 0
+set cbtics round_step((high - low) / 6) font small_font
+set format cb "%.10g"
+box_height = larger(plot_height, down > 1 ? 260 : 0)
+set colorbox vertical user origin x_at(810), y_at(42 + name_height + box_height) size x_at(16), box_height / (1.0 * picture_height)
+set label label at screen x_at(884), screen y_at(42 + name_height + box_height / 2) center rotate by 90 font small_font textcolor rgb INK
+
 text(value) = value == 0 ? "0" : abs(value) >= 1000 ? sprintf("%.0f", value) : \
-    sprintf("%.3g", value)
+    value > 99 && value < 100 ? sprintf("%.2f", floor(value * 100) / 100.0) : sprintf("%.3g", value)
 # Light text on dark cells.
 paper(value) = (value - low) / (high - low) < 0.55 ? 0xFFFFFF : 0x222222
-plot numbers skip 1 using 1:2:($1 - 0.48):($1 + 0.48):($2 - 0.46):($2 + 0.46):6:xticlabels(strcol(3)):yticlabels(strcol(4)) with boxxyerror fillcolor palette fillstyle solid noborder notitle, \
-    numbers skip 1 using 1:2:(text($6)):(paper($6)) with labels font font_of(12) textcolor rgb variable notitle, \
-    numbers skip 1 using ($5 == 0 ? $1 : NaN):2:('no run passed') with labels font font_of(10) textcolor rgb GREY notitle
+filled(field) = column(10) == panel && column(5) > 0 ? column(field) : NaN
+number(field) = column(5) > 0 && !never(field) ? strcol(field) + 0.0 : low
+row_name(field) = first_in_row ? strcol(field) : ""
+cell_font = font_of(plot_width / columns > 70 ? 12 : plot_width / columns > 42 ? 9 : 8)
+do for [panel = 1:shown] {
+    eval PANEL
+    if (panel > 1) { unset colorbox }
+    plot numbers skip 1 using 1:2:(0.48):(0.46):xticlabels(strcol(3)):yticlabels(row_name(4)) \
+            with boxxyerror fillcolor rgb "#F2F2F2" fillstyle solid noborder, \
+        numbers skip 1 using (filled(1)):2:(0.48):(0.46):(number(6)) with boxxyerror fillcolor palette fillstyle solid noborder, \
+        numbers skip 1 using (never(6) ? filled(1) : NaN):2:(0.48):(0.46) with boxxyerror fillcolor rgb "#A63603" fillstyle solid noborder, \
+        numbers skip 1 using ($10 == panel ? $1 : NaN):2:($5 == 0 ? "none" : (never(6) ? "never" : text(number(6))) . ($9 > 0 ? "*" : "")): \
+            ($5 == 0 ? 0x777777 : paper(number(6))) with labels font cell_font textcolor rgb variable
+}
+unset multiplot
 unset output

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* `seedbed plot`: draws pictures of a run or of sweeps. */
+#include <math.h>
 #include <stdio.h>
 
 #include "sim/cmd/command.h"
@@ -8,26 +9,39 @@
 #include "sim/sweep/sweep_plot.h"
 
 static bool is_sweep(const char *path);
-static bool plot_sweeps(const SweepPlotOptions *options, gboolean quiet,
-                        GError **error);
+static bool read_quantile(const char *text, SweepPlotOptions *options);
+static bool read_scale(const char *text, SweepPlotOptions *options);
+static bool plot(const SweepPlotOptions *options, bool sweep, gboolean quiet,
+                 GError **error);
 
 int
 cmd_plot(int argc, char **argv)
 {
     SweepPlotOptions options = {0};
+    g_autofree char *quantile = NULL, *scale = NULL;
     gboolean quiet = FALSE;
     const GOptionEntry entries[] = {
         {"metric", 'm', 0, G_OPTION_ARG_STRING_ARRAY, &options.metrics,
          "of a sweep: the metric to draw, such as latency_p50_ns; may be "
          "repeated",
          "NAME"},
+        {"by", 0, 0, G_OPTION_ARG_STRING_ARRAY, &options.by,
+         "of a sweep: the varied key on the x axis; repeated, the key of the "
+         "lines",
+         "KEY"},
+        {"quantile", 0, 0, G_OPTION_ARG_STRING, &quantile,
+         "of a sweep: the quantile of the seeds to draw, such as 95 (default: "
+         "50)",
+         "PERCENT"},
+        {"scale", 0, 0, G_OPTION_ARG_STRING, &scale,
+         "of a sweep: the ends of the scale for --metric, such as 0..2000",
+         "LOW..HIGH"},
         {"out", 'o', 0, G_OPTION_ARG_FILENAME, &options.out,
          "of a sweep: the folder for the pictures (default: the sweep's)",
          "DIR"},
         {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
          NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
-    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     GError *error = NULL;
     char *operands[2];
     bool good;
@@ -39,23 +53,23 @@ cmd_plot(int argc, char **argv)
                        entries, NULL, 1, 2, operands, &status)) {
         return status;
     }
+    if (!read_quantile(quantile, &options) || !read_scale(scale, &options)) {
+        return RUN_BAD_ARGUMENTS;
+    }
+    options.folder = operands[0];
+    options.other = operands[1];
     if (is_sweep(operands[0]) || operands[1] != NULL) {
-        options.folder = operands[0];
-        options.other = operands[1];
-        good = plot_sweeps(&options, quiet, &error);
-    } else if (options.metrics != NULL || options.out != NULL) {
-        command_complain(
-            "plot", "--metric and --out: found %s, expected a sweep folder",
-            operands[0]);
+        good = plot(&options, true, quiet, &error);
+    } else if (options.metrics != NULL || options.out != NULL ||
+               options.by != NULL || quantile != NULL) {
+        command_complain("plot", "%s: found %s, expected a sweep folder",
+                         options.metrics != NULL || options.out != NULL
+                             ? "--metric and --out"
+                             : "--by and --quantile",
+                         operands[0]);
         return RUN_BAD_ARGUMENTS;
     } else {
-        good = plot_run(operands[0], files, &error);
-        for (unsigned i = 0; good && !quiet && i < files->len; i++) {
-            g_autofree char *path =
-                g_build_filename(operands[0], (char *)files->pdata[i], NULL);
-
-            puts(path);
-        }
+        good = plot(&options, false, quiet, &error);
     }
     if (!good) {
         status = g_error_matches(error, PLOT_ERROR, PLOT_ERROR_NO_RUN) ||
@@ -69,6 +83,63 @@ cmd_plot(int argc, char **argv)
     return 0;
 }
 
+/* Returns NAN unless all of @text is a finite number. */
+static double
+number_of(const char *text)
+{
+    char *end;
+    double number = g_ascii_strtod(text, &end);
+
+    return end > text && *end == '\0' && isfinite(number) ? number
+                                                          : (double)NAN;
+}
+
+static bool
+read_quantile(const char *text, SweepPlotOptions *options)
+{
+    if (text == NULL) {
+        return true;
+    }
+    options->quantile = number_of(text);
+    if (options->quantile >= 1 && options->quantile < 100) {
+        return true;
+    }
+    command_complain("plot",
+                     "--quantile: found '%s', expected a percentage from 1 to "
+                     "below 100, such as 95",
+                     text);
+    return false;
+}
+
+static bool
+read_scale(const char *text, SweepPlotOptions *options)
+{
+    g_auto(GStrv) ends = NULL;
+
+    if (text == NULL) {
+        return true;
+    }
+    if (options->metrics == NULL) {
+        command_complain(
+            "plot",
+            "--scale: found no --metric, expected the metric that it is for");
+        return false;
+    }
+    ends = g_strsplit(text, "..", 2);
+    if (g_strv_length(ends) == 2) {
+        options->low = number_of(ends[0]);
+        options->high = number_of(ends[1]);
+    }
+    if (options->low < options->high) {
+        return true;
+    }
+    command_complain("plot",
+                     "--scale: found '%s', expected two rising numbers in the "
+                     "unit of the picture, such as 0..2000",
+                     text);
+    return false;
+}
+
 static bool
 is_sweep(const char *path)
 {
@@ -78,13 +149,15 @@ is_sweep(const char *path)
 }
 
 static bool
-plot_sweeps(const SweepPlotOptions *options, gboolean quiet, GError **error)
+plot(const SweepPlotOptions *options, bool sweep, gboolean quiet,
+     GError **error)
 {
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     const char *folder = options->out != NULL ? options->out : options->folder;
-    bool good = sweep_plot(options, files, error);
+    bool good = sweep ? sweep_plot(options, files, error)
+                      : plot_run(folder, files, error);
 
-    for (unsigned i = 0; !quiet && i < files->len; i++) {
+    for (unsigned i = 0; (good || sweep) && !quiet && i < files->len; i++) {
         g_autofree char *path =
             g_build_filename(folder, (char *)files->pdata[i], NULL);
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Draws pictures of many seeds for design reviews: the distribution of a
- * metric, how it depends on two keys of the scenario, and how two builds or two
+ * metric, how it depends on the keys of the scenario, and how two builds or two
  * sweeps differ for the same seeds. Each picture has a CSV file with its
  * numbers. */
 #ifndef SEEDBED_SWEEP_PLOT_H
@@ -14,12 +14,17 @@ typedef struct SweepPlotOptions {
     const char *other;  /* of a sweep to compare with; or NULL */
     const char *out;    /* where the pictures go; NULL: @folder */
     char **metrics;     /* sweep_table_metric(); NULL: the usual ones */
+    char **by;          /* varied keys that come first; or NULL */
+    double quantile;    /* in percent; 0: the median */
+    double low, high;   /* the scale of `metrics`; equal: it fits the values */
 } SweepPlotOptions;
 
 /* Writes for each metric, as .csv, .svg and .png:
  * - cdf-METRIC: the distribution with a 95 % band, with a curve for each
  *   variant
- * - heat-METRIC: the median over the first two axes of --vary; also heat-failed
+ * - line-METRIC: the median against the first varied key, with a line for each
+ *   value of the second and a panel for each of the others; also line-failed
+ * - heat-METRIC: the same numbers as colours; also heat-failed
  * - paired-METRIC: differences seed by seed between two builds or two sweeps
  *
  * Adds the names of the pictures to @files, in this order; the caller owns it.

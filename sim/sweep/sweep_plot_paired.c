@@ -53,7 +53,7 @@ sweep_plot_paired(SweepPlotWork *work, const SweepTableMetric *metric,
         return true;
     }
     g_array_sort(pairs, by_difference);
-    file = sweep_plot_csv(work, "paired", metric, error);
+    file = sweep_plot_csv(work, "paired", metric->name, error);
     if (file == NULL) {
         return false;
     }
@@ -95,7 +95,8 @@ draw_paired(SweepPlotWork *work, const SweepTableMetric *metric, GArray *pairs,
         isinf(interval.high) ? middle : high,
         NULL};
 
-    return sweep_plot_draw(work, "paired", metric, arguments, error);
+    return sweep_plot_draw(work, "paired", metric->name, metric->label,
+                           arguments, error);
 }
 
 /* Returns the mean difference for each seed. Its variants are combined, because

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared by the files of sweep_plot: sweep_plot.c draws distributions and heat
- * maps, sweep_plot_paired.c compares the same seeds. */
+/* Shared by the files of sweep_plot. sweep_plot.c chooses the pictures, and
+ * each of the other files draws some of them. */
 #ifndef SEEDBED_SWEEP_PLOT_PRIVATE_H
 #define SEEDBED_SWEEP_PLOT_PRIVATE_H
 
+#include "sim/sweep/sweep_grid.h"
 #include "sim/sweep/sweep_plot.h"
 #include "sim/sweep/sweep_table.h"
 #include "sim/util/whole_file.h"
@@ -13,21 +14,48 @@ typedef struct SweepPlotWork {
     const char *out;
     SweepTable *table, *other; /* `other` may be NULL */
     GPtrArray *files;
+    bool asked; /* the user named the metric that is being drawn */
 } SweepPlotWork;
 
+/* What plots/sweep_words.gp reads: three arrays of owned texts. */
+typedef struct SweepPlotWords {
+    GPtrArray *panels, *lines; /* their names */
+    GPtrArray *extras;         /* see the script of the picture */
+} SweepPlotWords;
+
+SweepPlotWords sweep_plot_words(void);
+void sweep_plot_words_clear(SweepPlotWords *words);
+G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(SweepPlotWords, sweep_plot_words_clear)
+
+/* Draws cdf-METRIC if a run has a value. */
+bool sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
+                    const SweepTableMetric *metric, GError **error);
+/* Draws line-METRIC, and heat-METRIC if @grid has more than one key. */
+bool sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
+                     const SweepTableMetric *metric, GError **error);
 /* Draws paired-METRIC if there are seeds that ran both ways. */
 bool sweep_plot_paired(SweepPlotWork *work, const SweepTableMetric *metric,
                        GError **error);
 
+/* Returns the values of @cell as ascending doubles, infinite if unfinished, and
+ * counts its runs as sweep_table_runs() does. The caller owns the array. On an
+ * error, returns NULL and sets @error. */
+GArray *sweep_plot_values(const SweepGridCell *cell,
+                          const SweepTableMetric *metric, uint64_t *runs,
+                          uint64_t *whole, GError **error);
 /* Draws PICTURE-METRIC.svg and .png from the CSV file of the same name, with
- * PICTURE.gp and @arguments. */
+ * PICTURE.gp and @arguments. @label names the metric for people. */
 bool sweep_plot_draw(SweepPlotWork *work, const char *picture,
-                     const SweepTableMetric *metric,
+                     const char *metric, const char *label,
                      const char *const *arguments, GError **error);
+/* Does the same for a picture with panels. */
+bool sweep_plot_panels(SweepPlotWork *work, const char *picture,
+                       const char *name, const char *label,
+                       const SweepPlotWords *words, GError **error);
 /* Creates PICTURE-METRIC.csv, which the caller fills. On an error, returns NULL
  * and sets @error. */
 WholeFile *sweep_plot_csv(const SweepPlotWork *work, const char *picture,
-                          const SweepTableMetric *metric, GError **error);
+                          const char *metric, GError **error);
 /* Returns @text as a field of CSV. The caller owns it. */
 char *sweep_plot_quoted(const char *text);
 

@@ -8,7 +8,8 @@
 #include "sim/companion/companion.h"
 #include "sim/sweep/results_private.h"
 
-#define FAILED "failed"
+#define FAILED      "failed"
+#define UNRECOVERED "unrecovered"
 /* The verdict of a run that was not stopped early. */
 #define WHOLE                                                                  \
     "<> 'error' AND (verdict <> 'violated' OR virtual_ns ="                    \
@@ -16,6 +17,7 @@
 
 static bool read_variants(SweepTable *table, GError **error);
 static bool read_axes(SweepTable *table, GError **error);
+static const char *unfinished_of(const SweepTable *table, const char *name);
 static void set_label(SweepTableMetric *metric);
 static char *label_of(const char *name, double *scale);
 static bool no_metric(const SweepTable *table, const char *name,
@@ -60,6 +62,18 @@ sweep_table_metric(const SweepTable *table, const char *name,
         metric->expression = g_strdup("verdict = 'violated'");
         metric->label = g_strdup("Failed (% of runs)");
         metric->scale = 100;
+        metric->percent = metric->yes_or_no = true;
+        return true;
+    }
+    if (strcmp(name, UNRECOVERED) == 0 &&
+        results_has_column(table->results, column)) {
+        /* A check of recovery may have stopped such a run early. */
+        metric->expression =
+            g_strdup("CASE WHEN metric_" UNRECOVERED " = 1 OR (verdict " WHOLE
+                     ") THEN metric_" UNRECOVERED " END");
+        metric->label = g_strdup("Never recovered (% of seeds)");
+        metric->scale = 100;
+        metric->percent = metric->yes_or_no = true;
         return true;
     }
     if (strcmp(name, "availability") == 0 &&
@@ -69,6 +83,7 @@ sweep_table_metric(const SweepTable *table, const char *name,
             " metric_operations_fail + metric_operations_info, 0)");
         metric->label = g_strdup("Availability (% of operations ok)");
         metric->scale = 100;
+        metric->percent = true;
         return true;
     }
     set_label(metric);
@@ -80,10 +95,23 @@ sweep_table_metric(const SweepTable *table, const char *name,
     }
     if (results_has_column(table->results, column)) {
         metric->expression = results_metric_value("runs", column);
+        metric->unfinished = unfinished_of(table, long_name);
         return true;
     }
     sweep_table_metric_clear(metric);
     return no_metric(table, name, error);
+}
+
+static const char *
+unfinished_of(const SweepTable *table, const char *name)
+{
+    const char *column =
+        g_str_has_prefix(name, "failover_time_") ? "metric_failover_unfinished"
+        : strcmp(name, "recovery_ns") == 0       ? "metric_" UNRECOVERED
+                                                 : NULL;
+
+    return column != NULL && results_has_column(table->results, column) ? column
+                                                                        : NULL;
 }
 
 static void
@@ -101,10 +129,14 @@ set_label(SweepTableMetric *metric)
                                                 : "",
                                         NULL);
             metric->scale = time ? 1e-9 : share ? 1e-7 : 1;
+            metric->percent = share;
             return;
         }
     }
-    metric->label = label_of(metric->name, &metric->scale);
+    metric->label = label_of(strcmp(metric->name, "failover_time_max_ns") == 0
+                                 ? "longest_failover_time_ns"
+                                 : metric->name,
+                             &metric->scale);
 }
 
 /* Makes a label from the name of a metric: "Latency p99 (ms)" from
@@ -166,11 +198,12 @@ sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
 {
     GArray *values = g_array_new(FALSE, FALSE, sizeof(SweepTableValue));
     g_autofree char *text = g_strdup_printf(
-        "SELECT seed, (%s) * 1.0 AS value FROM runs"
+        "SELECT seed, (%s) * 1.0 AS value, %s FROM runs"
         "  WHERE variant = ? AND value IS NOT NULL AND verdict %s"
         "  ORDER BY seed < 0, seed",
         metric->expression,
-        strcmp(metric->name, FAILED) == 0 ? "<> 'error'" : WHOLE);
+        metric->unfinished != NULL ? metric->unfinished : "0",
+        metric->yes_or_no ? "<> 'error'" : WHOLE);
     sqlite3_stmt *list = results_prepare(table->results, text, error);
 
     if (list == NULL) {
@@ -180,8 +213,8 @@ sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
     sqlite3_bind_int64(list, 1, variant);
     while (sqlite3_step(list) == SQLITE_ROW) {
         SweepTableValue value = {(uint64_t)sqlite3_column_int64(list, 0),
-                                 sqlite3_column_double(list, 1) *
-                                     metric->scale};
+                                 sqlite3_column_double(list, 1) * metric->scale,
+                                 sqlite3_column_int(list, 2) != 0};
 
         g_array_append_val(values, value);
     }
@@ -213,6 +246,7 @@ sweep_table_open(const char *path, GError **error)
     }
     table = g_new0(SweepTable, 1);
     table->results = results;
+    table->folder = g_strdup(path);
     table->variants = g_array_new(FALSE, TRUE, sizeof(SweepTableVariant));
     g_array_set_clear_func(table->variants, clear_variant);
     if (!results_value(results, "scenario", &table->scenario, error) ||
@@ -253,7 +287,7 @@ read_axes(SweepTable *table, GError **error)
         unsigned axis = (unsigned)sqlite3_column_int64(list, 1);
 
         for (unsigned i = 0;
-             axis >= 1 && axis <= SWEEP_TABLE_AXES && i < table->variants->len;
+             axis >= 1 && axis <= SWEEP_AXES_MAX && i < table->variants->len;
              i++) {
             SweepTableVariant *variant =
                 &g_array_index(table->variants, SweepTableVariant, i);
@@ -262,7 +296,7 @@ read_axes(SweepTable *table, GError **error)
                 variant->values[axis - 1] = g_strdup(results_column(list, 3));
             }
         }
-        if (axis >= 1 && axis <= SWEEP_TABLE_AXES &&
+        if (axis >= 1 && axis <= SWEEP_AXES_MAX &&
             table->paths[axis - 1] == NULL) {
             table->paths[axis - 1] = g_strdup(results_column(list, 2));
         }
@@ -276,7 +310,7 @@ clear_variant(void *data)
     SweepTableVariant *variant = data;
 
     g_free(variant->name);
-    for (unsigned i = 0; i < SWEEP_TABLE_AXES; i++) {
+    for (unsigned i = 0; i < SWEEP_AXES_MAX; i++) {
         g_free(variant->values[i]);
     }
 }
@@ -287,11 +321,12 @@ sweep_table_free(SweepTable *table)
     if (table == NULL) {
         return;
     }
-    for (unsigned i = 0; i < SWEEP_TABLE_AXES; i++) {
+    for (unsigned i = 0; i < SWEEP_AXES_MAX; i++) {
         g_free(table->paths[i]);
     }
     g_array_unref(table->variants);
     results_close(table->results);
+    g_free(table->folder);
     g_free(table->scenario);
     g_free(table);
 }

@@ -6,36 +6,42 @@
 #include <glib.h>
 
 #include "sim/sweep/results.h"
-
-#define SWEEP_TABLE_AXES 2u
+#include "sim/sweep/sweep_vary.h"
 
 /* One way in which seeds were run. */
 typedef struct SweepTableVariant {
     unsigned number;
     char build;
     char *name;
-    char *values[SWEEP_TABLE_AXES]; /* of the first axes; NULL: none */
+    char *values[SWEEP_AXES_MAX]; /* of each axis; NULL: none */
 } SweepTableVariant;
 
 typedef struct SweepTable {
     Results *results;
+    char *folder; /* as it was given */
     char *scenario;
-    GArray *variants;              /* of SweepTableVariant, by number */
-    char *paths[SWEEP_TABLE_AXES]; /* of the first axes; NULL: none */
+    GArray *variants;            /* of SweepTableVariant, by number */
+    char *paths[SWEEP_AXES_MAX]; /* of each axis; NULL: none */
 } SweepTable;
 
 /* A metric with the label and unit that people see. */
 typedef struct SweepTableMetric {
     const char *name; /* borrowed */
     char *expression; /* of SQL */
-    char *label;      /* "Latency p99 (ms)" */
-    double scale;     /* factor from the column's unit to the label's */
+    /* SQL that is true if the value is only the time until the end of the run;
+     * static, or NULL. */
+    const char *unfinished;
+    char *label;    /* "Latency p99 (ms)" */
+    double scale;   /* factor from the column's unit to the label's */
+    bool percent;   /* the values are from 0 to 100 */
+    bool yes_or_no; /* each run has 0 or 100 */
 } SweepTableMetric;
 
 /* The value of one run. */
 typedef struct SweepTableValue {
     uint64_t seed;
     double value;
+    bool unfinished;
 } SweepTableValue;
 
 /* Opens the sweep in the folder @path, or a database. On an error, returns NULL
@@ -58,9 +64,9 @@ bool sweep_table_metric(const SweepTable *table, const char *name,
 void sweep_table_metric_clear(SweepTableMetric *metric);
 
 /* Returns the values of a variant by seed. Runs that stopped at a violation are
- * left out, because their values are incomplete; only "failed" includes them.
- * The caller owns the array of SweepTableValue. On an error, returns NULL and
- * sets @error. */
+ * left out, because their values are incomplete. Only "failed" includes them,
+ * and "unrecovered" those that had not recovered. The caller owns the array of
+ * SweepTableValue. On an error, returns NULL and sets @error. */
 GArray *sweep_table_values(const SweepTable *table,
                            const SweepTableMetric *metric, unsigned variant,
                            GError **error);

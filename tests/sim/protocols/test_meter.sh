@@ -152,7 +152,7 @@ expect 0 "$seedbed" plot "$folder/sweep"
 says broker_backlog_max
 says_not 'leaderless|availability'
 expect 0 cat "$folder/sweep/cdf-broker_backlog_max.svg"
-says 'shaded: 95 % confidence band'
+says 'Shaded: 95 % confidence band'
 
 ten 1 'backlog.max <= 5'
 expect 0 "$seedbed" shrink "$run" --jobs 1

@@ -132,12 +132,12 @@ START_TEST(distribution)
     ck_assert_str_eq(files, "cdf-latency_p50_ns.svg\ncdf-latency_p50_ns.png\n");
     /* sqrt(ln(40) / 8) = 0.679 */
     check_csv("one", "cdf-latency_p50_ns.csv",
-              "curve,name,value,share,low_95,high_95\n"
-              "1,\"all runs\",1,0.000000,0.000000,0.679051\n"
-              "1,\"all runs\",1,0.250000,0.000000,0.929051\n"
-              "1,\"all runs\",2,0.500000,0.000000,1.000000\n"
-              "1,\"all runs\",3,0.750000,0.070949,1.000000\n"
-              "1,\"all runs\",8,1.000000,0.320949,1.000000\n");
+              "curve,name,value,share,low_95,high_95,panel,panel_name\n"
+              "1,\"all runs\",1,0.000000,0.000000,0.679051,1,\"\"\n"
+              "1,\"all runs\",1,0.250000,0.000000,0.929051,1,\"\"\n"
+              "1,\"all runs\",2,0.500000,0.000000,1.000000,1,\"\"\n"
+              "1,\"all runs\",3,0.750000,0.070949,1.000000,1,\"\"\n"
+              "1,\"all runs\",8,1.000000,0.320949,1.000000,1,\"\"\n");
 }
 END_TEST
 
@@ -158,60 +158,144 @@ START_TEST(two_axes)
     results_close(results);
     files = plot("two", NULL);
     ck_assert_str_eq(files, "cdf-latency_p50_ns.svg\ncdf-latency_p50_ns.png\n"
+                            "line-latency_p50_ns.svg\nline-latency_p50_ns.png\n"
                             "heat-latency_p50_ns.svg\nheat-latency_p50_ns.png\n"
+                            "line-failed.svg\nline-failed.png\n"
                             "heat-failed.svg\nheat-failed.png\n");
-    check_csv("two", "heat-latency_p50_ns.csv",
-              "column,row,x,y,runs,value,low_95,high_95\n"
-              "0,0,\"'3'\",\"it's, '1%'\",3,2,-inf,inf\n"
-              "1,0,\"5\",\"it's, '1%'\",3,6,-inf,inf\n"
-              "0,1,\"'3'\",\"2%\",3,4,-inf,inf\n"
-              "1,1,\"5\",\"2%\",0,,,\n");
-    check_csv("two", "heat-failed.csv",
-              "column,row,x,y,runs,value,low_95,high_95\n"
-              "0,0,\"'3'\",\"it's, '1%'\",3,0,0,56.1497032\n"
-              "1,0,\"5\",\"it's, '1%'\",3,0,0,56.1497032\n"
-              "0,1,\"'3'\",\"2%\",3,0,0,56.1497032\n"
-              "1,1,\"5\",\"2%\",3,100,43.8502968,100\n");
+    check_csv(
+        "two", "heat-latency_p50_ns.csv",
+        "column,row,x,y,runs,value,low_95,high_95,left_out,panel,panel_name\n"
+        "0,0,\"'3'\",\"it's, '1%'\",3,2,-inf,inf,0,1,\"\"\n"
+        "0,1,\"'3'\",\"2%\",3,4,-inf,inf,0,1,\"\"\n"
+        "1,0,\"5\",\"it's, '1%'\",3,6,-inf,inf,0,1,\"\"\n"
+        "1,1,\"5\",\"2%\",0,,,,3,1,\"\"\n");
+    check_csv(
+        "two", "heat-failed.csv",
+        "column,row,x,y,runs,value,low_95,high_95,left_out,panel,panel_name\n"
+        "0,0,\"'3'\",\"it's, '1%'\",3,0,0,56.1497032,0,1,\"\"\n"
+        "0,1,\"'3'\",\"2%\",3,0,0,56.1497032,0,1,\"\"\n"
+        "1,0,\"5\",\"it's, '1%'\",3,0,0,56.1497032,0,1,\"\"\n"
+        "1,1,\"5\",\"2%\",3,100,43.8502968,100,0,1,\"\"\n");
 }
 END_TEST
 
-/* Eight variants of the same two seeds are pooled by the first axis, and know
- * no more than two seeds do. */
-START_TEST(pooled)
+/* Makes eight variants of three keys, with seeds 1 to 3. The failover of
+ * variant N and seed S takes 10 N + S ms. In variant 8, those of seeds 2 and 3
+ * never end, and a check stops seed 3 early. */
+static void
+make_three_keys(void)
 {
-    static const char *const xs[] = {"nodes.count=3", "nodes.count=5"};
-    Results *results = make("pool");
+    static const char *const names[] = {"failover_time_max_ns",
+                                        "failover_unfinished", "unrecovered"};
+    g_autofree ResultsRow *row = g_new0(ResultsRow, 1);
+    Results *results = make("three");
 
     for (unsigned i = 0; i < 8; i++) {
-        g_autofree char *y = g_strdup_printf("a.b=%u", i / 2);
+        const char *const sets[] = {i < 4 ? "nodes.regions=[Frankfurt, Ohio]"
+                                          : "nodes.regions=[Frankfurt, London]",
+                                    i % 4 < 2 ? "faults.timed.0.for=2 s"
+                                              : "faults.timed.0.for=500 ms",
+                                    i % 2 == 0 ? "n=3" : "n=5", NULL};
+        g_autofree char *name = g_strjoinv(", ", (char **)sets);
 
-        variant(results, i + 1, 'A', xs[i % 2], y);
-        run(results, i + 1, 1, (1 + i % 2) * 1000000, false);
-        run(results, i + 1, 2, (1 + i % 2) * 1000000, false);
+        ck_assert(results_add_variant(results, i + 1, 'A', name, sets, NULL));
+        ck_assert(results_begin(results, NULL));
+        for (uint64_t seed = 1; seed <= 3; seed++) {
+            bool never = i == 7 && seed > 1, stopped = never && seed == 3;
+
+            row->seed = seed;
+            row->variant = i + 1;
+            row->virtual_ns = stopped ? 5 : 10;
+            row->verdict = stopped ? RESULTS_VIOLATED : RESULTS_PASS;
+            row->metric_count = 3;
+            for (unsigned j = 0; j < 3; j++) {
+                g_strlcpy(row->metrics[j].name, names[j], 32);
+                row->metrics[j].value =
+                    j == 0 ? (10 * (i + 1) + seed) * 1000000 : never;
+            }
+            ck_assert(results_add(results, row, NULL));
+        }
+        ck_assert(results_commit(results, NULL));
     }
     results_close(results);
-    g_free(plot("pool", NULL));
-    /* sqrt(ln(40) / 4) = 0.960 */
-    check_csv("pool", "cdf-latency_p50_ns.csv",
-              "curve,name,value,share,low_95,high_95\n"
-              "1,\"nodes.count=3\",1,0.000000,0.000000,0.960323\n"
-              "1,\"nodes.count=3\",1,0.125000,0.000000,1.000000\n"
-              "1,\"nodes.count=3\",1,0.250000,0.000000,1.000000\n"
-              "1,\"nodes.count=3\",1,0.375000,0.000000,1.000000\n"
-              "1,\"nodes.count=3\",1,0.500000,0.000000,1.000000\n"
-              "1,\"nodes.count=3\",1,0.625000,0.000000,1.000000\n"
-              "1,\"nodes.count=3\",1,0.750000,0.000000,1.000000\n"
-              "1,\"nodes.count=3\",1,0.875000,0.000000,1.000000\n"
-              "1,\"nodes.count=3\",1,1.000000,0.039677,1.000000\n"
-              "2,\"nodes.count=5\",2,0.000000,0.000000,0.960323\n"
-              "2,\"nodes.count=5\",2,0.125000,0.000000,1.000000\n"
-              "2,\"nodes.count=5\",2,0.250000,0.000000,1.000000\n"
-              "2,\"nodes.count=5\",2,0.375000,0.000000,1.000000\n"
-              "2,\"nodes.count=5\",2,0.500000,0.000000,1.000000\n"
-              "2,\"nodes.count=5\",2,0.625000,0.000000,1.000000\n"
-              "2,\"nodes.count=5\",2,0.750000,0.000000,1.000000\n"
-              "2,\"nodes.count=5\",2,0.875000,0.000000,1.000000\n"
-              "2,\"nodes.count=5\",2,1.000000,0.039677,1.000000\n");
+}
+
+static void
+check_has(const char *name, const char *want)
+{
+    g_autofree char *path = g_build_filename(folder, "three", name, NULL);
+    g_autofree char *got = NULL;
+
+    ck_assert_msg(g_file_get_contents(path, &got, NULL, NULL), "no %s", name);
+    ck_assert_msg(strstr(got, want) != NULL, "%s lacks %s: %.900s", name, want,
+                  got);
+}
+
+/* No variants are pooled, and places on the axis are numbers. */
+START_TEST(three_keys)
+{
+    g_autofree char *path = under("three");
+    SweepPlotOptions options = {.folder = path};
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
+
+    make_three_keys();
+    ck_assert(sweep_plot(&options, files, NULL));
+    check_csv("three", "line-failover_time_max_ns.csv",
+              "line,place,x,name,runs,value,low_95,high_95,left_out,panel,"
+              "panel_name\n"
+              "1,17.8,\"18 ms\",\"faults.timed.0.for=2 "
+              "s\",3,52,-inf,inf,0,1,\"n=3\"\n"
+              "1,104.2,\"104 ms\",\"faults.timed.0.for=2 "
+              "s\",3,12,-inf,inf,0,1,\"n=3\"\n"
+              "2,17.8,\"18 ms\",\"faults.timed.0.for=500 "
+              "ms\",3,72,-inf,inf,0,1,\"n=3\"\n"
+              "2,104.2,\"104 ms\",\"faults.timed.0.for=500 "
+              "ms\",3,32,-inf,inf,0,1,\"n=3\"\n"
+              "1,17.8,\"18 ms\",\"faults.timed.0.for=2 "
+              "s\",3,62,-inf,inf,0,2,\"n=5\"\n"
+              "1,104.2,\"104 ms\",\"faults.timed.0.for=2 "
+              "s\",3,22,-inf,inf,0,2,\"n=5\"\n"
+              "2,17.8,\"18 ms\",\"faults.timed.0.for=500 "
+              "ms\",2,inf,-inf,inf,1,2,\"n=5\"\n"
+              "2,104.2,\"104 ms\",\"faults.timed.0.for=500 "
+              "ms\",3,42,-inf,inf,0,2,\"n=5\"\n");
+    check_has("heat-failover_time_max_ns.csv",
+              "1,1,\"18 ms\",\"500 ms\",3,72,-inf,inf,0,1,\"n=3\"\n");
+    check_has("heat-failover_time_max_ns.svg", ">never*<");
+    check_has("cdf-failover_time_max_ns.csv",
+              ",81,0.500000,0.000000,1.000000,4,\"faults.timed.0.for=500 ms, "
+              "n=5\"\n");
+    /* The length of the fault comes first, and the run that stopped counts. */
+    check_has("line-unrecovered.csv", "2,500000000,\"500 ms\",\"round trip 18 "
+                                      "ms [Frankfurt, London]\",3,66.6666667,");
+    /* No share is above 67 %. */
+    check_has("heat-failed.svg", "100<");
+}
+END_TEST
+
+START_TEST(options_of_keys)
+{
+    char *metrics[] = {(char *)"failover-time", NULL};
+    char *by[] = {(char *)"n", NULL};
+    g_autofree char *path = under("three");
+    SweepPlotOptions options = {.folder = path,
+                                .metrics = metrics,
+                                .by = by,
+                                .quantile = 75,
+                                .high = 3000};
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GError) error = NULL;
+
+    make_three_keys();
+    ck_assert(sweep_plot(&options, files, NULL));
+    check_has("line-failover_time_max_ns-p75.csv",
+              "1,3,\"3\",\"round trip 104 ms [Frankfurt, Ohio]\",3,12.5,");
+    check_has("heat-failover_time_max_ns-p75.svg", "3000<");
+    by[0] = (char *)"m";
+    ck_assert(!sweep_plot(&options, files, &error));
+    ck_assert_str_eq(error->message,
+                     "--by: found 'm', expected a key of --vary: "
+                     "nodes.regions, faults.timed.0.for, n");
 }
 END_TEST
 
@@ -332,10 +416,12 @@ main(void)
     SRunner *runner;
     int failed;
 
+    tcase_set_timeout(cases, 120); /* gnuplot runs dozens of times */
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_test(cases, distribution);
     tcase_add_test(cases, two_axes);
-    tcase_add_test(cases, pooled);
+    tcase_add_test(cases, three_keys);
+    tcase_add_test(cases, options_of_keys);
     tcase_add_test(cases, two_sweeps);
     tcase_add_test(cases, two_builds);
     tcase_add_test(cases, elsewhere);

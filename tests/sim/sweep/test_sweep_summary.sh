@@ -29,4 +29,10 @@ says '[0-9] {8}- {10}-  nodes.count=3$'
 if command -v gnuplot >/dev/null; then
     expect 0 env SEEDBED_PLOTS="$srcdir/plots" "$seedbed" plot varied
     says_not latency
+    says 'varied/line-failed.png$'
 fi
+for wrong in --by=nodes --quantile=100 --quantile=x --scale=0..9 \
+    '--metric=failed --scale=9..0'; do
+    # shellcheck disable=SC2086
+    expect 254 "$seedbed" plot varied $wrong
+done

@@ -1,0 +1,85 @@
+# SPDX-License-Identifier: Apache-2.0
+# line-METRIC.svg: a metric against the first varied key, with a line and its 95 %
+# band for each value of the second, and a panel for each value of the others. The
+# extra words are the ends of the scale, what a point is, the title of the first
+# key, and "log" or "linear".
+scripts = ARG1
+picture = ARG2
+format = ARG3
+about = ARG4
+label = ARG5
+given = ARG6
+load scripts . "/sweep_words.gp"
+low = extra(1) + 0.0
+high = extra(2) + 0.0
+logarithmic = extra(5) eq "log"
+along(place) = logarithmic ? log(place) : place
+bounded(text) = text ne "" && strstrt(text, "inf") == 0
+
+longest = 0
+partial = 0
+empty = 0
+unbounded = 0
+beyond = 0
+endless = 0
+stats numbers skip 1 using (longest = larger(longest, strlen(strcol(3))), \
+    partial = partial || ($5 > 0 && $9 > 0), empty = empty || $5 == 0, endless = endless || never(6), \
+    unbounded = unbounded || (bounded(strcol(6)) && !(bounded(strcol(7)) && bounded(strcol(8)))), \
+    beyond = beyond || (bounded(strcol(6)) && (strcol(6) + 0 > high || strcol(6) + 0 < low)), along($2)) nooutput
+first = STATS_min
+last = STATS_max
+x(place) = last > first ? (along(place) - first) / (last - first) : 0.5
+# The least distance between two values, as a share of the axis.
+closest = 1.0
+before = 2.0
+stats numbers skip 1 using (now = x($2), closest = now > before && now - before < closest ? now - before : closest, before = now) nooutput
+
+across = 3
+plot_height = panels == 1 ? 340 : panels <= 3 ? 300 : 200
+left = 78
+right = 20
+margin = larger(0.05, closest / 2)
+slanted = longest * 6.6 + 6 > closest / (1 + 2 * margin) * (panels == 1 ? 800 : panels == 2 || panels == 4 ? 390 : 250)
+tics_height = slanted ? 26 + 4.8 * (longest > 45 ? 45 : longest) : 30
+x_title = extra(4) . (logarithmic ? ", logarithmic" : "")
+y_title = label
+notes = sprintf("'%s for each point. Shaded: its 95 %% confidence interval.'", extra(3)) . \
+    (unbounded ? " 'A band that reaches the edge of the scale has no bound there.'" : "") . \
+    (partial ? " 'Hollow point: some runs are left out, because they have no value or a failure stopped them.'" : "") . \
+    (endless ? " 'Cross at the top: never. Clients still waited at the end of the run.'" : "") . \
+    (empty ? " 'Missing point: no run has a value.'" : "") . \
+    (beyond ? " 'Triangle: the value is off the scale.'" : "")
+load scripts . "/panels.gp"
+set xrange [-margin:1 + margin]
+set yrange [low - (high - low) * 0.02:high + (high - low) * 0.02]
+set ytics round_step((high - low) / 8)
+set grid x y linetype 1 linewidth 0.6 linecolor rgb "#E6E6E6"
+if (slanted) { set xtics right rotate by 45 }
+
+within(value) = value < low ? low : value > high ? high : value
+here(line) = column(1) == line && column(10) == panel && bounded(strcol(6))
+# Lines are shifted by a few pixels, so that none hides another.
+at(line) = here(line) ? x(column(2)) + (line - (lines + 1) / 2.0) * (lines > 7 ? 1.5 : 3) / plot_width : NaN
+edge(field, otherwise) = bounded(strcol(field)) ? within(strcol(field) + 0.0) : otherwise
+y(field) = edge(field, low)
+off(field) = bounded(strcol(field)) && y(field) != strcol(field) + 0.0
+do for [panel = 1:shown] {
+    eval PANEL
+    set format y first_in_row ? "%.10g" : ""
+    plot numbers skip 1 using (x($2)):(low - high):xticlabels(strcol(3)) with dots, \
+        for [line = 1:lines] numbers skip 1 using (at(line)):(edge(7, low)):(edge(8, high)) with filledcurves \
+            fillcolor rgb colour(line) fillstyle transparent solid faint noborder, \
+        for [line = 1:lines] numbers skip 1 using (at(line)):(edge(7, low)):(0):(edge(8, high) - edge(7, low)) \
+            with vectors nohead linewidth 0.8 linecolor rgb colour(line), \
+        for [line = 1:lines] numbers skip 1 using (at(line)):(y(6)) with linespoints pointtype 7 pointsize 0.8 * mark \
+            linewidth 1.8 dashtype dashes(line) linecolor rgb colour(line), \
+        for [line = 1:lines] numbers skip 1 using (off(6) ? at(line) : NaN):(y(6)) with points pointtype 9 \
+            pointsize 1.8 * mark linecolor rgb colour(line), \
+        for [line = 1:lines] numbers skip 1 using ($1 == line && $10 == panel && never(6) ? x($2) : NaN): \
+            (high - (line - 1) * (high - low) * 9.0 / plot_height) with points pointtype 2 pointsize 1.1 * mark \
+            linewidth 2 linecolor rgb colour(line), \
+        for [line = 1:lines] numbers skip 1 using ($9 > 0 ? at(line) : NaN):(y(6)) with points pointtype 7 \
+            pointsize 0.5 * mark linecolor rgb "#FFFFFF"
+}
+unset multiplot
+unset output

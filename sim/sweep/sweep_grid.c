@@ -1,0 +1,296 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns the values of --vary into names, and into places on an axis. */
+#include "sim/sweep/sweep_grid.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "netmodel/regions.h"
+#include "nodes/quantity.h"
+#include "sim/report/plot.h"
+#include "sim/util/statistics.h"
+
+#define REGIONS_KEY "nodes.regions"
+
+static GPtrArray *keys_of(const SweepTable *const tables[2],
+                          const char *const *first, GError **error);
+static void add_cell(SweepGrid *grid, const GPtrArray *keys,
+                     SweepGridCell cell);
+static SweepGridValue value_of(SweepGrid *grid, const SweepGridCell *cell,
+                               const char *key);
+static double round_trip_ms(const char *list);
+static double number_of(const char *text);
+static const char *title_of(SweepGrid *grid, const char *key);
+static void place_cells(SweepGrid *grid);
+static double closest(const double *places, unsigned count, bool logarithmic);
+static char *join(const char *one, const char *two);
+static const char *keep(SweepGrid *grid, char *text);
+
+SweepGrid *
+sweep_grid_new(const SweepTable *table, const SweepTable *other,
+               const char *const *first, GError **error)
+{
+    const SweepTable *const tables[] = {table, other};
+    g_autoptr(GPtrArray) keys = keys_of(tables, first, error);
+    SweepGrid *grid;
+
+    if (keys == NULL) {
+        return NULL;
+    }
+    grid = g_new0(SweepGrid, 1);
+    grid->cells = g_array_new(FALSE, TRUE, sizeof(SweepGridCell));
+    grid->texts = g_string_chunk_new(1024);
+    grid->key_count = keys->len;
+    grid->x_title = keys->len > 0 ? title_of(grid, keys->pdata[0]) : "";
+    grid->y_title = keys->len > 1 ? title_of(grid, keys->pdata[1]) : "";
+    for (unsigned i = 0; i < 2 && tables[i] != NULL; i++) {
+        const GArray *variants = tables[i]->variants;
+
+        for (unsigned j = 0; j < variants->len; j++) {
+            const SweepTableVariant *variant =
+                &g_array_index(variants, SweepTableVariant, j);
+            const SweepTableVariant *last =
+                &g_array_index(variants, SweepTableVariant, variants->len - 1);
+            const char *build = variant->build == 'B' ? "build B"
+                                : last->build == 'B'  ? "build A"
+                                                      : "";
+            const char *sweep = other != NULL ? tables[i]->folder : "";
+
+            add_cell(grid, keys,
+                     (SweepGridCell){.table = tables[i],
+                                     .variant = variant,
+                                     .source = keep(grid, join(sweep, build))});
+        }
+    }
+    place_cells(grid);
+    return grid;
+}
+
+static void
+add_new(GPtrArray *texts, const char *text)
+{
+    if (!g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL)) {
+        g_ptr_array_add(texts, (gpointer)text);
+    }
+}
+
+/* Returns the varied keys of both sweeps, borrowed. */
+static GPtrArray *
+keys_of(const SweepTable *const tables[2], const char *const *first,
+        GError **error)
+{
+    g_autoptr(GPtrArray) varied = g_ptr_array_new();
+    g_autoptr(GPtrArray) keys = g_ptr_array_new();
+
+    for (unsigned i = 0; i < 2 && tables[i] != NULL; i++) {
+        for (unsigned j = 0; j < SWEEP_AXES_MAX && tables[i]->paths[j] != NULL;
+             j++) {
+            add_new(varied, tables[i]->paths[j]);
+        }
+    }
+    for (unsigned i = 0; first != NULL && first[i] != NULL; i++) {
+        if (!g_ptr_array_find_with_equal_func(varied, first[i], g_str_equal,
+                                              NULL)) {
+            g_autofree char *all = NULL;
+
+            g_ptr_array_add(varied, NULL);
+            all = g_strjoinv(", ", (char **)varied->pdata);
+            g_set_error(error, PLOT_ERROR, PLOT_ERROR_NO_RUN,
+                        "--by: found '%s', expected a key of --vary: %s",
+                        first[i], all[0] != '\0' ? all : "this sweep has none");
+            return NULL;
+        }
+        add_new(keys, first[i]);
+    }
+    for (unsigned i = 0; i < varied->len; i++) {
+        add_new(keys, varied->pdata[i]);
+    }
+    return g_steal_pointer(&keys);
+}
+
+static void
+add_cell(SweepGrid *grid, const GPtrArray *keys, SweepGridCell cell)
+{
+    cell.x = cell.y = (SweepGridValue){"", "", "", 0};
+    cell.rest = "";
+    for (unsigned i = 0; i < keys->len; i++) {
+        SweepGridValue value = value_of(grid, &cell, keys->pdata[i]);
+
+        if (i < 2) {
+            *(i == 0 ? &cell.x : &cell.y) = value;
+        } else {
+            cell.rest = keep(grid, join(cell.rest, value.name));
+        }
+    }
+    g_array_append_val(grid->cells, cell);
+}
+
+/* The place is NAN if the value is no quantity. */
+static SweepGridValue
+value_of(SweepGrid *grid, const SweepGridCell *cell, const char *key)
+{
+    SweepGridValue value = {.text = "not varied"};
+    double round_trip;
+
+    for (unsigned i = 0; i < SWEEP_AXES_MAX; i++) {
+        if (g_strcmp0(cell->table->paths[i], key) == 0 &&
+            cell->variant->values[i] != NULL) {
+            value.text = cell->variant->values[i];
+        }
+    }
+    round_trip = strcmp(key, REGIONS_KEY) == 0 ? round_trip_ms(value.text) : 0;
+    if (round_trip > 0) {
+        value.place = round_trip;
+        value.brief = keep(grid, g_strdup_printf("%.0f ms", round_trip));
+        value.name = keep(
+            grid, g_strdup_printf("round trip %s %s", value.brief, value.text));
+    } else {
+        value.place = number_of(value.text);
+        value.brief = value.text;
+        value.name = keep(grid, g_strdup_printf("%s=%s", key, value.text));
+    }
+    return value;
+}
+
+/* Returns the longest round-trip time between the regions of a YAML list, or 0
+ * if it names none. */
+static double
+round_trip_ms(const char *list)
+{
+    g_auto(GStrv) names = g_strsplit_set(list, "[],'\"", -1);
+    SimTime longest = 0;
+
+    for (unsigned i = 0; names[i] != NULL; i++) {
+        RegionId one = regions_find(g_strstrip(names[i]));
+
+        for (unsigned j = 0; one != REGIONS_NONE && j <= i; j++) {
+            RegionId two = regions_find(names[j]);
+
+            if (two != REGIONS_NONE) {
+                longest = MAX(longest, regions_rtt(one, two));
+            }
+        }
+    }
+    return (double)longest / 1e6;
+}
+
+/* Returns the size of a quantity, or of the lower end of a range, or NAN. */
+static double
+number_of(const char *text)
+{
+    g_autofree char *plain =
+        g_strstrip(g_strdelimit(g_strdup(text), "'\"", ' '));
+    QuantityRange range;
+    uint64_t whole;
+    double number;
+    char *end;
+
+    if (quantity_range(plain, &range, NULL)) {
+        return (double)range.low;
+    }
+    if (quantity_size(plain, &whole, NULL) ||
+        quantity_rate(plain, &whole, NULL)) {
+        return (double)whole;
+    }
+    number = g_ascii_strtod(plain, &end);
+    end += strspn(end, " ");
+    return end > plain && isfinite(number) &&
+                   g_strv_contains((const char *[]){"", "%", "/s", "ppm", NULL},
+                                   end)
+               ? number
+               : (double)NAN;
+}
+
+static const char *
+title_of(SweepGrid *grid, const char *key)
+{
+    const char *meaning = strcmp(key, REGIONS_KEY) == 0 ? "round-trip time"
+                          : g_str_has_suffix(key, SWEEP_GRID_LENGTH)
+                              ? "length of the fault"
+                              : NULL;
+
+    return keep(grid, meaning != NULL ? g_strdup_printf("%s (%s)", meaning, key)
+                                      : g_strdup(key));
+}
+
+/* Keeps the places of the first key if they are different numbers.
+ * Otherwise the values get equal distances. */
+static void
+place_cells(SweepGrid *grid)
+{
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+    g_autofree double *places = g_new0(double, grid->cells->len + 1);
+    double linear, logarithmic;
+
+    for (unsigned i = 0; i < grid->cells->len; i++) {
+        const SweepGridValue *x =
+            &g_array_index(grid->cells, SweepGridCell, i).x;
+
+        places[sweep_grid_number(texts, x->text, "")] = x->place;
+    }
+    statistics_sort(places, texts->len);
+    linear = closest(places, texts->len, false);
+    logarithmic = places[0] > 0 ? closest(places, texts->len, true) : 0;
+    grid->logarithmic = logarithmic > 1.5 * linear;
+    for (unsigned i = 0; linear == 0 && i < grid->cells->len; i++) {
+        SweepGridValue *x = &g_array_index(grid->cells, SweepGridCell, i).x;
+
+        x->place = sweep_grid_number(texts, x->text, "");
+    }
+}
+
+/* Returns the least distance between sorted @places as a share of the axis, or
+ * 0 if one of them is no number. */
+static double
+closest(const double *places, unsigned count, bool logarithmic)
+{
+    double least = INFINITY, sum = 0;
+
+    for (unsigned i = 1; i < count; i++) {
+        double gap = logarithmic ? log(places[i] / places[i - 1])
+                                 : places[i] - places[i - 1];
+
+        least = MIN(least, gap);
+        sum += gap;
+    }
+    return sum > 0 ? least / sum : 0;
+}
+
+unsigned
+sweep_grid_number(GPtrArray *names, const char *one, const char *two)
+{
+    g_autofree char *name = join(one, two);
+    unsigned number = names->len;
+
+    if (!g_ptr_array_find_with_equal_func(names, name, g_str_equal, &number)) {
+        g_ptr_array_add(names, g_steal_pointer(&name));
+    }
+    return number;
+}
+
+static char *
+join(const char *one, const char *two)
+{
+    return g_strconcat(one, one[0] != '\0' && two[0] != '\0' ? ", " : "", two,
+                       NULL);
+}
+
+/* Returns a copy of @text that lives as long as @grid. @text is taken. */
+static const char *
+keep(SweepGrid *grid, char *text)
+{
+    const char *copy = g_string_chunk_insert_const(grid->texts, text);
+
+    g_free(text);
+    return copy;
+}
+
+void
+sweep_grid_free(SweepGrid *grid)
+{
+    if (grid != NULL) {
+        g_array_unref(grid->cells);
+        g_string_chunk_free(grid->texts);
+        g_free(grid);
+    }
+}

@@ -1,0 +1,281 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Draws how a metric depends on the varied keys: as lines, and as a heat map.
+ * Both show one number for each variant, on the same scale. */
+#include <math.h>
+
+#include "sim/sweep/sweep_plot_private.h"
+#include "sim/util/statistics.h"
+
+/* A quantile of the runs of one variant, or the share with a property. */
+typedef struct Point {
+    const SweepGridCell *cell;
+    unsigned runs;     /* that have a value; 0: there is no point */
+    uint64_t left_out; /* that have none */
+    double value;
+    StatisticsInterval interval;
+    unsigned panel, line; /* in the picture of lines */
+} Point;
+
+typedef struct Points {
+    const SweepGrid *grid;
+    GArray *all;        /* Point */
+    uint64_t runs;      /* of all points */
+    char *name, *label; /* of the files; of the scale */
+    char *note;         /* what a point is */
+    double low, high;   /* the scale */
+} Points;
+
+static bool measure(Points *points, const SweepTableMetric *metric,
+                    double quantile, GError **error);
+static void choose_scale(Points *points, const SweepTableMetric *metric);
+static char *describe(const Points *points, const char *what);
+static bool draw_lines(SweepPlotWork *work, const Points *points,
+                       GError **error);
+static bool draw_heat(SweepPlotWork *work, const Points *points,
+                      GError **error);
+static void add_extras(SweepPlotWords *words, const Points *points);
+static void write_numbers(FILE *file, const Point *point);
+static void write_text(FILE *file, const char *text, char after);
+static int by_place(gconstpointer a, gconstpointer b);
+
+bool
+sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
+                const SweepTableMetric *metric, GError **error)
+{
+    double percent = metric->yes_or_no || work->options->quantile == 0
+                         ? 50
+                         : work->options->quantile;
+    g_autofree char *what = metric->yes_or_no ? g_strdup("Share")
+                            : percent == 50   ? g_strdup("Median")
+                                              : g_strdup_printf("p%g", percent);
+    g_autofree char *name = percent == 50
+                                ? g_strdup(metric->name)
+                                : g_strdup_printf("%s-%s", metric->name, what);
+    g_autofree char *label =
+        metric->yes_or_no ? g_strdup(metric->label)
+                          : g_strdup_printf("%s, %s", metric->label,
+                                            percent == 50 ? "median" : what);
+    g_autoptr(GArray) all = g_array_new(FALSE, TRUE, sizeof(Point));
+    Points points = {.grid = grid, .all = all, .name = name, .label = label};
+    g_autofree char *note = NULL;
+
+    if (!measure(&points, metric, percent / 100, error)) {
+        return false;
+    }
+    if (points.runs == 0 && !work->asked) {
+        return true;
+    }
+    note = describe(&points, what);
+    points.note = note;
+    choose_scale(&points, metric);
+    if (work->options->low < work->options->high && work->asked) {
+        points.low = work->options->low;
+        points.high = work->options->high;
+    }
+    return draw_lines(work, &points, error) &&
+           (grid->key_count < 2 || draw_heat(work, &points, error));
+}
+
+static bool
+measure(Points *points, const SweepTableMetric *metric, double quantile,
+        GError **error)
+{
+    for (unsigned i = 0; i < points->grid->cells->len; i++) {
+        Point point = {
+            .cell = &g_array_index(points->grid->cells, SweepGridCell, i)};
+        uint64_t runs = 0, whole = 0;
+        g_autoptr(GArray) values =
+            sweep_plot_values(point.cell, metric, &runs, &whole, error);
+        const double *data;
+        unsigned hits = 0;
+
+        if (values == NULL) {
+            return false;
+        }
+        data = (const double *)(const void *)values->data;
+        point.runs = values->len;
+        points->runs += point.runs;
+        point.left_out = runs - MIN(runs, point.runs);
+        if (point.runs > 0 && metric->yes_or_no) {
+            for (unsigned j = 0; j < point.runs; j++) {
+                hits += data[j] > 0;
+            }
+            point.value = 100.0 * hits / point.runs;
+            point.interval = statistics_share(hits, point.runs, STATISTICS_Z95);
+            point.interval.low *= 100;
+            point.interval.high *= 100;
+        } else if (point.runs > 0) {
+            point.value = statistics_quantile(data, point.runs, quantile);
+            if (isnan(point.value)) { /* it is at or beside an infinite one */
+                point.value = data[(unsigned)(quantile * (point.runs - 1))];
+            }
+            point.interval =
+                statistics_quantile_interval(data, point.runs, quantile);
+        }
+        g_array_append_val(points->all, point);
+    }
+    return true;
+}
+
+/* The scale includes 0, so that small differences look small. It ends at 100
+ * for percentages, and otherwise at a round number. */
+static void
+choose_scale(Points *points, const SweepTableMetric *metric)
+{
+    static const double steps[] = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
+    double most = 0, decade;
+
+    for (unsigned i = 0; i < points->all->len; i++) {
+        const Point *point = &g_array_index(points->all, Point, i);
+
+        most = MAX(most, isfinite(point->value) ? point->value : 0);
+        most = MAX(most,
+                   isfinite(point->interval.high) ? point->interval.high : 0);
+    }
+    most = metric->percent ? 100 : most > 0 ? most : 1;
+    decade = pow(10, floor(log10(most)));
+    for (unsigned i = 0; i < G_N_ELEMENTS(steps) && points->high < most; i++) {
+        points->high = steps[i] * decade;
+    }
+}
+
+/* Returns "Median of 100 seeds" or "Median of 90 to 100 seeds". */
+static char *
+describe(const Points *points, const char *what)
+{
+    unsigned least = UINT_MAX, most = 0;
+
+    for (unsigned i = 0; i < points->all->len; i++) {
+        unsigned runs = g_array_index(points->all, Point, i).runs;
+
+        least = runs > 0 ? MIN(least, runs) : least;
+        most = MAX(most, runs);
+    }
+    return least < most
+               ? g_strdup_printf("%s of %u to %u seeds", what, least, most)
+               : g_strdup_printf("%s of %u seed%s", what, most,
+                                 most == 1 ? "" : "s");
+}
+
+static bool
+draw_lines(SweepPlotWork *work, const Points *points, GError **error)
+{
+    g_auto(SweepPlotWords) words = sweep_plot_words();
+    g_autoptr(GArray) sorted = g_array_copy(points->all);
+    WholeFile *csv = sweep_plot_csv(work, "line", points->name, error);
+    FILE *file;
+
+    if (csv == NULL) {
+        return false;
+    }
+    for (unsigned i = 0; i < sorted->len; i++) {
+        Point *point = &g_array_index(sorted, Point, i);
+
+        point->panel = sweep_grid_number(words.panels, point->cell->rest, "");
+        point->line = sweep_grid_number(words.lines, point->cell->y.name,
+                                        point->cell->source);
+    }
+    g_array_sort(sorted, by_place);
+    file = whole_file_stream(csv);
+    fputs("line,place,x,name,runs,value,low_95,high_95,left_out,panel,"
+          "panel_name\n",
+          file);
+    for (unsigned i = 0; i < sorted->len; i++) {
+        const Point *point = &g_array_index(sorted, Point, i);
+
+        fprintf(file, "%u,%.15g,", point->line + 1, point->cell->x.place);
+        write_text(file, point->cell->x.brief, ',');
+        write_text(file, words.lines->pdata[point->line], ',');
+        write_numbers(file, point);
+        fprintf(file, "%u,", point->panel + 1);
+        write_text(file, words.panels->pdata[point->panel], '\n');
+    }
+    add_extras(&words, points);
+    g_ptr_array_add(words.extras,
+                    g_strdup(points->grid->logarithmic ? "log" : "linear"));
+    return whole_file_finish(csv, error) &&
+           sweep_plot_panels(work, "line", points->name, points->label, &words,
+                             error);
+}
+
+static bool
+draw_heat(SweepPlotWork *work, const Points *points, GError **error)
+{
+    g_auto(SweepPlotWords) words = sweep_plot_words();
+    g_autoptr(GPtrArray) xs = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) ys = g_ptr_array_new_with_free_func(g_free);
+    WholeFile *csv = sweep_plot_csv(work, "heat", points->name, error);
+    FILE *file;
+
+    if (csv == NULL) {
+        return false;
+    }
+    file = whole_file_stream(csv);
+    fputs(
+        "column,row,x,y,runs,value,low_95,high_95,left_out,panel,panel_name\n",
+        file);
+    for (unsigned i = 0; i < points->all->len; i++) {
+        const Point *point = &g_array_index(points->all, Point, i);
+        const SweepGridCell *cell = point->cell;
+        unsigned panel =
+            sweep_grid_number(words.panels, cell->rest, cell->source);
+
+        fprintf(file, "%u,%u,", sweep_grid_number(xs, cell->x.text, ""),
+                sweep_grid_number(ys, cell->y.text, ""));
+        write_text(file, cell->x.brief, ',');
+        write_text(file, cell->y.brief, ',');
+        write_numbers(file, point);
+        fprintf(file, "%u,", panel + 1);
+        write_text(file, words.panels->pdata[panel], '\n');
+    }
+    add_extras(&words, points);
+    g_ptr_array_add(words.extras, g_strdup(points->grid->y_title));
+    return whole_file_finish(csv, error) &&
+           sweep_plot_panels(work, "heat", points->name, points->label, &words,
+                             error);
+}
+
+static void
+add_extras(SweepPlotWords *words, const Points *points)
+{
+    g_ptr_array_add(words->extras, g_strdup_printf("%.9g", points->low));
+    g_ptr_array_add(words->extras, g_strdup_printf("%.9g", points->high));
+    g_ptr_array_add(words->extras, g_strdup(points->note));
+    g_ptr_array_add(words->extras, g_strdup(points->grid->x_title));
+}
+
+/* Writes the columns from runs to left_out. */
+static void
+write_numbers(FILE *file, const Point *point)
+{
+    if (point->runs > 0) {
+        fprintf(file, "%u,%.9g,%.9g,%.9g,", point->runs, point->value,
+                point->interval.low, point->interval.high);
+    } else {
+        fputs("0,,,,", file);
+    }
+    fprintf(file, "%" G_GUINT64_FORMAT ",", point->left_out);
+}
+
+static void
+write_text(FILE *file, const char *text, char after)
+{
+    g_autofree char *field = sweep_plot_quoted(text);
+
+    fprintf(file, "%s%c", field, after);
+}
+
+static int
+by_place(gconstpointer a, gconstpointer b)
+{
+    const Point *left = a, *right = b;
+    double first = left->cell->x.place, second = right->cell->x.place;
+
+    if (left->panel != right->panel) {
+        return left->panel < right->panel ? -1 : 1;
+    }
+    if (left->line != right->line) {
+        return left->line < right->line ? -1 : 1;
+    }
+    return (first > second) - (first < second);
+}
