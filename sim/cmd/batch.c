@@ -22,6 +22,7 @@ static bool check_folder(const Batch *batch, GError **error);
 static bool has_sweep(const Batch *batch);
 static MergePart *earlier_part(const Batch *batch);
 static int check_sweep(const Batch *batch, GError **error);
+static int dry_run(const Batch *batch, char *folder);
 static int test_only(const Batch *batch, GError **error);
 static bool make_folder(const Batch *batch, GError **error);
 static int submit_both(Batch *batch, GError **error);
@@ -50,34 +51,43 @@ batch_submit(Batch *batch)
     return status;
 }
 
-/* Lets `seedbed sweep` check its options, and compare them with those of an
- * earlier part. It prints its own messages. */
+/* With --resume, the tasks must fit the earlier parts, and the merge must fit
+ * the sweep in the folder itself. */
 static int
 check_sweep(const Batch *batch, GError **error)
 {
     MergePart *part = batch->resume ? earlier_part(batch) : NULL;
-    g_autoptr(GPtrArray) words = g_ptr_array_new();
     int status = RUN_BAD_ARGUMENTS;
 
-    g_ptr_array_add(words, (gpointer) "sweep");
-    g_ptr_array_extend(words, batch->sweep_words, NULL, NULL);
-    g_ptr_array_extend(words, batch->merge_words, NULL, NULL);
-    g_ptr_array_add(words, (gpointer) "--dry-run");
-    if (part != NULL) {
-        g_ptr_array_add(words, (gpointer) "--resume");
-    }
-    g_ptr_array_add(words, (gpointer) "--out");
-    g_ptr_array_add(words, part != NULL ? part->folder : batch->out);
-    g_ptr_array_add(words, NULL);
     if (part != NULL && part->options.shards != batch->array.count) {
         g_set_error(error, BATCH_ERROR, 0,
                     "--array: found %u tasks, expected %u as in %s",
                     batch->array.count, part->options.shards, batch->out);
     } else {
-        status = cmd_sweep((int)words->len - 1, (char **)words->pdata);
+        status = part != NULL ? dry_run(batch, part->folder) : 0;
+        status = status == 0 ? dry_run(batch, batch->out) : status;
     }
     merge_part_free(part);
     return status;
+}
+
+/* Lets `seedbed sweep` check its options. It prints its own messages. */
+static int
+dry_run(const Batch *batch, char *folder)
+{
+    g_autoptr(GPtrArray) words = g_ptr_array_new();
+
+    g_ptr_array_add(words, (gpointer) "sweep");
+    g_ptr_array_extend(words, batch->sweep_words, NULL, NULL);
+    g_ptr_array_extend(words, batch->merge_words, NULL, NULL);
+    g_ptr_array_add(words, (gpointer) "--dry-run");
+    if (batch->resume) {
+        g_ptr_array_add(words, (gpointer) "--resume");
+    }
+    g_ptr_array_add(words, (gpointer) "--out");
+    g_ptr_array_add(words, folder);
+    g_ptr_array_add(words, NULL);
+    return cmd_sweep((int)words->len - 1, (char **)words->pdata);
 }
 
 /* Returns a part that can be read, or NULL. */
@@ -208,7 +218,8 @@ submit_both(Batch *batch, GError **error)
     }
     digits = (int)strcspn(array, ";");
     if (!batch->parsable) {
-        printf("Submitted batch job %.*s\n", digits, array);
+        fprintf(batch->json && batch->wait ? stderr : stdout,
+                "Submitted batch job %.*s\n", digits, array);
         fflush(stdout);
     }
     g_ptr_array_insert(batch->merge_options, 0,
@@ -267,7 +278,7 @@ print_report(const Batch *batch, int status, GError **error)
         return RUN_INTERNAL;
     }
     if (!batch->parsable) {
-        printf("\n%s", report);
+        printf("%s%s", batch->json ? "" : "\n", report);
     }
     return status;
 }

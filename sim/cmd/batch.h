@@ -15,7 +15,7 @@ typedef struct Batch {
     char *out;     /* the folder */
     char *name;    /* of the array job */
     char *command; /* as the user typed it, without --resume and --restart */
-    bool resume, restart;
+    bool resume, restart, json;
     SlurmArray array;
     uint64_t minutes;       /* the time limit of the jobs; 0: Slurm's default */
     bool timed;             /* the sweep has --for */

@@ -38,6 +38,7 @@ batch_script_array(const Batch *batch)
     return g_string_free(script, FALSE);
 }
 
+/* With --json, the report is only the object, and the rest goes to the log. */
 char *
 batch_script_merge(const Batch *batch)
 {
@@ -51,14 +52,16 @@ batch_script_merge(const Batch *batch)
     g_string_append_printf(
         script,
         "report=$out/report.txt\n"
-        "\"$seedbed\" merge \"$out\" \"$out\"/parts/* %s >\"$report\" 2>&1\n"
+        "\"$seedbed\" merge \"$out\" \"$out\"/parts/* %s >\"$report\"%s\n"
         "status=$?\n"
-        "if grep -qE '^  (unfinished|gap) ' \"$report\"; then\n"
-        "    printf '%%s\\n' \"$hint\" >>\"$report\"\n"
+        "if [ $status != 254 ] &&\n"
+        "    grep -qs '\"complete\" : false' \"$out/summary.json\"; then\n"
+        "    printf '%%s\\n' \"$hint\" %s\n"
         "fi\n"
         "cat \"$report\"\n"
         "exit $status\n",
-        words);
+        words, batch->json ? "" : " 2>&1",
+        batch->json ? ">&2" : ">>\"$report\"");
     return g_string_free(script, FALSE);
 }
 

@@ -50,6 +50,8 @@ static const GOptionEntry *find_entry(const GOptionEntry *entries,
                                       const char *word);
 static bool read_slurm(Batch *batch, char *const *values);
 static bool read_sweep(Batch *batch);
+static bool read_merge(Batch *batch);
+static bool is_within(const char *path, const char *folder);
 static bool read_time(Batch *batch, const char *limit);
 static char *move_option(GPtrArray *from, GPtrArray *to, const char *name);
 
@@ -199,7 +201,6 @@ read_slurm(Batch *batch, char *const *values)
 static bool
 read_sweep(Batch *batch)
 {
-    static const char *const of_merge[] = {"junit", "csv", "since"};
     GPtrArray *words = batch->sweep_words;
     g_autofree char *file = g_path_get_basename(words->pdata[0]);
     g_autofree char *shard = arguments_take(words, "shard", 0);
@@ -222,13 +223,48 @@ read_sweep(Batch *batch)
                                "shard of each task");
         return false;
     }
-    for (unsigned i = 0; i < G_N_ELEMENTS(of_merge); i++) {
-        g_free(move_option(words, batch->merge_words, of_merge[i]));
+    if (arguments_take_flag(words, "--no-out")) {
+        command_complain(VERB, "--no-out: expected a folder, because the merge "
+                               "reads the parts from it");
+        return false;
     }
-    if (arguments_take_flag(words, "--json")) {
+    if (arguments_take_flag(words, "--dry-run")) {
+        batch->test_only = TRUE;
+    }
+    return read_merge(batch);
+}
+
+static bool
+read_merge(Batch *batch)
+{
+    GPtrArray *words = batch->sweep_words;
+    g_autofree char *since = move_option(words, batch->merge_words, "since");
+
+    if (since != NULL && batch->restart && is_within(since, batch->out)) {
+        command_complain(VERB,
+                         "--since: found %s, which --restart renames; expected "
+                         "a sweep outside %s",
+                         since, batch->out);
+        return false;
+    }
+    g_free(move_option(words, batch->merge_words, "junit"));
+    g_free(move_option(words, batch->merge_words, "csv"));
+    batch->json = arguments_take_flag(words, "--json");
+    if (batch->json) {
         g_ptr_array_add(batch->merge_words, g_strdup("--json"));
     }
     return true;
+}
+
+static bool
+is_within(const char *path, const char *folder)
+{
+    g_autofree char *inner = g_canonicalize_filename(path, NULL);
+    g_autofree char *outer = g_canonicalize_filename(folder, NULL);
+    size_t length = strlen(outer);
+
+    return g_str_has_prefix(inner, outer) &&
+           (inner[length] == '\0' || inner[length] == '/');
 }
 
 /* Computes the time limit from --for. Without --for and a number of seeds,

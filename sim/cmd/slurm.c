@@ -118,17 +118,17 @@ slurm_jobs_in(const char *folder, GError **error)
         g_set_error(error, SLURM_ERROR, 0, "squeue cannot list the jobs");
         return NULL;
     }
-    jobs = g_string_new(NULL);
+    jobs = g_string_new(" ");
     for (char **line = lines; *line != NULL; line++) {
         int length = (int)strcspn(*line, " ");
-        g_autofree char *job = g_strdup_printf(" %.*s", length, *line);
+        g_autofree char *job = g_strdup_printf(" %.*s ", length, *line);
 
         if (g_str_has_prefix(*line + length, prefix) &&
             strstr(jobs->str, job) == NULL) {
-            g_string_append(jobs, job);
+            g_string_append(jobs, job + 1);
         }
     }
-    return g_string_free(jobs, FALSE);
+    return g_strchomp(g_string_free(jobs, FALSE));
 }
 
 /* Returns the output without its last line break, or NULL if the command cannot

@@ -44,6 +44,21 @@ expect 0 sh night/slurm/merge.sbatch
 says '^PASS  echo-ring, 9 seeds: '
 cmp stdout night/report.txt && [ -s all.csv ] || fail "files are missing"
 
+# With --json, the report is only JSON, and the hint goes to the log.
+expect 0 "$seedbed" sbatch -a 1-2 echo-ring --seeds 1..4 --json -o data
+expect 0 env SLURM_ARRAY_TASK_ID=1 sh data/slurm/sweep.sbatch
+expect 2 sh data/slurm/merge.sbatch
+json merge.complete=false
+grep -q '^  to continue .* --resume$' stderr || fail "no hint with --json"
+echo damaged >data/results.sqlite
+expect 254 sh data/slurm/merge.sbatch
+[ -s stderr ] && [ ! -s data/report.txt ] || fail "an error is in the JSON"
+
+# --dry-run only asks Slurm.
+rm calls
+expect 0 "$seedbed" sbatch -a 1-2 echo-ring --dry-run -o dry
+[ ! -e dry ] && ! grep -v -- --test-only calls || fail "--dry-run has submitted"
+
 # Each form of a time limit gives a shorter --for, and the other way round.
 while read -r limit minutes seconds; do
     expect 0 "$seedbed" sbatch -a 1-2 -t "$limit" echo-ring
@@ -92,6 +107,18 @@ wrong "sbatch: night: found an earlier sweep, expected --resume to continue it, 
     -a 1-2 echo-ring --out night
 wrong "sbatch: --out bin: found a folder with other files, expected a new one, \
 an empty one or one with a sweep" -a 1-2 echo-ring --out bin
+expect 0 "$seedbed" sweep echo-ring --seeds 1..2 --set 'duration=1 s' -o plain
+wrong "sweep: plain: found a sweep with another --set (duration=1 s), expected \
+none; use --out DIR for another folder" -a 1-2 echo-ring --out plain --resume
+wrong "sbatch: --no-out: expected a folder, because the merge reads the parts \
+from it" -a 1-2 echo-ring --no-out
+wrong "sbatch: --since: found night/, which --restart renames; expected a sweep \
+outside night" -a 1-2 echo-ring --out night --restart --since night/
+for job in 123 12 123; do
+    echo "echo '$job $here/sweep.sbatch'"
+done >>bin/squeue
+wrong "sbatch: night: found jobs that still work on it; wait for them, or end \
+them with: scancel 123 12" -a 1-2 echo-ring --out night --restart
 expect 254 env PATH=/none "$seedbed" sbatch -a 1-2 echo-ring
 complains "seedbed sbatch: cannot start squeue; run this on a machine that can \
 submit jobs to Slurm"
