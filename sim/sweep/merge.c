@@ -238,6 +238,7 @@ merge_free(Merge *merge)
     g_ptr_array_unref(merge->builds);
     g_array_unref(merge->gaps);
     g_array_unref(merge->missing_shards);
+    g_free(merge->gap_command);
     merge_part_free(merge->whole);
     g_free(merge);
 }

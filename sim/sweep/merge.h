@@ -29,15 +29,16 @@ struct Merge {
     /* Runs that count more than once in the sums of rates, facts and criteria.
      * A part has only the sums, so single runs cannot be taken out of them. */
     uint64_t twice;
-    uint64_t missing;       /* seeds that lack a run */
+    MergeRange due;         /* the seeds of the parts that have a last one */
+    uint64_t missing;       /* those of them that lack a run */
+    bool lacks_seeds;       /* and not only because of a time limit */
+    char *gap_command;      /* with --resume, it runs the missing seeds */
     GArray *gaps;           /* of MergeRange: the first of these seeds */
     unsigned shards;        /* the N of --shard K/N */
     GArray *missing_shards; /* of unsigned: each K that has no run */
-    /* The time limit of the parts was meant to end them before their last
-     * seed. */
-    bool timed;
-    MergePart *whole;     /* the result; its options are for a summary */
-    SweepOutcome outcome; /* likewise */
+    bool timed;             /* a part has a time limit */
+    MergePart *whole;       /* the result; its options are for a summary */
+    SweepOutcome outcome;   /* likewise */
 };
 
 /* Reads @folders, which end with NULL, for a merge into the folder @into.

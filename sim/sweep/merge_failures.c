@@ -6,11 +6,17 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "sim/report/report.h"
 #include "sim/run/capsule.h"
 #include "sim/sweep/merge_private.h"
+#include "sim/util/shell_word.h"
 #include "sim/util/whole_dir.h"
+#include "sim/util/whole_file.h"
 
 static bool replace_folder(const char *from, const char *to, GError **error);
+static bool rename_runs(const char *copy, const char *name, GError **error);
+static bool rename_run(const char *copy, const char *name, GError **error);
+static void set_member(GString *json, const char *name, const char *text);
 static bool copy_entries(const char *from, const char *to, GError **error);
 static bool copy_entry(const char *from, const char *to, GError **error);
 static bool fail(const char *path, GError **error);
@@ -67,12 +73,82 @@ replace_folder(const char *from, const char *to, GError **error)
     WholeDir *dir = whole_dir_new(to, "run.json", error);
     char kept[1];
 
-    if (dir == NULL || !copy_entries(from, whole_dir_path(dir), error)) {
+    if (dir == NULL || !copy_entries(from, whole_dir_path(dir), error) ||
+        !rename_runs(whole_dir_path(dir), to, error)) {
         whole_dir_free(dir);
         return false;
     }
     whole_dir_spare(dir, capsule_made, kept, sizeof(kept));
     return whole_dir_finish(dir, error);
+}
+
+/* Makes the run folder @copy, which will be called @name, replay itself and not
+ * its original. It may contain further run folders. */
+static bool
+rename_runs(const char *copy, const char *name, GError **error)
+{
+    g_autoptr(GDir) entries = g_dir_open(copy, 0, error);
+    bool good = entries != NULL;
+    const char *entry;
+
+    while (good && (entry = g_dir_read_name(entries)) != NULL) {
+        g_autofree char *path = g_build_filename(copy, entry, NULL);
+        g_autofree char *inner = g_build_filename(name, entry, NULL);
+
+        good = !g_file_test(path, G_FILE_TEST_IS_DIR) ||
+               g_file_test(path, G_FILE_TEST_IS_SYMLINK) ||
+               rename_runs(path, inner, error);
+    }
+    return good && rename_run(copy, name, error);
+}
+
+/* A damaged run folder stays as it is. */
+static bool
+rename_run(const char *copy, const char *name, GError **error)
+{
+    g_autofree char *path = g_build_filename(copy, "run.json", NULL);
+    g_autofree char *page = g_build_filename(copy, REPORT_FILE, NULL);
+    g_autofree char *command = shell_word_replay(name);
+    g_autofree char *anywhere = shell_word_replay_anywhere(name);
+    g_autofree char *old = NULL;
+    g_autoptr(GString) text = NULL;
+    g_autoptr(GError) wrong = NULL;
+
+    if (!g_file_get_contents(path, &old, NULL, NULL)) {
+        return true;
+    }
+    text = g_string_new(old);
+    set_member(text, "out", name);
+    set_member(text, "replay", command);
+    if (!whole_file_write(path, text->str, text->len, error)) {
+        return false;
+    }
+    if (g_file_test(page, G_FILE_TEST_EXISTS) &&
+        !report_write(copy, anywhere, &wrong) &&
+        wrong->domain == G_FILE_ERROR) {
+        g_propagate_error(error, g_steal_pointer(&wrong));
+        return false;
+    }
+    return true;
+}
+
+/* Edits the line of a member, because a parser may round the numbers. */
+static void
+set_member(GString *json, const char *name, const char *text)
+{
+    g_autofree char *key = g_strdup_printf("\n  \"%s\" : ", name);
+    g_autofree char *valid = g_utf8_make_valid(text, -1);
+    g_autoptr(JsonNode) node = json_node_init_string(json_node_alloc(), valid);
+    g_autofree char *value = json_to_string(node, FALSE);
+    const char *line = strstr(json->str, key);
+    const char *end = line != NULL ? strchr(line + 1, '\n') : NULL;
+
+    if (end != NULL) {
+        gssize at = line + strlen(key) - json->str;
+
+        g_string_erase(json, at, end - (end[-1] == ',') - json->str - at);
+        g_string_insert(json, at, value);
+    }
 }
 
 static bool

@@ -17,6 +17,7 @@
 static void print_overlap(FILE *stream, const Merge *merge);
 static void print_gaps(FILE *stream, const Merge *merge);
 static void print_builds(FILE *stream, const Merge *merge);
+static void print_differences(FILE *stream, const Merge *merge);
 static void print_unfinished(FILE *stream, const Merge *merge);
 static void print_list(FILE *stream, const GPtrArray *texts,
                        const char *between);
@@ -107,9 +108,27 @@ print_builds(FILE *stream, const Merge *merge)
                                         count > 1 ? more : "", first->build));
     }
     fputs("  builds      differ, so a seed may replay only with the build of "
-          "its part:" MORE,
+          "its part" MORE,
           stream);
+    print_differences(stream, merge);
     print_list(stream, texts, MORE);
+}
+
+/* Says in words which of merge_part_build_values differ. */
+static void
+print_differences(FILE *stream, const Merge *merge)
+{
+    static const char *const words[] = {
+        "seedbed itself differs",
+        "your node program, or an input or .dist file, differs (\"files\")",
+        "the program of --against differs"};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(words); i++) {
+        if (strstr(merge_part_value(merge->whole, merge_part_build_values[i]),
+                   MERGE_PART_BUILDS) != NULL) {
+            fprintf(stream, "%s" MORE, words[i]);
+        }
+    }
 }
 
 static void
@@ -148,12 +167,12 @@ print_gaps(FILE *stream, const Merge *merge)
     }
     fprintf(stream,
             "  gap         %" PRIu64 " of %" PRIu64 " seeds %s missing: ",
-            merge->missing, merge->whole->options.seed_count,
+            merge->missing, merge->due.last - merge->due.first + 1,
             merge->missing == 1 ? "is" : "are");
     print_list(stream, gaps, ", ");
     if (merge_has_one_build(merge)) {
         fprintf(stream, "              to run them: %s --resume\n",
-                merge->whole->options.command);
+                merge->gap_command);
     }
 }
 

@@ -1,9 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Compares the seeds that the parts were to run with those that they have. The
  * whole sweep goes from the smallest first seed to the largest last one. Parts
- * without a last seed end wherever their time is over, so only a shard without
- * any run is a gap there. */
+ * without a last seed end wherever their time is over, so they are left out of
+ * the search for missing seeds. */
 #include <inttypes.h>
+#include <string.h>
 
 #include "sim/sweep/merge_private.h"
 #include "sim/util/arguments.h"
@@ -12,17 +13,25 @@
 /* The seeds of all parts. */
 typedef struct Wanted {
     MergeRange seeds;
+    MergeRange due; /* of the parts with a last seed; may be empty */
     bool endless;
     const char *duration;     /* of a part with --for, or NULL */
     const MergePart *sharded; /* a part with the most shards */
 } Wanted;
 
 static Wanted find_wanted(const Merge *merge);
+static MergeRange seeds_of(const MergePart *part);
+static MergeRange due_seeds_of(const MergePart *part);
+static void widen(MergeRange *range, MergeRange other);
+static bool find_shards(Merge *merge, const MergePart *sharded, Results *all,
+                        GError **error);
 static bool find_gaps(Merge *merge, const Wanted *wanted, Results *all,
                       GError **error);
 static void add_gap(Merge *merge, uint64_t first, uint64_t last);
+static bool is_cut_by_time(const Merge *merge, MergeRange gap);
 static bool write_values(const Merge *merge, const Wanted *wanted, Results *all,
                          const char *into, GError **error);
+static char *range_text(MergeRange range);
 static char *whole_command(const Merge *merge, const Wanted *wanted,
                            const char *into);
 static bool are_finished(const Merge *merge);
@@ -31,10 +40,14 @@ bool
 merge_seeds(Merge *merge, Results *all, const char *into, GError **error)
 {
     Wanted wanted = find_wanted(merge);
+    const Wanted due = {.seeds = wanted.due};
 
     merge->timed = wanted.endless || wanted.duration != NULL;
+    merge->due = wanted.due;
+    merge->gap_command = whole_command(merge, &due, into);
     merge->shards = wanted.sharded->options.shards;
     return find_gaps(merge, &wanted, all, error) &&
+           find_shards(merge, wanted.sharded, all, error) &&
            write_values(merge, &wanted, all, into, error);
 }
 
@@ -42,16 +55,16 @@ static Wanted
 find_wanted(const Merge *merge)
 {
     Wanted wanted = {.seeds = {UINT64_MAX, 0},
+                     .due = {UINT64_MAX, 0},
                      .sharded = merge->parts->pdata[0]};
 
     for (unsigned i = 0; i < merge->parts->len; i++) {
         const MergePart *part = merge->parts->pdata[i];
-        uint64_t first = part->run.seed, count = part->options.seed_count;
 
-        wanted.seeds.first = MIN(wanted.seeds.first, first);
-        wanted.seeds.last =
-            MAX(wanted.seeds.last, first + MIN(count - 1, UINT64_MAX - first));
-        wanted.endless = wanted.endless || count == UINT64_MAX;
+        widen(&wanted.seeds, seeds_of(part));
+        widen(&wanted.due, due_seeds_of(part));
+        wanted.endless =
+            wanted.endless || part->options.seed_count == UINT64_MAX;
         if (part->duration != NULL) {
             wanted.duration = part->duration;
         }
@@ -62,41 +75,97 @@ find_wanted(const Merge *merge)
     return wanted;
 }
 
-static bool
-find_gaps(Merge *merge, const Wanted *wanted, Results *all, GError **error)
+static MergeRange
+seeds_of(const MergePart *part)
 {
-    sqlite3_stmt *seeds = results_prepare(
-        all,
-        "SELECT seed, count(*) = (SELECT count(*) FROM variants)"
-        "  FROM runs GROUP BY seed ORDER BY seed < 0, seed",
-        error);
-    const SweepOptions *sharded = &wanted->sharded->options;
-    g_autofree bool *present = g_new0(bool, merge->shards);
-    uint64_t next = wanted->seeds.first;
-    bool ended = wanted->endless;
+    uint64_t first = part->run.seed, count = part->options.seed_count;
 
+    return (MergeRange){first, first + MIN(count - 1, UINT64_MAX - first)};
+}
+
+/* Returns an empty range for a sweep without a last seed. A merge with such a
+ * part has stored the seeds of its other parts. */
+static MergeRange
+due_seeds_of(const MergePart *part)
+{
+    const char *text = merge_part_value(part, "due_seeds");
+    const char *dots = strstr(text, "..");
+
+    if (part->options.seed_count != UINT64_MAX) {
+        return seeds_of(part);
+    }
+    return dots == NULL ? (MergeRange){UINT64_MAX, 0}
+                        : (MergeRange){g_ascii_strtoull(text, NULL, 10),
+                                       g_ascii_strtoull(dots + 2, NULL, 10)};
+}
+
+static void
+widen(MergeRange *range, MergeRange other)
+{
+    range->first = MIN(range->first, other.first);
+    range->last = MAX(range->last, other.last);
+}
+
+/* A timed part that begins at a later seed is no substitute for a shard, so its
+ * runs are not counted. */
+static bool
+find_shards(Merge *merge, const MergePart *sharded, Results *all,
+            GError **error)
+{
+    sqlite3_stmt *seeds =
+        results_prepare(all, "SELECT DISTINCT seed FROM runs", error);
+    g_autofree bool *present = g_new0(bool, merge->shards);
+    MergeRange own = seeds_of(sharded);
+    uint64_t count = MIN(merge->shards, sharded->options.seed_count);
+
+    for (unsigned i = 0; i < merge->parts->len; i++) {
+        const MergePart *part = merge->parts->pdata[i];
+
+        if (part->duration != NULL && part->options.shards == 1 &&
+            part->run.seed > own.first + (count - 1)) {
+            own.last = MIN(own.last, part->run.seed - 1);
+        }
+    }
     while (seeds != NULL && sqlite3_step(seeds) == SQLITE_ROW) {
         uint64_t seed = (uint64_t)sqlite3_column_int64(seeds, 0);
 
-        present[(seed - sharded->run->seed) % merge->shards] = true;
-        if (!ended && sqlite3_column_int(seeds, 1) && seed >= next &&
-            seed <= wanted->seeds.last) {
+        if (seed >= own.first && seed <= own.last) {
+            present[(seed - own.first) % merge->shards] = true;
+        }
+    }
+    for (unsigned shard = 1; merge->shards > 1 && shard <= count; shard++) {
+        if (!present[shard - 1]) {
+            g_array_append_val(merge->missing_shards, shard);
+        }
+    }
+    return results_end(all, seeds, error);
+}
+
+static bool
+find_gaps(Merge *merge, const Wanted *wanted, Results *all, GError **error)
+{
+    sqlite3_stmt *seeds =
+        results_prepare(all,
+                        "SELECT seed FROM runs GROUP BY seed"
+                        "  HAVING count(*) = (SELECT count(*) FROM variants)"
+                        "  ORDER BY seed < 0, seed",
+                        error);
+    uint64_t next = wanted->due.first;
+    bool ended = next > wanted->due.last;
+
+    while (seeds != NULL && !ended && sqlite3_step(seeds) == SQLITE_ROW) {
+        uint64_t seed = (uint64_t)sqlite3_column_int64(seeds, 0);
+
+        if (seed >= next && seed <= wanted->due.last) {
             if (seed > next) {
                 add_gap(merge, next, seed - 1);
             }
             next = seed + 1;
-            ended = seed == wanted->seeds.last;
+            ended = seed == wanted->due.last;
         }
     }
     if (!ended) {
-        add_gap(merge, next, wanted->seeds.last);
-    }
-    for (unsigned shard = 1;
-         merge->shards > 1 && shard <= MIN(merge->shards, sharded->seed_count);
-         shard++) {
-        if (!present[shard - 1]) {
-            g_array_append_val(merge->missing_shards, shard);
-        }
+        add_gap(merge, next, wanted->due.last);
     }
     return results_end(all, seeds, error);
 }
@@ -107,9 +176,29 @@ add_gap(Merge *merge, uint64_t first, uint64_t last)
     MergeRange gap = {first, last};
 
     merge->missing += last - first + 1;
+    merge->lacks_seeds = merge->lacks_seeds || !is_cut_by_time(merge, gap);
     if (merge->gaps->len < MERGE_GAPS_MAX) {
         g_array_append_val(merge->gaps, gap);
     }
+}
+
+/* Returns true if a part with --for was to run the seeds of @gap. An earlier
+ * merge counts only if it was complete. */
+static bool
+is_cut_by_time(const Merge *merge, MergeRange gap)
+{
+    for (unsigned i = 0; i < merge->parts->len; i++) {
+        const MergePart *part = merge->parts->pdata[i];
+        MergeRange seeds = due_seeds_of(part);
+
+        if (part->duration != NULL && seeds.first <= gap.first &&
+            gap.last <= seeds.last &&
+            (merge_part_value(part, "shards")[0] == '\0' ||
+             strcmp(merge_part_value(part, "finished"), "yes") == 0)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 static bool
@@ -121,7 +210,9 @@ write_values(const Merge *merge, const Wanted *wanted, Results *all,
         "%" PRIu64, wanted->seeds.last - wanted->seeds.first + 1);
     g_autofree char *shards = g_strdup_printf("%u", merge->shards);
     g_autofree char *command = whole_command(merge, wanted, into);
+    g_autofree char *due = range_text(wanted->due);
     const char *const values[][2] = {
+        {"due_seeds", due},
         {"first_seed", first},
         {"seed_count", wanted->endless ? "" : count},
         {"shards", shards},
@@ -134,6 +225,14 @@ write_values(const Merge *merge, const Wanted *wanted, Results *all,
         good = results_set_value(all, values[i][0], values[i][1], error);
     }
     return good;
+}
+
+static char *
+range_text(MergeRange range)
+{
+    return range.first > range.last ? g_strdup("")
+                                    : g_strdup_printf("%" PRIu64 "..%" PRIu64,
+                                                      range.first, range.last);
 }
 
 /* Returns the command of one sweep over all seeds. */
@@ -173,5 +272,5 @@ bool
 merge_is_complete(const Merge *merge)
 {
     return merge->left_out->len == 0 && merge->missing_shards->len == 0 &&
-           (merge->timed ? are_finished(merge) : merge->missing == 0);
+           !merge->lacks_seeds && (!merge->timed || are_finished(merge));
 }

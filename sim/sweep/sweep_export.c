@@ -4,8 +4,10 @@
 #include "sim/sweep/sweep_export.h"
 
 #include <inttypes.h>
+#include <stdlib.h>
 #include <string.h>
 
+#include "sim/sweep/merge.h"
 #include "sim/sweep/results_private.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/util/whole_file.h"
@@ -33,6 +35,9 @@ static bool write_suite(FILE *stream, const SweepSummary *summary,
 static void write_head(FILE *stream, const char *name,
                        const uint64_t counts[RESULTS_VERDICT_COUNT],
                        double seconds);
+static const char *whole_trouble(const SweepSummary *summary);
+static void write_trouble(FILE *stream, const SweepSummary *summary,
+                          const char *trouble);
 static bool count_kinds(Results *results,
                         uint64_t counts[RESULTS_VERDICT_COUNT], GError **error);
 static bool write_cases(FILE *stream, const SweepSummary *summary,
@@ -78,6 +83,7 @@ write_suite(FILE *stream, const SweepSummary *summary, Results *results,
     uint64_t passed = summary->counts[RESULTS_PASS], failed = 0;
     g_autofree char *name = escaped(summary->scenario);
     bool all = passed <= SWEEP_EXPORT_CASES_MAX;
+    const char *trouble = whole_trouble(summary);
     bool each;
 
     memcpy(counts, summary->counts, sizeof(counts));
@@ -89,7 +95,11 @@ write_suite(FILE *stream, const SweepSummary *summary, Results *results,
         return false;
     }
     counts[RESULTS_PASS] = all ? passed : 1;
+    counts[RESULTS_ERROR] += trouble != NULL;
     write_head(stream, name, counts, (double)summary->outcome.wall_ns / 1e9);
+    if (trouble != NULL) {
+        write_trouble(stream, summary, trouble);
+    }
     if (!all) {
         fprintf(stream,
                 "<testcase classname=\"%s\" name=\"%" PRIu64
@@ -121,6 +131,51 @@ write_head(FILE *stream, const char *name,
             "\" time=\"%.3f\">\n",
             name, cases, counts[RESULTS_VIOLATED], counts[RESULTS_ERROR],
             counts[RESULTS_UNKNOWN], seconds);
+}
+
+/* Returns why the sweep cannot pass even if all its runs do, or NULL. */
+static const char *
+whole_trouble(const SweepSummary *summary)
+{
+    const Merge *merge = summary->outcome.merge;
+
+    for (unsigned i = 0; i < RATES_COUNT; i++) {
+        if (summary->rates[i].out_of_band) {
+            return "a rate of the links is outside the expected range";
+        }
+    }
+    if (merge != NULL && !merge_is_complete(merge)) {
+        return "the merge is incomplete";
+    }
+    if (merge != NULL && !merge_has_one_build(merge)) {
+        return "the parts come from different builds";
+    }
+    return summary->outcome.interrupted       ? "the sweep was interrupted"
+           : sweep_summary_runs(summary) == 0 ? "the sweep has no runs"
+                                              : NULL;
+}
+
+static void
+write_trouble(FILE *stream, const SweepSummary *summary, const char *trouble)
+{
+    g_autofree char *name = escaped(summary->scenario);
+    g_autofree char *text = NULL;
+    char *findings = NULL;
+    size_t size;
+    FILE *memory = open_memstream(&findings, &size);
+
+    g_assert(memory != NULL);
+    if (summary->outcome.merge != NULL) {
+        merge_print(memory, summary->outcome.merge);
+    }
+    fclose(memory);
+    text = escaped(findings);
+    free(findings);
+    fprintf(stream,
+            "<testcase classname=\"%s\" name=\"whole sweep\">\n"
+            "<error type=\"sweep\" message=\"%s\">%s\n%s</error>\n"
+            "</testcase>\n",
+            name, trouble, trouble, text);
 }
 
 /* Counts the runs that did not pass, by verdict. */

@@ -61,6 +61,17 @@ json() {
         fail "stdout is no such JSON object: $(head -c 2000 "$folder/stdout")"
 }
 
+# sweep folder: waits until a running sweep has written a result.
+wait_for_runs() {
+    waits=0
+    until [ "$("$build/tests/sim/sweep/ask_sqlite" "$1/results.sqlite" \
+        'SELECT count(*) > 0 FROM runs' 2>&1)" = 1 ]; do
+        waits=$((waits + 1))
+        [ $waits -le 1200 ] || fail "$1 has no runs after a minute"
+        sleep 0.05
+    done
+}
+
 nothing_left() {
     [ -z "$(ls -A "$TMPDIR")" ] || fail "left over: $(ls -A "$TMPDIR")"
 }

@@ -170,23 +170,48 @@ says '^PASS  echo-ring, 10 seeds: '
 expect 2 "$seedbed" merge abc c ab
 says '^  gap         3 of 20 seeds are missing: 11\.\.13$'
 
-# With a time limit, the parts end at different seeds. That is no gap.
-for shard in 1 2; do
-    ring timed/$shard --for 1h --seeds 1..$((shard * 10)) --shard $shard/2
-    ask timed/$shard "UPDATE sweep SET value = '' WHERE name = 'seed_count'"
+# JUnit has an error for the gap.
+expect 2 "$seedbed" merge abc c ab --junit abc.xml
+grep -q 'tests="18" failures="0" errors="1"' abc.xml &&
+    grep -q 'seeds are missing: 11\.\.13$' abc.xml || fail "$(head abc.xml)"
+
+# A timed part hides no gap between the others, also not in a later merge.
+timed() {
+    tries=0
+    while [ "$(ask "$1" 'SELECT count(*) > 0 FROM runs' 2>&1)" != 1 ]; do
+        tries=$((tries + 1))
+        [ $tries -le 20 ] || fail "no runs in $1"
+        "$seedbed" sweep echo-ring -q -j1 --for $((tries * 50))ms --resume \
+            --out "$@" || [ $? = 2 ] || fail "cannot sweep $*"
+    done
+}
+timed far --seed 1000000
+expect 0 "$seedbed" merge near ab far
+for parts in "ab c far" far; do
+    # shellcheck disable=SC2086  # several words
+    expect 2 "$seedbed" merge hidden $parts
+    says '^  gap         3 of 20 seeds are missing: 11\.\.13$'
 done
+expect 0 eval "$(sed -n 's/^ *to run them: //p' stdout)"
+expect 0 "$seedbed" merge hidden far
+timed cut --seeds 11..9999999
+expect 0 "$seedbed" merge short ab cut
+expect 2 "$seedbed" merge holed a cut
+says ' seeds are missing: 6\.\.10, '
+
+# With a time limit, the parts end at different seeds. That is no gap.
+timed timed/1 --shard 1/2
+timed timed/2 --shard 2/2
 expect 0 "$seedbed" merge night timed/*
 says_not '^  gap '
-expect 2 "$seedbed" merge half timed/1
+expect 2 "$seedbed" merge half timed/1 far
 says '^  gap         no runs of shard 2/2$'
 
 # A part that is still running, and then killed.
 "$seedbed" sweep echo-ring --for 1h --shard 2/2 -j1 -q --out running &
 running=$!
 trap 'kill -9 $running 2>/dev/null || :; rm -rf "$folder"' EXIT
-until [ "$(ask running 'SELECT count(*) FROM runs' 2>&1)" -ge 1 ] 2>/dev/null; do
-    sleep 0.02
-done
+wait_for_runs running
 expect 2 "$seedbed" merge early timed/1 running
 says '^  unfinished  running \([0-9]+ runs?\)$'
 expect 254 "$seedbed" merge running timed/1
@@ -224,6 +249,7 @@ expect 1 "$seedbed" sweep small.yaml --seeds 3..4 --out today -q
 expect 1 "$seedbed" merge mixed sweep today
 says '^VIOLATED  small, 4 seeds: '
 says '^  builds      differ'
+says '^ +seedbed itself differs$'
 says '^ +sweep: seedbed 0.1.0 c86c974c53512aaf '
 expect 1 "$seedbed" merge mixed sweep today
 expect 254 "$seedbed" sweep small.yaml --out mixed --resume
@@ -237,8 +263,11 @@ echo '{duration: 100 ms, nodes: {count: 3, program: ./own.so}}' >own.yaml
 expect 0 "$seedbed" sweep own.yaml --seeds 1..2 --out first -q
 echo >>own.so
 expect 0 "$seedbed" sweep own.yaml --seeds 3..4 --out second -q
-expect 2 "$seedbed" merge both first second
+expect 2 "$seedbed" merge both first second --junit both.xml
 says '^  builds      differ'
+says '^ +your node program, or an input or .dist file, differs'
+says_not 'seedbed itself'
+grep -q '<error .*different builds' both.xml || fail "$(head both.xml)"
 expect 1 "$seedbed" sweep own.yaml --set nodes.config.mode=assert --seeds 1..2 \
     --out failed -q
 capsule=$(cd failed && echo failures/*)
@@ -247,7 +276,13 @@ cp own.so "failed/$capsule/more/program"
 ln -s program "failed/$capsule/more/link"
 touch "failed/$capsule/more/empty"
 expect 1 "$seedbed" merge copied failed
-diff -r "failed/$capsule" "copied/$capsule" || fail "the run folders differ"
+diff -r -x report.html -I '^  "replay" : ' -I '^  "out" : ' \
+    "failed/$capsule" "copied/$capsule" || fail "the run folders differ"
+for file in run.json report.html; do
+    grep -q "replay .*copied/$capsule" "copied/$capsule/$file" &&
+        ! grep -q "failed/$capsule" "copied/$capsule/$file" ||
+        fail "$file replays the folder of the part"
+done
 [ -x "copied/$capsule/more/program" ] && [ -L "copied/$capsule/more/link" ] ||
     fail "a program or a link has become a plain file"
 rm -r failed own.so

@@ -20,11 +20,25 @@ has() {
     [ "$found" = "$2|$3" ] || fail "$1: found $found, expected $2|$3"
 }
 
-# Two sweeps at once share a folder.
-on_nfs sweep echo-ring --seeds 1..200 --shard 1/2 --out shared -j1 -q &
+# A sweep joins a folder in which another one runs until it is stopped.
+ODD_DISK_NFS=yes LD_PRELOAD=$build/tests/sim/sweep/odd_disk.so \
+    ASAN_OPTIONS=verify_asan_link_order=0 \
+    "$seedbed" sweep echo-ring --for 1h --shard 1/2 --out busy -j1 -q &
 first=$!
-expect 0 on_nfs sweep echo-ring --seeds 1..200 --shard 2/2 --out shared -j1
-wait $first || fail "the first sweep ended with $?"
+trap 'kill -9 $first 2>/dev/null || :; rm -rf "$folder"' EXIT
+wait_for_runs busy
+expect 0 on_nfs sweep echo-ring --seeds 1..20 --shard 2/2 --out busy -j1
+kill $first || fail "the first sweep has ended early"
+wait $first || [ $? = 2 ] || fail "the first sweep cannot be stopped"
+trap 'rm -rf "$folder"' EXIT
+[ "$("$build/tests/sim/sweep/ask_sqlite" busy/results.sqlite \
+    'SELECT sum(seed % 2 = 0), max(seed % 2) FROM runs')" = '10|1' ] ||
+    fail "runs of one of the two sweeps are lost"
+
+# Shards share a folder.
+for shard in 1 2; do
+    expect 0 on_nfs sweep echo-ring --seeds 1..200 --shard $shard/2 --out shared
+done
 has shared delete 200
 
 # A sweep from a local disk can be read there, also twice, and is not changed.
