@@ -8,6 +8,7 @@ libsim_a_SOURCES += %D%/trend_judge.c
 libsim_a_SOURCES += %D%/trend_news.c
 libsim_a_SOURCES += %D%/trend_page.c
 libsim_a_SOURCES += %D%/trend_private.h
+libsim_a_SOURCES += %D%/trend_parts.c
 libsim_a_SOURCES += %D%/trend_read.c
 libsim_a_SOURCES += %D%/trend_table.c
 

@@ -85,15 +85,18 @@ static void
 find_sweeps(TrendNight *night, const char *path, unsigned depth)
 {
     g_autofree char *file = g_build_filename(path, RESULTS_FILE, NULL);
+    g_autoptr(GPtrArray) below = subfolders_list(path);
+    bool is_sweep = g_file_test(file, G_FILE_TEST_EXISTS);
     g_autofree char *begun = NULL;
     Results *results;
 
-    if (!g_file_test(file, G_FILE_TEST_EXISTS)) {
-        g_autoptr(GPtrArray) below = subfolders_list(path);
-
-        for (unsigned i = 0; depth < DEPTH_MAX && i < below->len; i++) {
+    /* The folder of a merge may contain parts that came after it. */
+    for (unsigned i = 0; depth < DEPTH_MAX && i < below->len; i++) {
+        if (!is_sweep || !g_str_has_suffix(below->pdata[i], "/failures")) {
             find_sweeps(night, below->pdata[i], depth + 1);
         }
+    }
+    if (!is_sweep) {
         return;
     }
     g_ptr_array_add(night->sweeps, g_strdup(path));

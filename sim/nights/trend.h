@@ -10,6 +10,8 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "sim/sweep/results.h"
+
 #define TREND_FILE  "trend.html"
 #define TREND_ERROR (g_quark_from_static_string("seedbed-trend"))
 
@@ -49,6 +51,10 @@ typedef struct TrendWork {
     uint64_t runs, cpu_ns;
     uint64_t states, new_states; /* new: no earlier night had them */
     uint64_t covering, lonely;   /* for coverage_chance() */
+    /* For each kind of fault: the faults that were drawn, and the runs in which
+     * one of them mattered. */
+    uint64_t drawn[FAULT_KIND_COUNT], mattered[FAULT_KIND_COUNT];
+    bool idle; /* faults have stopped mattering, so a pass proves nothing */
 } TrendWork;
 
 typedef struct TrendScenario {

@@ -7,11 +7,18 @@
 #include "sim/nights/trend_private.h"
 #include "sim/sweep/sweep_summary.h"
 
+/* Faults have stopped mattering if chance explains it this rarely. The limit is
+ * strict, because each kind of each scenario is judged every night. */
+#define IDLE_CHANCE 0.001
+
+static void judge_faults(Trend *trend, TrendScenario *scenario, unsigned night);
+static bool has_stopped(const TrendScenario *scenario, unsigned night,
+                        unsigned kind);
 static void judge_plan(TrendRow *plan);
 static void judge_kind(const Trend *trend, const TrendScenario *scenario,
                        TrendRow *kind);
-static bool plan_fails(const Trend *trend, const TrendRow *kind,
-                       unsigned night);
+static bool has_plan(const Trend *trend, const TrendRow *kind, unsigned night,
+                     bool failing);
 static gint by_urgency(gconstpointer left, gconstpointer right);
 static TrendState last_state(const TrendRow *row);
 
@@ -27,6 +34,11 @@ trend_state_name(TrendState state)
 void
 trend_judge(Trend *trend)
 {
+    for (unsigned i = 0; i < trend->scenarios->len; i++) {
+        for (unsigned night = 0; night < trend->nights->len; night++) {
+            judge_faults(trend, trend->scenarios->pdata[i], night);
+        }
+    }
     for (unsigned i = 0; i < trend->plans->len; i++) {
         judge_plan(trend->plans->pdata[i]);
     }
@@ -39,6 +51,57 @@ trend_judge(Trend *trend)
         }
         g_ptr_array_sort(scenario->kinds, by_urgency);
     }
+}
+
+/* A program that does nothing passes every run and every old plan. That shows
+ * only in its faults, which no longer change anything. */
+static void
+judge_faults(Trend *trend, TrendScenario *scenario, unsigned night)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+
+    for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
+        if (has_stopped(scenario, night, kind)) {
+            g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "",
+                                   fault_kind_name((FaultKind)kind));
+        }
+    }
+    if (names->len == 0) {
+        return;
+    }
+    scenario->work[night].idle = true;
+    trend_trouble(trend->nights->pdata[night], NULL,
+                  "%s: faults no longer matter (%s); check that the nodes "
+                  "still do their work",
+                  scenario->name, names->str);
+    for (unsigned i = 0; i < trend->plans->len; i++) {
+        TrendRow *plan = trend->plans->pdata[i];
+
+        if (trend_is_plan_of(plan, scenario->name) &&
+            plan->cells[night].count == 0) {
+            plan->cells[night].tried = false;
+        }
+    }
+}
+
+/* Compares @night with the last one in which faults of @kind mattered. */
+static bool
+has_stopped(const TrendScenario *scenario, unsigned night, unsigned kind)
+{
+    const TrendWork *now = &scenario->work[night];
+
+    if (now->drawn[kind] == 0 || now->mattered[kind] > 0) {
+        return false;
+    }
+    for (unsigned i = night; i > 0; i--) {
+        const TrendWork *then = &scenario->work[i - 1];
+
+        if (then->mattered[kind] > 0) {
+            return sweep_summary_missed(then->mattered[kind], then->runs,
+                                        now->runs) <= IDLE_CHANCE;
+        }
+    }
+    return false;
 }
 
 /* A plan failed when it was kept, so it is never new. */
@@ -71,29 +134,37 @@ judge_kind(const Trend *trend, const TrendScenario *scenario, TrendRow *kind)
      * and the runs after the last one. */
     uint64_t before = 0, failures = 0, since = 0;
     bool known = false;
+    bool seemed_fixed = false; /* it was not seen, and an old plan passed */
 
     for (unsigned i = 0; i < kind->cell_count; i++) {
         TrendCell *cell = &kind->cells[i];
         uint64_t runs = scenario->work[i].runs;
 
         if (cell->count > 0) {
-            cell->state = failures > 0 ? TREND_ONGOING
-                          : known      ? TREND_BACK
-                                       : TREND_NEW;
+            cell->state = failures > 0 && !seemed_fixed ? TREND_ONGOING
+                          : known                       ? TREND_BACK
+                                                        : TREND_NEW;
+            seemed_fixed = false;
             known = true;
             before += since + runs;
             failures += cell->count;
             since = 0;
-        } else if (runs == 0 || !known) {
+            continue;
+        }
+        seemed_fixed = seemed_fixed || (has_plan(trend, kind, i, false) &&
+                                        !has_plan(trend, kind, i, true));
+        if (runs == 0 || !known) {
             cell->state = TREND_NONE;
         } else if (failures == 0) {
             cell->state = TREND_ABSENT;
+        } else if (scenario->work[i].idle) {
+            cell->state = TREND_UNSEEN;
         } else {
             since += runs;
             cell->state = TREND_UNSEEN;
             if (sweep_summary_missed(failures, before, since) <=
                     SWEEP_SUMMARY_RESOLVED &&
-                !plan_fails(trend, kind, i)) {
+                !has_plan(trend, kind, i, true)) {
                 cell->state = TREND_GONE;
                 before = failures = since = 0;
             }
@@ -101,20 +172,39 @@ judge_kind(const Trend *trend, const TrendScenario *scenario, TrendRow *kind)
     }
 }
 
-/* Returns true if an old plan shows in @night that @kind is not gone. */
+/* Returns true if an old plan of @kind was @failing, or passing, in @night. */
 static bool
-plan_fails(const Trend *trend, const TrendRow *kind, unsigned night)
+has_plan(const Trend *trend, const TrendRow *kind, unsigned night, bool failing)
 {
     for (unsigned i = 0; i < trend->plans->len; i++) {
         const TrendRow *plan = trend->plans->pdata[i];
+        const TrendCell *cell = &plan->cells[night];
 
-        if (plan->cells[night].count > 0 &&
-            g_str_has_prefix(kind->scenario, plan->scenario) &&
-            strcmp(plan->signature, kind->signature) == 0) {
+        if (cell->tried && (cell->count > 0) == failing &&
+            trend_plan_shows(plan, kind)) {
             return true;
         }
     }
     return false;
+}
+
+bool
+trend_is_plan_of(const TrendRow *plan, const char *scenario)
+{
+    g_autofree char *with_file = g_strconcat(plan->scenario, " (", NULL);
+
+    return strcmp(scenario, plan->scenario) == 0 ||
+           g_str_has_prefix(scenario, with_file);
+}
+
+/* A run folder does not tell in which way its run was not deterministic. */
+bool
+trend_plan_shows(const TrendRow *plan, const TrendRow *kind)
+{
+    return trend_is_plan_of(plan, kind->scenario) &&
+           (strcmp(plan->signature, kind->signature) == 0 ||
+            (g_str_has_prefix(plan->signature, "determinism:") &&
+             g_str_has_prefix(kind->signature, "determinism:")));
 }
 
 /* The sort is stable, so equal rows stay in the order of their first night. */

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The news of the last night, and the screenful about them for mail. */
 #include <inttypes.h>
+#include <string.h>
 
 #include "sim/nights/trend_private.h"
 
@@ -11,6 +12,8 @@
 
 static void add_kinds(GArray *list, const Trend *trend, TrendState state);
 static void add_plans(GArray *list, const Trend *trend, TrendState state);
+static unsigned count_alike(const Trend *trend, unsigned at);
+static bool is_still_seen(const Trend *trend, const TrendRow *plan);
 static void add_troubles(GArray *list, const TrendNight *night);
 static void clear_news(void *news);
 static void print_news(FILE *stream, const GArray *list);
@@ -52,9 +55,10 @@ add_kinds(GArray *list, const Trend *trend, TrendState state)
             news.head = news.good
                             ? g_strdup_printf("gone from %s", scenario->name)
                             : g_strdup_printf(
-                                  "%s in %s, %" PRIu64 " of %" PRIu64 " runs",
+                                  "%s in %s, %" PRIu64 " of %" PRIu64 " run%s",
                                   trend_state_name(state), scenario->name,
-                                  cell->count, scenario->work[last].runs);
+                                  cell->count, scenario->work[last].runs,
+                                  scenario->work[last].runs == 1 ? "" : "s");
             g_array_append_val(list, news);
         }
     }
@@ -68,14 +72,68 @@ add_plans(GArray *list, const Trend *trend, TrendState state)
         const TrendCell *cell = &plan->cells[plan->cell_count - 1];
         TrendNews news = {NULL, plan->signature, cell->command, cell->folder,
                           state == TREND_GONE};
+        unsigned count = cell->state == state ? count_alike(trend, i) : 0;
+        const char *but = "";
 
-        if (cell->state == state) {
-            news.head =
-                g_strdup_printf("an old plan of %s %s", plan->scenario,
-                                news.good ? "passes now" : "fails again");
-            g_array_append_val(list, news);
+        if (count == 0) {
+            continue;
+        }
+        if (news.good && is_still_seen(trend, plan)) {
+            but = ", but new seeds still fail in this way";
+            news.good = false;
+        }
+        news.head =
+            count == 1
+                ? g_strdup_printf(
+                      "an old plan of %s %s%s", plan->scenario,
+                      state == TREND_GONE ? "passes now" : "fails again", but)
+                : g_strdup_printf(
+                      "%u old plans of %s %s%s", count, plan->scenario,
+                      state == TREND_GONE ? "pass now" : "fail again", but);
+        g_array_append_val(list, news);
+    }
+}
+
+/* Returns how many plans have the kind and the last state of plan number @at,
+ * or 0 if it is not the first of them. */
+static unsigned
+count_alike(const Trend *trend, unsigned at)
+{
+    const TrendRow *plan = trend->plans->pdata[at];
+    unsigned last = plan->cell_count - 1, count = 0;
+
+    for (unsigned i = 0; i < trend->plans->len; i++) {
+        const TrendRow *other = trend->plans->pdata[i];
+
+        if (other->cells[last].state == plan->cells[last].state &&
+            strcmp(other->scenario, plan->scenario) == 0 &&
+            strcmp(other->signature, plan->signature) == 0) {
+            if (i < at) {
+                return 0;
+            }
+            count++;
         }
     }
+    return count;
+}
+
+/* Returns true if a sweep of the last night has the failure of @plan. */
+static bool
+is_still_seen(const Trend *trend, const TrendRow *plan)
+{
+    for (unsigned i = 0; i < trend->scenarios->len; i++) {
+        const TrendScenario *scenario = trend->scenarios->pdata[i];
+
+        for (unsigned j = 0; j < scenario->kinds->len; j++) {
+            const TrendRow *kind = scenario->kinds->pdata[j];
+
+            if (kind->cells[kind->cell_count - 1].count > 0 &&
+                trend_plan_shows(plan, kind)) {
+                return true;
+            }
+        }
+    }
+    return false;
 }
 
 static void
@@ -154,13 +212,15 @@ trend_print(FILE *stream, const Trend *trend, const char *page)
     TrendWork work = trend_work(trend, last);
     g_autoptr(GArray) list = trend_news(trend);
     g_autofree char *headline = trend_headline(trend);
+    double seconds = (double)work.cpu_ns / 1e9;
+    bool brief = seconds < 360;
 
     fprintf(stream, "Night %s: %s\n\n", night->name, headline);
     print_news(stream, list);
-    fprintf(stream,
-            "\n  %" PRIu64 " runs in %.2f CPU hours; %s\n  all nights: %s\n",
-            work.runs, (double)work.cpu_ns / 3600e9, canaries[night->canary],
-            page);
+    fprintf(
+        stream, "\n  %" PRIu64 " run%s in %.2f CPU %s; %s\n  all nights: %s\n",
+        work.runs, work.runs == 1 ? "" : "s", brief ? seconds : seconds / 3600,
+        brief ? "seconds" : "hours", canaries[night->canary], page);
 }
 
 /* Prints as many entries as fit on the screen. Commands are never cut. */

@@ -4,6 +4,7 @@
 #define SEEDBED_TREND_PRIVATE_H
 
 #include "sim/nights/trend.h"
+#include "sim/sweep/merge_part.h"
 
 /* Adds the sweeps and the retests of night number @night. Call it for the
  * nights in their order. */
@@ -11,12 +12,32 @@ void trend_read_night(Trend *trend, unsigned night);
 /* Sets the state of each cell, and sorts the rows. */
 void trend_judge(Trend *trend);
 
+/* Returns true if @part is the result of `seedbed merge`. */
+bool trend_is_merge(const MergePart *part);
+/* Sorts an array of MergePart: merges come first, and the largest of them
+ * leads. The next two functions need @parts in this order. */
+gint trend_by_size(gconstpointer left, gconstpointer right);
+/* Hides the runs of part number @at that a merge before it has, too. @results
+ * is its database. Sets *@hidden if no run is left. On an error, returns false
+ * and sets @error. */
+bool trend_hide_merged(Results *results, const GPtrArray *parts, unsigned at,
+                       bool *hidden, GError **error);
+/* Adds a trouble if the sweep of part number @at lacks shards or mixes builds.
+ * @name is that of its scenario. */
+void trend_check_parts(TrendNight *night, const GPtrArray *parts, unsigned at,
+                       const char *name);
+
 /* Returns the scenario @name, which is added if it is missing. Borrowed. */
 TrendScenario *trend_scenario(Trend *trend, const char *name);
 /* Returns the row of @rows that has @key, which is added if it is missing.
  * Borrowed. */
 TrendRow *trend_row(const Trend *trend, GPtrArray *rows, const char *key,
                     const char *scenario, const char *signature);
+/* Returns true if @plan is an old plan of @scenario, whose name may end with
+ * that of its file. */
+bool trend_is_plan_of(const TrendRow *plan, const char *scenario);
+/* Returns true if the old plan @plan showed the failure @kind. */
+bool trend_plan_shows(const TrendRow *plan, const TrendRow *kind);
 /* Adds a trouble to @night. Takes @command, which may be NULL. */
 void trend_trouble(TrendNight *night, char *command, const char *format, ...)
     G_GNUC_PRINTF(3, 4);

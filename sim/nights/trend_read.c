@@ -26,9 +26,8 @@ typedef struct Reading {
 } Reading;
 
 static char *name_of(const MergePart *part);
-static bool is_merge(const MergePart *part);
-static bool is_merged_in(const MergePart *part, const GPtrArray *parts);
-static void read_sweep(Trend *trend, unsigned at, const MergePart *part);
+static void read_sweep(Trend *trend, unsigned at, const GPtrArray *parts,
+                       unsigned number);
 static bool read_canary(const Reading *reading, GError **error);
 static bool read_work(const Reading *reading, GError **error);
 static bool read_troubles(const Reading *reading, GError **error);
@@ -63,10 +62,9 @@ trend_read_night(Trend *trend, unsigned at)
             trend_trouble(night, NULL, "%s", error->message);
         }
     }
+    g_ptr_array_sort(parts, trend_by_size);
     for (unsigned i = 0; i < parts->len; i++) {
-        if (!is_merged_in(parts->pdata[i], parts)) {
-            read_sweep(trend, at, parts->pdata[i]);
-        }
+        read_sweep(trend, at, parts, i);
     }
     for (unsigned i = 0; i < below->len; i++) {
         if (subfolders_has(below->pdata[i], RETEST_FILE)) {
@@ -89,30 +87,10 @@ name_of(const MergePart *part)
                                     : g_strdup_printf("%s (%s)", name, file);
 }
 
-static bool
-is_merge(const MergePart *part)
-{
-    return merge_part_value(part, "shards")[0] != '\0';
-}
-
-/* Returns true if @parts has the result of a merge of sweeps like @part. */
-static bool
-is_merged_in(const MergePart *part, const GPtrArray *parts)
-{
-    for (unsigned i = 0; i < parts->len; i++) {
-        const MergePart *whole = parts->pdata[i];
-
-        if (is_merge(whole) && !is_merge(part) &&
-            merge_part_fits(part, whole, NULL)) {
-            return true;
-        }
-    }
-    return false;
-}
-
 static void
-read_sweep(Trend *trend, unsigned at, const MergePart *part)
+read_sweep(Trend *trend, unsigned at, const GPtrArray *parts, unsigned number)
 {
+    const MergePart *part = parts->pdata[number];
     g_autoptr(GError) error = NULL;
     g_autofree char *name = name_of(part);
     g_autofree char *file = scenario_name_of(part->run.scenario);
@@ -122,11 +100,15 @@ read_sweep(Trend *trend, unsigned at, const MergePart *part)
                        part,
                        merge_part_open(part, &error),
                        NULL};
-    bool good = reading.results != NULL;
+    bool hidden = false;
+    bool good =
+        reading.results != NULL &&
+        trend_hide_merged(reading.results, parts, number, &hidden, &error);
 
-    if (good && strcmp(file, CANARY) == 0) {
+    if (good && !hidden && strcmp(file, CANARY) == 0) {
         good = read_canary(&reading, &error);
-    } else if (good) {
+    } else if (good && !hidden) {
+        trend_check_parts(reading.night, parts, number, name);
         reading.scenario = trend_scenario(trend, name);
         good = read_kinds(&reading, &error) && read_errors(&reading, &error) &&
                read_work(&reading, &error) && read_states(&reading, &error) &&
@@ -155,8 +137,8 @@ read_canary(const Reading *reading, GError **error)
         trend_trouble(reading->night,
                       sweep_job_command(&part->options, &first, "run"),
                       "the canary must fail, but %" PRIu64 " of %" PRIu64
-                      " runs did not; the sweeps may miss failures",
-                      missed, runs);
+                      " run%s did not; the sweeps may miss failures",
+                      missed, runs, runs == 1 ? "" : "s");
     } else if (runs > 0) {
         reading->night->canary =
             MAX(reading->night->canary, TREND_CANARY_FAILED);
@@ -169,14 +151,24 @@ read_work(const Reading *reading, GError **error)
 {
     const MergePart *part = reading->part;
     TrendWork *work = &reading->scenario->work[reading->at];
+    ResultsFault faults[FAULT_KIND_COUNT];
     ResultsCoverage coverage;
+    uint64_t sums[2];
 
-    if (!results_coverage(reading->results, &coverage, error)) {
+    if (!results_coverage(reading->results, &coverage, error) ||
+        !results_faults(reading->results, faults, error) ||
+        !results_numbers(reading->results,
+                         "SELECT count(*), sum(cpu_ns) FROM runs", sums, 2,
+                         error)) {
         return false;
     }
+    for (unsigned kind = 0; kind < FAULT_KIND_COUNT; kind++) {
+        work->drawn[kind] += faults[kind].drawn;
+        work->mattered[kind] += faults[kind].seeds;
+    }
     work->sweeps++;
-    work->runs += part->runs;
-    work->cpu_ns += part->cpu_ns;
+    work->runs += sums[0];
+    work->cpu_ns += sums[1];
     work->covering += coverage.runs;
     work->lonely += coverage.lonely;
     g_ptr_array_add(
@@ -204,9 +196,9 @@ read_troubles(const Reading *reading, GError **error)
     if (!part->finished) {
         trend_trouble(night,
                       g_strconcat(part->options.command, " --resume", NULL),
-                      "%s: the sweep is unfinished after %" PRIu64 " runs",
-                      name, part->runs);
-    } else if (is_merge(part) &&
+                      "%s: the sweep is unfinished after %" PRIu64 " run%s",
+                      name, part->runs, part->runs == 1 ? "" : "s");
+    } else if (trend_is_merge(part) &&
                strcmp(merge_part_value(part, "finished"), "yes") != 0) {
         trend_trouble(night, NULL, "%s: the merge lacks a part or some seeds",
                       name);

@@ -82,7 +82,7 @@ next_night
 # A canary that lives ends the night.
 cp good.yaml tests/scenarios/canary.yaml
 expect 255 sh "$nightly" good.yaml
-says '^  the canary must fail, but 1 of 1 runs did not'
+says '^  the canary must fail, but 1 of 1 run did not'
 : >stdout
 complains "seedbed sweep: --canary: tests/scenarios/canary.yaml with seed \
 $("$seedbed" run good.yaml --seed "$SEED" --no-out --json |

@@ -31,7 +31,7 @@ night 0 01 1..4 --canary
 no_news
 expect 0 "$seedbed" trend "$nights"
 says '^Night 2026-01-01: no failures$'
-says '^  4 runs in .* CPU hours; the canary failed, as it must$'
+says '^  4 runs in .* CPU seconds; the canary failed, as it must$'
 
 night 1 02 5..6 --set $bug
 says '^  new in tiny, 2 of 2 runs$'
@@ -48,7 +48,7 @@ says '^  gone from tiny$'
 night 0 06 14..15
 no_news
 night 1 07 16..16 --set $bug
-says '^  back in tiny, 1 of 1 runs$'
+says '^  back in tiny, 1 of 1 run$'
 ln -s 2026-01-07 "$nights/last"
 expect 0 "$seedbed" trend "$nights" --json
 json news=true
@@ -90,6 +90,78 @@ expect 0 "$seedbed" merge "$nights/2026-01-09/tiny" "$nights"/2026-01-09/parts/*
 expect 0 "$seedbed" trend "$nights"
 says '^  6 runs in '
 says_not 'merge lacks'
+
+# A merge hides only the runs that it has: no other seeds, and no late part.
+day=cluster/2026-01-01
+expect 1 "$seedbed" sweep tiny.yaml --seeds 1..1 --set $bug --out $day/all/parts/1
+expect 1 "$seedbed" merge $day/site $day/all/parts/1
+mv $day/all/parts parts
+expect 1 "$seedbed" merge $day/all $day/site
+mv parts $day/all
+expect 0 "$seedbed" trend cluster
+says '^  new in tiny, 1 of 1 run$'
+expect 1 "$seedbed" sweep tiny.yaml --seeds 1..3 --set $bug --out $day/extra
+expect 1 "$seedbed" sweep tiny.yaml --seeds 4..5 --set $bug --out $day/all/parts/2
+expect 0 "$seedbed" trend cluster
+says '^  new in tiny, 5 of 5 runs$'
+
+# shard DAY K/N BUILD: sweeps a part; BUILD tells programs apart.
+shard() {
+    cp "$build/tests/nodes/echo.so" node.so
+    echo "$3" >>node.so
+    expect 0 "$seedbed" sweep "$scenarios/echo-ring.yaml" --seeds 1..3 \
+        --set nodes.program=./node.so --shard "$2" --out "shards/$1/${2%/*}"
+    expect 0 "$seedbed" trend shards --news
+}
+shard 2026-01-01 1/3 one
+says ': found only 1 of 3 parts, and no merge$'
+shard 2026-01-01 2/3 one
+shard 2026-01-01 3/3 one
+no_news
+shard 2026-01-02 1/2 one
+shard 2026-01-02 2/2 other
+says ': the parts are of different builds$'
+"$seedbed" merge shards/2026-01-02/all shards/2026-01-02/[12] -q || true
+expect 0 "$seedbed" trend shards --news
+says '^Night 2026-01-02: no failures; 1 warning$'
+says ': the parts are of different builds$'
+
+# Two old plans pass, and too few seeds ran for "gone". Its return is news.
+old_plans() {
+    expect "$1" "$seedbed" retest plans --repeat 1 --out "$nights/2026-01-$2/old" \
+        --set "$3"
+}
+for seed in 1 2; do
+    expect 1 "$seedbed" run tiny.yaml --seed $seed --set $bug --out plans/$seed
+done
+(
+    nights=return
+    night 1 01 1..2 --set $bug
+    old_plans 0 02 'expect={}'
+    night 0 02 3..3
+    says '^  2 old plans of tiny pass now$'
+    says_not 'gone'
+    night 1 03 4..4 --set $bug
+    says '^  back in tiny, '
+    old_plans 1 04 $bug
+    old_plans 0 05 'expect={}'
+    night 1 05 5..5 --set $bug
+    says '^  2 old plans of tiny pass now, but new seeds still fail in this way$'
+
+    # If faults stop mattering, nothing counts as fixed.
+    nights=idle
+    crash='faults.random=[{kind: crash, nodes: n1, every: "50 ms", for: "10 ms"}]'
+    night 1 01 1..20 --set $bug --set "$crash"
+    old_plans 0 02 'expect={}'
+    night 0 02 21..40 --set "$crash"
+    says '^  gone from tiny$'
+    "$build/tests/sim/sweep/ask_sqlite" idle/2026-01-02/tiny/results.sqlite \
+        'UPDATE runs SET fault_crash_mattered = 0'
+    expect 0 "$seedbed" trend idle --news
+    says '^  tiny: faults no longer matter \(crash\); '
+    says_not 'gone|pass now'
+    grep -q 'faults no longer matter' idle/trend.html || fail "not on the page"
+)
 
 # A night in which things went wrong.
 night 1 10 70..71 --set $bug --vary nodes.count=3,5

@@ -1,0 +1,177 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Compares the sweeps of one night. A run counts once, although both a part and
+ * its merge have it. Parts that were never merged may lack a shard. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/nights/trend_private.h"
+#include "sim/sweep/results_private.h"
+#include "sim/util/arguments.h"
+
+static bool may_contain(const MergePart *whole, const MergePart *part);
+static bool note_merged(Results *results, const MergePart *whole,
+                        GError **error);
+static bool are_siblings(const MergePart *one, const MergePart *other);
+static unsigned shard_of(const MergePart *part);
+
+bool
+trend_is_merge(const MergePart *part)
+{
+    return merge_part_value(part, "shards")[0] != '\0';
+}
+
+gint
+trend_by_size(gconstpointer left, gconstpointer right)
+{
+    const MergePart *one = *(MergePart *const *)left;
+    const MergePart *other = *(MergePart *const *)right;
+
+    if (!trend_is_merge(one) || !trend_is_merge(other)) {
+        return trend_is_merge(other) - trend_is_merge(one);
+    }
+    return (other->runs > one->runs) - (other->runs < one->runs);
+}
+
+/* A temporary view hides the table `runs` from all later queries. */
+bool
+trend_hide_merged(Results *results, const GPtrArray *parts, unsigned at,
+                  bool *hidden, GError **error)
+{
+    bool any = false;
+    uint64_t left;
+
+    *hidden = false;
+    for (unsigned i = 0; i < at; i++) {
+        if (!may_contain(parts->pdata[i], parts->pdata[at])) {
+            continue;
+        }
+        any = true;
+        if (!results_execute(
+                results,
+                "CREATE TEMP TABLE IF NOT EXISTS merged(variant INTEGER,"
+                "  seed INTEGER, PRIMARY KEY(variant, seed)) WITHOUT ROWID;"
+                "CREATE TEMP VIEW IF NOT EXISTS runs AS"
+                "  SELECT * FROM main.runs AS own WHERE NOT EXISTS (SELECT 1"
+                "  FROM merged WHERE variant = own.variant AND seed = "
+                "own.seed);"
+                "BEGIN",
+                error) ||
+            !note_merged(results, parts->pdata[i], error) ||
+            !results_execute(results, "COMMIT", error) ||
+            !results_numbers(results, "SELECT count(*) FROM runs", &left, 1,
+                             error)) {
+            return false;
+        }
+    }
+    *hidden = any && left == 0;
+    return true;
+}
+
+static bool
+may_contain(const MergePart *whole, const MergePart *part)
+{
+    return trend_is_merge(whole) && merge_part_fits(part, whole, NULL) &&
+           merge_part_has_build(whole, part);
+}
+
+/* Lists the runs that @whole has, too. A failure is listed only if it is one in
+ * @whole as well. */
+static bool
+note_merged(Results *results, const MergePart *whole, GError **error)
+{
+    Results *merge = merge_part_open(whole, NULL);
+    sqlite3_stmt *own, *find, *note;
+    bool good;
+
+    if (merge == NULL) {
+        return true; /* reading @whole has reported it */
+    }
+    find =
+        results_prepare(merge,
+                        "SELECT 1 FROM runs WHERE variant = ?1 AND seed = ?2"
+                        "  AND (verdict IN (?3, 'violated') OR ?3 = 'error')",
+                        NULL);
+    own = results_prepare(results, "SELECT variant, seed, verdict FROM runs",
+                          NULL);
+    note = results_prepare(results, "INSERT INTO merged VALUES (?, ?)", NULL);
+    good = own != NULL && note != NULL;
+    while (good && find != NULL && sqlite3_step(own) == SQLITE_ROW) {
+        for (int i = 0; i < 3; i++) {
+            sqlite3_bind_value(find, i + 1, sqlite3_column_value(own, i));
+        }
+        if (sqlite3_step(find) == SQLITE_ROW) {
+            sqlite3_bind_int64(note, 1, sqlite3_column_int64(own, 0));
+            sqlite3_bind_int64(note, 2, sqlite3_column_int64(own, 1));
+            good = sqlite3_step(note) == SQLITE_DONE;
+            sqlite3_reset(note);
+        }
+        sqlite3_reset(find);
+    }
+    good = good || results_fail(results, error);
+    sqlite3_finalize(own);
+    sqlite3_finalize(note);
+    sqlite3_finalize(find);
+    results_close(merge);
+    return good;
+}
+
+/* Only the first part of a sweep reports. If there is a merge, that is the
+ * first one, and it knows what it lacks. */
+void
+trend_check_parts(TrendNight *night, const GPtrArray *parts, unsigned at,
+                  const char *name)
+{
+    const MergePart *part = parts->pdata[at];
+    unsigned wanted =
+        (unsigned)MIN(part->options.shards, part->options.seed_count);
+    g_autoptr(GHashTable) shards = g_hash_table_new(NULL, NULL);
+    bool mixed = strstr(part->build, MERGE_PART_BUILDS) != NULL;
+
+    if (!trend_is_merge(part) && part->options.shards > 1) {
+        for (unsigned i = 0; i < parts->len; i++) {
+            const MergePart *other = parts->pdata[i];
+
+            if (!are_siblings(part, other)) {
+                continue;
+            }
+            if (i < at) {
+                return;
+            }
+            g_hash_table_add(shards, GUINT_TO_POINTER(shard_of(other)));
+            mixed = mixed || strcmp(part->build, other->build) != 0;
+        }
+        if (g_hash_table_size(shards) < wanted) {
+            trend_trouble(night, NULL,
+                          "%s: found only %u of %u parts, and no merge", name,
+                          g_hash_table_size(shards), wanted);
+        }
+    }
+    if (mixed) {
+        trend_trouble(night, NULL, "%s: the parts are of different builds",
+                      name);
+    }
+}
+
+/* Returns true if both are shards of one sweep, or merges of them. */
+static bool
+are_siblings(const MergePart *one, const MergePart *other)
+{
+    return one->options.shards == other->options.shards &&
+           one->run.seed == other->run.seed &&
+           merge_part_fits(one, other, NULL);
+}
+
+/* Returns K of --shard K/N. */
+static unsigned
+shard_of(const MergePart *part)
+{
+    g_auto(GStrv) command = NULL;
+    g_autoptr(GPtrArray) words = NULL;
+    g_autofree char *shard = NULL;
+
+    if (g_shell_parse_argv(part->options.command, NULL, &command, NULL)) {
+        words = arguments_new(command);
+        shard = arguments_take(words, "shard", 0);
+    }
+    return shard != NULL ? (unsigned)strtoul(shard, NULL, 10) : 0;
+}
