@@ -7,6 +7,7 @@ format = ARG3
 about = ARG4
 label = ARG5
 given = ARG6
+caption = ARG7
 load scripts . "/sweep_words.gp"
 stats numbers skip 1 using 3 nooutput
 least = STATS_min
@@ -17,21 +18,23 @@ plot_height = panels == 1 ? 350 : panels <= 3 ? 280 : 180
 left = 72
 right = 26
 tics_height = 30
-x_title = label
+# Beyond a decade, a linear axis would squeeze the smaller values together.
+logarithmic = least > 0 && most / least > 10
+x_title = label . (logarithmic ? ", logarithmic" : "")
 y_title = "share of seeds"
 notes = "'Shaded: 95 % confidence band; more seeds make it narrower.'"
 load scripts . "/panels.gp"
 set yrange [0:1.02]
 set grid x y linetype 1 linewidth 0.6 linecolor rgb "#E6E6E6"
 
-# Beyond two decades, a linear axis would hide all but the largest values.
-if (least > 0 && most / least > 100) {
+if (logarithmic) {
     set logscale x
     low = least * 0.9
     high = most * 1.1
     set xrange [low:high]
+    narrow = across > 1
     load scripts . "/log_tics.gp"
-    if (across == 1) { eval "set xtics " . log_tics }
+    eval "set xtics " . log_tics
 } else {
     margin = (most - least) * 0.03
     margin = margin > 0 ? margin : abs(most) * 0.05 + 0.5

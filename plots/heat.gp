@@ -8,6 +8,7 @@ format = ARG3
 about = ARG4
 label = ARG5
 given = ARG6
+caption = ARG7
 load scripts . "/sweep_words.gp"
 low = extra(1) + 0.0
 high = extra(2) + 0.0
@@ -15,10 +16,9 @@ x_letters = 0
 y_letters = 0
 partial = 0
 empty = 0
-endless = 0
 stats numbers skip 1 using (x_letters = larger(x_letters, strlen(strcol(3))), \
     y_letters = larger(y_letters, strlen(strcol(4))), partial = partial || ($5 > 0 && $9 > 0), \
-    empty = empty || $5 == 0, endless = endless || never(6), $1):2 nooutput
+    empty = empty || $5 == 0, $1):2 nooutput
 columns = int(STATS_max_x) + 1
 rows = int(STATS_max_y) + 1
 
@@ -26,14 +26,14 @@ left = 44 + 6.6 * (y_letters > 40 ? 40 : y_letters)
 right = 104
 across = int(larger(1, (900 - left - right) / (36 * columns + 16)))
 across = across > 3 ? 3 : across
-plot_height = larger(150, (panels == 1 ? 54 : 40) * rows)
+# The label of the scale must fit beside the panels.
+plot_height = larger(larger(150, 6.6 * strlen(label) - 110), (panels == 1 ? 54 : 40) * rows)
 slanted = x_letters * 6.6 + 6 > (900 - left - right) / (panels < across ? panels : across) / columns
 tics_height = slanted ? 26 + 4.8 * (x_letters > 45 ? 45 : x_letters) : 30
 x_title = extra(4)
 y_title = extra(5)
 notes = sprintf("'%s in each cell. The CSV file has the 95 %% confidence intervals.'", extra(3)) . \
     (partial ? " '* Some runs are left out, because they have no value or a failure stopped them.'" : "") . \
-    (endless ? " 'never: clients still waited at the end of the run.'" : "") . \
     (empty ? " 'none: no run has a value.'" : "")
 load scripts . "/panels.gp"
 set xrange [-0.5:columns - 0.5]

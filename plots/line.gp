@@ -9,6 +9,7 @@ format = ARG3
 about = ARG4
 label = ARG5
 given = ARG6
+caption = ARG7
 load scripts . "/sweep_words.gp"
 low = extra(1) + 0.0
 high = extra(2) + 0.0
@@ -46,13 +47,18 @@ y_title = label
 notes = sprintf("'%s for each point. Shaded: its 95 %% confidence interval.'", extra(3)) . \
     (unbounded ? " 'A band that reaches the edge of the scale has no bound there.'" : "") . \
     (partial ? " 'Hollow point: some runs are left out, because they have no value or a failure stopped them.'" : "") . \
-    (endless ? " 'Cross at the top: never. Clients still waited at the end of the run.'" : "") . \
     (empty ? " 'Missing point: no run has a value.'" : "") . \
     (beyond ? " 'Triangle: the value is off the scale.'" : "")
 load scripts . "/panels.gp"
 set xrange [-margin:1 + margin]
-set yrange [low - (high - low) * 0.02:high + (high - low) * 0.02]
-set ytics round_step((high - low) / 8)
+# "never" has a row of its own above the scale.
+pixel = (high - low) / (plot_height - 40.0)
+never_at = high + 26 * pixel
+set yrange [low - (high - low) * 0.02:endless ? never_at + 11 * pixel : high + (high - low) * 0.02]
+step = round_step((high - low) / 8)
+set ytics ceil(low / step) * step, step, high + step / 1000
+cross_gap = 0.8 * closest / (1 + 2 * margin) * plot_width / lines
+cross_gap = (cross_gap > 10 ? 10 : cross_gap) * (1 + 2 * margin) / plot_width
 set grid x y linetype 1 linewidth 0.6 linecolor rgb "#E6E6E6"
 if (slanted) { set xtics right rotate by 45 }
 
@@ -66,6 +72,11 @@ off(field) = bounded(strcol(field)) && y(field) != strcol(field) + 0.0
 do for [panel = 1:shown] {
     eval PANEL
     set format y first_in_row ? "%.10g" : ""
+    if (endless) {
+        set ytics add ((first_in_row ? "never" : "") never_at)
+        set object 1 rectangle from graph 0, first never_at - 11 * pixel to graph 1, graph 1 \
+            behind fillcolor rgb "#F2F2F2" fillstyle solid noborder
+    }
     plot numbers skip 1 using (x($2)):(low - high):xticlabels(strcol(3)) with dots, \
         for [line = 1:lines] numbers skip 1 using (at(line)):(edge(7, low)):(edge(8, high)) with filledcurves \
             fillcolor rgb colour(line) fillstyle transparent solid faint noborder, \
@@ -75,8 +86,8 @@ do for [panel = 1:shown] {
             linewidth 1.8 dashtype dashes(line) linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using (off(6) ? at(line) : NaN):(y(6)) with points pointtype 9 \
             pointsize 1.8 * mark linecolor rgb colour(line), \
-        for [line = 1:lines] numbers skip 1 using ($1 == line && $10 == panel && never(6) ? x($2) : NaN): \
-            (high - (line - 1) * (high - low) * 9.0 / plot_height) with points pointtype 2 pointsize 1.1 * mark \
+        for [line = 1:lines] numbers skip 1 using ($1 == line && $10 == panel && never(6) ? \
+            x($2) + (line - (lines + 1) / 2.0) * cross_gap : NaN):(never_at) with points pointtype 2 pointsize 1.1 * mark \
             linewidth 2 linecolor rgb colour(line), \
         for [line = 1:lines] numbers skip 1 using ($9 > 0 ? at(line) : NaN):(y(6)) with points pointtype 7 \
             pointsize 0.5 * mark linecolor rgb "#FFFFFF"

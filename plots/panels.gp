@@ -12,7 +12,10 @@
 shown = panels > 24 ? 24 : panels
 notes = notes . (shown < panels ? sprintf(" '%d more panels are in the CSV file.'", panels - shown) : "")
 notes = notes . (lines < all_lines ? sprintf(" '%d more lines are in the CSV file.'", all_lines - lines) : "")
-across = shown == 4 && across == 3 ? 2 : shown < across ? shown : across
+notes = notes . caption
+# With several keys, a column of panels has one value of the last key.
+across = (period > 0 ? period % 2 == 0 && period % 3 != 0 : shown == 4) && across == 3 ? 2 : across
+across = shown < across ? shown : across
 down = (shown + across - 1) / across
 gap = 22
 plot_width = (900.0 - left - right - gap * (across - 1)) / across

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Shared by the pictures over many seeds: style.gp, and the name of their CSV file.
-# gnuplot -c PICTURE.gp SCRIPTS NAME FORMAT SCENARIO LABEL WORDS
+# gnuplot -c PICTURE.gp SCRIPTS NAME FORMAT SCENARIO LABEL WORDS CAPTION
 load scripts . "/style.gp"
 numbers = picture . ".csv"
 # Points of the svg terminal are larger.

@@ -1,15 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 # The arguments of a picture with panels (sim/sweep/sweep_plot_private.h):
-# gnuplot -c PICTURE.gp SCRIPTS NAME FORMAT SCENARIO LABEL WORDS. The words are the
-# numbers of panels and of lines, their names, and what the script needs besides.
+# gnuplot -c PICTURE.gp SCRIPTS NAME FORMAT SCENARIO LABEL WORDS CAPTION. The words
+# are the numbers of panels and of lines, the period of the panels, their names, and
+# what the script needs besides. The caption has a quoted word for each line.
 panels = int(word(given, 1))
 all_lines = int(word(given, 2))
+period = int(word(given, 3))
 lines = all_lines > 14 ? 14 : all_lines
 # Bands are lighter if many may overlap.
 faint = lines > 3 ? 0.5 / lines : 0.16
-panel_name(i) = word(given, 2 + i)
-line_name(i) = word(given, 2 + panels + i)
-extra(i) = word(given, 2 + panels + all_lines + i)
+panel_name(i) = word(given, 3 + i)
+line_name(i) = word(given, 3 + panels + i)
+extra(i) = word(given, 3 + panels + all_lines + i)
 picture_title = label
 numbers = picture . ".csv"
 larger(a, b) = a > b ? a : b

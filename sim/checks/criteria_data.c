@@ -110,24 +110,44 @@ lack_of_leaders(const char *name, const ClusterView *view, GHashTable *totals)
 }
 
 static const char *
-lack_of_end(const Criterion *criterion, GHashTable *totals)
+unfinished_reason(const CompanionUnfinished *rows, const char *name,
+                  GHashTable *totals)
 {
-    uint64_t value = criteria_data_total(totals, criterion->metric);
-    bool decided = criterion->at_least ? value >= criterion->bound
-                                       : value > criterion->bound;
-    const Companion *companion;
-
-    for (unsigned i = 0; !decided && (companion = companion_at(i)) != NULL;
-         i++) {
-        for (const CompanionUnfinished *row = companion->unfinished;
-             row != NULL && row->prefix != NULL; row++) {
-            if (g_str_has_prefix(criterion->metric, row->prefix) &&
-                criteria_data_total(totals, row->count) > 0) {
-                return row->reason;
-            }
+    for (; rows != NULL && rows->prefix != NULL; rows++) {
+        if (g_str_has_prefix(name, rows->prefix) &&
+            criteria_data_total(totals, rows->count) > 0) {
+            return rows->reason;
         }
     }
     return NULL;
+}
+
+/* A time that has not ended can only grow. It decides a criterion only if it
+ * has already passed the bound. */
+static const char *
+lack_of_end(const Criterion *criterion, GHashTable *totals)
+{
+    static const char waiting[] = "clients still wait at the end of the run";
+    static const CompanionUnfinished waits[] = {
+        {"failover_time_max_ns", "failover_time_open_ns", waiting},
+        {"failover_time_mean_ns", "failover_time_open_ns", waiting},
+        {"recovery_ns", "recovery_open_ns", waiting},
+        {"unrecovered", "recovery_open_ns", waiting},
+        {0}};
+    uint64_t value = criteria_data_total(totals, criterion->metric);
+    const char *reason = unfinished_reason(waits, criterion->metric, totals);
+    const Companion *companion;
+
+    if (criterion->at_least ? value >= criterion->bound
+                            : value > criterion->bound) {
+        return NULL;
+    }
+    for (unsigned i = 0;
+         reason == NULL && (companion = companion_at(i)) != NULL; i++) {
+        reason =
+            unfinished_reason(companion->unfinished, criterion->metric, totals);
+    }
+    return reason;
 }
 
 static const char *
@@ -135,9 +155,10 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
                GHashTable *totals)
 {
     static const char *const about_roles[] = {
-        "elections",     "candidacies",     "leaders_per_term_max",
-        "highest_term",  "first_leader_ns", "first_leader_term",
-        "leaderless_ns", "failovers",       "failover_max_ns"};
+        "elections",       "candidacies",     "leaders_per_term_max",
+        "highest_term",    "first_leader_ns", "first_leader_term",
+        "leaderless_ns",   "failovers",       "failover_max_ns",
+        "failover_open_ns"};
     const char *name = criterion->metric;
     const CompanionMetric *metric;
 
@@ -146,14 +167,14 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
 
         return reason != NULL ? reason : "nothing in this run measured it";
     }
-    if (g_str_has_prefix(name, "failover_time_") ||
-        strcmp(name, "failover_unfinished") == 0) {
+    if (g_str_has_prefix(name, "failover_time_")) {
         const char *reason = lack_of_leaders("failover_max_ns", view, totals);
 
-        return reason == NULL &&
-                       criteria_data_total(totals, "operations_ok") == 0
-                   ? "no operation succeeded"
-                   : reason;
+        if (reason == NULL &&
+            criteria_data_total(totals, "operations_ok") == 0) {
+            return "no operation succeeded";
+        }
+        return reason != NULL ? reason : lack_of_end(criterion, totals);
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(about_roles); i++) {
         if (strcmp(name, about_roles[i]) == 0) {
@@ -165,8 +186,10 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
         return "no node stated what is committed";
     }
     if (about_clients(criterion)) {
-        return lack_of_operations(&(Criterion){.subject = CRITERION_PROGRESS},
-                                  totals);
+        const char *reason = lack_of_operations(
+            &(Criterion){.subject = CRITERION_PROGRESS}, totals);
+
+        return reason != NULL ? reason : lack_of_end(criterion, totals);
     }
     if (g_str_has_prefix(name, "latency_")) {
         return criteria_data_total(totals, "operations_ok") == 0
@@ -188,7 +211,7 @@ static bool
 about_clients(const Criterion *criterion)
 {
     return g_str_has_prefix(criterion->metric, "outage") ||
-           strcmp(criterion->metric, "recovery_ns") == 0 ||
+           g_str_has_prefix(criterion->metric, "recovery_") ||
            strcmp(criterion->metric, "unrecovered") == 0 ||
            (!criterion->at_least &&
             (g_str_has_prefix(criterion->metric, "operations_") ||

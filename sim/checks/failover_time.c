@@ -70,7 +70,7 @@ void
 failover_time_close(FailoverTime *time, SimTime at)
 {
     if (time->lost != 0 && at > time->lost_at) {
-        time->unfinished = true;
+        time->open = at - time->lost_at;
         finish(time, at);
     }
 }

@@ -20,7 +20,7 @@
 typedef struct FailoverTime {
     uint64_t count;
     SimTime longest, total;
-    bool unfinished; /* the last one had not ended when the run did */
+    SimTime open; /* the last one, if it had not ended when the run did */
     /* private */
     NodeId leader; /* the node that was elected last */
     SimTime elected_at;

@@ -95,6 +95,16 @@ leadership_longest(const Leadership *leadership)
     return longest;
 }
 
+SimTime
+leadership_open(const Leadership *leadership)
+{
+    const GArray *all = leadership->failovers;
+    const Failover *last =
+        all->len > 0 ? &g_array_index(all, Failover, all->len - 1) : NULL;
+
+    return last != NULL && last->open ? last->end - last->start : 0;
+}
+
 void
 leadership_init(Leadership *leadership)
 {

@@ -42,5 +42,7 @@ void leadership_ends(Leadership *leadership, SimTime at);
 void leadership_close(Leadership *leadership, SimTime at);
 /* Returns the time of the longest failover, or 0. */
 SimTime leadership_longest(const Leadership *leadership);
+/* Returns the time of the last failover if it has not ended, or 0. */
+SimTime leadership_open(const Leadership *leadership);
 
 #endif

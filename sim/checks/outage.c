@@ -65,7 +65,7 @@ outage_close(Outage *outage, SimTime at)
 
         if (outage->disturbed || relapsed) {
             outage->recovery = end - outage->disturbed_at;
-            outage->unrecovered = outage->recovery >= OUTAGE_MIN;
+            outage->recovery_open = outage->recovery;
         }
     }
     return end;

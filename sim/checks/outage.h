@@ -22,8 +22,8 @@ typedef struct Outage {
      * it. If none did, or if the run ends in an outage of at least OUTAGE_MIN,
      * until the clients stopped waiting. */
     SimTime recovery;
-    bool unrecovered; /* the latter, and it took at least OUTAGE_MIN */
-    bool disturbed;   /* no such operation has succeeded so far */
+    SimTime recovery_open; /* `recovery` in the latter case, else 0 */
+    bool disturbed;        /* no such operation has succeeded so far */
     uint64_t disturbances;
     SimTime disturbed_at;
     unsigned open; /* the number of open operations */
@@ -36,8 +36,8 @@ typedef struct Outage {
 void outage_invoke(Outage *outage, SimTime at);
 /* An operation that had begun ends at @at. */
 void outage_end(Outage *outage, SimTime at, bool ok);
-/* Only `recovery` and `unrecovered` need these two: a fault begins or ends, and
- * an operation succeeds. */
+/* Only `recovery` and `recovery_open` need these two: a fault begins or ends,
+ * and an operation succeeds. */
 void outage_disturb(Outage *outage, SimTime at);
 void outage_success(Outage *outage, SimTime began, SimTime at);
 /* The run ends at @at. Returns until when clients waited without a success, or

@@ -123,7 +123,7 @@ print_traffic(FILE *stream, const RunResult *result)
                 "  failover    clients waited up to %.3f s after the loss of a "
                 "leader%s\n",
                 (double)run_metric(result, "failover_time_max_ns") / 1e9,
-                run_metric(result, "failover_unfinished") > 0
+                run_metric(result, "failover_time_open_ns") > 0
                     ? ", and still wait"
                     : "");
     }

@@ -81,7 +81,8 @@ static const char *const criteria[][2] = {
      "start of the run included"},
     {"failover-time <= 1 s",
      "longest time from the loss of a leader to the first successful "
-     "operation under the next one"},
+     "operation under the next one; not judged if clients still wait at the "
+     "end and the bound has not passed"},
     {"messages-per-operation <= 40",
      "messages sent for each operation that succeeded"},
     {"leaders-per-term <= 1",

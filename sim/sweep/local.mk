@@ -32,7 +32,9 @@ libsim_a_SOURCES += %D%/sweep_private.h
 libsim_a_SOURCES += %D%/sweep_progress.c %D%/sweep_progress.h
 libsim_a_SOURCES += %D%/sweep_summary.c %D%/sweep_summary.h
 libsim_a_SOURCES += %D%/sweep_summary_print.c
+libsim_a_SOURCES += %D%/sweep_plot_caption.c
 libsim_a_SOURCES += %D%/sweep_table.c %D%/sweep_table.h
+libsim_a_SOURCES += %D%/sweep_wait.c %D%/sweep_wait.h
 libsim_a_SOURCES += %D%/sweep_take.c
 libsim_a_SOURCES += %D%/sweep_vary.c %D%/sweep_vary.h
 

@@ -40,6 +40,7 @@ sweep_grid_new(const SweepTable *table, const SweepTable *other,
     grid = g_new0(SweepGrid, 1);
     grid->cells = g_array_new(FALSE, TRUE, sizeof(SweepGridCell));
     grid->texts = g_string_chunk_new(1024);
+    grid->keys = g_ptr_array_ref(keys);
     grid->key_count = keys->len;
     grid->x_title = keys->len > 0 ? title_of(grid, keys->pdata[0]) : "";
     grid->y_title = keys->len > 1 ? title_of(grid, keys->pdata[1]) : "";
@@ -257,6 +258,36 @@ closest(const double *places, unsigned count, bool logarithmic)
 }
 
 unsigned
+sweep_grid_period(const SweepGrid *grid, unsigned first)
+{
+    g_autoptr(GPtrArray) values = g_ptr_array_new();
+    const SweepTable *table;
+
+    if (grid->key_count < first + 2 || grid->cells->len == 0) {
+        return 0;
+    }
+    table = g_array_index(grid->cells, SweepGridCell, 0).table;
+    /* The last key of --vary changes fastest. */
+    for (unsigned axis = SWEEP_AXES_MAX; axis-- > 0 && values->len == 0;) {
+        unsigned key = 0;
+        bool has_panels =
+            table->paths[axis] != NULL &&
+            g_ptr_array_find_with_equal_func(grid->keys, table->paths[axis],
+                                             g_str_equal, &key) &&
+            key >= first;
+
+        for (unsigned i = 0; has_panels && i < table->variants->len; i++) {
+            const char *value =
+                g_array_index(table->variants, SweepTableVariant, i)
+                    .values[axis];
+
+            add_new(values, value != NULL ? value : "");
+        }
+    }
+    return values->len;
+}
+
+unsigned
 sweep_grid_number(GPtrArray *names, const char *one, const char *two)
 {
     g_autofree char *name = join(one, two);
@@ -290,6 +321,7 @@ sweep_grid_free(SweepGrid *grid)
 {
     if (grid != NULL) {
         g_array_unref(grid->cells);
+        g_ptr_array_unref(grid->keys);
         g_string_chunk_free(grid->texts);
         g_free(grid);
     }

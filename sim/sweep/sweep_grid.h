@@ -27,7 +27,8 @@ typedef struct SweepGridCell {
 } SweepGridCell;
 
 typedef struct SweepGrid {
-    GArray *cells; /* SweepGridCell, by sweep and variant */
+    GArray *cells;   /* SweepGridCell, by sweep and variant */
+    GPtrArray *keys; /* the varied ones, in their order here; borrowed */
     unsigned key_count;
     const char *x_title, *y_title;
     bool logarithmic;    /* the places of x are spread more evenly that way */
@@ -41,6 +42,11 @@ SweepGrid *sweep_grid_new(const SweepTable *table, const SweepTable *other,
                           const char *const *first, GError **error);
 void sweep_grid_free(SweepGrid *grid);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(SweepGrid, sweep_grid_free)
+
+/* The keys from number @first on have panels. If these are several keys,
+ * returns how many values the key has that changes from one panel to the next.
+ * Otherwise returns 0. */
+unsigned sweep_grid_period(const SweepGrid *grid, unsigned first);
 
 /* Returns the position of "@one, @two" in @names, an array of owned texts, and
  * adds it if it is new. Empty parts are left out. */

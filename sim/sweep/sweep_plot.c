@@ -85,10 +85,14 @@ bool
 sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
 {
     char **metrics = options->metrics;
+    g_autoptr(GPtrArray) caption = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GString) missing = g_string_new(NULL);
     SweepPlotWork work = {.options = options,
                           .out = options->out != NULL ? options->out
                                                       : options->folder,
                           .files = files,
+                          .caption = caption,
+                          .missing = missing,
                           .asked = metrics != NULL};
     GError *wrong = NULL;
     bool good;
@@ -125,6 +129,10 @@ sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
                  !g_strv_contains((const char *const *)metrics, "failed"))) {
         good = plot_metric(&work, "failed", error);
     }
+    if (good && missing->len > 0) {
+        g_set_error_literal(error, PLOT_ERROR, PLOT_ERROR_NO_RUN, missing->str);
+        good = false;
+    }
     sweep_table_free(work.other);
     sweep_table_free(work.table);
     return good;
@@ -150,6 +158,7 @@ plot_metric(SweepPlotWork *work, const char *name, GError **error)
     g_autoptr(SweepGrid) grid = NULL;
     SweepTableMetric metric;
     GError *wrong = NULL;
+    uint64_t valued = 0;
     bool good, by_seed;
 
     if (!sweep_table_metric(work->table, name, &metric, &wrong)) {
@@ -168,10 +177,18 @@ plot_metric(SweepPlotWork *work, const char *name, GError **error)
     grid = sweep_grid_new(work->table, work->other, by, error);
     by_seed = work->asked || !metric.yes_or_no;
     good =
-        grid != NULL &&
-        (!by_seed || sweep_plot_cdf(work, grid, &metric, error)) &&
-        (grid->key_count == 0 || sweep_plot_keys(work, grid, &metric, error)) &&
-        (!by_seed || sweep_plot_paired(work, &metric, error));
+        grid != NULL && sweep_plot_caption(work, grid, &metric, &valued, error);
+    if (good && valued == 0 && work->asked && metric.needs != NULL) {
+        g_string_append_printf(
+            work->missing,
+            "%s--metric %s: no complete run has a value; it needs %s",
+            work->missing->len > 0 ? ". " : "", name, metric.needs);
+    } else if (good) {
+        good = (!by_seed || sweep_plot_cdf(work, grid, &metric, error)) &&
+               (grid->key_count == 0 ||
+                sweep_plot_keys(work, grid, &metric, error)) &&
+               (!by_seed || sweep_plot_paired(work, &metric, error));
+    }
     sweep_table_metric_clear(&metric);
     return good;
 }
@@ -205,7 +222,7 @@ sweep_plot_words(void)
 {
     return (SweepPlotWords){g_ptr_array_new_with_free_func(g_free),
                             g_ptr_array_new_with_free_func(g_free),
-                            g_ptr_array_new_with_free_func(g_free)};
+                            g_ptr_array_new_with_free_func(g_free), 0};
 }
 
 void
@@ -223,10 +240,12 @@ sweep_plot_panels(SweepPlotWork *work, const char *picture, const char *name,
 {
     g_autofree char *panels = g_strdup_printf("%u", words->panels->len);
     g_autofree char *lines = g_strdup_printf("%u", words->lines->len);
+    g_autofree char *period = g_strdup_printf("%u", words->period);
     g_autoptr(GPtrArray) all = g_ptr_array_new();
 
     g_ptr_array_add(all, panels);
     g_ptr_array_add(all, lines);
+    g_ptr_array_add(all, period);
     g_ptr_array_extend(all, words->panels, NULL, NULL);
     g_ptr_array_extend(all, words->lines, NULL, NULL);
     g_ptr_array_extend(all, words->extras, NULL, NULL);
@@ -235,8 +254,16 @@ sweep_plot_panels(SweepPlotWork *work, const char *picture, const char *name,
                            (const char *const *)all->pdata, error);
 }
 
+static void
+append_word(GString *words, const char *text)
+{
+    g_autofree char *word = g_strdelimit(g_strdup(text), "'\"", '`');
+
+    g_string_append_printf(words, "'%s' ", word);
+}
+
 /* gnuplot takes at most nine arguments, so @arguments are passed as one, as a
- * list of quoted words. */
+ * list of quoted words. So are the lines of the caption. */
 bool
 sweep_plot_draw(SweepPlotWork *work, const char *picture, const char *metric,
                 const char *label, const char *const *arguments, GError **error)
@@ -245,17 +272,19 @@ sweep_plot_draw(SweepPlotWork *work, const char *picture, const char *metric,
     g_autofree char *name = g_strdup_printf("%s-%s", picture, metric);
     g_autofree char *script = g_strconcat(picture, ".gp", NULL);
     g_autoptr(GString) words = g_string_new(NULL);
+    g_autoptr(GString) caption = g_string_new(" ");
     const char *about =
         work->table->scenario != NULL ? work->table->scenario : "sweep";
 
     for (unsigned i = 0; arguments[i] != NULL; i++) {
-        g_autofree char *word =
-            g_strdelimit(g_strdup(arguments[i]), "'\"", '`');
-
-        g_string_append_printf(words, "'%s' ", word);
+        append_word(words, arguments[i]);
+    }
+    for (unsigned i = 0; i < work->caption->len; i++) {
+        append_word(caption, work->caption->pdata[i]);
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(formats); i++) {
-        const char *const all[] = {about, label, words->str, NULL};
+        const char *const all[] = {about, label, words->str, caption->str,
+                                   NULL};
 
         if (!gnuplot_draw(work->out, script, name, formats[i], all, error)) {
             return false;

@@ -37,6 +37,7 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
     if (file == NULL) {
         return false;
     }
+    words.period = few ? 0 : sweep_grid_period(grid, 1);
     fputs("curve,name,value,share,low_95,high_95,panel,panel_name\n",
           whole_file_stream(file));
     for (unsigned i = 0; i < cells->len; i++) {
@@ -122,9 +123,7 @@ legend(const char *name, const Tally *tally, bool panels)
                            tally->drawn == 1 ? "" : "s",
                            panels ? " in all panels" : "");
     if (tally->unfinished > 0) {
-        g_string_append_printf(out,
-                               ", %" G_GUINT64_FORMAT
-                               " with clients that still waited at the end",
+        g_string_append_printf(out, ", %" G_GUINT64_FORMAT " of them never",
                                tally->unfinished);
     }
     if (tally->runs > tally->whole) {

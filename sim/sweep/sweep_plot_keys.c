@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Draws how a metric depends on the varied keys: as lines, and as a heat map.
- * Both show one number for each variant, on the same scale. */
+ * Both show one number for each variant. */
 #include <math.h>
 
 #include "sim/sweep/sweep_plot_private.h"
@@ -27,7 +27,8 @@ typedef struct Points {
 
 static bool measure(Points *points, const SweepTableMetric *metric,
                     double quantile, GError **error);
-static void choose_scale(Points *points, const SweepTableMetric *metric);
+static void choose_scale(Points *points, const SweepPlotWork *work,
+                         const SweepTableMetric *metric, bool bands);
 static char *describe(const Points *points, const char *what);
 static bool draw_lines(SweepPlotWork *work, const Points *points,
                        GError **error);
@@ -67,13 +68,12 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
     }
     note = describe(&points, what);
     points.note = note;
-    choose_scale(&points, metric);
-    if (work->options->low < work->options->high && work->asked) {
-        points.low = work->options->low;
-        points.high = work->options->high;
+    choose_scale(&points, work, metric, true);
+    if (!draw_lines(work, &points, error)) {
+        return false;
     }
-    return draw_lines(work, &points, error) &&
-           (grid->key_count < 2 || draw_heat(work, &points, error));
+    choose_scale(&points, work, metric, false);
+    return grid->key_count < 2 || draw_heat(work, &points, error);
 }
 
 static bool
@@ -111,6 +111,8 @@ measure(Points *points, const SweepTableMetric *metric, double quantile,
             }
             point.interval =
                 statistics_quantile_interval(data, point.runs, quantile);
+            /* No metric is negative. */
+            point.interval.low = MAX(point.interval.low, 0);
         }
         g_array_append_val(points->all, point);
     }
@@ -118,19 +120,28 @@ measure(Points *points, const SweepTableMetric *metric, double quantile,
 }
 
 /* The scale includes 0, so that small differences look small. It ends at 100
- * for percentages, and otherwise at a round number. */
+ * for percentages, and otherwise at a round number above the values and, with
+ * @bands, above their intervals. */
 static void
-choose_scale(Points *points, const SweepTableMetric *metric)
+choose_scale(Points *points, const SweepPlotWork *work,
+             const SweepTableMetric *metric, bool bands)
 {
     static const double steps[] = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
     double most = 0, decade;
 
+    if (work->options->low < work->options->high && work->asked) {
+        points->low = work->options->low;
+        points->high = work->options->high;
+        return;
+    }
+    points->high = 0;
     for (unsigned i = 0; i < points->all->len; i++) {
         const Point *point = &g_array_index(points->all, Point, i);
 
         most = MAX(most, isfinite(point->value) ? point->value : 0);
-        most = MAX(most,
-                   isfinite(point->interval.high) ? point->interval.high : 0);
+        most = MAX(most, bands && isfinite(point->interval.high)
+                             ? point->interval.high
+                             : 0);
     }
     most = metric->percent ? 100 : most > 0 ? most : 1;
     decade = pow(10, floor(log10(most)));
@@ -238,6 +249,7 @@ draw_heat(SweepPlotWork *work, const Points *points, GError **error)
 static void
 add_extras(SweepPlotWords *words, const Points *points)
 {
+    words->period = sweep_grid_period(points->grid, 2);
     g_ptr_array_add(words->extras, g_strdup_printf("%.9g", points->low));
     g_ptr_array_add(words->extras, g_strdup_printf("%.9g", points->high));
     g_ptr_array_add(words->extras, g_strdup(points->note));

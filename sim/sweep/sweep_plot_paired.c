@@ -95,6 +95,12 @@ draw_paired(SweepPlotWork *work, const SweepTableMetric *metric, GArray *pairs,
         isinf(interval.high) ? middle : high,
         NULL};
 
+    if (metric->unfinished != NULL) {
+        g_ptr_array_add(
+            work->caption,
+            g_strdup("In this picture, never counts as the time until "
+                     "the end of the run."));
+    }
     return sweep_plot_draw(work, "paired", metric->name, metric->label,
                            arguments, error);
 }

@@ -14,19 +14,27 @@ typedef struct SweepPlotWork {
     const char *out;
     SweepTable *table, *other; /* `other` may be NULL */
     GPtrArray *files;
-    bool asked; /* the user named the metric that is being drawn */
+    GPtrArray *caption; /* lines below each picture of the current metric */
+    GString *missing;   /* says which of the named metrics have no values */
+    bool asked;         /* the user named the metric that is being drawn */
 } SweepPlotWork;
 
 /* What plots/sweep_words.gp reads: three arrays of owned texts. */
 typedef struct SweepPlotWords {
     GPtrArray *panels, *lines; /* their names */
     GPtrArray *extras;         /* see the script of the picture */
+    unsigned period;           /* sweep_grid_period() */
 } SweepPlotWords;
 
 SweepPlotWords sweep_plot_words(void);
 void sweep_plot_words_clear(SweepPlotWords *words);
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(SweepPlotWords, sweep_plot_words_clear)
 
+/* Sets the caption of @work: what @metric means, how many runs are left out,
+ * and the settings of the sweep. @valued counts the runs that have a value. */
+bool sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
+                        const SweepTableMetric *metric, uint64_t *valued,
+                        GError **error);
 /* Draws cdf-METRIC if a run has a value. */
 bool sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
                     const SweepTableMetric *metric, GError **error);

@@ -7,17 +7,12 @@
 #include "sim/checks/criterion.h"
 #include "sim/companion/companion.h"
 #include "sim/sweep/results_private.h"
+#include "sim/sweep/sweep_wait.h"
 
-#define FAILED      "failed"
-#define UNRECOVERED "unrecovered"
-/* The verdict of a run that was not stopped early. */
-#define WHOLE                                                                  \
-    "<> 'error' AND (verdict <> 'violated' OR virtual_ns ="                    \
-    "  (SELECT max(virtual_ns) FROM runs))"
+#define FAILED "failed"
 
 static bool read_variants(SweepTable *table, GError **error);
 static bool read_axes(SweepTable *table, GError **error);
-static const char *unfinished_of(const SweepTable *table, const char *name);
 static void set_label(SweepTableMetric *metric);
 static char *label_of(const char *name, double *scale);
 static bool no_metric(const SweepTable *table, const char *name,
@@ -28,10 +23,11 @@ bool
 sweep_table_runs(const SweepTable *table, unsigned variant, uint64_t *runs,
                  uint64_t *whole, GError **error)
 {
-    sqlite3_stmt *count = results_prepare(table->results,
-                                          "SELECT count(*), sum(verdict " WHOLE
-                                          ") FROM runs WHERE variant = ?",
-                                          error);
+    sqlite3_stmt *count =
+        results_prepare(table->results,
+                        "SELECT count(*), sum(verdict " SWEEP_TABLE_WHOLE
+                        ") FROM runs WHERE variant = ?",
+                        error);
 
     if (count != NULL) {
         sqlite3_bind_int64(count, 1, variant);
@@ -65,15 +61,7 @@ sweep_table_metric(const SweepTable *table, const char *name,
         metric->percent = metric->yes_or_no = true;
         return true;
     }
-    if (strcmp(name, UNRECOVERED) == 0 &&
-        results_has_column(table->results, column)) {
-        /* A check of recovery may have stopped such a run early. */
-        metric->expression =
-            g_strdup("CASE WHEN metric_" UNRECOVERED " = 1 OR (verdict " WHOLE
-                     ") THEN metric_" UNRECOVERED " END");
-        metric->label = g_strdup("Never recovered (% of seeds)");
-        metric->scale = 100;
-        metric->percent = metric->yes_or_no = true;
+    if (sweep_wait_metric(table->results, metric)) {
         return true;
     }
     if (strcmp(name, "availability") == 0 &&
@@ -95,23 +83,10 @@ sweep_table_metric(const SweepTable *table, const char *name,
     }
     if (results_has_column(table->results, column)) {
         metric->expression = results_metric_value("runs", column);
-        metric->unfinished = unfinished_of(table, long_name);
         return true;
     }
     sweep_table_metric_clear(metric);
     return no_metric(table, name, error);
-}
-
-static const char *
-unfinished_of(const SweepTable *table, const char *name)
-{
-    const char *column =
-        g_str_has_prefix(name, "failover_time_") ? "metric_failover_unfinished"
-        : strcmp(name, "recovery_ns") == 0       ? "metric_" UNRECOVERED
-                                                 : NULL;
-
-    return column != NULL && results_has_column(table->results, column) ? column
-                                                                        : NULL;
 }
 
 static void
@@ -133,10 +108,7 @@ set_label(SweepTableMetric *metric)
             return;
         }
     }
-    metric->label = label_of(strcmp(metric->name, "failover_time_max_ns") == 0
-                                 ? "longest_failover_time_ns"
-                                 : metric->name,
-                             &metric->scale);
+    metric->label = label_of(metric->name, &metric->scale);
 }
 
 /* Makes a label from the name of a metric: "Latency p99 (ms)" from
@@ -189,7 +161,9 @@ void
 sweep_table_metric_clear(SweepTableMetric *metric)
 {
     g_clear_pointer(&metric->expression, g_free);
+    g_clear_pointer(&metric->unfinished, g_free);
     g_clear_pointer(&metric->label, g_free);
+    g_clear_pointer(&metric->meaning, g_free);
 }
 
 GArray *
@@ -203,7 +177,7 @@ sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
         "  ORDER BY seed < 0, seed",
         metric->expression,
         metric->unfinished != NULL ? metric->unfinished : "0",
-        metric->yes_or_no ? "<> 'error'" : WHOLE);
+        metric->yes_or_no ? "<> 'error'" : SWEEP_TABLE_WHOLE);
     sqlite3_stmt *list = results_prepare(table->results, text, error);
 
     if (list == NULL) {
@@ -250,6 +224,8 @@ sweep_table_open(const char *path, GError **error)
     table->variants = g_array_new(FALSE, TRUE, sizeof(SweepTableVariant));
     g_array_set_clear_func(table->variants, clear_variant);
     if (!results_value(results, "scenario", &table->scenario, error) ||
+        !results_value(results, "sets", &table->sets, error) ||
+        !results_value(results, "bugs", &table->bugs, error) ||
         !read_variants(table, error) || !read_axes(table, error)) {
         sweep_table_free(table);
         return NULL;
@@ -328,5 +304,7 @@ sweep_table_free(SweepTable *table)
     results_close(table->results);
     g_free(table->folder);
     g_free(table->scenario);
+    g_free(table->sets);
+    g_free(table->bugs);
     g_free(table);
 }

@@ -8,6 +8,11 @@
 #include "sim/sweep/results.h"
 #include "sim/sweep/sweep_vary.h"
 
+/* SQL that follows "verdict": the run was not stopped early. */
+#define SWEEP_TABLE_WHOLE                                                      \
+    "<> 'error' AND (verdict <> 'violated' OR virtual_ns ="                    \
+    "  (SELECT max(virtual_ns) FROM runs))"
+
 /* One way in which seeds were run. */
 typedef struct SweepTableVariant {
     unsigned number;
@@ -20,21 +25,22 @@ typedef struct SweepTable {
     Results *results;
     char *folder; /* as it was given */
     char *scenario;
+    char *sets, *bugs;           /* of --set and --bug; may be NULL */
     GArray *variants;            /* of SweepTableVariant, by number */
     char *paths[SWEEP_AXES_MAX]; /* of each axis; NULL: none */
 } SweepTable;
 
 /* A metric with the label and unit that people see. */
 typedef struct SweepTableMetric {
-    const char *name; /* borrowed */
-    char *expression; /* of SQL */
-    /* SQL that is true if the value is only the time until the end of the run;
-     * static, or NULL. */
-    const char *unfinished;
-    char *label;    /* "Latency p99 (ms)" */
-    double scale;   /* factor from the column's unit to the label's */
-    bool percent;   /* the values are from 0 to 100 */
-    bool yes_or_no; /* each run has 0 or 100 */
+    const char *name;  /* borrowed */
+    char *expression;  /* of SQL */
+    char *unfinished;  /* SQL that is true for "never"; or NULL */
+    char *meaning;     /* sentences for a caption; or NULL */
+    const char *needs; /* what a run needs to have a value; static, or NULL */
+    char *label;       /* "Latency p99 (ms)" */
+    double scale;      /* factor from the column's unit to the label's */
+    bool percent;      /* the values are from 0 to 100 */
+    bool yes_or_no;    /* each run has 0 or 100 */
 } SweepTableMetric;
 
 /* The value of one run. */

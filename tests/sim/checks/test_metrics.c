@@ -343,7 +343,7 @@ END_TEST
  * Runs end at 5000 ms. */
 static const struct {
     const char *name, *steps;
-    uint64_t longest_ms, mean_ms, recovery_ms, unrecovered;
+    uint64_t longest_ms, mean_ms, recovery_ms, open_ms;
 } failovers[] = {
     {"first election", "L100:1 O200:1", 0, 0, 0, 0},
     {"crash", "L100:1 O200:1 X300:1 L500:2 O600:2", 301, 301, 301, 0},
@@ -365,10 +365,10 @@ static const struct {
     {"a short pause", "L100:1 O200:1 P300:1 R400:1 O500:1", 0, 0, 0, 0},
     {"a long pause", "L100:1 O200:1 P300:1 L400:2 R450:1 F460:1 O499:2", 200,
      200, 0, 0},
-    {"never", "L100:1 O200:1 X300:1 B400:0", 4700, 4700, 4700, 1},
-    {"a relapse", "L100:1 N300:0 H400:0 O500:1 B600:0", 0, 0, 4600, 1},
+    {"never", "L100:1 O200:1 X300:1 B400:0", 4700, 4700, 4700, 4700},
+    {"a relapse", "L100:1 N300:0 H400:0 O500:1 B600:0", 0, 0, 4600, 4600},
     {"no client waits", "L100:1 O200:1 X300:1", 0, 0, 0, 0},
-    {"too late to tell", "L100:1 O200:1 N300:0 B400:0 H4500:0", 0, 0, 500, 0},
+    {"too late to tell", "L100:1 O200:1 N300:0 B400:0 H4500:0", 0, 0, 500, 500},
 };
 
 static void
@@ -419,12 +419,13 @@ START_TEST(test_failover_time)
     g_autoptr(GString) totals = g_string_new(NULL);
     g_autofree char *times = g_strdup_printf(
         "failover_time_max_ns %" PRIu64 " failover_time_mean_ns %" PRIu64
-        " failover_unfinished %d ",
+        " failover_time_open_ns %" PRIu64 " ",
         failovers[_i].longest_ms * SIM_MS, failovers[_i].mean_ms * SIM_MS,
-        strcmp(failovers[_i].name, "never") == 0);
+        strcmp(failovers[_i].name, "never") == 0 ? 4700 * SIM_MS : 0);
     g_autofree char *recovery = g_strdup_printf(
-        "recovery_ns %" PRIu64 " unrecovered %" PRIu64 " ",
-        failovers[_i].recovery_ms * SIM_MS, failovers[_i].unrecovered);
+        "recovery_ns %" PRIu64 " recovery_open_ns %" PRIu64 " unrecovered %d ",
+        failovers[_i].recovery_ms * SIM_MS, failovers[_i].open_ms * SIM_MS,
+        failovers[_i].open_ms >= 1000);
     Maker maker;
 
     maker_init(&maker, observe, metrics);

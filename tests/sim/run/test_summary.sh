@@ -31,6 +31,7 @@ run 0 "$crash, {at: 3 s, kind: kill, nodes: all}"
 says '^  failovers   2, without a leader for 0\.[0-9]+ s, 1.000 s \(until the end\)$'
 stores '"failovers":\[\{"start_ns":1000000000,"end_ns":1[0-9]{9},"term":[2-9],"open":false\},'
 stores '\{"start_ns":3000000000,"end_ns":4000000000,"term":0,"open":true\}\]'
+stores '"failover_open_ns":1000000000,'
 leader=$(sed -n 's/.*fault 1: crash \(n.\).*/\1/p' stdout)
 others=$(printf 'n1\nn2\nn3\n' | grep -v "$leader" | paste -sd ,)
 
@@ -45,6 +46,21 @@ expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 \
     --out out --set 'expect={criteria: [failover-time <= 500 ms]}'
 says ' 5.674 s  a new operation succeeds'
 says '^  failover    clients waited up to 0.674 s after the loss of a leader$'
+
+# A wait that has not ended breaks a bound that it has passed, and meets none.
+kill_all='{at: 2500 ms, kind: kill, nodes: all}'
+waits() {
+    rm -rf out
+    expect "$1" "$seedbed" run "$scenarios/raft-partition.yaml" --out out \
+        --set 'duration=3 s' --set "expect={criteria: [$2]}" \
+        --set "faults={beyond_budget: true, timed: [$kill_all]}"
+}
+waits 1 'failover-time <= 400 ms'
+for criterion in 'failover-time <= 2 s' 'failover_time_mean_ns <= 2 s' \
+    'recovery_ns <= 2 s' 'unrecovered <= 0'; do
+    waits 2 "$criterion"
+    says 'not judged, clients still wait at the end of the run'
+done
 
 # A paused node does not lead, and is not elected again when it continues.
 run 1 '{at: 1 s, kind: pause, nodes: all, for: 20 ms}' \

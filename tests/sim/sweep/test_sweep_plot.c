@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/report/plot.h"
+#include "sim/sweep/sweep_grid.h"
 #include "sim/sweep/sweep_plot.h"
 #include "sim/sweep/sweep_table.h"
 
@@ -165,9 +166,9 @@ START_TEST(two_axes)
     check_csv(
         "two", "heat-latency_p50_ns.csv",
         "column,row,x,y,runs,value,low_95,high_95,left_out,panel,panel_name\n"
-        "0,0,\"'3'\",\"it's, '1%'\",3,2,-inf,inf,0,1,\"\"\n"
-        "0,1,\"'3'\",\"2%\",3,4,-inf,inf,0,1,\"\"\n"
-        "1,0,\"5\",\"it's, '1%'\",3,6,-inf,inf,0,1,\"\"\n"
+        "0,0,\"'3'\",\"it's, '1%'\",3,2,0,inf,0,1,\"\"\n"
+        "0,1,\"'3'\",\"2%\",3,4,0,inf,0,1,\"\"\n"
+        "1,0,\"5\",\"it's, '1%'\",3,6,0,inf,0,1,\"\"\n"
         "1,1,\"5\",\"2%\",0,,,,3,1,\"\"\n");
     check_csv(
         "two", "heat-failed.csv",
@@ -186,7 +187,8 @@ static void
 make_three_keys(void)
 {
     static const char *const names[] = {"failover_time_max_ns",
-                                        "failover_unfinished", "unrecovered"};
+                                        "failover_time_open_ns", "unrecovered",
+                                        "recovery_ns"};
     g_autofree ResultsRow *row = g_new0(ResultsRow, 1);
     Results *results = make("three");
 
@@ -202,16 +204,17 @@ make_three_keys(void)
         ck_assert(results_begin(results, NULL));
         for (uint64_t seed = 1; seed <= 3; seed++) {
             bool never = i == 7 && seed > 1, stopped = never && seed == 3;
+            uint64_t time = never ? SIM_S : (10 * (i + 1) + seed) * SIM_MS;
+            const uint64_t values[] = {time, never ? time : 0, never, time};
 
             row->seed = seed;
             row->variant = i + 1;
             row->virtual_ns = stopped ? 5 : 10;
             row->verdict = stopped ? RESULTS_VIOLATED : RESULTS_PASS;
-            row->metric_count = 3;
-            for (unsigned j = 0; j < 3; j++) {
+            row->metric_count = 4;
+            for (unsigned j = 0; j < 4; j++) {
                 g_strlcpy(row->metrics[j].name, names[j], 32);
-                row->metrics[j].value =
-                    j == 0 ? (10 * (i + 1) + seed) * 1000000 : never;
+                row->metrics[j].value = values[j];
             }
             ck_assert(results_add(results, row, NULL));
         }
@@ -244,23 +247,23 @@ START_TEST(three_keys)
               "line,place,x,name,runs,value,low_95,high_95,left_out,panel,"
               "panel_name\n"
               "1,17.8,\"18 ms\",\"faults.timed.0.for=2 "
-              "s\",3,52,-inf,inf,0,1,\"n=3\"\n"
+              "s\",3,52,0,inf,0,1,\"n=3\"\n"
               "1,104.2,\"104 ms\",\"faults.timed.0.for=2 "
-              "s\",3,12,-inf,inf,0,1,\"n=3\"\n"
+              "s\",3,12,0,inf,0,1,\"n=3\"\n"
               "2,17.8,\"18 ms\",\"faults.timed.0.for=500 "
-              "ms\",3,72,-inf,inf,0,1,\"n=3\"\n"
+              "ms\",3,72,0,inf,0,1,\"n=3\"\n"
               "2,104.2,\"104 ms\",\"faults.timed.0.for=500 "
-              "ms\",3,32,-inf,inf,0,1,\"n=3\"\n"
+              "ms\",3,32,0,inf,0,1,\"n=3\"\n"
               "1,17.8,\"18 ms\",\"faults.timed.0.for=2 "
-              "s\",3,62,-inf,inf,0,2,\"n=5\"\n"
+              "s\",3,62,0,inf,0,2,\"n=5\"\n"
               "1,104.2,\"104 ms\",\"faults.timed.0.for=2 "
-              "s\",3,22,-inf,inf,0,2,\"n=5\"\n"
+              "s\",3,22,0,inf,0,2,\"n=5\"\n"
               "2,17.8,\"18 ms\",\"faults.timed.0.for=500 "
-              "ms\",2,inf,-inf,inf,1,2,\"n=5\"\n"
+              "ms\",2,inf,0,inf,1,2,\"n=5\"\n"
               "2,104.2,\"104 ms\",\"faults.timed.0.for=500 "
-              "ms\",3,42,-inf,inf,0,2,\"n=5\"\n");
+              "ms\",3,42,0,inf,0,2,\"n=5\"\n");
     check_has("heat-failover_time_max_ns.csv",
-              "1,1,\"18 ms\",\"500 ms\",3,72,-inf,inf,0,1,\"n=3\"\n");
+              "1,1,\"18 ms\",\"500 ms\",3,72,0,inf,0,1,\"n=3\"\n");
     check_has("heat-failover_time_max_ns.svg", ">never*<");
     check_has("cdf-failover_time_max_ns.csv",
               ",81,0.500000,0.000000,1.000000,4,\"faults.timed.0.for=500 ms, "
@@ -270,6 +273,123 @@ START_TEST(three_keys)
                                       "ms [Frankfurt, London]\",3,66.6666667,");
     /* No share is above 67 %. */
     check_has("heat-failed.svg", "100<");
+}
+END_TEST
+
+/* Makes a sweep with one run for each variant. */
+static void
+make_waits(const uint64_t (*times_ms)[2], unsigned count)
+{
+    static const char *const names[][2] = {
+        {"failover_max_ns", "failover_open_ns"},
+        {"failover_time_max_ns", "failover_time_open_ns"},
+        {"recovery_ns", "recovery_open_ns"}};
+    g_autofree ResultsRow *row = g_new0(ResultsRow, 1);
+    Results *results = make("three");
+
+    ck_assert(results_set_value(results, "sets", "duration=15s", NULL));
+    for (unsigned i = 0; i < count; i++) {
+        g_autofree char *set = g_strdup_printf("n=%u", i + 1);
+
+        variant(results, i + 1, 'A', set, "m=1");
+        row->variant = i + 1;
+        row->verdict = RESULTS_PASS;
+        row->metric_count = 7;
+        for (unsigned j = 0; j < 6; j++) {
+            g_strlcpy(row->metrics[j].name, names[j / 2][j % 2], 32);
+            row->metrics[j].value = times_ms[i][j % 2] * SIM_MS;
+        }
+        g_strlcpy(row->metrics[6].name, "unrecovered", 32);
+        row->metrics[6].value = times_ms[i][1] >= 1000;
+        ck_assert(results_begin(results, NULL));
+        ck_assert(results_add(results, row, NULL));
+        ck_assert(results_commit(results, NULL));
+    }
+    results_close(results);
+}
+
+/* All metrics of a wait agree on what has a value, and on what is never. */
+START_TEST(waits)
+{
+    /* The longest wait and the open one: none, ended, too short, never. */
+    static const uint64_t times_ms[][2] = {
+        {0, 0}, {30, 0}, {999, 999}, {1000, 1000}, {900, 0}};
+    static const char *const names[] = {"failover_max_ns",
+                                        "failover_time_max_ns", "recovery_ns",
+                                        "unrecovered"};
+    bool share = _i == 3;
+    char *metrics[] = {(char *)names[_i], NULL};
+    g_autofree char *path = under("three");
+    g_autofree char *csv = g_strdup_printf("line-%s.csv", names[_i]);
+    g_autofree char *line = g_strdup_printf("line-%s.svg", names[_i]);
+    g_autofree char *cdf = g_strdup_printf("cdf-%s.svg", names[_i]);
+    SweepPlotOptions options = {.folder = path, .metrics = metrics};
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
+
+    make_waits(times_ms, G_N_ELEMENTS(times_ms));
+    ck_assert(sweep_plot(&options, files, NULL));
+    check_has(csv, "\"1\",\"m=1\",0,,,,1,");
+    check_has(csv, share ? "\"2\",\"m=1\",1,0," : "\"2\",\"m=1\",1,30,0,inf,");
+    check_has(csv, "\"3\",\"m=1\",0,,,,1,");
+    check_has(csv, share ? "\"4\",\"m=1\",1,100," : "\"4\",\"m=1\",1,inf,");
+    check_has(line, "Left out: 2 of 5 runs without a value. A value needs ");
+    check_has(line, "Settings: duration=15s");
+    check_has(line, share ? "stalled again" : ">never<");
+    check_has(cdf, share ? "Not recovered: " : "(ms), logarithmic");
+}
+END_TEST
+
+START_TEST(nothing_to_wait_for)
+{
+    static const uint64_t times_ms[][2] = {{0, 0}};
+    char *metrics[] = {(char *)"failover-time", (char *)"events", NULL};
+    g_autofree char *path = under("three");
+    SweepPlotOptions options = {.folder = path, .metrics = metrics};
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GError) error = NULL;
+
+    make_waits(times_ms, 1);
+    ck_assert(!sweep_plot(&options, files, &error));
+    ck_assert_str_eq(
+        error->message,
+        "--metric failover-time: no complete run has a value; it "
+        "needs clients, and the loss of a leader that served them");
+    ck_assert_str_eq(files->pdata[0], "cdf-events.svg");
+}
+END_TEST
+
+/* The columns of panels follow a key. The intervals do
+ * not widen the scale of a heat map. */
+START_TEST(layout)
+{
+    Results *results = make("three");
+    g_autofree char *path = under("three");
+    g_autoptr(SweepGrid) grid = NULL;
+    g_autoptr(SweepGrid) turned = NULL;
+    SweepTable *table;
+
+    for (unsigned i = 0; i < 12; i++) {
+        g_autofree char *name =
+            g_strdup_printf("a=%u b=%u c=%u", i / 6, i / 2 % 3, i % 2);
+        g_auto(GStrv) sets = g_strsplit(name, " ", 0);
+
+        ck_assert(results_add_variant(results, i + 1, 'A', name,
+                                      (const char *const *)sets, NULL));
+        for (uint64_t seed = 1; seed <= (i == 0 ? 6 : 1); seed++) {
+            run(results, i + 1, seed, (seed < 6 ? 77 : 3000) * SIM_MS, false);
+        }
+    }
+    results_close(results);
+    g_free(plot("three", NULL));
+    check_has("line-latency_p50_ns.svg", "3000<");
+    check_has("heat-latency_p50_ns.svg", ">80<");
+    table = sweep_table_open(path, NULL);
+    grid = sweep_grid_new(table, NULL, NULL, NULL);
+    turned = sweep_grid_new(table, NULL, (const char *[]){"c", NULL}, NULL);
+    ck_assert_uint_eq(sweep_grid_period(grid, 1), 2);
+    ck_assert_uint_eq(sweep_grid_period(grid, 2), 0);
+    ck_assert_uint_eq(sweep_grid_period(turned, 1), 3);
+    sweep_table_free(table);
 }
 END_TEST
 
@@ -421,6 +541,9 @@ main(void)
     tcase_add_test(cases, distribution);
     tcase_add_test(cases, two_axes);
     tcase_add_test(cases, three_keys);
+    tcase_add_loop_test(cases, waits, 0, 4);
+    tcase_add_test(cases, nothing_to_wait_for);
+    tcase_add_test(cases, layout);
     tcase_add_test(cases, options_of_keys);
     tcase_add_test(cases, two_sweeps);
     tcase_add_test(cases, two_builds);
