@@ -9,6 +9,7 @@
 #include "sim/sweep/sweep_plot.h"
 
 static bool is_sweep(const char *path);
+static const char *sweep_option(const SweepPlotOptions *options);
 static bool read_quantile(const char *text, SweepPlotOptions *options);
 static bool read_scale(const char *text, SweepPlotOptions *options);
 static bool plot(const SweepPlotOptions *options, bool sweep, gboolean quiet,
@@ -60,13 +61,17 @@ cmd_plot(int argc, char **argv)
     options.other = operands[1];
     if (is_sweep(operands[0]) || operands[1] != NULL) {
         good = plot(&options, true, quiet, &error);
-    } else if (options.metrics != NULL || options.out != NULL ||
-               options.by != NULL || quantile != NULL) {
-        command_complain("plot", "%s: found %s, expected a sweep folder",
-                         options.metrics != NULL || options.out != NULL
-                             ? "--metric and --out"
-                             : "--by and --quantile",
+    } else if (!g_file_test(operands[0], G_FILE_TEST_EXISTS) &&
+               sweep_option(&options) != NULL) {
+        command_complain("plot",
+                         "%s: found no such folder, expected a sweep folder",
                          operands[0]);
+        return RUN_BAD_ARGUMENTS;
+    } else if (sweep_option(&options) != NULL) {
+        command_complain("plot",
+                         "%s: found no " RESULTS_FILE
+                         " in %s, expected a sweep folder",
+                         sweep_option(&options), operands[0]);
         return RUN_BAD_ARGUMENTS;
     } else {
         good = plot(&options, false, quiet, &error);
@@ -146,6 +151,17 @@ is_sweep(const char *path)
     g_autofree char *results = g_build_filename(path, RESULTS_FILE, NULL);
 
     return g_file_test(results, G_FILE_TEST_EXISTS);
+}
+
+/* Returns the first option that was given and needs a sweep, or NULL. */
+static const char *
+sweep_option(const SweepPlotOptions *options)
+{
+    return options->metrics != NULL ? "--metric"
+           : options->out != NULL   ? "--out"
+           : options->by != NULL    ? "--by"
+           : options->quantile > 0  ? "--quantile"
+                                    : NULL;
 }
 
 static bool

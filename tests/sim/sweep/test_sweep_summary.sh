@@ -36,3 +36,8 @@ for wrong in --by=nodes --quantile=100 --quantile=x --scale=0..9 \
     # shellcheck disable=SC2086
     expect 254 "$seedbed" plot varied $wrong
 done
+expect 254 "$seedbed" plot missing -m events
+complains 'seedbed plot: missing: found no such folder, expected a sweep folder'
+expect 254 "$seedbed" plot . --quantile 90
+complains "seedbed plot: --quantile: found no results.sqlite in ., expected a \
+sweep folder"
