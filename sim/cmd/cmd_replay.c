@@ -363,13 +363,14 @@ say_end(const Replay *replay)
     }
     digest_text(result->digest, digest);
     run_files_print(replay->out, &replay->options, replay->folder->path);
-    fprintf(replay->out,
-            "the same%s: %s, %" PRIu64 " event%s, %u of %u checkpoints alike, "
-            "digest %s\n",
+    fprintf(replay->out, "the same%s: %s, %" PRIu64 " event%s, ",
             replay->cut ? " so far" : "", words[result->verdict],
-            result->events, result->events == 1 ? "" : "s",
-            result->checkpoints_alike, replay->folder->checkpoints->len,
-            digest);
+            result->events, result->events == 1 ? "" : "s");
+    if (replay->folder->checkpoints->len > 0) {
+        fprintf(replay->out, "%u of %u checkpoints alike, ",
+                result->checkpoints_alike, replay->folder->checkpoints->len);
+    }
+    fprintf(replay->out, "digest %s\n", digest);
 }
 
 static void

@@ -59,12 +59,13 @@ retest_print(FILE *stream, const GArray *plans, const RetestOptions *options)
     count(plans, counts);
     fprintf(stream,
             "%s  %u old plan%s, up to %" PRIu64 " seed%s each: %u passed, %u "
-            "violated, %u unknown, %u errors\n",
+            "violated, %u unknown, %u error%s\n",
             status < 3 ? words[status] : "ERROR", plans->len,
             plans->len == 1 ? "" : "s", options->seeds,
             options->seeds == 1 ? "" : "s", counts[RETEST_PASSES],
             counts[RETEST_FAILS] + counts[RETEST_DIFFERS],
-            counts[RETEST_UNKNOWN], counts[RETEST_ERROR]);
+            counts[RETEST_UNKNOWN], counts[RETEST_ERROR],
+            counts[RETEST_ERROR] == 1 ? "" : "s");
     for (unsigned i = 0; i < plans->len; i++) {
         print_plan(stream, &g_array_index(plans, RetestPlan, i), options);
     }

@@ -5,13 +5,27 @@
   'use strict';
   document.documentElement.classList.add('script');
 
+  // The folder may have been copied or moved since the page was written.
+  var here = /^(.+)\/report\.html$/.exec(location.pathname);
+  var command = document.getElementById('command');
+  var verb = /^((?:'[^']*'|\\'|[^ '])+ replay )/.exec(command.textContent);
+  if (location.protocol === 'file:' && here && verb) {
+    try {
+      var folder = decodeURIComponent(here[1]);
+      command.textContent = verb[1] + (/^[\w=.\/,:+@%-]+$/.test(folder) ?
+        folder : "'" + folder.replace(/'/g, "'\\''") + "'");
+    } catch (error) {
+      // The name is not UTF-8, so the written command stays.
+    }
+  }
+
   var copy = document.getElementById('copy');
   copy.addEventListener('click', function () {
-    var text = document.getElementById('command').textContent;
+    var text = command.textContent;
     var done = function () { copy.textContent = 'Copied'; };
     var select = function () {
       var range = document.createRange();
-      range.selectNodeContents(document.getElementById('command'));
+      range.selectNodeContents(command);
       getSelection().removeAllRanges();
       getSelection().addRange(range);
       if (document.execCommand('copy')) { done(); }

@@ -93,9 +93,10 @@ print_head(FILE *stream, const SweepSummary *summary)
     }
     fprintf(stream,
             ": %" PRIu64 " passed, %" PRIu64 " violated, %" PRIu64
-            " unknown, %" PRIu64 " errors\n\n",
+            " unknown, %" PRIu64 " error%s\n\n",
             summary->counts[RESULTS_PASS], summary->counts[RESULTS_VIOLATED],
-            summary->counts[RESULTS_UNKNOWN], summary->counts[RESULTS_ERROR]);
+            summary->counts[RESULTS_UNKNOWN], summary->counts[RESULTS_ERROR],
+            summary->counts[RESULTS_ERROR] == 1 ? "" : "s");
     if (sweep_summary_runs(summary) == 0 && !summary->outcome.interrupted &&
         summary->outcome.merge == NULL) {
         const SweepOptions *options = summary->options;

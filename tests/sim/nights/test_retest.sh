@@ -54,7 +54,7 @@ expect 1 "$seedbed" retest slow
 mkdir slow/broken
 echo '{' >slow/broken/run.json
 expect 1 "$seedbed" retest slow
-says '1 violated, 0 unknown, 1 errors$'
+says '1 violated, 0 unknown, 1 error$'
 
 expect 254 "$seedbed" retest old/passed
 complains "seedbed retest: old/passed: found no failed run, expected run folders \

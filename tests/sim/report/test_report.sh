@@ -111,6 +111,20 @@ sed -n 's/.*id="command">\([^<]*\)<.*/\1/p' "$folder/a run/report.html" |
 (cd / && sh "$folder/command") >"$folder/out" || [ $? -eq 1 ] ||
     fail "not from elsewhere: $(cat "$folder/command" "$folder/out")"
 has "$folder/out" 'the same: VIOLATED'
+# The script of the page takes the folder from its own address.
+if command -v node >/dev/null; then
+    node -e 'var code = {textContent: "/a/seedbed replay /old",
+            addEventListener: function () {}};
+        location = {protocol: "file:", pathname: "/new%20one/report.html"};
+        addEventListener = function () {};
+        document = {documentElement: {classList: new Set()},
+            getElementById: function () { return code; },
+            querySelectorAll: function () { return []; }};
+        process.on("exit", function () { console.log(code.textContent); });
+        eval(require("fs").readFileSync(process.argv[1], "utf8"));
+    ' "$source/sim/report/report.js" >"$folder/out" 2>&1 || :
+    has "$folder/out" "/a/seedbed replay '/new one'"
+fi
 gap=$(sed -n 's/^ *\.\.\. \([0-9]*\) more \.\.\.$/\1/p' "$folder/summary" | head -n 1)
 [ "${gap:-0}" -gt 0 ] || fail "the story is too short for this test"
 judge "$folder/a run/report.html"
