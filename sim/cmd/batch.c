@@ -4,9 +4,11 @@
 #include "sim/cmd/batch.h"
 
 #include <errno.h>
+#include <fcntl.h>
 #include <glib/gstdio.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/cmd/command.h"
 #include "sim/sweep/merge_part.h"
@@ -24,8 +26,12 @@ static MergePart *earlier_part(const Batch *batch);
 static int check_sweep(const Batch *batch, GError **error);
 static int dry_run(const Batch *batch, char *folder);
 static int test_only(const Batch *batch, GError **error);
-static bool make_folder(const Batch *batch, GError **error);
-static int submit_both(Batch *batch, GError **error);
+static int submit_locked(Batch *batch, GError **error);
+static int lock_folder(const Batch *batch, GError **error);
+static bool set_aside(const Batch *batch, int *lock, GError **error);
+static bool queue_parts(const Batch *batch, GHashTable *before, GError **error);
+static void restore_part(gpointer path, gpointer state, gpointer unused);
+static int submit_both(Batch *batch, bool *submitted, GError **error);
 static char *submit(GPtrArray *options, const char *folder, const char *name,
                     char *script, int *status, GError **error);
 static int print_report(const Batch *batch, int status, GError **error);
@@ -42,8 +48,7 @@ batch_submit(Batch *batch)
     } else if (status == 0 && batch->test_only) {
         status = test_only(batch, &error);
     } else if (status == 0) {
-        status = make_folder(batch, &error) ? submit_both(batch, &error)
-                                            : RUN_BAD_ARGUMENTS;
+        status = submit_locked(batch, &error);
     }
     if (error != NULL) {
         command_complain(VERB, "%s", error->message);
@@ -170,40 +175,133 @@ test_only(const Batch *batch, GError **error)
     return job != NULL ? 0 : RUN_BAD_ARGUMENTS;
 }
 
-/* The file of the lock marks the folder as that of a sweep. */
-static bool
-make_folder(const Batch *batch, GError **error)
+/* Checks the folder again under the lock, because another process may have
+ * submitted jobs since. */
+static int
+submit_locked(Batch *batch, GError **error)
+{
+    g_autofree char *report = g_build_filename(batch->out, "report.txt", NULL);
+    g_autoptr(GHashTable) before =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    int lock = lock_folder(batch, error), status = RUN_BAD_ARGUMENTS;
+    bool submitted = false;
+
+    if (lock >= 0 && check_folder(batch, error) &&
+        (!batch->restart || !has_sweep(batch) ||
+         set_aside(batch, &lock, error)) &&
+        queue_parts(batch, before, error)) {
+        (void)g_remove(report);
+        status = submit_both(batch, &submitted, error);
+    }
+    if (!submitted) {
+        g_hash_table_foreach(before, restore_part, NULL);
+    }
+    if (lock >= 0) {
+        close(lock);
+    }
+    return status;
+}
+
+/* Makes the folder. Returns a file that holds its lock, or -1. The lock of a
+ * sweep only marks the folder here, because the merge job needs that one. */
+static int
+lock_folder(const Batch *batch, GError **error)
 {
     g_autofree char *scripts = scripts_folder(batch);
     g_autofree char *out = g_path_get_dirname(scripts);
-    g_autofree char *report = g_build_filename(out, "report.txt", NULL);
-    ResultsOwner *owner;
+    g_autofree char *path = g_build_filename(scripts, "submit.lock", NULL);
+    struct flock whole = {.l_type = F_WRLCK, .l_whence = SEEK_SET};
+    ResultsOwner *owner = results_owner_new(out, error);
+    int file;
 
-    if (batch->restart && has_sweep(batch)) {
-        g_autofree char *kept = whole_dir_number(out, out);
-
-        if (kept == NULL) {
-            g_set_error(error, BATCH_ERROR, 0, "%s: cannot rename it: %s",
-                        batch->out, g_strerror(errno));
-            return false;
-        }
-        command_complain(VERB, "the earlier sweep is kept as %s", kept);
-    }
-    owner = results_owner_new(out, error);
     if (owner == NULL) {
-        return false;
+        return -1;
     }
     results_owner_free(owner);
-    /* If one of these fails, the script or the report cannot be written, which
-     * is reported. */
     (void)g_mkdir(scripts, 0777);
-    (void)g_remove(report);
-    return true;
+    file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
+    if (file >= 0 && fcntl(file, F_SETLK, &whole) == 0) {
+        return file;
+    }
+    if (file >= 0 && (errno == EAGAIN || errno == EACCES)) {
+        g_set_error(error, BATCH_ERROR, 0,
+                    "%s: found another seedbed sbatch that works on it; use "
+                    "--out DIR for another folder",
+                    batch->out);
+    } else {
+        g_set_error(error, BATCH_ERROR, 0, "%s: cannot lock: %s", path,
+                    g_strerror(errno));
+    }
+    if (file >= 0) {
+        close(file);
+    }
+    return -1;
+}
+
+/* Renames the folder, and replaces *@lock with that of a new one. */
+static bool
+set_aside(const Batch *batch, int *lock, GError **error)
+{
+    g_autofree char *out = g_canonicalize_filename(batch->out, NULL);
+    g_autofree char *kept = whole_dir_number(out, out);
+    int old = *lock;
+
+    if (kept == NULL) {
+        g_set_error(error, BATCH_ERROR, 0, "%s: cannot rename it: %s",
+                    batch->out, g_strerror(errno));
+        return false;
+    }
+    command_complain(VERB, "the earlier sweep is kept as %s", kept);
+    *lock = lock_folder(batch, error);
+    close(old);
+    return *lock >= 0;
+}
+
+/* Marks the earlier parts until their tasks begin. Otherwise the merge would
+ * take the old result of a task that never starts for the new one. Notes the
+ * earlier state of each database in @before. */
+static bool
+queue_parts(const Batch *batch, GHashTable *before, GError **error)
+{
+    g_autofree char *parts = g_build_filename(batch->out, "parts", NULL);
+    g_autoptr(GDir) names = g_dir_open(parts, 0, NULL);
+    const char *name;
+    bool good = true;
+
+    while (good && names != NULL && (name = g_dir_read_name(names)) != NULL) {
+        g_autofree char *path =
+            g_build_filename(parts, name, RESULTS_FILE, NULL);
+        Results *results = results_open(path, false, NULL);
+        char *state = NULL;
+
+        /* The merge reports a part that cannot be read. */
+        if (results != NULL &&
+            results_value(results, "shard_finished", &state, NULL) &&
+            state != NULL) {
+            g_hash_table_insert(before, g_strdup(path), state);
+            good = results_set_value(results, "shard_finished",
+                                     MERGE_PART_QUEUED, error);
+        }
+        results_close(results);
+    }
+    return good;
+}
+
+static void
+restore_part(gpointer path, gpointer state, gpointer unused)
+{
+    Results *results = results_open(path, false, NULL);
+
+    (void)unused;
+    if (results != NULL) {
+        (void)results_set_value(results, "shard_finished", state, NULL);
+    }
+    results_close(results);
 }
 
 /* The merge waits for the end of all tasks, whether they succeed or not. */
 static int
-submit_both(Batch *batch, GError **error)
+submit_both(Batch *batch, bool *submitted, GError **error)
 {
     g_autofree char *folder = scripts_folder(batch);
     g_autofree char *array = NULL, *merge = NULL;
@@ -235,6 +333,7 @@ submit_both(Batch *batch, GError **error)
                        "the sweep is cancelled, as it cannot be merged: ");
         return RUN_BAD_ARGUMENTS;
     }
+    *submitted = true;
     if (batch->parsable) {
         puts(merge);
     } else if (!batch->wait) {
@@ -297,6 +396,7 @@ batch_clear(Batch *batch)
 {
     g_free(batch->out);
     g_free(batch->name);
+    g_free(batch->junit);
     g_free(batch->command);
     g_ptr_array_unref(batch->sweep_words);
     g_ptr_array_unref(batch->merge_words);

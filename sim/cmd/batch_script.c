@@ -4,9 +4,13 @@
 #include <inttypes.h>
 
 #include "sim/cmd/batch.h"
+#include "sim/sweep/results.h"
 #include "sim/util/arguments.h"
 #include "sim/util/shell_word.h"
 
+#define NO_TASK "no task of the array has run; see the logs of the jobs"
+
+static void end_without_parts(GString *script, const Batch *batch);
 static GString *begin(const Batch *batch, const char *name_end);
 static void end_head(GString *script, const Batch *batch);
 static void assign(GString *script, const char *name, const char *value);
@@ -49,9 +53,10 @@ batch_script_merge(const Batch *batch)
 
     end_head(script, batch);
     assign(script, "hint", hint);
+    g_string_append(script, "report=$out/report.txt\n");
+    end_without_parts(script, batch);
     g_string_append_printf(
         script,
-        "report=$out/report.txt\n"
         "\"$seedbed\" merge \"$out\" \"$out\"/parts/* %s >\"$report\"%s\n"
         "status=$?\n"
         "if [ $status != 254 ] &&\n"
@@ -63,6 +68,39 @@ batch_script_merge(const Batch *batch)
         words, batch->json ? "" : " 2>&1",
         batch->json ? ">&2" : ">>\"$report\"");
     return g_string_free(script, FALSE);
+}
+
+/* If no task has begun its sweep, `seedbed merge` has nothing to read. */
+static void
+end_without_parts(GString *script, const Batch *batch)
+{
+    g_string_append(script, "if ! ls \"$out\"/parts/*/" RESULTS_FILE
+                            " >/dev/null 2>&1; "
+                            "then\n");
+    g_string_append(
+        script,
+        batch->json
+            ? "    echo '{\"verdict\" : \"unknown\", \"runs_done\" : 0,' \\\n"
+              "        '\"merge\" : {\"complete\" : false, \"parts\" : []}}' "
+              ">\"$report\"\n"
+              "    printf '%s\\n' '" NO_TASK "' \"$hint\" >&2\n"
+            : "    printf '%s\\n' 'UNKNOWN  " NO_TASK "' \"$hint\" "
+              ">\"$report\"\n");
+    if (batch->junit != NULL) {
+        g_string_append(script, "    cat >");
+        shell_word(script, batch->junit);
+        g_string_append_printf(
+            script,
+            " <<END\n<testsuites>\n"
+            "<testsuite name=\"%s\" tests=\"1\" failures=\"0\" errors=\"1\" "
+            "skipped=\"0\">\n"
+            "<testcase classname=\"%s\" name=\"whole sweep\">\n"
+            "<error type=\"sweep\" message=\"" NO_TASK "\">" NO_TASK
+            "</error>\n"
+            "</testcase>\n</testsuite>\n</testsuites>\nEND\n",
+            batch->name, batch->name);
+    }
+    g_string_append(script, "    cat \"$report\"\n    exit 2\nfi\n");
 }
 
 static GString *

@@ -48,6 +48,9 @@ merge(SweepOutput *output, const char *into, char *const *folders)
     }
     if (error != NULL) {
         command_complain(VERB, "%s", error->message);
+        if (g_error_matches(error, RESULTS_ERROR_DOMAIN, RESULTS_ERROR_DISK)) {
+            status = RUN_INTERNAL;
+        }
     }
     return status != 0 ? status
                        : sweep_output_write(output, &merged->whole->options,

@@ -247,7 +247,7 @@ read_merge(Batch *batch)
                          since, batch->out);
         return false;
     }
-    g_free(move_option(words, batch->merge_words, "junit"));
+    batch->junit = move_option(words, batch->merge_words, "junit");
     g_free(move_option(words, batch->merge_words, "csv"));
     batch->json = arguments_take_flag(words, "--json");
     if (batch->json) {

@@ -2,14 +2,20 @@
 /* The files are checked first, so that a wrong path does not cost a night. */
 #include "sim/cmd/sweep_output.h"
 
+#include <limits.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "sim/cmd/command.h"
+#include "sim/sweep/results_owner.h"
 #include "sim/sweep/sweep_export.h"
 #include "sim/util/whole_file.h"
 
 static bool is_writable(const char *verb, const char *option, const char *path);
+static bool is_of_sweep(const char *path);
+static bool are_distinct(const SweepOutput *output);
+static char *real_name(const char *path);
 static bool write_files(const SweepOutput *output, const SweepSummary *summary,
                         const char *json, GError **error);
 
@@ -40,7 +46,8 @@ sweep_output_prepare(SweepOutput *output, const char *scenario)
     g_autoptr(GError) error = NULL;
 
     if (!is_writable(output->verb, "--junit", output->junit) ||
-        !is_writable(output->verb, "--csv", output->csv)) {
+        !is_writable(output->verb, "--csv", output->csv) ||
+        !are_distinct(output)) {
         return false;
     }
     if (output->since == NULL) {
@@ -69,7 +76,68 @@ is_writable(const char *verb, const char *option, const char *path)
                          option, path);
         return false;
     }
+    if (is_of_sweep(path)) {
+        command_complain(verb,
+                         "%s: found '%s', which is a file of a sweep; expected "
+                         "another name",
+                         option, path);
+        return false;
+    }
     return true;
+}
+
+/* SQLite has further files whose names begin with that of the database. */
+static bool
+is_of_sweep(const char *path)
+{
+    g_autofree char *real = real_name(path);
+    g_autofree char *name = g_path_get_basename(real);
+    g_autofree char *folder = g_path_get_dirname(real);
+    g_autofree char *results = g_build_filename(folder, RESULTS_FILE, NULL);
+
+    return strcmp(name, RESULTS_FILE) == 0 ||
+           g_str_has_prefix(name, RESULTS_FILE "-") ||
+           strcmp(name, RESULTS_OWNER_FILE) == 0 ||
+           (strcmp(name, "summary.json") == 0 &&
+            g_file_test(results, G_FILE_TEST_EXISTS));
+}
+
+/* Both may go to the same device or pipe. */
+static bool
+are_distinct(const SweepOutput *output)
+{
+    g_autofree char *junit = NULL, *csv = NULL;
+
+    if (output->junit == NULL || output->csv == NULL ||
+        (g_file_test(output->csv, G_FILE_TEST_EXISTS) &&
+         !g_file_test(output->csv, G_FILE_TEST_IS_REGULAR))) {
+        return true;
+    }
+    junit = real_name(output->junit);
+    csv = real_name(output->csv);
+    if (strcmp(junit, csv) == 0) {
+        command_complain(output->verb,
+                         "--junit and --csv: found '%s' twice, expected two "
+                         "files",
+                         output->csv);
+        return false;
+    }
+    return true;
+}
+
+/* Resolves the links in @path. Its file need not exist. */
+static char *
+real_name(const char *path)
+{
+    g_autofree char *folder = g_path_get_dirname(path);
+    g_autofree char *name = g_path_get_basename(path);
+    char real[PATH_MAX];
+
+    if (realpath(path, real) != NULL) {
+        return g_strdup(real);
+    }
+    return g_build_filename(realpath(folder, real) != NULL ? real : folder,
+                            name, NULL);
 }
 
 int

@@ -28,9 +28,15 @@ merge_new(const char *into, char *const *folders, GError **error)
 
     merge->parts = g_ptr_array_new_with_free_func(merge_part_free);
     merge->left_out = g_ptr_array_new_with_free_func(g_free);
+    merge->damaged = g_ptr_array_new_with_free_func(g_free);
     merge->builds = g_ptr_array_new_with_free_func(g_free);
     merge->gaps = g_array_new(FALSE, FALSE, sizeof(MergeRange));
     merge->missing_shards = g_array_new(FALSE, FALSE, sizeof(unsigned));
+    if (into[0] == '\0') {
+        g_set_error(error, RESULTS_ERROR_DOMAIN, 0,
+                    "found an empty name, expected a folder to merge into");
+        return NULL;
+    }
     if (sweep_folder_is_strange(into)) {
         g_set_error(error, RESULTS_ERROR_DOMAIN, 0,
                     "%s: found a folder with other files, expected a new one, "
@@ -235,6 +241,7 @@ merge_free(Merge *merge)
     }
     g_ptr_array_unref(merge->parts);
     g_ptr_array_unref(merge->left_out);
+    g_ptr_array_unref(merge->damaged);
     g_ptr_array_unref(merge->builds);
     g_array_unref(merge->gaps);
     g_array_unref(merge->missing_shards);

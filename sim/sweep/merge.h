@@ -24,6 +24,7 @@ typedef struct MergeRange {
 struct Merge {
     GPtrArray *parts;    /* of MergePart */
     GPtrArray *left_out; /* a line for each folder that cannot be read */
+    GPtrArray *damaged;  /* a line for each run folder that is not used */
     GPtrArray *builds;   /* the different values of MergePart.build */
     uint64_t overlap;    /* runs that several of the given parts have */
     /* Runs that count more than once in the sums of rates, facts and criteria.

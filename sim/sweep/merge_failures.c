@@ -9,10 +9,12 @@
 #include "sim/report/report.h"
 #include "sim/run/capsule.h"
 #include "sim/sweep/merge_private.h"
+#include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_dir.h"
 #include "sim/util/whole_file.h"
 
+static const char *broken_file(const char *folder);
 static bool replace_folder(const char *from, const char *to, GError **error);
 static bool rename_runs(const char *copy, const char *name, GError **error);
 static bool rename_run(const char *copy, const char *name, GError **error);
@@ -23,8 +25,7 @@ static bool fail(const char *path, GError **error);
 
 /* If the target already has the best run, its folder stays as it is. */
 bool
-merge_failures(const Merge *merge, Results *all, const char *into,
-               GError **error)
+merge_failures(Merge *merge, Results *all, const char *into, GError **error)
 {
     sqlite3_stmt *offers = results_prepare(
         all,
@@ -45,15 +46,21 @@ merge_failures(const Merge *merge, Results *all, const char *into,
         const char *signature = results_column(offers, 0);
         const MergePart *part =
             merge->parts->pdata[sqlite3_column_int(offers, 3)];
-        g_autofree char *from = NULL, *to = NULL, *mark = NULL;
+        g_autofree char *from = NULL, *to = NULL;
+        const char *broken;
         char slug[SIGNATURE_SLUG_SIZE];
 
         signature_slug(signature, slug);
         from = g_build_filename(part->folder, "failures", slug, NULL);
         to = g_build_filename(into, "failures", slug, NULL);
-        mark = g_build_filename(from, "run.json", NULL);
         if (g_strcmp0(signature, done) == 0 ||
-            !g_file_test(mark, G_FILE_TEST_EXISTS)) {
+            !g_file_test(from, G_FILE_TEST_IS_DIR)) {
+            continue;
+        }
+        broken = broken_file(from);
+        if (broken != NULL) {
+            g_ptr_array_add(merge->damaged,
+                            g_strdup_printf("%s (%s)", from, broken));
             continue;
         }
         g_free(done);
@@ -66,13 +73,39 @@ merge_failures(const Merge *merge, Results *all, const char *into,
     return results_end(all, offers, good ? error : NULL) && good;
 }
 
-/* An earlier folder in which somebody has worked is kept beside the new one. */
+/* Returns the name of a file that a replay needs and cannot use, or NULL. */
+static const char *
+broken_file(const char *folder)
+{
+    static const char *const needed[] = {"scenario.yaml", "plan.yaml"};
+    g_autofree char *json = g_build_filename(folder, "run.json", NULL);
+    g_autoptr(JsonParser) parser = json_text_load(json, NULL);
+
+    for (unsigned i = 0; parser != NULL && i < G_N_ELEMENTS(needed); i++) {
+        g_autofree char *path = g_build_filename(folder, needed[i], NULL);
+        struct stat status;
+
+        if (stat(path, &status) != 0 || status.st_size == 0) {
+            return needed[i];
+        }
+    }
+    return parser == NULL ? "run.json" : NULL;
+}
+
+/* An earlier folder in which somebody has worked is kept beside the new one.
+ * So is one without run.json. */
 static bool
 replace_folder(const char *from, const char *to, GError **error)
 {
-    WholeDir *dir = whole_dir_new(to, "run.json", error);
+    g_autofree char *mark = g_build_filename(to, "run.json", NULL);
+    WholeDir *dir;
     char kept[1];
 
+    if (g_file_test(to, G_FILE_TEST_IS_DIR) &&
+        !g_file_test(mark, G_FILE_TEST_EXISTS)) {
+        g_free(whole_dir_number(to, to));
+    }
+    dir = whole_dir_new(to, "run.json", error);
     if (dir == NULL || !copy_entries(from, whole_dir_path(dir), error) ||
         !rename_runs(whole_dir_path(dir), to, error)) {
         whole_dir_free(dir);

@@ -266,6 +266,14 @@ merge_part_is_unfinished(const MergePart *part)
     return !part->finished && !(part->is_implied && part->is_covered);
 }
 
+bool
+merge_part_is_queued(const MergePart *part)
+{
+    return merge_part_is_unfinished(part) &&
+           strcmp(merge_part_value(part, "shard_finished"),
+                  MERGE_PART_QUEUED) == 0;
+}
+
 void
 merge_part_free(void *data)
 {

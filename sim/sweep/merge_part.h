@@ -10,6 +10,8 @@
 extern const char *const merge_part_build_values[];
 /* Separates the builds in these values if a merge has found several. */
 #define MERGE_PART_BUILDS " + "
+/* The value shard_finished of a part whose task of Slurm has not begun. */
+#define MERGE_PART_QUEUED "queued"
 
 typedef struct MergePart {
     char *folder;       /* as the user typed it */
@@ -50,6 +52,8 @@ bool merge_part_has_build(const MergePart *part, const MergePart *other);
 /* Returns true if @part was stopped or still runs. The result of an earlier
  * merge does not count if the given parts have all its runs. */
 bool merge_part_is_unfinished(const MergePart *part);
+/* Returns true if @part is unfinished because its task has not begun. */
+bool merge_part_is_queued(const MergePart *part);
 /* NULL is allowed. */
 void merge_part_free(void *part);
 

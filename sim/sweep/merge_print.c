@@ -16,6 +16,7 @@
 
 static void print_overlap(FILE *stream, const Merge *merge);
 static void print_gaps(FILE *stream, const Merge *merge);
+static bool print_first_seeds(FILE *stream, const Merge *merge);
 static void print_builds(FILE *stream, const Merge *merge);
 static void print_differences(FILE *stream, const Merge *merge);
 static void print_unfinished(FILE *stream, const Merge *merge);
@@ -46,6 +47,10 @@ merge_print(FILE *stream, const Merge *merge)
     if (merge->left_out->len > 0) {
         fputs("  left out    ", stream);
         print_list(stream, merge->left_out, MORE);
+    }
+    if (merge->damaged->len > 0) {
+        fputs("  damaged     these run folders are not used:" MORE, stream);
+        print_list(stream, merge->damaged, MORE);
     }
     print_gaps(stream, merge);
 }
@@ -134,16 +139,25 @@ print_differences(FILE *stream, const Merge *merge)
 static void
 print_unfinished(FILE *stream, const Merge *merge)
 {
+    g_autoptr(GPtrArray) queued = texts_new();
     g_autoptr(GPtrArray) texts = texts_new();
 
     for (unsigned i = 0; i < merge->parts->len; i++) {
         const MergePart *part = merge->parts->pdata[i];
 
-        if (merge_part_is_unfinished(part)) {
+        if (merge_part_is_queued(part)) {
+            g_ptr_array_add(queued, g_strdup(part->folder));
+        } else if (merge_part_is_unfinished(part)) {
             g_ptr_array_add(texts, g_strdup_printf("%s (%" PRIu64 " run%s)",
                                                    part->folder, part->runs,
                                                    part->runs == 1 ? "" : "s"));
         }
+    }
+    if (queued->len > 0) {
+        fputs("  not run     these parts have only the runs of an earlier "
+              "submission:" MORE,
+              stream);
+        print_list(stream, queued, ", ");
     }
     if (texts->len > 0) {
         fputs("  unfinished  ", stream);
@@ -157,7 +171,7 @@ print_gaps(FILE *stream, const Merge *merge)
     g_autoptr(GPtrArray) shards = shard_texts(merge);
     g_autoptr(GPtrArray) gaps = gap_texts(merge);
 
-    if (shards->len > 0) {
+    if (shards->len > 0 && !print_first_seeds(stream, merge)) {
         fprintf(stream, "  gap         no runs of shard%s ",
                 shards->len == 1 ? "" : "s");
         print_list(stream, shards, ", ");
@@ -174,6 +188,34 @@ print_gaps(FILE *stream, const Merge *merge)
         fprintf(stream, "              to run them: %s --resume\n",
                 merge->gap_command);
     }
+}
+
+/* Shards with different first seeds do not divide the same seeds. Returns false
+ * without printing if there are none, or if a shard was not given at all. */
+static bool
+print_first_seeds(FILE *stream, const Merge *merge)
+{
+    const MergePart *first = NULL, *other = NULL;
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < merge->parts->len; i++) {
+        const MergePart *part = merge->parts->pdata[i];
+
+        if (part->options.shards == merge->shards && !part->is_implied) {
+            first = first != NULL ? first : part;
+            other = part->run.seed != first->run.seed ? part : other;
+            count++;
+        }
+    }
+    if (other == NULL || count < merge->shards) {
+        return false;
+    }
+    fprintf(stream,
+            "  gap         the first seeds of the shards differ: %" PRIu64
+            " in %s, %" PRIu64 " in %s;" MORE
+            "give all shards the same seeds\n",
+            first->run.seed, first->folder, other->run.seed, other->folder);
+    return true;
 }
 
 /* Ends the line. */
@@ -250,6 +292,7 @@ merge_print_json(JsonBuilder *json, const Merge *merge)
     }
     json_builder_end_array(json);
     add_texts(json, "left_out", merge->left_out);
+    add_texts(json, "damaged", merge->damaged);
     add_texts(json, "builds", merge->builds);
     MEMBER("overlap", int, (gint64)merge->overlap);
     MEMBER("repeated_in_sums", int, (gint64)merge->twice);

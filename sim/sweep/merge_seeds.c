@@ -34,7 +34,7 @@ static bool write_values(const Merge *merge, const Wanted *wanted, Results *all,
 static char *range_text(MergeRange range);
 static char *whole_command(const Merge *merge, const Wanted *wanted,
                            const char *into);
-static bool are_finished(const Merge *merge);
+static bool any_part(const Merge *merge, bool (*is)(const MergePart *part));
 
 bool
 merge_seeds(Merge *merge, Results *all, const char *into, GError **error)
@@ -210,6 +210,10 @@ write_values(const Merge *merge, const Wanted *wanted, Results *all,
         "%" PRIu64, wanted->seeds.last - wanted->seeds.first + 1);
     g_autofree char *shards = g_strdup_printf("%u", merge->shards);
     g_autofree char *command = whole_command(merge, wanted, into);
+    const char *state = any_part(merge, merge_part_is_queued)
+                            ? MERGE_PART_QUEUED
+                        : any_part(merge, merge_part_is_unfinished) ? "no"
+                                                                    : "yes";
     g_autofree char *due = range_text(wanted->due);
     const char *const values[][2] = {
         {"due_seeds", due},
@@ -217,7 +221,7 @@ write_values(const Merge *merge, const Wanted *wanted, Results *all,
         {"seed_count", wanted->endless ? "" : count},
         {"shards", shards},
         {"command", command},
-        {"shard_finished", are_finished(merge) ? "yes" : "no"},
+        {"shard_finished", state},
         {"finished", merge_is_complete(merge) ? "yes" : "no"}};
     bool good = true;
 
@@ -258,19 +262,21 @@ whole_command(const Merge *merge, const Wanted *wanted, const char *into)
 }
 
 static bool
-are_finished(const Merge *merge)
+any_part(const Merge *merge, bool (*is)(const MergePart *part))
 {
     for (unsigned i = 0; i < merge->parts->len; i++) {
-        if (merge_part_is_unfinished(merge->parts->pdata[i])) {
-            return false;
+        if (is(merge->parts->pdata[i])) {
+            return true;
         }
     }
-    return true;
+    return false;
 }
 
 bool
 merge_is_complete(const Merge *merge)
 {
     return merge->left_out->len == 0 && merge->missing_shards->len == 0 &&
-           !merge->lacks_seeds && (!merge->timed || are_finished(merge));
+           !merge->lacks_seeds &&
+           !any_part(merge, merge->timed ? merge_part_is_unfinished
+                                         : merge_part_is_queued);
 }

@@ -406,11 +406,13 @@ results_fail(const Results *results, GError **error)
     g_autofree char *reason =
         g_utf8_make_valid(sqlite3_errmsg(results->database), -1);
     bool io = (sqlite3_errcode(results->database) & 0xff) == SQLITE_IOERR;
+    bool full = sqlite3_errcode(results->database) == SQLITE_FULL;
     int cause = io ? sqlite3_system_errno(results->database) : 0;
 
-    g_set_error(error, RESULTS_ERROR_DOMAIN, 0, "%s: %s%s%s", results->path,
-                g_strdelimit(reason, "\r\n", ' '), cause != 0 ? ": " : "",
-                cause != 0 ? g_strerror(cause) : "");
+    g_set_error(error, RESULTS_ERROR_DOMAIN,
+                io || full ? RESULTS_ERROR_DISK : 0, "%s: %s%s%s",
+                results->path, g_strdelimit(reason, "\r\n", ' '),
+                cause != 0 ? ": " : "", cause != 0 ? g_strerror(cause) : "");
     return false;
 }
 

@@ -244,6 +244,8 @@ bool results_coverage(Results *results, ResultsCoverage *coverage,
                       GError **error);
 
 #define RESULTS_ERROR_DOMAIN (g_quark_from_static_string("seedbed-results"))
+/* The code of an error if the disk is full or fails. Other errors have 0. */
+#define RESULTS_ERROR_DISK 1
 
 /* Counts how often nodes halted without being told to stop. On an error,
  * returns false and sets @error. */

@@ -86,7 +86,7 @@ results_open(const char *path, bool create, GError **error)
 }
 
 /* SQLite needs to write beside a database in WAL mode, even to read it. That
- * fails in a read-only folder, and on some network file systems. If the log is
+ * fails in a read-only folder, on a full disk, and on some network file systems. If the log is
  * missing or empty, the database can be opened as immutable. */
 static bool
 open_archive(Results *results, GError **reason)
@@ -99,7 +99,9 @@ open_archive(Results *results, GError **reason)
     struct stat log_status;
 
     if ((status != SQLITE_CANTOPEN && status != SQLITE_READONLY &&
-         sqlite3_extended_errcode(results->database) != SQLITE_IOERR_SHMMAP) ||
+         sqlite3_extended_errcode(results->database) != SQLITE_IOERR_SHMMAP &&
+         sqlite3_extended_errcode(results->database) != SQLITE_IOERR_SHMSIZE &&
+         sqlite3_extended_errcode(results->database) != SQLITE_IOERR_SHMOPEN) ||
         (stat(log, &log_status) == 0 && log_status.st_size > 0) ||
         !g_file_test(results->path, G_FILE_TEST_EXISTS)) {
         return false;

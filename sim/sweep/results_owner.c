@@ -37,7 +37,10 @@ results_owner_new(const char *folder, GError **error)
             owner->file = open(owner->path, O_RDWR | O_CREAT | O_CLOEXEC, 0666);
         }
         if (owner->file < 0 || !lock(owner->file, F_WRLCK, GATE, true)) {
-            g_set_error(error, RESULTS_ERROR_DOMAIN, 0, "%s: cannot lock: %s",
+            bool full = errno == ENOSPC || errno == EDQUOT;
+
+            g_set_error(error, RESULTS_ERROR_DOMAIN,
+                        full ? RESULTS_ERROR_DISK : 0, "%s: cannot lock: %s",
                         owner->path, g_strerror(errno));
             results_owner_free(owner);
             return NULL;

@@ -44,6 +44,47 @@ expect 0 sh night/slurm/merge.sbatch
 says '^PASS  echo-ring, 9 seeds: '
 cmp stdout night/report.txt && [ -s all.csv ] || fail "files are missing"
 
+# Old results do not stand in for a task that never begins. A submission that
+# fails changes nothing.
+set -- echo-ring --seeds 1..20 --set 'duration=2 s' -o night --resume
+expect 254 "$seedbed" sbatch -a 5-6 --mail-type=NONSENSE "$@"
+expect 0 "$seedbed" merge night night/parts/*
+expect 0 "$seedbed" sbatch -a 5-6 "$@"
+expect 2 sh night/slurm/merge.sbatch
+says '^  not run  '
+says '^ +night/parts/1, night/parts/2$'
+says '^  to continue '
+for task in 5 6; do
+    expect 0 env SLURM_ARRAY_TASK_ID=$task sh night/slurm/sweep.sbatch
+done
+expect 0 sh night/slurm/merge.sbatch
+says '^PASS  echo-ring, 20 seeds: '
+
+# No task has ever run.
+expect 0 "$seedbed" sbatch -a 1-2 echo-ring -o never --junit 'no ne.xml'
+expect 2 sh never/slurm/merge.sbatch
+says '^UNKNOWN  no task of the array has run'
+[ "$("$build/tests/sim/sweep/check_junit" <'no ne.xml')" = '1 0 1 0' ] ||
+    fail "no error in the JUnit file"
+expect 0 "$seedbed" sbatch -a 1-2 echo-ring -o never --json
+expect 2 sh never/slurm/merge.sbatch
+json merge.complete=false
+
+# A second submission begins while the first one calls Slurm.
+mkdir meanwhile
+cat >meanwhile/sbatch <<END
+#!/bin/sh
+PATH='$PATH'
+"$seedbed" sbatch -a 1-2 canary -o both >second 2>&1
+echo \$? >>second
+exec sbatch "\$@"
+END
+chmod +x meanwhile/sbatch
+expect 0 env PATH="$folder/meanwhile:$PATH" "$seedbed" sbatch -a 1-2 echo-ring \
+    -o both
+grep -q 'both: found another seedbed sbatch' second && grep -qx 254 second ||
+    fail "the second submission is not refused: $(cat second)"
+
 # With --json, the report is only JSON, and the hint goes to the log.
 expect 0 "$seedbed" sbatch -a 1-2 echo-ring --seeds 1..4 --json -o data
 expect 0 env SLURM_ARRAY_TASK_ID=1 sh data/slurm/sweep.sbatch

@@ -95,6 +95,21 @@ is_whole all
 expect 1 "$seedbed" merge all all parts/2
 is_whole all
 
+# A damaged run folder gives way to an intact one, also in the target.
+cp -r whole spare
+cp -r whole broken
+for capsule in broken/failures/*; do
+    rm "$capsule/scenario.yaml"
+done
+rm "$capsule/run.json"
+for into in sound broken; do
+    expect 1 "$seedbed" merge $into broken spare
+    says '^  damaged  '
+    says "^ +$capsule \\(run.json\\)\$"
+    rm -rf $into/failures/*~
+    is_whole $into
+done
+
 # A gap is reported. A later part fills it, and so does the printed command.
 expect 1 "$seedbed" merge most parts/1 parts/3
 says '^  gap         no runs of shard 2/3$'
@@ -207,6 +222,10 @@ says_not '^  gap '
 expect 2 "$seedbed" merge half timed/1 far
 says '^  gap         no runs of shard 2/2$'
 
+timed astray --shard 2/2 --seed 900000
+expect 2 "$seedbed" merge strayed timed/1 astray
+says 'first seeds of the shards differ: 1 in timed/1, 900000 in astray;$'
+
 # A part that is still running, and then killed.
 "$seedbed" sweep echo-ring --for 1h --shard 2/2 -j1 -q --out running &
 running=$!
@@ -287,6 +306,7 @@ done
     fail "a program or a link has become a plain file"
 rm -r failed own.so
 expect 1 "$seedbed" replay "copied/$capsule"
+says_not ' 0 of 0 '
 grep -q "copied/$capsule/program/own.so" stderr ||
     fail "the stored program is not used: $(cat stderr)"
 
@@ -312,4 +332,18 @@ wrong "parts: found a folder with other files, expected a new one, an empty one 
 or one with results.sqlite to merge into" parts a
 wrong "--junit: found 'none/x', expected a file in a writable folder" new a \
     --junit none/x
+wrong "found an empty name, expected a folder to merge into" '' a
+ln -s a/results.sqlite link
+for file in a/results.sqlite link a/summary.json; do
+    wrong "--csv: found '$file', which is a file of a sweep; expected another \
+name" new a --csv $file
+done
+wrong "--junit and --csv: found './same' twice, expected two files" new a \
+    --junit same --csv ./same
+
+# A full disk has one exit code, wherever the merge notices it.
+for blocks in 1 8 64; do
+    expect 255 sh -c 'trap "" XFSZ; ulimit -f $1; shift; exec "$@"' sh $blocks \
+        "$seedbed" merge full$blocks a
+done
 nothing_left
