@@ -129,6 +129,8 @@ lack_of_end(const Criterion *criterion, GHashTable *totals)
 {
     static const char waiting[] = "clients still wait at the end of the run";
     static const CompanionUnfinished waits[] = {
+        {"failover_max_ns", "failover_open_ns",
+         "no node leads at the end of the run"},
         {"failover_time_max_ns", "failover_time_open_ns", waiting},
         {"failover_time_mean_ns", "failover_time_open_ns", waiting},
         {"recovery_ns", "recovery_open_ns", waiting},
@@ -178,7 +180,9 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
     }
     for (unsigned i = 0; i < G_N_ELEMENTS(about_roles); i++) {
         if (strcmp(name, about_roles[i]) == 0) {
-            return lack_of_leaders(name, view, totals);
+            const char *reason = lack_of_leaders(name, view, totals);
+
+            return reason != NULL ? reason : lack_of_end(criterion, totals);
         }
     }
     if (strcmp(name, "commits") == 0 &&

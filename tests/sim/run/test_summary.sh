@@ -56,6 +56,9 @@ waits() {
         --set "faults={beyond_budget: true, timed: [$kill_all]}"
 }
 waits 1 'failover-time <= 400 ms'
+waits 1 'failover_max_ns <= 400 ms'
+waits 2 'failover_max_ns <= 2 s'
+says 'not judged, no node leads at the end of the run'
 for criterion in 'failover-time <= 2 s' 'failover_time_mean_ns <= 2 s' \
     'recovery_ns <= 2 s' 'unrecovered <= 0'; do
     waits 2 "$criterion"
