@@ -9,8 +9,8 @@
 
 /* Finds the overlaps, and copies the tables of all parts. */
 bool merge_tables(Merge *merge, Results *all, GError **error);
-/* Copies the best intact run folder of each kind of failure to @into. Call it after
- * merge_tables(). */
+/* Copies the best intact run folder of each kind of failure to @into. Call it
+ * after merge_tables(). */
 bool merge_failures(Merge *merge, Results *all, const char *into,
                     GError **error);
 /* Finds the seeds and shards that have no runs. Then writes the seeds of the

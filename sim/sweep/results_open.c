@@ -86,8 +86,9 @@ results_open(const char *path, bool create, GError **error)
 }
 
 /* SQLite needs to write beside a database in WAL mode, even to read it. That
- * fails in a read-only folder, on a full disk, and on some network file systems. If the log is
- * missing or empty, the database can be opened as immutable. */
+ * fails in a read-only folder, on a full disk, and on some network file
+ * systems. If the log is missing or empty, the database can be opened as
+ * immutable. */
 static bool
 open_archive(Results *results, GError **reason)
 {

@@ -153,8 +153,8 @@ wrong "sweep: plain: found a sweep with another --set (duration=1 s), expected \
 none; use --out DIR for another folder" -a 1-2 echo-ring --out plain --resume
 wrong "sbatch: --no-out: expected a folder, because the merge reads the parts \
 from it" -a 1-2 echo-ring --no-out
-wrong "sbatch: --since: found night/, which --restart renames; expected a sweep \
-outside night" -a 1-2 echo-ring --out night --restart --since night/
+wrong "sbatch: --since: found night/, which --restart renames; expected a \
+sweep outside night" -a 1-2 echo-ring --out night --restart --since night/
 for job in 123 12 123; do
     echo "echo '$job $here/sweep.sbatch'"
 done >>bin/squeue

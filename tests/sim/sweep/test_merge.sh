@@ -343,6 +343,7 @@ wrong "--junit and --csv: found './same' twice, expected two files" new a \
 
 # A full disk has one exit code, wherever the merge notices it.
 for blocks in 1 8 64; do
+    # shellcheck disable=SC2016  # the inner shell expands them
     expect 255 sh -c 'trap "" XFSZ; ulimit -f $1; shift; exec "$@"' sh $blocks \
         "$seedbed" merge full$blocks a
 done
