@@ -315,15 +315,15 @@ say_changes(const Replay *replay)
                 "%s, the program of the nodes, has changed since the run\n",
                 folder->program);
     }
-    if (folder->code.changed != NULL) {
-        g_autoptr(GString) option = g_string_new("--program");
+    if (folder->code.unused != NULL) {
+        g_autoptr(GString) command = g_string_new(program_invocation_name);
 
-        shell_word(option, folder->code.changed);
-        fprintf(
-            replay->out,
-            "%s, the program of the nodes, has changed since the run\n"
-            "the nodes run the stored copy; for the changed program, add %s\n",
-            folder->code.changed, option->str);
+        shell_word(command, "replay");
+        shell_word(command, folder->path);
+        shell_word(command, "--program");
+        shell_word(command, folder->code.unused);
+        fprintf(replay->out, "to run the stored copy instead: %s\n",
+                command->str);
     }
 }
 
@@ -440,9 +440,7 @@ print_json(const Replay *replay)
     MEMBER("folder_build", string, replay->folder->build);
     MEMBER("scenario_edited", boolean, replay->folder->scenario_edited);
     MEMBER("plan_edited", boolean, replay->folder->plan_edited);
-    MEMBER("program_changed", boolean,
-           replay->folder->program != NULL ||
-               replay->folder->code.changed != NULL);
+    MEMBER("program_changed", boolean, replay->folder->program != NULL);
     MEMBER("program_stored", boolean,
            replay->folder->code.copies[STORED_CODE_PROGRAM] != NULL);
     MEMBER("checkpoints_alike", int, replay->result.checkpoints_alike);

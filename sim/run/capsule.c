@@ -20,6 +20,7 @@ static bool write_crash(const char *folder, RunResult *result, GError **error);
 static void remove_partial(const char *folder);
 static char *write_inputs(const Scenario *scenario, const char *folder,
                           GError **error);
+static char *lost_original(const Scenario *scenario, StoredCodePart part);
 static bool write_files(DistributionFiles *files, const char *folder,
                         GString *scenario, GString *plan, GError **error);
 static char *name_inside(const char *name, unsigned index);
@@ -151,9 +152,13 @@ write_inputs(const Scenario *scenario, const char *folder, GError **error)
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     g_autofree ClientGroup *groups = g_memdup2(
         scenario->clients, scenario->client_group_count * sizeof(*groups));
+    g_autofree char *program = lost_original(scenario, STORED_CODE_PROGRAM);
+    g_autofree char *companion = lost_original(scenario, STORED_CODE_COMPANION);
     Scenario inside = *scenario;
 
     inside.clients = groups;
+    inside.program = program != NULL ? program : inside.program;
+    inside.companion = companion != NULL ? companion : inside.companion;
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         ScenarioInput *input = &groups[i].input;
 
@@ -166,6 +171,18 @@ write_inputs(const Scenario *scenario, const char *folder, GError **error)
         }
     }
     return scenario_text(&inside);
+}
+
+/* If a stored copy has run in place of a missing file, returns that file, else
+ * NULL. The new folder names it, so that its copy never runs unannounced. */
+static char *
+lost_original(const Scenario *scenario, StoredCodePart part)
+{
+    g_autofree char *file = stored_code_original(scenario, part);
+
+    return file != NULL && !g_file_test(file, G_FILE_TEST_EXISTS)
+               ? g_steal_pointer(&file)
+               : NULL;
 }
 
 static bool

@@ -107,15 +107,15 @@ find_code(RunFolder *folder, const Scenario *scenario, const char *program)
         stored_code_choose(code, program);
     } else {
         stored_code_find(code, scenario, folder->path, STORED_CODE_PROGRAM,
-                         hash);
+                         hash, false);
         used = capsule_program(scenario->program, folder->isolation);
     }
-    /* Today's program goes with today's companion, if there is one. */
-    if (program == NULL || scenario->companion == NULL ||
-        !g_file_test(scenario->companion, G_FILE_TEST_EXISTS)) {
-        stored_code_find(code, scenario, folder->path, STORED_CODE_COMPANION,
-                         folder->hashes[STORED_CODE_COMPANION]);
-    }
+    /* The stored program goes with the stored companion. */
+    stored_code_find(code, scenario, folder->path, STORED_CODE_COMPANION,
+                     folder->hashes[STORED_CODE_COMPANION],
+                     program != NULL
+                         ? capsule_hash(program) == hash
+                         : code->copies[STORED_CODE_PROGRAM] != NULL);
     if (used != NULL && code->copies[STORED_CODE_PROGRAM] == NULL &&
         (hash != 0 || program != NULL) &&
         g_file_test(used, G_FILE_TEST_EXISTS) && capsule_hash(used) != hash) {

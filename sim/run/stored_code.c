@@ -142,7 +142,7 @@ stored_code_is_part(const char *name)
 
 void
 stored_code_find(StoredCode *code, const Scenario *scenario, const char *folder,
-                 StoredCodePart part, uint64_t hash)
+                 StoredCodePart part, uint64_t hash, bool exact)
 {
     const char *file = file_of(scenario, part);
     g_autofree char *copy = NULL;
@@ -163,14 +163,40 @@ stored_code_find(StoredCode *code, const Scenario *scenario, const char *folder,
         if (access(copy, X_OK) != 0) {
             (void)g_chmod(copy, COPY_MODE);
         }
-        if (there && part == STORED_CODE_PROGRAM) {
-            code->changed = g_strdup(file);
+        if (!there || exact) {
+            add_set(code, part, copy);
+            code->copies[part] = g_steal_pointer(&copy);
+        } else if (part == STORED_CODE_PROGRAM) {
+            code->unused = g_steal_pointer(&copy);
         }
-        add_set(code, part, copy);
-        code->copies[part] = g_steal_pointer(&copy);
     } else if (!there && code->problem == NULL) {
         code->problem = g_steal_pointer(&problem);
     }
+}
+
+char *
+stored_code_original(const Scenario *scenario, StoredCodePart part)
+{
+    const char *file = file_of(scenario, part);
+    g_autofree char *place = g_path_get_dirname(file != NULL ? file : "");
+    g_autofree char *name = g_path_get_basename(place);
+    g_autofree char *folder = g_path_get_dirname(place);
+    g_autofree char *mark = g_build_filename(folder, "run.json", NULL);
+    g_autofree char *path = g_build_filename(folder, "scenario.yaml", NULL);
+    Scenario *stored;
+    char *original;
+
+    if (strcmp(name, parts[part]) != 0 ||
+        !g_file_test(mark, G_FILE_TEST_EXISTS)) {
+        return NULL;
+    }
+    stored = scenario_load(path, NULL, 0, 0, NULL);
+    if (stored == NULL) {
+        return NULL;
+    }
+    original = g_strdup(file_of(stored, part));
+    scenario_free(stored);
+    return original;
 }
 
 /* Returns why @copy cannot run here, or NULL if it can. */
@@ -227,20 +253,25 @@ stored_code_choose(StoredCode *code, const char *path)
     add_set(code, STORED_CODE_PROGRAM, path);
 }
 
-/* The value of a set is YAML, so the path is quoted. */
 static void
 add_set(StoredCode *code, StoredCodePart part, const char *path)
+{
+    if (code->sets == NULL) {
+        code->sets = g_new0(char *, STORED_CODE_PARTS + 1);
+    }
+    code->sets[g_strv_length(code->sets)] = stored_code_set(part, path);
+}
+
+/* The value of a set is YAML, so the path is quoted. */
+char *
+stored_code_set(StoredCodePart part, const char *path)
 {
     g_autofree char *whole = g_canonicalize_filename(path, NULL);
     g_autoptr(GString) quoted = g_string_new(whole);
 
     g_string_replace(quoted, "\\", "\\\\", 0);
     g_string_replace(quoted, "\"", "\\\"", 0);
-    if (code->sets == NULL) {
-        code->sets = g_new0(char *, STORED_CODE_PARTS + 1);
-    }
-    code->sets[g_strv_length(code->sets)] =
-        g_strdup_printf("nodes.%s=\"%s\"", parts[part], quoted->str);
+    return g_strdup_printf("nodes.%s=\"%s\"", parts[part], quoted->str);
 }
 
 void
@@ -262,7 +293,7 @@ stored_code_clear(StoredCode *code)
     for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
         g_free(code->copies[part]);
     }
-    g_free(code->changed);
+    g_free(code->unused);
     g_free(code->problem);
     g_strfreev(code->sets);
 }

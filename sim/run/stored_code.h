@@ -18,7 +18,8 @@ typedef enum StoredCodePart {
  * scenario names are still the same. */
 typedef struct StoredCode {
     char *copies[STORED_CODE_PARTS]; /* used instead of the scenario's files */
-    char *changed; /* the scenario's program, if it differs from its copy */
+    char
+        *unused; /* the copy of a program that has changed, and so is not run */
     char *problem; /* one line, if a file is gone and has no usable copy */
     char **sets;   /* for RunOptions: they choose the files */
 } StoredCode;
@@ -36,10 +37,17 @@ uint64_t stored_code_hash(const Scenario *scenario, const char *folder,
 bool stored_code_is_part(const char *name);
 
 /* Chooses the file of @part for the run in @folder, which had the hash @hash.
- * This is the file of @scenario if it has not changed, else the copy. Loads
- * neither of them. */
+ * This is the file of @scenario if it exists, else the copy. With @exact, the
+ * copy also replaces a file that has changed. Loads neither of them. */
 void stored_code_find(StoredCode *code, const Scenario *scenario,
-                      const char *folder, StoredCodePart part, uint64_t hash);
+                      const char *folder, StoredCodePart part, uint64_t hash,
+                      bool exact);
+/* If @part of @scenario is a copy in a run folder, returns the file that was
+ * copied; the caller owns it. Otherwise returns NULL. */
+char *stored_code_original(const Scenario *scenario, StoredCodePart part);
+/* Returns the text for RunOptions.sets that chooses @path as @part. The caller
+ * owns it. */
+char *stored_code_set(StoredCodePart part, const char *path);
 /* Chooses @path as the node program. Call it before stored_code_find(), and
  * don't call that for the program. */
 void stored_code_choose(StoredCode *code, const char *path);

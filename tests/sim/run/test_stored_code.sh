@@ -34,12 +34,17 @@ expect 1 "$seedbed" sweep "$ring" --set nodes.program=mine/node.so --seeds 1..2 
 [ "$(stat -c %h sweep/failures/*/program/node.so | xargs)" = '2 2' ] ||
     fail "the failures of a sweep do not share their program"
 
-# The next build does not change the replay, unless it is asked for.
+# After the next build, a replay runs that build, and says how to run the copy.
 cp "$build/tests/nodes/echo.so" mine/node.so
 expect 1 "$seedbed" replay stuck
+says '^The likely reason: the program of the nodes has changed'
+[ ! -s stderr ] || fail "a warning about no copy: $(cat stderr)"
+expect 1 sh -c "$(sed -n 's/^to run the stored copy instead: //p' stdout)"
 says '^the same: VIOLATED'
-says "for the changed program, add --program $folder/mine/node.so\$"
-warns program stuck/program/node.so
+for verb in shrink why; do
+    "$seedbed" $verb stuck >stdout 2>stderr && fail "$verb has run the copy"
+    grep -q 'does not fail as before' stderr || fail "$verb: $(cat stderr)"
+done
 expect 1 "$seedbed" replay stuck --program mine/node.so
 says '^The likely reason: the program of the nodes has changed'
 [ ! -s stderr ] || fail "a warning about no copy: $(cat stderr)"
@@ -66,8 +71,11 @@ warns program "$far/stuck/program/node.so"
 expect 0 "$seedbed" bisect stuck "$far/stuck"
 expect 0 "$seedbed" shrink "$far/stuck" --jobs 1
 mv "$far/stuck/shrunk" shrunk
+grep -q "$folder/mine/node.so" shrunk/scenario.yaml ||
+    fail "the shrunk scenario names a copy: $(cat shrunk/scenario.yaml)"
 rm -r "$far"
 expect 1 "$seedbed" replay shrunk
+warns program shrunk/program/node.so
 says '^the same: VIOLATED'
 # Only the verbs that repeat a run use the copy.
 expect 254 "$seedbed" run stuck/scenario.yaml --no-out
