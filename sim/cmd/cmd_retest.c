@@ -5,13 +5,14 @@
 
 #include "sim/cmd/command.h"
 #include "sim/nights/retest.h"
+#include "sim/scenario/catalogue.h"
 #include "sim/util/whole_file.h"
 
-#define VERB          "retest"
-#define SEEDS_DEFAULT 20u
-#define JOBS_MOST     1024u
+#define VERB      "retest"
+#define JOBS_MOST 1024u
 
 static bool judge(const char *repeat, const char *jobs, RetestOptions *options);
+static bool take_code(const char *name, char ***sets);
 static int retest(const char *folder, const RetestOptions *options, bool json,
                   bool quiet);
 
@@ -19,15 +20,19 @@ int
 cmd_retest(int argc, char **argv)
 {
     gboolean json = FALSE, quiet = FALSE;
-    g_autofree char *repeat = NULL, *jobs = NULL, *out = NULL;
+    g_autofree char *repeat = NULL, *jobs = NULL, *out = NULL, *today = NULL;
     g_auto(GStrv) sets = NULL;
     g_auto(GStrv) bugs = NULL;
     const GOptionEntry entries[] = {
         {"repeat", 0, 0, G_OPTION_ARG_STRING, &repeat,
-         "number of seeds for each plan, from its own on (default 20)", "N"},
+         "number of seeds for each plan, from its own on (default: 20 to 1000)",
+         "N"},
         {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &sets,
          "set a key of each scenario, such as nodes.program; may be repeated",
          "path.to.key=VALUE"},
+        {"program-of", 0, 0, G_OPTION_ARG_FILENAME, &today,
+         "run the node program and companion that this scenario names",
+         "SCENARIO"},
         {"bug", 0, 0, G_OPTION_ARG_STRING_ARRAY, &bugs,
          "switch on a planted bug (the build needs --enable-bugs)", "NAME"},
         {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs,
@@ -49,7 +54,10 @@ cmd_retest(int argc, char **argv)
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
     }
-    options = (RetestOptions){sets, bugs, SEEDS_DEFAULT, .out = out};
+    if (today != NULL && !take_code(today, &sets)) {
+        return RUN_BAD_ARGUMENTS;
+    }
+    options = (RetestOptions){sets, bugs, .out = out};
     return judge(repeat, jobs, &options)
                ? retest(operands[0], &options, json, quiet)
                : RUN_BAD_ARGUMENTS;
@@ -82,6 +90,35 @@ judge(const char *repeat, const char *jobs, RetestOptions *options)
     return true;
 }
 
+/* Adds the files of the scenario @name to @sets. Returns false after one line
+ * if it cannot be read. */
+static bool
+take_code(const char *name, char ***sets)
+{
+    g_autofree char *path = catalogue_find(name);
+    g_autoptr(GError) error = NULL;
+    unsigned count = *sets != NULL ? g_strv_length(*sets) : 0;
+    Scenario *scenario =
+        scenario_load(path, (const char *const *)*sets, count, 0, &error);
+
+    if (scenario == NULL) {
+        command_complain(VERB, "--program-of: %s", error->message);
+        return false;
+    }
+    *sets = g_renew(char *, *sets, count + STORED_CODE_PARTS + 1);
+    if (strchr(scenario->program, '/') != NULL) {
+        (*sets)[count++] =
+            stored_code_set(STORED_CODE_PROGRAM, scenario->program);
+    }
+    if (scenario->companion != NULL) {
+        (*sets)[count++] =
+            stored_code_set(STORED_CODE_COMPANION, scenario->companion);
+    }
+    (*sets)[count] = NULL;
+    scenario_free(scenario);
+    return true;
+}
+
 static int
 retest(const char *folder, const RetestOptions *options, bool json, bool quiet)
 {
@@ -96,6 +133,13 @@ retest(const char *folder, const RetestOptions *options, bool json, bool quiet)
             "%s: found no %s, expected run folders of failures in or below it",
             folder,
             g_file_test(folder, G_FILE_TEST_IS_DIR) ? "failed run" : "folder");
+        return RUN_BAD_ARGUMENTS;
+    }
+    if (options->out != NULL && retest_endangers(plans, options->out)) {
+        command_complain(VERB,
+                         "--out %s: found old failures in it, expected a "
+                         "folder for the results alone",
+                         options->out);
         return RUN_BAD_ARGUMENTS;
     }
     if (options->out != NULL && g_mkdir_with_parents(options->out, 0777) != 0) {

@@ -1,12 +1,17 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds old failures, and runs each in a worker. The copy of the program in a
- * run folder is never used here, because it has the old bug. */
+/* Runs each old plan in a worker. */
 #include "sim/nights/retest.h"
 
 #include <string.h>
 
-#include "sim/nights/subfolders.h"
+#include "sim/sweep/sweep_job.h"
 #include "sim/util/pool.h"
+
+/* By default, a plan gets more seeds until they have cost this many events,
+ * which takes a few seconds. A clock would give other verdicts on a busy
+ * machine. An event costs more if the nodes are processes. */
+#define EVENTS_MOST  5000000u
+#define PROCESS_COST 20u
 
 typedef struct Job {
     const RetestPlan *plan;
@@ -14,62 +19,22 @@ typedef struct Job {
     unsigned number;
 } Job;
 
-static void find(GArray *plans, const char *path);
-static void clear_plan(void *plan);
+/* The seeds of a plan so far. */
+typedef struct Attempt {
+    RetestResult result;
+    uint64_t cost;           /* in events */
+    uint64_t drawn, applied; /* faults */
+    SimTime longest;
+} Attempt;
+
 static void take(Pool *pool, GArray *plans);
 static void try_plan(void *job, GByteArray *reply);
-static void judge(const RunFolder *folder, const RunOptions *run,
-                  RetestResult *result);
+static bool wants_more(const Attempt *attempt, const RetestOptions *options);
+static void run_once(const RunOptions *run, SweepReply *reply);
+static void run_twice(RunOptions *run, SweepReply *reply);
+static void judge(const RetestPlan *plan, RunOptions *run, Attempt *attempt);
+static void doubt(const RunFolder *folder, Attempt *attempt);
 static void keep(const Job *job, RunOptions *run, RetestResult *result);
-
-GArray *
-retest_find(const char *path)
-{
-    GArray *plans = g_array_new(FALSE, TRUE, sizeof(RetestPlan));
-
-    g_array_set_clear_func(plans, clear_plan);
-    find(plans, path);
-    return plans;
-}
-
-/* Also looks into run folders, where `seedbed shrink` leaves its result. */
-static void
-find(GArray *plans, const char *path)
-{
-    g_autoptr(GPtrArray) below = subfolders_list(path);
-
-    if (subfolders_has(path, "run.json")) {
-        g_autoptr(GError) error = NULL;
-        RetestPlan plan = {.folder = run_folder_read(path, &error)};
-
-        if (plan.folder == NULL) {
-            plan.result.outcome = RETEST_ERROR;
-            g_strlcpy(plan.result.message, error->message,
-                      sizeof(plan.result.message));
-        }
-        if (plan.folder == NULL || plan.folder->verdict == RUN_VIOLATED) {
-            plan.path = g_strdup(path);
-            g_array_append_val(plans, plan);
-        } else {
-            run_folder_free(plan.folder);
-        }
-    }
-    for (unsigned i = 0; i < below->len; i++) {
-        /* The failures of an earlier retest repeat plans that are here. */
-        if (!subfolders_has(below->pdata[i], RETEST_FILE)) {
-            find(plans, below->pdata[i]);
-        }
-    }
-}
-
-static void
-clear_plan(void *data)
-{
-    RetestPlan *plan = data;
-
-    g_free(plan->path);
-    run_folder_free(plan->folder);
-}
 
 void
 retest_run(GArray *plans, const RetestOptions *options)
@@ -77,12 +42,13 @@ retest_run(GArray *plans, const RetestOptions *options)
     Pool *pool = pool_new(options->jobs);
 
     for (unsigned i = 0; i < plans->len; i++) {
-        Job job = {&g_array_index(plans, RetestPlan, i), options, i + 1};
+        RetestPlan *plan = &g_array_index(plans, RetestPlan, i);
+        Job job = {plan, options, i + 1};
 
         while (pool_running(pool) == pool_jobs(pool)) {
             take(pool, plans);
         }
-        if (job.plan->folder != NULL) {
+        if (plan->folder != NULL && retest_choose_code(plan, options)) {
             pool_start(pool, i, try_plan, &job);
         }
     }
@@ -118,55 +84,156 @@ try_plan(void *data, GByteArray *reply)
 {
     const Job *job = data;
     const RunFolder *folder = job->plan->folder;
-    RetestResult result = {0};
+    Attempt attempt = {0};
+    RetestResult *result = &attempt.result;
     RunOptions run;
 
     run_folder_options(folder, &run);
-    run.sets = job->options->sets;
+    run.sets = job->plan->sets;
     run.bugs = job->options->bugs;
     run.keep_going = false;
-    for (; result.runs < job->options->seeds &&
-           result.outcome != RETEST_FAILS && result.outcome != RETEST_ERROR;
-         run.seed++) {
-        judge(folder, &run, &result);
+    for (; wants_more(&attempt, job->options); run.seed++) {
+        judge(job->plan, &run, &attempt);
     }
-    if (job->options->out != NULL &&
-        (result.outcome == RETEST_FAILS || result.outcome == RETEST_DIFFERS)) {
-        keep(job, &run, &result);
+    if (result->outcome == RETEST_PASSES) {
+        doubt(folder, &attempt);
     }
-    g_byte_array_append(reply, (const guint8 *)&result, sizeof(result));
+    /* One run cannot show that two of them differ. */
+    if (job->options->out != NULL && !job->plan->unsteady &&
+        (result->outcome == RETEST_FAILS ||
+         result->outcome == RETEST_DIFFERS)) {
+        keep(job, &run, result);
+    }
+    g_byte_array_append(reply, (const guint8 *)result, sizeof(*result));
+}
+
+static bool
+wants_more(const Attempt *attempt, const RetestOptions *options)
+{
+    const RetestResult *result = &attempt->result;
+
+    if (result->outcome == RETEST_FAILS || result->outcome == RETEST_ERROR) {
+        return false;
+    }
+    if (options->seeds != 0) {
+        return result->runs < options->seeds;
+    }
+    return result->runs < RETEST_SEEDS_LEAST ||
+           (result->outcome == RETEST_PASSES &&
+            result->runs < RETEST_SEEDS_MOST && attempt->cost < EVENTS_MOST);
+}
+
+/* Fills in as much of @reply as judge() reads. */
+static void
+run_once(const RunOptions *run, SweepReply *reply)
+{
+    static RunResult now;
+    g_autoptr(GError) error = NULL;
+    ResultsRow *row = &reply->row;
+
+    reply->status = run_scenario(run, &now, &error);
+    if (error != NULL) {
+        g_strlcpy(reply->error, error->message, sizeof(reply->error));
+        return;
+    }
+    row->verdict = (ResultsVerdict)now.verdict;
+    row->events = now.events;
+    row->virtual_ns = now.virtual_ns;
+    memcpy(row->faults, now.faults, sizeof(row->faults));
+    signature_of(&now, row->signature);
+    g_strlcpy(row->violation.message,
+              now.verdict == RUN_VIOLATED ? now.violations[0].message
+                                          : now.unknown,
+              sizeof(row->violation.message));
+}
+
+/* Runs a sweep of one seed, which repeats its first seed with other contents of
+ * memory and compares the digests. */
+static void
+run_twice(RunOptions *run, SweepReply *reply)
+{
+    const SweepVariant only = {.build = 'A'};
+    const SweepOptions options = {
+        .run = run, .variants = &only, .variant_count = 1};
+    SweepWork work = {.options = &options};
+    SweepJob job = {&work, {{1, run->seed}}, .count = 1};
+    g_autoptr(GByteArray) bytes = g_byte_array_new();
+    g_autoptr(GError) error = NULL;
+
+    if (!g_file_get_contents(run->scenario, &work.scenario_text,
+                             &work.scenario_size, &error)) {
+        reply->status = RUN_BAD_ARGUMENTS;
+        g_strlcpy(reply->error, error->message, sizeof(reply->error));
+        return;
+    }
+    sweep_job(&job, bytes);
+    memcpy(reply, bytes->data, sizeof(*reply));
+    g_free(work.scenario_text);
 }
 
 /* Other failures count only for the plan's own seed, because a scenario that
  * was shrunk or drawn for one seed need not hold with others. */
 static void
-judge(const RunFolder *folder, const RunOptions *run, RetestResult *result)
+judge(const RetestPlan *plan, RunOptions *run, Attempt *attempt)
 {
-    static const RetestOutcome outcomes[] = {[RUN_PASS] = RETEST_PASSES,
-                                             [RUN_VIOLATED] = RETEST_DIFFERS,
-                                             [RUN_UNKNOWN] = RETEST_UNKNOWN};
-    static RunResult now;
-    g_autoptr(GError) error = NULL;
-    int status = run_scenario(run, &now, &error);
-    char signature[SIGNATURE_SIZE] = "";
-    bool own = result->runs++ == 0;
+    static const RetestOutcome outcomes[] = {
+        [RESULTS_PASS] = RETEST_PASSES,
+        [RESULTS_VIOLATED] = RETEST_DIFFERS,
+        [RESULTS_UNKNOWN] = RETEST_UNKNOWN};
+    g_autofree SweepReply *reply = g_new0(SweepReply, 1);
+    const ResultsRow *row = &reply->row;
+    RetestResult *result = &attempt->result;
+    bool own = result->runs++ == 0, broken;
 
-    if (status == RUN_VIOLATED) {
-        signature_of(&now, signature);
+    if (plan->unsteady) {
+        run_twice(run, reply);
+    } else {
+        run_once(run, reply);
     }
-    if (signature_alike(signature, folder->signature, false)) {
+    broken = reply->status >= RUN_BAD_ARGUMENTS;
+    attempt->cost +=
+        row->events * (run->isolation == ENGINE_PROCESS ? PROCESS_COST : 1);
+    attempt->longest = MAX(attempt->longest, row->virtual_ns);
+    for (unsigned kind = 0; kind < FAULT_KIND_COUNT; kind++) {
+        attempt->drawn += row->faults[kind].drawn;
+        attempt->applied += row->faults[kind].applied;
+    }
+    if (plan->unsteady
+            ? row->recheck == RESULTS_RECHECK_DIFFERS
+            : signature_alike(row->signature, plan->folder->signature, false)) {
         result->outcome = RETEST_FAILS;
     } else if (own) {
-        result->outcome = error != NULL ? RETEST_ERROR : outcomes[status];
+        result->outcome = broken ? RETEST_ERROR : outcomes[row->verdict];
     } else {
         return;
     }
     result->seed = run->seed;
-    g_strlcpy(result->message,
-              error != NULL            ? error->message
-              : status == RUN_VIOLATED ? now.violations[0].message
-                                       : now.unknown,
+    g_strlcpy(result->message, broken ? reply->error : row->violation.message,
               sizeof(result->message));
+}
+
+/* Withdraws a pass if the runs were not those of the old failure. */
+static void
+doubt(const RunFolder *folder, Attempt *attempt)
+{
+    RetestResult *result = &attempt->result;
+
+    if (folder->scenario_edited || folder->plan_edited) {
+        g_snprintf(
+            result->message, sizeof(result->message),
+            "it passes, but its %s was edited or damaged after the failure; "
+            "restore that file, or delete the folder",
+            folder->scenario_edited ? "scenario.yaml" : "plan.yaml");
+    } else if (attempt->drawn > 0 && attempt->applied == 0 &&
+               attempt->longest < folder->virtual_ns) {
+        g_strlcpy(
+            result->message,
+            "it passes, but each run ended before the first fault of the plan",
+            sizeof(result->message));
+    } else {
+        return;
+    }
+    result->outcome = RETEST_UNKNOWN;
 }
 
 /* Repeats the run that failed, and writes its folder. If that is not possible,

@@ -12,18 +12,22 @@
 
 #define RETEST_FILE "retest.json"
 
+/* By default a plan gets RETEST_SEEDS_LEAST seeds, and more if they are cheap. */
+#define RETEST_SEEDS_LEAST 20u
+#define RETEST_SEEDS_MOST  1000u
+
 typedef enum RetestOutcome {
     RETEST_PASSES,
     RETEST_FAILS,   /* in the same way as before, with any of the seeds */
     RETEST_DIFFERS, /* its own seed fails in another way */
-    RETEST_UNKNOWN, /* its own seed has no verdict */
+    RETEST_UNKNOWN, /* its own seed has no verdict, or its pass proves nothing */
     RETEST_ERROR,   /* it cannot be run */
     RETEST_OUTCOMES,
 } RetestOutcome;
 
 typedef struct RetestOptions {
     char **sets, **bugs; /* as in RunOptions */
-    uint64_t seeds;      /* for each plan, from its own on */
+    uint64_t seeds;      /* for each plan, from its own on; 0: the default */
     unsigned jobs;       /* 0: one for each core */
     const char *out;     /* for the run folders of failures, or NULL */
 } RetestOptions;
@@ -40,12 +44,23 @@ typedef struct RetestResult {
 typedef struct RetestPlan {
     char *path;
     RunFolder *folder; /* NULL: it cannot be read */
+    /* It failed because two runs of one seed differed. Its folder has only one
+     * of them, which may have passed. */
+    bool unsteady;
+    char **sets;   /* of its runs */
+    char *program; /* the file that its nodes run; NULL: a built-in one */
     RetestResult result;
 } RetestPlan;
 
 /* Returns the failed runs in and below the folder @path, in the order of their
  * names. The caller owns the array (of RetestPlan). */
 GArray *retest_find(const char *path);
+/* Returns true if a retest of @plans that writes to @out could hide or replace
+ * an old failure. */
+bool retest_endangers(const GArray *plans, const char *out);
+/* Sets `sets` and `program` of @plan, which has a folder. Returns false and sets
+ * its result if it cannot be run. */
+bool retest_choose_code(RetestPlan *plan, const RetestOptions *options);
 /* Runs @plans, and fills in their results. */
 void retest_run(GArray *plans, const RetestOptions *options);
 /* Returns "passes", "fails" and so on, as in RETEST_FILE. */

@@ -2,6 +2,7 @@
 /* The result of a retest, on the screen and as JSON. The names of the keys
  * never change. */
 #include <inttypes.h>
+#include <math.h>
 
 #include "sim/nights/retest.h"
 #include "sim/sweep/sweep_job.h"
@@ -14,6 +15,8 @@
     json_builder_add_##kind##_value(json, value)
 
 static void count(const GArray *plans, unsigned counts[RETEST_OUTCOMES]);
+static void print_programs(FILE *stream, const GArray *plans);
+static void print_proof(FILE *stream, const GArray *plans);
 static void print_plan(FILE *stream, const RetestPlan *plan,
                        const RetestOptions *options);
 static char *run_command(const RetestPlan *plan, const RetestOptions *options);
@@ -55,19 +58,61 @@ retest_print(FILE *stream, const GArray *plans, const RetestOptions *options)
     static const char *const words[] = {"PASS", "VIOLATED", "UNKNOWN"};
     unsigned counts[RETEST_OUTCOMES] = {0};
     int status = retest_status(plans);
+    uint64_t seeds = options->seeds != 0 ? options->seeds : RETEST_SEEDS_MOST;
 
     count(plans, counts);
     fprintf(stream,
             "%s  %u old plan%s, up to %" PRIu64 " seed%s each: %u passed, %u "
             "violated, %u unknown, %u error%s\n",
             status < 3 ? words[status] : "ERROR", plans->len,
-            plans->len == 1 ? "" : "s", options->seeds,
-            options->seeds == 1 ? "" : "s", counts[RETEST_PASSES],
+            plans->len == 1 ? "" : "s", seeds, seeds == 1 ? "" : "s",
+            counts[RETEST_PASSES],
             counts[RETEST_FAILS] + counts[RETEST_DIFFERS],
             counts[RETEST_UNKNOWN], counts[RETEST_ERROR],
             counts[RETEST_ERROR] == 1 ? "" : "s");
+    print_programs(stream, plans);
+    print_proof(stream, plans);
     for (unsigned i = 0; i < plans->len; i++) {
         print_plan(stream, &g_array_index(plans, RetestPlan, i), options);
+    }
+}
+
+static void
+print_programs(FILE *stream, const GArray *plans)
+{
+    g_autoptr(GHashTable) named = g_hash_table_new(g_str_hash, g_str_equal);
+
+    for (unsigned i = 0; i < plans->len; i++) {
+        char *program = g_array_index(plans, RetestPlan, i).program;
+
+        if (program != NULL && g_hash_table_add(named, program)) {
+            fprintf(stream, "  the nodes ran %s\n", program);
+        }
+    }
+}
+
+/* Gives the rate of failures that the weakest pass excludes with 95 %
+ * confidence. */
+static void
+print_proof(FILE *stream, const GArray *plans)
+{
+    uint64_t runs = UINT64_MAX;
+
+    for (unsigned i = 0; i < plans->len; i++) {
+        const RetestResult *result =
+            &g_array_index(plans, RetestPlan, i).result;
+
+        if (result->outcome == RETEST_PASSES) {
+            runs = MIN(runs, result->runs);
+        }
+    }
+    if (runs != UINT64_MAX) {
+        fprintf(stream,
+                "  a pass with %" PRIu64
+                " seed%s may miss a failure that up to %.2g %% "
+                "of seeds show (see --repeat)\n",
+                runs, runs == 1 ? "" : "s",
+                100 * (1 - pow(0.05, 1 / (double)runs)));
     }
 }
 
@@ -123,9 +168,9 @@ run_command(const RetestPlan *plan, const RetestOptions *options)
         .run = &run, .variants = &only, .variant_count = 1};
 
     run_folder_options(plan->folder, &run);
-    run.sets = options->sets;
+    run.sets = plan->sets;
     run.bugs = options->bugs;
-    return sweep_job_command(&sweep, &unit, "run");
+    return sweep_job_command(&sweep, &unit, plan->unsteady ? "verify" : "run");
 }
 
 char *
@@ -167,6 +212,8 @@ add_plan(JsonBuilder *json, const RetestPlan *plan,
         digest_text(plan->folder->digest, digest);
         json_text_member(json, "scenario", plan->folder->name);
         json_text_member(json, "signature", plan->folder->signature);
+        json_text_member(json, "program",
+                         plan->program != NULL ? plan->program : "");
         MEMBER("old_digest", string, digest);
         MEMBER("runs", int, (gint64)result->runs);
         MEMBER("seed", string, seed);

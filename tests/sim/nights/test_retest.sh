@@ -13,12 +13,32 @@ expect 0 "$seedbed" run "$ring" --out old/passed
 
 # The bug is still there, and the printed command shows it.
 expect 1 "$seedbed" retest old
-says '^VIOLATED  1 old plan, up to 20 seeds each: 0 passed, 1 violated'
+says '^VIOLATED  1 old plan, up to 1000 seeds each: 0 passed, 1 violated'
 says '^  old/a/stuck fails as before$'
+says "^  the nodes ran $folder/node.so\$"
 expect 1 sh -c "$(tail -n 1 stdout)"
 expect 1 "$seedbed" retest old --out old/again
 expect 1 sh -c "$(tail -n 1 stdout)"
 says '^the same: VIOLATED'
+
+# The results must not hide plans.
+for out in old old/a/stuck old/a; do
+    expect 254 "$seedbed" retest old/a --out $out
+    complains "seedbed retest: --out $out: found old failures in it, expected a \
+folder for the results alone"
+done
+expect 254 "$seedbed" retest old/again --out old/again
+expect 1 "$seedbed" retest old --out old/again
+
+# These folders are made from the stored program.
+expect 1 "$seedbed" run "$ring" --set nodes.program=old/a/stuck/program/node.so \
+    --out made/chosen
+rm node.so
+expect 0 "$seedbed" shrink old/a/stuck --jobs 1 --out made/shrunk
+cp "$build/tests/nodes/echo.so" node.so
+"$seedbed" retest made --repeat 1 >stdout || true
+says "^  the nodes ran $folder/node.so\$"
+says_not 'ran .*/program/|chosen'
 
 # It is fixed. The folders of the retest are no further plans.
 cp "$build/tests/nodes/echo.so" node.so
@@ -34,8 +54,48 @@ mv node.so new.so
 expect 254 "$seedbed" retest old
 says '^  old/a/stuck cannot be run$'
 expect 254 "$seedbed" retest old --quiet
-grep -q 'node.so: no such file$' stderr || fail "no reason: $(cat stderr)"
+grep -q 'node.so: no such file; .* --set nodes.program=FILE$' stderr ||
+    fail "no reason: $(cat stderr)"
 expect 0 "$seedbed" retest old --repeat 2 --set nodes.program=./new.so
+says '^  a pass with 2 seeds may miss a failure that up to 78 % of seeds show'
+echo 'nodes: {count: 3, program: ./new.so}' >new.yaml
+echo 'duration: "1 s"' >>new.yaml
+expect 0 "$seedbed" retest old --repeat 2 --program-of new.yaml
+says "^  the nodes ran $folder/new.so\$"
+expect 254 "$seedbed" retest old --program-of none.yaml
+
+# A pass does not count if it was not the old plan that passed.
+cat >crash.yaml <<END
+duration: "300 ms"
+nodes: {count: 3, program: raft-kv}
+faults: {random: [{kind: crash, nodes: n1, every: "50 ms", for: "10 ms"}]}
+expect: {elections: "500.."}
+END
+expect 1 "$seedbed" run crash.yaml --seed 1 --out crash
+expect 0 "$seedbed" retest crash --set 'expect={}'
+says '^  a pass with 1000 seeds '
+expect 2 "$seedbed" retest crash --repeat 2 --set 'expect={}' --set duration=10us
+says 'each run ended before the first fault'
+sed -i '/^expect/,$d' crash/scenario.yaml
+expect 2 "$seedbed" retest crash --repeat 2
+says 'its scenario.yaml was edited or damaged'
+rm crash/run.json
+expect 254 "$seedbed" retest crash
+says 'found no run.json in it'
+
+# The folder of a failure of determinism has a run that passed.
+cat >unsteady.yaml <<END
+duration: "100 ms"
+nodes:
+  count: 3
+  program: "$build/tests/helpers/unsteady.so"
+  config: {mode: address}
+END
+expect 1 "$seedbed" sweep unsteady.yaml --seeds 1..1 --out odd
+expect 1 "$seedbed" retest odd
+says 'determinism-.* fails as before$'
+says ' verify odd/failures/'
+expect 0 "$seedbed" retest odd --repeat 2 --set nodes.config.mode=none
 
 # Only some seeds show this failure, and after a change not the plan's own.
 cat >slow.yaml <<END

@@ -1,0 +1,165 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds old failures, and today's program for each. The copy of the program in
+ * a run folder is never chosen, because it has the old bug. */
+#include <string.h>
+
+#include "sim/nights/retest.h"
+#include "sim/nights/subfolders.h"
+
+/* The names of run folders, as signature_slug() makes them. A retest puts a
+ * number before them, and copies may have a suffix. */
+#define UNSTEADY_NAME "/determinism-[0-9a-f]{8}[^/]*$"
+#define REPEATED_NAME "/[0-9]+-[^/]*-[0-9a-f]{8}(\\.~[0-9]+~)?$"
+
+static GArray *find_all(const char *path, bool is_out);
+static void find(GArray *plans, const char *path, bool is_out);
+static void add_plan(GArray *plans, const char *path);
+static void clear_plan(void *plan);
+static Scenario *load(const RetestPlan *plan, GError **error);
+
+GArray *
+retest_find(const char *path)
+{
+    return find_all(path, false);
+}
+
+static GArray *
+find_all(const char *path, bool is_out)
+{
+    GArray *plans = g_array_new(FALSE, TRUE, sizeof(RetestPlan));
+
+    g_array_set_clear_func(plans, clear_plan);
+    find(plans, path, is_out);
+    return plans;
+}
+
+/* Also looks into run folders, where `seedbed shrink` leaves its result. If a
+ * retest writes to @path (@is_out), its failures repeat other plans. */
+static void
+find(GArray *plans, const char *path, bool is_out)
+{
+    g_autoptr(GPtrArray) below = subfolders_list(path);
+
+    /* A damaged folder may lack any one file. */
+    if (subfolders_has(path, "run.json") ||
+        subfolders_has(path, "digest.ckpt")) {
+        add_plan(plans, path);
+    }
+    for (unsigned i = 0; i < below->len; i++) {
+        const char *next = below->pdata[i];
+
+        if (!is_out ||
+            !g_regex_match_simple(REPEATED_NAME, next, G_REGEX_RAW, 0)) {
+            find(plans, next, subfolders_has(next, RETEST_FILE));
+        }
+    }
+}
+
+static void
+add_plan(GArray *plans, const char *path)
+{
+    g_autoptr(GError) error = NULL;
+    g_autofree char *whole = g_canonicalize_filename(path, NULL);
+    RetestPlan plan = {
+        .folder = run_folder_read(path, &error),
+        .unsteady = g_regex_match_simple(UNSTEADY_NAME, whole, G_REGEX_RAW, 0)};
+
+    if (plan.folder == NULL) {
+        plan.result.outcome = RETEST_ERROR;
+        g_strlcpy(plan.result.message, error->message,
+                  sizeof(plan.result.message));
+    } else if (plan.unsteady) {
+        g_free(plan.folder->signature);
+        plan.folder->signature =
+            g_strdup("determinism: two runs of one seed differ");
+    } else if (plan.folder->verdict != RUN_VIOLATED) {
+        run_folder_free(plan.folder);
+        return;
+    }
+    plan.path = g_strdup(path);
+    g_array_append_val(plans, plan);
+}
+
+static void
+clear_plan(void *data)
+{
+    RetestPlan *plan = data;
+
+    g_free(plan->path);
+    g_free(plan->program);
+    g_strfreev(plan->sets);
+    run_folder_free(plan->folder);
+}
+
+bool
+retest_endangers(const GArray *plans, const char *out)
+{
+    g_autoptr(GArray) others = find_all(out, true);
+    g_autofree char *whole = g_canonicalize_filename(out, NULL);
+    g_autofree char *prefix = g_strconcat(whole, "/", NULL);
+
+    for (unsigned i = 0; i < plans->len; i++) {
+        g_autofree char *path = g_canonicalize_filename(
+            g_array_index(plans, RetestPlan, i).path, NULL);
+
+        if (g_str_has_prefix(path, prefix)) {
+            return true;
+        }
+    }
+    return others->len > 0;
+}
+
+/* A scenario names a copy if somebody has run that copy with --set. */
+bool
+retest_choose_code(RetestPlan *plan, const RetestOptions *options)
+{
+    g_autoptr(GStrvBuilder) sets = g_strv_builder_new();
+    g_autoptr(GError) error = NULL;
+    Scenario *scenario = load(plan, NULL);
+
+    for (StoredCodePart part = 0; scenario != NULL && part < STORED_CODE_PARTS;
+         part++) {
+        g_autofree char *file = stored_code_original(scenario, part);
+        g_autofree char *set =
+            file != NULL ? stored_code_set(part, file) : NULL;
+
+        if (set != NULL) {
+            g_strv_builder_add(sets, set);
+        }
+    }
+    g_clear_pointer(&scenario, scenario_free);
+    for (char **set = options->sets; set != NULL && *set != NULL; set++) {
+        g_strv_builder_add(sets, *set);
+    }
+    plan->sets = g_strv_builder_end(sets);
+    scenario = load(plan, &error);
+    if (scenario != NULL && strchr(scenario->program, '/') != NULL) {
+        plan->program = g_strdup(scenario->program);
+    }
+    g_clear_pointer(&scenario, scenario_free);
+    if (error != NULL) {
+        g_strlcpy(plan->result.message, error->message,
+                  sizeof(plan->result.message));
+    } else if (plan->program != NULL &&
+               !g_file_test(plan->program, G_FILE_TEST_EXISTS)) {
+        g_snprintf(plan->result.message, sizeof(plan->result.message),
+                   "cannot load %s: no such file; name today's build with "
+                   "--set nodes.program=FILE",
+                   plan->program);
+        g_clear_pointer(&plan->program, g_free);
+    } else {
+        return true;
+    }
+    plan->result.outcome = RETEST_ERROR;
+    plan->result.seed = plan->folder->seed;
+    return false;
+}
+
+static Scenario *
+load(const RetestPlan *plan, GError **error)
+{
+    return scenario_load(plan->folder->scenario_path,
+                         (const char *const *)plan->sets,
+                         plan->sets != NULL ? g_strv_length(plan->sets) : 0,
+                         plan->folder->seed, error);
+}
