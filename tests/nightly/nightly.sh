@@ -9,50 +9,71 @@
 #
 # It prints nothing unless there is news, so cron sends mail only then. The exit
 # code is not 0 as long as anything fails, for a CI server or systemd's OnFailure=.
+# After SIGINT or SIGTERM it stops soon, with an exit code of 2 or more.
 #
 # From the environment:
 #   SEEDBED   the program (default: seedbed, from $PATH)
 #   FOR       how long the whole night lasts (default: 8h)
 #   RESULTS   the folder for the results (default: ./nightly)
-#   KEEP      how many nights to keep (default: 14); a million seeds take about
-#             half a gigabyte
+#   KEEP      how many nights with results to keep (default: 14); a million seeds
+#             take about half a gigabyte
 #   SEED      the first seed: a number or a commit hash (default: the date)
 #   OPTIONS   further options of `seedbed sweep`, such as "--jobs 4";
 #             --set, --bug and --jobs also apply to the old plans
+#   REPEAT    the seeds for each old plan (default: 20 to 1000, by their cost)
 #   VERBOSE   if not empty, also print the summary of each sweep
 set -eu
 
 seedbed=${SEEDBED:-seedbed}
 results=${RESULTS:-nightly}
-keep=${KEEP:-14}
-night=$(date -u +%Y-%m-%dT%H%M%SZ)
-# Twelve digits leave room for a million seeds before the next minute's.
-seed=${SEED:-$(date -u +%Y%m%d%H%M)000000}
 [ $# -gt 0 ] || set -- raft-chaos raft-swarm swim-swarm members-swarm tasks-swarm \
     broker-chaos broker-cluster broker-full broker-reload broker-rot
 
-# Prints a time such as "8h" in seconds, so that the scenarios can share it.
-seconds() {
-    number=${1%%[!0-9]*}
-    case $1 in
-    [0-9]*)
-        case ${1#"$number"} in
-        h) echo $((number * 3600)) && return ;;
-        min) echo $((number * 60)) && return ;;
-        s) echo "$number" && return ;;
-        esac
-        ;;
-    esac
-    echo "nightly: FOR: found '$1', expected a time such as 8h, 90min or 600s" >&2
+refuse() {
+    echo "nightly: $*" >&2
     exit 254
 }
-case $keep in
-'' | *[!0-9]*)
-    echo "nightly: KEEP: found '$keep', expected a number" >&2
-    exit 254
-    ;;
-esac
-all=$(seconds "${FOR:-8h}")
+
+# Prints a number from 1 on without leading zeros, which would make it octal.
+# Fails for any other argument.
+number() {
+    printf '%s\n' "$1" | sed 's/^0*//' | grep -x '[0-9]\{1,9\}'
+}
+
+# Prints a time such as "8h" in seconds, so that the scenarios can share it.
+seconds() {
+    count=$(number "${1%%[!0-9]*}") || return 1
+    case ${1#"${1%%[!0-9]*}"} in
+    h) echo $((count * 3600)) ;;
+    min) echo $((count * 60)) ;;
+    s) echo "$count" ;;
+    *) return 1 ;;
+    esac
+}
+
+# The results of a scenario have its name.
+names=/
+for scenario in "$@"; do
+    case $scenario in
+    -h | --help)
+        sed -n '4,/^set /s/^# \{0,1\}//p' "$0"
+        exit 0
+        ;;
+    -*) refuse "found '$scenario', expected a scenario; see --help" ;;
+    esac
+    name=$(basename "$scenario" .yaml)
+    case $names in
+    *"/$name/"*) refuse "$scenario: the name '$name' is taken; rename the file" ;;
+    esac
+    names=$names$name/
+done
+keep=$(number "${KEEP:-14}") ||
+    refuse "KEEP: found '$KEEP', expected a number of 1 or more"
+repeat=
+[ -z "${REPEAT:-}" ] || repeat=$(number "$REPEAT") ||
+    refuse "REPEAT: found '$REPEAT', expected a number of 1 or more"
+all=$(seconds "${FOR:-8h}") ||
+    refuse "FOR: found '$FOR', expected a time such as 8h, 90min or 600s"
 share=$((all / $#))
 [ "$share" -gt 0 ] || share=1
 
@@ -69,13 +90,46 @@ retest_options() {
     done
 }
 
-# logged FILE ARGUMENT...: runs seedbed, with its summary into FILE.
+# logged FILE ARGUMENT...: runs seedbed, with its summary into FILE. It runs in
+# the background, because a shell handles no signal during other commands.
 logged() {
     log=$1 status=0
     shift
-    "$seedbed" "$@" >"$log" || status=$?
+    "$seedbed" "$@" >"$log" &
+    child=$!
+    [ -z "$stopped" ] || stop
+    wait $child || status=$?
+    if [ -n "$stopped" ]; then
+        while kill -0 $child 2>/dev/null; do
+            wait $child 2>/dev/null || true
+        done
+        status=0
+    fi
+    child=
     [ -z "${VERBOSE:-}" ] || cat "$log"
     [ $status -le $worst ] || worst=$status
+}
+
+# A sweep ends in order after the signal.
+stop() {
+    stopped=1
+    [ -z "$child" ] || kill $child 2>/dev/null || true
+}
+
+# Prints the database of the last night with $scenario; a later night may have
+# been cut short. One seed tells whether it can be read, as after a full disk.
+last_sweep() {
+    find "$results/" -mindepth 3 -maxdepth 3 -path "*Z/$name/results.sqlite" |
+        sort -r | while IFS= read -r earlier; do
+        # shellcheck disable=SC2046  # they are words
+        reason=$("$seedbed" sweep "$scenario" --repeat 1 --quiet --since "$earlier" \
+            --out "$results/$night/.probe" $(retest_options) 2>&1 </dev/null) || true
+        rm -rf "$results/$night/.probe"
+        case $reason in
+        *'--since: '*) echo "nightly: skipped a night: ${reason#*--since: }" >&2 ;;
+        *) echo "$earlier" && break ;;
+        esac
+    done
 }
 
 # Returns 0 if the first argument, from a pattern, exists.
@@ -83,12 +137,23 @@ exists() {
     [ -e "$1" ]
 }
 
+# Returns 0 if the folder $1 has a plan, even a damaged one.
+has_plans() {
+    for plan in "$1"/*; do
+        [ ! -d "$plan" ] || [ "$plan" != "${plan%.partial}" ] || return 0
+    done
+    return 1
+}
+
 # keep_plans SWEEP EARLIER PLANS: copies the run folders of SWEEP into PLANS, where
 # they outlive their night. A kind that the sweep EARLIER had too is kept once.
 keep_plans() {
     for failure in "$1"/failures/*; do
         kind=${failure##*/}
-        grep -qs '"verdict" : "violated"' "$failure/run.json" || continue
+        case $kind in
+        determinism-*) [ -e "$failure/run.json" ] || continue ;; # it may have passed
+        *) grep -qs '"verdict" : "violated"' "$failure/run.json" || continue ;;
+        esac
         if [ ! -d "$2/failures/$kind" ] || ! exists "$3/$kind".*Z; then
             mkdir -p "$3"
             cp -pR "$failure" "$3/$kind.$night.partial"
@@ -98,18 +163,41 @@ keep_plans() {
     done
 }
 
-# Removes all but the last $1 nights, which sort by their names.
+# Returns 0 if a sweep of the night $1, other than the canary, came to its end.
+has_results() {
+    for summary in "$1"/*/summary.json; do
+        [ "$summary" = "$1/canary/summary.json" ] || [ ! -s "$summary" ] || return 0
+    done
+    return 1
+}
+
+# Keeps the last $1 nights with results, and at most $1 others between them.
+# Nights sort by their names.
 keep_nights() {
+    good=0 bad=0
     find "$results/" -mindepth 1 -maxdepth 1 -type d -name '????-??-??T*Z' |
-        sort -r | tail -n +$(($1 + 1)) | while IFS= read -r old; do
-        rm -rf "$old"
+        sort -r | while IFS= read -r old; do
+        if [ $good -ge "$1" ]; then
+            rm -rf "$old"
+        elif has_results "$old"; then
+            good=$((good + 1))
+        else
+            bad=$((bad + 1))
+            [ $bad -le "$1" ] || rm -rf "$old"
+        fi
     done
 }
 
-mkdir -p "$results/$night"
-worst=0
-stopped=
-trap 'stopped=1' INT TERM # the sweep handles the signal itself and ends in order
+# Another night may have begun in this second.
+mkdir -p "$results"
+until night=$(date -u +%Y-%m-%dT%H%M%SZ) && reason=$(mkdir "$results/$night" 2>&1); do
+    [ -d "$results/$night" ] || refuse "RESULTS: $reason"
+    sleep 1
+done
+# This leaves room for a million seeds before those of the next second.
+seed=${SEED:-$(echo "${night#??}" | tr -dc 0-9)000000}
+worst=0 stopped='' child=''
+trap stop INT TERM
 # This one is for the page. Each sweep checks the canary before it begins.
 "$seedbed" sweep canary --seed "$seed" --repeat 1 --quiet \
     --out "$results/$night/canary" || true
@@ -117,20 +205,29 @@ for scenario in "$@"; do
     name=$(basename "$scenario" .yaml)
     out=$results/$night/$name
     plans=$results/plans/$name
-    # The last night with this scenario; a later one may have been cut short.
-    since=$(find "$results/" -mindepth 3 -maxdepth 3 \
-        -path "*Z/$name/results.sqlite" | sort | tail -n 1)
-    if [ -z "$stopped" ] && exists "$plans"/*/run.json; then
+    # Old plans name the program of an old checkout. With several programs, each
+    # plan keeps its own.
+    case ${OPTIONS:-} in
+    *--vary?nodes.program=*) today= ;;
+    *) today=$scenario ;;
+    esac
+    if [ -z "$stopped" ] && has_plans "$plans"; then
         # shellcheck disable=SC2046  # they are words
         logged "$out.retest.txt" retest "$plans" --out "$out.retest" \
+            ${today:+--program-of "$today"} ${repeat:+--repeat "$repeat"} \
             $(retest_options)
     fi
+    [ -n "$stopped" ] || since=$(last_sweep) || since=
     [ -z "$stopped" ] || break
     # shellcheck disable=SC2086  # OPTIONS are words
     logged "$out.txt" sweep "$scenario" --canary --seed "$seed" --for "${share}s" \
         --out "$out" --junit "$out.xml" ${since:+--since "$since"} ${OPTIONS:-}
     keep_plans "$out" "${since%/*}" "$plans"
 done
+if [ -n "$stopped" ]; then
+    echo "nightly: stopped by a signal; the night $night is incomplete" >&2
+    worst=$((worst > 2 ? worst : 2))
+fi
 
 ln -sfn "$night" "$results/last"
 # The news need the night before.

@@ -9,7 +9,7 @@ set -eu
 
 cd "$folder"
 nightly=$srcdir/tests/nightly/nightly.sh
-export SEEDBED="$seedbed" FOR=1s RESULTS=nights OPTIONS="--jobs 1"
+export SEEDBED="$seedbed" FOR=1s REPEAT=2 RESULTS=nights OPTIONS="--jobs 1"
 cat >bad.yaml <<END
 name: raft
 duration: "500 ms"
@@ -25,13 +25,6 @@ silent() {
     fi
 }
 
-# Waits until a night gets another name than the last one.
-next_night() {
-    while [ "$(date -u +%Y-%m-%dT%H%M%SZ)" = "$(readlink nights/last)" ]; do
-        sleep 0.1
-    done
-}
-
 cp bad.yaml tests/scenarios/canary.yaml
 expect 0 sh "$nightly" good.yaml
 silent
@@ -45,14 +38,12 @@ first=$(readlink nights/last)
 export SEED=5eed5eed5eed5eed5eed5eed5eed5eed5eed5eed
 mkdir -p nights/last/bad
 cp nights/last/good/results.sqlite nights/last/bad/
-next_night
 expect 1 env VERBOSE=1 sh "$nightly" good.yaml bad.yaml
 says '^  new in raft \(bad.yaml\), [0-9]+ of [0-9]+ runs$'
 says " replay $folder/nights/[^/]*Z/bad/failures/"
 says '^    new, [1-9][0-9]* seeds, first seed [0-9]+'
 second=$(readlink nights/last)
 [ "$first" != "$second" ] || fail "the same night"
-next_night
 expect 1 env KEEP=2 sh "$nightly" good.yaml bad.yaml
 silent
 grep -q '^    ongoing, ' nights/last/bad.txt || fail "not ongoing"
@@ -62,7 +53,6 @@ grep -q ' fails as before$' nights/last/bad.retest.txt || fail "no retest"
 [ -e "nights/$second" ] || fail "the night before is gone"
 
 # A night that did not come to a scenario is no night to compare it with.
-next_night
 expect 0 sh "$nightly" good.yaml
 says '^  raft \(bad.yaml\): no results'
 expect 1 env RESULTS="$folder/nights" VERBOSE=1 sh "$nightly" bad.yaml
@@ -70,16 +60,64 @@ says '^    ongoing, '
 
 # A fix, here by OPTIONS. The plan outlives its nights, and finds the bug again
 # when the new seeds do not.
-next_night
 expect 0 env KEEP=1 OPTIONS="--jobs 1 --set expect={}" sh "$nightly" bad.yaml
 says '^  an old plan of raft passes now$'
-next_night
 cp good.yaml bad.yaml
 expect 1 sh "$nightly" bad.yaml
 says '^  an old plan of raft fails again$'
-next_night
+
+grep -q ' up to 2 seeds each' nights/last/bad.retest.txt || fail "no REPEAT"
+
+# A night whose results cannot be read blocks no later one.
+: >nights/last/bad/results.sqlite
+expect 1 sh "$nightly" bad.yaml
+grep -q '^nightly: skipped a night: ' stderr || fail "no warning: $(cat stderr)"
+grep -q '^PASS ' nights/last/bad.txt || fail "no sweep"
+
+# Each night has its own checkout, and its own seeds. A failure of determinism
+# leaves a plan, too.
+unset SEED
+cat >odd.yaml <<END
+duration: "100 ms"
+nodes:
+  count: 3
+  program: "$build/tests/helpers/unsteady.so"
+  config: {mode: address}
+END
+for checkout in one two; do
+    mkdir $checkout
+    cp "$build/tests/nodes/echo_stuck.so" $checkout/node.so
+    sed 's|program: [^,}]*|program: ./node.so|' "$scenarios/echo-ring.yaml" \
+        >$checkout/ring.yaml
+    expect 1 env RESULTS=own sh "$nightly" $checkout/ring.yaml odd.yaml
+    "$build/tests/sim/sweep/ask_sqlite" own/last/ring/results.sqlite \
+        'SELECT min(seed) FROM runs' >>seeds
+done
+grep -q "^  the nodes ran $folder/two/node.so" own/last/ring.retest.txt ||
+    fail "an old program: $(cat own/last/ring.retest.txt)"
+grep -q 'determinism.* fails as before' own/last/odd.retest.txt || fail "no plan"
+[ "$(sort -u seeds | wc -l)" = 2 ] || fail "the same seeds"
+
+# A night without results does not push out one that has some.
+first=$(readlink own/last)
+expect 254 env RESULTS=own KEEP=01 sh "$nightly" none.yaml
+[ -d "own/$first" ] || fail "the only good night is gone"
+
+# A signal reaches the sweep.
+FOR=08h RESULTS=long sh "$nightly" good.yaml >stdout 2>stderr &
+script=$!
+until [ -n "$(find long -path '*/good/results.sqlite' 2>/dev/null)" ]; do
+    kill -0 $script || fail "no sweep: $(cat stderr)"
+    sleep 0.1
+done
+kill $script
+got=0
+wait $script || got=$?
+[ $got = 2 ] || fail "exit code $got after a signal"
+grep -q '^nightly: stopped by a signal' stderr || fail "silent: $(cat stderr)"
 
 # A canary that lives ends the night.
+export SEED=5eed5eed5eed5eed5eed5eed5eed5eed5eed5eed
 cp good.yaml tests/scenarios/canary.yaml
 expect 255 sh "$nightly" good.yaml
 says '^  the canary must fail, but 1 of 1 run did not'
@@ -91,4 +129,11 @@ the sweep was not started, as it might miss failures"
 expect 254 env FOR=long sh "$nightly" good.yaml
 complains "nightly: FOR: found 'long', expected a time such as 8h, 90min or 600s"
 expect 254 env KEEP=all sh "$nightly" good.yaml
-complains "nightly: KEEP: found 'all', expected a number"
+complains "nightly: KEEP: found 'all', expected a number of 1 or more"
+for setting in KEEP=0 FOR=0s REPEAT=x; do
+    expect 254 env $setting sh "$nightly" good.yaml
+done
+expect 254 sh "$nightly" one/ring.yaml two/ring.yaml
+complains "nightly: two/ring.yaml: the name 'ring' is taken; rename the file"
+expect 0 sh "$nightly" --help
+says '^  KEEP '
