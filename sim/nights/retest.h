@@ -12,7 +12,7 @@
 
 #define RETEST_FILE "retest.json"
 
-/* By default a plan gets RETEST_SEEDS_LEAST seeds, and more if they are cheap. */
+/* By default a plan gets the least number of seeds, and more if cheap. */
 #define RETEST_SEEDS_LEAST 20u
 #define RETEST_SEEDS_MOST  1000u
 
@@ -20,7 +20,7 @@ typedef enum RetestOutcome {
     RETEST_PASSES,
     RETEST_FAILS,   /* in the same way as before, with any of the seeds */
     RETEST_DIFFERS, /* its own seed fails in another way */
-    RETEST_UNKNOWN, /* its own seed has no verdict, or its pass proves nothing */
+    RETEST_UNKNOWN, /* its own seed has no verdict, or the pass is doubtful */
     RETEST_ERROR,   /* it cannot be run */
     RETEST_OUTCOMES,
 } RetestOutcome;
@@ -58,8 +58,8 @@ GArray *retest_find(const char *path);
 /* Returns true if a retest of @plans that writes to @out could hide or replace
  * an old failure. */
 bool retest_endangers(const GArray *plans, const char *out);
-/* Sets `sets` and `program` of @plan, which has a folder. Returns false and sets
- * its result if it cannot be run. */
+/* Sets `sets` and `program` of @plan, which has a folder. If it cannot be run,
+ * sets its result and returns false. */
 bool retest_choose_code(RetestPlan *plan, const RetestOptions *options);
 /* Runs @plans, and fills in their results. */
 void retest_run(GArray *plans, const RetestOptions *options);

@@ -122,8 +122,9 @@ last_sweep() {
     find "$results/" -mindepth 3 -maxdepth 3 -path "*Z/$name/results.sqlite" |
         sort -r | while IFS= read -r earlier; do
         # shellcheck disable=SC2046  # they are words
-        reason=$("$seedbed" sweep "$scenario" --repeat 1 --quiet --since "$earlier" \
-            --out "$results/$night/.probe" $(retest_options) 2>&1 </dev/null) || true
+        reason=$("$seedbed" sweep "$scenario" --repeat 1 --quiet \
+            --since "$earlier" --out "$results/$night/.probe" \
+            $(retest_options) 2>&1 </dev/null) || true
         rm -rf "$results/$night/.probe"
         case $reason in
         *'--since: '*) echo "nightly: skipped a night: ${reason#*--since: }" >&2 ;;
@@ -150,8 +151,9 @@ has_plans() {
 keep_plans() {
     for failure in "$1"/failures/*; do
         kind=${failure##*/}
+        # The one run in a folder of determinism may have passed.
         case $kind in
-        determinism-*) [ -e "$failure/run.json" ] || continue ;; # it may have passed
+        determinism-*) [ -e "$failure/run.json" ] || continue ;;
         *) grep -qs '"verdict" : "violated"' "$failure/run.json" || continue ;;
         esac
         if [ ! -d "$2/failures/$kind" ] || ! exists "$3/$kind".*Z; then
@@ -166,7 +168,8 @@ keep_plans() {
 # Returns 0 if a sweep of the night $1, other than the canary, came to its end.
 has_results() {
     for summary in "$1"/*/summary.json; do
-        [ "$summary" = "$1/canary/summary.json" ] || [ ! -s "$summary" ] || return 0
+        [ "$summary" = "$1/canary/summary.json" ] || [ ! -s "$summary" ] ||
+            return 0
     done
     return 1
 }
@@ -190,7 +193,8 @@ keep_nights() {
 
 # Another night may have begun in this second.
 mkdir -p "$results"
-until night=$(date -u +%Y-%m-%dT%H%M%SZ) && reason=$(mkdir "$results/$night" 2>&1); do
+until night=$(date -u +%Y-%m-%dT%H%M%SZ) &&
+    reason=$(mkdir "$results/$night" 2>&1); do
     [ -d "$results/$night" ] || refuse "RESULTS: $reason"
     sleep 1
 done

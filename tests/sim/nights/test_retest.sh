@@ -24,15 +24,15 @@ says '^the same: VIOLATED'
 # The results must not hide plans.
 for out in old old/a/stuck old/a; do
     expect 254 "$seedbed" retest old/a --out $out
-    complains "seedbed retest: --out $out: found old failures in it, expected a \
-folder for the results alone"
+    complains "seedbed retest: --out $out: found old failures in it, \
+expected a folder for the results alone"
 done
 expect 254 "$seedbed" retest old/again --out old/again
 expect 1 "$seedbed" retest old --out old/again
 
 # These folders are made from the stored program.
-expect 1 "$seedbed" run "$ring" --set nodes.program=old/a/stuck/program/node.so \
-    --out made/chosen
+expect 1 "$seedbed" run "$ring" --out made/chosen \
+    --set nodes.program=old/a/stuck/program/node.so
 rm node.so
 expect 0 "$seedbed" shrink old/a/stuck --jobs 1 --out made/shrunk
 cp "$build/tests/nodes/echo.so" node.so
@@ -74,7 +74,8 @@ END
 expect 1 "$seedbed" run crash.yaml --seed 1 --out crash
 expect 0 "$seedbed" retest crash --set 'expect={}'
 says '^  a pass with 1000 seeds '
-expect 2 "$seedbed" retest crash --repeat 2 --set 'expect={}' --set duration=10us
+expect 2 "$seedbed" retest crash --repeat 2 --set 'expect={}' \
+    --set duration=10us
 says 'each run ended before the first fault'
 sed -i '/^expect/,$d' crash/scenario.yaml
 expect 2 "$seedbed" retest crash --repeat 2

@@ -134,34 +134,33 @@ old_plans() {
 for seed in 1 2; do
     expect 1 "$seedbed" run tiny.yaml --seed $seed --set $bug --out plans/$seed
 done
-(
-    nights=return
-    night 1 01 1..2 --set $bug
-    old_plans 0 02 'expect={}'
-    night 0 02 3..3
-    says '^  2 old plans of tiny pass now$'
-    says_not 'gone'
-    night 1 03 4..4 --set $bug
-    says '^  back in tiny, '
-    old_plans 1 04 $bug
-    old_plans 0 05 'expect={}'
-    night 1 05 5..5 --set $bug
-    says '^  2 old plans of tiny pass now, but new seeds still fail in this way$'
+nights=again
+night 1 01 1..2 --set $bug
+old_plans 0 02 'expect={}'
+night 0 02 3..3
+says '^  2 old plans of tiny pass now$'
+says_not 'gone'
+night 1 03 4..4 --set $bug
+says '^  back in tiny, '
+old_plans 1 04 $bug
+old_plans 0 05 'expect={}'
+night 1 05 5..5 --set $bug
+says '^  2 old plans of tiny pass now, but new seeds still fail in this way$'
 
-    # If faults stop mattering, nothing counts as fixed.
-    nights=idle
-    crash='faults.random=[{kind: crash, nodes: n1, every: "50 ms", for: "10 ms"}]'
-    night 1 01 1..20 --set $bug --set "$crash"
-    old_plans 0 02 'expect={}'
-    night 0 02 21..40 --set "$crash"
-    says '^  gone from tiny$'
-    "$build/tests/sim/sweep/ask_sqlite" idle/2026-01-02/tiny/results.sqlite \
-        'UPDATE runs SET fault_crash_mattered = 0'
-    expect 0 "$seedbed" trend idle --news
-    says '^  tiny: faults no longer matter \(crash\); '
-    says_not 'gone|pass now'
-    grep -q 'faults no longer matter' idle/trend.html || fail "not on the page"
-)
+# If faults stop mattering, nothing counts as fixed.
+nights=idle
+crash='faults.random=[{kind: crash, nodes: n1, every: "50 ms", for: "10 ms"}]'
+night 1 01 1..20 --set $bug --set "$crash"
+old_plans 0 02 'expect={}'
+night 0 02 21..40 --set "$crash"
+says '^  gone from tiny$'
+"$build/tests/sim/sweep/ask_sqlite" idle/2026-01-02/tiny/results.sqlite \
+    'UPDATE runs SET fault_crash_mattered = 0'
+expect 0 "$seedbed" trend idle --news
+says '^  tiny: faults no longer matter \(crash\); '
+says_not 'gone|pass now'
+grep -q 'faults no longer matter' idle/trend.html || fail "not on the page"
+nights='the <nights>'
 
 # A night in which things went wrong.
 night 1 10 70..71 --set $bug --vary nodes.count=3,5
