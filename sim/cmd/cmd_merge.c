@@ -43,7 +43,8 @@ merge(SweepOutput *output, const char *into, char *const *folders)
 
     if (merged != NULL &&
         sweep_output_prepare(
-            output, merge_part_value(merged->parts->pdata[0], "scenario"))) {
+            output, into,
+            merge_part_value(merged->parts->pdata[0], "scenario"))) {
         status = merge_run(merged, into, &error);
     }
     if (error != NULL) {

@@ -130,9 +130,6 @@ begin(Given *given, const char *scenario, const char *command)
         options.variants = (const SweepVariant *)(gconstpointer)variants->data;
         options.variant_count = variants->len;
         name = scenario_name(&options);
-        if (!sweep_output_prepare(&given->output, name)) {
-            return RUN_BAD_ARGUMENTS;
-        }
         out = given->shared.no_out        ? scratch_new(&error)
               : given->shared.out != NULL ? g_strdup(given->shared.out)
               : name != NULL ? g_strdup_printf("out/%s/sweep", name)
@@ -142,7 +139,8 @@ begin(Given *given, const char *scenario, const char *command)
         options.out = out;
         options.no_capsules = given->shared.no_out;
         options.against = against;
-        if (take_up(given, &options, &run, &error)) {
+        if (sweep_output_prepare(&given->output, out, name) &&
+            take_up(given, &options, &run, &error)) {
             status = given->dry_run        ? sweep_check(&options, &error)
                      : canary(given, &run) ? sweep(given, &options)
                                            : RUN_INTERNAL;

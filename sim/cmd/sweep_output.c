@@ -12,8 +12,9 @@
 #include "sim/sweep/sweep_export.h"
 #include "sim/util/whole_file.h"
 
-static bool is_writable(const char *verb, const char *option, const char *path);
-static bool is_of_sweep(const char *path);
+static bool is_writable(const char *verb, const char *option, const char *path,
+                        const char *out);
+static bool is_of_sweep(const char *path, const char *out);
 static bool are_distinct(const SweepOutput *output);
 static char *real_name(const char *path);
 static bool write_files(const SweepOutput *output, const SweepSummary *summary,
@@ -41,12 +42,12 @@ sweep_output_entries(SweepOutput *output, const GOptionEntry *own)
 }
 
 bool
-sweep_output_prepare(SweepOutput *output, const char *scenario)
+sweep_output_prepare(SweepOutput *output, const char *out, const char *scenario)
 {
     g_autoptr(GError) error = NULL;
 
-    if (!is_writable(output->verb, "--junit", output->junit) ||
-        !is_writable(output->verb, "--csv", output->csv) ||
+    if (!is_writable(output->verb, "--junit", output->junit, out) ||
+        !is_writable(output->verb, "--csv", output->csv, out) ||
         !are_distinct(output)) {
         return false;
     }
@@ -61,7 +62,8 @@ sweep_output_prepare(SweepOutput *output, const char *scenario)
 }
 
 static bool
-is_writable(const char *verb, const char *option, const char *path)
+is_writable(const char *verb, const char *option, const char *path,
+            const char *out)
 {
     g_autofree char *folder = NULL;
 
@@ -76,7 +78,7 @@ is_writable(const char *verb, const char *option, const char *path)
                          option, path);
         return false;
     }
-    if (is_of_sweep(path)) {
+    if (is_of_sweep(path, out)) {
         command_complain(verb,
                          "%s: found '%s', which is a file of a sweep; expected "
                          "another name",
@@ -88,18 +90,21 @@ is_writable(const char *verb, const char *option, const char *path)
 
 /* SQLite has further files whose names begin with that of the database. */
 static bool
-is_of_sweep(const char *path)
+is_of_sweep(const char *path, const char *out)
 {
+    g_autofree char *whole_out = g_canonicalize_filename(out, NULL);
+    g_autofree char *own = real_name(whole_out);
     g_autofree char *real = real_name(path);
     g_autofree char *name = g_path_get_basename(real);
     g_autofree char *folder = g_path_get_dirname(real);
     g_autofree char *results = g_build_filename(folder, RESULTS_FILE, NULL);
 
-    return strcmp(name, RESULTS_FILE) == 0 ||
+    return strcmp(real, own) == 0 || strcmp(name, RESULTS_FILE) == 0 ||
            g_str_has_prefix(name, RESULTS_FILE "-") ||
            strcmp(name, RESULTS_OWNER_FILE) == 0 ||
            (strcmp(name, "summary.json") == 0 &&
-            g_file_test(results, G_FILE_TEST_EXISTS));
+            (strcmp(folder, own) == 0 ||
+             g_file_test(results, G_FILE_TEST_EXISTS)));
 }
 
 /* Both may go to the same device or pipe. */

@@ -17,10 +17,11 @@ typedef struct SweepOutput {
  * caller owns it. */
 GOptionEntry *sweep_output_entries(SweepOutput *output,
                                    const GOptionEntry *own);
-/* Checks that the files can be written, and reads the older sweep, which must
- * be of @scenario (NULL: any). On an error, prints one line and returns
- * false. */
-bool sweep_output_prepare(SweepOutput *output, const char *scenario);
+/* Checks that the files can be written and do not collide with the sweep in the
+ * folder @out. Reads the older sweep, which must be of @scenario (NULL: any).
+ * On an error, prints one line and returns false. */
+bool sweep_output_prepare(SweepOutput *output, const char *out,
+                          const char *scenario);
 /* Writes summary.json and the other files, and prints the summary. Returns the
  * exit code. On an error, prints one line. */
 int sweep_output_write(const SweepOutput *output, const SweepOptions *options,

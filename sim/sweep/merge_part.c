@@ -154,6 +154,11 @@ read_command(MergePart *part, GError **error)
     part->duration = arguments_take(part->words, "for", 0);
     shard = arguments_take(part->words, "shard", 0);
     slash = shard != NULL ? strchr(shard, '/') : NULL;
+    part->shard = part->shards = 1;
+    if (slash != NULL) {
+        part->shards = (unsigned)MIN(number(slash + 1, 1), SWEEP_SHARDS_MAX);
+        part->shard = (unsigned)g_ascii_strtoull(shard, NULL, 10);
+    }
     part->options = (SweepOptions){
         .run = &part->run,
         .out = part->folder,

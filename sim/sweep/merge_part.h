@@ -22,7 +22,8 @@ typedef struct MergePart {
     bool finished;
     /* The command without the options for seeds, shard and output. */
     GPtrArray *words;
-    char *duration; /* the value of --for, or NULL */
+    char *duration;         /* the value of --for, or NULL */
+    unsigned shard, shards; /* its own --shard, or 1/1 */
     /* Enough of them to print a summary, and commands that repeat a run. */
     SweepOptions options;
     RunOptions run;

@@ -10,6 +10,12 @@
 #include "sim/util/arguments.h"
 #include "sim/util/shell_word.h"
 
+/* The seeds that a sweep with --for was to run. */
+typedef struct Share {
+    MergeRange seeds; /* of all shards; without an end, up to UINT64_MAX */
+    uint64_t shard, shards;
+} Share;
+
 /* The seeds of all parts. */
 typedef struct Wanted {
     MergeRange seeds;
@@ -17,18 +23,27 @@ typedef struct Wanted {
     bool endless;
     const char *duration;     /* of a part with --for, or NULL */
     const MergePart *sharded; /* a part with the most shards */
+    GArray *shares;           /* of Share */
 } Wanted;
 
 static Wanted find_wanted(const Merge *merge);
 static MergeRange seeds_of(const MergePart *part);
 static MergeRange due_seeds_of(const MergePart *part);
 static void widen(MergeRange *range, MergeRange other);
+static void add_shares(GArray *shares, const MergePart *part);
+static void add_share(GArray *shares, Share share);
+static char *shares_text(const GArray *shares);
+static bool covers(const GArray *shares, const Share *endless, MergeRange seeds,
+                   uint64_t step);
+static const Share *share_with(const GArray *shares, const Share *endless,
+                               uint64_t seed);
+static void find_endless_shards(Merge *merge, const GArray *shares);
 static bool find_shards(Merge *merge, const MergePart *sharded, Results *all,
                         GError **error);
 static bool find_gaps(Merge *merge, const Wanted *wanted, Results *all,
                       GError **error);
-static void add_gap(Merge *merge, uint64_t first, uint64_t last);
-static bool is_cut_by_time(const Merge *merge, MergeRange gap);
+static void add_gap(Merge *merge, const Wanted *wanted, uint64_t first,
+                    uint64_t last);
 static bool write_values(const Merge *merge, const Wanted *wanted, Results *all,
                          const char *into, GError **error);
 static char *range_text(MergeRange range);
@@ -41,14 +56,22 @@ merge_seeds(Merge *merge, Results *all, const char *into, GError **error)
 {
     Wanted wanted = find_wanted(merge);
     const Wanted due = {.seeds = wanted.due};
+    g_autoptr(GArray) shares = g_array_new(FALSE, FALSE, sizeof(Share));
 
+    for (unsigned i = 0; i < merge->parts->len; i++) {
+        add_shares(shares, merge->parts->pdata[i]);
+    }
+    wanted.shares = shares;
     merge->timed = wanted.endless || wanted.duration != NULL;
     merge->due = wanted.due;
     merge->gap_command = whole_command(merge, &due, into);
     merge->shards = wanted.sharded->options.shards;
-    return find_gaps(merge, &wanted, all, error) &&
-           find_shards(merge, wanted.sharded, all, error) &&
-           write_values(merge, &wanted, all, into, error);
+    if (!find_gaps(merge, &wanted, all, error) ||
+        !find_shards(merge, wanted.sharded, all, error)) {
+        return false;
+    }
+    find_endless_shards(merge, shares);
+    return write_values(merge, &wanted, all, into, error);
 }
 
 static Wanted
@@ -80,7 +103,10 @@ seeds_of(const MergePart *part)
 {
     uint64_t first = part->run.seed, count = part->options.seed_count;
 
-    return (MergeRange){first, first + MIN(count - 1, UINT64_MAX - first)};
+    return (MergeRange){first,
+                        count == UINT64_MAX
+                            ? UINT64_MAX
+                            : first + MIN(count - 1, UINT64_MAX - first)};
 }
 
 /* Returns an empty range for a sweep without a last seed. A merge with such a
@@ -104,6 +130,159 @@ widen(MergeRange *range, MergeRange other)
 {
     range->first = MIN(range->first, other.first);
     range->last = MAX(range->last, other.last);
+}
+
+/* A folder of several shards, or of an earlier merge, has stored its shares.
+ * The command that a merge has written is no share. */
+static void
+add_shares(GArray *shares, const MergePart *part)
+{
+    g_auto(GStrv) stored =
+        g_strsplit(merge_part_value(part, "timed_seeds"), " ", 0);
+
+    if (part->runs == 0) {
+        return;
+    }
+    for (char **text = stored; *text != NULL; text++) {
+        g_auto(GStrv) words = g_strsplit_set(*text, "-:/", 0);
+        uint64_t numbers[4] = {0};
+
+        for (unsigned i = 0; i < G_N_ELEMENTS(numbers) && words[i] != NULL;
+             i++) {
+            numbers[i] = g_ascii_strtoull(words[i], NULL, 10);
+        }
+        /* Given parts with the same runs replace a sweep without an end. */
+        if (numbers[1] != UINT64_MAX || !part->is_implied ||
+            !part->is_covered) {
+            add_share(
+                shares,
+                (Share){{numbers[0], numbers[1]}, numbers[2], numbers[3]});
+        }
+    }
+    if (part->duration != NULL &&
+        strcmp(part->options.command,
+               merge_part_value(part, "merge_command")) != 0) {
+        add_share(shares, (Share){seeds_of(part), part->shard, part->shards});
+    }
+}
+
+static void
+add_share(GArray *shares, Share share)
+{
+    for (unsigned i = 0; i < shares->len; i++) {
+        if (memcmp(&g_array_index(shares, Share, i), &share, sizeof share) ==
+            0) {
+            return;
+        }
+    }
+    if (share.shards >= 1 && share.shards <= SWEEP_SHARDS_MAX) {
+        g_array_append_val(shares, share);
+    }
+}
+
+static char *
+shares_text(const GArray *shares)
+{
+    GString *text = g_string_new(NULL);
+
+    for (unsigned i = 0; i < shares->len; i++) {
+        const Share *share = &g_array_index(shares, Share, i);
+
+        g_string_append_printf(text,
+                               "%s%" PRIu64 "-%" PRIu64 ":%" PRIu64 "/%" PRIu64,
+                               i > 0 ? " " : "", share->seeds.first,
+                               share->seeds.last, share->shard, share->shards);
+    }
+    return g_string_free(text, FALSE);
+}
+
+/* Returns true if share_with() finds every @step-th seed of @seeds. The shares
+ * that cover one common period of their shards also cover the next ones, until
+ * one of them ends. */
+static bool
+covers(const GArray *shares, const Share *endless, MergeRange seeds,
+       uint64_t step)
+{
+    uint64_t since = seeds.first, end = seeds.last, period = step;
+
+    for (uint64_t seed = seeds.first;; seed += step) {
+        const Share *share = share_with(shares, endless, seed);
+        uint64_t factor = 1;
+
+        if (share == NULL) {
+            return false;
+        }
+        while (period % share->shards * factor % share->shards != 0) {
+            factor++;
+        }
+        if (!g_uint64_checked_mul(&period, period, factor)) {
+            return false;
+        }
+        end = MIN(end, share->seeds.last);
+        if (seed - since >= period - step) {
+            seed += end > seed ? (end - seed) / step * step : 0;
+            since = seed + step;
+            end = seeds.last;
+            period = step;
+        }
+        if (seeds.last - seed < step) {
+            return true;
+        }
+    }
+}
+
+/* Returns the share with the fewest shards that has @seed, or NULL. Looks at
+ * the shares with the seeds of @endless, or for NULL at those with an end. */
+static const Share *
+share_with(const GArray *shares, const Share *endless, uint64_t seed)
+{
+    const Share *best = NULL;
+
+    for (unsigned i = 0; i < shares->len; i++) {
+        const Share *share = &g_array_index(shares, Share, i);
+        MergeRange own = share->seeds;
+
+        if ((best == NULL || share->shards < best->shards) &&
+            (endless != NULL
+                 ? own.last == UINT64_MAX && own.first == endless->seeds.first
+                 : own.last != UINT64_MAX) &&
+            own.first <= seed && seed <= own.last &&
+            (seed - own.first) % share->shards + 1 == share->shard) {
+            best = share;
+        }
+    }
+    return best;
+}
+
+/* A sweep without an end has no gaps to find. Each of its shards needs parts
+ * that begin at the same seed and have no end either. */
+static void
+find_endless_shards(Merge *merge, const GArray *shares)
+{
+    const Share *done = NULL;
+
+    for (unsigned i = 0; i < shares->len && merge->missing_shards->len == 0;
+         i++) {
+        const Share *share = &g_array_index(shares, Share, i);
+        uint64_t first = share->seeds.first;
+
+        if (share->seeds.last != UINT64_MAX ||
+            (done != NULL && done->seeds.first == first &&
+             done->shards == share->shards)) {
+            continue;
+        }
+        for (unsigned shard = 1;
+             shard <= share->shards && shard - 1 <= UINT64_MAX - first;
+             shard++) {
+            if (!covers(shares, share,
+                        (MergeRange){first + shard - 1, UINT64_MAX},
+                        share->shards)) {
+                g_array_append_val(merge->missing_shards, shard);
+                merge->shards = (unsigned)share->shards;
+            }
+        }
+        done = share;
+    }
 }
 
 /* A timed part that begins at a later seed is no substitute for a shard, so its
@@ -158,47 +337,29 @@ find_gaps(Merge *merge, const Wanted *wanted, Results *all, GError **error)
 
         if (seed >= next && seed <= wanted->due.last) {
             if (seed > next) {
-                add_gap(merge, next, seed - 1);
+                add_gap(merge, wanted, next, seed - 1);
             }
             next = seed + 1;
             ended = seed == wanted->due.last;
         }
     }
     if (!ended) {
-        add_gap(merge, next, wanted->due.last);
+        add_gap(merge, wanted, next, wanted->due.last);
     }
     return results_end(all, seeds, error);
 }
 
 static void
-add_gap(Merge *merge, uint64_t first, uint64_t last)
+add_gap(Merge *merge, const Wanted *wanted, uint64_t first, uint64_t last)
 {
     MergeRange gap = {first, last};
 
     merge->missing += last - first + 1;
-    merge->lacks_seeds = merge->lacks_seeds || !is_cut_by_time(merge, gap);
+    merge->lacks_seeds =
+        merge->lacks_seeds || !covers(wanted->shares, NULL, gap, 1);
     if (merge->gaps->len < MERGE_GAPS_MAX) {
         g_array_append_val(merge->gaps, gap);
     }
-}
-
-/* Returns true if a part with --for was to run the seeds of @gap. An earlier
- * merge counts only if it was complete. */
-static bool
-is_cut_by_time(const Merge *merge, MergeRange gap)
-{
-    for (unsigned i = 0; i < merge->parts->len; i++) {
-        const MergePart *part = merge->parts->pdata[i];
-        MergeRange seeds = due_seeds_of(part);
-
-        if (part->duration != NULL && seeds.first <= gap.first &&
-            gap.last <= seeds.last &&
-            (merge_part_value(part, "shards")[0] == '\0' ||
-             strcmp(merge_part_value(part, "finished"), "yes") == 0)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 static bool
@@ -215,7 +376,10 @@ write_values(const Merge *merge, const Wanted *wanted, Results *all,
                         : any_part(merge, merge_part_is_unfinished) ? "no"
                                                                     : "yes";
     g_autofree char *due = range_text(wanted->due);
+    g_autofree char *timed = shares_text(wanted->shares);
     const char *const values[][2] = {
+        {"timed_seeds", timed},
+        {"merge_command", command},
         {"due_seeds", due},
         {"first_seed", first},
         {"seed_count", wanted->endless ? "" : count},

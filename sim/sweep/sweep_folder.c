@@ -53,6 +53,8 @@ static bool write_definition(Results *results, const SweepWork *work,
                              GError **error);
 static bool write_plan(Results *results, const SweepOptions *options,
                        GError **error);
+static bool note_timed_shard(Results *results, const SweepOptions *options,
+                             GError **error);
 
 int
 sweep_folder_enter(SweepFolder *folder, const SweepWork *work, GError **error)
@@ -478,7 +480,34 @@ write_plan(Results *results, const SweepOptions *options, GError **error)
            results_set_value(results, "seed_count", count, error) &&
            results_set_value(results, "command", options->command, error) &&
            results_set_value(results, "shard_finished", "no", error) &&
-           results_set_value(results, "finished", "no", error);
+           results_set_value(results, "finished", "no", error) &&
+           note_timed_shard(results, options, error);
+}
+
+/* Shards with --for may share a folder. A merge needs to know all of them. */
+static bool
+note_timed_shard(Results *results, const SweepOptions *options, GError **error)
+{
+    uint64_t first = options->run->seed, count = options->seed_count;
+    g_autofree char *seeds = g_strdup_printf(
+        "%" PRIu64 "-%" PRIu64 ":", first,
+        count == UINT64_MAX ? UINT64_MAX
+                            : first + MIN(count - 1, UINT64_MAX - first));
+    g_autofree char *own =
+        g_strdup_printf("%s%u/%u ", seeds, options->shard, options->shards);
+    g_autofree char *old = NULL, *all = NULL;
+    const char *kept;
+
+    if (!results_value(results, "timed_seeds", &old, error)) {
+        return false;
+    }
+    if (options->for_ns == 0 || options->shards == 1) {
+        return old == NULL ||
+               results_set_value(results, "timed_seeds", "", error);
+    }
+    kept = old != NULL && g_str_has_prefix(old, seeds) ? old : "";
+    all = g_strconcat(strstr(kept, own) == NULL ? own : "", kept, NULL);
+    return results_set_value(results, "timed_seeds", all, error);
 }
 
 bool

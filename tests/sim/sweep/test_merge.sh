@@ -226,6 +226,33 @@ timed astray --shard 2/2 --seed 900000
 expect 2 "$seedbed" merge strayed timed/1 astray
 says 'first seeds of the shards differ: 1 in timed/1, 900000 in astray;$'
 
+# A time limit excuses only the seeds that its own part was to run.
+ring two --seeds 1..2
+ring few --seeds 1..4 --shard 2/2
+timed third --shard 1/3
+timed aligned --shard 2/2 --seed 900001
+for shard in 1/2 2/4 4/4; do
+    timed "ends/${shard%/*}" --seeds 1..9999999 --shard $shard
+done
+for parts in "ends/1 two" "ends/1 few" "ends/1 ends/2" "timed/1 two" \
+    "timed/1 third" "timed/1 aligned" "aligned timed/1"; do
+    rm -rf lacking
+    # shellcheck disable=SC2086  # several words
+    expect 2 "$seedbed" merge lacking $parts
+done
+says 'first seeds of the shards differ: 900001 in aligned, 1 in timed/1;$'
+expect 2 "$seedbed" merge stepwise ends/1 two
+expect 2 "$seedbed" merge stepwise ends/2
+expect 0 "$seedbed" merge stepwise ends/4
+expect 2 "$seedbed" merge later timed/1 two
+expect 2 "$seedbed" merge later two
+expect 0 "$seedbed" merge later timed/2
+cp -r timed/1 shared
+until [ "$(ask shared 'SELECT count(*) > 0 FROM runs WHERE seed = 2')" = 1 ]; do
+    ring shared --for 200ms --shard 2/2 -j1
+done
+expect 0 "$seedbed" merge one shared
+
 # A part that is still running, and then killed.
 "$seedbed" sweep echo-ring --for 1h --shard 2/2 -j1 -q --out running &
 running=$!
@@ -338,6 +365,12 @@ for file in a/results.sqlite link a/summary.json; do
     wrong "--csv: found '$file', which is a file of a sweep; expected another \
 name" new a --csv $file
 done
+wrong "--csv: found 'new', which is a file of a sweep; expected another name" \
+    new a --csv new
+wrong "--csv: found 'empty/summary.json', which is a file of a sweep; expected \
+another name" empty a --csv empty/summary.json
+expect 254 "$seedbed" sweep echo-ring --seeds 1..2 -o empty/ \
+    --csv empty/summary.json
 wrong "--junit and --csv: found './same' twice, expected two files" new a \
     --junit same --csv ./same
 
