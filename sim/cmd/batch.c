@@ -176,11 +176,12 @@ test_only(const Batch *batch, GError **error)
 }
 
 /* Checks the folder again under the lock, because another process may have
- * submitted jobs since. */
+ * submitted jobs since. The old report comes back if Slurm refuses a job. */
 static int
 submit_locked(Batch *batch, GError **error)
 {
     g_autofree char *report = g_build_filename(batch->out, "report.txt", NULL);
+    g_autofree char *old = g_strconcat(report, "~", NULL);
     g_autoptr(GHashTable) before =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     int lock = lock_folder(batch, error), status = RUN_BAD_ARGUMENTS;
@@ -190,8 +191,12 @@ submit_locked(Batch *batch, GError **error)
         (!batch->restart || !has_sweep(batch) ||
          set_aside(batch, &lock, error)) &&
         queue_parts(batch, before, error)) {
-        (void)g_remove(report);
+        bool moved = g_rename(report, old) == 0;
+
         status = submit_both(batch, &submitted, error);
+        if (moved) {
+            (void)(submitted ? g_remove(old) : g_rename(old, report));
+        }
     }
     if (!submitted) {
         g_hash_table_foreach(before, restore_part, NULL);
@@ -397,6 +402,7 @@ batch_clear(Batch *batch)
     g_free(batch->out);
     g_free(batch->name);
     g_free(batch->junit);
+    g_free(batch->csv);
     g_free(batch->command);
     g_ptr_array_unref(batch->sweep_words);
     g_ptr_array_unref(batch->merge_words);

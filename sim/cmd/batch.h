@@ -16,6 +16,7 @@ typedef struct Batch {
     char *name;    /* of the array job */
     char *command; /* as the user typed it, without --resume and --restart */
     char *junit;   /* the file of --junit, or NULL */
+    char *csv;     /* likewise */
     bool resume, restart, json;
     SlurmArray array;
     uint64_t minutes;       /* the time limit of the jobs; 0: Slurm's default */

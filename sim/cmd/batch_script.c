@@ -8,8 +8,12 @@
 #include "sim/util/arguments.h"
 #include "sim/util/shell_word.h"
 
-#define NO_TASK "no task of the array has run; see the logs of the jobs"
+#define NO_TASK  "no task of the array has run; see the logs of the jobs"
+#define NO_MERGE "the merge ended without a result; see the logs of the jobs"
 
+static void discard_old_results(GString *script, const Batch *batch);
+static void junit_error(GString *script, const Batch *batch,
+                        const char *message);
 static void end_without_parts(GString *script, const Batch *batch);
 static GString *begin(const Batch *batch, const char *name_end);
 static void end_head(GString *script, const Batch *batch);
@@ -54,6 +58,7 @@ batch_script_merge(const Batch *batch)
     end_head(script, batch);
     assign(script, "hint", hint);
     g_string_append(script, "report=$out/report.txt\n");
+    discard_old_results(script, batch);
     end_without_parts(script, batch);
     g_string_append_printf(
         script,
@@ -70,35 +75,56 @@ batch_script_merge(const Batch *batch)
     return g_string_free(script, FALSE);
 }
 
+/* A merge that fails or is killed must not leave an earlier verdict behind. A
+ * pipe or a device has no old content. */
+static void
+discard_old_results(GString *script, const Batch *batch)
+{
+    g_string_append(script, "rm -f -- \"$out/summary.json\"\n");
+    if (batch->csv != NULL) {
+        assign(script, "csv", batch->csv);
+        g_string_append(script, "[ ! -f \"$csv\" ] || true >\"$csv\"\n");
+    }
+    if (batch->junit != NULL) {
+        assign(script, "junit", batch->junit);
+        g_string_append(script,
+                        "[ -e \"$junit\" ] && [ ! -f \"$junit\" ] ||\n");
+        junit_error(script, batch, NO_MERGE);
+    }
+}
+
+static void
+junit_error(GString *script, const Batch *batch, const char *message)
+{
+    g_string_append_printf(
+        script,
+        "    cat >\"$junit\" <<END\n<testsuites>\n"
+        "<testsuite name=\"%s\" tests=\"1\" failures=\"0\" errors=\"1\" "
+        "skipped=\"0\">\n"
+        "<testcase classname=\"%s\" name=\"whole sweep\">\n"
+        "<error type=\"sweep\" message=\"%s\">%s</error>\n"
+        "</testcase>\n</testsuite>\n</testsuites>\nEND\n",
+        batch->name, batch->name, message, message);
+}
+
 /* If no task has begun its sweep, `seedbed merge` has nothing to read. */
 static void
 end_without_parts(GString *script, const Batch *batch)
 {
-    g_string_append(script, "if ! ls \"$out\"/parts/*/" RESULTS_FILE
-                            " >/dev/null 2>&1; "
-                            "then\n");
     g_string_append(
         script,
-        batch->json
-            ? "    echo '{\"verdict\" : \"unknown\", \"runs_done\" : 0,' \\\n"
-              "        '\"merge\" : {\"complete\" : false, \"parts\" : []}}' "
-              ">\"$report\"\n"
-              "    printf '%s\\n' '" NO_TASK "' \"$hint\" >&2\n"
-            : "    printf '%s\\n' 'UNKNOWN  " NO_TASK "' \"$hint\" "
-              ">\"$report\"\n");
+        "if ! ls \"$out\"/parts/*/" RESULTS_FILE " >/dev/null 2>&1; then\n"
+        "    echo '{\"verdict\" : \"unknown\", \"runs_done\" : 0,' \\\n"
+        "        '\"merge\" : {\"complete\" : false, \"parts\" : []}}' "
+        ">\"$out/summary.json\"\n");
+    g_string_append(script,
+                    batch->json
+                        ? "    cat \"$out/summary.json\" >\"$report\"\n"
+                          "    printf '%s\\n' '" NO_TASK "' \"$hint\" >&2\n"
+                        : "    printf '%s\\n' 'UNKNOWN  " NO_TASK "' \"$hint\" "
+                          ">\"$report\"\n");
     if (batch->junit != NULL) {
-        g_string_append(script, "    cat >");
-        shell_word(script, batch->junit);
-        g_string_append_printf(
-            script,
-            " <<END\n<testsuites>\n"
-            "<testsuite name=\"%s\" tests=\"1\" failures=\"0\" errors=\"1\" "
-            "skipped=\"0\">\n"
-            "<testcase classname=\"%s\" name=\"whole sweep\">\n"
-            "<error type=\"sweep\" message=\"" NO_TASK "\">" NO_TASK
-            "</error>\n"
-            "</testcase>\n</testsuite>\n</testsuites>\nEND\n",
-            batch->name, batch->name);
+        junit_error(script, batch, NO_TASK);
     }
     g_string_append(script, "    cat \"$report\"\n    exit 2\nfi\n");
 }

@@ -248,7 +248,7 @@ read_merge(Batch *batch)
         return false;
     }
     batch->junit = move_option(words, batch->merge_words, "junit");
-    g_free(move_option(words, batch->merge_words, "csv"));
+    batch->csv = move_option(words, batch->merge_words, "csv");
     batch->json = arguments_take_flag(words, "--json");
     if (batch->json) {
         g_ptr_array_add(batch->merge_words, g_strdup("--json"));

@@ -48,8 +48,10 @@ cmp stdout night/report.txt && [ -s all.csv ] || fail "files are missing"
 # fails changes nothing.
 set -- echo-ring --seeds 1..20 --set 'duration=2 s' -o night --resume
 expect 254 "$seedbed" sbatch -a 5-6 --mail-type=NONSENSE "$@"
+grep -q '^PASS' night/report.txt || fail "the last report is lost"
 expect 0 "$seedbed" merge night night/parts/*
 expect 0 "$seedbed" sbatch -a 5-6 "$@"
+[ ! -e night/report.txt ] && [ ! -e night/report.txt~ ] || fail "an old report"
 expect 2 sh night/slurm/merge.sbatch
 says '^  not run  '
 says '^ +night/parts/1, night/parts/2$'
@@ -69,6 +71,25 @@ says '^UNKNOWN  no task of the array has run'
 expect 0 "$seedbed" sbatch -a 1-2 echo-ring -o never --json
 expect 2 sh never/slurm/merge.sbatch
 json merge.complete=false
+
+# No earlier verdict is left if no task runs, or if the merge fails.
+set -- echo-ring --seeds 1..2 --set duration=200ms --junit s.xml --csv s.csv
+for into in idle broken; do
+    expect 0 "$seedbed" sweep "$@" -o $into
+    expect 0 "$seedbed" sbatch -a 1-2 "$@" -o $into --resume
+    if [ $into = idle ]; then
+        expect 2 sh idle/slurm/merge.sbatch
+        expect 0 cat idle/summary.json
+        says '"verdict" : "unknown"'
+    else
+        mkdir -p broken/parts/1
+        touch broken/parts/1/results.sqlite
+        expect 254 sh broken/slurm/merge.sbatch
+        [ ! -e broken/summary.json ] || fail "the old summary is left"
+    fi
+    [ "$("$build/tests/sim/sweep/check_junit" <s.xml)" = '1 0 1 0' ] &&
+        [ ! -s s.csv ] || fail "$into: old results are left"
+done
 
 # A second submission begins while the first one calls Slurm.
 mkdir meanwhile
