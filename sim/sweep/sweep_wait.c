@@ -90,7 +90,7 @@ fill(SweepTableMetric *metric, const Wait *wait, bool open_known)
     }
     metric->unfinished =
         g_strdup_printf("%s >= %" G_GUINT64_FORMAT, open, (uint64_t)OUTAGE_MIN);
-    metric->expression = g_strdup_printf(
-        "CASE WHEN %s OR metric_%s <> %s THEN nullif(metric_%s, 0) END",
-        metric->unfinished, wait->name, open, wait->name);
+    metric->expression =
+        g_strdup_printf("CASE WHEN %s OR %s = 0 THEN nullif(metric_%s, 0) END",
+                        metric->unfinished, open, wait->name);
 }

@@ -311,9 +311,10 @@ make_waits(const uint64_t (*times_ms)[2], unsigned count)
 /* All metrics of a wait agree on what has a value, and on what is never. */
 START_TEST(waits)
 {
-    /* The longest wait and the open one: none, ended, too short, never. */
-    static const uint64_t times_ms[][2] = {
-        {0, 0}, {30, 0}, {999, 999}, {1000, 1000}, {900, 0}};
+    /* The longest wait and the open one: none, ended, too short, never. A
+     * short open failover may follow a longer one that has ended. */
+    const uint64_t times_ms[][2] = {
+        {0, 0}, {30, 0}, {_i < 2 ? 5000 : 999, 999}, {1000, 1000}, {900, 0}};
     static const char *const names[] = {"failover_max_ns",
                                         "failover_time_max_ns", "recovery_ns",
                                         "unrecovered"};
