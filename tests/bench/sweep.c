@@ -1,8 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Measures seeds per second: 10 virtual seconds of five Raft nodes with 100
- * client operations per second and random faults. A sweep runs them with one
- * process and with two. For comparison, the same seeds run one after the other
- * in this process.
+/* Measures seeds per second of the scenario raft-chaos. A sweep runs them with
+ * one process and with two. For comparison, the same seeds run one after the
+ * other in this process.
  *
  * Rates are per second of real time, so other load on the machine makes them
  * smaller. The cost of the sweep itself is computed from CPU time: that of the
@@ -22,8 +21,6 @@
 
 #define SCENARIO BENCH_SOURCE_TOP "/tests/scenarios/raft-chaos.yaml"
 #define SEEDS    400u
-
-static const char *const sets[] = {"duration=10 s", NULL};
 
 /* Returns the CPU time of this process and of the children that it has waited
  * for. */
@@ -48,7 +45,6 @@ fill(RunOptions *options)
 {
     run_options_init(options);
     options->scenario = SCENARIO;
-    options->sets = (char **)(uintptr_t)sets;
     options->seed = 1;
     options->no_folder = true;
     options->coverage = true;
@@ -69,8 +65,9 @@ bare(unsigned first, unsigned count)
         options.seed = seed;
         if (run_scenario(&options, &result, &error) != RUN_PASS) {
             fprintf(stderr, "bench sweep: seed %u: %s\n", seed,
-                    error != NULL ? error->message
-                                  : result.violations[0].message);
+                    error != NULL                ? error->message
+                    : result.violation_count > 0 ? result.violations[0].message
+                                                 : result.unknown);
             exit(EXIT_FAILURE);
         }
     }
