@@ -41,8 +41,8 @@ BANNED =
 BANNING = -include $(top_srcdir)/nodes/banned.h
 HOST_FILES =
 nodes/%.o netmodel/%.o sim/%.o: BANNED = $(BANNING)
-nodes/host/%.o nodes/live/%.o nodes/kv_tool/%.o sim/cmd/%.o: BANNED =
-nodes/cluster_tool/%.o: BANNED =
+nodes/host/%.o nodes/live/%.o nodes/services/kv/tool/%.o sim/cmd/%.o: BANNED =
+nodes/membership/tool/%.o: BANNED =
 
 # Optimised across files: the layers, in fat objects, and the programs that
 # run them for long. Tests and the library for programs built out of tree are

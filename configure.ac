@@ -197,7 +197,7 @@ AC_SUBST([WARN_CFLAGS])
 AC_DEFINE_UNQUOTED([SEEDBED_CC],["`$CC --version 2>/dev/null | head -n 1 | tr -d '\"'`"],[The compiler])
 
 AC_CONFIG_FILES([Makefile nodes/seedbed.pc nodes/service/seedbed-service.pc])
-AC_CONFIG_FILES([nodes/client_lib/seedbed-client.pc])
+AC_CONFIG_FILES([nodes/broker/library/seedbed-client.pc])
 AC_OUTPUT
 
 seedbed_gnuplot=$GNUPLOT

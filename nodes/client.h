@@ -24,8 +24,8 @@ typedef enum ClientOperation {
     CLIENT_CAS = 2, /* compare and set */
     CLIENT_APPEND = 3,
     CLIENT_DELETE = 4,
-    CLIENT_GREET = 5, /* of the example, nodes/echo */
-    /* Of the counter with a lease, nodes/counter. */
+    CLIENT_GREET = 5, /* of the example, nodes/examples/echo */
+    /* Of the counter with a lease, nodes/services/counter. */
     CLIENT_ADD = 6,
     CLIENT_ACQUIRE = 7,
     CLIENT_NEXT = 8,

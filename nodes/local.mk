@@ -40,28 +40,28 @@ nobase_pkginclude_HEADERS = \
 pkgconfigdir = $(libdir)/pkgconfig
 pkgconfig_DATA = %D%/seedbed.pc
 
-include nodes/echo/local.mk
+include nodes/examples/echo/local.mk
 include nodes/raft/local.mk
 include nodes/service/local.mk
-include nodes/kv/local.mk
-include nodes/counter/local.mk
-include nodes/swim/local.mk
+include nodes/services/kv/local.mk
+include nodes/services/counter/local.mk
+include nodes/membership/swim/local.mk
 include nodes/scheduler/local.mk
-include nodes/executor/local.mk
-include nodes/cluster/local.mk
-include nodes/jobs/local.mk
-include nodes/steps/local.mk
+include nodes/scheduler/executor/local.mk
+include nodes/membership/cluster/local.mk
+include nodes/scheduler/jobs/local.mk
+include nodes/membership/steps/local.mk
 include nodes/tlv/local.mk
-include nodes/topics/local.mk
+include nodes/broker/topics/local.mk
 include nodes/broker/local.mk
-include nodes/pubsub/local.mk
-include nodes/traffic/local.mk
+include nodes/broker/pubsub/local.mk
+include nodes/broker/traffic/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk
-include nodes/mycelium/local.mk
-include nodes/kv_tool/local.mk
-include nodes/cluster_tool/local.mk
-include nodes/client_lib/local.mk
-include nodes/broker_tool/local.mk
+include nodes/broker/mycelium/local.mk
+include nodes/services/kv/tool/local.mk
+include nodes/membership/tool/local.mk
+include nodes/broker/library/local.mk
+include nodes/broker/tools/local.mk
 
 EXTRA_DIST += %D%/README.md

@@ -39,19 +39,19 @@ include tests/nightly/local.mk
 include tests/nodes/local.mk
 include tests/nodes/host/local.mk
 include tests/nodes/scheduler/local.mk
-include tests/nodes/executor/local.mk
-include tests/nodes/jobs/local.mk
+include tests/nodes/scheduler/executor/local.mk
+include tests/nodes/scheduler/jobs/local.mk
 include tests/nodes/broker/local.mk
-include tests/nodes/cluster/local.mk
-include tests/nodes/counter/local.mk
-include tests/nodes/swim/local.mk
+include tests/nodes/membership/cluster/local.mk
+include tests/nodes/services/counter/local.mk
+include tests/nodes/membership/swim/local.mk
 include tests/nodes/tlv/local.mk
-include tests/nodes/mycelium/local.mk
-include tests/nodes/kv/local.mk
+include tests/nodes/broker/mycelium/local.mk
+include tests/nodes/services/kv/local.mk
 include tests/nodes/live/local.mk
-include tests/nodes/pubsub/local.mk
-include tests/nodes/client_lib/local.mk
-include tests/nodes/broker_tool/local.mk
+include tests/nodes/broker/pubsub/local.mk
+include tests/nodes/broker/library/local.mk
+include tests/nodes/broker/tools/local.mk
 include tests/nodes/raft/local.mk
 include tests/nodes/service/local.mk
 include tests/packaging/local.mk
@@ -133,7 +133,7 @@ installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_n
 	$(srcdir)/%D%/nodes/service/test_own_service.sh $(DESTDIR)$(bindir) \
 	  installed/service/team.so installed/service/team.yaml
 	CC="$(CC)" CFLAGS="$(SANITIZE_CFLAGS)" srcdir=$(srcdir) \
-	  $(srcdir)/%D%/nodes/client_lib/test_examples.sh "$(DESTDIR)" \
+	  $(srcdir)/%D%/nodes/broker/library/test_examples.sh "$(DESTDIR)" \
 	  $(bindir) $(libdir) $(mandir)
 	sh $(srcdir)/%D%/test_install.sh $(DESTDIR)$(bindir) \
 	  $(DESTDIR)$(pkgdatadir) $(DESTDIR)$(mandir)

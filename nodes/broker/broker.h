@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of a broker, for the files of this folder.
  *
- * The broker decides, and *proposes* each decision as a record of nodes/topics.
+ * The broker decides, and *proposes* each decision as a record of nodes/broker/topics.
  * The record is *applied* at once if the topic is only in memory, or else when
  * a journal or Raft has made it durable. Consumers see only what is applied.
  * Everything in this header is rebuilt from the stored topics after a restart.
@@ -16,7 +16,7 @@
 #include "nodes/broker/broker_packet.h"
 #include "nodes/broker/broker_settings.h"
 #include "nodes/tlv/tlv_policy.h"
-#include "nodes/topics/journal_recovery.h"
+#include "nodes/broker/topics/journal_recovery.h"
 
 typedef struct Broker Broker;
 typedef struct BrokerClient BrokerClient;

@@ -5,9 +5,9 @@
 #define SEEDBED_BROKER_PACKET_H
 
 #include "nodes/frame.h"
-#include "nodes/topics/flat.h"
-#include "nodes/topics/topic_frames.h"
-#include "nodes/topics/topic_name.h"
+#include "nodes/broker/topics/flat.h"
+#include "nodes/broker/topics/topic_frames.h"
+#include "nodes/broker/topics/topic_name.h"
 
 #define BROKER_BODY_MAX     (TOPIC_MESSAGE_MAX + TOPIC_FRAME_HEADER)
 #define BROKER_PACKET_MAX   (TOPIC_MESSAGE_MAX + 4096u)

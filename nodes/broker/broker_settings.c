@@ -3,9 +3,9 @@
 #include "nodes/broker/broker_settings.h"
 
 #include "nodes/tlv/tlv_policy.h"
-#include "nodes/topics/ladder.h"
-#include "nodes/topics/topic_frames.h"
-#include "nodes/topics/topic_name.h"
+#include "nodes/broker/topics/ladder.h"
+#include "nodes/broker/topics/topic_frames.h"
+#include "nodes/broker/topics/topic_name.h"
 
 #define KIB    UINT64_C(1024)
 #define MIB    (KIB * KIB)

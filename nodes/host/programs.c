@@ -8,11 +8,11 @@
 #include <unistd.h>
 
 #include "nodes/broker/broker_program.h"
-#include "nodes/cluster/roster_program.h"
-#include "nodes/counter/raft_counter.h"
-#include "nodes/echo/echo.h"
-#include "nodes/kv/raft_kv.h"
-#include "nodes/swim/swim_program.h"
+#include "nodes/membership/cluster/roster_program.h"
+#include "nodes/services/counter/raft_counter.h"
+#include "nodes/examples/echo/echo.h"
+#include "nodes/services/kv/raft_kv.h"
+#include "nodes/membership/swim/swim_program.h"
 
 static const NodeProgram *load(const char *path, char *error,
                                size_t error_size);

@@ -50,8 +50,8 @@ pkgconfig_DATA += %D%/seedbed-service.pc
 
 serviceexampledir = $(docdir)/examples/service
 dist_serviceexample_DATA = \
-	%D%/example/team.c %D%/example/team.h %D%/example/team.yaml \
-	%D%/example/team_captain.c %D%/example/team_client.c \
-	%D%/example/team_roster.c
+	nodes/examples/service/team.c nodes/examples/service/team.h nodes/examples/service/team.yaml \
+	nodes/examples/service/team_captain.c nodes/examples/service/team_client.c \
+	nodes/examples/service/team_roster.c
 
 EXTRA_DIST += %D%/README.md

@@ -12,7 +12,7 @@
  * The functions must be deterministic: the same commands give the same state,
  * answers and pictures on all nodes. So a service has no clock but the time of
  * its commands. To act when time has passed, it has a step that only the leader
- * runs (service_lead.h). nodes/service/example has two small services; it is
+ * runs (service_lead.h). nodes/examples/service has two small services; it is
  * installed in share/doc/seedbed/examples/service.
  *
  * SESSIONS let a client repeat a request until it has an answer. The request is

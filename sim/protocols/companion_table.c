@@ -1,22 +1,22 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* All protocols that the simulator knows, one in each row. */
 #include "nodes/client.h"
-#include "nodes/echo/echo_client.h"
+#include "nodes/examples/echo/echo_client.h"
 #include "sim/companion/companion.h"
 #include "sim/protocols/broker/broker_companion.h"
 #include "sim/protocols/broker/quota.h"
 #include "sim/protocols/broker/meter.h"
-#include "sim/protocols/cluster/roster_companion.h"
-#include "sim/protocols/counter/counter_companion.h"
-#include "sim/protocols/duties/duties_companion.h"
-#include "sim/protocols/jobs/job_companion.h"
-#include "sim/protocols/kv/kv_companion.h"
+#include "sim/protocols/membership/cluster/roster_companion.h"
+#include "sim/protocols/services/counter/counter_companion.h"
+#include "sim/protocols/raft/duties/duties_companion.h"
+#include "sim/protocols/scheduler/jobs/job_companion.h"
+#include "sim/protocols/services/kv/kv_companion.h"
 #include "sim/protocols/raft/raft_companion.h"
 #include "sim/protocols/scheduler/census.h"
 #include "sim/protocols/scheduler/task_companion.h"
-#include "sim/protocols/steps/jury_companion.h"
-#include "sim/protocols/swim/swim_companion.h"
-#include "sim/protocols/views/views_companion.h"
+#include "sim/protocols/membership/steps/jury_companion.h"
+#include "sim/protocols/membership/swim/swim_companion.h"
+#include "sim/protocols/membership/views/views_companion.h"
 
 /* The example's messages are plain bytes. So are those that a user's program
  * sends on the broker's channel. */

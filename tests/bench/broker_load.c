@@ -12,7 +12,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "nodes/client_lib/seedbed_client.h"
+#include "nodes/broker/library/seedbed_client.h"
 
 #define PATIENCE_MS 20000
 #define SECOND_NS   UINT64_C(1000000000)

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "nodes/frame.h"
-#include "nodes/kv/kv_wire.h"
+#include "nodes/services/kv/kv_wire.h"
 #include "nodes/service/service_wire.h"
 #include "tests/bench/bench.h"
 

@@ -2,7 +2,7 @@
 /* Any text is refused in one line, or gives jobs that are sorted by time. */
 #include <string.h>
 
-#include "nodes/jobs/job_trace.h"
+#include "nodes/scheduler/jobs/job_trace.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

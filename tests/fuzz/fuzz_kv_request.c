@@ -5,7 +5,7 @@
 #include <glib.h>
 
 #include "nodes/frame.h"
-#include "nodes/kv/kv.h"
+#include "nodes/services/kv/kv.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

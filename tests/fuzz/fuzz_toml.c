@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Any text as the settings of mycelium-broker. An error is one line.
  * Accepted TOML keeps its meaning when it is written again. */
-#include "nodes/mycelium/mycelium_config.h"
-#include "nodes/mycelium/outline.h"
+#include "nodes/broker/mycelium/mycelium_config.h"
+#include "nodes/broker/mycelium/outline.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

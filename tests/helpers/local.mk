@@ -19,8 +19,8 @@ check_LIBRARIES += %D%/libhelpers.a
 %C%_libhelpers_a_SOURCES += tests/nodes/raft/raft_net_queue.c
 %C%_libhelpers_a_SOURCES += tests/sim/checks/check_script.c \
 	tests/sim/checks/check_script.h
-%C%_libhelpers_a_SOURCES += nodes/kv_tool/kv_client.c nodes/kv_tool/kv_client.h
-%C%_libhelpers_a_SOURCES += nodes/kv_tool/kv_route.c nodes/kv_tool/kv_route.h
+%C%_libhelpers_a_SOURCES += nodes/services/kv/tool/kv_client.c nodes/services/kv/tool/kv_client.h
+%C%_libhelpers_a_SOURCES += nodes/services/kv/tool/kv_route.c nodes/services/kv/tool/kv_route.h
 
 EXTRA_DIST += %D%/command.sh %D%/tshark.sh
 check_PROGRAMS += %D%/check_json

@@ -25,8 +25,8 @@ my $jobs = $ENV{JOBS} || 2;
 my $memory_max = 4_000_000; # KiB; some mutants allocate without end
 # The scenarios of each protocol, and its files.
 my %protocols = (
-    raft => ['{raft,counter}', qw(raft/*.c service/*.c kv/*.c member.c frame.c packed.c)],
-    swim => ['swim', 'swim/*.c']);
+    raft => ['{raft,counter}', qw(raft/*.c service/*.c services/kv/*.c member.c frame.c packed.c)],
+    swim => ['swim', 'membership/swim/*.c']);
 my ($family, @files) = @{$protocols{$ENV{PROTOCOL} || 'raft'}
     // die "mutants: PROTOCOL must be one of: @{[sort keys %protocols]}\n"};
 # One run of raft-streams costs as much as two hundred others; raft-values has streams

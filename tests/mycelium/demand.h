@@ -8,7 +8,7 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "nodes/client_lib/seedbed_client.h"
+#include "nodes/broker/library/seedbed_client.h"
 
 /* In the working directory, which is the test's own folder. */
 #define SOCKET_PATH "test_broker.sock"

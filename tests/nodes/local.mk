@@ -15,15 +15,15 @@ SHELL_TESTS += %D%/test_own_program.sh
 
 # The example, as a stranger would build it.
 check_PROGRAMS += %D%/echo
-%C%_echo_SOURCES = nodes/echo/echo.c nodes/echo/echo.h \
-	nodes/echo/echo_process.c
+%C%_echo_SOURCES = nodes/examples/echo/echo.c nodes/examples/echo/echo.h \
+	nodes/examples/echo/echo_process.c
 %C%_echo_LDADD = libseedbed-node.a $(GLIB_LIBS)
 TEST_MODULES += %D%/echo.so
-%D%/echo.so: nodes/echo/echo.c nodes/echo/echo_module.c \
-	nodes/echo/echo_companion.c nodes/echo/echo_client.c
+%D%/echo.so: nodes/examples/echo/echo.c nodes/examples/echo/echo_module.c \
+	nodes/examples/echo/echo_companion.c nodes/examples/echo/echo_client.c
 TEST_MODULES += %D%/echo_stuck.so
-%D%/echo_stuck.so: nodes/echo/echo.c nodes/echo/echo_companion.c \
-	nodes/echo/echo_client.c %D%/echo_stuck.c
+%D%/echo_stuck.so: nodes/examples/echo/echo.c nodes/examples/echo/echo_companion.c \
+	nodes/examples/echo/echo_client.c %D%/echo_stuck.c
 
 TEST_MODULES += %D%/other_raft.so
 %D%/other_raft.so: %D%/other_raft.c

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "nodes/config.h"
-#include "nodes/kv/raft_kv.h"
+#include "nodes/services/kv/raft_kv.h"
 #include "nodes/node_set.h"
 #include "nodes/quantity.h"
 

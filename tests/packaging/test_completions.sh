@@ -81,10 +81,10 @@ for metric in outage $(sed 's/.*, expected //; s/,//g' stderr) $(
     grep -qx "$metric" completed || fail "--metric $metric is not completed"
 done
 
-has seedbed-kv '' nodes/kv_tool/kv_main.c
-has seedbed-cluster '' nodes/cluster_tool/steward_main.c
-has seedbed-pub '' nodes/broker_tool/pub_main.c nodes/broker_tool/postal.c
-has seedbed-sub '' nodes/broker_tool/sub_main.c nodes/broker_tool/postal.c
+has seedbed-kv '' nodes/services/kv/tool/kv_main.c
+has seedbed-cluster '' nodes/membership/tool/steward_main.c
+has seedbed-pub '' nodes/broker/tools/pub_main.c nodes/broker/tools/postal.c
+has seedbed-sub '' nodes/broker/tools/sub_main.c nodes/broker/tools/postal.c
 
 library=/usr/share/bash-completion/bash_completion
 command -v zsh >/dev/null && command -v fish >/dev/null && [ -e $library ] ||

@@ -2,7 +2,7 @@
 /* Writes the files of the nodes, starts them, and finds their leader. */
 #include "tests/reliability/fleet.h"
 
-#include "nodes/kv_tool/kv_client.h"
+#include "nodes/services/kv/tool/kv_client.h"
 #include "tests/reliability/sandbox.h"
 
 static char *

@@ -4,7 +4,7 @@
 
 #include <sys/mman.h>
 
-#include "nodes/kv_tool/kv_client.h"
+#include "nodes/services/kv/tool/kv_client.h"
 
 #define WORDS        32u /* of a message */
 #define WRITERS      32u

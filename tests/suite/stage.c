@@ -15,7 +15,7 @@
 #include "nodes/frame.h"
 #include "nodes/probes.h"
 #include "nodes/service/service.h"
-#include "nodes/steps/steps.h"
+#include "nodes/membership/steps/steps.h"
 #include "sim/engine/client_program.h"
 #include "tests/suite/troupe.h"
 

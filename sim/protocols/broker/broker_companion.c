@@ -2,8 +2,8 @@
 /* The broker's channel, client programs and checks. */
 #include "sim/protocols/broker/broker_companion.h"
 
-#include "nodes/traffic/traffic_consumer.h"
-#include "nodes/traffic/traffic_producer.h"
+#include "nodes/broker/traffic/traffic_consumer.h"
+#include "nodes/broker/traffic/traffic_producer.h"
 #include "sim/protocols/broker/tracker.h"
 #include "sim/scenario/scenario_manual.h"
 

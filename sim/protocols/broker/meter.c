@@ -2,7 +2,7 @@
 /* Follows each message from its producer to its consumers. */
 #include "sim/protocols/broker/meter.h"
 
-#include "nodes/traffic/traffic.h"
+#include "nodes/broker/traffic/traffic.h"
 #include "sim/protocols/broker/broker_words.h"
 
 typedef struct Message {

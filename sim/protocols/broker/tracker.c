@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Hands each record to the parts of the tracker, and words violations. */
 #include "nodes/broker/broker_facts.h"
-#include "nodes/topics/ladder.h"
+#include "nodes/broker/topics/ladder.h"
 #include "sim/protocols/broker/tracker_private.h"
 
 TrackedPlace

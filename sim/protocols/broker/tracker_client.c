@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Reads the facts of nodes/traffic/traffic.h, and compares what applications
+/* Reads the facts of nodes/broker/traffic/traffic.h, and compares what applications
  * see with the packets. */
-#include "nodes/topics/ladder.h"
-#include "nodes/traffic/traffic.h"
+#include "nodes/broker/topics/ladder.h"
+#include "nodes/broker/traffic/traffic.h"
 #include "sim/protocols/broker/tracker_private.h"
 
 void

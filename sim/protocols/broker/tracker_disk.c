@@ -2,7 +2,7 @@
 /* Follows the entries of journals: which are written, which are synced, and
  * which come back with other bytes. Raft's checks do this for its files. */
 #include "nodes/hash.h"
-#include "nodes/topics/journal.h"
+#include "nodes/broker/topics/journal.h"
 #include "sim/protocols/broker/tracker_private.h"
 
 typedef struct Entry {

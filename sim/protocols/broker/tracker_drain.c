@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Judges expect.drained_within at the end of the run. */
 #include "nodes/quantity.h"
-#include "nodes/topics/ladder.h"
+#include "nodes/broker/topics/ladder.h"
 #include "sim/protocols/broker/tracker_private.h"
 
 typedef struct Drain {

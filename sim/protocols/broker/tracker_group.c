@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Judges where a group begins, how its floor moves, and what it misses. */
-#include "nodes/topics/ladder.h"
+#include "nodes/broker/topics/ladder.h"
 #include "sim/protocols/broker/tracker_private.h"
 
 void

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Names the topics and subscriptions about which a run proves nothing. The text
  * has no counts, so a sweep can add up equal lines. */
-#include "nodes/topics/ladder.h"
+#include "nodes/broker/topics/ladder.h"
 #include "sim/protocols/broker/tracker_private.h"
 
 static bool

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the packets of each connection, in the order that the broker has. */
-#include "nodes/topics/ladder.h"
+#include "nodes/broker/topics/ladder.h"
 #include "sim/protocols/broker/tracker_private.h"
 
 typedef void (*Handler)(Tracker *tracker, TrackedLink *link,

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Judges which message is at which offset, and what was promised about it. */
 #include "nodes/hash.h"
-#include "nodes/topics/topic.h"
+#include "nodes/broker/topics/topic.h"
 #include "sim/protocols/broker/tracker_private.h"
 
 /* A topic in memory may begin again after a minute without use. */

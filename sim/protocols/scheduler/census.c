@@ -3,7 +3,7 @@
  * them in any order, so nothing here asserts. */
 #include "sim/protocols/scheduler/census.h"
 
-#include "nodes/cluster/roster_program.h"
+#include "nodes/membership/cluster/roster_program.h"
 #include "nodes/node_set.h"
 #include "nodes/service/service.h"
 #include "sim/protocols/scheduler/task_words.h"

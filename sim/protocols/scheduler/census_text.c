@@ -6,7 +6,7 @@
 
 #include "nodes/node_set.h"
 #include "nodes/scheduler/fit.h"
-#include "nodes/steps/ending.h"
+#include "nodes/membership/steps/ending.h"
 #include "sim/protocols/scheduler/task_words.h"
 
 #define TASKS_LISTED 8u /* in a line */

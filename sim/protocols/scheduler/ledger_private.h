@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/protocols/cluster/audit.h"
+#include "sim/protocols/membership/cluster/audit.h"
 #include "sim/protocols/scheduler/ledger_model.h"
 
 /* An executor repeats a request within this time. */

@@ -3,7 +3,7 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "nodes/topics/cursor.h"
+#include "nodes/broker/topics/cursor.h"
 
 #define SIZE 60
 #define DONE 99u

@@ -15,7 +15,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "nodes/kv_tool/kv_client.h"
+#include "nodes/services/kv/tool/kv_client.h"
 
 char *
 live_cluster_path(const LiveCluster *cluster, unsigned node, const char *kind)

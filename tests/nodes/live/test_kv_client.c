@@ -9,7 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "nodes/kv_tool/kv_client.h"
+#include "nodes/services/kv/tool/kv_client.h"
 
 /* The node answers so many messages of the client, and then takes one more
  * before it closes the connection, or says nothing. */

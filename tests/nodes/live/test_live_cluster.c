@@ -11,7 +11,7 @@
 #include <sys/wait.h>
 
 #include "live_cluster.h"
-#include "nodes/kv_tool/kv_client.h"
+#include "nodes/services/kv/tool/kv_client.h"
 
 #define FAST                                                                   \
     "founding_wait = 0 s\n"                                                    \

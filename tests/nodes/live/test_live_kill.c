@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 
 #include "live_cluster.h"
-#include "nodes/kv_tool/kv_client.h"
+#include "nodes/services/kv/tool/kv_client.h"
 
 #define NODES       3u
 #define WRITERS_MAX 16u

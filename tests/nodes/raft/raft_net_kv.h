@@ -3,8 +3,8 @@
 #ifndef SEEDBED_RAFT_NET_KV_H
 #define SEEDBED_RAFT_NET_KV_H
 
-#include "nodes/kv/kv_wire.h"
-#include "nodes/kv/raft_kv.h"
+#include "nodes/services/kv/kv_wire.h"
+#include "nodes/services/kv/raft_kv.h"
 #include "tests/nodes/raft/raft_net.h"
 
 /* Sends a request to @node on its client stream. Returns the request's id. */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "nodes/dice.h"
-#include "nodes/kv/kv_wire.h"
+#include "nodes/services/kv/kv_wire.h"
 #include "nodes/service/service_wire.h"
 #include "nodes/raft/raft_wire.h"
 #include "proto/kv.pb-c.h"

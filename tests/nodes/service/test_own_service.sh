@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# The example in nodes/service/example runs as a shared object: inline and in
+# The example in nodes/examples/service runs as a shared object: inline and in
 # processes with one digest, and live. `make installcheck` gives the arguments.
 #
 #     test_own_service.sh [BINDIR TEAM.SO TEAM.YAML]
@@ -12,7 +12,7 @@ work=$(mktemp -d)
 nodes=
 trap 'for node in $nodes; do kill -9 "$node" || :; done; wait; rm -rf "$work"' EXIT
 cp "${2:-tests/nodes/service/team.so}" \
-    "${3:-${srcdir:-.}/nodes/service/example/team.yaml}" "$work"
+    "${3:-${srcdir:-.}/nodes/examples/service/team.yaml}" "$work"
 cd "$work"
 
 fail() {

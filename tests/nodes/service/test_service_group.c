@@ -3,8 +3,8 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "nodes/counter/counter_wire.h"
-#include "nodes/counter/raft_counter.h"
+#include "nodes/services/counter/counter_wire.h"
+#include "nodes/services/counter/raft_counter.h"
 #include "nodes/frame.h"
 #include "nodes/probes.h"
 #include "nodes/service/service_album.h"

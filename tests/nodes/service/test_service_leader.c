@@ -4,7 +4,7 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "nodes/counter/raft_counter.h"
+#include "nodes/services/counter/raft_counter.h"
 #include "nodes/probes.h"
 #include "nodes/service/service_lead.h"
 #include "tests/nodes/raft/raft_net_kv.h"

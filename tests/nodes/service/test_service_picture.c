@@ -10,8 +10,8 @@
 #include <string.h>
 
 #include "nodes/frame.h"
-#include "nodes/kv/kv_wire.h"
-#include "nodes/kv/raft_kv.h"
+#include "nodes/services/kv/kv_wire.h"
+#include "nodes/services/kv/raft_kv.h"
 
 #define SERVICE (&raft_kv_service)
 

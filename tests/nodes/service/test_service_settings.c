@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "nodes/effects.h"
-#include "nodes/kv/raft_kv.h"
+#include "nodes/services/kv/raft_kv.h"
 #include "nodes/probes.h"
 
 static const struct {

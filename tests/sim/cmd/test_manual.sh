@@ -57,12 +57,12 @@ done
 # The same for the client of live nodes, and for what `list` knows.
 "$build/seedbed-kv" --help | grep -oE -- '^  --[a-z-]+' |
     grep -v -- --help | sort >options
-section "$srcdir/nodes/kv_tool/seedbed-kv.1" OPTIONS | explained |
+section "$srcdir/nodes/services/kv/tool/seedbed-kv.1" OPTIONS | explained |
     sed 's/^/  /' | sort >explained
 diff options explained || fail "seedbed-kv(1) has other options than --help"
 "$build/seedbed-cluster" --help | grep -oE -- '^  --[a-z-]+' |
     grep -v -- --help | sort >options
-section "$srcdir/nodes/cluster_tool/seedbed-cluster.1" OPTIONS | explained |
+section "$srcdir/nodes/membership/tool/seedbed-cluster.1" OPTIONS | explained |
     sed 's/^/  /' | sort >explained
 diff options explained || fail "seedbed-cluster(1) has other options than --help"
 section "$page" "seedbed list" >list
@@ -146,7 +146,7 @@ done <keys
 
 # Formatted without a warning.
 if command -v groff >/dev/null; then
-    for file in "$page" "$sweep" "$srcdir"/nodes/*/*.1 "$srcdir"/plots/*.7 \
+    for file in "$page" "$sweep" $(find "$srcdir/nodes" -name "*.1") "$srcdir"/plots/*.7 \
         "$build/sim/scenario/seedbed-scenario.5"; do
         groff -t -man -ww -Tutf8 "$file" 2>warnings >/dev/null
         [ ! -s warnings ] || fail "$file: $(head -5 warnings)"

@@ -4,7 +4,7 @@
  * the second crashes. */
 #include <stdlib.h>
 
-#include "nodes/echo/echo_client.h"
+#include "nodes/examples/echo/echo_client.h"
 #include "nodes/effects.h"
 #include "nodes/node_companion.h"
 #include "sim/linear_model.h"

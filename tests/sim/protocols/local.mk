@@ -8,7 +8,7 @@ SHELL_TESTS += %D%/test_broker_words.sh %D%/test_meter.sh
 
 TEST_MODULES += %D%/bad_client.so
 EXTRA_DIST += %D%/bad_client.c
-%D%/bad_client.so: %D%/bad_client.c nodes/echo/echo_client.c
+%D%/bad_client.so: %D%/bad_client.c nodes/examples/echo/echo_client.c
 
 SHELL_TESTS += %D%/test_swim.sh
 SHELL_TESTS += %D%/test_tracker.sh

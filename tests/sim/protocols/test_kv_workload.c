@@ -8,11 +8,11 @@
 #include "nodes/client_loop.h"
 #include "nodes/effects.h"
 #include "nodes/frame.h"
-#include "nodes/kv/kv_wire.h"
+#include "nodes/services/kv/kv_wire.h"
 #include "nodes/service/service_wire.h"
 #include "nodes/probes.h"
 #include "sim/engine/client_program.h"
-#include "sim/protocols/kv/kv_workload.h"
+#include "sim/protocols/services/kv/kv_workload.h"
 
 #define DELAY SIM_MS
 

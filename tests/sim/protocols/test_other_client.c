@@ -7,7 +7,7 @@
 
 #include "nodes/client_loop.h"
 #include "nodes/frame.h"
-#include "nodes/kv/kv_wire.h"
+#include "nodes/services/kv/kv_wire.h"
 #include "nodes/service/service_wire.h"
 #include "sim/companion/companion.h"
 #include "sim/history/linear_models.h"

@@ -1,0 +1,262 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state is a pointer to a Roster, and its picture is that message. The
+ * leader's step makes Raft's members follow the roster, and notices
+ * time-outs. */
+#include "nodes/membership/cluster/roster_service.h"
+
+#include <string.h>
+
+#include "nodes/bugs.h"
+
+const Roster *
+roster_service_state(const ServiceLead *lead)
+{
+    return *(Roster *const *)service_lead_state(lead, SERVICE_CLUSTER);
+}
+
+static TaskMode
+mode_of(const RosterMember *member)
+{
+    if (member->status != ROSTER_ACTIVE && member->status != ROSTER_LEAVING) {
+        return TASK_MODE_GONE;
+    }
+    if (member->draining || member->status == ROSTER_LEAVING) {
+        return member->offline ? TASK_MODE_GONE : TASK_MODE_DRAINING;
+    }
+    if (member->offline) {
+        return TASK_MODE_OFFLINE;
+    }
+    return roster_takes_work(member) && !member->unheard ? TASK_MODE_OPEN
+                                                         : TASK_MODE_SUSPECT;
+}
+
+bool
+roster_service_member(const ServiceLead *lead, size_t place,
+                      SchedulerMember *out)
+{
+    const Roster *roster = roster_service_state(lead);
+    const RosterMember *member;
+
+    if (place >= roster->n_members) {
+        return false;
+    }
+    member = roster->members[place];
+    *out = (SchedulerMember){.node = member->node,
+                             .mode = mode_of(member),
+                             .tags = member->offer->tags,
+                             .cpus = member->offer->cpus,
+                             .memory = member->offer->memory,
+                             .gpus = member->offer->gpus,
+                             .slots = member->offer->slots};
+    return true;
+}
+
+static void
+propose(ServiceLead *lead, RosterRequest request)
+{
+    Bytes *bytes = service_message_pack(&request);
+
+    service_lead_propose(lead, slice_bytes(bytes));
+    bytes_unref(bytes);
+}
+
+/* Proposes the term and the rules, and the founders that the roster lacks. In a
+ * new term, this comes before any request of a client. */
+static void
+announce(const Roster *roster, ServiceLead *lead, RosterRules *rules)
+{
+    RosterRequest request = roster_wire_ask(ROSTER_LEAD, lead->self);
+
+    request.term = lead->term;
+    request.rules = rules;
+    propose(lead, request);
+    for (NodeId node = 1; node <= NODE_SET_MAX; node++) {
+        const RosterMember *member = roster_find(roster, node);
+
+        request = roster_wire_ask(ROSTER_FOUND, node);
+        request.raft = service_lead_role(lead, node);
+        if (request.raft != SERVICE_ABSENT &&
+            (member == NULL || member->status == ROSTER_UNKNOWN)) {
+            propose(lead, request);
+        }
+    }
+}
+
+/* Gives a member its role in Raft, and logs what the leader sees of it. */
+static void
+keep(const RosterMember *member, ServiceLead *lead)
+{
+    const RosterContext *context = lead->context;
+    RosterRequest request = roster_wire_ask(ROSTER_OBSERVE, member->node);
+    bool learns = member->offer->worker && !BUG(CLUSTER_WORKER_VOTES);
+
+    request.raft = service_lead_role(lead, member->node);
+    if (request.raft != SERVICE_ABSENT) {
+        request.swim = swim_state(context->swim, member->node);
+    } else if (member->raft != SERVICE_ABSENT) {
+        /* Only --unsafe-recover takes an active member out of Raft. */
+        propose(lead, roster_wire_ask(ROSTER_RELEASE, member->node));
+        return;
+    }
+    request.unheard = request.raft == SERVICE_VOTER &&
+                      !service_lead_hears(lead, member->node);
+    if (request.raft != member->raft || request.unheard != member->unheard ||
+        request.swim != member->swim) {
+        propose(lead, request);
+    }
+    service_lead_member(lead, member->node,
+                        learns ? SERVICE_LEARNER : SERVICE_VOTER);
+}
+
+/* A node that is out of Raft would not learn that it has to end its tasks. */
+static bool
+is_ending_tasks(const RosterMember *member, const ServiceLead *lead)
+{
+    return scheduler_lead_uses(lead, member->node) &&
+           service_lead_hears(lead, member->node);
+}
+
+static SimTime
+step(G_GNUC_UNUSED const void *state, ServiceLead *lead)
+{
+    const RosterContext *context = lead->context;
+    const Roster *roster = roster_service_state(lead);
+    RosterRules rules = roster_settings_rules(&context->settings);
+    SimTime next = lead->steady + context->settings.swim.probe_period;
+
+    if (roster->term != lead->term ||
+        service_message_hash(&rules) != service_message_hash(roster->rules)) {
+        announce(roster, lead, &rules);
+        return next;
+    }
+    for (size_t i = 0; i < roster->n_members; i++) {
+        const RosterMember *member = roster->members[i];
+        SimTime deadline = roster_deadline(roster, member);
+
+        if (lead->steady >= deadline) {
+            propose(lead, roster_wire_ask(ROSTER_TIME_OUT, member->node));
+        }
+        next = MIN(next, deadline);
+        if (member->status == ROSTER_ACTIVE ||
+            (BUG(CLUSTER_PENDING_IN_RAFT) &&
+             member->status == ROSTER_PENDING)) {
+            keep(member, lead);
+        } else if (member->status != ROSTER_LEAVING ||
+                   is_ending_tasks(member, lead) ||
+                   (BUG(CLUSTER_DEAD_STAYS) && member->offline)) {
+            continue;
+        } else if (service_lead_member(lead, member->node, SERVICE_ABSENT) !=
+                       SERVICE_BUSY &&
+                   service_lead_role(lead, member->node) == SERVICE_ABSENT) {
+            propose(lead, roster_wire_ask(ROSTER_RELEASE, member->node));
+        }
+    }
+    return next;
+}
+
+static bool
+decode(Slice bytes, ServiceRequest *request)
+{
+    g_autoptr(RosterRequest) own = roster_wire_request(bytes);
+
+    if (own == NULL) {
+        return false;
+    }
+    request->id = own->id;
+    request->reads = own->verb == ROSTER_LIST;
+    request->subscribes = own->verb == ROSTER_NEXT;
+    request->session = own->subscriber;
+    request->after = own->after;
+    return own->verb < ROSTER_LEAD;
+}
+
+static void
+apply(void *state, const ServiceCommand *command, ServiceReply *reply)
+{
+    g_autoptr(RosterRequest) request = roster_wire_request(command->request);
+
+    if (request == NULL || request->verb == ROSTER_NEXT) {
+        reply->status = SERVICE_INVALID;
+    } else {
+        roster_apply(*(Roster **)state, request, command, reply);
+    }
+}
+
+static void *
+make(void)
+{
+    Roster **state = g_new(Roster *, 1);
+
+    *state = roster_new();
+    return state;
+}
+
+static void
+destroy(void *state)
+{
+    service_message_free(*(Roster **)state);
+    g_free(state);
+}
+
+static uint64_t
+digest(void *state)
+{
+    return service_message_hash(*(Roster **)state);
+}
+
+static void *
+freeze(void *state)
+{
+    Slice unread = slice_bytes(service_message_pack(*(Roster **)state));
+
+    return g_memdup2(&unread, sizeof(unread));
+}
+
+static size_t
+frozen_read(void *frozen, uint8_t *out, size_t size)
+{
+    Slice *unread = frozen;
+
+    size = MIN(size, unread->size);
+    memcpy(out, unread->data, size);
+    *unread = slice_sub(*unread, size, SIZE_MAX);
+    return size;
+}
+
+static void
+frozen_free(void *frozen)
+{
+    slice_drop(frozen);
+    g_free(frozen);
+}
+
+static bool
+restore(void *state, Slice bytes)
+{
+    Roster *roster = roster_wire_roster(bytes);
+
+    if (roster != NULL) {
+        service_message_free(*(Roster **)state);
+        *(Roster **)state = roster;
+    }
+    return roster != NULL;
+}
+
+const Service roster_service = {
+    .name = "cluster",
+    .number = SERVICE_CLUSTER,
+    .channel = CHANNEL_CLUSTER,
+    .request_max = ROSTER_REQUEST_MAX,
+    .make = make,
+    .free = destroy,
+    .decode = decode,
+    .apply = apply,
+    .digest = digest,
+    .freeze = freeze,
+    .frozen_read = frozen_read,
+    .frozen_free = frozen_free,
+    .restore = restore,
+    .lead = step,
+    .steady = true,
+    .owns_members = true,
+};

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The roster as a replicated service. */
+#ifndef SEEDBED_ROSTER_SERVICE_H
+#define SEEDBED_ROSTER_SERVICE_H
+
+#include "nodes/membership/cluster/roster.h"
+#include "nodes/membership/cluster/roster_settings.h"
+#include "nodes/membership/swim/swim.h"
+
+/* The service needs this as ServiceLead.context. */
+typedef struct RosterContext {
+    RosterSettings settings;
+    Swim *swim;
+} RosterContext;
+
+extern const Service roster_service;
+
+/* Returns the roster, for the step of any service on the same log. */
+const Roster *roster_service_state(const ServiceLead *lead);
+/* For SchedulerContext.member. */
+bool roster_service_member(const ServiceLead *lead, size_t place,
+                           SchedulerMember *out);
+
+#endif

@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* SWIM with Lifeguard: each member learns which others are alive, at a cost
+ * that does not grow with the group. It uses CHANNEL_MEMBERSHIP and no disk,
+ * and states its view with PROBE_VIEW.
+ *
+ * Views agree only in the end, and may be wrong meanwhile. Use them as hints,
+ * never for safety. */
+#ifndef SEEDBED_SWIM_H
+#define SEEDBED_SWIM_H
+
+#include "nodes/member.h"
+#include "nodes/probes.h"
+#include "nodes/membership/swim/swim_settings.h"
+
+/* The most nodes. The whole table has to fit into a datagram. */
+#define SWIM_NODES_MAX 2048u
+
+typedef struct Swim Swim;
+
+/* The id of a timer is one of these, and a number above its bits. */
+typedef enum SwimTimer {
+    SWIM_TIMER_BEGIN = 1,
+    SWIM_TIMER_PERIOD,
+    SWIM_TIMER_HELPERS,
+    SWIM_TIMER_GOSSIP,
+    SWIM_TIMER_EXCHANGE,
+    SWIM_TIMER_RECONNECT,
+    SWIM_TIMER_SUSPICION, /* number: the member */
+    SWIM_TIMER_NACK,      /* number: the node that asked << 32 | its sequence */
+    SWIM_TIMER_LEAVE,
+} SwimTimer;
+#define SWIM_TIMER_BITS 4
+
+/* @settings are copied; setup->config is not read. */
+Swim *swim_new(const NodeSetup *setup, const SwimSettings *settings);
+/* Returns @swim as a protocol for member_new(), which takes it. At INPUT_STOP
+ * it tells others that it leaves, and halts. Of INPUT_CONFIG it takes over the
+ * setting "metadata". */
+MemberProtocol swim_protocol(Swim *swim);
+/* Makes @swim wait for swim_admit() after each start. A @founder does not wait
+ * after its first start. Call this before the first step. */
+void swim_need_admission(Swim *swim, bool founder);
+/* Another protocol of the same member calls this to make SWIM join the group
+ * or, if @admitted is false, leave it. A repeated call has no effect. */
+void swim_admit(bool admitted, Effects *fx);
+/* Returns what this node believes about @member now. */
+ProbeView swim_state(const Swim *swim, NodeId member);
+
+#endif

@@ -1,0 +1,122 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a replicated service of keys and values, and a node program of that. */
+#include "nodes/services/kv/raft_kv.h"
+
+#include "nodes/services/kv/kv.h"
+#include "nodes/service/service.h"
+
+static void *
+make(void)
+{
+    return kv_new();
+}
+
+static void
+destroy(void *state)
+{
+    kv_free(state);
+}
+
+static bool
+decode(Slice bytes, ServiceRequest *request)
+{
+    KvRequest own;
+
+    if (!kv_wire_decode_request(bytes, &own)) {
+        return false;
+    }
+    request->id = own.id;
+    request->reads = own.verb == KV_VERB_READ;
+    request->blind = own.verb == KV_VERB_WRITE || own.verb == KV_VERB_APPEND;
+    if (own.verb == KV_VERB_OPEN) {
+        request->once = true;
+        return true;
+    }
+    if (own.session != 0 && !request->reads) {
+        request->once = true;
+        request->session = own.session;
+        request->serial = own.serial;
+        request->acknowledged = own.acknowledged;
+    }
+    return kv_wire_valid(&own);
+}
+
+static void
+apply(void *state, const ServiceCommand *command, ServiceReply *reply)
+{
+    KvRequest request;
+
+    /* A command that no correct leader proposes changes nothing, on any
+     * node. */
+    if (kv_wire_decode_request(command->request, &request) &&
+        kv_wire_valid(&request)) {
+        *reply = kv_apply(state, &request);
+    } else {
+        reply->status = SERVICE_INVALID;
+    }
+}
+
+static uint64_t
+digest(void *state)
+{
+    return kv_digest(state);
+}
+
+static void *
+freeze(void *state)
+{
+    return kv_freeze(state);
+}
+
+static size_t
+frozen_read(void *frozen, uint8_t *out, size_t size)
+{
+    return kv_frozen_read(frozen, out, size);
+}
+
+static void
+frozen_free(void *frozen)
+{
+    kv_frozen_free(frozen);
+}
+
+static bool
+restore(void *state, Slice bytes)
+{
+    return kv_restore(state, bytes);
+}
+
+const Service raft_kv_service = {
+    .name = "raft-kv",
+    .number = SERVICE_KV,
+    .channel = CHANNEL_CLIENT,
+    .request_max = KV_REQUEST_MAX,
+    .make = make,
+    .free = destroy,
+    .decode = decode,
+    .apply = apply,
+    .digest = digest,
+    .freeze = freeze,
+    .frozen_read = frozen_read,
+    .frozen_free = frozen_free,
+    .restore = restore,
+};
+
+static void *
+program_make(const NodeSetup *setup, char *error, size_t error_size)
+{
+    if (setup->traits != NULL) {
+        setup->traits->followers_may_wait = true;
+        setup->traits->busy_poll = 400 * SIM_US;
+    }
+    return service_make(&raft_kv_service, setup, error, error_size);
+}
+
+const NodeProgram raft_kv_program = {
+    .abi = NODE_ABI,
+    .name = "raft-kv",
+    .summary = "a key-value store on Raft",
+    .make = program_make,
+    .step = service_step,
+    .free = service_free,
+};

@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Judges what a member sends. */
+#include <inttypes.h>
+
+#include "nodes/quantity.h"
+#include "sim/protocols/membership/swim/swim_watch.h"
+
+/* The one message that an input calls for. */
+typedef struct Answer {
+    SwimKind kind; /* 0: none */
+    NodeId to;
+    uint32_t sequence;
+    NodeId node;
+} Answer;
+
+static Answer
+answer_due(const SwimWatchStep *step)
+{
+    const SwimMessage *heard = &step->heard;
+
+    if (step->timer == SWIM_TIMER_NACK) {
+        return (Answer){SWIM_NACK, (NodeId)(step->timer_number >> 32),
+                        (uint32_t)step->timer_number, 0};
+    }
+    switch (heard->kind) {
+    case SWIM_PING:
+        return (Answer){SWIM_ACK, step->from, heard->sequence, heard->node};
+    case SWIM_PING_REQUEST:
+        return (Answer){SWIM_PING, heard->node, heard->sequence, step->from};
+    case SWIM_ACK:
+        return (Answer){heard->node != 0 ? SWIM_ACK : 0, heard->node,
+                        heard->sequence, 0};
+    case SWIM_EXCHANGE:
+        return (Answer){SWIM_EXCHANGE_REPLY, step->from, 0, 0};
+    default:
+        return (Answer){0};
+    }
+}
+
+static void
+judge_nack_timer(const SwimWatchStep *step)
+{
+    const SwimSettings *settings = &step->member->settings;
+    bool asked = step->heard.kind == SWIM_PING_REQUEST;
+    uint64_t asker = asked ? step->from : step->heard.node;
+    SimTime due =
+        asked ? step->input->now +
+                    (SimTime)((unsigned __int128)settings->probe_timeout *
+                              settings->nack_after / QUANTITY_ONE)
+              : SIM_NEVER;
+
+    SWIM_DEMAND(step,
+                swim_watch_deadline(step, SWIM_TIMER_NACK,
+                                    asker << 32 | step->heard.sequence) ==
+                    (settings->nacks ? due : 0),
+                "swim-answer", "plans its nack for node %" PRIu64 " wrongly",
+                asker);
+}
+
+/* Returns 1 if the first update of @message has to tell its receiver of a
+ * suspicion, else 0. */
+static unsigned
+judge_buddy(const SwimWatchStep *step, NodeId to, const SwimMessage *message)
+{
+    const SwimWatchMember *member = step->member;
+    NodeId name = swim_settings_name(&member->settings, to);
+
+    if (message->kind != SWIM_PING || !member->settings.buddy ||
+        member->rows[name].suspicion == NULL) {
+        return 0;
+    }
+    SWIM_DEMAND(
+        step, message->update_count > 0 && message->updates[0].member == name,
+        "swim-gossip", "did not tell suspect %u of the suspicion", name);
+    return message->update_count > 0;
+}
+
+static void
+judge_gossip(const SwimWatchStep *step, NodeId to, const SwimMessage *message)
+{
+    SwimWatchMember *member = step->member;
+    unsigned limit = swim_limits_transmissions(&member->settings, member->live);
+    unsigned first = judge_buddy(step, to, message), fresh = 0;
+    uint64_t due = MIN(member->spreading, member->settings.piggyback_max);
+
+    SWIM_DEMAND(
+        step, message->update_count - first <= member->settings.piggyback_max,
+        "swim-gossip", "sent %u updates in one message", message->update_count);
+    if (member->settings.multicast) {
+        return;
+    }
+    for (unsigned i = first; i < message->update_count; i++) {
+        SwimWatchRow *row = &member->rows[message->updates[i].member];
+
+        SWIM_DEMAND(step, row->spreading, "swim-gossip",
+                    "sent one update about member %u more than %u times",
+                    row->known.member, limit);
+        if (row->spreading && ++row->transmissions >= limit) {
+            row->spreading = false;
+            member->spreading--;
+        }
+        fresh += row->unsent;
+        row->unsent = false;
+    }
+    member->unsent -= fresh;
+    SWIM_DEMAND(step,
+                message->update_count - first >= due &&
+                    (member->unsent == 0 || fresh == due),
+                "swim-gossip",
+                "left news out of a message that had room for it");
+}
+
+static void
+judge_updates(const SwimWatchStep *step, const SwimMessage *message)
+{
+    for (unsigned i = 0; i < message->update_count; i++) {
+        SwimUpdate sent = message->updates[i];
+        const SwimUpdate *known = &step->member->rows[sent.member].known;
+
+        sent.accuser = known->accuser;
+        /* A multicast leaves before the rest of the step's news is read. */
+        SWIM_DEMAND(step,
+                    memcmp(&sent, known, sizeof(sent)) == 0 ||
+                        step->member->settings.multicast,
+                    "swim-gossip",
+                    "said something about member %u that is not in its view",
+                    sent.member);
+    }
+}
+
+/* Counts a message that answers nothing. */
+static void
+judge_load(const SwimWatchStep *step)
+{
+    SwimWatchMember *member = step->member;
+    const SwimSettings *settings = &member->settings;
+    SimTime period = settings->probe_period;
+    /* A timer that is late can put two probes, or two rounds, into one period.
+     */
+    uint64_t limit =
+        2 * (1 + settings->helpers) +
+        settings->gossip_fanout * (period / settings->gossip_interval + 2);
+    SimTime tables[] = {period, settings->exchange_interval,
+                        settings->reconnect_interval};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(tables); i++) {
+        limit += tables[i] != 0 ? period / tables[i] + 1 : 0;
+    }
+    if (step->input->now >= member->load_since + period) {
+        member->load_since = step->input->now;
+        member->load = 0;
+    }
+    SWIM_DEMAND(step, ++member->load != limit + 1, "swim-load",
+                "sent more than %" PRIu64 " messages of its own in one period",
+                limit);
+}
+
+static void
+note_probe(SwimWatchStep *step, NodeId to, const SwimMessage *message)
+{
+    SwimWatchMember *member = step->member;
+
+    if (message->kind == SWIM_PING) {
+        member->sequence = message->sequence;
+        step->pinged = to;
+    } else if (message->kind == SWIM_PING_REQUEST &&
+               member->asked < SWIM_CHOSEN_MAX) {
+        SWIM_DEMAND(step,
+                    message->node == member->target.address &&
+                        message->sequence == member->sequence &&
+                        to != message->node,
+                    "swim-probe", "sent node %u a wrong request for help", to);
+        member->helpers[member->silent++] = to;
+        member->asked++;
+    }
+}
+
+void
+swim_watch_messages(SwimWatchStep *step)
+{
+    Answer due = answer_due(step);
+    SwimUpdate room[SWIM_WIRE_UPDATES_MAX];
+    SwimMessage message;
+
+    if (step->heard.kind == SWIM_PING_REQUEST ||
+        (step->heard.kind == SWIM_ACK && due.kind != 0)) {
+        judge_nack_timer(step);
+    }
+    for (unsigned i = 0; i < step->fx->count; i++) {
+        const Effect *effect = &step->fx->items[i];
+        NodeId to;
+
+        if (effect->kind != EFFECT_SEND ||
+            effect->send.channel != CHANNEL_MEMBERSHIP) {
+            continue;
+        }
+        to = link_peer(effect->send.link);
+        if (to > step->node_count || effect->part_count != 1 ||
+            !swim_wire_decode(effect->parts[0], step->node_count, &message,
+                              room)) {
+            SWIM_DEMAND(step, false, "swim-gossip",
+                        "sent node %u a malformed message", to);
+            continue;
+        }
+        judge_updates(step, &message);
+        if (!swim_wire_is_exchange(message.kind)) {
+            judge_gossip(step, to, &message);
+        }
+        if (message.kind == due.kind && to == due.to &&
+            message.sequence == due.sequence && message.node == due.node) {
+            due.kind = 0;
+        } else if (message.kind != SWIM_GOSSIP ||
+                   !step->member->settings.multicast) {
+            step->sent[message.kind]++;
+            note_probe(step, to, &message);
+            judge_load(step);
+        }
+    }
+    SWIM_DEMAND(step, due.kind == 0, "swim-answer",
+                "did not send node %u the %s that is due", due.to,
+                swim_watch_kinds[due.kind]);
+}

@@ -1,0 +1,97 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Judges the work that no message asks for: rounds of gossip, exchanges, and
+ * what a member announces about itself. */
+#include "sim/protocols/membership/swim/swim_watch.h"
+
+void
+swim_watch_own_row(const SwimWatchStep *step)
+{
+    const SwimWatchMember *member = step->member;
+    const SwimUpdate *own = &member->rows[member->name].known;
+    const uint64_t *changes = checks_last_said(step->checks, PROBE_CONFIG);
+    ProbeView due =
+        step->input->kind == INPUT_STOP || step->timer == SWIM_TIMER_LEAVE
+            ? PROBE_VIEW_LEFT
+            : PROBE_VIEW_ALIVE;
+    uint64_t metadata = step->input->kind == INPUT_START
+                            ? member->settings.metadata
+                            : own->metadata;
+
+    if (step->input->kind == INPUT_CONFIG && changes != NULL &&
+        changes[0] > 0) {
+        SwimSettings fresh;
+
+        if (swim_settings_pick(&fresh, step->input->config.bytes)) {
+            metadata = fresh.metadata;
+        }
+    }
+    SWIM_DEMAND(step,
+                own->state == due ||
+                    (!member->settings.rejoin && !swim_wire_is_live(own)),
+                "swim-refutation", "considers itself %s instead of %s",
+                trace_words_views[own->state], trace_words_views[due]);
+    SWIM_DEMAND(step, own->metadata == metadata, "swim-gossip",
+                "does not announce the metadata of its settings");
+}
+
+static void
+judge_gossip(const SwimWatchStep *step)
+{
+    SwimWatchMember *member = step->member;
+    const SwimSettings *settings = &member->settings;
+    SimTime planned = swim_watch_deadline(step, SWIM_TIMER_GOSSIP, 0);
+    unsigned sent = step->sent[SWIM_GOSSIP];
+    bool round = step->timer == SWIM_TIMER_GOSSIP;
+
+    if (round || planned != 0) {
+        member->gossips =
+            planned != 0 &&
+            planned <= step->input->now + settings->gossip_interval;
+    }
+    SWIM_DEMAND(step, sent <= (round ? settings->gossip_fanout : 0),
+                "swim-load", "sent %u messages of gossip in one step", sent);
+    if (member->spreading > 0 && member->live > 1 &&
+        settings->gossip_fanout > 0) {
+        SWIM_DEMAND(step, member->gossips, "swim-gossip",
+                    "has news, but plans no round of gossip");
+        SWIM_DEMAND(step,
+                    !round ||
+                        sent >= MIN(settings->gossip_fanout, member->live - 1),
+                    "swim-gossip", "told its news to only %u members", sent);
+    }
+}
+
+static void
+judge_exchange(const SwimWatchStep *step)
+{
+    SwimWatchMember *member = step->member;
+    const SwimSettings *settings = &member->settings;
+    bool joins = !member->joined && swim_wire_is_exchange(step->heard.kind);
+    bool due = step->timer == SWIM_TIMER_EXCHANGE;
+    SimTime interval, wait;
+
+    member->joined |= joins;
+    if (!joins && !due && !step->begins) {
+        return;
+    }
+    interval = member->joined ? swim_limits_exchange(settings, member->live)
+                              : settings->probe_period;
+    wait = swim_watch_deadline(step, SWIM_TIMER_EXCHANGE, 0) - step->input->now;
+    SWIM_DEMAND(step,
+                step->sent[SWIM_EXCHANGE] ==
+                    (!member->joined || (due && member->alive > 1)),
+                "swim-exchange", "sent its table to %u members",
+                step->sent[SWIM_EXCHANGE]);
+    SWIM_DEMAND(step,
+                interval == 0 || (due ? wait == interval : wait <= interval),
+                "swim-exchange", "plans its next exchange for the wrong time");
+}
+
+void
+swim_watch_rounds(const SwimWatchStep *step)
+{
+    if (!step->member->settings.multicast) {
+        judge_gossip(step);
+    }
+    judge_exchange(step);
+}

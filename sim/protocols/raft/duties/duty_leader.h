@@ -1,0 +1,29 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What a leader knows of its followers, when it commits, and when it steps
+ * down: Raft Fig. 2, and thesis section 6.2. */
+#ifndef SEEDBED_DUTY_LEADER_H
+#define SEEDBED_DUTY_LEADER_H
+
+#include "sim/protocols/raft/duties/duty_flow.h"
+
+typedef struct DutyLeader {
+    uint64_t term_index; /* the first entry of its term */
+    uint64_t sequence;   /* of the last AppendRequest before this step */
+    uint64_t newest;     /* the same after this step */
+    SimTime changed_at;  /* members or settings */
+    DutySet upgraded;    /* they have said that they can read an identity */
+    /* By node, the leader included: the last entry that it has acknowledged,
+     * the last sequence that it has answered, and when it was last heard. */
+    uint64_t match[DUTY_NODES_MAX + 1];
+    uint64_t answered[DUTY_NODES_MAX + 1];
+    SimTime heard_at[DUTY_NODES_MAX + 1];
+    DutyFlow flows[DUTY_NODES_MAX + 1];
+} DutyLeader;
+
+void duty_leader_judge(DutyLeader *leader, const DutyStep *step);
+void duty_leader_clear(DutyLeader *leader);
+/* Returns after how many entries the next snapshot is due. A leader waits while
+ * it sends the last one. */
+uint64_t duty_leader_threshold(const DutyLeader *leader, const DutyStep *step);
+
+#endif

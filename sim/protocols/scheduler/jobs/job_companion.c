@@ -1,0 +1,213 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Accounts for every job of a trace. All clients count together. */
+#include "sim/protocols/scheduler/jobs/job_companion.h"
+
+#include <inttypes.h>
+
+#include "nodes/scheduler/jobs/job_client.h"
+#include "nodes/probes.h"
+#include "sim/checks/checks.h"
+
+/* The values of PROBE_JOB_TRACE and of PROBE_JOB. */
+enum { JOBS, SKIPPED, NEVER_RAN, INCOMPLETE, PARTS, SPAN_MS };
+enum { LINE, CPUS, MEMORY, GPUS, DELAY, FATE };
+
+typedef struct Tally {
+    Checks *checks;
+    bool foreign; /* the nodes run no scheduler */
+    uint64_t trace[SPAN_MS + 1], fates[JOB_FATES];
+    uint64_t needs[GPUS + 1]; /* the first line that is too large; maxima */
+    SimTime delay_max;
+} Tally;
+
+static void
+count_job(Tally *tally, const uint64_t *values)
+{
+    tally->fates[values[FATE]]++;
+    if (values[FATE] == JOB_SUBMITTED) {
+        tally->delay_max = MAX(tally->delay_max, values[DELAY]);
+    } else if (values[FATE] == JOB_TOO_LARGE) {
+        for (unsigned i = tally->needs[LINE] == 0 ? LINE : CPUS; i <= GPUS;
+             i++) {
+            tally->needs[i] = MAX(tally->needs[i], values[i]);
+        }
+    }
+}
+
+static void
+observe(void *family, const Record *record)
+{
+    Tally *tally = family;
+    const Effect *effect;
+    unsigned at = 0;
+
+    if (record->input == NULL) {
+        return;
+    }
+    if (record->input->kind == INPUT_START &&
+        event_cell(record->event) <= checks_node_count(tally->checks)) {
+        tally->foreign = g_strcmp0(record->program, "cluster") != 0;
+    }
+    while ((effect = record_next_probe(
+                record, PROBE_BIT(JOB) | PROBE_BIT(JOB_TRACE), &at)) != NULL) {
+        const uint64_t *values = effect->probe.values;
+
+        if (effect->probe.id == PROBE_JOB_TRACE) {
+            for (unsigned i = 0; i < SPAN_MS; i++) {
+                tally->trace[i] += values[i];
+            }
+            tally->trace[SPAN_MS] = MAX(tally->trace[SPAN_MS], values[SPAN_MS]);
+        } else if (values[FATE] < JOB_FATES) {
+            count_job(tally, values);
+        }
+    }
+}
+
+static void
+start(void *family, G_GNUC_UNUSED NodeId id)
+{
+    Tally *tally = family;
+
+    if (tally->foreign) {
+        checks_unobserve(tally->checks, family);
+    }
+}
+
+static uint64_t
+unusable(const Tally *tally)
+{
+    return tally->trace[NEVER_RAN] + tally->trace[INCOMPLETE] +
+           tally->trace[PARTS];
+}
+
+static uint64_t
+held_back(const Tally *tally)
+{
+    return tally->fates[JOB_DUE] - tally->fates[JOB_SUBMITTED] -
+           tally->fates[JOB_TOO_LARGE] - tally->fates[JOB_UNSURE];
+}
+
+static uint64_t
+after_end(const Tally *tally)
+{
+    return tally->trace[JOBS] - tally->trace[SKIPPED] - tally->fates[JOB_DUE];
+}
+
+static void
+tell(const Tally *tally, uint64_t count, const char *what)
+{
+    g_autofree char *text =
+        g_strdup_printf("job trace: %" PRIu64 " %s", count, what);
+
+    if (count > 0) {
+        checks_tell(tally->checks, text);
+    }
+}
+
+static void
+finish(void *family, G_GNUC_UNUSED SimTime at)
+{
+    const Tally *tally = family;
+    const uint64_t *needs = tally->needs;
+    char text[256];
+
+    g_snprintf(text, sizeof(text),
+               "read, %" PRIu64 " submitted, at most %.3f s late",
+               tally->fates[JOB_SUBMITTED], (double)tally->delay_max / 1e9);
+    tell(tally, tally->trace[JOBS] + unusable(tally), text);
+    tell(tally, tally->trace[NEVER_RAN],
+         "left out: cancelled before the start, or no run time");
+    tell(tally, tally->trace[INCOMPLETE], "left out: no submit time or size");
+    tell(tally, tally->trace[PARTS], "left out: only a part of another job");
+    tell(tally, tally->trace[SKIPPED], "left out by the setting skip");
+    g_snprintf(text, sizeof(text),
+               "left out: too large (as in line %" PRIu64
+               "); give one node cpus %" PRIu64 ", memory %" PRIu64
+               " GiB, gpus %" PRIu64,
+               needs[LINE], needs[CPUS], (needs[MEMORY] + (1 << 30) - 1) >> 30,
+               needs[GPUS]);
+    tell(tally, tally->fates[JOB_TOO_LARGE], text);
+    tell(tally, tally->fates[JOB_UNSURE],
+         "may or may not be submitted: no answer within session_timeout");
+    tell(tally, held_back(tally),
+         "due but not submitted: the queue is full, there is no leader or "
+         "worker, or the client has stopped");
+    g_snprintf(text, sizeof(text),
+               "after the end of the run; the trace spans %.2f days",
+               (double)tally->trace[SPAN_MS] / 864e5);
+    tell(tally, after_end(tally), text);
+}
+
+static const CompanionMetric metrics[] = {
+    {"jobs_submitted", "jobs-submitted", false, "jobs",
+     "jobs of a trace that the scheduler has accepted"},
+    {"jobs_left_out", "jobs-left-out", false, "jobs",
+     "jobs of a trace that are skipped, never ran, lack a value or are parts"},
+    {"jobs_too_large", "jobs-too-large", false, "jobs",
+     "jobs of a trace that fit no node"},
+    {"jobs_unconfirmed", "jobs-unconfirmed", false, "jobs",
+     "other jobs that were due, but are not known to be accepted"},
+    {"jobs_after_end", "jobs-after-end", false, "jobs",
+     "jobs of a trace whose time had not come when the run ended"},
+    {"job_delay_max_ns", "job-delay.max", true, "ns",
+     "the longest time from a job's submit time until it was accepted"},
+    {0}};
+
+static void
+totals(const void *family, MetricsEach function, void *data)
+{
+    const Tally *tally = family;
+    const uint64_t values[] = {tally->fates[JOB_SUBMITTED],
+                               unusable(tally) + tally->trace[SKIPPED],
+                               tally->fates[JOB_TOO_LARGE],
+                               held_back(tally) + tally->fates[JOB_UNSURE],
+                               after_end(tally),
+                               tally->delay_max};
+
+    for (unsigned i = 0; tally->trace[JOBS] > 0 && i < G_N_ELEMENTS(values);
+         i++) {
+        function(data, metrics[i].name, values[i]);
+    }
+}
+
+static bool
+always(G_GNUC_UNUSED const Expect *expect)
+{
+    return true;
+}
+
+static void *
+make(Checks *checks, G_GNUC_UNUSED void *shared)
+{
+    Tally *tally = g_new0(Tally, 1);
+
+    tally->checks = checks;
+    return tally;
+}
+
+static const CheckFamily family = {.name = "jobs",
+                                   .asked = always,
+                                   .make = make,
+                                   .free = g_free,
+                                   .observe = observe,
+                                   .start = start,
+                                   .finish = finish,
+                                   .totals = totals};
+
+static const CheckFamily *const families[] = {&family, NULL};
+static const CheckGroup group = {.families = families};
+
+static const char *const fates[] = {"due", "submitted", "too-large", "unsure",
+                                    NULL};
+static const CompanionProbe probes[] = {{.probe = PROBE_JOB, .words = fates},
+                                        {0}};
+static const CompanionClient clients[] = {{.name = "cluster-jobs",
+                                           .program = &job_client_program,
+                                           .needs = "cluster"},
+                                          {0}};
+
+const Companion job_companion = {.name = "jobs",
+                                 .probes = probes,
+                                 .checks = &group,
+                                 .metrics = metrics,
+                                 .clients = clients};

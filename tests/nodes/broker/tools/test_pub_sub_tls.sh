@@ -1,0 +1,85 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The broker's clients over TCP and TLS.
+set -eu
+. "${srcdir:-.}/tests/nodes/broker/tools/brokers.sh"
+
+# name, then more arguments of openssl.
+certify() {
+    subject=$1
+    shift
+    expect 0 openssl req -x509 -noenc -newkey ed25519 -subj "/CN=$subject" \
+        -keyout "$subject.key" -out "$subject.pem" "$@"
+}
+
+# node, kind of address: prints the port that the system has chosen.
+port() {
+    await "$2:.*, port" "$1.log"
+    sed -n "s/.*$2:.*, port //p" "$1.log"
+}
+
+trusted() {
+    "$@" --tls-ca ca.pem --tls-cert client.pem --tls-key client.key
+}
+
+certify ca
+certify other
+certify client -CA ca.pem -CAkey ca.key
+certify node -CA ca.pem -CAkey ca.key -addext subjectAltName=IP:127.0.0.1,DNS:broker.test
+for n in 1 2; do
+    start $n 'peer.2 = unix:peer2' "listen.clients = unix:$PWD/plain$n" \
+        'listen.clients = tls:127.0.0.1:0' 'listen.clients = tcp:127.0.0.1:0' \
+        'tls.certificate = node.pem' 'tls.key = node.key' 'tls.ca = ca.pem' \
+        'config.routing = queue' 'config.election_timeout = 1..2 s'
+done
+one=tls:127.0.0.1:$(port 1 tls)
+two=tls:127.0.0.1:$(port 2 tls)
+tcp=tcp:127.0.0.1:$(port 1 tcp),tcp:127.0.0.1:$(port 2 tcp)
+
+# More bytes than the sockets hold, in both directions.
+head -c 9000000 /dev/urandom | base64 -w 70001 >lines
+trusted seedbed-pub -q -s "$one,$two" t --lines --timeout 30s <lines
+trusted seedbed-sub -q -s "$one,$two" t -n "$(wc -l <lines)" -w 20s --raw >copy
+cmp lines copy
+expect 0 trusted seedbed-pub -s "$one,$two" t m --tls-name broker.test
+expect 0 seedbed-sub -s "$tcp" t -n 1 -w 20s --raw
+prints m
+
+set -- seedbed-pub t m --timeout 500ms -s
+expect 3 trusted "$@" "$one" --tls-name other.test
+tells 'hostname mismatch'
+expect 3 trusted "$@" "$one" --tls-name 127.0.0.2
+tells 'IP address mismatch'
+expect 3 "$@" "$one" --tls-ca other.pem
+tells "cannot trust the server's certificate"
+expect 3 "$@" "$one" --tls-ca ca.pem
+tells 'certificate required'
+expect 254 "$@" "$one" --tls-ca missing.pem
+tells 'missing.pem: No such file'
+expect 254 "$@" "$one" --tls-cert client.pem --tls-key other.key
+tells 'cannot use the key in other.key'
+
+# With port 0, the follower can name only the leader's unix address.
+{ trusted "$@" "$one" && trusted "$@" "$two"; } 2>notes &&
+    fail "a client followed a hint from TLS to plain text"
+await 'announces no address of this kind, only unix:.*; add the leader' notes
+
+# With fixed ports, each client follows the hint of its own kind.
+# shellcheck disable=SC2086
+kill $pids
+wait
+pids=
+for n in 1 2; do
+    sed -i -e "/= tls:/s/:0/:$(port $n tls)/" -e "/= tcp:/s/:0/:$(port $n tcp)/" $n.conf
+    seedbed-node --config $n.conf 2>$n.log &
+    pids="$pids $!"
+done
+for server in "$one" "$two"; do
+    expect 0 trusted seedbed-pub t m --timeout 20s -s "$server"
+done
+for server in "${tcp%,*}" "${tcp#*,}" unix:plain1 unix:plain2; do
+    expect 0 seedbed-pub t m --timeout 20s -s "$server"
+    expect 0 seedbed-kv --connect "$server" members
+done
+expect 3 seedbed-kv --connect unix:plain1 put k v
+tells 'is a message broker'
