@@ -41,6 +41,7 @@ pkgconfigdir = $(libdir)/pkgconfig
 pkgconfig_DATA = %D%/seedbed.pc
 
 include nodes/examples/echo/local.mk
+include nodes/examples/service/local.mk
 include nodes/raft/local.mk
 include nodes/service/local.mk
 include nodes/services/kv/local.mk

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# The arguments of a picture with panels (sim/sweep/sweep_plot_private.h):
+# The arguments of a picture with panels (sim/sweep/pictures/sweep_plot_private.h):
 # gnuplot -c PICTURE.gp SCRIPTS NAME FORMAT SCENARIO LABEL WORDS CAPTION. The words
 # are the numbers of panels and of lines, the period of the panels, their names, and
 # what the script needs besides. The caption has a quoted word for each line.

@@ -11,8 +11,8 @@
  *     gcc -shared -fPIC $(pkg-config --cflags seedbed) -o lock.so linear_lock.c
  *     seedbed check --model ./lock.so history.jsonl
  *
- * linear_lock.c is a complete example; it is in tests/sim/history/ of the
- * source tree. This header is installed and needs only the C library.
+ * linear_lock.c is a complete example; it is in tests/sim/linearizability/ of
+ * the source tree. This header is installed and needs only the C library.
  *
  * A state is one word, a uint64_t. If your state is larger, put it into bytes
  * and let LinearTools.bytes() turn them into a word. Equal bytes always give

@@ -12,6 +12,8 @@ include sim/companion/local.mk
 include sim/carriers/local.mk
 include sim/engine/local.mk
 include sim/history/local.mk
+include sim/linearizability/local.mk
+include sim/metrics/local.mk
 include sim/checks/local.mk
 include sim/capture/local.mk
 include sim/trace/local.mk

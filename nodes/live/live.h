@@ -9,7 +9,7 @@
 #ifndef SEEDBED_LIVE_H
 #define SEEDBED_LIVE_H
 
-#include "nodes/live/live_config.h"
+#include "nodes/live/config/live_config.h"
 #include "nodes/node.h"
 
 /* What live_main() returns: the exit code of the program. */

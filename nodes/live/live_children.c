@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "nodes/live/live_keeper.h"
-#include "nodes/live/live_log.h"
+#include "nodes/live/util/live_log.h"
 #include "nodes/live/live_private.h"
 
 /* Bytes from one pipe in one turn of the loop. */

@@ -2,10 +2,10 @@
 /* Carries out the effects of a live node. */
 #include <string.h>
 
-#include "nodes/live/live_log.h"
-#include "nodes/live/live_mark.h"
+#include "nodes/live/util/live_log.h"
+#include "nodes/live/identity/live_mark.h"
 #include "nodes/live/live_private.h"
-#include "nodes/live/live_witnesses.h"
+#include "nodes/live/identity/live_witnesses.h"
 #include "nodes/probes.h"
 
 /* Returns true for an effect that a node can have while it only reads its

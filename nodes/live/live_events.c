@@ -7,7 +7,7 @@
 #include <sys/timerfd.h>
 #include <unistd.h>
 
-#include "nodes/live/live_log.h"
+#include "nodes/live/util/live_log.h"
 #include "nodes/live/live_private.h"
 
 /* Timers fired in one go before sockets and disk are looked at again. */

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "nodes/live/live_log.h"
+#include "nodes/live/util/live_log.h"
 #include "nodes/probes.h"
 
 #define PATIENCE_MS 1000u

@@ -10,7 +10,7 @@
 #include <uv.h>
 
 #include "nodes/effects.h"
-#include "nodes/live/live_network.h"
+#include "nodes/live/network/live_network.h"
 
 typedef struct LiveLeader {
     uv_timer_t patience; /* until the log says that there is no leader */

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "nodes/live/live_log.h"
+#include "nodes/live/util/live_log.h"
 
 static void
 send_state(const LiveNotify *notify, const char *state, int flags)

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "nodes/host/programs.h"
-#include "nodes/live/live_log.h"
-#include "nodes/live/live_membership.h"
+#include "nodes/live/util/live_log.h"
+#include "nodes/live/identity/live_membership.h"
 
 struct LiveReload {
     const NodeProgram *program;

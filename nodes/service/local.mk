@@ -48,10 +48,4 @@ nobase_pkginclude_HEADERS += \
 	%D%/service_lead.h %D%/service_wire.h %D%/service_words.h
 pkgconfig_DATA += %D%/seedbed-service.pc
 
-serviceexampledir = $(docdir)/examples/service
-dist_serviceexample_DATA = \
-	nodes/examples/service/team.c nodes/examples/service/team.h nodes/examples/service/team.yaml \
-	nodes/examples/service/team_captain.c nodes/examples/service/team_client.c \
-	nodes/examples/service/team_roster.c
-
 EXTRA_DIST += %D%/README.md

@@ -6,7 +6,7 @@
 #ifndef SEEDBED_CATCH_UP_H
 #define SEEDBED_CATCH_UP_H
 
-#include "sim/checks/cluster_view.h"
+#include "sim/metrics/cluster_view.h"
 
 typedef struct CatchUp CatchUp;
 

@@ -10,10 +10,10 @@
 #include <glib.h>
 
 #include "nodes/cold.h"
-#include "sim/checks/charts.h"
-#include "sim/checks/cluster_view.h"
+#include "sim/metrics/charts/charts.h"
+#include "sim/metrics/cluster_view.h"
 #include "sim/checks/criterion.h"
-#include "sim/checks/metrics.h"
+#include "sim/metrics/metrics.h"
 #include "sim/engine/record.h"
 #include "sim/scenario/scenario.h"
 

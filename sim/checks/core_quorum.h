@@ -4,7 +4,7 @@
 #ifndef SEEDBED_CORE_QUORUM_H
 #define SEEDBED_CORE_QUORUM_H
 
-#include "sim/checks/cluster_view.h"
+#include "sim/metrics/cluster_view.h"
 
 /* Returns a static text that says why @core (by id, not 0 for its nodes) needs
  * a voter outside of it, or NULL. A core with all voters always gets NULL. */

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "nodes/quantity.h"
-#include "sim/checks/metrics.h"
+#include "sim/metrics/metrics.h"
 #include "sim/companion/companion.h"
 #include "sim/scenario/scenario_value.h"
 

@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "sim/cmd/command.h"
-#include "sim/sweep/merge_part.h"
+#include "sim/sweep/merge/merge_part.h"
 #include "sim/sweep/sweep_folder.h"
 #include "sim/util/scratch.h"
 #include "sim/util/whole_dir.h"

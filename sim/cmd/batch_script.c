@@ -4,9 +4,9 @@
 #include <inttypes.h>
 
 #include "sim/cmd/batch.h"
-#include "sim/sweep/results.h"
-#include "sim/sweep/sweep_export.h"
-#include "sim/sweep/sweep_summary.h"
+#include "sim/sweep/database/results.h"
+#include "sim/sweep/summary/sweep_export.h"
+#include "sim/sweep/summary/sweep_summary.h"
 #include "sim/util/arguments.h"
 #include "sim/util/shell_word.h"
 

@@ -2,7 +2,7 @@
 /* `seedbed merge`: combines sweeps and prints the summary of the whole. */
 #include "sim/cmd/command.h"
 #include "sim/cmd/sweep_output.h"
-#include "sim/sweep/merge.h"
+#include "sim/sweep/merge/merge.h"
 #include "sim/sweep/sweep_folder.h"
 
 #define VERB "merge"

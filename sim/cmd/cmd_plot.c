@@ -6,8 +6,8 @@
 
 #include "sim/cmd/command.h"
 #include "sim/report/plot.h"
-#include "sim/sweep/results.h"
-#include "sim/sweep/sweep_plot.h"
+#include "sim/sweep/database/results.h"
+#include "sim/sweep/pictures/sweep_plot.h"
 
 static bool is_sweep(const char *path);
 static const char *sweep_option(const SweepPlotOptions *options);

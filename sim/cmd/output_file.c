@@ -11,7 +11,7 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/sweep_output.h"
 #include "sim/nights/retest.h"
-#include "sim/sweep/results_owner.h"
+#include "sim/sweep/database/results_owner.h"
 
 static bool has_folder(const OutputGuard *guard, const char *path);
 static const char *describe_loss(const OutputGuard *guard, const char *path);

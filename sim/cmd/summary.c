@@ -4,7 +4,7 @@
 
 #include <inttypes.h>
 
-#include "sim/checks/charts.h"
+#include "sim/metrics/charts/charts.h"
 #include "sim/companion/trace_words.h"
 #include "sim/report/report.h"
 #include "sim/run/run_output.h"

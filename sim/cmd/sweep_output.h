@@ -5,7 +5,7 @@
 #define SEEDBED_SWEEP_OUTPUT_H
 
 #include "sim/cmd/output_file.h"
-#include "sim/sweep/sweep_summary.h"
+#include "sim/sweep/summary/sweep_summary.h"
 
 /* What `seedbed sbatch` adds to the folder of a sweep. */
 #define SWEEP_OUTPUT_REPORT  "report.txt"

@@ -17,7 +17,7 @@
 #include "sim/carriers/carrier.h"
 #include "sim/disk/disk.h"
 #include "sim/engine/clock.h"
-#include "sim/engine/queue.h"
+#include "sim/engine/queue/queue.h"
 #include "sim/engine/record.h"
 #include "sim/engine/ways.h"
 #include "sim/scenario/scenario.h"

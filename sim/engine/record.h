@@ -11,7 +11,7 @@
 #include "nodes/effects.h"
 #include "nodes/probes.h"
 #include "sim/companion/companion.h"
-#include "sim/engine/event.h"
+#include "sim/engine/queue/event.h"
 
 typedef enum FactKind {
     FACT_SEND = 1, /* a datagram, or bytes of a stream, left its node */

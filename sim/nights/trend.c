@@ -4,7 +4,7 @@
 
 #include "sim/nights/subfolders.h"
 #include "sim/nights/trend_private.h"
-#include "sim/sweep/results.h"
+#include "sim/sweep/database/results.h"
 
 /* Sweeps are looked for this many folders below a night. */
 #define DEPTH_MAX 3u

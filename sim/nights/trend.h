@@ -10,7 +10,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
-#include "sim/sweep/results.h"
+#include "sim/sweep/database/results.h"
 
 #define TREND_FILE "trend.html"
 /* If a night's folder has this file, its news is told with the last night's. */

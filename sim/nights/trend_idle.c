@@ -6,8 +6,8 @@
 
 #include "sim/nights/trend_private.h"
 #include "sim/nights/work_signs.h"
-#include "sim/sweep/results_private.h"
-#include "sim/sweep/sweep_summary.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_summary.h"
 
 /* Something has stopped if chance explains it this rarely. The limit is strict,
  * because much is judged every night. */

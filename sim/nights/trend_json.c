@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A trend as JSON. The names of the keys never change. */
-#include "sim/checks/coverage.h"
+#include "sim/metrics/coverage.h"
 #include "sim/nights/trend_private.h"
 #include "sim/util/json_text.h"
 

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "sim/nights/trend_private.h"
-#include "sim/sweep/sweep_summary.h"
+#include "sim/sweep/summary/sweep_summary.h"
 
 /* A rate has jumped if it has grown by this factor, and chance explains it this
  * rarely. The limit is strict, because each kind is judged every night. */

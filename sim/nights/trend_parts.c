@@ -5,7 +5,7 @@
 
 #include "nodes/hash.h"
 #include "sim/nights/trend_private.h"
-#include "sim/sweep/results_private.h"
+#include "sim/sweep/database/results_private.h"
 
 static bool may_contain(const MergePart *whole, const MergePart *part);
 static bool note_merged(Results *results, const MergePart *whole,

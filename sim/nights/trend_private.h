@@ -4,7 +4,7 @@
 #define SEEDBED_TREND_PRIVATE_H
 
 #include "sim/nights/trend.h"
-#include "sim/sweep/merge_part.h"
+#include "sim/sweep/merge/merge_part.h"
 
 /* Adds the sweeps of night number @night. Call it for the
  * nights in their order. */

@@ -7,8 +7,8 @@
 #include "sim/nights/subfolders.h"
 #include "sim/nights/trend_private.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/sweep/merge_part.h"
-#include "sim/sweep/results_private.h"
+#include "sim/sweep/merge/merge_part.h"
+#include "sim/sweep/database/results_private.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/util/shell_word.h"
 

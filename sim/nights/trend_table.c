@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/checks/coverage.h"
+#include "sim/metrics/coverage.h"
 #include "sim/nights/trend_private.h"
 #include "sim/util/html.h"
 

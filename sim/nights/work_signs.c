@@ -5,7 +5,7 @@
 
 #include <string.h>
 
-#include "sim/checks/metrics.h"
+#include "sim/metrics/metrics.h"
 #include "sim/companion/companion.h"
 #include "sim/util/json_text.h"
 

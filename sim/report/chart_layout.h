@@ -4,7 +4,7 @@
 #ifndef SEEDBED_CHART_LAYOUT_H
 #define SEEDBED_CHART_LAYOUT_H
 
-#include "sim/checks/charts.h"
+#include "sim/metrics/charts/charts.h"
 
 #define CHART_LAYOUT_WIDTH 900u
 /* Where time begins, and how wide the run is. */

@@ -7,7 +7,7 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "sim/checks/charts.h"
+#include "sim/metrics/charts/charts.h"
 #include "sim/report/report.h"
 #include "sim/run/stored_code.h"
 #include "sim/scenario/scenario_input.h"

@@ -5,7 +5,7 @@
 #ifndef SEEDBED_ONSET_H
 #define SEEDBED_ONSET_H
 
-#include "sim/checks/cluster_view.h"
+#include "sim/metrics/cluster_view.h"
 #include "sim/checks/criteria.h"
 #include "sim/run/run.h"
 

@@ -8,9 +8,9 @@
 
 #include <glib.h>
 
-#include "sim/checks/coverage.h"
+#include "sim/metrics/coverage.h"
 #include "sim/checks/criteria.h"
-#include "sim/checks/reached.h"
+#include "sim/metrics/reached.h"
 #include "sim/engine/engine.h"
 #include "sim/scenario/scenario_name.h"
 #include "sim/trace/digest.h"

@@ -6,7 +6,7 @@
 
 #include <stdio.h>
 
-#include "sim/checks/charts.h"
+#include "sim/metrics/charts/charts.h"
 #include "sim/run/run.h"
 #include "sim/trace/trace_text.h"
 

@@ -9,7 +9,7 @@
 #include <stdbool.h>
 
 #include "nodes/effects.h"
-#include "sim/history/linear.h"
+#include "sim/linearizability/linear.h"
 
 typedef struct RunHistory RunHistory;
 

@@ -10,9 +10,10 @@
 #include <glib.h>
 
 #include "sim/run/run.h"
-#include "sim/sweep/results.h"
+#include "sim/sweep/database/results.h"
 
-#define SWEEP_SHARDS_MAX 1000000u
+#define SWEEP_SUMMARY_FILE "summary.json"
+#define SWEEP_SHARDS_MAX   1000000u
 
 typedef struct Merge Merge; /* see merge.h */
 

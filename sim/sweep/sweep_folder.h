@@ -4,7 +4,7 @@
 #ifndef SEEDBED_SWEEP_FOLDER_H
 #define SEEDBED_SWEEP_FOLDER_H
 
-#include "sim/sweep/results_owner.h"
+#include "sim/sweep/database/results_owner.h"
 #include "sim/sweep/sweep_job.h"
 
 typedef struct SweepFolder {

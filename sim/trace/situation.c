@@ -8,7 +8,7 @@
 
 #include "nodes/client.h"
 #include "nodes/probes.h"
-#include "sim/checks/membership.h"
+#include "sim/metrics/membership.h"
 #include "sim/scenario/plan.h"
 
 #define LAST_LINES 16u

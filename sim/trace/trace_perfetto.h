@@ -9,7 +9,7 @@
 #ifndef SEEDBED_TRACE_PERFETTO_H
 #define SEEDBED_TRACE_PERFETTO_H
 
-#include "sim/checks/charts.h"
+#include "sim/metrics/charts/charts.h"
 #include "sim/trace/trace_text.h"
 
 typedef struct TracePerfetto TracePerfetto;

@@ -6,8 +6,8 @@
 #include <string.h>
 
 #include "nodes/dice.h"
-#include "sim/history/linear.h"
-#include "sim/history/linear_models.h"
+#include "sim/linearizability/linear.h"
+#include "sim/linearizability/linear_models.h"
 #include "tests/bench/bench.h"
 
 #define JEPSEN_COUNT 102u

@@ -14,7 +14,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/engine/queue.h"
+#include "sim/engine/queue/queue.h"
 #include "tests/bench/bench.h"
 
 typedef struct Process {

@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "sim/history/history.h"
-#include "sim/history/linear.h"
-#include "sim/history/linear_draw.h"
-#include "sim/history/linear_models.h"
-#include "sim/history/linear_text.h"
+#include "sim/linearizability/linear.h"
+#include "sim/linearizability/linear_draw.h"
+#include "sim/linearizability/linear_models.h"
+#include "sim/linearizability/linear_text.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "nodes/live/live_config.h"
-#include "nodes/live/live_frame.h"
+#include "nodes/live/config/live_config.h"
+#include "nodes/live/network/live_frame.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 
 #include "sim/capture/capture.h"
-#include "sim/checks/metrics.h"
+#include "sim/metrics/metrics.h"
 #include "sim/report/plot.h"
 #include "sim/trace/trace.h"
 #include "tests/helpers/maker_run.h"

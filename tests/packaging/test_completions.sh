@@ -76,7 +76,7 @@ sed -n "s/.*_is plot' -l metric .* -a '\([^']*\)'.*/\1/p" \
     "$made/fish/seedbed.fish" | tr ' ' '\n' >completed
 for metric in outage $(sed 's/.*, expected //; s/,//g' stderr) $(
     sed -n '/ columns\[\] = /,/;/s/.*"\(.*\)".*/\1/p' \
-        "$srcdir/sim/sweep/sweep_table.c"
+        "$srcdir/sim/sweep/summary/sweep_table.c"
 ); do
     grep -qx "$metric" completed || fail "--metric $metric is not completed"
 done

@@ -32,7 +32,7 @@ expect() {
     mkdir -p "$work/tree/$(dirname "$file")"
     mkdir -p "$work/tree/sim/engine"
     printf '%s\n' '/* SPDX-License-Identifier: Apache-2.0 */' \
-        'extern int queue_x;' >"$work/tree/sim/engine/queue.c"
+        'extern int queue_x;' >"$work/tree/sim/engine/queue/queue.c"
     cp "$top/sim/local.mk" "$work/tree/sim"
     cat >"$work/tree/$file"
     said=$("$top/tests/style/check_style.sh" "$work/tree" 2>&1)
@@ -129,7 +129,7 @@ mkdir -p "$work/pages/sim/util" "$work/pages/sim/engine"
         echo "| [$folder]($folder/README.md) | it |" >>ARCHITECTURE.md
         echo "Layers up to \`netmodel\`, up to \`sim/util\`." >$folder/README.md
     done
-    touch sim/engine/queue.c sim/engine/queue.h sim/engine/queue_sort.c
+    touch sim/engine/queue/queue.c sim/engine/queue/queue.h sim/engine/queue/queue_sort.c
     printf '%s\n' '| file | what |' '|---|---|' \
         '| `queue.[ch]`, `queue_*.c` | `it` |' >>sim/engine/README.md
 )
@@ -142,7 +142,7 @@ while IFS='|' read -r change want; do
 done <<'END'
 true|
 touch sim/engine/cell.c|sim/engine/README.md:1: does not name sim/engine/cell.c
-rm sim/engine/queue_sort.c|sim/engine/README.md:4: found queue_*.c, but no such file
+rm sim/engine/queue/queue_sort.c|sim/engine/README.md:4: found queue_*.c, but no such file
 echo '[x](../gone.md#x)' >>sim/README.md|sim/README.md:2: found a link to ../gone.md, but no such file
 rm sim/util/README.md|sim/util/local.mk:1: found no README.md beside it
 seq 80 >>sim/util/README.md|sim/util/README.md:81: found 81 lines, expected 80 at most
@@ -157,13 +157,13 @@ rm -rf "$work/tree"
 mkdir -p "$work/tree/sim/engine" "$work/tree/tests/style"
 (
     cd "$work/tree" || exit 99
-    cat >sim/engine/queue.c <<'END'
+    cat >sim/engine/queue/queue.c <<'END'
 /* gone_word, GONE_WORD, gone_KIND, gone(), queue_size(), gone.c,
  * sim/engine/gone.c, sim/queue.c, _gone(). */
 int queue_size;
 int queue_pop(void) { return sizeof "/* no_comment */ written.txt"; }
 /* queue_size, no_comment, queue_KIND, queue_, _pop(), x_i, queue_pop(),
- * queue.c, engine/queue.c, sim/engine/queue.c, out/7/queue.c, written.txt,
+ * queue.c, engine/queue.c, sim/engine/queue/queue.c, out/7/queue.c, written.txt,
  * PICTURE.svg, their_word, their.h. */
 END
     cat >tests/x.sh <<'END'
@@ -182,15 +182,15 @@ said=$(cd "$work/tree" && find . -type f | sort |
     perl "$top/tests/style/check_names.pl" |
     sed 's/: found / /; s/, which does not exist$//')
 [ "$said" = "README.md:4 gone()
-sim/engine/queue.c:1 gone_word
-sim/engine/queue.c:1 GONE_WORD
-sim/engine/queue.c:1 gone_KIND
-sim/engine/queue.c:1 gone()
-sim/engine/queue.c:1 queue_size()
-sim/engine/queue.c:1 gone.c
-sim/engine/queue.c:2 sim/engine/gone.c
-sim/engine/queue.c:2 sim/queue.c
-sim/engine/queue.c:2 _gone()
+sim/engine/queue/queue.c:1 gone_word
+sim/engine/queue/queue.c:1 GONE_WORD
+sim/engine/queue/queue.c:1 gone_KIND
+sim/engine/queue/queue.c:1 gone()
+sim/engine/queue/queue.c:1 queue_size()
+sim/engine/queue/queue.c:1 gone.c
+sim/engine/queue/queue.c:2 sim/engine/gone.c
+sim/engine/queue/queue.c:2 sim/queue.c
+sim/engine/queue/queue.c:2 _gone()
 sim/x.1:1 gone-away.sh
 tests/x.sh:1 gone.sh" ]
 report $? "names that do not exist: $said"
@@ -199,12 +199,12 @@ report $? "names that do not exist: $said"
 rm -rf "$work/tree" "$work/built"
 mkdir -p "$work/tree/sim/engine" "$work/built/sim/engine"
 printf '%s\n' "$spdx" 'int pop;' 'int queue_x;' 'static int y;' \
-    >"$work/tree/sim/engine/queue.c"
+    >"$work/tree/sim/engine/queue/queue.c"
 $compiler -c -o "$work/built/sim/engine/libsim_a-queue.o" \
-    "$work/tree/sim/engine/queue.c" 2>/dev/null
+    "$work/tree/sim/engine/queue/queue.c" 2>/dev/null
 said=$("$top/tests/style/check_style.sh" "$work/tree" "$work/built" 2>&1)
 [ "$(grep -c 'found .* exported' <<<"$said")" = 1 ] &&
-    grep -qF 'sim/engine/queue.c:1: found pop exported, expected queue_' <<<"$said"
+    grep -qF 'sim/engine/queue/queue.c:1: found pop exported, expected queue_' <<<"$said"
 report $? "an export that is not its own: $said"
 
 # The banned names: each stops the compiler, and none does so by itself.

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "nodes/host/stamp.h"
-#include "nodes/live/live_log.h"
+#include "nodes/live/util/live_log.h"
 #include "nodes/live/live_standard.h"
 #include "nodes/broker/mycelium/mycelium_config.h"
 

@@ -6,9 +6,9 @@
 #define SEEDBED_METER_H
 
 #include "nodes/broker/broker_facts.h"
-#include "sim/checks/backdrop.h"
+#include "sim/metrics/charts/backdrop.h"
 #include "sim/checks/checks.h"
-#include "sim/checks/outage.h"
+#include "sim/metrics/outage.h"
 #include "sim/util/histogram.h"
 
 typedef enum MeterCount {

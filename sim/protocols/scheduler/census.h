@@ -5,9 +5,9 @@
 #define SEEDBED_CENSUS_H
 
 #include "nodes/scheduler/task_wire.h"
-#include "sim/checks/backdrop.h"
+#include "sim/metrics/charts/backdrop.h"
 #include "sim/checks/checks.h"
-#include "sim/checks/curve.h"
+#include "sim/metrics/charts/curve.h"
 #include "sim/util/histogram.h"
 
 /* A task that has not ended. */

@@ -1,60 +1,57 @@
 # SPDX-License-Identifier: Apache-2.0
-UNIT_TESTS += %D%/test_kv_client
 UNIT_TESTS += %D%/test_live
-UNIT_TESTS += %D%/test_live_access
-UNIT_TESTS += %D%/test_live_activation
-UNIT_TESTS += %D%/test_live_appends
-UNIT_TESTS += %D%/test_live_claims
-UNIT_TESTS += %D%/test_live_clients
+UNIT_TESTS += %D%/config/test_live_access
+UNIT_TESTS += %D%/network/test_live_activation
+UNIT_TESTS += %D%/disk/test_live_appends
+UNIT_TESTS += %D%/disk/test_live_claims
+UNIT_TESTS += %D%/network/test_live_clients
 UNIT_TESTS += %D%/test_live_cluster
-UNIT_TESTS += %D%/test_live_config
-UNIT_TESTS += %D%/test_live_disk
-UNIT_TESTS += %D%/test_live_files
+UNIT_TESTS += %D%/config/test_live_config
+UNIT_TESTS += %D%/disk/test_live_disk
+UNIT_TESTS += %D%/disk/test_live_files
 UNIT_TESTS += %D%/test_live_first
-UNIT_TESTS += %D%/test_live_folders
-UNIT_TESTS += %D%/test_live_frame
+UNIT_TESTS += %D%/identity/test_live_folders
+UNIT_TESTS += %D%/network/test_live_frame
 UNIT_TESTS += %D%/test_live_kill
 UNIT_TESTS += %D%/test_live_log
-UNIT_TESTS += %D%/test_live_network
+UNIT_TESTS += %D%/network/test_live_network
 UNIT_TESTS += %D%/test_live_poll
-UNIT_TESTS += %D%/test_live_queue
+UNIT_TESTS += %D%/network/test_live_queue
 UNIT_TESTS += %D%/test_live_replay
-UNIT_TESTS += %D%/test_live_silence
-UNIT_TESTS += %D%/test_live_tls
+UNIT_TESTS += %D%/network/test_live_silence
+UNIT_TESTS += %D%/network/test_live_tls
 UNIT_TESTS += %D%/test_live_wait
-SHELL_TESTS += %D%/test_kv_addresses.sh
-SHELL_TESTS += %D%/test_kv_refusals.sh
 SHELL_TESTS += %D%/test_live_alone.sh
-SHELL_TESTS += %D%/test_live_damage.sh
-SHELL_TESTS += %D%/test_live_early_loss.sh
-SHELL_TESTS += %D%/test_live_founding.sh
-SHELL_TESTS += %D%/test_live_identity.sh
-SHELL_TESTS += %D%/test_live_mark.sh
-SHELL_TESTS += %D%/test_live_membership.sh
+SHELL_TESTS += %D%/disk/test_live_damage.sh
+SHELL_TESTS += %D%/identity/test_live_early_loss.sh
+SHELL_TESTS += %D%/identity/test_live_founding.sh
+SHELL_TESTS += %D%/identity/test_live_identity.sh
+SHELL_TESTS += %D%/identity/test_live_mark.sh
+SHELL_TESTS += %D%/identity/test_live_membership.sh
 SHELL_TESTS += %D%/test_live_messages.sh
-SHELL_TESTS += %D%/test_live_newcomer.sh
-SHELL_TESTS += %D%/test_live_old_folder.sh
-SHELL_TESTS += %D%/test_live_program.sh
-SHELL_TESTS += %D%/test_live_recovery.sh
+SHELL_TESTS += %D%/identity/test_live_newcomer.sh
+SHELL_TESTS += %D%/identity/test_live_old_folder.sh
+SHELL_TESTS += %D%/identity/test_live_program.sh
+SHELL_TESTS += %D%/identity/test_live_recovery.sh
 SHELL_TESTS += %D%/test_live_reload.sh
-SHELL_TESTS += %D%/test_live_removed.sh
-SHELL_TESTS += %D%/test_live_replace.sh
-SHELL_TESTS += %D%/test_live_stray.sh
+SHELL_TESTS += %D%/identity/test_live_removed.sh
+SHELL_TESTS += %D%/identity/test_live_replace.sh
+SHELL_TESTS += %D%/identity/test_live_stray.sh
 SHELL_TESTS += %D%/test_live_systemd.sh
-SHELL_TESTS += %D%/test_live_tls_peers.sh
-SHELL_TESTS += %D%/test_live_witnesses.sh
+SHELL_TESTS += %D%/network/test_live_tls_peers.sh
+SHELL_TESTS += %D%/identity/test_live_witnesses.sh
 EXTRA_DIST += %D%/certificates.sh %D%/live_nodes.sh
-EXTRA_DIST += %D%/disk_rig.h %D%/talker.c
+EXTRA_DIST += %D%/disk/disk_rig.h %D%/talker.c
 check_PROGRAMS += %D%/notify_sink
 %C%_notify_sink_LDADD =
 TEST_MODULES += %D%/talker.so
 %D%/talker.so: %D%/talker.c
 
 %C%_test_live_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
-%C%_test_live_appends_LDFLAGS = $(%C%_test_live_disk_LDFLAGS) \
+%C%_disk_test_live_appends_LDFLAGS = $(%C%_disk_test_live_disk_LDFLAGS) \
 	-Wl,--wrap=pwritev -Wl,--wrap=pwritev64 -Wl,--wrap=close
-%C%_test_live_files_LDFLAGS = $(%C%_test_live_disk_LDFLAGS)
-%C%_test_live_disk_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
+%C%_disk_test_live_files_LDFLAGS = $(%C%_disk_test_live_disk_LDFLAGS)
+%C%_disk_test_live_disk_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
 
 TEST_MODULES += %D%/mirror.so
 EXTRA_DIST += %D%/mirror.c

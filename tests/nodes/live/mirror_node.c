@@ -13,7 +13,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "nodes/live/live_address.h"
+#include "nodes/live/config/live_address.h"
 
 static char *build, *folder;
 static pid_t node;

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "nodes/live/live_log.h"
+#include "nodes/live/util/live_log.h"
 
 START_TEST(test_an_unread_log_does_not_block)
 {

@@ -1,8 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_catch_up
-UNIT_TESTS += %D%/test_chart_lanes
 UNIT_TESTS += %D%/test_checks
-UNIT_TESTS += %D%/test_coverage
 UNIT_TESTS += %D%/test_criteria
 UNIT_TESTS += %D%/test_disk_shadow
-UNIT_TESTS += %D%/test_metrics

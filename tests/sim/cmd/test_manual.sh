@@ -136,7 +136,7 @@ done <examples
 
 # The keys of a live node's configuration.
 sed -n 's/^    {"\([a-z_.]*\)", parse_.*/\1/p' \
-    "$srcdir/nodes/live/live_config.c" "$srcdir/nodes/live/live_access.c" >keys
+    "$srcdir/nodes/live/config/live_config.c" "$srcdir/nodes/live/config/live_access.c" >keys
 [ "$(wc -l <keys)" -ge 9 ] || fail "live_config.c has another table of keys"
 section "$srcdir/nodes/live/seedbed-node.1" CONFIGURATION >configuration
 while read -r key; do

@@ -6,7 +6,7 @@
 
 #include "nodes/config.h"
 #include "sim/engine/client_program.h"
-#include "sim/history/linear_models.h"
+#include "sim/linearizability/linear_models.h"
 
 static void *make(const NodeSetup *setup, char *error, size_t error_size);
 static void step(void *node, const Input *input, Effects *fx);

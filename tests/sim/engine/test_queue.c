@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Compares the queue with a sorted tree, for random workloads that are easy or
  * difficult for it, and tests the total order field by field. */
-#include "sim/engine/queue.h"
+#include "sim/engine/queue/queue.h"
 
 #include <check.h>
 #include <glib.h>

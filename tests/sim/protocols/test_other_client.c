@@ -10,7 +10,7 @@
 #include "nodes/services/kv/kv_wire.h"
 #include "nodes/service/service_wire.h"
 #include "sim/companion/companion.h"
-#include "sim/history/linear_models.h"
+#include "sim/linearizability/linear_models.h"
 #include "sim/run/run.h"
 
 #define REPLY_MAX 4096u

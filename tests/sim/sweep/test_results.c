@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Rows into the database of a sweep and out of it again, by one writer and by
  * several. */
-#include "sim/sweep/results.h"
+#include "sim/sweep/database/results.h"
 
 #include <check.h>
 #include <glib/gstdio.h>
@@ -11,8 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "sim/sweep/results_owner.h"
-#include "sim/sweep/sweep_compare.h"
+#include "sim/sweep/database/results_owner.h"
+#include "sim/sweep/summary/sweep_compare.h"
 
 static char *folder;
 

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/sweep/sweep_export.h"
+#include "sim/sweep/summary/sweep_export.h"
 
 static char *folder;
 

@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "sim/report/plot.h"
-#include "sim/sweep/sweep_grid.h"
-#include "sim/sweep/sweep_plot.h"
-#include "sim/sweep/sweep_table.h"
+#include "sim/sweep/pictures/sweep_grid.h"
+#include "sim/sweep/pictures/sweep_plot.h"
+#include "sim/sweep/summary/sweep_table.h"
 
 static char *folder;
 

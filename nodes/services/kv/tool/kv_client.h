@@ -13,7 +13,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "nodes/live/live_config.h"
+#include "nodes/live/config/live_config.h"
 
 typedef struct KvClient KvClient;
 

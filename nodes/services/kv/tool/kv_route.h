@@ -5,7 +5,7 @@
 #ifndef SEEDBED_KV_ROUTE_H
 #define SEEDBED_KV_ROUTE_H
 
-#include "nodes/live/live_address.h"
+#include "nodes/live/config/live_address.h"
 #include "nodes/node.h"
 
 typedef struct KvRoute KvRoute;

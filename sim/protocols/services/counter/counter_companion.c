@@ -9,7 +9,7 @@
 #include "nodes/services/counter/counter_wire.h"
 #include "nodes/service/service_wire.h"
 #include "sim/companion/trace_words.h"
-#include "sim/history/linear_models.h"
+#include "sim/linearizability/linear_models.h"
 
 static bool
 reply_words(GString *name, GString *says, Slice bytes)

@@ -1,0 +1,16 @@
+# SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/cluster_view.c %D%/cluster_view.h
+libsim_a_SOURCES += %D%/coverage.c %D%/coverage.h
+libsim_a_SOURCES += %D%/failover_time.c %D%/failover_time.h
+libsim_a_SOURCES += %D%/leadership.c %D%/leadership.h
+libsim_a_SOURCES += %D%/membership.c %D%/membership.h
+libsim_a_SOURCES += %D%/metrics.c %D%/metrics.h %D%/metrics.def
+libsim_a_SOURCES += %D%/metrics_files.c %D%/metrics_private.h
+libsim_a_SOURCES += %D%/outage.c %D%/outage.h
+libsim_a_SOURCES += %D%/reached.c %D%/reached.h
+libsim_a_SOURCES += %D%/charts/charts.c %D%/charts/charts.h
+libsim_a_SOURCES += %D%/charts/backdrop.c %D%/charts/backdrop.h
+libsim_a_SOURCES += %D%/charts/bars.c %D%/charts/bars.h
+libsim_a_SOURCES += %D%/charts/curve.c %D%/charts/curve.h
+
+EXTRA_DIST += %D%/README.md

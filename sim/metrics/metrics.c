@@ -1,0 +1,574 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counting takes O(1) for each record, except for the rows of metrics.csv, one
+ * for each interval. Nothing here influences the run. */
+#include "sim/metrics/metrics.h"
+
+#include "nodes/client.h"
+#include "nodes/cold.h"
+#include "nodes/probes.h"
+#include "sim/metrics/metrics_private.h"
+#include "sim/engine/tcp.h"
+#include "sim/scenario/plan.h"
+#include "sim/util/histogram.h"
+#include "sim/util/whole_file.h"
+
+#define STATEMENTS_COUNTED                                                     \
+    (STATEMENT_BIT(STATEMENT_ROLE) | STATEMENT_BIT(STATEMENT_COMMIT))
+
+/* The low bits of an operation are its number; the others say more about it. */
+#define OPERATION_MASK 0xffu
+
+static const MetricsRow rows[] = {
+#define METRIC(name, unit, value, manual) {#name, unit, manual},
+#include "sim/metrics/metrics.def"
+#undef METRIC
+    {"faults_KIND", "count",
+     "faults of this kind that took effect; missing if there were none"},
+};
+
+static const char *const fault_names[FAULT_KIND_COUNT] = {
+    NULL,
+#define FAULT(name, text, needs, manual) text,
+#include "sim/scenario/faults.def"
+#undef FAULT
+};
+
+/* A fault of a kind without an end ends at once in faults.csv. Otherwise its
+ * band would cover the rest of the picture. */
+static const unsigned fault_needs[FAULT_KIND_COUNT] = {
+    0,
+#define FAULT(name, text, needs, manual) needs,
+#include "sim/scenario/faults.def"
+#undef FAULT
+};
+
+static void on_fact(Metrics *metrics, const Fact *fact);
+static void on_send(Metrics *metrics, const Fact *fact);
+COLD static void on_fault(Metrics *metrics, const Fact *fact);
+COLD static void begin_band(Metrics *metrics, const Fact *fact);
+COLD static void on_heal(Metrics *metrics, const Fact *fact);
+static void on_input(Metrics *metrics, const Record *record, NodeId self);
+COLD static void on_role(Metrics *metrics, NodeId node, unsigned role,
+                         uint64_t term);
+COLD static void on_pause(Metrics *metrics, NodeId node, bool paused);
+COLD static void on_halt(Metrics *metrics, NodeId node);
+COLD static void on_members(Metrics *metrics);
+static void on_invoke(Metrics *metrics, const uint64_t *values, NodeId client);
+static void on_outcome(Metrics *metrics, const uint64_t *values, NodeId from);
+
+void
+metrics_observe(Metrics *metrics, const Record *record)
+{
+    NodeId self = event_cell(record->event);
+    SimTime at = event_at(record->event);
+
+    while (metrics->rows != NULL && at >= metrics->row_end) {
+        metrics_end_row(metrics);
+    }
+    metrics->now = at;
+    metrics->events++;
+    for (unsigned i = 0; i < record->fact_count; i++) {
+        on_fact(metrics, &record->facts[i]);
+    }
+    if (record->input != NULL) {
+        on_input(metrics, record, self);
+    }
+    if (metrics->roles != NULL &&
+        membership_observe(&metrics->members, record)) {
+        on_members(metrics);
+    }
+    if (RARE(metrics->halted != 0)) {
+        /* This comes after the node's statements in the same step. */
+        on_halt(metrics, metrics->halted);
+        metrics->halted = 0;
+    }
+}
+
+static void
+on_fact(Metrics *metrics, const Fact *fact)
+{
+    switch (fact->kind) {
+    /* The start and end of a stream are not messages. */
+    case FACT_SEND:
+        if (fact->value == 0 || fact->value == CHUNK_DATA) {
+            on_send(metrics, fact);
+        }
+        metrics->streams_opened += fact->value == CHUNK_SYN;
+        break;
+    case FACT_DROP:
+        if (fact->chunk_kind == 0 || fact->chunk_kind == CHUNK_DATA) {
+            metrics->dropped_at_receiver++;
+            metrics->dropped_by[FATE_NODE_DOWN] +=
+                g_strcmp0(fact->text, "node down") == 0;
+            metrics->total.dropped++;
+            metrics->row.dropped++;
+        }
+        break;
+    case FACT_WRITE:
+        metrics->writes++;
+        metrics->bytes_written += fact->bytes.size;
+        break;
+    case FACT_SYNC:
+        metrics->syncs++;
+        break;
+    case FACT_REMOVE:
+        metrics->removals++;
+        break;
+    case FACT_LOST:
+        metrics->bytes_lost += fact->size;
+        break;
+    case FACT_CRASH:
+        metrics->crashes++;
+        metrics->late_stops += fact->value == FACT_CRASH_LATE;
+        on_role(metrics, fact->node, ROLE_DOWN, 0);
+        break;
+    case FACT_HALT:
+        metrics->halted = fact->node;
+        break;
+    case FACT_PAUSE:
+    case FACT_RESUME:
+        on_pause(metrics, fact->node, fact->kind == FACT_PAUSE);
+        break;
+    case FACT_RESTART:
+        metrics->restarts += fact->value > 1; /* except the first start */
+        break;
+    case FACT_FAULT:
+        on_fault(metrics, fact);
+        break;
+    case FACT_HEAL:
+        on_heal(metrics, fact);
+        break;
+    case FACT_RELEASE:
+        on_heal(metrics, fact);
+        if (fact->fault_kind != 0) {
+            begin_band(metrics, fact);
+        }
+        break;
+    default:
+        break;
+    }
+}
+
+static void
+on_send(Metrics *metrics, const Fact *fact)
+{
+    const Fate *fate = &fact->fate;
+
+    metrics->total.sent++;
+    metrics->row.sent++;
+    metrics->total.bytes_sent += fact->bytes.size;
+    metrics->row.bytes_sent += fact->bytes.size;
+    if (fate->drop != FATE_NOT_DROPPED) {
+        g_assert((unsigned)fate->drop < FATE_DROPS);
+        metrics->dropped_by[fate->drop]++;
+        metrics->total.dropped++;
+        metrics->row.dropped++;
+    }
+    metrics->corrupted += fate->drop == FATE_CHECKSUM;
+    if ((fate->mattered & (NETEM_DUPLICATE | NETEM_CORRUPT)) != 0) {
+        metrics->duplicated += fate->copy_count > 1;
+        for (unsigned i = 0; i < fate->copy_count; i++) {
+            metrics->corrupted += fate->copies[i].corrupt;
+        }
+    }
+}
+
+static void
+on_fault(Metrics *metrics, const Fact *fact)
+{
+    unsigned kind = fact->fault_kind;
+
+    if (kind > 0 && kind < FAULT_KIND_COUNT) { /* otherwise it hit no node */
+        metrics->faults[kind]++;
+        failover_time_fault(&metrics->failover_time, metrics->now);
+        outage_disturb(&metrics->outage, metrics->now);
+        begin_band(metrics, fact);
+    }
+}
+
+static void
+begin_band(Metrics *metrics, const Fact *fact)
+{
+    const char *text = fact->text != NULL ? fact->text : "";
+    unsigned kind = fact->fault_kind;
+    FaultBand band = {fact->value, (FaultKind)kind,
+                      g_strdelimit(g_strdup(text), ",\"\n", ';'), metrics->now,
+                      SIM_NEVER};
+
+    band.end = (fault_needs[kind] & FAULT_FOR) != 0 ? SIM_NEVER : band.start;
+    g_array_append_val(metrics->bands, band);
+}
+
+static void
+on_heal(Metrics *metrics, const Fact *fact)
+{
+    for (guint i = metrics->bands->len; i-- > 0;) {
+        FaultBand *band = &g_array_index(metrics->bands, FaultBand, i);
+
+        if (band->line == fact->value && band->end == SIM_NEVER) {
+            band->end = metrics->now;
+            outage_disturb(&metrics->outage, metrics->now);
+            return;
+        }
+    }
+}
+
+static void
+on_input(Metrics *metrics, const Record *record, NodeId self)
+{
+    const Input *input = record->input;
+    const Statement *statement;
+    unsigned at = 0;
+
+    metrics->node_inputs += self >= 1 && self <= metrics->node_count;
+    if (input->kind == INPUT_START) {
+        on_role(metrics, self, ROLE_UP, 0);
+    } else if (input->kind == INPUT_MESSAGE) {
+        metrics->total.delivered++;
+        metrics->row.delivered++;
+        metrics->bytes_delivered += input->message.bytes.size;
+    } else if (input->kind == INPUT_READ) {
+        metrics->reads++;
+    } else if (input->kind == INPUT_STOP && self <= metrics->node_count) {
+        metrics->nodes[self].stopping = true;
+    }
+    for (unsigned i = 0; i < record->operation_count; i++) {
+        const RecordOperation *operation = &record->operations[i];
+
+        if (record_administers(operation)) {
+            continue;
+        }
+        if (operation->ends) {
+            on_outcome(metrics, operation->probe->probe.values, record->peer);
+        } else {
+            on_invoke(metrics, operation->probe->probe.values, self);
+        }
+    }
+    while ((statement = record_next_statement(record, STATEMENTS_COUNTED,
+                                              &at)) != NULL) {
+        const uint64_t *values = statement->values;
+
+        if (statement->kind == STATEMENT_COMMIT) {
+            metrics->commit_max = MAX(metrics->commit_max, values[0]);
+        } else {
+            on_role(metrics, self,
+                    values[0] <= ROLE_LEADER ? (unsigned)values[0] : ROLE_UP,
+                    values[1]);
+        }
+    }
+}
+
+static void
+on_role(Metrics *metrics, NodeId node, unsigned role, uint64_t term)
+{
+    NodeState *state;
+
+    if (node == 0 || node > metrics->node_count) {
+        return;
+    }
+    state = &metrics->nodes[node];
+    if (term == 0) {
+        term = state->term; /* not known when a node stops or starts */
+    }
+    metrics->term_max = MAX(metrics->term_max, term);
+    if (role == state->role && term == state->term) {
+        return;
+    }
+    metrics_end_role(metrics, node);
+    if (role == ROLE_LEADER) {
+        leadership_begins(&metrics->leadership, metrics->now, node, term,
+                          state->role == ROLE_LEADER);
+        failover_time_elected(&metrics->failover_time, metrics->now, node);
+    } else if (state->role == ROLE_LEADER && !state->paused) {
+        leadership_ends(&metrics->leadership, metrics->now);
+        if (role == ROLE_DOWN) {
+            failover_time_stops(&metrics->failover_time, metrics->now, node);
+        } else {
+            failover_time_gives_up(&metrics->failover_time, node);
+        }
+    }
+    metrics->candidacies += role == ROLE_CANDIDATE;
+    *state = (NodeState){role,
+                         term,
+                         metrics->now,
+                         false,
+                         state->stopping && role != ROLE_DOWN,
+                         state->outside};
+}
+
+static void
+on_pause(Metrics *metrics, NodeId node, bool paused)
+{
+    NodeState *state = &metrics->nodes[node];
+
+    state->paused = paused;
+    if (state->role == ROLE_LEADER && paused) {
+        leadership_ends(&metrics->leadership, metrics->now);
+        failover_time_stops(&metrics->failover_time, metrics->now, node);
+    } else if (state->role == ROLE_LEADER) {
+        leadership_resumes(&metrics->leadership, metrics->now, state->term);
+        failover_time_resumes(&metrics->failover_time, node);
+    }
+}
+
+/* If the node is down already, the simulator has refused to start it. */
+static void
+on_halt(Metrics *metrics, NodeId node)
+{
+    metrics->halts += node <= metrics->node_count &&
+                      metrics->nodes[node].role != ROLE_DOWN &&
+                      !metrics->nodes[node].stopping;
+    on_role(metrics, node, ROLE_DOWN, 0);
+}
+
+static void
+on_members(Metrics *metrics)
+{
+    for (NodeId node = 1; node <= metrics->node_count; node++) {
+        NodeState *state = &metrics->nodes[node];
+
+        if (state->outside != metrics->members.nodes[node].outside) {
+            metrics_end_role(metrics, node);
+            state->since = metrics->now;
+            state->outside = !state->outside;
+        }
+    }
+}
+
+static void
+on_invoke(Metrics *metrics, const uint64_t *values, NodeId client)
+{
+    uint64_t process = values[0];
+    Operation *operation;
+
+    if (process > 1u << 24) {
+        return; /* clients use only smaller numbers */
+    }
+    if (process >= metrics->operations->len) {
+        g_array_set_size(metrics->operations, (guint)process + 1);
+    }
+    operation = &g_array_index(metrics->operations, Operation, process);
+    if (!operation->open) {
+        outage_invoke(&metrics->outage, metrics->now);
+    }
+    *operation =
+        (Operation){true, metrics->now, values[1] & OPERATION_MASK, client};
+}
+
+static void
+on_outcome(Metrics *metrics, const uint64_t *values, NodeId from)
+{
+    uint64_t process = values[0];
+    unsigned outcome = client_answered(values[1]) ? OUTCOME_OK
+                       : values[1] == CLIENT_FAIL ? OUTCOME_FAIL
+                                                  : OUTCOME_INFO;
+    Operation *operation;
+
+    if (process >= metrics->operations->len) {
+        return;
+    }
+    operation = &g_array_index(metrics->operations, Operation, process);
+    if (!operation->open) {
+        return;
+    }
+    operation->open = false;
+    outage_end(&metrics->outage, metrics->now, outcome == OUTCOME_OK);
+    metrics->total.outcome[outcome]++;
+    metrics->row.outcome[outcome]++;
+    if (outcome == OUTCOME_OK) {
+        uint64_t latency = metrics->now - operation->invoked_at;
+
+        outage_success(&metrics->outage, operation->invoked_at, metrics->now);
+        failover_time_success(&metrics->failover_time, operation->invoked_at,
+                              metrics->now, from);
+        histogram_add(metrics->latency, latency);
+        if (metrics->rows != NULL) {
+            GArray *row =
+                metrics->window_rows[metrics->row_count % WINDOW_ROWS];
+
+            histogram_add(metrics->window, latency);
+            g_array_append_val(row, latency);
+        }
+    }
+    metrics_write_operation(metrics, operation, outcome, process);
+}
+
+bool
+metrics_close(Metrics *metrics, SimTime end, GError **error)
+{
+    bool good = true;
+    WholeFile **files[] = {&metrics->rows, &metrics->roles,
+                           &metrics->operations_file, &metrics->faults_file};
+
+    g_assert(end >= metrics->now);
+    while (metrics->rows != NULL && end >= metrics->row_end) {
+        metrics_end_row(metrics);
+    }
+    metrics->now = end;
+    if (metrics->rows != NULL && metrics->row_end - metrics->interval < end) {
+        metrics_end_row(metrics);
+    }
+    leadership_close(&metrics->leadership, end);
+    failover_time_close(&metrics->failover_time,
+                        outage_close(&metrics->outage, end));
+    for (NodeId node = 1; node <= metrics->node_count; node++) {
+        metrics_end_role(metrics, node);
+        metrics->nodes[node].since = end;
+    }
+    for (guint i = 0; i < metrics->operations->len; i++) {
+        Operation *operation =
+            &g_array_index(metrics->operations, Operation, i);
+
+        if (operation->open) {
+            metrics->total.outcome[OUTCOME_OPEN]++;
+            metrics->open_max =
+                MAX(metrics->open_max, end - operation->invoked_at);
+            operation->open = false;
+            metrics_write_operation(metrics, operation, OUTCOME_OPEN, i);
+        }
+    }
+    metrics_write_bands(metrics);
+    for (unsigned i = 0; i < G_N_ELEMENTS(files); i++) {
+        WholeFile *file = g_steal_pointer(files[i]);
+
+        if (file != NULL && good) {
+            good = whole_file_finish(file, error);
+        } else {
+            whole_file_free(file);
+        }
+    }
+    return good;
+}
+
+void
+metrics_disk(Metrics *metrics, uint64_t max_bytes, unsigned max_files)
+{
+    metrics->disk_max_bytes = max_bytes;
+    metrics->disk_max_files = max_files;
+}
+
+void
+metrics_each(const Metrics *metrics, MetricsEach function, void *data)
+{
+    const Leadership *leadership = &metrics->leadership;
+    const FailoverTime *failover = &metrics->failover_time;
+    const uint64_t values[] = {
+#define METRIC(name, unit, value, manual) value,
+#include "sim/metrics/metrics.def"
+#undef METRIC
+    };
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(values); i++) {
+        function(data, rows[i].name, values[i]);
+    }
+    for (unsigned i = 1; i < FAULT_KIND_COUNT; i++) {
+        if (metrics->faults[i] > 0) {
+            g_autofree char *name =
+                g_strdup_printf("faults_%s", fault_names[i]);
+
+            function(data, g_strdelimit(name, "-", '_'), metrics->faults[i]);
+        }
+    }
+}
+
+const MetricsRow *
+metrics_row(unsigned number)
+{
+    return number < G_N_ELEMENTS(rows) ? &rows[number] : NULL;
+}
+
+uint64_t
+metrics_latency(const Metrics *metrics, unsigned ppm)
+{
+    return ppm > 1000000 ? histogram_mean(metrics->latency)
+                         : histogram_quantile(metrics->latency, ppm);
+}
+
+SimTime
+metrics_interval(SimTime duration, unsigned rows_max)
+{
+    SimTime interval = METRICS_INTERVAL_DEFAULT;
+
+    while (duration > interval * rows_max) {
+        interval *= 10;
+    }
+    return interval;
+}
+
+Metrics *
+metrics_new(const char *folder, const MetricsAbout *about, GError **error)
+{
+    Metrics *metrics = g_new0(Metrics, 1);
+
+    metrics->node_count = about->node_count;
+    metrics->scenario = about->scenario;
+    metrics->interval =
+        about->interval != 0 ? about->interval : METRICS_INTERVAL_DEFAULT;
+    metrics->row_end = metrics->interval;
+    metrics->window = folder != NULL ? g_new0(Histogram, 1) : NULL;
+    for (unsigned i = 0; i < WINDOW_ROWS; i++) {
+        metrics->window_rows[i] = g_array_new(FALSE, FALSE, sizeof(uint64_t));
+    }
+    metrics->latency = g_new0(Histogram, 1);
+    metrics->nodes = g_new0(NodeState, metrics->node_count + 1);
+    metrics->operations = g_array_new(FALSE, TRUE, sizeof(Operation));
+    metrics->bands = g_array_new(FALSE, FALSE, sizeof(FaultBand));
+    membership_init(&metrics->members, metrics->node_count);
+    leadership_init(&metrics->leadership);
+    for (NodeId node = 1; node <= metrics->node_count; node++) {
+        metrics->nodes[node].role = ROLE_DOWN;
+    }
+    if (folder != NULL && !metrics_open_files(metrics, folder, error)) {
+        g_clear_pointer(&metrics, metrics_free);
+    }
+    return metrics;
+}
+
+const GArray *
+metrics_failovers(const Metrics *metrics)
+{
+    return metrics->leadership.failovers;
+}
+
+const Outage *
+metrics_outage(const Metrics *metrics)
+{
+    return &metrics->outage;
+}
+
+const char *
+metrics_role(const Metrics *metrics, NodeId node)
+{
+    static const char *const names[] = {
+        "follower", "pre-candidate", "candidate", "leader", "down", ""};
+
+    return node >= 1 && node <= metrics->node_count
+               ? names[MIN(metrics->nodes[node].role, ROLE_UP)]
+               : "";
+}
+
+void
+metrics_free(Metrics *metrics)
+{
+    if (metrics == NULL) {
+        return;
+    }
+    whole_file_free(metrics->rows);
+    whole_file_free(metrics->roles);
+    whole_file_free(metrics->operations_file);
+    whole_file_free(metrics->faults_file);
+    for (guint i = 0; i < metrics->bands->len; i++) {
+        g_free(g_array_index(metrics->bands, FaultBand, i).text);
+    }
+    g_array_unref(metrics->bands);
+    for (unsigned i = 0; i < WINDOW_ROWS; i++) {
+        g_array_unref(metrics->window_rows[i]);
+    }
+    g_free(metrics->window);
+    g_array_unref(metrics->operations);
+    membership_clear(&metrics->members);
+    leadership_clear(&metrics->leadership);
+    g_free(metrics->latency);
+    g_free(metrics->nodes);
+    g_free(metrics);
+}

@@ -1,0 +1,89 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counts what happened in a run: totals by name, and the series from which
+ * pictures are drawn.
+ *
+ *   metrics.csv     a row per interval of virtual time: operations by
+ *                   outcome, latency quantiles of the last 10 rows,
+ *                   messages, the highest term, each node's role at its end
+ *   roles.csv       node, role, term, start_ns, end_ns
+ *   operations.csv  invoke_ns, end_ns, outcome, operation, process, region
+ *   faults.csv      line, kind, start_ns, end_ns, whom, package (nemesis.h)
+ *
+ * Roles are numbers: 0 follower, 1 pre-candidate, 2 candidate, 3 leader, 4
+ * down, 5 up but without a role, 6 not a member. Outcomes: 1 ok, 2 fail, 3
+ * info, 0 still open at the end. A fault that is never healed lasts to the end
+ * of the run. A fault of a kind without an end has equal start and end
+ * times. */
+#ifndef SEEDBED_METRICS_H
+#define SEEDBED_METRICS_H
+
+#include <glib.h>
+#include <stdbool.h>
+
+#include "sim/metrics/leadership.h"
+#include "sim/metrics/outage.h"
+#include "sim/engine/record.h"
+#include "sim/scenario/scenario.h"
+
+#define METRICS_INTERVAL_DEFAULT (100 * SIM_MS)
+
+typedef struct MetricsAbout {
+    unsigned node_count;
+    SimTime interval; /* 0: the default */
+    /* For the regions of clients, or NULL. It must outlive the metrics. */
+    const Scenario *scenario;
+} MetricsAbout;
+
+/* Returns the default interval, times 10 as often as needed for a run of
+ * @duration to have at most @rows_max rows. */
+SimTime metrics_interval(SimTime duration, unsigned rows_max);
+
+typedef struct Metrics Metrics;
+
+/* Counts, and also writes the files above if @folder is not NULL (borrowed for
+ * the call). Each file is complete or missing. On an error, returns NULL and
+ * sets @error. */
+Metrics *metrics_new(const char *folder, const MetricsAbout *about,
+                     GError **error);
+void metrics_observe(Metrics *metrics, const Record *record);
+/* Sets the totals that only the engine knows (engine_disk_most()). Call this
+ * before metrics_close(). */
+void metrics_disk(Metrics *metrics, uint64_t max_bytes, unsigned max_files);
+/* Completes the files when the run has ended at @end. Call it once. On an
+ * error, returns false and sets @error. */
+bool metrics_close(Metrics *metrics, SimTime end, GError **error);
+
+typedef void (*MetricsEach)(void *data, const char *name, uint64_t value);
+
+/* Reports every total: its name of at most 31 bytes, which ends with the unit,
+ * and its value. The names are always the same, except for faults_KIND: only
+ * kinds that occurred are reported. */
+void metrics_each(const Metrics *metrics, MetricsEach function, void *data);
+
+/* What a total is, for users. */
+typedef struct MetricsRow {
+    const char *name, *unit; /* "leaderless_ns", "ns" */
+    const char *manual;
+} MetricsRow;
+
+/* Returns a row of metrics.def by its number, counted from 0, or NULL after the
+ * last one. One row, faults_KIND, stands for all kinds. */
+const MetricsRow *metrics_row(unsigned number);
+
+/* Returns the times without a leader (Failover). Borrowed. */
+const GArray *metrics_failovers(const Metrics *metrics);
+
+/* Returns the longest time without a successful operation. Borrowed. */
+const Outage *metrics_outage(const Metrics *metrics);
+
+/* Returns the role of @node now: "leader", "follower", ..., "down", or "" if it
+ * has no role. Static. */
+const char *metrics_role(const Metrics *metrics, NodeId node);
+
+/* Returns the latency of operations that ended ok, in ns: the quantile of @ppm
+ * millionths, or the mean if @ppm is larger than a million. */
+uint64_t metrics_latency(const Metrics *metrics, unsigned ppm);
+
+void metrics_free(Metrics *metrics);
+
+#endif

@@ -1,0 +1,94 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shared by metrics.c, which counts, and metrics_files.c. */
+#ifndef SEEDBED_METRICS_PRIVATE_H
+#define SEEDBED_METRICS_PRIVATE_H
+
+#include "nodes/cold.h"
+#include "sim/metrics/failover_time.h"
+#include "sim/metrics/membership.h"
+#include "sim/metrics/metrics.h"
+#include "sim/scenario/plan.h"
+#include "sim/util/histogram.h"
+#include "sim/util/whole_file.h"
+
+enum {
+    ROLE_LEADER = 3,
+    ROLE_CANDIDATE = 2,
+    ROLE_DOWN = 4,
+    ROLE_UP = 5,
+    ROLE_OUTSIDE = 6
+};
+enum { OUTCOME_OPEN = 0, OUTCOME_OK, OUTCOME_FAIL, OUTCOME_INFO, OUTCOMES };
+
+/* The number of rows that latency quantiles cover: a second by default. */
+#define WINDOW_ROWS 10u
+
+/* A node's state between two changes of its role or term. */
+typedef struct NodeState {
+    unsigned role;
+    uint64_t term;
+    SimTime since;
+    bool paused;
+    bool stopping; /* it was told to stop */
+    bool outside;  /* it is not a member */
+} NodeState;
+
+typedef struct Operation {
+    bool open;
+    SimTime invoked_at;
+    uint64_t operation;
+    NodeId client;
+} Operation;
+
+typedef struct FaultBand {
+    uint64_t line;
+    FaultKind kind;
+    char *text;
+    SimTime start, end; /* SIM_NEVER: still in force */
+} FaultBand;
+
+/* Counted for the totals and for each row of metrics.csv. */
+typedef struct Counts {
+    uint64_t outcome[OUTCOMES];
+    uint64_t sent, delivered, dropped, bytes_sent;
+} Counts;
+
+struct Metrics {
+    unsigned node_count;
+    const Scenario *scenario; /* or NULL */
+    SimTime interval, row_end, now;
+    WholeFile *rows, *roles, *operations_file, *faults_file; /* or NULL */
+    Counts total, row;
+    Histogram *window;                /* of the last WINDOW_ROWS rows */
+    GArray *window_rows[WINDOW_ROWS]; /* uint64_t: their latencies */
+    uint64_t row_count;
+    Histogram *latency;
+    NodeState *nodes;   /* 1..node_count */
+    GArray *operations; /* Operation, by process */
+    GArray *bands;      /* FaultBand */
+    NodeId halted;      /* the node that halted in this record, or 0 */
+    uint64_t events, bytes_delivered, duplicated, corrupted;
+    uint64_t dropped_by[FATE_DROPS], dropped_at_receiver;
+    uint64_t node_inputs;
+    uint64_t candidacies, term_max, commit_max;
+    Leadership leadership;
+    FailoverTime failover_time;
+    Outage outage;
+    Membership members;
+    SimTime open_max; /* the longest time that an open operation has waited */
+    uint64_t crashes, halts, late_stops, restarts, writes, bytes_written, syncs,
+        bytes_lost;
+    uint64_t disk_max_bytes, disk_max_files;
+    uint64_t reads, removals, streams_opened;
+    uint64_t faults[FAULT_KIND_COUNT];
+};
+
+/* These write the CSV files. Only metrics_end_row() needs them to be open. */
+COLD void metrics_end_row(Metrics *metrics);
+void metrics_end_role(Metrics *metrics, NodeId node);
+COLD void metrics_write_operation(Metrics *metrics, const Operation *operation,
+                                  unsigned outcome, uint64_t process);
+void metrics_write_bands(Metrics *metrics);
+bool metrics_open_files(Metrics *metrics, const char *folder, GError **error);
+
+#endif

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counts how many runs judged and met each criterion, and which invariants
+ * judged nothing. */
+#include "sim/sweep/database/results_private.h"
+
+static bool add_idle(Results *results, const ResultsRow *row, GError **error);
+static void clear_criterion(void *criterion);
+static void clear_idle(void *idle);
+
+bool
+results_add_criteria(Results *results, const ResultsRow *row, GError **error)
+{
+    if (results->add_criterion == NULL) {
+        results->add_criterion =
+            results_prepare(results,
+                            "INSERT INTO criteria VALUES (?1, 1, ?2, ?3, ?4)"
+                            "  ON CONFLICT(criterion) DO UPDATE SET"
+                            "  runs = runs + 1, judged = judged + ?2,"
+                            "  held = held + ?3,"
+                            "  reason = min(coalesce(reason, ?4),"
+                            "               coalesce(?4, reason))",
+                            error);
+        if (results->add_criterion == NULL) {
+            return false;
+        }
+    }
+    for (unsigned i = 0; i < row->criterion_count; i++) {
+        sqlite3_stmt *add = results->add_criterion;
+        bool judged = row->criteria[i].judged;
+
+        sqlite3_bind_text(add, 1, row->criteria[i].text, -1, SQLITE_STATIC);
+        sqlite3_bind_int(add, 2, judged);
+        sqlite3_bind_int(add, 3, judged && row->criteria[i].holds);
+        if (!judged && row->criteria[i].lacks[0] != '\0') {
+            sqlite3_bind_text(add, 4, row->criteria[i].lacks, -1,
+                              SQLITE_STATIC);
+        } else {
+            sqlite3_bind_null(add, 4);
+        }
+        if (sqlite3_step(add) != SQLITE_DONE) {
+            results_fail(results, error);
+            sqlite3_reset(add);
+            return false;
+        }
+        sqlite3_reset(add);
+    }
+    return row->idle[0] == '\0' || add_idle(results, row, error);
+}
+
+static bool
+add_idle(Results *results, const ResultsRow *row, GError **error)
+{
+    bool good;
+
+    if (results->add_idle == NULL) {
+        results->add_idle =
+            results_prepare(results,
+                            "INSERT INTO idle VALUES (?, 1)"
+                            "  ON CONFLICT(text) DO UPDATE SET runs = runs + 1",
+                            error);
+        if (results->add_idle == NULL) {
+            return false;
+        }
+    }
+    sqlite3_bind_text(results->add_idle, 1, row->idle, -1, SQLITE_STATIC);
+    good = sqlite3_step(results->add_idle) == SQLITE_DONE ||
+           results_fail(results, error);
+    sqlite3_reset(results->add_idle);
+    return good;
+}
+
+GArray *
+results_criteria(Results *results, GError **error)
+{
+    sqlite3_stmt *list = results_prepare(
+        results,
+        "SELECT criterion, runs, judged, held, reason FROM criteria"
+        "  ORDER BY rowid",
+        error);
+    GArray *criteria = g_array_new(FALSE, FALSE, sizeof(ResultsCriterion));
+
+    g_array_set_clear_func(criteria, clear_criterion);
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        ResultsCriterion criterion = {
+            .text = g_strdup(results_column(list, 0)),
+            .runs = (uint64_t)sqlite3_column_int64(list, 1),
+            .judged = (uint64_t)sqlite3_column_int64(list, 2),
+            .held = (uint64_t)sqlite3_column_int64(list, 3),
+            .reason = g_strdup(results_column(list, 4))};
+
+        g_array_append_val(criteria, criterion);
+    }
+    if (!results_end(results, list, error)) {
+        g_array_unref(criteria);
+        return NULL;
+    }
+    return criteria;
+}
+
+static void
+clear_criterion(void *criterion)
+{
+    g_free(((ResultsCriterion *)criterion)->text);
+    g_free(((ResultsCriterion *)criterion)->reason);
+}
+
+GArray *
+results_idle(Results *results, GError **error)
+{
+    sqlite3_stmt *list = results_prepare(
+        results, "SELECT text, runs FROM idle ORDER BY runs DESC, text", error);
+    GArray *all = g_array_new(FALSE, FALSE, sizeof(ResultsIdle));
+
+    g_array_set_clear_func(all, clear_idle);
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        ResultsIdle idle = {.text = g_strdup(results_column(list, 0)),
+                            .runs = (uint64_t)sqlite3_column_int64(list, 1)};
+
+        g_array_append_val(all, idle);
+    }
+    if (!results_end(results, list, error)) {
+        g_array_unref(all);
+        return NULL;
+    }
+    return all;
+}
+
+static void
+clear_idle(void *idle)
+{
+    g_free(((ResultsIdle *)idle)->text);
+}

@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shared by the files of results. */
+#ifndef SEEDBED_RESULTS_PRIVATE_H
+#define SEEDBED_RESULTS_PRIVATE_H
+
+#include "sim/sweep/database/results.h"
+
+struct Results {
+    sqlite3 *database;
+    char *path;
+    sqlite3_stmt *insert, *unclaim, *claim, *find;
+    sqlite3_stmt *add_rate;      /* or NULL: not yet needed */
+    sqlite3_stmt *add_state;     /* likewise */
+    sqlite3_stmt *add_reached;   /* likewise */
+    sqlite3_stmt *add_criterion; /* likewise */
+    sqlite3_stmt *add_idle;      /* likewise */
+    /* for the rows of this transaction, by kind and number */
+    ResultsReached
+        reached[2][MAX((unsigned)SOMETIMES_COUNT, (unsigned)BUGGIFY_COUNT)];
+    GHashTable *states;       /* how often this process wrote each state */
+    GHashTable *columns;      /* of a metric: name -> parameter of insert */
+    unsigned first_metric;    /* parameter of the first metric */
+    unsigned parameter_count; /* of insert */
+    bool in_transaction, on_network;
+};
+
+/* Sets @error to "path: what SQLite says". Returns false. */
+bool results_fail(const Results *results, GError **error);
+/* Prepares a statement, which the caller finalizes. On an error, returns NULL
+ * and sets @error. */
+sqlite3_stmt *results_prepare(const Results *results, const char *text,
+                              GError **error);
+/* Finalizes @statement after its last step. Returns false and sets @error if
+ * that step failed. If @statement is NULL, results_prepare() has failed and
+ * already set @error. */
+bool results_end(const Results *results, sqlite3_stmt *statement,
+                 GError **error);
+/* Reads the first @count columns of the first row of @query. NULL and a missing
+ * row are 0. On an error, returns false and sets @error. */
+bool results_numbers(const Results *results, const char *query,
+                     uint64_t *numbers, unsigned count, GError **error);
+/* Returns true if the table of runs has the column. */
+bool results_has_column(const Results *results, const char *column);
+/* Runs statements without results. */
+bool results_execute(const Results *results, const char *text, GError **error);
+/* Adds the criteria of a new row to the sums, and the invariants that judged
+ * nothing. */
+bool results_add_criteria(Results *results, const ResultsRow *row,
+                          GError **error);
+/* Adds the rates of a new row to the sums. */
+bool results_add_rates(Results *results, const ResultsRow *row, GError **error);
+/* Adds the states of a new row. */
+bool results_add_states(Results *results, const ResultsRow *row,
+                        GError **error);
+/* results_add_reached() adds a new row to the sums, results_write_reached()
+ * writes them before the transaction ends. */
+void results_add_reached(Results *results, const ResultsRow *row);
+bool results_write_reached(Results *results, GError **error);
+/* Returns a column as text, "" for NULL. Borrowed until the next step. */
+const char *results_column(sqlite3_stmt *statement, int column);
+/* Returns the name of the column for @count of @kind:
+ * "fault_clock_step_drawn". */
+char *results_fault_column(FaultKind kind, const char *count);
+
+/* The four counts for each kind, in the order of their columns. */
+#define RESULTS_COUNTS 6u
+extern const char *const results_count_names[RESULTS_COUNTS];
+
+/* Returns SQL for the metric in @column of @table. Its value is NULL if a run
+ * had nothing to measure, such as a latency without operations. The caller owns
+ * the text. */
+char *results_metric_value(const char *table, const char *column);
+
+#endif

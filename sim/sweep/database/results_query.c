@@ -1,0 +1,322 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Queries over all rows of a sweep. */
+#include <string.h>
+
+#include "sim/sweep/database/results_private.h"
+
+static bool find_fastest(Results *results, ResultsGroup *group, GError **error);
+static void clear_group(void *group);
+static void clear_unknown(void *unknown);
+
+bool
+results_count(Results *results, uint64_t counts[RESULTS_VERDICT_COUNT],
+              uint64_t *all, GError **error)
+{
+    /* There is an index for runs that did not pass. */
+    sqlite3_stmt *count = results_prepare(
+        results,
+        "SELECT count(*), sum(verdict = 'violated'), sum(verdict = 'unknown'),"
+        "  sum(verdict = 'error'), (SELECT count(*) FROM runs)"
+        "  FROM runs WHERE verdict <> 'pass'",
+        error);
+
+    if (count != NULL && sqlite3_step(count) == SQLITE_ROW) {
+        uint64_t rows = (uint64_t)sqlite3_column_int64(count, 4);
+
+        counts[RESULTS_PASS] = rows - (uint64_t)sqlite3_column_int64(count, 0);
+        for (unsigned i = RESULTS_VIOLATED; i < RESULTS_VERDICT_COUNT; i++) {
+            counts[i] = (uint64_t)sqlite3_column_int64(count, (int)i);
+        }
+        if (all != NULL) {
+            *all = rows;
+        }
+    }
+    return results_end(results, count, error);
+}
+
+bool
+results_numbers(const Results *results, const char *query, uint64_t *numbers,
+                unsigned count, GError **error)
+{
+    sqlite3_stmt *row = results_prepare(results, query, error);
+    bool found = row != NULL && sqlite3_step(row) == SQLITE_ROW;
+
+    for (unsigned i = 0; i < count; i++) {
+        numbers[i] = found ? (uint64_t)sqlite3_column_int64(row, (int)i) : 0;
+    }
+    return results_end(results, row, error);
+}
+
+GArray *
+results_groups(Results *results, GError **error)
+{
+    GArray *groups = g_array_new(FALSE, TRUE, sizeof(ResultsGroup));
+    sqlite3_stmt *list = results_prepare(
+        results,
+        "SELECT runs.signature, count(*), capsules.variant, capsules.seed"
+        "  FROM runs LEFT JOIN capsules USING(signature)"
+        "  WHERE runs.signature IS NOT NULL GROUP BY runs.signature"
+        "  ORDER BY count(*) DESC, runs.signature",
+        error);
+    bool good;
+
+    g_array_set_clear_func(groups, clear_group);
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        ResultsGroup group = {.signature = g_strdup(results_column(list, 0)),
+                              .count = (uint64_t)sqlite3_column_int64(list, 1)};
+
+        group.portable = signature_portable(group.signature);
+        signature_slug(group.signature, group.slug);
+        group.capsule_variant = (unsigned)sqlite3_column_int64(list, 2);
+        group.capsule_seed = (uint64_t)sqlite3_column_int64(list, 3);
+        g_array_append_val(groups, group);
+    }
+    good = results_end(results, list, error);
+    for (unsigned i = 0; good && i < groups->len; i++) {
+        good = find_fastest(results, &g_array_index(groups, ResultsGroup, i),
+                            error);
+    }
+    if (!good) {
+        g_array_unref(groups);
+        return NULL;
+    }
+    return groups;
+}
+
+/* Seeds are stored as signed numbers, so those from 2^63 on are negative but
+ * must come last. */
+static bool
+find_fastest(Results *results, ResultsGroup *group, GError **error)
+{
+    sqlite3_stmt *find = results_prepare(
+        results,
+        "SELECT variant, seed, events, virtual_ns, message FROM runs"
+        "  WHERE signature = ?"
+        "  ORDER BY events, virtual_ns, seed < 0, seed, variant LIMIT 1",
+        error);
+
+    if (find == NULL) {
+        return false;
+    }
+    sqlite3_bind_text(find, 1, group->signature, -1, SQLITE_STATIC);
+    if (sqlite3_step(find) == SQLITE_ROW) {
+        group->fastest_variant = (unsigned)sqlite3_column_int64(find, 0);
+        group->fastest_seed = (uint64_t)sqlite3_column_int64(find, 1);
+        group->fastest_events = (uint64_t)sqlite3_column_int64(find, 2);
+        group->fastest_virtual_ns = (SimTime)sqlite3_column_int64(find, 3);
+        group->message = g_strdup(results_column(find, 4));
+    }
+    if (!results_end(results, find, error)) {
+        return false;
+    }
+    find = results_prepare(results,
+                           "SELECT variant, seed FROM runs WHERE signature = ?"
+                           "  ORDER BY seed < 0, seed, variant LIMIT 1",
+                           error);
+    if (find == NULL) {
+        return false;
+    }
+    sqlite3_bind_text(find, 1, group->signature, -1, SQLITE_STATIC);
+    if (sqlite3_step(find) == SQLITE_ROW) {
+        group->first_variant = (unsigned)sqlite3_column_int64(find, 0);
+        group->first_seed = (uint64_t)sqlite3_column_int64(find, 1);
+    }
+    return results_end(results, find, error);
+}
+
+static void
+clear_group(void *data)
+{
+    ResultsGroup *group = data;
+
+    g_free(group->signature);
+    g_free(group->portable);
+    g_free(group->message);
+}
+
+GArray *
+results_unknowns(Results *results, GError **error)
+{
+    GArray *unknowns = g_array_new(FALSE, FALSE, sizeof(ResultsUnknown));
+    g_autoptr(GHashTable) places =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    sqlite3_stmt *list = results_prepare(
+        results,
+        "SELECT variant, seed, message FROM runs WHERE verdict <> 'pass'"
+        "  AND verdict = 'unknown' AND message <> ''"
+        "  ORDER BY seed < 0, seed, variant",
+        error);
+
+    g_array_set_clear_func(unknowns, clear_unknown);
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        g_autofree char *kind = signature_of_message(results_column(list, 2));
+        unsigned place = GPOINTER_TO_UINT(g_hash_table_lookup(places, kind));
+
+        if (place == 0) {
+            ResultsUnknown one = {
+                .message = g_strdup(results_column(list, 2)),
+                .first_variant = (unsigned)sqlite3_column_int64(list, 0),
+                .first_seed = (uint64_t)sqlite3_column_int64(list, 1)};
+
+            g_array_append_val(unknowns, one);
+            place = unknowns->len;
+            g_hash_table_insert(places, g_steal_pointer(&kind),
+                                GUINT_TO_POINTER(place));
+        }
+        g_array_index(unknowns, ResultsUnknown, place - 1).count++;
+    }
+    if (!results_end(results, list, error)) {
+        g_array_unref(unknowns);
+        return NULL;
+    }
+    return unknowns;
+}
+
+static void
+clear_unknown(void *unknown)
+{
+    g_free(((ResultsUnknown *)unknown)->message);
+}
+
+bool
+results_set_capsule(Results *results, const char *signature, unsigned variant,
+                    uint64_t seed, GError **error)
+{
+    char slug[SIGNATURE_SLUG_SIZE];
+    sqlite3_stmt *set = results_prepare(
+        results, "INSERT OR REPLACE INTO capsules VALUES (?, ?, ?, ?)", error);
+    bool good = set != NULL;
+
+    if (good) {
+        signature_slug(signature, slug);
+        sqlite3_bind_text(set, 1, signature, -1, SQLITE_STATIC);
+        sqlite3_bind_text(set, 2, slug, -1, SQLITE_STATIC);
+        sqlite3_bind_int64(set, 3, variant);
+        sqlite3_bind_int64(set, 4, (sqlite3_int64)seed);
+        good = sqlite3_step(set) == SQLITE_DONE || results_fail(results, error);
+        sqlite3_finalize(set);
+    }
+    return good;
+}
+
+bool
+results_forget_errors(Results *results, GError **error)
+{
+    return results_execute(results, "DELETE FROM runs WHERE verdict = 'error'",
+                           error);
+}
+
+bool
+results_remove(Results *results, unsigned variant, uint64_t seed,
+               GError **error)
+{
+    sqlite3_stmt *remove = results_prepare(
+        results, "DELETE FROM runs WHERE variant = ? AND seed = ?", error);
+    bool good = remove != NULL;
+
+    if (good) {
+        sqlite3_bind_int64(remove, 1, variant);
+        sqlite3_bind_int64(remove, 2, (sqlite3_int64)seed);
+        good =
+            sqlite3_step(remove) == SQLITE_DONE || results_fail(results, error);
+        sqlite3_finalize(remove);
+    }
+    return good;
+}
+
+/* Returns the names of the columns of `runs`. To ask for each one with
+ * results_has_column() would take far longer. The caller owns the set. */
+static GHashTable *
+columns_of(Results *results)
+{
+    GHashTable *names =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
+    sqlite3_stmt *rows = results_prepare(
+        results, "SELECT name FROM pragma_table_info('runs')", NULL);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        g_hash_table_add(names, g_strdup(results_column(rows, 0)));
+    }
+    sqlite3_finalize(rows);
+    return names;
+}
+
+bool
+results_faults(Results *results, ResultsFault faults[FAULT_KIND_COUNT],
+               GError **error)
+{
+    g_autoptr(GString) text = g_string_new("SELECT ");
+    g_autoptr(GHashTable) columns = columns_of(results);
+    sqlite3_stmt *sum;
+    bool good;
+    int column = 0;
+
+    memset(faults, 0, FAULT_KIND_COUNT * sizeof(*faults));
+    for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
+        g_autofree char *mattered =
+            results_fault_column((FaultKind)kind, "mattered");
+        /* The database of an older version lacks newer kinds and counts. */
+        bool known = g_hash_table_contains(columns, mattered);
+
+        for (unsigned i = 0; i < RESULTS_COUNTS; i++) {
+            g_autofree char *name =
+                results_fault_column((FaultKind)kind, results_count_names[i]);
+
+            g_string_append_printf(text, "sum(%s), ",
+                                   g_hash_table_contains(columns, name) ? name
+                                                                        : "0");
+        }
+        g_string_append_printf(text, "sum(%s > 0)%s", known ? mattered : "0",
+                               kind + 1 < FAULT_KIND_COUNT ? ", " : "");
+    }
+    g_string_append(text, " FROM runs");
+    sum = results_prepare(results, text->str, error);
+    if (sum == NULL) {
+        return false;
+    }
+    good = sqlite3_step(sum) == SQLITE_ROW || results_fail(results, error);
+    for (unsigned kind = 1; good && kind < FAULT_KIND_COUNT; kind++) {
+        ResultsFault *fault = &faults[kind];
+
+        fault->configured = (uint64_t)sqlite3_column_int64(sum, column++);
+        fault->drawn = (uint64_t)sqlite3_column_int64(sum, column++);
+        fault->applied = (uint64_t)sqlite3_column_int64(sum, column++);
+        fault->mattered = (uint64_t)sqlite3_column_int64(sum, column++);
+        fault->after_end = (uint64_t)sqlite3_column_int64(sum, column++);
+        fault->cut_short = (uint64_t)sqlite3_column_int64(sum, column++);
+        fault->seeds = (uint64_t)sqlite3_column_int64(sum, column++);
+    }
+    sqlite3_finalize(sum);
+    return good;
+}
+
+char *
+results_metric_value(const char *table, const char *column)
+{
+    bool zero_is_none = g_str_has_prefix(column, "metric_latency_") ||
+                        g_str_has_prefix(column, "metric_failover_time_") ||
+                        g_str_has_prefix(column, "metric_recovery_") ||
+                        g_str_has_prefix(column, "metric_first_leader_");
+
+    return zero_is_none ? g_strdup_printf("nullif(%s.\"%s\", 0)", table, column)
+                        : g_strdup_printf("%s.\"%s\"", table, column);
+}
+
+bool
+results_halts(Results *results, ResultsReached *halts, GError **error)
+{
+    /* If no run has added the column, the name means the outer 0. */
+    sqlite3_stmt *sum = results_prepare(
+        results,
+        "SELECT (SELECT count(*) FROM runs WHERE metric_halts > 0),"
+        "  (SELECT sum(n) FROM (SELECT metric_halts AS n FROM runs))"
+        "  FROM (SELECT 0 AS metric_halts)",
+        error);
+
+    *halts = (ResultsReached){0};
+    if (sum != NULL && sqlite3_step(sum) == SQLITE_ROW) {
+        halts->runs = (uint64_t)sqlite3_column_int64(sum, 0);
+        halts->times = (uint64_t)sqlite3_column_int64(sum, 1);
+    }
+    return results_end(results, sum, error);
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Arranges the variants of one or two sweeps for pictures: a first key, a
+ * second key, and all the others. Every variant has a cell of its own, so the
+ * runs of different variants are never pooled. */
+#ifndef SEEDBED_SWEEP_GRID_H
+#define SEEDBED_SWEEP_GRID_H
+
+#include "sim/sweep/summary/sweep_table.h"
+
+/* The end of a key that says how long a fault lasts. */
+#define SWEEP_GRID_LENGTH ".for"
+
+/* A value of a key. Without such a key, all texts are empty. */
+typedef struct SweepGridValue {
+    const char *text;  /* as the user gave it: "[Frankfurt, Ohio]" */
+    const char *brief; /* for an axis: "104 ms" */
+    const char *name;  /* for a legend, with its key */
+    double place;      /* on a numeric axis; else 0, 1, 2, ... */
+} SweepGridValue;
+
+typedef struct SweepGridCell {
+    const SweepTable *table;
+    const SweepTableVariant *variant;
+    SweepGridValue x, y; /* of the first two keys */
+    const char *rest;    /* the other keys with their values, or "" */
+    const char *source;  /* its build or sweep; "" if there is only one */
+} SweepGridCell;
+
+typedef struct SweepGrid {
+    GArray *cells;   /* SweepGridCell, by sweep and variant */
+    GPtrArray *keys; /* the varied ones, in their order here; borrowed */
+    unsigned key_count;
+    const char *x_title, *y_title;
+    bool logarithmic; /* the places of x are spread more evenly that way */
+    bool equal_steps; /* the places of x are only 0, 1, 2, ... */
+    /* A value does not fit on an axis, so all get numbers. */
+    bool x_numbered, y_numbered;
+    GStringChunk *texts; /* owns all texts above */
+} SweepGrid;
+
+/* Arranges @table and @other, which may be NULL; both are borrowed. The keys in
+ * @first, a list that ends with NULL or is NULL, come before the others. If one
+ * of them was not varied, returns NULL and sets @error. */
+SweepGrid *sweep_grid_new(const SweepTable *table, const SweepTable *other,
+                          const char *const *first, GError **error);
+void sweep_grid_free(SweepGrid *grid);
+G_DEFINE_AUTOPTR_CLEANUP_FUNC(SweepGrid, sweep_grid_free)
+
+/* The keys from number @first on have panels. If these are several keys,
+ * returns how many values the key has that changes from one panel to the next.
+ * Otherwise returns 0. */
+unsigned sweep_grid_period(const SweepGrid *grid, unsigned first);
+
+/* Returns the position of "@one, @two" in @names, an array of owned texts, and
+ * adds it if it is new. Empty parts are left out. */
+unsigned sweep_grid_number(GPtrArray *names, const char *one, const char *two);
+
+#endif

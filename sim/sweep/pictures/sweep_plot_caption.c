@@ -1,0 +1,246 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the caption that all pictures of a metric share. */
+#include <string.h>
+
+#include "sim/scenario/scenario.h"
+#include "sim/scenario/yaml_tree.h"
+#include "sim/sweep/pictures/sweep_plot_private.h"
+
+/* The letters that fit into a line of small text. */
+#define LETTERS_MAX 125
+
+static bool add_remarks(SweepPlotWork *work, const SweepTableMetric *metric,
+                        uint64_t all, uint64_t *explained, GError **error);
+static void add_subject(GPtrArray *lines, const SweepTable *table, bool named);
+static YamlTree *scenario_of(const SweepTable *table);
+static void append_nodes(GString *line, const SweepTable *table,
+                         const YamlNode *root);
+static void append_build(GString *line, const SweepTable *table,
+                         const char *name, const char *words);
+static void add_options(GPtrArray *lines, const SweepTable *table, bool named);
+static void add(GPtrArray *lines, const char *format, ...) G_GNUC_PRINTF(2, 3);
+
+bool
+sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
+                   const SweepTableMetric *metric, uint64_t *valued,
+                   GError **error)
+{
+    uint64_t all = 0, stopped = 0, explained = 0;
+
+    *valued = 0;
+    for (unsigned i = 0; i < grid->cells->len; i++) {
+        uint64_t runs = 0, whole = 0;
+        g_autoptr(GArray) values =
+            sweep_plot_values(&g_array_index(grid->cells, SweepGridCell, i),
+                              metric, &runs, &whole, error);
+
+        if (values == NULL) {
+            return false;
+        }
+        all += runs;
+        stopped += runs - MIN(runs, MAX(whole, values->len));
+        *valued += values->len;
+    }
+    g_ptr_array_set_size(work->caption, 0);
+    if (metric->meaning != NULL) {
+        add(work->caption, "%s", metric->meaning);
+    }
+    if (!add_remarks(work, metric, all, &explained, error)) {
+        return false;
+    }
+    if (all > *valued + stopped + explained) {
+        add(work->caption,
+            "Left out: %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT
+            " runs without a value%s%s.",
+            all - *valued - stopped - explained, all,
+            metric->needs != NULL ? ". A value needs " : "",
+            metric->needs != NULL ? metric->needs : "");
+    }
+    if (stopped > 0) {
+        add(work->caption,
+            "Left out: %" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT
+            " runs that a failure stopped early.",
+            stopped, all);
+    }
+    add_subject(work->caption, work->table, work->other != NULL);
+    add_options(work->caption, work->table, work->other != NULL);
+    if (work->other != NULL) {
+        add_subject(work->caption, work->other, true);
+        add_options(work->caption, work->other, true);
+    }
+    return true;
+}
+
+void
+sweep_plot_caption_numbers(SweepPlotWork *work, const SweepGrid *grid, bool y)
+{
+    g_autoptr(GPtrArray) texts = g_ptr_array_new_with_free_func(g_free);
+
+    if (!(y ? grid->y_numbered : grid->x_numbered)) {
+        return;
+    }
+    for (unsigned i = 0; i < grid->cells->len; i++) {
+        const SweepGridCell *cell =
+            &g_array_index(grid->cells, SweepGridCell, i);
+        const SweepGridValue *value = y ? &cell->y : &cell->x;
+        unsigned known = texts->len;
+
+        if (sweep_grid_number(texts, value->text, "") == known) {
+            add(work->caption, "%c%u: %s", y ? 'y' : 'x', known + 1,
+                value->name);
+        }
+    }
+}
+
+/* Adds to @explained the runs that these remarks say are left out. */
+static bool
+add_remarks(SweepPlotWork *work, const SweepTableMetric *metric, uint64_t all,
+            uint64_t *explained, GError **error)
+{
+    for (unsigned i = 0; i < metric->remark_count; i++) {
+        const SweepTableRemark *remark = &metric->remarks[i];
+        uint64_t count = 0;
+
+        if (!sweep_table_count(work->table, metric, remark, &count, error) ||
+            (work->other != NULL &&
+             !sweep_table_count(work->other, metric, remark, &count, error))) {
+            return false;
+        }
+        if (count > 0) {
+            add(work->caption,
+                "%s%" G_GUINT64_FORMAT " of %" G_GUINT64_FORMAT " runs %s.",
+                remark->left_out ? "Left out: " : "", count, all,
+                remark->words);
+        }
+        *explained += remark->left_out ? count : 0;
+    }
+    return true;
+}
+
+/* Says what was simulated: the title, the number of nodes and the build. */
+static void
+add_subject(GPtrArray *lines, const SweepTable *table, bool named)
+{
+    g_autoptr(GString) line = g_string_new(NULL);
+    YamlTree *tree = scenario_of(table);
+    const YamlNode *title;
+
+    if (tree == NULL) {
+        return;
+    }
+    title = yaml_tree_get(yaml_tree_root(tree), "title");
+    g_string_append(line, title != NULL && title->text != NULL ? title->text
+                          : table->scenario != NULL            ? table->scenario
+                                                               : "");
+    append_nodes(line, table, yaml_tree_root(tree));
+    append_build(line, table, "build", "; ");
+    append_build(line, table, "against", " against ");
+    add(lines, "Scenario%s%s: %s", named ? " of " : "",
+        named ? table->folder : "", line->str);
+    yaml_tree_free(tree);
+}
+
+/* Returns the stored scenario after --set, or NULL. */
+static YamlTree *
+scenario_of(const SweepTable *table)
+{
+    /* The options are stored with a blank between them. */
+    g_auto(GStrv) sets = g_regex_split_simple(
+        " (?=[\\w.-]+=)", table->sets != NULL ? table->sets : "", 0, 0);
+    g_autofree char *text = NULL;
+    YamlTree *tree = NULL;
+
+    if (results_value(table->results, "scenario_text", &text, NULL) &&
+        text != NULL) {
+        tree = yaml_tree_parse(text, strlen(text), "", NULL);
+    }
+    if (tree != NULL && yaml_tree_root(tree)->kind != YAML_KIND_MAP) {
+        g_clear_pointer(&tree, yaml_tree_free);
+    }
+    for (unsigned i = 0; tree != NULL && sets[i] != NULL; i++) {
+        (void)yaml_tree_set(tree, sets[i], NULL, NULL);
+    }
+    return tree;
+}
+
+static void
+append_nodes(GString *line, const SweepTable *table, const YamlNode *root)
+{
+    const YamlNode *nodes = yaml_tree_get(root, "nodes");
+    const YamlNode *count = nodes != NULL && nodes->kind == YAML_KIND_MAP
+                                ? yaml_tree_get(nodes, "count")
+                                : NULL;
+
+    for (unsigned i = 0; i < SWEEP_AXES_MAX; i++) {
+        if (g_strcmp0(table->paths[i], "nodes.count") == 0 ||
+            g_strcmp0(table->paths[i], "nodes") == 0) {
+            return;
+        }
+    }
+    if (count == NULL) {
+        Scenario *usual = scenario_parse("{}", 2, "default", NULL, 0, 0, NULL);
+
+        g_assert(usual != NULL);
+        g_string_append_printf(line, "; %u nodes", usual->node_count);
+        scenario_free(usual);
+    } else if (count->text != NULL) {
+        g_string_append_printf(line, "; %s node%s", count->text,
+                               strcmp(count->text, "1") == 0 ? "" : "s");
+    } else {
+        g_string_append(line, "; each seed draws the number of nodes");
+    }
+}
+
+/* Leaves out the compiler, which is in parentheses. */
+static void
+append_build(GString *line, const SweepTable *table, const char *name,
+             const char *words)
+{
+    g_autofree char *build = NULL;
+
+    if (results_value(table->results, name, &build, NULL) && build != NULL &&
+        build[0] != '\0') {
+        g_auto(GStrv) parts =
+            g_regex_split_simple(" \\(.*?\\)(?= \\+ |$)", build, 0, 0);
+        g_autofree char *brief = g_strjoinv("", parts);
+
+        g_string_append_printf(line, "%s%s", words, brief);
+    }
+}
+
+static void
+add_options(GPtrArray *lines, const SweepTable *table, bool named)
+{
+    const char *const options[][2] = {{"Settings", table->sets},
+                                      {"Planted bugs", table->bugs}};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(options); i++) {
+        if (options[i][1] != NULL && options[i][1][0] != '\0') {
+            add(lines, "%s%s%s: %s", options[i][0], named ? " of " : "",
+                named ? table->folder : "", options[i][1]);
+        }
+    }
+}
+
+/* Adds a paragraph, broken into lines at blanks. */
+static void
+add(GPtrArray *lines, const char *format, ...)
+{
+    g_autofree char *text = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    g_strdelimit(text, "\n\t", ' ');
+    for (const char *rest = text; *rest != '\0'; rest += strspn(rest, " ")) {
+        const char *blank = strlen(rest) > LETTERS_MAX
+                                ? g_strrstr_len(rest, LETTERS_MAX, " ")
+                                : rest + strlen(rest);
+        size_t length =
+            blank != NULL ? (size_t)(blank - rest) : strcspn(rest, " ");
+
+        g_ptr_array_add(lines, g_strndup(rest, length));
+        rest += length;
+    }
+}

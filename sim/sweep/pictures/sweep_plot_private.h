@@ -1,0 +1,74 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shared by the files of sweep_plot. sweep_plot.c chooses the pictures, and
+ * each of the other files draws some of them. */
+#ifndef SEEDBED_SWEEP_PLOT_PRIVATE_H
+#define SEEDBED_SWEEP_PLOT_PRIVATE_H
+
+#include "sim/sweep/pictures/sweep_grid.h"
+#include "sim/sweep/pictures/sweep_plot.h"
+#include "sim/sweep/summary/sweep_table.h"
+#include "sim/util/whole_file.h"
+
+typedef struct SweepPlotWork {
+    const SweepPlotOptions *options;
+    const char *out;
+    SweepTable *table, *other; /* `other` may be NULL */
+    GPtrArray *files;
+    GPtrArray *caption; /* lines below each picture of the current metric */
+    GString *missing;   /* says which of the named metrics have no values */
+    bool asked;         /* the user named the metric that is being drawn */
+} SweepPlotWork;
+
+/* What plots/sweep_words.gp reads: three arrays of owned texts. */
+typedef struct SweepPlotWords {
+    GPtrArray *panels, *lines; /* their names */
+    GPtrArray *extras;         /* see the script of the picture */
+    unsigned period;           /* sweep_grid_period() */
+} SweepPlotWords;
+
+SweepPlotWords sweep_plot_words(void);
+void sweep_plot_words_clear(SweepPlotWords *words);
+G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(SweepPlotWords, sweep_plot_words_clear)
+
+/* Sets the caption of @work: what @metric means, how many runs are left out,
+ * and the settings of the sweep. @valued counts the runs that have a value. */
+bool sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
+                        const SweepTableMetric *metric, uint64_t *valued,
+                        GError **error);
+/* Adds lines to the caption that say which value each number on the x axis
+ * stands for, or with @y on the y axis. */
+void sweep_plot_caption_numbers(SweepPlotWork *work, const SweepGrid *grid,
+                                bool y);
+/* Draws cdf-METRIC if a run has a value. */
+bool sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
+                    const SweepTableMetric *metric, GError **error);
+/* Draws line-METRIC, and heat-METRIC if @grid has more than one key. */
+bool sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
+                     const SweepTableMetric *metric, GError **error);
+/* Draws paired-METRIC if there are seeds that ran both ways. */
+bool sweep_plot_paired(SweepPlotWork *work, const SweepTableMetric *metric,
+                       GError **error);
+
+/* Returns the SweepTableValue of each run of @cell in ascending order, and
+ * counts its runs as sweep_table_runs() does. The caller owns the array. On an
+ * error, returns NULL and sets @error. */
+GArray *sweep_plot_values(const SweepGridCell *cell,
+                          const SweepTableMetric *metric, uint64_t *runs,
+                          uint64_t *whole, GError **error);
+/* Draws PICTURE-METRIC.svg and .png from the CSV file of the same name, with
+ * PICTURE.gp and @arguments. @label names the metric for people. */
+bool sweep_plot_draw(SweepPlotWork *work, const char *picture,
+                     const char *metric, const char *label,
+                     const char *const *arguments, GError **error);
+/* Does the same for a picture with panels. */
+bool sweep_plot_panels(SweepPlotWork *work, const char *picture,
+                       const char *name, const char *label,
+                       const SweepPlotWords *words, GError **error);
+/* Creates PICTURE-METRIC.csv, which the caller fills. On an error, returns NULL
+ * and sets @error. */
+WholeFile *sweep_plot_csv(const SweepPlotWork *work, const char *picture,
+                          const char *metric, GError **error);
+/* Returns @text as a field of CSV. The caller owns it. */
+char *sweep_plot_quoted(const char *text);
+
+#endif

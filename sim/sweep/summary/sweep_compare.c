@@ -1,0 +1,294 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Queries that compare variants. */
+#include "sim/sweep/summary/sweep_compare.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/metrics/outage.h"
+#include "sim/companion/companion.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_wait.h"
+
+#define PAIRS                                                                  \
+    "FROM runs AS a JOIN runs AS b ON b.variant = a.variant + ?1"              \
+    "  AND b.seed = a.seed WHERE a.variant <= ?1"
+
+static GPtrArray *metric_columns(Results *results, GError **error);
+static bool count_pairs(Results *results, unsigned half,
+                        SweepCompareBuilds *compare, GError **error);
+static bool find_broken(Results *results, unsigned half,
+                        SweepCompareBuilds *compare, GError **error);
+static bool compare_metrics(Results *results, unsigned half,
+                            SweepCompareBuilds *compare, GError **error);
+static void select_metric(Results *results, GString *text, const char *column);
+static gint by_difference(gconstpointer left, gconstpointer right);
+static double difference(const SweepCompareMetric *metric);
+static double number_or_nan(sqlite3_stmt *row, int column);
+
+unsigned
+sweep_compare_main(Results *results, const char *names[SWEEP_COMPARE_MAIN_MAX])
+{
+    const CompanionTitle *row;
+    unsigned count = 0;
+
+    for (unsigned i = 0;
+         count < SWEEP_COMPARE_MAIN_MAX && (row = companion_title(i)) != NULL;
+         i++) {
+        g_autofree char *column = g_strconcat("metric_", row->name, NULL);
+
+        if (row->main && results_has_column(results, column)) {
+            names[count++] = row->name;
+        }
+    }
+    return count;
+}
+
+/* Sets the main metrics of @item, and returns SQL for their means. */
+static char *
+select_main(Results *results, SweepCompareVariant *item)
+{
+    GString *text = g_string_new(NULL);
+
+    item->main_count = sweep_compare_main(results, item->main_names);
+    for (unsigned i = 0; i < item->main_count; i++) {
+        g_string_append_printf(text, ", avg(metric_%s)", item->main_names[i]);
+    }
+    return g_string_free(text, FALSE);
+}
+
+GArray *
+sweep_compare_variants(Results *results, GError **error)
+{
+    SweepCompareVariant item = {0};
+    g_autofree char *means = select_main(results, &item);
+    bool ok = results_has_column(results, "metric_operations_ok") &&
+              results_has_column(results, "metric_operations_fail") &&
+              results_has_column(results, "metric_operations_info");
+    g_autofree char *text = g_strdup_printf(
+        "SELECT variant, sum(verdict = 'pass'), sum(verdict = 'violated'),"
+        "  sum(verdict = 'unknown'), sum(verdict = 'error'), %s, %s, %s%s"
+        "  FROM runs GROUP BY variant ORDER BY variant",
+        results_has_column(results, "metric_elections")
+            ? "avg(metric_elections)"
+            : "NULL",
+        ok ? "avg(1.0 * metric_operations_ok / nullif(metric_operations_ok +"
+             "  metric_operations_fail + metric_operations_info, 0))"
+           : "NULL",
+        results_has_column(results, "metric_latency_p99_ns")
+            ? "avg(nullif(metric_latency_p99_ns, 0))"
+            : "NULL",
+        means);
+    GArray *list = g_array_new(FALSE, TRUE, sizeof(SweepCompareVariant));
+    sqlite3_stmt *rows = results_prepare(results, text, error);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        item.variant = (unsigned)sqlite3_column_int64(rows, 0);
+        for (unsigned i = 0; i < RESULTS_VERDICT_COUNT; i++) {
+            item.counts[i] = (uint64_t)sqlite3_column_int64(rows, 1 + (int)i);
+        }
+        item.elections = number_or_nan(rows, 5);
+        item.ok_share = number_or_nan(rows, 6);
+        item.p99_ns = number_or_nan(rows, 7);
+        for (unsigned i = 0; i < item.main_count; i++) {
+            item.main_means[i] = number_or_nan(rows, 8 + (int)i);
+        }
+        g_array_append_val(list, item);
+    }
+    if (!results_end(results, rows, error)) {
+        g_array_unref(list);
+        return NULL;
+    }
+    return list;
+}
+
+static double
+number_or_nan(sqlite3_stmt *row, int column)
+{
+    return sqlite3_column_type(row, column) == SQLITE_NULL
+               ? NAN
+               : sqlite3_column_double(row, column);
+}
+
+bool
+sweep_compare_builds(Results *results, unsigned half,
+                     SweepCompareBuilds *compare, GError **error)
+{
+    *compare = (SweepCompareBuilds){
+        .metrics = g_array_new(FALSE, TRUE, sizeof(SweepCompareMetric))};
+    if (!count_pairs(results, half, compare, error) ||
+        !compare_metrics(results, half, compare, error) ||
+        (compare->broken > 0 && !find_broken(results, half, compare, error))) {
+        sweep_compare_builds_clear(compare);
+        return false;
+    }
+    g_array_sort(compare->metrics, by_difference);
+    return true;
+}
+
+static bool
+count_pairs(Results *results, unsigned half, SweepCompareBuilds *compare,
+            GError **error)
+{
+    sqlite3_stmt *sum = results_prepare(
+        results,
+        "SELECT count(*), sum(a.digest = b.digest),"
+        "  sum(a.verdict <> 'pass' AND b.verdict = 'pass'),"
+        "  sum(a.verdict = 'pass' AND b.verdict <> 'pass') " PAIRS,
+        error);
+    bool good = sum != NULL;
+
+    if (good) {
+        sqlite3_bind_int64(sum, 1, half);
+        good = sqlite3_step(sum) == SQLITE_ROW || results_fail(results, error);
+        compare->pairs = (uint64_t)sqlite3_column_int64(sum, 0);
+        compare->same_digest = (uint64_t)sqlite3_column_int64(sum, 1);
+        compare->fixed = (uint64_t)sqlite3_column_int64(sum, 2);
+        compare->broken = (uint64_t)sqlite3_column_int64(sum, 3);
+        sqlite3_finalize(sum);
+    }
+    return good;
+}
+
+static bool
+find_broken(Results *results, unsigned half, SweepCompareBuilds *compare,
+            GError **error)
+{
+    sqlite3_stmt *find =
+        results_prepare(results,
+                        "SELECT b.seed, b.variant " PAIRS
+                        "  AND a.verdict = 'pass' AND b.verdict <> 'pass'"
+                        "  ORDER BY b.seed < 0, b.seed, b.variant LIMIT 1",
+                        error);
+
+    if (find != NULL) {
+        sqlite3_bind_int64(find, 1, half);
+        if (sqlite3_step(find) == SQLITE_ROW) {
+            compare->broken_seed = (uint64_t)sqlite3_column_int64(find, 0);
+            compare->broken_variant = (unsigned)sqlite3_column_int64(find, 1);
+        }
+    }
+    return results_end(results, find, error);
+}
+
+/* Compares all metrics in one query, because the join takes most of the
+ * time. */
+static bool
+compare_metrics(Results *results, unsigned half, SweepCompareBuilds *compare,
+                GError **error)
+{
+    g_autoptr(GPtrArray) columns = metric_columns(results, error);
+    g_autoptr(GString) text = g_string_new("SELECT 1");
+    sqlite3_stmt *sum;
+    bool good;
+
+    if (columns == NULL || columns->len == 0) {
+        return columns != NULL;
+    }
+    for (unsigned i = 0; i < columns->len; i++) {
+        select_metric(results, text, columns->pdata[i]);
+    }
+    g_string_append(text, " " PAIRS);
+    sum = results_prepare(results, text->str, error);
+    if (sum == NULL) {
+        return false;
+    }
+    sqlite3_bind_int64(sum, 1, half);
+    good = sqlite3_step(sum) == SQLITE_ROW || results_fail(results, error);
+    for (unsigned i = 0; good && i < columns->len; i++) {
+        int column = 1 + 6 * (int)i;
+        SweepCompareMetric metric = {
+            .mean_a = number_or_nan(sum, column),
+            .mean_b = number_or_nan(sum, column + 1),
+            .never_a = (uint64_t)sqlite3_column_int64(sum, column + 2),
+            .never_b = (uint64_t)sqlite3_column_int64(sum, column + 3),
+            .differing = (uint64_t)sqlite3_column_int64(sum, column + 4)};
+        /* A metric that only one of the builds has cannot be compared. */
+        bool both = sqlite3_column_int(sum, column + 5) != 0;
+
+        g_strlcpy(metric.name,
+                  (const char *)columns->pdata[i] + strlen("metric_"),
+                  sizeof(metric.name));
+        if (both && metric.differing > 0) {
+            g_array_append_val(compare->metrics, metric);
+        }
+    }
+    sqlite3_finalize(sum);
+    return good;
+}
+
+/* Appends the six results that compare_metrics() reads for @column. */
+static void
+select_metric(Results *results, GString *text, const char *column)
+{
+    const char *name = column + strlen("metric_");
+    g_autofree char *a = results_metric_value("a", column);
+    g_autofree char *b = results_metric_value("b", column);
+    g_autofree char *open_a = sweep_wait_open(results, "a", name);
+    g_autofree char *open_b = sweep_wait_open(results, "b", name);
+    const char *const values[] = {a, b}, *const opens[] = {open_a, open_b};
+
+    for (unsigned i = 0; i < 2; i++) {
+        g_string_append_printf(text, ", avg(CASE WHEN %s + %s = 0 THEN %s END)",
+                               open_a, open_b, values[i]);
+    }
+    for (unsigned i = 0; i < 2; i++) {
+        g_string_append_printf(text, ", sum(%s >= %" G_GUINT64_FORMAT ")",
+                               opens[i], (uint64_t)OUTAGE_MIN);
+    }
+    g_string_append_printf(text, ", sum(%s IS NOT %s), count(%s) AND count(%s)",
+                           a, b, a, b);
+}
+
+static GPtrArray *
+metric_columns(Results *results, GError **error)
+{
+    GPtrArray *columns = g_ptr_array_new_with_free_func(g_free);
+    sqlite3_stmt *list =
+        results_prepare(results,
+                        "SELECT name FROM pragma_table_info('runs')"
+                        "  WHERE name GLOB 'metric_*' ORDER BY cid",
+                        error);
+
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        g_ptr_array_add(columns, g_strdup(results_column(list, 0)));
+    }
+    if (!results_end(results, list, error)) {
+        g_ptr_array_unref(columns);
+        return NULL;
+    }
+    return columns;
+}
+
+static gint
+by_difference(gconstpointer left, gconstpointer right)
+{
+    const SweepCompareMetric *a = left, *b = right;
+    double of_a = difference(a), of_b = difference(b);
+
+    return of_a > of_b ? -1 : of_a < of_b ? 1 : strcmp(a->name, b->name);
+}
+
+/* Returns the relative difference of the means. The larger one is 100 %. A
+ * different number of "never" counts for more than that. */
+static double
+difference(const SweepCompareMetric *metric)
+{
+    double larger = fmax(fabs(metric->mean_a), fabs(metric->mean_b));
+
+    if (metric->never_a != metric->never_b) {
+        return 2;
+    }
+    return isnan(metric->mean_a + metric->mean_b) || larger <= 0
+               ? 0
+               : fabs(metric->mean_a - metric->mean_b) / larger;
+}
+
+void
+sweep_compare_builds_clear(SweepCompareBuilds *compare)
+{
+    if (compare->metrics != NULL) {
+        g_array_unref(compare->metrics);
+        compare->metrics = NULL;
+    }
+}

@@ -1,0 +1,58 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Compares the variants of a sweep, and two builds seed by seed. */
+#ifndef SEEDBED_SWEEP_COMPARE_H
+#define SEEDBED_SWEEP_COMPARE_H
+
+#include "sim/sweep/database/results.h"
+
+#define SWEEP_COMPARE_MAIN_MAX 8u
+
+/* Writes the names of the companions' main metrics that some run has to @names,
+ * and returns their number. The names are borrowed. */
+unsigned sweep_compare_main(Results *results,
+                            const char *names[SWEEP_COMPARE_MAIN_MAX]);
+
+/* The results of one variant. */
+typedef struct SweepCompareVariant {
+    unsigned variant;
+    uint64_t counts[RESULTS_VERDICT_COUNT];
+    double elections, ok_share, p99_ns; /* means for each run; NAN: no data */
+    /* The same for the metrics of sweep_compare_main(). */
+    unsigned main_count;
+    const char *main_names[SWEEP_COMPARE_MAIN_MAX];
+    double main_means[SWEEP_COMPARE_MAIN_MAX];
+} SweepCompareVariant;
+
+/* Returns an array of them, by variant. The caller owns it. On an error,
+ * returns NULL and sets @error. */
+GArray *sweep_compare_variants(Results *results, GError **error);
+
+/* A metric of build B compared with build A, over the seeds that both have
+ * run. */
+typedef struct SweepCompareMetric {
+    char name[40];
+    /* The means leave out pairs with a wait that has not ended (sweep_wait.h).
+     * They are NAN if no value remains. */
+    double mean_a, mean_b;
+    uint64_t never_a, never_b; /* runs that count as "never" */
+    uint64_t differing;        /* pairs with different values */
+} SweepCompareMetric;
+
+/* A pair is one seed and one choice of --vary, run with A and with B. */
+typedef struct SweepCompareBuilds {
+    uint64_t pairs, same_digest;
+    uint64_t fixed;          /* failed with A, passed with B */
+    uint64_t broken;         /* passed with A, failed with B */
+    uint64_t broken_seed;    /* the first seed of `broken` */
+    unsigned broken_variant; /* of B */
+    GArray *metrics;         /* of SweepCompareMetric: those that differ, the */
+                             /* largest difference first */
+} SweepCompareBuilds;
+
+/* Compares builds A and B, whose variants have numbers @half apart. The caller
+ * clears @compare. */
+bool sweep_compare_builds(Results *results, unsigned half,
+                          SweepCompareBuilds *compare, GError **error);
+void sweep_compare_builds_clear(SweepCompareBuilds *compare);
+
+#endif

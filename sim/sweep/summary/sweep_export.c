@@ -1,0 +1,385 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes rows as XML and CSV one after the other, because there may be
+ * millions. */
+#include "sim/sweep/summary/sweep_export.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/sweep/merge/merge.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/sweep_job.h"
+#include "sim/util/whole_file.h"
+
+/* The columns of the query for test cases. */
+enum {
+    CASE_VARIANT,
+    CASE_SEED,
+    CASE_VERDICT,
+    CASE_CHECK,
+    CASE_MESSAGE,
+    CASE_SIGNATURE,
+    CASE_WALL,
+    CASE_AT,
+    CASE_LIKE /* how many runs the case represents */
+};
+
+#define TAIL "</testsuite>\n</testsuites>\n"
+#define CASE_COLUMNS                                                           \
+    "SELECT variant, seed, verdict, failed_check, message, signature, "        \
+    "wall_ns, failed_at_ns"
+
+static Results *open_folder(const SweepSummary *summary, GError **error);
+static bool write_suite(FILE *stream, const SweepSummary *summary,
+                        Results *results, GError **error);
+static void write_head(FILE *stream, const char *name,
+                       const uint64_t counts[RESULTS_VERDICT_COUNT],
+                       double seconds);
+static const char *whole_trouble(const SweepSummary *summary);
+static void write_trouble(FILE *stream, const SweepSummary *summary,
+                          const char *trouble);
+static void write_error(FILE *stream, const char *name, const char *message,
+                        const char *details);
+static bool count_kinds(Results *results,
+                        uint64_t counts[RESULTS_VERDICT_COUNT], GError **error);
+static bool write_cases(FILE *stream, const SweepSummary *summary,
+                        Results *results, const char *query, GError **error);
+static void write_case(FILE *stream, const SweepSummary *summary,
+                       sqlite3_stmt *row);
+static void write_outcome(FILE *stream, const SweepSummary *summary,
+                          sqlite3_stmt *row);
+static char *escaped(const char *text);
+static void write_field(FILE *stream, const char *text);
+
+bool
+sweep_export_junit(const SweepSummary *summary, const char *path,
+                   GError **error)
+{
+    Results *results = open_folder(summary, error);
+    WholeFile *file = results != NULL ? whole_file_new(path, error) : NULL;
+    bool good = file != NULL &&
+                write_suite(whole_file_stream(file), summary, results, error);
+
+    results_close(results);
+    if (!good) {
+        whole_file_free(file);
+        return false;
+    }
+    return whole_file_finish(file, error);
+}
+
+static bool
+write_suite(FILE *stream, const SweepSummary *summary, Results *results,
+            GError **error)
+{
+    static const char passes[] = CASE_COLUMNS
+        ", 1 FROM runs WHERE verdict = 'pass' ORDER BY variant, seed < 0, seed";
+    static const char failures[] =
+        CASE_COLUMNS ", 1 FROM runs WHERE verdict <> 'pass'"
+                     "  ORDER BY variant, seed < 0, seed";
+    /* The test case for a kind of failure is its run with the fewest events. */
+    static const char kinds[] =
+        CASE_COLUMNS ", count(*), min(events) FROM runs WHERE verdict <> 'pass'"
+                     "  GROUP BY verdict, signature ORDER BY count(*) DESC";
+    uint64_t counts[RESULTS_VERDICT_COUNT];
+    uint64_t passed = summary->counts[RESULTS_PASS], failed = 0;
+    g_autofree char *name = escaped(summary->scenario);
+    bool all = passed <= SWEEP_EXPORT_CASES_MAX;
+    const char *trouble = whole_trouble(summary);
+    bool each;
+
+    memcpy(counts, summary->counts, sizeof(counts));
+    for (unsigned i = RESULTS_VIOLATED; i < RESULTS_VERDICT_COUNT; i++) {
+        failed += counts[i];
+    }
+    each = failed <= SWEEP_EXPORT_CASES_MAX;
+    if (!each && !count_kinds(results, counts, error)) {
+        return false;
+    }
+    counts[RESULTS_PASS] = all ? passed : 1;
+    counts[RESULTS_ERROR] += trouble != NULL;
+    write_head(stream, name, counts, (double)summary->outcome.wall_ns / 1e9);
+    if (trouble != NULL) {
+        write_trouble(stream, summary, trouble);
+    }
+    if (!all) {
+        fprintf(stream,
+                "<testcase classname=\"%s\" name=\"%" PRIu64
+                " seeds that passed\"/>\n",
+                name, passed);
+    }
+    if (!write_cases(stream, summary, results, each ? failures : kinds,
+                     error) ||
+        (all && !write_cases(stream, summary, results, passes, error))) {
+        return false;
+    }
+    fputs(TAIL, stream);
+    return true;
+}
+
+static void
+write_head(FILE *stream, const char *name,
+           const uint64_t counts[RESULTS_VERDICT_COUNT], double seconds)
+{
+    uint64_t cases = 0;
+
+    for (unsigned i = 0; i < RESULTS_VERDICT_COUNT; i++) {
+        cases += counts[i];
+    }
+    fprintf(stream,
+            "<?xml version=\"1.0\" encoding=\"UTF-8\"?>\n<testsuites>\n"
+            "<testsuite name=\"%s\" tests=\"%" PRIu64 "\" failures=\"%" PRIu64
+            "\" errors=\"%" PRIu64 "\" skipped=\"%" PRIu64
+            "\" time=\"%.3f\">\n",
+            name, cases, counts[RESULTS_VIOLATED], counts[RESULTS_ERROR],
+            counts[RESULTS_UNKNOWN], seconds);
+}
+
+/* Returns why the sweep cannot pass even if all its runs do, or NULL. */
+static const char *
+whole_trouble(const SweepSummary *summary)
+{
+    const Merge *merge = summary->outcome.merge;
+
+    for (unsigned i = 0; i < RATES_COUNT; i++) {
+        if (summary->rates[i].out_of_band) {
+            return "a rate of the links is outside the expected range";
+        }
+    }
+    if (merge != NULL && !merge_is_complete(merge)) {
+        return "the merge is incomplete";
+    }
+    if (merge != NULL && !merge_has_one_build(merge)) {
+        return "the parts come from different builds";
+    }
+    return summary->outcome.interrupted       ? "the sweep was interrupted"
+           : sweep_summary_runs(summary) == 0 ? "the sweep has no runs"
+                                              : NULL;
+}
+
+static void
+write_trouble(FILE *stream, const SweepSummary *summary, const char *trouble)
+{
+    char *findings = NULL;
+    size_t size;
+    FILE *memory = open_memstream(&findings, &size);
+
+    g_assert(memory != NULL);
+    if (summary->outcome.merge != NULL) {
+        merge_print(memory, summary->outcome.merge);
+    }
+    fclose(memory);
+    write_error(stream, summary->scenario, trouble, findings);
+    free(findings);
+}
+
+static void
+write_error(FILE *stream, const char *name, const char *message,
+            const char *details)
+{
+    g_autofree char *class = escaped(name);
+    g_autofree char *head = escaped(message);
+    g_autofree char *text = escaped(details);
+
+    fprintf(stream,
+            "<testcase classname=\"%s\" name=\"whole sweep\">\n"
+            "<error type=\"sweep\" message=\"%s\">%s\n%s</error>\n"
+            "</testcase>\n",
+            class, head, head, text);
+}
+
+char *
+sweep_export_no_verdict(const char *reason)
+{
+    const uint64_t counts[RESULTS_VERDICT_COUNT] = {[RESULTS_ERROR] = 1};
+    char *text = NULL;
+    size_t size;
+    FILE *memory = open_memstream(&text, &size);
+
+    g_assert(memory != NULL);
+    write_head(memory, "seedbed", counts, 0);
+    write_error(memory, "seedbed", reason, "");
+    fputs(TAIL, memory);
+    fclose(memory);
+    return text;
+}
+
+/* Counts the runs that did not pass, by verdict. */
+static bool
+count_kinds(Results *results, uint64_t counts[RESULTS_VERDICT_COUNT],
+            GError **error)
+{
+    sqlite3_stmt *rows = results_prepare(
+        results,
+        "SELECT verdict, count(*) FROM (SELECT DISTINCT verdict, signature"
+        "  FROM runs WHERE verdict <> 'pass') GROUP BY verdict",
+        error);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        for (unsigned i = RESULTS_VIOLATED; i < RESULTS_VERDICT_COUNT; i++) {
+            if (strcmp(results_column(rows, 0),
+                       results_verdict_text((ResultsVerdict)i)) == 0) {
+                counts[i] = (uint64_t)sqlite3_column_int64(rows, 1);
+            }
+        }
+    }
+    return results_end(results, rows, error);
+}
+
+static bool
+write_cases(FILE *stream, const SweepSummary *summary, Results *results,
+            const char *query, GError **error)
+{
+    sqlite3_stmt *rows = results_prepare(results, query, error);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        write_case(stream, summary, rows);
+    }
+    return results_end(results, rows, error);
+}
+
+static void
+write_case(FILE *stream, const SweepSummary *summary, sqlite3_stmt *row)
+{
+    unsigned variant = (unsigned)sqlite3_column_int64(row, CASE_VARIANT);
+    const SweepVariant *of = &summary->options->variants[variant - 1];
+    g_autofree char *name = escaped(summary->scenario);
+    g_autofree char *variant_name = escaped(of->name);
+    gint64 like = sqlite3_column_int64(row, CASE_LIKE);
+    g_autofree char *more =
+        like > 1 ? g_strdup_printf(" and %" G_GINT64_FORMAT " more like it",
+                                   like - 1)
+                 : g_strdup("");
+
+    fprintf(stream,
+            "<testcase classname=\"%s%s\" name=\"seed %" PRIu64 "%s%s%s%s\" "
+            "time=\"%.3f\"",
+            name, of->build == 'B' ? ".against" : "",
+            (uint64_t)sqlite3_column_int64(row, CASE_SEED),
+            variant_name[0] != '\0' ? " (" : "", variant_name,
+            variant_name[0] != '\0' ? ")" : "", more,
+            (double)sqlite3_column_int64(row, CASE_WALL) / 1e9);
+    if (strcmp(results_column(row, CASE_VERDICT), "pass") == 0) {
+        fputs("/>\n", stream);
+        return;
+    }
+    fputs(">\n", stream);
+    write_outcome(stream, summary, row);
+    fputs("</testcase>\n", stream);
+}
+
+static void
+write_outcome(FILE *stream, const SweepSummary *summary, sqlite3_stmt *row)
+{
+    const char *verdict = results_column(row, CASE_VERDICT);
+    const SweepUnit unit = {(unsigned)sqlite3_column_int64(row, CASE_VARIANT),
+                            (uint64_t)sqlite3_column_int64(row, CASE_SEED)};
+    g_autofree char *message = escaped(results_column(row, CASE_MESSAGE));
+    g_autofree char *check = escaped(results_column(row, CASE_CHECK));
+    g_autofree char *signature = escaped(results_column(row, CASE_SIGNATURE));
+    g_autofree char *plain = sweep_job_command(summary->options, &unit, "run");
+    g_autofree char *command = escaped(plain);
+
+    if (strcmp(verdict, "violated") == 0) {
+        fprintf(stream,
+                "<failure type=\"%s\" message=\"%s\">%s\nat %.9f s\n%s\n%s"
+                "</failure>\n",
+                check, message, message,
+                (double)sqlite3_column_int64(row, CASE_AT) / 1e9, signature,
+                command);
+    } else if (strcmp(verdict, "error") == 0) {
+        /* Some viewers show the attribute, others the text. */
+        fprintf(stream,
+                "<error type=\"simulator\" message=\"%s\">%s\n%s</error>\n",
+                message, message, command);
+    } else {
+        fprintf(stream, "<skipped message=\"unknown: %s\"/>\n", message);
+    }
+}
+
+/* Escapes @text. Characters that XML forbids, even as references, are
+ * removed. */
+static char *
+escaped(const char *text)
+{
+    g_autofree char *valid = g_utf8_make_valid(text, -1);
+
+    for (char *at = valid; *at != '\0'; at++) {
+        if ((unsigned char)*at < ' ' && *at != '\n' && *at != '\t') {
+            *at = '?';
+        }
+    }
+    return g_markup_escape_text(valid, -1);
+}
+
+bool
+sweep_export_csv(const SweepSummary *summary, const char *path, GError **error)
+{
+    Results *results = open_folder(summary, error);
+    WholeFile *file = results != NULL ? whole_file_new(path, error) : NULL;
+    sqlite3_stmt *rows =
+        file != NULL
+            ? results_prepare(results,
+                              "SELECT build, name AS variant_name, runs.*"
+                              "  FROM runs JOIN variants USING(variant)"
+                              "  ORDER BY variant, seed < 0, seed",
+                              error)
+            : NULL;
+    FILE *stream = file != NULL ? whole_file_stream(file) : NULL;
+    int columns = rows != NULL ? sqlite3_column_count(rows) : 0;
+    int seed = -1;
+    bool good;
+
+    for (int i = 0; i < columns; i++) {
+        const char *name = sqlite3_column_name(rows, i);
+
+        fprintf(stream, "%s%s", i > 0 ? "," : "", name);
+        seed = strcmp(name, "seed") == 0 ? i : seed;
+    }
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        for (int i = 0; i < columns; i++) {
+            fputc(i > 0 ? ',' : '\n', stream);
+            if (i == seed) {
+                fprintf(stream, "%" PRIu64,
+                        (uint64_t)sqlite3_column_int64(rows, i));
+            } else {
+                write_field(stream, results_column(rows, i));
+            }
+        }
+    }
+    good = results_end(results, rows, error);
+    results_close(results);
+    if (!good) {
+        whole_file_free(file);
+        return false;
+    }
+    fputc('\n', stream);
+    return whole_file_finish(file, error);
+}
+
+static void
+write_field(FILE *stream, const char *text)
+{
+    if (strpbrk(text, ",\"\r\n") == NULL) {
+        fputs(text, stream);
+        return;
+    }
+    fputc('"', stream);
+    for (const char *at = text; *at != '\0'; at++) {
+        if (*at == '"') {
+            fputc('"', stream);
+        }
+        fputc(*at, stream);
+    }
+    fputc('"', stream);
+}
+
+static Results *
+open_folder(const SweepSummary *summary, GError **error)
+{
+    g_autofree char *path =
+        g_build_filename(summary->options->out, RESULTS_FILE, NULL);
+
+    return results_open(path, false, error);
+}

@@ -1,0 +1,301 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the database once for the screen, JSON and JUnit. */
+#include "sim/sweep/summary/sweep_summary.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/sweep/merge/merge.h"
+#include "sim/sweep/database/results_private.h"
+
+static bool read_all(SweepSummary *summary, Results *results, GError **error);
+static bool read_reached(SweepSummary *summary, Results *results,
+                         GError **error);
+static bool read_rechecks(SweepSummary *summary, Results *results,
+                          GError **error);
+static bool read_error(SweepSummary *summary, Results *results, GError **error);
+static void compare(SweepSummary *summary);
+
+SweepSummary *
+sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
+                  const SweepSince *since, GError **error)
+{
+    SweepSummary *summary = g_new0(SweepSummary, 1);
+    g_autofree char *path = g_build_filename(options->out, RESULTS_FILE, NULL);
+    Results *results = results_open(path, false, error);
+    bool good;
+
+    summary->options = options;
+    summary->outcome = *outcome;
+    summary->since = since;
+    summary->news = g_array_new(FALSE, TRUE, sizeof(SweepNews));
+    summary->resolved = g_ptr_array_new_with_free_func(g_free);
+    summary->missed = g_array_new(FALSE, FALSE, sizeof(double));
+    good = results != NULL && read_all(summary, results, error);
+    results_close(results);
+    if (!good) {
+        sweep_summary_free(summary);
+        return NULL;
+    }
+    compare(summary);
+    return summary;
+}
+
+static bool
+read_all(SweepSummary *summary, Results *results, GError **error)
+{
+    g_autofree char *unsummed = NULL;
+
+    if (!results_count(results, summary->counts, NULL, error) ||
+        !results_value(results, MERGE_UNSUMMED, &unsummed, error) ||
+        !results_value(results, "scenario", &summary->scenario, error) ||
+        !read_rechecks(summary, results, error) ||
+        !read_error(summary, results, error)) {
+        return false;
+    }
+    if (summary->scenario == NULL) {
+        summary->scenario = g_strdup("");
+    }
+    summary->unsummed =
+        unsummed != NULL ? g_ascii_strtoull(unsummed, NULL, 10) : 0;
+    summary->groups = results_groups(results, error);
+    summary->unknowns =
+        summary->groups != NULL ? results_unknowns(results, error) : NULL;
+    summary->variants = summary->unknowns != NULL
+                            ? sweep_compare_variants(results, error)
+                            : NULL;
+    summary->criteria =
+        summary->variants != NULL ? results_criteria(results, error) : NULL;
+    summary->idle =
+        summary->criteria != NULL ? results_idle(results, error) : NULL;
+    return summary->idle != NULL &&
+           results_faults(results, summary->faults, error) &&
+           results_halts(results, &summary->halts, error) &&
+           results_coverage(results, &summary->coverage, error) &&
+           results_rates(results, summary->rates, error) &&
+           read_reached(summary, results, error) &&
+           (summary->options->against == NULL ||
+            sweep_compare_builds(results, summary->options->variant_count / 2,
+                                 &summary->builds, error));
+}
+
+static bool
+read_reached(SweepSummary *summary, Results *results, GError **error)
+{
+    for (unsigned kind = 0; kind < G_N_ELEMENTS(summary->reached); kind++) {
+        GArray *list = summary->reached[kind] =
+            g_array_new(FALSE, FALSE, sizeof(SweepReached));
+
+        for (;;) {
+            SweepReached row;
+
+            if (!results_reached(results, (ResultsReachedKind)kind, list->len,
+                                 &row.name, &row.sum, error)) {
+                return false;
+            }
+            if (row.name == NULL) {
+                break;
+            }
+            g_array_append_val(list, row);
+        }
+    }
+    return true;
+}
+
+static bool
+read_rechecks(SweepSummary *summary, Results *results, GError **error)
+{
+    sqlite3_stmt *sum = results_prepare(
+        results,
+        "SELECT count(recheck), sum(recheck = 'same by process'),"
+        "  sum(recheck = 'differs') FROM runs WHERE recheck IS NOT NULL",
+        error);
+
+    if (sum != NULL && sqlite3_step(sum) == SQLITE_ROW) {
+        summary->rechecked = (uint64_t)sqlite3_column_int64(sum, 0);
+        summary->rechecked_by_process = (uint64_t)sqlite3_column_int64(sum, 1);
+        summary->rechecked_odd = (uint64_t)sqlite3_column_int64(sum, 2);
+    }
+    return results_end(results, sum, error);
+}
+
+static bool
+read_error(SweepSummary *summary, Results *results, GError **error)
+{
+    sqlite3_stmt *find = results_prepare(
+        results,
+        "SELECT seed, message FROM runs WHERE verdict <> 'pass' AND"
+        "  verdict = 'error' ORDER BY seed < 0, seed LIMIT 1",
+        error);
+
+    if (find != NULL && sqlite3_step(find) == SQLITE_ROW) {
+        summary->error_seed = (uint64_t)sqlite3_column_int64(find, 0);
+        summary->error_message = g_strdup(results_column(find, 1));
+    }
+    return results_end(results, find, error);
+}
+
+SweepSince *
+sweep_summary_since(const char *sweep, const char *scenario, GError **error)
+{
+    g_autofree char *path = g_file_test(sweep, G_FILE_TEST_IS_DIR)
+                                ? g_build_filename(sweep, RESULTS_FILE, NULL)
+                                : g_strdup(sweep);
+    Results *results = results_open(path, false, error);
+    g_autofree char *there = NULL;
+    SweepSince *since = g_new0(SweepSince, 1);
+    uint64_t counts[RESULTS_VERDICT_COUNT];
+    bool good = results != NULL &&
+                results_value(results, "scenario", &there, error) &&
+                results_count(results, counts, &since->runs, error);
+
+    since->path = g_strdup(sweep);
+    if (good && scenario != NULL && there != NULL &&
+        strcmp(there, scenario) != 0) {
+        g_set_error(error, RESULTS_ERROR_DOMAIN, 0,
+                    "%s: found a sweep of %s, expected one of %s", sweep, there,
+                    scenario);
+    } else if (good) {
+        since->groups = results_groups(results, error);
+    }
+    results_close(results);
+    if (since->groups == NULL) {
+        sweep_summary_since_free(g_steal_pointer(&since));
+    }
+    return since;
+}
+
+void
+sweep_summary_since_free(SweepSince *since)
+{
+    if (since == NULL) {
+        return;
+    }
+    if (since->groups != NULL) {
+        g_array_unref(since->groups);
+    }
+    g_free(since->path);
+    g_free(since);
+}
+
+/* Finds out which kinds of failures are new, and which have disappeared. */
+static void
+compare(SweepSummary *summary)
+{
+    const SweepSince *since = summary->since;
+    g_autoptr(GHashTable) known = NULL;
+    g_autoptr(GHashTable) seen = NULL;
+    /* Another failure may have ended a run before this one could happen. */
+    uint64_t runs = summary->counts[RESULTS_PASS];
+
+    g_array_set_size(summary->news, summary->groups->len);
+    if (since == NULL) {
+        return;
+    }
+    known = g_hash_table_new(g_str_hash, g_str_equal);
+    seen = g_hash_table_new(g_str_hash, g_str_equal);
+    for (unsigned i = 0; i < since->groups->len; i++) {
+        g_hash_table_add(
+            known, g_array_index(since->groups, ResultsGroup, i).portable);
+    }
+    for (unsigned i = 0; i < summary->groups->len; i++) {
+        char *kind = g_array_index(summary->groups, ResultsGroup, i).portable;
+
+        g_hash_table_add(seen, kind);
+        g_array_index(summary->news, SweepNews, i) =
+            g_hash_table_contains(known, kind) ? SWEEP_NEWS_ONGOING
+                                               : SWEEP_NEWS_NEW;
+    }
+    for (unsigned i = 0; i < since->groups->len; i++) {
+        const ResultsGroup *group =
+            &g_array_index(since->groups, ResultsGroup, i);
+        double missed = sweep_summary_missed(group->count, since->runs, runs);
+
+        if (!g_hash_table_contains(seen, group->portable)) {
+            g_ptr_array_add(summary->resolved, g_strdup(group->signature));
+            g_array_append_val(summary->missed, missed);
+        }
+    }
+}
+
+/* If nothing has changed, each failing run was as likely to be any of all the
+ * runs. */
+double
+sweep_summary_missed(uint64_t failures, uint64_t before, uint64_t since)
+{
+    return pow((double)before / ((double)before + (double)since),
+               (double)failures);
+}
+
+uint64_t
+sweep_summary_runs(const SweepSummary *summary)
+{
+    uint64_t runs = 0;
+
+    for (unsigned i = 0; i < RESULTS_VERDICT_COUNT; i++) {
+        runs += summary->counts[i];
+    }
+    return runs;
+}
+
+int
+sweep_summary_status(const SweepSummary *summary)
+{
+    const Merge *merge = summary->outcome.merge;
+
+    if (summary->counts[RESULTS_ERROR] > 0) {
+        return RUN_INTERNAL;
+    }
+    if (summary->counts[RESULTS_VIOLATED] > 0) {
+        return RUN_VIOLATED;
+    }
+    for (unsigned i = 0; i < RATES_COUNT; i++) {
+        if (summary->rates[i].out_of_band) {
+            return RUN_VIOLATED;
+        }
+    }
+    if (merge != NULL &&
+        (!merge_is_complete(merge) || !merge_has_one_build(merge))) {
+        return RUN_UNKNOWN;
+    }
+    return summary->counts[RESULTS_UNKNOWN] > 0 ||
+                   summary->outcome.interrupted ||
+                   sweep_summary_runs(summary) == 0
+               ? RUN_UNKNOWN
+               : RUN_PASS;
+}
+
+void
+sweep_summary_free(SweepSummary *summary)
+{
+    if (summary == NULL) {
+        return;
+    }
+    if (summary->groups != NULL) {
+        g_array_unref(summary->groups);
+    }
+    if (summary->unknowns != NULL) {
+        g_array_unref(summary->unknowns);
+    }
+    if (summary->variants != NULL) {
+        g_array_unref(summary->variants);
+    }
+    if (summary->criteria != NULL) {
+        g_array_unref(summary->criteria);
+    }
+    if (summary->idle != NULL) {
+        g_array_unref(summary->idle);
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(summary->reached); i++) {
+        if (summary->reached[i] != NULL) {
+            g_array_unref(summary->reached[i]);
+        }
+    }
+    sweep_compare_builds_clear(&summary->builds);
+    g_array_unref(summary->news);
+    g_ptr_array_unref(summary->resolved);
+    g_array_unref(summary->missed);
+    g_free(summary->scenario);
+    g_free(summary->error_message);
+    g_free(summary);
+}

@@ -1,0 +1,676 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Prints the summary of a sweep. Results without problems take one line, so
+ * that the verdict at the top stays visible. */
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/checks/criterion.h"
+#include "sim/sweep/merge/merge.h"
+#include "sim/sweep/sweep_job.h"
+#include "sim/sweep/summary/sweep_summary.h"
+#include "sim/util/shell_word.h"
+
+#define WIDTH  79u
+#define INDENT 13u
+/* The most entries that are printed. summary.json has all of them. */
+#define GROUPS_SHOWN    4u /* kinds of failures; reasons of unknown verdicts */
+#define VARIANTS_SHOWN  24u
+#define METRICS_SHOWN   8u
+#define NEVER_SHOWN     12u /* facts, or sites */
+#define IDLE_SHOWN      4u  /* lines about invariants */
+#define SIGNATURE_SHOWN 200 /* bytes of a signature */
+/* Above this chance, nearly every seed shows a new state. */
+#define CHANCE_SURE 0.99
+
+static void print_head(FILE *stream, const SweepSummary *summary);
+static void print_groups(FILE *stream, const SweepSummary *summary);
+static void print_group(FILE *stream, const SweepSummary *summary, unsigned at);
+static void print_unknowns(FILE *stream, const SweepSummary *summary);
+static void print_variants(FILE *stream, const SweepSummary *summary);
+static void print_mean(FILE *stream, const char *format, double value);
+static void print_builds(FILE *stream, const SweepSummary *summary);
+static void print_faults(FILE *stream, const SweepSummary *summary);
+static void print_share(FILE *stream, uint64_t count, uint64_t all,
+                        const char *words);
+static void print_criteria(FILE *stream, const SweepSummary *summary);
+static void print_idle(FILE *stream, const SweepSummary *summary);
+static void print_rates(FILE *stream, const SweepSummary *summary);
+static void print_coverage(FILE *stream, const SweepSummary *summary);
+static void print_reached(FILE *stream, const SweepSummary *summary,
+                          ResultsReachedKind kind, const char *head,
+                          const char *what);
+static bool nodes_state_facts(const SweepSummary *summary);
+static bool is_of_node(const char *name);
+static char *unseen_name(const GArray *list, const char *name);
+static void add_name(GString *names, const char *name);
+static void print_speed(FILE *stream, const SweepSummary *summary);
+static void print_end(FILE *stream, const SweepSummary *summary);
+static void print_continue(FILE *stream, const SweepSummary *summary);
+
+void
+sweep_summary_print(FILE *stream, const SweepSummary *summary)
+{
+    print_head(stream, summary);
+    print_groups(stream, summary);
+    print_unknowns(stream, summary);
+    if (summary->options->variant_count > 1) {
+        print_variants(stream, summary);
+    }
+    if (summary->options->against != NULL) {
+        print_builds(stream, summary);
+    }
+    print_faults(stream, summary);
+    if (summary->halts.times > 0) {
+        fprintf(stream,
+                "  halts       %" PRIu64 " in %" PRIu64 " of %" PRIu64
+                " runs, without being told to stop\n",
+                summary->halts.times, summary->halts.runs,
+                sweep_summary_runs(summary));
+    }
+    if (summary->unsummed > 0) {
+        fprintf(stream,
+                "  inexact     merged parts overlapped, so the sums for links, "
+                "facts and\n              criteria lack up to %" PRIu64
+                " of %" PRIu64 " runs; no run counts twice\n",
+                summary->unsummed, sweep_summary_runs(summary));
+    }
+    print_criteria(stream, summary);
+    print_idle(stream, summary);
+    print_rates(stream, summary);
+    print_coverage(stream, summary);
+    print_reached(stream, summary, RESULTS_SOMETIMES, "sometimes", "facts");
+    print_reached(stream, summary, RESULTS_BUGGIFY, "buggify", "sites");
+    print_end(stream, summary);
+}
+
+static void
+print_head(FILE *stream, const SweepSummary *summary)
+{
+    static const char *const words[] = {"PASS", "VIOLATED", "UNKNOWN"};
+    int status = sweep_summary_status(summary);
+    uint64_t runs = sweep_summary_runs(summary);
+
+    fprintf(stream, "%s  %s, %" PRIu64 " %s%s",
+            status < 3 ? words[status] : "ERROR", summary->scenario, runs,
+            summary->options->variant_count > 1 ? "run" : "seed",
+            runs == 1 ? "" : "s");
+    if (summary->options->variant_count > 1) {
+        fprintf(stream, " of %u variants", summary->options->variant_count);
+    }
+    fprintf(stream,
+            ": %" PRIu64 " passed, %" PRIu64 " violated, %" PRIu64
+            " unknown, %" PRIu64 " error%s\n\n",
+            summary->counts[RESULTS_PASS], summary->counts[RESULTS_VIOLATED],
+            summary->counts[RESULTS_UNKNOWN], summary->counts[RESULTS_ERROR],
+            summary->counts[RESULTS_ERROR] == 1 ? "" : "s");
+    if (sweep_summary_runs(summary) == 0 && !summary->outcome.interrupted &&
+        summary->outcome.merge == NULL) {
+        const SweepOptions *options = summary->options;
+
+        fprintf(
+            stream, "  no seed was run: %s\n\n",
+            options->seed_count < options->shard
+                ? "there are fewer seeds than shards, and this shard has none"
+                : "the time of --for was over before the first run began");
+    }
+}
+
+static void
+print_groups(FILE *stream, const SweepSummary *summary)
+{
+    for (unsigned i = 0; i < MIN(summary->groups->len, GROUPS_SHOWN); i++) {
+        print_group(stream, summary, i);
+    }
+    if (summary->groups->len > GROUPS_SHOWN) {
+        fprintf(stream,
+                "  ... and %u more kind%s of failure in summary.json\n\n",
+                summary->groups->len - GROUPS_SHOWN,
+                summary->groups->len - GROUPS_SHOWN == 1 ? "" : "s");
+    }
+    for (unsigned i = 0; i < summary->resolved->len; i++) {
+        const char *signature = summary->resolved->pdata[i];
+        double missed = g_array_index(summary->missed, double, i);
+
+        if (missed <= SWEEP_SUMMARY_RESOLVED) {
+            fprintf(stream, "  resolved    %.*s\n", SIGNATURE_SHOWN, signature);
+        } else {
+            fprintf(
+                stream,
+                "  not seen    %.*s\n              perhaps by chance: if "
+                "it is as rare as before, this many\n              passed runs "
+                "miss it with probability %.2f\n",
+                SIGNATURE_SHOWN, signature, missed);
+        }
+    }
+    if (summary->resolved->len > 0) {
+        fputc('\n', stream);
+    } else if (summary->since != NULL && summary->groups->len == 0) {
+        fprintf(stream, "  since       %s: nothing failed then or now\n\n",
+                summary->since->path);
+    }
+    if (summary->error_message != NULL) {
+        const SweepUnit unit = {1, summary->error_seed};
+        g_autofree char *command =
+            sweep_job_command(summary->options, &unit, "run");
+
+        fprintf(stream, "  no verdict, seed %" PRIu64 ": %s\n    %s\n\n",
+                summary->error_seed, summary->error_message, command);
+    }
+}
+
+static void
+print_group(FILE *stream, const SweepSummary *summary, unsigned at)
+{
+    static const char *const news[] = {"", "new, ", "ongoing, "};
+    const ResultsGroup *group =
+        &g_array_index(summary->groups, ResultsGroup, at);
+    const SweepUnit fastest = {group->fastest_variant, group->fastest_seed};
+    g_autofree char *capsule =
+        g_build_filename(summary->options->out, "failures", group->slug, NULL);
+    bool odd = g_str_has_prefix(group->signature, "determinism:");
+    const char *verb = odd ? "verify" : "run";
+    const char *unit = summary->options->variant_count > 1 ? "run" : "seed";
+    g_autofree char *command =
+        !odd && group->capsule_variant != 0 && !summary->options->no_capsules
+            ? shell_word_replay(capsule)
+            : sweep_job_command(summary->options, &fastest, verb);
+
+    fprintf(stream, "  %.*s\n", SIGNATURE_SHOWN, group->signature);
+    fprintf(stream,
+            "    %s%" PRIu64 " %s%s, first seed %" PRIu64 ", fastest %" PRIu64
+            " (%" PRIu64 " event%s, %.3f s)",
+            news[g_array_index(summary->news, SweepNews, at)], group->count,
+            unit, group->count == 1 ? "" : "s", group->first_seed,
+            group->fastest_seed, group->fastest_events,
+            group->fastest_events == 1 ? "" : "s",
+            (double)group->fastest_virtual_ns / 1e9);
+    if (summary->options->variant_count > 1) {
+        fprintf(stream, " with %s",
+                summary->options->variants[group->fastest_variant - 1].name);
+    }
+    fprintf(stream, "\n    %s\n\n", command);
+}
+
+/* Prints the reasons of unknown verdicts. */
+static void
+print_unknowns(FILE *stream, const SweepSummary *summary)
+{
+    const GArray *all = summary->unknowns;
+    const char *unit = summary->options->variant_count > 1 ? "run" : "seed";
+
+    for (unsigned i = 0; i < MIN(all->len, GROUPS_SHOWN); i++) {
+        const ResultsUnknown *one = &g_array_index(all, ResultsUnknown, i);
+        const SweepUnit first = {one->first_variant, one->first_seed};
+        g_autofree char *command =
+            sweep_job_command(summary->options, &first, "run");
+
+        fprintf(stream,
+                "  unknown: %s\n    %" PRIu64 " %s%s, first seed %" PRIu64
+                "\n    %s\n\n",
+                one->message, one->count, unit, one->count == 1 ? "" : "s",
+                one->first_seed, command);
+    }
+    if (all->len > GROUPS_SHOWN) {
+        fprintf(stream, "  ... and %u more reason%s in summary.json\n\n",
+                all->len - GROUPS_SHOWN,
+                all->len - GROUPS_SHOWN == 1 ? "" : "s");
+    }
+}
+
+static char *
+mean_text(const char *metric, double mean)
+{
+    if (isnan(mean)) {
+        return g_strdup("-");
+    }
+    if (g_str_has_suffix(metric, "_ns")) {
+        return mean > 0 && mean < 1e8 ? g_strdup_printf("%.3f ms", mean / 1e6)
+                                      : g_strdup_printf("%.3f s", mean / 1e9);
+    }
+    if (g_str_has_suffix(metric, COMPANION_RATE)) {
+        return g_strdup_printf("%.1f/s", mean / 1e3);
+    }
+    return g_str_has_suffix(metric, "_ppb")
+               ? g_strdup_printf("%.1f %%", mean / 1e7)
+               : g_strdup_printf("%.2f", mean);
+}
+
+/* Prints the means of the main metrics, or their names if @heading. */
+static void
+print_main(FILE *stream, const SweepCompareVariant *item, bool heading)
+{
+    for (unsigned i = 0; i < item->main_count; i++) {
+        const char *name = criterion_short_name(item->main_names[i]);
+        g_autofree char *text =
+            mean_text(item->main_names[i], item->main_means[i]);
+
+        fprintf(stream, "%*s ", MAX((int)strlen(name), 10),
+                heading ? name : text);
+    }
+}
+
+static void
+print_variants(FILE *stream, const SweepSummary *summary)
+{
+    unsigned shown = MIN(summary->variants->len, VARIANTS_SHOWN);
+    bool means = false; /* there were leaders or clients */
+    bool operations = false;
+
+    for (unsigned i = 0; i < shown; i++) {
+        const SweepCompareVariant *item =
+            &g_array_index(summary->variants, SweepCompareVariant, i);
+
+        means = means || item->elections > 0 || !isnan(item->ok_share);
+        /* Main metrics replace these columns if they are empty. */
+        operations = operations || !isnan(item->ok_share) ||
+                     (means && item->main_count == 0);
+    }
+    fprintf(stream, "  %7s %8s %7s ", "passed", "violated", "other");
+    if (means) {
+        fprintf(stream, "%9s ", "elections");
+    }
+    if (operations) {
+        fprintf(stream, "%8s %10s ", "ok", "p99");
+    }
+    if (shown > 0) {
+        print_main(stream,
+                   &g_array_index(summary->variants, SweepCompareVariant, 0),
+                   true);
+    }
+    fputs(" variant\n", stream);
+    for (unsigned i = 0; i < shown; i++) {
+        const SweepCompareVariant *item =
+            &g_array_index(summary->variants, SweepCompareVariant, i);
+        const SweepVariant *of = &summary->options->variants[item->variant - 1];
+
+        fprintf(stream, "  %7" PRIu64 " %8" PRIu64 " %7" PRIu64 " ",
+                item->counts[RESULTS_PASS], item->counts[RESULTS_VIOLATED],
+                item->counts[RESULTS_UNKNOWN] + item->counts[RESULTS_ERROR]);
+        if (means) {
+            print_mean(stream, "%9.2f ", item->elections);
+        }
+        if (operations) {
+            print_mean(stream, "%7.2f%% ", 100 * item->ok_share);
+            print_mean(stream, "%7.1f ms ", item->p99_ns / 1e6);
+        }
+        print_main(stream, item, false);
+        if (summary->options->against != NULL) {
+            fprintf(stream, " %c", of->build);
+        }
+        fprintf(stream, " %s\n", of->name);
+    }
+    if (summary->variants->len > shown) {
+        fprintf(stream, "  ... and %u more in summary.json\n",
+                summary->variants->len - shown);
+    }
+    fputc('\n', stream);
+}
+
+static void
+print_mean(FILE *stream, const char *format, double value)
+{
+    g_autofree char *text = g_strdup_printf(format, value);
+
+    fprintf(stream, "%*s", (int)strlen(text), isnan(value) ? "- " : text);
+}
+
+static void
+print_builds(FILE *stream, const SweepSummary *summary)
+{
+    const SweepCompareBuilds *builds = &summary->builds;
+
+    fprintf(stream,
+            "  A/B         %" PRIu64 " pair%s, %" PRIu64
+            " with the same digest; %" PRIu64 " fail with B only, %" PRIu64
+            " with A only\n",
+            builds->pairs, builds->pairs == 1 ? "" : "s", builds->same_digest,
+            builds->broken, builds->fixed);
+    if (builds->broken > 0) {
+        const SweepUnit unit = {builds->broken_variant, builds->broken_seed};
+        g_autofree char *command =
+            sweep_job_command(summary->options, &unit, "run");
+
+        fprintf(stream, "    %s\n", command);
+    }
+    for (unsigned i = 0; i < MIN(builds->metrics->len, METRICS_SHOWN); i++) {
+        const SweepCompareMetric *metric =
+            &g_array_index(builds->metrics, SweepCompareMetric, i);
+
+        fprintf(stream, "    %-28s ", metric->name);
+        print_mean(stream, "%14.1f ", metric->mean_a);
+        fputs("-> ", stream);
+        print_mean(stream, "%14.1f ", metric->mean_b);
+        fprintf(stream, "  differs in %" PRIu64 "\n", metric->differing);
+        if (metric->never_a + metric->never_b > 0) {
+            fprintf(stream,
+                    "      %-26s %14" PRIu64 " -> %14" PRIu64
+                    "   not in the means\n",
+                    "waits without end", metric->never_a, metric->never_b);
+        }
+    }
+    if (builds->metrics->len > METRICS_SHOWN) {
+        fprintf(stream, "    ... and %u more in summary.json\n",
+                builds->metrics->len - METRICS_SHOWN);
+    }
+    fputc('\n', stream);
+}
+
+/* Names the kinds of faults that never mattered, because they tested nothing.
+ * Also counts the single faults that came too late or were cut short. */
+static void
+print_faults(FILE *stream, const SweepSummary *summary)
+{
+    static const char *const reasons[] = {
+        "<- never drawn", "<- did not begin before the run ended",
+        "<- hit no node", "<- never mattered"};
+    GString *names[G_N_ELEMENTS(reasons)];
+    g_autoptr(GString) lines = g_string_new(NULL);
+    unsigned kinds = 0, mattered = 0;
+    uint64_t drawn = 0, late = 0, cut = 0;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(reasons); i++) {
+        names[i] = g_string_new(NULL);
+    }
+    for (unsigned kind = 1; kind < FAULT_KIND_COUNT; kind++) {
+        const ResultsFault *fault = &summary->faults[kind];
+        unsigned reason = fault->drawn == 0                  ? 0
+                          : fault->after_end == fault->drawn ? 1
+                          : fault->applied == 0              ? 2
+                                                             : 3;
+
+        if (fault->configured + fault->drawn == 0) {
+            continue;
+        }
+        kinds++;
+        drawn += fault->drawn;
+        late += fault->after_end;
+        cut += fault->cut_short;
+        if (fault->mattered > 0) {
+            mattered++;
+        } else {
+            add_name(names[reason], fault_kind_name((FaultKind)kind));
+        }
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(reasons); i++) {
+        if (names[i]->len > 0) {
+            add_name(names[i], reasons[i]);
+        }
+        g_string_append(lines, names[i]->str);
+        g_string_free(names[i], TRUE);
+    }
+    if (kinds > 0) {
+        fprintf(stream, "  faults      %u of %u kinds mattered%s\n", mattered,
+                kinds, lines->str);
+    }
+    print_share(stream, late, drawn, "did not begin before the run ended");
+    print_share(stream, cut, drawn, "cut short when the nodes were healed");
+}
+
+static void
+print_share(FILE *stream, uint64_t count, uint64_t all, const char *words)
+{
+    if (count > 0) {
+        fprintf(stream, "%*s %" PRIu64 " of %" PRIu64 " %s\n", (int)INDENT, "",
+                count, all, words);
+    }
+}
+
+/* Names the criteria that some or all runs could not judge. */
+static void
+print_criteria(FILE *stream, const SweepSummary *summary)
+{
+    const GArray *criteria = summary->criteria;
+    unsigned judged = 0;
+
+    for (unsigned i = 0; i < criteria->len; i++) {
+        judged += g_array_index(criteria, ResultsCriterion, i).judged > 0;
+    }
+    if (criteria->len > 0) {
+        fprintf(stream, "  criteria    %u of %u judged\n", judged,
+                criteria->len);
+    }
+    for (unsigned i = 0; i < criteria->len; i++) {
+        const ResultsCriterion *one =
+            &g_array_index(criteria, ResultsCriterion, i);
+
+        if (one->judged == 0) {
+            fprintf(stream, "%*s %s <- never judged%s%s\n", (int)INDENT, "",
+                    one->text, one->reason[0] != '\0' ? ": " : "", one->reason);
+        } else if (one->judged < one->runs && summary->unsummed > 0) {
+            fprintf(stream,
+                    "%*s %s <- not judged in %" PRIu64 " or more runs\n",
+                    (int)INDENT, "", one->text, one->runs - one->judged);
+        } else if (one->judged < one->runs) {
+            fprintf(stream,
+                    "%*s %s <- not judged in %" PRIu64 " of %" PRIu64 " runs\n",
+                    (int)INDENT, "", one->text, one->runs - one->judged,
+                    one->runs);
+        }
+    }
+}
+
+/* Names the invariants that judged nothing. */
+static void
+print_idle(FILE *stream, const SweepSummary *summary)
+{
+    const GArray *all = summary->idle;
+
+    for (unsigned i = 0; i < MIN(all->len, IDLE_SHOWN); i++) {
+        const ResultsIdle *idle = &g_array_index(all, ResultsIdle, i);
+
+        fprintf(stream,
+                "  %-11s %s\n%*s <- in %s%" PRIu64 " of %" PRIu64 " runs\n",
+                i == 0 ? "not judged" : "", idle->text, (int)INDENT, "",
+                summary->unsummed > 0 ? "at least " : "", idle->runs,
+                sweep_summary_runs(summary));
+    }
+    if (all->len > IDLE_SHOWN) {
+        fprintf(stream, "%*s ... and %u more in summary.json\n", (int)INDENT,
+                "", all->len - IDLE_SHOWN);
+    }
+}
+
+/* Warns if links lost, delayed or damaged more or fewer packets than they
+ * should. */
+static void
+print_rates(FILE *stream, const SweepSummary *summary)
+{
+    g_autoptr(GString) good = g_string_new(NULL);
+
+    for (unsigned i = 0; i < RATES_COUNT; i++) {
+        const ResultsRate *rate = &summary->rates[i];
+
+        if (rate->out_of_band) {
+            fprintf(stream,
+                    "  links       %s hit %" PRIu64 " of %" PRIu64
+                    " packets, expected %.1f\n              <- OUTSIDE THE "
+                    "EXPECTED RANGE: don't trust these verdicts\n",
+                    rates_name((RatesKind)i), rate->observed, rate->trials,
+                    rate->expected);
+        } else if (rate->trials > 0) {
+            g_string_append_printf(good, " %s", rates_name((RatesKind)i));
+        }
+    }
+    if (good->len > 0) {
+        fprintf(stream, "  links      %s: as often as expected\n", good->str);
+    }
+}
+
+static void
+print_coverage(FILE *stream, const SweepSummary *summary)
+{
+    const ResultsCoverage *coverage = &summary->coverage;
+    CoverageChance chance = coverage_chance(coverage->runs, coverage->lonely);
+
+    if (coverage->states > 0 && chance.high > CHANCE_SURE) {
+        fprintf(stream,
+                "  coverage    %" PRIu64 " abstract states; nearly every seed "
+                "shows a new one\n",
+                coverage->states);
+    } else if (coverage->states > 0) {
+        fprintf(stream,
+                "  coverage    %" PRIu64 " abstract states; the next seed "
+                "shows a new one with\n              probability %.2g, below "
+                "%.2g with 95 %% confidence\n",
+                coverage->states, chance.likely, chance.high);
+    }
+}
+
+/* Names what the sweep never reached of what it could. Prints nothing if it
+ * reached none of @kind. */
+static void
+print_reached(FILE *stream, const SweepSummary *summary,
+              ResultsReachedKind kind, const char *head, const char *what)
+{
+    const GArray *list = summary->reached[kind];
+    g_autoptr(GString) never = g_string_new(NULL);
+    bool of_nodes = nodes_state_facts(summary);
+    unsigned seen = 0, unseen = 0, count = 0;
+
+    for (unsigned i = 0; i < list->len; i++) {
+        const SweepReached *row = &g_array_index(list, SweepReached, i);
+
+        if (is_of_node(row->name) && !of_nodes) {
+            continue;
+        }
+        count++;
+        if (row->sum.runs > 0) {
+            seen++;
+        } else {
+            g_autofree char *name = unseen_name(list, row->name);
+
+            bool told =
+                g_str_has_suffix(name, "*") && strstr(never->str, name) != NULL;
+
+            if (!told && unseen++ < NEVER_SHOWN) {
+                add_name(never, name);
+            }
+        }
+    }
+    if (unseen > NEVER_SHOWN) {
+        add_name(never, "...");
+    }
+    if (seen > 0) {
+        fprintf(stream, "  %-11s %u of %u %s%s%s\n", head, seen, count, what,
+                never->len > 0 ? "; never:" : "", never->str);
+    }
+}
+
+/* Returns true if some node stated a fact of its own. The others cannot: their
+ * program is of another protocol. */
+static bool
+nodes_state_facts(const SweepSummary *summary)
+{
+    for (unsigned kind = 0; kind < G_N_ELEMENTS(summary->reached); kind++) {
+        const GArray *list = summary->reached[kind];
+
+        for (unsigned i = 0; i < list->len; i++) {
+            const SweepReached *row = &g_array_index(list, SweepReached, i);
+
+            if (row->sum.runs > 0 && is_of_node(row->name)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Returns false for facts that the simulator finds itself. */
+static bool
+is_of_node(const char *name)
+{
+    return !g_str_has_prefix(name, "host-");
+}
+
+/* Returns @name, or "PROTOCOL-*" if nothing of its protocol was reached. */
+static char *
+unseen_name(const GArray *list, const char *name)
+{
+    size_t length = strcspn(name, "-");
+
+    for (unsigned i = 0; i < list->len; i++) {
+        const SweepReached *row = &g_array_index(list, SweepReached, i);
+
+        if (row->sum.runs > 0 && strncmp(row->name, name, length + 1) == 0) {
+            return g_strdup(name);
+        }
+    }
+    return g_strdup_printf("%.*s-*", (int)length, name);
+}
+
+/* Adds @name to the last line of @names, or to a new one if that is full. */
+static void
+add_name(GString *names, const char *name)
+{
+    const char *line = strrchr(names->str, '\n');
+
+    if (line == NULL || strlen(line) + strlen(name) > WIDTH) {
+        g_string_append_printf(names, "\n%*s", (int)INDENT, "");
+    }
+    g_string_append_printf(names, " %s", name);
+}
+
+static void
+print_speed(FILE *stream, const SweepSummary *summary)
+{
+    const SweepOutcome *outcome = &summary->outcome;
+    double seconds = (double)outcome->wall_ns / 1e9;
+
+    fprintf(stream,
+            "  this sweep  %" PRIu64 " run%s in %.1f s with %u job%s: %.1f "
+            "per second, %.2f ms of CPU each\n",
+            outcome->done, outcome->done == 1 ? "" : "s", seconds,
+            outcome->jobs, outcome->jobs == 1 ? "" : "s",
+            seconds > 0 ? (double)outcome->done / seconds : 0.0,
+            outcome->done > 0
+                ? (double)outcome->cpu_ns / 1e6 / (double)outcome->done
+                : 0.0);
+    if (outcome->there > 0) {
+        fprintf(stream, "  reused      %" PRIu64 " run%s in the folder\n",
+                outcome->there,
+                outcome->there == 1 ? " that was" : "s that were");
+    } else if (summary->options->resume) {
+        fprintf(stream, "  reused      no runs: the folder had none\n");
+    }
+}
+
+static void
+print_end(FILE *stream, const SweepSummary *summary)
+{
+    if (summary->outcome.merge != NULL) {
+        merge_print(stream, summary->outcome.merge);
+    } else {
+        print_speed(stream, summary);
+    }
+    fprintf(stream, "  run twice   %" PRIu64 " (%" PRIu64 " by process), %s\n",
+            summary->rechecked, summary->rechecked_by_process,
+            summary->rechecked_odd == 0 ? "always with the same digest"
+                                        : "NOT ALWAYS WITH THE SAME DIGEST");
+    if (!summary->options->no_capsules) {
+        fprintf(stream, "  folder      %s\n", summary->options->out);
+    }
+    print_continue(stream, summary);
+}
+
+/* Says why the sweep ended before its last seed, and how to continue it. That
+ * is possible only with a folder. */
+static void
+print_continue(FILE *stream, const SweepSummary *summary)
+{
+    const SweepOutcome *outcome = &summary->outcome;
+
+    if (outcome->interrupted) {
+        fprintf(stream, "  interrupted");
+    } else if (outcome->fail_fast) {
+        fprintf(stream, "  stopped by --fail-fast %" PRIu64,
+                summary->options->fail_fast);
+    } else {
+        return;
+    }
+    if (!summary->options->no_capsules) {
+        fprintf(stream, "; to continue: %s --resume",
+                summary->options->command);
+    }
+    fprintf(stream, "\n");
+}

@@ -1,0 +1,351 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Queries over the table of runs. */
+#include "sim/sweep/summary/sweep_table.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/checks/criterion.h"
+#include "sim/companion/companion.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_wait.h"
+
+#define FAILED "failed"
+
+static bool read_variants(SweepTable *table, GError **error);
+static bool read_axes(SweepTable *table, GError **error);
+static const char *usable(const SweepTableMetric *metric);
+static void set_label(SweepTableMetric *metric);
+static char *label_of(const char *name, double *scale);
+static bool no_metric(const SweepTable *table, const char *name,
+                      GError **error);
+static void clear_variant(void *variant);
+
+bool
+sweep_table_runs(const SweepTable *table, unsigned variant, uint64_t *runs,
+                 uint64_t *whole, GError **error)
+{
+    sqlite3_stmt *count =
+        results_prepare(table->results,
+                        "SELECT count(*), sum(verdict " SWEEP_TABLE_WHOLE
+                        ") FROM runs WHERE variant = ?",
+                        error);
+
+    if (count != NULL) {
+        sqlite3_bind_int64(count, 1, variant);
+        if (sqlite3_step(count) == SQLITE_ROW) {
+            *runs = (uint64_t)sqlite3_column_int64(count, 0);
+            *whole = (uint64_t)sqlite3_column_int64(count, 1);
+        }
+    }
+    return results_end(table->results, count, error);
+}
+
+bool
+sweep_table_count(const SweepTable *table, const SweepTableMetric *metric,
+                  const SweepTableRemark *remark, uint64_t *count,
+                  GError **error)
+{
+    g_autofree char *text =
+        sweep_wait_sql(table->results, "runs",
+                       "SELECT count(*) FROM runs WHERE (%s) AND verdict %s",
+                       remark->condition,
+                       remark->left_out ? SWEEP_TABLE_WHOLE : usable(metric));
+    uint64_t found = 0;
+    bool good = results_numbers(table->results, text, &found, 1, error);
+
+    *count += found;
+    return good;
+}
+
+/* Returns SQL that follows "verdict": the run may have a value of @metric. */
+static const char *
+usable(const SweepTableMetric *metric)
+{
+    return metric->yes_or_no ? "<> 'error'" : SWEEP_TABLE_WHOLE;
+}
+
+bool
+sweep_table_metric(const SweepTable *table, const char *name,
+                   SweepTableMetric *metric, GError **error)
+{
+    static const char *const columns[] = {"events",
+                                          "messages_sent",
+                                          "messages_delivered",
+                                          "messages_dropped",
+                                          "virtual_ns",
+                                          "wall_ns",
+                                          "cpu_ns"};
+    const char *long_name = criterion_long_name(name);
+    g_autofree char *column = g_strconcat("metric_", long_name, NULL);
+
+    *metric = (SweepTableMetric){.name = long_name};
+    if (strcmp(name, FAILED) == 0) {
+        metric->expression = g_strdup("verdict = 'violated'");
+        metric->label = g_strdup("Failed (% of runs)");
+        metric->scale = 100;
+        metric->percent = metric->yes_or_no = true;
+        return true;
+    }
+    if (sweep_wait_metric(table->results, metric)) {
+        return true;
+    }
+    if (strcmp(name, "availability") == 0 &&
+        results_has_column(table->results, "metric_operations_ok")) {
+        metric->expression = g_strdup(
+            "metric_operations_ok * 1.0 / nullif(metric_operations_ok +"
+            " metric_operations_fail + metric_operations_info, 0)");
+        metric->label = g_strdup("Availability (% of operations ok)");
+        metric->scale = 100;
+        metric->percent = true;
+        return true;
+    }
+    set_label(metric);
+    for (unsigned i = 0; i < G_N_ELEMENTS(columns); i++) {
+        if (strcmp(name, columns[i]) == 0) {
+            metric->expression = g_strdup(name);
+            return true;
+        }
+    }
+    if (results_has_column(table->results, column)) {
+        metric->expression = results_metric_value("runs", column);
+        if (g_str_has_prefix(long_name, "latency_")) {
+            sweep_wait_latency(table->results, metric);
+        } else {
+            sweep_wait_companions(metric);
+        }
+        return true;
+    }
+    sweep_table_metric_clear(metric);
+    return no_metric(table, name, error);
+}
+
+static void
+set_label(SweepTableMetric *metric)
+{
+    bool time = g_str_has_suffix(metric->name, "_ns");
+    bool share = g_str_has_suffix(metric->name, "_ppb");
+    const CompanionTitle *row;
+
+    for (unsigned i = 0; (row = companion_title(i)) != NULL; i++) {
+        if (row->title != NULL && strcmp(row->name, metric->name) == 0) {
+            metric->label = g_strconcat(row->title,
+                                        time    ? " (s)"
+                                        : share ? " (%)"
+                                                : "",
+                                        NULL);
+            metric->scale = time ? 1e-9 : share ? 1e-7 : 1;
+            metric->percent = share;
+            return;
+        }
+    }
+    metric->label = label_of(metric->name, &metric->scale);
+}
+
+/* Makes a label from the name of a metric: "Latency p99 (ms)" from
+ * "latency_p99_ns". */
+static char *
+label_of(const char *name, double *scale)
+{
+    static const struct {
+        const char *ending, *unit;
+        double scale;
+    } units[] = {{"_ns", " (ms)", 1e-6},
+                 {"_bytes", " (KiB)", 1.0 / 1024},
+                 {COMPANION_RATE, " (per second)", 1e-3}};
+    g_autofree char *words = g_strdelimit(g_strdup(name), "_", ' ');
+
+    *scale = 1;
+    words[0] = g_ascii_toupper(words[0]);
+    for (unsigned i = 0; i < G_N_ELEMENTS(units); i++) {
+        if (g_str_has_suffix(name, units[i].ending)) {
+            *scale = units[i].scale;
+            words[strlen(words) - strlen(units[i].ending)] = '\0';
+            return g_strconcat(words, units[i].unit, NULL);
+        }
+    }
+    return g_steal_pointer(&words);
+}
+
+static bool
+no_metric(const SweepTable *table, const char *name, GError **error)
+{
+    sqlite3_stmt *list =
+        results_prepare(table->results,
+                        "SELECT group_concat(substr(name, 8), ', ') FROM"
+                        "  pragma_table_info('runs') WHERE name GLOB 'metric_*'"
+                        "  AND name <> 'metric_events'",
+                        NULL);
+    const char *names =
+        sqlite3_step(list) == SQLITE_ROW ? results_column(list, 0) : "";
+
+    g_set_error(
+        error, RESULTS_ERROR_DOMAIN, 0,
+        "--metric: found '%s', expected events, cpu_ns, availability, " FAILED
+        "%s%s",
+        name, names[0] != '\0' ? ", " : "", names);
+    sqlite3_finalize(list);
+    return false;
+}
+
+void
+sweep_table_metric_clear(SweepTableMetric *metric)
+{
+    g_clear_pointer(&metric->expression, g_free);
+    g_clear_pointer(&metric->unfinished, g_free);
+    g_clear_pointer(&metric->at_least, g_free);
+    g_clear_pointer(&metric->label, g_free);
+    g_clear_pointer(&metric->meaning, g_free);
+    while (metric->remark_count > 0) {
+        g_free(metric->remarks[--metric->remark_count].condition);
+        g_free(metric->remarks[metric->remark_count].words);
+    }
+    g_clear_pointer(&metric->remarks, g_free);
+}
+
+GArray *
+sweep_table_values(const SweepTable *table, const SweepTableMetric *metric,
+                   unsigned variant, GError **error)
+{
+    GArray *values = g_array_new(FALSE, FALSE, sizeof(SweepTableValue));
+    g_autofree char *text = sweep_wait_sql(
+        table->results, "runs",
+        "SELECT seed, (%s) * 1.0 AS value, %s AS never, %s FROM runs"
+        "  WHERE variant = ? AND (value IS NOT NULL OR never) AND verdict %s"
+        "  ORDER BY seed < 0, seed",
+        metric->expression,
+        metric->unfinished != NULL ? metric->unfinished : "0",
+        metric->at_least != NULL ? metric->at_least : "0", usable(metric));
+    sqlite3_stmt *list = results_prepare(table->results, text, error);
+
+    if (list == NULL) {
+        g_array_unref(values);
+        return NULL;
+    }
+    sqlite3_bind_int64(list, 1, variant);
+    while (sqlite3_step(list) == SQLITE_ROW) {
+        bool never = sqlite3_column_int(list, 2) != 0;
+        SweepTableValue value = {(uint64_t)sqlite3_column_int64(list, 0),
+                                 never ? (double)INFINITY
+                                       : sqlite3_column_double(list, 1) *
+                                             metric->scale,
+                                 !never && sqlite3_column_int(list, 3) != 0};
+
+        g_array_append_val(values, value);
+    }
+    if (!results_end(table->results, list, error)) {
+        g_array_unref(values);
+        return NULL;
+    }
+    return values;
+}
+
+SweepTable *
+sweep_table_open(const char *path, GError **error)
+{
+    g_autofree char *file = g_file_test(path, G_FILE_TEST_IS_DIR)
+                                ? g_build_filename(path, RESULTS_FILE, NULL)
+                                : g_strdup(path);
+    SweepTable *table;
+    Results *results;
+
+    if (!g_file_test(file, G_FILE_TEST_EXISTS)) {
+        g_set_error(error, RESULTS_ERROR_DOMAIN, 0,
+                    "%s: found no " RESULTS_FILE ", expected a sweep folder",
+                    path);
+        return NULL;
+    }
+    results = results_open(file, false, error);
+    if (results == NULL) {
+        return NULL;
+    }
+    table = g_new0(SweepTable, 1);
+    table->results = results;
+    table->folder = g_strdup(path);
+    table->variants = g_array_new(FALSE, TRUE, sizeof(SweepTableVariant));
+    g_array_set_clear_func(table->variants, clear_variant);
+    if (!results_value(results, "scenario", &table->scenario, error) ||
+        !results_value(results, "sets", &table->sets, error) ||
+        !results_value(results, "bugs", &table->bugs, error) ||
+        !read_variants(table, error) || !read_axes(table, error)) {
+        sweep_table_free(table);
+        return NULL;
+    }
+    return table;
+}
+
+static bool
+read_variants(SweepTable *table, GError **error)
+{
+    sqlite3_stmt *list = results_prepare(
+        table->results,
+        "SELECT variant, build, name FROM variants ORDER BY variant", error);
+
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        SweepTableVariant variant = {
+            .number = (unsigned)sqlite3_column_int64(list, 0),
+            .build = results_column(list, 1)[0],
+            .name = g_strdup(results_column(list, 2))};
+
+        g_array_append_val(table->variants, variant);
+    }
+    return results_end(table->results, list, error);
+}
+
+static bool
+read_axes(SweepTable *table, GError **error)
+{
+    sqlite3_stmt *list = results_prepare(
+        table->results, "SELECT variant, axis, path, value FROM variant_values",
+        error);
+
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        unsigned number = (unsigned)sqlite3_column_int64(list, 0);
+        unsigned axis = (unsigned)sqlite3_column_int64(list, 1);
+
+        for (unsigned i = 0;
+             axis >= 1 && axis <= SWEEP_AXES_MAX && i < table->variants->len;
+             i++) {
+            SweepTableVariant *variant =
+                &g_array_index(table->variants, SweepTableVariant, i);
+
+            if (variant->number == number) {
+                variant->values[axis - 1] = g_strdup(results_column(list, 3));
+            }
+        }
+        if (axis >= 1 && axis <= SWEEP_AXES_MAX &&
+            table->paths[axis - 1] == NULL) {
+            table->paths[axis - 1] = g_strdup(results_column(list, 2));
+        }
+    }
+    return results_end(table->results, list, error);
+}
+
+static void
+clear_variant(void *data)
+{
+    SweepTableVariant *variant = data;
+
+    g_free(variant->name);
+    for (unsigned i = 0; i < SWEEP_AXES_MAX; i++) {
+        g_free(variant->values[i]);
+    }
+}
+
+void
+sweep_table_free(SweepTable *table)
+{
+    if (table == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < SWEEP_AXES_MAX; i++) {
+        g_free(table->paths[i]);
+    }
+    g_array_unref(table->variants);
+    results_close(table->results);
+    g_free(table->folder);
+    g_free(table->scenario);
+    g_free(table->sets);
+    g_free(table->bugs);
+    g_free(table);
+}

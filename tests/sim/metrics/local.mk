@@ -1,0 +1,4 @@
+# SPDX-License-Identifier: Apache-2.0
+UNIT_TESTS += %D%/test_chart_lanes
+UNIT_TESTS += %D%/test_coverage
+UNIT_TESTS += %D%/test_metrics
