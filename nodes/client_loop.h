@@ -6,8 +6,8 @@
  *
  * A client program is a node program that makes a loop, hands it every input,
  * and describes its protocol with two functions: one that chooses the next
- * operation and one that reads answers. nodes/examples/echo/echo_client.c is a complete
- * example.
+ * operation and one that reads answers. nodes/examples/echo/echo_client.c is a
+ * complete example.
  *
  * The loop reads the lines of NodeSetup.config that the simulator makes of the
  * scenario's clients[].rate, think, outstanding, timeout, start and stop. In

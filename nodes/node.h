@@ -12,8 +12,9 @@
  *
  * This header is installed. Your own program needs node.h, effects.h, dice.h,
  * bytes.h and the library libseedbed-node.a; buggify.h, config.h, quantity.h
- * and probes.h are there if you want them. nodes/examples/echo/echo.c is a complete
- * example. node_companion.h tells the simulator about your protocol. */
+ * and probes.h are there if you want them. nodes/examples/echo/echo.c is a
+ * complete example. node_companion.h tells the simulator about your
+ * protocol. */
 #ifndef SEEDBED_NODE_H
 #define SEEDBED_NODE_H
 
@@ -66,11 +67,11 @@ enum {
     CHANNEL_MEMBERSHIP = 4, /* datagrams of nodes/membership/swim */
     CHANNEL_SCHEDULER = 5,  /* simulated clients of nodes/scheduler */
     CHANNEL_BROKER = 6,     /* simulated clients of nodes/broker */
-    CHANNEL_COUNTER = 7,   /* streams from simulated clients of nodes/services/counter */
-    CHANNEL_CLUSTER = 8,   /* streams from simulated clients of nodes/membership/cluster */
-    CHANNEL_AGENT = 9,     /* datagrams between the agents of nodes/membership/cluster */
-    CHANNEL_EXECUTOR = 10, /* datagrams of nodes/scheduler/executor */
-    CHANNEL_HTTP = 11,     /* streams from listen.http of a live node */
+    CHANNEL_COUNTER = 7,    /* streams from simulated clients of the counter */
+    CHANNEL_CLUSTER = 8,    /* streams from simulated clients of "cluster" */
+    CHANNEL_AGENT = 9,      /* datagrams between the agents of "cluster" */
+    CHANNEL_EXECUTOR = 10,  /* datagrams of nodes/scheduler/executor */
+    CHANNEL_HTTP = 11,      /* streams from listen.http of a live node */
 };
 
 /* A connection to another node or client, the peer. There are two kinds:

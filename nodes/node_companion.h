@@ -11,8 +11,8 @@
  *     nodes: {program: ./server, companion: ./server_companion.so}
  *
  * It runs in the simulator and needs no library. Only the first three members
- * of NodeCompanion are required. nodes/examples/echo/echo_companion.c is a complete
- * example.
+ * of NodeCompanion are required. nodes/examples/echo/echo_companion.c is a
+ * complete example.
  *
  * A companion must be deterministic, like a node program: no clock, no random
  * numbers, no global variables that change. A violation ends the run; nothing

@@ -1,10 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The state of a broker, for the files of this folder.
  *
- * The broker decides, and *proposes* each decision as a record of nodes/broker/topics.
- * The record is *applied* at once if the topic is only in memory, or else when
- * a journal or Raft has made it durable. Consumers see only what is applied.
- * Everything in this header is rebuilt from the stored topics after a restart.
+ * The broker decides, and *proposes* each decision as a record of
+ * nodes/broker/topics. The record is *applied* at once if the topic is only in
+ * memory, or else when a journal or Raft has made it durable. Consumers see
+ * only what is applied. Everything in this header is rebuilt from the stored
+ * topics after a restart.
  *
  * An input only wakes clients and topics. They do their work at the end of the
  * step, until none is awake. */

@@ -5,7 +5,7 @@
 #define SEEDBED_BROKER_PACKET_H
 
 #include "nodes/frame.h"
-#include "nodes/broker/topics/flat.h"
+#include "nodes/broker/topics/flat_protobuf.h"
 #include "nodes/broker/topics/topic_frames.h"
 #include "nodes/broker/topics/topic_name.h"
 

@@ -3,7 +3,7 @@
 #include "nodes/broker/broker_settings.h"
 
 #include "nodes/tlv/tlv_policy.h"
-#include "nodes/broker/topics/ladder.h"
+#include "nodes/broker/topics/range_tree.h"
 #include "nodes/broker/topics/topic_frames.h"
 #include "nodes/broker/topics/topic_name.h"
 

@@ -11,11 +11,11 @@
 
 #include "nodes/host/programs.h"
 #include "nodes/live/util/live_log.h"
-#include "nodes/live/identity/live_mark.h"
+#include "nodes/live/identity/live_found_mark.h"
 #include "nodes/live/identity/live_membership.h"
 #include "nodes/live/live_private.h"
-#include "nodes/live/identity/live_program.h"
-#include "nodes/live/disk/live_reserve.h"
+#include "nodes/live/identity/live_program_label.h"
+#include "nodes/live/disk/live_disk_reserve.h"
 
 static bool open_all(Live *live);
 static void close_all(Live *live);

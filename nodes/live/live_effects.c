@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "nodes/live/util/live_log.h"
-#include "nodes/live/identity/live_mark.h"
+#include "nodes/live/identity/live_found_mark.h"
 #include "nodes/live/live_private.h"
 #include "nodes/live/identity/live_witnesses.h"
 #include "nodes/probes.h"

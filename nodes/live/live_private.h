@@ -10,7 +10,7 @@
 #include "nodes/live/live.h"
 #include "nodes/live/disk/live_disk.h"
 #include "nodes/live/live_leader.h"
-#include "nodes/live/network/live_memory.h"
+#include "nodes/live/network/live_receive_buffers.h"
 #include "nodes/live/network/live_network.h"
 #include "nodes/live/live_notify.h"
 #include "nodes/live/live_poll.h"

@@ -11,7 +11,7 @@
 #define SEEDBED_LIVE_RELOAD_H
 
 #include "nodes/effects.h"
-#include "nodes/live/identity/live_peers.h"
+#include "nodes/live/identity/live_peer_addresses.h"
 
 typedef struct LiveReload LiveReload;
 

@@ -13,7 +13,7 @@
 #include "sim/checks/criterion.h"
 #include "sim/metrics/metrics.h"
 #include "sim/scenario/scenario_manual.h"
-#include "sim/metrics/reached.h"
+#include "sim/metrics/rare_facts.h"
 #include "sim/cmd/command.h"
 #include "sim/companion/companion.h"
 #include "sim/linearizability/linear_models.h"

@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "sim/cmd/command.h"
-#include "sim/search/failure_odds.h"
+#include "sim/search/why.h"
 #include "sim/util/terminal.h"
 
 #define PROGRESS_NS (100 * SIM_MS)

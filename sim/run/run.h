@@ -10,7 +10,7 @@
 
 #include "sim/metrics/coverage.h"
 #include "sim/checks/criteria.h"
-#include "sim/metrics/reached.h"
+#include "sim/metrics/rare_facts.h"
 #include "sim/engine/engine.h"
 #include "sim/scenario/scenario_name.h"
 #include "sim/trace/digest.h"

@@ -6,7 +6,7 @@
  *
  * If the nodes run inline, the common part runs once, and its process forks for
  * each future. If nodes are processes, each run begins at the start. Both ways
- * give the same digest; failure_odds.c compares them. */
+ * give the same digest; why.c compares them. */
 #ifndef SEEDBED_FORKED_RUNS_H
 #define SEEDBED_FORKED_RUNS_H
 

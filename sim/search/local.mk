@@ -2,10 +2,10 @@
 libsim_a_SOURCES += %D%/bugs_measure.c %D%/bugs_measure.h
 libsim_a_SOURCES += %D%/bugs_report.c %D%/bugs_report.h
 libsim_a_SOURCES += %D%/clock_lines.c %D%/clock_lines.h
-libsim_a_SOURCES += %D%/failure_odds.c %D%/failure_odds.h
-libsim_a_SOURCES += %D%/failure_odds_faults.c
-libsim_a_SOURCES += %D%/failure_odds_folder.c
-libsim_a_SOURCES += %D%/failure_odds_private.h
+libsim_a_SOURCES += %D%/why.c %D%/why.h
+libsim_a_SOURCES += %D%/why_faults.c
+libsim_a_SOURCES += %D%/why_folder.c
+libsim_a_SOURCES += %D%/why_private.h
 libsim_a_SOURCES += %D%/forked_runs.c %D%/forked_runs.h
 libsim_a_SOURCES += %D%/shrink.c %D%/shrink.h
 libsim_a_SOURCES += %D%/shrink_expect.c %D%/shrink_expect.h

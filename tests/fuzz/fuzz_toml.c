@@ -2,7 +2,7 @@
 /* Any text as the settings of mycelium-broker. An error is one line.
  * Accepted TOML keeps its meaning when it is written again. */
 #include "nodes/broker/mycelium/mycelium_config.h"
-#include "nodes/broker/mycelium/outline.h"
+#include "nodes/broker/mycelium/settings_file.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 

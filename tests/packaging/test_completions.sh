@@ -82,9 +82,9 @@ for metric in outage $(sed 's/.*, expected //; s/,//g' stderr) $(
 done
 
 has seedbed-kv '' nodes/services/kv/tool/kv_main.c
-has seedbed-cluster '' nodes/membership/tool/steward_main.c
-has seedbed-pub '' nodes/broker/tools/pub_main.c nodes/broker/tools/postal.c
-has seedbed-sub '' nodes/broker/tools/sub_main.c nodes/broker/tools/postal.c
+has seedbed-cluster '' nodes/membership/tool/cluster_main.c
+has seedbed-pub '' nodes/broker/tools/pub_main.c nodes/broker/tools/tool_options.c
+has seedbed-sub '' nodes/broker/tools/sub_main.c nodes/broker/tools/tool_options.c
 
 library=/usr/share/bash-completion/bash_completion
 command -v zsh >/dev/null && command -v fish >/dev/null && [ -e $library ] ||

@@ -9,10 +9,10 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "nodes/scheduler/executor/inbox.h"
+#include "nodes/scheduler/executor/result_file.h"
 #include "nodes/frame.h"
 #include "nodes/service/service.h"
-#include "nodes/membership/steps/recipe.h"
+#include "nodes/membership/steps/steps_parser.h"
 #include "sim/engine/engine.h"
 
 typedef struct Seen {

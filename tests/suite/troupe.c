@@ -12,7 +12,7 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "nodes/scheduler/executor/inbox.h"
+#include "nodes/scheduler/executor/result_file.h"
 #include "nodes/probes.h"
 
 /* A scenario may replace these. On a busy machine, healthy nodes would be

@@ -4,7 +4,7 @@
 #ifndef SEEDBED_TROUPE_H
 #define SEEDBED_TROUPE_H
 
-#include "sim/protocols/membership/steps/jury.h"
+#include "sim/protocols/membership/steps/steps_checks.h"
 #include "sim/scenario/scenario.h"
 
 typedef struct Troupe Troupe;

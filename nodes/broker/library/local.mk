@@ -3,15 +3,15 @@
 # API stays global. Both libraries are made of that object.
 noinst_LIBRARIES += libclient.a
 libclient_a_SOURCES = $(PUBSUB_FILES) $(TLV_FILES) nodes/bytes.c nodes/frame.c \
-	nodes/packed.c nodes/broker/topics/flat.c nodes/broker/topics/topic_name.c \
+	nodes/packed.c nodes/broker/topics/flat_protobuf.c nodes/broker/topics/topic_name.c \
 	nodes/broker/broker_packet.c
-libclient_a_SOURCES += %D%/dial.c %D%/dial.h %D%/dial_tls.c
-libclient_a_SOURCES += %D%/pump.c %D%/pump.h
+libclient_a_SOURCES += %D%/client_socket.c %D%/client_socket.h %D%/client_tls.c
+libclient_a_SOURCES += %D%/client_io.c %D%/client_io.h
 libclient_a_SOURCES += %D%/seedbed_client.c %D%/seedbed_consumer.c
 libclient_a_SOURCES += %D%/seedbed_private.h %D%/seedbed_producer.c
 libclient_a_SOURCES += %D%/seedbed_setup.c
 libclient_a_SOURCES += nodes/broker/topics/cursor.c
-libclient_a_SOURCES += %D%/standby.c %D%/standby.h
+libclient_a_SOURCES += %D%/client_thread.c %D%/client_thread.h
 libclient_a_CFLAGS = $(AM_CFLAGS) $(OPENSSL_CFLAGS)
 $(libclient_a_OBJECTS): LTO =
 %D%/%.o: BANNED =

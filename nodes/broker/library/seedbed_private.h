@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-#include "nodes/broker/library/standby.h"
+#include "nodes/broker/library/client_thread.h"
 
 struct SeedbedClient {
     Pump pump;

@@ -2,8 +2,8 @@
 noinst_LIBRARIES += libmycelium.a
 libmycelium_a_SOURCES = %D%/mycelium_config.c %D%/mycelium_config.h
 libmycelium_a_SOURCES += %D%/mycelium_settings.c %D%/mycelium_settings.h
-libmycelium_a_SOURCES += %D%/outline.c %D%/outline.h
-libmycelium_a_SOURCES += %D%/outline_toml.c %D%/outline_yaml.c
+libmycelium_a_SOURCES += %D%/settings_file.c %D%/settings_file.h
+libmycelium_a_SOURCES += %D%/settings_file_toml.c %D%/settings_file_yaml.c
 
 bin_PROGRAMS += mycelium-broker
 mycelium_broker_SOURCES = %D%/mycelium_main.c

@@ -3,7 +3,7 @@
 #ifndef SEEDBED_MYCELIUM_SETTINGS_H
 #define SEEDBED_MYCELIUM_SETTINGS_H
 
-#include "nodes/broker/mycelium/outline.h"
+#include "nodes/broker/mycelium/settings_file.h"
 
 /* Returns an outline in which each entry has a value, and the keys of topics
  * are "topics.NAME.KEY". The caller owns it. The end of @path selects the

@@ -2,8 +2,8 @@
 /* seedbed-pub: publishes messages, and waits for their outcomes. */
 #include <errno.h>
 
-#include "nodes/broker/tools/postal.h"
-#include "nodes/broker/tools/stencil.h"
+#include "nodes/broker/tools/tool_options.h"
+#include "nodes/broker/tools/pub_template.h"
 #include "nodes/live/live_standard.h"
 
 static const char usage[] =

@@ -4,8 +4,8 @@
 #include <signal.h>
 #include <stdio_ext.h>
 
-#include "nodes/broker/tools/postal.h"
-#include "nodes/broker/tools/toucher.h"
+#include "nodes/broker/tools/tool_options.h"
+#include "nodes/broker/tools/sub_touch_thread.h"
 
 #define HELD_MAX 256u
 #define LOOK_MS  50 /* between looks at signals and the connection */

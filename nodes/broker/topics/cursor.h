@@ -4,7 +4,7 @@
 #ifndef SEEDBED_CURSOR_H
 #define SEEDBED_CURSOR_H
 
-#include "nodes/broker/topics/ladder.h"
+#include "nodes/broker/topics/range_tree.h"
 #include "nodes/broker/topics/topic_record.h"
 
 /* CursorRange.failures of messages that have to become dead letters. */

@@ -15,7 +15,7 @@
 #define SEEDBED_JOURNAL_H
 
 #include "nodes/broker/topics/journal_entry.h"
-#include "nodes/broker/topics/turn.h"
+#include "nodes/broker/topics/step_context.h"
 
 #define JOURNAL_PREFIX         "broker-"
 #define JOURNAL_SCRATCH_PREFIX "spill-"

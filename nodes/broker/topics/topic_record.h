@@ -5,7 +5,7 @@
 #ifndef SEEDBED_TOPIC_RECORD_H
 #define SEEDBED_TOPIC_RECORD_H
 
-#include "nodes/broker/topics/flat.h"
+#include "nodes/broker/topics/flat_protobuf.h"
 
 /* All have `topic` and `epoch`. A range is `count` offsets from `offset` on.
  * Times are on the wall clock. */

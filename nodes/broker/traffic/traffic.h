@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The part that simulated producers and consumers share: it runs a client of
- * nodes/broker/pubsub on streams and a timer, and lets the application crash or leave.
+ * nodes/broker/pubsub on streams and a timer, and lets the application crash or
+ * leave.
  *
  * They state these facts. The payload of the first four is the topic. A `hash`
  * is hash_bytes() of the message with the seed 0.

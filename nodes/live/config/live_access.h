@@ -9,7 +9,7 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#include "nodes/live/config/live_certificates.h"
+#include "nodes/live/config/live_tls_context.h"
 
 #define LIVE_ACCESS_KEYS                                                       \
     "socket_mode, socket_group, allow_users, allow_groups, "                   \

@@ -94,7 +94,7 @@ typedef struct LiveConfig {
     bool log_probes;
     bool log_json;
     LiveTask task;
-    char label[LIVE_LABEL_SIZE]; /* see live_program.h */
+    char label[LIVE_LABEL_SIZE]; /* see live_program_label.h */
     GHashTable *lines; /* key -> number of its (last) line, for look-up only */
 } LiveConfig;
 

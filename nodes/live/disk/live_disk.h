@@ -63,7 +63,7 @@ void live_disk_await(const char *directory);
  * second one only syncs). One of them calls @notify(@user) whenever
  * live_disk_take() has something new. Blocks on the disk. Returns NULL and sets
  * @error on a failure, also if another process uses the directory or files were
- * lost while the node was stopped (live_disk_claims.c). The caller owns the
+ * lost while the node was stopped (live_disk_lost_files.c). The caller owns the
  * disk. @traits may be NULL. */
 LiveDisk *live_disk_open(const char *directory, unsigned thread_count,
                          const NodeTraits *traits, void (*notify)(void *user),

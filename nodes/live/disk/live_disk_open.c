@@ -16,8 +16,8 @@
 #include <unistd.h>
 
 #include "nodes/live/disk/live_disk_private.h"
-#include "nodes/live/util/live_lines.h"
-#include "nodes/live/disk/live_reserve.h"
+#include "nodes/live/util/live_text_file.h"
+#include "nodes/live/disk/live_disk_reserve.h"
 
 static bool open_directory(LiveDisk *disk, const char *path, GError **error);
 static bool settle_files(LiveDisk *disk, GError **error);

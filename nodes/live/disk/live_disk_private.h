@@ -33,7 +33,7 @@ typedef struct LiveFile {
     int sync_error;      /* first failed fdatasync, sticky */
 } LiveFile;
 
-/* A line of the file DURABLE (live_disk_claims.c). */
+/* A line of the file DURABLE (live_disk_lost_files.c). */
 typedef struct LiveClaim {
     char name[FILE_NAME_MAX + 1]; /* empty: the line is free */
     uint64_t size;

@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "nodes/live/util/live_lines.h"
+#include "nodes/live/util/live_text_file.h"
 
 /* Returns the number behind @key in @text, or 0 if there is none. */
 static uint64_t

@@ -11,7 +11,7 @@
  *                  cluster before its log did, so it must never change
  *   cluster 4711   the identity of the cluster, once the program has stated it
  *   joins 4711     before that: the cluster that has begun to add this node
- *   recoveries 1   see live_origin.h
+ *   recoveries 1   see live_recovery_origin.h
  *   word 815
  *   recovering 1   the last recovery is not finished
  *   excluded 2     the cluster has had this many recoveries, the last one
@@ -30,7 +30,7 @@
 #include <glib.h>
 
 #include "nodes/live/config/live_config.h"
-#include "nodes/live/identity/live_origin.h"
+#include "nodes/live/identity/live_recovery_origin.h"
 
 typedef struct LiveMembership {
     NodeId self;

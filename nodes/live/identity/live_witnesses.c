@@ -2,7 +2,7 @@
 /* Writes and checks the file WITNESSES. */
 #include "nodes/live/identity/live_witnesses.h"
 
-#include "nodes/live/util/live_lines.h"
+#include "nodes/live/util/live_text_file.h"
 #include "nodes/probes.h"
 
 static char *

@@ -13,9 +13,9 @@
 
 #include "nodes/live/config/live_config.h"
 #include "nodes/live/network/live_frame.h"
-#include "nodes/live/identity/live_origin.h"
-#include "nodes/live/network/live_queue.h"
-#include "nodes/live/network/live_tls.h"
+#include "nodes/live/identity/live_recovery_origin.h"
+#include "nodes/live/network/live_send_queue.h"
+#include "nodes/live/network/live_tls_stream.h"
 
 typedef struct LiveConnection LiveConnection;
 

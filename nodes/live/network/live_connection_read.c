@@ -4,7 +4,7 @@
 #include <sys/ioctl.h>
 
 #include "nodes/live/network/live_connection_private.h"
-#include "nodes/live/network/live_memory.h"
+#include "nodes/live/network/live_receive_buffers.h"
 
 static void on_alloc(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer);
 static void on_read(uv_stream_t *stream, ssize_t count, const uv_buf_t *buffer);

@@ -2,7 +2,7 @@
 /* Looks for an existing cluster before the program may found one. If all
  * founders have lost their folders, only later members know of it. */
 #include "nodes/live/util/live_log.h"
-#include "nodes/live/identity/live_mark.h"
+#include "nodes/live/identity/live_found_mark.h"
 #include "nodes/live/network/live_network_private.h"
 
 /* The program itself waits for the founders. */

@@ -26,8 +26,9 @@
 #define LIVE_FRAME_HEADER 8u
 #define LIVE_FRAME_MAX    (LIVE_FRAME_HEADER + DATAGRAM_MAX)
 
-/* Frames of these channels are for the host, not the node (live_folders.h). */
-#define LIVE_CHANNEL_ADDRESSES 27u /* see live_peers.h */
+/* Frames of these channels are for the host, not the node
+ * (live_lost_data.h). */
+#define LIVE_CHANNEL_ADDRESSES 27u /* see live_peer_addresses.h */
 #define LIVE_CHANNEL_PEERS     28u
 #define LIVE_CHANNEL_CLUSTER   29u
 #define LIVE_CHANNEL_STARTS    30u

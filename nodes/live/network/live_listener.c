@@ -7,7 +7,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "nodes/live/network/live_activation.h"
+#include "nodes/live/network/live_socket_activation.h"
 #include "nodes/live/util/live_log.h"
 #include "nodes/live/network/live_network_private.h"
 

@@ -34,8 +34,8 @@
 
 #include "nodes/effects.h"
 #include "nodes/live/config/live_config.h"
-#include "nodes/live/identity/live_folders.h"
-#include "nodes/live/identity/live_peers.h"
+#include "nodes/live/identity/live_lost_data.h"
+#include "nodes/live/identity/live_peer_addresses.h"
 
 typedef struct LiveNetwork LiveNetwork;
 

@@ -89,7 +89,7 @@ void live_streams_reset(LiveConnection *conn);
 
 /* Sends the notes with which a connection for datagrams begins. */
 void live_notes_send(const LivePeer *peer);
-/* Sends the note of live_peers.h, if @peer is connected. */
+/* Sends the note of live_peer_addresses.h, if @peer is connected. */
 void live_notes_send_addresses(const LivePeer *peer);
 /* Returns false if @frame is for the node. Otherwise it was a note, or its
  * sender is refused; @conn may be closed then. */

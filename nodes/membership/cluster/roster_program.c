@@ -7,7 +7,7 @@
 #include "nodes/membership/cluster/roster_agent.h"
 #include "nodes/membership/cluster/roster_service.h"
 #include "nodes/scheduler/executor/executor.h"
-#include "nodes/scheduler/executor/inbox.h"
+#include "nodes/scheduler/executor/result_file.h"
 #include "nodes/services/kv/raft_kv.h"
 #include "nodes/service/service_protocol.h"
 

@@ -6,8 +6,8 @@
 #define SEEDBED_STEPS_PRIVATE_H
 
 #include "nodes/service/service_lead.h"
-#include "nodes/membership/steps/caller.h"
-#include "nodes/membership/steps/recipe.h"
+#include "nodes/membership/steps/steps_request.h"
+#include "nodes/membership/steps/steps_parser.h"
 #include "nodes/membership/steps/steps.h"
 
 #define STEPS_SUBSCRIBERS_MAX 16u
@@ -89,7 +89,7 @@ void steps_claim(Steps *steps, StepsClaim claim, NodeId node, uint64_t index,
 /* Returns when the step must be done, or SIM_NEVER. */
 SimTime steps_deadline(const Steps *steps);
 
-/* steps_act.c */
+/* steps_commands.c */
 bool steps_command(Steps *steps);
 bool steps_fault(Steps *steps);
 bool steps_agree(Steps *steps);
@@ -112,7 +112,7 @@ GPtrArray *steps_task_fields(const TaskEvent *event);
 /* Returns the first of @fields for which @step has another value, or NULL. */
 const char *steps_difference(const RecipeStep *step, const GPtrArray *fields);
 
-/* steps_why.c. Returns an ending for a message about @event of the task
+/* steps_skip_cause.c. Returns an ending for a message about @event of the task
  * @subject, such as ", because link ended as failed (node 1 restarted)". It is
  * empty if the event has no cause. The caller owns it. */
 char *steps_why(const Steps *steps, unsigned subject, const TaskEvent *event);

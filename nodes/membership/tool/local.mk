@@ -2,15 +2,15 @@
 bin_PROGRAMS += seedbed-cluster
 seedbed_cluster_SOURCES = nodes/services/kv/tool/kv_client.c
 seedbed_cluster_SOURCES += nodes/services/kv/tool/kv_route.c
-seedbed_cluster_SOURCES += %D%/dossier.c %D%/dossier.h
-seedbed_cluster_SOURCES += %D%/legible.c %D%/legible.h
-seedbed_cluster_SOURCES += %D%/steward.c %D%/steward.h
-seedbed_cluster_SOURCES += %D%/steward_logs.c
-seedbed_cluster_SOURCES += %D%/steward_main.c
-seedbed_cluster_SOURCES += %D%/steward_members.c
-seedbed_cluster_SOURCES += %D%/steward_submit.c
-seedbed_cluster_SOURCES += %D%/steward_tasks.c
-seedbed_cluster_SOURCES += %D%/steward_watch.c
+seedbed_cluster_SOURCES += %D%/task_text.c %D%/task_text.h
+seedbed_cluster_SOURCES += %D%/safe_text.c %D%/safe_text.h
+seedbed_cluster_SOURCES += %D%/cluster_tool.c %D%/cluster_tool.h
+seedbed_cluster_SOURCES += %D%/cluster_logs.c
+seedbed_cluster_SOURCES += %D%/cluster_main.c
+seedbed_cluster_SOURCES += %D%/cluster_members.c
+seedbed_cluster_SOURCES += %D%/cluster_submit.c
+seedbed_cluster_SOURCES += %D%/cluster_tasks.c
+seedbed_cluster_SOURCES += %D%/cluster_watch.c
 seedbed_cluster_LDADD = $(LIBS_LIVE)
 dist_man_MANS += %D%/seedbed-cluster.1
 

@@ -3,9 +3,9 @@
  * with the board and the time. It has one timer. */
 #include "nodes/scheduler/executor/executor.h"
 
-#include "nodes/scheduler/executor/execution.h"
-#include "nodes/scheduler/executor/inbox.h"
-#include "nodes/scheduler/executor/outbox.h"
+#include "nodes/scheduler/executor/executor_attempt.h"
+#include "nodes/scheduler/executor/result_file.h"
+#include "nodes/scheduler/executor/unsent_results.h"
 #include "nodes/service/service_protocol.h"
 
 /* How long a node that stops tries to report, after its last process. */

@@ -5,7 +5,7 @@
 #include "nodes/client.h"
 #include "nodes/scheduler/scheduler.h"
 #include "nodes/scheduler/task_load.h"
-#include "sim/protocols/scheduler/ledger.h"
+#include "sim/protocols/scheduler/task_checks.h"
 #include "sim/scenario/scenario_manual.h"
 
 static const CompanionClient clients[] = {{.name = "cluster-tasks",

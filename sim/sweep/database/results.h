@@ -74,7 +74,7 @@ typedef struct ResultsRow {
 
 typedef struct Results Results;
 
-/* The two lists of reached.h, and the sum of all rows for one of their
+/* The two lists of rare_facts.h, and the sum of all rows for one of their
  * entries. */
 typedef enum ResultsReachedKind {
     RESULTS_SOMETIMES,

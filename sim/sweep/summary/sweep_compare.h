@@ -31,8 +31,8 @@ GArray *sweep_compare_variants(Results *results, GError **error);
  * run. */
 typedef struct SweepCompareMetric {
     char name[40];
-    /* The means leave out pairs with a wait that has not ended (sweep_wait.h).
-     * They are NAN if no value remains. */
+    /* The means leave out pairs with a wait that has not ended
+     * (sweep_lower_bounds.h). They are NAN if no value remains. */
     double mean_a, mean_b;
     uint64_t never_a, never_b; /* runs that count as "never" */
     uint64_t differing;        /* pairs with different values */

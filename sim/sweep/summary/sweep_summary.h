@@ -29,7 +29,7 @@ typedef struct SweepSince {
     GArray *groups; /* of ResultsGroup */
 } SweepSince;
 
-/* An entry of the lists in reached.h. */
+/* An entry of the lists in rare_facts.h. */
 typedef struct SweepReached {
     const char *name;
     ResultsReached sum;

@@ -8,7 +8,7 @@
 #include "sim/checks/criterion.h"
 #include "sim/companion/companion.h"
 #include "sim/sweep/database/results_private.h"
-#include "sim/sweep/summary/sweep_wait.h"
+#include "sim/sweep/summary/sweep_lower_bounds.h"
 
 #define FAILED "failed"
 

@@ -4,7 +4,7 @@
 #include <check.h>
 #include <stdlib.h>
 
-#include "nodes/broker/topics/ladder.h"
+#include "nodes/broker/topics/range_tree.h"
 #include "tests/helpers/broker_rig.h"
 
 #define PUB   "1 publish topic=t body="

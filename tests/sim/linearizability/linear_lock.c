@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The example of sim/linearizability/README.md: a model for `seedbed check`. A lock is
- * free or held; "lock" needs a free one, and "unlock" a held one. */
+/* The example of sim/linearizability/README.md: a model for `seedbed check`. A
+ * lock is free or held; "lock" needs a free one, and "unlock" a held one. */
 #include <stdio.h>
 #include <string.h>
 

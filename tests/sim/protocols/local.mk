@@ -1,17 +1,17 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_kv_workload
 UNIT_TESTS += %D%/test_other_client
-SHELL_TESTS += %D%/test_census.sh
+SHELL_TESTS += %D%/test_task_metrics.sh
 SHELL_TESTS += %D%/test_counter.sh
 SHELL_TESTS += %D%/test_echo_client.sh
-SHELL_TESTS += %D%/test_broker_words.sh %D%/test_meter.sh
+SHELL_TESTS += %D%/test_broker_words.sh %D%/test_message_metrics.sh
 
 TEST_MODULES += %D%/bad_client.so
 EXTRA_DIST += %D%/bad_client.c
 %D%/bad_client.so: %D%/bad_client.c nodes/examples/echo/echo_client.c
 
 SHELL_TESTS += %D%/test_swim.sh
-SHELL_TESTS += %D%/test_tracker.sh
+SHELL_TESTS += %D%/test_message_checks.sh
 SHELL_TESTS += %D%/test_views.sh
 TEST_MODULES += %D%/scripted_views.so
 EXTRA_DIST += %D%/scripted_views.c

@@ -8,7 +8,7 @@
 #include "nodes/membership/cluster/roster_settings.h"
 #include "sim/scenario/scenario_manual.h"
 #include "sim/companion/reply_words.h"
-#include "sim/protocols/membership/cluster/audit.h"
+#include "sim/protocols/membership/cluster/member_checks.h"
 
 static bool
 event_words(GString *says, Slice bytes)

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* What the checks know about each member of nodes/membership/swim, and about the step that
- * they judge. A member is watched from its first PROBE_SWIM_HEALTH on, which
- * only that code states. All times are on its own clock. */
+/* What the checks know about each member of nodes/membership/swim, and about
+ * the step that they judge. A member is watched from its first
+ * PROBE_SWIM_HEALTH on, which only that code states. All times are on its own
+ * clock. */
 #ifndef SEEDBED_SWIM_WATCH_H
 #define SEEDBED_SWIM_WATCH_H
 

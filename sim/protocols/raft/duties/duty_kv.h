@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The key-value store as proto/kv.proto describes it. It is slow and shares no
- * code with nodes/services/kv, so a mistake in there shows as a difference. It has no
- * snapshots. */
+ * code with nodes/services/kv, so a mistake in there shows as a difference. It
+ * has no snapshots. */
 #ifndef SEEDBED_DUTY_KV_H
 #define SEEDBED_DUTY_KV_H
 

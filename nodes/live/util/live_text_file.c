@@ -1,0 +1,152 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Text files with a checksum at the end of each line: ` =` and 16 hexadecimal
+ * digits. */
+#include "nodes/live/util/live_text_file.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "nodes/hash.h"
+#include "nodes/live/util/live_log.h"
+
+#define CHECKSUM_SIZE 18u
+
+static void
+print_checksum(const char *line, size_t size, unsigned following,
+               char out[CHECKSUM_SIZE + 1])
+{
+    g_snprintf(out, CHECKSUM_SIZE + 1, " =%016llx",
+               (unsigned long long)hash_bytes(line, size, following));
+}
+
+/* Cuts the checksums off all lines. Returns false if one is wrong. Earlier
+ * versions wrote none, but a line that lost its own was cut. */
+static bool
+check_lines(char **lines, bool editable)
+{
+    unsigned following = 0, bare = 0;
+
+    for (unsigned i = g_strv_length(lines); i-- > 0;) {
+        char *checksum = g_strrstr(g_strchomp(lines[i]), " =");
+        char right[CHECKSUM_SIZE + 1];
+
+        if (lines[i][0] == '\0') {
+            continue;
+        }
+        if (checksum == NULL) {
+            bare++;
+        } else {
+            print_checksum(lines[i], (size_t)(checksum - lines[i]),
+                           editable ? 0 : following, right);
+            if (strcmp(checksum, right) != 0) {
+                return false;
+            }
+            *checksum = '\0';
+        }
+        following++;
+    }
+    return editable || bare == 0 || bare == following;
+}
+
+char *
+live_lines_unseal(const char *text, gsize size, bool editable)
+{
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+
+    return strlen(text) == size && (size > 0 || editable) &&
+                   check_lines(lines, editable)
+               ? g_strjoinv("\n", lines)
+               : NULL;
+}
+
+char *
+live_lines_load(const char *path, bool editable, GError **error)
+{
+    g_autofree char *text = NULL;
+    GError *cause = NULL;
+    char *lines;
+    gsize size;
+
+    if (!g_file_get_contents(path, &text, &size, &cause)) {
+        if (g_error_matches(cause, G_FILE_ERROR, G_FILE_ERROR_NOENT)) {
+            g_error_free(cause);
+            return g_strdup("");
+        }
+        g_propagate_error(error, cause);
+        return NULL;
+    }
+    if (size == 0 && editable) {
+        live_log_warning(
+            "%s is empty; this node learns its content from its peers", path);
+    }
+    /* A line that was cut before its checksum also lacks its newline. */
+    lines = size == 0 || text[size - 1] == '\n'
+                ? live_lines_unseal(text, size, editable)
+                : NULL;
+    if (lines == NULL) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "%s was damaged or cut; see LOST DATA in seedbed-node(1)",
+                    path);
+    }
+    return lines;
+}
+
+GString *
+live_lines_seal(const char *text, bool editable)
+{
+    GString *out = g_string_new(NULL);
+    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    unsigned count = MAX(g_strv_length(lines), 1) - 1; /* the last is empty */
+
+    for (unsigned i = 0; i < count; i++) {
+        char checksum[CHECKSUM_SIZE + 1];
+
+        print_checksum(lines[i], strlen(lines[i]), editable ? 0 : count - 1 - i,
+                       checksum);
+        g_string_append_printf(out, "%s%s\n", lines[i], checksum);
+    }
+    return out;
+}
+
+bool
+live_lines_store(const char *path, bool editable, const GString *text,
+                 GError **error)
+{
+    g_autoptr(GString) out = live_lines_seal(text->str, editable);
+    g_autofree char *before = NULL;
+
+    if (g_file_get_contents(path, &before, NULL, NULL)
+            ? strcmp(before, out->str) == 0
+            : out->len == 0) {
+        return true;
+    }
+    return g_file_set_contents_full(path, out->str, (gssize)out->len,
+                                    G_FILE_SET_CONTENTS_CONSISTENT |
+                                        G_FILE_SET_CONTENTS_DURABLE,
+                                    0600, error);
+}
+
+bool
+live_lines_remove(const char *path, GError **error)
+{
+    g_autofree char *directory = g_path_get_dirname(path);
+    int fd = -1;
+    bool good;
+
+    if (unlink(path) == 0) {
+        fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+        good = fd >= 0 && fsync(fd) == 0;
+    } else {
+        good = errno == ENOENT;
+    }
+    if (!good) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
+                    "cannot remove %s: %s", path, g_strerror(errno));
+    }
+    if (fd >= 0) {
+        close(fd);
+    }
+    return good;
+}

@@ -1,0 +1,138 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Each repetition has a new stream. Without a stream, the timer ends a pause;
+ * with one, it ends the wait for the node. */
+#include "nodes/membership/steps/steps_request.h"
+
+#include <string.h>
+
+#include "nodes/scheduler/task_wire.h"
+
+#define PAUSE (20 * SIM_MS)
+
+static void
+hang_up(Caller *caller, Effects *fx)
+{
+    if (caller->link != 0) {
+        effects_close(fx, caller->link);
+    }
+    caller->link = 0;
+}
+
+static void
+send_request(const Caller *caller, Effects *fx)
+{
+    size_t size = caller->request->size;
+    uint8_t *bytes = effects_alloc(fx, FRAME_HEADER + size);
+    Slice part = slice_of(bytes, FRAME_HEADER + size);
+
+    frame_header(bytes, size);
+    memcpy(bytes + FRAME_HEADER, caller->request->data, size);
+    effects_send(fx, caller->link, caller->channel, &part, 1);
+}
+
+static void
+try_node(Caller *caller, SimTime now, Effects *fx)
+{
+    for (unsigned i = 0;
+         i < caller->node_count && node_set_has(&caller->away, caller->node);
+         i++) {
+        caller->node = caller->node % caller->node_count + 1;
+    }
+    if (link_peer(caller->link) == caller->node &&
+        link_channel(caller->link) == caller->channel) {
+        send_request(caller, fx);
+    } else {
+        hang_up(caller, fx);
+        caller->link =
+            link_stream(caller->node, caller->channel, ++caller->link_count);
+        frame_clear(&caller->frame);
+        frame_init(&caller->frame, TASK_REPLY_MAX);
+        effects_open(fx, caller->link);
+    }
+    effects_timer(fx, CALLER_TIMER, now + caller->patience);
+}
+
+static void
+move_on(Caller *caller, NodeId hint, SimTime now, Effects *fx)
+{
+    hang_up(caller, fx);
+    if (hint < 1 || hint > caller->node_count ||
+        node_set_has(&caller->away, hint)) {
+        hint = caller->node % caller->node_count + 1;
+    }
+    if (!caller->aimed) {
+        caller->node = hint;
+    }
+    effects_timer(fx, CALLER_TIMER, now + PAUSE);
+}
+
+void
+caller_ask(Caller *caller, Channel channel, const void *message, NodeId aim,
+           SimTime now, Effects *fx)
+{
+    g_assert(caller->request == NULL);
+    caller->request = service_message_pack(message);
+    caller->channel = channel;
+    caller->aimed = aim != 0;
+    caller->node = aim != 0 ? aim : caller->node;
+    caller->patience = caller->timeout / 4 + 1;
+    try_node(caller, now, fx);
+}
+
+static bool
+on_bytes(Caller *caller, const Input *input, ServiceReply *reply, Effects *fx)
+{
+    Slice message;
+
+    frame_feed(&caller->frame, input->message.bytes);
+    if (frame_next(&caller->frame, &message) != FRAME_READY) {
+        return false;
+    }
+    if (!service_wire_decode(message, reply) || reply->id != caller->id ||
+        reply->status == SERVICE_BUSY || reply->status == SERVICE_UNKNOWN ||
+        (reply->status == SERVICE_NOT_LEADER && !caller->aimed)) {
+        move_on(caller, reply->leader, input->now, fx);
+        return false;
+    }
+    reply->value = slice_keep(reply->value);
+    g_clear_pointer(&caller->request, bytes_unref);
+    effects_timer(fx, CALLER_TIMER, SIM_NEVER);
+    if (frame_next(&caller->frame, &message) != FRAME_MORE) {
+        hang_up(caller, fx);
+    }
+    return true;
+}
+
+bool
+caller_step(Caller *caller, const Input *input, ServiceReply *reply,
+            Effects *fx)
+{
+    if (input->kind == INPUT_LINK && input->link.link == caller->link) {
+        if (input->link.state == LINK_UP) {
+            send_request(caller, fx);
+        } else {
+            move_on(caller, 0, input->now, fx);
+        }
+    }
+    if (caller->request == NULL) {
+        return false;
+    }
+    if (input->kind == INPUT_TIMER && input->timer.id == CALLER_TIMER) {
+        if (caller->link == 0) {
+            try_node(caller, input->now, fx);
+        } else {
+            caller->patience = MIN(2 * caller->patience, caller->timeout);
+            move_on(caller, 0, input->now, fx);
+        }
+    }
+    return input->kind == INPUT_MESSAGE &&
+           input->message.link == caller->link &&
+           on_bytes(caller, input, reply, fx);
+}
+
+void
+caller_clear(Caller *caller)
+{
+    bytes_unref(caller->request);
+    frame_clear(&caller->frame);
+}

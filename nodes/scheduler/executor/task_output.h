@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Cuts the output of a process into lines, and keeps them until the board has
+ * them. */
+#ifndef SEEDBED_TASK_OUTPUT_H
+#define SEEDBED_TASK_OUTPUT_H
+
+#include "nodes/scheduler/task_wire.h"
+
+typedef struct Transcript {
+    GPtrArray *lines;  /* TaskLine, the oldest first */
+    uint64_t count;    /* of all lines so far */
+    size_t size;       /* of `lines`, as the setting output_max counts it */
+    size_t limit;      /* for `size`; older lines are dropped */
+    GString *begun[2]; /* the unfinished line of standard output and error */
+} Transcript;
+
+void transcript_init(Transcript *transcript, size_t limit);
+void transcript_clear(Transcript *transcript);
+
+/* Adds @bytes that came at the wall time @time. */
+void transcript_add(Transcript *transcript, bool error, Slice bytes,
+                    SimTime time);
+/* Adds a copy of a whole @line. */
+void transcript_keep(Transcript *transcript, TaskLine line);
+/* Finishes lines that have no newline. */
+void transcript_end(Transcript *transcript, SimTime time);
+/* Drops the lines up to @number. Returns true if there were any. */
+bool transcript_drop(Transcript *transcript, uint64_t number);
+
+#endif

@@ -1,0 +1,30 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counts how often a run reached each *sometimes* fact of nodes/sometimes.def,
+ * and how often each site of nodes/buggify.def fired. A sweep adds the counts
+ * up; what remains 0 was never tested. */
+#ifndef SEEDBED_RARE_FACTS_H
+#define SEEDBED_RARE_FACTS_H
+
+#include "nodes/buggify_sites.h"
+#include "nodes/sometimes.h"
+#include "sim/engine/record.h"
+
+/* Plain data. All zero at the beginning of a run. */
+typedef struct Reached {
+    uint64_t sometimes[SOMETIMES_COUNT];
+    uint64_t buggify[BUGGIFY_COUNT];
+} Reached;
+
+/* Counts the facts in @record. Nodes state those of their protocols as probes.
+ * Those of the host are derived from the world's facts. */
+void reached_observe(Reached *reached, const Record *record);
+
+/* A row of one of the two lists. Static. */
+typedef struct ReachedRow {
+    const char *name, *manual;
+} ReachedRow;
+/* Return a row by its number, or NULL after the last. */
+const ReachedRow *reached_sometimes(unsigned number);
+const ReachedRow *reached_buggify(unsigned number);
+
+#endif

@@ -1,0 +1,406 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Judges expect.drained_within at the end of the run. */
+#include "nodes/quantity.h"
+#include "nodes/broker/topics/range_tree.h"
+#include "sim/protocols/broker/message_checks_private.h"
+
+typedef struct Drain {
+    Tracker *tracker;
+    SimTime within;
+    SimTime calm;    /* the last start or end of a fault */
+    SimTime cutoff;  /* everything that was due by then must be done */
+    SimTime start;   /* from when the time counts for the current topic */
+    SimTime longest; /* that anything took from its start */
+    TrackedPlace slowest;
+    bool any_due;
+    const char *lacks;
+    bool broken;
+} Drain;
+
+static SimTime
+due_at(const Drain *drain, const TrackedMessage *message)
+{
+    return message->published + message->delay +
+           (message->due > 0 ? drain->tracker->setback : 0);
+}
+
+/* Returns true if consumers have to get @message by now. */
+static bool
+is_owed(const Drain *drain, const TrackedMessage *message)
+{
+    return due_at(drain, message) <= drain->cutoff && !message->damaged &&
+           (message->log == NULL || !message->log->ended) &&
+           tracker_log_binds(message->pledge, message);
+}
+
+static void
+measure(Drain *drain, TrackedPlace at, SimTime done)
+{
+    SimTime start = MAX(drain->start, at.group != NULL ? at.group->founded : 0);
+
+    if (done > start + drain->longest) {
+        drain->longest = done - start;
+        drain->slowest = at;
+    }
+}
+
+static void
+report_undone(Drain *drain, TrackedPlace at, const char *text)
+{
+    if (at.group->founded > drain->cutoff) {
+        drain->lacks = "the run ends too soon after a consumer has started";
+    } else if (at.group->ended != 0) {
+        at.client = at.group->owner->client;
+        tracker_violate(drain->tracker, "drained", at,
+                        "%s; the consumer ended after the deadline", text);
+    } else {
+        tracker_violate(drain->tracker, "drained", at, "%s%s", text,
+                        at.client != 0 ? ""
+                        : at.topic->fans_out &&
+                                strcmp(at.group->name, "default") == 0
+                            ? "; the group stays when a queue becomes fanout"
+                            : "; no member was connected in time");
+    }
+}
+
+/* Without acknowledgements, a named group may lose the messages of a broken
+ * connection. The library drops a message that its application already has. */
+static bool
+is_untaken(const Tracker *tracker, const TrackedGroup *group,
+           const TrackedMark *mark, const TrackedMessage *message)
+{
+    const TrackedLink *link = group->owner ?: mark->receiver;
+
+    /* A new process has cleared the flags. */
+    if (group->ended != 0 &&
+        tracker_client(tracker, link->client)->began >= group->ended) {
+        return mark->acked && mark->receiver != NULL && mark->sent == 1;
+    }
+    return mark->acked && link != NULL &&
+           link == tracker_client(tracker, link->client)->link &&
+           !(*tracker_client_flags(tracker, link->client, message) &
+             TRACKED_TAKEN);
+}
+
+/* A message may be stored again after dedup_window, and lose its later copy. */
+static uint64_t
+offset_in(const TrackedLog *log, const TrackedMessage *message)
+{
+    for (uint64_t end = message->log == log ? message->offset + 1 : 0; end > 0;
+         end--) {
+        if (tracker_log_message(log, end - 1) == message) {
+            return end - 1;
+        }
+    }
+    return TRACKED_NOWHERE;
+}
+
+/* @member is 0 if @group has none. Then no packet shows its floor. */
+static void
+check_message(Drain *drain, NodeId member, const TrackedGroup *group,
+              const TrackedMessage *message)
+{
+    Tracker *tracker = drain->tracker;
+    TrackedPlace at = {message->topic, TRACKED_NOWHERE, message, group, member};
+    const TrackedMark *mark;
+
+    if (group == NULL) {
+        tracker_violate(tracker, "drained", at,
+                        "the consumer has heard nothing of this topic");
+        return;
+    }
+    at.offset = offset_in(group->log, message);
+    if (at.offset == TRACKED_NOWHERE) {
+        if (!group->skipped_unknown &&
+            (group->base == 0 || message->published > group->joined)) {
+            report_undone(
+                drain, at,
+                "the broker has accepted the message, but never delivered it");
+        }
+        return;
+    }
+    if (at.offset < group->base) {
+        return;
+    }
+    mark = tracker_mark(group, at.offset);
+    if ((at.offset == group->floor && member != 0) ||
+        (at.offset >= group->floor && !mark->acked && !mark->doomed &&
+         !tracker_group_came_late(tracker, group, at.offset))) {
+        g_autofree char *text = g_strdup_printf(
+            "the group is not done with the message (deliveries: %u)",
+            mark->sent);
+
+        report_undone(drain, at, text);
+    } else if (is_untaken(tracker, group, mark, message)) {
+        report_undone(
+            drain, at,
+            "the message was sent, but the application has not taken it");
+    }
+    measure(drain, at, mark->finished);
+}
+
+/* @group is NULL if @member should have one in @topic, but has none. */
+static void
+check_group(Drain *drain, NodeId member, const TrackedGroup *group,
+            const TrackedTopic *topic)
+{
+    bool all_due = true;
+
+    if (group != NULL &&
+        (group->log->cut ||
+         (group->owner != NULL &&
+          tracker_client(drain->tracker, member)->began > drain->cutoff))) {
+        return;
+    }
+    for (unsigned i = 0; i < topic->messages->len; i++) {
+        const TrackedMessage *message = topic->messages->pdata[i];
+
+        all_due &= due_at(drain, message) <= drain->cutoff;
+        if (is_owed(drain, message)) {
+            check_message(drain, member, group, message);
+        }
+    }
+    if (group != NULL && member != 0 && all_due &&
+        group->told_ever < group->missed) {
+        tracker_violate(drain->tracker, "missed-count",
+                        tracker_at_group(group, group->floor, member),
+                        "the group has missed %" PRIu64
+                        " messages, but was told of %" PRIu64,
+                        group->missed, group->told_ever);
+    }
+}
+
+static void
+check_members(Drain *drain, const TrackedTopic *topic)
+{
+    for (NodeId id = 1; id < drain->tracker->clients->len; id++) {
+        const TrackedClient *client = tracker_client(drain->tracker, id);
+
+        if (client->ready && client->first_began <= drain->cutoff &&
+            tracker_serves(client->link->tenure) &&
+            tracker_group_wants(client->link, topic)) {
+            check_group(drain, id,
+                        g_hash_table_lookup(client->link->groups, topic),
+                        topic);
+        }
+    }
+}
+
+/* Named groups keep their messages without members, and so does a queue without
+ * groups. Dead letters may stay. A private group that has ended counts if it
+ * existed at its deadline. */
+static void
+check_kept(Drain *drain, const TrackedLog *log)
+{
+    const TrackedTopic *topic = log->topic;
+    bool unread = log->groups->len == 0 && !topic->fans_out && !topic->dead;
+
+    for (unsigned i = 0; i < log->groups->len; i++) {
+        const TrackedGroup *group = log->groups->pdata[i];
+
+        if (group->owner == NULL ||
+            group->ended > MAX(drain->start, group->founded) + drain->within) {
+            check_group(drain, 0, group, topic);
+        }
+    }
+    for (unsigned i = 0; unread && i < topic->messages->len; i++) {
+        const TrackedMessage *message = topic->messages->pdata[i];
+
+        if (message->log == log && is_owed(drain, message)) {
+            tracker_violate(drain->tracker, "drained",
+                            tracker_at_message(message),
+                            "no consumer has subscribed to this queue");
+        }
+    }
+}
+
+static void
+check_topic(Drain *drain, const TrackedTopic *topic)
+{
+    const Tracker *tracker = drain->tracker;
+
+    drain->start = drain->calm;
+    /* Each message that counts may move the start. */
+    for (unsigned i = 0; i < topic->messages->len; i++) {
+        SimTime due = due_at(drain, topic->messages->pdata[i]);
+
+        if (due <= drain->cutoff) {
+            drain->start = MAX(drain->start, due);
+            drain->any_due = true;
+        }
+    }
+    for (unsigned i = 0; i < topic->messages->len; i++) {
+        const TrackedMessage *message = topic->messages->pdata[i];
+
+        if (message->published <= drain->start) {
+            measure(drain, tracker_at_message(message), message->answered);
+        }
+    }
+    check_members(drain, topic);
+    for (unsigned i = 0; i < tracker->logs->len && tracker->taken > 0; i++) {
+        const TrackedLog *log = tracker->logs->pdata[i];
+
+        if (log->topic == topic && !log->ended &&
+            (log->tenure == NULL || tracker_serves(log->tenure))) {
+            check_kept(drain, log);
+        }
+    }
+}
+
+static void
+report_unconnected(Tracker *tracker, NodeId client)
+{
+    g_autoptr(GString) halted = g_string_new(NULL);
+    unsigned nodes = checks_node_count(tracker->checks), count = 0;
+
+    for (NodeId id = 1; id <= nodes; id++) {
+        if (tracker->nodes[id].halted) {
+            g_string_append_printf(halted, "; node %u has halted", id);
+            count++;
+        }
+    }
+    if (nodes > 2 && 2 * count >= nodes) {
+        g_string_append(halted, "; no majority is left (for random faults, try "
+                                "`faults.budget: quorum`)");
+    }
+    tracker_violate(tracker, "drained", (TrackedPlace){.client = client},
+                    "the client has no connection%s", halted->str);
+}
+
+static void
+check_connection(Drain *drain, NodeId id)
+{
+    Tracker *tracker = drain->tracker;
+    const TrackedClient *client = tracker_client(tracker, id);
+
+    if (client->running && !client->ready &&
+        client->ready_changed <= drain->cutoff) {
+        report_unconnected(tracker, id);
+    }
+}
+
+static void
+check_outcomes(Drain *drain, const TrackedClient *client)
+{
+    const TrackedMessage *open = tracker_client_message(
+        drain->tracker, client->producer, client->outcomes + 1);
+
+    if (client->running && open != NULL && open->published <= drain->cutoff) {
+        tracker_violate(drain->tracker, "drained", tracker_at_message(open),
+                        "the message is neither confirmed nor refused");
+    }
+}
+
+static void
+check_deadline(Drain *drain)
+{
+    if (drain->tracker->stopped) {
+        drain->longest = SIM_NEVER;
+    } else if (drain->longest > drain->within) {
+        tracker_violate(drain->tracker, "drained", drain->slowest,
+                        "%s %.3f s after the deadline",
+                        drain->slowest.group != NULL
+                            ? "the group was done with the message"
+                            : "the message was confirmed or refused",
+                        (double)(drain->longest - drain->within) / 1e9);
+    }
+}
+
+static void
+finish(void *family, SimTime at)
+{
+    Drain *drain = family;
+    Tracker *tracker = drain->tracker;
+
+    drain->lacks = tracker->nodes == NULL ? "the nodes are no brokers"
+                   : tracker->stopped || !checks_whole(tracker->checks)
+                       ? "the broker was not judged to the end"
+                   : at - drain->calm < drain->within
+                       ? "the run ends too soon after the last fault"
+                       : NULL;
+    if (drain->lacks != NULL) {
+        return;
+    }
+    tracker->node = 0;
+    drain->cutoff = at - drain->within;
+    for (NodeId id = 1; id < tracker->clients->len; id++) {
+        check_connection(drain, id);
+    }
+    LADDER_EACH (node, tracker->topics) {
+        check_topic(drain, ladder_item(node));
+    }
+    /* A group that blocks producers is reported first. */
+    for (NodeId id = 1; id < tracker->clients->len; id++) {
+        check_outcomes(drain, tracker_client(tracker, id));
+    }
+    if (tracker->disk_refused >
+        MAX(drain->calm, tracker->sync_failed) + drain->within) {
+        tracker_violate(
+            tracker, "drained", (TrackedPlace){0},
+            "the broker refuses messages, although its disk works again");
+    }
+    check_deadline(drain);
+    drain->broken = tracker->stopped;
+    if (!checks_whole(tracker->checks)) {
+        checks_keep_whole(tracker->checks);
+    }
+    drain->lacks = drain->broken             ? NULL
+                   : tracker->confirmed == 0 ? "no message was confirmed"
+                   : tracker->taken == 0     ? "no message was consumed"
+                   : !drain->any_due         ? "no message was due early enough"
+                                             : drain->lacks;
+}
+
+static void
+fill_result(const void *family, CriterionResult *result)
+{
+    const Drain *drain = family;
+    g_autofree char *within = quantity_text_duration(drain->within);
+
+    g_snprintf(result->text, sizeof result->text, "drained_within %s", within);
+    g_strlcpy(result->check, "drained", sizeof result->check);
+    g_strlcpy(result->lacks, drain->lacks ?: "", sizeof result->lacks);
+    result->unit = CRITERION_DURATION;
+    result->bound = drain->within;
+    result->measured = drain->longest;
+    result->holds = !drain->broken;
+    result->judged = drain->lacks == NULL;
+    result->no_data = drain->lacks != NULL;
+}
+
+/* A fault without an end counts from its start: a cluster has to do without a
+ * node that never comes back. */
+static void
+on_fault(void *family, G_GNUC_UNUSED const Fact *fact)
+{
+    Drain *drain = family;
+
+    drain->calm = checks_now(drain->tracker->checks);
+}
+
+static bool
+asked(const Expect *expect)
+{
+    return expect->drained_within > 0;
+}
+
+static void *
+make(Checks *checks, void *shared)
+{
+    Drain *drain = g_new0(Drain, 1);
+
+    drain->tracker = shared;
+    drain->within = checks_expect(checks)->drained_within;
+    return drain;
+}
+
+const CheckFamily tracker_drain_family = {
+    .name = "drained",
+    .asked = asked,
+    .make = make,
+    .free = g_free,
+    .facts = CHECK_BIT(FACT_FAULT) | CHECK_BIT(FACT_HEAL),
+    .fact = on_fault,
+    .finish = finish,
+    .result = fill_result,
+};

@@ -1,0 +1,178 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The messages of each topic, and what its settings allow. */
+#include "nodes/hash.h"
+#include "nodes/broker/topics/range_tree.h"
+#include "sim/protocols/broker/message_checks_private.h"
+
+static void
+lower(uint64_t *least, uint64_t value)
+{
+    *least = MIN(*least, value);
+}
+
+static void
+widen(const Tracker *tracker, TrackedTopic *topic, const BrokerSettings *all)
+{
+    BrokerTopicSettings own = broker_settings_topic(
+        all, topic->name, broker_settings_durable(all, topic->name),
+        checks_node_count(tracker->checks) > 1);
+    uint64_t deliveries = own.max_deliveries ?: UINT64_MAX;
+
+    lower(&topic->ack_timeout, own.ack_timeout);
+    lower(&topic->dedup_window, own.dedup_window);
+    lower(&topic->deliveries_min, deliveries);
+    lower(&topic->buffer_size, own.buffer_size);
+    lower(&topic->buffer_bytes, own.buffer_bytes);
+    lower(&topic->retention_size, own.retention_size);
+    lower(&topic->retention_age, own.retention_age);
+    lower(&topic->slow_timeout, own.slow_consumer_timeout ?: UINT64_MAX);
+    topic->deliveries_max = MAX(topic->deliveries_max, deliveries);
+    topic->drops |= own.when_full.chosen == BROKER_DROP_OLDEST;
+    topic->fans_out |= own.routing.chosen == BROKER_FANOUT;
+    topic->queues |= own.routing.chosen == BROKER_QUEUE;
+}
+
+void
+tracker_topic_configure(Tracker *tracker, Slice text)
+{
+    g_autofree char *lines =
+        g_strndup(text.size > 0 ? (const char *)text.data : "", text.size);
+    TrackedNode *node = &tracker->nodes[tracker->node];
+    BrokerSettings fresh;
+    char error[1];
+
+    for (unsigned i = 0; i < tracker->settings->len; i++) {
+        const BrokerSettings *known = tracker->settings->pdata[i];
+
+        if (strcmp(known->text, lines) == 0) {
+            node->settings = known;
+            return;
+        }
+    }
+    if (!broker_settings_read(&fresh, lines, error, sizeof error)) {
+        broker_settings_clear(&fresh);
+        return;
+    }
+    g_ptr_array_add(tracker->settings, g_memdup2(&fresh, sizeof fresh));
+    node->settings = tracker->settings->pdata[tracker->settings->len - 1];
+    lower(&tracker->memory_limit, fresh.memory_limit);
+    LADDER_EACH (at, tracker->topics) {
+        widen(tracker, ladder_item(at), &fresh);
+    }
+}
+
+static guint
+hash_number(const void *item)
+{
+    const TrackedMessage *message = item;
+
+    return (guint)hash_pair(message->producer, message->sequence);
+}
+
+static gboolean
+same_number(const void *left, const void *right)
+{
+    const TrackedMessage *a = left, *b = right;
+
+    return a->producer == b->producer && a->sequence == b->sequence;
+}
+
+TrackedTopic *
+tracker_topic(Tracker *tracker, Slice name)
+{
+    char copy[TOPIC_NAME_SIZE];
+    TrackedTopic *topic =
+        g_tree_lookup(tracker->topics, topic_name_copy(name, copy));
+
+    if (topic != NULL) {
+        return topic;
+    }
+    topic = g_new0(TrackedTopic, 1);
+    g_tree_insert(tracker->topics, topic_name_copy(name, topic->name), topic);
+    topic->dead = topic_name_is_dead(copy);
+    topic->messages = g_ptr_array_new_with_free_func(g_free);
+    topic->by_number = g_hash_table_new(hash_number, same_number);
+    topic->latest = g_hash_table_new(g_int64_hash, g_int64_equal);
+    topic->ack_timeout = topic->dedup_window = topic->slow_timeout = UINT64_MAX;
+    topic->buffer_size = topic->buffer_bytes = UINT64_MAX;
+    topic->retention_size = topic->retention_age = UINT64_MAX;
+    topic->deliveries_min = UINT64_MAX;
+    for (unsigned i = 0; i < tracker->settings->len; i++) {
+        widen(tracker, topic, tracker->settings->pdata[i]);
+    }
+    return topic;
+}
+
+void
+tracker_topic_free(void *item)
+{
+    TrackedTopic *topic = item;
+
+    g_hash_table_unref(topic->by_number);
+    g_hash_table_unref(topic->latest);
+    g_ptr_array_unref(topic->messages);
+    g_free(topic);
+}
+
+TrackedMessage *
+tracker_topic_add(Tracker *tracker, TrackedMessage message)
+{
+    TrackedMessage *copy = g_memdup2(&message, sizeof message);
+    TrackedTopic *topic = message.topic;
+
+    copy->number = tracker->message_count++;
+    copy->published = tracker->now;
+    copy->previous = g_hash_table_lookup(topic->latest, &copy->producer);
+    if (copy->previous != NULL) {
+        copy->previous->next = copy;
+    }
+    g_hash_table_insert(topic->latest, &copy->producer, copy);
+    g_hash_table_add(topic->by_number, copy);
+    g_ptr_array_add(topic->messages, copy);
+    topic->top_priority = MAX(topic->top_priority, copy->priority);
+    return copy;
+}
+
+TrackedMessage *
+tracker_topic_find(const TrackedTopic *topic, uint64_t producer,
+                   uint64_t sequence)
+{
+    return g_hash_table_lookup(
+        topic->by_number,
+        &(TrackedMessage){.producer = producer, .sequence = sequence});
+}
+
+TrackedMessage *
+tracker_topic_doom(Tracker *tracker, const TrackedMessage *message,
+                   const char *group)
+{
+    g_autofree char *name =
+        g_strdup_printf(TOPIC_DEAD "%s.%s", message->topic->name,
+                        group[0] != '\0' ? group : "private");
+    TrackedTopic *topic = tracker_topic(tracker, slice_text(name));
+
+    topic->size = message->topic->size;
+    topic->unanswered++;
+    return tracker_topic_find(topic, message->producer, message->sequence)
+               ?: tracker_topic_add(
+                      tracker, (TrackedMessage){.producer = message->producer,
+                                                .sequence = message->sequence,
+                                                .hash = message->hash,
+                                                .topic = topic,
+                                                .client = message->client});
+}
+
+bool
+tracker_topic_may_lack_memory(const Tracker *tracker, const TrackedTopic *topic)
+{
+    return topic->size > topic->buffer_bytes / 2 ||
+           tracker->size > tracker->memory_limit / 4;
+}
+
+bool
+tracker_topic_may_trim(const Tracker *tracker, const TrackedTopic *topic)
+{
+    return topic->size > topic->retention_size || topic->drops ||
+           tracker->wall_max - tracker->wall_min > topic->retention_age ||
+           tracker_topic_may_lack_memory(tracker, topic);
+}

@@ -1,0 +1,418 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Follows each message from its producer to its consumers. */
+#include "sim/protocols/broker/message_metrics.h"
+
+#include "nodes/broker/traffic/traffic.h"
+#include "sim/protocols/broker/broker_words.h"
+
+typedef struct Message {
+    uint64_t number; /* among all messages of the run */
+    SimTime published, due;
+    MeterTopic *topic;
+    unsigned tenure; /* in which it was confirmed */
+    bool confirmed, taken;
+} Message;
+
+typedef struct Producer {
+    uint64_t id, first_sequence;
+    GArray *messages;
+} Producer;
+
+MeterClient *
+meter_client(Meter *meter, uint64_t id)
+{
+    MeterClient *client = ladder_find(meter->clients, id);
+
+    if (client == NULL) {
+        client = ladder_add(meter->clients, &(MeterClient){.id = id},
+                            sizeof *client);
+        client->groups = g_hash_table_new(g_str_hash, g_str_equal);
+    }
+    return client;
+}
+
+uint64_t
+meter_unconfirmed(const Meter *meter)
+{
+    const uint64_t *counts = meter->counts;
+
+    return counts[METER_PUBLISHED] - counts[METER_CONFIRMED] -
+           counts[METER_REFUSED] - counts[METER_ABANDONED];
+}
+
+static void
+count(Meter *meter, MeterCount kind, uint64_t amount)
+{
+    SimTime now = checks_now(meter->checks);
+
+    if (amount == 0) {
+        return;
+    }
+    meter->counts[kind] += amount;
+    meter->first = MIN(meter->first, now);
+    meter->last = now;
+    if (meter->chart != NULL) {
+        curve_add(&meter->chart->counts[kind], now, now + 1, amount, 1);
+    }
+}
+
+static void
+measure(Meter *meter, MeterWay way, SimTime start)
+{
+    SimTime time = broker_excess(checks_now(meter->checks), start);
+
+    if (meter->latencies == NULL) {
+        return;
+    }
+    histogram_add(&meter->latencies[way], time);
+    if (meter->chart != NULL) {
+        start = checks_now(meter->checks) - time;
+        curve_add(&meter->chart->latencies[way], start, start + 1, time, 1);
+    }
+}
+
+/* Returns NULL if no client has published this message. */
+static Message *
+find(const Meter *meter, uint64_t id, uint64_t sequence)
+{
+    const Producer *producer = ladder_find(meter->producers, id);
+    uint64_t place = producer != NULL ? sequence - producer->first_sequence : 0;
+
+    return producer != NULL && place < producer->messages->len
+               ? &g_array_index(producer->messages, Message, place)
+               : NULL;
+}
+
+static void
+on_blocked(Meter *meter, MeterClient *client, const uint64_t *values)
+{
+    for (uint64_t i = 0; i < values[0]; i++) {
+        client->waiting++;
+        client->waiting_since = checks_now(meter->checks);
+        outage_invoke(&meter->gap, client->waiting_since);
+    }
+    count(meter, METER_SKIPPED, values[1]);
+}
+
+static void
+on_published(Meter *meter, MeterClient *client, const uint64_t *values,
+             Slice topic)
+{
+    SimTime now = checks_now(meter->checks);
+    SimTime start = client->waiting > 0 ? client->waiting_since : now;
+    Message message = {.number = meter->counts[METER_PUBLISHED],
+                       .published = start,
+                       .due = start + values[5],
+                       .topic = meter_topics_use(meter, topic)};
+    Producer *producer = ladder_find(meter->producers, values[0]);
+
+    if (producer == NULL) {
+        Producer fresh = {values[0], values[1],
+                          g_array_new(false, false, sizeof message)};
+
+        producer = ladder_add(meter->producers, &fresh, sizeof fresh);
+    }
+    g_array_append_val(producer->messages, message);
+    client->unconfirmed++;
+    if (client->waiting > 0) {
+        client->waiting--;
+    } else {
+        outage_invoke(&meter->gap, now);
+    }
+    count(meter, METER_PUBLISHED, 1);
+}
+
+/* Gives @amount unconfirmed messages of @client an outcome. */
+static void
+conclude(Meter *meter, MeterClient *client, MeterCount outcome, uint64_t amount)
+{
+    count(meter, outcome, amount);
+    client->unconfirmed -= amount;
+    for (; amount > 0; amount--) {
+        meter->last_outcome = checks_now(meter->checks);
+        outage_end(&meter->gap, meter->last_outcome,
+                   outcome == METER_CONFIRMED);
+    }
+}
+
+static void
+confirm(Meter *meter, Message *message)
+{
+    measure(meter, METER_CONFIRM, message->published);
+    message->confirmed = true;
+    message->tenure = meter->tenure;
+    message->topic->confirmed++;
+    if (!message->taken) {
+        meter->untaken++;
+        message->topic->untaken++;
+        message->topic->at_risk++;
+        meter_groups_queue(meter, message->topic);
+    }
+}
+
+static void
+on_outcome(Meter *meter, MeterClient *client, const uint64_t *values)
+{
+    uint64_t amount = MIN(values[2], client->unconfirmed), status = values[5];
+
+    if (status > BROKER_DUPLICATE) {
+        if (status != BROKER_UNAVAILABLE &&
+            status < G_N_ELEMENTS(meter->refusals)) {
+            meter->refusals[status] += amount;
+        }
+        conclude(meter, client,
+                 status == BROKER_UNAVAILABLE ? METER_ABANDONED : METER_REFUSED,
+                 amount);
+        return;
+    }
+    conclude(meter, client, METER_CONFIRMED, amount);
+    count(meter, METER_DUPLICATES, status == BROKER_DUPLICATE ? amount : 0);
+    for (uint64_t i = 0; i < amount; i++) {
+        Message *message = find(meter, values[0], values[1] + i);
+
+        if (message != NULL) {
+            confirm(meter, message);
+        }
+    }
+}
+
+static void
+on_taken(Meter *meter, MeterClient *client, const uint64_t *values, Slice name)
+{
+    Message *message = find(meter, values[1], values[2]);
+    char topic[TOPIC_NAME_SIZE];
+
+    topic_name_copy(slice_sub(name, 0, sizeof topic - 1), topic);
+    count(meter, METER_DELIVERED, 1);
+    if (message == NULL) {
+        return;
+    }
+    if (!message->taken && !topic_name_is_dead(topic)) {
+        message->taken = true;
+        meter->untaken -= message->confirmed;
+        message->topic->untaken -= message->confirmed;
+        message->topic->at_risk -=
+            message->confirmed && message->tenure == meter->tenure;
+    }
+    if (!meter_groups_take(client, topic, message->number)) {
+        count(meter, METER_REDELIVERED, 1);
+    } else if (!topic_name_is_dead(topic)) {
+        measure(meter, METER_DELIVERY, message->due);
+    }
+}
+
+static void
+end_process(Meter *meter, MeterClient *client)
+{
+    conclude(meter, client, METER_ABANDONED, client->unconfirmed);
+    count(meter, METER_SKIPPED, client->waiting);
+    for (; client->waiting > 0; client->waiting--) {
+        outage_end(&meter->gap, checks_now(meter->checks), false);
+    }
+    if (client->buffer != NULL) {
+        count(meter, METER_MISSED, client->buffer->backlog);
+        meter_groups_buffer(meter, client, slice_text(""), 0);
+    }
+}
+
+static void
+on_traffic(Meter *meter, MeterClient *client, uint64_t event, Slice reason)
+{
+    if (event == TRAFFIC_STALLED) {
+        return;
+    }
+    if (event != TRAFFIC_READY && event != TRAFFIC_LOST) {
+        meter_groups_leave(meter, client);
+    }
+    client->connected = event == TRAFFIC_READY;
+    client->running = event <= TRAFFIC_LOST;
+    if (event == TRAFFIC_BEGAN || !client->running) {
+        end_process(meter, client);
+    }
+    if (event == TRAFFIC_REFUSED) {
+        g_autoptr(GString) line = g_string_new(NULL);
+
+        g_string_printf(line,
+                        "client %" PRIu64 " is refused for good: ", client->id);
+        trace_words_text(line, (const char *)reason.data, reason.size);
+        checks_tell(meter->checks, line->str);
+    }
+}
+
+static void
+on_probe(Meter *meter, NodeId id, const Effect *probe)
+{
+    const uint64_t *values = probe->probe.values;
+
+    switch (probe->probe.id) {
+    case PROBE_MESSAGE_PUBLISHED:
+        on_published(meter, meter_client(meter, id), values,
+                     record_payload(probe));
+        break;
+    case PROBE_MESSAGE_BLOCKED:
+        on_blocked(meter, meter_client(meter, id), values);
+        break;
+    case PROBE_MESSAGE_BUFFERED:
+        meter_groups_buffer(meter, meter_client(meter, id),
+                            record_payload(probe), values[0]);
+        break;
+    case PROBE_MESSAGE_OUTCOME:
+        on_outcome(meter, meter_client(meter, id), values);
+        break;
+    case PROBE_MESSAGE_TAKEN:
+        on_taken(meter, meter_client(meter, id), values, record_payload(probe));
+        break;
+    case PROBE_MESSAGE_MISSED:
+        count(meter, METER_MISSED, values[0]);
+        break;
+    case PROBE_TRAFFIC:
+        on_traffic(meter, meter_client(meter, id), values[0],
+                   record_payload(probe));
+        break;
+    case PROBE_BROKER_DEAD:
+        count(meter, METER_DEAD, values[1]);
+        break;
+    case PROBE_BROKER_SERVING:
+        meter_groups_serving(meter, id, values[0] != 0);
+        break;
+    case PROBE_BROKER_GROUP:
+        meter_groups_fact(meter, id, probe);
+        break;
+    default:
+        break;
+    }
+}
+
+static void
+observe(void *family, const Record *record)
+{
+    Meter *meter = family;
+    NodeId id = event_cell(record->event);
+
+    /* A fault may begin before the first node starts. */
+    if (meter->chart == NULL && checks_drawing(meter->checks)) {
+        meter->chart = g_new0(MeterChart, 1);
+        backdrop_init(&meter->chart->backdrop);
+    }
+    if (meter->chart != NULL) {
+        backdrop_observe(&meter->chart->backdrop, checks_cluster(meter->checks),
+                         record);
+    }
+    meter->end = event_at(record->event);
+    if (record->input == NULL) {
+        return;
+    }
+    if (record->input->kind == INPUT_START &&
+        id <= checks_node_count(meter->checks) &&
+        g_strcmp0(record->program, "broker") == 0) {
+        meter->latencies = meter->latencies ?: g_new0(Histogram, METER_WAYS);
+        meter_groups_serving(meter, id, false);
+        meter_topics_configure(meter, slice_text(record->config));
+    } else if (record->input->kind == INPUT_CONFIG && meter->settings != NULL &&
+               id <= checks_node_count(meter->checks)) {
+        meter_topics_configure(meter, record->input->config.bytes);
+    }
+    for (unsigned i = 0; i < record->fx->count; i++) {
+        if (record->fx->items[i].kind == EFFECT_PROBE) {
+            on_probe(meter, id, &record->fx->items[i]);
+        }
+    }
+}
+
+static void
+start(void *family, G_GNUC_UNUSED NodeId id)
+{
+    Meter *meter = family;
+
+    if (meter->latencies == NULL) {
+        checks_unobserve(meter->checks, family);
+    }
+}
+
+static void
+finish(void *family, SimTime end)
+{
+    Meter *meter = family;
+
+    meter->end = end;
+    outage_close(&meter->gap, end);
+    LADDER_EACH (node, meter->clients) {
+        count(meter, METER_SKIPPED,
+              ((MeterClient *)ladder_item(node))->waiting);
+    }
+    if (meter->server != 0 &&
+        !(meter->serving &&
+          checks_cluster(meter->checks)->nodes[meter->server].up)) {
+        meter_groups_lose(meter);
+    }
+}
+
+static void *
+make(Checks *checks, G_GNUC_UNUSED void *shared)
+{
+    Meter *meter = g_new0(Meter, 1);
+
+    meter->checks = checks;
+    meter->first = SIM_NEVER;
+    meter->clients = ladder_new();
+    meter->producers = ladder_new();
+    meter->groups = meter_groups_new();
+    meter_topics_init(meter);
+    return meter;
+}
+
+static void
+destroy(void *family)
+{
+    Meter *meter = family;
+
+    LADDER_EACH (node, meter->clients) {
+        g_hash_table_unref(((MeterClient *)ladder_item(node))->groups);
+    }
+    LADDER_EACH (node, meter->producers) {
+        g_array_unref(((Producer *)ladder_item(node))->messages);
+    }
+    if (meter->chart != NULL) {
+        backdrop_clear(&meter->chart->backdrop);
+    }
+    g_tree_unref(meter->clients);
+    g_tree_unref(meter->producers);
+    g_tree_unref(meter->groups);
+    meter_topics_clear(meter);
+    g_free(meter->chart);
+    g_free(meter->latencies);
+    g_free(meter);
+}
+
+static bool
+always(G_GNUC_UNUSED const Expect *expect)
+{
+    return true;
+}
+
+static const CheckFamily family = {
+    .name = "meter",
+    .asked = always,
+    .make = make,
+    .free = destroy,
+    .observe = observe,
+    .start = start,
+    .finish = finish,
+    .totals = meter_metrics_totals,
+    .draw = meter_chart_draw,
+    .describe = meter_text_describe,
+    .summarise = meter_text_summarise,
+};
+
+static const CheckFamily *const families[] = {&family, NULL};
+static const CheckGroup group = {.families = families};
+
+const Companion meter_companion = {
+    .name = "messages",
+    .channels = broker_words_channels,
+    .probes = broker_words_probes,
+    .checks = &group,
+    .metrics = meter_metrics,
+    .unfinished = meter_metrics_unfinished,
+    .titles = meter_metrics_titles,
+};

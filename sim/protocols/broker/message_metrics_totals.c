@@ -1,0 +1,181 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The metrics of a broker. One that nothing measured is left out. Each short
+ * name has a hyphen or a dot, so the metrics of users cannot have it. */
+#include "sim/protocols/broker/message_metrics.h"
+
+const CompanionMetric meter_metrics[] = {
+    {"broker_published", "broker-published", false, "messages",
+     "messages that producers gave to their library"},
+    {"broker_confirmed", "broker-confirmed", false, "messages",
+     "messages whose confirmation reached the producer, also as a duplicate"},
+    {"broker_duplicates", "broker-duplicates", false, "messages",
+     "confirmed messages that the broker had already"},
+    {"broker_refused", "broker-refused", false, "messages",
+     "messages whose refusal reached the producer"},
+    {"broker_abandoned", "broker-abandoned", false, "messages",
+     "messages whose producer ended before their outcome"},
+    {"broker_unconfirmed", "broker-unconfirmed", false, "messages",
+     "messages that still wait for their outcome at the end"},
+    {"broker_delivered", "broker-delivered", false, "messages",
+     "messages that consumers took, with redeliveries and dead letters"},
+    {"broker_redelivered", "broker-redelivered", false, "messages",
+     "delivered messages that the same group had taken before"},
+    {"broker_dead_letters", "dead-letters", false, "messages",
+     "messages that the broker copied to a topic of dead letters"},
+    {"broker_missed", "broker-missed", false, "messages",
+     "messages that consumers were told they had missed, or had in their "
+     "buffer when they ended with `acks: none`"},
+    {"broker_skipped", "broker-skipped", false, "messages",
+     "messages that were due, but that a blocked producer did not publish"},
+    {"broker_untaken", "broker-untaken", false, "messages",
+     "confirmed messages that no consumer took"},
+    {"broker_lost", "broker-lost", false, "messages",
+     "waiting messages that topics lost because they are not durable"},
+    {"broker_left_behind", "broker-left-behind", false, "messages",
+     "the backlog of private groups when their consumers ended"},
+    {"broker_backlog_max", "backlog.max", false, "messages",
+     "the most messages that one group had not acknowledged in one topic"},
+    {"broker_backlog_end", "backlog.end", false, "messages",
+     "the sum of the backlogs of all groups at the end"},
+    {"broker_gap_max_ns", "service-gap", false, "ns",
+     "the longest time in which producers waited and no message was confirmed"},
+    {"broker_confirms_milli_per_s", "confirm-rate", false, "milli_per_s",
+     "the rate of confirmed messages"},
+    {"broker_deliveries_milli_per_s", "delivery-rate", false, "milli_per_s",
+     "the rate of delivered messages, without redeliveries"},
+    {"broker_confirm_p50_ns", "confirm.p50", false, "ns",
+     "the median time from publishing a message to its confirmation"},
+    {"broker_confirm_p99_ns", "confirm.p99", false, "ns",
+     "the 99th percentile of the time from publishing a message to its "
+     "confirmation"},
+    {"broker_confirm_p999_ns", "confirm.p99.9", false, "ns",
+     "the 99.9th percentile of the time from publishing a message to its "
+     "confirmation"},
+    {"broker_confirm_max_ns", "confirm.max", false, "ns",
+     "the longest time from publishing a message to its confirmation"},
+    {"broker_end_to_end_p50_ns", "end-to-end.p50", false, "ns",
+     "the median time from publishing a message to its first delivery to a "
+     "group"},
+    {"broker_end_to_end_p99_ns", "end-to-end.p99", false, "ns",
+     "the 99th percentile of the time from publishing a message to its first "
+     "delivery to a group"},
+    {"broker_end_to_end_p999_ns", "end-to-end.p99.9", false, "ns",
+     "the 99.9th percentile of the time from publishing a message to its first "
+     "delivery to a group"},
+    {"broker_end_to_end_max_ns", "end-to-end.max", false, "ns",
+     "the longest time from publishing a message to its first delivery to a "
+     "group"},
+    {"broker_confirm_mean_ns", "confirm.mean", false, "ns",
+     "the mean time from publishing a message to its confirmation"},
+    {"broker_end_to_end_mean_ns", "end-to-end.mean", false, "ns",
+     "the mean time from publishing a message to its first delivery to a "
+     "group"},
+    {0}};
+
+const CompanionUnfinished meter_metrics_unfinished[] = {
+    {"broker_confirm_", "broker_unconfirmed",
+     "a message is unconfirmed at the end (set clients[].stop)"},
+    {"broker_end_to_end_", "broker_unconfirmed",
+     "a message is unconfirmed at the end (set clients[].stop)"},
+    {"broker_end_to_end_", "broker_backlog_end",
+     "a group has a backlog at the end"},
+    {"broker_end_to_end_", "broker_skipped",
+     "a blocked producer skipped messages"},
+    {"broker_confirm_", "broker_skipped",
+     "a blocked producer skipped messages"},
+    {"broker_end_to_end_", "broker_abandoned", "a producer abandoned messages"},
+    {"broker_confirm_", "broker_abandoned", "a producer abandoned messages"},
+    {"broker_end_to_end_", "broker_lost", "a topic lost its backlog"},
+    {"broker_end_to_end_", "broker_missed", "a consumer missed messages"},
+    {"broker_end_to_end_", "broker_untaken",
+     "a confirmed message was never taken"},
+    {"broker_end_to_end_", "broker_left_behind",
+     "a consumer ended with a backlog"},
+    {0}};
+
+const CompanionTitle meter_metrics_titles[] = {
+    {"broker_confirms_milli_per_s", NULL, true},
+    {"broker_end_to_end_p99_ns", NULL, true},
+    {"broker_backlog_max", "Largest backlog (messages)", true},
+    {"broker_gap_max_ns", "Longest gap in service", true},
+    {0}};
+
+uint64_t
+meter_metrics_rate(const Meter *meter, MeterWay way)
+{
+    const uint64_t *counts = meter->counts;
+    bool confirm = way == METER_CONFIRM;
+    unsigned __int128 count =
+        confirm ? counts[METER_CONFIRMED]
+                : counts[METER_DELIVERED] - counts[METER_REDELIVERED];
+    SimTime end = confirm ? meter->last_outcome : meter->last;
+
+    if (meter->gap.open > 0 || (!confirm && meter_groups_backlog(meter) > 0)) {
+        end = meter->end;
+    }
+    return end > meter->first
+               ? (uint64_t)(count * 1000 * SIM_S / (end - meter->first))
+               : 0;
+}
+
+static void
+report(const Meter *meter, MetricsEach function, void *data)
+{
+    g_autoptr(GPtrArray) groups = meter_groups_ranked(meter, true);
+    const Histogram *confirm = &meter->latencies[METER_CONFIRM];
+    const Histogram *delivery = &meter->latencies[METER_DELIVERY];
+    const uint64_t *counts = meter->counts;
+    bool sent = counts[METER_PUBLISHED] > 0, grouped = sent && groups->len > 0;
+    bool taken = counts[METER_DELIVERED] > 0;
+    const struct {
+        uint64_t value;
+        bool measured;
+    } rows[] = {
+        {counts[METER_PUBLISHED], true},
+        {counts[METER_CONFIRMED], sent},
+        {counts[METER_DUPLICATES], sent},
+        {counts[METER_REFUSED], sent},
+        {counts[METER_ABANDONED], sent},
+        {meter_unconfirmed(meter), sent},
+        {counts[METER_DELIVERED], sent},
+        {counts[METER_REDELIVERED], taken},
+        {counts[METER_DEAD], grouped},
+        {counts[METER_MISSED], taken},
+        {counts[METER_SKIPPED], sent || counts[METER_SKIPPED] > 0},
+        {meter->untaken, counts[METER_CONFIRMED] > 0},
+        {meter->lost, grouped || meter->lost > 0},
+        {meter->left_behind, grouped},
+        {grouped ? ((MeterGroup *)groups->pdata[0])->peak : 0, grouped},
+        {meter_groups_backlog(meter), grouped},
+        {meter->gap.longest, sent},
+        {meter_metrics_rate(meter, METER_CONFIRM), sent},
+        {meter_metrics_rate(meter, METER_DELIVERY), sent},
+        {histogram_quantile(confirm, 500000), confirm->count > 0},
+        {histogram_quantile(confirm, 990000), confirm->count > 0},
+        {histogram_quantile(confirm, 999000), confirm->count > 0},
+        {histogram_quantile(confirm, 1000000), confirm->count > 0},
+        {histogram_quantile(delivery, 500000), delivery->count > 0},
+        {histogram_quantile(delivery, 990000), delivery->count > 0},
+        {histogram_quantile(delivery, 999000), delivery->count > 0},
+        {histogram_quantile(delivery, 1000000), delivery->count > 0},
+        {histogram_mean(confirm), confirm->count > 0},
+        {histogram_mean(delivery), delivery->count > 0},
+    };
+
+    G_STATIC_ASSERT(G_N_ELEMENTS(rows) + 1 == G_N_ELEMENTS(meter_metrics));
+    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
+        if (rows[i].measured) {
+            function(data, meter_metrics[i].name, rows[i].value);
+        }
+    }
+}
+
+void
+meter_metrics_totals(const void *family, MetricsEach function, void *data)
+{
+    const Meter *meter = family;
+
+    if (meter->latencies != NULL) {
+        report(meter, function, data);
+    }
+}

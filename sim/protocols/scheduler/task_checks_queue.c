@@ -1,0 +1,336 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Deadlines, and the section "Order and placement" of the manual. */
+#include "sim/protocols/scheduler/task_checks_queue.h"
+
+#include <string.h>
+
+#include "nodes/scheduler/backlog.h"
+#include "nodes/tags.h"
+
+enum { BY_STEADY, BY_WALL, BY_CRON, LISTS };
+
+/* The queued tasks with the same CPUs, GPUs and constraints. */
+typedef struct Shape {
+    TaskSpec spec; /* needs no memory */
+    BacklogItem *tasks;
+    NodeSet nodes;    /* the suitable ones */
+    uint64_t version; /* of the workers in `nodes` */
+} Shape;
+
+typedef struct Entry {
+    BacklogItem place, deadline;
+    Shape *shape;       /* that has `place`, or NULL */
+    BacklogItem **list; /* that has `deadline`, or NULL */
+} Entry;
+
+struct LedgerQueue {
+    const LedgerModel *model;
+    unsigned node_count;
+    GPtrArray *entries; /* by the id of the task */
+    GTree *shapes;
+    BacklogItem *lists[LISTS];
+    uint64_t version;  /* grows when a worker changes */
+    bool stuck;        /* no task can be placed until the model changes */
+    LedgerChoice none; /* says why, if so */
+    GArray *taken;     /* LedgerChoice */
+    LedgerAmount promised[NODE_SET_MAX + 1]; /* to these tasks */
+};
+
+static int
+by_shape(gconstpointer one, gconstpointer other, G_GNUC_UNUSED gpointer data)
+{
+    const TaskSpec *left = one, *right = other;
+    int order;
+
+    if (left->cpus != right->cpus) {
+        return left->cpus < right->cpus ? -1 : 1;
+    }
+    if (left->gpus != right->gpus) {
+        return left->gpus < right->gpus ? -1 : 1;
+    }
+    order = strcmp(left->require, right->require);
+    order = order != 0 ? order : strcmp(left->allow, right->allow);
+    return order != 0 ? order : strcmp(left->exclude, right->exclude);
+}
+
+static void
+dequeue(LedgerQueue *queue, Entry *entry)
+{
+    Shape *shape = g_steal_pointer(&entry->shape);
+
+    if (shape != NULL) {
+        backlog_remove(&shape->tasks, &entry->place);
+        if (shape->tasks == NULL) {
+            g_tree_remove(queue->shapes, &shape->spec);
+        }
+    }
+}
+
+static void
+enqueue(LedgerQueue *queue, const LedgerTask *task)
+{
+    Entry *entry = queue->entries->pdata[task->id];
+    uint64_t levels = TASK_PRIORITY_MAX - task->spec->priority;
+    SimTime ageing = queue->model->rules->ageing;
+
+    entry->shape = g_tree_lookup(queue->shapes, task->spec);
+    if (entry->shape == NULL) {
+        entry->shape = g_new0(Shape, 1);
+        entry->shape->spec = *task->spec;
+        entry->shape->spec.memory = 0;
+        g_tree_insert(queue->shapes, &entry->shape->spec, entry->shape);
+    }
+    entry->place.key = (BacklogKey){
+        task->ready + (ageing > 0 ? levels * ageing : levels << 60), task->id};
+    entry->place.memory = task->spec->memory;
+    backlog_add(&entry->shape->tasks, &entry->place);
+}
+
+void
+ledger_queue_update(LedgerQueue *queue, TaskVerb verb)
+{
+    const LedgerModel *model = queue->model;
+
+    queue->version += verb == TASK_WORKER;
+    queue->stuck &= verb < TASK_RULES && model->event.kind == TASK_EVENT_NONE;
+    while (queue->entries->len < model->tasks->len) {
+        g_ptr_array_add(queue->entries, g_new0(Entry, 1));
+    }
+    for (unsigned i = 0; i < model->touched->len; i++) {
+        const LedgerTask *task = model->touched->pdata[i];
+        Entry *entry = queue->entries->pdata[task->id];
+
+        dequeue(queue, entry);
+        if (task->state == TASK_QUEUED) {
+            enqueue(queue, task);
+        }
+        if (entry->list != NULL) {
+            backlog_remove(g_steal_pointer(&entry->list), &entry->deadline);
+        }
+        entry->deadline.key =
+            (BacklogKey){ledger_model_deadline(model, task), task->id};
+        if (entry->deadline.key.rank != SIM_NEVER) {
+            entry->list =
+                &queue->lists[task->recurs                 ? BY_CRON
+                              : ledger_model_by_wall(task) ? BY_WALL
+                                                           : BY_STEADY];
+            backlog_add(entry->list, &entry->deadline);
+        }
+    }
+}
+
+const LedgerTask *
+ledger_queue_due(const LedgerQueue *queue, SimTime steady, SimTime wall)
+{
+    unsigned count = ledger_submit_is_full(queue->model) ? BY_CRON : LISTS;
+
+    for (unsigned i = 0; i < count; i++) {
+        const BacklogItem *first =
+            backlog_find(queue->lists[i], (BacklogKey){0}, 0);
+
+        if (first != NULL &&
+            first->key.rank <= (i == BY_STEADY ? steady : wall)) {
+            return queue->model->tasks->pdata[first->key.id];
+        }
+    }
+    return NULL;
+}
+
+static LedgerAmount
+room_of(const LedgerQueue *queue, NodeId node)
+{
+    return ledger_model_less(ledger_model_room(&queue->model->workers[node]),
+                             queue->promised[node]);
+}
+
+static const NodeSet *
+nodes_of(const LedgerQueue *queue, Shape *shape)
+{
+    if (shape->version != queue->version) {
+        shape->version = queue->version;
+        shape->nodes = (NodeSet){0};
+        for (NodeId node = 1; node <= queue->node_count; node++) {
+            if (ledger_model_suits(&queue->model->workers[node],
+                                   &shape->spec)) {
+                node_set_add(&shape->nodes, node);
+            }
+        }
+    }
+    return &shape->nodes;
+}
+
+/* Returns the first task behind @after that fits into @rooms of a suitable
+ * node, or NULL. */
+static const LedgerTask *
+first_within(const LedgerQueue *queue, BacklogKey after,
+             const LedgerAmount *rooms)
+{
+    BacklogKey first = {SIM_NEVER, 0};
+
+    for (GTreeNode *at = g_tree_node_first(queue->shapes); at != NULL;
+         at = g_tree_node_next(at)) {
+        Shape *shape = g_tree_node_value(at);
+        const NodeSet *nodes = nodes_of(queue, shape);
+        uint64_t too_much = 0; /* memory */
+        const BacklogItem *item;
+
+        for (NodeId node = 0; (node = node_set_next(nodes, node)) != 0;) {
+            if (ledger_model_within(ledger_model_needs(&shape->spec),
+                                    rooms[node])) {
+                too_much = MAX(too_much, rooms[node].of[LEDGER_MEMORY] + 1);
+            }
+        }
+        item = too_much > 0 ? backlog_find(shape->tasks, after, too_much - 1)
+                            : NULL;
+        if (item != NULL && backlog_before(item->key, first)) {
+            first = item->key;
+        }
+    }
+    return queue->model->tasks->pdata[first.id];
+}
+
+static int64_t
+sum_of_shares(LedgerAmount weights, LedgerAmount part, LedgerAmount whole)
+{
+    int64_t sum = 0;
+
+    for (unsigned i = 0; i < LEDGER_KINDS; i++) {
+        sum += (int64_t)((unsigned __int128)weights.of[i] * part.of[i] /
+                         MAX(whole.of[i], 1));
+    }
+    return sum;
+}
+
+/* Returns thousandths, or INT64_MIN if the node has no room. */
+static int64_t
+score(const LedgerQueue *queue, const LedgerTask *task, NodeId node)
+{
+    const LedgerWorker *worker = &queue->model->workers[node];
+    const TaskSpec *spec = task->spec;
+    LedgerAmount weights = {{30000, 30000, spec->gpus > 0 ? 20000 : 0}};
+    LedgerAmount room = room_of(queue, node);
+    int64_t preferred = tags_any(worker->tags, spec->prefer) ||
+                        (spec->prefer_local && task->submitter == node);
+    int64_t avoided = tags_any(worker->tags, spec->avoid);
+    int64_t tried = task->last != NULL && task->last->node == node;
+    int64_t tasks =
+        (int64_t)(worker->capacity.of[LEDGER_SLOTS] - room.of[LEDGER_SLOTS]);
+
+    if (!ledger_model_within(ledger_model_needs(spec), room)) {
+        return INT64_MIN;
+    }
+    return sum_of_shares(weights, room, worker->capacity) +
+           1000 * (50 * preferred - 40 * avoided - 40 * tried - 10 * tasks);
+}
+
+/* The node that lacks the least has the highest value. */
+static int64_t
+nearness(const LedgerQueue *queue, const LedgerTask *task, NodeId node)
+{
+    static const LedgerAmount weights = {{1000000, 1000000, 1000000, 1000000}};
+    LedgerAmount needs = ledger_model_needs(task->spec);
+
+    return -sum_of_shares(
+        weights, ledger_model_less(needs, room_of(queue, node)), needs);
+}
+
+/* Returns the suitable node outside of @except with the highest value, or 0. */
+static NodeId
+best(const LedgerQueue *queue, const LedgerTask *task, const NodeSet *except,
+     int64_t (*rate)(const LedgerQueue *, const LedgerTask *, NodeId))
+{
+    int64_t highest = INT64_MIN;
+    NodeId found = 0;
+
+    for (NodeId node = 1; node <= queue->node_count; node++) {
+        if (!node_set_has(except, node) &&
+            ledger_model_suits(&queue->model->workers[node], task->spec)) {
+            int64_t value = rate(queue, task, node);
+
+            found = value > highest ? node : found;
+            highest = MAX(highest, value);
+        }
+    }
+    return found;
+}
+
+LedgerChoice
+ledger_queue_choose(LedgerQueue *queue, SimTime steady)
+{
+    LedgerAmount sizes[NODE_SET_MAX + 1], rooms[NODE_SET_MAX + 1];
+    BacklogKey after = {0};
+    LedgerChoice choice = {0};
+    const LedgerTask *task;
+
+    if (queue->stuck) {
+        return queue->none;
+    }
+    for (NodeId node = 0; node <= queue->node_count; node++) {
+        sizes[node] = queue->model->workers[node].capacity;
+        rooms[node] = room_of(queue, node);
+    }
+    while ((task = first_within(queue, after, rooms)) != NULL) {
+        const LedgerTask *passed = first_within(queue, after, sizes);
+        NodeId node;
+
+        if (passed == task ||
+            steady < passed->ready + queue->model->rules->reserve_after) {
+            break;
+        }
+        node = best(queue, passed, &choice.reserved, nearness);
+        node_set_add(&choice.reserved, node);
+        sizes[node] = rooms[node] = (LedgerAmount){{0}};
+        after = ((const Entry *)queue->entries->pdata[passed->id])->place.key;
+    }
+    if (task != NULL) {
+        choice.task = task->id;
+        choice.node = best(queue, task, &choice.reserved, score);
+    }
+    queue->stuck = task == NULL;
+    queue->none = choice;
+    return choice;
+}
+
+void
+ledger_queue_take(LedgerQueue *queue, LedgerChoice choice)
+{
+    const LedgerTask *task = queue->model->tasks->pdata[choice.task];
+
+    dequeue(queue, queue->entries->pdata[choice.task]);
+    ledger_model_add(&queue->promised[choice.node], task->spec, 1);
+    g_array_append_val(queue->taken, choice);
+}
+
+void
+ledger_queue_undo(LedgerQueue *queue)
+{
+    for (unsigned i = 0; i < queue->taken->len; i++) {
+        LedgerChoice choice = g_array_index(queue->taken, LedgerChoice, i);
+
+        enqueue(queue, queue->model->tasks->pdata[choice.task]);
+        queue->promised[choice.node] = (LedgerAmount){{0}};
+    }
+    g_array_set_size(queue->taken, 0);
+}
+
+LedgerQueue *
+ledger_queue_new(const LedgerModel *model, unsigned node_count)
+{
+    LedgerQueue *queue = g_new0(LedgerQueue, 1);
+
+    queue->model = model;
+    queue->node_count = node_count;
+    queue->entries = g_ptr_array_new_with_free_func(g_free);
+    queue->shapes = g_tree_new_full(by_shape, NULL, NULL, g_free);
+    queue->taken = g_array_new(FALSE, FALSE, sizeof(LedgerChoice));
+    return queue;
+}
+
+void
+ledger_queue_free(LedgerQueue *queue)
+{
+    g_ptr_array_unref(queue->entries);
+    g_tree_unref(queue->shapes);
+    g_array_unref(queue->taken);
+    g_free(queue);
+}

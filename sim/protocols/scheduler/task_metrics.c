@@ -1,0 +1,334 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Follows the committed events of the scheduler. A faulty scheduler may publish
+ * them in any order, so nothing here asserts. */
+#include "sim/protocols/scheduler/task_metrics.h"
+
+#include "nodes/membership/cluster/roster_program.h"
+#include "nodes/node_set.h"
+#include "nodes/service/service.h"
+#include "sim/protocols/scheduler/task_words.h"
+
+static void
+advance(Census *census, SimTime now)
+{
+    unsigned __int128 passed = now - census->now;
+
+    if (census->submitted > 0) {
+        census->use.busy += passed * census->busy;
+        census->use.offered += passed * census->offered;
+    }
+    if (census->chart != NULL) {
+        curve_add(&census->chart->use, census->now, now, 100 * census->busy,
+                  census->offered);
+        curve_add(&census->chart->queue, census->now, now,
+                  census->states[TASK_QUEUED], 1);
+    }
+    census->now = now;
+}
+
+/* A node that takes no tasks offers only the CPUs that are still busy. */
+static void
+set_busy(Census *census, CensusNode *node, uint64_t busy)
+{
+    const TaskWorker *worker = node->worker;
+    bool open =
+        worker != NULL && worker->capacity->slots > 0 &&
+        (worker->mode == TASK_MODE_OPEN || worker->mode == TASK_MODE_SUSPECT);
+    uint64_t offered = open ? MAX(worker->capacity->cpus, busy) : busy;
+
+    census->busy += busy - node->busy;
+    census->offered += offered - node->offered;
+    node->busy = busy;
+    node->offered = offered;
+    node->offered_max = MAX(node->offered_max, offered);
+}
+
+/* Counts the wait of @task until now, unless it is counted or has not begun. */
+static void
+end_wait(Census *census, const CensusTask *task)
+{
+    if (!task->started && task->queued != SIM_NEVER) {
+        histogram_add(census->waits, census->now - task->queued);
+        if (census->chart != NULL) {
+            curve_add(&census->chart->waits, task->queued, task->queued + 1,
+                      census->now - task->queued, 1);
+        }
+    }
+}
+
+static void
+add_task(Census *census, uint64_t id, const TaskSpec *spec)
+{
+    CensusTask *task = g_new(CensusTask, 1);
+
+    *task = (CensusTask){
+        .id = id, .spec = service_message_copy(spec), .queued = SIM_NEVER};
+    g_tree_replace(census->tasks, &task->id, task);
+    if (census->submitted++ == 0) {
+        census->first_task = census->now;
+    }
+    task->periodic = spec->cron[0] != '\0';
+    if (!task->periodic && census->batch.submitted++ == 0) {
+        census->batch.start = census->now;
+    }
+    census->unstarted++;
+    census->addressed |= spec->submitter != 0;
+}
+
+static void
+start_attempt(Census *census, CensusTask *task, const TaskEvent *event)
+{
+    CensusNode *node = &census->nodes[event->node];
+
+    end_wait(census, task);
+    census->unstarted -= !task->started;
+    task->started = true;
+    task->node = event->node;
+    task->attempt = event->attempt;
+    task->since = census->now;
+    node->attempts++;
+    set_busy(census, node, node->busy + task->spec->cpus);
+}
+
+static void
+end_attempt(Census *census, CensusTask *task, const TaskEvent *event)
+{
+    CensusNode *node = &census->nodes[task->node];
+
+    if (event->state == TASK_COMPLETED && node->completed++ == 0) {
+        census->useful_nodes++;
+    }
+    set_busy(census, node, node->busy - task->spec->cpus);
+    if (census->chart != NULL) {
+        census_chart_attempt(census, task, event);
+    }
+    task->node = 0;
+}
+
+static void
+change_task(Census *census, CensusTask *task, const TaskEvent *event)
+{
+    if (task->node != 0) {
+        end_attempt(census, task, event);
+    }
+    task->state = event->state;
+    if (task->state == TASK_QUEUED) {
+        task->queued = MIN(task->queued, census->now);
+    } else if (task->state == TASK_RUNNING) {
+        start_attempt(census, task, event);
+    } else if (task_wire_is_final(task->state)) {
+        end_wait(census, task);
+        census->unstarted -= !task->started && task->queued == SIM_NEVER;
+        census->results += event->result != 0;
+        census->last_end = census->now;
+        census->use_at_last_end = census->use;
+        if (!task->periodic) {
+            census->batch.ended++;
+            census->batch.end = census->now;
+        }
+        g_tree_remove(census->tasks, &event->task);
+    }
+}
+
+static void
+on_event(Census *census, const TaskRequest *request, const TaskEvent *event)
+{
+    const CensusTask *source = g_tree_lookup(census->tasks, &event->recurring);
+    CensusNode *node = &census->nodes[event->node];
+    CensusTask *task;
+
+    census->events[event->kind]++;
+    memcpy(census->states, event->counts, sizeof(census->states));
+    if (event->kind == TASK_EVENT_SUBMITTED && request->spec != NULL) {
+        add_task(census, event->task, request->spec);
+    } else if (event->kind == TASK_EVENT_FIRED && source != NULL) {
+        add_task(census, event->task, source->spec);
+    } else if (event->kind == TASK_EVENT_DELIVERED) {
+        census->delivered += event->result - node->delivered;
+        node->delivered = event->result;
+    } else if (event->kind == TASK_EVENT_REFUSED && census->chart != NULL) {
+        census_chart_late(census, event);
+    }
+    census_text_note(census, event);
+    task = g_tree_lookup(census->tasks, &event->task);
+    if (task != NULL && event->kind != TASK_EVENT_REFUSED) {
+        change_task(census, task, event);
+    }
+}
+
+static void
+on_command(Census *census, const Effect *command, Slice published)
+{
+    g_autoptr(TaskRequest) request = task_wire_request(command->parts[0]);
+    g_autoptr(TaskEvent) event = task_wire_event(published);
+    const uint64_t *values = command->probe.values;
+    bool repeated = values[3] != 0 && values[3] != values[1];
+
+    census->index = values[1];
+    if (request == NULL) {
+        return;
+    }
+    advance(census, checks_now(census->checks));
+    if (event != NULL) {
+        on_event(census, request, event);
+    } else if (request->verb == TASK_SUBMIT) {
+        census->refused += values[2] == SERVICE_MISMATCH && !repeated;
+    } else if (request->verb == TASK_WORKER) {
+        CensusNode *node = &census->nodes[request->worker->node];
+
+        service_message_free(node->worker);
+        node->worker = g_steal_pointer(&request->worker);
+        set_busy(census, node, node->busy);
+    }
+}
+
+static void
+read_commands(Census *census, const Record *record)
+{
+    const uint64_t kinds =
+        PROBE_BIT(SERVICE_EVENT) | PROBE_BIT(SERVICE_COMMAND);
+    Slice published = slice_of("", 0);
+    const Effect *effect;
+    unsigned at = 0;
+
+    while ((effect = record_next_probe(record, kinds, &at)) != NULL) {
+        if (effect->probe.values[0] != SERVICE_SCHEDULER ||
+            effect->probe.values[1] <= census->index ||
+            effect->part_count == 0) {
+            continue;
+        }
+        if (effect->probe.id == PROBE_SERVICE_EVENT) {
+            published = effect->parts[0];
+        } else {
+            on_command(census, effect, published);
+            published.size = 0;
+        }
+    }
+}
+
+static void
+observe(void *family, const Record *record)
+{
+    Census *census = family;
+
+    /* A fault may begin before the first node starts. */
+    if (census->nodes == NULL && census->chart == NULL &&
+        checks_drawing(census->checks)) {
+        census->chart = census_chart_new();
+    }
+    if (census->chart != NULL) {
+        census_chart_observe(census, record);
+    }
+    if (record->input == NULL) {
+        return;
+    }
+    if (census->nodes == NULL && record->input->kind == INPUT_START &&
+        event_cell(record->event) <= checks_node_count(census->checks) &&
+        g_strcmp0(record->program, roster_program.name) == 0) {
+        census->nodes = g_new0(CensusNode, NODE_SET_MAX + 1);
+        census->waits = g_new0(Histogram, 1);
+    }
+    if (census->nodes != NULL) {
+        read_commands(census, record);
+    }
+}
+
+static void
+start(void *family, G_GNUC_UNUSED NodeId id)
+{
+    Census *census = family;
+
+    if (census->nodes == NULL) {
+        checks_unobserve(census->checks, family);
+    }
+}
+
+static void
+finish(void *family, SimTime end)
+{
+    Census *census = family;
+
+    advance(census, end);
+    CENSUS_EACH (at, census) {
+        end_wait(census, g_tree_node_value(at));
+    }
+    census_text_tell(census);
+}
+
+static int
+compare_ids(const void *a, const void *b, G_GNUC_UNUSED void *data)
+{
+    const uint64_t *left = a, *right = b;
+
+    return (*left > *right) - (*left < *right);
+}
+
+static void
+free_task(void *task)
+{
+    service_message_free(((CensusTask *)task)->spec);
+    g_free(task);
+}
+
+static void *
+make(Checks *checks, G_GNUC_UNUSED void *shared)
+{
+    Census *census = g_new0(Census, 1);
+
+    census->checks = checks;
+    census->tasks = g_tree_new_full(compare_ids, NULL, NULL, free_task);
+    return census;
+}
+
+static void
+destroy(void *family)
+{
+    Census *census = family;
+
+    for (NodeId id = 1; census->nodes != NULL && id <= NODE_SET_MAX; id++) {
+        service_message_free(census->nodes[id].worker);
+    }
+    for (unsigned kind = 0; kind < CENSUS_TROUBLES; kind++) {
+        for (unsigned i = 0; i < CENSUS_TOLD; i++) {
+            service_message_free(census->incidents[kind][i].first);
+        }
+    }
+    g_clear_pointer(&census->chart, census_chart_free);
+    g_tree_unref(census->tasks);
+    g_free(census->nodes);
+    g_free(census->waits);
+    g_free(census);
+}
+
+static bool
+always(G_GNUC_UNUSED const Expect *expect)
+{
+    return true;
+}
+
+static const CheckFamily family = {
+    .name = "census",
+    .asked = always,
+    .make = make,
+    .free = destroy,
+    .observe = observe,
+    .start = start,
+    .finish = finish,
+    .totals = census_metrics_totals,
+    .draw = census_chart_draw,
+    .describe = census_text_describe,
+    .summarise = census_text_summarise,
+};
+
+static const CheckFamily *const families[] = {&family, NULL};
+static const CheckGroup group = {.families = families};
+
+const Companion census_companion = {
+    .name = "tasks",
+    .channels = task_words_channels,
+    .probes = task_words_probes,
+    .checks = &group,
+    .metrics = census_metrics,
+    .unfinished = census_metrics_unfinished,
+    .titles = census_metrics_titles,
+};

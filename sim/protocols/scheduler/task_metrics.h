@@ -1,0 +1,149 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Counts tasks, and judges nothing. A command happens at the true time at which
+ * the first node applies it. seedbed-cluster(1) defines the metrics. */
+#ifndef SEEDBED_TASK_METRICS_H
+#define SEEDBED_TASK_METRICS_H
+
+#include "nodes/scheduler/task_wire.h"
+#include "sim/metrics/charts/backdrop.h"
+#include "sim/checks/checks.h"
+#include "sim/metrics/charts/curve.h"
+#include "sim/util/histogram.h"
+
+/* A task that has not ended. */
+typedef struct CensusTask {
+    uint64_t id;
+    TaskSpec *spec;
+    TaskState state;
+    SimTime queued; /* for the first time; SIM_NEVER: not yet */
+    bool periodic;  /* it has a cron, or a cron made it */
+    bool started;   /* ever */
+    /* The attempt that runs, unless `node` is 0. */
+    NodeId node;
+    unsigned attempt;
+    SimTime since;
+} CensusTask;
+
+typedef struct CensusNode {
+    TaskWorker *worker;     /* or NULL */
+    uint64_t busy, offered; /* CPUs */
+    uint64_t offered_max, attempts, completed, delivered;
+} CensusNode;
+
+/* Sums of CPUs times nanoseconds. */
+typedef struct CensusUse {
+    unsigned __int128 busy, offered;
+} CensusUse;
+
+#define CENSUS_TOLD 3u /* incidents of each kind in the story */
+
+typedef enum CensusTrouble {
+    CENSUS_LOST,
+    CENSUS_LATE,
+    CENSUS_GIVEN_UP,
+    CENSUS_TROUBLES
+} CensusTrouble;
+
+/* Similar events at one node within a second. */
+typedef struct CensusIncident {
+    TaskEvent *first;             /* or NULL */
+    char name[TASK_NAME_MAX + 1]; /* of its task */
+    SimTime at;
+    uint64_t count;
+} CensusIncident;
+
+typedef struct CensusChart {
+    Backdrop backdrop;
+    Bars attempts; /* the lane is the node */
+    bool thick;    /* an attempt has several CPUs */
+    GArray *marks;
+    Curve use, queue, waits;
+} CensusChart;
+
+typedef struct Census {
+    Checks *checks;
+    CensusNode *nodes; /* by id; NULL: the nodes run another program */
+    GTree *tasks;      /* CensusTask, by id */
+    uint64_t index;    /* of the last command */
+    uint64_t events[TASK_KINDS], states[TASK_STATES];
+    uint64_t submitted, refused, results, delivered, useful_nodes;
+    uint64_t unstarted; /* without tasks that ended before they were queued */
+    bool addressed;     /* a task has a submitter */
+    Histogram *waits;
+    uint64_t busy, offered; /* CPUs of all nodes */
+    SimTime now, first_task, last_end;
+    /* Of the tasks that are not periodic. */
+    struct {
+        uint64_t submitted, ended;
+        SimTime start, end;
+    } batch;
+    CensusUse use, use_at_last_end; /* since the first task */
+    CensusIncident incidents[CENSUS_TROUBLES][CENSUS_TOLD];
+    uint64_t untold[CENSUS_TROUBLES];
+    CensusChart *chart; /* NULL: nothing is drawn */
+} Census;
+
+extern const Companion census_companion;
+
+static inline uint64_t
+census_unfinished(const Census *census)
+{
+    return census->states[TASK_WAITING] + census->states[TASK_QUEUED] +
+           census->states[TASK_ASSIGNED] + census->states[TASK_RUNNING];
+}
+
+static inline uint64_t
+census_unstarted(const Census *census)
+{
+    return census->unstarted - census->states[TASK_RECURRING];
+}
+
+/* Returns true if an attempt with this end was lost with its node. */
+static inline bool
+census_is_loss(TaskCause cause)
+{
+    return cause == TASK_CAUSE_OFFLINE || cause == TASK_CAUSE_RESTARTED ||
+           cause == TASK_CAUSE_LEASE;
+}
+
+/* Returns false for the @late result of a cancelled task, which is normal. */
+static inline bool
+census_is_surprise(const TaskEvent *late)
+{
+    return late->cause != TASK_CAUSE_CANCELLED;
+}
+
+#define CENSUS_EACH(at, census)                                                \
+    for (GTreeNode * (at) = g_tree_node_first((census)->tasks); (at) != NULL;  \
+         (at) = g_tree_node_next(at))
+
+/* task_metrics_totals.c */
+extern const CompanionMetric census_metrics[];
+extern const CompanionUnfinished census_metrics_unfinished[];
+extern const CompanionTitle census_metrics_titles[];
+void census_metrics_totals(const void *family, MetricsEach function,
+                           void *data);
+/* Returns false if no CPU was offered while there were tasks. */
+bool census_metrics_utilisation(const Census *census, uint64_t *ppb);
+
+/* task_metrics_text.c */
+void census_text_note(Census *census, const TaskEvent *event);
+void census_text_tell(const Census *census);
+void census_text_summarise(const void *family, GString *out);
+void census_text_describe(const void *family, GString *out);
+/* Appends what became of the tasks, with @gap between the lines. */
+void census_text_outcomes(const Census *census, GString *out, const char *gap);
+/* Appends the waits and the utilisation. */
+void census_text_load(const Census *census, GString *out);
+
+/* task_metrics_chart.c */
+CensusChart *census_chart_new(void);
+void census_chart_free(CensusChart *chart);
+void census_chart_observe(Census *census, const Record *record);
+/* The attempt of @task ends with @event, or with the run if that is NULL. */
+void census_chart_attempt(Census *census, const CensusTask *task,
+                          const TaskEvent *event);
+void census_chart_late(Census *census, const TaskEvent *event);
+void census_chart_draw(void *family, Charts *charts, SimTime end);
+
+#endif

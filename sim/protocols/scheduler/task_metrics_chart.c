@@ -1,0 +1,256 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Two charts: attempts as bars on their nodes, and the load over time. */
+#include "sim/protocols/scheduler/task_metrics.h"
+
+#include <inttypes.h>
+
+#include "sim/protocols/scheduler/task_words.h"
+
+#define BARS_MAX  3000u
+#define MARKS_MAX 100u
+#define LANES_MAX 24u
+#define LINES_MAX 48u /* of all lanes; one lane has at most half of them */
+
+typedef struct Mark {
+    NodeId node;
+    SimTime at;
+    uint64_t task; /* with a late result; 0: the node fails */
+} Mark;
+
+static void
+add_mark(Census *census, NodeId node, uint64_t task)
+{
+    Mark mark = {node, checks_now(census->checks), task};
+
+    if (census->chart->marks->len < MARKS_MAX) {
+        g_array_append_val(census->chart->marks, mark);
+    }
+}
+
+void
+census_chart_late(Census *census, const TaskEvent *event)
+{
+    if (census_is_surprise(event)) {
+        add_mark(census, event->node, event->task);
+    }
+}
+
+void
+census_chart_observe(Census *census, const Record *record)
+{
+    const ClusterView *view = checks_cluster(census->checks);
+
+    backdrop_observe(&census->chart->backdrop, view, record);
+    for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
+        const Fact *fact = &record->facts[i];
+
+        if ((fact->kind == FACT_CRASH || fact->kind == FACT_PAUSE) &&
+            census->busy > 0 && fact->node <= view->node_count &&
+            census->nodes[fact->node].busy > 0) {
+            add_mark(census, fact->node, 0);
+        }
+    }
+}
+
+static Bar
+outcome(const TaskEvent *event)
+{
+    if (event == NULL) {
+        return (Bar){.look = CHART_CALM, .meaning = "still running"};
+    }
+    if (event->state == TASK_COMPLETED) {
+        return event->attempt == 1
+                   ? (Bar){.look = CHART_GOOD, .meaning = "completed"}
+                   : (Bar){.look = CHART_DISTURBED,
+                           .meaning = "completed in a later attempt"};
+    }
+    if (event->state == TASK_FAILED || event->state == TASK_DEAD_LETTER) {
+        return (Bar){.look = CHART_OFF, .meaning = "failed with no retry left"};
+    }
+    if (event->kind != TASK_EVENT_RETRY) {
+        return (Bar){.look = CHART_IDLE, .meaning = "cancelled or requeued"};
+    }
+    return census_is_loss(event->cause)
+               ? (Bar){.look = CHART_SEVERE, .meaning = "lost with its node"}
+               : (Bar){.look = CHART_WARNING, .meaning = "failed"};
+}
+
+void
+census_chart_attempt(Census *census, const CensusTask *task,
+                     const TaskEvent *event)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    Bar bar = outcome(event);
+
+    g_string_printf(text, "#%" PRIu64 ": attempt %u, ", task->id,
+                    task->attempt);
+    task_words_count(text, task->spec->cpus, "CPU");
+    if (event != NULL) {
+        task_words_cause(g_string_append(text, ", "), event->cause,
+                         event->exit);
+    }
+    if (task->spec->name[0] != '\0') {
+        g_string_append_printf(text, ", %s", task->spec->name);
+    }
+    g_strlcpy(bar.text, text->str, sizeof(bar.text));
+    bar.lane = task->node;
+    bar.start = task->since;
+    bar.end = census->now;
+    bar.size = MAX(task->spec->cpus, 1);
+    bar.notable = bar.look == CHART_SEVERE;
+    census->chart->thick |= bar.size > 1;
+    bars_add(&census->chart->attempts, bar);
+}
+
+static void
+draw_node(const Census *census, Charts *charts, NodeId id, unsigned lines)
+{
+    g_autoptr(GString) text = g_string_new(NULL);
+    uint64_t cpus = census->nodes[id].offered_max;
+
+    g_string_printf(text, "n%u: ", id);
+    task_words_count(text, cpus, "CPU");
+    bars_draw(&census->chart->attempts, charts, id, text->str, cpus, lines);
+    charts_add(charts, (ChartRow){.look = CHART_SCALE});
+    for (unsigned i = 0; i < census->chart->marks->len; i++) {
+        Mark mark = g_array_index(census->chart->marks, Mark, i);
+        bool late = mark.task != 0;
+
+        if (mark.node == id) {
+            g_string_printf(text, "#%" PRIu64, mark.task);
+            charts_add(charts,
+                       (ChartRow){.look = late ? CHART_CIRCLE : CHART_TRIANGLE,
+                                  .start = mark.at,
+                                  .meaning = late ? "late result refused"
+                                                  : "node fails",
+                                  .text = late ? text->str : NULL});
+        }
+    }
+}
+
+static bool
+works(const CensusNode *node)
+{
+    return node->offered_max > 0 || node->attempts > 0;
+}
+
+static void
+draw_nodes(const Census *census, Charts *charts)
+{
+    unsigned count = checks_node_count(census->checks), workers = 0;
+    const CensusNode *nodes = census->nodes;
+
+    for (NodeId id = 1; id <= count; id++) {
+        workers += works(&nodes[id]);
+    }
+    charts_printf(
+        charts, CHART_GROUP,
+        "Tasks on their nodes: a bar for each attempt, as thick as its CPUs");
+    charts_add(charts, (ChartRow){.look = CHART_LEGEND});
+    for (NodeId id = 1; id <= count; id++) {
+        unsigned ahead = 0;
+
+        for (NodeId other = 1; other <= count; other++) {
+            ahead += works(&nodes[other]) &&
+                     nodes[other].attempts + (other < id) > nodes[id].attempts;
+        }
+        if (works(&nodes[id]) && ahead < LANES_MAX) {
+            draw_node(census, charts, id,
+                      LINES_MAX / CLAMP(workers, 2, LANES_MAX));
+        }
+    }
+    bars_note(&census->chart->attempts, charts, "attempts");
+    if (census->chart->thick) {
+        charts_printf(charts, CHART_NOTE,
+                      "A stack of bars has gaps, so it may be higher than the "
+                      "CPUs of its node.");
+    }
+    if (workers > LANES_MAX) {
+        charts_printf(charts, CHART_NOTE,
+                      "Of %u nodes, the %u with the most attempts are shown.",
+                      workers, LANES_MAX);
+    }
+    if (census->chart->marks->len == MARKS_MAX) {
+        charts_printf(charts, CHART_NOTE, "Only the first %u marks are shown.",
+                      MARKS_MAX);
+    }
+}
+
+static void
+draw_load(const Census *census, Charts *charts, SimTime end)
+{
+    ChartUnit unit = charts_unit(census->waits->max / 20);
+    g_autofree char *mean = g_strdup_printf("mean (%s)", unit.name);
+    g_autofree char *longest = g_strdup_printf("longest (%s)", unit.name);
+    g_autoptr(GString) text = g_string_new("Tasks: ");
+    CensusChart *chart = census->chart;
+
+    charts_add(charts, (ChartRow){.look = CHART_TITLE,
+                                  .meaning = "load",
+                                  .text = "Utilisation and waiting time"});
+    census_text_load(census, text);
+    charts_printf(charts, CHART_NOTE, "%s.", text->str);
+    charts_printf(charts, CHART_GROUP, "Utilisation of the offered CPUs");
+    curve_draw(&chart->use, charts, "busy (%)", CURVE_PERCENT, 1, end);
+    charts_printf(charts, CHART_GROUP, "Length of the queue");
+    curve_draw(&chart->queue, charts, "tasks (peak)", CURVE_MAX, 1, end);
+    charts_printf(charts, CHART_GROUP,
+                  "Wait of the tasks that entered the queue at this time");
+    curve_draw(&chart->waits, charts, mean, CURVE_MEAN, unit.size, end);
+    curve_draw(&chart->waits, charts, longest, CURVE_MAX, unit.size, end);
+    if (census_unstarted(census) > 0) {
+        charts_printf(charts, CHART_NOTE,
+                      "Some waits are too low: a task that never started "
+                      "counts only until it or the run ended.");
+    }
+}
+
+void
+census_chart_draw(void *family, Charts *charts, SimTime end)
+{
+    g_autoptr(GString) text = g_string_new("Tasks: ");
+    unsigned first = charts->rows->len;
+    Census *census = family;
+
+    if (census->submitted == 0) {
+        return;
+    }
+    census->now = end;
+    CENSUS_EACH (at, census) {
+        const CensusTask *task = g_tree_node_value(at);
+
+        if (task->node != 0) {
+            census_chart_attempt(census, task, NULL);
+        }
+    }
+    charts_add(charts, (ChartRow){.look = CHART_TITLE,
+                                  .meaning = "tasks",
+                                  .text = "Members, faults and tasks"});
+    census_text_outcomes(census, text, ". ");
+    charts_printf(charts, CHART_NOTE, "%s.", text->str);
+    backdrop_draw(&census->chart->backdrop, charts, end);
+    charts_include(charts, "members");
+    draw_nodes(census, charts);
+    draw_load(census, charts, end);
+    charts_promote(charts, first);
+}
+
+CensusChart *
+census_chart_new(void)
+{
+    CensusChart *chart = g_new0(CensusChart, 1);
+
+    backdrop_init(&chart->backdrop);
+    bars_init(&chart->attempts, BARS_MAX);
+    chart->marks = g_array_new(FALSE, FALSE, sizeof(Mark));
+    return chart;
+}
+
+void
+census_chart_free(CensusChart *chart)
+{
+    backdrop_clear(&chart->backdrop);
+    bars_clear(&chart->attempts);
+    g_array_unref(chart->marks);
+    g_free(chart);
+}

@@ -1,0 +1,132 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The metrics of tasks. One that nothing measured is left out. */
+#include "sim/protocols/scheduler/task_metrics.h"
+
+#include "nodes/quantity.h"
+
+const CompanionMetric census_metrics[] = {
+    {"tasks_submitted", "tasks-submitted", false, "tasks",
+     "tasks that the scheduler accepted or a cron made"},
+    {"tasks_refused", "tasks-refused", false, "requests",
+     "submissions that the scheduler refused"},
+    {"tasks_completed", "tasks-completed", false, "tasks",
+     "tasks that ended with exit code 0"},
+    {"tasks_failed", "tasks-failed", false, "tasks",
+     "tasks that failed without retries, or did not start in time"},
+    {"tasks_dead", "tasks-dead", false, "tasks",
+     "tasks whose last retry failed"},
+    {"tasks_cancelled", "tasks-cancelled", false, "tasks",
+     "tasks that a client cancelled"},
+    {"tasks_skipped", "tasks-skipped", false, "tasks",
+     "tasks whose parent did not meet its condition"},
+    {"tasks_unfinished", "tasks-unfinished", false, "tasks",
+     "tasks that are waiting, queued, assigned or running at the end"},
+    {"tasks_unstarted", "tasks-unstarted", false, "tasks",
+     "tasks that never started, and are unfinished or ended in the queue"},
+    {"task_nodes", "task-nodes", false, "nodes", "nodes that completed a task"},
+    {"task_attempts", "task-attempts", false, "attempts",
+     "assignments of tasks to nodes"},
+    {"task_retries", "task-retries", false, "attempts",
+     "failed attempts after which the task had a retry left"},
+    {"task_requeues", "task-requeues", false, "attempts",
+     "attempts that were given back and do not count as failed"},
+    {"task_results_late", "task-results-late", false, "results",
+     "results that were refused because their attempt had ended"},
+    {"task_results_delivered", "task-results-delivered", false, "results",
+     "results that their submitters have stored"},
+    {"task_results_waiting", "task-results-waiting", false, "results",
+     "results that their submitters have yet to store"},
+    {"task_wait_mean_ns", "task-wait.mean", false, "ns",
+     "the mean time from entering the queue to the first start of a task"},
+    {"task_wait_p50_ns", "task-wait.p50", false, "ns",
+     "the median wait of a task"},
+    {"task_wait_p99_ns", "task-wait.p99", false, "ns",
+     "the 99th percentile of the waits of tasks"},
+    {"task_wait_max_ns", "task-wait.max", false, "ns",
+     "the longest wait of a task"},
+    {"utilisation_ppb", "utilisation", false, "ppb",
+     "the share of the offered CPU time that running tasks held"},
+    {"makespan_ns", "makespan", false, "ns",
+     "the time from the first submission to the last end, without crons"},
+    {0}};
+
+const CompanionUnfinished census_metrics_unfinished[] = {
+    {"task_wait_", "tasks_unstarted", "a task never started"}, {0}};
+
+const CompanionTitle census_metrics_titles[] = {
+    {"tasks_completed", "Completed tasks", true},
+    {"task_wait_mean_ns", "Mean wait of a task", true},
+    {"utilisation_ppb", "Utilisation of the CPUs", true},
+    {"makespan_ns", "First submission to last end", true},
+    {"task_wait_p50_ns", "Median wait of a task", false},
+    {"task_wait_p99_ns", "99th percentile of the waits of tasks", false},
+    {"task_wait_max_ns", "Longest wait of a task", false},
+    {0}};
+
+bool
+census_metrics_utilisation(const Census *census, uint64_t *ppb)
+{
+    CensusUse use =
+        census_unfinished(census) > 0 ? census->use : census->use_at_last_end;
+
+    *ppb =
+        use.offered > 0 ? (uint64_t)(use.busy * QUANTITY_ONE / use.offered) : 0;
+    return use.offered > 0;
+}
+
+static void
+report(const Census *census, MetricsEach function, void *data)
+{
+    const uint64_t *states = census->states, *events = census->events;
+    const Histogram *waits = census->waits;
+    bool any = census->submitted > 0, waited = waits->count > 0;
+    bool tried = events[TASK_EVENT_ASSIGNED] > 0;
+    uint64_t utilisation;
+    bool offered = census_metrics_utilisation(census, &utilisation);
+    const struct {
+        uint64_t value;
+        bool measured;
+    } rows[] = {
+        {census->submitted, true},
+        {census->refused, any || census->refused > 0},
+        {states[TASK_COMPLETED], any},
+        {states[TASK_FAILED], any},
+        {states[TASK_DEAD_LETTER], any},
+        {states[TASK_CANCELLED], any},
+        {states[TASK_SKIPPED], any},
+        {census_unfinished(census), any},
+        {census_unstarted(census), any},
+        {census->useful_nodes, any},
+        {events[TASK_EVENT_ASSIGNED], any},
+        {events[TASK_EVENT_RETRY], tried},
+        {events[TASK_EVENT_REQUEUED], tried},
+        {events[TASK_EVENT_REFUSED], tried},
+        {census->delivered, census->addressed},
+        {census->results - census->delivered, census->results > 0},
+        {histogram_mean(waits), waited},
+        {histogram_quantile(waits, 500000), waited},
+        {histogram_quantile(waits, 990000), waited},
+        {waits->max, waited},
+        {utilisation, offered},
+        {census->batch.end - census->batch.start,
+         census->batch.ended > 0 &&
+             census->batch.ended == census->batch.submitted},
+    };
+
+    G_STATIC_ASSERT(G_N_ELEMENTS(rows) + 1 == G_N_ELEMENTS(census_metrics));
+    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
+        if (rows[i].measured) {
+            function(data, census_metrics[i].name, rows[i].value);
+        }
+    }
+}
+
+void
+census_metrics_totals(const void *family, MetricsEach function, void *data)
+{
+    const Census *census = family;
+
+    if (census->nodes != NULL) {
+        report(census, function, data);
+    }
+}

@@ -1,0 +1,249 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The metrics that measure a wait: their SQL, and their words for captions. */
+#include "sim/sweep/summary/sweep_lower_bounds.h"
+
+#include <string.h>
+
+#include "sim/metrics/outage.h"
+#include "sim/companion/companion.h"
+#include "sim/sweep/database/results_private.h"
+
+#define FAILOVER_TIME                                                          \
+    "Failover time: from the loss of a leader to the first successful "        \
+    "operation under the next one."
+#define FAILOVER_NEEDS "clients, and the loss of a leader that served them"
+#define RECOVERY_NEEDS "a fault that hits a node, and clients that ask after it"
+
+/* Conditions for sweep_wait_sql(). */
+#define UNSERVED "{operations_ok} = 0 AND {outage_max_ns} >= LONG"
+/* The program must have leaders: it had a candidate, or a leader elsewhere. */
+#define UNLED                                                                  \
+    "{operations_ok} + {elections} = 0 AND {leaderless_ns} >= LONG AND"        \
+    " ({candidacies} > 0 OR"                                                   \
+    "  EXISTS (SELECT 1 FROM runs AS TABLE WHERE {elections} > 0))"
+/* It stalled by itself, so that a fault found no leader to hit. */
+#define STALLED "{recovery_ns} = 0 AND {outage_open_ns} >= LONG"
+#define SEVERAL_FAILOVER_TIMES                                                 \
+    "{failover_time_mean_ns} <> {failover_time_open_ns}"
+
+typedef struct Wait {
+    const char *name;
+    const char *open;    /* the metric with the wait that has not ended */
+    const char *several; /* another wait has ended before that one */
+    const char *dead;    /* the service did not work, even without a fault */
+    const char *label, *meaning, *needs;
+} Wait;
+
+static const Wait waits[] = {
+    {"failover_max_ns", "failover_open_ns", "{failovers} > 1", UNLED,
+     "Longest time without a leader (ms)",
+     "Time without a leader: from the loss of a leader to the election of the "
+     "next one.",
+     "the loss of a leader"},
+    {"failover_time_max_ns", "failover_time_open_ns", SEVERAL_FAILOVER_TIMES,
+     UNSERVED, "Longest failover time (ms)", FAILOVER_TIME, FAILOVER_NEEDS},
+    {"failover_time_mean_ns", "failover_time_open_ns", SEVERAL_FAILOVER_TIMES,
+     UNSERVED, "Mean failover time (ms)", FAILOVER_TIME, FAILOVER_NEEDS},
+    {"outage_max_ns", "outage_open_ns", "{operations_ok} > 0", UNSERVED,
+     "Longest outage (ms)",
+     "Outage: clients waited and no operation succeeded.", "clients"},
+    {"recovery_ns", "recovery_open_ns", "0", UNSERVED " OR " STALLED,
+     "Recovery (ms)",
+     "Recovery: from the last fault or heal until a new operation succeeded. "
+     "It has not ended if the service stalled again for the last second.",
+     RECOVERY_NEEDS},
+    {"unrecovered", "recovery_open_ns", "0", UNSERVED " OR " STALLED,
+     "Not recovered at the end (% of seeds)",
+     "Not recovered: no new operation succeeded after the last fault or heal, "
+     "or the service came back but stalled again for the last second of the "
+     "run.",
+     RECOVERY_NEEDS}};
+
+static void fill(Results *results, SweepTableMetric *metric, const Wait *wait);
+static void add_remark(SweepTableMetric *metric, char *condition, bool left_out,
+                       const char *words);
+static bool only_grows(const SweepTableMetric *metric);
+static void add_reason(SweepTableMetric *metric,
+                       const CompanionUnfinished *row);
+static bool has_metric(Results *results, const char *name);
+
+bool
+sweep_wait_metric(Results *results, SweepTableMetric *metric)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(waits); i++) {
+        if (strcmp(metric->name, waits[i].name) == 0 &&
+            has_metric(results, metric->name)) {
+            fill(results, metric, &waits[i]);
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+sweep_wait_latency(Results *results, SweepTableMetric *metric)
+{
+    metric->unfinished = sweep_wait_sql(results, "runs", UNSERVED);
+    add_remark(metric, g_strdup(metric->unfinished), false,
+               "never worked and count as never: no operation succeeded");
+}
+
+void
+sweep_wait_companions(SweepTableMetric *metric)
+{
+    g_autoptr(GString) any = g_string_new("0");
+    const Companion *companion;
+
+    for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
+        for (const CompanionUnfinished *row = companion->unfinished;
+             row != NULL && row->prefix != NULL; row++) {
+            if (g_str_has_prefix(metric->name, row->prefix)) {
+                g_string_append_printf(any, " OR {%s} > 0", row->count);
+                add_reason(metric, row);
+            }
+        }
+    }
+    metric->unfinished =
+        g_strdup_printf("%s IS NULL AND (%s)", metric->expression, any->str);
+    metric->at_least = g_strdup(only_grows(metric) ? any->str : "0");
+}
+
+/* A mean or a quantile of a run may also fall when further waits end. */
+static bool
+only_grows(const SweepTableMetric *metric)
+{
+    return !g_regex_match_simple("_(mean|p[0-9]+)_", metric->name, 0, 0);
+}
+
+/* Lets captions count the runs that are incomplete for the reason of @row. */
+static void
+add_reason(SweepTableMetric *metric, const CompanionUnfinished *row)
+{
+    const char *const cases[][2] = {
+        {"NOT NULL",
+         only_grows(metric)
+             ? "have only a lower bound"
+             : "have an incomplete value, which may be too low or too high"},
+        {"NULL", "count as never"}};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(cases); i++) {
+        g_autofree char *words =
+            g_strdup_printf("%s: %s", cases[i][1], row->reason);
+
+        add_remark(metric,
+                   g_strdup_printf("{%s} > 0 AND %s IS %s", row->count,
+                                   metric->expression, cases[i][0]),
+                   false, words);
+    }
+}
+
+char *
+sweep_wait_open(Results *results, const char *table, const char *name)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(waits); i++) {
+        if (strcmp(name, waits[i].name) == 0 && g_str_has_suffix(name, "_ns") &&
+            has_metric(results, waits[i].open)) {
+            return sweep_wait_sql(results, table, "max({%s}, (%s) * LONG)",
+                                  waits[i].open, waits[i].dead);
+        }
+    }
+    return g_strdup("0");
+}
+
+static void
+fill(Results *results, SweepTableMetric *metric, const Wait *wait)
+{
+    bool share = strcmp(wait->name, "unrecovered") == 0;
+    g_autofree char *cut = sweep_wait_sql(
+        results, "runs", "{%s} BETWEEN 1 AND LONG - 1 AND NOT (%s)", wait->open,
+        wait->dead);
+
+    metric->label = g_strdup(wait->label);
+    metric->needs = wait->needs;
+    metric->scale = share ? 100 : 1e-6;
+    metric->percent = metric->yes_or_no = share;
+    metric->meaning = g_strconcat(
+        wait->meaning,
+        !has_metric(results, wait->open)
+            ? " A wait that has not ended counts until the end of the run."
+        : share ? ""
+                : " Never: the run ended after at least 1 s of this wait.",
+        NULL);
+    add_remark(
+        metric, sweep_wait_sql(results, "runs", "%s", wait->dead), false,
+        share ? "never worked, or stalled without a fault. They count as not "
+                "recovered"
+        : strstr(wait->dead, STALLED) != NULL
+            ? "never worked, or stalled without a fault. They count as never"
+            : "never worked: they had no leader or no successful operation. "
+              "They count as never");
+    metric->at_least = g_strdup_printf("%s AND %s", cut, wait->several);
+    add_remark(metric, g_strdup(metric->at_least), false,
+               "ended less than 1 s into a further wait. Their values are "
+               "lower bounds");
+    add_remark(
+        metric,
+        sweep_wait_sql(results, "runs", "%s AND NOT %s", cut, wait->several),
+        true, "that ended less than 1 s into their only wait");
+    if (share) {
+        /* A check of recovery may have stopped such a run early. */
+        metric->expression = sweep_wait_sql(
+            results, "runs",
+            "CASE WHEN {unrecovered} = 1 OR %s THEN 1 WHEN {recovery_ns} >"
+            "  {%s} AND verdict " SWEEP_TABLE_WHOLE " THEN 0 END",
+            wait->dead, wait->open);
+        return;
+    }
+    metric->unfinished = sweep_wait_sql(results, "runs", "{%s} >= LONG OR %s",
+                                        wait->open, wait->dead);
+    metric->expression = sweep_wait_sql(
+        results, "runs", "CASE WHEN {%s} = 0 OR %s THEN nullif({%s}, 0) END",
+        wait->open, wait->several, wait->name);
+}
+
+/* @condition is taken. */
+static void
+add_remark(SweepTableMetric *metric, char *condition, bool left_out,
+           const char *words)
+{
+    metric->remarks =
+        g_renew(SweepTableRemark, metric->remarks, metric->remark_count + 1);
+    metric->remarks[metric->remark_count++] =
+        (SweepTableRemark){condition, g_strdup(words), left_out};
+}
+
+char *
+sweep_wait_sql(Results *results, const char *table, const char *format, ...)
+{
+    g_autofree char *least =
+        g_strdup_printf("%" G_GUINT64_FORMAT, (uint64_t)OUTAGE_MIN);
+    g_autofree char *text = NULL;
+    g_auto(GStrv) parts = NULL;
+    GString *out = g_string_new(NULL);
+    va_list arguments;
+
+    va_start(arguments, format);
+    text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    parts = g_strsplit_set(text, "{}", -1);
+    for (unsigned i = 0; parts[i] != NULL; i++) {
+        if (i % 2 == 0) {
+            g_string_append(out, parts[i]);
+        } else if (has_metric(results, parts[i])) {
+            g_string_append_printf(out, "ifnull(TABLE.metric_%s, 0)", parts[i]);
+        } else {
+            g_string_append_c(out, '0');
+        }
+    }
+    g_string_replace(out, "LONG", least, 0);
+    g_string_replace(out, "TABLE", table, 0);
+    return g_string_free(out, FALSE);
+}
+
+static bool
+has_metric(Results *results, const char *name)
+{
+    g_autofree char *column = g_strconcat("metric_", name, NULL);
+
+    return results_has_column(results, column);
+}
