@@ -57,8 +57,8 @@ names_its_files() {
         sed "s,^\(.*\)$,$page:1: does not name \1,"
 } 3>&1
 
-# The folders of sim/ are layers, in the order of sim/local.mk. Pages and the
-# map have to say the same.
+# The folders of sim/ are layers, in the order of sim/local.mk. The pages
+# have to say the same.
 has_the_layers() {
     local layers folder previous=netmodel
 
@@ -70,8 +70,19 @@ has_the_layers() {
                 "layers up to \`$previous\`"
         previous=$folder
     done
-    [ "$layers" = "$(sed -n 's,^| \[\(sim/[a-z]*\)\].*,\1,p' ARCHITECTURE.md)" ] ||
-        echo "ARCHITECTURE.md:1: the map's order is not that of sim/local.mk"
+    [ "$layers" = "$(sed -n 's,^| \[\([a-z]*\)\].*,sim/\1,p' sim/README.md)" ] ||
+        echo "sim/README.md:1: the order of the layers is not that of sim/local.mk"
+}
+
+# A reader gets to folder $1 from ARCHITECTURE.md, or from a folder above it.
+is_linked() {
+    local above=$1
+
+    while [ "$above" != "${above%/*}" ]; do
+        above=${above%/*}
+        ! grep -qsF "](${1#"$above"/}/README.md" "$above/README.md" || return 0
+    done
+    grep -qF "]($1/README.md" ARCHITECTURE.md
 }
 
 links_lead_somewhere() {
@@ -97,8 +108,7 @@ for folder in $(folders); do
     [ "$lines" -le 80 ] || echo "$page:81: found $lines lines, expected 80 at most"
     grep -qF '%D%/README.md' "$folder/local.mk" ||
         echo "$folder/local.mk:1: does not put README.md into EXTRA_DIST"
-    grep -qF "]($page)" ARCHITECTURE.md ||
-        echo "ARCHITECTURE.md:1: found no link to $page"
+    is_linked "$folder" || echo "$page:1: found no link to it on a page above"
     names_its_files "$folder"
 done
 has_the_layers

@@ -103,11 +103,54 @@ is_layered() {
                     "right of " from[1] (from[1] == "sim" ? "/" from[2] : "")
             }
             if (to[2] ~ /^nodes\/(host|live)\// && from[1] == "nodes" &&
-                FILENAME !~ /^nodes\/(host|live|mycelium|[a-z]+_tool)\// &&
+                FILENAME !~ /\/(host|live|mycelium|tools?)\// &&
                 FILENAME !~ /_process\.c$/) {
                 print FILENAME ":" FNR ": found " to[2] " in a node program"
             }
         }'
+}
+
+# Prints "FILE NAME TYPE" for the global names of all objects, as nm does.
+symbols() {
+    [ -n "$build" ] || return
+    (cd "$build" && find nodes netmodel sim -name '*.o' -print0 2>/dev/null |
+        xargs -0 -r nm -gAP) |
+        # Automake puts the program or library before a dash.
+        sed -E 's,/([^/ ]*-)?([^/ ]*)\.o:,/\2.c,' |
+        awk 'NR == FNR { exists[$1] = 1; next }
+             $1 in exists { print $1, $2, $3 }' <(c_sources) - | sort -u
+}
+
+# Prints "USER USED" for each two folders, by includes and by linked names.
+# echo_process.c is the main() of a program of its own.
+folder_uses() {
+    c_sources | grep -v '^tests/\|/echo_process' |
+        xargs -r grep -oH '^#include "[^"]*/' |
+        sed 's,/[^/]*:#include ", ,; s,/$,,'
+    symbols | grep -v /echo_process | awk '
+        { sub(/\/[^\/]*$/, "", $1) }
+        $3 == "U" { uses[$1, $2] = 1 }
+        $3 ~ /[TDBR]/ { home[$2] = $1 }
+        END {
+            for (use in uses) {
+                split(use, part, SUBSEP)
+                if (part[2] in home) {
+                    print part[1], home[part[2]]
+                }
+            }
+        }'
+}
+
+has_no_cycle() {
+    folder_uses | sort -u | tsort 2>&1 >/dev/null |
+        sed -n '/input contains a loop/d; s/^tsort: //p' | sort -u |
+        sed 's/$/:1: found a cycle of folders that use each other/'
+}
+
+has_small_folders() {
+    sources \( -name '*.[ch]' -o -name '*.def' -o -name '*.sh' \) |
+        sed 's,/[^/]*$,,' | sort | uniq -c | awk '$1 > 45 {
+            print $2 ":1: found " $1 " source files, expected 45 at most" }'
 }
 
 # A stem is one noun in the whole project.
@@ -188,38 +231,30 @@ is_formatted() {
 }
 
 # A name that a file exports begins with the file's stem, or with the first
-# word of it where a noun was split into several files.
+# word of it where a noun was split into several files. A line of exports.allow
+# is a pattern for "FILE NAME".
 exports_its_stem() {
-    local object stem folder name
+    local file name stem allowed pattern
 
-    [ -n "$build" ] || return
-    (cd "$build" && find nodes netmodel sim -name '*.o' ! -name '*.pb-c.o') |
-        sort | while IFS= read -r object; do
-        folder=$(dirname "$object")
-        stem=$(basename "$object" .o)
-        # Automake puts the program or library before a dash.
-        stem=${stem##*-}
-        [ -f "$folder/$stem.c" ] || continue
-        while IFS= read -r name; do
-            echo "$folder/$stem.c $name"
-        done < <(nm -g --defined-only "$build/$object" |
-            awk '$2 ~ /[TDBRVW]/ { print $3 }')
-    done | sort -u | while read -r file name; do
-        [ "$name" != main ] || continue
+    mapfile -t allowed <"$here/exports.allow"
+    symbols | awk '$3 ~ /[TDBRVW]/ { print $1, $2 }' | while read -r file name; do
+        stem=${file##*/}
+        stem=${stem%.c}
         # Instrumentation brings names of its own.
-        case $name in __*) continue ;; esac
-        grep -qsxF "$file $name" "$here/exports.allow" && continue
-        stem=$(basename "$file" .c)
         case $name in
-        "$stem" | "$stem"_* | "${stem%%_*}"_*) ;;
-        *) echo "$file:1: found $name exported, expected ${stem}_..." ;;
+        main | __* | "$stem" | "${stem%%_*}"_*) continue ;;
         esac
+        for pattern in "${allowed[@]}"; do
+            # shellcheck disable=SC2053  # a pattern
+            [[ "$file $name" != $pattern ]] || continue 2
+        done
+        echo "$file:1: found $name exported, expected ${stem}_..."
     done
 }
 
-for rule in has_spdx can_run is_narrow is_layered has_unique_stems \
-    is_on_the_map draws_in_order names_exist prints_no_address \
-    is_formatted exports_its_stem; do
+for rule in has_spdx can_run is_narrow is_layered has_no_cycle \
+    has_small_folders has_unique_stems is_on_the_map draws_in_order \
+    names_exist prints_no_address is_formatted exports_its_stem; do
     complain < <("$rule")
 done
 if [ "$mistakes" -gt 0 ]; then

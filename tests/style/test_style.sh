@@ -32,7 +32,7 @@ expect() {
     mkdir -p "$work/tree/$(dirname "$file")"
     mkdir -p "$work/tree/sim/engine"
     printf '%s\n' '/* SPDX-License-Identifier: Apache-2.0 */' \
-        'extern int queue_x;' >"$work/tree/sim/engine/queue/queue.c"
+        'extern int queue_x;' >"$work/tree/sim/engine/queue.c"
     cp "$top/sim/local.mk" "$work/tree/sim"
     cat >"$work/tree/$file"
     said=$("$top/tests/style/check_style.sh" "$work/tree" 2>&1)
@@ -126,10 +126,11 @@ mkdir -p "$work/pages/sim/util" "$work/pages/sim/engine"
     printf 'include sim/%s/local.mk\n' util engine >sim/local.mk
     for folder in sim sim/util sim/engine; do
         echo 'EXTRA_DIST += %D%/README.md' >>$folder/local.mk
-        echo "| [$folder]($folder/README.md) | it |" >>ARCHITECTURE.md
         echo "Layers up to \`netmodel\`, up to \`sim/util\`." >$folder/README.md
     done
-    touch sim/engine/queue/queue.c sim/engine/queue/queue.h sim/engine/queue/queue_sort.c
+    echo '[sim](sim/README.md)' >ARCHITECTURE.md
+    printf '| [%s](%s/README.md) |\n' util util engine engine >>sim/README.md
+    touch sim/engine/queue.c sim/engine/queue.h sim/engine/queue_sort.c
     printf '%s\n' '| file | what |' '|---|---|' \
         '| `queue.[ch]`, `queue_*.c` | `it` |' >>sim/engine/README.md
 )
@@ -142,14 +143,15 @@ while IFS='|' read -r change want; do
 done <<'END'
 true|
 touch sim/engine/cell.c|sim/engine/README.md:1: does not name sim/engine/cell.c
-rm sim/engine/queue/queue_sort.c|sim/engine/README.md:4: found queue_*.c, but no such file
-echo '[x](../gone.md#x)' >>sim/README.md|sim/README.md:2: found a link to ../gone.md, but no such file
+rm sim/engine/queue_sort.c|sim/engine/README.md:4: found queue_*.c, but no such file
+echo '[x](../gone.md#x)' >>sim/README.md|sim/README.md:4: found a link to ../gone.md, but no such file
 rm sim/util/README.md|sim/util/local.mk:1: found no README.md beside it
 seq 80 >>sim/util/README.md|sim/util/README.md:81: found 81 lines, expected 80 at most
 sed -i /EXTRA/d sim/util/local.mk|sim/util/local.mk:1: does not put README.md into EXTRA_DIST
-sed -i 's,(sim/README.md),,' ARCHITECTURE.md|ARCHITECTURE.md:1: found no link to sim/README.md
+sed -i 's,(sim/README.md),,' ARCHITECTURE.md|sim/README.md:1: found no link to it on a page above
+sed -i 's,(util/README.md),,' sim/README.md|sim/util/README.md:1: found no link to it on a page above
 sed -i s,sim/util,, sim/engine/README.md|sim/engine/README.md:1: does not say that it may include the layers up to `sim/util`
-sort -o ARCHITECTURE.md ARCHITECTURE.md|ARCHITECTURE.md:1: the map's order is not that of sim/local.mk
+sort -o sim/README.md sim/README.md|sim/README.md:1: the order of the layers is not that of sim/local.mk
 END
 
 # Names in comments and documents: all that are called gone, and no others.
@@ -157,13 +159,13 @@ rm -rf "$work/tree"
 mkdir -p "$work/tree/sim/engine" "$work/tree/tests/style"
 (
     cd "$work/tree" || exit 99
-    cat >sim/engine/queue/queue.c <<'END'
+    cat >sim/engine/queue.c <<'END'
 /* gone_word, GONE_WORD, gone_KIND, gone(), queue_size(), gone.c,
  * sim/engine/gone.c, sim/queue.c, _gone(). */
 int queue_size;
 int queue_pop(void) { return sizeof "/* no_comment */ written.txt"; }
 /* queue_size, no_comment, queue_KIND, queue_, _pop(), x_i, queue_pop(),
- * queue.c, engine/queue.c, sim/engine/queue/queue.c, out/7/queue.c, written.txt,
+ * queue.c, engine/queue.c, sim/engine/queue.c, out/7/queue.c, written.txt,
  * PICTURE.svg, their_word, their.h. */
 END
     cat >tests/x.sh <<'END'
@@ -182,15 +184,15 @@ said=$(cd "$work/tree" && find . -type f | sort |
     perl "$top/tests/style/check_names.pl" |
     sed 's/: found / /; s/, which does not exist$//')
 [ "$said" = "README.md:4 gone()
-sim/engine/queue/queue.c:1 gone_word
-sim/engine/queue/queue.c:1 GONE_WORD
-sim/engine/queue/queue.c:1 gone_KIND
-sim/engine/queue/queue.c:1 gone()
-sim/engine/queue/queue.c:1 queue_size()
-sim/engine/queue/queue.c:1 gone.c
-sim/engine/queue/queue.c:2 sim/engine/gone.c
-sim/engine/queue/queue.c:2 sim/queue.c
-sim/engine/queue/queue.c:2 _gone()
+sim/engine/queue.c:1 gone_word
+sim/engine/queue.c:1 GONE_WORD
+sim/engine/queue.c:1 gone_KIND
+sim/engine/queue.c:1 gone()
+sim/engine/queue.c:1 queue_size()
+sim/engine/queue.c:1 gone.c
+sim/engine/queue.c:2 sim/engine/gone.c
+sim/engine/queue.c:2 sim/queue.c
+sim/engine/queue.c:2 _gone()
 sim/x.1:1 gone-away.sh
 tests/x.sh:1 gone.sh" ]
 report $? "names that do not exist: $said"
@@ -199,13 +201,30 @@ report $? "names that do not exist: $said"
 rm -rf "$work/tree" "$work/built"
 mkdir -p "$work/tree/sim/engine" "$work/built/sim/engine"
 printf '%s\n' "$spdx" 'int pop;' 'int queue_x;' 'static int y;' \
-    >"$work/tree/sim/engine/queue/queue.c"
+    >"$work/tree/sim/engine/queue.c"
 $compiler -c -o "$work/built/sim/engine/libsim_a-queue.o" \
-    "$work/tree/sim/engine/queue/queue.c" 2>/dev/null
+    "$work/tree/sim/engine/queue.c" 2>/dev/null
 said=$("$top/tests/style/check_style.sh" "$work/tree" "$work/built" 2>&1)
 [ "$(grep -c 'found .* exported' <<<"$said")" = 1 ] &&
-    grep -qF 'sim/engine/queue/queue.c:1: found pop exported, expected queue_' <<<"$said"
+    grep -qF 'sim/engine/queue.c:1: found pop exported, expected queue_' <<<"$said"
 report $? "an export that is not its own: $said"
+
+# Folders that use each other: by an include, and by a name that is linked.
+mkdir -p "$work/tree/sim/util" "$work/built/sim/util"
+printf '%s\n' "$spdx" '#include "sim/util/pool.h"' >"$work/tree/sim/engine/cell.h"
+cycle='sim/util:1: found a cycle of folders'
+! "$top/tests/style/check_style.sh" "$work/tree" "$work/built" 2>&1 | grep "$cycle"
+report $? "a cycle where there is none"
+printf '%s\n' "$spdx" 'extern int queue_x;' 'int *pool_x = &queue_x;' \
+    >"$work/tree/sim/util/pool.c"
+$compiler -c -o "$work/built/sim/util/pool.o" "$work/tree/sim/util/pool.c"
+"$top/tests/style/check_style.sh" "$work/tree" "$work/built" 2>&1 | grep -q "$cycle"
+report $? "a cycle of folders is not noticed"
+
+touch "$work"/tree/sim/util/file{1..45}.h
+"$top/tests/style/check_style.sh" "$work/tree" 2>&1 |
+    grep -q '^sim/util:1: found 46 source files'
+report $? "a folder with too many files is not noticed"
 
 # The banned names: each stops the compiler, and none does so by itself.
 flags=$(pkg-config --cflags glib-2.0)
