@@ -144,8 +144,9 @@ bugs-measure: all
 	  SEEDBED_PLOTS=`cd $(top_srcdir) && pwd`/plots ./seedbed bugs \
 	  --measure --out $(BUGS_OUT) $(BUGS_FLAGS)
 bugs-publish:
-	cp $(BUGS_OUT)/README.md $(BUGS_OUT)/bugs.csv $(BUGS_OUT)/bugs.svg \
-	  $(top_srcdir)/tests/bugs
+	cp $(BUGS_OUT)/bugs.csv $(top_srcdir)/tests/bugs
+	cp $(BUGS_OUT)/bugs.svg $(top_srcdir)/docs/pictures
+	@echo "Now update the summary in docs/validation.md."
 
 # Where things are installed, and where they came from. Only the files that need
 # to know include it, so that the others compile alike in every checkout.

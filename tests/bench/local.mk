@@ -104,4 +104,4 @@ bench:
 	@$(MAKE) $(AM_MAKEFLAGS) all $(benches)
 	@for program in $(benches); do ./$$program || exit 1; done
 
-EXTRA_DIST += %D%/README.md %D%/live.md
+EXTRA_DIST += %D%/README.md

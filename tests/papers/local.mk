@@ -5,7 +5,7 @@ EXTRA_DIST += %D%/papers.sh %D%/published.txt %D%/README.md \
 	%D%/wan-elections.yaml %D%/wan-logs.yaml \
 	%D%/split-votes.yaml %D%/failover.yaml \
 	%D%/figures.sh %D%/swim.sh %D%/swim-group.yaml \
-	%D%/lifeguard.sh %D%/lifeguard.txt %D%/lifeguard.yaml %D%/lifeguard.md
+	%D%/lifeguard.sh %D%/lifeguard.txt %D%/lifeguard.yaml
 
 .PHONY: papers
 papers: all tests/sim/sweep/ask_sqlite
