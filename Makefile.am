@@ -31,7 +31,6 @@ CLEANFILES =
 EXTRA_DIST = LICENSE README.md ARCHITECTURE.md HACKING.md autogen.sh \
 	debian-packages .clang-format .clang-tidy .gitattributes .ci/run \
 	.github/workflows/nightly.yml
-dist_man_MANS =
 
 # Node programs, the network and the simulator know no clock, no dice but the
 # seed's, and no order but a total one: the rest does not compile. HOST_FILES,
@@ -63,6 +62,7 @@ include nodes/local.mk
 include netmodel/local.mk
 include sim/local.mk
 include plots/local.mk
+include docs/local.mk
 include packaging/local.mk
 include tests/local.mk
 

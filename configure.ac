@@ -161,6 +161,8 @@ AC_PATH_PROG([PROTOC],[protoc])
 AS_IF([test -z "$PROTOC"],[missing="$missing protobuf-compiler"])
 AC_PATH_PROG([PROTOC_GEN_C],[protoc-gen-c])
 AS_IF([test -z "$PROTOC_GEN_C"],[missing="$missing protobuf-c-compiler"])
+AC_PATH_PROG([LOWDOWN],[lowdown])
+AS_IF([test -z "$LOWDOWN"],[missing="$missing lowdown"])
 missing=`for package in $missing; do echo " $package"; done | sort -u | tr -d '\n'`
 AS_IF([test -n "$missing"],
   [missing="

@@ -19,8 +19,6 @@ CLEANFILES += %D%/wireshark/protobuf_search_paths
 	$(AM_V_GEN)$(MKDIR_P) %D%/wireshark && \
 	  printf '"%s","TRUE"\n' '$(pkgdatadir)/proto' >$@
 
-dist_man_MANS += %D%/seedbed-output.7
-
 # The picture of the README: roles.svg of `make demo`.
 EXTRA_DIST += %D%/demo.svg
 

@@ -35,9 +35,10 @@ for program in seedbed seedbed-node seedbed-kv seedbed-cluster seedbed-pub \
     has "$data/../zsh/site-functions/_$program"
     has "$data/../fish/vendor_completions.d/$program.fish"
 done
-has "$man/man5/seedbed-scenario.5"
-has "$man/man5/seedbed-sweep.5"
-has "$man/man7/seedbed-output.7"
+for page in mycelium-broker.1 seedbed-client.3 seedbed-tlv.3 seedbed-scenario.5 \
+    seedbed-sweep.5 seedbed-broker.7 seedbed-output.7; do
+    has "$man/man${page##*.}/$page"
+done
 for file in scenarios/raft-partition.yaml plots/draw.gp plots/roles.gp \
     wireshark/seedbed/preferences wireshark/seedbed/seedbed.lua \
     wireshark/seedbed/protobuf_search_paths proto/raft.proto proto/broker.proto; do

@@ -20,4 +20,3 @@ libnodes_a_SOURCES += %D%/broker_subscribe.c %D%/broker_subscribe.h
 libnodes_a_SOURCES += %D%/broker_topic.c %D%/broker_topic.h
 
 EXTRA_DIST += %D%/README.md
-dist_man_MANS += %D%/seedbed-broker.7

@@ -68,7 +68,6 @@ seedbed_node_SOURCES = %D%/node_main.c
 seedbed_node_CPPFLAGS = $(AM_CPPFLAGS)
 seedbed_node_CFLAGS = $(AM_CFLAGS)
 seedbed_node_LDADD = $(LIBS_LIVE)
-dist_man_MANS += %D%/seedbed-node.1
 
 unitexampledir = $(pkgdatadir)/examples
 dist_unitexample_DATA = %D%/seedbed-node.socket

@@ -6,6 +6,5 @@ libnodes_a_SOURCES += $(TLV_FILES)
 nobase_pkginclude_HEADERS += %D%/tlv.h %D%/tlv_types.def %D%/tlv_policy.h
 nobase_pkginclude_HEADERS += %D%/tlv_amount.h %D%/tlv_instrument.h
 nobase_pkginclude_HEADERS += %D%/tlv_record.h
-dist_man_MANS += %D%/seedbed-tlv.3
 
 EXTRA_DIST += %D%/README.md

@@ -38,6 +38,5 @@ seedbed_SOURCES += %D%/sweep_output.c %D%/sweep_output.h
 seedbed_CPPFLAGS = $(AM_CPPFLAGS)
 seedbed_LDFLAGS = $(AM_LDFLAGS) -rdynamic
 seedbed_LDADD = $(LIBS_SIM)
-dist_man_MANS += %D%/seedbed.1
 
 EXTRA_DIST += %D%/README.md

@@ -28,14 +28,4 @@ libsim_a_SOURCES += %D%/yaml_tree_set.c
 # They deal with the real machine.
 HOST_FILES += %D%/catalogue
 
-# Written from the tables that the parsers use. A build for another kind of
-# machine cannot run seedbed, and lacks this page.
-if NATIVE
-nodist_man_MANS = %D%/seedbed-scenario.5
-endif
-CLEANFILES += %D%/seedbed-scenario.5
-%D%/seedbed-scenario.5: seedbed$(EXEEXT)
-	$(AM_V_GEN)$(MKDIR_P) %D% && \
-	  ./seedbed list keys --man >$@.tmp && mv $@.tmp $@
-
 EXTRA_DIST += %D%/README.md

@@ -47,6 +47,4 @@ HOST_FILES += %D%/sweep_folder
 HOST_FILES += %D%/sweep_job
 HOST_FILES += %D%/sweep_other
 
-dist_man_MANS += %D%/seedbed-sweep.5
-
 EXTRA_DIST += %D%/README.md

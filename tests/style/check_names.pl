@@ -29,10 +29,9 @@ sub divide {
     my $comment = qr/(?<!\S)#[^\n]*/;
     my ($line, $counted) = (1, 0);
 
-    if ($file =~ /\.(?:md|\d)$/) {
+    if ($file =~ /\.md$/) {
         # An example in C may have names of its own.
         $text =~ s{^```c\n.*?^```\n}{$& =~ tr/\n//cdr}gmse;
-        $text =~ s/\\f\w|\\(?=-)//g if $file =~ /\d$/; # fonts and dashes
         push @comments, [$file, 1, $text];
         return '';
     }

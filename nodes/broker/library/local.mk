@@ -41,6 +41,5 @@ uninstall-hook:
 
 pkginclude_HEADERS = %D%/seedbed_client.h
 pkgconfig_DATA += %D%/seedbed-client.pc
-dist_man_MANS += %D%/seedbed-client.3
 
 EXTRA_DIST += %D%/README.md

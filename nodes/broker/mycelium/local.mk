@@ -8,7 +8,6 @@ libmycelium_a_SOURCES += %D%/settings_file_toml.c %D%/settings_file_yaml.c
 bin_PROGRAMS += mycelium-broker
 mycelium_broker_SOURCES = %D%/mycelium_main.c
 mycelium_broker_LDADD = libmycelium.a $(LIBS_LIVE) $(YAML_LIBS)
-dist_man_MANS += %D%/mycelium-broker.1
 myceliumdir = $(pkgdatadir)/mycelium
 dist_mycelium_DATA = %D%/broker.toml %D%/broker.yaml
 

@@ -8,6 +8,5 @@ seedbed_pub_LDADD = $(LIBS_CLIENT)
 seedbed_sub_SOURCES = %D%/sub_main.c %D%/sub_touch_thread.c %D%/sub_touch_thread.h $(POSTAL_FILES)
 seedbed_sub_LDADD = $(LIBS_CLIENT)
 %D%/%.o: BANNED =
-dist_man_MANS += %D%/seedbed-pub.1 %D%/seedbed-sub.1
 
 EXTRA_DIST += %D%/README.md

@@ -12,6 +12,5 @@ seedbed_cluster_SOURCES += %D%/cluster_submit.c
 seedbed_cluster_SOURCES += %D%/cluster_tasks.c
 seedbed_cluster_SOURCES += %D%/cluster_watch.c
 seedbed_cluster_LDADD = $(LIBS_LIVE)
-dist_man_MANS += %D%/seedbed-cluster.1
 
 EXTRA_DIST += %D%/README.md

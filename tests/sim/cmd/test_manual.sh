@@ -4,21 +4,25 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
-page=$srcdir/sim/cmd/seedbed.1
+reference=$srcdir/docs/reference
+page=$reference/seedbed.1.md
 cd "$folder"
 
-# Prints the part of a page below a heading, up to the next one. Hyphens are
-# plain.
+# Prints the part of a page below a heading, up to the next one.
 section() {
-    sed 's/\\-/-/g' "$1" | awk -v heading="$2" '
-        /^\.S[SH] / { on = index($0, heading) == 5; next }
-        on'
+    awk -v heading="$2" '
+        sub(/^###? /, "") { on = index($0, heading) == 1; next }
+        on' "$1"
+}
+
+# Prints the terms that a part of a page explains, such as options and files.
+terms() {
+    sed -n 's/^- \(.*\)\\$/\1/p' | tr -d '`'
 }
 
 # Prints the options that a part of a page explains: "-s, --seed" and so on.
 explained() {
-    awk 'tag && /--/ { print } { tag = /^\.TP/ }' |
-        grep -oE -- '(-[a-zA-Z], )?--[a-z-]+'
+    terms | grep -oE -- '(-[a-zA-Z], )?--[a-z-]+'
 }
 
 # Prints the verbs whose --help lacks an option: "plot and report".
@@ -49,27 +53,27 @@ for verb in $verbs; do
 $(cat difference)"
 done
 for option in --json --quiet; do
-    section "$page" "Common options" |
-        grep -q "option except $(verbs_without $option)\.\$" ||
+    section "$page" "Common options" | tr -s '\n ' ' ' |
+        grep -q "option except $(verbs_without $option)\. " ||
         fail "seedbed(1) is wrong about the verbs without $option"
 done
 
 # The same for the client of live nodes, and for what `list` knows.
 "$build/seedbed-kv" --help | grep -oE -- '^  --[a-z-]+' |
     grep -v -- --help | sort >options
-section "$srcdir/nodes/services/kv/tool/seedbed-kv.1" OPTIONS | explained |
+section "$reference/seedbed-kv.1.md" OPTIONS | explained |
     sed 's/^/  /' | sort >explained
 diff options explained || fail "seedbed-kv(1) has other options than --help"
 "$build/seedbed-cluster" --help | grep -oE -- '^  --[a-z-]+' |
     grep -v -- --help | sort >options
-section "$srcdir/nodes/membership/tool/seedbed-cluster.1" OPTIONS | explained |
+section "$reference/seedbed-cluster.1.md" OPTIONS | explained |
     sed 's/^/  /' | sort >explained
 diff options explained || fail "seedbed-cluster(1) has other options than --help"
 section "$page" "seedbed list" >list
 "$seedbed" list | awk '{ print $3 }' >subjects
 [ -s subjects ] || fail "seedbed list explains nothing"
 while read -r subject; do
-    grep -qE "^\.BR? $subject( |\$)" list ||
+    grep -qF "\`$subject\`" list ||
         fail "seedbed(1) does not name 'seedbed list $subject'"
 done <subjects
 
@@ -82,8 +86,7 @@ nodes: {count: 3, config: {misdeed: 15},
 YAML
 expect 1 "$seedbed" run crash.yaml --out run --trace text --trace binary \
     --trace perfetto --trace shiviz --capture pcap --capture pcapng
-section "$page" "RUN FOLDER" |
-    awk 'tag { print } { tag = /^\.TP/ }' | tr -d '",' |
+section "$page" "RUN FOLDER" | terms |
     grep -oE '[a-z_*]+\.[a-z-]+(\.zst)?|[a-z]+/' | tr -d / | sort >named
 for file in run/*; do
     grep -qxF "${file#run/}" named || fail "seedbed(1) does not name $file"
@@ -101,12 +104,12 @@ ask() {
     "$build/tests/sim/sweep/ask_sqlite" sweep/results.sqlite "$1"
 }
 expect 0 "$seedbed" sweep "$scenarios/echo-ring.yaml" --seeds 1..2 --out sweep
-sweep=$srcdir/sim/sweep/seedbed-sweep.5
+sweep=$reference/seedbed-sweep.5.md
 tables=$(ask "SELECT name FROM sqlite_schema WHERE type = 'table'")
 [ -n "$tables" ] || fail "the sweep has no tables"
 for table in $tables; do
     section "$sweep" "$table" |
-        sed -n '/^\.TS/,/^\.TE/s/^\([a-z_]*\)\t.*/\1/p' | sort >explained
+        sed -n 's/^| `\([a-z_]*\)` |.*/\1/p' | sort >explained
     if [ "$table" = sweep ]; then
         ask "SELECT name FROM sweep"
     else
@@ -118,8 +121,8 @@ $(cat difference)"
 done
 
 # The examples can be pasted. Those that take longest have tests of their own.
-section "$page" EXAMPLES | sed -n '/^\.EX/,/^\.EE/p' |
-    grep -vE '^(\.|less)|seedbed (shrink|why|plot)' |
+section "$page" EXAMPLES | sed -n '/^```/,/^```/p' |
+    grep -vE '^(```|less)|seedbed (shrink|why|plot)' |
     sed 's/1\.\.100/1..2/' >examples
 [ "$(wc -l <examples)" -ge 6 ] || fail "seedbed(1) has no examples"
 seedbed() {
@@ -136,22 +139,14 @@ done <examples
 
 # The keys of a live node's configuration.
 sed -n 's/^    {"\([a-z_.]*\)", parse_.*/\1/p' \
-    "$srcdir/nodes/live/config/live_config.c" "$srcdir/nodes/live/config/live_access.c" >keys
+    "$srcdir/nodes/live/config/live_config.c" \
+    "$srcdir/nodes/live/config/live_access.c" >keys
 [ "$(wc -l <keys)" -ge 9 ] || fail "live_config.c has another table of keys"
-section "$srcdir/nodes/live/seedbed-node.1" CONFIGURATION >configuration
+section "$reference/seedbed-node.1.md" CONFIGURATION | terms >configuration
 while read -r key; do
-    grep -qxF ".B $key" configuration ||
+    grep -qxF "$key" configuration ||
         fail "seedbed-node(1) does not explain $key"
 done <keys
-
-# Formatted without a warning.
-if command -v groff >/dev/null; then
-    for file in "$page" "$sweep" $(find "$srcdir/nodes" -name "*.1") "$srcdir"/plots/*.7 \
-        "$build/sim/scenario/seedbed-scenario.5"; do
-        groff -t -man -ww -Tutf8 "$file" 2>warnings >/dev/null
-        [ ! -s warnings ] || fail "$file: $(head -5 warnings)"
-    done
-fi
 
 # The page about scenarios does not send readers to itself.
 "$seedbed" list keys --man >page
@@ -161,14 +156,16 @@ if grep 'seedbed.*-scenario(5)' page; then
 fi
 
 # Companions bring the settings of their programs, and short names of metrics.
-expect 0 section page "SETTINGS OF raft-kv"
-says '^It must never change'
-expect 0 section page "SETTINGS OF swim"
-says '^.B "suspicion_factor"'
-expect 0 section page "SETTINGS OF cluster"
+# test_reference.sh compares this page with the program.
+scenario=$reference/seedbed-scenario.5.md
+expect 0 section "$scenario" "SETTINGS OF raft-kv"
+says '^  It must never change'
+expect 0 section "$scenario" "SETTINGS OF swim"
+says '^- `suspicion_factor`'
+expect 0 section "$scenario" "SETTINGS OF cluster"
 says 'default: 15 s'
-expect 0 section page METRICS
-says '^.B "all_know_max_ns, all-know"'
+expect 0 section "$scenario" METRICS
+says '^- `all_know_max_ns, all-know`'
 expect 0 "$seedbed" list metrics
 says '^all_know_max_ns +all-know +ns '
 says '^outage_max_ns +outage +ns '

@@ -46,7 +46,8 @@ if grep -vxF -f "$folder/said" "$folder/shown"; then
     echo "test_golden_trace: README.md shows that, and nobody gets it"
     status=1
 fi
-sed -n 's/\\-/-/g; /^\[ /p' "$srcdir/plots/seedbed-output.7" >"$folder/shown"
+manual=$srcdir/docs/reference/seedbed-output.7.md
+sed -n '/^\[ /p' "$manual" >"$folder/shown"
 [ "$(wc -l <"$folder/shown")" -gt 4 ] || {
     echo "test_golden_trace: seedbed-output(7) shows no trace"
     status=1
@@ -74,7 +75,7 @@ cat "$folder/lossy/trace.txt" "$folder/partition/trace.txt" |
     echo "test_golden_trace: the traces have too few endings to compare"
     status=1
 }
-sed -n 's/\\-/-/g; s/^\.B //p' "$srcdir/plots/seedbed-output.7" |
+grep '^| `' "$manual" | grep -o '`[^`]*`' | tr -d '`' |
     endings >"$folder/explained"
 if LC_ALL=C comm -23 "$folder/endings" "$folder/explained" | grep .; then
     echo "test_golden_trace: seedbed-output(7) does not explain these endings"

@@ -8,6 +8,5 @@ seedbed_kv_SOURCES += %D%/kv_main.c
 seedbed_kv_SOURCES += %D%/kv_members.c %D%/kv_members.h
 seedbed_kv_SOURCES += %D%/kv_route.c %D%/kv_route.h
 seedbed_kv_LDADD = $(LIBS_LIVE)
-dist_man_MANS += %D%/seedbed-kv.1
 
 EXTRA_DIST += %D%/README.md

@@ -14,7 +14,7 @@ lib=$1$3
 sed "s,^\([a-z_]*\)=/,\1=$1/," "$lib/pkgconfig/seedbed-client.pc" >seedbed-client.pc
 for example in produce consume loop; do
     sed -n "/^.SS $example/,/^.EE/p" "$1$4/man3/seedbed-client.3" |
-        sed '/^\./d; s/\\&//; s/\\-/-/g; s/\\e/\\/g' >$example.c
+        sed '/^\./d; s/\\&//; s/\\-/-/g; s/\\(dq/"/g; s/\\e/\\/g' >$example.c
 done
 
 flags() {
