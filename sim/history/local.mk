@@ -5,6 +5,8 @@ libsim_a_SOURCES += %D%/form_number.c %D%/form_number.h
 libsim_a_SOURCES += %D%/history_forms.c %D%/history_forms.h
 libsim_a_SOURCES += %D%/history_line.c %D%/history_line.h
 libsim_a_SOURCES += %D%/history_reader.c
+libsim_a_SOURCES += %D%/history_token.c %D%/history_token.h
+libsim_a_SOURCES += %D%/history_value.c %D%/history_value.h
 libsim_a_SOURCES += %D%/unpacked.c %D%/unpacked.h
 
 EXTRA_DIST += %D%/README.md
