@@ -3,21 +3,25 @@ libsim_a_SOURCES += %D%/bisect.c %D%/bisect.h
 libsim_a_SOURCES += %D%/capsule.c %D%/capsule.h
 libsim_a_SOURCES += %D%/onset.c %D%/onset.h
 libsim_a_SOURCES += %D%/run.c %D%/run.h
+libsim_a_SOURCES += %D%/run_child.c %D%/run_child.h
 libsim_a_SOURCES += %D%/run_clients.c %D%/run_clients.h
 libsim_a_SOURCES += %D%/run_clocks.c %D%/run_clocks.h
 libsim_a_SOURCES += %D%/run_death.c %D%/run_death.h
+libsim_a_SOURCES += %D%/run_engine.c %D%/run_engine.h
 libsim_a_SOURCES += %D%/run_expect.c %D%/run_expect.h
 libsim_a_SOURCES += %D%/run_files.c %D%/run_files.h
 libsim_a_SOURCES += %D%/run_folder.c %D%/run_folder.h
 libsim_a_SOURCES += %D%/run_history.c %D%/run_history.h
 libsim_a_SOURCES += %D%/run_json.c
+libsim_a_SOURCES += %D%/run_metric.c
 libsim_a_SOURCES += %D%/run_observer.c %D%/run_observer.h
+libsim_a_SOURCES += %D%/run_options.c
 libsim_a_SOURCES += %D%/run_output.c %D%/run_output.h
 libsim_a_SOURCES += %D%/run_watch.c %D%/run_watch.h
 libsim_a_SOURCES += %D%/signature.c %D%/signature.h
 libsim_a_SOURCES += %D%/stored_code.c %D%/stored_code.h
 
 # They deal with the real machine.
-HOST_FILES += %D%/run
+HOST_FILES += %D%/run_engine
 
 EXTRA_DIST += %D%/README.md

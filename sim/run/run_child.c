@@ -1,0 +1,222 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The child process of a run, as its parent sees it: the fork, the shared
+ * memory, and the repeated runs. */
+#include "sim/run/run_child.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "sim/carriers/diversion.h"
+#include "sim/run/run_death.h"
+#include "sim/util/whole_file.h"
+
+/* The last events before a failure are searched in the time that this many
+ * events take on average. */
+#define TAIL_EVENTS 50000u
+/* This many records are kept after the beginning of a slow failure. */
+#define TAIL_MORE 300u
+
+/* The results that the child returns in shared memory. */
+typedef struct Area {
+    RunResult result;
+    char error[512];
+} Area;
+
+static void set_tail(RunOptions *options, const RunResult *first);
+static int look(RunBody *work, RunOptions *options, Area *area, GError **error);
+static int compare(RunResult *first, const RunResult *second);
+static int body_in_area(void *data);
+
+int
+run_child_judge(RunBody *work, GError **error)
+{
+    RunOptions options = *work->options;
+    char text[512] = "";
+    Area *area;
+    RunResult *first;
+    int status;
+
+    if (options.no_fork) {
+        Printed printed;
+
+        printed_open(&printed);
+        diversion_begin(&printed, options.workers > 1);
+        work->error = text;
+        status = run_engine_body(work);
+        diversion_end();
+        printed_close(&printed);
+        if (status >= RUN_BAD_ARGUMENTS) {
+            g_set_error(error, RUN_ERROR, 0, "%s", text);
+        }
+        work->error = NULL;
+        return status;
+    }
+    work->options = &options;
+    work->box = crash_box_new(MAX(options.workers, 1), sizeof(*area));
+    area = crash_box_area(work->box);
+    status = look(work, &options, area, error);
+    if (status < RUN_BAD_ARGUMENTS) {
+        *work->result = area->result;
+    }
+    if (status == RUN_VIOLATED && work->folder != NULL && !work->unsteady) {
+        /* Repeats the run to write the last events before the violation. So
+         * only failed runs need time for this. */
+        first = g_memdup2(&area->result, sizeof(*first));
+        set_tail(&options, first);
+        status = look(work, &options, area, error);
+        if (status < RUN_BAD_ARGUMENTS) {
+            status = compare(first, &area->result);
+            *work->result = *first;
+        }
+        g_free(first);
+    }
+    crash_box_free(work->box);
+    return status;
+}
+
+/* Chooses the events for last_events.txt. If the violation was found late,
+ * these are the events at its beginning. If something should have happened
+ * then, the events after that moment show why it did not. */
+static void
+set_tail(RunOptions *options, const RunResult *first)
+{
+    const RunViolation *violation = &first->violations[0];
+    SimTime until = MAX(violation->since, 1);
+    SimTime part = first->virtual_ns / MAX(first->events / TAIL_EVENTS, 1);
+
+    options->tail_from = until > part ? until - part : 0;
+    options->tail_until = until;
+    options->tail_more = violation->onset[0] != '\0' ? TAIL_MORE : 0;
+}
+
+/* Runs in a child process. If a node crashes that process, repeats the run, so
+ * that the folder shows everything up to the fatal input. */
+static int
+look(RunBody *work, RunOptions *options, Area *area, GError **error)
+{
+    unsigned scale = options->gdb != 0 ? 0 : TIME_SCALE;
+    CrashReport report, crash = {0};
+
+    for (;;) {
+        uint64_t printed = area->result.printed;
+
+        if (work->looked) { /* otherwise it is new; don't touch its pages */
+            memset(area, 0, sizeof(*area));
+            area->result.printed = printed;
+        }
+        work->looked = true;
+        work->error = area->error;
+        crash_box_run(work->box, body_in_area, work, CARRIER_CPU_LIMIT * scale,
+                      CARRIER_WAIT_LIMIT * scale, &report);
+        options->verbose = false; /* already printed */
+        if (report.returned) {
+            if (report.status >= RUN_BAD_ARGUMENTS) {
+                g_set_error(error, RUN_ERROR, 0, "%s", area->error);
+            } else if (crash.node != 0 &&
+                       !run_death_shown(&crash, &area->result)) {
+                work->unsteady = true;
+                return RUN_VIOLATED;
+            }
+            return report.status;
+        }
+        if (options->files != NULL) {
+            whole_file_bury(options->files, report.process);
+        }
+        if (report.interrupted) {
+            g_set_error(error, RUN_ERROR, 0, "interrupted by signal %d",
+                        report.death.signal);
+            return RUN_INTERNAL;
+        }
+        if (!run_death_is_crash(&report) || work->fatal_node != 0) {
+            /* Among other runs, nobody knows whose lines these are. The error
+             * has the last one. */
+            if (report.death.printed != NULL && options->alone) {
+                fputs(report.death.printed, stderr);
+            }
+            return run_death_tell(&report, work->fatal_node, work->scenario,
+                                  options->isolation, error);
+        }
+        crash = report;
+        if (options->workers > 1) {
+            /* Another node may have been going to crash earlier in the same
+             * window. With one worker, the repeated run finds the first. */
+            options->workers = 1;
+            continue;
+        }
+        work->death = report.death;
+        if (report.call == CRASH_MAKE) {
+            run_death_unborn(&work->death);
+        }
+        work->fatal_node = report.node;
+        work->fatal_input = report.event;
+        work->fatal_death = &work->death;
+    }
+}
+
+/* Compares the repeated run with the first one. If their digests or violations
+ * differ, adds a violation of `determinism`. The results of the first run
+ * count. */
+static int
+compare(RunResult *first, const RunResult *second)
+{
+    char was[DIGEST_TEXT_SIZE];
+    char is[DIGEST_TEXT_SIZE];
+    RunViolation *violation;
+
+    if (digest_equal(first->digest, second->digest) &&
+        first->violation_count == second->violation_count) {
+        return RUN_VIOLATED;
+    }
+    digest_text(first->digest, was);
+    digest_text(second->digest, is);
+    violation =
+        &first->violations[MIN(first->violation_count, RUN_VIOLATIONS_MAX - 1)];
+    first->violation_count++;
+    *violation =
+        (RunViolation){.at = first->virtual_ns, .since = first->virtual_ns};
+    g_strlcpy(violation->check, "determinism", sizeof(violation->check));
+    g_snprintf(violation->message, sizeof(violation->message),
+               "run again, the same seed came to digest %s and not %s: a node "
+               "is not deterministic, or something outside killed it; the "
+               "files show the second run",
+               is, was);
+    return RUN_VIOLATED;
+}
+
+static int
+body_in_area(void *data)
+{
+    RunBody *work = data;
+    Area *area = crash_box_area(work->box);
+
+    work->result = &area->result;
+    if (work->here != NULL) {
+        /* The calling process frees the state of the paused run. */
+        crash_box_return(run_engine_rest(work));
+    }
+    return run_engine_body(work);
+}
+
+/* The engine is paused in this process. Each future runs in a fork of it, so no
+ * future can change what the next one finds. */
+bool
+run_here_redraw(RunHere *here, const RunRedraw *redraw, RunResult *result)
+{
+    RunBody work = {.here = here, .redraw = redraw, .result = result};
+    RunOptions options;
+    GError *error = NULL;
+    Area *area;
+    int status;
+
+    if (!redraw->may_die) {
+        return run_engine_rest(&work) < RUN_BAD_ARGUMENTS;
+    }
+    run_options_init(&options);
+    work.box = crash_box_new(1, sizeof(*area));
+    area = crash_box_area(work.box);
+    status = look(&work, &options, area, &error);
+    *result = area->result;
+    g_clear_error(&error);
+    crash_box_free(work.box);
+    return status < RUN_BAD_ARGUMENTS;
+}

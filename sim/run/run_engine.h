@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the engine and the observers of a run, and runs them in this
+ * process. */
+#ifndef SEEDBED_RUN_ENGINE_H
+#define SEEDBED_RUN_ENGINE_H
+
+#include "config.h"
+#include "sim/carriers/crash_box.h"
+#include "sim/run/run.h"
+
+#if SEEDBED_SANITIZE
+#define TIME_SCALE 10u
+#else
+#define TIME_SCALE 1u
+#endif
+
+/* The input and output of the forked child. */
+typedef struct RunBody {
+    const RunOptions *options;
+    const Scenario *scenario;
+    const Plan *plan;
+    const char *folder; /* NULL: write no files */
+    CrashBox *box;      /* NULL: not forked */
+    RunResult *result;  /* shared with the parent */
+    char *error;        /* likewise, 512 bytes */
+    NodeId fatal_node;
+    uint64_t fatal_input;
+    const CarrierDeath *fatal_death;
+    CarrierDeath death;
+    bool unsteady; /* a node crashed, but not in the repeated run */
+    bool looked;   /* the shared memory was used before */
+    RunHere *here; /* the paused run, or NULL. Only if set: */
+    const RunRedraw *redraw;
+} RunBody;
+
+/* Runs the whole simulation in the child. Returns an exit code. */
+int run_engine_body(void *data);
+/* Runs from a pause to the end. */
+int run_engine_rest(RunBody *work);
+
+#endif
