@@ -3,28 +3,13 @@
  * not depend on the isolation or the number of workers. */
 #include "sim/run/run_observer.h"
 
-#include <inttypes.h>
 #include <string.h>
 
-#include "nodes/client.h"
 #include "nodes/cold.h"
-#include "nodes/probes.h"
-#include "sim/carriers/crash_box.h"
-#include "sim/checks/catch_up.h"
-#include "sim/checks/checks.h"
-#include "sim/metrics/metrics.h"
 #include "sim/companion/trace_words.h"
 #include "sim/engine/client_program.h"
-#include "sim/linearizability/linear_draw.h"
-#include "sim/linearizability/linear_text.h"
 #include "sim/protocols/external/external_companion.h"
-#include "sim/run/onset.h"
-#include "sim/run/run_clients.h"
-#include "sim/run/run_clocks.h"
-#include "sim/run/run_expect.h"
-#include "sim/run/run_files.h"
-#include "sim/run/run_history.h"
-#include "sim/run/run_output.h"
+#include "sim/run/run_observer_private.h"
 #include "sim/trace/digest_fields.h"
 #include "sim/util/growth.h"
 
@@ -34,38 +19,6 @@
 #define LINEAR_STEPS  UINT64_C(10000000)
 #define LINEAR_MEMORY ((size_t)1 << 30)
 
-struct RunObserver {
-    const RunOptions *options;
-    const Scenario *scenario;
-    const Engine *engine;
-    const char *folder;
-    Digest digest;
-    Checks *checks;
-    Linear *linear;     /* NULL: not needed */
-    bool external;      /* the model belongs to the loaded companion */
-    Criteria *criteria; /* or NULL */
-    Criteria *end_when; /* or NULL */
-    RunHistory *history;
-    RunClients *clients;
-    RunFiles *files;
-    RunClocks *clocks; /* or NULL */
-    RunOutput *output; /* or NULL */
-    Story *story;
-    Metrics *metrics;
-    Coverage *coverage; /* or NULL */
-    CatchUp *catch_up;  /* or NULL */
-    Onset *onset;
-    uint64_t events;
-    SimTime last_fault_at;
-    Reached reached;
-    SimTime now;
-    bool cut;         /* stopped by options->event_limit */
-    char *refusal;    /* why the history is incomplete, or NULL */
-    uint64_t ignored; /* operations of client programs without a model */
-    char crash[sizeof(((RunResult *)NULL)->crash)];
-    GPtrArray *roles; /* by violation: a static word from metrics_role() */
-};
-
 COLD static void note_roles(RunObserver *observer, bool before);
 static bool is_over(RunObserver *observer, const Record *record);
 COLD static void on_death(RunObserver *observer, const Record *record);
@@ -73,20 +26,7 @@ static void on_operation(RunObserver *observer, NodeId id,
                          const RecordOperation *operation);
 COLD static void on_refusal(RunObserver *observer, NodeId id,
                             const char *reason);
-static void begin_model(const RunObserver *observer);
-static void end_model(const RunObserver *observer);
 static bool go_on(void *observer);
-static void judge_history(RunObserver *observer, RunResult *result);
-static bool write_why(const RunObserver *observer, GError **error);
-static bool finish_story(const RunObserver *observer, RunResult *result,
-                         GError **error);
-static void tell_checks(const RunObserver *observer, RunResult *result);
-static void judge_expectations(const RunObserver *observer, RunResult *result);
-static void add_metric(void *data, const char *name, uint64_t value);
-static void add_failovers(const RunObserver *observer, RunResult *result);
-static bool finish_files(RunObserver *observer, RunResult *result,
-                         GError **error);
-static char *path_of(const RunObserver *observer, const char *name);
 
 bool
 run_observer_see(void *user, const Record *record)
@@ -227,24 +167,6 @@ on_refusal(RunObserver *observer, NodeId id, const char *reason)
     run_history_judge_no_more(observer->history);
 }
 
-/* Call it before functions of the model are called. */
-static void
-begin_model(const RunObserver *observer)
-{
-    if (observer->external) {
-        crash_slot->at = observer->now;
-        crash_box_call(CRASH_COMPANION, 1);
-    }
-}
-
-static void
-end_model(const RunObserver *observer)
-{
-    if (observer->external) {
-        crash_box_called();
-    }
-}
-
 /* Tells the crash box that a long search is not a hang. */
 static bool
 go_on(void *observer)
@@ -301,291 +223,6 @@ void
 run_observer_cut(RunObserver *observer)
 {
     observer->cut = true;
-}
-
-bool
-run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
-{
-    const GPtrArray *found;
-    bool good = true;
-
-    memset(result, 0, sizeof(*result));
-    result->events = observer->events;
-    result->reached = observer->reached;
-    engine_rates(observer->engine, &result->rates);
-    memcpy(result->crash, observer->crash, sizeof(result->crash));
-    checks_listen(observer->checks, story_conclude, observer->story);
-    if (observer->options->stop_at != SIM_NEVER ||
-        observer->options->stop_event != 0 || observer->cut ||
-        (observer->linear != NULL && linear_stale(observer->linear))) {
-        checks_cut(observer->checks);
-    }
-    checks_finish(observer->checks, observer->now);
-    run_expect_idle_faults(observer->checks, observer->scenario);
-    run_expect_idle_bugs(observer->checks, observer->scenario->program);
-    if (observer->metrics != NULL) {
-        uint64_t bytes;
-        unsigned files;
-
-        engine_disk_most(observer->engine, &bytes, &files);
-        metrics_disk(observer->metrics, bytes, files);
-        good = metrics_close(observer->metrics, observer->now, error);
-        metrics_each(observer->metrics, add_metric, result);
-        checks_totals(observer->checks, add_metric, result);
-        add_failovers(observer, result);
-    }
-    result->sent = run_metric(result, "messages_sent");
-    result->delivered = run_metric(result, "messages_delivered");
-    result->dropped = run_metric(result, "messages_dropped");
-    if (observer->criteria != NULL) {
-        result->criterion_count = criteria_finish(
-            observer->criteria, observer->now, result->criteria);
-    }
-    found = checks_violations(observer->checks);
-    tell_checks(observer, result);
-    if (observer->linear != NULL && !observer->cut &&
-        (found->len == 0 || observer->options->keep_going)) {
-        judge_history(observer, result);
-    }
-    judge_expectations(observer, result);
-    if (checks_idle(observer->checks) != NULL) {
-        g_strlcpy(result->idle, checks_idle(observer->checks),
-                  sizeof(result->idle));
-    }
-    result->verdict = result->violation_count > 0  ? RUN_VIOLATED
-                      : result->unknown[0] != '\0' ? RUN_UNKNOWN
-                                                   : RUN_PASS;
-    result->virtual_ns = observer->now;
-    result->digest = digest_value(&observer->digest);
-    memcpy(result->faults, world_counts(engine_world(observer->engine)),
-           sizeof(result->faults));
-    if (observer->coverage != NULL) {
-        result->state_count =
-            coverage_states(observer->coverage, result->states);
-        coverage_free(observer->coverage);
-    }
-    good = finish_files(observer, result, good ? error : NULL) && good;
-    good = finish_story(observer, result, good ? error : NULL) && good;
-    run_clients_finish(observer->clients, result);
-    digest_clear(&observer->digest);
-    criteria_free(observer->criteria);
-    criteria_free(observer->end_when);
-    checks_free(observer->checks);
-    g_ptr_array_unref(observer->roles);
-    metrics_free(observer->metrics);
-    catch_up_free(observer->catch_up);
-    onset_free(observer->onset);
-    g_free(observer->refusal);
-    g_free(observer);
-    return good;
-}
-
-/* The folder gets the complete story. */
-static bool
-finish_story(const RunObserver *observer, RunResult *result, GError **error)
-{
-    g_autoptr(GString) all = g_string_new(NULL);
-
-    if (result->violation_count > 0) {
-        story_centre(observer->story, result->violations[0].since,
-                     result->violations[0].onset);
-    }
-    story_finish(observer->story, result->story,
-                 observer->folder != NULL ? all : NULL);
-    if (observer->folder != NULL) {
-        g_autofree char *path = path_of(observer, "story.txt");
-
-        return g_file_set_contents(path, all->str, (gssize)all->len, error);
-    }
-    return true;
-}
-
-static void
-tell_checks(const RunObserver *observer, RunResult *result)
-{
-    const GPtrArray *found = checks_violations(observer->checks);
-    g_autoptr(GString) summary = g_string_new(NULL);
-
-    checks_summarise(observer->checks, summary);
-    g_strlcpy(result->summary, summary->str, sizeof(result->summary));
-    for (unsigned i = 0; i < found->len; i++) {
-        const Violation *violation = found->pdata[i];
-        RunViolation *kept = run_expect_violate(
-            result, violation->check, violation->at, "%s", violation->message);
-
-        if (kept != NULL) {
-            kept->node = violation->node;
-            g_strlcpy(kept->role,
-                      i < observer->roles->len
-                          ? (const char *)observer->roles->pdata[i]
-                          : metrics_role(observer->metrics, violation->node),
-                      sizeof(kept->role));
-            onset_find(observer->onset, NULL, violation->since, kept);
-        }
-    }
-}
-
-/* Judges linearizability, with limits that do not depend on the machine. */
-static void
-judge_history(RunObserver *observer, RunResult *result)
-{
-    const GPtrArray *failures = linear_failures(observer->linear);
-    const LinearCounts *counts = linear_counts(observer->linear);
-    char text[sizeof(result->violations[0].message)];
-    LinearVerdict verdict;
-
-    begin_model(observer);
-    verdict = linear_finish(observer->linear);
-    end_model(observer);
-    for (unsigned i = 0; i < failures->len; i++) {
-        const LinearFailure *failure = failures->pdata[i];
-
-        linear_text_sentence(failure, text, sizeof(text));
-        run_expect_violate(result, "linearizability", failure->at, "%s", text);
-    }
-    if (observer->refusal != NULL) {
-        g_strlcpy(result->unknown, observer->refusal, sizeof(result->unknown));
-    } else if (verdict == LINEAR_UNKNOWN) {
-        g_snprintf(result->unknown, sizeof(result->unknown),
-                   "linearizability: %s; %u of %" PRIu64
-                   " keys were not judged",
-                   linear_why(observer->linear), counts->unknown, counts->keys);
-    }
-}
-
-/* Returns the reason why a part of the history was not judged, or NULL. Only
- * for a complete run. */
-static const char *
-history_lacks(const RunObserver *observer, const RunResult *result)
-{
-    return !observer->scenario->expect.linearizable ? NULL
-           : observer->linear == NULL
-               ? "no client program has a model (see NodeClient.model)"
-           : observer->refusal != NULL  ? "its model refuses an operation"
-           : result->unknown[0] != '\0' ? "the search took too long"
-           : observer->ignored > 0
-               ? "operations of a program without a model were ignored"
-               : NULL;
-}
-
-/* If the run was stopped before its end, only the violations so far count. */
-static void
-judge_expectations(const RunObserver *observer, RunResult *result)
-{
-    const RunOptions *options = observer->options;
-    const RunExpect run = {
-        .scenario = observer->scenario,
-        .checks = observer->checks,
-        .metrics = observer->metrics,
-        .catch_up = observer->catch_up,
-        .onset = observer->onset,
-        .now = observer->now,
-        .last_fault_at = observer->last_fault_at,
-        .whole = checks_whole(observer->checks),
-        .passed = options->passed,
-        .history_asked = observer->scenario->expect.linearizable &&
-                         observer->scenario->expect.linearizable_asked &&
-                         !options->passed,
-        .history_ok = observer->history != NULL
-                          ? run_history_judged_ok(observer->history)
-                          : 0,
-        .history_judged =
-            observer->linear != NULL && result->unknown[0] == '\0',
-        .history_lacks = history_lacks(observer, result)};
-
-    run_expect_judge(&run, result);
-}
-
-/* Writes the operations that contradict each other, as text and as a
- * picture. */
-static bool
-write_why(const RunObserver *observer, GError **error)
-{
-    const GPtrArray *failures = linear_failures(observer->linear);
-    g_autofree char *text_path = path_of(observer, "linearizability.txt");
-    g_autofree char *picture_path = path_of(observer, "linearizability.svg");
-    g_autofree char *picture = NULL;
-    GString *text;
-    bool good;
-
-    if (failures->len == 0) {
-        return true;
-    }
-    text = g_string_new(NULL);
-    picture = linear_draw(failures->pdata[0]);
-    for (unsigned i = 0; i < failures->len; i++) {
-        linear_text_print(text, failures->pdata[i], "history.jsonl");
-    }
-    good =
-        g_file_set_contents(text_path, text->str, (gssize)text->len, error) &&
-        g_file_set_contents(picture_path, picture, -1, error);
-    g_string_free(text, TRUE);
-    return good;
-}
-
-/* Completes every file that was begun. Returns the first error. */
-static bool
-finish_files(RunObserver *observer, RunResult *result, GError **error)
-{
-    g_autoptr(Charts) charts = checks_draw(
-        observer->checks, MIN(observer->now, observer->options->stop_at));
-    bool good = true;
-
-    if (observer->folder != NULL) {
-        g_autofree char *path = path_of(observer, "digest.ckpt");
-
-        good = digest_checkpoints_save(&observer->digest, path, error) &&
-               charts_save(charts, observer->folder, error);
-        result->chart_rows = charts->rows->len;
-        if (result->chart_rows > 0) {
-            g_strlcpy(result->chart, charts_row(charts, 0)->meaning,
-                      sizeof(result->chart));
-        }
-    }
-    if (observer->history != NULL) {
-        good =
-            run_history_close(observer->history, good ? error : NULL) && good;
-    }
-    if (observer->linear != NULL && observer->folder != NULL) {
-        good = write_why(observer, good ? error : NULL) && good;
-    }
-    linear_free(observer->linear);
-    good = run_clocks_close(observer->clocks, good ? error : NULL) && good;
-    good = run_output_close(observer->output, good ? error : NULL) && good;
-    if (observer->files != NULL) {
-        good = run_files_finish(observer->files, result, charts,
-                                good ? error : NULL) &&
-               good;
-    }
-    return good;
-}
-
-static void
-add_metric(void *data, const char *name, uint64_t value)
-{
-    RunResult *result = data;
-
-    g_assert(result->metric_count < RUN_METRICS_MAX);
-    g_strlcpy(result->metrics[result->metric_count].name, name,
-              sizeof(result->metrics[0].name));
-    result->metrics[result->metric_count++].value = value;
-}
-
-static void
-add_failovers(const RunObserver *observer, RunResult *result)
-{
-    const GArray *failovers = metrics_failovers(observer->metrics);
-
-    result->failover_count = MIN(failovers->len, RUN_FAILOVERS_MAX);
-    for (unsigned i = 0; i < result->failover_count; i++) {
-        result->failovers[i] = g_array_index(failovers, Failover, i);
-    }
-}
-
-static char *
-path_of(const RunObserver *observer, const char *name)
-{
-    return g_build_filename(observer->folder, name, NULL);
 }
 
 RunObserver *

@@ -1,0 +1,92 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the files that need the whole run, such as charts and story.txt, and
+ * closes the files that the observers wrote during the run. */
+#include "sim/run/run_observer_private.h"
+
+#include "sim/linearizability/linear_draw.h"
+#include "sim/linearizability/linear_text.h"
+
+static bool write_why(const RunObserver *observer, GError **error);
+
+bool
+run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
+{
+    g_autoptr(Charts) charts = checks_draw(
+        observer->checks, MIN(observer->now, observer->options->stop_at));
+    bool good = true;
+
+    if (observer->folder != NULL) {
+        g_autofree char *path = path_of(observer, "digest.ckpt");
+
+        good = digest_checkpoints_save(&observer->digest, path, error) &&
+               charts_save(charts, observer->folder, error);
+        result->chart_rows = charts->rows->len;
+        if (result->chart_rows > 0) {
+            g_strlcpy(result->chart, charts_row(charts, 0)->meaning,
+                      sizeof(result->chart));
+        }
+    }
+    if (observer->history != NULL) {
+        good =
+            run_history_close(observer->history, good ? error : NULL) && good;
+    }
+    if (observer->linear != NULL && observer->folder != NULL) {
+        good = write_why(observer, good ? error : NULL) && good;
+    }
+    linear_free(observer->linear);
+    good = run_clocks_close(observer->clocks, good ? error : NULL) && good;
+    good = run_output_close(observer->output, good ? error : NULL) && good;
+    if (observer->files != NULL) {
+        good = run_files_finish(observer->files, result, charts,
+                                good ? error : NULL) &&
+               good;
+    }
+    return good;
+}
+
+bool
+run_final_files_story(const RunObserver *observer, RunResult *result,
+                      GError **error)
+{
+    g_autoptr(GString) all = g_string_new(NULL);
+
+    if (result->violation_count > 0) {
+        story_centre(observer->story, result->violations[0].since,
+                     result->violations[0].onset);
+    }
+    story_finish(observer->story, result->story,
+                 observer->folder != NULL ? all : NULL);
+    if (observer->folder != NULL) {
+        g_autofree char *path = path_of(observer, "story.txt");
+
+        return g_file_set_contents(path, all->str, (gssize)all->len, error);
+    }
+    return true;
+}
+
+/* Writes the operations that contradict each other, as text and as a
+ * picture. */
+static bool
+write_why(const RunObserver *observer, GError **error)
+{
+    const GPtrArray *failures = linear_failures(observer->linear);
+    g_autofree char *text_path = path_of(observer, "linearizability.txt");
+    g_autofree char *picture_path = path_of(observer, "linearizability.svg");
+    g_autofree char *picture = NULL;
+    GString *text;
+    bool good;
+
+    if (failures->len == 0) {
+        return true;
+    }
+    text = g_string_new(NULL);
+    picture = linear_draw(failures->pdata[0]);
+    for (unsigned i = 0; i < failures->len; i++) {
+        linear_text_print(text, failures->pdata[i], "history.jsonl");
+    }
+    good =
+        g_file_set_contents(text_path, text->str, (gssize)text->len, error) &&
+        g_file_set_contents(picture_path, picture, -1, error);
+    g_string_free(text, TRUE);
+    return good;
+}

@@ -1,0 +1,82 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The state of the observers of a run. Only run_observer.c, run_verdict.c and
+ * run_final_files.c include this file. */
+#ifndef SEEDBED_RUN_OBSERVER_PRIVATE_H
+#define SEEDBED_RUN_OBSERVER_PRIVATE_H
+
+#include "sim/carriers/crash_box.h"
+#include "sim/checks/catch_up.h"
+#include "sim/metrics/metrics.h"
+#include "sim/run/onset.h"
+#include "sim/run/run_clients.h"
+#include "sim/run/run_clocks.h"
+#include "sim/run/run_files.h"
+#include "sim/run/run_history.h"
+#include "sim/run/run_observer.h"
+#include "sim/run/run_output.h"
+
+struct RunObserver {
+    const RunOptions *options;
+    const Scenario *scenario;
+    const Engine *engine;
+    const char *folder;
+    Digest digest;
+    Checks *checks;
+    Linear *linear;     /* NULL: not needed */
+    bool external;      /* the model belongs to the loaded companion */
+    Criteria *criteria; /* or NULL */
+    Criteria *end_when; /* or NULL */
+    RunHistory *history;
+    RunClients *clients;
+    RunFiles *files;
+    RunClocks *clocks; /* or NULL */
+    RunOutput *output; /* or NULL */
+    Story *story;
+    Metrics *metrics;
+    Coverage *coverage; /* or NULL */
+    CatchUp *catch_up;  /* or NULL */
+    Onset *onset;
+    uint64_t events;
+    SimTime last_fault_at;
+    Reached reached;
+    SimTime now;
+    bool cut;         /* stopped by options->event_limit */
+    char *refusal;    /* why the history is incomplete, or NULL */
+    uint64_t ignored; /* operations of client programs without a model */
+    char crash[sizeof(((RunResult *)NULL)->crash)];
+    GPtrArray *roles; /* by violation: a static word from metrics_role() */
+};
+
+/* Completes every file that was begun. Returns the first error. */
+bool run_final_files_write(RunObserver *observer, RunResult *result,
+                           GError **error);
+/* Puts the summary of the story into @result. The folder gets the complete
+ * story. Returns false and sets @error if that file cannot be written. */
+bool run_final_files_story(const RunObserver *observer, RunResult *result,
+                           GError **error);
+
+/* Call it before functions of the model are called. */
+static inline void
+begin_model(const RunObserver *observer)
+{
+    if (observer->external) {
+        crash_slot->at = observer->now;
+        crash_box_call(CRASH_COMPANION, 1);
+    }
+}
+
+static inline void
+end_model(const RunObserver *observer)
+{
+    if (observer->external) {
+        crash_box_called();
+    }
+}
+
+static inline char *
+path_of(const RunObserver *observer, const char *name)
+{
+    return g_build_filename(observer->folder, name, NULL);
+}
+
+#endif

@@ -1,0 +1,211 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The end of a run: collects violations and metrics from the observers, judges
+ * the history and the expectations, and decides the verdict. */
+#include "sim/run/run_observer_private.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "sim/linearizability/linear_text.h"
+#include "sim/run/run_expect.h"
+
+static void judge_history(RunObserver *observer, RunResult *result);
+static void tell_checks(const RunObserver *observer, RunResult *result);
+static void judge_expectations(const RunObserver *observer, RunResult *result);
+static void add_metric(void *data, const char *name, uint64_t value);
+static void add_failovers(const RunObserver *observer, RunResult *result);
+
+bool
+run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
+{
+    const GPtrArray *found;
+    bool good = true;
+
+    memset(result, 0, sizeof(*result));
+    result->events = observer->events;
+    result->reached = observer->reached;
+    engine_rates(observer->engine, &result->rates);
+    memcpy(result->crash, observer->crash, sizeof(result->crash));
+    checks_listen(observer->checks, story_conclude, observer->story);
+    if (observer->options->stop_at != SIM_NEVER ||
+        observer->options->stop_event != 0 || observer->cut ||
+        (observer->linear != NULL && linear_stale(observer->linear))) {
+        checks_cut(observer->checks);
+    }
+    checks_finish(observer->checks, observer->now);
+    run_expect_idle_faults(observer->checks, observer->scenario);
+    run_expect_idle_bugs(observer->checks, observer->scenario->program);
+    if (observer->metrics != NULL) {
+        uint64_t bytes;
+        unsigned files;
+
+        engine_disk_most(observer->engine, &bytes, &files);
+        metrics_disk(observer->metrics, bytes, files);
+        good = metrics_close(observer->metrics, observer->now, error);
+        metrics_each(observer->metrics, add_metric, result);
+        checks_totals(observer->checks, add_metric, result);
+        add_failovers(observer, result);
+    }
+    result->sent = run_metric(result, "messages_sent");
+    result->delivered = run_metric(result, "messages_delivered");
+    result->dropped = run_metric(result, "messages_dropped");
+    if (observer->criteria != NULL) {
+        result->criterion_count = criteria_finish(
+            observer->criteria, observer->now, result->criteria);
+    }
+    found = checks_violations(observer->checks);
+    tell_checks(observer, result);
+    if (observer->linear != NULL && !observer->cut &&
+        (found->len == 0 || observer->options->keep_going)) {
+        judge_history(observer, result);
+    }
+    judge_expectations(observer, result);
+    if (checks_idle(observer->checks) != NULL) {
+        g_strlcpy(result->idle, checks_idle(observer->checks),
+                  sizeof(result->idle));
+    }
+    result->verdict = result->violation_count > 0  ? RUN_VIOLATED
+                      : result->unknown[0] != '\0' ? RUN_UNKNOWN
+                                                   : RUN_PASS;
+    result->virtual_ns = observer->now;
+    result->digest = digest_value(&observer->digest);
+    memcpy(result->faults, world_counts(engine_world(observer->engine)),
+           sizeof(result->faults));
+    if (observer->coverage != NULL) {
+        result->state_count =
+            coverage_states(observer->coverage, result->states);
+        coverage_free(observer->coverage);
+    }
+    good = run_final_files_write(observer, result, good ? error : NULL) && good;
+    good = run_final_files_story(observer, result, good ? error : NULL) && good;
+    run_clients_finish(observer->clients, result);
+    digest_clear(&observer->digest);
+    criteria_free(observer->criteria);
+    criteria_free(observer->end_when);
+    checks_free(observer->checks);
+    g_ptr_array_unref(observer->roles);
+    metrics_free(observer->metrics);
+    catch_up_free(observer->catch_up);
+    onset_free(observer->onset);
+    g_free(observer->refusal);
+    g_free(observer);
+    return good;
+}
+
+static void
+tell_checks(const RunObserver *observer, RunResult *result)
+{
+    const GPtrArray *found = checks_violations(observer->checks);
+    g_autoptr(GString) summary = g_string_new(NULL);
+
+    checks_summarise(observer->checks, summary);
+    g_strlcpy(result->summary, summary->str, sizeof(result->summary));
+    for (unsigned i = 0; i < found->len; i++) {
+        const Violation *violation = found->pdata[i];
+        RunViolation *kept = run_expect_violate(
+            result, violation->check, violation->at, "%s", violation->message);
+
+        if (kept != NULL) {
+            kept->node = violation->node;
+            g_strlcpy(kept->role,
+                      i < observer->roles->len
+                          ? (const char *)observer->roles->pdata[i]
+                          : metrics_role(observer->metrics, violation->node),
+                      sizeof(kept->role));
+            onset_find(observer->onset, NULL, violation->since, kept);
+        }
+    }
+}
+
+/* Judges linearizability, with limits that do not depend on the machine. */
+static void
+judge_history(RunObserver *observer, RunResult *result)
+{
+    const GPtrArray *failures = linear_failures(observer->linear);
+    const LinearCounts *counts = linear_counts(observer->linear);
+    char text[sizeof(result->violations[0].message)];
+    LinearVerdict verdict;
+
+    begin_model(observer);
+    verdict = linear_finish(observer->linear);
+    end_model(observer);
+    for (unsigned i = 0; i < failures->len; i++) {
+        const LinearFailure *failure = failures->pdata[i];
+
+        linear_text_sentence(failure, text, sizeof(text));
+        run_expect_violate(result, "linearizability", failure->at, "%s", text);
+    }
+    if (observer->refusal != NULL) {
+        g_strlcpy(result->unknown, observer->refusal, sizeof(result->unknown));
+    } else if (verdict == LINEAR_UNKNOWN) {
+        g_snprintf(result->unknown, sizeof(result->unknown),
+                   "linearizability: %s; %u of %" PRIu64
+                   " keys were not judged",
+                   linear_why(observer->linear), counts->unknown, counts->keys);
+    }
+}
+
+/* Returns the reason why a part of the history was not judged, or NULL. Only
+ * for a complete run. */
+static const char *
+history_lacks(const RunObserver *observer, const RunResult *result)
+{
+    return !observer->scenario->expect.linearizable ? NULL
+           : observer->linear == NULL
+               ? "no client program has a model (see NodeClient.model)"
+           : observer->refusal != NULL  ? "its model refuses an operation"
+           : result->unknown[0] != '\0' ? "the search took too long"
+           : observer->ignored > 0
+               ? "operations of a program without a model were ignored"
+               : NULL;
+}
+
+/* If the run was stopped before its end, only the violations so far count. */
+static void
+judge_expectations(const RunObserver *observer, RunResult *result)
+{
+    const RunOptions *options = observer->options;
+    const RunExpect run = {
+        .scenario = observer->scenario,
+        .checks = observer->checks,
+        .metrics = observer->metrics,
+        .catch_up = observer->catch_up,
+        .onset = observer->onset,
+        .now = observer->now,
+        .last_fault_at = observer->last_fault_at,
+        .whole = checks_whole(observer->checks),
+        .passed = options->passed,
+        .history_asked = observer->scenario->expect.linearizable &&
+                         observer->scenario->expect.linearizable_asked &&
+                         !options->passed,
+        .history_ok = observer->history != NULL
+                          ? run_history_judged_ok(observer->history)
+                          : 0,
+        .history_judged =
+            observer->linear != NULL && result->unknown[0] == '\0',
+        .history_lacks = history_lacks(observer, result)};
+
+    run_expect_judge(&run, result);
+}
+
+static void
+add_metric(void *data, const char *name, uint64_t value)
+{
+    RunResult *result = data;
+
+    g_assert(result->metric_count < RUN_METRICS_MAX);
+    g_strlcpy(result->metrics[result->metric_count].name, name,
+              sizeof(result->metrics[0].name));
+    result->metrics[result->metric_count++].value = value;
+}
+
+static void
+add_failovers(const RunObserver *observer, RunResult *result)
+{
+    const GArray *failovers = metrics_failovers(observer->metrics);
+
+    result->failover_count = MIN(failovers->len, RUN_FAILOVERS_MAX);
+    for (unsigned i = 0; i < result->failover_count; i++) {
+        result->failovers[i] = g_array_index(failovers, Failover, i);
+    }
+}
