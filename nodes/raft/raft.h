@@ -17,6 +17,8 @@
  * - raft_election: roles and votes
  * - raft_replication: the leader and its followers
  * - raft_members: who belongs to the cluster, and who votes
+ * - raft_members_change: how a leader adds and removes members
+ * - raft_quorum: majorities
  * - raft_read: reads that need no entry in the log
  * - raft_transfer: handing over leadership
  * - raft_log, raft_record: entries in memory and on disk

@@ -61,6 +61,10 @@ typedef struct RaftChange {
 /* The nodes 1 to @founders begin the cluster. */
 void raft_members_init(Raft *raft, unsigned founders);
 void raft_members_free(Raft *raft);
+/* Returns a configuration with a copy of @members. The caller releases it with
+ * g_free(). */
+RaftConfiguration *raft_members_make(uint64_t index, uint64_t cluster,
+                                     const RaftMember *members, unsigned count);
 
 /* States in probes who votes, as masks of 64 nodes each, the lowest last.
  * Without them, checks take all nodes for voters. */

@@ -30,6 +30,7 @@ libseedbed_service_a_SOURCES = \
 	nodes/raft/raft.c nodes/raft/raft_election.c \
 	nodes/raft/raft_follower.c nodes/raft/raft_install.c \
 	nodes/raft/raft_log.c nodes/raft/raft_members.c nodes/raft/raft_read.c \
+	nodes/raft/raft_members_change.c nodes/raft/raft_quorum.c \
 	nodes/raft/raft_record.c nodes/raft/raft_recovery.c \
 	nodes/raft/raft_replication.c nodes/raft/raft_snapshot.c \
 	nodes/raft/raft_storage.c nodes/raft/raft_transfer.c \
