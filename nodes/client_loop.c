@@ -6,75 +6,16 @@
 #include <glib.h>
 #include <string.h>
 
+#include "nodes/client_loop_heap.h"
 #include "nodes/probes.h"
 
-#define OWN_KEYS 8u
 /* An id is the number of the call and, in its lowest bits, that of the process.
  * Each incarnation has numbers of its own. */
 #define PROCESS_BITS     20
 #define PROCESSES_MAX    (1u << PROCESS_BITS)
 #define INCARNATION_BITS 28
 /* The pause before a node is asked again, or another one. */
-#define BACKOFF  (20 * SIM_MS)
-#define TIME_MAX (UINT64_MAX / 64)
-
-typedef enum ProcessState {
-    PROCESS_IDLE,
-    PROCESS_WAITING, /* its request is to be sent */
-    PROCESS_SENT,    /* and not answered yet */
-} ProcessState;
-
-typedef struct Process {
-    ProcessState state;
-    bool repeat, exact; /* as in ClientCall */
-    bool doubtful;      /* an earlier node may have carried it out */
-    bool queued;        /* its number is in ClientLoop.waiting */
-    unsigned operation;
-    unsigned place;   /* in ClientLoop.order */
-    SimTime wake;     /* when something is due: idle: the next operation */
-    SimTime rested;   /* idle in a closed loop: the end of its pause */
-    SimTime deadline; /* of the operation */
-    SimTime sent_at;
-    uint64_t id;
-    Slice request; /* kept */
-} Process;
-
-struct ClientLoop {
-    const ClientProtocol *protocol;
-    void *client;
-    NodeId self;
-    unsigned node_count;
-    /* Settings. */
-    uint64_t clients; /* in the run */
-    uint64_t timeout, start, stop, retry;
-    uint64_t interval; /* open loop: mean time between two operations; 0: closed
-                        * loop */
-    uint64_t think, outstanding; /* closed loop */
-
-    GArray *processes; /* Process */
-    GArray *order;     /* their numbers, as a heap by Process.wake */
-    GArray *idle;      /* open loop: the numbers of idle ones */
-    GArray *waiting;   /* the numbers of those that wait, and of some others */
-    GArray *parts;     /* Slice: the requests that are sent together */
-    unsigned sent;     /* requests that are not answered yet */
-    uint64_t calls;
-    SimTime now, next_arrival;
-    SimTime due; /* no call begins before */
-    Stream dice; /* of this input */
-    SimTime wake_at;
-    /* The connection. */
-    NodeId node;
-    uint32_t number; /* of the stream */
-    bool opening, connected;
-    bool leaving; /* send nothing more, and go to leave_for when all is
-                   * answered; 0: to any other node */
-    bool broken;  /* leave at once */
-    NodeId leave_for;
-    SimTime connect_at;
-    SimTime opened_at; /* when the loop asked for the stream */
-    SimTime send_at;   /* the node is busy: nothing is sent before */
-    SimTime patience;  /* a node that is silent for so long is left */
-};
+#define BACKOFF (20 * SIM_MS)
 
 static void on_link(ClientLoop *loop, const Input *input, Effects *fx);
 static bool do_what_is_due(ClientLoop *loop, Effects *fx);
@@ -91,11 +32,6 @@ static void go_to(ClientLoop *loop, NodeId node, Effects *fx);
 static void leave(ClientLoop *loop, NodeId next, Effects *fx);
 static void set_timer(ClientLoop *loop, Effects *fx);
 static void rest(ClientLoop *loop, unsigned number, SimTime until);
-static void set_wake(ClientLoop *loop, unsigned number, SimTime at);
-static void put(ClientLoop *loop, unsigned place, unsigned number);
-static unsigned add_process(ClientLoop *loop);
-static Process *process_at(const ClientLoop *loop, unsigned number);
-static Process *process_in(const ClientLoop *loop, unsigned place);
 static uint64_t process_name(const ClientLoop *loop, unsigned number);
 static LinkId link_of(const ClientLoop *loop);
 
@@ -538,65 +474,6 @@ rest(ClientLoop *loop, unsigned number, SimTime until)
     set_wake(loop, number, MAX(until, loop->due));
 }
 
-/* Moves the process to its place in the heap: no child is due earlier than its
- * parent. */
-static void
-set_wake(ClientLoop *loop, unsigned number, SimTime at)
-{
-    unsigned count = loop->processes->len;
-    unsigned place = process_at(loop, number)->place;
-
-    process_at(loop, number)->wake = at;
-    while (place > 0 && at < process_in(loop, (place - 1) / 2)->wake) {
-        put(loop, place, g_array_index(loop->order, unsigned, (place - 1) / 2));
-        place = (place - 1) / 2;
-    }
-    for (;;) {
-        unsigned child = 2 * place + 1;
-
-        if (child + 1 < count &&
-            process_in(loop, child + 1)->wake < process_in(loop, child)->wake) {
-            child++;
-        }
-        if (child >= count || process_in(loop, child)->wake >= at) {
-            break;
-        }
-        put(loop, place, g_array_index(loop->order, unsigned, child));
-        place = child;
-    }
-    put(loop, place, number);
-}
-
-static void
-put(ClientLoop *loop, unsigned place, unsigned number)
-{
-    g_array_index(loop->order, unsigned, place) = number;
-    process_at(loop, number)->place = place;
-}
-
-static unsigned
-add_process(ClientLoop *loop)
-{
-    unsigned number = loop->processes->len;
-    Process process = {.place = number, .wake = SIM_NEVER};
-
-    g_array_append_val(loop->processes, process);
-    g_array_append_val(loop->order, number);
-    return number;
-}
-
-static Process *
-process_at(const ClientLoop *loop, unsigned number)
-{
-    return &g_array_index(loop->processes, Process, number);
-}
-
-static Process *
-process_in(const ClientLoop *loop, unsigned place)
-{
-    return process_at(loop, g_array_index(loop->order, unsigned, place));
-}
-
 /* The clients take turns in numbering their processes, because nobody knows how
  * many an open loop will need. */
 static uint64_t
@@ -611,64 +488,4 @@ link_of(const ClientLoop *loop)
     return loop->protocol->datagrams
                ? link_datagram(loop->node)
                : link_stream(loop->node, loop->protocol->channel, loop->number);
-}
-
-ClientLoop *
-client_loop_new(const NodeSetup *setup, const ClientProtocol *protocol,
-                void *client, const ConfigKey *keys, unsigned key_count,
-                char *error, size_t error_size)
-{
-    ClientLoop *loop = g_new0(ClientLoop, 1);
-    ConfigKey all[OWN_KEYS + 48] = {
-        {"clients", CONFIG_COUNT, &loop->clients, 1, NODE_ID_MAX, ""},
-        {"timeout", CONFIG_DURATION, &loop->timeout, 1, TIME_MAX, ""},
-        {"start", CONFIG_DURATION, &loop->start, 0, TIME_MAX, ""},
-        {"stop", CONFIG_DURATION, &loop->stop, 0, TIME_MAX, ""},
-        {"interval", CONFIG_DURATION, &loop->interval, 1, TIME_MAX, ""},
-        {"think", CONFIG_DURATION, &loop->think, 0, TIME_MAX, ""},
-        {"outstanding", CONFIG_COUNT, &loop->outstanding, 1, 100000, ""},
-        {"retry", CONFIG_DURATION, &loop->retry, 1, TIME_MAX, ""},
-    };
-
-    g_assert(key_count <= G_N_ELEMENTS(all) - OWN_KEYS);
-    if (key_count > 0) {
-        memcpy(all + OWN_KEYS, keys, key_count * sizeof(*keys));
-    }
-    loop->clients = loop->outstanding = 1;
-    loop->timeout = SIM_S;
-    loop->stop = loop->wake_at = SIM_NEVER;
-    loop->retry = CLIENT_LOOP_RETRY;
-    if (!config_parse(setup->config, all, OWN_KEYS + key_count, error,
-                      error_size)) {
-        g_free(loop);
-        return NULL;
-    }
-    loop->protocol = protocol;
-    loop->client = client;
-    loop->self = setup->self;
-    loop->node_count = setup->node_count;
-    loop->patience = MIN(loop->retry, loop->timeout / 2);
-    loop->processes = g_array_new(FALSE, FALSE, sizeof(Process));
-    loop->order = g_array_new(FALSE, FALSE, sizeof(unsigned));
-    loop->idle = g_array_new(FALSE, FALSE, sizeof(unsigned));
-    loop->waiting = g_array_new(FALSE, FALSE, sizeof(unsigned));
-    loop->parts = g_array_new(FALSE, FALSE, sizeof(Slice));
-    for (unsigned i = 0; loop->interval == 0 && i < loop->outstanding; i++) {
-        (void)add_process(loop);
-    }
-    return loop;
-}
-
-void
-client_loop_free(ClientLoop *loop)
-{
-    for (unsigned i = 0; i < loop->processes->len; i++) {
-        slice_drop(&process_at(loop, i)->request);
-    }
-    g_array_free(loop->processes, TRUE);
-    g_array_free(loop->order, TRUE);
-    g_array_free(loop->idle, TRUE);
-    g_array_free(loop->waiting, TRUE);
-    g_array_free(loop->parts, TRUE);
-    g_free(loop);
 }

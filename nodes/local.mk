@@ -10,6 +10,8 @@ libnodes_a_SOURCES += %D%/bugs.c %D%/bugs.h %D%/bugs.def
 libnodes_a_SOURCES += %D%/bytes.c %D%/bytes.h
 libnodes_a_SOURCES += %D%/client.h
 libnodes_a_SOURCES += %D%/client_loop.c %D%/client_loop.h
+libnodes_a_SOURCES += %D%/client_loop_heap.h %D%/client_loop_private.h
+libnodes_a_SOURCES += %D%/client_loop_settings.c
 libnodes_a_SOURCES += %D%/cold.h
 libnodes_a_SOURCES += %D%/config.c %D%/config.h
 libnodes_a_SOURCES += %D%/dice.h
@@ -31,7 +33,7 @@ libnodes_a_SOURCES += %D%/text_start.h
 lib_LIBRARIES += libseedbed-node.a
 libseedbed_node_a_SOURCES = \
 	%D%/bytes.c %D%/client_loop.c %D%/config.c %D%/effects.c \
-	%D%/quantity.c
+	%D%/client_loop_settings.c %D%/quantity.c
 libseedbed_node_a_CFLAGS = $(AM_CFLAGS)
 nobase_pkginclude_HEADERS = \
 	%D%/buggify.h %D%/bytes.h %D%/client.h %D%/client_loop.h \

@@ -1,0 +1,71 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The settings of a ClientLoop with their limits and defaults. Makes a loop
+ * from them, and frees it. */
+#include "nodes/client_loop.h"
+
+#include <string.h>
+
+#include "nodes/client_loop_heap.h"
+
+#define OWN_KEYS 8u
+#define TIME_MAX (UINT64_MAX / 64)
+
+ClientLoop *
+client_loop_new(const NodeSetup *setup, const ClientProtocol *protocol,
+                void *client, const ConfigKey *keys, unsigned key_count,
+                char *error, size_t error_size)
+{
+    ClientLoop *loop = g_new0(ClientLoop, 1);
+    ConfigKey all[OWN_KEYS + 48] = {
+        {"clients", CONFIG_COUNT, &loop->clients, 1, NODE_ID_MAX, ""},
+        {"timeout", CONFIG_DURATION, &loop->timeout, 1, TIME_MAX, ""},
+        {"start", CONFIG_DURATION, &loop->start, 0, TIME_MAX, ""},
+        {"stop", CONFIG_DURATION, &loop->stop, 0, TIME_MAX, ""},
+        {"interval", CONFIG_DURATION, &loop->interval, 1, TIME_MAX, ""},
+        {"think", CONFIG_DURATION, &loop->think, 0, TIME_MAX, ""},
+        {"outstanding", CONFIG_COUNT, &loop->outstanding, 1, 100000, ""},
+        {"retry", CONFIG_DURATION, &loop->retry, 1, TIME_MAX, ""},
+    };
+
+    g_assert(key_count <= G_N_ELEMENTS(all) - OWN_KEYS);
+    if (key_count > 0) {
+        memcpy(all + OWN_KEYS, keys, key_count * sizeof(*keys));
+    }
+    loop->clients = loop->outstanding = 1;
+    loop->timeout = SIM_S;
+    loop->stop = loop->wake_at = SIM_NEVER;
+    loop->retry = CLIENT_LOOP_RETRY;
+    if (!config_parse(setup->config, all, OWN_KEYS + key_count, error,
+                      error_size)) {
+        g_free(loop);
+        return NULL;
+    }
+    loop->protocol = protocol;
+    loop->client = client;
+    loop->self = setup->self;
+    loop->node_count = setup->node_count;
+    loop->patience = MIN(loop->retry, loop->timeout / 2);
+    loop->processes = g_array_new(FALSE, FALSE, sizeof(Process));
+    loop->order = g_array_new(FALSE, FALSE, sizeof(unsigned));
+    loop->idle = g_array_new(FALSE, FALSE, sizeof(unsigned));
+    loop->waiting = g_array_new(FALSE, FALSE, sizeof(unsigned));
+    loop->parts = g_array_new(FALSE, FALSE, sizeof(Slice));
+    for (unsigned i = 0; loop->interval == 0 && i < loop->outstanding; i++) {
+        (void)add_process(loop);
+    }
+    return loop;
+}
+
+void
+client_loop_free(ClientLoop *loop)
+{
+    for (unsigned i = 0; i < loop->processes->len; i++) {
+        slice_drop(&process_at(loop, i)->request);
+    }
+    g_array_free(loop->processes, TRUE);
+    g_array_free(loop->order, TRUE);
+    g_array_free(loop->idle, TRUE);
+    g_array_free(loop->waiting, TRUE);
+    g_array_free(loop->parts, TRUE);
+    g_free(loop);
+}
