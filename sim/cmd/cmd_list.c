@@ -3,7 +3,6 @@
 #include <json-glib/json-glib.h>
 #include <stdio.h>
 #include <string.h>
-#include <unistd.h>
 
 #include "netmodel/distribution.h"
 #include "netmodel/regions.h"
@@ -15,28 +14,12 @@
 #include "sim/scenario/scenario_manual.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/cmd/command.h"
+#include "sim/cmd/list_table.h"
 #include "sim/companion/companion.h"
 #include "sim/linearizability/linear_models.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/scenario/nemesis.h"
 #include "sim/scenario/scenario_keys.h"
-#include "sim/util/terminal.h"
-
-#define COLUMNS_MAX 5u
-#define INDENT      4u
-
-/* Rows of a subject, collected before they are printed, because the widths
- * of the columns follow from them. */
-typedef struct Table {
-    const char *const *columns; /* names, NULL-terminated */
-    GPtrArray *cells;           /* char *, row by row */
-} Table;
-
-typedef struct Subject {
-    const char *name, *does;
-    const char *columns[COLUMNS_MAX + 1];
-    void (*fill)(Table *table);
-} Subject;
 
 static void add_scenarios(Table *table);
 static void add_programs(Table *table);
@@ -54,15 +37,9 @@ static void add_bugs(Table *table);
 static void add_nemesis(Table *table);
 static void add_sometimes(Table *table);
 static void add_buggify(Table *table);
-static void add(Table *table, const char *first, ...) G_GNUC_NULL_TERMINATED;
-static void print_table(const Subject *subject);
-static void print_paragraphs(const Table *table, unsigned wide);
-static void print_wrapped(const char *text, unsigned wide);
 static void print_json(const Subject *subject);
-static void add_rows(JsonBuilder *json, const Subject *subject);
 static void print_subjects(bool json);
 static void print_manual(void);
-static unsigned column_count(const Table *table);
 
 /* `seedbed list regions` also prints these. */
 static const Subject presets = {
@@ -171,10 +148,10 @@ cmd_list(int argc, char **argv)
                 print_json(&subjects[i]);
                 return 0;
             }
-            print_table(&subjects[i]);
+            list_table_print(&subjects[i]);
             if (subjects[i].fill == add_regions) {
                 puts("");
-                print_table(&presets);
+                list_table_print(&presets);
             }
             return 0;
         }
@@ -201,11 +178,11 @@ add_scenarios(Table *table)
 
         /* If a scenario cannot be read, the table shows the error instead of
          * its title. */
-        add(table, entry->name,
-            scenario == NULL          ? error->message
-            : scenario->title != NULL ? scenario->title
-                                      : "",
-            entry->path, NULL);
+        list_table_add(table, entry->name,
+                       scenario == NULL          ? error->message
+                       : scenario->title != NULL ? scenario->title
+                                                 : "",
+                       entry->path, NULL);
         scenario_free(scenario);
         g_clear_error(&error);
     }
@@ -218,7 +195,7 @@ add_programs(Table *table)
     const NodeProgram *program;
 
     for (unsigned i = 0; (program = programs_builtin(i)) != NULL; i++) {
-        add(table, program->name, program->summary, NULL);
+        list_table_add(table, program->name, program->summary, NULL);
     }
 }
 
@@ -228,7 +205,7 @@ add_clients(Table *table)
     const CompanionClient *client;
 
     for (unsigned i = 0; (client = companion_client_at(i)) != NULL; i++) {
-        add(table, client->name, client->program->summary, NULL);
+        list_table_add(table, client->name, client->program->summary, NULL);
     }
 }
 
@@ -240,7 +217,7 @@ add_distributions(Table *table)
     for (unsigned i = 0; (distribution = distribution_at(i)) != NULL; i++) {
         g_autofree char *count = g_strdup_printf("%u", distribution->count);
 
-        add(table, distribution->name, count, NULL);
+        list_table_add(table, distribution->name, count, NULL);
     }
 }
 
@@ -250,8 +227,8 @@ add_faults(Table *table)
     for (unsigned i = 1; i < FAULT_KIND_COUNT; i++) {
         FaultKind kind = (FaultKind)i;
 
-        add(table, fault_kind_name(kind), fault_kind_manual(kind),
-            fault_kind_example(kind), NULL);
+        list_table_add(table, fault_kind_name(kind), fault_kind_manual(kind),
+                       fault_kind_example(kind), NULL);
     }
 }
 
@@ -272,7 +249,8 @@ add_regions(Table *table)
         }
         low = g_strdup_printf("%.1f", (double)nearest / 1e6);
         high = g_strdup_printf("%.1f", (double)farthest / 1e6);
-        add(table, regions_name(id), regions_place(id), low, high, NULL);
+        list_table_add(table, regions_name(id), regions_place(id), low, high,
+                       NULL);
     }
 }
 
@@ -287,7 +265,7 @@ add_presets(Table *table)
          i++) {
         g_autofree char *list = g_strjoinv(" ", (char **)regions);
 
-        add(table, name, list, NULL);
+        list_table_add(table, name, list, NULL);
     }
 }
 
@@ -298,24 +276,27 @@ add_keys(Table *table)
     const ScenarioKey *keys = scenario_keys(&count);
 
     for (unsigned i = 0; i < count; i++) {
-        add(table, keys[i].path, keys[i].type,
-            keys[i].fallback != NULL ? keys[i].fallback : "",
-            keys[i].example != NULL ? keys[i].example : "",
-            keys[i].manual != NULL ? keys[i].manual : "", NULL);
+        list_table_add(table, keys[i].path, keys[i].type,
+                       keys[i].fallback != NULL ? keys[i].fallback : "",
+                       keys[i].example != NULL ? keys[i].example : "",
+                       keys[i].manual != NULL ? keys[i].manual : "", NULL);
     }
 }
 
 static void
 add_topologies(Table *table)
 {
-    add(table, "mesh", "every node to every other (default)", NULL);
-    add(table, "ring", "each to the next, the last to the first", NULL);
-    add(table, "line", "each to the next", NULL);
-    add(table, "star", "node 1 to every other", NULL);
-    add(table, "star N", "node N to every other", NULL);
-    add(table, "1-2 2-3 3>1", "edges: `-` both ways, `>` one way", NULL);
-    add(table, "multi-hop ...",
-        "before any of these: hosts forward packets for others", NULL);
+    list_table_add(table, "mesh", "every node to every other (default)", NULL);
+    list_table_add(table, "ring", "each to the next, the last to the first",
+                   NULL);
+    list_table_add(table, "line", "each to the next", NULL);
+    list_table_add(table, "star", "node 1 to every other", NULL);
+    list_table_add(table, "star N", "node N to every other", NULL);
+    list_table_add(table, "1-2 2-3 3>1", "edges: `-` both ways, `>` one way",
+                   NULL);
+    list_table_add(table, "multi-hop ...",
+                   "before any of these: hosts forward packets for others",
+                   NULL);
 }
 
 static void
@@ -324,7 +305,7 @@ add_checks(Table *table)
     const CompanionCheck *check;
 
     for (unsigned i = 0; (check = check_table_at(i)) != NULL; i++) {
-        add(table, check->name, check->text, check->source, NULL);
+        list_table_add(table, check->name, check->text, check->source, NULL);
     }
 }
 
@@ -333,7 +314,8 @@ add_metric(Table *table, const char *name, const char *unit, const char *says)
 {
     const char *other = criterion_short_name(name);
 
-    add(table, name, strcmp(other, name) != 0 ? other : "", unit, says, NULL);
+    list_table_add(table, name, strcmp(other, name) != 0 ? other : "", unit,
+                   says, NULL);
 }
 
 static void
@@ -356,7 +338,7 @@ add_models(Table *table)
     const LinearModel *model;
 
     for (unsigned i = 0; (model = linear_models_get(i)) != NULL; i++) {
-        add(table, model->name, model->summary, NULL);
+        list_table_add(table, model->name, model->summary, NULL);
     }
 }
 
@@ -366,7 +348,8 @@ add_bugs(Table *table)
     for (int i = 0; i < BUG_COUNT; i++) {
         const BugRow *row = bugs_row(i);
 
-        add(table, row->name, row->protocol, row->broken, row->source, NULL);
+        list_table_add(table, row->name, row->protocol, row->broken,
+                       row->source, NULL);
     }
 }
 
@@ -385,7 +368,7 @@ add_nemesis(Table *table)
                                        *line + 2);
             }
         }
-        add(table, nemesis->name, nemesis->does, text->str, NULL);
+        list_table_add(table, nemesis->name, nemesis->does, text->str, NULL);
         g_string_free(text, TRUE);
     }
 }
@@ -396,7 +379,7 @@ add_sometimes(Table *table)
     const ReachedRow *row;
 
     for (unsigned i = 0; (row = reached_sometimes(i)) != NULL; i++) {
-        add(table, row->name, row->manual, NULL);
+        list_table_add(table, row->name, row->manual, NULL);
     }
 }
 
@@ -406,130 +389,8 @@ add_buggify(Table *table)
     const ReachedRow *row;
 
     for (unsigned i = 0; (row = reached_buggify(i)) != NULL; i++) {
-        add(table, row->name, row->manual, NULL);
+        list_table_add(table, row->name, row->manual, NULL);
     }
-}
-
-static void
-add(Table *table, const char *first, ...)
-{
-    va_list arguments;
-
-    va_start(arguments, first);
-    for (const char *text = first; text != NULL;
-         text = va_arg(arguments, const char *)) {
-        g_ptr_array_add(table->cells, g_strdup(text));
-    }
-    va_end(arguments);
-    g_assert(table->cells->len % column_count(table) == 0);
-}
-
-static unsigned
-column_count(const Table *table)
-{
-    unsigned count = 0;
-
-    while (table->columns[count] != NULL) {
-        count++;
-    }
-    g_assert(count > 0);
-    return count;
-}
-
-static Table
-fill(const Subject *subject)
-{
-    Table table = {subject->columns, g_ptr_array_new_with_free_func(g_free)};
-
-    subject->fill(&table);
-    return table;
-}
-
-/* Prints each row as a line, or as a paragraph if the terminal is too
- * narrow. */
-static void
-print_table(const Subject *subject)
-{
-    Table table = fill(subject);
-    unsigned columns = column_count(&table);
-    unsigned wide = terminal_width(STDOUT_FILENO);
-    size_t width[COLUMNS_MAX];
-    size_t sum = 2 * (columns - 1);
-
-    g_assert(columns > 0);
-    for (unsigned i = 0; i < columns; i++) {
-        width[i] = strlen(subject->columns[i]);
-    }
-    for (unsigned i = 0; i < table.cells->len; i++) {
-        size_t size = strlen(table.cells->pdata[i]);
-
-        width[i % columns] = MAX(width[i % columns], size);
-    }
-    for (unsigned i = 0; i < columns; i++) {
-        sum += width[i];
-    }
-    if (wide > 0 && sum > wide) {
-        print_paragraphs(&table, wide);
-        g_ptr_array_unref(table.cells);
-        return;
-    }
-    for (unsigned i = 0; i < columns; i++) {
-        printf("%-*s%s", i + 1 < columns ? (int)width[i] : 0,
-               subject->columns[i], i + 1 < columns ? "  " : "\n");
-    }
-    for (unsigned i = 0; i < table.cells->len; i++) {
-        bool last = i % columns + 1 == columns;
-
-        printf("%-*s%s", last ? 0 : (int)width[i % columns],
-               (const char *)table.cells->pdata[i], last ? "\n" : "  ");
-    }
-    g_ptr_array_unref(table.cells);
-}
-
-static void
-print_paragraphs(const Table *table, unsigned wide)
-{
-    unsigned columns = column_count(table);
-
-    for (unsigned i = 0; i < table->cells->len; i++) {
-        const char *text = table->cells->pdata[i];
-
-        if (i % columns == 0) {
-            puts(text);
-        } else if (text[0] != '\0') {
-            print_wrapped(text, MAX(wide, 2 * INDENT));
-        }
-    }
-}
-
-/* Prints @text indented. Breaks lines only at spaces, so that words can be
- * copied. */
-static void
-print_wrapped(const char *text, unsigned wide)
-{
-    g_auto(GStrv) words = g_strsplit(text, " ", -1);
-    size_t column = 0;
-
-    for (char **word = words; *word != NULL; word++) {
-        size_t size = strlen(*word);
-
-        if (column > 0 && column + 1 + size > wide) {
-            putchar('\n');
-            column = 0;
-        }
-        printf("%*s%s", column > 0 ? 1 : (int)INDENT, "", *word);
-        column += (column > 0 ? 1 : INDENT) + size;
-    }
-    putchar('\n');
-}
-
-static void
-print_root(JsonBuilder *json)
-{
-    g_autoptr(JsonNode) root = json_builder_get_root(json);
-    g_autofree char *text = json_to_string(root, TRUE);
-
-    puts(text);
 }
 
 static void
@@ -539,34 +400,13 @@ print_json(const Subject *subject)
 
     json_builder_begin_object(json);
     json_builder_set_member_name(json, subject->name);
-    add_rows(json, subject);
+    list_table_add_json(json, subject);
     if (subject->fill == add_regions) {
         json_builder_set_member_name(json, presets.name);
-        add_rows(json, &presets);
+        list_table_add_json(json, &presets);
     }
     json_builder_end_object(json);
-    print_root(json);
-}
-
-static void
-add_rows(JsonBuilder *json, const Subject *subject)
-{
-    Table table = fill(subject);
-    unsigned columns = column_count(&table);
-
-    json_builder_begin_array(json);
-    for (unsigned i = 0; i < table.cells->len; i++) {
-        if (i % columns == 0) {
-            json_builder_begin_object(json);
-        }
-        json_builder_set_member_name(json, subject->columns[i % columns]);
-        json_builder_add_string_value(json, table.cells->pdata[i]);
-        if (i % columns + 1 == columns) {
-            json_builder_end_object(json);
-        }
-    }
-    json_builder_end_array(json);
-    g_ptr_array_unref(table.cells);
+    list_table_print_json(json);
 }
 
 static void
@@ -574,7 +414,7 @@ print_manual(void)
 {
     static const Subject metrics = {
         .columns = {"metric", "short", "unit", "says"}, .fill = add_metrics};
-    Table table = fill(&metrics);
+    Table table = list_table_fill(&metrics);
     g_autofree char *page = NULL;
     g_autoptr(GArray) settings = g_array_new(TRUE, TRUE, sizeof(void *));
     const Companion *companion;
@@ -608,6 +448,6 @@ print_subjects(bool as_json)
     }
     json_builder_end_object(json);
     if (as_json) {
-        print_root(json);
+        list_table_print_json(json);
     }
 }

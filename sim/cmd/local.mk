@@ -16,6 +16,7 @@ seedbed_SOURCES += %D%/check_origin.c %D%/check_origin.h
 seedbed_SOURCES += %D%/client_warning.c %D%/client_warning.h
 seedbed_SOURCES += %D%/cmd_check.c
 seedbed_SOURCES += %D%/cmd_list.c
+seedbed_SOURCES += %D%/list_table.c %D%/list_table.h
 seedbed_SOURCES += %D%/cmd_merge.c
 seedbed_SOURCES += %D%/cmd_plot.c
 seedbed_SOURCES += %D%/cmd_replay.c
