@@ -11,7 +11,8 @@ LIBS_PROTO = libproto.a $(PROTOBUFC_LIBS) $(XXHASH_LIBS) $(DEFLATE_LIBS) \
 	$(GMODULE_LIBS) $(GLIB_LIBS)
 LIBS_NODES = libnodes.a $(LIBS_PROTO)
 LIBS_NETMODEL = libnetmodel.a $(LIBS_NODES)
-LIBS_SIM = libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) \
+LIBS_SIM = $(filter %companion_table.o,$(libsim_a_OBJECTS)) \
+	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) \
 	$(SQLITE_LIBS) -lpthread -lm
 
 # What unit tests are compiled and linked with.

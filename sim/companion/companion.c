@@ -4,8 +4,15 @@
 
 #include <string.h>
 
+static const Companion *const *companion_table;
 static GPtrArray *added;
 static const char *program;
+
+void
+companion_set_built_in(const Companion *const *table)
+{
+    companion_table = table;
+}
 
 void
 companion_set_program(const char *name)
@@ -33,6 +40,7 @@ companion_at(unsigned number)
 {
     unsigned built_in = 0;
 
+    g_assert(companion_table != NULL); /* link with LIBS_SIM */
     while (companion_table[built_in] != NULL) {
         if (built_in++ == number) {
             return companion_table[number];

@@ -175,8 +175,10 @@ typedef struct Companion {
     const char *const *situations;
 } Companion;
 
-/* The companions that are built in, ended by NULL. */
-extern const Companion *const companion_table[];
+/* Sets the built-in companions. @table ends with NULL, and is never freed.
+ * companion_table.c calls this before main(). Without that call, every look-up
+ * aborts. */
+void companion_set_built_in(const Companion *const *table);
 
 /* Adds @companion, which is borrowed until it is removed. If several companions
  * have the same channel, the last one counts. */

@@ -36,8 +36,16 @@ static const Companion plain_companion = {.name = "plain",
                                           .clients = plain_clients,
                                           .operations = plain_operations};
 
-const Companion *const companion_table[] = {
+static const Companion *const companion_table[] = {
     &raft_companion,   &kv_companion,    &counter_companion, &duties_companion,
     &views_companion,  &swim_companion,  &roster_companion,  &task_companion,
     &census_companion, &job_companion,   &jury_companion,    &broker_companion,
     &quota_companion,  &plain_companion, &meter_companion,   NULL};
+
+/* No other file refers to this one, so the linker would not take it from
+ * libsim.a. LIBS_SIM in tests/local.mk therefore names its object file. */
+__attribute__((constructor)) static void
+set_built_in_companions(void)
+{
+    companion_set_built_in(companion_table);
+}
