@@ -19,7 +19,4 @@ CLEANFILES += %D%/wireshark/protobuf_search_paths
 	$(AM_V_GEN)$(MKDIR_P) %D%/wireshark && \
 	  printf '"%s","TRUE"\n' '$(pkgdatadir)/proto' >$@
 
-# The picture of the README: roles.svg of `make demo`.
-EXTRA_DIST += %D%/demo.svg
-
 EXTRA_DIST += %D%/README.md

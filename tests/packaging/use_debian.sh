@@ -45,7 +45,8 @@ ls /usr/share/bash-completion/completions/seedbed \
 
 add "$packages"/libseedbed-client0_*.deb "$packages"/libseedbed-dev_*.deb \
     "$packages"/seedbed-doc_*.deb gcc libc6-dev
-ls /usr/share/doc/seedbed/README.md /usr/share/doc/seedbed/plots/demo.svg \
+ls /usr/share/doc/seedbed/README.md \
+    /usr/share/doc/seedbed/docs/pictures/demo.svg \
     /usr/share/doc/seedbed/docs/reference/seedbed.1.md
 as_user <<END
 cp $examples/echo/* $examples/service/* .

@@ -2,7 +2,7 @@
 # second, and the clients send half as many. Then the disks are slow for a while.
 # If answers come too late, the clients repeat their requests, and this load keeps
 # the answers late after the disks are well again. A small pending_max_bytes
-# prevents it. DESIGN REVIEWS in seedbed-output(7) varies the length of the fault.
+# prevents it. docs/design-reviews.md varies the length of the fault.
 
 title: Clients that repeat requests keep three Raft nodes overloaded
 duration: "20 s"

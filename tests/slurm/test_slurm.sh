@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# sbatch on a real Slurm, and the examples of MANY MACHINES in seedbed(1). Runs
+# sbatch on a real Slurm, and the examples of docs/nightly.md. Runs
 # in cluster.sh.
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
@@ -57,10 +57,10 @@ job_has() {
 
 # Prints the N-th example of the manual, for a second instead of a night.
 example() {
-    awk -v want="$1" '/^\.SH/ { on = /MANY MACHINES/ }
-        /^\.EE/ { inside = 0 } inside && count == want
-        on && /^\.EX/ { inside = 1; count++ }' "$srcdir/sim/cmd/seedbed.1" |
-        sed 's/\\-/-/g; s/\\e/\\/g; s/--for [0-9]*h/--for 1s/'
+    awk -v want="$1" '/^## / { on = /Many machines/ }
+        /^```$/ { inside = 0 } inside && count == want
+        on && /^```./ { inside = 1; count++ }' "$srcdir/docs/nightly.md" |
+        sed 's/--for [0-9]*h/--for 1s/'
 }
 
 echo "the array and its merge give the same as one sweep"

@@ -33,19 +33,9 @@ compare echo-ring echo-ring 1 --set duration="250 ms"
 compare raft-election raft-steady 1 --set duration="230 ms" --set nodes.count=3 \
     --set clients.0.count=1
 
-# What the README and the manual show is what their readers get.
+# What the manual shows is what its readers get.
 ./seedbed run "$srcdir/tests/scenarios/raft-partition.yaml" --seed 7 \
-    --trace text --out "$folder/partition" >"$folder/said"
-sed -n '/^PASS  raft-partition, seed 7$/,/^```$/p' "$srcdir/README.md" |
-    sed '$d' >"$folder/shown"
-[ "$(wc -l <"$folder/shown")" -gt 4 ] || {
-    echo "test_golden_trace: README.md shows no run"
-    status=1
-}
-if grep -vxF -f "$folder/said" "$folder/shown"; then
-    echo "test_golden_trace: README.md shows that, and nobody gets it"
-    status=1
-fi
+    --trace text --out "$folder/partition" >/dev/null
 manual=$srcdir/docs/reference/seedbed-output.7.md
 sed -n '/^\[ /p' "$manual" >"$folder/shown"
 [ "$(wc -l <"$folder/shown")" -gt 4 ] || {
