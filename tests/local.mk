@@ -30,6 +30,7 @@ TESTS += $(UNIT_TESTS) $(SHELL_TESTS)
 check_DATA = $(TEST_MODULES)
 
 include tests/bench/local.mk
+include tests/docs/local.mk
 include tests/fuzz/local.mk
 include tests/golden/local.mk
 include tests/helpers/local.mk

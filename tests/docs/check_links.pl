@@ -1,0 +1,86 @@
+#!/usr/bin/perl
+# SPDX-License-Identifier: Apache-2.0
+#
+# Checks the relative links, anchors and pictures of all Markdown files below
+# the current folder. Prints one line for each mistake, `file:line: what`, and
+# then exits with 1. Anchors are made from headings as GitHub makes them.
+use strict;
+use warnings;
+use File::Basename;
+use File::Find;
+
+my $mistakes = 0;
+my %anchors_of;
+
+# Returns the text of a page. Lines in fenced code are empty.
+sub read_page {
+    my ($page) = @_;
+
+    open(my $in, '<:encoding(UTF-8)', $page) or die "$page: $!\n";
+    my $text = do { local $/; <$in> };
+    $text =~ s/^ *(`{3,})[^`\n]*\n.*?^ *\1 *$/$& =~ tr{\n}{}cdr/gmse;
+    return $text;
+}
+
+# Returns a hash whose keys are the anchors of a page.
+sub anchors {
+    my ($page) = @_;
+    my $text = read_page($page);
+    my (%anchors, %count);
+
+    for my $heading ($text =~ /^#{1,6} +(.*?) *$/gm) {
+        $heading =~ s/\[([^]]*)\]\([^)]*\)/$1/g;
+        my $anchor = lc($heading) =~ s/[^\w -]//gr =~ tr/ /-/r;
+        my $earlier = $count{$anchor}++;
+
+        $anchors{$earlier ? "$anchor-$earlier" : $anchor} = 1;
+    }
+    $anchors{$_} = 1 for $text =~ /<a (?:id|name)="([^"]+)"/g;
+    return \%anchors;
+}
+
+# Returns what is wrong with a link on a page, or nothing.
+sub mistake {
+    my ($page, $link) = @_;
+    my ($path, $anchor) = split /#/, $link, 2;
+    my $file = $path eq '' ? $page : dirname($page) . "/$path";
+
+    return 'no such file' if !-e $file;
+    return if !defined $anchor || $file !~ /\.md$/;
+    $anchors_of{$file} //= anchors($file);
+    return $anchors_of{$file}{$anchor} ? () : 'no such heading';
+}
+
+sub check_page {
+    my ($page) = @_;
+    my $text = read_page($page) =~ s/`[^`\n]*`//gr;
+
+    while ($text =~ /\]\(([^)\s]+)|\b(?:src|href)="([^"]+)|^\[[^]\n]+\]: +(\S+)/gm) {
+        my $link = $1 // $2 // $3;
+        my $line = 1 + (substr($text, 0, $-[0]) =~ tr/\n//);
+
+        next if $link =~ /^[a-z]+:/;
+        for my $what (mistake($page, $link)) {
+            print "$page:$line: found a link to $link, but $what\n";
+            $mistakes++;
+        }
+    }
+}
+
+# Returns true for folders that builds, runs and packaging have filled.
+sub is_generated {
+    my ($folder) = @_;
+
+    return $folder ne '.'
+        && ($folder =~ m{/\.[^/]*$|^\./(?:out|debian)$}
+        || -e "$folder/config.status" || -e "$folder/configure.ac");
+}
+
+my @pages;
+find({no_chdir => 1, wanted => sub {
+    $File::Find::prune = 1 if -d && is_generated($_);
+    push @pages, s{^\./}{}r if -f && /\.md$/;
+}}, '.');
+die "check_links.pl: found no Markdown file\n" if !@pages;
+check_page($_) for sort @pages;
+exit($mistakes ? 1 : 0);

@@ -1,0 +1,80 @@
+#!/bin/bash
+# SPDX-License-Identifier: Apache-2.0
+#
+# The manual tells the truth: its commands work, they print the lines that it
+# shows, and its links lead somewhere. README.md explains how pages are read.
+#
+#     tests/docs/test_docs.sh [PAGE...]
+# shellcheck disable=SC2154  # command.sh sets the variables
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+here=$srcdir/tests/docs
+said=$folder/said
+unset SEEDBED_SCENARIOS SEEDBED_ALL_WORKERS
+
+# The next three functions are called by the script that page_script.awk writes.
+begin_block() {
+    block=$1
+}
+
+# end_block STATUS EXPECTED
+end_block() {
+    [ "$1" = "$2" ] || fail "$page:$block: exit status $1, expected $2"
+    set -e
+}
+
+# shows LINE TEXT: the last block has printed this whole line.
+shows() {
+    grep -qxF -- "$2" "$said" || fail "$page:$1: the commands do not print: $2"
+}
+
+# Stops the servers that a page has started, and explains a failure.
+end_page() {
+    local status=$? job
+
+    for job in $(jobs -p); do
+        kill "$job" 2>/dev/null || true
+    done
+    wait
+    if [ $status != 0 ]; then
+        echo "$name: $page:$block: these commands failed, with this output:"
+        tail -n 60 "$said"
+    fi >&3
+}
+
+# Runs the commands of $page in a new folder that looks like a checkout. Its
+# build folder has only the programs that the page's reader has built.
+run_page() {
+    local top=$folder/${page##*/} program start=build
+
+    mkdir -p "$top/build"
+    ln -s "$srcdir/tests" "$top/tests"
+    cp "$seedbed" "$top/build"
+    case $page in
+    README.md | docs/tutorial.md) start=. ;;
+    docs/broker.md | docs/live.md)
+        for program in node kv pub sub; do
+            ln -s "$build/seedbed-$program" "$top/build"
+        done
+        ;;
+    esac
+    awk -f "$here/page_script.awk" "$srcdir/$page" >"$top/script"
+    # One seed for each variant shows that the long sweeps work.
+    [ "$page" != docs/design-reviews.md ] ||
+        sed -i 's/--seeds 1\.\.100 /--seeds 1..1 /' "$top/script"
+    (
+        trap end_page EXIT
+        cd "$top/$start"
+        . "$top/script"
+    ) </dev/null 3>&2
+}
+
+if [ $# = 0 ]; then
+    (cd "$srcdir" && perl "$here/check_links.pl") || fail "links are broken"
+    set -- README.md docs/{tutorial,design-reviews}.md \
+        docs/{raft,membership,scheduler,broker,live}.md
+fi
+for page in "$@"; do
+    run_page
+done
