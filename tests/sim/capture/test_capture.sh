@@ -21,25 +21,10 @@ fail() {
 . "$source/tests/helpers/tshark.sh"
 mkdir "$folder/plain" # the profile of a user who has none
 
-# file, filter: nothing may match. With -2, so that fragments are put together
-# first.
-none() {
-    read_capture "$1" -2 -Y "$2" >"$folder/found"
-    if [ -s "$folder/found" ]; then
-        head -n 5 "$folder/found" >&2
-        fail "$1: $2"
-    fi
-}
-
-# file, filter: something must match.
-some() {
-    read_capture "$1" -2 -Y "$2" >"$folder/found"
-    [ -s "$folder/found" ] || fail "$1: no packet with $2"
-}
-
 # file: with no help, tshark takes no message of ours for another protocol's.
 plain() {
-    WIRESHARK_CONFIG_DIR=$folder/plain tshark -r "$1" -2 -T fields \
+    WIRESHARK_CONFIG_DIR=$folder/plain WIRESHARK_DATA_DIR=$folder/data \
+        tshark -r "$1" -2 -T fields \
         -e frame.protocols -e _ws.malformed 2>"$folder/stderr" |
         sort | uniq -c >"$folder/found"
     [ -s "$folder/found" ] || fail "$1: plain tshark reads nothing"
@@ -49,40 +34,40 @@ plain() {
     fi
 }
 
-# file: of a network that corrupts nothing; every message is whole and decoded.
+# If the network corrupts nothing, every message is whole and decoded.
 sound() {
-    none "$1" 'seedbed.message == "damaged"'
-    none "$1" 'udp.port == 46001 && !pbf.seedbed.raft.Message.checksum'
-    some "$1" 'pbf.seedbed.raft.AppendRequest.term'
-    some "$1" 'pbf.seedbed.raft.Entry.checksum'
-    some "$1" 'pbf.seedbed.kv.Request.key'
-    some "$1" 'pbf.seedbed.kv.Reply.index'
+    none 'seedbed.message == "damaged"'
+    none 'udp.port == 46001 && !pbf.seedbed.raft.Message.checksum'
+    some 'pbf.seedbed.raft.AppendRequest.term'
+    some 'pbf.seedbed.raft.Entry.checksum'
+    some 'pbf.seedbed.kv.Request.key'
+    some 'pbf.seedbed.kv.Reply.index'
 }
 
-# file: a client's stream holds the bytes of its segments, all of them.
+# file, just judged: a client's stream holds the bytes of its segments, all of
+# them.
 follow() {
-    read_capture "$1" -Y 'tcp.dstport == 46002 && tcp.len > 0' \
-        -T fields -e tcp.stream >"$folder/streams"
-    stream=$(head -n 1 "$folder/streams")
+    stream=$(awk '$2 == 46002 && $3 > 0 { print $1; exit }' "$folder/packets")
     [ -n "$stream" ] || fail "$1: no client spoke"
-    read_capture "$1" -Y "tcp.stream == $stream" -T fields -e tcp.len \
-        >"$folder/lengths"
-    read_capture "$1" -q -z "follow,tcp,raw,$stream" >"$folder/follow"
-    sent=$(awk '{ sum += $1 } END { print sum + 0 }' "$folder/lengths")
+    read_capture "$1" --disable-protocol seedbed -q -z "follow,tcp,raw,$stream" \
+        >"$folder/follow"
+    sent=$(awk -v stream="$stream" '$1 == stream { sum += $3 }
+        END { print sum + 0 }' "$folder/packets")
     shown=$(grep -E -x '[[:space:]]*([0-9a-f]{2})+' "$folder/follow" |
         tr -d '[:space:]' | wc -c)
     [ "$shown" -eq $((2 * sent)) ] ||
         fail "$1: stream $stream has $sent bytes, followed $shown digits"
 }
 
+# file: checks the filters that were noted, and those for every capture.
 judge() {
     plain "$1"
-    none "$1" '_ws.malformed'
-    none "$1" 'ip.checksum.status == "Bad" || udp.checksum.status == "Bad" || tcp.checksum.status == "Bad"'
-    none "$1" 'ip.checksum.status == "Unverified"'
-    none "$1" 'tcp.analysis.flags'
-    none "$1" '_ws.expert.severity == "Error"'
-    read_capture "$1" -q -z io,phs >"$folder/hierarchy"
+    none '_ws.malformed'
+    none 'ip.checksum.status == "Bad" || udp.checksum.status == "Bad" || tcp.checksum.status == "Bad"'
+    none 'ip.checksum.status == "Unverified"'
+    none 'tcp.analysis.flags'
+    none '_ws.expert.severity == "Error"'
+    check_filters "$1" -T fields -e tcp.stream -e tcp.dstport -e tcp.len
     if grep -q -i lua "$folder/stderr"; then
         cat "$folder/stderr" >&2
         fail "$1: the dissector complains"
@@ -94,36 +79,36 @@ for capture in "$@"; do
     judge "$folder/$(basename "$capture")"
 done
 
-tests/helpers/make_run "$folder" 5 2 6 1 >/dev/null
-capture=$folder/capture.pcap
-judge "$capture"
-
 # name, duration: a real run, ended too soon for what its scenario expects.
 run() {
     ./seedbed run "$source/tests/scenarios/$1.yaml" --seed 1 \
         --set duration="$2" --capture pcap --quiet \
         --out "$folder/$1" || [ $? -le 2 ]
     real=$folder/$1/capture.pcap
-    judge "$real"
 }
 
 # Lost, doubled, damaged and late packets, crashes, resets.
 for scenario in raft-chaos raft-regions; do
     run "$scenario" "4 s"
+    judge "$real"
     follow "$real"
 done
-run raft-streams "700 ms"
-sound "$real"
-some "$real" 'tcp.port == 46001 && pbf.seedbed.raft.AppendRequest.term'
-run counter-lease "1 s"
-none "$real" '_ws.malformed || seedbed.message == "damaged"'
-some "$real" 'tcp.port == 46007 && pbf.seedbed.counter.Request.lease'
+run raft-streams "400 ms"
+sound
+some 'tcp.port == 46001 && pbf.seedbed.raft.AppendRequest.term'
+judge "$real"
+run counter-lease "500 ms"
+none '_ws.malformed || seedbed.message == "damaged"'
+some 'tcp.port == 46007 && pbf.seedbed.counter.Request.lease'
+judge "$real"
 run members-lifecycle "1 s"
-none "$real" '_ws.malformed || seedbed.message == "damaged"'
-some "$real" 'tcp.port == 46008 && pbf.seedbed.cluster.Request.subscriber'
-some "$real" 'udp.port == 46009 && pbf.seedbed.cluster.Datagram.request'
-run raft-partition "8 s"
-sound "$real"
+none '_ws.malformed || seedbed.message == "damaged"'
+some 'tcp.port == 46008 && pbf.seedbed.cluster.Request.subscriber'
+some 'udp.port == 46009 && pbf.seedbed.cluster.Datagram.request'
+judge "$real"
+run raft-partition "6 s"
+sound
+judge "$real"
 follow "$real"
 
 # A field that the .proto file lacks is seen: every message of Raft has a
@@ -136,10 +121,8 @@ sed '/fixed64 checksum = 15/d' "$source/proto/raft.proto" \
     >"$folder/lacking/raft.proto"
 printf '"%s","TRUE"\n' "$folder/lacking" \
     >"$folder/profile/protobuf_search_paths"
-some "$real" 'seedbed.message == "damaged" && udp.port == 46001'
-if (sound "$real") 2>/dev/null; then
-    fail "a field without a place in the schema went unseen"
-fi
+some 'seedbed.message == "damaged" && udp.port == 46001'
+check_filters "$real" -q -c 200
 mv "$folder/paths" "$folder/profile/protobuf_search_paths"
 
 # Our ports belong to nobody else, and those that streams come from neither.
@@ -154,10 +137,14 @@ fi
 
 # Wireshark does not guess at the messages of other programs: here at half a
 # question to a DNS server, on channel 32.
-echo '0000 12 34 01 00 00 01 00 00 00 00 00 00 03 77 77' >"$folder/bytes"
+echo '0000 12 34 01 00 00 01 00 00 00 00 00 00 03 77 77' | sed p >"$folder/bytes"
 text2pcap -q -u 46032,46032 "$folder/bytes" "$folder/other.pcap" 2>/dev/null
-some "$folder/other.pcap" 'seedbed.channel == "Channel 32"'
-none "$folder/other.pcap" '_ws.malformed || dns'
+some 'seedbed.channel == "Channel 32"'
+none '_ws.malformed || dns'
+check_filters "$folder/other.pcap" -q
+
+tests/helpers/make_run "$folder" 5 2 6 1 >/dev/null
+capture=$folder/capture.pcap
 
 # Nanoseconds since 2020, in order.
 capinfos -T -m -r -o -a "$capture" >"$folder/infos"
@@ -168,31 +155,34 @@ read_capture "$capture" -c 1 -T fields -e frame.time_epoch >"$folder/epoch"
 grep -q '^1577836800\.000001015' "$folder/epoch" || fail "$(cat "$folder/epoch")"
 
 # Both protocols, with fields, by port and on a stream.
-some "$capture" 'udp.dstport == 46001 && pbf.seedbed.raft.VoteRequest.term == 2'
-some "$capture" 'pbf.seedbed.raft.VoteReply.granted == 1'
-some "$capture" 'tcp.dstport == 46002 && pbf.seedbed.kv.Request.key == "k3"'
-some "$capture" 'tcp.srcport == 46002 && pbf.seedbed.kv.Reply.index > 0'
-some "$capture" 'seedbed.message == "append_request"'
+some 'udp.dstport == 46001 && pbf.seedbed.raft.VoteRequest.term == 2'
+some 'pbf.seedbed.raft.VoteReply.granted == 1'
+some 'tcp.dstport == 46002 && pbf.seedbed.kv.Request.key == "k3"'
+some 'tcp.srcport == 46002 && pbf.seedbed.kv.Reply.index > 0'
+some 'seedbed.message == "append_request"'
 # Fragments put together again, and a reply of 70,000 bytes over many segments.
-some "$capture" 'ip.fragments && pbf.seedbed.raft.AppendRequest.term'
-some "$capture" 'tcp.segments && seedbed.length > 70000 && pbf.seedbed.kv.Reply.index'
+some 'ip.fragments && pbf.seedbed.raft.AppendRequest.term'
+some 'tcp.segments && seedbed.length > 70000 && pbf.seedbed.kv.Reply.index'
 # A datagram with a flipped bit is shown as such, and as nothing else.
-some "$capture" 'seedbed.message == "damaged" && udp'
+some 'seedbed.message == "damaged" && udp'
 # The end of streams.
-some "$capture" 'tcp.flags.reset == 1'
-some "$capture" 'tcp.flags.fin == 1'
+some 'tcp.flags.reset == 1'
+some 'tcp.flags.fin == 1'
 # Who it is: node 3 of region 2, client 6.
-some "$capture" 'eth.addr == 02:5b:02:00:00:03 && ip.addr == 10.2.0.3'
-some "$capture" 'eth.addr == 02:5b:00:01:00:06 && ip.addr == 10.200.0.6'
+some 'eth.addr == 02:5b:02:00:00:03 && ip.addr == 10.2.0.3'
+some 'eth.addr == 02:5b:00:01:00:06 && ip.addr == 10.200.0.6'
+judge "$capture"
 
 # Follow the stream of client 7 to node 1: what it said is there.
-read_capture "$capture" -q -z follow,tcp,ascii,2 >"$folder/follow"
+read_capture "$capture" --disable-protocol seedbed -q -z follow,tcp,ascii,2 \
+    >"$folder/follow"
 grep -q '^Node 1: 10.1.0.1:46002' "$folder/follow" || fail "no stream to follow"
 grep -q 'k3.*value' "$folder/follow" || fail "the stream lost its bytes"
 
 # The judge sees what is wrong: one bit of the first segment's sequence number.
-cp "$capture" "$folder/bad.pcap"
+editcap -F nsecpcap -r "$capture" "$folder/bad.pcap" 1-20
 printf '\377' | dd of="$folder/bad.pcap" bs=1 seek=78 conv=notrunc 2>/dev/null
-if (judge "$folder/bad.pcap") 2>/dev/null; then
+if (judge "$folder/bad.pcap") 2>"$folder/said" ||
+    ! grep -q 'none .*checksum.status == "Bad"' "$folder/said"; then
     fail "a wrong checksum went unseen"
 fi

@@ -31,17 +31,22 @@ same() {
 }
 
 # folder: messages lost on their way or at their end, by name, as the capture,
-# the trace in text, ShiViz's and Perfetto's tell them.
+# the trace in text, ShiViz's and Perfetto's tell them. Also checks the filters
+# that were noted.
 judge() {
     run=$1
     dropped=$(number dropped "$run/run.json")
     delivered=$(number delivered "$run/run.json")
-    lost='frame.verdict.ebpf_tc == 2 && !(tcp.flags.syn == 1) && !(tcp.flags.fin == 1)'
 
-    # Fragments and segments of one message are one.
-    read_capture "$run/capture.pcapng" -Y "$lost" -T fields \
-        -E separator='|' -e frame.time_epoch -e frame.packet_id -e frame.interface_name \
-        -e frame.comment | sort -u >"$folder/lost"
+    none '_ws.malformed'
+    none 'ip.checksum.status == "Bad" || udp.checksum.status == "Bad" || tcp.checksum.status == "Bad"'
+    check_filters "$run/capture.pcapng" -T fields -E separator='|' \
+        -e frame.time_epoch -e frame.packet_id -e frame.interface_name \
+        -e frame.comment -e frame.verdict.ebpf_tc -e tcp.flags.syn -e tcp.flags.fin
+
+    # Fragments and segments of one message are one. Verdict 2 is a drop.
+    awk -F '|' '$5 == 2 && $6 $7 !~ /1|True/' "$folder/packets" |
+        cut -d '|' -f 1-4 | sort -u >"$folder/lost"
     same "$run: dropped packets" "$(wc -l <"$folder/lost")" "$dropped"
     # 2^40 * cell + number, as its name says.
     awk -F '|' '{
@@ -51,15 +56,10 @@ judge() {
         if ($4 ~ /lost:/ && $3 != "n" id[1] && $3 != "client" id[1]) {
             print "not on its sender'\''s card: " $0; exit 1 }
     }' "$folder/lost" || fail "$run: a dropped packet without its rule"
-    read_capture "$run/capture.pcapng" -2 -Y '_ws.malformed ||
-        ip.checksum.status == "Bad" || udp.checksum.status == "Bad" ||
-        tcp.checksum.status == "Bad"' >"$folder/found"
-    [ ! -s "$folder/found" ] || fail "$run: $(head -n 1 "$folder/found")"
 
     # Oddities that arrived: as many as were counted.
     for oddity in 'again: duplicate|duplicated' 'damaged: a bit|corrupted'; do
-        read_capture "$run/capture.pcapng" -T fields -e frame.packet_id \
-            -e frame.comment -Y "frame.comment contains \"${oddity%|*}\"" |
+        cut -d '|' -f 2,4 "$folder/packets" | grep -F "${oddity%|*}" |
             sort -u >"$folder/odd"
         [ "$(wc -l <"$folder/odd")" -le \
             "$(number "messages_${oddity#*|}" "$run/run.json")" ] ||
@@ -97,13 +97,27 @@ judge() {
 
 everything="--trace text --trace perfetto --trace shiviz --capture pcap
     --capture pcapng"
-for scenario in raft-chaos raft-streams raft-regions; do
+
+# scenario, duration, options
+judge_scenario() {
+    scenario=$1 duration=$2
+    shift 2
     # shellcheck disable=SC2086
     ./seedbed run "$source/tests/scenarios/$scenario.yaml" --seed 3 \
-        --set duration="3 s" $everything --quiet \
-        --out "$folder/$scenario" || [ $? -le 2 ]
+        --set duration="$duration" $everything --quiet \
+        --out "$folder/$scenario" "$@" || [ $? -le 2 ]
     judge "$folder/$scenario"
-done
+}
+
+some 'frame.comment contains " again: duplicate"'
+some 'frame.comment contains " damaged: a bit"'
+judge_scenario raft-chaos "3 s"
+# Lost messages of several fragments, and of several segments.
+some 'frame.verdict.ebpf_tc == 2 && ip.flags.mf == 1'
+some 'frame.verdict.ebpf_tc == 2 && tcp.len == 1460'
+judge_scenario raft-streams "600 ms" --set network.links.loss=3% \
+    --set clients.0.value_size="100 KiB" --set clients.1.value_size="2..20 KiB"
+judge_scenario raft-regions "3 s"
 
 # Clients that knock at the door of a dead process: nobody's messages.
 # shellcheck disable=SC2086
@@ -111,32 +125,21 @@ done
     --set duration="4 s" --set expect={} \
     --set 'faults.timed=[{at: 1 s, kind: crash, nodes: majority, for: 2 s}]' \
     $everything --quiet --out "$folder/killed"
+some 'tcp.flags.syn == 1 && frame.comment contains "dropped: node down"'
 judge "$folder/killed"
-read_capture "$folder/killed/capture.pcapng" \
-    -Y 'tcp.flags.syn == 1 && frame.comment contains "dropped: node down"' \
-    >"$folder/found"
-[ -s "$folder/found" ] || fail "no syn reached a dead process"
-
-read_capture "$folder/raft-chaos/capture.pcapng" -T fields -e frame.comment |
-    sort | uniq >"$folder/comments"
-grep -q ' again: duplicate' "$folder/comments" || fail "nothing came twice"
-grep -q ' damaged: a bit' "$folder/comments" || fail "nothing was damaged"
 
 # Names, cards and rules where a human looks for them.
 run=$folder/raft-partition
 # shellcheck disable=SC2086
 ./seedbed run "$source/tests/scenarios/raft-partition.yaml" --seed 7 \
     --set duration="8 s" $everything --quiet --out "$run" || [ $? -le 2 ]
+some 'frame.interface_name == "n3" && frame.interface_description == "node 3"'
+some 'frame.comment contains "lost: partition\x2c fault 1"'
+some 'frame.interface_name == "client6" && tcp'
+some 'frame.packet_flags_direction == 1 && udp'
+some 'frame.packet_flags_direction == 2 && frame.verdict.ebpf_tc == 2'
+some 'seedbed.id == "m3.6"'
 judge "$run"
-for what in 'frame.interface_name == "n3" && frame.interface_description == "node 3"' \
-    'frame.comment contains "lost: partition, fault 1"' \
-    'frame.interface_name == "client6" && tcp' \
-    'frame.packet_flags_direction == 1 && udp' \
-    'frame.packet_flags_direction == 2 && frame.verdict.ebpf_tc == 2' \
-    'seedbed.id == "m3.6"'; do
-    read_capture "$run/capture.pcapng" -Y "$what" >"$folder/found"
-    [ -s "$folder/found" ] || fail "no packet with $what"
-done
 capinfos "$run/capture.pcapng" >"$folder/infos"
 grep -q 'seed 7; virtual time 0' "$folder/infos" || fail "no word of the seed"
 grep -q 'Time resolution = 0x09' "$folder/infos" || fail "no nanoseconds"
@@ -184,6 +187,7 @@ if awk -f "$source/tests/sim/trace/check_perfetto.awk" "$folder/bad.decoded" \
     >/dev/null; then
     fail "a flow from nowhere went unseen"
 fi
+run=$folder/raft-regions
 sed 's/"dropped" : /"dropped" : 1/' "$run/run.json" >"$folder/copy/run.json"
 mv "$folder/copy/run.json" "$run/run.json"
 if (judge "$run") 2>/dev/null; then
