@@ -23,59 +23,58 @@ report() {
     fi
 }
 
-# Put standard input into file $1 of an otherwise sound tree; the check has
-# to say $2, or nothing when that is empty.
+# Puts standard input into file $1 of a tree that is checked later. The check has
+# to say $2. If that is empty, the file joins a tree that must have no mistakes.
 expect() {
-    local file=$1 want=$2 said
+    local tree=$work/good
 
-    rm -rf "$work/tree"
-    mkdir -p "$work/tree/$(dirname "$file")"
-    mkdir -p "$work/tree/sim/engine"
-    printf '%s\n' '/* SPDX-License-Identifier: Apache-2.0 */' \
-        'extern int queue_x;' >"$work/tree/sim/engine/queue.c"
-    cp "$top/sim/local.mk" "$work/tree/sim"
-    cat >"$work/tree/$file"
-    said=$("$top/tests/style/check_style.sh" "$work/tree" 2>&1)
-    if [ -n "$want" ]; then
-        grep -qF -- "$want" <<<"$said"
-    else
-        grep -q '^check_style: no mistakes' <<<"$said"
+    if [ -n "$2" ]; then
+        tree=$work/bad
+        echo "$2" >>"$work/wanted"
     fi
-    report $? "expected '$want' of $file, found: $said"
+    mkdir -p "$tree/${1%/*}"
+    cat >"$tree/$1"
 }
 
 spdx='/* SPDX-License-Identifier: Apache-2.0 */'
 
+cp "$top/.clang-format" "$work"
+for tree in "$work/good" "$work/bad"; do
+    mkdir -p "$tree/sim/engine"
+    printf '%s\n' "$spdx" 'extern int queue_x;' >"$tree/sim/engine/queue.c"
+    cp "$top/sim/local.mk" "$tree/sim"
+done
+
 expect nodes/good.c '' <<<"$spdx"
 expect nodes/bad.c 'nodes/bad.c:1: found no SPDX line' <<<'/* Nothing. */'
 expect plots/bad.gp 'plots/bad.gp:1: found no SPDX line' <<<'# Nothing.'
-expect nodes/bad.c 'nodes/bad.c:2: found 84 columns' <<END
+expect nodes/wide.c 'nodes/wide.c:2: found 84 columns' <<END
 $spdx
 /* $(printf '%078d' 0) */
 END
-expect nodes/bad.c '' <<END
+expect nodes/table.c '' <<END
 $spdx
 /* clang-format off */
 /* $(printf '%078d' 0) */
 /* clang-format on */
 END
-expect nodes/bad.c 'nodes/bad.c:2: found a tab' <<END
+expect nodes/tab.c 'nodes/tab.c:2: found a tab' <<END
 $spdx
 /*$(printf '\t') */
 END
-expect nodes/bad.c 'nodes/bad.c:2: found a space at the end' <<END
+expect nodes/space.c 'nodes/space.c:2: found a space at the end' <<END
 $spdx
 /* */ 
 END
 for line in 'proto/x.h nodes/a.h' 'nodes/x.h netmodel/a.h' \
-    'nodes/x.h sim/a.h' 'netmodel/x.h sim/a.h' 'sim/x.h tests/a.h' \
-    'sim/util/x.h sim/engine/a.h' 'sim/x.h sim/util/a.h'; do
-    expect "${line% *}" "found ${line#* }, which is to the right" <<END
+    'nodes/y.h sim/a.h' 'netmodel/x.h sim/a.h' 'sim/x.h tests/a.h' \
+    'sim/util/x.h sim/engine/a.h' 'sim/y.h sim/util/a.h'; do
+    expect "${line% *}" "${line% *}:2: found ${line#* }, which is to the right" <<END
 $spdx
 #include "${line#* }"
 END
 done
-expect nodes/x.h 'found nodes/host/ring.h in a node program' <<END
+expect nodes/z.h 'found nodes/host/ring.h in a node program' <<END
 $spdx
 #include "nodes/host/ring.h"
 END
@@ -84,14 +83,14 @@ $spdx
 #include "nodes/host/ring.h"
 END
 expect nodes/queue.c 'found the stem of nodes/queue' <<<"$spdx"
-expect sim/x.c 'sim/x.c:4: found 2 draws in one expression' <<END
+expect sim/draws.c 'sim/draws.c:4: found 2 draws in one expression' <<END
 $spdx
 int x(void)
 {
     return f(stream_u64(a), stream_below(a, 3));
 }
 END
-expect sim/x.c 'found a draw inside MIN()' <<END
+expect sim/min.c 'found a draw inside MIN()' <<END
 $spdx
 int x = MIN(3,
             stream_u64(a));
@@ -100,19 +99,26 @@ expect sim/x.c '' <<END
 $spdx
 int x = stream_u64(a) > 3 && stream_u64(a) > 4;
 END
-expect sim/x.c 'sim/x.c:2: found queue_gone, which does not exist' <<END
+expect sim/gone.c 'sim/gone.c:2: found queue_gone, which does not exist' <<END
 $spdx
 /* queue_gone */
 END
-expect sim/x.c 'sim/x.c:2: found %p' <<END
+expect sim/address.c 'sim/address.c:2: found %p' <<END
 $spdx
 const char *x = "%p";
 END
-cp "$top/.clang-format" "$work"
 expect sim/x.c 'sim/x.c:2: not as clang-format' <<END
 $spdx
 int   x;
 END
+said=$("$top/tests/style/check_style.sh" "$work/good" 2>&1)
+grep -q '^check_style: no mistakes' <<<"$said"
+report $? "expected no mistakes, found: $said"
+said=$("$top/tests/style/check_style.sh" "$work/bad" 2>&1)
+while IFS= read -r want; do
+    [[ $said == *"$want"* ]]
+    report $? "expected '$want', found: $said"
+done <"$work/wanted"
 said=$(PATH=$work "$BASH" "$top/tests/style/check_style.sh" "$top" 2>&1)
 [ "$said" = "check_style: found no clang-format; install the Debian package \
 clang-format" ]
@@ -177,7 +183,7 @@ example_of_its_own();
 ```
 It calls `gone()`.
 END
-    echo 'gone\-away.sh, \fIqueue.c\fP, queue\-KIND.txt' >sim/x.1
+    echo 'gone-away.sh, *queue.c*, queue-KIND.txt' >sim/x.md
     printf '%s\n' 'their_word Linux' 'their.h Linux' >tests/style/names.allow
 )
 said=$(cd "$work/tree" && find . -type f | sort |
@@ -193,7 +199,7 @@ sim/engine/queue.c:1 gone.c
 sim/engine/queue.c:2 sim/engine/gone.c
 sim/engine/queue.c:2 sim/queue.c
 sim/engine/queue.c:2 _gone()
-sim/x.1:1 gone-away.sh
+sim/x.md:1 gone-away.sh
 tests/x.sh:1 gone.sh" ]
 report $? "names that do not exist: $said"
 
@@ -246,10 +252,14 @@ for name in time clock sleep rand random; do
     grep -q "banned_${name}_" <<<"$said"
     report $? "$name has to be banned: $said"
 done
-for name in $(sed -n 's/^#pragma GCC poison//p' "$top/nodes/banned.h"); do
-    compile <<<"void *x(void) { return (void *)$name; }" | grep -q poisoned
-    report $? "$name has to be poisoned"
-done
+# One name on each line. clang stops after 20 errors.
+while read -ra names; do
+    said=$(printf 'extern int %s;\n' "${names[@]}" | compile)
+    for i in "${!names[@]}"; do
+        grep -q "^<stdin>:$((i + 1)):.*poisoned" <<<"$said"
+        report $? "${names[i]} has to be poisoned"
+    done
+done < <(sed -n 's/^#pragma GCC poison//p' "$top/nodes/banned.h" | xargs -n 18)
 
 # The line that libcheck prints, so that one counter serves all tests.
 echo "$((100 * passed / (passed + failed)))%: Checks: $((passed + failed))," \
