@@ -14,12 +14,24 @@ if ! git --git-dir="$history" cat-file -e "$release^{commit}" 2>/dev/null; then
     exit 77
 fi
 mkdir old
-git --git-dir="$history" archive $release | tar -x -C old
-(
-    unset MAKEFLAGS MFLAGS MAKELEVEL
-    cd old && autoreconf -i && ./configure -q --disable-lto CFLAGS=-O0 &&
-        make -s seedbed-node
-) >build.log 2>&1 || fail "cannot build $release: $(tail -n 30 build.log)"
+git --git-dir="$history" archive $release nodes proto | tar -x -C old
+
+# The release's own build system takes several times as long.
+# shellcheck disable=SC2046,SC2086  # words
+build_old() (
+    cd old || exit
+    packages='gmodule-no-export-2.0 libprotobuf-c libuv libxxhash'
+    cc="${CC:-cc} -std=gnu11 -w -D_GNU_SOURCE -DSEEDBED_BUGS=0 -I.
+        $(pkg-config --cflags $packages)"
+    printf '%s\n' '#define PACKAGE_VERSION "0.1.0"' >config.h
+    printf '#include "%s"\n' config.h nodes/cold.h glib.h >common.h
+    rm nodes/host/kv_*.c
+    protoc-c --c_out=. proto/*.proto && $cc common.h &&
+        $cc -include common.h -o seedbed-node proto/*.c nodes/*.c nodes/host/*.c \
+            nodes/raft/*.c nodes/echo/echo.c \
+            $(pkg-config --libs $packages) -ldeflate -lpthread
+)
+build_old >build.log 2>&1 || fail "cannot build $release: $(tail -n 30 build.log)"
 ln -s "$build" new
 
 trap 'touch finish; kill -9 $(cat pid?) 2>/dev/null || true; wait; rm -rf "$folder"' EXIT
