@@ -51,8 +51,11 @@ load() {
     figure "$1 members" "$(mean "metric_messages_per_1000_periods / 1e3")" = 2.00
 }
 
+# Without suspicion the sizes vary widely, so they need at least 200 runs.
 group_size() {
-    simulate sweep swim-group --repeat "$runs" --set nodes.count=17 \
+    repeat=$runs
+    [ "$2" = on ] || repeat=$((runs > 200 ? runs : 200))
+    simulate sweep swim-group --repeat "$repeat" --set nodes.count=17 \
         --set "duration=175 s" --set network.links.loss=10% \
         --set nodes.config.acquainted=1 --set "nodes.config.join_interval=5 s" \
         --set "nodes.config.multicast=$1" --set "nodes.config.suspicion=$2"
