@@ -20,6 +20,10 @@ expect: {elections: "500.."}
 END
 sed '/^expect/d' bad.yaml >good.yaml
 mkdir -p tests/scenarios
+# Pictures would take much of the time, and a report works without them.
+mkdir bin
+ln -s /bin/false bin/gnuplot
+[ "${TEST_FULL:-}" = 1 ] || PATH=$folder/bin:$PATH
 
 silent() {
     if [ -s stdout ] || [ -s stderr ]; then
