@@ -63,6 +63,11 @@ run_page() {
     # One seed for each variant shows that the long sweeps work.
     [ "$page" != docs/design-reviews.md ] ||
         sed -i 's/--seeds 1\.\.100 /--seeds 1..1 /' "$top/script"
+    # Only TEST_FULL=1 lets the long searches finish, and compares their output.
+    [ "${TEST_FULL:-}" = 1 ] ||
+        sed -i -E -e '/^\.\/seedbed (shrink|why) /,/^begin_block/{/^shows /d}' \
+            -e 's/^\.\/seedbed shrink .*/& --for 3s --jobs 1/' \
+            -e 's/--futures 20 /--futures 2 /' "$top/script"
     (
         trap end_page EXIT
         cd "$top/$start"
