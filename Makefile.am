@@ -3,7 +3,7 @@
 # libraries follow the layers proto -> nodes -> netmodel -> sim.
 
 AM_CPPFLAGS = -D_GNU_SOURCE -I$(top_srcdir) -I$(top_builddir)
-AM_CPPFLAGS += $(BANNED) -include $(top_srcdir)/nodes/cold.h
+AM_CPPFLAGS += $(PRECOMPILED) $(BANNED) -include $(top_srcdir)/nodes/cold.h
 # Nothing newer than what configure asks for.
 AM_CPPFLAGS += -DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_68 \
 	-DGLIB_VERSION_MAX_ALLOWED=GLIB_VERSION_2_68 \
@@ -11,11 +11,12 @@ AM_CPPFLAGS += -DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_68 \
 	-DJSON_VERSION_MAX_ALLOWED=JSON_VERSION_1_6
 AM_CFLAGS = -std=gnu11 -ffp-contract=off -fPIC -fvisibility=hidden \
 	-fno-strict-aliasing -fno-plt $(WARN_CFLAGS) $(SANITIZE_CFLAGS) \
-	$(GLIB_CFLAGS) $(JSON_CFLAGS) $(PROTOBUFC_CFLAGS) $(MOVES_CFLAGS) $(LTO)
+	$(GLIB_CFLAGS) $(JSON_CFLAGS) $(PROTOBUFC_CFLAGS) $(SQLITE_CFLAGS) \
+	$(UV_CFLAGS) $(OPENSSL_CFLAGS) $(MOVES_CFLAGS) $(LTO) $(LEVEL)
 AM_LDFLAGS = -Wl,-z,now -Wl,--build-id $(SANITIZE_CFLAGS) $(MOVES_CFLAGS) $(LTO_LINK)
 
 # Generated code is exempt from our warnings.
-PROTO_CFLAGS = -std=gnu11 -fPIC $(SANITIZE_CFLAGS) $(PROTOBUFC_CFLAGS)
+PROTO_CFLAGS = -std=gnu11 -fPIC $(SANITIZE_CFLAGS) $(PROTOBUFC_CFLAGS) $(LEVEL)
 
 bin_PROGRAMS =
 check_PROGRAMS =
@@ -44,8 +45,8 @@ nodes/host/%.o nodes/live/%.o nodes/services/kv/tool/%.o sim/cmd/%.o: BANNED =
 nodes/membership/tool/%.o: BANNED =
 
 # Optimised across files: the layers, in fat objects, and the programs that
-# run them for long. Tests and the library for programs built out of tree are
-# linked quickly, and by any compiler.
+# run them for long. Tests are linked quickly, with the objects' machine code.
+# Installed libraries keep only that code, so that any compiler can link them.
 #
 # After `make trained` they are also compiled for what runs do most, until
 # `make clean`: a tenth faster, for three times the time to build.
@@ -53,9 +54,18 @@ TRAINING = $(if $(wildcard trained),$(TRAINED_CFLAGS))
 LTO =
 LTO_LINK = $(LTO_OFF)
 nodes/%.o netmodel/%.o sim/%.o tests/bench/%.o: LTO = $(LTO_CFLAGS) $(TRAINING)
-nodes/libseedbed_node_a-%.o nodes/host/libseedbed_node_a-%.o: LTO =
 seedbed$(EXEEXT) seedbed-node$(EXEEXT) mycelium-broker$(EXEEXT) tests/bench/%: \
 	LTO_LINK = $(LTO_CFLAGS) $(TRAINING)
+WITHOUT_LTO = $(OBJCOPY) -R '.gnu.lto_*' -R '.gnu.debuglto_*'
+libseedbed-node.a libseedbed-service.a: RANLIB = $(WITHOUT_LTO)
+
+# --enable-quick optimises only the code that a run spends its time in, and
+# parses the headers of GLib and the C library only once.
+LEVEL =
+PRECOMPILED =
+if QUICK
+LEVEL += -O1
+endif
 
 include proto/local.mk
 include nodes/local.mk
@@ -66,8 +76,7 @@ include docs/local.mk
 include packaging/local.mk
 include tests/local.mk
 
-$(foreach file,$(HOST_FILES),$(dir $(file))libsim_a-$(notdir $(file)).o): \
-	BANNED =
+$(HOST_FILES:=.o): BANNED =
 
 # The rules that a machine can judge, and a first look at what this is for.
 .PHONY: check-style lint demo soak trained
@@ -160,6 +169,5 @@ folders.h: Makefile
 	  echo '#define SEEDBED_SOURCEDIR "$(abs_top_srcdir)"'; } >$@
 
 # Also for `make seedbed` in a fresh build: what is generated comes first.
-$(libnodes_a_OBJECTS) $(libseedbed_node_a_OBJECTS) $(liblive_a_OBJECTS) \
-$(seedbed_cluster_OBJECTS) \
+$(libnodes_a_OBJECTS) $(liblive_a_OBJECTS) $(seedbed_cluster_OBJECTS) \
 $(libsim_a_OBJECTS) $(seedbed_OBJECTS) $(seedbed_node_OBJECTS): | $(PROTO_H) folders.h

@@ -4,7 +4,6 @@
 
 noinst_LIBRARIES += libsim.a
 libsim_a_SOURCES =
-libsim_a_CPPFLAGS = $(AM_CPPFLAGS) $(JSON_CFLAGS) $(SQLITE_CFLAGS)
 include sim/util/local.mk
 include sim/scenario/local.mk
 include sim/disk/local.mk

@@ -18,7 +18,7 @@ LIBS_SIM = $(filter %companion_table.o,$(libsim_a_OBJECTS)) \
 # What unit tests are compiled and linked with.
 LDADD = tests/helpers/libhelpers.a liblive.a $(LIBS_SIM) $(UV_LIBS) $(OPENSSL_LIBS) \
 	$(CHECK_LIBS)
-tests/%.o: AM_CFLAGS += $(CHECK_CFLAGS) $(SQLITE_CFLAGS) $(UV_CFLAGS)
+tests/%.o: AM_CFLAGS += $(CHECK_CFLAGS)
 
 UNIT_TESTS =
 SHELL_TESTS =

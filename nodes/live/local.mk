@@ -59,14 +59,11 @@ liblive_a_SOURCES += %D%/network/live_tls_stream.c %D%/network/live_tls_stream.h
 liblive_a_SOURCES += %D%/network/live_unix.c %D%/network/live_unix.h
 liblive_a_SOURCES += %D%/live_wait.c %D%/live_wait.h
 liblive_a_SOURCES += %D%/identity/live_witnesses.c %D%/identity/live_witnesses.h
-liblive_a_CFLAGS = $(AM_CFLAGS) $(UV_CFLAGS) $(OPENSSL_CFLAGS)
 LIBS_LIVE = liblive.a libnodes.a libproto.a $(UV_LIBS) $(OPENSSL_LIBS) $(PROTOBUFC_LIBS) \
 	$(XXHASH_LIBS) $(DEFLATE_LIBS) $(GMODULE_LIBS) $(GLIB_LIBS) -lpthread
 
 bin_PROGRAMS += seedbed-node
 seedbed_node_SOURCES = %D%/node_main.c
-seedbed_node_CPPFLAGS = $(AM_CPPFLAGS)
-seedbed_node_CFLAGS = $(AM_CFLAGS)
 seedbed_node_LDADD = $(LIBS_LIVE)
 
 unitexampledir = $(pkgdatadir)/examples

@@ -41,9 +41,6 @@ libseedbed_service_a_SOURCES = \
 	%D%/service_members.c %D%/service_picture.c %D%/service_reads.c \
 	%D%/service_server.c %D%/service_sessions.c %D%/service_settings.c \
 	%D%/service_steady.c %D%/service_wire.c
-libseedbed_service_a_CFLAGS = $(AM_CFLAGS)
-nodes/libseedbed_service_a-%.o nodes/raft/libseedbed_service_a-%.o: LTO =
-nodes/service/libseedbed_service_a-%.o: LTO =
 nobase_pkginclude_HEADERS += \
 	nodes/frame.h nodes/hash.h %D%/service.h %D%/service_client.h \
 	%D%/service_lead.h %D%/service_wire.h %D%/service_words.h

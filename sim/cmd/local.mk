@@ -36,7 +36,6 @@ seedbed_SOURCES += %D%/summary.c %D%/summary.h
 seedbed_SOURCES += %D%/surroundings.c %D%/surroundings.h
 seedbed_SOURCES += %D%/output_file.c %D%/output_file.h
 seedbed_SOURCES += %D%/sweep_output.c %D%/sweep_output.h
-seedbed_CPPFLAGS = $(AM_CPPFLAGS)
 seedbed_LDFLAGS = $(AM_LDFLAGS) -rdynamic
 seedbed_LDADD = $(LIBS_SIM)
 

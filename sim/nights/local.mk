@@ -26,6 +26,6 @@ CLEANFILES += %D%/trend_style.h
 	  echo '#define TREND_STYLE \'; \
 	  sed 's/[\\"]/\\&/g; s/^/"/; s/$$/\\n" \\/' $(srcdir)/%D%/trend.css; \
 	  echo '""'; } >$@.tmp && mv $@.tmp $@
-%D%/libsim_a-trend_page.$(OBJEXT): %D%/trend_style.h sim/report/report_assets.h
+%D%/trend_page.$(OBJEXT): %D%/trend_style.h sim/report/report_assets.h
 
 EXTRA_DIST += %D%/README.md

@@ -33,6 +33,6 @@ CLEANFILES += %D%/report_assets.h
 	  echo '#define REPORT_ASSETS_SCRIPT \'; \
 	  sed 's/[\\"]/\\&/g; s/^/"/; s/$$/\\n" \\/' $(srcdir)/%D%/report.js; \
 	  echo '""'; } >$@.tmp && mv $@.tmp $@
-%D%/libsim_a-report.$(OBJEXT): %D%/report_assets.h
+%D%/report.$(OBJEXT): %D%/report_assets.h
 
 EXTRA_DIST += %D%/README.md

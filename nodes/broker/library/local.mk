@@ -12,8 +12,6 @@ libclient_a_SOURCES += %D%/seedbed_private.h %D%/seedbed_producer.c
 libclient_a_SOURCES += %D%/seedbed_setup.c
 libclient_a_SOURCES += nodes/broker/topics/cursor.c
 libclient_a_SOURCES += %D%/client_thread.c %D%/client_thread.h
-libclient_a_CFLAGS = $(AM_CFLAGS) $(OPENSSL_CFLAGS)
-$(libclient_a_OBJECTS): LTO =
 %D%/%.o: BANNED =
 
 CLIENT_NEEDS = $(OPENSSL_LIBS) $(DEFLATE_LIBS) $(GLIB_LIBS) -lpthread
@@ -21,8 +19,8 @@ LIBS_CLIENT = libseedbed-client.a $(CLIENT_NEEDS)
 CLIENT_SO = libseedbed-client.so.0
 
 seedbed-client.o: $(libclient_a_OBJECTS)
-	$(AM_V_GEN)$(CC) -r -nostdlib -o $@.all $^ && \
-	  $(OBJCOPY) --localize-hidden $@.all $@ && rm $@.all
+	$(AM_V_GEN)$(CC) $(LTO_OFF) -r -nostdlib -o $@.all $^ && \
+	  $(WITHOUT_LTO) --localize-hidden $@.all $@ && rm $@.all
 
 lib_LIBRARIES += libseedbed-client.a
 libseedbed_client_a_SOURCES =
