@@ -2,13 +2,14 @@
 # One Makefile: a local.mk per folder says what is built there. Convenience
 # libraries follow the layers proto -> nodes -> netmodel -> sim.
 
-AM_CPPFLAGS = -D_GNU_SOURCE -I$(top_srcdir) -I$(top_builddir)
-AM_CPPFLAGS += $(PRECOMPILED) $(BANNED) -include $(top_srcdir)/nodes/cold.h
+BASE_CPPFLAGS = -D_GNU_SOURCE -I$(top_srcdir) -I$(top_builddir)
 # Nothing newer than what configure asks for.
-AM_CPPFLAGS += -DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_68 \
+BASE_CPPFLAGS += -DGLIB_VERSION_MIN_REQUIRED=GLIB_VERSION_2_68 \
 	-DGLIB_VERSION_MAX_ALLOWED=GLIB_VERSION_2_68 \
 	-DJSON_VERSION_MIN_REQUIRED=JSON_VERSION_1_6 \
 	-DJSON_VERSION_MAX_ALLOWED=JSON_VERSION_1_6
+AM_CPPFLAGS = $(BASE_CPPFLAGS) $(PRECOMPILED) $(BANNED) \
+	-include $(top_srcdir)/nodes/cold.h
 AM_CFLAGS = -std=gnu11 -ffp-contract=off -fPIC -fvisibility=hidden \
 	-fno-strict-aliasing -fno-plt $(WARN_CFLAGS) $(SANITIZE_CFLAGS) \
 	$(GLIB_CFLAGS) $(JSON_CFLAGS) $(PROTOBUFC_CFLAGS) $(SQLITE_CFLAGS) \
@@ -59,13 +60,29 @@ seedbed$(EXEEXT) seedbed-node$(EXEEXT) mycelium-broker$(EXEEXT) tests/bench/%: \
 WITHOUT_LTO = $(OBJCOPY) -R '.gnu.lto_*' -R '.gnu.debuglto_*'
 libseedbed-node.a libseedbed-service.a: RANLIB = $(WITHOUT_LTO)
 
-# --enable-quick optimises only the code that a run spends its time in, and
-# parses the headers of GLib and the C library only once.
-LEVEL =
-PRECOMPILED =
+# --enable-quick optimises a little, and only what runs for long. The simulator
+# gets line numbers for backtraces; all else can be debugged. Large headers are
+# compiled once for each level. gcc crashes on a header of another level, so they
+# are not used if the flags may have changed since configure.
 if QUICK
-LEVEL += -O1
+LEVEL_nodes = -O1 -g
+LEVEL_sim = -O1 -g1
+LEVEL_cold = -O0 -g
+COLD = tests/% proto/% sim/cmd/% sim/nights/% sim/report/% sim/search/% \
+	sim/sweep/%
+LEVEL_NAME = $(if $(filter $(COLD),$@),cold,$(if $(filter nodes/%,$@),nodes,sim))
+LEVEL = $(LEVEL_$(LEVEL_NAME)) $(if $(TRAINING),-O3)
+PRECOMPILED = $(if $(TRAINING)$(filter-out file,$(origin CFLAGS)),, \
+	-iquote quick/$(LEVEL_NAME) -include nodes/precompiled.h)
+PRECOMPILED_FILES = $(patsubst %,quick/%/nodes/precompiled.h.gch,nodes sim cold)
 endif
+BUILT_SOURCES += $(PRECOMPILED_FILES)
+CLEANFILES += $(PRECOMPILED_FILES)
+quick/%/nodes/precompiled.h.gch: LEVEL = $(LEVEL_$*)
+quick/%/nodes/precompiled.h.gch: nodes/precompiled.h Makefile
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
+	  $(CC) $(BASE_CPPFLAGS) $(CPPFLAGS) $(AM_CFLAGS) @CFLAGS@ \
+	  -x c-header -o $@.tmp $< && mv $@.tmp $@
 
 include proto/local.mk
 include nodes/local.mk
@@ -76,7 +93,7 @@ include docs/local.mk
 include packaging/local.mk
 include tests/local.mk
 
-$(HOST_FILES:=.o): BANNED =
+$(addsuffix .o,$(HOST_FILES)): BANNED =
 
 # The rules that a machine can judge, and a first look at what this is for.
 .PHONY: check-style lint demo soak trained
@@ -93,8 +110,14 @@ lint: $(BUILT_SOURCES)
 	  -I$(abs_top_srcdir) -include $(abs_top_srcdir)/nodes/cold.h \
 	  $(patsubst -I%,-isystem %,-I$(abs_top_builddir) $(GLIB_CFLAGS) \
 	  $(JSON_CFLAGS) $(SQLITE_CFLAGS) $(UV_CFLAGS) $(CHECK_CFLAGS))
-demo: all
+demo: simulator
 	@sh $(top_srcdir)/tests/demo.sh $(top_srcdir) .
+
+# What ./autogen.sh builds. The simulator needs seedbed-node for nodes in
+# processes of their own.
+.PHONY: simulator test-programs
+simulator: seedbed$(EXEEXT) seedbed-node$(EXEEXT)
+test-programs: all $(check_PROGRAMS) $(check_DATA)
 
 # Some tests, without building all the others: `make test TEST=test_link`.
 TEST = $(TESTS)
@@ -170,4 +193,4 @@ folders.h: Makefile
 
 # Also for `make seedbed` in a fresh build: what is generated comes first.
 $(libnodes_a_OBJECTS) $(liblive_a_OBJECTS) $(seedbed_cluster_OBJECTS) \
-$(libsim_a_OBJECTS) $(seedbed_OBJECTS) $(seedbed_node_OBJECTS): | $(PROTO_H) folders.h
+$(libsim_a_OBJECTS) $(seedbed_OBJECTS) $(seedbed_node_OBJECTS): | $(BUILT_SOURCES)

@@ -5,6 +5,8 @@
 # ./autogen.sh demo     install missing packages, build, run a scenario and draw
 #                       its pictures
 # ./autogen.sh check    install missing packages, build, run all tests
+# ./autogen.sh fastest  install missing packages, and build the fastest programs
+#                       in build-fastest
 # ./autogen.sh setup    only install missing packages (Debian; needs root or sudo),
 #                       and those that are named behind it
 set -eu
@@ -89,21 +91,67 @@ make_configure() {
     autoreconf -fi
 }
 
+# Shows what is being done, in one line. Only a terminal sees that line change.
+progress() {
+    [ ! -t 1 ] || printf '\r\033[K%s' "$*"
+}
+
+# logged WHAT COMMAND...: runs a command with its output in $log, and counts the
+# steps of make. Shows the end of $log if the command fails.
+logged() {
+    what=$1
+    shift
+    progress "$what"
+    { "$@" 2>&1 || echo "autogen.sh: failed: $*"; } | tee -a "$log" | {
+        count=0
+        while IFS= read -r line; do
+            last=$line
+            case $line in
+            "  CC "* | "  CCLD "*)
+                count=$((count + 1))
+                progress "$what: $count${steps:+ of $steps}"
+                ;;
+            esac
+        done
+        [ "${last:-}" != "autogen.sh: failed: $*" ]
+    } && return
+    progress ""
+    tail -n 30 "$log" >&2
+    fail "$what failed; the whole output is in $log"
+}
+
+configure_in() (
+    cd "$1"
+    shift
+    MAKEFLAGS=-j$jobs ../configure --quiet "$@"
+)
+
+# build FOLDER OPTION TARGET...: configures the folder unless that was done, and
+# makes the targets.
 build() {
+    folder=$1 option=$2 log=$top/$1/build.log began=$(date +%s) steps=
+    shift 2
+    # Remove a build folder that was made for another path of this checkout.
+    if [ -d "$folder" ] &&
+        ! grep -qsxF "abs_top_builddir = $top/$folder" "$folder/Makefile"; then
+        rm -rf "$folder"
+    fi
+    mkdir -p "$folder"
+    : >"$log"
+    [ -t 1 ] || echo "building in $folder/"
     # make updates a ./configure that is older than its source.
     if [ ! -x configure ] || [ ! -f Makefile.in ]; then
-        make_configure
+        logged "making ./configure" make_configure
     fi
-    # Remove a build folder that was made for another path of this checkout.
-    if [ -d build ] &&
-        ! grep -qsxF "abs_top_builddir = $top/build" build/Makefile; then
-        rm -rf build
+    if [ ! -f "$folder/Makefile" ]; then
+        logged configuring configure_in "$folder" "$option"
     fi
-    mkdir -p build
-    if [ ! -f build/Makefile ]; then
-        (cd build && ../configure --quiet)
+    if [ -t 1 ] && [ "$1" != trained ]; then
+        steps=$(make -n -C "$folder" "$@" 2>/dev/null | grep -c '"  CC' || true)
     fi
-    make -s -C build -j "$jobs"
+    logged compiling make -s -C "$folder" -j "$jobs" "$@"
+    progress ""
+    echo "built in $(($(date +%s) - began)) s; the compiler's output is in $log"
 }
 
 case "${1:-}" in
@@ -116,16 +164,21 @@ setup)
     ;;
 demo)
     install_missing demo
-    build
+    build build --enable-quick simulator
     exec sh tests/demo.sh "$top" build
     ;;
 check)
     install_missing all
-    build
-    exec make -C build -j "$jobs" check
+    build build --enable-quick test-programs
+    exec make -s -C build -j "$jobs" check
+    ;;
+fastest)
+    install_missing demo
+    build build-fastest --disable-quick trained
+    echo "the program is $top/build-fastest/seedbed"
     ;;
 *)
-    echo "autogen.sh: found '$1', expected demo, check, setup or nothing" >&2
+    echo "autogen.sh: found '$1', expected demo, check, fastest, setup or nothing" >&2
     exit 254
     ;;
 esac

@@ -8,8 +8,14 @@ AM_INIT_AUTOMAKE([1.16 foreign subdir-objects -Wall -Wno-portability])
 AM_SILENT_RULES([yes])
 AM_MAINTAINER_MODE([enable])
 
-dnl Unless told otherwise. -O3 is worth 4 % of a Raft run.
-: ${CFLAGS="-g -O3"}
+AC_ARG_ENABLE([quick],
+  [AS_HELP_STRING([--enable-quick],[build in a fraction of the time; the programs run somewhat slower])],
+  [],[enable_quick=no])
+AM_CONDITIONAL([QUICK],[test "x$enable_quick" = xyes])
+
+dnl Unless told otherwise. -O3 is worth 4 % of a Raft run. A quick build takes
+dnl its levels from Makefile.am.
+AS_IF([test "x$enable_quick" = xyes],[: ${CFLAGS=""}],[: ${CFLAGS="-g -O3"}])
 AC_USE_SYSTEM_EXTENSIONS
 AC_PROG_CC
 AM_PROG_AR
@@ -214,6 +220,7 @@ AC_MSG_NOTICE([
   Seedbed $PACKAGE_VERSION
     compiler       $CC $CFLAGS
     prefix         $prefix
+    quick build    $enable_quick   (--enable-quick)
     planted bugs   $enable_bugs   (--enable-bugs)
     sanitizers     $enable_sanitize   (--enable-sanitize)
     link-time opt. $enable_lto   (--disable-lto)

@@ -21,6 +21,7 @@ libnodes_a_SOURCES += %D%/hash.c %D%/hash.h
 libnodes_a_SOURCES += %D%/member.c %D%/member.h
 libnodes_a_SOURCES += %D%/node.h %D%/node_companion.h %D%/node_set.h
 libnodes_a_SOURCES += %D%/packed.c %D%/packed.h
+libnodes_a_SOURCES += %D%/precompiled.h
 libnodes_a_SOURCES += %D%/probes.h %D%/probes.def
 libnodes_a_SOURCES += %D%/quantity.c %D%/quantity.h
 libnodes_a_SOURCES += %D%/script.c %D%/script.h

@@ -18,6 +18,7 @@ nodist_libproto_a_SOURCES = \
 	%D%/kv.pb-c.c %D%/kv.pb-c.h \
 	%D%/service.pb-c.c %D%/service.pb-c.h \
 	%D%/counter.pb-c.c %D%/counter.pb-c.h
+libproto_a_CPPFLAGS = $(BASE_CPPFLAGS)
 libproto_a_CFLAGS = $(PROTO_CFLAGS)
 
 BUILT_SOURCES += $(PROTO_H)

@@ -7,6 +7,7 @@ clock_ahead_so_SOURCES = %D%/clock_ahead.c
 clock_ahead_so_CFLAGS = -std=gnu11 -fPIC -fvisibility=hidden $(WARN_CFLAGS)
 clock_ahead_so_LDFLAGS = -shared -Wl,-z,now
 clock_ahead_so_LDADD =
+clock_ahead_so_CPPFLAGS = $(BASE_CPPFLAGS)
 bin_PROGRAMS += seedbed
 seedbed_SOURCES = %D%/main.c
 seedbed_SOURCES += %D%/cmd_bisect.c
