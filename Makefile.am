@@ -50,7 +50,7 @@ nodes/membership/tool/%.o: BANNED =
 # Installed libraries keep only that code, so that any compiler can link them.
 #
 # After `make trained` they are also compiled for what runs do most, until
-# `make clean`: a tenth faster, for three times the time to build.
+# `make clean`.
 TRAINING = $(if $(wildcard trained),$(TRAINED_CFLAGS))
 LTO =
 LTO_LINK = $(LTO_OFF)

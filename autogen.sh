@@ -170,7 +170,8 @@ demo)
 check)
     install_missing all
     build build --enable-quick test-programs
-    exec make -s -C build -j "$jobs" check
+    # Many tests wait most of the time.
+    exec make -s -C build -j "$((2 * jobs))" check
     ;;
 fastest)
     install_missing demo

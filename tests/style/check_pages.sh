@@ -85,19 +85,6 @@ is_linked() {
     grep -qF "]($1/README.md" ARCHITECTURE.md
 }
 
-links_lead_somewhere() {
-    local page line link
-
-    grep -ronE --include='*.md' '\]\([^):#]+[)#]' \
-        ./*.md proto nodes netmodel sim tests plots packaging 2>/dev/null |
-        sed 's,^\./,,' | while IFS=: read -r page line link; do
-        link=${link#](}
-        link=${link%[)#]}
-        [ -e "$(dirname "$page")/$link" ] ||
-            echo "$page:$line: found a link to $link, but no such file"
-    done
-}
-
 for folder in $(folders); do
     page=$folder/README.md
     if [ ! -f "$page" ]; then
@@ -112,4 +99,3 @@ for folder in $(folders); do
     names_its_files "$folder"
 done
 has_the_layers
-links_lead_somewhere

@@ -34,7 +34,7 @@ complain() {
 }
 
 sources() {
-    find proto nodes netmodel sim tests plots packaging .ci -type f "$@" \
+    find proto nodes netmodel sim tests plots packaging docs .ci -type f "$@" \
         ! -name '*.pb-c.[ch]' 2>/dev/null | sort
 }
 
@@ -121,13 +121,14 @@ symbols() {
              $1 in exists { print $1, $2, $3 }' <(c_sources) - | sort -u
 }
 
-# Prints "USER USED" for each two folders, by includes and by linked names.
-# echo_process.c is the main() of a program of its own.
+# Prints "USER USED" for each two folders, by includes and by linked names. Two
+# files are programs of their own.
 folder_uses() {
-    c_sources | grep -v '^tests/\|/echo_process' |
-        xargs -r grep -oH '^#include "[^"]*/' |
+    local programs='^tests/|/echo_process.c|/clock_ahead.c'
+
+    c_sources | grep -vE "$programs" | xargs -r grep -oH '^#include "[^"]*/' |
         sed 's,/[^/]*:#include ", ,; s,/$,,'
-    symbols | grep -v /echo_process | awk '
+    symbols | grep -vE "$programs" | awk '
         { sub(/\/[^\/]*$/, "", $1) }
         $3 == "U" { uses[$1, $2] = 1 }
         $3 ~ /[TDBR]/ { home[$2] = $1 }

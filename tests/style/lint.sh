@@ -22,8 +22,8 @@ shift
 export flags="$*"
 
 sources() {
-    find proto nodes netmodel sim tests plots packaging .ci autogen.sh -type f "$@" \
-        ! -name '*.pb-c.c' 2>/dev/null | sort
+    find proto nodes netmodel sim tests plots packaging docs .ci autogen.sh \
+        -type f "$@" ! -name '*.pb-c.c' 2>/dev/null | sort
 }
 
 # Leaks are left to valgrind: the analyzer doesn't know that g_autofree frees.

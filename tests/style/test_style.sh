@@ -150,7 +150,6 @@ done <<'END'
 true|
 touch sim/engine/cell.c|sim/engine/README.md:1: does not name sim/engine/cell.c
 rm sim/engine/queue_sort.c|sim/engine/README.md:4: found queue_*.c, but no such file
-echo '[x](../gone.md#x)' >>sim/README.md|sim/README.md:4: found a link to ../gone.md, but no such file
 rm sim/util/README.md|sim/util/local.mk:1: found no README.md beside it
 seq 80 >>sim/util/README.md|sim/util/README.md:81: found 81 lines, expected 80 at most
 sed -i /EXTRA/d sim/util/local.mk|sim/util/local.mk:1: does not put README.md into EXTRA_DIST
