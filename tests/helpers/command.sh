@@ -72,6 +72,28 @@ wait_for_runs() {
     done
 }
 
+# sample, all: prints the first, or the second if TEST_FULL is 1.
+sample_or_all() {
+    if [ "${TEST_FULL:-}" = 1 ]; then echo "$2"; else echo "$1"; fi
+}
+
+# tools: from now on they fail at once. A failed run starts gnuplot for the
+# pictures of its page, and a crash starts addr2line for its backtrace. Both cost
+# far more than a short run, and the run folder is also written without them.
+disable_tools() {
+    mkdir -p "$folder/.disabled"
+    for tool; do
+        printf '#!/bin/sh\nexit 1\n' >"$folder/.disabled/$tool"
+        chmod +x "$folder/.disabled/$tool"
+    done
+    PATH=$folder/.disabled:$PATH
+}
+
+# Undoes disable_tools.
+enable_tools() {
+    rm -r "$folder/.disabled"
+}
+
 nothing_left() {
     [ -z "$(ls -A "$TMPDIR")" ] || fail "left over: $(ls -A "$TMPDIR")"
 }

@@ -22,7 +22,7 @@ check_LIBRARIES += %D%/libhelpers.a
 %C%_libhelpers_a_SOURCES += nodes/services/kv/tool/kv_client.c nodes/services/kv/tool/kv_client.h
 %C%_libhelpers_a_SOURCES += nodes/services/kv/tool/kv_route.c nodes/services/kv/tool/kv_route.h
 
-EXTRA_DIST += %D%/command.sh %D%/tshark.sh
+EXTRA_DIST += %D%/command.sh %D%/tshark.sh %D%/svg_only/gnuplot
 check_PROGRAMS += %D%/check_json
 %C%_check_json_LDADD = $(JSON_LIBS) $(GLIB_LIBS)
 # A run made by hand, written by every observer into one folder.
