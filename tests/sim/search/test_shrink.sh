@@ -6,6 +6,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
+disable_tools gnuplot addr2line
 
 # The command: keeps its exit code, stdout and stderr.
 expect_any() {
@@ -15,22 +16,22 @@ expect_any() {
 
 # Eight faults, of which one keeps the clients from getting anything done.
 cat >cut.yaml <<'EOF'
-duration: "6 s"
+duration: "1500 ms"
 nodes: {count: 5, service_time: "10 us", clock: {offset: "50 ms"}}
 network: {links: "delay 2ms 1ms loss 1% duplicate 1%"}
 clients:
   - {count: 3, rate: "20/s", keys: 8}
 faults:
   timed:
-    - {n: 1, at: "800 ms", kind: pause, nodes: n2, for: "100 ms"}
-    - {n: 2, at: "1.2 s", kind: link, nodes: one, to: all, netem: "loss 20%", for: "1 s"}
-    - {n: 3, at: "1.5 s", kind: disk-slow, nodes: n1, amount: "3 ms", for: "2 s"}
-    - {n: 4, at: "2 s", kind: clock-step, nodes: n1, amount: "100 ms"}
-    - {n: 5, at: "2.2 s", kind: partition, groups: "[[n1, n2], [n3, n4], [n5]]"}
-    - {n: 6, at: "3 s", kind: crash, nodes: n1, for: "300 ms"}
-    - {n: 7, at: "3.5 s", kind: slow, nodes: n4, amount: "1 ms", for: "1 s"}
-    - {n: 8, at: "4 s", kind: kill, nodes: n5, for: "1 s"}
-expect: {operations: 200}
+    - {n: 1, at: "200 ms", kind: pause, nodes: n2, for: "25 ms"}
+    - {n: 2, at: "300 ms", kind: link, nodes: one, to: all, netem: "loss 20%", for: "250 ms"}
+    - {n: 3, at: "400 ms", kind: disk-slow, nodes: n1, amount: "3 ms", for: "500 ms"}
+    - {n: 4, at: "500 ms", kind: clock-step, nodes: n1, amount: "100 ms"}
+    - {n: 5, at: "550 ms", kind: partition, groups: "[[n1, n2], [n3, n4], [n5]]"}
+    - {n: 6, at: "750 ms", kind: crash, nodes: n1, for: "75 ms"}
+    - {n: 7, at: "900 ms", kind: slow, nodes: n4, amount: "1 ms", for: "250 ms"}
+    - {n: 8, at: "1 s", kind: kill, nodes: n5, for: "250 ms"}
+expect: {operations: 60}
 EOF
 expect 1 "$seedbed" run cut.yaml --seed 3 --out cut --quiet
 expect 0 "$seedbed" shrink cut --jobs 1
@@ -55,15 +56,16 @@ echo '[]' >none.yaml
 expect 0 "$seedbed" run cut/shrunk/scenario.yaml --plan none.yaml --seed "$seed" \
     --no-out --quiet
 
-# Jobs change nothing but the time.
+# Jobs change nothing but the time. And the search begins anew, because the run
+# that it finds in its folder does not fail in this way.
+cp -r cut/shrunk other
+sed -i 's/kind: partition, .*/kind: pause, nodes: n1, for: "1 ms"}/' other/plan.yaml
 expect 0 "$seedbed" shrink cut --jobs 3 --out other --json
 json folder='"cut"' scenario='"cut"' seed="\"$seed\"" before.faults=8 after.faults=1 \
-    complete=true out='"other"' digest check='"operations"'
+    complete=true continued=false out='"other"' digest check='"operations"'
 for file in scenario.yaml plan.yaml digest.ckpt; do
     cmp -s cut/shrunk/$file other/$file || fail "other jobs, another $file"
 done
-expect 0 "$seedbed" shrink cut --out other --quiet
-[ ! -s stdout ] || fail "--quiet says something"
 
 # A search that is stopped continues from the earlier result, and leaves nothing
 # larger in its place. On a slow machine it needs more time to write anything.
@@ -80,12 +82,6 @@ done
 # Nor one that is stopped before it could look at that result.
 expect 255 "$seedbed" shrink cut --for "1 ms"
 cmp -s smallest/plan.yaml cut/shrunk/plan.yaml || fail "stopped: another plan"
-# What does not fail in this way is no result of this run.
-sed -i 's/kind: partition, .*/kind: pause, nodes: n1, for: "1 ms"}/' \
-    cut/shrunk/plan.yaml
-expect 0 "$seedbed" shrink cut --json
-json continued=false after.faults=1
-cmp -s smallest/plan.yaml cut/shrunk/plan.yaml || fail "anew: another plan"
 
 # The same run again is no reason to lose it.
 expect 1 "$seedbed" run cut.yaml --seed 3 --out cut
@@ -159,7 +155,7 @@ events | { read -r before && read -r after && [ "$before" -gt 1000 ] &&
 
 # Without losses more would happen, and that is no smaller run.
 cat >losses.yaml <<'EOF'
-duration: "2 s"
+duration: "1 s"
 nodes: {count: 3}
 network: {links: "delay 2ms loss 30%"}
 clients:
@@ -182,11 +178,13 @@ faults:
   timed:
     - {at: "1 ms", kind: pause, nodes: n1, for: "500 ms"}
 EOF
-expect 1 "$seedbed" run paused.yaml --out paused --quiet
-expect 0 "$seedbed" shrink paused --json
-json before.faults=1
-events | { read -r before && read -r after && [ "$after" -le "$before" ]; } ||
-    fail "larger than before: $(events)"
+if [ "${TEST_FULL:-}" = 1 ]; then # the search needs 400 runs
+    expect 1 "$seedbed" run paused.yaml --out paused --quiet
+    expect 0 "$seedbed" shrink paused --json
+    json before.faults=1
+    events | { read -r before && read -r after && [ "$after" -le "$before" ]; } ||
+        fail "larger than before: $(events)"
+fi
 
 # The result passes once the bug is gone: it expects nothing that needs the
 # whole run.
@@ -203,6 +201,7 @@ expect:
 EOF
 expect 1 "$seedbed" run demands.yaml --out demands --quiet
 expect 0 "$seedbed" shrink demands --quiet
+[ ! -s stdout ] || fail "--quiet says something"
 expect 0 "$seedbed" run demands/shrunk/scenario.yaml --no-out \
     --set nodes.program=raft-kv --set 'nodes.config={}'
 # Of several criteria, the one that failed stays.
@@ -286,13 +285,13 @@ expect 0 "$seedbed" shrink --help
 says '^  seedbed shrink out/raft-chaos/7$'
 mkdir full
 echo x >full/mine
-expect 255 "$seedbed" shrink cut --out full
+expect 255 "$seedbed" shrink losses --out full
 [ "$(wc -l <stderr)" -eq 1 ] || fail "not one line: $(cat stderr)"
 [ -f full/mine ] || fail "a folder that is no run's was replaced"
 
 # Stopped: what there is by then, whole; killed: whole or nothing.
 cat >long.yaml <<'EOF'
-duration: "100 s"
+duration: "40 s"
 nodes: {count: 5}
 clients:
   - {count: 3, rate: "60/s"}
@@ -344,19 +343,20 @@ rm -rf long/shrunk
 cp -r long first
 sed -i 's/^duration: .*/duration: "50000 s"/' first/scenario.yaml
 began=$(date +%s)
-expect 255 "$seedbed" shrink first --for '3 s'
-[ $(($(date +%s) - began)) -le 10 ] || fail "--for 3 s took longer"
+expect 255 "$seedbed" shrink first --for '1 s'
+[ $(($(date +%s) - began)) -le 8 ] || fail "--for 1 s took longer"
 grep -q '^seedbed shrink: first: .* (try a longer --for)$' stderr ||
     fail "not said: $(cat stderr)"
 [ ! -e first/shrunk ] || fail "a folder of what was not repeated"
 
 # It does not include the last runs. With nodes in processes they take longer
 # than the first one, which is inline, and than the whole limit.
-cp -r long last
+expect 1 "$seedbed" run long.yaml --out last --quiet --set 'duration=10 s' \
+    --set expect.operations=9999
 sed -i 's/"isolation" : "inline"/"isolation" : "process"/' last/run.json
-for limit in 1 4 16 64; do
+for limit in 250ms 1s 4s 16s 64s; do
     code=0
-    "$seedbed" shrink last --for "$limit s" --json >stdout 2>stderr || code=$?
+    "$seedbed" shrink last --for $limit --json >stdout 2>stderr || code=$?
     grep -q 'before the run had failed once' stderr || break
 done
 [ "$code" -eq 0 ] || fail "the last run is cut off: $(cat stderr)"

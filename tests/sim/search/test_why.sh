@@ -8,6 +8,7 @@ SEEDBED_PLOTS=$srcdir/plots
 export SEEDBED_PLOTS
 
 cd "$folder"
+disable_tools gnuplot addr2line
 
 # One fault of four keeps the clients from getting anything done.
 cat >cut.yaml <<'EOF'
@@ -209,6 +210,7 @@ says '^ +- +100 %  ->    0 %      100 %  n2: from the start the wall clock is '
 says '^  1 other fault: no clear difference when removed$'
 
 # Pictures, and none without gnuplot.
+enable_tools
 if command -v gnuplot >/dev/null; then
     expect 0 "$seedbed" why cut --futures 10 --points 3
     for format in svg png; do
