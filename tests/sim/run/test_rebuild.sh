@@ -7,6 +7,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
+disable_tools gnuplot
 cat >node.c <<'END'
 #include <stdlib.h>
 #include "nodes/effects.h"

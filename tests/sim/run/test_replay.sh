@@ -6,6 +6,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
+disable_tools gnuplot addr2line
 expect 0 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 --out run \
     --trace text --set 'duration=12 s' --quiet
 
@@ -55,14 +56,23 @@ says '^  node 3    down since 2\.000 s$'
 
 # What the seed drew is in scenario.yaml and plan.yaml, the rest comes from the
 # seed again: with both, and the seed, it is the same run. (Cut short, not all
-# of them pass.)
+# of them pass.) Replay does the same, so one scenario of each family is a sample.
+replayed=
 for scenario in "$scenarios"/*.yaml; do
     rm -rf first second
+    stem=${scenario##*/}
+    case $stem in
+    raft-streams.* | raft-large.* | raft-cost* | swim-thousand.*) short='1 s' ;;
+    *) short=$(sed -nE 's/^duration: "([1-7] s|[0-9]{1,4} ms)"$/\1/p' "$scenario") ;;
+    esac
+    duration=$(sample_or_all "${short:-8 s}" '8 s')
     code=0
-    "$seedbed" run "$scenario" --seed 5 --set 'duration=8 s' --out first \
+    "$seedbed" run "$scenario" --seed 5 --set "duration=$duration" --out first \
         --quiet 2>stderr || code=$?
     [ $code -le 2 ] || fail "$scenario: $(cat stderr)"
-    expect $code "$seedbed" replay first --quiet
+    family=$(sample_or_all "${stem%%[-.]*}" "$stem")
+    [ "$family" = "$replayed" ] || expect $code "$seedbed" replay first --quiet
+    replayed=$family
     "$seedbed" run first/scenario.yaml --plan first/plan.yaml --seed 5 \
         --out second --quiet 2>stderr || [ $? -le 2 ] ||
         fail "$scenario, resolved: $(cat stderr)"
