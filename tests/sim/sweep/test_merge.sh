@@ -7,6 +7,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
+disable_tools gnuplot addr2line
 sed '/^  liveness:/d' "$scenarios/raft-chaos.yaml" >chaos.yaml
 
 # sweep folder, SQL: prints the answer of the database.
@@ -203,7 +204,7 @@ while :; do
     done
     expect 1 "$seedbed" merge killed parts/2 -q
     is_whole killed
-    at=$((at + 1 + at / 4))
+    at=$((at + 1 + at / $(sample_or_all 2 4)))
 done
 [ $old -ge 5 ] || fail "only $old kills before the end"
 

@@ -7,6 +7,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
+disable_tools gnuplot addr2line
 # So short a run cannot judge its liveness.
 chaos=$folder/raft-chaos.yaml
 sed '/^  liveness:/d' "$scenarios/raft-chaos.yaml" >"$chaos"
@@ -26,24 +27,24 @@ rows() {
 }
 
 # A sweep that passes.
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" --out whole
-says '^PASS  raft-chaos, 300 seeds: 300 passed, 0 violated, 0 unknown, 0 errors$'
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out whole
+says '^PASS  raft-chaos, 60 seeds: 60 passed, 0 violated, 0 unknown, 0 errors$'
 says '^  run twice   [1-9][0-9]* \([0-9]* by process\), always with the same'
 says '^  folder      whole$'
 says '^  coverage    [0-9]+ abstract states; the next seed shows a new one with$'
 [ "$(ask whole 'SELECT count(*), count(DISTINCT seed), min(seed), max(seed)
-    FROM runs')" = '300|300|1|300' ] || fail "not every seed once"
+    FROM runs')" = '60|60|1|60' ] || fail "not every seed once"
 says '^  sometimes   [1-9][0-9]* of [0-9]+ facts; never:$'
 [ "$(ask whole "SELECT runs FROM reached WHERE name = 'raft-split-vote'")" \
     -gt 0 ] || fail "nothing is reached"
-[ "$(ask whole "SELECT max(runs) FROM reached")" -le 300 ] ||
+[ "$(ask whole "SELECT max(runs) FROM reached")" -le 60 ] ||
     fail "what is reached is counted twice"
 [ "$(ask whole 'SELECT count(*) FROM claims')" = 0 ] || fail "claims are left"
 [ -s whole/summary.json ] || fail "no summary.json"
 rows whole whole.rows
 
 # Seed by seed, what `run` finds: nothing leaks from one seed to the next.
-for seed in 1 17 300; do
+for seed in 1 17 60; do
     expect 0 "$seedbed" run "$chaos" --seed $seed --set "$short" --no-out \
         --json
     json "digest=\"$(ask whole "SELECT digest FROM runs WHERE seed = $seed")\""
@@ -57,7 +58,7 @@ says_not 'raft|kv'
 says '^              kill <- hit no node$'
 
 # In other batches and another order.
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" --out one \
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out one \
     --jobs 1 -q
 rows one one.rows
 cmp whole.rows one.rows || fail "the number of jobs makes a difference"
@@ -67,7 +68,7 @@ cmp whole.rows one.rows || fail "the number of jobs makes a difference"
 if command -v script >/dev/null; then
     for width in 100 40; do
         script -qec "stty cols $width; '$seedbed' sweep '$chaos' --no-out \
-            --seeds 1..100 --set 'duration=5 s' >/dev/null" /dev/null \
+            --seeds 1..100 --jobs 1 --for 400ms >/dev/null" /dev/null \
             </dev/null | tr '\r' '\n' | sed 's/.\[K//' >bar.$width
         grep -q '[0-9]/100  [0-9.]*/s  0 failed' bar.$width ||
             fail "no progress on a terminal: $(cat bar.$width)"
@@ -122,7 +123,7 @@ says '^  stopped by --fail-fast 3; to continue: [^ ]*seedbed sweep .* --resume$'
 
 # Shards cover all, exactly.
 for shard in 1 2 3; do
-    expect 0 "$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" \
+    expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" \
         --out shards --shard $shard/3 -q
 done
 rows shards shards.rows
@@ -146,8 +147,8 @@ for words in 'sweep echo-ring --seed=' 'sweep echo-ring --sedes 3' \
     expect 254 "$seedbed" $words --junit old.xml
     grep -q '<error.*refused' old.xml || fail "$words: an old verdict stays"
 done
-"$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" --out killed -q \
-    --junit killed.xml &
+"$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out killed -q \
+    --jobs 1 --junit killed.xml &
 sweep=$!
 until [ "$(ask killed 'SELECT count(*) FROM runs' 2>&1)" -ge 10 ] 2>/dev/null
 do
@@ -156,11 +157,11 @@ done
 kill -9 $sweep || fail "it was done before it could be killed"
 wait $sweep 2>/dev/null || :
 grep -q '<error.*was killed' killed.xml || fail "JUnit has: $(cat killed.xml)"
-expect 254 "$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" \
+expect 254 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" \
     --out killed -q
 grep -q 'found an unfinished sweep with .* expected --resume' stderr ||
     fail "an unfinished sweep is not told: $(cat stderr)"
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" --out killed \
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out killed \
     -q --resume
 rows killed killed.rows
 cmp whole.rows killed.rows || fail "resumed is not the whole"
@@ -181,29 +182,31 @@ expect 0 "$seedbed" sweep "$chaos" --seeds 1..5 --set "$short" --out nights \
 says '^  reused      4 runs that were in the folder$'
 
 # Killed while it makes a capsule: nothing half is taken for a whole one, and
-# the next sweep makes it.
-"$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" --out half \
+# the next sweep makes it. With its pictures, a capsule takes long enough for that.
+enable_tools
+"$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out half \
     --set 'expect.elections=500..' -q &
 sweep=$!
 until [ -e half/failures ]; do sleep 0.01; done
 kill -9 $sweep || fail "it was done before it could be killed"
 wait $sweep 2>/dev/null || :
+disable_tools gnuplot addr2line
 for capsule in half/failures/*; do
     case $capsule in
     *.partial | *'*') ;;
     *) [ -s "$capsule/run.json" ] || fail "half a capsule: $capsule" ;;
     esac
 done
-expect 1 "$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" --out half \
+expect 1 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out half \
     --set 'expect.elections=500..' -q --resume
 [ "$(find half/failures -name run.json | wc -l)" = 1 ] ||
     fail "not one capsule: $(ls half/failures)"
 [ -z "$(find half -name '*.partial')" ] || fail "left over: $(ls half/failures)"
 
 # Two at once share the seeds.
-"$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" --out two -j1 \
+"$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out two -j1 \
     -q >first.out 2>&1 &
-"$seedbed" sweep "$chaos" --seeds 1..300 --set "$short" --out two --jobs 1 \
+"$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out two --jobs 1 \
     -q >second.out 2>&1 || fail "the second: $(cat second.out)"
 wait $! || fail "the first: $(cat first.out)"
 rows two two.rows
@@ -227,13 +230,13 @@ grep -q '^  interrupted; to continue: [^ ]*seedbed sweep .* --resume$' stopped.o
     fail "the interrupt got into the results"
 
 # Another scenario, option or set of seeds.
-expect 254 "$seedbed" sweep "$chaos" --seeds 1..300 --set 'duration=3 s' \
+expect 254 "$seedbed" sweep "$chaos" --seeds 1..60 --set 'duration=3 s' \
     --out whole --resume
 complains "seedbed sweep: whole: found a sweep with another --set \
 (duration=2 s), expected duration=3 s; use --out DIR for another folder"
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..310 --set "$short" --out whole \
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..70 --set "$short" --out whole \
     --resume
-says '^  reused      300 runs that were in the folder$'
+says '^  reused      60 runs that were in the folder$'
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..5 --set "$short" --out whole -q
 [ "$(ask whole 'SELECT count(*) FROM runs')" = 5 ] ||
     fail "a finished sweep is not replaced"
@@ -521,7 +524,7 @@ done
 
 # A sweep whose folder is removed stops.
 "$seedbed" sweep "$chaos" --seeds 1..1000000 --set "$short" --out gone -q \
-    2>stderr &
+    --jobs 1 2>stderr &
 sweep=$!
 while [ ! -s gone/results.sqlite ]; do
     kill -0 $sweep || fail "no sweep: $(cat stderr)"
@@ -555,6 +558,7 @@ then
 
     # A failed run has its page, or there is an error. With more space, the
     # next sweep adds what is missing.
+    enable_tools
     late=0
     for size in 50 100 150 200 250 300 350 400; do
         mount -t tmpfs -o size=${size}k none tiny

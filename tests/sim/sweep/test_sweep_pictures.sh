@@ -11,6 +11,7 @@ command -v gnuplot >/dev/null || {
     exit 77
 }
 cd "$folder"
+PATH=$srcdir/tests/helpers/svg_only:$PATH
 
 has() {
     grep -qE -- "$2" "$1" || fail "$1 lacks '$2'"

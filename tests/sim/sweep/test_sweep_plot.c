@@ -35,6 +35,18 @@ under(const char *name)
     return g_build_filename(folder, name, NULL);
 }
 
+/* Spares the PNG files. The tests that call plot() draw each kind of them. */
+static void
+draw_svg_only(void)
+{
+    const char *source = g_getenv("srcdir");
+    g_autofree char *top = g_canonicalize_filename(source ? source : ".", NULL);
+    g_autofree char *path =
+        g_strconcat(top, "/tests/helpers/svg_only:", g_getenv("PATH"), NULL);
+
+    g_setenv("PATH", path, TRUE);
+}
+
 /* The sweep folder @name, empty. */
 static Results *
 make(const char *name)
@@ -242,6 +254,7 @@ START_TEST(three_keys)
     SweepPlotOptions options = {.folder = path};
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
 
+    draw_svg_only();
     make_three_keys();
     ck_assert(sweep_plot(&options, files, NULL));
     check_csv("three", "line-failover_time_max_ns.csv",
@@ -333,6 +346,7 @@ START_TEST(waits)
     SweepPlotOptions options = {.folder = path, .metrics = metrics};
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
 
+    draw_svg_only();
     make_waits(times_ms, G_N_ELEMENTS(times_ms));
     ck_assert(sweep_plot(&options, files, NULL));
     check_has(csv, "\"1\",\"m=1\",0,,,,1,");
@@ -489,6 +503,7 @@ START_TEST(options_of_keys)
     g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
     g_autoptr(GError) error = NULL;
 
+    draw_svg_only();
     make_three_keys();
     ck_assert(sweep_plot(&options, files, NULL));
     check_has("line-failover_time_max_ns-p75.csv",
