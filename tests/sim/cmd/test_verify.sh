@@ -4,6 +4,7 @@
 # own addresses is caught, and where it did so is named.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot addr2line
 
 expect 0 "$seedbed" verify "$scenarios/echo-ring.yaml" --seed 3
 says '^echo-ring, seed 3$'
@@ -29,7 +30,7 @@ grep -q "\"$(sed -n 's/^one digest //p' "$folder/stdout")\"" \
 rm -r "$folder/agreed"
 
 cat >"$folder/unsteady.yaml" <<EOF
-duration: "1 s"
+duration: "100 ms"
 nodes:
   count: 3
   program: "$build/tests/helpers/unsteady.so"
@@ -64,14 +65,14 @@ done
 unset SEEDBED_ALL_WORKERS
 core=$(sed -n 's/^Cpus_allowed_list:\s*\([0-9]*\).*/\1/p' /proc/self/status)
 expect 1 taskset -c "$core" "$seedbed" verify unsteady.yaml \
-    --set nodes.config.mode=thread
+    --set nodes.config.mode=thread --set 'duration=1 s'
 says '^B: inline, 2 workers, '
 says '^  effect 1, send, differs$'
 
 # A node process changes its core when the run changes its number of workers.
 if [ "$(nproc)" -gt 1 ]; then
     expect 1 "$seedbed" verify unsteady.yaml --set nodes.config.mode=core \
-        --isolation process
+        --isolation process --set 'duration=1 s'
     says '^B: process, 2 workers, '
 fi
 

@@ -6,6 +6,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
+disable_tools gnuplot
 cat >tiny.yaml <<END
 duration: "600 ms"
 nodes: {count: 3, program: "$build/tests/nodes/other_raft.so"}

@@ -6,6 +6,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
+disable_tools gnuplot
 ring=$scenarios/echo-ring.yaml
 cp "$build/tests/nodes/echo_stuck.so" node.so
 expect 1 "$seedbed" run "$ring" --set nodes.program=./node.so --out old/a/stuck
@@ -80,8 +81,9 @@ faults: {random: [{kind: crash, nodes: n1, every: "50 ms", for: "10 ms"}]}
 expect: {elections: "500.."}
 END
 expect 1 "$seedbed" run crash.yaml --seed 1 --out crash
-expect 0 "$seedbed" retest crash --set 'expect={}'
-says '^  a pass with 1000 seeds '
+# shellcheck disable=SC2046  # an option, or none
+expect 0 "$seedbed" retest crash --set 'expect={}' $(sample_or_all --repeat=50 '')
+says "^  a pass with $(sample_or_all 50 1000) seeds "
 expect 2 "$seedbed" retest crash --repeat 2 --set 'expect={}' \
     --set duration=10us
 says 'each run ended before the first fault'

@@ -6,6 +6,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
+disable_tools gnuplot addr2line
 SEEDBED_SCENARIOS=$scenarios
 export SEEDBED_SCENARIOS
 cat >tiny.yaml <<END

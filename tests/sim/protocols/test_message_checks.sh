@@ -4,6 +4,7 @@
 # tests/sim/search/test_bugs.sh shows that the invariants find bugs.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
+seeds=$(sample_or_all 1..10 1..30)
 
 # exit code, options
 run() {
@@ -15,7 +16,9 @@ run() {
 
 # The scenarios pass, and together they reach each rare path.
 for kind in chaos cluster full reload rot; do
-    for seed in $(seq "$([ $kind = chaos ] && echo 60 || echo 10)"); do
+    last=$(sample_or_all 5 10)
+    [ $kind != chaos ] || last=$(sample_or_all 15 60)
+    for seed in $(seq "$last"); do
         expect 0 "$seedbed" run "$scenarios/broker-$kind.yaml" --seed "$seed" --json --no-out
         cat "$folder/stdout" >>"$folder/all"
     done
@@ -25,7 +28,7 @@ for fact in $("$seedbed" list sometimes | grep -o '^broker-[a-z-]*'); do
 done
 
 # Two leaders serve for seconds, and clients move between them.
-expect 0 "$seedbed" sweep "$scenarios/broker-cluster.yaml" --no-out --jobs 1 --seeds 1..30 \
+expect 0 "$seedbed" sweep "$scenarios/broker-cluster.yaml" --no-out --jobs 1 --seeds "$seeds" \
     --set nodes.config.check_quorum=off --set nodes.config.connection_timeout=300ms \
     --set 'faults={stop: 4 s,
         timed: [{at: 1 s, kind: partition, nodes: leader, to: followers, for: 3 s}],
@@ -135,7 +138,7 @@ says '2 dead letters'
 queue 0 disk.sync=50ms 'faults.timed=[{at: 30 ms, kind: config, nodes: n1, config: {durable: no}}]'
 
 # Consumers move between private groups and the group default.
-expect 0 "$seedbed" sweep "$scenarios/broker-chaos.yaml" --no-out --jobs 1 --seeds 1..30 \
+expect 0 "$seedbed" sweep "$scenarios/broker-chaos.yaml" --no-out --jobs 1 --seeds "$seeds" \
     --set 'expect={safety: true}' --set 'faults.random.13={kind: config, every: 1 s,
         for: 0.1..1 s, config: {routing: queue, topic.jobs.routing: fanout}}'
 

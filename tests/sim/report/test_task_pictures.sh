@@ -63,6 +63,7 @@ says '^reply'
 says '^finish.100$'
 says_not 'bytes|damaged'
 
+disable_tools gnuplot
 expect 0 "$seedbed" run "$scenarios/jobs-trace.yaml" --out "$run"
 expect 0 "$seedbed" report "$run"
 grep -q '>120 min<' "$run/report.html" || fail "the axis is not in minutes"
@@ -74,6 +75,7 @@ nodes: {count: 3, program: cluster}
 clients: [{program: cluster-steps, input: "submit a sleep 1\nawait a completed\ncrash leader\nstart 1"}]
 END
 expect 1 "$seedbed" sweep "$folder/one.yaml" --seeds 1..16 --jobs 1 --out "$folder/sweep"
+enable_tools
 expect 0 "$seedbed" plot "$folder/sweep"
 expect 0 cat "$folder/sweep/cdf-makespan_ns.svg"
 says 'runs?; [0-9]+ more failed and stopped early'

@@ -63,6 +63,7 @@ for seed in 1 2 3 4 5 6; do
     expect 0 "$seedbed" run "$folder/turns.yaml" --seed $seed --json --no-out
     digest=$(sed -n 's/.*"digest" *: *"\([0-9a-f]*\)".*/\1/p' "$folder/stdout")
     grep -q "$digest" "$folder/on.$seed" || touch "$folder/differs"
+    [ ! -f "$folder/differs" ] || [ "${TEST_FULL:-}" = 1 ] || break
 done
 [ -f "$folder/differs" ] || fail "buggify changed nothing in six seeds"
 nothing_left

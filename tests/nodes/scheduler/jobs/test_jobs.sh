@@ -6,6 +6,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
+disable_tools gnuplot
 run() {
     "$seedbed" run "$scenarios/jobs-trace.yaml" --out run "$@"
 }
@@ -49,7 +50,7 @@ expect 0 run --set duration='3 h'
     seq 1001 1060 | sed 's/.*/0,&,128/'
 } >burst.csv
 seq 1001 1060 | sed 's/^1/1./' >once
-for seed in 1 2; do
+for seed in $(sample_or_all 1 '1 2'); do
     expect 0 run --seed $seed --set clients.0.input_file=burst.csv \
         --set duration='10 min' --set nodes.config.queue_max=3 \
         --set clients.0.timeout='150 ms' --set network.links='delay 20ms 15ms' \
