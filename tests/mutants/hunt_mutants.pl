@@ -22,6 +22,8 @@ my $declared_max = 25; # for each 100 hunted mutants
 my $count = $ENV{COUNT} || 100;
 my $limit = $ENV{LIMIT} || 60;
 my $jobs = $ENV{JOBS} || 2;
+my $optimize = $ENV{OPTIMIZE} || '-O2';
+my $linker = `command -v ld.lld 2>/dev/null` ? '-fuse-ld=lld' : ''; # it is faster
 my $memory_max = 4_000_000; # KiB; some mutants allocate without end
 # The scenarios of each protocol, and its files.
 my %protocols = (
@@ -82,7 +84,14 @@ sub main {
 # Returns what is declared equivalent, and all places in the order that belongs to the
 # commit; or nothing, and those of the list MUTANTS.
 sub choose {
-    my @places = map { mutations(s{^\Q$source\E/}{}r, read_file($_)) } @_;
+    my @paths = map { s{^\Q$source\E/}{}r } @_;
+
+    if ($ENV{MUTANTS}) {
+        my $list = read_file($ENV{MUTANTS});
+
+        @paths = grep { $list =~ /^\Q$_\E/m } @paths;
+    }
+    my @places = map { mutations($_, read_file("$source/$_")) } @paths;
 
     if ($ENV{MUTANTS}) {
         my $wanted = read_places($ENV{MUTANTS}, @places);
@@ -163,7 +172,7 @@ sub build_and_hunt {
     my $object = compile($place->{file}, $text);
 
     return 'none' if !defined $object || read_file($object) eq read_file($original);
-    run("$ENV{MUTANT_LINK} -s -o $work/$$/seedbed $object $ENV{MUTANT_LIBS}") == 0
+    run("$ENV{MUTANT_LINK} $linker -s -o $work/$$/seedbed $object $ENV{MUTANT_LIBS}") == 0
         or die "mutants: cannot link $place->{file}\n";
     return hunt("$work/$$/seedbed", scalar is_listed($place, $declared));
 }
@@ -176,7 +185,7 @@ sub compile {
 
     make_path("$folder/" . dirname $file);
     write_file("$folder/$file", $text);
-    return if run("cd $folder && $ENV{MUTANT_CC} -O2 -g0 -w -c -o object.o $file");
+    return if run("cd $folder && $ENV{MUTANT_CC} $optimize -g0 -w -c -o object.o $file");
     return "$folder/object.o";
 }
 

@@ -8,12 +8,12 @@ set -eu
 
 unset MAKEFLAGS # it could name what this run of make must not inherit
 SCENARIOS=$scenarios/raft-chaos.yaml
-export SCENARIOS
+export SCENARIOS OPTIMIZE=-O0
 
 # Answers leave before the entries are on disk.
 echo 'nodes/raft/raft_storage.c:' \
     'raft_send(raft, to, &answer->message, {after => 0}, fx);' >"$folder/list"
-expect 0 make -s mutants MUTANTS="$folder/list"
+expect 0 make -s -o all mutants MUTANTS="$folder/list"
 says '^raft/raft_storage.c:.* raft-chaos: durable-'
 says '^1 of 1 mutants that change behaviour are found'
 ! grep outdated "$folder/stderr" || fail "the entry is not outdated"
@@ -23,7 +23,7 @@ nothing_left
 echo 'nodes/raft/raft_follower.c:' \
     'PackedReader reader = {NULL, NULL, {false => true}};' >"$folder/list"
 echo 'nodes/raft/raft_follower.c: no_function()' >>"$folder/list"
-expect 2 make -s mutants MUTANTS="$folder/list" LIMIT=1
+expect 2 make -s -o all mutants MUTANTS="$folder/list" LIMIT=1
 says '^0 of 0 mutants that change behaviour are found'
 says '^1 others change no digest$'
 grep -q '^mutants: list is outdated: .* no_function()$' "$folder/stderr" ||
@@ -32,14 +32,14 @@ nothing_left
 
 # Each duty is the first to notice one mutant.
 SCENARIOS=$scenarios/raft-operator.yaml
-expect 0 make -s mutants MUTANTS="$srcdir/tests/mutants/duties.txt"
+expect 0 make -s -o all mutants MUTANTS="$srcdir/tests/mutants/duties.txt"
 ./seedbed list checks | grep -o '^duty-[a-z]*' >"$folder/duties"
 while read -r duty; do
     says "raft-operator: ${duty}[ :]"
 done <"$folder/duties"
 
 SCENARIOS=$scenarios/swim-partition.yaml\ $scenarios/swim-crash.yaml
-expect 0 make -s mutants PROTOCOL=swim MUTANTS="$srcdir/tests/mutants/swim.txt"
+expect 0 make -s -o all mutants PROTOCOL=swim MUTANTS="$srcdir/tests/mutants/swim.txt"
 for check in probe answer exchange load; do
     says ": swim-$check: "
 done
@@ -47,13 +47,13 @@ done
 # A scenario that fails without any change has found nothing.
 printf 'duration: 1 s\nnodes: {count: 3}\nexpect: {elections: "9.."}\n' >"$folder/fails.yaml"
 SCENARIOS=$folder/fails.yaml
-expect 2 make -s mutants MUTANTS="$srcdir/tests/mutants/duties.txt"
+expect 2 make -s -o all mutants MUTANTS="$srcdir/tests/mutants/duties.txt"
 grep -q '^mutants: fails.yaml fails without any change, seed 1' "$folder/stderr" ||
     fail "stderr does not name the seed: $(cat "$folder/stderr")"
 nothing_left
 
 SCENARIOS=$scenarios/raft-chaos.yaml
-make -s mutants COMMIT=1 COUNT=9 >/dev/null 2>&1 &
+make -s -o all mutants COMMIT=1 COUNT=9 >/dev/null 2>&1 &
 while [ -z "$(find "$TMPDIR" -name '*.o')" ]; do
     kill -0 $! 2>/dev/null || fail "the hunt ends by itself"
     sleep 0.1
