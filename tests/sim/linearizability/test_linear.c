@@ -442,6 +442,13 @@ START_TEST(refused)
 }
 END_TEST
 
+/* Returns the number of random histories: @full if TEST_FULL is 1. */
+static unsigned
+rounds_of(unsigned full)
+{
+    return g_strcmp0(g_getenv("TEST_FULL"), "1") == 0 ? full : full / 3;
+}
+
 /* Every order, without any cleverness. */
 typedef struct Brute {
     const LinearModel *model;
@@ -609,10 +616,11 @@ values_of(const HistoryEvent *event, LinearValue *room)
 }
 
 /* Every model, several ways to search, the same verdict as that of all
- * orders. */
+ * orders. The loops avoid ck_assert(), which writes each success to a file. */
 START_TEST(as_brute_force)
 {
-    enum { ROUNDS = 3000, PROCESSES = 4, CALLS = 8, WAYS = 6 };
+    enum { PROCESSES = 4, CALLS = 8, WAYS = 6 };
+    unsigned rounds = rounds_of(3000);
     static const char *const models[] = {
         "register", "cas-register", "kv", "counter", "queue", "set", "lease"};
     const LinearModel *model = linear_models_find(models[_i], NULL);
@@ -622,7 +630,7 @@ START_TEST(as_brute_force)
 
     plain.leaves = plain.helps = NULL;
     plain.begins = NULL;
-    for (unsigned round = 0; round < ROUNDS; round++) {
+    for (unsigned round = 0; round < rounds; round++) {
         LinearStore *store = linear_store_new();
         Brute all = {.model = model, .tools = linear_store_tools(store)};
         LinearOptions options = options_of(model);
@@ -666,7 +674,7 @@ START_TEST(as_brute_force)
                     random_call(&random, (unsigned)process, &rows[process]);
                 values = values_of(&event, room);
                 op.called = all.places++;
-                ck_assert(
+                g_assert_true(
                     model->asked(all.tools, functions[rows[process]].function,
                                  LINEAR_ABSENT, values, &op.call, &expected));
                 doing[process] = (int)all.count;
@@ -687,7 +695,7 @@ START_TEST(as_brute_force)
                     random.next_value += random.next_value > 0 ? 10 : 0;
                 }
                 values = values_of(&event, room);
-                ck_assert(
+                g_assert_true(
                     model->told(all.tools, &op->call, &values, &expected));
                 op->ended = all.places++;
                 doing[process] = -1;
@@ -709,7 +717,7 @@ START_TEST(as_brute_force)
             }
             event.time = ++line;
             for (unsigned i = 0; i < WAYS; i++) {
-                ck_assert(linear_add(linear[i], &event, line, NULL));
+                g_assert_true(linear_add(linear[i], &event, line, NULL));
             }
         }
         want = brute(&all, model->begin(all.tools)) ? LINEAR_GOOD : LINEAR_BAD;
@@ -720,21 +728,23 @@ START_TEST(as_brute_force)
             bool seen = linear_stale(linear[i]);
             LinearVerdict got = linear_finish(linear[i]);
 
-            ck_assert_msg(got == want, "%s, round %u, way %u: %d, not %d",
-                          model->name, round, i, got, want);
-            ck_assert(!seen || other || want == LINEAR_BAD);
+            if (got != want) {
+                ck_abort_msg("%s, round %u, way %u: %d, not %d", model->name,
+                             round, i, got, want);
+            }
+            g_assert_true(!seen || other || want == LINEAR_BAD);
             linear_free(linear[i]);
         }
         linear_store_free(store);
     }
     /* It must have had something to tell apart. */
-    ck_assert_uint_ge(good, ROUNDS / 20);
-    ck_assert_uint_ge(with_infos, ROUNDS / 50);
-    ck_assert_uint_le(good, ROUNDS - ROUNDS / 20);
+    ck_assert_uint_ge(good, rounds / 20);
+    ck_assert_uint_ge(with_infos, rounds / 50);
+    ck_assert_uint_le(good, rounds - rounds / 20);
     if (strstr(model->name, "register") != NULL) {
-        ck_assert_uint_ge(stale, ROUNDS / 100);
+        ck_assert_uint_ge(stale, rounds / 100);
     }
-    ck_assert(refusals > ROUNDS / 4 || (_i != 1 && _i != 2));
+    ck_assert(refusals > rounds / 4 || (_i != 1 && _i != 2));
 }
 END_TEST
 
@@ -846,7 +856,7 @@ count_merged(const Brute *all)
 /* Merging unseen values changes no verdict, and gives a real order. */
 START_TEST(merged_as_brute_force)
 {
-    enum { ROUNDS = 20000 };
+    unsigned rounds = rounds_of(20000);
     Stream dice = {815, (uint64_t)_i << 32};
     LinearStore *store = linear_store_new();
     Brute all = {.model = &linear_models_kv,
@@ -858,7 +868,7 @@ START_TEST(merged_as_brute_force)
 
     g_array_set_size(from, 1);
     limits.order = true;
-    for (unsigned round = 0; round < ROUNDS; round++) {
+    for (unsigned round = 0; round < rounds; round++) {
         LinearVerdict want, got;
 
         kv_history(&all, &dice);
@@ -875,8 +885,8 @@ START_TEST(merged_as_brute_force)
             }
         }
     }
-    ck_assert_uint_ge(merged[LINEAR_GOOD], ROUNDS / 4);
-    ck_assert_uint_ge(merged[LINEAR_BAD], ROUNDS / 20);
+    ck_assert_uint_ge(merged[LINEAR_GOOD], rounds / 4);
+    ck_assert_uint_ge(merged[LINEAR_BAD], rounds / 20);
     linear_search_free(search);
     linear_store_free(store);
 }
@@ -1106,11 +1116,11 @@ START_TEST(bounded_memory)
                 event.value.kind = HISTORY_BYTES;
                 event.value.bytes = slice_text(text);
             }
-            ck_assert(linear_add(linear, &event, 2 * i + 1, NULL));
+            g_assert_true(linear_add(linear, &event, 2 * i + 1, NULL));
             event.type = HISTORY_OK;
             event.value.kind = HISTORY_BYTES;
             event.value.bytes = slice_text(text);
-            ck_assert(linear_add(linear, &event, 2 * i + 2, NULL));
+            g_assert_true(linear_add(linear, &event, 2 * i + 2, NULL));
         }
         ck_assert_int_eq(linear_finish(linear), LINEAR_GOOD);
         ck_assert_uint_ge(linear_counts(linear)->pieces,
