@@ -359,14 +359,17 @@ engine_suite(void)
 {
     Suite *suite = suite_create("engine");
     TCase *tcase = tcase_create("engine");
+    bool full = g_strcmp0(g_getenv("TEST_FULL"), "1") == 0;
+    int seeds = full ? 50 : 12;
 
-    tcase_add_loop_test(tcase, workers_do_not_show, 0, 50);
+    tcase_add_loop_test(tcase, workers_do_not_show, 0, seeds);
     tcase_add_test(tcase, a_run_may_change_between_one_worker_and_two);
     tcase_add_test(tcase, the_faster_way_gets_most_of_the_time);
     tcase_add_test(tcase, a_lonely_node_comes_to_an_end);
-    tcase_add_loop_test(tcase, a_run_is_cut_at_the_same_event, 0, 20);
+    tcase_add_loop_test(tcase, a_run_is_cut_at_the_same_event, 0,
+                        full ? 20 : 8);
     tcase_add_loop_test(tcase, counts_of_a_cut_run_do_not_depend_on_windows, 0,
-                        50);
+                        seeds);
     tcase_add_test(tcase, seeds_and_orders_give_other_runs);
     suite_add_tcase(suite, tcase);
     return suite;
