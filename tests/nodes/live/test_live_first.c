@@ -111,12 +111,24 @@ CALL(ssize_t, pwritev, strike_part(fd),
      (int fd, const struct iovec *parts, int count, off_t offset),
      (fd, parts, count, offset))
 CALL(int, ftruncate, strike_file(fd), (int fd, off_t size), (fd, size))
-CALL(int, fsync, strike(), (int fd), (fd))
-CALL(int, fdatasync, strike(), (int fd), (fd))
 CALL(int, rename, strike(), (const char *from, const char *to), (from, to))
 CALL(int, renameat, strike(),
      (int from_fd, const char *from, int to_fd, const char *to),
      (from_fd, from, to_fd, to))
+
+/* Only processes end here, never the machine, so no sync has to be real. */
+__attribute__((visibility("default"))) int
+fsync(int fd)
+{
+    (void)fd;
+    return strike() ? -1 : 0;
+}
+
+__attribute__((visibility("default"))) int
+fdatasync(int fd)
+{
+    return fsync(fd);
+}
 
 /* ---- the node ---- */
 
@@ -169,14 +181,14 @@ start(int io_threads, Fault with, gint at)
 static bool
 await(pid_t host, int *status)
 {
-    for (unsigned tries = 0; tries < 100000; tries++) {
+    for (unsigned tries = 0; tries < 20000; tries++) {
         if (g_atomic_int_get(&shared->committed)) {
             return true;
         }
         if (waitpid(host, status, WNOHANG) == host) {
             return false;
         }
-        g_usleep(200);
+        g_usleep(1000);
     }
     ck_abort_msg("the node neither works nor ends");
     return false;
@@ -242,10 +254,12 @@ tear_down(void)
     munmap(shared, sizeof *shared);
 }
 
+/* Each six rounds have every fault in the first and in the second start. The
+ * next six have the other number of threads. */
 START_TEST(test_ends_early)
 {
-    int io_threads = 1 + _i % 2;
-    Fault with = FAULT_KILL + (Fault)(_i / 2 % 3);
+    int io_threads = 1 + (_i + _i / 6) % 2;
+    Fault with = FAULT_KILL + (Fault)(_i % 3);
     bool struck = true;
     gint at = 0;
 
@@ -253,7 +267,7 @@ START_TEST(test_ends_early)
         int status = 0;
         pid_t host;
 
-        if (_i >= 6) {
+        if (_i % 6 >= 3) {
             host = start(io_threads, FAULT_NONE, 0);
             ck_assert(await(host, &status));
             end(host, SIGKILL);
@@ -337,9 +351,10 @@ main(void)
 {
     Suite *suite = suite_create("live_first");
     TCase *cases = tcase_create("live_first");
+    bool full = g_strcmp0(g_getenv("TEST_FULL"), "1") == 0;
 
     tcase_add_checked_fixture(cases, set_up, tear_down);
-    tcase_add_loop_test(cases, test_ends_early, 0, 12);
+    tcase_add_loop_test(cases, test_ends_early, 0, full ? 12 : 6);
     tcase_add_loop_test(cases, test_files_removed, 0, 2);
     tcase_add_test(cases, test_silent_before);
     suite_add_tcase(suite, cases);
