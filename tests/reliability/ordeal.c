@@ -7,9 +7,6 @@
 
 #include "tests/reliability/sandbox.h"
 
-#define WITNESS_RATE  10000u
-#define WITNESS_ROUND 2500u /* messages */
-
 const Trial trial_table[] = {
     {"fuzz", ordeal_fuzz},
     {"churn", ordeal_churn},
@@ -74,7 +71,7 @@ is_done(void *context)
 OrdealWitness
 ordeal_start(Site *site)
 {
-    OrdealWitness witness = {0};
+    OrdealWitness witness = {.rate = site->full ? 10000 : 1000};
 
     site_start(site);
     witness.pairs[0] = pair_start("a.b.c.d.memory", 256);
@@ -116,16 +113,17 @@ ordeal_during(OrdealWitness *witness, bool (*work)(void *context),
               void *context)
 {
     Pair *pairs = witness->pairs;
+    unsigned series = witness->rate / 4; /* messages */
 
     for (bool done = false; !done;) {
-        pair_begin(&pairs[0], WITNESS_ROUND, WITNESS_RATE);
-        pair_begin(&pairs[1], WITNESS_ROUND, WITNESS_RATE);
+        pair_begin(&pairs[0], series, witness->rate);
+        pair_begin(&pairs[1], series, witness->rate);
         do {
             done = work(context);
         } while (!done &&
                  !(has_answered(&pairs[0]) && has_answered(&pairs[1])));
         for (unsigned i = 0; i < 2; i++) {
-            witness->count += pair_wait(&pairs[i], WITNESS_ROUND);
+            witness->count += pair_wait(&pairs[i], series);
             witness->worst_ms =
                 MAX(witness->worst_ms,
                     actor_value(&pairs[i].receiver, "max") / 1000);

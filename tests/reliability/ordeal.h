@@ -33,6 +33,7 @@ void ordeal_tell_sanitizer(const char *option);
 /* Correct clients, which work on their own topics during a test. */
 typedef struct OrdealWitness {
     Pair pairs[2]; /* in memory; durable */
+    unsigned rate; /* messages per second, of each pair */
     uint64_t count;
     double worst_ms;
 } OrdealWitness;
