@@ -5,7 +5,7 @@
 
 #include "sim/cmd/batch.h"
 #include "sim/sweep/database/results.h"
-#include "sim/sweep/summary/sweep_export.h"
+#include "sim/sweep/summary/sweep_junit_csv.h"
 #include "sim/sweep/summary/sweep_summary.h"
 #include "sim/util/arguments.h"
 #include "sim/util/shell_word.h"

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "sim/cmd/command.h"
-#include "sim/sweep/summary/sweep_export.h"
+#include "sim/sweep/summary/sweep_junit_csv.h"
 #include "sim/util/arguments.h"
 #include "sim/util/whole_file.h"
 

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Operations of a virtual disk, and their time. disk_directory.c has the names,
- * disk_file.c the contents, disk_fault.c the damage. */
+ * disk_file.c the contents, disk_corruption.c the damage. */
 #include "sim/disk/disk_private.h"
 
 #include <errno.h>

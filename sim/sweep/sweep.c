@@ -9,7 +9,7 @@
 #include <string.h>
 
 #include "sim/scenario/catalogue.h"
-#include "sim/sweep/sweep_other.h"
+#include "sim/sweep/sweep_against.h"
 #include "sim/sweep/sweep_private.h"
 #include "sim/util/real_clock.h"
 

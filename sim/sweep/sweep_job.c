@@ -22,7 +22,7 @@
 #include "nodes/hash.h"
 #include "sim/run/capsule.h"
 #include "sim/run/stored_code.h"
-#include "sim/sweep/sweep_other.h"
+#include "sim/sweep/sweep_against.h"
 #include "sim/util/build_id.h"
 #include "sim/util/heap.h"
 #include "sim/util/pinned_file.h"

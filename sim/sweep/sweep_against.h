@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs another build of Seedbed by its command line and reads its --json. These
  * are the B runs of an A/B sweep. */
-#ifndef SEEDBED_SWEEP_OTHER_H
-#define SEEDBED_SWEEP_OTHER_H
+#ifndef SEEDBED_SWEEP_AGAINST_H
+#define SEEDBED_SWEEP_AGAINST_H
 
 #include "sim/sweep/sweep_job.h"
 

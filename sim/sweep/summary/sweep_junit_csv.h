@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Exports a sweep for other programs: as JUnit XML for CI servers, and as
  * CSV. */
-#ifndef SEEDBED_SWEEP_EXPORT_H
-#define SEEDBED_SWEEP_EXPORT_H
+#ifndef SEEDBED_SWEEP_JUNIT_CSV_H
+#define SEEDBED_SWEEP_JUNIT_CSV_H
 
 #include "sim/sweep/summary/sweep_summary.h"
 

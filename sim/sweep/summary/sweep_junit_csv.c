@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes rows as XML and CSV one after the other, because there may be
  * millions. */
-#include "sim/sweep/summary/sweep_export.h"
+#include "sim/sweep/summary/sweep_junit_csv.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "sim/sweep/summary/sweep_export.h"
+#include "sim/sweep/summary/sweep_junit_csv.h"
 
 static char *folder;
 

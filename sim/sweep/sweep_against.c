@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs another build of seedbed, one process per run, and reads its JSON object
  * into a row. */
-#include "sim/sweep/sweep_other.h"
+#include "sim/sweep/sweep_against.h"
 
 #include <inttypes.h>
 #include <json-glib/json-glib.h>
