@@ -53,7 +53,8 @@ nodes/membership/tool/%.o: BANNED =
 # `make clean`.
 TRAINING = $(if $(wildcard trained),$(TRAINED_CFLAGS))
 LTO =
-LTO_LINK = $(LTO_OFF)
+LTO_LINK = $(LTO_OFF) $(if $(filter tests/%,$@),$(FAST_LINKER))
+FAST_LINKER = $(if $(shell command -v ld.lld),-fuse-ld=lld)
 nodes/%.o netmodel/%.o sim/%.o tests/bench/%.o: LTO = $(LTO_CFLAGS) $(TRAINING)
 seedbed$(EXEEXT) seedbed-node$(EXEEXT) mycelium-broker$(EXEEXT) tests/bench/%: \
 	LTO_LINK = $(LTO_CFLAGS) $(TRAINING)

@@ -23,7 +23,6 @@ my $count = $ENV{COUNT} || 100;
 my $limit = $ENV{LIMIT} || 60;
 my $jobs = $ENV{JOBS} || 2;
 my $optimize = $ENV{OPTIMIZE} || '-O2';
-my $linker = `command -v ld.lld 2>/dev/null` ? '-fuse-ld=lld' : ''; # it is faster
 my $memory_max = 4_000_000; # KiB; some mutants allocate without end
 # The scenarios of each protocol, and its files.
 my %protocols = (
@@ -172,7 +171,7 @@ sub build_and_hunt {
     my $object = compile($place->{file}, $text);
 
     return 'none' if !defined $object || read_file($object) eq read_file($original);
-    run("$ENV{MUTANT_LINK} $linker -s -o $work/$$/seedbed $object $ENV{MUTANT_LIBS}") == 0
+    run("$ENV{MUTANT_LINK} -s -o $work/$$/seedbed $object $ENV{MUTANT_LIBS}") == 0
         or die "mutants: cannot link $place->{file}\n";
     return hunt("$work/$$/seedbed", scalar is_listed($place, $declared));
 }
