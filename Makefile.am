@@ -118,7 +118,8 @@ demo: simulator
 # processes of their own.
 .PHONY: simulator test-programs
 simulator: seedbed$(EXEEXT) seedbed-node$(EXEEXT)
-test-programs: all $(check_PROGRAMS) $(check_DATA)
+test-programs: all
+	@$(MAKE) $(AM_MAKEFLAGS) $(check_PROGRAMS) $(check_DATA)
 
 # Some tests, without building all the others: `make test TEST=test_link`.
 TEST = $(TESTS)

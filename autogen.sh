@@ -171,7 +171,7 @@ check)
     install_missing all
     build build --enable-quick test-programs
     # Many tests wait most of the time.
-    exec make -s -C build -j "$((2 * jobs))" check
+    exec make -s -C build -j "$((3 * jobs))" check
     ;;
 fastest)
     install_missing demo
