@@ -77,7 +77,7 @@ sample_or_all() {
     if [ "${TEST_FULL:-}" = 1 ]; then echo "$2"; else echo "$1"; fi
 }
 
-# tools: from now on they fail at once. A failed run starts gnuplot for the
+# Makes the named programs fail at once. A failed run starts gnuplot for the
 # pictures of its page, and a crash starts addr2line for its backtrace. Both cost
 # far more than a short run, and the run folder is also written without them.
 disable_tools() {

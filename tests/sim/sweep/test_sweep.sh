@@ -27,17 +27,17 @@ rows() {
 }
 
 # A sweep that passes.
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out whole
-says '^PASS  raft-chaos, 60 seeds: 60 passed, 0 violated, 0 unknown, 0 errors$'
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out whole
+says '^PASS  raft-chaos, 160 seeds: 160 passed, 0 violated, 0 unknown, 0 errors$'
 says '^  run twice   [1-9][0-9]* \([0-9]* by process\), always with the same'
 says '^  folder      whole$'
 says '^  coverage    [0-9]+ abstract states; the next seed shows a new one with$'
 [ "$(ask whole 'SELECT count(*), count(DISTINCT seed), min(seed), max(seed)
-    FROM runs')" = '60|60|1|60' ] || fail "not every seed once"
+    FROM runs')" = '160|160|1|160' ] || fail "not every seed once"
 says '^  sometimes   [1-9][0-9]* of [0-9]+ facts; never:$'
 [ "$(ask whole "SELECT runs FROM reached WHERE name = 'raft-split-vote'")" \
     -gt 0 ] || fail "nothing is reached"
-[ "$(ask whole "SELECT max(runs) FROM reached")" -le 60 ] ||
+[ "$(ask whole "SELECT max(runs) FROM reached")" -le 160 ] ||
     fail "what is reached is counted twice"
 [ "$(ask whole 'SELECT count(*) FROM claims')" = 0 ] || fail "claims are left"
 [ -s whole/summary.json ] || fail "no summary.json"
@@ -58,7 +58,7 @@ says_not 'raft|kv'
 says '^              kill <- hit no node$'
 
 # In other batches and another order.
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out one \
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out one \
     --jobs 1 -q
 rows one one.rows
 cmp whole.rows one.rows || fail "the number of jobs makes a difference"
@@ -123,7 +123,7 @@ says '^  stopped by --fail-fast 3; to continue: [^ ]*seedbed sweep .* --resume$'
 
 # Shards cover all, exactly.
 for shard in 1 2 3; do
-    expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" \
+    expect 0 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" \
         --out shards --shard $shard/3 -q
 done
 rows shards shards.rows
@@ -147,7 +147,7 @@ for words in 'sweep echo-ring --seed=' 'sweep echo-ring --sedes 3' \
     expect 254 "$seedbed" $words --junit old.xml
     grep -q '<error.*refused' old.xml || fail "$words: an old verdict stays"
 done
-"$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out killed -q \
+"$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out killed -q \
     --jobs 1 --junit killed.xml &
 sweep=$!
 until [ "$(ask killed 'SELECT count(*) FROM runs' 2>&1)" -ge 10 ] 2>/dev/null
@@ -157,11 +157,11 @@ done
 kill -9 $sweep || fail "it was done before it could be killed"
 wait $sweep 2>/dev/null || :
 grep -q '<error.*was killed' killed.xml || fail "JUnit has: $(cat killed.xml)"
-expect 254 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" \
+expect 254 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" \
     --out killed -q
 grep -q 'found an unfinished sweep with .* expected --resume' stderr ||
     fail "an unfinished sweep is not told: $(cat stderr)"
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out killed \
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out killed \
     -q --resume
 rows killed killed.rows
 cmp whole.rows killed.rows || fail "resumed is not the whole"
@@ -184,7 +184,7 @@ says '^  reused      4 runs that were in the folder$'
 # Killed while it makes a capsule: nothing half is taken for a whole one, and
 # the next sweep makes it. With its pictures, a capsule takes long enough for that.
 enable_tools
-"$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out half \
+"$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out half \
     --set 'expect.elections=500..' -q &
 sweep=$!
 until [ -e half/failures ]; do sleep 0.01; done
@@ -197,16 +197,16 @@ for capsule in half/failures/*; do
     *) [ -s "$capsule/run.json" ] || fail "half a capsule: $capsule" ;;
     esac
 done
-expect 1 "$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out half \
+expect 1 "$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out half \
     --set 'expect.elections=500..' -q --resume
 [ "$(find half/failures -name run.json | wc -l)" = 1 ] ||
     fail "not one capsule: $(ls half/failures)"
 [ -z "$(find half -name '*.partial')" ] || fail "left over: $(ls half/failures)"
 
 # Two at once share the seeds.
-"$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out two -j1 \
+"$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out two -j1 \
     -q >first.out 2>&1 &
-"$seedbed" sweep "$chaos" --seeds 1..60 --set "$short" --out two --jobs 1 \
+"$seedbed" sweep "$chaos" --seeds 1..160 --set "$short" --out two --jobs 1 \
     -q >second.out 2>&1 || fail "the second: $(cat second.out)"
 wait $! || fail "the first: $(cat first.out)"
 rows two two.rows
@@ -230,13 +230,13 @@ grep -q '^  interrupted; to continue: [^ ]*seedbed sweep .* --resume$' stopped.o
     fail "the interrupt got into the results"
 
 # Another scenario, option or set of seeds.
-expect 254 "$seedbed" sweep "$chaos" --seeds 1..60 --set 'duration=3 s' \
+expect 254 "$seedbed" sweep "$chaos" --seeds 1..160 --set 'duration=3 s' \
     --out whole --resume
 complains "seedbed sweep: whole: found a sweep with another --set \
 (duration=2 s), expected duration=3 s; use --out DIR for another folder"
-expect 0 "$seedbed" sweep "$chaos" --seeds 1..70 --set "$short" --out whole \
+expect 0 "$seedbed" sweep "$chaos" --seeds 1..170 --set "$short" --out whole \
     --resume
-says '^  reused      60 runs that were in the folder$'
+says '^  reused      160 runs that were in the folder$'
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..5 --set "$short" --out whole -q
 [ "$(ask whole 'SELECT count(*) FROM runs')" = 5 ] ||
     fail "a finished sweep is not replaced"
