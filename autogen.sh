@@ -178,6 +178,9 @@ fastest)
     build build-fastest --disable-quick trained
     echo "the program is $top/build-fastest/seedbed"
     ;;
+-h | --help)
+    sed -n '4,/^set /s/^# //p' "$top/autogen.sh"
+    ;;
 *)
     echo "autogen.sh: found '$1', expected demo, check, fastest, setup or nothing" >&2
     exit 254
