@@ -73,7 +73,8 @@ COLD = tests/% proto/% sim/cmd/% sim/nights/% sim/report/% sim/search/% \
 	sim/sweep/%
 LEVEL_NAME = $(if $(filter $(COLD),$@),cold,$(if $(filter nodes/%,$@),nodes,sim))
 LEVEL = $(LEVEL_$(LEVEL_NAME)) $(if $(TRAINING),-O3)
-PRECOMPILED = $(if $(TRAINING)$(filter-out file,$(origin CFLAGS)),, \
+OVERRIDDEN = $(filter-out file,$(origin CC) $(origin CPPFLAGS) $(origin CFLAGS))
+PRECOMPILED = $(if $(TRAINING)$(OVERRIDDEN),, \
 	-iquote quick/$(LEVEL_NAME) -include nodes/precompiled.h)
 PRECOMPILED_FILES = $(patsubst %,quick/%/nodes/precompiled.h.gch,nodes sim cold)
 endif
@@ -82,7 +83,7 @@ CLEANFILES += $(PRECOMPILED_FILES)
 quick/%/nodes/precompiled.h.gch: LEVEL = $(LEVEL_$*)
 quick/%/nodes/precompiled.h.gch: nodes/precompiled.h Makefile
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
-	  $(CC) $(BASE_CPPFLAGS) $(CPPFLAGS) $(AM_CFLAGS) @CFLAGS@ \
+	  @CC@ $(BASE_CPPFLAGS) @CPPFLAGS@ $(AM_CFLAGS) @CFLAGS@ \
 	  -x c-header -o $@.tmp $< && mv $@.tmp $@
 
 include proto/local.mk

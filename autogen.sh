@@ -116,14 +116,15 @@ logged() {
         [ "${last:-}" != "autogen.sh: failed: $*" ]
     } && return
     progress ""
-    tail -n 30 "$log" >&2
+    tail -n 31 "$log" | sed '$d' >&2
     fail "$what failed; the whole output is in $log"
 }
 
 configure_in() (
-    cd "$1"
-    shift
-    MAKEFLAGS=-j$jobs ../configure --quiet "$@"
+    cd "$1" || exit
+    moved=$(ls Makefile 2>/dev/null || true)
+    MAKEFLAGS=-j$jobs ../configure --quiet "$2" || exit
+    [ -z "$moved" ] || make -s clean
 )
 
 # build FOLDER OPTION TARGET...: configures the folder unless that was done, and
@@ -131,11 +132,6 @@ configure_in() (
 build() {
     folder=$1 option=$2 log=$top/$1/build.log began=$(date +%s) steps=
     shift 2
-    # Remove a build folder that was made for another path of this checkout.
-    if [ -d "$folder" ] &&
-        ! grep -qsxF "abs_top_builddir = $top/$folder" "$folder/Makefile"; then
-        rm -rf "$folder"
-    fi
     mkdir -p "$folder"
     : >"$log"
     [ -t 1 ] || echo "building in $folder/"
@@ -143,9 +139,12 @@ build() {
     if [ ! -x configure ] || [ ! -f Makefile.in ]; then
         logged "making ./configure" make_configure
     fi
-    if [ ! -f "$folder/Makefile" ]; then
+    # A checkout that was moved is built again. Users' files in the folder stay.
+    if ! grep -qsxF "abs_top_builddir = $top/$folder" "$folder/Makefile"; then
         logged configuring configure_in "$folder" "$option"
     fi
+    # A compiler that was killed leaves an empty file, which looks up to date.
+    find "$folder" -name '*.o' -size 0 -exec rm -f {} +
     if [ -t 1 ] && [ "$1" != trained ]; then
         steps=$(make -n -C "$folder" "$@" 2>/dev/null | grep -c '"  CC' || true)
     fi
@@ -154,6 +153,7 @@ build() {
     echo "built in $(($(date +%s) - began)) s; the compiler's output is in $log"
 }
 
+[ "${1:-}" = setup ] || [ $# -le 1 ] || set -- "$*"
 case "${1:-}" in
 "")
     make_configure

@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+SHELL_TESTS += %D%/test_autogen.sh
 SHELL_TESTS += %D%/test_commit.sh
 SHELL_TESTS += %D%/test_completions.sh
 SHELL_TESTS += %D%/test_depends.sh
