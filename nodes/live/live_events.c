@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "nodes/live/util/live_log.h"
+#include "nodes/live/util/live_sync.h"
 #include "nodes/live/live_private.h"
 
 /* Timers fired in one go before sockets and disk are looked at again. */
@@ -25,6 +26,20 @@ live_events_wake(void *user)
     eventfd_write(live->disk_fd, 1);
 }
 
+static void
+halt_if_sync_failed(Live *live)
+{
+    bool of_folder;
+    int error = live_sync_failure(&of_folder);
+
+    if (error != 0 && live_end(live, LIVE_HALTED)) {
+        live_log_error("halt: cannot sync %sthe folder %s: %s; check its disk, "
+                       "and start the node again",
+                       of_folder ? "" : "a file in ", live->config->data,
+                       g_strerror(error));
+    }
+}
+
 /* Carries out the effects that waited for the token, then tells the node. */
 static void
 synced(Live *live, const LiveDiskDone *done)
@@ -32,10 +47,9 @@ synced(Live *live, const LiveDiskDone *done)
     Input input = {.kind = INPUT_SYNCED};
     GPtrArray *free_now;
 
-    if (done->final && live_end(live, LIVE_HALTED)) {
-        live_log_error("halt: cannot sync the folder %s: %s; check its disk, "
-                       "and start the node again",
-                       live->config->data, g_strerror(done->error));
+    /* The program first hears of an error of its own file. */
+    if (done->file[0] == '\0') {
+        halt_if_sync_failed(live);
     }
     if (live->halted) {
         return;
@@ -65,6 +79,7 @@ synced(Live *live, const LiveDiskDone *done)
     input.synced.token = done->token;
     input.synced.error = done->error;
     live_deliver(live, &input);
+    halt_if_sync_failed(live);
 }
 
 static void
@@ -200,6 +215,10 @@ on_prepare(uv_prepare_t *prepare)
 {
     Live *live = prepare->data;
 
+    /* Otherwise an answer of the disk is on its way, and synced() looks. */
+    if (live->asked == 0) {
+        halt_if_sync_failed(live);
+    }
     fire_timers(live);
     announce_ready(live);
     live_network_flush(live->net);

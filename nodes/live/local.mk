@@ -54,6 +54,7 @@ liblive_a_SOURCES += %D%/disk/live_disk_reserve.c %D%/disk/live_disk_reserve.h
 liblive_a_SOURCES += %D%/live_standard.c %D%/live_standard.h
 liblive_a_SOURCES += %D%/identity/live_start_history.c %D%/identity/live_start_history.h
 liblive_a_SOURCES += %D%/network/live_streams.c
+liblive_a_SOURCES += %D%/util/live_sync.c %D%/util/live_sync.h
 liblive_a_SOURCES += %D%/live_timer.c %D%/live_timer.h
 liblive_a_SOURCES += %D%/network/live_tls_stream.c %D%/network/live_tls_stream.h
 liblive_a_SOURCES += %D%/network/live_unix.c %D%/network/live_unix.h

@@ -20,6 +20,7 @@
  *   all SYNCs fail. Later renames and removals wait for it, and so do changes
  *   of their files. READs of these files fail.
  * - A failed fsync of the directory fails every later SYNC.
+ * - live_sync_failure() knows of a failed fsync before any later answer comes.
  * - A READ never waits for a SYNC that was submitted after it.
  * - A SYNC fails with ENOENT if another process has removed or replaced a file
  *   that it covers.
@@ -47,8 +48,7 @@ typedef struct LiveDisk LiveDisk;
 typedef struct LiveDiskDone {
     EffectKind kind; /* EFFECT_SYNC or EFFECT_READ */
     Token token;
-    int error;  /* 0, or an errno value */
-    bool final; /* no SYNC can succeed any more */
+    int error; /* 0, or an errno value */
     /* The file because of which a SYNC failed; empty: the directory. */
     char file[FILE_NAME_MAX + 1];
     Bytes *bytes; /* of a READ without error; the caller releases it */

@@ -35,13 +35,13 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "nodes/hash.h"
 #include "nodes/live/disk/live_disk_private.h"
 #include "nodes/live/util/live_log.h"
+#include "nodes/live/util/live_sync.h"
 
 #define LINE_SIZE  128u /* lies in one sector, so it is never written in part */
 #define PAGE_LINES 32u
@@ -107,7 +107,7 @@ grow(LiveDisk *disk)
 
     if (pwrite(disk->claims_fd, page, sizeof page,
                (off_t)disk->claims->len * LINE_SIZE) != sizeof page ||
-        fdatasync(disk->claims_fd) != 0) {
+        !live_sync_file(disk->claims_fd)) {
         return false;
     }
     add_lines(disk, disk->claims->len + PAGE_LINES);
@@ -228,7 +228,7 @@ live_disk_drop_claims(LiveDisk *disk, const char *const *names, unsigned count)
             written = true;
         }
     }
-    if (written && error == 0 && fdatasync(disk->claims_fd) != 0) {
+    if (written && error == 0 && !live_sync_file(disk->claims_fd)) {
         error = errno;
     }
     for (unsigned i = 0; i < count && error == 0; i++) {
@@ -403,18 +403,8 @@ write_claims(LiveDisk *disk, GError **error)
         print_line(&g_array_index(disk->claims, LiveClaim, i), i,
                    text + (size_t)i * LINE_SIZE);
     }
-    disk->claims_fd =
-        openat(disk->directory, "DURABLE.NEW",
-               O_RDWR | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-    if (disk->claims_fd < 0) {
-        return live_disk_fail(error, "cannot make DURABLE.NEW");
-    }
-    errno = ENOSPC; /* what a short write means here */
-    return (write(disk->claims_fd, text, size) == (ssize_t)size &&
-            fdatasync(disk->claims_fd) == 0 &&
-            renameat(disk->directory, "DURABLE.NEW", disk->directory,
-                     "DURABLE") == 0 &&
-            fsync(disk->directory) == 0) ||
+    disk->claims_fd = live_sync_replace(disk->directory, "DURABLE", text, size);
+    return disk->claims_fd >= 0 ||
            live_disk_fail(error, "cannot write DURABLE");
 }
 

@@ -8,7 +8,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <stdio.h>
 #include <string.h>
 #include <sys/file.h>
 #include <sys/resource.h>
@@ -16,6 +15,7 @@
 #include <unistd.h>
 
 #include "nodes/live/disk/live_disk_private.h"
+#include "nodes/live/util/live_sync.h"
 #include "nodes/live/util/live_text_file.h"
 #include "nodes/live/disk/live_disk_reserve.h"
 
@@ -123,8 +123,8 @@ live_disk_await(const char *directory)
 static bool
 open_directory(LiveDisk *disk, const char *path, GError **error)
 {
-    if (g_mkdir_with_parents(path, 0700) != 0) {
-        return live_disk_fail(error, "cannot make the directory");
+    if (!live_sync_make_folder(path, error)) {
+        return false;
     }
     disk->directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (disk->directory < 0) {
@@ -162,7 +162,7 @@ settle_file(LiveDisk *disk, const char *name, GError **error)
     }
     good = fstat(fd, &status) == 0 &&
            (live_disk_has_prefix(name, disk->traits.scratch_files) ||
-            fsync(fd) == 0);
+            live_sync_file(fd));
     if (!good) {
         live_disk_fail(error, name);
     } else {
@@ -173,6 +173,39 @@ settle_file(LiveDisk *disk, const char *name, GError **error)
     }
     close(fd);
     return good;
+}
+
+/* Syncs a file of the host, which an operator may have edited or restored. A
+ * file that cannot be opened is reported by the code that needs it. */
+static bool
+settle_host_file(const LiveDisk *disk, const char *name, GError **error)
+{
+    int fd = openat(disk->directory, name, O_RDWR | O_CLOEXEC);
+    bool good = fd < 0 || live_sync_file(fd) || live_disk_fail(error, name);
+
+    if (fd >= 0) {
+        close(fd);
+    }
+    return good;
+}
+
+static bool
+settle_entry(LiveDisk *disk, const char *name, GError **error)
+{
+    bool of_host = name[strspn(name, G_CSET_A_2_Z "-")] == '\0';
+    struct stat status;
+
+    if (!of_host && !live_disk_name_check(name)) {
+        return true;
+    }
+    if (fstatat(disk->directory, name, &status, AT_SYMLINK_NOFOLLOW) != 0) {
+        return errno == ENOENT || live_disk_fail(error, name);
+    }
+    if (!S_ISREG(status.st_mode)) {
+        return true;
+    }
+    return of_host ? status.st_size == 0 || settle_host_file(disk, name, error)
+                   : settle_file(disk, name, error);
 }
 
 /* Names are unique in a directory, so the order is total. */
@@ -194,19 +227,21 @@ settle_files(LiveDisk *disk, GError **error)
         return live_disk_fail(error, "cannot list the directory");
     }
     rewinddir(entries);
-    for (struct dirent *entry; good && (entry = readdir(entries)) != NULL;) {
-        struct stat status;
+    while (good) {
+        const struct dirent *entry;
 
-        if (live_disk_name_check(entry->d_name) &&
-            fstatat(disk->directory, entry->d_name, &status,
-                    AT_SYMLINK_NOFOLLOW) == 0 &&
-            S_ISREG(status.st_mode)) {
-            good = settle_file(disk, entry->d_name, error);
+        errno = 0;
+        entry = readdir(entries);
+        if (entry == NULL) {
+            good = errno == 0 ||
+                   live_disk_fail(error, "cannot list the directory");
+            break;
         }
+        good = settle_entry(disk, entry->d_name, error);
     }
     closedir(entries);
     g_array_sort(disk->files, compare_files);
-    if (good && fsync(disk->directory) != 0) {
+    if (good && !live_sync_folder(disk->directory)) {
         return live_disk_fail(error, "cannot sync the directory");
     }
     return good;
@@ -248,34 +283,19 @@ read_incarnation(LiveDisk *disk, bool *sealed, GError **error)
     return number;
 }
 
-/* Writes INCARNATION. It is written to another file, synced and renamed, so
- * that a crash neither damages nor repeats the number. Earlier versions read
- * only the first 31 bytes, so the checksum comes behind them. */
+/* Writes INCARNATION. Earlier versions read only the first 31 bytes, so the
+ * checksum comes behind them. */
 static bool
 count_incarnation(LiveDisk *disk, GError **error)
 {
     g_autofree char *line =
         g_strdup_printf("%-31llu\n", (unsigned long long)disk->incarnation);
     g_autoptr(GString) text = live_lines_seal(line, false);
-    int fd;
-    bool good;
+    int fd =
+        live_sync_replace(disk->directory, "INCARNATION", text->str, text->len);
 
-    fd = openat(disk->directory, "INCARNATION.NEW",
-                O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC | O_NOFOLLOW, 0600);
-    if (fd < 0) {
-        return live_disk_fail(error, "cannot make INCARNATION.NEW");
-    }
-    errno = ENOSPC; /* what a short write means here */
-    good = write(fd, text->str, text->len) == (ssize_t)text->len &&
-           fdatasync(fd) == 0 &&
-           renameat(disk->directory, "INCARNATION.NEW", disk->directory,
-                    "INCARNATION") == 0 &&
-           fsync(disk->directory) == 0;
-    if (!good) {
-        live_disk_fail(error, "cannot write INCARNATION");
-    }
-    close(fd);
-    return good;
+    return (fd >= 0 && close(fd) == 0) ||
+           live_disk_fail(error, "cannot write INCARNATION");
 }
 
 /* Returns true if Raft has been in a term, but has no log. The first record of

@@ -5,9 +5,9 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "nodes/live/disk/live_disk_private.h"
+#include "nodes/live/util/live_sync.h"
 
 #define FAST_NS SIM_MS
 
@@ -83,21 +83,14 @@ live_disk_enqueue_sync(LiveDisk *disk, const Job *job)
     uv_mutex_unlock(&disk->mutex);
 }
 
-/* Returns 0 or an errno value. Tries again only after EINTR, when nothing has
- * happened yet. */
+/* Calls @sync without the mutex. Returns 0 or an errno value. */
 static int
-sync_descriptor(LiveDisk *disk, int fd, bool data_only)
+sync_descriptor(LiveDisk *disk, int fd, bool (*sync)(int fd))
 {
-    int error = 0;
+    int error;
 
     uv_mutex_unlock(&disk->mutex);
-    while ((data_only ? fdatasync(fd) : fsync(fd)) != 0) {
-        error = errno;
-        if (error != EINTR) {
-            break;
-        }
-        error = 0;
-    }
+    error = sync(fd) ? 0 : errno;
     uv_mutex_lock(&disk->mutex);
     return error;
 }
@@ -108,7 +101,7 @@ live_disk_sync_file(LiveDisk *disk, LiveFile *file)
     if (file->dirty && file->fd >= 0 && file->sync_error == 0) {
         file->dirty = false;
         file->syncing = true;
-        file->sync_error = sync_descriptor(disk, file->fd, true);
+        file->sync_error = sync_descriptor(disk, file->fd, live_sync_file);
         file->syncing = false;
     }
 }
@@ -119,7 +112,7 @@ live_disk_sync_directory(LiveDisk *disk)
     int error = disk->directory_sync_error;
 
     if (error == 0) {
-        error = sync_descriptor(disk, disk->directory, false);
+        error = sync_descriptor(disk, disk->directory, live_sync_folder);
     }
     if (disk->directory_sync_error == 0) {
         disk->directory_sync_error = error;
@@ -180,7 +173,6 @@ live_disk_flush(LiveDisk *disk)
 
         judge(disk, sync);
         done.error = sync->error;
-        done.final = disk->directory_sync_error != 0;
         if (sync->file != NULL) {
             g_strlcpy(done.file, sync->file, sizeof done.file);
         }

@@ -2,10 +2,9 @@
 /* Sets, finds and removes the file FOUND. */
 #include "nodes/live/identity/live_found_mark.h"
 
-#include <errno.h>
-
 #include "nodes/live/util/live_text_file.h"
 #include "nodes/live/util/live_log.h"
+#include "nodes/live/util/live_sync.h"
 #include "nodes/live/identity/live_membership.h"
 
 static char *
@@ -52,10 +51,8 @@ live_mark_set(const LiveConfig *config, GError **error)
                     config->data);
         return false;
     }
-    if (g_mkdir_with_parents(config->data, 0700) != 0) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
-                    "%s: cannot make the directory: %s", config->data,
-                    g_strerror(errno));
+    if (!live_sync_make_folder(config->data, error)) {
+        g_prefix_error(error, "%s: ", config->data);
         return false;
     }
     return live_lines_store(path, false, text, error);

@@ -10,6 +10,7 @@
 
 #include "nodes/hash.h"
 #include "nodes/live/util/live_log.h"
+#include "nodes/live/util/live_sync.h"
 
 #define CHECKSUM_SIZE 18u
 
@@ -110,6 +111,33 @@ live_lines_seal(const char *text, bool editable)
     return out;
 }
 
+/* Gives the file at @path the @content durably. NULL removes the file. */
+static bool
+change_file(const char *path, const GString *content, GError **error)
+{
+    g_autofree char *directory = g_path_get_dirname(path);
+    g_autofree char *name = g_path_get_basename(path);
+    int folder = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    bool good = false;
+
+    if (folder >= 0 && content != NULL) {
+        int fd = live_sync_replace(folder, name, content->str, content->len);
+
+        good = fd >= 0 && close(fd) == 0;
+    } else if (folder >= 0) {
+        good = unlinkat(folder, name, 0) == 0 && live_sync_folder(folder);
+    }
+    if (!good) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
+                    "cannot %s %s: %s", content != NULL ? "write" : "remove",
+                    path, g_strerror(errno));
+    }
+    if (folder >= 0) {
+        close(folder);
+    }
+    return good;
+}
+
 bool
 live_lines_store(const char *path, bool editable, const GString *text,
                  GError **error)
@@ -122,31 +150,12 @@ live_lines_store(const char *path, bool editable, const GString *text,
             : out->len == 0) {
         return true;
     }
-    return g_file_set_contents_full(path, out->str, (gssize)out->len,
-                                    G_FILE_SET_CONTENTS_CONSISTENT |
-                                        G_FILE_SET_CONTENTS_DURABLE,
-                                    0600, error);
+    return change_file(path, out, error);
 }
 
 bool
 live_lines_remove(const char *path, GError **error)
 {
-    g_autofree char *directory = g_path_get_dirname(path);
-    int fd = -1;
-    bool good;
-
-    if (unlink(path) == 0) {
-        fd = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-        good = fd >= 0 && fsync(fd) == 0;
-    } else {
-        good = errno == ENOENT;
-    }
-    if (!good) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_FAILED,
-                    "cannot remove %s: %s", path, g_strerror(errno));
-    }
-    if (fd >= 0) {
-        close(fd);
-    }
-    return good;
+    return (access(path, F_OK) != 0 && errno == ENOENT) ||
+           change_file(path, NULL, error);
 }

@@ -37,6 +37,7 @@ SHELL_TESTS += %D%/test_live_reload.sh
 SHELL_TESTS += %D%/identity/test_live_removed.sh
 SHELL_TESTS += %D%/identity/test_live_replace.sh
 SHELL_TESTS += %D%/identity/test_live_stray.sh
+SHELL_TESTS += %D%/disk/test_live_syncs.sh
 SHELL_TESTS += %D%/test_live_systemd.sh
 SHELL_TESTS += %D%/network/test_live_tls_peers.sh
 SHELL_TESTS += %D%/identity/test_live_witnesses.sh
@@ -52,6 +53,14 @@ TEST_MODULES += %D%/talker.so
 	-Wl,--wrap=pwritev -Wl,--wrap=pwritev64 -Wl,--wrap=close
 %C%_disk_test_live_files_LDFLAGS = $(%C%_disk_test_live_disk_LDFLAGS)
 %C%_disk_test_live_disk_LDFLAGS = $(AM_LDFLAGS) -Wl,--wrap=fdatasync -Wl,--wrap=fsync
+
+# Without sanitizers, because their library would have to be loaded first.
+check_DATA += %D%/disk/failing_sync.so
+CLEANFILES += %D%/disk/failing_sync.so
+EXTRA_DIST += %D%/disk/failing_sync.c
+%D%/disk/failing_sync.so: %D%/disk/failing_sync.c
+	$(AM_V_CCLD)$(MKDIR_P) $(@D) && \
+	  $(CC) -D_GNU_SOURCE $(CFLAGS) -shared -fPIC -o $@ $<
 
 TEST_MODULES += %D%/mirror.so
 EXTRA_DIST += %D%/mirror.c

@@ -29,6 +29,7 @@ int __wrap_fsync(int fd);
 
 static char *directory, *hold_path, *fail_path, *log_path;
 static pid_t host;
+static int file_error = EIO; /* of a failed fdatasync */
 
 int
 __wrap_fdatasync(int fd)
@@ -37,7 +38,7 @@ __wrap_fdatasync(int fd)
         g_usleep(1000);
     }
     if (access(fail_path, F_OK) == 0) {
-        errno = EIO;
+        errno = file_error;
         return -1;
     }
     return __real_fdatasync(fd);
@@ -363,6 +364,26 @@ START_TEST(test_failed_sync)
 {
     int fd;
 
+    file_error = EIO;
+    start(_i, "");
+    fd = connect_client();
+    say(fd, "w");
+    hear(fd, "nDds");
+    make_file(fail_path);
+    say(fd, "w");
+    ck_assert_int_eq(await_exit(), LIVE_HALTED);
+    await_log("cannot store file durably: Input/output error");
+    await_log("halt: cannot sync a file in the folder");
+    close(fd);
+}
+END_TEST
+
+/* The program decides what happens on a full disk. */
+START_TEST(test_sync_finds_no_room)
+{
+    int fd;
+
+    file_error = ENOSPC;
     start(_i, "");
     fd = connect_client();
     say(fd, "w");
@@ -370,7 +391,7 @@ START_TEST(test_failed_sync)
     make_file(fail_path);
     say(fd, "w");
     hear(fd, "nE"); /* the answer is dropped, the node is told */
-    await_log("cannot store file durably: Input/output error");
+    await_log("cannot store file durably: No space left on device");
     ck_assert_int_eq(unlink(fail_path), 0);
     say(fd, "w");
     hear(fd, "nE"); /* for ever, even if a retry would succeed */
@@ -464,6 +485,7 @@ main(void)
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_loop_test(cases, test_persist_then_answer, 1, 3);
     tcase_add_loop_test(cases, test_failed_sync, 1, 3);
+    tcase_add_loop_test(cases, test_sync_finds_no_room, 1, 3);
     tcase_add_loop_test(cases, test_failed_folder, 1, 3);
     tcase_add_test(cases, test_too_much);
     tcase_add_test(cases, test_stopping);
