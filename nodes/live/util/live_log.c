@@ -3,11 +3,14 @@
  * formats calendar dates. */
 #include "nodes/live/util/live_log.h"
 
-#include <poll.h>
+#include <fcntl.h>
 #include <stdarg.h>
 #include <stdbool.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/socket.h>
+#include <sys/stat.h>
+#include <sys/sysmacros.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -44,6 +47,7 @@ static Seldom seldom[SELDOM_FORMATS];
 static Quota quotas[PROBE_LOG_AUDIT];
 static GQueue backlog;      /* audit lines that wait for the reader */
 static size_t backlog_size; /* bytes */
+static char *rest;          /* of a line that was written in part, or NULL */
 
 void
 live_log_name(const char *program, NodeId self)
@@ -102,35 +106,81 @@ make_line(ProbeLog level, const char *text)
     return g_string_free(line, FALSE);
 }
 
-/* Writes a line unless that would block: the node must go on even if nobody
- * reads the pipe. Returns false if the line was not written. */
-static bool
-put(const char *line)
+/* Writes as much of @text as fits at once. Returns the count of bytes, or -1.
+ *
+ * Other processes, such as the shell, share the flags of stderr. So a terminal
+ * or a pipe is opened again with O_NONBLOCK. If that is not possible, as for
+ * the terminal of another user, the shared flag is set for one call. */
+static ssize_t
+write_now(const char *text)
 {
-    struct pollfd log = {.fd = STDERR_FILENO, .events = POLLOUT};
-    size_t size = strlen(line);
+    size_t size = strlen(text);
+    struct stat status;
+    ssize_t count;
+    int fd = -1, flags;
 
-    return poll(&log, 1, 0) == 1 && (log.revents & POLLOUT) != 0 &&
-           write(STDERR_FILENO, line, size) == (ssize_t)size;
+    if (fstat(STDERR_FILENO, &status) != 0 || S_ISREG(status.st_mode)) {
+        return write(STDERR_FILENO, text, size);
+    }
+    if (S_ISSOCK(status.st_mode)) {
+        return send(STDERR_FILENO, text, size, MSG_DONTWAIT | MSG_NOSIGNAL);
+    }
+    /* Opening /dev/ptmx would make another terminal. */
+    if (status.st_rdev != makedev(5, 2)) {
+        fd = open("/proc/self/fd/2",
+                  O_WRONLY | O_NONBLOCK | O_NOCTTY | O_CLOEXEC);
+    }
+    if (fd >= 0) {
+        count = write(fd, text, size);
+        close(fd);
+        return count;
+    }
+    flags = fcntl(STDERR_FILENO, F_GETFL);
+    fcntl(STDERR_FILENO, F_SETFL, flags | O_NONBLOCK);
+    count = write(STDERR_FILENO, text, size);
+    if ((flags & O_NONBLOCK) == 0) {
+        fcntl(STDERR_FILENO, F_SETFL, flags);
+    }
+    return count;
 }
 
-/* Writes the backlog and the count of dropped lines. Returns false if something
- * is left. */
+/* Writes @text unless that would block: the node must go on even if nobody
+ * reads its log. Returns false if nothing was written. A terminal may take only
+ * a part; then `rest` has the remainder. */
+static bool
+put(const char *text)
+{
+    ssize_t count = write_now(text);
+
+    if (count > 0) {
+        char *left = text[count] != '\0' ? g_strdup(text + count) : NULL;
+
+        g_free(rest); /* it is NULL, or @text itself */
+        rest = left;
+    }
+    return count > 0;
+}
+
+/* Writes the rest of a line, the backlog and the count of dropped lines.
+ * Returns false if something is left. */
 static bool
 catch_up(void)
 {
-    while (backlog.length > 0 && put(backlog.head->data)) {
+    if (rest != NULL) {
+        put(rest);
+    }
+    while (rest == NULL && backlog.length > 0 && put(backlog.head->data)) {
         backlog_size -= strlen(backlog.head->data);
         g_free(g_queue_pop_head(&backlog));
     }
-    if (backlog.length == 0 && dropped > 0) {
+    if (rest == NULL && backlog.length == 0 && dropped > 0) {
         g_autofree char *text = g_strdup_printf(
             "%u log lines were dropped, because nobody read them", dropped);
         g_autofree char *line = make_line(PROBE_LOG_WARNING, text);
 
         dropped = put(line) ? 0 : dropped;
     }
-    return backlog.length == 0 && dropped == 0;
+    return rest == NULL && backlog.length == 0 && dropped == 0;
 }
 
 G_GNUC_PRINTF(2, 0)
@@ -337,7 +387,7 @@ live_log_close(void)
 {
     gint64 until = g_get_monotonic_time() + G_USEC_PER_SEC;
 
-    while (!catch_up() && backlog.length > 0 &&
+    while (!catch_up() && (rest != NULL || backlog.length > 0) &&
            g_get_monotonic_time() < until) {
         g_usleep(1000);
     }

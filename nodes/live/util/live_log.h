@@ -16,7 +16,8 @@ void live_log_format(bool json);
 
 /* One line: `2026-03-01T12:00:00.000123Z raft-kv 1: text`. Control bytes in the
  * text become '?', and text beyond 1 KiB is cut off. Each line is written with
- * one write(2), so that lines of several processes don't mix.
+ * one write(2), so that lines of several processes don't mix. Only a terminal
+ * that is nearly full may get a line in parts.
  *
  * A line that would block is dropped; the next one says how many were. Call it
  * only on the loop's thread. */
