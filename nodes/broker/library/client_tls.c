@@ -7,6 +7,15 @@
 
 #include "nodes/broker/library/client_socket.h"
 
+/* At its first use, OpenSSL would register OPENSSL_cleanup() with atexit(). A
+ * client would then crash in older exit handlers and in its own thread. This
+ * runs before the constructors of the program, which may use OpenSSL too. */
+__attribute__((constructor(101))) static void
+keep_openssl_at_exit(void)
+{
+    OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
+}
+
 /* Sets `error` from OpenSSL's first error. Returns false. */
 static bool
 fail(Dial *dial, const char *what, const char *name)
@@ -67,7 +76,10 @@ dial_tls_init(Dial *dial, const SeedbedOptions *options)
     }
     BIO_meth_set_write(dial->writer, write_quietly);
     BIO_meth_set_ctrl(dial->writer, control);
-    SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
+    /* The system's configuration may demand more. */
+    if (SSL_CTX_get_min_proto_version(context) < TLS1_2_VERSION) {
+        SSL_CTX_set_min_proto_version(context, TLS1_2_VERSION);
+    }
     SSL_CTX_set_verify(context, SSL_VERIFY_PEER, NULL);
     SSL_CTX_set_mode(context, SSL_MODE_ENABLE_PARTIAL_WRITE);
     /* Packets have lengths, so a cut stream cannot pass for a whole one. */

@@ -45,6 +45,10 @@ expect 0 trusted seedbed-pub -s "$one,$two" t m --tls-name broker.test
 expect 0 seedbed-sub -s "$tcp" t -n 1 -w 20s --raw
 prints m
 
+expect 0 "$build/tests/nodes/broker/library/exit_client" "$one,$two"
+expect 0 seedbed-sub -s "$tcp" t -n 1 -w 20s --raw
+prints bye
+
 set -- seedbed-pub t m --timeout 500ms -s
 expect 3 trusted "$@" "$one" --tls-name other.test
 tells 'hostname mismatch'
@@ -58,6 +62,13 @@ expect 254 "$@" "$one" --tls-ca missing.pem
 tells 'missing.pem: No such file'
 expect 254 "$@" "$one" --tls-cert client.pem --tls-key other.key
 tells 'cannot use the key in other.key'
+
+# This system allows only TLS 1.3, which its own maximum rules out.
+printf '%s\n' 'openssl_conf = top' '[top]' 'ssl_conf = ssl' '[ssl]' \
+    'system_default = all' '[all]' 'MinProtocol = TLSv1.3' \
+    'MaxProtocol = TLSv1.2' >strict.cnf
+expect 3 trusted env OPENSSL_CONF=strict.cnf "$@" "$one,$two"
+tells 'no protocols available'
 
 # With port 0, the follower can name only the leader's unix address.
 { trusted "$@" "$one" && trusted "$@" "$two"; } 2>notes &&
