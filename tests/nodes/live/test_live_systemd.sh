@@ -68,6 +68,13 @@ says 'PATH='
 says_not 'NOTIFY_SOCKET|WATCHDOG'
 heard 8 'READY STOPPING'
 
+# Each unit has another user, and systemd gives that user the whole state folder.
+unit=$srcdir/nodes/live/seedbed-node.service.in
+[ "$(sed -n 's,^StateDirectory=\([^/]*\).*,\1,p' "$unit" \
+    "$srcdir/tests/nightly/seedbed-nightly.service.in" | uniq | wc -l)" -eq 2 ] ||
+    fail 'the units share a state folder'
+grep -qx OOMPolicy=continue "$unit" || fail 'a child can take the node along'
+
 if command -v systemd-analyze >/dev/null; then
     sed "s,@bindir@,$build," "$srcdir/nodes/live/seedbed-node.service.in" \
         >seedbed-node.service
