@@ -14,10 +14,10 @@
 #include "nodes/services/kv/raft_kv.h"
 #include "nodes/membership/swim/swim_program.h"
 
-static const NodeProgram *load(const char *path, char *error,
-                               size_t error_size);
-static void tell(const char *path, const char *reason, char *error,
-                 size_t error_size);
+static const NodeProgram *load(const char *path, const char *advice,
+                               char *error, size_t error_size);
+static void tell(const char *path, const char *reason, const char *advice,
+                 char *error, size_t error_size);
 
 static const struct {
     const NodeProgram *program;
@@ -32,11 +32,12 @@ static const struct {
     {&broker_program, true, {"raft", "broker"}},
 };
 
-const NodeProgram *
-programs_find(const char *name, char *error, size_t error_size)
+/* @advice says what to do if @name is an executable. */
+static const NodeProgram *
+find(const char *name, const char *advice, char *error, size_t error_size)
 {
     if (strchr(name, '/') != NULL) {
-        return load(name, error, error_size);
+        return load(name, advice, error, error_size);
     }
     for (size_t i = 0; i < G_N_ELEMENTS(builtin); i++) {
         if (strcmp(builtin[i].program->name, name) == 0) {
@@ -48,6 +49,18 @@ programs_find(const char *name, char *error, size_t error_size)
              "programs` or the path of a shared object, with a '/'",
              name);
     return NULL;
+}
+
+const NodeProgram *
+programs_find(const char *name, char *error, size_t error_size)
+{
+    return find(name, "add --isolation process", error, error_size);
+}
+
+const NodeProgram *
+programs_find_live(const char *name, char *error, size_t error_size)
+{
+    return find(name, "only shared objects can run live", error, error_size);
 }
 
 const NodeProgram *
@@ -106,14 +119,14 @@ programs_refusal(char *text, size_t size)
 }
 
 static const NodeProgram *
-load(const char *path, char *error, size_t error_size)
+load(const char *path, const char *advice, char *error, size_t error_size)
 {
     GModule *module = g_module_open(path, G_MODULE_BIND_LOCAL);
     const NodeProgram *(*get)(void) = NULL;
     const NodeProgram *program;
 
     if (module == NULL) {
-        tell(path, g_module_error(), error, error_size);
+        tell(path, g_module_error(), advice, error, error_size);
         return NULL;
     }
     if (!g_module_symbol(module, "seedbed_node_program",
@@ -139,15 +152,14 @@ load(const char *path, char *error, size_t error_size)
 /* Writes why @path cannot be loaded. An executable can only run as a
  * process. */
 static void
-tell(const char *path, const char *reason, char *error, size_t error_size)
+tell(const char *path, const char *reason, const char *advice, char *error,
+     size_t error_size)
 {
     if (access(path, X_OK) == 0 &&
         (strstr(reason, ": cannot dynamically load") != NULL ||
          strstr(reason, ": invalid ELF header") != NULL)) {
         snprintf(error, error_size,
-                 "%s is an executable, not a shared object: add --isolation "
-                 "process",
-                 path);
+                 "%s is an executable, not a shared object: %s", path, advice);
     } else {
         g_autofree char *text = programs_load_error(path);
 

@@ -10,6 +10,9 @@
  * On an error, returns NULL and writes one line to @error. */
 const NodeProgram *programs_find(const char *name, char *error,
                                  size_t error_size);
+/* Like programs_find(), with the advice that fits a live node. */
+const NodeProgram *programs_find_live(const char *name, char *error,
+                                      size_t error_size);
 /* Returns the built-in program with this number, from 0 on, or NULL after the
  * last. */
 const NodeProgram *programs_builtin(unsigned number);

@@ -22,7 +22,7 @@ live_main(const char *config_path, LiveTask task)
         return LIVE_BAD_CONFIG;
     }
     config->task = task;
-    program = programs_find(config->program, text, sizeof text);
+    program = programs_find_live(config->program, text, sizeof text);
     if (program == NULL) {
         g_autofree char *place = live_config_place(config, "program");
 

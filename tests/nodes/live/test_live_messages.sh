@@ -16,6 +16,10 @@ has() {
         fail "expected $1 lines with '$2': $(tail -n 30 "${3:-log1}")"
 }
 
+printf '%s\n' 'self = 1' "program = $build/seedbed-kv" 'data = data1' >conf1
+task 1 254
+has 1 'not a shared object: only shared objects can run live' stderr
+
 module live/talker "config.$star = on" 'config.flood = 1' 'config.odd = yes'
 launch
 logs 1 "left out 4900 of the program's warning lines"
