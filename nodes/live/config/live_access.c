@@ -64,6 +64,13 @@ parse_socket_mode(LiveAccess *access, const char *value, GError **error)
     if (!g_ascii_string_to_unsigned(value, 8, 1, 0777, &mode, NULL)) {
         return refuse(error, value, "an octal mode such as 0660");
     }
+    /* Tools write 0660 as 432, which as octal digits lets everybody connect.
+     * These numbers are the decimal forms of 0600 to 0777. */
+    if (value[0] != '0' &&
+        g_ascii_string_to_unsigned(value, 10, 0600, 0777, NULL, NULL)) {
+        return refuse(error, value,
+                      "an octal mode with a leading 0, such as 0660");
+    }
     access->socket_mode = (mode_t)mode;
     return true;
 }

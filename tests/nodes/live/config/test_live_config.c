@@ -65,6 +65,9 @@ static const struct {
      "f:1: peer.0: found no such peer, expected peer.1 to peer.4095"},
     {"small buffer", "send_buffer = 10 KiB", NULL},
     {"large buffer", "send_buffer = 18014398509481984 KiB", NULL},
+    {"decimal mode", "socket_mode = 432",
+     "f:1: socket_mode: found '432', expected an octal mode with a leading 0, "
+     "such as 0660"},
     {"mode", "socket_mode = 0680",
      "f:1: socket_mode: found '0680', expected an octal mode such as 0660"},
     {"group", "socket_group = 1,2",
