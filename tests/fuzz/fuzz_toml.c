@@ -11,7 +11,9 @@ quote(GString *out, const char *text)
 {
     g_string_append_c(out, '"');
     for (; *text != '\0'; text = g_utf8_next_char(text)) {
-        g_string_append_printf(out, "\\U%08x", g_utf8_get_char(text));
+        g_string_append_printf(
+            out, "\\U%08x",
+            g_str_has_prefix(text, OUTLINE_ZERO) ? 0 : g_utf8_get_char(text));
     }
     g_string_append_c(out, '"');
 }

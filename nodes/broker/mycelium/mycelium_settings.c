@@ -1,5 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Puts the name of each topic into its keys, and applies the environment. */
+/* Makes settings of the entries of a file: puts the name of each topic into its
+ * keys, and spells numbers and lists as the host does. Then applies the
+ * environment. */
 #include "nodes/broker/mycelium/mycelium_settings.h"
 
 #include "nodes/broker/topics/topic_name.h"
@@ -18,6 +20,90 @@ mycelium_settings_find(const GPtrArray *settings, const char *key)
         }
     }
     return NULL;
+}
+
+/* Returns true if the value of @key is a path or a name, even if it looks like
+ * a number. */
+static bool
+is_text(const char *key)
+{
+    return strcmp(key, "server.socket_path") == 0 ||
+           strcmp(key, "node.data") == 0 || g_str_has_prefix(key, "node.tls.");
+}
+
+/* Returns true if the host expects one line with commas for a list of @key.
+ * Other keys are repeated. */
+static bool
+has_commas(const char *key)
+{
+    static const char *const keys[] = {"node.allow_users", "node.allow_groups",
+                                       "node.absent", "broker.witnesses", NULL};
+
+    return g_strv_contains(keys, key);
+}
+
+/* Returns the value of @entry. A number is decimal, or octal if it is a mode.
+ * The caller frees it. */
+static char *
+spell_value(const OutlineEntry *entry)
+{
+    g_autofree char *number = entry->bare && !is_text(entry->key)
+                                  ? outline_number(entry->value)
+                                  : NULL;
+    unsigned base = number == NULL     ? 0
+                    : number[1] == 'x' ? 16
+                    : number[1] == 'o' ? 8
+                    : number[1] == 'b' ? 2
+                                       : 0;
+    guint64 whole;
+
+    if (base == 0 || !g_ascii_string_to_unsigned(number + 2, base, 0,
+                                                 G_MAXUINT64, &whole, NULL)) {
+        return g_strdup(number ?: entry->value);
+    }
+    return strcmp(entry->key, "node.socket_mode") == 0
+               ? g_strdup_printf("0%llo", (unsigned long long)whole)
+               : g_strdup_printf("%llu", (unsigned long long)whole);
+}
+
+static void
+add_setting(GPtrArray *settings, const OutlineEntry *entry, const char *key)
+{
+    g_autofree char *value = spell_value(entry);
+    OutlineEntry *last =
+        settings->len > 0 ? settings->pdata[settings->len - 1] : NULL;
+
+    if (entry->element != 0 && has_commas(key) && last != NULL &&
+        strcmp(last->key, key) == 0) {
+        g_autofree char *before = last->value;
+
+        last->value = g_strconcat(before, ",", value, NULL);
+    } else {
+        outline_add(settings, entry->place, key, value);
+    }
+}
+
+/* Refuses what both formats can express, but no setting can hold. */
+static bool
+check_entry(const OutlineEntry *entry, const OutlineEntry *previous,
+            GError **error)
+{
+    const char *problem = NULL;
+
+    if (entry->value != NULL) {
+        if (strstr(entry->value, OUTLINE_ZERO) != NULL) {
+            problem = "found a zero byte, expected text";
+        }
+    } else if (entry->element == 0) {
+        /* Without the key, everybody would be allowed. */
+        if (g_str_has_prefix(entry->key, "node.allow_")) {
+            problem = "found an empty list, expected at least one name";
+        }
+    } else if (previous != NULL && previous->element == entry->element) {
+        problem = "found a list, expected one value";
+    }
+    return problem == NULL ||
+           outline_fail(error, entry->place, entry->key, "%s", problem);
 }
 
 /* @entries are one element of the array `topics`, with its start. */
@@ -57,7 +143,7 @@ add_topic(GPtrArray *settings, GPtrArray *names, const GPtrArray *entries,
                                 "found an unknown key");
         }
         if (entry != name) {
-            outline_add(settings, entry->place, key, entry->value);
+            add_setting(settings, entry, key);
         }
     }
     return true;
@@ -69,10 +155,16 @@ add_file(GPtrArray *settings, GPtrArray *names, const GPtrArray *file,
 {
     OutlineEntry **all = (OutlineEntry **)file->pdata;
 
+    for (unsigned i = 0; i < file->len; i++) {
+        if (!check_entry(all[i], i > 0 ? all[i - 1] : NULL, error)) {
+            return false;
+        }
+    }
     for (unsigned i = 0; i < file->len;) {
         const OutlineEntry *entry = all[i];
 
-        if (entry->value == NULL && strcmp(entry->key, "topics") == 0) {
+        if (entry->value == NULL && entry->element != 0 &&
+            strcmp(entry->key, "topics") == 0) {
             g_autoptr(GPtrArray) topic = g_ptr_array_new();
 
             while (i < file->len && all[i]->element == entry->element) {
@@ -89,7 +181,7 @@ add_file(GPtrArray *settings, GPtrArray *names, const GPtrArray *file,
                 "found one table, expected [[topics]] or a YAML list");
         }
         if (entry->value != NULL) {
-            outline_add(settings, entry->place, entry->key, entry->value);
+            add_setting(settings, entry, entry->key);
         }
         i++;
     }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Entries, and errors about them. */
+/* Entries, their numbers, and errors about them. */
 #include "nodes/broker/mycelium/settings_file.h"
 
 static void
@@ -25,9 +25,37 @@ outline_add(GPtrArray *outline, const char *place, const char *key,
 {
     OutlineEntry *entry = g_new(OutlineEntry, 1);
 
-    *entry = (OutlineEntry){g_strdup(place), g_strdup(key), g_strdup(value), 0};
+    *entry = (OutlineEntry){.place = g_strdup(place),
+                            .key = g_strdup(key),
+                            .value = g_strdup(value)};
     g_ptr_array_add(outline, entry);
     return entry;
+}
+
+bool
+outline_matches(const char *text, const char *pattern)
+{
+    g_autofree char *whole = g_strconcat("^(", pattern, ")\\z", NULL);
+
+    return g_regex_match_simple(whole, text, G_REGEX_RAW, 0);
+}
+
+#define DIGITS(set) "[" set "]++(_[" set "]++)*+"
+#define DECIMAL     DIGITS("0-9")
+#define HEX         DIGITS("0-9a-fA-F")
+#define BASED       "0x" HEX "|0o" DIGITS("0-7") "|0b" DIGITS("01")
+
+char *
+outline_number(const char *text)
+{
+    g_auto(GStrv) parts = NULL;
+
+    if (!outline_matches(text, BASED "|[+-]?(0|(?!0)" DECIMAL ")(\\." DECIMAL
+                                     ")?([eE][+-]?" DECIMAL ")?")) {
+        return NULL;
+    }
+    parts = g_strsplit_set(text, "_+", -1);
+    return g_strjoinv("", parts);
 }
 
 bool

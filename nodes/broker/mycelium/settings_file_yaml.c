@@ -85,13 +85,20 @@ read_mapping(Reader *reader, const char *table, unsigned element,
     return false;
 }
 
+/* @outer is the element that has the list. */
 static bool
-read_list(Reader *reader, const char *key, unsigned depth)
+read_list(Reader *reader, const char *key, unsigned outer, unsigned depth)
 {
+    unsigned before = reader->outline->len;
+
     while (advance(reader)) {
-        unsigned element = reader->outline->len + 1;
+        unsigned element = outer ?: reader->outline->len + 1;
 
         if (reader->event.type == YAML_SEQUENCE_END_EVENT) {
+            if (reader->outline->len == before) {
+                outline_add(reader->outline, reader->place, key, NULL)
+                    ->element = outer;
+            }
             return true;
         }
         outline_add(reader->outline, reader->place, key, NULL)->element =
@@ -112,9 +119,11 @@ read_scalar(Reader *reader, const char *key, unsigned element, unsigned depth)
 
     /* At the top, null is a table without keys. */
     if (!null || depth > 1) {
-        outline_add(reader->outline, reader->place, key,
-                    null ? "" : scalar(reader))
-            ->element = element;
+        OutlineEntry *entry = outline_add(reader->outline, reader->place, key,
+                                          null ? "" : scalar(reader));
+
+        entry->element = element;
+        entry->bare = reader->event.data.scalar.plain_implicit;
     }
 }
 
@@ -139,8 +148,7 @@ read_node(Reader *reader, const char *key, unsigned element, unsigned depth)
     if (type == YAML_ALIAS_EVENT) {
         return fail(reader, key, "found an alias, expected the value itself");
     }
-    return element == 0 ? read_list(reader, key, depth)
-                        : fail(reader, key, "found a list, expected one value");
+    return read_list(reader, key, element, depth);
 }
 
 static bool

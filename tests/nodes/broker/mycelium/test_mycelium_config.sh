@@ -72,6 +72,41 @@ done
 printf 'topics = []\nserver.socket_path = "s"' >f.toml
 expect 0 "$broker" --config f.toml --check
 
+# Lists, inline tables, other bases and strings of several lines.
+cat >f.toml <<'END'
+topics = [ # a comment
+    {name = "a", buffer_size = 0x1_00}, {"name" = """b""", buffer_size = 1_000},
+]
+server = {socket_path = """
+1_\
+    0"""}
+[node]
+socket_mode = 0o660
+allow_users = [0, '1']
+listen.clients = ["unix:a", '''unix:b'''']
+END
+cat >f.yaml <<'END'
+topics: [{name: a, buffer_size: 0x100}, {name: b, buffer_size: 1_000}]
+server: {socket_path: 1_0}
+node: {socket_mode: 0o660, allow_users: [0, 1], listen.clients: ["unix:a", "unix:b'"]}
+END
+cat >wanted <<'END'
+config.topic.a.buffer_size = 256
+config.topic.b.buffer_size = 1000
+listen.clients = unix:1_0
+socket_mode = 0660
+allow_users = 0,1
+listen.clients = unix:a
+listen.clients = unix:b'
+data = 1_0.data
+self = 1
+program = broker
+END
+for file in f.toml f.yaml; do
+    expect 0 "$broker" --config $file --check
+    diff wanted stdout || fail "$file gives other settings"
+done
+
 # file, its first lines. Each row of stdin: more lines | the start of the error.
 refuses() {
     while IFS='|' read -r text start; do
@@ -85,14 +120,25 @@ refuses() {
 }
 
 refuses f.toml '[server]\nsocket_path = "s"' <<'END'
-a = [1]|3: server.a: found '[1]', expected a string
-a = {b = 1}|3: server.a: found '{b = 1}', expected a string
-a = 2026-01-01|3: server.a: found '2026-01-01', expected a string
-a = 0o660|3: server.a: found '0o660', expected a string
-a = 1__0|3: server.a: found '1__0', expected a string
-a = """x"""|3: server.a: found '"""x"""', expected a string
+a = [1, [2.5e+3, {b = -inf}]]|3: server.a: found a list, expected one value
+a = [1 2]|3: server.a: found '2]', expected , or ]
+a = {b = 1,}|3: server.a: found '}', expected a key
+a = {b = 1}\na.c = 2|4: server.a: found it twice
+a.b = 1\n[server.a]|4: server.a: found it twice
+[a.b]\n[a]\nb.c = 1|5: a.b: found it twice
+[[a]]\n[a]|4: a: found it twice
+a = 2024-02-29 23:59:60.5+01:00|3: server.a: found an unknown key
+a = 2026-02-29|3: server.a: found '2026-02-29', expected a value
+a = 0660|3: server.a: found '0660', expected a value
+a = 1__0|3: server.a: found '1__0', expected a value
+a = """\n\n"""\nb|6: server.b: found the end of the line, expected =
+# \01|3: found the character U+0001
+a = "\\ud800"|3: server.a: found '\ud800"', expected an escape
+[node]\nsocket_mode = 432|4: node.socket_mode: found '432', expected an octal
+[node]\nallow_users = []|4: node.allow_users: found an empty list
+[[topics]]\nname = "a"\n[[topics.name2]]|5: topics.name2: found a list
 a = "x|3: server.a: found the end of the line, expected a closing quote
-a = "\\u0000"|3: server.a: found '\u0000"', expected an escape
+a = "\\u0000"|3: server.a: found a zero byte
 a = 1 MiB|3: server.a: found 'MiB', expected the end
 a: 1|3: server.a: found ': 1', expected =
 a = 1|3: server.a: found an unknown key
@@ -123,6 +169,8 @@ refuses f.yaml 'server:\n  socket_path: &s s' <<'END'
 # \0351 a|3: invalid YAML
 ---|3: found a second document
 node: {data: null}|3: node.data: found '', expected a value
+node: {socket_mode: 432}|3: node.socket_mode: found '432', expected an octal
+node: {allow_groups: []}|3: node.allow_groups: found an empty list
 topics: [a]|3: topics.name: missing
 topics:\n- name: [a]|4: topics.name: found a list
 topics:\n- name: a\n  buffer_size: many|5: topics.a.buffer_size: found
