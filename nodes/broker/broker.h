@@ -87,6 +87,9 @@ typedef struct BrokerTopic {
     /* When it last looked for silent producers, and its `time` then. */
     SimTime looked, looked_time;
 
+    uint64_t digest;    /* in a cluster: its last topic_digest(), or 0 */
+    BrokerSeat changed; /* in a queue while `digest` is outdated */
+
     GPtrArray *groups; /* BrokerGroup */
     BrokerSeat awake;
     BrokerSeat ticking;         /* in Broker.restless or Broker.quiet */

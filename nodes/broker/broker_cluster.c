@@ -3,6 +3,7 @@
 #include "nodes/broker/broker_cluster.h"
 
 #include "nodes/broker/broker_facts.h"
+#include "nodes/broker/broker_snapshot.h"
 #include "nodes/broker/broker_topic.h"
 #include "nodes/raft/raft_witness.h"
 #include "nodes/service/service_members.h"
@@ -21,13 +22,17 @@ struct BrokerCluster {
     bool refused;     /* a proposal was lost since the broker began to serve */
     uint64_t applied; /* bytes since the last snapshot */
     bool heavy;       /* its bytes have made the last snapshot due */
+    BrokerSnapshot *snapshot; /* the one that Raft is reading, or NULL */
+    uint64_t digest;          /* the sum of BrokerTopic.digest */
+    GQueue changed;           /* topics whose `digest` is outdated */
 };
 
 /* ---- the state machine ---- */
 
 static bool
-apply_bytes(Broker *broker, Slice bytes)
+apply_bytes(BrokerCluster *cluster, Slice bytes)
 {
+    Broker *broker = cluster->broker;
     char name[TOPIC_NAME_SIZE];
     TopicRecord record;
     BrokerTopic *topic;
@@ -36,8 +41,18 @@ apply_bytes(Broker *broker, Slice bytes)
         return false;
     }
     topic = g_tree_lookup(broker->topics, topic_name_copy(record.topic, name));
-    broker_topic_apply(
-        topic != NULL ? topic : broker_topic_new(broker, name, true), &record);
+    if (topic == NULL) {
+        topic = broker_topic_new(broker, name, true);
+    }
+    if (cluster->snapshot != NULL) {
+        broker_snapshot_preserve(
+            cluster->snapshot, topic,
+            record.kind == TOPIC_TRIM
+                ? MAX(record.floor, record.offset + record.count)
+                : 0);
+    }
+    broker_seat(&topic->changed, &cluster->changed);
+    broker_topic_apply(topic, &record);
     return true;
 }
 
@@ -49,7 +64,7 @@ apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
     broker_facts_entry(cluster->broker, index, true, entry->data);
     cluster->applied += entry->data.size;
     if (cluster->raft->phase != RAFT_HALTED &&
-        !apply_bytes(cluster->broker, entry->data)) {
+        !apply_bytes(cluster, entry->data)) {
         raft_halt(cluster->raft,
                   "broker: the log has a command of another program or version",
                   fx);
@@ -68,52 +83,20 @@ role(void *self, Effects *fx)
     }
 }
 
-static bool
-is_replicated(const BrokerTopic *topic)
-{
-    return topic->durable && topic->stored->recorded;
-}
-
+/* Raft asks often, so the cost depends only on the topics that have changed. */
 static uint64_t
 digest(void *self)
 {
     BrokerCluster *cluster = self;
-    uint64_t hash = 1;
+    BrokerTopic *topic;
 
-    LADDER_EACH (node, cluster->broker->topics) {
-        const BrokerTopic *topic = ladder_item(node);
-
-        hash += is_replicated(topic) ? topic_digest(topic->stored) : 0;
+    while ((topic = g_queue_peek_head(&cluster->changed)) != NULL) {
+        broker_seat(&topic->changed, NULL);
+        cluster->digest -= topic->digest;
+        topic->digest = topic_digest(topic->stored);
+        cluster->digest += topic->digest;
     }
-    return hash;
-}
-
-/* A picture is a queue of slices. Together they are frames with records. */
-static void
-add_piece(GQueue *picture, Slice bytes)
-{
-    if (bytes.size > 0) {
-        bytes = slice_keep(bytes);
-        g_queue_push_tail(picture, g_memdup2(&bytes, sizeof bytes));
-    }
-}
-
-static void
-free_piece(void *piece)
-{
-    slice_drop(piece);
-    g_free(piece);
-}
-
-static void
-add_record(void *picture, const TopicRecord *record)
-{
-    uint8_t head[TOPIC_FRAME_HEADER + TOPIC_RECORD_HEAD_MAX];
-    size_t size = topic_record_head(record, head + TOPIC_FRAME_HEADER);
-
-    topic_frames_header(head, size + record->frames.size);
-    add_piece(picture, slice_of(head, TOPIC_FRAME_HEADER + size));
-    add_piece(picture, record->frames);
+    return 1 + cluster->digest;
 }
 
 static bool
@@ -126,58 +109,43 @@ static void *
 freeze(void *self)
 {
     BrokerCluster *cluster = self;
-    GQueue *picture = g_queue_new();
 
+    g_assert(cluster->snapshot == NULL);
     cluster->heavy = is_heavy(cluster);
     cluster->applied = 0;
-    LADDER_EACH (node, cluster->broker->topics) {
-        const BrokerTopic *topic = ladder_item(node);
-
-        if (is_replicated(topic)) {
-            topic_describe(topic->stored, true, add_record, picture);
-        }
-    }
-    return picture;
+    cluster->snapshot = broker_snapshot_new(cluster->broker);
+    return cluster;
 }
 
 static size_t
-frozen_read(void *picture, uint8_t *out, size_t size)
+frozen_read(void *self, uint8_t *out, size_t size)
 {
-    size_t done = 0;
-    Slice *piece;
-
-    while (done < size && (piece = g_queue_peek_head(picture)) != NULL) {
-        size_t count = MIN(size - done, piece->size);
-
-        memcpy(out + done, piece->data, count);
-        done += count;
-        *piece = slice_sub(*piece, count, SIZE_MAX);
-        if (piece->size == 0) {
-            free_piece(g_queue_pop_head(picture));
-        }
-    }
-    return done;
+    return broker_snapshot_read(((BrokerCluster *)self)->snapshot, out, size);
 }
 
 static void
-frozen_free(void *picture)
+frozen_free(void *self)
 {
-    g_queue_free_full(picture, free_piece);
+    g_clear_pointer(&((BrokerCluster *)self)->snapshot, broker_snapshot_free);
 }
 
 static bool
 restore(void *self, Slice bytes)
 {
-    Broker *broker = ((BrokerCluster *)self)->broker;
+    BrokerCluster *cluster = self;
     BrokerTopic *topic;
     Slice record;
 
-    g_assert(!broker->serving);
-    while ((topic = ladder_first(broker->topics)) != NULL) {
+    g_assert(!cluster->broker->serving);
+    while ((topic = ladder_first(cluster->broker->topics)) != NULL) {
+        if (cluster->snapshot != NULL) {
+            broker_snapshot_preserve(cluster->snapshot, topic, UINT64_MAX);
+        }
         broker_topic_free(topic);
     }
+    cluster->digest = 0;
     while (topic_frames_next(&bytes, &record)) {
-        if (!apply_bytes(broker, record)) {
+        if (!apply_bytes(cluster, record)) {
             return false;
         }
     }

@@ -51,6 +51,7 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
     topic->promised = ladder_new();
     topic->groups = g_ptr_array_new_with_free_func(broker_group_free);
     topic->awake.link.data = topic->ticking.link.data = topic;
+    topic->changed.link.data = topic;
     broker_seat(&topic->ticking, &broker->quiet);
     broker_topic_configure(topic);
     g_tree_insert(broker->topics, topic->stored->name, topic);
@@ -216,6 +217,7 @@ broker_topic_free(BrokerTopic *topic)
     topic->broker->runs_size -= topic->runs_size;
     broker_seat(&topic->awake, NULL);
     broker_seat(&topic->ticking, NULL);
+    broker_seat(&topic->changed, NULL);
     g_tree_remove(topic->broker->topics, topic->stored->name);
     g_ptr_array_unref(topic->groups);
     g_tree_unref(topic->promised);

@@ -16,6 +16,7 @@ libnodes_a_SOURCES += %D%/broker_retention.c %D%/broker_retention.h
 libnodes_a_SOURCES += %D%/broker_room.c %D%/broker_room.h
 libnodes_a_SOURCES += %D%/broker_settings.c %D%/broker_settings.h
 libnodes_a_SOURCES += %D%/broker_settle.c %D%/broker_settle.h
+libnodes_a_SOURCES += %D%/broker_snapshot.c %D%/broker_snapshot.h
 libnodes_a_SOURCES += %D%/broker_subscribe.c %D%/broker_subscribe.h
 libnodes_a_SOURCES += %D%/broker_topic.c %D%/broker_topic.h
 

@@ -345,8 +345,8 @@ write_entries(Journal *journal)
     uint64_t last = journal->unwritten != NULL ? journal->appended : 0;
 
     if (segment->size == 0 && !journal->scratch) {
-        topic_describe(journal->topic, false, put_unnumbered, &write);
-        topic_describe(journal->topic, false, put_unnumbered, &write);
+        topic_describe(journal->topic, put_unnumbered, &write);
+        topic_describe(journal->topic, put_unnumbered, &write);
         journal->preface = segment->size;
     }
     if (journal->unwritten == NULL) {

@@ -5,13 +5,6 @@
 #include "nodes/hash.h"
 #include "nodes/broker/topics/topic_frames.h"
 
-static int
-compare_names(const void *left, const void *right, void *unused)
-{
-    (void)unused;
-    return strcmp(left, right);
-}
-
 Topic *
 topic_new(const char *name, uint64_t epoch, TopicMemory *memory)
 {
@@ -21,8 +14,7 @@ topic_new(const char *name, uint64_t epoch, TopicMemory *memory)
     topic->epoch = epoch;
     topic->batches = ladder_new();
     topic->producers = ladder_new();
-    topic->cursors = g_tree_new_full(compare_names, NULL, g_free,
-                                     (GDestroyNotify)cursor_free);
+    topic->cursors = topic_name_tree((GDestroyNotify)cursor_free);
     topic->memory = memory;
     return topic;
 }
@@ -328,7 +320,7 @@ tell_cursor(const Visitor *visitor, Slice name, const Cursor *cursor)
 }
 
 void
-topic_describe(const Topic *topic, bool batches, TopicVisit visit, void *user)
+topic_describe(const Topic *topic, TopicVisit visit, void *user)
 {
     Visitor visitor = {topic, visit, user};
 
@@ -348,22 +340,22 @@ topic_describe(const Topic *topic, bool batches, TopicVisit visit, void *user)
         tell_cursor(&visitor, slice_text(g_tree_node_key(node)),
                     ladder_item(node));
     }
-    if (!batches) {
-        return;
-    }
-    LADDER_EACH (node, topic->batches) {
-        const TopicBatch *batch = ladder_item(node);
+}
 
-        tell(&visitor, (TopicRecord){.kind = TOPIC_BATCH,
-                                     .offset = batch->offset,
-                                     .count = batch->end - batch->offset,
-                                     .time = batch->time,
-                                     .due = batch->due,
-                                     .producer = batch->producer,
-                                     .sequence = batch->sequence,
-                                     .priority = batch->priority,
-                                     .frames = batch->frames});
-    }
+void
+topic_describe_batch(const Topic *topic, const TopicBatch *batch,
+                     TopicVisit visit, void *user)
+{
+    tell(&(Visitor){topic, visit, user},
+         (TopicRecord){.kind = TOPIC_BATCH,
+                       .offset = batch->offset,
+                       .count = batch->end - batch->offset,
+                       .time = batch->time,
+                       .due = batch->due,
+                       .producer = batch->producer,
+                       .sequence = batch->sequence,
+                       .priority = batch->priority,
+                       .frames = batch->frames});
 }
 
 uint64_t
@@ -371,6 +363,6 @@ topic_digest(const Topic *topic)
 {
     uint64_t hash = topic->hash;
 
-    topic_describe(topic, false, hash_record, &hash);
+    topic_describe(topic, hash_record, &hash);
     return hash;
 }

@@ -63,10 +63,12 @@ void topic_apply(Topic *topic, const TopicRecord *record);
 void topic_forget_clients(Topic *topic);
 
 typedef void (*TopicVisit)(void *user, const TopicRecord *record);
-/* Passes records to @visit that give a new topic the same state, with or
- * without the @batches. They change nothing in a topic that has this state. */
-void topic_describe(const Topic *topic, bool batches, TopicVisit visit,
-                    void *user);
+/* Passes records to @visit that give a new topic the same state, except for the
+ * batches. They change nothing in a topic that has this state. */
+void topic_describe(const Topic *topic, TopicVisit visit, void *user);
+/* Passes the record of @batch. Batches follow the description, in order. */
+void topic_describe_batch(const Topic *topic, const TopicBatch *batch,
+                          TopicVisit visit, void *user);
 /* Returns a hash of the state. Its cost does not depend on the messages. */
 uint64_t topic_digest(const Topic *topic);
 

@@ -2,7 +2,6 @@
 /* Checks names, and matches them with patterns. */
 #include "nodes/broker/topics/topic_name.h"
 
-#include <glib.h>
 #include <string.h>
 
 /* Returns the length of the word or wildcard at @at, or 0. */
@@ -105,4 +104,17 @@ topic_name_source(const char *name, char source[TOPIC_NAME_SIZE])
     topic_name_copy(slice_of(name, dot != NULL ? (size_t)(dot - name) : 0),
                     source);
     return true;
+}
+
+static int
+compare_names(const void *left, const void *right, void *unused)
+{
+    (void)unused;
+    return strcmp(left, right);
+}
+
+GTree *
+topic_name_tree(GDestroyNotify free_value)
+{
+    return g_tree_new_full(compare_names, NULL, g_free, free_value);
 }

@@ -7,6 +7,7 @@
 #ifndef SEEDBED_TOPIC_NAME_H
 #define SEEDBED_TOPIC_NAME_H
 
+#include <glib.h>
 #include <stdbool.h>
 
 #include "nodes/bytes.h"
@@ -35,5 +36,9 @@ bool topic_name_is_dead(const char *name);
 /* If @name has dead letters, writes the topic that they come from and returns
  * true. */
 bool topic_name_source(const char *name, char source[TOPIC_NAME_SIZE]);
+
+/* Returns an empty tree that is sorted by names. It frees them with g_free(),
+ * and its values with @free_value, which may be NULL. */
+GTree *topic_name_tree(GDestroyNotify free_value);
 
 #endif
