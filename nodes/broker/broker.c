@@ -5,6 +5,7 @@
 #include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_cluster.h"
+#include "nodes/broker/broker_http.h"
 #include "nodes/broker/broker_room.h"
 #include "nodes/broker/broker_topic.h"
 
@@ -34,6 +35,18 @@ broker_work(Broker *broker)
     }
     topic_evict(&broker->memory,
                 MIN(broker->settings.cache_size, broker->memory_budget / 4));
+}
+
+bool
+broker_is_behind(const Broker *broker)
+{
+    return broker->page != NULL || broker->next_page_clients.length > 0;
+}
+
+void
+broker_continue(Broker *broker)
+{
+    broker_http_work(broker);
 }
 
 static void

@@ -183,6 +183,7 @@ struct BrokerClient {
 };
 
 typedef struct BrokerCluster BrokerCluster;
+typedef struct BrokerPage BrokerPage;
 
 struct Broker {
     BrokerSettings settings;
@@ -208,6 +209,10 @@ struct Broker {
     /* A thorough step wakes all restless topics, but only some quiet ones. */
     GQueue restless, quiet;
     uint64_t connections, welcomed, turned_away;
+
+    BrokerPage *page; /* the metrics that are being written, or NULL */
+    GQueue page_clients, next_page_clients; /* they wait for metrics */
+    bool continuing; /* the timer for unfinished work is set */
 };
 
 static inline void
@@ -255,6 +260,10 @@ broker_due(const Broker *broker, SimTime delay)
 void broker_resign(Broker *broker);
 /* Lets all clients and topics that are awake do their work. */
 void broker_work(Broker *broker);
+/* Returns true if some work is left for broker_continue(). */
+bool broker_is_behind(const Broker *broker);
+/* Begins the next piece of unfinished work. */
+void broker_continue(Broker *broker);
 /* Makes this step a thorough one: time-outs, heartbeats and retention. */
 void broker_tick(Broker *broker);
 /* Returns true if a broker that stops has nothing left to wait for. */

@@ -79,8 +79,8 @@ forget(BrokerClient *client, uint64_t seen)
     }
 }
 
-static void
-close_client(BrokerClient *client, uint64_t seen)
+void
+broker_client_close(BrokerClient *client, uint64_t seen)
 {
     effects_close(client->broker->turn.fx, client->link);
     forget(client, seen);
@@ -97,7 +97,7 @@ broker_client_dismiss(BrokerClient *client, BrokerStatus status,
     broker_client_send(client, &(BrokerPacket){.kind = BROKER_BYE,
                                                .status = status,
                                                .body = slice_text(line)});
-    close_client(client, UINT64_MAX);
+    broker_client_close(client, UINT64_MAX);
 }
 
 void
@@ -115,7 +115,7 @@ broker_client_send_away(BrokerClient *client)
         bye.node = broker_cluster_leader(broker->cluster, &bye.name);
     }
     broker_client_send(client, &bye);
-    close_client(client, UINT64_MAX);
+    broker_client_close(client, UINT64_MAX);
 }
 
 void
@@ -155,7 +155,7 @@ replace_others(BrokerClient *client)
         }
         if (same) {
             SOMETIMES(client->broker->turn.fx, BROKER_REPLACED);
-            close_client(other, UINT64_MAX);
+            broker_client_close(other, UINT64_MAX);
         } else if (client->producer != 0 &&
                    other->producer == client->producer) {
             broker_client_dismiss(
@@ -185,7 +185,7 @@ on_hello(BrokerClient *client, const BrokerPacket *packet)
     if (!broker->serving || broker->stopping) {
         broker_client_send_away(client);
     } else if (!replace_others(client)) {
-        close_client(client, 0);
+        broker_client_close(client, 0);
     } else if (broker->welcomed >= settings->max_connections) {
         broker->turned_away++;
         broker_client_dismiss(
@@ -305,7 +305,7 @@ handle(BrokerClient *client, Request *request)
         break;
     case BROKER_BYE:
         broker_reply_flush(client);
-        close_client(client, packet->tag);
+        broker_client_close(client, packet->tag);
         break;
     default:
         break;
@@ -362,7 +362,7 @@ broker_client_link(Broker *broker, LinkId link, LinkState state)
     BrokerClient *client = ladder_find(broker->clients, link);
 
     if (client != NULL && state == LINK_DOWN) {
-        close_client(client, UINT64_MAX);
+        broker_client_close(client, UINT64_MAX);
     } else if (client != NULL) {
         forget(client, UINT64_MAX);
     }
@@ -402,9 +402,7 @@ broker_client_bytes(Broker *broker, LinkId link, Slice bytes)
     }
     client->spoke = true;
     if (client->http != NULL) {
-        if (broker_http(client, bytes)) {
-            close_client(client, 0);
-        }
+        broker_http(client, bytes);
         return;
     }
     frame_feed(&client->frame, bytes);
@@ -470,7 +468,7 @@ broker_client_tick(BrokerClient *client)
                 client, BROKER_UNAVAILABLE,
                 "the client was silent for connection_timeout");
         } else {
-            close_client(client, 0);
+            broker_client_close(client, 0);
         }
         return;
     }

@@ -22,6 +22,8 @@ void broker_client_dismiss(BrokerClient *client, BrokerStatus status,
                            const char *line);
 /* The same because the broker does not serve. */
 void broker_client_send_away(BrokerClient *client);
+/* Ends the connection. The application has seen no tag after @seen. */
+void broker_client_close(BrokerClient *client, uint64_t seen);
 void broker_client_free(BrokerClient *client);
 
 #endif

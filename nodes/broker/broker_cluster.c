@@ -307,6 +307,21 @@ broker_cluster_leader(const BrokerCluster *cluster, Slice *address)
 }
 
 void
+broker_cluster_count_files(const BrokerCluster *cluster, uint64_t *files,
+                           uint64_t *bytes)
+{
+    const Raft *raft = cluster->raft;
+    const GPtrArray *segments = raft->log.segments;
+
+    *files += segments->len + (raft->snapshot.index > 0);
+    *bytes += raft->snapshot.size;
+    if (segments->len > 0) {
+        *bytes += broker_excess(raft->log.end_offset,
+                                ((RaftSegment *)segments->pdata[0])->offset);
+    }
+}
+
+void
 broker_cluster_propose(BrokerCluster *cluster, const TopicRecord *record)
 {
     uint8_t head[TOPIC_RECORD_HEAD_MAX];

@@ -33,6 +33,9 @@ SimTime broker_cluster_silence(const BrokerCluster *cluster);
 /* Returns the leader if that is another node, or 0. @address may be NULL; it
  * gets the `name` of a BYE. */
 NodeId broker_cluster_leader(const BrokerCluster *cluster, Slice *address);
+/* Adds the log and the snapshot of Raft to @files and @bytes. */
+void broker_cluster_count_files(const BrokerCluster *cluster, uint64_t *files,
+                                uint64_t *bytes);
 
 void broker_cluster_propose(BrokerCluster *cluster, const TopicRecord *record);
 /* Answers a request about Raft's members. Returns false if it is none. */

@@ -5,7 +5,10 @@
 
 #include "nodes/broker/broker.h"
 
-/* Takes more @bytes of a request. Returns true if it has sent the answer. */
-bool broker_http(BrokerClient *client, Slice bytes);
+/* Takes the next @bytes of a request. When it is complete, @client gets its
+ * answer and is closed, in this step or a later one. */
+void broker_http(BrokerClient *client, Slice bytes);
+/* Writes the next piece of the metrics, if a client waits for them. */
+void broker_http_work(Broker *broker);
 
 #endif

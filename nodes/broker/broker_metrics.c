@@ -2,7 +2,14 @@
 /* Collects the lines of each family, because they have to stand together. */
 #include "nodes/broker/broker_metrics.h"
 
+#include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_group.h"
+#include "nodes/broker/broker_room.h"
+
+/* One step writes about so many lines. */
+#define LINES_PER_STEP 8192u
+/* Text leaves its GString at this size, so that no step copies a whole page. */
+#define BLOCK_SIZE (64u * 1024u)
 
 static const struct {
     SimTime most;
@@ -29,67 +36,138 @@ broker_metrics_observe(BrokerHistogram *topic, BrokerHistogram *client,
     client->sum_us += latency / SIM_US * count;
 }
 
-typedef struct Page {
-    GPtrArray *families; /* GString, in the order of their first use */
+typedef struct Family {
+    char name[80];
+    GPtrArray *blocks; /* Bytes */
+    GString *lines;    /* the text behind `blocks` */
+} Family;
+
+struct BrokerPage {
+    Broker *broker;
+    GPtrArray *families; /* in the order of their first use */
     GHashTable *by_name;
     const char *scope;                /* "", "topic_" and so on */
     char labels[2 * TOPIC_NAME_SIZE]; /* they need no escapes */
-    char name[80];                    /* of the last family() */
-} Page;
+    uint64_t work;                    /* of this step, in lines */
 
-static GString *
-family(Page *page, const char *name, const char *type, const char *help)
+    char topic[TOPIC_NAME_SIZE]; /* the last topic that is written */
+    LinkId client;               /* the last client that is written, or 0 */
+    uint64_t dead_letters, files, disk_bytes; /* sums over these topics */
+};
+
+static void
+free_family(void *item)
 {
-    GString *lines;
+    Family *family = item;
 
-    g_snprintf(page->name, sizeof page->name, "seedbed_broker_%s%s",
-               page->scope, name);
-    lines = g_hash_table_lookup(page->by_name, page->name);
-    if (lines == NULL) {
-        lines = g_string_new(NULL);
-        g_string_printf(lines, "# HELP %s %s\n# TYPE %s %s\n", page->name, help,
-                        page->name, type);
-        g_hash_table_insert(page->by_name, g_strdup(page->name), lines);
-        g_ptr_array_add(page->families, lines);
+    g_ptr_array_unref(family->blocks);
+    g_string_free(family->lines, true);
+    g_free(family);
+}
+
+BrokerPage *
+broker_metrics_new(Broker *broker)
+{
+    BrokerPage *page = g_new0(BrokerPage, 1);
+
+    page->broker = broker;
+    page->families = g_ptr_array_new_with_free_func(free_family);
+    page->by_name = g_hash_table_new(g_str_hash, g_str_equal);
+    return page;
+}
+
+void
+broker_metrics_free(BrokerPage *page)
+{
+    g_hash_table_unref(page->by_name);
+    g_ptr_array_unref(page->families);
+    g_free(page);
+}
+
+static void
+end_block(Family *family)
+{
+    g_ptr_array_add(family->blocks,
+                    bytes_copy(family->lines->str, family->lines->len));
+    g_string_truncate(family->lines, 0);
+}
+
+static Family *
+find_family(BrokerPage *page, const char *name, const char *type,
+            const char *help)
+{
+    Family fresh, *family;
+
+    g_strlcpy(g_stpcpy(g_stpcpy(fresh.name, "seedbed_broker_"), page->scope),
+              name, sizeof fresh.name / 2);
+    family = g_hash_table_lookup(page->by_name, fresh.name);
+    if (family == NULL) {
+        fresh.blocks =
+            g_ptr_array_new_with_free_func((GDestroyNotify)bytes_unref);
+        fresh.lines = g_string_new(NULL);
+        g_string_printf(fresh.lines, "# HELP %s %s\n# TYPE %s %s\n", fresh.name,
+                        help, fresh.name, type);
+        family = g_memdup2(&fresh, sizeof fresh);
+        g_hash_table_insert(page->by_name, family->name, family);
+        g_ptr_array_add(page->families, family);
+    } else if (family->lines->len >= BLOCK_SIZE) {
+        end_block(family);
     }
-    return lines;
+    return family;
 }
 
+/* Adds a line. @bucket is NULL, or the value of the label "le". A format for
+ * the whole line would take five times as long. */
 static void
-value(Page *page, const char *name, uint64_t number, const char *help)
+add_line(BrokerPage *page, Family *family, const char *suffix,
+         const char *bucket, uint64_t number)
 {
-    GString *lines =
-        family(page, name,
-               g_str_has_suffix(name, "_total") ? "counter" : "gauge", help);
-    bool plain = page->labels[0] == '\0';
+    char line[sizeof family->name + sizeof page->labels + 64], digits[24];
+    char *at = g_stpcpy(g_stpcpy(line, family->name), suffix);
+    char *digit = g_stpcpy(digits + sizeof digits - 2, "\n") - 1;
 
-    g_string_append_printf(lines, "%s%s%s%s %" PRIu64 "\n", page->name,
-                           plain ? "" : "{", page->labels, plain ? "" : "}",
-                           number);
+    if (page->labels[0] != '\0') {
+        at = g_stpcpy(g_stpcpy(at, "{"), page->labels);
+        if (bucket != NULL) {
+            at = g_stpcpy(g_stpcpy(g_stpcpy(at, ",le=\""), bucket), "\"");
+        }
+        *at++ = '}';
+    }
+    do {
+        *--digit = (char)('0' + number % 10);
+    } while ((number /= 10) > 0);
+    *at++ = ' ';
+    g_string_append_len(family->lines, line, g_stpcpy(at, digit) - line);
+    page->work++;
 }
 
 static void
-histogram(Page *page, const char *name, const BrokerHistogram *values,
+value(BrokerPage *page, const char *name, uint64_t number, const char *help)
+{
+    const char *type = g_str_has_suffix(name, "_total") ? "counter" : "gauge";
+
+    add_line(page, find_family(page, name, type, help), "", NULL, number);
+}
+
+static void
+histogram(BrokerPage *page, const char *name, const BrokerHistogram *values,
           const char *help)
 {
-    GString *lines = family(page, name, "histogram", help);
+    Family *family = find_family(page, name, "histogram", help);
     uint64_t count = 0;
 
     for (unsigned i = 0; i < BROKER_BUCKETS; i++) {
         count += values->counts[i];
-        g_string_append_printf(lines, "%s_bucket{%s,le=\"%s\"} %" PRIu64 "\n",
-                               page->name, page->labels, buckets[i].text,
-                               count);
+        add_line(page, family, "_bucket", buckets[i].text, count);
     }
     g_string_append_printf(
-        lines,
-        "%s_sum{%s} %" PRIu64 ".%06" PRIu64 "\n%s_count{%s} %" PRIu64 "\n",
-        page->name, page->labels, values->sum_us / 1000000,
-        values->sum_us % 1000000, page->name, page->labels, count);
+        family->lines, "%s_sum{%s} %" PRIu64 ".%06" PRIu64 "\n", family->name,
+        page->labels, values->sum_us / 1000000, values->sum_us % 1000000);
+    add_line(page, family, "_count", NULL, count);
 }
 
 static void
-write_incoming(Page *page, const BrokerCounts *counts)
+write_incoming(BrokerPage *page, const BrokerCounts *counts)
 {
     value(page, "published_total", counts->published,
           "Messages that were accepted.");
@@ -104,7 +182,7 @@ write_incoming(Page *page, const BrokerCounts *counts)
 }
 
 static void
-write_outgoing(Page *page, const BrokerCounts *counts)
+write_outgoing(BrokerPage *page, const BrokerCounts *counts)
 {
     value(page, "delivered_total", counts->delivered,
           "Messages that were sent to a consumer.");
@@ -124,8 +202,34 @@ write_outgoing(Page *page, const BrokerCounts *counts)
               "Time from sending a message to its acknowledgement.");
 }
 
+/* Writes the amounts that grow if nobody consumes @topic. */
 static void
-write_topic(Page *page, const BrokerTopic *topic)
+write_amounts(BrokerPage *page, const BrokerTopic *topic)
+{
+    const Journal *journal = topic->journal;
+    uint64_t files = journal != NULL ? journal->segments.length : 0;
+    uint64_t bytes = journal != NULL ? journal_size(journal) : 0;
+    uint64_t backlog = topic->open ? broker_room_backlog(topic) : 0;
+
+    if (topic->open) {
+        value(page, "backlog", backlog,
+              "Messages that wait for the slowest group, or for the first "
+              "group of a queue.");
+    }
+    value(page, "groups", (uint64_t)g_tree_nnodes(topic->stored->cursors),
+          "Named groups.");
+    value(page, "producers", (uint64_t)g_tree_nnodes(topic->stored->producers),
+          "Producers whose sequence numbers are remembered.");
+    value(page, "files", files, "Files of its log or its spilled messages.");
+    value(page, "disk_bytes", bytes, "Size of its files.");
+    page->dead_letters += topic_name_is_dead(topic->stored->name) ? backlog : 0;
+    page->files += files;
+    page->disk_bytes += bytes;
+    page->work += topic->groups->len / 8;
+}
+
+static void
+write_topic(BrokerPage *page, const BrokerTopic *topic)
 {
     const Topic *stored = topic->stored;
 
@@ -145,6 +249,7 @@ write_topic(Page *page, const BrokerTopic *topic)
     value(page, "damaged_total",
           topic->journal != NULL ? topic->journal->damaged : 0,
           "Damaged places in its files.");
+    write_amounts(page, topic);
     write_incoming(page, &topic->counts);
     write_outgoing(page, &topic->counts);
     page->scope = "group_";
@@ -165,7 +270,7 @@ write_topic(Page *page, const BrokerTopic *topic)
 }
 
 static void
-write_client(Page *page, const BrokerClient *client)
+write_client(BrokerPage *page, const BrokerClient *client)
 {
     const BrokerSubscription *subscription = client->subscription;
     uint64_t backlog = 0;
@@ -183,6 +288,7 @@ write_client(Page *page, const BrokerClient *client)
     for (unsigned i = 0; i < subscription->groups->len; i++) {
         backlog += broker_group_backlog(subscription->groups->pdata[i]);
     }
+    page->work += subscription->groups->len / 4;
     write_outgoing(page, &client->counts);
     value(page, "held", subscription->unacked,
           "Messages that it got and has not acknowledged.");
@@ -190,38 +296,80 @@ write_client(Page *page, const BrokerClient *client)
           "Messages that its groups have not acknowledged.");
 }
 
-void
-broker_metrics_write(Broker *broker, GString *out)
+static void
+write_broker(BrokerPage *page)
 {
-    g_autoptr(GPtrArray) families = g_ptr_array_new();
-    g_autoptr(GHashTable) by_name =
-        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    Page page = {.families = families, .by_name = by_name, .scope = ""};
+    Broker *broker = page->broker;
 
-    value(&page, "healthy", broker_trouble(broker) == NULL,
+    page->scope = "";
+    page->labels[0] = '\0';
+    if (broker->cluster != NULL) {
+        broker_cluster_count_files(broker->cluster, &page->files,
+                                   &page->disk_bytes);
+    }
+    value(page, "healthy", broker_trouble(broker) == NULL,
           "1 if /health gives 200.");
-    value(&page, "serving", broker->serving, "1 if this node takes clients.");
-    value(&page, "topics", (uint64_t)g_tree_nnodes(broker->topics),
+    value(page, "serving", broker->serving, "1 if this node takes clients.");
+    value(page, "topics", (uint64_t)g_tree_nnodes(broker->topics),
           "Topics that exist.");
-    value(&page, "clients", broker->welcomed,
+    value(page, "clients", broker->welcomed,
           "Connected producers and consumers.");
-    value(&page, "connections_total", broker->connections,
+    value(page, "connections_total", broker->connections,
           "Connections of all kinds.");
-    value(&page, "refused_clients_total", broker->turned_away,
+    value(page, "refused_clients_total", broker->turned_away,
           "Clients beyond max_connections.");
-    value(&page, "memory_bytes", broker_memory(broker),
+    value(page, "memory_bytes", broker_memory(broker),
           "Memory as memory_limit counts it.");
-    value(&page, "cache_bytes", broker->memory.cached,
+    value(page, "cache_bytes", broker->memory.cached,
           "Memory as cache_size counts it.");
-    LADDER_EACH (node, broker->topics) {
-        write_topic(&page, ladder_item(node));
-    }
-    LADDER_EACH (node, broker->clients) {
-        write_client(&page, ladder_item(node));
-    }
-    for (unsigned i = 0; i < families->len; i++) {
-        g_autoptr(GString) lines = families->pdata[i];
+    value(page, "dead_letters", page->dead_letters,
+          "Backlog of all topics with dead letters.");
+    value(page, "files", page->files, "Files of logs, spills and snapshots.");
+    value(page, "disk_bytes", page->disk_bytes,
+          "Size of logs, spills and snapshots.");
+}
 
-        g_string_append(out, lines->str);
+bool
+broker_metrics_write(BrokerPage *page)
+{
+    const Broker *broker = page->broker;
+
+    for (page->work = 0; page->work < LINES_PER_STEP; page->work++) {
+        const BrokerTopic *topic =
+            ladder_item(g_tree_upper_bound(broker->topics, page->topic));
+        const BrokerClient *client =
+            ladder_above(broker->clients, page->client);
+
+        if (topic != NULL) {
+            g_strlcpy(page->topic, topic->stored->name, sizeof page->topic);
+            write_topic(page, topic);
+        } else if (client != NULL) {
+            page->client = client->link;
+            write_client(page, client);
+        } else {
+            write_broker(page);
+            return true;
+        }
     }
+    return false;
+}
+
+size_t
+broker_metrics_parts(BrokerPage *page, GArray *parts)
+{
+    size_t size = 0;
+
+    for (unsigned i = 0; i < page->families->len; i++) {
+        Family *family = page->families->pdata[i];
+
+        end_block(family);
+        for (unsigned k = 0; k < family->blocks->len; k++) {
+            Slice part = turn_keep(&page->broker->turn,
+                                   slice_bytes(family->blocks->pdata[k]));
+
+            g_array_append_val(parts, part);
+            size += part.size;
+        }
+    }
+    return size;
 }

@@ -8,6 +8,14 @@
 /* Counts @count messages with this @latency in both histograms. */
 void broker_metrics_observe(BrokerHistogram *topic, BrokerHistogram *client,
                             SimTime latency, uint64_t count);
-void broker_metrics_write(Broker *broker, GString *out);
+
+/* A page of metrics is written over several steps, because it can be large. */
+BrokerPage *broker_metrics_new(Broker *broker);
+void broker_metrics_free(BrokerPage *page);
+/* Adds the next topics or clients. Returns true if the page is complete. */
+bool broker_metrics_write(BrokerPage *page);
+/* Appends the Slices of a complete page to @parts, and returns their size. They
+ * are valid until the next step. */
+size_t broker_metrics_parts(BrokerPage *page, GArray *parts);
 
 #endif

@@ -5,11 +5,14 @@
 #include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_cluster.h"
+#include "nodes/broker/broker_metrics.h"
 #include "nodes/broker/broker_topic.h"
 #include "nodes/member.h"
 #include "nodes/service/service.h"
 
 #define TIMER member_timer(CHANNEL_BROKER, 1)
+/* It is due at once, so the host first looks at its other timers and inputs. */
+#define CONTINUE_TIMER member_timer(CHANNEL_BROKER, 2)
 
 static void
 halt(Broker *broker, const char *reason)
@@ -111,6 +114,11 @@ handle(Broker *broker, const Input *input)
         broker_client_link(broker, input->link.link, input->link.state);
         return true;
     case INPUT_TIMER:
+        if (input->timer.id == CONTINUE_TIMER) {
+            broker->continuing = false;
+            broker_continue(broker);
+            return true;
+        }
         if (input->timer.id != TIMER) {
             return false;
         }
@@ -210,6 +218,10 @@ step(void *node, const Input *input, Effects *fx)
     if (cluster != NULL) {
         broker_cluster_end(cluster);
     }
+    if (!broker->continuing && !broker->halted && broker_is_behind(broker)) {
+        broker->continuing = true;
+        effects_timer(fx, CONTINUE_TIMER, input->now);
+    }
 }
 
 static void
@@ -227,6 +239,7 @@ destroy(void *node)
     while ((topic = ladder_first(broker->topics)) != NULL) {
         broker_topic_free(topic);
     }
+    g_clear_pointer(&broker->page, broker_metrics_free);
     g_clear_pointer(&broker->cluster, broker_cluster_free);
     journal_recovery_clear(&broker->recovery);
     g_tree_unref(broker->shelf.requests);

@@ -165,6 +165,8 @@ carry_out(BrokerRig *rig, const Effect *effect)
         on_read(rig, effect);
     } else if (effect->kind == EFFECT_REMOVE) {
         g_tree_remove(rig->files, effect->disk.file);
+    } else if (effect->kind == EFFECT_TIMER && effect->timer.at <= rig->now) {
+        rig->instant_id = effect->timer.id;
     } else if (effect->kind == EFFECT_TIMER) {
         rig->timer = effect->timer.at;
         rig->timer_id = effect->timer.id;
@@ -187,20 +189,34 @@ step(BrokerRig *rig, Input input)
 {
     Effects fx;
 
-    input.now = input.wall = input.dice.key = rig->now;
+    input.now = input.dice.key = rig->now;
+    input.wall = rig->now + rig->ahead;
     effects_init(&fx);
     broker_program.step(rig->node, &input, &fx);
+    rig->steps++;
+    rig->most_effects = MAX(rig->most_effects, fx.count);
     for (unsigned i = 0; i < fx.count; i++) {
         carry_out(rig, &fx.items[i]);
     }
     effects_clear(&fx);
 }
 
+static void
+step_and_continue(BrokerRig *rig, Input input)
+{
+    step(rig, input);
+    while (rig->instant_id != 0) {
+        input = (Input){.kind = INPUT_TIMER, .timer.id = rig->instant_id};
+        rig->instant_id = 0;
+        step(rig, input);
+    }
+}
+
 /* Gives the broker @input, and then the answers of the disk. */
 static void
 give(BrokerRig *rig, Input input)
 {
-    step(rig, input);
+    step_and_continue(rig, input);
     for (GList *at = rig->answers.head; at != NULL;) {
         Input *answer = at->data;
 
@@ -209,7 +225,7 @@ give(BrokerRig *rig, Input input)
             continue;
         }
         g_queue_delete_link(&rig->answers, at);
-        step(rig, *answer);
+        step_and_continue(rig, *answer);
         free_answer(answer);
         at = rig->answers.head;
     }
@@ -308,6 +324,14 @@ broker_rig_bytes(BrokerRig *rig, unsigned client, Slice bytes)
                                   slice_bytes(rig->sent)}});
 }
 
+const char *
+broker_rig_metrics(BrokerRig *rig)
+{
+    g_string_truncate(rig->said, 0);
+    broker_rig_bytes(rig, 0, slice_text("GET /metrics HTTP/1.1\r\n\r\n"));
+    return rig->said->str;
+}
+
 void
 broker_rig_send(BrokerRig *rig, unsigned client, const BrokerPacket *packet)
 {
@@ -399,6 +423,8 @@ do_line(BrokerRig *rig, const char *line)
         rig->config = g_strdelimit(g_strdup(line + 7), " ", '\n');
         give(rig, (Input){.kind = INPUT_CONFIG,
                           .config.bytes = slice_text(rig->config)});
+    } else if (g_str_has_prefix(line, "clock ")) {
+        rig->ahead = g_ascii_strtoull(line + 6, NULL, 10) * SIM_S;
     } else if (strcmp(line, "hold") == 0 || strcmp(line, "release") == 0) {
         rig->held = line[0] == 'h';
         give(rig, (Input){.kind = INPUT_ROOM});

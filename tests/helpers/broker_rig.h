@@ -8,6 +8,7 @@
  *     full, free                   the disk is full, or no longer
  *     restart, stop                kill and start; INPUT_STOP
  *     config a=1 b=2               all settings
+ *     clock 5000                   the wall clock is so many seconds ahead
  *
  * A client connects with its first packet. Clients 1 and 2 are the producers
  * with these numbers. Each letter of a body is one message, and `count` and
@@ -24,10 +25,12 @@
 typedef struct BrokerRig {
     void *node;
     char *config;
-    SimTime now, timer;
-    TimerId timer_id;
-    GTree *files;   /* GByteArray by name */
-    GQueue answers; /* Input from the disk */
+    SimTime now, timer, ahead;
+    TimerId timer_id, instant_id; /* the second is due at once, or 0 */
+    unsigned steps;
+    unsigned most_effects; /* of one step */
+    GTree *files;          /* GByteArray by name */
+    GQueue answers;        /* Input from the disk */
     bool held, full, halted;
     GHashTable *failed; /* names of files that a WRITE has missed */
     bool connected[BROKER_RIG_CLIENTS];
@@ -47,5 +50,7 @@ void broker_rig_send(BrokerRig *rig, unsigned client,
                      const BrokerPacket *packet);
 /* Sends any bytes, and no HELLO before them. */
 void broker_rig_bytes(BrokerRig *rig, unsigned client, Slice bytes);
+/* Returns the metrics, which are valid until the next call. */
+const char *broker_rig_metrics(BrokerRig *rig);
 
 #endif

@@ -152,6 +152,17 @@ journal_is_used(const Journal *journal)
     return end > journal->topic->first;
 }
 
+uint64_t
+journal_size(const Journal *journal)
+{
+    uint64_t size = 0;
+
+    for (GList *at = journal->segments.head; at != NULL; at = at->next) {
+        size += ((const JournalSegment *)at->data)->size;
+    }
+    return size;
+}
+
 /* ---- pending records ---- */
 
 void

@@ -85,6 +85,8 @@ void journal_append(Journal *journal, const TopicRecord *record);
 void journal_flush(Journal *journal, uint64_t segment_size);
 /* Returns true if all that it has written is durable, or cannot be. */
 bool journal_is_quiet(const Journal *journal);
+/* Returns the bytes of all its files. */
+uint64_t journal_size(const Journal *journal);
 /* Returns true if the topic still has one of its batches. */
 bool journal_is_used(const Journal *journal);
 

@@ -267,10 +267,78 @@ START_TEST(counts_the_memory_of_groups_with_members)
 
     broker_rig_do(rig, "3" GROUP "; 3 drop; 4" SUB "; " PUB "a delay=5; " PUB
                        "b delay=9");
-    broker_rig_bytes(rig, 5, slice_text("GET /metrics HTTP/1.1\r\n\r\n"));
     /* One producer, two batches of 5 bytes, and two runs of client 4. */
     ck_assert_ptr_nonnull(
-        strstr(rig->said->str, "\nseedbed_broker_memory_bytes 970\n"));
+        strstr(broker_rig_metrics(rig), "\nseedbed_broker_memory_bytes 970\n"));
+    broker_rig_free(rig);
+}
+END_TEST
+
+static uint64_t
+metric(BrokerRig *rig, const char *name)
+{
+    g_autofree char *start = g_strdup_printf("\nseedbed_broker_%s ", name);
+    const char *line = strstr(broker_rig_metrics(rig), start);
+
+    ck_assert_msg(line != NULL, "there is no metric %s", name);
+    return g_ascii_strtoull(line + strlen(start), NULL, 10);
+}
+
+START_TEST(shows_what_piles_up)
+{
+    BrokerRig *rig = broker_rig_new("durable=yes routing=queue "
+                                    "log_segment_size=512 retention_size=0");
+    uint64_t size = 0;
+
+    broker_rig_do(rig, "1 publish topic=u body=xyz; 3" GROUP "; " PUB
+                       "ab; 3 settle tag=1 count=2 action=reject");
+    for (unsigned i = 0; i < 20; i++) {
+        broker_rig_do(rig, PUB "c delay=99000; wait 50");
+    }
+    for (GTreeNode *at = g_tree_node_first(rig->files); at != NULL;
+         at = g_tree_node_next(at)) {
+        size += ((const GByteArray *)g_tree_node_value(at))->len;
+    }
+    ck_assert_uint_eq(metric(rig, "disk_bytes"), size);
+    ck_assert_int_eq((int)metric(rig, "files"), g_tree_nnodes(rig->files));
+    ck_assert_uint_gt(metric(rig, "topic_files{topic=\"t\"}"), 2);
+    ck_assert_uint_eq(metric(rig, "topic_backlog{topic=\"t\"}"), 20);
+    ck_assert_uint_eq(metric(rig, "topic_backlog{topic=\"u\"}"), 3);
+    ck_assert_uint_eq(metric(rig, "dead_letters"), 2);
+    broker_rig_free(rig);
+}
+END_TEST
+
+START_TEST(writes_many_metrics_in_pieces)
+{
+    BrokerRig *rig = broker_rig_new("");
+    g_auto(GStrv) lines = NULL;
+    const char *page, *family = "";
+    int topics = 0;
+
+    for (unsigned i = 0; i < 900; i++) {
+        g_autofree char *line =
+            g_strdup_printf("1 publish topic=n%u body=x", i);
+
+        broker_rig_do(rig, line);
+    }
+    rig->steps = 0;
+    page = broker_rig_metrics(rig);
+    ck_assert_uint_gt(rig->steps, 6);
+    ck_assert_uint_eq(
+        g_ascii_strtoull(strstr(page, "Content-Length: ") + 16, NULL, 10),
+        strlen(strstr(page, "\r\n\r\n") + 4));
+    lines = g_strsplit_set(strstr(page, "# HELP"), "\n", -1);
+    for (char **line = lines; **line != '\0'; line++) {
+        if (g_str_has_prefix(*line, "# TYPE ")) {
+            *strrchr(*line, ' ') = '\0';
+            family = *line + strlen("# TYPE ");
+        } else if (**line != '#' && !g_str_has_prefix(*line, family)) {
+            ck_abort_msg("%s stands under %s", *line, family);
+        }
+        topics += g_str_has_prefix(*line, "seedbed_broker_topic_durable{");
+    }
+    ck_assert_int_eq(topics, 900);
     broker_rig_free(rig);
 }
 END_TEST
@@ -328,6 +396,8 @@ main(void)
                         G_N_ELEMENTS(mistakes));
     tcase_add_test(tests, keeps_time_among_many_topics);
     tcase_add_test(tests, counts_the_memory_of_groups_with_members);
+    tcase_add_test(tests, shows_what_piles_up);
+    tcase_add_test(tests, writes_many_metrics_in_pieces);
     tcase_add_loop_test(tests, says_why_a_client_waits, 0, G_N_ELEMENTS(waits));
     suite_add_tcase(suite, tests);
     runner = srunner_create(suite);
