@@ -44,6 +44,9 @@ broker_seat(BrokerSeat *seat, GQueue *queue)
     seat->queue = queue;
 }
 
+/* How far another clock may be ahead. A later time is a mistake. */
+#define BROKER_CLOCKS_APART (60 * SIM_S)
+
 #define BROKER_BUCKETS 14u
 
 typedef struct BrokerHistogram {
@@ -86,6 +89,11 @@ typedef struct BrokerTopic {
     uint64_t searched; /* retention goes on at this offset, or 0 */
     /* When it last looked for silent producers, and its `time` then. */
     SimTime looked, looked_time;
+    /* The batches from `offset` to `end` have times in the future. They were
+     * published before `time`. */
+    struct {
+        uint64_t offset, end, time;
+    } misdated;
 
     uint64_t digest;    /* in a cluster: its last topic_digest(), or 0 */
     BrokerSeat changed; /* in a queue while `digest` is outdated */

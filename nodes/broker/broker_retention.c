@@ -9,6 +9,45 @@
 /* One step skips at most so many places with messages that are needed. */
 #define SKIPS_MAX 2000u
 
+static bool
+is_ahead(const BrokerTopic *topic, SimTime time)
+{
+    return broker_excess(time, topic->broker->turn.wall) > BROKER_CLOCKS_APART;
+}
+
+SimTime
+broker_retention_now(BrokerTopic *topic)
+{
+    const Turn *turn = &topic->broker->turn;
+
+    if (is_ahead(topic, topic->time)) {
+        /* Otherwise forget_producers() would take new ones for silent. */
+        topic->looked = turn->now;
+        topic->looked_time = topic->time = turn->wall;
+    }
+    return MAX(topic->time, turn->wall);
+}
+
+SimTime
+broker_retention_time(BrokerTopic *topic, const TopicBatch *batch)
+{
+    if (!is_ahead(topic, batch->time)) {
+        return batch->time;
+    }
+    if (batch->offset < topic->misdated.offset ||
+        batch->offset >= topic->misdated.end ||
+        is_ahead(topic, topic->misdated.time)) {
+        topic->misdated.offset = batch->offset;
+        while (batch != NULL && is_ahead(topic, batch->time)) {
+            topic->misdated.end = batch->end;
+            batch = topic_batch(topic->stored, batch->end);
+        }
+        topic->misdated.time =
+            batch != NULL ? batch->time : topic->broker->turn.wall;
+    }
+    return topic->misdated.time;
+}
+
 /* Returns 0 if all groups are done with @batch. Otherwise returns an offset
  * behind it, before which no batch can be removed. */
 static uint64_t
@@ -74,7 +113,8 @@ remove_messages(BrokerTopic *topic, uint64_t shortage)
 
     topic->searched = turn->thorough ? 0 : resume;
     while ((batch = topic_batch(topic->stored, end)) != NULL &&
-           (excess > 0 || shortage > 0 || batch->time < oldest)) {
+           (excess > 0 || shortage > 0 ||
+            broker_retention_time(topic, batch) < oldest)) {
         uint64_t needed = needed_until(topic, batch);
 
         if (needed == 0) {
@@ -96,26 +136,38 @@ remove_messages(BrokerTopic *topic, uint64_t shortage)
 
 /* A producer is forgotten if it was silent since the last look, a whole window
  * ago on the monotonic clock. So neither an outage nor a jump of the wall clock
- * shortens the window. */
+ * shortens the window. A producer with a time in the future counts as heard
+ * now. */
 static void
 forget_producers(BrokerTopic *topic)
 {
     const Turn *turn = &topic->broker->turn;
+    SimTime now = broker_retention_now(topic);
     TopicRecord record = {.kind = TOPIC_TRIM, .time = topic->looked_time};
+    bool silent = false;
 
     if (turn->now - topic->looked < topic->settings.dedup_window) {
         return;
     }
     topic->looked = turn->now;
-    topic->looked_time = ++topic->time;
     LADDER_EACH (node, topic->stored->producers) {
         const TopicProducer *producer = ladder_item(node);
 
-        if (producer->time < record.time) {
-            SOMETIMES(turn->fx, BROKER_PRODUCER_FORGOTTEN);
-            broker_topic_propose(topic, &record);
-            break;
+        silent |= producer->time < record.time;
+        if (is_ahead(topic, producer->time)) {
+            topic->time = now;
+            broker_topic_propose(
+                topic, &(TopicRecord){.kind = TOPIC_PRODUCER,
+                                      .producer = producer->id,
+                                      .sequence = broker_topic_sequence(
+                                          topic, producer->id),
+                                      .time = now});
         }
+    }
+    topic->looked_time = ++topic->time;
+    if (silent) {
+        SOMETIMES(turn->fx, BROKER_PRODUCER_FORGOTTEN);
+        broker_topic_propose(topic, &record);
     }
 }
 

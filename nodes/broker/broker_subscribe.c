@@ -9,11 +9,10 @@
 #include "nodes/broker/broker_dispatch.h"
 #include "nodes/broker/broker_group.h"
 #include "nodes/broker/broker_reply.h"
+#include "nodes/broker/broker_retention.h"
 #include "nodes/broker/broker_settle.h"
 #include "nodes/broker/broker_topic.h"
 
-/* How far the clock of a client may be ahead. */
-#define CLOCKS_APART (60 * SIM_S)
 /* The most ranges with which a connection resumes. */
 #define RANGES_MAX 100000u
 
@@ -94,12 +93,14 @@ group_name(const BrokerSubscription *subscription, const BrokerTopic *topic)
 }
 
 static uint64_t
-offset_at(const Topic *stored, SimTime time)
+offset_at(BrokerTopic *topic, SimTime time)
 {
+    const Topic *stored = topic->stored;
+
     LADDER_EACH (node, stored->batches) {
         const TopicBatch *batch = ladder_item(node);
 
-        if (batch->time >= time) {
+        if (broker_retention_time(topic, batch) >= time) {
             return MAX(batch->offset, stored->first);
         }
     }
@@ -109,7 +110,7 @@ offset_at(const Topic *stored, SimTime time)
 /* Returns where a new group begins. If that is below the topic's first offset,
  * it has missed the messages between them. */
 static uint64_t
-start_of(const BrokerClient *client, const BrokerTopic *topic)
+start_of(const BrokerClient *client, BrokerTopic *topic)
 {
     const BrokerSubscription *subscription = client->subscription;
     const Topic *stored = topic->stored;
@@ -125,7 +126,7 @@ start_of(const BrokerClient *client, const BrokerTopic *topic)
     case BROKER_START_OFFSET:
         return MIN(subscription->offset, stored->end);
     case BROKER_START_TIME:
-        return offset_at(stored, subscription->time);
+        return offset_at(topic, subscription->time);
     case BROKER_START_OLDEST:
         return topic->first;
     case BROKER_START_USUAL:
@@ -264,7 +265,8 @@ use_topics(const BrokerClient *client, const BrokerSubscription *subscription)
     const char *refusal = NULL;
 
     if (client->positions == NULL && subscription->start == BROKER_START_TIME &&
-        broker_excess(subscription->time, broker->turn.wall) > CLOCKS_APART) {
+        broker_excess(subscription->time, broker->turn.wall) >
+            BROKER_CLOCKS_APART) {
         return "the time to begin at is in the broker's future";
     }
     for (char **name = subscription->patterns; *name != NULL && refusal == NULL;

@@ -302,7 +302,7 @@ broker_topic_propose(BrokerTopic *topic, TopicRecord *record)
     record->epoch = topic->stored->epoch;
     if (record->kind == TOPIC_BATCH) {
         record->offset = topic->end;
-        record->time = MAX(topic->time, broker->turn.wall);
+        record->time = broker_retention_now(topic);
     }
     promise(topic, record);
     if (topic->durable && broker->cluster != NULL) {

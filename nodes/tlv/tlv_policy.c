@@ -77,6 +77,10 @@ follow(TlvGuard *guard, const TlvHeader *header, uint64_t wall_ns)
     uint32_t now_s = (uint32_t)(wall_ns / SECOND);
     uint8_t source = header->source;
 
+    if (guard->forget_s[source] > now_s + limits->window_s + 1) {
+        /* The clock was ahead. */
+        guard->forget_s[source] = now_s + limits->window_s + 1;
+    }
     if (now_s < guard->forget_s[source]) {
         if (header->sequence <= guard->last[source]) {
             return TLV_DUPLICATE;

@@ -20,8 +20,9 @@ typedef enum TopicRecordKind {
     TOPIC_DONE,   /* the same, and it is done with the range */
     TOPIC_RETURN, /* the same as GROUP; the range has `failures` and `due` */
     TOPIC_DELETE, /* `group` is gone */
-    /* The last two occur only in topic_describe(). */
-    TOPIC_EXTENT,   /* it has `floor` to `offset`; `time` of the last batch */
+    /* Only in topic_describe(): it has `floor` to `offset`; `time` of the last
+     * batch. */
+    TOPIC_EXTENT,
     TOPIC_PRODUCER, /* `producer` had reached `sequence` at `time` */
 } TopicRecordKind;
 

@@ -204,6 +204,10 @@ check_limits(TlvGuard guard, uint64_t future, uint64_t age, uint64_t gap,
         {3 + gap, NOW, NOW, TLV_OK},
         {1, NOW + window, NOW + window, TLV_DUPLICATE},
         {1, NOW + window, NOW + window + SECOND, TLV_OK},
+        /* The clock jumps ahead, and back. */
+        {2, NOW + 100 * window, NOW + 100 * window, TLV_OK},
+        {1, NOW + 2 * window, NOW + 2 * window, TLV_DUPLICATE},
+        {1, NOW + 3 * window, NOW + 3 * window + SECOND, TLV_OK},
     };
 
     for (size_t i = 0; i < G_N_ELEMENTS(steps); i++) {
