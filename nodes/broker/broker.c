@@ -72,6 +72,9 @@ broker_tick(Broker *broker)
     broker->turn.thorough = true;
     broker->tick_at = broker->turn.now + TICK;
     journal_recovery_retry(&broker->recovery);
+    if (broker->cluster != NULL) {
+        broker_cluster_tick(broker->cluster);
+    }
     for (BrokerClient *client = ladder_first(broker->clients); client != NULL;
          client = ladder_above(broker->clients, client->link)) {
         broker_client_tick(client);

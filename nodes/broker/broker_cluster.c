@@ -5,6 +5,7 @@
 #include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_snapshot.h"
 #include "nodes/broker/broker_topic.h"
+#include "nodes/hash.h"
 #include "nodes/raft/raft_witness.h"
 #include "nodes/service/service_members.h"
 
@@ -14,6 +15,15 @@
 #define HEAVY_TRAILING 64u
 /* A few lost packets must not end a client's connection. */
 #define SILENCE_MIN (2 * SIM_S)
+
+/* A follower compares its settings with the leader's so often. */
+#define COMPARE_EVERY SIM_S
+
+/* An item of BrokerCluster.differences. */
+typedef struct Difference {
+    uint64_t node, hash; /* of the names of the keys that differ */
+    SimTime heard;
+} Difference;
 
 struct BrokerCluster {
     Broker *broker;
@@ -25,6 +35,9 @@ struct BrokerCluster {
     BrokerSnapshot *snapshot; /* the one that Raft is reading, or NULL */
     uint64_t digest;          /* the sum of BrokerTopic.digest */
     GQueue changed;           /* topics whose `digest` is outdated */
+    GTree *differences; /* a ladder of the nodes that have other settings */
+    NodeId asked;       /* the leader that last got SETTINGS */
+    SimTime ask_at;     /* when that leader gets the next */
 };
 
 /* ---- the state machine ---- */
@@ -177,6 +190,7 @@ broker_cluster_make(Broker *broker, const NodeSetup *setup, char *error,
     }
     cluster = broker->cluster = g_new0(BrokerCluster, 1);
     cluster->broker = broker;
+    cluster->differences = ladder_new();
     service_settings_read(&cluster->settings, broker->settings.raft->str, error,
                           error_size);
     settings = cluster->settings.raft;
@@ -199,6 +213,7 @@ void
 broker_cluster_free(BrokerCluster *cluster)
 {
     raft_free(cluster->raft);
+    g_tree_unref(cluster->differences);
     g_free(cluster);
 }
 
@@ -366,4 +381,103 @@ broker_cluster_administer(BrokerCluster *cluster, LinkId link, Slice bytes)
     effects_send(turn->fx, link, link_channel(link), parts, 3);
     slice_drop(&reply.value);
     return true;
+}
+
+/* ---- the settings of other nodes ---- */
+
+static void
+send_settings(BrokerCluster *cluster, NodeId to, bool answer)
+{
+    Effects *fx = cluster->broker->turn.fx;
+    size_t size = sizeof cluster->broker->settings.hashes;
+    uint64_t *hashes = effects_alloc(fx, size);
+    BrokerPacket packet = {.kind = BROKER_SETTINGS,
+                           .last = answer,
+                           .body = slice_of(hashes, size)};
+    uint8_t *head = effects_alloc(fx, broker_packet_head_max(&packet));
+    Slice parts[2] = {[1] = packet.body};
+
+    for (unsigned i = 0; i < BROKER_TOPIC_KEYS; i++) {
+        hashes[i] = GUINT64_TO_LE(cluster->broker->settings.hashes[i]);
+    }
+    packet.tag = hash_bytes(hashes, size, 0);
+    parts[0] = slice_sub(slice_of(head, broker_packet_head(&packet, head)),
+                         FRAME_HEADER, SIZE_MAX);
+    effects_send(fx, link_datagram(to), CHANNEL_BROKER, parts, 2);
+}
+
+/* A witness never leads, so its settings have no effect. */
+void
+broker_cluster_tick(BrokerCluster *cluster)
+{
+    NodeId leader = broker_cluster_leader(cluster, NULL);
+    SimTime now = cluster->broker->turn.now;
+
+    if (leader != 0 && !cluster->raft->witness &&
+        (leader != cluster->asked || now >= cluster->ask_at)) {
+        cluster->asked = leader;
+        cluster->ask_at = now + COMPARE_EVERY;
+        send_settings(cluster, leader, false);
+    }
+}
+
+static void
+note_difference(BrokerCluster *cluster, NodeId node, const GString *names)
+{
+    Turn *turn = &cluster->broker->turn;
+    Difference *old = ladder_find(cluster->differences, node);
+    Difference fresh = {node, hash_bytes(names->str, names->len, 0), turn->now};
+
+    if (names->len > 0 && (old == NULL || old->hash != fresh.hash)) {
+        TURN_LOG(turn, WARNING,
+                 "the settings of topics differ from those of node %u in: %s; "
+                 "a change of the leader may lose messages, so give all nodes "
+                 "the same",
+                 node, names->str);
+    } else if (names->len == 0 && old != NULL) {
+        TURN_LOG(turn, INFO, "node %u has the same settings of topics again",
+                 node);
+    }
+    g_tree_remove(cluster->differences, &fresh);
+    if (names->len > 0) {
+        ladder_add(cluster->differences, &fresh, sizeof fresh);
+    }
+}
+
+void
+broker_cluster_compare(BrokerCluster *cluster, NodeId from, Slice bytes)
+{
+    g_autoptr(GString) names = g_string_new(NULL);
+    uint64_t hashes[BROKER_TOPIC_KEYS];
+    BrokerPacket packet;
+
+    if (!broker_packet_read(bytes, &packet) || packet.kind != BROKER_SETTINGS ||
+        packet.body.size < sizeof hashes ||
+        packet.tag != hash_bytes(packet.body.data, packet.body.size, 0) ||
+        from - 1 >= cluster->raft->node_count || from == cluster->raft->self) {
+        return;
+    }
+    memcpy(hashes, packet.body.data, sizeof hashes);
+    for (unsigned i = 0; i < BROKER_TOPIC_KEYS; i++) {
+        hashes[i] = GUINT64_FROM_LE(hashes[i]);
+    }
+    broker_settings_compare(&cluster->broker->settings, hashes, names);
+    note_difference(cluster, from, names);
+    if (!packet.last) {
+        send_settings(cluster, from, true);
+    }
+}
+
+uint64_t
+broker_cluster_differences(const BrokerCluster *cluster)
+{
+    uint64_t count = 0;
+
+    LADDER_EACH (node, cluster->differences) {
+        const Difference *difference = ladder_item(node);
+
+        count +=
+            cluster->broker->turn.now - difference->heard < 5 * COMPARE_EVERY;
+    }
+    return count;
 }

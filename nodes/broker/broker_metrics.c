@@ -306,6 +306,9 @@ write_broker(BrokerPage *page)
     if (broker->cluster != NULL) {
         broker_cluster_count_files(broker->cluster, &page->files,
                                    &page->disk_bytes);
+        value(page, "nodes_with_other_settings",
+              broker_cluster_differences(broker->cluster),
+              "Followers, or the leader, whose settings of topics differ.");
     }
     value(page, "healthy", broker_trouble(broker) == NULL,
           "1 if /health gives 200.");

@@ -32,6 +32,7 @@ typedef enum BrokerKind {
     BROKER_EXPIRED,
     BROKER_RESUME,
     BROKER_FORGET,
+    BROKER_SETTINGS,
 } BrokerKind;
 
 typedef enum BrokerStatus {

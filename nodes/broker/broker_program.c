@@ -76,6 +76,16 @@ on_config(Broker *broker, Slice bytes)
                   turn_keep(&broker->turn, slice_of(kept->str, kept->len)));
 }
 
+static void
+on_message(Broker *broker, LinkId link, Slice bytes)
+{
+    if (link_is_stream(link)) {
+        broker_client_bytes(broker, link, bytes);
+    } else if (broker->cluster != NULL && broker->ready) {
+        broker_cluster_compare(broker->cluster, link_peer(link), bytes);
+    }
+}
+
 /* Returns false if the answer is for Raft. */
 static bool
 on_disk(Broker *broker, const Input *input)
@@ -105,8 +115,11 @@ handle(Broker *broker, const Input *input)
         on_start(broker, input);
         return broker->halted;
     case INPUT_MESSAGE:
-        broker_client_bytes(broker, input->message.link, input->message.bytes);
-        return input->message.channel != CHANNEL_RAFT;
+        if (input->message.channel == CHANNEL_RAFT) {
+            return false;
+        }
+        on_message(broker, input->message.link, input->message.bytes);
+        return true;
     case INPUT_LINK:
         if (link_channel(input->link.link) == CHANNEL_RAFT) {
             return false;

@@ -2,6 +2,7 @@
 /* The tables of settings, and which lines count for a topic. */
 #include "nodes/broker/broker_settings.h"
 
+#include "nodes/hash.h"
 #include "nodes/tlv/tlv_policy.h"
 #include "nodes/broker/topics/range_tree.h"
 #include "nodes/broker/topics/topic_frames.h"
@@ -38,11 +39,10 @@ take_broker(BrokerSettings *to, const char *text, GString *rest, char *error,
     return config_take(text, keys, G_N_ELEMENTS(keys), rest, error, error_size);
 }
 
-static bool
-take_topic(BrokerTopicSettings *to, const char *text, GString *rest,
-           char *error, size_t error_size)
+static void
+list_topic_keys(BrokerTopicSettings *to, ConfigKey *out)
 {
-    const ConfigKey keys[] = {
+    const ConfigKey keys[BROKER_TOPIC_KEYS] = {
         KEY(routing, CHOICE, 0, 0),
         KEY(when_full, CHOICE, 0, 0),
         KEY(validation, CHOICE, 0, 0),
@@ -61,6 +61,16 @@ take_topic(BrokerTopicSettings *to, const char *text, GString *rest,
     };
 #undef KEY
 
+    memcpy(out, keys, sizeof keys);
+}
+
+static bool
+take_topic(BrokerTopicSettings *to, const char *text, GString *rest,
+           char *error, size_t error_size)
+{
+    ConfigKey keys[BROKER_TOPIC_KEYS];
+
+    list_topic_keys(to, keys);
     return config_take(text, keys, G_N_ELEMENTS(keys), rest, error, error_size);
 }
 
@@ -128,6 +138,54 @@ bool
 broker_settings_durable(const BrokerSettings *settings, const char *name)
 {
     return broker_settings_topic(settings, name, false, false).durable;
+}
+
+/* ---- comparing nodes ---- */
+
+static uint64_t
+value_of(const ConfigKey *key)
+{
+    return key->kind == CONFIG_SWITCH ? *(const bool *)key->target
+           : key->kind == CONFIG_CHOICE
+               ? ((const ConfigChoice *)key->target)->chosen
+               : *(const uint64_t *)key->target;
+}
+
+/* Adds the values of @lines to settings->hashes. */
+static void
+hash_lines(BrokerSettings *settings, const char *pattern, const char *lines)
+{
+    BrokerTopicSettings values = defaults("", false, false);
+    g_autofree char *text = g_strconcat("\n", lines, NULL);
+    g_autoptr(GString) rest = g_string_new(NULL);
+    ConfigKey keys[BROKER_TOPIC_KEYS];
+    char error[1], start[64];
+
+    list_topic_keys(&values, keys);
+    take_topic(&values, lines, rest, error, sizeof error);
+    for (unsigned i = 0; i < BROKER_TOPIC_KEYS; i++) {
+        g_snprintf(start, sizeof start, "\n%s=", keys[i].name);
+        if (pattern[0] == '\0' || strstr(text, start) != NULL) {
+            settings->hashes[i] +=
+                hash_bytes(pattern, strlen(pattern), value_of(&keys[i]));
+        }
+    }
+}
+
+void
+broker_settings_compare(const BrokerSettings *settings, const uint64_t *hashes,
+                        GString *names)
+{
+    BrokerTopicSettings unused;
+    ConfigKey keys[BROKER_TOPIC_KEYS];
+
+    list_topic_keys(&unused, keys);
+    for (unsigned i = 0; i < BROKER_TOPIC_KEYS; i++) {
+        if (hashes[i] != settings->hashes[i]) {
+            g_string_append_printf(names, "%s%s", names->len > 0 ? ", " : "",
+                                   keys[i].name);
+        }
+    }
 }
 
 /* ---- reading ---- */
@@ -220,6 +278,11 @@ broker_settings_read(BrokerSettings *settings, const char *text, char *error,
         } else if (!add_rule(settings, *line, error, error_size)) {
             return false;
         }
+    }
+    hash_lines(settings, "", settings->general->str);
+    LADDER_EACH (node, settings->rules) {
+        hash_lines(settings, g_tree_node_key(node),
+                   ((const GString *)ladder_item(node))->str);
     }
     return take_topic(&trial, settings->general->str, settings->raft, error,
                       error_size) &&

@@ -19,6 +19,9 @@ typedef struct BrokerTopicSettings {
     bool named; /* a setting has its name, or a pattern for it */
 } BrokerTopicSettings;
 
+/* Nodes compare the keys by their place, so a new one has to be the last. */
+#define BROKER_TOPIC_KEYS 15u
+
 typedef struct BrokerSettings {
     uint64_t max_connections, max_topics, max_groups;
     bool auto_create_topics;
@@ -28,6 +31,8 @@ typedef struct BrokerSettings {
     GString *general; /* those that are not for certain topics */
     GString *raft;    /* those that are for Raft */
     GTree *rules;     /* the lines of each pattern, the weakest first */
+    /* For each key of topics, a hash of its default and of all its rules. */
+    uint64_t hashes[BROKER_TOPIC_KEYS];
 } BrokerSettings;
 
 /* Reads "key=value" lines. Returns false if they are wrong, with one line in
@@ -38,6 +43,9 @@ void broker_settings_clear(BrokerSettings *settings);
 /* Returns how many keys have another text in @fresh. */
 uint64_t broker_settings_differences(const BrokerSettings *old,
                                      const BrokerSettings *fresh);
+/* Appends the keys of topics whose @hashes are not those of @settings. */
+void broker_settings_compare(const BrokerSettings *settings,
+                             const uint64_t *hashes, GString *names);
 
 /* Returns true if a new topic with @name would be durable. */
 bool broker_settings_durable(const BrokerSettings *settings, const char *name);

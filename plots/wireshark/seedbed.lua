@@ -253,7 +253,8 @@ end
 
 local BROKER_KINDS = { "hello", "welcome", "ping", "bye", "publish", "confirm",
                        "subscribe", "subscribed", "position", "deliver",
-                       "credit", "settle", "settled", "delete", "deleted" }
+                       "credit", "settle", "settled", "delete", "deleted",
+                       "expired", "resume", "forget", "settings" }
 
 local function broker_message(tvb)
     local tag, kind = tvb:raw():byte(1, 2)
@@ -269,9 +270,10 @@ end
 
 -- Programs of users have the broker's port, too. So a stream counts as the
 -- broker's only if it begins with a whole HELLO that has an instance, or a BYE.
+-- Its only datagram is SETTINGS.
 local function is_broker_stream(tvb, pinfo)
     if pinfo.port_type == 3 then
-        return false
+        return tvb:raw():sub(1, 3) == "\8\19\40"
     end
     local stream = tcp_stream().value
     if broker_streams[stream] == nil then

@@ -220,9 +220,10 @@ message_words(G_GNUC_UNUSED Channel channel, GString *name, GString *says,
               bool to_opener, const uint8_t *data, size_t size)
 {
     static const char *const kinds[] = {
-        "hello",     "welcome",    "ping",     "bye",     "publish", "confirm",
-        "subscribe", "subscribed", "position", "deliver", "credit",  "settle",
-        "settled",   "delete",     "deleted",  "expired", "resume",  "forget"};
+        "hello",   "welcome",   "ping",       "bye",      "publish",
+        "confirm", "subscribe", "subscribed", "position", "deliver",
+        "credit",  "settle",    "settled",    "delete",   "deleted",
+        "expired", "resume",    "forget",     "settings"};
     BrokerPacket packet;
 
     if (!broker_packet_read(slice_of(data, size), &packet) ||

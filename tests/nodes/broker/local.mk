@@ -2,3 +2,4 @@
 UNIT_TESTS += %D%/test_broker
 UNIT_TESTS += %D%/test_broker_files
 UNIT_TESTS += %D%/test_cursor
+SHELL_TESTS += %D%/test_broker_cluster.sh

@@ -1,0 +1,29 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Brokers on Raft: snapshots that take many steps, and different settings.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+# Topics change while a snapshot is written. A node that restores one halts if it
+# gets another digest.
+for seed in 1 2 3 4 5 6; do
+    expect 0 "$seedbed" run "$scenarios/broker-cluster.yaml" --no-out --seed $seed \
+        --set nodes.config.snapshot_chunk=512B --set nodes.config.snapshot_threshold=20 \
+        --set nodes.config.retention_size=4KiB --set nodes.config.snapshot_trailing=0 \
+        --set 'faults={start: 50 ms, stop: 4 s, random: [{kind: kill, every: 300 ms, for: 100 ms}]}'
+    says_not 'halt'
+done
+
+# the new settings of node 1
+configure() {
+    expect 0 "$seedbed" run "$scenarios/broker.yaml" --out "$folder/run" --trace text \
+        --set nodes.count=3 --set duration=5s --set 'expect={elections: 1..}' \
+        --set 'clients=[]' --set 'nodes.config={ack_timeout: 2 s, topic.a.routing: queue}' \
+        --set "faults={timed: [{at: 1 s, kind: config, nodes: n1, for: 2 s, config: {$1}}]}"
+    expect 0 cat "$folder/run/trace.txt"
+}
+configure 'topic.pay.durable: yes, topic.a.routing: fanout'
+says 'differ from those of node 1 in: routing, durable;'
+says 'node 1 has the same settings of topics again'
+configure 'ack_timeout: 2000 ms, durable: no, cache_size: 1 MiB'
+says_not 'differ from'
