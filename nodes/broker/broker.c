@@ -23,7 +23,12 @@ broker_work(Broker *broker)
         if ((client = g_queue_peek_head(&broker->awake_clients)) != NULL) {
             broker_seat(&client->awake, NULL);
             broker_client_work(client);
-        } else if ((topic = g_queue_peek_head(&broker->awake_topics)) != NULL) {
+        } else if (broker->request_work < BROKER_WORK_MAX &&
+                   (client = g_queue_peek_head(&broker->postponed_clients))) {
+            broker_seat(&client->blocked, NULL);
+            broker_client_work(client);
+        } else if (!broker_is_busy(broker) &&
+                   (topic = g_queue_peek_head(&broker->awake_topics))) {
             broker_seat(&topic->awake, NULL);
             broker_topic_work(topic);
         } else {
@@ -40,12 +45,15 @@ broker_work(Broker *broker)
 bool
 broker_is_behind(const Broker *broker)
 {
-    return broker->page != NULL || broker->next_page_clients.length > 0;
+    return broker->awake_topics.length > 0 ||
+           broker->postponed_clients.length > 0 || broker->page != NULL ||
+           broker->next_page_clients.length > 0;
 }
 
 void
 broker_continue(Broker *broker)
 {
+    broker->request_work = broker->topic_work = 0;
     broker_http_work(broker);
 }
 
@@ -62,7 +70,10 @@ tick_topics(Broker *broker)
         }
     }
     for (GList *at = broker->restless.head; at != NULL; at = at->next) {
-        broker_wake_topic(at->data);
+        BrokerTopic *topic = at->data;
+
+        topic->overdue = true;
+        broker_wake_groups(topic);
     }
 }
 
@@ -70,6 +81,7 @@ void
 broker_tick(Broker *broker)
 {
     broker->turn.thorough = true;
+    broker->request_work = broker->topic_work = 0;
     broker->tick_at = broker->turn.now + TICK;
     journal_recovery_retry(&broker->recovery);
     if (broker->cluster != NULL) {
@@ -140,6 +152,9 @@ broker_is_drained(const Broker *broker)
 {
     bool patient = broker->turn.now < broker->stop_by;
 
+    if (broker->awake_topics.length > 0) {
+        return false;
+    }
     LADDER_EACH (node, broker->topics) {
         const BrokerTopic *topic = ladder_item(node);
 
@@ -171,6 +186,9 @@ broker_trouble(Broker *broker)
     }
     if (!broker->serving && broker_cluster_leader(broker->cluster, NULL) == 0) {
         return "the cluster has no leader";
+    }
+    if (broker->shelf.failing == 0) {
+        return NULL;
     }
     LADDER_EACH (node, broker->topics) {
         const char *trouble = broker_topic_trouble(ladder_item(node));

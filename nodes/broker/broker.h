@@ -7,8 +7,9 @@
  * only what is applied. Everything in this header is rebuilt from the stored
  * topics after a restart.
  *
- * An input only wakes clients and topics. They do their work at the end of the
- * step, until none is awake. */
+ * An input only wakes clients, topics and groups. They do their work at the end
+ * of the step, until none is awake. If that is too much, the rest waits for a
+ * timer that is due at once, so that Raft can send its heartbeats. */
 #ifndef SEEDBED_BROKER_H
 #define SEEDBED_BROKER_H
 
@@ -21,10 +22,15 @@
 
 typedef struct Broker Broker;
 typedef struct BrokerClient BrokerClient;
+typedef struct BrokerGroup BrokerGroup;
 
-/* The place of a client or a topic in at most one queue. */
+/* The most work of requests, and of topics, between two timers of the broker.
+ * One delivery counts as 1, and takes about a microsecond. */
+#define BROKER_WORK_MAX 4096u
+
+/* The place of a client, topic, group or member in at most one queue. */
 typedef struct BrokerSeat {
-    GList link; /* its data is that client or topic */
+    GList link; /* its data is the owner of the seat */
     GQueue *queue;
 } BrokerSeat;
 
@@ -99,7 +105,13 @@ typedef struct BrokerTopic {
     BrokerSeat changed; /* in a queue while `digest` is outdated */
 
     GPtrArray *groups; /* BrokerGroup */
-    BrokerSeat awake;
+    GTree *named;      /* the groups that are not private, by name */
+    GQueue awake_groups;
+    bool all_awake;    /* its next work wakes all groups */
+    bool overdue;      /* its next work is thorough */
+    unsigned needing;  /* the place of the group that last held up retention */
+    uint64_t progress; /* it wakes `confirming` when this sum changes */
+    BrokerSeat awake, spare;
     BrokerSeat ticking;         /* in Broker.restless or Broker.quiet */
     GQueue confirming, blocked; /* clients that wait for it */
     uint64_t replies;           /* queued answers that refer to it */
@@ -111,23 +123,31 @@ typedef struct BrokerRun {
     uint64_t offset, end, priority, failures, due;
 } BrokerRun;
 
+/* A client in a group. It is either in BrokerGroup.takers or, once the client
+ * could not take a message, in BrokerSubscription.stalled. */
 typedef struct BrokerMember {
+    uint64_t number; /* counts the members that have joined its group */
     BrokerClient *client;
+    BrokerGroup *group;
     uint64_t told; /* the last floor that it got, or UINT64_MAX */
+    BrokerSeat stalled;
 } BrokerMember;
 
 /* Each message that is not done is in one place: behind `filled`, in `ready`,
  * `waiting`, `dead` or `buried`, held by a member, or in a pending record. */
-typedef struct BrokerGroup {
+struct BrokerGroup {
     BrokerTopic *topic;
     char name[TOPIC_GROUP_MAX + 1]; /* empty if it is private */
     Cursor *cursor;                 /* NULL while its TOPIC_GROUP is pending */
     uint64_t start;                 /* the floor until then */
     uint64_t trim_ticket; /* of the last TOPIC_TRIM that did not consider it */
     bool deleting;
-    bool watching;   /* it is private, and a queue does not count it */
-    GArray *members; /* BrokerMember */
-    unsigned next_member;
+    bool watching;      /* it is private, and a queue does not count it */
+    GPtrArray *members; /* BrokerMember */
+    GTree *takers;      /* the members that are not stalled, by number */
+    uint64_t last_joined, last_served; /* numbers of members */
+    BrokerSeat awake;
+    uint64_t runs_size; /* its share of BrokerTopic.runs_size */
 
     uint64_t filled;    /* it has sorted the offsets below this one */
     GTree *ready;       /* BrokerRun by priority and offset */
@@ -144,7 +164,7 @@ typedef struct BrokerGroup {
     bool lagging;
 
     uint64_t stated_backlog; /* in its last fact, or UINT64_MAX */
-} BrokerGroup;
+};
 
 typedef struct BrokerSubscription {
     char **patterns;
@@ -153,8 +173,10 @@ typedef struct BrokerSubscription {
     bool watch;
     uint64_t unacked_max; /* 0: it acknowledges nothing */
     bool confirmed;       /* it has got SUBSCRIBED */
-    GPtrArray *groups;    /* BrokerGroup, one for each topic */
-    unsigned next_group;
+    GTree *unjoined;      /* names of the topics that it has yet to join */
+    uint64_t existing;    /* topics in which its group existed */
+    GPtrArray *members;   /* BrokerMember, one for each topic */
+    GQueue stalled;       /* BrokerMember; their groups may have messages */
 
     uint64_t last_tag;
     uint64_t unread; /* bytes for which no CREDIT has come */
@@ -170,6 +192,8 @@ struct BrokerClient {
     uint64_t number; /* counts the connections */
     char name[TOPIC_GROUP_MAX + 1];
     bool spoke, welcomed, paused, closed;
+    bool retries;   /* the topic that blocks it has worked since its last try */
+    bool postponed; /* its first request waits for the next timer */
     bool explained; /* the last packet told it why it waits */
     SimTime heard, sent;
     SimTime timeout, silence; /* as in WELCOME */
@@ -211,9 +235,14 @@ struct Broker {
     SimTime stop_by;
     SimTime tick_at, timer_at; /* the next thorough step: wanted, and set */
 
-    GTree *topics;  /* BrokerTopic by name */
-    GTree *clients; /* a ladder of BrokerClient */
-    GQueue awake_topics, awake_clients, closed_clients;
+    GTree *topics;                     /* BrokerTopic by name */
+    GTree *clients;                    /* a ladder of BrokerClient */
+    GTree *patterns;                   /* BrokerPattern by its text */
+    GHashTable *instances, *producers; /* welcomed clients by these numbers */
+    uint64_t dead_topic_count;
+    GQueue spare_topics; /* they were idle; the least recently used first */
+    GQueue awake_topics, awake_clients, postponed_clients, closed_clients;
+    uint64_t request_work, topic_work; /* since the last timer */
     /* A thorough step wakes all restless topics, but only some quiet ones. */
     GQueue restless, quiet;
     uint64_t connections, welcomed, turned_away;
@@ -230,9 +259,46 @@ broker_wake_topic(BrokerTopic *topic)
 }
 
 static inline void
+broker_wake_group(BrokerGroup *group)
+{
+    broker_seat(&group->awake, &group->topic->awake_groups);
+    broker_wake_topic(group->topic);
+}
+
+static inline void
+broker_wake_groups(BrokerTopic *topic)
+{
+    topic->all_awake = true;
+    broker_wake_topic(topic);
+}
+
+static inline void
 broker_wake_client(BrokerClient *client)
 {
     broker_seat(&client->awake, &client->broker->awake_clients);
+}
+
+/* Returns true if the request of @client has to stop here. It is then handled
+ * again after the next timer. */
+static inline bool
+broker_postpones(BrokerClient *client)
+{
+    client->postponed = client->broker->request_work >= BROKER_WORK_MAX;
+    return client->postponed;
+}
+
+/* Returns true if topics have to wait for the next timer. */
+static inline bool
+broker_is_busy(const Broker *broker)
+{
+    return broker->topic_work >= BROKER_WORK_MAX;
+}
+
+/* Returns the client of a private group. */
+static inline BrokerClient *
+broker_owner(const BrokerGroup *group)
+{
+    return ((const BrokerMember *)group->members->pdata[0])->client;
 }
 
 /* Return the memory as memory_limit counts it. */
@@ -266,7 +332,7 @@ broker_due(const Broker *broker, SimTime delay)
 
 /* Ends all connections, and forgets all that is not stored durably. */
 void broker_resign(Broker *broker);
-/* Lets all clients and topics that are awake do their work. */
+/* Lets the clients and topics that are awake work, up to BROKER_WORK_MAX. */
 void broker_work(Broker *broker);
 /* Returns true if some work is left for broker_continue(). */
 bool broker_is_behind(const Broker *broker);

@@ -3,7 +3,9 @@
 #include "nodes/broker/broker_client.h"
 
 #include "nodes/broker/broker_cluster.h"
+#include "nodes/broker/broker_dispatch.h"
 #include "nodes/broker/broker_http.h"
+#include "nodes/broker/broker_pattern.h"
 #include "nodes/broker/broker_publish.h"
 #include "nodes/broker/broker_reply.h"
 #include "nodes/broker/broker_room.h"
@@ -25,7 +27,7 @@ typedef struct Request {
     bool read;
     BrokerPacket packet;
     SimTime received;
-    const BrokerTopic *awaited; /* valid while the client is blocked */
+    BrokerTopic *awaited; /* the topic that blocks it, or NULL */
 } Request;
 
 static void
@@ -67,7 +69,14 @@ forget(BrokerClient *client, uint64_t seen)
     Broker *broker = client->broker;
 
     client->closed = true;
-    broker->welcomed -= client->welcomed;
+    if (client->welcomed) {
+        broker->welcomed--;
+        g_hash_table_remove(broker->instances, &client->instance);
+        g_hash_table_remove(broker->producers, &client->producer);
+    }
+    if (client->subscription != NULL) {
+        broker_pattern_remove_client(client);
+    }
     g_tree_steal(broker->clients, client);
     g_queue_push_tail(&broker->closed_clients, client);
     unseat(client);
@@ -140,28 +149,22 @@ broker_client_free(BrokerClient *client)
 static bool
 replace_others(BrokerClient *client)
 {
-    GTree *clients = client->broker->clients;
+    Broker *broker = client->broker;
+    BrokerClient *other =
+        g_hash_table_lookup(broker->instances, &client->instance);
 
-    for (BrokerClient *other = ladder_first(clients); other != NULL;
-         other = ladder_above(clients, other->link)) {
-        bool same =
-            client->instance != 0 && other->instance == client->instance;
-
-        if (!other->welcomed) {
-            continue;
-        }
-        if (same && other->attempt > client->attempt) {
-            return false;
-        }
-        if (same) {
-            SOMETIMES(client->broker->turn.fx, BROKER_REPLACED);
-            broker_client_close(other, UINT64_MAX);
-        } else if (client->producer != 0 &&
-                   other->producer == client->producer) {
-            broker_client_dismiss(
-                other, BROKER_FENCED,
-                "another producer with the same name has connected");
-        }
+    if (other != NULL && other->attempt > client->attempt) {
+        return false;
+    }
+    if (other != NULL) {
+        SOMETIMES(broker->turn.fx, BROKER_REPLACED);
+        broker_client_close(other, UINT64_MAX);
+    }
+    other = g_hash_table_lookup(broker->producers, &client->producer);
+    if (other != NULL) {
+        broker_client_dismiss(
+            other, BROKER_FENCED,
+            "another producer with the same name has connected");
     }
     return true;
 }
@@ -196,6 +199,12 @@ on_hello(BrokerClient *client, const BrokerPacket *packet)
     } else {
         broker->welcomed++;
         client->welcomed = true;
+        if (client->instance != 0) {
+            g_hash_table_insert(broker->instances, &client->instance, client);
+        }
+        if (client->producer != 0) {
+            g_hash_table_insert(broker->producers, &client->producer, client);
+        }
         client->timeout = settings->connection_timeout;
         client->silence =
             MIN(client->timeout, broker_cluster_silence(broker->cluster));
@@ -274,6 +283,10 @@ handle(BrokerClient *client, Request *request)
     BrokerSubscription *subscription = client->subscription;
     BrokerPacket *packet = &request->packet;
 
+    if (request->awaited != NULL && !client->retries) {
+        return request->awaited;
+    }
+    client->retries = false;
     if (!request->read && !read_request(client, request)) {
         return NULL;
     }
@@ -293,14 +306,11 @@ handle(BrokerClient *client, Request *request)
     case BROKER_CREDIT:
         subscription->unread =
             broker_excess(subscription->unread, packet->size);
-        broker_subscribe_wake(client);
         break;
     case BROKER_SETTLE:
-        broker_subscribe_wake(client);
         broker_settle(client, packet);
         break;
     case BROKER_RESUME:
-        broker_subscribe_wake(client);
         broker_settle_resume(client, packet->tag);
         break;
     case BROKER_BYE:
@@ -316,14 +326,17 @@ handle(BrokerClient *client, Request *request)
 void
 broker_client_work(BrokerClient *client)
 {
-    Turn *turn = &client->broker->turn;
+    Broker *broker = client->broker;
+    Turn *turn = &broker->turn;
     BrokerTopic *awaited = NULL;
     Request *request;
     bool paused;
 
+    client->postponed = false;
     while (!client->closed &&
            (request = g_queue_peek_head(&client->requests)) != NULL &&
-           (awaited = handle(client, request)) == NULL) {
+           (awaited = request->awaited = handle(client, request)) == NULL &&
+           !client->postponed) {
         free_request(g_queue_pop_head(&client->requests));
         /* Other producers get the next room. */
         broker_seat(&client->blocked, NULL);
@@ -333,17 +346,22 @@ broker_client_work(BrokerClient *client)
     }
     if (BUG(BROKER_RETRY_REORDERED) && awaited != NULL) {
         g_queue_reverse(&client->requests);
-        awaited = NULL;
+        awaited = request->awaited = NULL;
     }
-    if (awaited != NULL) {
-        request->awaited = awaited;
-    }
-    broker_seat(&client->blocked, awaited != NULL ? &awaited->blocked : NULL);
+    broker_seat(&client->blocked, awaited != NULL ? &awaited->blocked
+                                  : client->postponed
+                                      ? &broker->postponed_clients
+                                      : NULL);
     broker_reply_flush(client);
-    if (awaited != NULL && awaited->awake.queue != NULL) {
-        return; /* it is woken again in this step */
+    if (client->subscription != NULL) {
+        broker_dispatch_feed(client);
     }
-    paused = awaited != NULL || client->replies.length >= REPLIES_MAX;
+    if (awaited != NULL && awaited->awake.queue != NULL &&
+        !broker_is_busy(broker)) {
+        return; /* it is woken again when the topic has worked */
+    }
+    paused =
+        client->blocked.queue != NULL || client->replies.length >= REPLIES_MAX;
     if (paused != client->paused) {
         if (paused) {
             SOMETIMES(turn->fx, BROKER_BLOCKED);
@@ -431,7 +449,7 @@ why_waiting(BrokerClient *client)
     const char *why = topic != NULL ? broker_topic_trouble(topic) : NULL;
     const Request *request = g_queue_peek_head(&client->requests);
 
-    if (why != NULL || client->blocked.queue == NULL) {
+    if (why != NULL || client->blocked.queue == NULL || client->postponed) {
         return why;
     }
     why = broker_topic_trouble(request->awaited);

@@ -8,15 +8,10 @@
 #include "nodes/broker/broker_metrics.h"
 #include "nodes/broker/broker_settle.h"
 
-static BrokerMember *
-member_at(const BrokerGroup *group, unsigned place)
+void
+broker_dispatch_tell(BrokerMember *member)
 {
-    return &g_array_index(group->members, BrokerMember, place);
-}
-
-static void
-tell(BrokerGroup *group, BrokerMember *member)
-{
+    BrokerGroup *group = member->group;
     const Topic *stored = group->topic->stored;
 
     member->told = broker_group_floor(group);
@@ -29,16 +24,6 @@ tell(BrokerGroup *group, BrokerMember *member)
                                        .name = slice_text(group->name),
                                        .count = group->missed});
     group->missed = 0;
-}
-
-void
-broker_dispatch_greet(BrokerGroup *group, const BrokerClient *client)
-{
-    for (unsigned i = 0; i < group->members->len; i++) {
-        if (member_at(group, i)->client == client) {
-            tell(group, member_at(group, i));
-        }
-    }
 }
 
 static bool
@@ -66,14 +51,15 @@ appetite(const BrokerClient *client)
 static BrokerMember *
 next_member(BrokerGroup *group)
 {
-    for (unsigned i = 0; i < group->members->len; i++) {
-        group->next_member %= group->members->len;
-        if (appetite(member_at(group, group->next_member)->client) > 0) {
-            return member_at(group, group->next_member);
-        }
-        group->next_member++;
+    BrokerMember *member;
+
+    while ((member = ladder_above(group->takers, group->last_served)
+                         ?: ladder_first(group->takers)) != NULL &&
+           appetite(member->client) == 0) {
+        g_tree_remove(group->takers, member);
+        broker_seat(&member->stalled, &member->client->subscription->stalled);
     }
-    return NULL;
+    return member;
 }
 
 static void
@@ -101,7 +87,7 @@ deliver(BrokerGroup *group, BrokerMember *member, const TopicBatch *batch,
                            .body = topic_slice(batch, run.offset, count)};
 
     if (group->missed > 0 || member->told == UINT64_MAX) {
-        tell(group, member);
+        broker_dispatch_tell(member);
     }
     subscription->last_tag += count;
     if (subscription->unacked_max == 0) {
@@ -128,13 +114,20 @@ deliver(BrokerGroup *group, BrokerMember *member, const TopicBatch *batch,
 static void
 deliver_ready(BrokerGroup *group)
 {
+    Broker *broker = group->topic->broker;
     BrokerMember *member;
     BrokerRun *run;
 
     while ((run = ladder_first(group->ready)) != NULL &&
            (member = next_member(group)) != NULL) {
-        const TopicBatch *batch = broker_group_batch(group, run);
+        const TopicBatch *batch;
 
+        if (broker_is_busy(broker)) {
+            broker_wake_group(group);
+            break;
+        }
+        broker->topic_work++;
+        batch = broker_group_batch(group, run);
         if (batch != NULL) {
             /* Several members share a batch, so that all have work. */
             uint64_t share =
@@ -145,7 +138,7 @@ deliver_ready(BrokerGroup *group)
             share = MIN(share, appetite(member->client));
             part.end = run->offset = MIN(end, part.offset + share);
             deliver(group, member, batch, part);
-            group->next_member++;
+            group->last_served = member->number;
         }
         if (run->offset == run->end) {
             g_tree_remove(group->ready, run);
@@ -172,18 +165,43 @@ broker_dispatch(BrokerGroup *group)
     }
     broker_group_release(group);
     broker_dead_bury(group);
-    /* Later messages must not pass those that are on their way back. */
-    if ((group->returning == 0 || BUG(BROKER_RETURN_OVERTAKEN)) &&
-        !(broker->stopping && group->topic->durable)) {
+    /* Later messages must not pass those that are not sorted yet, or on their
+     * way back. */
+    if (group->members->len > 0 && group->filled < group->topic->stored->end) {
+        broker_wake_group(group);
+    } else if ((group->returning == 0 || BUG(BROKER_RETURN_OVERTAKEN)) &&
+               !(broker->stopping && group->topic->durable)) {
         deliver_ready(group);
     }
     for (unsigned i = 0;
          (eager || group->missed > 0) && i < group->members->len; i++) {
-        BrokerMember *member = member_at(group, i);
+        BrokerMember *member = group->members->pdata[i];
 
         if ((member->told != group->cursor->floor || group->missed > 0) &&
             listens(member->client)) {
-            tell(group, member);
+            broker_dispatch_tell(member);
+        }
+    }
+}
+
+/* The topics take turns, so that a busy one starves no other. */
+void
+broker_dispatch_feed(BrokerClient *client)
+{
+    GQueue *stalled = &client->subscription->stalled;
+    BrokerMember *member;
+
+    while ((member = g_queue_peek_head(stalled)) != NULL &&
+           appetite(client) > 0) {
+        BrokerGroup *group = member->group;
+
+        broker_seat(&member->stalled, NULL);
+        g_tree_insert(group->takers, member, member);
+        if (g_tree_nnodes(group->ready) > 0) {
+            broker_wake_group(group);
+            if (!broker_is_busy(client->broker)) {
+                broker_dispatch(group);
+            }
         }
     }
 }

@@ -5,8 +5,12 @@
 
 #include "nodes/broker/broker.h"
 
+/* Delivers the ready messages of @group. If it has to stop early, it wakes the
+ * group again. */
 void broker_dispatch(BrokerGroup *group);
-/* Sends @client, a member of @group, its first POSITION. */
-void broker_dispatch_greet(BrokerGroup *group, const BrokerClient *client);
+/* Lets the groups in which @client has stalled deliver, while it takes more. */
+void broker_dispatch_feed(BrokerClient *client);
+/* Sends POSITION to @member. */
+void broker_dispatch_tell(BrokerMember *member);
 
 #endif

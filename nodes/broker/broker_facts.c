@@ -52,10 +52,7 @@ broker_facts_backlog(BrokerGroup *group)
 {
     if (group->stated_backlog != broker_group_backlog(group)) {
         broker_facts_group(
-            group,
-            broker_group_is_private(group)
-                ? g_array_index(group->members, BrokerMember, 0).client
-                : NULL,
+            group, broker_group_is_private(group) ? broker_owner(group) : NULL,
             BROKER_GROUP_BACKLOG);
     }
 }

@@ -5,6 +5,11 @@
 #include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_topic.h"
 
+/* The memory that is charged for a BrokerRun in a tree. */
+#define RUN_SIZE 96u
+/* One call of fill() sorts about so many new batches. */
+#define FILL_MAX (4 * BROKER_WORK_MAX)
+
 /* Runs do not overlap, and shrink only at their start. */
 static int
 compare_ready(const void *left, const void *right, void *unused)
@@ -43,11 +48,14 @@ add_run(BrokerGroup *group, BrokerRun run)
     }
 }
 
-/* Sorts the offsets from @offset to @end, also those without a message. */
-static void
-enqueue(BrokerGroup *group, uint64_t offset, uint64_t end)
+/* Sorts the offsets from @offset to @end, also those without a message. It
+ * stops after @most runs, and returns where. */
+static uint64_t
+enqueue(BrokerGroup *group, uint64_t offset, uint64_t end, uint64_t most)
 {
-    while (offset < end) {
+    uint64_t count = 0;
+
+    for (; offset < end && count < most; count++) {
         CursorRange range = cursor_at(group->cursor, offset);
         const TopicBatch *batch = topic_batch(group->topic->stored, offset);
         BrokerRun run = {offset, MIN(range.end, end), 0, range.failures,
@@ -71,6 +79,8 @@ enqueue(BrokerGroup *group, uint64_t offset, uint64_t end)
         add_run(group, run);
         offset = run.end;
     }
+    group->topic->broker->topic_work += count / 4;
+    return offset;
 }
 
 /* Sorting costs memory and time. So a group without members sorts only as far
@@ -80,12 +90,21 @@ fill(BrokerGroup *group)
 {
     const CursorRange *last =
         ladder_item(g_tree_node_last(group->cursor->ranges));
-    uint64_t end = group->members->len > 0 ? group->topic->stored->end
-                   : last != NULL          ? last->end
-                                           : group->cursor->floor;
 
-    enqueue(group, group->filled, end);
-    group->filled = MAX(group->filled, end);
+    group->filled =
+        enqueue(group, group->filled,
+                last != NULL ? last->end : group->cursor->floor, UINT64_MAX);
+    if (group->members->len > 0) {
+        group->filled =
+            enqueue(group, group->filled, group->topic->stored->end, FILL_MAX);
+    }
+}
+
+static void
+free_member(void *member)
+{
+    broker_seat(&((BrokerMember *)member)->stalled, NULL);
+    g_free(member);
 }
 
 BrokerGroup *
@@ -98,10 +117,13 @@ broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
     group->start = start;
     group->trim_ticket = topic->trim_ticket;
     group->stated_backlog = UINT64_MAX;
-    group->members = g_array_new(false, false, sizeof(BrokerMember));
+    group->members = g_ptr_array_new_with_free_func(free_member);
+    group->takers = g_tree_new_with_data(ladder_compare, NULL);
+    group->awake.link.data = group;
     group->ready = g_tree_new_full(compare_ready, NULL, NULL, g_free);
     group->waiting = g_tree_new_full(compare_waiting, NULL, NULL, g_free);
     g_ptr_array_add(topic->groups, group);
+    broker_wake_group(group);
     if (broker_group_is_private(group)) {
         group->cursor = cursor_new();
         cursor_raise(group->cursor, start);
@@ -112,6 +134,7 @@ broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
                 batch != NULL && batch->offset < start ? batch->end : 0;
         }
     } else {
+        g_tree_insert(topic->named, group->name, group);
         group->cursor = g_tree_lookup(topic->stored->cursors, name);
         if (BUG(BROKER_OFFSET_RESET) && group->cursor != NULL) {
             group->cursor->floor = topic->stored->first;
@@ -125,6 +148,21 @@ broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
     return group;
 }
 
+static void
+set_runs_size(BrokerGroup *group, uint64_t size)
+{
+    group->topic->runs_size += size - group->runs_size;
+    group->topic->broker->runs_size += size - group->runs_size;
+    group->runs_size = size;
+}
+
+void
+broker_group_count_runs(BrokerGroup *group)
+{
+    set_runs_size(group, RUN_SIZE * (uint64_t)(g_tree_nnodes(group->ready) +
+                                               g_tree_nnodes(group->waiting)));
+}
+
 void
 broker_group_free(void *item)
 {
@@ -132,8 +170,13 @@ broker_group_free(void *item)
 
     if (broker_group_is_private(group)) {
         cursor_free(group->cursor);
+    } else {
+        g_tree_remove(group->topic->named, group->name);
     }
-    g_array_unref(group->members);
+    set_runs_size(group, 0);
+    broker_seat(&group->awake, NULL);
+    g_ptr_array_unref(group->members);
+    g_tree_unref(group->takers);
     g_tree_unref(group->ready);
     g_tree_unref(group->waiting);
     g_queue_clear_full(&group->dead, g_free);
@@ -144,27 +187,44 @@ broker_group_free(void *item)
 BrokerGroup *
 broker_group_find(const BrokerTopic *topic, const char *name)
 {
-    for (unsigned i = 0; name[0] != '\0' && i < topic->groups->len; i++) {
-        BrokerGroup *group = topic->groups->pdata[i];
+    return g_tree_lookup(topic->named, name);
+}
 
-        if (strcmp(group->name, name) == 0) {
-            return group;
-        }
-    }
-    return NULL;
+BrokerMember *
+broker_group_add_member(BrokerGroup *group, BrokerClient *client)
+{
+    BrokerMember *member = g_new(BrokerMember, 1);
+
+    *member = (BrokerMember){.number = ++group->last_joined,
+                             .client = client,
+                             .group = group,
+                             .told = UINT64_MAX,
+                             .stalled.link.data = member};
+    g_ptr_array_add(group->members, member);
+    g_tree_insert(group->takers, member, member);
+    broker_wake_group(group);
+    return member;
+}
+
+void
+broker_group_remove_member(BrokerMember *member)
+{
+    BrokerGroup *group = member->group;
+
+    g_tree_remove(group->takers, member);
+    g_ptr_array_remove(group->members, member);
+    broker_wake_group(group);
 }
 
 bool
 broker_group_is_awaited(const BrokerTopic *topic)
 {
-    for (unsigned i = 0; i < topic->groups->len; i++) {
-        const BrokerGroup *group = topic->groups->pdata[i];
+    bool awaited = topic->settings.routing.chosen == BROKER_QUEUE;
 
-        if (!group->watching) {
-            return false;
-        }
+    for (unsigned i = 0; awaited && i < topic->groups->len; i++) {
+        awaited = ((const BrokerGroup *)topic->groups->pdata[i])->watching;
     }
-    return topic->settings.routing.chosen == BROKER_QUEUE;
+    return awaited;
 }
 
 uint64_t
@@ -196,6 +256,7 @@ follow(BrokerGroup *group, const TopicRecord *record)
 {
     uint64_t end = record->offset + record->count;
 
+    broker_wake_group(group);
     if (record->kind == TOPIC_GROUP) {
         group->cursor =
             g_tree_lookup(group->topic->stored->cursors, group->name);
@@ -205,7 +266,7 @@ follow(BrokerGroup *group, const TopicRecord *record)
         group->returning--;
         miss(group,
              broker_excess(MIN(end, group->cursor->floor), record->offset));
-        enqueue(group, record->offset, end);
+        enqueue(group, record->offset, end, UINT64_MAX);
     } else if (record->kind == TOPIC_DELETE) {
         group->cursor = NULL; /* the record has freed it */
         group->start = group->topic->end;
@@ -231,7 +292,6 @@ broker_group_propose(BrokerGroup *group, TopicRecordKind kind, BrokerRun run)
     if (broker_group_is_private(group)) {
         cursor_apply(group->cursor, &record);
         follow(group, &record);
-        broker_wake_topic(group->topic);
     } else {
         broker_topic_propose(group->topic, &record);
     }

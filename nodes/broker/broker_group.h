@@ -13,6 +13,11 @@ BrokerGroup *broker_group_new(BrokerTopic *topic, const char *name,
 void broker_group_free(void *item);
 /* Returns the named group, or NULL. */
 BrokerGroup *broker_group_find(const BrokerTopic *topic, const char *name);
+/* The group owns its members. Both wake it. */
+BrokerMember *broker_group_add_member(BrokerGroup *group, BrokerClient *client);
+void broker_group_remove_member(BrokerMember *member);
+/* Updates the memory that is charged for its runs. */
+void broker_group_count_runs(BrokerGroup *group);
 
 static inline bool
 broker_group_is_private(const BrokerGroup *group)
@@ -34,7 +39,8 @@ void broker_group_follow(BrokerTopic *topic, const TopicRecord *record);
 /* The group loses its messages below @floor. */
 void broker_group_skip(BrokerGroup *group, uint64_t floor);
 
-/* Sorts new messages, and makes the waiting runs ready whose time has come. */
+/* Sorts new messages, and makes the waiting runs ready whose time has come. A
+ * large backlog takes several calls. */
 void broker_group_release(BrokerGroup *group);
 /* Returns the batch with the first message of @run. Messages that are gone are
  * taken off the run first, and count as missed. Returns NULL if the run is

@@ -285,10 +285,12 @@ write_client(BrokerPage *page, const BrokerClient *client)
     if (subscription == NULL) {
         return;
     }
-    for (unsigned i = 0; i < subscription->groups->len; i++) {
-        backlog += broker_group_backlog(subscription->groups->pdata[i]);
+    for (unsigned i = 0; i < subscription->members->len; i++) {
+        const BrokerMember *member = subscription->members->pdata[i];
+
+        backlog += broker_group_backlog(member->group);
     }
-    page->work += subscription->groups->len / 4;
+    page->work += subscription->members->len / 4;
     write_outgoing(page, &client->counts);
     value(page, "held", subscription->unacked,
           "Messages that it got and has not acknowledged.");

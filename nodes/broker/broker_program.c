@@ -6,6 +6,7 @@
 #include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_metrics.h"
+#include "nodes/broker/broker_pattern.h"
 #include "nodes/broker/broker_topic.h"
 #include "nodes/member.h"
 #include "nodes/service/service.h"
@@ -100,6 +101,8 @@ on_disk(Broker *broker, const Input *input)
         }
     } else if (!journal_answer(&broker->shelf, input, &topic)) {
         return false;
+    } else if (topic != NULL && input->kind == INPUT_READ) {
+        broker_wake_groups(topic);
     } else if (topic != NULL) {
         broker_wake_topic(topic);
     }
@@ -258,6 +261,9 @@ destroy(void *node)
     g_tree_unref(broker->shelf.requests);
     g_tree_unref(broker->topics);
     g_tree_unref(broker->clients);
+    g_tree_unref(broker->patterns);
+    g_hash_table_unref(broker->instances);
+    g_hash_table_unref(broker->producers);
     turn_clear(&broker->turn);
     broker_settings_clear(&broker->settings);
     g_free(broker);
@@ -272,6 +278,9 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     broker->memory_budget = UINT64_MAX;
     broker->topics = g_tree_new((GCompareFunc)strcmp);
     broker->clients = ladder_new();
+    broker->patterns = topic_name_tree(broker_pattern_free);
+    broker->instances = g_hash_table_new(g_int64_hash, g_int64_equal);
+    broker->producers = g_hash_table_new(g_int64_hash, g_int64_equal);
     broker->shelf = (JournalShelf){.turn = &broker->turn,
                                    .apply = broker_topic_apply,
                                    .requests = ladder_new()};

@@ -289,6 +289,8 @@ consider(Offer *offer)
     BrokerRoom room;
     uint64_t valid;
 
+    /* So producers cannot make more work than the groups get done. */
+    offer->client->broker->request_work += offer->topic->groups->len;
     if (last >= packet->sequence && !BUG(BROKER_RETRY_REORDERED)) {
         confirm(offer, MIN(offer->count, last - packet->sequence + 1),
                 BROKER_DUPLICATE);
@@ -313,13 +315,14 @@ BrokerTopic *
 broker_publish(BrokerClient *client, BrokerPacket *packet, SimTime received)
 {
     while (packet->count > 0 && packet->round >= client->refusals &&
-           !client->broker->stopping) {
+           !client->broker->stopping && !broker_postpones(client)) {
         Offer offer = {.client = client,
                        .packet = packet,
                        .turn = &client->broker->turn,
                        .received = received,
                        .count = packet->count};
 
+        client->broker->request_work++;
         if (find_topic(&offer) && find_level(&offer) && !consider(&offer)) {
             return offer.topic;
         }

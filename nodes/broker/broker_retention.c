@@ -51,17 +51,20 @@ broker_retention_time(BrokerTopic *topic, const TopicBatch *batch)
 /* Returns 0 if all groups are done with @batch. Otherwise returns an offset
  * behind it, before which no batch can be removed. */
 static uint64_t
-needed_until(const BrokerTopic *topic, const TopicBatch *batch)
+needed_until(BrokerTopic *topic, const TopicBatch *batch)
 {
     if (broker_group_is_awaited(topic)) {
         return UINT64_MAX;
     }
-    for (unsigned i = 0; i < topic->groups->len; i++) {
-        const BrokerGroup *group = topic->groups->pdata[i];
+    /* The group that needed the last batch probably needs this one, too. */
+    for (unsigned i = 0; i < topic->groups->len; i++, topic->needing++) {
+        const BrokerGroup *group;
         CursorRange range;
 
+        topic->needing %= topic->groups->len;
+        group = topic->groups->pdata[topic->needing];
         if (batch->end <= broker_group_floor(group) ||
-            (BUG(BROKER_RETENTION_UNACKED) && i > 0)) {
+            (BUG(BROKER_RETENTION_UNACKED) && topic->needing > 0)) {
             continue;
         }
         if (group->cursor == NULL) {

@@ -152,8 +152,7 @@ one_is_far_ahead(const BrokerTopic *topic, uint64_t worst)
 static bool
 is_to_blame(const BrokerGroup *group)
 {
-    const BrokerClient *client =
-        g_array_index(group->members, BrokerMember, 0).client;
+    const BrokerClient *client = broker_owner(group);
 
     return g_tree_nnodes(group->ready) > 0 ||
            2 * client->subscription->unacked >= broker_group_backlog(group);
@@ -162,8 +161,7 @@ is_to_blame(const BrokerGroup *group)
 static void
 shed(BrokerGroup *group, uint64_t behind)
 {
-    const BrokerClient *client =
-        g_array_index(group->members, BrokerMember, 0).client;
+    const BrokerClient *client = broker_owner(group);
     BrokerTopic *topic = group->topic;
 
     if (!group->lagging) {
@@ -175,7 +173,7 @@ shed(BrokerGroup *group, uint64_t behind)
     group->lagging = true;
     SOMETIMES(topic->broker->turn.fx, BROKER_SLOW_CONSUMER);
     broker_group_skip(group, group->cursor->floor + behind / 8 + 1);
-    broker_wake_topic(topic);
+    broker_wake_group(group);
 }
 
 /* Takes messages from private groups that have held up others for too long.

@@ -106,6 +106,18 @@ defaults(const char *name, bool durable, bool clustered)
                                  .dedup_window = 600 * SIM_S};
 }
 
+/* @lines may be NULL. */
+static void
+take_rule(BrokerTopicSettings *topic, const GString *lines)
+{
+    char error[1];
+
+    if (lines != NULL) {
+        take_topic(topic, lines->str, NULL, error, sizeof error);
+        topic->named = true;
+    }
+}
+
 BrokerTopicSettings
 broker_settings_topic(const BrokerSettings *settings, const char *name,
                       bool durable, bool clustered)
@@ -122,14 +134,15 @@ broker_settings_topic(const BrokerSettings *settings, const char *name,
         topic.durable = broker_settings_durable(settings, source);
         topic.named = true;
     }
-    LADDER_EACH (node, settings->rules) {
-        const GString *lines = ladder_item(node);
-
+    /* The rules for names come last, and there may be one for each topic. */
+    for (GTreeNode *node = g_tree_node_first(settings->rules);
+         node != NULL && topic_name_is_pattern(g_tree_node_key(node));
+         node = g_tree_node_next(node)) {
         if (topic_name_matches(g_tree_node_key(node), name)) {
-            take_topic(&topic, lines->str, NULL, error, sizeof error);
-            topic.named = true;
+            take_rule(&topic, ladder_item(node));
         }
     }
+    take_rule(&topic, g_tree_lookup(settings->rules, name));
     topic.max_deliveries = dead ? 0 : topic.max_deliveries;
     return topic;
 }
@@ -304,10 +317,13 @@ add_differences(GHashTable *keys, const char *text, const char *other)
 {
     g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
     g_auto(GStrv) others = g_strsplit(other, "\n", -1);
+    g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);
 
+    for (char **line = others; *line != NULL; line++) {
+        g_hash_table_add(known, *line);
+    }
     for (char **line = lines; *line != NULL; line++) {
-        if (**line != '\0' &&
-            !g_strv_contains((const char *const *)others, *line)) {
+        if (**line != '\0' && !g_hash_table_contains(known, *line)) {
             g_hash_table_add(keys, g_strndup(*line, strcspn(*line, "=")));
         }
     }

@@ -192,6 +192,7 @@ broker_settle_expire(BrokerClient *client)
     BrokerSubscription *subscription = client->subscription;
     const Held *oldest = ladder_first(subscription->held);
     uint64_t before = subscription->expired;
+    bool expires = is_overdue(client, oldest, subscription->progress);
     Held held;
 
     for (bool guilty = before == 0;
@@ -206,6 +207,9 @@ broker_settle_expire(BrokerClient *client)
         }
         subscription->expired = BUG(BROKER_EXPIRY_UNTOLD) ? 0 : held.end - 1;
         oldest = ladder_first(subscription->held);
+    }
+    if (expires) {
+        broker_wake_client(client);
     }
     if (subscription->expired != before) {
         broker_client_send(client,

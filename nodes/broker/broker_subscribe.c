@@ -8,6 +8,7 @@
 #include "nodes/broker/broker_dead.h"
 #include "nodes/broker/broker_dispatch.h"
 #include "nodes/broker/broker_group.h"
+#include "nodes/broker/broker_pattern.h"
 #include "nodes/broker/broker_reply.h"
 #include "nodes/broker/broker_retention.h"
 #include "nodes/broker/broker_settle.h"
@@ -15,6 +16,8 @@
 
 /* The most ranges with which a connection resumes. */
 #define RANGES_MAX 100000u
+/* Joining a group counts as so much for BROKER_WORK_MAX. */
+#define JOIN_WORK 4u
 
 typedef struct Range {
     uint64_t offset, count;
@@ -70,17 +73,6 @@ position_in(const BrokerClient *client, const BrokerTopic *topic)
     return client->positions != NULL
                ? g_hash_table_lookup(client->positions, topic->stored->name)
                : NULL;
-}
-
-static bool
-wants(const BrokerSubscription *subscription, const BrokerTopic *topic)
-{
-    for (char **pattern = subscription->patterns; *pattern != NULL; pattern++) {
-        if (topic_name_matches(*pattern, topic->stored->name)) {
-            return true;
-        }
-    }
-    return false;
 }
 
 static const char *
@@ -169,7 +161,6 @@ join(BrokerClient *client, BrokerTopic *topic)
 {
     const char *name = group_name(client->subscription, topic);
     BrokerGroup *group = broker_group_find(topic, name);
-    BrokerMember member = {client, UINT64_MAX};
     bool existed = group != NULL;
 
     if (!existed) {
@@ -178,30 +169,48 @@ join(BrokerClient *client, BrokerTopic *topic)
         group = broker_group_new(topic, name, MAX(start, topic->first));
         group->missed = broker_excess(topic->first, start);
     }
-    g_array_append_val(group->members, member);
+    g_ptr_array_add(client->subscription->members,
+                    broker_group_add_member(group, client));
     if (broker_group_is_private(group)) {
         group->watching = client->subscription->watch;
         restore(group, position_in(client, topic));
     }
     topic->counts.missed += existed ? 0 : group->missed;
     broker_facts_group(group, client, BROKER_GROUP_JOINED);
-    g_ptr_array_add(client->subscription->groups, group);
     if (group->cursor == NULL && !client->subscription->confirmed) {
         broker_reply_await(client, topic);
     }
-    broker_wake_topic(topic);
+    g_tree_remove(client->subscription->unjoined, topic->stored->name);
+    client->broker->request_work += JOIN_WORK;
     return existed;
+}
+
+/* Several patterns of one subscription may match a topic. */
+static bool
+has_just_joined(const BrokerSubscription *subscription,
+                const BrokerTopic *topic)
+{
+    const GPtrArray *members = subscription->members;
+    const BrokerMember *last =
+        members->len > 0 ? members->pdata[members->len - 1] : NULL;
+
+    return last != NULL && last->group->topic == topic;
 }
 
 void
 broker_subscribe_offer(BrokerTopic *topic)
 {
-    LADDER_EACH (node, topic->broker->clients) {
-        BrokerClient *client = ladder_item(node);
+    g_autoptr(GPtrArray) patterns = broker_pattern_matches(topic);
 
-        if (client->subscription != NULL &&
-            wants(client->subscription, topic)) {
-            join(client, topic);
+    for (unsigned i = 0; i < patterns->len; i++) {
+        const BrokerPattern *pattern = patterns->pdata[i];
+
+        for (unsigned k = 0; k < pattern->clients->len; k++) {
+            BrokerClient *client = pattern->clients->pdata[k];
+
+            if (!has_just_joined(client->subscription, topic)) {
+                join(client, topic);
+            }
         }
     }
 }
@@ -222,7 +231,7 @@ read_subscription(const BrokerPacket *packet)
     subscription->offset = packet->offset;
     subscription->time = packet->time;
     subscription->unacked_max = packet->count;
-    subscription->groups = g_ptr_array_new();
+    subscription->members = g_ptr_array_new();
     subscription->held = ladder_new();
     return subscription;
 }
@@ -231,7 +240,13 @@ void
 broker_subscribe_free(BrokerSubscription *subscription)
 {
     g_strfreev(subscription->patterns);
-    g_ptr_array_unref(subscription->groups);
+    while (subscription->stalled.length > 0) {
+        BrokerMember *member = g_queue_peek_head(&subscription->stalled);
+
+        broker_seat(&member->stalled, NULL);
+    }
+    g_clear_pointer(&subscription->unjoined, g_tree_unref);
+    g_ptr_array_unref(subscription->members);
     g_tree_unref(subscription->held);
     g_free(subscription);
 }
@@ -289,37 +304,32 @@ use_topics(const BrokerClient *client, const BrokerSubscription *subscription)
     return refusal;
 }
 
-static uint64_t
-count_named(const BrokerTopic *topic)
+static bool
+has_to_wait(const BrokerSubscription *subscription, const BrokerTopic *topic)
 {
-    uint64_t count = 0;
+    const BrokerGroup *group =
+        broker_group_find(topic, group_name(subscription, topic));
 
-    for (unsigned i = 0; i < topic->groups->len; i++) {
-        count += !broker_group_is_private(topic->groups->pdata[i]);
-    }
-    return count;
+    return !topic->open || (group != NULL && group->deleting);
 }
 
 /* Returns a topic that cannot be joined, or NULL. Sets @refusal if waiting does
- * not help. */
+ * not help. Topics open in the order of their names, so it prefers the last. */
 static BrokerTopic *
 obstacle(Broker *broker, const BrokerSubscription *subscription,
          const char **refusal)
 {
-    LADDER_EACH (node, broker->topics) {
+    for (GTreeNode *node = g_tree_node_last(subscription->unjoined);
+         node != NULL; node = g_tree_node_previous(node)) {
         BrokerTopic *topic = ladder_item(node);
         const char *name = group_name(subscription, topic);
-        const BrokerGroup *group;
 
-        if (!wants(subscription, topic)) {
-            continue;
-        }
-        group = broker_group_find(topic, name);
-        if (!topic->open || (group != NULL && group->deleting)) {
+        if (has_to_wait(subscription, topic)) {
             return topic;
         }
-        if (group == NULL && name[0] != '\0' &&
-            count_named(topic) >= broker->settings.max_groups) {
+        if (name[0] != '\0' && broker_group_find(topic, name) == NULL &&
+            (uint64_t)g_tree_nnodes(topic->named) >=
+                broker->settings.max_groups) {
             *refusal = turn_text(
                 &broker->turn,
                 "cannot create the group %s of %s: max_groups is %" PRIu64,
@@ -333,31 +343,32 @@ obstacle(Broker *broker, const BrokerSubscription *subscription,
 /* Returns true if its group exists in one of its topics. Then the others may
  * have been made while it was away. */
 static bool
-has_begun(const Broker *broker, const BrokerSubscription *subscription)
+has_begun(const BrokerSubscription *subscription)
 {
-    LADDER_EACH (node, broker->topics) {
-        const BrokerTopic *topic = ladder_item(node);
-
-        if (wants(subscription, topic) &&
-            broker_group_find(topic, subscription->group) != NULL) {
+    LADDER_EACH (node, subscription->unjoined) {
+        if (broker_group_find(ladder_item(node), subscription->group) != NULL) {
             return true;
         }
     }
     return false;
 }
 
-BrokerTopic *
-broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
+/* Gives @client its subscription, or refuses that, or returns a topic to wait
+ * for. */
+static BrokerTopic *
+begin(BrokerClient *client, const BrokerPacket *packet)
 {
-    Broker *broker = client->broker;
     BrokerSubscription *subscription = read_subscription(packet);
     const char *wrong = mistake(subscription, packet);
     const char *refusal =
         wrong != NULL ? wrong : use_topics(client, subscription);
-    BrokerTopic *awaited =
-        refusal == NULL ? obstacle(broker, subscription, &refusal) : NULL;
-    BrokerPacket answer = {.kind = BROKER_SUBSCRIBED};
+    BrokerTopic *awaited = NULL;
 
+    if (refusal == NULL) {
+        subscription->unjoined =
+            broker_pattern_topics(client->broker, subscription->patterns);
+        awaited = obstacle(client->broker, subscription, &refusal);
+    }
     if (refusal != NULL) {
         broker_client_dismiss(
             client, wrong != NULL ? BROKER_INVALID : BROKER_NOT_FOUND, refusal);
@@ -366,19 +377,45 @@ broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
         broker_subscribe_free(subscription);
         return refusal == NULL ? awaited : NULL;
     }
-    if (subscription->start <= BROKER_START_NEW &&
-        has_begun(broker, subscription)) {
+    if (subscription->start <= BROKER_START_NEW && has_begun(subscription)) {
         subscription->start = BROKER_START_OFFSET;
         subscription->offset = 0;
     }
     client->subscription = subscription;
-    LADDER_EACH (node, broker->topics) {
-        if (wants(subscription, ladder_item(node))) {
-            answer.count += join(client, ladder_item(node));
+    broker_pattern_add_client(client);
+    return NULL;
+}
+
+BrokerTopic *
+broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
+{
+    BrokerSubscription *subscription;
+    BrokerTopic *topic = NULL;
+    GTreeNode *next;
+
+    if (client->subscription == NULL && !broker_postpones(client)) {
+        topic = begin(client, packet);
+    }
+    if ((subscription = client->subscription) == NULL) {
+        return topic;
+    }
+    /* A topic may have ended since begin(), so only the names are valid. */
+    while ((next = g_tree_node_first(subscription->unjoined)) != NULL) {
+        topic = g_tree_lookup(client->broker->topics, g_tree_node_key(next));
+        if (broker_postpones(client)) {
+            return NULL;
+        }
+        if (topic == NULL) {
+            g_tree_remove(subscription->unjoined, g_tree_node_key(next));
+        } else if (has_to_wait(subscription, topic)) {
+            return topic;
+        } else {
+            subscription->existing += join(client, topic);
         }
     }
     g_clear_pointer(&client->positions, g_hash_table_unref);
-    broker_reply(client, &answer);
+    broker_reply(client, &(BrokerPacket){.kind = BROKER_SUBSCRIBED,
+                                         .count = subscription->existing});
     return NULL;
 }
 
@@ -388,33 +425,8 @@ broker_subscribe_confirm(BrokerClient *client)
     BrokerSubscription *subscription = client->subscription;
 
     subscription->confirmed = true;
-    for (unsigned i = 0; i < subscription->groups->len; i++) {
-        broker_dispatch_greet(subscription->groups->pdata[i], client);
-    }
-    broker_subscribe_wake(client);
-}
-
-/* The topics take turns to be first, so that a busy one starves no other. */
-void
-broker_subscribe_wake(BrokerClient *client)
-{
-    BrokerSubscription *subscription = client->subscription;
-    unsigned count = subscription->groups->len,
-             first = subscription->next_group;
-    bool found = false;
-
-    for (unsigned i = 0; i < count; i++) {
-        const BrokerGroup *group =
-            subscription->groups->pdata[(first + i) % count];
-
-        if (g_tree_nnodes(group->ready) == 0) {
-            continue;
-        }
-        if (!found && group->topic->awake.queue == NULL) {
-            subscription->next_group = (first + i + 1) % count;
-        }
-        found = true;
-        broker_wake_topic(group->topic);
+    for (unsigned i = 0; i < subscription->members->len; i++) {
+        broker_dispatch_tell(subscription->members->pdata[i]);
     }
 }
 
@@ -431,7 +443,7 @@ is_dispensable(const BrokerGroup *group)
         group->dead.length + group->buried.length > 0) {
         return false;
     }
-    client = g_array_index(group->members, BrokerMember, 0).client;
+    client = broker_owner(group);
     return !g_strv_contains((const char *const *)client->subscription->patterns,
                             group->topic->stored->name) &&
            !broker_settle_holds(client, group);
@@ -456,34 +468,29 @@ broker_subscribe_withdraw(BrokerTopic *topic)
 
     for (unsigned i = 0; i < topic->groups->len; i++) {
         BrokerGroup *group = topic->groups->pdata[i];
-        BrokerMember member = g_array_index(group->members, BrokerMember, 0);
+        BrokerMember *member = group->members->pdata[0];
+        BrokerClient *client = member->client;
 
-        g_array_set_size(group->members, 0);
-        broker_facts_group(group, member.client, BROKER_GROUP_LEFT);
-        g_ptr_array_remove(member.client->subscription->groups, group);
-        if (member.told != UINT64_MAX) {
-            broker_client_send(member.client, &packet);
+        if (member->told != UINT64_MAX) {
+            broker_client_send(client, &packet);
         }
+        g_ptr_array_remove(client->subscription->members, member);
+        broker_group_remove_member(member);
+        broker_facts_group(group, client, BROKER_GROUP_LEFT);
     }
 }
 
 void
 broker_subscribe_leave(BrokerClient *client)
 {
-    GPtrArray *groups = client->subscription->groups;
+    GPtrArray *members = client->subscription->members;
 
-    for (unsigned i = 0; i < groups->len; i++) {
-        BrokerGroup *group = groups->pdata[i];
-        unsigned place = 0;
+    for (unsigned i = 0; i < members->len; i++) {
+        BrokerGroup *group = ((BrokerMember *)members->pdata[i])->group;
 
-        while (g_array_index(group->members, BrokerMember, place).client !=
-               client) {
-            place++;
-        }
-        g_array_remove_index(group->members, place);
+        broker_group_remove_member(members->pdata[i]);
         broker_facts_group(group, client, BROKER_GROUP_LEFT);
         group->topic->used = client->broker->turn.now;
-        broker_wake_topic(group->topic);
         if (broker_group_is_private(group)) {
             broker_dead_bury(group);
             g_ptr_array_remove(group->topic->groups, group);

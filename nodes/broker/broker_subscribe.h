@@ -6,7 +6,7 @@
 #include "nodes/broker/broker.h"
 
 /* These handle SUBSCRIBE and DELETE. They return NULL, or a topic that the
- * packet has to wait for. */
+ * packet has to wait for. They may also postpone it. */
 BrokerTopic *broker_subscribe(BrokerClient *client, const BrokerPacket *packet);
 BrokerTopic *broker_subscribe_delete(BrokerClient *client,
                                      const BrokerPacket *packet);
@@ -23,8 +23,6 @@ void broker_subscribe_offer(BrokerTopic *topic);
 bool broker_subscribe_needs(const BrokerTopic *topic);
 /* Takes a topic that no group needs out of all subscriptions. */
 void broker_subscribe_withdraw(BrokerTopic *topic);
-/* @client may take more messages: wakes the topics that have some. */
-void broker_subscribe_wake(BrokerClient *client);
 /* @client leaves all its groups. It holds no messages. */
 void broker_subscribe_leave(BrokerClient *client);
 void broker_subscribe_free(BrokerSubscription *subscription);

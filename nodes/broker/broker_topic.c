@@ -15,8 +15,8 @@
 #define UNUSED_AFTER (60 * SIM_S)
 /* At max_topics, an idle one makes room after this time. */
 #define SPARE_AFTER (10 * SIM_S)
-/* The memory that is charged for a BrokerRun in a tree. */
-#define RUN_SIZE 96u
+/* Making a topic, or letting it work, counts as so much for BROKER_WORK_MAX. */
+#define TOPIC_WORK 4u
 
 void
 broker_topic_configure(BrokerTopic *topic)
@@ -51,12 +51,15 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
     topic->promised = ladder_new();
     topic->groups = g_ptr_array_new_with_free_func(broker_group_free);
     topic->awake.link.data = topic->ticking.link.data = topic;
-    topic->changed.link.data = topic;
+    topic->changed.link.data = topic->spare.link.data = topic;
+    topic->named = g_tree_new((GCompareFunc)strcmp);
+    broker->dead_topic_count += topic_name_is_dead(name);
     broker_seat(&topic->ticking, &broker->quiet);
     broker_topic_configure(topic);
     g_tree_insert(broker->topics, topic->stored->name, topic);
     broker_facts_topic(topic);
     if (broker->serving) {
+        broker->request_work += TOPIC_WORK;
         open_topic(topic);
         broker_subscribe_offer(topic);
     }
@@ -67,12 +70,9 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
 static uint64_t
 count_topics(const Broker *broker, bool dead)
 {
-    uint64_t count = 0;
-
-    LADDER_EACH (node, broker->topics) {
-        count += topic_name_is_dead(g_tree_node_key(node)) == dead;
-    }
-    return count;
+    return dead ? broker->dead_topic_count
+                : (uint64_t)g_tree_nnodes(broker->topics) -
+                      broker->dead_topic_count;
 }
 
 /* Returns true if nothing is durable in @topic or refers to it, and no client
@@ -87,21 +87,40 @@ is_idle(const BrokerTopic *topic, SimTime time)
            !broker_subscribe_needs(topic);
 }
 
+static bool
+is_spare(const BrokerTopic *topic)
+{
+    return topic->settings.routing.chosen == BROKER_FANOUT &&
+           is_idle(topic, SPARE_AFTER);
+}
+
+static int
+compare_use(const void *left, const void *right, void *unused)
+{
+    return ladder_compare(&((const BrokerTopic *)left)->used,
+                          &((const BrokerTopic *)right)->used, unused);
+}
+
 /* Removes the idle fanout topic that was used least recently, if there is one.
- */
+ * One search serves many calls. */
 static bool
 remove_spare(Broker *broker)
 {
-    BrokerTopic *spare = NULL;
+    GQueue *spares = &broker->spare_topics;
+    BrokerTopic *spare;
 
-    LADDER_EACH (node, broker->topics) {
-        BrokerTopic *topic = ladder_item(node);
+    while ((spare = g_queue_peek_head(spares)) != NULL && !is_spare(spare)) {
+        broker_seat(&spare->spare, NULL);
+    }
+    if (spare == NULL) {
+        broker->request_work += (uint64_t)g_tree_nnodes(broker->topics) / 16;
+        LADDER_EACH (node, broker->topics) {
+            BrokerTopic *topic = ladder_item(node);
 
-        if (topic->settings.routing.chosen == BROKER_FANOUT &&
-            (spare == NULL || topic->used < spare->used) &&
-            is_idle(topic, SPARE_AFTER)) {
-            spare = topic;
+            broker_seat(&topic->spare, is_spare(topic) ? spares : NULL);
         }
+        g_queue_sort(spares, compare_use, NULL);
+        spare = g_queue_peek_head(spares);
     }
     if (spare != NULL) {
         TURN_LOG(&broker->turn, INFO,
@@ -131,8 +150,7 @@ broker_topic_use(Broker *broker, const char *name, const char **refusal)
             "there is no topic %s, and auto_create_topics is off", name);
         return NULL;
     }
-    if ((uint64_t)g_tree_nnodes(broker->topics) >= settings->max_topics &&
-        g_tree_lookup(settings->rules, name) == NULL &&
+    if (g_tree_lookup(settings->rules, name) == NULL &&
         count_topics(broker, topic_name_is_dead(name)) >=
             settings->max_topics &&
         !remove_spare(broker)) {
@@ -186,9 +204,9 @@ broker_topic_close(BrokerTopic *topic)
     }
     topic->open = false;
     topic->proposed = topic->applied = topic->trim_ticket = 0;
+    topic->progress = 0;
     topic->broker->pending_size -= topic->pending_size;
-    topic->broker->runs_size -= topic->runs_size;
-    topic->pending_size = topic->runs_size = 0;
+    topic->pending_size = 0;
     g_ptr_array_set_size(topic->groups, 0);
     g_tree_unref(topic->promised);
     topic->promised = ladder_new();
@@ -214,12 +232,14 @@ void
 broker_topic_free(BrokerTopic *topic)
 {
     topic->broker->pending_size -= topic->pending_size;
-    topic->broker->runs_size -= topic->runs_size;
+    topic->broker->dead_topic_count -= topic_name_is_dead(topic->stored->name);
+    broker_seat(&topic->spare, NULL);
     broker_seat(&topic->awake, NULL);
     broker_seat(&topic->ticking, NULL);
     broker_seat(&topic->changed, NULL);
     g_tree_remove(topic->broker->topics, topic->stored->name);
     g_ptr_array_unref(topic->groups);
+    g_tree_unref(topic->named);
     g_tree_unref(topic->promised);
     g_clear_pointer(&topic->journal, journal_free);
     topic_free(topic->stored);
@@ -227,6 +247,15 @@ broker_topic_free(BrokerTopic *topic)
 }
 
 /* ---- records ---- */
+
+/* A record of one group does not concern the others. */
+static void
+wake(BrokerTopic *topic, const TopicRecord *record)
+{
+    topic->all_awake |=
+        record->kind == TOPIC_BATCH || record->kind == TOPIC_TRIM;
+    broker_wake_topic(topic);
+}
 
 /* Notes what a pending record is going to change. */
 static void
@@ -316,7 +345,7 @@ broker_topic_propose(BrokerTopic *topic, TopicRecord *record)
     if (!topic->durable) {
         broker_topic_apply(topic, record);
     }
-    broker_wake_topic(topic);
+    wake(topic, record);
 }
 
 void
@@ -335,7 +364,7 @@ broker_topic_apply(void *owner, const TopicRecord *record)
     if (topic->broker->serving) {
         fulfil(topic, record);
         broker_group_follow(topic, record);
-        broker_wake_topic(topic);
+        wake(topic, record);
     }
 }
 
@@ -376,26 +405,39 @@ broker_topic_trouble(const BrokerTopic *topic)
 }
 
 static void
-wake_clients(const GQueue *clients)
+wake_clients(const GQueue *clients, bool blocked)
 {
     for (GList *at = clients->head; at != NULL; at = at->next) {
-        broker_wake_client(at->data);
+        BrokerClient *client = at->data;
+
+        client->retries |= blocked;
+        broker_wake_client(client);
     }
 }
 
 static void
-count_runs(BrokerTopic *topic)
+work_groups(BrokerTopic *topic)
 {
-    uint64_t count = 0;
+    BrokerGroup *group;
 
-    for (unsigned i = 0; i < topic->groups->len; i++) {
-        const BrokerGroup *group = topic->groups->pdata[i];
-
-        count += (uint64_t)g_tree_nnodes(group->ready) +
-                 (uint64_t)g_tree_nnodes(group->waiting);
+    for (unsigned i = 0; topic->all_awake && i < topic->groups->len; i++) {
+        group = topic->groups->pdata[i];
+        broker_seat(&group->awake, &topic->awake_groups);
     }
-    topic->broker->runs_size += count * RUN_SIZE - topic->runs_size;
-    topic->runs_size = count * RUN_SIZE;
+    topic->all_awake = false;
+    /* A group that wakes again waits until the clients have had their turn. */
+    for (unsigned left = topic->awake_groups.length;
+         left > 0 && !broker_is_busy(topic->broker); left--) {
+        group = g_queue_peek_head(&topic->awake_groups);
+        broker_seat(&group->awake, NULL);
+        broker_dispatch(group);
+        broker_group_count_runs(group);
+        broker_facts_backlog(group);
+        topic->broker->topic_work++;
+    }
+    if (topic->awake_groups.length > 0) {
+        broker_wake_topic(topic);
+    }
 }
 
 /* Returns true if @topic has work that no input is going to start. */
@@ -424,29 +466,36 @@ is_restless(const BrokerTopic *topic)
 void
 broker_topic_work(BrokerTopic *topic)
 {
+    Turn *turn = &topic->broker->turn;
+    bool thorough = turn->thorough;
+    uint64_t progress;
+
+    turn->thorough |= topic->overdue;
     if (!topic->open && topic->broker->serving &&
         topic->applied == topic->proposed) {
         open_topic(topic);
     }
     if (topic->open) {
-        for (unsigned i = 0; i < topic->groups->len; i++) {
-            broker_dispatch(topic->groups->pdata[i]);
-        }
-        count_runs(topic);
+        work_groups(topic);
         broker_retention(topic);
-        for (unsigned i = 0; i < topic->groups->len; i++) {
-            broker_facts_backlog(topic->groups->pdata[i]);
-        }
     }
-    if (topic->journal != NULL && topic->journal->scratch &&
-        topic->broker->turn.thorough && !journal_is_used(topic->journal)) {
+    if (topic->journal != NULL && topic->journal->scratch && turn->thorough &&
+        !journal_is_used(topic->journal)) {
         g_clear_pointer(&topic->journal, journal_remove);
     }
     if (topic->journal != NULL) {
         journal_flush(topic->journal, topic->settings.log_segment_size);
     }
-    wake_clients(&topic->confirming);
-    wake_clients(&topic->blocked);
+    progress =
+        topic->applied + (topic->journal != NULL ? topic->journal->written : 0);
+    if (progress != topic->progress) {
+        topic->progress = progress;
+        wake_clients(&topic->confirming, false);
+    }
+    wake_clients(&topic->blocked, true);
     broker_seat(&topic->ticking, is_restless(topic) ? &topic->broker->restless
                                                     : &topic->broker->quiet);
+    topic->overdue &= topic->awake_groups.length > 0;
+    topic->broker->topic_work += TOPIC_WORK;
+    turn->thorough = thorough;
 }

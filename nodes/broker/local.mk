@@ -9,6 +9,7 @@ libnodes_a_SOURCES += %D%/broker_group.c %D%/broker_group.h
 libnodes_a_SOURCES += %D%/broker_http.c %D%/broker_http.h
 libnodes_a_SOURCES += %D%/broker_metrics.c %D%/broker_metrics.h
 libnodes_a_SOURCES += %D%/broker_packet.c %D%/broker_packet.h
+libnodes_a_SOURCES += %D%/broker_pattern.c %D%/broker_pattern.h
 libnodes_a_SOURCES += %D%/broker_program.c %D%/broker_program.h
 libnodes_a_SOURCES += %D%/broker_publish.c %D%/broker_publish.h
 libnodes_a_SOURCES += %D%/broker_reply.c %D%/broker_reply.h

@@ -20,7 +20,7 @@
 #include "nodes/broker/broker_packet.h"
 #include "nodes/effects.h"
 
-#define BROKER_RIG_CLIENTS 8u
+#define BROKER_RIG_CLIENTS 1000u
 
 typedef struct BrokerRig {
     void *node;

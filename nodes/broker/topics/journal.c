@@ -44,6 +44,7 @@ journal_free(Journal *journal)
             request->journal = NULL;
         }
     }
+    journal->shelf->failing -= journal->error != 0;
     g_queue_clear_full(&journal->pending, free_entry);
     g_queue_clear_full(&journal->segments, g_free);
     g_free(journal);
@@ -259,6 +260,8 @@ on_synced(const JournalRequest *request, int error, Slice bytes)
                  journal->topic->name);
     }
     journal->syncing = false;
+    journal->shelf->failing -= journal->error != 0;
+    journal->shelf->failing += error != 0;
     journal->error = error;
     if (error == 0) {
         newest(journal)->needed = true;

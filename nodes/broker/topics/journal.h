@@ -29,6 +29,7 @@ typedef struct JournalShelf {
     void (*apply)(void *owner, const TopicRecord *record);
     GTree *requests; /* a ladder of JournalRequest */
     uint64_t last_number;
+    unsigned failing; /* journals with an `error` */
 } JournalShelf;
 
 /* A SYNC or READ under way. */

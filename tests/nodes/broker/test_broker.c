@@ -31,6 +31,17 @@ static const struct {
       {"1 publish topic=a.b.c body=x", "1 received 1; 4 a.b.c@0 x"},
       {"5 subscribe body=a.>.b; 1 publish topic=a.* body=x",
        "5 INVALID; 1 INVALID 1"}}},
+    {"patterns that overlap",
+     "",
+     {{"3 subscribe body=a.*,*.b,>,a.>,>; 4 subscribe body=a.*.c,a.b.*.d", ""},
+      {"1 publish topic=a.b body=x", "1 received 1; 3 a.b@0 x"},
+      {"3 drop; 1 publish topic=a.b.c body=x", "1 received 1; 4 a.b.c@0 x"}}},
+    {"topics take turns",
+     "routing=queue",
+     {{PUB "ab; 1 publish topic=u body=xy; 3 subscribe body=* count=1",
+       "1 received 2; 1 received 2; 3 t@0 a"},
+      {"3 settle tag=1 count=1; 3 settle tag=2 count=1",
+       "3 settled 1; 3 t@1 b; 3 settled 1; 3 u@0 x"}}},
     {"the most exact setting counts",
      "topic.a.b.durable=yes topic.a.*.durable=no topic.>.durable=yes",
      {{"1 publish topic=a.b body=x; 1 publish topic=a.c body=x; " PUB "x",
@@ -269,8 +280,8 @@ START_TEST(keeps_time_among_many_topics)
     ck_assert_str_eq(
         broker_rig_do(rig, "3" SUB "; " PUB "a delay=222; wait 222"),
         "1 received 1; 3 t@0 a");
-    ck_assert_str_eq(
-        broker_rig_do(rig, "wait 1600; 4 subscribe body=* start=oldest"), "");
+    broker_rig_do(rig, "wait 1600; 4 subscribe body=* start=oldest");
+    ck_assert_ptr_null(strchr(rig->said->str, '@'));
     broker_rig_free(rig);
 }
 END_TEST
@@ -357,6 +368,81 @@ START_TEST(writes_many_metrics_in_pieces)
 }
 END_TEST
 
+/* In each case, the broker has to send or store something for each topic. */
+static const char *const long_work[][2] = {
+    {"3 subscribe body=>,*.n start=oldest", "3 n999.n@0 x"},
+    {"3 subscribe body=> name=g start=oldest; restart; 3 subscribe body=> "
+     "start=oldest",
+     "3 n999.n@0 x"},
+    {"3 subscribe body=> name=g; 3 drop; 4 delete topic=> name=g; 4 delete "
+     "topic=> name=g",
+     "4 OK; 4 NOT_FOUND"},
+};
+
+START_TEST(does_long_work_in_pieces)
+{
+    BrokerRig *rig = broker_rig_new("durable=yes max_topics=9999");
+
+    for (unsigned i = 0; i < 5000; i++) {
+        g_autofree char *line =
+            g_strdup_printf("1 publish topic=n%u.n body=x", i);
+
+        broker_rig_do(rig, line);
+    }
+    ck_assert_ptr_nonnull(
+        strstr(broker_rig_do(rig, long_work[_i][0]), long_work[_i][1]));
+    /* The positions and SUBSCRIBED leave together. */
+    ck_assert_uint_lt(rig->most_effects, 14000);
+    broker_rig_free(rig);
+}
+END_TEST
+
+/* If each packet cost work for all consumers, the broker would need more steps
+ * to get it done. With _i 1, they share a group. */
+START_TEST(a_packet_concerns_only_its_consumer)
+{
+    BrokerRig *rig = broker_rig_new("");
+
+    for (unsigned client = 3; client < BROKER_RIG_CLIENTS; client++) {
+        broker_rig_send(rig, client,
+                        &(BrokerPacket){.kind = BROKER_SUBSCRIBE,
+                                        .name = slice_text(_i == 1 ? "g" : ""),
+                                        .body = slice_text("t"),
+                                        .count = 1});
+    }
+    ck_assert_uint_lt(rig->steps, 3 * BROKER_RIG_CLIENTS + 20);
+    for (unsigned i = 0; i < (_i == 1 ? 2 * BROKER_RIG_CLIENTS : 2); i++) {
+        broker_rig_do(rig, PUB "a");
+    }
+    rig->steps = 0;
+    for (unsigned client = 3; client < BROKER_RIG_CLIENTS; client++) {
+        g_string_truncate(rig->said, 0);
+        broker_rig_send(
+            rig, client,
+            &(BrokerPacket){.kind = BROKER_SETTLE, .tag = 1, .count = 1});
+        ck_assert_ptr_nonnull(strstr(rig->said->str, " t@"));
+    }
+    ck_assert_uint_lt(rig->steps, BROKER_RIG_CLIENTS + 20);
+    broker_rig_free(rig);
+}
+END_TEST
+
+START_TEST(a_large_backlog_keeps_its_priorities)
+{
+    BrokerRig *rig = broker_rig_new("routing=queue");
+
+    for (unsigned i = 0; i < 20000; i++) {
+        broker_rig_do(rig, PUB "a");
+    }
+    broker_rig_do(rig, PUB "b priority=9");
+    rig->steps = 0;
+    ck_assert(g_str_has_prefix(broker_rig_do(rig, "3" SUB), "3 t@20000 b; "));
+    ck_assert_ptr_nonnull(strstr(rig->said->str, "t@19999 a"));
+    ck_assert_uint_lt(rig->most_effects, 9000);
+    broker_rig_free(rig);
+}
+END_TEST
+
 static const char *const waits[][2] = {
     {"3" GROUP "; " PUB "abc", "1 waits: the topic t is full"},
     {"full; " PUB "b", "1 waits: cannot write the topic t"},
@@ -412,6 +498,10 @@ main(void)
     tcase_add_test(tests, counts_the_memory_of_groups_with_members);
     tcase_add_test(tests, shows_what_piles_up);
     tcase_add_test(tests, writes_many_metrics_in_pieces);
+    tcase_add_loop_test(tests, does_long_work_in_pieces, 0,
+                        G_N_ELEMENTS(long_work));
+    tcase_add_loop_test(tests, a_packet_concerns_only_its_consumer, 0, 2);
+    tcase_add_test(tests, a_large_backlog_keeps_its_priorities);
     tcase_add_loop_test(tests, says_why_a_client_waits, 0, G_N_ELEMENTS(waits));
     suite_add_tcase(suite, tests);
     runner = srunner_create(suite);
