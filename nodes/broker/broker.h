@@ -155,7 +155,10 @@ struct BrokerGroup {
     GQueue dead;        /* BrokerRun */
     GQueue buried;      /* their dead letters are pending */
     uint64_t returning; /* pending TOPIC_RETURN */
-    uint64_t missed;    /* messages; not yet reported to a member */
+    /* A consumer has failed while it held several messages below this offset,
+     * so any of them may be the cause. */
+    uint64_t suspects_end;
+    uint64_t missed; /* messages; not yet reported to a member */
 
     /* It has kept the topic full since then, with this backlog; 0: it has not.
      * It is `lagging` once it has lost messages for that. */
@@ -182,6 +185,7 @@ typedef struct BrokerSubscription {
     uint64_t unread; /* bytes for which no CREDIT has come */
     GTree *held;     /* its unacknowledged messages: see broker_settle.c */
     uint64_t unacked;
+    uint64_t alone;   /* no delivery follows while it holds this tag; 0: none */
     SimTime progress; /* when it last settled its oldest message, or resumed */
     uint64_t expired; /* the tag of an EXPIRED that awaits RESUME, or 0 */
 } BrokerSubscription;

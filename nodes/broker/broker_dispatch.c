@@ -39,7 +39,10 @@ static uint64_t
 appetite(const BrokerClient *client)
 {
     const BrokerSubscription *subscription = client->subscription;
-    bool busy = subscription->expired != 0 && !BUG(BROKER_BUSY_CONSUMER_FED);
+    bool busy =
+        (subscription->expired != 0 && !BUG(BROKER_BUSY_CONSUMER_FED)) ||
+        (subscription->alone != 0 &&
+         ladder_above(subscription->held, subscription->alone) != NULL);
 
     return busy || !listens(client) ? 0
            : subscription->unacked_max == 0
@@ -62,6 +65,14 @@ next_member(BrokerGroup *group)
     return member;
 }
 
+static bool
+is_last(const BrokerGroup *group, const BrokerRun *run)
+{
+    uint64_t most = group->topic->settings.max_deliveries;
+
+    return most != 0 && run->failures + 1 >= most;
+}
+
 static void
 deliver(BrokerGroup *group, BrokerMember *member, const TopicBatch *batch,
         BrokerRun run)
@@ -70,7 +81,6 @@ deliver(BrokerGroup *group, BrokerMember *member, const TopicBatch *batch,
     BrokerClient *client = member->client;
     BrokerSubscription *subscription = client->subscription;
     uint64_t count = run.end - run.offset;
-    uint64_t most = topic->settings.max_deliveries;
     BrokerPacket packet = {.kind = BROKER_DELIVER,
                            .count = count,
                            .tag = subscription->last_tag + 1,
@@ -81,7 +91,7 @@ deliver(BrokerGroup *group, BrokerMember *member, const TopicBatch *batch,
                            .epoch = topic->stored->epoch,
                            .time = batch->time,
                            .deliveries = run.failures + 1,
-                           .last = most != 0 && run.failures + 1 >= most,
+                           .last = is_last(group, &run),
                            .priority = batch->priority,
                            .topic = slice_text(topic->stored->name),
                            .body = topic_slice(batch, run.offset, count)};
@@ -134,8 +144,13 @@ deliver_ready(BrokerGroup *group)
                 (batch->end - batch->offset - 1) / group->members->len + 1;
             uint64_t end = MIN(run->end, batch->end);
             BrokerRun part = *run;
+            BrokerSubscription *subscription = member->client->subscription;
 
             share = MIN(share, appetite(member->client));
+            if (is_last(group, run) && run->offset < group->suspects_end) {
+                subscription->alone = subscription->last_tag + 1;
+                share = 1;
+            }
             part.end = run->offset = MIN(end, part.offset + share);
             deliver(group, member, batch, part);
             group->last_served = member->number;

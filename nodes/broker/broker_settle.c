@@ -75,7 +75,8 @@ broker_settle_holds(const BrokerClient *client, const BrokerGroup *group)
 }
 
 /* Counts a failed delivery. After the last one, the messages become dead
- * letters only if they are @guilty, and did not just wait behind another. */
+ * letters only if they are @guilty. Otherwise another message may be the cause,
+ * and their last delivery goes out alone to find that out. */
 static void
 fail(const Held *held, bool guilty, SimTime due)
 {
@@ -86,6 +87,9 @@ fail(const Held *held, bool guilty, SimTime due)
         run.failures = MIN(run.failures + 1, CURSOR_DEAD - 1);
     } else if (guilty) {
         run.failures = CURSOR_DEAD;
+    }
+    if (!guilty && !held->group->watching) {
+        held->group->suspects_end = MAX(held->group->suspects_end, run.end);
     }
     run.due = due;
     broker_group_propose(held->group, TOPIC_RETURN, run);
@@ -166,6 +170,15 @@ is_overdue(const BrokerClient *client, const Held *held, SimTime since)
                held->group->topic->settings.ack_timeout;
 }
 
+/* Returns true if the consumer holds a tag below @end. */
+static bool
+holds_below(const BrokerSubscription *subscription, uint64_t end)
+{
+    const Held *oldest = ladder_first(subscription->held);
+
+    return oldest != NULL && oldest->tag < end;
+}
+
 static void
 log_timeout(const BrokerClient *client, const Held *held)
 {
@@ -201,7 +214,8 @@ broker_settle_expire(BrokerClient *client)
          guilty = false) {
         if (guilty || BUG(BROKER_EXPIRY_BLAMES_ALL)) {
             log_timeout(client, &held);
-            fail(&held, guilty, 0);
+            /* It may hang on the next one, and acknowledge in batches. */
+            fail(&held, guilty && !holds_below(subscription, held.end + 1), 0);
         } else {
             broker_group_propose(held.group, TOPIC_RETURN, held.run);
         }
@@ -242,7 +256,10 @@ broker_settle_abandon(BrokerClient *client, uint64_t seen)
     if (oldest != NULL &&
         take(subscription, 0, MIN(oldest->tag + 1, unseen), &held)) {
         /* A private group gets the message again if it resumes. */
-        fail(&held, !broker_group_is_private(held.group), 0);
+        fail(&held,
+             !broker_group_is_private(held.group) &&
+                 !holds_below(subscription, unseen),
+             0);
     }
     while (take(subscription, 0, unseen, &held)) {
         fail(&held, false, 0);
