@@ -6,6 +6,7 @@
 #include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_http.h"
+#include "nodes/broker/broker_pattern.h"
 #include "nodes/broker/broker_room.h"
 #include "nodes/broker/broker_topic.h"
 
@@ -121,6 +122,9 @@ broker_resign(Broker *broker)
             broker_client_send_away(client);
         }
     }
+    g_tree_unref(broker->patterns);
+    broker->patterns = topic_name_tree(broker_pattern_free);
+    broker->remembered_patterns = 0;
     for (unsigned i = 0; i < topics->len; i++) {
         BrokerTopic *topic = topics->pdata[i];
 

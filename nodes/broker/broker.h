@@ -77,6 +77,7 @@ typedef struct BrokerTopic {
     Topic *stored;
     BrokerTopicSettings settings;
     bool durable;
+    bool internal; /* it stores the groups of a pattern: see broker_pattern.h */
     Journal *journal; /* its log, or for spilled messages, or NULL */
     bool open;        /* all records from before are applied; it has groups */
     SimTime used;     /* when a client last named or left it */
@@ -115,6 +116,7 @@ typedef struct BrokerTopic {
     BrokerSeat ticking;         /* in Broker.restless or Broker.quiet */
     GQueue confirming, blocked; /* clients that wait for it */
     uint64_t replies;           /* queued answers that refer to it */
+    uint64_t discarded; /* the backlogs of its groups when they were deleted */
     BrokerCounts counts;
 } BrokerTopic;
 
@@ -243,7 +245,8 @@ struct Broker {
     GTree *clients;                    /* a ladder of BrokerClient */
     GTree *patterns;                   /* BrokerPattern by its text */
     GHashTable *instances, *producers; /* welcomed clients by these numbers */
-    uint64_t dead_topic_count;
+    uint64_t dead_topic_count, internal_topic_count;
+    uint64_t remembered_patterns; /* those that have groups */
     GQueue spare_topics; /* they were idle; the least recently used first */
     GQueue awake_topics, awake_clients, postponed_clients, closed_clients;
     uint64_t request_work, topic_work; /* since the last timer */

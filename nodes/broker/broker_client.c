@@ -3,6 +3,7 @@
 #include "nodes/broker/broker_client.h"
 
 #include "nodes/broker/broker_cluster.h"
+#include "nodes/broker/broker_delete.h"
 #include "nodes/broker/broker_dispatch.h"
 #include "nodes/broker/broker_http.h"
 #include "nodes/broker/broker_pattern.h"
@@ -296,7 +297,7 @@ handle(BrokerClient *client, Request *request)
     case BROKER_SUBSCRIBE:
         return broker_subscribe(client, packet);
     case BROKER_DELETE:
-        return broker_subscribe_delete(client, packet);
+        return broker_delete(client, packet);
     case BROKER_HELLO:
         on_hello(client, packet);
         break;

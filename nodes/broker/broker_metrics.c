@@ -4,6 +4,7 @@
 
 #include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_group.h"
+#include "nodes/broker/broker_pattern.h"
 #include "nodes/broker/broker_room.h"
 
 /* One step writes about so many lines. */
@@ -50,8 +51,9 @@ struct BrokerPage {
     char labels[2 * TOPIC_NAME_SIZE]; /* they need no escapes */
     uint64_t work;                    /* of this step, in lines */
 
-    char topic[TOPIC_NAME_SIZE]; /* the last topic that is written */
-    LinkId client;               /* the last client that is written, or 0 */
+    char topic[TOPIC_NAME_SIZE];   /* the last topic that is written */
+    char pattern[TOPIC_NAME_SIZE]; /* the last pattern that is written */
+    LinkId client;                 /* the last client that is written, or 0 */
     uint64_t dead_letters, files, disk_bytes; /* sums over these topics */
 };
 
@@ -223,8 +225,6 @@ write_amounts(BrokerPage *page, const BrokerTopic *topic)
     value(page, "files", files, "Files of its log or its spilled messages.");
     value(page, "disk_bytes", bytes, "Size of its files.");
     page->dead_letters += topic_name_is_dead(topic->stored->name) ? backlog : 0;
-    page->files += files;
-    page->disk_bytes += bytes;
     page->work += topic->groups->len / 8;
 }
 
@@ -233,6 +233,13 @@ write_topic(BrokerPage *page, const BrokerTopic *topic)
 {
     const Topic *stored = topic->stored;
 
+    if (topic->journal != NULL) {
+        page->files += topic->journal->segments.length;
+        page->disk_bytes += journal_size(topic->journal);
+    }
+    if (topic->internal) {
+        return;
+    }
     page->scope = "topic_";
     g_snprintf(page->labels, sizeof page->labels, "topic=\"%s\"", stored->name);
     value(page, "durable", topic->durable, "1 if the topic is durable.");
@@ -246,6 +253,8 @@ write_topic(BrokerPage *page, const BrokerTopic *topic)
           "Clients that wait for the topic.");
     value(page, "dead_letters_total", topic->counts.dead,
           "Messages that became dead letters.");
+    value(page, "discarded_total", topic->discarded,
+          "Messages that groups had not acknowledged when they were deleted.");
     value(page, "damaged_total",
           topic->journal != NULL ? topic->journal->damaged : 0,
           "Damaged places in its files.");
@@ -266,6 +275,18 @@ write_topic(BrokerPage *page, const BrokerTopic *topic)
               "Lowest offset that is not acknowledged.");
         value(page, "backlog", broker_group_backlog(group),
               "Messages that are not acknowledged.");
+    }
+}
+
+static void
+write_pattern(BrokerPage *page, const BrokerPattern *pattern)
+{
+    page->scope = "pattern_";
+    LADDER_EACH (node, pattern->groups) {
+        g_snprintf(page->labels, sizeof page->labels,
+                   "pattern=\"%s\",group=\"%s\"", pattern->text,
+                   (const char *)g_tree_node_key(node));
+        value(page, "group", 1, "1 if new matching topics get this group.");
     }
 }
 
@@ -315,7 +336,9 @@ write_broker(BrokerPage *page)
     value(page, "healthy", broker_trouble(broker) == NULL,
           "1 if /health gives 200.");
     value(page, "serving", broker->serving, "1 if this node takes clients.");
-    value(page, "topics", (uint64_t)g_tree_nnodes(broker->topics),
+    value(page, "topics",
+          (uint64_t)g_tree_nnodes(broker->topics) -
+              broker->internal_topic_count,
           "Topics that exist.");
     value(page, "clients", broker->welcomed,
           "Connected producers and consumers.");
@@ -342,12 +365,17 @@ broker_metrics_write(BrokerPage *page)
     for (page->work = 0; page->work < LINES_PER_STEP; page->work++) {
         const BrokerTopic *topic =
             ladder_item(g_tree_upper_bound(broker->topics, page->topic));
+        const BrokerPattern *pattern =
+            ladder_item(g_tree_upper_bound(broker->patterns, page->pattern));
         const BrokerClient *client =
             ladder_above(broker->clients, page->client);
 
         if (topic != NULL) {
             g_strlcpy(page->topic, topic->stored->name, sizeof page->topic);
             write_topic(page, topic);
+        } else if (pattern != NULL) {
+            g_strlcpy(page->pattern, pattern->text, sizeof page->pattern);
+            write_pattern(page, pattern);
         } else if (client != NULL) {
             page->client = client->link;
             write_client(page, client);

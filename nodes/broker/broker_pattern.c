@@ -1,7 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Searches sorted names by their prefix, so that the cost of matching does not
- * depend on unrelated topics and subscriptions. */
+ * depend on unrelated topics and subscriptions. Stores the groups of
+ * patterns. */
 #include "nodes/broker/broker_pattern.h"
+
+#include "nodes/broker/broker_reply.h"
+#include "nodes/broker/broker_topic.h"
+
+/* No topic with dead letters has only one word after TOPIC_DEAD. */
+#define INTERNAL TOPIC_DEAD "pattern-"
+/* The floor of a stored group. A consumer of "dead.>" may have joined the
+ * internal topic under an older release; the floor of its group is 0. */
+#define STORED_FLOOR 1u
+#define STORED_MAX   ((TOPIC_NAME_SIZE - sizeof INTERNAL) / 4 * 3)
 
 void
 broker_pattern_free(void *item)
@@ -9,6 +20,7 @@ broker_pattern_free(void *item)
     BrokerPattern *pattern = item;
 
     g_ptr_array_unref(pattern->clients);
+    g_tree_unref(pattern->groups);
     g_free(pattern);
 }
 
@@ -23,6 +35,7 @@ use(Broker *broker, const char *text)
         pattern = g_new0(BrokerPattern, 1);
         pattern->text = key;
         pattern->clients = g_ptr_array_new();
+        pattern->groups = topic_name_tree(NULL);
         g_tree_insert(broker->patterns, key, pattern);
     }
     return pattern;
@@ -31,7 +44,7 @@ use(Broker *broker, const char *text)
 static void
 remove_if_unused(Broker *broker, const BrokerPattern *pattern)
 {
-    if (pattern->clients->len == 0) {
+    if (pattern->clients->len == 0 && g_tree_nnodes(pattern->groups) == 0) {
         g_tree_remove(broker->patterns, pattern->text);
     }
 }
@@ -120,7 +133,8 @@ broker_pattern_topics(Broker *broker, char *const *patterns)
              node = many ? g_tree_node_next(node) : NULL) {
             const char *name = g_tree_node_key(node);
 
-            if (topic_name_matches(*patterns, name)) {
+            if (topic_name_matches(*patterns, name) &&
+                !broker_pattern_is_internal(name)) {
                 g_tree_insert(found, g_strdup(name), ladder_item(node));
             }
             visits++;
@@ -128,4 +142,156 @@ broker_pattern_topics(Broker *broker, char *const *patterns)
     }
     broker->request_work += visits / 16 + (uint64_t)g_tree_nnodes(found);
     return found;
+}
+
+/* ---- groups ---- */
+
+bool
+broker_pattern_is_internal(const char *name)
+{
+    return g_str_has_prefix(name, INTERNAL) &&
+           strchr(name + strlen(INTERNAL), '.') == NULL;
+}
+
+static bool
+has_group(const BrokerPattern *pattern, const char *group)
+{
+    return g_tree_lookup_node(pattern->groups, group) != NULL;
+}
+
+static void
+add_group(Broker *broker, BrokerPattern *pattern, const char *group,
+          bool stored)
+{
+    broker->remembered_patterns += g_tree_nnodes(pattern->groups) == 0;
+    g_tree_insert(pattern->groups, g_strdup(group), stored ? pattern : NULL);
+}
+
+static void
+remove_group(Broker *broker, BrokerPattern *pattern, const char *group)
+{
+    if (g_tree_remove(pattern->groups, group)) {
+        broker->remembered_patterns -= g_tree_nnodes(pattern->groups) == 0;
+    }
+    remove_if_unused(broker, pattern);
+}
+
+/* Returns the internal topic of @pattern, which is made if it is missing. */
+static BrokerTopic *
+topic_of(Broker *broker, const BrokerPattern *pattern)
+{
+    g_autofree char *code =
+        g_base64_encode((const guchar *)pattern->text, strlen(pattern->text));
+    const char *name;
+
+    code[strcspn(code, "=")] = '\0';
+    name = turn_text(&broker->turn, INTERNAL "%s",
+                     g_strdelimit(g_strdelimit(code, "+", '-'), "/", '_'));
+    return g_tree_lookup(broker->topics, name)
+               ?: broker_topic_new(broker, name, true);
+}
+
+static void
+remember(BrokerClient *client, BrokerPattern *pattern, const char *group)
+{
+    Broker *broker = client->broker;
+    const BrokerSettings *settings = &broker->settings;
+    uint64_t count = (uint64_t)g_tree_nnodes(pattern->groups);
+    bool stored = g_tree_lookup(pattern->groups, group) != NULL;
+
+    if (count == 0
+            ? broker->remembered_patterns >= settings->max_topics
+            : count >= settings->max_groups && !has_group(pattern, group)) {
+        TURN_LOG(&broker->turn, WARNING,
+                 "pattern %s: the group %s may miss messages of topics that "
+                 "are made while it has no members; raise %s",
+                 pattern->text, group,
+                 count == 0 ? "max_topics" : "max_groups");
+        return;
+    }
+    /* Only a pattern for dead letters can be too long for an internal name. */
+    if (!stored && strlen(pattern->text) <= STORED_MAX &&
+        broker_settings_may_be_durable(settings, pattern->text)) {
+        broker_topic_propose(topic_of(broker, pattern),
+                             &(TopicRecord){.kind = TOPIC_GROUP,
+                                            .group = slice_text(group),
+                                            .floor = STORED_FLOOR});
+        stored = true;
+    }
+    add_group(broker, pattern, group, stored);
+    if (stored) {
+        broker_reply_await(client, topic_of(broker, pattern));
+    }
+}
+
+void
+broker_pattern_remember(BrokerClient *client)
+{
+    const BrokerSubscription *subscription = client->subscription;
+
+    for (char **text = subscription->patterns; *text != NULL; text++) {
+        if (subscription->group[0] != '\0' && topic_name_is_pattern(*text)) {
+            remember(client, use(client->broker, *text), subscription->group);
+        }
+    }
+}
+
+bool
+broker_pattern_forget(BrokerClient *client, BrokerPattern *pattern,
+                      const char *group)
+{
+    Broker *broker = client->broker;
+
+    if (!has_group(pattern, group)) {
+        return false;
+    }
+    TURN_LOG(&broker->turn, INFO,
+             "pattern %s: connection %" PRIu64
+             " (%s) deleted the group %s; new topics no longer get it",
+             pattern->text, client->number, client->name, group);
+    if (g_tree_lookup(pattern->groups, group) != NULL) {
+        BrokerTopic *topic = topic_of(broker, pattern);
+
+        broker_topic_propose(topic, &(TopicRecord){.kind = TOPIC_DELETE,
+                                                   .group = slice_text(group)});
+        broker_reply_await(client, topic);
+    }
+    remove_group(broker, pattern, group);
+    return true;
+}
+
+/* Pending records count, because new topics do not wait for them. */
+void
+broker_pattern_restore(const BrokerTopic *topic)
+{
+    Broker *broker = topic->broker;
+    g_autofree char *code =
+        g_strconcat(topic->stored->name + strlen(INTERNAL), "===", NULL);
+    GList *at = topic->journal != NULL ? topic->journal->pending.head : NULL;
+    char text[TOPIC_NAME_SIZE], group[TOPIC_NAME_SIZE];
+    g_autofree guchar *bytes = NULL;
+    gsize size;
+
+    code[strlen(code) / 4 * 4] = '\0';
+    bytes = g_base64_decode(
+        g_strdelimit(g_strdelimit(code, "-", '+'), "_", '/'), &size);
+    if (topic_name_check(slice_of(bytes, size), TOPIC_NAME_PATTERN) != NULL) {
+        return;
+    }
+    topic_name_copy(slice_of(bytes, size), text);
+    LADDER_EACH (node, topic->stored->cursors) {
+        if (((const Cursor *)ladder_item(node))->floor == STORED_FLOOR) {
+            add_group(broker, use(broker, text), g_tree_node_key(node), true);
+        }
+    }
+    for (; at != NULL; at = at->next) {
+        const TopicRecord *record = &((const JournalEntry *)at->data)->record;
+
+        topic_name_copy(record->group, group);
+        if (record->kind == TOPIC_GROUP && record->floor == STORED_FLOOR) {
+            add_group(broker, use(broker, text), group, true);
+        } else if (record->kind == TOPIC_DELETE) {
+            remove_group(broker, use(broker, text), group);
+        }
+    }
 }

@@ -1,5 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The patterns of subscriptions, and the topics that match them. */
+/* The patterns of subscriptions, and the topics that match them.
+ *
+ * A pattern remembers the named groups that have subscribed to it, and each new
+ * topic gets them. If such a topic may be durable, an *internal* topic stores
+ * the groups. Its name has the pattern in base64url. Older releases keep and
+ * replicate it like any empty topic. */
 #ifndef SEEDBED_BROKER_PATTERN_H
 #define SEEDBED_BROKER_PATTERN_H
 
@@ -9,6 +14,7 @@
 typedef struct BrokerPattern {
     const char *text;   /* its key in Broker.patterns */
     GPtrArray *clients; /* they have subscribed to it */
+    GTree *groups; /* by name; the value is not NULL if the group is stored */
 } BrokerPattern;
 
 void broker_pattern_free(void *item);
@@ -22,5 +28,16 @@ GPtrArray *broker_pattern_matches(const BrokerTopic *topic);
 /* Returns each BrokerTopic that matches one of the @patterns, by a copy of its
  * name. The caller frees the tree. */
 GTree *broker_pattern_topics(Broker *broker, char *const *patterns);
+
+bool broker_pattern_is_internal(const char *name);
+/* The wildcard patterns of @client remember its named group. Its next answer
+ * waits until that is durable. */
+void broker_pattern_remember(BrokerClient *client);
+/* Returns false if @pattern does not remember the @group. Otherwise it may free
+ * @pattern, and the next answer of @client waits for the change. */
+bool broker_pattern_forget(BrokerClient *client, BrokerPattern *pattern,
+                           const char *group);
+/* Reads an internal topic when the broker begins to serve. */
+void broker_pattern_restore(const BrokerTopic *topic);
 
 #endif

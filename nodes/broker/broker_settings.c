@@ -153,6 +153,25 @@ broker_settings_durable(const BrokerSettings *settings, const char *name)
     return broker_settings_topic(settings, name, false, false).durable;
 }
 
+bool
+broker_settings_may_be_durable(const BrokerSettings *settings,
+                               const char *pattern)
+{
+    BrokerTopicSettings topic = defaults("", false, false);
+    g_autoptr(GString) rest = g_string_new(NULL);
+    char error[1];
+
+    take_topic(&topic, settings->general->str, rest, error, sizeof error);
+    for (GTreeNode *node = g_tree_node_first(settings->rules);
+         node != NULL && !topic.durable; node = g_tree_node_next(node)) {
+        if (topic_name_is_dead(pattern) ||
+            topic_name_overlaps(g_tree_node_key(node), pattern)) {
+            take_rule(&topic, ladder_item(node));
+        }
+    }
+    return topic.durable;
+}
+
 /* ---- comparing nodes ---- */
 
 static uint64_t

@@ -49,6 +49,9 @@ void broker_settings_compare(const BrokerSettings *settings,
 
 /* Returns true if a new topic with @name would be durable. */
 bool broker_settings_durable(const BrokerSettings *settings, const char *name);
+/* Returns false if no new topic that matches @pattern would be durable. */
+bool broker_settings_may_be_durable(const BrokerSettings *settings,
+                                    const char *pattern);
 /* Returns the settings of a topic. Some defaults depend on whether it is in
  * fact @durable, and on whether the broker is @clustered. */
 BrokerTopicSettings broker_settings_topic(const BrokerSettings *settings,

@@ -212,6 +212,11 @@ broker_subscribe_offer(BrokerTopic *topic)
                 join(client, topic);
             }
         }
+        LADDER_EACH (node, pattern->groups) {
+            if (broker_group_find(topic, g_tree_node_key(node)) == NULL) {
+                broker_group_new(topic, g_tree_node_key(node), 0);
+            }
+        }
     }
 }
 
@@ -268,6 +273,9 @@ mistake(const BrokerSubscription *subscription, const BrokerPacket *packet)
     for (unsigned i = 0; wrong == NULL && i < count; i++) {
         wrong = topic_name_check(slice_text(subscription->patterns[i]),
                                  TOPIC_NAME_PATTERN);
+        if (broker_pattern_is_internal(subscription->patterns[i])) {
+            return "this name of a topic is reserved for the broker";
+        }
     }
     return packet->start > BROKER_START_TIME ? "unknown start" : wrong;
 }
@@ -383,6 +391,7 @@ begin(BrokerClient *client, const BrokerPacket *packet)
     }
     client->subscription = subscription;
     broker_pattern_add_client(client);
+    broker_pattern_remember(client);
     return NULL;
 }
 
@@ -496,35 +505,4 @@ broker_subscribe_leave(BrokerClient *client)
             g_ptr_array_remove(group->topic->groups, group);
         }
     }
-}
-
-BrokerTopic *
-broker_subscribe_delete(BrokerClient *client, const BrokerPacket *packet)
-{
-    char name[TOPIC_NAME_SIZE];
-    BrokerTopic *topic = g_tree_lookup(client->broker->topics,
-                                       topic_name_copy(packet->topic, name));
-    BrokerGroup *group =
-        topic != NULL
-            ? broker_group_find(topic, topic_name_copy(packet->name, name))
-            : NULL;
-    BrokerPacket answer = {.kind = BROKER_DELETED};
-
-    if (topic != NULL && (!topic->open || (group != NULL && group->deleting))) {
-        return topic;
-    }
-    if (group == NULL) {
-        answer.status = BROKER_NOT_FOUND;
-        answer.body = slice_text(topic == NULL ? "there is no such topic"
-                                               : "the topic has no such group");
-    } else if (group->members->len > 0) {
-        answer.status = BROKER_IN_USE;
-        answer.body = slice_text("the group has members; stop them first");
-    } else {
-        group->deleting = true;
-        broker_group_propose(group, TOPIC_DELETE, (BrokerRun){0});
-        broker_reply_await(client, topic);
-    }
-    broker_reply(client, &answer);
-    return NULL;
 }

@@ -5,18 +5,16 @@
 
 #include "nodes/broker/broker.h"
 
-/* These handle SUBSCRIBE and DELETE. They return NULL, or a topic that the
- * packet has to wait for. They may also postpone it. */
+/* Handles SUBSCRIBE, or postpones it. Returns NULL, or a topic that the packet
+ * has to wait for. */
 BrokerTopic *broker_subscribe(BrokerClient *client, const BrokerPacket *packet);
-BrokerTopic *broker_subscribe_delete(BrokerClient *client,
-                                     const BrokerPacket *packet);
 /* Handles a client's POSITION. */
 void broker_subscribe_position(BrokerClient *client,
                                const BrokerPacket *packet);
 
 /* Call it just before SUBSCRIBED is sent. */
 void broker_subscribe_confirm(BrokerClient *client);
-/* Lets all consumers join a new topic if they have a pattern for it. */
+/* Gives a new topic the consumers and groups that have a pattern for it. */
 void broker_subscribe_offer(BrokerTopic *topic);
 /* Returns false if all groups of @topic are private, have nothing left to do,
  * and have joined it through a wildcard. */

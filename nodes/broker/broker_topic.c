@@ -7,6 +7,7 @@
 #include "nodes/broker/broker_cluster.h"
 #include "nodes/broker/broker_dispatch.h"
 #include "nodes/broker/broker_group.h"
+#include "nodes/broker/broker_pattern.h"
 #include "nodes/broker/broker_retention.h"
 #include "nodes/broker/broker_room.h"
 #include "nodes/broker/broker_subscribe.h"
@@ -53,10 +54,16 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
     topic->awake.link.data = topic->ticking.link.data = topic;
     topic->changed.link.data = topic->spare.link.data = topic;
     topic->named = g_tree_new((GCompareFunc)strcmp);
+    topic->internal = broker_pattern_is_internal(name);
+    broker->internal_topic_count += topic->internal;
     broker->dead_topic_count += topic_name_is_dead(name);
     broker_seat(&topic->ticking, &broker->quiet);
     broker_topic_configure(topic);
     g_tree_insert(broker->topics, topic->stored->name, topic);
+    if (topic->internal) {
+        topic->open = broker->serving;
+        return topic;
+    }
     broker_facts_topic(topic);
     if (broker->serving) {
         broker->request_work += TOPIC_WORK;
@@ -70,7 +77,7 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
 static uint64_t
 count_topics(const Broker *broker, bool dead)
 {
-    return dead ? broker->dead_topic_count
+    return dead ? broker->dead_topic_count - broker->internal_topic_count
                 : (uint64_t)g_tree_nnodes(broker->topics) -
                       broker->dead_topic_count;
 }
@@ -233,6 +240,7 @@ broker_topic_free(BrokerTopic *topic)
 {
     topic->broker->pending_size -= topic->pending_size;
     topic->broker->dead_topic_count -= topic_name_is_dead(topic->stored->name);
+    topic->broker->internal_topic_count -= topic->internal;
     broker_seat(&topic->spare, NULL);
     broker_seat(&topic->awake, NULL);
     broker_seat(&topic->ticking, NULL);
@@ -316,6 +324,10 @@ broker_topic_resume(BrokerTopic *topic)
     }
     for (; at != NULL; at = at->next) {
         promise(topic, &((const JournalEntry *)at->data)->record);
+    }
+    if (topic->internal) {
+        topic->open = true;
+        broker_pattern_restore(topic);
     }
     broker_wake_topic(topic);
 }

@@ -216,7 +216,7 @@ seedbed_group_delete(const SeedbedOptions *options, const char *topic,
     Pubsub *core;
     bool event_loop;
 
-    if (!seedbed_check_name(topic, TOPIC_NAME_TOPIC) ||
+    if (!seedbed_check_name(topic, TOPIC_NAME_PATTERN) ||
         !seedbed_check_name(group, TOPIC_NAME_GROUP)) {
         return SEEDBED_INVALID;
     }

@@ -12,11 +12,11 @@
 
 static const char usage[] =
     "Usage: seedbed-sub [OPTION]... PATTERN...\n"
-    "       seedbed-sub [OPTION]... TOPIC --delete-group NAME\n"
+    "       seedbed-sub [OPTION]... PATTERN --delete-group NAME\n"
     "Prints the messages of topics such as orders, 'orders.*' or 'orders.>'.\n"
     "\n"
     "  -g, --group NAME     share the messages; the broker keeps the position\n"
-    "  --delete-group NAME  delete this group of TOPIC, and end\n"
+    "  --delete-group NAME  delete this group of the topics, and end\n"
     "  --watch              only look; take nothing from the workers of a "
     "queue\n"
     "  --start new|oldest, --offset N, --since DURATION|TIME\n"

@@ -80,6 +80,25 @@ topic_name_matches(const char *pattern, const char *name)
 }
 
 bool
+topic_name_overlaps(const char *left, const char *right)
+{
+    for (; *left != '>' && *right != '>'; left++, right++) {
+        size_t length = strcspn(left, "."), other = strcspn(right, ".");
+
+        if (*left != '*' && *right != '*' &&
+            (length != other || memcmp(left, right, length) != 0)) {
+            return false;
+        }
+        left += length;
+        right += other;
+        if (*left == '\0' || *right == '\0') {
+            return *left == *right;
+        }
+    }
+    return true;
+}
+
+bool
 topic_name_is_pattern(const char *name)
 {
     return strpbrk(name, "*>") != NULL;

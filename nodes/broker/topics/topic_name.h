@@ -31,6 +31,8 @@ const char *topic_name_check(Slice name, TopicNameKind kind);
 char *topic_name_copy(Slice name, char out[TOPIC_NAME_SIZE]);
 /* Topics with dead letters match only patterns that begin with TOPIC_DEAD. */
 bool topic_name_matches(const char *pattern, const char *name);
+/* Returns true if some name has the words of both patterns. */
+bool topic_name_overlaps(const char *left, const char *right);
 bool topic_name_is_pattern(const char *name);
 bool topic_name_is_dead(const char *name);
 /* If @name has dead letters, writes the topic that they come from and returns

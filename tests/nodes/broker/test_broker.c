@@ -51,6 +51,35 @@ static const struct {
      {{"3" GROUP "; 3 drop; 1 publish topic=u body=x", "1 received 1"},
       {"3 subscribe body=* name=g start=new; 4 subscribe body=* name=h",
        "3 u@0 x"}}},
+    {"a pattern remembers its group",
+     "retention_size=0",
+     {{"3 subscribe body=a.*,*.b name=g; 3 drop; 1 publish topic=a.b body=x",
+       "1 received 1"},
+      {"wait 99000; 3 subscribe body=a.* name=g", "1 UNAVAILABLE; 3 a.b@0 x"}}},
+    {"a durable pattern remembers its group",
+     "topic.*.b.durable=yes retention_size=0",
+     {{"hold; 3 subscribe body=a.> name=g; restart; 1 publish topic=a.b body=x",
+       ""},
+      {"release; restart; 1 publish topic=a.c body=y; wait 500",
+       "1 synced 1; 1 received 1"},
+      {"4 subscribe body=dead.>,> name=h start=oldest; 4 drop",
+       "4 a.c@0 y; 4 a.b@0 x"},
+      {"3 subscribe body=a.> name=g", "3 a.b@0 x; 3 a.c@0 y"},
+      {"4 subscribe body=dead.pattern-YS4-", "4 INVALID"}}},
+    {"deleting the group of a pattern",
+     "durable=yes",
+     {{"3 subscribe body=* name=g; 4 delete topic=* name=g", "4 IN_USE"},
+      {"3 drop; 4 delete topic=* name=g; restart; " PUB "a",
+       "4 OK; 1 synced 1"},
+      {"4 delete topic=* name=g; 3 subscribe body=* name=g; 3 drop",
+       "4 NOT_FOUND"},
+      {"1 publish topic=u body=x; 4 delete topic=* name=g", "1 synced 1; 4 OK"},
+      {"4 delete topic=u name=g; 3 subscribe body=* name=g; 3 drop",
+       "4 NOT_FOUND"},
+      {"4 delete topic=t name=g; restart; 1 publish topic=v body=x",
+       "4 OK; 1 synced 1"},
+      {"4 delete topic=v name=g; 4 delete topic=u name=g",
+       "4 NOT_FOUND; 4 OK"}}},
     {"levels",
      "durable=yes",
      {{"3" SUB "; hold; " PUB "a level=received", "1 received 1"},
@@ -353,6 +382,23 @@ START_TEST(shows_what_piles_up)
 }
 END_TEST
 
+START_TEST(a_deleted_group_leaves_a_trace)
+{
+    BrokerRig *rig = broker_rig_new("durable=yes");
+
+    broker_rig_do(rig, "3 subscribe body=* name=g; 3 drop; " PUB "abc");
+    ck_assert_uint_eq(metric(rig, "pattern_group{pattern=\"*\",group=\"g\"}"),
+                      1);
+    ck_assert_uint_eq(metric(rig, "topics"), 1);
+    broker_rig_do(rig, "4 hello name=admin; 4 delete topic=t name=g");
+    ck_assert_msg(strstr(rig->log->str,
+                         "(admin) deleted the group g with a backlog of 3\n"),
+                  "%s", rig->log->str);
+    ck_assert_uint_eq(metric(rig, "topic_discarded_total{topic=\"t\"}"), 3);
+    broker_rig_free(rig);
+}
+END_TEST
+
 START_TEST(writes_many_metrics_in_pieces)
 {
     BrokerRig *rig = broker_rig_new("");
@@ -516,6 +562,7 @@ main(void)
     tcase_add_test(tests, keeps_time_among_many_topics);
     tcase_add_test(tests, counts_the_memory_of_groups_with_members);
     tcase_add_test(tests, shows_what_piles_up);
+    tcase_add_test(tests, a_deleted_group_leaves_a_trace);
     tcase_add_test(tests, writes_many_metrics_in_pieces);
     tcase_add_loop_test(tests, does_long_work_in_pieces, 0,
                         G_N_ELEMENTS(long_work));

@@ -149,7 +149,7 @@ START_TEST(a_delayed_message_keeps_only_its_own_file)
         broker_rig_do(rig, "restart; 4 delete topic=t name=h; " GROUP
                            "; wait 6000; " PUB "BC sequence=80"),
         "4 NOT_FOUND; 3 t@0 A; 1 DUPLICATE 1; 3 t@80 C; 1 synced 1");
-    ck_assert_str_eq(rig->log->str, "");
+    ck_assert_ptr_null(strstr(rig->log->str, "damage"));
     broker_rig_free(rig);
 }
 END_TEST

@@ -81,6 +81,9 @@ expect 0 sub orders -g replay --offset 4 -n 2 --nack 10ms
 prints '[orders 4] order 5' '[orders 4, delivery 2] order 5'
 expect 0 sub orders --delete-group kitchen
 expect 1 sub orders --delete-group kitchen
+expect 0 sub 'shop.*' -g archive -w 1ms
+expect 0 sub 'shop.*' --delete-group archive
+expect 1 sub 'shop.*' --delete-group archive
 expect 0 sub orders -g kitchen --since 1h -n 1 --raw
 prints 'order 1'
 [ ! -s stderr ] || fail "a notice for a new group: $(cat stderr)"
