@@ -29,6 +29,9 @@ broker_work(Broker *broker)
             broker_seat(&client->blocked, NULL);
             broker_client_work(client);
         } else if (!broker_is_busy(broker) &&
+                   (client = g_queue_peek_head(&broker->unfed_clients))) {
+            broker_wake_client(client);
+        } else if (!broker_is_busy(broker) &&
                    (topic = g_queue_peek_head(&broker->awake_topics))) {
             broker_seat(&topic->awake, NULL);
             broker_topic_work(topic);
@@ -47,6 +50,7 @@ bool
 broker_is_behind(const Broker *broker)
 {
     return broker->awake_topics.length > 0 ||
+           broker->unfed_clients.length > 0 ||
            broker->postponed_clients.length > 0 || broker->page != NULL ||
            broker->next_page_clients.length > 0;
 }

@@ -249,6 +249,7 @@ struct Broker {
     uint64_t remembered_patterns; /* those that have groups */
     GQueue spare_topics; /* they were idle; the least recently used first */
     GQueue awake_topics, awake_clients, postponed_clients, closed_clients;
+    GQueue unfed_clients; /* broker_dispatch_feed() has to go on for them */
     uint64_t request_work, topic_work; /* since the last timer */
     /* A thorough step wakes all restless topics, but only some quiet ones. */
     GQueue restless, quiet;

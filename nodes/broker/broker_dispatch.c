@@ -8,6 +8,10 @@
 #include "nodes/broker/broker_metrics.h"
 #include "nodes/broker/broker_settle.h"
 
+/* A group sends its floor to at most so many members at a time. The others get
+ * it later, or with their next delivery. */
+#define TELL_MAX 32u
+
 void
 broker_dispatch_tell(BrokerMember *member)
 {
@@ -169,6 +173,7 @@ broker_dispatch(BrokerGroup *group)
     const Broker *broker = group->topic->broker;
     /* Only a private group needs its floor to resume. */
     bool eager = broker_group_is_private(group) || broker->turn.thorough;
+    unsigned told = 0;
 
     if (group->cursor == NULL || group->deleting ||
         group->topic->applied < group->trim_ticket) {
@@ -188,13 +193,15 @@ broker_dispatch(BrokerGroup *group)
                !(broker->stopping && group->topic->durable)) {
         deliver_ready(group);
     }
-    for (unsigned i = 0;
-         (eager || group->missed > 0) && i < group->members->len; i++) {
+    for (unsigned i = 0; (eager || group->missed > 0) && told < TELL_MAX &&
+                         i < group->members->len;
+         i++) {
         BrokerMember *member = group->members->pdata[i];
 
         if ((member->told != group->cursor->floor || group->missed > 0) &&
             listens(member->client)) {
             broker_dispatch_tell(member);
+            told++;
         }
     }
 }
@@ -210,13 +217,15 @@ broker_dispatch_feed(BrokerClient *client)
            appetite(client) > 0) {
         BrokerGroup *group = member->group;
 
+        if (broker_is_busy(client->broker)) {
+            broker_seat(&client->awake, &client->broker->unfed_clients);
+            break;
+        }
         broker_seat(&member->stalled, NULL);
         g_tree_insert(group->takers, member, member);
         if (g_tree_nnodes(group->ready) > 0) {
             broker_wake_group(group);
-            if (!broker_is_busy(client->broker)) {
-                broker_dispatch(group);
-            }
+            broker_dispatch(group);
         }
     }
 }

@@ -156,6 +156,7 @@ static void
 carry_out(BrokerRig *rig, const Effect *effect)
 {
     if (effect->kind == EFFECT_SEND) {
+        rig->packets++;
         on_send(rig, effect);
     } else if (effect->kind == EFFECT_WRITE) {
         on_write(rig, effect);

@@ -27,7 +27,7 @@ typedef struct BrokerRig {
     char *config;
     SimTime now, timer, ahead;
     TimerId timer_id, instant_id; /* the second is due at once, or 0 */
-    unsigned steps;
+    unsigned steps, packets;
     unsigned most_effects; /* of one step */
     GTree *files;          /* GByteArray by name */
     GQueue answers;        /* Input from the disk */

@@ -488,6 +488,9 @@ START_TEST(a_packet_concerns_only_its_consumer)
         ck_assert_ptr_nonnull(strstr(rig->said->str, " t@"));
     }
     ck_assert_uint_lt(rig->steps, BROKER_RIG_CLIENTS + 20);
+    rig->packets = 0;
+    broker_rig_do(rig, "wait 60");
+    ck_assert_uint_lt(rig->packets, 100);
     broker_rig_free(rig);
 }
 END_TEST
