@@ -25,6 +25,7 @@ static void print_curve(const OddsResult *result);
 static bool is_shown(const OddsResult *result, unsigned index);
 static void print_point(const OddsPoint *point);
 static void print_jump(const OddsResult *result);
+static void print_late_jump(const OddsResult *result, const OddsPoint *last);
 static bool any_needed(const OddsResult *result);
 static void print_faults(const OddsResult *result);
 static void print_others(const OddsResult *result, unsigned count,
@@ -232,23 +233,20 @@ print_jump(const OddsResult *result)
 
     if (before->share.futures == 0) {
         printf("\n  It is not known when the failure became likely\n\n");
-    } else if (result->before == result->after) {
-        printf("\n  %s: %.0f %% of all futures fail in the same way\n%s\n",
-               share >= 0.5 ? "The failure was likely from the start"
-                            : "No moment stands out; from the start",
-               100 * share,
-               share < 0.5          ? "  (try more --futures)\n"
-               : any_needed(result) ? "  All of them have the faults of the "
-                                      "plan, and need these:\n"
-                                    : "");
-    } else if (result->after + 1 == result->points->len) {
+    } else if (result->before == result->after && share < 0.5) {
         printf(
-            "\n"
-            "  No moment before the failure made it likely: even from %.3f s "
-            "on, only\n"
-            "  %.0f %% of all futures fail in the same way\n"
-            "\n",
-            (double)before->at / 1e9, 100 * share);
+            "\n  No moment stands out; from the start, %u of %u futures fail "
+            "in the same way\n  (try more --futures)\n\n",
+            before->share.alike, before->share.futures);
+    } else if (result->before == result->after) {
+        printf("\n  The failure was likely from the start: %.0f %% of all "
+               "futures fail in the same way\n%s\n",
+               100 * share,
+               any_needed(result) ? "  All of them have the faults of the "
+                                    "plan, and need these:\n"
+                                  : "");
+    } else if (result->after + 1 == result->points->len) {
+        print_late_jump(result, after - 1);
     } else {
         printf(
             "\n"
@@ -260,6 +258,25 @@ print_jump(const OddsResult *result)
             (double)before->at / 1e9, (double)after->at / 1e9, 100 * share,
             100 * failure_odds_share(&after->share));
     }
+}
+
+/* Describes a curve that jumps only after @last, the point before the
+ * failure. */
+static void
+print_late_jump(const OddsResult *result, const OddsPoint *last)
+{
+    double at = (double)last->at / 1e9;
+
+    if (result->out_of_points) {
+        printf("\n  The points ran out before the moment was found (try more "
+               "--points):\n");
+    } else if (failure_odds_share(&last->share) >= 0.5) {
+        printf("\n  No moment stands out (try more --futures):\n");
+    } else {
+        printf("\n  No moment before %.3f s made the failure likely:\n", at);
+    }
+    printf("  from %.3f s on, %u of %u futures fail in the same way\n\n", at,
+           last->share.alike, last->share.futures);
 }
 
 static bool

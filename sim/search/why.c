@@ -9,11 +9,10 @@
 
 #define ODDS_ERROR (g_quark_from_static_string("seedbed-failure-odds"))
 
-#define POINTS   16u
-#define FUTURES  100u
-#define COARSE   8u   /* equal parts of the time before the failure */
-#define TOGETHER 2u   /* points for each round */
-#define FINE     256u /* no points closer than this part of the run */
+#define POINTS  16u
+#define FUTURES 100u
+#define COARSE  8u   /* equal parts of the time before the failure */
+#define FINE    256u /* no points closer than this part of the run */
 /* A smaller change needs no more points. */
 #define STEEP 0.1
 /* One of this many futures is repeated from the start. */
@@ -29,8 +28,8 @@ static void count_point(const ForkedRun *list, unsigned count,
                         OddsPoint *point);
 static bool add_points(Odds *odds, const SimTime *at, unsigned count,
                        GError **error);
-static unsigned steepest(const Odds *odds, unsigned point_count, SimTime *at,
-                         unsigned most);
+static double rise_to(const OddsResult *result, unsigned index);
+static SimTime steepest(const OddsResult *result);
 static void find_jump(OddsResult *result);
 static bool find_rise(OddsResult *result, unsigned count);
 static bool find_slope(OddsResult *result, unsigned count);
@@ -187,22 +186,19 @@ find_curve(Odds *odds, GError **error)
     if (!add_points(odds, at, count, error)) {
         return false;
     }
-    for (unsigned more = most - coarse; more > 0;) {
-        unsigned measured = odds->result->points->len;
+    for (unsigned more = most - coarse; more > 0; more--) {
+        SimTime middle = steepest(odds->result);
 
-        /* The last point is the failure itself, see find_jump(). */
-        count = steepest(odds, measured - 1, at, MIN(more, TOGETHER));
-        if (count == 0) {
-            count = steepest(odds, measured, at, MIN(more, TOGETHER));
-        }
-        if (count == 0) {
+        if (middle == 0) {
             break;
         }
-        if (!add_points(odds, at, count, error)) {
+        if (!add_points(odds, &middle, 1, error)) {
             return false;
         }
-        more -= count;
     }
+    count = odds->result->points->len;
+    odds->result->out_of_points =
+        count > 1 && rise_to(odds->result, count - 1) > STEEP;
     return true;
 }
 
@@ -330,50 +326,42 @@ check(Odds *odds, const ForkedRun *list, unsigned count, GError **error)
     return good;
 }
 
-/* Finds the middles of the steepest gaps between the first @point_count points.
- * Returns how many. */
-static unsigned
-steepest(const Odds *odds, unsigned point_count, SimTime *at, unsigned most)
+/* Returns how much the share rises from the point before @index to that point.
+ * Returns 0 if they are too close for a point between them. */
+static double
+rise_to(const OddsResult *result, unsigned index)
 {
-    const GArray *points = odds->result->points;
-    SimTime finest = MAX(odds->result->failed_at / FINE, 2);
-    unsigned count = 0;
-    double least = 2;
-    unsigned last = point_count;
+    const OddsPoint *right = &g_array_index(result->points, OddsPoint, index);
+    const OddsPoint *left = right - 1;
 
-    while (count < most) {
-        unsigned best = 0;
-        double change = STEEP;
+    g_assert(index > 0 && index < result->points->len);
+    return right->at - left->at < MAX(result->failed_at / FINE, 2)
+               ? 0
+               : failure_odds_share(&right->share) -
+                     failure_odds_share(&left->share);
+}
 
-        /* Finds the next gap in the order of (change, position). */
-        for (unsigned i = 1; i < point_count; i++) {
-            const OddsPoint *left = &g_array_index(points, OddsPoint, i - 1);
-            const OddsPoint *right = &g_array_index(points, OddsPoint, i);
-            double step = failure_odds_share(&right->share) -
-                          failure_odds_share(&left->share);
+/* Returns the middle of the gap with the largest jump, or 0 if no gap needs
+ * another point. */
+static SimTime
+steepest(const OddsResult *result)
+{
+    double most = STEEP;
+    SimTime at = 0;
 
-            step = step < 0 ? -step : step;
-            if (right->at - left->at >= finest && step > change &&
-                (step < least || (step <= least && i > last))) {
-                best = i;
-                change = step;
-            }
-        }
-        if (best == 0) {
-            break;
-        }
-        least = change;
-        last = best;
-        {
-            SimTime left = g_array_index(points, OddsPoint, best - 1).at;
-            SimTime right = g_array_index(points, OddsPoint, best).at;
-            SimTime middle = left + (right - left) / 2;
-            SimTime whole = middle / SIM_MS * SIM_MS;
+    for (unsigned i = 1; i < result->points->len; i++) {
+        SimTime left = g_array_index(result->points, OddsPoint, i - 1).at;
+        SimTime right = g_array_index(result->points, OddsPoint, i).at;
+        SimTime middle = left + (right - left) / 2;
+        SimTime whole = middle / SIM_MS * SIM_MS;
+        double jump = ABS(rise_to(result, i));
 
-            at[count++] = whole > left ? whole : middle;
+        if (jump > most) {
+            most = jump;
+            at = whole > left ? whole : middle;
         }
     }
-    return count;
+    return at;
 }
 
 const OddsPoint *

@@ -77,9 +77,12 @@ typedef struct OddsResult {
     GArray *faults; /* of OddsFault, by time */
     /* The failure became likely between the points with these indexes. They are
      * equal if it was likely from the start or no moment stands out. If `after`
-     * is the last point, which is the failure itself, no earlier moment made it
+     * is the last point, which is the failure itself, no earlier point made it
      * likely. */
     unsigned before, after;
+    /* The share jumps in the gap before the failure, and no point was left to
+     * look into that gap. */
+    bool out_of_points;
     uint64_t runs, wall_ns, cpu_ns;
     /* Of the futures of all points and faults: those that count, those of them
      * that are unjudged (see OddsShare), and those whose process died. */

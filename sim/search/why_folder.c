@@ -228,6 +228,7 @@ failure_odds_json(const OddsResult *result)
     } else {
         json_builder_add_null_value(json);
     }
+    MEMBER("out_of_points", boolean, result->out_of_points);
     json_faults(json, result);
     MEMBER("runs", int, (gint64)result->runs);
     MEMBER("lost", int, result->lost);

@@ -161,7 +161,7 @@ EOF
     says '^ +0\.02[0-9]* s   100 %'
     says "^  $text"
 done <<'EOF'
-20 No moment before the failure made it likely: even from 0.000 s on, only$
+20 The points ran out before the moment was found .try more --points.:$
 60 The failure was likely from the start: [56][0-9] % of all futures fail
 EOF
 # Two futures are too few for any rise to be significant.
@@ -171,8 +171,17 @@ while "$seedbed" run order.yaml --seed $seed --out order --quiet 2>stderr; do
     seed=$((seed + 1))
 done
 expect 0 "$seedbed" why order --futures 2 --points 1 --no-pictures
-says '^  No moment stands out; from the start: 0 % of all futures fail'
+says '^  No moment stands out; from the start, 0 of 2 futures fail'
 says '^  \(try more --futures\)$'
+# The largest jump is the one before the failure, and it gets the next points.
+expect 1 "$seedbed" run order.yaml --seed $seed --out delayed --quiet \
+    --set 'network.links=delay 2ms'
+expect 0 "$seedbed" why delayed --futures 12 --points 10 --no-pictures
+says '^  The failure became likely between 0\.0(19|20) s and 0\.02[01] s'
+# Without the delay, the draw comes too shortly before the failure.
+expect 0 "$seedbed" why order --futures 12 --no-pictures
+says '^  No moment before 0.020 s made the failure likely:$'
+says '^  from 0.020 s on, [0-5] of 12 futures fail in the same way$'
 # An expectation that cannot be judged changes no figure.
 expect 1 "$seedbed" run order.yaml --seed $seed --out unknown --quiet \
     --set 'expect.liveness.within=5 s'
