@@ -49,6 +49,9 @@ static const struct {
      3},
 };
 
+/* The places in `parts` that do not depend on the program. */
+enum { PART_DOWN = 3, PART_PHASE = 9 };
+
 /* A line of the fault plan that is in force. */
 typedef struct ActiveLine {
     uint64_t line;
@@ -213,13 +216,13 @@ pack(const Coverage *coverage)
     values[0] = MIN(leaders, 2);
     values[1] = candidates > 0;
     values[2] = pre_candidates > 0;
-    values[3] = MIN(down, 2);
+    values[PART_DOWN] = MIN(down, 2);
     values[4] = terms[1] > terms[0] ? (unsigned)MIN(terms[1] - terms[0], 2) : 0;
     values[5] = apart(commits[0], commits[1]) == 2;
     values[6] = apart(lasts[0], lasts[1]);
     values[7] = leader != NULL ? apart(leader->commit, leader->last) : 0;
     values[8] = leader != NULL && lasts[1] > leader->last;
-    values[9] = phase(coverage);
+    values[PART_PHASE] = phase(coverage);
     for (unsigned i = 0; i < G_N_ELEMENTS(parts); i++) {
         state |= values[i] << shift;
         shift += parts[i].bits;
@@ -331,6 +334,22 @@ coverage_text(CoverageState state, char text[COVERAGE_TEXT_SIZE])
             add_words(text, name != NULL ? name : "another situation");
         }
     }
+}
+
+CoverageState
+coverage_program_bits(void)
+{
+    CoverageState others =
+        1u | 1u << 31; /* one leader; the bit of each state */
+    unsigned shift = 0;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(parts); i++) {
+        if (i == PART_DOWN || i == PART_PHASE) {
+            others |= ((1u << parts[i].bits) - 1) << shift;
+        }
+        shift += parts[i].bits;
+    }
+    return ~others;
 }
 
 CoverageChance

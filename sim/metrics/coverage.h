@@ -34,6 +34,11 @@ unsigned coverage_states(const Coverage *coverage,
  * cut". */
 void coverage_text(CoverageState state, char text[COVERAGE_TEXT_SIZE]);
 
+/* Returns the bits of a state that tell something about the program. The others
+ * say which faults are in force, how many nodes are down, or that there is one
+ * leader. */
+CoverageState coverage_program_bits(void);
+
 /* Estimates how likely the next seed shows a state that none of @seeds did.
  * @lonely of them have shown a state that no other seed did. This is the
  * leave-one-out form of Good and Turing's estimate (I. J. Good, "The population

@@ -337,7 +337,7 @@ add_chances(const TrendPage *page, const TrendWork *work)
                             chance.likely, chance.high);
 
         add_bar(page->out, fmax(1 + log10(shown) / CHANCE_DECADES, 0),
-                work[i].states > 0 ? text : NULL, title);
+                work[i].covering > 0 ? text : NULL, title);
     }
     g_string_append(page->out, "</tr>\n");
 }

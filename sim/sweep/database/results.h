@@ -237,6 +237,9 @@ bool results_rates(Results *results, ResultsRate rates[RATES_COUNT],
 /* The abstract states (coverage.h) of all rows. */
 typedef struct ResultsCoverage {
     uint64_t states; /* different ones */
+    /* Some state tells something about the program. Otherwise the states allow
+     * no estimate, and `runs` and `lonely` are 0. */
+    bool visible;
     uint64_t runs;
     uint64_t lonely; /* runs with a state that no other run has */
 } ResultsCoverage;

@@ -60,12 +60,19 @@ results_coverage(Results *results, ResultsCoverage *coverage, GError **error)
         "  (SELECT count(*) FROM runs WHERE variant NOT IN"
         "    (SELECT variant FROM variants WHERE build = 'B')),"
         "  (SELECT count(*) FROM (SELECT DISTINCT variant, seed FROM states"
-        "                         WHERE again = 0))",
+        "                         WHERE again = 0)),"
+        "  EXISTS (SELECT 1 FROM states WHERE state & ?)",
         error);
 
     *coverage = (ResultsCoverage){0};
+    if (count != NULL) {
+        sqlite3_bind_int64(count, 1, coverage_program_bits());
+    }
     if (count != NULL && sqlite3_step(count) == SQLITE_ROW) {
         coverage->states = (uint64_t)sqlite3_column_int64(count, 0);
+        coverage->visible = sqlite3_column_int(count, 3) != 0;
+    }
+    if (coverage->visible) {
         coverage->runs = (uint64_t)sqlite3_column_int64(count, 1);
         coverage->lonely = (uint64_t)sqlite3_column_int64(count, 2);
     }

@@ -298,6 +298,7 @@ add_coverage(JsonBuilder *json, const SweepSummary *summary)
     json_builder_set_member_name(json, "coverage");
     json_builder_begin_object(json);
     MEMBER("states", int, (gint64)coverage->states);
+    MEMBER("program_visible", boolean, coverage->visible);
     MEMBER("runs_with_a_lonely_state", int, (gint64)coverage->lonely);
     MEMBER("next_new_probability", double, chance.likely);
     MEMBER("next_new_probability_high", double, chance.high);

@@ -503,7 +503,11 @@ print_coverage(FILE *stream, const SweepSummary *summary)
     const ResultsCoverage *coverage = &summary->coverage;
     CoverageChance chance = coverage_chance(coverage->runs, coverage->lonely);
 
-    if (coverage->states > 0 && chance.high > CHANCE_SURE) {
+    if (coverage->states > 0 && !coverage->visible) {
+        fputs("  coverage    unknown: the program showed no situations, "
+              "elections or logs\n",
+              stream);
+    } else if (coverage->states > 0 && chance.high > CHANCE_SURE) {
         fprintf(stream,
                 "  coverage    %" PRIu64 " abstract states; nearly every seed "
                 "shows a new one\n",

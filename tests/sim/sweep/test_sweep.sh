@@ -81,6 +81,9 @@ fi
 # How likely news are, when it is next to certain.
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..3 --set "$short" --no-out
 says '^  coverage    [0-9]+ abstract states; nearly every seed shows a new one$'
+# Faults, nodes that are down and one leader say nothing about a program.
+expect 0 "$seedbed" sweep "$scenarios/broker.yaml" --seeds 1..3 --no-out
+says '^  coverage    unknown: the program showed no situations'
 
 # JSON.
 expect 0 "$seedbed" sweep "$chaos" --seeds 1..3 --set "$short" --no-out --json
