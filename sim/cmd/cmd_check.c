@@ -11,6 +11,7 @@
 #include "sim/cmd/check_hints.h"
 #include "sim/cmd/check_origin.h"
 #include "sim/cmd/command.h"
+#include "sim/cmd/no_memory.h"
 #include "sim/cmd/output_file.h"
 #include "sim/linearizability/linear.h"
 #include "sim/linearizability/linear_draw.h"
@@ -22,7 +23,8 @@
 #include "sim/util/whole_file.h"
 
 #define MEMORY_DEFAULT ((size_t)2 << 30)
-#define CLOCK_EVERY    4096u /* lines */
+#define MEMORY_REACHED "the memory limit was reached"
+#define CLOCK_EVERY    4096u /* events */
 
 #define MEMBER(name, kind, value)                                              \
     json_builder_set_member_name(json, name);                                  \
@@ -49,6 +51,8 @@ typedef struct Check {
     const CheckOrigin *origin;
     uint64_t left_out; /* operations that @origin excuses */
     uint64_t lines;
+    bool unread;   /* a limit was reached before the end of the history */
+    size_t memory; /* the limit */
     uint64_t started, stop_at; /* of the real clock, ns */
 } Check;
 
@@ -110,6 +114,8 @@ cmd_check(int argc, char **argv)
                        entries, NULL, 1, 1, &question.path, &status)) {
         return status;
     }
+    no_memory_catch("seedbed check: out of memory; the history was not judged "
+                    "(try a lower --memory-limit)\n");
     if (question.svg == NULL ||
         !g_file_test(question.svg, G_FILE_TEST_IS_REGULAR) ||
         output_file_check(
@@ -223,7 +229,8 @@ try_other_start(Check *check, LinearOptions options)
 
     if (options.init != NULL || check->hints.first == NULL ||
         !linear_models_hold_a_value(check->model) ||
-        strcmp(check->path, "-") == 0) {
+        strcmp(check->path, "-") == 0 ||
+        !g_file_test(check->path, G_FILE_TEST_IS_REGULAR)) {
         return;
     }
     other.hints = (CheckHints){0};
@@ -286,6 +293,7 @@ options_of(const Question *question, Check *check, LinearOptions *options)
         g_error_free(error);
         return false;
     }
+    check->memory = memory;
     check->stop_at =
         time < UINT64_MAX - check->started ? check->started + time : UINT64_MAX;
     *options = (LinearOptions){
@@ -319,7 +327,8 @@ read_history(Check *check, GError **error)
     const LinearCounts *counts;
     HistoryEvent event;
     GError *mistake = NULL;
-    bool late = false;
+    const char *limit = NULL; /* that ends the reading */
+    uint64_t events = 0;
 
     if (reader == NULL) {
         return false;
@@ -327,7 +336,8 @@ read_history(Check *check, GError **error)
     if (check->tuples) {
         history_reader_set_tuples(reader);
     }
-    while (!late && history_reader_next(reader, &event, &mistake) > 0) {
+    history_reader_set_memory(reader, check->memory);
+    while (limit == NULL && history_reader_next(reader, &event, &mistake) > 0) {
         check->lines = history_reader_line(reader);
         check_hints_see(&check->hints, &event, check->lines);
         if (!linear_add(check->linear, &event, check->lines, &mistake)) {
@@ -343,20 +353,29 @@ read_history(Check *check, GError **error)
                            check->lines);
             break;
         }
-        late = check->lines % CLOCK_EVERY == 0 && time_is_up(check);
+        if (linear_full(check->linear)) {
+            limit = MEMORY_REACHED;
+        } else if (++events % CLOCK_EVERY == 0 && time_is_up(check)) {
+            limit = "the time limit was reached";
+        }
     }
     history_reader_free(reader);
+    if (g_error_matches(mistake, G_FILE_ERROR, G_FILE_ERROR_NOMEM)) {
+        limit = MEMORY_REACHED;
+        g_clear_error(&mistake);
+    }
     if (mistake != NULL) {
         g_propagate_error(error, mistake);
         return false;
     }
-    if (late && linear_counts(check->linear)->bad == 0) {
+    check->unread = limit != NULL;
+    if (check->unread && linear_counts(check->linear)->bad == 0) {
         check->verdict = LINEAR_UNKNOWN;
-        check->why = "the time limit was reached";
+        check->why = limit;
         return true;
     }
     check->verdict = linear_finish(check->linear);
-    check->why = linear_why(check->linear);
+    check->why = limit ?: linear_why(check->linear);
     counts = linear_counts(check->linear);
     if (counts->operations == 0) {
         check->verdict = LINEAR_UNKNOWN;
@@ -435,7 +454,13 @@ print_words(const Check *check, const char *svg)
         counts->operations, counts->operations == 1 ? "" : "s", counts->keys,
         counts->keys == 1 ? "" : "s", linear_unknown(counts),
         (double)(real_clock_now() - check->started) / 1e9);
-    if (check->verdict == LINEAR_UNKNOWN && counts->oks == 0) {
+    if (check->unread) {
+        g_string_append_printf(text,
+                               "%s; the rest after line %" PRIu64
+                               " was not read (see --time-limit and "
+                               "--memory-limit)\n",
+                               check->why, check->lines);
+    } else if (check->verdict == LINEAR_UNKNOWN && counts->oks == 0) {
         g_string_append_printf(text, "%s\n", check->why);
     } else if (check->verdict == LINEAR_UNKNOWN) {
         g_string_append_printf(text,

@@ -35,6 +35,7 @@ seedbed_SOURCES += %D%/cmd_why.c
 seedbed_SOURCES += %D%/command.c %D%/command.h
 seedbed_SOURCES += %D%/summary.c %D%/summary.h
 seedbed_SOURCES += %D%/surroundings.c %D%/surroundings.h
+seedbed_SOURCES += %D%/no_memory.c %D%/no_memory.h
 seedbed_SOURCES += %D%/output_file.c %D%/output_file.h
 seedbed_SOURCES += %D%/sweep_output.c %D%/sweep_output.h
 seedbed_LDFLAGS = $(AM_LDFLAGS) -rdynamic

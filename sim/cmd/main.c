@@ -134,6 +134,8 @@ main(int argc, char **argv)
     setlocale(LC_ALL, "C");
     allow_files();
     signal(SIGXFSZ, SIG_IGN); /* then a write fails instead */
+    /* If the caller ignores it, the status of each child is lost. */
+    signal(SIGCHLD, SIG_DFL);
     if (argc < 2) {
         usage(stderr);
         return RUN_BAD_ARGUMENTS;

@@ -5,9 +5,16 @@
 #include <string.h>
 
 #include "nodes/bytes.h"
+#include "nodes/text_start.h"
 #include "sim/history/form_number.h"
 
-#define DEPTH_MAX 32u
+#define DEPTH_MAX 128u
+
+static const struct {
+    const char *name;
+    gunichar code;
+} characters[] = {{"newline", '\n'}, {"return", '\r'},    {"space", ' '},
+                  {"tab", '\t'},     {"backspace", '\b'}, {"formfeed", '\f'}};
 
 static bool read_list(FormReader *reader, char close, GString *out);
 static bool read_member(FormReader *reader, GString *out);
@@ -41,31 +48,37 @@ take(FormReader *reader, char c)
     return true;
 }
 
+bool
+form_skip_one(FormReader *reader)
+{
+    size_t size = (size_t)(reader->end - reader->at);
+    int c = size > 0 ? (unsigned char)*reader->at : 0;
+
+    if (g_ascii_isspace(c) || (reader->edn && c == ',')) {
+        reader->line += c == '\n';
+        reader->at++;
+    } else if (reader->edn && c == ';') {
+        while (reader->at < reader->end && *reader->at != '\n' &&
+               *reader->at != '\r') {
+            reader->at++;
+        }
+    } else if (reader->edn && c == '#' && size > 1 && reader->at[1] == '_') {
+        g_autoptr(GString) ignored = g_string_new(NULL);
+
+        reader->at += 2;
+        (void)form_read(reader, ignored);
+    } else if (text_start_mark(reader->at, size) > 0) {
+        reader->at += text_start_mark(reader->at, size);
+    } else {
+        return false;
+    }
+    return true;
+}
+
 void
 form_skip(FormReader *reader)
 {
-    while (reader->at < reader->end) {
-        char c = *reader->at;
-
-        if (reader->edn && c == ';') {
-            while (reader->at < reader->end && *reader->at != '\n' &&
-                   *reader->at != '\r') {
-                reader->at++;
-            }
-        } else if (reader->edn && c == '#' && reader->end - reader->at > 1 &&
-                   reader->at[1] == '_') {
-            g_autoptr(GString) ignored = g_string_new(NULL);
-
-            reader->at += 2;
-            if (!form_read(reader, ignored)) {
-                return;
-            }
-        } else if (g_ascii_isspace(c) || (reader->edn && c == ',')) {
-            reader->line += c == '\n';
-            reader->at++;
-        } else {
-            return;
-        }
+    while (reader->wrong == NULL && form_skip_one(reader)) {
     }
 }
 
@@ -79,7 +92,7 @@ form_read(FormReader *reader, GString *out)
     }
     reader->depth++;
     form_skip(reader); /* may read a value that is discarded */
-    if (reader->at == reader->end) {
+    if (reader->wrong != NULL || reader->at == reader->end) {
         good = fail(reader, "expected a value");
     } else if (take(reader, '{')) {
         good = read_sorted(reader, reader->edn ? read_edn_member : read_member,
@@ -338,8 +351,7 @@ is_number(const char *text, size_t size)
 {
     bool sign = size > 1 && (text[0] == '-' || text[0] == '+');
 
-    return size > 0 && g_ascii_isdigit(text[sign]) &&
-           memchr(text, '/', size) == NULL;
+    return size > 0 && g_ascii_isdigit(text[sign]);
 }
 
 /* Takes a number, a keyword, a symbol or a character. */
@@ -379,6 +391,46 @@ is_word(Slice word, const char *text)
     return word.size == strlen(text) && memcmp(word.data, text, word.size) == 0;
 }
 
+/* Returns the character that follows a backslash in @word: \a, \u0061, \o141 or
+ * a name. Returns G_MAXUINT32 if @word is none. */
+static gunichar
+character_of(Slice word)
+{
+    g_autofree char *text = g_strndup((const char *)word.data, word.size);
+    guint64 code;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(characters); i++) {
+        if (strcmp(text, characters[i].name) == 0) {
+            return characters[i].code;
+        }
+    }
+    if (g_utf8_validate(text, -1, NULL) && g_utf8_strlen(text, -1) == 1) {
+        return g_utf8_get_char(text);
+    }
+    return (text[0] == 'o' || (text[0] == 'u' && word.size == 5)) &&
+                   g_ascii_string_to_unsigned(text + 1, text[0] == 'u' ? 16 : 8,
+                                              0, 0xffff, &code, NULL)
+               ? (gunichar)code
+               : G_MAXUINT32;
+}
+
+static void
+write_character(gunichar code, GString *out)
+{
+    g_string_append_c(out, '\\');
+    for (unsigned i = 0; i < G_N_ELEMENTS(characters); i++) {
+        if (code == characters[i].code) {
+            g_string_append(out, characters[i].name);
+            return;
+        }
+    }
+    if (code < 0x20 || !g_unichar_validate(code)) {
+        g_string_append_printf(out, "u%04x", code);
+    } else {
+        g_string_append_unichar(out, code);
+    }
+}
+
 static bool
 read_word(FormReader *reader, GString *out)
 {
@@ -390,7 +442,8 @@ read_word(FormReader *reader, GString *out)
         size -= reader->edn && strchr("NM", start[size - 1]) != NULL;
         size -= *start == '+';
         start += *start == '+';
-        if (form_number(start, size, out)) {
+        if (form_number(start, size, out) ||
+            (reader->edn && form_number_clojure(start, size, out))) {
             return true;
         }
         if (!reader->edn) {
@@ -407,6 +460,14 @@ read_word(FormReader *reader, GString *out)
     }
     if (!reader->edn) {
         return fail(reader, "expected a value");
+    }
+    if (size > 1 && *start == '\\') {
+        gunichar code = character_of(slice_of(start + 1, size - 1));
+
+        if (code != G_MAXUINT32) {
+            write_character(code, out);
+            return true;
+        }
     }
     if (size > 0 && *start != ':' && *start != '\\') {
         g_string_append_c(out, '\''); /* a symbol */

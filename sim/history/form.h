@@ -24,7 +24,10 @@ typedef struct FormReader {
     const char *space; /* NULL; of the names in the map that is read */
 } FormReader;
 
-/* Skips blanks, and in EDN commas, comments and discarded forms. */
+/* Skips a blank or a byte order mark, or in EDN a comma, a comment or a
+ * discarded form. Returns false if none of these comes next. */
+bool form_skip_one(FormReader *reader);
+/* Skips all of these that come next. */
 void form_skip(FormReader *reader);
 /* Appends the next value to @out. Returns false if there is none, and sets
  * `wrong`. */

@@ -49,6 +49,72 @@ form_number(const char *text, size_t size, GString *out)
     return true;
 }
 
+/* Appends @top / @bottom in its lowest terms. */
+static void
+write_ratio(bool negative, guint64 top, guint64 bottom, GString *out)
+{
+    g_autoptr(GString) text = g_string_new(negative ? "-" : "");
+    guint64 divisor = bottom;
+    unsigned __int128 rest = top % bottom;
+
+    /* A finite decimal form has less than 64 digits after the point. */
+    g_string_append_printf(text, "%" G_GUINT64_FORMAT ".", top / bottom);
+    for (unsigned i = 0; i < 64 && rest != 0; i++) {
+        g_string_append_c(text, (char)('0' + rest * 10 / bottom));
+        rest = rest * 10 % bottom;
+    }
+    if (rest == 0) {
+        (void)form_number(text->str, text->len, out);
+        return;
+    }
+    for (guint64 other = top; other != 0;) {
+        guint64 remainder = divisor % other;
+
+        divisor = other;
+        other = remainder;
+    }
+    g_string_append_printf(out, "'%s%" G_GUINT64_FORMAT "/%" G_GUINT64_FORMAT,
+                           negative ? "-" : "", top / divisor,
+                           bottom / divisor);
+}
+
+static bool
+parse(const char *text, guint64 base, guint64 *number)
+{
+    return base >= 2 && base <= 36 &&
+           g_ascii_string_to_unsigned(text, (guint)base, 0, G_MAXUINT64, number,
+                                      NULL);
+}
+
+bool
+form_number_clojure(const char *text, size_t size, GString *out)
+{
+    bool negative = size > 0 && *text == '-';
+    g_autofree char *first = g_strndup(text + negative, size - negative);
+    char *second = first + strspn(first, "0123456789");
+    char mark = g_ascii_tolower(*second);
+    guint64 top = 0, bottom = 1, base = 0;
+    bool good;
+
+    if (mark != '\0') {
+        *second++ = '\0';
+    }
+    if (mark == '/') {
+        good =
+            parse(first, 10, &top) && parse(second, 10, &bottom) && bottom != 0;
+    } else if (mark == 'x') {
+        good = strcmp(first, "0") == 0 && parse(second, 16, &top);
+    } else if (mark == 'r') {
+        good = parse(first, 10, &base) && parse(second, base, &top);
+    } else {
+        good = mark == '\0' && first[0] == '0' && parse(first, 8, &top);
+    }
+    if (good) {
+        write_ratio(negative, top, bottom, out);
+    }
+    return good;
+}
+
 static const char *
 take_digits(const char *at, const char *end, GString *digits)
 {

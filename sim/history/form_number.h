@@ -15,5 +15,10 @@
 /* Appends the number in @text to @out. Returns false if that is no number, or
  * if its exponent has more than nine digits. */
 bool form_number(const char *text, size_t size, GString *out);
+/* Appends a number that only Clojure writes in this way: a ratio such as 3/4,
+ * or an integer such as 0x1F, 017 or 2r101. A ratio stays one only if it has no
+ * finite decimal form. Returns false if @text is no such number, or if a part
+ * of it does not fit 64 bits. */
+bool form_number_clojure(const char *text, size_t size, GString *out);
 
 #endif

@@ -99,9 +99,14 @@ HistoryReader *history_reader_new_file(FILE *file, const char *name);
 void history_reader_free(HistoryReader *reader);
 /* Values are [key, value], as those of jepsen.independent. */
 void history_reader_set_tuples(HistoryReader *reader);
-/* The next event: 1; the end: 0; a mistake: -1 and @error, one line that
- * starts "name:line: ". Slices of @event live until the next call. Blank
- * lines are skipped. About 5 million lines a second. */
+/* Limits the memory for reading to about @memory bytes. There is no limit
+ * otherwise. */
+void history_reader_set_memory(HistoryReader *reader, size_t memory);
+/* Returns 1 for the next event, and 0 only if the whole file was read.
+ * Otherwise returns -1 and sets @error to one line that starts with "name:";
+ * don't call it again then. The code is G_FILE_ERROR_NOMEM if the memory limit
+ * was reached. Slices of @event live until the next call. Blank lines are
+ * skipped. About 5 million lines a second. */
 int history_reader_next(HistoryReader *reader, HistoryEvent *event,
                         GError **error);
 /* The line of the last event, from 1. */

@@ -1,156 +1,201 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out the notation from the first operation, then reads form by form. */
+/* Reads in steps: a blank, a comment, a line of columns or one form. A step
+ * that reaches the end of the text in memory is repeated with more text. */
 #include "sim/history/history_forms.h"
 
 #include <string.h>
 
-#include "sim/history/form.h"
+#include "sim/history/history_columns.h"
+
+/* What the steps so far have found. */
+typedef struct Progress {
+    bool begun; /* the notation is known */
+    bool edn;
+    char close;    /* of the list that has all operations, or 0 */
+    bool closed;   /* that list has ended */
+    uint64_t line; /* of the last step that read more than a blank */
+    HistoryColumns columns;
+} Progress;
 
 struct HistoryForms {
-    GString *text, *operation;
-    FormReader reader;
-    char close;   /* of the list that has all operations, or 0 */
-    bool columns; /* history.txt */
-    bool log;     /* jepsen.log */
+    HistoryText *text;
+    GString *operation;
+    Progress progress;
 };
 
-/* Does a process and then the type of an event begin at @at? */
+/* Returns true if the object that begins at @at is not one of JSON. */
 static bool
-has_columns(const char *at, const char *end)
+is_edn_map(const char *at, const char *end)
 {
-    while (at < end && !g_ascii_isspace(*at)) {
+    do {
         at++;
-    }
-    while (at < end && (*at == ' ' || *at == '\t')) {
-        at++;
-    }
-    return at < end && *at == ':';
-}
-
-/* Returns true for a line of Jepsen's log. Each has its level. */
-static bool
-is_log(const char *line, size_t size)
-{
-    return !has_columns(line, line + size) &&
-           (memmem(line, size, "INFO", 4) != NULL ||
-            memmem(line, size, "WARN", 4) != NULL);
-}
-
-/* Goes to the columns of the next operation in a log. Versions of Jepsen write
- * "jepsen.util - 0", "jepsen.util 0" or "jepsen.util: 0". */
-static void
-skip_log(FormReader *reader)
-{
-    static const char writer[] = "jepsen.util";
-
-    while (reader->at < reader->end) {
-        const char *end =
-            memchr(reader->at, '\n', (size_t)(reader->end - reader->at));
-        const char *at;
-
-        end = end != NULL ? end : reader->end;
-        at = memmem(reader->at, (size_t)(end - reader->at), writer,
-                    strlen(writer));
-        if (at != NULL) {
-            at += strlen(writer);
-            while (at < end && strchr(" :-", *at) != NULL) {
-                at++;
-            }
-            if (has_columns(at, end)) {
-                reader->at = at;
-                return;
-            }
-        }
-        reader->line += end < reader->end;
-        reader->at = MIN(end + 1, reader->end);
-    }
-}
-
-/* A NUL byte ends no line, so nothing after it may be left out. Power losses
- * leave files with blocks of them. */
-static bool
-refuse_nul(FormReader *reader)
-{
-    const char *nul =
-        memchr(reader->at, '\0', (size_t)(reader->end - reader->at));
-
-    if (nul == NULL) {
-        return false;
-    }
-    for (const char *at = reader->at; at < nul; at++) {
-        reader->line += *at == '\n';
-    }
-    reader->at = reader->end;
-    reader->wrong = "found a NUL byte, expected text";
-    return true;
-}
-
-/* Makes a CR without an LF end a line. Otherwise the operations after it would
- * be skipped with the rest of the line. */
-static void
-end_lines_at_cr(GString *text)
-{
-    for (char *at = text->str; (at = strchr(at, '\r')) != NULL; at++) {
-        if (at[1] != '\n' && at[1] != '\r') {
-            *at = '\n';
-        }
-    }
+    } while (at < end && g_ascii_isspace(*at));
+    return at == end || (*at != '"' && *at != '}');
 }
 
 bool
 history_forms_begin(const char *line, size_t size)
 {
-    const char *end = line + size, *at = line + 1;
+    return history_columns_kind(line, line + size) != HISTORY_COLUMNS_NONE ||
+           (*line == '{' ? is_edn_map(line, line + size)
+                         : g_ascii_isdigit(*line) || strchr("[(#:;", *line));
+}
 
-    if (size == 0 || *line != '{') {
-        return size > 0 && (g_ascii_isdigit(*line) || strchr("[(#:;", *line) ||
-                            has_columns(line, end) || is_log(line, size));
+/* Finds out the notation from the first operation. */
+static void
+begin(Progress *progress, FormReader *reader)
+{
+    if (progress->close == 0 && strchr("[(", *reader->at) != NULL) {
+        progress->close = *reader->at++ == '[' ? ']' : ')';
+        return;
     }
-    while (at < end && g_ascii_isspace(*at)) {
-        at++;
+    progress->begun = true;
+    if (progress->close == 0 && *reader->at != '#') { /* not a tagged map */
+        progress->columns.kind = history_columns_kind(reader->at, reader->end);
     }
-    return at == end || (*at != '"' && *at != '}');
+    if (progress->columns.kind != HISTORY_COLUMNS_NONE) {
+        return;
+    }
+    if (*reader->at == '{') {
+        progress->edn = is_edn_map(reader->at, reader->end);
+    } else if (progress->close == 0 && *reader->at != '#') {
+        progress->columns.kind = HISTORY_COLUMNS_TEXT;
+    }
+}
+
+/* Appends to @out if the step reads an operation. */
+static void
+step(Progress *progress, FormReader *reader, GString *out)
+{
+    if (progress->columns.kind != HISTORY_COLUMNS_NONE) {
+        progress->line = reader->line;
+        history_columns_read(&progress->columns, reader, out);
+        return;
+    }
+    if (form_skip_one(reader)) {
+        return;
+    }
+    progress->line = reader->line;
+    if (progress->closed) {
+        reader->wrong = "expected the end of the file";
+    } else if (!progress->begun) {
+        begin(progress, reader);
+    } else if (*reader->at == ',') {
+        reader->at++;
+    } else if (progress->close != 0 && *reader->at == progress->close) {
+        reader->at++;
+        progress->closed = true;
+    } else {
+        (void)form_read(reader, out);
+    }
+}
+
+/* Returns the line of @at, which the step from `at` of @text has reached. */
+static uint64_t
+line_of(const HistoryText *text, const char *at)
+{
+    uint64_t line = text->line;
+
+    if (at == text->end) { /* the last line with text */
+        while (at > text->at && g_ascii_isspace(at[-1])) {
+            at--;
+        }
+    }
+    for (const char *before = text->at; before < at; before++) {
+        line += *before == '\n';
+    }
+    return line;
+}
+
+static int
+refuse(const HistoryText *text, uint64_t line, const char *wrong,
+       GError **error)
+{
+    g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                "%s:%" G_GUINT64_FORMAT ": %s", text->name, line, wrong);
+    return -1;
+}
+
+/* Takes one step if the text is long enough for it, and else reads more.
+ * Returns 1, or -1 and @error. */
+static int
+advance(HistoryForms *forms, GError **error)
+{
+    HistoryText *text = forms->text;
+    Progress progress = forms->progress;
+    FormReader reader = {.at = text->at,
+                         .end = text->end,
+                         .edn = progress.edn,
+                         .line = text->line};
+    const char *nul;
+
+    /* begin() looks ahead without moving. */
+    if (!progress.begun && !text->whole &&
+        (size_t)(text->end - text->at) < HISTORY_TEXT_SIZE / 2) {
+        return history_text_more(text, error) ? 1 : -1;
+    }
+    if (reader.at < reader.end) {
+        step(&progress, &reader, forms->operation);
+    }
+    if (reader.at == reader.end && !text->whole) {
+        g_string_truncate(forms->operation, 0);
+        return history_text_more(text, error) ? 1 : -1;
+    }
+    /* Power losses leave files with blocks of NUL bytes, which may hide
+     * operations even in a string or a comment. */
+    nul = memchr(text->at, '\0',
+                 (size_t)(reader.at - text->at) +
+                     (reader.wrong != NULL && reader.at < reader.end));
+    if (nul != NULL) {
+        return refuse(text, line_of(text, nul),
+                      "found a NUL byte, expected text", error);
+    }
+    if (reader.wrong != NULL) {
+        return refuse(text, line_of(text, reader.at), reader.wrong, error);
+    }
+    text->at = reader.at;
+    text->line = reader.line;
+    forms->progress = progress;
+    return 1;
+}
+
+int
+history_forms_next(HistoryForms *forms, HistoryLine *cursor, uint64_t *line,
+                   GError **error)
+{
+    const Progress *progress = &forms->progress;
+    const HistoryText *text = forms->text;
+    GString *operation = g_string_truncate(forms->operation, 0);
+
+    while (operation->len == 0) {
+        if (text->whole && text->at == text->end) {
+            return progress->close == 0 || progress->closed
+                       ? 0
+                       : refuse(text, progress->line,
+                                "found no end of the list of operations",
+                                error);
+        }
+        if (advance(forms, error) < 0) {
+            return -1;
+        }
+    }
+    *line = progress->line;
+    *cursor = (HistoryLine){.at = operation->str,
+                            .start = operation->str,
+                            .end = operation->str + operation->len,
+                            .form = true,
+                            .edn = progress->edn};
+    return 1;
 }
 
 HistoryForms *
-history_forms_new(GString *text, uint64_t line)
+history_forms_new(HistoryText *text)
 {
     HistoryForms *forms = g_new0(HistoryForms, 1);
-    FormReader *reader = &forms->reader;
 
     forms->text = text;
     forms->operation = g_string_new(NULL);
-    *reader = (FormReader){.at = text->str,
-                           .end = text->str + text->len,
-                           .edn = true,
-                           .line = line};
-    if (refuse_nul(reader)) {
-        return forms;
-    }
-    while (reader->end > reader->at && g_ascii_isspace(reader->end[-1])) {
-        reader->end--;
-    }
-    form_skip(reader);
-    if (reader->at < reader->end && strchr("[(", *reader->at) != NULL) {
-        forms->close = *reader->at == '[' ? ']' : ')';
-        reader->at++;
-        form_skip(reader);
-    }
-    if (reader->at < reader->end && *reader->at == '{') {
-        const char *at = reader->at + 1;
-
-        while (at < reader->end && g_ascii_isspace(*at)) {
-            at++;
-        }
-        reader->edn = at == reader->end || *at != '"';
-    } else if (reader->at == reader->end || *reader->at != '#') {
-        forms->columns = forms->close == 0; /* not a tagged map */
-        forms->log =
-            forms->columns && is_log(text->str, strcspn(text->str, "\n"));
-    }
-    if (forms->columns) {
-        end_lines_at_cr(text);
-    }
+    forms->progress.edn = true;
     return forms;
 }
 
@@ -158,78 +203,7 @@ void
 history_forms_free(HistoryForms *forms)
 {
     if (forms != NULL) {
-        g_string_free(forms->text, TRUE);
         g_string_free(forms->operation, TRUE);
         g_free(forms);
     }
-}
-
-/* Reads the four columns of a line. What follows them, such as an error, is
- * left out. */
-static bool
-read_columns(HistoryForms *forms)
-{
-    static const char *const names[] = {"process", "type", "f", "value"};
-    FormReader *reader = &forms->reader;
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(names); i++) {
-        uint64_t line = reader->line;
-
-        form_skip(reader);
-        if (i > 0 && reader->line != line) {
-            reader->line = line;
-            reader->wrong = "expected four columns: process, type, f and value";
-            return false;
-        }
-        g_string_append_printf(forms->operation,
-                               "%c\"%s\":", i == 0 ? '{' : ',', names[i]);
-        if (!form_read(reader, forms->operation)) {
-            return false;
-        }
-    }
-    g_string_append_c(forms->operation, '}');
-    while (reader->at < reader->end && *reader->at != '\n') {
-        reader->at++;
-    }
-    return true;
-}
-
-const GString *
-history_forms_next(HistoryForms *forms, uint64_t *line, const char **why)
-{
-    FormReader *reader = &forms->reader;
-    bool good;
-
-    g_string_truncate(forms->operation, 0);
-    if (forms->log) {
-        skip_log(reader);
-    }
-    form_skip(reader);
-    if (!reader->edn && reader->at < reader->end && *reader->at == ',') {
-        reader->at++;
-        form_skip(reader);
-    }
-    *line = reader->line;
-    *why = reader->wrong;
-    if (*why != NULL) {
-        return NULL;
-    }
-    if (reader->at == reader->end) {
-        *why =
-            forms->close != 0 ? "found no end of the list of operations" : NULL;
-        return NULL;
-    }
-    if (forms->close != 0 && *reader->at == forms->close) {
-        reader->at++;
-        forms->close = 0;
-        form_skip(reader);
-        *line = reader->line;
-        *why = reader->at < reader->end ? "expected the end of the file" : NULL;
-        return NULL;
-    }
-    good = forms->columns ? read_columns(forms)
-                          : form_read(reader, forms->operation);
-    *line = forms->columns || good ? *line : reader->line;
-    *why = good ? NULL : reader->wrong;
-    return good ? forms->operation : NULL;
 }

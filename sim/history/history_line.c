@@ -34,6 +34,7 @@ static bool parse_member(HistoryLine *cursor, HistoryEvent *event,
                          unsigned *seen);
 static bool parse_known(HistoryLine *cursor, Member member,
                         HistoryEvent *event);
+static bool parse_function(HistoryLine *cursor, Slice *function);
 static bool parse_process(HistoryLine *cursor, HistoryEvent *event);
 static bool parse_time(HistoryLine *cursor, HistoryEvent *event);
 static bool parse_refused(HistoryLine *cursor, HistoryEvent *event);
@@ -161,8 +162,7 @@ parse_known(HistoryLine *cursor, Member member, HistoryEvent *event)
     case MEMBER_TYPE:
         return parse_type(cursor, &event->type);
     case MEMBER_FUNCTION:
-        return history_token_bytes(cursor, "the name of a function",
-                                   &event->function);
+        return parse_function(cursor, &event->function);
     case MEMBER_KEY:
         return history_value_parse(cursor, &event->key);
     case MEMBER_VALUE:
@@ -173,6 +173,23 @@ parse_known(HistoryLine *cursor, Member member, HistoryEvent *event)
         return parse_refused(cursor, event);
     }
     g_assert_not_reached();
+}
+
+/* Reads a name. The f of a nemesis may be any value, such as [:kill :all], and
+ * its process may come later in the line. Such a value is kept as text. */
+static bool
+parse_function(HistoryLine *cursor, Slice *function)
+{
+    const char *start = cursor->at;
+
+    if (start == cursor->end || strchr("\":'", *start) != NULL) {
+        return history_token_bytes(cursor, "the name of a function", function);
+    }
+    if (!history_token_skip_value(cursor, 0)) {
+        return false;
+    }
+    *function = slice_of(start, (size_t)(cursor->at - start));
+    return true;
 }
 
 /* Reads a process: a number or a name. */

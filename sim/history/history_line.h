@@ -17,6 +17,7 @@ typedef struct HistoryLine {
     uint64_t place;    /* line number, used if there is no time */
     bool tuples;       /* a value is [key, value] */
     bool form;         /* form_read() wrote the line, perhaps from EDN */
+    bool edn;          /* "base64:..." is a string like any other */
     bool stranger;     /* no client did this; the line is skipped */
     const char *later; /* a value that came before its process */
     char *message;     /* the first mistake; NULL: none yet */

@@ -3,30 +3,23 @@
  * form after the other. */
 #include "sim/history/history.h"
 
-#include <errno.h>
-#include <stdio.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "nodes/text_start.h"
 #include "sim/history/history_forms.h"
-#include "sim/history/history_line.h"
-#include "sim/history/unpacked.h"
 
 #define SKIPPED 2 /* a line of no client */
+/* An operation may take this many times its size while it is parsed. */
+#define GROWTH 32u
 
 struct HistoryReader {
-    FILE *file;        /* NULL: all of it was read */
-    Unpacked unpacked; /* what the reader opened itself */
-    bool cut;          /* it could not be unpacked to its end */
-    char *name;
-    char *line;
-    size_t line_capacity;
-    uint64_t number;
+    HistoryText text;
+    uint64_t number;  /* the line of the last event */
     uint8_t *scratch; /* strings of this line, unescaped and decoded */
     size_t scratch_capacity;
     GArray *items;     /* HistoryValue: a list of this line */
     GHashTable *names; /* of processes, interned -> number from 1 */
+    size_t names_size; /* the bytes of these names */
     bool tuples;
     bool begun;          /* a line with text has been seen */
     HistoryForms *forms; /* of a file that is no JSON lines, or NULL */
@@ -35,14 +28,13 @@ struct HistoryReader {
 
 static int next_line(HistoryReader *reader, HistoryEvent *event,
                      GError **error);
-static uint64_t number_of(HistoryReader *reader, const char *name);
+static bool number_process(HistoryReader *reader, HistoryEvent *event,
+                           GError **error);
+static bool begin(HistoryReader *reader, GError **error);
 static int read_line(HistoryReader *reader, HistoryLine *cursor,
                      GError **error);
-static void close_file(HistoryReader *reader);
-static void read_whole(HistoryReader *reader, const HistoryLine *cursor);
-static int read_form(HistoryReader *reader, HistoryLine *cursor,
-                     GError **error);
-static bool skip_mark(HistoryLine *cursor, bool first);
+static void look_at_line(const HistoryText *text, HistoryLine *cursor);
+static bool is_utf16(const HistoryText *text, const HistoryLine *cursor);
 
 int
 history_reader_next(HistoryReader *reader, HistoryEvent *event, GError **error)
@@ -59,18 +51,15 @@ static int
 next_line(HistoryReader *reader, HistoryEvent *event, GError **error)
 {
     HistoryLine cursor = {0};
-    int got = reader->forms == NULL ? read_line(reader, &cursor, error) : 1;
     size_t size;
+    int got;
 
-    if (reader->cut) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_IO,
-                    "%s: %s cannot unpack it: the file is damaged or cut off",
-                    reader->name, reader->unpacked.tool);
+    if (!reader->begun && !begin(reader, error)) {
         return -1;
     }
-    if (got == 1 && reader->forms != NULL) {
-        got = read_form(reader, &cursor, error);
-    }
+    got = reader->forms != NULL ? history_forms_next(reader->forms, &cursor,
+                                                     &reader->number, error)
+                                : read_line(reader, &cursor, error);
     if (got != 1) {
         return got;
     }
@@ -87,29 +76,32 @@ next_line(HistoryReader *reader, HistoryEvent *event, GError **error)
     cursor.tuples = reader->tuples;
     *event = (HistoryEvent){.time = cursor.place, .untimed = true};
     if (cursor.message == NULL && history_line_parse(&cursor, event)) {
-        if (event->process_name != NULL) {
-            event->process = number_of(reader, event->process_name);
+        if (event->process_name != NULL &&
+            !number_process(reader, event, error)) {
+            return -1;
         }
         return cursor.stranger ? SKIPPED : 1;
     }
     if (reader->forms != NULL) { /* its columns are not those of the file */
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "%s:%" G_GUINT64_FORMAT ": %s", reader->name,
+                    "%s:%" G_GUINT64_FORMAT ": %s", reader->text.name,
                     reader->number, cursor.message);
     } else {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "%s:%" G_GUINT64_FORMAT ": column %zu: %s", reader->name,
-                    reader->number, (size_t)(cursor.at - cursor.start) + 1,
-                    cursor.message);
+                    "%s:%" G_GUINT64_FORMAT ": column %zu: %s",
+                    reader->text.name, reader->number,
+                    (size_t)(cursor.at - cursor.start) + 1, cursor.message);
     }
     g_free(cursor.message);
     return -1;
 }
 
-/* Returns the number of the process @name, which is interned. */
-static uint64_t
-number_of(HistoryReader *reader, const char *name)
+/* Gives a number to a process that has a name. Returns false and sets @error if
+ * the names take too much memory. */
+static bool
+number_process(HistoryReader *reader, HistoryEvent *event, GError **error)
 {
+    const char *name = event->process_name;
     unsigned number =
         GPOINTER_TO_UINT(g_hash_table_lookup(reader->names, name));
 
@@ -117,113 +109,100 @@ number_of(HistoryReader *reader, const char *name)
         number = g_hash_table_size(reader->names) + 1;
         g_hash_table_insert(reader->names, (gpointer)name,
                             GUINT_TO_POINTER(number));
+        reader->names_size += strlen(name);
     }
-    return HISTORY_NAMED_PROCESS + number;
+    event->process = HISTORY_NAMED_PROCESS + number;
+    if (reader->names_size > reader->text.most) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_NOMEM,
+                    "%s:%" G_GUINT64_FORMAT
+                    ": the names of processes exceed the memory limit",
+                    reader->text.name, reader->number);
+        return false;
+    }
+    return true;
 }
 
-/* Reads the next line with text. Returns 1, 0 at the end, or -1 and @error. The
- * first one shows whether the file has another notation. */
+/* Goes to the first line with text, whose beginning shows the notation. Returns
+ * false and sets @error if the file cannot be read. */
+static bool
+begin(HistoryReader *reader, GError **error)
+{
+    HistoryText *text = &reader->text;
+
+    while (!reader->begun) {
+        HistoryLine first;
+
+        look_at_line(text, &first);
+        if (!text->whole && first.end == text->end &&
+            (first.at == first.end ||
+             (size_t)(first.end - first.at) < HISTORY_TEXT_SIZE / 2)) {
+            if (!history_text_more(text, error)) {
+                return false;
+            }
+        } else if (first.at == first.end && first.end < text->end) {
+            text->at = first.end + 1;
+            text->line++;
+        } else {
+            reader->begun = true;
+            if (first.at < first.end && !is_utf16(text, &first) &&
+                history_forms_begin(first.at, (size_t)(first.end - first.at))) {
+                text->at = first.at;
+                reader->forms = history_forms_new(text);
+            }
+        }
+    }
+    return true;
+}
+
+/* Reads the next line with text. Returns 1, 0 at the end, or -1 and @error. */
 static int
 read_line(HistoryReader *reader, HistoryLine *cursor, GError **error)
 {
-    ssize_t size;
+    HistoryText *text = &reader->text;
 
-    do {
-        if (reader->file == NULL) {
-            return 0;
+    while (!text->whole || text->at < text->end) {
+        look_at_line(text, cursor);
+        if (cursor->end == text->end && !text->whole) {
+            if (!history_text_more(text, error)) {
+                return -1;
+            }
+            continue;
         }
-        errno = 0;
-        size = getline(&reader->line, &reader->line_capacity, reader->file);
-        if (size < 0 && (ferror(reader->file) || errno == ENOMEM)) {
-            g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_IO,
-                        "%s:%" G_GUINT64_FORMAT ": cannot read: %s",
-                        reader->name, reader->number + 1, g_strerror(errno));
-            return -1;
+        if (is_utf16(text, cursor)) {
+            cursor->at = cursor->start;
+            cursor->message = g_strdup(TEXT_START_UTF16);
         }
-        if (size < 0) {
-            close_file(reader);
-            return 0;
-        }
-        reader->number++;
-        if (reader->line[size - 1] != '\n') {
-            close_file(reader); /* it was the last */
-        }
-        size -= reader->line[size - 1] == '\n';
-        *cursor = (HistoryLine){
-            .at = reader->line,
-            .start = reader->line,
-            .end = reader->line + size,
-        };
-        if (!skip_mark(cursor, reader->number == 1)) {
+        text->at = cursor->end + (cursor->end < text->end);
+        reader->number = text->line++;
+        if (cursor->at < cursor->end) {
             return 1;
         }
-        while (cursor->at < cursor->end && g_ascii_isspace(*cursor->at)) {
-            cursor->at++;
-        }
-    } while (cursor->at == cursor->end);
-    if (!reader->begun) {
-        reader->begun = true;
-        if (history_forms_begin(cursor->at,
-                                (size_t)(cursor->end - cursor->at))) {
-            read_whole(reader, cursor);
-        }
     }
-    return 1;
+    return 0;
 }
 
-/* A tool that is told to stop early has not failed. */
+/* Sets @cursor to as much of the next line as is in memory. Skips blanks, and a
+ * byte order mark, which any line of joined files may have. */
 static void
-close_file(HistoryReader *reader)
+look_at_line(const HistoryText *text, HistoryLine *cursor)
 {
-    if (reader->file != NULL && reader->unpacked.file != NULL) {
-        bool end = feof(reader->file) != 0;
+    size_t size = (size_t)(text->end - text->at);
+    const char *at = text->at + text_start_mark(text->at, size);
 
-        reader->cut = !unpacked_close(&reader->unpacked) && end;
+    *cursor = (HistoryLine){.start = at,
+                            .end = memchr(text->at, '\n', size) ?: text->end};
+    while (at < cursor->end && g_ascii_isspace(*at)) {
+        at++;
     }
-    reader->file = NULL;
+    cursor->at = at;
 }
 
-/* Gives the line of @cursor and the rest of the file to `forms`. */
-static void
-read_whole(HistoryReader *reader, const HistoryLine *cursor)
+static bool
+is_utf16(const HistoryText *text, const HistoryLine *cursor)
 {
-    GString *text = g_string_new_len(cursor->at, cursor->end - cursor->at);
-    uint64_t first = reader->number;
-    ssize_t size;
-
-    g_string_append_c(text, '\n');
-    while (reader->file != NULL &&
-           (size = getline(&reader->line, &reader->line_capacity,
-                           reader->file)) > 0) {
-        ssize_t mark = (ssize_t)text_start_mark(reader->line, (size_t)size);
-
-        g_string_append_len(text, reader->line + mark, size - mark);
-    }
-    close_file(reader);
-    reader->forms = history_forms_new(text, first);
-}
-
-static int
-read_form(HistoryReader *reader, HistoryLine *cursor, GError **error)
-{
-    const char *why;
-    const GString *form =
-        history_forms_next(reader->forms, &reader->number, &why);
-
-    if (why != NULL) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "%s:%" G_GUINT64_FORMAT ": %s", reader->name,
-                    reader->number, why);
-        return -1;
-    }
-    if (form == NULL) {
-        return 0;
-    }
-    *cursor = (HistoryLine){.at = form->str,
-                            .start = form->str,
-                            .end = form->str + form->len,
-                            .form = true};
-    return 1;
+    return text->line == 1 &&
+           text_start_is_utf16(cursor->start,
+                               (size_t)(cursor->end - cursor->start));
 }
 
 uint64_t
@@ -232,47 +211,37 @@ history_reader_line(const HistoryReader *reader)
     return reader->number;
 }
 
-/* Skips a byte order mark, which any line of joined files may have. Refuses
- * UTF-16 on the @first line. */
-static bool
-skip_mark(HistoryLine *cursor, bool first)
+static HistoryReader *
+make(const char *name, Unpacked source, bool owned)
 {
-    size_t size = (size_t)(cursor->end - cursor->start);
+    HistoryReader *reader = g_new0(HistoryReader, 1);
 
-    cursor->start += text_start_mark(cursor->start, size);
-    cursor->at = cursor->start;
-    if (first && text_start_is_utf16(cursor->start,
-                                     (size_t)(cursor->end - cursor->start))) {
-        cursor->message = g_strdup(TEXT_START_UTF16);
-    }
-    return cursor->message == NULL;
+    history_text_init(&reader->text, name, source, owned);
+    reader->items = g_array_new(FALSE, FALSE, sizeof(HistoryValue));
+    reader->names = g_hash_table_new(NULL, NULL);
+    return reader;
 }
 
 HistoryReader *
 history_reader_new(const char *path, GError **error)
 {
     const char *name = strcmp(path, "-") == 0 ? "standard input" : path;
-    HistoryReader *reader;
-    Unpacked unpacked;
+    Unpacked source;
 
-    if (!unpacked_open(path, name, &unpacked, error)) {
-        return NULL;
-    }
-    reader = history_reader_new_file(unpacked.file, name);
-    reader->unpacked = unpacked;
-    return reader;
+    return unpacked_open(path, name, &source, error) ? make(name, source, true)
+                                                     : NULL;
 }
 
 HistoryReader *
 history_reader_new_file(FILE *file, const char *name)
 {
-    HistoryReader *reader = g_new0(HistoryReader, 1);
+    return make(name, (Unpacked){.file = file}, false);
+}
 
-    reader->file = file;
-    reader->name = g_strdup(name);
-    reader->items = g_array_new(FALSE, FALSE, sizeof(HistoryValue));
-    reader->names = g_hash_table_new(NULL, NULL);
-    return reader;
+void
+history_reader_set_memory(HistoryReader *reader, size_t memory)
+{
+    reader->text.most = MAX(memory / GROWTH, HISTORY_TEXT_SIZE);
 }
 
 void
@@ -287,10 +256,8 @@ history_reader_free(HistoryReader *reader)
     if (reader == NULL) {
         return;
     }
-    close_file(reader);
-    free(reader->line); /* getline's */
+    history_text_clear(&reader->text);
     g_free(reader->scratch);
-    g_free(reader->name);
     history_forms_free(reader->forms);
     g_array_free(reader->items, TRUE);
     g_hash_table_unref(reader->names);

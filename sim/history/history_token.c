@@ -22,7 +22,7 @@ history_token_bytes(HistoryLine *cursor, const char *what, Slice *bytes)
     if (!history_token_string(cursor, what, bytes)) {
         return false;
     }
-    return bytes->size < prefix ||
+    return cursor->edn || bytes->size < prefix ||
            memcmp(bytes->data, BASE64_PREFIX, prefix) != 0 ||
            decode_base64(cursor, bytes);
 }

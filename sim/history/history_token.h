@@ -13,8 +13,8 @@
 /* Reads a string, or another name of EDN. @text is a slice of the line, or of
  * the scratch memory if the string has escapes. */
 bool history_token_string(HistoryLine *cursor, const char *what, Slice *text);
-/* Reads a string. "base64:..." stands for bytes, as history_print() writes
- * them. */
+/* Reads a string. In JSON, "base64:..." stands for bytes, as history_print()
+ * writes them. */
 bool history_token_bytes(HistoryLine *cursor, const char *what, Slice *bytes);
 /* Reads an integer that is not negative and fits 64 bits. */
 bool history_token_unsigned(HistoryLine *cursor, const char *what,

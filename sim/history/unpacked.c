@@ -9,13 +9,17 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+/* A stream of zstd may begin with a skippable frame, which has one of 16 magic
+ * numbers (RFC 8878, 3.1.2). pzstd(1) writes such frames. */
 static const struct {
     unsigned char magic[4];
     unsigned size;
+    unsigned char ignored; /* bits of the first byte */
     const char *tool;
 } packings[] = {
-    {{0x1f, 0x8b}, 2, "gzip"},
-    {{0x28, 0xb5, 0x2f, 0xfd}, 4, "zstd"},
+    {{0x1f, 0x8b}, 2, 0, "gzip"},
+    {{0x28, 0xb5, 0x2f, 0xfd}, 4, 0, "zstd"},
+    {{0x50, 0x2a, 0x4d, 0x18}, 4, 0x0f, "zstd"},
 };
 
 /* Reads the first bytes and leaves them in the file, pipe or socket. */
@@ -46,7 +50,9 @@ tool_for(int file)
 
     for (unsigned i = 0; i < G_N_ELEMENTS(packings); i++) {
         if (size >= (ssize_t)packings[i].size &&
-            memcmp(start, packings[i].magic, packings[i].size) == 0) {
+            (start[0] & ~packings[i].ignored) == packings[i].magic[0] &&
+            memcmp(start + 1, packings[i].magic + 1, packings[i].size - 1) ==
+                0) {
             return packings[i].tool;
         }
     }
@@ -71,8 +77,10 @@ unpacked_open(const char *path, const char *name, Unpacked *out, GError **error)
     out->tool = tool_for(file);
     if (out->tool != NULL) {
         const char *const argv[] = {out->tool, "-dc", NULL};
+        /* Options in GZIP could change what gzip prints. */
+        g_auto(GStrv) environment = g_environ_unsetenv(g_get_environ(), "GZIP");
         bool good = g_spawn_async_with_pipes_and_fds(
-            NULL, argv, NULL,
+            NULL, argv, (const char *const *)environment,
             G_SPAWN_SEARCH_PATH | G_SPAWN_DO_NOT_REAP_CHILD |
                 G_SPAWN_CLOEXEC_PIPES | G_SPAWN_STDERR_TO_DEV_NULL,
             NULL, NULL, file, -1, -1, NULL, NULL, 0, &out->process, NULL,
@@ -87,16 +95,22 @@ unpacked_open(const char *path, const char *name, Unpacked *out, GError **error)
         }
     }
     out->file = fdopen(inside, "r");
-    g_assert(out->file != NULL);
+    if (out->file == NULL) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_IO, "%s: cannot read: %s",
+                    name, g_strerror(errno));
+        close(inside);
+        return false;
+    }
     return true;
 }
 
 bool
 unpacked_close(Unpacked *unpacked)
 {
-    int status = 0;
+    int status = unpacked->tool != NULL ? -1 : 0; /* stays if waitpid() fails */
 
     fclose(unpacked->file);
+    unpacked->file = NULL;
     if (unpacked->tool != NULL) {
         while (waitpid(unpacked->process, &status, 0) < 0 && errno == EINTR) {
         }

@@ -18,7 +18,8 @@ typedef struct Unpacked {
  * @name. */
 bool unpacked_open(const char *path, const char *name, Unpacked *out,
                    GError **error);
-/* Closes the file. Returns false if the tool failed: the rest is missing. */
+/* Closes the file. Returns false unless the tool is known to have succeeded:
+ * the rest may be missing. This is never known while SIGCHLD is ignored. */
 bool unpacked_close(Unpacked *unpacked);
 
 #endif

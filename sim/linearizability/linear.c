@@ -49,12 +49,21 @@ linear_add(Linear *linear, const HistoryEvent *event, uint64_t line,
 {
     uint64_t client = client_of(linear, event->process);
     Doing *doing = doing_of(linear, event->process);
+    bool good;
 
     doing->client = client;
     doing->unknown = event->type == HISTORY_INFO;
-    return event->type == HISTORY_INVOKE
+    good = event->type == HISTORY_INVOKE
                ? on_invoke(linear, event, line, doing, error)
                : on_return(linear, event, line, doing, error);
+    linear_pieces_weigh(linear);
+    return good;
+}
+
+bool
+linear_full(const Linear *linear)
+{
+    return linear->full;
 }
 
 static bool

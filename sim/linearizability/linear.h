@@ -96,6 +96,9 @@ void linear_free(Linear *linear);
  * it, or the model does not know it, returns false and sets @error. */
 bool linear_add(Linear *linear, const HistoryEvent *event, uint64_t line,
                 GError **error);
+/* Returns true if the memory limit was reached. Further events cannot change
+ * the verdict then. */
+bool linear_full(const Linear *linear);
 /* Returns true if an operation has read a value that had been overwritten
  * before it began. Then there is no order. This takes only O(1) for each event,
  * but finds much less than linear_finish(), and nothing for appends or values

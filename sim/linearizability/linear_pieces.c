@@ -10,6 +10,7 @@
 #define SWEEP_MIN     ((size_t)1 << 20)
 #define PIECE_STEPS   256u /* a step, for each operation of a piece */
 #define PIECE_STEPS_0 100000u
+#define FAR_PROCESS   96u /* bytes for each entry of Linear.doing_far */
 #define QUEUE_SHORT   64
 #define REFUSED_STEPS 20000u
 
@@ -39,8 +40,12 @@ linear_pieces_returned(Linear *linear, Part *part)
     } else if (part->open == 0 && part->operations->len >= part->piece) {
         check_piece(linear, part);
     }
-    if (linear->counts.operations % 1024 == 0 && !linear->full &&
-        memory_of(linear) > linear->options.limits.memory) {
+}
+
+void
+linear_pieces_weigh(Linear *linear)
+{
+    if (!linear->full && memory_of(linear) > linear->options.limits.memory) {
         linear->full = true;
         linear->why = "the memory limit was reached";
     }
@@ -324,6 +329,7 @@ memory_of(const Linear *linear)
     return (size_t)linear->held * sizeof(Operation) +
            (size_t)linear->revised * sizeof(Revised) +
            linear->parts->len * (sizeof(Part) + 128) +
+           (size_t)g_hash_table_size(linear->doing_far) * FAR_PROCESS +
            linear_store_size(linear->store) +
            linear_search_size(linear->search);
 }

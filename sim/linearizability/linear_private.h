@@ -76,6 +76,8 @@ struct Linear {
 
 /* Call it after each return on @part. It may search, and free operations. */
 void linear_pieces_returned(Linear *linear, Part *part);
+/* Call it after each event. Sets `full` if the memory limit is reached. */
+void linear_pieces_weigh(Linear *linear);
 /* Empties @ends, an array of LinearEnd. */
 void linear_pieces_clear_ends(GArray *ends);
 

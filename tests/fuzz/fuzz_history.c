@@ -33,13 +33,16 @@ is_json(const GString *line)
     FormReader reader = {.at = line->str, .end = line->str + line->len};
     g_autoptr(GString) value = g_string_new(NULL);
 
-    return form_read(&reader, value);
+    /* The map {"a" :1} of EDN only looks like JSON. */
+    return strstr(line->str, "\" :") == NULL && form_read(&reader, value);
 }
 
 int
 LLVMFuzzerTestOneInput(const uint8_t *data, size_t size)
 {
-    bool lines = size > 1 && memcmp(data, "{\"", 2) == 0;
+    /* The values in a log of JSON lines are EDN. */
+    bool lines = size > 1 && memcmp(data, "{\"", 2) == 0 &&
+                 memmem(data, size, "logger_name", 11) == NULL;
     HistoryReader *reader;
     HistoryEvent event;
     GError *error = NULL;

@@ -122,7 +122,44 @@ for tool in gzip zstd; do
     head -c 2000 packed >part
     expect 254 "$seedbed" check part
     complains "seedbed check: part: $tool cannot unpack it: the file is damaged or cut off"
+    # The rest is missing between two lines, and the caller ignores SIGCHLD.
+    { cat packed && head -c 12 packed; } >part
+    expect 254 env --ignore-signal=CHLD "$seedbed" check part
+    expect 0 env --ignore-signal=CHLD "$seedbed" check packed
 done
+# A skippable frame of zstd comes first.
+for first in P _; do
+    { printf '%s*M\030\001\000\000\000x' $first && cat packed; } >skippable
+    expect 0 "$seedbed" check skippable
+    says '3000 operations'
+done
+
+# The memory limit covers reading: one long line, operations that never end, and
+# names of processes. A long file of short lines needs little.
+head -c 100000 /dev/zero | tr '\0' x >padding
+for file in told.edn long.jsonl; do
+    { cat $file && printf ';' && cat padding; } >padded
+    expect 2 "$seedbed" check padded --memory-limit 2MiB
+    says '^the memory limit was reached; the rest after line [0-9]+ was not read'
+done
+seq 200000 | sed 's/$/ :invoke :write 1/' >open.txt
+expect 2 "$seedbed" check open.txt --memory-limit 1MiB
+says 'the rest after line [0-9]{4} was not read'
+for i in 1 2 3; do
+    echo "p$i$(head -c 30000 padding) :invoke :write 1"
+done >names.txt
+expect 2 "$seedbed" check names.txt --memory-limit 1MiB
+says 'the rest after line 2 was not read'
+{ yes '{:process :nemesis :type :info :f :start}' | head -n 50000 && cat sent.edn; } >many.edn
+expect 1 "$seedbed" check many.edn --memory-limit 1MiB
+
+# The system refuses memory. A sanitizer cannot start with such a limit.
+if ! "$seedbed" --version | grep -q sanitize; then
+    # shellcheck disable=SC2016
+    expect 255 sh -c 'ulimit -v 200000; { cat told.edn; tr "\0" ";" </dev/zero; } 2>/dev/null |
+        "$0" check - --memory-limit 64GiB' "$seedbed"
+    complains 'seedbed check: out of memory; the history was not judged (try a lower --memory-limit)'
+fi
 
 # The write that was read twice can't be at fault itself, but it is named.
 cat >twice.jsonl <<'EOF'

@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "nodes/dice.h"
+#include "sim/history/history_text.h"
 
 #define S(text)     (const uint8_t *)(text), sizeof(text) - 1, NULL
 #define BYTES(text) .kind = HISTORY_BYTES, .bytes = {S(text)}
@@ -322,6 +323,8 @@ START_TEST(large_numbers_differ)
 }
 END_TEST
 
+#define TIMES_8(text) text text text text text text text text
+
 /* Histories in other notations: what is read, with a $ where each line ends, or
  * at the end the message. */
 static const struct {
@@ -353,7 +356,41 @@ static const struct {
     {"{:process :c1 :type :invoke :f :read :value nil}\n"
      "{:process \"c 2\" :type :invoke :f :read :value nil}\n"
      "{:process \"c1\" :type :ok :f :read :value 0x1F}\n",
-     "c1 invoke read null 1$c 2 invoke read null 2$c1 ok read '0x1F 3$"},
+     "c1 invoke read null 1$c 2 invoke read null 2$c1 ok read 31 3$"},
+    /* Errors are printed as they are. A nemesis may have any f and value. */
+    {"0\t:info\t:write\t1\tERROR: could not \"serialize\n  Detail: :a :b\n\n"
+     "  Position: 7\n:nemesis\t:info\t[:kill :all]\t{:a b "
+     "c\n1\t:ok\t:read\t2\n",
+     "0 info write 1 1$1 ok read 2 3$"},
+    {"0\t:info\t:write\t1\tan error\n1\t:o\n",
+     "0 info write 1 1$h:2: expected four columns: process, type, f and value"},
+    {"0\t:ok\t:write\t1\nstray\n",
+     "0 ok write 1 1$h:2: expected four columns: process, type, f and value"},
+    {"{:index 0, :type :info, :process :nemesis, :f [:kill :all], :value nil}\n"
+     "{:index 1, :type :info, :process :nemesis, :f nil, :value nil}\n"
+     "{:index 2, :time 9, :type :info, :process 4, :f :read, :value nil,"
+     " :exception {:via [{:type a.B$c, :data {:o #object[\"[B\" 0x1f "
+     "\"[B@1f\"]},"
+     " :at [a.B <init> nil -2]}]}, :error \"indeterminate: \"}\n",
+     "4 info read null 9$"},
+    {"2026-07-30 10:00:00,000{GMT}\tERROR\t[main] jepsen.core: first\n"
+     "{:type :jepsen.util/timeout :node 1}\n"
+     "2026-07-30 10:00:00,001{GMT}\tINFO\t[main] jepsen.print: {:type :ok }\n"
+     "2026-07-30 10:00:00,002{GMT}\tINFO\t[jepsen worker nemesis] "
+     "jepsen.print: :nemesis\t:info\t:start\t{:a b c\n"
+     "2026-07-30 10:00:00,003{GMT}\tINFO\t[jepsen worker 1] jepsen.print: 1"
+     "\t:fail\t:cas\t[1 2]\ttwo\nlines\n",
+     "1 fail cas [1,2] 2$"},
+    {"{\"@timestamp\":\"t\",\"message\":\"0\\t:ok\\t:read\\t1\","
+     "\"logger_name\":\"jepsen.core\"}\n"
+     "{\"@timestamp\":\"t\",\"message\":\"0\\t:ok\\t:read\\t\\\"a\\\"\","
+     "\"logger_name\":\"jepsen.print\",\"level_value\":20000}\n"
+     "{\"@timestamp\":\"t\",\"mess",
+     "0 ok read \"a\" 1$h:3: found a string without a closing quote"},
+    {"[] #_ {:process 0", "h:1: found no end of a list or object"},
+    {"[{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":\"base64:QQ==\"}"
+     "]",
+     "0 ok read \"A\" 1$"},
     {"INFO  jepsen.core - Worker 0 starting\n\n"
      "INFO  jepsen.util - 0\t:invoke\t:read\tnil\n"
      "WARN  jepsen.util - 0 is slow\n"
@@ -384,18 +421,17 @@ static const struct {
     {"{:value \"abc", "h:1: found a string without a closing quote"},
     {"[1 #_", "h:1: expected an object, {\"process\":...}"},
     {"[#_", "h:1: expected a value"},
-    {"[#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_#_",
-     "h:1: found values nested too deeply"},
+    {"[" TIMES_8(TIMES_8("#_#_#_")), "h:1: found values nested too deeply"},
 };
 
-START_TEST(other_notations)
+/* Returns what is read from @file, as `notations` has it. Closes the file. */
+static char *
+read_all(FILE *file)
 {
-    g_autofree char *text = g_strconcat(notations[_i].text, "\n", NULL);
-    g_autoptr(GString) said = g_string_new(NULL);
+    HistoryReader *reader = history_reader_new_file(file, "h");
+    GString *said = g_string_new(NULL);
     g_autoptr(GError) error = NULL;
     HistoryEvent event;
-    FILE *file;
-    HistoryReader *reader = reader_of(text, &file);
 
     while (history_reader_next(reader, &event, &error) > 0) {
         g_autofree char *process =
@@ -412,9 +448,92 @@ START_TEST(other_notations)
             (const char *)event.function.data, value, event.time);
     }
     g_string_append(said, error != NULL ? error->message : "");
-    ck_assert_str_eq(said->str, notations[_i].want);
     history_reader_free(reader);
     fclose(file);
+    return g_string_free(said, FALSE);
+}
+
+START_TEST(other_notations)
+{
+    g_autofree char *text = g_strconcat(notations[_i].text, "\n", NULL);
+    g_autofree char *said = read_all(fmemopen(text, strlen(text), "r"));
+
+    ck_assert_str_eq(said, notations[_i].want);
+}
+END_TEST
+
+/* Each notation: a beginning that may be followed by any number of blanks, and
+ * a rest with two operations. */
+static const char *const halves[][2] = {
+    {"{\"process\":0,\"type\":\"ok\",\"f\":\"read\"}\n",
+     "{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":12}\n"
+     "{\"process\":1,\"type\":\"ok\",\"f\":\"read\"}"},
+    {"[{\"process\":0,\"type\":\"ok\",\"f\":\"read\"}",
+     ",{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":\"\\u00e9\"},"
+     "{\"process\":1,\"type\":\"ok\",\"f\":\"read\"}]"},
+    {"{:process 0 :type :ok :f :read}",
+     "; {\n#_ 12 \xef\xbb\xbf#a.Op{:process 0 :type :ok :f :read :value \\a}"
+     "{:process 1 :type :ok :f :read}"},
+    {"0\t:ok\t:read\tnil\n",
+     "0\t:info\t:read\t123\ttwo\r\nlines\r1\t:ok\t:read\t45"},
+    {"INFO jepsen.print: 0\t:ok\t:read\tnil\n",
+     "INFO jepsen.print: 0\t:ok\t:read\t123\nINFO jepsen.print: "
+     "1\t:ok\t:read\t45"},
+    {"{\"logger_name\":\"jepsen.print\",\"message\":\"0 :ok :read 1\"}\n",
+     "{\"logger_name\":\"jepsen.print\",\"message\":\"0 :ok :read 2\"}\n"
+     "{\"logger_name\":\"jepsen.print\",\"message\":\"1 :ok :read 3\"}"},
+};
+
+static char *
+joined(unsigned notation, size_t rest_at)
+{
+    return g_strdup_printf("%-*s%s", (int)rest_at, halves[notation][0],
+                           halves[notation][1]);
+}
+
+START_TEST(the_buffer_may_end_anywhere)
+{
+    g_autofree char *plain = joined((unsigned)_i, 0);
+    g_autofree char *want = read_all(fmemopen(plain, strlen(plain), "r"));
+
+    ck_assert_msg(strstr(want, "$1 ok read ") != NULL &&
+                      g_str_has_suffix(want, "$"),
+                  "%s", want);
+    for (size_t i = 0; i <= strlen(halves[_i][1]); i++) {
+        g_autofree char *text = joined((unsigned)_i, HISTORY_TEXT_SIZE - i);
+        g_autofree char *said = read_all(fmemopen(text, strlen(text), "r"));
+
+        ck_assert_str_eq(said, want);
+    }
+}
+END_TEST
+
+/* Gives the bytes of a Slice, and then fails. */
+static ssize_t
+read_then_fail(void *cookie, char *out, size_t size)
+{
+    Slice *rest = cookie;
+
+    size = MIN(size, rest->size);
+    memcpy(out, rest->data, size);
+    *rest = slice_of(rest->data + size, rest->size - size);
+    errno = EIO;
+    return size > 0 ? (ssize_t)size : -1;
+}
+
+START_TEST(an_error_is_not_the_end)
+{
+    g_autofree char *text = joined((unsigned)_i, HISTORY_TEXT_SIZE);
+
+    for (size_t size = HISTORY_TEXT_SIZE; size <= strlen(text); size++) {
+        Slice rest = slice_of(text, size);
+        g_autofree char *said = read_all(fopencookie(
+            &rest, "r", (cookie_io_functions_t){.read = read_then_fail}));
+
+        ck_assert_msg(
+            g_str_has_suffix(said, "h: cannot read: Input/output error"), "%s",
+            said);
+    }
 }
 END_TEST
 
@@ -440,6 +559,18 @@ static const struct {
     {"{1 :a}", "{\"1\" :a}", false},
     {"{:a \\}, :b 2}", "{:b 2 :a \\}}", true},
     {"{:a \"}\\\"\", :b 2}", "{:b 2 :a \"}\\u0022\"}", true},
+    {"\\a", "\\u0061", true},
+    {"\\a", "\\o141", true},
+    {"\\u", "\\u0075", true},
+    {"\\\xc3\xa9", "\\u00E9", true},
+    {"[\\newline \\space \\,]", "[\\u000a \\u0020 \\u002c]", true},
+    {"\\newline", "\\n", false},
+    {"[31 -31 15 5]", "[0x1F -0X1fN 017 2r101]", true},
+    {"[2 -0.75 1/3]", "[4/2 -3/4 2/6]", true},
+    {"1/3", "-1/3", false},
+    {"1/0", "2/0", false},
+    {"\"base64:x\"", "\"base64\\u003ax\"", true},
+    {"\"base64:QQ==\"", "\"A\"", false},
     {"#:user{:id 1}", "{:user/id 1}", true},
     {"#:user {id {:id 1}}", "{user/id {:id 1}}", true},
     {"#:user{:id 1}", "#:admin{:id 1}", false},
@@ -579,10 +710,15 @@ main(void)
     tcase_add_loop_test(tcase, one_spelling, 0, G_N_ELEMENTS(equal));
     tcase_add_test(tcase, large_numbers_differ);
     tcase_add_loop_test(tcase, other_notations, 0, G_N_ELEMENTS(notations));
+    tcase_add_loop_test(tcase, the_buffer_may_end_anywhere, 0,
+                        G_N_ELEMENTS(halves));
+    tcase_add_loop_test(tcase, an_error_is_not_the_end, 0,
+                        G_N_ELEMENTS(halves));
     tcase_add_loop_test(tcase, equal_as_in_clojure, 0, G_N_ELEMENTS(clojure));
     tcase_add_loop_test(tcase, nul_is_refused, 0, G_N_ELEMENTS(before_nul));
     tcase_add_test(tcase, what_is_written_is_read);
     tcase_add_test(tcase, files_that_cannot_be);
+    tcase_set_timeout(tcase, 60);
     suite_add_tcase(suite, tcase);
     runner = srunner_create(suite);
     srunner_run_all(runner, CK_ENV);
