@@ -19,6 +19,7 @@
  * - If the SYNC fails, they are dropped, and INPUT_SYNCED has an error. A SYNC
  *   that is dropped gets no answer of its own.
  * - If the node crashes, they are lost.
+ * - This holds for probes, too: checks and traces get them only then.
  *
  * Bytes and file names are not copied. They must stay valid and unchanged until
  * the next input, because effects are carried out after step() has returned.

@@ -51,7 +51,7 @@ checks_observe(Checks *checks, const Record *record)
     for (unsigned i = 0; i < record->fact_count; i++) {
         on_fact(checks, record, &record->facts[i]);
     }
-    if (record->input != NULL) {
+    if (record->input != NULL || record->statement_count > 0) {
         on_input(checks, record, id);
     }
     if (checks->settle) {
@@ -111,7 +111,8 @@ on_input(Checks *checks, const Record *record, NodeId id)
 {
     bool of_node = id >= 1 && id <= checks->node_count;
 
-    if (of_node && record->input->kind == INPUT_START) {
+    if (of_node && record->input != NULL &&
+        record->input->kind == INPUT_START) {
         EACH_READER(reader, checks->starters)
         {
             reader->family->start(reader->state, id);

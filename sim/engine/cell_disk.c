@@ -138,13 +138,13 @@ cell_disk_synced(Cell *cell, const Event *event)
         g_array_append_val(cell->failed_tokens, event->b);
     }
     cell_effects_release(cell, event->b, error == 0);
-    if (!cell->up) {
-        return true; /* a HALT waited for it */
+    if (cell->up) { /* no HALT waited for it */
+        cell->out->input.kind = INPUT_SYNCED;
+        cell->out->input.synced.token = event->b;
+        cell->out->input.synced.error = error;
+        cell_step(cell);
     }
-    cell->out->input.kind = INPUT_SYNCED;
-    cell->out->input.synced.token = event->b;
-    cell->out->input.synced.error = error;
-    cell_step(cell);
+    cell_effects_show_probes(cell);
     return true;
 }
 

@@ -13,6 +13,8 @@
 /* The first TIMERS_FEW timers of a cell are searched linearly. */
 #define TIMERS_FEW 8u
 
+static bool is_due(Cell *cell, const Effect *effect, uint64_t seq);
+COLD static void hide_probes(Effects *fx);
 static Token *issued(Cell *cell, Token token);
 static void carry_out(Cell *cell, Effect *effect, uint64_t seq);
 static void send(Cell *cell, Effect *effect, uint64_t seq);
@@ -29,12 +31,20 @@ void
 cell_effects_apply(Cell *cell)
 {
     uint64_t probes = 0;
+    bool delayed = false; /* a probe has a token */
 
     for (unsigned i = 0; i < cell->out->fx.count; i++) {
         Effect *effect = &cell->out->fx.items[i];
         uint64_t seq;
 
         if (effect->kind == EFFECT_PROBE) {
+            /* A probe takes no number, so that it changes no digest. */
+            if (RARE(effect->after != 0)) {
+                if (cell->up && is_due(cell, effect, 0)) {
+                    effect->after = 0;
+                }
+                delayed = true;
+            }
             probes |= record_probe_bit(effect->probe.id);
             continue;
         }
@@ -45,20 +55,71 @@ cell_effects_apply(Cell *cell)
         if (effect->kind == EFFECT_SYNC) {
             *issued(cell, effect->sync.token) = effect->sync.token;
         }
-        if (effect->after == 0) {
-            carry_out(cell, effect, seq);
-        } else if (cell_token_pending(cell, effect->after)) {
-            wait_for(cell, effect, seq);
-        } else if (RARE(effect->after > *issued(cell, effect->after))) {
-            cell_nonsense(cell,
-                          "an effect waits for token %" PRIu64
-                          ", but no SYNC before it has that token",
-                          effect->after);
-        } else if (!token_failed(cell, effect->after)) {
+        if (effect->after == 0 || is_due(cell, effect, seq)) {
             carry_out(cell, effect, seq);
         }
     }
+    if (RARE(delayed)) {
+        hide_probes(&cell->out->fx);
+    }
     cell->out->record.absent_probes = ~probes;
+}
+
+/* Returns true if the token of @effect is durable already. Keeps the effect if
+ * the token is pending. */
+static bool
+is_due(Cell *cell, const Effect *effect, uint64_t seq)
+{
+    if (cell_token_pending(cell, effect->after)) {
+        wait_for(cell, effect, seq);
+        return false;
+    }
+    if (RARE(effect->after > *issued(cell, effect->after))) {
+        cell_nonsense(cell,
+                      "an effect waits for token %" PRIu64
+                      ", but no SYNC before it has that token",
+                      effect->after);
+        return false;
+    }
+    return !token_failed(cell, effect->after);
+}
+
+/* Observers take each probe in a record as stated. So this removes the probes
+ * that wait or were dropped. */
+static void
+hide_probes(Effects *fx)
+{
+    unsigned kept = 0;
+
+    for (unsigned i = 0; i < fx->count; i++) {
+        if (fx->items[i].kind != EFFECT_PROBE || fx->items[i].after == 0) {
+            fx->items[kept++] = fx->items[i];
+        }
+    }
+    fx->count = kept;
+}
+
+void
+cell_effects_show_probes(Cell *cell)
+{
+    CellOutput *out = cell->out;
+    unsigned shown = 0;
+
+    for (unsigned i = 0; i < out->released->len; i++) {
+        CellWaiting *one = &g_array_index(out->released, CellWaiting, i);
+        const Effect *waited = &one->effect;
+        Effect probe;
+
+        if (waited->kind != EFFECT_PROBE || waited->after != 0) {
+            continue;
+        }
+        probe = *effects_probe(&out->fx, waited->probe.id, waited->probe.values,
+                               waited->probe.count, slice_bytes(one->bytes));
+        memmove(out->fx.items + shown + 1, out->fx.items + shown,
+                (out->fx.count - 1 - shown) * sizeof(Effect));
+        out->fx.items[shown++] = probe;
+        out->record.absent_probes &= ~record_probe_bit(probe.probe.id);
+    }
 }
 
 static Token *
@@ -131,6 +192,7 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
                       effect->local.to);
         break;
     case EFFECT_PROBE:
+        effect->after = 0; /* for cell_effects_show_probes() */
         break;
     default:
         cell_nonsense(cell, "effect of unknown kind %d", (int)effect->kind);

@@ -21,6 +21,9 @@ void cell_effects_apply(Cell *cell);
 void cell_effects_datagram(Cell *cell, NodeId peer, Channel channel,
                            uint64_t seq, Bytes *bytes);
 void cell_effects_release(Cell *cell, Token token, bool ok);
+/* Puts the probes that were released in this event before the effects of its
+ * record. Call it after the step. */
+void cell_effects_show_probes(Cell *cell);
 void cell_disk_start_sync(Cell *cell, const Effect *effect, uint64_t seq);
 void cell_disk_start_read(Cell *cell, const Effect *effect, uint64_t seq);
 /* Returns true if the SYNC with @token has not ended. */

@@ -122,7 +122,9 @@ typedef struct Record {
     const char *program, *config; /* valid at INPUT_START of a node only */
     /* How the node crashed while it handled this input, or NULL. */
     const struct CarrierDeath *death;
-    /* The effects that it returned, in order; empty if `input` is NULL. */
+    /* The effects that it returned, in order. A probe that waits for a token is
+     * left out. It comes first in the record in which the token becomes
+     * durable. There are only such probes if `input` is NULL. */
     const Effects *fx;
     /* What happened now: effects that were carried out, of this step or of
      * earlier ones that waited for a token, and what the world did. */
@@ -158,7 +160,7 @@ record_probe_bit(uint32_t id)
 #define PROBE_BIT(name) ((uint64_t)1 << PROBE_##name)
 
 /* Returns the next probe of @kinds, a set of PROBE_BIT(), among the effects of
- * a record that has an input, or NULL if there is none. Set *@at to 0 before
+ * a record, or NULL if there is none. Set *@at to 0 before
  * the first call. If no effect is such a probe, the answer usually comes
  * without a look at the effects. */
 static inline const Effect *

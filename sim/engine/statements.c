@@ -39,7 +39,7 @@ statements_translate(Statements *statements, Record *record)
     record->statement_count = 0;
     record->statement_kinds = 0;
     record->operation_count = 0;
-    if (record->input == NULL || record->absent_probes == UINT64_MAX) {
+    if (record->fx == NULL || record->absent_probes == UINT64_MAX) {
         return;
     }
     if (RARE(fx->count > statements->room)) {

@@ -34,8 +34,7 @@ trace_text_record(TraceText *text, GString *out, const Record *record)
 {
     TraceLine *line = &text->line;
     NodeId self = event_cell(record->event);
-    unsigned count =
-        record->input != NULL && record->fx != NULL ? record->fx->count : 0;
+    unsigned count = record->fx != NULL ? record->fx->count : 0;
 
     line->out = out;
     line->at = event_at(record->event);

@@ -32,5 +32,9 @@ TEST_MODULES += %D%/spawner.so
 TEST_MODULES += %D%/stating.so
 %D%/stating.so: %D%/stating.c
 
+SHELL_TESTS += %D%/test_waiting_facts.sh
+TEST_MODULES += %D%/waiting_facts.so
+%D%/waiting_facts.so: %D%/waiting_facts.c
+
 EXTRA_DIST += %D%/border.cc %D%/echo_stuck.c %D%/other_raft.c %D%/stating.c
-EXTRA_DIST += %D%/spawner.c
+EXTRA_DIST += %D%/spawner.c %D%/waiting_facts.c
