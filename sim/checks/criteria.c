@@ -21,7 +21,7 @@ static void come_true(Criteria *criteria, CriterionSubject subject,
                       SimTime began);
 COLD static void look(Criteria *criteria);
 static void next_bucket(Criteria *criteria);
-static void settle(Criteria *criteria, unsigned open, bool good);
+static void settle(Criteria *criteria, unsigned open, bool came_true);
 static bool measured_well(const Criteria *criteria, const Criterion *one);
 
 void
@@ -159,7 +159,7 @@ happen(Criteria *criteria, CriterionEvent event, FaultKind kind)
 {
     for (unsigned i = 0; i < criteria->count; i++) {
         const Criterion *one = &criteria->items[i].criterion;
-        Obligation fresh = {i, criteria->now, criteria->view->commit};
+        Obligation fresh = {i, criteria->now, criteria->view->commit, false};
 
         if (one->event != event || one->kind != kind) {
             continue;
@@ -190,7 +190,7 @@ forget_earlier(Criteria *criteria, unsigned number)
     }
     item->judged = item->broken;
     item->idle = item->empty = 0;
-    item->worst = 0;
+    item->worst = item->late > 0 ? item->worst : 0;
 }
 
 /* Another fault begins, so open obligations are not judged. Criteria of
@@ -263,7 +263,7 @@ criteria_expire(Criteria *criteria)
             &g_array_index(criteria->open, Obligation, i - 1);
         const Criterion *what = &criteria->items[one->criterion].criterion;
 
-        if (criteria->now - one->since > what->within) {
+        if (!one->overdue && criteria->now - one->since > what->within) {
             settle(criteria, i - 1, false);
         }
     }
@@ -296,20 +296,26 @@ about_operations(CriterionSubject subject)
     return subject == CRITERION_PROGRESS || subject >= CRITERION_AVAILABILITY;
 }
 
-/* Closes an obligation. If no client asked for anything, there is nothing to
- * judge, and that is no failure. A client that still waits for an older
- * operation does ask. */
+/* Judges an obligation whose condition @came_true, or whose time is over. If no
+ * client asked for anything, there is nothing to judge, and that is no failure.
+ * A client that still waits for an older operation does ask. */
 static void
-settle(Criteria *criteria, unsigned open, bool good)
+settle(Criteria *criteria, unsigned open, bool came_true)
 {
-    Obligation one = g_array_index(criteria->open, Obligation, open);
+    Obligation *place = &g_array_index(criteria->open, Obligation, open);
+    Obligation one = *place;
     Item *item = &criteria->items[one.criterion];
     SimTime took = criteria->now - one.since;
+    bool good = came_true && took <= item->criterion.within;
+    bool idle = !good && !one.overdue &&
+                about_operations(item->criterion.subject) &&
+                criteria->last_invoked < one.since && criteria->waiting == 0;
 
-    g_array_remove_index(criteria->open, open);
-    good = good && took <= item->criterion.within;
-    if (!good && about_operations(item->criterion.subject) &&
-        criteria->last_invoked < one.since && criteria->waiting == 0) {
+    place->overdue = true;
+    if (came_true || idle) {
+        g_array_remove_index(criteria->open, open);
+    }
+    if (idle) {
         item->idle++;
         return;
     }
@@ -318,10 +324,12 @@ settle(Criteria *criteria, unsigned open, bool good)
         item->empty++;
         return;
     }
-    item->judged++;
-    if (good) {
+    if (came_true) {
         item->worst = MAX(item->worst, took);
-    } else if (item->broken++ == 0) {
+        item->late += !good;
+    }
+    item->judged += !one.overdue;
+    if (!good && !one.overdue && item->broken++ == 0) {
         item->broken_since = one.since;
     }
 }

@@ -13,6 +13,7 @@ typedef struct Obligation {
     unsigned criterion;
     SimTime since;
     uint64_t committed; /* for CONVERGED: the index that all must apply */
+    bool overdue;       /* it has failed, and stays open to measure the time */
 } Obligation;
 
 /* A criterion and its results so far. */
@@ -20,6 +21,7 @@ typedef struct Item {
     Criterion criterion;
     const char *check;
     unsigned judged, broken;
+    unsigned late;        /* broken, but the condition came true later */
     unsigned happened;    /* how often the event happened */
     unsigned idle;        /* not judged: no client began an operation */
     unsigned empty;       /* not judged: nothing was committed before */

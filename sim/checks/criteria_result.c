@@ -191,7 +191,7 @@ judge_within(const Criteria *criteria, unsigned number, CriterionResult *result)
     result->unit = CRITERION_DURATION;
     result->bound = one->within;
     result->since = item->broken_since;
-    result->measured = item->broken > 0 ? UINT64_MAX : item->worst;
+    result->measured = item->broken > item->late ? UINT64_MAX : item->worst;
     g_snprintf(result->said, sizeof(result->said),
                "%s: missed%s after the %s at %.3f s", result->text, often,
                event, (double)item->broken_since / 1e9);

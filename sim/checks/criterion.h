@@ -110,8 +110,8 @@ typedef struct CriterionResult {
     bool no_data;
     bool at_least;
     /* About the whole run: the measured value and the bound. About a time after
-     * an event: the longest time until the condition was true, UINT64_MAX for
-     * never, and the time allowed. */
+     * an event: the longest time until the condition was true, and the time
+     * allowed. UINT64_MAX is an unknown time above the allowed one. */
     CriterionUnit unit;
     uint64_t measured, bound;
     SimTime since;  /* time of the first event for which it failed */

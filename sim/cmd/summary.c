@@ -237,7 +237,7 @@ print_criteria(FILE *stream, const RunResult *result)
             value = g_strconcat("not judged", one->lacks[0] != '\0' ? ", " : "",
                                 one->lacks, NULL);
         } else if (one->measured == UINT64_MAX) {
-            value = g_strdup("never");
+            value = g_strdup("not in time");
         } else {
             g_autofree char *text =
                 criterion_value_text(one->unit, one->measured);

@@ -126,7 +126,7 @@ put_criterion(GString *out, JsonObject *row)
     g_string_append(out, "</td><td class=\"number\">");
     if (measured == NULL ||
         json_node_get_value_type(measured) != G_TYPE_INT64) {
-        g_string_append(out, judged ? "never" : "not judged");
+        g_string_append(out, judged ? "not in time" : "not judged");
     } else {
         put_measured(out, unit, report_json_count(row, "measured"));
     }

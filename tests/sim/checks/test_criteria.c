@@ -269,7 +269,7 @@ static const struct {
     {"leaders without terms take turns", "stable within 1500 ms of start",
      UP "1 says 1 3 0\n900 says 2 3 0\n901 says 1 0 0\n"
         "1200 tick 1\n2000 tick 1\n",
-     "NO never"},
+     "NO 2 s"},
     {"all have it", "converged",
      UP "1 role 1 3 1\n1 commit 1 1 7\n2 commit 2 1 7\n3 commit 3 1 7\n"
         "2000 tick 1\n",
@@ -297,7 +297,7 @@ static const struct {
     {"which counts before Raft's", "leader within 1 s of start",
      UP "1 says 1 0 1\n900 role 1 3 1\n3000 tick 1\n", "NO never"},
     {"a leader too late", "leader within 1 s of start",
-     UP "1001 role 1 3 1\n3000 tick 1\n", "NO never"},
+     UP "1001 role 1 3 1\n3000 tick 1\n", "NO 1.001 s"},
     {"never a leader", "first_leader_ns <= 1 s",
      UP "1 role 1 0 1\n3000 tick 1\n", "--"},
     {"the first leader", "first_leader_ns <= 1 s",
@@ -307,7 +307,7 @@ static const struct {
     {"another leader in time", "leader within 500 ms of crash",
      UP "1 role 1 3 1\n100 down 1\n100 fault 0\n300 role 2 3 2\n", "ok 200 ms"},
     {"another leader too late", "leader within 500 ms of leader-loss",
-     UP "1 role 1 3 1\n100 down 1\n700 role 2 3 2\n900 tick 1\n", "NO never"},
+     UP "1 role 1 3 1\n100 down 1\n700 role 2 3 2\n900 tick 1\n", "NO 600 ms"},
     {"excused by another fault", "leader within 500 ms of leader-loss",
      UP "1 role 1 3 1\n100 down 1\n300 fault 0\n700 role 2 3 2\n900 tick 1\n",
      "--"},
@@ -317,6 +317,9 @@ static const struct {
     {"no progress", "progress within 1 s of last-change",
      UP "1 fault 0\n900 heal 0\n1500 op 0\n1800 end 0 2\n2500 tick 1\n",
      "NO never"},
+    {"late progress", "progress within 1 s of last-change",
+     UP "100 fault 0\n300 op 0\n1200 tick 1\n1279 end 0 1\n2500 tick 1\n",
+     "NO 1.179 s"},
     {"progress only after an earlier change",
      "progress within 1 s of last-change",
      UP "100 fault 0\n300 op 0\n700 end 0 1\n900 op 0\n1900 heal 0\n"
@@ -355,7 +358,7 @@ static const struct {
     {"unstable", "stable within 2 s of heal",
      UP "1 fault 0\n500 role 1 3 1\n900 heal 0\n1500 role 1 0 2\n"
         "2200 role 2 3 3\n2900 tick 1\n3500 tick 1\n",
-     "NO never"},
+     "NO 2.6 s"},
     {"not healed while another is in force", "stable within 2 s of heal",
      UP "1 fault 0\n2 fault 0\n900 heal 0\n3500 tick 1\n", "--"},
     {"converges", "converged within 1 s of heal",
