@@ -92,6 +92,7 @@ typedef struct Expect {
     ScenarioLines criteria;   /* criteria_read() judges them */
     SimTime views_within;     /* for wrong views; 0: not demanded */
     SimTime drained_within;   /* for messages; 0: not demanded */
+    bool drained_allows_loss; /* a lost message counts as drained */
     SimTime answer_within;    /* for requests at a node; 0: not demanded */
     SimTime liveness_within;  /* after heal-core; 0: not demanded */
     char *liveness_core;      /* selector */

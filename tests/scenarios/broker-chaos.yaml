@@ -90,3 +90,4 @@ faults:
 expect:
   safety: true
   drained_within: "4 s"
+  drained_allows_loss: true

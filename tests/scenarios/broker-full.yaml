@@ -62,3 +62,4 @@ faults:
 expect:
   safety: true
   drained_within: "3 s"
+  drained_allows_loss: true

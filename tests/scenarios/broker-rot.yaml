@@ -48,3 +48,4 @@ faults:
 expect:
   safety: true
   drained_within: "2 s"
+  drained_allows_loss: true

@@ -52,7 +52,7 @@ begin_process(const Tracker *tracker, TrackedClient *client)
     client->producer = client->outcomes = client->acked_through = 0;
     g_ptr_array_set_size(client->taken, 0);
     for (unsigned i = 0; i < client->flags->len; i++) {
-        client->flags->data[i] &= TRACKED_ACKED;
+        client->flags->data[i] &= TRACKED_ACKED | TRACKED_EVER_TAKEN;
     }
 }
 
@@ -209,7 +209,7 @@ on_taken(Tracker *tracker, NodeId id, const uint64_t *values, Slice name)
                         "the application gets the message twice, although it "
                         "uses no acknowledgements");
     }
-    *flags |= TRACKED_TAKEN;
+    *flags |= TRACKED_TAKEN | TRACKED_EVER_TAKEN;
     finish_taken(tracker, client->link, at);
     g_ptr_array_set_size(client->taken, (int)values[0]);
     g_ptr_array_add(client->taken, message);

@@ -247,6 +247,126 @@ check_topic(Drain *drain, const TrackedTopic *topic)
     }
 }
 
+/* Returns true if @group had to get @message, even if the broker was free to
+ * lose it. A named group outlasts its log, and a private one does not. */
+static bool
+was_meant_for(const Tracker *tracker, const TrackedGroup *group,
+              const TrackedMessage *message)
+{
+    if (group->owner == NULL && message->published > group->joined) {
+        return true;
+    }
+    return message->log == group->log && message->offset >= group->base &&
+           (message->published > group->joined ||
+            offset_in(group->log, message) != TRACKED_NOWHERE) &&
+           !tracker_group_came_late(tracker, group, message->offset);
+}
+
+/* Returns the clients that were in @group, or in any group if it is NULL. */
+static GArray *
+members_of(const Tracker *tracker, const TrackedTopic *topic,
+           const TrackedGroup *group)
+{
+    GArray *members = g_array_new(false, false, sizeof(NodeId));
+    g_autofree bool *seen = g_new0(bool, tracker->clients->len);
+
+    for (unsigned i = 0; i < tracker->links->len; i++) {
+        const TrackedLink *link = tracker->links->pdata[i];
+        const char *name = link->group[0] != '\0' ? link->group : "default";
+        bool belongs =
+            group == NULL ||
+            (group->owner != NULL ? link->client == group->owner->client
+                                  : strcmp(group->name, name) == 0);
+
+        if (belongs && tracker_group_wants(link, topic) &&
+            !seen[link->client]) {
+            seen[link->client] = true;
+            g_array_append_val(members, link->client);
+        }
+    }
+    return members;
+}
+
+static bool
+was_taken(const Tracker *tracker, const GArray *members,
+          const TrackedMessage *message)
+{
+    for (unsigned i = 0; i < members->len; i++) {
+        if (*tracker_client_flags(tracker, g_array_index(members, NodeId, i),
+                                  message) &
+            TRACKED_EVER_TAKEN) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Reports the confirmed messages that no consumer of @group has taken. If it is
+ * NULL, any consumer counts. Waiting messages must have been reported. */
+static void
+check_lost(Drain *drain, const TrackedTopic *topic, const TrackedGroup *group)
+{
+    Tracker *tracker = drain->tracker;
+    g_autoptr(GArray) members = members_of(tracker, topic, group);
+    const TrackedMessage *first = NULL;
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < topic->messages->len; i++) {
+        const TrackedMessage *message = topic->messages->pdata[i];
+
+        if (message->pledge.tenure != NULL && !message->refused &&
+            (message->answered != 0 || topic->dead) && !message->doomed &&
+            due_at(drain, message) <= drain->cutoff &&
+            (group == NULL || was_meant_for(tracker, group, message)) &&
+            !was_taken(tracker, members, message)) {
+            first = first ?: message;
+            count++;
+        }
+    }
+    if (first != NULL) {
+        tracker_violate(
+            tracker, "drained",
+            (TrackedPlace){topic, TRACKED_NOWHERE, first, group, 0},
+            "confirmed but lost, %u in all%s (see expect.drained_allows_loss)",
+            count,
+            first->log != NULL && first->log->tenure != NULL
+                ? "; the topic is not durable"
+                : "");
+    }
+}
+
+/* A private group counts while its consumer runs and is connected. */
+static void
+check_losses(Drain *drain)
+{
+    const Tracker *tracker = drain->tracker;
+
+    for (unsigned i = 0; i < tracker->logs->len; i++) {
+        const TrackedLog *log = tracker->logs->pdata[i];
+
+        for (unsigned k = 0; k < log->groups->len && !tracker->stopped; k++) {
+            const TrackedGroup *group = log->groups->pdata[k];
+            const TrackedClient *owner =
+                group->owner != NULL
+                    ? tracker_client(tracker, group->owner->client)
+                    : NULL;
+
+            if (group->founded <= drain->cutoff &&
+                (owner == NULL || (owner->ready && !group->left &&
+                                   owner->began == group->founded))) {
+                check_lost(drain, log->topic, group);
+            }
+        }
+    }
+    LADDER_EACH (node, tracker->topics) {
+        const TrackedTopic *topic = ladder_item(node);
+
+        if (!topic->fans_out && !topic->dead && !tracker->stopped) {
+            check_lost(drain, topic, NULL);
+        }
+    }
+}
+
 static void
 report_unconnected(Tracker *tracker, NodeId client)
 {
@@ -338,6 +458,10 @@ finish(void *family, SimTime at)
         tracker_violate(
             tracker, "drained", (TrackedPlace){0},
             "the broker refuses messages, although its disk works again");
+    }
+    if (!checks_expect(tracker->checks)->drained_allows_loss &&
+        drain->lacks == NULL && tracker->taken > 0) {
+        check_losses(drain);
     }
     check_deadline(drain);
     drain->broken = tracker->stopped;

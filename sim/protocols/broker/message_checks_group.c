@@ -93,7 +93,7 @@ may_drop(const Tracker *tracker, const TrackedGroup *group, uint64_t offset)
 /* The dead letter is as durable as its source, unless a setting names it. */
 static void
 expect_dead_letter(Tracker *tracker, const TrackedLink *link,
-                   const TrackedGroup *group, const TrackedMessage *message)
+                   const TrackedGroup *group, TrackedMessage *message)
 {
     TrackedMessage *letter = tracker_topic_doom(tracker, message, group->name);
 

@@ -60,6 +60,7 @@ struct TrackedMessage {
     Pledge pledge;
     const Tenure *refuser;
     bool refused; /* its producer knows that */
+    bool doomed;  /* it may become a dead letter of some group */
     bool written, synced, sync_failed, damaged;
     TrackedLog *log; /* its last known place, or NULL */
     uint64_t offset;
@@ -170,7 +171,8 @@ struct TrackedLink {
 enum {
     TRACKED_TAKEN = 1,
     TRACKED_ACKED = 2,
-    TRACKED_FINISHED = 4, /* acknowledged in time by this process */
+    TRACKED_FINISHED = 4,   /* acknowledged in time by this process */
+    TRACKED_EVER_TAKEN = 8, /* by any process of the client */
 };
 
 typedef struct TrackedClient {
@@ -295,8 +297,7 @@ TrackedMessage *tracker_topic_add(Tracker *tracker, TrackedMessage message);
 TrackedMessage *tracker_topic_find(const TrackedTopic *topic, uint64_t producer,
                                    uint64_t sequence);
 /* Allows @message to become a dead letter of @group. Returns that letter. */
-TrackedMessage *tracker_topic_doom(Tracker *tracker,
-                                   const TrackedMessage *message,
+TrackedMessage *tracker_topic_doom(Tracker *tracker, TrackedMessage *message,
                                    const char *group);
 /* These return false if the settings rule it out. */
 bool tracker_topic_may_lack_memory(const Tracker *tracker,

@@ -143,14 +143,14 @@ tracker_topic_find(const TrackedTopic *topic, uint64_t producer,
 }
 
 TrackedMessage *
-tracker_topic_doom(Tracker *tracker, const TrackedMessage *message,
-                   const char *group)
+tracker_topic_doom(Tracker *tracker, TrackedMessage *message, const char *group)
 {
     g_autofree char *name =
         g_strdup_printf(TOPIC_DEAD "%s.%s", message->topic->name,
                         group[0] != '\0' ? group : "private");
     TrackedTopic *topic = tracker_topic(tracker, slice_text(name));
 
+    message->doomed = true;
     topic->size = message->topic->size;
     topic->unanswered++;
     return tracker_topic_find(topic, message->producer, message->sequence)

@@ -114,6 +114,28 @@ queue 1 'nodes.config={}' clients.1.start=4s 'expect={criteria: [broker-lost <= 
     clients.0.config.messages=10 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 10 ms}]'
 says 'lost a backlog of 10 '
 
+# A lost message is not drained, although the settings allow its loss.
+lost() {
+    text=$1
+    shift
+    queue 1 "$@"
+    says "drained .*confirmed but lost, $text"
+    queue 0 "$@" expect.drained_allows_loss=true
+}
+crash='faults.timed=[{at: 1950 ms, kind: crash, nodes: n1, for: 10 ms}]'
+slow='clients.1.config={topics: orders, processing: 100 ms, prefetch: 1}'
+for group in '' ', group: kitchen'; do
+    for routing in queue fanout; do
+        lost '[78][0-9] in all; the topic is not durable' "$crash" "${slow%?}$group}" \
+            "nodes.config={routing: $routing}"
+    done
+done
+lost '[0-9]+ in all; the topic' "$crash" nodes.config.durable=no clients.0.stop=4s clients.1.start=3s
+lost '[0-9]+ in all \(' "$crash" clients.0.config.level=received disk.sync=100ms \
+    nodes.config.connection_timeout=1s
+lost '[0-9]+ in all' "$slow" 'nodes.config={routing: queue, buffer_size: 8, when_full: drop_oldest}'
+queue 0 "$crash" clients.0.stop=1s nodes.config.durable=no
+
 # A sweep names a refused topic and a misspelled subscription, beside other warnings.
 expect 0 "$seedbed" sweep "$scenarios/broker.yaml" --no-out --jobs 1 --seeds 1..2 \
     --set 'expect={safety: true}' --set 'nodes.config={topic.orders.max_message_size: 10 B}' \
