@@ -88,7 +88,8 @@
  * PROBE_SERVICE_COMMAND says that a service with steady time has applied a
  * command; the payload is the request. If that published an event,
  * PROBE_SERVICE_EVENT comes just before it. A subscriber states
- * PROBE_EVENT_PROCESSED. The payload of these two is the event.
+ * PROBE_EVENT_PROCESSED. The payload of these two is the event. If the service
+ * is SERVICE_CLOCK, the time of commands was set back to `wall_ns`.
  *
  * Facts of Raft
  * -------------

@@ -191,6 +191,7 @@ typedef struct RaftPeer {
     uint64_t empty_sequence;    /* of the last heartbeat */
     uint64_t answered_sequence; /* the last AppendRequest that it answered */
     bool upgraded;              /* it can read the identity of a cluster */
+    SimTime wall_behind;        /* its Raft.wall_behind, as last heard */
     SimTime heard_at, sent_at;
     /* This node's stream to the peer, for messages that do not fit into a
      * datagram. */
@@ -308,6 +309,9 @@ typedef struct Raft {
     SimTime timer_base;     /* when the current election timeout began */
     SimTime timeout;        /* its length; 0: not drawn yet */
     SimTime leader_heard_at;
+    /* The state machine sets this to the wall clock while its own time is far
+     * ahead of that, and else to 0. Raft only takes it to the leader. */
+    SimTime wall_behind;
     bool votes_blindly; /* only a planted bug sets this */
     bool self_vote;     /* this node's own vote is durable and counts */
     uint64_t sequence;

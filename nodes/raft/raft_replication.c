@@ -65,6 +65,7 @@ raft_replication_meet(Raft *raft, NodeId id)
     peer->install_read = 0;
     peer->round_end = 0;
     peer->upgraded = id == raft->self;
+    peer->wall_behind = 0;
     if (peer->inflight == NULL) {
         peer->inflight = g_new(uint64_t, raft->settings.inflight_max);
     }
@@ -525,6 +526,7 @@ acknowledged(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
     uint64_t match = m->append_reply.match_index;
 
     peer->upgraded = m->append_reply.upgraded;
+    peer->wall_behind = m->append_reply.wall;
     if (BUG(RAFT_MATCH_FOLLOWER_LAST)) {
         match = MIN(m->append_reply.last_index, raft->log.last_index);
     }

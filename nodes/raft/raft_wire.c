@@ -10,13 +10,13 @@
  *   or the data of a snapshot
  * - at last: [kind of message, term, the other scalar fields in the order of
  *   their numbers]; a VoteRequest without `transferred` if that is false, an
- *   AppendReply without `upgraded` */
+ *   AppendReply without `upgraded` and `wall` */
 #include "nodes/raft/raft_wire.h"
 
 #include "nodes/cold.h"
 #include "nodes/hash.h"
 
-#define WORDS_MAX 8u
+#define WORDS_MAX 9u
 
 /* Fields of Entry and Message in raft.proto. */
 enum {
@@ -42,7 +42,7 @@ static const Layout layouts[] = {
     [RAFT_VOTE_REQUEST] = {5, 0, {1, 2, 3, 4, 5}},
     [RAFT_VOTE_REPLY] = {3, 0, {1, 2, 3}},
     [RAFT_APPEND_REQUEST] = {5, 0, {1, 2, 3, 4, 6}},
-    [RAFT_APPEND_REPLY] = {8, 0, {1, 2, 3, 4, 5, 6, 7, 8}},
+    [RAFT_APPEND_REPLY] = {9, 0, {1, 2, 3, 4, 5, 6, 7, 8, 9}},
     [RAFT_SNAPSHOT_REQUEST] = {7, 8, {1, 2, 3, 4, 6, 7, 8}},
     [RAFT_SNAPSHOT_REPLY] = {4, 0, {1, 2, 3, 4}},
     [RAFT_READ_REQUEST] = {3, 0, {1, 2, 3}},
@@ -295,6 +295,7 @@ shape_of(const RaftMessage *m, Shape *shape)
         *w++ = m->append_reply.last_index;
         *w++ = m->append_reply.sequence;
         *w++ = m->append_reply.upgraded;
+        *w++ = m->append_reply.wall;
         break;
     case RAFT_SNAPSHOT_REQUEST:
         *w++ = m->snapshot_request.last_index;
@@ -330,8 +331,10 @@ shape_hash(const Shape *shape, uint64_t seed)
     unsigned count = shape->layout->count;
 
     /* The first release does not know these last fields. */
-    if (shape->words[0] == RAFT_APPEND_REPLY ||
-        (shape->words[0] == RAFT_VOTE_REQUEST && shape->words[count] == 0)) {
+    if (shape->words[0] == RAFT_APPEND_REPLY) {
+        count -= 2;
+    } else if (shape->words[0] == RAFT_VOTE_REQUEST &&
+               shape->words[count] == 0) {
         count--;
     }
     return hash_words(shape->words, count + 1, seed);
@@ -528,6 +531,7 @@ take_fields(RaftMessage *m, const uint64_t *w)
         m->append_reply.last_index = w[6];
         m->append_reply.sequence = w[7];
         m->append_reply.upgraded = w[8] != 0;
+        m->append_reply.wall = w[9];
         break;
     case RAFT_SNAPSHOT_REQUEST:
         m->snapshot_request.last_index = w[2];

@@ -85,6 +85,7 @@ typedef struct RaftMessage {
             uint64_t match_index, conflict_term, conflict_index, last_index;
             uint64_t sequence;
             bool upgraded; /* see raft.proto */
+            uint64_t wall; /* see raft.proto */
         } append_reply;
         struct {
             uint64_t last_index, last_term, offset, size, checksum;

@@ -11,5 +11,7 @@
  * TASK_SUBMIT or a later one. */
 void lifecycle_apply(Board *board, const TaskRequest *request,
                      const ServiceCommand *command, ServiceReply *reply);
+/* The wall time is set back to @to. Lets the crons go on from there. */
+void lifecycle_submit_rewind(Board *board, SimTime to);
 
 #endif

@@ -8,6 +8,10 @@
 #include "nodes/scheduler/cron.h"
 #include "nodes/scheduler/listing.h"
 
+/* A time that came up to this much too early is not repeated, unless later
+ * times came too. So a small step of the clock runs no daily task twice. */
+#define EARLY_MAX (SIM_S * 3600 * 3)
+
 static SimTime
 next_fire(const TaskSpec *spec, SimTime after)
 {
@@ -163,4 +167,22 @@ lifecycle_submit_fire(Change *change)
         source->fire = next_fire(source->spec, change->wall);
     }
     return change->task != source ? TASK_EVENT_FIRED : TASK_EVENT_MISSED;
+}
+
+void
+lifecycle_submit_rewind(Board *board, SimTime to)
+{
+    BOARD_EACH (at, board->cards) {
+        Card *card = g_tree_node_value(at);
+        Task *task = card->task;
+        SimTime next = task->state == TASK_RECURRING ? next_fire(task->spec, to)
+                                                     : SIM_NEVER;
+
+        if (next < task->fire && (next - to > EARLY_MAX ||
+                                  next_fire(task->spec, next) < task->fire)) {
+            board_unfile(board, card);
+            task->fire = next;
+            board_file(board, card);
+        }
+    }
 }

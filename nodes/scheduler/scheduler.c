@@ -52,6 +52,12 @@ apply(void *state, const ServiceCommand *command, ServiceReply *reply)
     }
 }
 
+static void
+rewind_crons(void *state, G_GNUC_UNUSED SimTime from, SimTime to)
+{
+    lifecycle_submit_rewind(state, to);
+}
+
 static void *
 make(void)
 {
@@ -152,4 +158,5 @@ const Service scheduler_service = {
     .restore = restore,
     .lead = scheduler_lead,
     .steady = true,
+    .rewind = rewind_crons,
 };

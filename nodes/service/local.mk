@@ -3,6 +3,7 @@ libnodes_a_SOURCES += %D%/service.c %D%/service.h
 libnodes_a_SOURCES += %D%/service_album.c %D%/service_album.h
 libnodes_a_SOURCES += %D%/service_clients.c %D%/service_clients.h
 libnodes_a_SOURCES += %D%/service_client.c %D%/service_client.h
+libnodes_a_SOURCES += %D%/service_clock.c %D%/service_clock.h
 libnodes_a_SOURCES += %D%/service_events.c %D%/service_events.h
 libnodes_a_SOURCES += %D%/service_group.c %D%/service_group.h
 libnodes_a_SOURCES += %D%/service_lead.h
@@ -35,7 +36,7 @@ libseedbed_service_a_SOURCES = \
 	nodes/raft/raft_replication.c nodes/raft/raft_snapshot.c \
 	nodes/raft/raft_storage.c nodes/raft/raft_transfer.c \
 	nodes/raft/raft_wire.c nodes/raft/raft_witness.c \
-	%D%/service.c %D%/service_album.c \
+	%D%/service.c %D%/service_album.c %D%/service_clock.c \
 	%D%/service_client.c %D%/service_clients.c %D%/service_events.c \
 	%D%/service_group.c %D%/service_leader.c %D%/service_log.c \
 	%D%/service_members.c %D%/service_picture.c %D%/service_reads.c \

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "nodes/probes.h"
+#include "nodes/service/service_clock.h"
 #include "nodes/service/service_leader.h"
 #include "nodes/service/service_protocol.h"
 #include "nodes/service/service_server.h"
@@ -47,6 +48,8 @@ protocol_step(void *self, const Input *input, Effects *fx)
 
     begin(replica, input, fx);
     raft_handle(replica->raft, input, fx);
+    service_clock_step(service_server_group(replica->server), replica->raft,
+                       fx);
     raft_end(replica->raft, fx);
 }
 
@@ -61,6 +64,8 @@ protocol_step_leading(void *self, const Input *input, Effects *fx)
         raft_handle(replica->raft, input, fx);
     }
     service_leader_flush(replica->leader, fx);
+    service_clock_step(service_server_group(replica->server), replica->raft,
+                       fx);
     raft_end(replica->raft, fx);
 }
 

@@ -48,6 +48,15 @@
  *   end of the log gets SERVICE_INVALID and changes nothing.
  * - Subscriptions expire only with Service.steady; see below.
  *
+ * THE TIME OF COMMANDS is the highest wall clock that a leader has had. So after
+ * a clock has jumped ahead, it stands still.
+ *
+ * - If all services of the node have Service.rewind(), the leader sets it back
+ *   when it is more than 5 s ahead of the clocks of all members. The highest of
+ *   these clocks is the new time.
+ * - A member that has not answered for 10 s is not asked.
+ * - Sessions keep the lifetime that they have left.
+ *
  * STEADY TIME is for time-outs. A service gets it with Service.steady.
  *
  * - It ignores wall clocks and never goes back. Between two commands, it grows
@@ -90,6 +99,7 @@ typedef enum ServiceNumber {
         4,            /* it only labels the folders and peers of nodes/broker */
     SERVICE_OWN = 32, /* from here on, numbers are free for your own */
     SERVICE_NUMBER_MAX = 63,
+    SERVICE_CLOCK = 64, /* no service: the entry sets the time back */
 } ServiceNumber;
 
 /* A client may put an address of two bytes before a request: this one, and a
@@ -134,9 +144,8 @@ typedef struct ServiceRequest {
 typedef struct ServiceCommand {
     Slice request; /* as the client sent it */
     uint64_t session, serial;
-    /* The leader's wall clock when it got the request. It never goes back from
-     * one command to the next: if a leader's clock is behind, time stands
-     * still. */
+    /* The leader's wall clock when it got the request, or the time of the last
+     * command if that is later. It goes back only after Service.rewind(). */
     SimTime time;
     bool subscribes; /* never true in Service.apply() */
     uint64_t after;
@@ -195,7 +204,13 @@ typedef struct Service {
     bool steady;
     /* Only lead() changes Raft's members; clients that try are refused. */
     bool owns_members;
+    /* THE TIME OF COMMANDS is set back from @from to @to. Adjusts the times in
+     * the state. If it is NULL, the time never goes back. */
+    void (*rewind)(void *state, SimTime from, SimTime to);
 } Service;
+
+/* Service.rewind() for a state that has no deadlines on the wall clock. */
+void service_rewind_nothing(void *state, SimTime from, SimTime to);
 
 /* Returns a node that runs @service on Raft, or NULL with one line in @error,
  * as NodeProgram.make() does. The settings are those of raft-kv in

@@ -75,7 +75,8 @@ service_group_init(ServiceGroup *group, const Service *const *services,
 {
     *group = (ServiceGroup){.count = count,
                             .parts = g_new(ServicePart, count),
-                            .channels = (uint64_t)1 << CHANNEL_CLIENT};
+                            .channels = (uint64_t)1 << CHANNEL_CLIENT,
+                            .rewinds = true};
     for (unsigned i = 0; i <= CHANNEL_MAX; i++) {
         group->by_channel[i] = &group->parts[0];
     }
@@ -89,6 +90,7 @@ service_group_init(ServiceGroup *group, const Service *const *services,
         group->request_max = MAX(group->request_max, service->request_max);
         group->leads |= service->lead != NULL || service->steady;
         group->owns_members |= service->owns_members;
+        group->rewinds &= service->rewind != NULL;
     }
 }
 

@@ -27,6 +27,9 @@ typedef struct ServiceGroup {
     size_t request_max; /* the largest of all services */
     bool leads;         /* a service has lead() or steady time */
     bool owns_members;  /* a service does */
+    bool rewinds;       /* all services have rewind() */
+    /* The last SERVICE_CLOCK entry that this node has proposed. */
+    uint64_t rewind_index, rewind_term;
     ServiceSteady steady;
 } ServiceGroup;
 

@@ -4,6 +4,7 @@
  * due. That also notices jumps of the wall clock within a heartbeat. */
 #include "nodes/service/service_leader.h"
 
+#include "nodes/service/service_clock.h"
 #include "nodes/service/service_lead.h"
 #include "nodes/service/service_log.h"
 
@@ -36,7 +37,6 @@ struct ServiceLeader {
     Turn turns[];  /* one for each of ServiceGroup.parts */
 };
 
-static bool may_lead(const Raft *raft);
 static SimTime take_turn(ServiceLeader *leader, unsigned place);
 static bool follows(const Turn *turn, NodeId node, uint64_t index);
 static bool can_spare(const Turn *turn, NodeId voter);
@@ -69,7 +69,7 @@ service_leader_flush(ServiceLeader *leader, Effects *fx)
 {
     SimTime next = SIM_NEVER;
 
-    if (!may_lead(leader->raft)) {
+    if (!service_leader_may_propose(leader->group, leader->raft)) {
         return;
     }
     leader->fx = fx;
@@ -88,14 +88,13 @@ service_leader_flush(ServiceLeader *leader, Effects *fx)
     }
 }
 
-/* Returns true if Raft takes proposals and an entry of this term is applied.
- * All entries of earlier terms come before that one. */
-static bool
-may_lead(const Raft *raft)
+bool
+service_leader_may_propose(const ServiceGroup *group, const Raft *raft)
 {
     return raft->role == RAFT_LEADER && raft->phase == RAFT_ACTIVE &&
            !raft->stopping && raft->transfer_to == 0 &&
-           raft_log_term(&raft->log, raft->applied_index) == raft->term;
+           raft_log_term(&raft->log, raft->applied_index) == raft->term &&
+           !service_clock_is_pending(group, raft);
 }
 
 /* Runs the step of the service at @place if it is due. Returns when to look

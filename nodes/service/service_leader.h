@@ -16,5 +16,8 @@ ServiceLeader *service_leader_new(ServiceGroup *group, Raft *raft,
 bool service_leader_handle(ServiceLeader *leader, const Input *input);
 /* Call it in each step, just before raft_end(). */
 void service_leader_flush(ServiceLeader *leader, Effects *fx);
+/* Returns true if Raft takes proposals, all entries of earlier terms are
+ * applied, and the time is not about to be set back. */
+bool service_leader_may_propose(const ServiceGroup *group, const Raft *raft);
 
 #endif

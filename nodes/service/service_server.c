@@ -9,6 +9,7 @@
 #include "nodes/probes.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/service/service_clients.h"
+#include "nodes/service/service_clock.h"
 #include "nodes/service/service_events.h"
 #include "nodes/service/service_log.h"
 #include "nodes/service/service_members.h"
@@ -316,6 +317,8 @@ machine_apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
             service_sessions_answer(part->sessions, index, &command, &reply,
                                     fx);
         }
+    } else if (number == SERVICE_CLOCK && server->group.rewinds) {
+        service_clock_apply(&server->group, index, command.time, fx);
     } else if (number != UINT64_MAX) {
         halt_lacking(server, number, fx);
         return;

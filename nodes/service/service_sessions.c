@@ -230,6 +230,16 @@ forget(Session *session, uint64_t serial)
     session->acknowledged = MAX(session->acknowledged, serial);
 }
 
+void
+service_sessions_rewind(ServiceSessions *sessions, SimTime step)
+{
+    for (guint i = 0; i < sessions->all->len; i++) {
+        Session *session = &g_array_index(sessions->all, Session, i);
+
+        session->time -= MIN(session->time, step);
+    }
+}
+
 bool
 service_sessions_none(const ServiceSessions *sessions)
 {

@@ -44,6 +44,9 @@ void service_sessions_answer(ServiceSessions *sessions, uint64_t index,
                              const ServiceCommand *command, ServiceReply *reply,
                              Effects *fx);
 
+/* The time of commands is set back by @step. */
+void service_sessions_rewind(ServiceSessions *sessions, SimTime step);
+
 /* Appends all of it to a picture: nothing if there are no sessions. */
 void service_sessions_save(const ServiceSessions *sessions, GByteArray *out);
 /* Replaces it by that of a picture. Returns false if @bytes are damaged. */

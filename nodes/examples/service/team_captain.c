@@ -79,4 +79,5 @@ const Service team_captain = {
     .frozen_free = team_frozen_free,
     .restore = restore,
     .lead = step,
+    .rewind = service_rewind_nothing,
 };

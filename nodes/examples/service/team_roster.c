@@ -88,6 +88,17 @@ step(const void *state, ServiceLead *lead)
     return next;
 }
 
+/* A clock was ahead. Each heartbeat keeps the time that it has left. */
+static void
+rewind_heartbeats(void *state, SimTime from, SimTime to)
+{
+    Lineup *roster = state;
+
+    for (NodeId node = 1; node <= TEAM_NODES; node++) {
+        roster->heard[node] -= MIN(roster->heard[node], from - to);
+    }
+}
+
 static uint64_t
 digest(void *state)
 {
@@ -139,4 +150,5 @@ const Service team_roster = {
     .frozen_free = team_frozen_free,
     .restore = restore,
     .lead = step,
+    .rewind = rewind_heartbeats,
 };

@@ -259,4 +259,5 @@ const Service roster_service = {
     .lead = step,
     .steady = true,
     .owns_members = true,
+    .rewind = service_rewind_nothing,
 };

@@ -76,6 +76,15 @@ apply(void *state, const ServiceCommand *command, ServiceReply *reply)
     }
 }
 
+/* The lease keeps the time that it has left. */
+static void
+rewind_lease(void *state, SimTime from, SimTime to)
+{
+    Counter *counter = state;
+
+    counter->until -= MIN(counter->until, from - to);
+}
+
 static uint64_t
 digest(void *state)
 {
@@ -132,6 +141,7 @@ const Service raft_counter_service = {
     .frozen_read = frozen_read,
     .frozen_free = g_free,
     .restore = restore,
+    .rewind = rewind_lease,
 };
 
 static void *

@@ -100,6 +100,7 @@ const Service raft_kv_service = {
     .frozen_read = frozen_read,
     .frozen_free = frozen_free,
     .restore = restore,
+    .rewind = service_rewind_nothing,
 };
 
 static void *

@@ -160,6 +160,11 @@ on_command(void *data, ServiceNumber service, const AuditCommand *command,
     if (ledger->violated) {
         return;
     }
+    if (service == SERVICE_CLOCK) {
+        ledger_submit_rewind(ledger->model, command->wall);
+        ledger_leader_rewind(ledger->leader, command);
+        return;
+    }
     request = service == SERVICE_SCHEDULER ? task_wire_request(bytes) : NULL;
     if (request != NULL && event.size > 0) {
         LedgerNote note = {command->index,

@@ -20,6 +20,7 @@ typedef struct Unseen {
     TaskRequest *request; /* or NULL */
     NodeId member;        /* that it is about, or 0 */
     Offer offer;
+    bool rewinds; /* it sets the wall time back */
 } Unseen;
 
 /* A command that the leader must propose at once. */
@@ -83,6 +84,11 @@ see(LedgerLeader *leader, Unseen *command)
     NodeId node = command->member;
 
     leader->wall = command->wall;
+    if (command->rewinds) {
+        ledger_queue_undo(leader->queue);
+        ledger_submit_rewind(&leader->model, command->wall);
+        ledger_queue_update(leader->queue, TASK_DUE);
+    }
     if (node != 0) {
         leader->offers[node] = command->offer;
     }
@@ -293,6 +299,15 @@ ledger_leader_command(LedgerLeader *leader, const AuditCommand *command,
     }
     g_queue_push_tail(&leader->unseen, g_memdup2(&fresh, sizeof(fresh)));
     leader->last = *command;
+}
+
+void
+ledger_leader_rewind(LedgerLeader *leader, const AuditCommand *command)
+{
+    Unseen fresh = {command->index, .wall = command->wall, .rewinds = true};
+
+    leader->proposed = command->index;
+    g_queue_push_tail(&leader->unseen, g_memdup2(&fresh, sizeof(fresh)));
 }
 
 LedgerLeader *

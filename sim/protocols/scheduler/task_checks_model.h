@@ -83,6 +83,8 @@ bool ledger_model_suits(const LedgerWorker *worker, const TaskSpec *spec);
 /* task_checks_submit.c: these return the new task, or NULL. */
 LedgerTask *ledger_submit(LedgerModel *model, const TaskSpec *spec);
 LedgerTask *ledger_submit_fire(LedgerModel *model, LedgerTask *source);
+/* The wall time is set back to @to. */
+void ledger_submit_rewind(LedgerModel *model, SimTime to);
 /* Counts the parents of @task that have not ended, and judges the others. */
 void ledger_submit_parents(const LedgerModel *model, LedgerTask *task);
 bool ledger_submit_is_full(const LedgerModel *model);

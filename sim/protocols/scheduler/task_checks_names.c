@@ -29,7 +29,7 @@ const CompanionCheck ledger_names[] = {
      MANUAL},
     {"task-cron",
      "each time of a cron makes one task, unless the rule for missed times or "
-     "a unique key says otherwise",
+     "a unique key says otherwise; crons go on when the time is set back",
      MANUAL},
     {"task-limit",
      "a full queue refuses new tasks, as does a submitter with too many "

@@ -101,6 +101,8 @@ void ledger_leader_free(LedgerLeader *leader);
 /* Takes @request, which is NULL unless the model has applied it. */
 void ledger_leader_command(LedgerLeader *leader, const AuditCommand *command,
                            TaskRequest *request);
+/* Call this instead if @command sets the wall time back. */
+void ledger_leader_rewind(LedgerLeader *leader, const AuditCommand *command);
 
 /* task_checks_executor.c: reads the steps of nodes, and judges their
  * requests. */

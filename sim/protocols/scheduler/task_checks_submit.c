@@ -154,3 +154,21 @@ ledger_submit_fire(LedgerModel *model, LedgerTask *source)
         takes_results(model, source->submitter) ? source->submitter : 0;
     return add(model, task, TASK_EVENT_FIRED);
 }
+
+void
+ledger_submit_rewind(LedgerModel *model, SimTime to)
+{
+    g_ptr_array_set_size(model->touched, 0);
+    for (unsigned id = 1; id < model->tasks->len; id++) {
+        LedgerTask *task = model->tasks->pdata[id];
+
+        if (task->state == TASK_RECURRING) {
+            SimTime next = time_after(task->spec, to);
+            bool served = next <= to + SIM_S * 3600 * 3 &&
+                          time_after(task->spec, next) == task->fire;
+
+            task->fire = served ? task->fire : MIN(task->fire, next);
+            g_ptr_array_add(model->touched, task);
+        }
+    }
+}

@@ -99,6 +99,7 @@ begin(SimTime (*lead)(const void *, ServiceLead *), SimTime period,
     ticker = raft_counter_service;
     ticker.apply = apply;
     ticker.lead = lead;
+    ticker.rewind = NULL;
     net = raft_net_new(&program, count, config);
     raft_net_run(net, SIM_S);
 }

@@ -187,10 +187,14 @@ on_command(Reader *reader, const Effect *probe)
                             .status = (ServiceStatus)values[2],
                             .answer = values[3]};
 
-    if (entry->term == reader->last.term) {
-        reader->least += entry->awake - reader->last.awake;
+    if (values[0] == SERVICE_CLOCK) {
+        reader->last.index = entry->index; /* the entry has no steady time */
+    } else {
+        if (entry->term == reader->last.term) {
+            reader->least += entry->awake - reader->last.awake;
+        }
+        reader->last = *entry;
     }
-    reader->last = *entry;
     command.time = (AuditTime){entry->at, entry->most, reader->least};
     if (request != NULL) {
         judge(&reader->audit, &command, reader->event);

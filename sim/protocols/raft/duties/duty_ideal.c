@@ -2,6 +2,7 @@
 #include "sim/protocols/raft/duties/duty_ideal.h"
 
 #include "nodes/hash.h"
+#include "nodes/probes.h"
 #include "sim/protocols/raft/duties/duty_sessions.h"
 
 typedef struct Entry {
@@ -114,6 +115,24 @@ apply(DutyIdeal *ideal, ServiceCommand *command, ServiceReply *reply)
     }
 }
 
+/* Sets the time back if the node states that entry @index does so. */
+static void
+follow_clock(DutyIdeal *ideal, const DutyStep *step, uint64_t index)
+{
+    for (unsigned i = 0; i < step->fx->count; i++) {
+        const Effect *effect = &step->fx->items[i];
+        const uint64_t *values = effect->probe.values;
+
+        if (effect->kind == EFFECT_PROBE &&
+            effect->probe.id == PROBE_SERVICE_COMMAND &&
+            values[0] == SERVICE_CLOCK && values[1] == index) {
+            ideal->service->rewind(ideal->state, ideal->time, values[5]);
+            duty_sessions_rewind(ideal->sessions, ideal->time - values[5]);
+            ideal->time = values[5];
+        }
+    }
+}
+
 void
 duty_ideal_commit(DutyIdeal *ideal, const DutyStep *step)
 {
@@ -124,6 +143,8 @@ duty_ideal_commit(DutyIdeal *ideal, const DutyStep *step)
 
         if (entry != NULL) {
             apply(ideal, &entry->command, &entry->reply);
+        } else {
+            follow_clock(ideal, step, index);
         }
     }
 }

@@ -95,4 +95,5 @@ const Service duty_kv_service = {.name = "raft-kv",
                                  .make = make,
                                  .free = destroy,
                                  .decode = decode,
-                                 .apply = apply};
+                                 .apply = apply,
+                                 .rewind = service_rewind_nothing};

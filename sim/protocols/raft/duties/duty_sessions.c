@@ -107,6 +107,16 @@ duty_sessions_apply(GPtrArray *sessions, const Service *service, void *state,
     forget(session, 0);
 }
 
+void
+duty_sessions_rewind(GPtrArray *sessions, SimTime step)
+{
+    for (guint i = 0; i < sessions->len; i++) {
+        Session *session = sessions->pdata[i];
+
+        session->used_at -= MIN(session->used_at, step);
+    }
+}
+
 static void
 session_free(gpointer session)
 {

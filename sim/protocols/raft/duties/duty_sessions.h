@@ -13,5 +13,7 @@ GPtrArray *duty_sessions_new(void);
 void duty_sessions_apply(GPtrArray *sessions, const Service *service,
                          void *state, const ServiceCommand *command,
                          ServiceReply *reply);
+/* The time of commands is set back by @step. */
+void duty_sessions_rewind(GPtrArray *sessions, SimTime step);
 
 #endif

@@ -48,7 +48,8 @@ checksum(const Seedbed__Raft__Message *m)
                 (strcmp(field->name, "transferred") != 0 || words[count] != 0);
         } else if (field->type == PROTOBUF_C_TYPE_UINT64 ||
                    field->type == PROTOBUF_C_TYPE_FIXED64) {
-            words[count++] = *(const uint64_t *)value;
+            words[count] = *(const uint64_t *)value;
+            count += strcmp(field->name, "wall") != 0;
         }
     }
     return hash_words(words, count, hash_of_data(m));
