@@ -151,6 +151,50 @@ choose_list(const Board *board, const Task *task, uint64_t *rank)
     return board->lists[list];
 }
 
+bool
+board_is_last_retry(const Task *task)
+{
+    return task->state == TASK_QUEUED && task->failures > 0 &&
+           task->failures + 1 >= task->spec->retries;
+}
+
+/* Returns how many of the kept attempts of a queued @task failed on @node. */
+static unsigned
+count_failures(const Task *task, NodeId node)
+{
+    unsigned count = 0;
+
+    for (size_t i = 0; i < task->n_attempts; i++) {
+        const TaskAttempt *attempt = task->attempts[i];
+
+        count += attempt->node == node && attempt->life != 0 &&
+                 attempt->cause != TASK_CAUSE_DRAINED &&
+                 attempt->cause != TASK_CAUSE_STOPPED;
+    }
+    return count;
+}
+
+/* A node that fails every task always has room, so it would get all retries.
+ * A suspicion is short, so the task also waits for a suspected node. */
+static void
+keep_least_failed(const Board *board, const Task *task, NodeSet *nodes)
+{
+    unsigned least = UINT_MAX;
+
+    for (NodeId node = 0; (node = node_set_next(nodes, node)) != 0;) {
+        TaskMode mode = board->desks[node].worker->mode;
+
+        if (mode == TASK_MODE_OPEN || mode == TASK_MODE_SUSPECT) {
+            least = MIN(least, count_failures(task, node));
+        }
+    }
+    for (NodeId node = 0; (node = node_set_next(nodes, node)) != 0;) {
+        if (count_failures(task, node) > least) {
+            node_set_remove(nodes, node);
+        }
+    }
+}
+
 /* A task that no node can ever run gets no class. */
 static void
 enqueue(Board *board, Card *card)
@@ -167,6 +211,9 @@ enqueue(Board *board, Card *card)
     }
     if (node_set_is_empty(&class.nodes)) {
         return;
+    }
+    if (board_is_last_retry(card->task)) {
+        keep_least_failed(board, card->task, &class.nodes);
     }
     card->class = g_tree_lookup(board->classes, &class);
     if (card->class == NULL) {
@@ -215,6 +262,9 @@ board_file(Board *board, Card *card)
     const TaskAttempt *attempt = task_wire_current(task);
 
     sort_in(board, card);
+    if (board_is_last_retry(task)) {
+        g_tree_insert(board->last_retries, &task->id, card);
+    }
     if (attempt != NULL) {
         g_tree_insert(board->desks[attempt->node].attempts, &task->id, card);
     }
@@ -240,6 +290,7 @@ board_unfile(Board *board, Card *card)
     const TaskAttempt *attempt = task_wire_current(task);
 
     sort_out(board, card);
+    g_tree_remove(board->last_retries, &task->id);
     if (attempt != NULL) {
         g_tree_remove(board->desks[attempt->node].attempts, &task->id);
     }
@@ -378,6 +429,7 @@ board_init(Board *board, TaskListing *listing)
                                         : empty_head(),
                 .cards = g_tree_new(compare_ids),
                 .classes = g_tree_new_full(compare_classes, NULL, g_free, NULL),
+                .last_retries = g_tree_new(compare_ids),
                 .keys = {g_hash_table_new(g_str_hash, g_str_equal),
                          g_hash_table_new(g_str_hash, g_str_equal)}};
     for (unsigned i = 0; i < BOARD_LISTS; i++) {
@@ -413,6 +465,7 @@ board_clear(Board *board)
     }
     g_tree_unref(board->cards);
     g_tree_unref(board->classes);
+    g_tree_unref(board->last_retries);
     g_hash_table_unref(board->keys[0]);
     g_hash_table_unref(board->keys[1]);
     service_message_free(board->head);

@@ -100,6 +100,7 @@ static char *
 why_queued(const Dispatch *dispatch, const Task *task)
 {
     const TaskHead *head = dispatch->board->head;
+    unsigned reason = find_reason(head, task);
 
     for (size_t i = 0; i < head->n_workers; i++) {
         const TaskWorker *worker = head->workers[i];
@@ -112,7 +113,10 @@ why_queued(const Dispatch *dispatch, const Task *task)
                                    dispatch->reserved[worker->node]);
         }
     }
-    return g_strdup(reasons[find_reason(head, task)]);
+    if (reason == G_N_ELEMENTS(reasons) - 1 && board_is_last_retry(task)) {
+        return g_strdup("waits for a member on which it has failed less often");
+    }
+    return g_strdup(reasons[reason]);
 }
 
 /* Listings that follow each other read as one. */

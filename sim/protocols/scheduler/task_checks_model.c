@@ -23,7 +23,13 @@ bool
 ledger_model_suits(const LedgerWorker *worker, const TaskSpec *spec)
 {
     return worker->mode == TASK_MODE_OPEN &&
-           ledger_model_within(ledger_model_needs(spec), worker->capacity) &&
+           ledger_model_qualifies(worker, spec);
+}
+
+bool
+ledger_model_qualifies(const LedgerWorker *worker, const TaskSpec *spec)
+{
+    return ledger_model_within(ledger_model_needs(spec), worker->capacity) &&
            tags_all(worker->tags, spec->require) &&
            (spec->allow[0] == '\0' || tags_any(worker->tags, spec->allow)) &&
            !tags_any(worker->tags, spec->exclude);
@@ -137,6 +143,7 @@ count_failure(LedgerModel *model, LedgerTask *task)
     unsigned __int128 wait = (unsigned __int128)task->backoff
                              << MIN(task->failures, 60);
 
+    task->last->failed = true;
     if (task->failures++ < task->spec->retries) {
         task->not_before = model->steady + (SimTime)MIN(wait, TASK_BACKOFF_MAX);
         move(model, task, TASK_WAITING, TASK_EVENT_RETRY);
@@ -213,6 +220,7 @@ on_assign(LedgerModel *model, LedgerTask *task, NodeId node)
         .task = task,
         .token = model->attempts->len,
         .number = task->last != NULL ? task->last->number + 1 : 1,
+        .previous = task->last,
         .node = node,
         .exit = TASK_EXIT_UNKNOWN,
         .renewed = model->steady};

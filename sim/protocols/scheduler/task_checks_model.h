@@ -24,6 +24,8 @@ typedef struct LedgerAttempt {
     TaskCause cause;
     int exit;
     bool reported, late;
+    bool failed;                          /* it has used up a retry */
+    const struct LedgerAttempt *previous; /* of its task, or NULL */
     SimTime started, renewed;
     SimTime stamp; /* the executor's clock */
 } LedgerAttempt;
@@ -77,6 +79,8 @@ LedgerTask *ledger_model_task(const LedgerModel *model, uint64_t id);
 SimTime ledger_model_deadline(const LedgerModel *model, const LedgerTask *task);
 /* Returns true if that is a time of the wall clock. */
 bool ledger_model_by_wall(const LedgerTask *task);
+/* Returns true if @worker could run @spec when it is idle and open. */
+bool ledger_model_qualifies(const LedgerWorker *worker, const TaskSpec *spec);
 /* Returns true if @worker could run @spec when it is idle. */
 bool ledger_model_suits(const LedgerWorker *worker, const TaskSpec *spec);
 

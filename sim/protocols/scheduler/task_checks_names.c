@@ -58,7 +58,9 @@ const CompanionCheck ledger_names[] = {
      MANUAL},
     {"task-order",
      "the leader places the first task that fits, by priority and age", MANUAL},
-    {"task-node", "a task goes to the suitable node with the best score",
+    {"task-node",
+     "a task goes to the suitable node with the best score; its last two "
+     "retries wait for a node on which it has failed least often",
      MANUAL},
     {"task-reserved", "a node that is reserved for a task takes no later ones",
      MANUAL},

@@ -9,9 +9,11 @@
 
 enum { BY_STEADY, BY_WALL, BY_CRON, LISTS };
 
-/* The queued tasks with the same CPUs, GPUs and constraints. */
+/* The queued tasks with the same CPUs, GPUs, constraints and failures. */
 typedef struct Shape {
     TaskSpec spec; /* needs no memory */
+    /* For one of the last two retries: the nodes of failed attempts, or 0. */
+    NodeId failed[TASK_ATTEMPTS_KEPT];
     BacklogItem *tasks;
     NodeSet nodes;    /* the suitable ones */
     uint64_t version; /* of the workers in `nodes` */
@@ -39,9 +41,14 @@ struct LedgerQueue {
 static int
 by_shape(gconstpointer one, gconstpointer other, G_GNUC_UNUSED gpointer data)
 {
-    const TaskSpec *left = one, *right = other;
-    int order;
+    const Shape *shapes[] = {one, other};
+    const TaskSpec *left = &shapes[0]->spec, *right = &shapes[1]->spec;
+    int order =
+        memcmp(shapes[0]->failed, shapes[1]->failed, sizeof(shapes[0]->failed));
 
+    if (order != 0) {
+        return order;
+    }
     if (left->cpus != right->cpus) {
         return left->cpus < right->cpus ? -1 : 1;
     }
@@ -61,7 +68,7 @@ dequeue(LedgerQueue *queue, Entry *entry)
     if (shape != NULL) {
         backlog_remove(&shape->tasks, &entry->place);
         if (shape->tasks == NULL) {
-            g_tree_remove(queue->shapes, &shape->spec);
+            g_tree_remove(queue->shapes, shape);
         }
     }
 }
@@ -72,13 +79,19 @@ enqueue(LedgerQueue *queue, const LedgerTask *task)
     Entry *entry = queue->entries->pdata[task->id];
     uint64_t levels = TASK_PRIORITY_MAX - task->spec->priority;
     SimTime ageing = queue->model->rules->ageing;
+    const LedgerAttempt *attempt =
+        task->spec->retries - task->failures < 2 ? task->last : NULL;
+    Shape shape = {.spec = *task->spec};
 
-    entry->shape = g_tree_lookup(queue->shapes, task->spec);
+    shape.spec.memory = 0;
+    for (unsigned i = 0; attempt != NULL && i < TASK_ATTEMPTS_KEPT; i++) {
+        shape.failed[i] = attempt->failed ? attempt->node : 0;
+        attempt = attempt->previous;
+    }
+    entry->shape = g_tree_lookup(queue->shapes, &shape);
     if (entry->shape == NULL) {
-        entry->shape = g_new0(Shape, 1);
-        entry->shape->spec = *task->spec;
-        entry->shape->spec.memory = 0;
-        g_tree_insert(queue->shapes, &entry->shape->spec, entry->shape);
+        entry->shape = g_memdup2(&shape, sizeof(shape));
+        g_tree_insert(queue->shapes, entry->shape, entry->shape);
     }
     entry->place.key = (BacklogKey){
         task->ready + (ageing > 0 ? levels * ageing : levels << 60), task->id};
@@ -146,14 +159,31 @@ room_of(const LedgerQueue *queue, NodeId node)
 static const NodeSet *
 nodes_of(const LedgerQueue *queue, Shape *shape)
 {
-    if (shape->version != queue->version) {
-        shape->version = queue->version;
-        shape->nodes = (NodeSet){0};
-        for (NodeId node = 1; node <= queue->node_count; node++) {
-            if (ledger_model_suits(&queue->model->workers[node],
-                                   &shape->spec)) {
-                node_set_add(&shape->nodes, node);
-            }
+    unsigned least = UINT_MAX;
+
+    if (shape->version == queue->version) {
+        return &shape->nodes;
+    }
+    shape->version = queue->version;
+    shape->nodes = (NodeSet){0};
+    for (NodeId node = 1; node <= queue->node_count; node++) {
+        const LedgerWorker *worker = &queue->model->workers[node];
+        bool open = worker->mode == TASK_MODE_OPEN;
+        unsigned failures = 0;
+
+        if ((!open && worker->mode != TASK_MODE_SUSPECT) ||
+            !ledger_model_qualifies(worker, &shape->spec)) {
+            continue;
+        }
+        for (unsigned i = 0; i < TASK_ATTEMPTS_KEPT; i++) {
+            failures += shape->failed[i] == node;
+        }
+        if (failures < least) {
+            least = failures;
+            shape->nodes = (NodeSet){0};
+        }
+        if (open && failures == least) {
+            node_set_add(&shape->nodes, node);
         }
     }
     return &shape->nodes;
@@ -239,12 +269,13 @@ static NodeId
 best(const LedgerQueue *queue, const LedgerTask *task, const NodeSet *except,
      int64_t (*rate)(const LedgerQueue *, const LedgerTask *, NodeId))
 {
+    const Entry *entry = queue->entries->pdata[task->id];
+    const NodeSet *nodes = nodes_of(queue, entry->shape);
     int64_t highest = INT64_MIN;
     NodeId found = 0;
 
-    for (NodeId node = 1; node <= queue->node_count; node++) {
-        if (!node_set_has(except, node) &&
-            ledger_model_suits(&queue->model->workers[node], task->spec)) {
+    for (NodeId node = 0; (node = node_set_next(nodes, node)) != 0;) {
+        if (!node_set_has(except, node)) {
             int64_t value = rate(queue, task, node);
 
             found = value > highest ? node : found;
