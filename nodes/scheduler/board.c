@@ -68,6 +68,13 @@ board_is_full(const Board *board)
            head->rules->queue_max;
 }
 
+bool
+board_holds_cron(const Board *board, const Card *card)
+{
+    return card->backlog > 0 &&
+           2 * board->cron_backlog >= board->head->rules->queue_max;
+}
+
 /* All tasks age equally fast, so their order never changes while they wait. */
 BacklogKey
 board_key(const Board *board, const Task *task, SimTime ready)
@@ -255,6 +262,20 @@ sort_out(Board *board, Card *card)
     }
 }
 
+/* @sign is 1 or -1. A cancelled cron may be forgotten before its tasks. */
+static void
+count_backlog(Board *board, const Task *task, int sign)
+{
+    if (task->recurring != 0 && task->state <= TASK_QUEUED) {
+        Card *cron = board_find(board, task->recurring);
+
+        board->cron_backlog += (uint64_t)sign;
+        if (cron != NULL) {
+            cron->backlog += (uint64_t)sign;
+        }
+    }
+}
+
 void
 board_file(Board *board, Card *card)
 {
@@ -262,6 +283,7 @@ board_file(Board *board, Card *card)
     const TaskAttempt *attempt = task_wire_current(task);
 
     sort_in(board, card);
+    count_backlog(board, task, 1);
     if (board_is_last_retry(task)) {
         g_tree_insert(board->last_retries, &task->id, card);
     }
@@ -290,6 +312,7 @@ board_unfile(Board *board, Card *card)
     const TaskAttempt *attempt = task_wire_current(task);
 
     sort_out(board, card);
+    count_backlog(board, task, -1);
     g_tree_remove(board->last_retries, &task->id);
     if (attempt != NULL) {
         g_tree_remove(board->desks[attempt->node].attempts, &task->id);

@@ -30,6 +30,7 @@ typedef struct Card {
     GTree *list;       /* the one of Board.lists or Desk.results that has it */
     BacklogKey place;  /* in `list` */
     GArray *children;  /* BoardChild, or NULL */
+    uint64_t backlog;  /* of a cron: its tasks that are waiting or queued */
     Bytes *packed;     /* NULL if the task has changed since the last digest */
     GList changed;     /* in Board.changed, if so */
 } Card;
@@ -65,6 +66,7 @@ typedef struct Board {
     GTree *last_retries; /* by id: queued, and board_is_last_retry() */
     GHashTable *keys[2]; /* cards by unique key; [1] has the recurring ones */
     Desk desks[NODE_SET_MAX + 1];
+    uint64_t cron_backlog; /* the waiting or queued tasks of all crons */
     GQueue changed;
     uint64_t sum; /* of the hashes of all packed cards */
     NodeSet news; /* the nodes whose executors have something to look at */
@@ -109,5 +111,8 @@ SimTime board_deadline(const Board *board, const Task *task, TaskCause *cause);
 bool board_is_last_retry(const Task *task);
 /* Returns true if the queue takes no more tasks. */
 bool board_is_full(const Board *board);
+/* Returns true if @card is a cron that must make no task now: it has one in the
+ * queue, and the tasks of all crons take half of the queue. */
+bool board_holds_cron(const Board *board, const Card *card);
 
 #endif

@@ -131,9 +131,10 @@ append(GByteArray *out, const TaskListing *listing)
 }
 
 static void
-append_task(GByteArray *out, const Dispatch *dispatch, Task task,
+append_task(GByteArray *out, const Dispatch *dispatch, const Card *card,
             bool with_output)
 {
+    Task task = *card->task;
     TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
     g_autofree char *why = NULL;
 
@@ -141,6 +142,10 @@ append_task(GByteArray *out, const Dispatch *dispatch, Task task,
         why = why_waiting(dispatch->board, &task, dispatch->now);
     } else if (task.state == TASK_QUEUED) {
         why = why_queued(dispatch, &task);
+    } else if (task.state == TASK_RECURRING &&
+               board_holds_cron(dispatch->board, card)) {
+        why = g_strdup_printf(
+            "held back: the queue has %" PRIu64 " of its tasks", card->backlog);
     }
     task.why = why != NULL ? why : task.why;
     task.n_output = with_output ? task.n_output : 0;
@@ -165,7 +170,7 @@ listing_answer(const Board *board, const TaskRequest *request, SimTime now,
     if (request->verb == TASK_LIST) {
         at = g_tree_upper_bound(board->cards, &request->task);
     } else if ((card = listing_find(board, request->task, reply)) != NULL) {
-        append_task(out, &dispatch, *card->task, true);
+        append_task(out, &dispatch, card, true);
     } else {
         return;
     }
@@ -173,7 +178,7 @@ listing_answer(const Board *board, const TaskRequest *request, SimTime now,
         card = g_tree_node_value(at);
         if (request->states == 0 ||
             (request->states >> card->task->state & 1) != 0) {
-            append_task(out, &dispatch, *card->task, false);
+            append_task(out, &dispatch, card, false);
         }
     }
     listing.head = board->head;

@@ -99,6 +99,9 @@ propose_due(const Board *board, ServiceLead *lead, BoardList list,
         BacklogKey key =
             board_key(board, task, is_new ? lead->steady : task->ready);
 
+        if (card->place.rank <= now && board_holds_cron(board, card)) {
+            continue;
+        }
         if (card->place.rank > now || count++ == BATCH) {
             return card->place.rank - MIN(card->place.rank, now);
         }

@@ -67,7 +67,7 @@ dossier_reason(GString *out, const Task *task)
         dossier_cause(out, task->cause, exit_of(task));
     } else if (task->state == TASK_SKIPPED) {
         add_blocker(out, task);
-    } else if (task->state == TASK_RECURRING) {
+    } else if (task->state == TASK_RECURRING && task->why[0] == '\0') {
         legible_time(g_string_append(out, "next at "), task->fire);
     } else {
         legible_text(out, slice_text(task->why));

@@ -236,6 +236,7 @@ judge_step(LedgerLeader *leader, const AuditCommand *command,
     const LedgerModel *latest = leader->ledger->model;
     uint64_t subject =
         request->verb == TASK_WORKER ? request->worker->node : request->task;
+    const LedgerTask *task = ledger_model_task(&leader->model, request->task);
     Debt *debt = &leader->debt;
 
     leader->proposed = command->index;
@@ -260,6 +261,11 @@ judge_step(LedgerLeader *leader, const AuditCommand *command,
                        task_wire_modes[leader->offers[subject].mode]);
     } else if (request->verb == TASK_ASSIGN) {
         judge_placement(leader, command, request);
+    } else if (task != NULL && ledger_submit_is_held(&leader->model, task)) {
+        ledger_violate(leader->ledger, "task-limit", command->leader,
+                       "cron %" PRIu64 " has %" PRIu64
+                       " tasks in the queue, but leader %u adds another",
+                       task->id, task->backlog, command->leader);
     }
 }
 

@@ -106,7 +106,9 @@ move(LedgerModel *model, LedgerTask *task, TaskState state, TaskKind kind)
 {
     model->counts[task->state]--;
     model->counts[state]++;
+    ledger_submit_count(model, task, -1);
     task->state = state;
+    ledger_submit_count(model, task, 1);
     model->event.kind = kind;
 }
 

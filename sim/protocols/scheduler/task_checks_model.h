@@ -36,6 +36,7 @@ struct LedgerTask {
     NodeId submitter;
     TaskState state;
     unsigned failures, parents_left;
+    uint64_t backlog; /* of a cron: its tasks that are waiting or queued */
     bool recurs, blocked, forgotten;
     SimTime lease, backoff, not_before, ready, queued;
     SimTime fire;        /* wall */
@@ -59,6 +60,7 @@ typedef struct LedgerModel {
     GHashTable *keys[2]; /* the unique keys in use; [1] of recurring tasks */
     GTree *ended[2];     /* tasks that may be forgotten; [1] has dead letters */
     uint64_t counts[TASK_STATES], order;
+    uint64_t cron_backlog; /* the sum of LedgerTask.backlog */
     /* About the last command. */
     SimTime steady, wall;
     TaskEvent event;    /* without `used` and `counts` */
@@ -92,6 +94,11 @@ void ledger_submit_rewind(LedgerModel *model, SimTime to);
 /* Counts the parents of @task that have not ended, and judges the others. */
 void ledger_submit_parents(const LedgerModel *model, LedgerTask *task);
 bool ledger_submit_is_full(const LedgerModel *model);
+/* Adds @task to the backlog of its cron if it belongs there, or takes it away.
+ * @sign is 1 or -1. */
+void ledger_submit_count(LedgerModel *model, const LedgerTask *task, int sign);
+/* Returns true if @task is a cron that has had its share of the queue. */
+bool ledger_submit_is_held(const LedgerModel *model, const LedgerTask *task);
 
 static inline LedgerAmount
 ledger_model_needs(const TaskSpec *spec)

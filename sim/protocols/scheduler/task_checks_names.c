@@ -33,7 +33,8 @@ const CompanionCheck ledger_names[] = {
      MANUAL},
     {"task-limit",
      "a full queue refuses new tasks, as does a submitter with too many "
-     "waiting results",
+     "waiting results; a cron with a task in the queue waits while the tasks "
+     "of crons take half of it",
      MANUAL},
     {"task-unique", "a unique key belongs to one task, until that task ends",
      MANUAL},

@@ -138,12 +138,17 @@ ledger_queue_due(const LedgerQueue *queue, SimTime steady, SimTime wall)
     unsigned count = ledger_submit_is_full(queue->model) ? BY_CRON : LISTS;
 
     for (unsigned i = 0; i < count; i++) {
-        const BacklogItem *first =
-            backlog_find(queue->lists[i], (BacklogKey){0}, 0);
+        BacklogKey after = {0};
+        const BacklogItem *next;
 
-        if (first != NULL &&
-            first->key.rank <= (i == BY_STEADY ? steady : wall)) {
-            return queue->model->tasks->pdata[first->key.id];
+        while ((next = backlog_find(queue->lists[i], after, 0)) != NULL &&
+               next->key.rank <= (i == BY_STEADY ? steady : wall)) {
+            const LedgerTask *task = queue->model->tasks->pdata[next->key.id];
+
+            if (!ledger_submit_is_held(queue->model, task)) {
+                return task;
+            }
+            after = next->key;
         }
     }
     return NULL;

@@ -10,6 +10,25 @@ ledger_submit_is_full(const LedgerModel *model)
            model->rules->queue_max;
 }
 
+void
+ledger_submit_count(LedgerModel *model, const LedgerTask *task, int sign)
+{
+    LedgerTask *cron = model->tasks->pdata[task->recurring];
+
+    if (cron != NULL &&
+        (task->state == TASK_WAITING || task->state == TASK_QUEUED)) {
+        cron->backlog += (uint64_t)sign;
+        model->cron_backlog += (uint64_t)sign;
+    }
+}
+
+bool
+ledger_submit_is_held(const LedgerModel *model, const LedgerTask *task)
+{
+    return task->state == TASK_RECURRING && task->backlog > 0 &&
+           model->cron_backlog >= (model->rules->queue_max + 1) / 2;
+}
+
 static bool
 takes_results(const LedgerModel *model, NodeId node)
 {
@@ -72,6 +91,7 @@ add(LedgerModel *model, LedgerTask fresh, TaskKind kind)
     }
     g_ptr_array_add(model->tasks, task);
     model->counts[task->state]++;
+    ledger_submit_count(model, task, 1);
     model->event.kind = kind;
     return task;
 }
