@@ -85,8 +85,10 @@ typedef enum TaskCause {
     TASK_CAUSE_TIMEOUT,
     TASK_CAUSE_START_TIMEOUT,
     TASK_CAUSE_LEASE,
-    TASK_CAUSE_DRAINED,   /* does not count as a failure */
-    TASK_CAUSE_STOPPED,   /* the node was told to stop; does not count either */
+    TASK_CAUSE_DRAINED, /* does not count as a failure */
+    /* The node was told to stop, or had no leader for a whole lease. It does
+     * not count as a failure. */
+    TASK_CAUSE_STOPPED,
     TASK_CAUSE_RESTARTED, /* the node lost the process */
     TASK_CAUSE_BUSY,      /* processes of ended attempts still take the room */
     /* Only the scheduler finds these. */

@@ -16,6 +16,21 @@ enum { SIGNAL_KILL = 9, SIGNAL_TERM = 15 };
  */
 #define STOP_KILL_AFTER (5 * SIM_S)
 
+/* If a leader was there for the whole lease, it ends the attempt itself, and
+ * the node's report is too late. A report that is in time follows an outage,
+ * and costs no retry. The limit is for a lease that is too short to renew. */
+static TaskCause
+choose_expiry(const Task *task)
+{
+    unsigned stopped = 0;
+
+    for (size_t i = 0; i < task->n_attempts; i++) {
+        stopped += task->attempts[i]->cause == TASK_CAUSE_STOPPED;
+    }
+    return stopped < TASK_ATTEMPTS_KEPT - 1 ? TASK_CAUSE_STOPPED
+                                            : TASK_CAUSE_LEASE;
+}
+
 Execution *
 execution_new(const ExecutionSite *site, const Task *task, uint64_t token)
 {
@@ -24,6 +39,7 @@ execution_new(const ExecutionSite *site, const Task *task, uint64_t token)
     execution->token = token;
     execution->task = task->id;
     execution->spec = service_message_copy(task->spec);
+    execution->expiry = choose_expiry(task);
     execution->exit = TASK_EXIT_UNKNOWN;
     execution->deadline = SIM_NEVER;
     transcript_init(&execution->transcript,
@@ -144,10 +160,12 @@ objection(const Execution *execution, ExecutionSite *site,
     if (site->worker->mode == TASK_MODE_DRAINING) {
         return TASK_CAUSE_DRAINED;
     }
-    return attempt == NULL ||
-                   courier_reached(&site->courier,
-                                   attempt->stamp + execution->spec->lease)
-               ? TASK_CAUSE_LEASE
+    if (attempt == NULL) {
+        return TASK_CAUSE_LEASE;
+    }
+    return courier_reached(&site->courier,
+                           attempt->stamp + execution->spec->lease)
+               ? execution->expiry
                : TASK_CAUSE_NONE;
 }
 
@@ -260,8 +278,10 @@ keep_in_touch(Execution *execution, ExecutionSite *site,
     Courier *courier = &site->courier;
     SimTime lease = execution->spec->lease;
 
-    /* A node that stops applies nothing, so it cannot see its renewals. */
-    if ((site->stopping || courier->now < attempt->stamp + lease) &&
+    /* A node that stops applies nothing, so it cannot see its renewals. A
+     * process may need longer to end than the lease that the leader has left. */
+    if ((site->stopping || execution->phase != EXECUTION_OVER ||
+         courier->now < attempt->stamp + lease) &&
         courier_reached(courier, attempt->stamp + lease / 3)) {
         site->renews = !BUG(TASK_NEVER_RENEWED);
     }

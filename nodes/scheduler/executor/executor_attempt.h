@@ -40,6 +40,7 @@ typedef struct Execution {
     TaskSpec *spec; /* a copy, because the board may forget the task */
     ExecutionPhase phase;
     TaskCause cause;
+    TaskCause expiry; /* the cause if the node sees the lease end first */
     int exit;
     SimTime deadline; /* for the next signal, or SIM_NEVER */
     SimTime next_output;

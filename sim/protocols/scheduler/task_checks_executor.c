@@ -281,7 +281,7 @@ has_room(const Ledger *ledger, const LedgerSite *site)
 static bool
 misses_renewal(const LedgerSite *site, const LedgerRun *run)
 {
-    SimTime third = renewal_of(site, run), lease = run->attempt->task->lease;
+    SimTime third = renewal_of(site, run);
 
     if (third > site->now) {
         return ledger_executor_misses(site, third);
@@ -289,8 +289,7 @@ misses_renewal(const LedgerSite *site, const LedgerRun *run)
     if (site->stopping) {
         return ledger_executor_misses(site, site->now + RENEW_AGAIN);
     }
-    return site->now < third - lease / 3 + lease &&
-           ledger_executor_is_silent(site, site->renew_at);
+    return ledger_executor_is_silent(site, site->renew_at);
 }
 
 /* Judges the request that is due for @run, which has not ended. */

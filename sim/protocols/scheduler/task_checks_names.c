@@ -21,7 +21,7 @@ const CompanionCheck ledger_names[] = {
      MANUAL},
     {"task-retry",
      "a failed attempt is retried until the retries are used up; one that was "
-     "drained or stopped, or never started, does not count",
+     "drained or stopped, also by an outage, or never started, does not count",
      MANUAL},
     {"task-parents",
      "a task is queued only when all its parents have ended as it demands, and "

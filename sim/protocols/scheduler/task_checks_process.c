@@ -28,6 +28,19 @@ site_of(const Ledger *ledger, const LedgerRun *run)
     return &ledger->sites[run->attempt->node];
 }
 
+/* Returns true if @attempt must not count when its node sees the lease end. */
+static bool
+is_spared(const LedgerAttempt *attempt)
+{
+    for (unsigned i = 1; i < TASK_ATTEMPTS_KEPT; i++) {
+        attempt = attempt->previous;
+        if (attempt == NULL || attempt->cause != TASK_CAUSE_STOPPED) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Returns the causes for which @run must not run at @time, as a set of bits.
  * An attempt that has ended has lost its lease. */
 static unsigned
@@ -38,15 +51,16 @@ causes_at(const Ledger *ledger, const LedgerRun *run, SimTime time)
     SimTime stamp = ledger_note(run->stamps, site->applied).number;
     bool started = site->applied >= run->started;
     bool runs = run->phase == LEDGER_RUNS;
+    bool expired = started && time >= stamp + run->attempt->task->lease;
+    bool spared = expired && is_spared(run->attempt);
     const bool holds[] = {
         [TASK_CAUSE_TIMEOUT] = runs && time >= run->signal_at,
         [TASK_CAUSE_START_TIMEOUT] = started && !runs && time >= run->start_by,
         [TASK_CAUSE_LEASE] =
-            site->applied >= run->ended ||
-            (started && time >= stamp + run->attempt->task->lease),
+            site->applied >= run->ended || (expired && !spared),
         [TASK_CAUSE_DRAINED] = worker->mode == TASK_MODE_DRAINING,
         [TASK_CAUSE_STOPPED] =
-            site->stopping ||
+            spared || site->stopping ||
             !ledger->audit->nodes[site->node].settings.run_tasks};
     unsigned causes = 0;
 
