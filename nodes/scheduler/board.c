@@ -284,6 +284,9 @@ board_file(Board *board, Card *card)
 
     sort_in(board, card);
     count_backlog(board, task, 1);
+    if (task->spec->long_output && task_wire_is_final(task->state)) {
+        g_tree_insert(board->long_outputs, &task->order, card);
+    }
     if (board_is_last_retry(task)) {
         g_tree_insert(board->last_retries, &task->id, card);
     }
@@ -313,6 +316,7 @@ board_unfile(Board *board, Card *card)
 
     sort_out(board, card);
     count_backlog(board, task, -1);
+    g_tree_remove(board->long_outputs, &task->order);
     g_tree_remove(board->last_retries, &task->id);
     if (attempt != NULL) {
         g_tree_remove(board->desks[attempt->node].attempts, &task->id);
@@ -370,8 +374,44 @@ free_card(Card *card)
 }
 
 void
+board_trim_output(const Board *board, Task *task)
+{
+    size_t limit = task_wire_output_max(task->spec, board->head->rules);
+    size_t size = 0, kept = 0;
+
+    for (size_t i = 0; i < task->n_output; i++) {
+        size += task->output[i]->text.len + TASK_LINE_HEAD;
+    }
+    for (size_t i = 0; i < task->n_output; i++) {
+        if (size > limit) {
+            size -= task->output[i]->text.len + TASK_LINE_HEAD;
+            service_message_free(task->output[i]);
+        } else {
+            task->output[kept++] = task->output[i];
+        }
+    }
+    task->n_output = kept;
+}
+
+/* All long outputs together take about as much room as the usual ones. */
+static void
+shorten_outputs(Board *board)
+{
+    while ((uint64_t)g_tree_nnodes(board->long_outputs) >
+           board->head->rules->tasks_kept / TASK_OUTPUT_FACTOR + 1) {
+        Card *card = board_first(board->long_outputs);
+
+        board_unfile(board, card);
+        card->task->spec->long_output = false;
+        board_trim_output(board, card->task);
+        board_file(board, card);
+    }
+}
+
+void
 board_prune(Board *board)
 {
+    shorten_outputs(board);
     for (unsigned i = BOARD_ENDED; i <= BOARD_DEAD; i++) {
         while ((uint64_t)g_tree_nnodes(board->lists[i]) >
                board->head->rules->tasks_kept) {
@@ -453,6 +493,7 @@ board_init(Board *board, TaskListing *listing)
                 .cards = g_tree_new(compare_ids),
                 .classes = g_tree_new_full(compare_classes, NULL, g_free, NULL),
                 .last_retries = g_tree_new(compare_ids),
+                .long_outputs = g_tree_new(compare_ids),
                 .keys = {g_hash_table_new(g_str_hash, g_str_equal),
                          g_hash_table_new(g_str_hash, g_str_equal)}};
     for (unsigned i = 0; i < BOARD_LISTS; i++) {
@@ -489,6 +530,7 @@ board_clear(Board *board)
     g_tree_unref(board->cards);
     g_tree_unref(board->classes);
     g_tree_unref(board->last_retries);
+    g_tree_unref(board->long_outputs);
     g_hash_table_unref(board->keys[0]);
     g_hash_table_unref(board->keys[1]);
     service_message_free(board->head);

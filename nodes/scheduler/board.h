@@ -64,6 +64,7 @@ typedef struct Board {
     GTree *lists[BOARD_LISTS];
     GTree *classes;
     GTree *last_retries; /* by id: queued, and board_is_last_retry() */
+    GTree *long_outputs; /* by Task.order: ended, with Spec.long_output */
     GHashTable *keys[2]; /* cards by unique key; [1] has the recurring ones */
     Desk desks[NODE_SET_MAX + 1];
     uint64_t cron_backlog; /* the waiting or queued tasks of all crons */
@@ -96,7 +97,9 @@ void board_unfile(Board *board, Card *card);
 void board_file(Board *board, Card *card);
 /* Files @cards again, after a change of the rules or a worker. */
 void board_refile(Board *board, GTree *cards);
-/* Forgets the tasks beyond the setting tasks_kept. */
+/* Drops the oldest lines of @task that are beyond its limit. */
+void board_trim_output(const Board *board, Task *task);
+/* Forgets the tasks and the long outputs beyond the setting tasks_kept. */
 void board_prune(Board *board);
 /* Packs the changed cards, and returns a hash of the state. */
 uint64_t board_digest(Board *board);

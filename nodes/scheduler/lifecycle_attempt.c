@@ -132,7 +132,6 @@ add_output(const Change *change)
 {
     const TaskRequest *request = change->request;
     Task *task = change->task;
-    size_t size = 0, kept = 0;
 
     task->output =
         g_renew(TaskLine *, task->output, task->n_output + request->n_lines);
@@ -145,18 +144,7 @@ add_output(const Change *change)
             task->output[task->n_output++] = service_message_copy(&line);
         }
     }
-    for (size_t i = 0; i < task->n_output; i++) {
-        size += task->output[i]->text.len + TASK_LINE_HEAD;
-    }
-    for (size_t i = 0; i < task->n_output; i++) {
-        if (size > change->board->head->rules->output_max) {
-            size -= task->output[i]->text.len + TASK_LINE_HEAD;
-            service_message_free(task->output[i]);
-        } else {
-            task->output[kept++] = task->output[i];
-        }
-    }
-    task->n_output = kept;
+    board_trim_output(change->board, task);
 }
 
 TaskKind

@@ -140,7 +140,8 @@ read_option(Draft *draft, const char *name, char *value)
 bool
 task_options_is_flag(const char *word)
 {
-    return strcmp(word, "--prefer-local") == 0;
+    return strcmp(word, "--prefer-local") == 0 ||
+           strcmp(word, "--long-output") == 0;
 }
 
 /* Returns the command, or NULL on an error. */
@@ -154,8 +155,10 @@ read_options(Draft *draft, char **words)
         if (strcmp(word, "--") == 0) {
             break;
         }
-        if (task_options_is_flag(word)) {
+        if (strcmp(word, "--prefer-local") == 0) {
             draft->spec.prefer_local = true;
+        } else if (strcmp(word, "--long-output") == 0) {
+            draft->spec.long_output = true;
         } else if (!read_option(draft, name,
                                 equals != NULL ? equals + 1 : *words++)) {
             return NULL;

@@ -13,9 +13,10 @@
 #define TASK_REQUEST_MAX   (48u * 1024) /* bytes; it fits into a datagram */
 #define TASK_REPLY_MAX     (1024u * 1024)
 #define TASK_SPEC_MAX      (32u * 1024)
-#define TASK_OUTPUT_MAX    (32u * 1024) /* the limit of output_max */
-#define TASK_LINE_MAX      1000u        /* a longer line becomes several */
-#define TASK_LINE_HEAD     24u /* bytes that a line counts besides its text */
+#define TASK_OUTPUT_MAX    (32u * 1024) /* of output_max, and of a request */
+#define TASK_OUTPUT_FACTOR 8u    /* on output_max, for Spec.long_output */
+#define TASK_LINE_MAX      1000u /* a longer line becomes several */
+#define TASK_LINE_HEAD     24u   /* bytes that a line counts besides its text */
 #define TASK_NAME_MAX      200u
 #define TASK_ATTEMPTS_KEPT 10u
 #define TASK_PRIORITY_MAX  9u
@@ -168,6 +169,13 @@ task_wire_current(const Task *task)
     return task->state == TASK_ASSIGNED || task->state == TASK_RUNNING
                ? task_wire_last(task)
                : NULL;
+}
+
+/* Returns how much output a task keeps, as the setting output_max counts it. */
+static inline size_t
+task_wire_output_max(const TaskSpec *spec, const TaskRules *rules)
+{
+    return rules->output_max * (spec->long_output ? TASK_OUTPUT_FACTOR : 1);
 }
 
 /* Returns the attempt of @task that has @token, or NULL. */

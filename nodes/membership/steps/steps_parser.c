@@ -200,8 +200,7 @@ read_parents(Reader *reader)
         bool parents = g_str_has_prefix(*at, "--after");
         const char *equals = strchr(*at, '=');
 
-        if (equals == NULL && strcmp(*at, "--prefer-local") != 0 &&
-            *++at == NULL) {
+        if (equals == NULL && !task_options_is_flag(*at) && *++at == NULL) {
             break;
         }
         if (parents &&

@@ -18,6 +18,7 @@ typedef struct Reader {
     uint64_t number;  /* of that line */
     uint32_t ended;   /* the last attempt whose end was reported */
     SimTime give_up;  /* monotonic: when to stop waiting for last lines */
+    bool cut;         /* lines were dropped */
 } Reader;
 
 static void
@@ -72,6 +73,7 @@ skip_to(Reader *reader, uint32_t attempt, uint64_t number)
                     attempt, number - last,
                     number - last == 1 ? "line was" : "lines were");
     }
+    reader->cut |= number > last;
     reader->attempt = attempt;
     reader->number = number;
     return true;
@@ -138,8 +140,9 @@ is_over(Reader *reader, const TaskListing *listing)
 }
 
 static int
-print_result(const Steward *steward, const Task *task)
+print_result(const Reader *reader, const Task *task)
 {
+    const Steward *steward = reader->steward;
     g_autoptr(GString) out = g_string_new(NULL);
 
     if (steward->json) {
@@ -151,9 +154,10 @@ print_result(const Steward *steward, const Task *task)
                     task_wire_states[task->state], out->len > 0 ? ": " : "",
                     out->str);
     }
-    return task->state == TASK_COMPLETED
-               ? STEWARD_OK
-               : STEWARD_TASK_FAILED + (int)task->state - TASK_FAILED;
+    if (task->state != TASK_COMPLETED) {
+        return STEWARD_TASK_FAILED + (int)task->state - TASK_FAILED;
+    }
+    return reader->cut ? STEWARD_OUTPUT_CUT : STEWARD_OK;
 }
 
 static int
@@ -171,7 +175,7 @@ follow(Reader *reader, uint64_t id)
         if (listing != NULL) {
             print_new(reader, listing->tasks[0]);
             if (is_over(reader, listing)) {
-                return steward->wait ? print_result(steward, listing->tasks[0])
+                return steward->wait ? print_result(reader, listing->tasks[0])
                                      : STEWARD_OK;
             }
         } else if (answer.outcome != KV_UNAVAILABLE) {

@@ -50,6 +50,7 @@ static const char help[] =
     "\n"
     "Options of submit (TIME: 90s, 5min; TAGS: gpu,zone=a; node 4 has n4):\n"
     "  --wait                print the output, and end when the task does\n"
+    "  --long-output         keep 8 times as much output, as --wait does\n"
     "  --name NAME           a name for lists\n"
     "  --env NAME=VALUE      set a variable; may be repeated\n"
     "  --unique KEY          make no task if an unfinished one has this key\n"
@@ -80,7 +81,8 @@ static const char help[] =
     "Exit codes: 0 done; 1 refused; 2 it may or may not have been done;\n"
     "3 not done, no leader answered in time; 254 wrong usage; 255 the\n"
     "answer could not be printed. With --wait: 0 completed; 10 failed;\n"
-    "11 dead letter; 12 cancelled; 13 skipped.\n";
+    "11 dead letter; 12 cancelled; 13 skipped; 14 completed, but lines of\n"
+    "its output were dropped.\n";
 
 typedef struct Options {
     Steward steward;
@@ -248,6 +250,7 @@ read_task(Steward *steward, char **words)
         usage_error("submit: %s", error);
         return false;
     }
+    steward->spec->long_output |= steward->wait;
     if (steward->wait && steward->spec->cron[0] != '\0') {
         usage_error("submit: --wait: a task with --cron never ends");
         return false;

@@ -15,6 +15,7 @@ enum {
     /* The task of submit --wait has failed. The later states of TaskState have
      * the next three codes. */
     STEWARD_TASK_FAILED = 10,
+    STEWARD_OUTPUT_CUT = 14, /* it has completed, but lines were dropped */
     STEWARD_USAGE = 254,
 };
 

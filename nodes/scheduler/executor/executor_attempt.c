@@ -43,7 +43,7 @@ execution_new(const ExecutionSite *site, const Task *task, uint64_t token)
     execution->exit = TASK_EXIT_UNKNOWN;
     execution->deadline = SIM_NEVER;
     transcript_init(&execution->transcript,
-                    site->board->head->rules->output_max);
+                    task_wire_output_max(task->spec, site->board->head->rules));
     return execution;
 }
 
@@ -61,8 +61,8 @@ execution_request(const Execution *execution, TaskVerb verb)
     TaskRequest request = task_wire_ask(verb, execution->task);
 
     request.token = execution->token;
-    request.n_lines = execution->transcript.lines->len;
-    request.lines = (TaskLine **)execution->transcript.lines->pdata;
+    request.lines = transcript_piece(&execution->transcript,
+                                     verb == TASK_FINISH, &request.n_lines);
     if (verb == TASK_FINISH) {
         request.cause = execution->cause;
         request.exit = execution->exit;
@@ -270,6 +270,14 @@ send_signals(Execution *execution, ExecutionSite *site,
     }
 }
 
+/* Returns true if more output must be sent before the result. A node that stops
+ * cannot see what has arrived, so it sends only the last piece. */
+static bool
+has_long_tail(const Execution *execution, const ExecutionSite *site)
+{
+    return !site->stopping && !transcript_is_one_piece(&execution->transcript);
+}
+
 /* Renews the lease, and sends new output. */
 static void
 keep_in_touch(Execution *execution, ExecutionSite *site,
@@ -285,14 +293,17 @@ keep_in_touch(Execution *execution, ExecutionSite *site,
         courier_reached(courier, attempt->stamp + lease / 3)) {
         site->renews = !BUG(TASK_NEVER_RENEWED);
     }
-    if (execution->phase == EXECUTION_OVER) {
+    if (execution->phase == EXECUTION_OVER && !has_long_tail(execution, site)) {
         return;
     }
     if (transcript_drop(&execution->transcript, attempt->lines)) {
         execution->errand = (CourierErrand){0};
     }
-    if (execution->transcript.lines->len > 0 &&
-        courier_reached(courier, execution->next_output)) {
+    if (!transcript_is_one_piece(&execution->transcript)) {
+        report(execution, site, TASK_OUTPUT);
+    } else if (execution->phase != EXECUTION_OVER &&
+               execution->transcript.lines->len > 0 &&
+               courier_reached(courier, execution->next_output)) {
         report(execution, site, TASK_OUTPUT);
         execution->next_output = courier->now + OUTPUT_PAUSE;
     }
@@ -323,6 +334,9 @@ execution_follow(Execution *execution, ExecutionSite *site)
         if (attempt == NULL || attempt->reported ||
             (!lasts && execution->exit == TASK_EXIT_UNKNOWN)) {
             return false;
+        }
+        if (lasts && has_long_tail(execution, site)) {
+            return true;
         }
         if (!BUG(TASK_FINISH_ONCE) || execution->errand.pause == 0) {
             report(execution, site, TASK_FINISH);

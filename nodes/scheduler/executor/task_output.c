@@ -40,6 +40,20 @@ transcript_drop(Transcript *transcript, uint64_t number)
     return count > 0;
 }
 
+TaskLine **
+transcript_piece(const Transcript *transcript, bool last, size_t *count)
+{
+    TaskLine **lines = (TaskLine **)transcript->lines->pdata;
+    size_t size = transcript->size;
+
+    for (*count = transcript->lines->len; size > TASK_OUTPUT_MAX; --*count) {
+        const TaskLine *left_out = last ? *lines++ : lines[*count - 1];
+
+        size -= left_out->text.len + TASK_LINE_HEAD;
+    }
+    return lines;
+}
+
 void
 transcript_keep(Transcript *transcript, TaskLine line)
 {

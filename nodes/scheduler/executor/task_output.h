@@ -26,5 +26,16 @@ void transcript_keep(Transcript *transcript, TaskLine line);
 void transcript_end(Transcript *transcript, SimTime time);
 /* Drops the lines up to @number. Returns true if there were any. */
 bool transcript_drop(Transcript *transcript, uint64_t number);
+/* Returns the first lines, or the @last ones, as many as fit into a request.
+ * Stores their number in @count. The caller borrows them. */
+TaskLine **transcript_piece(const Transcript *transcript, bool last,
+                            size_t *count);
+
+/* Returns true if all lines fit into one request. */
+static inline bool
+transcript_is_one_piece(const Transcript *transcript)
+{
+    return transcript->size <= TASK_OUTPUT_MAX;
+}
 
 #endif

@@ -110,6 +110,7 @@ ledger_executor_command(Ledger *ledger, const TaskRequest *request,
                                     request->result);
     } else if (run != NULL && request->verb == TASK_FINISH &&
                event->kind != TASK_EVENT_NONE) {
+        run->hurried |= event->kind == TASK_EVENT_REFUSED;
         ledger_process_finish(ledger, run, request);
         ledger_output_judge(ledger, run, request);
         ledger_output_clear(run);
@@ -169,7 +170,10 @@ on_send(Ledger *ledger, LedgerSite *site, Slice datagram)
         }
     } else if (run != NULL && request->verb == TASK_START) {
         run->claim_at = again;
-    } else if (run != NULL && request->verb == TASK_FINISH) {
+    } else if (run != NULL && (request->verb == TASK_FINISH ||
+                               (run->phase == LEDGER_EXITED &&
+                                run->attempt->task->spec->long_output))) {
+        /* Long output goes ahead of the result. */
         run->report_at = again;
     }
 }

@@ -58,12 +58,30 @@ ledger_output_child(LedgerRun *run, const Input *input)
     split(run, true, input);
 }
 
+/* Returns true if the node had to drop the line before @first. */
+static bool
+must_drop(const Ledger *ledger, const LedgerRun *run,
+          const TaskRequest *request, uint64_t first)
+{
+    bool is_long = run->attempt->task->spec->long_output;
+    uint64_t last = is_long ? run->lines->len : first - 1 + request->n_lines;
+    size_t size = 0;
+
+    for (uint64_t number = first - 1; number <= last; number++) {
+        size += g_array_index(run->lines, Line, number - 1).size;
+    }
+    if (is_long && request->verb == TASK_FINISH && run->hurried) {
+        return size >
+               MIN(ledger->output_max * TASK_OUTPUT_FACTOR, TASK_OUTPUT_MAX);
+    }
+    return size > ledger->output_max * (is_long ? TASK_OUTPUT_FACTOR : 1);
+}
+
 void
 ledger_output_judge(Ledger *ledger, LedgerRun *run, const TaskRequest *request)
 {
     uint64_t count = run->lines != NULL ? run->lines->len : 0;
     uint64_t first = request->n_lines > 0 ? request->lines[0]->number : 1;
-    size_t size = 0;
 
     for (size_t i = 0; i < request->n_lines; i++) {
         const TaskLine *sent = request->lines[i];
@@ -79,11 +97,8 @@ ledger_output_judge(Ledger *ledger, LedgerRun *run, const TaskRequest *request)
                                    first + i);
             return;
         }
-        size += line.size;
     }
-    if (first - 1 > run->logged &&
-        size + g_array_index(run->lines, Line, first - 2).size <=
-            ledger->output_max) {
+    if (first - 1 > run->logged && !must_drop(ledger, run, request, first)) {
         ledger_process_violate(
             ledger, "task-output", run,
             "line %" PRIu64 " is dropped, but fits into output_max", first - 1);

@@ -43,6 +43,7 @@ typedef struct LedgerRun {
     SimTime claim_at, report_at; /* the next such request is due */
     LedgerPhase phase;
     bool spawned;
+    bool hurried; /* its node stops, or it has ended: one request must do */
     int exit;
     /* Bit n: the node may report TaskCause n with, or without, an exit code. */
     unsigned causes, excuses;

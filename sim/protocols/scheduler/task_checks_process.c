@@ -201,6 +201,7 @@ ledger_process_settle(Ledger *ledger, LedgerRun *run)
     const LedgerSite *site = site_of(ledger, run);
     unsigned causes;
 
+    run->hurried |= site->stopping;
     if (run->phase == LEDGER_NO_PROCESS) {
         run->excuses |= causes_at(ledger, run, site->now);
     }
