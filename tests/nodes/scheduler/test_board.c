@@ -361,6 +361,55 @@ START_TEST(missed_times_follow_their_rule)
 }
 END_TEST
 
+/* The clock goes from 01:00 to the first number of hours, and back. */
+static const struct {
+    const char *options;
+    unsigned ahead, next_hour;
+} jumps[] = {{"--cron @hourly", 24, 2},
+             {"--cron @daily", 24, 24},
+             {"--cron '0 2 * * *'", 2, 26},
+             {"--cron '0 9 * * *'", 2, 9}};
+
+START_TEST(a_cron_goes_on_when_the_time_is_set_back)
+{
+    const SimTime hour = 3600 * SIM_S;
+
+    submit(jumps[_i].options);
+    after((jumps[_i].ahead - 1) * hour, 1);
+    service->rewind(board, now, hour);
+    now = hour;
+    ck_assert_int_eq(after(0, 1), TASK_RECURRING);
+    ck_assert_uint_eq(board_find(board, 1)->task->fire,
+                      jumps[_i].next_hour * hour);
+}
+END_TEST
+
+START_TEST(only_the_last_ended_tasks_keep_long_output)
+{
+    static uint8_t text[TASK_LINE_MAX];
+    TaskLine line = SEEDBED__SCHEDULER__LINE__INIT, *lines[] = {&line};
+
+    line.text = (ProtobufCBinaryData){sizeof(text), text};
+    rules.output_max = TASK_LINE_MAX + TASK_LINE_HEAD;
+    rules.tasks_kept = 8;
+    set_rules();
+    for (uint64_t task = 1; task <= 3; task++) {
+        TaskRequest request = task_wire_ask(TASK_OUTPUT, task);
+
+        request.node = 1;
+        request.token = start(submit("--long-output"));
+        request.n_lines = 1;
+        request.lines = lines;
+        for (line.number = 1; line.number <= 9; line.number++) {
+            apply(request);
+        }
+        from_node(TASK_FINISH, task, request.token, 0);
+    }
+    ck_assert_uint_eq(board_find(board, 1)->task->n_output, 1);
+    ck_assert_uint_eq(board_find(board, 2)->task->n_output, 8);
+}
+END_TEST
+
 START_TEST(limits_hold_and_results_are_kept)
 {
     rules.queue_max = rules.tasks_kept = 1;
@@ -424,6 +473,9 @@ main(void)
                    a_task_that_waits_elsewhere_takes_no_reservation_away);
     tcase_add_test(tests, children_follow_their_conditions);
     tcase_add_loop_test(tests, missed_times_follow_their_rule, 0, 4);
+    tcase_add_loop_test(tests, a_cron_goes_on_when_the_time_is_set_back, 0,
+                        G_N_ELEMENTS(jumps));
+    tcase_add_test(tests, only_the_last_ended_tasks_keep_long_output);
     tcase_add_test(tests, limits_hold_and_results_are_kept);
     tcase_add_loop_test(tests, mistakes_are_explained, 0,
                         G_N_ELEMENTS(mistakes));

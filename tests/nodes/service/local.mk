@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_service_clients
+UNIT_TESTS += %D%/test_service_clock
 UNIT_TESTS += %D%/test_service_events
 UNIT_TESTS += %D%/test_service_group
 UNIT_TESTS += %D%/test_service_leader

@@ -106,6 +106,10 @@ expect 0 cluster logs --follow "$(cluster submit seq 5000)"
 [ "$(awk '{ sum += $5 } END { print 5000 - sum }' stderr)" = "$(wc -l <stdout)" ] ||
     fail "wrong number of dropped lines: $(cat stderr)"
 warns 'lines were dropped'
+expect 0 cluster submit --wait seq 4000
+seq 4000 | cmp - stdout || fail "lines are missing: $(cat stderr)"
+expect 14 cluster submit --wait seq 100000
+warns 'lines were dropped'
 expect 1 cluster submit --from 2 true
 warns 'node 2 is not a member'
 

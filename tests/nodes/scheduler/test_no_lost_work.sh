@@ -1,0 +1,79 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Tasks beside a wrong clock, a broken node, a cron that cannot run and an outage.
+# shellcheck disable=SC2016 # the simulated tasks read their variables
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+# passes NODES FAULTS STEP...
+passes() {
+    {
+        printf 'duration: 40 s\nnodes: {program: cluster, %s}\n' "$1"
+        printf 'faults: {timed: [%s]}\nexpect: {safety: true}\n' "$2"
+        shift 2
+        printf 'clients:\n  - program: cluster-steps\n    input: |\n'
+        printf '      %s\n' ready "$@"
+    } >"$folder/steps.yaml"
+    expect 0 "$seedbed" sweep "$folder/steps.yaml" --seeds 1..3 --jobs 1 --no-out
+}
+
+# jump AMOUNT: the leader's clock is ahead from 3 s to 6 s.
+jump() {
+    echo "{at: 3 s, kind: clock-step, nodes: leader, amount: $1},
+        {at: 6 s, kind: clock-step, nodes: leader, amount: -$1}"
+}
+
+# Crons go on after the clock is corrected, also while a member is down.
+passes 'count: 3' "$(jump '1 d')" "submit old --cron '@every 10s' true" \
+    'await old fired' 'await old fired' 'within 13s await old fired'
+passes 'count: 3' "$(jump '1 d')" 'kill follower' 'sleep 7s' \
+    "submit new --cron '@every 1s' true" 'await new fired' 'start all' 'await new fired'
+
+# The counter's duties follow its time, and its lease changes hands again.
+expect 0 "$seedbed" run "$scenarios/counter-lease.yaml" --out "$folder/counter" \
+    --set "faults={timed: [$(jump '1 d')]}"
+holders=$(sed -n 's/.*"type":"ok","f":"add","key":"","value":"\(c[0-9]*\)".*/\1/p' \
+    "$folder/counter/history.jsonl" | tail -n 100 | sort -u | wc -l)
+[ "$holders" -ge 2 ] || fail "the lease stays with one client"
+
+# The checks follow the time while all clocks jump during other faults.
+for scenario in raft-sessions tasks-swarm; do
+    sed '/kind: clock-step/s/every.*/every: "2 s", nodes: all, amount: "-30..15 s"}/
+        s/recurring: .*/recurring: "12%"/' "$scenarios/$scenario.yaml" >"$folder/jumps.yaml"
+    expect 0 "$seedbed" sweep "$folder/jumps.yaml" --seeds 1..3 --jobs 1 --no-out
+done
+
+# Nodes 2 to 4 fail every task. The last retry waits for node 1.
+job="sh -c 'test \$SEEDBED_NODE = 1'"
+passes 'count: 4, config: {slots: "1"}' '' 'submit long --on n1 sleep 15' \
+    'await long started' "submit job $job" 'sleep 10s' \
+    "check job 'why=waits for a member on which it has failed less often'" \
+    'await job completed node=1 attempt=4'
+# It stops waiting when that node takes no more tasks.
+passes 'count: 2, config: {slots: "1"}' '' 'submit long --on n1 sleep 100' \
+    'await long started' "submit job $job" 'sleep 10s' \
+    'check job state=queued attempt=2' 'drain 1' 'await job dead-letter'
+
+# Two crons that cannot run leave room for a third one and for other tasks.
+passes 'count: 1, config: {queue_max: "8"}' '' \
+    "submit one --cron '@every 1s' --require gone true" \
+    "submit two --cron '@every 1s' --require gone --missed all true" 'sleep 10s' \
+    "check one 'why=held back: the queue has 2 of its tasks'" \
+    'submit other true' 'await other completed' \
+    "submit third --cron '@every 1s' true" 'await third fired' 'await third fired'
+
+# An outage of the voters costs no retry, even if the process ends slowly.
+workers='count: 4, config: {founders: "3", approval: auto, role-n4: worker}'
+slow="sh -c 'trap \"\" TERM; test \$SEEDBED_ATTEMPT = 2 || sleep 100'"
+passes "$workers" '' 'until 4 status=active' "submit job --on n4 --retries 0 --lease 3s $slow" \
+    'await job started' 'kill 1,2' 'sleep 4s' 'start 1,2' \
+    'next job requeued cause=stopped exit=137' 'await job completed'
+# It does count if only the task's node is away.
+passes "$workers" '' 'until 4 status=active' "submit job --on n4 --retries 0 --lease 3s $slow" \
+    'await job started' 'pause 4' 'await job failed cause=lease'
+
+# The checks see to it that no line is dropped while it fits.
+script=$(for _ in $(seq 60); do printf 'echo $L; '; done)
+passes 'count: 3' '' \
+    "submit job --on n2 --long-output --env L=$(printf %0900d 0) sh -c '$script sleep 1; $script $script true'" \
+    'await job completed'
