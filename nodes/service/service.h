@@ -48,8 +48,8 @@
  *   end of the log gets SERVICE_INVALID and changes nothing.
  * - Subscriptions expire only with Service.steady; see below.
  *
- * THE TIME OF COMMANDS is the highest wall clock that a leader has had. So after
- * a clock has jumped ahead, it stands still.
+ * THE TIME OF COMMANDS is the highest wall clock that a leader has had. So
+ * after a clock has jumped ahead, it stands still.
  *
  * - If all services of the node have Service.rewind(), the leader sets it back
  *   when it is more than 5 s ahead of the clocks of all members. The highest of

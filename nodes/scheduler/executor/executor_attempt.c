@@ -287,7 +287,7 @@ keep_in_touch(Execution *execution, ExecutionSite *site,
     SimTime lease = execution->spec->lease;
 
     /* A node that stops applies nothing, so it cannot see its renewals. A
-     * process may need longer to end than the lease that the leader has left. */
+     * process may outlive the lease, so it is renewed until the exit. */
     if ((site->stopping || execution->phase != EXECUTION_OVER ||
          courier->now < attempt->stamp + lease) &&
         courier_reached(courier, attempt->stamp + lease / 3)) {
