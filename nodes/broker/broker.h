@@ -178,8 +178,6 @@ typedef struct BrokerSubscription {
     bool watch;
     uint64_t unacked_max; /* 0: it acknowledges nothing */
     bool confirmed;       /* it has got SUBSCRIBED */
-    GTree *unjoined;      /* names of the topics that it has yet to join */
-    uint64_t existing;    /* topics in which its group existed */
     GPtrArray *members;   /* BrokerMember, one for each topic */
     GQueue stalled;       /* BrokerMember; their groups may have messages */
 
@@ -216,6 +214,11 @@ struct BrokerClient {
     TlvGuard *guard;       /* NULL until it is needed */
     GHashTable *positions; /* before SUBSCRIBE, or NULL */
     uint64_t ranges;       /* how many came with them */
+    /* BrokerMatch: the topics that its SUBSCRIBE or DELETE has yet to handle,
+     * the next one last. NULL between such requests. */
+    GArray *matches;
+    uint64_t
+        found; /* topics or patterns in which that request found its group */
     BrokerSubscription *subscription;
     BrokerCounts counts;
 };

@@ -135,6 +135,7 @@ broker_client_free(BrokerClient *client)
     frame_clear(&client->frame);
     g_queue_clear_full(&client->requests, free_request);
     g_clear_pointer(&client->subscription, broker_subscribe_free);
+    g_clear_pointer(&client->matches, g_array_unref);
     g_clear_pointer(&client->positions, g_hash_table_unref);
     if (client->http != NULL) {
         g_string_free(client->http, true);

@@ -7,7 +7,7 @@
 #include "nodes/broker/broker_reply.h"
 
 /* Deleting a group counts as so much for BROKER_WORK_MAX. */
-#define DELETE_WORK 4u
+#define DELETE_WORK 16u
 
 /* Returns true if a client in the group @name has subscribed to @pattern. */
 static bool
@@ -42,6 +42,7 @@ delete_group(BrokerClient *client, BrokerGroup *group)
     for (unsigned i = 0; i < patterns->len; i++) {
         broker_pattern_forget(client, patterns->pdata[i], group->name);
     }
+    client->broker->request_work += DELETE_WORK;
     group->deleting = true;
     broker_group_propose(group, TOPIC_DELETE, (BrokerRun){0});
     broker_reply_await(client, topic);
@@ -50,65 +51,95 @@ delete_group(BrokerClient *client, BrokerGroup *group)
 static BrokerTopic *
 answer(BrokerClient *client, BrokerStatus status, const char *line)
 {
+    g_clear_pointer(&client->matches, g_array_unref);
     broker_reply(client, &(BrokerPacket){.kind = BROKER_DELETED,
                                          .status = status,
                                          .body = slice_text(line)});
     return NULL;
 }
 
-/* A postponed request begins again, and finds the groups that are left. */
-BrokerTopic *
-broker_delete(BrokerClient *client, const BrokerPacket *packet)
+static BrokerTopic *
+refuse_in_use(BrokerClient *client)
+{
+    return answer(client, BROKER_IN_USE,
+                  "the group has members; stop them first");
+}
+
+static bool
+has_to_wait(const BrokerTopic *topic, const BrokerGroup *group)
+{
+    return !topic->open || (group != NULL && group->deleting);
+}
+
+/* Sets client->matches, or answers, or returns a topic to wait for. */
+static BrokerTopic *
+begin(BrokerClient *client, Slice topics, const char *name)
 {
     Broker *broker = client->broker;
-    char text[TOPIC_NAME_SIZE], name[TOPIC_NAME_SIZE];
-    g_autoptr(GTree) topics = NULL;
+    char text[TOPIC_NAME_SIZE];
+    g_autoptr(GArray) matches = NULL;
     BrokerPattern *pattern =
-        g_tree_lookup(broker->patterns, topic_name_copy(packet->topic, text));
-    bool used, found;
-    uint64_t work = 0;
+        g_tree_lookup(broker->patterns, topic_name_copy(topics, text));
+    bool used = name[0] != '\0' && has_members(pattern, name);
 
-    if (broker_postpones(client)) {
-        return NULL;
+    if (topic_name_check(topics, TOPIC_NAME_PATTERN) != NULL) {
+        return answer(client, BROKER_NOT_FOUND, "there is no such topic");
     }
-    if (topic_name_check(packet->topic, TOPIC_NAME_PATTERN) != NULL ||
-        packet->name.size == 0) {
-        return answer(client, BROKER_NOT_FOUND, "there is no such group");
-    }
-    used = has_members(pattern, topic_name_copy(packet->name, name));
-    topics = broker_pattern_topics(broker, (char *[]){text, NULL});
-    for (GTreeNode *node = g_tree_node_last(topics); node != NULL;
-         node = g_tree_node_previous(node)) {
-        BrokerTopic *topic = ladder_item(node);
+    matches = broker_pattern_topics(broker, (char *[]){text, NULL});
+    for (unsigned i = 0; i < matches->len; i++) {
+        BrokerTopic *topic = g_array_index(matches, BrokerMatch, i).topic;
         const BrokerGroup *group = broker_group_find(topic, name);
 
-        if (!topic->open || (group != NULL && group->deleting)) {
+        if (has_to_wait(topic, group)) {
             return topic;
         }
         used |= group != NULL && group->members->len > 0;
     }
     if (used) {
-        return answer(client, BROKER_IN_USE,
-                      "the group has members; stop them first");
+        return refuse_in_use(client);
     }
-    found = pattern != NULL && broker_pattern_forget(client, pattern, name);
-    LADDER_EACH (node, topics) {
-        BrokerGroup *group = broker_group_find(ladder_item(node), name);
+    client->found =
+        pattern != NULL && broker_pattern_forget(client, pattern, name);
+    if (matches->len == 0 && client->found == 0) {
+        return answer(client, BROKER_NOT_FOUND, "there is no such topic");
+    }
+    client->matches = g_steal_pointer(&matches);
+    return NULL;
+}
 
-        if (group != NULL && work >= BROKER_WORK_MAX &&
-            broker_postpones(client)) {
+BrokerTopic *
+broker_delete(BrokerClient *client, const BrokerPacket *packet)
+{
+    char name[TOPIC_NAME_SIZE];
+    BrokerTopic *topic = NULL;
+
+    topic_name_copy(packet->name, name);
+    if (client->matches == NULL && !broker_postpones(client)) {
+        topic = begin(client, packet->topic, name);
+    }
+    if (client->matches == NULL) {
+        return topic;
+    }
+    while ((topic = broker_pattern_last(client->broker, client->matches))) {
+        BrokerGroup *group = broker_group_find(topic, name);
+
+        if (broker_postpones(client)) {
             return NULL;
+        }
+        if (has_to_wait(topic, group)) {
+            return topic;
+        }
+        if (group != NULL && group->members->len > 0) {
+            return refuse_in_use(client); /* one has joined since begin() */
         }
         if (group != NULL) {
             delete_group(client, group);
-            work += DELETE_WORK;
-            broker->request_work += DELETE_WORK;
-            found = true;
+            client->found++;
         }
+        client->broker->request_work++;
+        g_array_set_size(client->matches, client->matches->len - 1);
     }
-    return found ? answer(client, BROKER_OK, "")
-                 : answer(client, BROKER_NOT_FOUND,
-                          g_tree_nnodes(topics) == 0
-                              ? "there is no such topic"
-                              : "the topic has no such group");
+    return client->found > 0 ? answer(client, BROKER_OK, "")
+                             : answer(client, BROKER_NOT_FOUND,
+                                      "the topic has no such group");
 }

@@ -82,7 +82,8 @@ within(GTreeNode *node, const char *prefix)
 /* Adds the patterns that begin with @prefix, and whose other words match @rest.
  */
 static void
-match(GTree *patterns, GString *prefix, const char *rest, GPtrArray *found)
+add_matches(GTree *patterns, GString *prefix, const char *rest,
+            GPtrArray *found)
 {
     size_t length = strcspn(rest, "."), base = prefix->len;
     const char *const words[] = {rest, "*", ">"};
@@ -100,7 +101,7 @@ match(GTree *patterns, GString *prefix, const char *rest, GPtrArray *found)
         }
         g_string_append_c(prefix, '.');
         if (within(g_tree_lower_bound(patterns, prefix->str), prefix->str)) {
-            match(patterns, prefix, rest + length + 1, found);
+            add_matches(patterns, prefix, rest + length + 1, found);
         }
     }
 }
@@ -113,17 +114,33 @@ broker_pattern_matches(const BrokerTopic *topic)
         g_string_new(topic_name_is_dead(name) ? TOPIC_DEAD : "");
     GPtrArray *found = g_ptr_array_new();
 
-    match(topic->broker->patterns, prefix, name + prefix->len, found);
+    add_matches(topic->broker->patterns, prefix, name + prefix->len, found);
     return found;
 }
 
-GTree *
+static void
+clear_match(void *item)
+{
+    g_free(((BrokerMatch *)item)->name);
+}
+
+static int
+compare_topics(const void *left, const void *right)
+{
+    return strcmp((*(BrokerTopic *const *)left)->stored->name,
+                  (*(BrokerTopic *const *)right)->stored->name);
+}
+
+GArray *
 broker_pattern_topics(Broker *broker, char *const *patterns)
 {
-    GTree *found = topic_name_tree(NULL);
+    GArray *matches = g_array_new(false, false, sizeof(BrokerMatch));
+    g_autoptr(GPtrArray) found = g_ptr_array_new();
+    bool sorted = true;
     uint64_t visits = 0;
 
     for (; *patterns != NULL; patterns++) {
+        unsigned before = found->len;
         g_autofree char *prefix =
             g_strndup(*patterns, strcspn(*patterns, "*>"));
         bool many = topic_name_is_pattern(*patterns);
@@ -135,13 +152,43 @@ broker_pattern_topics(Broker *broker, char *const *patterns)
 
             if (topic_name_matches(*patterns, name) &&
                 !broker_pattern_is_internal(name)) {
-                g_tree_insert(found, g_strdup(name), ladder_item(node));
+                g_ptr_array_add(found, ladder_item(node));
             }
             visits++;
         }
+        sorted &= before == 0 || before == found->len;
     }
-    broker->request_work += visits / 16 + (uint64_t)g_tree_nnodes(found);
-    return found;
+    if (!sorted) {
+        g_ptr_array_sort(found, compare_topics);
+    }
+    g_array_set_clear_func(matches, clear_match);
+    for (unsigned i = found->len; i-- > 0;) {
+        BrokerTopic *topic = found->pdata[i];
+
+        if (i == 0 || found->pdata[i - 1] != topic) {
+            BrokerMatch match = {topic, g_strdup(topic->stored->name),
+                                 topic->stored->epoch};
+
+            g_array_append_val(matches, match);
+        }
+    }
+    broker->request_work += visits / 16 + found->len;
+    return matches;
+}
+
+BrokerTopic *
+broker_pattern_last(const Broker *broker, GArray *matches)
+{
+    for (; matches->len > 0; g_array_set_size(matches, matches->len - 1)) {
+        const BrokerMatch *last =
+            &g_array_index(matches, BrokerMatch, matches->len - 1);
+        BrokerTopic *topic = g_tree_lookup(broker->topics, last->name);
+
+        if (topic != NULL && topic->stored->epoch == last->epoch) {
+            return topic;
+        }
+    }
+    return NULL;
 }
 
 /* ---- groups ---- */

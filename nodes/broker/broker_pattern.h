@@ -17,6 +17,12 @@ typedef struct BrokerPattern {
     GTree *groups; /* by name; the value is not NULL if the group is stored */
 } BrokerPattern;
 
+typedef struct BrokerMatch {
+    BrokerTopic *topic; /* valid only until a topic is removed */
+    char *name;
+    uint64_t epoch;
+} BrokerMatch;
+
 void broker_pattern_free(void *item);
 /* These note the patterns in the subscription of @client. */
 void broker_pattern_add_client(BrokerClient *client);
@@ -25,9 +31,12 @@ void broker_pattern_remove_client(BrokerClient *client);
 /* Returns each BrokerPattern that @topic matches. The caller frees the array.
  */
 GPtrArray *broker_pattern_matches(const BrokerTopic *topic);
-/* Returns each BrokerTopic that matches one of the @patterns, by a copy of its
- * name. The caller frees the tree. */
-GTree *broker_pattern_topics(Broker *broker, char *const *patterns);
+/* Returns a BrokerMatch for each topic that matches one of the @patterns, by
+ * falling names. The caller frees the array. */
+GArray *broker_pattern_topics(Broker *broker, char *const *patterns);
+/* Returns the topic of the last of the @matches, after it has removed those
+ * that have ended. Returns NULL if none is left. */
+BrokerTopic *broker_pattern_last(const Broker *broker, GArray *matches);
 
 bool broker_pattern_is_internal(const char *name);
 /* The wildcard patterns of @client remember its named group. Its next answer

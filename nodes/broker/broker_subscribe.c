@@ -17,7 +17,7 @@
 /* The most ranges with which a connection resumes. */
 #define RANGES_MAX 100000u
 /* Joining a group counts as so much for BROKER_WORK_MAX. */
-#define JOIN_WORK 4u
+#define JOIN_WORK 8u
 
 typedef struct Range {
     uint64_t offset, count;
@@ -180,7 +180,6 @@ join(BrokerClient *client, BrokerTopic *topic)
     if (group->cursor == NULL && !client->subscription->confirmed) {
         broker_reply_await(client, topic);
     }
-    g_tree_remove(client->subscription->unjoined, topic->stored->name);
     client->broker->request_work += JOIN_WORK;
     return existed;
 }
@@ -250,7 +249,6 @@ broker_subscribe_free(BrokerSubscription *subscription)
 
         broker_seat(&member->stalled, NULL);
     }
-    g_clear_pointer(&subscription->unjoined, g_tree_unref);
     g_ptr_array_unref(subscription->members);
     g_tree_unref(subscription->held);
     g_free(subscription);
@@ -325,11 +323,10 @@ has_to_wait(const BrokerSubscription *subscription, const BrokerTopic *topic)
  * not help. Topics open in the order of their names, so it prefers the last. */
 static BrokerTopic *
 obstacle(Broker *broker, const BrokerSubscription *subscription,
-         const char **refusal)
+         const GArray *matches, const char **refusal)
 {
-    for (GTreeNode *node = g_tree_node_last(subscription->unjoined);
-         node != NULL; node = g_tree_node_previous(node)) {
-        BrokerTopic *topic = ladder_item(node);
+    for (unsigned i = 0; i < matches->len; i++) {
+        BrokerTopic *topic = g_array_index(matches, BrokerMatch, i).topic;
         const char *name = group_name(subscription, topic);
 
         if (has_to_wait(subscription, topic)) {
@@ -351,10 +348,11 @@ obstacle(Broker *broker, const BrokerSubscription *subscription,
 /* Returns true if its group exists in one of its topics. Then the others may
  * have been made while it was away. */
 static bool
-has_begun(const BrokerSubscription *subscription)
+has_begun(const BrokerSubscription *subscription, const GArray *matches)
 {
-    LADDER_EACH (node, subscription->unjoined) {
-        if (broker_group_find(ladder_item(node), subscription->group) != NULL) {
+    for (unsigned i = 0; i < matches->len; i++) {
+        if (broker_group_find(g_array_index(matches, BrokerMatch, i).topic,
+                              subscription->group) != NULL) {
             return true;
         }
     }
@@ -370,12 +368,12 @@ begin(BrokerClient *client, const BrokerPacket *packet)
     const char *wrong = mistake(subscription, packet);
     const char *refusal =
         wrong != NULL ? wrong : use_topics(client, subscription);
+    g_autoptr(GArray) matches = NULL;
     BrokerTopic *awaited = NULL;
 
     if (refusal == NULL) {
-        subscription->unjoined =
-            broker_pattern_topics(client->broker, subscription->patterns);
-        awaited = obstacle(client->broker, subscription, &refusal);
+        matches = broker_pattern_topics(client->broker, subscription->patterns);
+        awaited = obstacle(client->broker, subscription, matches, &refusal);
     }
     if (refusal != NULL) {
         broker_client_dismiss(
@@ -385,11 +383,14 @@ begin(BrokerClient *client, const BrokerPacket *packet)
         broker_subscribe_free(subscription);
         return refusal == NULL ? awaited : NULL;
     }
-    if (subscription->start <= BROKER_START_NEW && has_begun(subscription)) {
+    if (subscription->start <= BROKER_START_NEW &&
+        has_begun(subscription, matches)) {
         subscription->start = BROKER_START_OFFSET;
         subscription->offset = 0;
     }
     client->subscription = subscription;
+    client->matches = g_steal_pointer(&matches);
+    client->found = 0;
     broker_pattern_add_client(client);
     broker_pattern_remember(client);
     return NULL;
@@ -398,33 +399,29 @@ begin(BrokerClient *client, const BrokerPacket *packet)
 BrokerTopic *
 broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
 {
-    BrokerSubscription *subscription;
     BrokerTopic *topic = NULL;
-    GTreeNode *next;
 
-    if (client->subscription == NULL && !broker_postpones(client)) {
+    if (client->matches == NULL && !broker_postpones(client)) {
         topic = begin(client, packet);
     }
-    if ((subscription = client->subscription) == NULL) {
+    if (client->matches == NULL) {
         return topic;
     }
-    /* A topic may have ended since begin(), so only the names are valid. */
-    while ((next = g_tree_node_first(subscription->unjoined)) != NULL) {
-        topic = g_tree_lookup(client->broker->topics, g_tree_node_key(next));
+    /* Topics that were made since begin() have been offered to the client. */
+    while ((topic = broker_pattern_last(client->broker, client->matches))) {
         if (broker_postpones(client)) {
             return NULL;
         }
-        if (topic == NULL) {
-            g_tree_remove(subscription->unjoined, g_tree_node_key(next));
-        } else if (has_to_wait(subscription, topic)) {
+        if (has_to_wait(client->subscription, topic)) {
             return topic;
-        } else {
-            subscription->existing += join(client, topic);
         }
+        client->found += join(client, topic);
+        g_array_set_size(client->matches, client->matches->len - 1);
     }
+    g_clear_pointer(&client->matches, g_array_unref);
     g_clear_pointer(&client->positions, g_hash_table_unref);
     broker_reply(client, &(BrokerPacket){.kind = BROKER_SUBSCRIBED,
-                                         .count = subscription->existing});
+                                         .count = client->found});
     return NULL;
 }
 

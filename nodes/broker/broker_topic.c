@@ -16,7 +16,7 @@
 #define UNUSED_AFTER (60 * SIM_S)
 /* At max_topics, an idle one makes room after this time. */
 #define SPARE_AFTER (10 * SIM_S)
-/* Making a topic, or letting it work, counts as so much for BROKER_WORK_MAX. */
+/* Making a topic or a group, or the work of a topic, counts as so much for BROKER_WORK_MAX. */
 #define TOPIC_WORK 4u
 
 void
@@ -37,6 +37,7 @@ open_topic(BrokerTopic *topic)
     topic->looked_time = ++topic->time;
     LADDER_EACH (node, topic->stored->cursors) {
         broker_group_new(topic, g_tree_node_key(node), 0);
+        topic->broker->topic_work += TOPIC_WORK;
     }
 }
 

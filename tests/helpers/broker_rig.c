@@ -235,8 +235,7 @@ give(BrokerRig *rig, Input input)
 static void
 start(BrokerRig *rig)
 {
-    g_autofree FileInfo *files =
-        g_new0(FileInfo, (size_t)g_tree_nnodes(rig->files) + 1);
+    FileInfo *files = g_new0(FileInfo, (size_t)g_tree_nnodes(rig->files) + 1);
     NodeSetup setup = {.self = 1, .node_count = 1, .config = rig->config};
     Input input = {.kind = INPUT_START, .start.files = files};
     char error[256];
@@ -259,6 +258,7 @@ start(BrokerRig *rig)
         file->size = ((const GByteArray *)g_tree_node_value(at))->len;
     }
     give(rig, input);
+    g_free(files);
 }
 
 static int

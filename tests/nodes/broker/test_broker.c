@@ -439,9 +439,9 @@ static const char *const long_work[][2] = {
     {"3 subscribe body=> name=g start=oldest; restart; 3 subscribe body=> "
      "start=oldest",
      "3 n999.n@0 x"},
-    {"3 subscribe body=> name=g; 3 drop; 4 delete topic=> name=g; 4 delete "
-     "topic=> name=g",
-     "4 OK; 4 NOT_FOUND"},
+    {"3 subscribe body=> name=g; 3 drop; 4 delete topic=> name=g; "
+     "5 subscribe body=n999.n name=g start=oldest",
+     "5 n999.n@0 x"},
 };
 
 START_TEST(does_long_work_in_pieces)
