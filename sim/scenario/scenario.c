@@ -124,6 +124,8 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
 
     scenario->expect.safety_asked =
         scenario_read_find(root, "expect.safety") != NULL;
+    scenario->expect.drained_loss_asked =
+        scenario_read_find(root, "expect.drained_allows_loss") != NULL;
     scenario->expect.linearizable_asked =
         scenario_read_find(root, "expect.linearizable") != NULL;
     scenario->swarm_asked = scenario_read_find(root, "faults.swarm") != NULL;

@@ -93,6 +93,7 @@ typedef struct Expect {
     SimTime views_within;     /* for wrong views; 0: not demanded */
     SimTime drained_within;   /* for messages; 0: not demanded */
     bool drained_allows_loss; /* a lost message counts as drained */
+    bool drained_loss_asked;  /* the file has that key */
     SimTime answer_within;    /* for requests at a node; 0: not demanded */
     SimTime liveness_within;  /* after heal-core; 0: not demanded */
     char *liveness_core;      /* selector */

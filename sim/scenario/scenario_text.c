@@ -112,7 +112,7 @@ is_asked(const Scenario *scenario, const char *path)
     return (strcmp(path, "expect.safety") != 0 || expect->safety_asked) &&
            (strcmp(path, "expect.duties") != 0 || expect->duties) &&
            (strcmp(path, "expect.drained_allows_loss") != 0 ||
-            expect->drained_allows_loss) &&
+            expect->drained_loss_asked) &&
            (strcmp(path, "expect.linearizable") != 0 ||
             expect->linearizable_asked) &&
            (!g_str_has_prefix(path, "faults.swarm.") || scenario->swarm_asked);

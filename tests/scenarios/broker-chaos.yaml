@@ -90,4 +90,3 @@ faults:
 expect:
   safety: true
   drained_within: "4 s"
-  drained_allows_loss: true

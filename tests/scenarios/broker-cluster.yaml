@@ -101,4 +101,3 @@ expect:
   safety: true
   elections: "1.."
   drained_within: "3 s"
-  drained_allows_loss: true

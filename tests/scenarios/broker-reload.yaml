@@ -67,4 +67,3 @@ faults:
 expect:
   safety: true
   drained_within: "3 s"
-  drained_allows_loss: true

@@ -48,4 +48,3 @@ faults:
 expect:
   safety: true
   drained_within: "2 s"
-  drained_allows_loss: true

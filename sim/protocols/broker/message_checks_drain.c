@@ -301,16 +301,44 @@ was_taken(const Tracker *tracker, const GArray *members,
     return false;
 }
 
+/* Returns true if the scenario accepts the losses that the settings of @topic
+ * allow. A scenario that never mentions durability has not accepted them. */
+static bool
+may_lose(const Tracker *tracker, const TrackedTopic *topic)
+{
+    const Expect *expect = checks_expect(tracker->checks);
+    g_autofree char *name = g_regex_escape_string(topic->name, -1);
+    g_autofree char *key =
+        g_strdup_printf("^\\s*(topic\\.%s\\.)?durable\\s*=", name);
+    bool chosen = topic->drops;
+
+    if (expect->drained_loss_asked) {
+        return expect->drained_allows_loss;
+    }
+    for (unsigned i = 0; i < tracker->settings->len && !chosen; i++) {
+        const BrokerSettings *settings = tracker->settings->pdata[i];
+
+        chosen =
+            broker_settings_durable(settings, topic->name) ||
+            g_regex_match_simple(key, settings->text, G_REGEX_MULTILINE, 0);
+    }
+    return chosen;
+}
+
 /* Reports the confirmed messages that no consumer of @group has taken. If it is
  * NULL, any consumer counts. Waiting messages must have been reported. */
 static void
 check_lost(Drain *drain, const TrackedTopic *topic, const TrackedGroup *group)
 {
     Tracker *tracker = drain->tracker;
-    g_autoptr(GArray) members = members_of(tracker, topic, group);
+    g_autoptr(GArray) members = NULL;
     const TrackedMessage *first = NULL;
     unsigned count = 0;
 
+    if (may_lose(tracker, topic)) {
+        return;
+    }
+    members = members_of(tracker, topic, group);
     for (unsigned i = 0; i < topic->messages->len; i++) {
         const TrackedMessage *message = topic->messages->pdata[i];
 
@@ -459,8 +487,7 @@ finish(void *family, SimTime at)
             tracker, "drained", (TrackedPlace){0},
             "the broker refuses messages, although its disk works again");
     }
-    if (!checks_expect(tracker->checks)->drained_allows_loss &&
-        drain->lacks == NULL && tracker->taken > 0) {
+    if (drain->lacks == NULL && tracker->taken > 0) {
         check_losses(drain);
     }
     check_deadline(drain);

@@ -118,7 +118,7 @@ says 'lost a backlog of 10 '
 lost() {
     text=$1
     shift
-    queue 1 "$@"
+    queue 1 "$@" expect.drained_allows_loss=false
     says "drained .*confirmed but lost, $text"
     queue 0 "$@" expect.drained_allows_loss=true
 }
@@ -134,7 +134,12 @@ lost '[0-9]+ in all; the topic' "$crash" nodes.config.durable=no clients.0.stop=
 lost '[0-9]+ in all \(' "$crash" clients.0.config.level=received disk.sync=100ms \
     nodes.config.connection_timeout=1s
 lost '[0-9]+ in all' "$slow" 'nodes.config={routing: queue, buffer_size: 8, when_full: drop_oldest}'
-queue 0 "$crash" clients.0.stop=1s nodes.config.durable=no
+queue 0 "$crash" clients.0.stop=1s nodes.config.durable=no expect.drained_allows_loss=false
+# Without the key, only a topic whose durability the scenario has chosen may lose.
+queue 1 "$crash" "$slow" 'nodes.config={routing: queue, topic.other.durable: no}'
+says 'confirmed but lost'
+queue 0 "$crash" "$slow" 'nodes.config={routing: queue, topic.orders.durable: no}'
+queue 0 "$crash" "$slow" 'nodes.config={routing: queue, durable: no}'
 
 # A sweep names a refused topic and a misspelled subscription, beside other warnings.
 expect 0 "$seedbed" sweep "$scenarios/broker.yaml" --no-out --jobs 1 --seeds 1..2 \
