@@ -34,8 +34,9 @@ jobs:
         uses: actions/cache/restore@v4
         with:
           path: nightly
-          key: nightly-${{ github.run_id }}
+          key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
           restore-keys: nightly-
+      # Without SEED, the seeds follow from the time, so a second attempt has new ones.
       - name: sweep
         run: tests/nightly/nightly.sh raft-chaos raft-swarm
         env:
@@ -43,8 +44,6 @@ jobs:
           FOR: ${{ inputs.for || '5h' }}
           # A night is gigabytes, and the next one needs the last alone.
           KEEP: 1
-          # Seeds that depend on the commit and the night.
-          SEED: ${{ github.run_id }}000000
       - name: 1,000 seeds of each integration test
         if: always()
         run: |
@@ -56,7 +55,7 @@ jobs:
         uses: actions/cache/save@v4
         with:
           path: nightly
-          key: nightly-${{ github.run_id }}
+          key: nightly-${{ github.run_id }}-${{ github.run_attempt }}
       - uses: actions/upload-artifact@v4
         if: always()
         with:
@@ -71,6 +70,9 @@ jobs:
     timeout-minutes: 355
     steps:
       - uses: actions/checkout@v4
+        with:
+          # The test of upgrades builds an earlier release from the history.
+          fetch-depth: 0
       - name: the checks that take too long for every change
         run: .ci/run night
 
