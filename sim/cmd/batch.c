@@ -17,8 +17,9 @@
 #include "sim/util/whole_dir.h"
 #include "sim/util/whole_file.h"
 
-#define VERB        "sbatch"
-#define BATCH_ERROR (g_quark_from_static_string("seedbed-batch"))
+#define VERB         "sbatch"
+#define BATCH_ERROR  (g_quark_from_static_string("seedbed-batch"))
+#define CLUSTER_FILE "cluster"
 #define NO_MERGE                                                               \
     "the merge job has not run: it still waits, or it was cancelled; see "     \
     "squeue and the logs of the jobs"
@@ -27,6 +28,7 @@ static const char *const verdict_files[] = {SWEEP_OUTPUT_REPORT,
                                             SWEEP_SUMMARY_FILE};
 
 static bool check_folder(const Batch *batch, GError **error);
+static char *find_jobs(const Batch *batch, GError **error);
 static bool has_sweep(const Batch *batch);
 static int check_sweep(const Batch *batch, GError **error);
 static int check_part(const Batch *batch, char *folder, GError **error);
@@ -40,6 +42,10 @@ static bool set_aside(const Batch *batch, int *lock, GError **error);
 static bool queue_parts(const Batch *batch, GHashTable *before, GError **error);
 static void restore_part(gpointer path, gpointer state, gpointer unused);
 static int submit_both(Batch *batch, bool *submitted, GError **error);
+static char *submit_array(Batch *batch, GError **error);
+static void cancel(const Batch *batch, const char *array, GError **error);
+static void print_jobs(const Batch *batch, const char *array,
+                       const char *merge);
 static char *submit(GPtrArray *options, const char *folder, const char *name,
                     char *script, int *status, GError **error);
 static int print_report(const Batch *batch, int status, GError **error);
@@ -125,7 +131,6 @@ dry_run(const Batch *batch, char *folder)
 static bool
 check_folder(const Batch *batch, GError **error)
 {
-    g_autofree char *scripts = scripts_folder(batch);
     g_autofree char *jobs = NULL;
 
     if (sweep_folder_is_strange(batch->out)) {
@@ -135,15 +140,17 @@ check_folder(const Batch *batch, GError **error)
                     batch->out);
         return false;
     }
-    jobs = slurm_jobs_in(scripts, error);
+    jobs = find_jobs(batch, error);
     if (jobs == NULL) {
         return false;
     }
     if (jobs[0] != '\0') {
+        g_autofree char *command = slurm_cancel_command(jobs);
+
         g_set_error(error, BATCH_ERROR, 0,
                     "%s: found jobs that still work on it; wait for them, or "
-                    "end them with: scancel%s",
-                    batch->out, jobs);
+                    "end them with: %s",
+                    batch->out, command);
         return false;
     }
     if (has_sweep(batch) && !batch->resume && !batch->restart) {
@@ -155,6 +162,21 @@ check_folder(const Batch *batch, GError **error)
         return false;
     }
     return true;
+}
+
+/* Earlier jobs may have gone to another cluster than today's. Folders of older
+ * builds don't name it. */
+static char *
+find_jobs(const Batch *batch, GError **error)
+{
+    g_autofree char *scripts = scripts_folder(batch);
+    g_autofree char *path = g_build_filename(scripts, CLUSTER_FILE, NULL);
+    g_autofree char *asked = slurm_clusters(batch->array_options);
+    g_autofree char *earlier = NULL, *clusters = NULL;
+
+    (void)g_file_get_contents(path, &earlier, NULL, NULL);
+    clusters = g_strjoin(",", earlier != NULL ? earlier : "", asked, NULL);
+    return slurm_jobs_in(scripts, clusters, error);
 }
 
 static bool
@@ -343,23 +365,20 @@ restore_part(gpointer path, gpointer state, gpointer unused)
     results_close(results);
 }
 
-/* The merge waits for the end of all tasks, whether they succeed or not. */
+/* The merge waits for the end of all tasks, whether they succeed or not. A job
+ * can depend only on jobs of its own cluster. */
 static int
 submit_both(Batch *batch, bool *submitted, GError **error)
 {
     g_autofree char *folder = scripts_folder(batch);
-    g_autofree char *array = NULL, *merge = NULL;
+    g_autofree char *array = submit_array(batch, error), *merge = NULL;
     int status, digits;
 
-    g_ptr_array_insert(batch->array_options, 0,
-                       slurm_output_option(folder, "slurm-%A_%a.out"));
-    array = submit(batch->array_options, folder, "sweep.sbatch",
-                   batch_script_array(batch), &status, error);
     if (array == NULL) {
         return RUN_BAD_ARGUMENTS;
     }
     digits = (int)strcspn(array, ";");
-    if (!batch->parsable) {
+    if (!batch->parsable && !batch->quiet) {
         fprintf(batch->output.json && batch->wait ? stderr : stdout,
                 "Submitted batch job %.*s\n", digits, array);
         fflush(stdout);
@@ -369,29 +388,88 @@ submit_both(Batch *batch, bool *submitted, GError **error)
     g_ptr_array_add(
         batch->merge_options,
         g_strdup_printf("--dependency=afterany:%.*s", digits, array));
+    if (array[digits] == ';') {
+        g_ptr_array_add(batch->merge_options,
+                        g_strconcat("--clusters=", array + digits + 1, NULL));
+    }
     merge = submit(batch->merge_options, folder, "merge.sbatch",
                    batch_script_merge(batch), &status, error);
     if (merge == NULL) {
-        slurm_cancel(array);
-        g_prefix_error(error,
-                       "the sweep is cancelled, as it cannot be merged: ");
+        cancel(batch, array, error);
         return RUN_BAD_ARGUMENTS;
     }
     *submitted = true;
     if (batch->parsable) {
         puts(merge);
-    } else if (!batch->wait) {
-        merge[strcspn(merge, ";")] = '\0';
-        printf("Submitted batch job %s\n\n"
-               "  sweep       job %.*s, %u part%s; logs in %s/slurm\n"
-               "  merge       job %s, writes %s/" SWEEP_OUTPUT_REPORT "\n"
-               "  to stop     scancel %.*s\n"
-               "  to continue %s --resume\n",
-               merge, digits, array, batch->array.count,
-               batch->array.count == 1 ? "" : "s", batch->out, merge,
-               batch->out, digits, array, batch->command);
+    } else if (!batch->wait && !batch->quiet) {
+        print_jobs(batch, array, merge);
     }
     return batch->wait ? print_report(batch, status, error) : 0;
+}
+
+/* Returns the job, and notes its cluster in the folder. On an error, returns
+ * NULL and sets @error. */
+static char *
+submit_array(Batch *batch, GError **error)
+{
+    g_autofree char *folder = scripts_folder(batch);
+    g_autofree char *path = g_build_filename(folder, CLUSTER_FILE, NULL);
+    g_autofree char *array = NULL;
+    const char *cluster;
+    int status;
+
+    g_ptr_array_insert(batch->array_options, 0,
+                       slurm_output_option(folder, "slurm-%A_%a.out"));
+    array = submit(batch->array_options, folder, "sweep.sbatch",
+                   batch_script_array(batch), &status, error);
+    if (array == NULL) {
+        return NULL;
+    }
+    cluster = strchr(array, ';');
+    (void)g_remove(path);
+    if (array[0] == '\0') {
+        g_set_error(error, BATCH_ERROR, 0, "sbatch printed no job number");
+    } else if (cluster == NULL ||
+               whole_file_write(path, cluster + 1, strlen(cluster + 1),
+                                error)) {
+        return g_steal_pointer(&array);
+    }
+    cancel(batch, array, error);
+    return NULL;
+}
+
+/* Cancels @array, which gets no merge, and adds the outcome to @error. If
+ * @array is "", squeue has to find it. */
+static void
+cancel(const Batch *batch, const char *array, GError **error)
+{
+    g_autofree char *jobs =
+        array[0] != '\0' ? g_strdup(array) : find_jobs(batch, NULL);
+
+    if (jobs != NULL && jobs[0] != '\0' && slurm_cancel(jobs)) {
+        g_prefix_error(error,
+                       "the sweep is cancelled, as it cannot be merged: ");
+    } else {
+        g_prefix_error(error, "the sweep cannot be merged; if squeue lists "
+                              "it, cancel it: ");
+    }
+}
+
+static void
+print_jobs(const Batch *batch, const char *array, const char *merge)
+{
+    g_autofree char *stop = slurm_cancel_command(array);
+    int array_digits = (int)strcspn(array, ";");
+    int merge_digits = (int)strcspn(merge, ";");
+
+    printf("Submitted batch job %.*s\n\n"
+           "  sweep       job %.*s, %u part%s; logs in %s/slurm\n"
+           "  merge       job %.*s, writes %s/" SWEEP_OUTPUT_REPORT "\n"
+           "  to stop     %s\n"
+           "  to continue %s --resume\n",
+           merge_digits, merge, array_digits, array, batch->array.count,
+           batch->array.count == 1 ? "" : "s", batch->out, merge_digits, merge,
+           batch->out, stop, batch->command);
 }
 
 /* Takes @script, writes it to the file @name, and submits that. */

@@ -3,7 +3,7 @@
  * merge that waits for it. Everything is in the folder of the merged sweep:
  *
  *     parts/K/      the sweep of shard K
- *     slurm/        the scripts and the logs of the jobs
+ *     slurm/        the scripts and the logs of the jobs, and their cluster
  *     report.txt    the summary of the merge */
 #ifndef SEEDBED_BATCH_H
 #define SEEDBED_BATCH_H
@@ -24,7 +24,7 @@ typedef struct Batch {
     GPtrArray *sweep_words; /* the scenario and the options of seedbed sweep */
     GPtrArray *merge_words; /* the options of seedbed merge */
     GPtrArray *array_options, *merge_options; /* of sbatch */
-    gboolean wait, parsable, test_only;
+    gboolean wait, parsable, test_only, quiet;
 } Batch;
 
 /* Checks the sweep and its folder, and submits the jobs. Returns an exit code.

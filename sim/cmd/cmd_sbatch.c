@@ -66,12 +66,15 @@ cmd_sbatch(int argc, char **argv)
                  .merge_words = g_ptr_array_new_with_free_func(g_free),
                  .array_options = g_ptr_array_new_with_free_func(g_free),
                  .merge_options = g_ptr_array_new_with_free_func(g_free)};
-    GOptionEntry entries[KNOWN + 4] = {
+    GOptionEntry entries[KNOWN + 5] = {
         [KNOWN] = {"wait", 'W', 0, G_OPTION_ARG_NONE, &batch.wait,
                    "wait for the merge, and end with its summary and exit code",
                    NULL},
         {"parsable", 0, 0, G_OPTION_ARG_NONE, &batch.parsable,
          "print only the number of the merge job", NULL},
+        /* sbatch must not get it, because it would hide the job numbers. */
+        {"quiet", 'Q', 0, G_OPTION_ARG_NONE, &batch.quiet,
+         "don't print which jobs were submitted", NULL},
         {"test-only", 0, 0, G_OPTION_ARG_NONE, &batch.test_only,
          "check everything, but submit nothing", NULL}};
     char *values[KNOWN] = {NULL}, *scenario, **words;

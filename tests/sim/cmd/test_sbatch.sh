@@ -7,7 +7,7 @@ set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
 cd "$folder"
-unset SBATCH_TIMELIMIT
+unset SBATCH_TIMELIMIT SBATCH_CLUSTERS SLURM_CLUSTERS
 mkdir bin
 cat >bin/sbatch <<'END'
 #!/bin/sh
@@ -187,6 +187,59 @@ grep -qx '#SBATCH --time=63' out/echo-ring/cluster/slurm/sweep.sbatch ||
 rm calls
 expect 254 "$seedbed" sbatch -a 1-2 --mail-type=NONSENSE echo-ring
 [ "$(cat cancelled)" = 1 ] || fail "the array is not cancelled"
+
+# A Slurm with several clusters. Its sbatch takes the last cluster of a list, and
+# prints a greeting; its squeue obeys the user's filters.
+mkdir clusters
+cat >clusters/sbatch <<'END'
+#!/bin/sh
+on=${SBATCH_CLUSTERS:-}
+for word; do
+    case $word in --clusters=*) on=${word#*=} ;; esac
+done
+on=${on##*,}
+echo "7 $word" >>"queue-$on"
+echo "$*" >submitted
+echo '2 days until the maintenance'
+case $* in *' --qui'*) ;; *) echo "7${on:+;$on}" ;; esac
+END
+cat >clusters/squeue <<'END'
+#!/bin/sh
+on=${SLURM_CLUSTERS:-}
+[ "${5:-}" != --clusters ] || on=$6
+[ "$on" != gone ] || exit 1
+[ -n "${SQUEUE_PARTITION:-}${SQUEUE_USERS:-}" ] || cat "queue-$on" 2>/dev/null || true
+END
+chmod +x clusters/*
+(
+    PATH=$folder/clusters:$PATH
+    busy() {
+        out=$1 jobs=$2
+        shift 2
+        expect 254 env "$@" "$seedbed" sbatch -a 1-2 echo-ring -o "$out" --restart
+        complains "seedbed sbatch: $out: found jobs that still work on it; wait \
+for them, or end them with: scancel $jobs"
+    }
+    expect 0 "$seedbed" sbatch -a 1-2 --clusters=near,far echo-ring -o far
+    says '^  to stop     scancel --clusters far 7$'
+    grep -q -- 'afterany:7 --clusters=far ' submitted || fail "the merge is elsewhere"
+    busy far '--clusters far 7'
+    rm far/slurm/cluster
+    busy far '--clusters far 7' SBATCH_CLUSTERS=near,far
+    expect 0 "$seedbed" sbatch -a 1-2 --quiet echo-ring -o 'lo: "cal'
+    says_not .
+    grep -q -- 'afterany:7 ' submitted || fail "--quiet loses the merge"
+    busy 'lo: "cal' 7 SQUEUE_PARTITION=other SQUEUE_USERS=other SLURM_CLUSTERS=far
+    ln -s 'lo: "cal' link
+    busy link 7
+    expect 254 "$seedbed" sbatch -a 1-2 --clusters=gone echo-ring -o gone
+    complains 'seedbed sbatch: squeue cannot list the jobs of the cluster gone'
+    # sbatch takes this for --quiet.
+    expect 254 "$seedbed" sbatch -a 1-2 --qui --clusters=far echo-ring -o mute
+    complains "seedbed sbatch: the sweep is cancelled, as it cannot be merged: \
+sbatch printed no job number"
+    [ "$(cat cancelled)" = '--clusters far 7' ] || fail "the array runs on"
+)
 
 # Mistakes: one line, and nothing is submitted.
 rm calls
