@@ -38,6 +38,9 @@ static bool answer_request(Child *child);
 static void pin(int cpu);
 static void report_death(int signal);
 
+NODE_EXPORT __attribute__((used)) void (*volatile child_step_function)(
+    void *node, const Input *input, Effects *fx);
+
 /* The program of child_main(), and the callback of child_run(). */
 static const NodeProgram *only_program;
 static ChildFind find_by_name;
@@ -180,6 +183,7 @@ make_node(Child *child, const ControlSetup *setup, ChildSetup find,
     if (child->program == NULL) {
         return;
     }
+    child_step_function = child->program->step;
     free(printed_text(&child->printed)); /* printed during loading */
     child->node =
         child->program->make(&told, ready->error, sizeof ready->error);

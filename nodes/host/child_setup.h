@@ -12,4 +12,9 @@ typedef const NodeProgram *(*ChildSetup)(const ControlSetup *setup, char *error,
                                          size_t error_size);
 int child_run_setup(ChildSetup find);
 
+/* The step() of the program that this process runs. Only gdb reads it, to stop
+ * there (sim/carriers/debugger.c). */
+extern void (*volatile child_step_function)(void *node, const Input *input,
+                                            Effects *fx);
+
 #endif

@@ -65,6 +65,9 @@ LIBS_LIVE = liblive.a libnodes.a libproto.a $(UV_LIBS) $(OPENSSL_LIBS) $(PROTOBU
 
 bin_PROGRAMS += seedbed-node
 seedbed_node_SOURCES = %D%/node_main.c
+# gdb needs this symbol even if the program is stripped.
+seedbed_node_LDFLAGS = $(AM_LDFLAGS) \
+	-Wl,--export-dynamic-symbol=child_step_function
 seedbed_node_LDADD = $(LIBS_LIVE)
 
 unitexampledir = $(pkgdatadir)/examples

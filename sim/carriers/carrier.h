@@ -77,10 +77,10 @@ typedef struct CarrierConfig {
     /* Moves the processes to the cores where they are reached fastest. NULL:
      * they stay on core `cpu`. */
     struct Placement *placement;
-    SimTime cpu_limit;  /* the most CPU time for one step; 0: 10 s */
-    SimTime wait_limit; /* the longest sleep in one step; 0: 60 s */
-    bool socket_only;   /* do not use the rings (nodes/host/ring.h) */
-    bool gdb;           /* start the process under gdb in this terminal */
+    SimTime cpu_limit;         /* the most CPU time for one step; 0: 10 s */
+    SimTime wait_limit;        /* the longest sleep in one step; 0: 60 s */
+    bool socket_only;          /* do not use the rings (nodes/host/ring.h) */
+    struct Debugger *debugger; /* of one of the nodes (debugger.h); or NULL */
 } CarrierConfig;
 
 #define CARRIER_ERROR      (g_quark_from_static_string("carrier"))
@@ -94,6 +94,9 @@ Carrier *cluster_inline_new(const CarrierConfig *config, NodeId node,
 Carrier *cluster_inline_program(const NodeProgram *program, NodeId node);
 Carrier *cluster_process_new(const CarrierConfig *config, NodeId node,
                              GError **error);
+/* Returns the file that is executed for @program: @program or @node_binary. */
+const char *cluster_process_binary(const char *program,
+                                   const char *node_binary);
 /* Fills in the text and backtrace of @death from the output of
  * fatal_describe(). */
 void carrier_death_describe(CarrierDeath *death, const char *words);

@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "nodes/bugs.h"
-#include "sim/carriers/diversion.h"
+#include "sim/carriers/debugger.h"
 #include "sim/carriers/process.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
@@ -31,11 +31,13 @@ static TransportResult receive_reply(Process *process, unsigned number,
                                      unsigned *count, bool *more);
 static void process_kill(Carrier *carrier);
 static void process_free(Carrier *carrier);
+static bool debugged_start(Carrier *carrier, const NodeSetup *setup,
+                           GError **error);
+static unsigned debugged_step(Carrier *carrier, const Input *inputs,
+                              unsigned count, Effects *fx, unsigned *done,
+                              CarrierDeath *death);
 static bool spawn(Process *process, GError **error);
 static bool spawn_with(Process *process, int socket_fd, GError **error);
-static int start_program(Process *process,
-                         const posix_spawn_file_actions_t *actions,
-                         const posix_spawnattr_t *attributes);
 static bool shake_hands(Process *process, const NodeSetup *setup,
                         GError **error);
 static TransportResult send_setup(Process *process, const NodeSetup *setup,
@@ -48,6 +50,9 @@ static uint64_t files_allowed(void);
 
 static const CarrierOps ops = {"process",    true,         process_start,
                                process_step, process_kill, process_free};
+static const CarrierOps debugged_ops = {"process",      false,
+                                        debugged_start, debugged_step,
+                                        process_kill,   process_free};
 
 static unsigned
 process_step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
@@ -161,6 +166,32 @@ process_start(Carrier *carrier, const NodeSetup *setup, GError **error)
     return spawned && shake_hands(process, setup, error);
 }
 
+static bool
+debugged_start(Carrier *carrier, const NodeSetup *setup, GError **error)
+{
+    Process *process = (Process *)carrier;
+    int socket_fd;
+
+    process_kill(carrier);
+    socket_fd =
+        debugger_start_node(process->config.debugger, &process->pid, error);
+    if (socket_fd < 0) {
+        return false;
+    }
+    printed_open(&process->printed);
+    transport_init(&process->transport, socket_fd);
+    return shake_hands(process, setup, error);
+}
+
+static unsigned
+debugged_step(Carrier *carrier, const Input *inputs, unsigned count,
+              Effects *fx, unsigned *done, CarrierDeath *death)
+{
+    g_assert(count == 1);
+    debugger_before_step(((Process *)carrier)->config.debugger, inputs);
+    return process_step(carrier, inputs, count, fx, done, death);
+}
+
 /* Starts the program with its two descriptors. All other descriptors of the
  * simulator are closed in it. */
 static bool
@@ -196,64 +227,37 @@ spawn_with(Process *process, int socket_fd, GError **error)
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
     sigset_t none, all;
-    /* gdb uses the terminal. */
-    int output = fileno(diversion_output());
-    int error_output = fileno(diversion_error());
-    int reason;
+    char *words[] = {(char *)process->binary, "--simulated", NULL};
+    g_auto(GStrv) variables = environment();
+    int output = process->printed.fd, reason;
 
     sigemptyset(&none);
     sigfillset(&all);
+    if (process->config.debugger != NULL) {
+        sigdelset(&all, SIGINT); /* stays ignored, because it is for gdb */
+    }
     posix_spawnattr_init(&attributes);
     posix_spawnattr_setflags(&attributes,
                              POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
     posix_spawnattr_setsigmask(&attributes, &none);
     posix_spawnattr_setsigdefault(&attributes, &all);
     posix_spawn_file_actions_init(&actions);
-    if (!process->config.gdb) {
-        posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null",
-                                         O_RDONLY, 0);
-        output = error_output = process->printed.fd;
-    }
+    posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null",
+                                     O_RDONLY, 0);
     posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO);
-    posix_spawn_file_actions_adddup2(&actions, error_output, STDERR_FILENO);
+    posix_spawn_file_actions_adddup2(&actions, output, STDERR_FILENO);
     posix_spawn_file_actions_adddup2(&actions, socket_fd, 3);
     posix_spawn_file_actions_addclosefrom_np(&actions, 4);
-    reason = start_program(process, &actions, &attributes);
+    reason = posix_spawn(&process->pid, process->file, &actions, &attributes,
+                         words, variables);
     posix_spawn_file_actions_destroy(&actions);
     posix_spawnattr_destroy(&attributes);
     if (reason != 0) {
         process->pid = 0;
         g_set_error(error, CARRIER_ERROR, 0, "cannot start %s: %s",
-                    process->config.gdb ? "gdb" : process->binary,
-                    g_strerror(reason));
+                    process->binary, g_strerror(reason));
     }
     return reason == 0;
-}
-
-/* Starts the program, or gdb, which passes descriptor 3 on to it. gdb gets the
- * user's environment. A node program in a shared object is not loaded yet when
- * breakpoints are set. */
-static int
-start_program(Process *process, const posix_spawn_file_actions_t *actions,
-              const posix_spawnattr_t *attributes)
-{
-    char *plain[] = {(char *)process->binary, "--simulated", NULL};
-    char *under[] = {"gdb",         "-q",
-                     "-ex",         "set breakpoint pending on",
-                     "--args",      (char *)process->binary,
-                     "--simulated", NULL};
-    char **variables;
-    int reason;
-
-    if (process->config.gdb) {
-        return posix_spawnp(&process->pid, "gdb", actions, attributes, under,
-                            environ);
-    }
-    variables = environment();
-    reason = posix_spawn(&process->pid, process->file, actions, attributes,
-                         plain, variables);
-    g_strfreev(variables);
-    return reason;
 }
 
 /* Returns only the variables that the loader, the C library and the sanitizers
@@ -453,12 +457,19 @@ files_allowed(void)
     return getrlimit(RLIMIT_NOFILE, &limit) == 0 ? limit.rlim_cur : UINT64_MAX;
 }
 
+const char *
+cluster_process_binary(const char *program, const char *node_binary)
+{
+    return strchr(program, '/') != NULL && !g_str_has_suffix(program, ".so")
+               ? program
+               : node_binary;
+}
+
 Carrier *
 cluster_process_new(const CarrierConfig *config, NodeId node, GError **error)
 {
-    bool own = strchr(config->program, '/') != NULL &&
-               !g_str_has_suffix(config->program, ".so");
-    const char *binary = own ? config->program : config->node_binary;
+    const char *binary =
+        cluster_process_binary(config->program, config->node_binary);
     Process *process;
 
     if (binary == NULL || access(pinned_file_copy(binary), X_OK) != 0) {
@@ -475,9 +486,13 @@ cluster_process_new(const CarrierConfig *config, NodeId node, GError **error)
         return NULL;
     }
     process = g_new0(Process, 1);
-    process->carrier.ops = &ops;
+    process->debugged =
+        config->debugger != NULL && debugger_node(config->debugger) == node;
+    process->carrier.ops = process->debugged ? &debugged_ops : &ops;
     process->carrier.node = node;
     process->config = *config;
+    /* Only the socket shows that a child of gdb has ended. */
+    process->config.socket_only |= process->debugged;
     process->binary = binary;
     process->transport.fd = -1;
     process->transport.received_fd = -1;

@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/carrier.c %D%/carrier.h
 libsim_a_SOURCES += %D%/cluster_inline.c
 libsim_a_SOURCES += %D%/cluster_process.c
 libsim_a_SOURCES += %D%/crash_box.c %D%/crash_box.h
+libsim_a_SOURCES += %D%/debugger.c %D%/debugger.h
 libsim_a_SOURCES += %D%/diversion.c %D%/diversion.h
 libsim_a_SOURCES += %D%/placement.c %D%/placement.h
 libsim_a_SOURCES += %D%/process.c %D%/process.h
@@ -10,6 +11,7 @@ libsim_a_SOURCES += %D%/process.c %D%/process.h
 # They deal with the real machine.
 HOST_FILES += %D%/cluster_process
 HOST_FILES += %D%/crash_box
+HOST_FILES += %D%/debugger
 HOST_FILES += %D%/diversion
 HOST_FILES += %D%/placement
 HOST_FILES += %D%/process

@@ -114,6 +114,9 @@ process_bury(Process *process, TransportResult result, CarrierDeath *death)
                       : "closed its end of the conversation",
                   sizeof death->text);
     }
+    if (process->debugged && !death->nonsense) {
+        g_strlcpy(death->text, "ended under gdb", sizeof death->text);
+    }
     status = process_end(process);
     if (!death->nonsense && !death->hang) {
         death->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
@@ -128,7 +131,7 @@ wait_a_while(Process *process, SimTime time)
 {
     SimTime end = real_clock_now() + time;
 
-    while (!has_ended(process)) {
+    while (!process->debugged && !has_ended(process)) {
         struct timespec nap = {0, 200000};
 
         if (real_clock_now() > end) {
@@ -225,8 +228,10 @@ process_end(Process *process)
 {
     int status = 0;
 
-    kill(process->pid, SIGKILL);
-    while (waitpid(process->pid, &status, 0) < 0 && errno == EINTR) {
+    if (!process->debugged) {
+        kill(process->pid, SIGKILL);
+        while (waitpid(process->pid, &status, 0) < 0 && errno == EINTR) {
+        }
     }
     process->pid = 0;
     if (process->config.placement != NULL) {

@@ -17,11 +17,12 @@ typedef struct Process {
     const char *binary;
     const char *file; /* that is started: `binary`, or its pinned copy */
     pid_t pid;        /* 0: not running */
+    bool debugged;    /* it is a child of gdb, which also ends it */
     Placed placed;    /* in config.placement, if there is one */
     Transport transport;
     Wire out;
     Wire *replies;    /* to the last request */
-    Printed printed;  /* standard output and error; no file: under gdb */
+    Printed printed;  /* standard output and error; empty under gdb */
     char *last_words; /* its output, if the process died */
     /* About the current step. Filled in only if it takes long. */
     bool timed;

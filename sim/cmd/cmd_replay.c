@@ -11,6 +11,7 @@
 #include "nodes/host/stamp.h"
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
+#include "sim/cmd/replay_gdb.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_folder.h"
 #include "sim/util/build_id.h"
@@ -27,20 +28,21 @@ typedef struct Replay {
     const RunFolder *folder;
     RunOptions options;
     RunResult result;
-    bool cut;      /* stopped before its end by --until */
-    bool gdb_left; /* or because the user left gdb */
+    ReplayGdb gdb;
+    bool cut; /* stopped before its end, by --until or in gdb */
     bool same;
     FILE *out; /* for everything but --json */
 } Replay;
 
 static RunFolder *load(const char *path, const char *program);
-static int replay_folder(Replay *replay, SimTime until, NodeId gdb);
+static int replay_folder(Replay *replay, SimTime until);
 static bool judge_options(const ReplayOptions *given, SimTime *until,
                           NodeId *gdb);
+static void complete_gdb(char **argv);
+static bool parse_node(const char *text, NodeId *node);
 static bool parse_until(const char *text, SimTime *until);
 static int cannot_print(int reason);
 static bool compare(const Replay *replay);
-static bool has_left_gdb(const Replay *replay);
 static void say_begin(const Replay *replay);
 static void say_changes(const Replay *replay);
 static void say_end(const Replay *replay);
@@ -65,7 +67,7 @@ cmd_replay(int argc, char **argv)
         {"verbose", 'v', 0, G_OPTION_ARG_NONE, &given.verbose,
          "report what happens while it runs, with virtual and real time", NULL},
         {"gdb", 'g', 0, G_OPTION_ARG_STRING, &gdb_text,
-         "run this node in its own process, under gdb", "NODE"},
+         "stop in gdb where the run fails, or at --until; NODE may be left out", "NODE"},
         {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
          "run this node program instead of the run's, such as a new build",
          "FILE"},
@@ -82,10 +84,10 @@ cmd_replay(int argc, char **argv)
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     g_autoptr(RunFolder) folder = NULL;
     SimTime until;
-    NodeId gdb;
     char *operands[1];
     int status;
 
+    complete_gdb(argv);
     if (!command_parse(&argc, &argv, "DIR",
                        "seedbed replay out/raft-partition/7 --until \"5.2 s\"",
                        entries, NULL, 1, 1, operands, &status)) {
@@ -93,7 +95,7 @@ cmd_replay(int argc, char **argv)
     }
     given.until = until_text;
     given.gdb = gdb_text;
-    if (!judge_options(&given, &until, &gdb)) {
+    if (!judge_options(&given, &until, &replay->gdb.node)) {
         return RUN_BAD_ARGUMENTS;
     }
     folder = load(operands[0], program);
@@ -106,9 +108,9 @@ cmd_replay(int argc, char **argv)
     }
     replay->options.files = folder->path;
     replay->given = &given;
-    replay->folder = folder;
+    replay->folder = replay->gdb.folder = folder;
     replay->out = given.print_trace ? stderr : stdout;
-    return replay_folder(replay, until, gdb);
+    return replay_folder(replay, until);
 }
 
 /* Returns NULL after one line if the run cannot be repeated. */
@@ -131,7 +133,7 @@ load(const char *path, const char *program)
 /* Returns the exit code: that of the verdict if both runs are the same, else
  * 1. */
 static int
-replay_folder(Replay *replay, SimTime until, NodeId gdb)
+replay_folder(Replay *replay, SimTime until)
 {
     const ReplayOptions *given = replay->given;
     GError *error = NULL;
@@ -148,15 +150,18 @@ replay_folder(Replay *replay, SimTime until, NodeId gdb)
      * printed. */
     replay->options.last_lines =
         until != SIM_NEVER || replay->folder->verdict != RUN_PASS;
-    if (gdb != 0) {
-        replay->options.gdb = gdb;
+    if (given->gdb != NULL) {
         replay->options.isolation = ENGINE_PROCESS;
         replay->options.workers = 1;
     }
     if (!given->json && !given->quiet) {
         say_begin(replay);
+        replay->gdb.out = replay->out;
     }
-    status = run_scenario(&replay->options, &replay->result, &error);
+    status = given->gdb != NULL
+                 ? replay_gdb_run(&replay->gdb, &replay->options,
+                                  &replay->result, &error)
+                 : run_scenario(&replay->options, &replay->result, &error);
     if (error != NULL) {
         command_complain("replay", "%s", error->message);
         g_error_free(error);
@@ -167,8 +172,8 @@ replay_folder(Replay *replay, SimTime until, NodeId gdb)
     }
     replay->cut = until < replay->folder->virtual_ns;
     replay->same = compare(replay);
-    if (!replay->same && has_left_gdb(replay)) {
-        replay->same = replay->cut = replay->gdb_left = true;
+    if (replay->gdb.left) {
+        replay->same = replay->cut = true;
         replay->result.verdict = RUN_PASS;
         replay->result.violation_count = 0;
     }
@@ -209,24 +214,29 @@ compare(const Replay *replay)
                            folder->verdict == result->verdict);
 }
 
-/* Returns true if the runs differ only because the user left gdb, which ends
- * the node. */
-static bool
-has_left_gdb(const Replay *replay)
+/* The node after --gdb is optional, but GOption would take the run folder for
+ * it. So a missing one becomes "". */
+static void
+complete_gdb(char **argv)
 {
-    const RunResult *result = &replay->result;
+    static char alone[] = "--gdb=";
+    NodeId node;
 
-    return replay->options.gdb != 0 && !result->difference.found &&
-           result->violation_count == 1 &&
-           result->violations[0].node == replay->options.gdb &&
-           strcmp(result->violations[0].check, "crash") == 0;
+    for (; *argv != NULL; argv++) {
+        const char *next = argv[1];
+
+        if ((strcmp(*argv, "--gdb") == 0 || strcmp(*argv, "-g") == 0) &&
+            (next == NULL || next[0] == '-' ||
+             (!parse_node(next, &node) &&
+              g_file_test(next, G_FILE_TEST_IS_DIR)))) {
+            *argv = alone;
+        }
+    }
 }
 
 static bool
 judge_options(const ReplayOptions *given, SimTime *until, NodeId *gdb)
 {
-    uint64_t node = 0;
-
     *until = SIM_NEVER;
     if (given->until != NULL && !parse_until(given->until, until)) {
         command_complain("replay",
@@ -235,23 +245,31 @@ judge_options(const ReplayOptions *given, SimTime *until, NodeId *gdb)
                          given->until);
         return false;
     }
-    if (given->gdb != NULL) {
-        const char *text = given->gdb[0] == 'n' ? given->gdb + 1 : given->gdb;
-
-        if (!command_number(text, 1, NODE_ID_MAX, &node)) {
-            command_complain("replay",
-                             "--gdb: found '%s', expected a node such as 2",
-                             given->gdb);
-            return false;
-        }
+    *gdb = 0;
+    if (given->gdb != NULL && given->gdb[0] != '\0' &&
+        !parse_node(given->gdb, gdb)) {
+        command_complain("replay",
+                         "--gdb: found '%s', expected a node such as 2",
+                         given->gdb);
+        return false;
     }
-    *gdb = (NodeId)node;
     if (given->print_trace && given->json) {
         command_complain("replay", "--print-trace and --json: both print to "
                                    "stdout; expected one of them");
         return false;
     }
     return true;
+}
+
+static bool
+parse_node(const char *text, NodeId *node)
+{
+    uint64_t number = 0;
+    bool good = command_number(text[0] == 'n' ? text + 1 : text, 1, NODE_ID_MAX,
+                               &number);
+
+    *node = (NodeId)number;
+    return good;
 }
 
 /* Reads a time with a unit, or a number of seconds as in the trace. */
@@ -280,12 +298,6 @@ say_begin(const Replay *replay)
                 folder->commit, stamp_commit());
     }
     say_changes(replay);
-    if (replay->options.gdb != 0) {
-        fprintf(replay->out,
-                "node %u runs under gdb: set breakpoints, then type `run`; do "
-                "the same whenever the node restarts\n",
-                replay->options.gdb);
-    }
     fflush(replay->out);
 }
 
@@ -327,11 +339,11 @@ say_end(const Replay *replay)
     const RunResult *result = &replay->result;
     char digest[DIGEST_TEXT_SIZE];
 
-    if (replay->gdb_left) {
+    if (replay->gdb.left) {
         fprintf(replay->out,
                 "gdb was left at %.9f s, after %" PRIu64 " of %" PRIu64
                 " events\n",
-                (double)result->violations[0].at / 1e9, result->events,
+                (double)replay->gdb.left_at / 1e9, result->events,
                 replay->folder->events);
         return;
     }
@@ -429,7 +441,7 @@ print_json(const Replay *replay)
     MEMBER("folder", string, replay->folder->path);
     MEMBER("same", boolean, replay->same);
     MEMBER("cut", boolean, replay->cut);
-    MEMBER("gdb_left", boolean, replay->gdb_left);
+    MEMBER("gdb_left", boolean, replay->gdb.left);
     MEMBER("build", string, build_id_text());
     MEMBER("folder_build", string, replay->folder->build);
     MEMBER("scenario_edited", boolean, replay->folder->scenario_edited);

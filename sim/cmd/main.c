@@ -145,6 +145,9 @@ main(int argc, char **argv)
         usage(stdout);
         return printed(0);
     }
+    if (argc > 2 && strcmp(argv[1], DEBUGGER_WRAPPER) == 0) {
+        return debugger_wrapper(argv + 2);
+    }
     if (strcmp(argv[1], "--version") == 0) {
         printf("%s commit %s\n", build_id_text(), stamp_commit());
         return printed(0);

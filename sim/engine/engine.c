@@ -439,7 +439,7 @@ place(const Engine *engine)
         count = MIN(count, workers_count(engine->workers));
     }
     if (count < 2 || count < workers_count(engine->workers) ||
-        engine->config.gdb_node != 0) {
+        engine->config.debugger != NULL) {
         return NULL;
     }
     for (unsigned i = 0; i < count; i++) {
@@ -457,6 +457,7 @@ add_cells(Engine *engine, GError **error)
                                     .time_limit_scale =
                                         engine->config.time_limit_scale,
                                     .placement = engine->placement,
+                                    .debugger = engine->config.debugger,
                                     .cpu = -1};
     NodeId id = 1;
 
@@ -467,7 +468,6 @@ add_cells(Engine *engine, GError **error)
             engine->workers, engine->placement != NULL
                                  ? 0
                                  : (id - 1) % workers_count(engine->workers));
-        carrier_config.gdb = id == engine->config.gdb_node;
         carrier = engine->config.isolation == ENGINE_PROCESS
                       ? cluster_process_new(&carrier_config, id, error)
                       : cluster_inline_new(&carrier_config, id, error);

@@ -32,8 +32,8 @@ typedef struct EngineConfig {
      * NULL. */
     void (*thread_begin)(void *user, unsigned number);
     void *thread_user;
-    NodeId gdb_node;   /* this node runs under gdb, in a process; 0: none */
-    NodeId fatal_node; /* see CellWorld; 0: none */
+    struct Debugger *debugger; /* runs one node under gdb; or NULL */
+    NodeId fatal_node;         /* see CellWorld; 0: none */
     uint64_t fatal_input;
     const CarrierDeath *fatal_death;
 } EngineConfig;

@@ -55,12 +55,6 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
         !criteria_read_end(&scenario->end_when, error)) {
         goto out;
     }
-    if (options->gdb > scenario->node_count) {
-        g_set_error(error, RUN_ERROR, 0,
-                    "--gdb: found '%u', expected a node from 1 to %u",
-                    options->gdb, scenario->node_count);
-        goto out;
-    }
     if (plan == NULL) {
         plan = drawn =
             options->plan != NULL

@@ -8,12 +8,14 @@
 
 #include <glib.h>
 
+#include "sim/carriers/debugger.h"
 #include "sim/metrics/coverage.h"
 #include "sim/checks/criteria.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/engine/engine.h"
 #include "sim/scenario/scenario_name.h"
 #include "sim/trace/digest.h"
+#include "sim/trace/last_step.h"
 #include "sim/trace/situation.h"
 #include "sim/trace/story.h"
 
@@ -103,7 +105,8 @@ typedef struct RunOptions {
     bool print_trace;          /* the text trace to stdout */
     bool last_lines;           /* the last ones in RunResult.situation */
     SimTime situation_at;      /* its time; SIM_NEVER: the end */
-    NodeId gdb;                /* that node runs under gdb; 0: none */
+    NodeId step_node, step_suspect; /* for last_step_find() at stop_at */
+    Debugger *debugger; /* runs one node under gdb; or NULL */
 } RunOptions;
 
 typedef struct RunViolation {
@@ -186,6 +189,7 @@ typedef struct RunResult {
     /* For a replay. */
     RunDifference difference;
     unsigned checkpoints_alike;
+    LastStep last_step; /* see RunOptions.step_node */
     uint64_t printed; /* the number of the last record printed */
     int print_error;  /* errno if the trace could not be printed, or 0 */
     char situation[SITUATION_SIZE];

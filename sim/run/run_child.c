@@ -94,7 +94,7 @@ set_tail(RunOptions *options, const RunResult *first)
 static int
 look(RunBody *work, RunOptions *options, Area *area, GError **error)
 {
-    unsigned scale = options->gdb != 0 ? 0 : TIME_SCALE;
+    unsigned scale = options->debugger != NULL ? 0 : TIME_SCALE;
     CrashReport report, crash = {0};
 
     for (;;) {

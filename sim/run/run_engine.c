@@ -46,8 +46,8 @@ run_engine_body(void *data)
         .thread_begin = work->box != NULL ? note_thread : NULL,
         .thread_user = work->box,
         .alone = options->alone,
-        .time_limit_scale = options->gdb != 0 ? 0 : TIME_SCALE,
-        .gdb_node = options->gdb,
+        .time_limit_scale = options->debugger != NULL ? 0 : TIME_SCALE,
+        .debugger = options->debugger,
         .fatal_node = work->fatal_node,
         .fatal_input = work->fatal_input,
         .fatal_death = work->fatal_death};

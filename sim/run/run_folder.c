@@ -291,7 +291,11 @@ read_violation(RunFolder *folder, JsonObject *object)
         text_member(json_node_get_object(first), "check", &check) &&
         text_member(json_node_get_object(first), "message", &message)) {
         char signature[SIGNATURE_SIZE];
+        uint64_t id = 0;
 
+        count_member(json_node_get_object(first), "node", &id);
+        folder->node = id <= NODE_ID_MAX ? (NodeId)id : 0;
+        count_member(json_node_get_object(first), "at_ns", &folder->since);
         folder->check = g_strdup(check);
         folder->message = g_strdup(message);
         g_strlcpy(violation.check, check, sizeof(violation.check));

@@ -21,7 +21,8 @@ typedef struct RunFolder {
     RunVerdict verdict;
     char *check, *message; /* of the first violation; NULL: none */
     char *signature;       /* of the first violation, or "" */
-    SimTime since;         /* when the failure began, if it was found later */
+    NodeId node; /* of the first violation; 0: none */
+    SimTime since;         /* when the failure began */
     char *onset;           /* what happened then, or "" */
     DigestValue digest;
     uint64_t events;

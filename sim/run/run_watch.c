@@ -20,6 +20,7 @@ struct RunWatch {
     GString *lines; /* of the current record */
     GString *pending;
     Situation *situation;
+    LastSteps *steps;
     bool described;
     uint64_t *printed;
     uint64_t first; /* first record to print */
@@ -58,6 +59,7 @@ run_watch_see(RunWatch *watch, const Record *record, const Digest *digest)
     if (event_at(record->event) > watch->options->situation_at) {
         situation_hold(watch->situation);
     }
+    last_step_observe(watch->steps, record);
     situation_observe(watch->situation, record, watch->lines);
     if (watch->options->print_trace && record->number >= watch->first) {
         g_string_append_len(watch->pending, watch->lines->str,
@@ -124,6 +126,10 @@ run_watch_finish(RunWatch *watch, RunResult *result)
     result->difference = watch->difference;
     result->print_error = watch->print_error;
     result->checkpoints_alike = watch->next;
+    result->last_step =
+        last_step_find(watch->steps, watch->options->step_node,
+                       watch->options->step_suspect, watch->options->stop_at);
+    last_step_free(watch->steps);
     situation_text(watch->situation, result->situation);
     situation_free(watch->situation);
     trace_text_free(watch->text);
@@ -148,6 +154,7 @@ run_watch_new(const RunOptions *options, const TraceAbout *about,
     watch->lines = g_string_new(NULL);
     watch->pending = g_string_new(NULL);
     watch->situation = situation_new(about);
+    watch->steps = last_step_new(about);
     watch->printed = printed;
     watch->first = *printed + 1;
     return watch;

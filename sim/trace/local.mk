@@ -2,6 +2,7 @@
 libsim_a_SOURCES += %D%/cause.c %D%/cause.h
 libsim_a_SOURCES += %D%/digest.c %D%/digest.h
 libsim_a_SOURCES += %D%/digest_fields.c %D%/digest_fields.h
+libsim_a_SOURCES += %D%/last_step.c %D%/last_step.h
 libsim_a_SOURCES += %D%/perfetto_writer.c %D%/perfetto_writer.h
 libsim_a_SOURCES += %D%/record_difference.c %D%/record_difference.h
 libsim_a_SOURCES += %D%/situation.c %D%/situation.h

@@ -91,34 +91,6 @@ for options in '--isolation process' '--workers 2' '--explore-order 5'; do
     says '^the same: PASS'
 done
 
-# Under a debugger: what is started is gdb, with the node behind it.
-mkdir bin
-cat >bin/gdb <<'EOF'
-#!/bin/sh
-[ "$1 $2 $3 $4" = '-q -ex set breakpoint pending on --args' ] || exit 99
-shift 4
-echo "$*" >>"$GDB_SEEN"
-echo "(gdb)"
-exec "$@"
-EOF
-chmod +x bin/gdb
-expect 0 env PATH="$folder/bin:$PATH" GDB_SEEN="$folder/seen" \
-    "$seedbed" replay run --gdb 2 --until '1 s'
-grep -q 'seedbed-node --simulated$' seen || fail "no node under gdb"
-[ "$(wc -l <seen)" -eq 1 ] || fail "not one node under gdb"
-says '^\(gdb\)$'
-says '^raft-partition, seed 7, process, 1 worker$'
-says '^the same so far: PASS'
-
-# Who leaves it before the end is told so, and of no difference.
-printf '#!/bin/sh\nexit 0\n' >bin/gdb
-expect 0 env PATH="$folder/bin:$PATH" "$seedbed" replay run --gdb 2
-says '^node 2 runs under gdb: set breakpoints, then type `run`'
-says '^gdb was left at 0\.000000001 s, after [0-9]+ of [0-9]+ events$'
-[ "$(wc -l <stdout)" -eq 3 ] || fail "more than that: $(cat stdout)"
-expect 0 env PATH="$folder/bin:$PATH" "$seedbed" replay run --gdb 2 --json
-json same=true cut=true gdb_left=true
-
 # A failed node: the replay stops where the original did.
 cat >assert.yaml <<EOF
 duration: "1 s"

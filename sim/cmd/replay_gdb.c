@@ -1,0 +1,168 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A step is known to be the last one before a moment only afterwards. So the
+ * run is first repeated without gdb. */
+#include "sim/cmd/replay_gdb.h"
+
+#include <string.h>
+#include <unistd.h>
+
+#include "sim/util/build_id.h"
+
+static SimTime moment_of(const RunFolder *folder, SimTime until);
+static int find_step(const ReplayGdb *gdb, const RunOptions *given,
+                     RunResult *result, GError **error);
+static Debugger *start(const ReplayGdb *gdb, const LastStep *step,
+                       SimTime until, GError **error);
+static void say_stop(const ReplayGdb *gdb, const LastStep *step, SimTime until);
+static void note_leaving(ReplayGdb *gdb, const LastStep *step,
+                         const RunResult *result);
+
+int
+replay_gdb_run(ReplayGdb *gdb, const RunOptions *options, RunResult *result,
+               GError **error)
+{
+    int status = find_step(gdb, options, result, error);
+    const LastStep step = result->last_step;
+    RunOptions debugged = *options;
+    g_autoptr(Debugger) debugger = NULL;
+
+    g_assert(options->isolation == ENGINE_PROCESS && options->workers == 1);
+    if (status >= RUN_BAD_ARGUMENTS) {
+        return status;
+    }
+    if (gdb->out != NULL) {
+        say_stop(gdb, &step, options->stop_at);
+    }
+    debugger = start(gdb, &step, options->stop_at, error);
+    if (debugger == NULL) {
+        return RUN_BAD_ARGUMENTS;
+    }
+    debugged.debugger = debugger;
+    do {
+        status = run_scenario(&debugged, result, error);
+    } while (status < RUN_BAD_ARGUMENTS && debugger_wait(debugger));
+    if (!isatty(STDIN_FILENO)) {
+        putchar('\n'); /* gdb's last prompt has no line break */
+    }
+    note_leaving(gdb, &step, result);
+    return status;
+}
+
+/* Returns SIM_NEVER if there is no moment at which to stop. Nodes start at
+ * 1 ns. */
+static SimTime
+moment_of(const RunFolder *folder, SimTime until)
+{
+    return until == SIM_NEVER && folder->check != NULL ? MAX(folder->since, 1)
+                                                       : until;
+}
+
+/* Sets @result->last_step. Returns an exit code, like run_scenario(). */
+static int
+find_step(const ReplayGdb *gdb, const RunOptions *given, RunResult *result,
+          GError **error)
+{
+    const RunFolder *folder = gdb->folder;
+    RunOptions options;
+    int status;
+
+    run_folder_options(folder, &options);
+    options.checkpoints = folder->checkpoints;
+    options.stop_at = moment_of(folder, given->stop_at);
+    options.step_node = gdb->node;
+    options.step_suspect = folder->node;
+    if (gdb->node == 0 && options.stop_at == SIM_NEVER) {
+        g_set_error(error, RUN_ERROR, 0,
+                    "--gdb: the run in %s did not fail; expected --gdb NODE or "
+                    "--until TIME",
+                    folder->path);
+        return RUN_BAD_ARGUMENTS;
+    }
+    status = run_scenario(&options, result, error);
+    if (status >= RUN_BAD_ARGUMENTS) {
+        return status;
+    }
+    if (gdb->node > result->node_count) {
+        g_set_error(error, RUN_ERROR, 0,
+                    "--gdb: found '%u', expected a node from 1 to %u",
+                    gdb->node, result->node_count);
+    } else if (result->last_step.node == 0) {
+        g_set_error(error, RUN_ERROR, 0,
+                    "--gdb: found no step to stop in; expected a later --until "
+                    "or another node");
+    } else if (gdb->node == 0 && result->difference.found &&
+               !result->last_step.died) {
+        g_set_error(error, RUN_ERROR, 0,
+                    "--gdb: this run departs from the original by %.9f s; "
+                    "replay it without --gdb for the reason, or use --gdb NODE",
+                    (double)result->difference.by / 1e9);
+    } else {
+        return status;
+    }
+    return RUN_BAD_ARGUMENTS;
+}
+
+/* If the node crashes with a signal, gdb stops there by itself, and the stack
+ * shows the place of the crash. */
+static Debugger *
+start(const ReplayGdb *gdb, const LastStep *step, SimTime until, GError **error)
+{
+    Scenario *scenario = run_folder_scenario(gdb->folder, error);
+    bool stops =
+        until != SIM_NEVER || (gdb->folder->check != NULL && !step->signalled);
+    DebuggerConfig config = {.node = step->node,
+                             .input = stops ? step->input : DEBUGGER_NO_INPUT,
+                             .run = gdb->node == 0};
+    Debugger *debugger;
+
+    if (scenario == NULL) {
+        return NULL;
+    }
+    config.binary =
+        cluster_process_binary(scenario->program, build_id_node_binary());
+    debugger = debugger_new(&config, error);
+    scenario_free(scenario);
+    return debugger;
+}
+
+static void
+say_stop(const ReplayGdb *gdb, const LastStep *step, SimTime until)
+{
+    const RunFolder *folder = gdb->folder;
+
+    if (until == SIM_NEVER && folder->check != NULL) {
+        fprintf(gdb->out, "the run fails with %s: %s\n", folder->check,
+                folder->message);
+    }
+    if (until == SIM_NEVER && folder->onset[0] != '\0') {
+        fprintf(gdb->out, "  since %.9f s: %s\n", (double)folder->since / 1e9,
+                folder->onset);
+    }
+    fprintf(gdb->out, "node %u runs under gdb", step->node);
+    if (gdb->node != 0) {
+        fputs(": set breakpoints, then type `run`", gdb->out);
+    }
+    if (moment_of(folder, until) != SIM_NEVER) {
+        fprintf(gdb->out, "; it stops in its step at %.9f s",
+                (double)step->at / 1e9);
+    }
+    fputc('\n', gdb->out);
+    fflush(gdb->out);
+}
+
+/* To the run, a process that was ended in gdb looks like a crash. */
+static void
+note_leaving(ReplayGdb *gdb, const LastStep *step, const RunResult *result)
+{
+    for (unsigned i = 0; i < MIN(result->violation_count, RUN_VIOLATIONS_MAX);
+         i++) {
+        const RunViolation *violation = &result->violations[i];
+
+        if (violation->node == step->node &&
+            strcmp(violation->check, "crash") == 0 &&
+            !(step->died && violation->at == step->at)) {
+            gdb->left = true;
+            gdb->left_at = violation->at;
+        }
+    }
+}
