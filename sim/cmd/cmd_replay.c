@@ -421,7 +421,8 @@ say_difference(const Replay *replay)
     fprintf(
         replay->out,
         "The same build should have repeated the run exactly, unless a "
-        "library of your program has changed. To look for the reason:\n  %s\n",
+        "library or module of your program has changed or is missing. To look "
+        "for the reason:\n  %s\n",
         command);
 }
 

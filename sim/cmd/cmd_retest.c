@@ -8,6 +8,7 @@
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/yaml_tree.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_file.h"
 
@@ -28,6 +29,7 @@ static char *command_of(char **argv);
 static int retest(Request *request);
 static bool make_out(Request *request, const GArray *plans, GError **error);
 static bool judge(Request *request, const GArray *plans, GError **error);
+static char *files_set(const Scenario *scenario);
 static bool take_code(const char *name, RetestOptions *options, GError **error);
 static bool write_files(const Request *request, const GArray *plans,
                         const char *reason, bool final);
@@ -195,6 +197,22 @@ judge(Request *request, const GArray *plans, GError **error)
     return run_bugs(options->bugs, error);
 }
 
+/* Returns the --set that gives a plan the nodes.files of @scenario. */
+static char *
+files_set(const Scenario *scenario)
+{
+    char **files = scenario->program_files;
+    GString *set = g_string_new("nodes.files=");
+
+    g_string_append(set, files != NULL ? "[" : "null");
+    for (char **file = files; file != NULL && *file != NULL; file++) {
+        g_string_append(set, file != files ? ", " : "");
+        yaml_tree_quote(set, *file);
+    }
+    g_string_append(set, files != NULL ? "]" : "");
+    return g_string_free(set, FALSE);
+}
+
 /* Adds the program and the companion of the scenario @name to @options, and
  * notes its criteria. On an error, returns false and sets @error. */
 static bool
@@ -217,7 +235,7 @@ take_code(const char *name, RetestOptions *options, GError **error)
         scenario_free(scenario);
         return false;
     }
-    *sets = g_renew(char *, *sets, count + STORED_CODE_PARTS + 1);
+    *sets = g_renew(char *, *sets, count + STORED_CODE_PARTS + 2);
     (*sets)[count++] =
         strchr(scenario->program, '/') != NULL
             ? stored_code_set(STORED_CODE_PROGRAM, scenario->program)
@@ -226,6 +244,7 @@ take_code(const char *name, RetestOptions *options, GError **error)
         scenario->companion != NULL
             ? stored_code_set(STORED_CODE_COMPANION, scenario->companion)
             : g_strdup("nodes.companion=null");
+    (*sets)[count++] = files_set(scenario);
     (*sets)[count] = NULL;
     options->criteria = g_strdupv(scenario->expect.criteria.lines);
     scenario_free(scenario);

@@ -45,6 +45,9 @@ cmd_run(int argc, char **argv)
     if (!given.quiet) {
         command_tell_kept("run", &result);
         (void)client_warning_print("run", &options, options.sets, "");
+        if (!options.no_folder) {
+            (void)command_warn_files("run", &options, options.sets);
+        }
     }
     if (given.json) {
         g_autofree char *json = run_json(&options, &result);

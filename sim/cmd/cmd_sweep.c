@@ -356,17 +356,18 @@ judge_shard(const char *text, SweepOptions *options)
     return true;
 }
 
-/* Warns once, about the first variant that deserves it. */
+/* Gives each warning once, about the first variant that deserves it. */
 static void
-warn_about_clients(const SweepOptions *options)
+warn_about_variants(const SweepOptions *options)
 {
-    bool warned = false;
+    bool clients = false, files = options->run->no_folder;
 
-    for (unsigned i = 0; !warned && i < options->variant_count; i++) {
+    for (unsigned i = 0; i < options->variant_count; i++) {
         g_auto(GStrv) sets = sweep_job_sets(options, i + 1);
 
-        warned = client_warning_print(VERB, options->run, sets,
-                                      options->variants[i].name);
+        clients = clients || client_warning_print(VERB, options->run, sets,
+                                                  options->variants[i].name);
+        files = files || command_warn_files(VERB, options->run, sets);
     }
 }
 
@@ -380,7 +381,7 @@ sweep(const Given *given, const SweepOptions *judged)
     int status;
 
     if (!given->shared.quiet) {
-        warn_about_clients(&options);
+        warn_about_variants(&options);
     }
     sweep_progress_init(&view, given->shared.quiet);
     options.progress = sweep_progress_show;

@@ -11,6 +11,7 @@
 
 #include "config.h"
 #include "sim/run/run_files.h"
+#include "sim/run/stored_files.h"
 #include "sim/util/arguments.h"
 
 #define COMMIT_DIGITS 40u
@@ -344,6 +345,25 @@ command_options_clear(CommandOptions *options)
     g_free(options->out);
     g_strfreev(options->traces);
     g_strfreev(options->captures);
+}
+
+bool
+command_warn_files(const char *verb, const RunOptions *options, char **sets)
+{
+    Scenario *scenario = scenario_load(
+        options->scenario, (const char *const *)sets,
+        sets != NULL ? g_strv_length(sets) : 0, options->seed, NULL);
+    bool unknown = scenario != NULL && stored_files_unknown(scenario);
+
+    if (unknown) {
+        command_complain(verb,
+                         "warning: the modules that %s may load are not stored "
+                         "in run folders; name them in nodes.files, or set it "
+                         "to [] if there are none",
+                         scenario->program);
+    }
+    scenario_free(scenario);
+    return unknown;
 }
 
 void

@@ -81,6 +81,11 @@ char *command_typed(char **argv);
 /* Prints "seedbed VERB: ..." as one line on standard error. */
 void command_complain(const char *verb, const char *format, ...)
     G_GNUC_PRINTF(2, 3);
+/* Loads the scenario of @options with @sets instead of those of @options. If a
+ * run folder may lack files of its program, prints a warning and returns
+ * true. */
+bool command_warn_files(const char *verb, const RunOptions *options,
+                        char **sets);
 /* Prints the new name of an earlier run folder to which somebody had added
  * files. */
 void command_tell_kept(const char *verb, const RunResult *result);

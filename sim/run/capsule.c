@@ -64,6 +64,7 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
     }
     result->companion_hash =
         stored_code_hash(scenario, folder, STORED_CODE_COMPANION);
+    result->files_hash = stored_code_files_hash(scenario, folder);
     json = run_json(options, result);
     good = write_text(folder, "run.json", json, error);
     if (good && result->verdict == RUN_VIOLATED) {
@@ -181,7 +182,7 @@ lost_original(const Scenario *scenario, StoredCodePart part)
 {
     g_autofree char *file = stored_code_original(scenario, part);
 
-    return file != NULL && !g_file_test(file, G_FILE_TEST_EXISTS)
+    return file != NULL && !stored_code_exists(scenario, part, file)
                ? g_steal_pointer(&file)
                : NULL;
 }

@@ -23,8 +23,9 @@ libsim_a_SOURCES += %D%/run_verdict.c
 libsim_a_SOURCES += %D%/run_watch.c %D%/run_watch.h
 libsim_a_SOURCES += %D%/signature.c %D%/signature.h
 libsim_a_SOURCES += %D%/stored_code.c %D%/stored_code.h
+libsim_a_SOURCES += %D%/stored_files.c %D%/stored_files.h
 
 # They deal with the real machine.
-HOST_FILES += %D%/run_engine
+HOST_FILES += %D%/run_engine %D%/stored_files
 
 EXTRA_DIST += %D%/README.md

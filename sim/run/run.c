@@ -12,6 +12,7 @@
 #include "sim/run/run_child.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_code.h"
+#include "sim/run/stored_files.h"
 #include "sim/util/heap.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/real_clock.h"
@@ -50,7 +51,8 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     if (scenario == NULL) {
         return RUN_BAD_ARGUMENTS;
     }
-    if (!external_companion_use(scenario, error) ||
+    if (!stored_files_check(scenario, error) ||
+        !external_companion_use(scenario, error) ||
         !criteria_read(&scenario->expect, error) ||
         !criteria_read_end(&scenario->end_when, error)) {
         goto out;

@@ -106,7 +106,7 @@ typedef struct RunOptions {
     bool last_lines;           /* the last ones in RunResult.situation */
     SimTime situation_at;      /* its time; SIM_NEVER: the end */
     NodeId step_node, step_suspect; /* for last_step_find() at stop_at */
-    Debugger *debugger; /* runs one node under gdb; or NULL */
+    Debugger *debugger;             /* runs one node under gdb; or NULL */
 } RunOptions;
 
 typedef struct RunViolation {
@@ -181,7 +181,8 @@ typedef struct RunResult {
     /* Hashes of scenario.yaml, plan.yaml and the files of node program and
      * companion. 0: there is none. */
     uint64_t scenario_hash, plan_hash, program_hash, companion_hash;
-    char out[1024]; /* the run folder, or "" */
+    uint64_t files_hash; /* of the files of nodes.files; 0: there are none */
+    char out[1024];      /* the run folder, or "" */
     /* The new path of an earlier run folder to which somebody had added files,
      * or which is of another scenario; or "". */
     char kept[1024];
@@ -190,8 +191,8 @@ typedef struct RunResult {
     RunDifference difference;
     unsigned checkpoints_alike;
     LastStep last_step; /* see RunOptions.step_node */
-    uint64_t printed; /* the number of the last record printed */
-    int print_error;  /* errno if the trace could not be printed, or 0 */
+    uint64_t printed;   /* the number of the last record printed */
+    int print_error;    /* errno if the trace could not be printed, or 0 */
     char situation[SITUATION_SIZE];
 } RunResult;
 

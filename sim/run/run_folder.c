@@ -11,6 +11,7 @@
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/capsule.h"
 #include "sim/run/signature.h"
+#include "sim/run/stored_files.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
@@ -28,6 +29,7 @@ static void read_hashes(RunFolder *folder, JsonObject *object);
 static uint64_t hash_member(JsonObject *object, const char *name);
 static void find_code(RunFolder *folder, const Scenario *scenario,
                       const char *program);
+static bool is_inside(const char *file, const char *folder);
 static void read_violation(RunFolder *folder, JsonObject *object);
 static bool text_member(JsonObject *object, const char *name,
                         const char **text);
@@ -110,6 +112,7 @@ find_code(RunFolder *folder, const Scenario *scenario, const char *program)
     StoredCode *code = &folder->code;
     uint64_t hash = folder->hashes[STORED_CODE_PROGRAM];
     const char *used = program;
+    bool stored;
 
     if (program != NULL) {
         stored_code_choose(code, program);
@@ -119,16 +122,32 @@ find_code(RunFolder *folder, const Scenario *scenario, const char *program)
         used = capsule_program(scenario->program, folder->isolation);
     }
     /* The stored program goes with the stored companion. */
+    stored = program != NULL ? stored_code_sum(scenario, STORED_CODE_PROGRAM,
+                                               program) == hash
+                             : code->copies[STORED_CODE_PROGRAM] != NULL;
     stored_code_find(code, scenario, folder->path, STORED_CODE_COMPANION,
-                     folder->hashes[STORED_CODE_COMPANION],
-                     program != NULL
-                         ? capsule_hash(program) == hash
-                         : code->copies[STORED_CODE_PROGRAM] != NULL);
+                     folder->hashes[STORED_CODE_COMPANION], stored);
+    if (program != NULL ? is_inside(program, folder->path)
+                        : code->unused == NULL && code->sets != NULL) {
+        stored_files_use_libraries(folder->path);
+    }
     if (used != NULL && code->copies[STORED_CODE_PROGRAM] == NULL &&
         (hash != 0 || program != NULL) &&
-        g_file_test(used, G_FILE_TEST_EXISTS) && capsule_hash(used) != hash) {
+        g_file_test(used, G_FILE_TEST_EXISTS) &&
+        stored_code_sum(scenario, STORED_CODE_PROGRAM, used) != hash) {
         folder->program = g_strdup(used);
     }
+}
+
+/* Returns true if @file is the stored program of the run folder @folder. */
+static bool
+is_inside(const char *file, const char *folder)
+{
+    g_autofree char *inner = g_canonicalize_filename(file, NULL);
+    g_autofree char *outer = g_canonicalize_filename(folder, NULL);
+    g_autofree char *prefix = g_build_filename(outer, "program/", NULL);
+
+    return g_str_has_prefix(inner, prefix);
 }
 
 Scenario *
@@ -254,7 +273,8 @@ read_hashes(RunFolder *folder, JsonObject *object)
     folder->scenario_edited =
         scenario != 0 && scenario != capsule_hash(folder->scenario_path);
     folder->plan_edited = plan != 0 && plan != capsule_hash(folder->plan_path);
-    folder->hashes[STORED_CODE_PROGRAM] = hash_member(object, "program_hash");
+    folder->hashes[STORED_CODE_PROGRAM] =
+        hash_member(object, "program_hash") + hash_member(object, "files_hash");
     folder->hashes[STORED_CODE_COMPANION] =
         hash_member(object, "companion_hash");
 }

@@ -21,7 +21,7 @@ typedef struct RunFolder {
     RunVerdict verdict;
     char *check, *message; /* of the first violation; NULL: none */
     char *signature;       /* of the first violation, or "" */
-    NodeId node; /* of the first violation; 0: none */
+    NodeId node;           /* of the first violation; 0: none */
     SimTime since;         /* when the failure began */
     char *onset;           /* what happened then, or "" */
     DigestValue digest;
@@ -31,7 +31,7 @@ typedef struct RunFolder {
     char *commit; /* "unknown" in folders of older builds */
     /* What has changed since the run, as far as run.json shows. */
     bool scenario_edited, plan_edited;
-    uint64_t hashes[STORED_CODE_PARTS]; /* 0: the part is no file */
+    uint64_t hashes[STORED_CODE_PARTS]; /* stored_code_sum(); 0: no file */
     StoredCode code;
     char *program;       /* of a repetition, if the run had another one */
     GArray *checkpoints; /* of DigestCheckpoint */
@@ -44,7 +44,7 @@ RunFolder *run_folder_read(const char *path, GError **error);
 /* Like run_folder_read(), but also chooses the files that repeat the run, and
  * loads its companion, so that messages can be described. Warns on standard
  * error before it uses code from the folder. If @program is not NULL, the nodes
- * run this file. */
+ * run this file. May start the command again (stored_files_use_libraries()). */
 RunFolder *run_folder_load(const char *path, const char *program,
                            GError **error);
 /* Loads the scenario of @folder, with the files that repeat the run. The caller

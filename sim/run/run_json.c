@@ -102,6 +102,7 @@ run_json(const RunOptions *options, const RunResult *result)
     json_hash(json, "plan_hash", result->plan_hash);
     json_hash(json, "program_hash", result->program_hash);
     json_hash(json, "companion_hash", result->companion_hash);
+    json_hash(json, "files_hash", result->files_hash);
     MEMBER("replay", string, command);
     json_builder_end_object(json);
     return json_text(json);

@@ -11,6 +11,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/run/stored_files.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_file.h"
 
@@ -22,14 +23,20 @@
 static const char *const parts[] = {"program", "companion"};
 
 static const char *file_of(const Scenario *scenario, StoredCodePart part);
-static char *copy_path(const char *folder, StoredCodePart part,
-                       const char *file);
-static bool write_copy(const char *file, const char *folder,
+static void watch_files(const Scenario *scenario);
+static bool write_part(const Scenario *scenario, const char *folder,
                        StoredCodePart part, GError **error);
-static bool share_copy(const char *file, const char *folder,
-                       StoredCodePart part, const char *copy);
+static char *copy_name(const Scenario *scenario, StoredCodePart part);
+static char *copy_path(const Scenario *scenario, const char *folder,
+                       StoredCodePart part);
+static unsigned depth_of(const Scenario *scenario, StoredCodePart part);
+static bool write_copy(const char *file, const char *folder, const char *name,
+                       GError **error);
+static bool share_copy(const char *file, const char *folder, const char *name,
+                       const char *copy);
 static bool is_copy(const char *path);
-static char *judge_copy(const char *copy, const char *folder, uint64_t hash);
+static char *folder_above(const char *path, unsigned depth);
+static char *judge_copy(const char *copy, const char *folder, bool intact);
 static unsigned machine_of(const char *path);
 static const char *machine_name(unsigned machine);
 static void add_set(StoredCode *code, StoredCodePart part, const char *path);
@@ -48,6 +55,7 @@ stored_code_pin(const Scenario *scenario, EngineIsolation isolation)
     if (scenario->companion != NULL) {
         pinned_file_add(scenario->companion, PINNED_MODULE);
     }
+    watch_files(scenario);
     if (isolation == ENGINE_PROCESS && !executable) {
         pinned_file_add(build_id_node_binary(), PINNED_HELPER);
     }
@@ -66,6 +74,7 @@ stored_code_watch(const Scenario *scenario, const char *plan)
             pinned_file_add(files[i], PINNED_WATCHED);
         }
     }
+    watch_files(scenario);
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         if (scenario->clients[i].input.file != NULL) {
             pinned_file_add(scenario->clients[i].input.source, PINNED_WATCHED);
@@ -86,9 +95,8 @@ bool
 stored_code_write(const Scenario *scenario, const char *folder, GError **error)
 {
     for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
-        const char *file = file_of(scenario, part);
-
-        if (file != NULL && !write_copy(file, folder, part, error)) {
+        if (file_of(scenario, part) != NULL &&
+            !write_part(scenario, folder, part, error)) {
             return false;
         }
     }
@@ -105,31 +113,105 @@ file_of(const Scenario *scenario, StoredCodePart part)
     return strchr(scenario->program, '/') != NULL ? scenario->program : NULL;
 }
 
-/* A copy keeps its name, which tells a shared object from an executable. */
-static char *
-copy_path(const char *folder, StoredCodePart part, const char *file)
+static void
+watch_files(const Scenario *scenario)
 {
-    g_autofree char *name = g_path_get_basename(file);
+    g_auto(GStrv) names = stored_files_list(scenario, scenario->program, NULL);
+    g_autofree char *base = g_path_get_dirname(scenario->program);
 
-    return g_build_filename(folder, parts[part], name, NULL);
+    for (char **name = names; *name != NULL; name++) {
+        g_autofree char *path = g_canonicalize_filename(*name, base);
+
+        /* A pattern may match the program or its companion. */
+        if (strcmp(path, scenario->program) != 0 &&
+            g_strcmp0(path, scenario->companion) != 0) {
+            pinned_file_add(path, PINNED_WATCHED);
+        }
+    }
 }
 
 static bool
-write_copy(const char *file, const char *folder, StoredCodePart part,
+write_part(const Scenario *scenario, const char *folder, StoredCodePart part,
            GError **error)
 {
-    g_autofree char *place = g_build_filename(folder, parts[part], NULL);
-    g_autofree char *copy = copy_path(folder, part, file);
+    const char *file = file_of(scenario, part);
+    g_autofree char *copy = copy_name(scenario, part);
+    g_autofree char *from = g_path_get_dirname(file);
+    g_autofree char *to = g_path_get_dirname(copy);
+    g_auto(GStrv) libraries = stored_files_libraries(pinned_file_intact(file));
+    g_auto(GStrv) files = part == STORED_CODE_PROGRAM
+                              ? stored_files_list(scenario, file, NULL)
+                              : NULL;
+    bool good = write_copy(file, folder, copy, error);
+
+    for (char **at = files; good && at != NULL && *at != NULL; at++) {
+        g_autofree char *path = g_build_filename(from, *at, NULL);
+        g_autofree char *name = g_build_filename(to, *at, NULL);
+
+        good = write_copy(path, folder, name, error);
+    }
+    for (char **at = libraries; good && *at != NULL; at++) {
+        g_autofree char *base = g_path_get_basename(*at);
+        g_autofree char *name =
+            g_build_filename(STORED_FILES_LIBRARIES, base, NULL);
+
+        good = write_copy(*at, folder, name, error);
+    }
+    return good;
+}
+
+/* Returns the path of a copy in its run folder. A copy keeps its name, which
+ * tells a shared object from an executable, and as many of its folders as
+ * nodes.files goes up. */
+static char *
+copy_name(const Scenario *scenario, StoredCodePart part)
+{
+    g_autofree char *path =
+        g_canonicalize_filename(file_of(scenario, part), NULL);
+    g_auto(GStrv) words = g_strsplit(path + strspn(path, "/"), "/", 0);
+    GString *name = g_string_new(parts[part]);
+    unsigned count = g_strv_length(words);
+
+    for (unsigned up = depth_of(scenario, part) + 1; up > 0; up--) {
+        g_string_append_printf(name, "/%s",
+                               up <= count ? words[count - up] : "root");
+    }
+    return g_string_free(name, FALSE);
+}
+
+static char *
+copy_path(const Scenario *scenario, const char *folder, StoredCodePart part)
+{
+    g_autofree char *name = copy_name(scenario, part);
+
+    return g_build_filename(folder, name, NULL);
+}
+
+static unsigned
+depth_of(const Scenario *scenario, StoredCodePart part)
+{
+    return part == STORED_CODE_PROGRAM ? stored_files_depth(scenario) : 0;
+}
+
+/* Does nothing if @folder has the file @name already. */
+static bool
+write_copy(const char *file, const char *folder, const char *name,
+           GError **error)
+{
+    g_autofree char *copy = g_build_filename(folder, name, NULL);
+    g_autofree char *place = g_path_get_dirname(copy);
     const char *source = pinned_file_copy(file);
     g_autofree char *bytes = NULL;
     gsize size;
 
     if (!g_file_test(source, G_FILE_TEST_IS_REGULAR) ||
+        g_file_test(copy, G_FILE_TEST_EXISTS) ||
         !g_file_get_contents(source, &bytes, &size, NULL)) {
         return true;
     }
-    (void)g_mkdir(place, 0777); /* if it fails, so does the write */
-    return share_copy(file, folder, part, copy) ||
+    (void)g_mkdir_with_parents(place,
+                               0777); /* if it fails, so does the write */
+    return share_copy(file, folder, name, copy) ||
            g_file_set_contents_full(copy, bytes, (gssize)size,
                                     G_FILE_SET_CONTENTS_NONE, COPY_MODE, error);
 }
@@ -137,7 +219,7 @@ write_copy(const char *file, const char *folder, StoredCodePart part,
 /* Returns true if @copy is now a link to an equal copy in a folder beside
  * @folder. So the failures of a sweep take the room for one program. */
 static bool
-share_copy(const char *file, const char *folder, StoredCodePart part,
+share_copy(const char *file, const char *folder, const char *name,
            const char *copy)
 {
     g_autofree char *parent = g_path_get_dirname(folder);
@@ -145,15 +227,13 @@ share_copy(const char *file, const char *folder, StoredCodePart part,
     uint64_t hash = build_id_file(pinned_file_copy(file));
 
     for (unsigned i = 0; entries != NULL && i < NEIGHBOURS_MAX; i++) {
-        const char *name = g_dir_read_name(entries);
-        g_autofree char *neighbour = NULL;
+        const char *neighbour = g_dir_read_name(entries);
         g_autofree char *other = NULL;
 
-        if (name == NULL) {
+        if (neighbour == NULL) {
             break;
         }
-        neighbour = g_build_filename(parent, name, NULL);
-        other = copy_path(neighbour, part, file);
+        other = g_build_filename(parent, neighbour, name, NULL);
         if (is_copy(other) && build_id_file(other) == hash &&
             link(other, copy) == 0) {
             return true;
@@ -177,17 +257,50 @@ uint64_t
 stored_code_hash(const Scenario *scenario, const char *folder,
                  StoredCodePart part)
 {
-    const char *file = file_of(scenario, part);
-    g_autofree char *copy = file != NULL ? copy_path(folder, part, file) : NULL;
+    g_autofree char *copy = file_of(scenario, part) != NULL
+                                ? copy_path(scenario, folder, part)
+                                : NULL;
 
     return copy != NULL ? build_id_file(copy) : 0;
+}
+
+uint64_t
+stored_code_files_hash(const Scenario *scenario, const char *folder)
+{
+    g_autofree char *copy =
+        file_of(scenario, STORED_CODE_PROGRAM) != NULL
+            ? copy_path(scenario, folder, STORED_CODE_PROGRAM)
+            : NULL;
+
+    return copy != NULL ? stored_files_hash(scenario, copy) : 0;
+}
+
+uint64_t
+stored_code_sum(const Scenario *scenario, StoredCodePart part, const char *path)
+{
+    return build_id_file(pinned_file_copy(path)) +
+           (part == STORED_CODE_PROGRAM ? stored_files_hash(scenario, path)
+                                        : 0);
+}
+
+bool
+stored_code_exists(const Scenario *scenario, StoredCodePart part,
+                   const char *path)
+{
+    const char *missing = NULL;
+
+    if (part == STORED_CODE_PROGRAM) {
+        g_strfreev(stored_files_list(scenario, path, &missing));
+    }
+    return missing == NULL && g_file_test(path, G_FILE_TEST_EXISTS);
 }
 
 bool
 stored_code_is_part(const char *name)
 {
     return strcmp(name, parts[STORED_CODE_PROGRAM]) == 0 ||
-           strcmp(name, parts[STORED_CODE_COMPANION]) == 0;
+           strcmp(name, parts[STORED_CODE_COMPANION]) == 0 ||
+           strcmp(name, STORED_FILES_LIBRARIES) == 0;
 }
 
 void
@@ -199,13 +312,15 @@ stored_code_find(StoredCode *code, const Scenario *scenario, const char *folder,
     g_autofree char *problem = NULL;
     bool there;
 
-    if (file == NULL || hash == 0 || build_id_file(file) == hash) {
+    if (file == NULL || hash == 0 ||
+        stored_code_sum(scenario, part, file) == hash) {
         return;
     }
-    there = g_file_test(file, G_FILE_TEST_EXISTS);
-    copy = copy_path(folder, part, file);
+    there = stored_code_exists(scenario, part, file);
+    copy = copy_path(scenario, folder, part);
     problem = g_file_test(copy, G_FILE_TEST_IS_REGULAR)
-                  ? judge_copy(copy, folder, hash)
+                  ? judge_copy(copy, folder,
+                               stored_code_sum(scenario, part, copy) == hash)
                   : g_strdup_printf("%s: cannot load its %s %s: no such file",
                                     folder, parts[part], file);
     if (problem == NULL) {
@@ -228,7 +343,8 @@ char *
 stored_code_original(const Scenario *scenario, StoredCodePart part)
 {
     const char *file = file_of(scenario, part);
-    g_autofree char *place = g_path_get_dirname(file != NULL ? file : "");
+    g_autofree char *place =
+        folder_above(file != NULL ? file : "", depth_of(scenario, part));
     g_autofree char *name = g_path_get_basename(place);
     g_autofree char *folder = g_path_get_dirname(place);
     g_autofree char *mark = g_build_filename(folder, "run.json", NULL);
@@ -249,9 +365,19 @@ stored_code_original(const Scenario *scenario, StoredCodePart part)
     return original;
 }
 
+/* Returns the folder of @path, or the one @depth levels above that. */
+static char *
+folder_above(const char *path, unsigned depth)
+{
+    g_autofree char *folder = g_path_get_dirname(path);
+
+    return depth == 0 ? g_steal_pointer(&folder)
+                      : folder_above(folder, depth - 1);
+}
+
 /* Returns why @copy cannot run here, or NULL if it can. */
 static char *
-judge_copy(const char *copy, const char *folder, uint64_t hash)
+judge_copy(const char *copy, const char *folder, bool intact)
 {
     unsigned machine = machine_of(copy);
     unsigned own = machine_of("/proc/self/exe");
@@ -262,7 +388,7 @@ judge_copy(const char *copy, const char *folder, uint64_t hash)
                                copy, machine_name(machine), machine_name(own),
                                folder);
     }
-    if (build_id_file(copy) != hash) {
+    if (!intact) {
         return g_strdup_printf("%s: found a damaged copy, expected the hash in "
                                "run.json; fetch the folder again, or put a "
                                "build of this name into %s",

@@ -32,19 +32,28 @@ void stored_code_pin(const Scenario *scenario, EngineIsolation isolation);
  * the file @plan, which may be NULL. */
 void stored_code_watch(const Scenario *scenario, const char *plan);
 
-/* Copies the files of @scenario into the new run folder @folder. If a folder
- * beside it has the same copy, the two share it by a hard link. A file that
- * cannot be read is left out, because the run reports it. On an error, returns
- * false and sets @error. */
+/* Copies the code of @scenario and its further files into the new run folder
+ * @folder. If a folder beside it has the same copy, the two share it by a hard
+ * link. A file that cannot be read is left out, because the run reports it. On
+ * an error, returns false and sets @error. */
 bool stored_code_write(const Scenario *scenario, const char *folder,
                        GError **error);
 /* Returns the hash of the copy of @part in @folder, or 0 if there is none. */
 uint64_t stored_code_hash(const Scenario *scenario, const char *folder,
                           StoredCodePart part);
-/* Returns true if @name is the folder of a part. */
+/* Returns the hash of the copies of nodes.files in @folder, or 0. */
+uint64_t stored_code_files_hash(const Scenario *scenario, const char *folder);
+/* Returns the hash of the file @path as @part of @scenario, plus that of its
+ * further files. */
+uint64_t stored_code_sum(const Scenario *scenario, StoredCodePart part,
+                         const char *path);
+/* Returns true if @path and its further files exist. */
+bool stored_code_exists(const Scenario *scenario, StoredCodePart part,
+                        const char *path);
+/* Returns true if @name is the folder of a part, or of the libraries. */
 bool stored_code_is_part(const char *name);
 
-/* Chooses the file of @part for the run in @folder, which had the hash @hash.
+/* Chooses the file of @part for the run in @folder, which had the sum @hash.
  * This is the file of @scenario if it exists, else the copy. With @exact, the
  * copy also replaces a file that has changed. Loads neither of them. */
 void stored_code_find(StoredCode *code, const Scenario *scenario,

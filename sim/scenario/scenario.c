@@ -470,6 +470,7 @@ scenario_free(Scenario *scenario)
     g_free(scenario->title);
     g_free(scenario->program);
     g_free(scenario->companion);
+    g_strfreev(scenario->program_files);
     g_free(scenario->node_config);
     g_strfreev(scenario->node_regions);
     g_free(scenario->region_preset);

@@ -106,12 +106,13 @@ typedef struct Scenario {
     ScenarioLines end_when; /* criteria_read_end() judges them */
     /* nodes */
     unsigned node_count;
-    char *program;       /* "raft-kv", "echo", or the path of a shared object */
-    char *companion;     /* path of a shared object (nodes/node_companion.h), or
+    char *program;   /* "raft-kv", "echo", or the path of a shared object */
+    char *companion; /* path of a shared object (nodes/node_companion.h), or
                           * NULL: the program's own, if it has one */
-    char *node_config;   /* "key=value\n" lines for NodeSetup.config */
-    char **node_regions; /* node_count names and a NULL; or NULL */
-    char *region_preset; /* the preset that gave them, or NULL */
+    char **program_files;        /* nodes.files, ended by NULL; or NULL */
+    char *node_config;           /* "key=value\n" lines for NodeSetup.config */
+    char **node_regions;         /* node_count names and a NULL; or NULL */
+    char *region_preset;         /* the preset that gave them, or NULL */
     SimTime clock_offset_max;    /* each node draws 0..max at its start */
     int64_t clock_drift_ppb_max; /* each node draws -max..max */
     SimTime service_time;        /* CPU time of each input; 0: none */

@@ -17,6 +17,8 @@ static bool read_pair(ScenarioReader *reader, const ScenarioField *field,
                       const char *key, const YamlNode *node, void *into);
 static bool read_kind(ScenarioReader *reader, const char *key,
                       const YamlNode *node, FaultKind *into);
+static bool read_paths(ScenarioReader *reader, const char *key,
+                       const YamlNode *node, char ***into);
 static bool is_forgotten(const YamlNode *node);
 static bool is_huge(ScenarioType type, const char *text);
 static bool bounded(ScenarioReader *reader, const ScenarioField *field,
@@ -230,6 +232,8 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
     switch (field->type) {
     case SCENARIO_TYPE_REGIONS:
         return scenario_read_regions(reader, key, node, member);
+    case SCENARIO_TYPE_PATHS:
+        return read_paths(reader, key, node, member);
     case SCENARIO_TYPE_CRITERIA:
         return scenario_read_criteria(reader, key, node, member);
     case SCENARIO_TYPE_NETEM:
@@ -254,6 +258,35 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
     default:
         return scenario_read_number(reader, field, key, node, member);
     }
+}
+
+/* A path is relative, has ".." only at its beginning, and ends with a name. So
+ * a copy that keeps it stays in the run folder. */
+static bool
+read_paths(ScenarioReader *reader, const char *key, const YamlNode *node,
+           char ***into)
+{
+    static const char form[] = "^(\\.\\./)*((?!\\.\\./)[^/]+/)*"
+                               "(?!\\.\\.?/?\\z)[^/]+/?\\z";
+
+    if (node->kind != YAML_KIND_LIST) {
+        return scenario_read_fail(reader, node, key, "a list of paths");
+    }
+    g_strfreev(*into);
+    *into = g_new0(char *, node->count + 1);
+    for (unsigned i = 0; i < node->count; i++) {
+        const YamlNode *item = node->items[i];
+
+        if (item->kind != YAML_KIND_SCALAR ||
+            !g_regex_match_simple(form, item->text, G_REGEX_RAW, 0)) {
+            return scenario_read_fail(
+                reader, item, key,
+                "a path relative to the program's folder, such as \"*.py\" or "
+                "../lib");
+        }
+        (*into)[i] = g_strdup(item->text);
+    }
+    return true;
 }
 
 /* Returns true for --set key= without a value. In a file, a key without a value

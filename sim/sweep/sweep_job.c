@@ -22,6 +22,7 @@
 #include "nodes/hash.h"
 #include "sim/run/capsule.h"
 #include "sim/run/stored_code.h"
+#include "sim/run/stored_files.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/util/build_id.h"
 #include "sim/util/heap.h"
@@ -417,6 +418,8 @@ hash_files(const Scenario *scenario, EngineIsolation isolation, uint64_t hash)
     uint64_t file = program != NULL ? capsule_hash(program) : 0;
     const Distribution *table;
 
+    file += stored_files_hash(scenario, scenario->program);
+#include "sim/sweep/sweep_against.h"
     hash = hash_bytes(&file, sizeof(file), hash);
     if (scenario->companion != NULL) {
         file = capsule_hash(scenario->companion);

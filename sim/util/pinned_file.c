@@ -155,16 +155,27 @@ path_of(int file)
 static void
 watch_libraries(const char *path)
 {
+    g_auto(GStrv) libraries = pinned_file_needs(path);
+
+    for (char **library = libraries; *library != NULL; library++) {
+        if (watch(*library) != NULL) {
+            pins->library = build_id_file(*library);
+        }
+    }
+}
+
+char **
+pinned_file_needs(const char *path)
+{
     char *words[] = {(char *)"ldd", (char *)path, NULL};
+    g_autoptr(GStrvBuilder) libraries = g_strv_builder_new();
     g_autofree char *output = NULL;
     g_auto(GStrv) lines = NULL;
 
-    if (!g_spawn_sync(NULL, words, NULL,
-                      G_SPAWN_SEARCH_PATH | G_SPAWN_STDERR_TO_DEV_NULL, NULL,
-                      NULL, &output, NULL, NULL, NULL)) {
-        return;
-    }
-    lines = g_strsplit(output, "\n", 0);
+    (void)g_spawn_sync(NULL, words, NULL,
+                       G_SPAWN_SEARCH_PATH | G_SPAWN_STDERR_TO_DEV_NULL, NULL,
+                       NULL, &output, NULL, NULL, NULL);
+    lines = g_strsplit(output != NULL ? output : "", "\n", 0);
     for (char **line = lines; *line != NULL; line++) {
         /* "NAME => PATH (ADDRESS)", or "PATH (ADDRESS)" */
         char *arrow = strstr(*line, " => "), *end = g_strrstr(*line, " (0x");
@@ -175,11 +186,12 @@ watch_libraries(const char *path)
             g_strchug(library);
             if (!g_str_has_prefix(library, "/lib") &&
                 !g_str_has_prefix(library, "/usr/lib") &&
-                watch(library) != NULL) {
-                pins->library = build_id_file(library);
+                g_file_test(library, G_FILE_TEST_IS_REGULAR)) {
+                g_strv_builder_add(libraries, library);
             }
         }
     }
+    return g_strv_builder_end(libraries);
 }
 
 static bool

@@ -23,6 +23,9 @@ typedef enum PinnedUse {
  * system. Does nothing if @path is already pinned, or is no regular file. */
 void pinned_file_add(const char *path, PinnedUse use);
 bool pinned_file_has(const char *path);
+/* Returns the libraries that @path needs, except those of the system. The
+ * caller owns the list. */
+char **pinned_file_needs(const char *path);
 /* Returns a hash of the libraries that are watched, or 0 if there are none. */
 uint64_t pinned_file_libraries(void);
 /* Returns true if one process can load all these libraries. Otherwise returns

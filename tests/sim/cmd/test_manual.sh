@@ -94,7 +94,7 @@ done
 while read -r file; do
     case $file in
     # Only some runs leave these, and pictures need gnuplot.
-    linearizability.* | companion | charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
+    linearizability.* | companion | libraries | charts.csv | '*.dist' | '*.txt' | *.png | *.svg) ;;
     *) [ -e "run/$file" ] || fail "seedbed(1) names $file, which is not there" ;;
     esac
 done <named

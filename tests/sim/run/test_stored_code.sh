@@ -87,6 +87,76 @@ says '^the same: VIOLATED'
 # Only the verbs that repeat a run use the copy.
 expect 254 "$seedbed" run stuck/scenario.yaml --no-out
 
+# A script with further files, also above its folder.
+mkdir -p src/bin src/lib/deep src/lib/__pycache__
+cat >src/bin/node <<'END'
+#!/bin/sh
+. "${0%/*}/words.sh"
+exec "${0%/*}/../lib/deep/$server" "$@"
+END
+chmod +x src/bin/node
+echo server=server >src/bin/words.sh
+cp "$build/tests/nodes/echo" src/lib/deep/server
+touch src/lib/.hidden src/lib/__pycache__/cached src/bin/other
+set -- "$ring" --isolation process --set nodes.program=src/bin/node \
+    --set duration=300ms --set 'expect={}' \
+    --set 'expect.criteria=["messages_sent >= 100000"]'
+for verb in run 'sweep --repeat 1'; do
+    # shellcheck disable=SC2086  # a verb and its options
+    expect 1 "$seedbed" $verb "$@" --out "bare-${verb%% *}"
+    grep -q 'warning: the modules that .*/src/bin/node may load are not stored' stderr ||
+        fail "$verb does not warn: $(cat stderr)"
+done
+expect 1 "$seedbed" run "$@" --set 'nodes.files=[]' --out bare-run
+[ ! -s stderr ] || fail "a warning in spite of []: $(cat stderr)"
+expect 254 "$seedbed" run "$@" --set 'nodes.files=["*.py"]'
+grep -q "nodes.files: found no file '\*.py'" stderr || fail "$(cat stderr)"
+expect 1 "$seedbed" run "$@" --set 'nodes.files=["*.sh", ../lib]' --out script
+[ "$(cd script/program && find . -type f | sort | xargs)" = \
+    './bin/node ./bin/words.sh ./lib/deep/server' ] || fail "$(ls -RA script/program)"
+echo '# edited' >>src/bin/words.sh
+expect 1 "$seedbed" replay script
+says '^to run the stored copy instead: .* script/program/bin/node$'
+rm -r src/lib
+expect 1 "$seedbed" replay script
+warns program script/program/bin/node
+says '^the same: VIOLATED'
+rm -r src
+expect 0 "$seedbed" shrink script --jobs 1 --out script-shrunk
+rm script/program/bin/words.sh
+expect 254 "$seedbed" replay script
+rm -r script
+expect 1 "$seedbed" replay script-shrunk
+says '^the same: VIOLATED'
+
+# Libraries are found without being named. This one has no soname.
+mkdir linked
+echo 'int beside(void) { return 1; }' >beside.c
+cat >linked.c <<'END'
+#include <stdlib.h>
+#include "nodes/effects.h"
+int beside(void);
+static void *make(const NodeSetup *setup, char *error, size_t size)
+{ return malloc((size_t)beside()); }
+static void step(void *node, const Input *input, Effects *fx) {}
+static const NodeProgram program = {.abi = NODE_ABI, .name = "linked",
+    .make = make, .step = step, .free = free};
+NODE_EXPORT const NodeProgram *seedbed_node_program(void) { return &program; }
+END
+${CC:-cc} -shared -fPIC beside.c -o linked/libbeside.so
+${CC:-cc} -shared -fPIC -I"$srcdir" linked.c -Llinked -lbeside \
+    -Wl,-rpath,"$folder/linked" -o linked/node.so
+echo 'nodes: {count: 1, program: linked/node.so}' >linked.yaml
+for isolation in inline process; do
+    expect 0 "$seedbed" run linked.yaml -i $isolation --out "$far/$isolation"
+done
+rm -r linked
+for isolation in inline process; do
+    expect 0 "$seedbed" replay "$far/$isolation"
+    warns 'libraries in' "$far/$isolation/libraries"
+    says '^the same: PASS'
+done
+
 # A damaged copy is not loaded.
 cp -R stuck damaged
 chmod u+w damaged/program/node.so

@@ -148,6 +148,11 @@ static const struct {
      "us-east-1, us-east-2, us-west-2, ca-central-1, sa-east-1, eu-west-1, "
      "eu-west-2, eu-central-1, eu-north-1, af-south-1, ap-south-1, "
      "ap-southeast-1, ap-southeast-2, ap-northeast-1"},
+    {"nodes:\n  files: a.py\n", NULL,
+     "x.yaml:2:10: nodes.files: found \"a.py\", expected a list of paths"},
+    {"nodes:\n  files: [a/../../b]\n", NULL,
+     "x.yaml:2:11: nodes.files: found \"a/../../b\", expected a path relative "
+     "to the program's folder, such as \"*.py\" or ../lib"},
     {"nodes:\n  regions: eu\n", NULL,
      "x.yaml:2:12: nodes.regions: found \"eu\", expected a list of regions"},
     {"nodes:\n  count: 1\n  regions: [us-east-1, us-east-2]\n", NULL,
