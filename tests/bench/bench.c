@@ -12,6 +12,18 @@
 static void report_number(GString *object, const char *name, double value);
 static void report_text(GString *object, const char *text);
 
+bool
+bench_tiny(void)
+{
+    return g_getenv("SEEDBED_BENCH_TINY") != NULL;
+}
+
+unsigned
+bench_size(unsigned full)
+{
+    return bench_tiny() ? MAX(full / 100, 1) : full;
+}
+
 double
 bench_seconds(void)
 {
@@ -93,6 +105,10 @@ bench_peers_init(BenchPeers *peers)
     GError *error = NULL;
 
     *peers = (BenchPeers){0};
+    if (bench_tiny()) {
+        peers->why = g_strdup("SEEDBED_BENCH_TINY is set");
+        return;
+    }
     if (!g_file_test(inside, G_FILE_TEST_IS_DIR)) {
         peers->why = g_strdup("the folder of the peers is absent "
                               "(SEEDBED_PEERS names it)");

@@ -8,9 +8,15 @@
 #include <glib.h>
 #include <stdbool.h>
 
+/* Returns true if SEEDBED_BENCH_TINY is set. A benchmark then only shows that
+ * it works: it has one round, no peers and little work. */
+bool bench_tiny(void);
+/* Returns @full, or a hundredth of it if bench_tiny(). */
+unsigned bench_size(unsigned full);
+
 /* The number of rounds. In each round, every side is measured once, so that
  * other load on the machine affects all of them. */
-#define BENCH_ROUNDS 5u
+#define BENCH_ROUNDS (bench_tiny() ? 1u : 5u)
 
 /* Returns the seconds of a monotonic clock. */
 double bench_seconds(void);

@@ -167,16 +167,17 @@ run_peer(Who who, const Case *chosen, double *figures)
 static void
 measure(const Case *chosen, Who who)
 {
-    const BrokerLoad *load = &chosen->load;
+    BrokerLoad load = chosen->load;
     const Server *server = &contenders[who].server;
-    double messages =
-        (double)load->count * load->producers * MAX(load->consumers, 1);
+    double messages;
     double server_cpu = server_cpu_seconds(server);
     double clients_cpu = server_children_cpu_seconds();
     double figures[FIGURE_COUNT] = {0};
 
+    load.count = bench_size(load.count);
+    messages = (double)load.count * load.producers * MAX(load.consumers, 1);
     if (who == OURS) {
-        run_ours(load, messages, figures);
+        run_ours(&load, messages, figures);
     } else {
         run_peer(who, chosen, figures);
     }

@@ -61,14 +61,15 @@ measure(BenchReport *report, const char *name, void (*operation)(unsigned),
 {
     static const char *const checksums[] = {"zlib", "slice"};
     BenchSamples ours = {0}, theirs[2] = {0};
+    const unsigned count = bench_size(COUNT);
 
     for (unsigned round = 0; round < BENCH_ROUNDS; round++) {
         double start = bench_seconds(), millions;
 
-        for (unsigned i = 0; i < COUNT; i++) {
+        for (unsigned i = 0; i < count; i++) {
             operation(i);
         }
-        bench_samples_add(&ours, COUNT / (bench_seconds() - start));
+        bench_samples_add(&ours, count / (bench_seconds() - start));
         for (unsigned i = 0; i < 2 && pattern != NULL && *why == NULL; i++) {
             const char *arguments[] = {"bin/tlv", G_STRINGIFY(COUNT),
                                        G_STRINGIFY(VALUE), checksums[i], NULL};

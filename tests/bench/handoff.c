@@ -121,8 +121,8 @@ static void
 measure(size_t way, const char *self)
 {
     unsigned nodes = ways[way].nodes, batch = ways[way].batch;
-    unsigned total =
-        ways[way].process ? STEPS * batch / (batch > 1 ? 4 : 1) : STEPS * 100;
+    unsigned total = bench_size(
+        ways[way].process ? STEPS * batch / (batch > 1 ? 4 : 1) : STEPS * 100);
     Carrier *carriers[NODES];
     Input inputs[BATCH];
     Effects fx[BATCH];

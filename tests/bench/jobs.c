@@ -17,8 +17,8 @@ write_trace(FILE *file)
     g_autoptr(GRand) dice = g_rand_new_with_seed(1);
 
     fputs("submit_time,run_time,cpus\n", file);
-    for (unsigned i = 0; i < JOBS; i++) {
-        int at = g_rand_int_range(dice, 0, 19 * 86400);
+    for (unsigned i = 0; i < bench_size(JOBS); i++) {
+        int at = g_rand_int_range(dice, 0, (int)bench_size(19 * 86400));
         int seconds = g_rand_int_range(dice, 1, i % 5 == 0 ? 13000 : 600);
         int cpus = 1 << g_rand_int_range(dice, 0, 7);
 
@@ -31,6 +31,10 @@ main(G_GNUC_UNUSED int argc, char **argv)
 {
     g_autofree char *path = NULL, *input = NULL;
     FILE *file = fdopen(g_file_open_tmp(NULL, &path, NULL), "w");
+    g_autofree char *duration =
+        g_strdup_printf("--set=duration=%u s", bench_size(20 * 86400));
+    g_autofree char *criteria = g_strdup_printf(
+        "--set=expect.criteria=[jobs-submitted >= %u]", bench_size(JOBS));
     BenchReport report;
     Launch launch;
 
@@ -44,9 +48,7 @@ main(G_GNUC_UNUSED int argc, char **argv)
     bench_report_init(&report, "jobs");
     launch =
         launch_run(argv[0], SCENARIO,
-                   (const char *[]){
-                       input, "--set=duration=20 d",
-                       "--set=expect.criteria=[jobs-submitted >= 5000]", NULL});
+                   (const char *[]){input, duration, criteria, NULL}, NULL);
     g_unlink(path);
     bench_report_metric(&report, "s", launch.seconds);
     bench_report_metric(&report, "cpu_s", launch.cpu_seconds);

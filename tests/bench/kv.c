@@ -369,6 +369,10 @@ parse_options(int argc, char **argv)
     g_autoptr(GError) error = NULL;
     bool known = false;
 
+    if (bench_tiny()) {
+        round_count = 1;
+        seconds = 0.1;
+    }
     g_option_context_add_main_entries(context, entries, NULL);
     if (!g_option_context_parse(context, &argc, &argv, &error)) {
         errx(254, "%s", error->message);

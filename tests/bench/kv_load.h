@@ -9,7 +9,7 @@
 #define KV_LOAD_VALUE_BYTES 256u
 #define KV_LOAD_KEYS        1024u /* of each client */
 /* Writes before this time are not measured. It is fixed in etcdbench. */
-#define KV_LOAD_WARM_SECONDS 1.5
+#define KV_LOAD_WARM_SECONDS (bench_tiny() ? 0.05 : 1.5)
 
 typedef struct KvLoadResult {
     double per_second, p50_us, p99_us;

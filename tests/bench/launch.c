@@ -51,7 +51,8 @@ read_result(const char *out, Launch *launch)
 }
 
 Launch
-launch_run(const char *self, const char *scenario, const char *const *options)
+launch_run(const char *self, const char *scenario, const char *const *options,
+           const char *tiny)
 {
     g_autofree char *here = g_path_get_dirname(self);
     g_autofree char *program = g_build_filename(here, "../../seedbed", NULL);
@@ -62,12 +63,14 @@ launch_run(const char *self, const char *scenario, const char *const *options)
     double start = bench_seconds();
     struct rusage usage = {0};
     Launch launch = {0};
+    unsigned count = 6;
     bool good;
 
-    for (unsigned i = 6; *options != NULL; i++) {
-        g_assert(i + 1 < G_N_ELEMENTS(words));
-        words[i] = *options++;
+    while (*options != NULL) {
+        g_assert(count + 2 < G_N_ELEMENTS(words));
+        words[count++] = *options++;
     }
+    words[count] = bench_tiny() ? tiny : NULL;
     good = folder != NULL && execute(words, &usage);
     launch.seconds = bench_seconds() - start;
     launch.kib = (double)usage.ru_maxrss;

@@ -13,8 +13,9 @@ typedef struct Launch {
 } Launch;
 
 /* Runs @scenario with the seedbed of the build that has the benchmark @self.
- * @options end with NULL. Ends the benchmark if the run does not pass. */
+ * @options end with NULL. If bench_tiny(), the option @tiny follows them,
+ * unless it is NULL. Ends the benchmark if the run does not pass. */
 Launch launch_run(const char *self, const char *scenario,
-                  const char *const *options);
+                  const char *const *options, const char *tiny);
 
 #endif

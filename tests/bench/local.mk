@@ -104,4 +104,15 @@ bench:
 	@$(MAKE) $(AM_MAKEFLAGS) all $(benches)
 	@for program in $(benches); do ./$$program || exit 1; done
 
+# Shows that every benchmark still works. They are linked quickly, and removed
+# afterwards, so that nobody measures with them.
+.PHONY: bench-tiny
+bench-tiny: all
+	@$(MAKE) $(AM_MAKEFLAGS) LTO_LINK=$(LTO_OFF) $(benches) %D%/bench_kv
+	@status=0; for program in $(benches) %D%/bench_kv; do \
+	  SEEDBED_BENCH_TINY=1 ./$$program || { \
+	    echo "make bench-tiny: $$program has failed" >&2; status=1; }; \
+	  rm -f $$program; \
+	done; exit $$status
+
 EXTRA_DIST += %D%/README.md

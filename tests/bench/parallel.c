@@ -77,7 +77,9 @@ measure(BenchReport *report, const char *self, const Case *one)
                                      one->options[2],
                                      NULL};
 
-            runs[i] = launch_run(self, one->costly ? COSTLY : RAFT, options);
+            runs[i] = launch_run(self, one->costly ? COSTLY : RAFT, options,
+                                 one->costly ? "--set=duration=50 ms"
+                                             : "--set=duration=500 ms");
         }
         g_assert(strcmp(runs[0].digest, runs[1].digest) == 0);
         bench_samples_add(&costs, runs[0].seconds * 1e6 / runs[0].events);

@@ -281,6 +281,7 @@ main(int argc, char **argv)
             if (!is_chosen(size, argc, argv)) {
                 continue;
             }
+            size->events = bench_size((unsigned)size->events);
             fprintf(stderr, "phold: round %u of %u, %s pending\n", round + 1,
                     BENCH_ROUNDS, size->name);
             bench_samples_add(&size->ours, measure(size));

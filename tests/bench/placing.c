@@ -10,7 +10,7 @@
 
 #define WORKERS 10u
 #define MEMORY  (UINT64_C(1) << 30)
-#define PLACED  20000u
+#define PLACED  bench_size(20000)
 
 static void
 apply(Board *board, TaskRequest request)
@@ -70,9 +70,10 @@ prepare(Board *board, unsigned queued, bool blocked, Stream *dice)
 static double
 place(Board *board, Stream *dice)
 {
+    const unsigned count = PLACED;
     double seconds = 0;
 
-    for (unsigned i = 0; i < PLACED; i++) {
+    for (unsigned i = 0; i < count; i++) {
         TaskRequest request = task_wire_ask(TASK_ASSIGN, 0);
         double start = bench_seconds();
         Dispatch dispatch;
@@ -84,7 +85,7 @@ place(Board *board, Stream *dice)
         apply(board, task_wire_ask(TASK_CANCEL, request.task));
         submit(board, false, dice);
     }
-    return seconds * 1e9 / PLACED;
+    return seconds * 1e9 / count;
 }
 
 /* Returns the nanoseconds of one scan. */
@@ -134,7 +135,7 @@ main(void)
     BenchReport report;
 
     bench_report_init(&report, "placing");
-    for (unsigned queued = 1000; queued <= 100000; queued *= 10) {
+    for (unsigned queued = 1000; queued <= bench_size(100000); queued *= 10) {
         measure(&report, queued, false);
         measure(&report, queued, true);
     }

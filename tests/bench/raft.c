@@ -46,6 +46,7 @@
 
 #define SCENARIO BENCH_SOURCE_TOP "/tests/bench/raft.yaml"
 #define LIGHT    BENCH_SOURCE_TOP "/tests/bench/raft-light.yaml"
+#define TINY     "duration=500 ms"
 
 /* A way to run a scenario, and its results. */
 typedef struct Case {
@@ -151,13 +152,22 @@ typedef struct Fresh {
 static void
 run(const Case *one, RunResult *result)
 {
+    g_autoptr(GStrvBuilder) builder = g_strv_builder_new();
+    g_auto(GStrv) sets = NULL;
     RunOptions options;
     GError *error = NULL;
     int status;
 
+    for (const char *const *set = one->sets; *set != NULL; set++) {
+        g_strv_builder_add(builder, *set);
+    }
+    if (bench_tiny()) {
+        g_strv_builder_add(builder, TINY);
+    }
+    sets = g_strv_builder_end(builder);
     run_options_init(&options);
     options.scenario = one->scenario;
-    options.sets = (char **)(uintptr_t)one->sets;
+    options.sets = sets;
     options.seed = 1;
     options.isolation = one->isolation;
     options.workers = MAX(one->workers, 1);
@@ -232,13 +242,13 @@ measure_fresh(Fresh *fresh, const char *self)
     static const char *const lasting[] = {"--set=duration=1000 s", NULL};
 
     for (unsigned i = 0; i < 4 * BENCH_ROUNDS; i++) {
-        Launch launch = launch_run(self, LIGHT, brief);
+        Launch launch = launch_run(self, LIGHT, brief, NULL);
 
         bench_samples_add(&fresh->milliseconds, launch.seconds * 1e3);
         bench_samples_add(&fresh->cpu_milliseconds, launch.cpu_seconds * 1e3);
         fresh->kib_10_s = launch.kib;
     }
-    fresh->kib_1000_s = launch_run(self, LIGHT, lasting).kib;
+    fresh->kib_1000_s = launch_run(self, LIGHT, lasting, "--set=" TINY).kib;
 }
 
 static void

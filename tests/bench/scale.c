@@ -10,6 +10,7 @@
 #define SCENARIO    BENCH_SOURCE_TOP "/tests/scenarios/swim-thousand.yaml"
 #define SAFETY_ONLY "--set=expect={safety: true}"
 #define NO_FAULTS   "--set=faults={}"
+#define TINY        "--set=nodes.count=20"
 
 typedef struct Case {
     const char *name;
@@ -43,7 +44,7 @@ measure(BenchReport *report, const char *self, const Case *one)
     Launch launch;
 
     for (unsigned round = 0; round < BENCH_ROUNDS; round++) {
-        launch = launch_run(self, SCENARIO, one->options);
+        launch = launch_run(self, SCENARIO, one->options, TINY);
         bench_samples_add(&seconds, launch.seconds);
         bench_samples_add(&cpu_seconds, launch.cpu_seconds);
     }
@@ -62,7 +63,7 @@ count_messages(BenchReport *report, const char *self, unsigned members)
     g_autofree char *name =
         g_strdup_printf("messages_per_member_and_period_%u", members);
     const char *options[] = {SAFETY_ONLY, NO_FAULTS, count, config, NULL};
-    Launch launch = launch_run(self, SCENARIO, options);
+    Launch launch = launch_run(self, SCENARIO, options, NULL);
 
     bench_report_metric(report, name,
                         launch.messages / members / launch.virtual_seconds);
@@ -82,7 +83,7 @@ main(int argc, char **argv)
             measure(&report, argv[0], &cases[i]);
         }
     }
-    for (unsigned members = 10; members <= 1000; members *= 10) {
+    for (unsigned members = 10; members <= bench_size(1000); members *= 10) {
         count_messages(&report, argv[0], members);
     }
     bench_report_print(&report);

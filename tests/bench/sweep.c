@@ -20,7 +20,7 @@
 #include "tests/bench/bench.h"
 
 #define SCENARIO BENCH_SOURCE_TOP "/tests/scenarios/raft-chaos.yaml"
-#define SEEDS    400u
+#define SEEDS    bench_size(400)
 
 /* Returns the CPU time of this process and of the children that it has waited
  * for. */
