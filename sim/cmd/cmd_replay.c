@@ -67,7 +67,8 @@ cmd_replay(int argc, char **argv)
         {"verbose", 'v', 0, G_OPTION_ARG_NONE, &given.verbose,
          "report what happens while it runs, with virtual and real time", NULL},
         {"gdb", 'g', 0, G_OPTION_ARG_STRING, &gdb_text,
-         "stop in gdb where the run fails, or at --until; NODE may be left out", "NODE"},
+         "stop in gdb where the run fails, or at --until; NODE may be left out",
+         "NODE"},
         {"program", 0, 0, G_OPTION_ARG_FILENAME, &program,
          "run this node program instead of the run's, such as a new build",
          "FILE"},
@@ -321,7 +322,7 @@ say_changes(const Replay *replay)
                 folder->program);
     }
     if (folder->code.unused != NULL) {
-        g_autoptr(GString) command = g_string_new(program_invocation_name);
+        g_autoptr(GString) command = shell_word_begin(program_invocation_name);
 
         shell_word(command, "replay");
         shell_word(command, folder->path);

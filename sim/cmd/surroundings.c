@@ -2,7 +2,10 @@
 /* Surroundings are environment variables, which the C library reads. */
 #include "sim/cmd/surroundings.h"
 
+#include <fcntl.h>
 #include <stdbool.h>
+#include <string.h>
+#include <unistd.h>
 
 #include "folders.h"
 #include "sim/util/build_id.h"
@@ -73,6 +76,14 @@ set_clock_ahead(char **variables, GError **error)
                     SEEDBED_PKGLIBEXECDIR);
         g_strfreev(variables);
         return NULL;
+    }
+    /* The loader splits its list at blanks and colons, and knows no quotes. */
+    if (strpbrk(path, " :") != NULL) {
+        static int file = -1;
+
+        file = file >= 0 ? file : open(path, O_RDONLY | O_CLOEXEC);
+        g_free(path);
+        path = g_strdup_printf("/proc/%d/fd/%d", (int)getpid(), file);
     }
     variables = append(variables, "LD_PRELOAD", path);
     return append(variables, "ASAN_OPTIONS", "verify_asan_link_order=0");

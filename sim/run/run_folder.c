@@ -423,7 +423,7 @@ run_folder_own_build(const RunFolder *folder)
 char *
 run_folder_command(const RunFolder *folder, const char *verb, const char *plan)
 {
-    GString *text = g_string_new(program_invocation_name);
+    GString *text = shell_word_begin(program_invocation_name);
 
     g_string_append_printf(text, " %s", verb);
     shell_word(text, folder->scenario_path);

@@ -9,6 +9,7 @@ static const char *const words[] = {"delay",   "loss",        "duplicate",
                                     "corrupt", "reorder",     "rate",
                                     "limit",   "limit-bytes", "mtu"};
 
+static bool is_bare_file(const char *key, const char *value);
 static bool is_word(const char *text);
 static bool holds_words(const char *path);
 static const char *text_at(const YamlTree *tree, const char *path);
@@ -46,6 +47,13 @@ scenario_set(YamlTree *tree, const char *option, GError **error)
     g_autofree char *all = NULL;
     g_autofree char *longer = NULL;
 
+    if (equals != NULL && is_bare_file(path, equals + 1)) {
+        g_autoptr(GString) quoted = g_string_new(path);
+
+        g_string_append_c(quoted, '=');
+        yaml_tree_quote(quoted, equals + 1);
+        return yaml_tree_set(tree, quoted->str, key_words, error);
+    }
     if (dot == NULL || !is_word(dot + 1)) {
         return yaml_tree_set(tree, option, key_words, error);
     }
@@ -57,6 +65,18 @@ scenario_set(YamlTree *tree, const char *option, GError **error)
     all = replaced(text, dot + 1, equals + 1);
     longer = g_strdup_printf("%s=%s", path, all);
     return yaml_tree_set(tree, longer, key_words, error);
+}
+
+/* Returns true if @value is the path of a file that YAML would take for a map,
+ * or cut at a comment. */
+static bool
+is_bare_file(const char *key, const char *value)
+{
+    return (strcmp(key, "nodes.program") == 0 ||
+            strcmp(key, "nodes.companion") == 0 ||
+            g_str_has_suffix(key, ".input_file")) &&
+           strchr("\"'{[ ", value[0]) == NULL && strpbrk(value, ":#") != NULL &&
+           g_utf8_validate(value, -1, NULL);
 }
 
 static bool

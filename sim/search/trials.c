@@ -388,14 +388,14 @@ trials_tell_different(const RunFolder *folder, const char *therefore,
     }
     if (folder->scenario_edited || folder->plan_edited ||
         folder->program != NULL || !run_folder_own_build(folder)) {
+        command = shell_word_replay(folder->path);
         g_set_error(error, TRIALS_ERROR, 0,
-                    "%s: the run does not fail as before%s, so %s; see "
-                    "`seedbed replay %s`",
+                    "%s: the run does not fail as before%s, so %s; see `%s`",
                     folder->path,
                     run_folder_own_build(folder)
                         ? ""
                         : " (another build made the folder)",
-                    therefore, folder->path);
+                    therefore, command);
         return;
     }
     command = run_folder_command(folder, "verify", folder->plan_path);

@@ -465,7 +465,7 @@ sweep_job_command(const SweepOptions *options, const SweepUnit *unit,
     g_auto(GStrv) sets = sweep_job_sets(options, unit->variant);
     bool other = options->variants[unit->variant - 1].build != 'A';
     GString *text =
-        g_string_new(other ? options->against : program_invocation_name);
+        shell_word_begin(other ? options->against : program_invocation_name);
 
     g_string_append_printf(text, " %s", verb);
     shell_word(text, run->scenario);

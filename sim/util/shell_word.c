@@ -9,13 +9,28 @@
 #define PLAIN                                                                  \
     "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_=./,:+@%"
 
+static bool
+is_plain(const char *word)
+{
+    return word[0] != '\0' && strspn(word, PLAIN) == strlen(word);
+}
+
 void
 shell_word(GString *command, const char *word)
 {
     g_autofree char *quoted = g_shell_quote(word);
-    bool plain = word[0] != '\0' && strspn(word, PLAIN) == strlen(word);
 
-    g_string_append_printf(command, " %s", plain ? word : quoted);
+    g_string_append_printf(command, " %s", is_plain(word) ? word : quoted);
+}
+
+/* A first word with "=" may look like an assignment. */
+GString *
+shell_word_begin(const char *program)
+{
+    g_autofree char *quoted = g_shell_quote(program);
+
+    return g_string_new(
+        is_plain(program) && strchr(program, '=') == NULL ? program : quoted);
 }
 
 char *
@@ -27,7 +42,7 @@ shell_word_replay(const char *out)
 char *
 shell_word_command(const char *verb, const char *out)
 {
-    GString *text = g_string_new(program_invocation_name);
+    GString *text = shell_word_begin(program_invocation_name);
 
     shell_word(text, verb);
     shell_word(text, out);
@@ -43,11 +58,9 @@ shell_word_replay_anywhere(const char *out)
                                    ? g_canonicalize_filename(name, NULL)
                                    : g_strdup(name);
     g_autofree char *folder = g_canonicalize_filename(out, NULL);
-    GString *text = g_string_new(NULL);
+    GString *text = shell_word_begin(program);
 
-    shell_word(text, program);
     g_string_append(text, " replay");
     shell_word(text, folder);
-    g_string_erase(text, 0, 1); /* the leading space */
     return g_string_free(text, FALSE);
 }

@@ -5,6 +5,9 @@
 
 #include <glib.h>
 
+/* Returns a new command that has only @program, in quotes if a shell needs
+ * them. The caller owns it. */
+GString *shell_word_begin(const char *program);
 /* Appends a space and @word, in quotes if a shell needs them. */
 void shell_word(GString *command, const char *word);
 /* Returns the command that replays the run folder @out. It begins with the name

@@ -62,6 +62,9 @@ Results *
 results_open(const char *path, bool create, GError **error)
 {
     Results *results = g_new0(Results, 1);
+    /* SQLite may take such a path for a URI. */
+    g_autofree char *file =
+        g_strconcat(g_str_has_prefix(path, "file:") ? "./" : "", path, NULL);
     GError *reason = NULL;
 
     results->path =
@@ -69,7 +72,7 @@ results_open(const char *path, bool create, GError **error)
     results->states = g_hash_table_new(NULL, NULL);
     results->columns =
         g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-    if ((sqlite3_open_v2(path, &results->database,
+    if ((sqlite3_open_v2(file, &results->database,
                          SQLITE_OPEN_READWRITE |
                              (create ? SQLITE_OPEN_CREATE : 0),
                          NULL) == SQLITE_OK &&
