@@ -74,9 +74,20 @@ broker_settle_holds(const BrokerClient *client, const BrokerGroup *group)
     return false;
 }
 
+/* Makes the last deliveries of @held go out alone, because the cause of a
+ * failure may be another message. */
+static void
+suspect(const Held *held)
+{
+    BrokerGroup *group = held->group;
+
+    if (!group->watching) {
+        group->suspects_end = MAX(group->suspects_end, held->run.end);
+    }
+}
+
 /* Counts a failed delivery. After the last one, the messages become dead
- * letters only if they are @guilty. Otherwise another message may be the cause,
- * and their last delivery goes out alone to find that out. */
+ * letters only if they are @guilty. */
 static void
 fail(const Held *held, bool guilty, SimTime due)
 {
@@ -88,8 +99,8 @@ fail(const Held *held, bool guilty, SimTime due)
     } else if (guilty) {
         run.failures = CURSOR_DEAD;
     }
-    if (!guilty && !held->group->watching) {
-        held->group->suspects_end = MAX(held->group->suspects_end, run.end);
+    if (!guilty) {
+        suspect(held);
     }
     run.due = due;
     broker_group_propose(held->group, TOPIC_RETURN, run);
@@ -215,7 +226,10 @@ broker_settle_expire(BrokerClient *client)
         if (guilty || BUG(BROKER_EXPIRY_BLAMES_ALL)) {
             log_timeout(client, &held);
             /* It may hang on the next one, and acknowledge in batches. */
-            fail(&held, guilty && !holds_below(subscription, held.end + 1), 0);
+            if (holds_below(subscription, held.end + 1)) {
+                suspect(&held);
+            }
+            fail(&held, guilty, 0);
         } else {
             broker_group_propose(held.group, TOPIC_RETURN, held.run);
         }
