@@ -8,7 +8,7 @@
 # ./autogen.sh fastest  install missing packages, and build the fastest programs
 #                       in build-fastest
 # ./autogen.sh setup    only install missing packages (Debian; needs root or sudo),
-#                       and those that are named behind it
+#                       and each package whose name follows
 set -eu
 
 top=$(cd "$(dirname "$0")" && pwd)
