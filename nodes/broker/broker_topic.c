@@ -16,7 +16,8 @@
 #define UNUSED_AFTER (60 * SIM_S)
 /* At max_topics, an idle one makes room after this time. */
 #define SPARE_AFTER (10 * SIM_S)
-/* Making a topic or a group, or the work of a topic, counts as so much for BROKER_WORK_MAX. */
+/* Making a topic or a group, or the work of a topic, counts as so much for
+ * BROKER_WORK_MAX. */
 #define TOPIC_WORK 4u
 
 void
