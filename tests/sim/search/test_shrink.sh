@@ -236,7 +236,7 @@ complains "seedbed shrink: edited: the run does not fail as before, so it cannot
 [ ! -e edited/shrunk ] || fail "a folder of what did not fail"
 echo '# edited' >>edited/plan.yaml
 expect 1 "$seedbed" shrink edited
-complains "seedbed shrink: edited: the run does not fail as before, so it cannot be shrunk; see \`seedbed replay edited\`"
+complains "seedbed shrink: edited: the run does not fail as before, so it cannot be shrunk; see \`$seedbed replay edited\`"
 
 # The program that failed is not there any more.
 cp -r cut gone
