@@ -75,16 +75,15 @@ LEVEL_NAME = $(if $(filter $(COLD),$@),cold,$(if $(filter nodes/%,$@),nodes,sim)
 LEVEL = $(LEVEL_$(LEVEL_NAME)) $(if $(TRAINING),-O3)
 OVERRIDDEN = $(filter-out file,$(origin CC) $(origin CPPFLAGS) $(origin CFLAGS))
 PRECOMPILED = $(if $(TRAINING)$(OVERRIDDEN),, \
-	-iquote quick/$(LEVEL_NAME) -include nodes/precompiled.h)
-PRECOMPILED_FILES = $(patsubst %,quick/%/nodes/precompiled.h.gch,nodes sim cold)
+	-include quick/$(LEVEL_NAME).h)
+PRECOMPILED_FILES = quick/nodes.h.gch quick/sim.h.gch quick/cold.h.gch
 endif
 BUILT_SOURCES += $(PRECOMPILED_FILES)
 CLEANFILES += $(PRECOMPILED_FILES)
-quick/%/nodes/precompiled.h.gch: LEVEL = $(LEVEL_$*)
-quick/%/nodes/precompiled.h.gch: nodes/precompiled.h Makefile
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
-	  @CC@ $(BASE_CPPFLAGS) @CPPFLAGS@ $(AM_CFLAGS) @CFLAGS@ \
-	  -x c-header -o $@.tmp $< && mv $@.tmp $@
+quick/%.h.gch: LEVEL = $(LEVEL_$*)
+quick/%.h.gch: nodes/precompiled.h Makefile
+	$(AM_V_GEN)@CC@ $(BASE_CPPFLAGS) @CPPFLAGS@ $(AM_CFLAGS) @CFLAGS@ \
+	  -x c-header -o $@.tmp quick/$*.h && mv $@.tmp $@
 
 include proto/local.mk
 include nodes/local.mk

@@ -206,6 +206,10 @@ AC_DEFINE_UNQUOTED([SEEDBED_CC],["`$CC --version 2>/dev/null | head -n 1 | tr -d
 
 AC_CONFIG_FILES([Makefile nodes/seedbed.pc nodes/service/seedbed-service.pc])
 AC_CONFIG_FILES([nodes/broker/library/seedbed-client.pc])
+dnl Compilers look for a precompiled header beside the header.
+AS_IF([test "x$enable_quick" = xyes],
+  [AC_CONFIG_LINKS([quick/nodes.h:nodes/precompiled.h
+     quick/sim.h:nodes/precompiled.h quick/cold.h:nodes/precompiled.h])])
 AC_OUTPUT
 
 seedbed_gnuplot=$GNUPLOT
