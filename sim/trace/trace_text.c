@@ -185,6 +185,7 @@ print_effect(TraceLine *line, const Input *input, const Effect *effect,
 
     switch (effect->kind) {
     case EFFECT_TIMER:
+        g_assert(input != NULL); /* only probes come without a step */
         trace_line_timer(line, self, '>', effect->timer.id);
         if (effect->timer.at == SIM_NEVER) {
             g_string_append(out, " off");
