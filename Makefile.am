@@ -13,7 +13,8 @@ AM_CPPFLAGS = $(BASE_CPPFLAGS) $(PRECOMPILED) $(BANNED) \
 AM_CFLAGS = -std=gnu11 -ffp-contract=off -fPIC -fvisibility=hidden \
 	-fno-strict-aliasing -fno-plt $(WARN_CFLAGS) $(SANITIZE_CFLAGS) \
 	$(GLIB_CFLAGS) $(JSON_CFLAGS) $(PROTOBUFC_CFLAGS) $(SQLITE_CFLAGS) \
-	$(UV_CFLAGS) $(OPENSSL_CFLAGS) $(MOVES_CFLAGS) $(LTO) $(LEVEL)
+	$(UV_CFLAGS) $(OPENSSL_CFLAGS) $(LUA_CFLAGS) $(MOVES_CFLAGS) $(LTO) \
+	$(LEVEL)
 AM_LDFLAGS = -Wl,-z,now -Wl,--build-id $(SANITIZE_CFLAGS) $(MOVES_CFLAGS) $(LTO_LINK)
 
 # Generated code is exempt from our warnings.
@@ -110,7 +111,8 @@ lint: $(BUILT_SOURCES)
 	  -D_GNU_SOURCE -DBENCH_TRAINED=0 '-DBENCH_SOURCE_TOP=""' \
 	  -I$(abs_top_srcdir) -include $(abs_top_srcdir)/nodes/cold.h \
 	  $(patsubst -I%,-isystem %,-I$(abs_top_builddir) $(GLIB_CFLAGS) \
-	  $(JSON_CFLAGS) $(SQLITE_CFLAGS) $(UV_CFLAGS) $(CHECK_CFLAGS))
+	  $(JSON_CFLAGS) $(SQLITE_CFLAGS) $(UV_CFLAGS) $(LUA_CFLAGS) \
+	  $(CHECK_CFLAGS))
 demo: simulator
 	@sh $(top_srcdir)/tests/demo.sh $(top_srcdir) .
 

@@ -9,7 +9,7 @@ AM_TESTS_ENVIRONMENT = \
 
 LIBS_PROTO = libproto.a $(PROTOBUFC_LIBS) $(XXHASH_LIBS) $(DEFLATE_LIBS) \
 	$(GMODULE_LIBS) $(GLIB_LIBS)
-LIBS_NODES = libnodes.a $(LIBS_PROTO)
+LIBS_NODES = libnodes.a $(LUA_LIBS) $(LIBS_PROTO)
 LIBS_NETMODEL = libnetmodel.a $(LIBS_NODES)
 LIBS_SIM = $(filter %companion_table.o,$(libsim_a_OBJECTS)) \
 	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) \
