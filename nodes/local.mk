@@ -60,6 +60,7 @@ include nodes/broker/local.mk
 include nodes/broker/pubsub/local.mk
 include nodes/broker/traffic/local.mk
 include nodes/lua/local.mk
+include nodes/scripts/local.mk
 include nodes/host/local.mk
 include nodes/live/local.mk
 include nodes/broker/mycelium/local.mk

@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: Apache-2.0
+libnodes_a_SOURCES += %D%/runtime.h
+
+# NAME.lua.h has the bytes of NAME.lua, for the initialiser of an array. The
+# object that includes it must depend on it.
+EMBEDDED_LUA =
+EXTRA_DIST += $(EMBEDDED_LUA)
+BUILT_SOURCES += $(EMBEDDED_LUA:=.h)
+CLEANFILES += $(EMBEDDED_LUA:=.h)
+%.lua.h: %.lua
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
+	  od -An -v -tu1 $< | sed 's/[0-9][0-9]*/&,/g' >$@.tmp && mv $@.tmp $@
+
+EXTRA_DIST += %D%/README.md
