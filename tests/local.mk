@@ -9,7 +9,7 @@ AM_TESTS_ENVIRONMENT = \
 
 LIBS_PROTO = libproto.a $(PROTOBUFC_LIBS) $(XXHASH_LIBS) $(DEFLATE_LIBS) \
 	$(GMODULE_LIBS) $(GLIB_LIBS)
-LIBS_NODES = libnodes.a $(LUA_LIBS) $(LIBS_PROTO)
+LIBS_NODES = libnodes.a $(LUA_LIBS) -lm $(LIBS_PROTO)
 LIBS_NETMODEL = libnetmodel.a $(LIBS_NODES)
 LIBS_SIM = $(filter %companion_table.o,$(libsim_a_OBJECTS)) \
 	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) \
@@ -40,6 +40,7 @@ include tests/netmodel/local.mk
 include tests/nightly/local.mk
 include tests/nodes/local.mk
 include tests/nodes/host/local.mk
+include tests/nodes/lua/local.mk
 include tests/nodes/scheduler/local.mk
 include tests/nodes/scheduler/executor/local.mk
 include tests/nodes/scheduler/jobs/local.mk

@@ -1,0 +1,185 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Which of Lua's functions scripts get, and guards around those that could show
+ * an address or escape a limit. */
+#include <glib.h>
+#include <lualib.h>
+#include <math.h>
+#include <string.h>
+
+#include "nodes/lua/sandbox_private.h"
+
+static bool
+has_address(lua_State *lua, int index)
+{
+    return lua_type(lua, index) >= LUA_TTABLE ||
+           lua_islightuserdata(lua, index);
+}
+
+/* The sign of 0/0 depends on the processor. */
+static void
+settle_nan(lua_State *lua, int index)
+{
+    if (lua_type(lua, index) == LUA_TNUMBER &&
+        isnan(lua_tonumber(lua, index))) {
+        lua_pushnumber(lua, (lua_Number)NAN);
+        lua_replace(lua, index);
+    }
+}
+
+const char *
+sandbox_to_text(lua_State *lua, int index, size_t *size)
+{
+    index = lua_absindex(lua, index);
+    settle_nan(lua, index);
+    if (luaL_getmetafield(lua, index, "__tostring") != LUA_TNIL) {
+        lua_pop(lua, 1);
+    } else if (has_address(lua, index)) {
+        lua_pushfstring(lua, "%s: %I", luaL_typename(lua, index),
+                        (lua_Integer)sandbox_serial(lua, index));
+        return lua_tolstring(lua, -1, size);
+    }
+    return luaL_tolstring(lua, index, size);
+}
+
+static int
+to_string(lua_State *lua)
+{
+    luaL_checkany(lua, 1);
+    sandbox_to_text(lua, 1, NULL);
+    return 1;
+}
+
+/* Goes on in Lua's own function, the upvalue of a guard. */
+static int
+original(lua_State *lua)
+{
+    return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
+}
+
+static int
+guard_format(lua_State *lua)
+{
+    size_t size;
+    const char *at = luaL_checklstring(lua, 1, &size);
+    const char *end = at + size;
+    int argument = 1;
+
+    while ((at = memchr(at, '%', (size_t)(end - at))) != NULL) {
+        at += 1 + strspn(at + 1, "-+ #.0123456789");
+        if (at == end || (*at != '%' && ++argument > lua_gettop(lua))) {
+            break;
+        }
+        luaL_argcheck(lua, *at != 'p', 1, "addresses do not repeat; use %s");
+        settle_nan(lua, argument);
+        if (*at++ == 's' && has_address(lua, argument)) {
+            sandbox_to_text(lua, argument, NULL);
+            lua_replace(lua, argument);
+        }
+    }
+    return original(lua);
+}
+
+static int
+guard_pack(lua_State *lua)
+{
+    for (int i = 2; i <= lua_gettop(lua); i++) {
+        settle_nan(lua, i);
+    }
+    return original(lua);
+}
+
+static int
+guard_metatable(lua_State *lua)
+{
+    static const char *const names[] = {"__gc", "__mode", "__pow"};
+
+    for (size_t i = 0; i < G_N_ELEMENTS(names) && lua_istable(lua, 2); i++) {
+        lua_pushstring(lua, names[i]);
+        if (lua_rawget(lua, 2) != LUA_TNIL) {
+            luaL_error(lua, "%s",
+                       sandbox_source_refusal(names[i], strlen(names[i])));
+        }
+        lua_pop(lua, 1);
+    }
+    return original(lua);
+}
+
+/* Lua counts no instructions in a handler of the error that a limit raises. So
+ * the script's handler is not called then. */
+static int
+handle_error(lua_State *lua)
+{
+    if (sandbox_exhausted(lua) == NULL) {
+        lua_pushvalue(lua, lua_upvalueindex(1));
+        lua_insert(lua, 1);
+        lua_call(lua, lua_gettop(lua) - 1, 1);
+    }
+    return 1;
+}
+
+static int
+guard_xpcall(lua_State *lua)
+{
+    luaL_checktype(lua, 2, LUA_TFUNCTION);
+    lua_pushvalue(lua, 2);
+    lua_pushcclosure(lua, handle_error, 1);
+    lua_replace(lua, 2);
+    return original(lua);
+}
+
+static const luaL_Reg libraries[] = {
+    {"_G", luaopen_base},     {"coroutine", luaopen_coroutine},
+    {"math", luaopen_math},   {"string", luaopen_string},
+    {"table", luaopen_table}, {"utf8", luaopen_utf8}};
+
+/* A function without a guard is removed. */
+static const struct {
+    const char *library, *name;
+    lua_CFunction guard;
+} changes[] = {
+    {"_G", "collectgarbage", NULL},
+    {"_G", "dofile", NULL},
+    {"_G", "loadfile", NULL},
+    {"_G", "print", NULL},
+    {"_G", "setmetatable", guard_metatable},
+    {"_G", "tostring", to_string},
+    {"_G", "warn", NULL},
+    {"_G", "xpcall", guard_xpcall},
+    /* Some builds of Lua still have these functions of version 5.2. */
+    {"math", "cosh", NULL},
+    {"math", "log10", NULL},
+    {"math", "pow", NULL},
+    {"math", "sinh", NULL},
+    {"math", "tanh", NULL},
+    {"math", "randomseed", NULL},
+    {"string", "dump", NULL},
+    {"string", "format", guard_format},
+    {"string", "pack", guard_pack},
+};
+
+int
+sandbox_library_open(lua_State *lua)
+{
+    /* Without luaL_requiref(), because Lua would search its table of modules
+     * for names in error messages, in the order of their hashes. */
+    for (size_t i = 0; i < G_N_ELEMENTS(libraries); i++) {
+        lua_pushcfunction(lua, libraries[i].func);
+        lua_call(lua, 0, 1);
+        lua_setglobal(lua, libraries[i].name);
+    }
+    for (size_t i = 0; i < G_N_ELEMENTS(changes); i++) {
+        lua_getglobal(lua, changes[i].library);
+        if (changes[i].guard != NULL) {
+            lua_getfield(lua, -1, changes[i].name);
+            lua_pushcclosure(lua, changes[i].guard, 1);
+        } else {
+            lua_pushnil(lua);
+        }
+        lua_setfield(lua, -2, changes[i].name);
+        lua_pop(lua, 1);
+    }
+    sandbox_math_open(lua);
+    sandbox_order_open(lua);
+    sandbox_source_open(lua);
+    return 0;
+}

@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the files of the sandbox share. */
+#ifndef SEEDBED_SANDBOX_PRIVATE_H
+#define SEEDBED_SANDBOX_PRIVATE_H
+
+#include "nodes/lua/sandbox.h"
+
+/* Returns the number of the table, function, coroutine or userdata at @index.
+ * They are numbered from 1 as they are made. Built-in functions have 0. */
+uint64_t sandbox_serial(lua_State *lua, int index);
+/* Counts @count instructions. Raises an error if a limit is reached. */
+void sandbox_charge(lua_State *lua, uint64_t count);
+
+/* Each of these puts its functions into the global tables. The first one calls
+ * the others. */
+int sandbox_library_open(lua_State *lua);
+void sandbox_math_open(lua_State *lua);
+void sandbox_order_open(lua_State *lua);
+void sandbox_source_open(lua_State *lua);
+
+/* Returns NULL if scripts may use the metamethod @name, or else the reason. */
+const char *sandbox_source_refusal(const char *name, size_t size);
+
+#endif

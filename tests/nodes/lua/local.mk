@@ -1,0 +1,2 @@
+# SPDX-License-Identifier: Apache-2.0
+UNIT_TESTS += %D%/test_sandbox
