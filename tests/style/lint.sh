@@ -7,7 +7,7 @@
 #     tests/style/lint.sh SOURCE [FLAG]...
 #
 # SOURCE is the checkout. The compiler's FLAGs name absolute paths; `make lint`
-# passes them.
+# passes them. If LINT_ONLY names a list of files, other C files are left out.
 set -u
 export LC_ALL=C
 
@@ -28,7 +28,9 @@ sources() {
 
 # Leaks are left to valgrind: the analyzer doesn't know that g_autofree frees.
 judge_c() {
-    sources -name '*.c' | xargs -r -P "$(nproc)" -n 10 sh -c '
+    sources -name '*.c' |
+        if [ -n "${LINT_ONLY:-}" ]; then grep -xFf "$LINT_ONLY"; else cat; fi |
+        xargs -r -P "$(nproc)" -n 10 sh -c '
         { clang-tidy --quiet "$@" -- $flags 2>&1 ||
             echo "$1:1:1: error: clang-tidy fails on it or on the next nine"
         } | grep --line-buffered -E "^[^ ]+: (warning|error): "' lint |
