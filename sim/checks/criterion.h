@@ -37,6 +37,7 @@
 #ifndef SEEDBED_CRITERION_H
 #define SEEDBED_CRITERION_H
 
+#include "sim/metrics/metrics.h"
 #include "sim/scenario/plan.h"
 
 typedef enum CriterionSubject {
@@ -86,7 +87,7 @@ typedef struct Criterion {
     CriterionSubject subject;
     CriterionUnit unit;
     unsigned ppm;    /* LATENCY: the quantile in millionths, or MEAN */
-    char metric[32]; /* METRIC */
+    char metric[METRICS_NAME_SIZE]; /* METRIC */
     bool at_least;
     uint64_t bound; /* in the unit */
     CriterionEvent event;

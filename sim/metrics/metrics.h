@@ -27,6 +27,9 @@
 
 #define METRICS_INTERVAL_DEFAULT (100 * SIM_MS)
 
+/* The size of the name of a metric, with its final 0. */
+#define METRICS_NAME_SIZE 64u
+
 typedef struct MetricsAbout {
     unsigned node_count;
     SimTime interval; /* 0: the default */
@@ -55,9 +58,9 @@ bool metrics_close(Metrics *metrics, SimTime end, GError **error);
 
 typedef void (*MetricsEach)(void *data, const char *name, uint64_t value);
 
-/* Reports every total: its name of at most 31 bytes, which ends with the unit,
- * and its value. The names are always the same, except for faults_KIND: only
- * kinds that occurred are reported. */
+/* Reports every total: its name, which ends with the unit, and its value. The
+ * names are always the same, except for faults_KIND: only kinds that occurred
+ * are reported. */
 void metrics_each(const Metrics *metrics, MetricsEach function, void *data);
 
 /* What a total is, for users. */

@@ -11,6 +11,7 @@
 #include "sim/carriers/debugger.h"
 #include "sim/metrics/coverage.h"
 #include "sim/checks/criteria.h"
+#include "sim/metrics/metrics.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/engine/engine.h"
 #include "sim/scenario/scenario_name.h"
@@ -129,7 +130,7 @@ typedef struct RunDifference {
 } RunDifference;
 
 #define RUN_VIOLATIONS_MAX 16u
-#define RUN_METRICS_MAX    192u
+#define RUN_METRICS_MAX    352u
 #define RUN_FAILOVERS_MAX  64u
 #define RUN_IDLE_SIZE      192u
 
@@ -146,7 +147,7 @@ typedef struct RunResult {
     SimTime virtual_ns;
     uint64_t wall_ns;
     struct {
-        char name[32];
+        char name[METRICS_NAME_SIZE];
         uint64_t value;
     } metrics[RUN_METRICS_MAX];
     unsigned metric_count;

@@ -54,7 +54,7 @@ typedef struct ResultsRow {
     RunViolation violation;
     char signature[SIGNATURE_SIZE]; /* "" if it did not fail */
     struct {
-        char name[32];
+        char name[METRICS_NAME_SIZE];
         uint64_t value;
     } metrics[RUN_METRICS_MAX];
     unsigned metric_count;
