@@ -31,4 +31,12 @@ EXTRA_DIST += $(PROTO_FILES)
 	  --proto_path=$(top_srcdir) --c_out=$(top_builddir) \
 	  $(top_srcdir)/proto/$(notdir $<)
 
+# A row for each message, so that scripts can use it by its name.
+BUILT_SOURCES += %D%/messages.def
+CLEANFILES += %D%/messages.def
+%D%/messages.def: $(PROTO_H)
+	$(AM_V_GEN)sed -n \
+	  's/^extern const ProtobufCMessageDescriptor *\(.*\);/MESSAGE(\1)/p' \
+	  $(PROTO_H) >$@
+
 EXTRA_DIST += %D%/README.md
