@@ -286,7 +286,9 @@ get_input(WireReader *reader, ControlInputs *inputs, ControlError *error)
         input->child.bytes = fields.bytes;
         break;
     case INPUT_CONFIG:
-        input->config.bytes = fields.bytes;
+        /* Programs copy it with functions that give NULL for NULL. */
+        input->config.bytes =
+            fields.bytes.size > 0 ? fields.bytes : slice_text("");
         break;
     case INPUT_MEMORY:
         input->memory.budget = fields.budget;
