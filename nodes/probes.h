@@ -49,10 +49,28 @@
  * the serial number; then the index at which the request took effect and a hash
  * of the answer, or 0 and 0 if it was refused. The check session-once reads it.
  *
- * PROBE_FAULT is the only probe that changes a run. With it a simulated client
- * asks for a fault of a node. The payload is "kill", "crash" or "pause"; an
- * empty one ends these faults of the node. That happens before any later
- * message of the client arrives. Other payloads and nodes are ignored.
+ * PROBE_FAULT is the only probe that changes a run. With it a simulated node or
+ * client orders a fault. The payload is a line of faults.timed without `at`, as
+ * YAML or JSON: {"kind": "pause", "nodes": "leader", "for": "2 s"}. A time
+ * without a unit is in nanoseconds. The key "place", such as "test.lua:4", says
+ * where the order comes from. An invalid order ends the run with exit code 254.
+ * The values are:
+ *
+ * - 0;
+ * - a handle, which the program chooses. An order without a payload ends the
+ *   program's faults with this handle, if they have not ended;
+ * - optional: the line of the order in the program's source, or 0;
+ * - optional: a timer id that the program does not set. The program gets
+ *   INPUT_TIMER with this id when the order has taken effect, also if the fault
+ *   hit nobody or the plan ignores it. These inputs come in the order of the
+ *   probes.
+ *
+ * An order takes effect after the least delay of any link. So a message that is
+ * sent before that INPUT_TIMER may still escape the fault.
+ *
+ * A client may also give a node as the only value, and "kill", "crash" or
+ * "pause" as the payload; an empty one ends these faults of the node. Other
+ * payloads and nodes are ignored in this form.
  *
  * Facts of failure detectors
  * --------------------------

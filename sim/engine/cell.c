@@ -116,6 +116,8 @@ deliver(Cell *cell, const Event *event)
         return cell_child_input(cell, event);
     case EVENT_CONFIG:
         return cell_on_config(cell, event);
+    case EVENT_OBEYED:
+        return cell_on_obeyed(cell, event);
     default:
         g_assert_not_reached();
     }
@@ -210,6 +212,7 @@ start(Cell *cell)
     }
     cell->carrier->ops->kill(cell->carrier);
     cell->incarnation++;
+    cell->started_at = cell->now;
     if (cell->disk != NULL && cell->powered && cell->incarnation > 1) {
         /* The files that START lists are durable. */
         if (disk_reopen(cell->disk)) {

@@ -50,6 +50,7 @@ typedef enum EventKind {
     EVENT_CYCLE,         /* of the world; a = plan index of a block */
     EVENT_CHILD_WAKE,    /* a = token: the child takes its next steps */
     EVENT_CHILD,         /* a = token, c = incarnation: output or exit */
+    EVENT_OBEYED,        /* a = timer id, b = time of the order (PROBE_FAULT) */
 } EventKind;
 
 /* A timer of the program. If a deadline moves to an earlier time, another event
@@ -184,6 +185,7 @@ typedef struct Cell {
     Clock clock;
     Disk *disk; /* NULL for clients */
     uint64_t incarnation;
+    SimTime started_at; /* when this incarnation began */
     uint64_t dice_key;
     uint64_t input_count;
 

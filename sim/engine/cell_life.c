@@ -218,6 +218,18 @@ cell_on_config(Cell *cell, const Event *event)
     return true;
 }
 
+bool
+cell_on_obeyed(Cell *cell, const Event *event)
+{
+    if (!cell->up || cell->started_at > event->b) {
+        return false;
+    }
+    cell->out->input.kind = INPUT_TIMER;
+    cell->out->input.timer.id = event->a;
+    cell_step(cell);
+    return true;
+}
+
 void
 cell_restart(Cell *cell, SimTime at)
 {

@@ -47,6 +47,8 @@ void cell_end_process(Cell *cell);
 bool cell_on_stop(Cell *cell, const Event *event);
 void cell_on_late(Cell *cell, const Event *event);
 bool cell_on_config(Cell *cell, const Event *event);
+/* Tells the program that its order of a fault has taken effect. */
+bool cell_on_obeyed(Cell *cell, const Event *event);
 /* Handles the event of cell_block(). */
 COLD void cell_on_block(Cell *cell);
 /* If a block holds @event, takes it and returns true. */

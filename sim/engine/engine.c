@@ -52,11 +52,13 @@ static SimTime window_end(const Engine *engine, SimTime begin);
 static void run_unseen(Engine *engine);
 static void add_workers(Engine *engine);
 static bool show(Engine *engine, Record *record);
-static bool check_program(const Engine *engine, GError **error);
+static bool check_program(const Engine *engine, const Plan *plan,
+                          GError **error);
 static void refuse_config(const Scenario *scenario, const char *text,
                           GError **error);
 static bool try_program(const NodeProgram *program, const Scenario *scenario,
                         const Fault *fault, GError **error);
+static bool judge_order(void *engine, const Fault *fault, GError **error);
 static Placement *place(const Engine *engine);
 static bool add_cells(Engine *engine, GError **error);
 
@@ -235,7 +237,8 @@ show(Engine *engine, Record *record)
 {
     record->number = ++engine->record_count;
     world_observe(engine->world, record);
-    if (engine->observer(engine->user, record)) {
+    if (engine->observer(engine->user, record) &&
+        world_error(engine->world) == NULL) {
         return true;
     }
     if (event_cell(record->event) != 0) {
@@ -309,12 +312,13 @@ engine_new(const EngineConfig *config, GError **error)
     engine->shared.output = cell_output_new();
     add_workers(engine);
     engine->placement = place(engine);
-    if (!check_program(engine, error) ||
+    if (!check_program(engine, config->plan, error) ||
         !client_program_check(scenario, error) || !add_cells(engine, error)) {
         engine_free(engine);
         return NULL;
     }
     engine->world = world_new(&engine->shared, config->plan, engine->queue);
+    world_judge_orders(engine->world, judge_order, engine);
     return engine;
 }
 
@@ -342,10 +346,9 @@ add_workers(Engine *engine)
  * crashed node. A program that runs only as a process checks it when it
  * starts. */
 static bool
-check_program(const Engine *engine, GError **error)
+check_program(const Engine *engine, const Plan *plan, GError **error)
 {
     const Scenario *scenario = engine->config.scenario;
-    const Plan *plan = engine->config.plan;
     const char *name = scenario->program;
     char text[256] = "";
     const NodeProgram *program;
@@ -374,6 +377,14 @@ check_program(const Engine *engine, GError **error)
     return good;
 }
 
+static bool
+judge_order(void *engine, const Fault *fault, GError **error)
+{
+    Plan one = {.faults = (Fault *)fault, .count = 1};
+
+    return fault->kind != FAULT_CONFIG || check_program(engine, &one, error);
+}
+
 /* Makes a node to check the settings of the scenario, or those of @fault. */
 static bool
 try_program(const NodeProgram *program, const Scenario *scenario,
@@ -392,7 +403,9 @@ try_program(const NodeProgram *program, const Scenario *scenario,
     if (node == NULL) {
         const char *reason = programs_refusal(text, sizeof(text));
 
-        if (fault != NULL) {
+        if (fault != NULL && fault->number == 0) { /* an order */
+            g_set_error(error, CARRIER_ERROR, 0, "config: %s", reason);
+        } else if (fault != NULL) {
             g_set_error(error, CARRIER_ERROR, 0,
                         "line %u of the plan: config: %s", fault->number,
                         reason);

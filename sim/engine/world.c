@@ -14,7 +14,7 @@
 static void push(World *world, EventKind kind, SimTime at, uint64_t a);
 static void on_fault(World *world, unsigned index);
 static void apply(World *world, unsigned index);
-static void on_heal(World *world, unsigned index);
+static void add_active(World *world, unsigned index);
 static void on_step(World *world);
 static void on_cycle(World *world, unsigned index);
 static void take_facts(World *world);
@@ -38,7 +38,7 @@ world_handle(World *world, const Event *event, Record *record)
         on_fault(world, (unsigned)event->a);
         break;
     case EVENT_HEAL:
-        on_heal(world, (unsigned)event->a);
+        world_heal_line(world, (unsigned)event->a);
         break;
     case EVENT_FAULT_STEP:
         on_step(world);
@@ -67,6 +67,9 @@ on_fault(World *world, unsigned index)
 
     active->begun = true;
     resolve(world, active);
+    if (active->applied && world->order_count > 0) {
+        active->applied = world_orders_admit(world, active);
+    }
     active->cost_before = world_account_cost(world, active);
     if (active->applied && (fault->kind == FAULT_DISK_BIT_FLIP ||
                             fault->kind == FAULT_DISK_MISDIRECT ||
@@ -152,13 +155,13 @@ apply(World *world, unsigned index)
     }
 }
 
-static void
-on_heal(World *world, unsigned index)
+void
+world_heal_line(World *world, unsigned index)
 {
     Active *active = &world->actives[index];
     CellWorld *shared = world->shared;
 
-    if (active->for_good || !active->applied) {
+    if (active->for_good || !active->in_force) {
         return;
     }
     world_account_settle(world, active);
@@ -360,7 +363,8 @@ resolve(World *world, Active *active)
     active->applied = anybody && two_sides(world, active);
     world_core_spare(world, active);
     if (fault->kind == FAULT_HEAL_CORE) {
-        active->applied = world_core_is_quorum(world, active);
+        active->applied =
+            world->core == NULL && world_core_is_quorum(world, active);
     }
 }
 
@@ -457,24 +461,37 @@ void
 world_add_line(World *world, const Fault *fault)
 {
     unsigned count = world->plan->count;
-    size_t hosts = world->shared->host_count;
 
-    if (world->longer == NULL) {
-        world->longer = plan_new();
-        for (unsigned i = 0; i < count; i++) {
-            plan_add(world->longer, &world->plan->faults[i]);
-        }
-        world->plan = world->longer;
-    }
-    plan_add(world->longer, fault);
+    g_assert(!fault->ignored);
+    plan_add(world->plan, fault);
     world->actives = g_renew(Active, world->actives, count + 1);
+    world->link_lines = g_renew(unsigned, world->link_lines, count + 1);
     for (unsigned i = 0; i < count; i++) {
         world->actives[i].fault = &world->plan->faults[i];
     }
-    world->actives[count] = (Active){.fault = &world->plan->faults[count],
-                                     .nodes = g_new0(uint8_t, hosts + 1),
-                                     .peers = g_new0(uint8_t, hosts + 1)};
+    add_active(world, count);
     push(world, EVENT_FAULT, fault->at, count);
+}
+
+static void
+add_active(World *world, unsigned index)
+{
+    unsigned hosts = world->shared->host_count;
+    Active *active = &world->actives[index];
+
+    *active = (Active){.fault = &world->plan->faults[index],
+                       .nodes = g_new0(uint8_t, hosts + 1),
+                       .peers = g_new0(uint8_t, hosts + 1)};
+    if (active->fault->kind == FAULT_LINK) {
+        world->link_lines[world->link_count++] = index;
+    }
+    if (active->fault->netem != NULL) {
+        bool good =
+            netem_parse(active->fault->netem, world->shared->scenario->files,
+                        &active->netem, NULL);
+
+        g_assert(good); /* plan_check() or plan_order_read() has checked it */
+    }
 }
 
 void
@@ -499,7 +516,8 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     unsigned hosts = shared->host_count;
 
     world->shared = shared;
-    world->plan = plan;
+    world->given = plan;
+    world->plan = plan_new();
     world->queue = queue;
     world->statements = statements_new(shared->scenario->node_count);
     world->next_seq = 1;
@@ -514,27 +532,20 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world->actives = g_new0(Active, MAX(plan->count, 1));
     world->link_lines = g_new(unsigned, MAX(plan->count, 1));
     for (unsigned i = 0; i < plan->count; i++) {
-        Active *active = &world->actives[i];
-
-        active->fault = &plan->faults[i];
-        active->nodes = g_new0(uint8_t, hosts + 1);
-        active->peers = g_new0(uint8_t, hosts + 1);
-        if (active->fault->kind == FAULT_LINK) {
-            world->link_lines[world->link_count++] = i;
+        if (plan->faults[i].ordered == NULL) {
+            plan_add(world->plan, &plan->faults[i]);
         }
-        if (active->fault->netem != NULL) {
-            bool good =
-                netem_parse(active->fault->netem, shared->scenario->files,
-                            &active->netem, NULL);
-
-            g_assert(good); /* plan_check() has checked it */
-        }
+    }
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        add_active(world, i);
     }
     for (unsigned i = 0; i < shared->scenario->rate_count; i++) {
         world->counts[shared->scenario->rates[i].kind].configured++;
     }
     for (unsigned i = 0; i < shared->scenario->timed->count; i++) {
-        world->counts[shared->scenario->timed->faults[i].kind].configured++;
+        const Fault *timed = &shared->scenario->timed->faults[i];
+
+        world->counts[timed->kind].configured += timed->ordered == NULL;
     }
     return world;
 }
@@ -551,7 +562,8 @@ world_free(World *world)
     g_free(world->actives);
     statements_free(world->statements);
     g_free(world->link_lines);
-    plan_free(world->longer);
+    plan_free(world->plan);
+    g_free(world->error);
     g_clear_pointer(&world->shared->ways, ways_free);
     g_free(world->core);
     g_free(world->drift_ppb);

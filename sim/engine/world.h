@@ -24,6 +24,17 @@ typedef struct World World;
 World *world_new(CellWorld *shared, const Plan *plan, Queue *queue);
 void world_free(World *world);
 
+/* Returns false and sets @error if the node programs cannot take @fault. */
+typedef bool (*WorldJudge)(void *user, const Fault *fault, GError **error);
+/* Lets @judge check each fault that a program orders. */
+void world_judge_orders(World *world, WorldJudge judge, void *user);
+/* Returns one line if a program has given an invalid order, which must end the
+ * run. Otherwise returns NULL. */
+const char *world_error(const World *world);
+/* Returns the plan as text, with the orders of this run in place of those that
+ * it had. The caller owns it. Returns NULL if neither has any. */
+char *world_plan_text(const World *world);
+
 /* Queues the plan, the end of the run and the first starts. */
 void world_start(World *world);
 /* Adds a line @number to the plan, a `redraw` at @at. */

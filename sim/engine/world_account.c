@@ -34,8 +34,7 @@ world_observe(World *world, Record *record)
         world->shared->scenario->node_count == 1) {
         world->roles[id].role = PROBE_ROLE_LEADER; /* without an election */
     }
-    if ((record->absent_probes & PROBE_BIT(FAULT)) == 0 &&
-        record->input != NULL && id > world->shared->scenario->node_count) {
+    if ((record->absent_probes & PROBE_BIT(FAULT)) == 0) {
         world_orders_take(world, record);
     }
     if (world->counts[FAULT_MEMORY].applied > 0 && record->input != NULL) {

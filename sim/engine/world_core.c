@@ -50,7 +50,7 @@ world_core_heal(World *world, Active *heal)
     CellWorld *shared = world->shared;
     unsigned nodes = shared->scenario->node_count;
 
-    world->core = g_renew(uint8_t, world->core, shared->host_count + 1);
+    world->core = g_new(uint8_t, shared->host_count + 1);
     for (unsigned id = 0; id <= shared->host_count; id++) {
         world->core[id] = id > nodes || heal->nodes[id];
     }

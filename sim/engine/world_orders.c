@@ -1,56 +1,29 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Faults that clients order with PROBE_FAULT. They become lines of the world's
- * own plan. The plan of the run folder lacks them, because the client orders
- * them again in a replay. */
+/* Faults that programs order with PROBE_FAULT. They become further lines of the
+ * world's plan. Orders are taken from the records, so their numbers and times
+ * do not depend on windows. */
+#include <inttypes.h>
 #include <string.h>
 
+#include "sim/companion/trace_words.h"
 #include "sim/engine/world_private.h"
+#include "sim/scenario/plan_order.h"
 
-/* Returns 1001, 1002 and so on, or later thousands for a long plan. A redraw
- * must not change the events before it, so it does not count. */
-static unsigned
-next_number(World *world)
-{
-    if (world->order_number == 0) {
-        unsigned most = 0;
+/* The work for each fault grows with the number of lines. */
+#define ORDERS_MAX 10000u
+/* A restart or a block begins 1 ns after its fault or healing. */
+#define OBEYED_AFTER 2u
 
-        for (unsigned i = 0; i < world->plan->count; i++) {
-            if (world->plan->faults[i].kind != FAULT_REDRAW) {
-                most = MAX(most, world->plan->faults[i].number);
-            }
-        }
-        world->order_number = (most + 1500) / 1000 * 1000;
-    }
-    return ++world->order_number;
-}
-
-static void
-begin(World *world, NodeId node, Slice kind)
-{
-    g_autofree char *name = g_strndup((const char *)kind.data, kind.size);
-    g_autofree char *nodes = g_strdup_printf("n%u", node);
-    Fault fault = {
-        .kind = fault_kind_find(name), .at = world->order_at, .nodes = nodes};
-
-    if (fault.kind == FAULT_KILL || fault.kind == FAULT_CRASH ||
-        fault.kind == FAULT_PAUSE) {
-        fault.number = next_number(world);
-        world_add_line(world, &fault);
-        world->actives[world->plan->count - 1].ordered = node;
-        world->counts[fault.kind].configured++;
-    }
-}
-
-static void
-end(World *world, NodeId node)
-{
-    for (unsigned i = 0; i < world->plan->count; i++) {
-        if (world->actives[i].ordered == node) {
-            world->actives[i].ordered = 0;
-            world_end_line(world, i, world->order_at);
-        }
-    }
-}
+static void take(World *world, const Record *record, const Effect *effect);
+static void take_short(World *world, NodeId client, const Effect *effect);
+static void begin(World *world, Fault *fault, NodeId orderer, uint64_t handle);
+static void end(World *world, NodeId orderer, uint64_t handle);
+static unsigned last_number(const Plan *plan);
+static char *host_words(const World *world, NodeId id, uint64_t line);
+static void refuse(World *world, const Fault *fault, const char *reason);
+static bool exceeds(const World *world, const Active *next, unsigned flags,
+                    bool orders_only);
+static bool hits_cluster(const World *world, const Active *active);
 
 void
 world_orders_take(World *world, const Record *record)
@@ -60,18 +33,297 @@ world_orders_take(World *world, const Record *record)
     const Effect *effect;
     unsigned at = 0;
 
-    while ((effect = record_next_probe(record, PROBE_BIT(FAULT), &at)) !=
-           NULL) {
-        uint64_t node = effect->probe.count > 0 ? effect->probe.values[0] : 0;
-
-        if (node < 1 || node > world->shared->scenario->node_count) {
-            continue;
-        }
+    while (world->error == NULL &&
+           (effect = record_next_probe(record, PROBE_BIT(FAULT), &at)) !=
+               NULL) {
         world->order_at = MAX(world->order_at, earliest);
-        if (effects_parts_size(effect) > 0) {
-            begin(world, (NodeId)node, effect->parts[0]);
+        if (effect->probe.count >= 2 && effect->probe.values[0] == 0) {
+            take(world, record, effect);
         } else {
-            end(world, (NodeId)node);
+            take_short(world, event_cell(record->event), effect);
         }
     }
+}
+
+static void
+take(World *world, const Record *record, const Effect *effect)
+{
+    NodeId id = event_cell(record->event);
+    const uint64_t *values = effect->probe.values;
+    g_autoptr(GError) error = NULL;
+    Fault fault;
+
+    if (effects_parts_size(effect) == 0) {
+        end(world, id, values[1]);
+    } else {
+        bool good = plan_order_read(world->shared->scenario,
+                                    record_payload(effect), &fault, &error);
+
+        if (fault.ordered == NULL) {
+            fault.ordered =
+                host_words(world, id, effect->probe.count > 2 ? values[2] : 0);
+        }
+        if (good && world->judge != NULL) {
+            good = world->judge(world->judge_user, &fault, &error);
+        }
+        if (good) {
+            begin(world, &fault, id, values[1]);
+        } else {
+            refuse(world, &fault, error->message);
+        }
+        plan_fault_clear(&fault);
+    }
+    if (effect->probe.count > 3) {
+        Event event = event_key(world->order_at + OBEYED_AFTER, id,
+                                EVENT_CLASS_TIMER, 0, world->obeyed_count++, 0);
+
+        event.kind = EVENT_OBEYED;
+        event.a = values[3];
+        event.b = event_at(record->event);
+        queue_push(world->queue, &event);
+    }
+}
+
+/* The form with a node and a kind. The node is its handle. */
+static void
+take_short(World *world, NodeId client, const Effect *effect)
+{
+    uint64_t node = effect->probe.count > 0 ? effect->probe.values[0] : 0;
+    Slice kind = record_payload(effect);
+    g_autofree char *name = NULL;
+    Fault fault = {0};
+
+    if (!world->shared->cells[client]->is_client || node < 1 ||
+        node > world->shared->scenario->node_count) {
+        return;
+    }
+    if (kind.size == 0) {
+        end(world, 0, node);
+        return;
+    }
+    name = g_strndup((const char *)kind.data, kind.size);
+    fault.kind = fault_kind_find(name);
+    if (fault.kind == FAULT_KILL || fault.kind == FAULT_CRASH ||
+        fault.kind == FAULT_PAUSE) {
+        fault.nodes = g_strdup_printf("n%" PRIu64, node);
+        fault.ordered = host_words(world, client, 0);
+        begin(world, &fault, 0, node);
+        plan_fault_clear(&fault);
+    }
+}
+
+/* An ignored order uses up its number, so that later ones keep theirs. */
+static void
+begin(World *world, Fault *fault, NodeId orderer, uint64_t handle)
+{
+    const Plan *ignored = world->given->ignored;
+    Active *active;
+
+    if (world->order_count == ORDERS_MAX) {
+        refuse(world, fault, "found more than 10000 orders, expected fewer");
+        return;
+    }
+    fault->number = last_number(world->given) + ++world->order_count;
+    fault->at = world->order_at;
+    for (unsigned i = 0; ignored != NULL && i < ignored->count; i++) {
+        if (ignored->faults[i].number == fault->number &&
+            ignored->faults[i].kind == fault->kind) {
+            return;
+        }
+    }
+    world_add_line(world, fault);
+    world->counts[fault->kind].configured++;
+    active = &world->actives[world->plan->count - 1];
+    active->ordered = true;
+    active->orderer = orderer;
+    active->handle = handle;
+}
+
+static void
+end(World *world, NodeId orderer, uint64_t handle)
+{
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        Active *active = &world->actives[i];
+        const Fault *fault = active->fault;
+
+        if (active->ordered && active->orderer == orderer &&
+            active->handle == handle && fault_kind_is(fault->kind, FAULT_FOR) &&
+            (fault->duration == 0 ||
+             world->order_at < fault->at + fault->duration)) {
+            active->ordered = false;
+            active->ended_at = world->order_at;
+            world_end_line(world, i, world->order_at);
+        }
+    }
+}
+
+/* Returns the number before that of the first order: 1000, or a later thousand
+ * for a long plan. A redraw must not change the events before it, so it does
+ * not count. A plan that has become shorter keeps the numbers of its orders. */
+static unsigned
+last_number(const Plan *plan)
+{
+    unsigned most = 0, first = UINT_MAX;
+
+    for (const Plan *part = plan; part != NULL; part = part->ignored) {
+        for (unsigned i = 0; i < part->count; i++) {
+            const Fault *fault = &part->faults[i];
+
+            if (fault->ordered != NULL) {
+                first = MIN(first, fault->number);
+            } else if (fault->kind != FAULT_REDRAW) {
+                most = MAX(most, fault->number);
+            }
+        }
+    }
+    return MAX(most + 1500, first != UINT_MAX ? first - 1 : 0) / 1000 * 1000;
+}
+
+/* The caller owns the text. @line may be 0. */
+static char *
+host_words(const World *world, NodeId id, uint64_t line)
+{
+    const char *host =
+        trace_words_host(id, world->shared->scenario->node_count);
+
+    return line > 0 ? g_strdup_printf("%s %u, line %" PRIu64, host, id, line)
+                    : g_strdup_printf("%s %u", host, id);
+}
+
+static void
+refuse(World *world, const Fault *fault, const char *reason)
+{
+    if (world->error == NULL) {
+        world->error =
+            g_strdup_printf("%s: fault ordered at %.3f s: %s", fault->ordered,
+                            (double)world->order_at / 1e9, reason);
+    }
+}
+
+/* The plan was drawn without the orders. So its lines give way to them here, as
+ * random faults give way to timed ones. */
+bool
+world_orders_admit(World *world, const Active *active)
+{
+    const Scenario *scenario = world->shared->scenario;
+    const unsigned down = FAULT_AWAY | FAULT_SYNC_FAILS | FAULT_DESTROYS;
+
+    if (!fault_kind_is(active->fault->kind, down) ||
+        !hits_cluster(world, active)) {
+        return true;
+    }
+    if (!scenario->beyond_budget &&
+        fault_kind_is(active->fault->kind, FAULT_DESTROYS) &&
+        exceeds(world, active, FAULT_DESTROYS, false)) {
+        if (exceeds(world, active, FAULT_DESTROYS, true)) {
+            refuse(world, active->fault,
+                   "the orders destroy the data of more than a minority of the "
+                   "nodes, which no correct system survives; --beyond-budget "
+                   "allows more");
+        }
+        return false;
+    }
+    if (!scenario->quorum_budget || active->orderer == 0) {
+        return !scenario->quorum_budget || !exceeds(world, active, down, false);
+    }
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        const Active *other = &world->actives[i];
+
+        if (other->in_force && other->fault->ordered == NULL &&
+            other->fault->duration > 0 &&
+            fault_kind_is(other->fault->kind, FAULT_AWAY) &&
+            hits_cluster(world, other) && exceeds(world, active, down, false)) {
+            world_heal_line(world, i);
+        }
+    }
+    return true;
+}
+
+/* Returns true if @next and the lines with one of @flags take more than a
+ * minority of the nodes, and an order is among them. A fault of a disk counts
+ * for the rest of the run. */
+static bool
+exceeds(const World *world, const Active *next, unsigned flags,
+        bool orders_only)
+{
+    unsigned nodes = world->shared->scenario->node_count, count = 0;
+    g_autofree uint8_t *taken = g_new0(uint8_t, nodes + 1);
+    bool by_order = false;
+
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        const Active *active = &world->actives[i];
+        FaultKind kind = active->fault->kind;
+
+        if (!active->applied || !fault_kind_is(kind, flags) ||
+            (orders_only && active->orderer == 0) ||
+            (fault_kind_is(kind, FAULT_AWAY) && !active->in_force &&
+             active != next)) {
+            continue;
+        }
+        for (unsigned id = 1; id <= nodes; id++) {
+            count += active->nodes[id] && !taken[id];
+            taken[id] |= active->nodes[id];
+            by_order |= active->nodes[id] && active->orderer != 0;
+        }
+    }
+    return by_order && count > (nodes - 1) / 2;
+}
+
+static bool
+hits_cluster(const World *world, const Active *active)
+{
+    for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
+        if (active->nodes[id]) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void
+world_judge_orders(World *world, WorldJudge judge, void *user)
+{
+    world->judge = judge;
+    world->judge_user = user;
+}
+
+const char *
+world_error(const World *world)
+{
+    return world->error;
+}
+
+char *
+world_plan_text(const World *world)
+{
+    const Plan *ignored = world->given->ignored;
+    g_autoptr(GHashTable) numbers = NULL;
+    Plan *plan;
+    char *text;
+
+    if (world->order_count == 0 && world->plan->count == world->given->count) {
+        return NULL;
+    }
+    plan = plan_new();
+    numbers = g_hash_table_new(NULL, NULL);
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        Fault fault = world->plan->faults[i];
+
+        if (world->actives[i].ended_at != 0) {
+            fault.duration = MAX(world->actives[i].ended_at - fault.at, 1);
+        }
+        plan_add(plan, &fault);
+        g_hash_table_add(numbers, GUINT_TO_POINTER(fault.number));
+    }
+    /* An order of another kind may have taken the number. */
+    for (unsigned i = 0; ignored != NULL && i < ignored->count; i++) {
+        if (!g_hash_table_contains(
+                numbers, GUINT_TO_POINTER(ignored->faults[i].number))) {
+            plan_add(plan, &ignored->faults[i]);
+        }
+    }
+    plan_sort(plan);
+    text = plan_text(plan);
+    plan_free(plan);
+    return text;
 }

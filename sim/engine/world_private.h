@@ -25,7 +25,10 @@ typedef struct Active {
                            * stopped none */
     uint32_t rule;        /* of the partition, or 0 */
     NetemConfig netem;    /* for FAULT_LINK */
-    NodeId ordered;       /* its node, until the client ends its order; or 0 */
+    bool ordered;         /* by a program that has not ordered its end yet */
+    NodeId orderer;       /* that program; 0 if the order names only a node */
+    uint64_t handle;      /* of the order, or its node */
+    SimTime ended_at;     /* by an order; 0: its end was not ordered */
 } Active;
 
 typedef struct WorldRole {
@@ -36,10 +39,14 @@ typedef struct WorldRole {
 
 struct World {
     CellWorld *shared;
-    const Plan *plan;
-    Plan *longer; /* the plan with the lines of world_add_line(), or NULL */
-    unsigned order_number; /* of the last line that a client has ordered */
+    const Plan *given;
+    Plan *plan; /* @given without its orders, then those of world_add_line() */
+    unsigned order_count;  /* faults that programs have ordered */
+    uint64_t obeyed_count; /* events of the kind EVENT_OBEYED */
     SimTime order_at;      /* when the last order takes effect */
+    WorldJudge judge;      /* may be NULL */
+    void *judge_user;
+    char *error; /* see world_error() */
     Queue *queue;
     Statements *statements;
     uint64_t next_seq;
@@ -69,12 +76,17 @@ char *world_text(const World *world, const Active *active);
 /* Tells every cell that the network has changed. */
 void world_network_changed(World *world);
 
-/* Queue the beginning of a new line, and the end of one without a duration. */
+/* Queue the beginning of a new line, and an end that the plan does not have. */
 void world_add_line(World *world, const Fault *fault);
 void world_end_line(World *world, unsigned index, SimTime at);
+/* Ends a line now. Does nothing if it is not in force. */
+void world_heal_line(World *world, unsigned index);
 
-/* In world_orders.c: carries out each PROBE_FAULT in the record of a client. */
+/* In world_orders.c: carries out each PROBE_FAULT in @record. */
 void world_orders_take(World *world, const Record *record);
+/* Returns false if @active, which is about to begin, must hit nobody because of
+ * orders and the budget. May end other lines to make room for an order. */
+bool world_orders_admit(World *world, const Active *active);
 
 /* In world_apply.c: a line takes effect. */
 void world_apply_life(World *world, Active *active);

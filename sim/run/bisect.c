@@ -217,7 +217,8 @@ step_at(BisectStep *step, const Record *record)
         [EVENT_READ] = "disk",        [EVENT_DATAGRAM] = "message",
         [EVENT_CHUNK] = "message",    [EVENT_TIMER] = "timer",
         [EVENT_CPU] = "timer",        [EVENT_CYCLE] = "world",
-        [EVENT_CHILD_WAKE] = "child", [EVENT_CHILD] = "child"};
+        [EVENT_CHILD_WAKE] = "child", [EVENT_CHILD] = "child",
+        [EVENT_OBEYED] = "timer"};
     unsigned kind = record->event->kind;
 
     step->event = record->number;

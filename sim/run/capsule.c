@@ -31,13 +31,12 @@ static bool write_text(const char *folder, const char *name, const char *text,
 
 bool
 capsule_write(const RunOptions *options, const Scenario *scenario,
-              const Plan *plan, const char *folder, RunResult *result,
+              const char *plan, const char *folder, RunResult *result,
               GError **error)
 {
     g_autofree char *scenario_whole = write_inputs(scenario, folder, error);
-    g_autofree char *plan_whole = plan_text(plan);
     g_autoptr(GString) scenario_yaml = g_string_new(scenario_whole);
-    g_autoptr(GString) plan_yaml = g_string_new(plan_whole);
+    g_autoptr(GString) plan_yaml = g_string_new(plan);
     g_autofree char *scenario_path =
         g_build_filename(folder, "scenario.yaml", NULL);
     g_autofree char *plan_path = g_build_filename(folder, "plan.yaml", NULL);

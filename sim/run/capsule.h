@@ -10,7 +10,7 @@
  * and run.json into @folder, and fills in the hashes of @result. A failed run
  * also gets report.html. */
 bool capsule_write(const RunOptions *options, const Scenario *scenario,
-                   const Plan *plan, const char *folder, RunResult *result,
+                   const char *plan, const char *folder, RunResult *result,
                    GError **error);
 
 /* Returns true if the run in @folder is of another scenario than @result, but

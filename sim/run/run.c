@@ -4,8 +4,11 @@
  * name. */
 #include "sim/run/run.h"
 
+#include <errno.h>
 #include <inttypes.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
 
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/capsule.h"
@@ -18,6 +21,7 @@
 #include "sim/util/real_clock.h"
 #include "sim/util/whole_dir.h"
 
+static int judge(RunBody *work, char **plan, GError **error);
 static void name_files(GError *error, WholeDir *dir, const char *folder);
 static void keep_other(WholeDir *dir, const RunOptions *options,
                        RunResult *result);
@@ -31,7 +35,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     Plan *drawn = NULL;
     const Scenario *scenario = options->scenario_given;
     const Plan *plan = options->plan_given;
-    g_autofree char *folder = NULL, *program = NULL;
+    g_autofree char *folder = NULL, *program = NULL, *after = NULL;
     WholeDir *dir = NULL;
     RunBody work = {.options = options, .result = result};
     unsigned set_count =
@@ -88,7 +92,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     work.plan = plan;
     status =
         options->isolation == ENGINE_PROCESS || pinned_file_check_names(error)
-            ? run_unless_changed(run_child_judge(&work, error), error)
+            ? run_unless_changed(judge(&work, &after, error), error)
             : RUN_BAD_ARGUMENTS;
     g_strlcpy(result->name, scenario->name, sizeof(result->name));
     if (status == RUN_BAD_ARGUMENTS || status == RUN_INTERNAL) {
@@ -100,7 +104,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     result->wall_ns = real_clock_now() - started;
     if (dir != NULL) {
         g_strlcpy(result->out, folder, sizeof(result->out));
-        if (!capsule_write(options, scenario, plan, work.folder, result,
+        if (!capsule_write(options, scenario, after, work.folder, result,
                            error)) {
             status = RUN_INTERNAL;
             goto out;
@@ -121,6 +125,41 @@ out:
     }
     if (loaded != NULL) {
         scenario_free(loaded);
+    }
+    return status;
+}
+
+/* Like run_child_judge(). If the run has a folder, sets *@plan to the text of
+ * its plan.yaml, which the caller owns. Only the child knows the orders. */
+static int
+judge(RunBody *work, char **plan, GError **error)
+{
+    char **wanted = work->options->plan_after;
+    g_autoptr(GMappedFile) after = NULL;
+    int status;
+
+    work->plan_after = -1;
+    if (work->folder == NULL && wanted == NULL) {
+        return run_child_judge(work, error);
+    }
+    work->plan_after = memfd_create("plan", MFD_CLOEXEC);
+    if (work->plan_after < 0) {
+        g_set_error(error, RUN_ERROR, 0, "cannot make a file in memory: %s",
+                    g_strerror(errno));
+        return RUN_INTERNAL;
+    }
+    status = run_child_judge(work, error);
+    after = g_mapped_file_new_from_fd(work->plan_after, FALSE, NULL);
+    close(work->plan_after);
+    if (after != NULL && g_mapped_file_get_length(after) > 0) {
+        *plan = g_strndup(g_mapped_file_get_contents(after),
+                          g_mapped_file_get_length(after));
+    }
+    if (wanted != NULL) {
+        *wanted = g_strdup(*plan);
+    }
+    if (*plan == NULL && work->folder != NULL) {
+        *plan = plan_text(work->plan);
     }
     return status;
 }

@@ -72,6 +72,9 @@ typedef struct RunOptions {
      * why, sweeps). Borrowed. NULL: read the files. */
     const Scenario *scenario_given;
     const Plan *plan_given;
+    /* If programs order faults, gets the plan with these orders as text, which
+     * the caller owns. May be NULL. */
+    char **plan_after;
     const char *out;     /* folder; NULL: out/<scenario>/<seed> */
     bool trace_text;     /* trace.txt */
     bool trace_binary;   /* trace.sbt.zst */

@@ -4,6 +4,7 @@
 #include "sim/run/run_engine.h"
 
 #include <signal.h>
+#include <string.h>
 #include <sys/prctl.h>
 #include <unistd.h>
 
@@ -27,6 +28,8 @@ static void clean_when_orphaned(const char *folder);
 static void on_orphaned(int signal);
 static void run_with_pauses(const RunPauses *pauses, Engine *engine,
                             RunEyes *eyes);
+static int tell_orders(const RunBody *work, const World *world, int status,
+                       GError **error);
 static bool see(void *eyes, const Record *record);
 
 int
@@ -83,12 +86,37 @@ run_engine_body(void *data)
                 status = (int)work->result->verdict;
             }
             run_watch_finish(eyes.watch, work->result);
+            status = tell_orders(work, engine_world(engine), status, &error);
         }
         engine_free(engine);
     }
     if (error != NULL) {
         g_strlcpy(work->error, error->message, 512);
         g_clear_error(&error);
+    }
+    return status;
+}
+
+/* Hands the plan with the orders of the run to the parent. Returns @status, or
+ * another one with @error set. */
+static int
+tell_orders(const RunBody *work, const World *world, int status, GError **error)
+{
+    g_autofree char *text = NULL;
+
+    if (*error != NULL) {
+        return status;
+    }
+    if (world_error(world) != NULL) {
+        g_set_error_literal(error, RUN_ERROR, 0, world_error(world));
+        return RUN_BAD_ARGUMENTS;
+    }
+    text = work->plan_after >= 0 ? world_plan_text(world) : NULL;
+    if (text != NULL && pwrite(work->plan_after, text, strlen(text) + 1, 0) !=
+                            (ssize_t)strlen(text) + 1) {
+        g_set_error_literal(error, RUN_ERROR, 0,
+                            "no memory for the ordered faults of the plan");
+        return RUN_INTERNAL;
     }
     return status;
 }
@@ -121,7 +149,9 @@ run_engine_rest(RunBody *work)
     /* No files are written, so there can be no error. */
     (void)run_observer_finish(work->here->observer, work->result, &error);
     g_clear_error(&error);
-    return (int)work->result->verdict;
+    return world_error(engine_world(engine)) == NULL
+               ? (int)work->result->verdict
+               : RUN_BAD_ARGUMENTS;
 }
 
 static bool

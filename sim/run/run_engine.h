@@ -23,6 +23,8 @@ typedef struct RunBody {
     CrashBox *box;      /* NULL: not forked */
     RunResult *result;  /* shared with the parent */
     char *error;        /* likewise, 512 bytes */
+    /* A file for world_plan_text(), shared with the parent; or -1. */
+    int plan_after;
     NodeId fatal_node;
     uint64_t fatal_input;
     const CarrierDeath *fatal_death;

@@ -4,6 +4,7 @@ libsim_a_SOURCES += %D%/faults.def
 libsim_a_SOURCES += %D%/nemesis.c %D%/nemesis.h
 libsim_a_SOURCES += %D%/plan.c %D%/plan.h
 libsim_a_SOURCES += %D%/plan_draw.c
+libsim_a_SOURCES += %D%/plan_order.c %D%/plan_order.h
 libsim_a_SOURCES += %D%/plan_read.c %D%/plan_read.h
 libsim_a_SOURCES += %D%/plan_words.c %D%/plan_words.h
 libsim_a_SOURCES += %D%/scenario.c %D%/scenario.h %D%/scenario.def

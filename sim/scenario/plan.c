@@ -17,14 +17,34 @@ static const struct {
 #undef FAULT
 };
 
+static void append(Plan *plan, const Fault *fault);
 static int compare_faults(gconstpointer a, gconstpointer b);
 
 void
 plan_add(Plan *plan, const Fault *fault)
 {
+    g_assert(fault->kind > FAULT_NONE && fault->kind < FAULT_KIND_COUNT);
+    g_assert(fault->ordered != NULL ? fault->number != 0 : !fault->ignored);
+    if (fault->ignored && plan->ignored == NULL) {
+        plan->ignored = plan_new();
+    }
+    append(fault->ignored ? plan->ignored : plan, fault);
+}
+
+void
+plan_add_ignored(Plan *plan, const Plan *from)
+{
+    for (unsigned i = 0; from->ignored != NULL && i < from->ignored->count;
+         i++) {
+        plan_add(plan, &from->ignored->faults[i]);
+    }
+}
+
+static void
+append(Plan *plan, const Fault *fault)
+{
     Fault *copy = NULL;
 
-    g_assert(fault->kind > FAULT_NONE && fault->kind < FAULT_KIND_COUNT);
     /* The capacity is the next power of two, so it must grow when the count is
      * a power of two. */
     if ((plan->count & (plan->count - 1)) == 0) {
@@ -39,10 +59,13 @@ plan_add(Plan *plan, const Fault *fault)
     copy->netem = g_strdup(fault->netem);
     copy->file = g_strdup(fault->file);
     copy->config = g_strdup(fault->config);
+    copy->ordered = g_strdup(fault->ordered);
     if (copy->number == 0) {
         copy->number = plan->number_max + 1;
     }
-    plan->number_max = MAX(plan->number_max, copy->number);
+    if (copy->ordered == NULL) {
+        plan->number_max = MAX(plan->number_max, copy->number);
+    }
     plan->count++;
 }
 
@@ -62,6 +85,9 @@ plan_sort(Plan *plan)
 {
     GArray *array = NULL;
 
+    if (plan->ignored != NULL) {
+        plan_sort(plan->ignored);
+    }
     if (plan->count == 0) {
         return;
     }
@@ -95,13 +121,16 @@ plan_check(const Plan *plan, DistributionFiles *files, GError **error)
 char *
 plan_text(const Plan *plan)
 {
-    GString *out = g_string_new(plan->count == 0 ? "[]\n" : NULL);
+    GString *out = g_string_new(NULL);
 
-    for (unsigned i = 0; i < plan->count; i++) {
-        g_string_append(out, "- ");
-        scenario_text_flow(out, SCENARIO_TIMED, &plan->faults[i]);
-        g_string_append_c(out, '\n');
+    for (const Plan *part = plan; part != NULL; part = part->ignored) {
+        for (unsigned i = 0; i < part->count; i++) {
+            g_string_append(out, "- ");
+            scenario_text_flow(out, SCENARIO_TIMED, &part->faults[i]);
+            g_string_append_c(out, '\n');
+        }
     }
+    g_string_append(out, out->len == 0 ? "[]\n" : "");
     return g_string_free(out, FALSE);
 }
 
@@ -246,13 +275,21 @@ plan_free(Plan *plan)
         return;
     }
     for (unsigned i = 0; i < plan->count; i++) {
-        g_free(plan->faults[i].nodes);
-        g_free(plan->faults[i].peers);
-        g_free(plan->faults[i].groups);
-        g_free(plan->faults[i].netem);
-        g_free(plan->faults[i].file);
-        g_free(plan->faults[i].config);
+        plan_fault_clear(&plan->faults[i]);
     }
+    plan_free(plan->ignored);
     g_free(plan->faults);
     g_free(plan);
+}
+
+void
+plan_fault_clear(Fault *fault)
+{
+    g_free(fault->nodes);
+    g_free(fault->peers);
+    g_free(fault->groups);
+    g_free(fault->netem);
+    g_free(fault->file);
+    g_free(fault->config);
+    g_free(fault->ordered);
 }

@@ -71,18 +71,28 @@ typedef struct Fault {
     SimTime period;
     uint64_t salt; /* for REDRAW and the line's own draws (which sector, ...) */
     unsigned line; /* in the file; 0: it was drawn */
+    /* Where a program ordered the fault (PROBE_FAULT), or NULL. A run does not
+     * apply such a line, because the program orders it again. */
+    char *ordered;
+    bool ignored; /* the order with this number and kind has no effect */
 } Fault;
 
 typedef struct Plan {
     Fault *faults; /* by (at, number) */
     unsigned count;
-    unsigned number_max; /* the largest number so far */
+    unsigned number_max;  /* the largest number so far, without orders */
+    struct Plan *ignored; /* the lines of ignored orders; NULL: none */
 } Plan;
 
 Plan *plan_new(void);
 void plan_free(Plan *plan);
-/* Appends a copy of @fault. If its number is 0, it gets the next free one. */
+/* Appends a copy of @fault, to Plan.ignored if it is ignored. If its number is
+ * 0, it gets the next free one. */
 void plan_add(Plan *plan, const Fault *fault);
+/* Appends the ignored orders of @from. */
+void plan_add_ignored(Plan *plan, const Plan *from);
+/* Frees what @fault owns, but not @fault itself. */
+void plan_fault_clear(Fault *fault);
 /* Returns the number of lines without heal-core. That is not a fault, and a
  * failure of liveness always needs it. */
 unsigned plan_fault_count(const Plan *plan);

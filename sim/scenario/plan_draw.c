@@ -88,7 +88,9 @@ scenario_plan_judge(const Scenario *scenario, const Plan *plan, GError **error)
     }
     draw.spans = g_array_new(FALSE, FALSE, sizeof(Span));
     for (unsigned i = 0; i < plan->count; i++) {
-        add_span(&draw, &plan->faults[i]);
+        if (plan->faults[i].ordered == NULL) {
+            add_span(&draw, &plan->faults[i]);
+        }
     }
     count = destroyed_count(&draw, NULL);
     clear_spans(&draw);
@@ -119,6 +121,9 @@ draw_timed(Draw *draw)
     for (unsigned i = 0; i < timed->count; i++) {
         Fault fault = timed->faults[i];
 
+        if (fault.ordered != NULL) {
+            continue;
+        }
         if (fault.salt == 0) {
             uint64_t key =
                 stream_key(draw->seed, "timed salt", "", fault.number);
@@ -128,6 +133,7 @@ draw_timed(Draw *draw)
         plan_add(draw->plan, &fault);
         add_span(draw, &fault);
     }
+    plan_add_ignored(draw->plan, timed);
 }
 
 /* Adds heal-core after all other faults, unless the scenario has its own. */

@@ -20,7 +20,6 @@ static Plan *parse_tree(YamlTree *tree, const char *name, unsigned node_count,
                         GError **error);
 static bool read_line(ScenarioReader *reader, const YamlNode *node,
                       GHashTable *numbers, Plan *plan);
-static void clear_fault(Fault *fault);
 
 Plan *
 plan_load(const char *path, unsigned node_count, GError **error)
@@ -190,11 +189,9 @@ parse_tree(YamlTree *tree, const char *name, unsigned node_count,
     return plan;
 }
 
-static bool
-read_line(ScenarioReader *reader, const YamlNode *node, GHashTable *numbers,
-          Plan *plan)
+bool
+plan_read_fault(ScenarioReader *reader, const YamlNode *node, Fault *fault)
 {
-    Fault fault = {0};
     bool good = false;
 
     if (node->kind != YAML_KIND_MAP) {
@@ -203,33 +200,38 @@ read_line(ScenarioReader *reader, const YamlNode *node, GHashTable *numbers,
                                   "crash, nodes: one}");
     }
     good = plan_read_takes(reader, node) &&
-           scenario_read_map(reader, SCENARIO_TIMED, node, &fault) &&
-           plan_read_check(reader, node, fault.kind, false) &&
-           plan_read_cycle(reader, node, fault.kind, fault.amount, fault.amount,
-                           fault.period);
-    fault.line = node->line;
-    if (fault.kind == FAULT_STOP && fault.amount == 0) {
-        fault.amount = FAULT_STOP_TIME;
+           scenario_read_map(reader, SCENARIO_TIMED, node, fault) &&
+           plan_read_check(reader, node, fault->kind, false) &&
+           plan_read_cycle(reader, node, fault->kind, fault->amount,
+                           fault->amount, fault->period);
+    fault->line = node->line;
+    if (fault->kind == FAULT_STOP && fault->amount == 0) {
+        fault->amount = FAULT_STOP_TIME;
     }
+    return good;
+}
+
+static bool
+read_line(ScenarioReader *reader, const YamlNode *node, GHashTable *numbers,
+          Plan *plan)
+{
+    Fault fault = {0};
+    bool good = plan_read_fault(reader, node, &fault);
+
     if (good && fault.number != 0 &&
         !g_hash_table_add(numbers, GUINT_TO_POINTER(fault.number))) {
         good = scenario_read_fail(reader, scenario_read_find(node, "n"), "n",
                                   "a number that no earlier line has");
     }
+    if (good && (fault.ordered != NULL ? fault.number == 0 : fault.ignored)) {
+        good = scenario_read_refuse(
+            reader, node, false, "",
+            "found an order without n or ordered, expected both, as in the "
+            "plan of a run folder");
+    }
     if (good) {
         plan_add(plan, &fault);
     }
-    clear_fault(&fault);
+    plan_fault_clear(&fault);
     return good;
-}
-
-static void
-clear_fault(Fault *fault)
-{
-    g_free(fault->nodes);
-    g_free(fault->peers);
-    g_free(fault->groups);
-    g_free(fault->netem);
-    g_free(fault->file);
-    g_free(fault->config);
 }

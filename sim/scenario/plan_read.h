@@ -11,6 +11,10 @@
 /* Appends the faults of @list to @plan and sorts it. The reader's path must be
  * that of the list, with a dot at the end. */
 bool plan_read_list(ScenarioReader *reader, const YamlNode *list, Plan *plan);
+/* Reads one line into @fault, which must be empty. The caller clears it, also
+ * after an error. */
+bool plan_read_fault(ScenarioReader *reader, const YamlNode *node,
+                     Fault *fault);
 /* Returns false if @node, a fault or a random entry, has keys that don't belong
  * to its kind. If it has no kind, it is not checked. */
 bool plan_read_takes(ScenarioReader *reader, const YamlNode *node);

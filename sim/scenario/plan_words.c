@@ -74,6 +74,9 @@ plan_words(const Fault *fault)
         g_string_append_printf(
             out, fault->duration > 0 ? " for %s" : " for good", length);
     }
+    if (fault->ordered != NULL) {
+        g_string_append_printf(out, " (ordered by %s)", fault->ordered);
+    }
     return g_string_free(out, FALSE);
 }
 

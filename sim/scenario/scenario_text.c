@@ -142,8 +142,13 @@ append_block(GString *out, const Scenario *scenario, const ScenarioField *field,
     case SCENARIO_TYPE_NEMESIS:
         return; /* its entries are in faults.random */
     case SCENARIO_TYPE_TIMED:
-        append_list(value, SCENARIO_TIMED, scenario->timed->faults,
-                    sizeof(Fault), scenario->timed->count, depth);
+        for (const Plan *part = scenario->timed; part != NULL;
+             part = part->ignored) {
+            if (part->count > 0 || part->ignored == NULL) {
+                append_list(value, SCENARIO_TIMED, part->faults, sizeof(Fault),
+                            part->count, depth);
+            }
+        }
         break;
     default:
         if (!append_value(value, field, scenario, FAULT_NONE)) {

@@ -145,6 +145,9 @@ shrink_knob_values(const Scenario *scenario, const ShrinkKnob *knob,
     NetemConfig words = scenario->links;
     unsigned count;
 
+    if (fault != NULL && fault->ordered != NULL) {
+        return 0; /* the program decides its time and strength */
+    }
     if (kind == KNOB_LINE_CHANCE || kind == KNOB_LINE_DELAY ||
         kind == KNOB_WORD) {
         (void)words_of(fault, &words);

@@ -281,10 +281,15 @@ shrink_keep_lines(Scenario *scenario, const uint8_t *keep)
     Plan *plan = plan_new();
 
     for (unsigned i = 0; i < scenario->timed->count; i++) {
-        if (keep[i]) {
-            plan_add(plan, &scenario->timed->faults[i]);
+        Fault fault = scenario->timed->faults[i];
+
+        /* The program would order a missing line again. */
+        fault.ignored = !keep[i];
+        if (keep[i] || fault.ordered != NULL) {
+            plan_add(plan, &fault);
         }
     }
+    plan_add_ignored(plan, scenario->timed);
     plan_sort(plan);
     plan_free(scenario->timed);
     scenario->timed = plan;

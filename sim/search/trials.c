@@ -60,6 +60,7 @@ static bool start_one(Search *search, unsigned index, TrialsMake make,
                       void *user);
 static void judge(Search *search);
 static void take(Search *search, const PoolAnswer *answer);
+static void take_plan(Trial *trial, const char *text, size_t size);
 static void check_time(Trials *trials);
 static void work(void *data, GByteArray *reply);
 static void limit(int resource, uint64_t amount);
@@ -172,8 +173,13 @@ take(Search *search, const PoolAnswer *come)
 
     candidate->judged = true;
     search->trials->cpu_ns += come->cpu_ns;
-    if (come->good && come->reply->len == sizeof(TrialAnswer)) {
+    if (come->good && come->reply->len >= sizeof(TrialAnswer)) {
         memcpy(&candidate->answer, come->reply->data, sizeof(TrialAnswer));
+    }
+    if (candidate->answer.alike && come->reply->len > sizeof(TrialAnswer)) {
+        take_plan(candidate->trial,
+                  (const char *)come->reply->data + sizeof(TrialAnswer),
+                  come->reply->len - sizeof(TrialAnswer));
     }
     if (candidate->answer.alike && config->fits != NULL) {
         candidate->answer.alike =
@@ -186,6 +192,18 @@ take(Search *search, const PoolAnswer *come)
                          g_memdup2(&candidate->text, sizeof(Known)));
     }
     g_byte_array_unref(come->reply);
+}
+
+/* A changed run may have other orders than its plan had. */
+static void
+take_plan(Trial *trial, const char *text, size_t size)
+{
+    Plan *plan = plan_parse(text, size, trial->scenario->path, NULL);
+
+    if (plan != NULL) {
+        plan_free(trial->scenario->timed);
+        trial->scenario->timed = plan;
+    }
 }
 
 static void
@@ -229,11 +247,17 @@ static void
 work(void *data, GByteArray *reply)
 {
     const Job *job = data;
+    TrialsConfig config = *job->config;
+    g_autofree char *plan = NULL;
     TrialAnswer answer;
 
-    trials_quiet(job->config);
-    trials_run(job->config, job->trial, &answer);
+    config.run.plan_after = &plan;
+    trials_quiet(&config);
+    trials_run(&config, job->trial, &answer);
     g_byte_array_append(reply, (const guint8 *)&answer, sizeof(answer));
+    if (plan != NULL) {
+        g_byte_array_append(reply, (const guint8 *)plan, (guint)strlen(plan));
+    }
 }
 
 void

@@ -11,3 +11,8 @@ UNIT_TESTS += %D%/test_resolve
 UNIT_TESTS += %D%/test_tcp
 UNIT_TESTS += %D%/test_ways
 UNIT_TESTS += %D%/test_world
+SHELL_TESTS += %D%/test_orders.sh
+
+TEST_MODULES += %D%/orderer.so
+EXTRA_DIST += %D%/orderer.c
+%D%/orderer.so: %D%/orderer.c
