@@ -72,6 +72,7 @@ enum {
     CHANNEL_AGENT = 9,      /* datagrams between the agents of "cluster" */
     CHANNEL_EXECUTOR = 10,  /* datagrams of nodes/scheduler/executor */
     CHANNEL_HTTP = 11,      /* streams from listen.http of a live node */
+    CHANNEL_SCRIPT = 12,    /* messages of scripts, which are JSON */
 };
 
 /* A connection to another node or client, the peer. There are two kinds:

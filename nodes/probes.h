@@ -72,6 +72,12 @@
  * "pause" as the payload; an empty one ends these faults of the node. Other
  * payloads and nodes are ignored in this form.
  *
+ * PROBE_FACT is a fact with a name of its own, as fact() of a script states it.
+ * It has no values. The payload is the name, a blank, and JSON.
+ *
+ * PROBE_SCRIPT tells how a script is doing. Its values are a number and a
+ * ProbeScript, which says what the number and the payload are.
+ *
  * Facts of failure detectors
  * --------------------------
  * A node's view is what it believes about the members of its group. Any
@@ -232,6 +238,14 @@ typedef enum ProbeLog {
     PROBE_LOG_AUDIT = 3, /* has no limit of lines a second */
 } ProbeLog;
 #define PROBE_LOG_SIZE 900u
+
+typedef enum ProbeScript {
+    PROBE_SCRIPT_WAITS = 0, /* the line and file where it waits from now on */
+    PROBE_SCRIPT_FINISHED = 1, /* only background tasks are left */
+    PROBE_SCRIPT_ERROR = 2,    /* payload: one line, and then the traceback */
+    PROBE_SCRIPT_SET = 3,      /* the new value and the name of a metric */
+    PROBE_SCRIPT_ADD = 4,      /* an increase and the name of a metric */
+} ProbeScript;
 
 /* Within one incarnation, a view of a member changes only in this order. */
 typedef enum ProbeView {

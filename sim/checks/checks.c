@@ -254,6 +254,7 @@ checks_safe(const Checks *checks)
 
         if (!g_strv_contains(others, violation->check) &&
             !g_str_has_prefix(violation->check, "duty-") &&
+            !g_str_has_prefix(violation->check, "script-") &&
             !g_str_has_prefix(violation->check, "step-")) {
             return false;
         }
@@ -316,6 +317,20 @@ const char *
 checks_idle(const Checks *checks)
 {
     return checks->idle;
+}
+
+void
+checks_doubt(Checks *checks, const char *why)
+{
+    if (checks->unknown == NULL) {
+        checks->unknown = g_strdup(why);
+    }
+}
+
+const char *
+checks_unknown(const Checks *checks)
+{
+    return checks->unknown;
 }
 
 void

@@ -133,6 +133,8 @@ const char *checks_explanation(const Checks *checks, const char *check);
 /* Returns one line that names the invariants that judged nothing, or NULL.
  * Borrowed. */
 const char *checks_idle(const Checks *checks);
+/* Returns the first text of checks_doubt(), or NULL. Borrowed. */
+const char *checks_unknown(const Checks *checks);
 /* Returns the nodes after the last record. Borrowed. */
 const ClusterView *checks_cluster(const Checks *checks);
 /* Returns false if a protocol knows that the entries that node @id has or
@@ -202,6 +204,8 @@ void checks_tell_headline(const Checks *checks, SimTime at, const char *text);
 /* Sets the situations that the cluster is in now, a set of bits: see
  * Companion.situations. */
 void checks_situate(Checks *checks, uint32_t situations);
+/* Makes the verdict unknown, unless the run is violated. @why is copied. */
+void checks_doubt(Checks *checks, const char *why);
 /* Reports a violation. @check is static. */
 COLD void checks_violate(Checks *checks, const char *check, NodeId node,
                          const char *format, ...) G_GNUC_PRINTF(4, 5);

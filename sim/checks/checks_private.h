@@ -31,6 +31,7 @@ struct Checks {
     uint64_t record;
     uint64_t facts_read, facts_discounted;
     char *idle;        /* or NULL */
+    char *unknown;     /* or NULL */
     const Record *now; /* valid while the families read it */
     ClusterView cluster;
     ChecksTell tell, detail, headline; /* or NULL */

@@ -223,6 +223,7 @@ checks_free(Checks *checks)
     g_ptr_array_free(checks->violations, TRUE);
     cluster_view_clear(&checks->cluster);
     g_free(checks->idle);
+    g_free(checks->unknown);
     g_clear_pointer(&checks->explanations, g_hash_table_unref);
     g_free(checks);
 }

@@ -51,10 +51,12 @@ static const char *const events[] = {
 };
 
 static const char *event_text(const Criterion *criterion);
-static bool read_subject(const char *word, Criterion *criterion,
+static bool parse(const char *text, bool any, Criterion *criterion,
+                  GError **error);
+static bool read_subject(const char *word, bool any, Criterion *criterion,
                          GError **error);
 static bool read_quantile(const char *word, Criterion *criterion);
-static bool read_metric(const char *word, Criterion *criterion);
+static bool read_metric(const char *word, bool any, Criterion *criterion);
 static void match_metric(void *data, const char *name, uint64_t value);
 static bool read_bound(char **words, unsigned count, Criterion *criterion,
                        GError **error);
@@ -69,11 +71,30 @@ criterion_knows(const char *word)
 {
     Criterion criterion = {0};
 
-    return read_subject(word, &criterion, NULL);
+    return read_subject(word, false, &criterion, NULL);
+}
+
+bool
+criterion_is_metric_name(const char *name)
+{
+    return g_ascii_islower(name[0]) && strlen(name) < METRICS_NAME_SIZE &&
+           name[strspn(name, G_CSET_a_2_z G_CSET_DIGITS "_")] == '\0';
 }
 
 bool
 criterion_parse(const char *text, Criterion *criterion, GError **error)
+{
+    return parse(text, false, criterion, error);
+}
+
+bool
+criterion_parse_any(const char *text, Criterion *criterion, GError **error)
+{
+    return parse(text, true, criterion, error);
+}
+
+static bool
+parse(const char *text, bool any, Criterion *criterion, GError **error)
 {
     g_auto(GStrv) all = g_strsplit_set(text, " \t", -1);
     g_autoptr(GPtrArray) words = g_ptr_array_new();
@@ -91,7 +112,7 @@ criterion_parse(const char *text, Criterion *criterion, GError **error)
                     "a criterion such as availability >= "
                     "99%");
     }
-    if (!read_subject(words->pdata[0], criterion, error)) {
+    if (!read_subject(words->pdata[0], any, criterion, error)) {
         return false;
     }
     for (end = at;
@@ -115,7 +136,7 @@ criterion_parse(const char *text, Criterion *criterion, GError **error)
 }
 
 static bool
-read_subject(const char *word, Criterion *criterion, GError **error)
+read_subject(const char *word, bool any, Criterion *criterion, GError **error)
 {
     for (unsigned i = 0; i < G_N_ELEMENTS(subjects); i++) {
         if (strcmp(subjects[i].name, word) == 0 &&
@@ -131,7 +152,7 @@ read_subject(const char *word, Criterion *criterion, GError **error)
         criterion->unit = CRITERION_DURATION;
         return true;
     }
-    if (read_metric(word, criterion)) {
+    if (read_metric(word, any, criterion)) {
         return true;
     }
     return fail(
@@ -207,10 +228,11 @@ criterion_long_name(const char *name)
 }
 
 static bool
-read_metric(const char *word, Criterion *criterion)
+read_metric(const char *word, bool any, Criterion *criterion)
 {
     MetricsAbout about = {.node_count = 1};
-    Search search = {criterion_long_name(word), false};
+    Search search = {criterion_long_name(word),
+                     any && criterion_is_metric_name(word)};
     const CompanionMetric *metric;
     Metrics *metrics;
 

@@ -86,7 +86,7 @@ typedef enum CriterionEvent {
 typedef struct Criterion {
     CriterionSubject subject;
     CriterionUnit unit;
-    unsigned ppm;    /* LATENCY: the quantile in millionths, or MEAN */
+    unsigned ppm; /* LATENCY: the quantile in millionths, or MEAN */
     char metric[METRICS_NAME_SIZE]; /* METRIC */
     bool at_least;
     uint64_t bound; /* in the unit */
@@ -129,6 +129,11 @@ const char *criterion_long_name(const char *name);
 /* Parses @text. On an error, returns false and sets @error to "found ...,
  * expected ...". */
 bool criterion_parse(const char *text, Criterion *criterion, GError **error);
+/* Like criterion_parse(), but takes an unknown name as a metric of a script. */
+bool criterion_parse_any(const char *text, Criterion *criterion,
+                         GError **error);
+/* Returns true if @name has the form of a metric's name. */
+bool criterion_is_metric_name(const char *name);
 /* Returns the text from which @criterion can be parsed again. The caller owns
  * it. */
 char *criterion_text(const Criterion *criterion);

@@ -60,6 +60,10 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         judge_history(observer, result);
     }
     judge_expectations(observer, result);
+    if (checks_unknown(observer->checks) != NULL) {
+        g_strlcpy(result->unknown, checks_unknown(observer->checks),
+                  sizeof(result->unknown));
+    }
     if (checks_idle(observer->checks) != NULL) {
         g_strlcpy(result->idle, checks_idle(observer->checks),
                   sizeof(result->idle));
