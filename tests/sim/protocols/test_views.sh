@@ -34,7 +34,7 @@ has() {
 
 views 0 '' 'views_within: 5 s'
 has messages_per_1000_periods=2000 period_bytes=20 member_failures=0 group_size=3 \
-    messages_per_minute=60
+    messages_per_minute=60 steady_period_bytes=20
 views 2 '' 'criteria: [detection <= 5 s]'
 views 2 '' 'safety: true' "4 1 3 -1 1 $dead" "5 1 3 -1 0 $alive"
 says 'safety: not judged, no check can use the stated facts'
@@ -99,7 +99,9 @@ views 0 '{at: 500 ms, kind: block, nodes: n3, amount: 1 ms, period: 10 s, for: 1
 has false_positives=2
 # A failure that is missed counts, even if another one is detected.
 views 0 "$crash, {at: 12 s, kind: crash, nodes: n2, for: 1 s}" '' "$@"
-has failures_undetected=1
+has failures_undetected=1 detection_mean_ns=3500000000 undetected_mean_ns=2250000000
+views 2 "$crash" 'criteria: [undetected-mean <= 30 s]' "$1"
+has unsuspected_mean_ns=1500000000 'undetected_mean_ns=17500000...'
 # A short pause does not excuse the last member that has not heard of a crash.
 views 0 "$crash, {at: 7 s, kind: pause, nodes: n2, for: 1 ns}" '' "$@"
 grep -Eq '"all_know_max_ns" : 65[0-9]{8}' "$folder/run/run.json" || fail "node 2 was excused"
@@ -114,3 +116,8 @@ views 2 '' 'criteria: [false-positives <= 0]' "1 1 21 -1 1 $dead"
 says 'never stated view.start'
 ! grep '"false_positives" :' "$folder/run/run.json" || fail "a count that means nothing"
 views 2 '{at: 2 s, kind: crash, nodes: n21}' 'criteria: [failures-undetected <= 0]'
+
+# A member of SWIM sends a ping and an ack each second. Joining adds much in a short run.
+expect 0 "$seedbed" run "$scenarios/swim-crash.yaml" --no-out --set duration=30s --set 'faults={}' \
+    --set nodes.config.exchange_interval=1h --set 'expect={criteria: [messages-per-minute >= 150,
+        steady-messages-per-minute >= 117, steady-messages-per-minute <= 123]}'

@@ -48,6 +48,9 @@ static const CompanionMetric metrics[] = {
     {"suspicion_max_ns", "suspicion", false, "ns",
      "the longest time from a member's failure until the first member "
      "suspected it, it returned or the run ended"},
+    {"unsuspected_mean_ns", "unsuspected-mean", false, "ns",
+     "the mean time from a member's failure until the first member suspected "
+     "it, it returned or the run ended"},
     {"failures_unsuspected", "failures-unsuspected", false, "failures",
      "failures that no member suspected; `suspicion-mean` leaves them out"},
     {"open_suspicion", "open-suspicion", false, "failures",
@@ -59,6 +62,9 @@ static const CompanionMetric metrics[] = {
     {"detection_max_ns", "detection", false, "ns",
      "the longest time from a member's failure until the first member "
      "considered it dead, it returned or the run ended"},
+    {"undetected_mean_ns", "undetected-mean", false, "ns",
+     "the mean time from a member's failure until the first member considered "
+     "it dead, it returned or the run ended"},
     {"failures_undetected", "failures-undetected", false, "failures",
      "failures that no member detected; `detection-mean` leaves them out"},
     {"open_detection", "open-detection", false, "failures",
@@ -69,6 +75,9 @@ static const CompanionMetric metrics[] = {
      "considered it dead"},
     {"all_know_max_ns", "all-know", false, "ns",
      "the longest time from a member's failure until all working members "
+     "considered it dead, it returned or the run ended"},
+    {"unknown_mean_ns", "unknown-mean", false, "ns",
+     "the mean time from a member's failure until all working members "
      "considered it dead, it returned or the run ended"},
     {"failures_unknown", "failures-unknown", false, "failures",
      "failures that not all members detected; `all-know-mean` leaves them out"},
@@ -97,6 +106,12 @@ static const CompanionMetric metrics[] = {
     {"period_bytes", "period-bytes", false, "bytes",
      "the bytes that a member sent in one period, on average and without the "
      "headers of packets"},
+    {"steady_messages_per_minute", "steady-messages-per-minute", false,
+     "messages",
+     "`messages-per-minute` without the start of the group, which ends 5 "
+     "periods after the last member has joined all views"},
+    {"steady_period_bytes", "steady-period-bytes", false, "bytes",
+     "`period-bytes` without the start of the group"},
     {0}};
 
 static const CompanionUnfinished unfinished[] = {
@@ -105,21 +120,45 @@ static const CompanionUnfinished unfinished[] = {
     {"suspicion_", "open_suspicion", "a failure was not suspected"},
     {"detection_", "open_detection", "a failure was not detected"},
     {"all_know_", "open_all_know", "a failure was not known to all"},
+    {"unsuspected_", "open_suspicion", "a failure was not suspected"},
+    {"undetected_", "open_detection", "a failure was not detected"},
+    {"unknown_mean_", "open_all_know", "a failure was not known to all"},
     {0}};
 
 static const CompanionTitle titles[] = {
-    {"detection_mean_ns", "Mean time to detect a failure", true},
+    {"undetected_mean_ns", "Mean time for which a failure was undetected",
+     true},
     {"false_positives", "False positives in a run", true},
-    {"messages_per_minute", "Messages per member and minute", true},
-    {"detection_max_ns", "Longest time to detect a failure", false},
-    {"suspicion_mean_ns", "Mean time to suspect a failure", false},
-    {"suspicion_max_ns", "Longest time to suspect a failure", false},
-    {"all_know_mean_ns", "Mean time until all know of a failure", false},
-    {"all_know_max_ns", "Longest time until all know of a failure", false},
-    {"false_positives_healthy", "False positives at healthy members", false},
-    {"messages_per_1000_periods", "Messages per member in 1,000 periods",
+    {"steady_messages_per_minute", "Messages per member and minute", true},
+    {"group_size", "Members at the end", false},
+    {"smallest_view", "Members in the smallest view at the end", false},
+    {"member_failures", "Failures of members", false},
+    {"failures_known", "Failures that all members detected", false},
+    {"failures_unsuspected", "Failures that no member suspected", false},
+    {"failures_undetected", "Failures that no member detected", false},
+    {"failures_unknown", "Failures that not all members detected", false},
+    {"open_suspicion", "Failures without a time of suspicion", false},
+    {"open_detection", "Failures without a time of detection", false},
+    {"open_all_know", "Failures without a time at which all knew", false},
+    {"unsuspected_mean_ns", "Mean time for which a failure was unsuspected",
      false},
-    {"period_bytes", "Bytes per member and period", false},
+    {"unknown_mean_ns", "Mean time for which not all knew of a failure", false},
+    {"suspicion_mean_ns", "Mean time to suspect, of suspected failures", false},
+    {"detection_mean_ns", "Mean time to detect, of detected failures", false},
+    {"all_know_mean_ns", "Mean time until all know, of known failures", false},
+    {"suspicion_max_ns", "Longest time to suspect a failure", false},
+    {"detection_max_ns", "Longest time to detect a failure", false},
+    {"all_know_max_ns", "Longest time until all know of a failure", false},
+    {"false_suspicions", "False suspicions in a run", false},
+    {"false_positives_healthy", "False positives at healthy members", false},
+    {"accusations_unjudged", "Accusations that were not judged", false},
+    {"pings", "Probes of all members", false},
+    {"messages_per_minute", "Messages per member and minute, with the start",
+     false},
+    {"messages_per_1000_periods",
+     "Messages per member in 1,000 periods, with the start", false},
+    {"steady_period_bytes", "Bytes per member and period", false},
+    {"period_bytes", "Bytes per member and period, with the start", false},
     {0}};
 
 const Companion views_companion = {.name = "views",

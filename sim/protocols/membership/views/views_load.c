@@ -5,18 +5,32 @@
 
 #define PARTS 1000000u /* of a period */
 
+/* The news of the last member takes about this many periods to die down. */
+#define SETTLING 5u
+
 typedef struct Sender {
     Channel channel;
     SimTime period; /* 0: it is not measured now */
     SimTime since;
+    unsigned starts; /* how often it has stated PROBE_VIEW_START */
 } Sender;
+
+typedef struct Sums {
+    uint64_t messages, bytes;
+    uint64_t parts;    /* the periods of all members */
+    uint64_t lived_us; /* their time */
+} Sums;
 
 typedef struct ViewsLoad {
     const Views *views;
-    uint64_t messages, bytes, pings;
-    uint64_t parts;    /* the periods of all members that have ended */
-    uint64_t lived_us; /* their time */
-    Sender senders[];  /* by node */
+    uint64_t pings;
+    Sums sums; /* with the time of only those senders that have ended */
+    /* The start of the group ends at `steady`. `start` has the sums up to that
+     * time if `settled` is true. */
+    SimTime steady;
+    bool settled;
+    Sums start;
+    Sender senders[]; /* by node */
 } ViewsLoad;
 
 static uint64_t
@@ -28,21 +42,24 @@ scaled(uint64_t count, uint64_t factor, uint64_t divisor)
                             divisor);
 }
 
-static uint64_t
-parts_of(const ViewsLoad *load, NodeId id)
+static void
+add_time(Sums *sums, const Sender *sender, SimTime until)
 {
-    return scaled(checks_now(load->views->checks) - load->senders[id].since,
-                  PARTS, load->senders[id].period);
+    if (sender->period != 0) {
+        sums->parts += scaled(until - sender->since, PARTS, sender->period);
+        sums->lived_us += (until - sender->since) / SIM_US;
+    }
 }
 
-static uint64_t
-lived_us(const ViewsLoad *load, NodeId id)
+static Sums
+sums_until(const ViewsLoad *load, SimTime until)
 {
-    const Sender *sender = &load->senders[id];
+    Sums sums = load->sums;
 
-    return sender->period != 0
-               ? (checks_now(load->views->checks) - sender->since) / SIM_US
-               : 0;
+    for (NodeId id = 1; id <= load->views->node_count; id++) {
+        add_time(&sums, &load->senders[id], until);
+    }
+    return sums;
 }
 
 static void
@@ -51,6 +68,10 @@ observe(void *family, const Record *record)
     ViewsLoad *load = family;
     NodeId id = event_cell(record->event);
 
+    if (!load->settled && event_at(record->event) > load->steady) {
+        load->start = sums_until(load, load->steady);
+        load->settled = true;
+    }
     if (!load->views->stated || record->input == NULL ||
         id > load->views->node_count || load->senders[id].period == 0) {
         return;
@@ -60,8 +81,8 @@ observe(void *family, const Record *record)
 
         if (effect->kind == EFFECT_SEND &&
             effect->send.channel == load->senders[id].channel) {
-            load->messages++;
-            load->bytes += effects_parts_size(effect);
+            load->sums.messages++;
+            load->sums.bytes += effects_parts_size(effect);
         }
     }
 }
@@ -69,8 +90,7 @@ observe(void *family, const Record *record)
 static void
 end(ViewsLoad *load, NodeId id)
 {
-    load->parts += parts_of(load, id);
-    load->lived_us += lived_us(load, id);
+    add_time(&load->sums, &load->senders[id], checks_now(load->views->checks));
     load->senders[id].period = 0;
 }
 
@@ -80,18 +100,40 @@ on_down(void *family, const Fact *fact)
     end(family, fact->node);
 }
 
+/* Returns true if @probe shows that the group is still forming: a node starts
+ * for the first time, or first hears of a member in its first life. */
+static bool
+is_forming(const ViewsLoad *load, NodeId id, uint32_t probe)
+{
+    const ViewsChange *change = &load->views->change;
+
+    return load->senders[id].starts == 1 &&
+           (probe == PROBE_VIEW_START ||
+            (probe == PROBE_VIEW && change->member != 0 &&
+             change->before.address == 0));
+}
+
 static void
 on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 {
     ViewsLoad *load = family;
+    Sender *sender = &load->senders[id];
+    SimTime now = checks_now(load->views->checks);
 
     load->pings += probe == PROBE_VIEW_PING;
+    sender->starts += probe == PROBE_VIEW_START;
     if (probe == PROBE_VIEW_START || load->views->nodes[id].view == NULL) {
         end(load, id);
     }
     if (probe == PROBE_VIEW_START && values[3] != 0) {
-        load->senders[id] = (Sender){(Channel)values[3], values[2],
-                                     checks_now(load->views->checks)};
+        *sender = (Sender){(Channel)values[3], values[2], now, sender->starts};
+    }
+    if (sender->period != 0 && is_forming(load, id, probe)) {
+        SimTime settling =
+            MIN(sender->period, (SIM_NEVER - now) / SETTLING) * SETTLING;
+
+        load->steady = MAX(load->steady, now + settling);
+        load->settled = false;
     }
 }
 
@@ -99,22 +141,28 @@ static void
 totals(const void *family, MetricsEach function, void *data)
 {
     const ViewsLoad *load = family;
-    uint64_t parts = load->parts, lived = load->lived_us;
+    const Sums *start = &load->start;
+    Sums all = sums_until(load, checks_now(load->views->checks));
 
-    for (NodeId id = 1; id <= load->views->node_count; id++) {
-        parts += parts_of(load, id);
-        lived += lived_us(load, id);
-    }
     if (load->pings > 0) {
         function(data, "pings", load->pings);
     }
     /* Without any message, the channel is probably the wrong one. */
-    if (parts > 0 && load->messages > 0) {
-        function(data, "messages_per_minute",
-                 scaled(load->messages, 60 * SIM_S / SIM_US, lived));
-        function(data, "messages_per_1000_periods",
-                 scaled(load->messages, UINT64_C(1000) * PARTS, parts));
-        function(data, "period_bytes", scaled(load->bytes, PARTS, parts));
+    if (all.parts == 0 || all.messages == 0) {
+        return;
+    }
+    function(data, "messages_per_minute",
+             scaled(all.messages, 60 * SIM_S / SIM_US, all.lived_us));
+    function(data, "messages_per_1000_periods",
+             scaled(all.messages, UINT64_C(1000) * PARTS, all.parts));
+    function(data, "period_bytes", scaled(all.bytes, PARTS, all.parts));
+    if (load->settled && all.parts >= start->parts + PARTS) {
+        function(data, "steady_messages_per_minute",
+                 scaled(all.messages - start->messages, 60 * SIM_S / SIM_US,
+                        all.lived_us - start->lived_us));
+        function(
+            data, "steady_period_bytes",
+            scaled(all.bytes - start->bytes, PARTS, all.parts - start->parts));
     }
 }
 
