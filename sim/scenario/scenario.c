@@ -139,6 +139,7 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
     if (!good) {
         return false;
     }
+    scenario_input_size_machine(scenario);
     good = read_list(reader, root, "network.rules", read_rule, sizeof(LinkRule),
                      scenario, &rules, &scenario->rule_count);
     scenario->rules = rules;

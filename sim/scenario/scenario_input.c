@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "nodes/hash.h"
+#include "nodes/scheduler/jobs/job_trace.h"
 #include "nodes/text_start.h"
 
 #define FILE_SIZE_MAX (256 << 20)
@@ -162,6 +163,30 @@ scenario_input_read(ScenarioReader *reader, const Scenario *scenario,
         }
     }
     return true;
+}
+
+void
+scenario_input_size_machine(Scenario *scenario)
+{
+    static const char mark[] = "=MaxProcs or ";
+    uint64_t cpus = 0;
+    char *at;
+
+    while (scenario->node_config != NULL &&
+           (at = strstr(scenario->node_config, mark)) != NULL) {
+        g_autofree char *before = scenario->node_config;
+        const char *rest = at + strlen(mark);
+
+        for (unsigned i = 0; cpus == 0 && i < scenario->client_group_count;
+             i++) {
+            cpus = job_trace_cpus(scenario->clients[i].input.text ?: "");
+        }
+        *at = '\0';
+        scenario->node_config =
+            cpus > 0 ? g_strdup_printf("%s=%" G_GUINT64_FORMAT "%s", before,
+                                       cpus, rest + strcspn(rest, "\n"))
+                     : g_strconcat(before, "=", rest, NULL);
+    }
 }
 
 void

@@ -12,6 +12,9 @@
  * the same text, even if the file changes meanwhile. */
 bool scenario_input_read(ScenarioReader *reader, const Scenario *scenario,
                          const YamlNode *group, ScenarioInput *input);
+/* Replaces each value "MaxProcs or N" of nodes.config by the number that the
+ * header of the clients' job trace has, or else by N. */
+void scenario_input_size_machine(Scenario *scenario);
 /* Frees what @input owns. */
 void scenario_input_clear(ScenarioInput *input);
 

@@ -1,8 +1,7 @@
 # The jobs of a trace are scheduled while the leader is killed every hour. Three voters run no
 # tasks, and node 4 stands for the whole traced machine. For a trace of your own:
 #
-#   seedbed run jobs-trace --set clients.0.input_file=X.swf --set duration="20 d" \
-#       --set nodes.config.cpus-n4=256
+#   seedbed run jobs-trace --set clients.0.input_file=X.swf --set duration="20 d"
 #
 # See JOB TRACES in seedbed-cluster(1).
 
@@ -18,7 +17,7 @@ nodes:
     slots-n1-n3: "0"
     # The machine.
     role-n4: worker
-    cpus-n4: "128"
+    cpus-n4: "MaxProcs or 128"  # from the header of an SWF file
     memory-n4: "1024 TiB"
     gpus-n4: "8"
     slots: "100000"

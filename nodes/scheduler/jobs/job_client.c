@@ -29,6 +29,7 @@ typedef struct Client {
     uint64_t call;             /* its id; 0: it is answered */
     uint64_t answered;         /* the last serial number that has an answer */
     uint64_t session;          /* of a submission without an answer, or 0 */
+    char cpus[24]; /* JobTrace.cpus as the payload of a probe, or "" */
 } Client;
 
 static const Job *
@@ -223,8 +224,11 @@ start(Client *client, Effects *fx)
                          trace->parts,
                          (uint64_t)job_at(client, count - 1)->submit_ms};
 
+    if (trace->cpus > 0) {
+        g_snprintf(client->cpus, sizeof(client->cpus), "%" PRIu64, trace->cpus);
+    }
     client->start += client->now;
-    effects_probe(fx, PROBE_JOB_TRACE, values, 6, slice_of(NULL, 0));
+    effects_probe(fx, PROBE_JOB_TRACE, values, 6, slice_text(client->cpus));
     client->not_due = client->current;
     go_on_at(client, time_of(client, client->current));
 }

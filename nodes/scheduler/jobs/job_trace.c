@@ -21,6 +21,25 @@ is_swf(const char *at)
            (g_ascii_isspace(*at) && g_ascii_isdigit(at[strspn(at, " \t-")]));
 }
 
+uint64_t
+job_trace_cpus(const char *text)
+{
+    static const char label[] = "MaxProcs:";
+    const char *at = text + strspn(text, " \t\r\n");
+
+    while (*at == ';' || *at == '#') {
+        at += strspn(at, ";# \t");
+        if (g_ascii_strncasecmp(at, label, strlen(label)) == 0) {
+            at += strlen(label);
+            at += strspn(at, " \t");
+            return g_ascii_isdigit(*at) ? g_ascii_strtoull(at, NULL, 10) : 0;
+        }
+        at += strcspn(at, "\r\n");
+        at += strspn(at, " \t\r\n");
+    }
+    return 0;
+}
+
 static int
 compare_jobs(const void *left, const void *right)
 {
@@ -43,6 +62,7 @@ job_trace_read(const char *text, char *error, size_t error_size)
 
     trace->jobs = g_array_new(FALSE, FALSE, sizeof(Job));
     trace->names = g_string_chunk_new(4096);
+    trace->cpus = job_trace_cpus(text);
     good = is_swf(text) ? job_swf_read(&reader) : job_csv_read(&reader);
     if (good && trace->jobs->len == 0) {
         reader.line = 0;

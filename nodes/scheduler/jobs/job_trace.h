@@ -23,6 +23,7 @@ typedef struct JobTrace {
     unsigned never_ran;  /* cancelled before the start, or without a run time */
     unsigned incomplete; /* without a submit time or a size */
     unsigned parts;      /* they describe a part of another line's job */
+    uint64_t cpus;       /* the result of job_trace_cpus() */
     GStringChunk *names;
 } JobTrace;
 
@@ -30,5 +31,8 @@ typedef struct JobTrace {
  * returns NULL and writes "input:LINE: what is wrong" to @error. */
 JobTrace *job_trace_read(const char *text, char *error, size_t error_size);
 void job_trace_free(JobTrace *trace);
+/* Returns the number after "MaxProcs:" in the comments at the top of @text, or
+ * 0 if there is none. */
+uint64_t job_trace_cpus(const char *text);
 
 #endif

@@ -8,39 +8,59 @@
 #include "nodes/service/service.h"
 #include "sim/protocols/scheduler/task_words.h"
 
+/* @of is a TaskSpec or a TaskResources. */
+#define AMOUNT(of, kind)                                                       \
+    ((kind) == CENSUS_CPUS     ? (of)->cpus                                    \
+     : (kind) == CENSUS_MEMORY ? (of)->memory                                  \
+                               : (of)->gpus)
+
 static void
 advance(Census *census, SimTime now)
 {
     unsigned __int128 passed = now - census->now;
 
-    if (census->submitted > 0) {
-        census->use.busy += passed * census->busy;
-        census->use.offered += passed * census->offered;
+    for (CensusResource kind = 0; kind < CENSUS_RESOURCES; kind++) {
+        uint64_t busy = census->busy[kind], offered = census->offered[kind];
+
+        if (census->submitted > 0) {
+            census->use.busy[kind] += passed * busy;
+            census->use.offered[kind] += passed * offered;
+        }
+        if (census->chart != NULL) {
+            curve_add(&census->chart->use[kind], census->now, now, 100 * busy,
+                      offered);
+        }
     }
     if (census->chart != NULL) {
-        curve_add(&census->chart->use, census->now, now, 100 * census->busy,
-                  census->offered);
         curve_add(&census->chart->queue, census->now, now,
                   census->states[TASK_QUEUED], 1);
     }
     census->now = now;
 }
 
-/* A node that takes no tasks offers only the CPUs that are still busy. */
+/* Counts what @node offers again, and adds @sign times the needs of @spec to
+ * what is busy. A node that takes no tasks offers only what is still busy. */
 static void
-set_busy(Census *census, CensusNode *node, uint64_t busy)
+set_busy(Census *census, CensusNode *node, const TaskSpec *spec, int sign)
 {
     const TaskWorker *worker = node->worker;
     bool open =
         worker != NULL && worker->capacity->slots > 0 &&
         (worker->mode == TASK_MODE_OPEN || worker->mode == TASK_MODE_SUSPECT);
-    uint64_t offered = open ? MAX(worker->capacity->cpus, busy) : busy;
 
-    census->busy += busy - node->busy;
-    census->offered += offered - node->offered;
-    node->busy = busy;
-    node->offered = offered;
-    node->offered_max = MAX(node->offered_max, offered);
+    for (CensusResource kind = 0; kind < CENSUS_RESOURCES; kind++) {
+        uint64_t change = sign != 0 ? (uint64_t)sign * AMOUNT(spec, kind) : 0;
+        uint64_t busy = node->busy[kind] + change;
+        uint64_t offered =
+            open ? MAX(AMOUNT(worker->capacity, kind), busy) : busy;
+
+        census->busy[kind] += change;
+        census->offered[kind] += offered - node->offered[kind];
+        node->busy[kind] = busy;
+        node->offered[kind] = offered;
+    }
+    node->offered_max = MAX(node->offered_max, node->offered[CENSUS_CPUS]);
+    census->cpus_max = MAX(census->cpus_max, census->offered[CENSUS_CPUS]);
 }
 
 /* Counts the wait of @task until now, unless it is counted or has not begun. */
@@ -53,6 +73,16 @@ end_wait(Census *census, const CensusTask *task)
             curve_add(&census->chart->waits, task->queued, task->queued + 1,
                       census->now - task->queued, 1);
         }
+    }
+}
+
+/* Counts the wait and the turnaround of @task, which ends now or with the run. */
+static void
+end_task(Census *census, const CensusTask *task)
+{
+    end_wait(census, task);
+    if (task->queued != SIM_NEVER) {
+        histogram_add(census->turnarounds, census->now - task->queued);
     }
 }
 
@@ -71,6 +101,9 @@ add_task(Census *census, uint64_t id, const TaskSpec *spec)
     if (!task->periodic && census->batch.submitted++ == 0) {
         census->batch.start = census->now;
     }
+    for (CensusResource kind = 0; kind < CENSUS_RESOURCES; kind++) {
+        census->needed[kind] |= kind == CENSUS_CPUS || AMOUNT(spec, kind) > 0;
+    }
     census->unstarted++;
     census->addressed |= spec->submitter != 0;
 }
@@ -87,7 +120,7 @@ start_attempt(Census *census, CensusTask *task, const TaskEvent *event)
     task->attempt = event->attempt;
     task->since = census->now;
     node->attempts++;
-    set_busy(census, node, node->busy + task->spec->cpus);
+    set_busy(census, node, task->spec, 1);
 }
 
 static void
@@ -98,7 +131,7 @@ end_attempt(Census *census, CensusTask *task, const TaskEvent *event)
     if (event->state == TASK_COMPLETED && node->completed++ == 0) {
         census->useful_nodes++;
     }
-    set_busy(census, node, node->busy - task->spec->cpus);
+    set_busy(census, node, task->spec, -1);
     if (census->chart != NULL) {
         census_chart_attempt(census, task, event);
     }
@@ -117,7 +150,7 @@ change_task(Census *census, CensusTask *task, const TaskEvent *event)
     } else if (task->state == TASK_RUNNING) {
         start_attempt(census, task, event);
     } else if (task_wire_is_final(task->state)) {
-        end_wait(census, task);
+        end_task(census, task);
         census->unstarted -= !task->started && task->queued == SIM_NEVER;
         census->results += event->result != 0;
         census->last_end = census->now;
@@ -178,7 +211,7 @@ on_command(Census *census, const Effect *command, Slice published)
 
         service_message_free(node->worker);
         node->worker = g_steal_pointer(&request->worker);
-        set_busy(census, node, node->busy);
+        set_busy(census, node, NULL, 0);
     }
 }
 
@@ -227,6 +260,7 @@ observe(void *family, const Record *record)
         g_strcmp0(record->program, roster_program.name) == 0) {
         census->nodes = g_new0(CensusNode, NODE_SET_MAX + 1);
         census->waits = g_new0(Histogram, 1);
+        census->turnarounds = g_new0(Histogram, 1);
     }
     if (census->nodes != NULL) {
         read_commands(census, record);
@@ -250,7 +284,7 @@ finish(void *family, SimTime end)
 
     advance(census, end);
     CENSUS_EACH (at, census) {
-        end_wait(census, g_tree_node_value(at));
+        end_task(census, g_tree_node_value(at));
     }
     census_text_tell(census);
 }
@@ -297,6 +331,7 @@ destroy(void *family)
     g_tree_unref(census->tasks);
     g_free(census->nodes);
     g_free(census->waits);
+    g_free(census->turnarounds);
     g_free(census);
 }
 

@@ -24,15 +24,23 @@ typedef struct CensusTask {
     SimTime since;
 } CensusTask;
 
+typedef enum CensusResource {
+    CENSUS_CPUS,
+    CENSUS_MEMORY,
+    CENSUS_GPUS,
+    CENSUS_RESOURCES
+} CensusResource;
+
 typedef struct CensusNode {
-    TaskWorker *worker;     /* or NULL */
-    uint64_t busy, offered; /* CPUs */
-    uint64_t offered_max, attempts, completed, delivered;
+    TaskWorker *worker; /* or NULL */
+    uint64_t busy[CENSUS_RESOURCES], offered[CENSUS_RESOURCES];
+    uint64_t offered_max; /* CPUs */
+    uint64_t attempts, completed, delivered;
 } CensusNode;
 
-/* Sums of CPUs times nanoseconds. */
+/* Sums of amounts times nanoseconds. */
 typedef struct CensusUse {
-    unsigned __int128 busy, offered;
+    unsigned __int128 busy[CENSUS_RESOURCES], offered[CENSUS_RESOURCES];
 } CensusUse;
 
 #define CENSUS_TOLD 3u /* incidents of each kind in the story */
@@ -57,7 +65,7 @@ typedef struct CensusChart {
     Bars attempts; /* the lane is the node */
     bool thick;    /* an attempt has several CPUs */
     GArray *marks;
-    Curve use, queue, waits;
+    Curve use[CENSUS_RESOURCES], queue, waits;
 } CensusChart;
 
 typedef struct Census {
@@ -69,8 +77,11 @@ typedef struct Census {
     uint64_t submitted, refused, results, delivered, useful_nodes;
     uint64_t unstarted; /* without tasks that ended before they were queued */
     bool addressed;     /* a task has a submitter */
-    Histogram *waits;
-    uint64_t busy, offered; /* CPUs of all nodes */
+    Histogram *waits, *turnarounds;
+    /* Of all nodes. */
+    uint64_t busy[CENSUS_RESOURCES], offered[CENSUS_RESOURCES];
+    uint64_t cpus_max;             /* offered at one time */
+    bool needed[CENSUS_RESOURCES]; /* by any task; always true for CPUs */
     SimTime now, first_task, last_end;
     /* Of the tasks that are not periodic. */
     struct {
@@ -123,18 +134,20 @@ extern const CompanionUnfinished census_metrics_unfinished[];
 extern const CompanionTitle census_metrics_titles[];
 void census_metrics_totals(const void *family, MetricsEach function,
                            void *data);
-/* Returns false if no CPU was offered while there were tasks. */
-bool census_metrics_utilisation(const Census *census, uint64_t *ppb);
+/* Returns false if no task needed @resource, or if none of it was offered while there were tasks. */
+bool census_metrics_utilisation(const Census *census, CensusResource resource,
+                                uint64_t *ppb);
 
 /* task_metrics_text.c */
+extern const char *const census_text_resources[CENSUS_RESOURCES];
 void census_text_note(Census *census, const TaskEvent *event);
 void census_text_tell(const Census *census);
 void census_text_summarise(const void *family, GString *out);
 void census_text_describe(const void *family, GString *out);
 /* Appends what became of the tasks, with @gap between the lines. */
 void census_text_outcomes(const Census *census, GString *out, const char *gap);
-/* Appends the waits and the utilisation. */
-void census_text_load(const Census *census, GString *out);
+/* Appends waits, turnarounds and utilisations, with @gap between the lines. */
+void census_text_load(const Census *census, GString *out, const char *gap);
 
 /* task_metrics_chart.c */
 CensusChart *census_chart_new(void);

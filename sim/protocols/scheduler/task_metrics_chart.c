@@ -45,8 +45,8 @@ census_chart_observe(Census *census, const Record *record)
         const Fact *fact = &record->facts[i];
 
         if ((fact->kind == FACT_CRASH || fact->kind == FACT_PAUSE) &&
-            census->busy > 0 && fact->node <= view->node_count &&
-            census->nodes[fact->node].busy > 0) {
+            census->busy[CENSUS_CPUS] > 0 && fact->node <= view->node_count &&
+            census->nodes[fact->node].busy[CENSUS_CPUS] > 0) {
             add_mark(census, fact->node, 0);
         }
     }
@@ -188,10 +188,16 @@ draw_load(const Census *census, Charts *charts, SimTime end)
     charts_add(charts, (ChartRow){.look = CHART_TITLE,
                                   .meaning = "load",
                                   .text = "Utilisation and waiting time"});
-    census_text_load(census, text);
+    census_text_load(census, text, "; ");
     charts_printf(charts, CHART_NOTE, "%s.", text->str);
-    charts_printf(charts, CHART_GROUP, "Utilisation of the offered CPUs");
-    curve_draw(&chart->use, charts, "busy (%)", CURVE_PERCENT, 1, end);
+    for (CensusResource kind = 0; kind < CENSUS_RESOURCES; kind++) {
+        if (census->needed[kind]) {
+            charts_printf(charts, CHART_GROUP, "Utilisation of the offered %s",
+                          census_text_resources[kind]);
+            curve_draw(&chart->use[kind], charts, "busy (%)", CURVE_PERCENT, 1,
+                       end);
+        }
+    }
     charts_printf(charts, CHART_GROUP, "Length of the queue");
     curve_draw(&chart->queue, charts, "tasks (peak)", CURVE_MAX, 1, end);
     charts_printf(charts, CHART_GROUP,

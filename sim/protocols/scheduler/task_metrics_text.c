@@ -14,6 +14,9 @@
 #define SUMMARY_GAP  "\n              "
 #define REPLAY_GAP   "\n            "
 
+const char *const census_text_resources[CENSUS_RESOURCES] = {"CPUs", "memory",
+                                                             "GPUs"};
+
 static void
 note(Census *census, CensusTrouble kind, const TaskEvent *event)
 {
@@ -217,28 +220,57 @@ put_time(GString *out, const char *before, SimTime time)
                            (double)time / (double)unit.size, unit.name);
 }
 
-void
-census_text_load(const Census *census, GString *out)
+static void
+put_times(GString *out, const char *name, const Histogram *times)
 {
-    const Histogram *waits = census->waits;
+    put_time(g_string_append(out, name), " mean", histogram_mean(times));
+    put_time(out, ", p50", histogram_quantile(times, 500000));
+    put_time(out, ", p99", histogram_quantile(times, 990000));
+    put_time(out, ", max", times->max);
+}
+
+static void
+put_utilisation(const Census *census, GString *out, const char *gap)
+{
+    unsigned count = 0;
     uint64_t ppb;
 
-    if (waits->count == 0) {
-        g_string_append(out, "no task was queued");
-        return;
+    for (CensusResource kind = 0; kind < CENSUS_RESOURCES; kind++) {
+        if (!census_metrics_utilisation(census, kind, &ppb)) {
+            continue;
+        }
+        g_string_append_printf(out, "%s%s %.1f %% of ", count == 0 ? gap : ",",
+                               count == 0 ? "utilisation" : "",
+                               (double)ppb / 1e7);
+        count++;
+        if (kind == CENSUS_CPUS) {
+            task_words_count(out, census->cpus_max, "CPU");
+        } else {
+            g_string_append_printf(out, "the %s", census_text_resources[kind]);
+        }
     }
-    put_time(out, "wait mean", histogram_mean(waits));
-    put_time(out, ", p50", histogram_quantile(waits, 500000));
-    put_time(out, ", p99", histogram_quantile(waits, 990000));
-    put_time(out, ", max", waits->max);
-    put(out, census_unstarted(census), "never started");
-    if (census_metrics_utilisation(census, &ppb)) {
-        g_string_append_printf(out, "; utilisation %.1f %%", (double)ppb / 1e7);
+    if (count > 0) {
         put_time(out, " from", census->first_task);
         put_time(out, " to",
                  census_unfinished(census) > 0 ? census->now
                                                : census->last_end);
     }
+}
+
+void
+census_text_load(const Census *census, GString *out, const char *gap)
+{
+    if (census->waits->count == 0) {
+        g_string_append(out, "no task was queued");
+        return;
+    }
+    put_times(out, "wait", census->waits);
+    put(out, census_unstarted(census),
+        "never started (so these are lower bounds)");
+    put_times(g_string_append(out, gap), "turnaround", census->turnarounds);
+    put(out, census_unfinished(census),
+        "unfinished (so these are lower bounds)");
+    put_utilisation(census, out, gap);
 }
 
 void
@@ -249,7 +281,8 @@ census_text_summarise(const void *family, GString *out)
     if (census->submitted + census->refused > 0) {
         g_string_append(out, "  tasks       ");
         census_text_outcomes(census, out, SUMMARY_GAP);
-        census_text_load(census, g_string_append(out, SUMMARY_GAP));
+        census_text_load(census, g_string_append(out, SUMMARY_GAP),
+                         SUMMARY_GAP);
         g_string_append_c(out, '\n');
     }
 }

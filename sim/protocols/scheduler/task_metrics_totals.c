@@ -48,30 +48,77 @@ const CompanionMetric census_metrics[] = {
      "the share of the offered CPU time that running tasks held"},
     {"makespan_ns", "makespan", false, "ns",
      "the time from the first submission to the last end, without crons"},
+    {"makespan_open_ns", "makespan-open", false, "ns",
+     "the time from the first submission to the end of the run, if `makespan` "
+     "has not ended"},
+    {"memory_utilisation_ppb", "memory-utilisation", false, "ppb",
+     "the share of the offered memory that running tasks held, over time"},
+    {"gpu_utilisation_ppb", "gpu-utilisation", false, "ppb",
+     "the share of the offered GPU time that running tasks held"},
+    {"task_turnaround_mean_ns", "task-turnaround.mean", false, "ns",
+     "the mean time from entering the queue to the end of a task, with all its "
+     "attempts"},
+    {"task_turnaround_p99_ns", "task-turnaround.p99", false, "ns",
+     "the 99th percentile of the turnaround times of tasks"},
+    {"task_turnaround_max_ns", "task-turnaround.max", false, "ns",
+     "the longest turnaround time of a task"},
     {0}};
 
 const CompanionUnfinished census_metrics_unfinished[] = {
-    {"task_wait_", "tasks_unstarted", "a task never started"}, {0}};
+    {"task_wait_", "tasks_unstarted", "a task never started"},
+    {"task_turnaround_", "tasks_unfinished", "a task is unfinished at the end"},
+    {"makespan_ns", "makespan_open_ns", "a task is unfinished at the end"},
+    {0}};
 
 const CompanionTitle census_metrics_titles[] = {
     {"tasks_completed", "Completed tasks", true},
-    {"task_wait_mean_ns", "Mean wait of a task", true},
+    {"task_wait_mean_ns", "Mean wait for the first start", true},
     {"utilisation_ppb", "Utilisation of the CPUs", true},
     {"makespan_ns", "First submission to last end", true},
-    {"task_wait_p50_ns", "Median wait of a task", false},
-    {"task_wait_p99_ns", "99th percentile of the waits of tasks", false},
-    {"task_wait_max_ns", "Longest wait of a task", false},
+    {"gpu_utilisation_ppb", "Utilisation of the GPUs", true},
+    {"memory_utilisation_ppb", "Utilisation of the memory", true},
+    {"task_turnaround_mean_ns", "Mean time from queue to end", true},
+    {"task_turnaround_p99_ns", "99th percentile of the time from queue to end",
+     false},
+    {"task_turnaround_max_ns", "Longest time from queue to end", false},
+    {"task_wait_p50_ns", "Median wait for the first start", false},
+    {"task_wait_p99_ns", "99th percentile of the wait for the first start",
+     false},
+    {"task_wait_max_ns", "Longest wait for the first start", false},
+    {"makespan_open_ns", "First submission to the end of an unfinished run",
+     false},
+    {"tasks_submitted", "Accepted tasks", false},
+    {"tasks_refused", "Refused submissions", false},
+    {"tasks_failed", "Tasks that failed without retries", false},
+    {"tasks_dead", "Tasks whose last retry failed", false},
+    {"tasks_cancelled", "Cancelled tasks", false},
+    {"tasks_skipped", "Skipped tasks", false},
+    {"tasks_unfinished", "Unfinished tasks at the end", false},
+    {"tasks_unstarted", "Tasks that never started", false},
+    {"task_nodes", "Nodes that completed a task", false},
+    {"task_attempts", "Attempts of tasks", false},
+    {"task_retries", "Attempts that were retried", false},
+    {"task_requeues", "Attempts that were given back", false},
+    {"task_results_late", "Results that came too late", false},
+    {"task_results_delivered", "Delivered results", false},
+    {"task_results_waiting", "Undelivered results at the end", false},
     {0}};
 
 bool
-census_metrics_utilisation(const Census *census, uint64_t *ppb)
+census_metrics_utilisation(const Census *census, CensusResource resource,
+                           uint64_t *ppb)
 {
-    CensusUse use =
-        census_unfinished(census) > 0 ? census->use : census->use_at_last_end;
+    const CensusUse *use =
+        census_unfinished(census) > 0 ? &census->use : &census->use_at_last_end;
+    unsigned __int128 busy = use->busy[resource],
+                      offered = use->offered[resource];
 
-    *ppb =
-        use.offered > 0 ? (uint64_t)(use.busy * QUANTITY_ONE / use.offered) : 0;
-    return use.offered > 0;
+    /* Bytes times nanoseconds times QUANTITY_ONE may have more than 128 bits. */
+    for (; offered >> 96 != 0; offered >>= 1) {
+        busy >>= 1;
+    }
+    *ppb = offered > 0 ? (uint64_t)(busy * QUANTITY_ONE / offered) : 0;
+    return offered > 0 && census->needed[resource];
 }
 
 static void
@@ -81,8 +128,13 @@ report(const Census *census, MetricsEach function, void *data)
     const Histogram *waits = census->waits;
     bool any = census->submitted > 0, waited = waits->count > 0;
     bool tried = events[TASK_EVENT_ASSIGNED] > 0;
-    uint64_t utilisation;
-    bool offered = census_metrics_utilisation(census, &utilisation);
+    const Histogram *turnarounds = census->turnarounds;
+    bool open = census->batch.ended < census->batch.submitted;
+    uint64_t cpus, memory, gpus;
+    bool has_cpus = census_metrics_utilisation(census, CENSUS_CPUS, &cpus);
+    bool has_memory =
+        census_metrics_utilisation(census, CENSUS_MEMORY, &memory);
+    bool has_gpus = census_metrics_utilisation(census, CENSUS_GPUS, &gpus);
     const struct {
         uint64_t value;
         bool measured;
@@ -107,10 +159,15 @@ report(const Census *census, MetricsEach function, void *data)
         {histogram_quantile(waits, 500000), waited},
         {histogram_quantile(waits, 990000), waited},
         {waits->max, waited},
-        {utilisation, offered},
+        {cpus, has_cpus},
         {census->batch.end - census->batch.start,
-         census->batch.ended > 0 &&
-             census->batch.ended == census->batch.submitted},
+         census->batch.ended > 0 && !open},
+        {census->now - census->batch.start, open},
+        {memory, has_memory},
+        {gpus, has_gpus},
+        {histogram_mean(turnarounds), turnarounds->count > 0},
+        {histogram_quantile(turnarounds, 990000), turnarounds->count > 0},
+        {turnarounds->max, turnarounds->count > 0},
     };
 
     G_STATIC_ASSERT(G_N_ELEMENTS(rows) + 1 == G_N_ELEMENTS(census_metrics));

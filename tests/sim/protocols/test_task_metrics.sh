@@ -34,7 +34,8 @@ counts() {
 
 run 0 'utilisation >= 82%, utilisation <= 84%, task-wait.max <= 4.1 s' --set expect.safety=false
 says 'wait mean 1.6 s, p50 2.0 s, p99 4.0 s, max 4.0 s'
-says 'utilisation 8... % from [0-9.]+ m?s to 7.. s'
+says 'turnaround mean 3.6 s, p50 4.0 s, p99 6.0 s, max 6.0 s'
+says 'utilisation 8... % of 2 CPUs from [0-9.]+ m?s to 7.. s'
 says ' 7\.... s  the last task ends: 5 of 5 completed'
 counts tasks_submitted=5 tasks_completed=5 task_attempts=5 task_nodes=1 tasks_unfinished=0 \
     task_results_delivered=5 task_results_waiting=0 'task_wait_mean_ns=1[56].{8}'
@@ -45,6 +46,16 @@ says 'running on n1: #3 #4$'
 
 run 0 'utilisation <= 30%' --set nodes.config.cpus=20
 grep -q '^scale,.*"100"' "$folder/run/charts.csv" || fail "the axis does not end at 100 %"
+
+# No task asks for the GPU.
+run 2 'gpu-utilisation <= 50%' --set nodes.config.gpus=1
+
+# A retry is not a wait for the first start, but a part of the turnaround.
+run 0 'task-wait.max <= 0.1 s, task-turnaround.max >= 4 s' --set $load.tasks=1 \
+    --set $load.failing=100% --set $load.retries=1
+# After 3 s, two tasks have ended after 2 s, and three have not: (2 * 2 + 3 * 3) / 5.
+run 2 'task-turnaround.mean <= 5 s' --set duration=4s
+counts 'task_turnaround_mean_ns=2[56].{8}' 'makespan_open_ns=29.{8}'
 
 run 0 'makespan >= 6 s, makespan <= 6.2 s'
 run 2 'makespan <= 1 h' --set duration=4s
@@ -90,7 +101,7 @@ says ', 1 recurring'
 
 expect 0 "$seedbed" sweep "$folder/five.yaml" --seeds 1..2 --jobs 1 --out "$folder/sweep" \
     --vary nodes.config.cpus=1,2
-says ' 5.00 +1\.[56].. s +8[23]\.. % +6\.[01].. s +nodes.config.cpus=2'
+says ' 5.00 +1\.[56].. s +8[23]\.. % +6\.[01].. s +3\.6.. s +nodes.config.cpus=2'
 
 # Without a majority, node 3 runs from 4 s to 6 s but cannot rejoin. It is not down then.
 run 0 'tasks-submitted >= 5' --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1},

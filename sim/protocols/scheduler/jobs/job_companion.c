@@ -4,6 +4,7 @@
 
 #include <inttypes.h>
 
+#include "nodes/broker/topics/range_tree.h"
 #include "nodes/scheduler/jobs/job_client.h"
 #include "nodes/probes.h"
 #include "sim/checks/checks.h"
@@ -17,20 +18,54 @@ typedef struct Tally {
     bool foreign; /* the nodes run no scheduler */
     uint64_t trace[SPAN_MS + 1], fates[JOB_FATES];
     uint64_t needs[GPUS + 1]; /* the first line that is too large; maxima */
+    uint64_t cpus;            /* of the traced machine; 0: no header has them */
+    GTree *due; /* a ladder of Due: the jobs that have no other fate yet */
+    uint64_t delay_count;
+    unsigned __int128 delay_sum;
     SimTime delay_max;
 } Tally;
 
+typedef struct Due {
+    uint64_t key; /* client and line */
+    SimTime at;
+} Due;
+
 static void
-count_job(Tally *tally, const uint64_t *values)
+count_delay(Tally *tally, SimTime delay)
 {
+    tally->delay_count++;
+    tally->delay_sum += delay;
+    tally->delay_max = MAX(tally->delay_max, delay);
+}
+
+static void
+count_job(Tally *tally, NodeId client, const uint64_t *values)
+{
+    SimTime now = checks_now(tally->checks);
+    Due due = {(uint64_t)client << 32 | values[LINE],
+               now - MIN(values[DELAY], now)};
+
     tally->fates[values[FATE]]++;
-    if (values[FATE] == JOB_SUBMITTED) {
-        tally->delay_max = MAX(tally->delay_max, values[DELAY]);
-    } else if (values[FATE] == JOB_TOO_LARGE) {
+    g_tree_remove(tally->due, &due);
+    if (values[FATE] == JOB_DUE) {
+        ladder_add(tally->due, &due, sizeof due);
+    } else if (values[FATE] != JOB_TOO_LARGE) {
+        count_delay(tally, values[DELAY]);
+    } else {
         for (unsigned i = tally->needs[LINE] == 0 ? LINE : CPUS; i <= GPUS;
              i++) {
             tally->needs[i] = MAX(tally->needs[i], values[i]);
         }
+    }
+}
+
+static void
+count_cpus(Tally *tally, Slice digits)
+{
+    g_autofree char *text = g_strndup((const char *)digits.data, digits.size);
+
+    if (digits.size > 0) {
+        tally->cpus = g_ascii_strtoull(text, NULL, 10);
     }
 }
 
@@ -57,8 +92,9 @@ observe(void *family, const Record *record)
                 tally->trace[i] += values[i];
             }
             tally->trace[SPAN_MS] = MAX(tally->trace[SPAN_MS], values[SPAN_MS]);
+            count_cpus(tally, record_payload(effect));
         } else if (values[FATE] < JOB_FATES) {
-            count_job(tally, values);
+            count_job(tally, event_cell(record->event), values);
         }
     }
 }
@@ -88,6 +124,18 @@ held_back(const Tally *tally)
 }
 
 static uint64_t
+unconfirmed(const Tally *tally)
+{
+    return held_back(tally) + tally->fates[JOB_UNSURE];
+}
+
+static SimTime
+mean_delay(const Tally *tally)
+{
+    return (SimTime)(tally->delay_sum / MAX(tally->delay_count, 1));
+}
+
+static uint64_t
 after_end(const Tally *tally)
 {
     return tally->trace[JOBS] - tally->trace[SKIPPED] - tally->fates[JOB_DUE];
@@ -105,16 +153,23 @@ tell(const Tally *tally, uint64_t count, const char *what)
 }
 
 static void
-finish(void *family, G_GNUC_UNUSED SimTime at)
+finish(void *family, SimTime at)
 {
-    const Tally *tally = family;
+    Tally *tally = family;
     const uint64_t *needs = tally->needs;
     char text[256];
 
+    LADDER_EACH (node, tally->due) {
+        count_delay(tally, at - ((const Due *)ladder_item(node))->at);
+    }
     g_snprintf(text, sizeof(text),
-               "read, %" PRIu64 " submitted, at most %.3f s late",
-               tally->fates[JOB_SUBMITTED], (double)tally->delay_max / 1e9);
+               "read, %" PRIu64
+               " submitted; delay before the queue: mean %.3f s, max %.3f s%s",
+               tally->fates[JOB_SUBMITTED], (double)mean_delay(tally) / 1e9,
+               (double)tally->delay_max / 1e9,
+               unconfirmed(tally) > 0 ? " or more" : "");
     tell(tally, tally->trace[JOBS] + unusable(tally), text);
+    tell(tally, tally->cpus, "CPUs in the traced machine (MaxProcs)");
     tell(tally, tally->trace[NEVER_RAN],
          "left out: cancelled before the start, or no run time");
     tell(tally, tally->trace[INCOMPLETE], "left out: no submit time or size");
@@ -150,7 +205,29 @@ static const CompanionMetric metrics[] = {
     {"jobs_after_end", "jobs-after-end", false, "jobs",
      "jobs of a trace whose time had not come when the run ended"},
     {"job_delay_max_ns", "job-delay.max", true, "ns",
-     "the longest time from a job's submit time until it was accepted"},
+     "the longest time from a job's submit time until it was accepted or the "
+     "run ended"},
+    {"job_delay_mean_ns", "job-delay.mean", true, "ns",
+     "the mean time from a job's submit time until it was accepted or the run "
+     "ended"},
+    {0}};
+
+#define HELD_BACK "a job was due, but is not known to be accepted"
+
+static const CompanionUnfinished unfinished[] = {
+    {"job_delay_", "jobs_unconfirmed", HELD_BACK},
+    {"makespan_ns", "jobs_unconfirmed", HELD_BACK},
+    {"makespan_ns", "jobs_after_end", "the run ended before its job trace"},
+    {0}};
+
+static const CompanionTitle titles[] = {
+    {"job_delay_mean_ns", "Mean delay of a job before the queue", true},
+    {"job_delay_max_ns", "Longest delay of a job before the queue", false},
+    {"jobs_submitted", "Accepted jobs", false},
+    {"jobs_left_out", "Jobs that were left out", false},
+    {"jobs_too_large", "Jobs that fit no node", false},
+    {"jobs_unconfirmed", "Jobs that were due but not accepted", false},
+    {"jobs_after_end", "Jobs after the end of the run", false},
     {0}};
 
 static void
@@ -160,9 +237,10 @@ totals(const void *family, MetricsEach function, void *data)
     const uint64_t values[] = {tally->fates[JOB_SUBMITTED],
                                unusable(tally) + tally->trace[SKIPPED],
                                tally->fates[JOB_TOO_LARGE],
-                               held_back(tally) + tally->fates[JOB_UNSURE],
+                               unconfirmed(tally),
                                after_end(tally),
-                               tally->delay_max};
+                               tally->delay_max,
+                               mean_delay(tally)};
 
     for (unsigned i = 0; tally->trace[JOBS] > 0 && i < G_N_ELEMENTS(values);
          i++) {
@@ -182,13 +260,21 @@ make(Checks *checks, G_GNUC_UNUSED void *shared)
     Tally *tally = g_new0(Tally, 1);
 
     tally->checks = checks;
+    tally->due = ladder_new();
     return tally;
+}
+
+static void
+destroy(void *family)
+{
+    g_tree_unref(((Tally *)family)->due);
+    g_free(family);
 }
 
 static const CheckFamily family = {.name = "jobs",
                                    .asked = always,
                                    .make = make,
-                                   .free = g_free,
+                                   .free = destroy,
                                    .observe = observe,
                                    .start = start,
                                    .finish = finish,
@@ -210,4 +296,6 @@ const Companion job_companion = {.name = "jobs",
                                  .probes = probes,
                                  .checks = &group,
                                  .metrics = metrics,
+                                 .unfinished = unfinished,
+                                 .titles = titles,
                                  .clients = clients};

@@ -89,6 +89,35 @@ says ': 1 left out: too large .*line 3.* cpus 129, memory 3 GiB, gpus 0'
 says ': 2 due but not submitted'
 says ': 1 after the end .* 0.50 days'
 says 'jobs-too-large <= 0: 1'
+# The two were due at 21 and 22 s, and have waited until the end.
+says 'mean 289.2.. s, max 579.000 s or more'
+
+# The machine has the size of the header, unless the user gives another one.
+{
+    printf '%s\r\n' '; Note: no MaxProcs: 7' '' ';MaxProcs:  256'
+    printf '%s 0 0 60 100 -1 -1 100 60 -1 1 1 1 -1 1 -1 -1 -1\n' 1 2
+} >wide.swf
+sed 's/256/-1/' wide.swf >unknown.swf
+expect 0 run --set clients.0.input_file=wide.swf --set duration='3 min'
+says 'utilisation 7[78].. % of 256 CPUs'
+expect 0 "$seedbed" replay run
+expect 0 run --set clients.0.input_file=wide.swf --set duration='3 min' --set nodes.config.cpus-n4=100
+says ': 256 CPUs in the traced machine'
+says ' % of 100 CPUs'
+expect 0 "$seedbed" sweep "$scenarios/jobs-trace.yaml" --seeds 1..1 --jobs 1 --out sizes \
+    --set duration='3 min' --vary clients.0.input_file=wide.swf,unknown.swf
+expect 0 "$build/tests/sim/sweep/ask_sqlite" sizes/results.sqlite \
+    'SELECT group_concat(metric_makespan_ns / 10000000000) FROM (SELECT * FROM runs ORDER BY variant)'
+says '^6,12$'
+# Each job takes all GPUs, a quarter of the CPUs and half of the memory.
+printf '%s\n' submit,run,cpus,gpus,mem_tib 0,60,32,8,512 0,60,32,8,512 >gpus.csv
+expect 0 run --set clients.0.input_file=gpus.csv --set duration='3 min' \
+    --set 'expect.criteria=[gpu-utilisation >= 98%, memory-utilisation >= 49%, memory-utilisation <= 50%]'
+says 'utilisation 2[45].. % of 128 CPUs, (49|50).. % of the memory, (98|99|100).. % of the GPUs'
+grep -q 'Utilisation of the offered GPUs' run/charts.csv || fail "GPUs have no curve"
+# A trace that outlasts the run has no makespan that could meet a bound.
+expect 2 run --set clients.0.input_file=ranks.csv --set duration='1 min' \
+    --set 'expect.criteria=[makespan <= 1 h]'
 
 # The other sample.
 expect 0 run --set clients.0.input_file="$scenarios/jobs-sample.csv"
