@@ -430,6 +430,18 @@ checks_expect(const Checks *checks)
     return checks->expect;
 }
 
+void
+checks_set_scenario(Checks *checks, const Scenario *scenario)
+{
+    checks->scenario = scenario;
+}
+
+const Scenario *
+checks_scenario(const Checks *checks)
+{
+    return checks->scenario;
+}
+
 SimTime
 checks_now(const Checks *checks)
 {

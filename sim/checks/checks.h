@@ -109,6 +109,8 @@ typedef struct CheckGroup {
 
 /* @expect is borrowed. It may be NULL: then only the invariants are judged. */
 Checks *checks_new(unsigned node_count, const Expect *expect);
+/* Call it before the first record of a run. @scenario is borrowed. */
+void checks_set_scenario(Checks *checks, const Scenario *scenario);
 void checks_free(Checks *checks);
 /* Returns false if the record violated something. The run may stop then. */
 bool checks_observe(Checks *checks, const Record *record);
@@ -164,6 +166,8 @@ void checks_listen_ranks(Checks *checks, ChecksTell detail,
 /* The functions below are for families. */
 unsigned checks_node_count(const Checks *checks);
 const Expect *checks_expect(const Checks *checks);
+/* Returns NULL if checks_set_scenario() was not called. */
+const Scenario *checks_scenario(const Checks *checks);
 SimTime checks_now(const Checks *checks);
 /* For finish(): returns true if the run was neither cut nor violated. */
 bool checks_whole(const Checks *checks);

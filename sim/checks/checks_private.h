@@ -27,6 +27,7 @@ typedef struct Group {
 struct Checks {
     unsigned node_count;
     const Expect *expect;
+    const Scenario *scenario; /* or NULL */
     SimTime at, alarm_at;
     uint64_t record;
     uint64_t facts_read, facts_discounted;

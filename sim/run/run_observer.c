@@ -252,6 +252,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->clients = run_clients_new(scenario);
     observer->roles = g_ptr_array_new();
     observer->checks = checks_new(scenario->node_count, &scenario->expect);
+    checks_set_scenario(observer->checks, scenario);
     checks_listen(observer->checks, story_tell, observer->story);
     checks_listen_ranks(observer->checks, story_detail, story_headline);
     if (folder != NULL || options->trace_perfetto) {

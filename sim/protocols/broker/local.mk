@@ -17,4 +17,4 @@ EXTRA_DIST += %D%/README.md
 
 libsim_a_SOURCES += %D%/broker_words.c %D%/broker_words.h
 libsim_a_SOURCES += %D%/message_metrics.c %D%/message_metrics.h %D%/message_metrics_chart.c \
-	%D%/message_metrics_groups.c %D%/message_metrics_totals.c %D%/message_metrics_text.c %D%/message_metrics_topics.c
+	%D%/message_metrics_groups.c %D%/message_metrics_totals.c %D%/message_metrics_waits.c %D%/message_metrics_text.c %D%/message_metrics_topics.c

@@ -5,27 +5,24 @@
 #include "nodes/broker/traffic/traffic.h"
 #include "sim/protocols/broker/broker_words.h"
 
-typedef struct Message {
-    uint64_t number; /* among all messages of the run */
-    SimTime published, due;
-    MeterTopic *topic;
-    unsigned tenure; /* in which it was confirmed */
-    bool confirmed, taken;
-} Message;
-
-typedef struct Producer {
-    uint64_t id, first_sequence;
-    GArray *messages;
-} Producer;
-
 MeterClient *
 meter_client(Meter *meter, uint64_t id)
 {
     MeterClient *client = ladder_find(meter->clients, id);
 
     if (client == NULL) {
-        client = ladder_add(meter->clients, &(MeterClient){.id = id},
-                            sizeof *client);
+        const Scenario *scenario = checks_scenario(meter->checks);
+        const ClientGroup *group = scenario_client_group(scenario, (NodeId)id);
+        MeterClient fresh = {
+            .id = id,
+            .skips = g_array_new(false, false, sizeof(MeterSkip)),
+            .place = group != NULL ? (unsigned)(group - scenario->clients)
+                                   : METER_PARTS,
+            .early = meter->server == 0,
+            .first_ready = SIM_NEVER,
+            .ended = SIM_NEVER};
+
+        client = ladder_add(meter->clients, &fresh, sizeof fresh);
         client->groups = g_hash_table_new(g_str_hash, g_str_equal);
     }
     return client;
@@ -59,28 +56,28 @@ count(Meter *meter, MeterCount kind, uint64_t amount)
 static void
 measure(Meter *meter, MeterWay way, SimTime start)
 {
-    SimTime time = broker_excess(checks_now(meter->checks), start);
-
-    if (meter->latencies == NULL) {
-        return;
-    }
-    histogram_add(&meter->latencies[way], time);
-    if (meter->chart != NULL) {
-        start = checks_now(meter->checks) - time;
-        curve_add(&meter->chart->latencies[way], start, start + 1, time, 1);
-    }
+    histogram_add(&meter->latencies[way],
+                  broker_excess(checks_now(meter->checks), start));
 }
 
-/* Returns NULL if no client has published this message. */
-static Message *
-find(const Meter *meter, uint64_t id, uint64_t sequence)
+/* Returns NULL if @producer is NULL or has not published this message. */
+static MeterMessage *
+find(const MeterProducer *producer, uint64_t sequence)
 {
-    const Producer *producer = ladder_find(meter->producers, id);
     uint64_t place = producer != NULL ? sequence - producer->first_sequence : 0;
 
     return producer != NULL && place < producer->messages->len
-               ? &g_array_index(producer->messages, Message, place)
+               ? &g_array_index(producer->messages, MeterMessage, place)
                : NULL;
+}
+
+static void
+skip(Meter *meter, MeterClient *client, SimTime due, uint64_t amount)
+{
+    count(meter, METER_SKIPPED, amount);
+    if (amount > 0) {
+        g_array_append_vals(client->skips, &(MeterSkip){due, amount}, 1);
+    }
 }
 
 static void
@@ -91,7 +88,7 @@ on_blocked(Meter *meter, MeterClient *client, const uint64_t *values)
         client->waiting_since = checks_now(meter->checks);
         outage_invoke(&meter->gap, client->waiting_since);
     }
-    count(meter, METER_SKIPPED, values[1]);
+    skip(meter, client, checks_now(meter->checks), values[1]);
 }
 
 static void
@@ -100,19 +97,23 @@ on_published(Meter *meter, MeterClient *client, const uint64_t *values,
 {
     SimTime now = checks_now(meter->checks);
     SimTime start = client->waiting > 0 ? client->waiting_since : now;
-    Message message = {.number = meter->counts[METER_PUBLISHED],
-                       .published = start,
-                       .due = start + values[5],
-                       .topic = meter_topics_use(meter, topic)};
-    Producer *producer = ladder_find(meter->producers, values[0]);
+    MeterMessage message = {.number = meter->counts[METER_PUBLISHED],
+                            .published = start,
+                            .due = start + values[5],
+                            .topic = meter_topics_use(meter, topic)};
+    MeterProducer *producer = ladder_find(meter->producers, values[0]);
 
     if (producer == NULL) {
-        Producer fresh = {values[0], values[1],
-                          g_array_new(false, false, sizeof message)};
+        MeterProducer fresh = {values[0], values[1],
+                               g_array_new(false, false, sizeof message),
+                               client, SIM_NEVER};
 
         producer = ladder_add(meter->producers, &fresh, sizeof fresh);
     }
     g_array_append_val(producer->messages, message);
+    meter_waits_split(meter, message.topic);
+    client->producer = producer;
+    meter->last_published = MAX(meter->last_published, start);
     client->unconfirmed++;
     if (client->waiting > 0) {
         client->waiting--;
@@ -122,10 +123,28 @@ on_published(Meter *meter, MeterClient *client, const uint64_t *values,
     count(meter, METER_PUBLISHED, 1);
 }
 
+/* Call it before the first confirmation counts. */
+static void
+end_first_gap(Meter *meter)
+{
+    SimTime startup = meter_waits_startup(meter);
+    Outage whole = meter->gap;
+
+    outage_close(&whole, checks_now(meter->checks));
+    meter->first_gap = whole.longest;
+    if (startup > meter->gap.since) {
+        meter->gap.since = startup;
+        meter->gap.longest = meter->gap.idle = 0;
+    }
+}
+
 /* Gives @amount unconfirmed messages of @client an outcome. */
 static void
 conclude(Meter *meter, MeterClient *client, MeterCount outcome, uint64_t amount)
 {
+    if (outcome == METER_CONFIRMED && meter->counts[outcome] == 0) {
+        end_first_gap(meter);
+    }
     count(meter, outcome, amount);
     client->unconfirmed -= amount;
     for (; amount > 0; amount--) {
@@ -136,10 +155,11 @@ conclude(Meter *meter, MeterClient *client, MeterCount outcome, uint64_t amount)
 }
 
 static void
-confirm(Meter *meter, Message *message)
+confirm(Meter *meter, MeterMessage *message)
 {
     measure(meter, METER_CONFIRM, message->published);
     message->confirmed = true;
+    message->confirmed_at = checks_now(meter->checks);
     message->tenure = meter->tenure;
     message->topic->confirmed++;
     if (!message->taken) {
@@ -154,7 +174,22 @@ static void
 on_outcome(Meter *meter, MeterClient *client, const uint64_t *values)
 {
     uint64_t amount = MIN(values[2], client->unconfirmed), status = values[5];
+    const MeterProducer *producer = ladder_find(meter->producers, values[0]);
 
+    for (uint64_t i = 0; i < amount; i++) {
+        MeterMessage *message = find(producer, values[1] + i);
+
+        if (message == NULL) {
+            continue;
+        }
+        message->failed = status > BROKER_DUPLICATE;
+        if (!message->failed) {
+            confirm(meter, message);
+        }
+        if (!message->failed || status == BROKER_UNAVAILABLE) {
+            meter_waits_answered(meter, producer, message);
+        }
+    }
     if (status > BROKER_DUPLICATE) {
         if (status != BROKER_UNAVAILABLE &&
             status < G_N_ELEMENTS(meter->refusals)) {
@@ -167,19 +202,14 @@ on_outcome(Meter *meter, MeterClient *client, const uint64_t *values)
     }
     conclude(meter, client, METER_CONFIRMED, amount);
     count(meter, METER_DUPLICATES, status == BROKER_DUPLICATE ? amount : 0);
-    for (uint64_t i = 0; i < amount; i++) {
-        Message *message = find(meter, values[0], values[1] + i);
-
-        if (message != NULL) {
-            confirm(meter, message);
-        }
-    }
+    meter_waits_skipped(meter, client, checks_now(meter->checks));
 }
 
 static void
 on_taken(Meter *meter, MeterClient *client, const uint64_t *values, Slice name)
 {
-    Message *message = find(meter, values[1], values[2]);
+    const MeterProducer *producer = ladder_find(meter->producers, values[1]);
+    MeterMessage *message = find(producer, values[2]);
     char topic[TOPIC_NAME_SIZE];
 
     topic_name_copy(slice_sub(name, 0, sizeof topic - 1), topic);
@@ -196,16 +226,35 @@ on_taken(Meter *meter, MeterClient *client, const uint64_t *values, Slice name)
     }
     if (!meter_groups_take(client, topic, message->number)) {
         count(meter, METER_REDELIVERED, 1);
-    } else if (!topic_name_is_dead(topic)) {
-        measure(meter, METER_DELIVERY, message->due);
+        return;
     }
+    message->deliveries++;
+    if (!topic_name_is_dead(topic)) {
+        measure(meter, METER_DELIVERY, message->due);
+        meter_waits_taken(meter, producer, message, client);
+    }
+}
+
+static void
+on_missed(Meter *meter, const MeterClient *client, uint64_t amount, Slice name)
+{
+    char topic[TOPIC_NAME_SIZE];
+
+    topic_name_copy(slice_sub(name, 0, sizeof topic - 1), topic);
+    count(meter, METER_MISSED, amount);
+    meter_groups_note_loss(meter, g_hash_table_lookup(client->groups, topic));
 }
 
 static void
 end_process(Meter *meter, MeterClient *client)
 {
     conclude(meter, client, METER_ABANDONED, client->unconfirmed);
-    count(meter, METER_SKIPPED, client->waiting);
+    skip(meter, client, client->waiting_since, client->waiting);
+    meter_waits_skipped(meter, client, checks_now(meter->checks));
+    if (client->producer != NULL) {
+        client->producer->ended = checks_now(meter->checks);
+        client->producer = NULL;
+    }
     for (; client->waiting > 0; client->waiting--) {
         outage_end(&meter->gap, checks_now(meter->checks), false);
     }
@@ -218,6 +267,8 @@ end_process(Meter *meter, MeterClient *client)
 static void
 on_traffic(Meter *meter, MeterClient *client, uint64_t event, Slice reason)
 {
+    SimTime now = checks_now(meter->checks);
+
     if (event == TRAFFIC_STALLED) {
         return;
     }
@@ -226,6 +277,12 @@ on_traffic(Meter *meter, MeterClient *client, uint64_t event, Slice reason)
     }
     client->connected = event == TRAFFIC_READY;
     client->running = event <= TRAFFIC_LOST;
+    client->ended = client->running ? SIM_NEVER : now;
+    if (event == TRAFFIC_BEGAN) {
+        client->began = now;
+    } else if (event == TRAFFIC_READY) {
+        client->first_ready = MIN(client->first_ready, now);
+    }
     if (event == TRAFFIC_BEGAN || !client->running) {
         end_process(meter, client);
     }
@@ -263,7 +320,8 @@ on_probe(Meter *meter, NodeId id, const Effect *probe)
         on_taken(meter, meter_client(meter, id), values, record_payload(probe));
         break;
     case PROBE_MESSAGE_MISSED:
-        count(meter, METER_MISSED, values[0]);
+        on_missed(meter, meter_client(meter, id), values[0],
+                  record_payload(probe));
         break;
     case PROBE_TRAFFIC:
         on_traffic(meter, meter_client(meter, id), values[0],
@@ -306,17 +364,27 @@ observe(void *family, const Record *record)
         id <= checks_node_count(meter->checks) &&
         g_strcmp0(record->program, "broker") == 0) {
         meter->latencies = meter->latencies ?: g_new0(Histogram, METER_WAYS);
+        meter->waits = meter->waits ?: g_new0(Histogram, METER_WAYS);
         meter_groups_serving(meter, id, false);
         meter_topics_configure(meter, slice_text(record->config));
     } else if (record->input->kind == INPUT_CONFIG && meter->settings != NULL &&
                id <= checks_node_count(meter->checks)) {
         meter_topics_configure(meter, record->input->config.bytes);
     }
-    for (unsigned i = 0; i < record->fx->count; i++) {
+    for (unsigned i = 0; meter->latencies != NULL && i < record->fx->count;
+         i++) {
         if (record->fx->items[i].kind == EFFECT_PROBE) {
             on_probe(meter, id, &record->fx->items[i]);
         }
     }
+}
+
+static void
+on_fault(void *family, G_GNUC_UNUSED const Fact *fact)
+{
+    Meter *meter = family;
+
+    meter->first_fault = MIN(meter->first_fault, checks_now(meter->checks));
 }
 
 static void
@@ -337,9 +405,12 @@ finish(void *family, SimTime end)
     meter->end = end;
     outage_close(&meter->gap, end);
     LADDER_EACH (node, meter->clients) {
-        count(meter, METER_SKIPPED,
-              ((MeterClient *)ladder_item(node))->waiting);
+        MeterClient *client = ladder_item(node);
+
+        skip(meter, client, client->waiting_since, client->waiting);
+        meter_waits_skipped(meter, client, end);
     }
+    meter_waits_finish(meter);
     if (meter->server != 0 &&
         !(meter->serving &&
           checks_cluster(meter->checks)->nodes[meter->server].up)) {
@@ -353,7 +424,8 @@ make(Checks *checks, G_GNUC_UNUSED void *shared)
     Meter *meter = g_new0(Meter, 1);
 
     meter->checks = checks;
-    meter->first = SIM_NEVER;
+    meter->first = meter->first_fault = SIM_NEVER;
+    meter->split = g_ptr_array_new();
     meter->clients = ladder_new();
     meter->producers = ladder_new();
     meter->groups = meter_groups_new();
@@ -368,10 +440,19 @@ destroy(void *family)
 
     LADDER_EACH (node, meter->clients) {
         g_hash_table_unref(((MeterClient *)ladder_item(node))->groups);
+        g_array_unref(((MeterClient *)ladder_item(node))->skips);
     }
     LADDER_EACH (node, meter->producers) {
-        g_array_unref(((Producer *)ladder_item(node))->messages);
+        g_array_unref(((MeterProducer *)ladder_item(node))->messages);
     }
+    for (unsigned i = 0; i < meter->split->len; i++) {
+        g_free(((MeterTopic *)meter->split->pdata[i])->waits);
+    }
+    for (unsigned i = 0; i < METER_PARTS; i++) {
+        g_free(meter->client_waits[METER_CONFIRM][i]);
+        g_free(meter->client_waits[METER_DELIVERY][i]);
+    }
+    g_ptr_array_unref(meter->split);
     if (meter->chart != NULL) {
         backdrop_clear(&meter->chart->backdrop);
     }
@@ -381,6 +462,7 @@ destroy(void *family)
     meter_topics_clear(meter);
     g_free(meter->chart);
     g_free(meter->latencies);
+    g_free(meter->waits);
     g_free(meter);
 }
 
@@ -396,6 +478,8 @@ static const CheckFamily family = {
     .make = make,
     .free = destroy,
     .observe = observe,
+    .facts = CHECK_BIT(FACT_FAULT),
+    .fact = on_fault,
     .start = start,
     .finish = finish,
     .totals = meter_metrics_totals,

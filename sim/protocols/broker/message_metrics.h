@@ -28,15 +28,43 @@ typedef enum MeterCount {
 /* From publishing to the confirmation, and to the first delivery to a group. */
 typedef enum MeterWay { METER_CONFIRM, METER_DELIVERY, METER_WAYS } MeterWay;
 
+#define METER_PARTS 8u /* topics, and groups of clients, with own latencies */
+
 typedef struct MeterTopic {
     char name[TOPIC_NAME_SIZE];
-    bool durable, grouped;
+    bool durable, grouped, published;
     uint64_t capacity; /* the messages that it keeps while it has no group */
     uint64_t confirmed, untaken, lost;
     uint64_t at_risk; /* untaken, and confirmed in this Meter.tenure */
     uint64_t losing;  /* the largest backlog, during meter_groups_lose() */
-    struct MeterGroup *queue; /* its backlog without a group, or NULL */
+    struct MeterGroup *queue;  /* its backlog without a group, or NULL */
+    struct MeterGroup *joined; /* the list of its groups that had a member */
+    Histogram *waits;          /* by MeterWay; NULL: it is not in Meter.split */
 } MeterTopic;
+
+typedef struct MeterMessage {
+    uint64_t number; /* among all messages of the run */
+    SimTime published, due, confirmed_at;
+    MeterTopic *topic;
+    unsigned tenure;     /* in which it was confirmed */
+    unsigned deliveries; /* to different groups */
+    bool confirmed, taken;
+    bool failed; /* it has another outcome than a confirmation */
+} MeterMessage;
+
+/* One process of a client that publishes. */
+typedef struct MeterProducer {
+    uint64_t id, first_sequence;
+    GArray *messages; /* MeterMessage */
+    struct MeterClient *client;
+    SimTime ended; /* or SIM_NEVER */
+} MeterProducer;
+
+/* Messages that were due at the same time, and were never published. */
+typedef struct MeterSkip {
+    SimTime at;
+    uint64_t count;
+} MeterSkip;
 
 /* A named group of a topic, or all private groups that one client has in it.
  * A queue without a group and the buffer of a consumer have one, too. */
@@ -51,8 +79,14 @@ typedef struct MeterGroup {
     uint64_t stated; /* the last backlog while its consumer was connected */
     uint64_t taken_count;
     SimTime since;
-    GArray *taken; /* a bit for each message of the run */
-    Curve *curve;  /* NULL: nothing is drawn */
+    GArray *taken;  /* a bit for each message of the run */
+    Curve *curve;   /* NULL: nothing is drawn */
+    GArray *losses; /* SimTime: when messages that it had not taken were gone */
+    GPtrArray *clients; /* each MeterClient that has joined it */
+    const struct MeterClient
+        *last;               /* the one that ran longest; set at the end */
+    SimTime joined;          /* it is owed all messages from this time on */
+    struct MeterGroup *next; /* in MeterTopic.joined */
 } MeterGroup;
 
 typedef struct MeterClient {
@@ -60,8 +94,14 @@ typedef struct MeterClient {
     uint64_t unconfirmed;
     uint64_t waiting; /* messages that its library has not accepted yet */
     SimTime waiting_since;
-    MeterGroup *buffer; /* or NULL */
+    MeterGroup *buffer;      /* or NULL */
+    MeterProducer *producer; /* its current process, or NULL */
+    GArray *skips;           /* MeterSkip, since its last confirmation */
+    unsigned place;          /* of its group in the scenario */
     bool running, connected;
+    bool early;                 /* it began before any node served */
+    SimTime began;              /* of its last process */
+    SimTime first_ready, ended; /* or SIM_NEVER */
     GHashTable *groups; /* the MeterGroup that it has joined, by topic */
 } MeterClient;
 
@@ -77,15 +117,26 @@ typedef struct Meter {
     uint64_t refusals[BROKER_LIMIT + 1]; /* by BrokerStatus */
     uint64_t untaken, lost;              /* the sums over all topics */
     SimTime first, last, end;            /* of all counts, and of the run */
-    SimTime last_outcome;
+    SimTime last_published, last_outcome;
     uint64_t left_behind;
-    unsigned tenure;  /* counts the calls of meter_groups_lose() */
-    Outage gap;       /* `open` counts unconfirmed and waiting messages */
-    GTree *clients;   /* a ladder of MeterClient */
-    GTree *producers; /* a ladder with the messages of each */
-    GTree *groups;    /* MeterGroup, by topic and name */
-    GTree *topics;    /* MeterTopic, by name */
-    GTree *patterns;  /* of all settings for topics so far */
+    unsigned tenure; /* counts the calls of meter_groups_lose() */
+    /* `open` counts unconfirmed and waiting messages. The first confirmation
+     * takes the start of the cluster out of it, and sets `first_gap`. */
+    Outage gap;
+    SimTime first_gap;
+    SimTime first_fault; /* or SIM_NEVER */
+    Histogram *waits;    /* the steady latencies, by MeterWay */
+    Histogram *client_waits[METER_WAYS][METER_PARTS]; /* each may be NULL */
+    GPtrArray *split;          /* the first topics by name that have messages */
+    uint64_t open[METER_WAYS]; /* the waits that are only lower bounds */
+    /* The end of the start, and the messages after it. Set when the run ends. */
+    SimTime startup;
+    uint64_t steady[METER_WAYS];
+    GTree *clients;           /* a ladder of MeterClient */
+    GTree *producers;         /* a ladder of MeterProducer */
+    GTree *groups;            /* MeterGroup, by topic and name */
+    GTree *topics;            /* MeterTopic, by name */
+    GTree *patterns;          /* of all settings for topics so far */
     BrokerSettings *settings; /* the latest, or NULL */
     NodeId server;            /* the last node that began to serve, or 0 */
     uint64_t term;            /* in which it began */
@@ -125,19 +176,41 @@ void meter_groups_buffer(Meter *meter, MeterClient *client, Slice patterns,
 /* Returns true if the group of @client takes message @number for the first
  * time. */
 bool meter_groups_take(MeterClient *client, const char *topic, uint64_t number);
+/* Notes that messages of @group are gone for good. @group may be NULL. */
+void meter_groups_note_loss(const Meter *meter, MeterGroup *group);
+bool meter_groups_has_taken(const MeterGroup *group, uint64_t number);
 /* Returns the groups by falling peak or present backlog. The caller owns the
  * array. */
 GPtrArray *meter_groups_ranked(const Meter *meter, bool by_peak);
 /* Returns the sum of the present backlogs. */
 uint64_t meter_groups_backlog(const Meter *meter);
 
+/* message_metrics_waits.c */
+/* Returns when the start of the cluster ended for the last client so far. */
+SimTime meter_waits_startup(const Meter *meter);
+/* Call it for each message that is published. */
+void meter_waits_split(Meter *meter, MeterTopic *topic);
+/* The library of @producer has confirmed or abandoned @message. */
+void meter_waits_answered(Meter *meter, const MeterProducer *producer,
+                          const MeterMessage *message);
+/* The group of @consumer takes @message for the first time. */
+void meter_waits_taken(Meter *meter, const MeterProducer *producer,
+                       const MeterMessage *message,
+                       const MeterClient *consumer);
+/* Counts MeterClient.skips as unconfirmed up to @until, and empties it. */
+void meter_waits_skipped(Meter *meter, MeterClient *client, SimTime until);
+/* Counts the waits that have not ended at Meter.end. */
+void meter_waits_finish(Meter *meter);
+/* Reports the latencies of topics and of groups of clients. */
+void meter_waits_totals(const Meter *meter, MetricsEach function, void *data);
+
 /* message_metrics_totals.c */
 extern const CompanionMetric meter_metrics[];
 extern const CompanionUnfinished meter_metrics_unfinished[];
 extern const CompanionTitle meter_metrics_titles[];
 void meter_metrics_totals(const void *family, MetricsEach function, void *data);
-/* Returns the messages in 1,000 s. */
-uint64_t meter_metrics_rate(const Meter *meter, MeterWay way);
+/* Returns the messages in 1,000 s; if @steady, without the start. */
+uint64_t meter_metrics_rate(const Meter *meter, MeterWay way, bool steady);
 
 /* message_metrics_text.c */
 extern const char *const meter_text_names[METER_COUNTS];

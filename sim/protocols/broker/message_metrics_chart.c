@@ -85,21 +85,23 @@ draw_backlogs(Meter *meter, Charts *charts)
 static void
 draw_latencies(Meter *meter, Charts *charts)
 {
-    if (meter->latencies[METER_CONFIRM].count +
-            meter->latencies[METER_DELIVERY].count ==
+    if (meter->waits[METER_CONFIRM].count +
+            meter->waits[METER_DELIVERY].count ==
         0) {
         return;
     }
     begin(meter, charts, "latency", "Latency",
-          "A message counts at the time when it was published or due, unless "
-          "it never arrived. The scales are logarithmic, with a line at each "
+          "A message counts at the time when it was published or due. One that "
+          "never arrived counts for as long as a client waited. The wait for "
+          "the start of the cluster is left out. The scales are logarithmic, "
+          "with a line at each "
           "power of ten");
     for (MeterWay way = 0; way < METER_WAYS; way++) {
         g_autoptr(GString) text = g_string_new(
             way == METER_CONFIRM ? "Until the confirmation: " : "End to end: ");
         Curve *curve = &meter->chart->latencies[way];
 
-        if (meter->latencies[way].count > 0) {
+        if (meter->waits[way].count > 0) {
             meter_text_latency(meter, text, way);
             charts_printf(charts, CHART_GROUP, "%s", text->str);
             curve_draw_times(curve, charts, "mean", CURVE_MEAN, meter->end);

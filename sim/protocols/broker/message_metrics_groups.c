@@ -21,6 +21,8 @@ free_group(void *item)
 
     g_tree_unref(group->shares);
     g_array_unref(group->taken);
+    g_ptr_array_unref(group->clients);
+    g_array_unref(group->losses);
     g_free(group->topic);
     g_free(group->name);
     g_free(group->curve);
@@ -46,6 +48,8 @@ use_group(Meter *meter, const MeterGroup *key)
         group->private = key->private;
         group->shares = ladder_new();
         group->taken = g_array_new(false, true, 1);
+        group->losses = g_array_new(false, false, sizeof(SimTime));
+        group->clients = g_ptr_array_new();
         group->curve = meter->chart != NULL ? g_new0(Curve, 1) : NULL;
         g_tree_insert(meter->groups, group, group);
     }
@@ -118,13 +122,24 @@ meter_groups_buffer(Meter *meter, MeterClient *client, Slice patterns,
 }
 
 void
+meter_groups_note_loss(const Meter *meter, MeterGroup *group)
+{
+    SimTime now = checks_now(meter->checks);
+
+    if (group != NULL) {
+        g_array_append_val(group->losses, now);
+    }
+}
+
+void
 meter_groups_lose(Meter *meter)
 {
     LADDER_EACH (at, meter->groups) {
-        const MeterGroup *group = ladder_item(at);
+        MeterGroup *group = ladder_item(at);
 
         if (group->source != NULL && !group->source->durable) {
             group->source->losing = MAX(group->source->losing, group->backlog);
+            meter_groups_note_loss(meter, group);
         }
     }
     LADDER_EACH (at, meter->topics) {
@@ -184,6 +199,27 @@ meter_groups_serving(Meter *meter, NodeId node, bool serving)
     }
 }
 
+static void
+join(const Meter *meter, MeterGroup *group, MeterClient *client)
+{
+    /* A new process does not go on where its private group was. */
+    if (group->clients->len == 0 ||
+        (group->private && client->began > group->joined)) {
+        group->joined = checks_now(meter->checks);
+    }
+    if (group->private) {
+        meter_groups_note_loss(meter, group);
+    }
+    if (group->clients->len == 0) {
+        group->next = group->source->joined;
+        group->source->joined = group;
+    }
+    if (g_hash_table_lookup(client->groups, group->topic) != group) {
+        g_hash_table_insert(client->groups, group->topic, group);
+        g_ptr_array_add(group->clients, client);
+    }
+}
+
 void
 meter_groups_fact(Meter *meter, NodeId node, const Effect *probe)
 {
@@ -203,8 +239,7 @@ meter_groups_fact(Meter *meter, NodeId node, const Effect *probe)
                                            .private = private,
                                            .name = private ? owner : name + 1});
     if (event == BROKER_GROUP_JOINED) {
-        g_hash_table_insert(meter_client(meter, values[0])->groups,
-                            group->topic, group);
+        join(meter, group, meter_client(meter, values[0]));
     }
     if (node != meter->server) {
         return;
@@ -239,6 +274,14 @@ meter_groups_take(MeterClient *client, const char *topic, uint64_t number)
     *byte |= (uint8_t)(1u << number % 8);
     group->taken_count += *byte != before;
     return *byte != before;
+}
+
+bool
+meter_groups_has_taken(const MeterGroup *group, uint64_t number)
+{
+    return number / 8 < group->taken->len &&
+           (g_array_index(group->taken, uint8_t, number / 8) >> number % 8 &
+            1) != 0;
 }
 
 static int

@@ -82,22 +82,28 @@ meter_text_counts(const Meter *meter, GString *out, const char *gap)
 void
 meter_text_latency(const Meter *meter, GString *out, MeterWay way)
 {
-    const Histogram *times = &meter->latencies[way];
+    const Histogram *times = &meter->waits[way];
 
     put_time(out, "mean ", histogram_mean(times));
     put_time(out, ", p50 ", histogram_quantile(times, 500000));
     put_time(out, ", p99 ", histogram_quantile(times, 990000));
     put_time(out, ", max ", times->max);
+    put(out, "; lower bounds, ", meter->open[way], "unfinished");
 }
 
 static void
 put_way(const Meter *meter, GString *out, MeterWay way)
 {
     put_counts(meter, out, way);
-    if (meter->latencies[way].count > 0) {
-        g_string_append_printf(out, "; %.1f/s" SUMMARY_GAP "%s ",
-                               (double)meter_metrics_rate(meter, way) / 1e3,
-                               way == METER_CONFIRM ? "confirm" : "end-to-end");
+    if (meter->steady[way] > 0) {
+        g_string_append_printf(out, "; steady rate %.1f/s",
+                               (double)meter_metrics_rate(meter, way, true) /
+                                   1e3);
+    }
+    if (meter->waits[way].count > 0) {
+        g_string_append(out, way == METER_CONFIRM
+                                 ? SUMMARY_GAP "steady confirm "
+                                 : SUMMARY_GAP "steady end-to-end ");
         meter_text_latency(meter, out, way);
     }
 }
@@ -170,6 +176,12 @@ meter_text_summarise(const void *family, GString *out)
                  meter->gap.longest);
         g_string_append_printf(out, ", from %.3f s",
                                (double)meter->gap.longest_at / 1e9);
+        if (meter->gap.unfinished == meter->gap.longest) {
+            g_string_append(out, " to the end of the run");
+        }
+        if (meter->first_gap > meter->gap.longest) {
+            put_time(out, ", apart from the start with ", meter->first_gap);
+        }
     }
     if (worst != NULL || meter->untaken > 0) {
         put_way(meter, g_string_append(out, "\n  consumers   "),

@@ -3,6 +3,10 @@
  * name has a hyphen or a dot, so the metrics of users cannot have it. */
 #include "sim/protocols/broker/message_metrics.h"
 
+#define STEADY                                                                 \
+    " without the start of the cluster, and with unfinished waits as lower "   \
+    "bounds"
+
 const CompanionMetric meter_metrics[] = {
     {"broker_published", "broker-published", false, "messages",
      "messages that producers gave to their library"},
@@ -70,6 +74,37 @@ const CompanionMetric meter_metrics[] = {
     {"broker_end_to_end_mean_ns", "end-to-end.mean", false, "ns",
      "the mean time from publishing a message to its first delivery to a "
      "group"},
+    {"steady_confirm_mean_ns", "steady-confirm.mean", false, "ns",
+     "`confirm.mean`" STEADY},
+    {"steady_confirm_p50_ns", "steady-confirm.p50", false, "ns",
+     "`confirm.p50`" STEADY},
+    {"steady_confirm_p99_ns", "steady-confirm.p99", false, "ns",
+     "`confirm.p99`" STEADY},
+    {"steady_confirm_max_ns", "steady-confirm.max", false, "ns",
+     "`confirm.max`" STEADY},
+    {"steady_end_to_end_mean_ns", "steady-end-to-end.mean", false, "ns",
+     "`end-to-end.mean`" STEADY},
+    {"steady_end_to_end_p50_ns", "steady-end-to-end.p50", false, "ns",
+     "`end-to-end.p50`" STEADY},
+    {"steady_end_to_end_p99_ns", "steady-end-to-end.p99", false, "ns",
+     "`end-to-end.p99`" STEADY},
+    {"steady_end_to_end_max_ns", "steady-end-to-end.max", false, "ns",
+     "`end-to-end.max`" STEADY},
+    {"steady_confirms_milli_per_s", "steady-confirm-rate", false, "milli_per_s",
+     "`confirm-rate` for the messages after the start of the cluster"},
+    {"steady_deliveries_milli_per_s", "steady-delivery-rate", false,
+     "milli_per_s",
+     "`delivery-rate` for the messages after the start of the cluster"},
+    {"steady_gap_max_ns", "steady-service-gap", false, "ns",
+     "`service-gap` without the start of the cluster"},
+    {"broker_gap_open_ns", "service-gap.open", false, "ns",
+     "the gap in service in which the run ends, if it is at least 1 s long"},
+    {"broker_confirms_open", "confirms-open", false, "messages",
+     "messages that count in `steady-confirm` although they were not "
+     "confirmed"},
+    {"broker_deliveries_open", "deliveries-open", false, "messages",
+     "messages that count in `steady-end-to-end` although a group did not take "
+     "them; each group counts"},
     {0}};
 
 const CompanionUnfinished meter_metrics_unfinished[] = {
@@ -91,31 +126,121 @@ const CompanionUnfinished meter_metrics_unfinished[] = {
      "a confirmed message was never taken"},
     {"broker_end_to_end_", "broker_left_behind",
      "a consumer ended with a backlog"},
+    {"steady_confirm_", "broker_confirms_open",
+     "a message was skipped, abandoned or unconfirmed at the end"},
+    {"steady_end_to_end_", "broker_deliveries_open",
+     "a group did not get a message"},
+    {"steady_end_to_end_", "broker_confirms_open",
+     "a message was skipped, abandoned or unconfirmed at the end"},
+    {"steady_end_to_end_", "broker_backlog_end",
+     "a group has a backlog at the end"},
+    {"steady_end_to_end_", "broker_untaken",
+     "a confirmed message was never taken"},
+    {"steady_end_to_end_", "broker_left_behind",
+     "a consumer ended with a backlog"},
+    {"steady_end_to_end_", "broker_missed", "a consumer missed messages"},
+    {"broker_gap_max_", "broker_gap_open_ns",
+     "producers still wait at the end of the run"},
+    {"steady_gap_max_", "broker_gap_open_ns",
+     "producers still wait at the end of the run"},
     {0}};
 
 const CompanionTitle meter_metrics_titles[] = {
-    {"broker_confirms_milli_per_s", NULL, true},
-    {"broker_end_to_end_p99_ns", NULL, true},
-    {"broker_backlog_max", "Largest backlog (messages)", true},
-    {"broker_gap_max_ns", "Longest gap in service", true},
+    {"steady_confirms_milli_per_s", "Confirmed messages", true},
+    {"steady_end_to_end_p99_ns", "99th percentile of the end-to-end latency",
+     true},
+    {"broker_backlog_max", "Largest backlog", true},
+    {"steady_gap_max_ns", "Longest gap in service", true},
+    {"steady_deliveries_milli_per_s", "Delivered messages", false},
+    {"steady_confirm_mean_ns", "Mean time to confirm", false},
+    {"steady_confirm_p50_ns", "Median time to confirm", false},
+    {"steady_confirm_p99_ns", "99th percentile of the time to confirm", false},
+    {"steady_confirm_max_ns", "Longest time to confirm", false},
+    {"broker_confirm_mean_ns", "Mean time to confirm, of confirmed messages",
+     false},
+    {"broker_confirm_p50_ns", "Median time to confirm, of confirmed messages",
+     false},
+    {"broker_confirm_p99_ns",
+     "99th percentile of the time to confirm, of confirmed messages", false},
+    {"broker_confirm_p999_ns",
+     "99.9th percentile of the time to confirm, of confirmed messages", false},
+    {"broker_confirm_max_ns", "Longest time to confirm, of confirmed messages",
+     false},
+    {"steady_end_to_end_mean_ns", "Mean end-to-end latency", false},
+    {"steady_end_to_end_p50_ns", "Median end-to-end latency", false},
+    {"steady_end_to_end_max_ns", "Longest end-to-end latency", false},
+    {"broker_end_to_end_mean_ns",
+     "Mean end-to-end latency, of delivered messages", false},
+    {"broker_end_to_end_p50_ns",
+     "Median end-to-end latency, of delivered messages", false},
+    {"broker_end_to_end_p99_ns",
+     "99th percentile of the end-to-end latency, of delivered messages", false},
+    {"broker_end_to_end_p999_ns",
+     "99.9th percentile of the end-to-end latency, of delivered messages",
+     false},
+    {"broker_end_to_end_max_ns",
+     "Longest end-to-end latency, of delivered messages", false},
+    {"broker_confirms_milli_per_s", "Confirmed messages, with the start",
+     false},
+    {"broker_deliveries_milli_per_s", "Delivered messages, with the start",
+     false},
+    {"broker_gap_max_ns", "Longest gap in service, with the start", false},
+    {"broker_gap_open_ns", "Gap in service at the end", false},
+    {"broker_confirms_open", "Messages that got no confirmation", false},
+    {"broker_deliveries_open", "Messages that a group did not get", false},
+    {"broker_published", "Published messages", false},
+    {"broker_confirmed", "Confirmed messages in a run", false},
+    {"broker_duplicates", "Duplicates that the broker recognised", false},
+    {"broker_refused", "Refused messages", false},
+    {"broker_abandoned", "Abandoned messages", false},
+    {"broker_unconfirmed", "Unconfirmed messages at the end", false},
+    {"broker_delivered", "Deliveries in a run", false},
+    {"broker_redelivered", "Redeliveries", false},
+    {"broker_dead_letters", "Dead letters", false},
+    {"broker_missed", "Messages that consumers missed", false},
+    {"broker_skipped", "Messages that blocked producers skipped", false},
+    {"broker_untaken", "Confirmed messages that nobody took", false},
+    {"broker_lost", "Messages that topics lost", false},
+    {"broker_left_behind", "Messages that private consumers left behind",
+     false},
+    {"broker_backlog_end", "Backlog at the end", false},
     {0}};
 
 uint64_t
-meter_metrics_rate(const Meter *meter, MeterWay way)
+meter_metrics_rate(const Meter *meter, MeterWay way, bool steady)
 {
     const uint64_t *counts = meter->counts;
     bool confirm = way == METER_CONFIRM;
     unsigned __int128 count =
-        confirm ? counts[METER_CONFIRMED]
-                : counts[METER_DELIVERED] - counts[METER_REDELIVERED];
+        steady    ? meter->steady[way]
+        : confirm ? counts[METER_CONFIRMED]
+                  : counts[METER_DELIVERED] - counts[METER_REDELIVERED];
+    SimTime start = MAX(meter->first, steady ? meter->startup : 0);
     SimTime end = confirm ? meter->last_outcome : meter->last;
 
     if (meter->gap.open > 0 || (!confirm && meter_groups_backlog(meter) > 0)) {
         end = meter->end;
     }
-    return end > meter->first
-               ? (uint64_t)(count * 1000 * SIM_S / (end - meter->first))
-               : 0;
+    return end > start ? (uint64_t)(count * 1000 * SIM_S / (end - start)) : 0;
+}
+
+/* The value of the row of meter_metrics with the same place. */
+typedef struct Row {
+    uint64_t value;
+    bool measured;
+} Row;
+
+#define STEADY_ROWS 14u /* at the end of meter_metrics */
+
+static void
+report_rows(const Row *rows, unsigned count, const CompanionMetric *metrics,
+            MetricsEach function, void *data)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (rows[i].measured) {
+            function(data, metrics[i].name, rows[i].value);
+        }
+    }
 }
 
 static void
@@ -127,10 +252,7 @@ report(const Meter *meter, MetricsEach function, void *data)
     const uint64_t *counts = meter->counts;
     bool sent = counts[METER_PUBLISHED] > 0, grouped = sent && groups->len > 0;
     bool taken = counts[METER_DELIVERED] > 0;
-    const struct {
-        uint64_t value;
-        bool measured;
-    } rows[] = {
+    const Row rows[] = {
         {counts[METER_PUBLISHED], true},
         {counts[METER_CONFIRMED], sent},
         {counts[METER_DUPLICATES], sent},
@@ -147,9 +269,9 @@ report(const Meter *meter, MetricsEach function, void *data)
         {meter->left_behind, grouped},
         {grouped ? ((MeterGroup *)groups->pdata[0])->peak : 0, grouped},
         {meter_groups_backlog(meter), grouped},
-        {meter->gap.longest, sent},
-        {meter_metrics_rate(meter, METER_CONFIRM), sent},
-        {meter_metrics_rate(meter, METER_DELIVERY), sent},
+        {MAX(meter->first_gap, meter->gap.longest), sent},
+        {meter_metrics_rate(meter, METER_CONFIRM, false), sent},
+        {meter_metrics_rate(meter, METER_DELIVERY, false), sent},
         {histogram_quantile(confirm, 500000), confirm->count > 0},
         {histogram_quantile(confirm, 990000), confirm->count > 0},
         {histogram_quantile(confirm, 999000), confirm->count > 0},
@@ -162,12 +284,43 @@ report(const Meter *meter, MetricsEach function, void *data)
         {histogram_mean(delivery), delivery->count > 0},
     };
 
-    G_STATIC_ASSERT(G_N_ELEMENTS(rows) + 1 == G_N_ELEMENTS(meter_metrics));
-    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
-        if (rows[i].measured) {
-            function(data, meter_metrics[i].name, rows[i].value);
-        }
-    }
+    G_STATIC_ASSERT(G_N_ELEMENTS(rows) + STEADY_ROWS + 1 ==
+                    G_N_ELEMENTS(meter_metrics));
+    report_rows(rows, G_N_ELEMENTS(rows), meter_metrics, function, data);
+}
+
+static void
+report_steady(const Meter *meter, MetricsEach function, void *data)
+{
+    const Histogram *waits = meter->waits;
+    bool sent = meter->counts[METER_PUBLISHED] > 0;
+    bool later = sent && meter->last_published >= meter->startup;
+    const Row rows[] = {
+        {histogram_mean(&waits[METER_CONFIRM]), waits[METER_CONFIRM].count > 0},
+        {histogram_quantile(&waits[METER_CONFIRM], 500000),
+         waits[METER_CONFIRM].count > 0},
+        {histogram_quantile(&waits[METER_CONFIRM], 990000),
+         waits[METER_CONFIRM].count > 0},
+        {waits[METER_CONFIRM].max, waits[METER_CONFIRM].count > 0},
+        {histogram_mean(&waits[METER_DELIVERY]),
+         waits[METER_DELIVERY].count > 0},
+        {histogram_quantile(&waits[METER_DELIVERY], 500000),
+         waits[METER_DELIVERY].count > 0},
+        {histogram_quantile(&waits[METER_DELIVERY], 990000),
+         waits[METER_DELIVERY].count > 0},
+        {waits[METER_DELIVERY].max, waits[METER_DELIVERY].count > 0},
+        {meter_metrics_rate(meter, METER_CONFIRM, true), later},
+        {meter_metrics_rate(meter, METER_DELIVERY, true), later},
+        {meter->gap.longest, sent},
+        {meter->gap.unfinished, sent},
+        {meter->open[METER_CONFIRM], sent},
+        {meter->open[METER_DELIVERY], sent},
+    };
+
+    G_STATIC_ASSERT(G_N_ELEMENTS(rows) == STEADY_ROWS);
+    report_rows(rows, STEADY_ROWS,
+                &meter_metrics[G_N_ELEMENTS(meter_metrics) - 1 - STEADY_ROWS],
+                function, data);
 }
 
 void
@@ -177,5 +330,7 @@ meter_metrics_totals(const void *family, MetricsEach function, void *data)
 
     if (meter->latencies != NULL) {
         report(meter, function, data);
+        report_steady(meter, function, data);
+        meter_waits_totals(meter, function, data);
     }
 }

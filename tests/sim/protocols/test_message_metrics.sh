@@ -34,6 +34,14 @@ counts() {
     done
 }
 
+# The same for the metrics that begin with steady_.
+steady() {
+    for pair; do
+        grep -qE "\"steady_${pair%=*}\" : ${pair#*=},?$" "$run/run.json" ||
+            fail "expected $pair: $(grep '"steady_' "$run/run.json")"
+    done
+}
+
 # NAME: prints the area below the curve of this lane, with time in seconds.
 area() {
     tr -d '"' <"$run/charts.csv" | awk -F, -v name="$1" '$1 == "lane" { on = $7 == name }
@@ -42,7 +50,7 @@ area() {
 
 ten 0 'confirm-rate >= 1660/s, confirm-rate <= 1670/s, end-to-end.p99.9 <= 1 s' \
     --trace text
-says '10 delivered; 11.0/s'
+says '10 delivered; steady rate 11.0/s'
 says 'longest gap in service 6.0.. ms, from 1.000 s'
 says 'largest backlog 10 \(t, g\)$'
 says_not 'leader|elections|operation'
@@ -144,9 +152,72 @@ counts 'deliveries_milli_per_s=11428' # 4 in 0.35 s
 ten 2 'end-to-end.max <= 1 s' --set $consumer.topics=other
 expect 1 grep '"broker_end_to_end_.*" :' "$run/run.json"
 
+# The group took four messages after 6, 106, 206 and 306 ms. Six have waited for 350 ms.
+ten 1 'steady-end-to-end.p50 <= 300 ms' --set duration=1.35s
+steady 'end_to_end_mean_ns=272.{6}' end_to_end_max_ns=349999999
+counts deliveries_open=6 confirms_open=0 'end_to_end_mean_ns=156.{6}'
+says 'steady end-to-end .* max 350.000 ms; lower bounds, 6 unfinished'
+# Nobody waits after the consumer has left, or for a topic without a group.
+ten 0 '' --set $consumer.messages=3 --set "$producer={topics: t u, messages: 20, batch: 10}"
+steady 'end_to_end_max_ns=3[01].{7}'
+counts deliveries_open=7
+# Nor for messages that were dropped, or lost in a crash. The run goes on for seconds.
+ten 0 '' --set nodes.config.buffer_size=4 --set nodes.config.when_full=drop_oldest --set $consumer.prefetch=1
+counts missed=5 deliveries_open=5
+steady 'end_to_end_max_ns=41.{7}'
+ten 0 '' --set $consumer.prefetch=1 --set 'faults.timed=[{at: 1.35 s, kind: crash, nodes: n1, for: 0.15 s}]'
+counts deliveries_open=6
+steady 'end_to_end_max_ns=50.{7}'
+
+# The broker stops for good after 10 of 30 messages. The others wait 4 to 2 s.
+ten 1 'steady-confirm.p50 <= 1 s' --set "$producer={topics: t, max_unconfirmed: 5}" \
+    --set clients.0.rate=10/s --set clients.0.stop=4s \
+    --set 'faults.timed=[{at: 2 s, kind: pause, nodes: n1, for: 9 s}]'
+steady 'confirm_max_ns=39.{8}' 'end_to_end_max_ns=39.{8}'
+counts confirms_open=20 'confirm_max_ns=.{7}' 'gap_open_ns=39.{8}'
+ten 2 'service-gap <= 5 s' --set clients.0.start=3s \
+    --set 'faults.timed=[{at: 2 s, kind: pause, nodes: n1, for: 9 s}]'
+
+# The first election takes over a second. It is no latency and no gap, and lowers no rate.
+slow_start() {
+    ten "$@" --set nodes.count=3 --set nodes.config.election_timeout=1200..1300ms \
+        --set "$producer={topics: t}" --set clients.0.start=0s --set clients.0.rate=50/s \
+        --set clients.0.stop=7s --set duration=8s --set "$consumer={topics: t, group: g, from: oldest}"
+}
+slow_start 0 'confirm.p99 >= 1 s, service-gap >= 1 s, steady-confirm.max <= 20 ms,
+    steady-service-gap <= 20 ms, steady-confirm-rate >= 49/s, steady-confirm-rate <= 51/s'
+says 'apart from the start with [1-3]\.... s'
+# A fault ends the start.
+slow_start 0 'steady-service-gap >= 2 s, steady-confirm.max >= 2 s' \
+    --set 'faults.timed=[{at: 0.5 s, kind: pause, nodes: all, for: 2 s}]'
+
+# Each of two groups of consumers has a topic. They take the last message after 906 and 96 ms.
+cat >"$folder/two.yaml" <<END
+duration: 3 s
+nodes: {count: 1, program: broker}
+network: {links: delay 1ms}
+clients:
+  - {program: producer, start: 1 s, config: {topics: A.b, messages: 10, batch: 10}}
+  - {program: producer, start: 1 s, config: {topics: a-B, messages: 10, max_unconfirmed: 1, batch: 10}}
+  - {program: consumer, config: {topics: A.b, group: g, processing: 100 ms}}
+  - {program: consumer, config: {topics: a-B, group: g, processing: 10 ms}}
+END
+expect 0 "$seedbed" run "$folder/two.yaml" --out "$run"
+steady 'end_to_end_p99_topic_a_b_ns=906.{6}' 'end_to_end_p99_topic_a_b_2_ns=96.{6}' \
+    'end_to_end_p99_clients_2_ns=906.{6}' 'end_to_end_p50_clients_3_ns=46.{6}' \
+    'confirm_p99_clients_0_ns=6.{6}' 'confirm_p99_clients_1_ns=24.{6}' 'confirm_p50_topic_a_b_2_ns=14.{6}'
+expect 0 "$seedbed" sweep "$folder/two.yaml" --seeds 1..2 --jobs 1 --out "$folder/parts"
+expect 0 "$build/tests/sim/sweep/ask_sqlite" "$folder/parts/results.sqlite" \
+    'SELECT sum(metric_steady_end_to_end_p99_topic_a_b_ns / 1000000) FROM runs'
+says '^1812$'
+# Only the first eight topics by name have their own metrics, whichever comes first.
+ten 0 '' --set "$producer={topics: j i h g f e d c b a, messages: 10}"
+[ "$(sed -n 's/.*confirm_p50_topic_\(.\)_ns.*/\1/p' "$run/run.json" | xargs)" = 'a b c d e f g h' ] ||
+    fail "wrong topics: $(grep _topic_ "$run/run.json")"
+
 expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 \
     --vary nodes.count=1,3 --out "$folder/sweep"
-says 'elections confirm-rate end-to-end.p99 backlog.max service-gap'
+says 'steady-confirm-rate steady-end-to-end.p99 backlog.max steady-service-gap'
 says '166.../s +0.906 s +10.00 +6.0.. ms  nodes.count=1'
 expect 0 "$seedbed" plot "$folder/sweep"
 says broker_backlog_max

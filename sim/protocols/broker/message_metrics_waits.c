@@ -1,0 +1,286 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The steady figures: they leave out the start of the cluster, and count a wait
+ * that did not end with the time that it lasted. */
+#include "sim/protocols/broker/message_metrics.h"
+
+/* Returns when the start of the cluster ended for @client: with its first
+ * connection or the first fault. Returns 0 if it began later, or if the start
+ * has not ended in the first half of the run. */
+static SimTime
+start_of(const Meter *meter, const MeterClient *client)
+{
+    SimTime end = MIN(client->first_ready, meter->first_fault);
+
+    return client->early && end <= checks_scenario(meter->checks)->duration / 2
+               ? end
+               : 0;
+}
+
+SimTime
+meter_waits_startup(const Meter *meter)
+{
+    SimTime end = 0;
+
+    LADDER_EACH (node, meter->clients) {
+        end = MAX(end, start_of(meter, ladder_item(node)));
+    }
+    return end;
+}
+
+void
+meter_waits_split(Meter *meter, MeterTopic *topic)
+{
+    GPtrArray *split = meter->split;
+    unsigned place = split->len;
+
+    if (topic->published) {
+        return;
+    }
+    topic->published = true;
+    while (place > 0 &&
+           strcmp(topic->name, ((MeterTopic *)split->pdata[place - 1])->name) <
+               0) {
+        place--;
+    }
+    if (place == METER_PARTS) {
+        return;
+    }
+    topic->waits = g_new0(Histogram, METER_WAYS);
+    g_ptr_array_insert(split, (int)place, topic);
+    if (split->len > METER_PARTS) {
+        topic = g_ptr_array_remove_index(split, METER_PARTS);
+        g_clear_pointer(&topic->waits, g_free);
+    }
+}
+
+/* @topic is NULL if it is not known. */
+static void
+add(Meter *meter, MeterWay way, const MeterClient *client, MeterTopic *topic,
+    SimTime since, SimTime until)
+{
+    SimTime start = MAX(since, start_of(meter, client));
+    SimTime time = broker_excess(until, start);
+
+    histogram_add(&meter->waits[way], time);
+    if (topic != NULL && topic->waits != NULL) {
+        histogram_add(&topic->waits[way], time);
+    }
+    if (client->place < METER_PARTS) {
+        Histogram **own = &meter->client_waits[way][client->place];
+
+        *own = *own ?: g_new0(Histogram, 1);
+        histogram_add(*own, time);
+    }
+    if (meter->chart != NULL) {
+        curve_add(&meter->chart->latencies[way], until - time, until - time + 1,
+                  time, 1);
+    }
+}
+
+static SimTime
+due(const Meter *meter, const MeterProducer *producer,
+    const MeterMessage *message)
+{
+    return MAX(message->due, start_of(meter, producer->client));
+}
+
+void
+meter_waits_answered(Meter *meter, const MeterProducer *producer,
+                     const MeterMessage *message)
+{
+    add(meter, METER_CONFIRM, producer->client, message->topic,
+        message->published, checks_now(meter->checks));
+    meter->open[METER_CONFIRM] += !message->confirmed;
+}
+
+void
+meter_waits_taken(Meter *meter, const MeterProducer *producer,
+                  const MeterMessage *message, const MeterClient *consumer)
+{
+    add(meter, METER_DELIVERY, consumer, message->topic,
+        due(meter, producer, message), checks_now(meter->checks));
+}
+
+void
+meter_waits_skipped(Meter *meter, MeterClient *client, SimTime until)
+{
+    for (unsigned i = 0; i < client->skips->len; i++) {
+        MeterSkip skip = g_array_index(client->skips, MeterSkip, i);
+
+        for (; skip.count > 0 && skip.at >= start_of(meter, client);
+             skip.count--) {
+            add(meter, METER_CONFIRM, client, NULL, skip.at, until);
+            meter->open[METER_CONFIRM]++;
+        }
+    }
+    g_array_set_size(client->skips, 0);
+}
+
+/* Returns true if @group should have taken @message, and has not. */
+static bool
+is_owed(const MeterGroup *group, const MeterMessage *message)
+{
+    bool queued =
+        message->topic->capacity > 0 && !group->private && !message->taken;
+
+    return (message->published >= group->joined || queued) &&
+           !meter_groups_has_taken(group, message->number);
+}
+
+/* Returns when @group stopped waiting for @message: at its first loss after the
+ * confirmation, or when its last member ended. May return SIM_NEVER. */
+static SimTime
+waited_until(const MeterGroup *group, const MeterMessage *message)
+{
+    const SimTime *losses = (const SimTime *)(void *)group->losses->data;
+    unsigned low = 0, high = group->losses->len;
+
+    while (low < high) {
+        unsigned middle = low + (high - low) / 2;
+
+        if (losses[middle] > message->confirmed_at) {
+            high = middle;
+        } else {
+            low = middle + 1;
+        }
+    }
+    return message->confirmed && low < group->losses->len
+               ? MIN(losses[low], group->last->ended)
+               : group->last->ended;
+}
+
+/* Counts the waits for @message that have not ended. */
+static void
+add_open(Meter *meter, const MeterProducer *producer,
+         const MeterMessage *message)
+{
+    SimTime since = due(meter, producer, message);
+    SimTime given_up =
+        message->confirmed ? meter->end : MIN(producer->ended, meter->end);
+
+    if (!message->confirmed) {
+        add(meter, METER_CONFIRM, producer->client, message->topic,
+            message->published, given_up);
+        meter->open[METER_CONFIRM]++;
+    }
+    for (const MeterGroup *group = message->topic->joined; group != NULL;
+         group = group->next) {
+        SimTime until =
+            is_owed(group, message) ? waited_until(group, message) : 0;
+
+        until = MIN(until, given_up);
+        if (since < until) {
+            add(meter, METER_DELIVERY, group->last, message->topic, since,
+                until);
+            meter->open[METER_DELIVERY]++;
+        }
+    }
+}
+
+void
+meter_waits_finish(Meter *meter)
+{
+    meter->startup = meter_waits_startup(meter);
+    LADDER_EACH (node, meter->groups) {
+        MeterGroup *group = ladder_item(node);
+
+        for (unsigned i = 0; i < group->clients->len; i++) {
+            const MeterClient *client = group->clients->pdata[i];
+
+            if (i == 0 || client->ended > group->last->ended) {
+                group->last = client;
+            }
+        }
+    }
+    LADDER_EACH (node, meter->producers) {
+        const MeterProducer *producer = ladder_item(node);
+
+        for (unsigned i = 0; i < producer->messages->len; i++) {
+            const MeterMessage *message =
+                &g_array_index(producer->messages, MeterMessage, i);
+
+            if (message->published >= meter->startup) {
+                meter->steady[METER_CONFIRM] += message->confirmed;
+                meter->steady[METER_DELIVERY] += message->deliveries;
+            }
+            if (!message->failed) {
+                add_open(meter, producer, message);
+            }
+        }
+    }
+}
+
+/* Returns the name of topic @place of Meter.split as a part of a metric's name.
+ * The columns of a sweep's database ignore case. The caller owns it. */
+static char *
+topic_key(const Meter *meter, unsigned place)
+{
+    const char *name = ((const MeterTopic *)meter->split->pdata[place])->name;
+    char *key = g_ascii_strdown(name, (gssize)strnlen(name, 24));
+
+    return g_strcanon(key, G_CSET_a_2_z G_CSET_DIGITS, '_');
+}
+
+static void
+report_part(MeterWay way, const char *kind, const char *key,
+            const Histogram *times, MetricsEach function, void *data)
+{
+    static const unsigned percents[] = {50, 99};
+
+    for (unsigned i = 0;
+         times != NULL && times->count > 0 && i < G_N_ELEMENTS(percents); i++) {
+        g_autofree char *name =
+            g_strdup_printf("steady_%s_p%u_%s_%s_ns",
+                            way == METER_CONFIRM ? "confirm" : "end_to_end",
+                            percents[i], kind, key);
+
+        function(data, name, histogram_quantile(times, percents[i] * 10000));
+    }
+}
+
+static void
+report_topics(const Meter *meter, MetricsEach function, void *data)
+{
+    g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func(g_free);
+
+    for (unsigned i = 0; meter->split->len > 1 && i < meter->split->len; i++) {
+        const MeterTopic *topic = meter->split->pdata[i];
+        g_autofree char *stem = topic_key(meter, i);
+        char *key = g_strdup(stem);
+
+        for (unsigned twin = 2;
+             g_ptr_array_find_with_equal_func(keys, key, g_str_equal, NULL);
+             twin++) {
+            g_free(key);
+            key = g_strdup_printf("%s_%u", stem, twin);
+        }
+        g_ptr_array_add(keys, key);
+        for (MeterWay way = 0; way < METER_WAYS; way++) {
+            report_part(way, "topic", key, &topic->waits[way], function, data);
+        }
+    }
+}
+
+void
+meter_waits_totals(const Meter *meter, MetricsEach function, void *data)
+{
+    const Scenario *scenario = checks_scenario(meter->checks);
+
+    report_topics(meter, function, data);
+    for (MeterWay way = 0; way < METER_WAYS; way++) {
+        const char *program = way == METER_CONFIRM ? "producer" : "consumer";
+        unsigned groups = 0;
+
+        for (unsigned i = 0; i < scenario->client_group_count; i++) {
+            groups += strcmp(scenario->clients[i].program, program) == 0;
+        }
+        for (unsigned i = 0;
+             groups > 1 && i < MIN(scenario->client_group_count, METER_PARTS);
+             i++) {
+            g_autofree char *key = g_strdup_printf("%u", i);
+
+            report_part(way, "clients", key, meter->client_waits[way][i],
+                        function, data);
+        }
+    }
+}
