@@ -21,6 +21,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "nodes/bytes.h"
 #include "nodes/dice.h"
@@ -39,7 +40,7 @@ typedef uint64_t SimTime;
 #define SIM_NEVER UINT64_MAX
 
 /* A node or a client, 1 to NODE_ID_MAX. The nodes of a cluster are 1 to
- * node_count; clients have the ids above. 0 is nobody. */
+ * node_count. Nodes outside the cluster follow, then clients. 0 is nobody. */
 typedef uint32_t NodeId;
 #define NODE_ID_MAX 4095u
 
@@ -292,6 +293,40 @@ typedef struct NodeTraits {
     SimTime busy_poll;
 } NodeTraits;
 
+/* A group of nodes or of clients in a scenario. Its members have the ids @first
+ * to @first + @count - 1. */
+typedef struct NodeGroup {
+    const char *name; /* "" if it has none */
+    NodeId first;
+    unsigned count;
+    bool clients; /* its members are clients */
+    bool outside; /* its members are nodes, but not of the cluster */
+} NodeGroup;
+
+/* Returns the one of @count @groups that is called @name, or NULL. */
+static inline const NodeGroup *
+node_group_named(const NodeGroup *groups, unsigned count, const char *name)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (strcmp(groups[i].name, name) == 0) {
+            return &groups[i];
+        }
+    }
+    return NULL;
+}
+
+/* Returns the one of @count @groups that has the member @id, or NULL. */
+static inline const NodeGroup *
+node_group_of(const NodeGroup *groups, unsigned count, NodeId id)
+{
+    for (unsigned i = 0; i < count; i++) {
+        if (id - groups[i].first < groups[i].count) {
+            return &groups[i];
+        }
+    }
+    return NULL;
+}
+
 /* What a node program gets when a node is made: at each start of the node, and
  * before INPUT_START. Valid until make() returns. */
 typedef struct NodeSetup {
@@ -320,6 +355,11 @@ typedef struct NodeSetup {
      * each READ opens the file anew if needed, and each WRITE appends. */
     const char **user_file;
     NodeTraits *traits; /* NULL, or all zero for make() to fill in */
+    /* All groups of the scenario in the order of their ids, those of clients
+     * too. Without nodes.groups, the nodes are one group. The table stays valid
+     * until the node is freed. A live host has no groups. */
+    const NodeGroup *groups;
+    unsigned group_count;
 } NodeSetup;
 
 #define NODE_SERVICES_SIZE 256u
@@ -345,8 +385,8 @@ typedef struct NodeProgram {
 } NodeProgram;
 
 /* A host runs programs from NODE_ABI_OLDEST up to its own NODE_ABI. In ABI 1,
- * NodeSetup ends with `buggify`. */
-#define NODE_ABI        2u
+ * NodeSetup ends with `buggify`, and in ABI 2 with `traits` or before. */
+#define NODE_ABI        3u
 #define NODE_ABI_OLDEST 1u
 
 /* A program that is built as a shared object defines this function. It returns

@@ -140,6 +140,9 @@ struct NodeWatch {
      * NodeCompanion.situations. A sweep lists each combination that occurred
      * and the first run that came to it. */
     void (*situate)(const NodeWatch *watch, uint32_t situations);
+    /* The groups of nodes and clients, as in NodeSetup. */
+    const NodeGroup *groups;
+    unsigned group_count;
 };
 
 /* What a check means, for reports. */

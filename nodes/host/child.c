@@ -27,6 +27,7 @@ typedef struct Child {
     Effects fx;
     Wire out;
     Printed printed;
+    ControlSetup setup; /* the node may keep its groups */
 } Child;
 
 static bool shake_hands(Child *child, ChildSetup find);
@@ -108,6 +109,7 @@ child_run_setup(ChildSetup find)
     effects_clear(&child.fx);
     wire_clear(&child.out);
     transport_clear(&child.transport);
+    control_setup_clear(&child.setup);
     return served ? 0 : 1;
 }
 
@@ -116,31 +118,31 @@ static bool
 shake_hands(Child *child, ChildSetup find)
 {
     ControlHello hello = {.abi = CONTROL_ABI,
-                          .capabilities =
-                              CONTROL_CAN_RING | CONTROL_CAN_BUG_NAMES};
+                          .capabilities = CONTROL_CAN_RING |
+                                          CONTROL_CAN_BUG_NAMES |
+                                          CONTROL_CAN_GROUPS};
     ControlReady ready = {0};
-    ControlSetup setup;
+    ControlSetup *setup = &child->setup;
     bool said;
     int fd;
 
     control_put_hello(&child->out, &hello);
     if (transport_send(&child->transport, CONTROL_HELLO, &child->out, true,
                        -1) != TRANSPORT_DONE ||
-        !receive_setup(child, &setup)) {
+        !receive_setup(child, setup)) {
         return false;
     }
-    pin(setup.cpu);
-    make_node(child, &setup, find, &ready);
+    pin(setup->cpu);
+    make_node(child, setup, find, &ready);
     fd = child->transport.received_fd;
     ready.ring =
-        fd >= 0 && setup.ring_size <= RING_SIZE_MAX &&
-        ring_map(&child->transport.ring, fd, (uint32_t)setup.ring_size, 1);
+        fd >= 0 && setup->ring_size <= RING_SIZE_MAX &&
+        ring_map(&child->transport.ring, fd, (uint32_t)setup->ring_size, 1);
     child->out.size = 0;
     control_put_ready(&child->out, &ready);
     said = transport_send(&child->transport, CONTROL_READY, &child->out, true,
                           -1) == TRANSPORT_DONE;
     child->transport.ring_used = ready.ring;
-    control_setup_clear(&setup);
     return said && ready.error[0] == '\0';
 }
 
@@ -170,7 +172,9 @@ make_node(Child *child, const ControlSetup *setup, ChildSetup find,
     NodeSetup told = {.self = setup->self,
                       .node_count = setup->node_count,
                       .config = setup->config,
-                      .buggify = setup->buggify};
+                      .buggify = setup->buggify,
+                      .groups = setup->groups,
+                      .group_count = setup->group_count};
 
     if (setup->abi != CONTROL_ABI) {
         snprintf(ready->error, sizeof ready->error,

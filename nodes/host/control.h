@@ -41,6 +41,7 @@ typedef struct ControlError {
 typedef enum ControlCapability {
     CONTROL_CAN_RING = 1,      /* use the rings */
     CONTROL_CAN_BUG_NAMES = 2, /* read Setup.bug_names */
+    CONTROL_CAN_GROUPS = 4,    /* read Setup.groups */
 } ControlCapability;
 
 /* The number with which a child greets. Some children send their NODE_ABI
@@ -66,6 +67,10 @@ typedef struct ControlSetup {
     int cpu;            /* -1: any */
     uint64_t ring_size; /* bytes; 0: none */
     uint64_t buggify;   /* key, nodes/buggify.h; 0: off */
+    /* Owned after decoding, with their names. Only for a child with
+     * CONTROL_CAN_GROUPS. */
+    NodeGroup *groups;
+    unsigned group_count;
 } ControlSetup;
 
 typedef struct ControlReady {

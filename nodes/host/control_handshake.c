@@ -8,6 +8,9 @@
 #define FIXED64(field) ((field) << 3 | WIRE_FIXED64)
 #define BYTES(field)   ((field) << 3 | WIRE_BYTES)
 
+static void put_group(Wire *out, const NodeGroup *group);
+static bool get_groups(Slice message, ControlSetup *setup);
+static bool get_group(Slice message, NodeGroup *group);
 static bool text_is_line(const uint8_t *data, size_t size);
 static bool refuse(ControlError *error, const char *what, const char *why);
 
@@ -57,6 +60,22 @@ control_put_setup(Wire *out, const ControlSetup *setup)
          name++) {
         wire_put_element(out, 10, *name, strlen(*name));
     }
+    for (unsigned i = 0; i < setup->group_count; i++) {
+        put_group(out, &setup->groups[i]);
+    }
+}
+
+static void
+put_group(Wire *out, const NodeGroup *group)
+{
+    size_t mark = wire_begin(out, 11, 0);
+
+    wire_put_text(out, 1, group->name);
+    wire_put_u64(out, 2, group->first);
+    wire_put_u64(out, 3, group->count);
+    wire_put_u64(out, 4, group->clients);
+    wire_put_u64(out, 5, group->outside);
+    wire_end(out, mark, 0);
 }
 
 bool
@@ -105,6 +124,8 @@ control_get_setup(Slice message, ControlSetup *setup, ControlError *error)
             g_ptr_array_add(bug_names,
                             g_strndup((const char *)reader.data, reader.size));
             break;
+        case BYTES(11):
+            break; /* see get_groups() */
         default:
             return refuse(error, "setup", "an unknown field");
         }
@@ -122,6 +143,58 @@ control_get_setup(Slice message, ControlSetup *setup, ControlError *error)
         g_ptr_array_add(bug_names, NULL);
         setup->bug_names = g_strdupv((char **)bug_names->pdata);
     }
+    return get_groups(message, setup) ||
+           refuse(error, "setup", "an invalid group");
+}
+
+/* Adds the groups of @message to @setup. Clears @setup if one is invalid. */
+static bool
+get_groups(Slice message, ControlSetup *setup)
+{
+    WireReader reader = wire_reader(message.data, message.size);
+
+    while (wire_next(&reader)) {
+        NodeGroup group;
+
+        if (reader.field != 11) {
+            continue;
+        }
+        if (setup->group_count == NODE_ID_MAX ||
+            !get_group(slice_of(reader.data, reader.size), &group)) {
+            control_setup_clear(setup);
+            return false;
+        }
+        setup->groups =
+            g_renew(NodeGroup, setup->groups, setup->group_count + 1);
+        setup->groups[setup->group_count++] = group;
+    }
+    return true;
+}
+
+static bool
+get_group(Slice message, NodeGroup *group)
+{
+    WireReader reader = wire_reader(message.data, message.size);
+    Slice name = slice_of("", 0);
+    uint64_t values[6] = {0}; /* by field */
+
+    while (wire_next(&reader)) {
+        if (reader.field == 1 && reader.type == WIRE_BYTES) {
+            name = slice_of(reader.data, reader.size);
+        } else if (reader.field > 1 && reader.field < G_N_ELEMENTS(values) &&
+                   reader.type == WIRE_VARINT) {
+            values[reader.field] = reader.value;
+        } else {
+            return false;
+        }
+    }
+    if (reader.bad || !text_is_line(name.data, name.size) || values[2] < 1 ||
+        values[2] > NODE_ID_MAX || values[3] > NODE_ID_MAX + 1 - values[2]) {
+        return false;
+    }
+    *group = (NodeGroup){g_strndup((const char *)name.data, name.size),
+                         (NodeId)values[2], (unsigned)values[3], values[4] != 0,
+                         values[5] != 0};
     return true;
 }
 
@@ -183,5 +256,9 @@ control_setup_clear(ControlSetup *setup)
     g_free(setup->config);
     g_free(setup->program);
     g_strfreev(setup->bug_names);
+    for (unsigned i = 0; i < setup->group_count; i++) {
+        g_free((char *)setup->groups[i].name);
+    }
+    g_free(setup->groups);
     *setup = (ControlSetup){0};
 }

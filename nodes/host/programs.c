@@ -92,6 +92,18 @@ programs_may_run(const char *name, const char *protocol)
 }
 
 bool
+programs_needs_cluster(const char *name)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(builtin); i++) {
+        if (strcmp(builtin[i].program->name, name) == 0) {
+            return programs_may_run(name, "raft") ||
+                   programs_may_run(name, "swim");
+        }
+    }
+    return false;
+}
+
+bool
 programs_founds_on_command(const char *name)
 {
     return strcmp(name, roster_program.name) == 0;

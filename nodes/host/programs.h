@@ -20,6 +20,9 @@ const NodeProgram *programs_builtin(unsigned number);
 bool programs_may_read_wall_clock(const char *name);
 /* Returns false if it certainly has no code of @protocol (BugRow.protocol). */
 bool programs_may_run(const char *name, const char *protocol);
+/* Returns true if @name is a built-in program whose nodes must belong to the
+ * cluster. */
+bool programs_needs_cluster(const char *name);
 /* Returns true if `founding = command` is the default for the program @name. */
 bool programs_founds_on_command(const char *name);
 /* Returns the default of a live node's stop_timeout, in seconds. */

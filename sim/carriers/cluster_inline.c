@@ -7,7 +7,6 @@
 #include "nodes/host/programs.h"
 #include "sim/carriers/crash_box.h"
 #include "sim/carriers/diversion.h"
-#include "sim/companion/trace_words.h"
 #include "sim/util/pinned_file.h"
 
 typedef struct Inline {
@@ -71,8 +70,11 @@ inline_start(Carrier *carrier, const NodeSetup *setup, GError **error)
     self->instance = self->program->make(setup, text, sizeof text);
     crash_box_called();
     if (self->instance == NULL) {
+        const NodeGroup *group =
+            node_group_of(setup->groups, setup->group_count, carrier->node);
+
         g_set_error(error, CARRIER_ERROR, 0, "%s %u: %s",
-                    trace_words_host(carrier->node, setup->node_count),
+                    group != NULL && group->clients ? "client" : "node",
                     carrier->node,
                     text[0] != '\0' ? text : "refused its configuration");
     }

@@ -361,6 +361,10 @@ send_setup(Process *process, const NodeSetup *setup, const ControlHello *hello)
     char *bug_names[BUG_COUNT + 1] = {NULL};
     TransportResult result;
 
+    if ((capabilities & CONTROL_CAN_GROUPS) != 0) {
+        told.groups = (NodeGroup *)setup->groups;
+        told.group_count = setup->group_count;
+    }
     if ((capabilities & CONTROL_CAN_BUG_NAMES) != 0) {
         told.bug_names = bug_names;
         for (int i = 0, count = 0; i < BUG_COUNT; i++) {

@@ -83,7 +83,7 @@ longest_round_trip(const Scenario *scenario, const Ways *ways, NodeId first,
     SimTime longest = 0;
 
     for (NodeId client = first; client < first + count; client++) {
-        for (NodeId node = 1; node <= scenario->node_count; node++) {
+        for (NodeId node = 1; node <= scenario->cluster_count; node++) {
             const NetemConfig *there = ways_between(ways, client, node);
             const NetemConfig *back = ways_between(ways, node, client);
 

@@ -450,7 +450,7 @@ print_json(const Replay *replay)
     MEMBER("plan_edited", boolean, replay->folder->plan_edited);
     MEMBER("program_changed", boolean, replay->folder->program != NULL);
     MEMBER("program_stored", boolean,
-           replay->folder->code.copies[STORED_CODE_PROGRAM] != NULL);
+           stored_code_runs_copy(&replay->folder->code));
     MEMBER("checkpoints_alike", int, replay->result.checkpoints_alike);
     MEMBER("checkpoints", int, replay->folder->checkpoints->len);
     json_builder_set_member_name(json, "difference");

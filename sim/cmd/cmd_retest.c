@@ -29,7 +29,7 @@ static char *command_of(char **argv);
 static int retest(Request *request);
 static bool make_out(Request *request, const GArray *plans, GError **error);
 static bool judge(Request *request, const GArray *plans, GError **error);
-static char *files_set(const Scenario *scenario);
+static char *files_set(const ScenarioGroup *group);
 static bool take_code(const char *name, RetestOptions *options, GError **error);
 static bool write_files(const Request *request, const GArray *plans,
                         const char *reason, bool final);
@@ -197,13 +197,14 @@ judge(Request *request, const GArray *plans, GError **error)
     return run_bugs(options->bugs, error);
 }
 
-/* Returns the --set that gives a plan the nodes.files of @scenario. */
+/* Returns the --set that gives a plan the nodes.files of @group. */
 static char *
-files_set(const Scenario *scenario)
+files_set(const ScenarioGroup *group)
 {
-    char **files = scenario->program_files;
-    GString *set = g_string_new("nodes.files=");
+    char **files = group->program_files;
+    GString *set = g_string_new(group->path);
 
+    g_string_append(set, "files=");
     g_string_append(set, files != NULL ? "[" : "null");
     for (char **file = files; file != NULL && *file != NULL; file++) {
         g_string_append(set, file != files ? ", " : "");
@@ -213,7 +214,7 @@ files_set(const Scenario *scenario)
     return g_string_free(set, FALSE);
 }
 
-/* Adds the program and the companion of the scenario @name to @options, and
+/* Adds the programs and companions of the scenario @name to @options, and
  * notes its criteria. On an error, returns false and sets @error. */
 static bool
 take_code(const char *name, RetestOptions *options, GError **error)
@@ -227,25 +228,32 @@ take_code(const char *name, RetestOptions *options, GError **error)
     if (scenario == NULL) {
         return false;
     }
-    if (strchr(scenario->program, '/') != NULL &&
-        !g_file_test(scenario->program, G_FILE_TEST_EXISTS)) {
-        g_set_error(error, RETEST_REFUSED, 0,
-                    "%s: cannot load %s: no such file; build it first", path,
-                    scenario->program);
-        scenario_free(scenario);
-        return false;
-    }
-    *sets = g_renew(char *, *sets, count + STORED_CODE_PARTS + 2);
-    (*sets)[count++] =
-        strchr(scenario->program, '/') != NULL
-            ? stored_code_set(STORED_CODE_PROGRAM, scenario->program)
-            : g_strconcat("nodes.program=", scenario->program, NULL);
-    (*sets)[count++] =
-        scenario->companion != NULL
-            ? stored_code_set(STORED_CODE_COMPANION, scenario->companion)
-            : g_strdup("nodes.companion=null");
-    (*sets)[count++] = files_set(scenario);
+    *sets = g_renew(char *, *sets, count + 3 * scenario->group_count + 1);
     (*sets)[count] = NULL;
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+        StoredCodePart part = i * STORED_CODE_KINDS;
+        const char *file = stored_code_file(scenario, part);
+
+        if (file != NULL && !g_file_test(file, G_FILE_TEST_EXISTS)) {
+            g_set_error(error, RETEST_REFUSED, 0,
+                        "%s: cannot load %s: no such file; build it first",
+                        path, file);
+            scenario_free(scenario);
+            return false;
+        }
+        (*sets)[count++] =
+            file != NULL
+                ? stored_code_set(scenario, part, file)
+                : g_strconcat(group->path, "program=", group->program, NULL);
+        (*sets)[count++] =
+            group->companion != NULL
+                ? stored_code_set(scenario, part + STORED_CODE_COMPANION,
+                                  group->companion)
+                : g_strconcat(group->path, "companion=null", NULL);
+        (*sets)[count++] = files_set(group);
+        (*sets)[count] = NULL;
+    }
     options->criteria = g_strdupv(scenario->expect.criteria.lines);
     scenario_free(scenario);
     return true;

@@ -353,14 +353,16 @@ command_warn_files(const char *verb, const RunOptions *options, char **sets)
     Scenario *scenario = scenario_load(
         options->scenario, (const char *const *)sets,
         sets != NULL ? g_strv_length(sets) : 0, options->seed, NULL);
-    bool unknown = scenario != NULL && stored_files_unknown(scenario);
+    const char *program =
+        scenario != NULL ? stored_files_unknown(scenario) : NULL;
+    bool unknown = program != NULL;
 
     if (unknown) {
         command_complain(verb,
                          "warning: the modules that %s may load are not stored "
                          "in run folders; name them in nodes.files, or set it "
                          "to [] if there are none",
-                         scenario->program);
+                         program);
     }
     scenario_free(scenario);
     return unknown;

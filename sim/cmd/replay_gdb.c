@@ -118,8 +118,9 @@ start(const ReplayGdb *gdb, const LastStep *step, SimTime until, GError **error)
     if (scenario == NULL) {
         return NULL;
     }
-    config.binary =
-        cluster_process_binary(scenario->program, build_id_node_binary());
+    config.binary = cluster_process_binary(
+        scenario_node_group(scenario, step->node)->program,
+        build_id_node_binary());
     debugger = debugger_new(&config, error);
     scenario_free(scenario);
     return debugger;

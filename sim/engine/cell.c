@@ -134,7 +134,7 @@ must_wait(Cell *cell, const Event *event)
         return false;
     }
     if (event->kind == EVENT_DATAGRAM &&
-        cell->inbox->length >= cell->world->scenario->inbox_max) {
+        cell->inbox->length >= cell->inbox_max) {
         Fact *fact = cell_fact(cell, FACT_DROP);
 
         fact->message = event->a;
@@ -186,9 +186,8 @@ cell_wake(Cell *cell)
 static bool
 start(Cell *cell)
 {
-    NodeSetup setup = {.self = cell->id,
-                       .node_count = cell->node_count,
-                       .config = cell->config};
+    NodeSetup setup =
+        scenario_setup(cell->world->scenario, cell->id, cell->config);
     const ClientGroup *group =
         scenario_client_group(cell->world->scenario, cell->id);
     NodeInput given = {.text = group != NULL ? group->input.text : NULL};
@@ -242,7 +241,8 @@ start(Cell *cell)
         files = cell->out->files;
         disk_files(cell->disk, files, file_count);
     }
-    cell->out->record.program = cell->world->scenario->program;
+    cell->out->record.program =
+        cell->group != NULL ? cell->group->program : NULL;
     cell->out->record.config = cell->config;
     cell->out->input.kind = INPUT_START;
     cell->out->input.start.incarnation = cell->incarnation;
@@ -572,14 +572,16 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
          bool is_client)
 {
     Cell *cell = g_new0(Cell, 1);
-    const Scenario *scenario = world->scenario;
+    const ScenarioGroup *group = scenario_node_group(world->scenario, id);
 
     cell->id = id;
     cell->is_client = is_client;
     cell->world = world;
     cell->carrier = carrier;
     cell->config = g_strdup(config != NULL ? config : "");
-    cell->node_count = scenario->node_count;
+    cell->group = group;
+    cell->inbox_max =
+        (group != NULL ? group : world->scenario->groups)->inbox_max;
     cell->next_seq = 1;
     cell->next_disk_operation = 1;
     cell->timers = g_array_new(FALSE, FALSE, sizeof(CellTimer));
@@ -593,16 +595,16 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     cell->inbox = g_queue_new();
     cell->streams = g_ptr_array_new();
     if (!is_client) {
-        DiskConfig disk = {.write = scenario->disk_write,
-                           .sync = scenario->disk_sync,
-                           .read = scenario->disk_read,
-                           .jitter = scenario->disk_jitter,
-                           .rate = scenario->disk_rate,
-                           .size = scenario->disk_size};
+        DiskConfig disk = {.write = group->disk_write,
+                           .sync = group->disk_sync,
+                           .read = group->disk_read,
+                           .jitter = group->disk_jitter,
+                           .rate = group->disk_rate,
+                           .size = group->disk_size};
 
         cell->disk = disk_new(&disk, 0);
-        cell->service_time = scenario->service_time;
-        cell->memory_budget = scenario->memory_budget;
+        cell->service_time = group->service_time;
+        cell->memory_budget = group->memory_budget;
     }
     cell_redraw(cell);
     return cell;

@@ -172,8 +172,9 @@ typedef struct Cell {
     CellWorld *world;
     Carrier *carrier;
     CarrierDeath death;
-    char *config; /* for NodeSetup, see cell_configure() */
-    unsigned node_count;
+    char *config;               /* for NodeSetup, see cell_configure() */
+    const ScenarioGroup *group; /* NULL for a client */
+    unsigned inbox_max;
 
     /* The queue for new events: the one of the run, or during a window that of
      * the worker. Then events for other cells go to the outbox. */

@@ -63,7 +63,7 @@ static unsigned
 coming(Cell *cell, const Event *first, SimTime end)
 {
     const Scenario *scenario = cell->world->scenario;
-    SimTime soonest = MIN(MIN(scenario->disk_sync, scenario->disk_read),
+    SimTime soonest = MIN(MIN(cell->group->disk_sync, cell->group->disk_read),
                           scenario->stream_retry);
     CellAhead *ahead = cell->ahead;
     unsigned count = 0, popped = 0;

@@ -12,6 +12,7 @@
 
 static bool check_group(const Scenario *scenario, const ClientGroup *group,
                         NodeId id, GError **error);
+static bool is_served(const Scenario *scenario, const char *protocol);
 static bool check_models(const Scenario *scenario, GError **error);
 static bool refuse_program(const ClientGroup *group, GError **error);
 static bool refuse_input(const ClientGroup *group, const char *text,
@@ -97,7 +98,7 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
 {
     const CompanionClient *client = client_program_of(group);
     g_autofree char *config = NULL;
-    NodeSetup setup = {.self = id, .node_count = scenario->node_count};
+    NodeSetup setup = scenario_setup(scenario, id, "");
     NodeInput input = {.text = group->input.text};
     char text[256] = "";
     void *node;
@@ -105,12 +106,11 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
     if (client == NULL) {
         return refuse_program(group, error);
     }
-    if (client->needs != NULL &&
-        !programs_may_run(scenario->program, client->needs)) {
-        g_set_error(
-            error, CARRIER_ERROR, 0,
-            "nodes.program: found %s, but the client program %s needs %s",
-            scenario->program, client->name, client->needs);
+    if (client->needs != NULL && !is_served(scenario, client->needs)) {
+        g_set_error(error, CARRIER_ERROR, 0,
+                    "%sprogram: found %s, but the client program %s needs %s",
+                    scenario->groups->path, scenario->groups->program,
+                    client->name, client->needs);
         return false;
     }
     config = client_program_config(scenario, group);
@@ -136,6 +136,19 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
         return false;
     }
     return true;
+}
+
+/* Returns true if a group of the cluster may run @protocol. */
+static bool
+is_served(const Scenario *scenario, const char *protocol)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        if (!scenario->groups[i].outside &&
+            programs_may_run(scenario->groups[i].program, protocol)) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* A run has one history, which one model judges. */

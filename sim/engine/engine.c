@@ -13,6 +13,7 @@
 #include "sim/engine/client_program.h"
 #include "sim/engine/pace.h"
 #include "sim/engine/window.h"
+#include "sim/scenario/selector.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/streams.h"
 
@@ -27,6 +28,7 @@
 
 struct Engine {
     EngineConfig config;
+    bool processes; /* some nodes run in processes */
     CellWorld shared;
     World *world;
     Queue *queue;
@@ -52,12 +54,18 @@ static SimTime window_end(const Engine *engine, SimTime begin);
 static void run_unseen(Engine *engine);
 static void add_workers(Engine *engine);
 static bool show(Engine *engine, Record *record);
+static bool check_programs(const Engine *engine, const Plan *plan,
+                           GError **error);
 static bool check_program(const Engine *engine, const Plan *plan,
-                          GError **error);
-static void refuse_config(const Scenario *scenario, const char *text,
-                          GError **error);
+                          const ScenarioGroup *group, GError **error);
+static bool in_process(const Engine *engine, const ScenarioGroup *group);
+static bool may_hit(const Scenario *scenario, const Fault *fault,
+                    const ScenarioGroup *group);
+static void refuse_config(const Scenario *scenario, const ScenarioGroup *group,
+                          const char *text, GError **error);
 static bool try_program(const NodeProgram *program, const Scenario *scenario,
-                        const Fault *fault, GError **error);
+                        const ScenarioGroup *group, const Fault *fault,
+                        GError **error);
 static bool judge_order(void *engine, const Fault *fault, GError **error);
 static Placement *place(const Engine *engine);
 static bool add_cells(Engine *engine, GError **error);
@@ -65,7 +73,7 @@ static bool add_cells(Engine *engine, GError **error);
 void
 engine_run(Engine *engine, EngineObserver observer, void *user)
 {
-    bool processes = engine->config.isolation == ENGINE_PROCESS;
+    bool processes = engine->processes;
     Pace pace;
 
     engine_start(engine, observer, user);
@@ -184,7 +192,7 @@ run_some(Engine *engine, WindowMode mode)
     /* Handing several inputs to a process at once needs windows: they guarantee
      * that no other event comes between. A process stays with the worker whose
      * core it shares. */
-    if (engine->config.isolation == ENGINE_PROCESS) {
+    if (engine->processes) {
         return run_window(engine, parallel ? WINDOW_FIXED : WINDOW_ALONE);
     }
     return parallel ? run_window(engine, mode)
@@ -298,6 +306,8 @@ engine_new(const EngineConfig *config, GError **error)
     }
     g_assert(hosts <= NODE_ID_MAX);
     engine->config = *config;
+    engine->processes =
+        scenario_has_processes(scenario, config->isolation == ENGINE_PROCESS);
     engine->stopped_at = SIM_NEVER;
     engine->queue = queue_new();
     engine->shared = (CellWorld){.scenario = scenario,
@@ -312,7 +322,7 @@ engine_new(const EngineConfig *config, GError **error)
     engine->shared.output = cell_output_new();
     add_workers(engine);
     engine->placement = place(engine);
-    if (!check_program(engine, config->plan, error) ||
+    if (!check_programs(engine, config->plan, error) ||
         !client_program_check(scenario, error) || !add_cells(engine, error)) {
         engine_free(engine);
         return NULL;
@@ -326,7 +336,7 @@ static void
 add_workers(Engine *engine)
 {
     const EngineConfig *config = &engine->config;
-    bool processes = config->isolation == ENGINE_PROCESS;
+    bool processes = engine->processes;
     unsigned count = MAX(config->workers, 1);
 
     if (!config->all_workers && count > 1) {
@@ -342,37 +352,65 @@ add_workers(Engine *engine)
     }
 }
 
+static bool
+check_programs(const Engine *engine, const Plan *plan, GError **error)
+{
+    const Scenario *scenario = engine->config.scenario;
+    bool good = true;
+
+    for (unsigned i = 0; good && i < scenario->group_count; i++) {
+        good = check_program(engine, plan, &scenario->groups[i], error);
+    }
+    return good;
+}
+
+static bool
+in_process(const Engine *engine, const ScenarioGroup *group)
+{
+    return scenario_group_in_process(group, engine->config.isolation ==
+                                                ENGINE_PROCESS);
+}
+
 /* If a program refuses its configuration, that is a mistake of the user, not a
  * crashed node. A program that runs only as a process checks it when it
  * starts. */
 static bool
-check_program(const Engine *engine, const Plan *plan, GError **error)
+check_program(const Engine *engine, const Plan *plan,
+              const ScenarioGroup *group, GError **error)
 {
     const Scenario *scenario = engine->config.scenario;
-    const char *name = scenario->program;
+    const char *name = group->program;
     char text[256] = "";
     const NodeProgram *program;
     bool good;
 
-    if (engine->config.isolation == ENGINE_PROCESS &&
-        strchr(name, '/') != NULL && !g_str_has_suffix(name, ".so")) {
+    if (in_process(engine, group) && strchr(name, '/') != NULL &&
+        !g_str_has_suffix(name, ".so")) {
         return true;
     }
-    crash_box_call(CRASH_LOAD, 1);
+    crash_box_call(CRASH_LOAD, group->first);
     program = programs_find(pinned_file_copy(name), text, sizeof(text));
     crash_box_called();
+    if (group->outside && programs_needs_cluster(name)) {
+        g_snprintf(text, sizeof(text),
+                   "found %s in a group outside the cluster, expected it only "
+                   "in the cluster",
+                   name);
+        program = NULL;
+    }
     if (program == NULL) {
         g_autofree char *place =
-            scenario_place(scenario, "nodes.program", false);
+            scenario_group_place(scenario, group, "program", false);
 
         g_set_error(error, CARRIER_ERROR, 0, "%s: %s",
                     place != NULL ? place : scenario->path, text);
         return false;
     }
-    good = try_program(program, scenario, NULL, error);
+    good = try_program(program, scenario, group, NULL, error);
     for (unsigned i = 0; good && i < plan->count; i++) {
         good = plan->faults[i].kind != FAULT_CONFIG ||
-               try_program(program, scenario, &plan->faults[i], error);
+               !may_hit(scenario, &plan->faults[i], group) ||
+               try_program(program, scenario, group, &plan->faults[i], error);
     }
     return good;
 }
@@ -382,18 +420,36 @@ judge_order(void *engine, const Fault *fault, GError **error)
 {
     Plan one = {.faults = (Fault *)fault, .count = 1};
 
-    return fault->kind != FAULT_CONFIG || check_program(engine, &one, error);
+    return fault->kind != FAULT_CONFIG || check_programs(engine, &one, error);
+}
+
+/* Returns true if @fault may hit a node of @group. */
+static bool
+may_hit(const Scenario *scenario, const Fault *fault,
+        const ScenarioGroup *group)
+{
+    Selector selector;
+    bool hits = !selector_parse(fault->nodes != NULL ? fault->nodes : "all",
+                                NULL, &selector, NULL);
+
+    for (unsigned i = 0; i < selector.count; i++) {
+        SelectorRange range = selector_range(&selector.terms[i], scenario);
+
+        hits = hits || (range.first < group->first + group->count &&
+                        group->first < range.first + range.count);
+    }
+    selector_clear(&selector);
+    return hits;
 }
 
 /* Makes a node to check the settings of the scenario, or those of @fault. */
 static bool
 try_program(const NodeProgram *program, const Scenario *scenario,
-            const Fault *fault, GError **error)
+            const ScenarioGroup *group, const Fault *fault, GError **error)
 {
-    g_autofree char *config = plan_settings(
-        scenario->node_config, fault != NULL ? fault->config : NULL);
-    NodeSetup setup = {
-        .self = 1, .node_count = scenario->node_count, .config = config};
+    g_autofree char *config =
+        plan_settings(group->config, fault != NULL ? fault->config : NULL);
+    NodeSetup setup = scenario_setup(scenario, group->first, config);
     char text[256] = "";
     void *node;
 
@@ -410,7 +466,7 @@ try_program(const NodeProgram *program, const Scenario *scenario,
                         "line %u of the plan: config: %s", fault->number,
                         reason);
         } else {
-            refuse_config(scenario, reason, error);
+            refuse_config(scenario, group, reason, error);
         }
         return false;
     }
@@ -423,21 +479,30 @@ try_program(const NodeProgram *program, const Scenario *scenario,
 /* Most programs begin the message with the key that they refuse
  * (nodes/config.h). */
 static void
-refuse_config(const Scenario *scenario, const char *text, GError **error)
+refuse_config(const Scenario *scenario, const ScenarioGroup *group,
+              const char *text, GError **error)
 {
     const char *rest = strstr(text, ": ");
     g_autofree char *name =
         g_strndup(text, rest != NULL ? (gsize)(rest - text) : 0);
-    g_autofree char *key = g_strconcat("nodes.config.", name, NULL);
+    g_autofree char *key = g_strconcat("config.", name, NULL);
     bool unknown = strstr(text, "unknown key") != NULL;
-    g_autofree char *exact = scenario_place(scenario, key, unknown);
-    g_autofree char *place = scenario_place(scenario, "nodes.config", true);
+    g_autofree char *exact =
+        scenario_group_place(scenario, group, key, unknown);
+    g_autofree char *place =
+        scenario_group_place(scenario, group, "config", true);
+    /* The setting may be a default that suits the other groups. */
+    g_autofree char *whose =
+        scenario->group_count > 1
+            ? g_strdup_printf(" (program %s)", group->program)
+            : g_strdup("");
 
     if (exact != NULL) {
-        g_set_error(error, CARRIER_ERROR, 0, "%s: %s", exact, rest + 2);
+        g_set_error(error, CARRIER_ERROR, 0, "%s: %s%s", exact, rest + 2,
+                    whose);
     } else {
-        g_set_error(error, CARRIER_ERROR, 0, "%s: %s",
-                    place != NULL ? place : scenario->path, text);
+        g_set_error(error, CARRIER_ERROR, 0, "%s: %s%s",
+                    place != NULL ? place : scenario->path, text, whose);
     }
 }
 
@@ -465,8 +530,7 @@ static bool
 add_cells(Engine *engine, GError **error)
 {
     const Scenario *scenario = engine->config.scenario;
-    CarrierConfig carrier_config = {.program = scenario->program,
-                                    .node_binary = engine->config.node_binary,
+    CarrierConfig carrier_config = {.node_binary = engine->config.node_binary,
                                     .time_limit_scale =
                                         engine->config.time_limit_scale,
                                     .placement = engine->placement,
@@ -475,21 +539,23 @@ add_cells(Engine *engine, GError **error)
     NodeId id = 1;
 
     for (; id <= scenario->node_count; id++) {
+        const ScenarioGroup *group = scenario_node_group(scenario, id);
         Carrier *carrier;
 
+        carrier_config.program = group->program;
         carrier_config.cpu = workers_cpu(
             engine->workers, engine->placement != NULL
                                  ? 0
                                  : (id - 1) % workers_count(engine->workers));
-        carrier = engine->config.isolation == ENGINE_PROCESS
+        carrier = in_process(engine, group)
                       ? cluster_process_new(&carrier_config, id, error)
                       : cluster_inline_new(&carrier_config, id, error);
 
         if (carrier == NULL) {
             return false;
         }
-        engine->shared.cells[id] = cell_new(&engine->shared, id, carrier,
-                                            scenario->node_config, false);
+        engine->shared.cells[id] =
+            cell_new(&engine->shared, id, carrier, group->config, false);
     }
     for (; id <= engine->shared.host_count; id++) {
         const ClientGroup *group = scenario_client_group(scenario, id);

@@ -6,7 +6,9 @@
 
 static void resolve_term(const SelectorTerm *term, const ResolveView *view,
                          Stream *stream, uint8_t *set);
-static void choose(const ResolveView *view, Stream *stream, unsigned count,
+static bool is_meant(const SelectorTerm *term, const ResolveView *view,
+                     NodeId id);
+static void choose(const ResolveView *view, Stream *stream, SelectorRange range,
                    uint8_t *set);
 
 void
@@ -15,7 +17,7 @@ resolve_selector(const char *text, const ResolveView *view, Stream *stream,
 {
     Selector selector;
 
-    if (!selector_parse(text, 0, &selector, NULL)) {
+    if (!selector_parse(text, NULL, &selector, NULL)) {
         return;
     }
     for (unsigned i = 0; i < selector.count; i++) {
@@ -70,72 +72,53 @@ static void
 resolve_term(const SelectorTerm *term, const ResolveView *view, Stream *stream,
              uint8_t *set)
 {
-    switch (term->kind) {
-    case SELECTOR_ALL:
-        memset(set + 1, 1, view->node_count);
-        break;
-    case SELECTOR_REST:
-        for (unsigned id = 1; id <= view->node_count; id++) {
-            set[id] = set[id] != 0 ? set[id] : 1;
-        }
-        break;
-    case SELECTOR_CLIENTS:
-        for (unsigned id = view->node_count + 1; id <= view->host_count; id++) {
+    SelectorRange range = selector_range(term, view->scenario);
+    NodeId end = MIN(range.first + range.count, view->host_count + 1);
+
+    if (range.drawn) {
+        choose(view, stream, range, set);
+        return;
+    }
+    for (NodeId id = range.first; id < end; id++) {
+        if (set[id] == 0 && is_meant(term, view, id)) {
             set[id] = 1;
         }
-        break;
-    case SELECTOR_ONE:
-        choose(view, stream, 1, set);
-        break;
-    case SELECTOR_RANDOM:
-        choose(view, stream, term->count, set);
-        break;
-    case SELECTOR_MINORITY:
-        choose(view, stream, MAX((view->node_count - 1) / 2, 1), set);
-        break;
-    case SELECTOR_MAJORITY:
-        choose(view, stream, view->node_count / 2 + 1, set);
-        break;
-    case SELECTOR_LEADER:
-        set[view->leader] = view->leader != 0;
-        break;
-    case SELECTOR_FOLLOWERS:
-        for (unsigned id = 1; id <= view->node_count; id++) {
-            if (id != view->leader) {
-                set[id] = 1;
-            }
-        }
-        break;
-    case SELECTOR_NODE:
-        if (term->node <= view->host_count) {
-            set[term->node] = 1;
-        }
-        break;
-    case SELECTOR_REGION:
-        for (unsigned id = 1; view->regions != NULL && id <= view->node_count;
-             id++) {
-            if (selector_region_has(term->region, view->regions[id - 1])) {
-                set[id] = 1;
-            }
-        }
-        break;
     }
 }
 
-/* Draws @count nodes that are not set yet, by a partial Fisher-Yates
+/* @id is in the range of @term. */
+static bool
+is_meant(const SelectorTerm *term, const ResolveView *view, NodeId id)
+{
+    switch (term->kind) {
+    case SELECTOR_LEADER:
+        return id == view->leader;
+    case SELECTOR_FOLLOWERS:
+        return id != view->leader;
+    case SELECTOR_REGION:
+        return selector_region_has(term->region,
+                                   scenario_region(view->scenario, id));
+    default:
+        return true;
+    }
+}
+
+/* Draws hosts of @range that are not set yet, by a partial Fisher-Yates
  * shuffle. */
 static void
-choose(const ResolveView *view, Stream *stream, unsigned count, uint8_t *set)
+choose(const ResolveView *view, Stream *stream, SelectorRange range,
+       uint8_t *set)
 {
-    g_autofree NodeId *left = g_new(NodeId, view->node_count + 1);
+    g_autofree NodeId *left = g_new(NodeId, range.count + 1);
     unsigned left_count = 0;
 
-    for (unsigned id = 1; id <= view->node_count; id++) {
+    g_assert(range.first + range.count <= view->host_count + 1);
+    for (NodeId id = range.first; id < range.first + range.count; id++) {
         if (set[id] == 0 && (view->unfit == NULL || !view->unfit[id])) {
             left[left_count++] = id;
         }
     }
-    for (unsigned i = 0; i < count && left_count > 0; i++) {
+    for (unsigned i = 0; i < range.most && left_count > 0; i++) {
         uint64_t pick = stream_below(stream, left_count);
 
         set[left[pick]] = 1;

@@ -9,10 +9,9 @@
 
 /* What is known when a selector is resolved. Borrowed. */
 typedef struct ResolveView {
-    unsigned node_count;  /* nodes are 1..node_count */
-    unsigned host_count;  /* clients have the numbers after the nodes */
+    const Scenario *scenario;
+    unsigned host_count;  /* of nodes and clients */
     NodeId leader;        /* 0: none is known */
-    char **regions;       /* of the nodes, by index from 0, or NULL */
     const uint8_t *unfit; /* by id: not 0 if it must not be drawn; or NULL */
 } ResolveView;
 

@@ -197,14 +197,8 @@ add_regions(Ways *ways)
 static RegionId
 host_region(const Scenario *scenario, NodeId id)
 {
-    const ClientGroup *clients = scenario_client_group(scenario, id);
-    const char *name = NULL;
+    const char *name = scenario_region(scenario, id);
 
-    if (clients != NULL) {
-        name = clients->region;
-    } else if (scenario->node_regions != NULL) {
-        name = scenario->node_regions[id - 1];
-    }
     return name != NULL ? regions_find(name) : REGIONS_NONE;
 }
 
@@ -212,9 +206,7 @@ static void
 add_rules(Ways *ways, uint64_t seed)
 {
     const Scenario *scenario = ways->scenario;
-    ResolveView view = {.node_count = scenario->node_count,
-                        .host_count = ways->host_count,
-                        .regions = scenario->node_regions};
+    ResolveView view = {.scenario = scenario, .host_count = ways->host_count};
 
     for (unsigned i = 0; i < scenario->rule_count; i++) {
         Stream stream = streams_make(seed, "network.rules", i, 0);

@@ -320,10 +320,9 @@ resolve(World *world, Active *active)
     const Fault *fault = active->fault;
     CellWorld *shared = world->shared;
     unsigned hosts = shared->host_count;
-    ResolveView view = {.node_count = shared->scenario->node_count,
+    ResolveView view = {.scenario = shared->scenario,
                         .host_count = hosts,
-                        .leader = world_leader(world),
-                        .regions = shared->scenario->node_regions};
+                        .leader = world_leader(world)};
     Stream stream = streams_make(shared->seed ^ fault->salt, "fault.select",
                                  fault->number, 0);
     bool anybody = false;
@@ -346,7 +345,7 @@ resolve(World *world, Active *active)
         if (fault->peers != NULL) {
             resolve_selector(fault->peers, &view, &stream, active->peers);
         } else {
-            for (unsigned id = 1; id <= view.node_count; id++) {
+            for (unsigned id = 1; id <= shared->scenario->node_count; id++) {
                 active->peers[id] = !active->nodes[id];
             }
         }
@@ -355,7 +354,7 @@ resolve(World *world, Active *active)
         if (active->nodes[id] &&
             (fault_kind_needs(fault->kind) & (FAULT_PEERS | FAULT_GROUPS)) ==
                 0 &&
-            id > view.node_count) {
+            id > shared->scenario->node_count) {
             active->nodes[id] = 0; /* only network faults hit clients */
         }
         anybody = anybody || active->nodes[id];
@@ -519,7 +518,7 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world->given = plan;
     world->plan = plan_new();
     world->queue = queue;
-    world->statements = statements_new(shared->scenario->node_count);
+    world->statements = statements_new(shared->scenario->cluster_count);
     world->next_seq = 1;
     world->step_at = SIM_NEVER;
     shared->ways = ways_new(shared->scenario, shared->seed, hosts);

@@ -9,7 +9,7 @@
 
 static void observe_memory(World *world, const Record *record);
 static void observe_config(World *world, const Record *record);
-static bool is_built_in(const World *world);
+static bool is_built_in(const Cell *cell);
 static void observe_fact(World *world, const Fact *fact);
 static void blame_stops(World *world, NodeId node);
 static void blame(World *world, const Fact *fact);
@@ -31,7 +31,7 @@ world_observe(World *world, Record *record)
         world->roles[id].term = role->values[1];
     }
     if (RARE(record->statement_kinds & STATEMENT_BIT(STATEMENT_SERVING)) &&
-        world->shared->scenario->node_count == 1) {
+        world->shared->scenario->cluster_count == 1) {
         world->roles[id].role = PROBE_ROLE_LEADER; /* without an election */
     }
     if ((record->absent_probes & PROBE_BIT(FAULT)) == 0) {
@@ -71,7 +71,8 @@ static void
 observe_config(World *world, const Record *record)
 {
     NodeId id = event_cell(record->event);
-    const char *base = world->shared->scenario->node_config;
+    const ScenarioGroup *group = world->shared->cells[id]->group;
+    const char *base = group != NULL ? group->config : NULL;
     const Effect *effect;
     unsigned at = 0;
 
@@ -88,9 +89,9 @@ observe_config(World *world, const Record *record)
 /* The built-in programs state when their memory budget is used up and which
  * settings have changed. Other programs may use both with any input. */
 static bool
-is_built_in(const World *world)
+is_built_in(const Cell *cell)
 {
-    return strchr(world->shared->scenario->program, '/') == NULL;
+    return strchr(cell->group->program, '/') == NULL;
 }
 
 /* Notes the faults that mattered, as far as facts show it. world_account_cost()
@@ -211,7 +212,6 @@ blame_links(World *world, const Fact *fact)
 uint64_t
 world_account_cost(const World *world, const Active *active)
 {
-    const char *program = world->shared->scenario->program;
     uint64_t cost = 0;
 
     for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
@@ -242,12 +242,12 @@ world_account_cost(const World *world, const Active *active)
             cost += cell->slowed_count;
             break;
         case FAULT_MEMORY:
-            cost += is_built_in(world) ? world->roles[id].short_count
-                                       : cell->told_count;
+            cost += is_built_in(cell) ? world->roles[id].short_count
+                                      : cell->told_count;
             break;
         case FAULT_CONFIG:
-            cost += is_built_in(world) ? world->roles[id].other_count
-                                       : cell->told_count;
+            cost += is_built_in(cell) ? world->roles[id].other_count
+                                      : cell->told_count;
             break;
         case FAULT_DISK_BIT_FLIP:
         case FAULT_DISK_MISDIRECT:
@@ -258,8 +258,9 @@ world_account_cost(const World *world, const Active *active)
             cost += cell->retimed_count;
             break;
         case FAULT_CLOCK_STEP:
-            cost +=
-                programs_may_read_wall_clock(program) ? cell->input_count : 0;
+            cost += programs_may_read_wall_clock(cell->group->program)
+                        ? cell->input_count
+                        : 0;
             break;
         case FAULT_DISK_SLOW:
         case FAULT_DISK_FULL:

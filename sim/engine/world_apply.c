@@ -75,7 +75,7 @@ world_apply_memory(World *world, Cell *cell)
         }
     }
     cell->memory_budget =
-        budget != UINT64_MAX ? budget : world->shared->scenario->memory_budget;
+        budget != UINT64_MAX ? budget : cell->group->memory_budget;
     if (cell->up) {
         /* If the scenario has no budget, memory is unlimited again. */
         cell_memory(cell,
@@ -99,8 +99,7 @@ world_apply_config(World *world, Cell *cell)
             more = active->fault->config;
         }
     }
-    cell_configure(cell,
-                   plan_settings(world->shared->scenario->node_config, more));
+    cell_configure(cell, plan_settings(cell->group->config, more));
 }
 
 void
@@ -145,14 +144,14 @@ world_apply_partition(World *world, Active *active)
         g_autofree NodeId *all = g_new0(NodeId, hosts + 1);
 
         /* The bridge comes first, then the other nodes in random order. */
-        for (unsigned id = 1; id <= shared->scenario->node_count; id++) {
+        for (unsigned id = 1; id <= shared->scenario->cluster_count; id++) {
             if (id != list[0]) {
                 all[1 + others++] = id;
             }
         }
         all[0] = list[0];
         partition_shuffle(order, all + 1, others, &stream);
-        for (unsigned id = 1; id <= shared->scenario->node_count; id++) {
+        for (unsigned id = 1; id <= shared->scenario->cluster_count; id++) {
             if (order[id] > 0) {
                 all[order[id]] = id;
             }

@@ -35,7 +35,7 @@ world_core_unfit(const World *world, uint8_t *unfit)
 bool
 world_core_is_quorum(const World *world, const Active *active)
 {
-    unsigned nodes = world->shared->scenario->node_count;
+    unsigned nodes = world->shared->scenario->cluster_count;
     unsigned count = 0;
 
     for (unsigned id = 1; id <= nodes; id++) {

@@ -22,8 +22,7 @@ world_state_recompute(World *world)
 static void
 recompute_node(World *world, Cell *cell)
 {
-    const Scenario *scenario = world->shared->scenario;
-    SimTime service = cell->is_client ? 0 : scenario->service_time;
+    SimTime service = cell->is_client ? 0 : cell->group->service_time;
     int64_t drift = world->drift_ppb[cell->id];
     SimTime slow = 0;
     bool full = false;
@@ -58,7 +57,7 @@ recompute_node(World *world, Cell *cell)
         }
     }
     cell->service_time = service;
-    cell->slow_time = cell->is_client ? 0 : service - scenario->service_time;
+    cell->slow_time = cell->is_client ? 0 : service - cell->group->service_time;
     drift = CLAMP(drift, -CLOCK_DRIFT_PPB_MAX, CLOCK_DRIFT_PPB_MAX);
     cell->fault_drift = drift - world->drift_ppb[cell->id];
     if (drift != cell->clock.drift_ppb) {

@@ -324,7 +324,7 @@ on_halt(Metrics *metrics, NodeId node)
 static void
 on_members(Metrics *metrics)
 {
-    for (NodeId node = 1; node <= metrics->node_count; node++) {
+    for (NodeId node = 1; node <= metrics->members.node_count; node++) {
         NodeState *state = &metrics->nodes[node];
 
         if (state->outside != metrics->members.nodes[node].outside) {
@@ -513,7 +513,9 @@ metrics_new(const char *folder, const MetricsAbout *about, GError **error)
     metrics->nodes = g_new0(NodeState, metrics->node_count + 1);
     metrics->operations = g_array_new(FALSE, TRUE, sizeof(Operation));
     metrics->bands = g_array_new(FALSE, FALSE, sizeof(FaultBand));
-    membership_init(&metrics->members, metrics->node_count);
+    membership_init(&metrics->members, about->scenario != NULL
+                                           ? about->scenario->cluster_count
+                                           : about->node_count);
     leadership_init(&metrics->leadership);
     for (NodeId node = 1; node <= metrics->node_count; node++) {
         metrics->nodes[node].role = ROLE_DOWN;

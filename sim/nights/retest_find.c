@@ -133,6 +133,30 @@ retest_endangers(const GArray *plans, const char *out)
     return others->len > 0;
 }
 
+/* Notes a program of @scenario that is a file or differs from that of @old: a
+ * missing one, or else the first. Returns true if it differs. */
+static bool
+note_program(RetestPlan *plan, const Scenario *old, const Scenario *scenario)
+{
+    bool chosen = false;
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const char *program = scenario->groups[i].program;
+        bool is_file = strchr(program, '/') != NULL;
+        bool differs = old == NULL || i >= old->group_count ||
+                       strcmp(program, old->groups[i].program) != 0;
+
+        if (plan->program == NULL
+                ? differs || is_file
+                : is_file && !g_file_test(program, G_FILE_TEST_EXISTS)) {
+            g_free(plan->program);
+            plan->program = g_strdup(program);
+            chosen = differs;
+        }
+    }
+    return chosen;
+}
+
 /* If the old run used the stored copy in another run folder, its scenario names
  * that copy. The path of the original file then replaces it. */
 bool
@@ -140,36 +164,30 @@ retest_choose_code(RetestPlan *plan, const RetestOptions *options)
 {
     g_autoptr(GStrvBuilder) sets = g_strv_builder_new();
     g_autoptr(GError) error = NULL;
-    Scenario *scenario = load(plan, NULL);
-    g_autofree char *old =
-        scenario != NULL ? g_strdup(scenario->program) : NULL;
-    bool chosen;
+    Scenario *old = load(plan, NULL), *scenario;
+    bool chosen = false;
 
-    for (StoredCodePart part = 0; scenario != NULL && part < STORED_CODE_PARTS;
+    for (StoredCodePart part = 0; old != NULL && part < STORED_CODE_PARTS;
          part++) {
-        g_autofree char *file = stored_code_original(scenario, part);
+        g_autofree char *file = stored_code_original(old, part);
         g_autofree char *set =
-            file != NULL ? stored_code_set(part, file) : NULL;
+            file != NULL ? stored_code_set(old, part, file) : NULL;
 
         if (set != NULL) {
             g_strv_builder_add(sets, set);
         }
     }
-    g_clear_pointer(&scenario, scenario_free);
     for (char **set = options->sets; set != NULL && *set != NULL; set++) {
         g_strv_builder_add(sets, *set);
     }
     plan->sets = g_strv_builder_end(sets);
     scenario = load(plan, &error);
-    chosen = scenario != NULL && g_strcmp0(scenario->program, old) != 0;
-    if (chosen ||
-        (scenario != NULL && strchr(scenario->program, '/') != NULL)) {
-        plan->program = g_strdup(scenario->program);
-    }
     if (scenario != NULL) {
+        chosen = note_program(plan, old, scenario);
         stored_code_pin(scenario, plan->folder->isolation);
     }
-    g_clear_pointer(&scenario, scenario_free);
+    scenario_free(scenario);
+    scenario_free(old);
     if (error != NULL) {
         g_strlcpy(plan->result.message, error->message,
                   sizeof(plan->result.message));

@@ -40,8 +40,7 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
     g_autofree char *scenario_path =
         g_build_filename(folder, "scenario.yaml", NULL);
     g_autofree char *plan_path = g_build_filename(folder, "plan.yaml", NULL);
-    const char *program =
-        capsule_program(scenario->program, options->isolation);
+    const char *program = capsule_program(scenario->groups, options->isolation);
     g_autofree char *json = NULL;
     bool good;
 
@@ -63,7 +62,14 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
     }
     result->companion_hash =
         stored_code_hash(scenario, folder, STORED_CODE_COMPANION);
-    result->files_hash = stored_code_files_hash(scenario, folder);
+    result->files_hash =
+        stored_code_files_hash(scenario, folder, STORED_CODE_PROGRAM);
+    for (StoredCodePart part = STORED_CODE_KINDS; part < STORED_CODE_PARTS;
+         part++) {
+        result->code_sums[part] =
+            stored_code_hash(scenario, folder, part) +
+            stored_code_files_hash(scenario, folder, part);
+    }
     json = run_json(options, result);
     good = write_text(folder, "run.json", json, error);
     if (good && result->verdict == RUN_VIOLATED) {
@@ -153,13 +159,25 @@ write_inputs(const Scenario *scenario, const char *folder, GError **error)
     g_autoptr(GPtrArray) names = g_ptr_array_new_with_free_func(g_free);
     g_autofree ClientGroup *groups = g_memdup2(
         scenario->clients, scenario->client_group_count * sizeof(*groups));
-    g_autofree char *program = lost_original(scenario, STORED_CODE_PROGRAM);
-    g_autofree char *companion = lost_original(scenario, STORED_CODE_COMPANION);
+    g_autofree ScenarioGroup *nodes =
+        g_memdup2(scenario->groups, scenario->group_count * sizeof(*nodes));
     Scenario inside = *scenario;
 
     inside.clients = groups;
-    inside.program = program != NULL ? program : inside.program;
-    inside.companion = companion != NULL ? companion : inside.companion;
+    inside.groups =
+        scenario->groups == &scenario->plain ? &inside.plain : nodes;
+    for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
+        char *file = lost_original(scenario, part);
+
+        if (file != NULL) {
+            ScenarioGroup *group = &inside.groups[part / STORED_CODE_KINDS];
+
+            g_ptr_array_add(names, file);
+            *(part % STORED_CODE_KINDS == STORED_CODE_PROGRAM
+                  ? &group->program
+                  : &group->companion) = file;
+        }
+    }
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         ScenarioInput *input = &groups[i].input;
 
@@ -242,12 +260,14 @@ capsule_hash(const char *path)
 }
 
 const char *
-capsule_program(const char *program, EngineIsolation isolation)
+capsule_program(const ScenarioGroup *group, EngineIsolation isolation)
 {
-    if (strchr(program, '/') != NULL) {
-        return program;
+    if (strchr(group->program, '/') != NULL) {
+        return group->program;
     }
-    return isolation == ENGINE_PROCESS ? build_id_node_binary() : NULL;
+    return scenario_group_in_process(group, isolation == ENGINE_PROCESS)
+               ? build_id_node_binary()
+               : NULL;
 }
 
 bool

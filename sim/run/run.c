@@ -62,10 +62,9 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
         goto out;
     }
     if (plan == NULL) {
-        plan = drawn =
-            options->plan != NULL
-                ? plan_load(options->plan, scenario->node_count, error)
-                : scenario_plan(scenario, options->seed);
+        plan = drawn = options->plan != NULL
+                           ? plan_load(options->plan, scenario, error)
+                           : scenario_plan(scenario, options->seed);
     }
     if (plan == NULL || !plan_check(plan, scenario->files, error) ||
         !scenario_plan_judge(scenario, plan, error)) {
@@ -98,7 +97,7 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     if (status == RUN_BAD_ARGUMENTS || status == RUN_INTERNAL) {
         goto out;
     }
-    program = g_path_get_basename(scenario->program);
+    program = g_path_get_basename(scenario->groups->program);
     g_strlcpy(result->program, program, sizeof(result->program));
     result->node_count = scenario->node_count;
     result->wall_ns = real_clock_now() - started;

@@ -8,7 +8,7 @@
 #include "sim/util/backtrace.h"
 #include "sim/util/pinned_file.h"
 
-static const char *hint(const Scenario *scenario);
+static const char *hint(const char *program);
 
 bool
 run_death_is_crash(const CrashReport *report)
@@ -32,6 +32,7 @@ run_death_tell(CrashReport *report, NodeId before, const Scenario *scenario,
 {
     CarrierDeath *death = &report->death;
     const ClientGroup *clients = scenario_client_group(scenario, report->node);
+    const ScenarioGroup *group = scenario_node_group(scenario, report->node);
     double at = (double)report->at / 1e9;
     unsigned nodes = scenario->node_count;
     const char *damage =
@@ -42,25 +43,23 @@ run_death_tell(CrashReport *report, NodeId before, const Scenario *scenario,
 
     if (report->node != 0 && report->call == CRASH_LOAD) {
         g_autofree char *place =
-            scenario_place(scenario, "nodes.program", false);
+            scenario_group_place(scenario, group, "program", false);
 
         g_set_error(error, RUN_ERROR, 0,
                     "%s: %s died while it was loaded: %s%s",
-                    place != NULL ? place : scenario->path, scenario->program,
-                    death->text, hint(scenario));
+                    place != NULL ? place : scenario->path, group->program,
+                    death->text, hint(group->program));
         return RUN_BAD_ARGUMENTS; /* the seed does not matter */
     }
     if (report->node != 0 && report->call == CRASH_COMPANION) {
-        g_set_error(error, RUN_ERROR, RUN_DIED,
-                    "the companion %s failed at %.9f s: %s",
-                    scenario->companion != NULL ? scenario->companion
-                                                : scenario->program,
-                    at, death->text);
+        g_set_error(
+            error, RUN_ERROR, RUN_DIED, "the companion %s failed at %.9f s: %s",
+            group->companion != NULL ? group->companion : group->program, at,
+            death->text);
     } else if (report->node != 0 && report->call == CRASH_TRY) {
-        g_set_error(error, RUN_ERROR, RUN_DIED,
-                    "the program %s died in its make(): %s",
-                    clients != NULL ? clients->program : scenario->program,
-                    death->text);
+        g_set_error(
+            error, RUN_ERROR, RUN_DIED, "the program %s died in its make(): %s",
+            clients != NULL ? clients->program : group->program, death->text);
     } else if (report->node != 0 && report->call == CRASH_FREE) {
         g_set_error(error, RUN_ERROR, RUN_DIED,
                     "the program of %s %u died in its free() at %.9f s: %s%s",
@@ -89,14 +88,14 @@ run_death_tell(CrashReport *report, NodeId before, const Scenario *scenario,
 /* Returns a hint if the program needs AddressSanitizer, which ends a process
  * that loads it too late. */
 static const char *
-hint(const Scenario *scenario)
+hint(const char *program)
 {
     static const char name[] = "libasan.so";
     g_autofree char *object = NULL;
     gsize size;
 
-    return g_file_get_contents(pinned_file_copy(scenario->program), &object,
-                               &size, NULL) &&
+    return g_file_get_contents(pinned_file_copy(program), &object, &size,
+                               NULL) &&
                    memmem(object, size, name, sizeof(name) - 1) != NULL
                ? "; it needs AddressSanitizer, which must be loaded first: "
                  "LD_PRELOAD=$(gcc -print-file-name=libasan.so) seedbed ..."

@@ -92,7 +92,7 @@ may_miss(const Fault *fault)
 {
     Selector peers = {0};
     bool drawn = fault->peers != NULL &&
-                 selector_parse(fault->peers, 0, &peers, NULL) &&
+                 selector_parse(fault->peers, NULL, &peers, NULL) &&
                  (selector_has(&peers, SELECTOR_ONE) ||
                   selector_has(&peers, SELECTOR_RANDOM) ||
                   selector_has(&peers, SELECTOR_MINORITY) ||
@@ -316,13 +316,20 @@ run_expect_idle_faults(Checks *checks, const Scenario *scenario)
 }
 
 void
-run_expect_idle_bugs(Checks *checks, const char *program)
+run_expect_idle_bugs(Checks *checks, const Scenario *scenario)
 {
     for (int i = 0; i < BUG_COUNT; i++) {
-        if (bugs_on[i] && !programs_may_run(program, bugs_row(i)->protocol)) {
+        bool idle = bugs_on[i];
+
+        for (unsigned k = 0; idle && k < scenario->group_count; k++) {
+            idle = !programs_may_run(scenario->groups[k].program,
+                                     bugs_row(i)->protocol);
+        }
+        if (idle) {
             g_autofree char *text = g_strdup_printf(
                 "--bug %s has no effect: the program %s does not run %s",
-                bugs_row(i)->name, program, bugs_row(i)->protocol);
+                bugs_row(i)->name, scenario->groups->program,
+                bugs_row(i)->protocol);
 
             checks_tell_idle(checks, text);
         }

@@ -43,6 +43,6 @@ RunViolation *run_expect_violate(RunResult *result, const char *check,
 void run_expect_idle_faults(Checks *checks, const Scenario *scenario);
 /* Tells @checks which planted bugs are on although @program lacks their
  * protocol. */
-void run_expect_idle_bugs(Checks *checks, const char *program);
+void run_expect_idle_bugs(Checks *checks, const Scenario *scenario);
 
 #endif

@@ -274,19 +274,9 @@ static uint8_t *
 host_regions(const Scenario *scenario)
 {
     uint8_t *regions = g_new0(uint8_t, NODE_ID_MAX + 1);
-    unsigned host = 1;
 
-    for (unsigned i = 0; i < scenario->node_count; i++, host++) {
-        regions[host] = region_number(
-            scenario->node_regions != NULL ? scenario->node_regions[i] : NULL);
-    }
-    for (unsigned i = 0; i < scenario->client_group_count; i++) {
-        const ClientGroup *group = &scenario->clients[i];
-
-        for (unsigned j = 0; j < group->count && host <= NODE_ID_MAX;
-             j++, host++) {
-            regions[host] = region_number(group->region);
-        }
+    for (NodeId host = 1; host <= NODE_ID_MAX; host++) {
+        regions[host] = region_number(scenario_region(scenario, host));
     }
     return regions;
 }

@@ -27,9 +27,14 @@ static bool read_object(RunFolder *folder, JsonObject *object,
 static bool read_bugs(RunFolder *folder, JsonObject *object);
 static void read_hashes(RunFolder *folder, JsonObject *object);
 static uint64_t hash_member(JsonObject *object, const char *name);
-static void find_code(RunFolder *folder, const Scenario *scenario,
-                      const char *program);
-static bool is_inside(const char *file, const char *folder);
+static bool find_code(RunFolder *folder, const Scenario *scenario,
+                      const char *program, GError **error);
+static void find_group(RunFolder *folder, const Scenario *scenario,
+                       unsigned index, const char *program, bool exact);
+static StoredCodePart part_for(const RunFolder *folder,
+                               const Scenario *scenario, const char *file);
+static bool is_inside(const char *file, const char *folder,
+                      StoredCodePart part);
 static void read_violation(RunFolder *folder, JsonObject *object);
 static bool text_member(JsonObject *object, const char *name,
                         const char **text);
@@ -94,8 +99,12 @@ run_folder_load(const char *path, const char *program, GError **error)
      * stored traces can be read without them. Repeating the run reports it. */
     scenario = run_folder_scenario(folder, NULL);
     if (scenario != NULL) {
-        find_code(folder, scenario, program);
+        bool found = find_code(folder, scenario, program, error);
+
         scenario_free(scenario);
+        if (!found) {
+            return NULL;
+        }
         stored_code_warn(&folder->code);
         scenario = run_folder_scenario(folder, NULL);
     }
@@ -106,46 +115,113 @@ run_folder_load(const char *path, const char *program, GError **error)
     return g_steal_pointer(&folder);
 }
 
-static void
-find_code(RunFolder *folder, const Scenario *scenario, const char *program)
+/* Returns false if @program fits no group of nodes, or several. */
+static bool
+find_code(RunFolder *folder, const Scenario *scenario, const char *program,
+          GError **error)
 {
     StoredCode *code = &folder->code;
-    uint64_t hash = folder->hashes[STORED_CODE_PROGRAM];
-    const char *used = program;
-    bool stored;
+    StoredCodePart chosen = program != NULL
+                                ? part_for(folder, scenario, program)
+                                : STORED_CODE_PARTS;
+    const char *replaced = NULL;
+    bool exact = false; /* all parts are to be as they were */
 
-    if (program != NULL) {
-        stored_code_choose(code, program);
-    } else {
-        stored_code_find(code, scenario, folder->path, STORED_CODE_PROGRAM,
-                         hash, false);
-        used = capsule_program(scenario->program, folder->isolation);
+    if (program != NULL && chosen == STORED_CODE_PARTS) {
+        g_set_error(
+            error, RUN_FOLDER_ERROR, 0,
+            "--program: found '%s', expected the file name of one "
+            "group's program, because the groups run different programs",
+            program);
+        return false;
     }
-    /* The stored program goes with the stored companion. */
-    stored = program != NULL ? stored_code_sum(scenario, STORED_CODE_PROGRAM,
-                                               program) == hash
-                             : code->copies[STORED_CODE_PROGRAM] != NULL;
-    stored_code_find(code, scenario, folder->path, STORED_CODE_COMPANION,
-                     folder->hashes[STORED_CODE_COMPANION], stored);
-    if (program != NULL ? is_inside(program, folder->path)
+    if (program != NULL) {
+        replaced = scenario->groups[chosen / STORED_CODE_KINDS].program;
+        exact = stored_code_sum(scenario, chosen, program) ==
+                folder->hashes[chosen];
+    }
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        find_group(folder, scenario, i,
+                   g_strcmp0(scenario->groups[i].program, replaced) == 0
+                       ? program
+                       : NULL,
+                   exact);
+    }
+    if (program != NULL ? is_inside(program, folder->path, chosen)
                         : code->unused == NULL && code->sets != NULL) {
         stored_files_use_libraries(folder->path);
     }
-    if (used != NULL && code->copies[STORED_CODE_PROGRAM] == NULL &&
+    return true;
+}
+
+/* Chooses the files of group @index. @program replaces its own; or NULL. */
+static void
+find_group(RunFolder *folder, const Scenario *scenario, unsigned index,
+           const char *program, bool exact)
+{
+    StoredCode *code = &folder->code;
+    StoredCodePart part = index * STORED_CODE_KINDS;
+    StoredCodePart companion = part + STORED_CODE_COMPANION;
+    uint64_t hash = folder->hashes[part];
+    const char *used = program;
+
+    if (program != NULL) {
+        stored_code_choose(code, scenario, part, program);
+    } else {
+        stored_code_find(code, scenario, folder->path, part, hash, exact);
+        used = capsule_program(&scenario->groups[index], folder->isolation);
+    }
+    /* The stored program goes with the stored companion. */
+    stored_code_find(code, scenario, folder->path, companion,
+                     folder->hashes[companion],
+                     exact || code->copies[part] != NULL);
+    if (used != NULL && code->copies[part] == NULL && folder->program == NULL &&
         (hash != 0 || program != NULL) &&
         g_file_test(used, G_FILE_TEST_EXISTS) &&
-        stored_code_sum(scenario, STORED_CODE_PROGRAM, used) != hash) {
+        stored_code_sum(scenario, part, used) != hash) {
         folder->program = g_strdup(used);
     }
 }
 
-/* Returns true if @file is the stored program of the run folder @folder. */
+/* Returns a part that @file replaces: the one whose copy it is, the only program
+ * of @scenario, or the only one of that name. Else STORED_CODE_PARTS. */
+static StoredCodePart
+part_for(const RunFolder *folder, const Scenario *scenario, const char *file)
+{
+    g_autofree char *name = g_path_get_basename(file);
+    const ScenarioGroup *named = NULL;
+    bool alike = true, unique = true;
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+        g_autofree char *own = g_path_get_basename(group->program);
+
+        if (is_inside(file, folder->path, i * STORED_CODE_KINDS)) {
+            return i * STORED_CODE_KINDS;
+        }
+        alike = alike && strcmp(group->program, scenario->groups->program) == 0;
+        if (strcmp(own, name) == 0) {
+            unique = unique && (named == NULL ||
+                                strcmp(named->program, group->program) == 0);
+            named = group;
+        }
+    }
+    if (alike) {
+        return STORED_CODE_PROGRAM;
+    }
+    return named != NULL && unique
+               ? (StoredCodePart)(named - scenario->groups) * STORED_CODE_KINDS
+               : STORED_CODE_PARTS;
+}
+
+/* Returns true if @file is the stored @part of the run folder @folder. */
 static bool
-is_inside(const char *file, const char *folder)
+is_inside(const char *file, const char *folder, StoredCodePart part)
 {
     g_autofree char *inner = g_canonicalize_filename(file, NULL);
     g_autofree char *outer = g_canonicalize_filename(folder, NULL);
-    g_autofree char *prefix = g_build_filename(outer, "program/", NULL);
+    g_autofree char *prefix =
+        g_build_filename(outer, stored_code_name(part), "/", NULL);
 
     return g_str_has_prefix(inner, prefix);
 }
@@ -273,10 +349,13 @@ read_hashes(RunFolder *folder, JsonObject *object)
     folder->scenario_edited =
         scenario != 0 && scenario != capsule_hash(folder->scenario_path);
     folder->plan_edited = plan != 0 && plan != capsule_hash(folder->plan_path);
-    folder->hashes[STORED_CODE_PROGRAM] =
-        hash_member(object, "program_hash") + hash_member(object, "files_hash");
-    folder->hashes[STORED_CODE_COMPANION] =
-        hash_member(object, "companion_hash");
+    for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
+        g_autofree char *key =
+            g_strconcat(stored_code_name(part), "_hash", NULL);
+
+        folder->hashes[part] = hash_member(object, key);
+    }
+    folder->hashes[STORED_CODE_PROGRAM] += hash_member(object, "files_hash");
 }
 
 static uint64_t

@@ -9,6 +9,7 @@
 #include "nodes/host/stamp.h"
 #include "sim/run/run.h"
 #include "sim/run/signature.h"
+#include "sim/run/stored_code.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
@@ -103,6 +104,15 @@ run_json(const RunOptions *options, const RunResult *result)
     json_hash(json, "program_hash", result->program_hash);
     json_hash(json, "companion_hash", result->companion_hash);
     json_hash(json, "files_hash", result->files_hash);
+    for (StoredCodePart part = STORED_CODE_KINDS; part < STORED_CODE_PARTS;
+         part++) {
+        if (result->code_sums[part] != 0) {
+            g_autofree char *key =
+                g_strconcat(stored_code_name(part), "_hash", NULL);
+
+            json_hash(json, key, result->code_sums[part]);
+        }
+    }
     MEMBER("replay", string, command);
     json_builder_end_object(json);
     return json_text(json);

@@ -251,7 +251,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->story = story_new(scenario->node_count, options->verbose);
     observer->clients = run_clients_new(scenario);
     observer->roles = g_ptr_array_new();
-    observer->checks = checks_new(scenario->node_count, &scenario->expect);
+    observer->checks = checks_new(scenario->cluster_count, &scenario->expect);
     checks_set_scenario(observer->checks, scenario);
     checks_listen(observer->checks, story_tell, observer->story);
     checks_listen_ranks(observer->checks, story_detail, story_headline);
@@ -270,9 +270,9 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     good = observer->metrics != NULL;
     if (good) {
         observer->criteria =
-            criteria_new(scenario->node_count, &scenario->expect,
+            criteria_new(scenario->cluster_count, &scenario->expect,
                          observer->checks, observer->metrics);
-        observer->end_when = criteria_new(scenario->node_count, &end_when,
+        observer->end_when = criteria_new(scenario->cluster_count, &end_when,
                                           observer->checks, observer->metrics);
     }
     if (scenario->expect.linearizable &&

@@ -34,7 +34,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     }
     checks_finish(observer->checks, observer->now);
     run_expect_idle_faults(observer->checks, observer->scenario);
-    run_expect_idle_bugs(observer->checks, observer->scenario->program);
+    run_expect_idle_bugs(observer->checks, observer->scenario);
     if (observer->metrics != NULL) {
         uint64_t bytes;
         unsigned files;

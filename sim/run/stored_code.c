@@ -20,9 +20,12 @@
 /* The most folders in which an equal copy is looked for. */
 #define NEIGHBOURS_MAX 16u
 
-static const char *const parts[] = {"program", "companion"};
+static const char *const kinds[] = {"program", "companion"};
 
-static const char *file_of(const Scenario *scenario, StoredCodePart part);
+static const ScenarioGroup *group_of(const Scenario *scenario,
+                                     StoredCodePart part);
+static bool is_program(StoredCodePart part);
+static StoredCodePart part_named(const char *name);
 static void watch_files(const Scenario *scenario);
 static bool write_part(const Scenario *scenario, const char *folder,
                        StoredCodePart part, GError **error);
@@ -39,39 +42,45 @@ static char *folder_above(const char *path, unsigned depth);
 static char *judge_copy(const char *copy, const char *folder, bool intact);
 static unsigned machine_of(const char *path);
 static const char *machine_name(unsigned machine);
-static void add_set(StoredCode *code, StoredCodePart part, const char *path);
 
 void
 stored_code_pin(const Scenario *scenario, EngineIsolation isolation)
 {
-    const char *program = file_of(scenario, STORED_CODE_PROGRAM);
-    bool executable = program != NULL && isolation == ENGINE_PROCESS &&
-                      !g_str_has_suffix(program, ".so");
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+        const char *program = stored_code_file(scenario, i * STORED_CODE_KINDS);
+        bool process =
+            scenario_group_in_process(group, isolation == ENGINE_PROCESS);
+        bool executable =
+            program != NULL && process && !g_str_has_suffix(program, ".so");
 
-    if (program != NULL) {
-        pinned_file_add(program,
-                        executable ? PINNED_EXECUTABLE : PINNED_MODULE);
-    }
-    if (scenario->companion != NULL) {
-        pinned_file_add(scenario->companion, PINNED_MODULE);
+        if (program != NULL) {
+            pinned_file_add(program,
+                            executable ? PINNED_EXECUTABLE : PINNED_MODULE);
+        }
+        if (group->companion != NULL) {
+            pinned_file_add(group->companion, PINNED_MODULE);
+        }
+        if (process && !executable) {
+            pinned_file_add(build_id_node_binary(), PINNED_HELPER);
+        }
     }
     watch_files(scenario);
-    if (isolation == ENGINE_PROCESS && !executable) {
-        pinned_file_add(build_id_node_binary(), PINNED_HELPER);
-    }
 }
 
 void
 stored_code_watch(const Scenario *scenario, const char *plan)
 {
-    const char *files[] = {scenario->path, plan, scenario->companion,
-                           file_of(scenario, STORED_CODE_PROGRAM)};
     g_autofree char *folder = g_path_get_dirname(scenario->path);
     const Distribution *table;
 
-    for (unsigned i = 0; i < G_N_ELEMENTS(files); i++) {
-        if (files[i] != NULL) {
-            pinned_file_add(files[i], PINNED_WATCHED);
+    pinned_file_add(scenario->path, PINNED_WATCHED);
+    if (plan != NULL) {
+        pinned_file_add(plan, PINNED_WATCHED);
+    }
+    for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
+        if (stored_code_file(scenario, part) != NULL) {
+            pinned_file_add(stored_code_file(scenario, part), PINNED_WATCHED);
         }
     }
     watch_files(scenario);
@@ -95,7 +104,7 @@ bool
 stored_code_write(const Scenario *scenario, const char *folder, GError **error)
 {
     for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
-        if (file_of(scenario, part) != NULL &&
+        if (stored_code_file(scenario, part) != NULL &&
             !write_part(scenario, folder, part, error)) {
             return false;
         }
@@ -103,29 +112,78 @@ stored_code_write(const Scenario *scenario, const char *folder, GError **error)
     return true;
 }
 
-/* Returns NULL if @part is built in, or if the scenario has none. */
-static const char *
-file_of(const Scenario *scenario, StoredCodePart part)
+const char *
+stored_code_file(const Scenario *scenario, StoredCodePart part)
 {
-    if (part == STORED_CODE_COMPANION) {
-        return scenario->companion;
+    const ScenarioGroup *group;
+
+    if (part / STORED_CODE_KINDS >= scenario->group_count) {
+        return NULL;
     }
-    return strchr(scenario->program, '/') != NULL ? scenario->program : NULL;
+    group = group_of(scenario, part);
+    if (!is_program(part)) {
+        return group->companion;
+    }
+    return strchr(group->program, '/') != NULL ? group->program : NULL;
+}
+
+const char *
+stored_code_name(StoredCodePart part)
+{
+    const char *kind = kinds[part % STORED_CODE_KINDS];
+    char name[32];
+
+    g_snprintf(name, sizeof(name), "%s-%u", kind,
+               (unsigned)part / STORED_CODE_KINDS + 1);
+    return part < STORED_CODE_KINDS ? kind : g_intern_string(name);
+}
+
+static const ScenarioGroup *
+group_of(const Scenario *scenario, StoredCodePart part)
+{
+    g_assert(part / STORED_CODE_KINDS < scenario->group_count);
+    return &scenario->groups[part / STORED_CODE_KINDS];
+}
+
+static bool
+is_program(StoredCodePart part)
+{
+    return part % STORED_CODE_KINDS == STORED_CODE_PROGRAM;
+}
+
+/* Returns the part whose folder is called @name, or STORED_CODE_PARTS. */
+static StoredCodePart
+part_named(const char *name)
+{
+    StoredCodePart part = 0;
+
+    while (part < STORED_CODE_PARTS &&
+           strcmp(name, stored_code_name(part)) != 0) {
+        part++;
+    }
+    return part;
 }
 
 static void
 watch_files(const Scenario *scenario)
 {
-    g_auto(GStrv) names = stored_files_list(scenario, scenario->program, NULL);
-    g_autofree char *base = g_path_get_dirname(scenario->program);
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+        g_auto(GStrv) names = stored_files_list(group, group->program, NULL);
+        g_autofree char *base = g_path_get_dirname(group->program);
 
-    for (char **name = names; *name != NULL; name++) {
-        g_autofree char *path = g_canonicalize_filename(*name, base);
+        for (char **name = names; *name != NULL; name++) {
+            g_autofree char *path = g_canonicalize_filename(*name, base);
+            bool is_code = false;
 
-        /* A pattern may match the program or its companion. */
-        if (strcmp(path, scenario->program) != 0 &&
-            g_strcmp0(path, scenario->companion) != 0) {
-            pinned_file_add(path, PINNED_WATCHED);
+            /* A pattern may match a program or a companion. */
+            for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
+                is_code |=
+                    g_strcmp0(path, stored_code_file(scenario, part)) == 0;
+            }
+            if (!is_code) {
+                pinned_file_add(path, PINNED_WATCHED);
+            }
         }
     }
 }
@@ -134,14 +192,15 @@ static bool
 write_part(const Scenario *scenario, const char *folder, StoredCodePart part,
            GError **error)
 {
-    const char *file = file_of(scenario, part);
+    const char *file = stored_code_file(scenario, part);
     g_autofree char *copy = copy_name(scenario, part);
     g_autofree char *from = g_path_get_dirname(file);
     g_autofree char *to = g_path_get_dirname(copy);
     g_auto(GStrv) libraries = stored_files_libraries(pinned_file_intact(file));
-    g_auto(GStrv) files = part == STORED_CODE_PROGRAM
-                              ? stored_files_list(scenario, file, NULL)
-                              : NULL;
+    g_auto(GStrv) files =
+        is_program(part)
+            ? stored_files_list(group_of(scenario, part), file, NULL)
+            : NULL;
     bool good = write_copy(file, folder, copy, error);
 
     for (char **at = files; good && at != NULL && *at != NULL; at++) {
@@ -167,9 +226,9 @@ static char *
 copy_name(const Scenario *scenario, StoredCodePart part)
 {
     g_autofree char *path =
-        g_canonicalize_filename(file_of(scenario, part), NULL);
+        g_canonicalize_filename(stored_code_file(scenario, part), NULL);
     g_auto(GStrv) words = g_strsplit(path + strspn(path, "/"), "/", 0);
-    GString *name = g_string_new(parts[part]);
+    GString *name = g_string_new(stored_code_name(part));
     unsigned count = g_strv_length(words);
 
     for (unsigned up = depth_of(scenario, part) + 1; up > 0; up--) {
@@ -190,7 +249,7 @@ copy_path(const Scenario *scenario, const char *folder, StoredCodePart part)
 static unsigned
 depth_of(const Scenario *scenario, StoredCodePart part)
 {
-    return part == STORED_CODE_PROGRAM ? stored_files_depth(scenario) : 0;
+    return is_program(part) ? stored_files_depth(group_of(scenario, part)) : 0;
 }
 
 /* Does nothing if @folder has the file @name already. */
@@ -257,7 +316,7 @@ uint64_t
 stored_code_hash(const Scenario *scenario, const char *folder,
                  StoredCodePart part)
 {
-    g_autofree char *copy = file_of(scenario, part) != NULL
+    g_autofree char *copy = stored_code_file(scenario, part) != NULL
                                 ? copy_path(scenario, folder, part)
                                 : NULL;
 
@@ -265,22 +324,23 @@ stored_code_hash(const Scenario *scenario, const char *folder,
 }
 
 uint64_t
-stored_code_files_hash(const Scenario *scenario, const char *folder)
+stored_code_files_hash(const Scenario *scenario, const char *folder,
+                       StoredCodePart part)
 {
     g_autofree char *copy =
-        file_of(scenario, STORED_CODE_PROGRAM) != NULL
-            ? copy_path(scenario, folder, STORED_CODE_PROGRAM)
+        is_program(part) && stored_code_file(scenario, part) != NULL
+            ? copy_path(scenario, folder, part)
             : NULL;
 
-    return copy != NULL ? stored_files_hash(scenario, copy) : 0;
+    return copy != NULL ? stored_files_hash(group_of(scenario, part), copy) : 0;
 }
 
 uint64_t
 stored_code_sum(const Scenario *scenario, StoredCodePart part, const char *path)
 {
     return build_id_file(pinned_file_copy(path)) +
-           (part == STORED_CODE_PROGRAM ? stored_files_hash(scenario, path)
-                                        : 0);
+           (is_program(part) ? stored_files_hash(group_of(scenario, part), path)
+                             : 0);
 }
 
 bool
@@ -289,8 +349,8 @@ stored_code_exists(const Scenario *scenario, StoredCodePart part,
 {
     const char *missing = NULL;
 
-    if (part == STORED_CODE_PROGRAM) {
-        g_strfreev(stored_files_list(scenario, path, &missing));
+    if (is_program(part)) {
+        g_strfreev(stored_files_list(group_of(scenario, part), path, &missing));
     }
     return missing == NULL && g_file_test(path, G_FILE_TEST_EXISTS);
 }
@@ -298,8 +358,7 @@ stored_code_exists(const Scenario *scenario, StoredCodePart part,
 bool
 stored_code_is_part(const char *name)
 {
-    return strcmp(name, parts[STORED_CODE_PROGRAM]) == 0 ||
-           strcmp(name, parts[STORED_CODE_COMPANION]) == 0 ||
+    return part_named(name) < STORED_CODE_PARTS ||
            strcmp(name, STORED_FILES_LIBRARIES) == 0;
 }
 
@@ -307,7 +366,7 @@ void
 stored_code_find(StoredCode *code, const Scenario *scenario, const char *folder,
                  StoredCodePart part, uint64_t hash, bool exact)
 {
-    const char *file = file_of(scenario, part);
+    const char *file = stored_code_file(scenario, part);
     g_autofree char *copy = NULL;
     g_autofree char *problem = NULL;
     bool there;
@@ -318,20 +377,21 @@ stored_code_find(StoredCode *code, const Scenario *scenario, const char *folder,
     }
     there = stored_code_exists(scenario, part, file);
     copy = copy_path(scenario, folder, part);
-    problem = g_file_test(copy, G_FILE_TEST_IS_REGULAR)
-                  ? judge_copy(copy, folder,
-                               stored_code_sum(scenario, part, copy) == hash)
-                  : g_strdup_printf("%s: cannot load its %s %s: no such file",
-                                    folder, parts[part], file);
+    problem =
+        g_file_test(copy, G_FILE_TEST_IS_REGULAR)
+            ? judge_copy(copy, folder,
+                         stored_code_sum(scenario, part, copy) == hash)
+            : g_strdup_printf("%s: cannot load its %s %s: no such file", folder,
+                              kinds[part % STORED_CODE_KINDS], file);
     if (problem == NULL) {
         /* ZIP files and the artifacts of CI servers lose permissions. */
         if (access(copy, X_OK) != 0) {
             (void)g_chmod(copy, COPY_MODE);
         }
         if (!there || exact) {
-            add_set(code, part, copy);
+            stored_code_choose(code, scenario, part, copy);
             code->copies[part] = g_steal_pointer(&copy);
-        } else if (part == STORED_CODE_PROGRAM) {
+        } else if (is_program(part) && code->unused == NULL) {
             code->unused = g_steal_pointer(&copy);
         }
     } else if (!there && code->problem == NULL) {
@@ -342,9 +402,10 @@ stored_code_find(StoredCode *code, const Scenario *scenario, const char *folder,
 char *
 stored_code_original(const Scenario *scenario, StoredCodePart part)
 {
-    const char *file = file_of(scenario, part);
-    g_autofree char *place =
-        folder_above(file != NULL ? file : "", depth_of(scenario, part));
+    const char *file = stored_code_file(scenario, part);
+    g_autofree char *place = file != NULL
+                                 ? folder_above(file, depth_of(scenario, part))
+                                 : g_strdup("");
     g_autofree char *name = g_path_get_basename(place);
     g_autofree char *folder = g_path_get_dirname(place);
     g_autofree char *mark = g_build_filename(folder, "run.json", NULL);
@@ -352,7 +413,7 @@ stored_code_original(const Scenario *scenario, StoredCodePart part)
     Scenario *stored;
     char *original;
 
-    if (strcmp(name, parts[part]) != 0 ||
+    if (part_named(name) == STORED_CODE_PARTS ||
         !g_file_test(mark, G_FILE_TEST_EXISTS)) {
         return NULL;
     }
@@ -360,7 +421,7 @@ stored_code_original(const Scenario *scenario, StoredCodePart part)
     if (stored == NULL) {
         return NULL;
     }
-    original = g_strdup(file_of(stored, part));
+    original = g_strdup(stored_code_file(stored, part_named(name)));
     scenario_free(stored);
     return original;
 }
@@ -424,30 +485,38 @@ machine_name(unsigned machine)
 }
 
 void
-stored_code_choose(StoredCode *code, const char *path)
-{
-    add_set(code, STORED_CODE_PROGRAM, path);
-}
-
-static void
-add_set(StoredCode *code, StoredCodePart part, const char *path)
+stored_code_choose(StoredCode *code, const Scenario *scenario,
+                   StoredCodePart part, const char *path)
 {
     if (code->sets == NULL) {
         code->sets = g_new0(char *, STORED_CODE_PARTS + 1);
     }
-    code->sets[g_strv_length(code->sets)] = stored_code_set(part, path);
+    code->sets[g_strv_length(code->sets)] =
+        stored_code_set(scenario, part, path);
 }
 
 /* The value of a set is YAML, so the path is quoted. */
 char *
-stored_code_set(StoredCodePart part, const char *path)
+stored_code_set(const Scenario *scenario, StoredCodePart part, const char *path)
 {
     g_autofree char *whole = g_canonicalize_filename(path, NULL);
     g_autoptr(GString) quoted = g_string_new(whole);
 
     g_string_replace(quoted, "\\", "\\\\", 0);
     g_string_replace(quoted, "\"", "\\\"", 0);
-    return g_strdup_printf("nodes.%s=\"%s\"", parts[part], quoted->str);
+    return g_strdup_printf("%s%s=\"%s\"", group_of(scenario, part)->path,
+                           kinds[part % STORED_CODE_KINDS], quoted->str);
+}
+
+bool
+stored_code_runs_copy(const StoredCode *code)
+{
+    for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
+        if (is_program(part) && code->copies[part] != NULL) {
+            return true;
+        }
+    }
+    return false;
 }
 
 void
@@ -458,7 +527,7 @@ stored_code_warn(const StoredCode *code)
             fprintf(stderr,
                     "seedbed: running the stored %s %s with your rights; use "
                     "only folders that you trust\n",
-                    parts[part], code->copies[part]);
+                    kinds[part % STORED_CODE_KINDS], code->copies[part]);
         }
     }
 }

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The copies of a user's node program and companion in a run folder. With them,
+/* The copies of a user's node programs and companions in a run folder. With them,
  * the run can be repeated on another machine, or after the next build. Built-in
  * programs are part of the simulator, and are not stored. */
 #ifndef SEEDBED_STORED_CODE_H
@@ -7,11 +7,14 @@
 
 #include "sim/run/run.h"
 
-/* Each part has a folder of its name in the run folder. */
+/* The program or the companion of a group of nodes. These two are of the first
+ * group; those of the next groups follow in pairs. Each part has a folder in
+ * the run folder: "program", "companion", "program-2", and so on. */
 typedef enum StoredCodePart {
     STORED_CODE_PROGRAM,
     STORED_CODE_COMPANION,
-    STORED_CODE_PARTS,
+    STORED_CODE_KINDS,
+    STORED_CODE_PARTS = STORED_CODE_KINDS * SCENARIO_GROUPS_MAX,
 } StoredCodePart;
 
 /* The files that repeat a run. All members are NULL if the files that the
@@ -23,6 +26,12 @@ typedef struct StoredCode {
     char *problem; /* one line, if a file is gone and has no usable copy */
     char **sets;   /* for RunOptions: they choose the files */
 } StoredCode;
+
+/* Returns the file of @part, or NULL if it is built in or if @scenario has no
+ * such part. Borrowed. */
+const char *stored_code_file(const Scenario *scenario, StoredCodePart part);
+/* Returns the name of the folder of @part. Static. */
+const char *stored_code_name(StoredCodePart part);
 
 /* Pins the code of @scenario (pinned_file.h), so that all later runs of this
  * process and its forks run and store today's build. Call it before the first
@@ -41,8 +50,9 @@ bool stored_code_write(const Scenario *scenario, const char *folder,
 /* Returns the hash of the copy of @part in @folder, or 0 if there is none. */
 uint64_t stored_code_hash(const Scenario *scenario, const char *folder,
                           StoredCodePart part);
-/* Returns the hash of the copies of nodes.files in @folder, or 0. */
-uint64_t stored_code_files_hash(const Scenario *scenario, const char *folder);
+/* Returns the hash of the copies of the further files of @part in @folder, or 0. */
+uint64_t stored_code_files_hash(const Scenario *scenario, const char *folder,
+                                StoredCodePart part);
 /* Returns the hash of the file @path as @part of @scenario, plus that of its
  * further files. */
 uint64_t stored_code_sum(const Scenario *scenario, StoredCodePart part,
@@ -64,10 +74,13 @@ void stored_code_find(StoredCode *code, const Scenario *scenario,
 char *stored_code_original(const Scenario *scenario, StoredCodePart part);
 /* Returns the text for RunOptions.sets that chooses @path as @part. The caller
  * owns it. */
-char *stored_code_set(StoredCodePart part, const char *path);
-/* Chooses @path as the node program. Call it before stored_code_find(), and
- * don't call that for the program. */
-void stored_code_choose(StoredCode *code, const char *path);
+char *stored_code_set(const Scenario *scenario, StoredCodePart part,
+                      const char *path);
+/* Chooses @path as @part. Don't call stored_code_find() for that part. */
+void stored_code_choose(StoredCode *code, const Scenario *scenario,
+                        StoredCodePart part, const char *path);
+/* Returns true if the copy of a node program is going to run. */
+bool stored_code_runs_copy(const StoredCode *code);
 /* Prints a line to standard error for each copy that is going to run. */
 void stored_code_warn(const StoredCode *code);
 void stored_code_clear(StoredCode *code);

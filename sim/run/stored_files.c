@@ -21,17 +21,20 @@ static void add_item(GPtrArray *names, const char *base, const char *item);
 static void add_folder(GPtrArray *names, const char *base, const char *folder,
                        const char *pattern);
 static int by_name(gconstpointer one, gconstpointer other);
+static bool check_group(const Scenario *scenario, const ScenarioGroup *group,
+                        GError **error);
+static bool may_load_files(const ScenarioGroup *group);
 static bool is_searched(const char *folder);
 static void start_again(void);
 
 char **
-stored_files_list(const Scenario *scenario, const char *program,
+stored_files_list(const ScenarioGroup *group, const char *program,
                   const char **missing)
 {
     GPtrArray *names = g_ptr_array_new();
     g_autofree char *base = g_path_get_dirname(program);
     char **item =
-        strchr(scenario->program, '/') != NULL ? scenario->program_files : NULL;
+        strchr(group->program, '/') != NULL ? group->program_files : NULL;
     const char *empty = NULL;
 
     for (; item != NULL && *item != NULL; item++) {
@@ -103,28 +106,40 @@ by_name(gconstpointer one, gconstpointer other)
 bool
 stored_files_check(const Scenario *scenario, GError **error)
 {
+    bool good = true;
+
+    for (unsigned i = 0; good && i < scenario->group_count; i++) {
+        good = check_group(scenario, &scenario->groups[i], error);
+    }
+    return good;
+}
+
+static bool
+check_group(const Scenario *scenario, const ScenarioGroup *group,
+            GError **error)
+{
     const char *missing = NULL;
     g_autofree char *place = NULL;
 
-    if (scenario->program_files != NULL &&
-        g_file_test(scenario->program, G_FILE_TEST_EXISTS)) {
-        g_strfreev(stored_files_list(scenario, scenario->program, &missing));
+    if (group->program_files != NULL &&
+        g_file_test(group->program, G_FILE_TEST_EXISTS)) {
+        g_strfreev(stored_files_list(group, group->program, &missing));
     }
     if (missing != NULL) {
-        place = scenario_place(scenario, "nodes.files", true);
+        place = scenario_group_place(scenario, group, "files", true);
         g_set_error(error, STORED_FILES_ERROR, 0,
                     "%s: found no file '%s', expected it relative to the "
                     "folder of %s",
                     place != NULL ? place : scenario->path, missing,
-                    scenario->program);
+                    group->program);
     }
     return missing == NULL;
 }
 
 uint64_t
-stored_files_hash(const Scenario *scenario, const char *program)
+stored_files_hash(const ScenarioGroup *group, const char *program)
 {
-    g_auto(GStrv) names = stored_files_list(scenario, program, NULL);
+    g_auto(GStrv) names = stored_files_list(group, program, NULL);
     g_autofree char *base = g_path_get_dirname(program);
     uint64_t hash = 0;
 
@@ -138,11 +153,11 @@ stored_files_hash(const Scenario *scenario, const char *program)
 
 /* The scenario's reader allows ".." only at the beginning of an item. */
 unsigned
-stored_files_depth(const Scenario *scenario)
+stored_files_depth(const ScenarioGroup *group)
 {
     unsigned most = 0;
 
-    for (char **item = scenario->program_files; item != NULL && *item != NULL;
+    for (char **item = group->program_files; item != NULL && *item != NULL;
          item++) {
         unsigned depth = 0;
 
@@ -155,19 +170,30 @@ stored_files_depth(const Scenario *scenario)
     return most;
 }
 
-/* A sanitizer that is linked in has a dlopen() of its own. */
-bool
+const char *
 stored_files_unknown(const Scenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        if (may_load_files(&scenario->groups[i])) {
+            return scenario->groups[i].program;
+        }
+    }
+    return NULL;
+}
+
+/* A sanitizer that is linked in has a dlopen() of its own. */
+static bool
+may_load_files(const ScenarioGroup *group)
 {
     static const char loader[] = "\0dlopen";
     static const char sanitizer[] = "__interceptor_dlopen";
     g_autofree char *bytes = NULL;
     gsize size;
 
-    return scenario->program_files == NULL &&
-           strchr(scenario->program, '/') != NULL &&
-           g_file_test(scenario->program, G_FILE_TEST_IS_REGULAR) &&
-           g_file_get_contents(scenario->program, &bytes, &size, NULL) &&
+    return group->program_files == NULL &&
+           strchr(group->program, '/') != NULL &&
+           g_file_test(group->program, G_FILE_TEST_IS_REGULAR) &&
+           g_file_get_contents(group->program, &bytes, &size, NULL) &&
            (g_str_has_prefix(bytes, "#!") ||
             (memmem(bytes, size, loader, sizeof loader) != NULL &&
              memmem(bytes, size, sanitizer, sizeof sanitizer) == NULL));

@@ -10,6 +10,7 @@ libsim_a_SOURCES += %D%/plan_words.c %D%/plan_words.h
 libsim_a_SOURCES += %D%/scenario.c %D%/scenario.h %D%/scenario.def
 libsim_a_SOURCES += %D%/scenario_chaos.c %D%/scenario_chaos.h
 libsim_a_SOURCES += %D%/scenario_clock.c
+libsim_a_SOURCES += %D%/scenario_groups.c
 libsim_a_SOURCES += %D%/scenario_input.c %D%/scenario_input.h
 libsim_a_SOURCES += %D%/scenario_keys.c %D%/scenario_keys.h
 libsim_a_SOURCES += %D%/scenario_manual.c %D%/scenario_manual.h

@@ -98,10 +98,13 @@ void plan_fault_clear(Fault *fault);
 unsigned plan_fault_count(const Plan *plan);
 /* Sorts by (at, number). Call it once after the last plan_add(). */
 void plan_sort(Plan *plan);
-/* Reads the plan at @path. Its selectors may only name nodes up to @node_count;
- * 0: any. On an error, returns NULL and sets @error to one line: file, line,
+
+struct Scenario;
+/* Reads the plan at @path. If @scenario is not NULL, selectors may only name its
+ * hosts. On an error, returns NULL and sets @error to one line: file, line,
  * key, found, expected. */
-Plan *plan_load(const char *path, unsigned node_count, GError **error);
+Plan *plan_load(const char *path, const struct Scenario *scenario,
+                GError **error);
 /* Checks that the netem words of all lines are valid with @files, which belong
  * to the scenario. If not, returns false and sets @error to one line. */
 bool plan_check(const Plan *plan, DistributionFiles *files, GError **error);

@@ -25,7 +25,7 @@
 /* A fault in force, which may take nodes down. */
 typedef struct Span {
     SimTime begin, end; /* in force in [begin, end) */
-    uint8_t *down;      /* node_count + 1 flags; NULL: no node is down */
+    uint8_t *down;      /* cluster_count + 1 flags; NULL: no node is down */
     unsigned unknown;   /* number of nodes that a selector chooses later */
     bool destroys;      /* destroys data for good */
 } Span;
@@ -54,8 +54,8 @@ static unsigned destroyed_count(Draw *draw, const Span *span);
 static unsigned down_count(Draw *draw, const Span *span, SimTime at,
                            uint8_t *down);
 static char *settle(Draw *draw, const char *text, uint64_t salt);
-static void settle_some(Draw *draw, unsigned count, uint64_t salt,
-                        GString *out);
+static void settle_some(const SelectorTerm *term, const SelectorRange *range,
+                        uint64_t salt, GString *out);
 static uint64_t stream_key(uint64_t seed, const char *purpose, const char *kind,
                            unsigned number);
 
@@ -80,7 +80,7 @@ bool
 scenario_plan_judge(const Scenario *scenario, const Plan *plan, GError **error)
 {
     Draw draw = {.scenario = scenario};
-    unsigned most = (scenario->node_count - 1) / 2;
+    unsigned most = (scenario->cluster_count - 1) / 2;
     unsigned count;
 
     if (scenario->beyond_budget) {
@@ -99,7 +99,7 @@ scenario_plan_judge(const Scenario *scenario, const Plan *plan, GError **error)
                     "the plan's disk faults destroy the data of %u of %u "
                     "nodes, expected at most %u, which a correct system "
                     "survives; --beyond-budget allows more",
-                    count, scenario->node_count, most);
+                    count, scenario->cluster_count, most);
     }
     return count <= most;
 }
@@ -274,10 +274,10 @@ span_of(Draw *draw, const Fault *fault)
         span.end = SIM_NEVER;
     }
     if (!fault_kind_is(fault->kind, TAKES_DOWN) || fault->nodes == NULL ||
-        !selector_parse(fault->nodes, 0, &selector, NULL)) {
+        !selector_parse(fault->nodes, NULL, &selector, NULL)) {
         return span;
     }
-    span.down = g_new0(uint8_t, draw->scenario->node_count + 1);
+    span.down = g_new0(uint8_t, draw->scenario->cluster_count + 1);
     for (unsigned i = 0; i < selector.count; i++) {
         count_term(draw, &selector.terms[i], &span);
     }
@@ -288,44 +288,25 @@ span_of(Draw *draw, const Fault *fault)
 static void
 count_term(Draw *draw, const SelectorTerm *term, Span *span)
 {
-    unsigned n = draw->scenario->node_count;
-    char **regions = draw->scenario->node_regions;
+    const Scenario *scenario = draw->scenario;
+    SelectorRange range = selector_range(term, scenario);
+    NodeId end = MIN(range.first + range.count, scenario->cluster_count + 1);
 
-    switch (term->kind) {
-    case SELECTOR_ALL:
-    case SELECTOR_REST:
-        memset(span->down + 1, 1, n);
-        break;
-    case SELECTOR_ONE:
-    case SELECTOR_LEADER:
-        span->unknown += 1;
-        break;
-    case SELECTOR_RANDOM:
-        span->unknown += term->count;
-        break;
-    case SELECTOR_MINORITY:
-        span->unknown += (n - 1) / 2;
-        break;
-    case SELECTOR_MAJORITY:
-        span->unknown += n / 2 + 1;
-        break;
-    case SELECTOR_FOLLOWERS:
-        span->unknown += n - 1;
-        break;
-    case SELECTOR_NODE:
-        if (term->node <= n) {
-            span->down[term->node] = 1;
+    if (range.first >= end) {
+        return; /* the budget counts only the cluster */
+    }
+    if (term->kind == SELECTOR_FOLLOWERS) {
+        span->unknown += range.count - 1;
+    } else if (term->kind == SELECTOR_MINORITY && term->group == NULL) {
+        span->unknown += (range.count - 1) / 2;
+    } else if (range.drawn || term->kind == SELECTOR_LEADER) {
+        span->unknown += range.most;
+    } else {
+        for (NodeId id = range.first; id < end; id++) {
+            span->down[id] |= term->kind != SELECTOR_REGION ||
+                              selector_region_has(
+                                  term->region, scenario_region(scenario, id));
         }
-        break;
-    case SELECTOR_REGION:
-        for (unsigned i = 0; regions != NULL && i < n; i++) {
-            if (selector_region_has(term->region, regions[i])) {
-                span->down[i + 1] = 1;
-            }
-        }
-        break;
-    case SELECTOR_CLIENTS:
-        break;
     }
 }
 
@@ -335,8 +316,8 @@ static bool
 fits(Draw *draw, const Span *span)
 {
     const Scenario *scenario = draw->scenario;
-    unsigned most = (scenario->node_count - 1) / 2;
-    g_autofree uint8_t *down = g_new0(uint8_t, scenario->node_count + 1);
+    unsigned most = (scenario->cluster_count - 1) / 2;
+    g_autofree uint8_t *down = g_new0(uint8_t, scenario->cluster_count + 1);
     bool budget = scenario->quorum_budget && span->down != NULL;
     bool good = true;
 
@@ -377,7 +358,7 @@ fits(Draw *draw, const Span *span)
 static unsigned
 destroyed_count(Draw *draw, const Span *span)
 {
-    unsigned n = draw->scenario->node_count;
+    unsigned n = draw->scenario->cluster_count;
     g_autofree uint8_t *gone = g_new0(uint8_t, n + 1);
     unsigned count = 0;
 
@@ -404,7 +385,7 @@ destroyed_count(Draw *draw, const Span *span)
 static unsigned
 down_count(Draw *draw, const Span *span, SimTime at, uint8_t *down)
 {
-    unsigned n = draw->scenario->node_count;
+    unsigned n = draw->scenario->cluster_count;
     unsigned count = span->unknown;
 
     memcpy(down, span->down, n + 1);
@@ -434,22 +415,18 @@ settle(Draw *draw, const char *text, uint64_t salt)
     GString *out = g_string_new("[");
     g_autofree char *settled = NULL;
     char *canonical = NULL;
-    bool good = selector_parse(text, 0, &selector, NULL);
+    bool good = selector_parse(text, NULL, &selector, NULL);
 
     g_assert(good);
     for (unsigned i = 0; i < selector.count; i++) {
         Selector single = {&selector.terms[i], 1};
         g_autofree char *term = selector_text(&single);
+        SelectorRange range = selector_range(single.terms, draw->scenario);
 
         g_string_append(out, i > 0 ? ", " : "");
-        if (single.terms->kind == SELECTOR_ONE) {
-            settle_some(draw, 1, salt + i, out);
-        } else if (single.terms->kind == SELECTOR_RANDOM) {
-            settle_some(draw, single.terms->count, salt + i, out);
-        } else if (single.terms->kind == SELECTOR_MINORITY) {
-            unsigned most = (draw->scenario->node_count - 1) / 2;
-
-            settle_some(draw, MAX(most, 1), salt + i, out);
+        if (range.drawn && single.terms->kind != SELECTOR_MAJORITY &&
+            range.first <= draw->scenario->cluster_count) {
+            settle_some(single.terms, &range, salt + i, out);
         } else {
             g_string_append(out, term);
         }
@@ -457,26 +434,28 @@ settle(Draw *draw, const char *text, uint64_t salt)
     g_string_append_c(out, ']');
     selector_clear(&selector);
     settled = g_string_free(out, FALSE);
-    good = selector_parse(settled, 0, &selector, NULL);
+    good = selector_parse(settled, NULL, &selector, NULL);
     g_assert(good);
     canonical = selector_text(&selector);
     selector_clear(&selector);
     return canonical;
 }
 
-/* Appends @count different nodes in ascending order: selection sampling (Knuth,
+/* Appends the nodes that @term draws from @range, in ascending order: selection sampling (Knuth,
  * The Art of Computer Programming 2, section 3.4.2, algorithm S). */
 static void
-settle_some(Draw *draw, unsigned count, uint64_t salt, GString *out)
+settle_some(const SelectorTerm *term, const SelectorRange *range, uint64_t salt,
+            GString *out)
 {
-    unsigned n = draw->scenario->node_count;
+    unsigned n = range->count, wanted = range->most;
     uint64_t key = stream_key(salt, "settle", "", 0);
-    unsigned wanted = count;
 
     for (unsigned node = 1; node <= n && wanted > 0; node++) {
         if (draw_range(key, 0, node, 0, n - node) < wanted) {
-            g_string_append_printf(out, "%sn%u", wanted < count ? ", " : "",
-                                   node);
+            g_string_append_printf(out, "%s%s%s%u",
+                                   wanted < range->most ? ", " : "",
+                                   term->group != NULL ? term->group : "",
+                                   term->group != NULL ? ":" : "n", node);
             wanted--;
         }
     }

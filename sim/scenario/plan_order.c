@@ -33,7 +33,7 @@ plan_order_read(const Scenario *scenario, Slice text, Fault *fault,
     tree =
         yaml_tree_parse((const char *)text.data, text.size, "order", &reason);
     scenario_read_init(&reader, "", &reason);
-    reader.node_count = scenario->node_count;
+    reader.scenario = scenario;
     if (tree == NULL || !read_order(&reader, yaml_tree_root(tree), fault)) {
         /* The user has not written the text, so its columns are of no use. */
         const char *rest = strstr(reason->message, ": ");

@@ -16,21 +16,22 @@ static const struct {
     {"period", FAULT_PERIOD, true},  {"config", FAULT_SETTINGS, true},
 };
 
-static Plan *parse_tree(YamlTree *tree, const char *name, unsigned node_count,
-                        GError **error);
+static Plan *parse_tree(YamlTree *tree, const char *name,
+                        const Scenario *scenario, GError **error);
 static bool read_line(ScenarioReader *reader, const YamlNode *node,
                       GHashTable *numbers, Plan *plan);
 
 Plan *
-plan_load(const char *path, unsigned node_count, GError **error)
+plan_load(const char *path, const Scenario *scenario, GError **error)
 {
-    return parse_tree(yaml_tree_load(path, error), path, node_count, error);
+    return parse_tree(yaml_tree_load(path, error), path, scenario, error);
 }
 
 Plan *
 plan_parse(const char *text, size_t size, const char *name, GError **error)
 {
-    return parse_tree(yaml_tree_parse(text, size, name, error), name, 0, error);
+    return parse_tree(yaml_tree_parse(text, size, name, error), name, NULL,
+                      error);
 }
 
 bool
@@ -155,7 +156,7 @@ plan_read_cycle(ScenarioReader *reader, const YamlNode *node, FaultKind kind,
 /* Reads a plan from @tree and frees it. Files are looked for beside the plan.
  * Returns NULL with @error set. */
 static Plan *
-parse_tree(YamlTree *tree, const char *name, unsigned node_count,
+parse_tree(YamlTree *tree, const char *name, const Scenario *scenario,
            GError **error)
 {
     g_autofree char *directory = g_path_get_dirname(name);
@@ -170,7 +171,7 @@ parse_tree(YamlTree *tree, const char *name, unsigned node_count,
     root = yaml_tree_root(tree);
     plan = plan_new();
     scenario_read_init(&reader, "", error);
-    reader.node_count = node_count;
+    reader.scenario = scenario;
     reader.files = distribution_files_new(directory);
     if (root->kind == YAML_KIND_LIST) {
         good = plan_read_list(&reader, root, plan);

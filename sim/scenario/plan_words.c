@@ -172,6 +172,7 @@ append_term(GString *out, const char *term)
         {"leader", "the leader"},   {"followers", "the followers"},
         {"clients", "the clients"}, {"rest", "the rest"},
     };
+    const char *colon = strchr(term, ':');
 
     for (unsigned i = 0; i < G_N_ELEMENTS(words); i++) {
         if (strcmp(term, words[i][0]) == 0) {
@@ -183,6 +184,15 @@ append_term(GString *out, const char *term)
         g_string_append_printf(out, "%s of the nodes",
                                term + strlen(SELECTOR_RANDOM_PREFIX));
         return;
+    }
+    for (unsigned i = 0; colon != NULL && i < G_N_ELEMENTS(words); i++) {
+        if (strcmp(colon + 1, words[i][0]) == 0) {
+            g_string_append_printf(out, "%s of %.*s",
+                                   strcmp(colon + 1, "one") == 0 ? "one"
+                                                                 : words[i][1],
+                                   (int)(colon - term), term);
+            return;
+        }
     }
     g_string_append(out, term);
 }

@@ -34,12 +34,12 @@ static bool read_list(ScenarioReader *reader, const YamlNode *root,
                       Scenario *scenario, void **items, unsigned *count);
 static bool read_client(ScenarioReader *reader, const Scenario *scenario,
                         const YamlNode *node, void *into);
+static bool add_clients(ScenarioReader *reader, const YamlNode *root,
+                        Scenario *scenario);
 static bool read_rule(ScenarioReader *reader, const Scenario *scenario,
                       const YamlNode *node, void *into);
 static bool read_timed(ScenarioReader *reader, const YamlNode *root,
                        Scenario *scenario);
-static bool deal_regions(ScenarioReader *reader, const YamlNode *root,
-                         Scenario *scenario);
 static bool judge(ScenarioReader *reader, const YamlNode *root,
                   const Scenario *scenario);
 static bool judge_core(ScenarioReader *reader, const YamlNode *root,
@@ -101,11 +101,15 @@ resolve(YamlTree *tree, const char *path, const char *const *sets,
     if (good && scenario->name == NULL) {
         scenario->name = scenario_name_of(path);
     }
-    if (good && strchr(scenario->program, '/') != NULL) {
-        place_file(&scenario->program, directory);
-    }
-    if (good && scenario->companion != NULL) {
-        place_file(&scenario->companion, directory);
+    for (unsigned i = 0; good && i < scenario->group_count; i++) {
+        ScenarioGroup *group = &scenario->groups[i];
+
+        if (strchr(group->program, '/') != NULL) {
+            place_file(&group->program, directory);
+        }
+        if (group->companion != NULL) {
+            place_file(&group->companion, directory);
+        }
     }
     scenario_read_clear(&reader);
     scenario->tree = tree;
@@ -129,14 +133,14 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
     scenario->expect.linearizable_asked =
         scenario_read_find(root, "expect.linearizable") != NULL;
     scenario->swarm_asked = scenario_read_find(root, "faults.swarm") != NULL;
-    reader->node_count = scenario->node_count;
-    if (!good || !deal_regions(reader, root, scenario)) {
+    if (!good || !scenario_groups_read(reader, root, scenario)) {
         return false;
     }
+    reader->scenario = scenario;
     good = read_list(reader, root, "clients", read_client, sizeof(ClientGroup),
                      scenario, &clients, &scenario->client_group_count);
     scenario->clients = clients;
-    if (!good) {
+    if (!good || !add_clients(reader, root, scenario)) {
         return false;
     }
     scenario_input_size_machine(scenario);
@@ -218,6 +222,25 @@ read_client(ScenarioReader *reader, const Scenario *scenario,
     return scenario_input_read(reader, scenario, node, &group->input);
 }
 
+/* Gives the clients their ids. */
+static bool
+add_clients(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
+{
+    const YamlNode *list = scenario_read_find(root, "clients");
+    bool good = true;
+
+    for (unsigned i = 0; good && i < scenario->client_group_count; i++) {
+        const ClientGroup *group = &scenario->clients[i];
+
+        g_string_printf(reader->path, "clients.%u.", i);
+        good = scenario_groups_add(
+            reader, scenario, list->items[i], group->name,
+            (NodeGroup){.count = group->count, .clients = true});
+    }
+    g_string_truncate(reader->path, 0);
+    return good;
+}
+
 static bool
 read_rule(ScenarioReader *reader, const Scenario *scenario,
           const YamlNode *node, void *into)
@@ -242,69 +265,15 @@ read_timed(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
     return good;
 }
 
-/* Gives each node a region in turn, from nodes.regions or the preset. */
-static bool
-deal_regions(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
-{
-    const char *const *names = (const char *const *)scenario->node_regions;
-    const YamlNode *list = scenario_read_find(root, "nodes.regions");
-    const char *preset = NULL;
-    char **dealt = NULL;
-    unsigned count = 0;
-
-    if (list != NULL && scenario->region_preset != NULL) {
-        return scenario_read_refuse(
-            reader, scenario_read_find(root, "network.regions"), true,
-            "network.regions",
-            "found it beside nodes.regions, expected one or the other");
-    }
-    for (unsigned i = 0; names == NULL && scenario->region_preset != NULL;
-         i++) {
-        preset = scenario_keys_preset(i, &names);
-        g_assert(preset != NULL);
-        if (strcmp(preset, scenario->region_preset) != 0) {
-            names = NULL;
-        }
-    }
-    if (names == NULL) {
-        return true;
-    }
-    while (names[count] != NULL) {
-        count++;
-    }
-    g_assert(count > 0); /* the reader refuses an empty list */
-    if (list != NULL && count > scenario->node_count) {
-        g_autofree char *what =
-            g_strdup_printf("found %u regions, expected at most one for each "
-                            "of the %u nodes",
-                            count, scenario->node_count);
-
-        return scenario_read_refuse(reader, list, false, "nodes.regions", what);
-    }
-    dealt = g_new0(char *, scenario->node_count + 1);
-    for (unsigned i = 0; i < scenario->node_count; i++) {
-        dealt[i] = g_strdup(names[i % count]);
-    }
-    g_strfreev(scenario->node_regions);
-    scenario->node_regions = dealt;
-    g_clear_pointer(&scenario->region_preset, g_free); /* see nodes.regions */
-    return true;
-}
-
 /* Checks what depends on several keys. */
 static bool
 judge(ScenarioReader *reader, const YamlNode *root, const Scenario *scenario)
 {
-    const YamlNode *program = scenario_read_find(root, "nodes.program");
     const YamlNode *stop = scenario_read_find(root, "faults.stop");
 
     if (scenario->fault_stop <= scenario->fault_start && stop != NULL) {
         return scenario_read_fail(reader, stop, "faults.stop",
                                   "a time after faults.start");
-    }
-    if (scenario->program[0] == '\0') {
-        return scenario_read_fail(reader, program, "nodes.program",
-                                  "a program's name or path");
     }
     return judge_core(reader, root, scenario) &&
            judge_topology(reader, root, scenario) &&
@@ -319,24 +288,23 @@ judge_core(ScenarioReader *reader, const YamlNode *root,
            const Scenario *scenario)
 {
     const YamlNode *node = scenario_read_find(root, "expect.liveness.core");
-    unsigned nodes = scenario->node_count;
+    unsigned nodes = scenario->cluster_count;
     unsigned most = 0;
     Selector selector = {0};
+    g_autoptr(GError) reason = NULL;
 
-    if (node == NULL || !selector_parse(scenario->expect.liveness_core, nodes,
-                                        &selector, NULL)) {
+    if (node == NULL) {
         return true;
     }
+    if (!selector_parse(scenario->expect.liveness_core, scenario, &selector,
+                        &reason)) {
+        return scenario_read_refuse(reader, node, false, "expect.liveness.core",
+                                    reason->message);
+    }
     for (unsigned i = 0; i < selector.count; i++) {
-        SelectorKind kind = selector.terms[i].kind;
+        SelectorRange range = selector_range(&selector.terms[i], scenario);
 
-        most += kind == SELECTOR_CLIENTS    ? 0
-                : kind == SELECTOR_RANDOM   ? selector.terms[i].count
-                : kind == SELECTOR_MINORITY ? MAX((nodes - 1) / 2, 1)
-                : kind == SELECTOR_ONE || kind == SELECTOR_LEADER ||
-                        kind == SELECTOR_NODE
-                    ? 1
-                    : nodes;
+        most += range.first <= nodes ? range.most : 0;
     }
     selector_clear(&selector);
     return most >= nodes / 2 + 1 ||
@@ -469,11 +437,16 @@ scenario_free(Scenario *scenario)
     g_free(scenario->path);
     g_free(scenario->name);
     g_free(scenario->title);
-    g_free(scenario->program);
-    g_free(scenario->companion);
-    g_strfreev(scenario->program_files);
-    g_free(scenario->node_config);
-    g_strfreev(scenario->node_regions);
+    for (unsigned i = 0;
+         scenario->groups != &scenario->plain && i < scenario->group_count;
+         i++) {
+        scenario_group_clear(&scenario->groups[i]);
+    }
+    if (scenario->groups != &scenario->plain) {
+        g_free(scenario->groups);
+    }
+    scenario_group_clear(&scenario->plain);
+    g_free(scenario->hosts);
     g_free(scenario->region_preset);
     g_free(scenario->topology);
     g_free(scenario->expect.liveness_core);
@@ -489,6 +462,7 @@ scenario_free(Scenario *scenario)
 void
 scenario_client_clear(ClientGroup *group)
 {
+    g_free(group->name);
     g_free(group->program);
     g_free(group->place);
     g_strfreev(group->config.lines);

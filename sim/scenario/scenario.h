@@ -28,11 +28,41 @@ typedef struct ScenarioInput {
     unsigned first_line;  /* of the text in `source` */
 } ScenarioInput;
 
+#define SCENARIO_GROUPS_MAX 32u /* of nodes */
+
+/* A group of equal nodes: an item of nodes.groups with its defaults filled in.
+ * A scenario without that key has one group. */
+typedef struct ScenarioGroup {
+    char *name; /* or NULL */
+    char *path; /* of its keys: "nodes." or "nodes.groups.1." */
+    const struct YamlNode *item; /* of nodes.groups, borrowed; or NULL */
+    NodeId first;
+    unsigned count;
+    bool outside;    /* it does not belong to the cluster */
+    char *program;   /* "raft-kv", "echo", or the path of a shared object */
+    char *companion; /* path of a shared object (nodes/node_companion.h), or
+                      * NULL: the program's own, if it has one */
+    char **program_files;        /* nodes.files, ended by NULL; or NULL */
+    char *isolation;             /* see scenario_group_in_process(); or NULL */
+    char *config;                /* "key=value\n" lines for NodeSetup.config */
+    char **regions;              /* `count` names and a NULL; or NULL */
+    SimTime clock_offset_max;    /* each node draws 0..max at its start */
+    int64_t clock_drift_ppb_max; /* each node draws -max..max */
+    SimTime service_time;        /* CPU time of each input; 0: none */
+    unsigned inbox_max;          /* that can wait for the CPU */
+    uint64_t memory_budget;      /* 0: no budget */
+    SimTime disk_write, disk_sync, disk_read; /* base latency */
+    SimTime disk_jitter; /* SYNC and READ take up to this much longer */
+    uint64_t disk_rate;  /* bytes/s, 0: unlimited */
+    uint64_t disk_size;  /* bytes; then the disk is full */
+} ScenarioGroup;
+
 /* The client program for which the last members of ClientGroup are valid. */
 #define CLIENT_GROUP_KV "kv"
 
 /* A group of equal clients. */
 typedef struct ClientGroup {
+    char *name; /* or NULL */
     unsigned count;
     char *program;        /* CLIENT_GROUP_KV, or another CompanionClient */
     char *place;          /* "x.yaml:2:5: clients.0.", for errors */
@@ -100,24 +130,22 @@ typedef struct Expect {
 } Expect;
 
 typedef struct Scenario {
+    /* The keys of `nodes` and `disk`. They come first, so that one table of
+     * offsets serves both structs. Other code reads `groups`, which points here
+     * if the scenario has no nodes.groups. */
+    ScenarioGroup plain;
     char *path, *name, *title;
     struct YamlTree *tree; /* parsed file, for scenario_place() */
     SimTime duration;
     ScenarioLines end_when; /* criteria_read_end() judges them */
     /* nodes */
-    unsigned node_count;
-    char *program;   /* "raft-kv", "echo", or the path of a shared object */
-    char *companion; /* path of a shared object (nodes/node_companion.h), or
-                          * NULL: the program's own, if it has one */
-    char **program_files;        /* nodes.files, ended by NULL; or NULL */
-    char *node_config;           /* "key=value\n" lines for NodeSetup.config */
-    char **node_regions;         /* node_count names and a NULL; or NULL */
-    char *region_preset;         /* the preset that gave them, or NULL */
-    SimTime clock_offset_max;    /* each node draws 0..max at its start */
-    int64_t clock_drift_ppb_max; /* each node draws -max..max */
-    SimTime service_time;        /* CPU time of each input; 0: none */
-    unsigned inbox_max;          /* that can wait for the CPU */
-    uint64_t memory_budget;      /* 0: no budget */
+    ScenarioGroup *groups; /* at least one; those outside come last */
+    unsigned group_count;
+    unsigned node_count;    /* of all groups; clients have the next ids */
+    unsigned cluster_count; /* the nodes 1 to this one form the cluster */
+    NodeGroup *hosts;       /* the groups of nodes, then those of clients */
+    unsigned host_group_count;
+    char *region_preset; /* network.regions; NULL once it is resolved */
     /* network */
     SimTime floor;            /* network.floor */
     char *topology;           /* "mesh", "ring", "star", or an edge list */
@@ -130,11 +158,6 @@ typedef struct Scenario {
     SimTime stream_reset;   /* reset after this time without acknowledgement */
     uint64_t stream_buffer; /* bytes, per direction */
     uint64_t stream_read;   /* most bytes at once; 0: all that arrived */
-    /* disk */
-    SimTime disk_write, disk_sync, disk_read; /* base latency */
-    SimTime disk_jitter; /* SYNC and READ take up to this much longer */
-    uint64_t disk_rate;  /* bytes/s, 0: unlimited */
-    uint64_t disk_size;  /* bytes; then the disk is full */
     /* clients */
     ClientGroup *clients;
     unsigned client_group_count;
@@ -171,8 +194,27 @@ void scenario_free(Scenario *scenario);
  * scenario, or the place of the key itself if @of_key is true. Returns NULL if
  * the scenario does not have @key. The caller owns the text. */
 char *scenario_place(const Scenario *scenario, const char *key, bool of_key);
-/* Frees what @group owns, but not @group itself. */
+/* These free what @group owns, but not @group itself. */
+void scenario_group_clear(ScenarioGroup *group);
 void scenario_client_clear(ClientGroup *group);
+/* Returns the group of node @id, or NULL if @id is a client. */
+const ScenarioGroup *scenario_node_group(const Scenario *scenario, NodeId id);
+/* Like scenario_place(), for the @key that counts for @group: its own, or the
+ * default. @key is written as in a group, such as "program". */
+char *scenario_group_place(const Scenario *scenario, const ScenarioGroup *group,
+                           const char *key, bool of_key);
+/* Returns true if the nodes of @group run in processes. @by_default is the
+ * answer for a group without the key `isolation`. */
+bool scenario_group_in_process(const ScenarioGroup *group, bool by_default);
+/* Returns true if scenario_group_in_process() is true for any group. */
+bool scenario_has_processes(const Scenario *scenario, bool by_default);
+/* Returns true if the scenario names a file as a program or companion. */
+bool scenario_has_own_code(const Scenario *scenario);
+/* Returns the region of the node or client @id, or NULL if it has none. */
+const char *scenario_region(const Scenario *scenario, NodeId id);
+/* Returns the setup of the node or client @id, with the settings @config. */
+NodeSetup scenario_setup(const Scenario *scenario, NodeId id,
+                         const char *config);
 /* Returns the group of client @id, or NULL if @id is a node. */
 const ClientGroup *scenario_client_group(const Scenario *scenario, NodeId id);
 /* Returns the resolved scenario as YAML. scenario_parse() makes the same

@@ -61,13 +61,19 @@ scenario_chaos_rate(ScenarioReader *reader, const Scenario *scenario,
          rate->kind != FAULT_PAUSE && rate->kind != FAULT_STOP)) {
         return true;
     }
-    if (selector_parse(rate->nodes, 0, &selector, NULL)) {
-        big = selector_has(&selector, SELECTOR_ALL) ||
-              selector_has(&selector, SELECTOR_MAJORITY) ||
-              selector_has(&selector, SELECTOR_FOLLOWERS) ||
-              selector_has(&selector, SELECTOR_REST);
+    if (selector_parse(rate->nodes, NULL, &selector, NULL)) {
+        unsigned minority = (scenario->cluster_count - 1) / 2;
+
         for (unsigned i = 0; i < selector.count; i++) {
-            big |= selector.terms[i].count > (scenario->node_count - 1) / 2;
+            const SelectorTerm *term = &selector.terms[i];
+            SelectorRange range = selector_range(term, scenario);
+
+            /* In a cluster of one or two, the budget leaves out the others. */
+            big |= range.first <= scenario->cluster_count &&
+                   range.most > minority && term->kind != SELECTOR_ONE &&
+                   term->kind != SELECTOR_MINORITY &&
+                   term->kind != SELECTOR_LEADER &&
+                   term->kind != SELECTOR_NODE && term->kind != SELECTOR_REGION;
         }
         selector_clear(&selector);
     }

@@ -6,11 +6,12 @@
 ScenarioClock
 scenario_clock(const Scenario *scenario, uint64_t seed, NodeId node)
 {
+    const ScenarioGroup *group = scenario_node_group(scenario, node);
     Stream stream = streams_make(seed, "clock", node, 0);
-    uint64_t offset = stream_below(&stream, scenario->clock_offset_max + 1);
-    uint64_t width = 2 * (uint64_t)scenario->clock_drift_ppb_max + 1;
+    uint64_t offset = stream_below(&stream, group->clock_offset_max + 1);
+    uint64_t width = 2 * (uint64_t)group->clock_drift_ppb_max + 1;
     int64_t drift =
-        (int64_t)stream_below(&stream, width) - scenario->clock_drift_ppb_max;
+        (int64_t)stream_below(&stream, width) - group->clock_drift_ppb_max;
 
     return (ScenarioClock){offset, drift};
 }

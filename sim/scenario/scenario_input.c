@@ -165,16 +165,16 @@ scenario_input_read(ScenarioReader *reader, const Scenario *scenario,
     return true;
 }
 
-void
-scenario_input_size_machine(Scenario *scenario)
+static void
+size_machine(const Scenario *scenario, ScenarioGroup *group)
 {
     static const char mark[] = "=MaxProcs or ";
     uint64_t cpus = 0;
     char *at;
 
-    while (scenario->node_config != NULL &&
-           (at = strstr(scenario->node_config, mark)) != NULL) {
-        g_autofree char *before = scenario->node_config;
+    while (group->config != NULL &&
+           (at = strstr(group->config, mark)) != NULL) {
+        g_autofree char *before = group->config;
         const char *rest = at + strlen(mark);
 
         for (unsigned i = 0; cpus == 0 && i < scenario->client_group_count;
@@ -182,10 +182,18 @@ scenario_input_size_machine(Scenario *scenario)
             cpus = job_trace_cpus(scenario->clients[i].input.text ?: "");
         }
         *at = '\0';
-        scenario->node_config =
+        group->config =
             cpus > 0 ? g_strdup_printf("%s=%" G_GUINT64_FORMAT "%s", before,
                                        cpus, rest + strcspn(rest, "\n"))
                      : g_strconcat(before, "=", rest, NULL);
+    }
+}
+
+void
+scenario_input_size_machine(Scenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        size_machine(scenario, &scenario->groups[i]);
     }
 }
 

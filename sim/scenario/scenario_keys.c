@@ -36,6 +36,8 @@ static const char *const type_names[] = {
     [SCENARIO_TYPE_TEXT] = "text",
     [SCENARIO_TYPE_LINES] = "lines of text",
     [SCENARIO_TYPE_NAME] = "name",
+    [SCENARIO_TYPE_GROUP_NAME] = "name",
+    [SCENARIO_TYPE_ISOLATION] = "inline or process",
     [SCENARIO_TYPE_SELECTOR] = "selector",
     [SCENARIO_TYPE_GROUPS] = "list of selectors",
     [SCENARIO_TYPE_TOPOLOGY] = "topology",
@@ -50,6 +52,7 @@ static const char *const type_names[] = {
     [SCENARIO_TYPE_SETTINGS] = "map",
     [SCENARIO_TYPE_MIX] = "map of weights",
     [SCENARIO_TYPE_RULES] = "list of maps",
+    [SCENARIO_TYPE_NODE_GROUPS] = "list of maps",
     [SCENARIO_TYPE_CLIENTS] = "list of maps",
     [SCENARIO_TYPE_TIMED] = "list of maps",
     [SCENARIO_TYPE_RANDOM] = "list of maps",
@@ -105,12 +108,34 @@ scenario_keys_next(const char *section, unsigned *at)
             return field;
         }
     }
+    /* In a second round, groups get the fields of their defaults. */
+    while (*at < 2 * FIELD_COUNT && strcmp(section, SCENARIO_GROUPS) == 0) {
+        const ScenarioField *field = &fields[(*at)++ - FIELD_COUNT];
+
+        if (scenario_keys_is_default(field)) {
+            return field;
+        }
+    }
     return NULL;
+}
+
+G_STATIC_ASSERT(offsetof(Scenario, plain) == 0);
+
+bool
+scenario_keys_is_default(const ScenarioField *field)
+{
+    return field->offset < sizeof(ScenarioGroup) &&
+           field->offset != offsetof(ScenarioGroup, count) &&
+           belongs(field, "");
 }
 
 const char *
 scenario_keys_tail(const ScenarioField *field, const char *section)
 {
+    if (section[0] != '\0' && scenario_keys_is_default(field)) {
+        return field->path +
+               (g_str_has_prefix(field->path, "nodes.") ? strlen("nodes.") : 0);
+    }
     return field->path + strlen(section);
 }
 

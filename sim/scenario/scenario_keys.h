@@ -32,6 +32,8 @@ typedef enum ScenarioType {
     SCENARIO_TYPE_TEXT,
     SCENARIO_TYPE_LINES,
     SCENARIO_TYPE_NAME,
+    SCENARIO_TYPE_GROUP_NAME,
+    SCENARIO_TYPE_ISOLATION,
     SCENARIO_TYPE_SELECTOR,
     SCENARIO_TYPE_GROUPS,
     SCENARIO_TYPE_TOPOLOGY,
@@ -47,6 +49,7 @@ typedef enum ScenarioType {
     SCENARIO_TYPE_CRITERIA, /* ScenarioLines, of criterion.h */
     SCENARIO_TYPE_SETTINGS, /* ScenarioLines: "key=value" */
     SCENARIO_TYPE_RULES,    /* lists: read by scenario.c */
+    SCENARIO_TYPE_NODE_GROUPS,
     SCENARIO_TYPE_CLIENTS,
     SCENARIO_TYPE_TIMED,
     SCENARIO_TYPE_RANDOM,
@@ -70,6 +73,7 @@ typedef struct ScenarioField {
     const char *fallback;
 } ScenarioField;
 
+#define SCENARIO_GROUPS  "nodes.groups[]."
 #define SCENARIO_CLIENTS "clients[]."
 #define SCENARIO_RULES   "network.rules[]."
 #define SCENARIO_RANDOM  "faults.random[]."
@@ -77,8 +81,11 @@ typedef struct ScenarioField {
 
 /* Iterates over the fields of a struct in the order of the table. Their paths
  * are @section ("" for the scenario itself) and more words without "[]". Begin
- * with *@at = 0. Returns NULL after the last. Borrowed, static. */
+ * with *@at = 0. Returns NULL after the last. Borrowed, static.
+ * SCENARIO_GROUPS also has the fields of `nodes` and `disk` that are defaults. */
 const ScenarioField *scenario_keys_next(const char *section, unsigned *at);
+/* Returns true if @field is a default for the items of nodes.groups. */
+bool scenario_keys_is_default(const ScenarioField *field);
 /* Returns the part of a field's path that follows @section. */
 const char *scenario_keys_tail(const ScenarioField *field, const char *section);
 /* Returns 2 if @path below "section" is a key, 1 if it is the beginning of a

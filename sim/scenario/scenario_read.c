@@ -11,6 +11,8 @@
 
 static bool check_keys(ScenarioReader *reader, const char *section,
                        const char *prefix, const YamlNode *node);
+static bool read_key(ScenarioReader *reader, const ScenarioField *field,
+                     const char *key, const YamlNode *node, void *into);
 static bool read_field(ScenarioReader *reader, const ScenarioField *field,
                        const char *key, const YamlNode *node, void *into);
 static bool read_pair(ScenarioReader *reader, const ScenarioField *field,
@@ -53,34 +55,63 @@ scenario_read_map(ScenarioReader *reader, const char *section,
     }
     while ((field = scenario_keys_next(section, &at)) != NULL) {
         const char *key = scenario_keys_tail(field, section);
-        const YamlNode *value = empty ? NULL : scenario_read_find(node, key);
-        YamlNode fallback = {0};
-        bool good = true;
 
-        if (value == NULL && field->fallback != NULL) {
-            fallback.kind = YAML_KIND_SCALAR;
-            fallback.quoted = true;
-            fallback.text = (char *)field->fallback;
-            fallback.source = "default";
-            value = &fallback;
+        if (section[0] != '\0' && scenario_keys_is_default(field) &&
+            scenario_read_find(node, key) == NULL) {
+            continue; /* see scenario_read_defaults() */
         }
-        if (value != NULL) {
-            good = read_field(reader, field, key, value, into);
-        } else if (field->words != SCENARIO_EMPTY) {
-            g_autofree char *what =
-                g_strdup_printf("found no key \"%s\", expected one", key);
-
-            good = scenario_read_refuse(reader, node, false, "", what);
-        } else if (field->type == SCENARIO_TYPE_MIX) {
-            unsigned *weight = G_STRUCT_MEMBER_P(into, field->offset);
-
-            weight[0] = 50;
-            weight[1] = 30;
-            weight[2] = 20;
-        }
-        if (!good) {
+        if (!read_key(reader, field, key, node, into)) {
             return false;
         }
+    }
+    return true;
+}
+
+bool
+scenario_read_defaults(ScenarioReader *reader, const YamlNode *root,
+                       const YamlNode *item, ScenarioGroup *group)
+{
+    const ScenarioField *field = NULL;
+    unsigned at = 0;
+    bool good = true;
+
+    while (good && (field = scenario_keys_next("", &at)) != NULL) {
+        if (scenario_keys_is_default(field) &&
+            scenario_read_find(
+                item, scenario_keys_tail(field, SCENARIO_GROUPS)) == NULL) {
+            good = read_key(reader, field, field->path, root, group);
+        }
+    }
+    return good;
+}
+
+/* Reads @field from @key of the map @node, or takes its default. */
+static bool
+read_key(ScenarioReader *reader, const ScenarioField *field, const char *key,
+         const YamlNode *node, void *into)
+{
+    const YamlNode *value = scenario_read_find(node, key);
+    const YamlNode fallback = {.kind = YAML_KIND_SCALAR,
+                               .quoted = true,
+                               .text = (char *)field->fallback,
+                               .source = "default"};
+
+    if (value != NULL || field->fallback != NULL) {
+        return read_field(reader, field, key, value != NULL ? value : &fallback,
+                          into);
+    }
+    if (field->words != SCENARIO_EMPTY) {
+        g_autofree char *what =
+            g_strdup_printf("found no key \"%s\", expected one", key);
+
+        return scenario_read_refuse(reader, node, false, "", what);
+    }
+    if (field->type == SCENARIO_TYPE_MIX) {
+        unsigned *weight = G_STRUCT_MEMBER_P(into, field->offset);
+
+        weight[0] = 50;
+        weight[1] = 30;
+        weight[2] = 20;
     }
     return true;
 }
@@ -209,6 +240,7 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
     case SCENARIO_TYPE_MIX:
         return scenario_read_mix(reader, key, node, member);
     case SCENARIO_TYPE_RULES:
+    case SCENARIO_TYPE_NODE_GROUPS:
     case SCENARIO_TYPE_CLIENTS:
     case SCENARIO_TYPE_TIMED:
     case SCENARIO_TYPE_RANDOM:
@@ -248,6 +280,8 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
     case SCENARIO_TYPE_TEXT:
     case SCENARIO_TYPE_LINES:
     case SCENARIO_TYPE_NAME:
+    case SCENARIO_TYPE_GROUP_NAME:
+    case SCENARIO_TYPE_ISOLATION:
     case SCENARIO_TYPE_SELECTOR:
     case SCENARIO_TYPE_GROUPS:
     case SCENARIO_TYPE_TOPOLOGY:

@@ -12,7 +12,7 @@ typedef struct ScenarioReader {
     GString *path; /* of the current map, with a dot: "clients.0." */
     bool draws;    /* ranges and choices are allowed, drawn from ... */
     uint64_t seed;
-    unsigned node_count;      /* for selectors; 0: not known */
+    const Scenario *scenario; /* for selectors; NULL: its hosts are not known */
     DistributionFiles *files; /* for netem words; NULL: none */
     FaultKind kind;           /* the last one read, for the amounts after it */
     GError **error;
@@ -28,6 +28,15 @@ void scenario_read_clear(ScenarioReader *reader);
  * After an error, @into owns what was read before. */
 bool scenario_read_map(ScenarioReader *reader, const char *section,
                        const YamlNode *node, void *into);
+/* Reads nodes.groups, or makes one group of the keys beside it, and numbers the
+ * nodes. The keys outside of lists must have been read from @root. */
+bool scenario_groups_read(ScenarioReader *reader, const YamlNode *root,
+                          Scenario *scenario);
+/* Adds a group to Scenario.hosts. @item is the map that describes it. Refuses a
+ * @name that another group has. @name may be NULL. */
+bool scenario_groups_add(ScenarioReader *reader, Scenario *scenario,
+                         const YamlNode *item, const char *name,
+                         NodeGroup group);
 /* Returns the value at @path ("faults.random") below @node, or NULL if it is
  * missing or the word null. The value may be empty, see yaml_tree_is_null(). */
 const YamlNode *scenario_read_find(const YamlNode *node, const char *path);

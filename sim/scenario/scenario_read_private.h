@@ -6,6 +6,10 @@
 
 #include "sim/scenario/scenario_read.h"
 
+/* Reads the keys that @item of nodes.groups does not have from the scenario
+ * @root. A range there is drawn alike for all groups. */
+bool scenario_read_defaults(ScenarioReader *reader, const YamlNode *root,
+                            const YamlNode *item, ScenarioGroup *group);
 /* Returns the value that is drawn from {choose: [...]}, or @node itself. */
 const YamlNode *scenario_read_choose(ScenarioReader *reader, const char *key,
                                      const YamlNode *node);
@@ -21,7 +25,7 @@ bool scenario_read_settings(ScenarioReader *reader, const char *key,
 /* Likewise, as one text. */
 bool scenario_read_config(ScenarioReader *reader, const char *key,
                           const YamlNode *node, char **into);
-/* Reads the names in the file. scenario.c assigns them to the nodes. */
+/* Reads the names in the file. scenario_groups.c assigns them to the nodes. */
 bool scenario_read_regions(ScenarioReader *reader, const char *key,
                            const YamlNode *node, char ***into);
 /* Reads lines of text, with their places. */

@@ -20,6 +20,7 @@ static char *read_edges(ScenarioReader *reader, const char *key,
                         const YamlNode *node);
 static char *text_of(ScenarioReader *reader, ScenarioType type, const char *key,
                      const YamlNode *node);
+static const char *wanted_word(ScenarioType type, const char *text);
 static char *read_selector(ScenarioReader *reader, const char *key,
                            const YamlNode *node);
 static char *read_groups(ScenarioReader *reader, const char *key,
@@ -109,7 +110,7 @@ scenario_read_settings(ScenarioReader *reader, const char *key,
     return true;
 }
 
-/* Reads the names in the file. scenario.c assigns them to the nodes. */
+/* Reads the names in the file. scenario_groups.c assigns them to the nodes. */
 bool
 scenario_read_regions(ScenarioReader *reader, const char *key,
                       const YamlNode *node, char ***into)
@@ -261,10 +262,8 @@ text_of(ScenarioReader *reader, ScenarioType type, const char *key,
         scenario_read_fail(reader, node, key, "text");
         return NULL;
     }
-    if (type == SCENARIO_TYPE_NAME && !scenario_name_ok(node->text)) {
-        scenario_read_fail(reader, node, key,
-                           "a name of at most 80 letters, digits, - _ and . "
-                           "that does not begin with - or .");
+    if (wanted_word(type, node->text) != NULL) {
+        scenario_read_fail(reader, node, key, wanted_word(type, node->text));
         return NULL;
     }
     if (type != SCENARIO_TYPE_NETEM_TEXT && type != SCENARIO_TYPE_LINES &&
@@ -302,6 +301,21 @@ text_of(ScenarioReader *reader, ScenarioType type, const char *key,
     return g_strdup(node->text);
 }
 
+/* Returns what is expected if @text is no word of @type, else NULL. */
+static const char *
+wanted_word(ScenarioType type, const char *text)
+{
+    if (type == SCENARIO_TYPE_NAME && !scenario_name_ok(text)) {
+        return "a name of at most 80 letters, digits, - _ and . that does not "
+               "begin with - or .";
+    }
+    if (type == SCENARIO_TYPE_ISOLATION && strcmp(text, "inline") != 0 &&
+        strcmp(text, "process") != 0) {
+        return "inline or process";
+    }
+    return type == SCENARIO_TYPE_GROUP_NAME ? selector_name_wanted(text) : NULL;
+}
+
 static char *
 read_selector(ScenarioReader *reader, const char *key, const YamlNode *node)
 {
@@ -313,7 +327,7 @@ read_selector(ScenarioReader *reader, const char *key, const YamlNode *node)
     if (!flow_text(node, text)) {
         scenario_read_fail(reader, node, key,
                            "a selector such as leader or [n1, n2]");
-    } else if (!selector_parse(text->str, reader->node_count, &selector,
+    } else if (!selector_parse(text->str, reader->scenario, &selector,
                                &reason)) {
         fail_with(reader, node, key, reason);
     } else {
@@ -387,13 +401,14 @@ are_apart(ScenarioReader *reader, const char *key, const YamlNode *node)
         unsigned before = earlier->len;
 
         if (!flow_text(node->items[i], text) ||
-            !selector_parse(text->str, reader->node_count, &selector, NULL)) {
+            !selector_parse(text->str, reader->scenario, &selector, NULL)) {
             g_assert_not_reached(); /* it was read before */
         }
         for (unsigned j = 0; good && j < selector.count; j++) {
             Selector one = {&selector.terms[j], 1};
 
             if (selector_has(&one, SELECTOR_NODE) ||
+                selector_has(&one, SELECTOR_GROUP) ||
                 selector_has(&one, SELECTOR_REGION)) {
                 g_ptr_array_add(earlier, selector_text(&one));
                 good = is_new(earlier, before);

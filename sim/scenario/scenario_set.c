@@ -72,8 +72,9 @@ scenario_set(YamlTree *tree, const char *option, GError **error)
 static bool
 is_bare_file(const char *key, const char *value)
 {
-    return (strcmp(key, "nodes.program") == 0 ||
-            strcmp(key, "nodes.companion") == 0 ||
+    return (g_regex_match_simple("^nodes\\.(groups(\\.[^.]+|\\[\\d+\\])\\.)?("
+                                 "program|companion)$",
+                                 key, G_REGEX_RAW, 0) ||
             g_str_has_suffix(key, ".input_file")) &&
            strchr("\"'{[ ", value[0]) == NULL && strpbrk(value, ":#") != NULL &&
            g_utf8_validate(value, -1, NULL);

@@ -14,8 +14,10 @@
 const char *const scenario_text_operations[5] = {"read", "write", "cas",
                                                  "append", "delete"};
 
+static void append_key(GString *out, const char *before, const char *key);
 static bool says(const ClientGroup *group, const char *key);
 static bool is_asked(const Scenario *scenario, const char *path);
+static bool is_replaced(const Scenario *scenario, const ScenarioField *field);
 static void append_block(GString *out, const Scenario *scenario,
                          const ScenarioField *field, unsigned depth);
 static bool append_value(GString *out, const ScenarioField *field,
@@ -42,7 +44,7 @@ scenario_text(const Scenario *scenario)
         g_auto(GStrv) words = g_strsplit(field->path, ".", -1);
         unsigned depth = g_strv_length(words) - 1, same = 0;
 
-        if (!is_asked(scenario, field->path)) {
+        if (!is_asked(scenario, field->path) || is_replaced(scenario, field)) {
             continue;
         }
         while (same < depth && same < g_strv_length(open) &&
@@ -67,7 +69,7 @@ scenario_text_flow(GString *out, const char *section, const void *from)
     const ScenarioField *field = NULL;
     unsigned at = 0;
     FaultKind kind = FAULT_NONE;
-    bool first = true;
+    const char *before = NULL;
 
     g_string_append_c(out, '{');
     while ((field = scenario_keys_next(section, &at)) != NULL) {
@@ -84,11 +86,32 @@ scenario_text_flow(GString *out, const char *section, const void *from)
         if (strcmp(section, SCENARIO_CLIENTS) == 0 && !says(from, key)) {
             continue;
         }
-        g_string_append_printf(out, "%s%s: %s", first ? "" : ", ", key,
-                               value->str);
-        first = false;
+        append_key(out, before, key);
+        g_string_append(out, value->str);
+        before = key;
     }
-    g_string_append_c(out, '}');
+    g_string_append(out,
+                    before != NULL && strchr(before, '.') != NULL ? "}}" : "}");
+}
+
+/* Appends @key after the value of the key @before, which may be NULL. Keys with
+ * a dot, such as "disk.sync", stand in a map of their first word. */
+static void
+append_key(GString *out, const char *before, const char *key)
+{
+    const char *dot = strchr(key, '.');
+    int length = dot != NULL ? (int)(dot - key) : 0;
+    bool same = dot != NULL && before != NULL &&
+                strncmp(before, key, (size_t)length + 1) == 0;
+
+    if (before != NULL) {
+        g_string_append(out,
+                        !same && strchr(before, '.') != NULL ? "}, " : ", ");
+    }
+    if (dot != NULL && !same) {
+        g_string_append_printf(out, "%.*s: {", length, key);
+    }
+    g_string_append_printf(out, "%s: ", dot != NULL ? dot + 1 : key);
 }
 
 /* Returns true if the text of @group has @key. The default program is left out,
@@ -118,6 +141,16 @@ is_asked(const Scenario *scenario, const char *path)
            (!g_str_has_prefix(path, "faults.swarm.") || scenario->swarm_asked);
 }
 
+/* Returns true if the text has nodes.groups in place of @field, or the other
+ * way round. The groups have all their keys, so they need no defaults. */
+static bool
+is_replaced(const Scenario *scenario, const ScenarioField *field)
+{
+    return scenario->groups == &scenario->plain
+               ? field->type == SCENARIO_TYPE_NODE_GROUPS
+               : field->offset < sizeof(ScenarioGroup);
+}
+
 static void
 append_block(GString *out, const Scenario *scenario, const ScenarioField *field,
              unsigned depth)
@@ -130,6 +163,10 @@ append_block(GString *out, const Scenario *scenario, const ScenarioField *field,
     case SCENARIO_TYPE_RULES:
         append_list(value, SCENARIO_RULES, scenario->rules, sizeof(LinkRule),
                     scenario->rule_count, depth);
+        break;
+    case SCENARIO_TYPE_NODE_GROUPS:
+        append_list(value, SCENARIO_GROUPS, scenario->groups,
+                    sizeof(ScenarioGroup), scenario->group_count, depth);
         break;
     case SCENARIO_TYPE_CLIENTS:
         append_list(value, SCENARIO_CLIENTS, scenario->clients,
@@ -182,6 +219,8 @@ append_value(GString *out, const ScenarioField *field, const void *from,
     case SCENARIO_TYPE_TEXT:
     case SCENARIO_TYPE_LINES:
     case SCENARIO_TYPE_NAME:
+    case SCENARIO_TYPE_GROUP_NAME:
+    case SCENARIO_TYPE_ISOLATION:
     case SCENARIO_TYPE_TOPOLOGY:
     case SCENARIO_TYPE_REGION:
     case SCENARIO_TYPE_PRESET:

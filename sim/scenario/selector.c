@@ -22,14 +22,18 @@ static const struct {
     {"clients", SELECTOR_CLIENTS},   {"rest", SELECTOR_REST},
 };
 
-static bool add_term(Selector *selector, const char *word, unsigned node_count,
-                     GError **error);
+static bool add_term(Selector *selector, const char *word,
+                     const Scenario *scenario, GError **error);
+static bool parse_group(const char *word, SelectorTerm *term);
+static bool has_member(const Scenario *scenario, const SelectorTerm *term,
+                       const char *word, GError **error);
+static bool refuse(const char *word, const Scenario *scenario, GError **error);
 static bool parse_node(const char *word, NodeId *node);
 static bool region_name(const char *name);
 static bool is_region(const char *name);
 
 bool
-selector_parse(const char *text, unsigned node_count, Selector *selector,
+selector_parse(const char *text, const Scenario *scenario, Selector *selector,
                GError **error)
 {
     g_autofree char *whole = g_strstrip(g_strdup(text));
@@ -39,7 +43,7 @@ selector_parse(const char *text, unsigned node_count, Selector *selector,
 
     *selector = (Selector){NULL, 0};
     if (length < 2 || whole[0] != '[' || whole[length - 1] != ']') {
-        good = add_term(selector, whole, node_count, error);
+        good = add_term(selector, whole, scenario, error);
         if (!good) {
             selector_clear(selector);
         }
@@ -48,7 +52,7 @@ selector_parse(const char *text, unsigned node_count, Selector *selector,
     whole[length - 1] = '\0';
     parts = g_strsplit(whole + 1, ",", -1);
     for (unsigned i = 0; good && parts[i] != NULL; i++) {
-        good = add_term(selector, g_strstrip(parts[i]), node_count, error);
+        good = add_term(selector, g_strstrip(parts[i]), scenario, error);
     }
     if (good && selector->count == 0) {
         g_set_error_literal(error, SELECTOR_ERROR, 0,
@@ -70,8 +74,13 @@ selector_text(const Selector *selector)
         const SelectorTerm *term = &selector->terms[i];
 
         g_string_append(out, i == 0 ? "" : ", ");
+        if (term->group != NULL) {
+            g_string_append_printf(out, "%s%s", term->group,
+                                   term->kind != SELECTOR_GROUP ? ":" : "");
+        }
         if (term->kind == SELECTOR_NODE) {
-            g_string_append_printf(out, "n%u", term->node);
+            g_string_append_printf(out, "%s%u", term->group != NULL ? "" : "n",
+                                   term->node);
         } else if (term->kind == SELECTOR_RANDOM) {
             g_string_append_printf(out, SELECTOR_RANDOM_PREFIX "%u",
                                    term->count);
@@ -104,15 +113,17 @@ selector_clear(Selector *selector)
 {
     for (unsigned i = 0; i < selector->count; i++) {
         g_free(selector->terms[i].region);
+        g_free(selector->terms[i].group);
     }
     g_free(selector->terms);
     *selector = (Selector){NULL, 0};
 }
 
 static bool
-add_term(Selector *selector, const char *word, unsigned node_count,
+add_term(Selector *selector, const char *word, const Scenario *scenario,
          GError **error)
 {
+    unsigned node_count = scenario != NULL ? scenario->node_count : 0;
     SelectorTerm term = {0};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(words); i++) {
@@ -129,7 +140,8 @@ add_term(Selector *selector, const char *word, unsigned node_count,
             return false;
         }
     } else if (g_str_has_prefix(word, SELECTOR_RANDOM_PREFIX)) {
-        unsigned most = node_count != 0 ? node_count : NODE_ID_MAX;
+        unsigned most =
+            scenario != NULL ? scenario->cluster_count : NODE_ID_MAX;
         guint64 count = 0;
 
         if (!g_ascii_string_to_unsigned(word + strlen(SELECTOR_RANDOM_PREFIX),
@@ -154,17 +166,145 @@ add_term(Selector *selector, const char *word, unsigned node_count,
         term.kind = SELECTOR_REGION;
         term.region = g_strdup(word + 7);
     }
-    if (term.kind == 0) {
-        g_autofree char *shown = one_line(word);
-
-        g_set_error(error, SELECTOR_ERROR, 0,
-                    "found \"%.60s\", expected " EXPECTED, shown);
-        return false;
+    if (term.kind == 0 && !parse_group(word, &term)) {
+        return refuse(word, scenario, error);
     }
     selector->terms =
         g_renew(SelectorTerm, selector->terms, selector->count + 1);
     selector->terms[selector->count++] = term;
+    return term.group == NULL || scenario == NULL ||
+           has_member(scenario, &term, word, error);
+}
+
+/* Parses NAME, NAME:2, NAME:one, NAME:minority and NAME:majority. */
+static bool
+parse_group(const char *word, SelectorTerm *term)
+{
+    const char *colon = strchr(word, ':');
+    g_autofree char *name = g_strndup(word, strcspn(word, ":"));
+    guint64 number = 0;
+
+    if (selector_name_wanted(name) != NULL) {
+        return false;
+    }
+    if (colon == NULL) {
+        term->kind = SELECTOR_GROUP;
+    } else if (g_ascii_string_to_unsigned(colon + 1, 10, 1, NODE_ID_MAX,
+                                          &number, NULL)) {
+        term->kind = SELECTOR_NODE;
+        term->node = (NodeId)number;
+    } else if (strcmp(colon + 1, "one") == 0) {
+        term->kind = SELECTOR_ONE;
+    } else if (strcmp(colon + 1, "minority") == 0) {
+        term->kind = SELECTOR_MINORITY;
+    } else if (strcmp(colon + 1, "majority") == 0) {
+        term->kind = SELECTOR_MAJORITY;
+    } else {
+        return false;
+    }
+    term->group = g_steal_pointer(&name);
     return true;
+}
+
+static bool
+has_member(const Scenario *scenario, const SelectorTerm *term, const char *word,
+           GError **error)
+{
+    return selector_range(term, scenario).count > 0 ||
+           refuse(word, scenario, error);
+}
+
+/* Reports that @word is no selector in @scenario, which may be NULL. */
+static bool
+refuse(const char *word, const Scenario *scenario, GError **error)
+{
+    g_autofree char *shown = one_line(word);
+    g_autofree char *name = g_strndup(word, strcspn(word, ":"));
+    g_autoptr(GString) names = g_string_new(NULL);
+
+    for (unsigned i = 0; scenario != NULL && i < scenario->host_group_count;
+         i++) {
+        const NodeGroup *group = &scenario->hosts[i];
+
+        if (group->name[0] == '\0') {
+            continue;
+        }
+        if (strcmp(group->name, name) == 0) {
+            g_set_error(error, SELECTOR_ERROR, 0,
+                        "found \"%.60s\", expected 1..%u, one, minority or "
+                        "majority after \"%s:\"",
+                        shown, group->count, name);
+            return false;
+        }
+        g_string_append_printf(names, "%s, ", group->name);
+    }
+    g_set_error(error, SELECTOR_ERROR, 0,
+                "found \"%.60s\", expected %s" EXPECTED, shown, names->str);
+    return false;
+}
+
+const char *
+selector_name_wanted(const char *name)
+{
+    /* `config` ends a path of --set, and traces call client 7 `c7`. */
+    static const char taken[] =
+        "^(random|region|null|config|node|client|world|[nc][0-9]+)$";
+    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-_");
+    bool is_taken = false;
+
+    if (!g_ascii_islower(name[0]) || name[length] != '\0' || length > 24) {
+        return "up to 24 of a-z, 0-9, - and _, beginning with a letter";
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(words); i++) {
+        is_taken = is_taken || strcmp(words[i].word, name) == 0;
+    }
+    return is_taken || g_regex_match_simple(taken, name, G_REGEX_RAW, 0)
+               ? "another name, because this one has a meaning of its own"
+               : NULL;
+}
+
+SelectorRange
+selector_range(const SelectorTerm *term, const Scenario *scenario)
+{
+    const NodeGroup *last = &scenario->hosts[scenario->host_group_count - 1];
+    const NodeGroup *group =
+        term->group != NULL
+            ? node_group_named(scenario->hosts, scenario->host_group_count,
+                               term->group)
+            : NULL;
+    NodeId first = group != NULL ? group->first : 1;
+    unsigned count = group != NULL ? group->count : scenario->cluster_count;
+    unsigned nodes = scenario->node_count;
+    unsigned clients = last->first + last->count - 1 - nodes;
+
+    if (term->group != NULL && group == NULL) {
+        return (SelectorRange){.first = 1};
+    }
+    switch (term->kind) {
+    case SELECTOR_ALL:
+    case SELECTOR_REST:
+    case SELECTOR_REGION:
+        return (SelectorRange){1, nodes, nodes, false};
+    case SELECTOR_CLIENTS:
+        return (SelectorRange){nodes + 1, clients, clients, false};
+    case SELECTOR_NODE:
+        count = term->node <= (group != NULL ? count : nodes + clients);
+        return (SelectorRange){first + term->node - 1, count, count, false};
+    case SELECTOR_ONE:
+        return (SelectorRange){first, count, 1, true};
+    case SELECTOR_RANDOM:
+        return (SelectorRange){first, count, term->count, true};
+    case SELECTOR_MINORITY:
+        return (SelectorRange){first, count, MAX((count - 1) / 2, 1), true};
+    case SELECTOR_MAJORITY:
+        return (SelectorRange){first, count, count / 2 + 1, true};
+    case SELECTOR_LEADER:
+        return (SelectorRange){first, count, 1, false};
+    case SELECTOR_FOLLOWERS:
+    case SELECTOR_GROUP:
+        break;
+    }
+    return (SelectorRange){first, count, count, false};
 }
 
 static bool
@@ -194,7 +334,7 @@ region_name(const char *name)
 bool
 selector_region_has(const char *name, const char *place)
 {
-    RegionId region = regions_find(place);
+    RegionId region = place != NULL ? regions_find(place) : REGIONS_NONE;
     const char *const *members = NULL;
     const char *preset;
     size_t size = strlen(name);

@@ -1,14 +1,15 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Selectors name the hosts of a fault or rule: `leader`, `minority`, `n3`,
- * `[n1, n2]`, `region:eu-central-1`. This file parses them. The engine finds
- * the hosts at the moment when they are needed (sim/engine/resolve.h). */
+ * `[n1, n2]`, `region:eu-central-1`, `storage:2`. This file parses them. The engine finds the hosts at the moment when they are needed (sim/engine/resolve.h). */
 #ifndef SEEDBED_SELECTOR_H
 #define SEEDBED_SELECTOR_H
 
 #include <glib.h>
 
-#include "nodes/node.h"
+#include "sim/scenario/scenario.h"
 
+/* `one`, `minority`, `majority`, `leader`, `followers` and random:N mean nodes
+ * of the cluster, unless the term has a group. */
 typedef enum SelectorKind {
     SELECTOR_ALL = 1,   /* every node */
     SELECTOR_ONE,       /* one drawn node */
@@ -18,16 +19,18 @@ typedef enum SelectorKind {
     SELECTOR_FOLLOWERS, /* the other nodes */
     SELECTOR_CLIENTS,   /* every client */
     SELECTOR_REST,      /* all nodes that the other side does not name */
-    SELECTOR_NODE,      /* nN */
+    SELECTOR_NODE,      /* nN, or NAME:N */
     SELECTOR_REGION,    /* region:NAME: its nodes, see selector_region_has() */
     SELECTOR_RANDOM,    /* random:N: N drawn nodes */
+    SELECTOR_GROUP,     /* NAME: every member of the group */
 } SelectorKind;
 
 #define SELECTOR_RANDOM_PREFIX "random:"
 
 typedef struct SelectorTerm {
     SelectorKind kind;
-    NodeId node;    /* SELECTOR_NODE */
+    char *group;    /* NAME in NAME, NAME:2, NAME:one, ...; or NULL */
+    NodeId node;    /* SELECTOR_NODE: its id, or its number in the group */
     char *region;   /* SELECTOR_REGION */
     unsigned count; /* SELECTOR_RANDOM; otherwise 0 */
 } SelectorTerm;
@@ -39,20 +42,34 @@ typedef struct Selector {
     unsigned count; /* at least 1 */
 } Selector;
 
-/* Parses @text. @node_count is the number of nodes, or 0 if it is unknown. On
- * an error, returns false, sets @error to "found ..., expected ...", and leaves
- * *@selector empty. */
-bool selector_parse(const char *text, unsigned node_count, Selector *selector,
-                    GError **error);
+/* The hosts among which a term chooses: @count ids from @first on. */
+typedef struct SelectorRange {
+    NodeId first;
+    unsigned count;
+    unsigned most; /* how many of them it chooses at most */
+    bool drawn;    /* it draws them */
+} SelectorRange;
+
+/* Parses @text. If @scenario is not NULL, it must have the nodes and groups that
+ * @text names. On an error, returns false, sets @error to "found ..., expected
+ * ...", and leaves *@selector empty. */
+bool selector_parse(const char *text, const Scenario *scenario,
+                    Selector *selector, GError **error);
 void selector_clear(Selector *selector);
 /* Returns the canonical text. The caller owns it. */
 char *selector_text(const Selector *selector);
 /* Returns true if the selector has a term of @kind. */
 bool selector_has(const Selector *selector, SelectorKind kind);
 
+/* Returns the hosts of @term in @scenario; none if it lacks them. */
+SelectorRange selector_range(const SelectorTerm *term,
+                             const Scenario *scenario);
+/* Returns NULL if a group may be called @name, else what is expected. */
+const char *selector_name_wanted(const char *name);
+
 /* Returns true if @name of a SELECTOR_REGION includes the region @place. @name
  * may be a region ("eu-west-1", "Dublin"), a preset ("europe"), or the first
- * words of several regions ("eu", "eu-west"). */
+ * words of several regions ("eu", "eu-west"). @place may be NULL. */
 bool selector_region_has(const char *name, const char *place);
 
 #define SELECTOR_ERROR (selector_error_quark())

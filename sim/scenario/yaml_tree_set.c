@@ -174,12 +174,29 @@ dotted(const char *path)
 static YamlNode **
 enter_list(YamlNode *list, const char *word, const char *source, GError **error)
 {
+    g_autoptr(GString) names = g_string_new(NULL);
     unsigned index = 0;
 
+    for (unsigned i = 0; !parse_index(word, &index) && i < list->count; i++) {
+        const YamlNode *name = list->items[i]->kind == YAML_KIND_MAP
+                                   ? yaml_tree_get(list->items[i], "name")
+                                   : NULL;
+
+        if (name == NULL || name->kind != YAML_KIND_SCALAR) {
+            continue;
+        }
+        if (strcmp(name->text, word) == 0) {
+            return &list->items[i];
+        }
+        g_string_append_printf(names, "%s%.40s",
+                               names->len == 0 ? " or one of " : ", ",
+                               name->text);
+    }
     if (!parse_index(word, &index) || index > list->count) {
+        yaml_tree_one_line(names->str);
         g_set_error(error, YAML_TREE_ERROR, 0,
-                    "%s: found \"%s\" in a list, expected an index 0..%u",
-                    source, word, list->count);
+                    "%s: found \"%s\" in a list, expected an index 0..%u%s",
+                    source, word, list->count, names->str);
         return NULL;
     }
     if (index == list->count) {

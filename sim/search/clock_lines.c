@@ -3,10 +3,36 @@
  * else. */
 #include "sim/search/clock_lines.h"
 
+static unsigned wrong_clocks(const Scenario *scenario);
+
 bool
 clock_lines_needed(const Scenario *scenario)
 {
-    return scenario->clock_offset_max > 0 || scenario->clock_drift_ppb_max > 0;
+    return wrong_clocks(scenario) > 0;
+}
+
+/* Counts offset and drift of each node. */
+static unsigned
+wrong_clocks(const Scenario *scenario)
+{
+    unsigned count = 0;
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+
+        count += group->clock_offset_max > 0 ? group->count : 0;
+        count += group->clock_drift_ppb_max > 0 ? group->count : 0;
+    }
+    return count;
+}
+
+void
+clock_lines_make_exact(Scenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        scenario->groups[i].clock_offset_max = 0;
+        scenario->groups[i].clock_drift_ppb_max = 0;
+    }
 }
 
 void
@@ -33,16 +59,13 @@ clock_lines_add(Scenario *scenario, uint64_t seed, NodeId without,
         }
     }
     plan_sort(scenario->timed);
-    scenario->clock_offset_max = 0;
-    scenario->clock_drift_ppb_max = 0;
+    clock_lines_make_exact(scenario);
 }
 
 unsigned
 clock_lines_count(const Scenario *scenario)
 {
-    unsigned count =
-        scenario->node_count * ((scenario->clock_offset_max > 0 ? 1u : 0u) +
-                                (scenario->clock_drift_ppb_max > 0 ? 1u : 0u));
+    unsigned count = wrong_clocks(scenario);
 
     for (unsigned i = 0; i < scenario->timed->count; i++) {
         count += clock_lines_has(&scenario->timed->faults[i]);

@@ -9,6 +9,8 @@
 
 /* Returns true if nodes have clocks of their own. */
 bool clock_lines_needed(const Scenario *scenario);
+/* Removes nodes.clock from all groups. */
+void clock_lines_make_exact(Scenario *scenario);
 /* Moves the offsets and drifts that @seed draws for each node from nodes.clock
  * to the plan, where they take effect at 0. Leaves out node @without; 0: none.
  * The lines have numbers from @number on. */

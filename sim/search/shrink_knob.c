@@ -9,7 +9,7 @@
 #include "sim/scenario/selector.h"
 
 typedef enum KnobKind {
-    KNOB_NODES,
+    KNOB_NODES,   /* of group index */
     KNOB_CLIENTS, /* of group index */
     KNOB_RATE,
     KNOB_OUTSTANDING,
@@ -43,8 +43,9 @@ static unsigned rounded_amount(const Fault *fault, int64_t *values);
 static int64_t round_to(int64_t from, int64_t grain);
 static SimTime gap_before(const Scenario *scenario, unsigned index);
 static void set_gap(Scenario *scenario, unsigned index, SimTime gap);
-static void set_nodes(Scenario *scenario, unsigned count);
-static char *rename_nodes(const char *text, unsigned count);
+static void set_members(Scenario *scenario, unsigned index, unsigned count);
+static void rename_hosts(char **text, const Scenario *scenario,
+                         const NodeGroup *group, unsigned count);
 static bool words_of(const Fault *fault, NetemConfig *config);
 static void set_words(Fault *fault, const NetemConfig *config);
 static Chance *chance_of(NetemConfig *config);
@@ -57,7 +58,9 @@ shrink_knob_list(const Scenario *scenario, ShrinkKnobs knobs)
 
     switch (knobs) {
     case SHRINK_KNOBS_NODES:
-        add(list, KNOB_NODES, 0, 0);
+        for (unsigned i = 0; i < scenario->group_count; i++) {
+            add(list, KNOB_NODES, i, 0);
+        }
         break;
     case SHRINK_KNOBS_CLIENTS:
         for (unsigned i = 0; i < scenario->client_group_count; i++) {
@@ -154,7 +157,7 @@ shrink_knob_values(const Scenario *scenario, const ShrinkKnob *knob,
     }
     switch (kind) {
     case KNOB_NODES:
-        return down(scenario->node_count, 1, values);
+        return down(scenario->groups[knob->index].count, 1, values);
     case KNOB_CLIENTS:
         return down(group->count, 1, values);
     case KNOB_RATE:
@@ -313,10 +316,11 @@ shrink_knob_set(Scenario *scenario, const ShrinkKnob *knob, int64_t value)
 
     switch (kind) {
     case KNOB_NODES:
-        set_nodes(scenario, (unsigned)value);
+        set_members(scenario, knob->index, (unsigned)value);
         break;
     case KNOB_CLIENTS:
-        group->count = (unsigned)value;
+        set_members(scenario, scenario->group_count + knob->index,
+                    (unsigned)value);
         break;
     case KNOB_RATE:
         group->rate_milli = amount;
@@ -399,73 +403,76 @@ set_gap(Scenario *scenario, unsigned index, SimTime gap)
     }
 }
 
-/* Lines that name a removed node get one that exists. */
+/* Gives the group @index of Scenario.hosts @count members. Lines and rules that
+ * name a removed member get one that exists. */
 static void
-set_nodes(Scenario *scenario, unsigned count)
+set_members(Scenario *scenario, unsigned index, unsigned count)
 {
+    const NodeGroup *group = &scenario->hosts[index];
+    ScenarioGroup *nodes = group->clients ? NULL : &scenario->groups[index];
+
     for (unsigned i = 0; i < scenario->timed->count; i++) {
         Fault *fault = &scenario->timed->faults[i];
-        char **texts[] = {&fault->nodes, &fault->peers, &fault->groups};
 
-        for (unsigned k = 0; k < G_N_ELEMENTS(texts); k++) {
-            char *text = rename_nodes(*texts[k], count);
-
-            g_free(*texts[k]);
-            *texts[k] = text;
-        }
+        rename_hosts(&fault->nodes, scenario, group, count);
+        rename_hosts(&fault->peers, scenario, group, count);
+        rename_hosts(&fault->groups, scenario, group, count);
     }
     for (unsigned i = 0; i < scenario->rule_count; i++) {
-        char *from = rename_nodes(scenario->rules[i].from, count);
-        char *to = rename_nodes(scenario->rules[i].to, count);
-
-        g_free(scenario->rules[i].from);
-        g_free(scenario->rules[i].to);
-        scenario->rules[i].from = from;
-        scenario->rules[i].to = to;
+        rename_hosts(&scenario->rules[i].from, scenario, group, count);
+        rename_hosts(&scenario->rules[i].to, scenario, group, count);
     }
-    if (scenario->node_regions != NULL) {
-        for (unsigned i = count; i < scenario->node_count; i++) {
-            g_clear_pointer(&scenario->node_regions[i], g_free);
-        }
+    if (nodes == NULL) {
+        scenario->clients[index - scenario->group_count].count = count;
+        return;
     }
-    scenario->node_count = count;
+    for (unsigned i = count; nodes->regions != NULL && i < nodes->count; i++) {
+        g_clear_pointer(&nodes->regions[i], g_free);
+    }
+    nodes->count = count;
 }
 
-/* With three nodes, n5 becomes n2, and random:8 becomes random:3. */
-static char *
-rename_nodes(const char *text, unsigned count)
+/* Rewrites the selectors in *@text, which may be NULL. If three of five nodes
+ * stay, n5 becomes n2, and random:5 becomes random:3. The nodes of later groups
+ * get lower ids. */
+static void
+rename_hosts(char **text, const Scenario *scenario, const NodeGroup *group,
+             unsigned count)
 {
+    unsigned gone = group->count - count;
+    unsigned cluster =
+        scenario->cluster_count - (group->clients || group->outside ? 0 : gone);
     GString *out;
-    const char *at = text;
 
-    if (text == NULL) {
-        return NULL;
+    if (*text == NULL) {
+        return;
     }
     out = g_string_new(NULL);
-    while (*at != '\0') {
-        bool word = at > text &&
-                    (g_ascii_isalnum(at[-1]) || at[-1] == '-' || at[-1] == ':');
+    for (const char *at = *text; *at != '\0';) {
+        g_autofree char *word = g_strndup(at, MAX(strcspn(at, "[], "), 1));
+        Selector one;
 
-        if (!word && *at == 'n' && g_ascii_isdigit(at[1])) {
-            char *end;
-            guint64 node = g_ascii_strtoull(at + 1, &end, 10);
+        at += strlen(word);
+        if (selector_parse(word, NULL, &one, NULL)) {
+            SelectorTerm *term = one.terms;
+            NodeId first = term->group != NULL ? 1 : group->first;
 
-            node = node > count ? (node - 1) % count + 1 : node;
-            g_string_append_printf(out, "n%" G_GUINT64_FORMAT, node);
-            at = end;
-        } else if (!word && g_str_has_prefix(at, SELECTOR_RANDOM_PREFIX)) {
-            char *end;
-            guint64 drawn =
-                g_ascii_strtoull(at + strlen(SELECTOR_RANDOM_PREFIX), &end, 10);
-
-            g_string_append_printf(out, SELECTOR_RANDOM_PREFIX "%u",
-                                   (unsigned)MIN(drawn, count));
-            at = end;
-        } else {
-            g_string_append_c(out, *at++);
+            if (term->kind == SELECTOR_NODE && term->node >= first &&
+                (term->group == NULL ||
+                 strcmp(term->group, group->name) == 0)) {
+                term->node = term->node >= first + group->count
+                                 ? term->node - gone
+                                 : first + (term->node - first) % count;
+            }
+            term->count = MIN(term->count, cluster);
+            g_free(word);
+            word = selector_text(&one);
+            selector_clear(&one);
         }
+        g_string_append(out, word);
     }
-    return g_string_free(out, FALSE);
+    g_free(*text);
+    *text = g_string_free(out, FALSE);
 }
 
 static bool

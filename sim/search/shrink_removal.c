@@ -11,6 +11,7 @@ typedef enum RemovalKind {
     /* Removals of list items come first: removals are applied from the end, so
      * the indexes of the others stay valid. */
     REMOVE_RULE,
+    REMOVE_GROUP, /* of nodes outside the cluster */
     REMOVE_CLIENTS,
     REMOVE_CONFIG,
     REMOVE_WORD, /* of the links, NETEM_...; 0: the jitter */
@@ -32,16 +33,18 @@ typedef enum RemovalKind {
 /* A common value for a write's size, used instead of unusual ones. */
 #define VALUE_SIZE 16u
 
+static void list_nodes(const ScenarioGroup *group, unsigned index,
+                       GArray *removals);
 static void list_clients(const Scenario *scenario, GArray *removals);
 static bool has_key(const ClientGroup *group, const char *key);
 static void add(GArray *removals, RemovalKind kind, unsigned index,
                 unsigned part);
 static void take(Scenario *scenario, const ShrinkRemoval *removal);
+static void take_nodes(Scenario *scenario, const ShrinkRemoval *removal);
 static void take_clients(Scenario *scenario, const ShrinkRemoval *removal);
-static unsigned config_lines(const Scenario *scenario);
-static void take_config(Scenario *scenario, unsigned index);
+static unsigned config_lines(const ScenarioGroup *group);
+static void take_config(ScenarioGroup *group, unsigned index);
 static void take_line(char **lines, unsigned index);
-static void take_regions(Scenario *scenario);
 
 GArray *
 shrink_removal_list(const Scenario *scenario, bool workload)
@@ -51,11 +54,19 @@ shrink_removal_list(const Scenario *scenario, bool workload)
     for (unsigned i = 0; i < scenario->rule_count; i++) {
         add(removals, REMOVE_RULE, i, 0);
     }
+    for (unsigned i = 0; workload && i < scenario->group_count; i++) {
+        if (scenario->groups[i].outside) {
+            add(removals, REMOVE_GROUP, i, 0);
+        }
+    }
     for (unsigned i = 0; workload && i < scenario->client_group_count; i++) {
         add(removals, REMOVE_CLIENTS, i, 0);
     }
-    for (unsigned i = 0; i < config_lines(scenario); i++) {
-        add(removals, REMOVE_CONFIG, i, 0);
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        for (unsigned line = 0; line < config_lines(&scenario->groups[i]);
+             line++) {
+            add(removals, REMOVE_CONFIG, i, line);
+        }
     }
     for (unsigned word = 1; word < 1u << NETEM_WORDS; word <<= 1) {
         if ((scenario->links.words & word) != 0) {
@@ -65,25 +76,34 @@ shrink_removal_list(const Scenario *scenario, bool workload)
     if (scenario->links.jitter > 0) {
         add(removals, REMOVE_WORD, 0, 0);
     }
-#define ADD_IF(condition, kind)                                                \
-    if (condition) {                                                           \
-        add(removals, kind, 0, 0);                                             \
+    if (strcmp(scenario->topology, "mesh") != 0 &&
+        scenario->topology[0] != '\0') {
+        add(removals, REMOVE_TOPOLOGY, 0, 0);
     }
-    ADD_IF(strcmp(scenario->topology, "mesh") != 0 &&
-               scenario->topology[0] != '\0',
-           REMOVE_TOPOLOGY)
-    ADD_IF(scenario->node_regions != NULL, REMOVE_REGIONS)
-    ADD_IF(scenario->service_time > 0, REMOVE_SERVICE)
-    ADD_IF(scenario->clock_offset_max > 0, REMOVE_OFFSET)
-    ADD_IF(scenario->clock_drift_ppb_max > 0, REMOVE_DRIFT)
-    ADD_IF(scenario->memory_budget > 0, REMOVE_MEMORY)
-    ADD_IF(scenario->disk_jitter > 0, REMOVE_DISK_JITTER)
-    ADD_IF(scenario->disk_rate > 0, REMOVE_DISK_RATE)
-#undef ADD_IF
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        list_nodes(&scenario->groups[i], i, removals);
+    }
     if (workload) {
         list_clients(scenario, removals);
     }
     return removals;
+}
+
+static void
+list_nodes(const ScenarioGroup *group, unsigned index, GArray *removals)
+{
+#define ADD_IF(condition, kind)                                                \
+    if (condition) {                                                           \
+        add(removals, kind, index, 0);                                         \
+    }
+    ADD_IF(group->regions != NULL, REMOVE_REGIONS)
+    ADD_IF(group->service_time > 0, REMOVE_SERVICE)
+    ADD_IF(group->clock_offset_max > 0, REMOVE_OFFSET)
+    ADD_IF(group->clock_drift_ppb_max > 0, REMOVE_DRIFT)
+    ADD_IF(group->memory_budget > 0, REMOVE_MEMORY)
+    ADD_IF(group->disk_jitter > 0, REMOVE_DISK_JITTER)
+    ADD_IF(group->disk_rate > 0, REMOVE_DISK_RATE)
+#undef ADD_IF
 }
 
 static void
@@ -153,9 +173,6 @@ take(Scenario *scenario, const ShrinkRemoval *removal)
                 &scenario->rules[removal->index + 1],
                 (scenario->rule_count - removal->index) * sizeof(LinkRule));
         break;
-    case REMOVE_CONFIG:
-        take_config(scenario, removal->index);
-        break;
     case REMOVE_WORD:
         if (removal->part == 0) {
             links->jitter = 0;
@@ -169,30 +186,61 @@ take(Scenario *scenario, const ShrinkRemoval *removal)
         g_free(scenario->topology);
         scenario->topology = g_strdup("mesh");
         break;
+    case REMOVE_GROUP:
+    case REMOVE_CONFIG:
     case REMOVE_REGIONS:
-        take_regions(scenario);
-        break;
     case REMOVE_SERVICE:
-        scenario->service_time = 0;
-        break;
     case REMOVE_OFFSET:
-        scenario->clock_offset_max = 0;
-        break;
     case REMOVE_DRIFT:
-        scenario->clock_drift_ppb_max = 0;
-        break;
     case REMOVE_MEMORY:
-        scenario->memory_budget = 0;
-        break;
     case REMOVE_DISK_JITTER:
-        scenario->disk_jitter = 0;
-        break;
     case REMOVE_DISK_RATE:
-        scenario->disk_rate = 0;
+        take_nodes(scenario, removal);
         break;
     default:
         take_clients(scenario, removal);
         break;
+    }
+}
+
+static void
+take_nodes(Scenario *scenario, const ShrinkRemoval *removal)
+{
+    ScenarioGroup *group = &scenario->groups[removal->index];
+
+    switch ((RemovalKind)removal->kind) {
+    case REMOVE_GROUP:
+        scenario_group_clear(group);
+        scenario->group_count--;
+        memmove(group, group + 1,
+                (scenario->group_count - removal->index) * sizeof(*group));
+        break;
+    case REMOVE_CONFIG:
+        take_config(group, removal->part);
+        break;
+    case REMOVE_REGIONS:
+        g_clear_pointer(&group->regions, g_strfreev);
+        break;
+    case REMOVE_SERVICE:
+        group->service_time = 0;
+        break;
+    case REMOVE_OFFSET:
+        group->clock_offset_max = 0;
+        break;
+    case REMOVE_DRIFT:
+        group->clock_drift_ppb_max = 0;
+        break;
+    case REMOVE_MEMORY:
+        group->memory_budget = 0;
+        break;
+    case REMOVE_DISK_JITTER:
+        group->disk_jitter = 0;
+        break;
+    case REMOVE_DISK_RATE:
+        group->disk_rate = 0;
+        break;
+    default:
+        g_assert_not_reached();
     }
 }
 
@@ -231,11 +279,11 @@ take_clients(Scenario *scenario, const ShrinkRemoval *removal)
 }
 
 static unsigned
-config_lines(const Scenario *scenario)
+config_lines(const ScenarioGroup *group)
 {
     unsigned count = 0;
 
-    for (const char *at = scenario->node_config; at != NULL && *at != '\0';
+    for (const char *at = group->config; at != NULL && *at != '\0';
          at = strchr(at, '\n'), at = at != NULL ? at + 1 : NULL) {
         count++;
     }
@@ -243,9 +291,9 @@ config_lines(const Scenario *scenario)
 }
 
 static void
-take_config(Scenario *scenario, unsigned index)
+take_config(ScenarioGroup *group, unsigned index)
 {
-    g_auto(GStrv) lines = g_strsplit(scenario->node_config, "\n", -1);
+    g_auto(GStrv) lines = g_strsplit(group->config, "\n", -1);
     GString *text = g_string_new(NULL);
 
     for (unsigned i = 0; lines[i] != NULL; i++) {
@@ -253,8 +301,8 @@ take_config(Scenario *scenario, unsigned index)
             g_string_append_printf(text, "%s\n", lines[i]);
         }
     }
-    g_free(scenario->node_config);
-    scenario->node_config = g_string_free(text, FALSE);
+    g_free(group->config);
+    group->config = g_string_free(text, FALSE);
 }
 
 /* Frees line @index and moves the later ones up, including the NULL at the
@@ -266,13 +314,6 @@ take_line(char **lines, unsigned index)
     do {
         lines[index] = lines[index + 1];
     } while (lines[index++] != NULL);
-}
-
-static void
-take_regions(Scenario *scenario)
-{
-    g_clear_pointer(&scenario->node_regions, g_strfreev);
-    g_clear_pointer(&scenario->region_preset, g_free);
 }
 
 void

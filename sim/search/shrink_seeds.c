@@ -97,7 +97,8 @@ static bool
 try_seeds(Shrink *shrink, unsigned seeds)
 {
     unsigned lines = shrink->best->scenario->timed->count;
-    unsigned nodes = shrink->best->scenario->node_count;
+    const Scenario *best = shrink->best->scenario;
+    bool spare = best->node_count > best->group_count;
     g_autofree uint8_t *keep = g_malloc(lines + 1);
     g_autoptr(Trial) base = trials_one_copy(shrink->best);
     SeedOffer offer = {.shrink = shrink, .base = base, .seeds = seeds};
@@ -108,7 +109,7 @@ try_seeds(Shrink *shrink, unsigned seeds)
     if (shrink->best->scenario->timed->count < lines) {
         return true;
     }
-    return nodes > 1 && !shrink->same_hosts &&
+    return spare && !shrink->same_hosts &&
            shrink_try(shrink, &offer, seeds, make_nodes) >= 0;
 }
 
@@ -155,17 +156,23 @@ make_lines(void *user, unsigned index)
     return trials_one_settle(trial);
 }
 
-/* Removes a node and tries one seed after the other. */
+/* Removes a node and tries one seed after the other. The groups that have
+ * several nodes take turns. */
 static Trial *
 make_nodes(void *user, unsigned index)
 {
     const SeedOffer *offer = user;
     Trial *trial = trials_one_copy(offer->base);
     GArray *knobs = shrink_knob_list(trial->scenario, SHRINK_KNOBS_NODES);
+    const ScenarioGroup *groups = trial->scenario->groups;
+    unsigned at = index % knobs->len;
 
+    while (groups[at].count == 1) {
+        at = (at + 1) % knobs->len;
+    }
     trial->seed = index + 1;
-    shrink_knob_set(trial->scenario, &g_array_index(knobs, ShrinkKnob, 0),
-                    trial->scenario->node_count - 1);
+    shrink_knob_set(trial->scenario, &g_array_index(knobs, ShrinkKnob, at),
+                    groups[at].count - 1);
     g_array_unref(knobs);
     return trials_one_settle(trial);
 }

@@ -67,7 +67,7 @@ static void limit(int resource, uint64_t amount);
 static Known known_of(const Trial *trial);
 static guint known_hash(gconstpointer key);
 static gboolean known_equal(gconstpointer a, gconstpointer b);
-static bool needs_process(const char *program);
+static bool needs_process(const Scenario *scenario);
 
 int
 trials_first(Trials *trials, unsigned count, TrialsMake make, void *user,
@@ -432,19 +432,33 @@ trials_tell_different(const RunFolder *folder, const char *therefore,
 void
 trials_inline(TrialsConfig *config, const Trial *trial, const RunFolder *folder)
 {
-    config->run.isolation = needs_process(trial->scenario->program)
-                                ? ENGINE_PROCESS
-                                : ENGINE_INLINE;
-    config->run.no_fork = config->run.isolation == ENGINE_INLINE &&
+    config->run.isolation =
+        needs_process(trial->scenario) ? ENGINE_PROCESS : ENGINE_INLINE;
+    config->run.no_fork = !trials_in_processes(config, trial) &&
                           strcmp(folder->check, "crash") != 0;
     stored_code_pin(trial->scenario, config->run.isolation);
 }
 
 /* A program file that is no shared object can run only as a process. */
 static bool
-needs_process(const char *program)
+needs_process(const Scenario *scenario)
 {
-    return strchr(program, '/') != NULL && !g_str_has_suffix(program, ".so");
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+
+        if (group->isolation == NULL && strchr(group->program, '/') != NULL &&
+            !g_str_has_suffix(group->program, ".so")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+trials_in_processes(const TrialsConfig *config, const Trial *trial)
+{
+    return scenario_has_processes(trial->scenario,
+                                  config->run.isolation == ENGINE_PROCESS);
 }
 
 Trial *
@@ -460,7 +474,7 @@ trials_one_load(const RunFolder *folder, GError **error)
         trials_one_free(trial);
         return NULL;
     }
-    plan = plan_load(folder->plan_path, scenario->node_count, error);
+    plan = plan_load(folder->plan_path, scenario, error);
     if (plan == NULL) {
         trials_one_free(trial);
         return NULL;

@@ -94,6 +94,8 @@ void trials_tell_different(const RunFolder *folder, const char *therefore,
  * parent that repeats the run. */
 void trials_inline(TrialsConfig *config, const Trial *trial,
                    const RunFolder *folder);
+/* Returns true if any node of @trial runs in a process. */
+bool trials_in_processes(const TrialsConfig *config, const Trial *trial);
 /* Returns the run of @folder, with its plan in faults.timed. On an error,
  * returns NULL and sets @error. */
 Trial *trials_one_load(const RunFolder *folder, GError **error);

@@ -124,10 +124,9 @@ load(Odds *odds, GError **error)
     config->stop = odds->options->stop;
     config->progress = odds->options->progress != NULL ? tell : NULL;
     config->user = odds;
-    odds->forks =
-        (ForkedRuns){.config = config,
-                     .number = base->scenario->timed->number_max + 1,
-                     .from_zero = config->run.isolation == ENGINE_PROCESS};
+    odds->forks = (ForkedRuns){.config = config,
+                               .number = base->scenario->timed->number_max + 1,
+                               .from_zero = trials_in_processes(config, base)};
     odds->result->from_zero = odds->forks.from_zero;
     odds->result->seed = base->seed;
     g_strlcpy(odds->result->name, base->scenario->name,

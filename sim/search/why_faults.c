@@ -131,8 +131,7 @@ find_clock(Odds *odds, NodeId node, GError **error)
         Trial *without = trials_one_copy(base);
 
         if (node == 0) {
-            without->scenario->clock_offset_max = 0;
-            without->scenario->clock_drift_ppb_max = 0;
+            clock_lines_make_exact(without->scenario);
         } else {
             clock_lines_add(without->scenario, without->seed, node,
                             odds->forks.number + 1);
@@ -152,7 +151,8 @@ static char *
 clock_words(const Odds *odds, NodeId node)
 {
     const Trial *base = odds->bases->pdata[0];
-    ScenarioClock clock = scenario_clock(base->scenario, base->seed, node);
+    ScenarioClock clock =
+        scenario_clock(base->scenario, base->seed, MAX(node, 1));
     g_autofree char *offset =
         quantity_text_duration(clock.offset / SIM_US * SIM_US);
 

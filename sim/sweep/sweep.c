@@ -122,7 +122,7 @@ load(Sweep *sweep, GError **error)
         return false;
     }
     if (options->run->plan != NULL) {
-        sweep->work.plan = plan_load(options->run->plan, 0, error);
+        sweep->work.plan = plan_load(options->run->plan, NULL, error);
         return sweep->work.plan != NULL;
     }
     return true;

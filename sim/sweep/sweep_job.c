@@ -160,8 +160,8 @@ run_unit(const SweepWork *work, const SweepUnit *unit, RunOptions *options,
     options->scenario_given = scenario;
     options->plan_given = work->plan;
     options->coverage = true;
-    options->no_fork = options->no_fork && scenario->companion == NULL &&
-                       strchr(scenario->program, '/') == NULL;
+    options->no_fork = options->no_fork && !scenario_has_own_code(scenario) &&
+                       !scenario_has_processes(scenario, false);
     alarm(options->no_fork ? SHARED_LIMIT : 0);
     status = run_scenario(options, result, error);
     alarm(0);
@@ -375,6 +375,17 @@ sweep_job_try(const SweepWork *work, unsigned variant, uint64_t seed,
     return status;
 }
 
+static bool
+has_program_file(const Scenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        if (stored_code_file(scenario, i * STORED_CODE_KINDS) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The programs that come with Seedbed can also run as processes. A user's
  * program is a single file. Its hash is needed, because the file may change
  * while the scenario does not. */
@@ -392,7 +403,7 @@ sweep_job_look(SweepWork *work)
                            options->run->scenario, (const char *const *)sets,
                            g_strv_length(sets), options->run->seed, NULL);
 
-        own = own || scenario == NULL || strchr(scenario->program, '/') != NULL;
+        own = own || scenario == NULL || has_program_file(scenario);
         if (scenario != NULL) {
             if (options->against != NULL) {
                 pinned_file_add(options->against, PINNED_WATCHED);
@@ -414,16 +425,19 @@ sweep_job_look(SweepWork *work)
 static uint64_t
 hash_files(const Scenario *scenario, EngineIsolation isolation, uint64_t hash)
 {
-    const char *program = capsule_program(scenario->program, isolation);
-    uint64_t file = program != NULL ? capsule_hash(program) : 0;
     const Distribution *table;
 
-    file += stored_files_hash(scenario, scenario->program);
-#include "sim/sweep/sweep_against.h"
-    hash = hash_bytes(&file, sizeof(file), hash);
-    if (scenario->companion != NULL) {
-        file = capsule_hash(scenario->companion);
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+        const char *program = capsule_program(group, isolation);
+        uint64_t file = program != NULL ? capsule_hash(program) : 0;
+
+        file += stored_files_hash(group, group->program);
         hash = hash_bytes(&file, sizeof(file), hash);
+        if (group->companion != NULL) {
+            file = capsule_hash(group->companion);
+            hash = hash_bytes(&file, sizeof(file), hash);
+        }
     }
     for (unsigned i = 0;
          (table = distribution_files_at(scenario->files, i)) != NULL; i++) {

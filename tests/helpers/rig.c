@@ -286,8 +286,8 @@ rig_new(const char *scenario, const char *plan, uint64_t seed, RigStep step_of)
     rig->scenario =
         scenario_parse(text, strlen(text), "rig", NULL, 0, seed, &error);
     ck_assert_msg(error == NULL, "%s", error != NULL ? error->message : "");
-    g_free(rig->scenario->program);
-    rig->scenario->program = g_strdup("./rig"); /* a user's program */
+    g_free(rig->scenario->groups->program);
+    rig->scenario->groups->program = g_strdup("./rig"); /* a user's program */
     rig->plan = plan_parse(plan, strlen(plan), "plan", &error);
     ck_assert_msg(error == NULL, "%s", error != NULL ? error->message : "");
     rig->queue = queue_new();
@@ -301,7 +301,7 @@ rig_new(const char *scenario, const char *plan, uint64_t seed, RigStep step_of)
     for (NodeId id = 1; id <= rig->shared.host_count; id++) {
         Cell *cell =
             cell_new(&rig->shared, id, cluster_inline_program(&program, id),
-                     rig->scenario->node_config, false);
+                     rig->scenario->groups->config, false);
 
         cell->queue = rig->queue;
         rig->shared.cells[id] = cell;

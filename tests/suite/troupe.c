@@ -64,7 +64,7 @@ static void
 write_config(const Troupe *troupe, NodeId self)
 {
     g_autofree char *settings =
-        plan_settings(SETTINGS, troupe->scenario->node_config);
+        plan_settings(SETTINGS, troupe->scenario->groups->config);
     g_auto(GStrv) lines = g_strsplit(g_strchomp(settings), "\n", -1);
     const Actor *actors = troupe->actors;
     FILE *file = fopen(actors[self].config, "we");
@@ -77,7 +77,7 @@ write_config(const Troupe *troupe, NodeId self)
             "self = %u\nprogram = %s\ndata = %u\nlog_probes = yes\n"
             "founding = auto\nfounding_wait = 10 ms\n"
             "listen.clients = tcp:127.0.0.1:%u\n",
-            self, troupe->scenario->program, self,
+            self, troupe->scenario->groups->program, self,
             ntohs(actors[self].clients.address.sin_port));
     for (char **line = lines; *line != NULL; line++) {
         fprintf(file, "config.%s\n", *line);

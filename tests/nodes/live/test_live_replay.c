@@ -155,7 +155,7 @@ static unsigned
 replay(const Scenario *scenario, NodeId id)
 {
     const char *binary = g_getenv("SEEDBED_NODE");
-    CarrierConfig config = {.program = scenario->program,
+    CarrierConfig config = {.program = scenario->groups->program,
                             .node_binary =
                                 binary != NULL ? binary : "./seedbed-node",
                             .time_limit_scale = 10,

@@ -7,9 +7,12 @@
 #define NODES 5u
 #define HOSTS 7u
 
-static char *regions[] = {(char *)"eu-central-1", (char *)"us-east-1",
-                          (char *)"eu-central-1", (char *)"us-east-1",
-                          (char *)"ap-south-1",   NULL};
+static const char text[] =
+    "nodes:\n"
+    "  groups: [{name: a, count: 2}, {name: b, count: 3}]\n"
+    "  regions: [eu-central-1, us-east-1, eu-central-1, us-east-1, "
+    "ap-south-1]\n"
+    "clients: [{name: c, count: 2}]\n";
 
 static const struct {
     const char *text;
@@ -32,6 +35,12 @@ static const struct {
     {"region:atlantic", 0, "1111000"},
     {"[region:us-east-1, clients]", 0, "0101011"},
     {"[n3, rest]", 0, "1111100"},
+    {"b", 0, "0011100"},
+    {"[b:2, a:1]", 0, "1001000"},
+    {"c", 0, "0000011"},
+    {"c:2", 0, "0000001"},
+    {"c:majority", 0, "0000011"},
+    {"[a:one, a:minority]", 0, "1100000"},
     {"one", 0, "?1"},
     {"minority", 0, "?2"},
     {"majority", 0, "?3"},
@@ -56,10 +65,14 @@ static const struct {
 static ResolveView
 view_of(NodeId leader)
 {
-    return (ResolveView){.node_count = NODES,
-                         .host_count = HOSTS,
-                         .leader = leader,
-                         .regions = regions};
+    static Scenario *scenario;
+
+    if (scenario == NULL) {
+        scenario =
+            scenario_parse(text, strlen(text), "x.yaml", NULL, 0, 1, NULL);
+    }
+    return (ResolveView){
+        .scenario = scenario, .host_count = HOSTS, .leader = leader};
 }
 
 static void

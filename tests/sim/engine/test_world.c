@@ -341,8 +341,8 @@ START_TEST(a_built_in_program_tells_what_it_uses)
     };
     Rig *rig = rig_new(BUSY, rows[_i].plan, 7, short_of_memory);
 
-    g_free(rig->scenario->program);
-    rig->scenario->program = g_strdup("raft-kv");
+    g_free(rig->scenario->groups->program);
+    rig->scenario->groups->program = g_strdup("raft-kv");
     rig_run(rig, SIM_NEVER);
     ck_assert_uint_eq(rig_world_count(rig, rows[_i].kind)->mattered,
                       rows[_i].mattered);

@@ -55,13 +55,13 @@ START_TEST(the_demo_says_what_it_should)
     ck_assert_ptr_nonnull(scenario);
     ck_assert_uint_eq(scenario->duration, 20 * SIM_S);
     ck_assert_uint_eq(scenario->node_count, 5);
-    ck_assert_str_eq(scenario->program, "raft-kv");
-    ck_assert_uint_eq(scenario->clock_offset_max, 20 * SIM_MS);
-    ck_assert_int_eq(scenario->clock_drift_ppb_max, 20000);
+    ck_assert_str_eq(scenario->groups->program, "raft-kv");
+    ck_assert_uint_eq(scenario->groups->clock_offset_max, 20 * SIM_MS);
+    ck_assert_int_eq(scenario->groups->clock_drift_ppb_max, 20000);
     ck_assert_uint_eq(scenario->links.delay, 3 * SIM_MS);
     ck_assert_uint_eq(scenario->links.jitter, 2 * SIM_MS);
-    ck_assert(scenario->disk_sync >= SIM_MS);
-    ck_assert(scenario->disk_sync <= 2 * SIM_MS);
+    ck_assert(scenario->groups->disk_sync >= SIM_MS);
+    ck_assert(scenario->groups->disk_sync <= 2 * SIM_MS);
     ck_assert_uint_eq(scenario->client_group_count, 1);
     ck_assert(scenario->clients[0].open_loop);
     ck_assert_uint_eq(scenario->clients[0].rate_milli, 20000);
@@ -88,7 +88,7 @@ START_TEST(defaults_of_an_empty_file)
     Scenario *scenario = parse("", NULL, 0, 1);
 
     ck_assert_str_eq(scenario->name, "memory");
-    ck_assert_str_eq(scenario->program, "raft-kv");
+    ck_assert_str_eq(scenario->groups->program, "raft-kv");
     ck_assert_str_eq(scenario->topology, "mesh");
     ck_assert_uint_eq(scenario->node_count, 5);
     ck_assert_uint_eq(scenario->duration, 10 * SIM_S);
@@ -100,7 +100,7 @@ START_TEST(defaults_of_an_empty_file)
     ck_assert(scenario->expect.safety);
     ck_assert(!scenario->quorum_budget);
     ck_assert_uint_eq(scenario->client_group_count, 0);
-    ck_assert_ptr_null(scenario->node_regions);
+    ck_assert_ptr_null(scenario->groups->regions);
     scenario_free(scenario);
 }
 END_TEST
@@ -181,21 +181,22 @@ START_TEST(ranges_draw_by_their_path)
         Scenario *two = parse(more, NULL, 0, seed);
 
         ck_assert(one->duration >= 5 * SIM_S && one->duration <= 9 * SIM_S);
-        ck_assert(one->disk_sync >= SIM_MS && one->disk_sync <= 2 * SIM_MS);
+        ck_assert(one->groups->disk_sync >= SIM_MS &&
+                  one->groups->disk_sync <= 2 * SIM_MS);
         ck_assert(two->floor >= 10 * SIM_US && two->floor <= 90 * SIM_US);
         ck_assert_uint_eq(one->duration, two->duration);
-        ck_assert_uint_eq(one->disk_sync, two->disk_sync);
-        ck_assert_str_eq(one->program, two->program);
-        ck_assert_str_eq(one->node_config, two->node_config);
-        ck_assert_ptr_nonnull(strstr(one->node_config, "raw=1..2 ms\n"));
-        ck_assert(g_str_has_prefix(one->node_config, "timeout="));
-        ck_assert_ptr_null(strstr(one->node_config, "draw"));
-        picks += strstr(one->node_config, "pick=b\n") != NULL ? 1 : 0;
-        echoes += strcmp(one->program, "echo") == 0 ? 1 : 0;
+        ck_assert_uint_eq(one->groups->disk_sync, two->groups->disk_sync);
+        ck_assert_str_eq(one->groups->program, two->groups->program);
+        ck_assert_str_eq(one->groups->config, two->groups->config);
+        ck_assert_ptr_nonnull(strstr(one->groups->config, "raw=1..2 ms\n"));
+        ck_assert(g_str_has_prefix(one->groups->config, "timeout="));
+        ck_assert_ptr_null(strstr(one->groups->config, "draw"));
+        picks += strstr(one->groups->config, "pick=b\n") != NULL ? 1 : 0;
+        echoes += strcmp(one->groups->program, "echo") == 0 ? 1 : 0;
         changes += one->duration != before ? 1 : 0;
         before = one->duration;
-        low = MIN(low, one->disk_sync);
-        high = MAX(high, one->disk_sync);
+        low = MIN(low, one->groups->disk_sync);
+        high = MAX(high, one->groups->disk_sync);
         scenario_free(one);
         scenario_free(two);
     }
@@ -238,6 +239,9 @@ START_TEST(every_key_has_an_example_that_parses)
             const char *key = item + 3;
             const char *with = "";
 
+            if (g_str_has_prefix(path, "nodes.groups")) {
+                continue; /* see test_groups.sh */
+            }
             if (g_str_has_prefix(path, "network.rules")) {
                 with = "{netem: loss 1%}";
             } else if (g_str_has_prefix(path, "faults.random")) {

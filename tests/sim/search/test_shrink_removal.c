@@ -175,7 +175,7 @@ START_TEST(test_renamed)
     ck_assert_str_eq(scenario->timed->faults[1].groups, "[n1, n2]");
     ck_assert_str_eq(scenario->timed->faults[2].nodes, "[n1, leader]");
     ck_assert_str_eq(scenario->rules[0].from, "n2");
-    ck_assert_uint_eq(g_strv_length(scenario->node_regions), 3);
+    ck_assert_uint_eq(g_strv_length(scenario->groups->regions), 3);
     g_array_unref(knobs);
     scenario_free(scenario);
 }

@@ -1,0 +1,342 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Reads the groups of nodes, fills in their defaults, and numbers all hosts. */
+#include <string.h>
+
+#include "sim/scenario/scenario_read_private.h"
+
+#define NODES_MAX 1024u /* of all groups */
+
+static bool read_groups(ScenarioReader *reader, const YamlNode *root,
+                        const YamlNode *list, Scenario *scenario);
+static bool read_group(ScenarioReader *reader, const YamlNode *root,
+                       const Scenario *scenario, ScenarioGroup *group);
+static bool add_group(ScenarioReader *reader, const YamlNode *root,
+                      Scenario *scenario, ScenarioGroup *group);
+static bool judge_defaults(ScenarioReader *reader, const YamlNode *root,
+                           const Scenario *scenario);
+static bool deal_regions(ScenarioReader *reader, const YamlNode *root,
+                         Scenario *scenario);
+static bool has_room(ScenarioReader *reader, const YamlNode *list,
+                     unsigned count, unsigned nodes);
+static const YamlNode *own_value(const ScenarioGroup *group, const char *key);
+
+bool
+scenario_groups_read(ScenarioReader *reader, const YamlNode *root,
+                     Scenario *scenario)
+{
+    const YamlNode *list = scenario_read_find(root, "nodes.groups");
+    bool good = true;
+
+    g_assert(reader->path->len == 0);
+    if (list != NULL && list->kind == YAML_KIND_LIST) {
+        good = read_groups(reader, root, list, scenario);
+    } else {
+        scenario->plain.path = g_strdup("nodes.");
+        scenario->groups = &scenario->plain;
+        scenario->group_count = 1;
+    }
+    for (unsigned i = 0; good && i < scenario->group_count; i++) {
+        g_string_assign(reader->path, scenario->groups[i].path);
+        good = add_group(reader, root, scenario, &scenario->groups[i]);
+        g_string_truncate(reader->path, 0);
+    }
+    return good && deal_regions(reader, root, scenario);
+}
+
+static bool
+read_groups(ScenarioReader *reader, const YamlNode *root, const YamlNode *list,
+            Scenario *scenario)
+{
+    const YamlNode *count = scenario_read_find(root, "nodes.count");
+
+    if (count != NULL) {
+        return scenario_read_refuse(
+            reader, count, true, "nodes.count",
+            "found it beside nodes.groups, expected a count in each group");
+    }
+    if (list->count == 0 || list->count > SCENARIO_GROUPS_MAX) {
+        g_autofree char *what =
+            g_strdup_printf("found %u groups, expected 1 to %u", list->count,
+                            SCENARIO_GROUPS_MAX);
+
+        return scenario_read_refuse(reader, list, false, "nodes.groups", what);
+    }
+    scenario->groups = g_new0(ScenarioGroup, list->count);
+    for (unsigned i = 0; i < list->count; i++) {
+        ScenarioGroup *group = &scenario->groups[scenario->group_count++];
+
+        group->item = list->items[i];
+        group->path = g_strdup_printf("nodes.groups.%u.", i);
+        if (!read_group(reader, root, scenario, group)) {
+            return false;
+        }
+    }
+    return judge_defaults(reader, root, scenario);
+}
+
+static bool
+read_group(ScenarioReader *reader, const YamlNode *root,
+           const Scenario *scenario, ScenarioGroup *group)
+{
+    bool good;
+
+    g_string_assign(reader->path, group->path);
+    good = scenario_read_map(reader, SCENARIO_GROUPS, group->item, group);
+    g_string_truncate(reader->path, 0);
+    if (good && own_value(group, "config") != NULL) {
+        g_autofree char *own = group->config;
+
+        group->config = plan_settings(scenario->plain.config, own);
+    }
+    return good && scenario_read_defaults(reader, root, group->item, group);
+}
+
+/* Refuses a --set of a default that no group takes: a sweep over its values
+ * would compare equal runs. */
+static bool
+judge_defaults(ScenarioReader *reader, const YamlNode *root,
+               const Scenario *scenario)
+{
+    const ScenarioField *field = NULL;
+    unsigned at = 0;
+
+    while ((field = scenario_keys_next("", &at)) != NULL) {
+        const YamlNode *value = scenario_keys_is_default(field)
+                                    ? scenario_read_find(root, field->path)
+                                    : NULL;
+        bool idle = value != NULL && value->line == 0 &&
+                    field->type != SCENARIO_TYPE_CONFIG;
+
+        for (unsigned i = 0; idle && i < scenario->group_count; i++) {
+            idle =
+                own_value(&scenario->groups[i],
+                          scenario_keys_tail(field, SCENARIO_GROUPS)) != NULL;
+        }
+        if (idle) {
+            g_autofree char *what = g_strdup_printf(
+                "found a default that every group replaces, expected the key "
+                "of a group, such as nodes.groups.0.%s",
+                scenario_keys_tail(field, SCENARIO_GROUPS));
+
+            return scenario_read_refuse(reader, value, false, field->path,
+                                        what);
+        }
+    }
+    return true;
+}
+
+/* Gives the nodes of @group the next ids. */
+static bool
+add_group(ScenarioReader *reader, const YamlNode *root, Scenario *scenario,
+          ScenarioGroup *group)
+{
+    if (group->program[0] == '\0') {
+        const YamlNode *own = own_value(group, "program");
+
+        g_string_assign(reader->path, own != NULL ? group->path : "nodes.");
+        return scenario_read_fail(
+            reader,
+            own != NULL ? own : scenario_read_find(root, "nodes.program"),
+            "program", "a program's name or path");
+    }
+    if (group->outside && scenario->cluster_count == 0) {
+        return scenario_read_refuse(
+            reader, own_value(group, "outside"), true, "outside",
+            "found it in the first group, expected the groups of the cluster "
+            "first");
+    }
+    if (!group->outside && scenario->cluster_count < scenario->node_count) {
+        return scenario_read_refuse(
+            reader, group->item, false, "",
+            "found a group of the cluster after one that is outside, expected "
+            "the groups of the cluster first");
+    }
+    if (scenario->node_count + group->count > NODES_MAX) {
+        return scenario_read_fail(reader, own_value(group, "count"), "count",
+                                  "at most 1024 nodes in all groups together");
+    }
+    group->first = scenario->node_count + 1;
+    scenario->node_count += group->count;
+    scenario->cluster_count += group->outside ? 0 : group->count;
+    return scenario_groups_add(
+        reader, scenario, group->item, group->name,
+        (NodeGroup){.count = group->count, .outside = group->outside});
+}
+
+bool
+scenario_groups_add(ScenarioReader *reader, Scenario *scenario,
+                    const YamlNode *item, const char *name, NodeGroup group)
+{
+    unsigned count = scenario->host_group_count;
+
+    if (name != NULL &&
+        node_group_named(scenario->hosts, count, name) != NULL) {
+        return scenario_read_fail(reader, scenario_read_find(item, "name"),
+                                  "name", "a name that no other group has");
+    }
+    group.name = name != NULL ? g_intern_string(name) : "";
+    group.first = count == 0 ? 1
+                             : scenario->hosts[count - 1].first +
+                                   scenario->hosts[count - 1].count;
+    scenario->hosts = g_renew(NodeGroup, scenario->hosts, count + 1);
+    scenario->hosts[scenario->host_group_count++] = group;
+    return true;
+}
+
+/* Gives each node a region in turn. The list of a group begins at its first
+ * node. That of nodes.regions or the preset begins at node 1. */
+static bool
+deal_regions(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
+{
+    const YamlNode *list = scenario_read_find(root, "nodes.regions");
+    const char *const *preset = NULL;
+
+    if (list != NULL && scenario->region_preset != NULL) {
+        return scenario_read_refuse(
+            reader, scenario_read_find(root, "network.regions"), true,
+            "network.regions",
+            "found it beside nodes.regions, expected one or the other");
+    }
+    for (unsigned i = 0; scenario->region_preset != NULL; i++) {
+        const char *name = scenario_keys_preset(i, &preset);
+
+        g_assert(name != NULL);
+        if (strcmp(name, scenario->region_preset) == 0) {
+            g_clear_pointer(&scenario->region_preset, g_free);
+        }
+    }
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        ScenarioGroup *group = &scenario->groups[i];
+        const YamlNode *own = own_value(group, "regions");
+        g_auto(GStrv) given = g_steal_pointer(&group->regions);
+        char **names = given != NULL ? given : (char **)preset;
+        unsigned count = names != NULL ? g_strv_length(names) : 0;
+        unsigned before = own != NULL ? 0 : group->first - 1;
+
+        if (count == 0) {
+            continue;
+        }
+        g_string_assign(reader->path, own != NULL ? group->path : "nodes.");
+        if (given != NULL &&
+            !has_room(reader, own != NULL ? own : list, count,
+                      own != NULL ? group->count : scenario->node_count)) {
+            return false;
+        }
+        g_string_truncate(reader->path, 0);
+        group->regions = g_new0(char *, group->count + 1);
+        for (unsigned k = 0; k < group->count; k++) {
+            group->regions[k] = g_strdup(names[(before + k) % count]);
+        }
+    }
+    return true;
+}
+
+/* Checks that there is a node for each of the @count regions of @list. */
+static bool
+has_room(ScenarioReader *reader, const YamlNode *list, unsigned count,
+         unsigned nodes)
+{
+    g_autofree char *what = g_strdup_printf(
+        "found %u regions, expected at most one for each of the %u nodes",
+        count, nodes);
+
+    return count <= nodes ||
+           scenario_read_refuse(reader, list, false, "regions", what);
+}
+
+/* Returns NULL if @group takes the default of @key. */
+static const YamlNode *
+own_value(const ScenarioGroup *group, const char *key)
+{
+    return scenario_read_find(group->item, key);
+}
+
+char *
+scenario_group_place(const Scenario *scenario, const ScenarioGroup *group,
+                     const char *key, bool of_key)
+{
+    const YamlNode *own = own_value(group, key);
+    g_autofree char *place = own != NULL ? yaml_tree_place(own, of_key) : NULL;
+    g_autofree char *path =
+        g_strconcat(own != NULL ? group->path : "nodes.", key, NULL);
+
+    return own != NULL ? g_strconcat(place, path, NULL)
+                       : scenario_place(scenario, path, of_key);
+}
+
+const ScenarioGroup *
+scenario_node_group(const Scenario *scenario, NodeId id)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        if (id - scenario->groups[i].first < scenario->groups[i].count) {
+            return &scenario->groups[i];
+        }
+    }
+    return NULL;
+}
+
+bool
+scenario_group_in_process(const ScenarioGroup *group, bool by_default)
+{
+    return group->isolation != NULL ? strcmp(group->isolation, "process") == 0
+                                    : by_default;
+}
+
+bool
+scenario_has_processes(const Scenario *scenario, bool by_default)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        if (scenario_group_in_process(&scenario->groups[i], by_default)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool
+scenario_has_own_code(const Scenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        if (strchr(scenario->groups[i].program, '/') != NULL ||
+            scenario->groups[i].companion != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *
+scenario_region(const Scenario *scenario, NodeId id)
+{
+    const ScenarioGroup *nodes = scenario_node_group(scenario, id);
+    const ClientGroup *clients = scenario_client_group(scenario, id);
+
+    if (nodes != NULL) {
+        return nodes->regions != NULL ? nodes->regions[id - nodes->first]
+                                      : NULL;
+    }
+    return clients != NULL ? clients->region : NULL;
+}
+
+NodeSetup
+scenario_setup(const Scenario *scenario, NodeId id, const char *config)
+{
+    return (NodeSetup){.self = id,
+                       .node_count = scenario->cluster_count,
+                       .config = config,
+                       .groups = scenario->hosts,
+                       .group_count = scenario->host_group_count};
+}
+
+void
+scenario_group_clear(ScenarioGroup *group)
+{
+    g_free(group->name);
+    g_free(group->path);
+    g_free(group->program);
+    g_free(group->companion);
+    g_strfreev(group->program_files);
+    g_free(group->isolation);
+    g_free(group->config);
+    g_strfreev(group->regions);
+}
