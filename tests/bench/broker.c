@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* bench_broker [CASE...]: the live broker beside NATS, Redis and a bare relay.
- * Each round measures all of them once. */
+ * Each round measures all of them once. Exits with 1 if a ratio misses its
+ * requirement. */
 #include <err.h>
 
 #include "tests/bench/bench.h"
@@ -59,6 +60,13 @@ typedef enum Figure {
 static const char *const figure_names[] = {"per_s", "p50_us", "p99_us",
                                            "server_cpu_s_per_million",
                                            "all_cpu_s_per_million"};
+
+/* Our rate divided by a peer's must be at least `rate_min`, and our median
+ * latency divided by a peer's at most LATENCY_MAX. The relay only copies bytes.
+ */
+static const double rate_min[WHO_COUNT] = {
+    [NATS] = 1, [REDIS] = 1, [RELAY] = 0.33};
+#define LATENCY_MAX 2.5
 
 static Contender contenders[WHO_COUNT] = {{.name = "seedbed"},
                                           {.name = "nats"},
@@ -250,6 +258,47 @@ report_all(void)
     bench_report_print(&report);
 }
 
+/* Says whether the ratio to @who in the case @chosen is good enough. Returns
+ * false if it is not. */
+static bool
+judge(const Case *chosen, Who who)
+{
+    Figure figure = chosen->load.rate > 0 ? P50 : RATE;
+    double ours = bench_samples_median(&samples[chosen - cases][OURS][figure]);
+    double theirs = bench_samples_median(&samples[chosen - cases][who][figure]);
+    bool met;
+
+    if (!chosen->compared || ours == 0) {
+        return true;
+    }
+    if (contenders[who].why != NULL || theirs == 0) {
+        warnx("%s: not judged against %s: %s", chosen->name,
+              contenders[who].name, contenders[who].why ?: "it measured 0");
+        return true;
+    }
+    met = figure == RATE ? ours >= rate_min[who] * theirs
+                         : ours <= LATENCY_MAX * theirs;
+    warnx("%s: %.2f times the %s of %s, required %s %.2f: %s", chosen->name,
+          ours / theirs, figure == RATE ? "rate" : "median latency",
+          contenders[who].name, figure == RATE ? "at least" : "at most",
+          figure == RATE ? rate_min[who] : LATENCY_MAX,
+          met ? "met" : "NOT MET");
+    return met;
+}
+
+static bool
+judge_all(void)
+{
+    bool met = true;
+
+    for (const Case *at = cases; at < cases + G_N_ELEMENTS(cases); at++) {
+        for (Who who = NATS; who < WHO_COUNT; who++) {
+            met &= judge(at, who);
+        }
+    }
+    return met;
+}
+
 static void
 check_names(char **names)
 {
@@ -301,5 +350,6 @@ main(int argc, char **argv)
         server_stop(&contenders[who].server);
     }
     report_all();
-    return 0;
+    fflush(stdout);
+    return bench_tiny() || judge_all() ? 0 : 1;
 }

@@ -102,7 +102,7 @@ update-instructions: %D%/bench_raft
 bench:
 	@test -f trained || test -z "$(TRAIN_CFLAGS)" || $(MAKE) trained
 	@$(MAKE) $(AM_MAKEFLAGS) all $(benches)
-	@for program in $(benches); do ./$$program || exit 1; done
+	@code=0; for program in $(benches); do ./$$program || code=1; done; exit $$code
 
 # Shows that every benchmark still works. They are linked quickly, and removed
 # afterwards, so that nobody measures with them.

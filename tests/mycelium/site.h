@@ -7,9 +7,10 @@
 #include "tests/mycelium/actor.h"
 
 typedef struct Site {
-    bool full;           /* use the full sizes, and judge speed */
+    bool full;           /* use the full sizes, and judge deadlines */
     unsigned unmet;      /* figures that missed their requirement */
     const char *command; /* starts the broker; NULL: mycelium-broker */
+    unsigned starts;     /* of mycelium-broker */
     Actor broker;
     unsigned idle_descriptors; /* before the first client came */
 } Site;
@@ -52,5 +53,9 @@ uint64_t site_metric(const char *name, const char *value);
  * '>'. */
 void site_figure(Site *site, const char *what, double value, char relation,
                  double limit, const char *unit);
+/* With full sizes, prints a rate or a latency. It depends on the machine, so it
+ * is not judged. */
+void site_speed(const Site *site, const char *what, double value,
+                const char *unit);
 
 #endif

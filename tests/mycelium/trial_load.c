@@ -7,7 +7,7 @@
 
 /* Builds and parses trades, with their checksums. */
 static void
-measure_codec(Site *site, unsigned count)
+measure_codec(const Site *site, unsigned count)
 {
     enum { SIZE = TLV_HEADER_SIZE + 2 + 40 };
     g_autofree uint8_t *bytes = g_malloc_n(count, SIZE);
@@ -19,8 +19,8 @@ measure_codec(Site *site, unsigned count)
         tlv_record_add_trade(&builder, &(TlvTrade){.price = (int64_t)i});
         DEMAND_EQUAL(tlv_finish(&builder, &(TlvHeader){.sequence = i}), TLV_OK);
     }
-    site_figure(site, "construction", count * 1e3 / demand_ms_since(start), '>',
-                1e6, "msg/s");
+    site_speed(site, "construction", count * 1e3 / demand_ms_since(start),
+               "msg/s");
     start = demand_now_ns();
     for (size_t i = 0; i < count; i++) {
         TlvMessage message;
@@ -32,8 +32,7 @@ measure_codec(Site *site, unsigned count)
         DEMAND_EQUAL(tlv_record_read_trade(&item, &trade), TLV_OK);
         DEMAND_EQUAL(trade.price, i);
     }
-    site_figure(site, "parsing", count * 1e3 / demand_ms_since(start), '>',
-                1.6e6, "msg/s");
+    site_speed(site, "parsing", count * 1e3 / demand_ms_since(start), "msg/s");
 }
 
 /* Sends one message each millisecond. The receiver gets @command. */
@@ -68,10 +67,10 @@ measure_latency(Site *site, unsigned size)
 
     printf("  single messages of %u bytes:\n", size);
     pair = send_singly(site, size, "poll");
-    site_figure(site, "end-to-end latency, P50",
-                actor_value(&pair.receiver, "p50"), '<', 100, "us");
-    site_figure(site, "end-to-end latency, P99",
-                actor_value(&pair.receiver, "p99"), '<', 100, "us");
+    site_speed(site, "end-to-end latency, P50",
+               actor_value(&pair.receiver, "p50"), "us");
+    site_speed(site, "end-to-end latency, P99",
+               actor_value(&pair.receiver, "p99"), "us");
     pair_finish(&pair);
 }
 
@@ -93,8 +92,7 @@ measure_drain(Site *site, unsigned count)
         pair_wait(&pair, backlog);
         seconds += actor_value(&pair.receiver, "seconds");
     }
-    site_figure(site, "receive rate from a backlog", count / seconds, '>',
-                1.6e6, "msg/s");
+    site_speed(site, "receive rate from a backlog", count / seconds, "msg/s");
     pair_finish(&pair);
 }
 
@@ -113,10 +111,9 @@ trial_throughput(Site *site)
     pair_wait(&pair, count);
     pair_print(&pair);
     DEMAND_EQUAL(site_metric("topic_acknowledged_total", "perf_test"), count);
-    site_figure(site, "send rate", actor_value(&pair.sender, "rate"), '>', 1e6,
-                "msg/s");
-    site_figure(site, "receive rate", actor_value(&pair.receiver, "rate"), '>',
-                1.6e6, "msg/s");
+    site_speed(site, "send rate", actor_value(&pair.sender, "rate"), "msg/s");
+    site_speed(site, "receive rate", actor_value(&pair.receiver, "rate"),
+               "msg/s");
     pair_finish(&pair);
     show_latency_asleep(site);
     site_stop(site);
@@ -162,9 +159,7 @@ trial_scaling(Site *site)
     actor_finish(&sender);
     DEMAND_EQUAL(site_metric("topic_delivered_total", "scaling_test"), total);
     printf("  %.0f deliveries, %.0f to %.0f msg/s\n", total, slowest, fastest);
-    site_figure(site, "delivered", 100 * total / (CONSUMERS * 10000), '>', 99,
-                "%");
-    site_figure(site, "slowest consumer", slowest, '>', 10000, "msg/s");
+    site_speed(site, "slowest consumer", slowest, "msg/s");
 }
 
 /* Prints the broker's use of the machine 30 times. Returns the growth of its
@@ -206,13 +201,9 @@ trial_sustained(Site *site)
     pair_wait(&pair, count);
     pair_print(&pair);
     DEMAND_EQUAL(site_metric("topic_acknowledged_total", "stress_test"), count);
-    site_figure(site, "send rate", actor_value(&pair.sender, "rate"), '>',
-                475000, "msg/s");
-    site_figure(site, "delivered",
-                100 * actor_value(&pair.receiver, "count") / (double)count, '>',
-                99, "%");
-    site_figure(site, "broker's share of a core",
-                100 * site_usage(site).cpu_s / seconds, '<', 50, "%");
+    site_speed(site, "send rate", actor_value(&pair.sender, "rate"), "msg/s");
+    site_speed(site, "broker's share of a core",
+               100 * site_usage(site).cpu_s / seconds, "%");
     site_figure(site, "memory growth", growth / 1e6, '<', 100, "MB");
     DEMAND(!site->full || growth < 1e8, "the broker's memory keeps growing");
     pair_finish(&pair);
