@@ -8,12 +8,15 @@
 
 #include "sim/cmd/command.h"
 #include "sim/run/bisect.h"
+#include "sim/run/conditions/conditions.h"
+#include "sim/util/build_id.h"
 
 #define MEMBER(name, kind, value)                                              \
     json_builder_set_member_name(json, name);                                  \
     json_builder_add_##kind##_value(json, value)
 
-static void compare_files(const RunFolder *a, const RunFolder *b);
+static void name_files(const RunFolder *a, const RunFolder *b);
+static GArray *differences_of(const RunFolder *sides[2]);
 static void print_words(const RunFolder *sides[2], BisectOutcome outcome,
                         const GString *words);
 static void print_json(const RunFolder *sides[2], BisectOutcome outcome,
@@ -71,6 +74,8 @@ static void
 print_words(const RunFolder *sides[2], BisectOutcome outcome,
             const GString *words)
 {
+    g_autoptr(GArray) differences = differences_of(sides);
+
     for (unsigned i = 0; i < 2; i++) {
         char digest[DIGEST_TEXT_SIZE];
 
@@ -83,36 +88,40 @@ print_words(const RunFolder *sides[2], BisectOutcome outcome,
                run_verdict_name(sides[i]->verdict), sides[i]->events,
                sides[i]->events == 1 ? "" : "s", sides[i]->path);
     }
-    if (outcome == BISECT_SAME) {
-        puts("the same");
-    } else {
+    if (differences->len > 0) {
         putchar('\n');
-        compare_files(sides[0], sides[1]);
-        fputs(words->str, stdout);
+        name_files(sides[0], sides[1]);
+        puts("differences from A to B:");
+        conditions_print(stdout, differences, 2);
+    } else if (outcome != BISECT_SAME) {
+        puts("\nbuild, seed, options, scenario, plan and files are the same");
+    }
+    if (differences->len > 0 || outcome != BISECT_SAME) {
+        putchar('\n');
+    }
+    fputs(outcome == BISECT_SAME ? "the same\n" : words->str, stdout);
+}
+
+/* Names the files that a user may want to compare as a whole. */
+static void
+name_files(const RunFolder *a, const RunFolder *b)
+{
+    if (build_id_file(a->scenario_path) != build_id_file(b->scenario_path)) {
+        puts("the files scenario.yaml differ");
+    }
+    if (build_id_file(a->plan_path) != build_id_file(b->plan_path)) {
+        puts("the files plan.yaml differ");
     }
 }
 
-/* Prints which inputs of the two runs differ. */
-static void
-compare_files(const RunFolder *a, const RunFolder *b)
+/* Compares the conditions of the two runs. The caller owns the array. */
+static GArray *
+differences_of(const RunFolder *sides[2])
 {
-    const char *const files[][3] = {
-        {"scenario.yaml", a->scenario_path, b->scenario_path},
-        {"plan.yaml", a->plan_path, b->plan_path}};
+    g_autoptr(Conditions) a = conditions_of_run(sides[0]);
+    g_autoptr(Conditions) b = conditions_of_run(sides[1]);
 
-    if (a->seed != b->seed) {
-        puts("the seeds differ");
-    }
-    for (unsigned i = 0; i < G_N_ELEMENTS(files); i++) {
-        g_autofree char *ours = NULL;
-        g_autofree char *theirs = NULL;
-
-        if (g_file_get_contents(files[i][1], &ours, NULL, NULL) &&
-            g_file_get_contents(files[i][2], &theirs, NULL, NULL) &&
-            strcmp(ours, theirs) != 0) {
-            printf("the files %s differ\n", files[i][0]);
-        }
-    }
+    return conditions_compare(a, b);
 }
 
 static void
@@ -122,6 +131,7 @@ print_json(const RunFolder *sides[2], BisectOutcome outcome,
     static const char *const names[] = {"a", "b"};
     g_autoptr(JsonBuilder) json = json_builder_new();
     g_autoptr(JsonNode) root = NULL;
+    g_autoptr(GArray) differences = differences_of(sides);
     g_autofree char *text = NULL;
 
     json_builder_begin_object(json);
@@ -137,6 +147,7 @@ print_json(const RunFolder *sides[2], BisectOutcome outcome,
         MEMBER("events", int, (gint64)sides[i]->events);
         json_builder_end_object(json);
     }
+    conditions_json(json, "differences", differences);
     json_builder_set_member_name(json, "first_difference");
     if (outcome == BISECT_SAME) {
         json_builder_add_null_value(json);

@@ -4,6 +4,7 @@ libsim_a_SOURCES += %D%/retest_find.c
 libsim_a_SOURCES += %D%/retest_print.c
 libsim_a_SOURCES += %D%/subfolders.c %D%/subfolders.h
 libsim_a_SOURCES += %D%/trend.c %D%/trend.h
+libsim_a_SOURCES += %D%/trend_differences.c
 libsim_a_SOURCES += %D%/trend_idle.c
 libsim_a_SOURCES += %D%/trend_json.c
 libsim_a_SOURCES += %D%/trend_judge.c

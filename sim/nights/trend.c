@@ -254,6 +254,8 @@ scenario_drop(void *data)
 
     for (unsigned i = 0; i < scenario->work_count; i++) {
         g_clear_pointer(&scenario->work[i].signs, g_tree_unref);
+        g_clear_pointer(&scenario->work[i].differences, g_array_unref);
+        conditions_free(scenario->work[i].conditions);
     }
     g_ptr_array_unref(scenario->kinds);
     g_hash_table_unref(scenario->states);

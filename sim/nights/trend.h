@@ -10,6 +10,7 @@
 #include <stdint.h>
 #include <stdio.h>
 
+#include "sim/run/conditions/conditions.h"
 #include "sim/sweep/database/results.h"
 
 #define TREND_FILE "trend.html"
@@ -58,7 +59,11 @@ typedef struct TrendRow {
 /* The sweeps of one scenario in one night. */
 typedef struct TrendWork {
     unsigned sweeps;
-    const char *build, *scenario_hash; /* of one of them; interned, or NULL */
+    const char *scenario_hash; /* of one of them; interned, or NULL */
+    Conditions *conditions;    /* of all of them; NULL: there is no sweep */
+    /* Of ConditionsDifference, from the last night with a sweep of the
+     * scenario. NULL if one of the two nights is missing. */
+    GArray *differences;
     uint64_t runs, passed, cpu_ns;
     /* No earlier sweep of the same build had their seeds. */
     uint64_t fresh_runs, fresh_passed;

@@ -82,6 +82,9 @@ add_scenario(JsonBuilder *json, const TrendScenario *scenario, unsigned at)
     MEMBER("new_states", int, (gint64)work->new_states);
     MEMBER("next_new_probability", double,
            coverage_chance(work->covering, work->lonely).likely);
+    if (work->differences != NULL) {
+        conditions_json(json, "differences", work->differences);
+    }
     add_rows(json, "failures", scenario->kinds, at);
     json_builder_end_object(json);
 }

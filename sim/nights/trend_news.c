@@ -40,7 +40,9 @@ static bool is_still_seen(const Trend *trend, unsigned night,
 static void add_troubles(const Telling *telling);
 static void add(const Telling *telling, TrendNews news);
 static void clear_news(void *news);
-static void print_news(FILE *stream, const GArray *list);
+static unsigned print_news(FILE *stream, const GArray *list, unsigned lines);
+static void print_differences(FILE *stream, const GPtrArray *changes,
+                              unsigned lines);
 static void print_text(FILE *stream, const char *text);
 
 GArray *
@@ -354,23 +356,25 @@ trend_print(FILE *stream, const Trend *trend, const char *page)
     TrendWork work = trend_work(trend, last);
     g_autoptr(GArray) list = trend_news(trend);
     g_autofree char *headline = trend_headline(trend);
+    g_autoptr(GPtrArray) changes = trend_differences(trend, last, false);
+    unsigned lines = FRAME_LINES + (changes->len > 0);
     double seconds = (double)work.cpu_ns / 1e9;
     bool brief = seconds < 360;
 
     fprintf(stream, "Night %s: %s\n\n", night->name, headline);
-    print_news(stream, list);
+    lines = print_news(stream, list, lines);
+    print_differences(stream, changes, lines);
     fprintf(
         stream, "\n  %" PRIu64 " run%s in %.2f CPU %s; %s\n  all nights: %s\n",
         work.runs, work.runs == 1 ? "" : "s", brief ? seconds : seconds / 3600,
         brief ? "seconds" : "hours", canaries[night->canary], page);
 }
 
-/* Prints as many entries as fit on the screen. Commands are never cut. */
-static void
-print_news(FILE *stream, const GArray *list)
+/* Prints as many entries as fit on the screen. Commands are never cut. Takes
+ * and returns the number of lines that are used. */
+static unsigned
+print_news(FILE *stream, const GArray *list, unsigned lines)
 {
-    unsigned lines = FRAME_LINES;
-
     if (list->len == 0) {
         fputs("  no news\n", stream);
     }
@@ -380,7 +384,7 @@ print_news(FILE *stream, const GArray *list)
         lines += 1u + (news->text != NULL) + (news->command != NULL);
         if (lines > SCREEN_LINES) {
             fprintf(stream, "  ... and %u more on the page\n", list->len - i);
-            return;
+            return lines;
         }
         fprintf(stream, "  %s\n", news->head);
         if (news->text != NULL) {
@@ -389,6 +393,24 @@ print_news(FILE *stream, const GArray *list)
         if (news->command != NULL) {
             fprintf(stream, "    %s\n", news->command);
         }
+    }
+    return lines;
+}
+
+/* The first line is among the @lines that are used. Seeds are left out, because
+ * each night has other ones. */
+static void
+print_differences(FILE *stream, const GPtrArray *changes, unsigned lines)
+{
+    unsigned shown = MIN(changes->len, SCREEN_LINES - MIN(lines, SCREEN_LINES));
+
+    if (changes->len > 0) {
+        fprintf(stream, "  %u difference%s from the sweeps before%s\n",
+                changes->len, changes->len == 1 ? "" : "s",
+                shown < changes->len ? "; the page has all" : ":");
+    }
+    for (unsigned i = 0; i < shown; i++) {
+        fprintf(stream, "    %s\n", (const char *)changes->pdata[i]);
     }
 }
 

@@ -17,6 +17,7 @@
 static void add_header(const TrendPage *page);
 static void add_news(const TrendPage *page);
 static void add_entry(const TrendPage *page, const TrendNews *news);
+static void add_differences(const TrendPage *page);
 static void add_warnings(const TrendPage *page);
 static void add_explanation(GString *out);
 
@@ -31,6 +32,7 @@ trend_page_write(const Trend *trend, const char *path, GError **error)
     add_header(&page);
     add_news(&page);
     trend_table(&page);
+    add_differences(&page);
     add_warnings(&page);
     add_explanation(out);
     g_string_append(out, "</body>\n</html>\n");
@@ -131,6 +133,36 @@ trend_page_link(const TrendPage *page, const char *folder)
     }
     g_string_append_uri_escaped(link, report + strlen(base) + 1, "/", FALSE);
     return g_string_free(link, FALSE);
+}
+
+static void
+add_differences(const TrendPage *page)
+{
+    const GPtrArray *nights = page->trend->nights;
+    g_autoptr(GString) items = g_string_new(NULL);
+
+    for (unsigned i = nights->len - 1; i > 0; i--) {
+        g_autoptr(GPtrArray) lines = trend_differences(page->trend, i, true);
+
+        if (lines->len == 0) {
+            continue;
+        }
+        g_string_append(items, "<dt>");
+        html_text(items, ((const TrendNight *)nights->pdata[i])->name);
+        g_string_append(items, "</dt><dd>");
+        for (unsigned j = 0; j < lines->len; j++) {
+            html_text(items, lines->pdata[j]);
+            g_string_append(items, "<br>\n");
+        }
+        g_string_append(items, "</dd>\n");
+    }
+    if (items->len > 0) {
+        g_string_append_printf(
+            page->out,
+            "<section>\n<h2>Differences from the sweeps before</h2>\n"
+            "<dl class=\"facts\">\n%s</dl>\n</section>\n",
+            items->str);
+    }
 }
 
 /* Those of the last night are news. */

@@ -79,6 +79,11 @@ GArray *trend_news(const Trend *trend);
  * the text. */
 char *trend_headline(const Trend *trend);
 
+/* Returns a line for each difference between the sweeps of @night and those
+ * before. A line that is not true of all scenarios names its own. With @seeds,
+ * the seeds are included. The caller owns the array. */
+GPtrArray *trend_differences(const Trend *trend, unsigned night, bool seeds);
+
 /* The page while it is written. */
 typedef struct TrendPage {
     const Trend *trend;

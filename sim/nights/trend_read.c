@@ -9,6 +9,7 @@
 #include "sim/scenario/catalogue.h"
 #include "sim/sweep/merge/merge_part.h"
 #include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_conditions.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/util/shell_word.h"
 
@@ -29,6 +30,7 @@ static bool is_canary(const MergePart *part);
 static bool has_word(const MergePart *part, const char *word);
 static bool read_canary(const Reading *reading, GError **error);
 static bool read_work(const Reading *reading, GError **error);
+static bool read_conditions(const Reading *reading, GError **error);
 static bool read_troubles(const Reading *reading, GError **error);
 static bool read_kinds(const Reading *reading, GError **error);
 static bool read_errors(const Reading *reading, GError **error);
@@ -37,6 +39,7 @@ static void add_kind(const Reading *reading, const char *signature,
                      const char *slug);
 static bool read_states(const Reading *reading, GError **error);
 static void note_missing(Trend *trend, unsigned at);
+static void note_differences(Trend *trend, unsigned at);
 static void note_repeated(Trend *trend, unsigned at);
 
 void
@@ -62,6 +65,7 @@ trend_read_night(Trend *trend, unsigned at)
         read_sweep(trend, at, parts, i);
     }
     note_missing(trend, at);
+    note_differences(trend, at);
     note_repeated(trend, at);
     if (trend_work(trend, at).runs == 0 && night->troubles->len == 0) {
         trend_trouble(night, NULL, "no sweep has run a seed");
@@ -109,6 +113,7 @@ read_sweep(Trend *trend, unsigned at, const GPtrArray *parts, unsigned number)
         reading.scenario = trend_scenario(trend, name);
         good = read_kinds(&reading, &error) && read_errors(&reading, &error) &&
                read_work(&reading, &error) && read_states(&reading, &error) &&
+               read_conditions(&reading, &error) &&
                read_troubles(&reading, &error);
     }
     if (!good) {
@@ -192,9 +197,25 @@ read_work(const Reading *reading, GError **error)
     work->passed += sums[2];
     work->covering += coverage.runs;
     work->lonely += coverage.lonely;
-    work->build = g_intern_string(part->build);
     work->scenario_hash =
         g_intern_string(merge_part_value(part, "scenario_hash"));
+    return true;
+}
+
+static bool
+read_conditions(const Reading *reading, GError **error)
+{
+    TrendWork *work = &reading->scenario->work[reading->at];
+    g_autoptr(Conditions) own = sweep_conditions_read(reading->results, error);
+
+    if (own == NULL) {
+        return false;
+    }
+    if (work->conditions == NULL) {
+        work->conditions = g_steal_pointer(&own);
+    } else {
+        conditions_add_all(work->conditions, own);
+    }
     return true;
 }
 
@@ -355,6 +376,23 @@ note_missing(Trend *trend, unsigned at)
             trend_trouble(night, NULL,
                           "%s: no results, although the night before has some",
                           scenario->name);
+        }
+    }
+}
+
+static void
+note_differences(Trend *trend, unsigned at)
+{
+    for (unsigned i = 0; i < trend->scenarios->len; i++) {
+        TrendWork *work = ((TrendScenario *)trend->scenarios->pdata[i])->work;
+        unsigned before = at;
+
+        while (before > 0 && work[before - 1].conditions == NULL) {
+            before--;
+        }
+        if (before > 0 && work[at].conditions != NULL) {
+            work[at].differences = conditions_compare(
+                work[before - 1].conditions, work[at].conditions);
         }
     }
 }

@@ -15,7 +15,6 @@
 #define CHANCE_DECADES 7.0
 
 typedef enum Measure { RUNS, HOURS, STATES, NEW_STATES, MEASURES } Measure;
-typedef enum Version { BUILD, SCENARIO } Version;
 
 static void begin_part(const TrendPage *page, const char *title);
 static char *label_of(const GPtrArray *nights, unsigned at);
@@ -23,7 +22,7 @@ static bool shares_date(const GPtrArray *nights, unsigned at);
 static void add_all(const TrendPage *page);
 static void add_counts(const TrendPage *page, TrendState state);
 static void add_checks(const TrendPage *page);
-static void add_changes(const TrendPage *page, Version version);
+static void add_changes(const TrendPage *page);
 static void add_scenario(const TrendPage *page, const TrendScenario *scenario);
 static void add_row(const TrendPage *page, const TrendRow *row, bool plan);
 static void add_cell(const TrendPage *page, const TrendCell *cell, bool plan);
@@ -135,8 +134,7 @@ add_all(const TrendPage *page)
         add_counts(page, state);
     }
     add_checks(page);
-    add_changes(page, BUILD);
-    add_changes(page, SCENARIO);
+    add_changes(page);
     add_measure(page, work, RUNS);
     add_measure(page, work, HOURS);
 }
@@ -182,39 +180,20 @@ add_checks(const TrendPage *page)
     g_string_append(page->out, "</tr>\n");
 }
 
-/* A build includes the user's program, so each scenario has its own. */
+/* The differences themselves are listed below the table. */
 static void
-add_changes(const TrendPage *page, Version version)
+add_changes(const TrendPage *page)
 {
-    const GPtrArray *scenarios = page->trend->scenarios;
-    g_autofree const char **before = g_new0(const char *, scenarios->len);
-
-    begin_row(page->out, version == BUILD
-                             ? "build, compared with the sweep before"
-                             : "scenario, compared with the sweep before");
+    begin_row(page->out, "differences from the sweeps before, besides seeds");
     for (unsigned i = 0; i < page->trend->nights->len; i++) {
-        bool compared = false, changed = false;
+        g_autoptr(GPtrArray) lines = trend_differences(page->trend, i, false);
 
-        g_string_append(page->out, "<td class=\"zero\" title=\"");
-        for (unsigned j = 0; j < scenarios->len; j++) {
-            const TrendScenario *scenario = scenarios->pdata[j];
-            const char *now = version == BUILD
-                                  ? scenario->work[i].build
-                                  : scenario->work[i].scenario_hash;
-
-            if (now == NULL) {
-                continue;
-            }
-            compared = compared || before[j] != NULL;
-            changed = changed || (before[j] != NULL && before[j] != now);
-            before[j] = now;
-            html_printf(page->out, "%s: %s", scenario->name, now);
-            g_string_append(page->out, "&#10;");
+        if (lines->len > 0) {
+            g_string_append_printf(page->out, "<td><b>%u</b></td>", lines->len);
+        } else {
+            g_string_append_printf(page->out, "<td class=\"zero\">%s</td>",
+                                   i > 0 ? "0" : "");
         }
-        g_string_append_printf(page->out, "\">%s</td>",
-                               changed    ? "<b>other</b>"
-                               : compared ? "same"
-                                          : "");
     }
     g_string_append(page->out, "</tr>\n");
 }

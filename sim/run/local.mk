@@ -1,6 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/bisect.c %D%/bisect.h
 libsim_a_SOURCES += %D%/capsule.c %D%/capsule.h
+libsim_a_SOURCES += %D%/conditions/conditions.c %D%/conditions/conditions.h
+libsim_a_SOURCES += %D%/conditions/conditions_run.c
+libsim_a_SOURCES += %D%/conditions/conditions_scenario.c
 libsim_a_SOURCES += %D%/onset.c %D%/onset.h
 libsim_a_SOURCES += %D%/run.c %D%/run.h
 libsim_a_SOURCES += %D%/run_child.c %D%/run_child.h

@@ -20,6 +20,7 @@ libsim_a_SOURCES += %D%/sweep.c %D%/sweep.h
 libsim_a_SOURCES += %D%/sweep_claim.c
 libsim_a_SOURCES += %D%/summary/sweep_compare.c %D%/summary/sweep_compare.h
 libsim_a_SOURCES += %D%/summary/sweep_junit_csv.c %D%/summary/sweep_junit_csv.h
+libsim_a_SOURCES += %D%/summary/sweep_conditions.c %D%/summary/sweep_conditions.h
 libsim_a_SOURCES += %D%/sweep_folder.c %D%/sweep_folder.h
 libsim_a_SOURCES += %D%/pictures/sweep_grid.c %D%/pictures/sweep_grid.h
 libsim_a_SOURCES += %D%/sweep_job.c %D%/sweep_job.h

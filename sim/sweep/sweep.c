@@ -384,6 +384,9 @@ clear(Sweep *sweep)
     g_free(sweep->work.scenario_text);
     g_free(sweep->work.scenario_name);
     g_free(sweep->work.against_build);
+    if (sweep->work.files != NULL) {
+        g_string_free(sweep->work.files, TRUE);
+    }
     if (sweep->work.plan != NULL) {
         plan_free(sweep->work.plan);
     }

@@ -12,8 +12,11 @@
 #include <string.h>
 
 #include "nodes/hash.h"
+#include "nodes/host/stamp.h"
 #include "sim/run/capsule.h"
 #include "sim/scenario/yaml_tree.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_conditions.h"
 #include "sim/util/build_id.h"
 #include "sim/util/scratch.h"
 #include "sim/util/whole_dir.h"
@@ -24,7 +27,7 @@
 #define FOLDER_ERROR (g_quark_from_static_string("seedbed-sweep"))
 
 /* A setting that all sweeps in a folder must share: its name in the database,
- * and for messages. */
+ * and for messages. Without `words` it is only stored, and may differ. */
 typedef struct Definition {
     const char *name, *words;
     char *value;
@@ -206,14 +209,26 @@ compare(Results *results, const SweepWork *work, bool live, bool *defined,
         GError **error)
 {
     g_autoptr(GArray) list = definitions(work);
+    g_autoptr(GHashTable) found = results_values(results, error);
+    g_autoptr(GHashTable) expected = g_hash_table_new(g_str_hash, g_str_equal);
 
+    if (found == NULL) {
+        return false;
+    }
+    g_hash_table_insert(expected, (char *)"command",
+                        (char *)work->options->command);
+    for (unsigned i = 0; i < list->len; i++) {
+        const Definition *item = &g_array_index(list, Definition, i);
+
+        g_hash_table_insert(expected, (char *)item->name, item->value);
+    }
     *defined = true;
     for (unsigned i = 0; *defined && i < list->len; i++) {
         const Definition *item = &g_array_index(list, Definition, i);
-        g_autofree char *there = NULL;
+        const char *there = g_hash_table_lookup(found, item->name);
 
-        if (!results_value(results, item->name, &there, error)) {
-            return false;
+        if (item->words == NULL) {
+            continue;
         }
         *defined = there != NULL;
         if (there != NULL && strcmp(there, item->value) != 0) {
@@ -223,6 +238,7 @@ compare(Results *results, const SweepWork *work, bool live, bool *defined,
                         work->options->out, live ? "that is running " : "",
                         item->words, there[0] != '\0' ? there : "none",
                         item->value[0] != '\0' ? item->value : "none");
+            sweep_conditions_explain(error, item->name, found, expected);
             return false;
         }
     }
@@ -386,6 +402,12 @@ definitions(const SweepWork *work)
         {"workers", "--workers", g_strdup_printf("%u", run->workers)},
         {"variants", "--vary", variants_text(options)},
         {"against", "--against", g_strdup(work->against_build)},
+        {"commit", NULL, g_strdup(stamp_commit())},
+        {"scenario_path", NULL, g_strdup(run->scenario)},
+        {"scenario_text", NULL,
+         g_strndup(work->scenario_text, work->scenario_size)},
+        {"plan_text", NULL, g_strdup(plan != NULL ? plan : "")},
+        {SWEEP_CONDITIONS_FILES, NULL, g_strdup(work->files->str)},
     };
 
     g_array_append_vals(list, items, G_N_ELEMENTS(items));
@@ -439,7 +461,6 @@ write_definition(Results *results, const SweepWork *work, GError **error)
     g_autoptr(GArray) list = definitions(work);
     g_autoptr(GDateTime) now = g_date_time_new_now_utc();
     g_autofree char *begun = g_date_time_format(now, "%Y-%m-%dT%H:%M:%SZ");
-    g_autofree char *text = g_strndup(work->scenario_text, work->scenario_size);
     bool good = results_begin(results, error);
 
     for (unsigned i = 0; good && i < list->len; i++) {
@@ -455,9 +476,6 @@ write_definition(Results *results, const SweepWork *work, GError **error)
                                 (const char *const *)variant->sets, error);
     }
     good = good && results_set_value(results, "begun", begun, error) &&
-           results_set_value(results, "scenario_path", options->run->scenario,
-                             error) &&
-           results_set_value(results, "scenario_text", text, error) &&
            write_plan(results, options, error);
     if (!good) {
         results_rollback(results);

@@ -23,6 +23,7 @@
 #include "sim/run/capsule.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
+#include "sim/sweep/summary/sweep_conditions.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/util/build_id.h"
 #include "sim/util/heap.h"
@@ -396,6 +397,7 @@ sweep_job_look(SweepWork *work)
     EngineIsolation isolation = options->run->isolation;
     bool own = false;
 
+    work->files = g_string_new(NULL);
     for (unsigned i = 0; i < options->variant_count; i++) {
         g_auto(GStrv) sets = sweep_job_sets(options, i + 1);
         Scenario *scenario =
@@ -412,6 +414,7 @@ sweep_job_look(SweepWork *work)
             stored_code_pin(scenario, isolation);
             work->files_hash =
                 hash_files(scenario, isolation, work->files_hash);
+            sweep_conditions_note_files(work->files, scenario, isolation);
             scenario_free(scenario);
         }
     }

@@ -15,6 +15,7 @@ typedef struct SweepWork {
     char *scenario_name;
     bool processes;      /* the program can also run as a process */
     uint64_t files_hash; /* of the program and the files that it names */
+    GString *files;      /* the value SWEEP_CONDITIONS_FILES */
     char *against_build; /* build id of SweepOptions.against, or "" */
 } SweepWork;
 
@@ -55,8 +56,8 @@ void sweep_job(void *job, GByteArray *reply);
 int sweep_job_try(const SweepWork *work, unsigned variant, uint64_t seed,
                   char **name, GError **error);
 
-/* Pins the files that the scenario names, and fills in `processes` and
- * `files_hash`. Call it before the first run. */
+/* Pins the files that the scenario names, and fills in `processes`,
+ * `files_hash` and `files`. Call it before the first run. */
 void sweep_job_look(SweepWork *work);
 
 /* Returns the RunOptions.sets of @variant. The caller frees them. */

@@ -327,6 +327,21 @@ results_value(Results *results, const char *name, char **value, GError **error)
     return results_end(results, find, error);
 }
 
+GHashTable *
+results_values(const Results *results, GError **error)
+{
+    g_autoptr(GHashTable) values =
+        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
+    sqlite3_stmt *list =
+        results_prepare(results, "SELECT name, value FROM sweep", error);
+
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        g_hash_table_insert(values, g_strdup(results_column(list, 0)),
+                            g_strdup(results_column(list, 1)));
+    }
+    return results_end(results, list, error) ? g_steal_pointer(&values) : NULL;
+}
+
 bool
 results_set_value(Results *results, const char *name, const char *value,
                   GError **error)

@@ -39,6 +39,9 @@ bool results_end(const Results *results, sqlite3_stmt *statement,
  * row are 0. On an error, returns false and sets @error. */
 bool results_numbers(const Results *results, const char *query,
                      uint64_t *numbers, unsigned count, GError **error);
+/* Returns the whole table `sweep`: name -> value. The caller owns it. On an
+ * error, returns NULL and sets @error. */
+GHashTable *results_values(const Results *results, GError **error);
 /* Returns true if the table of runs has the column. */
 bool results_has_column(const Results *results, const char *column);
 /* Runs statements without results. */

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "sim/sweep/merge/merge_private.h"
+#include "sim/sweep/summary/sweep_conditions.h"
 #include "sim/sweep/sweep_folder.h"
 
 static bool read_parts(Merge *merge, const char *into, char *const *folders,
@@ -226,6 +227,8 @@ read_target(Merge *merge, Results *target, const char *into, GError **error)
                     "%s: found a sweep of another build (%s), expected %s; "
                     "merge into another folder",
                     into, part->build, first->build);
+        sweep_conditions_explain(error, "files_hash", part->values,
+                                 first->values);
     }
     return same_build;
 }

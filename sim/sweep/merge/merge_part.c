@@ -7,6 +7,7 @@
 
 #include "nodes/hash.h"
 #include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_conditions.h"
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/arguments.h"
 
@@ -28,8 +29,6 @@ merge_part_new(const char *folder, bool check, GError **error)
     bool good;
 
     part->folder = g_strdup(folder);
-    part->values =
-        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free);
     results = merge_part_open(part, error);
     good = results != NULL && (!check || is_sound(results, error)) &&
            read_values(part, results, error) && read_command(part, error) &&
@@ -76,20 +75,18 @@ is_sound(Results *results, GError **error)
 static bool
 read_values(MergePart *part, Results *results, GError **error)
 {
-    sqlite3_stmt *list =
-        results_prepare(results, "SELECT name, value FROM sweep", error);
     const char *against;
 
-    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
-        g_hash_table_insert(part->values, g_strdup(results_column(list, 0)),
-                            g_strdup(results_column(list, 1)));
+    part->values = results_values(results, error);
+    if (part->values == NULL) {
+        return false;
     }
     against = merge_part_value(part, "against");
     part->build =
         g_strconcat(merge_part_value(part, "build"), ", files ",
                     merge_part_value(part, "files_hash"),
                     against[0] != '\0' ? ", against " : "", against, NULL);
-    return results_end(results, list, error);
+    return true;
 }
 
 static bool
@@ -263,6 +260,8 @@ merge_part_fits(const MergePart *part, const MergePart *other, GError **error)
                         part->folder, settings[i].words,
                         found[0] != '\0' ? found : "none",
                         expected[0] != '\0' ? expected : "none", other->folder);
+            sweep_conditions_explain(error, settings[i].name, part->values,
+                                     other->values);
             return false;
         }
     }
@@ -306,7 +305,7 @@ merge_part_free(void *data)
     }
     g_clear_pointer(&part->words, g_ptr_array_unref);
     g_clear_pointer(&part->variants, g_array_unref);
-    g_hash_table_unref(part->values);
+    g_clear_pointer(&part->values, g_hash_table_unref);
     g_strfreev(part->run.sets);
     g_strfreev(part->run.bugs);
     g_free(part->plan);

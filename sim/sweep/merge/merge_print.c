@@ -5,9 +5,11 @@
 #include <string.h>
 
 #include "sim/sweep/merge/merge.h"
+#include "sim/sweep/summary/sweep_conditions.h"
 #include "sim/util/shell_word.h"
 
-#define SHOWN 4u
+#define SHOWN             4u
+#define DIFFERENCES_SHOWN 12u
 /* No command is offered for a gap of this many seeds for each run. */
 #define FAR_APART 1000u
 /* Begins another line of the same subject. */
@@ -26,6 +28,7 @@ static char *shard_line(const Merge *merge, unsigned shard);
 static bool print_first_seeds(FILE *stream, const Merge *merge);
 static void print_builds(FILE *stream, const Merge *merge);
 static void print_differences(FILE *stream, const Merge *merge);
+static GArray *differences_of(const Merge *merge, const MergePart *part);
 static void print_unfinished(FILE *stream, const Merge *merge);
 static void print_list(FILE *stream, const GPtrArray *texts,
                        const char *between);
@@ -97,7 +100,8 @@ print_builds(FILE *stream, const Merge *merge)
     for (unsigned i = 0; i < merge->builds->len; i++) {
         const MergePart *first = NULL;
         unsigned count = 0;
-        g_autofree char *more = NULL;
+        g_autofree char *more = NULL, *lines = NULL;
+        g_autoptr(GArray) differences = NULL;
 
         for (unsigned j = 0; j < merge->parts->len; j++) {
             const MergePart *part = merge->parts->pdata[j];
@@ -109,9 +113,12 @@ print_builds(FILE *stream, const Merge *merge)
         }
         g_assert(first != NULL);
         more = g_strdup_printf(" and %u more", count - 1);
-        g_ptr_array_add(texts,
-                        g_strdup_printf("%s%s: %s", first->folder,
-                                        count > 1 ? more : "", first->build));
+        differences = differences_of(merge, first);
+        lines = conditions_text(differences, MORE "  ", DIFFERENCES_SHOWN);
+        g_ptr_array_add(
+            texts, g_strdup_printf("%s%s: %s%s%s", first->folder,
+                                   count > 1 ? more : "", first->build,
+                                   lines[0] != '\0' ? MORE "  " : "", lines));
     }
     fputs("  builds      differ, so a seed may replay only with the build of "
           "its part" MORE,
@@ -135,6 +142,17 @@ print_differences(FILE *stream, const Merge *merge)
             fprintf(stream, "%s" MORE, words[i]);
         }
     }
+}
+
+/* Compares the first part with @part. The caller owns the array. */
+static GArray *
+differences_of(const Merge *merge, const MergePart *part)
+{
+    const MergePart *first = merge->parts->pdata[0];
+    g_autoptr(Conditions) a = sweep_conditions_new(first->values);
+    g_autoptr(Conditions) b = sweep_conditions_new(part->values);
+
+    return conditions_compare(a, b);
 }
 
 static void
@@ -346,6 +364,7 @@ merge_print_json(JsonBuilder *json, const Merge *merge)
     json_builder_begin_array(json);
     for (unsigned i = 0; i < merge->parts->len; i++) {
         const MergePart *part = merge->parts->pdata[i];
+        g_autoptr(GArray) differences = differences_of(merge, part);
 
         if (part->is_unnamed_target && part->is_redundant) {
             continue;
@@ -356,6 +375,7 @@ merge_print_json(JsonBuilder *json, const Merge *merge)
         MEMBER("runs", int, (gint64)part->runs);
         MEMBER("overlap", int, (gint64)part->shared);
         MEMBER("finished", boolean, part->finished);
+        conditions_json(json, "differences", differences);
         json_builder_end_object(json);
     }
     json_builder_end_array(json);

@@ -5,9 +5,13 @@
 #include "sim/scenario/scenario.h"
 #include "sim/scenario/yaml_tree.h"
 #include "sim/sweep/pictures/sweep_plot_private.h"
+#include "sim/sweep/summary/sweep_conditions.h"
 
 /* The letters that fit into a line of small text. */
 #define LETTERS_MAX 125
+/* If two sweeps have more differences, all of them are written to the file. */
+#define DIFFERENCES_MAX  16u
+#define DIFFERENCES_FILE "differences.txt"
 
 static bool add_remarks(SweepPlotWork *work, const SweepTableMetric *metric,
                         uint64_t all, uint64_t *explained, GError **error);
@@ -18,6 +22,7 @@ static void append_nodes(GString *line, const SweepTable *table,
 static void append_build(GString *line, const SweepTable *table,
                          const char *name, const char *words);
 static void add_options(GPtrArray *lines, const SweepTable *table, bool named);
+static bool add_differences(SweepPlotWork *work, GError **error);
 static void add(GPtrArray *lines, const char *format, ...) G_GNUC_PRINTF(2, 3);
 
 bool
@@ -68,7 +73,7 @@ sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
         add_subject(work->caption, work->other, true);
         add_options(work->caption, work->other, true);
     }
-    return true;
+    return work->other == NULL || add_differences(work, error);
 }
 
 void
@@ -220,6 +225,34 @@ add_options(GPtrArray *lines, const SweepTable *table, bool named)
                 named ? table->folder : "", options[i][1]);
         }
     }
+}
+
+/* Lists all that differs between the two sweeps. */
+static bool
+add_differences(SweepPlotWork *work, GError **error)
+{
+    g_autoptr(Conditions) a =
+        sweep_conditions_read(work->table->results, error);
+    g_autoptr(Conditions) b =
+        a != NULL ? sweep_conditions_read(work->other->results, error) : NULL;
+    g_autofree char *path = g_build_filename(work->out, DIFFERENCES_FILE, NULL);
+    g_autofree char *text = NULL, *lines = NULL, *all = NULL;
+    g_autoptr(GArray) list = NULL;
+
+    if (b == NULL) {
+        return false;
+    }
+    list = conditions_compare(a, b);
+    text = conditions_text(list, "; ", DIFFERENCES_MAX);
+    add(work->caption, "Differences from %s to %s: %s%s", work->table->folder,
+        work->other->folder, list->len > 0 ? text : "none",
+        list->len > DIFFERENCES_MAX ? " in " DIFFERENCES_FILE : "");
+    if (list->len <= DIFFERENCES_MAX) {
+        return true;
+    }
+    lines = conditions_text(list, "\n", list->len);
+    all = g_strconcat(lines, "\n", NULL);
+    return whole_file_write(path, all, strlen(all), error);
 }
 
 /* Adds a paragraph, broken into lines at blanks. */

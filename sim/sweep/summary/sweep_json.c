@@ -30,7 +30,7 @@ static void add_coverage(JsonBuilder *json, const SweepSummary *summary);
 static void add_variants(JsonBuilder *json, const SweepSummary *summary);
 static void add_reached(JsonBuilder *json, const char *name,
                         const GArray *list);
-static void add_builds(JsonBuilder *json, const SweepCompareBuilds *builds);
+static void add_builds(JsonBuilder *json, const SweepSummary *summary);
 static void add_mean(JsonBuilder *json, const char *name, double value);
 static void add_seed(JsonBuilder *json, const char *name, uint64_t seed);
 
@@ -124,6 +124,7 @@ add_groups(JsonBuilder *json, const SweepSummary *summary)
     json_builder_end_array(json);
     if (summary->since != NULL) {
         MEMBER("since", string, summary->since->path);
+        conditions_json(json, "differences", summary->differences);
         json_builder_set_member_name(json, "resolved");
         json_builder_begin_array(json);
         for (unsigned i = 0; i < summary->resolved->len; i++) {
@@ -355,15 +356,20 @@ add_variants(JsonBuilder *json, const SweepSummary *summary)
     }
     json_builder_end_array(json);
     if (summary->options->against != NULL) {
-        add_builds(json, &summary->builds);
+        add_builds(json, summary);
     }
 }
 
 static void
-add_builds(JsonBuilder *json, const SweepCompareBuilds *builds)
+add_builds(JsonBuilder *json, const SweepSummary *summary)
 {
+    const SweepCompareBuilds *builds = &summary->builds;
+    g_autoptr(GArray) differences =
+        sweep_conditions_builds(summary->conditions);
+
     json_builder_set_member_name(json, "against");
     json_builder_begin_object(json);
+    conditions_json(json, "differences", differences);
     MEMBER("pairs", int, (gint64)builds->pairs);
     MEMBER("same_digest", int, (gint64)builds->same_digest);
     MEMBER("failed_with_b_only", int, (gint64)builds->broken);

@@ -46,7 +46,9 @@ read_all(SweepSummary *summary, Results *results, GError **error)
 {
     g_autofree char *unsummed = NULL;
 
-    if (!results_count(results, summary->counts, NULL, error) ||
+    summary->conditions = sweep_conditions_read(results, error);
+    if (summary->conditions == NULL ||
+        !results_count(results, summary->counts, NULL, error) ||
         !results_value(results, MERGE_UNSUMMED, &unsummed, error) ||
         !results_value(results, "scenario", &summary->scenario, error) ||
         !read_rechecks(summary, results, error) ||
@@ -156,7 +158,9 @@ sweep_summary_since(const char *sweep, const char *scenario, GError **error)
                     "%s: found a sweep of %s, expected one of %s", sweep, there,
                     scenario);
     } else if (good) {
-        since->groups = results_groups(results, error);
+        since->conditions = sweep_conditions_read(results, error);
+        since->groups =
+            since->conditions != NULL ? results_groups(results, error) : NULL;
     }
     results_close(results);
     if (since->groups == NULL) {
@@ -174,6 +178,7 @@ sweep_summary_since_free(SweepSince *since)
     if (since->groups != NULL) {
         g_array_unref(since->groups);
     }
+    conditions_free(since->conditions);
     g_free(since->path);
     g_free(since);
 }
@@ -192,6 +197,8 @@ compare(SweepSummary *summary)
     if (since == NULL) {
         return;
     }
+    summary->differences =
+        conditions_compare(since->conditions, summary->conditions);
     known = g_hash_table_new(g_str_hash, g_str_equal);
     seen = g_hash_table_new(g_str_hash, g_str_equal);
     for (unsigned i = 0; i < since->groups->len; i++) {
@@ -292,6 +299,8 @@ sweep_summary_free(SweepSummary *summary)
         }
     }
     sweep_compare_builds_clear(&summary->builds);
+    g_clear_pointer(&summary->differences, g_array_unref);
+    conditions_free(summary->conditions);
     g_array_unref(summary->news);
     g_ptr_array_unref(summary->resolved);
     g_array_unref(summary->missed);

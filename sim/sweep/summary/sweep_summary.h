@@ -9,6 +9,7 @@
 
 #include "sim/sweep/sweep.h"
 #include "sim/sweep/summary/sweep_compare.h"
+#include "sim/sweep/summary/sweep_conditions.h"
 
 /* A failure that is missing counts as resolved if chance alone would hide it
  * with at most this probability. */
@@ -27,6 +28,7 @@ typedef struct SweepSince {
     char *path; /* as the user typed it */
     uint64_t runs;
     GArray *groups; /* of ResultsGroup */
+    Conditions *conditions;
 } SweepSince;
 
 /* An entry of the lists in rare_facts.h. */
@@ -61,6 +63,8 @@ typedef struct SweepSummary {
     GArray *variants;          /* of SweepCompareVariant */
     SweepCompareBuilds builds; /* of SweepOptions.against */
     const SweepSince *since;   /* borrowed; NULL: nothing to compare with */
+    Conditions *conditions;
+    GArray *differences; /* of ConditionsDifference, from `since`; or NULL */
 } SweepSummary;
 
 /* Reads @sweep, a database or its folder. It must be a sweep of @scenario

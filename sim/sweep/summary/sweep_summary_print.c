@@ -149,6 +149,12 @@ print_groups(FILE *stream, const SweepSummary *summary)
         fprintf(stream, "  since       %s: nothing failed then or now\n\n",
                 summary->since->path);
     }
+    if (summary->since != NULL && summary->differences->len > 0) {
+        fprintf(stream, "  differences from %s to this sweep:\n",
+                summary->since->path);
+        conditions_print(stream, summary->differences, 4);
+        fputc('\n', stream);
+    }
     if (summary->error_message != NULL) {
         const SweepUnit unit = {1, summary->error_seed};
         g_autofree char *command =
@@ -319,6 +325,8 @@ static void
 print_builds(FILE *stream, const SweepSummary *summary)
 {
     const SweepCompareBuilds *builds = &summary->builds;
+    g_autoptr(GArray) differences =
+        sweep_conditions_builds(summary->conditions);
 
     fprintf(stream,
             "  A/B         %" PRIu64 " pair%s, %" PRIu64
@@ -326,6 +334,10 @@ print_builds(FILE *stream, const SweepSummary *summary)
             " with A only\n",
             builds->pairs, builds->pairs == 1 ? "" : "s", builds->same_digest,
             builds->broken, builds->fixed);
+    conditions_print(stream, differences, 4);
+    if (differences->len == 0) {
+        fputs("    A and B are the same build\n", stream);
+    }
     if (builds->broken > 0) {
         const SweepUnit unit = {builds->broken_variant, builds->broken_seed};
         g_autofree char *command =
