@@ -65,8 +65,8 @@ OTHERS = points("$3 == 3", thin_bad, "pointtype 9 pointsize 0.7 linecolor rgb OR
     "NaN with points pointtype 4 pointsize 0.7 linecolor rgb INK title 'open at the end', "
 i = 1
 ALL = points("$3 == 1", thin_ok, "pointtype 7 pointsize small linecolor rgb SKY") . OTHERS . \
-    line(3, "linewidth 1.6 linecolor rgb INK title sprintf('p50 per %g s', window), ") . \
-    line(4, "linewidth 1.4 dashtype '-' linecolor rgb GREEN title sprintf('p99 per %g s', window)")
+    line(3, "linewidth 1.6 linecolor rgb INK title sprintf('p50 of ok per %g s', window), ") . \
+    line(4, "linewidth 1.4 dashtype '-' linecolor rgb GREEN title 'p99 of ok'")
 EACH = "for [i = 1:count] " . points("$3 == 1 && is_in(strcol(6), i)", thin_ok, \
     "pointtype 7 pointsize small linecolor rgb '#90' . paint(i)[2:7]") . OTHERS . "for [i = 1:count] " . \
     line(3, "linewidth 1.8 dashtype dashes(i) linecolor rgb paint(i) title 'p50, ' . region(i)")

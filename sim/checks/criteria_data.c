@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/companion/companion.h"
+#include "sim/metrics/lower_bounds.h"
 
 static const char *lack_of_operations(const Criterion *criterion,
                                       GHashTable *totals);
@@ -109,48 +110,24 @@ lack_of_leaders(const char *name, const ClusterView *view, GHashTable *totals)
                : NULL;
 }
 
-static const char *
-unfinished_reason(const CompanionUnfinished *rows, const char *name,
-                  GHashTable *totals)
-{
-    for (; rows != NULL && rows->prefix != NULL; rows++) {
-        if (g_str_has_prefix(name, rows->prefix) &&
-            criteria_data_total(totals, rows->count) > 0) {
-            return rows->reason;
-        }
-    }
-    return NULL;
-}
-
 /* A time that has not ended can only grow. It decides a criterion only if it
  * has already passed the bound. */
 static const char *
 lack_of_end(const Criterion *criterion, GHashTable *totals)
 {
-    static const char waiting[] = "clients still wait at the end of the run";
-    static const CompanionUnfinished waits[] = {
-        {"failover_max_ns", "failover_open_ns",
-         "no node leads at the end of the run"},
-        {"failover_time_max_ns", "failover_time_open_ns", waiting},
-        {"failover_time_mean_ns", "failover_time_open_ns", waiting},
-        {"outage_max_ns", "outage_open_ns", waiting},
-        {"recovery_ns", "recovery_open_ns", waiting},
-        {"unrecovered", "recovery_open_ns", waiting},
-        {0}};
     uint64_t value = criteria_data_total(totals, criterion->metric);
-    const char *reason = unfinished_reason(waits, criterion->metric, totals);
-    const Companion *companion;
+    LowerBound bound;
 
     if (criterion->at_least ? value >= criterion->bound
                             : value > criterion->bound) {
         return NULL;
     }
-    for (unsigned i = 0;
-         reason == NULL && (companion = companion_at(i)) != NULL; i++) {
-        reason =
-            unfinished_reason(companion->unfinished, criterion->metric, totals);
+    for (unsigned i = 0; lower_bounds_get(criterion->metric, i, &bound); i++) {
+        if (criteria_data_total(totals, bound.count) > 0) {
+            return bound.reason;
+        }
     }
-    return reason;
+    return NULL;
 }
 
 static const char *
@@ -170,7 +147,8 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
 
         return reason != NULL ? reason : "nothing in this run measured it";
     }
-    if (g_str_has_prefix(name, "failover_time_")) {
+    if (g_str_has_prefix(name, "failover_time_") ||
+        g_str_has_prefix(name, "takeover_")) {
         const char *reason = lack_of_leaders("failover_max_ns", view, totals);
 
         if (reason == NULL &&

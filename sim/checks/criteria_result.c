@@ -6,17 +6,15 @@
 #include <inttypes.h>
 #include <string.h>
 
-#include "nodes/quantity.h"
 #include "sim/checks/criteria_data.h"
 
 static bool is_met(const Criteria *criteria, unsigned number);
 static bool is_open(const Criteria *criteria, unsigned number);
-static void judge_whole(const Criteria *criteria, const Item *item, SimTime at,
+static void judge_whole(const Criteria *criteria, const Item *item,
                         CriterionResult *result);
 static void judge_within(const Criteria *criteria, unsigned number,
                          CriterionResult *result);
-static uint64_t measure(const Criteria *criteria, const Criterion *one,
-                        SimTime at);
+static uint64_t measure(const Criteria *criteria, const Criterion *one);
 
 bool
 criteria_met(Criteria *criteria)
@@ -46,7 +44,7 @@ is_met(const Criteria *criteria, unsigned number)
     const Criterion *one = &item->criterion;
 
     if (one->event == CRITERION_WHOLE_RUN) {
-        return measure(criteria, one, criteria->now) >= one->bound;
+        return measure(criteria, one) >= one->bound;
     }
     return !is_open(criteria, number) && item->judged + item->empty > 0 &&
            item->broken == 0;
@@ -83,7 +81,7 @@ criteria_finish(Criteria *criteria, SimTime at, CriterionResult *results)
         g_strlcpy(result->text, text, sizeof(result->text));
         g_strlcpy(result->check, item->check, sizeof(result->check));
         if (item->criterion.event == CRITERION_WHOLE_RUN) {
-            judge_whole(criteria, item, at, result);
+            judge_whole(criteria, item, result);
         } else {
             judge_within(criteria, i, result);
         }
@@ -115,8 +113,7 @@ criteria_finish(Criteria *criteria, SimTime at, CriterionResult *results)
 }
 
 static void
-judge_whole(const Criteria *criteria, const Item *item, SimTime at,
-            CriterionResult *result)
+judge_whole(const Criteria *criteria, const Item *item, CriterionResult *result)
 {
     const Criterion *one = &item->criterion;
     g_autofree char *value = NULL;
@@ -157,12 +154,20 @@ judge_whole(const Criteria *criteria, const Item *item, SimTime at,
         return;
     }
     result->judged = true;
-    result->measured = measure(criteria, one, at);
+    result->measured = measure(criteria, one);
     result->holds = one->at_least ? result->measured >= one->bound
                                   : result->measured <= one->bound;
     value = criterion_value_text(one->unit, result->measured);
     g_snprintf(result->said, sizeof(result->said), "%s: it was %s",
                result->text, value);
+    if (one->subject == CRITERION_LATENCY && result->holds && !one->at_least &&
+        criteria_data_total(criteria->totals, "response_time_max_open_ns") >
+            one->bound) {
+        g_strlcpy(result->lacks,
+                  "operations that got no answer are left out (see "
+                  "response-time.p99)",
+                  sizeof(result->lacks));
+    }
 }
 
 static void
@@ -199,23 +204,17 @@ judge_within(const Criteria *criteria, unsigned number, CriterionResult *result)
 
 /* Returns the value for the whole run, or 0 if there was nothing to measure. */
 static uint64_t
-measure(const Criteria *criteria, const Criterion *one, SimTime at)
+measure(const Criteria *criteria, const Criterion *one)
 {
     uint64_t ok = criteria_data_total(criteria->totals, "operations_ok");
-    uint64_t other = criteria_data_total(criteria->totals, "operations_fail") +
-                     criteria_data_total(criteria->totals, "operations_info");
 
     switch (one->subject) {
     case CRITERION_AVAILABILITY:
-        return MIN(criteria_ratio(ok, ok + other, QUANTITY_ONE),
-                   QUANTITY_ONE -
-                       criteria_ratio(
-                           criteria_data_total(criteria->totals, "outages_ns"),
-                           at, QUANTITY_ONE));
+        return criteria_data_total(criteria->totals, "availability_ppb");
     case CRITERION_ERROR_RATE:
-        return criteria_ratio(other, ok + other, QUANTITY_ONE);
+        return metrics_steady(criteria->metrics).error_ppb;
     case CRITERION_THROUGHPUT:
-        return criteria_ratio(ok, at, 1000 * SIM_S);
+        return criteria_data_total(criteria->totals, "throughput_milli_per_s");
     case CRITERION_LATENCY:
         return MAX(metrics_latency(criteria->metrics, one->ppm),
                    one->ppm == CRITERION_MAX

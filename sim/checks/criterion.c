@@ -40,6 +40,10 @@ static const struct {
     {"leaders-per-term", "leaders_per_term_max"},
     {"operations", "operations_ok"},
     {"outage", "outage_max_ns"},
+    {"response-time.p50", "response_time_p50_ns"},
+    {"response-time.p99", "response_time_p99_ns"},
+    {"response-time.max", "response_time_max_ns"},
+    {"takeover-time", "takeover_max_ns"},
 };
 
 static const char *const events[] = {
@@ -57,7 +61,6 @@ static bool read_subject(const char *word, bool any, Criterion *criterion,
                          GError **error);
 static bool read_quantile(const char *word, Criterion *criterion);
 static bool read_metric(const char *word, bool any, Criterion *criterion);
-static void match_metric(void *data, const char *name, uint64_t value);
 static bool read_bound(char **words, unsigned count, Criterion *criterion,
                        GError **error);
 static bool read_within(char **words, unsigned count, Criterion *criterion,
@@ -186,11 +189,6 @@ read_quantile(const char *word, Criterion *criterion)
     return true;
 }
 
-typedef struct Search {
-    const char *name;
-    bool found;
-} Search;
-
 const char *
 criterion_short_name(const char *name)
 {
@@ -230,41 +228,25 @@ criterion_long_name(const char *name)
 static bool
 read_metric(const char *word, bool any, Criterion *criterion)
 {
-    MetricsAbout about = {.node_count = 1};
-    Search search = {criterion_long_name(word),
-                     any && criterion_is_metric_name(word)};
+    const char *name = criterion_long_name(word);
+    bool found =
+        metrics_is_built_in(name) || (any && criterion_is_metric_name(word));
     const CompanionMetric *metric;
-    Metrics *metrics;
 
     for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
-        match_metric(&search, metric->name, 0);
+        found = found || strcmp(metric->name, name) == 0;
     }
-    if (!search.found) {
-        metrics = metrics_new(NULL, &about, NULL);
-        metrics_each(metrics, match_metric, &search);
-        metrics_free(metrics);
-    }
-    if (!search.found || strlen(search.name) >= sizeof(criterion->metric)) {
+    if (!found || strlen(name) >= sizeof(criterion->metric)) {
         return false;
     }
     criterion->subject = CRITERION_METRIC;
-    criterion->unit =
-        g_str_has_suffix(search.name, "_ns")            ? CRITERION_DURATION
-        : g_str_has_suffix(search.name, "_bytes")       ? CRITERION_SIZE
-        : g_str_has_suffix(search.name, COMPANION_RATE) ? CRITERION_RATE
-        : g_str_has_suffix(search.name, "_ppb")         ? CRITERION_FRACTION
-                                                        : CRITERION_COUNT;
-    g_strlcpy(criterion->metric, search.name, sizeof(criterion->metric));
+    criterion->unit = g_str_has_suffix(name, "_ns")      ? CRITERION_DURATION
+                      : g_str_has_suffix(name, "_bytes") ? CRITERION_SIZE
+                      : g_str_has_suffix(name, COMPANION_RATE) ? CRITERION_RATE
+                      : g_str_has_suffix(name, "_ppb") ? CRITERION_FRACTION
+                                                       : CRITERION_COUNT;
+    g_strlcpy(criterion->metric, name, sizeof(criterion->metric));
     return true;
-}
-
-static void
-match_metric(void *data, const char *name, uint64_t value)
-{
-    Search *search = data;
-
-    (void)value;
-    search->found = search->found || strcmp(search->name, name) == 0;
 }
 
 static bool

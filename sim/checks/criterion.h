@@ -3,12 +3,14 @@
  * becomes true. It is about the whole run, or about a time after an event.
  *
  *   availability >= 99%                ok / attempted, and at most the share of
- *                                      the time that was not lost in outages
- *                                      (outage.h)
+ *                                      the time that was not lost in outages;
+ *                                      without the start (steady.h)
  *   error-rate <= 1%                   (failed + unknown) / attempted
  *   throughput >= 50/s                 operations that ended ok
  *   latency.p99 <= 200 ms              of those; also .p50, .p99.9, .mean, and
  *                                      .max, which includes open ones
+ *   response-time.p99 <= 200 ms        without the start, and with operations
+ *                                      that got no answer; also .p50 and .max
  *   messages-per-operation <= 40       sent, for each that ended ok
  *   leaders-per-term <= 1              the most in any term
  *   memory <= 16 MiB                   the most a leader had not committed yet

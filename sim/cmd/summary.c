@@ -6,6 +6,7 @@
 
 #include "sim/metrics/charts/charts.h"
 #include "sim/companion/trace_words.h"
+#include "sim/metrics/lower_bounds.h"
 #include "sim/report/report.h"
 #include "sim/run/run_output.h"
 #include "sim/util/shell_word.h"
@@ -18,6 +19,11 @@ static void print_violations(FILE *stream, const RunResult *result);
 static void print_traffic(FILE *stream, const RunResult *result);
 static void print_elections(FILE *stream, const RunResult *result);
 static void print_clients(FILE *stream, const RunResult *result);
+static void print_steady(FILE *stream, const RunResult *result);
+static void print_response_times(FILE *stream, const RunResult *result,
+                                 const char *group);
+static void print_takeover(FILE *stream, const RunResult *result);
+static const char *at_least(const RunResult *result, const char *name);
 static void print_failovers(FILE *stream, const RunResult *result);
 static void print_faults(FILE *stream, const RunResult *result);
 static void print_idle(FILE *stream, const RunResult *result);
@@ -118,15 +124,7 @@ print_traffic(FILE *stream, const RunResult *result)
     if (result->failover_count > 0) {
         print_failovers(stream, result);
     }
-    if (run_metric(result, "failover_time_max_ns") > 0) {
-        fprintf(stream,
-                "  failover    clients waited up to %.3f s after the loss of a "
-                "leader%s\n",
-                (double)run_metric(result, "failover_time_max_ns") / 1e9,
-                run_metric(result, "failover_time_open_ns") > 0
-                    ? ", and still wait"
-                    : "");
-    }
+    print_takeover(stream, result);
     if (compared > 0) {
         fprintf(stream, "  states      compared up to index %" PRIu64 "\n",
                 compared);
@@ -181,15 +179,11 @@ print_clients(FILE *stream, const RunResult *result)
             "  clients     %" PRIu64 " ok, %" PRIu64 " failed, %" PRIu64
             " without an answer",
             ok, failed, unanswered);
-    if (ok > 0) {
-        fprintf(stream, "; latency p50 %.3f ms, p99 %.3f ms",
-                (double)usual / 1e6,
-                (double)run_metric(result, "latency_p99_ns") / 1e6);
-    }
     if (open > 0) {
         fprintf(stream, "; %" PRIu64 " open at the end", open);
     }
     fputc('\n', stream);
+    print_steady(stream, result);
     if (outage > OUTAGE_LATENCIES * usual) {
         fprintf(stream, "              longest outage %.3f s%s\n",
                 (double)outage / 1e9,
@@ -202,6 +196,90 @@ print_clients(FILE *stream, const RunResult *result)
                 "              client programs that never succeeded: %s\n",
                 result->unserved);
     }
+}
+
+static void
+print_steady(FILE *stream, const RunResult *result)
+{
+    uint64_t startup = run_metric(result, "startup_ns");
+
+    if (run_metric(result, "operations_ok") == 0) {
+        return;
+    }
+    fputs("              ", stream);
+    if (startup > 0) {
+        fprintf(stream, "from %.3f s on: ", (double)startup / 1e9);
+    }
+    /* Rounded down, so that only a run without a failure has 100 %. */
+    fprintf(stream, "availability %g %%, response time",
+            (double)(run_metric(result, "availability_ppb") / 100000) / 100);
+    print_response_times(stream, result, NULL);
+    for (unsigned i = 0; i < result->metric_count; i++) {
+        const char *name = result->metrics[i].name;
+        g_autofree char *group = metrics_group_of(name);
+
+        if (group != NULL && g_str_has_prefix(name, "response_time_p50")) {
+            fprintf(stream, "                clients %s:", group);
+            print_response_times(stream, result, group);
+        }
+    }
+}
+
+/* @group is NULL for all clients. */
+static void
+print_response_times(FILE *stream, const RunResult *result, const char *group)
+{
+    static const char *const quantiles[] = {"p50", "p99"};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(quantiles); i++) {
+        g_autofree char *name = g_strconcat(
+            "response_time_", quantiles[i], group != NULL ? "_clients_" : "",
+            group != NULL ? group : "", "_ns", NULL);
+
+        fprintf(stream, "%s %s %s%.3f ms", i > 0 ? "," : "", quantiles[i],
+                at_least(result, name), (double)run_metric(result, name) / 1e6);
+    }
+    fputc('\n', stream);
+}
+
+/* Tells the cluster's part of the failover time from that of the clients. */
+static void
+print_takeover(FILE *stream, const RunResult *result)
+{
+    uint64_t takeover = run_metric(result, "takeover_max_ns");
+    uint64_t whole = run_metric(result, "failover_time_max_ns");
+
+    if (whole == 0) {
+        return;
+    }
+    fprintf(stream,
+            "  failover    after the loss of a leader: takeover %s%.3f s, "
+            "first success %s%.3f s%s\n",
+            at_least(result, "takeover_max_ns"), (double)takeover / 1e9,
+            at_least(result, "failover_time_max_ns"), (double)whole / 1e9,
+            whole != run_metric(result, "failover_time_mean_ns")
+                ? " (the longest)"
+                : "");
+    if (whole > 2 * takeover && whole - takeover >= OUTAGE_MIN) {
+        fputs("              most of that came after the election: see the "
+              "clients' timeout, retry and think\n",
+              stream);
+    }
+}
+
+/* Returns the words before the metric @name: none, unless it is a lower bound.
+ */
+static const char *
+at_least(const RunResult *result, const char *name)
+{
+    LowerBound bound;
+
+    for (unsigned i = 0; lower_bounds_get(name, i, &bound); i++) {
+        if (run_metric(result, bound.count) > 0) {
+            return "at least ";
+        }
+    }
+    return "";
 }
 
 /* Prints each time without a leader. */

@@ -5,8 +5,10 @@
 
 #include <glib.h>
 
-static void lose(FailoverTime *time, SimTime at);
+static void lose(FailoverTime *time, SimTime at, SimTime takeover_from);
+static void lose_running(FailoverTime *time, SimTime at);
 static SimTime cut_off_at(const FailoverTime *time);
+static void take_over(FailoverTime *time, SimTime at);
 static void finish(FailoverTime *time, SimTime at);
 
 void
@@ -18,29 +20,35 @@ failover_time_fault(FailoverTime *time, SimTime at)
 void
 failover_time_elected(FailoverTime *time, SimTime at, NodeId node)
 {
-    lose(time, cut_off_at(time));
+    lose_running(time, at);
+    time->vacant = false;
     time->leader = node;
     time->elected_at = at;
     time->replaced = true;
 }
 
 void
-failover_time_gives_up(FailoverTime *time, NodeId node)
+failover_time_gives_up(FailoverTime *time, SimTime at, NodeId node)
 {
-    failover_time_stops(time, cut_off_at(time), node);
+    if (node == time->leader) {
+        lose_running(time, at);
+        time->vacant = true;
+    }
 }
 
 void
 failover_time_stops(FailoverTime *time, SimTime at, NodeId node)
 {
     if (node == time->leader) {
-        lose(time, at);
+        lose(time, at, at);
+        time->vacant = true;
     }
 }
 
 void
 failover_time_resumes(FailoverTime *time, NodeId node)
 {
+    time->vacant = time->vacant && node != time->leader;
     if (node == time->lost && !time->replaced) {
         time->lost = 0;
         time->served = true;
@@ -59,6 +67,7 @@ failover_time_success(FailoverTime *time, SimTime began, SimTime at,
         if (!time->replaced || late) {
             return;
         }
+        take_over(time, time->elected_at);
         finish(time, at);
     }
     time->served = true;
@@ -69,23 +78,42 @@ failover_time_success(FailoverTime *time, SimTime began, SimTime at,
 void
 failover_time_close(FailoverTime *time, SimTime at)
 {
-    if (time->lost != 0 && at > time->lost_at) {
-        time->open = at - time->lost_at;
-        finish(time, at);
+    if (time->lost == 0 || at <= time->lost_at) {
+        return;
     }
+    if (!time->vacant) {
+        take_over(time, time->elected_at);
+    } else if (at > time->takeover_from) {
+        time->takeover_open = at - time->takeover_from;
+        take_over(time, at);
+    }
+    time->open = at - time->lost_at;
+    finish(time, at);
 }
 
 static void
-lose(FailoverTime *time, SimTime at)
+lose(FailoverTime *time, SimTime at, SimTime takeover_from)
 {
     if (time->served && time->leader != 0) {
         time->lost = time->leader;
         time->lost_at = at;
+        time->takeover_from = takeover_from;
         time->replaced = false;
     }
     time->served = false;
 }
 
+/* The leader gives up or is replaced at @at. */
+static void
+lose_running(FailoverTime *time, SimTime at)
+{
+    SimTime cut_off = cut_off_at(time);
+
+    lose(time, cut_off != SIM_NEVER ? cut_off : time->served_at,
+         MIN(cut_off, at));
+}
+
+/* Returns SIM_NEVER if no fault has begun since the leader worked. */
 static SimTime
 cut_off_at(const FailoverTime *time)
 {
@@ -97,7 +125,15 @@ cut_off_at(const FailoverTime *time)
             return time->faults[i % FAILOVER_TIME_FAULTS];
         }
     }
-    return time->served_at;
+    return SIM_NEVER;
+}
+
+/* A takeover counts as at least 1 ns, because 0 means that there was none. */
+static void
+take_over(FailoverTime *time, SimTime at)
+{
+    g_assert(at >= time->takeover_from);
+    time->takeover = MAX(time->takeover, MAX(at - time->takeover_from, 1));
 }
 
 static void

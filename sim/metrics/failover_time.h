@@ -5,7 +5,11 @@
  * A leader that goes down or is paused is lost at that moment. A leader that is
  * cut off keeps running, and gives up or is replaced only later. It counts as
  * lost at the first fault after its last successful operation began or, without
- * such a fault, when that operation ended. */
+ * such a fault, when that operation ended.
+ *
+ * The takeover is the part of that time until the next leader was elected. It
+ * does not depend on when clients ask. So a leader that no fault has hit counts
+ * as lost when it gives up or is replaced. */
 #ifndef SEEDBED_FAILOVER_TIME_H
 #define SEEDBED_FAILOVER_TIME_H
 
@@ -20,7 +24,9 @@
 typedef struct FailoverTime {
     uint64_t count;
     SimTime longest, total;
-    SimTime open; /* the last one, if it had not ended when the run did */
+    SimTime open;     /* the last one, if it had not ended when the run did */
+    SimTime takeover; /* the longest one */
+    SimTime takeover_open; /* the last one, if no node leads at the end */
     /* private */
     NodeId leader; /* the node that was elected last */
     SimTime elected_at;
@@ -28,6 +34,8 @@ typedef struct FailoverTime {
     SimTime served_began, served_at; /* the last one that did */
     NodeId lost; /* the leader whose loss is being measured, or 0 */
     SimTime lost_at;
+    SimTime takeover_from;
+    bool vacant;                          /* `leader` no longer leads */
     bool replaced;                        /* there was an election since then */
     SimTime faults[FAILOVER_TIME_FAULTS]; /* a ring of their beginnings */
     uint64_t fault_count;
@@ -36,7 +44,7 @@ typedef struct FailoverTime {
 void failover_time_fault(FailoverTime *time, SimTime at);
 void failover_time_elected(FailoverTime *time, SimTime at, NodeId node);
 /* @node no longer leads, but keeps running. */
-void failover_time_gives_up(FailoverTime *time, NodeId node);
+void failover_time_gives_up(FailoverTime *time, SimTime at, NodeId node);
 /* The leader @node goes down or is paused. */
 void failover_time_stops(FailoverTime *time, SimTime at, NodeId node);
 /* The leader @node continues after a pause. Unless it has been replaced, it was

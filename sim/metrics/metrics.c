@@ -18,12 +18,11 @@
 /* The low bits of an operation are its number; the others say more about it. */
 #define OPERATION_MASK 0xffu
 
-static const MetricsRow rows[] = {
-#define METRIC(name, unit, value, manual) {#name, unit, manual},
+enum {
+#define METRIC(name, unit, value, manual) ROW_##name,
 #include "sim/metrics/metrics.def"
 #undef METRIC
-    {"faults_KIND", "count",
-     "faults of this kind that took effect; missing if there were none"},
+    FIRST_OF_STEADY = ROW_startup_ns /* from here on, a value may be missing */
 };
 
 static const char *const fault_names[FAULT_KIND_COUNT] = {
@@ -54,7 +53,10 @@ COLD static void on_pause(Metrics *metrics, NodeId node, bool paused);
 COLD static void on_halt(Metrics *metrics, NodeId node);
 COLD static void on_members(Metrics *metrics);
 static void on_invoke(Metrics *metrics, const uint64_t *values, NodeId client);
-static void on_outcome(Metrics *metrics, const uint64_t *values, NodeId from);
+static void on_outcome(Metrics *metrics, const uint64_t *values,
+                       const Record *record);
+static void each_group(const Metrics *metrics, MetricsEach function,
+                       void *data);
 
 void
 metrics_observe(Metrics *metrics, const Record *record)
@@ -181,6 +183,7 @@ on_fault(Metrics *metrics, const Fact *fact)
     if (kind > 0 && kind < FAULT_KIND_COUNT) { /* otherwise it hit no node */
         metrics->faults[kind]++;
         failover_time_fault(&metrics->failover_time, metrics->now);
+        steady_fault(metrics->steady, metrics->now);
         outage_disturb(&metrics->outage, metrics->now);
         begin_band(metrics, fact);
     }
@@ -239,7 +242,7 @@ on_input(Metrics *metrics, const Record *record, NodeId self)
             continue;
         }
         if (operation->ends) {
-            on_outcome(metrics, operation->probe->probe.values, record->peer);
+            on_outcome(metrics, operation->probe->probe.values, record);
         } else {
             on_invoke(metrics, operation->probe->probe.values, self);
         }
@@ -279,12 +282,13 @@ on_role(Metrics *metrics, NodeId node, unsigned role, uint64_t term)
         leadership_begins(&metrics->leadership, metrics->now, node, term,
                           state->role == ROLE_LEADER);
         failover_time_elected(&metrics->failover_time, metrics->now, node);
+        steady_elected(metrics->steady, metrics->now);
     } else if (state->role == ROLE_LEADER && !state->paused) {
         leadership_ends(&metrics->leadership, metrics->now);
         if (role == ROLE_DOWN) {
             failover_time_stops(&metrics->failover_time, metrics->now, node);
         } else {
-            failover_time_gives_up(&metrics->failover_time, node);
+            failover_time_gives_up(&metrics->failover_time, metrics->now, node);
         }
     }
     metrics->candidacies += role == ROLE_CANDIDATE;
@@ -350,18 +354,22 @@ on_invoke(Metrics *metrics, const uint64_t *values, NodeId client)
     operation = &g_array_index(metrics->operations, Operation, process);
     if (!operation->open) {
         outage_invoke(&metrics->outage, metrics->now);
+        steady_invoke(metrics->steady, metrics->now);
     }
     *operation =
         (Operation){true, metrics->now, values[1] & OPERATION_MASK, client};
 }
 
 static void
-on_outcome(Metrics *metrics, const uint64_t *values, NodeId from)
+on_outcome(Metrics *metrics, const uint64_t *values, const Record *record)
 {
     uint64_t process = values[0];
     unsigned outcome = client_answered(values[1]) ? OUTCOME_OK
                        : values[1] == CLIENT_FAIL ? OUTCOME_FAIL
                                                   : OUTCOME_INFO;
+    /* An operation also fails if it reaches no node before its time-out. */
+    bool refused =
+        outcome == OUTCOME_FAIL && record->input->kind == INPUT_MESSAGE;
     Operation *operation;
 
     if (process >= metrics->operations->len) {
@@ -373,6 +381,11 @@ on_outcome(Metrics *metrics, const uint64_t *values, NodeId from)
     }
     operation->open = false;
     outage_end(&metrics->outage, metrics->now, outcome == OUTCOME_OK);
+    steady_end(metrics->steady, operation->client, operation->invoked_at,
+               metrics->now,
+               outcome == OUTCOME_OK ? STEADY_ANSWERED
+               : refused             ? STEADY_REFUSED
+                                     : STEADY_UNANSWERED);
     metrics->total.outcome[outcome]++;
     metrics->row.outcome[outcome]++;
     if (outcome == OUTCOME_OK) {
@@ -380,7 +393,7 @@ on_outcome(Metrics *metrics, const uint64_t *values, NodeId from)
 
         outage_success(&metrics->outage, operation->invoked_at, metrics->now);
         failover_time_success(&metrics->failover_time, operation->invoked_at,
-                              metrics->now, from);
+                              metrics->now, record->peer);
         histogram_add(metrics->latency, latency);
         if (metrics->rows != NULL) {
             GArray *row =
@@ -424,9 +437,12 @@ metrics_close(Metrics *metrics, SimTime end, GError **error)
             metrics->open_max =
                 MAX(metrics->open_max, end - operation->invoked_at);
             operation->open = false;
+            steady_end(metrics->steady, operation->client,
+                       operation->invoked_at, end, STEADY_OPEN);
             metrics_write_operation(metrics, operation, OUTCOME_OPEN, i);
         }
     }
+    steady_close(metrics->steady, end);
     metrics_write_bands(metrics);
     for (unsigned i = 0; i < G_N_ELEMENTS(files); i++) {
         WholeFile *file = g_steal_pointer(files[i]);
@@ -452,6 +468,7 @@ metrics_each(const Metrics *metrics, MetricsEach function, void *data)
 {
     const Leadership *leadership = &metrics->leadership;
     const FailoverTime *failover = &metrics->failover_time;
+    const SteadyFigures steady = metrics_steady(metrics);
     const uint64_t values[] = {
 #define METRIC(name, unit, value, manual) value,
 #include "sim/metrics/metrics.def"
@@ -459,8 +476,11 @@ metrics_each(const Metrics *metrics, MetricsEach function, void *data)
     };
 
     for (unsigned i = 0; i < G_N_ELEMENTS(values); i++) {
-        function(data, rows[i].name, values[i]);
+        if (values[i] != STEADY_NONE || i < FIRST_OF_STEADY) {
+            function(data, metrics_row(i)->name, values[i]);
+        }
     }
+    each_group(metrics, function, data);
     for (unsigned i = 1; i < FAULT_KIND_COUNT; i++) {
         if (metrics->faults[i] > 0) {
             g_autofree char *name =
@@ -471,10 +491,26 @@ metrics_each(const Metrics *metrics, MetricsEach function, void *data)
     }
 }
 
-const MetricsRow *
-metrics_row(unsigned number)
+static void
+each_group(const Metrics *metrics, MetricsEach function, void *data)
 {
-    return number < G_N_ELEMENTS(rows) ? &rows[number] : NULL;
+    for (unsigned i = 0; i < STEADY_GROUPS_MAX; i++) {
+        const SteadyTimes *times = steady_group(metrics->steady, i);
+        g_autofree char *group =
+            times != NULL ? metrics_group_name(metrics->scenario, i) : NULL;
+
+        for (unsigned j = STEADY_P50; times != NULL && j <= STEADY_P99; j++) {
+            const char *quantile = j == STEADY_P50 ? "p50" : "p99";
+            char name[METRICS_NAME_SIZE];
+
+            g_snprintf(name, sizeof(name), "response_time_%s_clients_%s_ns",
+                       quantile, group);
+            function(data, name, times->value[j]);
+            g_snprintf(name, sizeof(name),
+                       "response_time_%s_clients_%s_open_ns", quantile, group);
+            function(data, name, times->open[j]);
+        }
+    }
 }
 
 uint64_t
@@ -516,6 +552,7 @@ metrics_new(const char *folder, const MetricsAbout *about, GError **error)
     membership_init(&metrics->members, about->scenario != NULL
                                            ? about->scenario->cluster_count
                                            : about->node_count);
+    metrics->steady = steady_new(about->scenario);
     leadership_init(&metrics->leadership);
     for (NodeId node = 1; node <= metrics->node_count; node++) {
         metrics->nodes[node].role = ROLE_DOWN;
@@ -536,6 +573,12 @@ const Outage *
 metrics_outage(const Metrics *metrics)
 {
     return &metrics->outage;
+}
+
+SteadyFigures
+metrics_steady(const Metrics *metrics)
+{
+    return steady_figures(metrics->steady, metrics->now);
 }
 
 const char *
@@ -570,6 +613,7 @@ metrics_free(Metrics *metrics)
     g_array_unref(metrics->operations);
     membership_clear(&metrics->members);
     leadership_clear(&metrics->leadership);
+    steady_free(metrics->steady);
     g_free(metrics->latency);
     g_free(metrics->nodes);
     g_free(metrics);

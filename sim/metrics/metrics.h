@@ -22,6 +22,7 @@
 
 #include "sim/metrics/leadership.h"
 #include "sim/metrics/outage.h"
+#include "sim/metrics/steady.h"
 #include "sim/engine/record.h"
 #include "sim/scenario/scenario.h"
 
@@ -59,8 +60,8 @@ bool metrics_close(Metrics *metrics, SimTime end, GError **error);
 typedef void (*MetricsEach)(void *data, const char *name, uint64_t value);
 
 /* Reports every total: its name, which ends with the unit, and its value. The
- * names are always the same, except for faults_KIND: only kinds that occurred
- * are reported. */
+ * figures of steady.h are reported only if the run measured them, and
+ * faults_KIND only for kinds that occurred. */
 void metrics_each(const Metrics *metrics, MetricsEach function, void *data);
 
 /* What a total is, for users. */
@@ -70,14 +71,29 @@ typedef struct MetricsRow {
 } MetricsRow;
 
 /* Returns a row of metrics.def by its number, counted from 0, or NULL after the
- * last one. One row, faults_KIND, stands for all kinds. */
+ * last one. One row, faults_KIND, stands for all kinds, and one for all client
+ * groups. */
 const MetricsRow *metrics_row(unsigned number);
+/* Returns true if @name is in metrics.def, or is a metric of a client group. */
+bool metrics_is_built_in(const char *name);
+/* Returns true if @name is a quantile of the response times of all clients, or
+ * of a group. */
+bool metrics_is_response_time(const char *name);
+/* Returns the client group whose response time @name is, or NULL. The caller
+ * owns it. */
+char *metrics_group_of(const char *name);
+/* Returns the word for client group @index in the names of metrics. The caller
+ * owns it. */
+char *metrics_group_name(const Scenario *scenario, unsigned index);
 
 /* Returns the times without a leader (Failover). Borrowed. */
 const GArray *metrics_failovers(const Metrics *metrics);
 
 /* Returns the longest time without a successful operation. Borrowed. */
 const Outage *metrics_outage(const Metrics *metrics);
+
+/* Returns the figures of the run so far, without its start. */
+SteadyFigures metrics_steady(const Metrics *metrics);
 
 /* Returns the role of @node now: "leader", "follower", ..., "down", or "" if it
  * has no role. Static. */

@@ -74,6 +74,7 @@ struct Metrics {
     Leadership leadership;
     FailoverTime failover_time;
     Outage outage;
+    Steady *steady;
     Membership members;
     SimTime open_max; /* the longest time that an open operation has waited */
     uint64_t crashes, halts, late_stops, restarts, writes, bytes_written, syncs,

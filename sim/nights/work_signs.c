@@ -21,10 +21,8 @@ work_signs_is_built_in(const char *name)
 bool
 work_signs_include(const char *name)
 {
-    for (unsigned i = 0; metrics_row(i) != NULL; i++) {
-        if (strcmp(metrics_row(i)->name, name) == 0) {
-            return work_signs_is_built_in(name);
-        }
+    if (metrics_is_built_in(name)) {
+        return work_signs_is_built_in(name);
     }
     for (unsigned i = 0; companion_metric(i) != NULL; i++) {
         if (strcmp(companion_metric(i)->name, name) == 0) {

@@ -5,9 +5,11 @@
 #include <string.h>
 
 #include "sim/companion/companion.h"
+#include "sim/metrics/lower_bounds.h"
 #include "sim/util/html.h"
 
-static void put_metric(GString *out, const char *name, uint64_t value);
+static void put_metric(GString *out, JsonObject *metrics, const char *name);
+static void put_unfinished(GString *out, JsonObject *metrics, const char *name);
 static void put_clock(GString *out, const ReportClock *clock);
 static void put_criterion(GString *out, JsonObject *row);
 static void put_measured(GString *out, const char *unit, uint64_t value);
@@ -210,6 +212,9 @@ applies(const ReportData *data, JsonObject *metrics, const char *name)
             return data->has_roles || report_json_count(metrics, name) > 0;
         }
     }
+    if (g_str_has_prefix(name, "response_time_") && metrics_is_built_in(name)) {
+        return metrics_is_response_time(name);
+    }
     if (g_regex_match_simple(
             "^(operations_|open_max|outage|latency_|recovery_|unrecovered)",
             name, 0, 0)) {
@@ -220,7 +225,7 @@ applies(const ReportData *data, JsonObject *metrics, const char *name)
            (strcmp(name, "leaderless_ns") != 0 &&
             (report_json_count(metrics, name) > 0 ||
              !g_regex_match_simple("leader|_term|^(elections|candidacies|"
-                                   "commits|compared|failover)",
+                                   "commits|compared|failover|takeover)",
                                    name, 0, 0)));
 }
 
@@ -237,7 +242,7 @@ report_tables_metrics(GString *out, const ReportData *data)
     g_string_append(out, "<section><h2>Metrics</h2>\n<dl class=\"metrics\">\n");
     for (GList *name = names; name != NULL; name = name->next) {
         if (applies(data, metrics, name->data)) {
-            put_metric(out, name->data, report_json_count(metrics, name->data));
+            put_metric(out, metrics, name->data);
         }
     }
     g_string_append(out, "</dl></section>\n");
@@ -245,8 +250,9 @@ report_tables_metrics(GString *out, const ReportData *data)
 
 /* Writes a metric with the unit that its name ends with. */
 static void
-put_metric(GString *out, const char *name, uint64_t value)
+put_metric(GString *out, JsonObject *metrics, const char *name)
 {
+    uint64_t value = report_json_count(metrics, name);
     size_t size = strlen(name);
     bool time = g_str_has_suffix(name, "_ns");
     bool bytes = g_str_has_suffix(name, "_bytes");
@@ -272,7 +278,28 @@ put_metric(GString *out, const char *name, uint64_t value)
         html_count(out, value);
         g_string_append(out, bytes ? " B" : "");
     }
+    put_unfinished(out, metrics, name);
     g_string_append(out, "</dd></div>\n");
+}
+
+/* Marks a value that would have changed if something had ended. A mean or a
+ * quantile of a companion may also have fallen. */
+static void
+put_unfinished(GString *out, JsonObject *metrics, const char *name)
+{
+    LowerBound bound;
+
+    for (unsigned i = 0; lower_bounds_get(name, i, &bound); i++) {
+        if (report_json_count(metrics, bound.count) > 0 &&
+            g_str_has_suffix(name, "_ns") && strcmp(name, bound.count) != 0) {
+            g_string_append(out, " <span title=\"");
+            html_text(out, bound.reason);
+            g_string_append_printf(out, "\">%s</span>",
+                                   metrics_is_built_in(name) ? "or more"
+                                                             : "so far");
+            return;
+        }
+    }
 }
 
 static void

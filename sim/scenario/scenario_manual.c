@@ -68,21 +68,35 @@ static const char *const criteria[][2] = {
     {"availability >= 99%",
      "share of the ended operations that succeeded. Time counts, too: if no "
      "operation succeeded for 1 s or more although clients waited, the rest of "
-     "the run must have this share."},
+     "the time must have this share. The start of the cluster (startup_ns) is "
+     "left out, and so is the time before clients start and after they stop."},
     {"error-rate <= 1%",
-     "share of the ended operations that failed or got no answer"},
-    {"throughput >= 50/s", "operations that succeeded"},
+     "share of the ended operations that failed or got no answer, without the "
+     "start of the cluster"},
+    {"throughput >= 50/s",
+     "operations that succeeded, in the same time as for availability"},
+    {"response-time.p99 <= 200 ms",
+     "time that operations waited for their answers, without the start of the "
+     "cluster; also response-time.p50 and response-time.max. Operations "
+     "without an answer count with the time that they waited; not judged if "
+     "that makes the value a lower bound, and the bound has not passed."},
     {"latency.p99 <= 200 ms",
-     "latency of the operations that succeeded: a quantile such as p50 or "
+     "latency of only the operations that succeeded, the start of the run "
+     "included: a quantile such as p50 or "
      "p99.9, latency.mean, or latency.max, which includes operations that "
      "are still open at the end"},
     {"outage <= 2 s",
      "longest time in which clients waited and no operation succeeded, the "
      "start of the run included; not judged if the run ends in an outage "
      "(outage_open_ns) and the bound has not passed"},
+    {"takeover-time <= 1 s",
+     "longest time from the loss of a leader to the election of the next one "
+     "that served clients; not judged if no node leads at the end and the "
+     "bound has not passed"},
     {"failover-time <= 1 s",
      "longest time from the loss of a leader to the first successful "
-     "operation under the next one; not judged if clients still wait at the "
+     "operation under the next one, the time-outs of clients included; not "
+     "judged if clients still wait at the "
      "end and the bound has not passed"},
     {"messages-per-operation <= 40",
      "messages sent for each operation that succeeded"},

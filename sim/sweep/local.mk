@@ -36,6 +36,7 @@ libsim_a_SOURCES += %D%/summary/sweep_summary.c %D%/summary/sweep_summary.h
 libsim_a_SOURCES += %D%/summary/sweep_summary_print.c
 libsim_a_SOURCES += %D%/pictures/sweep_plot_caption.c
 libsim_a_SOURCES += %D%/summary/sweep_table.c %D%/summary/sweep_table.h
+libsim_a_SOURCES += %D%/summary/sweep_service.c %D%/summary/sweep_service.h
 libsim_a_SOURCES += %D%/summary/sweep_lower_bounds.c %D%/summary/sweep_lower_bounds.h
 libsim_a_SOURCES += %D%/sweep_take.c
 libsim_a_SOURCES += %D%/sweep_vary.c %D%/sweep_vary.h

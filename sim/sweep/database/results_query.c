@@ -295,6 +295,7 @@ results_metric_value(const char *table, const char *column)
 {
     bool zero_is_none = g_str_has_prefix(column, "metric_latency_") ||
                         g_str_has_prefix(column, "metric_failover_time_") ||
+                        g_str_has_prefix(column, "metric_takeover_") ||
                         g_str_has_prefix(column, "metric_recovery_") ||
                         g_str_has_prefix(column, "metric_first_leader_");
 

@@ -4,13 +4,15 @@
 
 #include <string.h>
 
+#include "sim/metrics/lower_bounds.h"
 #include "sim/metrics/outage.h"
 #include "sim/companion/companion.h"
 #include "sim/sweep/database/results_private.h"
 
 #define FAILOVER_TIME                                                          \
     "Failover time: from the loss of a leader to the first successful "        \
-    "operation under the next one."
+    "operation under the next one. It includes the time that clients need to " \
+    "notice the loss."
 #define FAILOVER_NEEDS "clients, and the loss of a leader that served them"
 #define RECOVERY_NEEDS "a fault that hits a node, and clients that ask after it"
 
@@ -23,36 +25,40 @@
     "  EXISTS (SELECT 1 FROM runs AS TABLE WHERE {elections} > 0))"
 /* It stalled by itself, so that a fault found no leader to hit. */
 #define STALLED "{recovery_ns} = 0 AND {outage_open_ns} >= LONG"
-#define SEVERAL_FAILOVER_TIMES                                                 \
-    "{failover_time_mean_ns} <> {failover_time_open_ns}"
+/* In a sweep of an older build, the time without a leader stands in. */
+#define CLIENTS_DECIDE                                                         \
+    "{failover_time_max_ns} >"                                                 \
+    " 2 * ifnull(nullif({takeover_max_ns}, 0), nullif({failover_max_ns}, 0))"
 
+/* sim/metrics/lower_bounds.c names the metric of the wait that has not ended. */
 typedef struct Wait {
     const char *name;
-    const char *open;    /* the metric with the wait that has not ended */
-    const char *several; /* another wait has ended before that one */
-    const char *dead;    /* the service did not work, even without a fault */
+    const char *dead; /* the service did not work, even without a fault */
     const char *label, *meaning, *needs;
 } Wait;
 
 static const Wait waits[] = {
-    {"failover_max_ns", "failover_open_ns", "{failovers} > 1", UNLED,
-     "Longest time without a leader (ms)",
+    {"failover_max_ns", UNLED, "Longest time without a leader (ms)",
      "Time without a leader: from the loss of a leader to the election of the "
-     "next one.",
+     "next one. A leader that is cut off leads until it gives up.",
      "the loss of a leader"},
-    {"failover_time_max_ns", "failover_time_open_ns", SEVERAL_FAILOVER_TIMES,
-     UNSERVED, "Longest failover time (ms)", FAILOVER_TIME, FAILOVER_NEEDS},
-    {"failover_time_mean_ns", "failover_time_open_ns", SEVERAL_FAILOVER_TIMES,
-     UNSERVED, "Mean failover time (ms)", FAILOVER_TIME, FAILOVER_NEEDS},
-    {"outage_max_ns", "outage_open_ns", "{operations_ok} > 0", UNSERVED,
-     "Longest outage (ms)",
-     "Outage: clients waited and no operation succeeded.", "clients"},
-    {"recovery_ns", "recovery_open_ns", "0", UNSERVED " OR " STALLED,
-     "Recovery (ms)",
+    {"takeover_max_ns", UNSERVED, "Longest takeover by a new leader (ms)",
+     "Takeover: from the loss of a leader to the election of the next one that "
+     "served. Clients may need longer to find it.",
+     FAILOVER_NEEDS},
+    {"failover_time_max_ns", UNSERVED, "Longest failover time for clients (ms)",
+     FAILOVER_TIME, FAILOVER_NEEDS},
+    {"failover_time_mean_ns", UNSERVED, "Mean failover time for clients (ms)",
+     FAILOVER_TIME, FAILOVER_NEEDS},
+    {"outage_max_ns", UNSERVED, "Longest outage (ms)",
+     "Outage: clients waited and no operation succeeded. The start of the run "
+     "is included.",
+     "clients"},
+    {"recovery_ns", UNSERVED " OR " STALLED, "Recovery (ms)",
      "Recovery: from the last fault or heal until a new operation succeeded. "
      "It has not ended if the service stalled again for the last second.",
      RECOVERY_NEEDS},
-    {"unrecovered", "recovery_open_ns", "0", UNSERVED " OR " STALLED,
+    {"unrecovered", UNSERVED " OR " STALLED,
      "Not recovered at the end (% of seeds)",
      "Not recovered: no new operation succeeded after the last fault or heal, "
      "or the service came back but stalled again for the last second of the "
@@ -60,19 +66,21 @@ static const Wait waits[] = {
      RECOVERY_NEEDS}};
 
 static void fill(Results *results, SweepTableMetric *metric, const Wait *wait);
+static void fill_share(Results *results, SweepTableMetric *metric,
+                       const Wait *wait, const char *open);
+static LowerBound bound_of(const char *name);
 static void add_remark(SweepTableMetric *metric, char *condition, bool left_out,
                        const char *words);
 static bool only_grows(const SweepTableMetric *metric);
 static void add_reason(SweepTableMetric *metric,
                        const CompanionUnfinished *row);
-static bool has_metric(Results *results, const char *name);
 
 bool
 sweep_wait_metric(Results *results, SweepTableMetric *metric)
 {
     for (unsigned i = 0; i < G_N_ELEMENTS(waits); i++) {
         if (strcmp(metric->name, waits[i].name) == 0 &&
-            has_metric(results, metric->name)) {
+            sweep_wait_has(results, metric->name)) {
             fill(results, metric, &waits[i]);
             return true;
         }
@@ -86,6 +94,25 @@ sweep_wait_latency(Results *results, SweepTableMetric *metric)
     metric->unfinished = sweep_wait_sql(results, "runs", UNSERVED);
     add_remark(metric, g_strdup(metric->unfinished), false,
                "never worked and count as never: no operation succeeded");
+    if (metrics_is_response_time(metric->name)) {
+        metric->at_least =
+            sweep_wait_sql(results, "runs", "{%s} > 0 AND NOT (" UNSERVED ")",
+                           bound_of(metric->name).count);
+        add_remark(
+            metric, g_strdup(metric->at_least), false,
+            "have only a lower bound: too many operations got no answer");
+    }
+}
+
+/* @name must be a wait or a response time. */
+static LowerBound
+bound_of(const char *name)
+{
+    LowerBound bound;
+    bool found = lower_bounds_get(name, 0, &bound);
+
+    g_assert(found);
+    return bound;
 }
 
 void
@@ -142,9 +169,9 @@ sweep_wait_open(Results *results, const char *table, const char *name)
 {
     for (unsigned i = 0; i < G_N_ELEMENTS(waits); i++) {
         if (strcmp(name, waits[i].name) == 0 && g_str_has_suffix(name, "_ns") &&
-            has_metric(results, waits[i].open)) {
+            sweep_wait_has(results, bound_of(name).count)) {
             return sweep_wait_sql(results, table, "max({%s}, (%s) * LONG)",
-                                  waits[i].open, waits[i].dead);
+                                  bound_of(name).count, waits[i].dead);
         }
     }
     return g_strdup("0");
@@ -153,52 +180,69 @@ sweep_wait_open(Results *results, const char *table, const char *name)
 static void
 fill(Results *results, SweepTableMetric *metric, const Wait *wait)
 {
-    bool share = strcmp(wait->name, "unrecovered") == 0;
-    g_autofree char *cut = sweep_wait_sql(
-        results, "runs", "{%s} BETWEEN 1 AND LONG - 1 AND NOT (%s)", wait->open,
-        wait->dead);
+    const LowerBound bound = bound_of(wait->name);
+    const char *open = bound.count;
 
     metric->label = g_strdup(wait->label);
     metric->needs = wait->needs;
-    metric->scale = share ? 100 : 1e-6;
-    metric->percent = metric->yes_or_no = share;
+    if (strcmp(wait->name, "unrecovered") == 0) {
+        fill_share(results, metric, wait, open);
+        return;
+    }
+    metric->scale = 1e-6;
     metric->meaning = g_strconcat(
         wait->meaning,
-        !has_metric(results, wait->open)
-            ? " A wait that has not ended counts until the end of the run."
-        : share ? ""
-                : " Never: the run ended after at least 1 s of this wait.",
+        sweep_wait_has(results, open)
+            ? " Never: the run ended in this wait, which had taken more than "
+              "half of it."
+            : " A wait that has not ended counts until the end of the run.",
         NULL);
+    metric->expression =
+        sweep_wait_sql(results, "runs", "nullif({%s}, 0)", wait->name);
+    metric->unfinished = sweep_wait_sql(
+        results, "runs", "{%s} >= max(LONG, virtual_ns / 2 + 1) OR %s", open,
+        wait->dead);
+    metric->at_least = sweep_wait_sql(results, "runs", "{%s} > 0 AND NOT (%s)",
+                                      open, metric->unfinished);
     add_remark(
         metric, sweep_wait_sql(results, "runs", "%s", wait->dead), false,
-        share ? "never worked, or stalled without a fault. They count as not "
-                "recovered"
-        : strstr(wait->dead, STALLED) != NULL
+        strstr(wait->dead, STALLED) != NULL
             ? "never worked, or stalled without a fault. They count as never"
             : "never worked: they had no leader or no successful operation. "
               "They count as never");
-    metric->at_least = g_strdup_printf("%s AND %s", cut, wait->several);
     add_remark(metric, g_strdup(metric->at_least), false,
-               "ended less than 1 s into a further wait. Their values are "
-               "lower bounds");
-    add_remark(
-        metric,
-        sweep_wait_sql(results, "runs", "%s AND NOT %s", cut, wait->several),
-        true, "that ended less than 1 s into their only wait");
-    if (share) {
-        /* A check of recovery may have stopped such a run early. */
-        metric->expression = sweep_wait_sql(
-            results, "runs",
-            "CASE WHEN {unrecovered} = 1 OR %s THEN 1 WHEN {recovery_ns} >"
-            "  {%s} AND verdict " SWEEP_TABLE_WHOLE " THEN 0 END",
-            wait->dead, wait->open);
-        return;
+               "ended during such a wait. Their values are lower bounds");
+    if (g_str_has_prefix(wait->name, "failover_time_")) {
+        add_remark(metric, sweep_wait_sql(results, "runs", CLIENTS_DECIDE),
+                   false,
+                   "had a new leader for most of this time. The clients' "
+                   "time-out or their search for it decides their value; draw "
+                   "takeover-time for the cluster's part");
     }
-    metric->unfinished = sweep_wait_sql(results, "runs", "{%s} >= LONG OR %s",
-                                        wait->open, wait->dead);
+}
+
+/* A run that ends early in its recovery has neither recovered nor failed to. */
+static void
+fill_share(Results *results, SweepTableMetric *metric, const Wait *wait,
+           const char *open)
+{
+    metric->scale = 100;
+    metric->percent = metric->yes_or_no = true;
+    metric->meaning = g_strdup(wait->meaning);
+    add_remark(metric, sweep_wait_sql(results, "runs", "%s", wait->dead), false,
+               "never worked, or stalled without a fault. They count as not "
+               "recovered");
+    add_remark(metric,
+               sweep_wait_sql(results, "runs",
+                              "{%s} BETWEEN 1 AND LONG - 1 AND NOT (%s)", open,
+                              wait->dead),
+               true, "that ended less than 1 s into their only wait");
+    /* A check of recovery may have stopped such a run early. */
     metric->expression = sweep_wait_sql(
-        results, "runs", "CASE WHEN {%s} = 0 OR %s THEN nullif({%s}, 0) END",
-        wait->open, wait->several, wait->name);
+        results, "runs",
+        "CASE WHEN {unrecovered} = 1 OR %s THEN 1 WHEN {recovery_ns} >"
+        "  {%s} AND verdict " SWEEP_TABLE_WHOLE " THEN 0 END",
+        wait->dead, open);
 }
 
 /* @condition is taken. */
@@ -229,7 +273,7 @@ sweep_wait_sql(Results *results, const char *table, const char *format, ...)
     for (unsigned i = 0; parts[i] != NULL; i++) {
         if (i % 2 == 0) {
             g_string_append(out, parts[i]);
-        } else if (has_metric(results, parts[i])) {
+        } else if (sweep_wait_has(results, parts[i])) {
             g_string_append_printf(out, "ifnull(TABLE.metric_%s, 0)", parts[i]);
         } else {
             g_string_append_c(out, '0');
@@ -240,8 +284,8 @@ sweep_wait_sql(Results *results, const char *table, const char *format, ...)
     return g_string_free(out, FALSE);
 }
 
-static bool
-has_metric(Results *results, const char *name)
+bool
+sweep_wait_has(Results *results, const char *name)
 {
     g_autofree char *column = g_strconcat("metric_", name, NULL);
 

@@ -9,6 +9,7 @@
 #include "sim/companion/companion.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_lower_bounds.h"
+#include "sim/sweep/summary/sweep_service.h"
 
 #define FAILED "failed"
 
@@ -87,17 +88,8 @@ sweep_table_metric(const SweepTable *table, const char *name,
         metric->percent = metric->yes_or_no = true;
         return true;
     }
-    if (sweep_wait_metric(table->results, metric)) {
-        return true;
-    }
-    if (strcmp(name, "availability") == 0 &&
-        results_has_column(table->results, "metric_operations_ok")) {
-        metric->expression = g_strdup(
-            "metric_operations_ok * 1.0 / nullif(metric_operations_ok +"
-            " metric_operations_fail + metric_operations_info, 0)");
-        metric->label = g_strdup("Availability (% of operations ok)");
-        metric->scale = 100;
-        metric->percent = true;
+    if (sweep_wait_metric(table->results, metric) ||
+        sweep_service_metric(table->results, metric)) {
         return true;
     }
     set_label(metric);
@@ -109,11 +101,7 @@ sweep_table_metric(const SweepTable *table, const char *name,
     }
     if (results_has_column(table->results, column)) {
         metric->expression = results_metric_value("runs", column);
-        if (g_str_has_prefix(long_name, "latency_")) {
-            sweep_wait_latency(table->results, metric);
-        } else {
-            sweep_wait_companions(metric);
-        }
+        sweep_wait_companions(metric);
         return true;
     }
     sweep_table_metric_clear(metric);

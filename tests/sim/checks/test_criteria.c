@@ -192,6 +192,11 @@ play_line(Stage *stage, const char *line)
       "300 op 0\n" s "310 end 0 1\n" s "400 op 0\n" s "480 end 0 " outcome     \
       "\n"
 
+/* The first leader comes after 3 s. One operation has timed out by then. */
+#define LATE                                                                   \
+    UP "0 op 0\n1000 end 0 3\n1000 op 0\n3000 role 1 3 1\n3010 end 0 1\n"      \
+       "3010 op 0\n3030 end 0 1\n"
+
 /* @want: "ok 5", "NO 5", "NO never" or "--" (not judged). */
 static const struct {
     const char *name, *criterion, *run, *want;
@@ -200,9 +205,9 @@ static const struct {
     {"not available", "availability >= 76%", UP OPS("", "2"), "NO 75%"},
     {"nothing asked", "availability >= 76%", UP, "--"},
     {"an outage until the end", "availability >= 76%",
-     UP OPS("", "1") "1000 op 0\n4000 tick 1\n", "NO 25%"},
+     UP OPS("", "1") "1000 op 0\n4000 tick 1\n", "NO 22.8"},
     {"an outage that ends", "availability >= 76%",
-     UP OPS("", "1") "1000 op 0\n3000 end 0 1\n4000 tick 1\n", "NO 50%"},
+     UP OPS("", "1") "1000 op 0\n3000 end 0 1\n4000 tick 1\n", "NO 48.5"},
     {"operations that end in it don't end it", "availability >= 51%",
      UP "100 op 0\n700 end 0 2\n700 op 0\n1300 end 0 2\n1300 op 0\n"
         "1301 end 0 1\n1400 op 0\n1401 end 0 1\n1402 op 0\n1403 end 0 1\n"
@@ -214,10 +219,36 @@ static const struct {
      "NO 0"},
     {"few errors", "error-rate <= 25%", UP OPS("", "3"), "ok 25%"},
     {"errors", "error-rate <= 24%", UP OPS("", "3"), "NO 25%"},
-    {"throughput", "throughput >= 2/s", UP OPS("", "1") "2000 tick 1\n",
+    {"throughput", "throughput >= 2/s", UP OPS("", "1") "2110 tick 1\n",
      "ok 2/s"},
-    {"no throughput", "throughput >= 2.1/s", UP OPS("", "1") "2000 tick 1\n",
+    {"no throughput", "throughput >= 2.1/s", UP OPS("", "1") "2110 tick 1\n",
      "NO 2/s"},
+    {"the start is no outage", "availability >= 100%", LATE "9000 tick 1\n",
+     "ok 100%"},
+    {"the start has no errors", "error-rate <= 0%", LATE "9000 tick 1\n",
+     "ok 0%"},
+    {"the start has no response time", "response-time.max <= 1 s",
+     LATE "9000 tick 1\n", "ok 20 ms"},
+    {"a start of more than half of the run", "availability >= 100%",
+     LATE "5000 tick 1\n", "NO 39.8"},
+    {"the response times of such a start", "response-time.max <= 1 s",
+     LATE "5000 tick 1\n", "NO 2.01 s"},
+    {"a start without a leader", "response-time.max <= 1 s",
+     UP "0 op 0\n2000 end 0 1\n2000 op 0\n2020 end 0 1\n9000 tick 1\n",
+     "ok 20 ms"},
+    {"nothing after the start", "response-time.max <= 1 s",
+     UP "0 op 0\n2000 end 0 1\n9000 tick 1\n", "NO 2 s"},
+    {"a fault ends the start", "availability >= 100%",
+     UP "0 op 0\n1000 fault 0\n3000 role 1 3 1\n3000 end 0 1\n9000 tick 1\n",
+     "NO 75%"},
+    {"a time-out", "response-time.max <= 1 s",
+     LATE "4000 op 0\n6000 end 0 3\n9000 tick 1\n", "NO 2 s"},
+    {"a time-out meets no bound", "response-time.max <= 3 s",
+     LATE "4000 op 0\n6000 end 0 3\n9000 tick 1\n", "--"},
+    {"an operation that hangs", "response-time.max <= 1 s",
+     LATE "4000 op 0\n9000 tick 1\n", "NO 5 s"},
+    {"an ordinary one at the end", "response-time.max <= 1 s",
+     LATE "8990 op 0\n9000 tick 1\n", "ok 20 ms"},
     {"fast", "latency.p50 <= 11 ms", UP OPS("", "1"), "ok"},
     {"slow", "latency.max <= 79 ms", UP OPS("", "1"), "NO"},
     {"slow and still open", "latency.max <= 1 s",

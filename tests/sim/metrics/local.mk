@@ -2,3 +2,4 @@
 UNIT_TESTS += %D%/test_chart_lanes
 UNIT_TESTS += %D%/test_coverage
 UNIT_TESTS += %D%/test_metrics
+SHELL_TESTS += %D%/test_steady.sh

@@ -287,7 +287,7 @@ static const struct {
 static void
 append_total(void *totals, const char *name, uint64_t value)
 {
-    ck_assert_uint_lt(strlen(name), 32);
+    ck_assert_uint_lt(strlen(name), METRICS_NAME_SIZE);
     g_string_append_printf(totals, "%s %lu ", name, (unsigned long)value);
 }
 
@@ -343,32 +343,37 @@ END_TEST
  * Runs end at 5000 ms. */
 static const struct {
     const char *name, *steps;
-    uint64_t longest_ms, mean_ms, recovery_ms, open_ms;
+    uint64_t longest_ms, mean_ms, recovery_ms, open_ms, takeover_ms;
 } failovers[] = {
-    {"first election", "L100:1 O200:1", 0, 0, 0, 0},
-    {"crash", "L100:1 O200:1 X300:1 L500:2 O600:2", 301, 301, 301, 0},
+    {"first election", "L100:1 O200:1", 0, 0, 0, 0, 0},
+    {"crash", "L100:1 O200:1 X300:1 L500:2 O600:2", 301, 301, 301, 0, 200},
     {"a leader that serves nobody",
-     "L100:1 O200:1 X300:1 L400:2 F450:2 L500:3 O700:3", 401, 401, 401, 0},
+     "L100:1 O200:1 X300:1 L400:2 F450:2 L500:3 O700:3", 401, 401, 401, 0, 200},
     {"two", "L100:1 O200:1 X300:1 L350:2 O399:2 X1000:2 L1200:3 O1299:3", 300,
-     200, 300, 0},
+     200, 300, 0, 200},
     {"an answer on its way", "L100:1 O200:1 B250:0 X300:1 L310:2 A320:1 O499:2",
-     200, 200, 200, 0},
+     200, 200, 200, 0, 10},
     {"a request that is repeated", "L100:1 O200:1 B250:0 X300:1 L310:2 A320:2",
-     20, 20, 0, 0},
+     20, 20, 0, 0, 10},
     {"cut off and replaced", "L100:1 O200:1 N300:0 L600:2 O699:2 F900:1", 400,
-     400, 400, 0},
+     400, 400, 0, 300},
     {"cut off and gives up",
      "L100:1 O200:1 B290:0 N300:0 A310:1 F500:1 L600:2 O699:2", 400, 400, 400,
-     0},
+     0, 300},
     {"no fault", "N50:0 H60:0 L100:1 O199:1 F300:1 L400:2 O499:2", 300, 300,
-     140, 0},
-    {"a short pause", "L100:1 O200:1 P300:1 R400:1 O500:1", 0, 0, 0, 0},
+     140, 0, 100},
+    {"a short pause", "L100:1 O200:1 P300:1 R400:1 O500:1", 0, 0, 0, 0, 0},
     {"a long pause", "L100:1 O200:1 P300:1 L400:2 R450:1 F460:1 O499:2", 200,
-     200, 0, 0},
-    {"never", "L100:1 O200:1 X300:1 B400:0", 4700, 4700, 4700, 4700},
-    {"a relapse", "L100:1 N300:0 H400:0 O500:1 B600:0", 0, 0, 4600, 4600},
-    {"no client waits", "L100:1 O200:1 X300:1", 0, 0, 0, 0},
-    {"too late to tell", "L100:1 O200:1 N300:0 B400:0 H4500:0", 0, 0, 500, 500},
+     200, 0, 0, 100},
+    {"never", "L100:1 O200:1 X300:1 B400:0", 4700, 4700, 4700, 4700, 4700},
+    {"a relapse", "L100:1 N300:0 H400:0 O500:1 B600:0", 0, 0, 4600, 4600, 0},
+    {"no client waits", "L100:1 O200:1 X300:1", 0, 0, 0, 0, 0},
+    {"too late to tell", "L100:1 O200:1 N300:0 B400:0 H4500:0", 0, 0, 500, 500,
+     0},
+    {"clients ask late", "L100:1 O200:1 X300:1 L400:2 O3299:2", 3000, 3000,
+     3000, 0, 100},
+    {"clients still wait for the old leader",
+     "L100:1 O200:1 B290:0 X300:1 L400:2", 4700, 4700, 4700, 4700, 100},
 };
 
 static void
@@ -418,10 +423,13 @@ START_TEST(test_failover_time)
     g_auto(GStrv) steps = g_strsplit(failovers[_i].steps, " ", 0);
     g_autoptr(GString) totals = g_string_new(NULL);
     g_autofree char *times = g_strdup_printf(
-        "failover_time_max_ns %" PRIu64 " failover_time_mean_ns %" PRIu64
+        "takeover_max_ns %" PRIu64 " takeover_open_ns %" PRIu64
+        " failover_time_max_ns %" PRIu64 " failover_time_mean_ns %" PRIu64
         " failover_time_open_ns %" PRIu64 " ",
+        failovers[_i].takeover_ms * SIM_MS,
+        strcmp(failovers[_i].name, "never") == 0 ? 4700 * SIM_MS : 0,
         failovers[_i].longest_ms * SIM_MS, failovers[_i].mean_ms * SIM_MS,
-        strcmp(failovers[_i].name, "never") == 0 ? 4700 * SIM_MS : 0);
+        failovers[_i].longest_ms == 4700 ? 4700 * SIM_MS : 0);
     g_autofree char *recovery = g_strdup_printf(
         "recovery_ns %" PRIu64 " recovery_open_ns %" PRIu64 " unrecovered %d ",
         failovers[_i].recovery_ms * SIM_MS, failovers[_i].open_ms * SIM_MS,
@@ -441,7 +449,7 @@ START_TEST(test_failover_time)
     ck_assert_msg(strstr(totals->str, times) != NULL &&
                       strstr(totals->str, recovery) != NULL,
                   "%s: %s", failovers[_i].name,
-                  strstr(totals->str, "failover_time"));
+                  strstr(totals->str, "takeover"));
     metrics_free(metrics);
 }
 END_TEST

@@ -45,7 +45,7 @@ says '^  failovers   1, without a leader for 0\.[0-9]+ s$'
 expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 \
     --out out --set 'expect={criteria: [failover-time <= 500 ms]}'
 says ' 5.674 s  a new operation succeeds'
-says '^  failover    clients waited up to 0.674 s after the loss of a leader$'
+says '^  failover    after the loss of a leader: takeover 0\.... s, first success 0.674 s$'
 
 # A wait that has not ended breaks a bound that it has passed, and meets none.
 kill_all='{at: 2500 ms, kind: kill, nodes: all}'

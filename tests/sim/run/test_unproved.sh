@@ -104,7 +104,7 @@ expect 1 "$seedbed" run slow.yaml --no-out --set expect.availability=99% \
     --set 'expect.criteria=[latency.max <= 1 s]'
 says '^  clients .*; [0-9]+ open at the end$'
 says 'NO latency.max <= 1 s: 1\.'
-says 'NO availability >= 99%: 6'
+says 'NO availability >= 99%: 58'
 
 : >empty.jsonl
 expect 2 "$seedbed" check empty.jsonl

@@ -308,6 +308,7 @@ make_waits(const uint64_t (*times_ms)[2], unsigned count)
         variant(results, i + 1, 'A', set, "m=1");
         row->variant = i + 1;
         row->verdict = RESULTS_PASS;
+        row->virtual_ns = 10 * SIM_S;
         row->metric_count = 9;
         for (unsigned j = 0; j < 6; j++) {
             g_strlcpy(row->metrics[j].name, names[j / 2][j % 2], 32);
@@ -329,11 +330,11 @@ make_waits(const uint64_t (*times_ms)[2], unsigned count)
 /* All metrics of a wait agree on what has a value, and on what is never. */
 START_TEST(waits)
 {
-    /* The longest wait and the open one: none, ended, too short, never. A
-     * short open failover may follow a longer one that has ended. */
+    /* The longest wait and the open one: none, ended, open after a longer one,
+     * never, open for seconds, open for a moment. */
     const uint64_t times_ms[][2] = {
-        {0, 0},       {30, 0},  {_i < 2 ? 5000 : 999, 999},
-        {1000, 1000}, {900, 0}, {999, 999}};
+        {0, 0},       {30, 0},      {_i < 2 ? 5000 : 999, 999},
+        {6000, 6000}, {4000, 4000}, {999, 999}};
     static const char *const names[] = {"failover_max_ns",
                                         "failover_time_max_ns", "recovery_ns",
                                         "unrecovered"};
@@ -351,13 +352,17 @@ START_TEST(waits)
     ck_assert(sweep_plot(&options, files, NULL));
     check_has(csv, "\"1\",\"m=1\",0,,,,1,");
     check_has(csv, share ? "\"2\",\"m=1\",1,0," : "\"2\",\"m=1\",1,30,0,inf,");
-    check_has(csv, _i < 2 ? "\"3\",\"m=1\",1,5000," : "\"3\",\"m=1\",0,,,,1,");
-    check_has(csv, "\"6\",\"m=1\",0,,,,1,");
-    check_has(csv, _i < 2 ? ",5000,0,inf,0,1,\"\",1\n" : ",0,,,,1,1,\"\",0\n");
-    check_has(line, _i < 2
-                        ? "1 of 6 runs ended less than 1 s into a further wait"
-                        : "Left out: 2 of 6 runs that ended less than 1 s into "
-                          "their only wait");
+    check_has(csv, _i < 2  ? "\"3\",\"m=1\",1,5000,0,inf,0,1,\"\",1\n"
+                   : share ? "\"3\",\"m=1\",0,,,,1,"
+                           : "\"3\",\"m=1\",1,999,");
+    check_has(csv, share ? "\"5\",\"m=1\",1,100,"
+                         : "\"5\",\"m=1\",1,4000,0,inf,0,1,\"\",1\n");
+    check_has(csv, share ? "\"6\",\"m=1\",0,,,,1,"
+                         : "\"6\",\"m=1\",1,999,0,inf,0,1,\"\",1\n");
+    check_has(line, share
+                        ? "Left out: 2 of 6 runs that ended less than 1 s into "
+                          "their only wait"
+                        : "3 of 6 runs ended during such a wait");
     check_has(csv, share ? "\"4\",\"m=1\",1,100," : "\"4\",\"m=1\",1,inf,");
     check_has(line, "Left out: 1 of 6 runs without a value. A value needs ");
     check_has(line, "Settings: duration=15s");

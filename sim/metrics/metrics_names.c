@@ -1,0 +1,105 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The names of the metrics of every run. */
+#include <string.h>
+
+#include "sim/metrics/metrics.h"
+
+#define RESPONSE_TIME "response_time_"
+#define GROUP_LETTERS G_CSET_a_2_z G_CSET_DIGITS "_"
+/* So that the name of each of its metrics fits. */
+#define GROUP_NAME_MAX                                                         \
+    (METRICS_NAME_SIZE - sizeof(RESPONSE_TIME "p99_clients__open_ns"))
+
+static const MetricsRow rows[] = {
+#define METRIC(name, unit, value, manual) {#name, unit, manual},
+#include "sim/metrics/metrics.def"
+#undef METRIC
+    {RESPONSE_TIME "pN_clients_GROUP_ns", "ns",
+     "response_time_p50_ns and response_time_p99_ns of each of the first 16 "
+     "client groups, if there are several. GROUP is its name, with _ for -, or "
+     "else its index. Each has a metric that ends with _open_ns, too"},
+    {"faults_KIND", "count",
+     "faults of this kind that took effect; missing if there were none"},
+};
+
+/* The last rows stand for several metrics each. */
+#define PATTERNS 2u
+
+const MetricsRow *
+metrics_row(unsigned number)
+{
+    return number < G_N_ELEMENTS(rows) ? &rows[number] : NULL;
+}
+
+/* Returns what follows "clients_" in the name of a metric of a client group, or
+ * NULL if @name is none. */
+static const char *
+group_part(const char *name)
+{
+    const size_t length = strlen(RESPONSE_TIME "p50_clients_");
+
+    return (g_str_has_prefix(name, RESPONSE_TIME "p50_clients_") ||
+            g_str_has_prefix(name, RESPONSE_TIME "p99_clients_")) &&
+                   strlen(name) > length + strlen("_ns") &&
+                   g_str_has_suffix(name, "_ns") &&
+                   name[strspn(name, GROUP_LETTERS)] == '\0'
+               ? name + length
+               : NULL;
+}
+
+bool
+metrics_is_built_in(const char *name)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(rows) - PATTERNS; i++) {
+        if (strcmp(rows[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return group_part(name) != NULL;
+}
+
+bool
+metrics_is_response_time(const char *name)
+{
+    const char *group = group_part(name);
+
+    return g_str_has_prefix(name, RESPONSE_TIME) && metrics_is_built_in(name) &&
+           !g_str_has_suffix(group != NULL ? group : name, "_open_ns");
+}
+
+char *
+metrics_group_of(const char *name)
+{
+    const char *group = group_part(name);
+
+    return group != NULL && metrics_is_response_time(name)
+               ? g_strndup(group, strlen(group) - strlen("_ns"))
+               : NULL;
+}
+
+/* Returns the name of @group with _ for -, or "". The caller owns it. */
+static char *
+spelled(const ClientGroup *group)
+{
+    return g_strdelimit(g_strdup(group->name != NULL ? group->name : ""), "-",
+                        '_');
+}
+
+/* The index stands for a name that would give two metrics the same name. */
+char *
+metrics_group_name(const Scenario *scenario, unsigned index)
+{
+    g_autofree char *name = NULL;
+    bool usable;
+
+    g_assert(index < scenario->client_group_count);
+    name = spelled(&scenario->clients[index]);
+    usable = name[0] != '\0' && strlen(name) <= GROUP_NAME_MAX &&
+             !g_str_has_suffix(name, "_open");
+    for (unsigned i = 0; usable && i < index; i++) {
+        g_autofree char *earlier = spelled(&scenario->clients[i]);
+
+        usable = strcmp(earlier, name) != 0;
+    }
+    return usable ? g_steal_pointer(&name) : g_strdup_printf("%u", index);
+}

@@ -1,0 +1,124 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Availability and throughput are the values of the criteria of these names.
+ * Older builds did not store them, and included the start of the cluster. If a
+ * sweep has runs of such a build, all its runs are computed in that way. */
+#include "sim/sweep/summary/sweep_service.h"
+
+#include <string.h>
+
+#include "sim/metrics/metrics.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_lower_bounds.h"
+
+#define WITHOUT_START                                                          \
+    " The start of the run, until the first leader or success, is left out "   \
+    "unless it takes more than half of the run."
+#define WITH_START " The start of the run is included."
+
+#define ENDED "({operations_ok} + {operations_fail} + {operations_info})"
+
+typedef struct Figure {
+    const char *word, *name;
+    const char *older; /* SQL for a run that did not store it */
+    const char *label, *meaning;
+    double scale;
+} Figure;
+
+static const Figure figures[] = {
+    {"availability", "availability_ppb",
+     "CASE WHEN " ENDED " + {outages_ns} > 0 THEN 1e9 * min("
+     "  1.0 * {operations_ok} / max(" ENDED ", 1),"
+     "  1 - 1.0 * {outages_ns} / max(virtual_ns, 1)) END",
+     "Availability (%)",
+     "Availability: the share of the time without an outage of 1 s or more, or "
+     "the share of the operations that succeeded if that is lower.",
+     1e-7},
+    {"throughput", "throughput_milli_per_s",
+     "CASE WHEN " ENDED " + {operations_open} > 0 THEN"
+     "  1e12 * {operations_ok} / virtual_ns END",
+     "Throughput (operations per second)",
+     "Throughput: operations that succeeded.", 1e-3}};
+
+static void fill_figure(Results *results, SweepTableMetric *metric,
+                        const Figure *figure);
+static void fill_time(Results *results, SweepTableMetric *metric,
+                      const char *words, const char *prefix);
+
+bool
+sweep_service_metric(Results *results, SweepTableMetric *metric)
+{
+    const char *name = metric->name;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(figures); i++) {
+        if ((strcmp(name, figures[i].word) == 0 ||
+             strcmp(name, figures[i].name) == 0) &&
+            sweep_wait_has(results, "operations_ok")) {
+            fill_figure(results, metric, &figures[i]);
+            return true;
+        }
+    }
+    if (!sweep_wait_has(results, name)) {
+        return false;
+    }
+    if (metrics_is_response_time(name)) {
+        fill_time(results, metric, "Response time", "response_time_");
+        metric->meaning = g_strdup(
+            "Response time: operations without an answer count with the time "
+            "that they waited." WITHOUT_START);
+        return true;
+    }
+    if (g_str_has_prefix(name, "latency_") && metrics_is_built_in(name)) {
+        fill_time(results, metric, "Latency of successes,", "latency_");
+        metric->meaning = g_strconcat(
+            "Latency: it includes the wait for the first leader, and leaves "
+            "out operations that timed out.",
+            sweep_wait_has(results, "response_time_p99_ns")
+                ? " For a steady state, draw response-time.p99."
+                : "",
+            NULL);
+        return true;
+    }
+    return false;
+}
+
+static void
+fill_figure(Results *results, SweepTableMetric *metric, const Figure *figure)
+{
+    uint64_t older = 1;
+
+    if (sweep_wait_has(results, figure->name)) {
+        (void)results_numbers(results,
+                              "SELECT count(*) FROM runs WHERE"
+                              "  metric_startup_ns IS NULL AND"
+                              "  metric_operations_ok + metric_operations_fail"
+                              "  + metric_operations_info > 0",
+                              &older, 1, NULL);
+    }
+    metric->expression =
+        older > 0 ? sweep_wait_sql(results, "runs", "%s", figure->older)
+                  : g_strconcat("metric_", figure->name, NULL);
+    metric->label = g_strdup(figure->label);
+    metric->meaning = g_strconcat(figure->meaning,
+                                  older > 0 ? WITH_START : WITHOUT_START, NULL);
+    metric->needs = "clients";
+    metric->scale = figure->scale;
+    metric->percent = g_str_has_suffix(figure->name, "_ppb");
+}
+
+/* The name of @metric has its quantile after @prefix. */
+static void
+fill_time(Results *results, SweepTableMetric *metric, const char *words,
+          const char *prefix)
+{
+    const char *quantile = metric->name + strlen(prefix);
+    g_autofree char *group = metrics_group_of(metric->name);
+    g_autofree char *column = g_strconcat("metric_", metric->name, NULL);
+
+    quantile = g_str_has_prefix(quantile, "p999") ? "p99.9" : quantile;
+    metric->label = g_strdup_printf(
+        "%s %.*s%s%s (ms)", words, (int)strcspn(quantile, "_"), quantile,
+        group != NULL ? " of clients " : "", group != NULL ? group : "");
+    metric->scale = 1e-6;
+    metric->expression = results_metric_value("runs", column);
+    sweep_wait_latency(results, metric);
+}

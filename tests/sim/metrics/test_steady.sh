@@ -1,0 +1,158 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Availability, throughput, response times and the takeover of whole runs, against
+# a second computation from their series, and in the pictures of a sweep.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+cd "$folder"
+cat >s.yaml <<'END'
+duration: 20 s
+nodes: {count: 3, config: {heartbeat: 25 ms, election_timeout: 1200..2400ms}}
+network: {links: delay 20ms 2ms loss 1%}
+clients:
+  - {count: 1, think: 200 ms, timeout: 5 s, config: {retry: 1 s}}
+  - {count: 1, think: 400 ms, timeout: 4 s, config: {retry: 2 s}}
+faults: {timed: [{at: 10 s, kind: crash, nodes: leader}]}
+END
+
+# options of `seedbed run`
+run() {
+    rm -rf out
+    expect 0 "$seedbed" run s.yaml --out out "$@"
+}
+
+metric() {
+    sed -n "s/^ *\"$1\" : \([0-9]*\),*\$/\1/p" out/run.json
+}
+
+# name, value, and how many times as high the metric may be
+is() {
+    awk -v got="$(metric "$1")" -v want="$2" -v most="${3:-1.0001}" 'BEGIN {
+        exit !(got != "" && want > 0 && got >= want * 0.9999 && got <= want * most) }' ||
+        fail "$1 is '$(metric "$1")', expected $2"
+}
+
+# Prints when the first leader after the time $1 was elected.
+elected() {
+    awk -F, -v after="$1" 'NR > 1 && $2 == 3 && $4 > after { print $4 }' out/roles.csv |
+        sort -n | head -1
+}
+
+# percent, pattern for the process: the quantile of the operations that ended.
+quantile() {
+    awk -F, -v start="$start" -v process="$2" 'NR > 1 && $1 >= start && $3 != 0 &&
+        $5 ~ process { printf "%.0f\n", $2 - $1 }' out/operations.csv | sort -n |
+        awk -v q="$1" '{ all[NR] = $1 } END { print all[int((NR * q + 99) / 100)] }'
+}
+
+# The end of the time in which clients are active. A client always waits or
+# thinks briefly, so an outage begins with a success or the next invocation.
+check_figures() {
+    start=$(elected 0)
+    is startup_ns "$start"
+    figures=$(awk -F, -v start="$start" -v end="$1" 'NR > 1 {
+            began[NR] = $1; ended[NR] = $2; outcome[NR] = $3
+            if ($2 > end) end = $2 }
+        END {
+            last = start
+            for (i = 2; i <= NR; i++) {
+                if (outcome[i] == 0 || ended[i] < start) continue
+                all++
+                if (outcome[i] != 1) continue
+                ok++
+                from = ended[i]
+                for (j = 2; j <= NR; j++)
+                    if (ended[j] > last && began[j] < from) from = began[j]
+                if (from < last) from = last
+                if (ended[i] - from >= 1e9) down += ended[i] - from
+                last = ended[i]
+            }
+            up = 1 - down / (end - start)
+            printf "%.0f %.0f", 1e9 * (up < ok / all ? up : ok / all),
+                int(1e12 * ok / (end - start)) }' out/operations.csv)
+    is availability_ppb "${figures% *}"
+    is throughput_milli_per_s "${figures#* }"
+    for q in 50 99; do
+        is response_time_p${q}_ns "$(quantile $q .)" 1.008
+        for group in 0 1; do
+            is response_time_p${q}_clients_${group}_ns "$(quantile $q $group)" 1.008
+        done
+    done
+    is response_time_max_ns "$(quantile 100 .)"
+}
+
+for seed in 1 2 3; do
+    run --seed $seed
+    check_figures 20e9
+    is takeover_max_ns $(($(elected 10e9) - 10000000000))
+done
+
+# Clients that have stopped do not dilute an outage.
+run --set clients.0.stop=16s --set clients.1.stop=16s
+check_figures 16e9
+
+# Writes are not repeated, so they wait for their time-outs.
+for group in 0 1; do
+    set -- "$@" --set "clients.$group.mix={write: 1}"
+done
+run "$@" --set nodes.config.election_timeout=100..200ms \
+    --set 'expect.criteria=[latency.max <= 2 s, takeover-time <= 1 s]'
+says 'takeover 0\.... s, first success [1-5]\.... s$'
+says "see the clients' timeout"
+says 'from 0\.... s on: availability [0-9.]+ %, response time p50 [0-9.]+ ms, p99 at least '
+says '^ +clients 1: p50 [0-9.]+ ms, p99 at least '
+says 'ok latency.max <= 2 s: .*operations that got no answer are left out'
+is response_time_p99_open_ns "$(metric response_time_p99_ns)"
+[ "$(metric response_time_p50_open_ns)" = 0 ] || fail "the median is marked"
+disable_tools gnuplot
+expect 0 "$seedbed" report out
+grep -q 'response time p99</dt><dd>[^<]*<span[^>]*>or more' out/report.html ||
+    fail "the report does not mark the lower bound"
+enable_tools
+
+# A lower bound can break a criterion, but not meet it.
+expect 1 "$seedbed" run s.yaml --no-out "$@" \
+    --set 'expect.criteria=[response_time_p99_clients_1_ns <= 500 ms]'
+expect 2 "$seedbed" run s.yaml --no-out "$@" \
+    --set 'expect.criteria=[response-time.p99 <= 9 s]'
+says 'not judged, too many operations got no answer'
+
+run --set duration=11s
+says 'takeover at least 1.000 s, first success at least 1.000 s$'
+
+run --set duration=3s --set 'clients=[{name: a-b}, {name: a_b}, {name: a-open}]'
+for group in a_b 1 2; do
+    [ -n "$(metric response_time_p50_clients_${group}_ns)" ] || fail "no group $group"
+done
+
+run --set 'clients=[]'
+[ -z "$(metric availability_ppb)$(metric response_time_p50_ns)" ] ||
+    fail "a run without clients has figures of clients"
+
+# sweep, metric, row, column (6: value, 12: at_least) of a line picture
+cell() {
+    awk -F, -v row="$3" -v column="$4" 'NR == row + 1 { print $column }' "$1/line-$2.csv"
+}
+
+# a condition of awk
+holds() {
+    awk "BEGIN { exit !($1) }" || fail "expected $1"
+}
+
+# A sweep draws the numbers of its runs.
+expect 0 "$seedbed" sweep s.yaml --seeds 1..1 --out w "$@" \
+    --vary nodes.config.election_timeout=100..200ms,1200..2400ms
+expect 0 "$seedbed" plot w -m availability -m takeover-time -m failover-time \
+    -m response_time_p99_clients_1_ns -m latency_p99_ns
+run "$@"
+is availability_ppb "$(cell w availability 2 6)e7"
+is takeover_max_ns "$(cell w takeover_max_ns 2 6)e6"
+holds "$(cell w takeover_max_ns 1 6) < 1000"
+holds "$(cell w response_time_p99_clients_1_ns 1 12) == 1"
+grep -q 'Response time p99 of clients 1 (ms)' w/line-response_time_p99_clients_1_ns.svg ||
+    fail "the axis does not name the group"
+grep -q 'runs had a new leader' w/line-failover_time_max_ns.svg ||
+    fail "the caption does not say that the clients decide the failover time"
+grep -q 'first leader' w/line-latency_p99_ns.svg ||
+    fail "the caption does not say that latencies include the start"
