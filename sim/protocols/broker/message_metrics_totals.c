@@ -6,6 +6,10 @@
 #define STEADY                                                                 \
     " without the start of the cluster, and with unfinished waits as lower "   \
     "bounds"
+#define STEADY_CONFIRM                                                         \
+    " time from publishing a message to its confirmation," STEADY
+#define STEADY_DELIVERY                                                        \
+    " time from publishing a message to its first delivery to a group," STEADY
 
 const CompanionMetric meter_metrics[] = {
     {"broker_published", "broker-published", false, "messages",
@@ -75,28 +79,29 @@ const CompanionMetric meter_metrics[] = {
      "the mean time from publishing a message to its first delivery to a "
      "group"},
     {"steady_confirm_mean_ns", "steady-confirm.mean", false, "ns",
-     "`confirm.mean`" STEADY},
+     "the mean" STEADY_CONFIRM},
     {"steady_confirm_p50_ns", "steady-confirm.p50", false, "ns",
-     "`confirm.p50`" STEADY},
+     "the median" STEADY_CONFIRM},
     {"steady_confirm_p99_ns", "steady-confirm.p99", false, "ns",
-     "`confirm.p99`" STEADY},
+     "the 99th percentile of the" STEADY_CONFIRM},
     {"steady_confirm_max_ns", "steady-confirm.max", false, "ns",
-     "`confirm.max`" STEADY},
+     "the longest" STEADY_CONFIRM},
     {"steady_end_to_end_mean_ns", "steady-end-to-end.mean", false, "ns",
-     "`end-to-end.mean`" STEADY},
+     "the mean" STEADY_DELIVERY},
     {"steady_end_to_end_p50_ns", "steady-end-to-end.p50", false, "ns",
-     "`end-to-end.p50`" STEADY},
+     "the median" STEADY_DELIVERY},
     {"steady_end_to_end_p99_ns", "steady-end-to-end.p99", false, "ns",
-     "`end-to-end.p99`" STEADY},
+     "the 99th percentile of the" STEADY_DELIVERY},
     {"steady_end_to_end_max_ns", "steady-end-to-end.max", false, "ns",
-     "`end-to-end.max`" STEADY},
+     "the longest" STEADY_DELIVERY},
     {"steady_confirms_milli_per_s", "steady-confirm-rate", false, "milli_per_s",
-     "`confirm-rate` for the messages after the start of the cluster"},
+     "the rate of confirmed messages after the start of the cluster"},
     {"steady_deliveries_milli_per_s", "steady-delivery-rate", false,
      "milli_per_s",
-     "`delivery-rate` for the messages after the start of the cluster"},
+     "the rate of first deliveries after the start of the cluster"},
     {"steady_gap_max_ns", "steady-service-gap", false, "ns",
-     "`service-gap` without the start of the cluster"},
+     "the longest time in which producers waited and no message was confirmed, "
+     "without the start of the cluster"},
     {"broker_gap_open_ns", "service-gap.open", false, "ns",
      "the gap in service in which the run ends, if it is at least 1 s long"},
     {"broker_confirms_open", "confirms-open", false, "messages",

@@ -277,7 +277,7 @@ meter_waits_totals(const Meter *meter, MetricsEach function, void *data)
         for (unsigned i = 0;
              groups > 1 && i < MIN(scenario->client_group_count, METER_PARTS);
              i++) {
-            g_autofree char *key = g_strdup_printf("%u", i);
+            g_autofree char *key = metrics_group_name(scenario, i);
 
             report_part(way, "clients", key, meter->client_waits[way][i],
                         function, data);

@@ -191,7 +191,7 @@ draw_load(const Census *census, Charts *charts, SimTime end)
     census_text_load(census, text, "; ");
     charts_printf(charts, CHART_NOTE, "%s.", text->str);
     for (CensusResource kind = 0; kind < CENSUS_RESOURCES; kind++) {
-        if (census->needed[kind]) {
+        if (census->use.busy[kind] > 0) {
             charts_printf(charts, CHART_GROUP, "Utilisation of the offered %s",
                           census_text_resources[kind]);
             curve_draw(&chart->use[kind], charts, "busy (%)", CURVE_PERCENT, 1,

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_kv_workload
 UNIT_TESTS += %D%/test_other_client
+UNIT_TESTS += %D%/test_metric_titles
 SHELL_TESTS += %D%/test_task_metrics.sh
 SHELL_TESTS += %D%/test_counter.sh
 SHELL_TESTS += %D%/test_echo_client.sh

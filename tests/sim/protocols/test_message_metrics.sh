@@ -200,16 +200,18 @@ clients:
   - {program: producer, start: 1 s, config: {topics: A.b, messages: 10, batch: 10}}
   - {program: producer, start: 1 s, config: {topics: a-B, messages: 10, max_unconfirmed: 1, batch: 10}}
   - {program: consumer, config: {topics: A.b, group: g, processing: 100 ms}}
-  - {program: consumer, config: {topics: a-B, group: g, processing: 10 ms}}
+  - {name: fast-ones, program: consumer, config: {topics: a-B, group: g, processing: 10 ms}}
 END
 expect 0 "$seedbed" run "$folder/two.yaml" --out "$run"
 steady 'end_to_end_p99_topic_a_b_ns=906.{6}' 'end_to_end_p99_topic_a_b_2_ns=96.{6}' \
-    'end_to_end_p99_clients_2_ns=906.{6}' 'end_to_end_p50_clients_3_ns=46.{6}' \
+    'end_to_end_p99_clients_2_ns=906.{6}' 'end_to_end_p50_clients_fast_ones_ns=46.{6}' \
     'confirm_p99_clients_0_ns=6.{6}' 'confirm_p99_clients_1_ns=24.{6}' 'confirm_p50_topic_a_b_2_ns=14.{6}'
 expect 0 "$seedbed" sweep "$folder/two.yaml" --seeds 1..2 --jobs 1 --out "$folder/parts"
-expect 0 "$build/tests/sim/sweep/ask_sqlite" "$folder/parts/results.sqlite" \
-    'SELECT sum(metric_steady_end_to_end_p99_topic_a_b_ns / 1000000) FROM runs'
-says '^1812$'
+for pair in steady_end_to_end_p99_topic_a_b_ns=906 steady_confirm_p99_clients_0_ns=6; do
+    expect 0 "$build/tests/sim/sweep/ask_sqlite" "$folder/parts/results.sqlite" \
+        "SELECT min(metric_${pair%=*}) / 1000000 FROM runs"
+    says "^${pair#*=}\$"
+done
 # Only the first eight topics by name have their own metrics, whichever comes first.
 ten 0 '' --set "$producer={topics: j i h g f e d c b a, messages: 10}"
 [ "$(sed -n 's/.*confirm_p50_topic_\(.\)_ns.*/\1/p' "$run/run.json" | xargs)" = 'a b c d e f g h' ] ||

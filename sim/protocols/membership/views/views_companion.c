@@ -108,10 +108,12 @@ static const CompanionMetric metrics[] = {
      "headers of packets"},
     {"steady_messages_per_minute", "steady-messages-per-minute", false,
      "messages",
-     "`messages-per-minute` without the start of the group, which ends 5 "
+     "the messages that a member sent in a minute, on average and without the "
+     "start of the group, which ends 5 "
      "periods after the last member has joined all views"},
     {"steady_period_bytes", "steady-period-bytes", false, "bytes",
-     "`period-bytes` without the start of the group"},
+     "the bytes that a member sent in one period, on average and without the "
+     "start of the group"},
     {0}};
 
 static const CompanionUnfinished unfinished[] = {
