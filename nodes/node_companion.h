@@ -10,6 +10,10 @@
  *
  *     nodes: {program: ./server, companion: ./server_companion.so}
  *
+ * Each item of nodes.groups may have its own. Every watcher then gets the events
+ * of all nodes. Of companions with the same name, the first one counts. Others
+ * need different facts, metrics, client programs and operations.
+ *
  * It runs in the simulator and needs no library. Only the first three members
  * of NodeCompanion are required. nodes/examples/echo/echo_companion.c is a
  * complete example.

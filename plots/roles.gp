@@ -7,6 +7,15 @@ has_roles = 0
 stats [*:*][*:*] 'roles.csv' using (has_roles = has_roles || ($0 > 0 && strcol(2) ne "4" && strcol(2) ne "5")) nooutput
 picture_title = has_roles ? "Roles and terms" : "Nodes up and down"
 picture_height = 160 + row_height * (nodes > 4 ? nodes : 4)
+array labels[nodes + 1]
+do for [node = 1:nodes] { labels[node] = sprintf("n%d", node) }
+longest = 0
+label(node, text) = node < 1 || node > nodes ? 0 : (labels[node] = text, \
+    longest = strlen(text) > longest ? strlen(text) : longest)
+if (named) {
+    stats [*:*][*:*] 'groups.csv' skip 1 using \
+        (label(int($1), sprintf("n%d (%s:%d)", $1, strcol(2), $3))) nooutput
+}
 load scripts . "/run_style.gp"
 
 # The key names nodes that are not members only if there are any.
@@ -14,12 +23,12 @@ outside = 0
 stats [*:*][*:*] 'roles.csv' using (outside = outside || strcol(2) eq "6") nooutput
 
 set yrange [-(nodes + 0.6):-0.4]
-set ylabel "node" textcolor rgb INK offset -1, 0
+set ylabel (named ? "" : "node") textcolor rgb INK offset -1, 0
 node_font = font_of(nodes > 30 ? 9 : 12)
 term_font = font_of(nodes > 30 ? 8 : 10)
 set ytics ("" 1) scale 0 font node_font
 do for [node = 1:nodes] {
-    set ytics add (sprintf("n%d", node) -node)
+    set ytics add (labels[node] -node)
 }
 
 paint(role) = role == 0 ? 0xA9D5F2 : role == 1 ? 0xF0E442 : \

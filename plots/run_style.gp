@@ -12,7 +12,7 @@ look(package) = package eq "partition" ? 0xCC79A7 : package eq "kill" ? 0xD55E00
 
 # The kinds that occur, sorted by package.
 kinds = " "
-longest = 0
+longest = exists("longest") ? longest : 0
 place_of(kind) = strstrt(kinds, " " . kind . " ")
 note(kind) = place_of(kind) > 0 ? 0 : \
     (kinds = kinds . kind . " ", longest = strlen(kind) > longest ? strlen(kind) : longest)

@@ -353,11 +353,15 @@ begin_pcapng(Capture *capture, const CaptureAbout *about)
     capture_pcapng_section(capture->block, comment);
     for (NodeId host = 1; host <= count; host++) {
         bool is_client = host > capture->node_count;
+        const char *group = trace_words_group(about->groups, host);
         g_autofree char *description =
-            g_strdup_printf("%s %u", is_client ? "client" : "node", host);
+            g_strdup_printf("%s %u%s", is_client ? "client" : "node", host,
+                            trace_words_member(about->groups, host));
 
         ends[host - 1] = capture_host_end(capture, host, 0);
-        names[host - 1] = g_strdup_printf(is_client ? "client%u" : "n%u", host);
+        names[host - 1] = g_strdup_printf(
+            "%s%u%s%s", is_client ? "client" : "n", host,
+            group != NULL ? "-" : "", group != NULL ? group : "");
         capture_pcapng_interface(capture->block, names[host - 1], description,
                                  &ends[host - 1], SNAPLEN);
     }

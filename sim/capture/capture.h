@@ -25,6 +25,7 @@
 #include <glib.h>
 
 #include "sim/capture/capture_frame.h"
+#include "sim/companion/trace_words.h"
 #include "sim/engine/record.h"
 
 #define CAPTURE_EPOCH_S 1577836800
@@ -45,6 +46,7 @@ typedef struct CaptureAbout {
     CaptureForm form;
     const char *scenario; /* for a comment in pcapng; borrowed for the call */
     uint64_t seed;
+    TraceGroups groups; /* for the names of hosts in pcapng */
 } CaptureAbout;
 
 typedef struct Capture Capture;

@@ -148,6 +148,39 @@ trace_words_host(NodeId id, unsigned node_count)
     return id <= node_count ? "node" : "client";
 }
 
+const char *
+trace_words_group(TraceGroups groups, NodeId id)
+{
+    const NodeGroup *group = node_group_of(groups.items, groups.count, id);
+
+    return group != NULL && group->name[0] != '\0' ? group->name : NULL;
+}
+
+const char *
+trace_words_member(TraceGroups groups, NodeId id)
+{
+    static _Thread_local char text[48];
+    const NodeGroup *group = node_group_of(groups.items, groups.count, id);
+
+    if (group == NULL || group->name[0] == '\0') {
+        return "";
+    }
+    g_snprintf(text, sizeof(text), " (%s:%u)", group->name,
+               id - group->first + 1);
+    return text;
+}
+
+bool
+trace_words_any_group(TraceGroups groups)
+{
+    for (unsigned i = 0; i < groups.count; i++) {
+        if (groups.items[i].name[0] != '\0') {
+            return true;
+        }
+    }
+    return false;
+}
+
 void
 trace_words_text(GString *out, const char *data, size_t size)
 {

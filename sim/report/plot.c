@@ -137,7 +137,10 @@ draw(const char *folder, const char *picture, const char *format,
     bool passed = contents->times.failed == SIM_NEVER;
     g_autofree char *times = g_strdup_printf(
         "%s %s %s", end, passed ? "-1" : failed, passed ? "-1" : began);
-    g_autofree char *nodes = g_strdup_printf("%u", contents->nodes);
+    g_autofree char *groups = g_build_filename(folder, "groups.csv", NULL);
+    g_autofree char *nodes = g_strdup_printf(
+        "%u%s", contents->nodes,
+        g_file_test(groups, G_FILE_TEST_EXISTS) ? " named" : "");
     g_autofree char *faults = g_strdup_printf("%u", contents->faults);
     g_autofree char *operations = g_strdup_printf("%u", contents->operations);
     g_autofree char *interval = seconds_text(contents->interval_ns);

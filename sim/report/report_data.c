@@ -25,6 +25,7 @@ static bool read_rows(ReportData *data, const char *folder, const char *name,
                       GError **error);
 static bool role_row(ReportData *data, char **fields);
 static bool fault_row(ReportData *data, char **fields);
+static void read_members(ReportData *data, const char *folder);
 static void read_clocks(ReportData *data, const char *folder);
 static bool number(const char *text, uint64_t high, uint64_t *value);
 static char *read_text(const char *folder, const char *name, bool tail);
@@ -60,6 +61,7 @@ report_data_load(const char *folder, GError **error)
         return NULL;
     }
     read_clocks(data, folder);
+    read_members(data, folder);
     data->scenario = read_text(folder, "scenario.yaml", false);
     data->plan = read_text(folder, "plan.yaml", false);
     data->story = read_text(folder, "story.txt", false);
@@ -443,6 +445,11 @@ report_data_free(ReportData *data)
     g_clear_object(&data->parser);
     g_free(data->title);
     charts_free(data->charts);
+    for (NodeId node = 1; data->members != NULL && node <= data->node_count;
+         node++) {
+        g_free(data->members[node]);
+    }
+    g_free(data->members);
     g_array_unref(data->roles);
     g_array_unref(data->faults);
     g_array_unref(data->clocks);
@@ -473,4 +480,32 @@ report_data_has_operations(const ReportData *data)
                    report_json_count(metrics, "operations_info") +
                    report_json_count(metrics, "operations_open") >
                0;
+}
+
+static void
+read_members(ReportData *data, const char *folder)
+{
+    g_autofree char *text = read_text(folder, "groups.csv", false);
+    g_auto(GStrv) lines = g_strsplit(text != NULL ? text : "", "\n", -1);
+
+    data->members = text != NULL ? g_new0(char *, data->node_count + 1) : NULL;
+    for (char **line = lines; *line != NULL; line++) {
+        g_auto(GStrv) fields = g_strsplit(*line, ",", -1);
+        uint64_t node;
+
+        if (g_strv_length(fields) == 3 &&
+            number(fields[0], data->node_count, &node) && node > 0 &&
+            data->members[node] == NULL) {
+            data->members[node] =
+                g_strdup_printf("%.24s:%.4s", fields[1], fields[2]);
+        }
+    }
+}
+
+const char *
+report_data_member(const ReportData *data, NodeId node)
+{
+    return data->members != NULL && node <= data->node_count
+               ? data->members[node]
+               : NULL;
 }

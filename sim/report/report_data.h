@@ -40,6 +40,8 @@ typedef struct ReportData {
     JsonObject *run; /* of run.json, borrowed from the parser */
     char *title;     /* of the scenario; if it has none, its name */
     unsigned node_count;
+    char *
+        *members; /* by node: "storage:2", or NULL. NULL: no group has a name */
     SimTime end;
     /* When the first violation began and what happened then, if it was found
      * later. Otherwise `onset` is "". */
@@ -60,6 +62,8 @@ typedef struct ReportData {
 /* Reads @folder. The caller owns the result. On an error, returns NULL and sets
  * @error to one line that says what is missing or wrong. */
 ReportData *report_data_load(const char *folder, GError **error);
+/* Returns "storage:2", or NULL if the group of @node has no name. Borrowed. */
+const char *report_data_member(const ReportData *data, NodeId node);
 void report_data_free(ReportData *data);
 G_DEFINE_AUTOPTR_CLEANUP_FUNC(ReportData, report_data_free)
 

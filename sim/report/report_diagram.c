@@ -384,6 +384,10 @@ draw_row(const Diagram *diagram, const Row *row)
     if (!world) {
         g_string_append_printf(out, "<tspan class=\"who\">n%u</tspan> ",
                                row->cell);
+        if (report_data_member(diagram->data, row->cell) != NULL) {
+            html_printf(out, "(%s) ",
+                        report_data_member(diagram->data, row->cell));
+        }
     }
     html_text(out, words->str);
     g_string_append(out, "</text></g>\n");

@@ -46,6 +46,10 @@ report_event_parse(const char *line, size_t size, ReportEvent *event)
     if (take_number(&scan, &cell) && !take(&scan, " ")) {
         return false;
     }
+    /* The member of a group follows its id: "(storage:2)". */
+    if (take(&scan, "(") && (space = find(scan, " ")) != NULL) {
+        scan.at = space + 1;
+    }
     if (cell > NODE_ID_MAX || scan.end - scan.at < 3 || scan.at[1] != ' ') {
         return false;
     }

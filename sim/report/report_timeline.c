@@ -261,6 +261,9 @@ draw_nodes(const Timeline *timeline)
         }
         g_string_append(out, "<g><title>");
         html_printf(out, "n%u", role->node);
+        if (report_data_member(data, role->node) != NULL) {
+            html_printf(out, " (%s)", report_data_member(data, role->node));
+        }
         if (row->count > 1) {
             html_printf(out, " and %u more", row->count - 1);
         }

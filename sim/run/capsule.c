@@ -17,6 +17,8 @@
 #include "sim/util/pinned_file.h"
 #include "sim/util/shell_word.h"
 
+static bool write_groups(const Scenario *scenario, const char *folder,
+                         GError **error);
 static bool write_crash(const char *folder, RunResult *result, GError **error);
 static void remove_partial(const char *folder);
 static char *write_inputs(const Scenario *scenario, const char *folder,
@@ -50,6 +52,7 @@ capsule_write(const RunOptions *options, const Scenario *scenario,
                      error) ||
         !write_text(folder, "scenario.yaml", scenario_yaml->str, error) ||
         !write_text(folder, "plan.yaml", plan_yaml->str, error) ||
+        !write_groups(scenario, folder, error) ||
         !write_crash(folder, result, error)) {
         return false;
     }
@@ -113,6 +116,25 @@ capsule_of_other(const char *folder, const RunOptions *options,
            strcmp(json_object_get_string_member_with_default(
                       run, "scenario_hash", ""),
                   hash) != 0;
+}
+
+/* Writes the members of the groups that have a name, for pictures and reports. */
+static bool
+write_groups(const Scenario *scenario, const char *folder, GError **error)
+{
+    g_autoptr(GString) rows = g_string_new("node,group,member\n");
+    size_t empty = rows->len;
+
+    for (unsigned i = 0; i < scenario->host_group_count; i++) {
+        const NodeGroup *group = &scenario->hosts[i];
+
+        for (unsigned k = 0; group->name[0] != '\0' && k < group->count; k++) {
+            g_string_append_printf(rows, "%u,%s,%u\n", group->first + k,
+                                   group->name, k + 1);
+        }
+    }
+    return rows->len == empty ||
+           write_text(folder, "groups.csv", rows->str, error);
 }
 
 /* Writes how a node crashed in one line, and then its backtrace. Function names
@@ -279,7 +301,7 @@ capsule_made(const char *name)
         "roles.",           "latency.",      "rate.",           "report.html",
         "trace.",           "capture.",      "last_events.txt", "crash.txt",
         "linearizability.", "story.txt",     "clocks.csv",      "output.txt",
-        CHARTS_FILE};
+        "groups.csv",       CHARTS_FILE};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(stems); i++) {
         if (g_str_has_prefix(name, stems[i])) {

@@ -257,7 +257,8 @@ open_captures(RunFiles *files, const Scenario *scenario,
                             .regions = regions,
                             .mtu = scenario->links.mtu,
                             .scenario = about->scenario,
-                            .seed = about->seed};
+                            .seed = about->seed,
+                            .groups = about->groups};
 
     if (options->capture_pcap &&
         (files->pcap = capture_new(pcap, &capture, error)) == NULL) {

@@ -216,7 +216,9 @@ run_observer_about(const RunObserver *observer)
                         .seed = observer->options->seed,
                         .node_count = nodes,
                         .client_count =
-                            engine_host_count(observer->engine) - nodes};
+                            engine_host_count(observer->engine) - nodes,
+                        .groups = {observer->scenario->hosts,
+                                   observer->scenario->host_group_count}};
 }
 
 void
@@ -249,6 +251,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
         &observer->digest,
         folder != NULL || options->checkpoints != NULL ? CHECKPOINT_EVENTS : 0);
     observer->story = story_new(scenario->node_count, options->verbose);
+    story_set_groups(observer->story, about.groups);
     observer->clients = run_clients_new(scenario);
     observer->roles = g_ptr_array_new();
     observer->checks = checks_new(scenario->cluster_count, &scenario->expect);

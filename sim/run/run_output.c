@@ -125,6 +125,7 @@ run_output_new(const char *folder, const TraceAbout *about)
     output->folder = folder;
     output->line.out = g_string_new(NULL);
     output->line.node_count = about->node_count;
+    output->line.groups = about->groups;
     output->host_count = about->node_count + about->client_count;
     output->written = g_new0(uint64_t, output->host_count + 1);
     output->left_out = g_new0(uint64_t, output->host_count + 1);

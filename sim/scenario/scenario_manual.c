@@ -55,6 +55,10 @@ static const char *const selectors[][2] = {
     {"rest", "the nodes that the other side, or the groups before, do not "
              "name"},
     {"n3", "node 3"},
+    {"storage", "every node or client of the group of this name"},
+    {"storage:2", "the second member of that group"},
+    {"storage:one", "a random member of that group; storage:minority and "
+                    "storage:majority draw several"},
     {"region:eu-central-1", "the nodes of a region"},
     {"region:eu",
      "the nodes of all regions whose names begin so; or those of a "
@@ -374,7 +378,9 @@ append_selectors(GString *out)
                          "when they are needed, so leader is the node that "
                          "leads at that moment. A program of your own reports "
                          "its leader with PROBE_ROLE of "
-                         "seedbed/nodes/probes.h.\n");
+                         "seedbed/nodes/probes.h. Nodes outside the cluster "
+                         "(see nodes.groups) are never leader or followers, "
+                         "and are drawn only by the name of their group.\n");
     for (unsigned i = 0; i < G_N_ELEMENTS(selectors); i++) {
         append_head(out, selectors[i][0]);
         append_text(out, selectors[i][1]);

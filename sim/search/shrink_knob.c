@@ -43,7 +43,6 @@ static unsigned rounded_amount(const Fault *fault, int64_t *values);
 static int64_t round_to(int64_t from, int64_t grain);
 static SimTime gap_before(const Scenario *scenario, unsigned index);
 static void set_gap(Scenario *scenario, unsigned index, SimTime gap);
-static void set_members(Scenario *scenario, unsigned index, unsigned count);
 static void rename_hosts(char **text, const Scenario *scenario,
                          const NodeGroup *group, unsigned count);
 static bool words_of(const Fault *fault, NetemConfig *config);
@@ -316,11 +315,11 @@ shrink_knob_set(Scenario *scenario, const ShrinkKnob *knob, int64_t value)
 
     switch (kind) {
     case KNOB_NODES:
-        set_members(scenario, knob->index, (unsigned)value);
+        shrink_knob_resize(scenario, knob->index, (unsigned)value);
         break;
     case KNOB_CLIENTS:
-        set_members(scenario, scenario->group_count + knob->index,
-                    (unsigned)value);
+        shrink_knob_resize(scenario, scenario->group_count + knob->index,
+                           (unsigned)value);
         break;
     case KNOB_RATE:
         group->rate_milli = amount;
@@ -403,10 +402,8 @@ set_gap(Scenario *scenario, unsigned index, SimTime gap)
     }
 }
 
-/* Gives the group @index of Scenario.hosts @count members. Lines and rules that
- * name a removed member get one that exists. */
-static void
-set_members(Scenario *scenario, unsigned index, unsigned count)
+void
+shrink_knob_resize(Scenario *scenario, unsigned index, unsigned count)
 {
     const NodeGroup *group = &scenario->hosts[index];
     ScenarioGroup *nodes = group->clients ? NULL : &scenario->groups[index];
@@ -462,7 +459,7 @@ rename_hosts(char **text, const Scenario *scenario, const NodeGroup *group,
                  strcmp(term->group, group->name) == 0)) {
                 term->node = term->node >= first + group->count
                                  ? term->node - gone
-                                 : first + (term->node - first) % count;
+                                 : first + (term->node - first) % MAX(count, 1);
             }
             term->count = MIN(term->count, cluster);
             g_free(word);

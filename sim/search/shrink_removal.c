@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "sim/scenario/scenario_keys.h"
+#include "sim/search/shrink_knob.h"
 
 typedef enum RemovalKind {
     /* Removals of list items come first: removals are applied from the end, so
@@ -210,6 +211,7 @@ take_nodes(Scenario *scenario, const ShrinkRemoval *removal)
 
     switch ((RemovalKind)removal->kind) {
     case REMOVE_GROUP:
+        shrink_knob_resize(scenario, removal->index, 0);
         scenario_group_clear(group);
         scenario->group_count--;
         memmove(group, group + 1,

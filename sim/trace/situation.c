@@ -54,6 +54,7 @@ struct Situation {
     Host *nodes; /* by id */
     HostClock *clocks;
     Membership members;
+    TraceGroups groups;
     GArray *faults; /* Standing: faults in force */
     uint64_t open, ok, fail, info;
     char *lines[LAST_LINES]; /* a ring */
@@ -308,8 +309,9 @@ say_nodes(const Situation *situation, GString *out)
         if (i >= NODES_SHOWN) {
             rest += alike->count;
         } else if (alike->count == 1) {
-            g_string_append_printf(out, "  node %-4" PRIu32 " %s\n",
-                                   alike->first, alike->state);
+            g_string_append_printf(
+                out, "  node %-4" PRIu32 " %s%s\n", alike->first, alike->state,
+                trace_words_member(situation->groups, alike->first));
         } else {
             end_range(alike);
             g_string_append_printf(out, "  %u nodes %s: %s\n", alike->count,
@@ -370,6 +372,8 @@ node_text(const Situation *situation, NodeId id)
                                         "candidate", "leader"};
     const Host *host = &situation->nodes[id];
     const HostClock *clock = &situation->clocks[id];
+    const NodeGroup *group =
+        node_group_of(situation->groups.items, situation->groups.count, id);
     GString *out;
 
     if (!host->up) {
@@ -380,8 +384,10 @@ node_text(const Situation *situation, NodeId id)
     if (situation->members.nodes[id].witness) {
         g_string_append(out, ", witness");
     }
-    if (situation->members.nodes[id].outside &&
-        host->role != PROBE_ROLE_LEADER) {
+    if (group != NULL && group->outside) {
+        g_string_append(out, ", outside the cluster");
+    } else if (situation->members.nodes[id].outside &&
+               host->role != PROBE_ROLE_LEADER) {
         g_string_append_printf(
             out, ", not a member, term %" PRIu64 ", commit %" PRIu64,
             host->term, host->commit_index);
@@ -428,6 +434,7 @@ situation_new(const TraceAbout *about)
     Situation *situation = g_new0(Situation, 1);
 
     situation->node_count = about->node_count;
+    situation->groups = about->groups;
     situation->client_count = about->client_count;
     situation->extra = g_string_new(NULL);
     situation->nodes = g_new0(Host, about->node_count + 1);

@@ -57,6 +57,7 @@ typedef struct Several {
 struct Story {
     unsigned conclusions;
     unsigned node_count;
+    TraceGroups groups;
     SimTime now;
     GArray *lines; /* Line */
     bool failed;   /* the failure is at line `centre` */
@@ -125,11 +126,11 @@ static void
 on_role(Story *story, NodeId id, const uint64_t *values)
 {
     if (values[0] == PROBE_ROLE_LEADER) {
-        tell(story, story->now, "node %u is elected leader of term %" PRIu64,
-             id, values[1]);
+        tell(story, story->now, "node %u%s is elected leader of term %" PRIu64,
+             id, trace_words_member(story->groups, id), values[1]);
     } else if (story->roles[id] == PROBE_ROLE_LEADER) {
-        tell(story, story->now, "node %u no longer leads (term %" PRIu64 ")",
-             id, story->terms[id]);
+        tell(story, story->now, "node %u%s no longer leads (term %" PRIu64 ")",
+             id, trace_words_member(story->groups, id), story->terms[id]);
     }
     story->terms[id] = values[1];
     story->roles[id] = values[0];
@@ -201,8 +202,9 @@ on_fact(Story *story, const Fact *fact)
         break;
     case FACT_RESTART:
         if (fact->value > 1) {
-            tell(story, story->now, "node %u is back, start number %" PRIu64,
-                 fact->node, fact->value);
+            tell(story, story->now, "node %u%s is back, start number %" PRIu64,
+                 fact->node, trace_words_member(story->groups, fact->node),
+                 fact->value);
             mark(story, LINE_DETAIL);
         }
         break;
@@ -210,12 +212,38 @@ on_fact(Story *story, const Fact *fact)
         if (fact->node <= story->node_count) {
             story->roles[fact->node] = 0;
         }
-        tell(story, story->now, "%s %u halts: %s",
+        tell(story, story->now, "%s %u%s halts: %s",
              trace_words_host(fact->node, story->node_count), fact->node,
+             trace_words_member(story->groups, fact->node),
              fact->text != NULL ? fact->text : "");
         break;
     default:
         break;
+    }
+}
+
+void
+story_set_groups(Story *story, TraceGroups groups)
+{
+    g_autoptr(GString) line = g_string_new("groups:");
+    bool several = groups.count > 1 && !groups.items[1].clients;
+
+    story->groups = groups;
+    for (unsigned i = 0; i < groups.count; i++) {
+        const NodeGroup *group = &groups.items[i];
+        char sort = group->clients ? 'c' : 'n';
+
+        g_string_append_printf(line, "%s%s%s %c%u", i > 0 ? "," : "",
+                               group->name[0] != '\0' ? " " : "", group->name,
+                               sort, group->first);
+        if (group->count > 1) {
+            g_string_append_printf(line, "..%c%u", sort,
+                                   group->first + group->count - 1);
+        }
+        g_string_append(line, group->outside ? " (outside)" : "");
+    }
+    if (several || trace_words_any_group(groups)) {
+        story_headline(story, 0, line->str);
     }
 }
 

@@ -8,6 +8,7 @@
 #ifndef SEEDBED_STORY_H
 #define SEEDBED_STORY_H
 
+#include "sim/companion/trace_words.h"
 #include "sim/engine/record.h"
 
 #define STORY_LINES 26u
@@ -18,6 +19,8 @@ typedef struct Story Story;
 /* With @aloud, each line also goes to standard error at once, with its virtual
  * time and the real time since this call. */
 Story *story_new(unsigned node_count, bool aloud);
+/* Tells which hosts form which group, unless there is nothing to tell. */
+void story_set_groups(Story *story, TraceGroups groups);
 void story_observe(Story *story, const Record *record);
 /* Adds a line from another source, with its virtual time. */
 void story_tell(void *story, SimTime at, const char *text);

@@ -19,8 +19,9 @@
  * uses. */
 #define WINDOW_LOG_MAX 23
 /* The effects of a step are never larger than this. */
-#define RECORD_MAX ((uint64_t)512 * 1024 * 1024)
-#define TEXT_MAX   4096u
+#define RECORD_MAX     ((uint64_t)512 * 1024 * 1024)
+#define TEXT_MAX       4096u
+#define GROUP_NAME_MAX 31u
 
 struct TraceWriter {
     FILE *stream;
@@ -45,15 +46,19 @@ struct TraceReader {
     const Record *record;
     TraceAbout about;
     char *scenario;
+    NodeGroup *groups;
+    char (*names)[GROUP_NAME_MAX + 1]; /* of the groups */
     uint64_t count;
     bool done;
 };
 
 static void compress(TraceWriter *writer, const void *bytes, size_t size,
                      ZSTD_EndDirective end);
+static void write_groups(TraceWriter *writer, TraceGroups groups);
 static size_t varint(uint8_t out[10], uint64_t value);
 static TraceReader *reader_start(TraceReader *reader, GError **error);
 static bool read_header(TraceReader *reader, GError **error);
+static bool read_groups(TraceReader *reader);
 static bool read_end(TraceReader *reader, GError **error);
 static bool read_bytes(TraceReader *reader, uint8_t *out, size_t size);
 static bool read_varint(TraceReader *reader, uint64_t *value);
@@ -121,8 +126,12 @@ trace_writer_new(FILE *stream, const TraceAbout *about)
     const char *scenario = about->scenario != NULL ? about->scenario : "";
     size_t size = MIN(strlen(scenario), TEXT_MAX);
     uint64_t numbers[] = {about->seed, about->node_count, about->client_count};
+    bool grouped = trace_words_any_group(about->groups);
     uint8_t bytes[10];
 
+    for (unsigned i = 0; i < about->groups.count; i++) {
+        grouped = grouped || about->groups.items[i].outside;
+    }
     writer->stream = stream;
     writer->record = g_byte_array_new();
     writer->buffer = g_malloc(ZSTD_CStreamOutSize());
@@ -131,14 +140,37 @@ trace_writer_new(FILE *stream, const TraceAbout *about)
     ZSTD_CCtx_setParameter(writer->zstd, ZSTD_c_compressionLevel, LEVEL);
     ZSTD_CCtx_setParameter(writer->zstd, ZSTD_c_checksumFlag, 1);
     compress(writer, MAGIC, MAGIC_SIZE, ZSTD_e_continue);
-    compress(writer, bytes, varint(bytes, TRACE_BINARY_VERSION),
+    compress(writer, bytes,
+             varint(bytes, grouped ? TRACE_BINARY_VERSION_GROUPS
+                                   : TRACE_BINARY_VERSION),
              ZSTD_e_continue);
     compress(writer, bytes, varint(bytes, size), ZSTD_e_continue);
     compress(writer, scenario, size, ZSTD_e_continue);
     for (unsigned i = 0; i < G_N_ELEMENTS(numbers); i++) {
         compress(writer, bytes, varint(bytes, numbers[i]), ZSTD_e_continue);
     }
+    if (grouped) {
+        write_groups(writer, about->groups);
+    }
     return writer;
+}
+
+static void
+write_groups(TraceWriter *writer, TraceGroups groups)
+{
+    uint8_t bytes[10];
+
+    compress(writer, bytes, varint(bytes, groups.count), ZSTD_e_continue);
+    for (unsigned i = 0; i < groups.count; i++) {
+        const NodeGroup *group = &groups.items[i];
+        size_t size = strlen(group->name);
+
+        g_assert(size <= GROUP_NAME_MAX);
+        compress(writer, bytes, varint(bytes, size), ZSTD_e_continue);
+        compress(writer, group->name, size, ZSTD_e_continue);
+        compress(writer, bytes, varint(bytes, group->count), ZSTD_e_continue);
+        compress(writer, bytes, varint(bytes, group->outside), ZSTD_e_continue);
+    }
 }
 
 void
@@ -239,7 +271,7 @@ static bool
 read_header(TraceReader *reader, GError **error)
 {
     uint8_t magic[MAGIC_SIZE];
-    uint64_t version, size, numbers[3];
+    uint64_t version = 0, size, numbers[3];
 
     if (!read_bytes(reader, magic, MAGIC_SIZE) ||
         memcmp(magic, MAGIC, MAGIC_SIZE) != 0) {
@@ -247,10 +279,12 @@ read_header(TraceReader *reader, GError **error)
                     "%s: not a compact trace", reader->name);
         return false;
     }
-    if (read_varint(reader, &version) && version != TRACE_BINARY_VERSION) {
+    if (read_varint(reader, &version) && version != TRACE_BINARY_VERSION &&
+        version != TRACE_BINARY_VERSION_GROUPS) {
         g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "%s: trace of version %" PRIu64 ", expected %u",
-                    reader->name, version, TRACE_BINARY_VERSION);
+                    "%s: trace of version %" PRIu64 ", expected %u or %u",
+                    reader->name, version, TRACE_BINARY_VERSION,
+                    TRACE_BINARY_VERSION_GROUPS);
         return false;
     }
     if (!read_varint(reader, &size) || size > TEXT_MAX) {
@@ -266,8 +300,45 @@ read_header(TraceReader *reader, GError **error)
         damaged(reader, error);
         return false;
     }
-    reader->about = (TraceAbout){reader->scenario, numbers[0],
-                                 (unsigned)numbers[1], (unsigned)numbers[2]};
+    reader->about = (TraceAbout){reader->scenario,
+                                 numbers[0],
+                                 (unsigned)numbers[1],
+                                 (unsigned)numbers[2],
+                                 {0}};
+    if (version == TRACE_BINARY_VERSION_GROUPS && !read_groups(reader)) {
+        damaged(reader, error);
+        return false;
+    }
+    return true;
+}
+
+static bool
+read_groups(TraceReader *reader)
+{
+    uint64_t count, size, members, outside;
+    NodeId first = 1;
+
+    if (!read_varint(reader, &count) || count > NODE_ID_MAX) {
+        return false;
+    }
+    reader->groups = g_new0(NodeGroup, count);
+    reader->names = g_malloc0_n(count, sizeof(*reader->names));
+    for (unsigned i = 0; i < count; i++) {
+        char *name = reader->names[i];
+
+        if (!read_varint(reader, &size) || size > GROUP_NAME_MAX ||
+            !read_bytes(reader, (uint8_t *)name, (size_t)size) ||
+            strspn(name, G_CSET_a_2_z G_CSET_DIGITS "-_") != size ||
+            !read_varint(reader, &members) || members > NODE_ID_MAX ||
+            !read_varint(reader, &outside)) {
+            return false;
+        }
+        reader->groups[i] =
+            (NodeGroup){name, first, (unsigned)members,
+                        first > reader->about.node_count, outside != 0};
+        first += (NodeId)members;
+    }
+    reader->about.groups = (TraceGroups){reader->groups, (unsigned)count};
     return true;
 }
 
@@ -416,6 +487,8 @@ trace_reader_free(TraceReader *reader)
     g_free(reader->in_buffer);
     g_free(reader->out.dst);
     g_free(reader->scenario);
+    g_free(reader->groups);
+    g_free(reader->names);
     g_free(reader->name);
     g_free(reader);
 }

@@ -2,6 +2,8 @@
 /* The compact trace: one zstd stream of
  *
  *     "seedbed-trace" NL, version, scenario, seed, nodes, clients,
+ *     in version 2 the number of groups, and of each its name, its size and
+ *     whether it is outside the cluster,
  *     then per record its size and its encoding (trace_record.h),
  *     then a size of 0 and the number of records
  *
@@ -14,7 +16,9 @@
 
 #include "sim/trace/trace_text.h"
 
-#define TRACE_BINARY_VERSION 1u
+/* Version 2 is written only if a group has a name or stands outside. */
+#define TRACE_BINARY_VERSION        1u
+#define TRACE_BINARY_VERSION_GROUPS 2u
 
 typedef struct TraceWriter TraceWriter;
 

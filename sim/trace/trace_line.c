@@ -19,7 +19,8 @@ trace_line_open(TraceLine *line, const char *who, NodeId id, char sign)
     g_string_append_printf(line->out, "[%3" PRIu64 ".%09" PRIu64 "] %s ",
                            line->at / SIM_S, line->at % SIM_S, who);
     if (id != 0) {
-        g_string_append_printf(line->out, "%" PRIu32 " ", id);
+        g_string_append_printf(line->out, "%" PRIu32 "%s ", id,
+                               trace_words_member(line->groups, id));
     }
     g_string_append_c(line->out, sign);
     g_string_append_c(line->out, ' ');

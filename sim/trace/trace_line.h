@@ -7,10 +7,12 @@
 #include <glib.h>
 
 #include "sim/capture/frames.h"
+#include "sim/companion/trace_words.h"
 #include "sim/engine/record.h"
 
 typedef struct TraceLine {
     unsigned node_count;
+    TraceGroups groups;
     Frames *frames;       /* partial messages of streams, by receiving cell */
     GString *name, *says; /* scratch */
     /* Of the record that is being printed. */

@@ -516,6 +516,7 @@ trace_perfetto_new(const char *path, const TraceAbout *about, GError **error)
     perfetto->file = file;
     perfetto->writer = perfetto_writer_new(whole_file_stream(file));
     perfetto->node_count = about->node_count;
+    perfetto->groups = about->groups;
     perfetto->host_count = about->node_count + about->client_count;
     perfetto->hosts = g_new0(TracePerfettoNode, about->node_count + 1);
     perfetto->faults = g_array_new(FALSE, FALSE, sizeof(TracePerfettoSlot));

@@ -59,6 +59,7 @@ struct TracePerfetto {
     WholeFile *file;
     PerfettoWriter *writer;
     unsigned node_count, host_count;
+    TraceGroups groups;
     TracePerfettoNode *hosts; /* by node */
     bool changed;             /* `now` of some node is not written yet */
     GArray *faults;           /* TracePerfettoSlot, by line */

@@ -169,6 +169,7 @@ trace_perfetto_host(const TracePerfetto *perfetto, GString *out, NodeId host)
     g_string_append_printf(
         out, host <= perfetto->node_count ? "n%" PRIu32 : "client %" PRIu32,
         host);
+    g_string_append(out, trace_words_member(perfetto->groups, host));
 }
 
 void

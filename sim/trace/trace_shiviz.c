@@ -37,6 +37,7 @@ typedef struct Sweep {
 struct TraceShiviz {
     WholeFile *file;
     unsigned node_count, host_count;
+    TraceGroups groups;
     uint32_t *clocks; /* host_count + 1 by host_count + 1 */
     GTree *carried;   /* Carried -> itself */
     TraceLabel *label;
@@ -305,8 +306,13 @@ say(TraceShiviz *shiviz, NodeId host, const char *format, ...)
 static void
 put_host(const TraceShiviz *shiviz, GString *out, NodeId host)
 {
+    const char *group = trace_words_group(shiviz->groups, host);
+
     g_string_append_printf(
         out, host <= shiviz->node_count ? "n%" PRIu32 : "client%" PRIu32, host);
+    if (group != NULL) {
+        g_string_append_printf(out, "-%s", group);
+    }
 }
 
 static uint32_t *
@@ -337,6 +343,7 @@ trace_shiviz_new(const char *path, const TraceAbout *about, GError **error)
     shiviz = g_new0(TraceShiviz, 1);
     shiviz->file = file;
     shiviz->node_count = about->node_count;
+    shiviz->groups = about->groups;
     shiviz->host_count = about->node_count + about->client_count;
     hosts = shiviz->host_count + 1;
     shiviz->clocks = g_malloc0_n(hosts, hosts * sizeof(uint32_t));

@@ -318,6 +318,7 @@ trace_text_new(const TraceAbout *about)
     TraceText *text = g_new0(TraceText, 1);
 
     text->line.node_count = about->node_count;
+    text->line.groups = about->groups;
     text->line.frames = frames_new();
     text->line.name = g_string_new(NULL);
     text->line.says = g_string_new(NULL);

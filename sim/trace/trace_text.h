@@ -14,6 +14,7 @@
 
 #include <glib.h>
 
+#include "sim/companion/trace_words.h"
 #include "sim/engine/record.h"
 
 /* What observers need to know about the run. */
@@ -22,6 +23,7 @@ typedef struct TraceAbout {
     uint64_t seed;
     unsigned node_count;   /* cells 1..node_count are nodes, ... */
     unsigned client_count; /* ... the next ones clients */
+    TraceGroups groups;
 } TraceAbout;
 
 /* Remembers the message of each stream that has arrived in part. */

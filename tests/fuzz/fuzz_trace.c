@@ -11,7 +11,7 @@
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);
 
-static const TraceAbout about = {"fuzz", 1, 5, 2};
+static const TraceAbout about = {"fuzz", 1, 5, 2, {0}};
 
 static void
 print(TraceText *text, const Record *record)

@@ -60,8 +60,11 @@ int
 main(int count, char **arguments)
 {
     const char *folder = count > 1 ? arguments[1] : ".";
-    TraceAbout about = {"made-up", 7, number(count, arguments, 2, 5),
-                        number(count, arguments, 3, 2)};
+    TraceAbout about = {"made-up",
+                        7,
+                        number(count, arguments, 2, 5),
+                        number(count, arguments, 3, 2),
+                        {0}};
     uint8_t regions[NODE_ID_MAX + 1] = {0, 1, 1, 2};
     unsigned seconds = number(count, arguments, 4, 6);
     MetricsAbout metrics = {.node_count = about.node_count};

@@ -2,8 +2,7 @@
 /* Writes the caption that all pictures of a metric share. */
 #include <string.h>
 
-#include "sim/scenario/scenario.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/scenario_read.h"
 #include "sim/sweep/pictures/sweep_plot_private.h"
 #include "sim/sweep/summary/sweep_conditions.h"
 
@@ -168,6 +167,31 @@ scenario_of(const SweepTable *table)
     return tree;
 }
 
+/* Appends "; nodes: 1 coordinator, 3 storage", unless the sweep varies them. */
+static void
+append_groups(GString *line, const SweepTable *table, const YamlNode *groups)
+{
+    for (unsigned i = 0; i < SWEEP_AXES_MAX; i++) {
+        const char *path = table->paths[i] != NULL ? table->paths[i] : "";
+
+        if (g_regex_match_simple("^nodes\\.groups([.[][^.]*(\\.count)?)?$",
+                                 path, G_REGEX_RAW, 0)) {
+            return;
+        }
+    }
+    for (unsigned i = 0; i < groups->count; i++) {
+        const YamlNode *count = scenario_read_find(groups->items[i], "count");
+        const YamlNode *name = scenario_read_find(groups->items[i], "name");
+
+        g_string_append_printf(
+            line, "%s%s", i == 0 ? "; nodes: " : ", ",
+            count != NULL && count->text != NULL ? count->text : "some");
+        if (name != NULL && name->text != NULL) {
+            g_string_append_printf(line, " %s", name->text);
+        }
+    }
+}
+
 static void
 append_nodes(GString *line, const SweepTable *table, const YamlNode *root)
 {
@@ -182,7 +206,10 @@ append_nodes(GString *line, const SweepTable *table, const YamlNode *root)
             return;
         }
     }
-    if (count == NULL) {
+    if (nodes != NULL && nodes->kind == YAML_KIND_MAP &&
+        yaml_tree_get(nodes, "groups") != NULL) {
+        append_groups(line, table, yaml_tree_get(nodes, "groups"));
+    } else if (count == NULL) {
         Scenario *usual = scenario_parse("{}", 2, "default", NULL, 0, 0, NULL);
 
         g_assert(usual != NULL);

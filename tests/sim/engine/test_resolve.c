@@ -7,7 +7,7 @@
 #define NODES 5u
 #define HOSTS 7u
 
-static const char text[] =
+static const char yaml[] =
     "nodes:\n"
     "  groups: [{name: a, count: 2}, {name: b, count: 3}]\n"
     "  regions: [eu-central-1, us-east-1, eu-central-1, us-east-1, "
@@ -69,7 +69,7 @@ view_of(NodeId leader)
 
     if (scenario == NULL) {
         scenario =
-            scenario_parse(text, strlen(text), "x.yaml", NULL, 0, 1, NULL);
+            scenario_parse(yaml, strlen(yaml), "x.yaml", NULL, 0, 1, NULL);
     }
     return (ResolveView){
         .scenario = scenario, .host_count = HOSTS, .leader = leader};

@@ -13,3 +13,7 @@ EXTRA_DIST += %D%/scenario_mistakes.h
 TEST_MODULES += %D%/turns.so
 EXTRA_DIST += %D%/turns.c
 %D%/turns.so: %D%/turns.c
+SHELL_TESTS += %D%/test_groups.sh
+TEST_MODULES += %D%/roll_call.so
+EXTRA_DIST += %D%/roll_call.c
+%D%/roll_call.so: %D%/roll_call.c

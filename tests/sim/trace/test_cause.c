@@ -248,7 +248,7 @@ observe(void *trace, const Record *record)
 static char *
 write_trace(const char *folder, const char *name, bool other)
 {
-    const TraceAbout about = {"made-up", 1, 2, 0};
+    const TraceAbout about = {"made-up", 1, 2, 0, {0}};
     char *path = g_build_filename(folder, name, NULL);
     Trace *trace = trace_new_binary(path, &about, NULL);
     Maker maker;

@@ -349,7 +349,7 @@ print(void *data, const Record *record)
 
 START_TEST(test_lines)
 {
-    TraceAbout about = {"made-up", 1, 5, 2};
+    TraceAbout about = {"made-up", 1, 5, 2, {0}};
     Printer printer = {trace_text_new(&about), g_string_new(NULL)};
     Maker maker;
 

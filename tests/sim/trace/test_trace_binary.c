@@ -10,7 +10,7 @@
 #include "sim/trace/trace_record.h"
 #include "tests/helpers/maker_run.h"
 
-static const TraceAbout about = {"made-up", UINT64_MAX, 5, 2};
+static const TraceAbout about = {"made-up", UINT64_MAX, 5, 2, {0}};
 
 typedef struct Writers {
     TraceText *text;
