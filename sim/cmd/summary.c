@@ -202,6 +202,8 @@ static void
 print_steady(FILE *stream, const RunResult *result)
 {
     uint64_t startup = run_metric(result, "startup_ns");
+    /* Rounded down, so that only a run without a failure has 100 %. */
+    uint64_t hundredths = run_metric(result, "availability_ppb") / 100000;
 
     if (run_metric(result, "operations_ok") == 0) {
         return;
@@ -210,9 +212,8 @@ print_steady(FILE *stream, const RunResult *result)
     if (startup > 0) {
         fprintf(stream, "from %.3f s on: ", (double)startup / 1e9);
     }
-    /* Rounded down, so that only a run without a failure has 100 %. */
     fprintf(stream, "availability %g %%, response time",
-            (double)(run_metric(result, "availability_ppb") / 100000) / 100);
+            (double)hundredths / 100);
     print_response_times(stream, result, NULL);
     for (unsigned i = 0; i < result->metric_count; i++) {
         const char *name = result->metrics[i].name;

@@ -14,7 +14,7 @@ static const MetricsRow rows[] = {
 #define METRIC(name, unit, value, manual) {#name, unit, manual},
 #include "sim/metrics/metrics.def"
 #undef METRIC
-    {RESPONSE_TIME "pN_clients_GROUP_ns", "ns",
+    {"response_time_pN_clients_GROUP_ns", "ns",
      "response_time_p50_ns and response_time_p99_ns of each of the first 16 "
      "client groups, if there are several. GROUP is its name, with _ for -, or "
      "else its index. Each has a metric that ends with _open_ns, too"},

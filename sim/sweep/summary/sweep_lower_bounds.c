@@ -6,7 +6,6 @@
 
 #include "sim/metrics/lower_bounds.h"
 #include "sim/metrics/outage.h"
-#include "sim/companion/companion.h"
 #include "sim/sweep/database/results_private.h"
 
 #define FAILOVER_TIME                                                          \
@@ -30,7 +29,7 @@
     "{failover_time_max_ns} >"                                                 \
     " 2 * ifnull(nullif({takeover_max_ns}, 0), nullif({failover_max_ns}, 0))"
 
-/* sim/metrics/lower_bounds.c names the metric of the wait that has not ended. */
+/* sim/metrics/lower_bounds.c names the metric of the open wait. */
 typedef struct Wait {
     const char *name;
     const char *dead; /* the service did not work, even without a fault */
@@ -72,8 +71,7 @@ static LowerBound bound_of(const char *name);
 static void add_remark(SweepTableMetric *metric, char *condition, bool left_out,
                        const char *words);
 static bool only_grows(const SweepTableMetric *metric);
-static void add_reason(SweepTableMetric *metric,
-                       const CompanionUnfinished *row);
+static void add_reason(SweepTableMetric *metric, const LowerBound *row);
 
 bool
 sweep_wait_metric(Results *results, SweepTableMetric *metric)
@@ -119,16 +117,11 @@ void
 sweep_wait_companions(SweepTableMetric *metric)
 {
     g_autoptr(GString) any = g_string_new("0");
-    const Companion *companion;
+    LowerBound bound;
 
-    for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
-        for (const CompanionUnfinished *row = companion->unfinished;
-             row != NULL && row->prefix != NULL; row++) {
-            if (g_str_has_prefix(metric->name, row->prefix)) {
-                g_string_append_printf(any, " OR {%s} > 0", row->count);
-                add_reason(metric, row);
-            }
-        }
+    for (unsigned i = 0; lower_bounds_get(metric->name, i, &bound); i++) {
+        g_string_append_printf(any, " OR {%s} > 0", bound.count);
+        add_reason(metric, &bound);
     }
     metric->unfinished =
         g_strdup_printf("%s IS NULL AND (%s)", metric->expression, any->str);
@@ -144,7 +137,7 @@ only_grows(const SweepTableMetric *metric)
 
 /* Lets captions count the runs that are incomplete for the reason of @row. */
 static void
-add_reason(SweepTableMetric *metric, const CompanionUnfinished *row)
+add_reason(SweepTableMetric *metric, const LowerBound *row)
 {
     const char *const cases[][2] = {
         {"NOT NULL",
