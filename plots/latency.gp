@@ -26,12 +26,10 @@ array seen[4]
 do for [i = 1:4] { least[i] = 1e99; most[i] = 0; seen[i] = 0 }
 larger(a, b) = a > b ? a : b
 tally(i, value) = (least[i] = -larger(-least[i], -value), most[i] = larger(most[i], value), seen[i] = seen[i] + 1)
-if (operations > 0) {
-    stats "operations.csv" skip 1 using (tally($3 == 0 ? 1 : $3 == 1 ? 2 : 3, ms($1, $2)), tally(4, ms($1, $2))) nooutput
-}
+stats "operations.csv" skip 1 using (tally($3 == 0 ? 1 : $3 == 1 ? 2 : 3, ms($1, $2)), tally(4, ms($1, $2))) nooutput
 main = seen[2] > 0 ? 2 : seen[3] > 0 ? 3 : 1
-low = operations == 0 ? 0.1 : least[main] * 0.6
-high = operations == 0 ? 1000.0 : 1.7 * larger(most[main], seen[3] > larger(2, operations / 100.0) ? most[3] : 0)
+low = least[main] * 0.6
+high = 1.7 * larger(most[main], seen[3] > larger(2, operations / 100.0) ? most[3] : 0)
 height(value) = value < low * 1.05 ? low * 1.05 : value > high / 1.05 ? high / 1.05 : value
 
 key_rows = (count + 1) / 4
@@ -71,9 +69,6 @@ EACH = "for [i = 1:count] " . points("$3 == 1 && is_in(strcol(6), i)", thin_ok, 
     "pointtype 7 pointsize small linecolor rgb '#90' . paint(i)[2:7]") . OTHERS . "for [i = 1:count] " . \
     line(3, "linewidth 1.8 dashtype dashes(i) linecolor rgb paint(i) title 'p50, ' . region(i)")
 
-if (operations == 0) {
-    set label "no client operations" at graph 0.5, 0.5 center textcolor rgb GREY front
-}
-eval "plot " . SHADE . ", " . (operations == 0 ? "NaN notitle" : count > 1 ? EACH : ALL)
+eval "plot " . SHADE . ", " . (count > 1 ? EACH : ALL)
 unset multiplot
 unset output

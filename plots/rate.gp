@@ -21,14 +21,8 @@ OUTCOMES = "'metrics.csv' skip 1 using (middle($1)):($2 / bin) smooth frequency 
     "'metrics.csv' skip 1 using (middle($1)):($4 / bin) smooth frequency with histeps linewidth 1.6 dashtype '-' linecolor rgb ORANGE title 'no answer'"
 
 set macros
-if (operations == 0) {
-    set yrange [0:10]
-    set label "no client operations" at graph 0.5, 0.5 center textcolor rgb GREY front
-    plot @SHADE, NaN notitle
-} else {
-    set yrange [0:*]
-    set offsets 0, 0, graph 0.04, 0
-    plot @SHADE, @OUTCOMES
-}
+set yrange [0:*]
+set offsets 0, 0, graph 0.04, 0
+plot @SHADE, @OUTCOMES
 unset multiplot
 unset output

@@ -61,14 +61,14 @@ plot_svg(const char *folder, GError **error)
     return draw_all(folder, NULL, error);
 }
 
-/* Returns false if @picture would be empty beside a chart. Without charts, all
- * pictures are drawn, because scripts expect their files. */
+/* Returns false if @picture would be empty. Without roles, the picture of roles
+ * still shows the faults and the nodes that are down, unless a chart does. */
 static bool
 is_useful(const char *picture, const Contents *contents)
 {
-    return contents->charts->rows->len == 0 ||
-           (strcmp(picture, "roles") == 0 ? contents->has_roles
-                                          : contents->operations > 0);
+    return strcmp(picture, "roles") == 0
+               ? contents->has_roles || contents->charts->rows->len == 0
+               : contents->operations > 0;
 }
 
 /* Does the work of plot_run(), or that of plot_svg() if @files is NULL. */

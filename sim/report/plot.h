@@ -24,7 +24,7 @@ GQuark plot_error_quark(void);
  * files give the same pictures, byte for byte. The scripts are in the folder
  * that the environment variable SEEDBED_PLOTS names, or else the installed
  * ones, or else those of the source tree. On an error, returns false and sets
- * @error. Beside charts, empty pictures are left out. The names of the others
+ * @error. Empty pictures are left out. The names of the others
  * are added to @files, which takes them. */
 bool plot_run(const char *folder, GPtrArray *files, GError **error);
 /* Like plot_run(), but only as SVG and without charts. */

@@ -24,6 +24,10 @@ draw() {
     "$make_run" "$folder/$1" "$2" "$3" "$4" "$5" 1 >/dev/null ||
         fail "$1: no pictures"
     for picture in roles latency rate; do
+        if [ "$3" -eq 0 ] && [ $picture != roles ]; then
+            [ ! -e "$folder/$1/$picture.svg" ] || fail "$1: an empty $picture.svg"
+            continue
+        fi
         for format in svg png; do
             file=$folder/$1/$picture.$format
             [ -s "$file" ] || fail "$1: no $picture.$format"
@@ -55,7 +59,6 @@ for colour in '0,114,178' '213,94,0' '230,159,0'; do
     tr -d ' ' <"$folder/plain/rate.svg" | grep -q "stroke='rgb($colour)'" ||
         fail "rate.svg has no line of the colour $colour"
 done
-grep -q 'no client operations' "$folder/idle/rate.svg" || fail "idle: no word"
 grep -q '>n50<\|n50' "$folder/many/roles.svg" || fail "many: no n50"
 
 # Each node that a fault hits has a mark in the colour of the fault.
