@@ -22,7 +22,7 @@ tics_height = 30
 # Beyond a decade, a linear axis would squeeze the smaller values together.
 logarithmic = least > 0 && most / least > 10
 x_title = label . (logarithmic ? ", logarithmic" : "")
-y_title = "share of seeds"
+y_title = "share of seeds with at most this value"
 notes = "'Shaded: 95 % confidence band; more seeds make it narrower.'" . \
     (cut ? " 'Arrow: at least this value. The true curve lies further to the right.'" : "")
 load scripts . "/panels.gp"

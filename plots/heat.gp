@@ -11,8 +11,8 @@ label = ARG5
 given = ARG6
 caption = ARG7
 load scripts . "/sweep_words.gp"
-low = extra(1) + 0.0
-high = extra(2) + 0.0
+low = number_of(extra(1))
+high = number_of(extra(2))
 x_letters = 0
 y_letters = 0
 partial = 0
@@ -66,7 +66,7 @@ text(value) = value == 0 ? "0" : abs(value) >= 1000 ? sprintf("%.0f", value) : \
 # Light text on dark cells.
 paper(value) = (value - low) / (high - low) < 0.55 ? 0xFFFFFF : 0x222222
 filled(field) = column(10) == panel && column(5) > 0 ? column(field) : NaN
-number(field) = column(5) > 0 && !never(field) ? strcol(field) + 0.0 : low
+number(field) = column(5) > 0 && !never(field) ? number_of(strcol(field)) : low
 row_name(field) = first_in_row ? tic("y", 2, field) : ""
 cell_font = font_of(plot_width / columns > 70 ? 12 : plot_width / columns > 42 ? 9 : 8)
 do for [panel = 1:shown] {

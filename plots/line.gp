@@ -12,8 +12,8 @@ label = ARG5
 given = ARG6
 caption = ARG7
 load scripts . "/sweep_words.gp"
-low = extra(1) + 0.0
-high = extra(2) + 0.0
+low = number_of(extra(1))
+high = number_of(extra(2))
 bands = extra(6) eq "bands"
 logarithmic = extra(8) eq "log"
 along(place) = logarithmic ? log(place) : place
@@ -31,7 +31,7 @@ stats numbers skip 1 using (longest = larger(longest, strlen(tic("x", 2, 3))), \
     partial = partial || ($5 > 0 && $9 > 0), empty = empty || $5 == 0, endless = endless || never(6), \
     cut = cut || at_least(12), equal = equal || alike(6), \
     unbounded = unbounded || (bounded(strcol(6)) && strcol(8) eq "inf"), \
-    beyond = beyond || (bounded(strcol(6)) && (strcol(6) + 0 > high || strcol(6) + 0 < low)), along($2)) nooutput
+    beyond = beyond || (bounded(strcol(6)) && (number_of(strcol(6)) > high || number_of(strcol(6)) < low)), along($2)) nooutput
 first = STATS_min
 last = STATS_max
 x(place) = last > first ? (along(place) - first) / (last - first) : 0.5
@@ -75,11 +75,11 @@ within(value) = value < low ? low : value > high ? high : value
 here(line) = column(1) == line && column(10) == panel && bounded(strcol(6))
 # Lines are shifted by a few pixels, so that none hides another.
 at(line) = here(line) ? x(column(2)) + (line - (lines + 1) / 2.0) * (lines > 7 ? 1.5 : 3) / plot_width : NaN
-edge(field, otherwise) = bounded(strcol(field)) ? within(strcol(field) + 0.0) : otherwise
+edge(field, otherwise) = bounded(strcol(field)) ? within(number_of(strcol(field))) : otherwise
 y(field) = edge(field, low)
 open_end = cut ? high + 17 * pixel : high
 band(field, otherwise) = alike(6) ? y(6) : edge(field, otherwise)
-off(field) = bounded(strcol(field)) && y(field) != strcol(field) + 0.0
+off(field) = bounded(strcol(field)) && y(field) != number_of(strcol(field))
 do for [panel = 1:shown] {
     eval PANEL
     set format y first_in_row ? "%.10g" : ""

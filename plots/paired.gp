@@ -10,19 +10,18 @@ about = ARG4
 label = ARG5
 given = ARG6
 caption = ARG7
+load scripts . "/sweep_numbers.gp"
 count = int(word(given, 1))
 before = word(given, 2)
 after = word(given, 3)
-mean = word(given, 4) + 0.0
+mean = number_of(word(given, 4))
 bounded = word(given, 5) ne "none"
-low = bounded ? word(given, 5) + 0.0 : mean
-high = bounded ? word(given, 6) + 0.0 : mean
+low = bounded ? number_of(word(given, 5)) : mean
+high = bounded ? number_of(word(given, 6)) : mean
 picture_title = label . ", the same seeds"
 
 # Counts the pairs of each kind, and finds the ends of the scale.
-set datafile separator ","
-never(field) = strcol(field) eq "inf"
-measured(field) = !never(4) && !never(5) ? strcol(field) + 0.0 : NaN
+measured(field) = !never(4) && !never(5) ? number_of(strcol(field)) : NaN
 uncertain(field) = !never(4) && !never(5) && column(field) + column(field + 1) > 0
 only_before = 0
 only_after = 0

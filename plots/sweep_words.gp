@@ -16,7 +16,7 @@ picture_title = label
 subtitle = ""
 numbers = picture . ".csv"
 larger(a, b) = a > b ? a : b
-never(field) = strcol(field) eq "inf"
+load scripts . "/sweep_numbers.gp"
 # The field says that the value is only a lower bound.
 at_least(field) = column(field) > 0
 # The value in the field has no interval.
@@ -25,7 +25,6 @@ AT_LEAST = "at least this value. It depends on runs that gave only a lower bound
 ALIKE = "Where all seeds have the same value, the mean has no confidence interval."
 # The label of a value on an axis of lines and heat maps, or its number.
 tic(axis, number, field) = strstrt(extra(7), axis) > 0 ? sprintf("%s%d", axis, int(column(number)) + 1) : strcol(field)
-set datafile separator ","
 
 # With several keys, the panels form groups in which only the last key changes. A
 # row never mixes groups. If the groups are long and few, each is a column.

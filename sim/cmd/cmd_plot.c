@@ -186,5 +186,11 @@ plot(const SweepPlotOptions *options, bool sweep, gboolean quiet,
 
         puts(path);
     }
+    if (good && sweep && !quiet && files->len == 0) {
+        command_complain("plot",
+                         "%s: no picture, because no default metric varies; "
+                         "name one with --metric",
+                         options->folder);
+    }
     return good;
 }

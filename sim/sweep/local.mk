@@ -38,6 +38,10 @@ libsim_a_SOURCES += %D%/pictures/sweep_plot_caption.c
 libsim_a_SOURCES += %D%/summary/sweep_table.c %D%/summary/sweep_table.h
 libsim_a_SOURCES += %D%/summary/sweep_service.c %D%/summary/sweep_service.h
 libsim_a_SOURCES += %D%/summary/sweep_lower_bounds.c %D%/summary/sweep_lower_bounds.h
+libsim_a_SOURCES += %D%/summary/sweep_choice.c %D%/summary/sweep_choice.h
+libsim_a_SOURCES += %D%/summary/sweep_columns.c %D%/summary/sweep_columns.h
+libsim_a_SOURCES += %D%/summary/sweep_estimate.c %D%/summary/sweep_estimate.h
+libsim_a_SOURCES += %D%/pictures/sweep_key_words.c %D%/pictures/sweep_key_words.h
 libsim_a_SOURCES += %D%/sweep_take.c
 libsim_a_SOURCES += %D%/sweep_vary.c %D%/sweep_vary.h
 

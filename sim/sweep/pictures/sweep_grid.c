@@ -8,6 +8,7 @@
 #include "netmodel/regions.h"
 #include "nodes/quantity.h"
 #include "sim/report/plot.h"
+#include "sim/sweep/pictures/sweep_key_words.h"
 #include "sim/util/statistics.h"
 
 #define REGIONS_KEY "nodes.regions"
@@ -23,7 +24,7 @@ static SweepGridValue value_of(SweepGrid *grid, const SweepGridCell *cell,
                                const char *key);
 static double round_trip_ms(const char *list);
 static double number_of(const char *text);
-static const char *title_of(SweepGrid *grid, const char *key);
+static const char *title_of(SweepGrid *grid, unsigned key);
 static void place_cells(SweepGrid *grid);
 static void place_by_word(const GPtrArray *texts, double *places);
 static double closest(const double *places, unsigned count, bool logarithmic);
@@ -46,8 +47,8 @@ sweep_grid_new(const SweepTable *table, const SweepTable *other,
     grid->texts = g_string_chunk_new(1024);
     grid->keys = g_ptr_array_ref(keys);
     grid->key_count = keys->len;
-    grid->x_title = keys->len > 0 ? title_of(grid, keys->pdata[0]) : "";
-    grid->y_title = keys->len > 1 ? title_of(grid, keys->pdata[1]) : "";
+    grid->x_title = title_of(grid, 0);
+    grid->y_title = title_of(grid, 1);
     for (unsigned i = 0; i < 2 && tables[i] != NULL; i++) {
         const GArray *variants = tables[i]->variants;
 
@@ -215,16 +216,16 @@ number_of(const char *text)
                : (double)NAN;
 }
 
+/* Returns the title of the axis of key number @key, or "" if there is none. */
 static const char *
-title_of(SweepGrid *grid, const char *key)
+title_of(SweepGrid *grid, unsigned key)
 {
-    const char *meaning = strcmp(key, REGIONS_KEY) == 0 ? "round-trip time"
-                          : g_str_has_suffix(key, SWEEP_GRID_LENGTH)
-                              ? "length of the fault"
-                              : NULL;
+    const char *path = key < grid->key_count ? grid->keys->pdata[key] : NULL;
 
-    return keep(grid, meaning != NULL ? g_strdup_printf("%s (%s)", meaning, key)
-                                      : g_strdup(key));
+    return path == NULL ? ""
+           : strcmp(path, REGIONS_KEY) == 0
+               ? "longest round-trip time between the regions"
+               : keep(grid, sweep_key_words(path));
 }
 
 /* Keeps the places of the first key if they are different numbers.

@@ -7,74 +7,29 @@
 
 #include "sim/report/gnuplot.h"
 #include "sim/report/plot.h"
-#include "sim/sweep/summary/sweep_compare.h"
+#include "sim/sweep/summary/sweep_choice.h"
+#include "sim/sweep/pictures/sweep_key_words.h"
 #include "sim/sweep/pictures/sweep_plot_private.h"
 
 static bool plot_metric(SweepPlotWork *work, const char *name, GError **error);
+static bool draw_metric(SweepPlotWork *work, const SweepGrid *grid,
+                        const SweepTableMetric *metric, GError **error);
 static const char *length_key(const SweepTable *table);
 
-/* Returns the number of variants in which the metric @name is ever above 0. */
-static unsigned
-variants_with(const SweepTable *table, const char *name)
-{
-    SweepTableMetric metric;
-    unsigned count = 0;
-
-    if (!sweep_table_metric(table, name, &metric, NULL)) {
-        return 0;
-    }
-    for (unsigned i = 0; i < table->variants->len; i++) {
-        bool found = false;
-        g_autoptr(GArray) values = sweep_table_values(
-            table, &metric,
-            g_array_index(table->variants, SweepTableVariant, i).number, NULL);
-
-        for (unsigned j = 0; values != NULL && j < values->len; j++) {
-            found |= g_array_index(values, SweepTableValue, j).value > 0;
-        }
-        count += found;
-    }
-    sweep_table_metric_clear(&metric);
-    return count;
-}
-
-/* Draws the main metrics of companions, and those of clients and leaders.
- * Beside main metrics, the others are left out if there was no client, or if a
- * variant had no election. The failover time is drawn if there was a failover,
- * and the share of seeds that never recover if there are any, or if the length
- * of a fault was varied. */
 static bool
 plot_usual(SweepPlotWork *work, GError **error)
 {
-    const SweepTable *table = work->table;
-    const char *names[SWEEP_COMPARE_MAIN_MAX + 5];
-    unsigned count = sweep_compare_main(table->results, names);
-    bool all = count == 0, good = true;
+    g_autoptr(GArray) choices =
+        sweep_choice_new(work->table, work->other, error);
+    bool good = choices != NULL;
 
-    if (all || variants_with(table, "operations_ok") > 0) {
-        names[count++] = "latency_p99_ns";
-        names[count++] = "availability";
-    }
-    if (all || variants_with(table, "candidacies") == table->variants->len ||
-        variants_with(table, "elections") == table->variants->len) {
-        names[count++] = "leaderless_ns";
-    }
-    if (variants_with(table, "failover_time_max_ns") > 0) {
-        names[count++] = "failover_time_max_ns";
-    }
-    if (variants_with(table, "unrecovered") > 0 ||
-        (length_key(table) != NULL &&
-         variants_with(table, "operations_ok") > 0)) {
-        names[count++] = "unrecovered";
-    }
-    for (unsigned i = 0; good && i < count; i++) {
-        SweepTableMetric theirs = {0};
+    for (unsigned i = 0; good && i < choices->len; i++) {
+        const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
 
-        if (work->other == NULL ||
-            sweep_table_metric(work->other, names[i], &theirs, NULL)) {
-            good = plot_metric(work, names[i], error);
+        if (choice->varies && !choice->table_only) {
+            work->statistic = choice->statistic;
+            good = plot_metric(work, choice->metric.name, error);
         }
-        sweep_table_metric_clear(&theirs);
     }
     return good;
 }
@@ -91,7 +46,8 @@ sweep_plot(const SweepPlotOptions *options, GPtrArray *files, GError **error)
                           .files = files,
                           .caption = caption,
                           .missing = missing,
-                          .asked = metrics != NULL};
+                          .asked = metrics != NULL,
+                          .statistic = SWEEP_STATISTIC_MEDIAN};
     GError *wrong = NULL;
     bool good;
 
@@ -157,13 +113,9 @@ plot_metric(SweepPlotWork *work, const char *name, GError **error)
     SweepTableMetric metric;
     GError *wrong = NULL;
     uint64_t valued = 0;
-    bool good, by_seed;
+    bool good;
 
     if (!sweep_table_metric(work->table, name, &metric, &wrong)) {
-        if (!work->asked) {
-            g_error_free(wrong);
-            return true; /* a default metric that this program does not have */
-        }
         g_set_error_literal(error, PLOT_ERROR, PLOT_ERROR_NO_RUN,
                             wrong->message);
         g_error_free(wrong);
@@ -173,7 +125,6 @@ plot_metric(SweepPlotWork *work, const char *name, GError **error)
         by = length;
     }
     grid = sweep_grid_new(work->table, work->other, by, error);
-    by_seed = work->asked || !metric.yes_or_no;
     good =
         grid != NULL && sweep_plot_caption(work, grid, &metric, &valued, error);
     if (good && valued == 0 && work->asked && metric.needs != NULL) {
@@ -182,13 +133,31 @@ plot_metric(SweepPlotWork *work, const char *name, GError **error)
             "%s--metric %s: no complete run has a value; it needs %s",
             work->missing->len > 0 ? ". " : "", name, metric.needs);
     } else if (good) {
-        good = (!by_seed || sweep_plot_cdf(work, grid, &metric, error)) &&
-               (grid->key_count == 0 ||
-                sweep_plot_keys(work, grid, &metric, error)) &&
-               (!by_seed || sweep_plot_paired(work, &metric, error));
+        good = draw_metric(work, grid, &metric, error);
     }
     sweep_table_metric_clear(&metric);
     return good;
+}
+
+static bool
+draw_metric(SweepPlotWork *work, const SweepGrid *grid,
+            const SweepTableMetric *metric, GError **error)
+{
+    bool by_seed = work->asked || !metric->yes_or_no;
+    bool keys = grid->key_count > 0;
+    unsigned before = work->files->len;
+
+    if (work->options->one_each && keys) {
+        return sweep_plot_keys(work, grid, metric, error);
+    }
+    if (work->options->one_each) {
+        return !by_seed || (sweep_plot_paired(work, metric, error) &&
+                            (work->files->len > before ||
+                             sweep_plot_cdf(work, grid, metric, error)));
+    }
+    return (!by_seed || sweep_plot_cdf(work, grid, metric, error)) &&
+           (!keys || sweep_plot_keys(work, grid, metric, error)) &&
+           (!by_seed || sweep_plot_paired(work, metric, error));
 }
 
 /* A lower bound comes after an exact value of the same size. */
@@ -235,22 +204,39 @@ sweep_plot_words_clear(SweepPlotWords *words)
     g_ptr_array_unref(words->extras);
 }
 
+/* Returns a copy of @name, a part of a legend, with words for the varied keys.
+ * @data is the SweepPlotWork. */
+static gpointer
+in_words(gconstpointer name, gpointer data)
+{
+    const SweepPlotWork *work = data;
+    const SweepTable *const tables[] = {work->table, work->other};
+    GString *text = g_string_new(name);
+
+    for (unsigned i = 0; i < 2 && tables[i] != NULL; i++) {
+        for (unsigned j = 0; j < SWEEP_AXES_MAX && tables[i]->paths[j] != NULL;
+             j++) {
+            sweep_key_words_replace(text, tables[i]->paths[j]);
+        }
+    }
+    return g_string_free(text, FALSE);
+}
+
 bool
 sweep_plot_panels(SweepPlotWork *work, const char *picture, const char *name,
                   const char *label, const SweepPlotWords *words,
                   GError **error)
 {
-    g_autofree char *panels = g_strdup_printf("%u", words->panels->len);
-    g_autofree char *lines = g_strdup_printf("%u", words->lines->len);
-    g_autofree char *period = g_strdup_printf("%u", words->period);
-    g_autoptr(GPtrArray) all = g_ptr_array_new();
+    g_autoptr(GPtrArray) all = g_ptr_array_new_with_free_func(g_free);
 
-    g_ptr_array_add(all, panels);
-    g_ptr_array_add(all, lines);
-    g_ptr_array_add(all, period);
-    g_ptr_array_extend(all, words->panels, NULL, NULL);
-    g_ptr_array_extend(all, words->lines, NULL, NULL);
-    g_ptr_array_extend(all, words->extras, NULL, NULL);
+    g_ptr_array_add(all, g_strdup_printf("%u", words->panels->len));
+    g_ptr_array_add(all, g_strdup_printf("%u", words->lines->len));
+    g_ptr_array_add(all, g_strdup_printf("%u", words->period));
+    g_ptr_array_extend(all, words->panels, in_words, work);
+    g_ptr_array_extend(all, words->lines, in_words, work);
+    for (unsigned i = 0; i < words->extras->len; i++) {
+        g_ptr_array_add(all, g_strdup(words->extras->pdata[i]));
+    }
     g_ptr_array_add(all, NULL);
     return sweep_plot_draw(work, picture, name, label,
                            (const char *const *)all->pdata, error);
@@ -284,7 +270,8 @@ sweep_plot_draw(SweepPlotWork *work, const char *picture, const char *metric,
     for (unsigned i = 0; i < work->caption->len; i++) {
         append_word(caption, work->caption->pdata[i]);
     }
-    for (unsigned i = 0; i < G_N_ELEMENTS(formats); i++) {
+    for (unsigned i = 0;
+         i < (work->options->svg_only ? 1 : G_N_ELEMENTS(formats)); i++) {
         const char *const all[] = {about, label, words->str, caption->str,
                                    NULL};
 

@@ -13,11 +13,13 @@ typedef struct SweepPlotOptions {
     const char *folder; /* of the sweep */
     const char *other;  /* of a sweep to compare with; or NULL */
     const char *out;    /* where the pictures go; NULL: @folder */
-    char **metrics;     /* sweep_table_metric(); NULL: the usual ones */
+    char **metrics;     /* sweep_table_metric(); NULL: sweep_choice_new() */
     char **by;          /* varied keys that come first; or NULL */
     double quantile;    /* in percent; 0: the median */
     bool mean;          /* draw the mean instead of a quantile */
     double low, high;   /* the scale of `metrics`; equal: it fits the values */
+    bool svg_only;      /* draw no PNG files */
+    bool one_each;      /* draw only the most telling picture of a metric */
 } SweepPlotOptions;
 
 /* Writes for each metric, as .csv, .svg and .png:
@@ -25,8 +27,8 @@ typedef struct SweepPlotOptions {
  *   variant
  * - line-METRIC: the median against the first varied key, with a line for each
  *   value of the second and a panel for each of the others; also line-failed,
- *   unless metrics are named and no run failed
- * - heat-METRIC: the same numbers as colours; also heat-failed
+ *   if a run failed
+ * - heat-METRIC: the same numbers as colours; also heat-failed, if a run failed
  * - paired-METRIC: differences seed by seed between two builds or two sweeps
  *
  * Adds the names of the pictures to @files, in this order; the caller owns it.

@@ -14,6 +14,7 @@
 
 static bool add_remarks(SweepPlotWork *work, const SweepTableMetric *metric,
                         uint64_t all, uint64_t *explained, GError **error);
+static void add_keys(GPtrArray *lines, const SweepGrid *grid);
 static void add_subject(GPtrArray *lines, const SweepTable *table, bool named);
 static YamlTree *scenario_of(const SweepTable *table);
 static void append_nodes(GString *line, const SweepTable *table,
@@ -66,6 +67,7 @@ sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
             " runs that a failure stopped early.",
             stopped, all);
     }
+    add_keys(work->caption, grid);
     add_subject(work->caption, work->table, work->other != NULL);
     add_options(work->caption, work->table, work->other != NULL);
     if (work->other != NULL) {
@@ -119,6 +121,19 @@ add_remarks(SweepPlotWork *work, const SweepTableMetric *metric, uint64_t all,
         *explained += remark->left_out ? count : 0;
     }
     return true;
+}
+
+/* Names the keys of the scenario that the words of the picture stand for. */
+static void
+add_keys(GPtrArray *lines, const SweepGrid *grid)
+{
+    g_autoptr(GString) line = g_string_new(NULL);
+
+    for (unsigned i = 0; i < grid->key_count; i++) {
+        g_string_append_printf(line, "%s%s", i == 0 ? "Varied: " : ", ",
+                               (const char *)grid->keys->pdata[i]);
+    }
+    add(lines, "%s", line->str);
 }
 
 /* Says what was simulated: the title, the number of nodes and the build. */

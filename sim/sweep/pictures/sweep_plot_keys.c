@@ -5,39 +5,25 @@
 #include <string.h>
 
 #include "sim/sweep/pictures/sweep_plot_private.h"
-#include "sim/util/statistics.h"
-
-/* How the runs of a variant become one number. */
-typedef enum Kind {
-    KIND_SHARE,
-    KIND_MEDIAN,
-    KIND_QUANTILE,
-    KIND_MEAN,
-    KIND_MAX
-} Kind;
 
 static const struct {
     const char *word, *noun;
-} kinds[] = {[KIND_SHARE] = {"", "Share"},
-             [KIND_MEDIAN] = {"median", "Median"},
-             [KIND_QUANTILE] = {"", ""},
-             [KIND_MEAN] = {"mean", "Mean"},
-             [KIND_MAX] = {"max", "Maximum"}};
+} kinds[] = {[SWEEP_STATISTIC_SHARE] = {"", "Share"},
+             [SWEEP_STATISTIC_MEDIAN] = {"median", "Median"},
+             [SWEEP_STATISTIC_QUANTILE] = {"", ""},
+             [SWEEP_STATISTIC_MEAN] = {"mean", "Mean"},
+             [SWEEP_STATISTIC_MAX] = {"max", "Maximum"}};
 
 /* The number for one variant. */
 typedef struct Point {
     const SweepGridCell *cell;
-    unsigned runs;     /* that have a value; 0: there is no point */
-    uint64_t left_out; /* that have none */
-    double value;
-    bool at_least;               /* the value depends on a lower bound */
-    StatisticsInterval interval; /* there is none if `high` is NAN */
-    unsigned panel, line;        /* in the picture of lines */
+    SweepEstimate estimate;
+    unsigned panel, line; /* in the picture of lines */
 } Point;
 
 typedef struct Points {
     const SweepGrid *grid;
-    Kind kind;
+    SweepStatistic kind;
     bool above_zero;   /* the value of some point is */
     bool never;        /* the value of some point is infinite */
     bool bands;        /* some point has an interval to show */
@@ -51,10 +37,6 @@ typedef struct Points {
 
 static bool measure(Points *points, const SweepTableMetric *metric,
                     double quantile, GError **error);
-static void estimate_runs(Point *point, Kind kind, const GArray *values,
-                          double quantile);
-static void estimate(Point *point, Kind kind, const double *data,
-                     double quantile);
 static void choose_scale(Points *points, const SweepPlotWork *work,
                          const SweepTableMetric *metric, bool bands);
 static char *describe(const Points *points, const char *what);
@@ -64,7 +46,7 @@ static bool draw_heat(SweepPlotWork *work, const Points *points,
                       GError **error);
 static const char *caution(const Points *points);
 static void add_extras(SweepPlotWords *words, const Points *points);
-static void write_numbers(FILE *file, const Point *point);
+static void write_numbers(FILE *file, const SweepEstimate *point);
 static void write_text(FILE *file, const char *text, char after);
 static int by_place(gconstpointer a, gconstpointer b);
 
@@ -72,17 +54,21 @@ bool
 sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
                 const SweepTableMetric *metric, GError **error)
 {
-    double percent = work->options->quantile > 0 ? work->options->quantile : 50;
-    Kind kind = metric->yes_or_no     ? KIND_SHARE
-                : work->options->mean ? KIND_MEAN
-                : percent == 100      ? KIND_MAX
-                : percent == 50       ? KIND_MEDIAN
-                                      : KIND_QUANTILE;
+    double percent = work->options->quantile;
+    SweepStatistic kind = metric->yes_or_no     ? SWEEP_STATISTIC_SHARE
+                          : work->options->mean ? SWEEP_STATISTIC_MEAN
+                          : percent == 0        ? work->statistic
+                          : percent == 100      ? SWEEP_STATISTIC_MAX
+                          : percent == 50       ? SWEEP_STATISTIC_MEDIAN
+                                                : SWEEP_STATISTIC_QUANTILE;
     g_autofree char *other = g_strdup_printf("p%g", percent);
-    const char *word = kind == KIND_QUANTILE ? other : kinds[kind].word;
-    g_autofree char *name = kind == KIND_SHARE || kind == KIND_MEDIAN
-                                ? g_strdup(metric->name)
-                                : g_strdup_printf("%s-%s", metric->name, word);
+    g_autofree char *noun = g_strdup_printf("Percentile %g", percent);
+    const char *word =
+        kind == SWEEP_STATISTIC_QUANTILE ? other : kinds[kind].word;
+    g_autofree char *name =
+        kind == SWEEP_STATISTIC_SHARE || kind == SWEEP_STATISTIC_MEDIAN
+            ? g_strdup(metric->name)
+            : g_strdup_printf("%s-%s", metric->name, word);
     g_autoptr(GArray) all = g_array_new(FALSE, TRUE, sizeof(Point));
     Points points = {.grid = grid,
                      .kind = kind,
@@ -96,20 +82,19 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
     if (!measure(&points, metric, percent / 100, error)) {
         return false;
     }
-    if (points.runs == 0 && !work->asked) {
+    if (!points.above_zero && !work->asked) {
         return true;
     }
-    note = describe(&points, kind == KIND_QUANTILE ? other : kinds[kind].noun);
+    note = describe(&points,
+                    kind == SWEEP_STATISTIC_QUANTILE ? noun : kinds[kind].noun);
     points.note = note;
     choose_scale(&points, work, metric, true);
     sweep_plot_caption_numbers(work, grid, false);
-    /* If the user named other metrics, a flat line of failures is no news. */
-    good =
-        !(work->asked || work->options->metrics == NULL || points.above_zero) ||
-        draw_lines(work, &points, error);
+    good = draw_lines(work, &points, error);
     choose_scale(&points, work, metric, false);
     sweep_plot_caption_numbers(work, grid, true);
-    good = good && (grid->key_count < 2 || draw_heat(work, &points, error));
+    good = good && (grid->key_count < 2 || work->options->one_each ||
+                    draw_heat(work, &points, error));
     g_ptr_array_set_size(work->caption, (gint)shared_lines);
     return good;
 }
@@ -121,98 +106,34 @@ measure(Points *points, const SweepTableMetric *metric, double quantile,
     for (unsigned i = 0; i < points->grid->cells->len; i++) {
         Point point = {
             .cell = &g_array_index(points->grid->cells, SweepGridCell, i)};
-        uint64_t runs = 0, whole = 0;
-        g_autoptr(GArray) values =
-            sweep_plot_values(point.cell, metric, &runs, &whole, error);
+        const SweepEstimate *found = &point.estimate;
 
-        if (values == NULL) {
+        if (!sweep_estimate(point.cell->table, metric,
+                            point.cell->variant->number, points->kind, quantile,
+                            &point.estimate, error)) {
             return false;
         }
-        point.runs = values->len;
-        points->runs += point.runs;
-        point.left_out = runs - MIN(runs, point.runs);
-        if (point.runs > 0) {
-            estimate_runs(&point, points->kind, values, quantile);
-            points->never |= isinf(point.value) != 0;
-            points->bands |=
-                points->kind != KIND_MAX && !isnan(point.interval.high);
-        }
-        points->above_zero |= point.value > 0;
+        points->runs += found->runs;
+        points->never |= isinf(found->value) != 0;
+        points->bands |= found->runs > 0 &&
+                         points->kind != SWEEP_STATISTIC_MAX &&
+                         !isnan(found->interval.high);
+        points->above_zero |= found->value > 0;
         g_array_append_val(points->all, point);
     }
     return true;
 }
 
-/* Estimates twice: with the @values as they are, and with each lower bound as
- * infinite. The truth lies between the two results. If they differ, the point
- * is itself only a lower bound. */
-static void
-estimate_runs(Point *point, Kind kind, const GArray *values, double quantile)
-{
-    g_autofree double *least = g_new(double, point->runs);
-    g_autofree double *most = g_new(double, point->runs);
-    Point worst = *point;
-
-    g_assert(point->runs > 0);
-    for (unsigned i = 0; i < point->runs; i++) {
-        SweepTableValue run = g_array_index(values, SweepTableValue, i);
-
-        least[i] = run.value;
-        most[i] = run.at_least ? (double)INFINITY : run.value;
-    }
-    statistics_sort(most, point->runs);
-    estimate(point, kind, least, quantile);
-    estimate(&worst, kind, most, quantile);
-    point->at_least = worst.value > point->value;
-    point->interval.high =
-        point->at_least ? (double)INFINITY : worst.interval.high;
-}
-
-/* Sets the value and the interval of @point from its ascending @data. */
-static void
-estimate(Point *point, Kind kind, const double *data, double quantile)
-{
-    double most = data[point->runs - 1];
-    unsigned hits = 0;
-
-    if (kind == KIND_SHARE) {
-        for (unsigned i = 0; i < point->runs; i++) {
-            hits += data[i] > 0;
-        }
-        point->value = 100.0 * hits / point->runs;
-        point->interval = statistics_share(hits, point->runs, STATISTICS_Z95);
-        point->interval.low *= 100;
-        point->interval.high *= 100;
-    } else if (kind == KIND_MAX || (kind == KIND_MEAN && isinf(most))) {
-        point->value = most;
-        point->interval = (StatisticsInterval){most, INFINITY};
-    } else if (kind == KIND_MEAN) {
-        point->interval = statistics_mean(data, point->runs, &point->value);
-        if (point->runs > 1 && data[0] == most) {
-            /* Equal values do not show how much the next one may differ. */
-            point->interval = (StatisticsInterval){0, NAN};
-        }
-    } else {
-        point->value = statistics_quantile(data, point->runs, quantile);
-        if (isnan(point->value)) { /* it is at or beside an infinite one */
-            point->value = data[(unsigned)(quantile * (point->runs - 1))];
-        }
-        point->interval =
-            statistics_quantile_interval(data, point->runs, quantile);
-    }
-    /* No metric is negative. */
-    point->interval.low = MAX(point->interval.low, 0);
-}
-
 /* The scale includes 0, so that small differences look small. It ends at 100
  * for percentages, and otherwise at a round number above the values and, with
- * @bands, above their intervals. */
+ * @bands, above their intervals. Lower bounds that are far above all exact
+ * values stay off the scale, because they would squeeze these together. */
 static void
 choose_scale(Points *points, const SweepPlotWork *work,
              const SweepTableMetric *metric, bool bands)
 {
     static const double steps[] = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
-    double most = 0, decade;
+    double most = 0, bound = 0, decade;
 
     if (work->options->low < work->options->high && work->asked) {
         points->low = work->options->low;
@@ -221,13 +142,19 @@ choose_scale(Points *points, const SweepPlotWork *work,
     }
     points->high = 0;
     for (unsigned i = 0; i < points->all->len; i++) {
-        const Point *point = &g_array_index(points->all, Point, i);
+        const SweepEstimate *point =
+            &g_array_index(points->all, Point, i).estimate;
 
+        if (point->at_least) {
+            bound = MAX(bound, point->value);
+            continue;
+        }
         most = MAX(most, isfinite(point->value) ? point->value : 0);
         most = MAX(most, bands && isfinite(point->interval.high)
                              ? point->interval.high
                              : 0);
     }
+    most = most == 0 || bound <= 2 * most ? MAX(most, bound) : most;
     most = metric->percent ? 100 : most > 0 ? most : 1;
     decade = pow(10, floor(log10(most)));
     for (unsigned i = 0; i < G_N_ELEMENTS(steps) && points->high < most; i++) {
@@ -242,7 +169,7 @@ describe(const Points *points, const char *what)
     unsigned least = UINT_MAX, most = 0;
 
     for (unsigned i = 0; i < points->all->len; i++) {
-        unsigned runs = g_array_index(points->all, Point, i).runs;
+        unsigned runs = g_array_index(points->all, Point, i).estimate.runs;
 
         least = runs > 0 ? MIN(least, runs) : least;
         most = MAX(most, runs);
@@ -282,10 +209,10 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
         fprintf(file, "%u,%.15g,", point->line + 1, point->cell->x.place);
         write_text(file, point->cell->x.brief, ',');
         write_text(file, words.lines->pdata[point->line], ',');
-        write_numbers(file, point);
+        write_numbers(file, &point->estimate);
         fprintf(file, "%u,", point->panel + 1);
         write_text(file, words.panels->pdata[point->panel], ',');
-        fprintf(file, "%d\n", point->at_least);
+        fprintf(file, "%d\n", point->estimate.at_least);
     }
     add_extras(&words, points);
     g_ptr_array_add(words.extras,
@@ -323,10 +250,10 @@ draw_heat(SweepPlotWork *work, const Points *points, GError **error)
                 sweep_grid_number(ys, cell->y.text, ""));
         write_text(file, cell->x.brief, ',');
         write_text(file, cell->y.brief, ',');
-        write_numbers(file, point);
+        write_numbers(file, &point->estimate);
         fprintf(file, "%u,", panel + 1);
         write_text(file, words.panels->pdata[panel], ',');
-        fprintf(file, "%d\n", point->at_least);
+        fprintf(file, "%d\n", point->estimate.at_least);
     }
     add_extras(&words, points);
     if (words.period == 0 &&
@@ -346,15 +273,16 @@ draw_heat(SweepPlotWork *work, const Points *points, GError **error)
 static const char *
 caution(const Points *points)
 {
-    if (points->kind == KIND_MAX) {
+    if (points->kind == SWEEP_STATISTIC_MAX) {
         return "A maximum has no upper bound: after n seeds, the next one "
                "exceeds it with a chance of up to 1 in n + 1.";
     }
-    if (points->kind == KIND_MEAN && points->never) {
-        return "Where the picture says never, at least one run ended during "
-               "the wait, so there is no mean.";
+    if (points->kind == SWEEP_STATISTIC_MEAN && points->never) {
+        return "Where the picture says never, at least one run counts as "
+               "never, "
+               "so there is no mean.";
     }
-    return points->kind == KIND_MEAN && points->bands
+    return points->kind == SWEEP_STATISTIC_MEAN && points->bands
                ? "An interval is too narrow if the seeds missed rare large "
                  "values."
                : "";
@@ -377,7 +305,7 @@ add_extras(SweepPlotWords *words, const Points *points)
 
 /* Writes the columns from runs to left_out. */
 static void
-write_numbers(FILE *file, const Point *point)
+write_numbers(FILE *file, const SweepEstimate *point)
 {
     if (point->runs > 0 && isnan(point->interval.high)) {
         fprintf(file, "%u,%.9g,,,", point->runs, point->value);

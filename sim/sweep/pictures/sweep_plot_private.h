@@ -6,7 +6,7 @@
 
 #include "sim/sweep/pictures/sweep_grid.h"
 #include "sim/sweep/pictures/sweep_plot.h"
-#include "sim/sweep/summary/sweep_table.h"
+#include "sim/sweep/summary/sweep_estimate.h"
 #include "sim/util/whole_file.h"
 
 typedef struct SweepPlotWork {
@@ -17,6 +17,7 @@ typedef struct SweepPlotWork {
     GPtrArray *caption; /* lines below each picture of the current metric */
     GString *missing;   /* says which of the named metrics have no values */
     bool asked;         /* the user named the metric that is being drawn */
+    SweepStatistic statistic; /* of that metric, unless the options name one */
 } SweepPlotWork;
 
 /* What plots/sweep_words.gp reads: three arrays of owned texts. */

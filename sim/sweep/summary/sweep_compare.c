@@ -6,7 +6,6 @@
 #include <string.h>
 
 #include "sim/metrics/outage.h"
-#include "sim/companion/companion.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_lower_bounds.h"
 
@@ -26,33 +25,16 @@ static gint by_difference(gconstpointer left, gconstpointer right);
 static double difference(const SweepCompareMetric *metric);
 static double number_or_nan(sqlite3_stmt *row, int column);
 
-unsigned
-sweep_compare_main(Results *results, const char *names[SWEEP_COMPARE_MAIN_MAX])
-{
-    const CompanionTitle *row;
-    unsigned count = 0;
-
-    for (unsigned i = 0;
-         count < SWEEP_COMPARE_MAIN_MAX && (row = companion_title(i)) != NULL;
-         i++) {
-        g_autofree char *column = g_strconcat("metric_", row->name, NULL);
-
-        if (row->main && results_has_column(results, column)) {
-            names[count++] = row->name;
-        }
-    }
-    return count;
-}
-
 /* Sets the main metrics of @item, and returns SQL for their means. */
 static char *
 select_main(Results *results, SweepCompareVariant *item)
 {
     GString *text = g_string_new(NULL);
 
-    item->main_count = sweep_compare_main(results, item->main_names);
+    item->main_count = sweep_choice_main(results, item->main_names);
     for (unsigned i = 0; i < item->main_count; i++) {
-        g_string_append_printf(text, ", avg(metric_%s)", item->main_names[i]);
+        g_string_append_printf(text, ", avg(\"metric_%s\")",
+                               item->main_names[i]);
     }
     return g_string_free(text, FALSE);
 }

@@ -3,24 +3,17 @@
 #ifndef SEEDBED_SWEEP_COMPARE_H
 #define SEEDBED_SWEEP_COMPARE_H
 
-#include "sim/sweep/database/results.h"
-
-#define SWEEP_COMPARE_MAIN_MAX 8u
-
-/* Writes the names of the companions' main metrics that some run has to @names,
- * and returns their number. The names are borrowed. */
-unsigned sweep_compare_main(Results *results,
-                            const char *names[SWEEP_COMPARE_MAIN_MAX]);
+#include "sim/sweep/summary/sweep_choice.h"
 
 /* The results of one variant. */
 typedef struct SweepCompareVariant {
     unsigned variant;
     uint64_t counts[RESULTS_VERDICT_COUNT];
     double elections, ok_share, p99_ns; /* means for each run; NAN: no data */
-    /* The same for the metrics of sweep_compare_main(). */
+    /* The same for the metrics of sweep_choice_main(). */
     unsigned main_count;
-    const char *main_names[SWEEP_COMPARE_MAIN_MAX];
-    double main_means[SWEEP_COMPARE_MAIN_MAX];
+    const char *main_names[SWEEP_CHOICE_MAIN_MAX];
+    double main_means[SWEEP_CHOICE_MAIN_MAX];
 } SweepCompareVariant;
 
 /* Returns an array of them, by variant. The caller owns it. On an error,

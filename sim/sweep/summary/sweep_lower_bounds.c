@@ -128,11 +128,14 @@ sweep_wait_companions(SweepTableMetric *metric)
     metric->at_least = g_strdup(only_grows(metric) ? any->str : "0");
 }
 
-/* A mean or a quantile of a run may also fall when further waits end. */
+/* A mean or a quantile that leaves out the open waits may also fall when they
+ * end. */
 static bool
 only_grows(const SweepTableMetric *metric)
 {
-    return !g_regex_match_simple("_(mean|p[0-9]+)_", metric->name, 0, 0);
+    return !g_regex_match_simple(
+        "^(broker_.*|suspicion|detection|all_know)_(mean|p[0-9]+)_",
+        metric->name, 0, 0);
 }
 
 /* Lets captions count the runs that are incomplete for the reason of @row. */

@@ -33,6 +33,10 @@ sweep_summary_new(const SweepOptions *options, const SweepOutcome *outcome,
     summary->missed = g_array_new(FALSE, FALSE, sizeof(double));
     good = results != NULL && read_all(summary, results, error);
     results_close(results);
+    if (good && options->variant_count > 1) {
+        summary->columns = sweep_columns_new(path, error);
+        good = summary->columns != NULL;
+    }
     if (!good) {
         sweep_summary_free(summary);
         return NULL;
@@ -298,6 +302,7 @@ sweep_summary_free(SweepSummary *summary)
             g_array_unref(summary->reached[i]);
         }
     }
+    sweep_columns_free(summary->columns);
     sweep_compare_builds_clear(&summary->builds);
     g_clear_pointer(&summary->differences, g_array_unref);
     conditions_free(summary->conditions);

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "sim/sweep/sweep.h"
+#include "sim/sweep/summary/sweep_columns.h"
 #include "sim/sweep/summary/sweep_compare.h"
 #include "sim/sweep/summary/sweep_conditions.h"
 
@@ -61,6 +62,7 @@ typedef struct SweepSummary {
     ResultsRate rates[RATES_COUNT];
     GArray *reached[2];        /* by ResultsReachedKind: of SweepReached */
     GArray *variants;          /* of SweepCompareVariant */
+    SweepColumns *columns;     /* NULL if there is only one variant */
     SweepCompareBuilds builds; /* of SweepOptions.against */
     const SweepSince *since;   /* borrowed; NULL: nothing to compare with */
     Conditions *conditions;

@@ -5,7 +5,6 @@
 #include <math.h>
 #include <string.h>
 
-#include "sim/checks/criterion.h"
 #include "sim/sweep/merge/merge.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/summary/sweep_summary.h"
@@ -224,66 +223,13 @@ print_unknowns(FILE *stream, const SweepSummary *summary)
     }
 }
 
-static char *
-mean_text(const char *metric, double mean)
-{
-    if (isnan(mean)) {
-        return g_strdup("-");
-    }
-    if (g_str_has_suffix(metric, "_ns")) {
-        return mean > 0 && mean < 1e8 ? g_strdup_printf("%.3f ms", mean / 1e6)
-                                      : g_strdup_printf("%.3f s", mean / 1e9);
-    }
-    if (g_str_has_suffix(metric, COMPANION_RATE)) {
-        return g_strdup_printf("%.1f/s", mean / 1e3);
-    }
-    return g_str_has_suffix(metric, "_ppb")
-               ? g_strdup_printf("%.1f %%", mean / 1e7)
-               : g_strdup_printf("%.2f", mean);
-}
-
-/* Prints the means of the main metrics, or their names if @heading. */
-static void
-print_main(FILE *stream, const SweepCompareVariant *item, bool heading)
-{
-    for (unsigned i = 0; i < item->main_count; i++) {
-        const char *name = criterion_short_name(item->main_names[i]);
-        g_autofree char *text =
-            mean_text(item->main_names[i], item->main_means[i]);
-
-        fprintf(stream, "%*s ", MAX((int)strlen(name), 10),
-                heading ? name : text);
-    }
-}
-
 static void
 print_variants(FILE *stream, const SweepSummary *summary)
 {
     unsigned shown = MIN(summary->variants->len, VARIANTS_SHOWN);
-    bool means = false; /* there were leaders or clients */
-    bool operations = false;
 
-    for (unsigned i = 0; i < shown; i++) {
-        const SweepCompareVariant *item =
-            &g_array_index(summary->variants, SweepCompareVariant, i);
-
-        means = means || item->elections > 0 || !isnan(item->ok_share);
-        /* Main metrics replace these columns if they are empty. */
-        operations = operations || !isnan(item->ok_share) ||
-                     (means && item->main_count == 0);
-    }
     fprintf(stream, "  %7s %8s %7s ", "passed", "violated", "other");
-    if (means) {
-        fprintf(stream, "%9s ", "elections");
-    }
-    if (operations) {
-        fprintf(stream, "%8s %10s ", "ok", "p99");
-    }
-    if (shown > 0) {
-        print_main(stream,
-                   &g_array_index(summary->variants, SweepCompareVariant, 0),
-                   true);
-    }
+    sweep_columns_print_row(stream, summary->columns, 0);
     fputs(" variant\n", stream);
     for (unsigned i = 0; i < shown; i++) {
         const SweepCompareVariant *item =
@@ -293,14 +239,7 @@ print_variants(FILE *stream, const SweepSummary *summary)
         fprintf(stream, "  %7" PRIu64 " %8" PRIu64 " %7" PRIu64 " ",
                 item->counts[RESULTS_PASS], item->counts[RESULTS_VIOLATED],
                 item->counts[RESULTS_UNKNOWN] + item->counts[RESULTS_ERROR]);
-        if (means) {
-            print_mean(stream, "%9.2f ", item->elections);
-        }
-        if (operations) {
-            print_mean(stream, "%7.2f%% ", 100 * item->ok_share);
-            print_mean(stream, "%7.1f ms ", item->p99_ns / 1e6);
-        }
-        print_main(stream, item, false);
+        sweep_columns_print_row(stream, summary->columns, item->variant);
         if (summary->options->against != NULL) {
             fprintf(stream, " %c", of->build);
         }
@@ -310,6 +249,7 @@ print_variants(FILE *stream, const SweepSummary *summary)
         fprintf(stream, "  ... and %u more in summary.json\n",
                 summary->variants->len - shown);
     }
+    sweep_columns_print_notes(stream, summary->columns);
     fputc('\n', stream);
 }
 

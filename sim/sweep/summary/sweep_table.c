@@ -17,7 +17,9 @@ static bool read_variants(SweepTable *table, GError **error);
 static bool read_axes(SweepTable *table, GError **error);
 static const char *usable(const SweepTableMetric *metric);
 static void set_label(SweepTableMetric *metric);
-static char *label_of(const char *name, double *scale);
+static const char *counted_in(const char *name);
+static char *with_unit(const char *words, const char *unit);
+static const char *title_of(const char *name);
 static bool no_metric(const SweepTable *table, const char *name,
                       GError **error);
 static void clear_variant(void *variant);
@@ -84,6 +86,8 @@ sweep_table_metric(const SweepTable *table, const char *name,
     if (strcmp(name, FAILED) == 0) {
         metric->expression = g_strdup("verdict = 'violated'");
         metric->label = g_strdup("Failed (% of runs)");
+        metric->meaning = g_strdup("Failed: a check was violated. Runs with an "
+                                   "unknown verdict count as not failed.");
         metric->scale = 100;
         metric->percent = metric->yes_or_no = true;
         return true;
@@ -100,7 +104,13 @@ sweep_table_metric(const SweepTable *table, const char *name,
         }
     }
     if (results_has_column(table->results, column)) {
-        metric->expression = results_metric_value("runs", column);
+        /* An unfinished run has only the lower bound of its makespan. */
+        metric->expression =
+            strcmp(long_name, "makespan_ns") == 0
+                ? sweep_wait_sql(table->results, "runs",
+                                 "ifnull(metric_makespan_ns, "
+                                 "nullif({makespan_open_ns}, 0))")
+                : results_metric_value("runs", column);
         sweep_wait_companions(metric);
         return true;
     }
@@ -108,51 +118,112 @@ sweep_table_metric(const SweepTable *table, const char *name,
     return no_metric(table, name, error);
 }
 
+/* Sets the label, the scale and the meaning of @metric. */
 static void
 set_label(SweepTableMetric *metric)
-{
-    bool time = g_str_has_suffix(metric->name, "_ns");
-    bool share = g_str_has_suffix(metric->name, "_ppb");
-    const CompanionTitle *row;
-
-    for (unsigned i = 0; (row = companion_title(i)) != NULL; i++) {
-        if (row->title != NULL && strcmp(row->name, metric->name) == 0) {
-            metric->label = g_strconcat(row->title,
-                                        time    ? " (s)"
-                                        : share ? " (%)"
-                                                : "",
-                                        NULL);
-            metric->scale = time ? 1e-9 : share ? 1e-7 : 1;
-            metric->percent = share;
-            return;
-        }
-    }
-    metric->label = label_of(metric->name, &metric->scale);
-}
-
-/* Makes a label from the name of a metric: "Latency p99 (ms)" from
- * "latency_p99_ns". */
-static char *
-label_of(const char *name, double *scale)
 {
     static const struct {
         const char *ending, *unit;
         double scale;
-    } units[] = {{"_ns", " (ms)", 1e-6},
-                 {"_bytes", " (KiB)", 1.0 / 1024},
-                 {COMPANION_RATE, " (per second)", 1e-3}};
-    g_autofree char *words = g_strdelimit(g_strdup(name), "_", ' ');
+    } units[] = {{"_ns", "ms", 1e-6},
+                 {"_bytes", "KiB", 1.0 / 1024},
+                 {COMPANION_RATE, "per second", 1e-3},
+                 {"_ppb", "%", 1e-7},
+                 {"", NULL, 1}};
+    const char *title = title_of(metric->name);
+    const char *manual = sweep_table_manual(metric->name);
+    g_autofree char *words = g_strdelimit(g_strdup(metric->name), "_", ' ');
+    unsigned unit = 0;
+    bool seconds, bytes;
 
-    *scale = 1;
+    while (!g_str_has_suffix(metric->name, units[unit].ending)) {
+        unit++;
+    }
+    words[strlen(words) - strlen(units[unit].ending)] = '\0';
     words[0] = g_ascii_toupper(words[0]);
-    for (unsigned i = 0; i < G_N_ELEMENTS(units); i++) {
-        if (g_str_has_suffix(name, units[i].ending)) {
-            *scale = units[i].scale;
-            words[strlen(words) - strlen(units[i].ending)] = '\0';
-            return g_strconcat(words, units[i].unit, NULL);
+    /* A title counts in seconds and bytes. */
+    seconds = title != NULL && unit == 0;
+    bytes = title != NULL && unit == 1;
+    metric->scale = seconds ? 1e-9 : bytes ? 1 : units[unit].scale;
+    metric->percent = g_str_has_suffix(metric->name, "_ppb");
+    metric->label =
+        with_unit(title != NULL ? title : words,
+                  seconds                    ? "s"
+                  : bytes                    ? "bytes"
+                  : units[unit].unit != NULL ? units[unit].unit
+                                             : counted_in(metric->name));
+    if (manual != NULL) {
+        metric->meaning = g_strdup_printf("Measured in each run: %s (%s).",
+                                          manual, metric->name);
+    }
+}
+
+/* Returns what the metric @name counts, such as "messages", or "". */
+static const char *
+counted_in(const char *name)
+{
+    const CompanionMetric *metric;
+
+    for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
+        if (strcmp(metric->name, name) == 0 && metric->unit != NULL &&
+            strcmp(metric->unit, "count") != 0) {
+            return metric->unit;
         }
     }
-    return g_steal_pointer(&words);
+    return "";
+}
+
+/* Returns "@words (@unit)", or only @words if they name the unit. */
+static char *
+with_unit(const char *words, const char *unit)
+{
+    g_autofree char *lower = g_ascii_strdown(words, -1);
+    bool named = strlen(unit) > 2 && strstr(lower, unit) != NULL;
+
+    return named || unit[0] == '\0' ? g_strdup(words)
+                                    : g_strdup_printf("%s (%s)", words, unit);
+}
+
+/* Returns the words for a metric whose name does not explain it, or NULL. */
+static const char *
+title_of(const char *name)
+{
+    static const char *const titles[][2] = {
+        {"virtual_ns", "Virtual time of a run"},
+        {"wall_ns", "Real time of a run"},
+        {"cpu_ns", "CPU time of a run"}};
+    const CompanionTitle *row;
+
+    for (unsigned i = 0; (row = companion_title(i)) != NULL; i++) {
+        if (strcmp(row->name, name) == 0) {
+            return row->title;
+        }
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(titles); i++) {
+        if (strcmp(titles[i][0], name) == 0) {
+            return titles[i][1];
+        }
+    }
+    return NULL;
+}
+
+const char *
+sweep_table_manual(const char *name)
+{
+    const CompanionMetric *metric;
+    const MetricsRow *row;
+
+    for (unsigned i = 0; (row = metrics_row(i)) != NULL; i++) {
+        if (strcmp(row->name, name) == 0) {
+            return row->manual;
+        }
+    }
+    for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
+        if (strcmp(metric->name, name) == 0 && metric->manual[0] != '\0') {
+            return metric->manual;
+        }
+    }
+    return NULL;
 }
 
 static bool

@@ -219,11 +219,13 @@ ten 0 '' --set "$producer={topics: j i h g f e d c b a, messages: 10}"
 
 expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 \
     --vary nodes.count=1,3 --out "$folder/sweep"
-says 'steady-confirm-rate steady-end-to-end.p99 backlog.max steady-service-gap'
-says '166.../s +0.906 s +10.00 +6.0.. ms  nodes.count=1'
+says 'other +[a-z.-]*confirm-rate +[a-z.-]*end-to-end.p99 +[a-z.-]*gap  variant'
+says '166.../s +0.906 s +6.0.. ms  nodes.count=1'
+says 'always the same: backlog.max 10.00$'
 expect 0 "$seedbed" plot "$folder/sweep"
-says broker_backlog_max
-says_not 'leaderless|availability'
+says 'line-.*_gap_max_ns'
+says_not 'leaderless|failover|takeover|availability|backlog'
+expect 0 "$seedbed" plot "$folder/sweep" -m backlog.max
 expect 0 cat "$folder/sweep/cdf-broker_backlog_max.svg"
 says 'Shaded: 95 % confidence band'
 

@@ -112,12 +112,10 @@ grep -q 'No member was ever' "$run/chart-views.svg" || fail "calm: no word"
 
 expect 1 "$seedbed" sweep "$slow" --seeds 1..3 --jobs 1 --out "$folder/sweep" \
     --vary nodes.config.dynamic_suspicion=true,false
-says ' other undetected-mean false-positives steady-messages-per-minute  variant'
-says '^ +0 +3 +0 +[0-9.]+ s +[0-9.]+ +[0-9.]+  nodes.config.dynamic_suspicion=false'
-says " $(tests/sim/sweep/ask_sqlite "$folder/sweep/results.sqlite" "SELECT printf(
-    '%.3f s +%.2f +%.2f', avg(metric_undetected_mean_ns) / 1e9,
-    avg(metric_false_positives), avg(metric_steady_messages_per_minute))
-    FROM runs WHERE variant = 2")  nodes"
+says ' other +[a-z.-]+ +false-positives +[a-z.-]+minute  variant'
+says "^ +0 +3 +0 +[>=0-9.]+ s +$(tests/sim/sweep/ask_sqlite "$folder/sweep/results.sqlite" \
+    "SELECT metric_false_positives FROM runs WHERE variant = 2
+    ORDER BY 1 LIMIT 1 OFFSET 1").00 +[0-9.]+  nodes.config.dynamic_suspicion=false"
 expect 0 "$seedbed" plot "$folder/sweep"
 says_not leaderless
 for metric in undetected_mean_ns false_positives steady_messages_per_minute; do

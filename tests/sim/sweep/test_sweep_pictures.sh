@@ -57,15 +57,14 @@ expect 0 "$seedbed" sweep wan.yaml --seeds 1..1 --out maps \
     --vary 'nodes.config={election_timeout: 40..80ms, heartbeat: 20ms},{election_timeout: 400..800ms}' \
     --vary 'nodes={count: 3, program: raft-kv},{count: 5, program: raft-kv}'
 expect 0 "$seedbed" plot maps -m events
-says 'heat-failed.png$'
-says_not 'line-failed'
+says_not 'failed'
 has maps/heat-events.svg '>y2<'
 has maps/heat-events.svg 'y1: nodes=\{count: 3, program: raft-kv\}'
 for picture in line heat; do
     has maps/$picture-events.svg '>x2<'
     has maps/$picture-events.svg 'x1: nodes.config=\{.*, heartbeat: 20ms\}'
 done
-has maps/line-events.svg 'nodes.config, not to scale'
+has maps/line-events.svg 'settings of the nodes, not to scale'
 has maps/line-events.svg 'A slow network; seedbed'
 
 # Without clients, only the missing leader shows that a run never worked.

@@ -485,12 +485,15 @@ START_TEST(odd_panels)
     results_close(results);
     g_free(plot("three", NULL));
     if (_i == 0) { /* a column for each b; and 4 + 3 panels */
-        ck_assert(title_x(cdf, ">b=0, c=0<") == title_x(cdf, ">b=0, c=5<"));
-        ck_assert(title_x(cdf, ">b=0, c=0<") < title_x(cdf, ">b=1, c=0<"));
-        ck_assert(title_x("line-latency_p50_ns.svg", ">c=0<") ==
-                  title_x("line-latency_p50_ns.svg", ">c=4<"));
+        ck_assert(title_x(cdf, ">b = 0, c = 0<") ==
+                  title_x(cdf, ">b = 0, c = 5<"));
+        ck_assert(title_x(cdf, ">b = 0, c = 0<") <
+                  title_x(cdf, ">b = 1, c = 0<"));
+        ck_assert(title_x("line-latency_p50_ns.svg", ">c = 0<") ==
+                  title_x("line-latency_p50_ns.svg", ">c = 4<"));
     } else { /* each b begins a row */
-        ck_assert(title_x(cdf, ">b=0, c=0<") == title_x(cdf, ">b=1, c=0<"));
+        ck_assert(title_x(cdf, ">b = 0, c = 0<") ==
+                  title_x(cdf, ">b = 1, c = 0<"));
     }
 }
 END_TEST

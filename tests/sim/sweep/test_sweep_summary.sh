@@ -25,11 +25,13 @@ json faults.crash.after_end=3 faults.pause.cut_short=3
 # Without clients there is no latency.
 expect 0 "$seedbed" sweep idle.yaml --repeat 3 --jobs 1 --out varied \
     --vary nodes.count=3,5
-says '[0-9] {8}- {10}-  nodes.count=3$'
+says '^  always the same: elections 1'
+says_not 'latency|response|availability'
 if command -v gnuplot >/dev/null; then
     expect 0 env SEEDBED_PLOTS="$srcdir/plots" "$seedbed" plot varied
-    says_not latency
-    says 'varied/line-failed.png$'
+    says_not png
+    complains "seedbed plot: varied: no picture, because no default metric \
+varies; name one with --metric"
 fi
 for wrong in --by=nodes --quantile=101 --quantile=x --scale=0..9 \
     '--metric=failed --scale=9..0'; do

@@ -1,0 +1,251 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds out which metrics apply to the program of a sweep, and which vary. */
+#include "sim/sweep/summary/sweep_choice.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/checks/criterion.h"
+#include "sim/companion/companion.h"
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/summary/sweep_lower_bounds.h"
+
+/* Leaves room for the main metrics of companions. */
+#define OWN_MAX (SWEEP_CHOICE_MAIN_MAX - 16)
+
+/* The metrics that belong to no protocol. A run without clients or without the
+ * loss of a leader has no value of them, except for elections. */
+static const struct {
+    const char *name, *heading;
+    bool of_leaders;
+} common[] = {
+    {"elections", "elections", true},
+    {"availability", "availability", false},
+    {"response_time_p99_ns", "response-time.p99", false},
+    {"latency_p99_ns", "latency.p99", false},
+    {"takeover_max_ns", "takeover", true},
+    {"failover_max_ns", "no-leader.max", true},
+    {"failover_time_max_ns", "failover-time", false},
+    {"unrecovered", "unrecovered", false},
+};
+
+/* Metrics that are shown only if a sweep lacks the better ones, as those of older versions do. */
+static const struct {
+    const char *older, *better;
+} replaced[] = {
+    {"latency_p99_ns", "response_time_p99_ns"},
+    {"failover_max_ns", "takeover_max_ns"},
+    {"detection_mean_ns", "undetected_mean_ns"},
+    {"messages_per_minute", "steady_messages_per_minute"},
+    {"broker_confirms_milli_per_s", "steady_confirms_milli_per_s"},
+    {"broker_end_to_end_p99_ns", "steady_end_to_end_p99_ns"},
+    {"broker_gap_max_ns", "steady_gap_max_ns"},
+    {"makespan_open_ns", "makespan_ns"},
+};
+
+/* What the variants that were read so far have of a metric. */
+typedef struct Spread {
+    bool valued; /* some run has a value */
+    double first;
+    bool differs;
+    bool lacking; /* a variant has complete runs, but no value */
+    bool median_above_zero;
+} Spread;
+
+static bool is_built_in(const char *name);
+static const char *better_than(const char *name);
+static bool has_metric(const SweepTable *table, const char *name);
+static bool has_leaders(const SweepTable *table, bool everywhere,
+                        uint64_t *found, GError **error);
+static bool consider(GArray *choices, const SweepTable *table,
+                     const SweepTable *other, SweepChoice choice,
+                     GError **error);
+static bool add_variants(Spread *spread, const SweepTable *table,
+                         const SweepTableMetric *metric, GError **error);
+static void clear_choice(void *choice);
+
+GArray *
+sweep_choice_new(const SweepTable *table, const SweepTable *other,
+                 GError **error)
+{
+    g_autoptr(GArray) choices = g_array_new(FALSE, TRUE, sizeof(SweepChoice));
+    const char *names[SWEEP_CHOICE_MAIN_MAX];
+    unsigned count = sweep_choice_main(table->results, names);
+    uint64_t leaders = 0;
+    bool good = true;
+
+    g_array_set_clear_func(choices, clear_choice);
+    for (unsigned i = 0; good && i < count; i++) {
+        /* A short name is freed with the user's companion. */
+        const char *heading = g_intern_string(criterion_short_name(names[i]));
+
+        good = consider(
+            choices, table, other,
+            (SweepChoice){.metric.name = names[i], .heading = heading}, error);
+    }
+    /* A variant without a leader counts as never led. If the program has other
+     * metrics, it may instead need none, as a single broker does. */
+    good = good && has_leaders(table, count > 0, &leaders, error);
+    for (unsigned i = 0; good && i < G_N_ELEMENTS(common); i++) {
+        SweepChoice choice = {.metric.name = common[i].name,
+                              .heading = common[i].heading,
+                              .table_only =
+                                  strcmp(common[i].name, "elections") == 0};
+
+        good = (common[i].of_leaders && leaders == 0) ||
+               consider(choices, table, other, choice, error);
+    }
+    return good ? g_steal_pointer(&choices) : NULL;
+}
+
+unsigned
+sweep_choice_main(Results *results, const char *names[SWEEP_CHOICE_MAIN_MAX])
+{
+    sqlite3_stmt *list =
+        results_prepare(results,
+                        "SELECT substr(name, 8) FROM pragma_table_info('runs')"
+                        "  WHERE name GLOB 'metric_*' ORDER BY cid",
+                        NULL);
+    const CompanionTitle *row;
+    unsigned count = 0;
+
+    while (count < OWN_MAX && sqlite3_step(list) == SQLITE_ROW) {
+        if (!is_built_in(results_column(list, 0))) {
+            names[count++] = g_intern_string(results_column(list, 0));
+        }
+    }
+    sqlite3_finalize(list);
+    for (unsigned i = 0;
+         count < SWEEP_CHOICE_MAIN_MAX && (row = companion_title(i)) != NULL;
+         i++) {
+        g_autofree char *column = g_strconcat("metric_", row->name, NULL);
+
+        if ((row->main || better_than(row->name) != NULL) &&
+            results_has_column(results, column)) {
+            names[count++] = row->name;
+        }
+    }
+    return count;
+}
+
+/* Built-in metrics have a manual, or belong to a family whose names are made
+ * during the run. */
+static bool
+is_built_in(const char *name)
+{
+    return sweep_table_manual(name) != NULL ||
+           g_regex_match_simple(
+               "^(faults_|response_time_p[0-9]+_|steady_.*_(clients|topic)_)",
+               name, 0, 0);
+}
+
+/* Returns the metric that replaces @name, or NULL. */
+static const char *
+better_than(const char *name)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(replaced); i++) {
+        if (strcmp(name, replaced[i].older) == 0) {
+            return replaced[i].better;
+        }
+    }
+    return NULL;
+}
+
+static bool
+has_metric(const SweepTable *table, const char *name)
+{
+    g_autofree char *column = g_strconcat("metric_", name, NULL);
+
+    return results_has_column(table->results, column);
+}
+
+/* Sets *@found to 1 if some variant had a leader or a candidate, or with
+ * @everywhere if each one had. Otherwise sets it to 0. */
+static bool
+has_leaders(const SweepTable *table, bool everywhere, uint64_t *found,
+            GError **error)
+{
+    g_autofree char *text =
+        sweep_wait_sql(table->results, "runs",
+                       "SELECT %s(led) FROM (SELECT max({elections} + "
+                       "{candidacies}) > 0 AS led"
+                       "  FROM runs GROUP BY variant)",
+                       everywhere ? "min" : "max");
+
+    return results_numbers(table->results, text, found, 1, error);
+}
+
+/* Completes @choice and adds it to @choices, if both sweeps have its metric and
+ * no better one, and some run has a value. */
+static bool
+consider(GArray *choices, const SweepTable *table, const SweepTable *other,
+         SweepChoice choice, GError **error)
+{
+    const char *name = choice.metric.name;
+    const char *better = better_than(name);
+    SweepTableMetric theirs = {0};
+    Spread spread = {0};
+    bool good = true;
+
+    if (better != NULL && has_metric(table, better) &&
+        (other == NULL || has_metric(other, better))) {
+        return true;
+    }
+    if (sweep_table_metric(table, name, &choice.metric, NULL) &&
+        (other == NULL || sweep_table_metric(other, name, &theirs, NULL))) {
+        good = add_variants(&spread, table, &choice.metric, error) &&
+               (other == NULL || add_variants(&spread, other, &theirs, error));
+    }
+    sweep_table_metric_clear(&theirs);
+    if (!good || !spread.valued) {
+        clear_choice(&choice);
+        return good;
+    }
+    choice.varies = spread.differs || (spread.lacking && spread.first > 0);
+    choice.statistic = choice.metric.yes_or_no ? SWEEP_STATISTIC_SHARE
+                       : spread.median_above_zero || !choice.varies
+                           ? SWEEP_STATISTIC_MEDIAN
+                           : SWEEP_STATISTIC_MEAN;
+    g_array_append_val(choices, choice);
+    return true;
+}
+
+static bool
+add_variants(Spread *spread, const SweepTable *table,
+             const SweepTableMetric *metric, GError **error)
+{
+    for (unsigned i = 0; i < table->variants->len; i++) {
+        unsigned number =
+            g_array_index(table->variants, SweepTableVariant, i).number;
+        g_autoptr(GArray) values =
+            sweep_table_values(table, metric, number, error);
+        uint64_t runs = 0, whole = 0, above_zero = 0;
+
+        if (values == NULL ||
+            (values->len == 0 &&
+             !sweep_table_runs(table, number, &runs, &whole, error))) {
+            return false;
+        }
+        spread->lacking |= whole > 0;
+        for (unsigned j = 0; j < values->len; j++) {
+            SweepTableValue run = g_array_index(values, SweepTableValue, j);
+            bool unended = run.at_least || isinf(run.value) ||
+                           (metric->yes_or_no && run.value > 0);
+
+            spread->first = spread->valued ? spread->first : run.value;
+            spread->valued = true;
+            spread->differs |=
+                run.value != spread->first || (unended && run.value > 0);
+            above_zero += run.value > 0;
+        }
+        spread->median_above_zero |=
+            above_zero > 0 && 2 * above_zero >= values->len;
+    }
+    return true;
+}
+
+static void
+clear_choice(void *choice)
+{
+    sweep_table_metric_clear(&((SweepChoice *)choice)->metric);
+}

@@ -1,0 +1,189 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes the texts of all cells first, because they decide the widths. */
+#include "sim/sweep/summary/sweep_columns.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "sim/sweep/summary/sweep_choice.h"
+
+#define COLUMNS_MAX 10u
+#define WIDTH       79u
+
+typedef struct Column {
+    GHashTable
+        *cells; /* owned texts by the number of the variant; 0: heading */
+    int width;
+} Column;
+
+struct SweepColumns {
+    Column shown[COLUMNS_MAX];
+    unsigned count;
+    bool at_least, never, partial; /* some cell is of this kind */
+    GString *same, *omitted;       /* notes about metrics without a column */
+};
+
+static bool add_column(SweepColumns *columns, const SweepTable *table,
+                       const SweepChoice *choice, GError **error);
+static bool add_same(SweepColumns *columns, const SweepTable *table,
+                     const SweepChoice *choice, GError **error);
+static void add_cell(Column *column, unsigned variant, char *text);
+static void add_item(GString *note, const char *head, const char *item);
+
+SweepColumns *
+sweep_columns_new(const char *path, GError **error)
+{
+    SweepTable *table = sweep_table_open(path, error);
+    g_autoptr(GArray) choices =
+        table != NULL ? sweep_choice_new(table, NULL, error) : NULL;
+    SweepColumns *columns = g_new0(SweepColumns, 1);
+    bool good = choices != NULL;
+
+    columns->same = g_string_new(NULL);
+    columns->omitted = g_string_new(NULL);
+    for (unsigned i = 0; good && i < choices->len; i++) {
+        const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
+
+        if (!choice->varies) {
+            good = add_same(columns, table, choice, error);
+        } else if (columns->count < COLUMNS_MAX) {
+            good = add_column(columns, table, choice, error);
+        } else {
+            add_item(columns->omitted, "no room for:", choice->heading);
+        }
+    }
+    sweep_table_free(table);
+    if (!good) {
+        g_clear_pointer(&columns, sweep_columns_free);
+    }
+    return columns;
+}
+
+static bool
+add_column(SweepColumns *columns, const SweepTable *table,
+           const SweepChoice *choice, GError **error)
+{
+    Column *column = &columns->shown[columns->count++];
+
+    g_assert(columns->count <= COLUMNS_MAX);
+    column->cells = g_hash_table_new_full(NULL, NULL, NULL, g_free);
+    add_cell(column, 0,
+             g_strdup_printf(
+                 choice->statistic == SWEEP_STATISTIC_MEAN ? "mean(%s)" : "%s",
+                 choice->heading));
+    for (unsigned i = 0; i < table->variants->len; i++) {
+        unsigned number =
+            g_array_index(table->variants, SweepTableVariant, i).number;
+        g_autofree char *text = NULL;
+        SweepEstimate estimate;
+        bool partial;
+
+        if (!sweep_estimate(table, &choice->metric, number, choice->statistic,
+                            0, &estimate, error)) {
+            return false;
+        }
+        text = sweep_estimate_text(&choice->metric, &estimate);
+        partial = estimate.runs > 0 && estimate.left_out > 0;
+        add_cell(column, number, g_strconcat(partial ? "*" : "", text, NULL));
+        columns->at_least |= estimate.at_least;
+        columns->never |= isinf(estimate.value) != 0;
+        columns->partial |= partial;
+    }
+    return true;
+}
+
+/* Notes the one value of a metric that does not vary. */
+static bool
+add_same(SweepColumns *columns, const SweepTable *table,
+         const SweepChoice *choice, GError **error)
+{
+    SweepEstimate estimate = {0};
+    g_autofree char *text = NULL, *item = NULL;
+
+    for (unsigned i = 0; estimate.runs == 0 && i < table->variants->len; i++) {
+        if (!sweep_estimate(
+                table, &choice->metric,
+                g_array_index(table->variants, SweepTableVariant, i).number,
+                choice->statistic, 0, &estimate, error)) {
+            return false;
+        }
+    }
+    text = sweep_estimate_text(&choice->metric, &estimate);
+    item = g_strdup_printf("%s %s", choice->heading, text);
+    add_item(columns->same, "always the same:", item);
+    return true;
+}
+
+/* @text is taken. */
+static void
+add_cell(Column *column, unsigned variant, char *text)
+{
+    column->width = MAX(column->width, (int)strlen(text) + 1);
+    g_hash_table_insert(column->cells, GUINT_TO_POINTER(variant), text);
+}
+
+/* Adds @item to the list in @note, which begins with @head. */
+static void
+add_item(GString *note, const char *head, const char *item)
+{
+    const char *line = strrchr(note->str, '\n');
+
+    if (note->len == 0) {
+        g_string_printf(note, "  %s", head);
+    } else {
+        g_string_append(
+            note,
+            strlen(line != NULL ? line : note->str) + strlen(item) + 3 > WIDTH
+                ? ",\n   "
+                : ",");
+    }
+    g_string_append_printf(note, " %s", item);
+}
+
+void
+sweep_columns_print_row(FILE *stream, const SweepColumns *columns,
+                        unsigned variant)
+{
+    for (unsigned i = 0; i < columns->count; i++) {
+        const char *text = g_hash_table_lookup(columns->shown[i].cells,
+                                               GUINT_TO_POINTER(variant));
+
+        fprintf(stream, "%*s ", columns->shown[i].width,
+                text != NULL ? text : "-");
+    }
+}
+
+void
+sweep_columns_print_notes(FILE *stream, const SweepColumns *columns)
+{
+    const GString *const notes[] = {columns->omitted, columns->same};
+
+    if (columns->count > 0) {
+        fprintf(stream, "  medians of the seeds%s%s%s\n",
+                columns->at_least ? "; >= only a lower bound" : "",
+                columns->never ? "; never: not until the end of the run" : "",
+                columns->partial
+                    ? "\n  * without runs that have no value or that a "
+                      "failure stopped"
+                    : "");
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(notes); i++) {
+        if (notes[i]->len > 0) {
+            fprintf(stream, "%s\n", notes[i]->str);
+        }
+    }
+}
+
+void
+sweep_columns_free(SweepColumns *columns)
+{
+    if (columns == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < columns->count; i++) {
+        g_hash_table_unref(columns->shown[i].cells);
+    }
+    g_string_free(columns->same, TRUE);
+    g_string_free(columns->omitted, TRUE);
+    g_free(columns);
+}

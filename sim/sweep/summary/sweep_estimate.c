@@ -1,0 +1,130 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Shares, quantiles and means of values that may be lower bounds. */
+#include "sim/sweep/summary/sweep_estimate.h"
+
+#include <math.h>
+
+#include "sim/companion/companion.h"
+
+static void estimate_runs(SweepEstimate *point, SweepStatistic kind,
+                          const GArray *values, double quantile);
+static void estimate_one(SweepEstimate *point, SweepStatistic kind,
+                         const double *data, double quantile);
+
+bool
+sweep_estimate(const SweepTable *table, const SweepTableMetric *metric,
+               unsigned variant, SweepStatistic statistic, double quantile,
+               SweepEstimate *estimate, GError **error)
+{
+    g_autoptr(GArray) values =
+        sweep_table_values(table, metric, variant, error);
+    uint64_t runs = 0, whole = 0;
+
+    g_assert(quantile >= 0 && quantile <= 1);
+    if (values == NULL ||
+        !sweep_table_runs(table, variant, &runs, &whole, error)) {
+        return false;
+    }
+    *estimate = (SweepEstimate){.runs = values->len,
+                                .left_out = runs - MIN(runs, values->len)};
+    if (estimate->runs > 0) {
+        estimate_runs(estimate, statistic, values,
+                      statistic == SWEEP_STATISTIC_MEDIAN ? 0.5 : quantile);
+    }
+    return true;
+}
+
+/* Estimates twice: with the @values as they are, and with each lower bound as
+ * infinite. The truth lies between the two results. If they differ, the point
+ * is itself only a lower bound. */
+static void
+estimate_runs(SweepEstimate *point, SweepStatistic kind, const GArray *values,
+              double quantile)
+{
+    g_autofree double *least = g_new(double, point->runs);
+    g_autofree double *most = g_new(double, point->runs);
+    SweepEstimate worst = *point;
+
+    g_assert(point->runs > 0);
+    for (unsigned i = 0; i < point->runs; i++) {
+        SweepTableValue run = g_array_index(values, SweepTableValue, i);
+
+        least[i] = run.value;
+        most[i] = run.at_least ? (double)INFINITY : run.value;
+    }
+    statistics_sort(least, point->runs);
+    statistics_sort(most, point->runs);
+    estimate_one(point, kind, least, quantile);
+    estimate_one(&worst, kind, most, quantile);
+    point->at_least = worst.value > point->value;
+    point->interval.high =
+        point->at_least ? (double)INFINITY : worst.interval.high;
+}
+
+/* Sets the value and the interval of @point from its ascending @data. */
+static void
+estimate_one(SweepEstimate *point, SweepStatistic kind, const double *data,
+             double quantile)
+{
+    double most = data[point->runs - 1];
+    unsigned hits = 0;
+
+    if (kind == SWEEP_STATISTIC_SHARE) {
+        for (unsigned i = 0; i < point->runs; i++) {
+            hits += data[i] > 0;
+        }
+        point->value = 100.0 * hits / point->runs;
+        point->interval = statistics_share(hits, point->runs, STATISTICS_Z95);
+        point->interval.low *= 100;
+        point->interval.high *= 100;
+    } else if (kind == SWEEP_STATISTIC_MAX ||
+               (kind == SWEEP_STATISTIC_MEAN && isinf(most))) {
+        point->value = most;
+        point->interval = (StatisticsInterval){most, INFINITY};
+    } else if (kind == SWEEP_STATISTIC_MEAN) {
+        point->interval = statistics_mean(data, point->runs, &point->value);
+        if (point->runs > 1 && data[0] == most) {
+            /* Equal values do not show how much the next one may differ. */
+            point->interval = (StatisticsInterval){0, NAN};
+        }
+    } else {
+        point->value = statistics_quantile(data, point->runs, quantile);
+        if (isnan(point->value)) { /* it is at or beside an infinite one */
+            point->value = data[(unsigned)(quantile * (point->runs - 1))];
+        }
+        point->interval =
+            statistics_quantile_interval(data, point->runs, quantile);
+    }
+    /* No metric is negative. */
+    point->interval.low = MAX(point->interval.low, 0);
+}
+
+char *
+sweep_estimate_text(const SweepTableMetric *metric,
+                    const SweepEstimate *estimate)
+{
+    const char *sign = estimate->at_least ? ">=" : "";
+    double stored = estimate->value / metric->scale;
+
+    if (estimate->runs == 0 || isinf(estimate->value)) {
+        return g_strdup(estimate->runs == 0 ? "-" : "never");
+    }
+    if (metric->percent) {
+        /* Only 100 % is printed as that. */
+        return g_strdup_printf("%s%.2f %%", sign,
+                               estimate->value < 100
+                                   ? MIN(estimate->value, 99.99)
+                                   : estimate->value);
+    }
+    if (g_str_has_suffix(metric->name, "_ns")) {
+        return stored > 0 && stored < 1e8
+                   ? g_strdup_printf("%s%.3f ms", sign, stored / 1e6)
+                   : g_strdup_printf("%s%.3f s", sign, stored / 1e9);
+    }
+    if (g_str_has_suffix(metric->name, COMPANION_RATE)) {
+        return g_strdup_printf("%s%.1f/s", sign, stored / 1e3);
+    }
+    return g_str_has_suffix(metric->name, "_bytes")
+               ? g_strdup_printf("%s%.0f B", sign, stored)
+               : g_strdup_printf("%s%.2f", sign, stored);
+}

@@ -1,0 +1,41 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns the runs of a variant into one number with its interval. Tables and
+ * pictures get their numbers here, so they agree. */
+#ifndef SEEDBED_SWEEP_ESTIMATE_H
+#define SEEDBED_SWEEP_ESTIMATE_H
+
+#include "sim/sweep/summary/sweep_table.h"
+#include "sim/util/statistics.h"
+
+typedef enum SweepStatistic {
+    SWEEP_STATISTIC_SHARE, /* of the runs above 0, in percent */
+    SWEEP_STATISTIC_MEDIAN,
+    SWEEP_STATISTIC_QUANTILE,
+    SWEEP_STATISTIC_MEAN,
+    SWEEP_STATISTIC_MAX
+} SweepStatistic;
+
+/* The numbers have the unit of the metric's label. */
+typedef struct SweepEstimate {
+    unsigned runs;     /* that have a value; 0: there is no estimate */
+    uint64_t left_out; /* runs that have no value */
+    double value;      /* infinite: never */
+    bool at_least;     /* the value depends on a lower bound */
+    /* 95 %. `high` is infinite if there is no upper end, and NAN if there is no
+     * interval. */
+    StatisticsInterval interval;
+} SweepEstimate;
+
+/* Fills in @estimate for the variant with the number @variant. @quantile, from
+ * 0 to 1, counts only for SWEEP_STATISTIC_QUANTILE. On an error, returns false
+ * and sets @error. */
+bool sweep_estimate(const SweepTable *table, const SweepTableMetric *metric,
+                    unsigned variant, SweepStatistic statistic, double quantile,
+                    SweepEstimate *estimate, GError **error);
+
+/* Returns the value for a table, with its unit: "12.3 ms", ">=1.50 s", "never",
+ * or "-" if there is none. The caller owns it. */
+char *sweep_estimate_text(const SweepTableMetric *metric,
+                          const SweepEstimate *estimate);
+
+#endif

@@ -1,0 +1,212 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What tables and pictures show by default, for sweeps with known numbers. */
+#include <check.h>
+#include <glib/gstdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/sweep/pictures/sweep_key_words.h"
+#include "sim/sweep/pictures/sweep_plot.h"
+#include "sim/sweep/summary/sweep_choice.h"
+#include "sim/sweep/summary/sweep_columns.h"
+
+#define RUNS 6 /* three seeds of two variants */
+#define NONE UINT64_MAX
+
+typedef struct Metric {
+    const char *name;
+    uint64_t values[RUNS];
+} Metric;
+
+static char *folder;
+
+static void
+set_up(void)
+{
+    folder = g_dir_make_tmp("seedbed-test-XXXXXX", NULL);
+    ck_assert_ptr_nonnull(folder);
+}
+
+static void
+tear_down(void)
+{
+    g_autofree char *command = g_strdup_printf("rm -rf '%s'", folder);
+
+    ck_assert_int_eq(system(command), 0);
+    g_free(folder);
+}
+
+/* @metrics end with one without a name. */
+static void
+make(const Metric *metrics)
+{
+    g_autofree char *file = g_build_filename(folder, RESULTS_FILE, NULL);
+    g_autofree ResultsRow *row = g_new0(ResultsRow, 1);
+    Results *results = results_open(file, true, NULL);
+
+    ck_assert(results_begin(results, NULL));
+    for (unsigned i = 0; i < RUNS; i++) {
+        const char *const sets[] = {i < 3 ? "nodes.count=3" : "nodes.count=5",
+                                    NULL};
+
+        row->variant = 1 + i / 3;
+        row->seed = i % 3;
+        row->metric_count = 0;
+        for (const Metric *metric = metrics; metric->name != NULL; metric++) {
+            g_strlcpy(row->metrics[row->metric_count].name, metric->name,
+                      sizeof(row->metrics[0].name));
+            row->metrics[row->metric_count].value = metric->values[i];
+            row->metric_count += metric->values[i] != NONE;
+        }
+        ck_assert(results_add_variant(results, row->variant, 'A', sets[0], sets,
+                                      NULL));
+        ck_assert(results_add(results, row, NULL));
+    }
+    ck_assert(results_commit(results, NULL));
+    results_close(results);
+}
+
+/* Compares the table, with single blanks and a bar after each row. */
+static void
+check_table(const char *want)
+{
+    SweepColumns *columns = sweep_columns_new(folder, NULL);
+    g_autoptr(GString) text = NULL;
+    char *printed = NULL;
+    size_t size = 0;
+    FILE *stream = open_memstream(&printed, &size);
+
+    ck_assert_ptr_nonnull(columns);
+    for (unsigned variant = 0; variant <= 2; variant++) {
+        sweep_columns_print_row(stream, columns, variant);
+        fputc('|', stream);
+    }
+    sweep_columns_print_notes(stream, columns);
+    ck_assert_int_eq(fclose(stream), 0);
+    text = g_string_new(g_strdelimit(printed, "\n", ' '));
+    while (g_string_replace(text, "  ", " ", 0) > 0) {
+    }
+    ck_assert_str_eq(g_strstrip(text->str), want);
+    free(printed);
+    sweep_columns_free(columns);
+}
+
+static void
+check_pictures(const char *want)
+{
+    SweepPlotOptions options = {
+        .folder = folder, .svg_only = true, .one_each = true};
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
+    g_autofree char *names = NULL;
+    GError *error = NULL;
+
+    ck_assert_msg(sweep_plot(&options, files, &error), "%s", error->message);
+    g_ptr_array_add(files, NULL);
+    names = g_strjoinv(" ", (char **)files->pdata);
+    ck_assert_str_eq(names, want);
+}
+
+/* No companion is loaded, so only the database knows these metrics. */
+START_TEST(own_metrics)
+{
+    g_autofree char *path = g_build_filename(folder, "line-lag_ns.svg", NULL);
+    g_autofree char *svg = NULL;
+
+    make((const Metric[]){{"leaderless_ns", {9, 9, 9, 8, 8, 8}},
+                          {"faults_crash", {1, 2, 3, 4, 5, 6}},
+                          {"elections", {0}},
+                          {"lag_ns", {1000, 2000, 9000, 4000, 5000, 6000}},
+                          {"rare", {0, 0, 3, 0, 0, 0}},
+                          {"zeros", {0}},
+                          {"fives", {5, 5, 5, 5, 5, 5}},
+                          {"late", {NONE, NONE, NONE, NONE, 7, 7}},
+                          {0}});
+    check_table(
+        "lag_ns mean(rare) late | 0.002 ms 1.00 - | 0.005 ms 0.00 *7.00 | "
+        "medians of the seeds * without runs that have no value or that a "
+        "failure stopped always the same: zeros 0.00, fives 5.00");
+    check_pictures("line-lag_ns.svg line-rare-mean.svg line-late.svg");
+    ck_assert(g_file_get_contents(path, &svg, NULL, NULL));
+    ck_assert_ptr_nonnull(strstr(svg, ">Lag (ms)<"));
+    ck_assert_ptr_nonnull(strstr(svg, ">number of nodes<"));
+    ck_assert_ptr_nonnull(strstr(svg, ">Varied: nodes.count<"));
+}
+END_TEST
+
+START_TEST(lower_bounds)
+{
+    make((const Metric[]){
+        {"broker_gap_max_ns", {0}},
+        {"makespan_ns", {SIM_S, SIM_S, SIM_S, NONE, NONE, NONE}},
+        {"makespan_open_ns",
+         {NONE, NONE, NONE, 2 * SIM_S, 2 * SIM_S, 2 * SIM_S}},
+        {"task_wait_mean_ns", {0, 0, 0, SIM_S, SIM_S, SIM_S}},
+        {"tasks_unstarted", {0, 0, 0, 1, 1, 1}},
+        {0}});
+    check_table(
+        "task-wait.mean makespan | 0.000 s 1.000 s | >=1.000 s >=2.000 s | "
+        "medians of the seeds; >= only a lower bound always the same: "
+        "service-gap 0.000 s");
+}
+END_TEST
+
+/* A sweep of an older version has only the metric that was replaced. */
+START_TEST(replaced_metrics)
+{
+    make((const Metric[]){
+        {"operations_open", {1, 1, 1, 1, 1, 1}},
+        {"latency_p99_ns", {1, 2, 3, 4, 5, 6}},
+        {_i == 0 ? NULL : "response_time_p99_ns", {1, 2, 3, 4, 5, 6}},
+        {"response_time_p99_clients_0_ns", {1, 2, 3, 4, 5, 6}},
+        {0}});
+    check_pictures(_i == 0 ? "line-latency_p99_ns.svg"
+                           : "line-response_time_p99_ns.svg");
+}
+END_TEST
+
+START_TEST(key_words)
+{
+    static const char *const cases[][2] = {
+        {"nodes.config.election_timeout", "election time-out"},
+        {"nodes.config.pending_max_bytes", "maximum pending bytes"},
+        {"clients.0.rate", "request rate of each client"},
+        {"clients.2.timeout", "time-out of the clients (group 2)"},
+        {"faults.timed.0.for", "length of the fault"},
+        {"faults.random.1.kind", "kind of the fault (item 1)"},
+        {"faults.timed.0", "timed faults"},
+        {"disk.size", "disk size"},
+        {"", ""}};
+    g_autoptr(GString) legend = g_string_new("nodes=a, faults.timed.0.nodes=b");
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(cases); i++) {
+        g_autofree char *words = sweep_key_words(cases[i][0]);
+
+        ck_assert_str_eq(words, cases[i][1]);
+    }
+    sweep_key_words_replace(legend, "nodes");
+    sweep_key_words_replace(legend, "faults.timed.0.nodes");
+    ck_assert_str_eq(legend->str, "nodes = a, nodes that the fault hits = b");
+}
+END_TEST
+
+int
+main(void)
+{
+    Suite *suite = suite_create("sweep_choice");
+    TCase *cases = tcase_create("sweep_choice");
+    SRunner *runner;
+    int failed;
+
+    tcase_set_timeout(cases, 120); /* gnuplot runs several times */
+    tcase_add_checked_fixture(cases, set_up, tear_down);
+    tcase_add_test(cases, own_metrics);
+    tcase_add_test(cases, lower_bounds);
+    tcase_add_loop_test(cases, replaced_metrics, 0, 2);
+    tcase_add_test(cases, key_words);
+    suite_add_tcase(suite, cases);
+    runner = srunner_create(suite);
+    srunner_run_all(runner, CK_NORMAL);
+    failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
