@@ -23,7 +23,7 @@ static const struct {
     {"availability", "availability", false},
     {"response_time_p99_ns", "response-time.p99", false},
     {"latency_p99_ns", "latency.p99", false},
-    {"takeover_max_ns", "takeover", true},
+    {"takeover_max_ns", "takeover-time", true},
     {"failover_max_ns", "no-leader.max", true},
     {"failover_time_max_ns", "failover-time", false},
     {"unrecovered", "unrecovered", false},
@@ -54,7 +54,6 @@ typedef struct Spread {
 
 static bool is_built_in(const char *name);
 static const char *better_than(const char *name);
-static bool has_metric(const SweepTable *table, const char *name);
 static bool has_leaders(const SweepTable *table, bool everywhere,
                         uint64_t *found, GError **error);
 static bool consider(GArray *choices, const SweepTable *table,
@@ -118,10 +117,8 @@ sweep_choice_main(Results *results, const char *names[SWEEP_CHOICE_MAIN_MAX])
     for (unsigned i = 0;
          count < SWEEP_CHOICE_MAIN_MAX && (row = companion_title(i)) != NULL;
          i++) {
-        g_autofree char *column = g_strconcat("metric_", row->name, NULL);
-
         if ((row->main || better_than(row->name) != NULL) &&
-            results_has_column(results, column)) {
+            sweep_wait_has(results, row->name)) {
             names[count++] = row->name;
         }
     }
@@ -133,10 +130,9 @@ sweep_choice_main(Results *results, const char *names[SWEEP_CHOICE_MAIN_MAX])
 static bool
 is_built_in(const char *name)
 {
-    return sweep_table_manual(name) != NULL ||
-           g_regex_match_simple(
-               "^(faults_|response_time_p[0-9]+_|steady_.*_(clients|topic)_)",
-               name, 0, 0);
+    return sweep_table_manual(name) != NULL || metrics_is_built_in(name) ||
+           g_regex_match_simple("^(faults_|steady_.*_(clients|topic)_)", name,
+                                0, 0);
 }
 
 /* Returns the metric that replaces @name, or NULL. */
@@ -149,14 +145,6 @@ better_than(const char *name)
         }
     }
     return NULL;
-}
-
-static bool
-has_metric(const SweepTable *table, const char *name)
-{
-    g_autofree char *column = g_strconcat("metric_", name, NULL);
-
-    return results_has_column(table->results, column);
 }
 
 /* Sets *@found to 1 if some variant had a leader or a candidate, or with
@@ -187,8 +175,8 @@ consider(GArray *choices, const SweepTable *table, const SweepTable *other,
     Spread spread = {0};
     bool good = true;
 
-    if (better != NULL && has_metric(table, better) &&
-        (other == NULL || has_metric(other, better))) {
+    if (better != NULL && sweep_wait_has(table->results, better) &&
+        (other == NULL || sweep_wait_has(other->results, better))) {
         return true;
     }
     if (sweep_table_metric(table, name, &choice.metric, NULL) &&

@@ -20,6 +20,8 @@ static bool find_broken(Results *results, unsigned half,
                         SweepCompareBuilds *compare, GError **error);
 static bool compare_metrics(Results *results, unsigned half,
                             SweepCompareBuilds *compare, GError **error);
+static bool mark_lower_bounds(Results *results, unsigned half,
+                              SweepCompareMetric *metric, GError **error);
 static void select_metric(Results *results, GString *text, const char *column);
 static gint by_difference(gconstpointer left, gconstpointer right);
 static double difference(const SweepCompareMetric *metric);
@@ -192,10 +194,40 @@ compare_metrics(Results *results, unsigned half, SweepCompareBuilds *compare,
                   (const char *)columns->pdata[i] + strlen("metric_"),
                   sizeof(metric.name));
         if (both && metric.differing > 0) {
+            good = mark_lower_bounds(results, half, &metric, error);
             g_array_append_val(compare->metrics, metric);
         }
     }
     sqlite3_finalize(sum);
+    return good;
+}
+
+/* Sets at_least_a and at_least_b. The means of waits already leave out the
+ * lower bounds. */
+static bool
+mark_lower_bounds(Results *results, unsigned half, SweepCompareMetric *metric,
+                  GError **error)
+{
+    g_autofree char *open = sweep_wait_open(results, "runs", metric->name);
+    const SweepTable table = {.results = results};
+    SweepTableMetric shown = {0};
+    uint64_t found[2] = {0};
+    bool good = true;
+
+    if (strcmp(open, "0") == 0 &&
+        sweep_table_metric(&table, metric->name, &shown, NULL) &&
+        shown.at_least != NULL && strcmp(shown.at_least, "0") != 0) {
+        g_autofree char *text = sweep_wait_sql(
+            results, "runs",
+            "SELECT max(variant <= %u), max(variant > %u) FROM runs"
+            "  WHERE \"metric_%s\" IS NOT NULL AND (%s)",
+            half, half, metric->name, shown.at_least);
+
+        good = results_numbers(results, text, found, 2, error);
+    }
+    metric->at_least_a = found[0] != 0;
+    metric->at_least_b = found[1] != 0;
+    sweep_table_metric_clear(&shown);
     return good;
 }
 

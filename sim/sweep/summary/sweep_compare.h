@@ -27,8 +27,9 @@ typedef struct SweepCompareMetric {
     /* The means leave out pairs with a wait that has not ended
      * (sweep_lower_bounds.h). They are NAN if no value remains. */
     double mean_a, mean_b;
-    uint64_t never_a, never_b; /* runs that count as "never" */
-    uint64_t differing;        /* pairs with different values */
+    bool at_least_a, at_least_b; /* the mean includes a lower bound */
+    uint64_t never_a, never_b;   /* runs that count as "never" */
+    uint64_t differing;          /* pairs with different values */
 } SweepCompareMetric;
 
 /* A pair is one seed and one choice of --vary, run with A and with B. */

@@ -27,7 +27,7 @@ static void print_groups(FILE *stream, const SweepSummary *summary);
 static void print_group(FILE *stream, const SweepSummary *summary, unsigned at);
 static void print_unknowns(FILE *stream, const SweepSummary *summary);
 static void print_variants(FILE *stream, const SweepSummary *summary);
-static void print_mean(FILE *stream, const char *format, double value);
+static void print_mean(FILE *stream, double value, bool at_least);
 static void print_builds(FILE *stream, const SweepSummary *summary);
 static void print_faults(FILE *stream, const SweepSummary *summary);
 static void print_share(FILE *stream, uint64_t count, uint64_t all,
@@ -254,11 +254,12 @@ print_variants(FILE *stream, const SweepSummary *summary)
 }
 
 static void
-print_mean(FILE *stream, const char *format, double value)
+print_mean(FILE *stream, double value, bool at_least)
 {
-    g_autofree char *text = g_strdup_printf(format, value);
+    g_autofree char *text =
+        g_strdup_printf("%s%.1f", at_least ? ">=" : "", value);
 
-    fprintf(stream, "%*s", (int)strlen(text), isnan(value) ? "- " : text);
+    fprintf(stream, "%14s ", isnan(value) ? "-" : text);
 }
 
 static void
@@ -290,9 +291,9 @@ print_builds(FILE *stream, const SweepSummary *summary)
             &g_array_index(builds->metrics, SweepCompareMetric, i);
 
         fprintf(stream, "    %-28s ", metric->name);
-        print_mean(stream, "%14.1f ", metric->mean_a);
+        print_mean(stream, metric->mean_a, metric->at_least_a);
         fputs("-> ", stream);
-        print_mean(stream, "%14.1f ", metric->mean_b);
+        print_mean(stream, metric->mean_b, metric->at_least_b);
         fprintf(stream, "  differs in %" PRIu64 "\n", metric->differing);
         if (metric->never_a + metric->never_b > 0) {
             fprintf(stream,

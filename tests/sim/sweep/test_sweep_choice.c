@@ -9,6 +9,7 @@
 #include "sim/sweep/pictures/sweep_plot.h"
 #include "sim/sweep/summary/sweep_choice.h"
 #include "sim/sweep/summary/sweep_columns.h"
+#include "sim/sweep/summary/sweep_compare.h"
 
 #define RUNS 6 /* three seeds of two variants */
 #define NONE UINT64_MAX
@@ -150,6 +151,25 @@ START_TEST(lower_bounds)
 }
 END_TEST
 
+START_TEST(lower_bounds_of_two_builds)
+{
+    SweepCompareBuilds builds;
+    const SweepCompareMetric *waits;
+    SweepTable *table;
+
+    make((const Metric[]){{"task_wait_mean_ns", {1, 1, 1, 2, 2, 2}},
+                          {"tasks_unstarted", {NONE, NONE, NONE, 0, 0, 1}},
+                          {0}});
+    table = sweep_table_open(folder, NULL);
+    ck_assert(sweep_compare_builds(table->results, 1, &builds, NULL));
+    ck_assert_uint_eq(builds.metrics->len, 1);
+    waits = &g_array_index(builds.metrics, SweepCompareMetric, 0);
+    ck_assert(!waits->at_least_a && waits->at_least_b);
+    sweep_compare_builds_clear(&builds);
+    sweep_table_free(table);
+}
+END_TEST
+
 /* A sweep of an older version has only the metric that was replaced. */
 START_TEST(replaced_metrics)
 {
@@ -201,6 +221,7 @@ main(void)
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_test(cases, own_metrics);
     tcase_add_test(cases, lower_bounds);
+    tcase_add_test(cases, lower_bounds_of_two_builds);
     tcase_add_loop_test(cases, replaced_metrics, 0, 2);
     tcase_add_test(cases, key_words);
     suite_add_tcase(suite, cases);
