@@ -245,9 +245,12 @@ sweep_plot_panels(SweepPlotWork *work, const char *picture, const char *name,
 static void
 append_word(GString *words, const char *text)
 {
-    g_autofree char *word = g_strdelimit(g_strdup(text), "'\"", '`');
+    g_autoptr(GString) word = g_string_new(text);
 
-    g_string_append_printf(words, "'%s' ", word);
+    /* gnuplot would end the word at either kind of quote. */
+    g_string_replace(word, "'", "\u2019", 0);
+    g_string_replace(word, "\"", "\u201d", 0);
+    g_string_append_printf(words, "'%s' ", word->str);
 }
 
 /* gnuplot takes at most nine arguments, so @arguments are passed as one, as a

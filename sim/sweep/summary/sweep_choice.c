@@ -52,6 +52,8 @@ typedef struct Spread {
     bool median_above_zero;
 } Spread;
 
+static unsigned add_main(Results *results, bool views, const char **names,
+                         unsigned count);
 static bool is_built_in(const char *name);
 static const char *better_than(const char *name);
 static bool has_leaders(const SweepTable *table, bool everywhere,
@@ -105,7 +107,6 @@ sweep_choice_main(Results *results, const char *names[SWEEP_CHOICE_MAIN_MAX])
                         "SELECT substr(name, 8) FROM pragma_table_info('runs')"
                         "  WHERE name GLOB 'metric_*' ORDER BY cid",
                         NULL);
-    const CompanionTitle *row;
     unsigned count = 0;
 
     while (count < OWN_MAX && sqlite3_step(list) == SQLITE_ROW) {
@@ -114,12 +115,29 @@ sweep_choice_main(Results *results, const char *names[SWEEP_CHOICE_MAIN_MAX])
         }
     }
     sqlite3_finalize(list);
-    for (unsigned i = 0;
-         count < SWEEP_CHOICE_MAIN_MAX && (row = companion_title(i)) != NULL;
-         i++) {
-        if ((row->main || better_than(row->name) != NULL) &&
-            sweep_wait_has(results, row->name)) {
-            names[count++] = row->name;
+    /* If a program runs tasks, these matter more than its membership. */
+    count = add_main(results, false, names, count);
+    return add_main(results, true, names, count);
+}
+
+/* Adds to the @count @names the main metrics of the companion of views, or with
+ * @views false those of all others. Returns the new count. */
+static unsigned
+add_main(Results *results, bool views, const char **names, unsigned count)
+{
+    const Companion *companion;
+
+    for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
+        const CompanionTitle *row = companion->titles;
+
+        if (row == NULL || (strcmp(companion->name, "views") == 0) != views) {
+            continue;
+        }
+        for (; row->name != NULL && count < SWEEP_CHOICE_MAIN_MAX; row++) {
+            if ((row->main || better_than(row->name) != NULL) &&
+                sweep_wait_has(results, row->name)) {
+                names[count++] = row->name;
+            }
         }
     }
     return count;

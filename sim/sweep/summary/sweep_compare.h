@@ -23,7 +23,7 @@ GArray *sweep_compare_variants(Results *results, GError **error);
 /* A metric of build B compared with build A, over the seeds that both have
  * run. */
 typedef struct SweepCompareMetric {
-    char name[40];
+    char name[METRICS_NAME_SIZE];
     /* The means leave out pairs with a wait that has not ended
      * (sweep_lower_bounds.h). They are NAN if no value remains. */
     double mean_a, mean_b;
