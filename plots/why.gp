@@ -38,10 +38,10 @@ set xrange [0:(seconds > 0 ? seconds * 1.01 : 1)]
 set key at screen 0.53, screen share(rows_height + 24) center bottom horizontal maxrows 1 samplen 1.5 width key_width textcolor rgb INK
 set arrow 1 from first seconds, graph 0 to first seconds, graph 1 nohead linecolor rgb RED linewidth 1.2 back
 set label 1 "failed" at first seconds, graph 1.03 right font small_font textcolor rgb RED
-# Only a needed fault has a line. The others have a mark on the time axis.
+# A line is the start of a needed fault. Other faults have a mark on the time axis.
 start(is_needed) = (strcol(3) eq 'needed') == is_needed ? column(2) / 1e9 : NaN
-plot "faults.csv" skip 1 using (start(1)):(0):(0):(1) with vectors nohead linewidth 1.8 linecolor rgb 0x7A3B5E title "start of a needed fault", \
-    "faults.csv" skip 1 using (start(0)):(0) with points pointtype 9 pointsize 0.9 linecolor rgb GREY title "of another fault", \
+plot "faults.csv" skip 1 using (start(1)):(0):(0):(1) with vectors nohead linewidth 1.8 linecolor rgb 0x7A3B5E title "needed fault", \
+    "faults.csv" skip 1 using (start(0)):(0) with points pointtype 9 pointsize 0.9 linecolor rgb GREY title "other fault", \
     "why.csv" skip 1 using ($1 / 1e9):5:6 with filledcurves fillcolor rgb SKY fillstyle transparent solid 0.35 noborder title "95 % interval", \
     "why.csv" skip 1 using ($1 / 1e9):($3 / $2) with linespoints linewidth 1.8 pointtype 7 pointsize 0.5 linecolor rgb BLUE title "same failure"
 
