@@ -129,7 +129,7 @@ typedef struct Meter {
     Histogram *client_waits[METER_WAYS][METER_PARTS]; /* each may be NULL */
     GPtrArray *split;          /* the first topics by name that have messages */
     uint64_t open[METER_WAYS]; /* the waits that are only lower bounds */
-    /* The end of the start, and the messages after it. Set when the run ends. */
+    /* The end of the start, and the messages after it. Set by finish(). */
     SimTime startup;
     uint64_t steady[METER_WAYS];
     GTree *clients;           /* a ladder of MeterClient */

@@ -76,7 +76,7 @@ end_wait(Census *census, const CensusTask *task)
     }
 }
 
-/* Counts the wait and the turnaround of @task, which ends now or with the run. */
+/* Counts the wait and the turnaround of @task until now. */
 static void
 end_task(Census *census, const CensusTask *task)
 {

@@ -134,7 +134,8 @@ extern const CompanionUnfinished census_metrics_unfinished[];
 extern const CompanionTitle census_metrics_titles[];
 void census_metrics_totals(const void *family, MetricsEach function,
                            void *data);
-/* Returns false if no task needed @resource, or if none of it was offered while there were tasks. */
+/* Returns false if no task needed @resource, or if none of it was offered while
+ * there were tasks. */
 bool census_metrics_utilisation(const Census *census, CensusResource resource,
                                 uint64_t *ppb);
 

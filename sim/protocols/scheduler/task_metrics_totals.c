@@ -113,7 +113,7 @@ census_metrics_utilisation(const Census *census, CensusResource resource,
     unsigned __int128 busy = use->busy[resource],
                       offered = use->offered[resource];
 
-    /* Bytes times nanoseconds times QUANTITY_ONE may have more than 128 bits. */
+    /* Bytes times nanoseconds times QUANTITY_ONE may exceed 128 bits. */
     for (; offered >> 96 != 0; offered >>= 1) {
         busy >>= 1;
     }
