@@ -254,8 +254,9 @@ expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --no-out --json \
     --set 'expect.operations=1000000'
 sed -n '/^  "metrics" : {/,/}/s/^    "\([a-z0-9_]*\)" : .*/\1/p' stdout >counted
 grep -q '^faults_partition$' counted || fail "no metrics: $(cat counted)"
-sed 's/^faults_.*/faults_KIND/' counted | while read -r metric; do
-    grep -qE "^$metric +([a-z.-]+ +)?[a-z]+  +[a-z0-9]" metrics ||
+sed -e 's/^faults_.*/faults_KIND/' -e 's/_p[0-9]*_clients_.*/_pN_clients_GROUP_ns/' \
+    counted | while read -r metric; do
+    grep -qE "^$metric +([a-z0-9.-]+ +)?[a-z_]+  +[a-z0-9]" metrics ||
         fail "\`seedbed list metrics\` does not explain $metric"
 done
 
