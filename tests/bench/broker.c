@@ -3,6 +3,7 @@
  * Each round measures all of them once. Exits with 1 if a ratio misses its
  * requirement. */
 #include <err.h>
+#include <stdio.h>
 
 #include "tests/bench/bench.h"
 #include "tests/bench/broker_load.h"
