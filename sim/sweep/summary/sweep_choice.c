@@ -29,7 +29,8 @@ static const struct {
     {"unrecovered", "unrecovered", false},
 };
 
-/* Metrics that are shown only if a sweep lacks the better ones, as those of older versions do. */
+/* Metrics that are shown only if a sweep lacks the better ones, as those of
+ * older versions do. */
 static const struct {
     const char *older, *better;
 } replaced[] = {

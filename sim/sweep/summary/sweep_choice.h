@@ -15,7 +15,8 @@ typedef struct SweepChoice {
     /* A share for yes or no, else the median. It is the mean if the median is 0
      * in all variants, because that would hide the runs above 0. */
     SweepStatistic statistic;
-    /* Runs differ in it, or a wait did not end. Otherwise it gets no column and no picture. */
+    /* Runs differ in it, or a wait did not end. Otherwise it gets no column and
+     * no picture. */
     bool varies;
     bool table_only; /* it gets no picture, even if it varies */
 } SweepChoice;
@@ -28,9 +29,9 @@ typedef struct SweepChoice {
 GArray *sweep_choice_new(const SweepTable *table, const SweepTable *other,
                          GError **error);
 
-/* Writes the names of the main metrics that @results have to @names, and returns
- * their number. Those that are not built in come first, and then those that
- * companions call main, or did in older versions. The names are static. */
+/* Writes the names of the main metrics that @results have to @names, and
+ * returns their number. Those that are not built in come first, and then those
+ * that companions call main, or did in older versions. The names are static. */
 unsigned sweep_choice_main(Results *results,
                            const char *names[SWEEP_CHOICE_MAIN_MAX]);
 

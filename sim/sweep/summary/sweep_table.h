@@ -87,8 +87,8 @@ bool sweep_table_metric(const SweepTable *table, const char *name,
                         SweepTableMetric *metric, GError **error);
 void sweep_table_metric_clear(SweepTableMetric *metric);
 
-/* Returns what the manual says about the metric @name, or NULL if it is not built
- * in. */
+/* Returns what the manual says about the metric @name, or NULL if it is not
+ * built in. */
 const char *sweep_table_manual(const char *name);
 
 /* Returns the values of a variant by seed. Runs that stopped at a violation are
