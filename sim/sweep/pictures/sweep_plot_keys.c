@@ -126,14 +126,13 @@ measure(Points *points, const SweepTableMetric *metric, double quantile,
 
 /* The scale includes 0, so that small differences look small. It ends at 100
  * for percentages, and otherwise at a round number above the values and, with
- * @bands, above their intervals. Lower bounds that are far above all exact
- * values stay off the scale, because they would squeeze these together. */
+ * @bands, above their intervals. */
 static void
 choose_scale(Points *points, const SweepPlotWork *work,
              const SweepTableMetric *metric, bool bands)
 {
     static const double steps[] = {1, 1.5, 2, 3, 4, 5, 6, 8, 10};
-    double most = 0, bound = 0, decade;
+    double most = 0, decade;
 
     if (work->options->low < work->options->high && work->asked) {
         points->low = work->options->low;
@@ -145,16 +144,11 @@ choose_scale(Points *points, const SweepPlotWork *work,
         const SweepEstimate *point =
             &g_array_index(points->all, Point, i).estimate;
 
-        if (point->at_least) {
-            bound = MAX(bound, point->value);
-            continue;
-        }
         most = MAX(most, isfinite(point->value) ? point->value : 0);
         most = MAX(most, bands && isfinite(point->interval.high)
                              ? point->interval.high
                              : 0);
     }
-    most = most == 0 || bound <= 2 * most ? MAX(most, bound) : most;
     most = metric->percent ? 100 : most > 0 ? most : 1;
     decade = pow(10, floor(log10(most)));
     for (unsigned i = 0; i < G_N_ELEMENTS(steps) && points->high < most; i++) {
