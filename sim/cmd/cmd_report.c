@@ -1,53 +1,102 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* `seedbed report`: writes an HTML page about a run. */
+/* `seedbed report`: writes an HTML page about a run or a sweep. */
 #include <stdio.h>
 
 #include "sim/cmd/command.h"
+#include "sim/cmd/output_file.h"
 #include "sim/report/report.h"
 #include "sim/run/run_folder.h"
+#include "sim/sweep/database/results.h"
+#include "sim/sweep/report/sweep_report.h"
 #include "sim/util/shell_word.h"
 
+#define VERB "report"
+
+static int report_sweep(const char *folder, char **metrics, const char *page);
+static int report_run(const char *path);
 static GPtrArray *warnings_about(const RunFolder *folder);
 
 int
 cmd_report(int argc, char **argv)
 {
     gboolean quiet = FALSE;
-    const GOptionEntry entries[] = {{"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet,
-                                     "print nothing but errors", NULL},
-                                    {NULL, 0, 0, 0, NULL, NULL, NULL}};
-    g_autofree char *replay = NULL;
-    g_autoptr(RunFolder) folder = NULL;
-    g_autoptr(GPtrArray) warnings = NULL;
-    GError *error = NULL;
+    g_auto(GStrv) metrics = NULL;
+    g_autofree char *out = NULL, *database = NULL, *page = NULL;
+    const GOptionEntry entries[] = {
+        {"metric", 'm', 0, G_OPTION_ARG_STRING_ARRAY, &metrics,
+         "of a sweep: a metric to show instead of the usual ones, as for "
+         "`seedbed plot`; may be repeated",
+         "NAME"},
+        {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
+         "of a sweep: the page (default DIR/" REPORT_FILE ")", "FILE"},
+        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
+         NULL},
+        {NULL, 0, 0, 0, NULL, NULL, NULL}};
     char *operands[1];
     int status;
 
-    if (!command_parse(&argc, &argv, "DIR",
-                       "seedbed report out/raft-partition/7", entries, NULL, 1,
-                       1, operands, &status)) {
+    if (!command_parse(
+            &argc, &argv, "DIR",
+            "seedbed report out/raft-partition/7\n"
+            "  seedbed report out/raft-chaos/sweep --out review.html",
+            entries, NULL, 1, 1, operands, &status)) {
         return status;
     }
-    /* Loads the companion, which has names for the page. */
-    folder = run_folder_load(operands[0], NULL, NULL);
-    warnings = warnings_about(folder);
-    replay = shell_word_replay_anywhere(operands[0]);
-    if (!report_write_warned(operands[0], replay,
-                             (const char *const *)warnings->pdata, &error)) {
-        status = g_error_matches(error, REPORT_ERROR, REPORT_ERROR_NO_RUN)
-                     ? RUN_BAD_ARGUMENTS
-                     : RUN_INTERNAL;
-        command_complain("report", "%s", error->message);
-        g_error_free(error);
-        return status;
+    database = g_build_filename(operands[0], RESULTS_FILE, NULL);
+    page = out != NULL ? g_strdup(out)
+                       : g_build_filename(operands[0], REPORT_FILE, NULL);
+    if (g_file_test(database, G_FILE_TEST_EXISTS)) {
+        status = output_file_check(&(OutputGuard){.verb = VERB}, "--out", page)
+                     ? report_sweep(operands[0], metrics, page)
+                     : RUN_BAD_ARGUMENTS;
+    } else if (metrics != NULL || out != NULL) {
+        command_complain(VERB,
+                         "%s: found no " RESULTS_FILE
+                         " in %s, expected a sweep folder",
+                         metrics != NULL ? "--metric" : "--out", operands[0]);
+        status = RUN_BAD_ARGUMENTS;
+    } else {
+        status = report_run(operands[0]);
     }
-    if (!quiet) {
-        g_autofree char *path =
-            g_build_filename(operands[0], REPORT_FILE, NULL);
+    if (status == 0 && !quiet) {
+        puts(page);
+    }
+    return status;
+}
 
-        puts(path);
+static int
+report_sweep(const char *folder, char **metrics, const char *page)
+{
+    g_autoptr(GError) error = NULL;
+
+    if (sweep_report_write(folder, metrics, page, &error)) {
+        return 0;
     }
-    return 0;
+    command_complain(VERB, "%s", error->message);
+    return error->domain == G_FILE_ERROR ||
+                   g_error_matches(error, RESULTS_ERROR_DOMAIN,
+                                   RESULTS_ERROR_DISK)
+               ? RUN_INTERNAL
+               : RUN_BAD_ARGUMENTS;
+}
+
+static int
+report_run(const char *path)
+{
+    /* Loads the companion, which has names for the page. */
+    g_autoptr(RunFolder) folder = run_folder_load(path, NULL, NULL);
+    g_autoptr(GPtrArray) warnings = warnings_about(folder);
+    g_autofree char *replay = shell_word_replay_anywhere(path);
+    g_autoptr(GError) error = NULL;
+
+    if (report_write_warned(path, replay, (const char *const *)warnings->pdata,
+                            &error)) {
+        return 0;
+    }
+    command_complain(VERB, "%s", error->message);
+    return g_error_matches(error, REPORT_ERROR, REPORT_ERROR_NO_RUN)
+               ? RUN_BAD_ARGUMENTS
+               : RUN_INTERNAL;
 }
 
 static void G_GNUC_PRINTF(2, 3)

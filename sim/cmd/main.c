@@ -37,7 +37,7 @@ static const Command commands[] = {
     {"shrink", "DIR", "find the smallest run that fails in the same way",
      cmd_shrink},
     {"check", "HISTORY", "check whether a history is linearizable", cmd_check},
-    {"report", "DIR", "write an HTML page about a run", cmd_report},
+    {"report", "DIR", "write an HTML page about a run or a sweep", cmd_report},
     {"why", "DIR",
      "find when a failure became likely, and which faults it needs", cmd_why},
     {"plot", "DIR", "draw pictures of a run or a sweep (needs gnuplot)",

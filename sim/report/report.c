@@ -43,7 +43,6 @@ static void put_diagram(GString *out, const ReportData *data);
 static void put_pictures(GString *out, const ReportData *data,
                          const char *folder, const char *missing);
 static bool is_picture(const ReportData *data, const char *name);
-static void put_picture(GString *out, const char *folder, const char *name);
 static void put_facts(GString *out, const ReportData *data);
 static void put_fact(GString *out, const char *name, const char *text);
 static void put_details(GString *out, const char *class, const char *name,
@@ -327,7 +326,7 @@ put_history(GString *out, const ReportData *data, const char *folder)
     if (is_picture(data, HISTORY_PICTURE)) {
         g_string_append(out, "<section class=\"long\"><h2>Operations that "
                              "cannot be ordered</h2>\n");
-        put_picture(out, folder, HISTORY_PICTURE);
+        report_picture(out, folder, HISTORY_PICTURE);
         g_string_append(out, "</section>\n");
     }
 }
@@ -488,7 +487,7 @@ put_pictures(GString *out, const ReportData *data, const char *folder,
     }
     for (unsigned i = 0; i < data->pictures->len; i++) {
         if (strcmp(data->pictures->pdata[i], HISTORY_PICTURE) != 0) {
-            put_picture(out, folder, data->pictures->pdata[i]);
+            report_picture(out, folder, data->pictures->pdata[i]);
         }
     }
     g_string_append(out, "</section>\n");
@@ -505,8 +504,8 @@ is_picture(const ReportData *data, const char *name)
     return false;
 }
 
-static void
-put_picture(GString *out, const char *folder, const char *name)
+void
+report_picture(GString *out, const char *folder, const char *name)
 {
     g_autofree char *path = g_build_filename(folder, name, NULL);
     g_autofree char *bytes = NULL;

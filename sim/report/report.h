@@ -27,5 +27,8 @@ bool report_write(const char *folder, const char *replay, GError **error);
  * ends with NULL. */
 bool report_write_warned(const char *folder, const char *replay,
                          const char *const *warnings, GError **error);
+/* Appends the SVG file @name of @folder to a page, as an image that cannot
+ * affect the page. Leaves out a file that is unreadable or huge. */
+void report_picture(GString *out, const char *folder, const char *name);
 
 #endif

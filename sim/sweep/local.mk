@@ -42,8 +42,15 @@ libsim_a_SOURCES += %D%/summary/sweep_choice.c %D%/summary/sweep_choice.h
 libsim_a_SOURCES += %D%/summary/sweep_columns.c %D%/summary/sweep_columns.h
 libsim_a_SOURCES += %D%/summary/sweep_estimate.c %D%/summary/sweep_estimate.h
 libsim_a_SOURCES += %D%/pictures/sweep_key_words.c %D%/pictures/sweep_key_words.h
+libsim_a_SOURCES += %D%/report/sweep_report.c %D%/report/sweep_report.h
+libsim_a_SOURCES += %D%/report/sweep_report_conditions.c
+libsim_a_SOURCES += %D%/report/sweep_report_failures.c
+libsim_a_SOURCES += %D%/report/sweep_report_private.h
+libsim_a_SOURCES += %D%/report/sweep_report_tables.c
 libsim_a_SOURCES += %D%/sweep_take.c
 libsim_a_SOURCES += %D%/sweep_vary.c %D%/sweep_vary.h
+
+%D%/report/sweep_report.$(OBJEXT): sim/report/report_assets.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/database/results

@@ -75,6 +75,8 @@ results_coverage(Results *results, ResultsCoverage *coverage, GError **error)
     if (coverage->visible) {
         coverage->runs = (uint64_t)sqlite3_column_int64(count, 1);
         coverage->lonely = (uint64_t)sqlite3_column_int64(count, 2);
+        /* A user may have deleted rows of runs. */
+        coverage->lonely = MIN(coverage->lonely, coverage->runs);
     }
     return results_end(results, count, error);
 }

@@ -69,13 +69,24 @@ add_idle(Results *results, const ResultsRow *row, GError **error)
     return good;
 }
 
+/* The first release has no reasons, and no table `idle`. */
+static bool
+has_column(const Results *results, const char *table, const char *column)
+{
+    return sqlite3_table_column_metadata(results->database, NULL, table, column,
+                                         NULL, NULL, NULL, NULL,
+                                         NULL) != SQLITE_ERROR;
+}
+
 GArray *
 results_criteria(Results *results, GError **error)
 {
     sqlite3_stmt *list = results_prepare(
         results,
-        "SELECT criterion, runs, judged, held, reason FROM criteria"
-        "  ORDER BY rowid",
+        has_column(results, "criteria", "reason")
+            ? "SELECT criterion, runs, judged, held, reason FROM criteria"
+              "  ORDER BY rowid"
+            : "SELECT *, NULL FROM criteria ORDER BY rowid",
         error);
     GArray *criteria = g_array_new(FALSE, FALSE, sizeof(ResultsCriterion));
 
@@ -108,7 +119,11 @@ GArray *
 results_idle(Results *results, GError **error)
 {
     sqlite3_stmt *list = results_prepare(
-        results, "SELECT text, runs FROM idle ORDER BY runs DESC, text", error);
+        results,
+        has_column(results, "idle", "text")
+            ? "SELECT text, runs FROM idle ORDER BY runs DESC, text"
+            : "SELECT 1 WHERE 0",
+        error);
     GArray *all = g_array_new(FALSE, FALSE, sizeof(ResultsIdle));
 
     g_array_set_clear_func(all, clear_idle);

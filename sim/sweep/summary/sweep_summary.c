@@ -130,12 +130,13 @@ read_error(SweepSummary *summary, Results *results, GError **error)
 {
     sqlite3_stmt *find = results_prepare(
         results,
-        "SELECT seed, message FROM runs WHERE verdict <> 'pass' AND"
+        "SELECT seed, message, variant FROM runs WHERE verdict <> 'pass' AND"
         "  verdict = 'error' ORDER BY seed < 0, seed LIMIT 1",
         error);
 
     if (find != NULL && sqlite3_step(find) == SQLITE_ROW) {
         summary->error_seed = (uint64_t)sqlite3_column_int64(find, 0);
+        summary->error_variant = (unsigned)sqlite3_column_int64(find, 2);
         summary->error_message = g_strdup(results_column(find, 1));
     }
     return results_end(results, find, error);

@@ -51,6 +51,7 @@ typedef struct SweepSummary {
     GArray *missed;      /* of double: the chance that it was only missed */
     char *error_message; /* of the first seed that ended in an error, or NULL */
     uint64_t error_seed;
+    unsigned error_variant;
     ResultsFault faults[FAULT_KIND_COUNT];
     GArray *criteria; /* of ResultsCriterion */
     GArray *idle;     /* of ResultsIdle */
@@ -95,6 +96,9 @@ uint64_t sweep_summary_runs(const SweepSummary *summary);
  * different builds. */
 int sweep_summary_status(const SweepSummary *summary);
 void sweep_summary_print(FILE *stream, const SweepSummary *summary);
+/* Prints only what the runs tested: the two builds, faults, criteria, links,
+ * coverage and rare facts. */
+void sweep_summary_print_tested(FILE *stream, const SweepSummary *summary);
 /* Returns the object for --json and summary.json. The caller owns the text. */
 char *sweep_summary_json(const SweepSummary *summary);
 

@@ -56,6 +56,13 @@ sweep_summary_print(FILE *stream, const SweepSummary *summary)
     if (summary->options->variant_count > 1) {
         print_variants(stream, summary);
     }
+    sweep_summary_print_tested(stream, summary);
+    print_end(stream, summary);
+}
+
+void
+sweep_summary_print_tested(FILE *stream, const SweepSummary *summary)
+{
     if (summary->options->against != NULL) {
         print_builds(stream, summary);
     }
@@ -80,7 +87,6 @@ sweep_summary_print(FILE *stream, const SweepSummary *summary)
     print_coverage(stream, summary);
     print_reached(stream, summary, RESULTS_SOMETIMES, "sometimes", "facts");
     print_reached(stream, summary, RESULTS_BUGGIFY, "buggify", "sites");
-    print_end(stream, summary);
 }
 
 static void
@@ -155,7 +161,7 @@ print_groups(FILE *stream, const SweepSummary *summary)
         fputc('\n', stream);
     }
     if (summary->error_message != NULL) {
-        const SweepUnit unit = {1, summary->error_seed};
+        const SweepUnit unit = {summary->error_variant, summary->error_seed};
         g_autofree char *command =
             sweep_job_command(summary->options, &unit, "run");
 

@@ -1,0 +1,310 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the page from top to bottom. */
+#include "sim/sweep/report/sweep_report.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "sim/report/report.h"
+#include "sim/report/report_assets.h"
+#include "sim/sweep/merge/merge.h"
+#include "sim/sweep/pictures/sweep_plot.h"
+#include "sim/sweep/report/sweep_report_private.h"
+#include "sim/util/scratch.h"
+#include "sim/util/whole_file.h"
+
+/* Further pictures are folded. */
+#define PICTURES_OPEN 4u
+
+static bool load(SweepReport *report, const char *folder, GError **error);
+static bool is_merge(const MergePart *part);
+static bool lacks_runs(const MergePart *part);
+static bool mixes_builds(const MergePart *part);
+static bool put_page(const SweepReport *report, GError **error);
+static void put_head(const SweepReport *report);
+static void put_warnings(const SweepReport *report);
+static void warn(GString *out, const char *format, ...) G_GNUC_PRINTF(2, 3);
+static bool put_pictures(const SweepReport *report, GError **error);
+static void put_tested(const SweepReport *report);
+static void put_origin(const SweepReport *report);
+
+bool
+sweep_report_write(const char *folder, char **metrics, const char *path,
+                   GError **error)
+{
+    g_autoptr(GString) out = g_string_new(NULL);
+    SweepReport report = {.out = out, .metrics = metrics};
+    bool good = load(&report, folder, error) && put_page(&report, error) &&
+                whole_file_write(path, out->str, out->len, error);
+
+    sweep_table_free(report.table);
+    sweep_summary_free(report.summary);
+    merge_part_free(report.part);
+    return good;
+}
+
+static bool
+load(SweepReport *report, const char *folder, GError **error)
+{
+    SweepOutcome outcome = {0};
+
+    report->part = merge_part_new(folder, false, error);
+    if (report->part == NULL) {
+        return false;
+    }
+    /* With this, the sweep cannot count as passed. */
+    outcome.interrupted =
+        lacks_runs(report->part) || mixes_builds(report->part);
+    report->summary =
+        sweep_summary_new(&report->part->options, &outcome, NULL, error);
+    if (report->summary != NULL) {
+        report->table = sweep_table_open(folder, error);
+    }
+    return report->table != NULL;
+}
+
+static bool
+is_merge(const MergePart *part)
+{
+    return merge_part_value(part, "shards")[0] != '\0';
+}
+
+static bool
+lacks_runs(const MergePart *part)
+{
+    return !part->finished ||
+           merge_part_value(part, MERGE_LEFT_OUT)[0] != '\0' ||
+           (is_merge(part) &&
+            strcmp(merge_part_value(part, "finished"), "yes") != 0);
+}
+
+static bool
+mixes_builds(const MergePart *part)
+{
+    return strstr(part->build, MERGE_PART_BUILDS) != NULL;
+}
+
+static bool
+put_page(const SweepReport *report, GError **error)
+{
+    put_head(report);
+    put_warnings(report);
+    sweep_report_conditions(report);
+    if (!sweep_report_tables(report, error) || !put_pictures(report, error)) {
+        return false;
+    }
+    sweep_report_failures(report);
+    put_tested(report);
+    put_origin(report);
+    g_string_append(report->out, "</body>\n</html>\n");
+    return true;
+}
+
+static void
+put_head(const SweepReport *report)
+{
+    static const char *const badges[][2] = {{"pass", "✓ PASS"},
+                                            {"violated", "✗ VIOLATED"},
+                                            {"unknown", "? UNKNOWN"},
+                                            {"unknown", "! ERROR"}};
+    const SweepSummary *summary = report->summary;
+    const char *const *badge = badges[MIN(sweep_summary_status(summary), 3)];
+    const char *title = conditions_value(summary->conditions, "title");
+    unsigned variants = summary->options->variant_count;
+    uint64_t runs = sweep_summary_runs(summary);
+    GString *out = report->out;
+
+    g_string_append(
+        out, "<!doctype html>\n<html lang=\"en\">\n<head>\n"
+             "<meta charset=\"utf-8\">\n<meta name=\"viewport\" "
+             "content=\"width=device-width, initial-scale=1\">\n"
+             "<meta http-equiv=\"Content-Security-Policy\" content=\""
+             "default-src 'none'; img-src data:; style-src 'unsafe-inline'\">\n"
+             "<title>");
+    html_printf(out, "Sweep of %s", summary->scenario);
+    g_string_append(out, "</title>\n<style>" REPORT_ASSETS_STYLE "</style>\n"
+                         "</head>\n<body class=\"sweep\">\n"
+                         "<header><p class=\"kicker\">");
+    html_printf(out, "Seedbed, sweep of %s, begun %s", summary->scenario,
+                merge_part_value(report->part, "begun"));
+    g_string_append(out, "</p>\n<h1>");
+    html_text(out,
+              title != NULL && title[0] != '\0' ? title : summary->scenario);
+    g_string_append_printf(out,
+                           "</h1>\n<p><span class=\"verdict %s\">%s</span>",
+                           badge[0], badge[1]);
+    html_count(out, runs);
+    html_printf(out, " run%s", runs == 1 ? "" : "s");
+    if (variants > 1) {
+        html_printf(out, " of %u variants", variants);
+    }
+    html_printf(
+        out,
+        ": %" PRIu64 " passed, %" PRIu64 " violated, %" PRIu64
+        " unknown, %" PRIu64 " without a verdict",
+        summary->counts[RESULTS_PASS], summary->counts[RESULTS_VIOLATED],
+        summary->counts[RESULTS_UNKNOWN], summary->counts[RESULTS_ERROR]);
+    g_string_append(out, "</p></header>\n");
+}
+
+/* Says at the top why the numbers may not be what a reader expects. */
+static void
+put_warnings(const SweepReport *report)
+{
+    const MergePart *part = report->part;
+    const char *left_out = merge_part_value(part, MERGE_LEFT_OUT);
+    const char *bugs = merge_part_value(part, "bugs");
+    GString *out = report->out;
+
+    if (lacks_runs(part)) {
+        warn(out, "%s This page has only the runs so far.",
+             is_merge(part)
+                 ? "The merge is incomplete: it lacks a part or some seeds."
+                 : "The sweep is unfinished: it was stopped, or still runs.");
+    }
+    if (part->own_shards > 1 && !is_merge(part) &&
+        strcmp(merge_part_value(part, "finished"), "yes") != 0) {
+        warn(out,
+             "The seeds were divided into %u shards, and this folder may not "
+             "have all of them. seedbed merge combines them.",
+             part->own_shards);
+    }
+    if (left_out[0] != '\0') {
+        warn(out, "Left out of the merge: %s", left_out);
+    }
+    if (mixes_builds(part)) {
+        warn(out,
+             "The merged parts are of different builds or files, and the "
+             "numbers mix them: %s",
+             part->build);
+    }
+    if (bugs[0] != '\0') {
+        warn(out, "Planted bugs were switched on: %s", bugs);
+    }
+    for (unsigned i = 0; i < RATES_COUNT; i++) {
+        if (report->summary->rates[i].out_of_band) {
+            warn(out,
+                 "The rate of %s on the links is outside the expected range; "
+                 "don't trust these results.",
+                 rates_name((RatesKind)i));
+        }
+    }
+}
+
+static void
+warn(GString *out, const char *format, ...)
+{
+    g_autofree char *text = NULL;
+    va_list arguments;
+
+    va_start(arguments, format);
+    text = g_strdup_vprintf(format, arguments);
+    va_end(arguments);
+    g_string_append(out, "<p class=\"warning\">");
+    html_text(out, text);
+    g_string_append(out, "</p>\n");
+}
+
+/* Draws the pictures anew, because those in the folder may be of fewer runs. */
+static bool
+put_pictures(const SweepReport *report, GError **error)
+{
+    g_autoptr(GPtrArray) files = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GError) wrong = NULL;
+    char *scratch = scratch_new(&wrong);
+    GString *out = report->out;
+
+    if (scratch != NULL &&
+        !sweep_plot(&(SweepPlotOptions){.folder = report->part->folder,
+                                        .out = scratch,
+                                        .metrics = report->metrics,
+                                        .svg_only = true,
+                                        .one_each = true},
+                    files, &wrong) &&
+        wrong->domain == G_FILE_ERROR) {
+        g_propagate_error(error, g_steal_pointer(&wrong));
+        scratch_free(scratch);
+        return false;
+    }
+    g_string_append(out, "<section class=\"long\"><h2>Pictures</h2>\n");
+    if (wrong != NULL) {
+        /* The temporary folder means nothing to a reader. */
+        bool has_path =
+            scratch != NULL && g_str_has_prefix(wrong->message, scratch);
+
+        warn(out, "Not drawn: %s",
+             wrong->message + (has_path ? strlen(scratch) + 1 : 0));
+    } else if (files->len == 0) {
+        g_string_append(out, "<p>None: no metric varies.</p>\n");
+    }
+    for (unsigned i = 0; i < files->len; i++) {
+        if (i == PICTURES_OPEN) {
+            g_string_append_printf(
+                out, "<details class=\"more\"><summary>%u more</summary>\n",
+                files->len - i);
+        }
+        report_picture(out, scratch, files->pdata[i]);
+    }
+    g_string_append(out, files->len > PICTURES_OPEN ? "</details>\n" : "");
+    g_string_append(out, "</section>\n");
+    scratch_free(scratch);
+    return true;
+}
+
+static void
+put_tested(const SweepReport *report)
+{
+    char *text = NULL;
+    size_t size = 0;
+    FILE *stream = open_memstream(&text, &size);
+
+    if (stream == NULL) {
+        g_error("no memory for the summary");
+    }
+    sweep_summary_print_tested(stream, report->summary);
+    if (fclose(stream) != 0) {
+        g_error("no memory for the summary");
+    }
+    if (size > 0) {
+        g_string_append(report->out,
+                        "<section><h2>What the runs tested</h2>\n<pre>");
+        html_text(report->out, text);
+        g_string_append(report->out, "</pre></section>\n");
+    }
+    free(text);
+}
+
+static void
+put_origin(const SweepReport *report)
+{
+    static const char *const texts[][2] = {
+        {"scenario_text", "The scenario file, without --set and --vary"},
+        {"plan_text", "The fault plan"}};
+    GString *out = report->out;
+
+    g_string_append(out, "<section class=\"long\"><h2>How to repeat this "
+                         "sweep</h2>\n");
+    sweep_report_command(report, report->part->options.command);
+    g_string_append(out, "<p class=\"note\">Paths are relative to the folder "
+                         "in which the sweep was started.</p>\n");
+    for (unsigned i = 0; i < G_N_ELEMENTS(texts); i++) {
+        const char *text = merge_part_value(report->part, texts[i][0]);
+
+        if (text[0] != '\0') {
+            g_string_append_printf(out, "<details><summary>%s</summary><pre>",
+                                   texts[i][1]);
+            html_text(out, text);
+            g_string_append(out, "</pre></details>\n");
+        }
+    }
+    g_string_append(out, "</section>\n");
+}
+
+void
+sweep_report_command(const SweepReport *report, const char *command)
+{
+    g_string_append(report->out, "<div class=\"command\"><code>");
+    html_text(report->out, command);
+    g_string_append(report->out, "</code></div>\n");
+}

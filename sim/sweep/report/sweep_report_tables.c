@@ -1,0 +1,460 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Writes the tables of a sweep's page: a row for each variant, and in each cell
+ * an estimate with its interval. */
+#include <inttypes.h>
+#include <math.h>
+#include <string.h>
+
+#include "sim/sweep/database/results_private.h"
+#include "sim/sweep/pictures/sweep_key_words.h"
+#include "sim/sweep/report/sweep_report_private.h"
+#include "sim/sweep/summary/sweep_choice.h"
+
+/* More metrics go into another table, so that a printed page has all. */
+#define COLUMNS_MAX 5u
+
+/* The latencies of one kind of part, "clients" or "topic". The metric of a cell
+ * is named by a stem, the kind and a part; the stem alone is all parts. */
+typedef struct Split {
+    const char *kind;
+    GPtrArray *stems, *parts;
+} Split;
+
+static GArray *named_choices(const SweepReport *report, GError **error);
+static void clear_choice(void *choice);
+static bool put_results(const SweepReport *report, const GArray *choices,
+                        GError **error);
+static bool put_table(const SweepReport *report, const GPtrArray *columns,
+                      unsigned first, GError **error);
+static void put_verdicts(const SweepReport *report, unsigned variant);
+static void begin_table(const SweepReport *report);
+static void begin_row(const SweepReport *report,
+                      const SweepTableVariant *variant);
+static void put_heading(GString *out, const char *label,
+                        SweepStatistic statistic);
+static bool put_cell(const SweepReport *report, const SweepTableMetric *metric,
+                     unsigned variant, SweepStatistic statistic,
+                     GError **error);
+static void put_number(GString *out, const SweepTableMetric *metric,
+                       double value, bool at_least);
+static bool put_constant(const SweepReport *report, const SweepChoice *choice,
+                         GError **error);
+static bool put_meaning(const SweepReport *report,
+                        const SweepTableMetric *metric, GError **error);
+static bool put_split(const SweepReport *report, const char *kind,
+                      const char *heading, GError **error);
+static bool find_split(const SweepReport *report, Split *split, GError **error);
+static bool put_split_row(const SweepReport *report, const Split *split,
+                          const SweepTableVariant *variant, const char *part,
+                          GError **error);
+
+bool
+sweep_report_tables(const SweepReport *report, GError **error)
+{
+    g_autoptr(GArray) choices =
+        report->metrics != NULL ? named_choices(report, error)
+                                : sweep_choice_new(report->table, NULL, error);
+
+    return choices != NULL && put_results(report, choices, error) &&
+           put_split(report, "clients", "client group", error) &&
+           put_split(report, "topic", "topic", error);
+}
+
+/* Returns a SweepChoice for each metric that the user has named. */
+static GArray *
+named_choices(const SweepReport *report, GError **error)
+{
+    g_autoptr(GArray) choices = g_array_new(FALSE, TRUE, sizeof(SweepChoice));
+
+    g_array_set_clear_func(choices, clear_choice);
+    for (char **name = report->metrics; *name != NULL; name++) {
+        SweepChoice choice = {.varies = true};
+
+        if (!sweep_table_metric(report->table, *name, &choice.metric, error)) {
+            return NULL;
+        }
+        choice.statistic = choice.metric.yes_or_no ? SWEEP_STATISTIC_SHARE
+                                                   : SWEEP_STATISTIC_MEDIAN;
+        g_array_append_val(choices, choice);
+    }
+    return g_steal_pointer(&choices);
+}
+
+static void
+clear_choice(void *choice)
+{
+    sweep_table_metric_clear(&((SweepChoice *)choice)->metric);
+}
+
+static bool
+put_results(const SweepReport *report, const GArray *choices, GError **error)
+{
+    g_autoptr(GPtrArray) columns = g_ptr_array_new();
+    GString *out = report->out;
+    SweepChoice failed = {.statistic = SWEEP_STATISTIC_SHARE};
+    bool good =
+        sweep_table_metric(report->table, "failed", &failed.metric, error);
+
+    g_ptr_array_add(columns, &failed);
+    for (unsigned i = 0; i < choices->len; i++) {
+        SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
+
+        if (choice->varies && strcmp(choice->metric.name, "failed") != 0) {
+            g_ptr_array_add(columns, choice);
+        }
+    }
+    g_string_append(out, "<section class=\"long\"><h2>Results</h2>\n");
+    for (unsigned i = 0; good && i < columns->len; i += COLUMNS_MAX) {
+        good = put_table(report, columns, i, error);
+    }
+    g_string_append(
+        out, "<p class=\"note\">Below each number is its 95 % confidence "
+             "interval over the seeds; ∞ means that the runs give no upper "
+             "end. <b>≥</b> marks a lower bound: a wait had not ended when its "
+             "run did, or an operation timed out.</p>\n"
+             "<dl class=\"meanings note\">\n");
+    for (unsigned i = 0; good && i < choices->len; i++) {
+        const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
+
+        g_string_append(out, "<dt>");
+        html_text(out, choice->metric.label);
+        g_string_append(out, "</dt><dd>");
+        good = (choice->varies || put_constant(report, choice, error)) &&
+               put_meaning(report, &choice->metric, error);
+        g_string_append(out, "</dd>\n");
+    }
+    g_string_append(out, "</dl></section>\n");
+    sweep_table_metric_clear(&failed.metric);
+    return good;
+}
+
+/* Writes the table of the @columns (of SweepChoice) from @first on. */
+static bool
+put_table(const SweepReport *report, const GPtrArray *columns, unsigned first,
+          GError **error)
+{
+    const GArray *variants = report->table->variants;
+    unsigned end = MIN(first + COLUMNS_MAX, columns->len);
+    GString *out = report->out;
+    bool good = true;
+
+    begin_table(report);
+    g_string_append(out, first == 0 ? "<th class=\"number\">Runs</th>" : "");
+    for (unsigned i = first; i < end; i++) {
+        const SweepChoice *choice = columns->pdata[i];
+
+        put_heading(out, choice->metric.label, choice->statistic);
+    }
+    g_string_append(out, "</tr>\n");
+    for (unsigned i = 0; good && i < variants->len; i++) {
+        const SweepTableVariant *variant =
+            &g_array_index(variants, SweepTableVariant, i);
+
+        begin_row(report, variant);
+        if (first == 0) {
+            put_verdicts(report, variant->number);
+        }
+        for (unsigned j = first; good && j < end; j++) {
+            const SweepChoice *choice = columns->pdata[j];
+
+            good = put_cell(report, &choice->metric, variant->number,
+                            choice->statistic, error);
+        }
+        g_string_append(out, "</tr>\n");
+    }
+    g_string_append(out, "</table></div>\n");
+    return good;
+}
+
+/* Writes the number of runs, and of those that neither passed nor failed. */
+static void
+put_verdicts(const SweepReport *report, unsigned variant)
+{
+    const GArray *all = report->summary->variants;
+    uint64_t judged = 0, others = 0;
+
+    for (unsigned i = 0; i < all->len; i++) {
+        const SweepCompareVariant *one =
+            &g_array_index(all, SweepCompareVariant, i);
+
+        if (one->variant == variant) {
+            judged = one->counts[RESULTS_PASS] + one->counts[RESULTS_VIOLATED];
+            others = one->counts[RESULTS_UNKNOWN] + one->counts[RESULTS_ERROR];
+        }
+    }
+    g_string_append(report->out, "<td class=\"number\">");
+    html_count(report->out, judged + others);
+    if (others > 0) {
+        g_string_append_printf(report->out,
+                               "<small>%" PRIu64 " not judged</small>", others);
+    }
+    g_string_append(report->out, "</td>");
+}
+
+/* Begins a table and its first row, with the headings for begin_row(). */
+static void
+begin_table(const SweepReport *report)
+{
+    const SweepTable *table = report->table;
+    GString *out = report->out;
+
+    g_string_append(out, "<div class=\"scroll\"><table>\n<tr>");
+    for (unsigned i = 0; i < SWEEP_AXES_MAX && table->paths[i] != NULL; i++) {
+        g_autofree char *words = sweep_key_words(table->paths[i]);
+
+        words[0] = g_ascii_toupper(words[0]);
+        g_string_append(out, "<th title=\"");
+        html_text(out, table->paths[i]);
+        g_string_append(out, "\">");
+        html_text(out, words);
+        g_string_append(out, "</th>");
+    }
+    g_string_append(out, report->part->against != NULL ? "<th>Build</th>" : "");
+}
+
+static void
+begin_row(const SweepReport *report, const SweepTableVariant *variant)
+{
+    GString *out = report->out;
+
+    g_string_append(out, "<tr>");
+    for (unsigned i = 0; i < SWEEP_AXES_MAX && report->table->paths[i] != NULL;
+         i++) {
+        g_string_append(out, "<td>");
+        html_text(out, variant->values[i] != NULL ? variant->values[i] : "");
+        g_string_append(out, "</td>");
+    }
+    if (report->part->against != NULL) {
+        g_string_append(out, variant->build == 'A' ? "<td>A</td>"
+                                                   : "<td>B (--against)</td>");
+    }
+}
+
+/* Leaves out the unit at the end of @label, because each cell has its own. */
+static void
+put_heading(GString *out, const char *label, SweepStatistic statistic)
+{
+    const char *unit =
+        g_str_has_suffix(label, ")") ? g_strrstr(label, " (") : NULL;
+
+    g_string_append(out, "<th class=\"number\">");
+    html_text_size(out, label,
+                   unit != NULL ? (size_t)(unit - label) : strlen(label));
+    g_string_append_printf(out, "<small>%s</small></th>",
+                           statistic == SWEEP_STATISTIC_SHARE  ? "share of runs"
+                           : statistic == SWEEP_STATISTIC_MEAN ? "mean of runs"
+                                                               : "median run");
+}
+
+static bool
+put_cell(const SweepReport *report, const SweepTableMetric *metric,
+         unsigned variant, SweepStatistic statistic, GError **error)
+{
+    GString *out = report->out;
+    SweepEstimate estimate;
+
+    if (!sweep_estimate(report->table, metric, variant, statistic, 0, &estimate,
+                        error)) {
+        return false;
+    }
+    if (estimate.runs == 0) {
+        g_string_append(out, "<td class=\"number\">no value</td>");
+        return true;
+    }
+    g_string_append_printf(out, "<td class=\"number%s\">",
+                           estimate.at_least ? " bound" : "");
+    put_number(out, metric, estimate.value, estimate.at_least);
+    if (!isnan(estimate.interval.high) && isfinite(estimate.interval.low)) {
+        g_string_append(out, "<small>");
+        put_number(out, metric, estimate.interval.low, false);
+        g_string_append(out, " to ");
+        if (isinf(estimate.interval.high)) {
+            g_string_append(out, "∞");
+        } else {
+            put_number(out, metric, estimate.interval.high, false);
+        }
+        g_string_append(out, "</small>");
+    }
+    if (estimate.left_out > 0) {
+        g_string_append_printf(out, "<small>%u of %" PRIu64 " runs</small>",
+                               estimate.runs,
+                               estimate.runs + estimate.left_out);
+    }
+    g_string_append(out, "</td>");
+    return true;
+}
+
+static void
+put_number(GString *out, const SweepTableMetric *metric, double value,
+           bool at_least)
+{
+    g_autofree char *text = sweep_estimate_text(
+        metric, &(SweepEstimate){.runs = 1, .value = value});
+
+    html_printf(out, "%s%s", at_least ? "≥ " : "", text);
+}
+
+/* Writes the value of a metric that has no column. */
+static bool
+put_constant(const SweepReport *report, const SweepChoice *choice,
+             GError **error)
+{
+    const GArray *variants = report->table->variants;
+    SweepEstimate estimate = {0};
+
+    for (unsigned i = 0; estimate.runs == 0 && i < variants->len; i++) {
+        if (!sweep_estimate(
+                report->table, &choice->metric,
+                g_array_index(variants, SweepTableVariant, i).number,
+                choice->statistic, 0, &estimate, error)) {
+            return false;
+        }
+    }
+    if (estimate.runs > 0) {
+        g_string_append(report->out, "<b>");
+        put_number(report->out, &choice->metric, estimate.value,
+                   estimate.at_least);
+        g_string_append(report->out, " in all runs that have a value.</b> ");
+    }
+    return true;
+}
+
+/* Writes what @metric measures, and which runs are special. */
+static bool
+put_meaning(const SweepReport *report, const SweepTableMetric *metric,
+            GError **error)
+{
+    GString *out = report->out;
+
+    html_printf(out, "%s ", metric->meaning != NULL ? metric->meaning : "");
+    for (unsigned i = 0; i < metric->remark_count; i++) {
+        const SweepTableRemark *remark = &metric->remarks[i];
+        uint64_t count = 0;
+
+        if (!sweep_table_count(report->table, metric, remark, &count, error)) {
+            return false;
+        }
+        if (count > 0) {
+            html_printf(out, "%s%" PRIu64 " of %" PRIu64 " runs %s. ",
+                        remark->left_out ? "Left out: " : "", count,
+                        sweep_summary_runs(report->summary), remark->words);
+        }
+    }
+    g_string_append(out, "<code>");
+    html_text(out, metric->name);
+    g_string_append(out, "</code>");
+    return true;
+}
+
+/* Writes nothing if the runs have no such latencies. */
+static bool
+put_split(const SweepReport *report, const char *kind, const char *heading,
+          GError **error)
+{
+    g_autoptr(GPtrArray) stems = g_ptr_array_new_with_free_func(g_free);
+    g_autoptr(GPtrArray) parts = g_ptr_array_new_with_free_func(g_free);
+    const GArray *variants = report->table->variants;
+    Split split = {kind, stems, parts};
+    GString *out = report->out;
+    bool good = find_split(report, &split, error);
+
+    if (!good || parts->len == 0) {
+        return good;
+    }
+    g_string_append_printf(
+        out, "<section class=\"long\"><h2>Latency by %s</h2>\n", heading);
+    begin_table(report);
+    g_string_append_printf(out, "<th>%c%s</th>", g_ascii_toupper(heading[0]),
+                           heading + 1);
+    for (unsigned i = 0; i < stems->len; i++) {
+        g_autofree char *name = g_strconcat(stems->pdata[i], "_ns", NULL);
+        SweepTableMetric whole = {0};
+
+        put_heading(out,
+                    sweep_table_metric(report->table, name, &whole, NULL)
+                        ? whole.label
+                        : name,
+                    SWEEP_STATISTIC_MEDIAN);
+        sweep_table_metric_clear(&whole);
+    }
+    g_string_append(out, "</tr>\n");
+    for (unsigned i = 0; good && i < variants->len * parts->len; i++) {
+        good = put_split_row(
+            report, &split,
+            &g_array_index(variants, SweepTableVariant, i / parts->len),
+            parts->pdata[i % parts->len], error);
+    }
+    g_string_append(out, "</table></div></section>\n");
+    return good;
+}
+
+static void
+add_once(GPtrArray *texts, const char *text)
+{
+    if (!g_ptr_array_find_with_equal_func(texts, text, g_str_equal, NULL)) {
+        g_ptr_array_add(texts, g_strdup(text));
+    }
+}
+
+/* A metric X_open_ns only says that X_ns is a lower bound. */
+static bool
+find_split(const SweepReport *report, Split *split, GError **error)
+{
+    g_autoptr(GRegex) form =
+        g_regex_new("^(.+?_p\\d+)_(clients|topic)_(.+)$", G_REGEX_RAW, 0, NULL);
+    sqlite3_stmt *list = results_prepare(
+        report->table->results,
+        "WITH columns AS (SELECT name FROM pragma_table_info('runs'))"
+        "  SELECT substr(name, 8, length(name) - 10) FROM columns"
+        "  WHERE name GLOB 'metric_*_ns' AND NOT (name GLOB '*_open_ns' AND"
+        "  substr(name, 1, length(name) - 8) || '_ns' IN columns)"
+        "  ORDER BY name",
+        error);
+
+    while (list != NULL && sqlite3_step(list) == SQLITE_ROW) {
+        /* The pieces are "", the three groups, and "". */
+        g_auto(GStrv) pieces = g_regex_split(form, results_column(list, 0), 0);
+
+        if (g_strv_length(pieces) > 3 && strcmp(pieces[2], split->kind) == 0) {
+            add_once(split->stems, pieces[1]);
+            add_once(split->parts, pieces[3]);
+        }
+    }
+    return results_end(report->table->results, list, error);
+}
+
+static bool
+put_split_row(const SweepReport *report, const Split *split,
+              const SweepTableVariant *variant, const char *part,
+              GError **error)
+{
+    g_autofree char *key = g_strdup_printf("%s.%s.program", split->kind, part);
+    const char *program = conditions_value(report->summary->conditions, key);
+    GString *out = report->out;
+    bool good = true;
+
+    begin_row(report, variant);
+    g_string_append(out, "<td>");
+    if (program != NULL) {
+        html_printf(out, "clients.%s (%s)", part, program);
+    } else {
+        html_text(out, part);
+    }
+    g_string_append(out, "</td>");
+    for (unsigned i = 0; good && i < split->stems->len; i++) {
+        g_autofree char *name =
+            g_strdup_printf("%s_%s_%s_ns", (const char *)split->stems->pdata[i],
+                            split->kind, part);
+        SweepTableMetric metric = {0};
+
+        if (sweep_table_metric(report->table, name, &metric, NULL)) {
+            good = put_cell(report, &metric, variant->number,
+                            SWEEP_STATISTIC_MEDIAN, error);
+        } else {
+            g_string_append(out, "<td></td>");
+        }
+        sweep_table_metric_clear(&metric);
+    }
+    g_string_append(out, "</tr>\n");
+    return good;
+}
