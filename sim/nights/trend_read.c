@@ -9,7 +9,7 @@
 #include "sim/scenario/catalogue.h"
 #include "sim/sweep/merge/merge_part.h"
 #include "sim/sweep/database/results_private.h"
-#include "sim/sweep/summary/sweep_conditions.h"
+#include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/util/shell_word.h"
 

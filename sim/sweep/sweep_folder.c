@@ -16,7 +16,7 @@
 #include "sim/run/capsule.h"
 #include "sim/scenario/yaml_tree.h"
 #include "sim/sweep/database/results_private.h"
-#include "sim/sweep/summary/sweep_conditions.h"
+#include "sim/sweep/database/sweep_conditions.h"
 #include "sim/util/build_id.h"
 #include "sim/util/scratch.h"
 #include "sim/util/whole_dir.h"

@@ -23,7 +23,7 @@
 #include "sim/run/capsule.h"
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
-#include "sim/sweep/summary/sweep_conditions.h"
+#include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/util/build_id.h"
 #include "sim/util/heap.h"

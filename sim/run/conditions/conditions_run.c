@@ -65,8 +65,9 @@ add_options(Conditions *conditions, const RunFolder *folder)
     }
 }
 
-/* Adds the copies of the user's files in the subfolder @inner, also the programs of further groups of nodes. The copy of a
- * client's input is left out, because the scenario has its hash in its name. */
+/* Adds the copies of the user's files in the subfolder @inner, also the
+ * programs of further groups of nodes. The copy of a client's input is left
+ * out, because the scenario has its hash in its name. */
 static void
 add_files(Conditions *conditions, const RunFolder *folder, const char *inner)
 {

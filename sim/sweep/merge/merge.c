@@ -9,7 +9,7 @@
 #include <sys/stat.h>
 
 #include "sim/sweep/merge/merge_private.h"
-#include "sim/sweep/summary/sweep_conditions.h"
+#include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_folder.h"
 
 static bool read_parts(Merge *merge, const char *into, char *const *folders,

@@ -7,7 +7,7 @@
 
 #include "nodes/hash.h"
 #include "sim/sweep/database/results_private.h"
-#include "sim/sweep/summary/sweep_conditions.h"
+#include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/arguments.h"
 

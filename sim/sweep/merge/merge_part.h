@@ -4,12 +4,13 @@
 #ifndef SEEDBED_MERGE_PART_H
 #define SEEDBED_MERGE_PART_H
 
+#include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep.h"
 
 /* The names of the values that identify a build; they end with NULL. */
 extern const char *const merge_part_build_values[];
 /* Separates the builds in these values if a merge has found several. */
-#define MERGE_PART_BUILDS " + "
+#define MERGE_PART_BUILDS SWEEP_CONDITIONS_BUILDS
 /* The value shard_finished of a part whose task of Slurm has not begun. */
 #define MERGE_PART_QUEUED "queued"
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "sim/sweep/merge/merge.h"
-#include "sim/sweep/summary/sweep_conditions.h"
+#include "sim/sweep/database/sweep_conditions.h"
 #include "sim/util/shell_word.h"
 
 #define SHOWN             4u

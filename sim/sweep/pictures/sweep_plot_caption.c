@@ -4,7 +4,7 @@
 
 #include "sim/scenario/scenario_read.h"
 #include "sim/sweep/pictures/sweep_plot_private.h"
-#include "sim/sweep/summary/sweep_conditions.h"
+#include "sim/sweep/database/sweep_conditions.h"
 
 /* The letters that fit into a line of small text. */
 #define LETTERS_MAX 125

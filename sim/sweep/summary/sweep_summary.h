@@ -10,7 +10,7 @@
 #include "sim/sweep/sweep.h"
 #include "sim/sweep/summary/sweep_columns.h"
 #include "sim/sweep/summary/sweep_compare.h"
-#include "sim/sweep/summary/sweep_conditions.h"
+#include "sim/sweep/database/sweep_conditions.h"
 
 /* A failure that is missing counts as resolved if chance alone would hide it
  * with at most this probability. */

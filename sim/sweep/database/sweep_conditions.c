@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Any value may be missing, because older builds stored fewer, and a sweep may
  * be killed before it writes them. */
-#include "sim/sweep/summary/sweep_conditions.h"
+#include "sim/sweep/database/sweep_conditions.h"
 
 #include <inttypes.h>
 #include <string.h>
@@ -11,7 +11,6 @@
 #include "sim/run/stored_files.h"
 #include "sim/scenario/scenario_set.h"
 #include "sim/sweep/database/results_private.h"
-#include "sim/sweep/merge/merge_part.h"
 #include "sim/util/arguments.h"
 #include "sim/util/pinned_file.h"
 
@@ -121,8 +120,8 @@ sweep_conditions_new(GHashTable *values)
     /* A merge of several builds has the details of only one. */
     conditions->detailed =
         g_hash_table_contains(values, SWEEP_CONDITIONS_FILES) &&
-        strstr(value_of(values, "build"), MERGE_PART_BUILDS) == NULL &&
-        strstr(value_of(values, "files_hash"), MERGE_PART_BUILDS) == NULL;
+        strstr(value_of(values, "build"), SWEEP_CONDITIONS_BUILDS) == NULL &&
+        strstr(value_of(values, "files_hash"), SWEEP_CONDITIONS_BUILDS) == NULL;
     for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
         const char *value = g_hash_table_lookup(values, rows[i].name);
 

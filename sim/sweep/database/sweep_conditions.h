@@ -4,10 +4,12 @@
 #define SEEDBED_SWEEP_CONDITIONS_H
 
 #include "sim/run/conditions/conditions.h"
-#include "sim/sweep/sweep.h"
+#include "sim/sweep/database/results.h"
 
 /* A value of the table `sweep`: a line "HASH NAME" for each file. */
 #define SWEEP_CONDITIONS_FILES "file_hashes"
+/* Separates the builds in a value of that table if a merge has several. */
+#define SWEEP_CONDITIONS_BUILDS " + "
 /* Stands in a scenario for the values of --vary. */
 #define SWEEP_CONDITIONS_VARIED "(varied)"
 
