@@ -10,9 +10,9 @@
  *
  *     nodes: {program: ./server, companion: ./server_companion.so}
  *
- * Each item of nodes.groups may have its own. Every watcher then gets the events
- * of all nodes. Of companions with the same name, the first one counts. Others
- * need different facts, metrics, client programs and operations.
+ * Each item of nodes.groups may have its own. Every watcher then gets the
+ * events of all nodes. Of companions with the same name, the first one counts.
+ * Others need different facts, metrics, client programs and operations.
  *
  * It runs in the simulator and needs no library. Only the first three members
  * of NodeCompanion are required. nodes/examples/echo/echo_companion.c is a

@@ -9,9 +9,9 @@ picture_title = has_roles ? "Roles and terms" : "Nodes up and down"
 picture_height = 160 + row_height * (nodes > 4 ? nodes : 4)
 array labels[nodes + 1]
 do for [node = 1:nodes] { labels[node] = sprintf("n%d", node) }
-longest = 0
+longest = 0 # in the smaller letters of the kinds of faults
 label(node, text) = node < 1 || node > nodes ? 0 : (labels[node] = text, \
-    longest = strlen(text) > longest ? strlen(text) : longest)
+    longest = 1.3 * strlen(text) > longest ? 1.3 * strlen(text) : longest)
 if (named) {
     stats [*:*][*:*] 'groups.csv' skip 1 using \
         (label(int($1), sprintf("n%d (%s:%d)", $1, strcol(2), $3))) nooutput

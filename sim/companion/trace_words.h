@@ -42,8 +42,8 @@ void trace_words_clock(GString *out, int64_t ahead_ns, int64_t drift_ppb);
 void trace_words_bytes(GString *out, const uint8_t *data, size_t size);
 /* Returns "node", or "client" if @id is above the nodes. */
 const char *trace_words_host(NodeId id, unsigned node_count);
-/* The groups of a run, as in NodeSetup. They are borrowed as long as an observer
- * exists. */
+/* The groups of a run, as in NodeSetup. They are borrowed as long as an
+ * observer exists. */
 typedef struct TraceGroups {
     const NodeGroup *items;
     unsigned count;
@@ -52,7 +52,8 @@ typedef struct TraceGroups {
 /* Returns the name of the group of host @id, or NULL if that has none. */
 const char *trace_words_group(TraceGroups groups, NodeId id);
 /* Returns " (storage:2)" for the second member of the group storage, or "" if
- * the group of @id has no name. Valid until the same thread calls this again. */
+ * the group of @id has no name. Valid until the same thread calls this
+ * again. */
 const char *trace_words_member(TraceGroups groups, NodeId id);
 /* Returns true if a group has a name. */
 bool trace_words_any_group(TraceGroups groups);

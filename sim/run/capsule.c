@@ -118,7 +118,8 @@ capsule_of_other(const char *folder, const RunOptions *options,
                   hash) != 0;
 }
 
-/* Writes the members of the groups that have a name, for pictures and reports. */
+/* Writes the members of the groups that have a name, for pictures and
+ * reports. */
 static bool
 write_groups(const Scenario *scenario, const char *folder, GError **error)
 {

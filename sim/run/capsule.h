@@ -20,8 +20,8 @@ bool capsule_of_other(const char *folder, const RunOptions *options,
 /* Returns the hash of the file @path as capsule_write() computes it, or 0 if it
  * cannot be read. */
 uint64_t capsule_hash(const char *path);
-/* Returns the program file of @group in @isolation, or NULL if the program is part of
- * this build. Borrowed. */
+/* Returns the program file of @group in @isolation, or NULL if the program is
+ * part of this build. Borrowed. */
 const char *capsule_program(const ScenarioGroup *group,
                             EngineIsolation isolation);
 /* Returns true if a run, its pictures or its report write a file of this

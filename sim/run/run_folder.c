@@ -183,8 +183,9 @@ find_group(RunFolder *folder, const Scenario *scenario, unsigned index,
     }
 }
 
-/* Returns a part that @file replaces: the one whose copy it is, the only program
- * of @scenario, or the only one of that name. Else STORED_CODE_PARTS. */
+/* Returns a part that @file replaces: the one whose copy it is, the only
+ * program of @scenario, or the only one of that name. Else
+ * STORED_CODE_PARTS. */
 static StoredCodePart
 part_for(const RunFolder *folder, const Scenario *scenario, const char *file)
 {

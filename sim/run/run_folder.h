@@ -44,7 +44,8 @@ RunFolder *run_folder_read(const char *path, GError **error);
 /* Like run_folder_read(), but also chooses the files that repeat the run, and
  * loads its companion, so that messages can be described. Warns on standard
  * error before it uses code from the folder. If @program is not NULL, the nodes
- * run this file; among several programs, it replaces the one of its name. May start the command again (stored_files_use_libraries()). */
+ * run this file; among several programs, it replaces the one of its name. May
+ * start the command again (stored_files_use_libraries()). */
 RunFolder *run_folder_load(const char *path, const char *program,
                            GError **error);
 /* Loads the scenario of @folder, with the files that repeat the run. The caller

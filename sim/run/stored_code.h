@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The copies of a user's node programs and companions in a run folder. With them,
- * the run can be repeated on another machine, or after the next build. Built-in
- * programs are part of the simulator, and are not stored. */
+/* The copies of a user's node programs and companions in a run folder. With
+ * them, the run can be repeated on another machine, or after the next build.
+ * Built-in programs are part of the simulator, and are not stored. */
 #ifndef SEEDBED_STORED_CODE_H
 #define SEEDBED_STORED_CODE_H
 
@@ -50,7 +50,8 @@ bool stored_code_write(const Scenario *scenario, const char *folder,
 /* Returns the hash of the copy of @part in @folder, or 0 if there is none. */
 uint64_t stored_code_hash(const Scenario *scenario, const char *folder,
                           StoredCodePart part);
-/* Returns the hash of the copies of the further files of @part in @folder, or 0. */
+/* Returns the hash of the copies of the further files of @part in @folder, or
+ * 0. */
 uint64_t stored_code_files_hash(const Scenario *scenario, const char *folder,
                                 StoredCodePart part);
 /* Returns the hash of the file @path as @part of @scenario, plus that of its

@@ -100,8 +100,8 @@ unsigned plan_fault_count(const Plan *plan);
 void plan_sort(Plan *plan);
 
 struct Scenario;
-/* Reads the plan at @path. If @scenario is not NULL, selectors may only name its
- * hosts. On an error, returns NULL and sets @error to one line: file, line,
+/* Reads the plan at @path. If @scenario is not NULL, selectors may only name
+ * its hosts. On an error, returns NULL and sets @error to one line: file, line,
  * key, found, expected. */
 Plan *plan_load(const char *path, const struct Scenario *scenario,
                 GError **error);

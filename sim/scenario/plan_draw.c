@@ -441,8 +441,9 @@ settle(Draw *draw, const char *text, uint64_t salt)
     return canonical;
 }
 
-/* Appends the nodes that @term draws from @range, in ascending order: selection sampling (Knuth,
- * The Art of Computer Programming 2, section 3.4.2, algorithm S). */
+/* Appends the nodes that @term draws from @range, in ascending order: selection
+ * sampling (Knuth, The Art of Computer Programming 2, section 3.4.2, algorithm
+ * S). */
 static void
 settle_some(const SelectorTerm *term, const SelectorRange *range, uint64_t salt,
             GString *out)

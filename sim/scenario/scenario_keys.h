@@ -81,8 +81,8 @@ typedef struct ScenarioField {
 
 /* Iterates over the fields of a struct in the order of the table. Their paths
  * are @section ("" for the scenario itself) and more words without "[]". Begin
- * with *@at = 0. Returns NULL after the last. Borrowed, static.
- * SCENARIO_GROUPS also has the fields of `nodes` and `disk` that are defaults. */
+ * with *@at = 0. Returns NULL after the last. Borrowed, static. SCENARIO_GROUPS
+ * also has the fields of `nodes` and `disk` that are defaults. */
 const ScenarioField *scenario_keys_next(const char *section, unsigned *at);
 /* Returns true if @field is a default for the items of nodes.groups. */
 bool scenario_keys_is_default(const ScenarioField *field);

@@ -1,6 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Selectors name the hosts of a fault or rule: `leader`, `minority`, `n3`,
- * `[n1, n2]`, `region:eu-central-1`, `storage:2`. This file parses them. The engine finds the hosts at the moment when they are needed (sim/engine/resolve.h). */
+ * `[n1, n2]`, `region:eu-central-1`, `storage:2`. This file parses them. The
+ * engine finds the hosts at the moment when they are needed
+ * (sim/engine/resolve.h). */
 #ifndef SEEDBED_SELECTOR_H
 #define SEEDBED_SELECTOR_H
 
@@ -50,9 +52,9 @@ typedef struct SelectorRange {
     bool drawn;    /* it draws them */
 } SelectorRange;
 
-/* Parses @text. If @scenario is not NULL, it must have the nodes and groups that
- * @text names. On an error, returns false, sets @error to "found ..., expected
- * ...", and leaves *@selector empty. */
+/* Parses @text. If @scenario is not NULL, it must have the nodes and groups
+ * that @text names. On an error, returns false, sets @error to "found ...,
+ * expected ...", and leaves *@selector empty. */
 bool selector_parse(const char *text, const Scenario *scenario,
                     Selector *selector, GError **error);
 void selector_clear(Selector *selector);

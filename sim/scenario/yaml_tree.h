@@ -66,7 +66,8 @@ typedef unsigned (*YamlKeyWords)(char **words, unsigned first);
 /* Applies @option, "path.to.key=value", to @tree: parses the value as YAML and
  * replaces the one at the path. Missing maps are added. Items of a list have an
  * index from 0; its length as index appends an item. An item with the key
- * `name` is also found by that name. Errors name the option. If @key_words is NULL, each dot ends a key. */
+ * `name` is also found by that name. Errors name the option. If @key_words is
+ * NULL, each dot ends a key. */
 bool yaml_tree_set(YamlTree *tree, const char *option, YamlKeyWords key_words,
                    GError **error);
 

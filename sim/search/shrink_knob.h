@@ -34,9 +34,9 @@ unsigned shrink_knob_values(const Scenario *scenario, const ShrinkKnob *knob,
                             SimTime failed_at,
                             int64_t values[SHRINK_KNOB_VALUES]);
 void shrink_knob_set(Scenario *scenario, const ShrinkKnob *knob, int64_t value);
-/* Gives the group @index of Scenario.hosts @count members. Lines and rules go on
- * naming the same hosts; in place of a removed member they get one that exists.
- * If @count is 0, the caller removes the group. */
+/* Gives the group @index of Scenario.hosts @count members. Lines and rules go
+ * on naming the same hosts; in place of a removed member they get one that
+ * exists. If @count is 0, the caller removes the group. */
 void shrink_knob_resize(Scenario *scenario, unsigned index, unsigned count);
 
 #endif
