@@ -11,11 +11,12 @@ typedef struct Rule {
     PartitionKind kind;
     bool hold;
     bool in_force;
-    uint16_t *group;  /* owned */
-    uint16_t *back;   /* owned; swizzle */
-    bool *shut;       /* owned; swizzle: which hosts are isolated now */
-    unsigned members; /* hosts in a group other than 0 */
-    unsigned phase;   /* swizzle: steps so far */
+    uint16_t *group;        /* owned */
+    uint16_t *back;         /* owned; swizzle */
+    bool *shut;             /* owned; swizzle: which hosts are isolated now */
+    const NodeId *machines; /* of the partition */
+    unsigned members;       /* hosts in a group other than 0 */
+    unsigned phase;         /* swizzle: steps so far */
     SimTime on_ns;
     SimTime off_ns;
     SimTime step_ns;
@@ -28,6 +29,7 @@ struct Partition {
     uint64_t version;
     GPtrArray *rules; /* Rule, sorted by id */
     uint8_t *joined;  /* a flag for each host; NULL before partition_join() */
+    NodeId *machines; /* by host, see partition_place(); 0: its own */
 };
 
 static void rule_advance(Partition *partition, Rule *rule);
@@ -103,6 +105,7 @@ partition_add(Partition *partition, const PartitionRule *given)
     rule->hold = given->hold;
     rule->group = g_memdup2(given->group, width * sizeof(uint16_t));
     rule->group[0] = 0;
+    rule->machines = partition->machines;
     rule->on_ns = given->on_ns;
     rule->off_ns = given->off_ns;
     rule->step_ns = given->step_ns;
@@ -248,8 +251,12 @@ swizzle_step(Partition *partition, Rule *rule)
 static bool
 rule_blocks(const Rule *rule, NodeId from, NodeId to)
 {
-    unsigned a = rule->group[from], b = rule->group[to];
+    unsigned a, b;
 
+    from = rule->group[from] == 0 ? rule->machines[from] ?: from : from;
+    to = rule->group[to] == 0 ? rule->machines[to] ?: to : to;
+    a = rule->group[from];
+    b = rule->group[to];
     if (from == to || !rule->in_force) {
         return false;
     }
@@ -351,9 +358,18 @@ partition_new(unsigned host_count)
 
     partition->host_count = host_count;
     partition->version = 1;
+    partition->machines = g_new0(NodeId, host_count + 1);
     partition->rules =
         g_ptr_array_new_with_free_func((GDestroyNotify)rule_free);
     return partition;
+}
+
+void
+partition_place(Partition *partition, NodeId guest, NodeId host)
+{
+    g_assert(partition->last_id == 0);
+    g_assert(guest <= partition->host_count && host <= guest);
+    partition->machines[guest] = host;
 }
 
 void
@@ -362,6 +378,7 @@ partition_free(Partition *partition)
     if (partition != NULL) {
         g_ptr_array_unref(partition->rules);
         g_free(partition->joined);
+        g_free(partition->machines);
         g_free(partition);
     }
 }

@@ -58,6 +58,10 @@ typedef struct Partition Partition;
 Partition *partition_new(unsigned host_count);
 void partition_free(Partition *partition);
 
+/* Puts @guest on the machine of @host: a rule in which @guest has group 0
+ * treats it like @host. Call it before the first rule is added. */
+void partition_place(Partition *partition, NodeId guest, NodeId host);
+
 /* Puts a rule in force at rule->start. Returns its number: 1, 2, ..., never
  * used again. */
 uint32_t partition_add(Partition *partition, const PartitionRule *rule);

@@ -42,7 +42,10 @@ client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
     loop->dice = (Stream){dice_u64(&input->dice, 0), 0};
     if (input->kind == INPUT_START) {
         loop->calls = (input->start.incarnation - 1) << INCARNATION_BITS;
-        loop->next_arrival = input->now + loop->start;
+        /* The clock of a client goes on while a fault holds it down. */
+        loop->next_arrival = input->start.incarnation > 1
+                                 ? MAX(input->now, loop->start)
+                                 : input->now + loop->start;
         for (unsigned i = 0; i < loop->processes->len; i++) {
             rest(loop, i, loop->next_arrival);
         }

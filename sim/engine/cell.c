@@ -65,6 +65,8 @@ cell_handle(Cell *cell, const Event *event)
     case EVENT_STOP_LATE:
         cell_on_late(cell, event);
         break;
+    case EVENT_GONE:
+        break; /* sim/engine/statements.c fills in the record */
     case EVENT_TIMER:
         if (!timer_due(cell, event)) {
             return false;
@@ -81,7 +83,8 @@ cell_handle(Cell *cell, const Event *event)
     cell->out->record.facts = cell->out->facts.items;
     cell->out->record.fact_count = cell->out->facts.count;
     cell->out->record.plain_facts = !cell->out->facts.odd;
-    return cell->out->has_input || cell->out->facts.count > 0;
+    return cell->out->has_input || cell->out->facts.count > 0 ||
+           event->kind == EVENT_GONE;
 }
 
 /* Makes the input of an event. Releases what the event carries. */
@@ -223,7 +226,10 @@ start(Cell *cell)
     }
     cell->powered = true;
     cell->busy_until = 0;
-    clock_restart(&cell->clock, cell->now, 0);
+    /* The times `start` and `stop` of a client count from its first start. */
+    if (!cell->is_client || cell->incarnation == 1) {
+        clock_restart(&cell->clock, cell->now, 0);
+    }
     fact = cell_fact(cell, FACT_RESTART);
     fact->value = cell->incarnation;
     if (cell->incarnation == 1 && (clock_ahead(&cell->clock, cell->now) != 0 ||

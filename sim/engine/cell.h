@@ -51,6 +51,7 @@ typedef enum EventKind {
     EVENT_CHILD_WAKE,    /* a = token: the child takes its next steps */
     EVENT_CHILD,         /* a = token, c = incarnation: output or exit */
     EVENT_OBEYED,        /* a = timer id, b = time of the order (PROBE_FAULT) */
+    EVENT_GONE,          /* see Record.client_gone */
 } EventKind;
 
 /* A timer of the program. If a deadline moves to an earlier time, another event

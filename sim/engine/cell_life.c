@@ -72,6 +72,12 @@ cell_stop_program(Cell *cell)
                                   g_array_index(cell->timers, CellTimer, i).at);
         }
     }
+    if (cell->up && cell->is_client && (cell->held_down || cell->stopping)) {
+        Event gone = {.kind = EVENT_GONE};
+
+        cell_emit(cell, cell->id, EVENT_CLASS_START, cell->now + 1,
+                  cell_seq(cell), 0, &gone);
+    }
     cell->up = false;
     cell->paused = false;
     cell->busy_until = 0;
@@ -235,6 +241,8 @@ cell_restart(Cell *cell, SimTime at)
 {
     Event event = {.kind = EVENT_START};
 
+    /* After EVENT_GONE, also with --explore-order. */
+    at += cell->is_client && cell->incarnation > 0;
     cell_emit(cell, cell->id, EVENT_CLASS_START, at, cell_seq(cell), 0, &event);
 }
 

@@ -146,6 +146,9 @@ typedef struct Record {
     /* What begins or ends with this record, in order. */
     const RecordOperation *operations;
     unsigned operation_count;
+    /* A fault has ended the process of this client. There is no input, and the
+     * effects end its open operations as CLIENT_INFO. */
+    bool client_gone;
 } Record;
 
 /* Returns the bit of a probe in a set of 64 bits. Several probes may have the

@@ -125,3 +125,12 @@ choose(const ResolveView *view, Stream *stream, SelectorRange range,
         left[pick] = left[--left_count];
     }
 }
+
+void
+resolve_guests(const ResolveView *view, uint8_t *set)
+{
+    for (NodeId id = view->scenario->node_count + 1; id <= view->host_count;
+         id++) {
+        set[id] |= set[scenario_machine(view->scenario, id)];
+    }
+}

@@ -26,5 +26,7 @@ void resolve_selector(const char *text, const ResolveView *view, Stream *stream,
  * to 1, 2, ... by group. */
 void resolve_groups(const char *text, const ResolveView *view, Stream *stream,
                     uint8_t *set);
+/* Adds to @set the clients that are on its nodes. */
+void resolve_guests(const ResolveView *view, uint8_t *set);
 
 #endif

@@ -4,10 +4,18 @@
 
 #include "nodes/cold.h"
 #include "nodes/probes.h"
+#include "sim/engine/cell.h"
 
 #define OPERATIONS (PROBE_BIT(CLIENT_INVOKE) | PROBE_BIT(CLIENT_OUTCOME))
 /* Clients use only smaller process numbers. */
 #define PROCESSES_MAX (1u << 24)
+
+/* The latest operation of a process. */
+typedef struct Latest {
+    SimTime began;
+    NodeId client; /* 0: it has ended */
+    unsigned operation;
+} Latest;
 
 struct Statements {
     unsigned node_count;
@@ -16,11 +24,13 @@ struct Statements {
     uint8_t nothing[PROBE_COUNT]; /* all 0, for clients */
     Statement *said;
     RecordOperation *operations;
-    unsigned room; /* of both lists */
-    GArray *began; /* SimTime, by process: its latest operation */
+    unsigned room;    /* of both lists */
+    GArray *latest;   /* Latest, by process */
+    Effects outcomes; /* of the last record with Record.client_gone */
 };
 
 static void find_operations(Statements *statements, Record *record);
+COLD static void end_operations(Statements *statements, Record *record);
 COLD static StatementKind own_meaning(const Statements *statements, NodeId id,
                                       uint32_t probe);
 COLD static bool role_counts(Statements *statements, NodeId id, uint32_t probe);
@@ -32,14 +42,19 @@ statements_translate(Statements *statements, Record *record)
     const uint8_t *meaning = id >= 1 && id <= statements->node_count
                                  ? statements->meaning
                                  : statements->nothing;
-    const Effects *fx = record->fx;
+    const Effects *fx;
     unsigned count = 0;
     uint32_t kinds = 0;
 
     record->statement_count = 0;
     record->statement_kinds = 0;
     record->operation_count = 0;
-    if (record->fx == NULL || record->absent_probes == UINT64_MAX) {
+    record->client_gone = record->event->kind == EVENT_GONE;
+    if (RARE(record->client_gone)) {
+        end_operations(statements, record);
+    }
+    fx = record->fx;
+    if (fx == NULL || record->absent_probes == UINT64_MAX) {
         return;
     }
     if (RARE(fx->count > statements->room)) {
@@ -94,24 +109,48 @@ find_operations(Statements *statements, Record *record)
 
         if (!one.ends) {
             one.began = event_at(record->event);
-            if (process >= statements->began->len && process <= PROCESSES_MAX) {
-                g_array_set_size(statements->began, (guint)process + 1);
+            if (process >= statements->latest->len &&
+                process <= PROCESSES_MAX) {
+                g_array_set_size(statements->latest, (guint)process + 1);
             }
         }
-        if (process < statements->began->len) {
-            SimTime *began =
-                &g_array_index(statements->began, SimTime, process);
+        if (process < statements->latest->len) {
+            Latest *latest =
+                &g_array_index(statements->latest, Latest, process);
 
             if (one.ends) {
-                one.began = *began;
+                one.began = latest->began;
+                latest->client = 0;
             } else {
-                *began = one.began;
+                *latest =
+                    (Latest){one.began, event_cell(record->event),
+                             probe->probe.values[1] & CLIENT_OPERATION_MAX};
             }
         }
         statements->operations[count++] = one;
     }
     record->operations = statements->operations;
     record->operation_count = count;
+}
+
+/* States the outcomes that the client can no longer state. A request that it
+ * has sent may still take effect. */
+static void
+end_operations(Statements *statements, Record *record)
+{
+    effects_reset(&statements->outcomes);
+    for (unsigned process = 0; process < statements->latest->len; process++) {
+        const Latest *latest =
+            &g_array_index(statements->latest, Latest, process);
+        uint64_t values[] = {process, CLIENT_INFO, latest->operation, 1};
+
+        if (latest->client == event_cell(record->event)) {
+            effects_probe(&statements->outcomes, PROBE_CLIENT_OUTCOME, values,
+                          4, slice_text(""));
+        }
+    }
+    record->fx = &statements->outcomes;
+    record->absent_probes = ~PROBE_BIT(CLIENT_OUTCOME);
 }
 
 /* Returns the meaning of a probe that only the loaded companion knows. */
@@ -141,7 +180,7 @@ statements_new(unsigned node_count)
 
     statements->node_count = node_count;
     statements->own_role = g_new0(bool, node_count + 1);
-    statements->began = g_array_new(FALSE, TRUE, sizeof(SimTime));
+    statements->latest = g_array_new(FALSE, TRUE, sizeof(Latest));
     statements->meaning[PROBE_ROLE] = STATEMENT_ROLE;
     for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
         const CompanionProbe *row = companion->probes;
@@ -161,6 +200,7 @@ statements_free(Statements *statements)
     g_free(statements->said);
     g_free(statements->operations);
     g_free(statements->own_role);
-    g_array_unref(statements->began);
+    g_array_unref(statements->latest);
+    effects_clear(&statements->outcomes);
     g_free(statements);
 }

@@ -22,6 +22,8 @@ struct Ways {
     GHashTable *configs; /* the only copy of each configuration */
     Table healthy;       /* without faults */
     Table now;
+    NodeId *machines;  /* by host: scenario_machine() */
+    NetemConfig local; /* between two hosts of one machine */
 };
 
 static void add_hops(Ways *ways);
@@ -48,9 +50,13 @@ static void table_clear(Table *table);
 const NetemConfig *
 ways_between(const Ways *ways, NodeId from, NodeId to)
 {
-    unsigned hops = topology_hops(ways->topology, from, to);
+    NodeId here = ways->machines[from], there = ways->machines[to];
+    unsigned hops = topology_hops(ways->topology, here, there);
     const Table *now = &ways->now;
 
+    if (here == there && from != to) {
+        return &ways->local;
+    }
     return hops == TOPOLOGY_FAR ? NULL
                                 : *field(ways, now, MAX(hops, 1),
                                          now->sorts[from], now->sorts[to]);
@@ -79,6 +85,7 @@ ways_delay_min(const Ways *ways)
 
     for (NodeId id = 1; id <= ways->host_count; id++) {
         sizes[now->sorts[id]]++;
+        min = ways->machines[id] != id ? 0 : min;
     }
     for (unsigned from = 0; from < now->sort_count; from++) {
         for (unsigned to = 0; to < now->sort_count; to++) {
@@ -105,6 +112,11 @@ ways_new(const Scenario *scenario, uint64_t seed, unsigned host_count)
                        scenario->node_count, NULL);
     g_assert(ways->topology != NULL); /* scenario_load() has checked it */
     ways->configs = g_hash_table_new_full(hash, equal, g_free, NULL);
+    ways->local = netem_none();
+    ways->machines = g_new0(NodeId, host_count + 1);
+    for (NodeId id = 1; id <= host_count; id++) {
+        ways->machines[id] = scenario_machine(scenario, id);
+    }
     add_hops(ways);
     add_regions(ways);
     add_rules(ways, seed);
@@ -119,6 +131,7 @@ ways_free(Ways *ways)
     table_clear(&ways->now);
     g_hash_table_destroy(ways->configs);
     topology_free(ways->topology);
+    g_free(ways->machines);
     g_free(ways);
 }
 
@@ -215,6 +228,8 @@ add_rules(Ways *ways, uint64_t seed)
 
         resolve_selector(scenario->rules[i].from, &view, &stream, from);
         resolve_selector(scenario->rules[i].to, &view, &stream, to);
+        resolve_guests(&view, from);
+        resolve_guests(&view, to);
         merge(ways, from, to, false, NULL, &scenario->rules[i].netem);
     }
 }

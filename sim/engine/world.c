@@ -19,6 +19,7 @@ static void on_step(World *world);
 static void on_cycle(World *world, unsigned index);
 static void take_facts(World *world);
 static void resolve(World *world, Active *active);
+static bool hits_clients(FaultKind kind);
 static bool two_sides(const World *world, const Active *active);
 
 bool
@@ -351,20 +352,31 @@ resolve(World *world, Active *active)
         }
     }
     for (unsigned id = 1; id <= hosts; id++) {
-        if (active->nodes[id] &&
-            (fault_kind_needs(fault->kind) & (FAULT_PEERS | FAULT_GROUPS)) ==
-                0 &&
-            id > shared->scenario->node_count) {
-            active->nodes[id] = 0; /* only network faults hit clients */
+        if (shared->cells[id]->is_client && !hits_clients(fault->kind)) {
+            active->nodes[id] = 0;
         }
         anybody = anybody || active->nodes[id];
     }
     active->applied = anybody && two_sides(world, active);
+    /* The rules of a partition include these clients by themselves. */
+    if (fault->kind == FAULT_CRASH || fault->kind == FAULT_PAUSE ||
+        fault->kind == FAULT_LINK) {
+        resolve_guests(&view, active->nodes);
+        resolve_guests(&view, active->peers);
+    }
     world_core_spare(world, active);
     if (fault->kind == FAULT_HEAL_CORE) {
         active->applied =
             world->core == NULL && world_core_is_quorum(world, active);
     }
+}
+
+/* A client has no disk, no memory budget and no settings that may change. */
+static bool
+hits_clients(FaultKind kind)
+{
+    return kind == FAULT_SLOW ||
+           fault_kind_is(kind, FAULT_PEERS | FAULT_AWAY | FAULT_HINDERS);
 }
 
 /* A fault of links needs hosts on both sides. Otherwise it cuts nothing. */
@@ -522,6 +534,10 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world->next_seq = 1;
     world->step_at = SIM_NEVER;
     shared->ways = ways_new(shared->scenario, shared->seed, hosts);
+    for (NodeId id = 1; id <= hosts; id++) {
+        partition_place(shared->partition, id,
+                        scenario_machine(shared->scenario, id));
+    }
     world->drift_ppb = g_new0(int64_t, hosts + 1);
     world->down = g_new0(unsigned, hosts + 1);
     world->still = g_new0(unsigned, hosts + 1);

@@ -214,7 +214,7 @@ world_account_cost(const World *world, const Active *active)
 {
     uint64_t cost = 0;
 
-    for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
+    for (unsigned id = 1; id <= world->shared->host_count; id++) {
         const Cell *cell = world->shared->cells[id];
 
         if (!active->nodes[id]) {
@@ -289,8 +289,7 @@ void
 world_account_stop(World *world, Active *active, NodeId id)
 {
     if (active->work == NULL) {
-        active->work =
-            g_new0(uint64_t, world->shared->scenario->node_count + 1);
+        active->work = g_new0(uint64_t, world->shared->host_count + 1);
     }
     if (active->work[id] == 0) {
         active->work[id] = work_of(world->shared->cells[id]);
@@ -318,7 +317,7 @@ was_missed(const World *world, const Active *active)
     for (unsigned id = 1; id <= world->shared->host_count; id++) {
         now = MAX(now, world->shared->cells[id]->now);
     }
-    for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
+    for (unsigned id = 1; id <= world->shared->host_count; id++) {
         const Cell *cell = world->shared->cells[id];
         bool ended = !cell->up || !cell->stopping;
         bool halted = !cell->up && !cell->held_down;

@@ -64,9 +64,10 @@ world_core_heal(World *world, Active *heal)
         world_account_settle(world, active);
         active->for_good = true;
         freed = is_of_links(active->fault->kind);
-        for (unsigned id = 1; id <= nodes && !is_of_links(active->fault->kind);
+        for (unsigned id = 1;
+             id <= shared->host_count && !is_of_links(active->fault->kind);
              id++) {
-            if (active->nodes[id] && heal->nodes[id]) {
+            if (active->nodes[id] && world->core[id]) {
                 release(world, active, id);
                 heal->mattered = true;
                 freed = true;
@@ -108,6 +109,9 @@ release(World *world, Active *active, NodeId id)
     case FAULT_STOP:
         if (--world->down[id] == 0) {
             cell->held_down = false;
+            if (cell->is_client) {
+                cell_restart(cell, world->now + 1);
+            }
         }
         break;
     case FAULT_PAUSE:

@@ -11,8 +11,8 @@
 
 /* The work for each fault grows with the number of lines. */
 #define ORDERS_MAX 10000u
-/* A restart or a block begins 1 ns after its fault or healing. */
-#define OBEYED_AFTER 2u
+/* A restart or a block begins up to 2 ns after its fault or healing. */
+#define OBEYED_AFTER 3u
 
 static void take(World *world, const Record *record, const Effect *effect);
 static void take_short(World *world, NodeId client, const Effect *effect);

@@ -20,7 +20,7 @@ typedef struct Active {
     uint8_t *nodes;       /* [host_count + 1]: its targets */
     uint8_t *peers;       /* the same for the other side */
     uint64_t *damage;     /* [host_count + 1]: disk_last_damage(), or NULL */
-    uint64_t *work;       /* [node_count + 1]: what the node had done when this
+    uint64_t *work;       /* [host_count + 1]: what the node had done when this
                            * line stopped it, see world_account_stop(); NULL: it
                            * stopped none */
     uint32_t rule;        /* of the partition, or 0 */

@@ -22,7 +22,8 @@ world_state_recompute(World *world)
 static void
 recompute_node(World *world, Cell *cell)
 {
-    SimTime service = cell->is_client ? 0 : cell->group->service_time;
+    SimTime usual = cell->is_client ? 0 : cell->group->service_time;
+    SimTime service = usual;
     int64_t drift = world->drift_ppb[cell->id];
     SimTime slow = 0;
     bool full = false;
@@ -57,7 +58,7 @@ recompute_node(World *world, Cell *cell)
         }
     }
     cell->service_time = service;
-    cell->slow_time = cell->is_client ? 0 : service - cell->group->service_time;
+    cell->slow_time = service - usual;
     drift = CLAMP(drift, -CLOCK_DRIFT_PPB_MAX, CLOCK_DRIFT_PPB_MAX);
     cell->fault_drift = drift - world->drift_ppb[cell->id];
     if (drift != cell->clock.drift_ppb) {

@@ -46,6 +46,7 @@ static void on_send(Metrics *metrics, const Fact *fact);
 COLD static void on_fault(Metrics *metrics, const Fact *fact);
 COLD static void begin_band(Metrics *metrics, const Fact *fact);
 COLD static void on_heal(Metrics *metrics, const Fact *fact);
+static void on_operations(Metrics *metrics, const Record *record, NodeId self);
 static void on_input(Metrics *metrics, const Record *record, NodeId self);
 COLD static void on_role(Metrics *metrics, NodeId node, unsigned role,
                          uint64_t term);
@@ -74,6 +75,8 @@ metrics_observe(Metrics *metrics, const Record *record)
     }
     if (record->input != NULL) {
         on_input(metrics, record, self);
+    } else if (record->client_gone) {
+        on_operations(metrics, record, self);
     }
     if (metrics->roles != NULL &&
         membership_observe(&metrics->members, record)) {
@@ -120,6 +123,9 @@ on_fact(Metrics *metrics, const Fact *fact)
         metrics->bytes_lost += fact->size;
         break;
     case FACT_CRASH:
+        if (fact->node > metrics->node_count) {
+            break;
+        }
         metrics->crashes++;
         metrics->late_stops += fact->value == FACT_CRASH_LATE;
         on_role(metrics, fact->node, ROLE_DOWN, 0);
@@ -129,10 +135,13 @@ on_fact(Metrics *metrics, const Fact *fact)
         break;
     case FACT_PAUSE:
     case FACT_RESUME:
-        on_pause(metrics, fact->node, fact->kind == FACT_PAUSE);
+        if (fact->node <= metrics->node_count) {
+            on_pause(metrics, fact->node, fact->kind == FACT_PAUSE);
+        }
         break;
     case FACT_RESTART:
-        metrics->restarts += fact->value > 1; /* except the first start */
+        metrics->restarts +=
+            fact->value > 1 && fact->node <= metrics->node_count;
         break;
     case FACT_FAULT:
         on_fault(metrics, fact);
@@ -217,6 +226,23 @@ on_heal(Metrics *metrics, const Fact *fact)
 }
 
 static void
+on_operations(Metrics *metrics, const Record *record, NodeId self)
+{
+    for (unsigned i = 0; i < record->operation_count; i++) {
+        const RecordOperation *operation = &record->operations[i];
+
+        if (record_administers(operation)) {
+            continue;
+        }
+        if (operation->ends) {
+            on_outcome(metrics, operation->probe->probe.values, record);
+        } else {
+            on_invoke(metrics, operation->probe->probe.values, self);
+        }
+    }
+}
+
+static void
 on_input(Metrics *metrics, const Record *record, NodeId self)
 {
     const Input *input = record->input;
@@ -235,18 +261,7 @@ on_input(Metrics *metrics, const Record *record, NodeId self)
     } else if (input->kind == INPUT_STOP && self <= metrics->node_count) {
         metrics->nodes[self].stopping = true;
     }
-    for (unsigned i = 0; i < record->operation_count; i++) {
-        const RecordOperation *operation = &record->operations[i];
-
-        if (record_administers(operation)) {
-            continue;
-        }
-        if (operation->ends) {
-            on_outcome(metrics, operation->probe->probe.values, record);
-        } else {
-            on_invoke(metrics, operation->probe->probe.values, self);
-        }
-    }
+    on_operations(metrics, record, self);
     while ((statement = record_next_statement(record, STATEMENTS_COUNTED,
                                               &at)) != NULL) {
         const uint64_t *values = statement->values;

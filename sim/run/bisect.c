@@ -218,7 +218,7 @@ step_at(BisectStep *step, const Record *record)
         [EVENT_CHUNK] = "message",    [EVENT_TIMER] = "timer",
         [EVENT_CPU] = "timer",        [EVENT_CYCLE] = "world",
         [EVENT_CHILD_WAKE] = "child", [EVENT_CHILD] = "child",
-        [EVENT_OBEYED] = "timer"};
+        [EVENT_OBEYED] = "timer",     [EVENT_GONE] = "end of a client"};
     unsigned kind = record->event->kind;
 
     step->event = record->number;

@@ -63,10 +63,10 @@ onset_observe(Onset *onset, const Record *record)
     for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
         on_fact(onset, &record->facts[i]);
     }
-    if (record->input == NULL) {
+    if (record->input == NULL && !record->client_gone) {
         return;
     }
-    if (id <= onset->view->node_count &&
+    if (record->input != NULL && id <= onset->view->node_count &&
         (record->input->kind == INPUT_START ||
          (record->statement_kinds & APPLIES) != 0)) {
         onset->nodes[id].applied_at = onset->now;

@@ -34,6 +34,8 @@ static bool read_list(ScenarioReader *reader, const YamlNode *root,
                       Scenario *scenario, void **items, unsigned *count);
 static bool read_client(ScenarioReader *reader, const Scenario *scenario,
                         const YamlNode *node, void *into);
+static bool read_machines(ScenarioReader *reader, const Scenario *scenario,
+                          const YamlNode *node, ClientGroup *group);
 static bool add_clients(ScenarioReader *reader, const YamlNode *root,
                         Scenario *scenario);
 static bool read_rule(ScenarioReader *reader, const Scenario *scenario,
@@ -219,7 +221,32 @@ read_client(ScenarioReader *reader, const Scenario *scenario,
         return scenario_read_fail(reader, stop != NULL ? stop : node, "stop",
                                   "a time after the group's start");
     }
-    return scenario_input_read(reader, scenario, node, &group->input);
+    return (group->on == NULL ||
+            read_machines(reader, scenario, node, group)) &&
+           scenario_input_read(reader, scenario, node, &group->input);
+}
+
+static bool
+read_machines(ScenarioReader *reader, const Scenario *scenario,
+              const YamlNode *node, ClientGroup *group)
+{
+    Selector selector;
+
+    if (selector_parse(group->on, scenario, &selector, NULL)) {
+        SelectorKind kind = selector.terms->kind;
+        SelectorRange range = selector_range(selector.terms, scenario);
+
+        if (selector.count == 1 &&
+            (kind == SELECTOR_NODE || kind == SELECTOR_GROUP ||
+             kind == SELECTOR_ALL)) {
+            group->on_first = range.first;
+            group->on_count = range.count;
+        }
+        selector_clear(&selector);
+    }
+    return group->on_count > 0 ||
+           scenario_read_fail(reader, scenario_read_find(node, "on"), "on",
+                              "a node such as n2, a group of nodes, or all");
 }
 
 /* Gives the clients their ids. */
@@ -469,6 +496,7 @@ scenario_client_clear(ClientGroup *group)
     g_strfreev(group->config.places);
     scenario_input_clear(&group->input);
     g_free(group->region);
+    g_free(group->on);
 }
 
 const ClientGroup *

@@ -75,6 +75,9 @@ typedef struct ClientGroup {
     unsigned outstanding; /* closed loop: operations at the same time, 1.. */
     SimTime start, stop;  /* SIM_NEVER: end of the run */
     char *region;         /* or NULL */
+    char *on;             /* selector of their nodes, or NULL; these are: */
+    NodeId on_first;
+    unsigned on_count;
     /* Only for CLIENT_GROUP_KV. */
     unsigned keys;       /* "k0".."k<keys-1>", uniform or zipf */
     unsigned zipf_milli; /* exponent x 1000; 0: uniform */
@@ -212,6 +215,8 @@ bool scenario_has_processes(const Scenario *scenario, bool by_default);
 bool scenario_has_own_code(const Scenario *scenario);
 /* Returns the region of the node or client @id, or NULL if it has none. */
 const char *scenario_region(const Scenario *scenario, NodeId id);
+/* Returns the node that client @id is on, or @id if it is on none. */
+NodeId scenario_machine(const Scenario *scenario, NodeId id);
 /* Returns the setup of the node or client @id, with the settings @config. */
 NodeSetup scenario_setup(const Scenario *scenario, NodeId id,
                          const char *config);

@@ -308,14 +308,30 @@ scenario_has_own_code(const Scenario *scenario)
 const char *
 scenario_region(const Scenario *scenario, NodeId id)
 {
-    const ScenarioGroup *nodes = scenario_node_group(scenario, id);
+    NodeId machine = scenario_machine(scenario, id);
+    const ScenarioGroup *nodes = scenario_node_group(scenario, machine);
     const ClientGroup *clients = scenario_client_group(scenario, id);
 
     if (nodes != NULL) {
-        return nodes->regions != NULL ? nodes->regions[id - nodes->first]
+        return nodes->regions != NULL ? nodes->regions[machine - nodes->first]
                                       : NULL;
     }
     return clients != NULL ? clients->region : NULL;
+}
+
+NodeId
+scenario_machine(const Scenario *scenario, NodeId id)
+{
+    const ClientGroup *group = scenario_client_group(scenario, id);
+    NodeId first = scenario->node_count + 1;
+
+    if (group == NULL || group->on_count == 0) {
+        return id;
+    }
+    for (const ClientGroup *at = scenario->clients; at < group; at++) {
+        first += at->count;
+    }
+    return group->on_first + (id - first) % group->on_count;
 }
 
 NodeSetup

@@ -171,6 +171,9 @@ scenario_keys_unfit(const ClientGroup *group, const char *key)
         return "found a key for closed-loop clients beside rate, expected one "
                "or the other";
     }
+    if (group->on != NULL && strcmp(key, "region") == 0) {
+        return "found it beside on, expected one or the other";
+    }
     if (strcmp(group->program, CLIENT_GROUP_KV) != 0 &&
         g_strv_contains(of_kv, key)) {
         return "found a key of the program kv, expected the settings of other "

@@ -419,6 +419,9 @@ shrink_knob_resize(Scenario *scenario, unsigned index, unsigned count)
         rename_hosts(&scenario->rules[i].from, scenario, group, count);
         rename_hosts(&scenario->rules[i].to, scenario, group, count);
     }
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        rename_hosts(&scenario->clients[i].on, scenario, group, count);
+    }
     if (nodes == NULL) {
         scenario->clients[index - scenario->group_count].count = count;
         return;

@@ -92,8 +92,8 @@ situation_observe(Situation *situation, const Record *record,
     for (unsigned i = 0; i < record->fact_count; i++) {
         on_fact(situation, &record->facts[i]);
     }
-    if (record->input != NULL) {
-        if (record->input->kind == INPUT_START && id <= situation->node_count) {
+    if (record->input != NULL || record->client_gone) {
+        if (id <= situation->node_count && record->input->kind == INPUT_START) {
             Host *host = &situation->nodes[id];
 
             *host = (Host){.up = true,

@@ -102,7 +102,7 @@ story_observe(Story *story, const Record *record)
     for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
         on_fact(story, &record->facts[i]);
     }
-    if (record->input == NULL) {
+    if (record->input == NULL && !record->client_gone) {
         return;
     }
     for (unsigned i = 0; i < record->operation_count; i++) {
@@ -196,15 +196,15 @@ on_fact(Story *story, const Fact *fact)
             story->roles[fact->node] = 0;
         }
         if (fact->value == FACT_CRASH_LATE) {
-            tell(story, story->now,
-                 "node %u did not stop in time and is killed", fact->node);
+            tell(story, story->now, "%s %u did not stop in time and is killed",
+                 trace_words_host(fact->node, story->node_count), fact->node);
         }
         break;
     case FACT_RESTART:
         if (fact->value > 1) {
-            tell(story, story->now, "node %u%s is back, start number %" PRIu64,
-                 fact->node, trace_words_member(story->groups, fact->node),
-                 fact->value);
+            tell(story, story->now, "%s %u%s is back, start number %" PRIu64,
+                 trace_words_host(fact->node, story->node_count), fact->node,
+                 trace_words_member(story->groups, fact->node), fact->value);
             mark(story, LINE_DETAIL);
         }
         break;

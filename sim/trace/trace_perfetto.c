@@ -74,6 +74,10 @@ trace_perfetto_observe(TracePerfetto *perfetto, const Record *record)
         }
         tell_facts(perfetto, record->fx, self);
     }
+    while (record->client_gone &&
+           (probe = record_next_probe(record, PROBES_TOLD, &at)) != NULL) {
+        on_outcome(perfetto, probe);
+    }
     /* The input of a host and the messages that it sends because of it are
      * shown as one instant. */
     if (record->input != NULL && record->input->kind == INPUT_MESSAGE) {

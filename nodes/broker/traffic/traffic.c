@@ -272,11 +272,13 @@ traffic_step(void *node, const Input *input, Effects *fx)
     traffic->dice = (Stream){dice_u64(&input->dice, 0), 0};
     g_ptr_array_set_size(traffic->kept, 0);
     if (input->kind == INPUT_START) {
+        /* The clock of a client goes on while a fault holds it down. */
+        SimTime first = input->start.incarnation == 1 ? input->now : 0;
+
         traffic->streams = (uint32_t)(input->start.incarnation - 1) << 16;
-        traffic->begin_at = traffic->start += input->now;
-        traffic->stop += input->now;
-        traffic->calm =
-            traffic->calm > 0 ? traffic->calm + input->now : SIM_NEVER;
+        traffic->begin_at = traffic->start += first;
+        traffic->stop += first;
+        traffic->calm = traffic->calm > 0 ? traffic->calm + first : SIM_NEVER;
     } else if (input->kind == INPUT_TIMER) {
         traffic->timer_at = SIM_NEVER;
     } else if (input->kind == INPUT_LINK) {

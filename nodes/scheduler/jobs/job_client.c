@@ -239,6 +239,10 @@ step(void *self, const Input *input, Effects *fx)
     Client *client = self;
     unsigned before = client->not_due;
 
+    if (input->kind == INPUT_START && input->start.incarnation > 1) {
+        effects_halt(fx, "it does not know which jobs it has submitted");
+        return;
+    }
     client->now = input->now;
     if (input->kind == INPUT_START) {
         start(client, fx);

@@ -209,6 +209,10 @@ observe(void *family, const Record *record)
     NodeId id = event_cell(record->event);
     bool of_node = id <= checks_node_count(tracker->checks);
 
+    if (record->client_gone && tracker->nodes != NULL && !tracker->stopped) {
+        tracker->now = checks_now(tracker->checks);
+        tracker_client_gone(tracker, id);
+    }
     if (record->input == NULL || record->death != NULL || tracker->stopped ||
         (tracker->nodes == NULL && !concerns_broker(record, of_node))) {
         return;

@@ -93,6 +93,14 @@ on_event(Tracker *tracker, NodeId id, TrafficEvent event, Slice text)
     }
 }
 
+void
+tracker_client_gone(Tracker *tracker, NodeId id)
+{
+    if (tracker_client(tracker, id)->running) {
+        on_event(tracker, id, TRAFFIC_CRASHED, slice_text(""));
+    }
+}
+
 static void
 on_published(Tracker *tracker, NodeId id, const uint64_t *values, Slice topic)
 {

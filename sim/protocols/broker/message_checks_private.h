@@ -366,6 +366,8 @@ void tracker_link_free(void *link);
 
 /* message_checks_client.c */
 void tracker_client_input(Tracker *tracker, NodeId id);
+/* Handles Record.client_gone. */
+void tracker_client_gone(Tracker *tracker, NodeId id);
 void tracker_client_effect(Tracker *tracker, NodeId id, const Effect *effect);
 /* Returns NULL if no client has published this message. */
 TrackedMessage *tracker_client_message(const Tracker *tracker,

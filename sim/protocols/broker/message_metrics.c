@@ -357,6 +357,11 @@ observe(void *family, const Record *record)
                          record);
     }
     meter->end = event_at(record->event);
+    if (record->client_gone && meter->latencies != NULL &&
+        meter_client(meter, id)->running) {
+        on_traffic(meter, meter_client(meter, id), TRAFFIC_CRASHED,
+                   slice_text(""));
+    }
     if (record->input == NULL) {
         return;
     }
