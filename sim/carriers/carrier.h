@@ -61,6 +61,9 @@ typedef struct CarrierOps {
 struct Carrier {
     const CarrierOps *ops;
     NodeId node;
+    /* If not NULL, start() runs this instead of CarrierConfig.program. It must
+     * have been checked. Borrowed. */
+    const char *program;
 };
 
 /* The settings of both kinds of carriers. The strings are borrowed as long as

@@ -66,6 +66,16 @@ inline_start(Carrier *carrier, const NodeSetup *setup, GError **error)
 
     g_assert(setup->self == carrier->node && setup->config != NULL);
     inline_kill(carrier);
+    if (carrier->program != NULL) {
+        const NodeProgram *program = programs_find(
+            pinned_file_copy(carrier->program), text, sizeof text);
+
+        if (program == NULL) {
+            g_set_error_literal(error, CARRIER_ERROR, 0, text);
+            return false;
+        }
+        self->program = program;
+    }
     crash_box_call(CRASH_MAKE, carrier->node);
     self->instance = self->program->make(setup, text, sizeof text);
     crash_box_called();

@@ -155,6 +155,11 @@ process_start(Carrier *carrier, const NodeSetup *setup, GError **error)
     bool spawned;
 
     g_assert(setup->self == carrier->node && setup->config != NULL);
+    if (carrier->program != NULL) {
+        process->config.program = carrier->program;
+        process->binary = cluster_process_binary(carrier->program,
+                                                 process->config.node_binary);
+    }
     /* The original runs as long as it is intact, because a program may open
      * its own file by name. A build may replace it during the start. */
     do {
@@ -173,6 +178,10 @@ debugged_start(Carrier *carrier, const NodeSetup *setup, GError **error)
     int socket_fd;
 
     process_kill(carrier);
+    if (carrier->program != NULL) {
+        g_set_error(error, CARRIER_ERROR, 0, "gdb cannot follow an upgrade");
+        return false;
+    }
     socket_fd =
         debugger_start_node(process->config.debugger, &process->pid, error);
     if (socket_fd < 0) {

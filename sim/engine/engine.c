@@ -13,6 +13,7 @@
 #include "sim/engine/client_program.h"
 #include "sim/engine/pace.h"
 #include "sim/engine/window.h"
+#include "sim/scenario/scenario_programs.h"
 #include "sim/scenario/selector.h"
 #include "sim/util/pinned_file.h"
 #include "sim/util/streams.h"
@@ -58,6 +59,11 @@ static bool check_programs(const Engine *engine, const Plan *plan,
                            GError **error);
 static bool check_program(const Engine *engine, const Plan *plan,
                           const ScenarioGroup *group, GError **error);
+static bool check_upgrade(const Engine *engine, const Fault *fault,
+                          const ScenarioGroup *group, GError **error);
+static bool is_executable(const char *program);
+static bool refuse_fault(const Fault *fault, const char *reason,
+                         GError **error);
 static bool in_process(const Engine *engine, const ScenarioGroup *group);
 static bool may_hit(const Scenario *scenario, const Fault *fault,
                     const ScenarioGroup *group);
@@ -360,8 +366,59 @@ check_programs(const Engine *engine, const Plan *plan, GError **error)
 
     for (unsigned i = 0; good && i < scenario->group_count; i++) {
         good = check_program(engine, plan, &scenario->groups[i], error);
+        for (unsigned k = 0; good && k < plan->count; k++) {
+            good = check_upgrade(engine, &plan->faults[k], &scenario->groups[i],
+                                 error);
+        }
     }
     return good;
+}
+
+/* Like check_program(), if @fault may give another program to @group. */
+static bool
+check_upgrade(const Engine *engine, const Fault *fault,
+              const ScenarioGroup *group, GError **error)
+{
+    const Scenario *scenario = engine->config.scenario;
+    const char *name = scenario_programs_find(scenario, fault->program);
+    const NodeProgram *program = NULL;
+    char text[256] = "found none of faults.programs, expected one";
+
+    if (fault->kind != FAULT_UPGRADE || !may_hit(scenario, fault, group)) {
+        return true;
+    }
+    if (name != NULL && in_process(engine, group) && is_executable(name)) {
+        if (g_file_test(pinned_file_copy(name), G_FILE_TEST_IS_EXECUTABLE)) {
+            return true;
+        }
+        g_snprintf(text, sizeof(text), "cannot execute %s", name);
+    } else if (name != NULL) {
+        crash_box_call(CRASH_LOAD, group->first);
+        program = programs_find(pinned_file_copy(name), text, sizeof(text));
+        crash_box_called();
+    }
+    if (program == NULL) {
+        return refuse_fault(fault, text, error);
+    }
+    return try_program(program, scenario, group, fault, error);
+}
+
+static bool
+is_executable(const char *program)
+{
+    return strchr(program, '/') != NULL && !g_str_has_suffix(program, ".so");
+}
+
+/* An order has no number yet. */
+static bool
+refuse_fault(const Fault *fault, const char *reason, GError **error)
+{
+    g_set_error(error, CARRIER_ERROR, 0, "%s: %s",
+                fault->kind == FAULT_UPGRADE ? "program" : "config", reason);
+    if (fault->number != 0) {
+        g_prefix_error(error, "line %u of the plan: ", fault->number);
+    }
+    return false;
 }
 
 static bool
@@ -384,8 +441,7 @@ check_program(const Engine *engine, const Plan *plan,
     const NodeProgram *program;
     bool good;
 
-    if (in_process(engine, group) && strchr(name, '/') != NULL &&
-        !g_str_has_suffix(name, ".so")) {
+    if (in_process(engine, group) && is_executable(name)) {
         return true;
     }
     crash_box_call(CRASH_LOAD, group->first);
@@ -420,7 +476,8 @@ judge_order(void *engine, const Fault *fault, GError **error)
 {
     Plan one = {.faults = (Fault *)fault, .count = 1};
 
-    return fault->kind != FAULT_CONFIG || check_programs(engine, &one, error);
+    return !fault_kind_is(fault->kind, FAULT_SETTINGS | FAULT_PROGRAM) ||
+           check_programs(engine, &one, error);
 }
 
 /* Returns true if @fault may hit a node of @group. */
@@ -459,15 +516,10 @@ try_program(const NodeProgram *program, const Scenario *scenario,
     if (node == NULL) {
         const char *reason = programs_refusal(text, sizeof(text));
 
-        if (fault != NULL && fault->number == 0) { /* an order */
-            g_set_error(error, CARRIER_ERROR, 0, "config: %s", reason);
-        } else if (fault != NULL) {
-            g_set_error(error, CARRIER_ERROR, 0,
-                        "line %u of the plan: config: %s", fault->number,
-                        reason);
-        } else {
-            refuse_config(scenario, group, reason, error);
+        if (fault != NULL) {
+            return refuse_fault(fault, reason, error);
         }
+        refuse_config(scenario, group, reason, error);
         return false;
     }
     crash_box_call(CRASH_FREE, setup.self);

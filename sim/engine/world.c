@@ -86,7 +86,7 @@ on_fault(World *world, unsigned index)
     world->counts[fault->kind].applied++;
     apply(world, index);
     if (fault->duration > 0 &&
-        (fault_kind_needs(fault->kind) & FAULT_FOR) != 0) {
+        fault_kind_is(fault->kind, FAULT_FOR | FAULT_PROGRAM)) {
         push(world, EVENT_HEAL, world->now + fault->duration, index);
     }
 }
@@ -133,6 +133,9 @@ apply(World *world, unsigned index)
     case FAULT_BLOCK_RECEIVE:
         on_cycle(world, index);
         break;
+    case FAULT_UPGRADE:
+        world_apply_upgrade(world, active);
+        break;
     case FAULT_LINK:
         world_state_links(world);
         break;
@@ -167,6 +170,15 @@ world_heal_line(World *world, unsigned index)
     }
     world_account_settle(world, active);
     active->in_force = false;
+    if (active->fault->kind == FAULT_UPGRADE) {
+        g_autofree char *text = world_text(world, active);
+        g_autofree char *undone = g_strconcat(text, " is undone", NULL);
+
+        /* For observers this is another restart, not the end of a state. */
+        world_say(world, FACT_FAULT, active, undone);
+        world_apply_upgrade(world, active);
+        return;
+    }
     world_say(world, FACT_HEAL, active, fault_kind_name(active->fault->kind));
     for (unsigned id = 1; id <= shared->host_count; id++) {
         Cell *cell = shared->cells[id];
@@ -328,14 +340,16 @@ resolve(World *world, Active *active)
                                  fault->number, 0);
     bool anybody = false;
     bool all = fault->nodes == NULL && fault->groups == NULL;
-    g_autofree uint8_t *unfit = NULL;
+    g_autofree uint8_t *unfit = g_new0(uint8_t, hosts + 1);
 
     memset(active->nodes, 0, hosts + 1);
     memset(active->peers, 0, hosts + 1);
+    view.unfit = unfit;
+    if (fault->kind == FAULT_UPGRADE) {
+        world_apply_upgraded(world, fault, unfit);
+    }
     if (fault->kind == FAULT_HEAL_CORE) {
-        unfit = g_new0(uint8_t, hosts + 1);
         world_core_unfit(world, unfit);
-        view.unfit = unfit;
         resolve_selector(all ? "majority" : fault->nodes, &view, &stream,
                          active->nodes);
     } else if (fault->groups != NULL) {
@@ -440,6 +454,9 @@ world_text(const World *world, const Active *active)
     }
     if (active->fault->netem != NULL) {
         g_string_append_printf(text, ": %s", active->fault->netem);
+    }
+    if (active->fault->program != NULL) {
+        g_string_append_printf(text, " to %s", active->fault->program);
     }
     if (active->fault->config != NULL) {
         g_autofree char *config = g_strdup(active->fault->config);

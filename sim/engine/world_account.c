@@ -226,6 +226,9 @@ world_account_cost(const World *world, const Active *active)
         case FAULT_STOP:
             cost += cell->undone_count;
             break;
+        case FAULT_UPGRADE:
+            cost += cell->incarnation;
+            break;
         case FAULT_PAUSE:
             cost += cell->paused_count;
             break;

@@ -3,9 +3,12 @@
 #include <string.h>
 
 #include "sim/engine/world_private.h"
+#include "sim/scenario/scenario_programs.h"
 #include "sim/util/streams.h"
 
 static bool is_stop(FaultKind kind);
+static const Active *latest_upgrade(const World *world, NodeId id);
+static const char *program_of(const World *world, const Fault *fault);
 static bool hurt_disk(World *world, const Fault *fault, Cell *cell);
 
 void
@@ -100,6 +103,71 @@ world_apply_config(World *world, Cell *cell)
         }
     }
     cell_configure(cell, plan_settings(cell->group->config, more));
+}
+
+void
+world_apply_upgrade(World *world, const Active *active)
+{
+    for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
+        Cell *cell = world->shared->cells[id];
+        const Active *latest;
+        const char *program;
+
+        if (!active->nodes[id]) {
+            continue;
+        }
+        latest = latest_upgrade(world, id);
+        program = latest != NULL ? program_of(world, latest->fault)
+                                 : cell->group->program;
+        if (!active->in_force && program == cell->carrier->program) {
+            continue; /* a later upgrade has replaced this one */
+        }
+        cell->carrier->program = program;
+        if (cell->up) {
+            cell_stop(cell, (SimTime)active->fault->amount);
+        } else if (cell->incarnation > 0) {
+            cell_restart(cell, world->now + 1); /* unless it is held down */
+        }
+    }
+}
+
+void
+world_apply_upgraded(const World *world, const Fault *fault, uint8_t *nodes)
+{
+    for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
+        const Active *latest = latest_upgrade(world, id);
+
+        nodes[id] = latest != NULL && strcmp(program_of(world, latest->fault),
+                                             program_of(world, fault)) == 0;
+    }
+}
+
+/* Orders are at the end of the plan, so the index does not tell the order. */
+static const Active *
+latest_upgrade(const World *world, NodeId id)
+{
+    const Active *latest = NULL;
+
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        const Active *active = &world->actives[i];
+
+        if (active->in_force && active->nodes[id] &&
+            active->fault->kind == FAULT_UPGRADE &&
+            (latest == NULL || active->fault->at >= latest->fault->at)) {
+            latest = active;
+        }
+    }
+    return latest;
+}
+
+static const char *
+program_of(const World *world, const Fault *fault)
+{
+    const char *program =
+        scenario_programs_find(world->shared->scenario, fault->program);
+
+    g_assert(program != NULL); /* the engine has checked it */
+    return program;
 }
 
 void

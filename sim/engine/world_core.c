@@ -63,6 +63,9 @@ world_core_heal(World *world, Active *heal)
         }
         world_account_settle(world, active);
         active->for_good = true;
+        if (active->fault->kind == FAULT_UPGRADE) {
+            continue; /* each node keeps its program */
+        }
         freed = is_of_links(active->fault->kind);
         for (unsigned id = 1;
              id <= shared->host_count && !is_of_links(active->fault->kind);

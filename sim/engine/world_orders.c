@@ -147,7 +147,8 @@ end(World *world, NodeId orderer, uint64_t handle)
         const Fault *fault = active->fault;
 
         if (active->ordered && active->orderer == orderer &&
-            active->handle == handle && fault_kind_is(fault->kind, FAULT_FOR) &&
+            active->handle == handle &&
+            fault_kind_is(fault->kind, FAULT_FOR | FAULT_PROGRAM) &&
             (fault->duration == 0 ||
              world->order_at < fault->at + fault->duration)) {
             active->ordered = false;
@@ -246,7 +247,7 @@ static bool
 exceeds(const World *world, const Active *next, unsigned flags,
         bool orders_only)
 {
-    unsigned nodes = world->shared->scenario->node_count, count = 0;
+    unsigned nodes = world->shared->scenario->cluster_count, count = 0;
     g_autofree uint8_t *taken = g_new0(uint8_t, nodes + 1);
     bool by_order = false;
 
@@ -272,7 +273,7 @@ exceeds(const World *world, const Active *next, unsigned flags,
 static bool
 hits_cluster(const World *world, const Active *active)
 {
-    for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
+    for (unsigned id = 1; id <= world->shared->scenario->cluster_count; id++) {
         if (active->nodes[id]) {
             return true;
         }

@@ -92,6 +92,11 @@ bool world_orders_admit(World *world, const Active *active);
 void world_apply_life(World *world, Active *active);
 void world_apply_memory(World *world, Cell *cell);
 void world_apply_config(World *world, Cell *cell);
+/* Restarts the nodes of @active with the program that they should have now. */
+void world_apply_upgrade(World *world, const Active *active);
+/* Marks the nodes that an upgrade has given the program of @fault. */
+void world_apply_upgraded(const World *world, const Fault *fault,
+                          uint8_t *nodes);
 void world_apply_partition(World *world, Active *active);
 /* Removes the targets whose disk had nothing to damage. Returns false if none
  * is left. */

@@ -184,15 +184,20 @@ write_inputs(const Scenario *scenario, const char *folder, GError **error)
         scenario->clients, scenario->client_group_count * sizeof(*groups));
     g_autofree ScenarioGroup *nodes =
         g_memdup2(scenario->groups, scenario->group_count * sizeof(*nodes));
+    g_auto(GStrv) programs = g_strdupv(scenario->programs);
     Scenario inside = *scenario;
 
+    inside.programs = programs;
     inside.clients = groups;
     inside.groups =
         scenario->groups == &scenario->plain ? &inside.plain : nodes;
     for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
         char *file = lost_original(scenario, part);
 
-        if (file != NULL) {
+        if (file != NULL && part >= STORED_CODE_UPGRADE) {
+            g_free(programs[part - STORED_CODE_UPGRADE]);
+            programs[part - STORED_CODE_UPGRADE] = file;
+        } else if (file != NULL) {
             ScenarioGroup *group = &inside.groups[part / STORED_CODE_KINDS];
 
             g_ptr_array_add(names, file);

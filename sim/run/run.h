@@ -188,7 +188,7 @@ typedef struct RunResult {
     uint64_t files_hash; /* of the files of nodes.files; 0: there are none */
     /* These hashes are of the first group of nodes. For the others, this has
      * the stored_code_sum() of each StoredCodePart, or 0. */
-    uint64_t code_sums[2 * SCENARIO_GROUPS_MAX];
+    uint64_t code_sums[2 * SCENARIO_GROUPS_MAX + SCENARIO_PROGRAMS_MAX];
     char out[1024]; /* the run folder, or "" */
     /* The new path of an earlier run folder to which somebody had added files,
      * or which is of another scenario; or "". */

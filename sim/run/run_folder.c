@@ -31,6 +31,8 @@ static bool find_code(RunFolder *folder, const Scenario *scenario,
                       const char *program, GError **error);
 static void find_group(RunFolder *folder, const Scenario *scenario,
                        unsigned index, const char *program, bool exact);
+static void find_upgrade(RunFolder *folder, const Scenario *scenario,
+                         StoredCodePart part, const char *program, bool exact);
 static StoredCodePart part_for(const RunFolder *folder,
                                const Scenario *scenario, const char *file);
 static bool is_inside(const char *file, const char *folder,
@@ -136,7 +138,9 @@ find_code(RunFolder *folder, const Scenario *scenario, const char *program,
         return false;
     }
     if (program != NULL) {
-        replaced = scenario->groups[chosen / STORED_CODE_KINDS].program;
+        replaced = chosen < STORED_CODE_UPGRADE
+                       ? scenario->groups[chosen / STORED_CODE_KINDS].program
+                       : NULL;
         exact = stored_code_sum(scenario, chosen, program) ==
                 folder->hashes[chosen];
     }
@@ -146,6 +150,11 @@ find_code(RunFolder *folder, const Scenario *scenario, const char *program,
                        ? program
                        : NULL,
                    exact);
+    }
+    for (StoredCodePart part = STORED_CODE_UPGRADE; part < STORED_CODE_PARTS;
+         part++) {
+        find_upgrade(folder, scenario, part, part == chosen ? program : NULL,
+                     exact);
     }
     if (program != NULL ? is_inside(program, folder->path, chosen)
                         : code->unused == NULL && code->sets != NULL) {
@@ -183,6 +192,26 @@ find_group(RunFolder *folder, const Scenario *scenario, unsigned index,
     }
 }
 
+/* Like find_group(), for the program of an upgrade. */
+static void
+find_upgrade(RunFolder *folder, const Scenario *scenario, StoredCodePart part,
+             const char *program, bool exact)
+{
+    const char *used = program ?: stored_code_file(scenario, part);
+
+    if (program != NULL) {
+        stored_code_choose(&folder->code, scenario, part, program);
+    } else {
+        stored_code_find(&folder->code, scenario, folder->path, part,
+                         folder->hashes[part], exact);
+    }
+    if (used != NULL && folder->code.copies[part] == NULL &&
+        folder->program == NULL && g_file_test(used, G_FILE_TEST_EXISTS) &&
+        stored_code_sum(scenario, part, used) != folder->hashes[part]) {
+        folder->program = g_strdup(used);
+    }
+}
+
 /* Returns a part that @file replaces: the one whose copy it is, the only
  * program of @scenario, or the only one of that name. Else
  * STORED_CODE_PARTS. */
@@ -193,6 +222,13 @@ part_for(const RunFolder *folder, const Scenario *scenario, const char *file)
     const ScenarioGroup *named = NULL;
     bool alike = true, unique = true;
 
+    for (StoredCodePart part = STORED_CODE_UPGRADE; part < STORED_CODE_PARTS;
+         part++) {
+        if (stored_code_file(scenario, part) != NULL &&
+            is_inside(file, folder->path, part)) {
+            return part;
+        }
+    }
     for (unsigned i = 0; i < scenario->group_count; i++) {
         const ScenarioGroup *group = &scenario->groups[i];
         g_autofree char *own = g_path_get_basename(group->program);

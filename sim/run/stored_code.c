@@ -12,6 +12,7 @@
 #include <unistd.h>
 
 #include "sim/run/stored_files.h"
+#include "sim/scenario/scenario_programs.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_file.h"
 
@@ -20,8 +21,7 @@
 /* The most folders in which an equal copy is looked for. */
 #define NEIGHBOURS_MAX 16u
 
-static const char *const kinds[] = {"program", "companion"};
-
+static const char *kind_of(StoredCodePart part);
 static const ScenarioGroup *group_of(const Scenario *scenario,
                                      StoredCodePart part);
 static bool is_program(StoredCodePart part);
@@ -62,6 +62,19 @@ stored_code_pin(const Scenario *scenario, EngineIsolation isolation)
             pinned_file_add(group->companion, PINNED_MODULE);
         }
         if (process && !executable) {
+            pinned_file_add(build_id_node_binary(), PINNED_HELPER);
+        }
+    }
+    for (char **at = scenario->programs; at != NULL && *at != NULL; at++) {
+        bool file = strchr(*at, '/') != NULL;
+        bool executable = file && !g_str_has_suffix(*at, ".so");
+
+        if (file) {
+            pinned_file_add(*at,
+                            executable ? PINNED_EXECUTABLE : PINNED_MODULE);
+        }
+        if (!executable &&
+            scenario_has_processes(scenario, isolation == ENGINE_PROCESS)) {
             pinned_file_add(build_id_node_binary(), PINNED_HELPER);
         }
     }
@@ -117,6 +130,12 @@ stored_code_file(const Scenario *scenario, StoredCodePart part)
 {
     const ScenarioGroup *group;
 
+    if (part >= STORED_CODE_UPGRADE) {
+        const char *file =
+            scenario_programs_at(scenario, part - STORED_CODE_UPGRADE);
+
+        return file != NULL && strchr(file, '/') != NULL ? file : NULL;
+    }
     if (part / STORED_CODE_KINDS >= scenario->group_count) {
         return NULL;
     }
@@ -130,11 +149,13 @@ stored_code_file(const Scenario *scenario, StoredCodePart part)
 const char *
 stored_code_name(StoredCodePart part)
 {
-    const char *kind = kinds[part % STORED_CODE_KINDS];
+    bool upgrade = part >= STORED_CODE_UPGRADE;
+    const char *kind = upgrade ? "upgrade" : kind_of(part);
     char name[32];
 
-    g_snprintf(name, sizeof(name), "%s-%u", kind,
-               (unsigned)part / STORED_CODE_KINDS + 1);
+    g_snprintf(
+        name, sizeof(name), "%s-%u", kind,
+        1u + (upgrade ? part - STORED_CODE_UPGRADE : part / STORED_CODE_KINDS));
     return part < STORED_CODE_KINDS ? kind : g_intern_string(name);
 }
 
@@ -145,10 +166,19 @@ group_of(const Scenario *scenario, StoredCodePart part)
     return &scenario->groups[part / STORED_CODE_KINDS];
 }
 
+/* Returns true for the program of a group. */
 static bool
 is_program(StoredCodePart part)
 {
-    return part % STORED_CODE_KINDS == STORED_CODE_PROGRAM;
+    return part < STORED_CODE_UPGRADE &&
+           part % STORED_CODE_KINDS == STORED_CODE_PROGRAM;
+}
+
+static const char *
+kind_of(StoredCodePart part)
+{
+    return part >= STORED_CODE_UPGRADE || is_program(part) ? "program"
+                                                           : "companion";
 }
 
 /* Returns the part whose folder is called @name, or STORED_CODE_PARTS. */
@@ -377,12 +407,11 @@ stored_code_find(StoredCode *code, const Scenario *scenario, const char *folder,
     }
     there = stored_code_exists(scenario, part, file);
     copy = copy_path(scenario, folder, part);
-    problem =
-        g_file_test(copy, G_FILE_TEST_IS_REGULAR)
-            ? judge_copy(copy, folder,
-                         stored_code_sum(scenario, part, copy) == hash)
-            : g_strdup_printf("%s: cannot load its %s %s: no such file", folder,
-                              kinds[part % STORED_CODE_KINDS], file);
+    problem = g_file_test(copy, G_FILE_TEST_IS_REGULAR)
+                  ? judge_copy(copy, folder,
+                               stored_code_sum(scenario, part, copy) == hash)
+                  : g_strdup_printf("%s: cannot load its %s %s: no such file",
+                                    folder, kind_of(part), file);
     if (problem == NULL) {
         /* ZIP files and the artifacts of CI servers lose permissions. */
         if (access(copy, X_OK) != 0) {
@@ -391,7 +420,8 @@ stored_code_find(StoredCode *code, const Scenario *scenario, const char *folder,
         if (!there || exact) {
             stored_code_choose(code, scenario, part, copy);
             code->copies[part] = g_steal_pointer(&copy);
-        } else if (is_program(part) && code->unused == NULL) {
+        } else if ((is_program(part) || part >= STORED_CODE_UPGRADE) &&
+                   code->unused == NULL) {
             code->unused = g_steal_pointer(&copy);
         }
     } else if (!there && code->problem == NULL) {
@@ -504,15 +534,21 @@ stored_code_set(const Scenario *scenario, StoredCodePart part, const char *path)
 
     g_string_replace(quoted, "\\", "\\\\", 0);
     g_string_replace(quoted, "\"", "\\\"", 0);
+    if (part >= STORED_CODE_UPGRADE) {
+        return g_strdup_printf("faults.programs.%u=\"%s\"",
+                               (unsigned)(part - STORED_CODE_UPGRADE),
+                               quoted->str);
+    }
     return g_strdup_printf("%s%s=\"%s\"", group_of(scenario, part)->path,
-                           kinds[part % STORED_CODE_KINDS], quoted->str);
+                           kind_of(part), quoted->str);
 }
 
 bool
 stored_code_runs_copy(const StoredCode *code)
 {
     for (StoredCodePart part = 0; part < STORED_CODE_PARTS; part++) {
-        if (is_program(part) && code->copies[part] != NULL) {
+        if ((is_program(part) || part >= STORED_CODE_UPGRADE) &&
+            code->copies[part] != NULL) {
             return true;
         }
     }
@@ -527,7 +563,7 @@ stored_code_warn(const StoredCode *code)
             fprintf(stderr,
                     "seedbed: running the stored %s %s with your rights; use "
                     "only folders that you trust\n",
-                    kinds[part % STORED_CODE_KINDS], code->copies[part]);
+                    kind_of(part), code->copies[part]);
         }
     }
 }

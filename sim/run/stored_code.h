@@ -14,7 +14,9 @@ typedef enum StoredCodePart {
     STORED_CODE_PROGRAM,
     STORED_CODE_COMPANION,
     STORED_CODE_KINDS,
-    STORED_CODE_PARTS = STORED_CODE_KINDS * SCENARIO_GROUPS_MAX,
+    /* The first of Scenario.programs, in "upgrade-1". The others follow. */
+    STORED_CODE_UPGRADE = STORED_CODE_KINDS * SCENARIO_GROUPS_MAX,
+    STORED_CODE_PARTS = STORED_CODE_UPGRADE + SCENARIO_PROGRAMS_MAX,
 } StoredCodePart;
 
 /* The files that repeat a run. All members are NULL if the files that the

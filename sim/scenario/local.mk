@@ -15,6 +15,7 @@ libsim_a_SOURCES += %D%/scenario_input.c %D%/scenario_input.h
 libsim_a_SOURCES += %D%/scenario_keys.c %D%/scenario_keys.h
 libsim_a_SOURCES += %D%/scenario_manual.c %D%/scenario_manual.h
 libsim_a_SOURCES += %D%/scenario_name.c %D%/scenario_name.h
+libsim_a_SOURCES += %D%/scenario_programs.c %D%/scenario_programs.h
 libsim_a_SOURCES += %D%/scenario_read.c %D%/scenario_read.h
 libsim_a_SOURCES += %D%/scenario_read_private.h
 libsim_a_SOURCES += %D%/scenario_read_words.c

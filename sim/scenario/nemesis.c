@@ -67,6 +67,11 @@ static const Nemesis packages[] = {
      "upgrade",
      "- {kind: stop, every: 6 s, nodes: one, for: 0.1..2 s}\n"
      "- {kind: stop, every: 9 s, nodes: leader, for: 0.1..1 s}\n"},
+    {"upgrade",
+     "a rolling upgrade: one node after the other gets the first of "
+     "faults.programs; some try it for up to two seconds before, and go back",
+     "- {kind: upgrade, every: 1500 ms, nodes: one}\n"
+     "- {kind: upgrade, every: 2 s, nodes: one, for: 0.2..2 s}\n"},
 };
 
 const Nemesis *
@@ -123,6 +128,7 @@ nemesis_of(FaultKind kind)
         return "disk";
     case FAULT_STOP:
     case FAULT_CONFIG:
+    case FAULT_UPGRADE:
         return "upkeep";
     default:
         return "other";

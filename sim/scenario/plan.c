@@ -59,6 +59,7 @@ append(Plan *plan, const Fault *fault)
     copy->netem = g_strdup(fault->netem);
     copy->file = g_strdup(fault->file);
     copy->config = g_strdup(fault->config);
+    copy->program = g_strdup(fault->program);
     copy->ordered = g_strdup(fault->ordered);
     if (copy->number == 0) {
         copy->number = plan->number_max + 1;
@@ -243,6 +244,8 @@ fault_kind_example(FaultKind kind)
                              "for: \"1 s\"}",
         [FAULT_BLOCK_RECEIVE] = "{at: \"5 s\", kind: block-receive, nodes: "
                                 "one, for: \"1 s\"}",
+        [FAULT_UPGRADE] = "{at: \"5 s\", kind: upgrade, nodes: one, program: "
+                          "raft-kv, for: \"3 s\"}",
     };
 
     g_assert(kind > FAULT_NONE && kind < FAULT_KIND_COUNT);
@@ -291,5 +294,6 @@ plan_fault_clear(Fault *fault)
     g_free(fault->netem);
     g_free(fault->file);
     g_free(fault->config);
+    g_free(fault->program);
     g_free(fault->ordered);
 }

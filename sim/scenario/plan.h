@@ -52,6 +52,8 @@ enum {
     FAULT_DESTROYS = 1 << 15,
     FAULT_HINDERS = 1 << 16, /* the node is up, but cannot answer */
     FAULT_LINKS = 1 << 17,   /* its messages may be lost or late */
+    /* `program` and `for`. The fault and its undoing are over at once. */
+    FAULT_PROGRAM = 1 << 18,
 };
 
 /* One line. Selectors are kept as text (`leader`, `minority`, `[n1, n2]`,
@@ -67,6 +69,7 @@ typedef struct Fault {
     char *netem;      /* or NULL */
     char *file;       /* or NULL */
     char *config;     /* "key=value\n" lines, or NULL */
+    char *program;    /* a name for scenario_programs_find(), or NULL */
     int64_t amount;   /* in the kind's unit: ns, ppb, bytes, factor x 1000 */
     SimTime period;
     uint64_t salt; /* for REDRAW and the line's own draws (which sector, ...) */

@@ -225,6 +225,7 @@ draw_fault(Draw *draw, const FaultRate *rate, uint64_t key, uint64_t index,
     fault->netem = rate->netem;
     fault->file = rate->file;
     fault->config = rate->config;
+    fault->program = rate->program;
     fault->period = rate->period;
     if ((draw->scenario->quorum_budget &&
          fault_kind_is(rate->kind, TAKES_DOWN)) ||
@@ -270,6 +271,9 @@ span_of(Draw *draw, const Fault *fault)
     bool for_ever = fault->duration == 0 &&
                     (fault_kind_needs(fault->kind) & FAULT_FOR) != 0;
 
+    if (fault->kind == FAULT_UPGRADE) {
+        span.end = span.begin;
+    }
     if (for_ever || fault_kind_is(fault->kind, LASTING)) {
         span.end = SIM_NEVER;
     }

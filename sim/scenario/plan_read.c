@@ -10,10 +10,15 @@ static const struct {
     unsigned need; /* the flag that allows it */
     bool must;     /* if allowed, it is required */
 } keys[] = {
-    {"for", FAULT_FOR, false},       {"to", FAULT_PEERS, false},
-    {"groups", FAULT_GROUPS, false}, {"netem", FAULT_NETEM, true},
-    {"file", FAULT_FILE, false},     {"amount", FAULT_AMOUNT, true},
-    {"period", FAULT_PERIOD, true},  {"config", FAULT_SETTINGS, true},
+    {"for", FAULT_FOR | FAULT_PROGRAM, false},
+    {"to", FAULT_PEERS, false},
+    {"groups", FAULT_GROUPS, false},
+    {"netem", FAULT_NETEM, true},
+    {"file", FAULT_FILE, false},
+    {"amount", FAULT_AMOUNT, true},
+    {"period", FAULT_PERIOD, true},
+    {"config", FAULT_SETTINGS, true},
+    {"program", FAULT_PROGRAM, false},
 };
 
 static Plan *parse_tree(YamlTree *tree, const char *name,
@@ -117,7 +122,7 @@ plan_read_check(ScenarioReader *reader, const YamlNode *node, FaultKind kind,
 
     for (unsigned i = 0; missing == NULL && i < G_N_ELEMENTS(keys); i++) {
         if (keys[i].must && !steady && (needs & keys[i].need) != 0 &&
-            (kind != FAULT_STOP || keys[i].need != FAULT_AMOUNT) &&
+            (!plan_read_stops(kind) || keys[i].need != FAULT_AMOUNT) &&
             scenario_read_find(node, keys[i].key) == NULL) {
             missing = keys[i].key;
         }
@@ -206,7 +211,7 @@ plan_read_fault(ScenarioReader *reader, const YamlNode *node, Fault *fault)
            plan_read_cycle(reader, node, fault->kind, fault->amount,
                            fault->amount, fault->period);
     fault->line = node->line;
-    if (fault->kind == FAULT_STOP && fault->amount == 0) {
+    if (plan_read_stops(fault->kind) && fault->amount == 0) {
         fault->amount = FAULT_STOP_TIME;
     }
     return good;

@@ -30,5 +30,11 @@ bool plan_read_check(ScenarioReader *reader, const YamlNode *node,
 bool plan_read_cycle(ScenarioReader *reader, const YamlNode *node,
                      FaultKind kind, int64_t amount_min, int64_t amount_max,
                      SimTime period);
+/* Returns true if the amount of @kind has the default FAULT_STOP_TIME. */
+static inline bool
+plan_read_stops(FaultKind kind)
+{
+    return kind == FAULT_STOP || kind == FAULT_UPGRADE;
+}
 
 #endif

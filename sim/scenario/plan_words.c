@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes a line of a plan in words. The formats below use %n for the nodes,
  * %t for the other side, %a for the amount, %e for the period, %w for the netem
- * words, %i for the files and %s for the settings. */
+ * words, %i for the files, %p for the program and %s for the settings. */
 #include "sim/scenario/plan_words.h"
 
 #include <string.h>
@@ -45,6 +45,7 @@ static const char *const formats[FAULT_KIND_COUNT] = {
     [FAULT_BLOCK] = "%n: sending and receiving are blocked",
     [FAULT_BLOCK_SEND] = "%n: sending is blocked",
     [FAULT_BLOCK_RECEIVE] = "%n: receiving is blocked",
+    [FAULT_UPGRADE] = "upgrade of %n to %p",
 };
 
 static char *time_text(SimTime time);
@@ -68,7 +69,7 @@ plan_words(const Fault *fault)
     if (fault_kind_is(fault->kind, FAULT_CYCLES) && fault->period > 0) {
         append_format(out, fault, " (%a in every %e)");
     }
-    if ((fault_kind_needs(fault->kind) & FAULT_FOR) != 0) {
+    if (fault_kind_is(fault->kind, FAULT_FOR | FAULT_PROGRAM)) {
         g_autofree char *length = time_text(fault->duration);
 
         g_string_append_printf(
@@ -119,6 +120,9 @@ append_format(GString *out, const Fault *fault, const char *format)
         }
         case 'w':
             g_string_append(out, fault->netem);
+            break;
+        case 'p':
+            g_string_append(out, fault->program ?: "the first program");
             break;
         case 's':
             append_settings(out, fault->config);

@@ -12,10 +12,10 @@
 #include "sim/scenario/scenario_chaos.h"
 #include "sim/scenario/scenario_input.h"
 #include "sim/scenario/scenario_name.h"
+#include "sim/scenario/scenario_programs.h"
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_set.h"
 #include "sim/scenario/selector.h"
-#include "sim/util/pinned_file.h"
 
 #define LIST_MAX   256u   /* items of clients, rules and random faults */
 #define RANDOM_MAX 20000u /* random faults that a run may expect */
@@ -52,7 +52,6 @@ static bool judge_hosts(ScenarioReader *reader, const YamlNode *root,
                         const Scenario *scenario);
 static bool judge_rates(ScenarioReader *reader, const YamlNode *root,
                         const Scenario *scenario);
-static void place_file(char **path, const char *directory);
 
 Scenario *
 scenario_load(const char *path, const char *const *sets, unsigned set_count,
@@ -107,10 +106,10 @@ resolve(YamlTree *tree, const char *path, const char *const *sets,
         ScenarioGroup *group = &scenario->groups[i];
 
         if (strchr(group->program, '/') != NULL) {
-            place_file(&group->program, directory);
+            scenario_programs_place(&group->program, directory);
         }
         if (group->companion != NULL) {
-            place_file(&group->companion, directory);
+            scenario_programs_place(&group->companion, directory);
         }
     }
     scenario_read_clear(&reader);
@@ -157,6 +156,7 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
                   sizeof(FaultRate), scenario, &rates, &scenario->rate_count);
     scenario->rates = rates;
     return good && scenario_chaos_read(reader, root, scenario) &&
+           scenario_programs_read(reader, root, scenario) &&
            judge(reader, root, scenario);
 }
 
@@ -405,31 +405,6 @@ judge_rates(ScenarioReader *reader, const YamlNode *root,
     return true;
 }
 
-/* Makes *@path absolute, so that it is valid wherever the scenario is read
- * later. A relative path starts here or at the scenario's folder. If a file is
- * no longer at its absolute path, it may have come with that folder. */
-static void
-place_file(char **path, const char *directory)
-{
-    g_autofree char *name = g_path_is_absolute(*path)
-                                ? g_path_get_basename(*path)
-                                : g_strdup(*path);
-    g_autofree char *beside = g_build_filename(directory, name, NULL);
-    const char *const places[] = {*path, beside};
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(places); i++) {
-        g_autofree char *whole = g_canonicalize_filename(places[i], NULL);
-
-        /* A pinned file may be missing while it is rebuilt. */
-        if (pinned_file_has(whole) ||
-            g_file_test(places[i], G_FILE_TEST_IS_REGULAR)) {
-            g_free(*path);
-            *path = g_steal_pointer(&whole);
-            return;
-        }
-    }
-}
-
 char *
 scenario_place(const Scenario *scenario, const char *key, bool of_key)
 {
@@ -474,6 +449,7 @@ scenario_free(Scenario *scenario)
     }
     scenario_group_clear(&scenario->plain);
     g_free(scenario->hosts);
+    g_strfreev(scenario->programs);
     g_free(scenario->region_preset);
     g_free(scenario->topology);
     g_free(scenario->expect.liveness_core);

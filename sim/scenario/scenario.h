@@ -28,7 +28,8 @@ typedef struct ScenarioInput {
     unsigned first_line;  /* of the text in `source` */
 } ScenarioInput;
 
-#define SCENARIO_GROUPS_MAX 32u /* of nodes */
+#define SCENARIO_GROUPS_MAX   32u /* of nodes */
+#define SCENARIO_PROGRAMS_MAX 8u  /* of upgrades */
 
 /* A group of equal nodes: an item of nodes.groups with its defaults filled in.
  * A scenario without that key has one group. */
@@ -98,6 +99,7 @@ typedef struct FaultRate {
     char *netem;
     char *file;
     char *config;
+    char *program;
     SimTime period;
     const char *package; /* of faults.nemesis; NULL: from faults.random */
 } FaultRate;
@@ -168,7 +170,8 @@ typedef struct Scenario {
     Plan *timed;      /* faults.timed */
     FaultRate *rates; /* faults.random */
     unsigned rate_count;
-    char *nemesis; /* as written; its entries are in `rates` */
+    char **programs; /* see scenario_programs.h; ended by NULL, or NULL */
+    char *nemesis;   /* as written; its entries are in `rates` */
     /* faults.swarm, only until it is resolved. Then 0 and 1000. */
     uint64_t swarm_on_ppb;
     uint64_t swarm_strength_min, swarm_strength_max; /* thousandths */

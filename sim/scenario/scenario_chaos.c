@@ -53,7 +53,7 @@ scenario_chaos_rate(ScenarioReader *reader, const Scenario *scenario,
     if (rate->nodes == NULL && rate->kind != FAULT_REDRAW) {
         rate->nodes = g_strdup(usual);
     }
-    if (rate->kind == FAULT_STOP && rate->amount_max == 0) {
+    if (plan_read_stops(rate->kind) && rate->amount_max == 0) {
         rate->amount_min = rate->amount_max = FAULT_STOP_TIME;
     }
     if (!scenario->quorum_budget || rate->nodes == NULL ||
@@ -258,4 +258,5 @@ scenario_chaos_rate_clear(FaultRate *rate)
     g_free(rate->netem);
     g_free(rate->file);
     g_free(rate->config);
+    g_free(rate->program);
 }

@@ -302,6 +302,11 @@ scenario_has_own_code(const Scenario *scenario)
             return true;
         }
     }
+    for (char **at = scenario->programs; at != NULL && *at != NULL; at++) {
+        if (strchr(*at, '/') != NULL) {
+            return true;
+        }
+    }
     return false;
 }
 

@@ -47,6 +47,7 @@ static const char *const type_names[] = {
     [SCENARIO_TYPE_CONFIG] = "map",
     [SCENARIO_TYPE_NETEM] = "netem words",
     [SCENARIO_TYPE_REGIONS] = "list of regions",
+    [SCENARIO_TYPE_PROGRAMS] = "list of programs",
     [SCENARIO_TYPE_PATHS] = "list of paths",
     [SCENARIO_TYPE_CRITERIA] = "list of criteria",
     [SCENARIO_TYPE_SETTINGS] = "map",

@@ -44,6 +44,7 @@ typedef enum ScenarioType {
     /* Others. */
     SCENARIO_TYPE_NETEM,    /* NetemConfig */
     SCENARIO_TYPE_REGIONS,  /* char **, owned, ended by NULL */
+    SCENARIO_TYPE_PROGRAMS, /* char **, owned, ended by NULL */
     SCENARIO_TYPE_PATHS,    /* char **, owned, ended by NULL */
     SCENARIO_TYPE_MIX,      /* unsigned[5] */
     SCENARIO_TYPE_CRITERIA, /* ScenarioLines, of criterion.h */

@@ -237,6 +237,8 @@ read_field(ScenarioReader *reader, const ScenarioField *field, const char *key,
         return field->type == SCENARIO_TYPE_CONFIG
                    ? scenario_read_config(reader, key, node, member)
                    : scenario_read_settings(reader, key, node, member);
+    case SCENARIO_TYPE_PROGRAMS:
+        return true; /* see scenario_programs_read() */
     case SCENARIO_TYPE_MIX:
         return scenario_read_mix(reader, key, node, member);
     case SCENARIO_TYPE_RULES:

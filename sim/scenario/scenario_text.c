@@ -256,6 +256,7 @@ append_value(GString *out, const ScenarioField *field, const void *from,
             g_string_append_printf(out, "[%s]", netem);
         }
         return netem != NULL;
+    case SCENARIO_TYPE_PROGRAMS:
     case SCENARIO_TYPE_PATHS:
     case SCENARIO_TYPE_CRITERIA:
         return append_lines(out, *(char **const *)member);

@@ -451,6 +451,11 @@ needs_process(const Scenario *scenario)
             return true;
         }
     }
+    for (char **at = scenario->programs; at != NULL && *at != NULL; at++) {
+        if (strchr(*at, '/') != NULL && !g_str_has_suffix(*at, ".so")) {
+            return true;
+        }
+    }
     return false;
 }
 

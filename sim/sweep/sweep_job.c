@@ -442,6 +442,11 @@ hash_files(const Scenario *scenario, EngineIsolation isolation, uint64_t hash)
             hash = hash_bytes(&file, sizeof(file), hash);
         }
     }
+    for (char **at = scenario->programs; at != NULL && *at != NULL; at++) {
+        uint64_t file = strchr(*at, '/') != NULL ? capsule_hash(*at) : 0;
+
+        hash = hash_bytes(&file, sizeof(file), hash);
+    }
     for (unsigned i = 0;
          (table = distribution_files_at(scenario->files, i)) != NULL; i++) {
         hash = hash_bytes(table->values, table->count * sizeof(*table->values),

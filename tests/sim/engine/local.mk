@@ -13,7 +13,13 @@ UNIT_TESTS += %D%/test_ways
 UNIT_TESTS += %D%/test_world
 SHELL_TESTS += %D%/test_client_faults.sh
 SHELL_TESTS += %D%/test_orders.sh
+SHELL_TESTS += %D%/test_upgrade_fault.sh
 
 TEST_MODULES += %D%/orderer.so
 EXTRA_DIST += %D%/orderer.c
 %D%/orderer.so: %D%/orderer.c
+
+TEST_MODULES += %D%/version1.so %D%/version2.so
+EXTRA_DIST += %D%/versions.c
+%D%/version1.so %D%/version2.so: %D%/versions.c
+%D%/version2.so: MODULE_LIBS = -DBUILD=2

@@ -91,6 +91,7 @@ static const struct {
     {FAULT_BLOCK, "nodes: n1, for: 300 ms", "+ block n1 3", true},
     {FAULT_BLOCK_SEND, "nodes: n1, for: 300 ms", "+ held n1", true},
     {FAULT_BLOCK_RECEIVE, "nodes: n1, for: 300 ms", "+ block n1 2", true},
+    {FAULT_UPGRADE, "nodes: n1, program: echo, amount: 50 ms", "n1 stop", true},
 };
 
 static char *
@@ -152,7 +153,9 @@ START_TEST(every_kind_is_applied_shows_heals_and_is_accounted)
         strstr(kinds[_i].sign, "partition") != NULL) {
         ck_assert_uint_eq(rig_count(rig, kinds[_i].sign), 0);
     }
-    ck_assert_uint_ge(rig_count(rig, "n1 timer 1"), 50);
+    /* After an upgrade, n1 runs a program without timers. */
+    ck_assert_uint_eq(rig_count(rig, "n1 timer 1") >= 50,
+                      kinds[_i].kind != FAULT_UPGRADE);
     rig_free(rig);
 }
 END_TEST
@@ -183,11 +186,11 @@ START_TEST(what_changes_nothing_did_not_matter)
     count = *rig_world_count(rig, kind);
     ck_assert_uint_eq(count.drawn, 1);
     ck_assert_uint_eq(count.applied, kind != FAULT_DISK_BIT_FLIP);
-    /* Every node gets a budget and settings. Nobody draws the new random
+    /* Every node gets a budget, settings and a program. Nobody draws the new random
      * numbers of a `redraw`, but this is not checked. heal-core has faults to
      * heal. */
     if (kind != FAULT_MEMORY && kind != FAULT_CONFIG && kind != FAULT_REDRAW &&
-        kind != FAULT_HEAL_CORE) {
+        kind != FAULT_HEAL_CORE && kind != FAULT_UPGRADE) {
         ck_assert_msg(count.mattered == 0, "%s", fault_kind_name(kind));
     }
     rig_free(rig);

@@ -88,7 +88,7 @@ static const struct {
      "packages such as [partition, kill]"},
     {"faults: {nemesis: [partition, earthquake]}\n", NULL,
      "x.yaml:1:31: faults.nemesis.1: found \"earthquake\", expected one of "
-     "partition, kill, pause, clock, packet, disk, upkeep"},
+     "partition, kill, pause, clock, packet, disk, upkeep, upgrade"},
     {"faults: {nemesis: [kill, kill]}\n", NULL,
      "x.yaml:1:26: faults.nemesis.1: found \"kill\", expected each package at "
      "most once"},
@@ -260,7 +260,7 @@ static const struct {
      "partition-bridge, partition-ring, flap, clog, clog-swizzle, link, "
      "clock-step, clock-drift, disk-slow, disk-full, disk-eio, disk-lost-sync, "
      "disk-bit-flip, disk-misdirect, disk-wipe, heal-core, redraw, "
-     "stop, config, block, block-send, block-receive"},
+     "stop, config, block, block-send, block-receive, upgrade"},
     {"faults:\n  timed:\n    - {amount: 1 s, period: 1 s, at: 1 s, kind: "
      "block, nodes: one}\n",
      NULL,

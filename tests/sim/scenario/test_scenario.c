@@ -255,22 +255,31 @@ START_TEST(every_key_has_an_example_that_parses)
                     : strcmp(key, "file") == 0 ? "{kind: disk-eio, every: 1 s}"
                     : strcmp(key, "config") == 0
                         ? "{kind: config, every: 1 s, config: {}}"
+                    : strcmp(key, "program") == 0
+                        ? "{kind: upgrade, every: 1 s}"
                     : strcmp(key, "to") == 0 ? "{kind: partition, every: 1 s}"
                                              : "{kind: crash, every: 1 s}";
             } else if (g_str_has_prefix(path, "faults.timed")) {
-                with = strcmp(key, "netem") == 0
-                           ? "{at: 1 s, kind: link, nodes: n1, netem: x}"
-                       : strcmp(key, "amount") == 0
-                           ? "{at: 1 s, kind: slow, nodes: n1, amount: x}"
-                       : strcmp(key, "period") == 0
-                           ? "{at: 1 s, kind: flap, nodes: n1, period: x}"
-                       : strcmp(key, "file") == 0
-                           ? "{at: 1 s, kind: disk-eio, nodes: n1}"
-                       : strcmp(key, "config") == 0
-                           ? "{at: 1 s, kind: config, nodes: n1, config: {}}"
-                       : strcmp(key, "groups") == 0
-                           ? "{at: 1 s, kind: partition}"
-                           : "{at: 1 s, kind: partition, nodes: n1}";
+                with =
+                    strcmp(key, "netem") == 0
+                        ? "{at: 1 s, kind: link, nodes: n1, netem: x}"
+                    : strcmp(key, "amount") == 0
+                        ? "{at: 1 s, kind: slow, nodes: n1, amount: x}"
+                    : strcmp(key, "period") == 0
+                        ? "{at: 1 s, kind: flap, nodes: n1, period: x}"
+                    : strcmp(key, "file") == 0
+                        ? "{at: 1 s, kind: disk-eio, nodes: n1}"
+                    : strcmp(key, "config") == 0
+                        ? "{at: 1 s, kind: config, nodes: n1, config: {}}"
+                    : strcmp(key, "program") == 0
+                        ? "{at: 1 s, kind: upgrade, nodes: n1}"
+                    : strcmp(key, "ignored") == 0
+                        ? "{n: 1, at: 1 s, kind: kill, nodes: n1, ordered: x}"
+                    : strcmp(key, "ordered") == 0
+                        ? "{n: 1, at: 1 s, kind: kill, nodes: n1}"
+                    : strcmp(key, "groups") == 0
+                        ? "{at: 1 s, kind: partition}"
+                        : "{at: 1 s, kind: partition, nodes: n1}";
             } else {
                 with = "{count: 1}";
             }

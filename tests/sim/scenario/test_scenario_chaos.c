@@ -28,15 +28,16 @@ parse(const char *text, uint64_t seed)
 START_TEST(packages_are_what_they_say)
 {
     const Nemesis *nemesis = nemesis_at((unsigned)_i);
-    g_autofree char *text =
-        g_strdup_printf("faults: {nemesis: [%s]}\n", nemesis->name);
+    g_autofree char *text = g_strdup_printf(
+        "faults: {nemesis: [%s], programs: [echo]}\n", nemesis->name);
     Scenario *scenario = parse(text, 1);
     unsigned own = 0;
 
     ck_assert_uint_ge(scenario->rate_count, 2);
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         const FaultRate *rate = &scenario->rates[i];
-        bool is_own = strcmp(nemesis_of(rate->kind), nemesis->name) == 0;
+        bool is_own = strcmp(nemesis_of(rate->kind), nemesis->name) == 0 ||
+                      strcmp(fault_kind_name(rate->kind), nemesis->name) == 0;
 
         own += is_own;
         ck_assert(is_own || rate->kind == FAULT_CRASH);

@@ -1,0 +1,61 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Simulated nodes begin with raft-kv or the broker of the release f72ba251, and
+# get today's program one by one, while the faults of a scenario go on.
+#
+# OLD_BUILD may name a folder in which that release is built already, inside its
+# source. SEEDS is the range of seeds. Failed runs stay in rolling-upgrade/.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+cd "$folder"
+
+release=f72ba251
+history=${SEEDBED_HISTORY:-$srcdir}/.git
+old=${OLD_BUILD:-$folder/old/build}
+if [ -z "${OLD_BUILD:-}" ]; then
+    if ! git --git-dir="$history" cat-file -e "$release^{commit}" 2>/dev/null; then
+        echo "$name: skipped: it needs a git checkout with commit $release"
+        exit 77
+    fi
+    mkdir -p "$old"
+    git --git-dir="$history" archive $release | tar -x -C old
+    (cd "$old" && autoreconf -i .. && ../configure CFLAGS=-O1 --disable-lto &&
+        make -j "$(nproc)" libproto.a && make -j "$(nproc)" libnodes.a) \
+        >build.log 2>&1 || fail "cannot build $release: $(tail -n 30 build.log)"
+fi
+
+# Links the old program with the symbol $1 as the shared object $2.
+# shellcheck disable=SC2046  # words
+wrap() {
+    printf '%s\n' "extern const char $1[];" \
+        "const void *seedbed_node_program(void) { return $1; }" >wrap.c
+    ${CC:-cc} -w -O1 -shared -fPIC -Wl,-z,defs -o "$2" wrap.c "$old/libnodes.a" \
+        "$old/libproto.a" $(pkg-config --libs glib-2.0 libprotobuf-c libxxhash) \
+        -ldeflate
+}
+wrap raft_kv_program old-raft-kv.so
+wrap broker_program old-broker.so
+
+# Sweeps scenario $1 with the old program $2 on its $3 nodes. Each node has it from
+# the start, for a time in the range $4. So the scenario's program is today's, and
+# its checks judge both. Further arguments are options of the sweep.
+roll() {
+    timed=
+    for node in $(seq "$3"); do
+        timed="$timed{at: 0 s, kind: upgrade, nodes: n$node, for: $4, amount: 300 ms},"
+    done
+    scenario=$1 program=$2
+    shift 4
+    "$seedbed" sweep "$scenarios/$scenario.yaml" --seeds "${SEEDS:-1..2000}" \
+        --out "$build/rolling-upgrade/$scenario" --set "faults.timed=[$timed]" \
+        --set "faults.programs=[./$program]" "$@" || failed="$failed $scenario"
+}
+failed=
+rm -rf "$build/rolling-upgrade"
+roll raft-chaos old-raft-kv.so 5 '1..8 s'
+roll broker-chaos old-broker.so 1 '0.5..3.5 s'
+# An old leader shows the records of today's durable patterns as the topics
+# dead.pattern-CODE. The pattern dead.> would match them, and fail group-start.
+roll broker-cluster old-broker.so 3 '0.5..3.5 s' \
+    --set 'clients.4.config.topics=news.* dead.jobs dead.news.>'
+[ -z "$failed" ] || fail "failed:$failed"
