@@ -11,7 +11,7 @@
 #include "sim/checks/check_table.h"
 #include "sim/checks/criterion.h"
 #include "sim/metrics/metrics.h"
-#include "sim/scenario/scenario_manual.h"
+#include "sim/scenario/manual/scenario_manual.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/cmd/command.h"
 #include "sim/cmd/list_table.h"

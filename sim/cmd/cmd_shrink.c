@@ -10,7 +10,7 @@
 
 #include "nodes/quantity.h"
 #include "sim/cmd/command.h"
-#include "sim/scenario/plan_words.h"
+#include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/terminal.h"

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "nodes/quantity.h"
-#include "sim/scenario/plan_words.h"
+#include "sim/scenario/plans/plan_words.h"
 #include "sim/search/clock_lines.h"
 #include "sim/search/why_private.h"
 #include "sim/search/shrink_removal.h"

@@ -5,7 +5,7 @@
 #include "nodes/broker/traffic/traffic_consumer.h"
 #include "nodes/broker/traffic/traffic_producer.h"
 #include "sim/protocols/broker/message_checks.h"
-#include "sim/scenario/scenario_manual.h"
+#include "sim/scenario/manual/scenario_manual.h"
 
 static const CompanionClient clients[] = {{.name = "producer",
                                            .program = &traffic_producer_program,

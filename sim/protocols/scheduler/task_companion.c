@@ -6,7 +6,7 @@
 #include "nodes/scheduler/scheduler.h"
 #include "nodes/scheduler/task_load.h"
 #include "sim/protocols/scheduler/task_checks.h"
-#include "sim/scenario/scenario_manual.h"
+#include "sim/scenario/manual/scenario_manual.h"
 
 static const CompanionClient clients[] = {{.name = "cluster-tasks",
                                            .program = &task_load_program,

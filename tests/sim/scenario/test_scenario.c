@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "folders.h"
-#include "sim/scenario/scenario_manual.h"
+#include "sim/scenario/manual/scenario_manual.h"
 #include "sim/scenario/scenario.h"
 
 #include "tests/sim/scenario/scenario_mistakes.h"

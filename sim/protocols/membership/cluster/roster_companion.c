@@ -6,7 +6,7 @@
 
 #include "nodes/membership/cluster/roster_client.h"
 #include "nodes/membership/cluster/roster_settings.h"
-#include "sim/scenario/scenario_manual.h"
+#include "sim/scenario/manual/scenario_manual.h"
 #include "sim/companion/reply_words.h"
 #include "sim/protocols/membership/cluster/member_checks.h"
 

@@ -3,7 +3,7 @@
 #include "sim/protocols/membership/swim/swim_companion.h"
 
 #include "nodes/membership/swim/swim_settings.h"
-#include "sim/scenario/scenario_manual.h"
+#include "sim/scenario/manual/scenario_manual.h"
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/membership/swim/swim_watch.h"
 

@@ -5,7 +5,7 @@
 #include "nodes/client.h"
 #include "nodes/service/members_client.h"
 #include "nodes/service/service_settings.h"
-#include "sim/scenario/scenario_manual.h"
+#include "sim/scenario/manual/scenario_manual.h"
 #include "sim/linearizability/linear_models.h"
 #include "sim/protocols/services/kv/kv_words.h"
 #include "sim/protocols/services/kv/kv_workload.h"

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* An order is read like a line of a plan, so both have the same keys and the
  * same errors. */
-#include "sim/scenario/plan_order.h"
+#include "sim/scenario/plans/plan_order.h"
 
 #include <string.h>
 

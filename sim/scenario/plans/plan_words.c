@@ -2,7 +2,7 @@
 /* Describes a line of a plan in words. The formats below use %n for the nodes,
  * %t for the other side, %a for the amount, %e for the period, %w for the netem
  * words, %i for the files, %p for the program and %s for the settings. */
-#include "sim/scenario/plan_words.h"
+#include "sim/scenario/plans/plan_words.h"
 
 #include <string.h>
 

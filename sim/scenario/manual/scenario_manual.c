@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Writes seedbed-scenario(5) from the tables of the parsers, so that both
  * agree. */
-#include "sim/scenario/scenario_manual.h"
+#include "sim/scenario/manual/scenario_manual.h"
 
 #include <inttypes.h>
 #include <string.h>
