@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Describes a line of a plan in words. The formats below use %n for the nodes,
  * %t for the other side, %a for the amount, %e for the period, %w for the netem
- * words, %i for the files, %p for the program and %s for the settings. */
+ * words, %i for the files, %g for the program and %s for the settings. */
 #include "sim/scenario/plans/plan_words.h"
 
 #include <string.h>
@@ -45,7 +45,7 @@ static const char *const formats[FAULT_KIND_COUNT] = {
     [FAULT_BLOCK] = "%n: sending and receiving are blocked",
     [FAULT_BLOCK_SEND] = "%n: sending is blocked",
     [FAULT_BLOCK_RECEIVE] = "%n: receiving is blocked",
-    [FAULT_UPGRADE] = "upgrade of %n to %p",
+    [FAULT_UPGRADE] = "upgrade of %n to %g",
 };
 
 static char *time_text(SimTime time);
@@ -121,7 +121,7 @@ append_format(GString *out, const Fault *fault, const char *format)
         case 'w':
             g_string_append(out, fault->netem);
             break;
-        case 'p':
+        case 'g':
             g_string_append(out, fault->program ?: "the first program");
             break;
         case 's':

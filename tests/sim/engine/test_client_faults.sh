@@ -51,7 +51,7 @@ END
 heard() {
     expect 0 "$seedbed" run on.yaml --out on --trace text --set "faults.timed=[$1]" \
         --set "network.topology=${2:-mesh}" --set clients.0.config.retry=1ms
-    sed -nE 's/^\[ +1\.[1-9][0-9]*\] echo (4|guest:1) < .* from ([a-z]+ )?([0-9]).*/\3/p' \
+    sed -nE 's/^\[ +1\.[1-9][0-9]*\] echo 4 .*< message from ([0-9]).*/\1/p' \
         on/trace.txt | sort -u | xargs
 }
 for kind in 'partition, nodes: n2' 'link, nodes: n2, to: all, netem: loss 100%'; do
@@ -59,7 +59,7 @@ for kind in 'partition, nodes: n2' 'link, nodes: n2, to: all, netem: loss 100%';
 done
 for kind in crash pause; do
     [ -z "$(heard "{at: 1 s, kind: $kind, nodes: n2, for: 1 s}")" ] || fail $kind
-    has on/trace.txt '^\[ +2\..* echo (4|guest:1) < '
+    has on/trace.txt '^\[ +2\..* echo 4 .*< '
 done
 [ -z "$(heard '{at: 1 s, kind: partition, nodes: guest}')" ] || fail "not cut off"
 heard '{at: 1 s, kind: kill, nodes: n2}' >/dev/null

@@ -186,9 +186,9 @@ START_TEST(what_changes_nothing_did_not_matter)
     count = *rig_world_count(rig, kind);
     ck_assert_uint_eq(count.drawn, 1);
     ck_assert_uint_eq(count.applied, kind != FAULT_DISK_BIT_FLIP);
-    /* Every node gets a budget, settings and a program. Nobody draws the new random
-     * numbers of a `redraw`, but this is not checked. heal-core has faults to
-     * heal. */
+    /* Every node gets a budget, settings and a program. Nobody draws the new
+     * random numbers of a `redraw`, but this is not checked. heal-core has
+     * faults to heal. */
     if (kind != FAULT_MEMORY && kind != FAULT_CONFIG && kind != FAULT_REDRAW &&
         kind != FAULT_HEAL_CORE && kind != FAULT_UPGRADE) {
         ck_assert_msg(count.mattered == 0, "%s", fault_kind_name(kind));
