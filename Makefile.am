@@ -32,7 +32,7 @@ BUILT_SOURCES =
 ARFLAGS = cr
 CLEANFILES =
 EXTRA_DIST = LICENSE README.md ARCHITECTURE.md HACKING.md autogen.sh \
-	debian-packages .clang-format .clang-tidy .gitattributes .ci/run \
+	debian-packages .clang-format .clang-tidy .luacheckrc .gitattributes .ci/run \
 	.github/workflows/nightly.yml
 
 # Node programs, the network and the simulator know no clock, no dice but the

@@ -349,7 +349,7 @@ typedef struct NodeSetup {
      * writes their numbers here, such as "0,2". The live host then refuses
      * peers and folders of another program or with other services. */
     char *services;
-    NodeInput *input; /* NULL, except for a client that is given a text */
+    NodeInput *input; /* NULL, unless the scenario gives it a text or script */
     /* If this is not NULL, make() may store the constant name of one file that
      * users may delete, move or cut at any time. Live, that is then no damage,
      * each READ opens the file anew if needed, and each WRITE appends. */

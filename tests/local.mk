@@ -41,6 +41,7 @@ include tests/nightly/local.mk
 include tests/nodes/local.mk
 include tests/nodes/host/local.mk
 include tests/nodes/lua/local.mk
+include tests/nodes/scripts/local.mk
 include tests/nodes/scheduler/local.mk
 include tests/nodes/scheduler/executor/local.mk
 include tests/nodes/scheduler/jobs/local.mk

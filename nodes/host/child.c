@@ -118,9 +118,9 @@ static bool
 shake_hands(Child *child, ChildSetup find)
 {
     ControlHello hello = {.abi = CONTROL_ABI,
-                          .capabilities = CONTROL_CAN_RING |
-                                          CONTROL_CAN_BUG_NAMES |
-                                          CONTROL_CAN_GROUPS};
+                          .capabilities =
+                              CONTROL_CAN_RING | CONTROL_CAN_BUG_NAMES |
+                              CONTROL_CAN_GROUPS | CONTROL_CAN_INPUT};
     ControlReady ready = {0};
     ControlSetup *setup = &child->setup;
     bool said;
@@ -169,10 +169,12 @@ static void
 make_node(Child *child, const ControlSetup *setup, ChildSetup find,
           ControlReady *ready)
 {
+    NodeInput input = {.text = setup->input};
     NodeSetup told = {.self = setup->self,
                       .node_count = setup->node_count,
                       .config = setup->config,
                       .buggify = setup->buggify,
+                      .input = input.text != NULL ? &input : NULL,
                       .groups = setup->groups,
                       .group_count = setup->group_count};
 

@@ -42,6 +42,7 @@ typedef enum ControlCapability {
     CONTROL_CAN_RING = 1,      /* use the rings */
     CONTROL_CAN_BUG_NAMES = 2, /* read Setup.bug_names */
     CONTROL_CAN_GROUPS = 4,    /* read Setup.groups */
+    CONTROL_CAN_INPUT = 8,     /* read Setup.input */
 } ControlCapability;
 
 /* The number with which a child greets. Some children send their NODE_ABI
@@ -71,6 +72,8 @@ typedef struct ControlSetup {
      * CONTROL_CAN_GROUPS. */
     NodeGroup *groups;
     unsigned group_count;
+    /* Owned after decoding; or NULL. Only for a child with CONTROL_CAN_INPUT. */
+    char *input;
 } ControlSetup;
 
 typedef struct ControlReady {

@@ -63,6 +63,9 @@ control_put_setup(Wire *out, const ControlSetup *setup)
     for (unsigned i = 0; i < setup->group_count; i++) {
         put_group(out, &setup->groups[i]);
     }
+    if (setup->input != NULL) {
+        wire_put_text(out, 12, setup->input);
+    }
 }
 
 static void
@@ -82,6 +85,7 @@ bool
 control_get_setup(Slice message, ControlSetup *setup, ControlError *error)
 {
     WireReader reader = wire_reader(message.data, message.size);
+    Slice input = {0};
     Slice config = slice_of("", 0);
     Slice program = slice_of("", 0);
     g_autoptr(GPtrArray) bug_names = g_ptr_array_new_with_free_func(g_free);
@@ -124,6 +128,9 @@ control_get_setup(Slice message, ControlSetup *setup, ControlError *error)
             g_ptr_array_add(bug_names,
                             g_strndup((const char *)reader.data, reader.size));
             break;
+        case BYTES(12):
+            input = slice_of(reader.data, reader.size);
+            break;
         case BYTES(11):
             break; /* see get_groups() */
         default:
@@ -142,6 +149,9 @@ control_get_setup(Slice message, ControlSetup *setup, ControlError *error)
     if (bug_names->len > 0) {
         g_ptr_array_add(bug_names, NULL);
         setup->bug_names = g_strdupv((char **)bug_names->pdata);
+    }
+    if (input.size > 0) {
+        setup->input = g_strndup((const char *)input.data, input.size);
     }
     return get_groups(message, setup) ||
            refuse(error, "setup", "an invalid group");
@@ -260,5 +270,6 @@ control_setup_clear(ControlSetup *setup)
         g_free((char *)setup->groups[i].name);
     }
     g_free(setup->groups);
+    g_free(setup->input);
     *setup = (ControlSetup){0};
 }

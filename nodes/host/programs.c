@@ -13,6 +13,7 @@
 #include "nodes/examples/echo/echo.h"
 #include "nodes/services/kv/raft_kv.h"
 #include "nodes/membership/swim/swim_program.h"
+#include "nodes/scripts/modules/script_program.h"
 
 static const NodeProgram *load(const char *path, const char *advice,
                                char *error, size_t error_size);
@@ -30,6 +31,7 @@ static const struct {
     {&swim_program, false, {"swim"}},
     {&roster_program, true, {"raft", "kv", "swim", "cluster", "scheduler"}},
     {&broker_program, true, {"raft", "broker"}},
+    {&script_program, false, {NULL}},
 };
 
 /* @advice says what to do if @name is an executable. */

@@ -29,22 +29,24 @@
 
 /* As the functions of a NodeProgram. NodeSetup.input is the script, see
  * bundle.h. @offer is called once, in protected mode, to offer the built-in
- * modules with sandbox_offer() and sandbox_offer_text(). */
+ * modules with sandbox_offer() and sandbox_offer_text(); "json" is needed. */
 void *runtime_make(const NodeSetup *setup, void (*offer)(lua_State *lua),
                    char *error, size_t error_size);
 void runtime_step(void *node, const Input *input, Effects *fx);
 void runtime_free(void *node);
 
-/* Returns `self` and `node_count` of the node. `config` has the lines before
+/* Returns `self`, `node_count` and the groups. `config` has the lines before
  * RUNTIME_CONFIG_MARK, such as `clients` and `timeout` for a client loop.
  * Borrowed. */
 const NodeSetup *runtime_setup(lua_State *lua);
-/* Return the input and the effects of this step. */
+/* Return the input and the effects of this step. The script fails if it has
+ * made more effects than a step may have. */
 const Input *runtime_input(lua_State *lua);
 Effects *runtime_effects(lua_State *lua);
 /* Returns a copy of the string at @index, which is valid for an effect. */
 Slice runtime_check_bytes(lua_State *lua, int index);
-/* Returns the duration at @index: "3 s", or integer nanoseconds. */
+/* Returns the duration at @index: "3 s", nanoseconds, or a range such as
+ * "1..3 s", from which it draws. */
 SimTime runtime_check_duration(lua_State *lua, int index);
 
 /* Returns the ticket for the next wait of the running task. It is never 0, and

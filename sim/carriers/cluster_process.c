@@ -370,6 +370,9 @@ send_setup(Process *process, const NodeSetup *setup, const ControlHello *hello)
     char *bug_names[BUG_COUNT + 1] = {NULL};
     TransportResult result;
 
+    if ((capabilities & CONTROL_CAN_INPUT) != 0 && setup->input != NULL) {
+        told.input = (char *)setup->input->text;
+    }
     if ((capabilities & CONTROL_CAN_GROUPS) != 0) {
         told.groups = (NodeGroup *)setup->groups;
         told.group_count = setup->group_count;

@@ -19,8 +19,9 @@ typedef struct Criteria Criteria;
  * line. */
 bool criteria_read(const Expect *expect, GError **error);
 /* Like criteria_read(), for the key end_when. Each of its lines must be a
- * criterion that is not met from the beginning. */
-bool criteria_read_end(const ScenarioLines *lines, GError **error);
+ * criterion that is not met from the beginning. @any_metric is Expect.scripts. */
+bool criteria_read_end(const ScenarioLines *lines, bool any_metric,
+                       GError **error);
 /* Makes the criteria of @expect, including those of its short forms.
  * criteria_read() must have accepted them. Returns NULL if there are none.
  * @checks and @metrics are borrowed. */

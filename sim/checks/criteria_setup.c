@@ -5,31 +5,33 @@
 #define CRITERIA_ERROR g_quark_from_static_string("seedbed-criteria")
 
 static bool read_lines(const ScenarioLines *expected, bool at_end,
-                       GError **error);
+                       bool any_metric, GError **error);
 static void add_short_forms(Criteria *criteria, const Expect *expect);
 static void add(Criteria *criteria, const char *check, Criterion criterion);
 
 bool
 criteria_read(const Expect *expect, GError **error)
 {
-    return read_lines(&expect->criteria, false, error);
+    return read_lines(&expect->criteria, false, expect->scripts, error);
 }
 
 bool
-criteria_read_end(const ScenarioLines *lines, GError **error)
+criteria_read_end(const ScenarioLines *lines, bool any_metric, GError **error)
 {
-    return read_lines(lines, true, error);
+    return read_lines(lines, true, any_metric, error);
 }
 
 static bool
-read_lines(const ScenarioLines *expected, bool at_end, GError **error)
+read_lines(const ScenarioLines *expected, bool at_end, bool any_metric,
+           GError **error)
 {
     char **lines = expected->lines;
 
     for (unsigned i = 0; lines != NULL && lines[i] != NULL; i++) {
         GError *reason = NULL;
         Criterion one;
-        bool good = criterion_parse(lines[i], &one, &reason);
+        bool good = any_metric ? criterion_parse_any(lines[i], &one, &reason)
+                               : criterion_parse(lines[i], &one, &reason);
 
         if (good && at_end && one.event == CRITERION_WHOLE_RUN &&
             !one.at_least) {
@@ -66,7 +68,7 @@ criteria_new(unsigned node_count, const Expect *expect, Checks *checks,
     for (char **text = expect->criteria.lines; text != NULL && *text != NULL;
          text++) {
         Criterion one;
-        bool good = criterion_parse(*text, &one, NULL);
+        bool good = criterion_parse_any(*text, &one, NULL);
 
         g_assert(good); /* criteria_read() has judged it */
         add(criteria, "criterion", one);

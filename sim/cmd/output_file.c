@@ -12,6 +12,7 @@
 #include "sim/cmd/sweep_output.h"
 #include "sim/nights/retest.h"
 #include "sim/sweep/database/results_owner.h"
+#include "sim/scenario/scenario_script.h"
 
 static bool has_folder(const OutputGuard *guard, const char *path);
 static const char *describe_loss(const OutputGuard *guard, const char *path);
@@ -96,6 +97,7 @@ static bool
 is_input(const OutputGuard *guard, const char *path)
 {
     g_autofree char *real = real_name(path);
+    const ScenarioScript *script;
     bool found = false;
 
     for (unsigned i = 0; i < G_N_ELEMENTS(guard->inputs); i++) {
@@ -111,6 +113,16 @@ is_input(const OutputGuard *guard, const char *path)
         g_autofree char *input = source != NULL ? real_name(source) : NULL;
 
         found = found || g_strcmp0(real, input) == 0;
+    }
+    for (unsigned i = 0;
+         guard->scenario != NULL &&
+         (script = scenario_script_at(guard->scenario, i)) != NULL;
+         i++) {
+        for (char **source = script->sources; *source != NULL; source++) {
+            g_autofree char *input = real_name(*source);
+
+            found = found || g_strcmp0(real, input) == 0;
+        }
     }
     return found;
 }

@@ -191,9 +191,8 @@ start(Cell *cell)
 {
     NodeSetup setup =
         scenario_setup(cell->world->scenario, cell->id, cell->config);
-    const ClientGroup *group =
-        scenario_client_group(cell->world->scenario, cell->id);
-    NodeInput given = {.text = group != NULL ? group->input.text : NULL};
+    NodeInput given = {
+        .text = scenario_input_text(cell->world->scenario, cell->id)};
     FileInfo *files = NULL;
     unsigned file_count = 0;
     Fact *fact;

@@ -99,7 +99,7 @@ check_group(const Scenario *scenario, const ClientGroup *group, NodeId id,
     const CompanionClient *client = client_program_of(group);
     g_autofree char *config = NULL;
     NodeSetup setup = scenario_setup(scenario, id, "");
-    NodeInput input = {.text = group->input.text};
+    NodeInput input = {.text = scenario_input_text(scenario, id)};
     char text[256] = "";
     void *node;
 

@@ -507,9 +507,11 @@ try_program(const NodeProgram *program, const Scenario *scenario,
     g_autofree char *config =
         plan_settings(group->config, fault != NULL ? fault->config : NULL);
     NodeSetup setup = scenario_setup(scenario, group->first, config);
+    NodeInput input = {.text = group->script.text};
     char text[256] = "";
     void *node;
 
+    setup.input = input.text != NULL ? &input : NULL;
     crash_box_call(CRASH_TRY, setup.self);
     node = program->make(&setup, text, sizeof(text));
     crash_box_called();

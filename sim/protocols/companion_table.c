@@ -14,6 +14,7 @@
 #include "sim/protocols/raft/raft_companion.h"
 #include "sim/protocols/scheduler/task_metrics.h"
 #include "sim/protocols/scheduler/task_companion.h"
+#include "sim/protocols/scripts/scripts_companion.h"
 #include "sim/protocols/membership/steps/steps_companion.h"
 #include "sim/protocols/membership/swim/swim_companion.h"
 #include "sim/protocols/membership/views/views_companion.h"
@@ -36,11 +37,23 @@ static const Companion plain_companion = {.name = "plain",
                                           .clients = plain_clients,
                                           .operations = plain_operations};
 
-static const Companion *const companion_table[] = {
-    &raft_companion,   &kv_companion,    &counter_companion, &duties_companion,
-    &views_companion,  &swim_companion,  &roster_companion,  &task_companion,
-    &census_companion, &job_companion,   &jury_companion,    &broker_companion,
-    &quota_companion,  &plain_companion, &meter_companion,   NULL};
+static const Companion *const companion_table[] = {&raft_companion,
+                                                   &kv_companion,
+                                                   &counter_companion,
+                                                   &duties_companion,
+                                                   &views_companion,
+                                                   &swim_companion,
+                                                   &roster_companion,
+                                                   &task_companion,
+                                                   &census_companion,
+                                                   &job_companion,
+                                                   &jury_companion,
+                                                   &broker_companion,
+                                                   &quota_companion,
+                                                   &plain_companion,
+                                                   &meter_companion,
+                                                   &scripts_companion,
+                                                   NULL};
 
 /* No other file refers to this one, so the linker would not take it from
  * libsim.a. LIBS_SIM in tests/local.mk therefore names its object file. */

@@ -9,6 +9,7 @@ include sim/protocols/scheduler/jobs/local.mk
 include sim/protocols/services/kv/local.mk
 include sim/protocols/raft/local.mk
 include sim/protocols/scheduler/local.mk
+include sim/protocols/scripts/local.mk
 include sim/protocols/membership/steps/local.mk
 include sim/protocols/membership/swim/local.mk
 include sim/protocols/membership/views/local.mk

@@ -11,6 +11,7 @@
 #include "sim/report/report.h"
 #include "sim/run/stored_code.h"
 #include "sim/scenario/scenario_input.h"
+#include "sim/scenario/scenario_script.h"
 #include "sim/util/backtrace.h"
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
@@ -174,7 +175,7 @@ remove_partial(const char *folder)
     }
 }
 
-/* Copies the input files of the clients. Returns the text of a scenario that
+/* Copies the input files and scripts. Returns the text of a scenario that
  * names the copies, or NULL after an error. The caller owns it. */
 static char *
 write_inputs(const Scenario *scenario, const char *folder, GError **error)
@@ -186,6 +187,7 @@ write_inputs(const Scenario *scenario, const char *folder, GError **error)
         g_memdup2(scenario->groups, scenario->group_count * sizeof(*nodes));
     g_auto(GStrv) programs = g_strdupv(scenario->programs);
     Scenario inside = *scenario;
+    ScenarioScript *script;
 
     inside.programs = programs;
     inside.clients = groups;
@@ -215,6 +217,15 @@ write_inputs(const Scenario *scenario, const char *folder, GError **error)
             if (!write_text(folder, input->file, input->text, error)) {
                 return NULL;
             }
+        }
+    }
+    /* A script without a text is no longer counted, so the next one is 0. */
+    while ((script = scenario_script_at(&inside, 0)) != NULL) {
+        script->file = scenario_script_copy_name(script);
+        g_ptr_array_add(names, script->file);
+        if (!write_text(folder, script->file, g_steal_pointer(&script->text),
+                        error)) {
+            return NULL;
         }
     }
     return scenario_text(&inside);

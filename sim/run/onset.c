@@ -135,7 +135,7 @@ find_unmet(const Onset *onset, const CriterionResult *result,
 {
     Criterion one;
 
-    if (!criterion_parse(result->text, &one, NULL)) {
+    if (!criterion_parse_any(result->text, &one, NULL)) {
         return;
     }
     if (one.event != CRITERION_WHOLE_RUN) {

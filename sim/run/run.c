@@ -58,7 +58,8 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     if (!stored_files_check(scenario, error) ||
         !external_companion_use(scenario, error) ||
         !criteria_read(&scenario->expect, error) ||
-        !criteria_read_end(&scenario->end_when, error)) {
+        !criteria_read_end(&scenario->end_when, scenario->expect.scripts,
+                           error)) {
         goto out;
     }
     if (plan == NULL) {

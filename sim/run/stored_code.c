@@ -13,6 +13,7 @@
 
 #include "sim/run/stored_files.h"
 #include "sim/scenario/scenario_programs.h"
+#include "sim/scenario/scenario_script.h"
 #include "sim/util/build_id.h"
 #include "sim/util/pinned_file.h"
 
@@ -86,6 +87,7 @@ stored_code_watch(const Scenario *scenario, const char *plan)
 {
     g_autofree char *folder = g_path_get_dirname(scenario->path);
     const Distribution *table;
+    const ScenarioScript *script;
 
     pinned_file_add(scenario->path, PINNED_WATCHED);
     if (plan != NULL) {
@@ -100,6 +102,12 @@ stored_code_watch(const Scenario *scenario, const char *plan)
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         if (scenario->clients[i].input.file != NULL) {
             pinned_file_add(scenario->clients[i].input.source, PINNED_WATCHED);
+        }
+    }
+    for (unsigned i = 0; (script = scenario_script_at(scenario, i)) != NULL;
+         i++) {
+        for (char **path = script->sources; *path != NULL; path++) {
+            pinned_file_add(*path, PINNED_WATCHED);
         }
     }
     for (unsigned i = 0;

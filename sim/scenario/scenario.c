@@ -14,6 +14,7 @@
 #include "sim/scenario/scenario_name.h"
 #include "sim/scenario/scenario_programs.h"
 #include "sim/scenario/scenario_read.h"
+#include "sim/scenario/scenario_script.h"
 #include "sim/scenario/scenario_set.h"
 #include "sim/scenario/selector.h"
 
@@ -145,6 +146,7 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
         return false;
     }
     scenario_input_size_machine(scenario);
+    scenario->expect.scripts = scenario_script_at(scenario, 0) != NULL;
     good = read_list(reader, root, "network.rules", read_rule, sizeof(LinkRule),
                      scenario, &rules, &scenario->rule_count);
     scenario->rules = rules;
@@ -202,7 +204,9 @@ read_client(ScenarioReader *reader, const Scenario *scenario,
         yaml_tree_place(program != NULL ? program : node, false);
 
     group->place = g_strconcat(place, reader->path->str, NULL);
-    if (!scenario_read_map(reader, SCENARIO_CLIENTS, node, group)) {
+    if (!scenario_read_map(reader, SCENARIO_CLIENTS, node, group) ||
+        !scenario_script_read(reader, scenario, node, NULL, &group->script,
+                              &group->program)) {
         return false;
     }
     group->open_loop = group->rate_milli != 0;
@@ -471,6 +475,7 @@ scenario_client_clear(ClientGroup *group)
     g_strfreev(group->config.lines);
     g_strfreev(group->config.places);
     scenario_input_clear(&group->input);
+    scenario_script_clear(&group->script);
     g_free(group->region);
     g_free(group->on);
 }

@@ -28,6 +28,16 @@ typedef struct ScenarioInput {
     unsigned first_line;  /* of the text in `source` */
 } ScenarioInput;
 
+/* The program of the nodes and clients that have a script. */
+#define SCENARIO_SCRIPT_PROGRAM "script"
+
+/* The keys `script` and `script_file`, see scenario_script.h. */
+typedef struct ScenarioScript {
+    char *text;     /* a bundle (nodes/scripts/bundle.h); NULL: no script */
+    char *file;     /* NULL once the scenario is read */
+    char **sources; /* paths of the files in the bundle, ended by NULL */
+} ScenarioScript;
+
 #define SCENARIO_GROUPS_MAX   32u /* of nodes */
 #define SCENARIO_PROGRAMS_MAX 8u  /* of upgrades */
 
@@ -43,6 +53,7 @@ typedef struct ScenarioGroup {
     char *program;   /* "raft-kv", "echo", or the path of a shared object */
     char *companion; /* path of a shared object (nodes/node_companion.h), or
                       * NULL: the program's own, if it has one */
+    ScenarioScript script;
     char **program_files;        /* nodes.files, ended by NULL; or NULL */
     char *isolation;             /* see scenario_group_in_process(); or NULL */
     char *config;                /* "key=value\n" lines for NodeSetup.config */
@@ -69,6 +80,8 @@ typedef struct ClientGroup {
     char *place;          /* "x.yaml:2:5: clients.0.", for errors */
     ScenarioLines config; /* "key=value", for the program */
     ScenarioInput input;  /* likewise */
+    ScenarioScript script;
+    bool background;      /* its script need not finish */
     bool open_loop;       /* a rate is given: operations start on time */
     uint64_t rate_milli;  /* open loop: operations per 1,000 s and client */
     SimTime think;        /* closed loop: pause between operations */
@@ -132,6 +145,7 @@ typedef struct Expect {
     SimTime answer_within;    /* for requests at a node; 0: not demanded */
     SimTime liveness_within;  /* after heal-core; 0: not demanded */
     char *liveness_core;      /* selector */
+    bool scripts; /* the scenario has one, which may state any metric */
 } Expect;
 
 typedef struct Scenario {
@@ -220,6 +234,8 @@ bool scenario_has_own_code(const Scenario *scenario);
 const char *scenario_region(const Scenario *scenario, NodeId id);
 /* Returns the node that client @id is on, or @id if it is on none. */
 NodeId scenario_machine(const Scenario *scenario, NodeId id);
+/* Returns the text for NodeSetup.input of the node or client @id, or NULL. */
+const char *scenario_input_text(const Scenario *scenario, NodeId id);
 /* Returns the setup of the node or client @id, with the settings @config. */
 NodeSetup scenario_setup(const Scenario *scenario, NodeId id,
                          const char *config);

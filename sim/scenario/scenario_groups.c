@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/scenario/scenario_read_private.h"
+#include "sim/scenario/scenario_script.h"
 
 #define NODES_MAX 1024u /* of all groups */
 
@@ -130,6 +131,11 @@ static bool
 add_group(ScenarioReader *reader, const YamlNode *root, Scenario *scenario,
           ScenarioGroup *group)
 {
+    if (!scenario_script_read(reader, scenario, group->item,
+                              scenario_read_find(root, "nodes"), &group->script,
+                              &group->program)) {
+        return false;
+    }
     if (group->program[0] == '\0') {
         const YamlNode *own = own_value(group, "program");
 
@@ -356,6 +362,7 @@ scenario_group_clear(ScenarioGroup *group)
     g_free(group->path);
     g_free(group->program);
     g_free(group->companion);
+    scenario_script_clear(&group->script);
     g_strfreev(group->program_files);
     g_free(group->isolation);
     g_free(group->config);

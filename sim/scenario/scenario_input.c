@@ -72,14 +72,11 @@ read_file(const char *path, InputFile *file)
     return NULL;
 }
 
-/* Gives @input the text of the file input->source. Returns NULL, or why that is
- * not possible. */
-static const char *
-load(ScenarioInput *input)
+const char *
+scenario_input_load(ScenarioInput *input)
 {
     static GHashTable *files; /* InputFile, by path */
     g_autofree char *name = g_path_get_basename(input->source);
-    g_autofree char *copy = NULL;
     InputFile *file;
 
     if (files == NULL) {
@@ -98,8 +95,9 @@ load(ScenarioInput *input)
     }
     input->text = file->text;
     input->hash = file->hash;
-    copy = scenario_input_copy_name(input);
-    return scenario_input_is_copy(name) && strcmp(name, copy) != 0
+    return scenario_input_is_copy(name) &&
+                   g_ascii_strtoull(strchr(name, '-') + 1, NULL, 16) !=
+                       file->hash
                ? "this copy was edited after its run; to use it, rename it"
                : NULL;
 }
@@ -121,7 +119,7 @@ take_file(ScenarioReader *reader, const Scenario *scenario,
                         ? g_strdup(input->file)
                         : g_build_filename(folder, input->file, NULL);
     input->first_line = 1;
-    wrong = load(input);
+    wrong = scenario_input_load(input);
     if (wrong == NULL) {
         return true;
     }
@@ -228,7 +226,22 @@ scenario_input_copy_name(const ScenarioInput *input)
 bool
 scenario_input_is_copy(const char *name)
 {
-    return g_str_has_prefix(name, "input-") &&
-           strspn(name + 6, "0123456789abcdef") == 16 &&
-           strcmp(name + 22, ".txt") == 0;
+    bool script = g_str_has_prefix(name, "script-");
+    const char *hash =
+        script || g_str_has_prefix(name, "input-") ? strchr(name, '-') + 1 : "";
+
+    return strspn(hash, "0123456789abcdef") == 16 &&
+           strcmp(hash + 16, script ? ".lua" : ".txt") == 0;
+}
+
+const char *
+scenario_input_text(const Scenario *scenario, NodeId id)
+{
+    const ClientGroup *clients = scenario_client_group(scenario, id);
+
+    if (clients == NULL) {
+        return scenario_node_group(scenario, id)->script.text;
+    }
+    return clients->script.text != NULL ? clients->script.text
+                                        : clients->input.text;
 }

@@ -15,6 +15,9 @@ bool scenario_input_read(ScenarioReader *reader, const Scenario *scenario,
 /* Replaces each value "MaxProcs or N" of nodes.config by the number that the
  * header of the clients' job trace has, or else by N. */
 void scenario_input_size_machine(Scenario *scenario);
+/* Gives @input the text and hash of the file input->source. Returns NULL, or why
+ * that is not possible. */
+const char *scenario_input_load(ScenarioInput *input);
 /* Frees what @input owns. */
 void scenario_input_clear(ScenarioInput *input);
 
@@ -25,7 +28,8 @@ char *scenario_input_place(const ScenarioInput *input, unsigned line);
 /* Returns the name for a copy of the file in a run folder. It contains the hash
  * of the text. The caller owns it. */
 char *scenario_input_copy_name(const ScenarioInput *input);
-/* Returns true if @name has the form of such a name. */
+/* Returns true if @name has the form of such a name, or of one from
+ * scenario_script_copy_name(). */
 bool scenario_input_is_copy(const char *name);
 
 #endif

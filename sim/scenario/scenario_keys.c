@@ -167,7 +167,18 @@ scenario_keys_unfit(const ClientGroup *group, const char *key)
     static const char *const of_closed_loops[] = {"think", "outstanding", NULL};
     static const char *const of_kv[] = {"keys",       "zipf",   "mix",
                                         "value_size", "values", NULL};
+    static const char *const of_programs[] = {
+        "rate", "think", "outstanding", "stop", "input", "input_file", NULL};
+    bool script = strcmp(group->program, SCENARIO_SCRIPT_PROGRAM) == 0;
 
+    if (script && g_strv_contains(of_programs, key)) {
+        return "found a key that scripts do not use, expected their settings "
+               "in config";
+    }
+    if (!script && strcmp(key, "background") == 0) {
+        return "found a key for scripts, expected it beside script or "
+               "script_file";
+    }
     if (group->rate_milli != 0 && g_strv_contains(of_closed_loops, key)) {
         return "found a key for closed-loop clients beside rate, expected one "
                "or the other";

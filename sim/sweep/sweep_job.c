@@ -24,6 +24,7 @@
 #include "sim/run/stored_code.h"
 #include "sim/run/stored_files.h"
 #include "sim/sweep/database/sweep_conditions.h"
+#include "sim/scenario/scenario_script.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/util/build_id.h"
 #include "sim/util/heap.h"
@@ -429,6 +430,7 @@ static uint64_t
 hash_files(const Scenario *scenario, EngineIsolation isolation, uint64_t hash)
 {
     const Distribution *table;
+    const ScenarioScript *script;
 
     for (unsigned i = 0; i < scenario->group_count; i++) {
         const ScenarioGroup *group = &scenario->groups[i];
@@ -458,6 +460,10 @@ hash_files(const Scenario *scenario, EngineIsolation isolation, uint64_t hash)
         if (input->file != NULL) {
             hash = hash_bytes(&input->hash, sizeof(input->hash), hash);
         }
+    }
+    for (unsigned i = 0; (script = scenario_script_at(scenario, i)) != NULL;
+         i++) {
+        hash = hash_bytes(script->text, strlen(script->text), hash);
     }
     return hash;
 }

@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs clang-tidy on all C files and shellcheck on all shell scripts. Prints one
-# line for each mistake, `file:line:column: what`, and exits 1 if there was one.
+# Runs clang-tidy on all C files, shellcheck on all shell scripts and luacheck on
+# all Lua scripts. Prints one line for each mistake, `file:line:column: what`,
+# and exits 1 if there was one.
 #
 #     tests/style/lint.sh SOURCE [FLAG]...
 #
@@ -11,9 +12,10 @@
 set -u
 export LC_ALL=C
 
-for tool in clang-tidy shellcheck; do
+for tool in clang-tidy shellcheck luacheck; do
     command -v "$tool" >/dev/null || {
-        echo "lint: found no $tool; install the Debian package $tool" >&2
+        echo "lint: found no $tool; install the Debian package" \
+            "${tool/luacheck/lua-check}" >&2
         exit 255
     }
 done
@@ -45,7 +47,16 @@ judge_shell() {
         ' lint
 }
 
-mistakes=$({ judge_c; judge_shell; } | sed "s,^$PWD/,," | sort -u)
+# Wireshark's plugin has other global names.
+judge_lua() {
+    sources -name '*.lua' ! -path 'plots/*' |
+        xargs -r sh -c '
+            luacheck --formatter plain --codes "$@" || [ $? -le 2 ] ||
+                echo "$1:1:1: error: luacheck fails on it or on the next ones"
+        ' lint
+}
+
+mistakes=$({ judge_c; judge_shell; judge_lua; } | sed "s,^$PWD/,," | sort -u)
 if [ -n "$mistakes" ]; then
     echo "$mistakes"
     echo "lint: $(wc -l <<<"$mistakes") mistakes" >&2

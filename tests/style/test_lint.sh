@@ -1,13 +1,15 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# `make lint` finds a mistake planted in a C file and one in a shell script, and
-# fails when a tool is missing or crashes.
+# `make lint` finds a mistake planted in a C file, a shell script and a Lua
+# script, and fails when a tool is missing or crashes.
 set -u
 
 top=${srcdir:-$(dirname "$0")/../..}
 top=$(cd "$top" && pwd) || exit 99
-command -v clang-tidy >/dev/null && command -v shellcheck >/dev/null || exit 77
+for tool in clang-tidy shellcheck luacheck; do
+    command -v "$tool" >/dev/null || exit 77
+done
 work=$(mktemp -d) || exit 99
 trap 'rm -rf "$work"' EXIT
 failed=0
@@ -26,11 +28,16 @@ expect() {
 }
 
 mkdir -p "$work/tree/nodes" "$work/tree/tests" "$work/tools"
-cp "$top/.clang-tidy" "$work/tree"
+cp "$top/.clang-tidy" "$top/.luacheckrc" "$work/tree"
 echo 'int first(const int *from) { return from ? *from : 0; }' \
     >"$work/tree/nodes/good.c"
 printf '#!/bin/sh\ncd /tmp || exit\n' >"$work/tree/tests/good.sh"
+echo 'sleep("1 s")' >"$work/tree/tests/good.lua"
 expect 0 'lint: no mistakes'
+
+echo 'slep(os.time())' >"$work/tree/tests/bad.lua"
+expect 1 "tests/bad.lua:1:1:*'slep'*'os'*lint: 2 mistakes"
+rm "$work/tree/tests/bad.lua"
 
 echo 'int first(const int *from) { return from ? 0 : *from; }' \
     >"$work/tree/nodes/bad.c"

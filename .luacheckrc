@@ -1,0 +1,16 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Settings of luacheck for Seedbed's scripts (docs/scripts.md). Copy this file to
+-- the folder of your scripts, or name it with --config.
+std = "lua54"
+
+read_globals = {
+  "await", "background", "cancel", "chance", "choose", "config", "connect",
+  "count", "disk", "duration", "eventually", "fact", "fault", "groups", "halt",
+  "listen", "me", "metric", "nodes", "now", "receive", "send", "sleep", "spawn",
+}
+
+-- Scripts don't have these parts of Lua.
+not_globals = {"collectgarbage", "debug", "dofile", "io", "loadfile", "os", "package"}
+
+-- The files of Seedbed that define the names above.
+files["nodes/scripts/*.lua"] = {ignore = {"121", "122"}}

@@ -1,0 +1,297 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- The functions of scripts for tasks, time, faults, facts and metrics, and the
+-- tables that describe the node. docs/scripts.md is their manual.
+local core = require "seedbed.core"
+local json = require "json"
+
+local function expect(good, value, what)
+  if not good then
+    error(("found %s, expected %s"):format(tostring(value), what), 0)
+  end
+end
+
+-- Queues of waiting tasks ------------------------------------------------------
+
+function core.queue()
+  return {first = 1, last = 0}
+end
+
+-- Waits for core.wake_first(queue, ...), and returns its values. Returns nil and
+-- "timeout" after `limit`.
+function core.wait_in(queue, limit)
+  while queue[queue.first] and not core.waits(queue[queue.first]) do
+    queue[queue.first] = nil
+    queue.first = queue.first + 1
+  end
+  queue[queue.last + 1] = core.ticket()
+  queue.last = queue.last + 1
+  return core.wait(limit)
+end
+
+-- Returns false if no task waits.
+function core.wake_first(queue, ...)
+  while queue.first <= queue.last do
+    local ticket = queue[queue.first]
+    queue[queue.first] = nil
+    queue.first = queue.first + 1
+    if core.wake(ticket, ...) then
+      return true
+    end
+  end
+  return false
+end
+
+-- Time and tasks ---------------------------------------------------------------
+
+now = core.now
+duration = core.duration
+
+function sleep(time)
+  core.wait(core.duration(time))
+end
+
+local Task = {__name = "task"}
+
+local function finish(task, state, results)
+  task.state, task.results = state, results
+  while task.waiting and core.wake_first(task.waiting) do end
+end
+
+-- Tracebacks show the name of the second parameter.
+local function run(handle, task, ...)
+  finish(handle, "done", table.pack(task(...)))
+end
+
+local function start(in_background, work, ...)
+  expect(type(work) == "function", work, "a function")
+  local task = setmetatable({state = "running"}, Task)
+  task.id = core.start(in_background, run, task, work, ...)
+  return task
+end
+
+function spawn(work, ...)
+  return start(false, work, ...)
+end
+
+function background(work, ...)
+  return start(true, work, ...)
+end
+
+function cancel(task)
+  expect(getmetatable(task) == Task, task, "a task")
+  if task.state == "running" then
+    core.cancel(task.id)
+    finish(task, "cancelled")
+  end
+end
+
+-- Returns false if `task` is still running after `limit`.
+local function ends(task, limit)
+  if task.state == "running" then
+    task.waiting = task.waiting or core.queue()
+    core.wait_in(task.waiting, limit)
+  end
+  return task.state ~= "running"
+end
+
+local function in_words(time)
+  return type(time) == "string" and time or time .. " ns"
+end
+
+function await(task, limit)
+  expect(getmetatable(task) == Task, task, "a task")
+  if not ends(task, limit) then
+    error("timeout: the task has not ended within " .. in_words(limit), 0)
+  elseif task.state == "cancelled" then
+    error("the task was cancelled", 0)
+  end
+  return table.unpack(task.results, 1, task.results.n)
+end
+
+local function cancel_held(holder)
+  cancel(holder.task)
+end
+
+-- Each attempt is a task of its own, so that it can be cancelled at the limit.
+function eventually(limit, check, pause)
+  expect(type(check) == "function", check, "a function")
+  local deadline = core.now() + core.duration(limit)
+  local reason = "the first attempt has not ended"
+  local attempt <close> = setmetatable({}, {__close = cancel_held})
+  repeat
+    attempt.task = start(false, xpcall, check, core.describe)
+    if not ends(attempt.task, deadline - core.now()) then
+      break
+    end
+    local results = attempt.task.results
+    if results[1] and (results.n == 1 or results[2]) then
+      return table.unpack(results, 2, results.n)
+    end
+    reason = results[2] or "the function returned " .. tostring(results[2])
+    local left = deadline - core.now()
+    core.wait(math.min(core.duration(pause or "10 ms"), left))
+  until left <= 0
+  error(("not true within %s: %s"):format(in_words(limit), reason), 0)
+end
+
+-- Random choices ---------------------------------------------------------------
+
+function choose(list)
+  expect(type(list) == "table" and #list > 0, list, "a list with an item")
+  return list[math.random(#list)]
+end
+
+function chance(share)
+  local percent = type(share) == "string" and share:match("^([%d.]+) ?%%$")
+  local number = percent and tonumber(percent)
+  number = number and number / 100 or share
+  expect(type(number) == "number" and number >= 0 and number <= 1, share,
+         'a chance such as "10%" or 0.1')
+  return math.random() < number
+end
+
+-- Faults -----------------------------------------------------------------------
+
+local orders = {first = 1, last = 0} -- tickets of orders that are under way
+local handles = core.incarnation << 32
+
+-- The host confirms each order, also that of a task that was cancelled.
+function core.handlers.ordered()
+  local ticket = orders[orders.first]
+  orders[orders.first] = nil
+  orders.first = orders.first + 1
+  core.wake(ticket)
+end
+
+local function order(text, handle, line)
+  local ticket = core.ticket()
+  core.probe("fault", text, 0, handle, line, core.FAULT_TIMER)
+  orders.last = orders.last + 1
+  orders[orders.last] = ticket
+  core.wait()
+end
+
+local Fault = {__name = "fault", __index = {}}
+
+function Fault.__index.heal(self)
+  expect(getmetatable(self) == Fault, self, "a fault; write :heal()")
+  order("", self.handle, select(2, core.place()))
+end
+
+function fault(keys)
+  expect(type(keys) == "table", keys, "a table with the keys of a fault")
+  local file, line = core.place()
+  local copy = {place = file .. ":" .. line}
+  for key, value in pairs(keys) do
+    copy[key == "duration" and "for" or key] = value
+  end
+  handles = handles + 1
+  local new = setmetatable({handle = handles}, Fault)
+  order(json.encode(copy), new.handle, line)
+  return new
+end
+
+-- Facts and metrics ------------------------------------------------------------
+
+function fact(name, values)
+  expect(type(name) == "string" and name:find("^[%a_][%w_.-]*$"), name,
+         "the name of a fact")
+  expect(values == nil or type(values) == "table", values, "a table")
+  core.probe("fact", name .. " " .. json.encode(values or {}))
+end
+
+local function state_metric(name, value, kind)
+  expect(type(name) == "string" and name:find("^%l[%l%d_]*$"), name,
+         "a metric's name of a-z, 0-9 and _")
+  local whole = type(value) == "number" and value >= 0 and
+                  math.tointeger(math.floor(value + 0.5))
+  expect(whole, value, "a number of at least 0")
+  core.probe("script", name, math.tointeger(value) or whole, kind)
+end
+
+function metric(name, value)
+  state_metric(name, value, core.METRIC_SET)
+end
+
+function count(name, amount)
+  state_metric(name, amount or 1, core.METRIC_ADD)
+end
+
+function print(...)
+  local words = table.pack(...)
+  for i = 1, words.n do
+    words[i] = tostring(words[i])
+  end
+  core.probe("printed", table.concat(words, "\t") .. "\n", 0)
+end
+
+function halt(reason)
+  core.halt(reason or "halted by its script")
+  core.wait()
+end
+
+-- The node and its settings ----------------------------------------------------
+
+local function ids(first, size)
+  local list = {}
+  for i = 1, size do
+    list[i] = first + i - 1
+  end
+  return list
+end
+
+me = {id = core.self, index = core.self, incarnation = core.incarnation}
+nodes = ids(1, core.node_count)
+groups = {}
+local is_client = core.self > core.node_count
+for _, group in ipairs(core.groups) do
+  if group.name ~= "" then
+    groups[group.name] = ids(group.first, group.count)
+  end
+  if core.self >= group.first then
+    me.group = group.name ~= "" and group.name or nil
+    me.index = core.self - group.first + 1
+    is_client = group.clients
+  end
+end
+
+local function read_settings(text, into)
+  for key, value in ("\n" .. text):gmatch("\n([^\n=#]+)=([^\n]*)") do
+    local number = value:find("^-?%d[%d.]*$") and tonumber(value)
+    if value == "true" or value == "false" then
+      into[key] = value == "true"
+    else
+      into[key] = number or value
+    end
+  end
+  return into
+end
+
+config = read_settings(core.config, {})
+core.host = read_settings(core.host_config, {})
+
+local settings = config
+
+function core.handlers.config(text)
+  local fresh, changed = read_settings(text, {}), 0
+  for key, value in pairs(fresh) do
+    changed = changed + (settings[key] ~= value and 1 or 0)
+    settings[key] = value
+  end
+  for key in pairs(settings) do
+    changed = changed + (fresh[key] == nil and 1 or 0)
+    settings[key] = fresh[key]
+  end
+  core.probe("config", "", changed, 0)
+end
+
+-- Only the script of a client has to finish.
+function core.handlers.start(script)
+  local delay = core.incarnation == 1 and core.duration(core.host.start or 0)
+  core.start(not is_client or core.host.background, function()
+    if delay and delay > 0 then
+      core.wait(delay)
+    end
+    return script()
+  end)
+end

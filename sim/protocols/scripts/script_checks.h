@@ -1,0 +1,17 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Judges scripts by their PROBE_SCRIPT: an error violates the run, and a script
+ * that has not finished makes its verdict unknown. Collects their metrics. */
+#ifndef SEEDBED_SCRIPT_CHECKS_H
+#define SEEDBED_SCRIPT_CHECKS_H
+
+#include "sim/checks/checks.h"
+
+extern const CheckFamily script_checks_family;
+
+/* Sets the metric @name to @value, or with @add increases it. If the name is
+ * taken or there are too many, reports a violation of @host. @family is the
+ * state of script_checks_family. */
+void script_checks_metric(void *family, NodeId host, const char *name,
+                          uint64_t value, bool add);
+
+#endif

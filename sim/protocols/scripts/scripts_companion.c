@@ -1,0 +1,106 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The client program for scripts, and their messages and facts in words. */
+#include "sim/protocols/scripts/scripts_companion.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "nodes/probes.h"
+#include "nodes/scripts/modules/script_program.h"
+#include "nodes/scripts/runtime.h"
+#include "sim/companion/trace_words.h"
+#include "sim/protocols/scripts/script_checks.h"
+
+#define SHOWN_MAX 400u /* bytes of JSON in one line */
+
+static void
+append_json(GString *out, Slice text)
+{
+    trace_words_text(out, (const char *)text.data, MIN(text.size, SHOWN_MAX));
+    g_string_append(out, text.size > SHOWN_MAX ? "..." : "");
+}
+
+static bool
+message_words(G_GNUC_UNUSED Channel channel, GString *name, GString *says,
+              G_GNUC_UNUSED bool to_opener, const uint8_t *data, size_t size)
+{
+    g_string_append(name, "json");
+    append_json(says, slice_of(data, size));
+    return true;
+}
+
+static void
+fact_words(GString *out, G_GNUC_UNUSED const uint64_t *values, Slice bytes)
+{
+    append_json(out, bytes);
+}
+
+static void
+script_words(GString *out, const uint64_t *values, Slice bytes)
+{
+    const char *text = bytes.size > 0 ? (const char *)bytes.data : "";
+    const char *end = memchr(text, '\n', bytes.size);
+    g_autoptr(GString) line = g_string_new(NULL);
+
+    trace_words_text(line, text,
+                     end != NULL ? (size_t)(end - text) : bytes.size);
+    switch (values[1]) {
+    case PROBE_SCRIPT_WAITS:
+        g_string_append_printf(out, "waits at %s:%" PRIu64, line->str,
+                               values[0]);
+        break;
+    case PROBE_SCRIPT_FINISHED:
+        g_string_append(out, "has finished");
+        break;
+    case PROBE_SCRIPT_ERROR:
+        g_string_append_printf(out, "fails at %s", line->str);
+        break;
+    default:
+        g_string_append_printf(out, "metric %s %s %" PRIu64, line->str,
+                               values[1] == PROBE_SCRIPT_ADD ? "+" : "=",
+                               values[0]);
+    }
+}
+
+static char *
+client_settings(const ClientGroup *group)
+{
+    return g_strconcat(group->background ? "background=true\n" : "",
+                       RUNTIME_CONFIG_MARK, NULL);
+}
+
+static const CompanionChannel channels[] = {
+    {.channel = CHANNEL_SCRIPT,
+     .name = "script",
+     .framing = COMPANION_FRAMING_LENGTH,
+     .message = message_words,
+     .unpaired = true},
+    {0}};
+
+static const CompanionProbe probes[] = {
+    {.probe = PROBE_FACT, .says = fact_words},
+    {.probe = PROBE_SCRIPT, .says = script_words},
+    {0}};
+
+static const CheckFamily *const families[] = {&script_checks_family, NULL};
+static const CheckGroup group = {.families = families};
+
+static const CompanionCheck check_names[] = {
+    {"script-error", "a script catches every error that it raises",
+     "docs/scripts.md"},
+    {0}};
+
+static const CompanionClient clients[] = {{.name = SCENARIO_SCRIPT_PROGRAM,
+                                           .program = &script_program,
+                                           .settings = client_settings,
+                                           .own_loop = true},
+                                          {0}};
+
+const Companion scripts_companion = {
+    .name = "scripts",
+    .channels = channels,
+    .probes = probes,
+    .checks = &group,
+    .check_names = check_names,
+    .clients = clients,
+};

@@ -1,0 +1,236 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Makes a bundle (nodes/scripts/bundle.h) of a script and its modules. Its file
+ * names have no folders above the script, so it is the same wherever the
+ * scenario lies. */
+#include "sim/scenario/scenario_script.h"
+
+#include <inttypes.h>
+#include <string.h>
+
+#include "nodes/hash.h"
+#include "nodes/scripts/bundle.h"
+#include "sim/scenario/scenario_input.h"
+
+#define BUNDLE_SIZE_MAX (1u << 20)
+
+enum { PROGRAM, TEXT, PATH, KEYS };
+
+static const char *const keys[KEYS] = {"program", "script", "script_file"};
+
+typedef struct Collector {
+    GString *bundle;
+    GPtrArray *sources; /* paths of the files that were read */
+    char *folder;       /* of the modules */
+    char *problem;      /* one line, or NULL */
+} Collector;
+
+static void add_part(Collector *collector, const char *module, const char *file,
+                     unsigned first_line, const char *text);
+
+/* Returns NULL after a problem. */
+static const char *
+load(Collector *collector, const char *path)
+{
+    ScenarioInput input = {.source = (char *)path};
+    const char *wrong = scenario_input_load(&input);
+
+    g_ptr_array_add(collector->sources, g_strdup(path));
+    if (wrong == NULL && !g_utf8_validate(input.text, -1, NULL)) {
+        wrong = "found bytes that are not UTF-8; write them as \\xNN";
+    }
+    if (wrong != NULL) {
+        collector->problem = g_strdup_printf("%s: %s", path, wrong);
+    }
+    return wrong == NULL ? input.text : NULL;
+}
+
+/* Does nothing if there is no such file: the module may be built in, or its
+ * name may stand in a comment. */
+static void
+add_module(Collector *collector, const char *module)
+{
+    g_autofree char *stem = g_strdelimit(g_strdup(module), ".", '/');
+    g_autofree char *file = g_strconcat(stem, ".lua", NULL);
+    g_autofree char *path = g_build_filename(collector->folder, file, NULL);
+    g_autofree char *line = g_strdup_printf("\n" BUNDLE_MARK "1 %s ", module);
+    const char *text;
+
+    if (strstr(collector->bundle->str, line) == NULL &&
+        g_file_test(path, G_FILE_TEST_EXISTS) &&
+        (text = load(collector, path)) != NULL) {
+        add_part(collector, module, file, 1, text);
+    }
+}
+
+/* Adds @text, and the modules that it names after the word require. */
+static void
+add_part(Collector *collector, const char *module, const char *file,
+         unsigned first_line, const char *text)
+{
+    g_autofree char *name = g_utf8_make_valid(file, -1);
+    const char *at = text;
+
+    bundle_add(collector->bundle, module, name, first_line, text);
+    while (collector->problem == NULL && (at = strstr(at, "require")) != NULL) {
+        size_t size;
+
+        at += strlen("require");
+        at += strspn(at, " \t\r\n(,");
+        if (*at != '"' && *at != '\'') {
+            continue;
+        }
+        size = strspn(at + 1, G_CSET_A_2_Z G_CSET_a_2_z G_CSET_DIGITS "_-./");
+        if (size > 0 && at[1 + size] == *at) {
+            g_autofree char *found = g_strndup(at + 1, size);
+
+            add_module(collector, found);
+        }
+    }
+}
+
+/* A path from --set starts at the current folder. */
+static void
+collect(Collector *collector, const Scenario *scenario, const YamlNode *node,
+        bool is_file)
+{
+    g_autofree char *folder =
+        node->line == 0 ? g_strdup(".") : g_path_get_dirname(scenario->path);
+    g_autofree char *path =
+        !is_file ? NULL
+        : g_path_is_absolute(node->text) || strcmp(folder, ".") == 0
+            ? g_strdup(node->text)
+            : g_build_filename(folder, node->text, NULL);
+    g_autofree char *name =
+        g_path_get_basename(is_file ? path : scenario->path);
+    const char *text = is_file ? load(collector, path) : node->text;
+
+    collector->folder = is_file ? g_path_get_dirname(path) : g_strdup(folder);
+    if (text != NULL && g_str_has_prefix(text, BUNDLE_MARK)) {
+        g_string_append(collector->bundle, text);
+    } else if (text != NULL && (is_file || node->line == 0)) {
+        add_part(collector, NULL, is_file ? name : "script", 1, text);
+    } else if (text != NULL) {
+        add_part(collector, NULL, name, node->line + node->literal, text);
+    }
+    if (collector->problem == NULL &&
+        collector->bundle->len > BUNDLE_SIZE_MAX) {
+        collector->problem =
+            g_strdup("found more than 1 MiB with its modules, expected less");
+    }
+}
+
+/* The error begins with the path and line, so that editors can go there. */
+static bool
+check_syntax(ScenarioReader *reader, const char *folder, const char *bundle)
+{
+    g_autofree char *wrong = bundle_check(bundle);
+    bool here = strcmp(folder, ".") == 0;
+
+    if (wrong != NULL) {
+        g_set_error(reader->error, YAML_TREE_ERROR, 0, "%s%s%s",
+                    here ? "" : folder, here ? "" : "/",
+                    g_strdelimit(wrong, "\r\n", ' '));
+    }
+    return wrong == NULL;
+}
+
+/* Returns the key that counts, or KEYS after an error. A key of @item replaces
+ * the defaults, and one of --set replaces those of the file. */
+static unsigned
+choose_key(ScenarioReader *reader, const YamlNode *item,
+           const YamlNode *defaults, const YamlNode *nodes[KEYS])
+{
+    unsigned ranks[KEYS] = {0};
+    unsigned best = PROGRAM;
+
+    for (unsigned i = 0; i < KEYS; i++) {
+        const YamlNode *own = scenario_read_find(item, keys[i]);
+
+        nodes[i] = own != NULL ? own : scenario_read_find(defaults, keys[i]);
+        if (nodes[i] != NULL &&
+            (i != PROGRAM ||
+             g_strcmp0(nodes[i]->text, SCENARIO_SCRIPT_PROGRAM) != 0)) {
+            ranks[i] = (own != NULL ? 3u : 1u) + (nodes[i]->line == 0);
+        }
+        best = ranks[i] > ranks[best] ? i : best;
+    }
+    for (unsigned i = best + 1; ranks[best] > 0 && i < KEYS; i++) {
+        if (ranks[i] == ranks[best]) {
+            g_autofree char *what = g_strdup_printf(
+                "found it beside %s, expected one or the other", keys[best]);
+
+            scenario_read_refuse(reader, nodes[i], true, keys[i], what);
+            return KEYS;
+        }
+    }
+    return best;
+}
+
+bool
+scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
+                     const YamlNode *item, const YamlNode *defaults,
+                     ScenarioScript *script, char **program)
+{
+    const YamlNode *nodes[KEYS];
+    unsigned key = choose_key(reader, item, defaults, nodes);
+    Collector collector = {0};
+    g_autofree char *problem = NULL, *folder = NULL;
+
+    g_clear_pointer(&script->text, g_free);
+    g_clear_pointer(&script->file, g_free);
+    if (key == PROGRAM || key == KEYS) {
+        return key == PROGRAM;
+    }
+    /* A sweep has to know its files before it draws anything. */
+    if (nodes[key]->kind != YAML_KIND_SCALAR || nodes[key]->text[0] == '\0') {
+        return scenario_read_fail(reader, nodes[key], keys[key],
+                                  key == PATH ? "one path" : "Lua code");
+    }
+    collector.bundle = g_string_new(NULL);
+    collector.sources = g_ptr_array_new();
+    collect(&collector, scenario, nodes[key], key == PATH);
+    g_ptr_array_add(collector.sources, NULL);
+    script->sources = (char **)g_ptr_array_free(collector.sources, FALSE);
+    script->text = g_string_free(collector.bundle, FALSE);
+    problem = collector.problem;
+    folder = collector.folder;
+    if (program != NULL) {
+        g_free(*program);
+        *program = g_strdup(SCENARIO_SCRIPT_PROGRAM);
+    }
+    return problem == NULL ? check_syntax(reader, folder, script->text)
+                           : scenario_read_refuse(reader, nodes[key], false,
+                                                  keys[key], problem);
+}
+
+void
+scenario_script_clear(ScenarioScript *script)
+{
+    g_free(script->text);
+    g_free(script->file);
+    g_strfreev(script->sources);
+}
+
+ScenarioScript *
+scenario_script_at(const Scenario *scenario, unsigned number)
+{
+    unsigned groups = scenario->group_count;
+
+    for (unsigned i = 0; i < groups + scenario->client_group_count; i++) {
+        ScenarioScript *script = i < groups
+                                     ? &scenario->groups[i].script
+                                     : &scenario->clients[i - groups].script;
+
+        if (script->text != NULL && number-- == 0) {
+            return script;
+        }
+    }
+    return NULL;
+}
+
+char *
+scenario_script_copy_name(const ScenarioScript *script)
+{
+    return g_strdup_printf("script-%016" PRIx64 ".lua",
+                           hash_bytes(script->text, strlen(script->text), 0));
+}

@@ -1,0 +1,3 @@
+# SPDX-License-Identifier: Apache-2.0
+SHELL_TESTS += %D%/test_scripts.sh
+EXTRA_DIST += %D%/scripts.yaml %D%/server.lua %D%/talk.lua %D%/tasks.lua

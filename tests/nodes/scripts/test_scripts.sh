@@ -1,0 +1,98 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# Scripts as clients and nodes: their functions, their verdicts, their mistakes,
+# and their copies in run folders.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
+here=$srcdir/tests/nodes/scripts
+cd "$folder"
+
+expect 0 "$seedbed" run "$here/scripts.yaml" --out all --trace text
+digest=$(grep '"digest"' all/run.json)
+grep -qE '"wakes" ?: ?70000' all/run.json || fail "run.json lacks a metric"
+grep -qF 'fact: done {"a":1,"b":true}' all/trace.txt || fail "no fact in the trace"
+grep -qE 'all.2$' all/output.txt || fail "nothing is printed"
+expect 0 "$seedbed" run "$here/scripts.yaml" --out apart --isolation process
+grep -qF "$digest" apart/run.json || fail "processes have another digest"
+
+# Lines of a script: writes t.yaml, in which the script begins at line 5.
+script() {
+    printf 'duration: 2 s\nnodes: {count: 1, program: echo}\nclients:\n' >t.yaml
+    echo '  - script: |' >>t.yaml
+    printf '      %s\n' "$@" >>t.yaml
+}
+
+# pattern, then the lines of a script that violates the run with that message.
+violates() {
+    pattern=$1
+    shift
+    script "$@"
+    expect 1 "$seedbed" run t.yaml --no-out
+    says "script-error at .*, client 2: $pattern"
+}
+
+violates 't.yaml:6: assertion failed: assert\(1 == 2\)$' 'sleep("1 s")' 'assert(1 == 2)'
+violates 't.yaml:5: boom$' 'local function inner() assert(false, "boom") end' \
+    'spawn(function()' '  inner()' 'end)'
+says 'at t.yaml:5 in inner'
+says 'at t.yaml:7 in task$'
+violates 't.yaml:5: table' 'error({})'
+violates 't.yaml:5: found 99, expected the id of a node' 'send(99, "x")'
+violates "t.yaml:5: found no module 'missing'" 'require "missing"'
+violates 't.yaml:5: found coroutine.yield' 'coroutine.yield()'
+violates "metric 'commits': Seedbed has one" 'metric("commits", 1)'
+violates 'metric .m129.: expected at most 128' 'for i = 1, 129 do count("m" .. i) end'
+violates 't.yaml:6: endless loop' '' 'while true do end'
+violates 't.yaml:5: endless loop: the task waits' 'while true do sleep(0) end'
+violates 't.yaml:5: endless loop: the task waits' 'while true do sleep(1) end'
+violates 't.yaml:5: endless loop: the script sends' 'while true do pcall(send, 1, "x") end'
+violates 't.yaml:5: the script needs more than 256 MiB' 'local _ = ("x"):rep(1 << 29)'
+
+script 'spawn(function()' '  receive()' 'end)'
+expect 2 "$seedbed" run t.yaml --no-out
+says 'the script of client 2 has not finished: it waits at t.yaml:6;'
+expect 0 "$seedbed" run t.yaml --no-out --set clients.0.background=true
+script 'metric("seen", 1)'
+expect 1 "$seedbed" run t.yaml --no-out --set 'expect.criteria=[seen >= 2]'
+expect 2 "$seedbed" run t.yaml --no-out --set 'expect.criteria=[sen <= 2]'
+says 'nothing in this run measured it'
+
+# Mistakes that are found before the run.
+script 'local x = 1' 'x = = 2'
+expect 254 "$seedbed" run t.yaml
+complains "seedbed run: t.yaml:6: unexpected symbol near '='"
+mkdir -p tests/lib
+printf 'local helper = require("lib.helper")\nhelper.check()\n' >tests/main.lua
+printf 'require "other"\nreturn {check = function()\n  assert(now() < 0)\nend}\n' \
+    >tests/lib/helper.lua
+printf -- '-- require "lib.helper"\nend\n' >tests/other.lua
+expect 254 "$seedbed" run t.yaml --set clients.0.script_file=tests/main.lua
+complains "seedbed run: tests/other.lua:2: <eof> expected near 'end'"
+script 'sleep(1)'
+expect 254 "$seedbed" run t.yaml --set clients.0.script_file=none.lua
+complains "seedbed run: --set clients.0.script_file=none.lua: clients.0.script_file: \
+none.lua: No such file or directory"
+expect 254 "$seedbed" run t.yaml --set clients.0.rate=5/s
+grep -q 'clients.0.rate: found a key that scripts' stderr || fail "$(cat stderr)"
+echo '    program: echo' >>t.yaml
+expect 254 "$seedbed" run t.yaml
+complains "seedbed run: t.yaml:4:5: clients.0.script: found it beside program, \
+expected one or the other"
+
+# A moved folder needs none of the files, and has the same lines.
+printf -- '-- \342\202\254\r\n' >tests/other.lua
+script 'sleep(1)'
+set -- --set clients.0.script_file=tests/main.lua
+expect 1 "$seedbed" run t.yaml --out run "$@"
+expect 1 "$seedbed" sweep t.yaml --seeds 1..2 --out sweep "$@"
+echo 'return 1' >tests/other.lua
+expect 254 "$seedbed" sweep t.yaml --seeds 1..2 --out sweep --resume "$@"
+rm -r tests t.yaml
+mv run moved
+expect 1 "$seedbed" replay moved
+says '^the same: '
+expect 0 "$seedbed" shrink moved --jobs 1
+grep -qF 'lib/helper.lua:3: assertion failed' moved/shrunk/run.json ||
+    fail "the shrunk run fails elsewhere"
+nothing_left
