@@ -7,6 +7,7 @@ read_globals = {
   "await", "background", "cancel", "chance", "choose", "config", "connect",
   "count", "disk", "duration", "eventually", "fact", "fault", "groups", "halt",
   "listen", "me", "metric", "nodes", "now", "receive", "send", "sleep", "spawn",
+  "at_end", "invariant", "latest", "on", -- of the observer
 }
 
 -- Scripts don't have these parts of Lua.

@@ -122,6 +122,23 @@ resolve(YamlTree *tree, const char *path, const char *const *sets,
     return scenario;
 }
 
+/* Call it when all groups are known. */
+static bool
+read_observer(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
+{
+    Expect *expect = &scenario->expect;
+    bool good;
+
+    expect->hosts = scenario->hosts;
+    expect->host_group_count = scenario->host_group_count;
+    g_string_assign(reader->path, "expect.");
+    good = scenario_script_read(reader, scenario,
+                                scenario_read_find(root, "expect"), NULL,
+                                &expect->observer, NULL);
+    g_string_truncate(reader->path, 0);
+    return good;
+}
+
 static bool
 read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
 {
@@ -146,6 +163,9 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
         return false;
     }
     scenario_input_size_machine(scenario);
+    if (!read_observer(reader, root, scenario)) {
+        return false;
+    }
     scenario->expect.scripts = scenario_script_at(scenario, 0) != NULL;
     good = read_list(reader, root, "network.rules", read_rule, sizeof(LinkRule),
                      scenario, &rules, &scenario->rule_count);
@@ -457,6 +477,7 @@ scenario_free(Scenario *scenario)
     g_free(scenario->region_preset);
     g_free(scenario->topology);
     g_free(scenario->expect.liveness_core);
+    scenario_script_clear(&scenario->expect.observer);
     g_strfreev(scenario->expect.criteria.lines);
     g_strfreev(scenario->expect.criteria.places);
     g_strfreev(scenario->end_when.lines);

@@ -145,6 +145,9 @@ typedef struct Expect {
     SimTime answer_within;    /* for requests at a node; 0: not demanded */
     SimTime liveness_within;  /* after heal-core; 0: not demanded */
     char *liveness_core;      /* selector */
+    ScenarioScript observer;
+    const NodeGroup *hosts; /* Scenario.hosts, for the observer */
+    unsigned host_group_count;
     bool scripts; /* the scenario has one, which may state any metric */
 } Expect;
 

@@ -225,7 +225,9 @@ scenario_script_at(const Scenario *scenario, unsigned number)
             return script;
         }
     }
-    return NULL;
+    return number == 0 && scenario->expect.observer.text != NULL
+               ? (ScenarioScript *)(uintptr_t)&scenario->expect.observer
+               : NULL;
 }
 
 char *

@@ -31,6 +31,17 @@ static const struct {
 };
 
 const char *
+trace_probe_name(uint32_t id, const char **values)
+{
+    const CompanionProbe *own = id < PROBE_COUNT ? NULL : companion_probe(id);
+
+    *values = id < PROBE_COUNT ? probes[id].values
+              : own != NULL    ? own->values
+                               : "";
+    return id < PROBE_COUNT ? probes[id].name : own != NULL ? own->name : NULL;
+}
+
+const char *
 trace_probe_says(GString *out, const Effect *effect)
 {
     const CompanionProbe *own = companion_probe(effect->probe.id);
@@ -48,7 +59,8 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
     uint32_t id = effect->probe.id;
     const CompanionProbe *own = companion_probe(id);
     const char *const *words = own != NULL ? own->words : NULL;
-    const char *names = "";
+    const char *names;
+    const char *name = trace_probe_name(id, &names);
 
     if (id == PROBE_CLIENT_INVOKE || id == PROBE_CLIENT_OUTCOME) {
         print_client(line, effect, self);
@@ -63,12 +75,8 @@ trace_probe_print(TraceLine *line, const Effect *effect, NodeId self)
         return;
     }
     trace_line_cell(line, self, '*');
-    if (id < PROBE_COUNT) {
-        g_string_append(line->out, probes[id].name);
-        names = probes[id].values;
-    } else if (own != NULL) {
-        g_string_append(line->out, own->name);
-        names = own->values;
+    if (name != NULL) {
+        g_string_append(line->out, name);
     } else {
         g_string_append_printf(line->out, "probe %" PRIu32, id);
     }

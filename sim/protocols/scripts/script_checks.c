@@ -67,17 +67,38 @@ set_place(ScriptChecks *self, NodeId host, char *place)
     self->places->pdata[host] = place;
 }
 
-static void
-on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
+/* Returns @bytes as lines of valid text. The caller owns it. */
+static char *
+clean_text(Slice bytes)
 {
-    const uint64_t *values = probe->probe.values;
-    Slice bytes = record_payload(probe);
-    g_autofree char *text = g_utf8_make_valid(
+    char *text = g_utf8_make_valid(
         bytes.size > 0 ? (const char *)bytes.data : "", (gssize)bytes.size);
 
     for (char *at = text; *at != '\0'; at++) {
         *at = g_ascii_iscntrl(*at) && *at != '\n' ? (char)' ' : *at;
     }
+    return text;
+}
+
+void
+script_checks_fail(void *family, const char *check, NodeId host, Slice error)
+{
+    ScriptChecks *self = family;
+    g_autofree char *text = clean_text(error);
+
+    checks_violate(self->checks, check, host, "%.*s", (int)strcspn(text, "\n"),
+                   text);
+    if (self->traceback == NULL && strchr(text, '\n') != NULL) {
+        self->traceback = g_strdup(strchr(text, '\n'));
+    }
+}
+
+static void
+on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
+{
+    const uint64_t *values = probe->probe.values;
+    g_autofree char *text = clean_text(record_payload(probe));
+
     switch (values[1]) {
     case PROBE_SCRIPT_WAITS:
         set_place(self, host, g_strdup_printf("%s:%" PRIu64, text, values[0]));
@@ -86,11 +107,7 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
         set_place(self, host, NULL);
         break;
     case PROBE_SCRIPT_ERROR:
-        checks_violate(self->checks, CHECK, host, "%.*s",
-                       (int)strcspn(text, "\n"), text);
-        if (self->traceback == NULL && strchr(text, '\n') != NULL) {
-            self->traceback = g_strdup(strchr(text, '\n'));
-        }
+        script_checks_fail(self, CHECK, host, record_payload(probe));
         break;
     default:
         script_checks_metric(self, host, text, values[0],

@@ -10,6 +10,7 @@
 #include "nodes/scripts/runtime.h"
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/scripts/script_checks.h"
+#include "sim/protocols/scripts/script_observer.h"
 
 #define SHOWN_MAX 400u /* bytes of JSON in one line */
 
@@ -82,12 +83,14 @@ static const CompanionProbe probes[] = {
     {.probe = PROBE_SCRIPT, .says = script_words},
     {0}};
 
-static const CheckFamily *const families[] = {&script_checks_family, NULL};
+static const CheckFamily *const families[] = {&script_checks_family,
+                                              &script_observer_family, NULL};
 static const CheckGroup group = {.families = families};
 
 static const CompanionCheck check_names[] = {
     {"script-error", "a script catches every error that it raises",
      "docs/scripts.md"},
+    {"observer", "what the script under expect demands", "docs/scripts.md"},
     {0}};
 
 static const CompanionClient clients[] = {{.name = SCENARIO_SCRIPT_PROGRAM,

@@ -1,0 +1,93 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- The functions of the script under `expect`. docs/scripts.md is their manual.
+-- Returns those that script_observer.c calls.
+-- luacheck: allow defined, no unused globals, ignore 121 122
+local core = ...
+local json = require "json"
+
+local watched, invariants, endings = {}, {}, {}
+
+local function expect(value, kind)
+  if type(value) ~= kind then
+    error(("found %s, expected a %s"):format(tostring(value), kind), 0)
+  end
+  return value
+end
+
+local function watch(name)
+  if not watched[expect(name, "string")] then
+    watched[name] = {latest = {}}
+    core.watch(name)
+  end
+  return watched[name]
+end
+
+function on(name, handler)
+  table.insert(watch(name), expect(handler, "function"))
+end
+
+function latest(name)
+  return watch(name).latest
+end
+
+-- A check fails as one of eventually() does.
+local function judged(name, check)
+  local place = core.place()
+  expect(name, "string")
+  expect(check, "function")
+  return function()
+    local results = table.pack(check())
+    if results.n > 0 and not results[1] then
+      error(("%s: not true: %s%s"):format(
+        place, name, results[2] and ": " .. tostring(results[2]) or ""), 0)
+    end
+  end
+end
+
+function invariant(name, check)
+  table.insert(invariants, judged(name, check))
+end
+
+function at_end(name, check)
+  table.insert(endings, judged(name, check))
+end
+
+function metric(name, value)
+  core.metric(name, value, false)
+end
+
+function count(name, amount)
+  core.metric(name, amount or 1, true)
+end
+
+function print(...)
+  local words = table.pack(...)
+  for i = 1, words.n do
+    words[i] = tostring(words[i])
+  end
+  core.tell(table.concat(words, " "))
+end
+
+now, duration, nodes, groups = core.now, core.duration, core.nodes, core.groups
+math.random = nil
+
+local function call_all(list, ...)
+  for _, call in ipairs(list) do
+    call(...)
+  end
+end
+
+return {
+  fact = function(name, node, values)
+    if type(values) == "string" then
+      values = json.decode(values)
+    end
+    watched[name].latest[node] = values
+    call_all(watched[name], values, node)
+  end,
+  settle = function() call_all(invariants) end,
+  finish = function()
+    call_all(invariants)
+    call_all(endings)
+  end,
+}

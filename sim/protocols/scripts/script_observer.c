@@ -1,0 +1,418 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns records into calls of observer.lua. */
+#include "sim/protocols/scripts/script_observer.h"
+
+#include <math.h>
+#include <string.h>
+
+#include "nodes/lua/json_tables.h"
+#include "nodes/quantity.h"
+#include "nodes/scripts/runtime.h"
+#include "nodes/scripts/script_error.h"
+#include "sim/companion/trace_words.h"
+#include "sim/protocols/scripts/script_checks.h"
+#include "sim/trace/trace_probe.h"
+
+#define ENTRIES "observer" /* in the registry: what observer.lua returns */
+
+static const char prelude[] = {
+#include "sim/protocols/scripts/observer.lua.h"
+};
+
+typedef struct Observer {
+    Checks *checks;
+    GPtrArray *parts; /* of its bundle */
+    lua_State *lua;   /* NULL before the first record */
+    GPtrArray *names; /* of the facts that it watches, in its order */
+    GHashTable *seen; /* by name: NULL, or not NULL once it has come */
+    const Record *record;
+    NodeId node; /* of the last fact */
+    uint64_t fact_count;
+    char *error; /* its first error, and the traceback */
+} Observer;
+
+/* The functions of `core` in observer.lua. */
+
+static int
+watch(lua_State *lua)
+{
+    Observer *self = sandbox_owner(lua);
+    char *name = g_strdup(lua_tostring(lua, 1));
+
+    g_ptr_array_add(self->names, name);
+    g_hash_table_insert(self->seen, name, NULL);
+    return 0;
+}
+
+static int
+now(lua_State *lua)
+{
+    const Observer *self = sandbox_owner(lua);
+
+    lua_pushinteger(lua, (lua_Integer)checks_now(self->checks));
+    return 1;
+}
+
+static int
+duration(lua_State *lua)
+{
+    const char *text = luaL_checkstring(lua, 1);
+    uint64_t ns;
+
+    if (!quantity_duration(text, &ns, NULL)) {
+        luaL_error(lua, "found %s, expected a time such as \"3 s\"", text);
+    }
+    lua_pushinteger(lua, (lua_Integer)ns);
+    return 1;
+}
+
+static int
+place(lua_State *lua)
+{
+    const Observer *self = sandbox_owner(lua);
+    ScriptPlace at = script_error_place(lua, self->parts, (ScriptPlace){"", 0});
+
+    lua_pushfstring(lua, "%s:%d", at.file, (int)at.line);
+    return 1;
+}
+
+static int
+metric(lua_State *lua)
+{
+    const Observer *self = sandbox_owner(lua);
+    lua_Number value = lua_tonumber(lua, 2);
+
+    if (lua_type(lua, 1) != LUA_TSTRING || lua_type(lua, 2) != LUA_TNUMBER ||
+        !(value >= 0 && value < 0x1p63)) {
+        luaL_error(lua, "expected a metric's name and a number of at least 0");
+    }
+    script_checks_metric(checks_family(self->checks, &script_checks_family),
+                         self->node, lua_tostring(lua, 1),
+                         (uint64_t)(lua_isinteger(lua, 2)
+                                        ? lua_tointeger(lua, 2)
+                                        : llround(value)),
+                         lua_toboolean(lua, 3));
+    return 0;
+}
+
+static int
+tell(lua_State *lua)
+{
+    const Observer *self = sandbox_owner(lua);
+    g_autoptr(GString) line = g_string_new(NULL);
+
+    trace_words_text(line, lua_tostring(lua, 1), lua_rawlen(lua, 1));
+    checks_tell_detail(self->checks, line->str);
+    return 0;
+}
+
+/* Sets the field @name of the table on top to a list of ids. */
+static void
+set_ids(lua_State *lua, const char *name, NodeId first, unsigned count)
+{
+    lua_createtable(lua, (int)count, 0);
+    for (unsigned i = 0; i < count; i++) {
+        lua_pushinteger(lua, first + i);
+        lua_rawseti(lua, -2, i + 1);
+    }
+    lua_setfield(lua, -2, name);
+}
+
+/* Functions that run in protected mode. */
+
+static int
+load(lua_State *lua)
+{
+    static const luaL_Reg core[] = {
+        {"watch", watch},   {"now", now},   {"duration", duration},
+        {"metric", metric}, {"tell", tell}, {"place", place},
+        {NULL, NULL}};
+    const Observer *self = sandbox_owner(lua);
+    const Expect *expect = checks_expect(self->checks);
+
+    sandbox_offer(lua, "json", json_tables_open);
+    if (!sandbox_load(lua, slice_of(prelude, sizeof(prelude)),
+                      RUNTIME_FILES "observer.lua", 1)) {
+        return lua_error(lua);
+    }
+    luaL_newlib(lua, core);
+    set_ids(lua, "nodes", 1, checks_node_count(self->checks));
+    lua_newtable(lua);
+    for (unsigned i = 0; i < expect->host_group_count; i++) {
+        const NodeGroup *group = &expect->hosts[i];
+
+        if (group->name[0] != '\0') {
+            set_ids(lua, group->name, group->first, group->count);
+        }
+    }
+    lua_setfield(lua, -2, "groups");
+    lua_call(lua, 1, 1);
+    lua_setfield(lua, LUA_REGISTRYINDEX, ENTRIES);
+    bundle_load(lua, self->parts);
+    lua_call(lua, 0, 0);
+    return 0;
+}
+
+static void
+push_entry(lua_State *lua, const char *name)
+{
+    lua_getfield(lua, LUA_REGISTRYINDEX, ENTRIES);
+    lua_getfield(lua, -1, name);
+    lua_remove(lua, -2);
+}
+
+/* If the script watches @name, pushes a call that only lacks the values of the
+ * fact, and returns true. */
+static bool
+begin_fact(Observer *self, const char *name, NodeId node)
+{
+    void *key;
+
+    if (!g_hash_table_lookup_extended(self->seen, name, &key, NULL)) {
+        return false;
+    }
+    g_hash_table_insert(self->seen, key, self);
+    self->fact_count++;
+    self->node = node;
+    checks_read_fact(self->checks);
+    push_entry(self->lua, "fact");
+    lua_pushstring(self->lua, name);
+    lua_pushinteger(self->lua, node);
+    return true;
+}
+
+/* Pushes a table with the values of @probe under their @names. */
+static void
+push_values(lua_State *lua, const Effect *probe, const char *names)
+{
+    Slice payload = record_payload(probe);
+
+    lua_newtable(lua);
+    for (unsigned i = 0; i < MIN(probe->probe.count, PROBE_VALUES_MAX); i++) {
+        size_t size = strcspn(names, " ");
+
+        if (size > 0) {
+            lua_pushlstring(lua, names, size);
+        } else {
+            lua_pushinteger(lua, i + 1);
+        }
+        lua_pushinteger(lua, (lua_Integer)probe->probe.values[i]);
+        lua_rawset(lua, -3);
+        names += size + (names[size] == ' ');
+    }
+    if (payload.size > 0) {
+        lua_pushlstring(lua, (const char *)payload.data, payload.size);
+        lua_setfield(lua, -2, "payload");
+    }
+}
+
+static void
+deliver_probe(Observer *self, const Effect *probe, NodeId node)
+{
+    lua_State *lua = self->lua;
+    Slice payload = record_payload(probe);
+    const char *text = payload.size > 0 ? (const char *)payload.data : "";
+    const char *blank = memchr(text, ' ', payload.size);
+    const char *values;
+    const char *name = trace_probe_name(probe->probe.id, &values);
+
+    if (probe->probe.id == PROBE_FACT && blank != NULL) {
+        name = lua_pushlstring(lua, text, (size_t)(blank - text));
+        if (begin_fact(self, name, node)) {
+            lua_pushlstring(lua, blank, payload.size - (size_t)(blank - text));
+            lua_call(lua, 3, 0);
+        }
+    } else if (begin_fact(self,
+                          name != NULL
+                              ? name
+                              : lua_pushfstring(lua, "probe %I",
+                                                (lua_Integer)probe->probe.id),
+                          node)) {
+        push_values(lua, probe, values);
+        lua_call(lua, 3, 0);
+    }
+    lua_settop(lua, 0);
+}
+
+static void
+deliver_life(Observer *self, const char *name, NodeId node)
+{
+    if (begin_fact(self, name, node)) {
+        lua_newtable(self->lua);
+        lua_call(self->lua, 3, 0);
+    }
+}
+
+static int
+deliver(lua_State *lua)
+{
+    Observer *self = sandbox_owner(lua);
+    const Record *record = self->record;
+    NodeId node = event_cell(record->event);
+    uint64_t before = self->fact_count;
+
+    if (record->input != NULL && record->input->kind == INPUT_START) {
+        deliver_life(self, "node.start", node);
+    }
+    for (unsigned i = 0; record->fx != NULL && i < record->fx->count; i++) {
+        if (record->fx->items[i].kind == EFFECT_PROBE) {
+            deliver_probe(self, &record->fx->items[i], node);
+        }
+    }
+    for (unsigned i = 0; i < record->fact_count; i++) {
+        const Fact *fact = &record->facts[i];
+
+        if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
+            deliver_life(self, "node.stop", fact->node);
+        }
+    }
+    /* Without a fact, nothing has changed for the invariants. */
+    if (self->fact_count != before) {
+        push_entry(lua, "settle");
+        lua_call(lua, 0, 0);
+    }
+    return 0;
+}
+
+static int
+end(lua_State *lua)
+{
+    push_entry(lua, "finish");
+    lua_call(lua, 0, 0);
+    return 0;
+}
+
+/* Describes an error while its stack is still there. */
+static int
+describe(lua_State *lua)
+{
+    Observer *self = sandbox_owner(lua);
+
+    if (sandbox_exhausted(lua) == NULL) {
+        const char *message = sandbox_to_text(lua, 1, NULL);
+        char *first;
+
+        sandbox_push_traceback(lua, lua, "", 1);
+        first = script_error_text(
+            message, self->parts,
+            script_error_place(lua, self->parts, (ScriptPlace){NULL, 0}));
+        self->error = g_strconcat(g_strdelimit(first, "\n", ' '),
+                                  lua_tostring(lua, -1), NULL);
+        g_free(first);
+    }
+    return 1;
+}
+
+/* After an error, reports a violation and calls nothing any more. */
+static void
+protect(Observer *self, lua_CFunction function)
+{
+    lua_State *lua = self->lua;
+
+    if (self->error != NULL) {
+        return;
+    }
+    sandbox_begin_turn(lua, (Dice){0});
+    lua_pushcfunction(lua, describe);
+    lua_pushcfunction(lua, function);
+    if (lua_pcall(lua, 0, 0, 1) != LUA_OK || sandbox_exhausted(lua) != NULL) {
+        if (self->error == NULL) {
+            self->error = g_strdup(sandbox_exhausted(lua) != NULL
+                                       ? sandbox_exhausted(lua)
+                                       : "an error has no text");
+        }
+        script_checks_fail(checks_family(self->checks, &script_checks_family),
+                           "observer", self->node,
+                           slice_of(self->error, strlen(self->error)));
+    }
+    lua_settop(lua, 0);
+}
+
+/* The script runs with the first record, when the story can be told. */
+static void
+observe(void *family, const Record *record)
+{
+    Observer *self = family;
+
+    if (self->lua == NULL) {
+        self->parts = bundle_parse(checks_expect(self->checks)->observer.text);
+        self->names = g_ptr_array_new_with_free_func(g_free);
+        self->seen = g_hash_table_new(g_str_hash, g_str_equal);
+        self->lua = sandbox_new(SANDBOX_BYTES_MAX);
+        sandbox_set_owner(self->lua, self);
+        protect(self, load);
+    }
+    self->record = record;
+    protect(self, deliver);
+}
+
+static void
+finish(void *family, G_GNUC_UNUSED SimTime at)
+{
+    Observer *self = family;
+    g_autoptr(GString) missing = g_string_new(NULL);
+    g_autofree char *text = NULL;
+
+    if (self->lua == NULL || !checks_whole(self->checks)) {
+        return;
+    }
+    self->node = 0;
+    protect(self, end);
+    for (unsigned i = 0; i < self->names->len; i++) {
+        const char *name = self->names->pdata[i];
+
+        if (g_hash_table_lookup(self->seen, name) == NULL) {
+            g_string_append(missing, missing->len > 0 ? ", " : "");
+            trace_words_text(missing, name, strlen(name));
+        }
+    }
+    text = g_strdup_printf("the observer waited in vain for the fact %s",
+                           missing->str);
+    if (self->fact_count == 0) {
+        checks_doubt(self->checks, missing->len > 0
+                                       ? text
+                                       : "the observer asks for no fact: call "
+                                         "on() or latest() at its start");
+    } else if (missing->len > 0) {
+        checks_tell_idle(self->checks, text);
+    }
+}
+
+static bool
+asked(const Expect *expect)
+{
+    return expect->observer.text != NULL;
+}
+
+static void *
+make(Checks *checks, G_GNUC_UNUSED void *shared)
+{
+    Observer *self = g_new0(Observer, 1);
+
+    self->checks = checks;
+    return self;
+}
+
+static void
+destroy(void *family)
+{
+    Observer *self = family;
+
+    if (self->lua != NULL) {
+        sandbox_free(self->lua);
+        g_ptr_array_unref(self->parts);
+        g_hash_table_unref(self->seen);
+        g_ptr_array_unref(self->names);
+    }
+    g_free(self->error);
+    g_free(self);
+}
+
+const CheckFamily script_observer_family = {
+    .name = "observer",
+    .asked = asked,
+    .make = make,
+    .free = destroy,
+    .observe = observe,
+    .finish = finish,
+};
