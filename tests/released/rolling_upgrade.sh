@@ -57,5 +57,5 @@ roll broker-chaos old-broker.so 1 '0.5..3.5 s'
 # An old leader shows the records of today's durable patterns as the topics
 # dead.pattern-CODE. The pattern dead.> would match them, and fail group-start.
 roll broker-cluster old-broker.so 3 '0.5..3.5 s' \
-    --set 'clients.4.config.topics=news.* dead.jobs dead.news.>'
+    --set 'clients.4.config.topics=news.* dead.jobs.> dead.news.>'
 [ -z "$failed" ] || fail "failed:$failed"
