@@ -72,7 +72,7 @@ typedef struct ControlSetup {
      * CONTROL_CAN_GROUPS. */
     NodeGroup *groups;
     unsigned group_count;
-    /* Owned after decoding; or NULL. Only for a child with CONTROL_CAN_INPUT. */
+    /* Owned after decoding, or NULL. Only sent with CONTROL_CAN_INPUT. */
     char *input;
 } ControlSetup;
 

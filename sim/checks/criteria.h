@@ -19,7 +19,8 @@ typedef struct Criteria Criteria;
  * line. */
 bool criteria_read(const Expect *expect, GError **error);
 /* Like criteria_read(), for the key end_when. Each of its lines must be a
- * criterion that is not met from the beginning. @any_metric is Expect.scripts. */
+ * criterion that is not met from the beginning. With @any_metric, unknown names
+ * are metrics of scripts. */
 bool criteria_read_end(const ScenarioLines *lines, bool any_metric,
                        GError **error);
 /* Makes the criteria of @expect, including those of its short forms.

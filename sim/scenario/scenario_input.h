@@ -15,8 +15,8 @@ bool scenario_input_read(ScenarioReader *reader, const Scenario *scenario,
 /* Replaces each value "MaxProcs or N" of nodes.config by the number that the
  * header of the clients' job trace has, or else by N. */
 void scenario_input_size_machine(Scenario *scenario);
-/* Gives @input the text and hash of the file input->source. Returns NULL, or why
- * that is not possible. */
+/* Gives @input the text and hash of the file input->source. Returns NULL, or
+ * why that is not possible. */
 const char *scenario_input_load(ScenarioInput *input);
 /* Frees what @input owns. */
 void scenario_input_clear(ScenarioInput *input);
