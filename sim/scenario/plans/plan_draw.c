@@ -41,6 +41,7 @@ static void clear_spans(Draw *draw);
 static void draw_timed(Draw *draw);
 static void draw_core(Draw *draw);
 static SimTime core_at(const Scenario *scenario, const Plan *plan);
+static bool has_scripts(const Scenario *scenario);
 static void draw_rate(Draw *draw, unsigned index);
 static bool draw_fault(Draw *draw, const FaultRate *rate, uint64_t key,
                        uint64_t index, Fault *fault);
@@ -163,11 +164,30 @@ core_at(const Scenario *scenario, const Plan *plan)
     SimTime at = scenario->rate_count > 0 && scenario->fault_stop != SIM_NEVER
                      ? scenario->fault_stop
                      : SIM_MS;
+    SimTime needed = scenario->expect.liveness_within + SIM_MS;
 
     for (unsigned i = 0; i < plan->count; i++) {
         at = MAX(at, plan->faults[i].at + SIM_MS);
     }
+    /* A script may order faults at any time, and a healed core is spared. */
+    if (has_scripts(scenario) && scenario->duration > needed) {
+        at = MAX(at, scenario->duration - needed);
+    }
     return at;
+}
+
+static bool
+has_scripts(const Scenario *scenario)
+{
+    bool found = false;
+
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        found |= scenario->groups[i].script.text != NULL;
+    }
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        found |= scenario->clients[i].script.text != NULL;
+    }
+    return found;
 }
 
 static void

@@ -94,6 +94,24 @@ has budget/story.txt '1\.00.* fault 1 \(pause\) ends'
 has budget/story.txt 'fault 2: kill of nobody'
 has budget/story.txt 'fault 3: disk-wipe of nobody'
 
+# The core is healed after the orders of a script.
+cat >script.yaml <<'END'
+duration: 4 s
+nodes: {count: 3, program: raft-kv}
+clients:
+  - {rate: 30/s}
+  - script: |
+      sleep("1 s")
+      fault{kind = "partition", groups = {{"leader"}, "rest"}}
+      fault{kind = "kill", nodes = "all"}
+      sleep("1 s")
+expect: {liveness: {within: 1500 ms, core: all}}
+END
+expect 0 "$seedbed" run script.yaml --out script
+has script/story.txt 'fault 1001: partition n. \| n. n.'
+has script/story.txt 'fault 1002: kill n1 n2 n3'
+has script/story.txt '2\.499 .*heal-core'
+
 # shrink and why find the one order that matters.
 scenario 'expect: {criteria: [crashes <= 0]}' <<'END'
 500 1 {kind: pause, nodes: n1, for: 100 ms}
