@@ -7,8 +7,9 @@
 
 #include "nodes/lua/sandbox_private.h"
 
-#define HOOK_INSTRUCTIONS 1000
-#define TRACEBACK_CALLS   20
+#define HOOK_INSTRUCTIONS     1000
+#define BYTES_PER_INSTRUCTION 32
+#define TRACEBACK_CALLS       20
 
 typedef struct Sandbox {
     void *owner;
@@ -91,6 +92,8 @@ allocate(void *data, void *block, size_t old_size, size_t size)
     head = sandbox->seeded ? g_realloc(head, sizeof *head + size)
                            : g_malloc0(sizeof *head + size);
     sandbox->bytes += size - held;
+    /* One instruction can copy a long string. */
+    sandbox->instructions += block == NULL ? size / BYTES_PER_INSTRUCTION : 0;
     if (block == NULL && old_size >= LUA_TTABLE && old_size <= LUA_TTHREAD) {
         *head = ++sandbox->serial;
         sandbox->newest = (char *)(head + 1);

@@ -88,6 +88,31 @@ guard_pack(lua_State *lua)
     return original(lua);
 }
 
+/* table.insert() and table.remove() move all items behind a position. */
+static int
+guard_shift(lua_State *lua, int count_with_position)
+{
+    lua_Integer position = lua_tointeger(lua, 2);
+
+    if (lua_gettop(lua) >= count_with_position && lua_istable(lua, 1) &&
+        position > 0 && (uint64_t)position < lua_rawlen(lua, 1)) {
+        sandbox_charge(lua, (lua_rawlen(lua, 1) - (uint64_t)position) / 2);
+    }
+    return original(lua);
+}
+
+static int
+guard_insert(lua_State *lua)
+{
+    return guard_shift(lua, 3);
+}
+
+static int
+guard_remove(lua_State *lua)
+{
+    return guard_shift(lua, 2);
+}
+
 static int
 guard_metatable(lua_State *lua)
 {
@@ -155,6 +180,8 @@ static const struct {
     {"string", "dump", NULL},
     {"string", "format", guard_format},
     {"string", "pack", guard_pack},
+    {"table", "insert", guard_insert},
+    {"table", "remove", guard_remove},
 };
 
 int

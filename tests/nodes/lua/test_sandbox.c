@@ -103,6 +103,8 @@ static const char *const cases[][2] = {
     {"\nwhile true do xpcall(function() while true do end end, "
      "function() while true do end end) end",
      "t:2" ENDLESS},
+    {"s = ('x'):rep(1 << 16) while true do t = s .. 'y' end", "t:1" ENDLESS},
+    {"t = {} while true do table.insert(t, 1, 0) end", "t:1" ENDLESS},
     {"t = {}\nwhile true do pcall(function() t[#t + 1] = {} end) end",
      "t:2: " MEMORY},
     {"return ('x'):rep(1 << 30)", MEMORY},
