@@ -20,9 +20,11 @@
 static void on_link(ClientLoop *loop, const Input *input, Effects *fx);
 static bool do_what_is_due(ClientLoop *loop, Effects *fx);
 static void begin_arrivals(ClientLoop *loop, Effects *fx);
+static unsigned take_idle(ClientLoop *loop);
 static void begin(ClientLoop *loop, unsigned number, Effects *fx);
-static void state_call(const ClientLoop *loop, unsigned number,
-                       const ClientCall *call, Effects *fx);
+static void state_call(uint64_t name, const ClientCall *call, Effects *fx);
+static void state_outcome(const Process *process, ClientOutcome outcome,
+                          const Slice *value, Effects *fx);
 static void wait_to_send(ClientLoop *loop, unsigned number);
 static void send_requests(ClientLoop *loop, Effects *fx);
 static int take_answer(ClientLoop *loop, uint64_t id);
@@ -41,12 +43,13 @@ client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
     loop->now = input->now;
     loop->dice = (Stream){dice_u64(&input->dice, 0), 0};
     if (input->kind == INPUT_START) {
-        loop->calls = (input->start.incarnation - 1) << INCARNATION_BITS;
+        loop->calls += (input->start.incarnation - 1) << INCARNATION_BITS;
         /* The clock of a client goes on while a fault holds it down. */
         loop->next_arrival = input->start.incarnation > 1
                                  ? MAX(input->now, loop->start)
                                  : input->now + loop->start;
-        for (unsigned i = 0; i < loop->processes->len; i++) {
+        for (unsigned i = 0; loop->interval == 0 && i < loop->processes->len;
+             i++) {
             rest(loop, i, loop->next_arrival);
         }
         loop->node = 1 + (NodeId)stream_below(&loop->dice, loop->node_count);
@@ -139,23 +142,30 @@ begin_arrivals(ClientLoop *loop, Effects *fx)
 {
     while (loop->interval > 0 &&
            loop->now >= MAX(loop->next_arrival, loop->due)) {
-        unsigned idle = loop->idle->len;
-        unsigned number;
-
-        if (idle > 0) {
-            number = g_array_index(loop->idle, unsigned, idle - 1);
-            g_array_set_size(loop->idle, idle - 1);
-        } else if (loop->processes->len < PROCESSES_MAX) {
-            number = add_process(loop);
-        } else {
+        if (loop->idle->len == 0 && loop->processes->len == PROCESSES_MAX) {
             return; /* late: when a process is idle */
         }
         if (loop->next_arrival < loop->due) {
             loop->next_arrival = loop->now; /* don't catch up */
         }
         loop->next_arrival += stream_exponential(&loop->dice, loop->interval);
-        begin(loop, number, fx);
+        begin(loop, take_idle(loop), fx);
     }
+}
+
+/* Returns an idle process of an open loop, which may be a new one. */
+static unsigned
+take_idle(ClientLoop *loop)
+{
+    unsigned idle = loop->idle->len, number;
+
+    if (idle == 0) {
+        g_assert(loop->processes->len < PROCESSES_MAX);
+        return add_process(loop);
+    }
+    number = g_array_index(loop->idle, unsigned, idle - 1);
+    g_array_set_size(loop->idle, idle - 1);
+    return number;
 }
 
 static void
@@ -170,24 +180,80 @@ begin(ClientLoop *loop, unsigned number, Effects *fx)
         return;
     }
     loop->protocol->next(loop->client, &call, &loop->dice);
-    process->repeat = call.repeat;
-    process->exact = call.exact;
+    process->state = PROCESS_HELD;
     process->doubtful = false;
     process->operation = call.operation;
     process->deadline = loop->now + loop->timeout;
     process->id = call.id;
-    process->request = slice_keep(call.request);
+    process->name = process_name(loop, number);
+    client_loop_send(loop, &call);
+    state_call(process->name, &call, fx);
+}
+
+void
+client_loop_begin(ClientLoop *loop, ClientCall *call, uint64_t name,
+                  SimTime deadline, void *owner, Effects *fx)
+{
+    unsigned number = take_idle(loop);
+    Process *process = process_at(loop, number);
+
+    g_assert(loop->ended != NULL && process->state == PROCESS_IDLE);
+    process->state = PROCESS_HELD;
+    process->doubtful = false;
+    process->operation = call->operation & CLIENT_OPERATION_MAX;
+    process->deadline = deadline;
+    process->id = call->id = ++loop->calls << PROCESS_BITS | number;
+    process->name = name;
+    process->owner = owner;
+    set_wake(loop, number, deadline);
+    if (name != CLIENT_LOOP_UNSTATED) {
+        state_call(name, call, fx);
+    }
+}
+
+void
+client_loop_send(ClientLoop *loop, const ClientCall *call)
+{
+    unsigned number = (unsigned)(call->id % PROCESSES_MAX);
+    Process *process = process_at(loop, number);
+
+    g_assert(process->state == PROCESS_HELD && process->id == call->id);
+    process->repeat = call->repeat;
+    process->exact = call->exact;
+    process->request = slice_keep(call->request);
     wait_to_send(loop, number);
-    state_call(loop, number, &call, fx);
+}
+
+void *
+client_loop_answered(ClientLoop *loop, uint64_t id)
+{
+    int number = take_answer(loop, id);
+
+    return number >= 0 ? process_at(loop, (unsigned)number)->owner : NULL;
+}
+
+bool
+client_loop_hold(ClientLoop *loop, uint64_t id)
+{
+    unsigned number = (unsigned)(id % PROCESSES_MAX);
+    Process *process = process_at(loop, number);
+
+    g_assert(process->state == PROCESS_SENT && process->id == id);
+    if (!process->doubtful) {
+        loop->sent--;
+        process->state = PROCESS_HELD;
+        slice_drop(&process->request);
+        set_wake(loop, number, process->deadline);
+    }
+    return !process->doubtful;
 }
 
 static void
-state_call(const ClientLoop *loop, unsigned number, const ClientCall *call,
-           Effects *fx)
+state_call(uint64_t name, const ClientCall *call, Effects *fx)
 {
     const Slice parts[] = {call->key, call->value, call->expected};
     uint64_t values[] = {
-        process_name(loop, number),
+        name,
         call->operation | (call->expects_absent ? CLIENT_EXPECTS_ABSENT : 0) |
             (call->json ? CLIENT_JSON : 0),
         call->key.size, call->value.size};
@@ -365,12 +431,11 @@ take_answer(ClientLoop *loop, uint64_t id)
 }
 
 static void
-finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
-       const Slice *value, Effects *fx)
+state_outcome(const Process *process, ClientOutcome outcome, const Slice *value,
+              Effects *fx)
 {
-    Process *process = process_at(loop, number);
-    uint64_t values[] = {process_name(loop, number), outcome,
-                         process->operation, value == NULL};
+    uint64_t values[] = {process->name, outcome, process->operation,
+                         value == NULL};
     size_t size = value != NULL ? value->size : 0;
     uint8_t *payload = effects_alloc(fx, size);
 
@@ -378,6 +443,17 @@ finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
         memcpy(payload, value->data, size);
     }
     effects_probe(fx, PROBE_CLIENT_OUTCOME, values, 4, slice_of(payload, size));
+}
+
+static void
+finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
+       const Slice *value, Effects *fx)
+{
+    Process *process = process_at(loop, number);
+
+    if (process->name != CLIENT_LOOP_UNSTATED) {
+        state_outcome(process, outcome, value, fx);
+    }
     slice_drop(&process->request);
     loop->sent -= process->state == PROCESS_SENT;
     process->state = PROCESS_IDLE;
@@ -386,6 +462,9 @@ finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
         set_wake(loop, number, SIM_NEVER);
     } else {
         rest(loop, number, loop->now + loop->think);
+    }
+    if (loop->ended != NULL) {
+        loop->ended(loop->client, process->owner, outcome);
     }
 }
 

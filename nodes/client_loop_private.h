@@ -6,10 +6,11 @@
 
 #include <glib.h>
 
-#include "nodes/client_loop.h"
+#include "nodes/client_loop_demand.h"
 
 typedef enum ProcessState {
     PROCESS_IDLE,
+    PROCESS_HELD,    /* its call has no request yet */
     PROCESS_WAITING, /* its request is to be sent */
     PROCESS_SENT,    /* and not answered yet */
 } ProcessState;
@@ -27,11 +28,14 @@ typedef struct Process {
     SimTime sent_at;
     uint64_t id;
     Slice request; /* kept */
+    uint64_t name; /* in the history, or CLIENT_LOOP_UNSTATED */
+    void *owner;   /* of a call on demand */
 } Process;
 
 struct ClientLoop {
     const ClientProtocol *protocol;
     void *client;
+    ClientEnded *ended; /* NULL: the loop begins calls by itself */
     NodeId self;
     unsigned node_count;
     /* Settings. */

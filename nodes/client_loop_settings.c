@@ -69,3 +69,11 @@ client_loop_free(ClientLoop *loop)
     g_array_free(loop->parts, TRUE);
     g_free(loop);
 }
+
+void
+client_loop_on_demand(ClientLoop *loop, ClientEnded *ended)
+{
+    g_assert(loop->interval > 0 && loop->processes->len == 0);
+    loop->ended = ended;
+    loop->due = SIM_NEVER;
+}

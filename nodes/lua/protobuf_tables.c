@@ -172,7 +172,7 @@ read_value(lua_State *lua, const Field *field, PackedReader *reader,
     }
 }
 
-/* Appends one value, or all that are packed together, to the list at the top. */
+/* Appends one value, or a run of packed ones, to the list at the top. */
 static void
 read_elements(lua_State *lua, const Field *field, PackedReader *reader,
               bool packed, unsigned depth)

@@ -150,6 +150,16 @@ function chance(share)
   return math.random() < number
 end
 
+-- With a table, load() runs users. Otherwise it is Lua's own.
+local compile = load
+
+function load(first, ...)
+  if type(first) == "table" then
+    return require("seedbed.load")(first)
+  end
+  return compile(first, ...)
+end
+
 -- Faults -----------------------------------------------------------------------
 
 local orders = {first = 1, last = 0} -- tickets of orders that are under way

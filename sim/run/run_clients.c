@@ -2,19 +2,22 @@
 /* Groups of clients that run the same program count together. */
 #include "sim/run/run_clients.h"
 
-#include "nodes/client.h"
+#include "nodes/scripts/modules/script_operation.h"
 #include "sim/engine/client_program.h"
+#include "sim/linearizability/linear_models.h"
 #include "sim/protocols/external/external_companion.h"
 
 enum { ASKED = 1, SUCCEEDED = 2 };
 
 typedef struct Group {
-    uint8_t seen;                         /* ASKED and SUCCEEDED */
-    bool began[CLIENT_OPERATION_MAX + 1]; /* by operation */
+    uint8_t seen;                            /* ASKED and SUCCEEDED */
+    bool began[CLIENT_OPERATION_MAX + 1];    /* by operation */
+    bool modelled[CLIENT_OPERATION_MAX + 1]; /* it has asked for a model */
 } Group;
 
 struct RunClients {
     const Scenario *scenario;
+    const LinearModel *model;
     bool any_succeeded;
     Group groups[];
 };
@@ -26,6 +29,7 @@ run_clients_new(const Scenario *scenario)
         sizeof(*clients) + scenario->client_group_count * sizeof(Group));
 
     clients->scenario = scenario;
+    clients->model = client_program_model(scenario);
     return clients;
 }
 
@@ -48,6 +52,82 @@ run_clients_observe(RunClients *clients, NodeId id,
         own->seen |= ok ? SUCCEEDED : ASKED;
         clients->any_succeeded = clients->any_succeeded || ok;
     }
+}
+
+const LinearModel *
+run_clients_model(const RunClients *clients)
+{
+    return clients->model;
+}
+
+/* Returns the built-in model called @name, or NULL. */
+static const LinearModel *
+find_model(Slice name)
+{
+    const LinearModel *model;
+
+    for (unsigned i = 0; (model = linear_models_get(i)) != NULL; i++) {
+        if (strlen(model->name) == name.size &&
+            memcmp(model->name, name.data, name.size) == 0) {
+            break;
+        }
+    }
+    return model;
+}
+
+void
+run_clients_choose_model(RunClients *clients, NodeId id, const Effect *probe,
+                         GError **error)
+{
+    const uint64_t *values = probe->probe.values;
+    unsigned number = values[1] & CLIENT_OPERATION_MAX;
+    const LinearModel *model = &linear_models_kv;
+    const ClientGroup *group;
+    Slice name = slice_text("kv");
+
+    if (number == SCRIPT_OPERATION) {
+        name = script_operation_word(record_payload(probe),
+                                     values[2] + values[3], SCRIPT_MODEL);
+        model = find_model(name);
+    } else if ((values[1] & SCRIPT_OPERATION_KV) == 0) {
+        return;
+    }
+    group = scenario_client_group(clients->scenario, id);
+    if (group == NULL) {
+        return;
+    }
+    clients->groups[group - clients->scenario->clients].modelled[number] = true;
+    /* The refusal of an unknown model is reported by a judge. */
+    clients->model = clients->model ?: model ?: &linear_models_kv;
+    if (model != clients->model) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "found the model %.*s, expected %s%s", (int)name.size,
+                    (const char *)name.data,
+                    model != NULL ? clients->model->name
+                                  : "one of `seedbed list models`",
+                    model != NULL ? "; a run has only one" : "");
+    }
+}
+
+static bool
+is_modelled(const RunClients *clients, const ClientGroup *group,
+            unsigned operation)
+{
+    return client_program_of(group)->model != NULL ||
+           clients->groups[group - clients->scenario->clients]
+               .modelled[operation];
+}
+
+bool
+run_clients_modelled(const RunClients *clients, NodeId id,
+                     const RecordOperation *operation)
+{
+    const ClientGroup *group = scenario_client_group(clients->scenario, id);
+
+    return group != NULL &&
+           is_modelled(clients, group,
+                       operation->probe->probe.values[operation->ends ? 2 : 1] &
+                           CLIENT_OPERATION_MAX);
 }
 
 static void
@@ -82,7 +162,7 @@ is_unmodelled(const RunClients *clients, unsigned operation)
 
     for (unsigned i = 0; i < scenario->client_group_count; i++) {
         if (clients->groups[i].began[operation]) {
-            if (client_program_of(&scenario->clients[i])->model != NULL) {
+            if (is_modelled(clients, &scenario->clients[i], operation)) {
                 return false;
             }
             began = true;
@@ -94,7 +174,7 @@ is_unmodelled(const RunClients *clients, unsigned operation)
 void
 run_clients_finish(RunClients *clients, RunResult *result)
 {
-    const LinearModel *model = client_program_model(clients->scenario);
+    const LinearModel *model = clients->model;
     char *names = result->unmodelled;
 
     name_unserved(clients, result->unserved, sizeof(result->unserved));

@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-#include "nodes/client.h"
+#include "nodes/scripts/modules/script_operation.h"
 #include "sim/companion/companion.h"
 #include "sim/history/history_line.h"
 
@@ -19,6 +19,7 @@ typedef struct Operation {
     size_t key_size, value_size;
     bool expects_value; /* a CAS that does not expect absence */
     bool json;          /* its values are JSON */
+    bool named;         /* it is a SCRIPT_OPERATION */
     bool begun;         /* the process has begun an operation before */
     bool judged;        /* the judge accepted its beginning */
     uint64_t unknown;   /* operations with an unknown outcome so far */
@@ -75,6 +76,7 @@ run_history_invoke(RunHistory *history, SimTime now, const Effect *probe,
     operation->value_size = values[3];
     operation->expects_value = (values[1] & CLIENT_EXPECTS_ABSENT) == 0;
     operation->json = (values[1] & CLIENT_JSON) != 0;
+    operation->named = known->number == SCRIPT_OPERATION;
     operation->begun = true;
     fill(&event, operation, known->value);
     return show(history, operation, &event, error);
@@ -113,8 +115,8 @@ run_history_outcome(RunHistory *history, SimTime now, const Effect *probe,
     event.process = values[0] + operation->unknown * HISTORY_NEXT_PROCESS;
     operation->unknown += event.type == HISTORY_INFO;
     fill(&event, operation, known->value);
-    if (known->value == COMPANION_VALUE_TOLD && values[1] == CLIENT_OK &&
-        !values[3]) {
+    if ((known->value == COMPANION_VALUE_TOLD || operation->named) &&
+        values[1] == CLIENT_OK && !values[3]) {
         event.value = bytes_value(probe->part_count > 0 ? probe->parts[0]
                                                         : slice_of("", 0));
     }
@@ -215,12 +217,12 @@ run_history_judged_ok(const RunHistory *history)
 }
 
 void
-run_history_judge_no_more(RunHistory *history)
+run_history_set_judge(RunHistory *history, Linear *linear)
 {
-    history->linear = NULL;
+    history->linear = linear;
 }
 
-/* Fills in the key, and the value if the client sent one. */
+/* Fills in the key, and the value and the name if the client gave them. */
 static void
 fill(HistoryEvent *event, const Operation *operation, CompanionValue carries)
 {
@@ -229,6 +231,9 @@ fill(HistoryEvent *event, const Operation *operation, CompanionValue carries)
     Slice value = slice_sub(all, operation->key_size, operation->value_size);
 
     event->key = bytes_value(slice_sub(all, 0, operation->key_size));
+    if (operation->named) {
+        event->function = script_operation_word(all, rest, SCRIPT_NAME);
+    }
     if (carries == COMPANION_VALUE_SENT) {
         event->value = bytes_value(value);
     } else if (carries == COMPANION_VALUE_SWAPPED) {

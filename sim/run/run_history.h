@@ -27,8 +27,8 @@ bool run_history_outcome(RunHistory *history, SimTime now, const Effect *probe,
                          GError **error);
 /* Returns how many operations succeeded and were accepted by @linear. */
 uint64_t run_history_judged_ok(const RunHistory *history);
-/* Stops passing events to @linear. */
-void run_history_judge_no_more(RunHistory *history);
+/* Passes further operations to @linear, which is borrowed and may be NULL. */
+void run_history_set_judge(RunHistory *history, Linear *linear);
 /* Completes the file and frees @history. If a line could not be written,
  * returns false and sets @error. */
 bool run_history_close(RunHistory *history, GError **error);

@@ -25,6 +25,7 @@ COLD static void on_death(RunObserver *observer, const Record *record);
 static void on_operation(RunObserver *observer, NodeId id,
                          const RecordOperation *operation);
 COLD static void on_refusal(RunObserver *observer, NodeId id,
+                            const RecordOperation *operation,
                             const char *reason);
 static bool go_on(void *observer);
 
@@ -121,12 +122,63 @@ note_roles(RunObserver *observer, bool before)
     }
 }
 
+/* Makes the judge of the history, if one is wanted and its model is known. */
+static void
+begin_judging(RunObserver *observer)
+{
+    const LinearModel *model = run_clients_model(observer->clients);
+    const RunOptions *options = observer->options;
+
+    if (model == NULL || !observer->scenario->expect.linearizable) {
+        return;
+    }
+    observer->external = external_companion_judges(model);
+    observer->linear = linear_new(&(LinearOptions){
+        .model = model,
+        .limits = {.steps = LINEAR_STEPS,
+                   .memory = LINEAR_MEMORY,
+                   .stop = observer->external ? go_on : NULL,
+                   .stop_data = observer},
+        .watch = true,
+        /* A failed run that leaves a folder is repeated, so the details can
+         * wait until then. */
+        .brief = observer->folder == NULL ||
+                 (options->tail_until == 0 && !options->no_fork)});
+    if (observer->history != NULL) {
+        run_history_set_judge(observer->history, observer->linear);
+    }
+}
+
+/* A script may name the model with any operation. */
+static bool
+has_scripts(const Scenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        if (g_strcmp0(scenario->clients[i].program, SCENARIO_SCRIPT_PROGRAM) ==
+            0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void
 on_operation(RunObserver *observer, NodeId id, const RecordOperation *operation)
 {
     GError *error = NULL;
 
     run_clients_observe(observer->clients, id, operation);
+    if (!operation->ends) {
+        run_clients_choose_model(observer->clients, id, operation->probe,
+                                 &error);
+        if (observer->linear == NULL) {
+            begin_judging(observer);
+        }
+    }
+    if (error != NULL) {
+        on_refusal(observer, id, operation, error->message);
+        g_clear_error(&error);
+    }
     if (observer->history == NULL) {
         return;
     }
@@ -140,7 +192,7 @@ on_operation(RunObserver *observer, NodeId id, const RecordOperation *operation)
     }
     end_model(observer);
     if (error != NULL) {
-        on_refusal(observer, id, error->message);
+        on_refusal(observer, id, operation, error->message);
         g_error_free(error);
     }
 }
@@ -150,21 +202,22 @@ on_operation(RunObserver *observer, NodeId id, const RecordOperation *operation)
  * model of another program knows them. Otherwise they are ignored and are no
  * gap. */
 static void
-on_refusal(RunObserver *observer, NodeId id, const char *reason)
+on_refusal(RunObserver *observer, NodeId id, const RecordOperation *operation,
+           const char *reason)
 {
     const ClientGroup *group = scenario_client_group(observer->scenario, id);
 
     if (observer->linear == NULL || observer->refusal != NULL) {
         return;
     }
-    if (group == NULL || client_program_of(group)->model == NULL) {
+    if (!run_clients_modelled(observer->clients, id, operation)) {
         observer->ignored++;
         return;
     }
     observer->refusal = g_strdup_printf(
         "linearizability: not judged, client %u (program %s) at %.3f s: %s", id,
         group->program, (double)observer->now / 1e9, reason);
-    run_history_judge_no_more(observer->history);
+    run_history_set_judge(observer->history, NULL);
 }
 
 /* Tells the crash box that a long search is not a hang. */
@@ -278,26 +331,9 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
         observer->end_when = criteria_new(scenario->cluster_count, &end_when,
                                           observer->checks, observer->metrics);
     }
-    if (scenario->expect.linearizable &&
-        client_program_model(scenario) != NULL) {
-        const LinearModel *model = client_program_model(scenario);
-        bool external = external_companion_judges(model);
-        LinearOptions linear = {
-            .model = model,
-            .limits = {.steps = LINEAR_STEPS,
-                       .memory = LINEAR_MEMORY,
-                       .stop = external ? go_on : NULL,
-                       .stop_data = observer},
-            .watch = true,
-            /* A failed run that leaves a folder is repeated, so the details can
-             * wait until then. */
-            .brief = folder == NULL ||
-                     (options->tail_until == 0 && !options->no_fork)};
-
-        observer->external = external;
-        observer->linear = linear_new(&linear);
-    }
-    if (good && (folder != NULL || observer->linear != NULL)) {
+    begin_judging(observer);
+    if (good &&
+        (folder != NULL || observer->linear != NULL || has_scripts(scenario))) {
         g_autofree char *path =
             folder != NULL ? path_of(observer, "history.jsonl") : NULL;
 

@@ -9,6 +9,7 @@
 #include "nodes/client.h"
 #include "nodes/host/log_line.h"
 #include "nodes/probes.h"
+#include "nodes/scripts/modules/script_operation.h"
 #include "sim/companion/trace_words.h"
 
 static void print_values(GString *out, const Effect *effect, const char *names,
@@ -206,7 +207,14 @@ print_client(TraceLine *line, const Effect *effect, NodeId self)
         g_string_append_printf(out, "%s ",
                                outcomes[values[1] % G_N_ELEMENTS(outcomes)]);
     }
-    g_string_append(out, operation->name);
+    if (invoke && operation->number == SCRIPT_OPERATION) {
+        Slice name =
+            script_operation_word(payload, values[2] + values[3], SCRIPT_NAME);
+
+        trace_words_text(out, (const char *)name.data, name.size);
+    } else {
+        g_string_append(out, operation->name);
+    }
     if (invoke) {
         Slice key = slice_sub(payload, 0, values[2]);
         Slice value = slice_sub(payload, values[2], values[3]);

@@ -127,6 +127,11 @@ traffic_state(Traffic *traffic, uint32_t probe, const char *text,
     size_t size = strlen(text);
     void *copy = memcpy(effects_alloc(traffic->fx, size + 1), text, size + 1);
 
+    if (traffic->connection != 0) {
+        effects_probe(traffic->fx, PROBE_TRAFFIC,
+                      (uint64_t[]){TRAFFIC_CONNECTION, traffic->connection}, 2,
+                      slice_text(""));
+    }
     effects_probe(traffic->fx, probe, values, count, slice_of(copy, size));
 }
 
@@ -154,8 +159,9 @@ traffic_end(Traffic *traffic, TrafficEvent event)
 {
     bool refused = event == TRAFFIC_REFUSED;
 
-    TRAFFIC_STATE(traffic, TRAFFIC, refused ? traffic->client->reason : "",
-                  event);
+    g_strlcpy(traffic->refusal, refused ? traffic->client->reason : "",
+              sizeof traffic->refusal);
+    TRAFFIC_STATE(traffic, TRAFFIC, traffic->refusal, event);
     if (traffic->link != 0 && event != TRAFFIC_VANISHED) {
         effects_close(traffic->fx, traffic->link);
     }
@@ -196,6 +202,17 @@ on_link(Traffic *traffic, LinkId link, LinkState state)
     }
 }
 
+static uint32_t
+next_stream(Traffic *traffic)
+{
+    uint32_t number = ++traffic->streams;
+
+    return traffic->connection == 0
+               ? number % TRAFFIC_NUMBERED
+               : TRAFFIC_NUMBERED | traffic->connection << TRAFFIC_STREAM_BITS |
+                     number % (1u << TRAFFIC_STREAM_BITS);
+}
+
 /* The loop of pubsub.h. */
 static void
 serve_client(Traffic *traffic)
@@ -215,7 +232,7 @@ serve_client(Traffic *traffic)
             pubsub_closed(client, traffic->now, "the leader is unknown");
         } else {
             traffic->link =
-                link_stream((NodeId)node, CHANNEL_BROKER, ++traffic->streams);
+                link_stream((NodeId)node, CHANNEL_BROKER, next_stream(traffic));
             effects_open(traffic->fx, traffic->link);
         }
     }
@@ -270,12 +287,15 @@ traffic_step(void *node, const Input *input, Effects *fx)
     traffic->now = input->now;
     traffic->wall = input->wall;
     traffic->dice = (Stream){dice_u64(&input->dice, 0), 0};
-    g_ptr_array_set_size(traffic->kept, 0);
+    if (input->kind != INPUT_LOCAL) { /* which may share another input's step */
+        g_ptr_array_set_size(traffic->kept, 0);
+    }
     if (input->kind == INPUT_START) {
         /* The clock of a client goes on while a fault holds it down. */
         SimTime first = input->start.incarnation == 1 ? input->now : 0;
 
-        traffic->streams = (uint32_t)(input->start.incarnation - 1) << 16;
+        traffic->streams = (uint32_t)(input->start.incarnation - 1)
+                           << (traffic->connection == 0 ? 16 : 9);
         traffic->begin_at = traffic->start += first;
         traffic->stop += first;
         traffic->calm = traffic->calm > 0 ? traffic->calm + first : SIM_NEVER;
@@ -295,6 +315,6 @@ traffic_step(void *node, const Input *input, Effects *fx)
     /* A timer that comes too early costs less than moving it in each step. */
     if (due < traffic->timer_at) {
         traffic->timer_at = MAX(due, input->now);
-        effects_timer(fx, 0, traffic->timer_at);
+        effects_timer(fx, traffic->connection, traffic->timer_at);
     }
 }

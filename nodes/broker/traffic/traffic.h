@@ -18,7 +18,10 @@
  *                        them, and `skipped` more will never be published
  *     MESSAGE_BUFFERED   without acknowledgements, the library now has `count`
  *                        messages of the patterns in the payload
- *     TRAFFIC            a TrafficEvent */
+ *     TRAFFIC            a TrafficEvent
+ *
+ * A script may have several connections, each with a Traffic and a number. The
+ * checks treat them as separate clients. */
 #ifndef SEEDBED_TRAFFIC_H
 #define SEEDBED_TRAFFIC_H
 
@@ -33,6 +36,14 @@
 #define TRAFFIC_TIME_MAX (SIM_S * 86400 * 30)
 #define TRAFFIC_ALWAYS   1000000000u /* a share of 100 % */
 
+/* A script's connections: that of its producer, then those of consumers. */
+#define TRAFFIC_PRODUCER        1u
+#define TRAFFIC_CONNECTIONS_MAX 255u
+/* A stream whose number has the bit TRAFFIC_NUMBERED belongs to such a
+ * connection. Its number follows the lowest TRAFFIC_STREAM_BITS bits. */
+#define TRAFFIC_NUMBERED    (1u << 22)
+#define TRAFFIC_STREAM_BITS 14u
+
 typedef enum TrafficEvent {
     TRAFFIC_BEGAN, /* a new process, whose ids and sequence numbers are new */
     TRAFFIC_READY,
@@ -42,7 +53,29 @@ typedef enum TrafficEvent {
     TRAFFIC_LEFT,
     TRAFFIC_REFUSED, /* by the broker, for good; the payload has the reason */
     TRAFFIC_STALLED,
+    /* The next fact is about the connection whose number is the
+     * second value. */
+    TRAFFIC_CONNECTION,
 } TrafficEvent;
+
+/* Returns the number of the connection that uses @link, or 0 if it has none. */
+static inline unsigned
+traffic_connection_of(LinkId link)
+{
+    return (link & TRAFFIC_NUMBERED) != 0
+               ? link >> TRAFFIC_STREAM_BITS & TRAFFIC_CONNECTIONS_MAX
+               : 0;
+}
+
+/* Returns the number that @probe states with TRAFFIC_CONNECTION, or 0. */
+static inline unsigned
+traffic_connection_in(const Effect *probe)
+{
+    return probe->probe.id == PROBE_TRAFFIC &&
+                   probe->probe.values[0] == TRAFFIC_CONNECTION
+               ? probe->probe.values[1] & TRAFFIC_CONNECTIONS_MAX
+               : 0;
+}
 
 typedef struct Traffic Traffic;
 
@@ -58,6 +91,7 @@ struct Traffic {
     const TrafficRole *role;
     NodeId self;
     unsigned node_count;
+    unsigned connection; /* its number, also that of its timer; usually 0 */
     /* Settings. After INPUT_START, points in time are on the client's clock. */
     uint64_t timeout, start, stop, interval, think, outstanding;
     uint64_t crash_every, vanish_every, leave_every, calm, backoff;
@@ -72,6 +106,7 @@ struct Traffic {
     LinkId link;    /* or 0 */
     uint32_t streams;
     bool ready;
+    char refusal[PUBSUB_TEXT_SIZE]; /* after TRAFFIC_REFUSED: the reason */
     bool finished; /* set by the role: it leaves, and does not come back */
     SimTime begin_at, crash_at, vanish_at, leave_at, timer_at;
 };

@@ -1,4 +1,13 @@
 # SPDX-License-Identifier: Apache-2.0
 libnodes_a_SOURCES += %D%/script_program.c %D%/script_program.h
+libnodes_a_SOURCES += %D%/broker_calls.c %D%/broker_calls.h
+libnodes_a_SOURCES += %D%/script_client.c %D%/script_client.h
+libnodes_a_SOURCES += %D%/script_operation.h
+libnodes_a_SOURCES += %D%/service_calls.c %D%/service_calls.h
+
+MODULES_LUA = %D%/broker.lua %D%/cluster.lua %D%/history.lua %D%/kv.lua \
+	%D%/load.lua
+EMBEDDED_LUA += $(MODULES_LUA)
+%D%/script_program.$(OBJEXT): $(MODULES_LUA:=.h)
 
 EXTRA_DIST += %D%/README.md

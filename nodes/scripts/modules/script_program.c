@@ -3,12 +3,44 @@
 #include "nodes/scripts/modules/script_program.h"
 
 #include "nodes/lua/json_tables.h"
-#include "nodes/scripts/runtime.h"
+#include "nodes/lua/protobuf_tables.h"
+#include "nodes/scripts/modules/broker_calls.h"
+#include "nodes/scripts/modules/script_client.h"
+#include "nodes/scripts/modules/service_calls.h"
+
+static const unsigned char broker_text[] = {
+#include "nodes/scripts/modules/broker.lua.h"
+};
+static const unsigned char cluster_text[] = {
+#include "nodes/scripts/modules/cluster.lua.h"
+};
+static const unsigned char history_text[] = {
+#include "nodes/scripts/modules/history.lua.h"
+};
+static const unsigned char kv_text[] = {
+#include "nodes/scripts/modules/kv.lua.h"
+};
+static const unsigned char load_text[] = {
+#include "nodes/scripts/modules/load.lua.h"
+};
+
+#define OFFER(name, text, file)                                                \
+    sandbox_offer_text(lua, name, slice_of(text, sizeof(text)),                \
+                       RUNTIME_FILES file)
 
 static void
 offer_modules(lua_State *lua)
 {
     sandbox_offer(lua, "json", json_tables_open);
+    sandbox_offer(lua, "protobuf", protobuf_tables_open);
+    sandbox_offer(lua, "seedbed.calls", service_calls_open);
+    sandbox_offer(lua, "seedbed.client", script_client_open);
+    sandbox_offer(lua, "seedbed.pubsub", broker_calls_open);
+    OFFER("broker", broker_text, "broker.lua");
+    OFFER("cluster", cluster_text, "cluster.lua");
+    OFFER("history", history_text, "history.lua");
+    OFFER("kv", kv_text, "kv.lua");
+    OFFER("seedbed.load", load_text, "load.lua");
 }
 
 static void *

@@ -3,6 +3,7 @@
 #include "sim/protocols/broker/broker_words.h"
 
 #include "nodes/broker/broker_facts.h"
+#include "nodes/broker/traffic/traffic.h"
 
 #define TEXT_SHOWN 200u /* bytes */
 
@@ -325,7 +326,12 @@ say_traffic(GString *out, const uint64_t *values, Slice reason)
         "the process vanishes", "the process has left",
         "refused for good",     "the application stalls"};
 
-    put_text(item(out, WORD(events, values[0])), "", reason);
+    if (values[0] == TRAFFIC_CONNECTION) {
+        g_string_append_printf(item(out, "the next fact is about connection"),
+                               " %" PRIu64, values[1]);
+    } else {
+        put_text(item(out, WORD(events, values[0])), "", reason);
+    }
 }
 
 /* ---- facts of brokers ---- */

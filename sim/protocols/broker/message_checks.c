@@ -39,7 +39,8 @@ tracker_violate(Tracker *tracker, const char *check, TrackedPlace place,
     }
     if (place.message != NULL) {
         g_string_append_printf(text, " (message %" PRIu64 " of client %u)",
-                               place.message->sequence, place.message->client);
+                               place.message->sequence,
+                               tracker_host(tracker, place.message->client));
     }
     if (place.group != NULL) {
         g_string_append_printf(text, ", %s%s",
@@ -48,7 +49,8 @@ tracker_violate(Tracker *tracker, const char *check, TrackedPlace place,
                                place.group->name);
     }
     if (place.client != 0) {
-        g_string_append_printf(text, ", client %u", place.client);
+        g_string_append_printf(text, ", client %u",
+                               tracker_host(tracker, place.client));
     }
     g_string_append(text, ": ");
     va_start(arguments, format);
@@ -109,6 +111,7 @@ begin(Tracker *tracker)
     }
     tracker->clients = g_array_new(false, true, sizeof(TrackedClient));
     g_array_set_clear_func(tracker->clients, tracker_client_clear);
+    tracker->connections = g_hash_table_new(NULL, NULL);
     tracker->settings = g_ptr_array_new_with_free_func(free_settings);
     tracker->tenures = g_ptr_array_new_with_free_func(free_tenure);
     tracker->links = g_ptr_array_new_with_free_func(tracker_link_free);
@@ -133,6 +136,7 @@ destroy(void *shared)
         }
         g_free(tracker->nodes);
         g_array_unref(tracker->clients);
+        g_hash_table_unref(tracker->connections);
         g_ptr_array_unref(tracker->settings);
         g_ptr_array_unref(tracker->tenures);
         g_ptr_array_unref(tracker->links);

@@ -5,6 +5,24 @@
 #include "nodes/broker/traffic/traffic.h"
 #include "sim/protocols/broker/message_checks_private.h"
 
+NodeId
+tracker_client_id(Tracker *tracker, NodeId host, unsigned connection)
+{
+    void *key = GUINT_TO_POINTER(connection * (NODE_ID_MAX + 1) + host);
+    NodeId id;
+
+    if (connection == 0) {
+        return host;
+    }
+    id = GPOINTER_TO_UINT(g_hash_table_lookup(tracker->connections, key));
+    if (id == 0) {
+        id = NODE_ID_MAX + 1 + g_hash_table_size(tracker->connections);
+        g_hash_table_insert(tracker->connections, key, GUINT_TO_POINTER(id));
+        tracker_client(tracker, id)->host = host;
+    }
+    return id;
+}
+
 void
 tracker_client_clear(void *item)
 {
@@ -77,9 +95,9 @@ on_event(Tracker *tracker, NodeId id, TrafficEvent event, Slice text)
     if (event == TRAFFIC_BEGAN) {
         begin_process(tracker, client);
     } else if (event == TRAFFIC_REFUSED) {
-        g_autofree char *line =
-            g_strdup_printf("the broker refuses client %u: %.*s", id,
-                            (int)text.size, text.data);
+        g_autofree char *line = g_strdup_printf(
+            "the broker refuses client %u: %.*s", tracker_host(tracker, id),
+            (int)text.size, text.data);
 
         checks_tell(tracker->checks, line);
     }
@@ -96,8 +114,11 @@ on_event(Tracker *tracker, NodeId id, TrafficEvent event, Slice text)
 void
 tracker_client_gone(Tracker *tracker, NodeId id)
 {
-    if (tracker_client(tracker, id)->running) {
-        on_event(tracker, id, TRAFFIC_CRASHED, slice_text(""));
+    for (NodeId each = id; each < tracker->clients->len; each++) {
+        if (tracker_host(tracker, each) == id &&
+            tracker_client(tracker, each)->running) {
+            on_event(tracker, each, TRAFFIC_CRASHED, slice_text(""));
+        }
     }
 }
 
@@ -292,14 +313,32 @@ on_fact(Tracker *tracker, NodeId id, const Effect *probe)
     }
 }
 
+static TrackedClient *
+client_of(Tracker *tracker, NodeId host, LinkId link)
+{
+    return tracker_client(
+        tracker, tracker_client_id(tracker, host, traffic_connection_of(link)));
+}
+
 void
 tracker_client_effect(Tracker *tracker, NodeId id, const Effect *effect)
 {
-    TrackedClient *client = tracker_client(tracker, id);
+    TrackedClient *client;
 
     if (effect->kind == EFFECT_PROBE) {
-        on_fact(tracker, id, effect);
-    } else if (effect->kind == EFFECT_OPEN && client->known) {
+        id = tracker_client_id(tracker, id, tracker->connection);
+        tracker->connection = traffic_connection_in(effect);
+        if (tracker->connection == 0) {
+            on_fact(tracker, id, effect);
+        }
+        return;
+    }
+    if ((effect->kind != EFFECT_OPEN && effect->kind != EFFECT_CLOSE) ||
+        link_channel(effect->stream.link) != CHANNEL_BROKER) {
+        return;
+    }
+    client = client_of(tracker, id, effect->stream.link);
+    if (effect->kind == EFFECT_OPEN && client->known) {
         frame_clear(&client->in);
         client->stream = effect->stream.link;
         client->base += client->last_tag;
@@ -313,8 +352,9 @@ tracker_client_effect(Tracker *tracker, NodeId id, const Effect *effect)
 void
 tracker_client_input(Tracker *tracker, NodeId id)
 {
-    TrackedClient *client = tracker_client(tracker, id);
     const Input *input = tracker->input;
+    TrackedClient *client = client_of(
+        tracker, id, input->kind == INPUT_MESSAGE ? input->message.link : 0);
     BrokerPacket packet;
     Slice bytes;
 

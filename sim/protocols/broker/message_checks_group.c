@@ -44,7 +44,7 @@ tracker_group_joined(Tracker *tracker, NodeId client, TrackedTopic *topic)
     LADDER_EACH (at, tracker->nodes[tracker->node].links) {
         TrackedLink *link = ladder_item(at);
 
-        if (link->client == client && link->patterns != NULL) {
+        if (link_peer(link->id) == client && link->patterns != NULL) {
             g_hash_table_insert(
                 link->names, topic,
                 (char *)tracker_group_name(tracker, link, topic));

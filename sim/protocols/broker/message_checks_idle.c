@@ -56,8 +56,8 @@ tracker_idle_tell(const Tracker *tracker)
             if (is_unused(tracker, *pattern)) {
                 g_string_append_printf(
                     text,
-                    "; client %u subscribes to %s, where nobody publishes", id,
-                    *pattern);
+                    "; client %u subscribes to %s, where nobody publishes",
+                    tracker_host(tracker, id), *pattern);
             }
         }
     }

@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Reads the packets of each connection, in the order that the broker has. */
 #include "nodes/broker/topics/range_tree.h"
+#include "nodes/broker/traffic/traffic.h"
 #include "sim/protocols/broker/message_checks_private.h"
 
 typedef void (*Handler)(Tracker *tracker, TrackedLink *link,
@@ -13,7 +14,8 @@ open_link(Tracker *tracker, LinkId id)
 
     link->id = id;
     link->node = tracker->node;
-    link->client = link_peer(id);
+    link->client =
+        tracker_client_id(tracker, link_peer(id), traffic_connection_of(id));
     link->seen = UINT64_MAX;
     frame_init(&link->in, BROKER_PACKET_MAX);
     frame_init(&link->out, BROKER_PACKET_MAX);

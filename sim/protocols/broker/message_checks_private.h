@@ -177,6 +177,7 @@ enum {
 
 typedef struct TrackedClient {
     bool known, running, ready;
+    NodeId host; /* of a numbered connection: the script that has it */
     SimTime first_began, began, ready_changed;
     const TrackedLink *link; /* the last one that was welcomed */
     uint64_t producer, outcomes;
@@ -203,11 +204,13 @@ typedef struct TrackedDisk TrackedDisk;
 
 typedef struct Tracker {
     Checks *checks;
-    TrackedNode *nodes; /* by id; NULL unless the nodes are brokers */
-    GArray *clients;    /* TrackedClient by id */
-    bool stopped;       /* it judges nothing more */
-    const Input *input; /* of this record */
-    NodeId node;        /* the broker that has it, or 0 */
+    TrackedNode *nodes;      /* by id; NULL unless the nodes are brokers */
+    GArray *clients;         /* TrackedClient by id */
+    GHashTable *connections; /* see tracker_client_id() */
+    unsigned connection;     /* that the next fact of a client is about */
+    bool stopped;            /* it judges nothing more */
+    const Input *input;      /* of this record */
+    NodeId node;             /* the broker that has it, or 0 */
     SimTime now;
     SimTime setback; /* the sum of all steps back of the brokers' wall clocks */
     SimTime wall_min, wall_max;
@@ -277,6 +280,13 @@ static inline TrackedClient *
 tracker_client(const Tracker *tracker, NodeId id)
 {
     return TRACKED_AT(tracker->clients, TrackedClient, id);
+}
+
+/* Returns the client that a message names for @id. */
+static inline NodeId
+tracker_host(const Tracker *tracker, NodeId id)
+{
+    return tracker_client(tracker, id)->host ?: id;
 }
 
 /* message_checks.c. Only the first violation is reported. */
@@ -374,6 +384,9 @@ TrackedMessage *tracker_client_message(const Tracker *tracker,
                                        uint64_t producer, uint64_t sequence);
 uint8_t *tracker_client_flags(const Tracker *tracker, NodeId id,
                               const TrackedMessage *message);
+/* Returns the id of @connection of client @host. Numbered connections have ids
+ * above NODE_ID_MAX. */
+NodeId tracker_client_id(Tracker *tracker, NodeId host, unsigned connection);
 void tracker_client_clear(void *client);
 
 /* message_checks_idle.c */

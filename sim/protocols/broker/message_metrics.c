@@ -12,7 +12,8 @@ meter_client(Meter *meter, uint64_t id)
 
     if (client == NULL) {
         const Scenario *scenario = checks_scenario(meter->checks);
-        const ClientGroup *group = scenario_client_group(scenario, (NodeId)id);
+        const ClientGroup *group =
+            scenario_client_group(scenario, (NodeId)id % METER_PRODUCER);
         MeterClient fresh = {
             .id = id,
             .skips = g_array_new(false, false, sizeof(MeterSkip)),
@@ -269,7 +270,7 @@ on_traffic(Meter *meter, MeterClient *client, uint64_t event, Slice reason)
 {
     SimTime now = checks_now(meter->checks);
 
-    if (event == TRAFFIC_STALLED) {
+    if (event >= TRAFFIC_STALLED) {
         return;
     }
     if (event != TRAFFIC_READY && event != TRAFFIC_LOST) {
@@ -289,10 +290,20 @@ on_traffic(Meter *meter, MeterClient *client, uint64_t event, Slice reason)
     if (event == TRAFFIC_REFUSED) {
         g_autoptr(GString) line = g_string_new(NULL);
 
-        g_string_printf(line,
-                        "client %" PRIu64 " is refused for good: ", client->id);
+        g_string_printf(line, "client %" PRIu64 " is refused for good: ",
+                        client->id % METER_PRODUCER);
         trace_words_text(line, (const char *)reason.data, reason.size);
         checks_tell(meter->checks, line->str);
+    }
+}
+
+static void
+on_gone(Meter *meter, NodeId id)
+{
+    MeterClient *client = ladder_find(meter->clients, id);
+
+    if (client != NULL && client->running) {
+        on_traffic(meter, client, TRAFFIC_CRASHED, slice_text(""));
     }
 }
 
@@ -346,6 +357,7 @@ observe(void *family, const Record *record)
 {
     Meter *meter = family;
     NodeId id = event_cell(record->event);
+    unsigned connection = 0;
 
     /* A fault may begin before the first node starts. */
     if (meter->chart == NULL && checks_drawing(meter->checks)) {
@@ -357,10 +369,9 @@ observe(void *family, const Record *record)
                          record);
     }
     meter->end = event_at(record->event);
-    if (record->client_gone && meter->latencies != NULL &&
-        meter_client(meter, id)->running) {
-        on_traffic(meter, meter_client(meter, id), TRAFFIC_CRASHED,
-                   slice_text(""));
+    if (record->client_gone && meter->latencies != NULL) {
+        on_gone(meter, id);
+        on_gone(meter, id + METER_PRODUCER);
     }
     if (record->input == NULL) {
         return;
@@ -378,8 +389,13 @@ observe(void *family, const Record *record)
     }
     for (unsigned i = 0; meter->latencies != NULL && i < record->fx->count;
          i++) {
-        if (record->fx->items[i].kind == EFFECT_PROBE) {
-            on_probe(meter, id, &record->fx->items[i]);
+        const Effect *effect = &record->fx->items[i];
+
+        if (effect->kind == EFFECT_PROBE) {
+            on_probe(meter,
+                     connection == TRAFFIC_PRODUCER ? id + METER_PRODUCER : id,
+                     effect);
+            connection = traffic_connection_in(effect);
         }
     }
 }

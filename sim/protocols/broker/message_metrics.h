@@ -89,6 +89,10 @@ typedef struct MeterGroup {
     struct MeterGroup *next; /* in MeterTopic.joined */
 } MeterGroup;
 
+/* A script counts as two clients: its consumers, and its producer with an id
+ * that is this much higher. */
+#define METER_PRODUCER (NODE_ID_MAX + 1)
+
 typedef struct MeterClient {
     uint64_t id;
     uint64_t unconfirmed;

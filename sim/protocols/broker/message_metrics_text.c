@@ -215,9 +215,10 @@ put_clients(const Meter *meter, GString *out)
         const MeterClient *client = ladder_item(node);
 
         if (client->running && !client->connected && waiting++ < LISTED) {
-            g_string_append_printf(
-                out, "%s %" PRIu64,
-                waiting == 1 ? "; trying to connect: client" : ",", client->id);
+            g_string_append_printf(out, "%s %" PRIu64,
+                                   waiting == 1 ? "; trying to connect: client"
+                                                : ",",
+                                   client->id % METER_PRODUCER);
         }
     }
     put(out, " and ", broker_excess(waiting, LISTED), "more");

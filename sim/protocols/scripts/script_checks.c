@@ -7,6 +7,8 @@
 
 #include "nodes/probes.h"
 #include "nodes/scripts/runtime.h"
+#include "nodes/scripts/modules/script_operation.h"
+#include "sim/util/histogram.h"
 
 #define SCRIPT_METRICS_MAX 128u
 #define CHECK              "script-error"
@@ -14,6 +16,8 @@
 typedef struct ScriptMetric {
     char name[METRICS_NAME_SIZE];
     uint64_t value;
+    const Histogram *times; /* NULL, or the metric is a quantile of these */
+    unsigned ppm;
 } ScriptMetric;
 
 typedef struct ScriptChecks {
@@ -21,7 +25,8 @@ typedef struct ScriptChecks {
     GPtrArray *places;  /* by host: where its script waits, or NULL */
     GPtrArray *metrics; /* ScriptMetric, in the order of their first use */
     GHashTable *by_name;
-    char *traceback; /* of the first error, or NULL */
+    GHashTable *times; /* Histogram, by the prefix of its metrics */
+    char *traceback;   /* of the first error, or NULL */
 } ScriptChecks;
 
 void
@@ -54,6 +59,36 @@ script_checks_metric(void *family, NodeId host, const char *name,
     /* Databases of sweeps have signed numbers. */
     value = MIN(value, INT64_MAX) + (add ? metric->value : 0);
     metric->value = MIN(value, INT64_MAX);
+}
+
+static void
+add_time(ScriptChecks *self, NodeId host, const char *prefix, uint64_t time)
+{
+    static const struct {
+        const char *suffix;
+        unsigned ppm;
+    } quantiles[] = {
+        {"_p50_ns", 500000}, {"_p99_ns", 990000}, {"_max_ns", 1000000}};
+    Histogram *times = g_hash_table_lookup(self->times, prefix);
+    bool fresh = times == NULL;
+
+    for (unsigned i = 0; fresh && i < G_N_ELEMENTS(quantiles); i++) {
+        g_autofree char *name = g_strconcat(prefix, quantiles[i].suffix, NULL);
+        ScriptMetric *metric;
+
+        script_checks_metric(self, host, name, 0, false);
+        metric = g_hash_table_lookup(self->by_name, name);
+        if (metric == NULL) {
+            return; /* the run is violated */
+        }
+        if (times == NULL) {
+            times = g_new0(Histogram, 1);
+            g_hash_table_insert(self->times, g_strdup(prefix), times);
+        }
+        metric->times = times;
+        metric->ppm = quantiles[i].ppm;
+    }
+    histogram_add(times, MIN(time, INT64_MAX));
 }
 
 /* Takes @place, which may be NULL. */
@@ -109,6 +144,9 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
     case PROBE_SCRIPT_ERROR:
         script_checks_fail(self, CHECK, host, record_payload(probe));
         break;
+    case SCRIPT_OPERATION_TIME:
+        add_time(self, host, text, values[0]);
+        break;
     default:
         script_checks_metric(self, host, text, values[0],
                              values[1] == PROBE_SCRIPT_ADD);
@@ -153,7 +191,10 @@ totals(const void *family, MetricsEach function, void *data)
     for (unsigned i = 0; i < self->metrics->len; i++) {
         const ScriptMetric *metric = self->metrics->pdata[i];
 
-        function(data, metric->name, metric->value);
+        function(data, metric->name,
+                 metric->times != NULL
+                     ? histogram_quantile(metric->times, metric->ppm)
+                     : metric->value);
     }
 }
 
@@ -185,11 +226,12 @@ make(Checks *checks, G_GNUC_UNUSED void *shared)
 {
     ScriptChecks *self = g_new(ScriptChecks, 1);
 
-    *self =
-        (ScriptChecks){.checks = checks,
-                       .places = g_ptr_array_new_with_free_func(g_free),
-                       .metrics = g_ptr_array_new_with_free_func(g_free),
-                       .by_name = g_hash_table_new(g_str_hash, g_str_equal)};
+    *self = (ScriptChecks){
+        .checks = checks,
+        .places = g_ptr_array_new_with_free_func(g_free),
+        .metrics = g_ptr_array_new_with_free_func(g_free),
+        .times = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free),
+        .by_name = g_hash_table_new(g_str_hash, g_str_equal)};
     return self;
 }
 
@@ -200,6 +242,7 @@ destroy(void *family)
 
     g_ptr_array_unref(self->places);
     g_hash_table_unref(self->by_name);
+    g_hash_table_unref(self->times);
     g_ptr_array_unref(self->metrics);
     g_free(self->traceback);
     g_free(self);

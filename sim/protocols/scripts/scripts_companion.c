@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "nodes/probes.h"
+#include "nodes/scripts/modules/script_operation.h"
 #include "nodes/scripts/modules/script_program.h"
 #include "nodes/scripts/runtime.h"
 #include "sim/companion/trace_words.h"
@@ -56,6 +57,10 @@ script_words(GString *out, const uint64_t *values, Slice bytes)
     case PROBE_SCRIPT_ERROR:
         g_string_append_printf(out, "fails at %s", line->str);
         break;
+    case SCRIPT_OPERATION_TIME:
+        g_string_append_printf(out, "%s took %" PRIu64 " ns", line->str,
+                               values[0]);
+        break;
     default:
         g_string_append_printf(out, "metric %s %s %" PRIu64, line->str,
                                values[1] == PROBE_SCRIPT_ADD ? "+" : "=",
@@ -99,6 +104,9 @@ static const CompanionClient clients[] = {{.name = SCENARIO_SCRIPT_PROGRAM,
                                            .own_loop = true},
                                           {0}};
 
+static const CompanionOperation operations[] = {
+    {SCRIPT_OPERATION, "operation", COMPANION_VALUE_SENT}, {0}};
+
 const Companion scripts_companion = {
     .name = "scripts",
     .channels = channels,
@@ -106,4 +114,5 @@ const Companion scripts_companion = {
     .checks = &group,
     .check_names = check_names,
     .clients = clients,
+    .operations = operations,
 };

@@ -1,0 +1,39 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What scripts add to the statements of nodes/client.h. A client program has a
+ * model before the run; a script names it with each operation. */
+#ifndef SEEDBED_SCRIPT_OPERATION_H
+#define SEEDBED_SCRIPT_OPERATION_H
+
+#include <string.h>
+
+#include "nodes/bytes.h"
+#include "nodes/client.h"
+
+/* An operation that a script has named itself. Its values are JSON. Behind key
+ * and value, the payload of its invocation has its name, a space and the name
+ * of the model. An outcome without a value has that of the invocation. */
+#define SCRIPT_OPERATION 127u
+/* Added to the operation of an invocation: it needs the model kv. */
+#define SCRIPT_OPERATION_KV 1024u
+
+/* In place of a ProbeScript: an operation of load{} took so many nanoseconds.
+ * The payload is the prefix of its metrics. */
+#define SCRIPT_OPERATION_TIME 127u
+
+typedef enum ScriptWord { SCRIPT_NAME, SCRIPT_MODEL } ScriptWord;
+
+/* Returns a part of @payload, in which key and value end at @offset. */
+static inline Slice
+script_operation_word(Slice payload, size_t offset, ScriptWord word)
+{
+    Slice words = slice_sub(payload, offset, payload.size);
+    size_t space = 0;
+
+    while (space < words.size && words.data[space] != ' ') {
+        space++;
+    }
+    return word == SCRIPT_NAME ? slice_sub(words, 0, space)
+                               : slice_sub(words, space + 1, words.size);
+}
+
+#endif
