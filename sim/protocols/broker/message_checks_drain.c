@@ -301,26 +301,37 @@ was_taken(const Tracker *tracker, const GArray *members,
     return false;
 }
 
+/* Returns true if a line of @settings says whether the topic @name is durable.
+ * Dead letters are as durable as their source. */
+static bool
+names_durable(const BrokerSettings *settings, const char *name)
+{
+    g_autoptr(GString) lines = g_string_new("\n");
+    char source[TOPIC_NAME_SIZE];
+
+    g_string_append(lines, settings->general->str);
+    LADDER_EACH (node, settings->rules) {
+        if (topic_name_matches(g_tree_node_key(node), name)) {
+            g_string_append(lines, ((const GString *)ladder_item(node))->str);
+        }
+    }
+    return strstr(lines->str, "\ndurable=") != NULL ||
+           (topic_name_source(name, source) && names_durable(settings, source));
+}
+
 /* Returns true if the scenario accepts the losses that the settings of @topic
  * allow. A scenario that never mentions durability has not accepted them. */
 static bool
 may_lose(const Tracker *tracker, const TrackedTopic *topic)
 {
     const Expect *expect = checks_expect(tracker->checks);
-    g_autofree char *name = g_regex_escape_string(topic->name, -1);
-    g_autofree char *key =
-        g_strdup_printf("^\\s*(topic\\.%s\\.)?durable\\s*=", name);
     bool chosen = topic->drops;
 
     if (expect->drained_loss_asked) {
         return expect->drained_allows_loss;
     }
     for (unsigned i = 0; i < tracker->settings->len && !chosen; i++) {
-        const BrokerSettings *settings = tracker->settings->pdata[i];
-
-        chosen =
-            broker_settings_durable(settings, topic->name) ||
-            g_regex_match_simple(key, settings->text, G_REGEX_MULTILINE, 0);
+        chosen = names_durable(tracker->settings->pdata[i], topic->name);
     }
     return chosen;
 }

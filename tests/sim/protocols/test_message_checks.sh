@@ -139,6 +139,7 @@ queue 0 "$crash" clients.0.stop=1s nodes.config.durable=no expect.drained_allows
 queue 1 "$crash" "$slow" 'nodes.config={routing: queue, topic.other.durable: no}'
 says 'confirmed but lost'
 queue 0 "$crash" "$slow" 'nodes.config={routing: queue, topic.orders.durable: no}'
+queue 0 "$crash" "$slow" 'nodes.config={routing: queue, "topic.*.durable": no}'
 queue 0 "$crash" "$slow" 'nodes.config={routing: queue, durable: no}'
 
 # A sweep names a refused topic and a misspelled subscription, beside other warnings.
