@@ -67,7 +67,7 @@ const CompanionMetric census_metrics[] = {
 const CompanionUnfinished census_metrics_unfinished[] = {
     {"task_wait_", "tasks_unstarted", "a task never started"},
     {"task_turnaround_", "tasks_unfinished", "a task is unfinished at the end"},
-    {"makespan_ns", "makespan_open_ns", "a task is unfinished at the end"},
+    {"makespan_", "makespan_open_ns", "a task is unfinished at the end"},
     {0}};
 
 const CompanionTitle census_metrics_titles[] = {

@@ -109,8 +109,9 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
     }
     g_string_append(
         out, "<p class=\"note\">Below each number is its 95 % confidence "
-             "interval over the seeds; ∞ means that the runs give no upper "
-             "end. <b>≥</b> marks a lower bound: a wait had not ended when its "
+             "interval over the seeds, which takes 6 runs for a median; ∞ "
+             "means that the runs give no upper end. <b>≥</b> marks a lower "
+             "bound: a wait had not ended when its "
              "run did, or an operation timed out.</p>\n"
              "<dl class=\"meanings note\">\n");
     for (unsigned i = 0; good && i < choices->len; i++) {
@@ -264,11 +265,16 @@ put_cell(const SweepReport *report, const SweepTableMetric *metric,
     g_string_append_printf(out, "<td class=\"number%s\">",
                            estimate.at_least ? " bound" : "");
     put_number(out, metric, estimate.value, estimate.at_least);
-    if (!isnan(estimate.interval.high) && isfinite(estimate.interval.low)) {
+    if (estimate.interval.low <= 0 && isinf(estimate.interval.high)) {
+        g_string_append(out, "<small>no interval</small>");
+    } else if (!isnan(estimate.interval.high) &&
+               isfinite(estimate.interval.low)) {
         g_string_append(out, "<small>");
         put_number(out, metric, estimate.interval.low, false);
         g_string_append(out, " to ");
-        if (isinf(estimate.interval.high)) {
+        if (metric->percent) {
+            put_number(out, metric, MIN(estimate.interval.high, 100), false);
+        } else if (isinf(estimate.interval.high)) {
             g_string_append(out, "∞");
         } else {
             put_number(out, metric, estimate.interval.high, false);

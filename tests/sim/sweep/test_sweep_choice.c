@@ -151,6 +151,15 @@ START_TEST(lower_bounds)
 }
 END_TEST
 
+START_TEST(no_run_has_a_makespan)
+{
+    make((const Metric[]){
+        {"makespan_open_ns", {SIM_S, SIM_S, SIM_S, SIM_S, SIM_S, SIM_S}}, {0}});
+    check_table("makespan-open | >=1.000 s | >=1.000 s | medians of the seeds; "
+                ">= only a lower bound");
+}
+END_TEST
+
 START_TEST(lower_bounds_of_two_builds)
 {
     SweepCompareBuilds builds;
@@ -221,6 +230,7 @@ main(void)
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_test(cases, own_metrics);
     tcase_add_test(cases, lower_bounds);
+    tcase_add_test(cases, no_run_has_a_makespan);
     tcase_add_test(cases, lower_bounds_of_two_builds);
     tcase_add_loop_test(cases, replaced_metrics, 0, 2);
     tcase_add_test(cases, key_words);

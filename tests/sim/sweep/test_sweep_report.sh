@@ -109,6 +109,7 @@ EOF
 expect 0 "$seedbed" sweep topics.yaml --seeds 1..2 --out topics
 page topics
 says 'Latency by topic'
+says ' ms no interval'
 says '^ orders [0-9.]+ [mu]?s'
 
 expect 254 "$seedbed" report all -m nothing
