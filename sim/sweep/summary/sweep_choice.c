@@ -73,7 +73,11 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
     g_autoptr(GArray) choices = g_array_new(FALSE, TRUE, sizeof(SweepChoice));
     const char *names[SWEEP_CHOICE_MAIN_MAX];
     unsigned count = sweep_choice_main(table->results, names);
-    uint64_t leaders = 0;
+    uint64_t leaders = 0, idle = 0;
+    g_autofree char *all_idle =
+        sweep_wait_sql(table->results, "runs",
+                       "SELECT min(" SWEEP_WAIT_IDLE
+                       ") FROM runs WHERE {failover_time_max_ns} > 0");
     bool good = true;
 
     g_array_set_clear_func(choices, clear_choice);
@@ -87,15 +91,18 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
     }
     /* A variant without a leader counts as never led. If the program has other
      * metrics, it may instead need none, as a single broker does. */
-    good = good && has_leaders(table, count > 0, &leaders, error);
+    good = good && has_leaders(table, count > 0, &leaders, error) &&
+           results_numbers(table->results, all_idle, &idle, 1, error);
     for (unsigned i = 0; good && i < G_N_ELEMENTS(common); i++) {
         SweepChoice choice = {.metric.name = common[i].name,
                               .heading = common[i].heading,
                               .table_only =
                                   strcmp(common[i].name, "elections") == 0};
 
-        good = (common[i].of_leaders && leaders == 0) ||
-               consider(choices, table, other, choice, error);
+        good =
+            (common[i].of_leaders && leaders == 0) ||
+            (idle > 0 && g_str_has_prefix(common[i].name, "failover_time")) ||
+            consider(choices, table, other, choice, error);
     }
     return good ? g_steal_pointer(&choices) : NULL;
 }

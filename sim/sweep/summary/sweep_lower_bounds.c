@@ -26,7 +26,7 @@
 #define STALLED "{recovery_ns} = 0 AND {outage_open_ns} >= LONG"
 /* In a sweep of an older build, the time without a leader stands in. */
 #define CLIENTS_DECIDE                                                         \
-    "{failover_time_max_ns} >"                                                 \
+    "NOT (" SWEEP_WAIT_IDLE ") AND {failover_time_max_ns} >"                   \
     " 2 * ifnull(nullif({takeover_max_ns}, 0), nullif({failover_max_ns}, 0))"
 
 /* sim/metrics/lower_bounds.c names the metric of the open wait. */
@@ -214,6 +214,10 @@ fill(Results *results, SweepTableMetric *metric, const Wait *wait)
                    "had a new leader for most of this time. The clients' "
                    "time-out or their search for it decides their value; draw "
                    "takeover-time for the cluster's part");
+        add_remark(metric, sweep_wait_sql(results, "runs", SWEEP_WAIT_IDLE),
+                   false,
+                   "had no waiting client for most of this time. The pauses of "
+                   "the clients decide their value; draw takeover-time");
     }
 }
 

@@ -2,12 +2,16 @@
 /* Says how pictures and tables treat the metrics that measure a wait. If there
  * was nothing to wait for, a run has no value in pictures. A wait that has not
  * ended with the run makes the value a lower bound. It counts as "never" if it
- * has lasted a second and more than half of the run. A run in
- * which the service never worked counts as "never". */
+ * has lasted a second and more than half of the run. A run in which the service
+ * never worked counts as "never". */
 #ifndef SEEDBED_SWEEP_LOWER_BOUNDS_H
 #define SEEDBED_SWEEP_LOWER_BOUNDS_H
 
 #include "sim/sweep/summary/sweep_table.h"
+
+/* For sweep_wait_sql(): no client waited for most of the failover time. */
+#define SWEEP_WAIT_IDLE                                                        \
+    "{outage_max_ns} > 0 AND {failover_time_max_ns} > 2 * {outage_max_ns}"
 
 /* Fills in @metric, which has only its name, if it is such a metric and
  * @results have it. Otherwise returns false. */

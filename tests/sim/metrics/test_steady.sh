@@ -121,6 +121,14 @@ says 'not judged, too many operations got no answer'
 run --set duration=11s
 says 'takeover at least 1.000 s, first success at least 1.000 s$'
 
+# The pause of a client is no failover time.
+run --set 'clients=[{start: 4 s, think: 14 s, timeout: 5 s}]'
+says 'leader: takeover [0-9.]+ s$'
+expect 0 "$seedbed" sweep s.yaml --no-out --jobs 1 --seeds 1..2 \
+    --set 'clients=[{start: 4 s, think: 14 s, timeout: 5 s}]' --vary nodes.count=3,5
+says takeover-time
+! grep failover-time "$folder/stdout" || fail "the table has the pauses of the client"
+
 run --set duration=3s --set 'clients=[{name: a-b}, {name: a_b}, {name: a-open}]'
 for group in a_b 1 2; do
     [ -n "$(metric response_time_p50_clients_${group}_ns)" ] || fail "no group $group"
