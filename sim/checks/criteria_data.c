@@ -148,7 +148,7 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
         return reason != NULL ? reason : "nothing in this run measured it";
     }
     if (g_str_has_prefix(name, "failover_time_") ||
-        g_str_has_prefix(name, "takeover_")) {
+        (g_str_has_prefix(name, "takeover_") && metrics_is_built_in(name))) {
         const char *reason = lack_of_leaders("failover_max_ns", view, totals);
 
         if (reason == NULL &&

@@ -207,14 +207,17 @@ static uint64_t
 measure(const Criteria *criteria, const Criterion *one)
 {
     uint64_t ok = criteria_data_total(criteria->totals, "operations_ok");
+    SteadyFigures steady = metrics_steady(criteria->metrics);
 
     switch (one->subject) {
     case CRITERION_AVAILABILITY:
-        return criteria_data_total(criteria->totals, "availability_ppb");
+        return steady.availability_ppb != STEADY_NONE ? steady.availability_ppb
+                                                      : 0;
     case CRITERION_ERROR_RATE:
-        return metrics_steady(criteria->metrics).error_ppb;
+        return steady.error_ppb;
     case CRITERION_THROUGHPUT:
-        return criteria_data_total(criteria->totals, "throughput_milli_per_s");
+        return steady.throughput_milli != STEADY_NONE ? steady.throughput_milli
+                                                      : 0;
     case CRITERION_LATENCY:
         return MAX(metrics_latency(criteria->metrics, one->ppm),
                    one->ppm == CRITERION_MAX

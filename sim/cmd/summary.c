@@ -23,6 +23,7 @@ static void print_steady(FILE *stream, const RunResult *result);
 static void print_response_times(FILE *stream, const RunResult *result,
                                  const char *group);
 static void print_takeover(FILE *stream, const RunResult *result);
+static bool has_metric(const RunResult *result, const char *name);
 static const char *at_least(const RunResult *result, const char *name);
 static void print_failovers(FILE *stream, const RunResult *result);
 static void print_faults(FILE *stream, const RunResult *result);
@@ -205,7 +206,9 @@ print_steady(FILE *stream, const RunResult *result)
     /* Rounded down, so that only a run without a failure has 100 %. */
     uint64_t hundredths = run_metric(result, "availability_ppb") / 100000;
 
-    if (run_metric(result, "operations_ok") == 0) {
+    /* A user's companion may have the other names, but hardly this one. */
+    if (run_metric(result, "operations_ok") == 0 ||
+        !has_metric(result, "response_time_p50_open_ns")) {
         return;
     }
     fputs("              ", stream);
@@ -224,6 +227,17 @@ print_steady(FILE *stream, const RunResult *result)
             print_response_times(stream, result, group);
         }
     }
+}
+
+static bool
+has_metric(const RunResult *result, const char *name)
+{
+    for (unsigned i = 0; i < result->metric_count; i++) {
+        if (strcmp(result->metrics[i].name, name) == 0) {
+            return true;
+        }
+    }
+    return false;
 }
 
 /* @group is NULL for all clients. */
@@ -249,21 +263,26 @@ print_takeover(FILE *stream, const RunResult *result)
 {
     uint64_t takeover = run_metric(result, "takeover_max_ns");
     uint64_t whole = run_metric(result, "failover_time_max_ns");
+    /* For most of that time, no client asked. */
+    bool idle = whole > 2 * run_metric(result, "outage_max_ns");
 
     if (whole == 0) {
         return;
     }
     fprintf(stream,
-            "  failover    after the loss of a leader: takeover %s%.3f s, "
-            "first success %s%.3f s%s\n",
-            at_least(result, "takeover_max_ns"), (double)takeover / 1e9,
-            at_least(result, "failover_time_max_ns"), (double)whole / 1e9,
-            whole != run_metric(result, "failover_time_mean_ns")
-                ? " (the longest)"
-                : "");
-    if (whole > 2 * takeover && whole - takeover >= OUTAGE_MIN) {
+            "  failover    after the loss of a leader: takeover %s%.3f s",
+            at_least(result, "takeover_max_ns"), (double)takeover / 1e9);
+    if (!idle) {
+        fprintf(stream, ", first success %s%.3f s",
+                at_least(result, "failover_time_max_ns"), (double)whole / 1e9);
+    }
+    fputs(whole != run_metric(result, "failover_time_mean_ns")
+              ? " (the longest)\n"
+              : "\n",
+          stream);
+    if (!idle && whole > 2 * takeover && whole - takeover >= OUTAGE_MIN) {
         fputs("              most of that came after the election: see the "
-              "clients' timeout, retry and think\n",
+              "clients' timeout and retry\n",
               stream);
     }
 }

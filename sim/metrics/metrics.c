@@ -6,6 +6,7 @@
 #include "nodes/client.h"
 #include "nodes/cold.h"
 #include "nodes/probes.h"
+#include "sim/companion/companion.h"
 #include "sim/metrics/metrics_private.h"
 #include "sim/engine/tcp.h"
 #include "sim/scenario/plan.h"
@@ -491,11 +492,14 @@ metrics_each(const Metrics *metrics, MetricsEach function, void *data)
     };
 
     for (unsigned i = 0; i < G_N_ELEMENTS(values); i++) {
-        if (values[i] != STEADY_NONE || i < FIRST_OF_STEADY) {
+        if (i < FIRST_OF_STEADY ||
+            (values[i] != STEADY_NONE && !metrics->name_taken)) {
             function(data, metrics_row(i)->name, values[i]);
         }
     }
-    each_group(metrics, function, data);
+    if (!metrics->name_taken) {
+        each_group(metrics, function, data);
+    }
     for (unsigned i = 1; i < FAULT_KIND_COUNT; i++) {
         if (metrics->faults[i] > 0) {
             g_autofree char *name =
@@ -546,6 +550,20 @@ metrics_interval(SimTime duration, unsigned rows_max)
     return interval;
 }
 
+/* Only the metrics of a user's companion have no manual. */
+static bool
+is_name_taken(void)
+{
+    const CompanionMetric *metric;
+
+    for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
+        if (metric->manual[0] == '\0' && metrics_is_built_in(metric->name)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 Metrics *
 metrics_new(const char *folder, const MetricsAbout *about, GError **error)
 {
@@ -568,6 +586,7 @@ metrics_new(const char *folder, const MetricsAbout *about, GError **error)
                                            ? about->scenario->cluster_count
                                            : about->node_count);
     metrics->steady = steady_new(about->scenario);
+    metrics->name_taken = is_name_taken();
     leadership_init(&metrics->leadership);
     for (NodeId node = 1; node <= metrics->node_count; node++) {
         metrics->nodes[node].role = ROLE_DOWN;

@@ -75,6 +75,9 @@ struct Metrics {
     FailoverTime failover_time;
     Outage outage;
     Steady *steady;
+    /* A user's companion has a metric with a built-in name. Then the figures of
+     * `steady` are not reported, because they are read together. */
+    bool name_taken;
     Membership members;
     SimTime open_max; /* the longest time that an open operation has waited */
     uint64_t crashes, halts, late_stops, restarts, writes, bytes_written, syncs,

@@ -13,6 +13,7 @@ static void judge_history(RunObserver *observer, RunResult *result);
 static void tell_checks(const RunObserver *observer, RunResult *result);
 static void judge_expectations(const RunObserver *observer, RunResult *result);
 static void add_metric(void *data, const char *name, uint64_t value);
+static void set_metric(void *data, const char *name, uint64_t value);
 static void add_failovers(const RunObserver *observer, RunResult *result);
 
 bool
@@ -43,7 +44,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         metrics_disk(observer->metrics, bytes, files);
         good = metrics_close(observer->metrics, observer->now, error);
         metrics_each(observer->metrics, add_metric, result);
-        checks_totals(observer->checks, add_metric, result);
+        checks_totals(observer->checks, set_metric, result);
         add_failovers(observer, result);
     }
     result->sent = run_metric(result, "messages_sent");
@@ -201,6 +202,21 @@ add_metric(void *data, const char *name, uint64_t value)
     g_strlcpy(result->metrics[result->metric_count].name, name,
               sizeof(result->metrics[0].name));
     result->metrics[result->metric_count++].value = value;
+}
+
+/* The metric of a user's companion may replace a built-in one. */
+static void
+set_metric(void *data, const char *name, uint64_t value)
+{
+    RunResult *result = data;
+
+    for (unsigned i = 0; i < result->metric_count; i++) {
+        if (strcmp(result->metrics[i].name, name) == 0) {
+            result->metrics[i].value = value;
+            return;
+        }
+    }
+    add_metric(result, name, value);
 }
 
 static void

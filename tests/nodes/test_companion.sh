@@ -52,6 +52,29 @@ expect 1 'echo_answers >= 1000: it was 1' run "$scenario" --no-out \
 expect 254 'found "echo_answers", expected leader' run "$scenario" --no-out \
     --set 'expect.criteria=["echo_answers >= 100"]'
 
+# A companion may be older than a built-in metric of the same name.
+cat >"$folder/older.c" <<'EOT'
+#include "nodes/node_companion.h"
+static void *watch(const NodeWatch *watch) { watch->measure(watch, 0, 7); return 0; }
+static void event(void *watcher, const NodeEvent *event) {}
+static void release(void *watcher) {}
+static const char *const metrics[] = {"response_time_max_ns", "availability_ppb",
+    "startup_ns", "gpu_utilisation_ppb", "task_turnaround_max_ns", "takeover_count", 0};
+static const NodeCompanion companion = {
+    .abi = COMPANION_ABI, .size = sizeof companion, .name = "older",
+    .watch = watch, .event = event, .free = release, .metrics = metrics};
+const NodeCompanion *seedbed_companion(void) { return &companion; }
+EOT
+${CC:-cc} -I"$srcdir" -shared -fPIC -o "$folder/older.so" "$folder/older.c"
+expect 0 ^PASS run "$srcdir/tests/scenarios/raft-single.yaml" --out "$folder/older" \
+    --set "nodes.companion=$folder/older.so" \
+    --set 'expect.criteria=[response_time_max_ns <= 7 ns, availability >= 1%]'
+! grep 'availability 0' "$folder/said" || fail "the summary shows its own metric"
+[ "$(grep -o '"response_time_max_ns" : [0-9]*' "$folder/older/run.json")" = \
+    '"response_time_max_ns" : 7' ] || fail "not its own: $(cat "$folder/older/run.json")"
+expect 0 ^PASS run "$scenario" --no-out --set "nodes.companion=$folder/older.so" \
+    --set 'expect={criteria: [takeover_count <= 0]}'
+
 # A sweep knows the situations.
 expect 0 'coverage  *[1-9]' sweep "$scenario" --seeds 1..4 \
     --set "nodes.program=$object" --out "$folder/states"
