@@ -40,7 +40,7 @@ uint64_t sandbox_bytes(lua_State *lua);
 
 /* Compiles @text, which begins at line @first_line of the file @name. A byte
  * order mark and a first line with #! are skipped, and bytecode is refused.
- * Pushes the function and returns true, or pushes "name:line: what is wrong". */
+ * Pushes the function and returns true, or pushes "name:line: problem". */
 bool sandbox_load(lua_State *lua, Slice text, const char *name,
                   unsigned first_line);
 

@@ -13,7 +13,7 @@ extern const CheckFamily script_checks_family;
  * state of script_checks_family. */
 void script_checks_metric(void *family, NodeId host, const char *name,
                           uint64_t value, bool add);
-/* Reports that @host violates @check. @error is a line, and then a traceback. */
+/* Reports that @host violates @check. @error is a line and a traceback. */
 void script_checks_fail(void *family, const char *check, NodeId host,
                         Slice error);
 
