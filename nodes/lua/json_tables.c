@@ -4,11 +4,11 @@
 
 #include <glib.h>
 #include <math.h>
+#include <string.h>
 
-#include "nodes/lua/text_builder.h"
-
-#define LIST "json.list" /* the metatable of lists, in the registry */
-#define NONE "json.null"
+#define LIST      "json.list" /* the metatable of lists, in the registry */
+#define NONE      "json.null"
+#define DEPTH_MAX 100u /* of lists and objects */
 
 /* The characters with a short escape, and their letters. */
 static const char escaped[] = "\"\\\b\f\n\r\t/", letters[] = "\"\\bfnrt/";
@@ -17,6 +17,16 @@ typedef struct Reader {
     lua_State *lua;
     const char *start, *at, *end;
 } Reader;
+
+/* A growing buffer whose memory belongs to Lua, so that an error leaks nothing.
+ * Unlike luaL_Buffer, it need not be at the top of the stack. */
+typedef struct TextBuilder {
+    lua_State *lua;
+    int slot; /* on the stack: the userdata with the bytes, or nil */
+    char *data;
+    size_t size, capacity;
+    char small[256];
+} TextBuilder;
 
 /* A member of an object that is being written. */
 typedef struct Member {
@@ -27,6 +37,19 @@ typedef struct Member {
 
 static void read_value(Reader *reader, unsigned depth);
 static void write_value(TextBuilder *out, int index, unsigned depth);
+
+static void
+text_builder_add(TextBuilder *text, const char *data, size_t size)
+{
+    if (size > text->capacity - text->size) {
+        text->capacity = 2 * text->size + size;
+        text->data = memcpy(lua_newuserdatauv(text->lua, text->capacity, 0),
+                            text->data, text->size);
+        lua_replace(text->lua, text->slot);
+    }
+    memcpy(text->data + text->size, data, size);
+    text->size += size;
+}
 
 static int
 null_text(lua_State *lua)
@@ -55,13 +78,6 @@ mark_as_list(lua_State *lua)
 {
     (void)luaL_getsubtable(lua, LUA_REGISTRYINDEX, LIST);
     lua_setmetatable(lua, -2);
-}
-
-void
-json_tables_push_list(lua_State *lua)
-{
-    lua_newtable(lua);
-    mark_as_list(lua);
 }
 
 /* Returns the size of the character at @at, or 0 if that is not UTF-8. */
@@ -189,9 +205,9 @@ read_escape(Reader *reader)
 static void
 read_string(Reader *reader)
 {
-    TextBuilder text;
+    luaL_Buffer text;
 
-    text_builder_begin(&text, reader->lua);
+    luaL_buffinit(reader->lua, &text);
     while (!skip(reader, "\"")) {
         char bytes[6];
         size_t size;
@@ -200,21 +216,22 @@ read_string(Reader *reader)
                "the end of the string");
         if (skip(reader, "\\")) {
             size = (size_t)g_unichar_to_utf8(read_escape(reader), bytes);
-            text_builder_add(&text, bytes, size);
+            luaL_addlstring(&text, bytes, size);
         } else {
             size = character_size(reader->at, reader->end);
             expect(reader, size > 0, "UTF-8");
-            text_builder_add(&text, reader->at, size);
+            luaL_addlstring(&text, reader->at, size);
             reader->at += size;
         }
     }
-    text_builder_end(&text);
+    luaL_pushresult(&text);
 }
 
 static void
 read_list(Reader *reader, unsigned depth)
 {
-    json_tables_push_list(reader->lua);
+    lua_newtable(reader->lua);
+    mark_as_list(reader->lua);
     for (lua_Integer i = 1; !skip_token(reader, "]"); i++) {
         expect(reader, i == 1 || skip(reader, ","), "',' or ']'");
         read_value(reader, depth);
@@ -241,7 +258,7 @@ read_value(Reader *reader, unsigned depth)
 {
     luaL_checkstack(reader->lua, 8, NULL);
     if (skip_token(reader, "[{")) {
-        expect(reader, depth < JSON_TABLES_DEPTH_MAX, "less nesting");
+        expect(reader, depth < DEPTH_MAX, "less nesting");
         (reader->at[-1] == '[' ? read_list : read_object)(reader, depth + 1);
     } else if (skip(reader, "\"")) {
         read_string(reader);
@@ -254,17 +271,6 @@ read_value(Reader *reader, unsigned depth)
     } else {
         read_number(reader);
     }
-}
-
-void
-json_tables_decode(lua_State *lua, Slice text)
-{
-    const char *start = text.size > 0 ? (const char *)text.data : "";
-    Reader reader = {lua, start, start, start + text.size};
-
-    read_value(&reader, 0);
-    (void)skip_token(&reader, "");
-    expect(&reader, reader.at == reader.end, "the end");
 }
 
 static void
@@ -374,7 +380,7 @@ write_table(TextBuilder *out, int table, unsigned depth)
     lua_Integer count;
     bool list;
 
-    if (depth > JSON_TABLES_DEPTH_MAX) {
+    if (depth > DEPTH_MAX) {
         luaL_error(lua, "JSON cannot hold a table that contains itself, or "
                         "is nested so deeply");
     }
@@ -430,47 +436,42 @@ write_value(TextBuilder *out, int index, unsigned depth)
     lua_settop(lua, top);
 }
 
-Slice
-json_tables_encode(lua_State *lua, int index)
-{
-    TextBuilder out;
-
-    index = lua_absindex(lua, index);
-    luaL_checkstack(lua, 2, NULL);
-    text_builder_begin(&out, lua);
-    write_value(&out, index, 0);
-    text_builder_end(&out);
-    return slice_of(lua_tostring(lua, -1), out.size);
-}
-
 static int
 decode(lua_State *lua)
 {
     size_t size;
     const char *text = luaL_checklstring(lua, 1, &size);
+    Reader reader = {lua, text, text, text + size};
 
-    json_tables_decode(lua, slice_of(text, size));
+    read_value(&reader, 0);
+    (void)skip_token(&reader, "");
+    expect(&reader, reader.at == reader.end, "the end");
     return 1;
 }
 
 static int
 encode(lua_State *lua)
 {
+    TextBuilder out = {.lua = lua, .slot = 2, .capacity = sizeof(out.small)};
+
     luaL_checkany(lua, 1);
-    (void)json_tables_encode(lua, 1);
+    lua_settop(lua, out.slot);
+    out.data = out.small;
+    write_value(&out, 1, 0);
+    lua_pushlstring(lua, out.data, out.size);
     return 1;
 }
 
 static int
 list(lua_State *lua)
 {
-    if (lua_isnoneornil(lua, 1)) {
-        json_tables_push_list(lua);
+    lua_settop(lua, 1);
+    if (lua_isnil(lua, 1)) {
+        lua_newtable(lua);
     } else {
         luaL_checktype(lua, 1, LUA_TTABLE);
-        lua_settop(lua, 1);
-        mark_as_list(lua);
     }
+    mark_as_list(lua);
     return 1;
 }
 

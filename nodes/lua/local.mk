@@ -2,7 +2,18 @@
 libnodes_a_SOURCES += %D%/sandbox.c %D%/sandbox.h %D%/sandbox_private.h
 libnodes_a_SOURCES += %D%/sandbox_library.c %D%/sandbox_math.c
 libnodes_a_SOURCES += %D%/sandbox_order.c %D%/sandbox_source.c
-libnodes_a_SOURCES += %D%/json_tables.c %D%/json_tables.h %D%/text_builder.h
+libnodes_a_SOURCES += %D%/json_tables.c %D%/json_tables.h
 libnodes_a_SOURCES += %D%/protobuf_tables.c %D%/protobuf_tables.h
+
+# NAME.lua.h has the bytes of NAME.lua, for the initialiser of an array. The
+# object that includes it must depend on it.
+EMBEDDED_LUA = %D%/protobuf.lua
+%D%/protobuf_tables.$(OBJEXT): %D%/protobuf.lua.h
+EXTRA_DIST += $(EMBEDDED_LUA)
+BUILT_SOURCES += $(EMBEDDED_LUA:=.h)
+CLEANFILES += $(EMBEDDED_LUA:=.h)
+%.lua.h: %.lua
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
+	  od -An -v -tu1 $< | sed 's/[0-9][0-9]*/&,/g' >$@.tmp && mv $@.tmp $@
 
 EXTRA_DIST += %D%/README.md

@@ -263,12 +263,6 @@ sandbox_random(lua_State *lua)
     return dice_u64(&sandbox->dice, (1ull << 48) + sandbox->draws++);
 }
 
-uint64_t
-sandbox_bytes(lua_State *lua)
-{
-    return sandbox_of(lua)->bytes;
-}
-
 void
 sandbox_push_traceback(lua_State *lua, lua_State *thread, const char *message,
                        int level)

@@ -35,8 +35,6 @@ uint64_t sandbox_random(lua_State *lua);
 /* Returns NULL, or, for good, "test.lua:7: ..." with the limit that the script
  * has reached. Borrowed. */
 const char *sandbox_exhausted(lua_State *lua);
-/* Returns the bytes that the interpreter holds now. */
-uint64_t sandbox_bytes(lua_State *lua);
 
 /* Compiles @text, which begins at line @first_line of the file @name. A byte
  * order mark and a first line with #! are skipped, and bytecode is refused.
