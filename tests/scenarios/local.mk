@@ -102,6 +102,7 @@ dist_scenario_DATA += %D%/raft-swarm.yaml
 dist_scenario_DATA += %D%/raft-upgrade.yaml
 dist_scenario_DATA += %D%/raft-values.yaml
 dist_scenario_DATA += %D%/raft-witness.yaml
+dist_scenario_DATA += %D%/scripts-tour.yaml
 dist_scenario_DATA += %D%/swim-crash.yaml
 dist_scenario_DATA += %D%/swim-partition.yaml
 dist_scenario_DATA += %D%/swim-restarts.yaml
