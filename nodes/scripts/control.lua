@@ -295,11 +295,12 @@ function core.handlers.config(text)
   core.probe("config", "", changed, 0)
 end
 
--- Only the script of a client has to finish.
+-- Only the script of a client has to finish. A client's clock goes on while a
+-- fault holds the client down.
 function core.handlers.start(script)
-  local delay = core.incarnation == 1 and core.duration(core.host.start or 0)
+  local delay = core.duration(core.host.start or 0) - core.now()
   core.start(not is_client or core.host.background, function()
-    if delay and delay > 0 then
+    if delay > 0 then
       core.wait(delay)
     end
     return script()

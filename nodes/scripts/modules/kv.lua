@@ -5,7 +5,7 @@ local call = require("seedbed.calls").kv
 local kv = {}
 
 local function fail(name, key, reason)
-  error(("kv.%s(%q): %s"):format(name, key, reason), 0)
+  error(("kv.%s(%q): %s"):format(name, tostring(key):sub(1, 60), reason), 0)
 end
 
 function kv.get(key, limit)

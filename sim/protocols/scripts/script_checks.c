@@ -207,8 +207,7 @@ summarise(const void *family, GString *out)
     const char *label = "traceback";
 
     for (char **call = calls; *call != NULL; call++) {
-        if (**call != '\0' &&
-            strstr(*call, " " RUNTIME_FILES "control.lua:") == NULL) {
+        if (**call != '\0' && strstr(*call, " " RUNTIME_FILES) == NULL) {
             g_string_append_printf(out, "  %-12s%s\n", label, g_strchug(*call));
             label = "";
         }

@@ -39,6 +39,7 @@ says 'at t.yaml:5 in inner'
 says 'at t.yaml:7 in task$'
 violates 't.yaml:5: table' 'error({})'
 violates 't.yaml:5: found 99, expected the id of a node' 'send(99, "x")'
+says_not ' at seedbed/'
 violates "t.yaml:5: found no module 'missing'" 'require "missing"'
 violates 't.yaml:5: found coroutine.yield' 'coroutine.yield()'
 violates "metric 'commits': Seedbed has one" 'metric("commits", 1)'
@@ -57,6 +58,17 @@ script 'metric("seen", 1)'
 expect 1 "$seedbed" run t.yaml --no-out --set 'expect.criteria=[seen >= 2]'
 expect 2 "$seedbed" run t.yaml --no-out --set 'expect.criteria=[sen <= 2]'
 says 'nothing in this run measured it'
+
+# A client that is restarted before its start still waits for it.
+script 'assert(me.incarnation == 2 and now() == duration("1 s"))'
+expect 0 "$seedbed" run t.yaml --no-out --set 'clients.0.start=1 s' \
+    --set 'faults.timed=[{at: 100 ms, kind: kill, nodes: clients, for: 100 ms}]'
+
+# A time-out is an outcome of load{}, however long the key is.
+script 'local kv, key = require "kv", ("k"):rep(1024)' \
+    'local function get() kv.get(key, "100 ms") end' \
+    'assert(load{duration = "1 ms", mix = {get = get}}.timeout == 1)'
+expect 0 "$seedbed" run t.yaml --no-out --set expect.linearizable=false
 
 # Mistakes that are found before the run.
 script 'local x = 1' 'x = = 2'
