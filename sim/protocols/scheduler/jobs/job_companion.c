@@ -212,12 +212,16 @@ static const CompanionMetric metrics[] = {
      "ended"},
     {0}};
 
+#define TOO_LARGE "jobs that fit no node were left out"
 #define HELD_BACK "a job was due, but is not known to be accepted"
 
 static const CompanionUnfinished unfinished[] = {
     {"job_delay_", "jobs_unconfirmed", HELD_BACK},
     {"makespan_ns", "jobs_unconfirmed", HELD_BACK},
     {"makespan_ns", "jobs_after_end", "the run ended before its job trace"},
+    {"makespan_ns", "jobs_too_large", TOO_LARGE},
+    {"task_wait_", "jobs_too_large", TOO_LARGE},
+    {"task_turnaround_", "jobs_too_large", TOO_LARGE},
     {0}};
 
 static const CompanionTitle titles[] = {
@@ -225,7 +229,7 @@ static const CompanionTitle titles[] = {
     {"job_delay_max_ns", "Longest delay of a job before the queue", false},
     {"jobs_submitted", "Accepted jobs", false},
     {"jobs_left_out", "Jobs that were left out", false},
-    {"jobs_too_large", "Jobs that fit no node", false},
+    {"jobs_too_large", "Jobs that fit no node", true},
     {"jobs_unconfirmed", "Jobs that were due but not accepted", false},
     {"jobs_after_end", "Jobs after the end of the run", false},
     {0}};
@@ -271,6 +275,20 @@ destroy(void *family)
     g_free(family);
 }
 
+static void
+summarise(const void *family, GString *out)
+{
+    const Tally *tally = family;
+
+    if (tally->fates[JOB_TOO_LARGE] > 0) {
+        g_string_append_printf(
+            out,
+            "  jobs        %" G_GUINT64_FORMAT
+            " fit no node, so the times of tasks are lower bounds\n",
+            tally->fates[JOB_TOO_LARGE]);
+    }
+}
+
 static const CheckFamily family = {.name = "jobs",
                                    .asked = always,
                                    .make = make,
@@ -278,6 +296,7 @@ static const CheckFamily family = {.name = "jobs",
                                    .observe = observe,
                                    .start = start,
                                    .finish = finish,
+                                   .summarise = summarise,
                                    .totals = totals};
 
 static const CheckFamily *const families[] = {&family, NULL};

@@ -89,8 +89,17 @@ says ': 1 left out: too large .*line 3.* cpus 129, memory 3 GiB, gpus 0'
 says ': 2 due but not submitted'
 says ': 1 after the end .* 0.50 days'
 says 'jobs-too-large <= 0: 1'
+says '^  jobs +1 fit no node, so'
 # The two were due at 21 and 22 s, and have waited until the end.
 says 'mean 289.2.. s, max 579.000 s or more'
+
+# A machine does not look fast because it leaves out the large jobs.
+printf '%s\n' submit,run,cpus 0,5,1 1,5,8 >sizes.csv
+expect 0 "$seedbed" sweep "$scenarios/jobs-trace.yaml" --seeds 1..1 --out sizes \
+    --set clients.0.input_file=sizes.csv --set duration=40s --vary nodes.config.cpus-n4=4,8
+says 'jobs-too-large .*variant'
+says '>=.* nodes.config.cpus-n4=4$'
+says_not '>=.* nodes.config.cpus-n4=8$'
 
 # The machine has the size of the header, unless the user gives another one.
 {
