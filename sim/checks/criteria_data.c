@@ -110,17 +110,27 @@ lack_of_leaders(const char *name, const ClusterView *view, GHashTable *totals)
                : NULL;
 }
 
+static bool
+has_passed(const Criterion *criterion, uint64_t value)
+{
+    return criterion->at_least ? value >= criterion->bound
+                               : value > criterion->bound;
+}
+
 /* A time that has not ended can only grow. It decides a criterion only if it
- * has already passed the bound. */
+ * has already passed the bound, and not just because clients were idle. */
 static const char *
 lack_of_end(const Criterion *criterion, GHashTable *totals)
 {
     uint64_t value = criteria_data_total(totals, criterion->metric);
+    const char *part = lower_bounds_idle(criterion->metric);
+    uint64_t idle = part != NULL ? criteria_data_total(totals, part) : 0;
     LowerBound bound;
 
-    if (criterion->at_least ? value >= criterion->bound
-                            : value > criterion->bound) {
-        return NULL;
+    if (has_passed(criterion, value)) {
+        return has_passed(criterion, value - MIN(idle, value))
+                   ? NULL
+                   : "clients were idle for a part of that time";
     }
     for (unsigned i = 0; lower_bounds_get(criterion->metric, i, &bound); i++) {
         if (criteria_data_total(totals, bound.count) > 0) {

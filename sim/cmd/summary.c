@@ -263,8 +263,7 @@ print_takeover(FILE *stream, const RunResult *result)
 {
     uint64_t takeover = run_metric(result, "takeover_max_ns");
     uint64_t whole = run_metric(result, "failover_time_max_ns");
-    /* For most of that time, no client asked. */
-    bool idle = whole > 2 * run_metric(result, "outage_max_ns");
+    bool idle = run_metric(result, "failover_time_max_idle_ns") > 0;
 
     if (whole == 0) {
         return;

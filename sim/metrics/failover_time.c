@@ -5,6 +5,10 @@
 
 #include <glib.h>
 
+#include "sim/metrics/outage.h"
+
+static SimTime pause_since(const FailoverTime *time, SimTime since, SimTime at);
+static SimTime idle_under_successor(const FailoverTime *time, SimTime at);
 static void lose(FailoverTime *time, SimTime at, SimTime takeover_from);
 static void lose_running(FailoverTime *time, SimTime at);
 static SimTime cut_off_at(const FailoverTime *time);
@@ -15,6 +19,43 @@ void
 failover_time_fault(FailoverTime *time, SimTime at)
 {
     time->faults[time->fault_count++ % FAILOVER_TIME_FAULTS] = at;
+    if (pause_since(time, 0, at) > 0) {
+        time->idle_fault = at;
+    }
+}
+
+void
+failover_time_invoke(FailoverTime *time, SimTime at)
+{
+    time->idle += idle_under_successor(time, at);
+    time->operations++;
+}
+
+void
+failover_time_end(FailoverTime *time, SimTime at)
+{
+    g_assert(time->operations > 0);
+    time->operations--;
+    time->quiet_since = at;
+}
+
+/* Returns how long clients have been idle from @since to @at, or 0 if they are
+ * not idle at @at. */
+static SimTime
+pause_since(const FailoverTime *time, SimTime since, SimTime at)
+{
+    SimTime from = MAX(since, time->quiet_since);
+
+    return time->operations == 0 && at > from + OUTAGE_PAUSE ? at - from : 0;
+}
+
+/* Returns how long the successor of a lost leader has waited for a client. */
+static SimTime
+idle_under_successor(const FailoverTime *time, SimTime at)
+{
+    return time->lost != 0 && time->replaced && !time->vacant
+               ? pause_since(time, time->elected_at, at)
+               : 0;
 }
 
 void
@@ -99,6 +140,15 @@ lose(FailoverTime *time, SimTime at, SimTime takeover_from)
         time->lost_at = at;
         time->takeover_from = takeover_from;
         time->replaced = false;
+        time->idle = pause_since(time, at, takeover_from);
+        time->unasked = 0;
+    } else if (idle_under_successor(time, takeover_from) > 0) {
+        time->idle += idle_under_successor(time, takeover_from);
+        if (time->quiet_since <= time->elected_at) {
+            time->unasked =
+                MAX(time->unasked, time->elected_at - time->takeover_from);
+            time->takeover_from = takeover_from;
+        }
     }
     time->served = false;
 }
@@ -109,8 +159,10 @@ lose_running(FailoverTime *time, SimTime at)
 {
     SimTime cut_off = cut_off_at(time);
 
+    /* While clients are idle, no success shows that the leader has survived a
+     * fault. Then the takeover begins with the last one. */
     lose(time, cut_off != SIM_NEVER ? cut_off : time->served_at,
-         MIN(cut_off, at));
+         MIN(MAX(cut_off, time->idle_fault), at));
 }
 
 /* Returns SIM_NEVER if no fault has begun since the leader worked. */
@@ -134,11 +186,16 @@ take_over(FailoverTime *time, SimTime at)
 {
     g_assert(at >= time->takeover_from);
     time->takeover = MAX(time->takeover, MAX(at - time->takeover_from, 1));
+    time->takeover = MAX(time->takeover, time->unasked);
 }
 
 static void
 finish(FailoverTime *time, SimTime at)
 {
+    SimTime waited = at - time->lost_at - MIN(time->idle, at - time->lost_at);
+
+    time->total_waited += waited;
+    time->longest_waited = MAX(time->longest_waited, waited);
     time->count++;
     time->total += at - time->lost_at;
     time->longest = MAX(time->longest, at - time->lost_at);

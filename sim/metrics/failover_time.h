@@ -9,7 +9,11 @@
  *
  * The takeover is the part of that time until the next leader was elected. It
  * does not depend on when clients ask. So a leader that no fault has hit counts
- * as lost when it gives up or is replaced. */
+ * as lost when it gives up or is replaced. A leader that no client asked ends a
+ * takeover, too.
+ *
+ * Clients are idle in a pause of more than OUTAGE_PAUSE without an open
+ * operation. That part of a failover says nothing about the cluster. */
 #ifndef SEEDBED_FAILOVER_TIME_H
 #define SEEDBED_FAILOVER_TIME_H
 
@@ -27,8 +31,14 @@ typedef struct FailoverTime {
     SimTime open;     /* the last one, if it had not ended when the run did */
     SimTime takeover; /* the longest one */
     SimTime takeover_open; /* the last one, if no node leads at the end */
+    /* `longest` and `total` without the times in which clients were idle */
+    SimTime longest_waited, total_waited;
     /* private */
-    NodeId leader; /* the node that was elected last */
+    unsigned operations; /* the open ones */
+    SimTime quiet_since; /* when the last one ended */
+    SimTime idle;        /* in the failover that is being measured */
+    SimTime unasked; /* its longest takeover by a leader that nobody asked */
+    NodeId leader;   /* the node that was elected last */
     SimTime elected_at;
     bool served; /* an operation has succeeded since the last loss */
     SimTime served_began, served_at; /* the last one that did */
@@ -39,6 +49,7 @@ typedef struct FailoverTime {
     bool replaced;                        /* there was an election since then */
     SimTime faults[FAILOVER_TIME_FAULTS]; /* a ring of their beginnings */
     uint64_t fault_count;
+    SimTime idle_fault; /* the last fault that began while clients were idle */
 } FailoverTime;
 
 void failover_time_fault(FailoverTime *time, SimTime at);
@@ -50,6 +61,9 @@ void failover_time_stops(FailoverTime *time, SimTime at, NodeId node);
 /* The leader @node continues after a pause. Unless it has been replaced, it was
  * not lost. */
 void failover_time_resumes(FailoverTime *time, NodeId node);
+/* An operation begins or ends, with any outcome. */
+void failover_time_invoke(FailoverTime *time, SimTime at);
+void failover_time_end(FailoverTime *time, SimTime at);
 /* An operation succeeds at @at, with an answer from the node @from (0: not
  * known). */
 void failover_time_success(FailoverTime *time, SimTime began, SimTime at,

@@ -34,15 +34,36 @@ find(const CompanionUnfinished *rows, const char *name, unsigned *number,
     return false;
 }
 
+const char *
+lower_bounds_idle(const char *name)
+{
+    static const char *const parts[][2] = {
+        {"failover_time_max_ns", "failover_time_max_idle_ns"},
+        {"failover_time_mean_ns", "failover_time_mean_idle_ns"},
+        {"recovery_ns", "recovery_idle_ns"}};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(parts); i++) {
+        if (strcmp(name, parts[i][0]) == 0) {
+            return parts[i][1];
+        }
+    }
+    return NULL;
+}
+
 bool
 lower_bounds_get(const char *name, unsigned number, LowerBound *bound)
 {
     const Companion *companion;
 
-    if (metrics_is_response_time(name)) {
+    bool of_messages = g_regex_match_simple(
+        "^steady_(confirm|end_to_end)_p[0-9]+_(clients|topic)_.+_ns$", name,
+        G_REGEX_RAW, 0);
+
+    if (of_messages || metrics_is_response_time(name)) {
         g_snprintf(bound->count, sizeof(bound->count), "%.*s_open_ns",
                    (int)(strlen(name) - strlen("_ns")), name);
-        bound->reason = "too many operations got no answer";
+        bound->reason = of_messages ? "too many waits of messages did not end"
+                                    : "too many operations got no answer";
         return number == 0;
     }
     if (find(waits, name, &number, bound)) {

@@ -16,4 +16,8 @@ typedef struct LowerBound {
  * be too low. Returns false after the last case. */
 bool lower_bounds_get(const char *name, unsigned number, LowerBound *bound);
 
+/* Returns the metric that has the part of the wait @name in which clients were
+ * idle, or NULL if @name has no such part. The result is static. */
+const char *lower_bounds_idle(const char *name);
+
 #endif

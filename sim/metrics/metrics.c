@@ -370,6 +370,7 @@ on_invoke(Metrics *metrics, const uint64_t *values, NodeId client)
     operation = &g_array_index(metrics->operations, Operation, process);
     if (!operation->open) {
         outage_invoke(&metrics->outage, metrics->now);
+        failover_time_invoke(&metrics->failover_time, metrics->now);
         steady_invoke(metrics->steady, metrics->now);
     }
     *operation =
@@ -397,6 +398,7 @@ on_outcome(Metrics *metrics, const uint64_t *values, const Record *record)
     }
     operation->open = false;
     outage_end(&metrics->outage, metrics->now, outcome == OUTCOME_OK);
+    failover_time_end(&metrics->failover_time, metrics->now);
     steady_end(metrics->steady, operation->client, operation->invoked_at,
                metrics->now,
                outcome == OUTCOME_OK ? STEADY_ANSWERED

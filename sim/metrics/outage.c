@@ -8,6 +8,12 @@ static void add(Outage *outage, SimTime at);
 void
 outage_invoke(Outage *outage, SimTime at)
 {
+    SimTime quiet = outage->ended > outage->disturbed_at ? outage->ended
+                                                         : outage->disturbed_at;
+
+    if (outage->disturbed && outage->open == 0 && at > quiet + OUTAGE_PAUSE) {
+        outage->recovery_idle += at - quiet;
+    }
     if (!outage->waiting) {
         outage->waiting = true;
         outage->since = at;
@@ -47,7 +53,7 @@ outage_disturb(Outage *outage, SimTime at)
     outage->disturbed = true;
     outage->disturbances++;
     outage->disturbed_at = at;
-    outage->recovery = 0;
+    outage->recovery = outage->recovery_idle = 0;
 }
 
 SimTime

@@ -40,6 +40,7 @@ typedef struct MeterTopic {
     struct MeterGroup *queue;  /* its backlog without a group, or NULL */
     struct MeterGroup *joined; /* the list of its groups that had a member */
     Histogram *waits;          /* by MeterWay; NULL: it is not in Meter.split */
+    uint64_t open[METER_WAYS]; /* those of `waits` that did not end */
 } MeterTopic;
 
 typedef struct MeterMessage {
@@ -131,6 +132,7 @@ typedef struct Meter {
     SimTime first_fault; /* or SIM_NEVER */
     Histogram *waits;    /* the steady latencies, by MeterWay */
     Histogram *client_waits[METER_WAYS][METER_PARTS]; /* each may be NULL */
+    uint64_t client_open[METER_WAYS][METER_PARTS];    /* as in MeterTopic */
     GPtrArray *split;          /* the first topics by name that have messages */
     uint64_t open[METER_WAYS]; /* the waits that are only lower bounds */
     /* The end of the start, and the messages after it. Set by finish(). */

@@ -89,6 +89,12 @@ meter_text_latency(const Meter *meter, GString *out, MeterWay way)
     put_time(out, ", p99 ", histogram_quantile(times, 990000));
     put_time(out, ", max ", times->max);
     put(out, "; lower bounds, ", meter->open[way], "unfinished");
+    /* meter_metrics_unfinished has the same cases. */
+    if (way == METER_DELIVERY && meter->open[way] == 0 &&
+        (meter->open[METER_CONFIRM] > 0 || meter_groups_backlog(meter) > 0 ||
+         meter->left_behind > 0 || meter->counts[METER_MISSED] > 0)) {
+        g_string_append(out, "; lower bounds");
+    }
 }
 
 static void

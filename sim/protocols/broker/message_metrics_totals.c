@@ -108,8 +108,9 @@ const CompanionMetric meter_metrics[] = {
      "messages that count in `steady-confirm` although they were not "
      "confirmed"},
     {"broker_deliveries_open", "deliveries-open", false, "messages",
-     "messages that count in `steady-end-to-end` although a group did not take "
-     "them; each group counts"},
+     "messages that make `steady-end-to-end` a lower bound, because a group "
+     "did "
+     "not take them or no group was there; each group counts"},
     {0}};
 
 const CompanionUnfinished meter_metrics_unfinished[] = {
@@ -139,8 +140,6 @@ const CompanionUnfinished meter_metrics_unfinished[] = {
      "a message was skipped, abandoned or unconfirmed at the end"},
     {"steady_end_to_end_", "broker_backlog_end",
      "a group has a backlog at the end"},
-    {"steady_end_to_end_", "broker_untaken",
-     "a confirmed message was never taken"},
     {"steady_end_to_end_", "broker_left_behind",
      "a consumer ended with a backlog"},
     {"steady_end_to_end_", "broker_missed", "a consumer missed messages"},
@@ -196,7 +195,7 @@ const CompanionTitle meter_metrics_titles[] = {
     {"broker_published", "Published messages", false},
     {"broker_confirmed", "Confirmed messages in a run", false},
     {"broker_duplicates", "Duplicates that the broker recognised", false},
-    {"broker_refused", "Refused messages", false},
+    {"broker_refused", "Refused messages", true},
     {"broker_abandoned", "Abandoned messages", false},
     {"broker_unconfirmed", "Unconfirmed messages at the end", false},
     {"broker_delivered", "Deliveries in a run", false},
@@ -204,7 +203,7 @@ const CompanionTitle meter_metrics_titles[] = {
     {"broker_dead_letters", "Dead letters", false},
     {"broker_missed", "Messages that consumers missed", false},
     {"broker_skipped", "Messages that blocked producers skipped", false},
-    {"broker_untaken", "Confirmed messages that nobody took", false},
+    {"broker_untaken", "Confirmed messages that nobody took", true},
     {"broker_lost", "Messages that topics lost", false},
     {"broker_left_behind", "Messages that private consumers left behind",
      false},

@@ -53,15 +53,31 @@ meter_waits_split(Meter *meter, MeterTopic *topic)
     }
 }
 
+/* Notes that @count waits of the topic and of the group of @client did not end.
+ * @topic is NULL if it is not known. */
+static void
+add_to_parts(Meter *meter, MeterWay way, const MeterClient *client,
+             MeterTopic *topic, uint64_t count)
+{
+    if (topic != NULL) {
+        topic->open[way] += count;
+    }
+    if (client->place < METER_PARTS) {
+        meter->client_open[way][client->place] += count;
+    }
+}
+
 /* @topic is NULL if it is not known. */
 static void
 add(Meter *meter, MeterWay way, const MeterClient *client, MeterTopic *topic,
-    SimTime since, SimTime until)
+    SimTime since, SimTime until, bool open)
 {
     SimTime start = MAX(since, start_of(meter, client));
     SimTime time = broker_excess(until, start);
 
     histogram_add(&meter->waits[way], time);
+    meter->open[way] += open;
+    add_to_parts(meter, way, client, topic, open);
     if (topic != NULL && topic->waits != NULL) {
         histogram_add(&topic->waits[way], time);
     }
@@ -89,8 +105,7 @@ meter_waits_answered(Meter *meter, const MeterProducer *producer,
                      const MeterMessage *message)
 {
     add(meter, METER_CONFIRM, producer->client, message->topic,
-        message->published, checks_now(meter->checks));
-    meter->open[METER_CONFIRM] += !message->confirmed;
+        message->published, checks_now(meter->checks), !message->confirmed);
 }
 
 void
@@ -98,7 +113,7 @@ meter_waits_taken(Meter *meter, const MeterProducer *producer,
                   const MeterMessage *message, const MeterClient *consumer)
 {
     add(meter, METER_DELIVERY, consumer, message->topic,
-        due(meter, producer, message), checks_now(meter->checks));
+        due(meter, producer, message), checks_now(meter->checks), false);
 }
 
 void
@@ -109,8 +124,7 @@ meter_waits_skipped(Meter *meter, MeterClient *client, SimTime until)
 
         for (; skip.count > 0 && skip.at >= start_of(meter, client);
              skip.count--) {
-            add(meter, METER_CONFIRM, client, NULL, skip.at, until);
-            meter->open[METER_CONFIRM]++;
+            add(meter, METER_CONFIRM, client, NULL, skip.at, until, true);
         }
     }
     g_array_set_size(client->skips, 0);
@@ -157,11 +171,11 @@ add_open(Meter *meter, const MeterProducer *producer,
     SimTime since = due(meter, producer, message);
     SimTime given_up =
         message->confirmed ? meter->end : MIN(producer->ended, meter->end);
+    bool explained = message->taken || !message->confirmed;
 
     if (!message->confirmed) {
         add(meter, METER_CONFIRM, producer->client, message->topic,
-            message->published, given_up);
-        meter->open[METER_CONFIRM]++;
+            message->published, given_up, true);
     }
     for (const MeterGroup *group = message->topic->joined; group != NULL;
          group = group->next) {
@@ -171,9 +185,16 @@ add_open(Meter *meter, const MeterProducer *producer,
         until = MIN(until, given_up);
         if (since < until) {
             add(meter, METER_DELIVERY, group->last, message->topic, since,
-                until);
-            meter->open[METER_DELIVERY]++;
+                until, true);
         }
+        /* A group that had not begun yet was not kept waiting. */
+        explained = explained || since < until ||
+                    (message->published < group->joined &&
+                     group->joined <= meter->first_fault);
+    }
+    if (!explained) {
+        meter->open[METER_DELIVERY]++;
+        message->topic->open[METER_DELIVERY]++;
     }
 }
 
@@ -190,6 +211,11 @@ meter_waits_finish(Meter *meter)
             if (i == 0 || client->ended > group->last->ended) {
                 group->last = client;
             }
+        }
+        if (group->clients->len > 0) {
+            /* It may have older messages, which it was not owed. */
+            add_to_parts(meter, METER_DELIVERY, group->last, group->source,
+                         group->backlog);
         }
     }
     LADDER_EACH (node, meter->producers) {
@@ -218,23 +244,48 @@ topic_key(const Meter *meter, unsigned place)
     const char *name = ((const MeterTopic *)meter->split->pdata[place])->name;
     char *key = g_ascii_strdown(name, (gssize)strnlen(name, 24));
 
-    return g_strcanon(key, G_CSET_a_2_z G_CSET_DIGITS, '_');
+    g_strcanon(key, G_CSET_a_2_z G_CSET_DIGITS, '_');
+    if (g_str_has_suffix(key, "_open")) {
+        /* That ending marks lower bounds. */
+        memcpy(key + strlen(key) - strlen("_open"), "open", sizeof("open"));
+    }
+    return key;
+}
+
+/* Returns true if @open waits that did not end could raise the quantile @ppm of
+ * @times by more than 5 %. Each of them moves it up by at most one rank. */
+static bool
+is_lower_bound(const Histogram *times, unsigned ppm, uint64_t open)
+{
+    uint64_t value = histogram_quantile(times, ppm);
+    uint64_t raised = ppm + (open * 1000000 + times->count - 1) / times->count;
+
+    return raised > 1000000 ||
+           histogram_quantile(times, (unsigned)raised) > value + value / 20;
 }
 
 static void
 report_part(MeterWay way, const char *kind, const char *key,
-            const Histogram *times, MetricsEach function, void *data)
+            const Histogram *times, uint64_t open, MetricsEach function,
+            void *data)
 {
     static const unsigned percents[] = {50, 99};
 
     for (unsigned i = 0;
          times != NULL && times->count > 0 && i < G_N_ELEMENTS(percents); i++) {
-        g_autofree char *name =
-            g_strdup_printf("steady_%s_p%u_%s_%s_ns",
+        unsigned ppm = percents[i] * 10000;
+        uint64_t value = histogram_quantile(times, ppm);
+        g_autofree char *stem =
+            g_strdup_printf("steady_%s_p%u_%s_%s",
                             way == METER_CONFIRM ? "confirm" : "end_to_end",
                             percents[i], kind, key);
+        g_autofree char *name = g_strconcat(stem, "_ns", NULL);
+        g_autofree char *bound = g_strconcat(stem, "_open_ns", NULL);
 
-        function(data, name, histogram_quantile(times, percents[i] * 10000));
+        function(data, name, value);
+        if (is_lower_bound(times, ppm, open)) {
+            function(data, bound, MAX(value, 1));
+        }
     }
 }
 
@@ -242,6 +293,7 @@ static void
 report_topics(const Meter *meter, MetricsEach function, void *data)
 {
     g_autoptr(GPtrArray) keys = g_ptr_array_new_with_free_func(g_free);
+    uint64_t skipped = meter->counts[METER_SKIPPED]; /* of any topic */
 
     for (unsigned i = 0; meter->split->len > 1 && i < meter->split->len; i++) {
         const MeterTopic *topic = meter->split->pdata[i];
@@ -256,7 +308,8 @@ report_topics(const Meter *meter, MetricsEach function, void *data)
         }
         g_ptr_array_add(keys, key);
         for (MeterWay way = 0; way < METER_WAYS; way++) {
-            report_part(way, "topic", key, &topic->waits[way], function, data);
+            report_part(way, "topic", key, &topic->waits[way],
+                        topic->open[way] + skipped, function, data);
         }
     }
 }
@@ -269,6 +322,8 @@ meter_waits_totals(const Meter *meter, MetricsEach function, void *data)
     report_topics(meter, function, data);
     for (MeterWay way = 0; way < METER_WAYS; way++) {
         const char *program = way == METER_CONFIRM ? "producer" : "consumer";
+        uint64_t skipped =
+            way == METER_DELIVERY ? meter->counts[METER_SKIPPED] : 0;
         unsigned groups = 0;
 
         for (unsigned i = 0; i < scenario->client_group_count; i++) {
@@ -280,7 +335,7 @@ meter_waits_totals(const Meter *meter, MetricsEach function, void *data)
             g_autofree char *key = metrics_group_name(scenario, i);
 
             report_part(way, "clients", key, meter->client_waits[way][i],
-                        function, data);
+                        meter->client_open[way][i] + skipped, function, data);
         }
     }
 }

@@ -100,8 +100,8 @@ static const char *const criteria[][2] = {
     {"failover-time <= 1 s",
      "longest time from the loss of a leader to the first successful "
      "operation under the next one, the time-outs of clients included; not "
-     "judged if clients still wait at the "
-     "end and the bound has not passed"},
+     "judged if clients still wait at the end and the bound has not passed, "
+     "or if it passed only because they were idle"},
     {"messages-per-operation <= 40",
      "messages sent for each operation that succeeded"},
     {"leaders-per-term <= 1",

@@ -112,7 +112,7 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
              "interval over the seeds, which takes 6 runs for a median; ∞ "
              "means that the runs give no upper end. <b>≥</b> marks a lower "
              "bound: a wait had not ended when its "
-             "run did, or an operation timed out.</p>\n"
+             "run did, an operation timed out, or a run was not judged.</p>\n"
              "<dl class=\"meanings note\">\n");
     for (unsigned i = 0; good && i < choices->len; i++) {
         const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
@@ -346,9 +346,12 @@ put_meaning(const SweepReport *report, const SweepTableMetric *metric,
                         sweep_summary_runs(report->summary), remark->words);
         }
     }
-    g_string_append(out, "<code>");
-    html_text(out, metric->name);
-    g_string_append(out, "</code>");
+    if (metric->meaning == NULL ||
+        strstr(metric->meaning, metric->name) == NULL) {
+        g_string_append(out, "<code>");
+        html_text(out, metric->name);
+        g_string_append(out, "</code>");
+    }
     return true;
 }
 
@@ -429,6 +432,39 @@ find_split(const SweepReport *report, Split *split, GError **error)
     return results_end(report->table->results, list, error);
 }
 
+/* The name of a metric has _ for dots and hyphens. Returns the name of the
+ * group or topic in the scenario for which @part stands, or else @part. */
+static char *
+spelling(const SweepReport *report, const Split *split, const char *part)
+{
+    const Conditions *conditions = report->summary->conditions;
+    const char *field =
+        strcmp(split->kind, "topic") == 0 ? "config.topics" : "name";
+    g_autofree char *found = NULL;
+
+    for (unsigned i = 0;; i++) {
+        g_autofree char *count = g_strdup_printf("clients.%u.count", i);
+        g_autofree char *key = g_strdup_printf("clients.%u.%s", i, field);
+        g_auto(GStrv) names =
+            g_strsplit(conditions_value(conditions, key) ?: "", " ", -1);
+
+        if (conditions_value(conditions, count) == NULL) {
+            return g_strdup(found != NULL ? found : part);
+        }
+        for (char **name = names; *name != NULL; name++) {
+            g_autofree char *plain = g_strdelimit(g_strdup(*name), ".-", '_');
+
+            if (g_ascii_strcasecmp(plain, part) != 0) {
+                continue;
+            }
+            if (found != NULL && strcmp(found, *name) != 0) {
+                return g_strdup(part);
+            }
+            found = found != NULL ? found : g_strdup(*name);
+        }
+    }
+}
+
 static bool
 put_split_row(const SweepReport *report, const Split *split,
               const SweepTableVariant *variant, const char *part,
@@ -444,7 +480,9 @@ put_split_row(const SweepReport *report, const Split *split,
     if (program != NULL) {
         html_printf(out, "clients.%s (%s)", part, program);
     } else {
-        html_text(out, part);
+        g_autofree char *name = spelling(report, split, part);
+
+        html_text(out, name);
     }
     g_string_append(out, "</td>");
     for (unsigned i = 0; good && i < split->stems->len; i++) {

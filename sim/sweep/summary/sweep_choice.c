@@ -29,8 +29,8 @@ static const struct {
     {"unrecovered", "unrecovered", false},
 };
 
-/* Metrics that are shown only if a sweep lacks the better ones, as those of
- * older versions do. */
+/* Metrics that are shown only if a sweep has no value of the better ones, as
+ * those of older versions do. The better one must be considered first. */
 static const struct {
     const char *older, *better;
 } replaced[] = {
@@ -55,6 +55,7 @@ typedef struct Spread {
 
 static unsigned add_main(Results *results, bool views, const char **names,
                          unsigned count);
+static int views_last(const void *left, const void *right);
 static bool is_built_in(const char *name);
 static const char *better_than(const char *name);
 static bool has_leaders(const SweepTable *table, bool everywhere,
@@ -74,10 +75,12 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
     const char *names[SWEEP_CHOICE_MAIN_MAX];
     unsigned count = sweep_choice_main(table->results, names);
     uint64_t leaders = 0, idle = 0;
-    g_autofree char *all_idle =
-        sweep_wait_sql(table->results, "runs",
-                       "SELECT min(" SWEEP_WAIT_IDLE
-                       ") FROM runs WHERE {failover_time_max_ns} > 0");
+    /* Pauses of the clients decide the median of some variant. */
+    g_autofree char *any_idle = sweep_wait_sql(
+        table->results, "runs",
+        "SELECT max(share) >= 0.5 FROM (SELECT avg(" SWEEP_WAIT_IDLE
+        ") AS share FROM runs WHERE {failover_time_max_ns} > 0 GROUP BY "
+        "variant)");
     bool good = true;
 
     g_array_set_clear_func(choices, clear_choice);
@@ -92,7 +95,7 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
     /* A variant without a leader counts as never led. If the program has other
      * metrics, it may instead need none, as a single broker does. */
     good = good && has_leaders(table, count > 0, &leaders, error) &&
-           results_numbers(table->results, all_idle, &idle, 1, error);
+           results_numbers(table->results, any_idle, &idle, 1, error);
     for (unsigned i = 0; good && i < G_N_ELEMENTS(common); i++) {
         SweepChoice choice = {.metric.name = common[i].name,
                               .heading = common[i].heading,
@@ -104,7 +107,33 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
             (idle > 0 && g_str_has_prefix(common[i].name, "failover_time")) ||
             consider(choices, table, other, choice, error);
     }
+    /* The sort is stable. */
+    g_array_sort(choices, views_last);
     return good ? g_steal_pointer(&choices) : NULL;
+}
+
+static bool
+is_of_views(const SweepChoice *choice)
+{
+    const Companion *companion;
+
+    for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
+        for (const CompanionTitle *row = companion->titles;
+             row != NULL && row->name != NULL; row++) {
+            if (strcmp(row->name, choice->metric.name) == 0) {
+                return strcmp(companion->name, "views") == 0;
+            }
+        }
+    }
+    return false;
+}
+
+/* If a program has tasks, clients or leaders, these matter more than its
+ * membership. */
+static int
+views_last(const void *left, const void *right)
+{
+    return is_of_views(left) - is_of_views(right);
 }
 
 unsigned
@@ -189,8 +218,8 @@ has_leaders(const SweepTable *table, bool everywhere, uint64_t *found,
     return results_numbers(table->results, text, found, 1, error);
 }
 
-/* Completes @choice and adds it to @choices, if both sweeps have its metric and
- * no better one, and some run has a value. */
+/* Completes @choice and adds it to @choices, if both sweeps have its metric,
+ * @choices has no better one, and some run has a value. */
 static bool
 consider(GArray *choices, const SweepTable *table, const SweepTable *other,
          SweepChoice choice, GError **error)
@@ -201,9 +230,11 @@ consider(GArray *choices, const SweepTable *table, const SweepTable *other,
     Spread spread = {0};
     bool good = true;
 
-    if (better != NULL && sweep_wait_has(table->results, better) &&
-        (other == NULL || sweep_wait_has(other->results, better))) {
-        return true;
+    for (unsigned i = 0; i < choices->len; i++) {
+        if (g_strcmp0(g_array_index(choices, SweepChoice, i).metric.name,
+                      better) == 0) {
+            return true;
+        }
     }
     if (sweep_table_metric(table, name, &choice.metric, NULL) &&
         (other == NULL || sweep_table_metric(other, name, &theirs, NULL))) {

@@ -208,6 +208,11 @@ fill(Results *results, SweepTableMetric *metric, const Wait *wait)
               "They count as never");
     add_remark(metric, g_strdup(metric->at_least), false,
                "ended during such a wait. Their values are lower bounds");
+    if (strcmp(wait->name, "recovery_ns") == 0) {
+        add_remark(metric, g_strdup("{recovery_idle_ns} > 0"), false,
+                   "had idle clients for a part of this time, so their values "
+                   "are too high");
+    }
     if (g_str_has_prefix(wait->name, "failover_time_")) {
         add_remark(metric, sweep_wait_sql(results, "runs", CLIENTS_DECIDE),
                    false,
@@ -216,8 +221,8 @@ fill(Results *results, SweepTableMetric *metric, const Wait *wait)
                    "takeover-time for the cluster's part");
         add_remark(metric, sweep_wait_sql(results, "runs", SWEEP_WAIT_IDLE),
                    false,
-                   "had no waiting client for most of this time. The pauses of "
-                   "the clients decide their value; draw takeover-time");
+                   "had idle clients for a part of this time, so their values "
+                   "are too high; draw takeover-time");
     }
 }
 

@@ -9,9 +9,11 @@
 
 #include "sim/sweep/summary/sweep_table.h"
 
-/* For sweep_wait_sql(): no client waited for most of the failover time. */
+/* For sweep_wait_sql(): clients were idle in the failover time. Older builds
+ * measured neither that nor the takeover, so their outages decide. */
 #define SWEEP_WAIT_IDLE                                                        \
-    "{outage_max_ns} > 0 AND {failover_time_max_ns} > 2 * {outage_max_ns}"
+    "{failover_time_max_idle_ns} > 0 OR ({takeover_max_ns} = 0 AND"            \
+    " {outage_max_ns} > 0 AND {failover_time_max_ns} > 2 * {outage_max_ns})"
 
 /* Fills in @metric, which has only its name, if it is such a metric and
  * @results have it. Otherwise returns false. */

@@ -138,6 +138,43 @@ run --set 'clients=[]'
 [ -z "$(metric availability_ppb)$(metric response_time_p50_ns)" ] ||
     fail "a run without clients has figures of clients"
 
+# The client asks at the start and after 15 s. Its pause is no failover.
+cat >idle.yaml <<'END'
+duration: 17 s
+nodes: {count: 3}
+network: {links: delay 2ms}
+clients: [{think: 15 s, timeout: 5 s}]
+faults:
+  timed:
+    - {at: 3 s, kind: kill, nodes: leader, for: 1 s}
+    - {at: 9 s, kind: kill, nodes: leader, for: 1 s}
+END
+# exit code, criterion, options
+idle() {
+    code=$1 criterion=$2
+    shift 2
+    rm -rf out
+    expect "$code" "$seedbed" run idle.yaml --out out --set "expect.criteria=[$criterion]" "$@"
+}
+idle 0 'takeover-time <= 1 s'
+first=$(($(elected 3e9) - 3000000000)) second=$(($(elected 9e9) - 9000000000))
+is takeover_max_ns $((first > second ? first : second))
+says_not 'first success'
+is failover_time_max_idle_ns $(($(metric failover_time_max_ns) - first - second - 100000000)) 1.01
+is recovery_idle_ns 5e9 1.1
+idle 1 'failover-time <= 100 ms'
+for criterion in 'failover-time <= 2 s' 'recovery_ns <= 2 s'; do
+    idle 2 "$criterion"
+    says 'not judged, clients were idle'
+done
+# The leader has survived the first fault, although no success shows that.
+idle 0 'takeover-time <= 1 s' --set faults.timed.0.nodes=followers \
+    --set faults.timed.0.for=10ms --set faults.timed.1.kind=partition
+is takeover_max_ns $(($(elected 9e9) - 9000000000))
+expect 0 "$seedbed" sweep idle.yaml --seeds 1..1 --out idle --vary clients.0.think=200ms,15s
+says 'takeover-time'
+says_not 'failover-time'
+
 # sweep, metric, row, column (6: value, 12: at_least) of a line picture
 cell() {
     awk -F, -v row="$3" -v column="$4" 'NR == row + 1 { print $column }' "$1/line-$2.csv"

@@ -157,10 +157,11 @@ ten 1 'steady-end-to-end.p50 <= 300 ms' --set duration=1.35s
 steady 'end_to_end_mean_ns=272.{6}' end_to_end_max_ns=349999999
 counts deliveries_open=6 confirms_open=0 'end_to_end_mean_ns=156.{6}'
 says 'steady end-to-end .* max 350.000 ms; lower bounds, 6 unfinished'
-# Nobody waits after the consumer has left, or for a topic without a group.
+# Nobody waits after the consumer has left, or for a topic without a group. Its
+# ten messages only mark the value.
 ten 0 '' --set $consumer.messages=3 --set "$producer={topics: t u, messages: 20, batch: 10}"
 steady 'end_to_end_max_ns=3[01].{7}'
-counts deliveries_open=7
+counts deliveries_open=17
 # Nor for messages that were dropped, or lost in a crash. The run goes on for seconds.
 ten 0 '' --set nodes.config.buffer_size=4 --set nodes.config.when_full=drop_oldest --set $consumer.prefetch=1
 counts missed=5 deliveries_open=5
@@ -212,6 +213,36 @@ for pair in steady_end_to_end_p99_topic_a_b_ns=906 steady_confirm_p99_clients_0_
         "SELECT min(metric_${pair%=*}) / 1000000 FROM runs"
     says "^${pair#*=}\$"
 done
+# A slow consumer leaves the latencies of other topics and groups exact.
+expect 0 "$seedbed" sweep "$folder/two.yaml" --seeds 1..2 --jobs 1 --out "$folder/slow" \
+    --set clients.2.config.processing=1s --set clients.1.config.topics=c.d-e \
+    --set clients.3.config.topics=c.d-e
+disable_tools gnuplot
+expect 0 "$seedbed" report "$folder/slow"
+enable_tools
+expect 0 sed 's/<[^>]*>/ /g; s/  */ /g' "$folder/slow/report.html"
+says '^ A\.b .*≥'
+says '^ clients.2 .*≥'
+says '^ c\.d-e .* ms'
+says '^ fast-ones .* ms'
+says_not '^ (c\.d-e|fast-ones) .*≥'
+# Nobody waited for messages from before the first subscription, unless a fault
+# delayed it or there was none.
+set -- --set clients.0.rate=10/s --set "$producer={topics: t, messages: 10}" \
+    --set "$consumer={topics: t}" --set clients.1.start=1.5s
+ten 0 'steady-end-to-end.p99 <= 1 s' "$@"
+counts 'untaken=[1-9]'
+says_not 'lower bounds'
+ten 2 'steady-end-to-end.p99 <= 1 s' "$@" \
+    --set 'faults.timed=[{at: 1.45 s, kind: pause, nodes: n1, for: 300 ms}]'
+says 'lower bounds'
+ten 2 'steady-end-to-end.p99 <= 1 s' --set "$producer={topics: t u, messages: 10}"
+says 'lower bounds, 5 unfinished'
+# Without operations there is no takeover-time, but a time without a leader.
+expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 --set nodes.count=3 \
+    --vary nodes.config.election_timeout=150..300ms,300..600ms --out "$folder/lost" \
+    --set 'faults.timed=[{at: 3 s, kind: kill, nodes: leader}]'
+says 'no-leader.max .*variant'
 # Only the first eight topics by name have their own metrics, whichever comes first.
 ten 0 '' --set "$producer={topics: j i h g f e d c b a, messages: 10}"
 [ "$(sed -n 's/.*confirm_p50_topic_\(.\)_ns.*/\1/p' "$run/run.json" | xargs)" = 'a b c d e f g h' ] ||
@@ -221,7 +252,7 @@ expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 \
     --vary nodes.count=1,3 --out "$folder/sweep"
 says 'other +[a-z.-]*confirm-rate +[a-z.-]*end-to-end.p99 +[a-z.-]*gap  variant'
 says '166.../s +0.906 s +6.0.. ms  nodes.count=1'
-says 'always the same: backlog.max 10.00$'
+says 'always the same: backlog.max 10.00,'
 expect 0 "$seedbed" plot "$folder/sweep"
 says 'line-.*_gap_max_ns'
 says_not 'leaderless|failover|takeover|availability|backlog'
