@@ -21,7 +21,7 @@ load scripts . "/sweep_numbers.gp"
 at_least(field) = column(field) > 0
 # The value in the field has no interval.
 alike(field) = strcol(field) ne "" && strcol(field + 2) eq ""
-AT_LEAST = "at least this value. It depends on runs that gave only a lower bound, so it has no upper confidence bound."
+AT_LEAST = "at least this value. It depends on runs that gave only a lower bound, so the true value may be higher."
 ALIKE = "Where all seeds have the same value, the mean has no confidence interval."
 # The label of a value on an axis of lines and heat maps, or its number.
 tic(axis, number, field) = strstrt(extra(7), axis) > 0 ? sprintf("%s%d", axis, int(column(number)) + 1) : strcol(field)

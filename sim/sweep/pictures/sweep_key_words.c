@@ -68,8 +68,19 @@ sweep_key_words(const char *key)
 {
     guint64 item = 0;
     g_autofree char *plain = without_numbers(key, &item);
-    g_autofree char *words = words_of(plain);
+    /* The pieces are "", the name of a group of clients, and the rest. */
+    g_auto(GStrv) named = g_regex_split_simple(
+        "^clients\\.(?!config\\.|mix\\.)([a-zA-Z][^.]*)\\.", key, G_REGEX_RAW,
+        0);
+    g_autofree char *words = NULL;
 
+    if (g_strv_length(named) == 3) {
+        g_autofree char *rest = g_strconcat("clients.", named[2], NULL);
+
+        words = words_of(rest);
+        return g_strdup_printf("%s (group %s)", words, named[1]);
+    }
+    words = words_of(plain);
     return item == 0 ? g_steal_pointer(&words)
                      : g_strdup_printf(
                            "%s (%s %" G_GUINT64_FORMAT ")", words,

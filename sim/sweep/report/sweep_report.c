@@ -142,7 +142,7 @@ put_head(const SweepReport *report)
     html_printf(
         out,
         ": %" PRIu64 " passed, %" PRIu64 " violated, %" PRIu64
-        " unknown, %" PRIu64 " without a verdict",
+        " unknown, %" PRIu64 " errors",
         summary->counts[RESULTS_PASS], summary->counts[RESULTS_VIOLATED],
         summary->counts[RESULTS_UNKNOWN], summary->counts[RESULTS_ERROR]);
     g_string_append(out, "</p></header>\n");

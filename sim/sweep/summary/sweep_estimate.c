@@ -57,8 +57,9 @@ estimate_runs(SweepEstimate *point, SweepStatistic kind, const GArray *values,
     estimate_one(point, kind, least, quantile);
     estimate_one(&worst, kind, most, quantile);
     point->at_least = worst.value > point->value;
-    point->interval.high =
-        point->at_least ? (double)INFINITY : worst.interval.high;
+    point->interval.high = point->at_least && kind != SWEEP_STATISTIC_SHARE
+                               ? (double)INFINITY
+                               : worst.interval.high;
 }
 
 /* Sets the value and the interval of @point from its ascending @data. */

@@ -86,8 +86,10 @@ sweep_table_metric(const SweepTable *table, const char *name,
     if (strcmp(name, FAILED) == 0) {
         metric->expression = g_strdup("verdict = 'violated'");
         metric->label = g_strdup("Failed (% of runs)");
-        metric->meaning = g_strdup("Failed: a check was violated. Runs with an "
-                                   "unknown verdict count as not failed.");
+        metric->meaning =
+            g_strdup("Failed: a check was violated. If runs have an "
+                     "unknown verdict, the share is only a lower bound.");
+        metric->at_least = g_strdup("verdict = 'unknown'");
         metric->scale = 100;
         metric->percent = metric->yes_or_no = true;
         return true;

@@ -200,6 +200,8 @@ START_TEST(key_words)
         {"nodes.config.pending_max_bytes", "maximum pending bytes"},
         {"clients.0.rate", "request rate of each client"},
         {"clients.2.timeout", "time-out of the clients (group 2)"},
+        {"clients.workers.count", "number of clients (group workers)"},
+        {"clients.0.config.retry", "retry time of the clients"},
         {"faults.timed.0.for", "length of the fault"},
         {"faults.random.1.kind", "kind of the fault (item 1)"},
         {"faults.timed.0", "timed faults"},

@@ -65,6 +65,12 @@ says '^the same: VIOLATED'
 expect 1 sh -c "$(sed -n 2p commands)"
 says 'elections >= 2'
 
+# Runs that were not judged may have failed.
+expect 2 "$seedbed" sweep "$@" --seeds 1..2 --set nodes.count=2 \
+    --set 'expect.criteria=[failover-time <= 9 s]' --out unjudged
+page unjudged
+says '2 not judged ≥ 0.00 % 0.00 % to 100.00 % '
+
 # Shards, a merge that lacks one, the whole, and a sweep that was stopped.
 expect 0 "$seedbed" sweep "$@" --seeds 1..4 --shard 1/2 --out 1
 expect 0 "$seedbed" sweep "$@" --seeds 1..4 --shard 2/2 --out 2
