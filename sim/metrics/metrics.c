@@ -385,8 +385,8 @@ on_outcome(Metrics *metrics, const uint64_t *values, const Record *record)
                        : values[1] == CLIENT_FAIL ? OUTCOME_FAIL
                                                   : OUTCOME_INFO;
     /* An operation also fails if it reaches no node before its time-out. */
-    bool refused =
-        outcome == OUTCOME_FAIL && record->input->kind == INPUT_MESSAGE;
+    bool refused = outcome == OUTCOME_FAIL && record->input != NULL &&
+                   record->input->kind == INPUT_MESSAGE;
     Operation *operation;
 
     if (process >= metrics->operations->len) {
