@@ -207,6 +207,19 @@ print_row(const char *name, uint64_t before, uint64_t after)
     printf("  %-12s %12" PRIu64 " %12" PRIu64 "\n", name, before, after);
 }
 
+/* Words such as "one node" do not say which group is hit, but the story does. */
+static void
+print_members(const char *story, unsigned number)
+{
+    g_autofree char *start = g_strdup_printf(" s  fault %u: ", number);
+    const char *line = strstr(story, start);
+
+    if (line != NULL && strstr(story, " s  groups: ") != NULL) {
+        line += strlen(start);
+        printf("    in this run: %.*s\n", (int)strcspn(line, "\n"), line);
+    }
+}
+
 static void
 print_plan(const ShrinkResult *result)
 {
@@ -221,6 +234,7 @@ print_plan(const ShrinkResult *result)
 
         if (plan->faults[i].kind != FAULT_HEAL_CORE) {
             printf("  %s\n", words);
+            print_members(result->run.story, plan->faults[i].number);
         }
     }
     plan_free(plan);

@@ -313,10 +313,12 @@ put_host(GString *out, const ReportData *data, JsonObject *violation)
 {
     NodeId node = (NodeId)MIN(report_json_count(violation, "node"), UINT32_MAX);
     const char *role = report_json_text(violation, "role", "");
+    const char *member = report_data_member(data, node);
 
     html_printf(out, "%s %u", trace_words_host(node, data->node_count), node);
-    if (role[0] != '\0') {
-        html_printf(out, " (%s)", role);
+    if (member != NULL || role[0] != '\0') {
+        html_printf(out, " (%s%s%s)", member ?: "",
+                    member != NULL && role[0] != '\0' ? ", " : "", role);
     }
 }
 

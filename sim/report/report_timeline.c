@@ -245,7 +245,8 @@ draw_nodes(const Timeline *timeline)
         unsigned at = timeline->row_of[role->node];
         const Row *row = &g_array_index(timeline->rows, Row, at);
         double y = timeline->nodes_top + (double)at * timeline->node_height;
-        char class[16], label[40] = "";
+        const char *member = report_data_member(data, role->node);
+        char class[16], label[40] = "", named[80] = "";
 
         if (role->node != row->first ||
             (role->end == role->start && role->start == 0) ||
@@ -261,8 +262,8 @@ draw_nodes(const Timeline *timeline)
         }
         g_string_append(out, "<g><title>");
         html_printf(out, "n%u", role->node);
-        if (report_data_member(data, role->node) != NULL) {
-            html_printf(out, " (%s)", report_data_member(data, role->node));
+        if (member != NULL) {
+            html_printf(out, " (%s)", member);
         }
         if (row->count > 1) {
             html_printf(out, " and %u more", row->count - 1);
@@ -279,8 +280,14 @@ draw_nodes(const Timeline *timeline)
         put_bar(timeline, class, role->start, role->end, y,
                 (double)timeline->node_height - (tall ? 4 : 2));
         g_snprintf(class, sizeof(class), "on%u", role->role);
-        put_label(timeline, class, role->start, role->end,
-                  y + (double)timeline->node_height / 2 + 2, label, 0);
+        y += (double)timeline->node_height / 2 + 2;
+        if (member != NULL && tall && row->count == 1) {
+            g_snprintf(named, sizeof(named), "%s %s", member, label);
+            put_label(timeline, class, role->start, role->end, y,
+                      g_strchomp(named), 0);
+        }
+        put_label(timeline, class, role->start, role->end, y, label,
+                  named[0] != '\0' ? room_of(named) : 0);
         g_string_append(out, "</g>\n");
     }
 }

@@ -17,6 +17,7 @@
 #include "sim/carriers/diversion.h"
 #include "sim/companion/trace_words.h"
 #include "sim/util/real_clock.h"
+#include "sim/trace/fault_names.h"
 
 /* So that STORY_LINES lines fit, each with its time. */
 #define LINE_MAX_BYTES 134
@@ -166,10 +167,13 @@ on_end(Story *story, const RecordOperation *operation)
 static void
 on_fact(Story *story, const Fact *fact)
 {
+    const char *member = trace_words_member(story->groups, fact->node);
+    g_autofree char *named = NULL;
+
     switch (fact->kind) {
     case FACT_FAULT:
-        tell(story, story->now, "fault %" PRIu64 ": %s", fact->value,
-             fact->text);
+        named = fault_names_add(story->groups, fact->text);
+        tell(story, story->now, "fault %" PRIu64 ": %s", fact->value, named);
         mark(story, LINE_FAULT);
         story->silent = true;
         story->silent_at = story->now;
@@ -182,29 +186,31 @@ on_fact(Story *story, const Fact *fact)
         break;
     case FACT_LOST:
         tell(story, story->now,
-             "node %u lost %" PRIu64 " un-synced bytes and %" PRIu64
+             "node %u%s lost %" PRIu64 " un-synced bytes and %" PRIu64
              " files with its power",
-             fact->node, fact->size, fact->value);
+             fact->node, member, fact->size, fact->value);
         break;
     case FACT_DAMAGE:
         tell(story, story->now,
-             "the disk of node %u no longer holds what it acknowledged: %s",
-             fact->node, fact->text);
+             "the disk of node %u%s no longer holds what it acknowledged: %s",
+             fact->node, member, fact->text);
         break;
     case FACT_CRASH:
         if (fact->node <= story->node_count) {
             story->roles[fact->node] = 0;
         }
         if (fact->value == FACT_CRASH_LATE) {
-            tell(story, story->now, "%s %u did not stop in time and is killed",
-                 trace_words_host(fact->node, story->node_count), fact->node);
+            tell(story, story->now,
+                 "%s %u%s did not stop in time and is killed",
+                 trace_words_host(fact->node, story->node_count), fact->node,
+                 member);
         }
         break;
     case FACT_RESTART:
         if (fact->value > 1) {
             tell(story, story->now, "%s %u%s is back, start number %" PRIu64,
                  trace_words_host(fact->node, story->node_count), fact->node,
-                 trace_words_member(story->groups, fact->node), fact->value);
+                 member, fact->value);
             mark(story, LINE_DETAIL);
         }
         break;
@@ -214,8 +220,7 @@ on_fact(Story *story, const Fact *fact)
         }
         tell(story, story->now, "%s %u%s halts: %s",
              trace_words_host(fact->node, story->node_count), fact->node,
-             trace_words_member(story->groups, fact->node),
-             fact->text != NULL ? fact->text : "");
+             member, fact->text != NULL ? fact->text : "");
         break;
     default:
         break;

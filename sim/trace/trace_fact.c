@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/trace/fault_names.h"
 #include "sim/companion/trace_words.h"
 #include "sim/engine/tcp.h"
 #include "sim/trace/trace_talk.h"
@@ -21,7 +22,7 @@ static const char *const blocks[] = {
     [FACT_BLOCK_BOTH] = "blocked: sending and receiving",
 };
 
-static void print_fault(GString *out, const Fact *fact);
+static void print_fault(TraceLine *line, const Fact *fact);
 
 /* These facts come before the node's input that reports them. */
 bool
@@ -129,7 +130,7 @@ trace_fact_print(TraceLine *line, const Fact *fact)
     case FACT_FAULT:
     case FACT_HEAL:
     case FACT_RELEASE:
-        print_fault(out, fact);
+        print_fault(line, fact);
         return;
     case FACT_HALT:
         g_string_append(out, "halt");
@@ -155,9 +156,11 @@ trace_fact_print(TraceLine *line, const Fact *fact)
 /* Prints "partition #3: n1 n2 | n3 n4 n5", "heal partition #3" or "rest of
  * crash #4: n2". The text of the fact begins with the kind. */
 static void
-print_fault(GString *out, const Fact *fact)
+print_fault(TraceLine *line, const Fact *fact)
 {
-    const char *words = fact->text != NULL ? fact->text : "";
+    GString *out = line->out;
+    g_autofree char *words =
+        fault_names_add(line->groups, fact->text != NULL ? fact->text : "");
     size_t kind = strcspn(words, " :");
     const char *rest = words + kind + strspn(words + kind, " :");
 
