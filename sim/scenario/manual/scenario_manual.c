@@ -44,7 +44,7 @@ static const char *const quantities[][2] = {
 };
 
 static const char *const selectors[][2] = {
-    {"all", "every node"},
+    {"all", "every node, but no client"},
     {"one", "a random node"},
     {"random:8", "8 random nodes"},
     {"minority", "random nodes, as many as a majority can do without"},
@@ -53,7 +53,9 @@ static const char *const selectors[][2] = {
     {"followers", "all nodes but the leader"},
     {"clients", "every client"},
     {"rest", "the nodes that the other side, or the groups before, do not "
-             "name"},
+             "name, but no client. A client that no side of a partition names "
+             "still reaches all nodes, unless it runs on one. To cut it off, "
+             "write [rest, clients]"},
     {"n3", "node 3"},
     {"storage", "every node or client of the group of this name"},
     {"storage:2", "the second member of that group"},
