@@ -188,6 +188,27 @@ function Fault.__index.heal(self)
   order("", self.handle, select(2, core.place()))
 end
 
+-- Replaces the ids in a selector, or in a list of them, with words.
+local function selector(value)
+  if type(value) == "table" then
+    local list = json.list()
+    for key, item in pairs(value) do
+      list[key] = selector(item)
+    end
+    return list
+  elseif math.type(value) ~= "integer" then
+    return value
+  end
+  for _, group in ipairs(core.groups) do
+    local index = value - group.first + 1
+    if group.clients and index >= 1 and index <= group.count then
+      expect(group.name ~= "", "client " .. value, "one whose group has a name")
+      return group.name .. ":" .. index
+    end
+  end
+  return "n" .. value
+end
+
 function fault(keys)
   expect(type(keys) == "table", keys, "a table with the keys of a fault")
   local file, line = core.place()
@@ -195,6 +216,8 @@ function fault(keys)
   for key, value in pairs(keys) do
     copy[key == "duration" and "for" or key] = value
   end
+  copy.nodes, copy.to = selector(copy.nodes), selector(copy.to)
+  copy.groups = selector(copy.groups)
   handles = handles + 1
   local new = setmetatable({handle = handles}, Fault)
   order(json.encode(copy), new.handle, line)

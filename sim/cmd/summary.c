@@ -90,9 +90,9 @@ print_violations(FILE *stream, const RunResult *result)
         fprintf(stream, "  %s at %.9f s", violation->check,
                 (double)violation->at / 1e9);
         if (violation->node != 0) {
-            fprintf(stream, ", %s %u",
+            fprintf(stream, ", %s %u%s",
                     trace_words_host(violation->node, result->node_count),
-                    violation->node);
+                    violation->node, violation->member);
         }
         fprintf(stream, ": %s\n", violation->message);
     }

@@ -31,6 +31,9 @@ void world_judge_orders(World *world, WorldJudge judge, void *user);
 /* Returns one line if a program has given an invalid order, which must end the
  * run. Otherwise returns NULL. */
 const char *world_error(const World *world);
+/* Returns the first order from a place whose orders have all hit no node, or
+ * NULL. Borrowed. After heal-core, orders are not meant to hit. */
+const Fault *world_missed_order(const World *world);
 /* Returns the plan as text, with the orders of this run in place of those that
  * it had. The caller owns it. Returns NULL if neither has any. */
 char *world_plan_text(const World *world);

@@ -294,6 +294,34 @@ world_error(const World *world)
     return world->error;
 }
 
+const Fault *
+world_missed_order(const World *world)
+{
+    g_autoptr(GHashTable) hit = g_hash_table_new(g_str_hash, g_str_equal);
+    SimTime healed_at = SIM_NEVER;
+
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        const Fault *fault = world->actives[i].fault;
+
+        if (world->actives[i].applied && fault->ordered != NULL) {
+            g_hash_table_add(hit, fault->ordered);
+        }
+        if (world->actives[i].applied && fault->kind == FAULT_HEAL_CORE) {
+            healed_at = fault->at;
+        }
+    }
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        const Active *active = &world->actives[i];
+
+        if (active->begun && active->orderer != 0 &&
+            active->fault->at < healed_at &&
+            !g_hash_table_contains(hit, active->fault->ordered)) {
+            return active->fault;
+        }
+    }
+    return NULL;
+}
+
 char *
 world_plan_text(const World *world)
 {

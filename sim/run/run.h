@@ -118,7 +118,8 @@ typedef struct RunViolation {
     SimTime at;
     NodeId node;
     char message[512];
-    char role[16]; /* of @node at that time; "" if @node is 0 */
+    char role[16];   /* of @node at that time; "" if @node is 0 */
+    char member[40]; /* trace_words_member() of @node */
     /* When it began and what happened then. If it was found at once, these are
      * @at and "" (onset.h). */
     SimTime since;
@@ -160,7 +161,7 @@ typedef struct RunResult {
     char model[32], unmodelled[256];
     unsigned chart_rows; /* in charts.csv; 0: there is no such file */
     char chart[33];      /* the name of the first chart */
-    char summary[1024];  /* lines of CheckFamily.summarise */
+    char summary[2048];  /* lines of CheckFamily.summarise */
     /* The first ones only. The metric `failovers` counts all. */
     Failover failovers[RUN_FAILOVERS_MAX];
     unsigned failover_count;

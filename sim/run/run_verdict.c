@@ -6,10 +6,13 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "sim/companion/trace_words.h"
 #include "sim/linearizability/linear_text.h"
 #include "sim/run/run_expect.h"
 
 static void judge_history(RunObserver *observer, RunResult *result);
+static void doubt_missed_order(const RunObserver *observer);
+static void name_members(const Scenario *scenario, RunResult *result);
 static void tell_checks(const RunObserver *observer, RunResult *result);
 static void judge_expectations(const RunObserver *observer, RunResult *result);
 static void add_metric(void *data, const char *name, uint64_t value);
@@ -34,6 +37,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         checks_cut(observer->checks);
     }
     checks_finish(observer->checks, observer->now);
+    doubt_missed_order(observer);
     run_expect_idle_faults(observer->checks, observer->scenario);
     run_expect_idle_bugs(observer->checks, observer->scenario);
     if (observer->metrics != NULL) {
@@ -61,6 +65,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         judge_history(observer, result);
     }
     judge_expectations(observer, result);
+    name_members(observer->scenario, result);
     if (checks_unknown(observer->checks) != NULL) {
         g_strlcpy(result->unknown, checks_unknown(observer->checks),
                   sizeof(result->unknown));
@@ -119,6 +124,39 @@ tell_checks(const RunObserver *observer, RunResult *result)
                       sizeof(kept->role));
             onset_find(observer->onset, NULL, violation->since, kept);
         }
+    }
+}
+
+/* A test that goes on without its fault has not tested what it says. */
+static void
+doubt_missed_order(const RunObserver *observer)
+{
+    const Fault *fault = world_missed_order(engine_world(observer->engine));
+
+    if (fault != NULL && checks_whole(observer->checks)) {
+        g_autofree char *why = g_strdup_printf(
+            "%s: the ordered %s hit no node; %s", fault->ordered,
+            fault_kind_name(fault->kind),
+            strstr(fault->groups ?: fault->nodes ?: "", "leader") != NULL
+                ? "wait until there is a leader"
+                : "check its keys");
+
+        checks_doubt(observer->checks, why);
+    }
+}
+
+static void
+name_members(const Scenario *scenario, RunResult *result)
+{
+    TraceGroups groups = {scenario->hosts, scenario->host_group_count};
+
+    for (unsigned i = 0; i < MIN(result->violation_count, RUN_VIOLATIONS_MAX);
+         i++) {
+        RunViolation *violation = &result->violations[i];
+
+        g_strlcpy(violation->member,
+                  trace_words_member(groups, violation->node),
+                  sizeof(violation->member));
     }
 }
 

@@ -8,10 +8,13 @@
 #include "nodes/probes.h"
 #include "nodes/scripts/runtime.h"
 #include "nodes/scripts/modules/script_operation.h"
+#include "sim/companion/trace_words.h"
+#include "sim/scenario/scenario.h"
 #include "sim/util/histogram.h"
 
-#define SCRIPT_METRICS_MAX 128u
-#define CHECK              "script-error"
+#define SCRIPT_METRICS_MAX   128u
+#define SUMMARY_METRICS_SIZE 1000u /* bytes of their lines */
+#define CHECK                "script-error"
 
 typedef struct ScriptMetric {
     char name[METRICS_NAME_SIZE];
@@ -20,9 +23,16 @@ typedef struct ScriptMetric {
     unsigned ppm;
 } ScriptMetric;
 
+typedef struct ScriptHost {
+    bool begun;
+    char *place;       /* where its script waits; NULL: it has finished */
+    const char *state; /* what keeps it from going on, or NULL */
+} ScriptHost;
+
 typedef struct ScriptChecks {
     Checks *checks;
-    GPtrArray *places;  /* by host: where its script waits, or NULL */
+    GArray *hosts;      /* ScriptHost, by id */
+    unsigned finished;  /* clients; counted by finish() */
     GPtrArray *metrics; /* ScriptMetric, in the order of their first use */
     GHashTable *by_name;
     GHashTable *times; /* Histogram, by the prefix of its metrics */
@@ -91,15 +101,23 @@ add_time(ScriptChecks *self, NodeId host, const char *prefix, uint64_t time)
     histogram_add(times, MIN(time, INT64_MAX));
 }
 
+static ScriptHost *
+host_of(ScriptChecks *self, NodeId id)
+{
+    if (id >= self->hosts->len) {
+        g_array_set_size(self->hosts, id + 1);
+    }
+    return &g_array_index(self->hosts, ScriptHost, id);
+}
+
 /* Takes @place, which may be NULL. */
 static void
-set_place(ScriptChecks *self, NodeId host, char *place)
+set_place(ScriptChecks *self, NodeId id, char *place)
 {
-    if (host >= self->places->len) {
-        g_ptr_array_set_size(self->places, (int)host + 1);
-    }
-    g_free(self->places->pdata[host]);
-    self->places->pdata[host] = place;
+    ScriptHost *host = host_of(self, id);
+
+    g_free(host->place);
+    host->place = place;
 }
 
 /* Returns @bytes as lines of valid text. The caller owns it. */
@@ -154,33 +172,118 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
 }
 
 static void
+on_fact(ScriptChecks *self, const Fact *fact)
+{
+    switch (fact->kind) {
+    case FACT_CRASH:
+        host_of(self, fact->node)->state = "crashed or was killed";
+        break;
+    case FACT_HALT:
+        host_of(self, fact->node)->state = "halted";
+        break;
+    case FACT_PAUSE:
+        host_of(self, fact->node)->state = "was paused";
+        break;
+    case FACT_RESTART:
+    case FACT_RESUME:
+        host_of(self, fact->node)->state = NULL;
+        break;
+    default:
+        break;
+    }
+}
+
+static void
 observe(void *family, const Record *record)
 {
     const Effect *probe;
     unsigned at = 0;
 
+    for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
+        on_fact(family, &record->facts[i]);
+    }
+    /* A script that finishes in its first step states nothing. */
+    if (record->input != NULL && record->input->kind == INPUT_START) {
+        host_of(family, event_cell(record->event))->begun = true;
+        set_place(family, event_cell(record->event), NULL);
+    }
     while ((probe = record_next_probe(record, PROBE_BIT(SCRIPT), &at)) !=
            NULL) {
         on_probe(family, event_cell(record->event), probe);
     }
 }
 
+/* Returns why the script of @host has not finished at @end. The caller owns the
+ * text. */
+static char *
+unfinished(const ScriptHost *host, const ClientGroup *group, SimTime end)
+{
+    if (!host->begun || group->start >= end) {
+        return g_strdup("it has not begun; let it start before the end");
+    }
+    if (host->state != NULL) {
+        return g_strdup_printf("the client %s at %s; let it go on", host->state,
+                               host->place);
+    }
+    return g_strdup_printf("it waits at %s; raise the duration", host->place);
+}
+
 static void
-finish(void *family, G_GNUC_UNUSED SimTime at)
+judge_client(ScriptChecks *self, NodeId id, const ClientGroup *group,
+             SimTime end)
+{
+    const Expect *expect = checks_expect(self->checks);
+    TraceGroups groups = {expect->hosts, expect->host_group_count};
+    const ScriptHost *host = host_of(self, id);
+    g_autofree char *reason = NULL;
+    g_autofree char *why = NULL;
+
+    if (host->begun && host->place == NULL) {
+        self->finished++;
+        return;
+    }
+    reason = unfinished(host, group, end);
+    why = g_strdup_printf("the script of client %u%s has not finished: %s, or "
+                          "declare it as background work",
+                          id, trace_words_member(groups, id), reason);
+    checks_doubt(self->checks, why);
+}
+
+static void
+finish(void *family, SimTime at)
 {
     ScriptChecks *self = family;
+    const Scenario *scenario = checks_scenario(self->checks);
+    const ClientGroup *group;
+    bool only_scripts = true;
 
-    for (NodeId host = 1;
-         checks_whole(self->checks) && host < self->places->len; host++) {
-        if (self->places->pdata[host] != NULL) {
-            g_autofree char *why = g_strdup_printf(
-                "the script of client %u has not finished: it waits at %s; "
-                "raise the duration, or declare it as background work",
-                host, (const char *)self->places->pdata[host]);
-
-            checks_doubt(self->checks, why);
+    if (scenario == NULL) {
+        return;
+    }
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        only_scripts = only_scripts && scenario->groups[i].script.text != NULL;
+    }
+    if (only_scripts) {
+        checks_explain(self->checks, "safety",
+                       "only an observer (expect.script) has invariants for "
+                       "scripts");
+    }
+    for (NodeId id = scenario->node_count + 1;
+         checks_whole(self->checks) &&
+         (group = scenario_client_group(scenario, id)) != NULL;
+         id++) {
+        if (group->script.text != NULL && !group->background) {
+            judge_client(self, id, group, at);
         }
     }
+}
+
+static uint64_t
+value_of(const ScriptMetric *metric)
+{
+    return metric->times != NULL
+               ? histogram_quantile(metric->times, metric->ppm)
+               : metric->value;
 }
 
 static void
@@ -191,11 +294,51 @@ totals(const void *family, MetricsEach function, void *data)
     for (unsigned i = 0; i < self->metrics->len; i++) {
         const ScriptMetric *metric = self->metrics->pdata[i];
 
-        function(data, metric->name,
-                 metric->times != NULL
-                     ? histogram_quantile(metric->times, metric->ppm)
-                     : metric->value);
+        function(data, metric->name, value_of(metric));
     }
+}
+
+static int
+by_name(const void *a, const void *b)
+{
+    return strcmp((*(ScriptMetric *const *)a)->name,
+                  (*(ScriptMetric *const *)b)->name);
+}
+
+/* Lists the metrics in the order of their names, so that those of one operation
+ * of a load stand together. */
+static void
+summarise_metrics(const ScriptChecks *self, GString *out)
+{
+    g_autoptr(GPtrArray) sorted = g_ptr_array_new();
+    size_t start = out->len, line = start;
+
+    g_ptr_array_extend(sorted, self->metrics, NULL, NULL);
+    g_ptr_array_sort(sorted, by_name);
+    for (unsigned i = 0; i < sorted->len; i++) {
+        const ScriptMetric *metric = sorted->pdata[i];
+        bool full = out->len - start > SUMMARY_METRICS_SIZE;
+        g_autofree char *text =
+            full ? g_strdup_printf("and %u more in run.json", sorted->len - i)
+            : g_str_has_suffix(metric->name, "_ns")
+                ? g_strdup_printf("%s %.3f ms", metric->name,
+                                  (double)value_of(metric) / 1e6)
+                : g_strdup_printf("%s %" PRIu64, metric->name,
+                                  value_of(metric));
+
+        if (i > 0 && out->len - line + strlen(text) + 3 <= 80) {
+            g_string_append_printf(out, ", %s", text);
+        } else {
+            g_string_append(out, i > 0 ? ",\n" : "");
+            line = out->len;
+            g_string_append_printf(out, "  %-12s%s", i > 0 ? "" : "metrics",
+                                   text);
+        }
+        if (full) {
+            break;
+        }
+    }
+    g_string_append(out, sorted->len > 0 ? "\n" : "");
 }
 
 static void
@@ -212,6 +355,11 @@ summarise(const void *family, GString *out)
             label = "";
         }
     }
+    if (self->finished > 0) {
+        g_string_append_printf(out, "  scripts     %u finished\n",
+                               self->finished);
+    }
+    summarise_metrics(self, out);
 }
 
 static bool
@@ -227,7 +375,7 @@ make(Checks *checks, G_GNUC_UNUSED void *shared)
 
     *self = (ScriptChecks){
         .checks = checks,
-        .places = g_ptr_array_new_with_free_func(g_free),
+        .hosts = g_array_new(FALSE, TRUE, sizeof(ScriptHost)),
         .metrics = g_ptr_array_new_with_free_func(g_free),
         .times = g_hash_table_new_full(g_str_hash, g_str_equal, g_free, g_free),
         .by_name = g_hash_table_new(g_str_hash, g_str_equal)};
@@ -239,7 +387,10 @@ destroy(void *family)
 {
     ScriptChecks *self = family;
 
-    g_ptr_array_unref(self->places);
+    for (NodeId id = 0; id < self->hosts->len; id++) {
+        set_place(self, id, NULL);
+    }
+    g_array_unref(self->hosts);
     g_hash_table_unref(self->by_name);
     g_hash_table_unref(self->times);
     g_ptr_array_unref(self->metrics);

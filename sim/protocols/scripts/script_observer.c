@@ -2,6 +2,7 @@
 /* Turns records into calls of observer.lua. */
 #include "sim/protocols/scripts/script_observer.h"
 
+#include <inttypes.h>
 #include <math.h>
 #include <string.h>
 
@@ -378,6 +379,15 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     }
 }
 
+static void
+summarise(const void *family, GString *out)
+{
+    const Observer *self = family;
+
+    g_string_append_printf(out, "  observer    %" PRIu64 " fact%s seen\n",
+                           self->fact_count, self->fact_count == 1 ? "" : "s");
+}
+
 static bool
 asked(const Expect *expect)
 {
@@ -415,4 +425,5 @@ const CheckFamily script_observer_family = {
     .free = destroy,
     .observe = observe,
     .finish = finish,
+    .summarise = summarise,
 };
