@@ -207,7 +207,7 @@ print_row(const char *name, uint64_t before, uint64_t after)
     printf("  %-12s %12" PRIu64 " %12" PRIu64 "\n", name, before, after);
 }
 
-/* Words such as "one node" do not say which group is hit, but the story does. */
+/* The words "one node" do not say which group is hit, but the story does. */
 static void
 print_members(const char *story, unsigned number)
 {

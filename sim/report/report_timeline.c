@@ -281,7 +281,8 @@ draw_nodes(const Timeline *timeline)
                 (double)timeline->node_height - (tall ? 4 : 2));
         g_snprintf(class, sizeof(class), "on%u", role->role);
         y += (double)timeline->node_height / 2 + 2;
-        if (member != NULL && tall && row->count == 1) {
+        if (member != NULL && tall && row->count == 1 &&
+            role->role != REPORT_ROLE_DOWN) {
             g_snprintf(named, sizeof(named), "%s %s", member, label);
             put_label(timeline, class, role->start, role->end, y,
                       g_strchomp(named), 0);

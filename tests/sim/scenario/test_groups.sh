@@ -37,7 +37,7 @@ expect 0 "$seedbed" run raft.yaml --seed 1 --out raft --trace text \
     --trace shiviz --capture pcapng --set 'faults.timed.0.for=200 ms'
 says 'groups: slow n1..n2, fast n3, log n4..n6 \(outside\), writers c7..c8'
 says 'fault [0-9]: kill n4 n5 n6'
-says 'heal-core( n[123]){2}$'
+says 'heal-core( n[123]( \([a-z:0-9]+\))?){2}$'
 has raft/trace.txt '\] raft 3 \(fast:1\) '
 has raft/trace.txt '\] client 8 \(writers:2\) '
 has raft/trace.shiviz '^n4-log '
