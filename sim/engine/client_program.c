@@ -60,6 +60,10 @@ client_program_config(const Scenario *scenario, const ClientGroup *group)
     if (group->stop != SIM_NEVER) {
         g_string_append_printf(text, "stop=%" PRIu64 " ns\n", group->stop);
     }
+    if (group->script.text != NULL) {
+        g_string_append_printf(text, "run_end=%" PRIu64 " ns\n",
+                               scenario->duration);
+    }
     if (group->open_loop) {
         g_string_append_printf(text, "interval=%" PRIu64 " ns\n",
                                1000 * SIM_S / group->rate_milli);

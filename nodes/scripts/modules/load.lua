@@ -8,6 +8,7 @@ local core = require "seedbed.core"
 local USERS_MAX = 20000
 local TIME = 127 -- SCRIPT_OPERATION_TIME
 local NEVER = 1 << 62
+local LAST_TURN = 100000 -- ns before the end of the run; see drive()
 local SECONDS = {s = 1, min = 60, h = 3600}
 
 local function expect(good, key, value, what)
@@ -124,9 +125,12 @@ local function draw(mix)
   end
 end
 
+-- Without an outcome, only the time counts.
 local function record(run, name, outcome, planned)
-  run.totals[outcome] = run.totals[outcome] + 1
-  core.probe("script", name .. "_" .. outcome, 1, core.METRIC_ADD)
+  if outcome then
+    run.totals[outcome] = run.totals[outcome] + 1
+    core.probe("script", name .. "_" .. outcome, 1, core.METRIC_ADD)
+  end
   if outcome ~= "failed" then
     core.probe("script", name, core.now() - planned, TIME)
   end
@@ -183,20 +187,22 @@ local function act(run, user)
   end
 end
 
--- Operations that have not ended, or not begun, count as time-outs. The time
--- that they have waited is a lower bound of their latency.
-local function give_up(run)
+-- Operations that have not ended, or not begun, count as time-outs if they were
+-- planned before `overdue`. The time that they have waited is a lower bound of
+-- their latency.
+local function give_up(run, overdue)
+  local at = core.now()
   for user, name in pairs(run.busy) do
-    record(run, name, "timeout", run.since[user])
+    record(run, name, run.since[user] < overdue and "timeout", run.since[user])
   end
   for _, phase in ipairs(run.phases) do
     local given_up = 0
     while phase.rate do
-      local planned = next_start(phase, phase.stop)
-      if not planned then
+      local planned = next_start(phase, math.min(phase.stop, at))
+      if not planned or planned > at then
         break
       end
-      record(run, draw(phase.mix)[3], "timeout", planned)
+      record(run, draw(phase.mix)[3], planned < overdue and "timeout", planned)
       given_up = given_up + 1
       if given_up % 5000 == 0 then
         core.wait(1000) -- a step has room for a limited number of facts
@@ -225,12 +231,20 @@ local function drive(run, grace)
   for user = 1, users do
     run.tasks[user] = spawn(act, run, user)
   end
-  wait_until(stop)
+  local last_turn = core.duration(core.host.run_end or NEVER) - LAST_TURN
+  local deadline = math.min(stop + grace, last_turn)
+  wait_until(math.min(stop, deadline))
   for _, task in ipairs(run.tasks) do
-    pcall(await, task, stop + grace - core.now())
+    pcall(await, task, math.max(deadline - core.now(), 0))
   end
   cancel_users(run)
-  give_up(run)
+  if core.now() < last_turn then
+    give_up(run, NEVER)
+  else
+    -- The run ends first. Its metrics must not hide the operations that hang.
+    give_up(run, core.now() - grace)
+    core.wait()
+  end
   return run.totals
 end
 

@@ -71,6 +71,14 @@ run 1 'sleep("1 s") assert(me.incarnation == 1)' \
 expect 0 "$seedbed" shrink out --jobs 1
 says '^    in this run: kill c[0-9] \(tester\)$'
 
+# A load that the end of the run cuts off shows the operations that hang.
+run 1 'load{rate = "100/s", mix = {a = function() receive() end}}' \
+    --set 'expect.criteria=[load_a_p50_ns <= 500 ms]'
+says 'load_a_timeout [0-9]{2,3}$'
+run 0 'load{users = 9, rate = "100/s", mix = {a = function() sleep("20 ms") end}}' \
+    --set 'expect.criteria=[load_a_max_ns <= 20 ms, load_a_timeout <= 0]'
+run 2 'load{duration = "3 s", think = "1 s", mix = {a = now}}'
+
 # Metrics in the summary.
 run 0 'count("b", 2) metric("a_ns", 1500000)'
 says '^  metrics +a_ns 1.500 ms, b 2$'
