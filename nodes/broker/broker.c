@@ -5,6 +5,7 @@
 #include "nodes/broker/broker_facts.h"
 #include "nodes/broker/broker_client.h"
 #include "nodes/broker/broker_cluster.h"
+#include "nodes/broker/broker_group.h"
 #include "nodes/broker/broker_http.h"
 #include "nodes/broker/broker_pattern.h"
 #include "nodes/broker/broker_room.h"
@@ -12,14 +13,56 @@
 
 #define TICK           (50 * SIM_MS)
 #define QUIET_PER_TICK 100u
+/* New settings for a topic count as so much for BROKER_WORK_MAX. */
+#define RELOAD_WORK 2u
 
-/* Clients come first, so that their records share a SYNC. */
+uint64_t
+broker_reload(Broker *broker, GString *kept)
+{
+    GTreeNode *node = g_tree_upper_bound(broker->topics, broker->reload.last);
+    uint64_t count = 0;
+
+    g_assert(broker->reload.unfinished);
+    for (; node != NULL && broker->request_work < BROKER_WORK_MAX;
+         node = g_tree_node_next(node)) {
+        BrokerTopic *topic = ladder_item(node);
+        bool differs;
+
+        broker_topic_configure(topic);
+        broker->request_work += RELOAD_WORK;
+        g_strlcpy(broker->reload.last, topic->stored->name, TOPIC_NAME_SIZE);
+        differs = topic->settings.durable && !topic->durable;
+        broker->reload.kept += differs && kept == NULL;
+        if (differs && kept != NULL) {
+            g_string_append_printf(kept, "%stopic.%s.durable",
+                                   kept->len > 0 ? " " : "",
+                                   topic->stored->name);
+            count++;
+        }
+    }
+    broker->reload.unfinished = node != NULL;
+    if (node == NULL && broker->reload.kept > 0) {
+        TURN_LOG(&broker->turn, WARNING,
+                 "further topics that become durable only after a restart: "
+                 "%" PRIu64,
+                 broker->reload.kept);
+    }
+    return count;
+}
+
+/* A reload and closed clients use up request_work until they are done, so later
+ * requests find the new settings and the returned messages. Clients come before
+ * topics, so that their records share a SYNC. */
 void
 broker_work(Broker *broker)
 {
     BrokerClient *client;
     BrokerTopic *topic;
 
+    if (broker->reload.unfinished) {
+        broker_reload(broker, NULL);
+    }
+    broker_client_leave(broker);
     for (;;) {
         if ((client = g_queue_peek_head(&broker->awake_clients)) != NULL) {
             broker_seat(&client->awake, NULL);
@@ -50,7 +93,9 @@ bool
 broker_is_behind(const Broker *broker)
 {
     return broker->awake_topics.length > 0 ||
-           broker->unfed_clients.length > 0 ||
+           broker->unfed_clients.length > 0 || broker->reload.unfinished ||
+           broker->leaving_clients.length > 0 ||
+           broker->dropped_groups.length > 0 ||
            broker->postponed_clients.length > 0 || broker->page != NULL ||
            broker->next_page_clients.length > 0;
 }
@@ -59,13 +104,16 @@ void
 broker_continue(Broker *broker)
 {
     broker->request_work = broker->topic_work = 0;
+    broker_group_sweep(broker);
     broker_http_work(broker);
 }
 
 static void
 tick_topics(Broker *broker)
 {
-    for (unsigned i = 0; i < QUIET_PER_TICK && broker->quiet.length > 0; i++) {
+    for (unsigned i = 0; i < QUIET_PER_TICK && broker->quiet.length > 0 &&
+                         !broker_is_busy(broker);
+         i++) {
         BrokerTopic *topic = g_queue_peek_head(&broker->quiet);
 
         if (broker_topic_is_unused(topic)) {
@@ -126,6 +174,7 @@ broker_resign(Broker *broker)
             broker_client_send_away(client);
         }
     }
+    broker_client_leave(broker);
     g_tree_unref(broker->patterns);
     broker->patterns = topic_name_tree(broker_pattern_free);
     broker->remembered_patterns = 0;
@@ -137,9 +186,11 @@ broker_resign(Broker *broker)
             broker_topic_close(topic);
         } else {
             warn_of_loss(topic);
+            broker_group_drop_all(topic);
             broker_topic_remove(topic);
         }
     }
+    broker_group_sweep(broker);
 }
 
 static bool
@@ -160,7 +211,7 @@ broker_is_drained(const Broker *broker)
 {
     bool patient = broker->turn.now < broker->stop_by;
 
-    if (broker->awake_topics.length > 0) {
+    if (broker->awake_topics.length + broker->leaving_clients.length > 0) {
         return false;
     }
     LADDER_EACH (node, broker->topics) {

@@ -75,6 +75,7 @@ typedef struct BrokerCounts {
 typedef struct BrokerTopic {
     Broker *broker;
     Topic *stored;
+    uint64_t number; /* counts the topics that the broker has made */
     BrokerTopicSettings settings;
     bool durable;
     bool internal; /* it stores the groups of a pattern: see broker_pattern.h */
@@ -188,7 +189,20 @@ typedef struct BrokerSubscription {
     uint64_t alone;   /* no delivery follows while it holds this tag; 0: none */
     SimTime progress; /* when it last settled its oldest message, or resumed */
     uint64_t expired; /* the tag of an EXPIRED that awaits RESUME, or 0 */
+
+    /* After the end of its connection: */
+    uint64_t unseen; /* the first tag that the application has not seen */
+    unsigned left;   /* how many of `members` have left, and are NULL */
 } BrokerSubscription;
+
+/* SUBSCRIBE and DELETE go through their topics twice, by rising names. The
+ * first pass only checks them. All is 0 between such requests. */
+typedef struct BrokerSearch {
+    char last[TOPIC_NAME_SIZE]; /* the name of the last topic that is done */
+    bool checked;               /* it is in the second pass */
+    uint64_t newest; /* the second pass skips topics with higher numbers */
+    uint64_t found;  /* topics or patterns in which the pass found its group */
+} BrokerSearch;
 
 struct BrokerClient {
     LinkId link; /* the key in Broker.clients */
@@ -214,11 +228,7 @@ struct BrokerClient {
     TlvGuard *guard;       /* NULL until it is needed */
     GHashTable *positions; /* before SUBSCRIBE, or NULL */
     uint64_t ranges;       /* how many came with them */
-    /* BrokerMatch: the topics that its SUBSCRIBE or DELETE has yet to handle,
-     * the next one last. NULL between such requests. */
-    GArray *matches;
-    uint64_t
-        found; /* topics or patterns in which that request found its group */
+    BrokerSearch search;
     BrokerSubscription *subscription;
     BrokerCounts counts;
 };
@@ -248,15 +258,24 @@ struct Broker {
     GTree *clients;                    /* a ladder of BrokerClient */
     GTree *patterns;                   /* BrokerPattern by its text */
     GHashTable *instances, *producers; /* welcomed clients by these numbers */
-    uint64_t dead_topic_count, internal_topic_count;
+    uint64_t made_topic_count, dead_topic_count, internal_topic_count;
     uint64_t remembered_patterns; /* those that have groups */
     GQueue spare_topics; /* they were idle; the least recently used first */
     GQueue awake_topics, awake_clients, postponed_clients, closed_clients;
-    GQueue unfed_clients; /* broker_dispatch_feed() has to go on for them */
+    GQueue unfed_clients;   /* broker_dispatch_feed() has to go on for them */
+    GQueue leaving_clients; /* they are closed, but still in some groups */
+    GQueue dropped_groups;  /* arrays of BrokerGroup that are yet to be freed */
     uint64_t request_work, topic_work; /* since the last timer */
     /* A thorough step wakes all restless topics, but only some quiet ones. */
     GQueue restless, quiet;
     uint64_t connections, welcomed, turned_away;
+
+    /* After a reload, the topics behind `last` have their old settings. */
+    struct {
+        bool unfinished;
+        char last[TOPIC_NAME_SIZE];
+        uint64_t kept; /* topics that wait for a restart, and are not logged */
+    } reload;
 
     BrokerPage *page; /* the metrics that are being written, or NULL */
     GQueue page_clients, next_page_clients; /* they wait for metrics */
@@ -343,6 +362,9 @@ broker_due(const Broker *broker, SimTime delay)
 
 /* Ends all connections, and forgets all that is not stored durably. */
 void broker_resign(Broker *broker);
+/* Gives the next topics their new settings. Appends the keys that keep their
+ * value to @kept, unless that is NULL. Returns how many it has appended. */
+uint64_t broker_reload(Broker *broker, GString *kept);
 /* Lets the clients and topics that are awake work, up to BROKER_WORK_MAX. */
 void broker_work(Broker *broker);
 /* Returns true if some work is left for broker_continue(). */

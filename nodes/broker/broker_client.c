@@ -64,6 +64,18 @@ unseat(BrokerClient *client)
 }
 
 /* If the broker no longer serves, it is about to drop all groups. */
+void
+broker_client_leave(Broker *broker)
+{
+    BrokerClient *client;
+
+    while ((client = g_queue_peek_head(&broker->leaving_clients)) != NULL &&
+           (!broker->serving || broker_subscribe_leave(client))) {
+        g_queue_push_tail(&broker->closed_clients,
+                          g_queue_pop_head(&broker->leaving_clients));
+    }
+}
+
 static void
 forget(BrokerClient *client, uint64_t seen)
 {
@@ -79,14 +91,16 @@ forget(BrokerClient *client, uint64_t seen)
         broker_pattern_remove_client(client);
     }
     g_tree_steal(broker->clients, client);
-    g_queue_push_tail(&broker->closed_clients, client);
     unseat(client);
-    if (client->subscription != NULL && broker->serving) {
-        if (!BUG(BROKER_UNACKED_STUCK)) {
-            broker_settle_abandon(client, seen);
-        }
-        broker_subscribe_leave(client);
+    if (client->subscription == NULL || !broker->serving) {
+        g_queue_push_tail(&broker->closed_clients, client);
+        return;
     }
+    if (!BUG(BROKER_UNACKED_STUCK)) {
+        broker_settle_abandon(client, seen);
+    }
+    g_queue_push_tail(&broker->leaving_clients, client);
+    broker_client_leave(broker);
 }
 
 void
@@ -135,7 +149,6 @@ broker_client_free(BrokerClient *client)
     frame_clear(&client->frame);
     g_queue_clear_full(&client->requests, free_request);
     g_clear_pointer(&client->subscription, broker_subscribe_free);
-    g_clear_pointer(&client->matches, g_array_unref);
     g_clear_pointer(&client->positions, g_hash_table_unref);
     if (client->http != NULL) {
         g_string_free(client->http, true);

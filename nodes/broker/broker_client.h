@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The connection of one client. A closed client is freed only at the end of the
- * step. */
+ * step in which it has left its last group. */
 #ifndef SEEDBED_BROKER_CLIENT_H
 #define SEEDBED_BROKER_CLIENT_H
 
@@ -24,6 +24,8 @@ void broker_client_dismiss(BrokerClient *client, BrokerStatus status,
 void broker_client_send_away(BrokerClient *client);
 /* Ends the connection. The application has seen no tag after @seen. */
 void broker_client_close(BrokerClient *client, uint64_t seen);
+/* Lets closed clients leave their groups, up to BROKER_WORK_MAX. */
+void broker_client_leave(Broker *broker);
 void broker_client_free(BrokerClient *client);
 
 #endif

@@ -51,7 +51,7 @@ delete_group(BrokerClient *client, BrokerGroup *group)
 static BrokerTopic *
 answer(BrokerClient *client, BrokerStatus status, const char *line)
 {
-    g_clear_pointer(&client->matches, g_array_unref);
+    client->search = (BrokerSearch){0};
     broker_reply(client, &(BrokerPacket){.kind = BROKER_DELETED,
                                          .status = status,
                                          .body = slice_text(line)});
@@ -71,61 +71,63 @@ has_to_wait(const BrokerTopic *topic, const BrokerGroup *group)
     return !topic->open || (group != NULL && group->deleting);
 }
 
-/* Sets client->matches, or answers, or returns a topic to wait for. */
+/* Goes on with the first pass, which counts the matching topics. It answers,
+ * begins the second pass, is postponed, or returns a topic to wait for. */
 static BrokerTopic *
-begin(BrokerClient *client, Slice topics, const char *name)
+begin(BrokerClient *client, char *const *texts, const char *name)
 {
-    Broker *broker = client->broker;
-    char text[TOPIC_NAME_SIZE];
-    g_autoptr(GArray) matches = NULL;
-    BrokerPattern *pattern =
-        g_tree_lookup(broker->patterns, topic_name_copy(topics, text));
-    bool used = name[0] != '\0' && has_members(pattern, name);
+    BrokerPattern *pattern = g_tree_lookup(client->broker->patterns, texts[0]);
+    BrokerTopic *topic;
+    bool forgot;
 
-    if (topic_name_check(topics, TOPIC_NAME_PATTERN) != NULL) {
-        return answer(client, BROKER_NOT_FOUND, "there is no such topic");
-    }
-    matches = broker_pattern_topics(broker, (char *[]){text, NULL});
-    for (unsigned i = 0; i < matches->len; i++) {
-        BrokerTopic *topic = g_array_index(matches, BrokerMatch, i).topic;
+    while ((topic = broker_pattern_next(client, texts)) != NULL) {
         const BrokerGroup *group = broker_group_find(topic, name);
 
         if (has_to_wait(topic, group)) {
             return topic;
         }
-        used |= group != NULL && group->members->len > 0;
+        if (group != NULL && group->members->len > 0) {
+            return refuse_in_use(client);
+        }
+        client->search.found++;
+        broker_pattern_pass(client, topic);
     }
-    if (used) {
+    if (client->postponed) {
+        return NULL;
+    }
+    if (name[0] != '\0' && has_members(pattern, name)) {
         return refuse_in_use(client);
     }
-    client->found =
-        pattern != NULL && broker_pattern_forget(client, pattern, name);
-    if (matches->len == 0 && client->found == 0) {
+    forgot = pattern != NULL && broker_pattern_forget(client, pattern, name);
+    if (client->search.found == 0 && !forgot) {
         return answer(client, BROKER_NOT_FOUND, "there is no such topic");
     }
-    client->matches = g_steal_pointer(&matches);
+    broker_pattern_rewind(client);
+    client->search.found = forgot;
     return NULL;
 }
 
 BrokerTopic *
 broker_delete(BrokerClient *client, const BrokerPacket *packet)
 {
-    char name[TOPIC_NAME_SIZE];
+    char name[TOPIC_NAME_SIZE], text[TOPIC_NAME_SIZE];
+    char *const texts[] = {text, NULL};
     BrokerTopic *topic = NULL;
 
-    topic_name_copy(packet->name, name);
-    if (client->matches == NULL && !broker_postpones(client)) {
-        topic = begin(client, packet->topic, name);
+    if (topic_name_check(packet->topic, TOPIC_NAME_PATTERN) != NULL) {
+        return answer(client, BROKER_NOT_FOUND, "there is no such topic");
     }
-    if (client->matches == NULL) {
+    topic_name_copy(packet->name, name);
+    topic_name_copy(packet->topic, text);
+    if (!client->search.checked && !broker_postpones(client)) {
+        topic = begin(client, texts, name);
+    }
+    if (!client->search.checked) {
         return topic;
     }
-    while ((topic = broker_pattern_last(client->broker, client->matches))) {
+    while ((topic = broker_pattern_next(client, texts)) != NULL) {
         BrokerGroup *group = broker_group_find(topic, name);
 
-        if (broker_postpones(client)) {
-            return NULL;
-        }
         if (has_to_wait(topic, group)) {
             return topic;
         }
@@ -134,12 +136,14 @@ broker_delete(BrokerClient *client, const BrokerPacket *packet)
         }
         if (group != NULL) {
             delete_group(client, group);
-            client->found++;
+            client->search.found++;
         }
-        client->broker->request_work++;
-        g_array_set_size(client->matches, client->matches->len - 1);
+        broker_pattern_pass(client, topic);
     }
-    return client->found > 0 ? answer(client, BROKER_OK, "")
-                             : answer(client, BROKER_NOT_FOUND,
-                                      "the topic has no such group");
+    if (client->postponed) {
+        return NULL;
+    }
+    return client->search.found > 0 ? answer(client, BROKER_OK, "")
+                                    : answer(client, BROKER_NOT_FOUND,
+                                             "the topic has no such group");
 }

@@ -35,7 +35,8 @@ listens(const BrokerClient *client)
 {
     const BrokerSubscription *subscription = client->subscription;
 
-    return subscription->confirmed && subscription->unread < client->window;
+    return subscription->confirmed && !client->closed &&
+           subscription->unread < client->window;
 }
 
 /* Returns how many more messages @client may get. */

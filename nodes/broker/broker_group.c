@@ -100,13 +100,6 @@ fill(BrokerGroup *group)
     }
 }
 
-static void
-free_member(void *member)
-{
-    broker_seat(&((BrokerMember *)member)->stalled, NULL);
-    g_free(member);
-}
-
 BrokerGroup *
 broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
 {
@@ -117,7 +110,7 @@ broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
     group->start = start;
     group->trim_ticket = topic->trim_ticket;
     group->stated_backlog = UINT64_MAX;
-    group->members = g_ptr_array_new_with_free_func(free_member);
+    group->members = g_ptr_array_new_with_free_func(g_free);
     group->takers = g_tree_new_with_data(ladder_compare, NULL);
     group->awake.link.data = group;
     group->ready = g_tree_new_full(compare_ready, NULL, NULL, g_free);
@@ -170,11 +163,7 @@ broker_group_free(void *item)
 
     if (broker_group_is_private(group)) {
         cursor_free(group->cursor);
-    } else {
-        g_tree_remove(group->topic->named, group->name);
     }
-    set_runs_size(group, 0);
-    broker_seat(&group->awake, NULL);
     g_ptr_array_unref(group->members);
     g_tree_unref(group->takers);
     g_tree_unref(group->ready);
@@ -182,6 +171,51 @@ broker_group_free(void *item)
     g_queue_clear_full(&group->dead, g_free);
     g_queue_clear_full(&group->buried, g_free);
     g_free(group);
+}
+
+void
+broker_group_remove(BrokerGroup *group)
+{
+    g_assert(group->members->len == 0);
+    g_tree_remove(group->topic->named, group->name);
+    set_runs_size(group, 0);
+    broker_seat(&group->awake, NULL);
+    g_ptr_array_remove(group->topic->groups, group);
+}
+
+void
+broker_group_drop_all(BrokerTopic *topic)
+{
+    Broker *broker = topic->broker;
+
+    g_assert(!broker->serving);
+    g_queue_push_tail(&broker->dropped_groups, topic->groups);
+    topic->groups = g_ptr_array_new_with_free_func(broker_group_free);
+    g_tree_unref(topic->named);
+    topic->named = g_tree_new((GCompareFunc)strcmp);
+    g_queue_init(&topic->awake_groups);
+    broker->runs_size -= topic->runs_size;
+    topic->runs_size = 0;
+}
+
+void
+broker_group_sweep(Broker *broker)
+{
+    GPtrArray *groups;
+
+    for (uint64_t work = 0;
+         work < BROKER_WORK_MAX &&
+         (groups = g_queue_peek_head(&broker->dropped_groups)) != NULL;
+         work++) {
+        if (groups->len > 0) {
+            const BrokerGroup *group = groups->pdata[groups->len - 1];
+
+            work += (group->members->len + group->runs_size / RUN_SIZE) / 8;
+            g_ptr_array_remove_index(groups, groups->len - 1);
+        } else {
+            g_ptr_array_unref(g_queue_pop_head(&broker->dropped_groups));
+        }
+    }
 }
 
 BrokerGroup *
@@ -212,6 +246,7 @@ broker_group_remove_member(BrokerMember *member)
     BrokerGroup *group = member->group;
 
     g_tree_remove(group->takers, member);
+    broker_seat(&member->stalled, NULL);
     g_ptr_array_remove(group->members, member);
     broker_wake_group(group);
 }
@@ -271,7 +306,7 @@ follow(BrokerGroup *group, const TopicRecord *record)
         group->cursor = NULL; /* the record has freed it */
         group->start = group->topic->end;
         broker_facts_group(group, NULL, BROKER_GROUP_DELETED);
-        g_ptr_array_remove(group->topic->groups, group);
+        broker_group_remove(group);
     }
 }
 

@@ -10,6 +10,13 @@
  * stored it, it begins at @start. */
 BrokerGroup *broker_group_new(BrokerTopic *topic, const char *name,
                               uint64_t start);
+/* Takes a group without members out of its topic, and frees it. */
+void broker_group_remove(BrokerGroup *group);
+/* Takes all groups out of @topic once all clients are closed. Each call of
+ * broker_group_sweep() frees some of them. */
+void broker_group_drop_all(BrokerTopic *topic);
+void broker_group_sweep(Broker *broker);
+/* Frees a group, and touches neither its topic nor its clients. */
 void broker_group_free(void *item);
 /* Returns the named group, or NULL. */
 BrokerGroup *broker_group_find(const BrokerTopic *topic, const char *name);

@@ -118,77 +118,73 @@ broker_pattern_matches(const BrokerTopic *topic)
     return found;
 }
 
-static void
-clear_match(void *item)
+/* Returns true if one of the @patterns matches the topic of @node. Otherwise
+ * moves @node to the next topic that may match, or sets it to NULL. */
+static bool
+matches_or_skips(GTree *topics, char *const *patterns, GTreeNode **node)
 {
-    g_free(((BrokerMatch *)item)->name);
-}
-
-static int
-compare_topics(const void *left, const void *right)
-{
-    return strcmp((*(BrokerTopic *const *)left)->stored->name,
-                  (*(BrokerTopic *const *)right)->stored->name);
-}
-
-GArray *
-broker_pattern_topics(Broker *broker, char *const *patterns)
-{
-    GArray *matches = g_array_new(false, false, sizeof(BrokerMatch));
-    g_autoptr(GPtrArray) found = g_ptr_array_new();
-    bool sorted = true;
-    uint64_t visits = 0;
+    const char *name = g_tree_node_key(*node);
+    char prefix[TOPIC_NAME_SIZE], ahead[TOPIC_NAME_SIZE] = "";
+    bool within_one = false;
 
     for (; *patterns != NULL; patterns++) {
-        unsigned before = found->len;
-        g_autofree char *prefix =
-            g_strndup(*patterns, strcspn(*patterns, "*>"));
-        bool many = topic_name_is_pattern(*patterns);
+        size_t length = strcspn(*patterns, "*>");
+        /* A name without a wildcard is compared with its end. */
+        int order =
+            strncmp(name, *patterns, length + ((*patterns)[length] == '\0'));
 
-        for (GTreeNode *node = g_tree_lower_bound(broker->topics, prefix);
-             within(node, prefix) != NULL;
-             node = many ? g_tree_node_next(node) : NULL) {
-            const char *name = g_tree_node_key(node);
-
-            if (topic_name_matches(*patterns, name) &&
-                !broker_pattern_is_internal(name)) {
-                g_ptr_array_add(found, ladder_item(node));
+        if (order == 0 && topic_name_matches(*patterns, name) &&
+            !broker_pattern_is_internal(name)) {
+            return true;
+        }
+        within_one |= order == 0;
+        if (order < 0 && !within_one) {
+            topic_name_copy(slice_of(*patterns, length), prefix);
+            if (ahead[0] == '\0' || strcmp(prefix, ahead) < 0) {
+                g_strlcpy(ahead, prefix, sizeof ahead);
             }
-            visits++;
-        }
-        sorted &= before == 0 || before == found->len;
-    }
-    if (!sorted) {
-        g_ptr_array_sort(found, compare_topics);
-    }
-    g_array_set_clear_func(matches, clear_match);
-    for (unsigned i = found->len; i-- > 0;) {
-        BrokerTopic *topic = found->pdata[i];
-
-        if (i == 0 || found->pdata[i - 1] != topic) {
-            BrokerMatch match = {topic, g_strdup(topic->stored->name),
-                                 topic->stored->epoch};
-
-            g_array_append_val(matches, match);
         }
     }
-    broker->request_work += visits / 16 + found->len;
-    return matches;
+    *node = within_one         ? g_tree_node_next(*node)
+            : ahead[0] != '\0' ? g_tree_lower_bound(topics, ahead)
+                               : NULL;
+    return false;
 }
 
 BrokerTopic *
-broker_pattern_last(const Broker *broker, GArray *matches)
+broker_pattern_next(BrokerClient *client, char *const *patterns)
 {
-    for (; matches->len > 0; g_array_set_size(matches, matches->len - 1)) {
-        const BrokerMatch *last =
-            &g_array_index(matches, BrokerMatch, matches->len - 1);
-        BrokerTopic *topic = g_tree_lookup(broker->topics, last->name);
+    Broker *broker = client->broker;
+    const BrokerSearch *search = &client->search;
+    GTreeNode *node = g_tree_upper_bound(broker->topics, search->last);
+    unsigned work = 1 + g_strv_length((char **)patterns) / 8;
 
-        if (topic != NULL && topic->stored->epoch == last->epoch) {
+    while (node != NULL && !broker_postpones(client)) {
+        BrokerTopic *topic = ladder_item(node);
+
+        broker->request_work += work;
+        if (search->checked && topic->number > search->newest) {
+            node = g_tree_node_next(node);
+        } else if (matches_or_skips(broker->topics, patterns, &node)) {
             return topic;
         }
+        broker_pattern_pass(client, topic);
     }
     return NULL;
+}
+
+void
+broker_pattern_pass(BrokerClient *client, const BrokerTopic *topic)
+{
+    g_strlcpy(client->search.last, topic->stored->name, TOPIC_NAME_SIZE);
+}
+
+void
+broker_pattern_rewind(BrokerClient *client)
+{
+    g_assert(!client->search.checked);
+    client->search = (BrokerSearch){.checked = true,
+                                    .newest = client->broker->made_topic_count};
 }
 
 /* ---- groups ---- */

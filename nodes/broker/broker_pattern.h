@@ -17,12 +17,6 @@ typedef struct BrokerPattern {
     GTree *groups; /* by name; the value is not NULL if the group is stored */
 } BrokerPattern;
 
-typedef struct BrokerMatch {
-    BrokerTopic *topic; /* valid only until a topic is removed */
-    char *name;
-    uint64_t epoch;
-} BrokerMatch;
-
 void broker_pattern_free(void *item);
 /* These note the patterns in the subscription of @client. */
 void broker_pattern_add_client(BrokerClient *client);
@@ -31,12 +25,14 @@ void broker_pattern_remove_client(BrokerClient *client);
 /* Returns each BrokerPattern that @topic matches. The caller frees the array.
  */
 GPtrArray *broker_pattern_matches(const BrokerTopic *topic);
-/* Returns a BrokerMatch for each topic that matches one of the @patterns, by
- * falling names. The caller frees the array. */
-GArray *broker_pattern_topics(Broker *broker, char *const *patterns);
-/* Returns the topic of the last of the @matches, after it has removed those
- * that have ended. Returns NULL if none is left. */
-BrokerTopic *broker_pattern_last(const Broker *broker, GArray *matches);
+/* Returns the next topic in the search of @client that matches one of the
+ * @patterns. It returns the same again until broker_pattern_pass() is called.
+ * Returns NULL if none is left, or if the request is postponed. */
+BrokerTopic *broker_pattern_next(BrokerClient *client, char *const *patterns);
+/* The search of @client is done with @topic. */
+void broker_pattern_pass(BrokerClient *client, const BrokerTopic *topic);
+/* Begins the second pass in the search of @client. */
+void broker_pattern_rewind(BrokerClient *client);
 
 bool broker_pattern_is_internal(const char *name);
 /* The wildcard patterns of @client remember its named group. Its next answer

@@ -60,16 +60,10 @@ on_config(Broker *broker, Slice bytes)
         if (broker->cluster != NULL) {
             values[1] = broker_cluster_configure(broker->cluster, kept);
         }
-        LADDER_EACH (node, broker->topics) {
-            BrokerTopic *topic = ladder_item(node);
-
-            broker_topic_configure(topic);
-            if (topic->settings.durable && !topic->durable) {
-                g_string_append_printf(kept, "%stopic.%s.durable",
-                                       values[1]++ > 0 ? " " : "",
-                                       topic->stored->name);
-            }
-        }
+        broker->reload.unfinished = true;
+        broker->reload.last[0] = '\0';
+        broker->reload.kept = broker->request_work = 0;
+        values[1] += broker_reload(broker, kept);
         values[0] = broker_settings_differences(&old, &fresh);
         broker_settings_clear(&old);
     }
@@ -248,6 +242,7 @@ destroy(void *node)
     BrokerTopic *topic;
 
     while ((client = ladder_first(broker->clients)) != NULL ||
+           (client = g_queue_pop_head(&broker->leaving_clients)) != NULL ||
            (client = g_queue_pop_head(&broker->closed_clients)) != NULL) {
         g_tree_steal(broker->clients, client);
         broker_client_free(client);
@@ -255,6 +250,8 @@ destroy(void *node)
     while ((topic = ladder_first(broker->topics)) != NULL) {
         broker_topic_free(topic);
     }
+    g_queue_clear_full(&broker->dropped_groups,
+                       (GDestroyNotify)g_ptr_array_unref);
     g_clear_pointer(&broker->page, broker_metrics_free);
     g_clear_pointer(&broker->cluster, broker_cluster_free);
     journal_recovery_clear(&broker->recovery);

@@ -183,21 +183,18 @@ value_of(const ConfigKey *key)
                : *(const uint64_t *)key->target;
 }
 
-/* Adds the values of @lines to settings->hashes. */
+/* Adds the key that @line sets to settings->hashes, or all keys if @line is
+ * NULL. @values has the value. */
 static void
-hash_lines(BrokerSettings *settings, const char *pattern, const char *lines)
+hash_line(BrokerSettings *settings, const char *pattern, const char *line,
+          BrokerTopicSettings *values)
 {
-    BrokerTopicSettings values = defaults("", false, false);
-    g_autofree char *text = g_strconcat("\n", lines, NULL);
-    g_autoptr(GString) rest = g_string_new(NULL);
     ConfigKey keys[BROKER_TOPIC_KEYS];
-    char error[1], start[64];
 
-    list_topic_keys(&values, keys);
-    take_topic(&values, lines, rest, error, sizeof error);
+    list_topic_keys(values, keys);
     for (unsigned i = 0; i < BROKER_TOPIC_KEYS; i++) {
-        g_snprintf(start, sizeof start, "\n%s=", keys[i].name);
-        if (pattern[0] == '\0' || strstr(text, start) != NULL) {
+        if (line == NULL || (g_str_has_prefix(line, keys[i].name) &&
+                             line[strlen(keys[i].name)] == '=')) {
             settings->hashes[i] +=
                 hash_bytes(pattern, strlen(pattern), value_of(&keys[i]));
         }
@@ -261,6 +258,7 @@ add_rule(BrokerSettings *settings, const char *line, char *error,
     }
     if (lines == NULL) {
         lines = g_string_new(NULL);
+        settings->pattern_count += topic_name_is_pattern(pattern);
         g_tree_insert(settings->rules, g_strdup(pattern), lines);
     }
     g_string_append_printf(lines, "%s\n", dot + 1);
@@ -273,6 +271,7 @@ add_rule(BrokerSettings *settings, const char *line, char *error,
                            : "");
         return false;
     }
+    hash_line(settings, pattern, dot + 1, &trial);
     return true;
 }
 
@@ -311,14 +310,12 @@ broker_settings_read(BrokerSettings *settings, const char *text, char *error,
             return false;
         }
     }
-    hash_lines(settings, "", settings->general->str);
-    LADDER_EACH (node, settings->rules) {
-        hash_lines(settings, g_tree_node_key(node),
-                   ((const GString *)ladder_item(node))->str);
+    if (!take_topic(&trial, settings->general->str, settings->raft, error,
+                    error_size)) {
+        return false;
     }
-    return take_topic(&trial, settings->general->str, settings->raft, error,
-                      error_size) &&
-           service_settings_read(&raft, settings->raft->str, error, error_size);
+    hash_line(settings, "", NULL, &trial);
+    return service_settings_read(&raft, settings->raft->str, error, error_size);
 }
 
 void

@@ -27,10 +27,11 @@ typedef struct BrokerSettings {
     bool auto_create_topics;
     uint64_t connection_timeout, drain_timeout;
     uint64_t memory_limit, cache_size, consumer_window;
-    char *text;       /* all lines */
-    GString *general; /* those that are not for certain topics */
-    GString *raft;    /* those that are for Raft */
-    GTree *rules;     /* the lines of each pattern, the weakest first */
+    char *text;             /* all lines */
+    GString *general;       /* those that are not for certain topics */
+    GString *raft;          /* those that are for Raft */
+    GTree *rules;           /* the lines of each pattern, the weakest first */
+    unsigned pattern_count; /* the rules that have a wildcard */
     /* For each key of topics, a hash of its default and of all its rules. */
     uint64_t hashes[BROKER_TOPIC_KEYS];
 } BrokerSettings;

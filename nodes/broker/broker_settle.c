@@ -275,10 +275,22 @@ broker_settle_abandon(BrokerClient *client, uint64_t seen)
                  !holds_below(subscription, unseen),
              0);
     }
-    while (take(subscription, 0, unseen, &held)) {
+    subscription->unseen = unseen;
+}
+
+bool
+broker_settle_take_back(BrokerClient *client)
+{
+    BrokerSubscription *subscription = client->subscription;
+    Held held;
+
+    g_assert(client->closed);
+    if (take(subscription, 0, subscription->unseen, &held)) {
         fail(&held, false, 0);
-    }
-    while (take(subscription, 0, UINT64_MAX, &held)) {
+    } else if (take(subscription, 0, UINT64_MAX, &held)) {
         broker_group_propose(held.group, TOPIC_RETURN, held.run);
+    } else {
+        return false;
     }
+    return true;
 }

@@ -14,8 +14,12 @@ void broker_settle(BrokerClient *client, const BrokerPacket *packet);
 void broker_settle_expire(BrokerClient *client);
 /* Handles RESUME. */
 void broker_settle_resume(BrokerClient *client, uint64_t tag);
-/* Takes back all that it holds. Its application has seen no tag after @seen. */
+/* Takes back the oldest message of a closed client. Its application has seen no
+ * tag after @seen. */
 void broker_settle_abandon(BrokerClient *client, uint64_t seen);
+/* Takes back the next run after broker_settle_abandon(). Returns false if
+ * @client holds none. */
+bool broker_settle_take_back(BrokerClient *client);
 /* Returns true if @client has an unsettled message of @group. */
 bool broker_settle_holds(const BrokerClient *client, const BrokerGroup *group);
 

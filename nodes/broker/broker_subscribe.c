@@ -16,8 +16,10 @@
 
 /* The most ranges with which a connection resumes. */
 #define RANGES_MAX 100000u
-/* Joining a group counts as so much for BROKER_WORK_MAX. */
-#define JOIN_WORK 8u
+/* Joining a group, leaving one, and taking back a run count as so much for
+ * BROKER_WORK_MAX. */
+#define JOIN_WORK  8u
+#define LEAVE_WORK 4u
 
 typedef struct Range {
     uint64_t offset, count;
@@ -244,11 +246,6 @@ void
 broker_subscribe_free(BrokerSubscription *subscription)
 {
     g_strfreev(subscription->patterns);
-    while (subscription->stalled.length > 0) {
-        BrokerMember *member = g_queue_peek_head(&subscription->stalled);
-
-        broker_seat(&member->stalled, NULL);
-    }
     g_ptr_array_unref(subscription->members);
     g_tree_unref(subscription->held);
     g_free(subscription);
@@ -319,14 +316,16 @@ has_to_wait(const BrokerSubscription *subscription, const BrokerTopic *topic)
     return !topic->open || (group != NULL && group->deleting);
 }
 
-/* Returns a topic that cannot be joined, or NULL. Sets @refusal if waiting does
- * not help. Topics open in the order of their names, so it prefers the last. */
+/* Goes on with the first pass. Returns a topic that cannot be joined, or NULL.
+ * Sets @refusal if waiting does not help. */
 static BrokerTopic *
-obstacle(Broker *broker, const BrokerSubscription *subscription,
-         const GArray *matches, const char **refusal)
+obstacle(BrokerClient *client, const BrokerSubscription *subscription,
+         const char **refusal)
 {
-    for (unsigned i = 0; i < matches->len; i++) {
-        BrokerTopic *topic = g_array_index(matches, BrokerMatch, i).topic;
+    Broker *broker = client->broker;
+    BrokerTopic *topic;
+
+    while ((topic = broker_pattern_next(client, subscription->patterns))) {
         const char *name = group_name(subscription, topic);
 
         if (has_to_wait(subscription, topic)) {
@@ -341,26 +340,15 @@ obstacle(Broker *broker, const BrokerSubscription *subscription,
                 name, topic->stored->name, broker->settings.max_groups);
             return topic;
         }
+        client->search.found +=
+            broker_group_find(topic, subscription->group) != NULL;
+        broker_pattern_pass(client, topic);
     }
     return NULL;
 }
 
-/* Returns true if its group exists in one of its topics. Then the others may
- * have been made while it was away. */
-static bool
-has_begun(const BrokerSubscription *subscription, const GArray *matches)
-{
-    for (unsigned i = 0; i < matches->len; i++) {
-        if (broker_group_find(g_array_index(matches, BrokerMatch, i).topic,
-                              subscription->group) != NULL) {
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Gives @client its subscription, or refuses that, or returns a topic to wait
- * for. */
+/* Gives @client its subscription, or refuses or postpones that, or returns a
+ * topic to wait for. */
 static BrokerTopic *
 begin(BrokerClient *client, const BrokerPacket *packet)
 {
@@ -368,29 +356,27 @@ begin(BrokerClient *client, const BrokerPacket *packet)
     const char *wrong = mistake(subscription, packet);
     const char *refusal =
         wrong != NULL ? wrong : use_topics(client, subscription);
-    g_autoptr(GArray) matches = NULL;
     BrokerTopic *awaited = NULL;
 
     if (refusal == NULL) {
-        matches = broker_pattern_topics(client->broker, subscription->patterns);
-        awaited = obstacle(client->broker, subscription, matches, &refusal);
+        awaited = obstacle(client, subscription, &refusal);
     }
     if (refusal != NULL) {
         broker_client_dismiss(
             client, wrong != NULL ? BROKER_INVALID : BROKER_NOT_FOUND, refusal);
     }
-    if (refusal != NULL || awaited != NULL) {
+    if (refusal != NULL || awaited != NULL || client->postponed) {
         broker_subscribe_free(subscription);
         return refusal == NULL ? awaited : NULL;
     }
-    if (subscription->start <= BROKER_START_NEW &&
-        has_begun(subscription, matches)) {
+    /* If its group exists in one of its topics, the others may have been made
+     * while it was away. */
+    if (subscription->start <= BROKER_START_NEW && client->search.found > 0) {
         subscription->start = BROKER_START_OFFSET;
         subscription->offset = 0;
     }
     client->subscription = subscription;
-    client->matches = g_steal_pointer(&matches);
-    client->found = 0;
+    broker_pattern_rewind(client);
     broker_pattern_add_client(client);
     broker_pattern_remember(client);
     return NULL;
@@ -401,27 +387,28 @@ broker_subscribe(BrokerClient *client, const BrokerPacket *packet)
 {
     BrokerTopic *topic = NULL;
 
-    if (client->matches == NULL && !broker_postpones(client)) {
+    if (!client->search.checked && !broker_postpones(client)) {
         topic = begin(client, packet);
     }
-    if (client->matches == NULL) {
+    if (!client->search.checked) {
         return topic;
     }
     /* Topics that were made since begin() have been offered to the client. */
-    while ((topic = broker_pattern_last(client->broker, client->matches))) {
-        if (broker_postpones(client)) {
-            return NULL;
-        }
+    while (
+        (topic = broker_pattern_next(client, client->subscription->patterns))) {
         if (has_to_wait(client->subscription, topic)) {
             return topic;
         }
-        client->found += join(client, topic);
-        g_array_set_size(client->matches, client->matches->len - 1);
+        client->search.found += join(client, topic);
+        broker_pattern_pass(client, topic);
     }
-    g_clear_pointer(&client->matches, g_array_unref);
+    if (client->postponed) {
+        return NULL;
+    }
     g_clear_pointer(&client->positions, g_hash_table_unref);
     broker_reply(client, &(BrokerPacket){.kind = BROKER_SUBSCRIBED,
-                                         .count = client->found});
+                                         .count = client->search.found});
+    client->search = (BrokerSearch){0};
     return NULL;
 }
 
@@ -477,29 +464,49 @@ broker_subscribe_withdraw(BrokerTopic *topic)
         BrokerMember *member = group->members->pdata[0];
         BrokerClient *client = member->client;
 
-        if (member->told != UINT64_MAX) {
+        if (member->told != UINT64_MAX && !client->closed) {
             broker_client_send(client, &packet);
         }
+        topic->broker->topic_work +=
+            LEAVE_WORK + client->subscription->members->len / 512;
         g_ptr_array_remove(client->subscription->members, member);
         broker_group_remove_member(member);
         broker_facts_group(group, client, BROKER_GROUP_LEFT);
     }
 }
 
-void
+static void
+leave_group(BrokerMember *member)
+{
+    const BrokerClient *client = member->client;
+    BrokerGroup *group = member->group;
+
+    broker_group_remove_member(member);
+    broker_facts_group(group, client, BROKER_GROUP_LEFT);
+    group->topic->used = client->broker->turn.now;
+    if (broker_group_is_private(group)) {
+        broker_dead_bury(group);
+        broker_group_remove(group);
+    }
+}
+
+bool
 broker_subscribe_leave(BrokerClient *client)
 {
-    GPtrArray *members = client->subscription->members;
+    BrokerSubscription *subscription = client->subscription;
+    GPtrArray *members = subscription->members;
+    Broker *broker = client->broker;
 
-    for (unsigned i = 0; i < members->len; i++) {
-        BrokerGroup *group = ((BrokerMember *)members->pdata[i])->group;
-
-        broker_group_remove_member(members->pdata[i]);
-        broker_facts_group(group, client, BROKER_GROUP_LEFT);
-        group->topic->used = client->broker->turn.now;
-        if (broker_group_is_private(group)) {
-            broker_dead_bury(group);
-            g_ptr_array_remove(group->topic->groups, group);
+    for (; broker->request_work < BROKER_WORK_MAX;
+         broker->request_work += LEAVE_WORK) {
+        if (!BUG(BROKER_UNACKED_STUCK) && broker_settle_take_back(client)) {
+            continue;
         }
+        if (subscription->left == members->len) {
+            return true;
+        }
+        leave_group(members->pdata[subscription->left]);
+        members->pdata[subscription->left++] = NULL;
     }
+    return false;
 }

@@ -21,8 +21,9 @@ void broker_subscribe_offer(BrokerTopic *topic);
 bool broker_subscribe_needs(const BrokerTopic *topic);
 /* Takes a topic that no group needs out of all subscriptions. */
 void broker_subscribe_withdraw(BrokerTopic *topic);
-/* @client leaves all its groups. It holds no messages. */
-void broker_subscribe_leave(BrokerClient *client);
+/* A closed client gives back its messages, and then leaves its groups. Returns
+ * false if it has to go on after the next timer. */
+bool broker_subscribe_leave(BrokerClient *client);
 void broker_subscribe_free(BrokerSubscription *subscription);
 
 #endif

@@ -23,8 +23,9 @@
 void
 broker_topic_configure(BrokerTopic *topic)
 {
-    const Broker *broker = topic->broker;
+    Broker *broker = topic->broker;
 
+    broker->request_work += broker->settings.pattern_count / 8;
     topic->settings =
         broker_settings_topic(&broker->settings, topic->stored->name,
                               topic->durable, broker->cluster != NULL);
@@ -48,6 +49,7 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
     BrokerTopic *topic = g_new0(BrokerTopic, 1);
 
     topic->broker = broker;
+    topic->number = ++broker->made_topic_count;
     topic->stored = topic_new(name, ++broker->epochs, &broker->memory);
     topic->stored->hashes = durable && broker->cluster != NULL;
     topic->durable = durable;
@@ -216,7 +218,7 @@ broker_topic_close(BrokerTopic *topic)
     topic->progress = 0;
     topic->broker->pending_size -= topic->pending_size;
     topic->pending_size = 0;
-    g_ptr_array_set_size(topic->groups, 0);
+    broker_group_drop_all(topic);
     g_tree_unref(topic->promised);
     topic->promised = ladder_new();
 }
@@ -241,6 +243,7 @@ void
 broker_topic_free(BrokerTopic *topic)
 {
     topic->broker->pending_size -= topic->pending_size;
+    topic->broker->runs_size -= topic->runs_size;
     topic->broker->dead_topic_count -= topic_name_is_dead(topic->stored->name);
     topic->broker->internal_topic_count -= topic->internal;
     broker_seat(&topic->spare, NULL);

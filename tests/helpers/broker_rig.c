@@ -206,7 +206,7 @@ static void
 step_and_continue(BrokerRig *rig, Input input)
 {
     step(rig, input);
-    while (rig->instant_id != 0) {
+    while (rig->instant_id != 0 && !rig->interrupts) {
         input = (Input){.kind = INPUT_TIMER, .timer.id = rig->instant_id};
         rig->instant_id = 0;
         step(rig, input);

@@ -32,6 +32,7 @@ typedef struct BrokerRig {
     GTree *files;          /* GByteArray by name */
     GQueue answers;        /* Input from the disk */
     bool held, full, halted;
+    bool interrupts;    /* the next input comes before the timer `instant_id` */
     GHashTable *failed; /* names of files that a WRITE has missed */
     bool connected[BROKER_RIG_CLIENTS];
     uint64_t sequences[BROKER_RIG_CLIENTS];

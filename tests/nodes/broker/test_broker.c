@@ -465,6 +465,68 @@ START_TEST(does_long_work_in_pieces)
 }
 END_TEST
 
+/* A preparation; the long work; a request that follows at once, and what the
+ * clients get then. */
+static const char *const unfinished[][4] = {
+    {"", "config routing=queue max_topics=9999",
+     "1 publish topic=n999.n body=x; 3 subscribe body=n999.n", "3 n999.n@0 x"},
+    {"", "3 subscribe body=*.a,*.b,*.c,n999.n,o.* start=oldest",
+     "1 publish topic=a.b body=y", "3 a.b@0 y"},
+    {"", "4 delete topic=*.m name=g", "", "4 NOT_FOUND"},
+    {"3 subscribe body=> name=g start=oldest count=9999", "3 drop",
+     "4 subscribe body=n999.n name=g", "4 n999.n@0 x #2"},
+    {"3 subscribe body=> name=g", "3 drop", "4 delete topic=n999.n name=g",
+     "4 OK"},
+    {"3 subscribe body=> start=oldest count=9999", "3 drop", "restart", ""},
+    {"3 subscribe body=>; 4 subscribe body=>", "3 drop; 4 drop", "stop",
+     "0 stopped"},
+    {"3 subscribe body=> name=g; 4 subscribe body=>", "3 drop",
+     "wait 70000; 1 publish topic=z body=x", "1 received 1"},
+};
+
+START_TEST(serves_between_the_pieces)
+{
+    BrokerRig *rig = broker_rig_new("max_topics=9999");
+    g_autoptr(GString) said = g_string_new(NULL);
+
+    for (unsigned i = 0; i < 5000; i++) {
+        g_autofree char *line =
+            g_strdup_printf("1 publish topic=n%u.n body=x", i);
+
+        broker_rig_do(rig, line);
+    }
+    broker_rig_do(rig, "wait 60");
+    broker_rig_do(rig, unfinished[_i][0]);
+    rig->interrupts = true;
+    rig->most_effects = 0;
+    g_string_append(said, broker_rig_do(rig, unfinished[_i][1]));
+    ck_assert_uint_ne(rig->instant_id, 0);
+    ck_assert_uint_lt(rig->most_effects, 3000);
+    rig->interrupts = false;
+    g_string_append(said, broker_rig_do(rig, unfinished[_i][2]));
+    g_string_append(said, broker_rig_do(rig, "wait 60"));
+    ck_assert_ptr_nonnull(strstr(said->str, unfinished[_i][3]));
+    broker_rig_free(rig);
+}
+END_TEST
+
+/* The first piece of a reload names the topics, and the last counts the rest. */
+START_TEST(a_long_reload_tells_what_it_kept)
+{
+    BrokerRig *rig = broker_rig_new("max_topics=9999");
+
+    for (unsigned i = 0; i < 3000; i++) {
+        g_autofree char *line =
+            g_strdup_printf("1 publish topic=n%u body=x", i);
+
+        broker_rig_do(rig, line);
+    }
+    broker_rig_do(rig, "config topic.n998.durable=yes topic.n999.durable=yes");
+    ck_assert_ptr_nonnull(strstr(rig->log->str, "only after a restart: 2\n"));
+    broker_rig_free(rig);
+}
+END_TEST
+
 /* If each packet cost work for all consumers, the broker would need more steps
  * to get it done. With _i 1, they share a group. */
 START_TEST(a_packet_concerns_only_its_consumer)
@@ -572,6 +634,9 @@ main(void)
     tcase_add_test(tests, writes_many_metrics_in_pieces);
     tcase_add_loop_test(tests, does_long_work_in_pieces, 0,
                         G_N_ELEMENTS(long_work));
+    tcase_add_loop_test(tests, serves_between_the_pieces, 0,
+                        G_N_ELEMENTS(unfinished));
+    tcase_add_test(tests, a_long_reload_tells_what_it_kept);
     tcase_add_loop_test(tests, a_packet_concerns_only_its_consumer, 0, 2);
     tcase_add_test(tests, a_large_backlog_keeps_its_priorities);
     tcase_add_loop_test(tests, says_why_a_client_waits, 0, G_N_ELEMENTS(waits));
