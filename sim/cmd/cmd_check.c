@@ -51,8 +51,9 @@ typedef struct Check {
     const CheckOrigin *origin;
     uint64_t left_out; /* operations that @origin excuses */
     uint64_t lines;
-    bool unread;   /* a limit was reached before the end of the history */
-    size_t memory; /* the limit */
+    uint64_t cut_line; /* see history_reader_cut_line() */
+    bool unread;       /* a limit was reached before the end of the history */
+    size_t memory;     /* the limit */
     uint64_t started, stop_at; /* of the real clock, ns */
 } Check;
 
@@ -195,6 +196,12 @@ judge(const Question *question)
 
         if (bad && !question->quiet) {
             try_other_start(&check, options);
+        }
+        if (check.cut_line > 0) {
+            command_complain("check",
+                             "warning: %s:%" PRIu64 ": the last line has no "
+                             "end; if the file was cut off, check a whole copy",
+                             check.name, check.cut_line);
         }
         status = statuses[check.verdict];
         if (!bad) {
@@ -359,6 +366,7 @@ read_history(Check *check, GError **error)
             limit = "the time limit was reached";
         }
     }
+    check->cut_line = history_reader_cut_line(reader);
     history_reader_free(reader);
     if (g_error_matches(mistake, G_FILE_ERROR, G_FILE_ERROR_NOMEM)) {
         limit = MEMORY_REACHED;

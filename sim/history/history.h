@@ -111,6 +111,9 @@ int history_reader_next(HistoryReader *reader, HistoryEvent *event,
                         GError **error);
 /* The line of the last event, from 1. */
 uint64_t history_reader_line(const HistoryReader *reader);
+/* Returns the number of the last line if it has no end, in a notation of
+ * columns, where a part of a line may be valid. Otherwise returns 0. */
+uint64_t history_reader_cut_line(const HistoryReader *reader);
 
 const char *history_type_text(HistoryType type);
 /* Returns the name or the number of a process, the caller's. */

@@ -240,6 +240,18 @@ for file in cr.txt cr.log cr.edn mixed.txt; do
     expect 1 "$seedbed" check $file
 done
 
+# In columns, a part of a line can be valid. Only the line's end shows a cut.
+printf '0 :invoke :write 12\n0 :ok :write 1' >cut.txt
+{ sed 's/^/INFO jepsen.util - /' cut.txt && printf '2\nINFO jepsen.util - 0'; } >cut.log
+for place in cut.txt:2 cut.log:3; do
+    expect 0 "$seedbed" check "${place%:*}"
+    grep -q "warning: $place: the last line has no end" stderr ||
+        fail "no warning about $place"
+    echo >>"${place%:*}"
+    expect 0 "$seedbed" check "${place%:*}"
+    [ ! -s stderr ] || fail "a warning about a whole file"
+done
+
 # Each of two joined files may have a byte order mark.
 mark=$(printf '\357\273\277')
 for file in twice.jsonl sent.edn nobody.txt; do
