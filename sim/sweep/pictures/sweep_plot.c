@@ -115,7 +115,8 @@ plot_metric(SweepPlotWork *work, const char *name, GError **error)
     uint64_t valued = 0;
     bool good;
 
-    if (!sweep_table_metric(work->table, name, &metric, &wrong)) {
+    if (!sweep_table_common_metric(work->table, work->other, name, &metric,
+                                   &wrong)) {
         g_set_error_literal(error, PLOT_ERROR, PLOT_ERROR_NO_RUN,
                             wrong->message);
         g_error_free(wrong);

@@ -226,7 +226,6 @@ consider(GArray *choices, const SweepTable *table, const SweepTable *other,
 {
     const char *name = choice.metric.name;
     const char *better = better_than(name);
-    SweepTableMetric theirs = {0};
     Spread spread = {0};
     bool good = true;
 
@@ -236,12 +235,11 @@ consider(GArray *choices, const SweepTable *table, const SweepTable *other,
             return true;
         }
     }
-    if (sweep_table_metric(table, name, &choice.metric, NULL) &&
-        (other == NULL || sweep_table_metric(other, name, &theirs, NULL))) {
+    if (sweep_table_common_metric(table, other, name, &choice.metric, NULL)) {
         good = add_variants(&spread, table, &choice.metric, error) &&
-               (other == NULL || add_variants(&spread, other, &theirs, error));
+               (other == NULL ||
+                add_variants(&spread, other, &choice.metric, error));
     }
-    sweep_table_metric_clear(&theirs);
     if (!good || !spread.valued) {
         clear_choice(&choice);
         return good;

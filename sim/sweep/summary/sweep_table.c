@@ -249,6 +249,51 @@ no_metric(const SweepTable *table, const char *name, GError **error)
     return false;
 }
 
+/* Returns true if @table has all columns that the SQL of @metric names. */
+static bool
+has_columns(const SweepTable *table, const SweepTableMetric *metric)
+{
+    g_autoptr(GString) list = g_string_new(NULL);
+    g_autofree char *text = NULL;
+    sqlite3_stmt *query;
+
+    for (unsigned i = 0; i < metric->remark_count; i++) {
+        g_string_append_printf(list, ", %s", metric->remarks[i].condition);
+    }
+    text =
+        sweep_wait_sql(table->results, "runs", "SELECT %s, %s, %s%s FROM runs",
+                       metric->expression, metric->unfinished ?: "0",
+                       metric->at_least ?: "0", list->str);
+    query = results_prepare(table->results, text, NULL);
+    sqlite3_finalize(query);
+    return query != NULL;
+}
+
+bool
+sweep_table_common_metric(const SweepTable *table, const SweepTable *other,
+                          const char *name, SweepTableMetric *metric,
+                          GError **error)
+{
+    if (!sweep_table_metric(table, name, metric, error)) {
+        return false;
+    }
+    if (other == NULL || has_columns(other, metric)) {
+        return true;
+    }
+    sweep_table_metric_clear(metric);
+    if (sweep_table_metric(other, name, metric, NULL)) {
+        if (has_columns(table, metric)) {
+            return true;
+        }
+        sweep_table_metric_clear(metric);
+    }
+    g_set_error(error, RESULTS_ERROR_DOMAIN, 0,
+                "--metric: found '%s', which %s does not measure as %s does; "
+                "expected a metric of both sweeps",
+                name, other->folder, table->folder);
+    return false;
+}
+
 void
 sweep_table_metric_clear(SweepTableMetric *metric)
 {

@@ -85,6 +85,12 @@ bool sweep_table_count(const SweepTable *table, const SweepTableMetric *metric,
  * @error. Release it with sweep_table_metric_clear(). */
 bool sweep_table_metric(const SweepTable *table, const char *name,
                         SweepTableMetric *metric, GError **error);
+/* Finds a metric whose SQL suits both sweeps. If one of them is older, both are
+ * measured as that one was. @other may be NULL. Fails as sweep_table_metric()
+ * does, and also if @other lacks the metric. */
+bool sweep_table_common_metric(const SweepTable *table, const SweepTable *other,
+                               const char *name, SweepTableMetric *metric,
+                               GError **error);
 void sweep_table_metric_clear(SweepTableMetric *metric);
 
 /* Returns what the manual says about the metric @name, or NULL if it is not

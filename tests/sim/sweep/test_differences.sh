@@ -117,4 +117,15 @@ if command -v gnuplot >/dev/null; then
     sed -n 's/.*<tspan[^>]*>\(.*\)<\/tspan>.*/\1/p; s/.*<text>\([^<]*\)<.*/\1/p' \
         pictures/paired-events.svg | tr '\n' ' ' >caption
     has_all caption
+
+    # The older sweep has fewer columns, whether it comes first or second.
+    expect 0 "$seedbed" plot today sweep --out pictures
+    for order in 'today sweep' 'sweep today'; do
+        # shellcheck disable=SC2086  # two folders
+        expect 0 "$seedbed" plot $order -m availability --out "$order"
+        sed 1d "$order/paired-availability.csv" | cut -d, -f6 >differences
+        has differences '^-?[0-9]'
+    done
+    expect 254 "$seedbed" plot today sweep -m startup_ns --out pictures
+    complains "seedbed plot: --metric: found 'startup_ns', which sweep does not measure as today does; expected a metric of both sweeps"
 fi
