@@ -510,7 +510,7 @@ START_TEST(serves_between_the_pieces)
 }
 END_TEST
 
-/* The first piece of a reload names the topics, and the last counts the rest. */
+/* The first piece of a reload names the topics; the last counts the rest. */
 START_TEST(a_long_reload_tells_what_it_kept)
 {
     BrokerRig *rig = broker_rig_new("max_topics=9999");
