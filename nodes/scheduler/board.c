@@ -159,10 +159,10 @@ choose_list(const Board *board, const Task *task, uint64_t *rank)
 }
 
 bool
-board_is_last_retry(const Task *task)
+board_is_late_retry(const Task *task)
 {
     return task->state == TASK_QUEUED && task->failures > 0 &&
-           task->failures + 1 >= task->spec->retries;
+           (task->failures >= 3 || task->failures + 1 >= task->spec->retries);
 }
 
 /* Returns how many of the kept attempts of a queued @task failed on @node. */
@@ -219,7 +219,7 @@ enqueue(Board *board, Card *card)
     if (node_set_is_empty(&class.nodes)) {
         return;
     }
-    if (board_is_last_retry(card->task)) {
+    if (board_is_late_retry(card->task)) {
         keep_least_failed(board, card->task, &class.nodes);
     }
     card->class = g_tree_lookup(board->classes, &class);
@@ -287,8 +287,8 @@ board_file(Board *board, Card *card)
     if (task->spec->long_output && task_wire_is_final(task->state)) {
         g_tree_insert(board->long_outputs, &task->order, card);
     }
-    if (board_is_last_retry(task)) {
-        g_tree_insert(board->last_retries, &task->id, card);
+    if (board_is_late_retry(task)) {
+        g_tree_insert(board->late_retries, &task->id, card);
     }
     if (attempt != NULL) {
         g_tree_insert(board->desks[attempt->node].attempts, &task->id, card);
@@ -317,7 +317,7 @@ board_unfile(Board *board, Card *card)
     sort_out(board, card);
     count_backlog(board, task, -1);
     g_tree_remove(board->long_outputs, &task->order);
-    g_tree_remove(board->last_retries, &task->id);
+    g_tree_remove(board->late_retries, &task->id);
     if (attempt != NULL) {
         g_tree_remove(board->desks[attempt->node].attempts, &task->id);
     }
@@ -492,7 +492,7 @@ board_init(Board *board, TaskListing *listing)
                                         : empty_head(),
                 .cards = g_tree_new(compare_ids),
                 .classes = g_tree_new_full(compare_classes, NULL, g_free, NULL),
-                .last_retries = g_tree_new(compare_ids),
+                .late_retries = g_tree_new(compare_ids),
                 .long_outputs = g_tree_new(compare_ids),
                 .keys = {g_hash_table_new(g_str_hash, g_str_equal),
                          g_hash_table_new(g_str_hash, g_str_equal)}};
@@ -529,7 +529,7 @@ board_clear(Board *board)
     }
     g_tree_unref(board->cards);
     g_tree_unref(board->classes);
-    g_tree_unref(board->last_retries);
+    g_tree_unref(board->late_retries);
     g_tree_unref(board->long_outputs);
     g_hash_table_unref(board->keys[0]);
     g_hash_table_unref(board->keys[1]);

@@ -63,7 +63,7 @@ typedef struct Board {
     GTree *cards; /* by id */
     GTree *lists[BOARD_LISTS];
     GTree *classes;
-    GTree *last_retries; /* by id: queued, and board_is_last_retry() */
+    GTree *late_retries; /* by id: queued, and board_is_late_retry() */
     GTree *long_outputs; /* by Task.order: ended, with Spec.long_output */
     GHashTable *keys[2]; /* cards by unique key; [1] has the recurring ones */
     Desk desks[NODE_SET_MAX + 1];
@@ -109,9 +109,10 @@ BacklogKey board_key(const Board *board, const Task *task, SimTime ready);
 /* Returns the steady time at which a task stops being queued, assigned or
  * running, or SIM_NEVER. Stores the reason in @cause. */
 SimTime board_deadline(const Board *board, const Task *task, TaskCause *cause);
-/* Returns true if @task is queued for one of its last two retries. It then goes
- * only to the nodes on which it has failed least often. */
-bool board_is_last_retry(const Task *task);
+/* Returns true if @task is queued for a retry after the second, or for one of
+ * its last two. It then goes only to the nodes on which it has failed least
+ * often. */
+bool board_is_late_retry(const Task *task);
 /* Returns true if the queue takes no more tasks. */
 bool board_is_full(const Board *board);
 /* Returns true if @card is a cron that must make no task now: it has one in the

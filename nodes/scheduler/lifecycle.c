@@ -178,7 +178,7 @@ set_worker(Board *board, const TaskWorker *wanted)
     service_message_free(spare);
     board_refile(board,
                  same ? board->desks[worker->node].attempts : board->cards);
-    board_refile(board, board->last_retries);
+    board_refile(board, board->late_retries);
     node_set_add(&board->news, worker->node);
 }
 

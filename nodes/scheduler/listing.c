@@ -113,7 +113,7 @@ why_queued(const Dispatch *dispatch, const Task *task)
                                    dispatch->reserved[worker->node]);
         }
     }
-    if (reason == G_N_ELEMENTS(reasons) - 1 && board_is_last_retry(task)) {
+    if (reason == G_N_ELEMENTS(reasons) - 1 && board_is_late_retry(task)) {
         return g_strdup("waits for a member on which it has failed less often");
     }
     return g_strdup(reasons[reason]);

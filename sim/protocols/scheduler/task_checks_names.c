@@ -60,7 +60,7 @@ const CompanionCheck ledger_names[] = {
     {"task-order",
      "the leader places the first task that fits, by priority and age", MANUAL},
     {"task-node",
-     "a task goes to the suitable node with the best score; its last two "
+     "a task goes to the suitable node with the best score; its later "
      "retries wait for a node on which it has failed least often",
      MANUAL},
     {"task-reserved", "a node that is reserved for a task takes no later ones",

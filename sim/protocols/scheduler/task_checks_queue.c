@@ -12,7 +12,7 @@ enum { BY_STEADY, BY_WALL, BY_CRON, LISTS };
 /* The queued tasks with the same CPUs, GPUs, constraints and failures. */
 typedef struct Shape {
     TaskSpec spec; /* needs no memory */
-    /* For one of the last two retries: the nodes of failed attempts, or 0. */
+    /* For a late retry: the nodes of failed attempts, or 0. */
     NodeId failed[TASK_ATTEMPTS_KEPT];
     BacklogItem *tasks;
     NodeSet nodes;    /* the suitable ones */
@@ -80,7 +80,9 @@ enqueue(LedgerQueue *queue, const LedgerTask *task)
     uint64_t levels = TASK_PRIORITY_MAX - task->spec->priority;
     SimTime ageing = queue->model->rules->ageing;
     const LedgerAttempt *attempt =
-        task->spec->retries - task->failures < 2 ? task->last : NULL;
+        task->failures >= 3 || task->spec->retries - task->failures < 2
+            ? task->last
+            : NULL;
     Shape shape = {.spec = *task->spec};
 
     shape.spec.memory = 0;

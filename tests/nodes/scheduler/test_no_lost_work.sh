@@ -49,6 +49,10 @@ passes 'count: 4, config: {slots: "1"}' '' 'submit long --on n1 sleep 15' \
     'await long started' "submit job $job" 'sleep 10s' \
     "check job 'why=waits for a member on which it has failed less often'" \
     'await job completed node=1 attempt=4'
+# With many retries, it does not back off further and further on a broken node.
+passes 'count: 2, config: {slots: "1"}' '' 'submit long --on n1 sleep 20' \
+    'await long started' "submit job --retries 20 $job" \
+    'await job completed node=1 attempt=4'
 # It stops waiting when that node takes no more tasks.
 passes 'count: 2, config: {slots: "1"}' '' 'submit long --on n1 sleep 100' \
     'await long started' "submit job $job" 'sleep 10s' \
