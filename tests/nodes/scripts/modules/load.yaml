@@ -31,6 +31,11 @@ clients:
       near(totals.ok, 200)
       near(totals.timeout, 1800)
 
+      -- With time to catch up, the wait for the user counts as latency.
+      totals = load{name = "late", rate = "1000/s", duration = "200 ms", grace = "5 s",
+                    mix = {op = work("10 ms")}}
+      assert(totals.timeout == 0)
+
       totals = load{name = "stuck", users = 3, duration = "1 s",
                     mix = {op = work("1 h"), late = {1e-9, error}}}
       assert(totals.timeout == 3)
@@ -47,4 +52,5 @@ expect:
     - "open_never_ok <= 0"
     - "open_refused_failed >= 900"
     - "slow_op_max_ns >= 1.7 s"
+    - "late_op_p50_ns >= 500 ms"
     - "stuck_op_p50_ns >= 1.98 s"
