@@ -8,6 +8,7 @@ liblive_a_SOURCES += %D%/network/live_socket_activation.c %D%/network/live_socke
 liblive_a_SOURCES += %D%/config/live_address.c %D%/config/live_address.h
 liblive_a_SOURCES += %D%/config/live_tls_context.c %D%/config/live_tls_context.h
 liblive_a_SOURCES += %D%/live_children.c
+liblive_a_SOURCES += %D%/live_client.c %D%/live_client.h
 liblive_a_SOURCES += %D%/network/live_clients.c
 liblive_a_SOURCES += %D%/config/live_config.c %D%/config/live_config.h
 liblive_a_SOURCES += %D%/config/live_config_tls.c

@@ -243,3 +243,15 @@ function Stream:receive(limit)
   local message = decode(bytes:sub(5), self.channel)
   return message, message == nil and "damaged" or nil
 end
+
+-- Live nodes -------------------------------------------------------------------
+
+me.live = core.host.live or false
+if me.live then
+  for _, name in ipairs{"fault", "listen", "receive", "send"} do
+    _G[name] = function()
+      error(name .. " works only in a simulation, not against live nodes; " ..
+              "skip it if me.live is true", 0)
+    end
+  end
+end

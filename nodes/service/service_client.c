@@ -40,7 +40,13 @@ service_client_end(ClientLoop *loop, ServiceSession *session,
                         reply->absent ? NULL : &reply->value, fx);
         break;
     case SERVICE_NOT_LEADER:
-        client_loop_retry(loop, reply->id, reply->leader);
+        /* A live node names itself. If the client has another number for it,
+         * the number of the leader would mislead, too. */
+        client_loop_retry(loop, reply->id,
+                          reply->node == 0 ||
+                                  reply->node == client_loop_node(loop)
+                              ? reply->leader
+                              : 0);
         break;
     case SERVICE_BUSY:
         client_loop_retry(loop, reply->id, client_loop_node(loop));

@@ -37,6 +37,9 @@ service_wire_decode(Slice bytes, ServiceReply *reply)
         case PACKED_TAG(6, PACKED_VARINT):
             reply->index = packed_get_varint(&reader);
             break;
+        case PACKED_TAG(7, PACKED_VARINT):
+            reply->node = (uint32_t)packed_get_varint(&reader);
+            break;
         default:
             packed_skip(&reader, tag);
         }

@@ -27,6 +27,7 @@ int cmd_replay(int argc, char **argv);
 int cmd_retest(int argc, char **argv);
 int cmd_run(int argc, char **argv);
 int cmd_sbatch(int argc, char **argv);
+int cmd_script(int argc, char **argv);
 int cmd_sweep(int argc, char **argv);
 int cmd_shrink(int argc, char **argv);
 int cmd_trend(int argc, char **argv);

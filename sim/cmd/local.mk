@@ -3,7 +3,7 @@
 pkglibexec_PROGRAMS = clock-ahead.so
 # Who makes only `seedbed` can verify, too.
 EXTRA_seedbed_DEPENDENCIES = clock-ahead.so
-clock_ahead_so_SOURCES = %D%/clock_ahead.c
+clock_ahead_so_SOURCES = %D%/preload/clock_ahead.c
 clock_ahead_so_CFLAGS = -std=gnu11 -fPIC -fvisibility=hidden $(WARN_CFLAGS)
 clock_ahead_so_LDFLAGS = -shared -Wl,-z,now
 clock_ahead_so_LDADD =
@@ -27,6 +27,7 @@ seedbed_SOURCES += %D%/cmd_run.c
 seedbed_SOURCES += %D%/cmd_sbatch.c
 seedbed_SOURCES += %D%/batch.c %D%/batch.h %D%/batch_script.c
 seedbed_SOURCES += %D%/slurm.c %D%/slurm.h
+seedbed_SOURCES += %D%/cmd_script.c
 seedbed_SOURCES += %D%/cmd_sweep.c
 seedbed_SOURCES += %D%/cmd_shrink.c
 seedbed_SOURCES += %D%/cmd_trend.c
@@ -39,6 +40,6 @@ seedbed_SOURCES += %D%/no_memory.c %D%/no_memory.h
 seedbed_SOURCES += %D%/output_file.c %D%/output_file.h
 seedbed_SOURCES += %D%/sweep_output.c %D%/sweep_output.h
 seedbed_LDFLAGS = $(AM_LDFLAGS) -rdynamic
-seedbed_LDADD = $(LIBS_SIM)
+seedbed_LDADD = liblive.a $(LIBS_SIM)
 
 EXTRA_DIST += %D%/README.md

@@ -36,6 +36,8 @@ static const Command commands[] = {
      cmd_bisect},
     {"shrink", "DIR", "find the smallest run that fails in the same way",
      cmd_shrink},
+    {"script", "FILE", "run a Lua script against live nodes, in real time",
+     cmd_script},
     {"check", "HISTORY", "check whether a history is linearizable", cmd_check},
     {"report", "DIR", "write an HTML page about a run or a sweep", cmd_report},
     {"why", "DIR",

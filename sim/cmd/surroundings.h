@@ -9,7 +9,7 @@
 
 typedef enum Surroundings {
     SURROUNDINGS_PLAIN,
-    SURROUNDINGS_TOKYO, /* and 500 days later: sim/cmd/clock_ahead.c */
+    SURROUNDINGS_TOKYO, /* and 500 days later: clock_ahead.c */
     SURROUNDINGS_TURKEY,
 } Surroundings;
 

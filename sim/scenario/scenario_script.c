@@ -90,20 +90,22 @@ add_part(Collector *collector, const char *module, const char *file,
 
 /* A path from --set starts at the current folder. */
 static void
-collect(Collector *collector, const Scenario *scenario, const YamlNode *node,
-        bool is_file)
+collect(Collector *collector, const char *scenario_path, const YamlNode *node,
+        bool is_file, ScenarioScript *script)
 {
     g_autofree char *folder =
-        node->line == 0 ? g_strdup(".") : g_path_get_dirname(scenario->path);
+        node->line == 0 ? g_strdup(".") : g_path_get_dirname(scenario_path);
     g_autofree char *path =
         !is_file ? NULL
         : g_path_is_absolute(node->text) || strcmp(folder, ".") == 0
             ? g_strdup(node->text)
             : g_build_filename(folder, node->text, NULL);
-    g_autofree char *name =
-        g_path_get_basename(is_file ? path : scenario->path);
-    const char *text = is_file ? load(collector, path) : node->text;
+    g_autofree char *name = g_path_get_basename(is_file ? path : scenario_path);
+    const char *text;
 
+    collector->bundle = g_string_new(NULL);
+    collector->sources = g_ptr_array_new();
+    text = is_file ? load(collector, path) : node->text;
     collector->folder = is_file ? g_path_get_dirname(path) : g_strdup(folder);
     if (text != NULL && g_str_has_prefix(text, BUNDLE_MARK)) {
         g_string_append(collector->bundle, text);
@@ -117,19 +119,21 @@ collect(Collector *collector, const Scenario *scenario, const YamlNode *node,
         collector->problem =
             g_strdup("found more than 1 MiB with its modules, expected less");
     }
+    g_ptr_array_add(collector->sources, NULL);
+    script->sources = (char **)g_ptr_array_free(collector->sources, FALSE);
+    script->text = g_string_free(collector->bundle, FALSE);
 }
 
 /* The error begins with the path and line, so that editors can go there. */
 static bool
-check_syntax(ScenarioReader *reader, const char *folder, const char *bundle)
+check_syntax(const char *folder, const char *bundle, GError **error)
 {
     g_autofree char *wrong = bundle_check(bundle);
     bool here = strcmp(folder, ".") == 0;
 
     if (wrong != NULL) {
-        g_set_error(reader->error, YAML_TREE_ERROR, 0, "%s%s%s",
-                    here ? "" : folder, here ? "" : "/",
-                    g_strdelimit(wrong, "\r\n", ' '));
+        g_set_error(error, YAML_TREE_ERROR, 0, "%s%s%s", here ? "" : folder,
+                    here ? "" : "/", g_strdelimit(wrong, "\r\n", ' '));
     }
     return wrong == NULL;
 }
@@ -186,21 +190,31 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
         return scenario_read_fail(reader, nodes[key], keys[key],
                                   key == PATH ? "one path" : "Lua code");
     }
-    collector.bundle = g_string_new(NULL);
-    collector.sources = g_ptr_array_new();
-    collect(&collector, scenario, nodes[key], key == PATH);
-    g_ptr_array_add(collector.sources, NULL);
-    script->sources = (char **)g_ptr_array_free(collector.sources, FALSE);
-    script->text = g_string_free(collector.bundle, FALSE);
+    collect(&collector, scenario->path, nodes[key], key == PATH, script);
     problem = collector.problem;
     folder = collector.folder;
     if (program != NULL) {
         g_free(*program);
         *program = g_strdup(SCENARIO_SCRIPT_PROGRAM);
     }
-    return problem == NULL ? check_syntax(reader, folder, script->text)
+    return problem == NULL ? check_syntax(folder, script->text, reader->error)
                            : scenario_read_refuse(reader, nodes[key], false,
                                                   keys[key], problem);
+}
+
+bool
+scenario_script_load(const char *path, ScenarioScript *script, GError **error)
+{
+    Collector collector = {0};
+    g_autofree char *problem = NULL, *folder = NULL;
+
+    collect(&collector, "", &(YamlNode){.text = (char *)path}, true, script);
+    problem = collector.problem;
+    folder = collector.folder;
+    if (problem != NULL) {
+        g_set_error_literal(error, YAML_TREE_ERROR, 0, problem);
+    }
+    return problem == NULL && check_syntax(folder, script->text, error);
 }
 
 void

@@ -14,6 +14,10 @@
 bool scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
                           const YamlNode *item, const YamlNode *defaults,
                           ScenarioScript *script, char **program);
+/* Reads the file @path and its modules into @script, without a scenario. On an
+ * error, returns false and sets @error. Clear @script in any case. */
+bool scenario_script_load(const char *path, ScenarioScript *script,
+                          GError **error);
 /* Frees what @script owns. */
 void scenario_script_clear(ScenarioScript *script);
 /* Returns script @number of @scenario, counted from 0, or NULL after the

@@ -155,18 +155,15 @@ troupe_fault(Troupe *troupe, const Effect *probe)
     }
 }
 
-int
-troupe_connect(const Troupe *troupe, NodeId node)
+LiveAddress *
+troupe_addresses(const Troupe *troupe)
 {
-    const struct sockaddr_in *address = &troupe->actors[node].clients.address;
-    int fd = socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0);
+    LiveAddress *addresses = g_new0(LiveAddress, troupe->scenario->node_count);
 
-    if (fd >= 0 &&
-        connect(fd, (const struct sockaddr *)address, sizeof(*address)) != 0) {
-        close(fd);
-        return -1;
+    for (unsigned i = 0; i < troupe->scenario->node_count; i++) {
+        live_address_of(&addresses[i], troupe->actors[i + 1].clients.fd, false);
     }
-    return fd;
+    return addresses;
 }
 
 static void

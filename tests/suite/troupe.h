@@ -4,6 +4,7 @@
 #ifndef SEEDBED_TROUPE_H
 #define SEEDBED_TROUPE_H
 
+#include "nodes/live/config/live_address.h"
 #include "sim/protocols/membership/steps/steps_checks.h"
 #include "sim/scenario/scenario.h"
 
@@ -18,8 +19,9 @@ void troupe_free(Troupe *troupe);
 void troupe_start(Troupe *troupe);
 /* Carries out PROBE_FAULT, and waits until the signal has taken effect. */
 void troupe_fault(Troupe *troupe, const Effect *probe);
-/* Returns a socket that is connected to @node, or -1. */
-int troupe_connect(const Troupe *troupe, NodeId node);
+/* Returns where the nodes accept clients, from node 1 on. The caller owns the
+ * array. */
+LiveAddress *troupe_addresses(const Troupe *troupe);
 /* Gives the jury the results of all nodes, and the new lines of their logs.
  * Exits with a message if a node has ended by itself. */
 void troupe_testify(Troupe *troupe);
