@@ -49,9 +49,8 @@ to_string(lua_State *lua)
     return 1;
 }
 
-/* Goes on in Lua's own function, the upvalue of a guard. */
-static int
-original(lua_State *lua)
+int
+sandbox_original(lua_State *lua)
 {
     return lua_tocfunction(lua, lua_upvalueindex(1))(lua);
 }
@@ -76,7 +75,7 @@ guard_format(lua_State *lua)
             lua_replace(lua, argument);
         }
     }
-    return original(lua);
+    return sandbox_original(lua);
 }
 
 static int
@@ -85,7 +84,7 @@ guard_pack(lua_State *lua)
     for (int i = 2; i <= lua_gettop(lua); i++) {
         settle_nan(lua, i);
     }
-    return original(lua);
+    return sandbox_original(lua);
 }
 
 /* table.insert() and table.remove() move all items behind a position. */
@@ -98,7 +97,7 @@ guard_shift(lua_State *lua, int count_with_position)
         position > 0 && (uint64_t)position < lua_rawlen(lua, 1)) {
         sandbox_charge(lua, (lua_rawlen(lua, 1) - (uint64_t)position) / 2);
     }
-    return original(lua);
+    return sandbox_original(lua);
 }
 
 static int
@@ -126,7 +125,7 @@ guard_metatable(lua_State *lua)
         }
         lua_pop(lua, 1);
     }
-    return original(lua);
+    return sandbox_original(lua);
 }
 
 /* Lua counts no instructions in a handler of the error that a limit raises. So
@@ -149,7 +148,7 @@ guard_xpcall(lua_State *lua)
     lua_pushvalue(lua, 2);
     lua_pushcclosure(lua, handle_error, 1);
     lua_replace(lua, 2);
-    return original(lua);
+    return sandbox_original(lua);
 }
 
 static const luaL_Reg libraries[] = {
@@ -178,7 +177,11 @@ static const struct {
     {"math", "tanh", NULL},
     {"math", "randomseed", NULL},
     {"string", "dump", NULL},
+    {"string", "find", sandbox_patterns_find},
     {"string", "format", guard_format},
+    {"string", "gmatch", sandbox_patterns_gmatch},
+    {"string", "gsub", sandbox_patterns_gsub},
+    {"string", "match", sandbox_patterns_match},
     {"string", "pack", guard_pack},
     {"table", "insert", guard_insert},
     {"table", "remove", guard_remove},

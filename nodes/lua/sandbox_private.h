@@ -18,6 +18,15 @@ void sandbox_math_open(lua_State *lua);
 void sandbox_order_open(lua_State *lua);
 void sandbox_source_open(lua_State *lua);
 
+/* A guard replaces a function of Lua's library, which is its upvalue. This goes
+ * on in that function. */
+int sandbox_original(lua_State *lua);
+/* The guards of the functions of `string` with these names. */
+int sandbox_patterns_find(lua_State *lua);
+int sandbox_patterns_match(lua_State *lua);
+int sandbox_patterns_gmatch(lua_State *lua);
+int sandbox_patterns_gsub(lua_State *lua);
+
 /* Returns NULL if scripts may use the metamethod @name, or else the reason. */
 const char *sandbox_source_refusal(const char *name, size_t size);
 

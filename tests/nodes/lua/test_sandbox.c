@@ -105,6 +105,13 @@ static const char *const cases[][2] = {
      "t:2" ENDLESS},
     {"s = ('x'):rep(1 << 16) while true do t = s .. 'y' end", "t:1" ENDLESS},
     {"t = {} while true do table.insert(t, 1, 0) end", "t:1" ENDLESS},
+    {"s = ('x'):rep(1 << 20) while not s:find('y') do end", "t:1" ENDLESS},
+    {"s = ('x'):rep(1 << 20) return s:gsub('.*y', '')", "t:1" ENDLESS},
+    {"s = ('one (two) '):rep(1 << 14) n = 0 "
+     "for _ in s:gmatch('%f[%w](%a+).-%b()') do n = n + 1 end "
+     "for i = 1, #s do s:match('^[^%s-]?(.?)%1', i) s:find(' ', i) end "
+     "return n .. ' ' .. select(2, pcall(s.find, s, '[o'))",
+     "16384 malformed pattern*"},
     {"t = {}\nwhile true do pcall(function() t[#t + 1] = {} end) end",
      "t:2: " MEMORY},
     {"return ('x'):rep(1 << 30)", MEMORY},
