@@ -387,7 +387,13 @@ check_upgrade(const Engine *engine, const Fault *fault,
     if (fault->kind != FAULT_UPGRADE || !may_hit(scenario, fault, group)) {
         return true;
     }
-    if (name != NULL && in_process(engine, group) && is_executable(name)) {
+    if (name != NULL && group->outside && programs_needs_cluster(name)) {
+        g_snprintf(text, sizeof(text),
+                   "found %s for the group %s outside the cluster, expected it "
+                   "only in the cluster",
+                   name, group->name ?: "of nodes");
+    } else if (name != NULL && in_process(engine, group) &&
+               is_executable(name)) {
         if (g_file_test(pinned_file_copy(name), G_FILE_TEST_IS_EXECUTABLE)) {
             return true;
         }

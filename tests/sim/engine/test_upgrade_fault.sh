@@ -45,6 +45,12 @@ refused --set faults.timed.0.program=./no.so 'line 1 of the plan: program: canno
 refused --set faults.timed.0.program=other/new.so 'with one file name'
 echo '- {at: 1 s, kind: upgrade, nodes: n1, program: ./old.so}' >plan.yaml
 refused --plan plan.yaml 'found none of faults.programs'
+cat >outside.yaml <<END
+nodes: {program: echo, groups: [{name: a, count: 1}, {name: b, count: 1, outside: true}]}
+faults: {timed: [{at: 1 s, kind: upgrade, nodes: all, program: raft-kv}]}
+END
+expect 254 "$seedbed" run outside.yaml --no-out
+grep -q 'found raft-kv for the group b outside' stderr || fail "$(cat stderr)"
 
 # A sweep is not continued with another build.
 expect 0 "$seedbed" sweep s.yaml --seeds 1..2 --jobs 1 --out sweep
