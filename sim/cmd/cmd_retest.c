@@ -8,7 +8,6 @@
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/yaml_tree.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/whole_file.h"
 
@@ -29,7 +28,6 @@ static char *command_of(char **argv);
 static int retest(Request *request);
 static bool make_out(Request *request, const GArray *plans, GError **error);
 static bool judge(Request *request, const GArray *plans, GError **error);
-static char *files_set(const ScenarioGroup *group);
 static bool take_code(const char *name, RetestOptions *options, GError **error);
 static bool write_files(const Request *request, const GArray *plans,
                         const char *reason, bool final);
@@ -82,6 +80,7 @@ cmd_retest(int argc, char **argv)
     g_strfreev(request.options.sets);
     g_strfreev(request.options.bugs);
     g_strfreev(request.options.criteria);
+    scenario_free(request.options.today);
     return status;
 }
 
@@ -197,43 +196,21 @@ judge(Request *request, const GArray *plans, GError **error)
     return run_bugs(options->bugs, error);
 }
 
-/* Returns the --set that gives a plan the nodes.files of @group. */
-static char *
-files_set(const ScenarioGroup *group)
-{
-    char **files = group->program_files;
-    GString *set = g_string_new(group->path);
-
-    g_string_append(set, "files=");
-    g_string_append(set, files != NULL ? "[" : "null");
-    for (char **file = files; file != NULL && *file != NULL; file++) {
-        g_string_append(set, file != files ? ", " : "");
-        yaml_tree_quote(set, *file);
-    }
-    g_string_append(set, files != NULL ? "]" : "");
-    return g_string_free(set, FALSE);
-}
-
-/* Adds the programs and companions of the scenario @name to @options, and
- * notes its criteria. On an error, returns false and sets @error. */
+/* Reads the scenario @name into @options, and notes its criteria. On an error, returns false and sets @error. */
 static bool
 take_code(const char *name, RetestOptions *options, GError **error)
 {
-    char ***sets = &options->sets;
+    char **sets = options->sets;
     g_autofree char *path = catalogue_find(name);
-    unsigned count = *sets != NULL ? g_strv_length(*sets) : 0;
+    unsigned count = sets != NULL ? g_strv_length(sets) : 0;
     Scenario *scenario =
-        scenario_load(path, (const char *const *)*sets, count, 0, error);
+        scenario_load(path, (const char *const *)sets, count, 0, error);
 
     if (scenario == NULL) {
         return false;
     }
-    *sets = g_renew(char *, *sets, count + 3 * scenario->group_count + 1);
-    (*sets)[count] = NULL;
     for (unsigned i = 0; i < scenario->group_count; i++) {
-        const ScenarioGroup *group = &scenario->groups[i];
-        StoredCodePart part = i * STORED_CODE_KINDS;
-        const char *file = stored_code_file(scenario, part);
+        const char *file = stored_code_file(scenario, i * STORED_CODE_KINDS);
 
         if (file != NULL && !g_file_test(file, G_FILE_TEST_EXISTS)) {
             g_set_error(error, RETEST_REFUSED, 0,
@@ -242,20 +219,9 @@ take_code(const char *name, RetestOptions *options, GError **error)
             scenario_free(scenario);
             return false;
         }
-        (*sets)[count++] =
-            file != NULL
-                ? stored_code_set(scenario, part, file)
-                : g_strconcat(group->path, "program=", group->program, NULL);
-        (*sets)[count++] =
-            group->companion != NULL
-                ? stored_code_set(scenario, part + STORED_CODE_COMPANION,
-                                  group->companion)
-                : g_strconcat(group->path, "companion=null", NULL);
-        (*sets)[count++] = files_set(group);
-        (*sets)[count] = NULL;
     }
     options->criteria = g_strdupv(scenario->expect.criteria.lines);
-    scenario_free(scenario);
+    options->today = scenario;
     return true;
 }
 

@@ -29,6 +29,7 @@ typedef enum RetestOutcome {
 typedef struct RetestOptions {
     char **sets, **bugs; /* as in RunOptions */
     char **criteria;     /* of today's scenario, or NULL; they are not judged */
+    Scenario *today;     /* has the code for all plans, or NULL */
     uint64_t seeds;      /* for each plan, from its own on; 0: the default */
     unsigned jobs;       /* 0: one for each core */
     const char *out;     /* for the run folders of failures, or NULL */
@@ -54,6 +55,7 @@ typedef struct RetestPlan {
     char **sets;   /* of its runs */
     char *program; /* that its nodes run; NULL: the same built-in one */
     RetestResult result;
+    bool old_script; /* its scripts are the copies in its folder */
 } RetestPlan;
 
 /* Returns the failed runs in and below the folder @path, in the order of their
@@ -65,6 +67,10 @@ bool retest_endangers(const GArray *plans, const char *out);
 /* Sets `sets` and `program` of @plan, which has a folder. If it cannot be run,
  * sets its result and returns false. */
 bool retest_choose_code(RetestPlan *plan, const RetestOptions *options);
+/* Adds the --set options that give @old the programs, companions and scripts of
+ * @today. If @today lacks a group of nodes, returns false and sets @error. */
+bool retest_today_sets(GStrvBuilder *sets, const Scenario *old,
+                       const Scenario *today, GError **error);
 /* Runs @plans, and fills in their results. */
 void retest_run(GArray *plans, const RetestOptions *options);
 /* Returns "passes", "fails" and so on, as in RETEST_FILE. */

@@ -6,6 +6,7 @@
 
 #include "sim/nights/retest.h"
 #include "sim/nights/subfolders.h"
+#include "sim/scenario/scenario_script.h"
 
 /* The names of run folders, as signature_slug() makes them. A retest puts a
  * number before them, and copies may have a suffix. In folders of older
@@ -157,6 +158,23 @@ note_program(RetestPlan *plan, const Scenario *old, const Scenario *scenario)
     return chosen;
 }
 
+/* Returns true if @scenario has scripts, and all are those of @old. */
+static bool
+has_old_script(const Scenario *old, const Scenario *scenario)
+{
+    const ScenarioScript *script;
+    unsigned count = 0;
+
+    for (; (script = scenario_script_at(scenario, count)) != NULL; count++) {
+        const ScenarioScript *before = scenario_script_at(old, count);
+
+        if (before == NULL || strcmp(before->text, script->text) != 0) {
+            return false;
+        }
+    }
+    return count > 0;
+}
+
 /* If the old run used the stored copy in another run folder, its scenario names
  * that copy. The path of the original file then replaces it. */
 bool
@@ -180,9 +198,14 @@ retest_choose_code(RetestPlan *plan, const RetestOptions *options)
     for (char **set = options->sets; set != NULL && *set != NULL; set++) {
         g_strv_builder_add(sets, *set);
     }
+    if (options->today != NULL) {
+        retest_today_sets(sets, old ?: options->today, options->today, &error);
+    }
     plan->sets = g_strv_builder_end(sets);
-    scenario = load(plan, &error);
+    scenario = error == NULL ? load(plan, &error) : NULL;
     if (scenario != NULL) {
+        plan->old_script = options->today == NULL && old != NULL &&
+                           has_old_script(old, scenario);
         chosen = note_program(plan, old, scenario);
         stored_code_pin(scenario, plan->folder->isolation);
     }

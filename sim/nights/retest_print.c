@@ -98,6 +98,7 @@ static void
 print_programs(FILE *stream, const GArray *plans)
 {
     g_autoptr(GHashTable) named = g_hash_table_new(g_str_hash, g_str_equal);
+    bool old_script = false;
 
     for (unsigned i = 0; i < plans->len; i++) {
         char *program = g_array_index(plans, RetestPlan, i).program;
@@ -105,6 +106,12 @@ print_programs(FILE *stream, const GArray *plans)
         if (program != NULL && g_hash_table_add(named, program)) {
             fprintf(stream, "  the nodes ran %s\n", program);
         }
+        old_script |= g_array_index(plans, RetestPlan, i).old_script;
+    }
+    if (old_script) {
+        fputs("  the scripts are the old copies; --program-of SCENARIO runs "
+              "today's\n",
+              stream);
     }
 }
 

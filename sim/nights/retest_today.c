@@ -1,0 +1,139 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Gives an old plan the code of the scenario that --program-of names. Groups
+ * are matched by name, because shrink removes some. */
+#include <string.h>
+
+#include "nodes/scripts/bundle.h"
+#include "sim/nights/retest.h"
+#include "sim/scenario/yaml_tree.h"
+
+/* Adds the --set of @key below @path. @value NULL restores the default. */
+static void
+add_text(GStrvBuilder *sets, const char *path, const char *key,
+         const char *value)
+{
+    g_autoptr(GString) set = g_string_new(path);
+
+    g_string_append_printf(set, "%s=%s", key, value != NULL ? "" : "null");
+    if (value != NULL) {
+        yaml_tree_quote(set, value);
+    }
+    g_strv_builder_add(sets, set->str);
+}
+
+/* The same for a file, or for a built-in program. */
+static void
+add_code(GStrvBuilder *sets, const char *path, const char *key,
+         const char *code)
+{
+    g_autofree char *whole = code != NULL && strchr(code, '/') != NULL
+                                 ? g_canonicalize_filename(code, NULL)
+                                 : g_strdup(code);
+
+    add_text(sets, path, key, whole);
+}
+
+/* A script that stands in today's scenario itself is given as its bundle. */
+static void
+add_script(GStrvBuilder *sets, const char *path, const ScenarioScript *old,
+           const ScenarioScript *today)
+{
+    g_autoptr(GPtrArray) parts = bundle_parse(today->text);
+    const BundlePart *first = parts->pdata[0];
+    g_autofree char *source =
+        g_canonicalize_filename(today->sources[0] ?: "", NULL);
+
+    if (g_strcmp0(old->text, today->text) == 0) {
+        return;
+    }
+    if (today->sources[0] != NULL &&
+        strcmp(strrchr(source, '/') + 1, first->file) == 0) {
+        add_text(sets, path, "script_file", source);
+    } else {
+        add_text(sets, path, "script", today->text);
+    }
+}
+
+static void
+add_group(GStrvBuilder *sets, const ScenarioGroup *old,
+          const ScenarioGroup *today)
+{
+    char **files = today->program_files;
+    g_autoptr(GString) set = g_string_new(old->path);
+
+    if (today->script.text != NULL) {
+        add_script(sets, old->path, &old->script, &today->script);
+    } else {
+        add_code(sets, old->path, "program", today->program);
+    }
+    add_code(sets, old->path, "companion", today->companion);
+    g_string_append(set, files != NULL ? "files=[" : "files=null");
+    for (char **file = files; file != NULL && *file != NULL; file++) {
+        g_string_append(set, file != files ? ", " : "");
+        yaml_tree_quote(set, *file);
+    }
+    g_string_append(set, files != NULL ? "]" : "");
+    g_strv_builder_add(sets, set->str);
+}
+
+/* Groups without a name match by their place, if none was removed. */
+static bool
+is_same(const char *old_name, const char *name, bool same_place)
+{
+    return old_name != NULL && name != NULL ? strcmp(old_name, name) == 0
+                                            : same_place;
+}
+
+static void
+add_clients(GStrvBuilder *sets, const Scenario *old, const Scenario *today)
+{
+    bool as_many = old->client_group_count == today->client_group_count;
+
+    for (unsigned i = 0; i < old->client_group_count; i++) {
+        const ClientGroup *before = &old->clients[i];
+        g_autofree char *path = g_strdup_printf("clients.%u.", i);
+
+        for (unsigned k = 0; k < today->client_group_count; k++) {
+            const ClientGroup *group = &today->clients[k];
+
+            if (before->script.text != NULL && group->script.text != NULL &&
+                is_same(before->name, group->name, as_many && i == k)) {
+                add_script(sets, path, &before->script, &group->script);
+                break;
+            }
+        }
+    }
+}
+
+bool
+retest_today_sets(GStrvBuilder *sets, const Scenario *old,
+                  const Scenario *today, GError **error)
+{
+    bool as_many = old->group_count == today->group_count;
+
+    for (unsigned i = 0; i < old->group_count; i++) {
+        const ScenarioGroup *before = &old->groups[i];
+        unsigned k = 0;
+
+        while (
+            k < today->group_count &&
+            !is_same(before->name, today->groups[k].name, as_many && i == k)) {
+            k++;
+        }
+        if (k == today->group_count) {
+            g_set_error(error, YAML_TREE_ERROR, 0,
+                        "--program-of: %s: found no group for the plan's %s; "
+                        "name its program with --set",
+                        today->path, before->name ?: "nodes");
+            return false;
+        }
+        add_group(sets, before, &today->groups[k]);
+    }
+    add_clients(sets, old, today);
+    if (old->expect.observer.text != NULL &&
+        today->expect.observer.text != NULL) {
+        add_script(sets, "expect.", &old->expect.observer,
+                   &today->expect.observer);
+    }
+    return true;
+}
