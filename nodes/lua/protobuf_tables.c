@@ -90,6 +90,7 @@ protobuf_tables_open(lua_State *lua)
                       1)) {
         return lua_error(lua);
     }
+    sandbox_use_first_globals(lua);
     lua_pushcfunction(lua, describe);
     lua_call(lua, 1, 1);
     return 1;

@@ -42,7 +42,15 @@ const char *sandbox_exhausted(lua_State *lua);
 bool sandbox_load(lua_State *lua, Slice text, const char *name,
                   unsigned first_line);
 
-/* require(@name) calls @open once, and returns what that returns. */
+/* Gives all code that is loaded or offered from now on a copy of the globals,
+ * so that it cannot change those of the code before. Call it once. */
+void sandbox_copy_globals(lua_State *lua);
+/* Gives the globals from before that copy to the function that sandbox_load()
+ * has just pushed. */
+void sandbox_use_first_globals(lua_State *lua);
+
+/* require(@name) calls @open once, and returns what that returns. The first
+ * offer of a name counts. */
 void sandbox_offer(lua_State *lua, const char *name, lua_CFunction open);
 /* The same for a module in Lua. @text and @file, its name in errors, are
  * borrowed until sandbox_free(). It is compiled when it is required. */

@@ -10,6 +10,8 @@
 /* Tables in the registry, by the name of a module. */
 #define OFFERED  "sandbox.offered"
 #define REQUIRED "sandbox.required"
+/* The first table of globals, in the registry. */
+#define GLOBALS "sandbox.globals"
 
 const char *
 sandbox_source_refusal(const char *name, size_t size)
@@ -139,6 +141,30 @@ sandbox_load(lua_State *lua, Slice text, const char *name, unsigned first_line)
     return status == LUA_OK;
 }
 
+void
+sandbox_copy_globals(lua_State *lua)
+{
+    lua_newtable(lua);
+    lua_pushglobaltable(lua);
+    sandbox_push_keys(lua, lua_gettop(lua));
+    for (lua_Integer i = 1; lua_rawgeti(lua, -1, i) != LUA_TNIL; i++) {
+        lua_pushvalue(lua, -1);
+        lua_rawget(lua, -4);
+        lua_rawset(lua, -5);
+    }
+    lua_pop(lua, 3);
+    lua_pushvalue(lua, -1);
+    lua_setfield(lua, -2, "_G");
+    lua_rawseti(lua, LUA_REGISTRYINDEX, LUA_RIDX_GLOBALS);
+}
+
+void
+sandbox_use_first_globals(lua_State *lua)
+{
+    lua_getfield(lua, LUA_REGISTRYINDEX, GLOBALS);
+    lua_setupvalue(lua, -2, 1);
+}
+
 /* load(text, name, mode, environment). The text has to be a string. */
 static int
 load(lua_State *lua)
@@ -196,12 +222,20 @@ require(lua_State *lua)
     }
     lua_getfield(lua, LUA_REGISTRYINDEX, OFFERED);
     if (lua_getfield(lua, -1, name) == LUA_TNIL) {
-        return luaL_error(lua, "found no module '%s'", name);
+        return luaL_error(
+            lua,
+            "found no module '%s', expected a built-in one, or the "
+            "name of a file beside the script, without .lua and "
+            "in quotes directly after require",
+            name);
     }
     offered = lua_touserdata(lua, -1);
-    if (offered != NULL &&
-        !sandbox_load(lua, offered->text, offered->file, 1)) {
-        return lua_error(lua);
+    if (offered != NULL) {
+        if (!sandbox_load(lua, offered->text, offered->file, 1)) {
+            return lua_error(lua);
+        }
+        lua_getiuservalue(lua, -2, 1);
+        lua_setupvalue(lua, -2, 1);
     }
     lua_replace(lua, MODULE);
     lua_settop(lua, MODULE);
@@ -215,9 +249,11 @@ static void
 offer(lua_State *lua, const char *name)
 {
     lua_getfield(lua, LUA_REGISTRYINDEX, OFFERED);
-    lua_insert(lua, -2);
-    lua_setfield(lua, -2, name);
-    lua_pop(lua, 1);
+    if (lua_getfield(lua, -1, name) == LUA_TNIL) {
+        lua_pushvalue(lua, -3);
+        lua_setfield(lua, -3, name);
+    }
+    lua_pop(lua, 3);
 }
 
 void
@@ -231,9 +267,11 @@ void
 sandbox_offer_text(lua_State *lua, const char *name, Slice text,
                    const char *file)
 {
-    OfferedText *offered = lua_newuserdatauv(lua, sizeof *offered, 0);
+    OfferedText *offered = lua_newuserdatauv(lua, sizeof *offered, 1);
 
     *offered = (OfferedText){text, file};
+    lua_pushglobaltable(lua);
+    lua_setiuservalue(lua, -2, 1);
     offer(lua, name);
 }
 
@@ -243,6 +281,8 @@ sandbox_source_open(lua_State *lua)
     static const char *const libraries[] = {"coroutine", "math", "string",
                                             "table", "utf8"};
 
+    lua_pushglobaltable(lua);
+    lua_setfield(lua, LUA_REGISTRYINDEX, GLOBALS);
     lua_register(lua, "load", load);
     lua_register(lua, "require", require);
     luaL_getsubtable(lua, LUA_REGISTRYINDEX, OFFERED);

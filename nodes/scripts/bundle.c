@@ -104,12 +104,23 @@ bundle_check(const char *bundle)
         }
     }
     sandbox_free(lua);
+    /* Lua shows the first byte of such a character as a number. */
+    if (wrong != NULL && g_regex_match_simple(" near '<\\\\[0-9]{3}>'$", wrong,
+                                              G_REGEX_RAW, 0)) {
+        g_autofree char *start = wrong;
+
+        wrong = g_strconcat(start,
+                            ": found a character that is not ASCII, "
+                            "such as a curly quote or a no-break space",
+                            NULL);
+    }
     return wrong;
 }
 
 void
 bundle_load(lua_State *lua, const GPtrArray *parts)
 {
+    sandbox_copy_globals(lua);
     for (unsigned i = 1; i < parts->len; i++) {
         const BundlePart *part = parts->pdata[i];
 

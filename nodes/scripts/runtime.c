@@ -266,8 +266,6 @@ static void
 start_script(Runtime *runtime, lua_State *lua)
 {
     runtime->incarnation = runtime->input->start.incarnation;
-    bundle_load(lua, runtime->parts);
-    /* Built-in modules come last, and so replace others of their names. */
     sandbox_offer(lua, "seedbed.core", runtime_core_open);
     runtime->offer(lua);
     run_text(lua, control_text, sizeof(control_text),
@@ -275,6 +273,7 @@ start_script(Runtime *runtime, lua_State *lua)
     run_text(lua, network_text, sizeof(network_text),
              RUNTIME_FILES "network.lua");
     run_text(lua, files_text, sizeof(files_text), RUNTIME_FILES "files.lua");
+    bundle_load(lua, runtime->parts);
     call_handler(lua, "start");
 }
 

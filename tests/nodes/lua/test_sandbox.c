@@ -97,7 +97,7 @@ static const char *const cases[][2] = {
     {"setmetatable({}, {['__gc'] = 1})", "t:1: found __gc*"},
     {"return tostring(require 'twice' == require 'twice') .. n", "true1"},
     {"require 'wrong'", "wrong.lua:2: *"},
-    {"require 'os'", "t:1: found no module 'os'"},
+    {"require 'os'", "t:1: found no module 'os', *"},
     {"\xef\xbb\xbf#!/usr/bin/lua\r\n\r\nerror('x')", "t:3: x"},
     {"\xff\xfe x", "t:1: found UTF-16*"},
     {"\nwhile true do xpcall(function() while true do end end, "
@@ -106,7 +106,9 @@ static const char *const cases[][2] = {
     {"s = ('x'):rep(1 << 16) while true do t = s .. 'y' end", "t:1" ENDLESS},
     {"t = {} while true do table.insert(t, 1, 0) end", "t:1" ENDLESS},
     {"s = ('x'):rep(1 << 20) while not s:find('y') do end", "t:1" ENDLESS},
-    {"s = ('x'):rep(1 << 20) return s:gsub('.*y', '')", "t:1" ENDLESS},
+    {"s = ('x'):rep(1 << 20) for _ = 1, 3000 do s:find('y') end "
+     "return s:gsub('.*y', '')",
+     "t:1" ENDLESS},
     {"s = ('one (two) '):rep(1 << 14) n = 0 "
      "for _ in s:gmatch('%f[%w](%a+).-%b()') do n = n + 1 end "
      "for i = 1, #s do s:match('^[^%s-]?(.?)%1', i) s:find(' ', i) end "
