@@ -38,6 +38,13 @@ static const struct {
 static const NodeProgram *
 find(const char *name, const char *advice, char *error, size_t error_size)
 {
+    if (g_str_has_suffix(name, ".lua") &&
+        !g_file_test(name, G_FILE_TEST_IS_EXECUTABLE)) {
+        snprintf(error, error_size,
+                 "found a script, expected a program; only the key script_file "
+                 "takes scripts");
+        return NULL;
+    }
     if (strchr(name, '/') != NULL) {
         return load(name, advice, error, error_size);
     }

@@ -155,7 +155,11 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
     if (!g_hash_table_contains(totals, name)) {
         const char *reason = lack_of_end(criterion, totals);
 
-        return reason != NULL ? reason : "nothing in this run measured it";
+        return reason != NULL ? reason
+               : criterion_knows(name)
+                   ? "nothing in this run measured it"
+                   : "nothing in this run measured it; check its spelling, or "
+                     "let a script begin with count(name, 0)";
     }
     if (g_str_has_prefix(name, "failover_time_") ||
         (g_str_has_prefix(name, "takeover_") && metrics_is_built_in(name))) {

@@ -124,6 +124,10 @@ parse(const char *text, bool any, Criterion *criterion, GError **error)
          end++) {
     }
     if (!read_bound((char **)words->pdata + at, end - at, criterion, error)) {
+        if (!criterion_knows(words->pdata[0])) {
+            g_prefix_error(error, "%s is not built in; as a script's metric: ",
+                           (const char *)words->pdata[0]);
+        }
         return false;
     }
     at = end;

@@ -88,6 +88,24 @@ add_part(Collector *collector, const char *module, const char *file,
     }
 }
 
+/* Returns NULL, or why the script @text would pass without running its code.
+ * @joined tells that YAML may have made one line of several. */
+static const char *
+lack_of_code(const char *text, bool joined)
+{
+    g_autofree char *code = g_strstrip(g_strdup(text));
+    const char *last_line = strrchr(code, '\n') ?: code;
+
+    if (code[0] == '\0') {
+        return "found an empty script, expected Lua code";
+    }
+    return joined && strstr(last_line, "--") != NULL
+               ? "found -- outside a block; YAML joins lines here, so a "
+                 "comment "
+                 "would hide the code after it; begin the script with |"
+               : NULL;
+}
+
 /* A path from --set starts at the current folder. */
 static void
 collect(Collector *collector, const char *scenario_path, const YamlNode *node,
@@ -113,6 +131,10 @@ collect(Collector *collector, const char *scenario_path, const YamlNode *node,
         add_part(collector, NULL, is_file ? name : "script", 1, text);
     } else if (text != NULL) {
         add_part(collector, NULL, name, node->line + node->literal, text);
+    }
+    if (collector->problem == NULL && !g_str_has_prefix(text, BUNDLE_MARK)) {
+        collector->problem = g_strdup(
+            lack_of_code(text, !is_file && node->line != 0 && !node->literal));
     }
     if (collector->problem == NULL &&
         collector->bundle->len > BUNDLE_SIZE_MAX) {

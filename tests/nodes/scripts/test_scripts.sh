@@ -57,7 +57,29 @@ expect 0 "$seedbed" run t.yaml --no-out --set clients.0.background=true
 script 'metric("seen", 1)'
 expect 1 "$seedbed" run t.yaml --no-out --set 'expect.criteria=[seen >= 2]'
 expect 2 "$seedbed" run t.yaml --no-out --set 'expect.criteria=[sen <= 2]'
-says 'nothing in this run measured it'
+says 'nothing in this run measured it; check its spelling'
+expect 254 "$seedbed" run t.yaml --no-out --set 'expect.criteria=[availabilty >= 99%]'
+grep -q 'availabilty is not built in' stderr || fail "$(cat stderr)"
+
+# The globals of a script are not those of the built-in code.
+script 'count, duration, table, pairs = 0, 5, nil, nil' 'assert(_G.count == 0)' \
+    'assert(load("return duration")() == 5)' 'print(await(spawn(now)))' \
+    'require("protobuf").encode("seedbed.kv.Request", {})' \
+    'load{duration = "1 s", rate = "10/s", mix = {tick = now}}'
+expect 0 "$seedbed" run t.yaml --no-out --set 'expect.criteria=[load_tick_ok >= 1]'
+
+# pattern, then the keys of nodes that are refused with that message.
+refused() {
+    printf 'duration: 1 s\nnodes:\n  count: 1\n  %b\n' "$2" >refused.yaml
+    expect 254 "$seedbed" run refused.yaml
+    grep -q "$1" stderr || fail "$(cat stderr)"
+}
+echo >empty.lua
+refused 'found an empty script' 'script_file: empty.lua'
+refused 'only the key script_file' 'program: ./empty.lua'
+refused 'YAML joins lines' 'script: >\n    -- fail\n    assert(false)'
+refused 'YAML joins lines' 'script:\n    sleep(1) -- fail\n    assert(false)'
+refused ':4: .* not ASCII' 'script: local\0302\0240x'
 
 # A client that is restarted before its start still waits for it.
 script 'assert(me.incarnation == 2 and now() == duration("1 s"))'
@@ -91,6 +113,30 @@ echo '    program: echo' >>t.yaml
 expect 254 "$seedbed" run t.yaml
 complains "seedbed run: t.yaml:4:5: clients.0.script: found it beside program, \
 expected one or the other"
+
+# A retest takes today's scripts, also if a group has another place.
+groups() {
+    cat >today.yaml <<END
+duration: 1 s
+nodes: {groups: [$1 {name: b, count: 1, script_file: node.lua}]}
+clients: [{script: "sleep(1000) assert($2)"}]
+expect: {script: "on('node.start', function() assert($3) end)"}
+END
+}
+echo 'error("old")' >node.lua
+groups '' false 'now() < 9'
+expect 1 "$seedbed" run today.yaml --out old
+expect 1 "$seedbed" retest old --repeat 1
+says 'the scripts are the old copies'
+echo 'return' >node.lua
+groups '{name: a, count: 1, script: "error()"},' true false
+expect 1 "$seedbed" retest old --repeat 1 --program-of today.yaml
+says 'today.yaml:4: assertion failed'
+groups '{name: a, count: 1, script: "error()"},' true true
+expect 0 "$seedbed" retest old --repeat 1 --program-of today.yaml
+sed -i 's/name: b/name: c/' today.yaml
+expect 254 "$seedbed" retest old --repeat 1 --program-of today.yaml
+says "found no group for the plan's b"
 
 # A moved folder needs none of the files, and has the same lines.
 printf -- '-- \342\202\254\r\n' >tests/other.lua
