@@ -8,7 +8,6 @@
 #include "nodes/lua/sandbox_private.h"
 
 #define STEPS_PER_INSTRUCTION 2u
-#define STEPS_MAX             (STEPS_PER_INSTRUCTION * (SANDBOX_INSTRUCTIONS_MAX + 1ull))
 #define BYTES_PER_STEP        16u /* of a search for plain text */
 /* Beyond these two, Lua raises an error. */
 #define DEPTH_MAX    200u
@@ -191,7 +190,9 @@ match(Search *search, const char *at, const char *item, unsigned captures,
         const char *end, *found;
         bool accepted;
 
-        search->over |= ++search->steps > STEPS_MAX || depth > DEPTH_MAX;
+        search->over |=
+            depth > DEPTH_MAX ||
+            ++search->steps / STEPS_PER_INSTRUCTION > SANDBOX_INSTRUCTIONS_MAX;
         if (search->over) {
             return NULL;
         }

@@ -158,8 +158,7 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
         return reason != NULL ? reason
                : criterion_knows(name)
                    ? "nothing in this run measured it"
-                   : "nothing in this run measured it; check its spelling, or "
-                     "let a script begin with count(name, 0)";
+                   : "nothing in this run measured it; check its spelling";
     }
     if (g_str_has_prefix(name, "failover_time_") ||
         (g_str_has_prefix(name, "takeover_") && metrics_is_built_in(name))) {

@@ -196,7 +196,8 @@ judge(Request *request, const GArray *plans, GError **error)
     return run_bugs(options->bugs, error);
 }
 
-/* Reads the scenario @name into @options, and notes its criteria. On an error, returns false and sets @error. */
+/* Reads the scenario @name into @options, and notes its criteria. On an error,
+ * returns false and sets @error. */
 static bool
 take_code(const char *name, RetestOptions *options, GError **error)
 {

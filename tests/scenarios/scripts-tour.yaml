@@ -39,7 +39,7 @@ clients:
       cut:heal()
       fault{kind = "kill", nodes = "users", duration = "10 ms"}
 
-      local numbers, report = {}, {tostring(kv), tostring(0 / 0)}
+      local numbers, report = {}, {tostring(#tostring(kv)), tostring(0 / 0)}
       for i = 1, 200 do
         local x = math.random() * i
         numbers[{}] = x ^ 1.1 + math.exp(x / 99) + math.log(x) + math.sin(x)
