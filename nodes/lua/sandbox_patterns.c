@@ -98,7 +98,8 @@ match_special(Search *search, const char *at, const char **item,
         *item = skip_item(search, rest);
         search->over |= *rest != '[';
         return !search->over && accepts(rest, *item, *at) &&
-                       !accepts(rest, *item, at > search->text ? at[-1] : '\0')
+                       !accepts(rest, *item,
+                                (char)(at > search->text ? at[-1] : 0))
                    ? at
                    : NULL;
     }
