@@ -29,6 +29,11 @@ says 'fault 1: upgrade n1 to new.so is undone'
 [ "$(starts run 2)" = '1:0 2:1' ] || fail "n2: $(cat run/output.txt)"
 expect 0 "$seedbed" verify s.yaml
 
+# The selector `one` leaves out nodes that have the program already.
+expect 0 "$seedbed" run s.yaml --out each --set nodes.count=9 --set "faults.timed=[
+    $(seq -s, -f '{at: %g00 ms, kind: upgrade, nodes: one, program: ./new.so}' 9)]"
+[ "$(grep -c 'version 2 finds 1' each/output.txt)" = 9 ] || fail "$(cat each/output.txt)"
+
 # The package reaches every node.
 expect 0 "$seedbed" run s.yaml --out rolling --set duration=30s \
     --set 'faults={nemesis: [upgrade], programs: [./new.so], stop: 25 s}'
