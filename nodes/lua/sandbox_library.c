@@ -112,6 +112,28 @@ guard_remove(lua_State *lua)
     return guard_shift(lua, 2);
 }
 
+/* table.move() and string.rep() can loop without allocating anything. */
+static int
+guard_move(lua_State *lua)
+{
+    lua_Integer first = lua_tointeger(lua, 2), last = lua_tointeger(lua, 3);
+
+    if (last > first) {
+        sandbox_charge(lua, ((uint64_t)last - (uint64_t)first) / 2);
+    }
+    return sandbox_original(lua);
+}
+
+static int
+guard_repeat(lua_State *lua)
+{
+    if (lua_type(lua, 1) == LUA_TSTRING && lua_rawlen(lua, 1) == 0 &&
+        lua_tointeger(lua, 2) > 0) {
+        sandbox_charge(lua, (uint64_t)lua_tointeger(lua, 2));
+    }
+    return sandbox_original(lua);
+}
+
 static int
 guard_metatable(lua_State *lua)
 {
@@ -183,7 +205,9 @@ static const struct {
     {"string", "gsub", sandbox_patterns_gsub},
     {"string", "match", sandbox_patterns_match},
     {"string", "pack", guard_pack},
+    {"string", "rep", guard_repeat},
     {"table", "insert", guard_insert},
+    {"table", "move", guard_move},
     {"table", "remove", guard_remove},
 };
 

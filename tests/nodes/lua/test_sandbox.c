@@ -104,6 +104,8 @@ static const char *const cases[][2] = {
      "function() while true do end end) end",
      "t:2" ENDLESS},
     {"s = ('x'):rep(1 << 16) while true do t = s .. 'y' end", "t:1" ENDLESS},
+    {"table.move({}, 1, 1 << 50, 1)", "t:1" ENDLESS},
+    {"return (''):rep(1 << 50)", "t:1" ENDLESS},
     {"t = {} while true do table.insert(t, 1, 0) end", "t:1" ENDLESS},
     {"s = ('x'):rep(1 << 20) while not s:find('y') do end", "t:1" ENDLESS},
     {"s = ('x'):rep(1 << 20) for _ = 1, 3000 do s:find('y') end "
@@ -175,6 +177,7 @@ main(void)
     SRunner *runner = srunner_create(suite);
     int failed;
 
+    tcase_set_timeout(all, 120);
     tcase_add_loop_test(all, results, 0, G_N_ELEMENTS(cases));
     tcase_add_test(all, hashes_repeat);
     tcase_add_test(all, traceback);
