@@ -26,6 +26,37 @@ settle_nan(lua_State *lua, int index)
     }
 }
 
+/* Numbers the values in the order in which they are first shown, so that a text
+ * does not depend on what else a script or a module has made. */
+static lua_Integer
+shown_number(lua_State *lua, int index)
+{
+    int top = lua_gettop(lua), numbers = top + 1;
+    lua_Integer number;
+
+    luaL_checkstack(lua, 4, NULL);
+    if (!luaL_getsubtable(lua, LUA_REGISTRYINDEX, "sandbox.shown")) {
+        lua_pushliteral(lua, "k");
+        lua_setfield(lua, numbers, "__mode");
+        lua_pushvalue(lua, numbers);
+        lua_setmetatable(lua, numbers);
+    }
+    lua_pushvalue(lua, index);
+    lua_rawget(lua, numbers);
+    number = lua_tointeger(lua, -1);
+    if (number == 0) {
+        lua_getfield(lua, numbers, "count");
+        number = lua_tointeger(lua, -1) + 1;
+        lua_pushinteger(lua, number);
+        lua_setfield(lua, numbers, "count");
+        lua_pushvalue(lua, index);
+        lua_pushinteger(lua, number);
+        lua_rawset(lua, numbers);
+    }
+    lua_settop(lua, top);
+    return number;
+}
+
 const char *
 sandbox_to_text(lua_State *lua, int index, size_t *size)
 {
@@ -35,7 +66,7 @@ sandbox_to_text(lua_State *lua, int index, size_t *size)
         lua_pop(lua, 1);
     } else if (has_address(lua, index)) {
         lua_pushfstring(lua, "%s: %I", luaL_typename(lua, index),
-                        (lua_Integer)sandbox_serial(lua, index));
+                        shown_number(lua, index));
         return lua_tolstring(lua, -1, size);
     }
     return luaL_tolstring(lua, index, size);

@@ -69,9 +69,9 @@ static const char *const cases[][2] = {
      "t[i][1] * 1000 + t[i][2]) end "
      "t = {3, 1, 2} table.sort(t) table.sort{} return table.concat(t)",
      "123"},
-    {"local t = {} return tostring(('%s'):format(t) == tostring(t) and "
-     "not tostring(t):find('x'))",
-     "true"},
+    {"local a, b = {}, {} return ('%s %s %s'):format(b, type, a) .. "
+     "tostring(b)",
+     "table: 1 function: 2 table: 3table: 1"},
     {"return ('%%%d%5p'):format(1, {})", "*addresses do not repeat*"},
     {"return tostring(0/0) .. ('%f'):format(-(0/0))", "nannan"},
     {"return 2^10 .. ' ' .. -2^2 .. ' ' .. 2^-1 .. ' ' .. 2^3^2 .. ' ' .. "
