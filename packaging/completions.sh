@@ -30,7 +30,7 @@ metrics=
 table=$(rows)
 if "$program" --help | grep -q 'VERB --help'; then
     metrics=$({
-        names metrics 'metric|short' | grep -vx faults_KIND
+        names metrics 'metric|short' | grep -v '[A-Z]' # as in faults_KIND
         names faults kind | sed 's/^/faults_/; s/-/_/g'
     } | paste -s -d '|' -)
     for verb in $(printf '%s\n' "$table" | awk '$1 == "verb" { print $2 }'); do

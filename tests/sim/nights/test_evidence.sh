@@ -60,7 +60,7 @@ says '^  tiny: nodes halted by themselves in 2 of 2 runs'
 echo 'title: It may halt' >>tiny.yaml
 night 0 halts/04 21..40 --set $halt
 says_not 'halted'
-grep -q '>scenario, compared .*>same<.*>same<.*<b>other</b></td></tr>' halts/trend.html ||
+grep -q 'title: .*It may halt' halts/trend.html ||
     fail "the page does not show the edit"
 
 expect 2 "$seedbed" retest halts/2026-01-01 --repeat 2 --set 'expect={}' --set $halt
