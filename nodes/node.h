@@ -21,7 +21,6 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
-#include <string.h>
 
 #include "nodes/bytes.h"
 #include "nodes/dice.h"
@@ -308,7 +307,14 @@ static inline const NodeGroup *
 node_group_named(const NodeGroup *groups, unsigned count, const char *name)
 {
     for (unsigned i = 0; i < count; i++) {
-        if (strcmp(groups[i].name, name) == 0) {
+        /* Without string.h, whose names a program may use for its own. */
+        const char *own = groups[i].name, *wanted = name;
+
+        while (*own != '\0' && *own == *wanted) {
+            own++;
+            wanted++;
+        }
+        if (*own == *wanted) {
             return &groups[i];
         }
     }
