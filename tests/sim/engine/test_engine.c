@@ -89,6 +89,7 @@ draw_scenario(uint64_t seed)
     g_autofree char *text = g_strdup_printf(
         "title: drawn\n"
         "duration: 1200 ms\n"
+        "faults: {programs: [raft-kv]}\n"
         "nodes: {count: %u, program: raft-kv, service_time: %u us, memory: 1 "
         "MiB, clock: {offset: 50 ms, drift: 50 ppm}}\n"
         "network: {floor: %s, links: \"%s\", stream: {retry: 20 ms, reset: "
@@ -128,6 +129,7 @@ draw_plan(uint64_t seed)
                           ? (char *)"delay 500us 100us loss 5%"
                           : NULL;
         fault.file = (needs & FAULT_FILE) != 0 ? (char *)"" : NULL;
+        fault.program = kind == FAULT_UPGRADE ? (char *)"raft-kv" : NULL;
         fault.period = (needs & FAULT_PERIOD) != 0 ? 20 * SIM_MS : 0;
         fault.amount = (needs & FAULT_AMOUNT) != 0
                            ? (int64_t)stream_below(&stream, 400000)

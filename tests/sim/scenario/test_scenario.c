@@ -228,7 +228,7 @@ START_TEST(every_key_has_an_example_that_parses)
                       "%s has no example", path);
         ck_assert_uint_gt(strlen(keys[i].manual), 10);
         ck_assert_uint_ge(strlen(keys[i].type), 3);
-        if (strcmp(path, "clients[].input_file") == 0) {
+        if (g_str_has_suffix(path, "_file")) {
             continue; /* it needs a file, as in test_input.sh */
         }
         if (item == NULL) {
@@ -368,7 +368,8 @@ START_TEST(examples_of_the_manual_can_be_copied_into_a_file)
     const ScenarioKey *keys = scenario_keys(&count);
 
     for (unsigned i = 0; i < count; i++) {
-        if (strstr(keys[i].path, "[].") == NULL) {
+        if (strstr(keys[i].path, "[].") == NULL &&
+            !g_str_has_suffix(keys[i].path, "_file")) {
             g_autofree char *text = shown_example(page, keys[i].path);
             GError *error = NULL;
             Scenario *scenario = scenario_parse(text, strlen(text), "memory",
