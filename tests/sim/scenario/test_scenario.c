@@ -280,6 +280,8 @@ START_TEST(every_key_has_an_example_that_parses)
                     : strcmp(key, "groups") == 0
                         ? "{at: 1 s, kind: partition}"
                         : "{at: 1 s, kind: partition, nodes: n1}";
+            } else if (strcmp(key, "background") == 0) {
+                with = "{script: sleep(0)}";
             } else {
                 with = "{count: 1}";
             }
