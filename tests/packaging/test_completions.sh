@@ -75,7 +75,7 @@ expect 254 "$seedbed" plot swept --metric none
 sed -n "s/.*_is plot' -l metric .* -a '\([^']*\)'.*/\1/p" \
     "$made/fish/seedbed.fish" | tr ' ' '\n' >completed
 for metric in outage $(sed 's/.*, expected //; s/,//g' stderr) $(
-    sed -n '/ common\[\] = /,/;/s/.*"\(.*\)".*/\1/p' \
+    sed -n '/ common\[\] = /,/;/s/^ *{"\([^"]*\)".*/\1/p' \
         "$srcdir/sim/sweep/summary/sweep_choice.c"
 ); do
     grep -qx "$metric" completed || fail "--metric $metric is not completed"
