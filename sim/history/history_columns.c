@@ -7,6 +7,10 @@
 #include "nodes/text_start.h"
 #include "sim/history/history_token.h"
 
+#define STRAY_COLUMNS                                                          \
+    "found an operation in an unexpected place; a log has each right after "   \
+    "jepsen.print or jepsen.util"
+
 /* Jepsen logs operations as jepsen.print since 0.3.12. */
 static const char *const loggers[] = {"jepsen.print", "jepsen.util"};
 
@@ -55,6 +59,13 @@ is_column(const char *at, const char *end, const char *word)
            memcmp(at, word, strlen(word)) == 0;
 }
 
+static bool
+is_type(const char *at, const char *end)
+{
+    return is_column(at, end, ":invoke") || is_column(at, end, ":ok") ||
+           is_column(at, end, ":fail") || is_column(at, end, ":info");
+}
+
 /* Returns true if an operation begins at @at, even a damaged one: a process and
  * a type, or a number and a tab. */
 static bool
@@ -68,9 +79,73 @@ is_operation(const char *at, const char *end)
     if (digit > at && digit < end && *digit == '\t') {
         return true;
     }
-    return at < end && strchr("{[(", *at) == NULL &&
-           (is_column(type, end, ":invoke") || is_column(type, end, ":ok") ||
-            is_column(type, end, ":fail") || is_column(type, end, ":info"));
+    return at < end && strchr("{[(", *at) == NULL && is_type(type, end);
+}
+
+/* Returns true if the columns of an operation are anywhere in the text: a type
+ * between two tabs, or between a number and a keyword. */
+static bool
+has_columns(const char *at, const char *end)
+{
+    while (at < end) {
+        const char *gap = skip_column(at, end), *type = skip_blanks(gap, end);
+
+        if (gap > at && is_type(type, end)) {
+            const char *after = skip_column(type, end);
+            const char *f = skip_blanks(after, end);
+
+            if (f < end && ((*gap == '\t' && *after == '\t') ||
+                            (g_ascii_isdigit(gap[-1]) && *f == ':'))) {
+                return true;
+            }
+        }
+        at = MAX(type, at + 1);
+    }
+    return false;
+}
+
+/* Returns true if the text at @at begins with the key @name of EDN or JSON. */
+static bool
+is_key(const char *at, const char *end, const char *name)
+{
+    size_t size = strlen(name);
+
+    return (size_t)(end - at) > size + 1 && memcmp(at + 1, name, size) == 0 &&
+           (*at == ':' ? at[size + 1] == ' '
+                       : *at == '"' && at[size + 1] == '"');
+}
+
+/* Returns true if @line begins with a map that itself has a process and a type.
+ * The analysis at the end of a log quotes operations, but indented or inside
+ * another map. */
+static bool
+is_map_of_operation(const char *line, const char *end)
+{
+    bool process = false, type = false;
+    int depth = 0;
+
+    if (line == end || strchr("{#[", *line) == NULL) {
+        return false;
+    }
+    for (const char *at = line; at < end; at++) {
+        depth += (*at == '{') - (*at == '}');
+        process |= depth == 1 && is_key(at, end, "process");
+        type |= depth == 1 && is_key(at, end, "type");
+    }
+    return process && type;
+}
+
+/* To skip a @line with an operation could turn a violation into a pass. To read
+ * it could add one that the log only quotes. */
+static void
+refuse_stray(FormReader *reader, const char *line, const char *end)
+{
+    if (is_map_of_operation(line, end)) {
+        reader->wrong = "found an operation as a map among lines of another "
+                        "format";
+    } else if (has_columns(line, end)) {
+        reader->wrong = STRAY_COLUMNS;
+    }
 }
 
 HistoryColumnsKind
@@ -123,22 +198,26 @@ read_operation(FormReader *reader, GString *out)
     g_string_append(out, nemesis ? ",\"f\":\"\"}" : "}");
 }
 
-/* Jepsen prints an error as it is, so it may have further lines. */
-static void
+/* Jepsen prints an error as it is, so it may have further lines. Returns false
+ * for such a line. */
+static bool
 read_text(HistoryColumns *columns, FormReader *reader, const char *end,
           GString *out)
 {
-    if (reader->at == end || *reader->at == ';' ||
-        (columns->in_error && !is_operation(reader->at, end))) {
-        return;
+    if (reader->at == end || *reader->at == ';') {
+        return true;
+    }
+    if (columns->in_error && !is_operation(reader->at, end)) {
+        return false;
     }
     read_operation(reader, out);
     columns->in_error = reader->at < reader->end && *reader->at == '\t';
+    return true;
 }
 
 /* Versions of Jepsen write "jepsen.util - 0", "jepsen.util 0" or
- * "jepsen.print: 0". */
-static void
+ * "jepsen.print: 0". Returns false for any other line. */
+static bool
 read_log(FormReader *reader, const char *end, GString *out)
 {
     for (unsigned i = 0; i < G_N_ELEMENTS(loggers); i++) {
@@ -150,15 +229,16 @@ read_log(FormReader *reader, const char *end, GString *out)
         if (at != NULL && is_operation(at, end)) {
             reader->at = at;
             read_operation(reader, out);
-            return;
+            return true;
         }
     }
+    return false;
 }
 
 /* Reads the operation in the `message` of @entry, which form_read() wrote.
- * Returns what is wrong with it, or NULL. */
+ * Returns what is wrong with it, or NULL. Only a @known logger may have one. */
 static const char *
-read_message(const GString *entry, GString *out)
+read_message(const GString *entry, bool known, GString *out)
 {
     const char *end = entry->str + entry->len;
     g_autofree uint8_t *scratch = g_malloc(entry->len);
@@ -170,21 +250,25 @@ read_message(const GString *entry, GString *out)
 
     if (cursor.at == NULL || !history_token_string(&cursor, "text", &text)) {
         g_free(cursor.message);
-        return "expected a string as \"message\"";
+        return known ? "expected a string as \"message\"" : NULL;
     }
     reader.at = (const char *)text.data;
     reader.end = reader.at + text.size;
-    if (is_operation(reader.at, reader.end)) {
+    if (known && is_operation(reader.at, reader.end)) {
         read_operation(&reader, out);
+    } else if (has_columns(reader.at, reader.end)) {
+        return STRAY_COLUMNS;
     }
     return reader.wrong;
 }
 
-static void
+/* Returns false if the line has no message. */
+static bool
 read_json_log(FormReader *reader, const char *end, GString *out)
 {
     g_autoptr(GString) entry = g_string_new(NULL);
     FormReader json = {.at = reader->at, .end = end};
+    bool known = false;
 
     if (json.at < end && form_read(&json, entry)) {
         form_skip(&json);
@@ -196,26 +280,33 @@ read_json_log(FormReader *reader, const char *end, GString *out)
         char member[40];
 
         g_snprintf(member, sizeof member, "\"logger_name\":\"%s\"", loggers[i]);
-        if (strstr(entry->str, member) != NULL) {
-            reader->wrong = read_message(entry, out);
-        }
+        known |= strstr(entry->str, member) != NULL;
     }
+    if (json.wrong == NULL && entry->len > 0) {
+        reader->wrong = read_message(entry, known, out);
+    }
+    return strstr(entry->str, "\"message\":") != NULL;
 }
 
 void
 history_columns_read(HistoryColumns *columns, FormReader *reader, GString *out)
 {
-    const char *end = end_of_line(reader->at, reader->end);
+    const char *end = end_of_line(reader->at, reader->end), *line;
+    bool understood;
 
     g_assert(columns->kind != HISTORY_COLUMNS_NONE && reader->edn);
     reader->at += text_start_mark(reader->at, (size_t)(end - reader->at));
-    reader->at = skip_blanks(reader->at, end);
+    line = reader->at;
+    reader->at = skip_blanks(line, end);
     if (columns->kind == HISTORY_COLUMNS_TEXT) {
-        read_text(columns, reader, end, out);
+        understood = read_text(columns, reader, end, out);
     } else if (columns->kind == HISTORY_COLUMNS_LOG) {
-        read_log(reader, end, out);
+        understood = read_log(reader, end, out);
     } else {
-        read_json_log(reader, end, out);
+        understood = read_json_log(reader, end, out);
+    }
+    if (!understood && reader->wrong == NULL) {
+        refuse_stray(reader, line, end);
     }
     if (reader->wrong != NULL) {
         return;

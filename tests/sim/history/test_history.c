@@ -325,6 +325,16 @@ END_TEST
 
 #define TIMES_8(text) text text text text text text text text
 
+#define LOGGED "INFO jepsen.print: 0\t:ok\t:read\t1\n"
+#define LOGGED_JSON                                                            \
+    "{\"logger_name\":\"jepsen.print\",\"message\":\"0 :ok :read 1\"}\n"
+#define STRAY                                                                  \
+    "0 ok read 1 1$h:2: found an operation in an unexpected place; a log has " \
+    "each right after jepsen.print or jepsen.util"
+#define STRAY_MAP                                                              \
+    "0 ok read 1 1$h:2: found an operation as a map among lines of another "   \
+    "format"
+
 /* Histories in other notations: what is read, with a $ where each line ends, or
  * at the end the message. */
 static const struct {
@@ -381,12 +391,27 @@ static const struct {
      "2026-07-30 10:00:00,003{GMT}\tINFO\t[jepsen worker 1] jepsen.print: 1"
      "\t:fail\t:cas\t[1 2]\ttwo\nlines\n",
      "1 fail cas [1,2] 2$"},
-    {"{\"@timestamp\":\"t\",\"message\":\"0\\t:ok\\t:read\\t1\","
+    {"{\"@timestamp\":\"t\",\"message\":\"0\\tis :ok\","
      "\"logger_name\":\"jepsen.core\"}\n"
      "{\"@timestamp\":\"t\",\"message\":\"0\\t:ok\\t:read\\t\\\"a\\\"\","
      "\"logger_name\":\"jepsen.print\",\"level_value\":20000}\n"
      "{\"@timestamp\":\"t\",\"mess",
      "0 ok read \"a\" 1$h:3: found a string without a closing quote"},
+    {LOGGED "INFO jepsen.prnt: 1\t:ok\t:read\t2", STRAY},
+    {LOGGED "INFO jepsen.uti - 1   :ok   :read   2", STRAY},
+    {LOGGED "INFO jepsen.print? c\t:ok\tread\t2", STRAY},
+    {LOGGED "1\t:ok\t:read\t2", STRAY},
+    {LOGGED "{:value {:a 1}, :type :ok, :process 1, :f :read}", STRAY_MAP},
+    {LOGGED "#jepsen.history.Op{:process 1 :type :ok :f :read}", STRAY_MAP},
+    {LOGGED "{\"process\":1,\"type\":\"ok\",\"f\":\"read\"}", STRAY_MAP},
+    {"0\t:ok\t:read\t1\terror\n{:process 1 :type :ok :f :read}", STRAY_MAP},
+    {LOGGED_JSON "{\"logger_name\":\"jepsen\",\"message\":\"1 :ok :read 2\"}",
+     STRAY},
+    {LOGGED_JSON "{\"process\":1,\"type\":\"ok\",\"f\":\"read\"}", STRAY_MAP},
+    {LOGGED "INFO jepsen.core: {:index 3 :type :ok :f :read :process 1}\n"
+            "{:op {:process 1, :type :ok, :f :read}, :ok 3, :fail 0,\n"
+            "  {:process 1, :type :ok, :f :read}}",
+     "0 ok read 1 1$"},
     {"[] #_ {:process 0", "h:1: found no end of a list or object"},
     {"[{\"process\":0,\"type\":\"ok\",\"f\":\"read\",\"value\":\"base64:QQ==\"}"
      "]",
