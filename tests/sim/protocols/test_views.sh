@@ -101,7 +101,10 @@ has false_positives=2
 views 0 "$crash, {at: 12 s, kind: crash, nodes: n2, for: 1 s}" '' "$@"
 has failures_undetected=1 detection_mean_ns=3500000000 undetected_mean_ns=2250000000
 views 2 "$crash" 'criteria: [undetected-mean <= 30 s]' "$1"
-has 'undetected_mean_ns=17500000...'
+has 'undetected_mean_ns=17500000...' 'not_all_know_mean_ns=17500000...'
+views 2 "$crash" 'criteria: [not-all-know-mean <= 30 s]' "$1"
+views 2 "$crash" 'criteria: [unsuspected-mean <= 30 s]'
+has 'unsuspected_mean_ns=17500000...'
 # A short pause does not excuse the last member that has not heard of a crash.
 views 0 "$crash, {at: 7 s, kind: pause, nodes: n2, for: 1 ns}" '' "$@"
 grep -Eq '"all_know_max_ns" : 65[0-9]{8}' "$folder/run/run.json" || fail "node 2 was excused"

@@ -48,6 +48,9 @@ static const CompanionMetric metrics[] = {
     {"suspicion_max_ns", "suspicion", false, "ns",
      "the longest time from a member's failure until the first member "
      "suspected it, it returned or the run ended"},
+    {"unsuspected_mean_ns", "unsuspected-mean", false, "ns",
+     "the mean time from a member's failure until the first member suspected "
+     "it, it returned or the run ended"},
     {"failures_unsuspected", "failures-unsuspected", false, "failures",
      "failures that no member suspected; `suspicion-mean` leaves them out"},
     {"open_suspicion", "open-suspicion", false, "failures",
@@ -72,6 +75,9 @@ static const CompanionMetric metrics[] = {
      "considered it dead"},
     {"all_know_max_ns", "all-know", false, "ns",
      "the longest time from a member's failure until all working members "
+     "considered it dead, it returned or the run ended"},
+    {"not_all_know_mean_ns", "not-all-know-mean", false, "ns",
+     "the mean time from a member's failure until all working members "
      "considered it dead, it returned or the run ended"},
     {"failures_unknown", "failures-unknown", false, "failures",
      "failures that not all members detected; `all-know-mean` leaves them out"},
@@ -116,6 +122,8 @@ static const CompanionUnfinished unfinished[] = {
     {"suspicion_", "open_suspicion", "a failure was not suspected"},
     {"detection_", "open_detection", "a failure was not detected"},
     {"all_know_", "open_all_know", "a failure was not known to all"},
+    {"unsuspected_", "open_suspicion", "a failure was not suspected"},
+    {"not_all_know_", "open_all_know", "a failure was not known to all"},
     {"undetected_", "open_detection", "a failure was not detected"},
     {0}};
 
@@ -134,6 +142,10 @@ static const CompanionTitle titles[] = {
     {"open_suspicion", "Failures without a time of suspicion", false},
     {"open_detection", "Failures without a time of detection", false},
     {"open_all_know", "Failures without a time at which all knew", false},
+    {"unsuspected_mean_ns", "Mean time for which a failure was unsuspected",
+     false},
+    {"not_all_know_mean_ns", "Mean time for which not all knew of a failure",
+     false},
     {"suspicion_mean_ns", "Mean time to suspect, of suspected failures", false},
     {"detection_mean_ns", "Mean time to detect, of detected failures", false},
     {"all_know_mean_ns", "Mean time until all know, of known failures", false},

@@ -167,13 +167,13 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 static void
 totals(const void *family, MetricsEach function, void *data)
 {
-    static const char *const names[STAGES][4] = {
+    static const char *const names[STAGES][5] = {
         {"suspicion_mean_ns", "suspicion_max_ns", "failures_unsuspected",
-         "open_suspicion"},
+         "open_suspicion", "unsuspected_mean_ns"},
         {"detection_mean_ns", "detection_max_ns", "failures_undetected",
-         "open_detection"},
+         "open_detection", "undetected_mean_ns"},
         {"all_know_mean_ns", "all_know_max_ns", "failures_unknown",
-         "open_all_know"}};
+         "open_all_know", "not_all_know_mean_ns"}};
     const ViewsDetection *detection = family;
     const Views *views = detection->views;
     Times times[STAGES];
@@ -205,12 +205,10 @@ totals(const void *family, MetricsEach function, void *data)
         }
         if (detection->count > 0) {
             function(data, names[stage][1], times[stage].max);
+            function(data, names[stage][4],
+                     (times[stage].sum + times[stage].missed) /
+                         detection->count);
         }
-    }
-    if (detection->count > 0) {
-        function(data, "undetected_mean_ns",
-                 (times[DECLARED].sum + times[DECLARED].missed) /
-                     detection->count);
     }
 }
 
