@@ -166,7 +166,8 @@ confirm(Meter *meter, MeterMessage *message)
     if (!message->taken) {
         meter->untaken++;
         message->topic->untaken++;
-        message->topic->at_risk++;
+        message->kept = meter_groups_keep(message->topic);
+        message->topic->at_risk += message->kept;
         meter_groups_queue(meter, message->topic);
     }
 }
@@ -223,7 +224,7 @@ on_taken(Meter *meter, MeterClient *client, const uint64_t *values, Slice name)
         meter->untaken -= message->confirmed;
         message->topic->untaken -= message->confirmed;
         message->topic->at_risk -=
-            message->confirmed && message->tenure == meter->tenure;
+            message->kept && message->tenure == meter->tenure;
     }
     if (!meter_groups_take(client, topic, message->number)) {
         count(meter, METER_REDELIVERED, 1);

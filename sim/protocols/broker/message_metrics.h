@@ -35,7 +35,7 @@ typedef struct MeterTopic {
     bool durable, grouped, published;
     uint64_t capacity; /* the messages that it keeps while it has no group */
     uint64_t confirmed, untaken, lost;
-    uint64_t at_risk; /* untaken, and confirmed in this Meter.tenure */
+    uint64_t at_risk; /* untaken, kept, and confirmed in this Meter.tenure */
     uint64_t losing;  /* the largest backlog, during meter_groups_lose() */
     struct MeterGroup *queue;  /* its backlog without a group, or NULL */
     struct MeterGroup *joined; /* the list of its groups that had a member */
@@ -50,6 +50,7 @@ typedef struct MeterMessage {
     unsigned tenure;     /* in which it was confirmed */
     unsigned deliveries; /* to different groups */
     bool confirmed, taken;
+    bool kept;   /* it was untaken when confirmed, and somebody was to get it */
     bool failed; /* it has another outcome than a confirmation */
 } MeterMessage;
 
@@ -175,6 +176,9 @@ void meter_groups_fact(Meter *meter, NodeId node, const Effect *probe);
 void meter_groups_lose(Meter *meter);
 /* Counts the backlogs of the private groups of @client as left behind. */
 void meter_groups_leave(Meter *meter, const MeterClient *client);
+/* Returns true if a new message of @topic enters a backlog. In a fanout topic
+ * without a group, it is for nobody. */
+bool meter_groups_keep(const MeterTopic *topic);
 /* Adds a message to the backlog of @topic if it is a queue without a group. */
 void meter_groups_queue(Meter *meter, MeterTopic *topic);
 void meter_groups_buffer(Meter *meter, MeterClient *client, Slice patterns,

@@ -87,6 +87,19 @@ set_backlog(const Meter *meter, MeterGroup *group, uint64_t backlog)
     update(meter, group);
 }
 
+bool
+meter_groups_keep(const MeterTopic *topic)
+{
+    const MeterGroup *group = topic->joined;
+
+    while (group != NULL && g_tree_nnodes(group->shares) == 0) {
+        group = group->next;
+    }
+    /* A pattern gives a new topic its named groups without any member. */
+    return topic->capacity > 0 || group != NULL ||
+           (topic->grouped && topic->joined == NULL);
+}
+
 void
 meter_groups_queue(Meter *meter, MeterTopic *topic)
 {

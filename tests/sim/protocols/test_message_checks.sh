@@ -109,8 +109,8 @@ says 'a consumer ended with a backlog'
 queue 0 nodes.config.routing=fanout clients.1.stop=5s "$latency"
 says_not 'nobody publishes|were refused'
 
-# A crash destroys messages that have no group yet.
-queue 1 'nodes.config={}' clients.1.start=4s 'expect={criteria: [broker-lost <= 0]}' \
+# A crash destroys the messages of a queue that has no group yet.
+queue 1 'nodes.config={routing: queue}' clients.1.start=4s 'expect={criteria: [broker-lost <= 0]}' \
     clients.0.config.messages=10 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 10 ms}]'
 says 'lost a backlog of 10 '
 
