@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # cdf-METRIC.svg: the share of seeds with at most this value, with one curve per
-# variant and its 95 % band.
+# variant and its 95 % band. The extra word is "bands" or "plain".
 scripts = ARG1
 picture = ARG2
 format = ARG3
@@ -9,6 +9,7 @@ label = ARG5
 given = ARG6
 caption = ARG7
 load scripts . "/sweep_words.gp"
+bands = extra(1) eq "bands"
 cut = 0
 stats numbers skip 1 using (cut = cut || at_least(9), $3) nooutput
 least = STATS_min
@@ -23,7 +24,8 @@ tics_height = 30
 logarithmic = least > 0 && most / least > 10
 x_title = label . (logarithmic ? ", logarithmic" : "")
 y_title = "share of seeds with at most this value"
-notes = "'Shaded: 95 % confidence band; more seeds make it narrower.'" . \
+notes = (bands ? "'Shaded: 95 % confidence band; more seeds make it narrower.'" : \
+    "'Too few runs for a confidence band; it takes 6.'") . \
     (cut ? " 'Arrow: at least this value. The true curve lies further to the right.'" : "")
 load scripts . "/panels.gp"
 set yrange [0:1.02]
@@ -55,7 +57,7 @@ thickness(curve) = 1.8 + 3 * (sum [later = curve + 1:lines] (sums[slot(later, pa
 do for [panel = 1:shown] {
     eval PANEL
     set format y first_in_row ? "%g" : ""
-    plot for [curve = 1:lines] numbers skip 1 using (x(curve)):5:6 with filledcurves \
+    plot for [curve = 1:lines] numbers skip 1 using (x(curve)):(column(bands ? 5 : 4)):(column(bands ? 6 : 4)) with filledcurves \
             fillcolor rgb colour(curve) fillstyle transparent solid faint noborder, \
         for [curve = 1:lines] numbers skip 1 using (x(curve)):4 with steps \
             linewidth thickness(curve) dashtype dashes(curve) linecolor rgb colour(curve), \

@@ -3,6 +3,7 @@
 #include <math.h>
 
 #include "sim/sweep/pictures/sweep_plot_private.h"
+#include "sim/sweep/summary/sweep_estimate.h"
 #include "sim/util/statistics.h"
 
 /* The most curves that a reader can tell apart. If there are more variants, the
@@ -31,7 +32,7 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
     g_auto(SweepPlotWords) words = sweep_plot_words();
     g_autofree Tally *tallies = g_new0(Tally, cells->len);
     WholeFile *file = sweep_plot_csv(work, "cdf", metric->name, error);
-    bool few = cells->len <= CURVES_MAX;
+    bool few = cells->len <= CURVES_MAX, bands = false;
     uint64_t drawn = 0;
 
     if (file == NULL) {
@@ -65,6 +66,7 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
                 g_array_index(values, SweepTableValue, j).at_least;
         }
         drawn += finished(values);
+        bands |= values->len >= SWEEP_ESTIMATE_RUNS_MIN;
         write_curve(whole_file_stream(file), values, curve + 1,
                     words.lines->pdata[curve], panel + 1,
                     words.panels->pdata[panel]);
@@ -75,6 +77,7 @@ sweep_plot_cdf(SweepPlotWork *work, const SweepGrid *grid,
         words.lines->pdata[i] =
             legend(name, &tallies[i], words.panels->len > 1);
     }
+    g_ptr_array_add(words.extras, g_strdup(bands ? "bands" : "plain"));
     return whole_file_finish(file, error) &&
            (drawn == 0 || sweep_plot_panels(work, "cdf", metric->name,
                                             metric->label, &words, error));

@@ -24,10 +24,11 @@ typedef struct Point {
 typedef struct Points {
     const SweepGrid *grid;
     SweepStatistic kind;
-    bool above_zero;   /* the value of some point is */
-    bool never;        /* the value of some point is infinite */
-    bool bands;        /* some point has an interval to show */
-    GArray *all;       /* Point */
+    bool above_zero; /* the value of some point is */
+    bool never;      /* the value of some point is infinite */
+    bool bands;      /* some point has an interval to show */
+    bool few;    /* some point has too few runs for the interval of a median */
+    GArray *all; /* Point */
     uint64_t runs;     /* of all points */
     char *name;        /* of the files */
     const char *label; /* of the scale */
@@ -115,9 +116,9 @@ measure(Points *points, const SweepTableMetric *metric, double quantile,
         }
         points->runs += found->runs;
         points->never |= isinf(found->value) != 0;
-        points->bands |= found->runs > 0 &&
-                         points->kind != SWEEP_STATISTIC_MAX &&
-                         !isnan(found->interval.high);
+        points->bands |= points->kind != SWEEP_STATISTIC_MAX &&
+                         sweep_estimate_has_interval(found);
+        points->few |= found->runs > 0 && found->runs < SWEEP_ESTIMATE_RUNS_MIN;
         points->above_zero |= found->value > 0;
         g_array_append_val(points->all, point);
     }
@@ -275,6 +276,9 @@ caution(const Points *points)
         return "Where the picture says never, at least one run counts as "
                "never, "
                "so there is no mean.";
+    }
+    if (points->few && !points->bands) {
+        return "Too few runs for a confidence interval; a median takes 6.";
     }
     return points->kind == SWEEP_STATISTIC_MEAN && points->bands
                ? "An interval is too narrow if the seeds missed rare large "

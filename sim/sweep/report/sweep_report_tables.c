@@ -21,7 +21,6 @@ typedef struct Split {
 } Split;
 
 static GArray *named_choices(const SweepReport *report, GError **error);
-static void clear_choice(void *choice);
 static bool put_results(const SweepReport *report, const GArray *choices,
                         GError **error);
 static bool put_table(const SweepReport *report, const GPtrArray *columns,
@@ -64,9 +63,8 @@ sweep_report_tables(const SweepReport *report, GError **error)
 static GArray *
 named_choices(const SweepReport *report, GError **error)
 {
-    g_autoptr(GArray) choices = g_array_new(FALSE, TRUE, sizeof(SweepChoice));
+    g_autoptr(GArray) choices = sweep_choice_array();
 
-    g_array_set_clear_func(choices, clear_choice);
     for (char **name = report->metrics; *name != NULL; name++) {
         SweepChoice choice = {.varies = true};
 
@@ -78,12 +76,6 @@ named_choices(const SweepReport *report, GError **error)
         g_array_append_val(choices, choice);
     }
     return g_steal_pointer(&choices);
-}
-
-static void
-clear_choice(void *choice)
-{
-    sweep_table_metric_clear(&((SweepChoice *)choice)->metric);
 }
 
 static bool
@@ -305,16 +297,10 @@ static bool
 put_constant(const SweepReport *report, const SweepChoice *choice,
              GError **error)
 {
-    const GArray *variants = report->table->variants;
-    SweepEstimate estimate = {0};
+    SweepEstimate estimate;
 
-    for (unsigned i = 0; estimate.runs == 0 && i < variants->len; i++) {
-        if (!sweep_estimate(
-                report->table, &choice->metric,
-                g_array_index(variants, SweepTableVariant, i).number,
-                choice->statistic, 0, &estimate, error)) {
-            return false;
-        }
+    if (!sweep_choice_constant(report->table, choice, &estimate, error)) {
+        return false;
     }
     if (estimate.runs > 0) {
         g_string_append(report->out, "<b>");

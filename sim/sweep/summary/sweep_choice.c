@@ -71,7 +71,7 @@ GArray *
 sweep_choice_new(const SweepTable *table, const SweepTable *other,
                  GError **error)
 {
-    g_autoptr(GArray) choices = g_array_new(FALSE, TRUE, sizeof(SweepChoice));
+    g_autoptr(GArray) choices = sweep_choice_array();
     const char *names[SWEEP_CHOICE_MAIN_MAX];
     unsigned count = sweep_choice_main(table->results, names);
     uint64_t leaders = 0, idle = 0;
@@ -83,7 +83,6 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
         "variant)");
     bool good = true;
 
-    g_array_set_clear_func(choices, clear_choice);
     for (unsigned i = 0; good && i < count; i++) {
         /* A short name is freed with the user's companion. */
         const char *heading = g_intern_string(criterion_short_name(names[i]));
@@ -291,4 +290,30 @@ static void
 clear_choice(void *choice)
 {
     sweep_table_metric_clear(&((SweepChoice *)choice)->metric);
+}
+
+GArray *
+sweep_choice_array(void)
+{
+    GArray *choices = g_array_new(FALSE, TRUE, sizeof(SweepChoice));
+
+    g_array_set_clear_func(choices, clear_choice);
+    return choices;
+}
+
+bool
+sweep_choice_constant(const SweepTable *table, const SweepChoice *choice,
+                      SweepEstimate *estimate, GError **error)
+{
+    g_assert(!choice->varies);
+    *estimate = (SweepEstimate){0};
+    for (unsigned i = 0; estimate->runs == 0 && i < table->variants->len; i++) {
+        if (!sweep_estimate(
+                table, &choice->metric,
+                g_array_index(table->variants, SweepTableVariant, i).number,
+                choice->statistic, 0, estimate, error)) {
+            return false;
+        }
+    }
+    return true;
 }

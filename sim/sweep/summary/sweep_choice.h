@@ -29,6 +29,14 @@ typedef struct SweepChoice {
 GArray *sweep_choice_new(const SweepTable *table, const SweepTable *other,
                          GError **error);
 
+/* Returns an empty array of SweepChoice that clears their metrics. The caller
+ * owns it. */
+GArray *sweep_choice_array(void);
+/* Sets @estimate to the one value of @choice, which must not vary. On an error,
+ * returns false and sets @error. */
+bool sweep_choice_constant(const SweepTable *table, const SweepChoice *choice,
+                           SweepEstimate *estimate, GError **error);
+
 /* Writes the names of the main metrics that @results have to @names, and
  * returns their number. Those that are not built in come first, and then those
  * that companions call main, or did in older versions. The names are static. */

@@ -97,16 +97,11 @@ static bool
 add_same(SweepColumns *columns, const SweepTable *table,
          const SweepChoice *choice, GError **error)
 {
-    SweepEstimate estimate = {0};
+    SweepEstimate estimate;
     g_autofree char *text = NULL, *item = NULL;
 
-    for (unsigned i = 0; estimate.runs == 0 && i < table->variants->len; i++) {
-        if (!sweep_estimate(
-                table, &choice->metric,
-                g_array_index(table->variants, SweepTableVariant, i).number,
-                choice->statistic, 0, &estimate, error)) {
-            return false;
-        }
+    if (!sweep_choice_constant(table, choice, &estimate, error)) {
+        return false;
     }
     text = sweep_estimate_text(&choice->metric, &estimate);
     item = g_strdup_printf("%s %s", choice->heading, text);

@@ -100,6 +100,13 @@ estimate_one(SweepEstimate *point, SweepStatistic kind, const double *data,
     point->interval.low = MAX(point->interval.low, 0);
 }
 
+bool
+sweep_estimate_has_interval(const SweepEstimate *estimate)
+{
+    return estimate->runs > 0 && !isnan(estimate->interval.high) &&
+           (estimate->interval.low > 0 || isfinite(estimate->interval.high));
+}
+
 char *
 sweep_estimate_text(const SweepTableMetric *metric,
                     const SweepEstimate *estimate)
@@ -127,5 +134,6 @@ sweep_estimate_text(const SweepTableMetric *metric,
     }
     return g_str_has_suffix(metric->name, "_bytes")
                ? g_strdup_printf("%s%.0f B", sign, stored)
-               : g_strdup_printf("%s%.2f", sign, stored);
+               : g_strdup_printf("%s%.*f", sign,
+                                 stored == floor(stored) ? 0 : 2, stored);
 }

@@ -7,6 +7,9 @@
 #include "sim/sweep/summary/sweep_table.h"
 #include "sim/util/statistics.h"
 
+/* The fewest runs that give a median an interval. */
+#define SWEEP_ESTIMATE_RUNS_MIN 6u
+
 typedef enum SweepStatistic {
     SWEEP_STATISTIC_SHARE, /* of the runs above 0, in percent */
     SWEEP_STATISTIC_MEDIAN,
@@ -32,6 +35,9 @@ typedef struct SweepEstimate {
 bool sweep_estimate(const SweepTable *table, const SweepTableMetric *metric,
                     unsigned variant, SweepStatistic statistic, double quantile,
                     SweepEstimate *estimate, GError **error);
+
+/* Returns false if @estimate has no interval, or one that excludes nothing. */
+bool sweep_estimate_has_interval(const SweepEstimate *estimate);
 
 /* Returns the value for a table, with its unit: "12.3 ms", ">=1.50 s", "never",
  * or "-" if there is none. The caller owns it. */

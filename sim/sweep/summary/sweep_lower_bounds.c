@@ -113,13 +113,52 @@ bound_of(const char *name)
     return bound;
 }
 
+/* Like lower_bounds_get(), but also knows the latencies of `load` in scripts.
+ * Each of their operations has a count of time-outs. */
+static bool
+get_bound(Results *results, const char *name, unsigned number,
+          LowerBound *bound)
+{
+    if (lower_bounds_get(name, 0, bound) ||
+        !g_regex_match_simple("._(p50|p99|max)_ns$", name, 0, 0)) {
+        return lower_bounds_get(name, number, bound);
+    }
+    g_snprintf(bound->count, sizeof(bound->count), "%.*s_timeout",
+               (int)(strlen(name) - strlen("_max_ns")), name);
+    bound->reason = "operations timed out";
+    return number == 0 && sweep_wait_has(results, bound->count);
+}
+
+/* Lets captions say how many runs have failures that @metric leaves out. */
+static void
+add_missed(SweepTableMetric *metric)
+{
+    static const char *const means[][3] = {
+        {"suspicion_mean_ns", "failures_unsuspected", "unsuspected-mean"},
+        {"detection_mean_ns", "failures_undetected", "undetected-mean"},
+        {"all_know_mean_ns", "failures_unknown", "not-all-know-mean"}};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(means); i++) {
+        if (strcmp(metric->name, means[i][0]) == 0) {
+            g_autofree char *words = g_strdup_printf(
+                "have missed failures, which this mean leaves out; %s counts "
+                "them",
+                means[i][2]);
+
+            add_remark(metric, g_strdup_printf("{%s} > 0", means[i][1]), false,
+                       words);
+        }
+    }
+}
+
 void
-sweep_wait_companions(SweepTableMetric *metric)
+sweep_wait_companions(Results *results, SweepTableMetric *metric)
 {
     g_autoptr(GString) any = g_string_new("0");
     LowerBound bound;
 
-    for (unsigned i = 0; lower_bounds_get(metric->name, i, &bound); i++) {
+    add_missed(metric);
+    for (unsigned i = 0; get_bound(results, metric->name, i, &bound); i++) {
         g_string_append_printf(any, " OR {%s} > 0", bound.count);
         add_reason(metric, &bound);
     }

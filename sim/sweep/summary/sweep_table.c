@@ -113,7 +113,7 @@ sweep_table_metric(const SweepTable *table, const char *name,
                                  "ifnull(metric_makespan_ns, "
                                  "nullif({makespan_open_ns}, 0))")
                 : results_metric_value("runs", column);
-        sweep_wait_companions(metric);
+        sweep_wait_companions(table->results, metric);
         return true;
     }
     sweep_table_metric_clear(metric);

@@ -104,6 +104,13 @@ says '7 confirmed but never taken \(7 in t\)'
 says 't is not durable, and lost a backlog of 7 '
 says 'topic.tt match no topic'
 says_not 'topic.t match'
+# A fanout topic has no backlog before its first subscriber, or after its last.
+for span in 'start: 5 s' 'stop: 500 ms'; do
+    ten 0 '' --set nodes.config.routing=fanout \
+        --set "clients.1={program: consumer, $span, config: {topics: t}}" \
+        --set 'faults.timed=[{at: 3 s, kind: crash, nodes: n1, for: 1 s}]'
+    says_not 'lost a backlog'
+done
 
 # Messages wait in a consumer's buffer, or in a queue without a group.
 ten 1 'backlog.end <= 0' --set $consumer.acks=none --set duration=1.35s
@@ -252,13 +259,13 @@ expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 \
     --vary nodes.count=1,3 --out "$folder/sweep"
 says 'other +[a-z.-]*confirm-rate +[a-z.-]*end-to-end.p99 +[a-z.-]*gap  variant'
 says '166.../s +0.906 s +6.0.. ms  nodes.count=1'
-says 'always the same: backlog.max 10.00,'
+says 'always the same: backlog.max 10,'
 expect 0 "$seedbed" plot "$folder/sweep"
 says 'line-.*_gap_max_ns'
 says_not 'leaderless|failover|takeover|availability|backlog'
 expect 0 "$seedbed" plot "$folder/sweep" -m backlog.max
 expect 0 cat "$folder/sweep/cdf-broker_backlog_max.svg"
-says 'Shaded: 95 % confidence band'
+says 'Too few runs for a confidence band'
 
 ten 1 'backlog.max <= 5'
 expect 0 "$seedbed" shrink "$run" --jobs 1

@@ -115,7 +115,7 @@ expect 1 "$seedbed" sweep "$slow" --seeds 1..3 --jobs 1 --out "$folder/sweep" \
 says ' other +[a-z.-]+ +false-positives +[a-z.-]+minute  variant'
 says "^ +0 +3 +0 +[>=0-9.]+ s +$(tests/sim/sweep/ask_sqlite "$folder/sweep/results.sqlite" \
     "SELECT metric_false_positives FROM runs WHERE variant = 2
-    ORDER BY 1 LIMIT 1 OFFSET 1").00 +[0-9.]+  nodes.config.dynamic_suspicion=false"
+    ORDER BY 1 LIMIT 1 OFFSET 1") +[0-9.]+  nodes.config.dynamic_suspicion=false"
 expect 0 "$seedbed" plot "$folder/sweep"
 says_not leaderless
 for metric in undetected_mean_ns false_positives steady_messages_per_minute; do

@@ -123,9 +123,9 @@ START_TEST(own_metrics)
                           {"late", {NONE, NONE, NONE, NONE, 7, 7}},
                           {0}});
     check_table(
-        "lag_ns mean(rare) late | 0.002 ms 1.00 - | 0.005 ms 0.00 *7.00 | "
+        "lag_ns mean(rare) late | 0.002 ms 1 - | 0.005 ms 0 *7 | "
         "medians of the seeds * without runs that have no value or that a "
-        "failure stopped always the same: zeros 0.00, fives 5.00");
+        "failure stopped always the same: zeros 0, fives 5");
     check_pictures("line-lag_ns.svg line-rare-mean.svg line-late.svg");
     ck_assert(g_file_get_contents(path, &svg, NULL, NULL));
     ck_assert_ptr_nonnull(strstr(svg, ">Lag (ms)<"));

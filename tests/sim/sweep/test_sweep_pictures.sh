@@ -95,6 +95,7 @@ for kind in mean max; do
 done
 has swim/cdf-detection_max_ns.csv ',1.000000,.*,1$'
 has swim/cdf-detection_max_ns.svg '[1-4] of 18 runs have only a lower bound'
+has swim/cdf-detection_max_ns.svg 'Shaded: 95 % confidence band'
 # They are the slowest, so the median is exact, and is that of all nine seeds.
 has swim/line-detection_max_ns.csv '"8s",.*,inf,0,1,"",0$'
 for metric in max mean; do
@@ -109,6 +110,27 @@ expect 0 "$seedbed" sweep swim.yaml --seeds 1..3 --out twice \
 expect 0 "$seedbed" plot twice -m detection-mean --quantile max
 has twice/line-detection_mean_ns-max.csv '"15s",.*,0$'
 has twice/line-detection_mean_ns-max.svg '3 of 6 runs have an incomplete value'
+has twice/line-detection_mean_ns-max.svg '3 of 6 runs have missed failures'
+expect 0 "$seedbed" report twice -m not-all-know-mean
+has twice/report.html 'bound">≥ [0-9]'
+# Three seeds give no interval for a median.
+expect 0 "$seedbed" plot twice -m detection
+for picture in line cdf; do
+    has twice/$picture-detection_max_ns.svg 'Too few runs for a'
+    ! grep -q Shaded twice/$picture-detection_max_ns.svg || fail "a band fills the $picture"
+done
+
+# The latencies of a load with time-outs are lower bounds.
+cat >load.yaml <<'END'
+duration: 3 s
+nodes: {count: 1, program: raft-kv}
+clients:
+  - script: |
+      load{duration = "1 s", grace = "100 ms", mix = {nap = function() sleep("300 ms") end}}
+END
+expect 0 "$seedbed" sweep load.yaml --seeds 1..1 --out load --vary duration=2s,3s
+says '>=0.300 s'
+says 'load_nap_timeout 1\b[^.]'
 
 # A caption explains only what the picture has.
 expect 0 "$seedbed" plot swim -m detection-mean -m false-positives \
