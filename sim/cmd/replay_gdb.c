@@ -113,7 +113,7 @@ start(const ReplayGdb *gdb, const LastStep *step, SimTime until, GError **error)
     DebuggerConfig config = {.node = step->node,
                              .input = stops ? step->input : DEBUGGER_NO_INPUT,
                              .run = gdb->node == 0};
-    Debugger *debugger;
+    Debugger *debugger = NULL;
 
     if (scenario == NULL) {
         return NULL;
@@ -121,7 +121,16 @@ start(const ReplayGdb *gdb, const LastStep *step, SimTime until, GError **error)
     config.binary = cluster_process_binary(
         scenario_node_group(scenario, step->node)->program,
         build_id_node_binary());
-    debugger = debugger_new(&config, error);
+    if (config.binary == build_id_node_binary() &&
+        access(config.binary, X_OK) != 0) {
+        g_set_error(error, RUN_ERROR, 0,
+                    "--gdb: cannot execute %s, in which the node runs; put "
+                    "seedbed-node beside seedbed, or set SEEDBED_NODE to its "
+                    "path",
+                    config.binary);
+    } else {
+        debugger = debugger_new(&config, error);
+    }
     scenario_free(scenario);
     return debugger;
 }

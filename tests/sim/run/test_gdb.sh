@@ -14,6 +14,11 @@ XDG_CONFIG_HOME=$folder/none
 ASAN_OPTIONS=${ASAN_OPTIONS:-}:detect_leaks=0
 export HOME XDG_CONFIG_HOME ASAN_OPTIONS
 unset DEBUGINFOD_URLS
+
+expect 0 "$seedbed" run "$scenarios/raft-steady.yaml" --set duration=1s --set 'expect={}' --out plain
+expect 254 env SEEDBED_NODE="$folder/none" "$seedbed" replay plain --gdb 1
+grep -q 'put seedbed-node beside seedbed' stderr || fail "no advice without seedbed-node"
+
 # The symbols of the C library take long to read.
 echo 'set debug-file-directory /none' >.gdbinit
 if ! gdb -q -batch -ex run /bin/true 2>&1 | grep -q 'exited normally'; then
