@@ -10,6 +10,12 @@
 #include "sim/linearizability/linear_text.h"
 #include "sim/run/run_expect.h"
 
+/* Where the metrics of a run are collected. */
+typedef struct Totals {
+    RunResult *result;
+    Checks *checks;
+} Totals;
+
 static void judge_history(RunObserver *observer, RunResult *result);
 static void doubt_missed_order(const RunObserver *observer);
 static void name_members(const Scenario *scenario, RunResult *result);
@@ -41,14 +47,15 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     run_expect_idle_faults(observer->checks, observer->scenario);
     run_expect_idle_bugs(observer->checks, observer->scenario);
     if (observer->metrics != NULL) {
+        Totals totals = {result, observer->checks};
         uint64_t bytes;
         unsigned files;
 
         engine_disk_most(observer->engine, &bytes, &files);
         metrics_disk(observer->metrics, bytes, files);
         good = metrics_close(observer->metrics, observer->now, error);
-        metrics_each(observer->metrics, add_metric, result);
-        checks_totals(observer->checks, set_metric, result);
+        metrics_each(observer->metrics, add_metric, &totals);
+        checks_totals(observer->checks, set_metric, &totals);
         add_failovers(observer, result);
     }
     result->sent = run_metric(result, "messages_sent");
@@ -234,9 +241,18 @@ judge_expectations(const RunObserver *observer, RunResult *result)
 static void
 add_metric(void *data, const char *name, uint64_t value)
 {
-    RunResult *result = data;
+    const Totals *totals = data;
+    RunResult *result = totals->result;
 
-    g_assert(result->metric_count < RUN_METRICS_MAX);
+    if (result->metric_count == RUN_METRICS_MAX) {
+        g_autofree char *why = g_strdup_printf(
+            "a run has room for %u metrics, so %s and later ones are missing; "
+            "use fewer in scripts and companions",
+            RUN_METRICS_MAX, name);
+
+        checks_doubt(totals->checks, why);
+        return;
+    }
     g_strlcpy(result->metrics[result->metric_count].name, name,
               sizeof(result->metrics[0].name));
     result->metrics[result->metric_count++].value = value;
@@ -246,7 +262,7 @@ add_metric(void *data, const char *name, uint64_t value)
 static void
 set_metric(void *data, const char *name, uint64_t value)
 {
-    RunResult *result = data;
+    RunResult *result = ((Totals *)data)->result;
 
     for (unsigned i = 0; i < result->metric_count; i++) {
         if (strcmp(result->metrics[i].name, name) == 0) {
@@ -254,7 +270,7 @@ set_metric(void *data, const char *name, uint64_t value)
             return;
         }
     }
-    add_metric(result, name, value);
+    add_metric(data, name, value);
 }
 
 static void

@@ -52,6 +52,29 @@ expect 1 'echo_answers >= 1000: it was 1' run "$scenario" --no-out \
 expect 254 'found "echo_answers", expected leader' run "$scenario" --no-out \
     --set 'expect.criteria=["echo_answers >= 100"]'
 
+# A script and many companions have more metrics than a run has room for.
+cat >"$folder/many.c" <<'EOT'
+#include "nodes/node_companion.h"
+#define FOUR(x) x "a", x "b", x "c", x "d"
+static void *watch(const NodeWatch *watch) { return 0; }
+static void event(void *watcher, const NodeEvent *event) {}
+static void release(void *watcher) {}
+static const char *const metrics[] = {
+    FOUR("x" NAME), FOUR("y" NAME), FOUR("z" NAME), FOUR("w" NAME), 0};
+static const NodeCompanion companion = {
+    .abi = COMPANION_ABI, .size = sizeof companion, .name = NAME,
+    .watch = watch, .event = event, .free = release, .metrics = metrics};
+const NodeCompanion *seedbed_companion(void) { return &companion; }
+EOT
+groups=
+for n in $(seq 14); do
+    ${CC:-cc} -I"$srcdir" -DNAME="\"m$n\"" -shared -fPIC -o "$folder/m$n.so" "$folder/many.c"
+    groups="$groups{count: 1, program: echo, companion: $folder/m$n.so},"
+done
+expect 2 'a run has room for 352 metrics' run "$scenario" --no-out \
+    --set "nodes={groups: [$groups]}" --set duration=1s --set 'faults={}' --set 'expect={}' \
+    --set 'clients=[{script: "for i = 1, 128 do count([[s]] .. i) end"}]'
+
 # A companion may be older than a built-in metric of the same name.
 cat >"$folder/older.c" <<'EOT'
 #include "nodes/node_companion.h"
