@@ -15,3 +15,4 @@ not_globals = {"collectgarbage", "debug", "dofile", "io", "loadfile", "os", "pac
 
 -- The files of Seedbed that define the names above.
 files["nodes/scripts/*.lua"] = {ignore = {"121", "122"}}
+files["sim/protocols/scripts/*.lua"] = {ignore = {"121", "122"}}

@@ -111,9 +111,8 @@ draw(lua_State *lua)
     luaL_argcheck(lua, low <= high || (count == 1 && high == 0), count,
                   "interval is empty");
     span = (uint64_t)high - (uint64_t)low + 1; /* 0: all integers */
-    lua_pushinteger(lua,
-                    (lua_Integer)((uint64_t)low +
-                                  (span == 0 ? word : dice_below(word, span))));
+    word = (uint64_t)low + (span == 0 ? word : dice_below(word, span));
+    lua_pushinteger(lua, (lua_Integer)word);
     return 1;
 }
 

@@ -579,6 +579,7 @@ cell_new(CellWorld *world, NodeId id, Carrier *carrier, const char *config,
     Cell *cell = g_new0(Cell, 1);
     const ScenarioGroup *group = scenario_node_group(world->scenario, id);
 
+    g_assert(is_client || group != NULL);
     cell->id = id;
     cell->is_client = is_client;
     cell->world = world;

@@ -488,7 +488,10 @@ read_members(ReportData *data, const char *folder)
     g_autofree char *text = read_text(folder, "groups.csv", false);
     g_auto(GStrv) lines = g_strsplit(text != NULL ? text : "", "\n", -1);
 
-    data->members = text != NULL ? g_new0(char *, data->node_count + 1) : NULL;
+    if (text == NULL) {
+        return;
+    }
+    data->members = g_new0(char *, data->node_count + 1);
     for (char **line = lines; *line != NULL; line++) {
         g_auto(GStrv) fields = g_strsplit(*line, ",", -1);
         uint64_t node;

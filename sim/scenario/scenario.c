@@ -280,6 +280,7 @@ add_clients(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
     const YamlNode *list = scenario_read_find(root, "clients");
     bool good = true;
 
+    g_assert(scenario->clients != NULL || scenario->client_group_count == 0);
     for (unsigned i = 0; good && i < scenario->client_group_count; i++) {
         const ClientGroup *group = &scenario->clients[i];
 

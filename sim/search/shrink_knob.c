@@ -150,7 +150,8 @@ shrink_knob_values(const Scenario *scenario, const ShrinkKnob *knob,
     NetemConfig words = scenario->links;
     unsigned count;
 
-    if (fault != NULL && fault->ordered != NULL) {
+    if (kind >= KNOB_FOR && kind <= KNOB_ROUND_AMOUNT &&
+        fault->ordered != NULL) {
         return 0; /* the program decides its time and strength */
     }
     if (kind == KNOB_LINE_CHANCE || kind == KNOB_LINE_DELAY ||

@@ -93,7 +93,8 @@ situation_observe(Situation *situation, const Record *record,
         on_fact(situation, &record->facts[i]);
     }
     if (record->input != NULL || record->client_gone) {
-        if (id <= situation->node_count && record->input->kind == INPUT_START) {
+        if (id <= situation->node_count && record->input != NULL &&
+            record->input->kind == INPUT_START) {
             Host *host = &situation->nodes[id];
 
             *host = (Host){.up = true,

@@ -115,7 +115,7 @@ seedbed sbatch -a 1-2 echo-ring --for 1h --set nodes.coun|t=
 seedbed sbatch -a 1-2 echo-ring -p mine.y|aml
 seedbed sbatch -a 1-2 echo-ring --cpus|
 seedbed sbatch -a 1-2 echo-ring --shar|
-seedbed plot --metric availab|ility
+seedbed plot --metric takeover-t|ime
 seedbed plot --by nodes.coun|t
 seedbed replay min|ute/
 seedbed check --model cas|-register

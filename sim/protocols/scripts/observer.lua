@@ -1,7 +1,6 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- The functions of the script under `expect`. docs/scripts.md is their manual.
 -- Returns those that script_observer.c calls.
--- luacheck: allow defined, no unused globals, ignore 121 122
 local core = ...
 local json = require "json"
 
