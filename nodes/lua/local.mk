@@ -8,8 +8,8 @@ libnodes_a_SOURCES += %D%/protobuf_tables.c %D%/protobuf_tables.h
 
 # NAME.lua.h has the bytes of NAME.lua, for the initialiser of an array. The
 # object that includes it must depend on it.
-EMBEDDED_LUA = %D%/protobuf.lua
-%D%/protobuf_tables.$(OBJEXT): %D%/protobuf.lua.h
+EMBEDDED_LUA = %D%/protobuf.lua %D%/protobuf_schema.lua
+%D%/protobuf_tables.$(OBJEXT): %D%/protobuf.lua.h %D%/protobuf_schema.lua.h
 EXTRA_DIST += $(EMBEDDED_LUA)
 BUILT_SOURCES += $(EMBEDDED_LUA:=.h)
 CLEANFILES += $(EMBEDDED_LUA:=.h)

@@ -1,7 +1,7 @@
 -- SPDX-License-Identifier: Apache-2.0
 -- Converts between packed Protocol Buffers messages and tables.
 -- Source: "Encoding" in the documentation of Protocol Buffers.
-local describe = ... -- of protobuf_tables.c
+local describe, compile_schema = ... -- of protobuf_tables.c
 local json = require "json"
 
 local VARINT, FIXED64, BYTES, FIXED32 = 0, 1, 2, 5
@@ -24,12 +24,28 @@ local function fail(text, ...)
 end
 
 local messages = {}
+local declared = {} -- the script's own messages and enums, by name
+
+local function find(name)
+  return declared[name] or describe(name)
+end
+
+local function declare(text)
+  if type(text) ~= "string" then
+    fail("found %s, expected the text of a .proto file", type(text))
+  end
+  for name, new in pairs(compile_schema()(text, find)) do
+    declared[name] = new
+  end
+end
 
 -- Returns the list of fields, which also has them `by` name and by number.
 local function fields_of(name)
   if not messages[name] then
-    local fields = type(name) == "string" and describe(name) or fail(
-      "there is no message %s (a name is like seedbed.kv.Request)", name)
+    local fields = type(name) == "string" and find(name)
+    if not fields or fields.enum then
+      fail("there is no message %s (a name is like seedbed.kv.Request)", name)
+    end
     fields.by = {}
     for _, field in ipairs(fields) do
       field.type, field.owner = TYPES[field.type], name
@@ -232,4 +248,5 @@ local function checked(convert, kind)
   end
 end
 
-return {decode = checked(decode, "string"), encode = checked(encode, "table")}
+return {declare = declare, decode = checked(decode, "string"),
+        encode = checked(encode, "table")}

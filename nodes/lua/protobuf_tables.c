@@ -16,6 +16,9 @@ static const ProtobufCMessageDescriptor *const messages[] = {
 static const unsigned char text[] = {
 #include "nodes/lua/protobuf.lua.h"
 };
+static const unsigned char schema_text[] = {
+#include "nodes/lua/protobuf_schema.lua.h"
+};
 
 static void
 set_number(lua_State *lua, const char *key, lua_Integer value)
@@ -83,15 +86,30 @@ describe(lua_State *lua)
     return 0;
 }
 
+static void
+compile(lua_State *lua, Slice source, const char *file)
+{
+    if (!sandbox_load(lua, source, file, 1)) {
+        lua_error(lua);
+    }
+    sandbox_use_first_globals(lua);
+}
+
+/* Few scripts need protobuf_schema.lua, so it is compiled on demand. */
+static int
+compile_schema(lua_State *lua)
+{
+    compile(lua, slice_of(schema_text, sizeof(schema_text)),
+            "seedbed/protobuf_schema.lua");
+    return 1;
+}
+
 int
 protobuf_tables_open(lua_State *lua)
 {
-    if (!sandbox_load(lua, slice_of(text, sizeof(text)), "seedbed/protobuf.lua",
-                      1)) {
-        return lua_error(lua);
-    }
-    sandbox_use_first_globals(lua);
+    compile(lua, slice_of(text, sizeof(text)), "seedbed/protobuf.lua");
     lua_pushcfunction(lua, describe);
-    lua_call(lua, 1, 1);
+    lua_pushcfunction(lua, compile_schema);
+    lua_call(lua, 2, 1);
     return 1;
 }
