@@ -14,6 +14,7 @@
 #include "sim/cmd/replay_gdb.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_folder.h"
+#include "sim/scenario/selector.h"
 #include "sim/util/build_id.h"
 #include "sim/util/shell_word.h"
 
@@ -36,8 +37,8 @@ typedef struct Replay {
 
 static RunFolder *load(const char *path, const char *program);
 static int replay_folder(Replay *replay, SimTime until);
-static bool judge_options(const ReplayOptions *given, SimTime *until,
-                          NodeId *gdb);
+static bool judge_options(const ReplayOptions *given, SimTime *until);
+static bool find_node(const RunFolder *folder, const char *text, NodeId *node);
 static void complete_gdb(char **argv);
 static bool parse_node(const char *text, NodeId *node);
 static bool parse_until(const char *text, SimTime *until);
@@ -96,11 +97,11 @@ cmd_replay(int argc, char **argv)
     }
     given.until = until_text;
     given.gdb = gdb_text;
-    if (!judge_options(&given, &until, &replay->gdb.node)) {
+    if (!judge_options(&given, &until)) {
         return RUN_BAD_ARGUMENTS;
     }
     folder = load(operands[0], program);
-    if (folder == NULL) {
+    if (folder == NULL || !find_node(folder, gdb_text, &replay->gdb.node)) {
         return RUN_BAD_ARGUMENTS;
     }
     run_folder_options(folder, &replay->options);
@@ -236,7 +237,7 @@ complete_gdb(char **argv)
 }
 
 static bool
-judge_options(const ReplayOptions *given, SimTime *until, NodeId *gdb)
+judge_options(const ReplayOptions *given, SimTime *until)
 {
     *until = SIM_NEVER;
     if (given->until != NULL && !parse_until(given->until, until)) {
@@ -246,20 +247,44 @@ judge_options(const ReplayOptions *given, SimTime *until, NodeId *gdb)
                          given->until);
         return false;
     }
-    *gdb = 0;
-    if (given->gdb != NULL && given->gdb[0] != '\0' &&
-        !parse_node(given->gdb, gdb)) {
-        command_complain("replay",
-                         "--gdb: found '%s', expected a node such as 2",
-                         given->gdb);
-        return false;
-    }
     if (given->print_trace && given->json) {
         command_complain("replay", "--print-trace and --json: both print to "
                                    "stdout; expected one of them");
         return false;
     }
     return true;
+}
+
+/* Sets *@node to the node that --gdb names with @text, or to 0 if it names none.
+ * Returns false after one line if the run has no such node. */
+static bool
+find_node(const RunFolder *folder, const char *text, NodeId *node)
+{
+    Scenario *scenario;
+    Selector selector;
+
+    *node = 0;
+    if (text == NULL || text[0] == '\0' || parse_node(text, node)) {
+        return true;
+    }
+    *node = 0;
+    scenario = run_folder_scenario(folder, NULL);
+    if (scenario != NULL && selector_parse(text, scenario, &selector, NULL)) {
+        SelectorRange range = selector_range(selector.terms, scenario);
+
+        if (selector.count == 1 && range.count == 1 &&
+            range.first <= scenario->node_count) {
+            *node = range.first;
+        }
+        selector_clear(&selector);
+    }
+    g_clear_pointer(&scenario, scenario_free);
+    if (*node == 0) {
+        command_complain(
+            "replay", "--gdb: found '%s', expected a node such as 2 or GROUP:2",
+            text);
+    }
+    return *node != 0;
 }
 
 static bool

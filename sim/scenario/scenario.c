@@ -260,7 +260,7 @@ read_machines(ScenarioReader *reader, const Scenario *scenario,
         SelectorKind kind = selector.terms->kind;
         SelectorRange range = selector_range(selector.terms, scenario);
 
-        if (selector.count == 1 &&
+        if (selector.count == 1 && !selector.terms->client &&
             (kind == SELECTOR_NODE || kind == SELECTOR_GROUP ||
              kind == SELECTOR_ALL)) {
             group->on_first = range.first;

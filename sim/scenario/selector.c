@@ -27,6 +27,8 @@ static bool add_term(Selector *selector, const char *word,
 static bool parse_group(const char *word, SelectorTerm *term);
 static bool has_member(const Scenario *scenario, const SelectorTerm *term,
                        const char *word, GError **error);
+static bool has_host(const Scenario *scenario, const SelectorTerm *term,
+                     const char *word, GError **error);
 static bool refuse(const char *word, const Scenario *scenario, GError **error);
 static bool parse_node(const char *word, NodeId *node);
 static bool region_name(const char *name);
@@ -79,7 +81,10 @@ selector_text(const Selector *selector)
                                    term->kind != SELECTOR_GROUP ? ":" : "");
         }
         if (term->kind == SELECTOR_NODE) {
-            g_string_append_printf(out, "%s%u", term->group != NULL ? "" : "n",
+            g_string_append_printf(out, "%s%u",
+                                   term->group != NULL ? ""
+                                   : term->client      ? "c"
+                                                       : "n",
                                    term->node);
         } else if (term->kind == SELECTOR_RANDOM) {
             g_string_append_printf(out, SELECTOR_RANDOM_PREFIX "%u",
@@ -123,7 +128,6 @@ static bool
 add_term(Selector *selector, const char *word, const Scenario *scenario,
          GError **error)
 {
-    unsigned node_count = scenario != NULL ? scenario->node_count : 0;
     SelectorTerm term = {0};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(words); i++) {
@@ -133,10 +137,8 @@ add_term(Selector *selector, const char *word, const Scenario *scenario,
     }
     if (parse_node(word, &term.node)) {
         term.kind = SELECTOR_NODE;
-        if (node_count != 0 && term.node > node_count) {
-            g_set_error(error, SELECTOR_ERROR, 0,
-                        "found \"%s\", expected a node n1..n%u", word,
-                        node_count);
+        term.client = word[0] == 'c';
+        if (scenario != NULL && !has_host(scenario, &term, word, error)) {
             return false;
         }
     } else if (g_str_has_prefix(word, SELECTOR_RANDOM_PREFIX)) {
@@ -212,6 +214,40 @@ has_member(const Scenario *scenario, const SelectorTerm *term, const char *word,
 {
     return selector_range(term, scenario).count > 0 ||
            refuse(word, scenario, error);
+}
+
+/* Returns true if @scenario has the node or client @term, which is @word. */
+static bool
+has_host(const Scenario *scenario, const SelectorTerm *term, const char *word,
+         GError **error)
+{
+    unsigned nodes = scenario->node_count;
+    SelectorRange clients;
+
+    if (nodes == 0) {
+        return true; /* the hosts are not known yet */
+    }
+    if (!term->client) {
+        if (term->node <= nodes) {
+            return true;
+        }
+        g_set_error(error, SELECTOR_ERROR, 0,
+                    "found \"%s\", expected a node n1..n%u", word, nodes);
+        return false;
+    }
+    clients =
+        selector_range(&(SelectorTerm){.kind = SELECTOR_CLIENTS}, scenario);
+    if (clients.count == 0) {
+        g_set_error(error, SELECTOR_ERROR, 0,
+                    "found \"%s\", but the scenario has no clients", word);
+    } else if (term->node <= nodes || term->node > nodes + clients.count) {
+        g_set_error(error, SELECTOR_ERROR, 0,
+                    "found \"%s\", expected a client c%u..c%u", word, nodes + 1,
+                    nodes + clients.count);
+    } else {
+        return true;
+    }
+    return false;
 }
 
 /* Reports that @word is no selector in @scenario, which may be NULL. */
@@ -312,7 +348,8 @@ parse_node(const char *word, NodeId *node)
 {
     guint64 value = 0;
 
-    if (word[0] != 'n' || word[1] == '0' || strlen(word) > 5 ||
+    if ((word[0] != 'n' && word[0] != 'c') || word[1] == '0' ||
+        strlen(word) > 5 ||
         !g_ascii_string_to_unsigned(word + 1, 10, 1, NODE_ID_MAX, &value,
                                     NULL)) {
         return false;

@@ -21,7 +21,7 @@ typedef enum SelectorKind {
     SELECTOR_FOLLOWERS, /* the other nodes */
     SELECTOR_CLIENTS,   /* every client */
     SELECTOR_REST,      /* all nodes that the other side does not name */
-    SELECTOR_NODE,      /* nN, or NAME:N */
+    SELECTOR_NODE,      /* nN, cN, or NAME:N */
     SELECTOR_REGION,    /* region:NAME: its nodes, see selector_region_has() */
     SELECTOR_RANDOM,    /* random:N: N drawn nodes */
     SELECTOR_GROUP,     /* NAME: every member of the group */
@@ -33,6 +33,7 @@ typedef struct SelectorTerm {
     SelectorKind kind;
     char *group;    /* NAME in NAME, NAME:2, NAME:one, ...; or NULL */
     NodeId node;    /* SELECTOR_NODE: its id, or its number in the group */
+    bool client;    /* SELECTOR_NODE: written as cN */
     char *region;   /* SELECTOR_REGION */
     unsigned count; /* SELECTOR_RANDOM; otherwise 0 */
 } SelectorTerm;

@@ -57,6 +57,7 @@ static const char *const selectors[][2] = {
              "still reaches all nodes, unless it runs on one. To cut it off, "
              "write [rest, clients]"},
     {"n3", "node 3"},
+    {"c4", "client 4; the numbers of clients follow those of the nodes"},
     {"storage", "every node or client of the group of this name"},
     {"storage:2", "the second member of that group"},
     {"storage:one", "a random member of that group; storage:minority and "

@@ -46,8 +46,8 @@ replay absent|seedbed replay: absent: found no folder, expected a run folder
 replay full|seedbed replay: full: found no run.json in it, expected a run folder
 replay run --until soon|seedbed replay: --until: found 'soon', expected a time such as "5.2 s" or 5.204000512
 replay run --until ''|seedbed replay: --until: found '', expected a time such as "5.2 s" or 5.204000512
-replay run --gdb zero|seedbed replay: --gdb: found 'zero', expected a node such as 2
-replay run --gdb 0|seedbed replay: --gdb: found '0', expected a node such as 2
+replay run --gdb zero|seedbed replay: --gdb: found 'zero', expected a node such as 2 or GROUP:2
+replay run --gdb 0|seedbed replay: --gdb: found '0', expected a node such as 2 or GROUP:2
 replay run --quiet --gdb 6|seedbed replay: --gdb: found '6', expected a node from 1 to 5
 replay run --json --print-trace|seedbed replay: --print-trace and --json: both print to stdout; expected one of them
 bisect run|seedbed bisect: found 1 operand, expected: seedbed bisect A B

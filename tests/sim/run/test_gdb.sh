@@ -92,6 +92,15 @@ debug 0 "$where" abort --gdb --until 0.200000007
 says 'at 2 of node 3$'
 says '^gdb was left at 0\.200000007 s, after [0-9]+ of [0-9]+ events$'
 
+# A node by its group.
+echo 'duration: 1 s
+nodes: {program: ./node.so, groups: [{name: a, count: 1}, {name: db, count: 2}]}' >"$odd/groups.yaml"
+expect 0 "$seedbed" run "$odd/groups.yaml" -i process --out groups
+debug 0 "run;$where" groups --gdb db:2 --until '250 ms'
+says 'at [0-9]+ of node 3$'
+expect 254 "$seedbed" replay groups --gdb db
+complains "seedbed replay: --gdb: found 'db', expected a node such as 2 or GROUP:2"
+
 # Breakpoints and --until in later incarnations.
 run 0 restarts --set 'faults.timed=[{at: 250 ms, kind: crash, nodes: n1, for: 50 ms},
     {at: 550 ms, kind: kill, nodes: n1, for: 50 ms}]'
