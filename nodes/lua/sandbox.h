@@ -41,6 +41,9 @@ const char *sandbox_exhausted(lua_State *lua);
  * Pushes the function and returns true, or pushes "name:line: problem". */
 bool sandbox_load(lua_State *lua, Slice text, const char *name,
                   unsigned first_line);
+/* Returns the source @text without comments and white space, for comparisons.
+ * The caller owns it. */
+char *sandbox_bare_code(const char *text);
 
 /* Gives all code that is loaded or offered from now on a copy of the globals,
  * so that it cannot change those of the code before. Call it once. */
@@ -62,6 +65,8 @@ void sandbox_offer_text(lua_State *lua, const char *name, Slice text,
 void sandbox_push_keys(lua_State *lua, int index);
 /* As luaL_tolstring(), which must not be used: it shows addresses. */
 const char *sandbox_to_text(lua_State *lua, int index, size_t *size);
+/* Like sandbox_to_text(), for messages: shows the first items of a table. */
+const char *sandbox_show(lua_State *lua, int index);
 /* Pushes @message and the stack of @thread from @level on, one call a line.
  * Unlike luaL_traceback(), it depends on the order of no table. */
 void sandbox_push_traceback(lua_State *lua, lua_State *thread,

@@ -8,6 +8,10 @@
 
 #include "nodes/lua/sandbox_private.h"
 
+/* Limits of sandbox_show(). */
+#define SHOWN_ITEMS 12
+#define SHOWN_DEPTH 2
+
 static bool
 has_address(lua_State *lua, int index)
 {
@@ -70,6 +74,61 @@ sandbox_to_text(lua_State *lua, int index, size_t *size)
         return lua_tolstring(lua, -1, size);
     }
     return luaL_tolstring(lua, index, size);
+}
+
+static bool
+is_plain_table(lua_State *lua, int index)
+{
+    if (luaL_getmetafield(lua, index, "__tostring") == LUA_TNIL) {
+        return lua_istable(lua, index);
+    }
+    lua_pop(lua, 1);
+    return false;
+}
+
+/* Pushes the text of the value at @index, which is in @depth tables. */
+static void
+show(lua_State *lua, int index, int depth)
+{
+    int keys = lua_gettop(lua) + 1;
+
+    luaL_checkstack(lua, 10, NULL);
+    if (depth > 0 && lua_type(lua, index) == LUA_TSTRING) {
+        lua_pushfstring(lua, "\"%s\"", lua_tostring(lua, index));
+        return;
+    }
+    if (depth == SHOWN_DEPTH || !is_plain_table(lua, index)) {
+        sandbox_to_text(lua, index, NULL);
+        return;
+    }
+    sandbox_push_keys(lua, index);
+    lua_pushliteral(lua, "{");
+    for (int i = 1; i <= (int)MIN(lua_rawlen(lua, keys), SHOWN_ITEMS); i++) {
+        int key = keys + 2, value = keys + 3;
+
+        lua_rawgeti(lua, keys, i);
+        lua_pushvalue(lua, key);
+        lua_rawget(lua, index);
+        lua_pushstring(lua, i > 1 ? ", " : "");
+        if (!lua_isinteger(lua, key) || lua_tointeger(lua, key) != i) {
+            sandbox_to_text(lua, key, NULL);
+            lua_pushliteral(lua, " = ");
+        }
+        show(lua, value, depth + 1);
+        lua_rotate(lua, key, -2); /* key and value come to the top */
+        lua_pop(lua, 2);
+        lua_concat(lua, lua_gettop(lua) - keys);
+    }
+    lua_pushstring(lua, lua_rawlen(lua, keys) > SHOWN_ITEMS ? ", ...}" : "}");
+    lua_concat(lua, 2);
+    lua_remove(lua, keys);
+}
+
+const char *
+sandbox_show(lua_State *lua, int index)
+{
+    show(lua, lua_absindex(lua, index), 0);
+    return lua_tostring(lua, -1);
 }
 
 static int

@@ -13,6 +13,8 @@
 /* The first table of globals, in the registry. */
 #define GLOBALS "sandbox.globals"
 
+#define LEVELS_MAX 500
+
 const char *
 sandbox_source_refusal(const char *name, size_t size)
 {
@@ -82,6 +84,25 @@ skip_token(const char *at, const char *end)
         }
     }
     return next;
+}
+
+char *
+sandbox_bare_code(const char *text)
+{
+    const char *end = strchr(text, '\0');
+    GString *code = g_string_new(NULL);
+
+    for (const char *at = text; at < end;) {
+        const char *next = skip_token(at, end);
+        bool comment = at[0] == '-' && at[1] == '-';
+
+        for (; at < next; at++) {
+            if (!comment && !g_ascii_isspace(*at)) {
+                g_string_append_c(code, *at);
+            }
+        }
+    }
+    return g_string_free(code, FALSE);
 }
 
 /* Appends @text to @out, with each ^ as sandbox_math.c needs it. Stops at a
@@ -209,6 +230,29 @@ typedef struct OfferedText {
     const char *file;
 } OfferedText;
 
+static int require(lua_State *lua);
+
+/* Returns true if a caller is a require() of the same name. Lua needs time in
+ * proportion to the level to find a call, so only the nearest are searched. */
+static bool
+is_loading(lua_State *lua)
+{
+    int top = lua_gettop(lua);
+    bool found = false;
+    lua_Debug call;
+
+    for (int level = 1;
+         !found && level < LEVELS_MAX && lua_getstack(lua, level, &call);
+         level++) {
+        lua_getinfo(lua, "f", &call);
+        found = lua_tocfunction(lua, -1) == require &&
+                lua_getlocal(lua, &call, NAME) != NULL &&
+                lua_rawequal(lua, -1, NAME);
+        lua_settop(lua, top);
+    }
+    return found;
+}
+
 static int
 require(lua_State *lua)
 {
@@ -219,6 +263,10 @@ require(lua_State *lua)
     lua_getfield(lua, LUA_REGISTRYINDEX, REQUIRED);
     if (lua_getfield(lua, MODULES, name) != LUA_TNIL) {
         return 1;
+    }
+    if (is_loading(lua)) {
+        return luaL_error(
+            lua, "circular require: the module '%s' is still loading", name);
     }
     lua_getfield(lua, LUA_REGISTRYINDEX, OFFERED);
     if (lua_getfield(lua, -1, name) == LUA_TNIL) {

@@ -80,8 +80,11 @@ end
 function cancel(task)
   expect(getmetatable(task) == Task, task, "a task")
   if task.state == "running" then
-    core.cancel(task.id)
+    local failed, problem = core.cancel(task.id)
     finish(task, "cancelled")
+    if failed then
+      error(problem, 0)
+    end
   end
 end
 
@@ -132,6 +135,41 @@ function eventually(limit, check, pause)
     core.wait(math.min(core.duration(pause or "10 ms"), left))
   until left <= 0
   error(("not true within %s: %s"):format(in_words(limit), reason), 0)
+end
+
+-- Modules ----------------------------------------------------------------------
+
+local run_module = require
+local loading = {} -- by name: its `thread`, and the tasks that are `waiting`
+local wanted = {} -- by thread: the name of the module for which it waits
+
+local Loading = {__close = function(self)
+  loading[self.name] = nil
+  finish(self)
+end}
+
+local Wanting = {__close = function(self) wanted[self.thread] = nil end}
+
+-- A module may wait while it loads. Other tasks that require it wait for that.
+function require(name)
+  expect(type(name) == "string", name, "the name of a module")
+  local thread = coroutine.running()
+  while loading[name] do
+    local other = loading[name]
+    while other and other.thread ~= thread do
+      other = loading[wanted[other.thread]]
+    end
+    if other then
+      error(("circular require: the module '%s' is still loading"):format(name), 0)
+    end
+    local _ <close> = setmetatable({thread = thread}, Wanting)
+    wanted[thread] = name
+    core.wait_in(loading[name].waiting)
+  end
+  local own <close> =
+    setmetatable({name = name, thread = thread, waiting = core.queue()}, Loading)
+  loading[name] = own
+  return run_module(name)
 end
 
 -- Random choices ---------------------------------------------------------------
@@ -202,8 +240,7 @@ local function selector(value)
   for _, group in ipairs(core.groups) do
     local index = value - group.first + 1
     if group.clients and index >= 1 and index <= group.count then
-      expect(group.name ~= "", "client " .. value, "one whose group has a name")
-      return group.name .. ":" .. index
+      return group.name ~= "" and group.name .. ":" .. index or "c" .. value
     end
   end
   return "n" .. value

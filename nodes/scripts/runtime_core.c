@@ -94,7 +94,7 @@ check_number(lua_State *lua, int index, const char *what, lua_Integer least,
 
     if (!whole || number < least || number > most) {
         luaL_error(lua, "found %s, expected %s from %I to %I",
-                   sandbox_to_text(lua, index, NULL), what, least, most);
+                   sandbox_show(lua, index), what, least, most);
     }
     return (uint64_t)number;
 }
@@ -180,7 +180,7 @@ place(lua_State *lua)
 static int
 describe(lua_State *lua)
 {
-    const char *message = sandbox_to_text(lua, 1, NULL);
+    const char *message = sandbox_show(lua, 1);
     char *whole = script_error_text(message, runtime_of(lua)->parts,
                                     runtime_tasks_place(lua));
     char text[1024];

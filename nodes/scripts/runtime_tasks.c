@@ -191,7 +191,7 @@ resume(Runtime *runtime, RuntimeTask *task)
         forget(runtime, lua, task);
     } else if (status != LUA_YIELD) {
         lua_xmove(task->thread, lua, 1);
-        runtime_fail(runtime, task->thread, sandbox_to_text(lua, -1, NULL),
+        runtime_fail(runtime, task->thread, sandbox_show(lua, -1),
                      task->origin);
     } else if (!task->waiting) {
         runtime_fail(runtime, task->thread,
@@ -295,7 +295,8 @@ start(lua_State *lua)
     return 1;
 }
 
-/* cancel(id) ends a task, and closes its <close> variables. */
+/* cancel(id) ends a task, and closes its <close> variables. If that raises an
+ * error, returns true and the error. */
 static int
 cancel(lua_State *lua)
 {
@@ -326,8 +327,9 @@ cancel(lua_State *lua)
     status = lua_resetthread(thread);
     runtime->closing--;
     if (status != LUA_OK) {
+        lua_pushboolean(lua, true);
         lua_xmove(thread, lua, 1);
-        return lua_error(lua);
+        return 2;
     }
     return 0;
 }

@@ -89,20 +89,19 @@ add_part(Collector *collector, const char *module, const char *file,
 }
 
 /* Returns NULL, or why the script @text would pass without running its code.
- * @joined tells that YAML may have made one line of several. */
+ * @unfolded is NULL, or @text with the line breaks that YAML has removed. */
 static const char *
-lack_of_code(const char *text, bool joined)
+lack_of_code(const char *text, const char *unfolded)
 {
-    g_autofree char *code = g_strstrip(g_strdup(text));
-    const char *last_line = strrchr(code, '\n') ?: code;
+    g_autofree char *read = sandbox_bare_code(text);
+    g_autofree char *written = sandbox_bare_code(unfolded ?: text);
 
-    if (code[0] == '\0') {
+    if (text[strspn(text, " \t\r\n\f\v")] == '\0') {
         return "found an empty script, expected Lua code";
     }
-    return joined && strstr(last_line, "--") != NULL
-               ? "found -- outside a block; YAML joins lines here, so a "
-                 "comment "
-                 "would hide the code after it; begin the script with |"
+    return strcmp(read, written) != 0
+               ? "found a comment that hides the next line, because YAML "
+                 "joins lines here; begin the script with |"
                : NULL;
 }
 
@@ -133,8 +132,8 @@ collect(Collector *collector, const char *scenario_path, const YamlNode *node,
         add_part(collector, NULL, name, node->line + node->literal, text);
     }
     if (collector->problem == NULL && !g_str_has_prefix(text, BUNDLE_MARK)) {
-        collector->problem = g_strdup(
-            lack_of_code(text, !is_file && node->line != 0 && !node->literal));
+        collector->problem =
+            g_strdup(lack_of_code(text, is_file ? NULL : node->unfolded));
     }
     if (collector->problem == NULL &&
         collector->bundle->len > BUNDLE_SIZE_MAX) {

@@ -11,6 +11,7 @@
 #include "nodes/text_start.h"
 #include "sim/scenario/yaml_tree_private.h"
 #include "sim/scenario/yaml_tree_problem.h"
+#include "sim/scenario/yaml_tree_unfold.h"
 
 /* The state of the parser: the open maps and lists, innermost last. */
 typedef struct Builder {
@@ -21,6 +22,7 @@ typedef struct Builder {
     unsigned node_count;
     char *key; /* already read; its value comes next */
     yaml_mark_t key_mark;
+    YamlCursor cursor;
     GError **error;
 } Builder;
 
@@ -248,6 +250,7 @@ yaml_tree_build(const char *text, size_t size, const char *name, GError **error)
         return build_utf16(text, size, name, error);
     }
     mark = text_start_mark(text, size);
+    builder.cursor = (YamlCursor){text + mark, text + size, 0};
     if (!yaml_parser_initialize(&parser)) {
         g_error("out of memory");
     }
@@ -346,6 +349,7 @@ take_scalar(Builder *builder, const yaml_event_t *event)
     node->text = g_strndup(text, size);
     node->quoted = event->data.scalar.style != YAML_PLAIN_SCALAR_STYLE;
     node->literal = event->data.scalar.style == YAML_LITERAL_SCALAR_STYLE;
+    node->unfolded = yaml_tree_unfold(&builder->cursor, event);
     return take_value(builder, node);
 }
 
@@ -466,6 +470,7 @@ yaml_tree_drop(YamlNode *node)
     }
     g_free(node->items);
     g_free(node->text);
+    g_free(node->unfolded);
     g_free(node->key);
     g_free(node);
 }

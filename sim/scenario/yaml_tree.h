@@ -39,6 +39,9 @@ struct YamlNode {
     /* The name of the file, or a whole "--set path=value" if the value comes
      * from the command line. Borrowed from the tree. */
     const char *source;
+    /* A scalar whose lines YAML may have joined: `text` with a line break
+     * wherever the file has one. Other white space may differ. Else NULL. */
+    char *unfolded;
 };
 
 typedef struct YamlTree YamlTree;

@@ -290,7 +290,7 @@ describe(lua_State *lua)
     Observer *self = sandbox_owner(lua);
 
     if (sandbox_exhausted(lua) == NULL) {
-        const char *message = sandbox_to_text(lua, 1, NULL);
+        const char *message = sandbox_show(lua, 1);
         char *first;
 
         sandbox_push_traceback(lua, lua, "", 1);

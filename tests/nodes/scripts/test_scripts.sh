@@ -37,7 +37,9 @@ violates 't.yaml:5: boom$' 'local function inner() assert(false, "boom") end' \
     'spawn(function()' '  inner()' 'end)'
 says 'at t.yaml:5 in inner'
 says 'at t.yaml:7 in task$'
-violates 't.yaml:5: table' 'error({})'
+violates 't.yaml:5: \{7, code = 5, why = \{"no", table: 1\}\}$' 'error{7, code = 5, why = {"no", {}}}'
+violates 't.yaml:5: \{0, (0, ){11}\.\.\.\}$' 'error{("\0"):rep(99):byte(1, -1)}'
+violates 't.yaml:5: own$' 'error(setmetatable({}, {__tostring = function() return "own" end}))'
 violates 't.yaml:5: found 99, expected the id of a node' 'send(99, "x")'
 says_not ' at seedbed/'
 violates "t.yaml:5: found no module 'missing'" 'require "missing"'
@@ -79,7 +81,31 @@ refused 'found an empty script' 'script_file: empty.lua'
 refused 'only the key script_file' 'program: ./empty.lua'
 refused 'YAML joins lines' 'script: >\n    -- fail\n    assert(false)'
 refused 'YAML joins lines' 'script:\n    sleep(1) -- fail\n    assert(false)'
+refused 'YAML joins lines' 'script: >\n    -- fail\n    assert(false)\n\n    sleep(1)'
+refused 'YAML joins lines' 'script: "print(\\"a\\") -- fail\r\n    assert(false)\\n sleep(1)"'
 refused ':4: .* not ASCII' 'script: local\0302\0240x'
+
+# Comments that hide nothing. Each script reaches its error.
+for text in 'error("end") -- why' '"-- why\\n error(\\"end\\")"' \
+    '> # \0342\0202\0254\n    -- one\n    -- two\n\n    --[[ three ]]\n    error("end") -- why' \
+    '>\n    print("--")\n    -- why\n      error("end")' \
+    "'print(''--'')\\n    error(''end'') -- why'"; do
+    printf 'title: \342\202\254\342\202\254\nduration: 1 s\nnodes:\n  count: 1\n  script: %b\n' "$text" >fine.yaml
+    expect 1 "$seedbed" run fine.yaml --no-out
+    says ': end$'
+done
+
+# Modules that wait while they load, and that require each other.
+echo 'runs = (runs or 0) + 1 sleep("1 ms") return {}' >slow.lua
+script 'local first = spawn(require, "slow")' 'local second = spawn(require, "slow")' \
+    'sleep(0) cancel(first)' 'assert(require "slow" == await(second) and runs == 2)'
+expect 0 "$seedbed" run t.yaml --no-out
+echo 'if sleep then sleep(1) end require "egg"' >hen.lua
+echo 'require "hen"' >egg.lua
+violates "egg.lua:1: circular require: the module 'hen'" 'require "hen"'
+violates "hen.lua:1: circular require: the module 'egg'" 'spawn(require, "egg") require "hen"'
+expect 1 "$seedbed" run t.yaml --no-out --set 'expect.script=require "hen"'
+says "observer.*egg.lua:1: circular require: the module 'hen'"
 
 # A client that is restarted before its start still waits for it.
 script 'assert(me.incarnation == 2 and now() == duration("1 s"))'
