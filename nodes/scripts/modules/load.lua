@@ -7,9 +7,12 @@ local core = require "seedbed.core"
 
 local USERS_MAX = 20000
 local TIME = 127 -- SCRIPT_OPERATION_TIME
+local BEGUN = 126 -- SCRIPT_OPERATION_BEGUN
 local NEVER = 1 << 62
 local LAST_TURN = 100000 -- ns before the end of the run; see drive()
 local SECONDS = {s = 1, min = 60, h = 3600}
+
+local last_key = 0 -- each user of each load has a key of its own
 
 local function expect(good, key, value, what)
   if not good then
@@ -125,15 +128,15 @@ local function draw(mix)
   end
 end
 
--- Without an outcome, only the time counts.
-local function record(run, name, outcome, planned)
+-- Without an outcome, only the time counts. Without a user, it has not begun.
+local function record(run, name, outcome, planned, user)
   if outcome then
     run.totals[outcome] = run.totals[outcome] + 1
     core.probe("script", name .. "_" .. outcome, 1, core.METRIC_ADD)
   end
-  if outcome ~= "failed" then
-    core.probe("script", name, core.now() - planned, TIME)
-  end
+  core.probe("script", outcome == "failed" and "" or name, core.now() - planned,
+             TIME, user and run.key + user or 0)
+  run.busy[user or 0] = nil
 end
 
 -- Only the errors of calls are outcomes. Any other one is a mistake, or a
@@ -158,9 +161,11 @@ end
 local function perform(run, phase, user, planned)
   local operation = draw(phase.mix)
   run.busy[user], run.since[user] = operation[3], planned
+  -- The run keeps the open operations, because a kill would lose them here.
+  core.probe("script", operation[3], core.now() - planned, BEGUN, run.key + user,
+             run.grace, phase.rate and run.free == 0 and #run.prefix or 0)
   local outcome = outcome_of(xpcall(operation[1], core.describe, user))
-  run.busy[user] = nil
-  record(run, operation[3], outcome, planned)
+  record(run, operation[3], outcome, planned, user)
 end
 
 local function act(run, user)
@@ -175,7 +180,9 @@ local function act(run, user)
       if not planned then
         break
       end
+      run.free = run.free + 1
       wait_until(planned)
+      run.free = run.free - 1
       perform(run, phase, user, planned)
       if not phase.rate then
         local think = core.duration(phase.think or 0)
@@ -193,7 +200,7 @@ end
 local function give_up(run, overdue)
   local at = core.now()
   for user, name in pairs(run.busy) do
-    record(run, name, run.since[user] < overdue and "timeout", run.since[user])
+    record(run, name, run.since[user] < overdue and "timeout", run.since[user], user)
   end
   for _, phase in ipairs(run.phases) do
     local given_up = 0
@@ -217,8 +224,16 @@ local function cancel_users(run)
   end
 end
 
+-- The operations of a cancelled load count with the time that they have waited.
+local function close(run)
+  cancel_users(run)
+  for user, name in pairs(run.busy) do
+    record(run, name, nil, run.since[user], user)
+  end
+end
+
 local function drive(run, grace)
-  local _ <close> = setmetatable(run, {__close = cancel_users})
+  local _ <close> = setmetatable(run, {__close = close})
   local stop, users = run.phases[#run.phases].stop, 0
   for _, phase in ipairs(run.phases) do
     users = math.max(users, phase.users)
@@ -250,10 +265,12 @@ end
 
 return function(keys)
   check_keys(keys, "duration users rate think ramp mix phases name grace")
-  local run = {phases = read_phases(keys, tostring(keys.name or "load") .. "_"),
-               tasks = {}, busy = {}, since = {},
+  local prefix = tostring(keys.name or "load") .. "_"
+  local run = {phases = read_phases(keys, prefix), prefix = prefix, key = last_key,
+               tasks = {}, busy = {}, since = {}, free = 0,
                totals = {ok = 0, failed = 0, timeout = 0}}
   local grace = core.duration(keys.grace or core.host.timeout or "1 s")
+  run.grace, last_key = grace, last_key + USERS_MAX
   if run.phases[1].stop == NEVER then
     return background(drive, run, grace)
   end

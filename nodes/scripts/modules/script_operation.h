@@ -17,8 +17,21 @@
 #define SCRIPT_OPERATION_KV 1024u
 
 /* In place of a ProbeScript: an operation of load{} took so many nanoseconds.
- * The payload is the prefix of its metrics. */
+ * The payload is the prefix of its metrics, or empty if the time does not
+ * count. A third value is the key of its SCRIPT_OPERATION_BEGUN, or 0. */
 #define SCRIPT_OPERATION_TIME 127u
+/* In place of a ProbeScript: an operation of load{} begins, so many nanoseconds
+ * later than planned. The payload is the prefix of its metrics. */
+#define SCRIPT_OPERATION_BEGUN 126u
+
+/* Further values of SCRIPT_OPERATION_BEGUN. */
+enum {
+    SCRIPT_BEGUN_KEY = 2, /* unique among the open operations of its host */
+    SCRIPT_BEGUN_GRACE,   /* after this time, it counts as a time-out */
+    /* 0, or it takes the last free user of an open loop, so that later ones
+     * have to wait. Then it is the length of the load's prefix. */
+    SCRIPT_BEGUN_BLOCKS,
+};
 
 typedef enum ScriptWord { SCRIPT_NAME, SCRIPT_MODEL } ScriptWord;
 

@@ -23,7 +23,16 @@ typedef struct ScriptMetric {
     unsigned ppm;
 } ScriptMetric;
 
+/* An operation of load{} that has not ended. */
+typedef struct OpenOperation {
+    uint64_t key;
+    char name[METRICS_NAME_SIZE];
+    SimTime begun, late, grace;
+    size_t blocks; /* see SCRIPT_BEGUN_BLOCKS */
+} OpenOperation;
+
 typedef struct ScriptHost {
+    GTree *open; /* OpenOperation, by key; may be NULL */
     bool begun;
     char *place;       /* where its script waits; NULL: it has finished */
     const char *state; /* what keeps it from going on, or NULL */
@@ -110,6 +119,80 @@ host_of(ScriptChecks *self, NodeId id)
     return &g_array_index(self->hosts, ScriptHost, id);
 }
 
+static int
+by_key(const void *a, const void *b, G_GNUC_UNUSED void *data)
+{
+    uint64_t one = *(const uint64_t *)a, other = *(const uint64_t *)b;
+
+    return (one > other) - (one < other);
+}
+
+static void
+begin_operation(ScriptChecks *self, NodeId id, const char *name,
+                const uint64_t *values)
+{
+    ScriptHost *host = host_of(self, id);
+    OpenOperation *open = g_new(OpenOperation, 1);
+
+    *open = (OpenOperation){.key = values[SCRIPT_BEGUN_KEY],
+                            .begun = checks_now(self->checks),
+                            .late = values[0],
+                            .grace = values[SCRIPT_BEGUN_GRACE],
+                            .blocks = values[SCRIPT_BEGUN_BLOCKS]};
+    g_strlcpy(open->name, name, sizeof(open->name));
+    if (host->open == NULL) {
+        host->open = g_tree_new_full(by_key, NULL, NULL, g_free);
+    }
+    g_tree_replace(host->open, &open->key, open);
+}
+
+/* Operations that were planned after @open may have waited for a user, for less
+ * than @waited. Their number is not known, so a bound below that is in doubt. */
+static void
+doubt_bounds(ScriptChecks *self, const OpenOperation *open, SimTime waited)
+{
+    for (char **line = checks_expect(self->checks)->criteria.lines;
+         line != NULL && *line != NULL; line++) {
+        Criterion one;
+
+        if (criterion_parse_any(*line, &one, NULL) && !one.at_least &&
+            strncmp(one.metric, open->name, open->blocks) == 0 &&
+            (g_str_has_suffix(one.metric, "_ns")
+                 ? waited > one.bound
+                 : g_str_has_suffix(one.metric, "_timeout") &&
+                       waited > open->grace)) {
+            g_autofree char *why = g_strdup_printf(
+                "%s is not certain: the load was cut off while all its users "
+                "were busy, and operations that waited for one are missing; "
+                "give it more users",
+                *line);
+
+            checks_doubt(self->checks, why);
+        }
+    }
+}
+
+/* Counts the open operations of host @id with the time that they have waited
+ * until @at. */
+static void
+cut_operations(ScriptChecks *self, NodeId id, SimTime at)
+{
+    g_autoptr(GTree) all = g_steal_pointer(&host_of(self, id)->open);
+
+    for (GTreeNode *node = all != NULL ? g_tree_node_first(all) : NULL;
+         node != NULL; node = g_tree_node_next(node)) {
+        const OpenOperation *open = g_tree_node_value(node);
+        SimTime waited = at - MIN(open->begun, at) + open->late;
+        g_autofree char *timeouts = g_strconcat(open->name, "_timeout", NULL);
+
+        add_time(self, id, open->name, waited);
+        script_checks_metric(self, id, timeouts, waited > open->grace, true);
+        if (open->blocks > 0) {
+            doubt_bounds(self, open, waited);
+        }
+    }
+}
+
 /* Takes @place, which may be NULL. */
 static void
 set_place(ScriptChecks *self, NodeId id, char *place)
@@ -162,8 +245,16 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
     case PROBE_SCRIPT_ERROR:
         script_checks_fail(self, CHECK, host, record_payload(probe));
         break;
+    case SCRIPT_OPERATION_BEGUN:
+        begin_operation(self, host, text, values);
+        break;
     case SCRIPT_OPERATION_TIME:
-        add_time(self, host, text, values[0]);
+        if (host_of(self, host)->open != NULL) {
+            g_tree_remove(host_of(self, host)->open, &values[SCRIPT_BEGUN_KEY]);
+        }
+        if (text[0] != '\0') {
+            add_time(self, host, text, values[0]);
+        }
         break;
     default:
         script_checks_metric(self, host, text, values[0],
@@ -177,9 +268,11 @@ on_fact(ScriptChecks *self, const Fact *fact)
     switch (fact->kind) {
     case FACT_CRASH:
         host_of(self, fact->node)->state = "crashed or was killed";
+        cut_operations(self, fact->node, checks_now(self->checks));
         break;
     case FACT_HALT:
         host_of(self, fact->node)->state = "halted";
+        cut_operations(self, fact->node, checks_now(self->checks));
         break;
     case FACT_PAUSE:
         host_of(self, fact->node)->state = "was paused";
@@ -259,6 +352,9 @@ finish(void *family, SimTime at)
 
     if (scenario == NULL) {
         return;
+    }
+    for (NodeId id = 0; id < self->hosts->len; id++) {
+        cut_operations(self, id, at);
     }
     for (unsigned i = 0; i < scenario->group_count; i++) {
         only_scripts = only_scripts && scenario->groups[i].script.text != NULL;
@@ -389,6 +485,7 @@ destroy(void *family)
 
     for (NodeId id = 0; id < self->hosts->len; id++) {
         set_place(self, id, NULL);
+        g_clear_pointer(&host_of(self, id)->open, g_tree_unref);
     }
     g_array_unref(self->hosts);
     g_hash_table_unref(self->by_name);

@@ -58,7 +58,12 @@ script_words(GString *out, const uint64_t *values, Slice bytes)
         g_string_append_printf(out, "fails at %s", line->str);
         break;
     case SCRIPT_OPERATION_TIME:
-        g_string_append_printf(out, "%s took %" PRIu64 " ns", line->str,
+        g_string_append_printf(out, "%s took %" PRIu64 " ns",
+                               line->len > 0 ? line->str : "a failure",
+                               values[0]);
+        break;
+    case SCRIPT_OPERATION_BEGUN:
+        g_string_append_printf(out, "%s begins %" PRIu64 " ns late", line->str,
                                values[0]);
         break;
     default:

@@ -71,6 +71,17 @@ run 1 'sleep("1 s") assert(me.incarnation == 1)' \
 expect 0 "$seedbed" shrink out --jobs 1
 says '^    in this run: kill c[0-9] \(tester\)$'
 
+# Clients by their numbers, also without a name.
+run 1 'sleep("1 s") assert(me.incarnation == 1)' \
+    '--set=faults.timed=[{at: 500 ms, kind: kill, nodes: c4, for: 1 ms}]'
+expect 1 "$seedbed" replay out
+says '^the same: '
+expect 0 "$seedbed" shrink out --jobs 1
+run 0 '' '--set=clients.0={script: "fault{kind = \"pause\", nodes = me.id, duration = \"1 s\"} sleep(9) assert(now() > 9e8)"}'
+run 254 'sleep(1)' '--set=faults.timed=[{at: 1 s, kind: kill, nodes: c3}]'
+grep -q 'found "c3", expected a client c4..c4' stderr || fail "$(cat stderr)"
+run 254 'sleep(1)' --set clients.0.on=c4
+
 # A load that the end of the run cuts off shows the operations that hang.
 run 1 'load{rate = "100/s", mix = {a = function() receive() end}}' \
     --set 'expect.criteria=[load_a_p50_ns <= 500 ms]'
@@ -78,6 +89,30 @@ says 'load_a_timeout [0-9]{2,3}$'
 run 0 'load{users = 9, rate = "100/s", mix = {a = function() sleep("20 ms") end}}' \
     --set 'expect.criteria=[load_a_max_ns <= 20 ms, load_a_timeout <= 0]'
 run 2 'load{duration = "3 s", think = "1 s", mix = {a = now}}'
+
+# So does one that is killed, paused, cancelled or ended by end_when.
+hangs='function() if now() < 1e8 then sleep("1 ms") else receive() end end'
+closed="load{users = 3, grace = \"500 ms\", mix = {a = $hangs}}"
+longest='--set=expect.criteria=[load_a_max_ns <= 500 ms]'
+run 1 "$closed" "$longest" "$(hit '1 s' kill)"
+says 'load_a_timeout 3$'
+run 1 "$closed" "$longest" "$(hit '1 s' pause)"
+run 1 "$closed" "$longest" --set clients.0.on=n1 \
+    '--set=faults.timed=[{at: 1 s, kind: crash, nodes: n1}]'
+run 0 "$closed" "$longest" "$(hit '500 ms' kill)"
+run 1 "local all = $closed sleep('1 s') cancel(all)" "$longest"
+run 0 "local all = $closed sleep('500 ms') cancel(all)" "$longest"
+ends='--set=end_when=[done >= 1]'
+run 1 "$closed sleep('1 s') count('done') background(function() while true do sleep('1 ms') end end)" \
+    "$longest" "$ends"
+says 'end_when is met'
+# Operations that wait for a user are not known then.
+median='--set=expect.criteria=[load_a_p50_ns <= 100 ms]'
+run 2 "load{rate = '300/s', mix = {a = $hangs}}" "$median" "$(hit '1 s' kill)"
+says 'load_a_p50_ns <= 100 ms is not certain'
+run 0 "load{rate = '300/s', mix = {a = $hangs}}" "$median" "$(hit '150 ms' kill)"
+run 0 'load{think = "1 ms", mix = {a = function() return now() < 1e8 end}}' \
+    "$longest" "$(hit '1 s' kill)"
 
 # Metrics in the summary.
 run 0 'count("b", 2) metric("a_ns", 1500000)'
