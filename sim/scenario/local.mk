@@ -28,7 +28,7 @@ libsim_a_SOURCES += %D%/yaml_tree.c %D%/yaml_tree.h
 libsim_a_SOURCES += %D%/yaml_tree_private.h
 libsim_a_SOURCES += %D%/yaml_tree_problem.c %D%/yaml_tree_problem.h
 libsim_a_SOURCES += %D%/yaml_tree_set.c
-libsim_a_SOURCES += %D%/yaml_tree_unfold.c %D%/yaml_tree_unfold.h
+libsim_a_SOURCES += %D%/yaml_tree_unfold.c
 
 # They deal with the real machine.
 HOST_FILES += %D%/catalogue

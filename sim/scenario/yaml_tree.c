@@ -11,7 +11,6 @@
 #include "nodes/text_start.h"
 #include "sim/scenario/yaml_tree_private.h"
 #include "sim/scenario/yaml_tree_problem.h"
-#include "sim/scenario/yaml_tree_unfold.h"
 
 /* The state of the parser: the open maps and lists, innermost last. */
 typedef struct Builder {

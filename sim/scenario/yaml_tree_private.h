@@ -3,6 +3,8 @@
 #ifndef SEEDBED_YAML_TREE_PRIVATE_H
 #define SEEDBED_YAML_TREE_PRIVATE_H
 
+#include <yaml.h>
+
 #include "sim/scenario/yaml_tree.h"
 
 struct YamlTree {
@@ -21,5 +23,15 @@ void yaml_tree_append(YamlNode *node, YamlNode *item);
 /* Replaces the control characters of @text by question marks, because a message
  * must be one line. */
 void yaml_tree_one_line(char *text);
+
+/* A place in the UTF-8 text that libyaml reads. Its marks count characters. */
+typedef struct YamlCursor {
+    const char *at, *end;
+    size_t index; /* characters before `at` */
+} YamlCursor;
+
+/* Returns YamlNode.unfolded for the scalar @event, and moves @cursor, which
+ * must not be behind the scalar's start. The caller owns the text. */
+char *yaml_tree_unfold(YamlCursor *cursor, const yaml_event_t *event);
 
 #endif

@@ -1,9 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Takes the lines of a scalar from the text of the document. */
-#include "sim/scenario/yaml_tree_unfold.h"
-
-#include <glib.h>
+/* Recovers the line breaks that YAML folds into spaces. */
 #include <string.h>
+
+#include "sim/scenario/yaml_tree_private.h"
 
 static const char *
 advance(YamlCursor *cursor, yaml_mark_t mark)
