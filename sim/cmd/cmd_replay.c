@@ -255,7 +255,7 @@ judge_options(const ReplayOptions *given, SimTime *until)
     return true;
 }
 
-/* Sets *@node to the node that --gdb names with @text, or to 0 if it names none.
+/* Sets *@node to the node that --gdb names with @text, or else to 0.
  * Returns false after one line if the run has no such node. */
 static bool
 find_node(const RunFolder *folder, const char *text, NodeId *node)

@@ -147,7 +147,7 @@ begin_operation(ScriptChecks *self, NodeId id, const char *name,
 }
 
 /* Operations that were planned after @open may have waited for a user, for less
- * than @waited. Their number is not known, so a bound below that is in doubt. */
+ * than @waited. Their number is unknown, so a bound below it is in doubt. */
 static void
 doubt_bounds(ScriptChecks *self, const OpenOperation *open, SimTime waited)
 {
