@@ -131,7 +131,8 @@ collect(Collector *collector, const char *scenario_path, const YamlNode *node,
     } else if (text != NULL) {
         add_part(collector, NULL, name, node->line + node->literal, text);
     }
-    if (collector->problem == NULL && !g_str_has_prefix(text, BUNDLE_MARK)) {
+    if (text != NULL && collector->problem == NULL &&
+        !g_str_has_prefix(text, BUNDLE_MARK)) {
         collector->problem =
             g_strdup(lack_of_code(text, is_file ? NULL : node->unfolded));
     }
