@@ -117,6 +117,30 @@ has_passed(const Criterion *criterion, uint64_t value)
                                : value > criterion->bound;
 }
 
+/* Returns true if @name is a latency of load{} in a script, and so many of its
+ * operations timed out that it could have any size. */
+static bool
+is_beyond_answers(const char *name, GHashTable *totals)
+{
+    static const struct {
+        const char *suffix;
+        unsigned percent_above;
+    } quantiles[] = {{"_p50_ns", 50}, {"_p99_ns", 1}, {"_max_ns", 0}};
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(quantiles); i++) {
+        if (g_str_has_suffix(name, quantiles[i].suffix)) {
+            int stem = (int)(strlen(name) - strlen(quantiles[i].suffix));
+            g_autofree char *ok = g_strdup_printf("%.*s_ok", stem, name);
+            g_autofree char *late = g_strdup_printf("%.*s_timeout", stem, name);
+            uint64_t count = criteria_data_total(totals, late);
+
+            return count * 100 > (count + criteria_data_total(totals, ok)) *
+                                     quantiles[i].percent_above;
+        }
+    }
+    return false;
+}
+
 /* A time that has not ended can only grow. It decides a criterion only if it
  * has already passed the bound, and not just because clients were idle. */
 static const char *
@@ -137,7 +161,9 @@ lack_of_end(const Criterion *criterion, GHashTable *totals)
             return bound.reason;
         }
     }
-    return NULL;
+    return is_beyond_answers(criterion->metric, totals)
+               ? "too many operations timed out"
+               : NULL;
 }
 
 static const char *

@@ -96,6 +96,9 @@ closed="load{users = 3, grace = \"500 ms\", mix = {a = $hangs}}"
 longest='--set=expect.criteria=[load_a_max_ns <= 500 ms]'
 run 1 "$closed" "$longest" "$(hit '1 s' kill)"
 says 'load_a_timeout 3$'
+run 2 "$closed" '--set=expect.criteria=[load_a_max_ns <= 9 s]' "$(hit '1 s' kill)"
+says 'too many operations timed out'
+run 0 "$closed" '--set=expect.criteria=[load_a_p50_ns <= 9 s]' "$(hit '1 s' kill)"
 run 1 "$closed" "$longest" "$(hit '1 s' pause)"
 run 1 "$closed" "$longest" --set clients.0.on=n1 \
     '--set=faults.timed=[{at: 1 s, kind: crash, nodes: n1}]'
