@@ -14,5 +14,5 @@ MUTANT_LINK = $(CC) $(CFLAGS) $(SANITIZE_CFLAGS) $(LTO_OFF) $(FAST_LINKER) \
 .PHONY: mutants
 mutants: all
 	@MUTANT_CC='$(MUTANT_CC)' MUTANT_LINK='$(MUTANT_LINK)' \
-	  MUTANT_LIBS='$(seedbed_OBJECTS) $(LIBS_SIM)' \
+	  MUTANT_LIBS='$(seedbed_OBJECTS) $(seedbed_LDADD)' \
 	  perl $(srcdir)/%D%/hunt_mutants.pl $(srcdir)
