@@ -88,12 +88,38 @@ subject_of(const Condition *condition)
     return subject;
 }
 
+/* Returns true if @key names a program, and a script or groups stand beside it.
+ * Then its default may run nowhere. */
+static bool
+is_replaced(const Conditions *conditions, const char *key)
+{
+    size_t stem;
+
+    if (!g_str_has_suffix(key, ".program")) {
+        return false;
+    }
+    stem = strlen(key) - strlen("program");
+    for (unsigned i = 0; i < conditions->items->len; i++) {
+        const Condition *other = conditions->items->pdata[i];
+
+        if (other->kind != CONDITION_DEFAULT &&
+            strncmp(other->key, key, stem) == 0 &&
+            (g_str_has_prefix(other->key + stem, "script") ||
+             g_str_has_prefix(other->key + stem, "groups."))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Name and title are at the top of the page. */
 static bool
 is_shown(const Conditions *conditions, const Condition *condition)
 {
     if (condition->kind == CONDITION_DEFAULT) {
-        return g_regex_match_simple(ESSENTIAL, condition->key, G_REGEX_RAW, 0);
+        return g_regex_match_simple(ESSENTIAL, condition->key, G_REGEX_RAW,
+                                    0) &&
+               !is_replaced(conditions, condition->key);
     }
     return strcmp(condition->key, "name") != 0 &&
            strcmp(condition->key, "title") != 0 &&

@@ -125,6 +125,15 @@ expect 254 "$seedbed" report sweep/failures/* --out page.html
 echo rubbish >today/results.sqlite
 expect 254 "$seedbed" report today
 
+# Scripts do not run the default programs.
+printf '%s\n' 'duration: 1 s' 'nodes: {groups: [{count: 1, script: now()}]}' \
+    'clients: [{script: now()}]' >scripts.yaml
+expect 0 "$seedbed" sweep scripts.yaml --seeds 1..2 --out scripts
+page scripts
+says 'clients.0.script now'
+! sed '/Defaults of the other keys/,$d' stdout | grep '\.program ' ||
+    fail "the page names a program that does not run"
+
 enable_tools
 if command -v gnuplot >/dev/null; then
     page all -m events
