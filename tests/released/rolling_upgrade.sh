@@ -54,8 +54,5 @@ failed=
 rm -rf "$build/rolling-upgrade"
 roll raft-chaos old-raft-kv.so 5 '1..8 s'
 roll broker-chaos old-broker.so 1 '0.5..3.5 s'
-# An old leader shows the records of today's durable patterns as the topics
-# dead.pattern-CODE. The pattern dead.> would match them, and fail group-start.
-roll broker-cluster old-broker.so 3 '0.5..3.5 s' \
-    --set 'clients.4.config.topics=news.* dead.jobs.> dead.news.>'
+roll broker-cluster old-broker.so 3 '0.5..3.5 s'
 [ -z "$failed" ] || fail "failed:$failed"
