@@ -8,6 +8,15 @@
 #include "nodes/service/service_members.h"
 
 #define POLL_MS 50
+/* The pause before a transfer is asked for again; it doubles up to the most. */
+#define PAUSE_FIRST_MS 500
+#define PAUSE_MOST_MS  4000
+
+typedef struct Transfer {
+    gint64 asked_at; /* monotonic microseconds */
+    unsigned pause_ms;
+    uint64_t behind; /* of the successor, in the previous list */
+} Transfer;
 
 static const struct {
     const char *name;
@@ -209,6 +218,39 @@ has_begun(const KvAnswer *answer, const ServiceAdminister *wanted)
                             : removed < 0 || (removed & RAFT_LEAVES) != 0;
 }
 
+/* A leader gives a transfer up after an election time-out, and another node may
+ * win the election. So this asks again for a transfer to node @to, or if that is
+ * 0, to the best voter of the list in @answer. A leader accepts no writes during
+ * a transfer. Therefore it asks only after a pause, and only for a voter that
+ * has the whole log or is catching up. */
+static void
+repeat_transfer(KvClient *client, NodeId to, Transfer *transfer,
+                KvAnswer *answer)
+{
+    gsize size;
+    const uint8_t *data = g_bytes_get_data(answer->value, &size);
+    Slice value = slice_of(data, size);
+    ServiceMember member, best = {.behind = UINT64_MAX};
+
+    while (service_members_read(&value, &member)) {
+        if ((to == 0 ? member.id != answer->node : member.id == to) &&
+            (member.part & RAFT_VOTES) != 0 && !member.witness &&
+            member.behind < best.behind) {
+            best = member;
+        }
+    }
+    if ((best.behind == 0 || best.behind < transfer->behind) &&
+        g_get_monotonic_time() >=
+            transfer->asked_at + (gint64)transfer->pause_ms * 1000) {
+        ask(client,
+            &(ServiceAdminister){.verb = SERVICE_TRANSFER, .to = best.id},
+            answer);
+        transfer->asked_at = g_get_monotonic_time();
+        transfer->pause_ms = MIN(2 * transfer->pause_ms, PAUSE_MOST_MS);
+    }
+    transfer->behind = best.behind;
+}
+
 /* Waits until the request that got @answer is carried out. If the leader fails,
  * the next one may lack a change; then it is sent again. If a change vanishes
  * under one leader, somebody has cancelled it, and it is not sent again. */
@@ -219,6 +261,7 @@ await(KvClient *client, const ServiceAdminister *wanted, gint64 until,
     unsigned old_leader = answer->node, seen_at = 0;
     NodeId awaited = 0;
     ServiceAdminister settled = {.verb = SERVICE_LIST, .committed = true};
+    Transfer transfer = {g_get_monotonic_time(), PAUSE_FIRST_MS, 0};
 
     while (ask(client, &settled, answer) != KV_OK ||
            !reached(answer, wanted, old_leader)) {
@@ -234,6 +277,9 @@ await(KvClient *client, const ServiceAdminister *wanted, gint64 until,
         if (g_get_monotonic_time() >= until) {
             print_timeout(awaited);
             return KV_UNKNOWN;
+        }
+        if (answer->outcome == KV_OK && wanted->verb == SERVICE_TRANSFER) {
+            repeat_transfer(client, wanted->to, &transfer, answer);
         }
         g_usleep(POLL_MS * 1000);
     }
