@@ -73,6 +73,8 @@ enum {
     CHANNEL_EXECUTOR = 10,  /* datagrams of nodes/scheduler/executor */
     CHANNEL_HTTP = 11,      /* streams from listen.http of a live node */
     CHANNEL_SCRIPT = 12,    /* messages of scripts, which are JSON */
+    CHANNEL_CALLS = 13,     /* streams from clients of declared services */
+    CHANNEL_FORWARD = 14,   /* their calls, forwarded between nodes */
 };
 
 /* A connection to another node or client, the peer. There are two kinds:

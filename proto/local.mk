@@ -4,20 +4,12 @@
 PROTO_FILES = %D%/control.proto %D%/raft.proto %D%/kv.proto \
 	%D%/service.proto %D%/counter.proto %D%/cluster.proto %D%/swim.proto \
 	%D%/scheduler.proto %D%/broker.proto
+PROTO_FILES += %D%/call.proto
 PROTO_C = $(PROTO_FILES:.proto=.pb-c.c)
 PROTO_H = $(PROTO_FILES:.proto=.pb-c.h)
 
 noinst_LIBRARIES += libproto.a
-nodist_libproto_a_SOURCES = \
-	%D%/control.pb-c.c %D%/control.pb-c.h \
-	%D%/raft.pb-c.c %D%/raft.pb-c.h \
-	%D%/swim.pb-c.c %D%/swim.pb-c.h \
-	%D%/cluster.pb-c.c %D%/cluster.pb-c.h \
-	%D%/scheduler.pb-c.c %D%/scheduler.pb-c.h \
-	%D%/broker.pb-c.c %D%/broker.pb-c.h \
-	%D%/kv.pb-c.c %D%/kv.pb-c.h \
-	%D%/service.pb-c.c %D%/service.pb-c.h \
-	%D%/counter.pb-c.c %D%/counter.pb-c.h
+nodist_libproto_a_SOURCES = $(PROTO_C) $(PROTO_H)
 libproto_a_CPPFLAGS = $(BASE_CPPFLAGS)
 libproto_a_CFLAGS = $(PROTO_CFLAGS)
 

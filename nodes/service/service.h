@@ -96,8 +96,9 @@ typedef enum ServiceNumber {
     SERVICE_CLUSTER = 2,
     SERVICE_SCHEDULER = 3,
     SERVICE_BROKER =
-        4,            /* it only labels the folders and peers of nodes/broker */
-    SERVICE_OWN = 32, /* from here on, numbers are free for your own */
+        4, /* it only labels the folders and peers of nodes/broker */
+    SERVICE_DECLARED = 5, /* all services of nodes/declared */
+    SERVICE_OWN = 32,     /* from here on, numbers are free for your own */
     SERVICE_NUMBER_MAX = 63,
     SERVICE_CLOCK = 64, /* no service: the entry sets the time back */
 } ServiceNumber;
@@ -207,6 +208,8 @@ typedef struct Service {
     /* THE TIME OF COMMANDS is set back from @from to @to. Adjusts the times in
      * the state. If it is NULL, the time never goes back. */
     void (*rewind)(void *state, SimTime from, SimTime to);
+    /* If make() is NULL, this takes its place. It gets this table. */
+    void *(*make_for)(const struct Service *service);
 } Service;
 
 /* Service.rewind() for a state that has no deadlines on the wall clock. */

@@ -40,7 +40,8 @@ mistake(const Service *const *services, unsigned place)
 {
     const Service *service = services[place];
 
-    if (service->name == NULL || service->make == NULL ||
+    if (service->name == NULL ||
+        (service->make == NULL && service->make_for == NULL) ||
         service->free == NULL || service->decode == NULL ||
         service->apply == NULL || service->digest == NULL ||
         service->freeze == NULL || service->frozen_read == NULL ||
@@ -138,7 +139,9 @@ static ServicePart
 part_new(const Service *service)
 {
     ServicePart part = {.service = service,
-                        .state = service->make(),
+                        .state = service->make != NULL
+                                     ? service->make()
+                                     : service->make_for(service),
                         .events = service_events_new(),
                         .sessions = service_sessions_new()};
 

@@ -1,0 +1,48 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The declarations of a node's services, checked, and found by name. The first
+ * service is always "cluster" of proto/call.proto. */
+#ifndef SEEDBED_CATALOG_H
+#define SEEDBED_CATALOG_H
+
+#include "nodes/declared/declared.h"
+
+typedef struct CatalogOperation {
+    char *name; /* "bank.transfer" */
+    const Declared *service;
+    const ProtobufCMessageDescriptor *request, *answer;
+    DeclaredFunction run;
+    bool query;
+    DeclaredRole role; /* never ROLE_DEFAULT */
+} CatalogOperation;
+
+typedef struct CatalogTable {
+    const Declared *service;
+    const Table *table;
+} CatalogTable;
+
+typedef struct Catalog {
+    const Declared **services;
+    unsigned service_count;
+    CatalogOperation *operations;
+    unsigned operation_count;
+    /* Both by the number of a table. The shapes have full names:
+     * "bank.accounts". */
+    CatalogTable *tables;
+    TableShape *shapes;
+    unsigned table_count;
+    GHashTable *by_name; /* CatalogOperation */
+    GHashTable *topics;  /* the descriptors of events */
+} Catalog;
+
+/* @services ends with NULL. If a declaration is wrong, returns NULL with one
+ * line in @error. */
+Catalog *catalog_new(const Declared *const *services, char *error,
+                     size_t error_size);
+void catalog_free(Catalog *catalog);
+
+/* These return NULL if there is no such operation or declared topic. */
+const CatalogOperation *catalog_operation(const Catalog *catalog, Slice name);
+const ProtobufCMessageDescriptor *catalog_event(const Catalog *catalog,
+                                                const char *topic);
+
+#endif

@@ -1,0 +1,57 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "bank.pb-c.h"
+#include "nodes/declared/declared.h"
+
+TABLE(accounts, Bank__Account, bank__account, .shape.key = "name");
+
+static void
+on_deposit(Call *call, const Bank__Deposit *in)
+{
+    Bank__Account *account =
+        GET(accounts, .name = in->name) ?: NEW(Bank__Account, .name = in->name);
+
+    account->balance += in->amount;
+    account->paid_in += in->amount;
+    PUT(accounts, account);
+    ANSWER(account);
+}
+
+static void
+on_transfer(Call *call, const Bank__Transfer *in)
+{
+    Bank__Account *from = NEED(accounts, .name = in->from), *to;
+
+    REQUIRE(from->balance >= in->amount, "overdrawn", "%s has less", in->from);
+    from->balance -= in->amount;
+    PUT(accounts, from);
+    to = NEED(accounts, .name = in->to);
+    to->balance += in->amount;
+    PUT(accounts, to);
+    PUBLISH(transferred, in);
+    ANSWER(NEED(accounts, .name = in->from));
+}
+
+static void
+on_account(Call *call, const Bank__Account *in)
+{
+    ANSWER(NEED(accounts, .name = in->name));
+}
+
+static void
+money_is_kept(Call *call)
+{
+    uint64_t difference = 0;
+
+    EACH (account, accounts, "") {
+        difference += account->balance - account->paid_in;
+    }
+    REQUIRE(difference == 0, "money", "it has appeared or vanished");
+}
+
+static const Declared bank = {
+    DECLARED("bank", bank__), .tables = {&accounts}, .invariant = money_is_kept,
+    .operations = {OPERATION(deposit, Bank__Deposit),
+                   OPERATION(transfer, Bank__Transfer),
+                   OPERATION(account, Bank__Account)}};
+
+DECLARED_PROGRAM("bank", &bank)
