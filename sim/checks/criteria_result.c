@@ -161,11 +161,11 @@ judge_whole(const Criteria *criteria, const Item *item, CriterionResult *result)
     g_snprintf(result->said, sizeof(result->said), "%s: it was %s",
                result->text, value);
     if (one->subject == CRITERION_LATENCY && result->holds && !one->at_least &&
-        criteria_data_total(criteria->totals, "response_time_max_open_ns") >
+        criteria_data_total(criteria->totals, "steady_latency_max_open_ns") >
             one->bound) {
         g_strlcpy(result->lacks,
                   "operations that got no answer are left out (see "
-                  "response-time.p99)",
+                  "steady-latency.p99)",
                   sizeof(result->lacks));
     }
 }

@@ -40,9 +40,9 @@ static const struct {
     {"leaders-per-term", "leaders_per_term_max"},
     {"operations", "operations_ok"},
     {"outage", "outage_max_ns"},
-    {"response-time.p50", "response_time_p50_ns"},
-    {"response-time.p99", "response_time_p99_ns"},
-    {"response-time.max", "response_time_max_ns"},
+    {"steady-latency.p50", "steady_latency_p50_ns"},
+    {"steady-latency.p99", "steady_latency_p99_ns"},
+    {"steady-latency.max", "steady_latency_max_ns"},
     {"takeover-time", "takeover_max_ns"},
 };
 

@@ -204,25 +204,26 @@ print_steady(FILE *stream, const RunResult *result)
 {
     uint64_t startup = run_metric(result, "startup_ns");
     /* Rounded down, so that only a run without a failure has 100 %. */
-    uint64_t hundredths = run_metric(result, "availability_ppb") / 100000;
+    uint64_t hundredths =
+        run_metric(result, "steady_availability_ppb") / 100000;
 
     /* A user's companion may have the other names, but hardly this one. */
     if (run_metric(result, "operations_ok") == 0 ||
-        !has_metric(result, "response_time_p50_open_ns")) {
+        !has_metric(result, "steady_latency_p50_open_ns")) {
         return;
     }
     fputs("              ", stream);
     if (startup > 0) {
         fprintf(stream, "from %.3f s on: ", (double)startup / 1e9);
     }
-    fprintf(stream, "availability %g %%, response time",
+    fprintf(stream, "availability %g %%, steady-latency",
             (double)hundredths / 100);
     print_response_times(stream, result, NULL);
     for (unsigned i = 0; i < result->metric_count; i++) {
         const char *name = result->metrics[i].name;
         g_autofree char *group = metrics_group_of(name);
 
-        if (group != NULL && g_str_has_prefix(name, "response_time_p50")) {
+        if (group != NULL && g_str_has_prefix(name, "steady_latency_p50")) {
             fprintf(stream, "                clients %s:", group);
             print_response_times(stream, result, group);
         }
@@ -248,7 +249,7 @@ print_response_times(FILE *stream, const RunResult *result, const char *group)
 
     for (unsigned i = 0; i < G_N_ELEMENTS(quantiles); i++) {
         g_autofree char *name = g_strconcat(
-            "response_time_", quantiles[i], group != NULL ? "_clients_" : "",
+            "steady_latency_", quantiles[i], group != NULL ? "_clients_" : "",
             group != NULL ? group : "", "_ns", NULL);
 
         fprintf(stream, "%s %s %s%.3f ms", i > 0 ? "," : "", quantiles[i],

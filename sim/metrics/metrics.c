@@ -524,11 +524,11 @@ each_group(const Metrics *metrics, MetricsEach function, void *data)
             const char *quantile = j == STEADY_P50 ? "p50" : "p99";
             char name[METRICS_NAME_SIZE];
 
-            g_snprintf(name, sizeof(name), "response_time_%s_clients_%s_ns",
+            g_snprintf(name, sizeof(name), "steady_latency_%s_clients_%s_ns",
                        quantile, group);
             function(data, name, times->value[j]);
             g_snprintf(name, sizeof(name),
-                       "response_time_%s_clients_%s_open_ns", quantile, group);
+                       "steady_latency_%s_clients_%s_open_ns", quantile, group);
             function(data, name, times->open[j]);
         }
     }

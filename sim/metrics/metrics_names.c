@@ -4,7 +4,7 @@
 
 #include "sim/metrics/metrics.h"
 
-#define RESPONSE_TIME "response_time_"
+#define RESPONSE_TIME "steady_latency_"
 #define GROUP_LETTERS G_CSET_a_2_z G_CSET_DIGITS "_"
 /* So that the name of each of its metrics fits. */
 #define GROUP_NAME_MAX                                                         \
@@ -14,8 +14,8 @@ static const MetricsRow rows[] = {
 #define METRIC(name, unit, value, manual) {#name, unit, manual},
 #include "sim/metrics/metrics.def"
 #undef METRIC
-    {"response_time_pN_clients_GROUP_ns", "ns",
-     "response_time_p50_ns and response_time_p99_ns of each of the first 16 "
+    {"steady_latency_pN_clients_GROUP_ns", "ns",
+     "steady_latency_p50_ns and steady_latency_p99_ns of each of the first 16 "
      "client groups, if there are several. GROUP is its name, with _ for -, or "
      "else its index. Each has a metric that ends with _open_ns, too"},
     {"faults_KIND", "count",

@@ -212,7 +212,8 @@ applies(const ReportData *data, JsonObject *metrics, const char *name)
             return data->has_roles || report_json_count(metrics, name) > 0;
         }
     }
-    if (g_str_has_prefix(name, "response_time_") && metrics_is_built_in(name)) {
+    if (g_str_has_prefix(name, "steady_latency_") &&
+        metrics_is_built_in(name)) {
         return metrics_is_response_time(name);
     }
     if (g_regex_match_simple(

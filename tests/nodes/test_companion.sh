@@ -81,8 +81,8 @@ cat >"$folder/older.c" <<'EOT'
 static void *watch(const NodeWatch *watch) { watch->measure(watch, 0, 7); return 0; }
 static void event(void *watcher, const NodeEvent *event) {}
 static void release(void *watcher) {}
-static const char *const metrics[] = {"response_time_max_ns", "availability_ppb",
-    "startup_ns", "gpu_utilisation_ppb", "task_turnaround_max_ns", "takeover_count", 0};
+static const char *const metrics[] = {"steady_latency_max_ns", "steady_availability_ppb",
+    "startup_ns", "gpu_utilisation_ppb", "steady_task_turnaround_max_ns", "takeover_count", 0};
 static const NodeCompanion companion = {
     .abi = COMPANION_ABI, .size = sizeof companion, .name = "older",
     .watch = watch, .event = event, .free = release, .metrics = metrics};
@@ -91,10 +91,10 @@ EOT
 ${CC:-cc} -I"$srcdir" -shared -fPIC -o "$folder/older.so" "$folder/older.c"
 expect 0 ^PASS run "$srcdir/tests/scenarios/raft-single.yaml" --out "$folder/older" \
     --set "nodes.companion=$folder/older.so" \
-    --set 'expect.criteria=[response_time_max_ns <= 7 ns, availability >= 1%]'
+    --set 'expect.criteria=[steady_latency_max_ns <= 7 ns, availability >= 1%]'
 ! grep 'availability 0' "$folder/said" || fail "the summary shows its own metric"
-[ "$(grep -o '"response_time_max_ns" : [0-9]*' "$folder/older/run.json")" = \
-    '"response_time_max_ns" : 7' ] || fail "not its own: $(cat "$folder/older/run.json")"
+[ "$(grep -o '"steady_latency_max_ns" : [0-9]*' "$folder/older/run.json")" = \
+    '"steady_latency_max_ns" : 7' ] || fail "not its own: $(cat "$folder/older/run.json")"
 expect 0 ^PASS run "$scenario" --no-out --set "nodes.companion=$folder/older.so" \
     --set 'expect={criteria: [takeover_count <= 0]}'
 

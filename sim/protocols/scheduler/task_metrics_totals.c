@@ -55,18 +55,20 @@ const CompanionMetric census_metrics[] = {
      "the share of the offered memory that running tasks held, over time"},
     {"gpu_utilisation_ppb", "gpu-utilisation", false, "ppb",
      "the share of the offered GPU time that running tasks held"},
-    {"task_turnaround_mean_ns", "task-turnaround.mean", false, "ns",
+    {"steady_task_turnaround_mean_ns", "steady-task-turnaround.mean", false,
+     "ns",
      "the mean time from entering the queue to the end of a task, with all its "
      "attempts"},
-    {"task_turnaround_p99_ns", "task-turnaround.p99", false, "ns",
+    {"steady_task_turnaround_p99_ns", "steady-task-turnaround.p99", false, "ns",
      "the 99th percentile of the turnaround times of tasks"},
-    {"task_turnaround_max_ns", "task-turnaround.max", false, "ns",
+    {"steady_task_turnaround_max_ns", "steady-task-turnaround.max", false, "ns",
      "the longest turnaround time of a task"},
     {0}};
 
 const CompanionUnfinished census_metrics_unfinished[] = {
     {"task_wait_", "tasks_unstarted", "a task never started"},
-    {"task_turnaround_", "tasks_unfinished", "a task is unfinished at the end"},
+    {"steady_task_turnaround_", "tasks_unfinished",
+     "a task is unfinished at the end"},
     {"makespan_", "makespan_open_ns", "a task is unfinished at the end"},
     {0}};
 
@@ -77,10 +79,10 @@ const CompanionTitle census_metrics_titles[] = {
     {"makespan_ns", "First submission to last end", true},
     {"gpu_utilisation_ppb", "Utilisation of the GPUs", true},
     {"memory_utilisation_ppb", "Utilisation of the memory", true},
-    {"task_turnaround_mean_ns", "Mean time from queue to end", true},
-    {"task_turnaround_p99_ns", "99th percentile of the time from queue to end",
-     false},
-    {"task_turnaround_max_ns", "Longest time from queue to end", false},
+    {"steady_task_turnaround_mean_ns", "Mean time from queue to end", true},
+    {"steady_task_turnaround_p99_ns",
+     "99th percentile of the time from queue to end", false},
+    {"steady_task_turnaround_max_ns", "Longest time from queue to end", false},
     {"task_wait_p50_ns", "Median wait for the first start", false},
     {"task_wait_p99_ns", "99th percentile of the wait for the first start",
      false},

@@ -82,9 +82,9 @@ static const char *const criteria[][2] = {
      "start of the cluster"},
     {"throughput >= 50/s",
      "operations that succeeded, in the same time as for availability"},
-    {"response-time.p99 <= 200 ms",
+    {"steady-latency.p99 <= 200 ms",
      "time that operations waited for their answers, without the start of the "
-     "cluster; also response-time.p50 and response-time.max. Operations "
+     "cluster; also steady-latency.p50 and steady-latency.max. Operations "
      "without an answer count with the time that they waited; not judged if "
      "that makes the value a lower bound, and the bound has not passed."},
     {"latency.p99 <= 200 ms",

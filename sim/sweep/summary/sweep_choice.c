@@ -21,7 +21,7 @@ static const struct {
 } common[] = {
     {"elections", "elections", true},
     {"availability", "availability", false},
-    {"response_time_p99_ns", "response-time.p99", false},
+    {"steady_latency_p99_ns", "steady-latency.p99", false},
     {"latency_p99_ns", "latency.p99", false},
     {"takeover_max_ns", "takeover-time", true},
     {"failover_max_ns", "no-leader.max", true},
@@ -34,7 +34,7 @@ static const struct {
 static const struct {
     const char *older, *better;
 } replaced[] = {
-    {"latency_p99_ns", "response_time_p99_ns"},
+    {"latency_p99_ns", "steady_latency_p99_ns"},
     {"failover_max_ns", "takeover_max_ns"},
     {"detection_mean_ns", "undetected_mean_ns"},
     {"messages_per_minute", "steady_messages_per_minute"},

@@ -25,7 +25,7 @@ typedef struct Figure {
 } Figure;
 
 static const Figure figures[] = {
-    {"availability", "availability_ppb",
+    {"availability", "steady_availability_ppb",
      "CASE WHEN " ENDED " + {outages_ns} > 0 THEN 1e9 * min("
      "  1.0 * {operations_ok} / max(" ENDED ", 1),"
      "  1 - 1.0 * {outages_ns} / max(virtual_ns, 1)) END",
@@ -33,7 +33,7 @@ static const Figure figures[] = {
      "Availability: the share of the time without an outage of 1 s or more, or "
      "the share of the operations that succeeded if that is lower.",
      1e-7},
-    {"throughput", "throughput_milli_per_s",
+    {"throughput", "steady_throughput_milli_per_s",
      "CASE WHEN " ENDED " + {operations_open} > 0 THEN"
      "  1e12 * {operations_ok} / virtual_ns END",
      "Throughput (operations per second)",
@@ -61,9 +61,9 @@ sweep_service_metric(Results *results, SweepTableMetric *metric)
         return false;
     }
     if (metrics_is_response_time(name)) {
-        fill_time(results, metric, "Response time", "response_time_");
+        fill_time(results, metric, "Steady latency", "steady_latency_");
         metric->meaning = g_strdup(
-            "Response time: operations without an answer count with the time "
+            "Steady latency: operations without an answer count with the time "
             "that they waited." WITHOUT_START);
         return true;
     }
@@ -72,8 +72,8 @@ sweep_service_metric(Results *results, SweepTableMetric *metric)
         metric->meaning = g_strconcat(
             "Latency: it includes the wait for the first leader, and leaves "
             "out operations that timed out.",
-            sweep_wait_has(results, "response_time_p99_ns")
-                ? " For a steady state, draw response-time.p99."
+            sweep_wait_has(results, "steady_latency_p99_ns")
+                ? " For a steady state, draw steady-latency.p99."
                 : "",
             NULL);
         return true;

@@ -1,6 +1,6 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Availability, throughput, response times and the takeover of whole runs, against
+# Availability, throughput, steady latencies and the takeover of whole runs, against
 # a second computation from their series, and in the pictures of a sweep.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
@@ -71,15 +71,15 @@ check_figures() {
             up = 1 - down / (end - start)
             printf "%.0f %.0f", 1e9 * (up < ok / all ? up : ok / all),
                 int(1e12 * ok / (end - start)) }' out/operations.csv)
-    is availability_ppb "${figures% *}"
-    is throughput_milli_per_s "${figures#* }"
+    is steady_availability_ppb "${figures% *}"
+    is steady_throughput_milli_per_s "${figures#* }"
     for q in 50 99; do
-        is response_time_p${q}_ns "$(quantile $q .)" 1.008
+        is steady_latency_p${q}_ns "$(quantile $q .)" 1.008
         for group in 0 1; do
-            is response_time_p${q}_clients_${group}_ns "$(quantile $q $group)" 1.008
+            is steady_latency_p${q}_clients_${group}_ns "$(quantile $q $group)" 1.008
         done
     done
-    is response_time_max_ns "$(quantile 100 .)"
+    is steady_latency_max_ns "$(quantile 100 .)"
 }
 
 for seed in 1 2 3; do
@@ -100,22 +100,22 @@ run "$@" --set nodes.config.election_timeout=100..200ms \
     --set 'expect.criteria=[latency.max <= 2 s, takeover-time <= 1 s]'
 says 'takeover 0\.... s, first success [1-5]\.... s$'
 says "see the clients' timeout"
-says 'from 0\.... s on: availability [0-9.]+ %, response time p50 [0-9.]+ ms, p99 at least '
+says 'from 0\.... s on: availability [0-9.]+ %, steady-latency p50 [0-9.]+ ms, p99 at least '
 says '^ +clients 1: p50 [0-9.]+ ms, p99 at least '
 says 'ok latency.max <= 2 s: .*operations that got no answer are left out'
-is response_time_p99_open_ns "$(metric response_time_p99_ns)"
-[ "$(metric response_time_p50_open_ns)" = 0 ] || fail "the median is marked"
+is steady_latency_p99_open_ns "$(metric steady_latency_p99_ns)"
+[ "$(metric steady_latency_p50_open_ns)" = 0 ] || fail "the median is marked"
 disable_tools gnuplot
 expect 0 "$seedbed" report out
-grep -q 'response time p99</dt><dd>[^<]*<span[^>]*>or more' out/report.html ||
+grep -q 'steady latency p99</dt><dd>[^<]*<span[^>]*>or more' out/report.html ||
     fail "the report does not mark the lower bound"
 enable_tools
 
 # A lower bound can break a criterion, but not meet it.
 expect 1 "$seedbed" run s.yaml --no-out "$@" \
-    --set 'expect.criteria=[response_time_p99_clients_1_ns <= 500 ms]'
+    --set 'expect.criteria=[steady_latency_p99_clients_1_ns <= 500 ms]'
 expect 2 "$seedbed" run s.yaml --no-out "$@" \
-    --set 'expect.criteria=[response-time.p99 <= 9 s]'
+    --set 'expect.criteria=[steady-latency.p99 <= 9 s]'
 says 'not judged, too many operations got no answer'
 
 run --set duration=11s
@@ -131,11 +131,11 @@ says takeover-time
 
 run --set duration=3s --set 'clients=[{name: a-b}, {name: a_b}, {name: a-open}]'
 for group in a_b 1 2; do
-    [ -n "$(metric response_time_p50_clients_${group}_ns)" ] || fail "no group $group"
+    [ -n "$(metric steady_latency_p50_clients_${group}_ns)" ] || fail "no group $group"
 done
 
 run --set 'clients=[]'
-[ -z "$(metric availability_ppb)$(metric response_time_p50_ns)" ] ||
+[ -z "$(metric steady_availability_ppb)$(metric steady_latency_p50_ns)" ] ||
     fail "a run without clients has figures of clients"
 
 # The client asks at the start and after 15 s. Its pause is no failover.
@@ -189,13 +189,13 @@ holds() {
 expect 0 "$seedbed" sweep s.yaml --seeds 1..1 --out w "$@" \
     --vary nodes.config.election_timeout=100..200ms,1200..2400ms
 expect 0 "$seedbed" plot w -m availability -m takeover-time -m failover-time \
-    -m response_time_p99_clients_1_ns -m latency_p99_ns
+    -m steady_latency_p99_clients_1_ns -m latency_p99_ns
 run "$@"
-is availability_ppb "$(cell w availability 2 6)e7"
+is steady_availability_ppb "$(cell w availability 2 6)e7"
 is takeover_max_ns "$(cell w takeover_max_ns 2 6)e6"
 holds "$(cell w takeover_max_ns 1 6) < 1000"
-holds "$(cell w response_time_p99_clients_1_ns 1 12) == 1"
-grep -q 'Response time p99 of clients 1 (ms)' w/line-response_time_p99_clients_1_ns.svg ||
+holds "$(cell w steady_latency_p99_clients_1_ns 1 12) == 1"
+grep -q 'Steady latency p99 of clients 1 (ms)' w/line-steady_latency_p99_clients_1_ns.svg ||
     fail "the axis does not name the group"
 grep -q 'runs had a new leader' w/line-failover_time_max_ns.svg ||
     fail "the caption does not say that the clients decide the failover time"

@@ -9,7 +9,7 @@ expect 0 "$seedbed" run "$scenarios/echo-clients.yaml" --out "$folder/run" \
     --trace text
 says '^PASS '
 says '^  clients +[0-9]+ ok, 0 failed, [0-9]+ without an answer'
-says 'response time p50 [2-5]\.'
+says 'steady-latency p50 [2-5]\.'
 
 # What a greeting answers is how many were counted.
 grep -qE '"type":"ok","f":"greet","key":"","value":"[1-9][0-9]*"' \

@@ -51,11 +51,11 @@ grep -q '^scale,.*"100"' "$folder/run/charts.csv" || fail "the axis does not end
 run 2 'gpu-utilisation <= 50%' --set nodes.config.gpus=1
 
 # A retry is not a wait for the first start, but a part of the turnaround.
-run 0 'task-wait.max <= 0.1 s, task-turnaround.max >= 4 s' --set $load.tasks=1 \
+run 0 'task-wait.max <= 0.1 s, steady-task-turnaround.max >= 4 s' --set $load.tasks=1 \
     --set $load.failing=100% --set $load.retries=1
 # After 3 s, two tasks have ended after 2 s, and three have not: (2 * 2 + 3 * 3) / 5.
-run 2 'task-turnaround.mean <= 5 s' --set duration=4s
-counts 'task_turnaround_mean_ns=2[56].{8}' 'makespan_open_ns=29.{8}'
+run 2 'steady-task-turnaround.mean <= 5 s' --set duration=4s
+counts 'steady_task_turnaround_mean_ns=2[56].{8}' 'makespan_open_ns=29.{8}'
 
 run 0 'makespan >= 6 s, makespan <= 6.2 s'
 run 2 'makespan <= 1 h' --set duration=4s

@@ -185,11 +185,11 @@ START_TEST(replaced_metrics)
     make((const Metric[]){
         {"operations_open", {1, 1, 1, 1, 1, 1}},
         {"latency_p99_ns", {1, 2, 3, 4, 5, 6}},
-        {_i == 0 ? NULL : "response_time_p99_ns", {1, 2, 3, 4, 5, 6}},
-        {"response_time_p99_clients_0_ns", {1, 2, 3, 4, 5, 6}},
+        {_i == 0 ? NULL : "steady_latency_p99_ns", {1, 2, 3, 4, 5, 6}},
+        {"steady_latency_p99_clients_0_ns", {1, 2, 3, 4, 5, 6}},
         {0}});
     check_pictures(_i == 0 ? "line-latency_p99_ns.svg"
-                           : "line-response_time_p99_ns.svg");
+                           : "line-steady_latency_p99_ns.svg");
 }
 END_TEST
 

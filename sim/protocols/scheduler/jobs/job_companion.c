@@ -207,7 +207,7 @@ static const CompanionMetric metrics[] = {
     {"job_delay_max_ns", "job-delay.max", true, "ns",
      "the longest time from a job's submit time until it was accepted or the "
      "run ended"},
-    {"job_delay_mean_ns", "job-delay.mean", true, "ns",
+    {"steady_job_delay_mean_ns", "steady-job-delay.mean", true, "ns",
      "the mean time from a job's submit time until it was accepted or the run "
      "ended"},
     {0}};
@@ -221,11 +221,11 @@ static const CompanionUnfinished unfinished[] = {
     {"makespan_ns", "jobs_after_end", "the run ended before its job trace"},
     {"makespan_ns", "jobs_too_large", TOO_LARGE},
     {"task_wait_", "jobs_too_large", TOO_LARGE},
-    {"task_turnaround_", "jobs_too_large", TOO_LARGE},
+    {"steady_task_turnaround_", "jobs_too_large", TOO_LARGE},
     {0}};
 
 static const CompanionTitle titles[] = {
-    {"job_delay_mean_ns", "Mean delay of a job before the queue", true},
+    {"steady_job_delay_mean_ns", "Mean delay of a job before the queue", true},
     {"job_delay_max_ns", "Longest delay of a job before the queue", false},
     {"jobs_submitted", "Accepted jobs", false},
     {"jobs_left_out", "Jobs that were left out", false},
