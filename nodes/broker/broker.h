@@ -78,7 +78,6 @@ typedef struct BrokerTopic {
     uint64_t number; /* counts the topics that the broker has made */
     BrokerTopicSettings settings;
     bool durable;
-    bool internal; /* it stores the groups of a pattern: see broker_pattern.h */
     Journal *journal; /* its log, or for spilled messages, or NULL */
     bool open;        /* all records from before are applied; it has groups */
     SimTime used;     /* when a client last named or left it */
@@ -257,8 +256,9 @@ struct Broker {
     GTree *topics;                     /* BrokerTopic by name */
     GTree *clients;                    /* a ladder of BrokerClient */
     GTree *patterns;                   /* BrokerPattern by its text */
+    BrokerTopic *internal;             /* TOPIC_INTERNAL, or NULL */
     GHashTable *instances, *producers; /* welcomed clients by these numbers */
-    uint64_t made_topic_count, dead_topic_count, internal_topic_count;
+    uint64_t made_topic_count, dead_topic_count;
     uint64_t remembered_patterns; /* those that have groups */
     GQueue spare_topics; /* they were idle; the least recently used first */
     GQueue awake_topics, awake_clients, postponed_clients, closed_clients;

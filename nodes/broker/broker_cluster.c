@@ -34,7 +34,9 @@ struct BrokerCluster {
     bool heavy;       /* its bytes have made the last snapshot due */
     BrokerSnapshot *snapshot; /* the one that Raft is reading, or NULL */
     uint64_t digest;          /* the sum of BrokerTopic.digest */
-    GQueue changed;           /* topics whose `digest` is outdated */
+    /* The name of a replicated topic, for broker_snapshot_new(), or "". */
+    char carrier[TOPIC_NAME_SIZE];
+    GQueue changed;     /* topics whose `digest` is outdated */
     GTree *differences; /* a ladder of the nodes that have other settings */
     NodeId asked;       /* the leader that last got SETTINGS */
     SimTime ask_at;     /* when that leader gets the next */
@@ -42,30 +44,59 @@ struct BrokerCluster {
 
 /* ---- the state machine ---- */
 
-static bool
-apply_bytes(BrokerCluster *cluster, Slice bytes)
+static void
+apply_record(BrokerCluster *cluster, const TopicRecord *record)
 {
     Broker *broker = cluster->broker;
     char name[TOPIC_NAME_SIZE];
-    TopicRecord record;
     BrokerTopic *topic;
 
-    if (!topic_record_read(bytes, &record)) {
-        return false;
-    }
-    topic = g_tree_lookup(broker->topics, topic_name_copy(record.topic, name));
+    topic = g_tree_lookup(broker->topics, topic_name_copy(record->topic, name));
     if (topic == NULL) {
         topic = broker_topic_new(broker, name, true);
     }
     if (cluster->snapshot != NULL) {
         broker_snapshot_preserve(
             cluster->snapshot, topic,
-            record.kind == TOPIC_TRIM
-                ? MAX(record.floor, record.offset + record.count)
+            record->kind == TOPIC_TRIM
+                ? MAX(record->floor, record->offset + record->count)
                 : 0);
     }
-    broker_seat(&topic->changed, &cluster->changed);
-    broker_topic_apply(topic, &record);
+    if (topic != broker->internal) {
+        broker_seat(&topic->changed, &cluster->changed);
+        if (cluster->carrier[0] == '\0') {
+            g_strlcpy(cluster->carrier, name, sizeof cluster->carrier);
+        }
+    }
+    broker_topic_apply(topic, record);
+}
+
+/* Skips @bytes unless they are a record of TOPIC_INTERNAL. So a later release
+ * can store other things in the same way. */
+static void
+apply_internal(BrokerCluster *cluster, Slice bytes)
+{
+    TopicRecord record;
+
+    if (topic_record_read(bytes, &record) &&
+        topic_record_is_internal(&record)) {
+        apply_record(cluster, &record);
+    }
+}
+
+static bool
+apply_bytes(BrokerCluster *cluster, Slice bytes)
+{
+    TopicRecord record;
+
+    if (!topic_record_read(bytes, &record) ||
+        topic_record_is_internal(&record)) {
+        return false;
+    }
+    apply_record(cluster, &record);
+    if (record.kind == TOPIC_TRIM && record.frames.size > 0) {
+        apply_internal(cluster, record.frames);
+    }
     return true;
 }
 
@@ -82,6 +113,15 @@ apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
                   "broker: the log has a command of another program or version",
                   fx);
     }
+}
+
+static void
+apply_optional(void *self, uint64_t index, const RaftEntry *entry)
+{
+    BrokerCluster *cluster = self;
+
+    broker_facts_entry(cluster->broker, index, true, entry->data);
+    apply_internal(cluster, entry->data);
 }
 
 /* The next entries may be those of another leader. */
@@ -126,7 +166,7 @@ freeze(void *self)
     g_assert(cluster->snapshot == NULL);
     cluster->heavy = is_heavy(cluster);
     cluster->applied = 0;
-    cluster->snapshot = broker_snapshot_new(cluster->broker);
+    cluster->snapshot = broker_snapshot_new(cluster->broker, cluster->carrier);
     return cluster;
 }
 
@@ -157,6 +197,7 @@ restore(void *self, Slice bytes)
         broker_topic_free(topic);
     }
     cluster->digest = 0;
+    cluster->carrier[0] = '\0';
     while (topic_frames_next(&bytes, &record)) {
         if (!apply_bytes(cluster, record)) {
             return false;
@@ -171,7 +212,8 @@ static const RaftMachine machine = {.apply = apply,
                                     .frozen_read = frozen_read,
                                     .frozen_free = frozen_free,
                                     .restore = restore,
-                                    .digest = digest};
+                                    .digest = digest,
+                                    .apply_optional = apply_optional};
 
 /* ---- the node ---- */
 
@@ -262,6 +304,10 @@ broker_cluster_handle(BrokerCluster *cluster, const Input *input)
 void
 broker_cluster_end(BrokerCluster *cluster)
 {
+    /* A snapshot would lose the groups of patterns, so the log keeps them. */
+    if (cluster->broker->internal != NULL && cluster->carrier[0] == '\0') {
+        cluster->raft->settings.snapshot_threshold = 0;
+    }
     raft_end(cluster->raft, cluster->broker->turn.fx);
     cluster->broker->halted = cluster->raft->phase == RAFT_HALTED;
 }
@@ -349,8 +395,10 @@ broker_cluster_propose(BrokerCluster *cluster, const TopicRecord *record)
     }
     cluster->refused =
         cluster->refused ||
-        raft_propose(cluster->raft, RAFT_COMMAND, slice_bytes(data),
-                     cluster->broker->turn.fx) == 0;
+        raft_propose(cluster->raft,
+                     topic_record_is_internal(record) ? RAFT_NOOP
+                                                      : RAFT_COMMAND,
+                     slice_bytes(data), cluster->broker->turn.fx) == 0;
     if (!cluster->refused) {
         broker_facts_entry(cluster->broker, cluster->raft->log.last_index,
                            false, slice_bytes(data));

@@ -1,6 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A broker on Raft. Each record of a durable topic is one entry of the log, and
- * a snapshot is the records that describe these topics. */
+ * a snapshot is the records that describe these topics.
+ *
+ * Older releases must skip the records of TOPIC_INTERNAL. So these are entries
+ * of the kind RAFT_NOOP, and do not count in the digest. */
 #ifndef SEEDBED_BROKER_CLUSTER_H
 #define SEEDBED_BROKER_CLUSTER_H
 

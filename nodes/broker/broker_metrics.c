@@ -237,7 +237,7 @@ write_topic(BrokerPage *page, const BrokerTopic *topic)
         page->files += topic->journal->segments.length;
         page->disk_bytes += journal_size(topic->journal);
     }
-    if (topic->internal) {
+    if (topic == page->broker->internal) {
         return;
     }
     page->scope = "topic_";
@@ -337,8 +337,7 @@ write_broker(BrokerPage *page)
           "1 if /health gives 200.");
     value(page, "serving", broker->serving, "1 if this node takes clients.");
     value(page, "topics",
-          (uint64_t)g_tree_nnodes(broker->topics) -
-              broker->internal_topic_count,
+          (uint64_t)g_tree_nnodes(broker->topics) - (broker->internal != NULL),
           "Topics that exist.");
     value(page, "clients", broker->welcomed,
           "Connected producers and consumers.");

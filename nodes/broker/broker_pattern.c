@@ -7,13 +7,6 @@
 #include "nodes/broker/broker_reply.h"
 #include "nodes/broker/broker_topic.h"
 
-/* No topic with dead letters has only one word after TOPIC_DEAD. */
-#define INTERNAL TOPIC_DEAD "pattern-"
-/* The floor of a stored group. A consumer of "dead.>" may have joined the
- * internal topic under an older release; the floor of its group is 0. */
-#define STORED_FLOOR 1u
-#define STORED_MAX   ((TOPIC_NAME_SIZE - sizeof INTERNAL) / 4 * 3)
-
 void
 broker_pattern_free(void *item)
 {
@@ -134,7 +127,7 @@ matches_or_skips(GTree *topics, char *const *patterns, GTreeNode **node)
             strncmp(name, *patterns, length + ((*patterns)[length] == '\0'));
 
         if (order == 0 && topic_name_matches(*patterns, name) &&
-            !broker_pattern_is_internal(name)) {
+            strcmp(name, TOPIC_INTERNAL) != 0) {
             return true;
         }
         within_one |= order == 0;
@@ -189,13 +182,6 @@ broker_pattern_rewind(BrokerClient *client)
 
 /* ---- groups ---- */
 
-bool
-broker_pattern_is_internal(const char *name)
-{
-    return g_str_has_prefix(name, INTERNAL) &&
-           strchr(name + strlen(INTERNAL), '.') == NULL;
-}
-
 static bool
 has_group(const BrokerPattern *pattern, const char *group)
 {
@@ -219,19 +205,17 @@ remove_group(Broker *broker, BrokerPattern *pattern, const char *group)
     remove_if_unused(broker, pattern);
 }
 
-/* Returns the internal topic of @pattern, which is made if it is missing. */
-static BrokerTopic *
-topic_of(Broker *broker, const BrokerPattern *pattern)
+/* Proposes TOPIC_GROUP or TOPIC_DELETE for the @group of @pattern. */
+static void
+store(Broker *broker, TopicRecordKind kind, const BrokerPattern *pattern,
+      const char *group)
 {
-    g_autofree char *code =
-        g_base64_encode((const guchar *)pattern->text, strlen(pattern->text));
-    const char *name;
+    const char *key = turn_text(&broker->turn, "%s %s", group, pattern->text);
 
-    code[strcspn(code, "=")] = '\0';
-    name = turn_text(&broker->turn, INTERNAL "%s",
-                     g_strdelimit(g_strdelimit(code, "+", '-'), "/", '_'));
-    return g_tree_lookup(broker->topics, name)
-               ?: broker_topic_new(broker, name, true);
+    g_assert(strlen(key) < TOPIC_NAME_SIZE);
+    broker_topic_propose(
+        broker->internal ?: broker_topic_new(broker, TOPIC_INTERNAL, true),
+        &(TopicRecord){.kind = kind, .group = slice_text(key)});
 }
 
 static void
@@ -252,18 +236,16 @@ remember(BrokerClient *client, BrokerPattern *pattern, const char *group)
                  count == 0 ? "max_topics" : "max_groups");
         return;
     }
-    /* Only a pattern for dead letters can be too long for an internal name. */
-    if (!stored && strlen(pattern->text) <= STORED_MAX &&
+    /* Only a pattern for dead letters can be too long to be stored. */
+    if (!stored &&
+        strlen(group) + 1 + strlen(pattern->text) < TOPIC_NAME_SIZE &&
         broker_settings_may_be_durable(settings, pattern->text)) {
-        broker_topic_propose(topic_of(broker, pattern),
-                             &(TopicRecord){.kind = TOPIC_GROUP,
-                                            .group = slice_text(group),
-                                            .floor = STORED_FLOOR});
+        store(broker, TOPIC_GROUP, pattern, group);
         stored = true;
     }
     add_group(broker, pattern, group, stored);
     if (stored) {
-        broker_reply_await(client, topic_of(broker, pattern));
+        broker_reply_await(client, broker->internal);
     }
 }
 
@@ -293,48 +275,48 @@ broker_pattern_forget(BrokerClient *client, BrokerPattern *pattern,
              " (%s) deleted the group %s; new topics no longer get it",
              pattern->text, client->number, client->name, group);
     if (g_tree_lookup(pattern->groups, group) != NULL) {
-        BrokerTopic *topic = topic_of(broker, pattern);
-
-        broker_topic_propose(topic, &(TopicRecord){.kind = TOPIC_DELETE,
-                                                   .group = slice_text(group)});
-        broker_reply_await(client, topic);
+        store(broker, TOPIC_DELETE, pattern, group);
+        broker_reply_await(client, broker->internal);
     }
     remove_group(broker, pattern, group);
     return true;
 }
 
-/* Pending records count, because new topics do not wait for them. */
-void
-broker_pattern_restore(const BrokerTopic *topic)
+/* Repeats what store() was called for. */
+static void
+restore(Broker *broker, uint64_t kind, Slice key)
 {
-    Broker *broker = topic->broker;
-    g_autofree char *code =
-        g_strconcat(topic->stored->name + strlen(INTERNAL), "===", NULL);
-    GList *at = topic->journal != NULL ? topic->journal->pending.head : NULL;
-    char text[TOPIC_NAME_SIZE], group[TOPIC_NAME_SIZE];
-    g_autofree guchar *bytes = NULL;
-    gsize size;
+    char group[TOPIC_NAME_SIZE];
+    char *text = strchr(topic_name_copy(key, group), ' ');
 
-    code[strlen(code) / 4 * 4] = '\0';
-    bytes = g_base64_decode(
-        g_strdelimit(g_strdelimit(code, "-", '+'), "_", '/'), &size);
-    if (topic_name_check(slice_of(bytes, size), TOPIC_NAME_PATTERN) != NULL) {
+    if (text == NULL) {
         return;
     }
-    topic_name_copy(slice_of(bytes, size), text);
+    *text++ = '\0';
+    if (topic_name_check(slice_text(group), TOPIC_NAME_GROUP) != NULL ||
+        topic_name_check(slice_text(text), TOPIC_NAME_PATTERN) != NULL) {
+        return;
+    }
+    if (kind == TOPIC_GROUP) {
+        add_group(broker, use(broker, text), group, true);
+    } else {
+        remove_group(broker, use(broker, text), group);
+    }
+}
+
+/* Pending records count, because new topics do not wait for them. */
+void
+broker_pattern_restore(Broker *broker)
+{
+    const BrokerTopic *topic = broker->internal;
+    GList *at = topic->journal != NULL ? topic->journal->pending.head : NULL;
+
     LADDER_EACH (node, topic->stored->cursors) {
-        if (((const Cursor *)ladder_item(node))->floor == STORED_FLOOR) {
-            add_group(broker, use(broker, text), g_tree_node_key(node), true);
-        }
+        restore(broker, TOPIC_GROUP, slice_text(g_tree_node_key(node)));
     }
     for (; at != NULL; at = at->next) {
         const TopicRecord *record = &((const JournalEntry *)at->data)->record;
 
-        topic_name_copy(record->group, group);
-        if (record->kind == TOPIC_GROUP && record->floor == STORED_FLOOR) {
-            add_group(broker, use(broker, text), group, true);
-        } else if (record->kind == TOPIC_DELETE) {
-            remove_group(broker, use(broker, text), group);
-        }
+        restore(broker, record->kind, record->group);
     }
 }

@@ -2,9 +2,8 @@
 /* The patterns of subscriptions, and the topics that match them.
  *
  * A pattern remembers the named groups that have subscribed to it, and each new
- * topic gets them. If such a topic may be durable, an *internal* topic stores
- * the groups. Its name has the pattern in base64url. Older releases keep and
- * replicate it like any empty topic. */
+ * topic gets them. If such a topic may be durable, the topic TOPIC_INTERNAL
+ * stores the groups. */
 #ifndef SEEDBED_BROKER_PATTERN_H
 #define SEEDBED_BROKER_PATTERN_H
 
@@ -34,7 +33,6 @@ void broker_pattern_pass(BrokerClient *client, const BrokerTopic *topic);
 /* Begins the second pass in the search of @client. */
 void broker_pattern_rewind(BrokerClient *client);
 
-bool broker_pattern_is_internal(const char *name);
 /* The wildcard patterns of @client remember its named group. Its next answer
  * waits until that is durable. */
 void broker_pattern_remember(BrokerClient *client);
@@ -42,7 +40,7 @@ void broker_pattern_remember(BrokerClient *client);
  * @pattern, and the next answer of @client waits for the change. */
 bool broker_pattern_forget(BrokerClient *client, BrokerPattern *pattern,
                            const char *group);
-/* Reads an internal topic when the broker begins to serve. */
-void broker_pattern_restore(const BrokerTopic *topic);
+/* Reads broker->internal when the broker begins to serve. */
+void broker_pattern_restore(Broker *broker);
 
 #endif

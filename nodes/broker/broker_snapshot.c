@@ -6,6 +6,7 @@
 typedef struct Part {
     GQueue pieces;        /* Slice */
     uint64_t offset, end; /* the batches that are not in `pieces` yet */
+    const char *carrier;  /* BrokerSnapshot.carrier */
 } Part;
 
 struct BrokerSnapshot {
@@ -13,6 +14,7 @@ struct BrokerSnapshot {
     GTree *parts; /* Part by the name of its topic */
     /* The reader is in this topic, and is done with all lower names. */
     char name[TOPIC_NAME_SIZE];
+    char carrier[TOPIC_NAME_SIZE];
 };
 
 static void
@@ -49,12 +51,28 @@ add_record(void *part, const TopicRecord *record)
     add_piece(part, record->frames);
 }
 
+/* TOPIC_INTERNAL is the lowest name, so the description of the carrier follows,
+ * and gives it its epoch. */
+static void
+add_carried(void *part, const TopicRecord *record)
+{
+    uint8_t head[TOPIC_RECORD_HEAD_MAX];
+    Slice bytes = slice_of(head, topic_record_head(record, head));
+
+    g_assert(((Part *)part)->carrier[0] != '\0' && record->frames.size == 0);
+    add_record(part,
+               &(TopicRecord){.kind = TOPIC_TRIM,
+                              .topic = slice_text(((Part *)part)->carrier),
+                              .frames = bytes});
+}
+
 BrokerSnapshot *
-broker_snapshot_new(Broker *broker)
+broker_snapshot_new(Broker *broker, const char *carrier)
 {
     BrokerSnapshot *snapshot = g_new0(BrokerSnapshot, 1);
 
     snapshot->broker = broker;
+    g_strlcpy(snapshot->carrier, carrier, sizeof snapshot->carrier);
     snapshot->parts = topic_name_tree(free_part);
     return snapshot;
 }
@@ -92,9 +110,13 @@ broker_snapshot_preserve(BrokerSnapshot *snapshot, const BrokerTopic *topic,
     part = g_tree_lookup(snapshot->parts, stored->name);
     if (part == NULL) {
         part = g_new0(Part, 1);
+        part->carrier = snapshot->carrier;
         g_tree_insert(snapshot->parts, g_strdup(stored->name), part);
         if (topic->durable && stored->recorded) {
-            topic_describe(stored, add_record, part);
+            topic_describe(stored,
+                           topic == topic->broker->internal ? add_carried
+                                                            : add_record,
+                           part);
             part->end = stored->end;
         }
     }

@@ -268,9 +268,6 @@ mistake(const BrokerSubscription *subscription, const BrokerPacket *packet)
     for (unsigned i = 0; wrong == NULL && i < count; i++) {
         wrong = topic_name_check(slice_text(subscription->patterns[i]),
                                  TOPIC_NAME_PATTERN);
-        if (broker_pattern_is_internal(subscription->patterns[i])) {
-            return "this name of a topic is reserved for the broker";
-        }
     }
     return packet->start > BROKER_START_TIME ? "unknown start" : wrong;
 }

@@ -58,13 +58,12 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
     topic->awake.link.data = topic->ticking.link.data = topic;
     topic->changed.link.data = topic->spare.link.data = topic;
     topic->named = g_tree_new((GCompareFunc)strcmp);
-    topic->internal = broker_pattern_is_internal(name);
-    broker->internal_topic_count += topic->internal;
     broker->dead_topic_count += topic_name_is_dead(name);
     broker_seat(&topic->ticking, &broker->quiet);
     broker_topic_configure(topic);
     g_tree_insert(broker->topics, topic->stored->name, topic);
-    if (topic->internal) {
+    if (strcmp(name, TOPIC_INTERNAL) == 0) {
+        broker->internal = topic;
         topic->open = broker->serving;
         return topic;
     }
@@ -81,9 +80,9 @@ broker_topic_new(Broker *broker, const char *name, bool durable)
 static uint64_t
 count_topics(const Broker *broker, bool dead)
 {
-    return dead ? broker->dead_topic_count - broker->internal_topic_count
+    return dead ? broker->dead_topic_count
                 : (uint64_t)g_tree_nnodes(broker->topics) -
-                      broker->dead_topic_count;
+                      broker->dead_topic_count - (broker->internal != NULL);
 }
 
 /* Returns true if nothing is durable in @topic or refers to it, and no client
@@ -245,7 +244,9 @@ broker_topic_free(BrokerTopic *topic)
     topic->broker->pending_size -= topic->pending_size;
     topic->broker->runs_size -= topic->runs_size;
     topic->broker->dead_topic_count -= topic_name_is_dead(topic->stored->name);
-    topic->broker->internal_topic_count -= topic->internal;
+    if (topic == topic->broker->internal) {
+        topic->broker->internal = NULL;
+    }
     broker_seat(&topic->spare, NULL);
     broker_seat(&topic->awake, NULL);
     broker_seat(&topic->ticking, NULL);
@@ -330,9 +331,9 @@ broker_topic_resume(BrokerTopic *topic)
     for (; at != NULL; at = at->next) {
         promise(topic, &((const JournalEntry *)at->data)->record);
     }
-    if (topic->internal) {
+    if (topic == topic->broker->internal) {
         topic->open = true;
-        broker_pattern_restore(topic);
+        broker_pattern_restore(topic->broker);
     }
     broker_wake_topic(topic);
 }
@@ -341,6 +342,7 @@ void
 broker_topic_propose(BrokerTopic *topic, TopicRecord *record)
 {
     Broker *broker = topic->broker;
+    JournalShelf *shelf = &broker->shelf;
     bool spills = record->kind == TOPIC_BATCH && broker_room_spills(topic);
 
     g_assert(broker->serving && topic->open);
@@ -354,8 +356,12 @@ broker_topic_propose(BrokerTopic *topic, TopicRecord *record)
     if (topic->durable && broker->cluster != NULL) {
         broker_cluster_propose(broker->cluster, record);
     } else if (topic->durable || spills) {
-        if (topic->journal == NULL) {
-            attach(topic, journal_new(&broker->shelf, 0, !topic->durable));
+        if (topic->journal == NULL && topic == broker->internal) {
+            attach(topic, journal_new(shelf, JOURNAL_INTERNAL, false));
+            topic->journal->last_segment = shelf->internal_segment;
+        } else if (topic->journal == NULL) {
+            attach(topic,
+                   journal_new(shelf, shelf->last_number + 1, !topic->durable));
         }
         journal_append(topic->journal, record);
     }

@@ -198,6 +198,10 @@ raft_commit(Raft *raft, uint64_t index, Effects *fx)
                                  fx);
         } else if (entry->kind == RAFT_CONFIGURATION) {
             raft_members_commit(raft, raft->applied_index, fx);
+        } else if (entry->kind == RAFT_NOOP && entry->data.size > 0 &&
+                   raft->machine->apply_optional != NULL) {
+            raft->machine->apply_optional(raft->machine_self,
+                                          raft->applied_index, entry);
         }
         if (raft->applied_index % STATE_EVERY(raft->applied_index) == 0 ||
             raft->settings.hash_states) {

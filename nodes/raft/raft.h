@@ -164,6 +164,9 @@ typedef struct RaftMachine {
     /* Returns a hash of the state. It is the same on all nodes that have
      * applied the same commands. */
     uint64_t (*digest)(void *self);
+    /* As apply(), for a RAFT_NOOP with data. May be NULL. Older releases skip
+     * such an entry, so it must not change the digest. */
+    void (*apply_optional)(void *self, uint64_t index, const RaftEntry *entry);
 } RaftMachine;
 
 /* An answer that has to wait until something is durable. */
@@ -357,9 +360,7 @@ void raft_handle(Raft *raft, const Input *input, Effects *fx);
 void raft_end(Raft *raft, Effects *fx);
 
 /* Appends a command to the log of the leader, as an entry of @kind RAFT_COMMAND
- * or RAFT_SERVICE. @data is kept. Returns the index of the command, or 0 if
- * this node is not the leader. The command is applied when it is committed. If
- * the role changes first, it may or may not be committed later. */
+ * or RAFT_SERVICE, or as RAFT_NOOP for apply_optional(). @data is kept. Returns the index of the command, or 0 if this node is not the leader. The command is applied when it is committed. If the role changes first, it may or may not be committed later. */
 uint64_t raft_propose(Raft *raft, RaftEntryKind kind, Slice data, Effects *fx);
 
 /* The functions below are for the parts of Raft only. */

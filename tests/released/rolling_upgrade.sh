@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Simulated nodes begin with raft-kv or the broker of the release f72ba251, and
-# get today's program one by one, while the faults of a scenario go on.
+# get today's program one by one, while the faults of a scenario go on. They
+# also take the way back, from today's program to that release.
 #
 # OLD_BUILD may name a folder in which that release is built already, inside its
 # source. SEEDS is the range of seeds. Failed runs stay in rolling-upgrade/.
@@ -36,23 +37,24 @@ wrap() {
 wrap raft_kv_program old-raft-kv.so
 wrap broker_program old-broker.so
 
-# Sweeps scenario $1 with the old program $2 on its $3 nodes. Each node has it from
-# the start, for a time in the range $4. So the scenario's program is today's, and
-# its checks judge both. Further arguments are options of the sweep.
+# Sweeps scenario $1 with the old program $2 on its $3 nodes. Each node changes
+# its program at a time in the range $4, and $way is up or back. The scenario's
+# program is today's, so its checks judge both.
 roll() {
-    timed=
+    timed='' when="at: 0 s, for: $4"
+    [ "$way" = up ] || when="at: $4"
     for node in $(seq "$3"); do
-        timed="$timed{at: 0 s, kind: upgrade, nodes: n$node, for: $4, amount: 300 ms},"
+        timed="$timed{$when, kind: upgrade, nodes: n$node, amount: 300 ms},"
     done
-    scenario=$1 program=$2
-    shift 4
-    "$seedbed" sweep "$scenarios/$scenario.yaml" --seeds "${SEEDS:-1..2000}" \
-        --out "$build/rolling-upgrade/$scenario" --set "faults.timed=[$timed]" \
-        --set "faults.programs=[./$program]" "$@" || failed="$failed $scenario"
+    "$seedbed" sweep "$scenarios/$1.yaml" --seeds "${SEEDS:-1..2000}" \
+        --out "$build/rolling-upgrade/$1-$way" --set "faults.timed=[$timed]" \
+        --set "faults.programs=[./$2]" || failed="$failed $1-$way"
 }
 failed=
 rm -rf "$build/rolling-upgrade"
-roll raft-chaos old-raft-kv.so 5 '1..8 s'
-roll broker-chaos old-broker.so 1 '0.5..3.5 s'
-roll broker-cluster old-broker.so 3 '0.5..3.5 s'
+for way in up back; do
+    roll raft-chaos old-raft-kv.so 5 '1..8 s'
+    roll broker-chaos old-broker.so 1 '0.5..3.5 s'
+    roll broker-cluster old-broker.so 3 '0.5..3.5 s'
+done
 [ -z "$failed" ] || fail "failed:$failed"

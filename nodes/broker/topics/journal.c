@@ -15,7 +15,7 @@ journal_new(JournalShelf *shelf, uint64_t number, bool scratch)
     Journal *journal = g_new0(Journal, 1);
 
     journal->shelf = shelf;
-    journal->number = number != 0 ? number : shelf->last_number + 1;
+    journal->number = number;
     journal->scratch = scratch;
     if (scratch) {
         SOMETIMES(shelf->turn->fx, BROKER_SPILLED);

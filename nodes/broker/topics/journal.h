@@ -19,6 +19,8 @@
 
 #define JOURNAL_PREFIX         "broker-"
 #define JOURNAL_SCRATCH_PREFIX "spill-"
+/* The number of the journal of TOPIC_INTERNAL. Older releases skip its files. */
+#define JOURNAL_INTERNAL 0u
 
 typedef struct Journal Journal;
 
@@ -29,6 +31,8 @@ typedef struct JournalShelf {
     void (*apply)(void *owner, const TopicRecord *record);
     GTree *requests; /* a ladder of JournalRequest */
     uint64_t last_number;
+    /* The last file of JOURNAL_INTERNAL at the start, even an unreadable one. */
+    uint64_t internal_segment;
     unsigned failing; /* journals with an `error` */
 } JournalShelf;
 
@@ -74,7 +78,8 @@ struct Journal {
     uint64_t damaged;          /* places that were skipped */
 };
 
-/* With @number 0, the journal is a new one. */
+/* The @number of a new journal follows shelf->last_number, or is
+ * JOURNAL_INTERNAL. */
 Journal *journal_new(JournalShelf *shelf, uint64_t number, bool scratch);
 void journal_free(Journal *journal);
 /* Removes its files, and frees it. */

@@ -17,7 +17,7 @@ parse_name(const char *name, uint64_t *number, uint64_t *segment)
     return g_str_has_prefix(name, JOURNAL_PREFIX) &&
            g_strv_length(words) == 3 && strlen(words[1]) == 8 &&
            strlen(words[2]) == 12 &&
-           g_ascii_string_to_unsigned(words[1], 10, 1, UINT64_MAX, number,
+           g_ascii_string_to_unsigned(words[1], 10, 0, UINT64_MAX, number,
                                       NULL) &&
            g_ascii_string_to_unsigned(words[2], 10, 1, UINT64_MAX, segment,
                                       NULL);
@@ -47,6 +47,9 @@ journal_recovery_begin(JournalRecovery *recovery, const Input *start)
         } else if (parse_name(file->name, &number, &segment)) {
             g_queue_push_tail(&recovery->files, g_memdup2(file, sizeof *file));
             recovery->shelf->last_number = number;
+            if (number == JOURNAL_INTERNAL) {
+                recovery->shelf->internal_segment = segment;
+            }
         }
     }
     read_next(recovery);

@@ -17,13 +17,27 @@ topic_record_head(const TopicRecord *record, uint8_t out[TOPIC_RECORD_HEAD_MAX])
 }
 
 bool
+topic_record_is_internal(const TopicRecord *record)
+{
+    return record->topic.size == strlen(TOPIC_INTERNAL) &&
+           memcmp(record->topic.data, TOPIC_INTERNAL, record->topic.size) == 0;
+}
+
+bool
 topic_record_read(Slice bytes, TopicRecord *record)
 {
     if (!flat_unpack(bytes, record->numbers, TOPIC_RECORD_NUMBERS,
                      record->slices) ||
-        topic_name_check(record->topic, TOPIC_NAME_TOPIC) != NULL ||
-        record->group.size > TOPIC_GROUP_MAX ||
         (record->offset | record->count | record->floor) > UINT64_MAX / 4) {
+        return false;
+    }
+    if (topic_record_is_internal(record)) {
+        return record->group.size < TOPIC_NAME_SIZE &&
+               (record->kind == TOPIC_GROUP || record->kind == TOPIC_DELETE ||
+                record->kind == TOPIC_EXTENT);
+    }
+    if (topic_name_check(record->topic, TOPIC_NAME_TOPIC) != NULL ||
+        record->group.size > TOPIC_GROUP_MAX) {
         return false;
     }
     switch (record->kind) {

@@ -26,6 +26,11 @@ typedef enum TopicRecordKind {
     TOPIC_PRODUCER, /* `producer` had reached `sequence` at `time` */
 } TopicRecordKind;
 
+/* No client can name this topic. Its groups are called "GROUP PATTERN", and are
+ * those that patterns remember. Older releases refuse its records, so they are
+ * stored only in places that these releases skip. */
+#define TOPIC_INTERNAL "(patterns)"
+
 #define TOPIC_RECORD_NUMBERS 11u
 
 /* Record of proto/broker.proto. */
@@ -47,6 +52,8 @@ typedef union TopicRecord {
 /* Writes all but the frames, which have to follow. Returns the size. */
 size_t topic_record_head(const TopicRecord *record,
                          uint8_t out[TOPIC_RECORD_HEAD_MAX]);
+/* Returns true if @record belongs to TOPIC_INTERNAL. */
+bool topic_record_is_internal(const TopicRecord *record);
 /* Returns false if @bytes are no valid record. The slices are parts of them. */
 bool topic_record_read(Slice bytes, TopicRecord *record);
 

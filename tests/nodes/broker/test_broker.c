@@ -65,7 +65,7 @@ static const struct {
       {"4 subscribe body=dead.>,> name=h start=oldest; 4 drop",
        "4 a.c@0 y; 4 a.b@0 x"},
       {"3 subscribe body=a.> name=g", "3 a.b@0 x; 3 a.c@0 y"},
-      {"4 subscribe body=dead.pattern-YS4-", "4 INVALID"}}},
+      {"4 subscribe body=(patterns)", "4 INVALID"}}},
     {"deleting the group of a pattern",
      "durable=yes",
      {{"3 subscribe body=* name=g; 4 delete topic=* name=g", "4 IN_USE"},

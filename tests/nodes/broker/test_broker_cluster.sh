@@ -1,6 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
-# Brokers on Raft: snapshots that take many steps, and different settings.
+# Brokers on Raft: snapshots that take many steps, the groups of patterns, and
+# different settings.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
@@ -12,6 +13,21 @@ for seed in 1 2 3 4 5 6; do
         --set nodes.config.retention_size=4KiB --set nodes.config.snapshot_trailing=0 \
         --set 'faults={start: 50 ms, stop: 4 s, random: [{kind: kill, every: 300 ms, for: 100 ms}]}'
     says_not 'halt'
+done
+
+# The group of a pattern survives snapshots and a crash of all nodes, whether or
+# not a durable topic exists before. The first producer decides that.
+for first in jobs live; do
+    expect 0 "$seedbed" run "$scenarios/broker.yaml" --out "$folder/$first" --trace text \
+        --set nodes.count=3 --set duration=6s --set 'expect={safety: false, elections: 2..}' \
+        --set 'nodes.config={durable: yes, topic.live.durable: no, snapshot_threshold: 1,
+            snapshot_spacing: 0 B, snapshot_trailing: 0}' \
+        --set "clients=[{program: consumer, stop: 1 s, config: {topics: a.*, group: g}},
+            {program: producer, rate: 20/s, stop: 2 s, config: {topics: $first}},
+            {program: producer, rate: 5/s, start: 4 s, config: {topics: a.b}}]" \
+        --set 'faults={timed: [{at: 2500 ms, kind: crash, nodes: all, for: 100 ms}]}'
+    expect 0 grep 'broker\.entry' "$folder/$first/trace.txt"
+    says ': a\.b, group g'
 done
 
 # the new settings of node 1

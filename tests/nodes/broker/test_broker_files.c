@@ -92,6 +92,32 @@ START_TEST(a_torn_write_loses_nothing_that_is_repeated)
 }
 END_TEST
 
+/* Older releases skip the number 0. With _i 1, a first file is unreadable. */
+START_TEST(patterns_share_one_log)
+{
+    BrokerRig *rig = broker_rig_new("durable=yes");
+
+    if (_i == 1) {
+        GByteArray *file;
+
+        broker_rig_do(rig, "3 subscribe body=c.* name=g");
+        file = ladder_first(rig->files);
+        memset(file->data, 0, file->len);
+        broker_rig_do(rig, "restart");
+    }
+    broker_rig_do(rig, "3 subscribe body=a.*,b.> name=g; 3 drop; "
+                       "4 delete topic=b.> name=g");
+    ck_assert_int_eq(g_tree_nnodes(rig->files), 1 + _i);
+    LADDER_EACH (node, rig->files) {
+        ck_assert(g_str_has_prefix(g_tree_node_key(node), "broker-00000000-"));
+    }
+    broker_rig_do(rig, "restart");
+    ck_assert_ptr_nonnull(strstr(broker_rig_metrics(rig), "\"a.*\",group=\"g"));
+    ck_assert_ptr_null(strstr(broker_rig_metrics(rig), "b.>"));
+    broker_rig_free(rig);
+}
+END_TEST
+
 START_TEST(files_go_when_their_messages_are_acknowledged)
 {
     BrokerRig *rig = broker_rig_new(
@@ -165,6 +191,7 @@ main(void)
     tcase_set_timeout(tests, 120);
     tcase_add_loop_test(tests, a_flipped_bit_costs_at_most_one_record, 0, 2);
     tcase_add_test(tests, a_torn_write_loses_nothing_that_is_repeated);
+    tcase_add_loop_test(tests, patterns_share_one_log, 0, 2);
     tcase_add_test(tests, files_go_when_their_messages_are_acknowledged);
     tcase_add_test(tests, acknowledged_spills_free_a_full_disk);
     tcase_add_test(tests, a_delayed_message_keeps_only_its_own_file);
