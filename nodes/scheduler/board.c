@@ -8,6 +8,13 @@
 #include "nodes/hash.h"
 #include "nodes/scheduler/fit.h"
 
+/* A node is set aside after this many failed tasks in a row. */
+#define FAILURES_IN_A_ROW 3u
+/* The time from the start of the last failed task to the next trial. */
+#define SET_ASIDE_TIME (60 * SIM_S)
+/* The time that a trial must last before the node gets another task. */
+#define TRIAL_TIME SIM_S
+
 static int
 compare_ids(gconstpointer one, gconstpointer other)
 {
@@ -202,12 +209,51 @@ keep_least_failed(const Board *board, const Task *task, NodeSet *nodes)
     }
 }
 
+SimTime
+board_set_aside_until(const Board *board, NodeId node)
+{
+    const Desk *desk = &board->desks[node];
+    GTreeNode *ended = g_tree_node_last(desk->outcomes);
+    SimTime until = 0;
+
+    for (unsigned i = 0; i < FAILURES_IN_A_ROW; i++) {
+        const Card *card = ended != NULL ? g_tree_node_value(ended) : NULL;
+
+        if (card == NULL || card->task->state == TASK_COMPLETED) {
+            return 0;
+        }
+        until = MAX(until, task_wire_last(card->task)->since + SET_ASIDE_TIME);
+        ended = g_tree_node_previous(ended);
+    }
+    BOARD_EACH (at, desk->attempts) {
+        const Card *card = g_tree_node_value(at);
+        const TaskAttempt *trial = task_wire_last(card->task);
+
+        until = MAX(until, (trial->life != 0 ? trial->since : trial->renewed) +
+                               TRIAL_TIME);
+    }
+    return until;
+}
+
+/* Returns the Desk.outcomes that @task belongs to, or NULL. */
+static GTree *
+outcomes_of(const Board *board, const Task *task)
+{
+    bool counts =
+        (task->state == TASK_COMPLETED || task->state == TASK_FAILED) &&
+        task->cause == TASK_CAUSE_EXIT && task->n_attempts > 0;
+
+    return counts ? board->desks[task_wire_last(task)->node].outcomes : NULL;
+}
+
 /* A task that no node can ever run gets no class. */
 static void
 enqueue(Board *board, Card *card)
 {
     const TaskSpec *spec = card->task->spec;
-    BoardClass class = {.cpus = spec->cpus, .gpus = spec->gpus};
+    BoardClass class = {.cpus = spec->cpus,
+                        .gpus = spec->gpus,
+                        .no_retries = spec->retries == 0};
 
     for (size_t i = 0; i < board->head->n_workers; i++) {
         const TaskWorker *worker = board->head->workers[i];
@@ -287,6 +333,9 @@ board_file(Board *board, Card *card)
     if (task->spec->long_output && task_wire_is_final(task->state)) {
         g_tree_insert(board->long_outputs, &task->order, card);
     }
+    if (outcomes_of(board, task) != NULL) {
+        g_tree_insert(outcomes_of(board, task), &task->order, card);
+    }
     if (board_is_late_retry(task)) {
         g_tree_insert(board->late_retries, &task->id, card);
     }
@@ -318,6 +367,9 @@ board_unfile(Board *board, Card *card)
     count_backlog(board, task, -1);
     g_tree_remove(board->long_outputs, &task->order);
     g_tree_remove(board->late_retries, &task->id);
+    if (outcomes_of(board, task) != NULL) {
+        g_tree_remove(outcomes_of(board, task), &task->order);
+    }
     if (attempt != NULL) {
         g_tree_remove(board->desks[attempt->node].attempts, &task->id);
     }
@@ -446,7 +498,8 @@ static void
 add_desk(Board *board, TaskWorker *worker)
 {
     board->desks[worker->node] =
-        (Desk){worker, g_tree_new(compare_ids), g_tree_new(compare_places)};
+        (Desk){worker, g_tree_new(compare_ids), g_tree_new(compare_places),
+               g_tree_new(compare_ids)};
     node_set_add(&board->news, worker->node);
 }
 
@@ -520,6 +573,7 @@ board_clear(Board *board)
 
         g_tree_unref(desk->attempts);
         g_tree_unref(desk->results);
+        g_tree_unref(desk->outcomes);
     }
     for (unsigned i = 0; i < BOARD_LISTS; i++) {
         g_tree_unref(board->lists[i]);

@@ -20,6 +20,7 @@
 typedef struct BoardClass {
     NodeSet nodes;
     uint64_t cpus, gpus;
+    uint64_t no_retries; /* 1 if the tasks have no retries, or else 0 */
     BacklogItem *backlog;
 } BoardClass;
 
@@ -45,6 +46,8 @@ typedef struct Desk {
     TaskWorker *worker; /* NULL if the node is unknown */
     GTree *attempts;    /* assigned or running there, by id */
     GTree *results;     /* that it has not received, ranked by Task.result */
+    GTree
+        *outcomes; /* by Task.order: completed or failed there, with an exit */
 } Desk;
 
 typedef enum BoardList {
@@ -113,6 +116,9 @@ SimTime board_deadline(const Board *board, const Task *task, TaskCause *cause);
  * its last two. It then goes only to the nodes on which it has failed least
  * often. */
 bool board_is_late_retry(const Task *task);
+/* Returns the steady time until which @node gets no task without retries,
+ * because tasks fail there. Returns 0 if they do not. */
+SimTime board_set_aside_until(const Board *board, NodeId node);
 /* Returns true if the queue takes no more tasks. */
 bool board_is_full(const Board *board);
 /* Returns true if @card is a cron that must make no task now: it has one in the

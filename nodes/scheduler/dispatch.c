@@ -13,12 +13,29 @@ dispatch_begin(Dispatch *dispatch, const Board *board, SimTime now)
     dispatch->now = now;
     dispatch->last = (BacklogKey){0};
     dispatch->reserving = !BUG(TASK_NO_RESERVATION);
+    dispatch->sound = dispatch->set_aside = (NodeSet){0};
+    dispatch->next_trial = SIM_NEVER;
     for (size_t i = 0; i < board->head->n_workers; i++) {
         const TaskWorker *worker = board->head->workers[i];
+        SimTime until = board_set_aside_until(board, worker->node);
 
+        if (until > now) {
+            node_set_add(&dispatch->set_aside, worker->node);
+            dispatch->next_trial = MIN(dispatch->next_trial, until);
+        } else if (until == 0 && (worker->mode == TASK_MODE_OPEN ||
+                                  worker->mode == TASK_MODE_SUSPECT)) {
+            node_set_add(&dispatch->sound, worker->node);
+        }
         dispatch->used[worker->node] = *worker->used;
         dispatch->reserved[worker->node] = 0;
     }
+}
+
+bool
+dispatch_avoids(const Dispatch *dispatch, const BoardClass *class, NodeId node)
+{
+    return class->no_retries && node_set_has(&dispatch->set_aside, node) &&
+           node_set_common(&class->nodes, &dispatch->sound) != 0;
 }
 
 /* Returns the next worker of @class that takes tasks, or NULL. @last is NULL
@@ -32,7 +49,8 @@ next_open(const Dispatch *dispatch, const BoardClass *class,
     while ((node = node_set_next(&class->nodes, node)) != 0) {
         const TaskWorker *worker = dispatch->board->desks[node].worker;
 
-        if (worker->mode == TASK_MODE_OPEN && dispatch->reserved[node] == 0) {
+        if (worker->mode == TASK_MODE_OPEN && dispatch->reserved[node] == 0 &&
+            !dispatch_avoids(dispatch, class, node)) {
             return worker;
         }
     }
@@ -115,6 +133,9 @@ dispatch_next(Dispatch *dispatch, NodeId *node)
         if (first == card) {
             *node = choose(dispatch, card, false);
             fit_take(&dispatch->used[*node], card->task->spec);
+            if (!node_set_has(&dispatch->sound, *node)) {
+                node_set_add(&dispatch->set_aside, *node); /* one trial */
+            }
             break;
         }
         if (BUG(TASK_HEAD_BLOCKS)) {

@@ -12,9 +12,12 @@
 /* A round of choices. It does not change the board. */
 typedef struct Dispatch {
     const Board *board;
-    SimTime now;     /* steady */
-    BacklogKey last; /* of the last task that was placed or reserved a node */
-    bool reserving;  /* no task so far was too young to reserve a node */
+    SimTime now;       /* steady */
+    BacklogKey last;   /* of the last task that was placed or reserved a node */
+    bool reserving;    /* no task so far was too young to reserve a node */
+    NodeSet sound;     /* open or suspected nodes on which tasks do not fail */
+    NodeSet set_aside; /* see board_set_aside_until() */
+    SimTime next_trial; /* the first end of such a time, or SIM_NEVER */
     uint64_t reserved[NODE_SET_MAX + 1];  /* by node: the task, or 0 */
     TaskResources used[NODE_SET_MAX + 1]; /* with the choices so far */
 } Dispatch;
@@ -23,5 +26,9 @@ void dispatch_begin(Dispatch *dispatch, const Board *board, SimTime now);
 /* Returns the next task and stores its node in @node. Returns NULL if no more
  * tasks fit. */
 const Card *dispatch_next(Dispatch *dispatch, NodeId *node);
+/* Returns true if the tasks of @class wait for other nodes, because @node is
+ * set aside. */
+bool dispatch_avoids(const Dispatch *dispatch, const BoardClass *class,
+                     NodeId node);
 
 #endif

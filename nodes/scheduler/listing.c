@@ -97,8 +97,9 @@ listing_obstacle(const TaskHead *head, const Task *task)
 }
 
 static char *
-why_queued(const Dispatch *dispatch, const Task *task)
+why_queued(const Dispatch *dispatch, const Card *card)
 {
+    const Task *task = card->task;
     const TaskHead *head = dispatch->board->head;
     unsigned reason = find_reason(head, task);
 
@@ -106,8 +107,15 @@ why_queued(const Dispatch *dispatch, const Task *task)
         const TaskWorker *worker = head->workers[i];
         TaskResources room = fit_free(worker, worker->used);
 
-        if (dispatch->reserved[worker->node] != 0 &&
-            fit_into(task->spec, &room) && fit_allows(task->spec, worker)) {
+        if (!fit_into(task->spec, &room) || !fit_allows(task->spec, worker)) {
+            continue;
+        }
+        if (card->class != NULL &&
+            dispatch_avoids(dispatch, card->class, worker->node)) {
+            return g_strdup_printf("node %u is set aside: tasks fail there",
+                                   worker->node);
+        }
+        if (dispatch->reserved[worker->node] != 0) {
             return g_strdup_printf("node %u is reserved for task %" PRIu64,
                                    worker->node,
                                    dispatch->reserved[worker->node]);
@@ -141,7 +149,7 @@ append_task(GByteArray *out, const Dispatch *dispatch, const Card *card,
     if (task.state == TASK_WAITING) {
         why = why_waiting(dispatch->board, &task, dispatch->now);
     } else if (task.state == TASK_QUEUED) {
-        why = why_queued(dispatch, &task);
+        why = why_queued(dispatch, card);
     } else if (task.state == TASK_RECURRING &&
                board_holds_cron(dispatch->board, card)) {
         why = g_strdup_printf(

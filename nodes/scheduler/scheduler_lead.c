@@ -113,8 +113,9 @@ propose_due(const Board *board, ServiceLead *lead, BoardList list,
     return SIM_NEVER;
 }
 
-/* Places tasks that come before @limit in the queue. */
-static void
+/* Places tasks that come before @limit in the queue. Returns the steady time at
+ * which queued tasks may go to a node that is set aside now, or SIM_NEVER. */
+static SimTime
 place(const Board *board, ServiceLead *lead, BacklogKey limit)
 {
     TaskRequest request = task_wire_ask(TASK_ASSIGN, 0);
@@ -130,6 +131,7 @@ place(const Board *board, ServiceLead *lead, BacklogKey limit)
         request.task = card->task->id;
         propose(lead, request);
     }
+    return g_tree_nnodes(board->classes) > 0 ? dispatch.next_trial : SIM_NEVER;
 }
 
 SimTime
@@ -138,7 +140,7 @@ scheduler_lead(const void *state, ServiceLead *lead)
     const Board *board = state;
     BoardList last = board_is_full(board) ? BOARD_WALL : BOARD_CRON;
     BacklogKey first = {UINT64_MAX, UINT64_MAX};
-    SimTime wait = TASK_DURATION_MAX;
+    SimTime wait = TASK_DURATION_MAX, next_trial;
 
     if (announce(board, lead)) {
         return SIM_NEVER;
@@ -148,8 +150,8 @@ scheduler_lead(const void *state, ServiceLead *lead)
 
         wait = MIN(wait, next);
     }
-    place(board, lead, first);
-    return lead->steady + wait;
+    next_trial = place(board, lead, first);
+    return MIN(lead->steady + wait, next_trial);
 }
 
 bool

@@ -125,6 +125,11 @@ end_task(LedgerModel *model, LedgerTask *task, TaskState state)
 
     move(model, task, state, TASK_EVENT_ENDED);
     task->order = ++model->order;
+    if (state == TASK_COMPLETED ||
+        (state == TASK_FAILED && task->failures > 0 &&
+         task->last->cause == TASK_CAUSE_EXIT)) {
+        g_queue_push_tail(&model->workers[task->last->node].outcomes, task);
+    }
     g_hash_table_remove(model->keys[task->recurs], task->spec->unique);
     for (GSList *at = task->children; at != NULL; at = at->next) {
         ledger_submit_parents(model, at->data);
@@ -409,6 +414,10 @@ ledger_model_apply(LedgerModel *model, const TaskRequest *request,
                 g_tree_node_key(g_tree_node_first(model->ended[i]));
 
             task->forgotten = true;
+            if (task->last != NULL) {
+                g_queue_remove(&model->workers[task->last->node].outcomes,
+                               task);
+            }
             g_tree_remove(model->ended[i], task);
         }
     }
@@ -448,6 +457,7 @@ ledger_model_clear(LedgerModel *model)
     for (NodeId node = 1; node <= NODE_SET_MAX; node++) {
         g_queue_clear(&model->workers[node].attempts);
         g_queue_clear(&model->workers[node].results);
+        g_queue_clear(&model->workers[node].outcomes);
     }
     for (unsigned i = 0; i < 2; i++) {
         g_hash_table_unref(model->keys[i]);

@@ -50,6 +50,7 @@ typedef struct LedgerWorker {
     LedgerAmount capacity, used;
     GQueue attempts; /* that have not ended */
     GQueue results;  /* LedgerTask: not delivered */
+    GQueue outcomes; /* LedgerTask: completed or failed there, with an exit */
     uint64_t delivered;
 } LedgerWorker;
 

@@ -61,7 +61,8 @@ const CompanionCheck ledger_names[] = {
      "the leader places the first task that fits, by priority and age", MANUAL},
     {"task-node",
      "a task goes to the suitable node with the best score; its later "
-     "retries wait for a node on which it has failed least often",
+     "retries wait for a node on which it has failed least often; without "
+     "retries it avoids a node that is set aside",
      MANUAL},
     {"task-reserved", "a node that is reserved for a task takes no later ones",
      MANUAL},

@@ -16,6 +16,7 @@ typedef struct Shape {
     NodeId failed[TASK_ATTEMPTS_KEPT];
     BacklogItem *tasks;
     NodeSet nodes;    /* the suitable ones */
+    NodeSet awaited;  /* the same with suspected ones, whatever has failed */
     uint64_t version; /* of the workers in `nodes` */
 } Shape;
 
@@ -34,7 +35,8 @@ struct LedgerQueue {
     uint64_t version;  /* grows when a worker changes */
     bool stuck;        /* no task can be placed until the model changes */
     LedgerChoice none; /* says why, if so */
-    GArray *taken;     /* LedgerChoice */
+    NodeSet sound, set_aside;                /* during a choice */
+    GArray *taken;                           /* LedgerChoice */
     LedgerAmount promised[NODE_SET_MAX + 1]; /* to these tasks */
 };
 
@@ -48,6 +50,9 @@ by_shape(gconstpointer one, gconstpointer other, G_GNUC_UNUSED gpointer data)
 
     if (order != 0) {
         return order;
+    }
+    if ((left->retries == 0) != (right->retries == 0)) {
+        return left->retries == 0 ? -1 : 1;
     }
     if (left->cpus != right->cpus) {
         return left->cpus < right->cpus ? -1 : 1;
@@ -163,16 +168,41 @@ room_of(const LedgerQueue *queue, NodeId node)
                              queue->promised[node]);
 }
 
-static const NodeSet *
-nodes_of(const LedgerQueue *queue, Shape *shape)
+/* Puts @node into `sound` or `set_aside`, or into neither if a trial is due. */
+static void
+judge_node(LedgerQueue *queue, NodeId node, SimTime steady)
+{
+    const LedgerWorker *worker = &queue->model->workers[node];
+    bool waits = queue->promised[node].of[LEDGER_SLOTS] > 0;
+    const GList *at = worker->outcomes.tail;
+
+    for (unsigned i = 0; i < 3; i++, at = at->prev) {
+        const LedgerTask *task = at != NULL ? at->data : NULL;
+
+        if (task == NULL || task->state != TASK_FAILED) {
+            node_set_add(&queue->sound, node);
+            return;
+        }
+        waits |= steady < task->last->started + 60 * SIM_S;
+    }
+    for (at = worker->attempts.head; at != NULL; at = at->next) {
+        const LedgerAttempt *trial = at->data;
+
+        waits |= steady <
+                 (trial->life != 0 ? trial->started : trial->renewed) + SIM_S;
+    }
+    if (waits) {
+        node_set_add(&queue->set_aside, node);
+    }
+}
+
+static void
+find_nodes(const LedgerQueue *queue, Shape *shape)
 {
     unsigned least = UINT_MAX;
 
-    if (shape->version == queue->version) {
-        return &shape->nodes;
-    }
     shape->version = queue->version;
-    shape->nodes = (NodeSet){0};
+    shape->nodes = shape->awaited = (NodeSet){0};
     for (NodeId node = 1; node <= queue->node_count; node++) {
         const LedgerWorker *worker = &queue->model->workers[node];
         bool open = worker->mode == TASK_MODE_OPEN;
@@ -182,6 +212,7 @@ nodes_of(const LedgerQueue *queue, Shape *shape)
             !ledger_model_qualifies(worker, &shape->spec)) {
             continue;
         }
+        node_set_add(&shape->awaited, node);
         for (unsigned i = 0; i < TASK_ATTEMPTS_KEPT; i++) {
             failures += shape->failed[i] == node;
         }
@@ -193,7 +224,24 @@ nodes_of(const LedgerQueue *queue, Shape *shape)
             node_set_add(&shape->nodes, node);
         }
     }
-    return &shape->nodes;
+}
+
+static NodeSet
+nodes_of(const LedgerQueue *queue, Shape *shape)
+{
+    NodeSet nodes;
+
+    if (shape->version != queue->version) {
+        find_nodes(queue, shape);
+    }
+    nodes = shape->nodes;
+    if (shape->spec.retries == 0 &&
+        node_set_common(&shape->awaited, &queue->sound) != 0) {
+        for (NodeId id = 0; (id = node_set_next(&queue->set_aside, id)) != 0;) {
+            node_set_remove(&nodes, id);
+        }
+    }
+    return nodes;
 }
 
 /* Returns the first task behind @after that fits into @rooms of a suitable
@@ -207,11 +255,11 @@ first_within(const LedgerQueue *queue, BacklogKey after,
     for (GTreeNode *at = g_tree_node_first(queue->shapes); at != NULL;
          at = g_tree_node_next(at)) {
         Shape *shape = g_tree_node_value(at);
-        const NodeSet *nodes = nodes_of(queue, shape);
+        NodeSet nodes = nodes_of(queue, shape);
         uint64_t too_much = 0; /* memory */
         const BacklogItem *item;
 
-        for (NodeId node = 0; (node = node_set_next(nodes, node)) != 0;) {
+        for (NodeId node = 0; (node = node_set_next(&nodes, node)) != 0;) {
             if (ledger_model_within(ledger_model_needs(&shape->spec),
                                     rooms[node])) {
                 too_much = MAX(too_much, rooms[node].of[LEDGER_MEMORY] + 1);
@@ -277,11 +325,11 @@ best(const LedgerQueue *queue, const LedgerTask *task, const NodeSet *except,
      int64_t (*rate)(const LedgerQueue *, const LedgerTask *, NodeId))
 {
     const Entry *entry = queue->entries->pdata[task->id];
-    const NodeSet *nodes = nodes_of(queue, entry->shape);
+    NodeSet nodes = nodes_of(queue, entry->shape);
     int64_t highest = INT64_MIN;
     NodeId found = 0;
 
-    for (NodeId node = 0; (node = node_set_next(nodes, node)) != 0;) {
+    for (NodeId node = 0; (node = node_set_next(&nodes, node)) != 0;) {
         if (!node_set_has(except, node)) {
             int64_t value = rate(queue, task, node);
 
@@ -303,7 +351,11 @@ ledger_queue_choose(LedgerQueue *queue, SimTime steady)
     if (queue->stuck) {
         return queue->none;
     }
+    queue->sound = queue->set_aside = (NodeSet){0};
     for (NodeId node = 0; node <= queue->node_count; node++) {
+        if (node != 0) {
+            judge_node(queue, node, steady);
+        }
         sizes[node] = queue->model->workers[node].capacity;
         rooms[node] = room_of(queue, node);
     }
@@ -324,7 +376,7 @@ ledger_queue_choose(LedgerQueue *queue, SimTime steady)
         choice.task = task->id;
         choice.node = best(queue, task, &choice.reserved, score);
     }
-    queue->stuck = task == NULL;
+    queue->stuck = task == NULL && node_set_is_empty(&queue->set_aside);
     queue->none = choice;
     return choice;
 }

@@ -5,10 +5,12 @@
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
+duration='40 s'
+
 # passes NODES FAULTS STEP...
 passes() {
     {
-        printf 'duration: 40 s\nnodes: {program: cluster, %s}\n' "$1"
+        printf 'duration: %s\nnodes: {program: cluster, %s}\n' "$duration" "$1"
         printf 'faults: {timed: [%s]}\nexpect: {safety: true}\n' "$2"
         shift 2
         printf 'clients:\n  - program: cluster-steps\n    input: |\n'
@@ -57,6 +59,22 @@ passes 'count: 2, config: {slots: "1"}' '' 'submit long --on n1 sleep 20' \
 passes 'count: 2, config: {slots: "1"}' '' 'submit long --on n1 sleep 100' \
     'await long started' "submit job $job" 'sleep 10s' \
     'check job state=queued attempt=2' 'drain 1' 'await job dead-letter'
+
+# After three failures, tasks without retries avoid node 2, unless they need it.
+once="--retries 0 $job"
+set -- 'submit long --on n1 sleep 200' 'await long started' \
+    "submit a $once" 'await a failed' "submit b $once" 'await b failed' \
+    "submit c $once" 'await c failed'
+passes 'count: 2, config: {slots: "1"}' '' "$@" "submit d $once" 'sleep 5s' \
+    "check d 'why=node 2 is set aside: tasks fail there'" \
+    "submit e --on n2 $once" 'await e failed' 'cancel long' 'await d completed node=1'
+# Each minute the node gets one of them, until one completes.
+duration='150 s'
+passes 'count: 2, config: {cpus: "4"}' '' 'submit wide --on n1 --cpus 3 sleep 200' "$@" \
+    "submit d $once" 'submit e --retries 0 true' 'submit f --retries 0 true' \
+    'sleep 55s' 'check d state=queued' 'await d failed' 'sleep 55s' 'check e state=queued' \
+    'await e completed node=2' 'await f completed node=2'
+duration='40 s'
 
 # Two crons that cannot run leave room for a third one and for other tasks.
 passes 'count: 1, config: {queue_max: "8"}' '' \
