@@ -242,13 +242,23 @@ done
 
 # In columns, a part of a line can be valid. Only the line's end shows a cut.
 printf '0 :invoke :write 12\n0 :ok :write 1' >cut.txt
-{ sed 's/^/INFO jepsen.util - /' cut.txt && printf '2\nINFO jepsen.util - 0'; } >cut.log
-for place in cut.txt:2 cut.log:3; do
-    expect 0 "$seedbed" check "${place%:*}"
-    grep -q "warning: $place: the last line has no end" stderr ||
-        fail "no warning about $place"
-    echo >>"${place%:*}"
-    expect 0 "$seedbed" check "${place%:*}"
+refuses_cut() {
+    expect 254 "$seedbed" check "${1%:*}"
+    complains "seedbed check: $1: the last line has no end and may be a part of an operation; check a whole copy, or add the line end"
+}
+refuses_cut cut.txt:2
+echo 2 >>cut.txt
+sed 's/^/INFO jepsen.util - /' cut.txt >whole.log
+for line in 20 'INFO [jepsen worker 0] ' 'INFO jepsen.ut' 'INFO jepsen.print: 0' \
+    'INFO jepsen.util - 0 :invoke :write 1'; do
+    { cat whole.log && printf %s "$line"; } >cut.log
+    refuses_cut cut.log:3
+done
+{ cat whole.log && printf 'INFO jepsen.core - Everything looks'; } >cut.log
+expect 0 "$seedbed" check cut.log
+grep -q 'warning: cut.log:3: the last line has no end' stderr || fail 'no warning'
+for file in cut.txt whole.log; do
+    expect 0 "$seedbed" check $file
     [ ! -s stderr ] || fail "a warning about a whole file"
 done
 

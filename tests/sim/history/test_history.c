@@ -500,10 +500,10 @@ static const char *const halves[][2] = {
      "; {\n#_ 12 \xef\xbb\xbf#a.Op{:process 0 :type :ok :f :read :value \\a}"
      "{:process 1 :type :ok :f :read}"},
     {"0\t:ok\t:read\tnil\n",
-     "0\t:info\t:read\t123\ttwo\r\nlines\r1\t:ok\t:read\t45"},
+     "0\t:info\t:read\t123\ttwo\r\nlines\r1\t:ok\t:read\t45\r"},
     {"INFO jepsen.print: 0\t:ok\t:read\tnil\n",
      "INFO jepsen.print: 0\t:ok\t:read\t123\nINFO jepsen.print: "
-     "1\t:ok\t:read\t45"},
+     "1\t:ok\t:read\t45\n"},
     {"{\"logger_name\":\"jepsen.print\",\"message\":\"0 :ok :read 1\"}\n",
      "{\"logger_name\":\"jepsen.print\",\"message\":\"0 :ok :read 2\"}\n"
      "{\"logger_name\":\"jepsen.print\",\"message\":\"1 :ok :read 3\"}"},
