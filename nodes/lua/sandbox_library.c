@@ -3,7 +3,6 @@
  * an address or escape a limit. */
 #include <glib.h>
 #include <lualib.h>
-#include <math.h>
 #include <string.h>
 
 #include "nodes/lua/sandbox_private.h"
@@ -17,17 +16,6 @@ has_address(lua_State *lua, int index)
 {
     return lua_type(lua, index) >= LUA_TTABLE ||
            lua_islightuserdata(lua, index);
-}
-
-/* The sign of 0/0 depends on the processor. */
-static void
-settle_nan(lua_State *lua, int index)
-{
-    if (lua_type(lua, index) == LUA_TNUMBER &&
-        isnan(lua_tonumber(lua, index))) {
-        lua_pushnumber(lua, (lua_Number)NAN);
-        lua_replace(lua, index);
-    }
 }
 
 /* Numbers the values in the order in which they are first shown, so that a text
@@ -65,7 +53,6 @@ const char *
 sandbox_to_text(lua_State *lua, int index, size_t *size)
 {
     index = lua_absindex(lua, index);
-    settle_nan(lua, index);
     if (luaL_getmetafield(lua, index, "__tostring") != LUA_TNIL) {
         lua_pop(lua, 1);
     } else if (has_address(lua, index)) {
@@ -159,7 +146,7 @@ guard_format(lua_State *lua)
             break;
         }
         luaL_argcheck(lua, *at != 'p', 1, "addresses do not repeat; use %s");
-        settle_nan(lua, argument);
+        sandbox_nan_settle(lua, argument);
         if (*at++ == 's' && has_address(lua, argument)) {
             sandbox_to_text(lua, argument, NULL);
             lua_replace(lua, argument);
@@ -172,7 +159,7 @@ static int
 guard_pack(lua_State *lua)
 {
     for (int i = 2; i <= lua_gettop(lua); i++) {
-        settle_nan(lua, i);
+        sandbox_nan_settle(lua, i);
     }
     return sandbox_original(lua);
 }

@@ -27,6 +27,10 @@ int sandbox_patterns_match(lua_State *lua);
 int sandbox_patterns_gmatch(lua_State *lua);
 int sandbox_patterns_gsub(lua_State *lua);
 
+/* If the value at @index is a NaN, replaces it by the one without sign and
+ * payload. string.format() and string.pack() would show both. */
+void sandbox_nan_settle(lua_State *lua, int index);
+
 /* Returns NULL if scripts may use the metamethod @name, or else the reason. */
 const char *sandbox_source_refusal(const char *name, size_t size);
 

@@ -73,7 +73,19 @@ static const char *const cases[][2] = {
      "tostring(b)",
      "table: 1 function: 2 table: 3table: 1"},
     {"return ('%%%d%5p'):format(1, {})", "*addresses do not repeat*"},
-    {"return tostring(0/0) .. ('%f'):format(-(0/0))", "nannan"},
+    /* These differ in sign or payload on every processor. */
+    {"local function show(x) return table.concat({x, x .. '', tostring(x), "
+     "('%s %g %a %q %.1f'):format(x, x, x, x, x), string.format(x), "
+     "string.rep(x, 2, x), string.len(x), string.upper(x), utf8.len(x), "
+     "('x'):gsub('x', x), ('x'):gsub('x', {x = x}), string.pack('s1', "
+     "x):len(), "
+     "select(2, load(x)), "
+     "('%x %x'):format(string.unpack('i8I4', string.pack('df', x, x)))}, ' ') "
+     "end local payload = string.unpack('d', string.pack('i8', -2)) "
+     "assert(show(0/0) == show(-(0/0)) and show(0/0) == show(payload)) "
+     "return show(0/0)",
+     "nan nan nan nan nan nan (0/0) nan nan nannannan 3 NAN 3 nan nan 4 "
+     "* 7ff8000000000000 7fc00000"},
     {"return 2^10 .. ' ' .. -2^2 .. ' ' .. 2^-1 .. ' ' .. 2^3^2 .. ' ' .. "
      "'9'^0.5 .. '^\\'^' .. [=[]]^]=] --[[^]] -- it's ^\n .. 2^1",
      "1024.0 -4.0 0.5 512.0 3.0^'^]]^2.0"},

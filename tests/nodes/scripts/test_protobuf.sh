@@ -65,6 +65,8 @@ assert(json.encode{read.items, read.sizes, read.next.card} == json.encode{
   {{size = "TINY", outer = "ODD"}, {size = "SMALL", outer = "NONE"}},
   {"BIG", "NONE"}, {size = "TINY"}})
 assert(read.next.tip == nil and read.next.cash == nil and read.next.a == 0)
+assert(protobuf.encode("my.shop.Order", {k = 0/0, l = 0/0}) ==
+       protobuf.encode("my.shop.Order", {k = -(0/0), l = -(0/0)}))
 
 protobuf.declare [[import "shop.proto";
   message Both { my.shop.Size size = 1; seedbed.kv.Request request = 2; }]]
