@@ -6,9 +6,12 @@
 
 #include "nodes/declared/declared.h"
 
+#define CATALOG_SERVICES_MAX 64u
+
 typedef struct CatalogOperation {
     char *name; /* "bank.transfer" */
     const Declared *service;
+    unsigned number; /* of the service */
     const ProtobufCMessageDescriptor *request, *answer;
     DeclaredFunction run;
     bool query;
@@ -30,8 +33,9 @@ typedef struct Catalog {
     CatalogTable *tables;
     TableShape *shapes;
     unsigned table_count;
-    GHashTable *by_name; /* CatalogOperation */
-    GHashTable *topics;  /* the descriptors of events */
+    unsigned first_tables[CATALOG_SERVICES_MAX]; /* by service */
+    GHashTable *by_name;                         /* CatalogOperation */
+    GHashTable *topics;                          /* the descriptors of events */
 } Catalog;
 
 /* @services ends with NULL. If a declaration is wrong, returns NULL with one
@@ -44,5 +48,8 @@ void catalog_free(Catalog *catalog);
 const CatalogOperation *catalog_operation(const Catalog *catalog, Slice name);
 const ProtobufCMessageDescriptor *catalog_event(const Catalog *catalog,
                                                 const char *topic);
+/* Returns the number of the service whose name is the first word of @text, as in
+ * "bank.transfer", or -1. */
+int catalog_service(const Catalog *catalog, const char *text);
 
 #endif

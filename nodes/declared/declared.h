@@ -160,7 +160,9 @@ typedef struct Declared {
 #define FIRST(table, where, ...)                                               \
     ((table##_row *)tables_next(                                               \
         call_scan(call, &(table), where, &(table##_row){__VA_ARGS__})))
+/* These return the number of rows, and an estimate of their memory. */
 uint64_t call_count(Call *call, const Table *table);
+uint64_t call_bytes(Call *call, const Table *table);
 
 /* Answers and failures */
 
@@ -197,9 +199,9 @@ void call_publish_json(Call *call, const char *topic, const char *json);
 /* Other services */
 
 /* Runs an operation such as "telemetry.record" within this one, and returns its
- * answer. If it fails, CALL() fails, too. TRY() returns NULL then, also if that
- * service is switched off. A query can only call queries. The operation must
- * not wait. */
+ * answer. If it fails or waits, CALL() does the same. TRY() returns NULL then,
+ * also if that service is switched off. A query can only call queries. A
+ * command cannot call an operation that waits or uses THEN(). */
 #define CALL(operation, ...)                                                   \
     call_other(call, operation, (__VA_ARGS__), sizeof(*(__VA_ARGS__)), true)
 #define TRY(operation, ...)                                                    \
@@ -220,8 +222,7 @@ G_GNUC_PRINTF(2, 3) char *call_text(Call *call, const char *format, ...);
 #define NEW(Type, ...)                                                         \
     ((Type *)memcpy(call_alloc(call, sizeof(Type)), &(Type){__VA_ARGS__},      \
                     sizeof(Type)))
-/* Appends an item to a repeated field. The list must be empty, or made only by
- * APPEND() or by the layer. */
+/* Appends an item to a repeated field. */
 #define APPEND(message, field, ...)                                            \
     ((message)->field =                                                        \
          call_grow(call, (message)->field, (message)->n_##field,               \

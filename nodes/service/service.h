@@ -208,8 +208,11 @@ typedef struct Service {
     /* THE TIME OF COMMANDS is set back from @from to @to. Adjusts the times in
      * the state. If it is NULL, the time never goes back. */
     void (*rewind)(void *state, SimTime from, SimTime to);
-    /* If make() is NULL, this takes its place. It gets this table. */
+    /* If make() or decode() is NULL, these take their place. They also get this
+     * table, which may be the first member of a larger structure. */
     void *(*make_for)(const struct Service *service);
+    bool (*decode_for)(const struct Service *service, Slice bytes,
+                       ServiceRequest *request);
 } Service;
 
 /* Service.rewind() for a state that has no deadlines on the wall clock. */

@@ -42,7 +42,8 @@ mistake(const Service *const *services, unsigned place)
 
     if (service->name == NULL ||
         (service->make == NULL && service->make_for == NULL) ||
-        service->free == NULL || service->decode == NULL ||
+        service->free == NULL ||
+        (service->decode == NULL && service->decode_for == NULL) ||
         service->apply == NULL || service->digest == NULL ||
         service->freeze == NULL || service->frozen_read == NULL ||
         service->frozen_free == NULL || service->restore == NULL) {

@@ -107,6 +107,14 @@ read_state(ServiceServer *server, ServicePart *part, Slice request,
     reply->index = server->raft->applied_index;
 }
 
+static bool
+decode(const Service *service, Slice bytes, ServiceRequest *request)
+{
+    return service->decode != NULL
+               ? service->decode(bytes, request)
+               : service->decode_for(service, bytes, request);
+}
+
 static void
 on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
 {
@@ -127,7 +135,7 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
         return;
     }
     part = service_group_route(&server->group, link, &bytes);
-    if (part == NULL || !part->service->decode(bytes, &request)) {
+    if (part == NULL || !decode(part->service, bytes, &request)) {
         reply.status = SERVICE_INVALID;
     } else if (request.reads && may_read_past_log(server)) {
         apply(server, part, 0, &(ServiceCommand){.request = bytes}, &reply);

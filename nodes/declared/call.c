@@ -1,0 +1,347 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The functions of declared.h for tables, answers, other services and memory.
+ * Assertions here are about mistakes of a service. */
+#include "nodes/declared/call.h"
+
+#include "nodes/declared/topics.h"
+
+#define DEPTH_MAX 16u
+#define TEXT_MAX  400u /* bytes of the text of a failure */
+
+/* A list that APPEND() has made. */
+typedef struct CallList {
+    struct CallList *next;
+    void *items;
+    size_t capacity;
+} CallList;
+
+void
+call_reset(CallState *state)
+{
+    g_assert(tables_mark(state->tables) == 0);
+    arena_reset(&state->arena);
+    g_ptr_array_set_size(state->topics, 0);
+    state->changed = 0;
+    state->lists = NULL;
+}
+
+/* The macros of declared.h have checked the type of @function. */
+#if defined(__clang__)
+__attribute__((no_sanitize("function")))
+#endif
+static void
+enter(CallFrame *frame, DeclaredFunction function, void *message)
+{
+    if (setjmp(frame->exit) != 0) {
+        return;
+    }
+    if (message != NULL) {
+        function(&frame->call, message);
+    } else {
+        ((void (*)(Call *))(void (*)(void))function)(&frame->call);
+    }
+}
+
+/* The caller has set the members of @frame from `state` to `answer`. */
+static Outcome
+run(CallFrame *frame, const char *tenant, DeclaredFunction function,
+    void *message)
+{
+    CallState *state = frame->state;
+    size_t mark = tables_mark(state->tables);
+    uint64_t last_event = state->last_event;
+    unsigned topics = state->topics->len;
+
+    frame->call = (Call){state->now, state->wall, tenant};
+    frame->outcome = (Outcome){.kind = OUTCOME_ANSWER};
+    enter(frame, function, message);
+    if (frame->outcome.kind == OUTCOME_FAILED) {
+        tables_undo(state->tables, mark);
+        state->last_event = last_event;
+        g_ptr_array_set_size(state->topics, (int)topics);
+    }
+    return frame->outcome;
+}
+
+static Outcome
+failure(const char *code, const char *text)
+{
+    return (Outcome){OUTCOME_FAILED, slice_text(code), slice_text(text)};
+}
+
+static Outcome
+run_operation(CallState *state, const CatalogOperation *operation,
+              Slice request, const char *tenant, unsigned depth)
+{
+    void *message;
+    CallFrame frame; /* an initializer would also clear the jmp_buf */
+
+    g_assert(depth < DEPTH_MAX);
+    if ((state->disabled >> operation->number & 1) != 0) {
+        return failure("unknown_operation",
+                       "the setting services leaves this service out");
+    }
+    if (request.size > DECLARED_REQUEST_MAX) {
+        return failure("too_large", "the request has more than 256 KiB");
+    }
+    message = arena_unpack(&state->arena, operation->request, request);
+    if (message == NULL) {
+        return failure("invalid", "the request is malformed");
+    }
+    frame.state = state;
+    frame.service = operation->number;
+    frame.query = operation->query;
+    frame.depth = depth;
+    frame.answer = operation->answer;
+    return run(&frame, tenant, operation->run, message);
+}
+
+Outcome
+call_operation(CallState *state, const CatalogOperation *operation,
+               Slice request, const char *tenant)
+{
+    if (operation == NULL) {
+        return failure("unknown_operation", "no service has this operation");
+    }
+    if (*tenant != '\0' && !operation->service->tenants) {
+        return failure("forbidden", "this service is not open to tenants");
+    }
+    return run_operation(state, operation, request, tenant, 0);
+}
+
+Outcome
+call_function(CallState *state, unsigned service, DeclaredFunction function,
+              void *row)
+{
+    CallFrame frame = {
+        .state = state, .service = service, .query = row == NULL};
+
+    return run(&frame, "", function, row);
+}
+
+/* Tables */
+
+/* Returns the number of @table, which has to be one of the caller's. */
+static unsigned
+number_of(Call *call, const Table *table, bool writes)
+{
+    CallFrame *frame = (CallFrame *)call;
+    const Catalog *catalog = frame->state->catalog;
+    unsigned number = catalog->first_tables[frame->service];
+
+    while (number < catalog->table_count &&
+           catalog->tables[number].table != table) {
+        number++;
+    }
+    if (number == catalog->table_count) {
+        g_error("the table %s is not in Declared.tables", table->shape.name);
+    }
+    if (writes && frame->query) {
+        g_error("a query changes the table %s", table->shape.name);
+    }
+    frame->state->changed |= (uint64_t)writes << frame->service;
+    return number;
+}
+
+void *
+call_get(Call *call, const Table *table, void *key, bool needed)
+{
+    CallState *state = ((CallFrame *)call)->state;
+    void *row = tables_get(state->tables, number_of(call, table, false), key,
+                           &state->arena);
+
+    REQUIRE(row != NULL || !needed, "not_found", "%s has no row with this %s",
+            table->shape.name, table->shape.key);
+    return row;
+}
+
+void
+call_put(Call *call, const Table *table, void *row)
+{
+    tables_put(((CallFrame *)call)->state->tables, number_of(call, table, true),
+               row);
+}
+
+bool
+call_remove(Call *call, const Table *table, void *key)
+{
+    return tables_remove(((CallFrame *)call)->state->tables,
+                         number_of(call, table, true), key);
+}
+
+TableScan *
+call_scan(Call *call, const Table *table, const char *where, void *values)
+{
+    CallState *state = ((CallFrame *)call)->state;
+
+    return tables_scan(state->tables, number_of(call, table, false), where,
+                       values, &state->arena);
+}
+
+uint64_t
+call_count(Call *call, const Table *table)
+{
+    return tables_count(((CallFrame *)call)->state->tables,
+                        number_of(call, table, false));
+}
+
+uint64_t
+call_bytes(Call *call, const Table *table)
+{
+    return tables_bytes(((CallFrame *)call)->state->tables,
+                        number_of(call, table, false));
+}
+
+/* Answers and failures */
+
+Slice
+call_pack(Call *call, const ProtobufCMessageDescriptor *type,
+          const void *message, size_t size)
+{
+    const ProtobufCMessage *base = message;
+
+    g_assert(type != NULL && message != NULL);
+    if (size != type->sizeof_message ||
+        (base->descriptor != NULL && base->descriptor != type)) {
+        g_error("found a message of another type, expected %s", type->c_name);
+    }
+    return arena_pack(&((CallFrame *)call)->state->arena, type,
+                      (void *)message);
+}
+
+void
+call_answer(Call *call, const void *message, size_t size)
+{
+    CallFrame *frame = (CallFrame *)call;
+    Slice bytes = call_pack(call, frame->answer, message, size);
+
+    REQUIRE(bytes.size <= DECLARED_ANSWER_MAX, "too_large",
+            "the answer would have more than 1 MiB; ask for less");
+    frame->outcome = (Outcome){.kind = OUTCOME_ANSWER, .bytes = bytes};
+}
+
+void
+call_fail(Call *call, const char *code, const char *format, ...)
+{
+    CallFrame *frame = (CallFrame *)call;
+    char *text = call_alloc(call, TEXT_MAX);
+    const char *end;
+    va_list arguments;
+
+    va_start(arguments, format);
+    g_vsnprintf(text, TEXT_MAX, format, arguments);
+    va_end(arguments);
+    (void)g_utf8_validate(text, -1, &end); /* it may be cut in a character */
+    text[end - text] = '\0';
+    frame->outcome = failure(call_text(call, "%s", code), text);
+    longjmp(frame->exit, 1);
+}
+
+void
+call_wait(Call *call, const char *pattern)
+{
+    CallFrame *frame = (CallFrame *)call;
+
+    g_assert(frame->query && frame->answer != NULL);
+    REQUIRE(topics_valid(pattern, true), "invalid", "'%s' is no pattern",
+            pattern);
+    frame->outcome =
+        (Outcome){.kind = OUTCOME_WAIT,
+                  .name = slice_text(call_text(call, "%s", pattern))};
+    longjmp(frame->exit, 1);
+}
+
+void
+call_then(Call *call, const char *query, const void *message, size_t size)
+{
+    CallFrame *frame = (CallFrame *)call;
+    const CatalogOperation *next =
+        catalog_operation(frame->state->catalog, slice_text(query));
+
+    g_assert(!frame->query && frame->depth == 0);
+    g_assert(next != NULL && next->query && next->answer == frame->answer);
+    frame->outcome = (Outcome){OUTCOME_THEN, slice_text(next->name),
+                               call_pack(call, next->request, message, size)};
+}
+
+void *
+call_other(Call *call, const char *operation, const void *message, size_t size,
+           bool needed)
+{
+    CallFrame *frame = (CallFrame *)call;
+    const Catalog *catalog = frame->state->catalog;
+    const CatalogOperation *other =
+        catalog_operation(catalog, slice_text(operation));
+    Outcome outcome;
+
+    if (other == NULL) {
+        /* A program need not have the service, but the name must be right. */
+        if (needed || catalog_service(catalog, operation) >= 0) {
+            g_error("no service has the operation %s", operation);
+        }
+        return NULL;
+    }
+    g_assert(other->query || !frame->query);
+    outcome = run_operation(frame->state, other,
+                            call_pack(call, other->request, message, size),
+                            call->tenant, frame->depth + 1);
+    if (outcome.kind == OUTCOME_ANSWER) {
+        return arena_unpack(&frame->state->arena, other->answer, outcome.bytes);
+    }
+    if (needed) {
+        g_assert(outcome.kind == OUTCOME_FAILED || frame->query);
+        frame->outcome = outcome;
+        longjmp(frame->exit, 1);
+    }
+    return NULL;
+}
+
+/* Memory */
+
+void *
+call_alloc(Call *call, size_t size)
+{
+    return arena_alloc(&((CallFrame *)call)->state->arena, size);
+}
+
+char *
+call_text(Call *call, const char *format, ...)
+{
+    char small[128], *text;
+    va_list arguments;
+    size_t size;
+
+    va_start(arguments, format);
+    size = (size_t)g_vsnprintf(small, sizeof(small), format, arguments) + 1;
+    va_end(arguments);
+    text = call_alloc(call, size);
+    if (size <= sizeof(small)) {
+        return memcpy(text, small, size);
+    }
+    va_start(arguments, format);
+    g_vsnprintf(text, size, format, arguments);
+    va_end(arguments);
+    return text;
+}
+
+void *
+call_grow(Call *call, void *items, size_t count, size_t item_size)
+{
+    CallState *state = ((CallFrame *)call)->state;
+    CallList *list = count > 0 ? state->lists : NULL;
+
+    while (list != NULL && list->items != items) {
+        list = list->next;
+    }
+    if (list == NULL) {
+        list = state->lists = NEW(CallList, state->lists, items, count);
+    }
+    if (count == list->capacity) {
+        list->capacity = 2 * count + 4;
+        list->items = call_alloc(call, list->capacity * item_size);
+        if (count > 0) {
+            memcpy(list->items, items, count * item_size);
+        }
+    }
+    return list->items;
+}

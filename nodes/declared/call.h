@@ -1,0 +1,49 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Runs one function of a service, as a transaction on the tables. */
+#ifndef SEEDBED_CALL_H
+#define SEEDBED_CALL_H
+
+#include <setjmp.h>
+
+#include "nodes/declared/catalog.h"
+#include "nodes/declared/envelope.h"
+
+/* What all calls of one node share. The tables, the two times and last_event
+ * are replicated. */
+typedef struct CallState {
+    const Catalog *catalog;
+    Tables *tables;
+    SimTime now, wall; /* of the last command */
+    uint64_t last_event;
+    uint64_t disabled; /* bit n: the setting "services" leaves out service n */
+    /* These are about the current command or query. */
+    Arena arena;
+    uint64_t changed;  /* bit n: service n may have changed its tables */
+    GPtrArray *topics; /* of its events */
+    struct CallList *lists;
+} CallState;
+
+typedef struct CallFrame {
+    Call call; /* first: the service gets a pointer to it */
+    CallState *state;
+    unsigned service; /* its number in the catalog */
+    bool query;
+    unsigned depth;                           /* of CALL() */
+    const ProtobufCMessageDescriptor *answer; /* NULL: it cannot answer */
+    Outcome outcome;
+    jmp_buf exit;
+} CallFrame;
+
+/* Frees the memory of the last command or query. */
+void call_reset(CallState *state);
+/* Runs @operation with a packed @request. The result is in the arena. */
+Outcome call_operation(CallState *state, const CatalogOperation *operation,
+                       Slice request, const char *tenant);
+/* Runs an invariant if @row is NULL, and else a function for expiry. */
+Outcome call_function(CallState *state, unsigned service,
+                      DeclaredFunction function, void *row);
+/* Packs a message that a service has given with its @size. */
+Slice call_pack(Call *call, const ProtobufCMessageDescriptor *type,
+                const void *message, size_t size);
+
+#endif

@@ -1,0 +1,253 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Also has the functions of declared.h that other services call to use these
+ * tables: for events, settings and ids. */
+#include "nodes/declared/call_cluster.h"
+
+#include "nodes/declared/settings.h"
+#include "nodes/declared/topics.h"
+#include "nodes/hash.h"
+#include "nodes/tables/message_json.h"
+#include "proto/call.pb-c.h"
+
+#define WATCH_BYTES (256u * 1024) /* an answer ends after this much data */
+#define DROPPED_MAX 1000u
+
+typedef Seedbed__Call__Event Event;
+typedef Seedbed__Call__Variable Variable;
+
+TABLE(events, Event, seedbed__call__event, .shape.key = "id");
+/* For each topic, the id of its last event that is no longer kept. So a watcher
+ * of a rare topic does not expire because of the others. If there are too many
+ * topics, "" stands for the further ones. */
+TABLE(dropped, Variable, seedbed__call__variable, .shape.key = "name");
+TABLE(variables, Variable, seedbed__call__variable, .shape.key = "name");
+
+/* Their numbers, for use in the calls of other services. */
+enum { EVENTS, DROPPED, VARIABLES };
+
+static Variable *
+variable(CallState *state, const char *name)
+{
+    return tables_get(state->tables, VARIABLES,
+                      &(Variable){.name = (char *)name}, &state->arena);
+}
+
+/* Events */
+
+static void
+publish(Call *call, Event event)
+{
+    CallFrame *frame = (CallFrame *)call;
+
+    g_assert(!frame->query);
+    event.id = ++frame->state->last_event;
+    event.time = call->wall;
+    event.tenant = (char *)call->tenant;
+    tables_put(frame->state->tables, EVENTS, &event);
+    g_ptr_array_add(frame->state->topics, event.topic);
+}
+
+void
+call_publish(Call *call, const char *name, const void *message, size_t size)
+{
+    CallFrame *frame = (CallFrame *)call;
+    const Catalog *catalog = frame->state->catalog;
+    const char *service = catalog->services[frame->service]->name;
+    char *topic = call_alloc(call, strlen(service) + strlen(name) + 2);
+    char *own = g_stpcpy(g_stpcpy(topic, service), ".");
+    const ProtobufCMessageDescriptor *type;
+    Slice packed;
+
+    g_stpcpy(own, name);
+    g_strdelimit(own, "_", '.');
+    if ((type = catalog_event(catalog, topic)) == NULL) {
+        g_error("the message Events of %s has no field %s", service, name);
+    }
+    packed = call_pack(call, type, message, size);
+    publish(call, (Event){.topic = topic,
+                          .packed = {packed.size, (uint8_t *)packed.data}});
+}
+
+void
+call_publish_json(Call *call, const char *topic, const char *json)
+{
+    REQUIRE(topics_valid(topic, false), "invalid",
+            "'%s' is no topic; expected words with dots between them", topic);
+    REQUIRE(catalog_service(((CallFrame *)call)->state->catalog, topic) < 0,
+            "invalid", "the topic %s belongs to a service", topic);
+    publish(call,
+            (Event){.topic = call_text(call, "%s", topic),
+                    .data = &(Seedbed__Call__Json){.text = (char *)json}});
+}
+
+static void
+trim(Call *call, G_GNUC_UNUSED void *nothing)
+{
+    uint64_t most = call_setting(call, "events_kept");
+
+    while (call_bytes(call, &events) > most) {
+        Event *oldest = FIRST(events, "");
+        bool listed = call_count(call, &dropped) < DROPPED_MAX ||
+                      GET(dropped, .name = oldest->topic) != NULL;
+
+        REMOVE(events, .id = oldest->id);
+        PUT(dropped, &(Variable){.name = listed ? oldest->topic : "",
+                                 .number = oldest->id});
+    }
+}
+
+void
+call_cluster_trim(CallState *state)
+{
+    (void)call_function(state, 0, trim, state);
+}
+
+static void
+add_json(Call *call, Event *event)
+{
+    CallState *state = ((CallFrame *)call)->state;
+    const ProtobufCMessageDescriptor *type =
+        catalog_event(state->catalog, event->topic);
+    Slice packed = slice_of(event->packed.data, event->packed.len);
+    void *message = type ? arena_unpack(&state->arena, type, packed) : NULL;
+
+    if (message != NULL) {
+        g_autoptr(GString) text = g_string_new(NULL);
+
+        message_json_write(message, text);
+        event->data =
+            NEW(Seedbed__Call__Json, .text = call_text(call, "%s", text->str));
+    }
+    event->packed.len = 0;
+}
+
+static void
+require_kept(Call *call, const Seedbed__Call__Watch *in)
+{
+    uint64_t last = ((CallFrame *)call)->state->last_event;
+
+    if (in->after >= last - call_count(call, &events)) {
+        return;
+    }
+    EACH (topic, dropped, "") {
+        REQUIRE(topic->number <= in->after ||
+                    (*topic->name && !topics_match(in->pattern, topic->name)),
+                "expired", "events after this id are no longer kept");
+    }
+}
+
+static void
+on_watch(Call *call, const Seedbed__Call__Watch *in)
+{
+    Seedbed__Call__Watched out = {0};
+    size_t bytes = 0;
+
+    REQUIRE(topics_valid(in->pattern, true), "invalid", "'%s' is no pattern",
+            in->pattern);
+    require_kept(call, in);
+    EACH (event, events, "id>=", .id = in->after) {
+        if (out.n_events == CLAMP(in->limit ?: 100, 1, 1000) ||
+            bytes > WATCH_BYTES) {
+            break;
+        }
+        out.after = event->id;
+        if (event->id > in->after && topics_match(in->pattern, event->topic) &&
+            (*call->tenant == '\0' ||
+             strcmp(call->tenant, event->tenant) == 0)) {
+            add_json(call, event);
+            bytes += event->data != NULL ? strlen(event->data->text) : 0;
+            APPEND(&out, events, event);
+        }
+    }
+    if (out.n_events == 0) {
+        call_wait(call, in->pattern);
+    }
+    ANSWER(&out);
+}
+
+static void
+on_position(Call *call, G_GNUC_UNUSED const Seedbed__Call__Nothing *in)
+{
+    ANSWER(&(Seedbed__Call__Watched){
+        .after = ((CallFrame *)call)->state->last_event});
+}
+
+/* Settings and ids */
+
+static Variable *
+setting(Call *call, const char *name)
+{
+    CallFrame *frame = (CallFrame *)call;
+    const Declared *service = frame->state->catalog->services[frame->service];
+    char *key = call_alloc(call, strlen(service->name) + strlen(name) + 2);
+
+    g_stpcpy(g_stpcpy(g_stpcpy(key, service->name), "_"), name);
+    return variable(frame->state, key)
+               ?: settings_default(service, name, &frame->state->arena);
+}
+
+uint64_t
+call_setting(Call *call, const char *name)
+{
+    return setting(call, name)->number;
+}
+
+const char *
+call_setting_text(Call *call, const char *name)
+{
+    return setting(call, name)->text;
+}
+
+uint64_t
+call_next_id(Call *call)
+{
+    CallFrame *frame = (CallFrame *)call;
+    char *name = call_text(
+        call, "id %s", frame->state->catalog->services[frame->service]->name);
+    Variable *id = variable(frame->state, name) ?: NEW(Variable, .name = name);
+
+    g_assert(!frame->query);
+    id->number++;
+    tables_put(frame->state->tables, VARIABLES, id);
+    return id->number;
+}
+
+void
+call_cluster_set(CallState *state, Slice settings)
+{
+    Seedbed__Call__Variables *all = arena_unpack(
+        &state->arena, &seedbed__call__variables__descriptor, settings);
+
+    for (size_t i = 0; all != NULL && i < all->n_items; i++) {
+        tables_put(state->tables, VARIABLES, all->items[i]);
+    }
+    tables_put(state->tables, VARIABLES,
+               &(Variable){.name = "hash of the settings",
+                           .number = hash_slice(&settings)});
+}
+
+uint64_t
+call_cluster_load(CallState *state)
+{
+    Variable *hash = variable(state, "hash of the settings");
+    Variable *services = variable(state, "services");
+
+    state->disabled = 0;
+    if (services != NULL) {
+        g_free(settings_disabled(state->catalog, services->text,
+                                 &state->disabled));
+    }
+    return hash != NULL ? hash->number : 0;
+}
+
+const Declared call_cluster = {
+    .name = "cluster",
+    .queries = &seedbed__call__queries__descriptor,
+    .operations = {OPERATION(watch, Seedbed__Call__Watch),
+                   OPERATION(position, Seedbed__Call__Nothing)},
+    .tables =
+        {[EVENTS] = &events, [DROPPED] = &dropped, [VARIABLES] = &variables},
+    .settings = {{"events_kept", CONFIG_SIZE, "4 MiB", 1024, UINT64_C(1) << 32,
+                  "Memory for the newest events. A watcher that falls further "
+                  "behind gets the error expired."}},
+    .tenants = true};

@@ -1,0 +1,395 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A command lets the rows expire that are due, runs its operation, and then has
+ * the invariants checked. The leader proposes commands of its own only for its
+ * settings, and for rows that are due while no client sends any. */
+#include "nodes/declared/machine.h"
+
+#include "nodes/declared/call_cluster.h"
+#include "nodes/declared/settings.h"
+#include "nodes/hash.h"
+#include "nodes/service/service_lead.h"
+
+/* The most rows that expire in one command. */
+#define EXPIRIES_MAX 256u
+/* A snapshot begins with now, wall and last_event, little-endian. */
+#define HEAD_WORDS 3u
+
+struct Machine {
+    CallState state;
+    MachineHost *host;
+    uint64_t settings; /* the hash of the replicated ones */
+};
+
+typedef struct Snapshot {
+    uint64_t head[HEAD_WORDS];
+    bool begun;
+    TablesSnapshot *tables;
+} Snapshot;
+
+static bool
+decode(const Service *service, Slice bytes, ServiceRequest *request)
+{
+    const Catalog *catalog = ((const MachineHost *)service)->catalog;
+    const CatalogOperation *operation;
+    Envelope envelope;
+
+    if (!envelope_read(bytes, &envelope) || envelope.verb > ENVELOPE_OPEN) {
+        return false;
+    }
+    operation = catalog_operation(catalog, envelope.operation);
+    request->id = envelope.id;
+    if (envelope.verb == ENVELOPE_OPEN) {
+        request->once = true;
+    } else if (operation == NULL || operation->query) {
+        request->reads = true;
+    } else if (envelope.session != 0) {
+        request->once = true;
+        request->session = envelope.session;
+        request->serial = envelope.serial;
+        request->acknowledged = envelope.acknowledged;
+    }
+    return true;
+}
+
+/* Keeps the first failure of an invariant, or of a function for expiry. */
+static void
+note_failure(Machine *machine, const char *name, Outcome outcome)
+{
+    if (outcome.kind == OUTCOME_FAILED && machine->host->broken == NULL) {
+        machine->host->broken =
+            g_strdup_printf("%s: %s: %s", name, (const char *)outcome.name.data,
+                            (const char *)outcome.bytes.data);
+    }
+}
+
+/* Returns the earliest deadline of all rows, and its table in @table. */
+static SimTime
+earliest(const CallState *state, bool slack, unsigned *table)
+{
+    SimTime first = SIM_NEVER;
+
+    for (unsigned i = 0; i < state->catalog->table_count; i++) {
+        const Table *declared = state->catalog->tables[i].table;
+        SimTime extra = slack ? declared->slack : 0;
+        SimTime at = declared->shape.expires != NULL
+                         ? tables_deadline(state->tables, i)
+                         : SIM_NEVER;
+
+        if (at < first && first - at > extra) {
+            first = at + extra;
+            *table = i;
+        }
+    }
+    return first;
+}
+
+/* Returns the row of @table with the earliest deadline. */
+static void *
+first_due(CallState *state, unsigned table)
+{
+    const TableShape *shape = &state->catalog->shapes[table];
+    const ProtobufCFieldDescriptor *field =
+        protobuf_c_message_descriptor_get_field_by_name(shape->row,
+                                                        shape->expires);
+    void *from = arena_alloc(&state->arena, shape->row->sizeof_message);
+    char *where = arena_alloc(&state->arena, strlen(shape->expires) + 3);
+
+    G_STRUCT_MEMBER(uint64_t, from, field->offset) = 1;
+    g_stpcpy(g_stpcpy(where, shape->expires), ">=");
+    return tables_next(
+        tables_scan(state->tables, table, where, from, &state->arena));
+}
+
+static void
+expire(Machine *machine)
+{
+    CallState *state = &machine->state;
+    const Catalog *catalog = state->catalog;
+    unsigned table = 0;
+
+    for (unsigned i = 0;
+         i < EXPIRIES_MAX && earliest(state, false, &table) <= state->now;
+         i++) {
+        const TableShape *shape = &catalog->shapes[table];
+        DeclaredFunction function = catalog->tables[table].table->expire;
+        unsigned service = (unsigned)catalog_service(catalog, shape->name);
+        void *row = first_due(state, table);
+
+        (void)tables_remove(state->tables, table, row);
+        state->changed |= UINT64_C(1) << service;
+        if (function != NULL) {
+            note_failure(machine, shape->name,
+                         call_function(state, service, function, row));
+        }
+    }
+}
+
+/* Ends a command. */
+static void
+commit(Machine *machine)
+{
+    CallState *state = &machine->state;
+    MachineHost *host = machine->host;
+
+    if (state->topics->len > 0) {
+        call_cluster_trim(state);
+    }
+    tables_commit(state->tables);
+    for (unsigned i = 0; host->checks && i < host->catalog->service_count;
+         i++) {
+        const Declared *service = host->catalog->services[i];
+
+        if (service->invariant != NULL && (state->changed >> i & 1) != 0) {
+            note_failure(machine, service->name,
+                         call_function(state, i,
+                                       (DeclaredFunction)(void (*)(
+                                           void))service->invariant,
+                                       NULL));
+        }
+    }
+    for (unsigned i = 0; host->published != NULL && i < state->topics->len;
+         i++) {
+        host->published(host->context, state->topics->pdata[i]);
+    }
+}
+
+static Outcome
+run(Machine *machine, const CatalogOperation *operation,
+    const Envelope *envelope)
+{
+    char *tenant =
+        arena_alloc(&machine->state.arena, envelope->tenant.size + 1);
+
+    if (envelope->tenant.size > 0) {
+        memcpy(tenant, envelope->tenant.data, envelope->tenant.size);
+    }
+    return call_operation(&machine->state, operation, envelope->body, tenant);
+}
+
+Outcome
+machine_query(Machine *machine, const Envelope *envelope)
+{
+    const CatalogOperation *operation =
+        catalog_operation(machine->state.catalog, envelope->operation);
+
+    g_assert(operation == NULL || operation->query);
+    call_reset(&machine->state);
+    return run(machine, operation, envelope);
+}
+
+static void
+apply(void *self, const ServiceCommand *command, ServiceReply *reply)
+{
+    Machine *machine = self;
+    CallState *state = &machine->state;
+    const CatalogOperation *operation;
+    Outcome outcome = {.kind = OUTCOME_ANSWER};
+    Envelope envelope;
+
+    if (!envelope_read(command->request, &envelope)) {
+        reply->status = SERVICE_INVALID;
+        return;
+    }
+    operation = catalog_operation(state->catalog, envelope.operation);
+    call_reset(state);
+    if (envelope.verb == ENVELOPE_CALL &&
+        (operation == NULL || operation->query)) {
+        outcome = run(machine, operation, &envelope);
+    } else {
+        state->now = MAX(state->now, command->steady);
+        state->wall = command->time;
+        expire(machine);
+        if (envelope.verb == ENVELOPE_CALL) {
+            outcome = run(machine, operation, &envelope);
+        } else if (envelope.verb == ENVELOPE_SETTINGS) {
+            call_cluster_set(state, envelope.body);
+            machine->settings = call_cluster_load(state);
+        }
+        commit(machine);
+    }
+    reply->value = slice_bytes(envelope_pack_outcome(&outcome));
+}
+
+static void
+propose(ServiceLead *lead, EnvelopeVerb verb, Slice body)
+{
+    Arena arena;
+
+    arena_init(&arena);
+    service_lead_propose(
+        lead, envelope_pack(&(Envelope){.verb = verb, .body = body}, &arena));
+    arena_clear(&arena);
+}
+
+/* In a new term, this runs before the leader takes requests. So they find its
+ * settings. */
+static SimTime
+lead_step(const void *self, ServiceLead *lead)
+{
+    const Machine *machine = self;
+    Slice settings = slice_bytes(machine->host->settings);
+    unsigned table;
+    SimTime due = earliest(&machine->state, true, &table);
+
+    if (hash_slice(&settings) != machine->settings) {
+        propose(lead, ENVELOPE_SETTINGS, settings);
+    } else if (due <= lead->steady) {
+        propose(lead, ENVELOPE_EXPIRE, (Slice){0});
+    }
+    return due;
+}
+
+static void
+rewind_wall(void *self, G_GNUC_UNUSED SimTime from, SimTime to)
+{
+    CallState *state = &((Machine *)self)->state;
+
+    state->wall = MIN(state->wall, to);
+}
+
+/* Snapshots */
+
+static uint64_t
+digest(void *self)
+{
+    const CallState *state = &((Machine *)self)->state;
+    uint64_t head[] = {state->now, state->wall, state->last_event};
+
+    return hash_words(head, HEAD_WORDS, tables_digest(state->tables));
+}
+
+static void *
+freeze(void *self)
+{
+    CallState *state = &((Machine *)self)->state;
+    Snapshot *snapshot = g_new(Snapshot, 1);
+
+    *snapshot =
+        (Snapshot){{GUINT64_TO_LE(state->now), GUINT64_TO_LE(state->wall),
+                    GUINT64_TO_LE(state->last_event)},
+                   .tables = tables_snapshot(state->tables)};
+    return snapshot;
+}
+
+static size_t
+frozen_read(void *frozen, uint8_t *out, size_t size)
+{
+    Snapshot *snapshot = frozen;
+    size_t head = snapshot->begun ? 0 : sizeof(snapshot->head);
+
+    g_assert(size >= head);
+    memcpy(out, snapshot->head, head);
+    snapshot->begun = true;
+    return head +
+           tables_snapshot_read(snapshot->tables, out + head, size - head);
+}
+
+static void
+frozen_free(void *frozen)
+{
+    tables_snapshot_free(((Snapshot *)frozen)->tables);
+    g_free(frozen);
+}
+
+static bool
+restore(void *self, Slice bytes)
+{
+    Machine *machine = self;
+    CallState *state = &machine->state;
+    uint64_t head[HEAD_WORDS];
+
+    if (bytes.size < sizeof(head) ||
+        !tables_restore(state->tables,
+                        slice_sub(bytes, sizeof(head), SIZE_MAX))) {
+        return false;
+    }
+    memcpy(head, bytes.data, sizeof(head));
+    state->now = GUINT64_FROM_LE(head[0]);
+    state->wall = GUINT64_FROM_LE(head[1]);
+    state->last_event = GUINT64_FROM_LE(head[2]);
+    machine->settings = call_cluster_load(state);
+    if (machine->host->published != NULL) {
+        machine->host->published(machine->host->context, NULL);
+    }
+    return true;
+}
+
+/* Making */
+
+Tables *
+machine_tables(Machine *machine)
+{
+    return machine->state.tables;
+}
+
+static void *
+make(const Service *service)
+{
+    Machine *machine = g_new0(Machine, 1);
+    MachineHost *host = (MachineHost *)service;
+    char error[160];
+
+    machine->host = host;
+    machine->state.catalog = host->catalog;
+    machine->state.tables =
+        tables_new(host->catalog->shapes, host->catalog->table_count, error,
+                   sizeof(error));
+    g_assert(machine->state.tables != NULL); /* the catalog has tried it */
+    machine->state.topics = g_ptr_array_new();
+    arena_init(&machine->state.arena);
+    return machine;
+}
+
+static void
+free_machine(void *self)
+{
+    Machine *machine = self;
+
+    tables_free(machine->state.tables);
+    g_ptr_array_unref(machine->state.topics);
+    arena_clear(&machine->state.arena);
+    g_free(machine);
+}
+
+void
+machine_host_init(MachineHost *host, const Catalog *catalog)
+{
+    *host = (MachineHost){.catalog = catalog};
+    host->service = (Service){.name = "declared services",
+                              .number = SERVICE_DECLARED,
+                              .channel = CHANNEL_CALLS,
+                              .request_max = DECLARED_REQUEST_MAX + 512,
+                              .make_for = make,
+                              .free = free_machine,
+                              .decode_for = decode,
+                              .apply = apply,
+                              .digest = digest,
+                              .freeze = freeze,
+                              .frozen_read = frozen_read,
+                              .frozen_free = frozen_free,
+                              .restore = restore,
+                              .lead = lead_step,
+                              .steady = true,
+                              .rewind = rewind_wall};
+}
+
+void
+machine_host_clear(MachineHost *host)
+{
+    bytes_unref(host->settings);
+    g_free(host->broken);
+}
+
+bool
+machine_host_configure(MachineHost *host, const char *config, GString *rest,
+                       char *error, size_t error_size)
+{
+    Bytes *settings =
+        settings_pack(host->catalog, config, rest, error, error_size);
+
+    if (settings != NULL) {
+        bytes_unref(host->settings);
+        host->settings = settings;
+    }
+    return settings != NULL;
+}
