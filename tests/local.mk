@@ -40,6 +40,7 @@ include tests/netmodel/local.mk
 include tests/nightly/local.mk
 include tests/nodes/local.mk
 include tests/nodes/host/local.mk
+include tests/nodes/json/local.mk
 include tests/nodes/lua/local.mk
 include tests/nodes/scripts/local.mk
 include tests/nodes/scheduler/local.mk

@@ -6,17 +6,10 @@
 #include <math.h>
 #include <string.h>
 
-#define LIST      "json.list" /* the metatable of lists, in the registry */
-#define NONE      "json.null"
-#define DEPTH_MAX 100u /* of lists and objects */
+#include "nodes/tables/json_tokens.h"
 
-/* The characters with a short escape, and their letters. */
-static const char escaped[] = "\"\\\b\f\n\r\t/", letters[] = "\"\\bfnrt/";
-
-typedef struct Reader {
-    lua_State *lua;
-    const char *start, *at, *end;
-} Reader;
+#define LIST "json.list" /* the metatable of lists, in the registry */
+#define NONE "json.null"
 
 /* A growing buffer whose memory belongs to Lua, so that an error leaks nothing.
  * Unlike luaL_Buffer, it need not be at the top of the stack. */
@@ -35,12 +28,13 @@ typedef struct Member {
     lua_Integer place; /* of its key, in the list of keys */
 } Member;
 
-static void read_value(Reader *reader, unsigned depth);
 static void write_value(TextBuilder *out, int index, unsigned depth);
 
 static void
-text_builder_add(TextBuilder *text, const char *data, size_t size)
+text_builder_add(void *out, const char *data, size_t size)
 {
+    TextBuilder *text = out;
+
     if (size > text->capacity - text->size) {
         text->capacity = 2 * text->size + size;
         text->data = memcpy(lua_newuserdatauv(text->lua, text->capacity, 0),
@@ -80,196 +74,57 @@ mark_as_list(lua_State *lua)
     lua_setmetatable(lua, -2);
 }
 
-/* Returns the size of the character at @at, or 0 if that is not UTF-8. */
-static size_t
-character_size(const char *at, const char *end)
+static void
+fail(void *lua, const char *error)
 {
-    gunichar code;
-
-    if ((uint8_t)*at < 0x80) {
-        return 1;
-    }
-    code = g_utf8_get_char_validated(at, end - at);
-    return g_unichar_validate(code) ? (size_t)g_unichar_to_utf8(code, NULL) : 0;
+    luaL_error(lua, "%s", error);
 }
 
 static void
-expect(const Reader *reader, bool found, const char *what)
-{
-    if (!found) {
-        luaL_error(reader->lua, "bad JSON at byte %I: expected %s",
-                   (lua_Integer)(reader->at - reader->start) + 1, what);
-    }
-}
-
-/* Skips the next character and returns true if it is one of @set. */
-static bool
-skip(Reader *reader, const char *set)
-{
-    for (; reader->at < reader->end && *set != '\0'; set++) {
-        if (*reader->at == *set) {
-            reader->at++;
-            return true;
-        }
-    }
-    return false;
-}
-
-/* Skips white space, and then does the same as skip(). */
-static bool
-skip_token(Reader *reader, const char *set)
-{
-    while (skip(reader, " \t\r\n")) {
-    }
-    return skip(reader, set);
-}
-
-static bool
-skip_word(Reader *reader, const char *word)
-{
-    size_t size = strlen(word);
-    bool found = (size_t)(reader->end - reader->at) >= size &&
-                 memcmp(reader->at, word, size) == 0;
-
-    reader->at += found ? size : 0;
-    return found;
-}
-
-static void
-skip_digits(Reader *reader, const char *what)
-{
-    expect(reader, skip(reader, "0123456789"), what);
-    while (skip(reader, "0123456789")) {
-    }
-}
-
-static void
-read_number(Reader *reader)
-{
-    lua_State *lua = reader->lua;
-    const char *first = reader->at;
-    bool negative = skip(reader, "-");
-    size_t size;
-
-    if (!skip(reader, "0")) {
-        skip_digits(reader, negative ? "a digit" : "a value");
-    }
-    if (skip(reader, ".")) {
-        skip_digits(reader, "a digit");
-    }
-    if (skip(reader, "eE")) {
-        (void)skip(reader, "+-");
-        skip_digits(reader, "a digit");
-    }
-    size = lua_stringtonumber(
-        lua, lua_pushlstring(lua, first, (size_t)(reader->at - first)));
-    expect(reader, size > 0 && isfinite(lua_tonumber(lua, -1)),
-           "a smaller number");
-    lua_remove(lua, -2);
-}
-
-static gunichar
-read_hex(Reader *reader)
-{
-    gunichar code = 0;
-
-    for (unsigned i = 0; i < 4; i++) {
-        expect(reader, skip(reader, "0123456789abcdefABCDEF"),
-               "a hexadecimal digit");
-        code = code << 4 | (gunichar)g_ascii_xdigit_value(reader->at[-1]);
-    }
-    return code;
-}
-
-/* Reads what follows a backslash, and returns the character. */
-static gunichar
-read_escape(Reader *reader)
-{
-    gunichar code, low;
-
-    if (skip(reader, letters)) {
-        return (gunichar)escaped[strchr(letters, reader->at[-1]) - letters];
-    }
-    expect(reader, skip(reader, "u"), "an escape such as \\n");
-    code = read_hex(reader);
-    if (code < 0xd800 || code > 0xdfff) {
-        return code;
-    }
-    low = skip_word(reader, "\\u") ? read_hex(reader) : 0;
-    expect(reader, code < 0xdc00 && low >= 0xdc00 && low <= 0xdfff,
-           "a pair of surrogates");
-    return 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
-}
-
-/* Reads what follows the opening quote. */
-static void
-read_string(Reader *reader)
+push_string(lua_State *lua, Slice token)
 {
     luaL_Buffer text;
 
-    luaL_buffinit(reader->lua, &text);
-    while (!skip(reader, "\"")) {
-        char bytes[6];
-        size_t size;
+    luaL_pushresultsize(
+        &text,
+        json_tokens_unescape(token, luaL_buffinitsize(lua, &text, token.size)));
+}
 
-        expect(reader, reader->at < reader->end && (uint8_t)*reader->at >= ' ',
-               "the end of the string");
-        if (skip(reader, "\\")) {
-            size = (size_t)g_unichar_to_utf8(read_escape(reader), bytes);
-            luaL_addlstring(&text, bytes, size);
-        } else {
-            size = character_size(reader->at, reader->end);
-            expect(reader, size > 0, "UTF-8");
-            luaL_addlstring(&text, reader->at, size);
-            reader->at += size;
+static void
+read_value(lua_State *lua, JsonTokens *reader)
+{
+    Slice token;
+    TokenKind kind = json_tokens_value(reader, &token);
+
+    luaL_checkstack(lua, 8, NULL);
+    if (kind == TOKEN_LIST) {
+        lua_newtable(lua);
+        mark_as_list(lua);
+        for (lua_Integer i = 1; json_tokens_more(reader, i == 1, NULL); i++) {
+            read_value(lua, reader);
+            lua_rawseti(lua, -2, i);
         }
-    }
-    luaL_pushresult(&text);
-}
+    } else if (kind == TOKEN_OBJECT) {
+        lua_newtable(lua);
+        for (bool first = true; json_tokens_more(reader, first, &token);
+             first = false) {
+            push_string(lua, token);
+            read_value(lua, reader);
+            lua_rawset(lua, -3);
+        }
+    } else if (kind == TOKEN_STRING) {
+        push_string(lua, token);
+    } else if (kind == TOKEN_NUMBER) {
+        size_t size = lua_stringtonumber(
+            lua, lua_pushlstring(lua, (const char *)token.data, token.size));
 
-static void
-read_list(Reader *reader, unsigned depth)
-{
-    lua_newtable(reader->lua);
-    mark_as_list(reader->lua);
-    for (lua_Integer i = 1; !skip_token(reader, "]"); i++) {
-        expect(reader, i == 1 || skip(reader, ","), "',' or ']'");
-        read_value(reader, depth);
-        lua_rawseti(reader->lua, -2, i);
-    }
-}
-
-static void
-read_object(Reader *reader, unsigned depth)
-{
-    lua_newtable(reader->lua);
-    for (bool first = true; !skip_token(reader, "}"); first = false) {
-        expect(reader, first || skip(reader, ","), "',' or '}'");
-        expect(reader, skip_token(reader, "\""), "a name in quotes");
-        read_string(reader);
-        expect(reader, skip_token(reader, ":"), "':'");
-        read_value(reader, depth);
-        lua_rawset(reader->lua, -3);
-    }
-}
-
-static void
-read_value(Reader *reader, unsigned depth)
-{
-    luaL_checkstack(reader->lua, 8, NULL);
-    if (skip_token(reader, "[{")) {
-        expect(reader, depth < DEPTH_MAX, "less nesting");
-        (reader->at[-1] == '[' ? read_list : read_object)(reader, depth + 1);
-    } else if (skip(reader, "\"")) {
-        read_string(reader);
-    } else if (skip_word(reader, "true")) {
-        lua_pushboolean(reader->lua, true);
-    } else if (skip_word(reader, "false")) {
-        lua_pushboolean(reader->lua, false);
-    } else if (skip_word(reader, "null")) {
-        push_null(reader->lua);
+        json_tokens_expect(reader, size > 0 && isfinite(lua_tonumber(lua, -1)),
+                           "a smaller number");
+        lua_remove(lua, -2);
+    } else if (kind == TOKEN_NULL) {
+        push_null(lua);
     } else {
-        read_number(reader);
+        lua_pushboolean(lua, kind == TOKEN_TRUE);
     }
 }
 
@@ -282,45 +137,18 @@ put(TextBuilder *out, const char *text)
 static void
 write_string(TextBuilder *out, const char *at, size_t size)
 {
-    put(out, "\"");
-    for (const char *end = at + size; at < end; at += size) {
-        char escape[8];
-
-        size = character_size(at, end);
-        if (size == 0) {
-            luaL_error(out->lua, "JSON cannot hold a string that is not UTF-8");
-        } else if ((uint8_t)*at >= ' ' && *at != '"' && *at != '\\') {
-            text_builder_add(out, at, size);
-        } else if (*at != '\0' && strchr(escaped, *at) != NULL) {
-            put(out, "\\");
-            text_builder_add(out, letters + (strchr(escaped, *at) - escaped),
-                             1);
-        } else {
-            g_snprintf(escape, sizeof(escape), "\\u%04x", (uint8_t)*at);
-            put(out, escape);
-        }
+    if (!json_tokens_put_string(text_builder_add, out, slice_of(at, size))) {
+        luaL_error(out->lua, "JSON cannot hold a string that is not UTF-8");
     }
-    put(out, "\"");
 }
 
-/* Writes as few digits as are needed to read the same number again. */
 static void
 write_float(TextBuilder *out, double number)
 {
-    static const char *const formats[] = {"%.15g", "%.16g", "%.17g"};
-    char text[G_ASCII_DTOSTR_BUF_SIZE];
-
     if (!isfinite(number)) {
         luaL_error(out->lua, "JSON cannot hold a number that is not finite");
     }
-    for (unsigned i = 0; i < G_N_ELEMENTS(formats); i++) {
-        g_ascii_formatd(text, sizeof(text), formats[i], number);
-        if (g_ascii_strtod(text, NULL) == number) {
-            break;
-        }
-    }
-    put(out, text);
-    put(out, strpbrk(text, ".e") == NULL ? ".0" : "");
+    json_tokens_put_float(text_builder_add, out, number);
 }
 
 static int
@@ -380,7 +208,7 @@ write_table(TextBuilder *out, int table, unsigned depth)
     lua_Integer count;
     bool list;
 
-    if (depth > DEPTH_MAX) {
+    if (depth > JSON_TOKENS_DEPTH_MAX) {
         luaL_error(lua, "JSON cannot hold a table that contains itself, or "
                         "is nested so deeply");
     }
@@ -441,11 +269,10 @@ decode(lua_State *lua)
 {
     size_t size;
     const char *text = luaL_checklstring(lua, 1, &size);
-    Reader reader = {lua, text, text, text + size};
+    JsonTokens reader = {text, text, text + size, fail, lua, 0};
 
-    read_value(&reader, 0);
-    (void)skip_token(&reader, "");
-    expect(&reader, reader.at == reader.end, "the end");
+    read_value(lua, &reader);
+    json_tokens_end(&reader);
     return 1;
 }
 

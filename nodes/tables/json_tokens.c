@@ -1,0 +1,272 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+#include "nodes/tables/json_tokens.h"
+
+#include <math.h>
+#include <string.h>
+
+/* The characters with a short escape, and their letters. */
+static const char escaped[] = "\"\\\b\f\n\r\t/", letters[] = "\"\\bfnrt/";
+
+/* Returns the size of the character at @at, or 0 if that is not UTF-8. */
+static size_t
+character_size(const char *at, const char *end)
+{
+    gunichar code;
+
+    if ((uint8_t)*at < 0x80) {
+        return 1;
+    }
+    code = g_utf8_get_char_validated(at, end - at);
+    return g_unichar_validate(code) ? (size_t)g_unichar_to_utf8(code, NULL) : 0;
+}
+
+void
+json_tokens_expect(const JsonTokens *reader, bool found, const char *what)
+{
+    if (G_UNLIKELY(!found)) {
+        char error[96];
+
+        g_snprintf(error, sizeof(error), "bad JSON at byte %zu: expected %s",
+                   (size_t)(reader->at - reader->start) + 1, what);
+        reader->fail(reader->context, error);
+        g_assert_not_reached();
+    }
+}
+
+/* Skips the next character and returns true if it is one of @set. */
+static inline bool
+skip(JsonTokens *reader, const char *set)
+{
+    for (; reader->at < reader->end && *set != '\0'; set++) {
+        if (*reader->at == *set) {
+            reader->at++;
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Skips white space, and then does the same as skip(). */
+static inline bool
+skip_token(JsonTokens *reader, const char *set)
+{
+    while (reader->at < reader->end && (uint8_t)*reader->at <= ' ' &&
+           skip(reader, " \t\r\n")) {
+    }
+    return skip(reader, set);
+}
+
+static inline bool
+skip_word(JsonTokens *reader, const char *word)
+{
+    size_t size = strlen(word);
+    bool found = (size_t)(reader->end - reader->at) >= size &&
+                 memcmp(reader->at, word, size) == 0;
+
+    reader->at += found ? size : 0;
+    return found;
+}
+
+static void
+skip_digits(JsonTokens *reader, const char *what)
+{
+    const char *first = reader->at;
+
+    while (reader->at < reader->end && *reader->at >= '0' &&
+           *reader->at <= '9') {
+        reader->at++;
+    }
+    json_tokens_expect(reader, reader->at > first, what);
+}
+
+static void
+skip_number(JsonTokens *reader)
+{
+    bool negative = skip(reader, "-");
+
+    if (!skip(reader, "0")) {
+        skip_digits(reader, negative ? "a digit" : "a value");
+    }
+    if (skip(reader, ".")) {
+        skip_digits(reader, "a digit");
+    }
+    if (skip(reader, "eE")) {
+        (void)skip(reader, "+-");
+        skip_digits(reader, "a digit");
+    }
+}
+
+static gunichar
+read_hex(JsonTokens *reader)
+{
+    gunichar code = 0;
+
+    for (unsigned i = 0; i < 4; i++) {
+        json_tokens_expect(reader, skip(reader, "0123456789abcdefABCDEF"),
+                           "a hexadecimal digit");
+        code = code << 4 | (gunichar)g_ascii_xdigit_value(reader->at[-1]);
+    }
+    return code;
+}
+
+/* Reads what follows a backslash, and returns the character. */
+static gunichar
+read_escape(JsonTokens *reader)
+{
+    gunichar code, low;
+
+    if (skip(reader, letters)) {
+        return (gunichar)escaped[strchr(letters, reader->at[-1]) - letters];
+    }
+    json_tokens_expect(reader, skip(reader, "u"), "an escape such as \\n");
+    code = read_hex(reader);
+    if (code < 0xd800 || code > 0xdfff) {
+        return code;
+    }
+    low = skip_word(reader, "\\u") ? read_hex(reader) : 0;
+    json_tokens_expect(reader, code < 0xdc00 && low >= 0xdc00 && low <= 0xdfff,
+                       "a pair of surrogates");
+    return 0x10000 + ((code - 0xd800) << 10) + (low - 0xdc00);
+}
+
+/* Reads what follows the opening quote, and returns the token. */
+static Slice
+read_string(JsonTokens *reader)
+{
+    const char *first = reader->at;
+
+    while (!skip(reader, "\"")) {
+        json_tokens_expect(
+            reader, reader->at < reader->end && (uint8_t)*reader->at >= ' ',
+            "the end of the string");
+        if (skip(reader, "\\")) {
+            (void)read_escape(reader);
+        } else {
+            size_t size = character_size(reader->at, reader->end);
+
+            json_tokens_expect(reader, size > 0, "UTF-8");
+            reader->at += size;
+        }
+    }
+    return slice_of(first, (size_t)(reader->at - 1 - first));
+}
+
+TokenKind
+json_tokens_value(JsonTokens *reader, Slice *token)
+{
+    TokenKind kind = TOKEN_NUMBER;
+    const char *first;
+
+    if (skip_token(reader, "\"")) {
+        *token = read_string(reader);
+        return TOKEN_STRING;
+    }
+    first = reader->at;
+    if (skip(reader, "[{")) {
+        json_tokens_expect(reader, reader->depth++ < JSON_TOKENS_DEPTH_MAX,
+                           "less nesting");
+        kind = *first == '[' ? TOKEN_LIST : TOKEN_OBJECT;
+    } else if (skip_word(reader, "true")) {
+        kind = TOKEN_TRUE;
+    } else if (skip_word(reader, "false")) {
+        kind = TOKEN_FALSE;
+    } else if (skip_word(reader, "null")) {
+        kind = TOKEN_NULL;
+    } else {
+        skip_number(reader);
+    }
+    *token = slice_of(first, (size_t)(reader->at - first));
+    return kind;
+}
+
+bool
+json_tokens_more(JsonTokens *reader, bool first, Slice *name)
+{
+    g_assert(reader->depth > 0);
+    if (skip_token(reader, name != NULL ? "}" : "]")) {
+        reader->depth--;
+        return false;
+    }
+    json_tokens_expect(reader, first || skip(reader, ","),
+                       name != NULL ? "',' or '}'" : "',' or ']'");
+    if (name != NULL) {
+        json_tokens_expect(reader, skip_token(reader, "\""),
+                           "a name in quotes");
+        *name = read_string(reader);
+        json_tokens_expect(reader, skip_token(reader, ":"), "':'");
+    }
+    return true;
+}
+
+void
+json_tokens_end(JsonTokens *reader)
+{
+    (void)skip_token(reader, "");
+    json_tokens_expect(reader, reader->at == reader->end, "the end");
+}
+
+size_t
+json_tokens_unescape(Slice token, char *out)
+{
+    const char *text = (const char *)token.data;
+    JsonTokens reader = {.start = text, .at = text, .end = text + token.size};
+    size_t size = 0;
+
+    while (reader.at < reader.end) {
+        if (skip(&reader, "\\")) {
+            size += (size_t)g_unichar_to_utf8(read_escape(&reader), out + size);
+        } else {
+            out[size++] = *reader.at++;
+        }
+    }
+    return size;
+}
+
+bool
+json_tokens_put_string(JsonTokensAdd add, void *out, Slice text)
+{
+    const char *at = (const char *)text.data, *end = at + text.size;
+    const char *plain = at; /* the first byte that is not written yet */
+    bool valid = true;
+
+    add(out, "\"", 1);
+    while (at < end) {
+        size_t size = character_size(at, end);
+        char escape[8] = "\\";
+
+        if (size > 0 && (uint8_t)*at >= ' ' && *at != '"' && *at != '\\') {
+            at += size;
+            continue;
+        }
+        if (*at != '\0' && strchr(escaped, *at) != NULL) {
+            escape[1] = letters[strchr(escaped, *at) - escaped];
+        } else {
+            g_snprintf(escape, sizeof(escape), "\\u%04x",
+                       size > 0 ? (uint8_t)*at : 0xfffd);
+        }
+        valid &= size > 0;
+        add(out, plain, (size_t)(at - plain));
+        add(out, escape, strlen(escape));
+        plain = ++at;
+    }
+    add(out, plain, (size_t)(at - plain));
+    add(out, "\"", 1);
+    return valid;
+}
+
+void
+json_tokens_put_float(JsonTokensAdd add, void *out, double number)
+{
+    static const char *const formats[] = {"%.15g", "%.16g", "%.17g"};
+    char text[G_ASCII_DTOSTR_BUF_SIZE];
+
+    g_assert(isfinite(number));
+    for (unsigned i = 0; i < G_N_ELEMENTS(formats); i++) {
+        g_ascii_formatd(text, sizeof(text), formats[i], number);
+        if (g_ascii_strtod(text, NULL) == number) {
+            break;
+        }
+    }
+    add(out, text, strlen(text));
+    add(out, ".0", strpbrk(text, ".e") == NULL ? 2 : 0);
+}
