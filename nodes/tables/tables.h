@@ -54,7 +54,7 @@ SimTime tables_deadline(const Tables *tables, unsigned table);
 /* Begins a walk over the rows whose fields in the list @where are equal to
  * those of the row @values; of a repeated field, its first item counts. The key
  * or else an index has to begin with these fields; the first such one gives the
- * order. "" means all rows.
+ * order. The fields of the key may follow those of an index. "" means all rows.
  *
  * With ">=" after the last field, as in "type time>=", its value is where the
  * walk begins. With "<=", the walk begins there and goes backwards.
@@ -83,7 +83,8 @@ uint64_t tables_bytes(const Tables *tables, unsigned table);
 /* As Service.freeze() and the functions after it, in nodes/service/service.h.
  * There must be no change to commit. A snapshot may outlive its tables. It has
  * only rows, by the names of their tables. So a later program may have more
- * tables, other indexes, and new fields in its rows. */
+ * tables, other indexes, and new fields in its rows. If tables_restore() fails,
+ * the rows stay as they were. */
 TablesSnapshot *tables_snapshot(Tables *tables);
 size_t tables_snapshot_read(TablesSnapshot *snapshot, uint8_t *out,
                             size_t size);

@@ -1,0 +1,645 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A table is a map from keys to packed rows, and a set of entries for each
+ * index. An entry ends with the key, so it stays when other fields change. */
+#include "nodes/tables/tables.h"
+
+#include <stdio.h>
+
+#include "nodes/hash.h"
+#include "nodes/packed.h"
+#include "nodes/tables/btree.h"
+#include "nodes/tables/row_order.h"
+
+/* The key comes first, and the deadline last. */
+#define ORDERS_MAX (TABLE_INDEXES_MAX + 2)
+
+/* What a row and an entry take besides their bytes, on average. */
+enum { ROW_OVERHEAD = 52, ENTRY_OVERHEAD = 11 };
+
+/* A snapshot has the name and then the rows of each table that has rows. It
+ * ends with the digest. These are numbers of fields in the protobuf format. */
+enum { FIELD_NAME = 1, FIELD_ROW, FIELD_DIGEST };
+
+typedef struct Content {
+    Btree trees[ORDERS_MAX];
+    uint64_t row_bytes;
+    SimTime deadline; /* the earliest; 0: none */
+} Content;
+
+typedef struct Table {
+    TableShape shape;
+    uint64_t seed; /* for the hashes of its rows */
+    RowOrder orders[ORDERS_MAX];
+    unsigned order_count;
+    Content content;
+} Table;
+
+/* A change that is not committed. It owns its rows; one may be NULL. */
+typedef struct Change {
+    Table *table;
+    Bytes *before, *after;
+} Change;
+
+struct Tables {
+    uint64_t digest;
+    uint64_t version; /* grows with each change */
+    GArray *changes;
+    Arena arena;            /* for one change */
+    GString *entry, *other; /* for one call */
+    unsigned count;
+    Table tables[];
+};
+
+static bool
+add_order(Table *table, const char *list, char *error, size_t error_size)
+{
+    const char *wrong =
+        row_order_init(&table->orders[table->order_count], table->shape.row,
+                       list, table->order_count > 0 ? table->orders : NULL);
+
+    if (wrong != NULL) {
+        snprintf(error, error_size, "table %s: \"%s\" %s", table->shape.name,
+                 list, wrong);
+    }
+    table->order_count++;
+    return wrong == NULL;
+}
+
+static bool
+table_init(Table *table, const TableShape *shape, char *error, size_t size)
+{
+    RowOrder *last;
+
+    g_assert(shape->name != NULL && shape->row != NULL);
+    table->shape = *shape;
+    table->seed = hash_bytes(shape->name, strlen(shape->name), 0);
+    if (shape->key == NULL) {
+        snprintf(error, size, "table %s has no key", shape->name);
+        return false;
+    }
+    for (unsigned i = 0; i <= TABLE_INDEXES_MAX; i++) {
+        const char *list = i == 0 ? shape->key : shape->indexes[i - 1];
+
+        if (list != NULL && !add_order(table, list, error, size)) {
+            return false;
+        }
+    }
+    if (shape->expires == NULL) {
+        return true;
+    }
+    last = &table->orders[table->order_count];
+    if (!add_order(table, shape->expires, error, size)) {
+        return false;
+    }
+    last->deadline = last->own == 1 && last->repeated == NULL &&
+                     last->fields[0]->type == PROTOBUF_C_TYPE_UINT64;
+    if (!last->deadline) {
+        snprintf(error, size, "table %s: the deadline \"%s\" is not a uint64",
+                 shape->name, shape->expires);
+    }
+    return last->deadline;
+}
+
+static Table *
+table_named(Tables *tables, Slice name)
+{
+    for (unsigned i = 0; i < tables->count; i++) {
+        const char *own = tables->tables[i].shape.name;
+
+        if (strlen(own) == name.size &&
+            memcmp(own, name.data, name.size) == 0) {
+            return &tables->tables[i];
+        }
+    }
+    return NULL;
+}
+
+Tables *
+tables_new(const TableShape *shapes, unsigned count, char *error,
+           size_t error_size)
+{
+    Tables *tables = g_malloc0(sizeof *tables + count * sizeof(Table));
+
+    tables->changes = g_array_new(false, false, sizeof(Change));
+    tables->entry = g_string_new(NULL);
+    tables->other = g_string_new(NULL);
+    arena_init(&tables->arena);
+    for (unsigned i = 0; i < count; i++, tables->count++) {
+        if (!table_init(&tables->tables[i], &shapes[i], error, error_size)) {
+            break;
+        }
+        if (table_named(tables, slice_text(shapes[i].name)) != NULL) {
+            snprintf(error, error_size, "two tables have the name %s",
+                     shapes[i].name);
+            break;
+        }
+    }
+    if (tables->count < count) {
+        g_clear_pointer(&tables, tables_free);
+    }
+    return tables;
+}
+
+static void
+content_clear(Content *content)
+{
+    for (unsigned i = 0; i < ORDERS_MAX; i++) {
+        btree_clear(&content->trees[i]);
+    }
+}
+
+void
+tables_free(Tables *tables)
+{
+    if (tables == NULL) {
+        return;
+    }
+    tables_commit(tables);
+    for (unsigned i = 0; i < tables->count; i++) {
+        content_clear(&tables->tables[i].content);
+    }
+    g_array_unref(tables->changes);
+    g_string_free(tables->entry, true);
+    g_string_free(tables->other, true);
+    arena_clear(&tables->arena);
+    g_free(tables);
+}
+
+static Table *
+table_at(const Tables *tables, unsigned table)
+{
+    g_assert(table < tables->count);
+    return (Table *)&tables->tables[table];
+}
+
+/* Returns the message of a stored row, or NULL if @packed is NULL. */
+static void *
+unpack(const Table *table, Bytes *packed, Arena *arena)
+{
+    void *row;
+
+    if (packed == NULL) {
+        return NULL;
+    }
+    row = arena_unpack(arena, table->shape.row, slice_bytes(packed));
+    g_assert(row != NULL);
+    return row;
+}
+
+static Slice
+entry_of(const RowOrder *order, const void *row, size_t item, GString *out)
+{
+    return row_order_write(order, order->count, row, item, out);
+}
+
+/* Replaces the entries of the row @before by those of the row @after. */
+static void
+update_index(Tables *tables, Table *table, unsigned index, const void *before,
+             const void *after)
+{
+    const RowOrder *order = &table->orders[index];
+    Btree *tree = &table->content.trees[index];
+    size_t old_count = row_order_entries(order, before);
+    size_t new_count = row_order_entries(order, after);
+    bool same = old_count == new_count;
+    BtreeItem first;
+
+    for (size_t i = 0; same && i < old_count; i++) {
+        row_order_write(order, order->own, before, i, tables->entry);
+        row_order_write(order, order->own, after, i, tables->other);
+        same = tables->entry->len == tables->other->len &&
+               memcmp(tables->entry->str, tables->other->str,
+                      tables->entry->len) == 0;
+    }
+    if (same) {
+        return;
+    }
+    for (size_t i = 0; i < old_count; i++) {
+        btree_remove(tree, entry_of(order, before, i, tables->entry));
+    }
+    for (size_t i = 0; i < new_count; i++) {
+        btree_put(tree, entry_of(order, after, i, tables->entry), NULL);
+    }
+    if (order->deadline) {
+        table->content.deadline =
+            btree_find(tree, slice_text(""), BTREE_FROM, &first)
+                ? row_order_number(first.key)
+                : 0;
+    }
+}
+
+/* Takes @packed, the bytes of @row, and stores it. If it is NULL, removes the
+ * row with the key of @row. Returns the old row for the caller to release, or
+ * NULL. */
+static Bytes *
+store(Tables *tables, Table *table, const void *row, Bytes *packed)
+{
+    Content *content = &table->content;
+    Slice key = entry_of(table->orders, row, 0, tables->entry);
+    Bytes *old = packed != NULL ? btree_put(content->trees, key, packed)
+                                : btree_remove(content->trees, key);
+    const void *before =
+        table->order_count > 1 ? unpack(table, old, &tables->arena) : NULL;
+
+    for (unsigned i = 1; i < table->order_count; i++) {
+        update_index(tables, table, i, before, packed != NULL ? row : NULL);
+    }
+    if (old != NULL) {
+        tables->digest -= hash_bytes(old->data, old->size, table->seed);
+        content->row_bytes -= old->size;
+    }
+    if (packed != NULL) {
+        tables->digest += hash_bytes(packed->data, packed->size, table->seed);
+        content->row_bytes += packed->size;
+    }
+    tables->version++;
+    arena_reset(&tables->arena);
+    return old;
+}
+
+void *
+tables_get(Tables *tables, unsigned table, void *key, Arena *arena)
+{
+    Table *own = table_at(tables, table);
+
+    return unpack(own,
+                  btree_get(own->content.trees,
+                            entry_of(own->orders, key, 0, tables->entry)),
+                  arena);
+}
+
+void
+tables_put(Tables *tables, unsigned table, void *row)
+{
+    Change change = {.table = table_at(tables, table)};
+
+    arena_complete(change.table->shape.row, row);
+    change.after = bytes_new(protobuf_c_message_get_packed_size(row));
+    protobuf_c_message_pack(row, change.after->data);
+    change.before = store(tables, change.table, row, bytes_ref(change.after));
+    g_array_append_val(tables->changes, change);
+}
+
+bool
+tables_remove(Tables *tables, unsigned table, void *key)
+{
+    Change change = {.table = table_at(tables, table)};
+
+    change.before = store(tables, change.table, key, NULL);
+    if (change.before != NULL) {
+        g_array_append_val(tables->changes, change);
+    }
+    return change.before != NULL;
+}
+
+uint64_t
+tables_count(const Tables *tables, unsigned table)
+{
+    return table_at(tables, table)->content.trees[0].count;
+}
+
+SimTime
+tables_deadline(const Tables *tables, unsigned table)
+{
+    SimTime deadline = table_at(tables, table)->content.deadline;
+
+    return deadline != 0 ? deadline : SIM_NEVER;
+}
+
+uint64_t
+tables_digest(const Tables *tables)
+{
+    return tables->digest;
+}
+
+uint64_t
+tables_bytes(const Tables *tables, unsigned table)
+{
+    const Content *content = &table_at(tables, table)->content;
+    uint64_t bytes =
+        content->row_bytes + content->trees[0].count * ROW_OVERHEAD;
+
+    for (unsigned i = 0; i < ORDERS_MAX; i++) {
+        bytes += content->trees[i].key_bytes +
+                 content->trees[i].count * ENTRY_OVERHEAD;
+    }
+    return bytes;
+}
+
+size_t
+tables_mark(const Tables *tables)
+{
+    return tables->changes->len;
+}
+
+void
+tables_undo(Tables *tables, size_t mark)
+{
+    g_assert(mark <= tables->changes->len);
+    for (size_t i = tables->changes->len; i-- > mark;) {
+        Change *change = &g_array_index(tables->changes, Change, i);
+        Bytes *either = change->before != NULL ? change->before : change->after;
+        void *row = unpack(change->table, either, &tables->arena);
+        Bytes *undone = store(tables, change->table, row, change->before);
+
+        g_assert(undone == change->after);
+        bytes_unref(undone);
+        bytes_unref(change->after);
+    }
+    g_array_set_size(tables->changes, (unsigned)mark);
+}
+
+void
+tables_commit(Tables *tables)
+{
+    for (unsigned i = 0; i < tables->changes->len; i++) {
+        bytes_unref(g_array_index(tables->changes, Change, i).before);
+        bytes_unref(g_array_index(tables->changes, Change, i).after);
+    }
+    g_array_set_size(tables->changes, 0);
+}
+
+struct TableScan {
+    const Tables *tables;
+    const Table *table;
+    unsigned index; /* 0: the key */
+    Arena *arena;
+    /* The walk goes on at this side of `position`, while entries begin with the
+     * same `prefix` bytes. `position` has `capacity` bytes. */
+    BtreeSide side;
+    uint8_t *position;
+    size_t size, capacity, prefix;
+    bool over;
+    /* The last entry. It is only valid at this version of the tables. */
+    BtreeItem item;
+    uint64_t version;
+};
+
+/* Returns the number of the first order that begins with @list, and the length
+ * of the list in @fields. The key behind an index counts if no order fits
+ * without that. */
+static unsigned
+choose_order(const Table *table, Slice list, unsigned *fields)
+{
+    for (int with_key = 0; with_key <= 1; with_key++) {
+        for (unsigned i = 0; i < table->order_count; i++) {
+            int count = row_order_match(&table->orders[i], list);
+
+            *fields = (unsigned)count;
+            if (count >= 0 && (with_key || *fields <= table->orders[i].own)) {
+                return i;
+            }
+        }
+    }
+    g_error("table %s: no key or index begins with \"%.*s\"", table->shape.name,
+            (int)list.size, list.data);
+}
+
+static void
+set_position(TableScan *scan, Slice position)
+{
+    if (position.size >= scan->capacity) {
+        scan->capacity = 2 * position.size + 16;
+        scan->position = arena_alloc(scan->arena, scan->capacity);
+    }
+    memcpy(scan->position, position.data, position.size);
+    scan->size = position.size;
+}
+
+TableScan *
+tables_scan(Tables *tables, unsigned table, const char *where, void *values,
+            Arena *arena)
+{
+    TableScan *scan = arena_alloc(arena, sizeof *scan);
+    Slice list = slice_of(where, strcspn(where, "<>"));
+    const char *relation = where + list.size;
+    const RowOrder *order;
+    unsigned fields;
+
+    *scan = (TableScan){tables, table_at(tables, table), .arena = arena,
+                        .side = *relation == '<' ? BTREE_BEFORE : BTREE_FROM};
+    scan->index = choose_order(scan->table, list, &fields);
+    order = &scan->table->orders[scan->index];
+    for (unsigned i = 0; i < fields; i++) {
+        if (order->fields[i] == order->repeated &&
+            row_order_entries(order, values) == 0) {
+            scan->over = true;
+            return scan;
+        }
+    }
+    set_position(scan,
+                 row_order_write(order, fields, values, 0, tables->entry));
+    scan->prefix = scan->size;
+    if (*relation != '\0') {
+        g_assert(fields > 0 && strcmp(relation + 1, "=") == 0);
+        scan->prefix =
+            row_order_write(order, fields - 1, values, 0, tables->entry).size;
+    }
+    if (scan->side == BTREE_BEFORE) {
+        /* Go behind all entries that begin with the position. The last field
+         * has a byte that is not 255. */
+        while (++scan->position[scan->size - 1] == 0) {
+            scan->size--;
+        }
+    }
+    return scan;
+}
+
+void *
+tables_next(TableScan *scan)
+{
+    const Btree *trees = scan->table->content.trees;
+    bool backwards = scan->side == BTREE_BEFORE;
+    BtreeItem *item = &scan->item;
+    Bytes *row;
+
+    if (scan->over) {
+        return NULL;
+    }
+    if (item->leaf != NULL && scan->version == scan->tables->version) {
+        scan->over = !btree_step(&trees[scan->index], backwards, item);
+    } else {
+        scan->over =
+            !btree_find(&trees[scan->index],
+                        slice_of(scan->position, scan->size), scan->side, item);
+    }
+    if (scan->over || item->key.size < scan->prefix ||
+        memcmp(item->key.data, scan->position, scan->prefix) != 0) {
+        scan->over = true;
+        return NULL;
+    }
+    set_position(scan, item->key);
+    scan->side = backwards ? BTREE_BEFORE : BTREE_AFTER;
+    scan->version = scan->tables->version;
+    row =
+        scan->index == 0
+            ? item->value
+            : btree_get(trees, row_order_key(&scan->table->orders[scan->index],
+                                             item->key));
+    g_assert(row != NULL);
+    return unpack(scan->table, row, scan->arena);
+}
+
+struct TablesSnapshot {
+    uint64_t digest;
+    GString *field; /* the bytes that come next, from `offset` on */
+    size_t offset;
+    unsigned table, count;
+    BtreeItem next; /* the next row of that table, unless its leaf is NULL */
+    struct {
+        char *name;
+        Btree rows;
+    } tables[];
+};
+
+TablesSnapshot *
+tables_snapshot(Tables *tables)
+{
+    TablesSnapshot *snapshot = g_malloc0(
+        sizeof *snapshot + tables->count * sizeof snapshot->tables[0]);
+
+    g_assert(tables_mark(tables) == 0);
+    snapshot->digest = tables->digest;
+    snapshot->field = g_string_new(NULL);
+    for (unsigned i = 0; i < tables->count; i++) {
+        const Table *table = &tables->tables[i];
+
+        if (tables_count(tables, i) > 0) {
+            snapshot->tables[snapshot->count].name =
+                g_strdup(table->shape.name);
+            snapshot->tables[snapshot->count++].rows =
+                btree_copy(table->content.trees);
+        }
+    }
+    return snapshot;
+}
+
+static void
+set_field(TablesSnapshot *snapshot, uint32_t number, Slice bytes)
+{
+    uint8_t head[16];
+
+    g_string_truncate(snapshot->field, 0);
+    g_string_append_len(snapshot->field, (char *)head,
+                        packed_put_length(head, number, bytes.size) - head);
+    g_string_append_len(snapshot->field, (const char *)bytes.data,
+                        (gssize)bytes.size);
+    snapshot->offset = 0;
+}
+
+/* Returns false at the end of the snapshot. */
+static bool
+next_field(TablesSnapshot *snapshot)
+{
+    uint64_t digest = GUINT64_TO_LE(snapshot->digest);
+    BtreeItem *next = &snapshot->next;
+    unsigned table = snapshot->table;
+
+    if (table > snapshot->count) {
+        return false;
+    }
+    if (table == snapshot->count) {
+        set_field(snapshot, FIELD_DIGEST, slice_of(&digest, sizeof digest));
+        snapshot->table++;
+    } else if (next->leaf == NULL) {
+        set_field(snapshot, FIELD_NAME,
+                  slice_text(snapshot->tables[table].name));
+        btree_find(&snapshot->tables[table].rows, slice_text(""), BTREE_FROM,
+                   next);
+    } else {
+        set_field(snapshot, FIELD_ROW, slice_bytes(next->value));
+        if (!btree_step(&snapshot->tables[table].rows, false, next)) {
+            next->leaf = NULL;
+            snapshot->table++;
+        }
+    }
+    return true;
+}
+
+size_t
+tables_snapshot_read(TablesSnapshot *snapshot, uint8_t *out, size_t size)
+{
+    const GString *field = snapshot->field;
+    size_t done = 0;
+
+    while (done < size &&
+           (snapshot->offset < field->len || next_field(snapshot))) {
+        size_t count = MIN(size - done, field->len - snapshot->offset);
+
+        memcpy(out + done, field->str + snapshot->offset, count);
+        snapshot->offset += count;
+        done += count;
+    }
+    return done;
+}
+
+void
+tables_snapshot_free(TablesSnapshot *snapshot)
+{
+    for (unsigned i = 0; i < snapshot->count; i++) {
+        g_free(snapshot->tables[i].name);
+        btree_clear(&snapshot->tables[i].rows);
+    }
+    g_string_free(snapshot->field, true);
+    g_free(snapshot);
+}
+
+/* Fills empty @tables. Returns false if @bytes are damaged. */
+static bool
+load(Tables *tables, Slice bytes)
+{
+    PackedReader reader = packed_reader(bytes);
+    Table *table = NULL;
+
+    for (;;) {
+        uint32_t tag = packed_get_tag(&reader);
+        Slice field = packed_get_bytes(&reader);
+        uint64_t digest = GUINT64_TO_LE(tables->digest);
+        void *row;
+
+        if (reader.bad) {
+            return false;
+        }
+        if (tag == PACKED_TAG(FIELD_NAME, PACKED_BYTES) &&
+            (table = table_named(tables, field)) != NULL) {
+            continue;
+        }
+        if (tag != PACKED_TAG(FIELD_ROW, PACKED_BYTES) || table == NULL) {
+            return tag == PACKED_TAG(FIELD_DIGEST, PACKED_BYTES) &&
+                   reader.at == reader.end && field.size == sizeof digest &&
+                   memcmp(field.data, &digest, sizeof digest) == 0;
+        }
+        row = arena_unpack(&tables->arena, table->shape.row, field);
+        if (row == NULL) {
+            return false;
+        }
+        /* If two rows have one key, the digest will be wrong. */
+        bytes_unref(
+            store(tables, table, row, bytes_copy(field.data, field.size)));
+    }
+}
+
+bool
+tables_restore(Tables *tables, Slice bytes)
+{
+    g_autofree Content *old = g_new(Content, tables->count);
+    uint64_t old_digest = tables->digest;
+    bool loaded;
+
+    tables_commit(tables);
+    tables->digest = 0;
+    tables->version++;
+    for (unsigned i = 0; i < tables->count; i++) {
+        old[i] = tables->tables[i].content;
+        tables->tables[i].content = (Content){0};
+    }
+    loaded = load(tables, bytes);
+    for (unsigned i = 0; i < tables->count; i++) {
+        content_clear(loaded ? &old[i] : &tables->tables[i].content);
+        if (!loaded) {
+            tables->tables[i].content = old[i];
+        }
+    }
+    tables->digest = loaded ? tables->digest : old_digest;
+    return loaded;
+}
