@@ -5,6 +5,8 @@ PROTO_FILES = %D%/control.proto %D%/raft.proto %D%/kv.proto \
 	%D%/service.proto %D%/counter.proto %D%/cluster.proto %D%/swim.proto \
 	%D%/scheduler.proto %D%/broker.proto
 PROTO_FILES += %D%/call.proto
+PROTO_FILES += %D%/registry.proto %D%/events.proto %D%/config.proto
+PROTO_FILES += %D%/telemetry.proto
 PROTO_C = $(PROTO_FILES:.proto=.pb-c.c)
 PROTO_H = $(PROTO_FILES:.proto=.pb-c.h)
 

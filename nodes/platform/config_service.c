@@ -1,0 +1,245 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The service "config" of proto/config.proto. Equal values of JSON have equal
+ * texts, so values are compared as text. */
+#include "nodes/bugs.h"
+#include "nodes/declared/topics.h"
+#include "nodes/platform/platform.h"
+#include "proto/config.pb-c.h"
+
+typedef Config__Entry Entry;
+typedef Seedbed__Call__Json Json;
+
+TABLE(entries, Entry, config__entry, .shape.key = "path");
+TABLE(changes, Config__Change, config__change, .shape.key = "path version");
+
+static Entry *
+need_entry(Call *call, char *path)
+{
+    Entry *entry = GET(entries, .path = path);
+
+    REQUIRE(entry != NULL, "path_not_found", "%s is not defined", path);
+    return entry;
+}
+
+/* Returns the entries of @path and below it. */
+static Config__Entries
+find_below(Call *call, char *path)
+{
+    size_t size = strlen(path);
+    Config__Entries found = {0};
+
+    EACH (entry, entries, "path>=", .path = path) {
+        if (strncmp(entry->path, path, size) != 0) {
+            break;
+        }
+        if (size == 0 || entry->path[size] == '.' ||
+            entry->path[size] == '\0') {
+            APPEND(&found, entries, entry);
+        }
+    }
+    return found;
+}
+
+static const char *
+type_of(const Json *value)
+{
+    switch (value != NULL ? *value->text : '\0') {
+    case '\0':
+    case 'n':
+        return "null";
+    case 't':
+    case 'f':
+        return "a boolean";
+    case '"':
+        return "a string";
+    case '[':
+        return "a list";
+    case '{':
+        return "an object";
+    default:
+        return "a number";
+    }
+}
+
+/* Returns NULL if the rules of @entry allow @value, and else what they expect. */
+static const char *
+expected(Call *call, const Entry *entry, const Json *value)
+{
+    const Config__Range *range = entry->range;
+    bool chosen = entry->n_choices == 0;
+
+    if (strcmp(type_of(value), "null") == 0) {
+        return "a value";
+    }
+    if (strcmp(type_of(value), type_of(entry->standard)) != 0) {
+        return type_of(entry->standard);
+    }
+    if (range != NULL && (range->min > range->max ||
+                          !g_ascii_string_to_signed(value->text, 10, range->min,
+                                                    range->max, NULL, NULL))) {
+        return call_text(call,
+                         "a whole number from %" G_GINT64_FORMAT
+                         " to %" G_GINT64_FORMAT,
+                         range->min, range->max);
+    }
+    for (size_t i = 0; i < entry->n_choices; i++) {
+        chosen |= strcmp(entry->choices[i]->text, value->text) == 0;
+    }
+    return chosen ? NULL : "one of its choices";
+}
+
+static void
+validate(Call *call, const Entry *entry, const Json *value)
+{
+    const char *wanted = expected(call, entry, value);
+
+    REQUIRE(wanted == NULL, "invalid", "%s: found %.60s, expected %s",
+            entry->path, value != NULL ? value->text : "nothing", wanted);
+}
+
+static void
+set(Call *call, Entry *entry, Json *value)
+{
+    uint64_t kept = call_setting(call, "history");
+    Config__Change change = {.path = entry->path,
+                             .version = call_next_id(call),
+                             .value = value,
+                             .time = call->wall};
+
+    g_assert(change.version > entry->version);
+    entry->value = value;
+    entry->version = change.version;
+    PUT(changes, &change);
+    if (++entry->changes > kept) {
+        REMOVE(changes, .path = entry->path,
+               .version = FIRST(changes, "path", .path = entry->path)->version);
+    }
+    PUT(entries, entry);
+    PUBLISH(updated, &change);
+    telemetry_count(call, "config.updated", 1);
+}
+
+static void
+on_define(Call *call, const Entry *in)
+{
+    Entry *old = GET(entries, .path = in->path), entry = *in;
+    bool stays;
+
+    REQUIRE(topics_valid(in->path, false), "invalid",
+            "'%s' is no path; expected words with dots between them", in->path);
+    entry.standard = in->value;
+    validate(call, &entry, in->value);
+    entry.version = old != NULL ? old->version : 0;
+    entry.changes = old != NULL ? old->changes : 0;
+    stays = old != NULL && strcmp(old->value->text, old->standard->text) != 0 &&
+            (expected(call, &entry, old->value) == NULL ||
+             BUG(CONFIG_OLD_VALUE_UNCHECKED));
+    set(call, &entry, stays ? old->value : in->value);
+    ANSWER(&entry);
+}
+
+static void
+on_update(Call *call, const Config__Update *in)
+{
+    Entry *entry = need_entry(call, in->path);
+
+    REQUIRE(entry->updatable, "config_update_forbidden", "%s cannot be updated",
+            in->path);
+    REQUIRE(in->version == 0 || in->version == entry->version, "conflict",
+            "%s has another version", in->path);
+    validate(call, entry, in->value);
+    set(call, entry, in->value);
+    ANSWER(entry);
+}
+
+static void
+on_reset(Call *call, const Config__Path *in)
+{
+    Config__Entries all = find_below(call, in->path), out = {0};
+
+    for (size_t i = 0; i < all.n_entries; i++) {
+        Entry *entry = all.entries[i];
+
+        if (strcmp(entry->value->text, entry->standard->text) != 0) {
+            set(call, entry, entry->standard);
+            APPEND(&out, entries, entry);
+        }
+    }
+    ANSWER(&out);
+}
+
+static void
+on_get(Call *call, const Config__Path *in)
+{
+    ANSWER(need_entry(call, in->path));
+}
+
+static void
+on_list(Call *call, const Config__Path *in)
+{
+    Config__Entries out = find_below(call, in->path);
+
+    ANSWER(&out);
+}
+
+static void
+on_updatable(Call *call, const Config__Path *in)
+{
+    Config__Entries all = find_below(call, in->path), out = {0};
+
+    for (size_t i = 0; i < all.n_entries; i++) {
+        if (all.entries[i]->updatable) {
+            APPEND(&out, entries, all.entries[i]);
+        }
+    }
+    ANSWER(&out);
+}
+
+static void
+on_history(Call *call, const Config__Path *in)
+{
+    Config__Changes out = {0};
+
+    EACH (change, changes, "path", .path = need_entry(call, in->path)->path) {
+        APPEND(&out, changes, change);
+    }
+    ANSWER(&out);
+}
+
+static void
+on_changed(Call *call, const Config__Path *in)
+{
+    Config__Entries all = find_below(call, in->path), out = {0};
+
+    for (size_t i = 0; i < all.n_entries; i++) {
+        if (all.entries[i]->version > in->version) {
+            APPEND(&out, entries, all.entries[i]);
+        }
+    }
+    if (out.n_entries == 0) {
+        call_wait(call, "config.updated");
+    }
+    ANSWER(&out);
+}
+
+static void
+values_are_valid(Call *call)
+{
+    EACH (entry, entries, "") {
+        validate(call, entry, entry->value);
+    }
+}
+
+const Declared config_service = {
+    DECLARED("config", config__),
+    .operations = {OPERATION(define, Config__Entry, .role = ROLE_ADMIN),
+                   OPERATION(update, Config__Update),
+                   OPERATION(reset, Config__Path), OPERATION(get, Config__Path),
+                   OPERATION(list, Config__Path),
+                   OPERATION(updatable, Config__Path),
+                   OPERATION(history, Config__Path),
+                   OPERATION(changed, Config__Path)},
+    .tables = {&entries, &changes},
+    .settings = {{"history", CONFIG_COUNT, "100", 1, 10000,
+                  "How many changes of each path are kept."}},
+    .invariant = values_are_valid};

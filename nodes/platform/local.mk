@@ -1,0 +1,8 @@
+# SPDX-License-Identifier: Apache-2.0
+libnodes_a_SOURCES += %D%/platform.h
+libnodes_a_SOURCES += %D%/registry.c
+libnodes_a_SOURCES += %D%/events.c
+libnodes_a_SOURCES += %D%/config_service.c
+libnodes_a_SOURCES += %D%/telemetry.c
+
+EXTRA_DIST += %D%/README.md
