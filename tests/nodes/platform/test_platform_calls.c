@@ -1,0 +1,241 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tests declared services by their answers: what the layer promises, and the
+ * services registry, events, config and telemetry. */
+#include "tests/nodes/platform/replica.h"
+
+#include <stdlib.h>
+
+static const Declared *const services[] = {&registry_service, &events_service,
+                                           &config_service, &telemetry_service,
+                                           NULL};
+
+/* A line is "OPERATION REQUEST => PATTERN", with * and ? in the pattern. Or it
+ * is "at SECONDS", at which the leader lets rows expire, or "tenant NAME". */
+static const struct {
+    const char *config;
+    const char *lines[24];
+} stories[] = {
+    /* A failed command leaves no rows, no events and no counts. */
+    {"",
+     {"events.store_batch {'events':[{'type':'a'},{}]} => invalid: *",
+      "events.stats {} => *'last_id':0,'stored':0,'kept':0,*",
+      "telemetry.metrics {} => {'series':[],*",
+      "events.store_batch {'events':[{'type':'a'},{'type':'b','id':7},"
+      "{'type':'c','id':3},{'type':'d'}]} => {'ids':[1,7,3,8]}",
+      "telemetry.metrics {} => *'events.stored'*'value':4,'count':1,*",
+      "events.store {'type':'a','id':7} => conflict: *"}},
+    /* A service that is left out takes no calls, and others do without it. */
+    {"services = events",
+     {"events.store {'type':'a'} => {'ids':[1]}",
+      "telemetry.metrics {} => unknown_operation: *",
+      "cluster.position {} => *'after':0}"}},
+    /* Tenants get neither these services nor their events. */
+    {"",
+     {"events.publish {'topic':'a.b','data':1} => {}", "tenant t1",
+      "events.stats {} => forbidden: *",
+      "cluster.watch {'pattern':'>'} => wait: >*"}},
+    /* Patterns and subscriptions. */
+    {"",
+     {"events.publish {'topic':'a.b','data':1} => {}",
+      "events.subscribe {'name':'s','pattern':'a.*'} => *'after':1}",
+      "events.receive {'name':'s'} => wait: a.?: ",
+      "events.publish {'topic':'a.b.c'} => {}",
+      "events.publish {'topic':'a.c','data':{'x':[2]}} => {}",
+      "events.receive {'name':'s'} => {'events':[{'id':3,*{'x':[2]}*'after':3}",
+      "events.acknowledge {'name':'s','after':4} => invalid: *",
+      "events.acknowledge {'name':'s','after':3} => *'after':3}",
+      "events.receive {'name':'s'} => wait: *",
+      "cluster.watch {'pattern':'a.>','limit':2} => *'a.b'*'a.b.c'*'after':2}",
+      "cluster.watch {'pattern':'a.>.b'} => invalid: *",
+      "events.publish {'topic':'a..b'} => invalid: *",
+      "events.publish {'topic':'registry.registered'} => invalid: *"}},
+    /* A lease ends with all names of its process, unless it is renewed. */
+    {"registry_lease = 10 s",
+     {"registry.wait_for {'name':'a'} => wait: registry.?: ",
+      "registry.register {'name':'a','pid':'p'} => *",
+      "registry.register {'name':'b','pid':'p'} => *",
+      "registry.register {'name':'a','pid':'q'} => already_registered: p",
+      "registry.register {'namespace':'n','name':'a','pid':'q'} => {*", "at 9",
+      "registry.renew {'pid':'q','problem':'slow'} => {*",
+      "registry.health {'namespace':'n','name':'a'} => unhealthy: slow",
+      "registry.wait_for {'namespace':'n','name':'a'} => wait: *",
+      "registry.list {'name':'a'} => "
+      "{'names':[{'namespace':'','name':'b',*0}]}",
+      "registry.monitor {'pid':'p'} => wait: registry.unmonitored*", "at 10",
+      "registry.monitor {'pid':'p'} => {}",
+      "registry.lookup {'name':'b'} => not_found: *",
+      "registry.lookup {'namespace':'n','name':'a'} => *'pid':'q'*",
+      "registry.renew {'pid':'p'} => not_found: *",
+      "cluster.watch {'pattern':'*.unmonitored'} => *'p','problem':'lease'*"}},
+    /* Queries, chains and retention. */
+    {"events_retention = 10 s",
+     {"events.store {'type':'a','metadata':{'k':'1','l':'2'}} => *",
+      "at 2",
+      "events.store {'type':'b','parent_id':1,'metadata':{'k':'1'}} => *",
+      "at 4",
+      "events.store {'type':'a','correlation_id':'c'} => *",
+      "events.get {'id':1} => *'correlation_id':'*-*-4*-*-*','parent_id'*",
+      "events.query {'type':'a'} => {'events':[{'id':3,*{'id':1,*",
+      "events.query {'oldest_first':true,'offset':1} => *[{'id':2,*{'id':3,*",
+      "events.count {'metadata':{'k':'1'}} => {'count':2}",
+      "events.count {'metadata':{'k':'1','l':'2'}} => {'count':1}",
+      "events.count {'type':'b','correlation_id':'c'} => {'count':0}",
+      "events.count {'within':2000000000} => {'count':2}",
+      "events.count {'created_after':1000002000000000} => {'count':1}",
+      "events.count {'created_before':1000002000000000} => {'count':1}",
+      "events.chain {'id':2} => {'events':[{'id':1,*{'id':2,*",
+      "events.prune {'created_before':1000002000000000} => {'count':1}",
+      "at 12",
+      "events.count {} => {'count':1}",
+      "at 14",
+      "events.store {'type':'a'} => {'ids':[4]}"}},
+    /* Rules and history of a value. */
+    {"config_history = 2",
+     {"config.define {'path':'a.b','value':1,'updatable':true,"
+      "'range':{'min':1,'max':9}} => {*",
+      "config.define {'path':'a.bc','value':'x'} => {*",
+      "config.update {'path':'a.bc','value':'y'} => config_update_forbidden*",
+      "config.update {'path':'a','value':2} => path_not_found: *",
+      "config.update {'path':'a.b','value':'2'} => invalid: *a number",
+      "config.update {'path':'a.b','value':10} => invalid: *from 1 to 9",
+      "config.update {'path':'a.b','value':2,'version':2} => conflict: *",
+      "config.changed {'path':'a.b','version':1} => wait: *",
+      "config.update {'path':'a.b','value':5,'version':1} => *'version':3,*",
+      "config.changed {'path':'a','version':2} => {'entries':[{'path':'a.b',*",
+      "config.define {'path':'a.b','value':2} => {'path':'a.b','value':5,*",
+      "config.history {'path':'a.b'} => *[{'path':'a.b','version':3,*:4,*",
+      "config.define {'path':'a.b','value':2,'choices':[2]} => *'value':2,*",
+      "config.updatable {} => {'entries':[]}"}},
+    /* Series of nodes are merged; bad samples are counted. */
+    {"telemetry_series_max = 4",
+     {"telemetry.record {'samples':["
+      "{'name':'c','node':1,'labels':{'a':'1','b':'2'}},"
+      "{'name':'c','node':2,'labels':{'b':'2','a':'1'},'value':4},"
+      "{'name':'g','kind':'gauge','value':7},"
+      "{'name':'g','kind':'gauge','value':-2},"
+      "{'name':'h','kind':'histogram','value':1000},"
+      "{'name':'h','kind':'histogram','value':100},"
+      "{'name':'g'},{'name':'c','value':-1},{'name':'fifth'},{}]} => {}",
+      "telemetry.metrics {'prefix':'c'} => "
+      "*[{'name':'c',*'value':5,'count':2,*",
+      "telemetry.metrics {'prefix':'c','node':2} => *'value':4,'count':1,*",
+      "telemetry.metrics {'prefix':'g'} => *'value':-2,'count':2,*",
+      "telemetry.metrics {'prefix':'h'} => *'p50':103,'p95':1000,*",
+      "telemetry.metrics {'prefix':'telemetry.dropped'} => *'value':4,*",
+      "at 300", "telemetry.metrics {} => {'series':[],*"}},
+};
+
+static void
+follow(Replica *replica, const char *line)
+{
+    g_auto(GStrv) halves = g_strsplit(line, " => ", 2);
+    g_auto(GStrv) words = g_strsplit(halves[0], " ", 2);
+    const char *said;
+
+    if (strcmp(words[0], "at") == 0) {
+        replica->now = g_ascii_strtoull(words[1], NULL, 10) * SIM_S;
+        replica_apply(replica, (Envelope){.verb = ENVELOPE_EXPIRE});
+    } else if (strcmp(words[0], "tenant") == 0) {
+        replica->tenant = line + strlen("tenant ");
+    } else {
+        said = replica_call(replica, words[0], words[1]);
+        ck_assert_msg(g_pattern_match_simple(halves[1], said), "%s\nsaid %s",
+                      line, said);
+    }
+}
+
+START_TEST(answers)
+{
+    Replica *replica = replica_new(services, stories[_i].config);
+
+    for (const char *const *line = stories[_i].lines; *line != NULL; line++) {
+        follow(replica, *line);
+    }
+    replica_free(replica);
+}
+END_TEST
+
+/* Only a watcher that has missed an event of its own expires. */
+START_TEST(old_events)
+{
+    Replica *replica = replica_new(services, "cluster_events_kept = 2 KiB");
+
+    for (unsigned i = 0; i < 100; i++) {
+        follow(replica, "events.publish {'topic':'often'} => {}");
+    }
+    follow(replica, "events.publish {'topic':'rare'} => {}");
+    follow(replica, "cluster.watch {'pattern':'rare'} => *'id':101,*");
+    follow(replica, "cluster.watch {'pattern':'often'} => expired: *");
+    follow(replica, "cluster.watch {'pattern':'often','after':99} => *:100,*");
+    replica_free(replica);
+}
+END_TEST
+
+START_TEST(stored_events_are_bounded)
+{
+    Replica *replica = replica_new(services, "events_memory = 4 KiB");
+
+    for (unsigned i = 0; i < 100; i++) {
+        follow(replica, "events.store {'type':'a'} => {'ids':*");
+    }
+    follow(replica, "events.get {'id':1} => not_found: *");
+    follow(replica, "events.get {'id':100} => {'id':100,*");
+    follow(replica, "events.stats {} => *'bytes':????,'evicted':??}");
+    replica_free(replica);
+}
+END_TEST
+
+static void
+assert_refused(const Declared *service, const char *config, const char *text)
+{
+    g_autoptr(GString) rest = g_string_new(NULL);
+    char error[200] = "";
+    Catalog *catalog =
+        catalog_new((const Declared *[]){service, NULL}, error, sizeof(error));
+    MachineHost host;
+
+    if (catalog != NULL) {
+        machine_host_init(&host, catalog);
+        ck_assert(
+            !machine_host_configure(&host, config, rest, error, sizeof(error)));
+        machine_host_clear(&host);
+        catalog_free(catalog);
+    }
+    ck_assert_msg(strstr(error, text) != NULL, "%s", error);
+}
+
+START_TEST(mistakes)
+{
+    Declared wrong = registry_service;
+
+    assert_refused(&wrong, "services = regitsry", "some of: registry");
+    assert_refused(&wrong, "registry_lease = 0 s", "registry_lease: found");
+    wrong.operations[0].request = "Registry__Process";
+    assert_refused(&wrong, "", "found no OPERATION(register, Registry__Name)");
+    wrong = registry_service;
+    wrong.queries = NULL;
+    assert_refused(&wrong, "", "has no rpc lookup");
+    wrong.name = "cluster";
+    assert_refused(&wrong, "", "is taken");
+}
+END_TEST
+
+int
+main(void)
+{
+    Suite *suite = suite_create("platform_calls");
+    TCase *tests = tcase_create("calls");
+    SRunner *runner;
+    int failed;
+
+    tcase_add_loop_test(tests, answers, 0, G_N_ELEMENTS(stories));
+    tcase_add_test(tests, old_events);
+    tcase_add_test(tests, stored_events_are_bounded);
+    tcase_add_test(tests, mistakes);
+    suite_add_tcase(suite, tests);
+    runner = srunner_create(suite);
+    srunner_run_all(runner, CK_ENV);
+    failed = srunner_ntests_failed(runner);
+    srunner_free(runner);
+    return failed == 0 ? EXIT_SUCCESS : EXIT_FAILURE;
+}
