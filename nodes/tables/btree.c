@@ -107,7 +107,7 @@ node_release(BtreeNode *node)
 
 /* Takes a reference to @node, and returns an equal node that is not shared. */
 static BtreeNode *
-unshare(BtreeNode *node)
+own_copy(BtreeNode *node)
 {
     if (node->references == 1) {
         return node;
@@ -206,10 +206,10 @@ split(BtreeNode *parent, unsigned place, Slice newest)
 static BtreeNode *
 merge(BtreeNode *parent, unsigned place)
 {
-    BtreeNode *right = unshare(parent->values[place + 1]);
+    BtreeNode *right = own_copy(parent->values[place + 1]);
 
     parent->values[place] =
-        move_items(unshare(parent->values[place]), right, 0);
+        move_items(own_copy(parent->values[place]), right, 0);
     node_release(right);
     delete_at(parent, place + 1);
     return split(parent, place, slice_text(""));
@@ -254,7 +254,7 @@ change_node(BtreeNode *node, Change *change)
     unsigned below = rank(node, change->key, true), place = below - 1;
     BtreeNode *child;
 
-    node = unshare(node);
+    node = own_copy(node);
     if (!node->inner) {
         return change_leaf(node, below, change);
     }
