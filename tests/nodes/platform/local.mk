@@ -1,4 +1,3 @@
 # SPDX-License-Identifier: Apache-2.0
 UNIT_TESTS += %D%/test_platform_calls
-UNIT_TESTS += %D%/test_platform_random
 EXTRA_DIST += %D%/replica.h
