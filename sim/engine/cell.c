@@ -259,6 +259,9 @@ start(Cell *cell)
          * own. */
         cell_memory(cell, cell->memory_budget, cell->now + 1);
     }
+    if (cell->starts_paused && cell->incarnation == 1) {
+        cell_pause(cell, true, cell->now);
+    }
     return true;
 }
 

@@ -164,10 +164,11 @@ typedef struct Cell {
     bool up;      /* a program runs */
     bool powered; /* the machine runs: false after a crash */
     bool paused;
-    bool failed;    /* the program crashed by itself: see `death` */
-    bool wipe;      /* the disk is empty after the next crash */
-    bool held_down; /* a crash, kill or stop is in force: no start */
-    bool stopping;  /* the program was asked to stop */
+    bool starts_paused; /* a pause began before the first start */
+    bool failed;        /* the program crashed by itself: see `death` */
+    bool wipe;          /* the disk is empty after the next crash */
+    bool held_down;     /* a crash, kill or stop is in force: no start */
+    bool stopping;      /* the program was asked to stop */
     bool condemned; /* its disk lost data unnoticeably: never start it again */
     uint64_t memory_budget; /* sent after each start; 0: none */
     CellWorld *world;

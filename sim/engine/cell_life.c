@@ -249,6 +249,7 @@ cell_restart(Cell *cell, SimTime at)
 void
 cell_pause(Cell *cell, bool paused, SimTime at)
 {
+    cell->starts_paused = paused && cell->incarnation == 0;
     if (!cell->up || cell->paused == paused) {
         return;
     }

@@ -375,10 +375,10 @@ burst(NodeId self, const Input *input, Effects *fx)
 
 START_TEST(a_paused_node_gets_everything_in_order_when_it_goes_on)
 {
-    Rig *rig = rig_new(PLAIN,
-                       "- {at: 9 ms, kind: pause, nodes: n1, for: 11 "
-                       "ms}\n",
-                       1, burst);
+    static const char *const plans[] = {
+        "- {at: 9 ms, kind: pause, nodes: n1, for: 11 ms}\n",
+        "- {at: 0 s, kind: pause, nodes: n1, for: 20 ms}\n"};
+    Rig *rig = rig_new(PLAIN, plans[_i], 1, burst);
 
     rig_run(rig, 20 * SIM_MS);
     ck_assert_uint_eq(rig_count(rig, "+ pause n1"), 1);
@@ -770,8 +770,8 @@ cell_suite(void)
     tcase_add_test(time, a_timer_is_replaced_and_cancelled);
     tcase_add_loop_test(time, drift_moves_timers_to_other_true_times, 0, 3);
     tcase_add_test(time, timers_do_not_outlive_their_incarnation);
-    tcase_add_test(time,
-                   a_paused_node_gets_everything_in_order_when_it_goes_on);
+    tcase_add_loop_test(
+        time, a_paused_node_gets_everything_in_order_when_it_goes_on, 0, 2);
     tcase_add_test(time, a_slow_cpu_takes_its_time_for_each_input);
     tcase_add_test(time, each_of_many_timers_is_found_again);
     tcase_add_test(time, a_full_inbox_drops_datagrams_and_nothing_else);
