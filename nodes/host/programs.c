@@ -34,12 +34,18 @@ static const struct {
     {&script_program, false, {NULL}},
 };
 
+static bool
+is_script_file(const char *name)
+{
+    return g_str_has_suffix(name, ".lua") &&
+           !g_file_test(name, G_FILE_TEST_IS_EXECUTABLE);
+}
+
 /* @advice says what to do if @name is an executable. */
 static const NodeProgram *
 find(const char *name, const char *advice, char *error, size_t error_size)
 {
-    if (g_str_has_suffix(name, ".lua") &&
-        !g_file_test(name, G_FILE_TEST_IS_EXECUTABLE)) {
+    if (is_script_file(name)) {
         snprintf(error, error_size,
                  "found a script, expected a program; only the key script_file "
                  "takes scripts");
@@ -69,6 +75,12 @@ programs_find(const char *name, char *error, size_t error_size)
 const NodeProgram *
 programs_find_live(const char *name, char *error, size_t error_size)
 {
+    if (is_script_file(name) || strcmp(name, script_program.name) == 0) {
+        snprintf(error, error_size,
+                 "found a script, expected a program; a script runs live only "
+                 "as a client, with `seedbed script`");
+        return NULL;
+    }
     return find(name, "only shared objects can run live", error, error_size);
 }
 

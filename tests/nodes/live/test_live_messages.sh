@@ -48,6 +48,12 @@ done <log1
 module live/talker 'log_format = xml'
 task 1 254
 complains "seedbed-node: conf1:5: log_format: found 'xml', expected text or json"
+for program in script node.lua; do
+    module live/talker
+    sed -i "s/^program = .*/program = $program/" conf1
+    task 1 254
+    complains 'seedbed-node: conf1:2: program: found a script, expected a program; a script runs live only as a client, with `seedbed script`'
+done
 
 # Audit lines wait for a slow reader.
 module live/talker 'config.flood = 3' 'config.last = dropped'
