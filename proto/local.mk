@@ -20,10 +20,10 @@ CLEANFILES += $(PROTO_C) $(PROTO_H)
 EXTRA_DIST += $(PROTO_FILES)
 
 %.pb-c.c %.pb-c.h: %.proto
-	$(AM_V_GEN)$(MKDIR_P) $(top_builddir)/proto && \
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
 	  $(PROTOC) --plugin=protoc-gen-c=$(PROTOC_GEN_C) \
 	  --proto_path=$(top_srcdir) --c_out=$(top_builddir) \
-	  $(top_srcdir)/proto/$(notdir $<)
+	  $(top_srcdir)/$*.proto
 
 # A row for each message, so that scripts can use it by its name.
 BUILT_SOURCES += %D%/messages.def

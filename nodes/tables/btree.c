@@ -41,10 +41,13 @@ value_at(const BtreeNode *node, unsigned place)
 static int
 compare(Slice a, Slice b)
 {
-    size_t common = MIN(a.size, b.size);
+    size_t common = MIN(a.size, b.size), i = 0;
 
-    /* Most keys are too short for memcmp() to pay. */
-    for (size_t i = 0; i < common; i++) {
+    /* Keys are too short for a call of memcmp() to pay. This one is inlined. */
+    while (i + 8 <= common && memcmp(a.data + i, b.data + i, 8) == 0) {
+        i += 8;
+    }
+    for (; i < common; i++) {
         if (a.data[i] != b.data[i]) {
             return a.data[i] - b.data[i];
         }

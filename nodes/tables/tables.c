@@ -1,54 +1,20 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* A table is a map from keys to packed rows, and a set of entries for each
  * index. An entry ends with the key, so it stays when other fields change. */
-#include "nodes/tables/tables.h"
-
 #include <stdio.h>
+#include <string.h>
 
 #include "nodes/hash.h"
-#include "nodes/packed.h"
-#include "nodes/tables/btree.h"
-#include "nodes/tables/row_order.h"
-
-/* The key comes first, and the deadline last. */
-#define ORDERS_MAX (TABLE_INDEXES_MAX + 2)
+#include "nodes/tables/tables_private.h"
 
 /* What a row and an entry take besides their bytes, on average. */
-enum { ROW_OVERHEAD = 52, ENTRY_OVERHEAD = 11 };
-
-/* A snapshot has the name and then the rows of each table that has rows. It
- * ends with the digest. These are numbers of fields in the protobuf format. */
-enum { FIELD_NAME = 1, FIELD_ROW, FIELD_DIGEST };
-
-typedef struct Content {
-    Btree trees[ORDERS_MAX];
-    uint64_t row_bytes;
-    SimTime deadline; /* the earliest; 0: none */
-} Content;
-
-typedef struct Table {
-    TableShape shape;
-    uint64_t seed; /* for the hashes of its rows */
-    RowOrder orders[ORDERS_MAX];
-    unsigned order_count;
-    Content content;
-} Table;
+enum { ROW_OVERHEAD = 90, ENTRY_OVERHEAD = 11 };
 
 /* A change that is not committed. It owns its rows; one may be NULL. */
 typedef struct Change {
     Table *table;
     Bytes *before, *after;
 } Change;
-
-struct Tables {
-    uint64_t digest;
-    uint64_t version; /* grows with each change */
-    GArray *changes;
-    Arena arena;            /* for one change */
-    GString *entry, *other; /* for one call */
-    unsigned count;
-    Table tables[];
-};
 
 static bool
 add_order(Table *table, const char *list, char *error, size_t error_size)
@@ -100,8 +66,8 @@ table_init(Table *table, const TableShape *shape, char *error, size_t size)
     return last->deadline;
 }
 
-static Table *
-table_named(Tables *tables, Slice name)
+Table *
+tables_named(Tables *tables, Slice name)
 {
     for (unsigned i = 0; i < tables->count; i++) {
         const char *own = tables->tables[i].shape.name;
@@ -128,7 +94,7 @@ tables_new(const TableShape *shapes, unsigned count, char *error,
         if (!table_init(&tables->tables[i], &shapes[i], error, error_size)) {
             break;
         }
-        if (table_named(tables, slice_text(shapes[i].name)) != NULL) {
+        if (tables_named(tables, slice_text(shapes[i].name)) != NULL) {
             snprintf(error, error_size, "two tables have the name %s",
                      shapes[i].name);
             break;
@@ -140,8 +106,8 @@ tables_new(const TableShape *shapes, unsigned count, char *error,
     return tables;
 }
 
-static void
-content_clear(Content *content)
+void
+tables_clear_content(Content *content)
 {
     for (unsigned i = 0; i < ORDERS_MAX; i++) {
         btree_clear(&content->trees[i]);
@@ -156,7 +122,7 @@ tables_free(Tables *tables)
     }
     tables_commit(tables);
     for (unsigned i = 0; i < tables->count; i++) {
-        content_clear(&tables->tables[i].content);
+        tables_clear_content(&tables->tables[i].content);
     }
     g_array_unref(tables->changes);
     g_string_free(tables->entry, true);
@@ -228,11 +194,8 @@ update_index(Tables *tables, Table *table, unsigned index, const void *before,
     }
 }
 
-/* Takes @packed, the bytes of @row, and stores it. If it is NULL, removes the
- * row with the key of @row. Returns the old row for the caller to release, or
- * NULL. */
-static Bytes *
-store(Tables *tables, Table *table, const void *row, Bytes *packed)
+Bytes *
+tables_store(Tables *tables, Table *table, const void *row, Bytes *packed)
 {
     Content *content = &table->content;
     Slice key = entry_of(table->orders, row, 0, tables->entry);
@@ -276,7 +239,8 @@ tables_put(Tables *tables, unsigned table, void *row)
     arena_complete(change.table->shape.row, row);
     change.after = bytes_new(protobuf_c_message_get_packed_size(row));
     protobuf_c_message_pack(row, change.after->data);
-    change.before = store(tables, change.table, row, bytes_ref(change.after));
+    change.before =
+        tables_store(tables, change.table, row, bytes_ref(change.after));
     g_array_append_val(tables->changes, change);
 }
 
@@ -285,7 +249,7 @@ tables_remove(Tables *tables, unsigned table, void *key)
 {
     Change change = {.table = table_at(tables, table)};
 
-    change.before = store(tables, change.table, key, NULL);
+    change.before = tables_store(tables, change.table, key, NULL);
     if (change.before != NULL) {
         g_array_append_val(tables->changes, change);
     }
@@ -340,7 +304,8 @@ tables_undo(Tables *tables, size_t mark)
         Change *change = &g_array_index(tables->changes, Change, i);
         Bytes *either = change->before != NULL ? change->before : change->after;
         void *row = unpack(change->table, either, &tables->arena);
-        Bytes *undone = store(tables, change->table, row, change->before);
+        Bytes *undone =
+            tables_store(tables, change->table, row, change->before);
 
         g_assert(undone == change->after);
         bytes_unref(undone);
@@ -478,168 +443,4 @@ tables_next(TableScan *scan)
                                              item->key));
     g_assert(row != NULL);
     return unpack(scan->table, row, scan->arena);
-}
-
-struct TablesSnapshot {
-    uint64_t digest;
-    GString *field; /* the bytes that come next, from `offset` on */
-    size_t offset;
-    unsigned table, count;
-    BtreeItem next; /* the next row of that table, unless its leaf is NULL */
-    struct {
-        char *name;
-        Btree rows;
-    } tables[];
-};
-
-TablesSnapshot *
-tables_snapshot(Tables *tables)
-{
-    TablesSnapshot *snapshot = g_malloc0(
-        sizeof *snapshot + tables->count * sizeof snapshot->tables[0]);
-
-    g_assert(tables_mark(tables) == 0);
-    snapshot->digest = tables->digest;
-    snapshot->field = g_string_new(NULL);
-    for (unsigned i = 0; i < tables->count; i++) {
-        const Table *table = &tables->tables[i];
-
-        if (tables_count(tables, i) > 0) {
-            snapshot->tables[snapshot->count].name =
-                g_strdup(table->shape.name);
-            snapshot->tables[snapshot->count++].rows =
-                btree_copy(table->content.trees);
-        }
-    }
-    return snapshot;
-}
-
-static void
-set_field(TablesSnapshot *snapshot, uint32_t number, Slice bytes)
-{
-    uint8_t head[16];
-
-    g_string_truncate(snapshot->field, 0);
-    g_string_append_len(snapshot->field, (char *)head,
-                        packed_put_length(head, number, bytes.size) - head);
-    g_string_append_len(snapshot->field, (const char *)bytes.data,
-                        (gssize)bytes.size);
-    snapshot->offset = 0;
-}
-
-/* Returns false at the end of the snapshot. */
-static bool
-next_field(TablesSnapshot *snapshot)
-{
-    uint64_t digest = GUINT64_TO_LE(snapshot->digest);
-    BtreeItem *next = &snapshot->next;
-    unsigned table = snapshot->table;
-
-    if (table > snapshot->count) {
-        return false;
-    }
-    if (table == snapshot->count) {
-        set_field(snapshot, FIELD_DIGEST, slice_of(&digest, sizeof digest));
-        snapshot->table++;
-    } else if (next->leaf == NULL) {
-        set_field(snapshot, FIELD_NAME,
-                  slice_text(snapshot->tables[table].name));
-        btree_find(&snapshot->tables[table].rows, slice_text(""), BTREE_FROM,
-                   next);
-    } else {
-        set_field(snapshot, FIELD_ROW, slice_bytes(next->value));
-        if (!btree_step(&snapshot->tables[table].rows, false, next)) {
-            next->leaf = NULL;
-            snapshot->table++;
-        }
-    }
-    return true;
-}
-
-size_t
-tables_snapshot_read(TablesSnapshot *snapshot, uint8_t *out, size_t size)
-{
-    const GString *field = snapshot->field;
-    size_t done = 0;
-
-    while (done < size &&
-           (snapshot->offset < field->len || next_field(snapshot))) {
-        size_t count = MIN(size - done, field->len - snapshot->offset);
-
-        memcpy(out + done, field->str + snapshot->offset, count);
-        snapshot->offset += count;
-        done += count;
-    }
-    return done;
-}
-
-void
-tables_snapshot_free(TablesSnapshot *snapshot)
-{
-    for (unsigned i = 0; i < snapshot->count; i++) {
-        g_free(snapshot->tables[i].name);
-        btree_clear(&snapshot->tables[i].rows);
-    }
-    g_string_free(snapshot->field, true);
-    g_free(snapshot);
-}
-
-/* Fills empty @tables. Returns false if @bytes are damaged. */
-static bool
-load(Tables *tables, Slice bytes)
-{
-    PackedReader reader = packed_reader(bytes);
-    Table *table = NULL;
-
-    for (;;) {
-        uint32_t tag = packed_get_tag(&reader);
-        Slice field = packed_get_bytes(&reader);
-        uint64_t digest = GUINT64_TO_LE(tables->digest);
-        void *row;
-
-        if (reader.bad) {
-            return false;
-        }
-        if (tag == PACKED_TAG(FIELD_NAME, PACKED_BYTES) &&
-            (table = table_named(tables, field)) != NULL) {
-            continue;
-        }
-        if (tag != PACKED_TAG(FIELD_ROW, PACKED_BYTES) || table == NULL) {
-            return tag == PACKED_TAG(FIELD_DIGEST, PACKED_BYTES) &&
-                   reader.at == reader.end && field.size == sizeof digest &&
-                   memcmp(field.data, &digest, sizeof digest) == 0;
-        }
-        row = arena_unpack(&tables->arena, table->shape.row, field);
-        if (row == NULL) {
-            return false;
-        }
-        /* If two rows have one key, the digest will be wrong. */
-        bytes_unref(
-            store(tables, table, row, bytes_copy(field.data, field.size)));
-    }
-}
-
-bool
-tables_restore(Tables *tables, Slice bytes)
-{
-    g_autofree Content *old = g_new(Content, tables->count);
-    uint64_t old_digest = tables->digest;
-    bool loaded;
-
-    tables_commit(tables);
-    tables->digest = 0;
-    tables->version++;
-    for (unsigned i = 0; i < tables->count; i++) {
-        old[i] = tables->tables[i].content;
-        tables->tables[i].content = (Content){0};
-    }
-    loaded = load(tables, bytes);
-    for (unsigned i = 0; i < tables->count; i++) {
-        content_clear(loaded ? &old[i] : &tables->tables[i].content);
-        if (!loaded) {
-            tables->tables[i].content = old[i];
-        }
-    }
-    tables->digest = loaded ? tables->digest : old_digest;
-    return loaded;
 }
