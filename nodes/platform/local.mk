@@ -4,5 +4,6 @@ libnodes_a_SOURCES += %D%/registry.c
 libnodes_a_SOURCES += %D%/events.c
 libnodes_a_SOURCES += %D%/config_service.c
 libnodes_a_SOURCES += %D%/telemetry.c
+libnodes_a_SOURCES += %D%/coordination.c %D%/economics.c
 
 EXTRA_DIST += %D%/README.md

@@ -9,9 +9,40 @@ extern const Declared registry_service;
 extern const Declared events_service;
 extern const Declared config_service;
 extern const Declared telemetry_service;
+extern const Declared coordination_service;
+extern const Declared economics_service;
 
 /* Adds @count, 1 or more, to a counter of the cluster, if telemetry runs. Only
  * for commands. */
 void telemetry_count(Call *call, const char *name, uint64_t count);
+
+/* Publishes an event, and counts it in telemetry. The file defines SERVICE. */
+#define ANNOUNCE(name, message)                                                \
+    (PUBLISH(name, message), telemetry_count(call, SERVICE "." #name, 1))
+
+#define PLATFORM_YEAR (UINT64_C(8766) * 3600 * SIM_S)
+
+/* These return what a client gave, or fail if it is out of bounds. */
+static inline char *
+platform_name(Call *call, char *name)
+{
+    REQUIRE(*name != '\0' && strlen(name) <= 255, "invalid",
+            "a name has 1 to 255 bytes");
+    return name;
+}
+
+static inline SimTime
+platform_time(Call *call, SimTime time)
+{
+    REQUIRE(time <= PLATFORM_YEAR, "invalid", "a time is at most one year");
+    return time;
+}
+
+/* Returns a new id such as "auction-7". */
+static inline char *
+platform_id(Call *call, const char *kind)
+{
+    return call_text(call, "%s-%" G_GUINT64_FORMAT, kind, call_next_id(call));
+}
 
 #endif

@@ -1,12 +1,16 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Tests declared services by their answers: what the layer promises, and the
- * services registry, events, config and telemetry. */
+ * services of the platform. */
 #include "tests/nodes/platform/replica.h"
 
 #include <stdlib.h>
 
-static const Declared *const services[] = {&registry_service, &events_service,
-                                           &config_service, &telemetry_service,
+static const Declared *const services[] = {&registry_service,
+                                           &events_service,
+                                           &config_service,
+                                           &telemetry_service,
+                                           &coordination_service,
+                                           &economics_service,
                                            NULL};
 
 /* A line is "OPERATION REQUEST => PATTERN", with * and ? in the pattern. Or it
@@ -123,6 +127,132 @@ static const struct {
       "telemetry.metrics {'prefix':'h'} => *'p50':103,'p95':1000,*",
       "telemetry.metrics {'prefix':'telemetry.dropped'} => *'value':4,*",
       "at 300", "telemetry.metrics {} => {'series':[],*"}},
+    /* The oldest claim holds; locks and elections do not share names. */
+    {"",
+     {"coordination.acquire_lock {'name':'l','owner':'a'} => *'token':1,*",
+      "coordination.acquire_lock {'name':'l','owner':'b'} => held: a",
+      "coordination.campaign {'name':'l','owner':'b'} => *'owner':'b',*",
+      "at 5",
+      "coordination.campaign {'name':'l','owner':'c'} => *'owner':'b',*",
+      "coordination.acquire_lock {'name':'l','owner':'b','queue':true} => "
+      "*await*",
+      "coordination.acquire_lock {'name':'l','owner':'c','queue':true} => "
+      "*await*",
+      "coordination.release_lock {'name':'l','owner':'b'} => {}",
+      "coordination.release_lock {'name':'l','owner':'b'} => not_found: *",
+      "coordination.await_lock {'name':'l','owner':'c'} => wait: *", "at 10",
+      "coordination.await_lock {'name':'l','owner':'c'} => *'token':5,*",
+      "coordination.leader {'name':'l'} => *'owner':'c',*'token':3,*",
+      "coordination.resign {'name':'l','owner':'c'} => {}",
+      "coordination.leader {'name':'l'} => wait: *"}},
+    /* Barriers and votes end, at the latest when their time is over. */
+    {"",
+     {"coordination.arrive {'name':'b','agent':'a','count':2} => *await*",
+      "coordination.arrive {'name':'b','agent':'a','count':2} => *await*",
+      "coordination.await_barrier {'name':'b','agent':'a'} => wait: *",
+      "coordination.arrive {'name':'b','agent':'b','count':3} => invalid: *",
+      "coordination.arrive {'name':'b','agent':'b','count':2} => *await*",
+      "coordination.await_barrier {'name':'b','agent':'a'} => *['a','b']*",
+      "coordination.arrive {'name':'b','agent':'c','count':2} => released: *",
+      "coordination.arrive {'name':'c','agent':'a','count':2} => *await*",
+      "coordination.initiate_consensus {'voters':['a','a']} => invalid: *",
+      "coordination.initiate_consensus {'voters':['a','b']} => *'consensus-1'*",
+      "coordination.initiate_consensus {'voters':['a','b']} => *'consensus-2'*",
+      "coordination.cast_vote {'consensus_id':'consensus-1','agent':'a'} => "
+      "*'aborted'*",
+      "coordination.cast_vote {'consensus_id':'consensus-2','agent':'a',"
+      "'approve':true} => *'active'*",
+      "at 30",
+      "coordination.await_barrier {'name':'c','agent':'a'} => broken: *",
+      "coordination.decision {'consensus_id':'consensus-2'} => *'timed_out'*",
+      "at 90",
+      "coordination.decision {'consensus_id':'consensus-2'} => "
+      "consensus_not*"}},
+    /* Only an agent with the role replaces a dead one, whose share is freed. */
+    {"coordination_sessions_max = 1",
+     {"coordination.create_pool {'resource_pool_id':'p','capacity':10} => {*",
+      "coordination.coordinate_agent_group {'role':'r','agents':[{'id':'a'}]} "
+      "=> *'group-1'*",
+      "coordination.coordinate_agent_group {'agents':[{'id':'b'}]} => "
+      "too_many*",
+      "coordination.allocate_resources {'resource_pool_id':'p','agents':["
+      "{'agent':'a','demand':9},{'agent':'b','demand':9},"
+      "{'agent':'c','demand':2}]} => *'amount':2}*'amount':4}*'amount':4}*",
+      "at 2", "coordination.heartbeat {'id':'b'} => {}", "at 3",
+      "coordination.agent_resources {'id':'b'} => *{'p':9}}",
+      "coordination.status {'coordination_id':'group-1'} => *'recovering'*",
+      "coordination.assignment {'id':'b'} => wait: *",
+      "coordination.heartbeat {'id':'b','role':'r'} => {}",
+      "coordination.assignment {'id':'b'} => *'active'*'failed_agents':['a']*",
+      "coordination.finish {'coordination_id':'group-1','agent':'a'} => "
+      "not_work*",
+      "at 300",
+      "coordination.outcome {'coordination_id':'group-1'} => *'timed_out'*"}},
+    /* English and Dutch auctions. */
+    {"",
+     {"economics.create_auction {'auction_id':'e','starting_price':5,"
+      "'reserve_price':9} => {*",
+      "economics.create_auction {'auction_id':'e'} => already_exists: e",
+      "economics.create_auction {'auction_id':'d','kind':'dutch',"
+      "'starting_price':90,'reserve_price':30} => {*",
+      "economics.close_auction {'auction_id':'e'} => no_bids: *",
+      "economics.place_bid {'auction_id':'e','bidder_id':'a',"
+      "'amount':0} => missing_price: *",
+      "economics.place_bid {'auction_id':'e','bidder_id':'a',"
+      "'amount':4} => bid_too_low: * 5",
+      "economics.place_bid {'auction_id':'e','bidder_id':'a',"
+      "'amount':8} => {*",
+      "economics.place_bid {'auction_id':'e','bidder_id':'b',"
+      "'amount':8} => bid_too_low: * 9",
+      "at 1200",
+      "economics.market_state {} => *{'d':70,'e':9},'active_count':2,*",
+      "economics.market_state {'after':'d'} => *{'e':9},*",
+      "economics.place_bid {'auction_id':'d','bidder_id':'a',"
+      "'amount':69} => bid_too_low: *",
+      "economics.place_bid {'auction_id':'d','bidder_id':'a',"
+      "'amount':80} => {*",
+      "economics.place_bid {'auction_id':'d','bidder_id':'b',"
+      "'amount':90} => auction_not_open: *",
+      "economics.auction_status {'auction_id':'d'} => *'house','amount':70,*",
+      "at 3600",
+      "economics.place_bid {'auction_id':'e','bidder_id':'b',"
+      "'amount':20} => auction_expired: *",
+      "economics.generate_report "
+      "{'type':'recent_auctions','period':'last_hour'} "
+      "=> *'closed':2,'sold':1,'volume':70,*",
+      "at 4900",
+      "economics.cached_report {'type':'recent_auctions','period':'last_hour'} "
+      "=> *'closed':1,'sold':0,*",
+      "economics.cached_report {'type':'recent_auctions','period':'last_day'} "
+      "=> *'closed':2,*",
+      "economics.auction_status {'auction_id':'d'} => not_found: *"}},
+    /* Sealed bids stay hidden. A bidder does not raise its own price. */
+    {"",
+     {"economics.create_auction {'auction_id':'s','kind':'sealed_bid'} => {*",
+      "economics.create_auction {'auction_id':'v','kind':'vickrey'} => {*",
+      "economics.place_bid {'auction_id':'s','bidder_id':'a',"
+      "'amount':7} => {*",
+      "economics.place_bid {'auction_id':'s','bidder_id':'b',"
+      "'amount':7} => {*",
+      "economics.place_bid {'auction_id':'s','bidder_id':'c',"
+      "'amount':3} => {*",
+      "economics.place_bid {'auction_id':'v','bidder_id':'a',"
+      "'amount':4} => {*",
+      "economics.place_bid {'auction_id':'v','bidder_id':'b',"
+      "'amount':8} => {*",
+      "economics.place_bid {'auction_id':'v','bidder_id':'b',"
+      "'amount':9} => {*",
+      "economics.place_bid {'auction_id':'v','bidder_id':'c',"
+      "'amount':5} => {*",
+      "economics.auction_status {'auction_id':'v'} => *'bid_count':4,"
+      "'best_bidder':'','best_bid':0,'second_bid':0,'bids':[],*",
+      "economics.market_state {} => *{'s':1,'v':1},*",
+      "economics.close_auction {'auction_id':'s'} => "
+      "*'payer':'a',*'amount':7,*",
+      "economics.close_auction {'auction_id':'v'} => "
+      "*'payer':'b',*'amount':5,*",
+      "economics.deposit {'name':'a','balance':1000000000000000} => {*",
+      "economics.deposit {'name':'b','balance':1} => invalid: *"}},
 };
 
 static void

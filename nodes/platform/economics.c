@@ -1,0 +1,477 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The service "economics" of proto/economics.proto. An auction that sells
+ * leaves a transaction. Only its payment moves money between accounts. */
+#include "nodes/bugs.h"
+#include "nodes/platform/platform.h"
+#include "proto/economics.pb-c.h"
+
+#define SERVICE    "economics"
+#define MONEY_MAX  UINT64_C(1000000000000000)
+#define LIST_MAX   100u
+#define MINUTE     (60 * SIM_S)
+#define HOUR       (60 * MINUTE)
+#define DAY        (24 * HOUR)
+#define KIND(name) ECONOMICS__KIND__##name
+#define PAID       ECONOMICS__PAYMENT__COMPLETED
+
+typedef Economics__Account Account;
+typedef Economics__Auction Auction;
+typedef Economics__Bid Bid;
+typedef Economics__Transaction Transaction;
+typedef Economics__Books Books;
+typedef Economics__Report Report;
+typedef Economics__Totals Totals;
+
+static void expire_auction(Call *call, Auction *auction);
+static void forget_auction(Call *call, Auction *auction);
+static void generate(Call *call, Report *report);
+
+TABLE(accounts, Account, economics__account, .shape.key = "name");
+TABLE(books, Books, economics__books, .shape.key = "");
+TABLE(auctions, Auction, economics__auction, .shape.key = "auction_id",
+      .shape.expires = "deadline",
+      .expire = ON_EXPIRY(expire_auction, Auction));
+TABLE(closed, Auction, economics__auction, .shape.key = "auction_id",
+      .shape.indexes = {"closed_at"}, .shape.expires = "deadline",
+      .expire = ON_EXPIRY(forget_auction, Auction), .slack = MINUTE);
+TABLE(bids, Bid, economics__bid, .shape.key = "auction_id number");
+TABLE(transactions, Transaction, economics__transaction,
+      .shape.key = "transaction_id", .shape.expires = "deadline",
+      .slack = MINUTE);
+TABLE(minutes, Totals, economics__totals, .shape.key = "deadline",
+      .shape.expires = "deadline", .slack = HOUR);
+TABLE(reports, Report, economics__report, .shape.key = "type period");
+TABLE(planned, Report, economics__report, .shape.key = "type period",
+      .shape.expires = "deadline", .expire = ON_EXPIRY(generate, Report));
+
+/* Money */
+
+static Books *
+the_books(Call *call)
+{
+    return GET(books, .paid_in = 0) ?: NEW(Books, .paid_in = 0);
+}
+
+static Account *
+account_of(Call *call, char *name)
+{
+    return GET(accounts, .name = name) ?: NEW(Account, .name = name);
+}
+
+/* A debit is a negative @amount. */
+static Account *
+credit(Call *call, char *name, int64_t amount)
+{
+    Account *account = account_of(call, name);
+
+    account->balance += (uint64_t)amount;
+    PUT(accounts, account);
+    return account;
+}
+
+static void
+on_deposit(Call *call, const Account *in)
+{
+    Books *all = the_books(call);
+    Account *account;
+
+    REQUIRE(in->balance <= MONEY_MAX - all->paid_in, "invalid",
+            "all accounts together hold at most 10^15");
+    all->paid_in += in->balance;
+    all->moved_at = call->now;
+    PUT(books, all);
+    account = credit(call, platform_name(call, in->name), (int64_t)in->balance);
+    ANNOUNCE(account_funded, account);
+    ANSWER(account);
+}
+
+static void
+on_account(Call *call, const Account *in)
+{
+    ANSWER(NEED(accounts, .name = in->name));
+}
+
+static void
+pay(Call *call, Transaction *due)
+{
+    Books *all = the_books(call);
+
+    g_assert(due->amount <= MONEY_MAX);
+    if (account_of(call, due->payer)->balance < due->amount &&
+        !BUG(ECONOMICS_OVERDRAFT)) {
+        due->state = ECONOMICS__PAYMENT__FAILED;
+        ANNOUNCE(transaction_failed, due);
+        return;
+    }
+    credit(call, due->payer, -(int64_t)due->amount);
+    credit(call, due->payee, (int64_t)due->amount);
+    all->unpaid -= due->amount;
+    all->moved_at = call->now;
+    PUT(books, all);
+    due->state = PAID;
+    due->deadline = call->now + call_setting(call, "retention");
+    ANNOUNCE(transaction_completed, due);
+}
+
+static void
+on_process_transaction(Call *call, const Transaction *in)
+{
+    Transaction *due = NEED(transactions, .transaction_id = in->transaction_id);
+
+    if (due->state != PAID || BUG(ECONOMICS_PAID_TWICE)) {
+        pay(call, due);
+        PUT(transactions, due);
+    }
+    ANSWER(due);
+}
+
+/* Reports */
+
+static const struct {
+    char *name;
+    SimTime length;
+} periods[] = {{"last_hour", HOUR}, {"last_day", DAY}};
+
+static SimTime
+length_of(Call *call, const Report *report)
+{
+    for (size_t i = 0; i < G_N_ELEMENTS(periods); i++) {
+        if (strcmp(report->type, "recent_auctions") == 0 &&
+            strcmp(report->period, periods[i].name) == 0) {
+            return periods[i].length;
+        }
+    }
+    call_fail(call, "not_available",
+              "expected the type recent_auctions, for last_hour or last_day");
+}
+
+static void
+generate(Call *call, Report *report)
+{
+    SimTime length = length_of(call, report);
+    Totals *sum = NEW(Totals, .closed = 0);
+
+    EACH (minute, minutes, "deadline>=", .deadline = call->now + DAY - length) {
+        sum->closed += minute->closed;
+        sum->sold += minute->sold;
+        sum->volume += minute->volume;
+    }
+    *report = (Report){.type = report->type,
+                       .period = report->period,
+                       .deadline = sum->closed > 0 ? call->now + MINUTE : 0};
+    PUT(planned, report);
+    report->totals = sum;
+    report->generated_at = call->wall;
+    ANNOUNCE(analytics_report_ready, report);
+    EACH (auction, closed, "closed_at<=", .closed_at = call->now) {
+        if (report->n_completed_auctions == LIST_MAX ||
+            auction->closed_at + length < call->now) {
+            break;
+        }
+        APPEND(report, completed_auctions, auction);
+    }
+    PUT(reports, report);
+}
+
+/* Counts a closed @auction, and has the reports generated within a second. */
+static void
+report_close(Call *call, const Auction *auction)
+{
+    SimTime end = call->now - call->now % MINUTE + MINUTE + DAY;
+    Totals *minute =
+        GET(minutes, .deadline = end) ?: NEW(Totals, .deadline = end);
+
+    minute->closed++;
+    if (auction->winning_transaction != NULL) {
+        minute->sold++;
+        minute->volume += auction->winning_transaction->amount;
+    }
+    PUT(minutes, minute);
+    for (size_t i = 0; i < G_N_ELEMENTS(periods); i++) {
+        Report key = {.type = "recent_auctions", .period = periods[i].name};
+        Report *report =
+            GET(planned, .type = key.type, .period = key.period) ?: &key;
+
+        if (report->deadline == 0 || report->deadline > call->now + SIM_S) {
+            report->deadline = call->now + SIM_S;
+            PUT(planned, report);
+        }
+    }
+}
+
+static void
+on_generate_report(Call *call, const Report *in)
+{
+    Report report = *in;
+
+    generate(call, &report);
+    ANSWER(&report);
+}
+
+static void
+on_cached_report(Call *call, const Report *in)
+{
+    Report *report = GET(reports, .type = in->type, .period = in->period);
+
+    REQUIRE(report != NULL, "not_available",
+            "no such report has been generated");
+    ANSWER(report);
+}
+
+/* Auctions */
+
+static uint64_t
+lowest_bid(Call *call, const Auction *auction)
+{
+    uint64_t start = auction->starting_price, reserve = auction->reserve_price;
+
+    if (auction->kind == KIND(DUTCH)) {
+        unsigned __int128 left =
+            auction->deadline - MIN(call->now, auction->deadline);
+
+        g_assert(start >= reserve && left <= auction->duration);
+        start =
+            reserve + (uint64_t)(left * (start - reserve) / auction->duration);
+    }
+    return MAX(start,
+               auction->kind == KIND(ENGLISH) ? auction->best_bid + 1 : 1);
+}
+
+static void
+sell(Call *call, Auction *auction)
+{
+    Books *all = the_books(call);
+    uint64_t floor = MAX(auction->starting_price, auction->reserve_price);
+    uint64_t price = auction->kind == KIND(VICKREY)
+                         ? MAX(auction->second_bid, floor)
+                         : auction->best_bid;
+
+    g_assert(price <= auction->best_bid && price >= auction->reserve_price);
+    auction->winning_transaction =
+        NEW(Transaction, .transaction_id = platform_id(call, "transaction"),
+            .auction_id = auction->auction_id, .payer = auction->best_bidder,
+            .payee = auction->seller, .amount = price);
+    PUT(transactions, auction->winning_transaction);
+    all->unpaid += price;
+    PUT(books, all);
+}
+
+static void
+close_as(Call *call, Auction *auction, Economics__State state)
+{
+    g_assert(auction->state == ECONOMICS__STATE__OPEN);
+    REMOVE(auctions, .auction_id = auction->auction_id);
+    if (auction->bid_count > 0 && auction->best_bid >= auction->reserve_price) {
+        sell(call, auction);
+    }
+    auction->state = state;
+    auction->closed_at = call->now;
+    auction->deadline = call->now + call_setting(call, "retention");
+    PUT(closed, auction);
+    report_close(call, auction);
+    ANNOUNCE(market_auction_closed, auction);
+}
+
+static void
+expire_auction(Call *call, Auction *auction)
+{
+    close_as(call, auction, ECONOMICS__STATE__EXPIRED);
+}
+
+static void
+forget_auction(Call *call, Auction *auction)
+{
+    for (uint64_t number = 1; number <= auction->bid_count; number++) {
+        REMOVE(bids, .auction_id = auction->auction_id, .number = number);
+    }
+}
+
+/* Returns an auction that is open or closed, or NULL. */
+static Auction *
+find_auction(Call *call, char *id)
+{
+    return GET(auctions, .auction_id = id) ?: GET(closed, .auction_id = id);
+}
+
+static Auction *
+need_open(Call *call, char *id)
+{
+    Auction *auction = find_auction(call, id);
+
+    REQUIRE(auction != NULL, "not_found", "there is no auction %s", id);
+    REQUIRE(auction->state != ECONOMICS__STATE__CLOSED, "auction_not_open",
+            "%s is closed", id);
+    /* If very many rows are due, this one may not have expired yet. */
+    REQUIRE(auction->state == ECONOMICS__STATE__OPEN &&
+                call->now < auction->deadline,
+            "auction_expired", "the time of %s is over", id);
+    return auction;
+}
+
+static void
+on_create_auction(Call *call, const Auction *in)
+{
+    Auction auction = {
+        .auction_id = in->auction_id,
+        .title = *in->title ? platform_name(call, in->title) : "",
+        .kind = in->kind,
+        .seller = *in->seller ? platform_name(call, in->seller) : "house",
+        .duration = platform_time(call, in->duration ?: HOUR),
+        .starting_price = in->starting_price,
+        .reserve_price = in->reserve_price};
+
+    REQUIRE((unsigned)in->kind <= KIND(VICKREY), "invalid", "no such kind");
+    REQUIRE(MAX(in->starting_price, in->reserve_price) <= MONEY_MAX,
+            "invalid_price", "a price is at most 10^15");
+    REQUIRE(in->kind != KIND(DUTCH) || in->starting_price >= in->reserve_price,
+            "invalid_price", "a Dutch auction cannot start below its reserve");
+    while (*auction.auction_id == '\0' ||
+           find_auction(call, platform_name(call, auction.auction_id))) {
+        REQUIRE(*in->auction_id == '\0', "already_exists", "%s",
+                in->auction_id);
+        auction.auction_id = platform_id(call, "auction");
+    }
+    auction.deadline = call->now + auction.duration;
+    PUT(auctions, &auction);
+    ANNOUNCE(market_auction_created, &auction);
+    ANSWER(&auction);
+}
+
+static void
+rank_bid(Auction *auction, char *bidder, uint64_t amount)
+{
+    if (strcmp(bidder, auction->best_bidder) != 0) {
+        auction->second_bid =
+            MAX(auction->second_bid, MIN(amount, auction->best_bid));
+    }
+    if (amount > auction->best_bid) {
+        auction->best_bid = amount;
+        auction->best_bidder = bidder;
+    }
+    g_assert(auction->second_bid <= auction->best_bid);
+}
+
+static void
+on_place_bid(Call *call, const Bid *in)
+{
+    Auction *auction = need_open(call, in->auction_id);
+    uint64_t lowest = lowest_bid(call, auction);
+    Bid bid = {.auction_id = in->auction_id,
+               .bidder_id = platform_name(call, in->bidder_id),
+               .amount = in->amount,
+               .timestamp = in->timestamp ?: call->wall,
+               .number = ++auction->bid_count};
+
+    REQUIRE(bid.amount > 0, "missing_price", "the bid has no amount");
+    REQUIRE(bid.amount <= MONEY_MAX, "invalid_price", "a bid is at most 10^15");
+    REQUIRE(bid.amount >= lowest, "bid_too_low",
+            "the lowest bid is %" G_GUINT64_FORMAT, lowest);
+    PUT(bids, &bid);
+    if (auction->kind == KIND(DUTCH)) {
+        rank_bid(auction, bid.bidder_id, lowest);
+        close_as(call, auction, ECONOMICS__STATE__CLOSED);
+    } else {
+        rank_bid(auction, bid.bidder_id, bid.amount);
+        PUT(auctions, auction);
+    }
+    if (auction->kind == KIND(ENGLISH)) {
+        ANNOUNCE(market_price_updated, &bid);
+    }
+    ANSWER(&bid);
+}
+
+static void
+on_close_auction(Call *call, const Auction *in)
+{
+    Auction *auction = need_open(call, in->auction_id);
+
+    REQUIRE(auction->bid_count > 0, "no_bids", "%s stays open", in->auction_id);
+    close_as(call, auction, ECONOMICS__STATE__CLOSED);
+    ANSWER(auction);
+}
+
+static void
+on_auction_status(Call *call, const Auction *in)
+{
+    Auction *auction = find_auction(call, in->auction_id);
+    bool sealed;
+
+    REQUIRE(auction != NULL, "not_found", "there is no auction %s",
+            in->auction_id);
+    sealed = auction->state == ECONOMICS__STATE__OPEN &&
+             auction->kind != KIND(ENGLISH);
+    if (sealed) {
+        auction->best_bidder = "";
+        auction->best_bid = auction->second_bid = 0;
+    }
+    EACH (bid, bids, "auction_id number<=", .auction_id = in->auction_id,
+          .number = auction->bid_count) {
+        if (sealed || auction->n_bids == LIST_MAX) {
+            break;
+        }
+        APPEND(auction, bids, bid);
+    }
+    ANSWER(auction);
+}
+
+static void
+on_market_state(Call *call, const Economics__Page *in)
+{
+    Economics__Market out = {.active_count = call_count(call, &auctions),
+                             .books = the_books(call)};
+
+    /* The byte 1 makes the first id that comes after. */
+    EACH (auction, auctions,
+          "auction_id>=", .auction_id = call_text(call, "%s\1", in->after)) {
+        APPEND(&out, active_auctions,
+               NEW(Economics__Market__ActiveAuctionsEntry,
+                   .key = auction->auction_id,
+                   .value = lowest_bid(call, auction)));
+        if (out.n_active_auctions == MIN(in->limit ?: LIST_MAX, 1000)) {
+            break;
+        }
+    }
+    ANSWER(&out);
+}
+
+/* The sums are checked when money has moved, unless the tables are large. */
+static void
+books_balance(Call *call)
+{
+    Books *all = the_books(call);
+    uint64_t balances = 0, unpaid = 0;
+
+    if (all->moved_at != call->now ||
+        call_count(call, &accounts) + call_count(call, &transactions) > 1000) {
+        return;
+    }
+    EACH (account, accounts, "") {
+        REQUIRE(account->balance <= all->paid_in, "overdrawn", "%s",
+                account->name);
+        balances += account->balance;
+    }
+    EACH (due, transactions, "") {
+        unpaid += due->state != PAID ? due->amount : 0;
+    }
+    REQUIRE(balances == all->paid_in, "money", "it has appeared or vanished");
+    REQUIRE(unpaid == all->unpaid, "settlement", "a sale was not paid once");
+}
+
+const Declared economics_service = {
+    DECLARED(SERVICE, economics__),
+    .operations = {OPERATION(deposit, Economics__Account),
+                   OPERATION(create_auction, Economics__Auction),
+                   OPERATION(place_bid, Economics__Bid),
+                   OPERATION(close_auction, Economics__Auction),
+                   OPERATION(process_transaction, Economics__Transaction),
+                   OPERATION(generate_report, Economics__Report),
+                   OPERATION(account, Economics__Account),
+                   OPERATION(auction_status, Economics__Auction),
+                   OPERATION(market_state, Economics__Page),
+                   OPERATION(cached_report, Economics__Report)},
+    .tables = {&accounts, &books, &auctions, &closed, &bids, &transactions,
+               &minutes, &reports, &planned},
+    .settings = {{"retention", CONFIG_DURATION, "3600 s", SIM_MS, PLATFORM_YEAR,
+                  "Closed auctions with their bids, and completed "
+                  "transactions, are kept this long."}},
+    .invariant = books_balance};
