@@ -13,6 +13,7 @@
 #include "nodes/examples/echo/echo.h"
 #include "nodes/services/kv/raft_kv.h"
 #include "nodes/membership/swim/swim_program.h"
+#include "nodes/platform/platform.h"
 #include "nodes/scripts/modules/script_program.h"
 
 static const NodeProgram *load(const char *path, const char *advice,
@@ -32,6 +33,7 @@ static const struct {
     {&roster_program, true, {"raft", "kv", "swim", "cluster", "scheduler"}},
     {&broker_program, true, {"raft", "broker"}},
     {&script_program, false, {NULL}},
+    {&platform_program, true, {"raft", "kv", "platform"}},
 };
 
 static bool

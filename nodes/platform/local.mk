@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-libnodes_a_SOURCES += %D%/platform.h
+libnodes_a_SOURCES += %D%/platform.c %D%/platform.h
 libnodes_a_SOURCES += %D%/registry.c
 libnodes_a_SOURCES += %D%/events.c
 libnodes_a_SOURCES += %D%/config_service.c

@@ -5,6 +5,10 @@
 
 #include "nodes/declared/declared.h"
 
+extern const NodeProgram platform_program;
+/* Ends with NULL. */
+extern const Declared *const platform_services[];
+
 extern const Declared registry_service;
 extern const Declared events_service;
 extern const Declared config_service;

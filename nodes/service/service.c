@@ -27,7 +27,7 @@ typedef struct Replica {
 static void on_config(Replica *replica, const Input *input, Effects *fx);
 
 static inline void
-begin(Replica *replica, const Input *input, Effects *fx)
+begin(Replica *replica, const Input *input)
 {
     raft_begin(replica->raft, input);
     service_server_begin(replica->server);
@@ -35,38 +35,38 @@ begin(Replica *replica, const Input *input, Effects *fx)
         service_steady_count(&service_server_group(replica->server)->steady,
                              replica->raft, replica->settings.drift_margin);
     }
+}
+
+static inline void
+handle(Replica *replica, const Input *input, Effects *fx)
+{
     if (G_UNLIKELY(input->kind == INPUT_CONFIG)) {
         on_config(replica, input, fx);
     }
     service_server_handle(replica->server, input, fx);
+    if (G_LIKELY(replica->leader == NULL) ||
+        !service_leader_handle(replica->leader, input)) {
+        raft_handle(replica->raft, input, fx);
+    }
+}
+
+static inline void
+end(Replica *replica, Effects *fx)
+{
+    if (G_UNLIKELY(replica->leader != NULL)) {
+        service_leader_flush(replica->leader, fx);
+    }
+    service_clock_step(service_server_group(replica->server), replica->raft,
+                       fx);
+    raft_end(replica->raft, fx);
 }
 
 static void
 protocol_step(void *self, const Input *input, Effects *fx)
 {
-    Replica *replica = self;
-
-    begin(replica, input, fx);
-    raft_handle(replica->raft, input, fx);
-    service_clock_step(service_server_group(replica->server), replica->raft,
-                       fx);
-    raft_end(replica->raft, fx);
-}
-
-/* The step of a node in which a service has lead(). */
-static void
-protocol_step_leading(void *self, const Input *input, Effects *fx)
-{
-    Replica *replica = self;
-
-    begin(replica, input, fx);
-    if (!service_leader_handle(replica->leader, input)) {
-        raft_handle(replica->raft, input, fx);
-    }
-    service_leader_flush(replica->leader, fx);
-    service_clock_step(service_server_group(replica->server), replica->raft,
-                       fx);
-    raft_end(replica->raft, fx);
+    begin(self, input);
+    handle(self, input, fx);
+    end(self, fx);
 }
 
 static void
@@ -164,8 +164,7 @@ service_protocol(MemberProtocol *protocol, const Service *const *services,
                                  .channel = CHANNEL_RAFT,
                                  .also = group->channels,
                                  .self = replica,
-                                 .step = group->leads ? protocol_step_leading
-                                                      : protocol_step,
+                                 .step = protocol_step,
                                  .free = protocol_free};
     return true;
 }
@@ -210,6 +209,42 @@ service_protocol_hurry(const MemberProtocol *protocol, NodeSet *nodes,
             node_set_remove(nodes, id);
         }
     }
+}
+
+Raft *
+service_protocol_wrap(const MemberProtocol *protocol, ServiceAnswered answered,
+                      void *context)
+{
+    Replica *replica = protocol->self;
+
+    service_clients_adopt(service_server_clients(replica->server), answered,
+                          context);
+    return replica->raft;
+}
+
+void
+service_protocol_begin(const MemberProtocol *protocol, const Input *input,
+                       bool own, Effects *fx)
+{
+    begin(protocol->self, input);
+    if (!own) {
+        handle(protocol->self, input, fx);
+    }
+}
+
+void
+service_protocol_request(const MemberProtocol *protocol, Slice request,
+                         Effects *fx)
+{
+    const Input input = {.kind = INPUT_LOCAL, .local = {CHANNEL_RAFT, request}};
+
+    service_server_handle(((Replica *)protocol->self)->server, &input, fx);
+}
+
+void
+service_protocol_end(const MemberProtocol *protocol, Effects *fx)
+{
+    end(protocol->self, fx);
 }
 
 void

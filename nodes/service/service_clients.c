@@ -31,6 +31,8 @@ struct ServiceClients {
     LinkId open_link; /* 0: none */
     unsigned open_effect;
     size_t open_size;
+    ServiceAnswered answered; /* or NULL */
+    void *context;
 };
 
 static void join(ServiceClients *clients, LinkId link,
@@ -134,7 +136,9 @@ service_clients_answer(ServiceClients *clients, LinkId link,
     uint8_t *head;
 
     if (find(clients, link) == NULL) {
-        if (!link_is_stream(link)) {
+        if (!link_is_stream(link) && clients->answered != NULL) {
+            clients->answered(clients->context, reply);
+        } else if (!link_is_stream(link)) {
             answer_local(link_channel(link), reply, fx);
         }
         return;
@@ -211,6 +215,20 @@ void
 service_clients_sign(ServiceClients *clients, NodeId self)
 {
     clients->self = self;
+}
+
+void
+service_clients_adopt(ServiceClients *clients, ServiceAnswered answered,
+                      void *context)
+{
+    clients->answered = answered;
+    clients->context = context;
+}
+
+bool
+service_clients_has(ServiceClients *clients, LinkId link)
+{
+    return find(clients, link) != NULL;
 }
 
 void

@@ -16,6 +16,14 @@ void service_clients_free(ServiceClients *clients);
 /* From now on, answers say that they come from node @self. */
 void service_clients_sign(ServiceClients *clients, NodeId self);
 
+/* Gets the answers to requests from within the node. */
+typedef void (*ServiceAnswered)(void *context, const ServiceReply *reply);
+/* From now on, they go to @answered, and not into LOCAL effects. */
+void service_clients_adopt(ServiceClients *clients, ServiceAnswered answered,
+                           void *context);
+/* Returns false if the stream @link has ended. */
+bool service_clients_has(ServiceClients *clients, LinkId link);
+
 /* Call it first in each step. */
 void service_clients_begin(ServiceClients *clients);
 /* Handles a stream that a client has opened, or that has ended. */

@@ -13,6 +13,7 @@
 #include "nodes/member.h"
 #include "nodes/node_set.h"
 #include "nodes/service/service.h"
+#include "nodes/service/service_clients.h"
 
 /* Like service_make_all(), but fills in @protocol. Returns false on an error.
  * @contexts is borrowed, and has the ServiceLead.context of each service; or it
@@ -34,5 +35,18 @@ NodeId service_protocol_leader(const MemberProtocol *protocol);
  * lack committed entries. Call it at the end of a step of @protocol. */
 void service_protocol_hurry(const MemberProtocol *protocol, NodeSet *nodes,
                             Effects *fx);
+
+/* A protocol may also wrap @protocol, and then ask any number of requests in a
+ * step. Their answers go to @answered, which must call nothing of @protocol.
+ * Returns the node's Raft. */
+struct Raft *service_protocol_wrap(const MemberProtocol *protocol,
+                                   ServiceAnswered answered, void *context);
+/* The wrapper's step is begin(), its calls of request(), and end(). If @input
+ * is the wrapper's @own, it only tells the time. */
+void service_protocol_begin(const MemberProtocol *protocol, const Input *input,
+                            bool own, Effects *fx);
+void service_protocol_request(const MemberProtocol *protocol, Slice request,
+                              Effects *fx);
+void service_protocol_end(const MemberProtocol *protocol, Effects *fx);
 
 #endif

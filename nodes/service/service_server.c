@@ -508,6 +508,12 @@ service_server_group(ServiceServer *server)
     return &server->group;
 }
 
+ServiceClients *
+service_server_clients(ServiceServer *server)
+{
+    return server->clients;
+}
+
 ServiceServer *
 service_server_new(const Service *const *services, unsigned count,
                    const ServiceSettings *settings)

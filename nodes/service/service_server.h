@@ -18,6 +18,7 @@ ServiceServer *service_server_new(const Service *const *services,
                                   const ServiceSettings *settings);
 void service_server_free(ServiceServer *server);
 ServiceGroup *service_server_group(ServiceServer *server);
+struct ServiceClients *service_server_clients(ServiceServer *server);
 /* Sets the Raft that replicates this server. It was made with
  * service_server_machine and must outlive the server's last input. */
 void service_server_attach(ServiceServer *server, Raft *raft);

@@ -410,6 +410,18 @@ tables_scan(Tables *tables, unsigned table, const char *where, void *values,
     return scan;
 }
 
+TableScan *
+tables_scan_after(Tables *tables, unsigned table, void *key, Arena *arena)
+{
+    TableScan *scan = tables_scan(
+        tables, table, key != NULL ? table_at(tables, table)->shape.key : "",
+        key, arena);
+
+    scan->prefix = 0;
+    scan->side = key != NULL ? BTREE_AFTER : BTREE_FROM;
+    return scan;
+}
+
 void *
 tables_next(TableScan *scan)
 {

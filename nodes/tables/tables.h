@@ -63,6 +63,10 @@ SimTime tables_deadline(const Tables *tables, unsigned table);
  * behind the position of the last row. */
 TableScan *tables_scan(Tables *tables, unsigned table, const char *where,
                        void *values, Arena *arena);
+/* Begins a walk over the rows behind the key of the row @key. If that is NULL,
+ * over all rows. */
+TableScan *tables_scan_after(Tables *tables, unsigned table, void *key,
+                             Arena *arena);
 /* Returns the next row, or NULL. */
 void *tables_next(TableScan *scan);
 

@@ -7,7 +7,7 @@
 #include "nodes/declared/catalog.h"
 
 /* The timers of a guest have this id and higher ones. */
-#define FRONT_GUEST_TIMER 64u
+#define FRONT_GUEST_TIMER 256u
 
 typedef struct Front Front;
 typedef struct FrontCall FrontCall;

@@ -1,0 +1,424 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The node program: wraps the protocol of nodes/service, and hands each input
+ * to that, to the clients' streams, to the forwarding or to the guest. */
+#include "nodes/declared/node/front_private.h"
+#include "nodes/probes.h"
+#include "nodes/service/service_members.h"
+#include "nodes/service/service_settings.h"
+
+/* Above the timers of nodes/service, and below those of the guest. */
+#define TIMER 128u
+/* The most bytes of a client's request, whose JSON is longer than the body. */
+#define REQUEST_MAX     (8 * DECLARED_REQUEST_MAX)
+#define CLIENT_CHANNELS (1ull << CHANNEL_CALLS | 1ull << CHANNEL_CLIENT)
+
+typedef struct Caller {
+    LinkId link;
+    GQueue calls;
+} Caller;
+
+/* For the guest */
+
+FrontCall *
+front_call(Front *front, const FrontRequest *request, FrontDone done,
+           void *context)
+{
+    FrontCall *call = front_calls_new(
+        front, &(Envelope){.operation = slice_text(request->operation),
+                           .body = request->json,
+                           .tenant = slice_text(request->tenant ?: ""),
+                           .json = true,
+                           .stale = request->stale,
+                           .wait = request->wait});
+
+    g_assert(done != NULL);
+    call->done = done;
+    call->context = context;
+    return call;
+}
+
+void
+front_cancel(FrontCall *call)
+{
+    if (call->state != CALL_ENDED) {
+        front_calls_free(call);
+    }
+}
+
+const CatalogOperation *
+front_operation(const Front *front, Slice name)
+{
+    const CatalogOperation *found = catalog_operation(front->catalog, name);
+
+    for (unsigned i = 0; found == NULL && i < FRONT_LOCAL_COUNT; i++) {
+        if (strlen(front->local[i].name) == name.size &&
+            memcmp(front->local[i].name, name.data, name.size) == 0) {
+            found = &front->local[i];
+        }
+    }
+    return found;
+}
+
+const Input *
+front_input(const Front *front)
+{
+    return front->input;
+}
+
+/* Clients */
+
+/* The queries of a client end with its stream. Its commands go on. */
+static void
+caller_free(gpointer data)
+{
+    Caller *caller = data;
+    FrontCall *call;
+
+    while ((call = g_queue_peek_head(&caller->calls)) != NULL) {
+        if (call->operation == NULL || call->operation->query) {
+            front_calls_free(call);
+        } else {
+            front_calls_own(call, NULL);
+            call->link = LINK_STREAM; /* a new client may get the same id */
+            call->wait_until = 0;
+        }
+    }
+    g_free(caller);
+}
+
+static void
+on_request(Front *front, Caller *caller, Slice bytes, Effects *fx)
+{
+    ServiceReply reply = {.status = SERVICE_INVALID};
+    Envelope request = {0};
+
+    if (bytes.size >= 2 && bytes.data[0] == SERVICE_ADDRESS &&
+        bytes.data[1] == SERVICE_DECLARED) {
+        bytes = slice_sub(bytes, 2, SIZE_MAX);
+    }
+    if (service_members_asked(bytes)) {
+        reply.status = SERVICE_OK;
+        service_members_answer(front->raft, false, bytes, &reply, fx);
+        if (reply.value.owner != NULL) {
+            raft_log_discard(&front->raft->log, reply.value.owner);
+        }
+    } else if (envelope_read(bytes, &request) &&
+               (request.verb == ENVELOPE_CALL ||
+                (request.verb == ENVELOPE_OPEN &&
+                 request.operation.size == 0))) {
+        FrontCall *call = front_calls_new(front, &request);
+
+        call->link = caller->link;
+        front_calls_own(call, &caller->calls);
+        return;
+    } else {
+        reply.id = request.id;
+    }
+    service_clients_answer(front->clients, caller->link, &reply, fx);
+}
+
+static void
+on_client(Front *front, const Input *input, LinkId link, Effects *fx)
+{
+    Caller *caller = g_hash_table_lookup(front->by_link, &link);
+    Slice request;
+
+    if (input->kind == INPUT_LINK) {
+        service_clients_link(front->clients, link, input->link.state, fx);
+        caller = g_new0(Caller, 1);
+        caller->link = link;
+        g_hash_table_replace(front->by_link, &caller->link, caller);
+    } else if (input->kind == INPUT_MESSAGE && caller != NULL) {
+        service_clients_feed(front->clients, link, input->message.bytes);
+        while (service_clients_next(front->clients, link, &request, fx)) {
+            on_request(front, caller, request, fx);
+            /* Calls that need no Raft end here, and so make room. */
+            if (front->ready.length > 0) {
+                front_calls_run(front, true, fx);
+            }
+        }
+    }
+    if (!service_clients_has(front->clients, link)) {
+        g_hash_table_remove(front->by_link, &link);
+    }
+}
+
+/* Settings */
+
+static void
+add_default(GString *config, const char *key, const char *value)
+{
+    g_autofree char *pattern = g_strdup_printf("^\\s*%s\\s*=", key);
+
+    if (!g_regex_match_simple(pattern, config->str, G_REGEX_MULTILINE, 0)) {
+        g_string_append_printf(config, "\n%s=%s\n", key, value);
+    }
+}
+
+/* Gives the guest and the machine their settings. Returns the rest, which is
+ * for nodes/service, or NULL. */
+static char *
+configure(Front *front, const char *config, char *error, size_t error_size)
+{
+    g_autoptr(GString) others = g_string_new(NULL);
+    g_autoptr(GString) rest = g_string_new(NULL);
+
+    if ((front->guest != NULL &&
+         !front->guest->configure(front->guest_self, config, others, error,
+                                  error_size)) ||
+        !machine_host_configure(&front->host,
+                                front->guest != NULL ? others->str : config,
+                                rest, error, error_size)) {
+        return NULL;
+    }
+    add_default(rest, "reads", "index");
+    add_default(rest, "follower_reads", "on");
+    return g_string_free(g_steal_pointer(&rest), FALSE);
+}
+
+/* Returns how many lines of @config are neither in @before nor in @rest. */
+static uint64_t
+count_new(const char *config, const char *before, const char *rest)
+{
+    g_auto(GStrv) lines = g_strsplit(config, "\n", -1);
+    g_autofree char *known = g_strdup_printf("\n%s\n%s\n", before, rest);
+    uint64_t count = 0;
+
+    for (char **at = lines; *at != NULL; at++) {
+        g_autofree char *line = g_strdup_printf("\n%s\n", *at);
+
+        count += strchr(*at, '=') != NULL && strstr(known, line) == NULL;
+    }
+    return count;
+}
+
+/* Begins the step of nodes/service with its part of the new settings. If one is
+ * wrong, all stay as they were. */
+static void
+on_config(Front *front, Input *input, Effects *fx)
+{
+    Slice bytes = input->config.bytes;
+    char *config =
+        g_strndup(bytes.size > 0 ? (const char *)bytes.data : "", bytes.size);
+    char *error = effects_alloc(fx, 256);
+    char *rest = configure(front, config, error, 256);
+    uint64_t counts[2] = {0, 0};
+    ServiceSettings settings;
+
+    if (rest == NULL || !service_settings_read(&settings, rest, error, 256)) {
+        g_free(configure(front, front->config, error, 256));
+        effects_probe(fx, PROBE_CONFIG, counts, 2, slice_text(error));
+        service_protocol_begin(&front->service, input, true, fx);
+        g_free(config);
+        g_free(rest);
+        return;
+    }
+    input->config.bytes = slice_text(rest);
+    service_protocol_begin(&front->service, input, false, fx);
+    g_assert(fx->items[fx->count - 1].probe.id == PROBE_CONFIG);
+    fx->items[fx->count - 1].probe.values[0] +=
+        MAX(count_new(config, front->config, rest),
+            count_new(front->config, config, front->rest));
+    g_free(front->config);
+    g_free(front->rest);
+    front->config = config;
+    front->rest = rest;
+}
+
+/* The step */
+
+static void
+dispatch(Front *front, const Input *input, Effects *fx)
+{
+    LinkId link = input->kind == INPUT_MESSAGE ? input->message.link
+                  : input->kind == INPUT_LINK  ? input->link.link
+                  : input->kind == INPUT_ROOM  ? input->room.link
+                                               : 0;
+    Channel channel = input->kind == INPUT_MESSAGE ? input->message.channel
+                                                   : link_channel(link);
+    TimerId timer = input->kind == INPUT_TIMER ? input->timer.id : 0;
+    bool client = (CLIENT_CHANNELS >> channel & 1) != 0;
+    bool forward = channel == CHANNEL_FORWARD && (link & LINK_ACCEPTED) == 0;
+    bool guest =
+        front->guest != NULL && ((front->guest->channels >> channel & 1) != 0 ||
+                                 timer >= FRONT_GUEST_TIMER);
+
+    service_protocol_begin(&front->service, input,
+                           client || forward || guest || timer == TIMER, fx);
+    if (client) {
+        on_client(front, input, link, fx);
+    } else if (forward) {
+        front_forward_handle(front, input, fx);
+    } else if (timer == TIMER) {
+        front->timer = SIM_NEVER;
+    } else if (input->kind == INPUT_MEMORY) {
+        front->budget = MAX(input->memory.budget, 1);
+    }
+    if (guest || (front->guest != NULL &&
+                  (input->kind == INPUT_START || input->kind == INPUT_MEMORY ||
+                   input->kind == INPUT_STOP))) {
+        front->guest->step(front->guest_self, input, fx);
+    }
+}
+
+static void
+step(void *self, const Input *input, Effects *fx)
+{
+    Front *front = self;
+    Input copy;
+    uint64_t last_id;
+    SimTime next;
+
+    front->input = input;
+    service_clients_begin(front->clients);
+    if (input->kind == INPUT_CONFIG) {
+        copy = *input;
+        on_config(front, &copy, fx);
+    } else {
+        dispatch(front, input, fx);
+    }
+    front_calls_run(front, true, fx);
+    service_protocol_end(&front->service, fx);
+    last_id = front->last_id;
+    next = front_calls_run(front, false, fx);
+    front_forward_flush(front, fx);
+    /* Raft has one step for each input. So new calls need another input. */
+    if (front->last_id != last_id) {
+        next = input->now;
+    }
+    if (next < front->timer) {
+        front->timer = MIN(next, input->now + 3600 * SIM_S);
+        effects_timer(fx, TIMER, front->timer);
+    }
+    if (front->host.broken != NULL && !front->told_broken) {
+        front->told_broken = true;
+        effects_probe(fx, PROBE_INVARIANT_BROKEN, NULL, 0,
+                      slice_text(front->host.broken));
+    }
+}
+
+/* The program */
+
+static gint
+compare_deadlines(gconstpointer one, gconstpointer other)
+{
+    const FrontCall *a = one, *b = other;
+
+    return a->deadline != b->deadline ? (a->deadline < b->deadline ? -1 : 1)
+                                      : (a->envelope.id > b->envelope.id) -
+                                            (a->envelope.id < b->envelope.id);
+}
+
+static void
+free_front(void *self)
+{
+    Front *front = self;
+    GTreeNode *node;
+
+    if (front->guest != NULL) {
+        front->guest->free(front->guest_self);
+    }
+    while ((node = g_tree_node_first(front->by_deadline)) != NULL) {
+        front_calls_free(g_tree_node_value(node));
+    }
+    if (front->raft != NULL) {
+        front->service.free(front->service.self);
+    }
+    machine_host_clear(&front->host);
+    catalog_free(front->catalog);
+    service_clients_free(front->clients);
+    g_hash_table_unref(front->by_link);
+    g_hash_table_unref(front->by_id);
+    g_tree_unref(front->by_deadline);
+    frame_clear(&front->forward.frame);
+    g_byte_array_unref(front->forward.out);
+    arena_clear(&front->arena);
+    g_string_free(front->text, TRUE);
+    g_ptr_array_unref(front->found);
+    g_free(front->config);
+    g_free(front->rest);
+    g_free(front);
+}
+
+static Front *
+new_front(Catalog *catalog, const NodeSetup *setup)
+{
+    Front *front = g_new0(Front, 1);
+
+    front->catalog = catalog;
+    front_local_init(front);
+    machine_host_init(&front->host, catalog);
+    front->host.service.channel = CHANNEL_FORWARD;
+    front->host.checks = setup->peers == NULL;
+    front->host.published = front_calls_published;
+    front->host.context = front;
+    front->config = g_strdup(setup->config);
+    front->clients = service_clients_new(REQUEST_MAX);
+    service_clients_sign(front->clients,
+                         setup->peers != NULL ? setup->self : 0);
+    front->by_link =
+        g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, caller_free);
+    front->by_id = g_hash_table_new(g_int64_hash, g_int64_equal);
+    front->by_deadline = g_tree_new(compare_deadlines);
+    front->forward.out = g_byte_array_new();
+    front->timer = SIM_NEVER;
+    arena_init(&front->arena);
+    front->text = g_string_new(NULL);
+    front->found = g_ptr_array_new();
+    return front;
+}
+
+void *
+front_make(const Declared *const *services, const FrontGuest *guest,
+           const NodeSetup *setup, char *error, size_t error_size)
+{
+    Catalog *catalog = catalog_new(services, error, error_size);
+    NodeSetup inner = *setup;
+    MemberProtocol protocol;
+    const Service *service;
+    Front *front;
+
+    if (catalog == NULL) {
+        return NULL;
+    }
+    front = new_front(catalog, setup);
+    service = &front->host.service;
+    if ((front->guest = guest) != NULL) {
+        front->guest_self = guest->make(front, setup);
+    }
+    inner.config = front->rest =
+        configure(front, setup->config, error, error_size);
+    if (inner.config == NULL ||
+        !service_protocol(&front->service, &service, 1, NULL, &inner, error,
+                          error_size)) {
+        free_front(front);
+        return NULL;
+    }
+    front->raft =
+        service_protocol_wrap(&front->service, front_calls_replied, front);
+    protocol = front->service;
+    protocol.also |= CLIENT_CHANNELS | (guest != NULL ? guest->channels : 0);
+    protocol.self = front;
+    protocol.step = step;
+    protocol.free = free_front;
+    return member_new(&protocol, 1);
+}
+
+void *
+declared_make(const Declared *const *services, const NodeSetup *setup,
+              char *error, size_t error_size)
+{
+    return front_make(services, NULL, setup, error, error_size);
+}
+
+void
+declared_step(void *node, const Input *input, Effects *fx)
+{
+    member_step(node, input, fx);
+}
+
+void
+declared_free(void *node)
+{
+    member_free(node);
+}

@@ -1,0 +1,678 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The life of a call, from its request to its answer. See CallState. */
+#include "nodes/declared/node/front_private.h"
+#include "nodes/tables/message_json.h"
+
+/* The most bytes of the calls under way, and of the parked ones. */
+#define BYTES_MAX (32u * 1024 * 1024)
+/* In longest election timeouts: how long the call of a client is held, and how
+ * long any call waits for an answer. */
+#define HOLD     3u
+#define PATIENCE 10u
+
+static SimTime
+timeouts(const Front *front, unsigned count)
+{
+    return count * front->raft->settings.election_timeout.high;
+}
+
+static size_t
+size_of(const FrontCall *call)
+{
+    return sizeof(*call) + call->envelope.body.size;
+}
+
+static bool
+is_command(const FrontCall *call)
+{
+    return call->operation != NULL && !call->operation->query;
+}
+
+static GQueue *
+queue_of(Front *front, CallState state)
+{
+    return state == CALL_HELD                             ? &front->held
+           : state == CALL_FORWARDED                      ? &front->forwarded
+           : state == CALL_BEHIND                         ? &front->behind
+           : state == CALL_REPLIED || state == CALL_WOKEN ? &front->ready
+                                                          : NULL;
+}
+
+static void
+move(FrontCall *call, CallState state)
+{
+    Front *front = call->front;
+    GQueue *from = queue_of(front, call->state), *to = queue_of(front, state);
+
+    if (from != NULL) {
+        g_queue_unlink(from, &call->place);
+    } else if (call->state == CALL_PARKED) {
+        waiters_remove(call->group, &call->place);
+        front->parked--;
+        front->parked_bytes -= size_of(call);
+    }
+    if (to != NULL) {
+        g_queue_push_tail_link(to, &call->place);
+    }
+    call->state = state;
+}
+
+static void
+set_deadline(FrontCall *call, SimTime deadline)
+{
+    if (deadline != call->deadline) {
+        g_tree_remove(call->front->by_deadline, call);
+        call->deadline = deadline;
+        g_tree_insert(call->front->by_deadline, call, call);
+    }
+}
+
+static void
+set_operation(FrontCall *call, const CatalogOperation *operation, Slice body)
+{
+    Slice kept = slice_keep(body);
+
+    call->front->bytes += body.size - call->envelope.body.size;
+    slice_drop(&call->envelope.body);
+    call->envelope.body = kept;
+    call->envelope.operation = slice_text(operation->name);
+    call->operation = operation;
+}
+
+static void
+set_reply(FrontCall *call, const ServiceReply *reply)
+{
+    slice_drop(&call->reply.value);
+    call->reply = *reply;
+    call->reply.value = slice_keep(reply->value);
+    move(call, CALL_REPLIED);
+}
+
+void
+front_calls_own(FrontCall *call, GQueue *owner)
+{
+    if (call->owner != NULL) {
+        g_queue_unlink(call->owner, &call->owned);
+    }
+    if ((call->owner = owner) != NULL) {
+        g_queue_push_tail_link(owner, &call->owned);
+    }
+}
+
+uint64_t
+front_calls_table_bytes(Front *front)
+{
+    uint64_t bytes = 0;
+
+    for (unsigned i = 0; i < front->catalog->table_count; i++) {
+        bytes += tables_bytes(machine_tables(front_machine(front)), i);
+    }
+    return bytes;
+}
+
+/* Returns true if @call has room beside @others bytes. Calls get a quarter of
+ * the memory that the tables leave. One always fits, since it may free some. */
+static bool
+fits(const FrontCall *call, uint64_t others)
+{
+    Front *front = call->front;
+    uint64_t room = BYTES_MAX;
+
+    if (front->budget != 0) {
+        uint64_t tables = front_calls_table_bytes(front);
+
+        room = MIN(room, (front->budget - MIN(tables, front->budget)) / 4);
+    }
+    return others == 0 || others + size_of(call) <= room;
+}
+
+/* The beginning */
+
+static void
+refuse(FrontCall *call, const char *code, const char *text)
+{
+    Bytes *outcome = envelope_pack_outcome(
+        &(Outcome){OUTCOME_FAILED, slice_text(code), slice_text(text)});
+
+    set_reply(call, &(ServiceReply){.value = slice_bytes(outcome)});
+    bytes_unref(outcome);
+}
+
+static void
+start(FrontCall *call, const Envelope *request)
+{
+    Front *front = call->front;
+    const CatalogOperation *operation =
+        front_operation(front, request->operation);
+    Slice body = request->body;
+    char error[256];
+
+    if (operation == NULL) {
+        refuse(call, "unknown_operation",
+               front_local_suggest(front, request->operation));
+        return;
+    }
+    if (request->json) {
+        void *message = message_json_read(operation->request, body,
+                                          &front->arena, error, sizeof(error));
+
+        if (message == NULL) {
+            refuse(call, "invalid", error);
+            return;
+        }
+        body = arena_pack(&front->arena, operation->request, message);
+    }
+    if (body.size > DECLARED_REQUEST_MAX) {
+        refuse(call, "too_large", "the request has more than 256 KiB");
+        return;
+    }
+    set_operation(call, operation, body);
+    call->stale = request->stale && operation->query && !front->raft->witness;
+    if (operation->run != NULL &&
+        !fits(call, front->bytes - front->parked_bytes - size_of(call))) {
+        set_reply(call, &(ServiceReply){.status = SERVICE_BUSY});
+    } else if (operation->run == NULL || call->stale) {
+        move(call, CALL_WOKEN);
+    }
+}
+
+FrontCall *
+front_calls_new(Front *front, const Envelope *request)
+{
+    FrontCall *call = g_new0(FrontCall, 1);
+    SimTime now = front->input->now;
+
+    call->front = front;
+    call->place.data = call->owned.data = call;
+    call->envelope = (Envelope){.id = ++front->last_id,
+                                .verb = request->verb,
+                                .session = request->session,
+                                .serial = request->serial,
+                                .acknowledged = request->acknowledged};
+    call->client_id = request->id;
+    call->json = request->json;
+    call->begun = now;
+    call->wait_until = now + MIN(request->wait, SIM_NEVER / 2);
+    front->bytes += size_of(call);
+    g_hash_table_insert(front->by_id, &call->envelope.id, call);
+    call->deadline = now + timeouts(front, HOLD);
+    g_tree_insert(front->by_deadline, call, call);
+    move(call, CALL_HELD);
+    if (request->tenant.size > ENVELOPE_NAME_MAX) {
+        refuse(call, "invalid", "the tenant has more than 63 bytes");
+    } else if (request->verb == ENVELOPE_CALL) {
+        if (request->tenant.size > 0) {
+            memcpy(call->tenant, request->tenant.data, request->tenant.size);
+        }
+        call->envelope.tenant = slice_text(call->tenant);
+        start(call, request);
+    }
+    return call;
+}
+
+/* The end */
+
+void
+front_calls_free(FrontCall *call)
+{
+    Front *front = call->front;
+
+    move(call, CALL_ENDED);
+    front_calls_own(call, NULL);
+    g_tree_remove(front->by_deadline, call);
+    g_hash_table_remove(front->by_id, &call->envelope.id);
+    front->bytes -= size_of(call);
+    slice_drop(&call->envelope.body);
+    slice_drop(&call->reply.value);
+    g_free(call);
+}
+
+static Slice
+for_step(Slice bytes, Effects *fx)
+{
+    uint8_t *copy = effects_alloc(fx, bytes.size + 1);
+
+    if (bytes.size > 0) {
+        memcpy(copy, bytes.data, bytes.size);
+    }
+    copy[bytes.size] = '\0';
+    return slice_of(copy, bytes.size);
+}
+
+/* @code is empty if @status is SERVICE_OK. */
+static void
+finish(FrontCall *call, ServiceStatus status, Slice code, Slice body,
+       Effects *fx)
+{
+    Front *front = call->front;
+
+    move(call, CALL_ENDED);
+    if (call->done != NULL) {
+        FrontAnswer answer = {
+            code.size > 0 ? (const char *)for_step(code, fx).data : NULL,
+            for_step(body, fx), call->reply.index};
+
+        call->done(call->context, &answer, fx);
+    } else {
+        ServiceReply reply = {.id = call->client_id,
+                              .status = status,
+                              .leader = front->raft->leader,
+                              .index = call->reply.index};
+        g_autofree char *text = NULL;
+
+        if (status == SERVICE_MISMATCH) {
+            text = g_strdup_printf("%s: %s", for_step(code, fx).data,
+                                   for_step(body, fx).data);
+            body = slice_text(text);
+        } else if (status == SERVICE_NOT_LEADER) {
+            reply.leader = reply.leader == front->raft->self ? 0 : reply.leader;
+            body = raft_client_address(front->raft, reply.leader);
+        }
+        reply.value = for_step(body, fx);
+        service_clients_answer(front->clients, call->link, &reply, fx);
+    }
+    front_calls_free(call);
+}
+
+/* Ends a call that has no outcome. */
+static void
+give_up(FrontCall *call, ServiceStatus status, Effects *fx)
+{
+    static const char *const words[][2] = {
+        [SERVICE_NOT_LEADER] = {"unavailable", "the node reaches no leader"},
+        [SERVICE_BUSY] = {"busy", "the node has too many calls"},
+        [SERVICE_UNKNOWN] = {"unknown", "the command may have happened"},
+        [SERVICE_INVALID] = {"invalid", "the leader cannot read the request"},
+        [SERVICE_EXPIRED] = {"unavailable", "the session has ended"}};
+
+    if (status == SERVICE_BUSY) {
+        call->front->shed++;
+        SOMETIMES(fx, KV_BUSY);
+    }
+    status = call->doubtful ? SERVICE_UNKNOWN : status;
+    call->reply.index = 0;
+    finish(call, status, slice_text(words[status][0]),
+           slice_text(words[status][1]), fx);
+}
+
+static void
+answer(FrontCall *call, Slice packed, Effects *fx)
+{
+    Front *front = call->front;
+
+    if (call->json) {
+        void *message =
+            arena_unpack(&front->arena, call->operation->answer, packed);
+
+        if (message == NULL) {
+            call->doubtful |= is_command(call);
+            give_up(call, SERVICE_INVALID, fx);
+            return;
+        }
+        g_string_truncate(front->text, 0);
+        message_json_write(message, front->text);
+        packed = slice_of(front->text->str, front->text->len);
+    }
+    finish(call, SERVICE_OK, slice_text(""), packed, fx);
+}
+
+/* Waiting */
+
+/* The query goes on at this node, as soon as that has applied reply.index. */
+static void
+catch_up(FrontCall *call)
+{
+    Front *front = call->front;
+    bool behind = front->raft->applied_index < call->reply.index;
+
+    front->forward.hurry |= behind;
+    move(call, behind ? CALL_BEHIND : CALL_WOKEN);
+}
+
+static void
+park(FrontCall *call, Slice pattern, Effects *fx)
+{
+    Front *front = call->front;
+    g_autofree char *text = g_strndup((const char *)pattern.data, pattern.size);
+
+    if (front->input->now >= call->wait_until) {
+        finish(call, SERVICE_MISMATCH, slice_text("timeout"),
+               slice_text("the time to wait is over"), fx);
+    } else if (call->reply.index != front->raft->applied_index) {
+        catch_up(call); /* it could miss the events in between */
+    } else if (!fits(call, front->parked_bytes)) {
+        give_up(call, SERVICE_BUSY, fx);
+    } else {
+        set_deadline(call, call->wait_until);
+        move(call, CALL_PARKED);
+        call->group = waiters_add(&front->waiters, text ?: "", &call->place);
+        front->parked++;
+        front->parked_bytes += size_of(call);
+    }
+}
+
+static gboolean
+collect_parked(gpointer key, gpointer call, gpointer found)
+{
+    (void)key;
+    if (((FrontCall *)call)->state == CALL_PARKED) {
+        g_ptr_array_add(found, call);
+    }
+    return FALSE;
+}
+
+void
+front_calls_published(void *context, const char *topic)
+{
+    Front *front = context;
+
+    front->published = true;
+    if (front->parked == 0) {
+        return;
+    }
+    if (topic != NULL) {
+        waiters_match(&front->waiters, topic, front->found);
+    } else {
+        g_tree_foreach(front->by_deadline, collect_parked, front->found);
+    }
+    for (guint i = 0; i < front->found->len; i++) {
+        move(front->found->pdata[i], CALL_WOKEN);
+    }
+    g_ptr_array_set_size(front->found, 0);
+}
+
+/* A node without a leader hears of no events. Its callers should go elsewhere,
+ * unless they accept stale answers. */
+static void
+release_parked(Front *front)
+{
+    g_tree_foreach(front->by_deadline, collect_parked, front->found);
+    for (guint i = 0; i < front->found->len; i++) {
+        FrontCall *call = front->found->pdata[i];
+
+        if (!call->stale) {
+            move(call, CALL_HELD);
+            set_deadline(call, front->input->now);
+        }
+    }
+    g_ptr_array_set_size(front->found, 0);
+}
+
+/* Outcomes and replies */
+
+static void
+on_outcome(FrontCall *call, const Outcome *outcome, Effects *fx)
+{
+    const CatalogOperation *query;
+
+    switch (outcome->kind) {
+    case OUTCOME_ANSWER:
+        answer(call, outcome->bytes, fx);
+        break;
+    case OUTCOME_FAILED:
+        finish(call, SERVICE_MISMATCH, outcome->name, outcome->bytes, fx);
+        break;
+    case OUTCOME_WAIT:
+        park(call, outcome->name, fx);
+        break;
+    case OUTCOME_THEN:
+        call->doubtful = true;
+        query = catalog_operation(call->front->catalog, outcome->name);
+        if (query == NULL || !query->query) {
+            give_up(call, SERVICE_UNKNOWN, fx);
+            break;
+        }
+        if (call->owner == &call->front->in_session) {
+            front_calls_own(call, NULL);
+        }
+        set_operation(call, query, outcome->bytes);
+        catch_up(call);
+        break;
+    }
+}
+
+void
+front_calls_replied(void *context, const ServiceReply *reply)
+{
+    FrontCall *call =
+        g_hash_table_lookup(((Front *)context)->by_id, &reply->id);
+
+    if (call != NULL &&
+        (call->state == CALL_ASKED || call->state == CALL_FORWARDED)) {
+        set_reply(call, reply);
+    }
+}
+
+static void
+on_reply(FrontCall *call, Effects *fx)
+{
+    Front *front = call->front;
+    const ServiceReply *reply = &call->reply;
+    Outcome outcome;
+    bool again = false;
+
+    switch (reply->status) {
+    case SERVICE_OK:
+        if (call->envelope.verb == ENVELOPE_OPEN) {
+            finish(call, SERVICE_OK, slice_text(""), slice_text(""), fx);
+            return;
+        }
+        if (envelope_read_outcome(reply->value, &outcome)) {
+            on_outcome(call, &outcome, fx);
+            return;
+        }
+        G_GNUC_FALLTHROUGH;
+    case SERVICE_MISMATCH:
+    case SERVICE_UNKNOWN:
+        call->doubtful |= is_command(call);
+        again = !is_command(call) || call->envelope.session != 0;
+        break;
+    case SERVICE_NOT_LEADER:
+        again = true;
+        break;
+    case SERVICE_BUSY:
+        again = reply->value.size > 0; /* the leader is new, and not loaded */
+        break;
+    case SERVICE_EXPIRED:
+        if (call->owner == &front->in_session) {
+            if (call->envelope.session == front->session) {
+                front->session = 0;
+            }
+            again = !call->doubtful;
+            call->envelope.session = 0;
+        }
+        break;
+    case SERVICE_INVALID:
+        break;
+    }
+    if (again) {
+        front->retry_at =
+            front->input->now + front->raft->settings.heartbeat / 4;
+        move(call, CALL_HELD);
+    } else {
+        give_up(call, reply->status, fx);
+    }
+}
+
+static void
+run_ready(Front *front, Effects *fx)
+{
+    FrontCall *call;
+
+    while ((call = g_queue_peek_head(&front->ready)) != NULL) {
+        Outcome outcome;
+
+        arena_reset(&front->arena);
+        if (call->state == CALL_REPLIED) {
+            on_reply(call, fx);
+        } else if (call->operation->run != NULL &&
+                   front->raft->phase != RAFT_ACTIVE) {
+            give_up(call, SERVICE_NOT_LEADER, fx);
+        } else {
+            call->reply.index = front->raft->applied_index;
+            outcome = call->operation->run != NULL
+                          ? machine_query(front_machine(front), &call->envelope)
+                          : front_local_run(front, call);
+            on_outcome(call, &outcome, fx);
+        }
+    }
+}
+
+/* Sending */
+
+static void
+on_opened(void *context, const FrontAnswer *opened, Effects *fx)
+{
+    Front *front = context;
+
+    (void)fx;
+    front->opening = false;
+    front->session = opened->index;
+    if (opened->code != NULL) {
+        front->retry_at = front->input->now + front->raft->settings.heartbeat;
+    }
+}
+
+/* Puts a command of the guest into the node's session. Returns the call to send
+ * next, which may be the one that opens the session, or NULL. */
+static FrontCall *
+join_session(FrontCall *call)
+{
+    Front *front = call->front;
+
+    if (call->envelope.session == 0 && front->session == 0) {
+        if (front->opening) {
+            return NULL;
+        }
+        front->opening = true;
+        call = front_calls_new(front, &(Envelope){.verb = ENVELOPE_OPEN});
+        call->done = on_opened;
+        call->context = front;
+        return call;
+    }
+    if (call->envelope.session == 0) {
+        call->envelope.session = front->session;
+        call->envelope.serial = ++front->serial;
+        front_calls_own(call, &front->in_session);
+    }
+    call->envelope.acknowledged =
+        ((FrontCall *)front->in_session.head->data)->envelope.serial - 1;
+    return call;
+}
+
+/* Returns false if the first of the held calls has to stay. */
+static bool
+send_held(Front *front, Effects *fx)
+{
+    const Raft *raft = front->raft;
+    FrontCall *call = g_queue_peek_head(&front->held);
+    bool here;
+    Slice bytes;
+
+    if (call == NULL) {
+        return false;
+    }
+    if (raft->stopping || raft->witness) {
+        give_up(call, SERVICE_NOT_LEADER, fx);
+        return true;
+    }
+    if (raft->leader == 0 || front->input->now < front->retry_at) {
+        return false;
+    }
+    here = raft->leader == raft->self ||
+           (call->operation != NULL && call->operation->query &&
+            raft->settings.follower_reads);
+    if ((!here && !front_forward_ready(front, fx)) ||
+        (call->done != NULL && is_command(call) &&
+         (call = join_session(call)) == NULL)) {
+        return false;
+    }
+    arena_reset(&front->arena);
+    bytes = envelope_pack(&call->envelope, &front->arena);
+    move(call, here ? CALL_ASKED : CALL_FORWARDED);
+    if (here) {
+        service_protocol_request(&front->service, bytes, fx);
+    } else {
+        front_forward_send(front, bytes);
+    }
+    return true;
+}
+
+static void
+on_deadline(FrontCall *call, Effects *fx)
+{
+    Front *front = call->front;
+    SimTime patience = call->begun + timeouts(front, PATIENCE);
+    CallState state = call->state;
+
+    if (state == CALL_PARKED) {
+        move(call, CALL_WOKEN);
+    } else if (front->input->now < patience &&
+               (state != CALL_HELD || call->done != NULL)) {
+        set_deadline(call, patience);
+    } else {
+        call->doubtful |= is_command(call) && state != CALL_HELD;
+        give_up(call, SERVICE_NOT_LEADER, fx);
+        /* TCP may take long to notice that the network works again. */
+        if (state == CALL_FORWARDED ||
+            (state == CALL_HELD && !front->forward.up)) {
+            front_forward_close(front, fx);
+        }
+    }
+}
+
+/* Acts on what Raft has learnt since the last time. */
+static void
+follow_raft(Front *front, Effects *fx)
+{
+    const Raft *raft = front->raft;
+    SimTime now = front->input->now;
+
+    if (raft->leader != 0) {
+        front->led_at = now;
+        if (raft->leader != front->leader) {
+            front_forward_close(front, fx);
+            front->leader = raft->leader;
+            front->retry_at = front->forward.renew_at = 0;
+        }
+    } else if (now - front->led_at > timeouts(front, HOLD)) {
+        front->led_at = now;
+        release_parked(front);
+    }
+    if (front->applied != raft->applied_index) {
+        front->applied = raft->applied_index;
+        for (GList *at = front->behind.head, *next; at != NULL; at = next) {
+            next = at->next;
+            if (((FrontCall *)at->data)->reply.index <= front->applied) {
+                move(at->data, CALL_WOKEN);
+            }
+        }
+    }
+}
+
+SimTime
+front_calls_run(Front *front, bool may_ask, Effects *fx)
+{
+    SimTime now = front->input->now, next;
+
+    follow_raft(front, fx);
+    for (;;) {
+        GTreeNode *node;
+        FrontCall *first;
+
+        run_ready(front, fx);
+        if (may_ask && send_held(front, fx)) {
+            continue;
+        }
+        node = g_tree_node_first(front->by_deadline);
+        first = node != NULL ? g_tree_node_value(node) : NULL;
+        next = first != NULL ? first->deadline : SIM_NEVER;
+        if (next > now) {
+            break;
+        }
+        on_deadline(first, fx);
+    }
+    return front->held.length > 0 && front->retry_at > now
+               ? MIN(next, front->retry_at)
+               : next;
+}

@@ -1,0 +1,144 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the files of this folder share. */
+#ifndef SEEDBED_FRONT_PRIVATE_H
+#define SEEDBED_FRONT_PRIVATE_H
+
+#include "nodes/declared/machine.h"
+#include "nodes/declared/node/front.h"
+#include "nodes/declared/node/waiters.h"
+#include "nodes/raft/raft.h"
+#include "nodes/service/service_protocol.h"
+
+#define FRONT_LOCAL_COUNT 3u
+
+typedef enum CallState {
+    CALL_RUNNING,   /* in no queue */
+    CALL_HELD,      /* until there is a way to the leader */
+    CALL_ASKED,     /* this node's Raft has it */
+    CALL_FORWARDED, /* the leader has it */
+    CALL_REPLIED,   /* FrontCall.reply is to be looked at */
+    CALL_BEHIND,    /* until this node has applied reply.index */
+    CALL_PARKED,    /* until an event matches */
+    CALL_WOKEN,     /* to be run on this node's state */
+    CALL_ENDED,
+} CallState;
+
+struct FrontCall {
+    Front *front;
+    const CatalogOperation *operation; /* NULL if it opens a session */
+    Envelope envelope;  /* for the machine: our own id, and a kept body */
+    ServiceReply reply; /* the last one; its value is kept */
+    CallState state;
+    GList place;    /* in the queue of its state, or in `group` */
+    Waiters *group; /* while it is parked */
+    SimTime begun, wait_until, deadline;
+    bool json, stale;
+    bool doubtful; /* the command has happened, or may have */
+    /* The caller is a client on this stream, or else `done`. */
+    LinkId link;
+    uint64_t client_id;
+    FrontDone done;
+    void *context;
+    GList owned;   /* in `owner` */
+    GQueue *owner; /* the calls of its client, Front.in_session, or NULL */
+    char tenant[ENVELOPE_NAME_MAX + 1];
+};
+
+/* The stream to the leader, and the leader's word of commits. */
+typedef struct FrontForward {
+    LinkId link; /* 0: none */
+    uint32_t number;
+    bool up;
+    Frame frame;
+    GByteArray *out;  /* the requests of this step */
+    bool hurry;       /* a call has fallen behind in this step */
+    SimTime renew_at; /* when to tell the leader again that calls are parked */
+    /* On the leader: the nodes with parked calls, and those that have to be
+     * told of the last commit. */
+    NodeSet eager, untold;
+    SimTime eager_until[NODE_SET_MAX + 1];
+} FrontForward;
+
+struct Front {
+    MachineHost host;
+    Catalog *catalog;
+    CatalogOperation local[FRONT_LOCAL_COUNT];
+    MemberProtocol service;
+    Raft *raft;
+    const FrontGuest *guest;
+    void *guest_self;
+    char *config, *rest; /* all settings, and those of nodes/service */
+    ServiceClients *clients;
+    GHashTable *by_link; /* the calls of each client */
+    FrontForward forward;
+
+    GTree *by_deadline; /* all calls */
+    GHashTable *by_id;  /* all calls */
+    GQueue held, forwarded, behind, ready;
+    Waiters waiters;
+    uint64_t last_id, parked, shed;
+    uint64_t bytes, parked_bytes; /* of all calls, and of the parked ones */
+    uint64_t budget;              /* of INPUT_MEMORY, or 0 */
+    uint64_t applied;             /* when `behind` was last looked at */
+    NodeId leader;                /* when the calls were last sent */
+    SimTime led_at;               /* when a leader was last known */
+    SimTime retry_at;             /* held calls are not sent before */
+    SimTime timer;
+
+    /* The node's own session, for the commands of the guest. */
+    uint64_t session, serial;
+    bool opening;
+    GQueue in_session; /* by serial number */
+
+    /* For the current step. */
+    const Input *input;
+    Arena arena;
+    GString *text;
+    GPtrArray *found;
+    bool published;
+    bool told_broken;
+};
+
+/* The result is valid during this step. */
+static inline Machine *
+front_machine(const Front *front)
+{
+    return service_protocol_state(&front->service, SERVICE_DECLARED);
+}
+
+/* front_calls.c */
+
+/* Returns a new call. The caller fills in who gets its answer. */
+FrontCall *front_calls_new(Front *front, const Envelope *request);
+void front_calls_free(FrontCall *call);
+void front_calls_own(FrontCall *call, GQueue *owner);
+/* For service_protocol_wrap() and MachineHost. */
+void front_calls_replied(void *context, const ServiceReply *reply);
+void front_calls_published(void *context, const char *topic);
+/* Moves all calls on as far as possible. Unless @may_ask, Raft's step is over.
+ * Returns when to call it again. */
+SimTime front_calls_run(Front *front, bool may_ask, Effects *fx);
+uint64_t front_calls_table_bytes(Front *front);
+
+/* front_forward.c */
+
+/* Returns true if the stream to the leader is open. Opens it otherwise. */
+bool front_forward_ready(Front *front, Effects *fx);
+void front_forward_send(Front *front, Slice request);
+/* The outcome of all forwarded calls is then unknown. */
+void front_forward_close(Front *front, Effects *fx);
+/* Takes the datagrams of CHANNEL_FORWARD, and its streams that this node has
+ * opened. */
+void front_forward_handle(Front *front, const Input *input, Effects *fx);
+/* Call it at the end of each step. */
+void front_forward_flush(Front *front, Effects *fx);
+
+/* front_local.c */
+
+void front_local_init(Front *front);
+/* Runs one of Front.local. The result is in Front.arena. */
+Outcome front_local_run(Front *front, const FrontCall *call);
+/* Returns why there is no operation @name, in Front.text. */
+const char *front_local_suggest(Front *front, Slice name);
+
+#endif

@@ -1,0 +1,26 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The list of services. */
+#include "nodes/platform/platform.h"
+
+const Declared *const platform_services[] = {
+    &registry_service,
+    &events_service,
+    &config_service,
+    &telemetry_service,
+    NULL,
+};
+
+static void *
+make(const NodeSetup *setup, char *error, size_t error_size)
+{
+    return declared_make(platform_services, setup, error, error_size);
+}
+
+const NodeProgram platform_program = {
+    .abi = NODE_ABI,
+    .name = "platform",
+    .summary = "the services that clusters commonly need, on one Raft log",
+    .make = make,
+    .step = declared_step,
+    .free = declared_free,
+};
