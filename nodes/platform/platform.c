@@ -7,6 +7,8 @@ const Declared *const platform_services[] = {
     &events_service,
     &config_service,
     &telemetry_service,
+    &coordination_service,
+    &economics_service,
     NULL,
 };
 
