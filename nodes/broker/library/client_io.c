@@ -271,6 +271,9 @@ pump_run(Pump *pump, uint64_t now, bool read)
 
     if (read || now >= pubsub_deadline(pump->core, false)) {
         pump_read(pump);
+        if (pump->core->state == PUBSUB_WAITING) {
+            now = pump_now(); /* so that a hint is followed in this call */
+        }
     }
     while ((step = pubsub_step(pump->core, now)) != PUBSUB_IDLE) {
         if (step == PUBSUB_OPEN) {
