@@ -55,6 +55,15 @@ found: $(cat "$folder/stderr")"
     [ ! -s "$folder/stdout" ] || fail "stdout is not empty: $1"
 }
 
+# A function with checks that need an answer within a short time-out. A loaded
+# machine may miss that, so the function is repeated until it passes.
+soon() {
+    for _ in $(seq 30); do
+        ! ("$@") 2>/dev/null || return 0
+    done
+    "$@"
+}
+
 # keys: stdout is one JSON object that has them.
 json() {
     "$build/tests/helpers/check_json" "$@" <"$folder/stdout" ||

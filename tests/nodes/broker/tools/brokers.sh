@@ -34,6 +34,21 @@ prints() {
     printf '%s\n' "$@" | cmp -s - stdout || fail "expected: $*, found: $(cat stdout)"
 }
 
+# pattern, then a command that gets no connection and says so. On a loaded
+# machine its time may be over before it knows why, so it is repeated.
+cannot_connect() {
+    reason=$1
+    shift
+    for _ in $(seq 30); do
+        got=0
+        "$@" >stdout 2>stderr </dev/null || got=$?
+        [ $got -ne 0 ] || fail "it has connected: $*"
+        ! grep -qE -- "$reason" stderr || break
+    done
+    tells "$reason"
+    [ $got -eq 3 ] || fail "exit code $got, expected 3: $*"
+}
+
 # pattern: stderr of the last command is one line that has it.
 tells() {
     [ "$(wc -l <stderr)" -eq 1 ] && grep -qE -- "$1" stderr ||

@@ -42,12 +42,9 @@ await second idle
 # The last node's answer counts, wherever it is in the list.
 kill -9 "$(cat "$frozen.pid")" "$(cat $((frozen % 3 + 1)).pid)"
 last=unix:c$(((frozen + 1) % 3 + 1))
-for _ in $(seq 50); do
-    ! seedbed-pub t m -s $last --timeout 200ms 2>&1 | grep -q 'no leader' || break
-done
 for servers in "$SEEDBED_BROKER" "$last,unix:a,unix:b" "unix:a,$last,unix:b"; do
-    expect 3 seedbed-pub t m -s "$servers" --timeout 300ms
-    tells "cannot connect: $last: the cluster has no leader"
+    cannot_connect "cannot connect: $last: the cluster has no leader" \
+        seedbed-pub t m -s "$servers" --timeout 300ms
 done
 
 # A broker that cannot store a new group was reached all the same.

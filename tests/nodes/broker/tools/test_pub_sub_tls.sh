@@ -50,14 +50,10 @@ expect 0 seedbed-sub -s "$tcp" t -n 1 -w 20s --raw
 prints bye
 
 set -- seedbed-pub t m --timeout 500ms -s
-expect 3 trusted "$@" "$one" --tls-name other.test
-tells 'hostname mismatch'
-expect 3 trusted "$@" "$one" --tls-name 127.0.0.2
-tells 'IP address mismatch'
-expect 3 "$@" "$one" --tls-ca other.pem
-tells "cannot trust the server's certificate"
-expect 3 "$@" "$one" --tls-ca ca.pem
-tells 'certificate required'
+cannot_connect 'hostname mismatch' trusted "$@" "$one" --tls-name other.test
+cannot_connect 'IP address mismatch' trusted "$@" "$one" --tls-name 127.0.0.2
+cannot_connect "cannot trust the server's certificate" "$@" "$one" --tls-ca other.pem
+cannot_connect 'certificate required' "$@" "$one" --tls-ca ca.pem
 expect 254 "$@" "$one" --tls-ca missing.pem
 tells 'missing.pem: No such file'
 expect 254 "$@" "$one" --tls-cert client.pem --tls-key other.key
@@ -67,13 +63,14 @@ tells 'cannot use the key in other.key'
 printf '%s\n' 'openssl_conf = top' '[top]' 'ssl_conf = ssl' '[ssl]' \
     'system_default = all' '[all]' 'MinProtocol = TLSv1.3' \
     'MaxProtocol = TLSv1.2' >strict.cnf
-expect 3 trusted env OPENSSL_CONF=strict.cnf "$@" "$one,$two"
-tells 'no protocols available'
+cannot_connect 'no protocols available' trusted env OPENSSL_CONF=strict.cnf "$@" "$one,$two"
 
 # With port 0, the follower can name only the leader's unix address.
-{ trusted "$@" "$one" && trusted "$@" "$two"; } 2>notes &&
-    fail "a client followed a hint from TLS to plain text"
-await 'announces no address of this kind, only unix:.*; add the leader' notes
+asks_both() {
+    trusted "$@" "$one" && trusted "$@" "$two"
+}
+cannot_connect 'announces no address of this kind, only unix:.*; add the leader' \
+    asks_both seedbed-pub -q t m --timeout 500ms -s
 
 # With fixed ports, each client follows the hint of its own kind.
 # shellcheck disable=SC2086

@@ -17,7 +17,7 @@ logs 1 'waits for node 3$'
 kill -HUP "$(cat pid1)"
 no_leader
 start 3
-expect 0 kv put colour red
+expect 0 kv --session put colour red
 logs 1 'belongs to cluster'
 stop 1 2 3
 mv data1 foreign
@@ -29,7 +29,7 @@ start 2
 start 3 's/unix:peer1/unix:nowhere/'
 logs 3 'belongs to cluster'
 stop 3
-expect 0 kv put colour green
+expect 0 kv --session put colour green
 stop 1 2
 mv data1 own
 start 3
@@ -81,7 +81,7 @@ expect 254 timeout 30 "$build/seedbed-node" --config conf2
 start 2
 
 # A former member learns of node 4 before it gets a snapshot that names it.
-expect 0 kv bench --clients 4 --ops 400
+expect 0 kv --session bench --clients 4 --ops 400
 rm -r data1
 mv own data1
 stop 4
@@ -107,7 +107,7 @@ start 2
 start 3
 logs 3 'belongs to cluster'
 stop 1
-expect 0 kv put colour green
+expect 0 kv --session put colour green
 stop 2
 no_leader
 expect 255 "$build/seedbed-node" --unsafe-recover conf3 # it still runs
@@ -136,8 +136,8 @@ done
 logs 3 'belongs to cluster'
 stop 1
 for operations in 1 400; do # in its log, then in a snapshot
-    expect 0 kv put colour green
-    expect 0 kv bench --clients 1 --ops $operations
+    expect 0 kv --session put colour green
+    expect 0 kv --session bench --clients 1 --ops $operations
     has_colour
     expect 1 kv transfer 3
     stop 3

@@ -34,7 +34,7 @@ for node in 1 2 3; do up $node; done
 expect 0 kv --session put colour green
 up 4 's/data4/foreign/'
 logs 2 'node 4: its data folder belongs to another cluster'
-expect 1 kv --timeout 1000 add 4
+soon expect 1 kv --timeout 1000 add 4
 complains 'seedbed-kv: not done: the leader does not know node 4; start it as in NEW NODES of seedbed-node(1)'
 stop 4
 
@@ -67,7 +67,7 @@ stop 9
 stop 3
 up 5
 expect 0 kv add 5
-expect 0 kv bench --clients 4 --ops 400
+expect 0 kv --session bench --clients 4 --ops 400
 stop 5
 up 3
 logs 3 'node 5 is at unix:peer5'

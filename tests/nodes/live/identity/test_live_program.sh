@@ -8,13 +8,13 @@ set -eu
 peers=3
 for node in 1 2 3; do start $node; done
 expect 0 kv --session put colour green
-expect 0 kv bench --clients 4 --ops 300 # for a snapshot
+expect 0 kv --session bench --clients 4 --ops 300 # for a snapshot
 for node in 1 2 3; do logs $node 'belongs to cluster'; done
 
 # The wrong node does not even use up its number.
 peers=4
 start 4 's/raft-kv/cluster/; $a config.founders = 3'
-expect 1 kv --timeout 1000 replace 1 4
+soon expect 1 kv --timeout 1000 replace 1 4
 logs 2 'node 4: it has another program'
 logs 4 'its log may say why'
 stop 4

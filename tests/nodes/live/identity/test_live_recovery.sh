@@ -54,7 +54,7 @@ logs 4 'cannot store that this node is excluded'
 ends 4 1
 rmdir data4/CLUSTER
 mv CLUSTER data4
-expect 0 kv put colour green
+expect 0 kv --session put colour green
 excluded 4
 has_colour
 

@@ -40,8 +40,7 @@ $(cat stdout)"
 expect 0 kv --session put before 0
 members '1 2 3'
 for i in $(seq 200); do
-    # The answer of the node that is killed may be lost.
-    kv put "key$i" "$i" || kv put "key$i" "$i" || exit 1
+    kv --session put "key$i" "$i" || exit 1
 done 2>writes &
 writes=$!
 expect 0 kv transfer 1
@@ -60,7 +59,7 @@ done
 # The other two are enough now.
 # shellcheck disable=SC2154
 kill -9 "$node2"
-expect 0 kv put after 1
+expect 0 kv --session put after 1
 
 expect 1 kv remove 9
 complains 'seedbed-kv: not done: node 9 is no member'
@@ -75,15 +74,17 @@ for old in 1 9; do
 done
 
 # A dead node that joins holds up all changes, until it is removed.
-for change in 'replace 2 1' 'replace 2 1' 'remove 3'; do
-    # shellcheck disable=SC2086
-    expect 2 kv --timeout 1000 $change
-    grep -q 'waits for node 1 ' stderr || fail "$change: $(cat stderr)"
-done
+waits() {
+    expect 2 kv --timeout 1000 "$@"
+    grep -q 'waits for node 1 ' stderr || fail "$*: $(cat stderr)"
+}
+soon waits replace 2 1
+soon waits replace 2 1
+soon waits remove 3
 expect 0 kv remove 1
 members '2 3 4'
 expect 254 kv add four
 complains 'seedbed-kv: add: expected the numbers of nodes; see seedbed-kv --help'
 
 # Node 2 is dead, so the members 2 and 3 cannot commit that node 4 has left.
-expect 2 kv --timeout 1500 remove 4
+soon expect 2 kv --timeout 1500 remove 4

@@ -26,14 +26,14 @@ secure() {
 for node in 1 2 3; do
     secure "$node" node
 done
-expect 0 kv put colour green
+expect 0 kv --session put colour green
 # Each node tells the plain address of the leader.
 for node in 1 2 3; do
     expect 0 kv --connect "unix:client$node" get colour
     says '^green$'
 done
 # Such a value reaches the followers on a stream.
-expect 0 kv put large "$(printf %0100000d 7)"
+expect 0 kv --session put large "$(printf %0100000d 7)"
 
 for tool in kv cluster; do
     expect 254 "$build/seedbed-$tool" --connect "tls:127.0.0.1:${base}6" members

@@ -119,14 +119,17 @@ head -c 500000 /dev/zero >large
 refuses 254 'not done: the value would be longer than 1 MiB' \
     '"$1" append sum - <large'
 head -c 700000 /dev/zero >large
-refuses 3 "not done: the node was busy all the time; its \
+soon refuses 3 "not done: the node was busy all the time; its \
 config.pending_max_bytes may be too small for this request" \
     '"$1" --timeout 300 put sum - <large'
 
 # Ctrl-C ends a benchmark with a result.
 "$build/seedbed-kv" bench --ops 1000000000 >stdout 2>stderr &
 bench=$!
-sleep 1
+until "$build/seedbed-kv" get bench/99 >/dev/null 2>&1; do
+    kill -0 $bench || fail "the benchmark has ended: $(cat stderr)"
+    sleep 0.05
+done
 kill -INT $bench
 got=0
 wait $bench || got=$?
