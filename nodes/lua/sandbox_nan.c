@@ -18,7 +18,7 @@
 
 int sandbox_nan_plain(char *out, size_t size, const char *format, ...)
     REPLACES("snprintf") G_GNUC_PRINTF(3, 4);
-/* A library that was built with _FORTIFY_SOURCE calls this one. */
+/* A library that was built with checks of buffer sizes calls this one. */
 int sandbox_nan_checked(char *out, size_t size, int flag, size_t room,
                         const char *format, ...) REPLACES("__snprintf_chk")
     G_GNUC_PRINTF(5, 6);
