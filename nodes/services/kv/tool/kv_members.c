@@ -218,11 +218,11 @@ has_begun(const KvAnswer *answer, const ServiceAdminister *wanted)
                             : removed < 0 || (removed & RAFT_LEAVES) != 0;
 }
 
-/* A leader gives a transfer up after an election time-out, and another node may
- * win the election. So this asks again for a transfer to node @to, or if that is
- * 0, to the best voter of the list in @answer. A leader accepts no writes during
- * a transfer. Therefore it asks only after a pause, and only for a voter that
- * has the whole log or is catching up. */
+/* A leader gives a transfer up after an election time-out, and another node
+ * may win the election. So this asks again for a transfer to node @to, or if
+ * that is 0, to the best voter of the list in @answer. A leader accepts no
+ * writes during a transfer. Therefore it asks only after a pause, and only for
+ * a voter that has the whole log or is catching up. */
 static void
 repeat_transfer(KvClient *client, NodeId to, Transfer *transfer,
                 KvAnswer *answer)
