@@ -5,5 +5,6 @@ libnodes_a_SOURCES += %D%/events.c
 libnodes_a_SOURCES += %D%/config_service.c
 libnodes_a_SOURCES += %D%/telemetry.c
 libnodes_a_SOURCES += %D%/coordination.c %D%/economics.c
+libnodes_a_SOURCES += %D%/experiments.c %D%/analysis.c %D%/analysis.h
 
 EXTRA_DIST += %D%/README.md

@@ -3,13 +3,10 @@
 #include "nodes/platform/platform.h"
 
 const Declared *const platform_services[] = {
-    &registry_service,
-    &events_service,
-    &config_service,
-    &telemetry_service,
-    &coordination_service,
-    &economics_service,
-    NULL,
+    &registry_service,     &events_service,
+    &config_service,       &telemetry_service,
+    &coordination_service, &economics_service,
+    &experiments_service,  NULL,
 };
 
 static void *

@@ -15,6 +15,7 @@ extern const Declared config_service;
 extern const Declared telemetry_service;
 extern const Declared coordination_service;
 extern const Declared economics_service;
+extern const Declared experiments_service;
 
 /* Adds @count, 1 or more, to a counter of the cluster, if telemetry runs. Only
  * for commands. */

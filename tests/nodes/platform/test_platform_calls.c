@@ -5,14 +5,6 @@
 
 #include <stdlib.h>
 
-static const Declared *const services[] = {&registry_service,
-                                           &events_service,
-                                           &config_service,
-                                           &telemetry_service,
-                                           &coordination_service,
-                                           &economics_service,
-                                           NULL};
-
 /* A line is "OPERATION REQUEST => PATTERN", with * and ? in the pattern. Or it
  * is "at SECONDS", at which the leader lets rows expire, or "tenant NAME". */
 static const struct {
@@ -253,6 +245,29 @@ static const struct {
       "*'payer':'b',*'amount':5,*",
       "economics.deposit {'name':'a','balance':1000000000000000} => {*",
       "economics.deposit {'name':'b','balance':1} => invalid: *"}},
+    /* Experiments: tenants, quotas, the queue, and a generator that is down. */
+    {"experiments_tenant_experiments = 1\nexperiments_active_max = 1",
+     {"experiments.create {'name':'a'} => invalid: *1 to 1,000 nodes*",
+      "registry.register {'namespace':'collectors','name':'h','pid':'p'} => {*",
+      "tenant t1",
+      "experiments.create {'name':'a'} => {'id':1,*['h']*",
+      "experiments.create {'name':'b'} => quota: *",
+      "tenant t2",
+      "experiments.create {'name':'c'} => {'id':2,*",
+      "experiments.stop {'id':1} => forbidden: *",
+      "experiments.work {} => forbidden: *",
+      "experiments.list {} => {'experiments':[{'id':2,*",
+      "at 2",
+      "experiments.wait_for {'id':2,'state':'initializing'} => wait: *",
+      "experiments.promote {'id':2} => illegal_transition: *",
+      "tenant t1",
+      "experiments.stop {'id':1} => *'t1','state':'cancelled'*",
+      "experiments.stop {'id':1} => illegal_transition: *",
+      "cluster.watch {'pattern':'>','after':8} => wait: *",
+      "tenant t2",
+      "cluster.watch {'pattern':'>','after':8} => *'state':'initializing'*",
+      "at 302",
+      "experiments.wait_for {'id':2,'state':'running'} => ended: not dep*"}},
 };
 
 static void
@@ -276,7 +291,7 @@ follow(Replica *replica, const char *line)
 
 START_TEST(answers)
 {
-    Replica *replica = replica_new(services, stories[_i].config);
+    Replica *replica = replica_new(platform_services, stories[_i].config);
 
     for (const char *const *line = stories[_i].lines; *line != NULL; line++) {
         follow(replica, *line);
@@ -288,7 +303,8 @@ END_TEST
 /* Only a watcher that has missed an event of its own expires. */
 START_TEST(old_events)
 {
-    Replica *replica = replica_new(services, "cluster_events_kept = 2 KiB");
+    Replica *replica =
+        replica_new(platform_services, "cluster_events_kept = 2 KiB");
 
     for (unsigned i = 0; i < 100; i++) {
         follow(replica, "events.publish {'topic':'often'} => {}");
@@ -303,7 +319,7 @@ END_TEST
 
 START_TEST(stored_events_are_bounded)
 {
-    Replica *replica = replica_new(services, "events_memory = 4 KiB");
+    Replica *replica = replica_new(platform_services, "events_memory = 4 KiB");
 
     for (unsigned i = 0; i < 100; i++) {
         follow(replica, "events.store {'type':'a'} => {'ids':*");
@@ -311,6 +327,62 @@ START_TEST(stored_events_are_bounded)
     follow(replica, "events.get {'id':1} => not_found: *");
     follow(replica, "events.get {'id':100} => {'id':100,*");
     follow(replica, "events.stats {} => *'bytes':????,'evicted':??}");
+    replica_free(replica);
+}
+END_TEST
+
+/* Each variant reports 30 times, 10 above and below its mean in turn. So t is
+ * the difference over 2.626, with 58 degrees of freedom. Tables of Student's t
+ * have 2.002, 2.663 and 3.466 for p of 0.05, 0.01 and 0.001. */
+static const struct {
+    double series, cpu; /* of the candidate; the baseline has 100 */
+    unsigned reports, kept;
+    const char *expected;
+} trials[] = {
+    {60, 100, 30, 20, "'promote','cardinality_reduction':4*'promoted':true*"},
+    {60, 100, 29, 20, "'continue'*'promoted':false*"},
+    {60, 100, 30, 18, "'reject'*'critical_coverage':90.0,*"},
+    {80, 100, 30, 20, "'neutral'*"},
+    {60, 105.2, 30, 20, "'promote'*'risk':'low'*"},
+    {60, 105.3, 30, 20, "'reject'*'confidence':0.75,'risk':'medium'*"},
+    {60, 106.95, 30, 20, "'reject'*'confidence':0.75,'risk'*"},
+    {60, 107.05, 30, 20, "'reject'*'confidence':0.85,'risk'*"},
+    {60, 109.05, 30, 20, "'reject'*'confidence':0.85,'risk'*"},
+    {60, 109.15, 30, 20, "'reject'*'confidence':0.95,'risk':'medium'*"},
+    {60, 111, 30, 20, "'reject'*'risk':'high'*"}};
+
+START_TEST(analysis)
+{
+    Replica *replica = replica_new(platform_services, "");
+    char line[300];
+
+    follow(replica, "experiments.create {'name':'a','nodes':['h']} => {*");
+    follow(replica, "at 2");
+    follow(replica, "experiments.configure {'experiment':1,'wanted':1,"
+                    "'config':1} => {}");
+    follow(replica, "experiments.configure {'experiment':1,'wanted':1,"
+                    "'config':1,'variant':'candidate'} => {}");
+    follow(replica, "experiments.report {'experiment':1,'node':'x'} => not_f*");
+    for (unsigned i = 0; i < 2 * trials[_i].reports; i++) {
+        bool candidate = i % 2 == 1;
+
+        g_snprintf(
+            line, sizeof(line),
+            "experiments.report {'experiment':1,'node':'h','variant':'%s',"
+            "'generation':1,'series':%g,'cpu':%g,'critical':20,"
+            "'critical_kept':%u} => {}",
+            candidate ? "candidate" : "baseline",
+            candidate ? trials[_i].series : 100,
+            (candidate ? trials[_i].cpu : 100) + (i % 4 < 2 ? 10 : -10),
+            trials[_i].kept);
+        follow(replica, line);
+    }
+    follow(replica, "at 302");
+    follow(replica, "at 304");
+    g_snprintf(line, sizeof(line),
+               "experiments.get {'id':1} => *'recommendation':%s",
+               trials[_i].expected);
+    follow(replica, line);
     replica_free(replica);
 }
 END_TEST
@@ -359,6 +431,7 @@ main(void)
     int failed;
 
     tcase_add_loop_test(tests, answers, 0, G_N_ELEMENTS(stories));
+    tcase_add_loop_test(tests, analysis, 0, G_N_ELEMENTS(trials));
     tcase_add_test(tests, old_events);
     tcase_add_test(tests, stored_events_are_bounded);
     tcase_add_test(tests, mistakes);

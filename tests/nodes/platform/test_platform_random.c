@@ -24,8 +24,9 @@ random_text(GRand *dice, const ProtobufCMessageDescriptor *type)
 static uint64_t
 random_number(GRand *dice)
 {
-    static const uint64_t rare[] = {100,       SIM_S,     60 * SIM_S, INT32_MAX,
-                                    INT64_MAX, INT64_MIN, UINT64_MAX};
+    static const uint64_t rare[] = {100,       SIM_S,     60 * SIM_S,
+                                    INT32_MAX, INT64_MAX, UINT64_C(1) << 63,
+                                    UINT64_MAX};
 
     return g_rand_int_range(dice, 0, 6) > 0
                ? (uint64_t)g_rand_int_range(dice, 0, 4)

@@ -1,0 +1,18 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The statistics of the service "experiments". */
+#ifndef SEEDBED_ANALYSIS_H
+#define SEEDBED_ANALYSIS_H
+
+#include "nodes/declared/declared.h"
+#include "proto/experiments.pb-c.h"
+
+/* Fails if a number of @report is negative, huge or not a number. */
+void analysis_check(Call *call, const Experiments__Report *report);
+void analysis_add(Call *call, Experiments__Statistics *statistics,
+                  const Experiments__Report *report);
+Experiments__Results *analysis_judge(Call *call,
+                                     const Experiments__Statistics *baseline,
+                                     const Experiments__Statistics *candidate,
+                                     const Experiments__Criteria *criteria);
+
+#endif

@@ -1,0 +1,557 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The service "experiments" of proto/experiments.proto. Every change of state
+ * goes through enter(). Each state but the last has a deadline, so an
+ * experiment ends even if the generator or a collector has failed. */
+#include "nodes/bugs.h"
+#include "nodes/platform/analysis.h"
+#include "nodes/platform/platform.h"
+#include "proto/registry.pb-c.h"
+
+#define STATE(name) EXPERIMENTS__STATE__##name
+#define TO(name)    (1u << STATE(name))
+#define BASELINE    EXPERIMENTS__VARIANT__BASELINE
+#define CANDIDATE   EXPERIMENTS__VARIANT__CANDIDATE
+#define YEAR        (UINT64_C(8766) * 3600 * SIM_S)
+#define LIST_MAX    500u
+
+typedef Experiments__Experiment Experiment;
+typedef Experiments__Deployment Deployment;
+typedef Experiments__Report Report;
+typedef Experiments__Statistics Statistics;
+typedef Experiments__Id Id;
+
+static void time_is_up(Call *call, Experiment *experiment);
+
+TABLE(experiments, Experiment, experiments__experiment, .shape.key = "id",
+      .shape.indexes = {"tenant id", "tenant state", "state hold"},
+      .shape.expires = "deadline", .expire = ON_EXPIRY(time_is_up, Experiment));
+TABLE(deployments, Deployment, experiments__deployment,
+      .shape.key = "experiment variant",
+      .shape.indexes = {"nodes experiment variant", "outdated experiment"});
+TABLE(reports, Report, experiments__report,
+      .shape.key = "experiment variant node");
+TABLE(statistics, Statistics, experiments__statistics,
+      .shape.key = "experiment variant");
+
+static const unsigned transitions[STATE(CANCELLED) + 1] = {
+    [STATE(PENDING)] = TO(INITIALIZING) | TO(CANCELLED),
+    [STATE(INITIALIZING)] = TO(RUNNING) | TO(FAILED) | TO(CANCELLED),
+    [STATE(RUNNING)] = TO(ANALYZING) | TO(FAILED) | TO(CANCELLED),
+    [STATE(ANALYZING)] = TO(COMPLETED) | TO(FAILED)};
+
+static bool
+has_ended(const Experiment *experiment)
+{
+    return transitions[experiment->state] == 0;
+}
+
+static Experiment *
+need(Call *call, uint64_t id)
+{
+    Experiment *experiment = NEED(experiments, .id = id);
+
+    REQUIRE(*call->tenant == '\0' ||
+                strcmp(call->tenant, experiment->tenant) == 0,
+            "forbidden", "this experiment belongs to another tenant");
+    return experiment;
+}
+
+static void
+require_no_tenant(Call *call)
+{
+    REQUIRE(*call->tenant == '\0', "forbidden",
+            "this is for the generator and the collectors");
+}
+
+/* The events of this command belong to the experiment's tenant from here on. */
+static void
+save(Call *call, Experiment *experiment)
+{
+    if (!BUG(EXPERIMENTS_EVENT_OF_CALLER)) {
+        call->tenant = experiment->tenant;
+    }
+    PUT(experiments, experiment);
+    PUBLISH(updated, experiment);
+}
+
+static void
+enter(Call *call, Experiment *experiment, Experiments__State state,
+      SimTime limit, char *reason)
+{
+    REQUIRE(transitions[experiment->state] >> state & 1, "illegal_transition",
+            "the experiment's state does not allow this");
+    experiment->state = state;
+    experiment->deadline = has_ended(experiment) ? 0 : call->now + limit;
+    APPEND(experiment, conditions,
+           NEW(Experiments__Condition, .state = state, .reason = reason,
+               .time = call->wall));
+    save(call, experiment);
+}
+
+/* Deploys both variants, unless too many experiments are under way. */
+static void
+initialize(Call *call, Experiment *experiment)
+{
+    Deployment one = {.experiment = experiment->id,
+                      .pipeline = experiment->baseline,
+                      .n_nodes = experiment->n_nodes,
+                      .nodes = experiment->nodes,
+                      .share = 100 - experiment->candidate_share,
+                      .wanted = 1,
+                      .outdated = true};
+
+    g_assert(experiment->state == STATE(PENDING) && !experiment->hold);
+    if (call_count(call, &deployments) / 2 >=
+        call_setting(call, "active_max")) {
+        experiment->deadline = 0;
+        PUT(experiments, experiment);
+        return;
+    }
+    PUT(deployments, &one);
+    one.variant = CANDIDATE;
+    one.pipeline = experiment->candidate;
+    one.share = experiment->candidate_share;
+    one.n_filter = experiment->n_filter;
+    one.filter = experiment->filter;
+    PUT(deployments, &one);
+    enter(call, experiment, STATE(INITIALIZING),
+          call_setting(call, "deploy_timeout"), "deploying");
+}
+
+static void
+finish(Call *call, Experiment *experiment, Experiments__State state,
+       char *reason)
+{
+    Experiment *next;
+
+    enter(call, experiment, state, 0, reason);
+    if (state == STATE(COMPLETED)) {
+        PUBLISH(completed, experiment);
+    } else if (state == STATE(FAILED)) {
+        PUBLISH(failed, experiment);
+    }
+    EACH (one, deployments, "experiment", .experiment = experiment->id) {
+        REMOVE(statistics, .experiment = one->experiment,
+               .variant = one->variant);
+        if (!BUG(EXPERIMENTS_CANCEL_LEAKS) || state != STATE(CANCELLED)) {
+            REMOVE(deployments, .experiment = one->experiment,
+                   .variant = one->variant);
+        }
+    }
+    next = FIRST(experiments, "state hold", .state = STATE(PENDING));
+    if (next != NULL) {
+        initialize(call, next);
+    }
+}
+
+static Statistics *
+statistics_of(Call *call, uint64_t id, Experiments__Variant variant)
+{
+    return GET(statistics, .experiment = id, .variant = variant)
+               ?: NEW(Statistics, .experiment = id, .variant = variant);
+}
+
+static void
+analyze(Call *call, Experiment *experiment)
+{
+    Experiments__Results *results = analysis_judge(
+        call, statistics_of(call, experiment->id, BASELINE),
+        statistics_of(call, experiment->id, CANDIDATE), experiment->criteria);
+
+    experiment->results = results;
+    experiment->promoted =
+        results->recommendation == EXPERIMENTS__RECOMMENDATION__PROMOTE &&
+        results->confidence > 0.9;
+    if (results->recommendation == EXPERIMENTS__RECOMMENDATION__REJECT) {
+        finish(call, experiment, STATE(FAILED), "the candidate is worse");
+    } else {
+        finish(call, experiment, STATE(COMPLETED), "analyzed");
+    }
+}
+
+static void
+time_is_up(Call *call, Experiment *experiment)
+{
+    if (experiment->state == STATE(PENDING)) {
+        initialize(call, experiment);
+    } else if (experiment->state == STATE(INITIALIZING)) {
+        finish(call, experiment, STATE(FAILED), "not deployed in time");
+    } else if (experiment->state == STATE(RUNNING)) {
+        enter(call, experiment, STATE(ANALYZING), call_setting(call, "delay"),
+              "waiting for the last reports");
+    } else {
+        analyze(call, experiment);
+    }
+}
+
+/* Operations of users */
+
+static void
+validate(Call *call, const Experiment *in)
+{
+    const double percents[] = {in->criteria->cardinality_reduction,
+                               in->criteria->latency_increase,
+                               in->criteria->critical_coverage};
+    size_t text =
+        strlen(in->name) + strlen(in->baseline) + strlen(in->candidate);
+
+    REQUIRE(*in->name != '\0' && text <= 1000, "invalid",
+            "it needs a name; with the pipelines, that has up to 1,000 bytes");
+    REQUIRE(in->n_nodes >= 1 && in->n_nodes <= 1000, "invalid",
+            "it needs 1 to 1,000 nodes, or collectors in the registry");
+    for (size_t i = 0; i < in->n_nodes; i++) {
+        for (size_t k = 0; k < i; k++) {
+            REQUIRE(strcmp(in->nodes[i], in->nodes[k]) != 0, "invalid",
+                    "the node %s is named twice", in->nodes[i]);
+        }
+    }
+    REQUIRE(in->duration <= YEAR && in->candidate_share < 100, "invalid",
+            "the duration is at most a year, the share below 100");
+    for (size_t i = 0; i < G_N_ELEMENTS(percents); i++) {
+        REQUIRE(percents[i] >= 0 && percents[i] <= 100, "invalid",
+                "a criterion is from 0 to 100");
+    }
+}
+
+static void
+require_quota(Call *call, const Experiment *in)
+{
+    uint64_t count = 1, nodes = in->n_nodes;
+
+    EACH (other, experiments, "tenant state<=", .tenant = in->tenant,
+          .state = STATE(ANALYZING)) {
+        count++;
+        nodes += other->n_nodes;
+    }
+    REQUIRE(count <= call_setting(call, "tenant_experiments") &&
+                2 * count <= call_setting(call, "tenant_pipelines") &&
+                2 * nodes <= call_setting(call, "tenant_collectors"),
+            "quota", "too many experiments, pipelines or collectors");
+}
+
+static void
+on_create(Call *call, const Experiment *in)
+{
+    Experiment *own = NEW(
+        Experiment, .id = call_next_id(call), .name = in->name,
+        .baseline = *in->baseline ? in->baseline : "process-baseline-v1",
+        .candidate = *in->candidate ? in->candidate : "process-aggregated-v1",
+        .n_nodes = in->n_nodes, .nodes = in->nodes,
+        .duration = in->duration ?: 300 * SIM_S,
+        .candidate_share = in->candidate_share ?: 50,
+        .criteria =
+            in->criteria
+                ?: NEW(Experiments__Criteria, .cardinality_reduction = 30,
+                       .latency_increase = 10, .critical_coverage = 95),
+        .n_filter = in->n_filter, .filter = in->filter, .hold = in->hold,
+        .tenant = (char *)call->tenant,
+        .deadline = in->hold ? 0 : call->now + call_setting(call, "delay"));
+    Registry__Names *all =
+        in->n_nodes > 0 ? NULL
+                        : TRY("registry.list",
+                              &(Registry__Name){.namespace_ = "collectors"});
+
+    for (size_t i = 0; all != NULL && i < all->n_names; i++) {
+        APPEND(own, nodes, all->names[i]->name);
+    }
+    validate(call, own);
+    if (*own->tenant != '\0') {
+        require_quota(call, own);
+    }
+    APPEND(
+        own, conditions,
+        NEW(Experiments__Condition, .reason = "created", .time = call->wall));
+    PUBLISH(created, own);
+    save(call, own);
+    ANSWER(own);
+}
+
+static void
+on_start(Call *call, const Id *in)
+{
+    Experiment *experiment = need(call, in->id);
+
+    REQUIRE(experiment->state == STATE(PENDING), "illegal_transition",
+            "the experiment is not pending");
+    experiment->hold = false;
+    initialize(call, experiment);
+    ANSWER(experiment);
+}
+
+static void
+on_stop(Call *call, const Id *in)
+{
+    Experiment *experiment = need(call, in->id);
+
+    finish(call, experiment, STATE(CANCELLED), "stopped");
+    ANSWER(experiment);
+}
+
+static void
+on_update(Call *call, const Experiments__Update *in)
+{
+    Experiment *experiment = need(call, in->id);
+    Deployment *one =
+        GET(deployments, .experiment = in->id, .variant = CANDIDATE);
+
+    REQUIRE(experiment->state <= STATE(RUNNING), "illegal_transition",
+            "the experiment has run");
+    experiment->n_filter = in->n_filter;
+    experiment->filter = in->filter;
+    if (one != NULL) {
+        one->n_filter = in->n_filter;
+        one->filter = in->filter;
+        one->wanted++;
+        one->outdated = true;
+        PUT(deployments, one);
+        REMOVE(statistics, .experiment = in->id, .variant = CANDIDATE);
+    }
+    save(call, experiment);
+    ANSWER(experiment);
+}
+
+static void
+on_promote(Call *call, const Id *in)
+{
+    Experiment *experiment = need(call, in->id);
+
+    REQUIRE(experiment->state == STATE(COMPLETED), "illegal_transition",
+            "the experiment has not completed");
+    experiment->promoted = true;
+    save(call, experiment);
+    ANSWER(experiment);
+}
+
+static void
+on_remove(Call *call, const Id *in)
+{
+    Experiment *experiment = need(call, in->id);
+
+    REQUIRE(has_ended(experiment), "illegal_transition", "stop it first");
+    EACH (last, reports, "experiment", .experiment = in->id) {
+        REMOVE(reports, .experiment = in->id, .variant = last->variant,
+               .node = last->node);
+    }
+    REMOVE(experiments, .id = in->id);
+    call->tenant = experiment->tenant;
+    PUBLISH(removed, experiment);
+}
+
+static void
+on_get(Call *call, const Id *in)
+{
+    ANSWER(need(call, in->id));
+}
+
+static void
+on_list(Call *call, const Id *in)
+{
+    Experiments__Experiments out = {0};
+    size_t bytes = 0;
+
+    EACH (one, experiments, *call->tenant ? "tenant id>=" : "id>=",
+          .tenant = (char *)call->tenant, .id = in->id) {
+        if (out.n_experiments == LIST_MAX || bytes > DECLARED_REQUEST_MAX) {
+            break;
+        }
+        if (one->id > in->id) {
+            bytes += experiments__experiment__get_packed_size(one);
+            APPEND(&out, experiments, one);
+        }
+    }
+    ANSWER(&out);
+}
+
+static void
+on_wait_for(Call *call, const Id *in)
+{
+    Experiment *experiment = need(call, in->id);
+
+    for (size_t i = 0; i < experiment->n_conditions; i++) {
+        if (experiment->conditions[i]->state == in->state) {
+            ANSWER(experiment);
+            return;
+        }
+    }
+    REQUIRE(!has_ended(experiment), "ended", "%s",
+            experiment->conditions[experiment->n_conditions - 1]->reason);
+    call_wait(call, "experiments.updated");
+}
+
+static void
+on_deployments(Call *call, const Id *in)
+{
+    Experiments__Deployments out = {0};
+
+    EACH (one, deployments, "experiment",
+          .experiment = need(call, in->id)->id) {
+        APPEND(&out, deployments, one);
+    }
+    ANSWER(&out);
+}
+
+static void
+on_metrics(Call *call, const Id *in)
+{
+    Report sums[] = {{.experiment = in->id},
+                     {.experiment = in->id, .variant = CANDIDATE}};
+    Experiments__Metrics out = {.baseline = &sums[0], .candidate = &sums[1]};
+
+    EACH (last, reports, "experiment", .experiment = need(call, in->id)->id) {
+        Report *sum = &sums[last->variant];
+
+        sum->series += last->series;
+        sum->latency_p95 = MAX(sum->latency_p95, last->latency_p95);
+        sum->cpu += last->cpu;
+        sum->memory += last->memory;
+        sum->error_rate = MAX(sum->error_rate, last->error_rate);
+        sum->throughput += last->throughput;
+        sum->processes += last->processes;
+        sum->critical += last->critical;
+        sum->critical_kept += last->critical_kept;
+        APPEND(&out, reports, last);
+    }
+    ANSWER(&out);
+}
+
+/* Operations of the generator and the collectors */
+
+static void
+on_work(Call *call, G_GNUC_UNUSED const Seedbed__Call__Nothing *in)
+{
+    Experiments__Deployments out = {0};
+    Deployment *first = FIRST(deployments, "outdated", .outdated = true);
+
+    require_no_tenant(call);
+    if (first == NULL) {
+        call_wait(call, "experiments.updated");
+    }
+    EACH (one, deployments, "outdated experiment", .outdated = true,
+          .experiment = first->experiment) {
+        one->config = NULL;
+        APPEND(&out, deployments, one);
+    }
+    ANSWER(&out);
+}
+
+static void
+on_configure(Call *call, const Deployment *in)
+{
+    Deployment *one;
+
+    require_no_tenant(call);
+    one =
+        NEED(deployments, .experiment = in->experiment, .variant = in->variant);
+    REQUIRE(one->outdated && in->wanted == one->wanted, "conflict",
+            "the deployment has changed");
+    if (*in->error != '\0') {
+        finish(call, need(call, in->experiment), STATE(FAILED), in->error);
+        return;
+    }
+    REQUIRE(in->config != NULL, "invalid", "it needs a config or an error");
+    one->config = in->config;
+    one->generation = one->wanted;
+    one->outdated = false;
+    PUT(deployments, one);
+}
+
+static void
+on_assignments(Call *call, const Report *in)
+{
+    Experiments__Deployments out = {0};
+
+    require_no_tenant(call);
+    EACH (one, deployments, "nodes", .n_nodes = 1,
+          .nodes = (char **)&in->node) {
+        if (one->config != NULL) {
+            one->n_nodes = 0;
+            APPEND(&out, deployments, one);
+        }
+    }
+    ANSWER(&out);
+}
+
+static void
+on_report(Call *call, const Report *in)
+{
+    Experiment *experiment;
+    Deployment *one;
+    size_t ready = 0;
+
+    require_no_tenant(call);
+    analysis_check(call, in);
+    one = FIRST(deployments, "nodes experiment variant", .n_nodes = 1,
+                .nodes = (char **)&in->node, .experiment = in->experiment,
+                .variant = in->variant);
+    REQUIRE(one != NULL && one->config != NULL, "not_found",
+            "%s has no such deployment", in->node);
+    experiment = need(call, in->experiment);
+    call->tenant = experiment->tenant;
+    PUT(reports, (Report *)in);
+    PUBLISH(metrics_updated, in);
+    if (in->generation == one->wanted) {
+        Statistics *all = statistics_of(call, in->experiment, in->variant);
+
+        analysis_add(call, all, in);
+        PUT(statistics, all);
+    }
+    if (experiment->state == STATE(INITIALIZING)) {
+        EACH (last, reports, "experiment", .experiment = in->experiment) {
+            ready++;
+        }
+    }
+    if (ready == 2 * experiment->n_nodes) {
+        enter(call, experiment, STATE(RUNNING), experiment->duration, "ready");
+        PUBLISH(started, experiment);
+    }
+}
+
+/* Only the oldest deployments are checked, to keep large runs fast. */
+static void
+deployments_are_active(Call *call)
+{
+    unsigned checked = 0;
+
+    REQUIRE(call_count(call, &deployments) % 2 == 0, "pairs", "one is missing");
+    EACH (one, deployments, "") {
+        Experiment *experiment = NEED(experiments, .id = one->experiment);
+
+        REQUIRE(experiment->state != STATE(PENDING) && !has_ended(experiment),
+                "leak", "%s is deployed, but not active", experiment->name);
+        if (++checked == 4) {
+            break;
+        }
+    }
+}
+
+const Declared experiments_service = {
+    DECLARED("experiments", experiments__),
+    .operations =
+        {OPERATION(create, Experiments__Experiment, .role = ROLE_EXPERIMENTER),
+         OPERATION(start, Experiments__Id), OPERATION(stop, Experiments__Id),
+         OPERATION(update, Experiments__Update, .role = ROLE_EXPERIMENTER),
+         OPERATION(promote, Experiments__Id, .role = ROLE_EXPERIMENTER),
+         OPERATION(remove, Experiments__Id, .role = ROLE_EXPERIMENTER),
+         OPERATION(get, Experiments__Id), OPERATION(list, Experiments__Id),
+         OPERATION(wait_for, Experiments__Id),
+         OPERATION(deployments, Experiments__Id),
+         OPERATION(metrics, Experiments__Id),
+         OPERATION(work, Seedbed__Call__Nothing, .role = ROLE_ADMIN),
+         OPERATION(configure, Experiments__Deployment, .role = ROLE_ADMIN),
+         OPERATION(assignments, Experiments__Report, .role = ROLE_ADMIN),
+         OPERATION(report, Experiments__Report, .role = ROLE_ADMIN)},
+    .tables = {&experiments, &deployments, &reports, &statistics},
+    .settings = {{"delay", CONFIG_DURATION, "2 s", SIM_MS, YEAR,
+                  "How long an experiment is pending, and analyzing."},
+                 {"deploy_timeout", CONFIG_DURATION, "5 min", SIM_MS, YEAR,
+                  "An experiment fails if it is initializing for longer."},
+                 {"active_max", CONFIG_COUNT, "100", 1, 10000,
+                  "Further experiments stay pending until one ends."},
+                 {"tenant_experiments", CONFIG_COUNT, "10", 0, 10000,
+                  "Experiments of one tenant that have not ended."},
+                 {"tenant_pipelines", CONFIG_COUNT, "50", 0, 20000,
+                  "Their pipelines; an experiment has two."},
+                 {"tenant_collectors", CONFIG_COUNT, "100", 0, 1000000,
+                  "Their collectors; an experiment has two on each node."}},
+    .invariant = deployments_are_active,
+    .tenants = true};
