@@ -42,6 +42,7 @@ nobase_pkginclude_HEADERS = \
 pkgconfigdir = $(libdir)/pkgconfig
 pkgconfig_DATA = %D%/seedbed.pc
 
+include nodes/examples/bank/local.mk
 include nodes/examples/echo/local.mk
 include nodes/examples/service/local.mk
 include nodes/raft/local.mk
@@ -70,6 +71,7 @@ include nodes/live/local.mk
 include nodes/broker/mycelium/local.mk
 include nodes/services/kv/tool/local.mk
 include nodes/membership/tool/local.mk
+include nodes/declared/tool/local.mk
 include nodes/broker/library/local.mk
 include nodes/broker/tools/local.mk
 

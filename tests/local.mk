@@ -39,6 +39,7 @@ include tests/mycelium/local.mk
 include tests/netmodel/local.mk
 include tests/nightly/local.mk
 include tests/nodes/local.mk
+include tests/nodes/declared/node/local.mk
 include tests/nodes/host/local.mk
 include tests/nodes/json/local.mk
 include tests/nodes/lua/local.mk
@@ -138,7 +139,13 @@ installcheck-local: %D%/sim/carriers/test_cluster_process %D%/sim/carriers/bad_n
 	    $(DESTDIR)$(pkgconfigdir)/$$file >$$file; done && \
 	  flags=`PKG_CONFIG_PATH=.:$$PKG_CONFIG_PATH \
 	  $(PKG_CONFIG) --cflags --libs seedbed-service` && \
-	  $(CC) $(CFLAGS) $(SANITIZE_CFLAGS) -shared -fPIC -o team.so team*.c $$flags
+	  $(CC) $(CFLAGS) $(SANITIZE_CFLAGS) -shared -fPIC -o team.so team*.c $$flags && \
+	  cp -r $(DESTDIR)$(bankexampledir) ../bank && cd ../bank && \
+	  $(PROTOC) --plugin=protoc-gen-c=$(PROTOC_GEN_C) --c_out=. bank.proto && \
+	  $(CC) $(CFLAGS) $(SANITIZE_CFLAGS) -shared -fPIC -o bank.so \
+	    bank.c bank.pb-c.c $$flags
+	$(srcdir)/%D%/nodes/declared/node/test_bank_live.sh $(DESTDIR)$(bindir) \
+	  installed/bank/bank.so
 	$(srcdir)/%D%/nodes/service/test_own_service.sh $(DESTDIR)$(bindir) \
 	  installed/service/team.so installed/service/team.yaml
 	CC="$(CC)" CFLAGS="$(SANITIZE_CFLAGS)" srcdir=$(srcdir) \

@@ -27,8 +27,8 @@ has() {
     passed=$((passed + 1))
 }
 
-for program in seedbed seedbed-node seedbed-kv seedbed-cluster seedbed-pub \
-    seedbed-sub; do
+for program in seedbed seedbed-node seedbed-kv seedbed-call seedbed-cluster \
+    seedbed-pub seedbed-sub; do
     "$bin/$program" --version >/dev/null || fail "$program --version: exit $?"
     has "$man/man1/$program.1"
     has "$data/../bash-completion/completions/$program"

@@ -40,8 +40,8 @@ sweep() {
 
 # All programs of this build name the commit of this source.
 own=$(sh "$srcdir/packaging/commit.sh" record | cut -c 1-12 | tr -d ' ')
-for program in seedbed seedbed-node seedbed-kv seedbed-cluster seedbed-pub \
-    seedbed-sub mycelium-broker; do
+for program in seedbed seedbed-node seedbed-kv seedbed-call seedbed-cluster \
+    seedbed-pub seedbed-sub mycelium-broker; do
     expect 0 "$build/$program" --version
     says " commit $own(-dirty)?\$"
 done

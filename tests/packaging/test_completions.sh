@@ -82,6 +82,7 @@ for metric in outage $(sed 's/.*, expected //; s/,//g' stderr) $(
 done
 
 has seedbed-kv '' nodes/services/kv/tool/kv_main.c
+has seedbed-call '' nodes/declared/tool/call_main.c
 has seedbed-cluster '' nodes/membership/tool/cluster_main.c
 has seedbed-pub '' nodes/broker/tools/pub_main.c nodes/broker/tools/tool_options.c
 has seedbed-sub '' nodes/broker/tools/sub_main.c nodes/broker/tools/tool_options.c
@@ -123,6 +124,7 @@ seedbed bugs --meas|ure
 seedbed list topol|ogies
 seedbed-kv --connect unix:x transf|er
 seedbed-kv put --sess|ion
+seedbed-call --ten|ant
 seedbed-cluster appr|ove
 seedbed-cluster submit --run-t|imeout
 seedbed-sub orders --start old|est

@@ -64,6 +64,11 @@ done
 section "$reference/seedbed-kv.1.md" OPTIONS | explained |
     sed 's/^/  /' | sort >explained
 diff options explained || fail "seedbed-kv(1) has other options than --help"
+"$build/seedbed-call" --help | grep -oE -- '^  --[a-z-]+' |
+    grep -v -- --help | sort >options
+section "$reference/seedbed-call.1.md" OPTIONS | explained |
+    sed 's/^/  /' | sort >explained
+diff options explained || fail "seedbed-call(1) has other options than --help"
 "$build/seedbed-cluster" --help | grep -oE -- '^  --[a-z-]+' |
     grep -v -- --help | sort >options
 section "$reference/seedbed-cluster.1.md" OPTIONS | explained |

@@ -25,8 +25,8 @@
 #include "nodes/service/service_members.h"
 #include "proto/kv.pb-c.h"
 
-#define REPLY_MAX   (2u * 1024u * 1024u)
-#define AGAIN_MS    20 /* after all nodes have refused */
+#define REPLY_MAX   (64u * 1024u * 1024u) /* an answer of 1 MiB, as JSON */
+#define AGAIN_MS    20                    /* after all nodes have refused */
 #define CONNECT_MS  1000
 #define HEADER_SIZE 4u
 /* A node that does not answer for this long may be cut off. A greeting or a
@@ -232,7 +232,7 @@ kv_client_begin(KvClient *client, const KvQuestion *question)
                       question->operation == KV_OTHER_REPEATABLE;
     client->doubtful = false;
     client->why = NULL;
-    client->deadline_ms = now_ms() + client->timeout_ms;
+    client->deadline_ms = now_ms() + client->timeout_ms + question->wait_ms;
     if (client->refusals > 0) {
         kv_route_begin(client->route);
     }
@@ -491,6 +491,7 @@ send_some(KvClient *client, KvAnswer *answer)
         client->sent += (size_t)count;
     }
     client->phase = PHASE_RECEIVING;
+    client->until_ms += client->greeting ? 0 : client->question.wait_ms;
     return KV_WAITING;
 }
 

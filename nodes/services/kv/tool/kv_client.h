@@ -55,6 +55,7 @@ typedef struct KvQuestion {
     size_t expected_size;
     bool expect_absent;
     const struct ServiceAdminister *administer; /* without its id */
+    unsigned wait_ms; /* a node may take this much longer to answer */
 } KvQuestion;
 
 typedef struct KvAnswer {

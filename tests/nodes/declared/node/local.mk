@@ -1,0 +1,14 @@
+# SPDX-License-Identifier: Apache-2.0
+SHELL_TESTS += %D%/test_bank_live.sh
+
+TEST_MODULES += %D%/bank.so
+CLEANFILES += %D%/bank.pb-c.c %D%/bank.pb-c.h
+%D%/bank.pb-c.c: nodes/examples/bank/bank.proto
+	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
+	  $(PROTOC) --plugin=protoc-gen-c=$(PROTOC_GEN_C) --c_out=$(@D) \
+	  --proto_path=$(srcdir)/nodes/examples/bank bank.proto
+%D%/bank.pb-c.o: %D%/bank.pb-c.c
+	$(AM_V_CC)$(CC) $(PROTO_CFLAGS) $(CFLAGS) -c -o $@ $<
+%D%/bank.so: nodes/examples/bank/bank.c %D%/bank.pb-c.o libseedbed-service.a
+%D%/bank.so: private MODULE_LIBS = -I$(@D) $(@D)/bank.pb-c.o \
+	libseedbed-service.a $(PROTOBUFC_LIBS) $(XXHASH_LIBS)
