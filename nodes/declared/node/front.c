@@ -252,7 +252,9 @@ dispatch(Front *front, const Input *input, Effects *fx)
     } else if (timer == TIMER) {
         front->timer = SIM_NEVER;
     } else if (input->kind == INPUT_MEMORY) {
-        front->budget = MAX(input->memory.budget, 1);
+        front->budget = input->memory.budget == UINT64_MAX
+                            ? 0
+                            : MAX(input->memory.budget, 1);
     }
     if (guest || (front->guest != NULL &&
                   (input->kind == INPUT_START || input->kind == INPUT_MEMORY ||

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-SHELL_TESTS += %D%/test_bank_live.sh
+SHELL_TESTS += %D%/test_bank_live.sh %D%/test_front.sh
+EXTRA_DIST += %D%/front.lua
 
 TEST_MODULES += %D%/bank.so
 CLEANFILES += %D%/bank.pb-c.c %D%/bank.pb-c.h

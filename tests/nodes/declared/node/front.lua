@@ -1,0 +1,187 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- The cases of test_front.sh. They speak proto/call.proto themselves, so that no
+-- client repeats a call or hides an answer.
+local json = require "json"
+local protobuf = require "protobuf"
+local CHANNEL_CALLS = 13
+local WATCH = {pattern = "bank.>"}
+
+local function open(node) return assert(connect(node, "1 s", CHANNEL_CALLS)) end
+
+local function post(stream, operation, body, request)
+  request = request or {}
+  request.operation, request.body, request.json = operation, json.encode(body or {}), true
+  stream:send(protobuf.encode("seedbed.call.Request", request))
+  return stream
+end
+
+local function take(stream)
+  local reply = protobuf.decode("seedbed.kv.Reply", assert(stream:receive("20 s")))
+  reply.body = reply.status == "OK" and reply.value ~= "" and json.decode(reply.value)
+  return reply
+end
+
+local function ask(node, ...)
+  local stream <close> = open(node)
+  return take(post(stream, ...))
+end
+
+local function must(node, ...)
+  local reply = ask(node, ...)
+  return assert(reply.body, reply.status .. " " .. reply.value), reply
+end
+
+local function pay(node) return must(node, "bank.transfer", {from = "a", to = "a"}) end
+local function status(node) return (must(node, "cluster.status")) end
+
+local leader = select(2, must(1, "cluster.position")).leader
+local follower = leader % 3 + 1
+local cases = {}
+
+function cases.sessions()
+  local session, first = ask(follower, "", nil, {verb = 1}).index, nil
+  for node = 1, 3 do
+    local account, reply = must(node, "bank.deposit", {name = "a", amount = 1},
+                                {session = session, serial = 1})
+    first = first or reply.index
+    assert(account.balance == 1 and reply.index == first and reply.leader == leader)
+  end
+  assert(ask(follower, "bank.deposit", nil, {session = 999, serial = 1}).status == "EXPIRED")
+  -- Queries write no log.
+  local applied = status(leader).applied
+  assert(select(2, must(follower, "bank.account", {name = "a"})).index == applied)
+  assert(status(leader).applied == applied)
+end
+
+function cases.nonsense()
+  local stream = open(follower)
+  for _, bytes in ipairs{"\xff", "\0\1", "\x10\2", "\x10\3", "\x1a\1\0", "\x10\1\x1a\1k"} do
+    stream:send(bytes)
+    assert(take(stream).status == "INVALID")
+  end
+  stream:send("")
+  assert(take(stream).value:find("^unknown_operation: "))
+  stream:write("\x7f\0\0\0")
+  assert(select(2, stream:receive("1 s")) == "closed")
+end
+
+function cases.election()
+  fault{kind = "crash", nodes = leader}
+  sleep("10 ms")
+  assert(must(follower, "bank.deposit", {name = "b", amount = 1}).balance == 1)
+end
+
+-- A heartbeat would tell the follower only after 50 ms.
+function cases.prompt()
+  local after = 0
+  for _ = 1, 10 do
+    local stream <close> = post(open(follower), "cluster.watch",
+                                {pattern = "*.transferred", after = after}, {wait = duration("9 s")})
+    sleep("20..900 ms")
+    local _, paid = pay(leader)
+    local begun, reply = now(), take(stream)
+    assert(now() - begun < duration("6 ms") and reply.index == paid.index)
+    after = reply.body.after
+  end
+end
+
+-- The query after a command, on the program "platform".
+function cases.barrier()
+  local function arrive(node, agent, name)
+    return post(open(node), "coordination.arrive", {name = name, agent = agent, count = 2},
+                {wait = duration("9 s")})
+  end
+  for round = 1, 5 do
+    local first = arrive(follower, "x", "b" .. round)
+    sleep("100..400 ms")
+    assert(status(follower).waiting == 1)
+    local last, begun = arrive(follower % 3 + 1, "y", "b" .. round), now()
+    assert(#take(last).body.arrived == 2 and #take(first).body.arrived == 2)
+    assert(now() - begun < duration("15 ms"))
+  end
+  local left = arrive(follower, "x", "alone")
+  sleep("100 ms")
+  fault{kind = "partition", nodes = follower}
+  assert(take(left).status == "UNKNOWN")
+end
+
+function cases.cut_off()
+  local strict = post(open(follower), "cluster.watch", WATCH, {wait = duration("15 s")})
+  local stale = post(open(follower), "cluster.watch", WATCH, {wait = duration("15 s"), stale = true})
+  sleep("100 ms")
+  local partition = fault{kind = "partition", nodes = follower}
+  assert(take(strict).status == "NOT_LEADER" and status(follower).mode == "safe_mode")
+  assert(ask(follower, "bank.deposit", {name = "a", amount = 1}).status == "NOT_LEADER")
+  assert(must(follower, "bank.account", {name = "a"}, {stale = true}).balance == 0)
+  pay(leader)
+  for _ = 1, 100 do must(leader, "bank.deposit", {name = "b"}) end
+  partition:heal() -- the event comes in a snapshot
+  local begun = now()
+  assert(#take(stale).body.events == 1 and now() - begun < duration("3 s"))
+end
+
+function cases.crowd()
+  local stream = open(follower)
+  for i = 1, 10000 do
+    post(stream, "cluster.watch", {pattern = "*.n" .. i}, {wait = duration("1 min")})
+  end
+  post(stream, "cluster.watch", WATCH, {id = 7, wait = duration("1 min")})
+  eventually("5 s", function() return status(follower).waiting == 10001 end)
+  for _ = 1, 500 do pay(follower) end
+  assert(take(stream).id == 7)
+  stream:close()
+  eventually("1 s", function() return status(follower).calls == 0 end)
+end
+
+function cases.memory()
+  local pressure = fault{kind = "memory", nodes = "all", amount = "32 KiB"}
+  local stream, busy = open(follower), 0
+  for _ = 1, 200 do post(stream, "bank.deposit", {name = "a", amount = 1}) end
+  for _ = 1, 200 do busy = busy + (take(stream).status == "BUSY" and 1 or 0) end
+  assert(busy > 100 and busy < 200 and status(follower).shed == busy)
+  assert(must(1, "bank.account", {name = "a"}).balance == 200 - busy)
+  for _ = 1, 200 do
+    post(stream, "cluster.watch", WATCH, {wait = duration("5 s")})
+    sleep("5 ms")
+  end
+  local used = status(follower)
+  assert(used.waiting > 0 and used.waiting < 100 and used.memory_used <= used.memory_budget)
+  pay(follower)
+  pressure:heal()
+  assert(status(follower).memory_budget == 0)
+end
+
+function cases.settings()
+  local changed = fault{kind = "config", nodes = "all", config = {services = "cluster"}}
+  eventually("1 s", function() return ask(1, "bank.deposit").status == "MISMATCH" end)
+  changed:heal()
+  eventually("1 s", function() return ask(1, "bank.deposit").status == "OK" end)
+end
+
+-- Without a session, only OK and UNKNOWN may have happened.
+function cases.doubt()
+  local done, open_ended = 0, 0
+  local function deposit()
+    local stream <close> = connect(choose(nodes), "1 s", CHANNEL_CALLS)
+    if stream then
+      local ok, reply = pcall(take, post(stream, "bank.deposit", {name = "a", amount = 1}))
+      done = done + (ok and reply.status == "OK" and 1 or 0)
+      open_ended = open_ended + ((not ok or reply.status == "UNKNOWN") and 1 or 0)
+    end
+  end
+  local tasks = {}
+  for i = 1, 8 do
+    local broken = fault{kind = i % 2 == 0 and "partition" or "pause", nodes = "leader"}
+    for step = 1, 60 do
+      tasks[#tasks + 1] = spawn(deposit)
+      sleep("15 ms")
+      if step == 40 then broken:heal() end
+    end
+  end
+  for _, task in ipairs(tasks) do await(task) end
+  local balance = must(1, "bank.account", {name = "a"}).balance
+  assert(open_ended > 0 and done <= balance and balance <= done + open_ended)
+end
+
+if config.case ~= "barrier" then must(1, "bank.deposit", {name = "a"}) end
+cases[config.case]()

@@ -1,0 +1,40 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+#
+# The node program of declared services in the simulator: the cases of front.lua.
+set -eu
+
+seedbed=$PWD/seedbed
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+cp tests/nodes/declared/node/bank.so "${srcdir:-.}/tests/nodes/declared/node/front.lua" "$work"
+cd "$work"
+
+fail() {
+    echo "test_front: $*" >&2
+    echo "0%: Checks: 1, Failures: 1, Errors: 0"
+    exit 1
+}
+
+# check CASE [PROGRAM [MORE SETTINGS]]
+check() {
+    cat >"$1.yaml" <<END
+duration: 20 s
+nodes:
+  count: 3
+  program: ${2:-./bank.so}
+  config: {snapshot_threshold: "30", snapshot_trailing: "4"${3:+, $3}}
+network: {links: "delay 1ms"}
+clients: [{script_file: front.lua, start: "1 s", config: {case: $1}}]
+END
+    "$seedbed" run "$1.yaml" --seed "${SEED:-1}" --no-out >out 2>&1 ||
+        fail "$*: exit $?: $(cat out)"
+}
+
+for case in sessions nonsense election prompt cut_off crowd memory settings doubt; do
+    check $case
+done
+check barrier platform
+# The leader runs these queries first.
+check prompt ./bank.so 'reads: log, follower_reads: "off"'
+echo "100%: Checks: 1, Failures: 0, Errors: 0"
