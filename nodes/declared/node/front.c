@@ -23,13 +23,15 @@ FrontCall *
 front_call(Front *front, const FrontRequest *request, FrontDone done,
            void *context)
 {
-    FrontCall *call = front_calls_new(
-        front, &(Envelope){.operation = slice_text(request->operation),
-                           .body = request->json,
-                           .tenant = slice_text(request->tenant ?: ""),
-                           .json = true,
-                           .stale = request->stale,
-                           .wait = request->wait});
+    FrontCall *call =
+        front_calls_new(front,
+                        &(Envelope){.operation = slice_text(request->operation),
+                                    .body = request->json,
+                                    .tenant = slice_text(request->tenant ?: ""),
+                                    .json = true,
+                                    .stale = request->stale,
+                                    .wait = request->wait},
+                        0);
 
     g_assert(done != NULL);
     call->done = done;
@@ -106,10 +108,8 @@ on_request(Front *front, Caller *caller, Slice bytes, Effects *fx)
                (request.verb == ENVELOPE_CALL ||
                 (request.verb == ENVELOPE_OPEN &&
                  request.operation.size == 0))) {
-        FrontCall *call = front_calls_new(front, &request);
-
-        call->link = caller->link;
-        front_calls_own(call, &caller->calls);
+        front_calls_own(front_calls_new(front, &request, caller->link),
+                        &caller->calls);
         return;
     } else {
         reply.id = request.id;
@@ -134,7 +134,7 @@ on_client(Front *front, const Input *input, LinkId link, Effects *fx)
             on_request(front, caller, request, fx);
             /* Calls that need no Raft end here, and so make room. */
             if (front->ready.length > 0) {
-                front_calls_run(front, true, fx);
+                front_send_run(front, true, fx);
             }
         }
     }
@@ -272,6 +272,7 @@ step(void *self, const Input *input, Effects *fx)
     SimTime next;
 
     front->input = input;
+    front->answered = 0;
     service_clients_begin(front->clients);
     if (input->kind == INPUT_CONFIG) {
         copy = *input;
@@ -279,10 +280,10 @@ step(void *self, const Input *input, Effects *fx)
     } else {
         dispatch(front, input, fx);
     }
-    front_calls_run(front, true, fx);
+    front_send_run(front, true, fx);
     service_protocol_end(&front->service, fx);
     last_id = front->last_id;
-    next = front_calls_run(front, false, fx);
+    next = front_send_run(front, false, fx);
     front_forward_flush(front, fx);
     /* Raft has one step for each input. So new calls need another input. */
     if (front->last_id != last_id) {

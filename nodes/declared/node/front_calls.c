@@ -5,27 +5,14 @@
 
 /* The most bytes of the calls under way, and of the parked ones. */
 #define BYTES_MAX (32u * 1024 * 1024)
-/* In longest election timeouts: how long the call of a client is held, and how
- * long any call waits for an answer. */
-#define HOLD     3u
-#define PATIENCE 10u
-
-static SimTime
-timeouts(const Front *front, unsigned count)
-{
-    return count * front->raft->settings.election_timeout.high;
-}
+/* The answers of one step. The host then has the chance to reset the stream of
+ * a client that does not read. */
+#define ANSWERED_MAX (2u * 1024 * 1024)
 
 static size_t
 size_of(const FrontCall *call)
 {
     return sizeof(*call) + call->envelope.body.size;
-}
-
-static bool
-is_command(const FrontCall *call)
-{
-    return call->operation != NULL && !call->operation->query;
 }
 
 static GQueue *
@@ -38,8 +25,8 @@ queue_of(Front *front, CallState state)
                                                           : NULL;
 }
 
-static void
-move(FrontCall *call, CallState state)
+void
+front_calls_move(FrontCall *call, CallState state)
 {
     Front *front = call->front;
     GQueue *from = queue_of(front, call->state), *to = queue_of(front, state);
@@ -57,8 +44,8 @@ move(FrontCall *call, CallState state)
     call->state = state;
 }
 
-static void
-set_deadline(FrontCall *call, SimTime deadline)
+void
+front_calls_set_deadline(FrontCall *call, SimTime deadline)
 {
     if (deadline != call->deadline) {
         g_tree_remove(call->front->by_deadline, call);
@@ -85,7 +72,7 @@ set_reply(FrontCall *call, const ServiceReply *reply)
     slice_drop(&call->reply.value);
     call->reply = *reply;
     call->reply.value = slice_keep(reply->value);
-    move(call, CALL_REPLIED);
+    front_calls_move(call, CALL_REPLIED);
 }
 
 void
@@ -118,7 +105,9 @@ fits(const FrontCall *call, uint64_t others)
     Front *front = call->front;
     uint64_t room = BYTES_MAX;
 
-    if (front->budget != 0) {
+    /* A node says how it is, even without memory. */
+    if (front->budget != 0 &&
+        (call->operation == NULL || call->operation->run != NULL)) {
         uint64_t tables = front_calls_table_bytes(front);
 
         room = MIN(room, (front->budget - MIN(tables, front->budget)) / 4);
@@ -168,16 +157,13 @@ start(FrontCall *call, const Envelope *request)
     }
     set_operation(call, operation, body);
     call->stale = request->stale && operation->query && !front->raft->witness;
-    if (operation->run != NULL &&
-        !fits(call, front->bytes - front->parked_bytes - size_of(call))) {
-        set_reply(call, &(ServiceReply){.status = SERVICE_BUSY});
-    } else if (operation->run == NULL || call->stale) {
-        move(call, CALL_WOKEN);
+    if (operation->run == NULL || call->stale) {
+        front_calls_move(call, CALL_WOKEN);
     }
 }
 
 FrontCall *
-front_calls_new(Front *front, const Envelope *request)
+front_calls_new(Front *front, const Envelope *request, LinkId link)
 {
     FrontCall *call = g_new0(FrontCall, 1);
     SimTime now = front->input->now;
@@ -189,15 +175,16 @@ front_calls_new(Front *front, const Envelope *request)
                                 .session = request->session,
                                 .serial = request->serial,
                                 .acknowledged = request->acknowledged};
+    call->link = link;
     call->client_id = request->id;
     call->json = request->json;
     call->begun = now;
     call->wait_until = now + MIN(request->wait, SIM_NEVER / 2);
     front->bytes += size_of(call);
     g_hash_table_insert(front->by_id, &call->envelope.id, call);
-    call->deadline = now + timeouts(front, HOLD);
+    call->deadline = now + front_timeouts(front, FRONT_HOLD);
     g_tree_insert(front->by_deadline, call, call);
-    move(call, CALL_HELD);
+    front_calls_move(call, CALL_HELD);
     if (request->tenant.size > ENVELOPE_NAME_MAX) {
         refuse(call, "invalid", "the tenant has more than 63 bytes");
     } else if (request->verb == ENVELOPE_CALL) {
@@ -206,6 +193,10 @@ front_calls_new(Front *front, const Envelope *request)
         }
         call->envelope.tenant = slice_text(call->tenant);
         start(call, request);
+    }
+    if (call->state != CALL_REPLIED && (link != 0 || call->operation != NULL) &&
+        !fits(call, front->bytes - front->parked_bytes - size_of(call))) {
+        set_reply(call, &(ServiceReply){.status = SERVICE_BUSY});
     }
     return call;
 }
@@ -217,7 +208,7 @@ front_calls_free(FrontCall *call)
 {
     Front *front = call->front;
 
-    move(call, CALL_ENDED);
+    front_calls_move(call, CALL_ENDED);
     front_calls_own(call, NULL);
     g_tree_remove(front->by_deadline, call);
     g_hash_table_remove(front->by_id, &call->envelope.id);
@@ -246,7 +237,8 @@ finish(FrontCall *call, ServiceStatus status, Slice code, Slice body,
 {
     Front *front = call->front;
 
-    move(call, CALL_ENDED);
+    front_calls_move(call, CALL_ENDED);
+    front->answered += body.size;
     if (call->done != NULL) {
         FrontAnswer answer = {
             code.size > 0 ? (const char *)for_step(code, fx).data : NULL,
@@ -274,9 +266,8 @@ finish(FrontCall *call, ServiceStatus status, Slice code, Slice body,
     front_calls_free(call);
 }
 
-/* Ends a call that has no outcome. */
-static void
-give_up(FrontCall *call, ServiceStatus status, Effects *fx)
+void
+front_calls_give_up(FrontCall *call, ServiceStatus status, Effects *fx)
 {
     static const char *const words[][2] = {
         [SERVICE_NOT_LEADER] = {"unavailable", "the node reaches no leader"},
@@ -305,8 +296,8 @@ answer(FrontCall *call, Slice packed, Effects *fx)
             arena_unpack(&front->arena, call->operation->answer, packed);
 
         if (message == NULL) {
-            call->doubtful |= is_command(call);
-            give_up(call, SERVICE_INVALID, fx);
+            call->doubtful |= front_is_command(call);
+            front_calls_give_up(call, SERVICE_INVALID, fx);
             return;
         }
         g_string_truncate(front->text, 0);
@@ -326,7 +317,7 @@ catch_up(FrontCall *call)
     bool behind = front->raft->applied_index < call->reply.index;
 
     front->forward.hurry |= behind;
-    move(call, behind ? CALL_BEHIND : CALL_WOKEN);
+    front_calls_move(call, behind ? CALL_BEHIND : CALL_WOKEN);
 }
 
 static void
@@ -338,13 +329,11 @@ park(FrontCall *call, Slice pattern, Effects *fx)
     if (front->input->now >= call->wait_until) {
         finish(call, SERVICE_MISMATCH, slice_text("timeout"),
                slice_text("the time to wait is over"), fx);
-    } else if (call->reply.index != front->raft->applied_index) {
-        catch_up(call); /* it could miss the events in between */
     } else if (!fits(call, front->parked_bytes)) {
-        give_up(call, SERVICE_BUSY, fx);
+        front_calls_give_up(call, SERVICE_BUSY, fx);
     } else {
-        set_deadline(call, call->wait_until);
-        move(call, CALL_PARKED);
+        front_calls_set_deadline(call, call->wait_until);
+        front_calls_move(call, CALL_PARKED);
         call->group = waiters_add(&front->waiters, text ?: "", &call->place);
         front->parked++;
         front->parked_bytes += size_of(call);
@@ -376,23 +365,23 @@ front_calls_published(void *context, const char *topic)
         g_tree_foreach(front->by_deadline, collect_parked, front->found);
     }
     for (guint i = 0; i < front->found->len; i++) {
-        move(front->found->pdata[i], CALL_WOKEN);
+        front_calls_move(front->found->pdata[i], CALL_WOKEN);
     }
     g_ptr_array_set_size(front->found, 0);
 }
 
 /* A node without a leader hears of no events. Its callers should go elsewhere,
  * unless they accept stale answers. */
-static void
-release_parked(Front *front)
+void
+front_calls_release_parked(Front *front)
 {
     g_tree_foreach(front->by_deadline, collect_parked, front->found);
     for (guint i = 0; i < front->found->len; i++) {
         FrontCall *call = front->found->pdata[i];
 
         if (!call->stale) {
-            move(call, CALL_HELD);
-            set_deadline(call, front->input->now);
+            front_calls_move(call, CALL_HELD);
+            front_calls_set_deadline(call, front->input->now);
         }
     }
     g_ptr_array_set_size(front->found, 0);
@@ -419,7 +408,7 @@ on_outcome(FrontCall *call, const Outcome *outcome, Effects *fx)
         call->doubtful = true;
         query = catalog_operation(call->front->catalog, outcome->name);
         if (query == NULL || !query->query) {
-            give_up(call, SERVICE_UNKNOWN, fx);
+            front_calls_give_up(call, SERVICE_UNKNOWN, fx);
             break;
         }
         if (call->owner == &call->front->in_session) {
@@ -457,6 +446,10 @@ on_reply(FrontCall *call, Effects *fx)
             finish(call, SERVICE_OK, slice_text(""), slice_text(""), fx);
             return;
         }
+        if (call->operation != NULL && call->operation->query) {
+            catch_up(call);
+            return;
+        }
         if (envelope_read_outcome(reply->value, &outcome)) {
             on_outcome(call, &outcome, fx);
             return;
@@ -464,8 +457,8 @@ on_reply(FrontCall *call, Effects *fx)
         G_GNUC_FALLTHROUGH;
     case SERVICE_MISMATCH:
     case SERVICE_UNKNOWN:
-        call->doubtful |= is_command(call);
-        again = !is_command(call) || call->envelope.session != 0;
+        call->doubtful |= front_is_command(call);
+        again = !front_is_command(call) || call->envelope.session != 0;
         break;
     case SERVICE_NOT_LEADER:
         again = true;
@@ -488,18 +481,19 @@ on_reply(FrontCall *call, Effects *fx)
     if (again) {
         front->retry_at =
             front->input->now + front->raft->settings.heartbeat / 4;
-        move(call, CALL_HELD);
+        front_calls_move(call, CALL_HELD);
     } else {
-        give_up(call, reply->status, fx);
+        front_calls_give_up(call, reply->status, fx);
     }
 }
 
-static void
-run_ready(Front *front, Effects *fx)
+bool
+front_calls_run_ready(Front *front, Effects *fx)
 {
     FrontCall *call;
 
-    while ((call = g_queue_peek_head(&front->ready)) != NULL) {
+    while ((call = g_queue_peek_head(&front->ready)) != NULL &&
+           front->answered < ANSWERED_MAX) {
         Outcome outcome;
 
         arena_reset(&front->arena);
@@ -507,7 +501,7 @@ run_ready(Front *front, Effects *fx)
             on_reply(call, fx);
         } else if (call->operation->run != NULL &&
                    front->raft->phase != RAFT_ACTIVE) {
-            give_up(call, SERVICE_NOT_LEADER, fx);
+            front_calls_give_up(call, SERVICE_NOT_LEADER, fx);
         } else {
             call->reply.index = front->raft->applied_index;
             outcome = call->operation->run != NULL
@@ -516,163 +510,5 @@ run_ready(Front *front, Effects *fx)
             on_outcome(call, &outcome, fx);
         }
     }
-}
-
-/* Sending */
-
-static void
-on_opened(void *context, const FrontAnswer *opened, Effects *fx)
-{
-    Front *front = context;
-
-    (void)fx;
-    front->opening = false;
-    front->session = opened->index;
-    if (opened->code != NULL) {
-        front->retry_at = front->input->now + front->raft->settings.heartbeat;
-    }
-}
-
-/* Puts a command of the guest into the node's session. Returns the call to send
- * next, which may be the one that opens the session, or NULL. */
-static FrontCall *
-join_session(FrontCall *call)
-{
-    Front *front = call->front;
-
-    if (call->envelope.session == 0 && front->session == 0) {
-        if (front->opening) {
-            return NULL;
-        }
-        front->opening = true;
-        call = front_calls_new(front, &(Envelope){.verb = ENVELOPE_OPEN});
-        call->done = on_opened;
-        call->context = front;
-        return call;
-    }
-    if (call->envelope.session == 0) {
-        call->envelope.session = front->session;
-        call->envelope.serial = ++front->serial;
-        front_calls_own(call, &front->in_session);
-    }
-    call->envelope.acknowledged =
-        ((FrontCall *)front->in_session.head->data)->envelope.serial - 1;
-    return call;
-}
-
-/* Returns false if the first of the held calls has to stay. */
-static bool
-send_held(Front *front, Effects *fx)
-{
-    const Raft *raft = front->raft;
-    FrontCall *call = g_queue_peek_head(&front->held);
-    bool here;
-    Slice bytes;
-
-    if (call == NULL) {
-        return false;
-    }
-    if (raft->stopping || raft->witness) {
-        give_up(call, SERVICE_NOT_LEADER, fx);
-        return true;
-    }
-    if (raft->leader == 0 || front->input->now < front->retry_at) {
-        return false;
-    }
-    here = raft->leader == raft->self ||
-           (call->operation != NULL && call->operation->query &&
-            raft->settings.follower_reads);
-    if ((!here && !front_forward_ready(front, fx)) ||
-        (call->done != NULL && is_command(call) &&
-         (call = join_session(call)) == NULL)) {
-        return false;
-    }
-    arena_reset(&front->arena);
-    bytes = envelope_pack(&call->envelope, &front->arena);
-    move(call, here ? CALL_ASKED : CALL_FORWARDED);
-    if (here) {
-        service_protocol_request(&front->service, bytes, fx);
-    } else {
-        front_forward_send(front, bytes);
-    }
-    return true;
-}
-
-static void
-on_deadline(FrontCall *call, Effects *fx)
-{
-    Front *front = call->front;
-    SimTime patience = call->begun + timeouts(front, PATIENCE);
-    CallState state = call->state;
-
-    if (state == CALL_PARKED) {
-        move(call, CALL_WOKEN);
-    } else if (front->input->now < patience &&
-               (state != CALL_HELD || call->done != NULL)) {
-        set_deadline(call, patience);
-    } else {
-        call->doubtful |= is_command(call) && state != CALL_HELD;
-        give_up(call, SERVICE_NOT_LEADER, fx);
-        /* TCP may take long to notice that the network works again. */
-        if (state == CALL_FORWARDED ||
-            (state == CALL_HELD && !front->forward.up)) {
-            front_forward_close(front, fx);
-        }
-    }
-}
-
-/* Acts on what Raft has learnt since the last time. */
-static void
-follow_raft(Front *front, Effects *fx)
-{
-    const Raft *raft = front->raft;
-    SimTime now = front->input->now;
-
-    if (raft->leader != 0) {
-        front->led_at = now;
-        if (raft->leader != front->leader) {
-            front_forward_close(front, fx);
-            front->leader = raft->leader;
-            front->retry_at = front->forward.renew_at = 0;
-        }
-    } else if (now - front->led_at > timeouts(front, HOLD)) {
-        front->led_at = now;
-        release_parked(front);
-    }
-    if (front->applied != raft->applied_index) {
-        front->applied = raft->applied_index;
-        for (GList *at = front->behind.head, *next; at != NULL; at = next) {
-            next = at->next;
-            if (((FrontCall *)at->data)->reply.index <= front->applied) {
-                move(at->data, CALL_WOKEN);
-            }
-        }
-    }
-}
-
-SimTime
-front_calls_run(Front *front, bool may_ask, Effects *fx)
-{
-    SimTime now = front->input->now, next;
-
-    follow_raft(front, fx);
-    for (;;) {
-        GTreeNode *node;
-        FrontCall *first;
-
-        run_ready(front, fx);
-        if (may_ask && send_held(front, fx)) {
-            continue;
-        }
-        node = g_tree_node_first(front->by_deadline);
-        first = node != NULL ? g_tree_node_value(node) : NULL;
-        next = first != NULL ? first->deadline : SIM_NEVER;
-        if (next > now) {
-            break;
-        }
-        on_deadline(first, fx);
-    }
-    return front->held.length > 0 && front->retry_at > now
-               ? MIN(next, front->retry_at)
-               : next;
+    return call == NULL;
 }

@@ -10,6 +10,10 @@
 #include "nodes/service/service_protocol.h"
 
 #define FRONT_LOCAL_COUNT 3u
+/* In longest election timeouts: how long the call of a client is held, and how
+ * long any call waits for Raft. */
+#define FRONT_HOLD     3u
+#define FRONT_PATIENCE 10u
 
 typedef enum CallState {
     CALL_RUNNING,   /* in no queue */
@@ -95,6 +99,7 @@ struct Front {
     Arena arena;
     GString *text;
     GPtrArray *found;
+    size_t answered; /* bytes */
     bool published;
     bool told_broken;
 };
@@ -106,19 +111,42 @@ front_machine(const Front *front)
     return service_protocol_state(&front->service, SERVICE_DECLARED);
 }
 
+static inline SimTime
+front_timeouts(const Front *front, unsigned count)
+{
+    return count * front->raft->settings.election_timeout.high;
+}
+
+static inline bool
+front_is_command(const FrontCall *call)
+{
+    return call->operation != NULL && !call->operation->query;
+}
+
 /* front_calls.c */
 
-/* Returns a new call. The caller fills in who gets its answer. */
-FrontCall *front_calls_new(Front *front, const Envelope *request);
+/* Returns a new call. If @link is 0, the caller fills in `done`. */
+FrontCall *front_calls_new(Front *front, const Envelope *request, LinkId link);
+void front_calls_move(FrontCall *call, CallState state);
+void front_calls_set_deadline(FrontCall *call, SimTime deadline);
+/* Ends a call that has no outcome. */
+void front_calls_give_up(FrontCall *call, ServiceStatus status, Effects *fx);
 void front_calls_free(FrontCall *call);
 void front_calls_own(FrontCall *call, GQueue *owner);
 /* For service_protocol_wrap() and MachineHost. */
 void front_calls_replied(void *context, const ServiceReply *reply);
 void front_calls_published(void *context, const char *topic);
+void front_calls_release_parked(Front *front);
+/* Goes on with the calls that are replied or woken. Returns false if some have
+ * to wait for the next step. */
+bool front_calls_run_ready(Front *front, Effects *fx);
+uint64_t front_calls_table_bytes(Front *front);
+
+/* front_send.c */
+
 /* Moves all calls on as far as possible. Unless @may_ask, Raft's step is over.
  * Returns when to call it again. */
-SimTime front_calls_run(Front *front, bool may_ask, Effects *fx);
-uint64_t front_calls_table_bytes(Front *front);
+SimTime front_send_run(Front *front, bool may_ask, Effects *fx);
 
 /* front_forward.c */
 

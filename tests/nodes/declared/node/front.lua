@@ -133,6 +133,18 @@ function cases.crowd()
   eventually("1 s", function() return status(follower).calls == 0 end)
 end
 
+-- The answers take several steps of the node.
+function cases.large()
+  local stream, name = open(follower), ("x"):rep(200000)
+  must(1, "bank.deposit", {name = name})
+  must(follower, "bank.transfer", {from = name, to = "a"})
+  for id = 1, 30 do post(stream, "cluster.watch", WATCH, {id = id}) end
+  for id = 1, 30 do
+    local reply = protobuf.decode("seedbed.kv.Reply", assert(stream:receive("9 s")))
+    assert(reply.id == id and #reply.value > 200000)
+  end
+end
+
 function cases.memory()
   local pressure = fault{kind = "memory", nodes = "all", amount = "32 KiB"}
   local stream, busy = open(follower), 0

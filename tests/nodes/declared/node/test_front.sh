@@ -31,10 +31,10 @@ END
         fail "$*: exit $?: $(cat out)"
 }
 
-for case in sessions nonsense election prompt cut_off crowd memory settings doubt; do
+for case in sessions nonsense election prompt cut_off crowd large memory settings doubt; do
     check $case
 done
 check barrier platform
-# The leader runs these queries first.
+# The follower asks the leader how far it has to be.
 check prompt ./bank.so 'reads: log, follower_reads: "off"'
 echo "100%: Checks: 1, Failures: 0, Errors: 0"
