@@ -16,6 +16,8 @@
 #define INCARNATION_BITS 28
 /* The pause before a node is asked again, or another one. */
 #define BACKOFF (20 * SIM_MS)
+/* In a lane, numbers stay below RUNTIME_STREAMS. */
+#define LANE_STREAMS 0x800000u
 
 static void on_link(ClientLoop *loop, const Input *input, Effects *fx);
 static bool do_what_is_due(ClientLoop *loop, Effects *fx);
@@ -30,6 +32,7 @@ static void send_requests(ClientLoop *loop, Effects *fx);
 static int take_answer(ClientLoop *loop, uint64_t id);
 static void finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
                    const Slice *value, Effects *fx);
+static bool needs_node(const ClientLoop *loop);
 static void go_to(ClientLoop *loop, NodeId node, Effects *fx);
 static void leave(ClientLoop *loop, NodeId next, Effects *fx);
 static void set_timer(ClientLoop *loop, Effects *fx);
@@ -59,7 +62,7 @@ client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
                input->message.link == link_of(loop)) {
         loop->protocol->answer(loop->client, input->message.bytes, fx);
     } else if (input->kind == INPUT_TIMER &&
-               input->timer.id == CLIENT_LOOP_TIMER) {
+               input->timer.id == loop->lane.timer) {
         loop->wake_at = SIM_NEVER;
     }
     if (do_what_is_due(loop, fx)) {
@@ -72,8 +75,9 @@ client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
     } else if (loop->leaving && loop->sent == 0) {
         leave(loop, loop->leave_for, fx);
     }
-    if (!loop->opening && !loop->connected && loop->now >= loop->connect_at) {
-        go_to(loop, loop->node, fx);
+    if (!loop->opening && !loop->connected && loop->now >= loop->connect_at &&
+        needs_node(loop)) {
+        go_to(loop, loop->lane.node ?: loop->node, fx);
     }
     begin_arrivals(loop, fx);
     send_requests(loop, fx);
@@ -205,6 +209,7 @@ client_loop_begin(ClientLoop *loop, ClientCall *call, uint64_t name,
     process->id = call->id = ++loop->calls << PROCESS_BITS | number;
     process->name = name;
     process->owner = owner;
+    process->waits_until = 0;
     set_wake(loop, number, deadline);
     if (name != CLIENT_LOOP_UNSTATED) {
         state_call(name, call, fx);
@@ -222,6 +227,27 @@ client_loop_send(ClientLoop *loop, const ClientCall *call)
     process->exact = call->exact;
     process->request = slice_keep(call->request);
     wait_to_send(loop, number);
+}
+
+void
+client_loop_send_waiting(ClientLoop *loop, const ClientCall *call,
+                         SimTime until)
+{
+    Process *process = process_at(loop, (unsigned)(call->id % PROCESSES_MAX));
+
+    if (process->state != PROCESS_SENT) {
+        slice_drop(&process->request);
+        process->state = PROCESS_HELD;
+        process->waits_until = until;
+        client_loop_send(loop, call);
+    }
+}
+
+void
+client_loop_prefer(ClientLoop *loop, NodeId node)
+{
+    loop->leaving = true;
+    loop->leave_for = node <= loop->node_count ? node : 0;
 }
 
 void *
@@ -303,10 +329,10 @@ send_requests(ClientLoop *loop, Effects *fx)
             continue; /* it ended meanwhile */
         }
         process->state = PROCESS_SENT;
-        process->sent_at = loop->now;
+        process->sent_at = MAX(loop->now, process->waits_until);
         if (process->repeat) {
             set_wake(loop, number,
-                     MIN(process->deadline, loop->now + loop->patience));
+                     MIN(process->deadline, process->sent_at + loop->patience));
         }
         loop->sent++;
         g_array_append_val(loop->parts, process->request);
@@ -350,11 +376,10 @@ client_loop_retry(ClientLoop *loop, uint64_t id, NodeId node)
     }
     loop->sent--;
     wait_to_send(loop, (unsigned)number);
-    if (node == loop->node) {
+    if (node == loop->node || loop->lane.node != 0) {
         loop->send_at = loop->now + BACKOFF;
     } else {
-        loop->leaving = true;
-        loop->leave_for = node <= loop->node_count ? node : 0;
+        client_loop_prefer(loop, node);
     }
 }
 
@@ -426,7 +451,12 @@ take_answer(ClientLoop *loop, uint64_t id)
     if (process->state != PROCESS_SENT || process->id != id) {
         return -1;
     }
-    loop->patience = MIN(loop->retry, loop->timeout / 2);
+    if (loop->lane.number > 0) {
+        loop->slowest = MAX(loop->slowest - loop->slowest / 32,
+                            loop->now - MIN(process->sent_at, loop->now));
+    }
+    loop->patience =
+        MIN(MAX(loop->retry, 2 * loop->slowest), loop->timeout / 2);
     return (int)number;
 }
 
@@ -466,6 +496,12 @@ finish(ClientLoop *loop, unsigned number, ClientOutcome outcome,
     if (loop->ended != NULL) {
         loop->ended(loop->client, process->owner, outcome);
     }
+}
+
+static bool
+needs_node(const ClientLoop *loop)
+{
+    return loop->lane.number == 0 || loop->idle->len < loop->processes->len;
 }
 
 static void
@@ -528,13 +564,13 @@ set_timer(ClientLoop *loop, Effects *fx)
     if (loop->opening) {
         wake = MIN(wake, loop->opened_at + loop->patience);
     } else if (!loop->connected) {
-        wake = MIN(wake, loop->connect_at);
+        wake = MIN(wake, needs_node(loop) ? loop->connect_at : SIM_NEVER);
     } else if (!loop->leaving && loop->waiting->len > 0) {
         wake = MIN(wake, loop->send_at);
     }
     if (wake != loop->wake_at) {
         loop->wake_at = wake;
-        effects_timer(fx, CLIENT_LOOP_TIMER, wake);
+        effects_timer(fx, loop->lane.timer, wake);
     }
 }
 
@@ -567,7 +603,13 @@ process_name(const ClientLoop *loop, unsigned number)
 static LinkId
 link_of(const ClientLoop *loop)
 {
+    uint32_t number = loop->number;
+
+    if (loop->lane.number > 0) {
+        number =
+            (number * CLIENT_LOOP_LANES + loop->lane.number) % LANE_STREAMS;
+    }
     return loop->protocol->datagrams
                ? link_datagram(loop->node)
-               : link_stream(loop->node, loop->protocol->channel, loop->number);
+               : link_stream(loop->node, loop->protocol->channel, number);
 }

@@ -21,11 +21,12 @@ typedef struct Process {
     bool doubtful;      /* an earlier node may have carried it out */
     bool queued;        /* its number is in ClientLoop.waiting */
     unsigned operation;
-    unsigned place;   /* in ClientLoop.order */
-    SimTime wake;     /* when something is due: idle: the next operation */
-    SimTime rested;   /* idle in a closed loop: the end of its pause */
-    SimTime deadline; /* of the operation */
-    SimTime sent_at;
+    unsigned place;      /* in ClientLoop.order */
+    SimTime wake;        /* when something is due: idle: the next operation */
+    SimTime rested;      /* idle in a closed loop: the end of its pause */
+    SimTime deadline;    /* of the operation */
+    SimTime sent_at;     /* or the later time before which no answer is due */
+    SimTime waits_until; /* see client_loop_send_waiting() */
     uint64_t id;
     Slice request; /* kept */
     uint64_t name; /* in the history, or CLIENT_LOOP_UNSTATED */
@@ -56,6 +57,8 @@ struct ClientLoop {
     SimTime due; /* no call begins before */
     Stream dice; /* of this input */
     SimTime wake_at;
+    ClientLane lane;
+    SimTime slowest; /* about the longest time that recent answers took */
     /* The connection. */
     NodeId node;
     uint32_t number; /* of the stream */

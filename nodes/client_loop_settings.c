@@ -71,9 +71,11 @@ client_loop_free(ClientLoop *loop)
 }
 
 void
-client_loop_on_demand(ClientLoop *loop, ClientEnded *ended)
+client_loop_on_demand(ClientLoop *loop, ClientEnded *ended, ClientLane lane)
 {
+    g_assert(lane.number < CLIENT_LOOP_LANES && lane.node <= loop->node_count);
     g_assert(loop->interval > 0 && loop->processes->len == 0);
     loop->ended = ended;
+    loop->lane = lane;
     loop->due = SIM_NEVER;
 }

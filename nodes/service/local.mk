@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 libnodes_a_SOURCES += %D%/service.c %D%/service.h
+libnodes_a_SOURCES += %D%/call_facts.h
 libnodes_a_SOURCES += %D%/service_album.c %D%/service_album.h
 libnodes_a_SOURCES += %D%/service_clients.c %D%/service_clients.h
 libnodes_a_SOURCES += %D%/service_client.c %D%/service_client.h

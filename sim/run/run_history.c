@@ -115,7 +115,8 @@ run_history_outcome(RunHistory *history, SimTime now, const Effect *probe,
     event.process = values[0] + operation->unknown * HISTORY_NEXT_PROCESS;
     operation->unknown += event.type == HISTORY_INFO;
     fill(&event, operation, known->value);
-    if ((known->value == COMPANION_VALUE_TOLD || operation->named) &&
+    if ((known->value == COMPANION_VALUE_TOLD || operation->named ||
+         known->number == SCRIPT_OPERATION_CALL) &&
         values[1] == CLIENT_OK && !values[3]) {
         event.value = bytes_value(probe->part_count > 0 ? probe->parts[0]
                                                         : slice_of("", 0));

@@ -141,6 +141,11 @@ start(FrontCall *call, const Envelope *request)
                front_local_suggest(front, request->operation));
         return;
     }
+    /* A client would repeat it without a session. */
+    if (request->stale && !operation->query) {
+        refuse(call, "invalid", "only a query can be stale");
+        return;
+    }
     if (request->json) {
         void *message = message_json_read(operation->request, body,
                                           &front->arena, error, sizeof(error));
@@ -156,7 +161,7 @@ start(FrontCall *call, const Envelope *request)
         return;
     }
     set_operation(call, operation, body);
-    call->stale = request->stale && operation->query && !front->raft->witness;
+    call->stale = request->stale && !front->raft->witness;
     if (operation->run == NULL || call->stale) {
         front_calls_move(call, CALL_WOKEN);
     }

@@ -2,11 +2,12 @@
 libnodes_a_SOURCES += %D%/script_program.c %D%/script_program.h
 libnodes_a_SOURCES += %D%/broker_calls.c %D%/broker_calls.h
 libnodes_a_SOURCES += %D%/script_client.c %D%/script_client.h
+libnodes_a_SOURCES += %D%/script_connection.c %D%/script_connection.h
 libnodes_a_SOURCES += %D%/script_operation.h
 libnodes_a_SOURCES += %D%/service_calls.c %D%/service_calls.h
 
 MODULES_LUA = %D%/broker.lua %D%/cluster.lua %D%/history.lua %D%/kv.lua \
-	%D%/load.lua
+	%D%/load.lua %D%/services.lua
 EMBEDDED_LUA += $(MODULES_LUA)
 %D%/script_program.$(OBJEXT): $(MODULES_LUA:=.h)
 

@@ -13,6 +13,9 @@
  * and value, the payload of its invocation has its name, a space and the name
  * of the model. An outcome without a value has that of the invocation. */
 #define SCRIPT_OPERATION 127u
+/* A call of a declared service. The key is its name, and the values are its
+ * request and its answer as JSON. */
+#define SCRIPT_OPERATION_CALL 126u
 /* Added to the operation of an invocation: it needs the model kv. */
 #define SCRIPT_OPERATION_KV 1024u
 

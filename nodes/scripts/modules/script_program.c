@@ -23,6 +23,9 @@ static const unsigned char kv_text[] = {
 static const unsigned char load_text[] = {
 #include "nodes/scripts/modules/load.lua.h"
 };
+static const unsigned char services_text[] = {
+#include "nodes/scripts/modules/services.lua.h"
+};
 
 #define OFFER(name, text, file)                                                \
     sandbox_offer_text(lua, name, slice_of(text, sizeof(text)),                \
@@ -41,6 +44,7 @@ offer_modules(lua_State *lua)
     OFFER("history", history_text, "history.lua");
     OFFER("kv", kv_text, "kv.lua");
     OFFER("seedbed.load", load_text, "load.lua");
+    OFFER("services", services_text, "services.lua");
 }
 
 static void *

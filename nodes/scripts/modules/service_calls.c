@@ -1,273 +1,45 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Every request can be repeated. One that must not happen twice is held until
- * the client has a session, and again if that has expired. */
+/* Checks the arguments of calls, and packs their fields. */
 #include "nodes/scripts/modules/service_calls.h"
 
 #include "nodes/client_loop_demand.h"
+#include "nodes/declared/declared.h"
+#include "nodes/declared/envelope.h"
+#include "nodes/frame.h"
 #include "nodes/membership/cluster/roster_wire.h"
 #include "nodes/packed.h"
 #include "nodes/scheduler/task_wire.h"
-#include "nodes/scripts/modules/script_client.h"
+#include "nodes/scripts/modules/script_connection.h"
 #include "nodes/scripts/modules/script_operation.h"
-#include "nodes/service/service_client.h"
+#include "nodes/service/call_facts.h"
 #include "nodes/services/kv/kv_wire.h"
 
-#define REPLY_MAX ((size_t)2 << 20)
+enum { KV, ROSTER, SCHEDULER, DECLARED, KINDS };
 
-/* The requests of all services have their id in field 1, and their verb in
- * field 2. */
-typedef struct Kind {
-    Channel channel;
-    uint32_t session_field; /* the serial and `acknowledged` follow it */
-    uint8_t open_verb;      /* of the request for a session */
-} Kind;
-
-enum { KV, ROSTER, SCHEDULER, KINDS };
-
-static const Kind kinds[KINDS] = {
-    [KV] = {CHANNEL_CLIENT, 7, KV_VERB_OPEN},
-    [ROSTER] = {CHANNEL_CLUSTER, 0, 0},
-    [SCHEDULER] = {CHANNEL_SCHEDULER, 5, TASK_OPEN},
-};
-
-typedef struct Call {
-    GList link;
-    uint64_t id, ticket, process;
-    uint64_t session; /* with which it was sent */
-    bool once;        /* it needs a session */
-    bool exact;       /* as in ClientCall */
-    bool held;
-    size_t size;
-    uint8_t body[]; /* FRAME_HEADER unused bytes, and its own fields */
-} Call;
-
-typedef struct Connection {
-    ServiceClient service;
-    const Kind *kind;
-    ScriptClient *client;
-    lua_State *lua;     /* during a step of the loop */
-    ServiceReply reply; /* that the loop is handling; else its id is 0 */
-    GQueue calls;       /* under way, by id */
-    uint64_t session;   /* 0: none */
-    Call *opener;       /* asks for a session, or NULL */
-    bool holds;         /* a call may be held */
-} Connection;
-
-/* The upvalue of the module's functions. The runtime frees the connections. */
+/* The upvalue of the module's functions. */
 typedef struct Module {
     ScriptClient *client;
-    Connection *connections[KINDS];
+    ScriptService services[KINDS];
 } Module;
-
-/* Packs the fields of @call with its id and its session. */
-static void
-send_call(Connection *connection, Call *call)
-{
-    const Call *oldest = connection->calls.head->data;
-    uint64_t session = call->once ? connection->session : 0;
-    uint64_t serial = call->once ? call->id : 0;
-    uint64_t acknowledged = call->once ? oldest->id - 1 : 0;
-    uint32_t field = connection->kind->session_field;
-    size_t size = packed_u64_size(call->id) + call->size +
-                  packed_u64_size(session) + packed_u64_size(serial) +
-                  packed_u64_size(acknowledged);
-    Bytes *bytes = bytes_new(FRAME_HEADER + size);
-    uint8_t *out = packed_put_u64(bytes->data + FRAME_HEADER, 1, call->id);
-
-    frame_header(bytes->data, size);
-    memcpy(out, call->body + FRAME_HEADER, call->size);
-    out = packed_put_u64(out + call->size, field, session);
-    out = packed_put_u64(out, field + 1, serial);
-    out = packed_put_u64(out, field + 2, acknowledged);
-    g_assert(out == bytes->data + bytes->size);
-    call->session = session;
-    call->held = false;
-    client_loop_send(connection->service.loop,
-                     &(ClientCall){.id = call->id,
-                                   .request = slice_bytes(bytes),
-                                   .repeat = true,
-                                   .exact = call->exact});
-    bytes_unref(bytes);
-}
-
-/* The caller has to write @size bytes of fields into the call's body. */
-static Call *
-new_call(size_t size, uint64_t ticket, uint64_t process)
-{
-    Call *call = g_malloc(sizeof(Call) + FRAME_HEADER + size);
-
-    *call = (Call){
-        .link.data = call, .ticket = ticket, .process = process, .size = size};
-    return call;
-}
-
-/* Takes @call. @stated describes it for the history. */
-static void
-begin_call(Connection *connection, Call *call, ClientCall *stated,
-           SimTime deadline, Effects *fx)
-{
-    g_queue_push_tail_link(&connection->calls, &call->link);
-    client_loop_begin(connection->service.loop, stated, call->process, deadline,
-                      call, fx);
-    call->id = stated->id;
-    call->exact = stated->exact;
-    if (call->once && connection->session == 0) {
-        call->held = connection->holds = true;
-    } else {
-        send_call(connection, call);
-    }
-}
-
-static void
-on_answer(void *self, ServiceReply *reply, G_GNUC_UNUSED Effects *fx)
-{
-    Connection *connection = self;
-    ClientLoop *loop = connection->service.loop;
-    Call *call = client_loop_answered(loop, reply->id);
-
-    connection->reply = *reply;
-    if (call != NULL && call->once && reply->status == SERVICE_EXPIRED) {
-        call->held = client_loop_hold(loop, call->id);
-        connection->holds |= call->held;
-        if (call->session == connection->session) {
-            connection->session = 0;
-        }
-    }
-    /* The history shows no packed messages. */
-    reply->absent |= connection->kind != &kinds[KV];
-}
-
-/* Pushes the results of a call that got @reply, which may be NULL. */
-static void
-push_results(lua_State *lua, ClientOutcome outcome, const ServiceReply *reply)
-{
-    bool refused = reply != NULL && reply->status != SERVICE_NOT_LEADER &&
-                   reply->status != SERVICE_BUSY;
-
-    if (reply != NULL && client_answered(outcome)) {
-        lua_pushboolean(lua, outcome == CLIENT_OK);
-        if (reply->absent) {
-            lua_pushnil(lua);
-        } else {
-            lua_pushlstring(lua, (const char *)reply->value.data,
-                            reply->value.size);
-        }
-        lua_pushinteger(lua, (lua_Integer)reply->index);
-        return;
-    }
-    lua_pushnil(lua);
-    lua_pushfstring(lua, "%s%s; it %s",
-                    refused ? "failed: " : "timeout: no leader has answered",
-                    refused ? service_wire_statuses[reply->status] : "",
-                    outcome == CLIENT_INFO ? "may have happened"
-                                           : "has not happened");
-    lua_pushnil(lua);
-}
-
-static void
-on_ended(void *self, void *owner, ClientOutcome outcome)
-{
-    Connection *connection = self;
-    Call *call = owner;
-    const ServiceReply *reply =
-        connection->reply.id == call->id ? &connection->reply : NULL;
-    uint64_t ticket = call->ticket;
-
-    if (call == connection->opener) {
-        connection->opener = NULL;
-        connection->session =
-            reply != NULL && outcome == CLIENT_OK ? reply->index : 0;
-    } else {
-        script_client_return(connection->client, (uint32_t)call->process);
-    }
-    g_queue_unlink(&connection->calls, &call->link);
-    g_free(call);
-    if (ticket != 0) {
-        push_results(connection->lua, outcome, reply);
-        (void)runtime_wake(connection->lua, ticket, 3);
-    }
-}
-
-/* Sends the held calls, or else asks for a session if there are any. */
-static void
-release_calls(Connection *connection, SimTime now, Effects *fx)
-{
-    connection->holds = false;
-    for (GList *at = connection->calls.head; at != NULL; at = at->next) {
-        Call *call = at->data;
-
-        if (call->held && connection->session != 0) {
-            send_call(connection, call);
-        }
-        connection->holds |= call->held;
-    }
-    if (connection->holds) {
-        connection->opener = new_call(2, 0, CLIENT_LOOP_UNSTATED);
-        packed_put_u64(connection->opener->body + FRAME_HEADER, 2,
-                       connection->kind->open_verb);
-        begin_call(connection, connection->opener, &(ClientCall){.exact = true},
-                   now + MAX(connection->client->timeout, SIM_S), fx);
-    }
-}
-
-static void
-step(void *self, lua_State *lua, const Input *input, Effects *fx)
-{
-    Connection *connection = self;
-
-    connection->lua = lua;
-    client_loop_step(connection->service.loop, input, fx);
-    connection->reply.id = 0;
-    if (connection->holds && connection->opener == NULL) {
-        release_calls(connection, input->now, fx);
-        runtime_poke(lua, connection->kind->channel);
-    }
-}
-
-static void
-free_connection(void *self)
-{
-    Connection *connection = self;
-
-    while (connection->calls.head != NULL) {
-        g_free(g_queue_pop_head_link(&connection->calls)->data);
-    }
-    service_client_clear(&connection->service);
-    g_free(connection);
-}
-
-static Connection *
-new_connection(lua_State *lua, ScriptClient *client, const Kind *kind)
-{
-    Connection *connection = g_new0(Connection, 1);
-    NodeSetup setup = *runtime_setup(lua);
-    char config[80], error[160];
-    bool good;
-
-    /* The loop's time-out only limits how long it waits for one node. */
-    g_snprintf(config, sizeof(config),
-               "interval=1 ns\ntimeout=%" G_GUINT64_FORMAT " ns\n",
-               CLAMP(client->timeout, 2 * SIM_MS, 86400 * SIM_S));
-    setup.config = config;
-    connection->kind = kind;
-    connection->client = client;
-    connection->service = (ServiceClient){.protocol.channel = kind->channel,
-                                          .reply_max = REPLY_MAX,
-                                          .answer = on_answer};
-    good = service_client_init(&connection->service, &setup, NULL, 0, error,
-                               sizeof(error));
-    g_assert(good);
-    client_loop_on_demand(connection->service.loop, on_ended);
-    runtime_claim(lua, &(RuntimeProtocol){kind->channel, connection, step,
-                                          free_connection});
-    return connection;
-}
 
 /* @verb is a string of Lua, so a NUL follows it. */
 static bool
 is_verb(Slice verb, const char *name)
 {
     return strcmp((const char *)verb.data, name) == 0;
+}
+
+/* Returns the time limit at @index. Raises an error if this step has no room for
+ * the effects of a call. */
+static SimTime
+check_limit(lua_State *lua, const Module *module, int index)
+{
+    SimTime limit = lua_isnoneornil(lua, index)
+                        ? module->client->timeout
+                        : runtime_check_duration(lua, index);
+
+    (void)runtime_effects(lua);
+    return MAX(limit, 1);
 }
 
 /* Begins a call whose fields are @request, or else @fields, and waits for it.
@@ -277,16 +49,14 @@ make_call(lua_State *lua, unsigned kind, ClientCall *stated,
           const KvRequest *request, Slice fields, int limit)
 {
     Module *module = lua_touserdata(lua, lua_upvalueindex(1));
-    SimTime timeout = lua_isnoneornil(lua, limit)
-                          ? module->client->timeout
-                          : runtime_check_duration(lua, limit);
-    Effects *fx = runtime_effects(lua);
+    SimTime deadline =
+        runtime_input(lua)->now + check_limit(lua, module, limit);
     uint64_t ticket = runtime_ticket(lua);
     uint32_t process = script_client_take(module->client, lua);
-    Call *call =
-        new_call(request != NULL ? kv_wire_request_size(request) - FRAME_HEADER
-                                 : fields.size,
-                 ticket, process);
+    ScriptCall *call = script_connection_new_call(
+        request != NULL ? kv_wire_request_size(request) - FRAME_HEADER
+                        : fields.size,
+        ticket, process);
 
     if (request != NULL) {
         kv_wire_put_request(request, call->body);
@@ -295,13 +65,9 @@ make_call(lua_State *lua, unsigned kind, ClientCall *stated,
     }
     call->once = request != NULL ? request->verb != KV_VERB_READ
                                  : is_verb(stated->key, "submit");
-    if (module->connections[kind] == NULL) {
-        module->connections[kind] =
-            new_connection(lua, module->client, &kinds[kind]);
-    }
-    begin_call(module->connections[kind], call, stated,
-               runtime_input(lua)->now + MAX(timeout, 1), fx);
-    runtime_poke(lua, kinds[kind].channel);
+    call->deadline = deadline;
+    script_connection_begin(lua, module->client, &module->services[kind], call,
+                            stated);
     return runtime_wait(lua, SIM_NEVER);
 }
 
@@ -380,6 +146,55 @@ call_scheduler(lua_State *lua)
     return call_packed(lua, SCHEDULER, CLIENT_TASK);
 }
 
+/* declared(operation, json, tenant, node, stale, wait, limit, cast). The node 0
+ * is any. A cast returns at once. It is not in the history, and neither is a
+ * call that may wait: its time would count as an outage. */
+static int
+call_declared(lua_State *lua)
+{
+    Module *module = lua_touserdata(lua, lua_upvalueindex(1));
+    Slice name = check_text(lua, 1, "an operation", 1, ENVELOPE_NAME_MAX);
+    Slice json =
+        check_text(lua, 2, "a request", 0, (size_t)4 * DECLARED_REQUEST_MAX);
+    Slice tenant = check_text(lua, 3, "a tenant", 0, ENVELOPE_NAME_MAX);
+    lua_Integer node = luaL_checkinteger(lua, 4);
+    bool stale = lua_toboolean(lua, 5), cast = lua_toboolean(lua, 8);
+    SimTime now = runtime_input(lua)->now,
+            wait = runtime_check_duration(lua, 6);
+    SimTime deadline = now + wait + check_limit(lua, module, 7);
+    /* The node answers these itself, even if no session can be opened. */
+    bool local = stale || is_verb(name, "cluster.status") ||
+                 is_verb(name, "cluster.describe");
+    uint64_t ticket = cast ? 0 : runtime_ticket(lua);
+    ScriptCall *call;
+    uint8_t *out;
+
+    luaL_argcheck(lua, node >= 0 && node <= runtime_setup(lua)->node_count, 4,
+                  "no node");
+    call = script_connection_new_call(
+        name.size + json.size + tenant.size + 16, ticket,
+        cast || wait > 0 ? CLIENT_LOOP_UNSTATED
+                         : script_client_take(module->client, lua));
+    out = packed_put_bytes(call->body + FRAME_HEADER, 3, name);
+    out = packed_put_bytes(packed_put_bytes(out, 4, json), 8, tenant);
+    out = packed_put_u64(packed_put_u64(out, 9, true), 10, stale);
+    call->size = (size_t)(out - call->body) - FRAME_HEADER;
+    call->once = !local;
+    call->route = wait > 0 ? ROUTE_WAITING : local ? ROUTE_LOCAL : ROUTE_LEADER;
+    call->node = (NodeId)node;
+    call->deadline = deadline;
+    call->waits_until = wait > 0 ? now + wait : 0;
+    call->hash = call_facts_hash(name, tenant, json);
+    script_connection_begin(lua, module->client, &module->services[DECLARED],
+                            call,
+                            &(ClientCall){.operation = SCRIPT_OPERATION_CALL,
+                                          .key = name,
+                                          .value = json,
+                                          .json = true,
+                                          .exact = true});
+    return cast ? 0 : runtime_wait(lua, SIM_NEVER);
+}
+
 /* mistake(request) returns what is wrong with a packed submission, or nil. */
 static int
 find_mistake(lua_State *lua)
@@ -416,11 +231,18 @@ service_calls_open(lua_State *lua)
     static const luaL_Reg functions[] = {{"kv", call_kv},
                                          {"roster", call_roster},
                                          {"scheduler", call_scheduler},
+                                         {"declared", call_declared},
                                          {"mistake", find_mistake},
                                          {NULL, NULL}};
     static const char *const views[] = {PROBE_VIEW_NAMES};
     const char *events[ROSTER_KINDS];
-    Module fresh = {.client = script_client_of(lua)};
+    Module fresh = {script_client_of(lua),
+                    {
+                        [KV] = {CHANNEL_CLIENT, 7, KV_VERB_OPEN, NULL},
+                        [ROSTER] = {.channel = CHANNEL_CLUSTER},
+                        [SCHEDULER] = {CHANNEL_SCHEDULER, 5, TASK_OPEN, NULL},
+                        [DECLARED] = {CHANNEL_CALLS, 5, ENVELOPE_OPEN, NULL},
+                    }};
 
     for (unsigned i = 0; i < ROSTER_KINDS; i++) {
         events[i] = roster_wire_kinds[i].name;

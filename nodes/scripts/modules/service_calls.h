@@ -9,8 +9,8 @@
 
 #include "nodes/scripts/runtime.h"
 
-/* Opens the module "seedbed.calls", for kv.lua and cluster.lua. Its functions
- * wait, and return one of these:
+/* Opens the module "seedbed.calls", for kv.lua, cluster.lua and services.lua.
+ * Its functions wait, and return one of these:
  *
  *     true, value, index   it happened; the value is nil if there is none
  *     false, value         its condition did not hold

@@ -76,8 +76,9 @@ script_words(GString *out, const uint64_t *values, Slice bytes)
 static char *
 client_settings(const ClientGroup *group)
 {
-    return g_strconcat(group->background ? "background=true\n" : "",
-                       RUNTIME_CONFIG_MARK, NULL);
+    return g_strdup_printf("%son_first=%u\non_count=%u\n" RUNTIME_CONFIG_MARK,
+                           group->background ? "background=true\n" : "",
+                           group->on_first, group->on_count);
 }
 
 static const CompanionChannel channels[] = {
@@ -110,7 +111,9 @@ static const CompanionClient clients[] = {{.name = SCENARIO_SCRIPT_PROGRAM,
                                           {0}};
 
 static const CompanionOperation operations[] = {
-    {SCRIPT_OPERATION, "operation", COMPANION_VALUE_SENT}, {0}};
+    {SCRIPT_OPERATION, "operation", COMPANION_VALUE_SENT},
+    {SCRIPT_OPERATION_CALL, "call", COMPANION_VALUE_SENT},
+    {0}};
 
 const Companion scripts_companion = {
     .name = "scripts",
