@@ -381,8 +381,14 @@ say_end(const Replay *replay)
          i++) {
         const RunViolation *violation = &result->violations[i];
 
-        fprintf(replay->out, "%s at %.9f s: %s\n", violation->check,
-                (double)violation->at / 1e9, violation->message);
+        fprintf(replay->out, "%s at %.9f s", violation->check,
+                (double)violation->at / 1e9);
+        if (violation->member[0] != '\0') {
+            fprintf(replay->out, ", %s %u%s",
+                    trace_words_host(violation->node, result->node_count),
+                    violation->node, violation->member);
+        }
+        fprintf(replay->out, ": %s\n", violation->message);
         if (violation->onset[0] != '\0') {
             fprintf(replay->out, "  since %.9f s: %s\n",
                     (double)violation->since / 1e9, violation->onset);

@@ -12,6 +12,7 @@
 #include "sim/cmd/command.h"
 #include "sim/scenario/plans/plan_words.h"
 #include "sim/search/shrink.h"
+#include "sim/trace/story.h"
 #include "sim/util/shell_word.h"
 #include "sim/util/terminal.h"
 
@@ -207,19 +208,6 @@ print_row(const char *name, uint64_t before, uint64_t after)
     printf("  %-12s %12" PRIu64 " %12" PRIu64 "\n", name, before, after);
 }
 
-/* The words "one node" do not say which group is hit, but the story does. */
-static void
-print_members(const char *story, unsigned number)
-{
-    g_autofree char *start = g_strdup_printf(" s  fault %u: ", number);
-    const char *line = strstr(story, start);
-
-    if (line != NULL && strstr(story, " s  groups: ") != NULL) {
-        line += strlen(start);
-        printf("    in this run: %.*s\n", (int)strcspn(line, "\n"), line);
-    }
-}
-
 static void
 print_plan(const ShrinkResult *result)
 {
@@ -231,10 +219,13 @@ print_plan(const ShrinkResult *result)
     }
     for (unsigned i = 0; i < plan->count; i++) {
         g_autofree char *words = plan_words(&plan->faults[i]);
+        /* The words "one node" do not say which group is hit. */
+        g_autofree char *hit =
+            story_fault(result->run.story, plan->faults[i].number);
 
         if (plan->faults[i].kind != FAULT_HEAL_CORE) {
-            printf("  %s\n", words);
-            print_members(result->run.story, plan->faults[i].number);
+            printf("  %s%s%s\n", words, hit ? "\n    in this run: " : "",
+                   hit ?: "");
         }
     }
     plan_free(plan);

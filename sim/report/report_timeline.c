@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "sim/scenario/nemesis.h"
+#include "sim/trace/story.h"
 #include "sim/util/html.h"
 
 #define WIDTH        900u
@@ -196,12 +197,15 @@ draw_faults(const Timeline *timeline)
         const char *package = nemesis_of(fault_kind_find(fault->kind));
         g_autofree char *class = g_strdup_printf("fault f-%s", package);
         g_autofree char *on = g_strdup_printf("faultname on-f-%s", package);
-        g_autofree char *label = g_strdup_printf(
-            "#%" PRIu64 " %s %s", fault->line, fault->kind, fault->whom);
+        g_autofree char *text =
+            story_fault(timeline->data->story ?: "", (unsigned)fault->line)
+                ?: g_strjoin(" ", fault->kind, fault->whom, NULL);
+        g_autofree char *label =
+            g_strdup_printf("#%" PRIu64 " %s", fault->line, text);
 
         g_string_append(out, "<g><title>");
-        html_printf(out, "fault %" PRIu64 " of the plan: %s %s, ", fault->line,
-                    fault->kind, fault->whom);
+        html_printf(out, "fault %" PRIu64 " of the plan: %s, ", fault->line,
+                    text);
         html_time(out, fault->start, false);
         if (fault->end > fault->start) {
             g_string_append(out, " to ");

@@ -5,7 +5,9 @@
 
 #include "sim/linearizability/linear_draw.h"
 #include "sim/linearizability/linear_text.h"
+#include "sim/trace/fault_names.h"
 
+static void name_groups(Charts *charts, const Scenario *scenario);
 static bool write_why(const RunObserver *observer, GError **error);
 
 bool
@@ -15,6 +17,7 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
         observer->checks, MIN(observer->now, observer->options->stop_at));
     bool good = true;
 
+    name_groups(charts, observer->scenario);
     if (observer->folder != NULL) {
         g_autofree char *path = path_of(observer, "digest.ckpt");
 
@@ -42,6 +45,24 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
                good;
     }
     return good;
+}
+
+/* Adds the names of groups to headings and to the bars of faults. The margin
+ * beside a lane has no room for them. */
+static void
+name_groups(Charts *charts, const Scenario *scenario)
+{
+    TraceGroups groups = {scenario->hosts, scenario->host_group_count};
+
+    for (unsigned i = 0; i < charts->rows->len; i++) {
+        ChartRow *row = &g_array_index(charts->rows, ChartRow, i);
+
+        if (row->look == CHART_GROUP || row->look == CHART_OFF) {
+            g_autofree char *named = fault_names_add(groups, row->text);
+
+            row->text = g_string_chunk_insert(charts->texts, named);
+        }
+    }
 }
 
 bool

@@ -233,6 +233,8 @@ on_death(RunObserver *observer, const Record *record)
 {
     const CarrierDeath *death = record->death;
     NodeId node = event_cell(record->event);
+    TraceGroups groups = {observer->scenario->hosts,
+                          observer->scenario->host_group_count};
     char how[64] = "";
 
     if (death->signal != 0) {
@@ -241,9 +243,10 @@ on_death(RunObserver *observer, const Record *record)
         g_snprintf(how, sizeof(how), ", exit status %d", death->status);
     }
     g_snprintf(observer->crash, sizeof(observer->crash),
-               "%s %u at %.9f s%s%s%s: %s\n%s",
+               "%s %u%s at %.9f s%s%s%s: %s\n%s",
                trace_words_host(node, observer->scenario->node_count), node,
-               (double)observer->now / 1e9, how, death->hang ? ", hang" : "",
+               trace_words_member(groups, node), (double)observer->now / 1e9,
+               how, death->hang ? ", hang" : "",
                death->nonsense ? ", nonsense" : "", death->text,
                death->backtrace);
 }

@@ -11,6 +11,7 @@
 #include "sim/search/clock_lines.h"
 #include "sim/search/why_private.h"
 #include "sim/search/shrink_removal.h"
+#include "sim/trace/story.h"
 
 /* With fewer failing futures, nothing can be said about a fault. */
 #define FAILING_MIN 5u
@@ -20,6 +21,7 @@
 static bool find_clocks(Odds *odds, GError **error);
 static bool find_clock(Odds *odds, NodeId node, GError **error);
 static char *clock_words(const Odds *odds, NodeId node);
+static char *fault_words(const Odds *odds, const Fault *line);
 static bool find_fault(Odds *odds, unsigned index, GError **error);
 static bool compare(Odds *odds, Trial *without, OddsFault *fault,
                     GError **error);
@@ -53,7 +55,7 @@ find_fault(Odds *odds, unsigned index, GError **error)
     SimTime at = MAX(line->at, 1);
     const OddsPoint *with = failure_odds_point(odds, at);
     OddsFault fault = {.number = line->number,
-                       .words = plan_words(line),
+                       .words = fault_words(odds, line),
                        .at = line->at,
                        .need = ODDS_LATER};
     bool good = true;
@@ -77,6 +79,21 @@ find_fault(Odds *odds, unsigned index, GError **error)
         g_free(fault.words);
     }
     return good;
+}
+
+/* The words "one node" do not say which group is hit, but the story of the run
+ * does. The caller owns the result. */
+static char *
+fault_words(const Odds *odds, const Fault *line)
+{
+    g_autofree char *path =
+        g_build_filename(odds->options->folder, "story.txt", NULL);
+    g_autofree char *words = plan_words(line), *story = NULL, *hit = NULL;
+
+    if (g_file_get_contents(path, &story, NULL, NULL)) {
+        hit = story_fault(story, line->number);
+    }
+    return g_strconcat(words, hit != NULL ? "; here: " : NULL, hit, NULL);
 }
 
 /* Takes @without, and runs its futures from the beginning of @fault on. */
@@ -153,15 +170,18 @@ clock_words(const Odds *odds, NodeId node)
     const Trial *base = odds->bases->pdata[0];
     ScenarioClock clock =
         scenario_clock(base->scenario, base->seed, MAX(node, 1));
+    TraceGroups groups = {base->scenario->hosts,
+                          base->scenario->host_group_count};
     g_autofree char *offset =
         quantity_text_duration(clock.offset / SIM_US * SIM_US);
 
     if (node == 0) {
         return g_strdup("all clocks are wrong from the start");
     }
-    return g_strdup_printf("n%u: from the start the wall clock is %s ahead and "
-                           "clocks drift by %.0f ppm",
-                           node, offset, (double)clock.drift_ppb / 1e3);
+    return g_strdup_printf("n%u%s: from the start the wall clock is %s ahead "
+                           "and clocks drift by %.0f ppm",
+                           node, trace_words_member(groups, node), offset,
+                           (double)clock.drift_ppb / 1e3);
 }
 
 /* Computes the attributable fraction: the share of the failures that need the

@@ -10,6 +10,7 @@
 #include "nodes/probes.h"
 #include "sim/metrics/membership.h"
 #include "sim/scenario/plan.h"
+#include "sim/trace/fault_names.h"
 
 #define LAST_LINES 16u
 #define MORE_LINES 10u /* lines after situation_hold() */
@@ -171,7 +172,7 @@ on_fault(Situation *situation, const Fact *fact)
         g_array_remove_index(faults, i);
     }
     if (lasts) {
-        standing.text = g_strdup(fact->text != NULL ? fact->text : "");
+        standing.text = fault_names_add(situation->groups, fact->text ?: "");
         g_array_insert_val(faults, i, standing);
     }
 }

@@ -574,3 +574,16 @@ story_new(unsigned node_count, bool aloud)
     story->refused = g_new0(uint64_t, node_count + 1);
     return story;
 }
+
+char *
+story_fault(const char *text, unsigned number)
+{
+    g_autofree char *start = g_strdup_printf(" s  fault %u: ", number);
+    const char *line = strstr(text, start);
+
+    if (line == NULL || strstr(text, " s  groups: ") == NULL) {
+        return NULL;
+    }
+    line += strlen(start);
+    return g_strndup(line, strcspn(line, "\n"));
+}

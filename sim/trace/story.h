@@ -37,5 +37,9 @@ void story_headline(void *story, SimTime at, const char *text);
 /* Writes the story to @text (STORY_SIZE bytes), and all lines to @all, which
  * may be NULL. Frees @story. */
 void story_finish(Story *story, char *text, GString *all);
+/* Returns what the fault with @number hit in the finished story @text: "crash
+ * n1 (head)". Returns NULL if the story lacks that fault or has no groups. The
+ * caller owns the result. */
+char *story_fault(const char *text, unsigned number);
 
 #endif

@@ -9,6 +9,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/trace/trace_probe.h"
 #include "sim/scenario/plan.h"
+#include "sim/trace/fault_names.h"
 #include "sim/trace/trace_perfetto_private.h"
 
 /* The second copy of a message has a flow of its own. */
@@ -300,7 +301,10 @@ on_fault(TracePerfetto *perfetto, const Fact *fact)
     }
     if (fact->kind == FACT_FAULT ||
         (fact->kind == FACT_RELEASE && fact->fault_kind != 0)) {
-        event.name = fact->text != NULL ? fact->text : "";
+        g_autofree char *name =
+            fault_names_add(perfetto->groups, fact->text ?: "");
+
+        event.name = name;
         event.type = lasts ? PERFETTO_SLICE_BEGIN : PERFETTO_INSTANT;
         slot->open = lasts;
         perfetto_writer_event(perfetto->writer, &event);

@@ -34,7 +34,7 @@ faults:
 expect: {liveness: {within: 1500 ms}, operations: 40, caught_up_within: 1 s}
 END
 expect 0 "$seedbed" run raft.yaml --seed 1 --out raft --trace text \
-    --trace shiviz --capture pcapng --set 'faults.timed.0.for=200 ms'
+    --trace shiviz --trace perfetto --capture pcapng --set 'faults.timed.0.for=200 ms'
 says 'groups: slow n1..n2, fast n3, log n4..n6 \(outside\), writers c7..c8'
 says 'fault [0-9]: kill n4 n5 n6'
 says 'heal-core( n[123]( \([a-z:0-9]+\))?){2}$'
@@ -42,9 +42,11 @@ has raft/trace.txt '\] raft 3 \(fast:1\) '
 has raft/trace.txt '\] client 8 \(writers:2\) '
 has raft/trace.shiviz '^n4-log '
 has raft/capture.pcapng 'n3-fast'
+grep -qa 'crash n2 (slow:2)' raft/*perfetto* || fail "Perfetto lacks the group"
 has raft/groups.csv '^6,log,3$'
 expect 0 "$seedbed" replay raft --until '2 s'
 says 'node 4 +down .*\(log:1\)'
+says 'fault #[0-9]+  kill n4 n5 n6 \(log\)'
 expect 0 "$seedbed" run raft/scenario.yaml --seed 1 --out again --trace binary
 cmp raft/scenario.yaml again/scenario.yaml || fail "the resolved text changes"
 expect 0 "$seedbed" run raft/scenario.yaml --seed 1 --out other --trace binary \
@@ -58,6 +60,15 @@ if command -v gnuplot >/dev/null; then
     expect 0 "$seedbed" plot raft
     has raft/roles.svg 'n6 \(log:3\)'
 fi
+
+# Charts name the groups in their headings.
+cat >swim.yaml <<END
+duration: 2 s
+nodes: {program: swim, groups: [{name: east, count: 2}, {name: west, count: 1}]}
+faults: {timed: [{at: 1 s, kind: pause, nodes: east:2, for: 100 ms}]}
+END
+expect 0 "$seedbed" run swim.yaml --out swim
+has swim/charts.csv 'About n2 \(east:2\)'
 
 # Three programs, two companions, and one group in processes.
 cat >own.yaml <<END
@@ -90,6 +101,7 @@ expect 1 "$seedbed" run own.yaml --seed 1 --out failed --set 'faults.timed=[
 mv mine gone
 mv failed moved
 expect 1 "$seedbed" replay moved
+says ' at [0-9.]+ s, node 8 \(fragile:3\): '
 has stderr 'stored program moved/program-4/roll_call.so'
 has stderr 'stored companion moved/companion-2/echo.so'
 expect 254 "$seedbed" replay moved --program raft.yaml
@@ -97,7 +109,11 @@ complains "seedbed replay: --program: found 'raft.yaml', expected the file name 
 of one group's program, because the groups run different programs"
 expect 1 "$seedbed" replay moved --program gone/roll_call.so --json
 says '"same" : true'
+has moved/report.html '#2 kill n8 \(fragile:3\)'
+expect 0 "$seedbed" why moved --futures 8 --points 1 --no-pictures
+says 'kill of n8 .*; here: kill n8 \(fragile:3\)$'
 expect 0 "$seedbed" shrink moved
+says '^    in this run: kill n[0-9] \(fragile\)$'
 has moved/shrunk/scenario.yaml 'name: "fragile", count: 1,'
 ! grep -q steady moved/shrunk/scenario.yaml || fail "a needless group stays"
 expect 1 "$seedbed" replay moved/shrunk
