@@ -15,12 +15,20 @@ static const struct {
     {"nodes.config.heartbeat", "heartbeat interval"},
     {"nodes.config.cpus", "CPUs of a node"},
     {"nodes.config.gpus", "GPUs of a node"},
+    {"nodes.config.memory", "memory of a node"},
+    {"nodes.config.slots", "task slots of a node"},
+    {"nodes.config.reserve_after", "wait until a task reserves a node"},
+    {"nodes.config.offline_after", "silence until a member is offline"},
+    {"nodes.config.ageing", "wait until a task gains priority"},
+    {"nodes.service_time", "CPU time of an input"},
+    {"nodes.groups", "groups of nodes"},
     {"nodes.clock.offset", "clock offset"},
     {"nodes.clock.drift", "clock drift"},
     {"nodes.inbox", "size of the inbox (messages)"},
     {"nodes.memory", "memory limit of a node"},
     {"network.floor", "least delay of the network"},
     {"network.links", "network links"},
+    {"network.rules.netem", "links of a network rule"},
     {"network.stream.retry", "retransmission time-out"},
     {"network.stream.reset", "time until a stream is reset"},
     {"disk.write", "time of a disk write"},
@@ -36,6 +44,10 @@ static const struct {
     {"clients.mix", "mix of operations"},
     {"clients.config", "settings of the clients"},
     {"clients.config.retry", "retry time of the clients"},
+    {"clients.config.size", "message size"},
+    {"clients.config.batch", "messages in a batch"},
+    {"clients.config.processing", "processing time of a message"},
+    {"clients.input_file", "input file"},
     {"faults.start", "start of the faults"},
     {"faults.stop", "end of the faults"},
     {"faults.overlap", "most faults at a time"},
@@ -46,6 +58,7 @@ static const struct {
     {"faults.item.for", "length of the fault"},
     {"faults.item.every", "time between faults"},
     {"faults.item.nodes", "nodes that the fault hits"},
+    {"faults.item.amount", "strength of the fault"},
     {"faults.item.netem", "links during the fault"},
 };
 
@@ -60,52 +73,46 @@ static const struct {
              {"faults.item.", " of the fault"},
              {"", ""}};
 
-static char *without_numbers(const char *key, guint64 *item);
+/* Parts of a key that say whose it is. In this order, each match is replaced
+ * with @plain, and @after is added to the words. */
+static const struct {
+    const char *pattern, *plain, *after;
+} owners[] = {{"\\[([^]]*)\\]", ".\\1", ""},
+              {"-n(\\d+)-n(\\d+)$", "", " of nodes \\1 to \\2"},
+              {"-n(\\d+)$", "", " of node \\1"},
+              {"\\.topic\\.(.+)\\.", ".", " (topic \\1)"},
+              {"^nodes\\.groups\\.([^.]+)\\.(?=disk\\.)", "", " (group \\1)"},
+              {"^nodes\\.groups\\.([^.]+)\\.", "nodes.", " (group \\1)"},
+              {"^clients\\.(?!0\\.)([^.]+)\\.", "clients.", " (group \\1)"},
+              {"^faults\\.\\w+(\\.\\d+\\.)", "faults.item\\1", ""},
+              {"\\.0(?![^.])", "", ""},
+              {"\\.(\\d+)(?![^.])", "", " (item \\1)"}};
+
 static char *words_of(const char *plain);
 
 char *
 sweep_key_words(const char *key)
 {
-    guint64 item = 0;
-    g_autofree char *plain = without_numbers(key, &item);
-    /* The pieces are "", the name of a group of clients, and the rest. */
-    g_auto(GStrv) named = g_regex_split_simple(
-        "^clients\\.(?!config\\.|mix\\.)([a-zA-Z][^.]*)\\.", key, G_REGEX_RAW,
-        0);
-    g_autofree char *words = NULL;
+    g_autofree char *plain = g_strdup(key), *words = NULL;
+    GString *text = g_string_new(NULL);
 
-    if (g_strv_length(named) == 3) {
-        g_autofree char *rest = g_strconcat("clients.", named[2], NULL);
+    for (unsigned i = 0; i < G_N_ELEMENTS(owners); i++) {
+        g_autoptr(GRegex) form =
+            g_regex_new(owners[i].pattern, G_REGEX_RAW, 0, NULL);
+        g_autofree char *before = plain, *after = NULL;
+        g_autoptr(GMatchInfo) match = NULL;
 
-        words = words_of(rest);
-        return g_strdup_printf("%s (group %s)", words, named[1]);
+        if (g_regex_match(form, before, 0, &match)) {
+            after =
+                g_match_info_expand_references(match, owners[i].after, NULL);
+            g_string_append(text, after);
+        }
+        plain = g_regex_replace(form, before, -1, 0, owners[i].plain, 0, NULL);
     }
     words = words_of(plain);
-    return item == 0 ? g_steal_pointer(&words)
-                     : g_strdup_printf(
-                           "%s (%s %" G_GUINT64_FORMAT ")", words,
-                           g_str_has_prefix(key, "clients.") ? "group" : "item",
-                           item);
-}
-
-/* Returns @key without the number of a list item, and sets *@item to that
- * number. Both lists of faults become "faults.item". */
-static char *
-without_numbers(const char *key, guint64 *item)
-{
-    g_auto(GStrv) names = g_strsplit(key, ".", -1);
-    GString *plain = g_string_new(NULL);
-
-    for (unsigned i = 0; names[i] != NULL; i++) {
-        if (i == 0 || !g_ascii_string_to_unsigned(names[i], 10, 0, G_MAXUINT,
-                                                  item, NULL)) {
-            g_string_append_printf(plain, "%s%s", i > 0 ? "." : "", names[i]);
-        } else if (i == 2 && names[3] != NULL &&
-                   strcmp(names[0], "faults") == 0) {
-            g_string_assign(plain, "faults.item");
-        }
-    }
-    return g_string_free(plain, FALSE);
+    g_string_prepend(text, words);
+    g_string_replace(text, " of a node of ", " of ", 1);
+    return g_string_free(text, FALSE);
 }
 
 static char *

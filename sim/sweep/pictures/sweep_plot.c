@@ -26,11 +26,13 @@ plot_usual(SweepPlotWork *work, GError **error)
     for (unsigned i = 0; good && i < choices->len; i++) {
         const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
 
-        if (choice->varies && !choice->table_only) {
+        if (choice->picture) {
             work->statistic = choice->statistic;
+            work->choices = choice->metric.family != NULL ? choices : NULL;
             good = plot_metric(work, choice->metric.name, error);
         }
     }
+    work->choices = NULL;
     return good;
 }
 
@@ -145,13 +147,14 @@ draw_metric(SweepPlotWork *work, const SweepGrid *grid,
             const SweepTableMetric *metric, GError **error)
 {
     bool by_seed = work->asked || !metric->yes_or_no;
+    bool one_each = work->options->one_each || work->options->metrics == NULL;
     bool keys = grid->key_count > 0;
     unsigned before = work->files->len;
 
-    if (work->options->one_each && keys) {
+    if (one_each && keys) {
         return sweep_plot_keys(work, grid, metric, error);
     }
-    if (work->options->one_each) {
+    if (one_each) {
         return !by_seed || (sweep_plot_paired(work, metric, error) &&
                             (work->files->len > before ||
                              sweep_plot_cdf(work, grid, metric, error)));

@@ -22,7 +22,8 @@ typedef struct SweepPlotOptions {
     bool one_each;      /* draw only the most telling picture of a metric */
 } SweepPlotOptions;
 
-/* Writes for each metric, as .csv, .svg and .png:
+/* Writes one of these pictures for each default metric, and all for each named
+ * one, as .csv, .svg and .png:
  * - cdf-METRIC: the distribution with a 95 % band, with a curve for each
  *   variant
  * - line-METRIC: the median against the first varied key, with a line for each

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "sim/scenario/scenario_read.h"
+#include "sim/sweep/pictures/sweep_key_words.h"
 #include "sim/sweep/pictures/sweep_plot_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
 
@@ -50,7 +51,9 @@ sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
     if (metric->meaning != NULL) {
         add(work->caption, "%s", metric->meaning);
     }
-    if (!add_remarks(work, metric, all, &explained, error)) {
+    /* The remarks are about one operation. */
+    if ((work->choices == NULL || grid->key_count == 0) &&
+        !add_remarks(work, metric, all, &explained, error)) {
         return false;
     }
     if (all > *valued + stopped + explained) {
@@ -92,8 +95,10 @@ sweep_plot_caption_numbers(SweepPlotWork *work, const SweepGrid *grid, bool y)
         unsigned known = texts->len;
 
         if (sweep_grid_number(texts, value->text, "") == known) {
-            add(work->caption, "%c%u: %s", y ? 'y' : 'x', known + 1,
-                value->name);
+            g_autoptr(GString) name = g_string_new(value->name);
+
+            sweep_key_words_replace(name, grid->keys->pdata[y]);
+            add(work->caption, "%c%u: %s", y ? 'y' : 'x', known + 1, name->str);
         }
     }
 }

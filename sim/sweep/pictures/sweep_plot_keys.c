@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "sim/sweep/pictures/sweep_plot_private.h"
+#include "sim/sweep/summary/sweep_choice.h"
 
 static const struct {
     const char *word, *noun;
@@ -17,6 +18,7 @@ static const struct {
 /* The number for one variant. */
 typedef struct Point {
     const SweepGridCell *cell;
+    const char *operation; /* if several share the picture; else "" */
     SweepEstimate estimate;
     unsigned panel, line; /* in the picture of lines */
 } Point;
@@ -37,7 +39,7 @@ typedef struct Points {
 } Points;
 
 static bool measure(Points *points, const SweepTableMetric *metric,
-                    double quantile, GError **error);
+                    const char *operation, double quantile, GError **error);
 static void choose_scale(Points *points, const SweepPlotWork *work,
                          const SweepTableMetric *metric, bool bands);
 static char *describe(const Points *points, const char *what);
@@ -66,25 +68,36 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
     g_autofree char *noun = g_strdup_printf("Percentile %g", percent);
     const char *word =
         kind == SWEEP_STATISTIC_QUANTILE ? other : kinds[kind].word;
+    const SweepTableFamily *family =
+        work->choices != NULL ? metric->family : NULL;
+    bool plain =
+        kind == SWEEP_STATISTIC_SHARE || kind == SWEEP_STATISTIC_MEDIAN;
     g_autofree char *name =
-        kind == SWEEP_STATISTIC_SHARE || kind == SWEEP_STATISTIC_MEDIAN
-            ? g_strdup(metric->name)
-            : g_strdup_printf("%s-%s", metric->name, word);
+        g_strconcat(family != NULL ? "load-" : "",
+                    family != NULL ? family->suffix + 1 : metric->name,
+                    plain ? "" : "-", plain ? "" : word, NULL);
+    g_autofree char *label =
+        family != NULL
+            ? g_strconcat(family->words, " by operation", family->unit, NULL)
+            : g_strdup(metric->label);
     g_autoptr(GArray) all = g_array_new(FALSE, TRUE, sizeof(Point));
-    Points points = {.grid = grid,
-                     .kind = kind,
-                     .all = all,
-                     .name = name,
-                     .label = metric->label};
+    Points points = {
+        .grid = grid, .kind = kind, .all = all, .name = name, .label = label};
     g_autofree char *note = NULL;
     unsigned shared_lines = work->caption->len;
     bool good;
 
-    if (!measure(&points, metric, percent / 100, error)) {
-        return false;
+    good = family != NULL || measure(&points, metric, "", percent / 100, error);
+    for (unsigned i = 0; good && family != NULL && i < work->choices->len;
+         i++) {
+        const SweepTableMetric *one =
+            &g_array_index(work->choices, SweepChoice, i).metric;
+
+        good = one->family != family ||
+               measure(&points, one, one->operation, percent / 100, error);
     }
-    if (!points.above_zero && !work->asked) {
-        return true;
+    if (!good || (!points.above_zero && !work->asked)) {
+        return good;
     }
     note = describe(&points,
                     kind == SWEEP_STATISTIC_QUANTILE ? noun : kinds[kind].noun);
@@ -94,18 +107,20 @@ sweep_plot_keys(SweepPlotWork *work, const SweepGrid *grid,
     good = draw_lines(work, &points, error);
     choose_scale(&points, work, metric, false);
     sweep_plot_caption_numbers(work, grid, true);
-    good = good && (grid->key_count < 2 || work->options->one_each ||
-                    draw_heat(work, &points, error));
+    good = good &&
+           (grid->key_count < 2 || work->options->one_each ||
+            work->options->metrics == NULL || draw_heat(work, &points, error));
     g_ptr_array_set_size(work->caption, (gint)shared_lines);
     return good;
 }
 
 static bool
-measure(Points *points, const SweepTableMetric *metric, double quantile,
-        GError **error)
+measure(Points *points, const SweepTableMetric *metric, const char *operation,
+        double quantile, GError **error)
 {
     for (unsigned i = 0; i < points->grid->cells->len; i++) {
         Point point = {
+            .operation = operation,
             .cell = &g_array_index(points->grid->cells, SweepGridCell, i)};
         const SweepEstimate *found = &point.estimate;
 
@@ -188,10 +203,14 @@ draw_lines(SweepPlotWork *work, const Points *points, GError **error)
     }
     for (unsigned i = 0; i < sorted->len; i++) {
         Point *point = &g_array_index(sorted, Point, i);
+        const SweepGridCell *cell = point->cell;
+        /* Operations get panels if a second key has the lines. */
+        bool own = points->grid->key_count > 1;
 
-        point->panel = sweep_grid_number(words.panels, point->cell->rest, "");
-        point->line = sweep_grid_number(words.lines, point->cell->y.name,
-                                        point->cell->source);
+        point->panel = sweep_grid_number(
+            words.panels, own ? point->operation : "", cell->rest);
+        point->line = sweep_grid_number(
+            words.lines, own ? cell->y.name : point->operation, cell->source);
     }
     g_array_sort(sorted, by_place);
     file = whole_file_stream(csv);

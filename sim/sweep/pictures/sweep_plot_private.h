@@ -16,7 +16,9 @@ typedef struct SweepPlotWork {
     GPtrArray *files;
     GPtrArray *caption; /* lines below each picture of the current metric */
     GString *missing;   /* says which of the named metrics have no values */
-    bool asked;         /* the user named the metric that is being drawn */
+    /* If the lines of a default metric show its family: all SweepChoice. */
+    const GArray *choices;
+    bool asked; /* the user named the metric that is being drawn */
     SweepStatistic statistic; /* of that metric, unless the options name one */
 } SweepPlotWork;
 

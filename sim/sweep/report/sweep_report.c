@@ -14,9 +14,6 @@
 #include "sim/util/scratch.h"
 #include "sim/util/whole_file.h"
 
-/* Further pictures are folded. */
-#define PICTURES_OPEN 4u
-
 static bool load(SweepReport *report, const char *folder, GError **error);
 static bool is_merge(const MergePart *part);
 static bool lacks_runs(const MergePart *part);
@@ -239,14 +236,8 @@ put_pictures(const SweepReport *report, GError **error)
         g_string_append(out, "<p>None: no metric varies.</p>\n");
     }
     for (unsigned i = 0; i < files->len; i++) {
-        if (i == PICTURES_OPEN) {
-            g_string_append_printf(
-                out, "<details class=\"more\"><summary>%u more</summary>\n",
-                files->len - i);
-        }
         report_picture(out, scratch, files->pdata[i]);
     }
-    g_string_append(out, files->len > PICTURES_OPEN ? "</details>\n" : "");
     g_string_append(out, "</section>\n");
     scratch_free(scratch);
     return true;

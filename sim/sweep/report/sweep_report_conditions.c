@@ -68,6 +68,11 @@ sweep_report_conditions(const SweepReport *report)
         g_string_append(out, "<p class=\"note\">The faults of --plan replace "
                              "those of the scenario.</p>\n");
     }
+    if (strstr(merge_part_value(report->part, "scenario_text"), " script") !=
+        NULL) {
+        g_string_append(out, "<p class=\"note\">Faults that scripts order are "
+                             "not listed here.</p>\n");
+    }
     g_string_append_printf(
         out,
         "<details class=\"conditions\"><summary>Defaults of the other keys, in "
@@ -177,7 +182,9 @@ put_subject(GString *out, unsigned subject, const GPtrArray *items)
 static void
 put_line(GString *out, const Condition *condition)
 {
-    g_string_append(out, "<div><span>");
+    g_string_append(out, strchr(condition->value, '\n') != NULL
+                             ? "<div class=\"code\"><span>"
+                             : "<div><span>");
     html_text(out, condition->key);
     g_string_append(out, "</span> ");
     html_text(out, condition->value[0] != '\0' ? condition->value : "none");

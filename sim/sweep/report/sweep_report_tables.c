@@ -11,7 +11,7 @@
 #include "sim/sweep/summary/sweep_choice.h"
 
 /* More metrics go into another table, so that a printed page has all. */
-#define COLUMNS_MAX 5u
+#define COLUMNS_MAX 4u
 
 /* The latencies of one kind of part, "clients" or "topic". The metric of a cell
  * is named by a stem, the kind and a part; the stem alone is all parts. */
@@ -36,10 +36,11 @@ static bool put_cell(const SweepReport *report, const SweepTableMetric *metric,
                      GError **error);
 static void put_number(GString *out, const SweepTableMetric *metric,
                        double value, bool at_least);
-static bool put_constant(const SweepReport *report, const SweepChoice *choice,
-                         GError **error);
+static void put_others(GString *out, const GArray *choices, SweepChange change);
+static void put_label(GString *out, const char *label);
 static bool put_meaning(const SweepReport *report,
-                        const SweepTableMetric *metric, GError **error);
+                        const SweepTableMetric *metric,
+                        const SweepChoice *before, GError **error);
 static bool put_split(const SweepReport *report, const char *kind,
                       const char *heading, GError **error);
 static bool find_split(const SweepReport *report, Split *split, GError **error);
@@ -66,7 +67,7 @@ named_choices(const SweepReport *report, GError **error)
     g_autoptr(GArray) choices = sweep_choice_array();
 
     for (char **name = report->metrics; *name != NULL; name++) {
-        SweepChoice choice = {.varies = true};
+        SweepChoice choice = {.column = true};
 
         if (!sweep_table_metric(report->table, *name, &choice.metric, error)) {
             return NULL;
@@ -91,7 +92,7 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
     for (unsigned i = 0; i < choices->len; i++) {
         SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
 
-        if (choice->varies && strcmp(choice->metric.name, "failed") != 0) {
+        if (choice->column && strcmp(choice->metric.name, "failed") != 0) {
             g_ptr_array_add(columns, choice);
         }
     }
@@ -100,21 +101,20 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
         good = put_table(report, columns, i, error);
     }
     g_string_append(
-        out, "<p class=\"note\">Below each number is its 95 % confidence "
+        out, "<div class=\"note\"><p>Below each number is its 95 % confidence "
              "interval over the seeds, which takes 6 runs for a median; ∞ "
              "means that the runs give no upper end. <b>≥</b> marks a lower "
              "bound: a wait had not ended when its "
-             "run did, an operation timed out, or a run was not judged.</p>\n"
-             "<dl class=\"meanings note\">\n");
-    for (unsigned i = 0; good && i < choices->len; i++) {
-        const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
+             "run did, an operation timed out, or a run was not judged.</p>\n");
+    for (SweepChange change = 0; change < SWEEP_CHANGE_COUNT; change++) {
+        put_others(out, choices, change);
+    }
+    g_string_append(out, "</div><dl class=\"meanings note\">\n");
+    for (unsigned i = 1; good && i < columns->len; i++) {
+        const SweepChoice *choice = columns->pdata[i];
 
-        g_string_append(out, "<dt>");
-        html_text(out, choice->metric.label);
-        g_string_append(out, "</dt><dd>");
-        good = (choice->varies || put_constant(report, choice, error)) &&
-               put_meaning(report, &choice->metric, error);
-        g_string_append(out, "</dd>\n");
+        good =
+            put_meaning(report, &choice->metric, columns->pdata[i - 1], error);
     }
     g_string_append(out, "</dl></section>\n");
     sweep_table_metric_clear(&failed.metric);
@@ -223,16 +223,22 @@ begin_row(const SweepReport *report, const SweepTableVariant *variant)
     }
 }
 
-/* Leaves out the unit at the end of @label, because each cell has its own. */
+/* Leaves out the unit at the end of @label, because each number has its own. */
 static void
-put_heading(GString *out, const char *label, SweepStatistic statistic)
+put_label(GString *out, const char *label)
 {
     const char *unit =
         g_str_has_suffix(label, ")") ? g_strrstr(label, " (") : NULL;
 
-    g_string_append(out, "<th class=\"number\">");
     html_text_size(out, label,
                    unit != NULL ? (size_t)(unit - label) : strlen(label));
+}
+
+static void
+put_heading(GString *out, const char *label, SweepStatistic statistic)
+{
+    g_string_append(out, "<th class=\"number\">");
+    put_label(out, label);
     g_string_append_printf(out, "<small>%s</small></th>",
                            statistic == SWEEP_STATISTIC_SHARE  ? "share of runs"
                            : statistic == SWEEP_STATISTIC_MEAN ? "mean of runs"
@@ -292,33 +298,41 @@ put_number(GString *out, const SweepTableMetric *metric, double value,
     html_printf(out, "%s%s", at_least ? "≥ " : "", text);
 }
 
-/* Writes the value of a metric that has no column. */
-static bool
-put_constant(const SweepReport *report, const SweepChoice *choice,
-             GError **error)
+/* Lists the metrics with @change that have no column, with their values. */
+static void
+put_others(GString *out, const GArray *choices, SweepChange change)
 {
-    SweepEstimate estimate;
+    static const char *const heads[SWEEP_CHANGE_COUNT] = {
+        "<p><b>No room for:</b> ", "<p><b>No clear difference:</b> ",
+        "<p><b>Always the same:</b> "};
+    bool any = false;
 
-    if (!sweep_choice_constant(report->table, choice, &estimate, error)) {
-        return false;
+    for (unsigned i = 0; i < choices->len; i++) {
+        const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
+
+        if (!choice->column && choice->change == change) {
+            g_autofree char *range = sweep_choice_range(choice);
+
+            g_string_append(out, any ? "; " : heads[change]);
+            put_label(out, choice->metric.label);
+            html_printf(out, ": %s", range);
+            any = true;
+        }
     }
-    if (estimate.runs > 0) {
-        g_string_append(report->out, "<b>");
-        put_number(report->out, &choice->metric, estimate.value,
-                   estimate.at_least);
-        g_string_append(report->out, " in all runs that have a value.</b> ");
-    }
-    return true;
+    g_string_append(out, any ? ".</p>\n" : "");
 }
 
-/* Writes what @metric measures, and which runs are special. */
+/* Writes what @metric measures, and which runs are special. Writes nothing if
+ * that adds nothing to its name and the column @before it. */
 static bool
 put_meaning(const SweepReport *report, const SweepTableMetric *metric,
-            GError **error)
+            const SweepChoice *before, GError **error)
 {
-    GString *out = report->out;
+    g_autoptr(GString) out = g_string_new(NULL);
 
-    html_printf(out, "%s ", metric->meaning != NULL ? metric->meaning : "");
+    if (g_strcmp0(metric->meaning, before->metric.meaning) != 0) {
+        html_text(out, metric->meaning ?: "");
+    }
     for (unsigned i = 0; i < metric->remark_count; i++) {
         const SweepTableRemark *remark = &metric->remarks[i];
         uint64_t count = 0;
@@ -327,17 +341,22 @@ put_meaning(const SweepReport *report, const SweepTableMetric *metric,
             return false;
         }
         if (count > 0) {
-            html_printf(out, "%s%" PRIu64 " of %" PRIu64 " runs %s. ",
+            html_printf(out, " %s%" PRIu64 " of %" PRIu64 " runs %s.",
                         remark->left_out ? "Left out: " : "", count,
                         sweep_summary_runs(report->summary), remark->words);
         }
     }
-    if (metric->meaning == NULL ||
-        strstr(metric->meaning, metric->name) == NULL) {
-        g_string_append(out, "<code>");
+    if (out->len == 0) {
+        return true;
+    }
+    if (strstr(out->str, metric->name) == NULL) {
+        g_string_append(out, " <code>");
         html_text(out, metric->name);
         g_string_append(out, "</code>");
     }
+    g_string_append(report->out, "<dt>");
+    put_label(report->out, metric->label);
+    g_string_append_printf(report->out, "</dt><dd>%s</dd>\n", out->str);
     return true;
 }
 

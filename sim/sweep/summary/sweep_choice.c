@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds out which metrics apply to the program of a sweep, and which vary. */
+/* Finds out which metrics apply to the program of a sweep, and picks the few
+ * that depend on its variants. */
 #include "sim/sweep/summary/sweep_choice.h"
 
 #include <math.h>
@@ -12,6 +13,8 @@
 
 /* Leaves room for the main metrics of companions. */
 #define OWN_MAX (SWEEP_CHOICE_MAIN_MAX - 16)
+/* A smaller share of a value looks flat in a picture. */
+#define CHANGE_MIN 0.05
 
 /* The metrics that belong to no protocol. A run without clients or without the
  * loss of a leader has no value of them, except for elections. */
@@ -46,25 +49,26 @@ static const struct {
 
 /* What the variants that were read so far have of a metric. */
 typedef struct Spread {
-    bool valued; /* some run has a value */
-    double first;
-    bool differs;
-    bool lacking; /* a variant has complete runs, but no value */
-    bool median_above_zero;
+    StatisticsInterval range; /* of all runs */
+    double floor, ceiling;    /* of the intervals: highest low, lowest high */
+    bool bounded;             /* some value is only a lower bound */
+    bool lacking;             /* a variant has complete runs, but no value */
 } Spread;
 
+static bool add_named(GArray *choices, const SweepTable *table,
+                      const SweepTable *other, GError **error);
+static void pick(GArray *choices, const SweepTable *table, bool compared);
 static unsigned add_main(Results *results, bool views, const char **names,
                          unsigned count);
-static int views_last(const void *left, const void *right);
 static bool is_built_in(const char *name);
 static const char *better_than(const char *name);
-static bool has_leaders(const SweepTable *table, bool everywhere,
-                        uint64_t *found, GError **error);
 static bool consider(GArray *choices, const SweepTable *table,
                      const SweepTable *other, SweepChoice choice,
                      GError **error);
-static bool add_variants(Spread *spread, const SweepTable *table,
-                         const SweepTableMetric *metric, GError **error);
+static bool judge(SweepChoice *choice, const SweepTable *table,
+                  const SweepTable *other, GError **error);
+static bool add_variants(SweepChoice *choice, Spread *spread,
+                         const SweepTable *table, GError **error);
 static void clear_choice(void *choice);
 
 GArray *
@@ -73,7 +77,10 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
 {
     g_autoptr(GArray) choices = sweep_choice_array();
     const char *names[SWEEP_CHOICE_MAIN_MAX];
-    unsigned count = sweep_choice_main(table->results, names);
+    unsigned all = sweep_choice_main(table->results, names);
+    /* Tasks, clients and leaders matter more than the membership. */
+    unsigned first = add_main(table->results, false, names, 0);
+    unsigned count = add_main(table->results, true, names, first);
     uint64_t leaders = 0, idle = 0;
     /* Pauses of the clients decide the median of some variant. */
     g_autofree char *any_idle = sweep_wait_sql(
@@ -81,58 +88,103 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
         "SELECT max(share) >= 0.5 FROM (SELECT avg(" SWEEP_WAIT_IDLE
         ") AS share FROM runs WHERE {failover_time_max_ns} > 0 GROUP BY "
         "variant)");
-    bool good = true;
-
-    for (unsigned i = 0; good && i < count; i++) {
-        /* A short name is freed with the user's companion. */
-        const char *heading = g_intern_string(criterion_short_name(names[i]));
-
-        good = consider(
-            choices, table, other,
-            (SweepChoice){.metric.name = names[i], .heading = heading}, error);
-    }
+    bool good = add_named(choices, table, other, error);
     /* A variant without a leader counts as never led. If the program has other
      * metrics, it may instead need none, as a single broker does. */
-    good = good && has_leaders(table, count > 0, &leaders, error) &&
+    g_autofree char *any_led = sweep_wait_sql(
+        table->results, "runs",
+        "SELECT %s(led) FROM (SELECT max({elections} + {candidacies}) > 0 AS"
+        "  led FROM runs GROUP BY variant)",
+        all > 0 ? "min" : "max");
+
+    for (unsigned i = 0; good && i < first; i++) {
+        good = consider(choices, table, other,
+                        (SweepChoice){.metric.name = names[i]}, error);
+    }
+    good = good &&
+           results_numbers(table->results, any_led, &leaders, 1, error) &&
            results_numbers(table->results, any_idle, &idle, 1, error);
     for (unsigned i = 0; good && i < G_N_ELEMENTS(common); i++) {
         SweepChoice choice = {.metric.name = common[i].name,
-                              .heading = common[i].heading,
-                              .table_only =
-                                  strcmp(common[i].name, "elections") == 0};
+                              .heading = common[i].heading};
 
         good =
             (common[i].of_leaders && leaders == 0) ||
             (idle > 0 && g_str_has_prefix(common[i].name, "failover_time")) ||
             consider(choices, table, other, choice, error);
     }
-    /* The sort is stable. */
-    g_array_sort(choices, views_last);
+    for (unsigned i = first; good && i < count; i++) {
+        good = consider(choices, table, other,
+                        (SweepChoice){.metric.name = names[i]}, error);
+    }
+    pick(choices, table, other != NULL);
     return good ? g_steal_pointer(&choices) : NULL;
 }
 
+/* Considers the metrics that criteria name, and those that are not built in.
+ * Of the latter, latencies and then successes come last. */
 static bool
-is_of_views(const SweepChoice *choice)
+add_named(GArray *choices, const SweepTable *table, const SweepTable *other,
+          GError **error)
 {
-    const Companion *companion;
+    sqlite3_stmt *list = results_prepare(
+        table->results,
+        "SELECT substr(criterion, 1, instr(criterion, ' ') - 1), -1, 0 FROM"
+        "  criteria WHERE criterion GLOB '* [<>]= *' UNION SELECT"
+        "  substr(name, 8), (name GLOB '*_p99_ns') + 2 * (name GLOB '*_p50_ns')"
+        "  + 3 * (name GLOB '*_ok'), cid * (name NOT GLOB '*_p[59][09]_ns')"
+        "  FROM pragma_table_info('runs') WHERE name GLOB 'metric_*'"
+        "  ORDER BY 2, 3, 1",
+        NULL);
+    bool good = true;
 
-    for (unsigned i = 0; (companion = companion_at(i)) != NULL; i++) {
-        for (const CompanionTitle *row = companion->titles;
-             row != NULL && row->name != NULL; row++) {
-            if (strcmp(row->name, choice->metric.name) == 0) {
-                return strcmp(companion->name, "views") == 0;
-            }
-        }
+    while (good && sqlite3_step(list) == SQLITE_ROW) {
+        SweepChoice choice = {.metric.name = results_column(list, 0),
+                              .named = sqlite3_column_int(list, 1) < 0};
+
+        good = (!choice.named && is_built_in(choice.metric.name)) ||
+               consider(choices, table, other, choice, error);
     }
-    return false;
+    sqlite3_finalize(list);
+    return good;
 }
 
-/* If a program has tasks, clients or leaders, these matter more than its
- * membership. */
-static int
-views_last(const void *left, const void *right)
+/* Gives the first metrics with a clear change a column and a picture. Those
+ * with an unclear one fill up, unless only a key is varied. If that key changes
+ * nothing, one picture shows so. */
+static void
+pick(GArray *choices, const SweepTable *table, bool compared)
 {
-    return is_of_views(left) - is_of_views(right);
+    g_autoptr(GPtrArray) drawn = g_ptr_array_new();
+    bool keys = table->paths[0] != NULL;
+    unsigned columns = 0;
+
+    for (unsigned i = 0; i < table->variants->len; i++) {
+        compared |=
+            g_array_index(table->variants, SweepTableVariant, i).build == 'B';
+    }
+    for (unsigned i = 0; i < 2 * choices->len; i++) {
+        bool clear = i < choices->len;
+        SweepChoice *choice =
+            &g_array_index(choices, SweepChoice, clear ? i : i - choices->len);
+        const void *subject = keys && choice->metric.family != NULL
+                                  ? (const void *)choice->metric.family
+                                  : choice;
+
+        if (choice->change !=
+                (clear ? SWEEP_CHANGE_CLEAR : SWEEP_CHANGE_UNCLEAR) ||
+            (!clear && keys && !compared && drawn->len > 0)) {
+            continue;
+        }
+        choice->column = columns++ < SWEEP_CHOICE_FEW;
+        choice->picture =
+            drawn->len < SWEEP_CHOICE_FEW &&
+            !g_ptr_array_find(drawn, subject, NULL) &&
+            (choice->named || strcmp(choice->metric.name, "elections") != 0);
+        if (choice->picture) {
+            g_ptr_array_add(drawn, (void *)subject);
+        }
+    }
 }
 
 unsigned
@@ -201,87 +253,113 @@ better_than(const char *name)
     return NULL;
 }
 
-/* Sets *@found to 1 if some variant had a leader or a candidate, or with
- * @everywhere if each one had. Otherwise sets it to 0. */
-static bool
-has_leaders(const SweepTable *table, bool everywhere, uint64_t *found,
-            GError **error)
-{
-    g_autofree char *text =
-        sweep_wait_sql(table->results, "runs",
-                       "SELECT %s(led) FROM (SELECT max({elections} + "
-                       "{candidacies}) > 0 AS led"
-                       "  FROM runs GROUP BY variant)",
-                       everywhere ? "min" : "max");
-
-    return results_numbers(table->results, text, found, 1, error);
-}
-
 /* Completes @choice and adds it to @choices, if both sweeps have its metric,
- * @choices has no better one, and some run has a value. */
+ * @choices has neither it nor a better one, and some run has a value. */
 static bool
 consider(GArray *choices, const SweepTable *table, const SweepTable *other,
          SweepChoice choice, GError **error)
 {
-    const char *name = choice.metric.name;
-    const char *better = better_than(name);
-    Spread spread = {0};
-    bool good = true;
+    /* Long and short names are freed with the user's companion. */
+    const char *name = g_intern_string(criterion_long_name(choice.metric.name));
+    SweepTableMetric *metric = &choice.metric;
+    bool fresh = sweep_table_common_metric(table, other, name, metric, NULL) &&
+                 (choice.named || metric->family == NULL ||
+                  !g_str_has_suffix(name, "_max_ns"));
+    /* These miss the operations of a load that wait for a user. */
+    bool of_calls = strcmp(name, "availability") == 0 ||
+                    strcmp(name, "latency_p99_ns") == 0 ||
+                    metrics_is_response_time(name);
+    bool good;
 
-    for (unsigned i = 0; i < choices->len; i++) {
-        if (g_strcmp0(g_array_index(choices, SweepChoice, i).metric.name,
-                      better) == 0) {
-            return true;
-        }
+    for (unsigned i = 0; fresh && i < choices->len; i++) {
+        const SweepTableMetric *old =
+            &g_array_index(choices, SweepChoice, i).metric;
+
+        fresh =
+            strcmp(old->expression, metric->expression) != 0 &&
+            (choice.named || (g_strcmp0(old->name, better_than(name)) != 0 &&
+                              (old->family == NULL || !of_calls)));
     }
-    if (sweep_table_common_metric(table, other, name, &choice.metric, NULL)) {
-        good = add_variants(&spread, table, &choice.metric, error) &&
-               (other == NULL ||
-                add_variants(&spread, other, &choice.metric, error));
-    }
-    if (!good || !spread.valued) {
+    choice.statistic =
+        metric->yes_or_no ? SWEEP_STATISTIC_SHARE : SWEEP_STATISTIC_MEDIAN;
+    good = !fresh || judge(&choice, table, other, error);
+    if (!good || choice.most.runs == 0) {
         clear_choice(&choice);
         return good;
     }
-    choice.varies = spread.differs || (spread.lacking && spread.first > 0);
-    choice.statistic = choice.metric.yes_or_no ? SWEEP_STATISTIC_SHARE
-                       : spread.median_above_zero || !choice.varies
-                           ? SWEEP_STATISTIC_MEDIAN
-                           : SWEEP_STATISTIC_MEAN;
+    choice.heading =
+        g_intern_string(choice.heading ?: criterion_short_name(name));
     g_array_append_val(choices, choice);
     return true;
 }
 
+/* Sets the change of @choice, and its least and greatest estimate. */
 static bool
-add_variants(Spread *spread, const SweepTable *table,
-             const SweepTableMetric *metric, GError **error)
+judge(SweepChoice *choice, const SweepTable *table, const SweepTable *other,
+      GError **error)
 {
-    for (unsigned i = 0; i < table->variants->len; i++) {
+    Spread spread = {.range = {INFINITY, 0}, .ceiling = INFINITY};
+    double least, most;
+    bool apart, never;
+
+    choice->least = choice->most = (SweepEstimate){0};
+    if (!add_variants(choice, &spread, table, error) ||
+        !add_variants(choice, &spread, other, error)) {
+        return false;
+    }
+    least = choice->least.value;
+    most = choice->most.value;
+    if (choice->statistic == SWEEP_STATISTIC_MEDIAN && most == 0 &&
+        spread.range.high > 0) {
+        choice->statistic = SWEEP_STATISTIC_MEAN;
+        return judge(choice, table, other, error);
+    }
+    /* An availability is judged by what is missing. */
+    apart = spread.floor > spread.ceiling &&
+            most - least >=
+                CHANGE_MIN *
+                    (choice->metric.percent ? MIN(most, 100 - least) : most);
+    never = isinf(spread.range.high) || choice->metric.yes_or_no;
+    choice->change = spread.range.high == 0             ? SWEEP_CHANGE_NONE
+                     : apart || never || spread.lacking ? SWEEP_CHANGE_CLEAR
+                     : spread.bounded || spread.range.low < spread.range.high
+                         ? SWEEP_CHANGE_UNCLEAR
+                         : SWEEP_CHANGE_NONE;
+    return true;
+}
+
+/* Does nothing if @table is NULL. */
+static bool
+add_variants(SweepChoice *choice, Spread *spread, const SweepTable *table,
+             GError **error)
+{
+    for (unsigned i = 0; table != NULL && i < table->variants->len; i++) {
         unsigned number =
             g_array_index(table->variants, SweepTableVariant, i).number;
-        g_autoptr(GArray) values =
-            sweep_table_values(table, metric, number, error);
-        uint64_t runs = 0, whole = 0, above_zero = 0;
+        SweepEstimate one;
 
-        if (values == NULL ||
-            (values->len == 0 &&
-             !sweep_table_runs(table, number, &runs, &whole, error))) {
+        if (!sweep_estimate(table, &choice->metric, number, choice->statistic,
+                            0, &one, error)) {
             return false;
         }
-        spread->lacking |= whole > 0;
-        for (unsigned j = 0; j < values->len; j++) {
-            SweepTableValue run = g_array_index(values, SweepTableValue, j);
-            bool unended = run.at_least || isinf(run.value) ||
-                           (metric->yes_or_no && run.value > 0);
-
-            spread->first = spread->valued ? spread->first : run.value;
-            spread->valued = true;
-            spread->differs |=
-                run.value != spread->first || (unended && run.value > 0);
-            above_zero += run.value > 0;
+        if (one.runs == 0) {
+            spread->lacking |= one.whole > 0;
+            continue;
         }
-        spread->median_above_zero |=
-            above_zero > 0 && 2 * above_zero >= values->len;
+        spread->bounded |= one.at_least;
+        spread->range.low = MIN(spread->range.low, one.range.low);
+        spread->range.high = MAX(spread->range.high, one.range.high);
+        /* The range of the runs stands in for a missing interval. */
+        spread->floor =
+            fmax(spread->floor, fmax(one.interval.low, one.range.low));
+        spread->ceiling =
+            fmin(spread->ceiling, fmin(one.interval.high, one.range.high));
+        if (choice->least.runs == 0 || one.value < choice->least.value) {
+            choice->least = one;
+        }
+        if (one.value >= choice->most.value) {
+            choice->most = one;
+        }
     }
     return true;
 }
@@ -301,19 +379,14 @@ sweep_choice_array(void)
     return choices;
 }
 
-bool
-sweep_choice_constant(const SweepTable *table, const SweepChoice *choice,
-                      SweepEstimate *estimate, GError **error)
+char *
+sweep_choice_range(const SweepChoice *choice)
 {
-    g_assert(!choice->varies);
-    *estimate = (SweepEstimate){0};
-    for (unsigned i = 0; estimate->runs == 0 && i < table->variants->len; i++) {
-        if (!sweep_estimate(
-                table, &choice->metric,
-                g_array_index(table->variants, SweepTableVariant, i).number,
-                choice->statistic, 0, estimate, error)) {
-            return false;
-        }
-    }
-    return true;
+    g_autofree char *low = sweep_estimate_text(&choice->metric, &choice->least);
+    g_autofree char *high = sweep_estimate_text(&choice->metric, &choice->most);
+    bool mean = choice->statistic == SWEEP_STATISTIC_MEAN;
+    bool same = strcmp(low, high) == 0;
+
+    return g_strconcat(low, same ? "" : " to ", same ? "" : high,
+                       mean ? " (mean)" : "", NULL);
 }

@@ -7,35 +7,47 @@
 #include "sim/sweep/summary/sweep_estimate.h"
 
 #define SWEEP_CHOICE_MAIN_MAX 40u
+#define SWEEP_CHOICE_FEW      6u /* the most columns, and the most pictures */
 
-/* A metric that belongs to the program, and that some run has a value of. */
+/* How a metric depends on the variants. */
+typedef enum SweepChange {
+    /* The intervals of two variants are apart, and their values differ by 5 %.
+     * A wait that never ends also counts. */
+    SWEEP_CHANGE_CLEAR,
+    SWEEP_CHANGE_UNCLEAR, /* runs differ, but perhaps only by chance */
+    SWEEP_CHANGE_NONE,    /* all runs have the same value */
+    SWEEP_CHANGE_COUNT
+} SweepChange;
+
+/* A metric that belongs to the program or that a criterion names, and that some
+ * run has a value of. */
 typedef struct SweepChoice {
     SweepTableMetric metric; /* its name is static */
     const char *heading;     /* of its column on the screen; static */
     /* A share for yes or no, else the median. It is the mean if the median is 0
      * in all variants, because that would hide the runs above 0. */
     SweepStatistic statistic;
-    /* Runs differ in it, or a wait did not end. Otherwise it gets no column and
-     * no picture. */
-    bool varies;
-    bool table_only; /* it gets no picture, even if it varies */
+    bool named; /* by a criterion */
+    SweepChange change;
+    SweepEstimate least, most; /* of the variants */
+    bool column;               /* it is one of the few in a table */
+    bool picture; /* it is drawn; against a key, with its whole family */
 } SweepChoice;
 
 /* Returns the SweepChoice for @table, the most important one first: the metrics
- * that are not built in, the main ones of companions, and those of clients and
- * leaders. If @other is not NULL, its runs count too, and it must have the
- * metric. The caller owns the array. On an error, returns NULL and sets
- * @error. */
+ * that criteria name, those that are not built in, the main ones of companions,
+ * and those of clients and leaders. If @other is not NULL, its runs count too,
+ * and it must have the metric. The caller owns the array. On an error, returns
+ * NULL and sets @error. */
 GArray *sweep_choice_new(const SweepTable *table, const SweepTable *other,
                          GError **error);
 
 /* Returns an empty array of SweepChoice that clears their metrics. The caller
  * owns it. */
 GArray *sweep_choice_array(void);
-/* Sets @estimate to the one value of @choice, which must not vary. On an error,
- * returns false and sets @error. */
-bool sweep_choice_constant(const SweepTable *table, const SweepChoice *choice,
-                           SweepEstimate *estimate, GError **error);
+/* Returns "12 to 17" for the values of the variants, or their one value. The
+ * caller owns the text. */
+char *sweep_choice_range(const SweepChoice *choice);
 
 /* Writes the names of the main metrics that @results have to @names, and
  * returns their number. Those that are not built in come first, and then those

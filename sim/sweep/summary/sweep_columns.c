@@ -7,8 +7,7 @@
 
 #include "sim/sweep/summary/sweep_choice.h"
 
-#define COLUMNS_MAX 10u
-#define WIDTH       79u
+#define WIDTH 79u
 
 typedef struct Column {
     GHashTable
@@ -17,18 +16,16 @@ typedef struct Column {
 } Column;
 
 struct SweepColumns {
-    Column shown[COLUMNS_MAX];
+    Column shown[SWEEP_CHOICE_FEW];
     unsigned count;
-    bool at_least, never, partial; /* some cell is of this kind */
-    GString *same, *omitted;       /* notes about metrics without a column */
+    bool at_least, never, partial;      /* some cell is of this kind */
+    GString *notes[SWEEP_CHANGE_COUNT]; /* about metrics without a column */
 };
 
 static bool add_column(SweepColumns *columns, const SweepTable *table,
                        const SweepChoice *choice, GError **error);
-static bool add_same(SweepColumns *columns, const SweepTable *table,
-                     const SweepChoice *choice, GError **error);
 static void add_cell(Column *column, unsigned variant, char *text);
-static void add_item(GString *note, const char *head, const char *item);
+static void add_item(GString *note, const SweepChoice *choice);
 
 SweepColumns *
 sweep_columns_new(const char *path, GError **error)
@@ -39,17 +36,16 @@ sweep_columns_new(const char *path, GError **error)
     SweepColumns *columns = g_new0(SweepColumns, 1);
     bool good = choices != NULL;
 
-    columns->same = g_string_new(NULL);
-    columns->omitted = g_string_new(NULL);
+    for (unsigned i = 0; i < SWEEP_CHANGE_COUNT; i++) {
+        columns->notes[i] = g_string_new(NULL);
+    }
     for (unsigned i = 0; good && i < choices->len; i++) {
         const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
 
-        if (!choice->varies) {
-            good = add_same(columns, table, choice, error);
-        } else if (columns->count < COLUMNS_MAX) {
+        if (choice->column) {
             good = add_column(columns, table, choice, error);
         } else {
-            add_item(columns->omitted, "no room for:", choice->heading);
+            add_item(columns->notes[choice->change], choice);
         }
     }
     sweep_table_free(table);
@@ -65,7 +61,7 @@ add_column(SweepColumns *columns, const SweepTable *table,
 {
     Column *column = &columns->shown[columns->count++];
 
-    g_assert(columns->count <= COLUMNS_MAX);
+    g_assert(columns->count <= SWEEP_CHOICE_FEW);
     column->cells = g_hash_table_new_full(NULL, NULL, NULL, g_free);
     add_cell(column, 0,
              g_strdup_printf(
@@ -92,23 +88,6 @@ add_column(SweepColumns *columns, const SweepTable *table,
     return true;
 }
 
-/* Notes the one value of a metric that does not vary. */
-static bool
-add_same(SweepColumns *columns, const SweepTable *table,
-         const SweepChoice *choice, GError **error)
-{
-    SweepEstimate estimate;
-    g_autofree char *text = NULL, *item = NULL;
-
-    if (!sweep_choice_constant(table, choice, &estimate, error)) {
-        return false;
-    }
-    text = sweep_estimate_text(&choice->metric, &estimate);
-    item = g_strdup_printf("%s %s", choice->heading, text);
-    add_item(columns->same, "always the same:", item);
-    return true;
-}
-
 /* @text is taken. */
 static void
 add_cell(Column *column, unsigned variant, char *text)
@@ -117,14 +96,18 @@ add_cell(Column *column, unsigned variant, char *text)
     g_hash_table_insert(column->cells, GUINT_TO_POINTER(variant), text);
 }
 
-/* Adds @item to the list in @note, which begins with @head. */
+/* Adds a metric with its values to the list in @note. */
 static void
-add_item(GString *note, const char *head, const char *item)
+add_item(GString *note, const SweepChoice *choice)
 {
+    static const char *const heads[SWEEP_CHANGE_COUNT] = {
+        "no room for", "no clear difference", "always the same"};
+    g_autofree char *range = sweep_choice_range(choice);
+    g_autofree char *item = g_strdup_printf("%s %s", choice->heading, range);
     const char *line = strrchr(note->str, '\n');
 
     if (note->len == 0) {
-        g_string_printf(note, "  %s", head);
+        g_string_printf(note, "  %s:", heads[choice->change]);
     } else {
         g_string_append(
             note,
@@ -151,7 +134,7 @@ sweep_columns_print_row(FILE *stream, const SweepColumns *columns,
 void
 sweep_columns_print_notes(FILE *stream, const SweepColumns *columns)
 {
-    const GString *const notes[] = {columns->omitted, columns->same};
+    GString *const *notes = columns->notes;
 
     if (columns->count > 0) {
         fprintf(stream, "  medians of the seeds%s%s%s\n",
@@ -162,7 +145,7 @@ sweep_columns_print_notes(FILE *stream, const SweepColumns *columns)
                       "failure stopped"
                     : "");
     }
-    for (unsigned i = 0; i < G_N_ELEMENTS(notes); i++) {
+    for (unsigned i = 0; i < SWEEP_CHANGE_COUNT; i++) {
         if (notes[i]->len > 0) {
             fprintf(stream, "%s\n", notes[i]->str);
         }
@@ -178,7 +161,8 @@ sweep_columns_free(SweepColumns *columns)
     for (unsigned i = 0; i < columns->count; i++) {
         g_hash_table_unref(columns->shown[i].cells);
     }
-    g_string_free(columns->same, TRUE);
-    g_string_free(columns->omitted, TRUE);
+    for (unsigned i = 0; i < SWEEP_CHANGE_COUNT; i++) {
+        g_string_free(columns->notes[i], TRUE);
+    }
     g_free(columns);
 }

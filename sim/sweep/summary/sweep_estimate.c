@@ -26,6 +26,7 @@ sweep_estimate(const SweepTable *table, const SweepTableMetric *metric,
         return false;
     }
     *estimate = (SweepEstimate){.runs = values->len,
+                                .whole = whole,
                                 .left_out = runs - MIN(runs, values->len)};
     if (estimate->runs > 0) {
         estimate_runs(estimate, statistic, values,
@@ -56,6 +57,7 @@ estimate_runs(SweepEstimate *point, SweepStatistic kind, const GArray *values,
     statistics_sort(most, point->runs);
     estimate_one(point, kind, least, quantile);
     estimate_one(&worst, kind, most, quantile);
+    point->range = (StatisticsInterval){least[0], least[point->runs - 1]};
     point->at_least = worst.value > point->value;
     point->interval.high = point->at_least && kind != SWEEP_STATISTIC_SHARE
                                ? (double)INFINITY

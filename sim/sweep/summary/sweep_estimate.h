@@ -22,11 +22,13 @@ typedef enum SweepStatistic {
 typedef struct SweepEstimate {
     unsigned runs;     /* that have a value; 0: there is no estimate */
     uint64_t left_out; /* runs that have no value */
+    uint64_t whole;    /* runs that no failure has stopped early */
     double value;      /* infinite: never */
     bool at_least;     /* the value depends on a lower bound */
     /* 95 %. `high` is infinite if there is no upper end, and NAN if there is no
      * interval. */
     StatisticsInterval interval;
+    StatisticsInterval range; /* of the values of the runs */
 } SweepEstimate;
 
 /* Fills in @estimate for the variant with the number @variant. @quantile, from

@@ -39,6 +39,18 @@ static const Figure figures[] = {
      "Throughput (operations per second)",
      "Throughput: operations that succeeded.", 1e-3}};
 
+#define LOAD_LATENCY                                                           \
+    "Latency in load: failures are left out, and a time-out counts with the "  \
+    "time that it waited. With a rate, it counts from the planned start."
+
+static const SweepTableFamily families[] = {
+    {"_timeout", "Time-outs", "", "Operations of load that timed out."},
+    {"_failed", "Failures", "", "Operations of load that failed."},
+    {"_ok", "Successes", "", "Operations of load that succeeded."},
+    {"_p50_ns", "Latency p50", " (ms)", LOAD_LATENCY},
+    {"_p99_ns", "Latency p99", " (ms)", LOAD_LATENCY},
+    {"_max_ns", "Longest latency", " (ms)", LOAD_LATENCY}};
+
 static void fill_figure(Results *results, SweepTableMetric *metric,
                         const Figure *figure);
 static void fill_time(Results *results, SweepTableMetric *metric,
@@ -121,4 +133,34 @@ fill_time(Results *results, SweepTableMetric *metric, const char *words,
     metric->scale = 1e-6;
     metric->expression = results_metric_value("runs", column);
     sweep_wait_latency(results, metric);
+}
+
+void
+sweep_service_load(Results *results, SweepTableMetric *metric)
+{
+    for (unsigned i = 0; i < G_N_ELEMENTS(families); i++) {
+        const SweepTableFamily *family = &families[i];
+        size_t length = strlen(metric->name) - strlen(family->suffix);
+        bool fits = g_str_has_suffix(metric->name, family->suffix);
+
+        /* Each operation has the first three metrics. */
+        for (unsigned j = 0; fits && j < 3; j++) {
+            g_autofree char *name = g_strdup_printf(
+                "%.*s%s", (int)length, metric->name, families[j].suffix);
+
+            fits = sweep_wait_has(results, name);
+        }
+        if (fits) {
+            size_t skip =
+                g_str_has_prefix(metric->name, "load_") && length > 5 ? 5 : 0;
+
+            metric->family = family;
+            metric->operation = g_strndup(metric->name + skip, length - skip);
+            g_free(metric->label);
+            metric->label = g_strconcat(family->words, " of ",
+                                        metric->operation, family->unit, NULL);
+            g_free(metric->meaning);
+            metric->meaning = g_strdup(family->meaning);
+        }
+    }
 }

@@ -114,6 +114,7 @@ sweep_table_metric(const SweepTable *table, const char *name,
                                  "nullif({makespan_open_ns}, 0))")
                 : results_metric_value("runs", column);
         sweep_wait_companions(table->results, metric);
+        sweep_service_load(table->results, metric);
         return true;
     }
     sweep_table_metric_clear(metric);
@@ -301,6 +302,7 @@ sweep_table_metric_clear(SweepTableMetric *metric)
     g_clear_pointer(&metric->unfinished, g_free);
     g_clear_pointer(&metric->at_least, g_free);
     g_clear_pointer(&metric->label, g_free);
+    g_clear_pointer(&metric->operation, g_free);
     g_clear_pointer(&metric->meaning, g_free);
     while (metric->remark_count > 0) {
         g_free(metric->remarks[--metric->remark_count].condition);

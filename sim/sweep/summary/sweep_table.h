@@ -37,6 +37,12 @@ typedef struct SweepTableRemark {
     bool left_out;   /* these runs have no value */
 } SweepTableRemark;
 
+/* One kind of metric that each operation of `load` in a script has. */
+typedef struct SweepTableFamily {
+    const char *suffix; /* of the names */
+    const char *words, *unit, *meaning;
+} SweepTableFamily;
+
 /* A metric with the label and unit that people see. Its conditions may have the
  * names that sweep_wait_sql() replaces. */
 typedef struct SweepTableMetric {
@@ -50,6 +56,8 @@ typedef struct SweepTableMetric {
     double scale;      /* factor from the column's unit to the label's */
     bool percent;      /* the values are from 0 to 100 */
     bool yes_or_no;    /* each run has 0 or 100 */
+    const SweepTableFamily *family; /* static, or NULL */
+    char *operation;                /* with a family: "get" */
     SweepTableRemark *remarks;
     unsigned remark_count;
 } SweepTableMetric;

@@ -257,11 +257,13 @@ ten 0 '' --set "$producer={topics: j i h g f e d c b a, messages: 10}"
 
 expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 \
     --vary nodes.count=1,3 --out "$folder/sweep"
-says 'other +[a-z.-]*confirm-rate +[a-z.-]*end-to-end.p99 +[a-z.-]*gap  variant'
-says '166.../s +0.906 s +6.0.. ms  nodes.count=1'
+says 'other +[a-z.-]*confirm-rate  variant'
+says '166.../s  nodes.count=1'
+says 'no clear difference: [a-z.-]*end-to-end.p99 0.906 s to '
+says 'gap 6.0.. ms to '
 says 'always the same: backlog.max 10,'
 expect 0 "$seedbed" plot "$folder/sweep"
-says 'line-.*_gap_max_ns'
+says 'line-.*confirms_milli_per_s'
 says_not 'leaderless|failover|takeover|availability|backlog'
 expect 0 "$seedbed" plot "$folder/sweep" -m backlog.max
 expect 0 cat "$folder/sweep/cdf-broker_backlog_max.svg"

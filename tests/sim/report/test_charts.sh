@@ -112,15 +112,14 @@ grep -q 'No member was ever' "$run/chart-views.svg" || fail "calm: no word"
 
 expect 1 "$seedbed" sweep "$slow" --seeds 1..3 --jobs 1 --out "$folder/sweep" \
     --vary nodes.config.dynamic_suspicion=true,false
-says ' other +[a-z.-]+ +false-positives +[a-z.-]+minute  variant'
-says "^ +0 +3 +0 +[>=0-9.]+ s +$(tests/sim/sweep/ask_sqlite "$folder/sweep/results.sqlite" \
+says ' other +false-positives  variant'
+says 'no clear difference: .*undetected-mean [>=0-9.]+ s'
+says "^ +0 +3 +0 +$(tests/sim/sweep/ask_sqlite "$folder/sweep/results.sqlite" \
     "SELECT metric_false_positives FROM runs WHERE variant = 2
-    ORDER BY 1 LIMIT 1 OFFSET 1") +[0-9.]+  nodes.config.dynamic_suspicion=false"
+    ORDER BY 1 LIMIT 1 OFFSET 1")  nodes.config.dynamic_suspicion=false"
 expect 0 "$seedbed" plot "$folder/sweep"
-says_not leaderless
-for metric in undetected_mean_ns false_positives steady_messages_per_minute; do
-    says "cdf-$metric.png"
-done
+says line-false_positives.png
+says_not 'leaderless|undetected|cdf-'
 expect 0 "$seedbed" plot "$folder/sweep" -m all-know -m period-bytes
 expect 0 cat "$folder/sweep/cdf-all_know_max_ns.svg" "$folder/sweep/cdf-period_bytes.svg"
 says 'until all know of a failure \(s\)'

@@ -2,6 +2,7 @@
 /* What tables and pictures show by default, for sweeps with known numbers. */
 #include <check.h>
 #include <glib/gstdio.h>
+#include <sqlite3.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -116,21 +117,98 @@ START_TEST(own_metrics)
     make((const Metric[]){{"leaderless_ns", {9, 9, 9, 8, 8, 8}},
                           {"faults_crash", {1, 2, 3, 4, 5, 6}},
                           {"elections", {0}},
-                          {"lag_ns", {1000, 2000, 9000, 4000, 5000, 6000}},
+                          {"lag_ns", {1000, 2000, 3000, 4000, 5000, 6000}},
+                          {"noise", {10, 20, 90, 40, 50, 60}},
+                          {"slight", {100, 100, 100, 104, 104, 104}},
                           {"rare", {0, 0, 3, 0, 0, 0}},
                           {"zeros", {0}},
                           {"fives", {5, 5, 5, 5, 5, 5}},
                           {"late", {NONE, NONE, NONE, NONE, 7, 7}},
                           {0}});
     check_table(
-        "lag_ns mean(rare) late | 0.002 ms 1 - | 0.005 ms 0 *7 | "
+        "lag_ns late | 0.002 ms - | 0.005 ms *7 | "
         "medians of the seeds * without runs that have no value or that a "
-        "failure stopped always the same: zeros 0, fives 5");
-    check_pictures("line-lag_ns.svg line-rare-mean.svg line-late.svg");
+        "failure stopped no clear difference: noise 20 to 50, slight 100 to "
+        "104, rare 0 to 1 (mean) always the same: zeros 0, fives 5");
+    check_pictures("line-lag_ns.svg line-late.svg");
     ck_assert(g_file_get_contents(path, &svg, NULL, NULL));
     ck_assert_ptr_nonnull(strstr(svg, ">Lag (ms)<"));
     ck_assert_ptr_nonnull(strstr(svg, ">number of nodes<"));
     ck_assert_ptr_nonnull(strstr(svg, ">Varied: nodes.count<"));
+}
+END_TEST
+
+/* If the key changes nothing, one picture shows that. */
+START_TEST(only_noise)
+{
+    make((const Metric[]){
+        {"rare", {0, 0, 3, 0, 0, 0}}, {"noise", {1, 2, 9, 4, 5, 6}}, {0}});
+    check_table("mean(rare) | 1 | 0 | medians of the seeds no clear "
+                "difference: noise 2 to 5");
+    check_pictures("line-rare-mean.svg");
+}
+END_TEST
+
+#define RISING                                                                 \
+    {                                                                          \
+        1, 1, 1, 2, 2, 2                                                       \
+    }
+
+/* The metrics of criteria come first, even if no default has them. */
+START_TEST(six_at_most)
+{
+    g_autofree char *file = g_build_filename(folder, RESULTS_FILE, NULL);
+    sqlite3 *database = NULL;
+
+    make((const Metric[]){{"a", RISING},
+                          {"b", RISING},
+                          {"c", RISING},
+                          {"d", RISING},
+                          {"e", RISING},
+                          {"f", RISING},
+                          {"crashes", RISING},
+                          {0}});
+    ck_assert_int_eq(sqlite3_open(file, &database), SQLITE_OK);
+    ck_assert_int_eq(
+        sqlite3_exec(
+            database,
+            "INSERT INTO criteria VALUES ('f >= 1', 6, 6, 6, NULL),"
+            " ('crashes <= 2', 6, 6, 6, NULL), ('safety', 6, 6, 6, NULL)",
+            NULL, NULL, NULL),
+        SQLITE_OK);
+    sqlite3_close(database);
+    check_table("crashes f a b c d | 1 1 1 1 1 1 | 2 2 2 2 2 2 | medians of "
+                "the seeds no room for: e 1 to 2");
+    check_pictures("line-crashes.svg line-f.svg line-a.svg line-b.svg "
+                   "line-c.svg line-d.svg");
+}
+END_TEST
+
+/* A picture has all operations, even one that does not change. */
+START_TEST(operations_of_a_load)
+{
+    g_autofree char *path =
+        g_build_filename(folder, "line-load-p99_ns.svg", NULL);
+    g_autofree char *svg = NULL;
+
+    make((const Metric[]){{"load_get_ok", {5, 7, 9, 6, 7, 8}},
+                          {"load_get_failed", {0}},
+                          {"load_get_timeout", {0}},
+                          {"load_put_ok", {5, 7, 9, 6, 7, 8}},
+                          {"load_put_failed", {0}},
+                          {"load_put_timeout", {0}},
+                          {"load_get_p50_ns", RISING},
+                          {"load_get_p99_ns", RISING},
+                          {"load_get_max_ns", RISING},
+                          {"load_put_p50_ns", RISING},
+                          {"load_put_p99_ns", {3, 3, 3, 3, 3, 3}},
+                          {"load_put_max_ns", RISING},
+                          {"steady_latency_p99_ns", RISING},
+                          {0}});
+    check_pictures("line-load-p99_ns.svg line-load-p50_ns.svg");
+    ck_assert(g_file_get_contents(path, &svg, NULL, NULL));
+    ck_assert_ptr_nonnull(strstr(svg, ">Latency p99 by operation (ms)<"));
+    ck_assert(strstr(svg, ">get<") != NULL && strstr(svg, ">put<") != NULL);
 }
 END_TEST
 
@@ -205,6 +283,14 @@ START_TEST(key_words)
         {"faults.timed.0.for", "length of the fault"},
         {"faults.random.1.kind", "kind of the fault (item 1)"},
         {"faults.timed.0", "timed faults"},
+        {"nodes.groups.storage.count", "number of nodes (group storage)"},
+        {"nodes.groups[0].disk.sync", "time of a disk sync (group 0)"},
+        {"nodes.groups.big.config.cpus", "CPUs of a node (group big)"},
+        {"nodes.config.cpus-n4", "CPUs of node 4"},
+        {"nodes.config.tags-n4-n6", "tags of nodes 4 to 6"},
+        {"nodes.config.topic.a.b.max_deliveries",
+         "maximum deliveries (topic a.b)"},
+        {"network.rules.1.netem", "links of a network rule (item 1)"},
         {"disk.size", "disk size"},
         {"", ""}};
     g_autoptr(GString) legend = g_string_new("nodes=a, faults.timed.0.nodes=b");
@@ -231,6 +317,9 @@ main(void)
     tcase_set_timeout(cases, 120); /* gnuplot runs several times */
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_test(cases, own_metrics);
+    tcase_add_test(cases, only_noise);
+    tcase_add_test(cases, six_at_most);
+    tcase_add_test(cases, operations_of_a_load);
     tcase_add_test(cases, lower_bounds);
     tcase_add_test(cases, no_run_has_a_makespan);
     tcase_add_test(cases, lower_bounds_of_two_builds);

@@ -59,10 +59,10 @@ expect 0 "$seedbed" sweep wan.yaml --seeds 1..1 --out maps \
 expect 0 "$seedbed" plot maps -m events
 says_not 'failed'
 has maps/heat-events.svg '>y2<'
-has maps/heat-events.svg 'y1: nodes=\{count: 3, program: raft-kv\}'
+has maps/heat-events.svg 'y1: nodes = \{count: 3, program: raft-kv\}'
 for picture in line heat; do
     has maps/$picture-events.svg '>x2<'
-    has maps/$picture-events.svg 'x1: nodes.config=\{.*, heartbeat: 20ms\}'
+    has maps/$picture-events.svg 'x1: settings of the nodes = \{.*, heartbeat: 20ms\}'
 done
 has maps/line-events.svg 'settings of the nodes, not to scale'
 has maps/line-events.svg 'A slow network; seedbed'

@@ -276,6 +276,12 @@ START_TEST(three_keys)
               "ms\",2,inf,0,inf,1,2,\"n=5\",0\n"
               "2,104.2,\"104 ms\",\"faults.timed.0.for=500 "
               "ms\",3,42,0,inf,0,2,\"n=5\",0\n");
+    /* Only a named metric gets all kinds of pictures. */
+    for (unsigned i = 0; i < files->len; i++) {
+        ck_assert(g_str_has_prefix(files->pdata[i], "line-"));
+    }
+    options.metrics = (char *[]){(char[]){"failover-time"}, NULL};
+    ck_assert(sweep_plot(&options, files, NULL));
     check_has("heat-failover_time_max_ns.csv",
               "1,1,\"18 ms\",\"500 ms\",3,72,0,inf,0,1,\"n=3\",0\n");
     check_has("heat-failover_time_max_ns.svg", ">never*<");

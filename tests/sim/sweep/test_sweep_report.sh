@@ -127,10 +127,13 @@ expect 254 "$seedbed" report today
 
 # Scripts do not run the default programs.
 printf '%s\n' 'duration: 1 s' 'nodes: {groups: [{count: 1, script: now()}]}' \
-    'clients: [{script: now()}]' >scripts.yaml
+    'clients: [{script: "now(); count([[done]], math.random(99))"}]' >scripts.yaml
 expect 0 "$seedbed" sweep scripts.yaml --seeds 1..2 --out scripts
 page scripts
 says 'clients.0.script now'
+says 'Faults that scripts order are not listed'
+says 'Done median run'
+! grep '<dt>Done' page.html || fail "the legend only repeats a name"
 ! sed '/Defaults of the other keys/,$d' stdout | grep '\.program ' ||
     fail "the page names a program that does not run"
 
