@@ -434,6 +434,13 @@ void
 checks_set_scenario(Checks *checks, const Scenario *scenario)
 {
     checks->scenario = scenario;
+    checks->startup = startup_make(scenario->duration);
+}
+
+Startup *
+checks_startup(Checks *checks)
+{
+    return &checks->startup;
 }
 
 const Scenario *

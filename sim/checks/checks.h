@@ -168,6 +168,8 @@ unsigned checks_node_count(const Checks *checks);
 const Expect *checks_expect(const Checks *checks);
 /* Returns NULL if checks_set_scenario() was not called. */
 const Scenario *checks_scenario(const Checks *checks);
+/* Returns the start of the run, for reading it and for reporting its steps. */
+Startup *checks_startup(Checks *checks);
 SimTime checks_now(const Checks *checks);
 /* For finish(): returns true if the run was neither cut nor violated. */
 bool checks_whole(const Checks *checks);

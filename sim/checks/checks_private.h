@@ -35,6 +35,7 @@ struct Checks {
     char *unknown;     /* or NULL */
     const Record *now; /* valid while the families read it */
     ClusterView cluster;
+    Startup startup;
     ChecksTell tell, detail, headline; /* or NULL */
     void *story;
     GPtrArray *violations;

@@ -32,6 +32,7 @@ checks_new(unsigned node_count, const Expect *expect)
 
     checks->node_count = node_count;
     checks->alarm_at = SIM_NEVER;
+    checks->startup = startup_make(SIM_NEVER);
     checks->expect = expect != NULL ? expect : &nothing;
     checks->violations = g_ptr_array_new_with_free_func(violation_free);
     cluster_view_init(&checks->cluster, node_count);

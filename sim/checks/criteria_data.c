@@ -117,28 +117,10 @@ has_passed(const Criterion *criterion, uint64_t value)
                                : value > criterion->bound;
 }
 
-/* Returns true if @name is a latency of load{} in a script, and so many of its
- * operations timed out that it could have any size. */
-static bool
-is_beyond_answers(const char *name, GHashTable *totals)
+static uint64_t
+total_of(const void *totals, const char *name)
 {
-    static const struct {
-        const char *suffix;
-        unsigned percent_above;
-    } quantiles[] = {{"_p50_ns", 50}, {"_p99_ns", 1}, {"_max_ns", 0}};
-
-    for (unsigned i = 0; i < G_N_ELEMENTS(quantiles); i++) {
-        if (g_str_has_suffix(name, quantiles[i].suffix)) {
-            int stem = (int)(strlen(name) - strlen(quantiles[i].suffix));
-            g_autofree char *ok = g_strdup_printf("%.*s_ok", stem, name);
-            g_autofree char *late = g_strdup_printf("%.*s_timeout", stem, name);
-            uint64_t count = criteria_data_total(totals, late);
-
-            return count * 100 > (count + criteria_data_total(totals, ok)) *
-                                     quantiles[i].percent_above;
-        }
-    }
-    return false;
+    return criteria_data_total((GHashTable *)totals, name);
 }
 
 /* A time that has not ended can only grow. It decides a criterion only if it
@@ -147,23 +129,17 @@ static const char *
 lack_of_end(const Criterion *criterion, GHashTable *totals)
 {
     uint64_t value = criteria_data_total(totals, criterion->metric);
-    const char *part = lower_bounds_idle(criterion->metric);
-    uint64_t idle = part != NULL ? criteria_data_total(totals, part) : 0;
-    LowerBound bound;
+    g_autofree char *part = g_strdup_printf(
+        "%.*s_idle_ns", (int)strlen(criterion->metric) - 3, criterion->metric);
+    uint64_t idle = metrics_is_built_in(part) ? total_of(totals, part) : 0;
 
     if (has_passed(criterion, value)) {
         return has_passed(criterion, value - MIN(idle, value))
                    ? NULL
                    : "clients were idle for a part of that time";
     }
-    for (unsigned i = 0; lower_bounds_get(criterion->metric, i, &bound); i++) {
-        if (criteria_data_total(totals, bound.count) > 0) {
-            return bound.reason;
-        }
-    }
-    return is_beyond_answers(criterion->metric, totals)
-               ? "too many operations timed out"
-               : NULL;
+    return lower_bounds_reason(criterion->metric, criterion->bound, total_of,
+                               totals);
 }
 
 static const char *
@@ -178,7 +154,8 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
     const char *name = criterion->metric;
     const CompanionMetric *metric;
 
-    if (!g_hash_table_contains(totals, name)) {
+    /* A kind of fault that did not occur counts 0. */
+    if (!g_hash_table_contains(totals, name) && !criterion_fault_kind(name)) {
         const char *reason = lack_of_end(criterion, totals);
 
         return reason != NULL ? reason

@@ -214,7 +214,7 @@ measure(const Criteria *criteria, const Criterion *one)
         return steady.availability_ppb != STEADY_NONE ? steady.availability_ppb
                                                       : 0;
     case CRITERION_ERROR_RATE:
-        return steady.error_ppb;
+        return steady.error_ppb != STEADY_NONE ? steady.error_ppb : 0;
     case CRITERION_THROUGHPUT:
         return steady.throughput_milli != STEADY_NONE ? steady.throughput_milli
                                                       : 0;

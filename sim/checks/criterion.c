@@ -32,18 +32,27 @@ static const struct {
      false},
 };
 
-/* Other names of metrics. Companions add more. */
+/* Other names of metrics. Companions add more. The text of a criterion has the
+ * short name, except where stored runs have the key in it. */
 static const struct {
     const char *name, *metric;
+    bool keeps_key;
 } nicknames[] = {
-    {"failover-time", "failover_time_max_ns"},
-    {"leaders-per-term", "leaders_per_term_max"},
-    {"operations", "operations_ok"},
-    {"outage", "outage_max_ns"},
-    {"steady-latency.p50", "steady_latency_p50_ns"},
-    {"steady-latency.p99", "steady_latency_p99_ns"},
-    {"steady-latency.max", "steady_latency_max_ns"},
-    {"takeover-time", "takeover_max_ns"},
+    {"failover-time", "failover_time_max_ns", false},
+    {"leaders-per-term", "leaders_per_term_max", false},
+    {"operations", "operations_ok", false},
+    {"outage", "outage_max_ns", false},
+    {"steady-latency.p50", "steady_latency_p50_ns", false},
+    {"steady-latency.p99", "steady_latency_p99_ns", false},
+    {"steady-latency.max", "steady_latency_max_ns", false},
+    {"steady-outage", "steady_outage_max_ns", false},
+    {"takeover-time", "takeover_max_ns", false},
+    {"no-leader.max", "failover_max_ns", true},
+    {"latency.mean", "latency_mean_ns", true},
+    {"latency.p50", "latency_p50_ns", true},
+    {"latency.p90", "latency_p90_ns", true},
+    {"latency.p99", "latency_p99_ns", true},
+    {"latency.p99.9", "latency_p999_ns", true},
 };
 
 static const char *const events[] = {
@@ -229,12 +238,23 @@ criterion_long_name(const char *name)
     return name;
 }
 
+FaultKind
+criterion_fault_kind(const char *name)
+{
+    g_autofree char *dashed = g_strdelimit(g_strdup(name), "_", '-');
+
+    return g_str_has_prefix(name, "faults_") && strchr(name, '-') == NULL
+               ? fault_kind_find(dashed + strlen("faults_"))
+               : FAULT_NONE;
+}
+
 static bool
 read_metric(const char *word, bool any, Criterion *criterion)
 {
     const char *name = criterion_long_name(word);
-    bool found =
-        metrics_is_built_in(name) || (any && criterion_is_metric_name(word));
+    bool found = metrics_is_built_in(name) ||
+                 criterion_fault_kind(name) != FAULT_NONE ||
+                 (any && criterion_is_metric_name(word));
     const CompanionMetric *metric;
 
     for (unsigned i = 0; (metric = companion_metric(i)) != NULL; i++) {
@@ -242,6 +262,10 @@ read_metric(const char *word, bool any, Criterion *criterion)
     }
     if (!found || strlen(name) >= sizeof(criterion->metric)) {
         return false;
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(nicknames); i++) {
+        criterion->by_key |=
+            nicknames[i].keeps_key && strcmp(nicknames[i].metric, word) == 0;
     }
     criterion->subject = CRITERION_METRIC;
     criterion->unit = g_str_has_suffix(name, "_ns")      ? CRITERION_DURATION
@@ -374,7 +398,9 @@ criterion_text(const Criterion *criterion)
         }
     }
     if (criterion->subject == CRITERION_METRIC) {
-        g_string_append(text, criterion_short_name(criterion->metric));
+        g_string_append(text, criterion->by_key
+                                  ? criterion->metric
+                                  : criterion_short_name(criterion->metric));
     } else if (criterion->subject == CRITERION_LATENCY) {
         if (criterion->ppm == CRITERION_MEAN) {
             g_string_append(text, ".mean");

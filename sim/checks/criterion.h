@@ -9,7 +9,7 @@
  *   throughput >= 50/s                 operations that ended ok
  *   latency.p99 <= 200 ms              of those; also .p50, .p99.9, .mean, and
  *                                      .max, which includes open ones
- *   response-time.p99 <= 200 ms        without the start, and with operations
+ *   steady-latency.p99 <= 200 ms       without the start, and with operations
  *                                      that got no answer; also .p50 and .max
  *   messages-per-operation <= 40       sent, for each that ended ok
  *   leaders-per-term <= 1              the most in any term
@@ -90,6 +90,7 @@ typedef struct Criterion {
     CriterionUnit unit;
     unsigned ppm; /* LATENCY: the quantile in millionths, or MEAN */
     char metric[METRICS_NAME_SIZE]; /* METRIC */
+    bool by_key; /* METRIC: its text has this name and not the short one */
     bool at_least;
     uint64_t bound; /* in the unit */
     CriterionEvent event;
@@ -128,6 +129,8 @@ bool criterion_knows(const char *word);
  * @name if it has no such name. */
 const char *criterion_short_name(const char *name);
 const char *criterion_long_name(const char *name);
+/* Returns the kind of fault that the metric @name counts, or FAULT_NONE. */
+FaultKind criterion_fault_kind(const char *name);
 /* Parses @text. On an error, returns false and sets @error to "found ...,
  * expected ...". */
 bool criterion_parse(const char *text, Criterion *criterion, GError **error);

@@ -20,8 +20,8 @@ static void print_traffic(FILE *stream, const RunResult *result);
 static void print_elections(FILE *stream, const RunResult *result);
 static void print_clients(FILE *stream, const RunResult *result);
 static void print_steady(FILE *stream, const RunResult *result);
-static void print_response_times(FILE *stream, const RunResult *result,
-                                 const char *group);
+static void print_latencies(FILE *stream, const RunResult *result,
+                            const char *group);
 static void print_takeover(FILE *stream, const RunResult *result);
 static bool has_metric(const RunResult *result, const char *name);
 static const char *at_least(const RunResult *result, const char *name);
@@ -111,6 +111,7 @@ print_traffic(FILE *stream, const RunResult *result)
 {
     uint64_t twice = run_metric(result, "messages_duplicated");
     uint64_t compared = run_metric(result, "compared_entries");
+    uint64_t startup = run_metric(result, "startup_ns");
     uint64_t halts = run_metric(result, "halts");
 
     fprintf(stream,
@@ -121,6 +122,10 @@ print_traffic(FILE *stream, const RunResult *result)
         fprintf(stream, ", %" PRIu64 " duplicated", twice);
     }
     fputc('\n', stream);
+    if (startup > 0) {
+        fprintf(stream, "  startup     %.3f s; steady figures leave it out\n",
+                (double)startup / 1e9);
+    }
     print_elections(stream, result);
     if (result->failover_count > 0) {
         print_failovers(stream, result);
@@ -171,7 +176,7 @@ print_clients(FILE *stream, const RunResult *result)
     uint64_t unanswered = run_metric(result, "operations_info");
     uint64_t open = run_metric(result, "operations_open");
     uint64_t usual = run_metric(result, "latency_p50_ns");
-    uint64_t outage = run_metric(result, "outage_max_ns");
+    uint64_t outage = run_metric(result, "steady_outage_max_ns");
 
     if (ok + failed + unanswered + open == 0) {
         return;
@@ -186,7 +191,7 @@ print_clients(FILE *stream, const RunResult *result)
     fputc('\n', stream);
     print_steady(stream, result);
     if (outage > OUTAGE_LATENCIES * usual) {
-        fprintf(stream, "              longest outage %.3f s%s\n",
+        fprintf(stream, "              steady-outage %.3f s%s\n",
                 (double)outage / 1e9,
                 run_metric(result, "outage_open_ns") > 0
                     ? "; the run ends in an outage"
@@ -202,7 +207,6 @@ print_clients(FILE *stream, const RunResult *result)
 static void
 print_steady(FILE *stream, const RunResult *result)
 {
-    uint64_t startup = run_metric(result, "startup_ns");
     /* Rounded down, so that only a run without a failure has 100 %. */
     uint64_t hundredths =
         run_metric(result, "steady_availability_ppb") / 100000;
@@ -212,20 +216,16 @@ print_steady(FILE *stream, const RunResult *result)
         !has_metric(result, "steady_latency_p50_open_ns")) {
         return;
     }
-    fputs("              ", stream);
-    if (startup > 0) {
-        fprintf(stream, "from %.3f s on: ", (double)startup / 1e9);
-    }
-    fprintf(stream, "availability %g %%, steady-latency",
+    fprintf(stream, "              availability %g %%, steady-latency",
             (double)hundredths / 100);
-    print_response_times(stream, result, NULL);
+    print_latencies(stream, result, NULL);
     for (unsigned i = 0; i < result->metric_count; i++) {
         const char *name = result->metrics[i].name;
         g_autofree char *group = metrics_group_of(name);
 
         if (group != NULL && g_str_has_prefix(name, "steady_latency_p50")) {
             fprintf(stream, "                clients %s:", group);
-            print_response_times(stream, result, group);
+            print_latencies(stream, result, group);
         }
     }
 }
@@ -243,7 +243,7 @@ has_metric(const RunResult *result, const char *name)
 
 /* @group is NULL for all clients. */
 static void
-print_response_times(FILE *stream, const RunResult *result, const char *group)
+print_latencies(FILE *stream, const RunResult *result, const char *group)
 {
     static const char *const quantiles[] = {"p50", "p99"};
 
@@ -270,10 +270,10 @@ print_takeover(FILE *stream, const RunResult *result)
         return;
     }
     fprintf(stream,
-            "  failover    after the loss of a leader: takeover %s%.3f s",
+            "  failover    after the loss of a leader: takeover-time %s%.3f s",
             at_least(result, "takeover_max_ns"), (double)takeover / 1e9);
     if (!idle) {
-        fprintf(stream, ", first success %s%.3f s",
+        fprintf(stream, ", failover-time %s%.3f s",
                 at_least(result, "failover_time_max_ns"), (double)whole / 1e9);
     }
     fputs(whole != run_metric(result, "failover_time_mean_ns")
@@ -287,19 +287,21 @@ print_takeover(FILE *stream, const RunResult *result)
     }
 }
 
+static uint64_t
+total_of(const void *result, const char *name)
+{
+    return run_metric(result, name);
+}
+
 /* Returns the words before the metric @name: none, unless it is a lower bound.
  */
 static const char *
 at_least(const RunResult *result, const char *name)
 {
-    LowerBound bound;
-
-    for (unsigned i = 0; lower_bounds_get(name, i, &bound); i++) {
-        if (run_metric(result, bound.count) > 0) {
-            return "at least ";
-        }
-    }
-    return "";
+    return lower_bounds_reason(name, run_metric(result, name), total_of,
+                               result) != NULL
+               ? "at least "
+               : "";
 }
 
 /* Prints each time without a leader. */

@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/cluster_view.c %D%/cluster_view.h
 libsim_a_SOURCES += %D%/coverage.c %D%/coverage.h
 libsim_a_SOURCES += %D%/failover_time.c %D%/failover_time.h
 libsim_a_SOURCES += %D%/leadership.c %D%/leadership.h
+libsim_a_SOURCES += %D%/startup.h
 libsim_a_SOURCES += %D%/lower_bounds.c %D%/lower_bounds.h
 libsim_a_SOURCES += %D%/membership.c %D%/membership.h
 libsim_a_SOURCES += %D%/metrics.c %D%/metrics.h %D%/metrics.def

@@ -15,6 +15,7 @@ static const CompanionUnfinished waits[] = {
     {"failover_time_max_ns", "failover_time_open_ns", WAITING},
     {"failover_time_mean_ns", "failover_time_open_ns", WAITING},
     {"outage_max_ns", "outage_open_ns", WAITING},
+    {"steady_outage_max_ns", "outage_open_ns", WAITING},
     {"recovery_ns", "recovery_open_ns", WAITING},
     {"unrecovered", "recovery_open_ns", WAITING},
     {0}};
@@ -34,17 +35,66 @@ find(const CompanionUnfinished *rows, const char *name, unsigned *number,
     return false;
 }
 
-const char *
-lower_bounds_idle(const char *name)
+/* Sets @out to the first @length bytes of @name, followed by @ending. */
+static void
+join(char out[METRICS_NAME_SIZE], const char *name, size_t length,
+     const char *ending)
 {
-    static const char *const parts[][2] = {
-        {"failover_time_max_ns", "failover_time_max_idle_ns"},
-        {"failover_time_mean_ns", "failover_time_mean_idle_ns"},
-        {"recovery_ns", "recovery_idle_ns"}};
+    g_snprintf(out, METRICS_NAME_SIZE, "%.*s%s", (int)length, name, ending);
+}
 
-    for (unsigned i = 0; i < G_N_ELEMENTS(parts); i++) {
-        if (strcmp(name, parts[i][0]) == 0) {
-            return parts[i][1];
+/* Like find(), for the metrics of load{}. Their names are the load's prefix, an
+ * operation and an ending, so the prefix may end with any underscore. */
+static bool
+find_load(const char *name, unsigned number, LowerBound *bound)
+{
+    static const struct {
+        const char *ending;
+        unsigned percent_above;
+    } quantiles[] = {{"_p50_ns", 50}, {"_p99_ns", 1}, {"_max_ns", 0}};
+    bool late = g_str_has_suffix(name, "_timeout"), time = false;
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(quantiles); i++) {
+        if (g_str_has_suffix(name, quantiles[i].ending)) {
+            size_t stem = strlen(name) - strlen(quantiles[i].ending);
+
+            join(bound->count, name, stem, "_timeout");
+            join(bound->rest, name, stem, "_ok");
+            bound->percent = quantiles[i].percent_above;
+            bound->reason = "too many operations timed out";
+            time = true;
+        }
+    }
+    if (time && number-- == 0) {
+        return true;
+    }
+    for (size_t i = 0; (time || late) && name[i] != '\0'; i++) {
+        if (name[i] == '_' && number-- == 0) {
+            join(bound->count, name, i + 1,
+                 late ? LOWER_BOUNDS_CUT_LATE : LOWER_BOUNDS_CUT);
+            g_strlcpy(bound->rest, name, sizeof(bound->rest));
+            bound->percent = late ? 0 : 50; /* 50: above the metric */
+            bound->reason = "the load was cut off while all its users were "
+                            "busy; give it more users";
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *
+lower_bounds_reason(const char *name, uint64_t value, LowerBoundsTotal total,
+                    const void *run)
+{
+    LowerBound bound;
+
+    for (unsigned i = 0; lower_bounds_get(name, i, &bound); i++) {
+        unsigned __int128 count = total(run, bound.count);
+        uint64_t rest =
+            strcmp(bound.rest, name) == 0 ? value : total(run, bound.rest);
+
+        if (count * 100 > (count + rest) * bound.percent) {
+            return bound.reason;
         }
     }
     return NULL;
@@ -55,15 +105,14 @@ lower_bounds_get(const char *name, unsigned number, LowerBound *bound)
 {
     const Companion *companion;
 
-    bool of_messages = g_regex_match_simple(
-        "^steady_(confirm|end_to_end)_p[0-9]+_(clients|topic)_.+_ns$", name,
-        G_REGEX_RAW, 0);
-
-    if (of_messages || metrics_is_response_time(name)) {
-        g_snprintf(bound->count, sizeof(bound->count), "%.*s_open_ns",
-                   (int)(strlen(name) - strlen("_ns")), name);
-        bound->reason = of_messages ? "too many waits of messages did not end"
-                                    : "too many operations got no answer";
+    *bound = (LowerBound){0};
+    if (metrics_is_response_time(name) ||
+        (metrics_is_built_in(name) &&
+         (strstr(name, "_clients_") || strstr(name, "_topic_")))) {
+        join(bound->count, name, strlen(name) - strlen("_ns"), "_open_ns");
+        bound->reason = metrics_is_response_time(name)
+                            ? "too many operations got no answer"
+                            : "too many waits of messages did not end";
         return number == 0;
     }
     if (find(waits, name, &number, bound)) {
@@ -74,5 +123,5 @@ lower_bounds_get(const char *name, unsigned number, LowerBound *bound)
             return true;
         }
     }
-    return false;
+    return find_load(name, number, bound);
 }

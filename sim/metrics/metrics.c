@@ -193,7 +193,7 @@ on_fault(Metrics *metrics, const Fact *fact)
     if (kind > 0 && kind < FAULT_KIND_COUNT) { /* otherwise it hit no node */
         metrics->faults[kind]++;
         failover_time_fault(&metrics->failover_time, metrics->now);
-        steady_fault(metrics->steady, metrics->now);
+        metrics->startup->limit = MIN(metrics->startup->limit, metrics->now);
         outage_disturb(&metrics->outage, metrics->now);
         begin_band(metrics, fact);
     }
@@ -298,7 +298,7 @@ on_role(Metrics *metrics, NodeId node, unsigned role, uint64_t term)
         leadership_begins(&metrics->leadership, metrics->now, node, term,
                           state->role == ROLE_LEADER);
         failover_time_elected(&metrics->failover_time, metrics->now, node);
-        steady_elected(metrics->steady, metrics->now);
+        startup_up(metrics->startup, metrics->now);
     } else if (state->role == ROLE_LEADER && !state->paused) {
         leadership_ends(&metrics->leadership, metrics->now);
         if (role == ROLE_DOWN) {
@@ -587,7 +587,9 @@ metrics_new(const char *folder, const MetricsAbout *about, GError **error)
     membership_init(&metrics->members, about->scenario != NULL
                                            ? about->scenario->cluster_count
                                            : about->node_count);
-    metrics->steady = steady_new(about->scenario);
+    metrics->own_startup = startup_make(SIM_NEVER);
+    metrics->startup = about->startup ?: &metrics->own_startup;
+    metrics->steady = steady_new(about->scenario, metrics->startup);
     metrics->name_taken = is_name_taken();
     leadership_init(&metrics->leadership);
     for (NodeId node = 1; node <= metrics->node_count; node++) {

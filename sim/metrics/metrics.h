@@ -36,6 +36,8 @@ typedef struct MetricsAbout {
     SimTime interval; /* 0: the default */
     /* For the regions of clients, or NULL. It must outlive the metrics. */
     const Scenario *scenario;
+    /* That of checks_startup(), or NULL. It must outlive the metrics. */
+    Startup *startup;
 } MetricsAbout;
 
 /* Returns the default interval, times 10 as often as needed for a run of
@@ -74,12 +76,13 @@ typedef struct MetricsRow {
  * last one. One row, faults_KIND, stands for all kinds, and one for all client
  * groups. */
 const MetricsRow *metrics_row(unsigned number);
-/* Returns true if @name is in metrics.def, or is a metric of a client group. */
+/* Returns true if @name is in metrics.def, or is a metric of one client group
+ * or topic. */
 bool metrics_is_built_in(const char *name);
-/* Returns true if @name is a quantile of the response times of all clients, or
+/* Returns true if @name is a quantile of the steady latency of all clients, or
  * of a group. */
 bool metrics_is_response_time(const char *name);
-/* Returns the client group whose response time @name is, or NULL. The caller
+/* Returns the client group whose steady latency @name is, or NULL. The caller
  * owns it. */
 char *metrics_group_of(const char *name);
 /* Returns the word for client group @index in the names of metrics. The caller

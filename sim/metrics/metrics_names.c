@@ -4,11 +4,11 @@
 
 #include "sim/metrics/metrics.h"
 
-#define RESPONSE_TIME "steady_latency_"
-#define GROUP_LETTERS G_CSET_a_2_z G_CSET_DIGITS "_"
+#define STEADY_LATENCY "steady_latency_"
+#define GROUP_LETTERS  G_CSET_a_2_z G_CSET_DIGITS "_"
 /* So that the name of each of its metrics fits. */
 #define GROUP_NAME_MAX                                                         \
-    (METRICS_NAME_SIZE - sizeof(RESPONSE_TIME "p99_clients__open_ns"))
+    (METRICS_NAME_SIZE - sizeof("steady_end_to_end_p99_clients__open_ns"))
 
 static const MetricsRow rows[] = {
 #define METRIC(name, unit, value, manual) {#name, unit, manual},
@@ -31,19 +31,31 @@ metrics_row(unsigned number)
     return number < G_N_ELEMENTS(rows) ? &rows[number] : NULL;
 }
 
-/* Returns what follows "clients_" in the name of a metric of a client group, or
- * NULL if @name is none. */
+/* Returns what follows @prefix in @text. Returns NULL if @text is NULL or has
+ * another beginning. */
+static const char *
+after(const char *text, const char *prefix)
+{
+    return text != NULL && g_str_has_prefix(text, prefix)
+               ? text + strlen(prefix)
+               : NULL;
+}
+
+/* Returns what follows "clients_" or "topic_" in the name of a metric of a
+ * client group or a topic, or NULL if @name is none. */
 static const char *
 group_part(const char *name)
 {
-    const size_t length = strlen(RESPONSE_TIME "p50_clients_");
+    const char *broker =
+        after(name, "steady_confirm_") ?: after(name, "steady_end_to_end_");
+    const char *rest = broker ?: after(name, STEADY_LATENCY);
 
-    return (g_str_has_prefix(name, RESPONSE_TIME "p50_clients_") ||
-            g_str_has_prefix(name, RESPONSE_TIME "p99_clients_")) &&
-                   strlen(name) > length + strlen("_ns") &&
+    rest = after(rest, "p50_") ?: after(rest, "p99_");
+    rest = after(rest, "clients_") ?: after(broker ? rest : NULL, "topic_");
+    return rest != NULL && strlen(rest) > strlen("_ns") &&
                    g_str_has_suffix(name, "_ns") &&
                    name[strspn(name, GROUP_LETTERS)] == '\0'
-               ? name + length
+               ? rest
                : NULL;
 }
 
@@ -63,7 +75,8 @@ metrics_is_response_time(const char *name)
 {
     const char *group = group_part(name);
 
-    return g_str_has_prefix(name, RESPONSE_TIME) && metrics_is_built_in(name) &&
+    return g_str_has_prefix(name, STEADY_LATENCY) &&
+           metrics_is_built_in(name) &&
            !g_str_has_suffix(group != NULL ? group : name, "_open_ns");
 }
 

@@ -74,6 +74,8 @@ struct Metrics {
     Leadership leadership;
     FailoverTime failover_time;
     Outage outage;
+    Startup *startup; /* points to `own_startup` if there are no checks */
+    Startup own_startup;
     Steady *steady;
     /* A user's companion has a metric with a built-in name. Then the figures of
      * `steady` are not reported, because they are read together. */

@@ -37,6 +37,15 @@ typedef struct Outage {
     SimTime idle;  /* long pauses since then, which don't count */
 } Outage;
 
+/* Returns a new measurement that begins at @at, with the open operations of
+ * @outage. */
+static inline Outage
+outage_since(const Outage *outage, SimTime at)
+{
+    return (Outage){
+        .open = outage->open, .waiting = outage->open > 0, .since = at};
+}
+
 void outage_invoke(Outage *outage, SimTime at);
 /* An operation that had begun ends at @at. */
 void outage_end(Outage *outage, SimTime at, bool ok);

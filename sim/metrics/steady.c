@@ -1,7 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Only the end of the run shows whether its start is left out. So operations
- * are counted twice, with the start and without it, and the times of those
- * that began in it are set aside. */
+/* Only the end of the run shows whether an operation follows the start. So
+ * operations are counted twice, with the start and without it. */
 #include "sim/metrics/steady.h"
 
 #include "nodes/quantity.h"
@@ -17,12 +16,12 @@ typedef struct Tally {
     Outage outage;
 } Tally;
 
-/* An operation whose time is not in a histogram yet. */
+/* An operation without an answer. */
 typedef struct Aside {
     SimTime time;
     unsigned group;
     SteadyEnd end;
-    bool early; /* it belongs to the start */
+    bool early; /* it ended before the cluster was up */
 } Aside;
 
 typedef struct Series {
@@ -36,53 +35,37 @@ typedef struct Series {
 
 struct Steady {
     const Scenario *scenario;
-    SimTime started_at; /* SIM_NEVER: the start is not over */
-    bool disturbed;     /* a fault has begun */
-    bool only_early;    /* all response times belong to the start */
+    Startup *startup;
+    SimTime started_at; /* `after` counts from this time on */
     SimTime from, to;   /* clients are active in this time */
     Tally whole, after;
     GArray *aside; /* Aside */
     Series series[ALL + 1];
 };
 
-static void end_start(Steady *steady, SimTime at);
 static void count(Tally *tally, SimTime at, bool ok);
 static unsigned group_of(const Steady *steady, NodeId client);
 static void add_answered(Steady *steady, unsigned group, SimTime time);
 static Histogram *histogram_of(Steady *steady, unsigned index);
-static SimTime startup(const Steady *steady, SimTime now);
 static bool is_lower_bound(const Aside *one, SimTime slowest);
-static void close_series(Steady *steady, unsigned index, bool with_start);
+static void close_series(Steady *steady, unsigned index);
 static uint64_t ratio(uint64_t part, uint64_t whole, uint64_t scale);
 
-void
-steady_elected(Steady *steady, SimTime at)
-{
-    end_start(steady, at);
-}
-
-void
-steady_fault(Steady *steady, SimTime at)
-{
-    end_start(steady, at);
-    steady->disturbed = true;
-}
-
+/* Begins `after` again if the start has had another step. */
 static void
-end_start(Steady *steady, SimTime at)
+follow_start(Steady *steady)
 {
-    if (steady->started_at == SIM_NEVER) {
-        steady->started_at = at;
-        steady->after = (Tally){0};
-        for (unsigned i = 0; i < steady->whole.outage.open; i++) {
-            outage_invoke(&steady->after.outage, at);
-        }
+    if (steady->started_at != steady->startup->end) {
+        steady->started_at = steady->startup->end;
+        steady->after = (Tally){
+            .outage = outage_since(&steady->whole.outage, steady->started_at)};
     }
 }
 
 void
 steady_invoke(Steady *steady, SimTime at)
 {
+    follow_start(steady);
     steady->from = MIN(steady->from, at);
     outage_invoke(&steady->whole.outage, at);
     outage_invoke(&steady->after.outage, at);
@@ -92,19 +75,31 @@ void
 steady_end(Steady *steady, NodeId client, SimTime began, SimTime at,
            SteadyEnd end)
 {
-    Aside one = {at - began, group_of(steady, client), end, false};
+    Startup *startup = steady->startup;
+    Aside one = {.group = group_of(steady, client), .end = end};
 
     g_assert(began <= at && steady->whole.outage.open > 0);
     if (end == STEADY_ANSWERED) {
-        end_start(steady, at);
+        startup_up(startup, at);
     }
+    one.early = startup->up == SIM_NEVER;
     steady->to = MAX(steady->to, at);
+    if (end != STEADY_OPEN && !one.early && startup_step(startup, began, at)) {
+        count(&steady->whole, at, end == STEADY_ANSWERED);
+        steady->started_at = at;
+        steady->after = (Tally){end == STEADY_ANSWERED, 0,
+                                outage_since(&steady->whole.outage, at)};
+        return;
+    }
+    follow_start(steady);
     if (end != STEADY_OPEN) {
         count(&steady->whole, at, end == STEADY_ANSWERED);
         count(&steady->after, at, end == STEADY_ANSWERED);
-        one.early = began < steady->started_at && !steady->disturbed;
     }
-    if (end == STEADY_ANSWERED && !one.early) {
+    /* An operation that began later did not wait for the start. */
+    one.time =
+        began < startup->up ? startup_after(startup, began, at) : at - began;
+    if (end == STEADY_ANSWERED) {
         add_answered(steady, one.group, one.time);
     } else if (end != STEADY_REFUSED) {
         g_array_append_val(steady->aside, one);
@@ -153,50 +148,21 @@ histogram_of(Steady *steady, unsigned index)
     return series->answered;
 }
 
-/* Returns the length of the start, or 0 if it is not left out. */
-static SimTime
-startup(const Steady *steady, SimTime now)
-{
-    return steady->started_at <= now / 2 && !steady->only_early
-               ? steady->started_at
-               : 0;
-}
-
 void
 steady_close(Steady *steady, SimTime at)
 {
-    bool later = steady->series[ALL].answered != NULL, early = false;
-    SimTime slowest = 0;
-    bool with_start;
-
+    follow_start(steady);
     outage_close(&steady->whole.outage, at);
     outage_close(&steady->after.outage, at);
-    if (steady->aside->len == 0 && !later) {
+    if (steady->aside->len == 0 && steady->series[ALL].answered == NULL) {
         return;
     }
-    for (guint i = 0; i < steady->aside->len; i++) {
-        const Aside *one = &g_array_index(steady->aside, Aside, i);
-
-        slowest =
-            one->end == STEADY_ANSWERED ? MAX(slowest, one->time) : slowest;
-        early = early || one->early;
-        later = later || (!one->early && is_lower_bound(one, slowest));
-    }
-    steady->only_early = early && !later;
-    with_start = startup(steady, at) == 0;
-    for (guint i = 0; with_start && i < steady->aside->len; i++) {
-        const Aside *one = &g_array_index(steady->aside, Aside, i);
-
-        if (one->end == STEADY_ANSWERED) {
-            add_answered(steady, one->group, one->time);
-        }
-    }
-    close_series(steady, ALL, with_start);
+    close_series(steady, ALL);
     for (unsigned i = 0;
          steady->scenario != NULL && steady->scenario->client_group_count > 1 &&
          i < MIN(steady->scenario->client_group_count, ALL);
          i++) {
-        close_series(steady, i, with_start);
+        close_series(steady, i);
     }
 }
 
@@ -212,13 +178,14 @@ is_lower_bound(const Aside *one, SimTime slowest)
 /* Computes each quantile twice: as if unanswered operations had been answered
  * at their end, and as if they never were. */
 static void
-close_series(Steady *steady, unsigned index, bool with_start)
+close_series(Steady *steady, unsigned index)
 {
     static const unsigned ppms[STEADY_QUANTILES] = {500000, 990000, 1000000};
     Series *series = &steady->series[index];
     Histogram *low = histogram_of(steady, index);
     g_autofree Histogram *high = NULL;
     SimTime slowest = low->max;
+    bool with_start = steady->startup->up > steady->startup->end;
 
     for (guint i = 0; i < steady->aside->len; i++) {
         const Aside *one = &g_array_index(steady->aside, Aside, i);
@@ -244,13 +211,15 @@ close_series(Steady *steady, unsigned index, bool with_start)
 SteadyFigures
 steady_figures(const Steady *steady, SimTime now)
 {
-    SimTime start = startup(steady, now);
-    const Tally *tally = start > 0 ? &steady->after : &steady->whole;
-    SimTime from = MAX(start, steady->from), to = MIN(now, steady->to);
+    const Tally *after = &steady->after;
+    bool later = steady->started_at == steady->startup->end &&
+                 after->ok + after->other + after->outage.total > 0;
+    const Tally *tally = later ? after : &steady->whole;
+    SimTime from = MAX(later ? steady->started_at : 0, steady->from);
+    SimTime to = MIN(now, steady->to);
     SimTime active = to > from ? to - from : 0;
     uint64_t ended = tally->ok + tally->other;
-    SteadyFigures figures = {STEADY_NONE, STEADY_NONE, STEADY_NONE,
-                             ratio(tally->other, ended, QUANTITY_ONE),
+    SteadyFigures figures = {STEADY_NONE, STEADY_NONE, STEADY_NONE, STEADY_NONE,
                              steady->series[ALL].times};
 
     for (unsigned i = 0; !steady->series[ALL].measured && i < STEADY_QUANTILES;
@@ -261,7 +230,8 @@ steady_figures(const Steady *steady, SimTime now)
         0) {
         return figures;
     }
-    figures.startup = start;
+    figures.outage = tally->outage.longest;
+    figures.error_ppb = ratio(tally->other, ended, QUANTITY_ONE);
     figures.throughput_milli = ratio(tally->ok, active, 1000 * SIM_S);
     if (ended > 0 || tally->outage.total > 0) {
         figures.availability_ppb =
@@ -287,13 +257,13 @@ steady_group(const Steady *steady, unsigned index)
 }
 
 Steady *
-steady_new(const Scenario *scenario)
+steady_new(const Scenario *scenario, Startup *startup)
 {
     Steady *steady = g_new0(Steady, 1);
     unsigned groups = scenario != NULL ? scenario->client_group_count : 0;
 
     steady->scenario = scenario;
-    steady->started_at = SIM_NEVER;
+    steady->startup = startup;
     steady->from = groups > 0 ? SIM_NEVER : 0;
     steady->to = groups > 0 ? 0 : SIM_NEVER;
     for (unsigned i = 0; i < groups; i++) {

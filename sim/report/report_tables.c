@@ -283,23 +283,27 @@ put_metric(GString *out, JsonObject *metrics, const char *name)
     g_string_append(out, "</dd></div>\n");
 }
 
+static uint64_t
+total_of(const void *metrics, const char *name)
+{
+    return report_json_count((JsonObject *)metrics, name);
+}
+
 /* Marks a value that would have changed if something had ended. A mean or a
  * quantile of a companion may also have fallen. */
 static void
 put_unfinished(GString *out, JsonObject *metrics, const char *name)
 {
-    LowerBound bound;
+    const char *reason =
+        lower_bounds_reason(name, total_of(metrics, name), total_of, metrics);
 
-    for (unsigned i = 0; lower_bounds_get(name, i, &bound); i++) {
-        if (report_json_count(metrics, bound.count) > 0 &&
-            g_str_has_suffix(name, "_ns") && strcmp(name, bound.count) != 0) {
-            g_string_append(out, " <span title=\"");
-            html_text(out, bound.reason);
-            g_string_append_printf(out, "\">%s</span>",
-                                   metrics_is_built_in(name) ? "or more"
-                                                             : "so far");
-            return;
-        }
+    if (reason != NULL && g_str_has_suffix(name, "_ns") &&
+        !g_str_has_suffix(name, "_open_ns")) {
+        g_string_append(out, " <span title=\"");
+        html_text(out, reason);
+        g_string_append_printf(out, "\">%s</span>",
+                               metrics_is_built_in(name) ? "or more"
+                                                         : "so far");
     }
 }
 

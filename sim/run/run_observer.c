@@ -291,9 +291,10 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     TraceAbout about;
     /* With end_when, most rows are never written. */
     unsigned rows = scenario->end_when.lines != NULL ? 1000000 : 100000;
-    MetricsAbout metrics = {scenario->node_count,
-                            metrics_interval(scenario->duration, rows),
-                            scenario};
+    MetricsAbout metrics = {.node_count = scenario->node_count,
+                            .interval =
+                                metrics_interval(scenario->duration, rows),
+                            .scenario = scenario};
     const Expect end_when = {.elections_max = UINT64_MAX,
                              .criteria = scenario->end_when};
     bool good;
@@ -323,6 +324,7 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     if (scenario->expect.caught_up_within > 0) {
         observer->catch_up = catch_up_new(checks_cluster(observer->checks));
     }
+    metrics.startup = checks_startup(observer->checks);
     observer->metrics = metrics_new(folder, &metrics, error);
     observer->onset =
         onset_new(checks_cluster(observer->checks), observer->metrics);

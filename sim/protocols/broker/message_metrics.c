@@ -19,7 +19,6 @@ meter_client(Meter *meter, uint64_t id)
             .skips = g_array_new(false, false, sizeof(MeterSkip)),
             .place = group != NULL ? (unsigned)(group - scenario->clients)
                                    : METER_PARTS,
-            .early = meter->server == 0,
             .first_ready = SIM_NEVER,
             .ended = SIM_NEVER};
 
@@ -72,6 +71,31 @@ find(const MeterProducer *producer, uint64_t sequence)
                : NULL;
 }
 
+/* Returns Meter.gap, which begins again with each step of the start. */
+static Outage *
+steady_gap(Meter *meter)
+{
+    if (meter->gap_from != meter->startup->end) {
+        meter->gap_from = meter->startup->end;
+        meter->gap = outage_since(&meter->whole_gap, meter->gap_from);
+    }
+    return &meter->gap;
+}
+
+static void
+begin_wait(Meter *meter)
+{
+    outage_invoke(steady_gap(meter), checks_now(meter->checks));
+    outage_invoke(&meter->whole_gap, checks_now(meter->checks));
+}
+
+static void
+end_wait(Meter *meter, bool confirmed)
+{
+    outage_end(steady_gap(meter), checks_now(meter->checks), confirmed);
+    outage_end(&meter->whole_gap, checks_now(meter->checks), confirmed);
+}
+
 static void
 skip(Meter *meter, MeterClient *client, SimTime due, uint64_t amount)
 {
@@ -87,7 +111,7 @@ on_blocked(Meter *meter, MeterClient *client, const uint64_t *values)
     for (uint64_t i = 0; i < values[0]; i++) {
         client->waiting++;
         client->waiting_since = checks_now(meter->checks);
-        outage_invoke(&meter->gap, client->waiting_since);
+        begin_wait(meter);
     }
     skip(meter, client, checks_now(meter->checks), values[1]);
 }
@@ -119,39 +143,20 @@ on_published(Meter *meter, MeterClient *client, const uint64_t *values,
     if (client->waiting > 0) {
         client->waiting--;
     } else {
-        outage_invoke(&meter->gap, now);
+        begin_wait(meter);
     }
     count(meter, METER_PUBLISHED, 1);
-}
-
-/* Call it before the first confirmation counts. */
-static void
-end_first_gap(Meter *meter)
-{
-    SimTime startup = meter_waits_startup(meter);
-    Outage whole = meter->gap;
-
-    outage_close(&whole, checks_now(meter->checks));
-    meter->first_gap = whole.longest;
-    if (startup > meter->gap.since) {
-        meter->gap.since = startup;
-        meter->gap.longest = meter->gap.idle = 0;
-    }
 }
 
 /* Gives @amount unconfirmed messages of @client an outcome. */
 static void
 conclude(Meter *meter, MeterClient *client, MeterCount outcome, uint64_t amount)
 {
-    if (outcome == METER_CONFIRMED && meter->counts[outcome] == 0) {
-        end_first_gap(meter);
-    }
     count(meter, outcome, amount);
     client->unconfirmed -= amount;
     for (; amount > 0; amount--) {
         meter->last_outcome = checks_now(meter->checks);
-        outage_end(&meter->gap, meter->last_outcome,
-                   outcome == METER_CONFIRMED);
+        end_wait(meter, outcome == METER_CONFIRMED);
     }
 }
 
@@ -233,7 +238,7 @@ on_taken(Meter *meter, MeterClient *client, const uint64_t *values, Slice name)
     message->deliveries++;
     if (!topic_name_is_dead(topic)) {
         measure(meter, METER_DELIVERY, message->due);
-        meter_waits_taken(meter, producer, message, client);
+        meter_waits_taken(meter, message, client);
     }
 }
 
@@ -258,7 +263,7 @@ end_process(Meter *meter, MeterClient *client)
         client->producer = NULL;
     }
     for (; client->waiting > 0; client->waiting--) {
-        outage_end(&meter->gap, checks_now(meter->checks), false);
+        end_wait(meter, false);
     }
     if (client->buffer != NULL) {
         count(meter, METER_MISSED, client->buffer->backlog);
@@ -282,8 +287,9 @@ on_traffic(Meter *meter, MeterClient *client, uint64_t event, Slice reason)
     client->ended = client->running ? SIM_NEVER : now;
     if (event == TRAFFIC_BEGAN) {
         client->began = now;
-    } else if (event == TRAFFIC_READY) {
-        client->first_ready = MIN(client->first_ready, now);
+    } else if (event == TRAFFIC_READY && client->first_ready == SIM_NEVER) {
+        client->first_ready = now;
+        startup_step(meter->startup, client->began, now);
     }
     if (event == TRAFFIC_BEGAN || !client->running) {
         end_process(meter, client);
@@ -343,6 +349,9 @@ on_probe(Meter *meter, NodeId id, const Effect *probe)
         count(meter, METER_DEAD, values[1]);
         break;
     case PROBE_BROKER_SERVING:
+        if (values[0] != 0) {
+            startup_up(meter->startup, checks_now(meter->checks));
+        }
         meter_groups_serving(meter, id, values[0] != 0);
         break;
     case PROBE_BROKER_GROUP:
@@ -425,7 +434,8 @@ finish(void *family, SimTime end)
     Meter *meter = family;
 
     meter->end = end;
-    outage_close(&meter->gap, end);
+    outage_close(steady_gap(meter), end);
+    outage_close(&meter->whole_gap, end);
     LADDER_EACH (node, meter->clients) {
         MeterClient *client = ladder_item(node);
 
@@ -446,6 +456,7 @@ make(Checks *checks, G_GNUC_UNUSED void *shared)
     Meter *meter = g_new0(Meter, 1);
 
     meter->checks = checks;
+    meter->startup = checks_startup(checks);
     meter->first = meter->first_fault = SIM_NEVER;
     meter->split = g_ptr_array_new();
     meter->clients = ladder_new();

@@ -105,7 +105,6 @@ typedef struct MeterClient {
     GArray *skips;           /* MeterSkip, since its last confirmation */
     unsigned place;          /* of its group in the scenario */
     bool running, connected;
-    bool early;                 /* it began before any node served */
     SimTime began;              /* of its last process */
     SimTime first_ready, ended; /* or SIM_NEVER */
     GHashTable *groups; /* the MeterGroup that it has joined, by topic */
@@ -118,6 +117,7 @@ typedef struct MeterChart {
 
 typedef struct Meter {
     Checks *checks;
+    Startup *startup;
     Histogram *latencies; /* by MeterWay; NULL: the nodes are no brokers */
     uint64_t counts[METER_COUNTS];
     uint64_t refusals[BROKER_LIMIT + 1]; /* by BrokerStatus */
@@ -126,27 +126,25 @@ typedef struct Meter {
     SimTime last_published, last_outcome;
     uint64_t left_behind;
     unsigned tenure; /* counts the calls of meter_groups_lose() */
-    /* `open` counts unconfirmed and waiting messages. The first confirmation
-     * takes the start of the cluster out of it, and sets `first_gap`. */
-    Outage gap;
-    SimTime first_gap;
+    /* `open` counts unconfirmed and waiting messages. `gap` counts from
+     * `gap_from` on, and `whole_gap` includes the start of the cluster. */
+    Outage gap, whole_gap;
+    SimTime gap_from;
     SimTime first_fault; /* or SIM_NEVER */
     Histogram *waits;    /* the steady latencies, by MeterWay */
     Histogram *client_waits[METER_WAYS][METER_PARTS]; /* each may be NULL */
     uint64_t client_open[METER_WAYS][METER_PARTS];    /* as in MeterTopic */
     GPtrArray *split;          /* the first topics by name that have messages */
     uint64_t open[METER_WAYS]; /* the waits that are only lower bounds */
-    /* The end of the start, and the messages after it. Set by finish(). */
-    SimTime startup;
-    uint64_t steady[METER_WAYS];
-    GTree *clients;           /* a ladder of MeterClient */
-    GTree *producers;         /* a ladder of MeterProducer */
-    GTree *groups;            /* MeterGroup, by topic and name */
-    GTree *topics;            /* MeterTopic, by name */
-    GTree *patterns;          /* of all settings for topics so far */
-    BrokerSettings *settings; /* the latest, or NULL */
-    NodeId server;            /* the last node that began to serve, or 0 */
-    uint64_t term;            /* in which it began */
+    uint64_t steady[METER_WAYS]; /* messages after the start; set by finish() */
+    GTree *clients;              /* a ladder of MeterClient */
+    GTree *producers;            /* a ladder of MeterProducer */
+    GTree *groups;               /* MeterGroup, by topic and name */
+    GTree *topics;               /* MeterTopic, by name */
+    GTree *patterns;             /* of all settings for topics so far */
+    BrokerSettings *settings;    /* the latest, or NULL */
+    NodeId server;               /* the last node that began to serve, or 0 */
+    uint64_t term;               /* in which it began */
     bool serving;
     MeterChart *chart; /* NULL: nothing is drawn */
 } Meter;
@@ -196,16 +194,13 @@ GPtrArray *meter_groups_ranked(const Meter *meter, bool by_peak);
 uint64_t meter_groups_backlog(const Meter *meter);
 
 /* message_metrics_waits.c */
-/* Returns when the start of the cluster ended for the last client so far. */
-SimTime meter_waits_startup(const Meter *meter);
 /* Call it for each message that is published. */
 void meter_waits_split(Meter *meter, MeterTopic *topic);
 /* The library of @producer has confirmed or abandoned @message. */
 void meter_waits_answered(Meter *meter, const MeterProducer *producer,
                           const MeterMessage *message);
 /* The group of @consumer takes @message for the first time. */
-void meter_waits_taken(Meter *meter, const MeterProducer *producer,
-                       const MeterMessage *message,
+void meter_waits_taken(Meter *meter, const MeterMessage *message,
                        const MeterClient *consumer);
 /* Counts MeterClient.skips as unconfirmed up to @until, and empties it. */
 void meter_waits_skipped(Meter *meter, MeterClient *client, SimTime until);

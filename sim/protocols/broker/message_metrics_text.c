@@ -102,14 +102,15 @@ put_way(const Meter *meter, GString *out, MeterWay way)
 {
     put_counts(meter, out, way);
     if (meter->steady[way] > 0) {
-        g_string_append_printf(out, "; steady rate %.1f/s",
+        g_string_append_printf(out, "; steady-%s-rate %.1f/s",
+                               way == METER_CONFIRM ? "confirm" : "delivery",
                                (double)meter_metrics_rate(meter, way, true) /
                                    1e3);
     }
     if (meter->waits[way].count > 0) {
         g_string_append(out, way == METER_CONFIRM
-                                 ? SUMMARY_GAP "steady confirm "
-                                 : SUMMARY_GAP "steady end-to-end ");
+                                 ? SUMMARY_GAP "steady-confirm "
+                                 : SUMMARY_GAP "steady-end-to-end ");
         meter_text_latency(meter, out, way);
     }
 }
@@ -178,15 +179,15 @@ meter_text_summarise(const void *family, GString *out)
     }
     put_way(meter, g_string_append(out, "  producers   "), METER_CONFIRM);
     if (meter->gap.longest > 0) {
-        put_time(out, SUMMARY_GAP "longest gap in service ",
-                 meter->gap.longest);
+        put_time(out, SUMMARY_GAP "steady-service-gap ", meter->gap.longest);
         g_string_append_printf(out, ", from %.3f s",
                                (double)meter->gap.longest_at / 1e9);
         if (meter->gap.unfinished == meter->gap.longest) {
             g_string_append(out, " to the end of the run");
         }
-        if (meter->first_gap > meter->gap.longest) {
-            put_time(out, ", apart from the start with ", meter->first_gap);
+        if (meter->whole_gap.longest > meter->gap.longest) {
+            put_time(out, "; with the start, service-gap ",
+                     meter->whole_gap.longest);
         }
     }
     if (worst != NULL || meter->untaken > 0) {

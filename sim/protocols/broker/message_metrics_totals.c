@@ -219,7 +219,7 @@ meter_metrics_rate(const Meter *meter, MeterWay way, bool steady)
         steady    ? meter->steady[way]
         : confirm ? counts[METER_CONFIRMED]
                   : counts[METER_DELIVERED] - counts[METER_REDELIVERED];
-    SimTime start = MAX(meter->first, steady ? meter->startup : 0);
+    SimTime start = MAX(meter->first, steady ? meter->startup->end : 0);
     SimTime end = confirm ? meter->last_outcome : meter->last;
 
     if (meter->gap.open > 0 || (!confirm && meter_groups_backlog(meter) > 0)) {
@@ -273,7 +273,7 @@ report(const Meter *meter, MetricsEach function, void *data)
         {meter->left_behind, grouped},
         {grouped ? ((MeterGroup *)groups->pdata[0])->peak : 0, grouped},
         {meter_groups_backlog(meter), grouped},
-        {MAX(meter->first_gap, meter->gap.longest), sent},
+        {meter->whole_gap.longest, sent},
         {meter_metrics_rate(meter, METER_CONFIRM, false), sent},
         {meter_metrics_rate(meter, METER_DELIVERY, false), sent},
         {histogram_quantile(confirm, 500000), confirm->count > 0},
@@ -298,7 +298,7 @@ report_steady(const Meter *meter, MetricsEach function, void *data)
 {
     const Histogram *waits = meter->waits;
     bool sent = meter->counts[METER_PUBLISHED] > 0;
-    bool later = sent && meter->last_published >= meter->startup;
+    bool later = sent && meter->last_published >= meter->startup->end;
     const Row rows[] = {
         {histogram_mean(&waits[METER_CONFIRM]), waits[METER_CONFIRM].count > 0},
         {histogram_quantile(&waits[METER_CONFIRM], 500000),
@@ -316,7 +316,7 @@ report_steady(const Meter *meter, MetricsEach function, void *data)
         {meter_metrics_rate(meter, METER_CONFIRM, true), later},
         {meter_metrics_rate(meter, METER_DELIVERY, true), later},
         {meter->gap.longest, sent},
-        {meter->gap.unfinished, sent},
+        {meter->whole_gap.unfinished, sent},
         {meter->open[METER_CONFIRM], sent},
         {meter->open[METER_DELIVERY], sent},
     };

@@ -3,30 +3,6 @@
  * that did not end with the time that it lasted. */
 #include "sim/protocols/broker/message_metrics.h"
 
-/* Returns when the start of the cluster ended for @client: with its first
- * connection or the first fault. Returns 0 if it began later, or if the start
- * has not ended in the first half of the run. */
-static SimTime
-start_of(const Meter *meter, const MeterClient *client)
-{
-    SimTime end = MIN(client->first_ready, meter->first_fault);
-
-    return client->early && end <= checks_scenario(meter->checks)->duration / 2
-               ? end
-               : 0;
-}
-
-SimTime
-meter_waits_startup(const Meter *meter)
-{
-    SimTime end = 0;
-
-    LADDER_EACH (node, meter->clients) {
-        end = MAX(end, start_of(meter, ladder_item(node)));
-    }
-    return end;
-}
-
 void
 meter_waits_split(Meter *meter, MeterTopic *topic)
 {
@@ -72,8 +48,7 @@ static void
 add(Meter *meter, MeterWay way, const MeterClient *client, MeterTopic *topic,
     SimTime since, SimTime until, bool open)
 {
-    SimTime start = MAX(since, start_of(meter, client));
-    SimTime time = broker_excess(until, start);
+    SimTime time = startup_after(meter->startup, since, until);
 
     histogram_add(&meter->waits[way], time);
     meter->open[way] += open;
@@ -93,13 +68,6 @@ add(Meter *meter, MeterWay way, const MeterClient *client, MeterTopic *topic,
     }
 }
 
-static SimTime
-due(const Meter *meter, const MeterProducer *producer,
-    const MeterMessage *message)
-{
-    return MAX(message->due, start_of(meter, producer->client));
-}
-
 void
 meter_waits_answered(Meter *meter, const MeterProducer *producer,
                      const MeterMessage *message)
@@ -109,11 +77,11 @@ meter_waits_answered(Meter *meter, const MeterProducer *producer,
 }
 
 void
-meter_waits_taken(Meter *meter, const MeterProducer *producer,
-                  const MeterMessage *message, const MeterClient *consumer)
+meter_waits_taken(Meter *meter, const MeterMessage *message,
+                  const MeterClient *consumer)
 {
-    add(meter, METER_DELIVERY, consumer, message->topic,
-        due(meter, producer, message), checks_now(meter->checks), false);
+    add(meter, METER_DELIVERY, consumer, message->topic, message->due,
+        checks_now(meter->checks), false);
 }
 
 void
@@ -122,8 +90,7 @@ meter_waits_skipped(Meter *meter, MeterClient *client, SimTime until)
     for (unsigned i = 0; i < client->skips->len; i++) {
         MeterSkip skip = g_array_index(client->skips, MeterSkip, i);
 
-        for (; skip.count > 0 && skip.at >= start_of(meter, client);
-             skip.count--) {
+        for (; skip.count > 0 && skip.at >= meter->startup->end; skip.count--) {
             add(meter, METER_CONFIRM, client, NULL, skip.at, until, true);
         }
     }
@@ -168,7 +135,7 @@ static void
 add_open(Meter *meter, const MeterProducer *producer,
          const MeterMessage *message)
 {
-    SimTime since = due(meter, producer, message);
+    SimTime since = MAX(message->due, meter->startup->end);
     SimTime given_up =
         message->confirmed ? meter->end : MIN(producer->ended, meter->end);
     bool explained = message->taken || !message->confirmed;
@@ -201,7 +168,6 @@ add_open(Meter *meter, const MeterProducer *producer,
 void
 meter_waits_finish(Meter *meter)
 {
-    meter->startup = meter_waits_startup(meter);
     LADDER_EACH (node, meter->groups) {
         MeterGroup *group = ladder_item(node);
 
@@ -225,7 +191,7 @@ meter_waits_finish(Meter *meter)
             const MeterMessage *message =
                 &g_array_index(producer->messages, MeterMessage, i);
 
-            if (message->published >= meter->startup) {
+            if (message->published >= meter->startup->end) {
                 meter->steady[METER_CONFIRM] += message->confirmed;
                 meter->steady[METER_DELIVERY] += message->deliveries;
             }

@@ -65,24 +65,29 @@ set_busy(Census *census, CensusNode *node, const TaskSpec *spec, int sign)
 
 /* Counts the wait of @task until now, unless it is counted or has not begun. */
 static void
-end_wait(Census *census, const CensusTask *task)
+end_wait(Census *census, CensusTask *task)
 {
     if (!task->started && task->queued != SIM_NEVER) {
+        SimTime wait = startup_after(checks_startup(census->checks),
+                                     task->queued, census->now);
+
+        task->steady_queued = census->now - wait;
         histogram_add(census->waits, census->now - task->queued);
+        histogram_add(census->steady_waits, wait);
         if (census->chart != NULL) {
             curve_add(&census->chart->waits, task->queued, task->queued + 1,
-                      census->now - task->queued, 1);
+                      wait, 1);
         }
     }
 }
 
 /* Counts the wait and the turnaround of @task until now. */
 static void
-end_task(Census *census, const CensusTask *task)
+end_task(Census *census, CensusTask *task)
 {
     end_wait(census, task);
     if (task->queued != SIM_NEVER) {
-        histogram_add(census->turnarounds, census->now - task->queued);
+        histogram_add(census->turnarounds, census->now - task->steady_queued);
     }
 }
 
@@ -212,6 +217,10 @@ on_command(Census *census, const Effect *command, Slice published)
         service_message_free(node->worker);
         node->worker = g_steal_pointer(&request->worker);
         set_busy(census, node, NULL, 0);
+        if (!census->has_worker && node->worker->capacity->slots > 0) {
+            census->has_worker = true;
+            startup_step(checks_startup(census->checks), 0, census->now);
+        }
     }
 }
 
@@ -260,6 +269,7 @@ observe(void *family, const Record *record)
         g_strcmp0(record->program, roster_program.name) == 0) {
         census->nodes = g_new0(CensusNode, NODE_SET_MAX + 1);
         census->waits = g_new0(Histogram, 1);
+        census->steady_waits = g_new0(Histogram, 1);
         census->turnarounds = g_new0(Histogram, 1);
     }
     if (census->nodes != NULL) {
@@ -331,6 +341,7 @@ destroy(void *family)
     g_tree_unref(census->tasks);
     g_free(census->nodes);
     g_free(census->waits);
+    g_free(census->steady_waits);
     g_free(census->turnarounds);
     g_free(census);
 }

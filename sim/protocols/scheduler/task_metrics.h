@@ -15,9 +15,10 @@ typedef struct CensusTask {
     uint64_t id;
     TaskSpec *spec;
     TaskState state;
-    SimTime queued; /* for the first time; SIM_NEVER: not yet */
-    bool periodic;  /* it has a cron, or a cron made it */
-    bool started;   /* ever */
+    SimTime queued;        /* for the first time; SIM_NEVER: not yet */
+    SimTime steady_queued; /* `queued`, or the end of the start if later */
+    bool periodic;         /* it has a cron, or a cron made it */
+    bool started;          /* ever */
     /* The attempt that runs, unless `node` is 0. */
     NodeId node;
     unsigned attempt;
@@ -77,7 +78,9 @@ typedef struct Census {
     uint64_t submitted, refused, results, delivered, useful_nodes;
     uint64_t unstarted; /* without tasks that ended before they were queued */
     bool addressed;     /* a task has a submitter */
-    Histogram *waits, *turnarounds;
+    Histogram *waits;
+    Histogram *steady_waits, *turnarounds; /* without the start */
+    bool has_worker;                       /* a node has offered a slot */
     /* Of all nodes. */
     uint64_t busy[CENSUS_RESOURCES], offered[CENSUS_RESOURCES];
     uint64_t cpus_max;             /* offered at one time */

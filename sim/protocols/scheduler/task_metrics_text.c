@@ -264,10 +264,11 @@ census_text_load(const Census *census, GString *out, const char *gap)
         g_string_append(out, "no task was queued");
         return;
     }
-    put_times(out, "wait", census->waits);
+    put_times(out, "steady-task-wait", census->steady_waits);
     put(out, census_unstarted(census),
         "never started (so these are lower bounds)");
-    put_times(g_string_append(out, gap), "turnaround", census->turnarounds);
+    put_times(g_string_append(out, gap), "steady-task-turnaround",
+              census->turnarounds);
     put(out, census_unfinished(census),
         "unfinished (so these are lower bounds)");
     put_utilisation(census, out, gap);

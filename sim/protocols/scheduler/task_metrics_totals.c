@@ -4,6 +4,8 @@
 
 #include "nodes/quantity.h"
 
+#define STEADY ", without the start of the cluster"
+
 const CompanionMetric census_metrics[] = {
     {"tasks_submitted", "tasks-submitted", false, "tasks",
      "tasks that the scheduler accepted or a cron made"},
@@ -58,15 +60,26 @@ const CompanionMetric census_metrics[] = {
     {"steady_task_turnaround_mean_ns", "steady-task-turnaround.mean", false,
      "ns",
      "the mean time from entering the queue to the end of a task, with all its "
-     "attempts"},
+     "attempts" STEADY},
+    {"steady_task_turnaround_p50_ns", "steady-task-turnaround.p50", false, "ns",
+     "the median turnaround time of a task" STEADY},
     {"steady_task_turnaround_p99_ns", "steady-task-turnaround.p99", false, "ns",
-     "the 99th percentile of the turnaround times of tasks"},
+     "the 99th percentile of the turnaround times of tasks" STEADY},
     {"steady_task_turnaround_max_ns", "steady-task-turnaround.max", false, "ns",
-     "the longest turnaround time of a task"},
+     "the longest turnaround time of a task" STEADY},
+    {"steady_task_wait_mean_ns", "steady-task-wait.mean", false, "ns",
+     "the mean wait of a task" STEADY},
+    {"steady_task_wait_p50_ns", "steady-task-wait.p50", false, "ns",
+     "the median wait of a task" STEADY},
+    {"steady_task_wait_p99_ns", "steady-task-wait.p99", false, "ns",
+     "the 99th percentile of the waits of tasks" STEADY},
+    {"steady_task_wait_max_ns", "steady-task-wait.max", false, "ns",
+     "the longest wait of a task" STEADY},
     {0}};
 
 const CompanionUnfinished census_metrics_unfinished[] = {
     {"task_wait_", "tasks_unstarted", "a task never started"},
+    {"steady_task_wait_", "tasks_unstarted", "a task never started"},
     {"steady_task_turnaround_", "tasks_unfinished",
      "a task is unfinished at the end"},
     {"makespan_", "makespan_open_ns", "a task is unfinished at the end"},
@@ -74,7 +87,8 @@ const CompanionUnfinished census_metrics_unfinished[] = {
 
 const CompanionTitle census_metrics_titles[] = {
     {"tasks_completed", "Completed tasks", true},
-    {"task_wait_mean_ns", "Mean wait for the first start", true},
+    {"steady_task_wait_mean_ns", "Mean wait in the queue", true},
+    {"task_wait_mean_ns", "Mean wait in the queue, with the start", false},
     {"utilisation_ppb", "Utilisation of the CPUs", true},
     {"makespan_ns", "First submission to last end", true},
     {"gpu_utilisation_ppb", "Utilisation of the GPUs", true},
@@ -82,11 +96,14 @@ const CompanionTitle census_metrics_titles[] = {
     {"steady_task_turnaround_mean_ns", "Mean time from queue to end", true},
     {"steady_task_turnaround_p99_ns",
      "99th percentile of the time from queue to end", false},
+    {"steady_task_turnaround_p50_ns", "Median time from queue to end", false},
     {"steady_task_turnaround_max_ns", "Longest time from queue to end", false},
-    {"task_wait_p50_ns", "Median wait for the first start", false},
-    {"task_wait_p99_ns", "99th percentile of the wait for the first start",
-     false},
-    {"task_wait_max_ns", "Longest wait for the first start", false},
+    {"steady_task_wait_p50_ns", "Median wait in the queue", false},
+    {"steady_task_wait_p99_ns", "99th percentile of the wait", false},
+    {"steady_task_wait_max_ns", "Longest wait in the queue", false},
+    {"task_wait_p50_ns", "Median wait in the queue, with the start", false},
+    {"task_wait_p99_ns", "99th percentile of the wait, with the start", false},
+    {"task_wait_max_ns", "Longest wait in the queue, with the start", false},
     {"makespan_open_ns", "First submission to the end of an unfinished run",
      false},
     {"tasks_submitted", "Accepted tasks", false},
@@ -168,8 +185,13 @@ report(const Census *census, MetricsEach function, void *data)
         {memory, has_memory},
         {gpus, has_gpus},
         {histogram_mean(turnarounds), turnarounds->count > 0},
+        {histogram_quantile(turnarounds, 500000), turnarounds->count > 0},
         {histogram_quantile(turnarounds, 990000), turnarounds->count > 0},
         {turnarounds->max, turnarounds->count > 0},
+        {histogram_mean(census->steady_waits), waited},
+        {histogram_quantile(census->steady_waits, 500000), waited},
+        {histogram_quantile(census->steady_waits, 990000), waited},
+        {census->steady_waits->max, waited},
     };
 
     G_STATIC_ASSERT(G_N_ELEMENTS(rows) + 1 == G_N_ELEMENTS(census_metrics));

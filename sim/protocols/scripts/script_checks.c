@@ -9,6 +9,7 @@
 #include "nodes/scripts/runtime.h"
 #include "nodes/scripts/modules/script_operation.h"
 #include "sim/companion/trace_words.h"
+#include "sim/metrics/lower_bounds.h"
 #include "sim/scenario/scenario.h"
 #include "sim/util/histogram.h"
 
@@ -80,6 +81,23 @@ script_checks_metric(void *family, NodeId host, const char *name,
     metric->value = MIN(value, INT64_MAX);
 }
 
+static uint64_t
+value_of(const ScriptMetric *metric)
+{
+    return metric->times != NULL
+               ? histogram_quantile(metric->times, metric->ppm)
+               : metric->value;
+}
+
+static uint64_t
+total_of(const void *family, const char *name)
+{
+    const ScriptMetric *metric =
+        g_hash_table_lookup(((const ScriptChecks *)family)->by_name, name);
+
+    return metric != NULL ? value_of(metric) : 0;
+}
+
 static void
 add_time(ScriptChecks *self, NodeId host, const char *prefix, uint64_t time)
 {
@@ -147,29 +165,18 @@ begin_operation(ScriptChecks *self, NodeId id, const char *name,
 }
 
 /* Operations that were planned after @open may have waited for a user, for less
- * than @waited. Their number is unknown, so a bound below it is in doubt. */
+ * than @waited. Their number is unknown. */
 static void
-doubt_bounds(ScriptChecks *self, const OpenOperation *open, SimTime waited)
+note_cut(ScriptChecks *self, NodeId id, const OpenOperation *open,
+         SimTime waited)
 {
-    for (char **line = checks_expect(self->checks)->criteria.lines;
-         line != NULL && *line != NULL; line++) {
-        Criterion one;
+    g_autofree char *prefix = g_strndup(open->name, open->blocks);
+    g_autofree char *time = g_strconcat(prefix, LOWER_BOUNDS_CUT, NULL);
+    g_autofree char *late = g_strconcat(prefix, LOWER_BOUNDS_CUT_LATE, NULL);
 
-        if (criterion_parse_any(*line, &one, NULL) && !one.at_least &&
-            strncmp(one.metric, open->name, open->blocks) == 0 &&
-            (g_str_has_suffix(one.metric, "_ns")
-                 ? waited > one.bound
-                 : g_str_has_suffix(one.metric, "_timeout") &&
-                       waited > open->grace)) {
-            g_autofree char *why = g_strdup_printf(
-                "%s is not certain: the load was cut off while all its users "
-                "were busy, and operations that waited for one are missing; "
-                "give it more users",
-                *line);
-
-            checks_doubt(self->checks, why);
-        }
-    }
+    script_checks_metric(self, id, time, MAX(total_of(self, time), waited),
+                         false);
+    script_checks_metric(self, id, late, waited > open->grace, true);
 }
 
 /* Counts the open operations of host @id with the time that they have waited
@@ -188,7 +195,7 @@ cut_operations(ScriptChecks *self, NodeId id, SimTime at)
         add_time(self, id, open->name, waited);
         script_checks_metric(self, id, timeouts, waited > open->grace, true);
         if (open->blocks > 0) {
-            doubt_bounds(self, open, waited);
+            note_cut(self, id, open, waited);
         }
     }
 }
@@ -374,14 +381,6 @@ finish(void *family, SimTime at)
     }
 }
 
-static uint64_t
-value_of(const ScriptMetric *metric)
-{
-    return metric->times != NULL
-               ? histogram_quantile(metric->times, metric->ppm)
-               : metric->value;
-}
-
 static void
 totals(const void *family, MetricsEach function, void *data)
 {
@@ -414,12 +413,16 @@ summarise_metrics(const ScriptChecks *self, GString *out)
     for (unsigned i = 0; i < sorted->len; i++) {
         const ScriptMetric *metric = sorted->pdata[i];
         bool full = out->len - start > SUMMARY_METRICS_SIZE;
+        const char *low = lower_bounds_reason(metric->name, value_of(metric),
+                                              total_of, self) != NULL
+                              ? "at least "
+                              : "";
         g_autofree char *text =
             full ? g_strdup_printf("and %u more in run.json", sorted->len - i)
             : g_str_has_suffix(metric->name, "_ns")
-                ? g_strdup_printf("%s %.3f ms", metric->name,
+                ? g_strdup_printf("%s %s%.3f ms", metric->name, low,
                                   (double)value_of(metric) / 1e6)
-                : g_strdup_printf("%s %" PRIu64, metric->name,
+                : g_strdup_printf("%s %s%" PRIu64, metric->name, low,
                                   value_of(metric));
 
         if (i > 0 && out->len - line + strlen(text) + 3 <= 80) {

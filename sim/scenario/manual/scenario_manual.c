@@ -95,7 +95,8 @@ static const char *const criteria[][2] = {
     {"outage <= 2 s",
      "longest time in which clients waited and no operation succeeded, the "
      "start of the run included; not judged if the run ends in an outage "
-     "(outage_open_ns) and the bound has not passed"},
+     "(outage_open_ns) and the bound has not passed. steady-outage leaves the "
+     "start out."},
     {"takeover-time <= 1 s",
      "longest time from the loss of a leader to the election of the next one "
      "that served clients; not judged if no node leads at the end and the "

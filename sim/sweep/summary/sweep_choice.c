@@ -44,6 +44,7 @@ static const struct {
     {"broker_confirms_milli_per_s", "steady_confirms_milli_per_s"},
     {"broker_end_to_end_p99_ns", "steady_end_to_end_p99_ns"},
     {"broker_gap_max_ns", "steady_gap_max_ns"},
+    {"task_wait_mean_ns", "steady_task_wait_mean_ns"},
     {"makespan_open_ns", "makespan_ns"},
 };
 
@@ -237,8 +238,7 @@ static bool
 is_built_in(const char *name)
 {
     return sweep_table_manual(name) != NULL || metrics_is_built_in(name) ||
-           g_regex_match_simple("^(faults_|steady_.*_(clients|topic)_)", name,
-                                0, 0);
+           g_str_has_prefix(name, "faults_");
 }
 
 /* Returns the metric that replaces @name, or NULL. */

@@ -53,6 +53,10 @@ static const Wait waits[] = {
      "Outage: clients waited and no operation succeeded. The start of the run "
      "is included.",
      "clients"},
+    {"steady_outage_max_ns", UNSERVED, "Longest outage after the start (ms)",
+     "Steady outage: clients waited and no operation succeeded. The start of "
+     "the cluster is left out.",
+     "clients"},
     {"recovery_ns", UNSERVED " OR " STALLED, "Recovery (ms)",
      "Recovery: from the last fault or heal until a new operation succeeded. "
      "It has not ended if the service stalled again for the last second.",
@@ -71,7 +75,8 @@ static LowerBound bound_of(const char *name);
 static void add_remark(SweepTableMetric *metric, char *condition, bool left_out,
                        const char *words);
 static bool only_grows(const SweepTableMetric *metric);
-static void add_reason(SweepTableMetric *metric, const LowerBound *row);
+static void add_reason(SweepTableMetric *metric, const char *applies,
+                       const char *reason);
 
 bool
 sweep_wait_metric(Results *results, SweepTableMetric *metric)
@@ -102,7 +107,7 @@ sweep_wait_latency(Results *results, SweepTableMetric *metric)
     }
 }
 
-/* @name must be a wait or a response time. */
+/* @name must be a wait or a steady latency. */
 static LowerBound
 bound_of(const char *name)
 {
@@ -111,22 +116,6 @@ bound_of(const char *name)
 
     g_assert(found);
     return bound;
-}
-
-/* Like lower_bounds_get(), but also knows the latencies of `load` in scripts.
- * Each of their operations has a count of time-outs. */
-static bool
-get_bound(Results *results, const char *name, unsigned number,
-          LowerBound *bound)
-{
-    if (lower_bounds_get(name, 0, bound) ||
-        !g_regex_match_simple("._(p50|p99|max)_ns$", name, 0, 0)) {
-        return lower_bounds_get(name, number, bound);
-    }
-    g_snprintf(bound->count, sizeof(bound->count), "%.*s_timeout",
-               (int)(strlen(name) - strlen("_max_ns")), name);
-    bound->reason = "operations timed out";
-    return number == 0 && sweep_wait_has(results, bound->count);
 }
 
 /* Lets captions say how many runs have failures that @metric leaves out. */
@@ -158,9 +147,15 @@ sweep_wait_companions(Results *results, SweepTableMetric *metric)
     LowerBound bound;
 
     add_missed(metric);
-    for (unsigned i = 0; get_bound(results, metric->name, i, &bound); i++) {
-        g_string_append_printf(any, " OR {%s} > 0", bound.count);
-        add_reason(metric, &bound);
+    for (unsigned i = 0; lower_bounds_get(metric->name, i, &bound); i++) {
+        g_autofree char *applies =
+            g_strdup_printf("{%s} * %u.0 > {%s} * %u.0", bound.count,
+                            100 - bound.percent, bound.rest, bound.percent);
+
+        if (sweep_wait_has(results, bound.count)) {
+            g_string_append_printf(any, " OR %s", applies);
+            add_reason(metric, applies, bound.reason);
+        }
     }
     metric->unfinished =
         g_strdup_printf("%s IS NULL AND (%s)", metric->expression, any->str);
@@ -177,9 +172,9 @@ only_grows(const SweepTableMetric *metric)
         metric->name, 0, 0);
 }
 
-/* Lets captions count the runs that are incomplete for the reason of @row. */
+/* Lets captions count the runs for which the SQL @applies is true. */
 static void
-add_reason(SweepTableMetric *metric, const LowerBound *row)
+add_reason(SweepTableMetric *metric, const char *applies, const char *reason)
 {
     const char *const cases[][2] = {
         {"NOT NULL",
@@ -189,11 +184,10 @@ add_reason(SweepTableMetric *metric, const LowerBound *row)
         {"NULL", "count as never"}};
 
     for (unsigned i = 0; i < G_N_ELEMENTS(cases); i++) {
-        g_autofree char *words =
-            g_strdup_printf("%s: %s", cases[i][1], row->reason);
+        g_autofree char *words = g_strdup_printf("%s: %s", cases[i][1], reason);
 
         add_remark(metric,
-                   g_strdup_printf("{%s} > 0 AND %s IS %s", row->count,
+                   g_strdup_printf("%s AND %s IS %s", applies,
                                    metric->expression, cases[i][0]),
                    false, words);
     }

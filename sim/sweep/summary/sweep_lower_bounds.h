@@ -19,7 +19,7 @@
  * @results have it. Otherwise returns false. */
 bool sweep_wait_metric(Results *results, SweepTableMetric *metric);
 /* Lets the latency @metric count as "never" if no operation succeeded, and
- * marks the lower bounds of a response time. */
+ * marks the lower bounds of a steady latency. */
 void sweep_wait_latency(Results *results, SweepTableMetric *metric);
 /* Applies the companions' lists of unfinished metrics to @metric, which has its
  * expression. The value of an incomplete run is a lower bound. An incomplete

@@ -10,10 +10,8 @@
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/summary/sweep_lower_bounds.h"
 
-#define WITHOUT_START                                                          \
-    " The start of the run, until the first leader or success, is left out "   \
-    "unless it takes more than half of the run."
-#define WITH_START " The start of the run is included."
+#define WITHOUT_START " The start of the cluster (startup_ns) is left out."
+#define WITH_START    " The start of the run is included."
 
 #define ENDED "({operations_ok} + {operations_fail} + {operations_info})"
 
@@ -37,7 +35,19 @@ static const Figure figures[] = {
      "CASE WHEN " ENDED " + {operations_open} > 0 THEN"
      "  1e12 * {operations_ok} / virtual_ns END",
      "Throughput (operations per second)",
-     "Throughput: operations that succeeded.", 1e-3}};
+     "Throughput: operations that succeeded.", 1e-3},
+    {"error-rate", "steady_error_rate_ppb",
+     "1e9 * ({operations_fail} + {operations_info}) / nullif(" ENDED ", 0)",
+     "Error rate (%)", "Error rate: operations that failed or got no answer.",
+     1e-7},
+    /* No run stores the following two. */
+    {"latency.max", "latency.max",
+     "nullif(max({latency_max_ns}, {open_max_ns}), 0)", "Latency, max (ms)",
+     "Latency: of operations that succeeded or were open at the end.", 1e-6},
+    {"messages-per-operation", "messages-per-operation",
+     "1.0 * messages_sent / nullif({operations_ok}, 0)",
+     "Messages per operation",
+     "Messages that were sent for each operation that succeeded.", 1}};
 
 #define LOAD_LATENCY                                                           \
     "Latency in load: failures are left out, and a time-out counts with the "  \

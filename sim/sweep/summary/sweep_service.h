@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Says how pictures and tables treat the figures of a service: availability,
- * throughput, response times and latencies. */
+ * throughput, error rate and latencies. */
 #ifndef SEEDBED_SWEEP_SERVICE_H
 #define SEEDBED_SWEEP_SERVICE_H
 

@@ -80,7 +80,10 @@ sweep_table_metric(const SweepTable *table, const char *name,
                                           "wall_ns",
                                           "cpu_ns"};
     const char *long_name = criterion_long_name(name);
-    g_autofree char *column = g_strconcat("metric_", long_name, NULL);
+    FaultKind kind = criterion_fault_kind(name);
+    g_autofree char *column = kind != FAULT_NONE
+                                  ? results_fault_column(kind, "applied")
+                                  : g_strconcat("metric_", long_name, NULL);
 
     *metric = (SweepTableMetric){.name = long_name};
     if (strcmp(name, FAILED) == 0) {

@@ -112,7 +112,10 @@ says 'end_when is met'
 # Operations that wait for a user are not known then.
 median='--set=expect.criteria=[load_a_p50_ns <= 100 ms]'
 run 2 "load{rate = '300/s', mix = {a = $hangs}}" "$median" "$(hit '1 s' kill)"
-says 'load_a_p50_ns <= 100 ms is not certain'
+says 'load_a_p50_ns <= 100 ms: not judged, the load was cut off'
+says 'load_a_p50_ns at least '
+says 'load_cut_late 0'
+says 'load_cut_ns [89][0-9.]+ ms'
 run 0 "load{rate = '300/s', mix = {a = $hangs}}" "$median" "$(hit '150 ms' kill)"
 run 0 'load{think = "1 ms", mix = {a = function() return now() < 1e8 end}}' \
     "$longest" "$(hit '1 s' kill)"

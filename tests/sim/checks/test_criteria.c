@@ -227,20 +227,20 @@ static const struct {
      "ok 100%"},
     {"the start has no errors", "error-rate <= 0%", LATE "9000 tick 1\n",
      "ok 0%"},
-    {"the start has no response time", "steady-latency.max <= 1 s",
+    {"the start has no latency", "steady-latency.max <= 1 s",
      LATE "9000 tick 1\n", "ok 20 ms"},
     {"a start of more than half of the run", "availability >= 100%",
      LATE "5000 tick 1\n", "NO 39.8"},
-    {"the response times of such a start", "steady-latency.max <= 1 s",
+    {"the latencies of such a start", "steady-latency.max <= 1 s",
      LATE "5000 tick 1\n", "NO 2.01 s"},
     {"a start without a leader", "steady-latency.max <= 1 s",
      UP "0 op 0\n2000 end 0 1\n2000 op 0\n2020 end 0 1\n9000 tick 1\n",
      "ok 20 ms"},
     {"nothing after the start", "steady-latency.max <= 1 s",
-     UP "0 op 0\n2000 end 0 1\n9000 tick 1\n", "NO 2 s"},
-    {"a fault ends the start", "availability >= 100%",
+     UP "0 op 0\n2000 end 0 1\n9000 tick 1\n", "--"},
+    {"a start with a fault is not left out", "availability >= 100%",
      UP "0 op 0\n1000 fault 0\n3000 role 1 3 1\n3000 end 0 1\n9000 tick 1\n",
-     "NO 75%"},
+     "NO 66.6"},
     {"a time-out", "steady-latency.max <= 1 s",
      LATE "4000 op 0\n6000 end 0 3\n9000 tick 1\n", "NO 2 s"},
     {"a time-out meets no bound", "steady-latency.max <= 3 s",
@@ -432,6 +432,10 @@ judge(const char *criterion, const char *run, bool safety)
     SimTime end = 0;
 
     stage.checks = checks_new(3, &expect);
+    about.startup = checks_startup(stage.checks);
+    /* The last line has the duration. */
+    *about.startup = startup_make(
+        g_ascii_strtoull(steps[g_strv_length(steps) - 2], NULL, 10) * SIM_MS);
     stage.metrics = metrics_new(NULL, &about, NULL);
     stage.criteria = criteria_new(3, &expect, stage.checks, stage.metrics);
     maker_init(&stage.maker, observe, &stage);

@@ -277,7 +277,7 @@ expect 2 "$seedbed" run "$scenarios/raft-partition.yaml" --no-out --seed 7 \
     --set 'duration=10 s'
 says '^  clients .*, [1-9][0-9]* without an answer'
 says 'availability [0-9.]+ %, steady-latency p50 '
-says '^ +longest outage 0\.[0-9]{3} s$'
+says '^ +steady-outage 0\.[0-9]{3} s$'
 says '^  faults +crash 0 of 1, partition 1 of 1$'
 says '^ +1 did not begin before the run ended$'
 

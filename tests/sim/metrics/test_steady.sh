@@ -41,7 +41,7 @@ elected() {
 
 # percent, pattern for the process: the quantile of the operations that ended.
 quantile() {
-    awk -F, -v start="$start" -v process="$2" 'NR > 1 && $1 >= start && $3 != 0 &&
+    awk -F, -v up="$(elected 0)" -v process="$2" 'NR > 1 && $1 >= up && $3 != 0 &&
         $5 ~ process { printf "%.0f\n", $2 - $1 }' out/operations.csv | sort -n |
         awk -v q="$1" '{ all[NR] = $1 } END { print all[int((NR * q + 99) / 100)] }'
 }
@@ -49,7 +49,8 @@ quantile() {
 # The end of the time in which clients are active. A client always waits or
 # thinks briefly, so an outage begins with a success or the next invocation.
 check_figures() {
-    start=$(elected 0)
+    start=$(awk -F, -v up="$(elected 0)" 'NR > 1 && $1 < up && $2 > end { end = $2 }
+        END { printf "%.0f", end }' out/operations.csv)
     is startup_ns "$start"
     figures=$(awk -F, -v start="$start" -v end="$1" 'NR > 1 {
             began[NR] = $1; ended[NR] = $2; outcome[NR] = $3
@@ -57,7 +58,7 @@ check_figures() {
         END {
             last = start
             for (i = 2; i <= NR; i++) {
-                if (outcome[i] == 0 || ended[i] < start) continue
+                if (outcome[i] == 0 || ended[i] < start + (outcome[i] != 1)) continue
                 all++
                 if (outcome[i] != 1) continue
                 ok++
@@ -98,9 +99,10 @@ for group in 0 1; do
 done
 run "$@" --set nodes.config.election_timeout=100..200ms \
     --set 'expect.criteria=[latency.max <= 2 s, takeover-time <= 1 s]'
-says 'takeover 0\.... s, first success [1-5]\.... s$'
+says 'takeover-time 0\.... s, failover-time [1-5]\.... s$'
 says "see the clients' timeout"
-says 'from 0\.... s on: availability [0-9.]+ %, steady-latency p50 [0-9.]+ ms, p99 at least '
+says 'startup +0\.... s;'
+says ' availability [0-9.]+ %, steady-latency p50 [0-9.]+ ms, p99 at least '
 says '^ +clients 1: p50 [0-9.]+ ms, p99 at least '
 says 'ok latency.max <= 2 s: .*operations that got no answer are left out'
 is steady_latency_p99_open_ns "$(metric steady_latency_p99_ns)"
@@ -119,11 +121,11 @@ expect 2 "$seedbed" run s.yaml --no-out "$@" \
 says 'not judged, too many operations got no answer'
 
 run --set duration=11s
-says 'takeover at least 1.000 s, first success at least 1.000 s$'
+says 'takeover-time at least 1.000 s, failover-time at least 1.000 s$'
 
 # The pause of a client is no failover time.
 run --set 'clients=[{start: 4 s, think: 14 s, timeout: 5 s}]'
-says 'leader: takeover [0-9.]+ s$'
+says 'leader: takeover-time [0-9.]+ s$'
 expect 0 "$seedbed" sweep s.yaml --no-out --jobs 1 --seeds 1..2 \
     --set 'clients=[{start: 4 s, think: 14 s, timeout: 5 s}]' --vary nodes.count=3,5
 says takeover-time
@@ -159,7 +161,7 @@ idle() {
 idle 0 'takeover-time <= 1 s'
 first=$(($(elected 3e9) - 3000000000)) second=$(($(elected 9e9) - 9000000000))
 is takeover_max_ns $((first > second ? first : second))
-says_not 'first success'
+says_not ', failover-time'
 is failover_time_max_idle_ns $(($(metric failover_time_max_ns) - first - second - 100000000)) 1.01
 is recovery_idle_ns 5e9 1.1
 idle 1 'failover-time <= 100 ms'

@@ -50,8 +50,8 @@ area() {
 
 ten 0 'confirm-rate >= 1660/s, confirm-rate <= 1670/s, end-to-end.p99.9 <= 1 s' \
     --trace text
-says '10 delivered; steady rate 11.0/s'
-says 'longest gap in service 6.0.. ms, from 1.000 s'
+says '10 delivered; steady-delivery-rate 11.0/s'
+says 'steady-service-gap 6.0.. ms, from 1.000 s'
 says 'largest backlog 10 \(t, g\)$'
 says_not 'leader|elections|operation'
 counts published=10 confirmed=10 redelivered=0 backlog_end=0 'confirm_p50_ns=60.{5}' \
@@ -163,7 +163,7 @@ expect 1 grep '"broker_end_to_end_.*" :' "$run/run.json"
 ten 1 'steady-end-to-end.p50 <= 300 ms' --set duration=1.35s
 steady 'end_to_end_mean_ns=272.{6}' end_to_end_max_ns=349999999
 counts deliveries_open=6 confirms_open=0 'end_to_end_mean_ns=156.{6}'
-says 'steady end-to-end .* max 350.000 ms; lower bounds, 6 unfinished'
+says 'steady-end-to-end .* max 350.000 ms; lower bounds, 6 unfinished'
 # Nobody waits after the consumer has left, or for a topic without a group. Its
 # ten messages only mark the value.
 ten 0 '' --set $consumer.messages=3 --set "$producer={topics: t u, messages: 20, batch: 10}"
@@ -194,7 +194,7 @@ slow_start() {
 }
 slow_start 0 'confirm.p99 >= 1 s, service-gap >= 1 s, steady-confirm.max <= 20 ms,
     steady-service-gap <= 20 ms, steady-confirm-rate >= 49/s, steady-confirm-rate <= 51/s'
-says 'apart from the start with [1-3]\.... s'
+says 'with the start, service-gap [1-3]\.... s'
 # A fault ends the start.
 slow_start 0 'steady-service-gap >= 2 s, steady-confirm.max >= 2 s' \
     --set 'faults.timed=[{at: 0.5 s, kind: pause, nodes: all, for: 2 s}]'

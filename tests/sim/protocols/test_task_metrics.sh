@@ -33,8 +33,8 @@ counts() {
 }
 
 run 0 'utilisation >= 82%, utilisation <= 84%, task-wait.max <= 4.1 s' --set expect.safety=false
-says 'wait mean 1.6 s, p50 2.0 s, p99 4.0 s, max 4.0 s'
-says 'turnaround mean 3.6 s, p50 4.0 s, p99 6.0 s, max 6.0 s'
+says 'steady-task-wait mean 1.6 s, p50 2.0 s, p99 4.0 s, max 4.0 s'
+says 'steady-task-turnaround mean 3.6 s, p50 4.0 s, p99 6.0 s, max 6.0 s'
 says 'utilisation 8... % of 2 CPUs from [0-9.]+ m?s to 7.. s'
 says ' 7\.... s  the last task ends: 5 of 5 completed'
 counts tasks_submitted=5 tasks_completed=5 task_attempts=5 task_nodes=1 tasks_unfinished=0 \

@@ -45,7 +45,7 @@ says '^  failovers   1, without a leader for 0\.[0-9]+ s$'
 expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --seed 7 \
     --out out --set 'expect={criteria: [failover-time <= 500 ms]}'
 says ' 5.674 s  a new operation succeeds'
-says '^  failover    after the loss of a leader: takeover 0\.... s, first success 0.674 s$'
+says '^  failover    after the loss of a leader: takeover-time 0\.... s, failover-time 0.674 s$'
 
 # A wait that has not ended breaks a bound that it has passed, and meets none.
 kill_all='{at: 2500 ms, kind: kill, nodes: all}'
@@ -58,7 +58,7 @@ waits() {
 waits 1 'failover-time <= 400 ms'
 waits 1 'failover_max_ns <= 400 ms'
 waits 1 'outage <= 400 ms'
-says 'longest outage 0.5.. s; the run ends in an outage$'
+says 'steady-outage 0.5.. s; the run ends in an outage$'
 waits 2 'failover_max_ns <= 2 s'
 says 'not judged, no node leads at the end of the run'
 for criterion in 'failover-time <= 2 s' 'failover_time_mean_ns <= 2 s' \

@@ -108,12 +108,11 @@ static const CompanionMetric metrics[] = {
      "headers of packets"},
     {"steady_messages_per_minute", "steady-messages-per-minute", false,
      "messages",
-     "the messages that a member sent in a minute, on average and without the "
-     "start of the group, which ends 5 periods after the last member has "
-     "joined all views"},
+     "the messages that a member sent in a minute, on average and from 5 "
+     "periods after the start of the cluster, when its news has died down"},
     {"steady_period_bytes", "steady-period-bytes", false, "bytes",
-     "the bytes that a member sent in one period, on average and without the "
-     "start of the group"},
+     "the bytes that a member sent in one period, in the same time as "
+     "`steady-messages-per-minute`"},
     {0}};
 
 static const CompanionUnfinished unfinished[] = {

@@ -25,8 +25,9 @@ typedef struct ViewsLoad {
     const Views *views;
     uint64_t pings;
     Sums sums; /* with the time of only those senders that have ended */
-    /* The start of the group ends at `steady`. `start` has the sums up to that
-     * time if `settled` is true. */
+    /* `steady` is SETTLING periods after the start of the cluster. `start` has
+     * the sums up to that time if `settled` is true. */
+    SimTime started_at, period;
     SimTime steady;
     bool settled;
     Sums start;
@@ -66,8 +67,16 @@ static void
 observe(void *family, const Record *record)
 {
     ViewsLoad *load = family;
+    const Startup *startup = checks_startup(load->views->checks);
     NodeId id = event_cell(record->event);
 
+    if (load->started_at != startup->end) {
+        load->started_at = startup->end;
+        load->steady =
+            startup->end +
+            MIN(load->period, (SIM_NEVER - startup->end) / SETTLING) * SETTLING;
+        load->settled = false;
+    }
     if (!load->settled && event_at(record->event) > load->steady) {
         load->start = sums_until(load, load->steady);
         load->settled = true;
@@ -118,7 +127,8 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
 {
     ViewsLoad *load = family;
     Sender *sender = &load->senders[id];
-    SimTime now = checks_now(load->views->checks);
+    Checks *checks = load->views->checks;
+    SimTime now = checks_now(checks);
 
     load->pings += probe == PROBE_VIEW_PING;
     sender->starts += probe == PROBE_VIEW_START;
@@ -128,12 +138,11 @@ on_probe(void *family, NodeId id, const uint64_t *values, uint32_t probe)
     if (probe == PROBE_VIEW_START && values[3] != 0) {
         *sender = (Sender){(Channel)values[3], values[2], now, sender->starts};
     }
-    if (sender->period != 0 && is_forming(load, id, probe)) {
-        SimTime settling =
-            MIN(sender->period, (SIM_NEVER - now) / SETTLING) * SETTLING;
-
-        load->steady = MAX(load->steady, now + settling);
-        load->settled = false;
+    load->period = MAX(load->period, sender->period);
+    /* A cluster with leaders works before its views are complete. */
+    if (is_forming(load, id, probe) &&
+        (checks_cluster(checks)->stated & STATEMENT_BIT(STATEMENT_ROLE)) == 0) {
+        startup_step(checks_startup(checks), 0, now);
     }
 }
 

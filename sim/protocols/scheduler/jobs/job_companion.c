@@ -21,8 +21,9 @@ typedef struct Tally {
     uint64_t cpus;            /* of the traced machine; 0: no header has them */
     GTree *due; /* a ladder of Due: the jobs that have no other fate yet */
     uint64_t delay_count;
-    unsigned __int128 delay_sum;
     SimTime delay_max;
+    unsigned __int128 steady_sum; /* of the delays without the start */
+    SimTime steady_max;
 } Tally;
 
 typedef struct Due {
@@ -31,11 +32,14 @@ typedef struct Due {
 } Due;
 
 static void
-count_delay(Tally *tally, SimTime delay)
+count_delay(Tally *tally, SimTime due, SimTime now)
 {
+    SimTime steady = startup_after(checks_startup(tally->checks), due, now);
+
     tally->delay_count++;
-    tally->delay_sum += delay;
-    tally->delay_max = MAX(tally->delay_max, delay);
+    tally->delay_max = MAX(tally->delay_max, now - due);
+    tally->steady_sum += steady;
+    tally->steady_max = MAX(tally->steady_max, steady);
 }
 
 static void
@@ -47,10 +51,13 @@ count_job(Tally *tally, NodeId client, const uint64_t *values)
 
     tally->fates[values[FATE]]++;
     g_tree_remove(tally->due, &due);
+    if (values[FATE] == JOB_SUBMITTED && tally->fates[JOB_SUBMITTED] == 1) {
+        startup_step(checks_startup(tally->checks), due.at, now);
+    }
     if (values[FATE] == JOB_DUE) {
         ladder_add(tally->due, &due, sizeof due);
     } else if (values[FATE] != JOB_TOO_LARGE) {
-        count_delay(tally, values[DELAY]);
+        count_delay(tally, due.at, now);
     } else {
         for (unsigned i = tally->needs[LINE] == 0 ? LINE : CPUS; i <= GPUS;
              i++) {
@@ -132,7 +139,7 @@ unconfirmed(const Tally *tally)
 static SimTime
 mean_delay(const Tally *tally)
 {
-    return (SimTime)(tally->delay_sum / MAX(tally->delay_count, 1));
+    return (SimTime)(tally->steady_sum / MAX(tally->delay_count, 1));
 }
 
 static uint64_t
@@ -160,13 +167,13 @@ finish(void *family, SimTime at)
     char text[256];
 
     LADDER_EACH (node, tally->due) {
-        count_delay(tally, at - ((const Due *)ladder_item(node))->at);
+        count_delay(tally, ((const Due *)ladder_item(node))->at, at);
     }
     g_snprintf(text, sizeof(text),
                "read, %" PRIu64
-               " submitted; delay before the queue: mean %.3f s, max %.3f s%s",
+               " submitted; steady-job-delay mean %.3f s, max %.3f s%s",
                tally->fates[JOB_SUBMITTED], (double)mean_delay(tally) / 1e9,
-               (double)tally->delay_max / 1e9,
+               (double)tally->steady_max / 1e9,
                unconfirmed(tally) > 0 ? " or more" : "");
     tell(tally, tally->trace[JOBS] + unusable(tally), text);
     tell(tally, tally->cpus, "CPUs in the traced machine (MaxProcs)");
@@ -207,9 +214,11 @@ static const CompanionMetric metrics[] = {
     {"job_delay_max_ns", "job-delay.max", true, "ns",
      "the longest time from a job's submit time until it was accepted or the "
      "run ended"},
-    {"steady_job_delay_mean_ns", "steady-job-delay.mean", true, "ns",
+    {"steady_job_delay_mean_ns", "steady-job-delay.mean", false, "ns",
      "the mean time from a job's submit time until it was accepted or the run "
-     "ended"},
+     "ended, without the start of the cluster"},
+    {"steady_job_delay_max_ns", "steady-job-delay.max", false, "ns",
+     "`job-delay.max` without the start of the cluster"},
     {0}};
 
 #define TOO_LARGE "jobs that fit no node were left out"
@@ -217,16 +226,18 @@ static const CompanionMetric metrics[] = {
 
 static const CompanionUnfinished unfinished[] = {
     {"job_delay_", "jobs_unconfirmed", HELD_BACK},
+    {"steady_job_delay_", "jobs_unconfirmed", HELD_BACK},
     {"makespan_ns", "jobs_unconfirmed", HELD_BACK},
     {"makespan_ns", "jobs_after_end", "the run ended before its job trace"},
     {"makespan_ns", "jobs_too_large", TOO_LARGE},
     {"task_wait_", "jobs_too_large", TOO_LARGE},
-    {"steady_task_turnaround_", "jobs_too_large", TOO_LARGE},
+    {"steady_task_", "jobs_too_large", TOO_LARGE},
     {0}};
 
 static const CompanionTitle titles[] = {
     {"steady_job_delay_mean_ns", "Mean delay of a job before the queue", true},
-    {"job_delay_max_ns", "Longest delay of a job before the queue", false},
+    {"steady_job_delay_max_ns", "Longest delay of a job", false},
+    {"job_delay_max_ns", "Longest delay of a job, with the start", false},
     {"jobs_submitted", "Accepted jobs", false},
     {"jobs_left_out", "Jobs that were left out", false},
     {"jobs_too_large", "Jobs that fit no node", true},
@@ -244,10 +255,12 @@ totals(const void *family, MetricsEach function, void *data)
                                unconfirmed(tally),
                                after_end(tally),
                                tally->delay_max,
-                               mean_delay(tally)};
+                               mean_delay(tally),
+                               tally->steady_max};
+    /* The last two need a job that was due. */
+    unsigned count = G_N_ELEMENTS(values) - (tally->delay_count > 0 ? 0 : 2);
 
-    for (unsigned i = 0; tally->trace[JOBS] > 0 && i < G_N_ELEMENTS(values);
-         i++) {
+    for (unsigned i = 0; tally->trace[JOBS] > 0 && i < count; i++) {
         function(data, metrics[i].name, values[i]);
     }
 }
