@@ -59,6 +59,7 @@ include nodes/scheduler/executor/local.mk
 include nodes/membership/cluster/local.mk
 include nodes/scheduler/jobs/local.mk
 include nodes/membership/steps/local.mk
+include nodes/web/local.mk
 include nodes/tlv/local.mk
 include nodes/broker/topics/local.mk
 include nodes/broker/local.mk

@@ -9,7 +9,7 @@ AM_TESTS_ENVIRONMENT = \
 
 LIBS_PROTO = libproto.a $(PROTOBUFC_LIBS) $(XXHASH_LIBS) $(DEFLATE_LIBS) \
 	$(GMODULE_LIBS) $(GLIB_LIBS)
-LIBS_NODES = libnodes.a $(LUA_LIBS) -lm $(LIBS_PROTO)
+LIBS_NODES = libnodes.a $(LUA_LIBS) $(WEB_LIBS) -lm $(LIBS_PROTO)
 LIBS_NETMODEL = libnetmodel.a $(LIBS_NODES)
 LIBS_SIM = $(filter %companion_table.o,$(libsim_a_OBJECTS)) \
 	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) \
@@ -52,6 +52,7 @@ include tests/nodes/membership/cluster/local.mk
 include tests/nodes/services/counter/local.mk
 include tests/nodes/membership/swim/local.mk
 include tests/nodes/tlv/local.mk
+include tests/nodes/web/local.mk
 include tests/nodes/broker/mycelium/local.mk
 include tests/nodes/services/kv/local.mk
 include tests/nodes/live/local.mk

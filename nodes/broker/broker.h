@@ -216,7 +216,7 @@ struct BrokerClient {
     SimTime timeout, silence; /* as in WELCOME */
     uint64_t window;
     Frame frame;
-    GString *http; /* the request so far, if it speaks HTTP */
+    struct WebRequest *http; /* if it speaks HTTP */
 
     GQueue requests; /* that wait for a topic */
     GQueue replies;  /* that wait for a record */

@@ -150,9 +150,7 @@ broker_client_free(BrokerClient *client)
     g_queue_clear_full(&client->requests, free_request);
     g_clear_pointer(&client->subscription, broker_subscribe_free);
     g_clear_pointer(&client->positions, g_hash_table_unref);
-    if (client->http != NULL) {
-        g_string_free(client->http, true);
-    }
+    g_clear_pointer(&client->http, web_request_free);
     g_free(client->guard);
     g_free(client);
 }
@@ -431,7 +429,7 @@ broker_client_bytes(Broker *broker, LinkId link, Slice bytes)
     /* The length of a packet begins with 0. */
     if (!client->spoke && (link_channel(link) == CHANNEL_HTTP ||
                            g_ascii_isupper(bytes.data[0]))) {
-        client->http = g_string_new(NULL);
+        client->http = web_request_new(REQUEST_MAX);
     }
     client->spoke = true;
     if (client->http != NULL) {
@@ -500,6 +498,8 @@ broker_client_tick(BrokerClient *client)
             broker_client_dismiss(
                 client, BROKER_UNAVAILABLE,
                 "the client was silent for connection_timeout");
+        } else if (client->http != NULL) {
+            broker_http_answer(client, 408, "the request took too long");
         } else {
             broker_client_close(client, 0);
         }

@@ -77,6 +77,9 @@ open_stream(LiveClient *client, LinkId link)
         return;
     }
     address = &client->setup.addresses[link_peer(link) - 1];
+    if (link_channel(link) == CHANNEL_HTTP && client->setup.http != NULL) {
+        address = &client->setup.http[link_peer(link) - 1];
+    }
     stream->fd = socket(address->socket.ss_family,
                         SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (stream->fd < 0 ||

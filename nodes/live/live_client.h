@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Runs a client program of the simulator against live nodes, in the calling
  * thread. The program has timers, and streams that it opens itself. All streams
- * to a node lead to one address of its listen.clients, whatever their channel.
+ * to a node lead to one address of its listen.clients, unless HTTP has its own.
  * Datagrams are lost. */
 #ifndef SEEDBED_LIVE_CLIENT_H
 #define SEEDBED_LIVE_CLIENT_H
@@ -20,6 +20,7 @@ typedef struct LiveClientSetup {
     /* Called after each step, for its probes and its EFFECT_HALT. */
     void (*observe)(void *observer, const Input *input, const Effects *fx);
     void *observer;
+    const LiveAddress *http; /* NULL, or the addresses for CHANNEL_HTTP */
 } LiveClientSetup;
 
 /* Gives the program its INPUT_START. The caller owns the result. */

@@ -61,7 +61,7 @@ liblive_a_SOURCES += %D%/network/live_tls_stream.c %D%/network/live_tls_stream.h
 liblive_a_SOURCES += %D%/network/live_unix.c %D%/network/live_unix.h
 liblive_a_SOURCES += %D%/live_wait.c %D%/live_wait.h
 liblive_a_SOURCES += %D%/identity/live_witnesses.c %D%/identity/live_witnesses.h
-LIBS_LIVE = liblive.a libnodes.a libproto.a $(LUA_LIBS) -lm \
+LIBS_LIVE = liblive.a libnodes.a libproto.a $(LUA_LIBS) $(WEB_LIBS) -lm \
 	$(UV_LIBS) $(OPENSSL_LIBS) $(PROTOBUFC_LIBS) \
 	$(XXHASH_LIBS) $(DEFLATE_LIBS) $(GMODULE_LIBS) $(GLIB_LIBS) -lpthread
 

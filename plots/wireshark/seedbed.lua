@@ -393,3 +393,4 @@ for port in pairs(channels) do
     DissectorTable.get("udp.port"):add(port, seedbed)
     DissectorTable.get("tcp.port"):add(port, seedbed)
 end
+DissectorTable.get("tcp.port"):add(46011, Dissector.get("http-over-tcp"))

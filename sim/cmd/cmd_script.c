@@ -20,9 +20,9 @@
 
 typedef struct Session {
     /* The command line. */
-    char *path, *nodes, *duration, *timeout, *history_path, **settings;
+    char *path, *nodes, *http, *duration, *timeout, *history_path, **settings;
     gboolean background;
-    GArray *addresses; /* LiveAddress */
+    GArray *addresses, *http_addresses; /* LiveAddress */
     SimTime end;
     /* What the script has done. */
     Checks *checks;
@@ -41,28 +41,34 @@ interrupt(G_GNUC_UNUSED int number)
 }
 
 static bool
-read_addresses(Session *session)
+read_addresses(const char *option, const char *text, GArray *addresses)
 {
-    g_auto(GStrv) list = g_strsplit(session->nodes ?: "", ",", -1);
+    g_auto(GStrv) list = g_strsplit(text ?: "", ",", -1);
     g_autoptr(GError) error = NULL;
     unsigned count = g_strv_length(list);
 
     if (count == 0 || count >= NODE_ID_MAX) {
         command_complain(VERB,
                          "found %u addresses, expected those of the "
-                         "nodes, as in --nodes unix:a.sock,unix:b.sock",
-                         count);
+                         "nodes, as in %s unix:a.sock,unix:b.sock",
+                         count, option);
         return false;
     }
-    g_array_set_size(session->addresses, count);
+    if (addresses->len > 0 && addresses->len != count) {
+        command_complain(VERB,
+                         "%s: found %u addresses, expected one for each node",
+                         option, count);
+        return false;
+    }
+    g_array_set_size(addresses, count);
     for (unsigned i = 0; i < count; i++) {
-        LiveAddress *to = &g_array_index(session->addresses, LiveAddress, i);
+        LiveAddress *to = &g_array_index(addresses, LiveAddress, i);
 
         if (!live_address_parse(to, list[i], &error) || to->tls) {
-            command_complain(VERB, "--nodes: %s",
+            command_complain(VERB, "%s: %s", option,
                              error != NULL ? error->message
                                            : "found tls:, expected a tcp: or "
-                                             "unix: address of listen.clients");
+                                             "unix: address");
             return false;
         }
     }
@@ -218,7 +224,7 @@ run(Session *session, const char *config, const char *bundle)
     session->family = script_checks_family.make(session->checks, NULL);
     client = live_client_new(&(LiveClientSetup){
         &script_program, script, (void *)session->addresses->data, count,
-        observe, session});
+        observe, session, (void *)session->http_addresses->data});
     while ((session->waits != NULL || session->background) &&
            checks_violations(session->checks)->len == 0 &&
            session->halted == NULL && !interrupted && !ferror(stdout) &&
@@ -242,7 +248,11 @@ load_and_run(Session *session)
     g_autoptr(GError) error = NULL;
     ScenarioScript script = {0};
     int status = RUN_BAD_ARGUMENTS;
-    bool good = read_addresses(session) && (config = make_config(session)) &&
+    bool good = read_addresses("--nodes", session->nodes, session->addresses) &&
+                read_addresses("--http", session->http ?: session->nodes,
+                               g_array_set_size(session->http_addresses,
+                                                session->addresses->len)) &&
+                (config = make_config(session)) &&
                 scenario_script_load(session->path, &script, &error);
 
     for (unsigned i = 0; good && script.sources[i] != NULL; i++) {
@@ -266,12 +276,15 @@ load_and_run(Session *session)
 int
 cmd_script(int argc, char **argv)
 {
-    Session session = {.addresses =
-                           g_array_new(FALSE, TRUE, sizeof(LiveAddress))};
+    Session session = {
+        .addresses = g_array_new(FALSE, TRUE, sizeof(LiveAddress)),
+        .http_addresses = g_array_new(FALSE, TRUE, sizeof(LiveAddress))};
     const GOptionEntry entries[] = {
         {"nodes", 0, 0, G_OPTION_ARG_FILENAME, &session.nodes,
          "where the nodes accept clients: tcp:HOST:PORT or unix:PATH",
          "ADDR[,ADDR...]"},
+        {"http", 0, 0, G_OPTION_ARG_FILENAME, &session.http,
+         "where they serve HTTP (default: as --nodes)", "ADDR[,ADDR...]"},
         {"config", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &session.settings,
          "a setting for the script's table config; may be repeated",
          "KEY=VALUE"},
@@ -293,7 +306,9 @@ cmd_script(int argc, char **argv)
     }
     g_array_unref(session.addresses);
     g_strfreev(session.settings);
+    g_array_unref(session.http_addresses);
     g_free(session.nodes);
+    g_free(session.http);
     g_free(session.duration);
     g_free(session.timeout);
     g_free(session.history_path);

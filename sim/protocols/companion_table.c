@@ -24,6 +24,7 @@
 static const CompanionChannel plain_channels[] = {
     {.channel = CHANNEL_ECHO, .name = "echo"},
     {.channel = CHANNEL_BROKER, .name = "broker"},
+    {.channel = CHANNEL_HTTP, .name = "http"},
     {0}};
 
 static const CompanionClient plain_clients[] = {

@@ -118,6 +118,27 @@ print_control(const Talk *talk, const Fact *fact)
     g_string_append_c(line->out, '\n');
 }
 
+/* Prints the text at the start of HTTP, or of a server's WebSocket message. */
+static void
+print_first_line(const Talk *talk, Slice bytes)
+{
+    size_t size = 0;
+
+    if (talk->channel != CHANNEL_HTTP) {
+        return;
+    }
+    if (talk->to_opener && bytes.size > 2 && bytes.data[0] == 0x81) {
+        bytes = slice_sub(bytes, bytes.data[1] == 126 ? 4 : 2, SIZE_MAX);
+    }
+    while (size < MIN(bytes.size, 100) && g_ascii_isprint(bytes.data[size])) {
+        size++;
+    }
+    if (size > 0) {
+        g_string_append_printf(talk->line->out, ": %.*s", (int)size,
+                               bytes.data);
+    }
+}
+
 /* Prints the bytes of a stream as the program wrote them. Usually these are
  * complete messages. Lost bytes are sent and printed again, so nothing needs to
  * be remembered. */
@@ -133,6 +154,7 @@ print_sent(Talk *talk, Slice bytes)
     trace_line_open(line, trace_words_channel(talk->channel), talk->self, '>');
     g_string_append_printf(line->out, "%zu bytes to ", bytes.size);
     trace_line_peer_message(line, talk->peer, talk->message);
+    print_first_line(talk, bytes);
     print_fate(line, talk->fate);
     g_string_append_c(line->out, '\n');
 }
@@ -153,6 +175,7 @@ print_stream(Talk *talk, LinkId link, Slice bytes)
     trace_line_open(line, trace_words_channel(talk->channel), talk->self, '<');
     g_string_append_printf(line->out, "%zu bytes from ", bytes.size);
     trace_line_peer_message(line, talk->peer, talk->message);
+    print_first_line(talk, bytes);
     if (waiting > 0) {
         g_string_append_printf(line->out, ": part of a message, %ld so far",
                                waiting);

@@ -19,6 +19,7 @@ FUZZERS += %D%/fuzz_tlv
 FUZZERS += %D%/fuzz_toml
 %C%_fuzz_toml_LDADD = libmycelium.a $(LDADD)
 FUZZERS += %D%/fuzz_trace
+FUZZERS += %D%/fuzz_web
 EXTRA_PROGRAMS += $(FUZZERS)
 %D%/%: LTO_LINK = -fsanitize=fuzzer
 

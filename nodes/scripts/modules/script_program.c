@@ -17,6 +17,12 @@ static const unsigned char cluster_text[] = {
 static const unsigned char history_text[] = {
 #include "nodes/scripts/modules/history.lua.h"
 };
+static const unsigned char http_text[] = {
+#include "nodes/scripts/modules/http.lua.h"
+};
+static const unsigned char websocket_text[] = {
+#include "nodes/scripts/modules/websocket.lua.h"
+};
 static const unsigned char kv_text[] = {
 #include "nodes/scripts/modules/kv.lua.h"
 };
@@ -42,6 +48,8 @@ offer_modules(lua_State *lua)
     OFFER("broker", broker_text, "broker.lua");
     OFFER("cluster", cluster_text, "cluster.lua");
     OFFER("history", history_text, "history.lua");
+    OFFER("http", http_text, "http.lua");
+    OFFER("websocket", websocket_text, "websocket.lua");
     OFFER("kv", kv_text, "kv.lua");
     OFFER("seedbed.load", load_text, "load.lua");
     OFFER("services", services_text, "services.lua");

@@ -1,0 +1,150 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- A client for HTTP/1.1 (RFC 9112). docs/scripts.md is its manual.
+local core = require "seedbed.core"
+local json = require "json"
+
+local http = {CHANNEL = 11}
+
+-- An older connection is not used again, because its server may be closing it.
+local IDLE_MAX = duration("4 s")
+local idle = {} -- lists of streams, by node
+
+local function deadline_of(limit)
+  return now() + duration(limit or core.host.timeout or "1 s")
+end
+
+-- These three raise a list with the reason if they cannot read.
+local function take(stream, size, deadline)
+  local bytes, why = stream:read(size, math.max(deadline - now(), 0))
+  return bytes or error({why})
+end
+
+local function take_headers(stream, deadline)
+  local headers = {}
+  for line in function() return take(stream, "line", deadline) end do
+    if line == "" then return headers end
+    local name, value = line:match("^([^:]+):%s*(.*)")
+    name = (name or error({"damaged"})):lower()
+    headers[name] = headers[name] and headers[name] .. ", " .. value or value
+  end
+end
+
+local function take_body(stream, headers, deadline)
+  local pieces = {}
+  if (headers["transfer-encoding"] or ""):lower():find("chunked$") then
+    repeat
+      local digits = take(stream, "line", deadline):match("^%x+")
+      local size = tonumber(digits or error({"damaged"}), 16)
+      pieces[#pieces + 1] = take(stream, size, deadline)
+      take_headers(stream, deadline) -- an empty line, or the trailer
+    until size == 0
+  elseif headers["content-length"] then
+    local digits = headers["content-length"]:match("^%d+") or error({"damaged"})
+    return take(stream, math.tointeger(digits) or error({"damaged"}), deadline)
+  else
+    repeat
+      local piece, why = stream:read(nil, math.max(deadline - now(), 0))
+      pieces[#pieces + 1] = piece or why == "closed" and "" or error({why})
+    until not piece
+  end
+  return table.concat(pieces)
+end
+
+local function take_answer(stream, deadline, method)
+  local version, digits =
+    take(stream, "line", deadline):match("^HTTP/1%.(%d) (%d%d%d)")
+  local status = tonumber(digits or error({"damaged"}))
+  local headers = take_headers(stream, deadline)
+  if status < 200 and status ~= 101 then
+    return take_answer(stream, deadline, method)
+  end
+  local empty = method == "HEAD" or status == 101 or status == 204 or status == 304
+  local answer = {status = status, headers = headers,
+                  body = empty and "" or take_body(stream, headers, deadline)}
+  if (headers["content-type"] or ""):find("json") then
+    local good, value = pcall(json.decode, answer.body)
+    if good then answer.json = value end
+  end
+  if version == "0" or (headers.connection or ""):lower():find("close") then
+    stream:close()
+  end
+  return answer
+end
+
+function http.read(stream, limit, method)
+  local good, answer = pcall(take_answer, stream, deadline_of(limit), method)
+  if good then
+    return answer
+  end
+  return nil, type(answer) == "table" and answer[1] or error(answer, 0)
+end
+
+local function compose(method, path, body, options)
+  local headers = {host = "localhost",
+                   authorization = options.token and "Bearer " .. options.token}
+  if type(body) == "table" then
+    body, headers["content-type"] = json.encode(body), "application/json"
+  end
+  headers["content-length"] = body and #body
+  for name, value in pairs(options.headers or {}) do
+    headers[name:lower()] = value
+  end
+  local lines = {("%s %s HTTP/1.1\r\n"):format(method, path)}
+  for name, value in pairs(headers) do
+    lines[#lines + 1] = name .. ": " .. value .. "\r\n"
+  end
+  return table.concat(lines) .. "\r\n" .. (body or "")
+end
+
+local function reuse(node)
+  idle[node] = idle[node] or {}
+  while #idle[node] > 0 do
+    local stream = table.remove(idle[node])
+    if stream.state == "open" and stream.unread == 0 and
+      now() - stream.used < IDLE_MAX then
+      return stream
+    end
+    stream:close()
+  end
+end
+
+function http.request(node, method, path, body, options)
+  options = options or {}
+  local deadline = deadline_of(options.limit)
+  local function fail(text, why)
+    error(("%s %s: " .. text):format(method, path:sub(1, 60), node, why), 0)
+  end
+  local bytes = compose(method, path, body, options)
+  local stream, why = reuse(node)
+  if not stream then
+    stream, why = connect(node, deadline - now(), http.CHANNEL)
+  end
+  if not stream then
+    fail("failed: no connection to node %s (%s)", why)
+  end
+  local answer
+  local _ <close> = setmetatable({}, {__close = function()
+    return answer or stream:close()
+  end})
+  stream:write(bytes)
+  answer, why = http.read(stream, math.max(deadline - now(), 0), method)
+  if not answer then
+    fail("timeout: no answer from node %s (%s); it may have happened", why)
+  elseif answer.status == 101 then
+    answer.stream = stream
+  elseif stream.state == "open" then
+    stream.used = now()
+    table.insert(idle[node], stream)
+  end
+  return answer
+end
+
+function http.get(node, path, options)
+  return http.request(node, "GET", path, nil, options)
+end
+
+function http.post(node, path, body, options)
+  return http.request(node, "POST", path, body or "", options)
+end
+
+return http

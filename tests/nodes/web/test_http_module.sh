@@ -1,0 +1,69 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The module http, against a script with unusual answers, and against the broker.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
+cd "$folder"
+
+cat >answers.yaml <<'END'
+duration: 5 s
+network: {stream: {read: 9 B}}
+nodes:
+  count: 1
+  script: |
+    local answers = {
+      chunks = "HTTP/1.1 100 Continue\r\n\r\nHTTP/1.1 200 OK\r\nContent-Type: application/json\r\n" ..
+        'Transfer-Encoding: chunked\r\n\r\n2;x\r\n{"\r\n5\r\na":1}\r\n0\r\nT: 1\r\n\r\n',
+      head = "HTTP/1.1 200 OK\r\nContent-Length: 9\r\n\r\n",
+      rest = "HTTP/1.0 404 Not Found\r\n\r\nall the rest",
+      noise = "hello\r\n", silent = ""}
+    listen(function(stream)
+      count("connections")
+      for line in function() return stream:read("line") end do
+        local name = line:match(" /(%a+) ")
+        stream:write(answers[name] or "")
+        if name == "rest" then return end
+      end
+    end, 11)
+clients:
+  - script: |
+      local http = require "http"
+      assert(http.get(1, "/chunks").json.a == 1)
+      assert(http.request(1, "HEAD", "/head").body == "")
+      local answer = http.get(1, "/rest")
+      assert(answer.status == 404 and answer.body == "all the rest")
+      assert(select(2, pcall(http.get, 1, "/noise")):find(": timeout: .*damaged"))
+      assert(select(2, pcall(http.get, 1, "/silent")):find(": timeout: .*%(timeout"))
+      fault{kind = "kill", nodes = "n1"}
+      assert(select(2, pcall(http.get, 1, "/chunks")):find(": failed: "))
+expect: {criteria: [connections <= 3]}
+END
+expect 0 "$seedbed" run answers.yaml --no-out
+
+cat >broker.yaml <<'END'
+duration: 10 s
+nodes: {count: 1, program: broker}
+clients:
+  - script: |
+      local http = require "http"
+      sleep("100 ms")
+      assert(http.get(1, "/health?a").body == "ok\n")
+      assert(http.get(1, "/metrics").body:find("seedbed_broker_memory_bytes"))
+      assert(http.request(1, "HEAD", "/metrics").status == 200)
+      assert(http.post(1, "/metrics").status == 400)
+      assert(http.get(1, "/" .. ("a"):rep(9000)).status == 414)
+      local slow = connect(1, nil, http.CHANNEL)
+      slow:write("GET /hea")
+      assert(http.read(slow, "6 s").status == 408)
+END
+expect 0 "$seedbed" run broker.yaml --out broker --trace text --capture pcap
+grep -q ' http 2 > .*: GET /health?a HTTP/1.1' broker/trace.txt ||
+    fail "the trace lacks the request"
+grep -q ' http 2 < .*: HTTP/1.1 414 URI' broker/trace.txt || fail "the trace lacks the answer"
+command -v tshark >/dev/null || exit 0
+source=$srcdir
+. "$srcdir/tests/helpers/tshark.sh"
+some 'http.request.uri == "/metrics"'
+some 'http.response.code == 408'
+check_filters broker/*.pcap
