@@ -38,7 +38,9 @@ front_calls_move(FrontCall *call, CallState state)
         front->parked--;
         front->parked_bytes -= size_of(call);
     }
-    if (to != NULL) {
+    if (to == &front->held && call->envelope.verb == ENVELOPE_OPEN) {
+        g_queue_push_head_link(to, &call->place); /* others may wait for it */
+    } else if (to != NULL) {
         g_queue_push_tail_link(to, &call->place);
     }
     call->state = state;

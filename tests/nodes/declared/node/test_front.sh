@@ -7,7 +7,8 @@ set -eu
 seedbed=$PWD/seedbed
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
-cp tests/nodes/declared/node/bank.so "${srcdir:-.}/tests/nodes/declared/node/front.lua" "$work"
+here=tests/nodes/declared/node
+cp $here/*.so "${srcdir:-.}/$here/front.lua" "${srcdir:-.}/$here/guest.yaml" "$work"
 cd "$work"
 
 fail() {
@@ -37,4 +38,5 @@ done
 check barrier platform
 # The follower asks the leader how far it has to be.
 check prompt ./bank.so 'reads: log, follower_reads: "off"'
+"$seedbed" sweep guest.yaml --seeds 1..6 >out 2>&1 || fail "guest: $(cat out)"
 echo "100%: Checks: 1, Failures: 0, Errors: 0"
