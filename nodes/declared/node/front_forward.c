@@ -20,6 +20,7 @@ front_forward_ready(Front *front, Effects *fx)
         forward->link = link_stream(front->raft->leader, CHANNEL_FORWARD,
                                     ++forward->number);
         frame_init(&forward->frame, 2 * DECLARED_ANSWER_MAX);
+        forward->heard_at = front->input->now;
         effects_open(fx, forward->link);
     }
     return forward->up;
@@ -68,6 +69,7 @@ on_replies(Front *front, Slice bytes, Effects *fx)
     FrameStatus status;
     ServiceReply reply;
 
+    front->forward.heard_at = front->input->now;
     frame_feed(&front->forward.frame, bytes);
     while ((status = frame_next(&front->forward.frame, &bytes)) ==
                FRAME_READY &&

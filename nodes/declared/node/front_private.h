@@ -53,6 +53,7 @@ typedef struct FrontForward {
     LinkId link; /* 0: none */
     uint32_t number;
     bool up;
+    SimTime heard_at; /* when it was opened, or has last brought bytes */
     Frame frame;
     GByteArray *out;  /* the requests of this step */
     bool hurry;       /* a call has fallen behind in this step */

@@ -102,8 +102,9 @@ on_deadline(FrontCall *call, Effects *fx)
         call->doubtful |= front_is_command(call) && state != CALL_HELD;
         front_calls_give_up(call, SERVICE_NOT_LEADER, fx);
         /* TCP may take long to notice that the network works again. */
-        if (state == CALL_FORWARDED ||
-            (state == CALL_HELD && !front->forward.up)) {
+        if (front->input->now - front->forward.heard_at >=
+                front_timeouts(front, FRONT_HOLD) &&
+            (state == CALL_FORWARDED || !front->forward.up)) {
             front_forward_close(front, fx);
         }
     }

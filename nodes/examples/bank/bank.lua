@@ -14,6 +14,9 @@ spawn(function()
   for paid = 1, PAYMENTS do
     bank.transfer({from = name, to = "shop", amount = 1}, anywhere())
     assert(bank.account({name = name}, anywhere()).balance == PAYMENTS - paid)
+    -- A stale answer may be from before any payment, even from before the account.
+    local missing, old = services.refusal(bank.account, {name = name}, {stale = true})
+    assert(missing == "not_found" or old.balance >= PAYMENTS - paid)
     sleep("0..80 ms")
   end
   assert(services.refusal(bank.transfer, {from = name, to = "shop", amount = 1}) == "overdrawn")

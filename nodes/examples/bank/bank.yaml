@@ -6,7 +6,7 @@ duration: "20 s"
 nodes:
   count: 3
   program: ./bank.so
-  config: {snapshot_threshold: "30", snapshot_trailing: "4"}
+  config: {snapshot_threshold: "10", snapshot_trailing: "2"}
 
 network:
   links: "delay 2ms 1ms loss 0.5%"

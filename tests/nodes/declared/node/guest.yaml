@@ -12,14 +12,17 @@ faults:
   start: "500 ms"
   stop: "4 s"
   budget: quorum
+  # Calls pile up, and some reach their time limit when the partition ends.
+  timed: [{at: "1 s", kind: partition, nodes: n1, for: "4 s"}]
   random:
     - {kind: crash, every: "3 s", nodes: one, for: "100..1000 ms"}
     - {kind: stop, every: "3 s", nodes: leader, for: "50..800 ms"}
     - {kind: pause, every: "2 s", nodes: one, for: "50..1200 ms"}
-    - {kind: partition, every: "2 s", nodes: leader, for: "0.3..4 s"}
+    - {kind: partition, every: "2 s", nodes: leader, for: "0.3..2 s"}
 expect:
   script: |
     local balances = latest("probe 1000")
+    on("raft.commit", function(commit) assert(commit.index < 4000, "too many retries") end)
     at_end("paid", function()
       return balances[1][1] > 50 and balances[2][1] > 50 and balances[3][1] > 50
     end)

@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 #
-# The node program of declared services in the simulator: the cases of front.lua.
+# The node program of declared services in the simulator: the cases of front.lua,
+# calls of a guest, and the example of the bank.
 set -eu
 
 seedbed=$PWD/seedbed
@@ -9,6 +10,7 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 here=tests/nodes/declared/node
 cp $here/*.so "${srcdir:-.}/$here/front.lua" "${srcdir:-.}/$here/guest.yaml" "$work"
+cp "${srcdir:-.}"/nodes/examples/bank/bank.[ly]* "$work"
 cd "$work"
 
 fail() {
@@ -28,8 +30,8 @@ nodes:
 network: {links: "delay 1ms"}
 clients: [{script_file: front.lua, start: "1 s", config: {case: $1}}]
 END
-    "$seedbed" run "$1.yaml" --seed "${SEED:-1}" --no-out >out 2>&1 ||
-        fail "$*: exit $?: $(cat out)"
+    "$seedbed" run "$1.yaml" --seed "${SEED:-1}" --no-out >said 2>&1 ||
+        fail "$*: exit $?: $(cat said)"
 }
 
 for case in sessions nonsense election prompt cut_off crowd large memory settings doubt; do
@@ -38,5 +40,13 @@ done
 check barrier platform
 # The follower asks the leader how far it has to be.
 check prompt ./bank.so 'reads: log, follower_reads: "off"'
-"$seedbed" sweep guest.yaml --seeds 1..6 >out 2>&1 || fail "guest: $(cat out)"
+"$seedbed" sweep guest.yaml --seeds 1..6 >said 2>&1 || fail "guest: $(cat said)"
+
+for seed in 1 2 3 4; do
+    "$seedbed" run bank.yaml --seed $seed --out bank$seed >said 2>&1 || fail "bank: $(cat said)"
+done
+grep -q '"raft-install-log-replaced" : [1-9]' bank?/run.json || fail "no snapshot was installed"
+"$seedbed" run bank.yaml --seed 1 --isolation process --out apart >said 2>&1 || fail "$(cat said)"
+[ "$(grep '"digest"' bank1/run.json)" = "$(grep '"digest"' apart/run.json)" ] ||
+    fail "the digest differs in processes"
 echo "100%: Checks: 1, Failures: 0, Errors: 0"
