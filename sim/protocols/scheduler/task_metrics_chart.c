@@ -179,7 +179,7 @@ draw_nodes(const Census *census, Charts *charts)
 static void
 draw_load(const Census *census, Charts *charts, SimTime end)
 {
-    ChartUnit unit = charts_unit(census->waits->max / 20);
+    ChartUnit unit = charts_unit(census->steady_waits->max / 20);
     g_autofree char *mean = g_strdup_printf("mean (%s)", unit.name);
     g_autofree char *longest = g_strdup_printf("longest (%s)", unit.name);
     g_autoptr(GString) text = g_string_new("Tasks: ");
