@@ -1,0 +1,65 @@
+# Users of all services, under faults of all kinds. Each seed draws the cluster,
+# the network and the faults. Nothing acknowledged may be lost, no money may appear
+# or vanish, no lock may have two holders, and no tenant may see another's data.
+#
+#     seedbed sweep tests/scenarios/platform/swarm.yaml --seeds 1..1000
+
+title: All services of the platform under all faults
+duration: 60 s
+end_when: [verified >= 3]
+
+nodes:
+  count: {choose: [3, 3, 4, 5]}
+  program: platform
+  clock: {offset: 0..1 s, drift: 0..500 ppm}
+  config:
+    experiments_active_max: 1
+    experiments_delay: 300 ms
+    election_timeout: {choose: [100..200 ms, 150..300 ms, 300..900 ms]}
+    batch_max_entries: {choose: [1, 3, 1024]}
+    snapshot_threshold: {choose: [30, 200, 8192]}
+    snapshot_trailing: {choose: [0, 10, 100]}
+    snapshot_chunk: {choose: [4 KiB, 256 KiB]}
+    pre_vote: {choose: ["on", "on", "off"]}
+    reads: {choose: [log, index, index]}
+    follower_reads: {choose: ["on", "on", "off"]}
+
+network:
+  links:
+    choose:
+      - delay 1ms 500us
+      - delay 5ms 4ms 25% distribution pareto loss 1%
+      - delay 2ms 1ms loss gemodel 1% 20% duplicate 1% corrupt 0.2% reorder 5% 25%
+      - delay 20ms 10ms distribution normal loss 0.5%
+  stream: {retry: 50..200 ms, reset: 1..5 s}
+
+disk:
+  sync: 0.2..8 ms
+
+clients:
+  - {name: users, count: 3, script_file: swarm.lua, timeout: {choose: [300 ms, 1 s, 3 s]}}
+
+faults:
+  start: 1 s
+  stop: 7 s
+  overlap: 6
+  budget: {choose: [quorum, quorum, none]}
+  random:
+    - {kind: clog, every: 8 s, nodes: leader, for: 1..4 s}
+    - {kind: memory, every: 8 s, nodes: one, amount: 16 KiB, for: 0.2..2 s}
+  nemesis: [partition, kill, pause, clock, packet, disk]
+  swarm: {on: 50%, strength: 0.25..4}
+
+buggify: {choose: [on, off]}
+
+expect:
+  safety: true
+  criteria: [verified >= 3]
+  script: |
+    local holder, token = nil, 0
+    on("enters", function(lock, user)
+      assert(holder == nil, "two holders")
+      assert(lock.token > token, "the token has not grown")
+      holder, token = user, lock.token
+    end)
+    on("leaves", function() holder = nil end)
