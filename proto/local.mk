@@ -8,6 +8,7 @@ PROTO_FILES += %D%/call.proto
 PROTO_FILES += %D%/registry.proto %D%/events.proto %D%/config.proto
 PROTO_FILES += %D%/coordination.proto %D%/economics.proto
 PROTO_FILES += %D%/telemetry.proto %D%/experiments.proto
+PROTO_FILES += %D%/gateway.proto
 PROTO_C = $(PROTO_FILES:.proto=.pb-c.c)
 PROTO_H = $(PROTO_FILES:.proto=.pb-c.h)
 

@@ -16,8 +16,9 @@ EMBEDDED_LUA = %D%/protobuf.lua %D%/protobuf_schema.lua
 EXTRA_DIST += $(EMBEDDED_LUA)
 BUILT_SOURCES += $(EMBEDDED_LUA:=.h)
 CLEANFILES += $(EMBEDDED_LUA:=.h)
+EMBED = $(AM_V_GEN)$(MKDIR_P) $(@D) && \
+	od -An -v -tu1 $< | sed 's/[0-9][0-9]*/&,/g' >$@.tmp && mv $@.tmp $@
 %.lua.h: %.lua
-	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
-	  od -An -v -tu1 $< | sed 's/[0-9][0-9]*/&,/g' >$@.tmp && mv $@.tmp $@
+	$(EMBED)
 
 EXTRA_DIST += %D%/README.md

@@ -8,3 +8,5 @@ libnodes_a_SOURCES += %D%/coordination.c %D%/economics.c
 libnodes_a_SOURCES += %D%/experiments.c %D%/analysis.c %D%/analysis.h
 
 EXTRA_DIST += %D%/README.md
+
+include nodes/platform/gateway/local.mk

@@ -2,6 +2,8 @@
 /* The list of services. */
 #include "nodes/platform/platform.h"
 
+#include "nodes/platform/gateway/gateway.h"
+
 const Declared *const platform_services[] = {
     &registry_service,     &events_service,
     &config_service,       &telemetry_service,
@@ -12,7 +14,8 @@ const Declared *const platform_services[] = {
 static void *
 make(const NodeSetup *setup, char *error, size_t error_size)
 {
-    return declared_make(platform_services, setup, error, error_size);
+    return front_make(platform_services, &gateway_guest, setup, error,
+                      error_size);
 }
 
 const NodeProgram platform_program = {

@@ -2,3 +2,5 @@
 UNIT_TESTS += %D%/test_platform_calls
 EXTRA_DIST += %D%/replica.h
 UNIT_TESTS += %D%/test_platform_random
+SHELL_TESTS += %D%/test_gateway.sh %D%/test_gateway_page.sh
+EXTRA_DIST += %D%/live_gateway.sh %D%/browse.js

@@ -1,0 +1,266 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The settings of one node: users, their tokens, and limits. */
+#include "nodes/platform/gateway/gateway.h"
+#include "proto/gateway.pb-c.h"
+
+/* {"alg":"HS256","typ":"JWT"}. The header of a token chooses nothing. */
+#define TOKEN_HEADER "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9"
+
+static const char *const roles[] = {"", "viewer", "operator", "experimenter",
+                                    "admin"};
+
+static GatewayTenant *
+tenant_named(Gateway *gateway, const char *name)
+{
+    GatewayTenant *tenant = g_hash_table_lookup(gateway->tenants, name);
+
+    if (tenant == NULL) {
+        tenant = g_new0(GatewayTenant, 1);
+        g_strlcpy(tenant->name, name, sizeof tenant->name);
+        g_hash_table_insert(gateway->tenants, tenant->name, tenant);
+    }
+    return tenant;
+}
+
+/* Returns false unless @text is a new user. It keeps pointers into @text. */
+static bool
+add_user(Gateway *gateway, GHashTable *users, char *text)
+{
+    GatewayUser user = {.role = ROLE_ADMIN};
+    const char *role;
+
+    user.name = strsep(&text, ":");
+    user.password = strsep(&text, ":");
+    role = strsep(&text, ":");
+    while (user.role != ROLE_DEFAULT && g_strcmp0(role, roles[user.role])) {
+        user.role--;
+    }
+    if (user.role == ROLE_DEFAULT || !*user.name || !*user.password ||
+        (text != NULL && (!*text || strlen(text) > 63 || strchr(text, ':')))) {
+        return false;
+    }
+    user.tenant = tenant_named(gateway, text ?: "");
+    return g_hash_table_insert(users, (char *)user.name,
+                               g_memdup2(&user, sizeof user));
+}
+
+/* No message repeats a password or the secret, because messages are logged. */
+bool
+gateway_configure(void *self, const char *config, GString *rest, char *error,
+                  size_t error_size)
+{
+    Gateway *gateway = self;
+    g_autofree GatewaySettings *new = g_new(GatewaySettings, 1);
+    g_autoptr(GHashTable) users =
+        g_hash_table_new_full(g_str_hash, g_str_equal, NULL, g_free);
+    const SimTime day = 86400 * SIM_S;
+    const ConfigKey keys[] = {
+        {"gateway_users", CONFIG_TEXT, new->users, 0, sizeof new->users - 1,
+         ""},
+        {"gateway_secret", CONFIG_TEXT, new->secret, 0, sizeof new->secret - 1,
+         ""},
+        {"gateway_hosts", CONFIG_TEXT, new->hosts, 0, sizeof new->hosts - 1,
+         ""},
+        {"gateway_token_lifetime", CONFIG_DURATION, &new->token_lifetime, SIM_S,
+         366 * day, ""},
+        {"gateway_tenant_rate", CONFIG_COUNT, &new->rate, 1, 1000000, ""},
+        {"gateway_tenant_connections", CONFIG_COUNT, &new->tenant_connections,
+         1, NODE_ID_MAX, ""},
+        {"gateway_connections", CONFIG_COUNT, &new->limits.connections, 1,
+         NODE_ID_MAX, ""},
+        {"gateway_request_timeout", CONFIG_DURATION, &new->limits.request_time,
+         SIM_S, day, ""},
+        {"gateway_idle_timeout", CONFIG_DURATION, &new->limits.idle_time, SIM_S,
+         day, ""}};
+
+    *new = (GatewaySettings){
+        .limits = {2048, DECLARED_REQUEST_MAX, 10 * SIM_S, 60 * SIM_S},
+        .rate = 10000,
+        .tenant_connections = 256,
+        .token_lifetime = 3600 * SIM_S};
+    if (!config_take(config, keys, G_N_ELEMENTS(keys), rest, error,
+                     error_size)) {
+        for (unsigned i = 0; i < 2; i++) {
+            if (g_str_has_prefix(error, keys[i].name)) {
+                g_snprintf(error, error_size, "%s: is too long, or given twice",
+                           keys[i].name);
+            }
+        }
+        return false;
+    }
+    for (char *left = new->users, *word; (word = strsep(&left, " \t"));) {
+        if (*word != '\0' && !add_user(gateway, users, word)) {
+            g_snprintf(
+                error, error_size,
+                "gateway_users: expected a new NAME:PASSWORD:ROLE[:TENANT] at "
+                "byte %td; roles are viewer, operator, experimenter and admin",
+                word - new->users + 1);
+            return false;
+        }
+    }
+    if (*new->users ? strlen(new->secret) < 32 : *new->secret != '\0') {
+        g_strlcpy(error,
+                  "gateway_secret: expected 32 or more random characters "
+                  "together with gateway_users, or neither",
+                  error_size);
+        return false;
+    }
+    gateway->limits = new->limits;
+    g_free(gateway->settings);
+    gateway->settings = g_steal_pointer(&new);
+    g_clear_pointer(&gateway->users, g_hash_table_unref);
+    gateway->users = g_steal_pointer(&users);
+    gateway->anybody =
+        (GatewayUser){"", "", ROLE_ADMIN, tenant_named(gateway, "")};
+    return true;
+}
+
+/* Counts one, unless that exceeds @rate a second after a burst of @burst. */
+static bool
+allow(Gateway *gateway, SimTime *due, uint64_t rate, uint64_t burst)
+{
+    SimTime now = front_input(gateway->front)->now, pause = SIM_S / rate;
+    SimTime next = MAX(*due, now) + pause;
+
+    *due = next <= now + burst * pause ? next : *due;
+    return next <= now + burst * pause;
+}
+
+bool
+gateway_allow_request(GatewayClient *client)
+{
+    uint64_t rate = client->gateway->settings->rate;
+
+    return *client->tenant->name == '\0' ||
+           allow(client->gateway, &client->tenant->due, rate, rate);
+}
+
+/* Returns base64url without padding. */
+static char *
+encode(const uint8_t *bytes, size_t size)
+{
+    char *text = g_base64_encode(bytes, size);
+
+    return g_strdelimit(g_strdelimit(g_strdelimit(text, "+", '-'), "/", '_'),
+                        "=", '\0');
+}
+
+static char *
+sign(const Gateway *gateway, const char *text)
+{
+    const char *secret = gateway->settings->secret;
+    GHmac *hmac =
+        g_hmac_new(G_CHECKSUM_SHA256, (const guchar *)secret, strlen(secret));
+    uint8_t digest[32];
+
+    g_hmac_update(hmac, (const guchar *)text, -1);
+    g_hmac_get_digest(hmac, digest, &(gsize){sizeof digest});
+    g_hmac_unref(hmac);
+    return encode(digest, sizeof digest);
+}
+
+/* Its time does not depend on where @given differs. */
+static bool
+is_signature(const Gateway *gateway, const char *text, const char *given)
+{
+    g_autofree char *right = sign(gateway, text);
+    volatile int difference = 0;
+
+    if (strlen(given) != strlen(right)) {
+        return false;
+    }
+    for (size_t i = 0; right[i] != '\0'; i++) {
+        difference |= right[i] ^ given[i];
+    }
+    return difference == 0;
+}
+
+const GatewayUser *
+gateway_login(Gateway *gateway, const char *name, const char *password,
+              bool *locked)
+{
+    const GatewayUser *user = g_hash_table_lookup(gateway->users, name);
+    SimTime *due = &gateway->wrong_passwords[g_str_hash(name) % 256];
+    SimTime after_failure = *due;
+    g_autofree char *given = sign(gateway, password);
+
+    *locked = !allow(gateway, &after_failure, 1, 10);
+    if (is_signature(gateway, user != NULL ? user->password : "", given) &&
+        user != NULL && !*locked) {
+        return user;
+    }
+    *due = after_failure;
+    return NULL;
+}
+
+Slice
+gateway_grant(Gateway *gateway, const GatewayUser *user)
+{
+    uint64_t expires = (front_input(gateway->front)->wall +
+                        gateway->settings->token_lifetime) /
+                       SIM_S;
+    Slice claims = gateway_json(
+        gateway, &gateway__claims__descriptor,
+        &(Gateway__Claims){.sub = (char *)user->name, .exp = expires});
+    g_autofree char *encoded = encode(claims.data, claims.size);
+    g_autofree char *text = g_strconcat(TOKEN_HEADER ".", encoded, NULL);
+    g_autofree char *signature = sign(gateway, text);
+    g_autofree char *token = g_strconcat(text, ".", signature, NULL);
+
+    return gateway_json(gateway, &gateway__grant__descriptor,
+                        &(Gateway__Grant){.token = token,
+                                          .expires = expires,
+                                          .role = (char *)roles[user->role],
+                                          .tenant = user->tenant->name});
+}
+
+const GatewayUser *
+gateway_verify(Gateway *gateway, const char *token)
+{
+    const char *start = strchr(token, '.'), *end = strrchr(token, '.');
+    g_autofree char *text = NULL;
+    g_autofree guchar *json = NULL;
+    const Gateway__Claims *claims;
+    gsize size;
+
+    if (g_hash_table_size(gateway->users) == 0) {
+        return &gateway->anybody;
+    }
+    text = g_strdup_printf("%.*s%c==", (int)(end != start ? end - token : 0),
+                           token, 0);
+    if (end == start || !is_signature(gateway, text, end + 1)) {
+        return NULL;
+    }
+    text[end - token] = '='; /* GLib needs padding, and ignores what is extra */
+    json = g_base64_decode(
+        g_strdelimit(g_strdelimit(text + (start - token) + 1, "-", '+'), "_",
+                     '/'),
+        &size);
+    claims = gateway_read(gateway, &gateway__claims__descriptor,
+                          slice_of(json, size));
+    return claims != NULL &&
+                   front_input(gateway->front)->wall / SIM_S < claims->exp
+               ? g_hash_table_lookup(gateway->users, claims->sub)
+               : NULL;
+}
+
+/* Without users, a site could also point its own name at this node. */
+bool
+gateway_is_foreign(const Gateway *gateway, const WebRequest *request)
+{
+    const char *host = web_request_header(request, "Host") ?: "localhost";
+    const char *origin = web_request_header(request, "Origin");
+    const char *site = origin != NULL ? strstr(origin, "://") : NULL;
+    g_auto(GStrv) listed = g_strsplit(gateway->settings->hosts, " ", -1);
+    const char *const *hosts = (const char *const *)listed;
+    g_autofree char *name = g_ascii_strdown(host, (gssize)strcspn(host, ":"));
+
+    if (origin != NULL &&
+        (site == NULL ||
+         (strcmp(site + 3, host) != 0 && !g_strv_contains(hosts, site + 3)))) {
+        return true;
+    }
+    return g_hash_table_size(gateway->users) == 0 && *name != '[' &&
+           strcmp(name, "localhost") != 0 && !g_hostname_is_ip_address(name) &&
+           !g_strv_contains(hosts, name);
+}

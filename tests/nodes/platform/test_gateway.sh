@@ -1,0 +1,86 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The gateway in the simulator, and live with clients that others have written.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+expect 0 "$seedbed" run "$scenarios/platform/gateway.yaml" --no-out
+/usr/bin/python3 -c 'import websockets' && command -v curl && command -v promtool || exit 77
+. "$srcdir/tests/nodes/platform/live_gateway.sh"
+peers=1
+
+# Without users, everybody may do everything, except for other web sites.
+serve 1
+await_leader
+ask 200 /api/experiments/create -d '{"name": "first", "nodes": ["a"]}' \
+    -H 'Transfer-Encoding: chunked' -H 'Expect: 100-continue' -H "Origin: $url"
+ask 200 '/api/experiments/get?id=1&stale' --http2
+says '"name":"first"'
+ask 403 /api/experiments/create -d '{"name": "x"}' -H 'Origin: http://site.example'
+ask 403 /api/experiments/create -d '{"name": "x"}' -H 'Origin: null'
+ask 403 /api/experiments/list -H 'Host: site.example'
+ask 400 /api/experiments/create -d '{"name": "x"}' -H 'Idempotency-Key: 1'
+head -c 2000000 /dev/zero >large
+ask 413 /api/experiments/create --data-binary @large -H Expect:
+ask 200 /api/telemetry/record -d '{"samples": [{"name": "a.b"}, {"name": "a_b"},
+    {"name": "c", "kind": "gauge", "value": -2, "labels": {"x.y": "\"\\\n", "x_y": "1"}},
+    {"name": "d", "kind": "histogram", "value": 7}]}'
+ask 200 /metrics
+says '^seedbed_leader 1$'
+says '^seedbed_telemetry_value\{name="c",.*\} -2$'
+promtool check metrics <stdout || fail "promtool refuses the metrics"
+cat >t.lua <<'END'
+local socket = assert(require("websocket").connect(1, "/ws"))
+socket:send{subscribe = "experiments.created", after = 0}
+assert(socket:next().subscribed and socket:next().data.name == "first")
+assert(require("http").get(1, "/api/experiments/get?id=1").json.name ==
+         require("services").experiments.get{id = 1}.name)
+END
+expect 0 "$seedbed" script t.lua --nodes unix:client1 --http "tcp:127.0.0.1:$port" --timeout 60s
+
+# Users come with a reload. No mistake shows a password in the log.
+echo 'config.gateway_users = ann:hunter2:admin' >>conf1
+kill -HUP "$(cat pid1)"
+logs 1 'gateway_secret: expected 32'
+ask 200 /api/experiments/list
+echo "$SECRET" >>conf1
+kill -HUP "$(cat pid1)"
+for _ in $(seq 600); do
+    curl -q -sf --noproxy '*' -o stdout "$url/metrics" || break
+    sleep 0.1
+done
+ask 401 /api/experiments/list
+ask 401 /metrics -u ann:wrong
+ask 200 /metrics -u ann:hunter2 -H 'Host: site.example'
+ask 200 /login -d '{"user": "ann", "password": "hunter2"}'
+
+/usr/bin/python3 - "$port" "${SECRET##* }" <<'END' || fail "the WebSocket client has failed"
+import asyncio, base64, hmac, json, socket, sys, websockets
+port, secret = int(sys.argv[1]), sys.argv[2].encode()
+token = json.load(open("stdout"))["token"]
+signed, signature = token.rsplit(".", 1)
+assert base64.urlsafe_b64decode(signature + "=") == hmac.digest(secret, signed.encode(), "sha256")
+
+def post(path, body):
+    """The answer has to come although this client closes its own direction."""
+    with socket.create_connection(("127.0.0.1", port)) as stream:
+        stream.sendall(f"POST {path} HTTP/1.1\r\nHost: n\r\nAuthorization: Bearer {token}\r\n"
+                       f"Content-Length: {len(body)}\r\n\r\n{body}".encode())
+        stream.shutdown(socket.SHUT_WR)
+        assert stream.makefile().readline().startswith("HTTP/1.1 200")
+
+async def main():
+    async with websockets.connect(f"ws://127.0.0.1:{port}/ws?token={token}") as ws:
+        await ws.send(['{"subscribe"', ': "news.>"}'])  # in two frames
+        assert json.loads(await ws.recv())["subscribed"] == "news.>"
+        await (await ws.ping())
+        for size in [1, 200] + [100000] * 5:
+            post("/api/events/publish", json.dumps({"topic": "news.a", "data": "é" + "x" * size}))
+            assert json.loads(await ws.recv())["data"] == "é" + "x" * size
+        await ws.send("x" * 5000)
+        await ws.wait_closed()
+        assert ws.close_code == 1009
+
+asyncio.run(asyncio.wait_for(main(), 120))
+END
+stop 1
+if grep -r -l 'hunter2\|only-for-this' log1 data1; then fail "a secret was written"; fi
