@@ -61,7 +61,7 @@ end
 local function read_phases(keys, prefix)
   local phases, before = {}, {users = 0, stop = core.now()}
   for i, own in ipairs(keys.phases or {{}}) do
-    check_keys(own, "duration users rate think ramp mix")
+    check_keys(own, "duration users rate even think ramp mix")
     local function get(key) return own[key] == nil and keys[key] or own[key] end
     local users, length = get "users" or 1, get "duration"
     expect(math.type(users) == "integer" and users >= 0 and users <= USERS_MAX,
@@ -75,7 +75,9 @@ local function read_phases(keys, prefix)
       ramp = core.duration(get "ramp" or 0), think = get "think",
       users = users, first_users = before.users,
       rate = get "rate" and read_rate(get "rate"), first_rate = before.rate or 0,
-      mix = read_mix(get "mix", prefix)}
+      even = get "even", kept = get "even", mix = read_mix(get "mix", prefix)}
+    expect(not get "even" or (phases[i].rate or 0) > 0 and phases[i].ramp == 0, "even",
+           get "even", "a rate above 0 and no ramp with it")
     before = phases[i]
   end
   expect(#phases > 0, "phases", "none", "at least one")
@@ -83,14 +85,14 @@ local function read_phases(keys, prefix)
 end
 
 -- Returns the next planned start of an open loop, or nil if the phase has no
--- more before `stop`. Starts are a Poisson process. During a ramp, they are drawn
--- at the highest rate and thinned out (Lewis and Shedler, 1979).
+-- more before `stop`. Starts are even, or a Poisson process. During a ramp, they are
+-- drawn at the highest rate and thinned out (Lewis and Shedler, 1979).
 local function next_start(phase, stop)
   while phase.next < stop do
     local at, kept = phase.next, phase.kept
     local ramps = at < phase.start + phase.ramp
     local most = ramps and math.max(phase.rate, phase.first_rate) or phase.rate
-    local gap = most > 0 and -math.log(1 - math.random()) / most or NEVER
+    local gap = most > 0 and (phase.even and 1 or -math.log(1 - math.random())) / most or NEVER
     local limit = math.min(ramps and phase.start + phase.ramp or NEVER, phase.stop)
     phase.next = at + math.floor(math.min(gap + 0.5, limit - at))
     phase.kept = phase.next < limit and (not ramps or math.random() * most <
@@ -264,7 +266,7 @@ local function drive(run, grace)
 end
 
 return function(keys)
-  check_keys(keys, "duration users rate think ramp mix phases name grace")
+  check_keys(keys, "duration users rate even think ramp mix phases name grace")
   local prefix = tostring(keys.name or "load") .. "_"
   local run = {phases = read_phases(keys, prefix), prefix = prefix, key = last_key,
                tasks = {}, busy = {}, since = {}, free = 0,

@@ -20,6 +20,8 @@ clients:
         {duration = "3 s", rate = "60000/min", ramp = "2 s"}}}
       near(totals.ok, 3000)
 
+      assert(load{name = "even", rate = "100/s", even = true, duration = "100 ms",
+                  mix = {op = work("1 ms")}}.ok == 10)
       totals = load{name = "closed", think = "9 ms", mix = {op = work("1 ms")}, phases = {
         {duration = "1 s", users = 40, ramp = "1 s"},
         {duration = "1 s", users = 0, ramp = "1 s"}}}
