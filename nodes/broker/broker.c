@@ -85,6 +85,8 @@ broker_work(Broker *broker)
     while ((client = g_queue_pop_head(&broker->closed_clients)) != NULL) {
         broker_client_free(client);
     }
+    broker->topic_work += topic_sweep(
+        &broker->memory, broker_excess(BROKER_WORK_MAX, broker->topic_work));
     topic_evict(&broker->memory,
                 MIN(broker->settings.cache_size, broker->memory_budget / 4));
 }
@@ -96,6 +98,7 @@ broker_is_behind(const Broker *broker)
            broker->unfed_clients.length > 0 || broker->reload.unfinished ||
            broker->leaving_clients.length > 0 ||
            broker->dropped_groups.length > 0 ||
+           broker->memory.discarded.length > 0 ||
            broker->postponed_clients.length > 0 || broker->page != NULL ||
            broker->next_page_clients.length > 0;
 }
@@ -191,6 +194,7 @@ broker_resign(Broker *broker)
         }
     }
     broker_group_sweep(broker);
+    topic_sweep(&broker->memory, BROKER_WORK_MAX);
 }
 
 static bool

@@ -250,6 +250,7 @@ destroy(void *node)
     while ((topic = ladder_first(broker->topics)) != NULL) {
         broker_topic_free(topic);
     }
+    topic_sweep(&broker->memory, UINT64_MAX);
     g_queue_clear_full(&broker->dropped_groups,
                        (GDestroyNotify)g_ptr_array_unref);
     g_clear_pointer(&broker->page, broker_metrics_free);

@@ -256,7 +256,7 @@ broker_topic_free(BrokerTopic *topic)
     g_tree_unref(topic->named);
     g_tree_unref(topic->promised);
     g_clear_pointer(&topic->journal, journal_free);
-    topic_free(topic->stored);
+    topic_discard(topic->stored);
     g_free(topic);
 }
 

@@ -360,7 +360,10 @@ void raft_handle(Raft *raft, const Input *input, Effects *fx);
 void raft_end(Raft *raft, Effects *fx);
 
 /* Appends a command to the log of the leader, as an entry of @kind RAFT_COMMAND
- * or RAFT_SERVICE, or as RAFT_NOOP for apply_optional(). @data is kept. Returns the index of the command, or 0 if this node is not the leader. The command is applied when it is committed. If the role changes first, it may or may not be committed later. */
+ * or RAFT_SERVICE, or as RAFT_NOOP for apply_optional(). @data is kept. Returns
+ * the index of the command, or 0 if this node is not the leader. The command is
+ * applied when it is committed. If the role changes first, it may or may not be
+ * committed later. */
 uint64_t raft_propose(Raft *raft, RaftEntryKind kind, Slice data, Effects *fx);
 
 /* The functions below are for the parts of Raft only. */

@@ -19,7 +19,7 @@
 
 #define JOURNAL_PREFIX         "broker-"
 #define JOURNAL_SCRATCH_PREFIX "spill-"
-/* The number of the journal of TOPIC_INTERNAL. Older releases skip its files. */
+/* The number of the journal of TOPIC_INTERNAL, which older releases skip. */
 #define JOURNAL_INTERNAL 0u
 
 typedef struct Journal Journal;
@@ -31,7 +31,7 @@ typedef struct JournalShelf {
     void (*apply)(void *owner, const TopicRecord *record);
     GTree *requests; /* a ladder of JournalRequest */
     uint64_t last_number;
-    /* The last file of JOURNAL_INTERNAL at the start, even an unreadable one. */
+    /* The last file of JOURNAL_INTERNAL at the start, even if unreadable. */
     uint64_t internal_segment;
     unsigned failing; /* journals with an `error` */
 } JournalShelf;

@@ -44,17 +44,6 @@ remove_batches(Topic *topic, uint64_t offset, uint64_t end)
     }
 }
 
-void
-topic_free(Topic *topic)
-{
-    remove_batches(topic, 0, UINT64_MAX);
-    refund(topic, topic->held);
-    g_tree_unref(topic->batches);
-    g_tree_unref(topic->producers);
-    g_tree_unref(topic->cursors);
-    g_free(topic);
-}
-
 /* ---- frames in memory ---- */
 
 /* Frames stay in the block in which they arrived. They are copied only if they
@@ -124,6 +113,35 @@ topic_remove(Topic *topic, TopicBatch *batch)
     topic->hash ^= batch->hash;
     drop_frames(topic->memory, batch);
     g_tree_remove(topic->batches, batch);
+}
+
+void
+topic_discard(Topic *topic)
+{
+    refund(topic, topic->held);
+    g_queue_push_tail(&topic->memory->discarded, topic);
+}
+
+uint64_t
+topic_sweep(TopicMemory *memory, uint64_t most)
+{
+    uint64_t count = 0;
+
+    for (; count < most && memory->discarded.length > 0; count++) {
+        Topic *topic = g_queue_peek_head(&memory->discarded);
+        TopicBatch *batch = ladder_first(topic->batches);
+
+        if (batch != NULL) {
+            drop_frames(memory, batch);
+            g_tree_remove(topic->batches, batch);
+        } else {
+            g_tree_unref(topic->batches);
+            g_tree_unref(topic->producers);
+            g_tree_unref(topic->cursors);
+            g_free(g_queue_pop_head(&memory->discarded));
+        }
+    }
+    return count;
 }
 
 Slice

@@ -32,9 +32,10 @@ typedef struct TopicProducer {
 
 /* The memory of all topics of a broker. It is all zero at first. */
 typedef struct TopicMemory {
-    uint64_t held;   /* the sum of Topic.held */
-    uint64_t cached; /* bytes in `cache` */
-    GQueue cache;    /* TopicBatch, in the order in which they were added */
+    uint64_t held;    /* the sum of Topic.held */
+    uint64_t cached;  /* bytes in `cache` */
+    GQueue cache;     /* TopicBatch, in the order in which they were added */
+    GQueue discarded; /* Topic that topic_sweep() has to free */
 } TopicMemory;
 
 typedef struct Topic {
@@ -55,7 +56,10 @@ typedef struct Topic {
 } Topic;
 
 Topic *topic_new(const char *name, uint64_t epoch, TopicMemory *memory);
-void topic_free(Topic *topic);
+/* Takes @topic out of TopicMemory.held, and leaves it to topic_sweep(). */
+void topic_discard(Topic *topic);
+/* Frees up to @most discarded batches and topics. Returns how many. */
+uint64_t topic_sweep(TopicMemory *memory, uint64_t most);
 
 /* Applies a valid record, and keeps its frames. */
 void topic_apply(Topic *topic, const TopicRecord *record);

@@ -510,6 +510,22 @@ START_TEST(serves_between_the_pieces)
 }
 END_TEST
 
+START_TEST(frees_many_messages_in_pieces)
+{
+    BrokerRig *rig = broker_rig_new("max_topics=1 retention_size=1GiB");
+
+    for (unsigned i = 0; i < 10000; i++) {
+        broker_rig_do(rig, PUB "a");
+    }
+    broker_rig_do(rig, "wait 11000");
+    rig->interrupts = true;
+    ck_assert_str_eq(broker_rig_do(rig, "3 subscribe body=u"), "");
+    ck_assert_uint_ne(rig->instant_id, 0);
+    ck_assert_uint_eq(metric(rig, "memory_bytes"), 0);
+    broker_rig_free(rig);
+}
+END_TEST
+
 /* The first piece of a reload names the topics; the last counts the rest. */
 START_TEST(a_long_reload_tells_what_it_kept)
 {
@@ -627,6 +643,7 @@ main(void)
                         2);
     tcase_add_loop_test(tests, names_a_wrong_setting, 0,
                         G_N_ELEMENTS(mistakes));
+    tcase_add_test(tests, frees_many_messages_in_pieces);
     tcase_add_test(tests, keeps_time_among_many_topics);
     tcase_add_test(tests, counts_the_memory_of_groups_with_members);
     tcase_add_test(tests, shows_what_piles_up);
