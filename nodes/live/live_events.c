@@ -235,15 +235,13 @@ on_prepare(uv_prepare_t *prepare)
 /* ---- signals ---- */
 
 static void
-on_hangup(uv_signal_t *handle, int number)
+on_reloaded(void *user)
 {
-    Live *live = handle->data;
-    bool serving = live->ready && !live->stopping;
+    Live *live = user;
     Input input;
 
-    (void)number;
-    if (serving) {
-        live_notify_reloading(&live->notify);
+    if (live->halted) {
+        return;
     }
     if (live_reload_begin(live->reload,
                           live_folders_cluster(live->folders) != 0, &input)) {
@@ -252,9 +250,21 @@ on_hangup(uv_signal_t *handle, int number)
         live_deliver(live, &input);
         live_reload_end(live->reload);
     }
-    if (serving) {
+    if (live->ready && !live->stopping) {
         live_notify_send(&live->notify, "READY=1");
     }
+}
+
+static void
+on_hangup(uv_signal_t *handle, int number)
+{
+    Live *live = handle->data;
+
+    (void)number;
+    if (live->ready && !live->stopping) {
+        live_notify_reloading(&live->notify);
+    }
+    live_reload_read(live->reload, &live->loop, on_reloaded, live);
 }
 
 static void

@@ -3,16 +3,26 @@
 #include "nodes/live/live_reload.h"
 
 #include <string.h>
+#include <sys/stat.h>
 
 #include "nodes/host/programs.h"
 #include "nodes/live/util/live_log.h"
 #include "nodes/live/identity/live_membership.h"
+
+/* A larger file could keep the node from its heartbeats. */
+#define READ_AT_ONCE_MAX 8192
 
 struct LiveReload {
     const NodeProgram *program;
     LivePeers *peers;
     LiveConfig *now;   /* borrows everything that it points to */
     LiveConfig *fresh; /* the file as it was read last, or NULL */
+    uv_work_t work;
+    LiveConfig base, *read; /* `now` for the thread; its result, or `error` */
+    GError *error;
+    bool reading, outdated; /* the thread runs; the file has changed since */
+    void (*done)(void *user);
+    void *user;
     /* These are valid from begin to end. */
     uint64_t changed; /* settings */
     GString *kept;    /* names of others that differ, a blank before each */
@@ -27,15 +37,62 @@ static bool same_addresses(const LiveAddress *a, unsigned a_count,
                            const LiveAddress *b, unsigned b_count);
 static bool listens_as_peer(const LiveConfig *config);
 
+static void
+load(uv_work_t *work)
+{
+    LiveReload *reload = work->data;
+
+    live_config_free(reload->read);
+    g_clear_error(&reload->error);
+    reload->read = read_again(reload, &reload->error);
+}
+
+static void
+on_loaded(uv_work_t *work, int status)
+{
+    LiveReload *reload = work->data;
+
+    g_assert(status == 0 && reload->reading);
+    reload->reading = false;
+    if (reload->outdated) {
+        live_reload_read(reload, work->loop, reload->done, reload->user);
+    } else {
+        reload->done(reload->user);
+    }
+}
+
+void
+live_reload_read(LiveReload *reload, uv_loop_t *loop, void (*done)(void *user),
+                 void *user)
+{
+    struct stat file;
+
+    reload->outdated = reload->reading;
+    if (reload->reading) {
+        return;
+    }
+    reload->base = *reload->now;
+    reload->work.data = reload;
+    reload->done = done;
+    reload->user = user;
+    reload->reading =
+        stat(reload->now->path, &file) == 0 && file.st_size > READ_AT_ONCE_MAX;
+    if (reload->reading) {
+        uv_queue_work(loop, &reload->work, load, on_loaded);
+    } else {
+        load(&reload->work);
+        done(user);
+    }
+}
+
 bool
 live_reload_begin(LiveReload *reload, bool may_grow, Input *input)
 {
-    g_autoptr(GError) error = NULL;
-    LiveConfig *fresh = read_again(reload, &error);
+    LiveConfig *fresh = g_steal_pointer(&reload->read);
     GString *text;
 
     if (fresh == NULL) {
-        live_log_error("kept all settings: %s", error->message);
+        live_log_error("kept all settings: %s", reload->error->message);
         return false;
     }
     g_string_truncate(reload->kept, 0);
@@ -55,7 +112,7 @@ live_reload_begin(LiveReload *reload, bool may_grow, Input *input)
 static LiveConfig *
 read_again(const LiveReload *reload, GError **error)
 {
-    const LiveConfig *now = reload->now;
+    const LiveConfig *now = &reload->base;
     LiveConfig *fresh = now->load(now->path, error);
     char text[256] = "";
     LiveMembership wanted;
@@ -226,6 +283,8 @@ live_reload_new(LivePeers *peers, const NodeProgram *program)
 void
 live_reload_free(LiveReload *reload)
 {
+    live_config_free(reload->read);
+    g_clear_error(&reload->error);
     live_config_free(reload->fresh);
     g_string_free(reload->kept, TRUE);
     g_free(reload);

@@ -10,6 +10,8 @@
 #ifndef SEEDBED_LIVE_RELOAD_H
 #define SEEDBED_LIVE_RELOAD_H
 
+#include <uv.h>
+
 #include "nodes/effects.h"
 #include "nodes/live/identity/live_peer_addresses.h"
 
@@ -19,8 +21,12 @@ typedef struct LiveReload LiveReload;
 LiveReload *live_reload_new(LivePeers *peers, const NodeProgram *program);
 void live_reload_free(LiveReload *reload);
 
-/* Reads the file again. If the file is good, returns true and fills in @input,
- * which the program must get next. New peer lines count only if @may_grow. */
+/* Reads the file again, and then calls @done. Another thread reads a large
+ * file. Then @loop calls @done, even while it is being closed. */
+void live_reload_read(LiveReload *reload, uv_loop_t *loop,
+                      void (*done)(void *user), void *user);
+/* If the file was good, returns true and fills in @input, which the program
+ * must get next. New peer lines count only if @may_grow. */
 bool live_reload_begin(LiveReload *reload, bool may_grow, Input *input);
 /* Takes a PROBE_CONFIG of the program. */
 void live_reload_note(LiveReload *reload, const Effect *probe);

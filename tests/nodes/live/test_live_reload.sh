@@ -43,6 +43,16 @@ done
 reload 'read node.conf again: no setting changed'
 sed -i 's/50 ms/45 ms/' node.conf
 reload 'read node.conf again: 1 setting changed'
+# Another thread reads a large file, and a further signal may come meanwhile.
+cp node.conf small.conf
+seq -f '# %g' 100000 >>node.conf
+echo 'io_threads = 3' >>node.conf
+reload 'kept all settings: node\.conf:100007: io_threads: .*'
+sed -i '$d' node.conf
+kill -HUP $node
+sed -i 's/45 ms/44 ms/' node.conf
+reload 'read node.conf again: 1 setting changed'
+mv small.conf node.conf
 # The cluster can grow, but a restart would refuse other founders.
 expect 0 "$build/seedbed-kv" --connect unix:client --timeout 30000 --session put a b
 echo 'peer.2 = unix:peer2' >>node.conf
