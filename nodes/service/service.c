@@ -226,9 +226,15 @@ void
 service_protocol_begin(const MemberProtocol *protocol, const Input *input,
                        bool own, Effects *fx)
 {
-    begin(protocol->self, input);
+    Replica *replica = protocol->self;
+
+    begin(replica, input);
     if (!own) {
-        handle(protocol->self, input, fx);
+        handle(replica, input, fx);
+    }
+    /* Service.lead() may depend on the settings of the wrapper. */
+    if (input->kind == INPUT_CONFIG && replica->leader != NULL) {
+        service_leader_wake(replica->leader);
     }
 }
 

@@ -65,6 +65,14 @@ service_leader_handle(ServiceLeader *leader, const Input *input)
 }
 
 void
+service_leader_wake(ServiceLeader *leader)
+{
+    for (unsigned i = 0; i < leader->group->count; i++) {
+        leader->turns[i].retry = 0;
+    }
+}
+
+void
 service_leader_flush(ServiceLeader *leader, Effects *fx)
 {
     SimTime next = SIM_NEVER;

@@ -19,5 +19,7 @@ void service_leader_flush(ServiceLeader *leader, Effects *fx);
 /* Returns true if Raft takes proposals, all entries of earlier terms are
  * applied, and the time is not about to be set back. */
 bool service_leader_may_propose(const ServiceGroup *group, const Raft *raft);
+/* Lets all steps run again, although no command was applied. */
+void service_leader_wake(ServiceLeader *leader);
 
 #endif

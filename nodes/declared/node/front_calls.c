@@ -298,6 +298,7 @@ answer(FrontCall *call, Slice packed, Effects *fx)
 {
     Front *front = call->front;
 
+    g_assert(call->operation != NULL);
     if (call->json) {
         void *message =
             arena_unpack(&front->arena, call->operation->answer, packed);

@@ -65,9 +65,13 @@ send_held(Front *front, Effects *fx)
     query = call->operation != NULL && call->operation->query;
     here =
         raft->leader == raft->self || (query && raft->settings.follower_reads);
-    if ((!here && !front_forward_ready(front, fx)) ||
-        (call->done != NULL && front_is_command(call) &&
-         (call = join_session(call)) == NULL)) {
+    if (!here && !front_forward_ready(front, fx)) {
+        return false;
+    }
+    if (call->done != NULL && front_is_command(call)) {
+        call = join_session(call);
+    }
+    if (call == NULL) {
         return false;
     }
     arena_reset(&front->arena);
@@ -158,7 +162,7 @@ front_send_run(Front *front, bool may_ask, Effects *fx)
         node = g_tree_node_first(front->by_deadline);
         first = node != NULL ? g_tree_node_value(node) : NULL;
         next = first != NULL ? first->deadline : SIM_NEVER;
-        if (next > now) {
+        if (first == NULL || next > now) {
             break;
         }
         on_deadline(first, fx);

@@ -165,9 +165,9 @@ end
 
 function cases.settings()
   local changed = fault{kind = "config", nodes = "all", config = {services = "cluster"}}
-  eventually("1 s", function() return ask(1, "bank.deposit").status == "MISMATCH" end)
+  eventually("1 s", function() return ask(1, "bank.account", {name = "a"}).status == "MISMATCH" end)
   changed:heal()
-  eventually("1 s", function() return ask(1, "bank.deposit").status == "OK" end)
+  eventually("1 s", function() return ask(1, "bank.account", {name = "a"}).status == "OK" end)
 end
 
 -- Without a session, only OK and UNKNOWN may have happened.
