@@ -28,7 +28,8 @@
  * the number of settings that changed, and of those that differ but keep their
  * old value until the node restarts. The payload has the names of the latter,
  * with a blank between them. If the program refuses the new settings, both
- * values are 0, and the payload is the reason.
+ * values are 0, and the payload is the reason. Without values, it says that
+ * another one follows in a later step.
  *
  * PROBE_CLUSTER names the cluster to which the node's data belong. Its value is
  * a random number, not 0. State it when it can no longer change, and again

@@ -13,11 +13,14 @@
 
 #define TICK           (50 * SIM_MS)
 #define QUIET_PER_TICK 100u
-/* New settings for a topic count as so much for BROKER_WORK_MAX. */
-#define RELOAD_WORK 2u
+/* A line of settings, or new settings for a topic, count as so much for
+ * BROKER_WORK_MAX. */
+#define RELOAD_WORK 6u
 
-uint64_t
-broker_reload(Broker *broker, GString *kept)
+/* Gives the next topics their new settings. Appends the keys that keep their
+ * value to @kept, unless that is NULL. Returns how many it has appended. */
+static uint64_t
+reload_topics(Broker *broker, GString *kept)
 {
     GTreeNode *node = g_tree_upper_bound(broker->topics, broker->reload.last);
     uint64_t count = 0;
@@ -50,6 +53,55 @@ broker_reload(Broker *broker, GString *kept)
     return count;
 }
 
+/* Reads the next lines. After the last, the new settings take effect. */
+static void
+reload_lines(Broker *broker)
+{
+    BrokerSettings *fresh = &broker->reload.fresh;
+    g_autoptr(GString) kept = g_string_new(NULL);
+    uint64_t values[2] = {0, 0}; /* changed, kept */
+    char error[256];
+    bool good = true;
+
+    for (; good && fresh->unread != NULL; broker->request_work += RELOAD_WORK) {
+        if (broker->request_work >= BROKER_WORK_MAX) {
+            return;
+        }
+        good = broker_settings_continue(fresh, &broker->settings, error,
+                                        sizeof error);
+    }
+    if (!good) {
+        g_string_append(kept, error);
+        broker_settings_clear(fresh);
+    } else {
+        broker_settings_clear(&broker->settings);
+        broker->settings = *fresh;
+        *fresh = (BrokerSettings){0};
+        if (broker->cluster != NULL) {
+            values[1] = broker_cluster_configure(broker->cluster, kept);
+        }
+        broker->reload.unfinished = true;
+        broker->reload.last[0] = '\0';
+        broker->reload.kept = broker->request_work = 0;
+        values[1] += reload_topics(broker, kept);
+        values[0] = broker->settings.changed;
+    }
+    effects_probe(broker->turn.fx, PROBE_CONFIG, values, 2,
+                  turn_keep(&broker->turn, slice_of(kept->str, kept->len)));
+}
+
+void
+broker_reload(Broker *broker, const char *text)
+{
+    broker_settings_clear(&broker->reload.fresh);
+    broker_settings_begin(&broker->reload.fresh, &broker->settings, text);
+    broker->request_work = 0;
+    reload_lines(broker);
+    if (broker->reload.fresh.unread != NULL) {
+        effects_probe(broker->turn.fx, PROBE_CONFIG, NULL, 0, slice_of("", 0));
+    }
+}
+
 /* A reload and closed clients use up request_work until they are done, so later
  * requests find the new settings and the returned messages. Clients come before
  * topics, so that their records share a SYNC. */
@@ -59,8 +111,11 @@ broker_work(Broker *broker)
     BrokerClient *client;
     BrokerTopic *topic;
 
+    if (broker->reload.fresh.unread != NULL) {
+        reload_lines(broker);
+    }
     if (broker->reload.unfinished) {
-        broker_reload(broker, NULL);
+        reload_topics(broker, NULL);
     }
     broker_client_leave(broker);
     for (;;) {
@@ -96,6 +151,7 @@ broker_is_behind(const Broker *broker)
 {
     return broker->awake_topics.length > 0 ||
            broker->unfed_clients.length > 0 || broker->reload.unfinished ||
+           broker->reload.fresh.unread != NULL ||
            broker->leaving_clients.length > 0 ||
            broker->dropped_groups.length > 0 ||
            broker->memory.discarded.length > 0 ||

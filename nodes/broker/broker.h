@@ -270,8 +270,10 @@ struct Broker {
     GQueue restless, quiet;
     uint64_t connections, welcomed, turned_away;
 
-    /* After a reload, the topics behind `last` have their old settings. */
+    /* A reload reads `fresh`. Then the topics behind `last` still have their
+     * old settings. */
     struct {
+        BrokerSettings fresh; /* all 0 unless it is being read */
         bool unfinished;
         char last[TOPIC_NAME_SIZE];
         uint64_t kept; /* topics that wait for a restart, and are not logged */
@@ -362,9 +364,8 @@ broker_due(const Broker *broker, SimTime delay)
 
 /* Ends all connections, and forgets all that is not stored durably. */
 void broker_resign(Broker *broker);
-/* Gives the next topics their new settings. Appends the keys that keep their
- * value to @kept, unless that is NULL. Returns how many it has appended. */
-uint64_t broker_reload(Broker *broker, GString *kept);
+/* Begins to read new settings, and to give them to the topics. */
+void broker_reload(Broker *broker, const char *text);
 /* Lets the clients and topics that are awake work, up to BROKER_WORK_MAX. */
 void broker_work(Broker *broker);
 /* Returns true if some work is left for broker_continue(). */

@@ -47,28 +47,8 @@ on_config(Broker *broker, Slice bytes)
 {
     g_autofree char *text =
         g_strndup(bytes.size > 0 ? (const char *)bytes.data : "", bytes.size);
-    g_autoptr(GString) kept = g_string_new(NULL);
-    uint64_t values[2] = {0, 0}; /* changed, kept */
-    BrokerSettings fresh, old = broker->settings;
-    char error[256];
 
-    if (!broker_settings_read(&fresh, text, error, sizeof error)) {
-        g_string_append(kept, error);
-        broker_settings_clear(&fresh);
-    } else {
-        broker->settings = fresh;
-        if (broker->cluster != NULL) {
-            values[1] = broker_cluster_configure(broker->cluster, kept);
-        }
-        broker->reload.unfinished = true;
-        broker->reload.last[0] = '\0';
-        broker->reload.kept = broker->request_work = 0;
-        values[1] += broker_reload(broker, kept);
-        values[0] = broker_settings_differences(&old, &fresh);
-        broker_settings_clear(&old);
-    }
-    effects_probe(broker->turn.fx, PROBE_CONFIG, values, 2,
-                  turn_keep(&broker->turn, slice_of(kept->str, kept->len)));
+    broker_reload(broker, text);
 }
 
 static void
@@ -264,6 +244,7 @@ destroy(void *node)
     g_hash_table_unref(broker->producers);
     turn_clear(&broker->turn);
     broker_settings_clear(&broker->settings);
+    broker_settings_clear(&broker->reload.fresh);
     g_free(broker);
 }
 

@@ -275,15 +275,10 @@ add_rule(BrokerSettings *settings, const char *line, char *error,
     return true;
 }
 
-bool
-broker_settings_read(BrokerSettings *settings, const char *text, char *error,
-                     size_t error_size)
+void
+broker_settings_begin(BrokerSettings *settings, const BrokerSettings *old,
+                      const char *text)
 {
-    g_autoptr(GString) rest = g_string_new(NULL);
-    g_auto(GStrv) lines = NULL;
-    BrokerTopicSettings trial = defaults("", false, false);
-    ServiceSettings raft;
-
     *settings = (BrokerSettings){
         .max_connections = 1000,
         .max_topics = 1000,
@@ -295,21 +290,28 @@ broker_settings_read(BrokerSettings *settings, const char *text, char *error,
         .cache_size = 32 * MIB,
         .consumer_window = 2 * MIB,
         .text = g_strdup(text),
+        .lines = g_hash_table_new(NULL, NULL),
+        .changed = old != NULL ? g_hash_table_size(old->lines) : 0,
         .general = g_string_new(NULL),
         .raft = g_string_new(NULL),
         .rules = g_tree_new_full(compare_patterns, NULL, g_free, free_lines)};
-    if (!take_broker(settings, text, rest, error, error_size)) {
+    settings->unread = settings->text;
+}
+
+/* Reads the lines that are not for certain topics. */
+static bool
+finish(BrokerSettings *settings, char *error, size_t error_size)
+{
+    g_autofree char *text = g_strdup(settings->general->str);
+    BrokerTopicSettings trial = defaults("", false, false);
+    ServiceSettings raft;
+
+    settings->unread = NULL;
+    if (!take_broker(settings, text, g_string_truncate(settings->general, 0),
+                     error, error_size)) {
         return false;
     }
     settings->max_connections = MIN(settings->max_connections, CONNECTIONS_MAX);
-    lines = g_strsplit(rest->str, "\n", -1);
-    for (char **line = lines; *line != NULL; line++) {
-        if (!g_str_has_prefix(*line, PREFIX)) {
-            g_string_append_printf(settings->general, "%s\n", *line);
-        } else if (!add_rule(settings, *line, error, error_size)) {
-            return false;
-        }
-    }
     if (!take_topic(&trial, settings->general->str, settings->raft, error,
                     error_size)) {
         return false;
@@ -318,41 +320,59 @@ broker_settings_read(BrokerSettings *settings, const char *text, char *error,
     return service_settings_read(&raft, settings->raft->str, error, error_size);
 }
 
+bool
+broker_settings_continue(BrokerSettings *settings, const BrokerSettings *old,
+                         char *error, size_t error_size)
+{
+    size_t length = strcspn(settings->unread, "\n");
+    g_autofree char *raw = g_strndup(settings->unread, length);
+    g_autoptr(GString) line = g_string_new(NULL);
+    void *key, *value, *was;
+
+    if (*settings->unread == '\0') {
+        return finish(settings, error, error_size);
+    }
+    settings->unread += length + (settings->unread[length] == '\n');
+    if (!config_take(raw, NULL, 0, line, error, error_size)) {
+        return false;
+    }
+    if (line->len == 0) {
+        return true;
+    }
+    key = GSIZE_TO_POINTER(hash_bytes(line->str, strcspn(line->str, "="), 0));
+    value = GSIZE_TO_POINTER(hash_bytes(line->str, line->len, 0));
+    was = old != NULL ? g_hash_table_lookup(old->lines, key) : NULL;
+    settings->changed += (uint64_t)((was == NULL) - (was == value));
+    g_hash_table_insert(settings->lines, key, value);
+    if (g_str_has_prefix(line->str, PREFIX)) {
+        return add_rule(settings, g_strchomp(line->str), error, error_size);
+    }
+    g_string_append(settings->general, line->str);
+    return true;
+}
+
+bool
+broker_settings_read(BrokerSettings *settings, const char *text, char *error,
+                     size_t error_size)
+{
+    bool good = true;
+
+    broker_settings_begin(settings, NULL, text);
+    while (good && settings->unread != NULL) {
+        good = broker_settings_continue(settings, NULL, error, error_size);
+    }
+    return good;
+}
+
 void
 broker_settings_clear(BrokerSettings *settings)
 {
-    g_free(settings->text);
-    free_lines(settings->general);
-    free_lines(settings->raft);
-    g_tree_unref(settings->rules);
-}
-
-/* Adds to @keys those of the lines of @text that @other lacks. */
-static void
-add_differences(GHashTable *keys, const char *text, const char *other)
-{
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
-    g_auto(GStrv) others = g_strsplit(other, "\n", -1);
-    g_autoptr(GHashTable) known = g_hash_table_new(g_str_hash, g_str_equal);
-
-    for (char **line = others; *line != NULL; line++) {
-        g_hash_table_add(known, *line);
+    if (settings->text != NULL) {
+        g_free(settings->text);
+        g_hash_table_unref(settings->lines);
+        free_lines(settings->general);
+        free_lines(settings->raft);
+        g_tree_unref(settings->rules);
     }
-    for (char **line = lines; *line != NULL; line++) {
-        if (**line != '\0' && !g_hash_table_contains(known, *line)) {
-            g_hash_table_add(keys, g_strndup(*line, strcspn(*line, "=")));
-        }
-    }
-}
-
-uint64_t
-broker_settings_differences(const BrokerSettings *old,
-                            const BrokerSettings *fresh)
-{
-    g_autoptr(GHashTable) keys =
-        g_hash_table_new_full(g_str_hash, g_str_equal, g_free, NULL);
-
-    add_differences(keys, old->text, fresh->text);
-    add_differences(keys, fresh->text, old->text);
-    return g_hash_table_size(keys);
+    *settings = (BrokerSettings){0};
 }

@@ -28,6 +28,9 @@ typedef struct BrokerSettings {
     uint64_t connection_timeout, drain_timeout;
     uint64_t memory_limit, cache_size, consumer_window;
     char *text;             /* all lines */
+    const char *unread;     /* the end of `text`, or NULL if all is read */
+    GHashTable *lines;      /* the hash of each line by that of its key */
+    uint64_t changed;       /* the keys that differ from the old settings */
     GString *general;       /* those that are not for certain topics */
     GString *raft;          /* those that are for Raft */
     GTree *rules;           /* the lines of each pattern, the weakest first */
@@ -40,10 +43,14 @@ typedef struct BrokerSettings {
  * @error. Clear @settings in both cases. */
 bool broker_settings_read(BrokerSettings *settings, const char *text,
                           char *error, size_t error_size);
+/* These do the same in pieces. Each further call reads a line, until
+ * settings->unread is NULL. @old may be NULL, and is the same in all calls. */
+void broker_settings_begin(BrokerSettings *settings, const BrokerSettings *old,
+                           const char *text);
+bool broker_settings_continue(BrokerSettings *settings,
+                              const BrokerSettings *old, char *error,
+                              size_t error_size);
 void broker_settings_clear(BrokerSettings *settings);
-/* Returns how many keys have another text in @fresh. */
-uint64_t broker_settings_differences(const BrokerSettings *old,
-                                     const BrokerSettings *fresh);
 /* Appends the keys of topics whose @hashes are not those of @settings. */
 void broker_settings_compare(const BrokerSettings *settings,
                              const uint64_t *hashes, GString *names);

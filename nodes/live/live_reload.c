@@ -28,6 +28,7 @@ struct LiveReload {
     GString *kept;    /* names of others that differ, a blank before each */
     bool differs;     /* config.* */
     bool told;        /* the program has reported which of them it changed */
+    bool postponed;   /* the program reports in a later step */
 };
 
 static LiveConfig *read_again(const LiveReload *reload, GError **error);
@@ -195,7 +196,7 @@ take(LiveReload *reload, const LiveConfig *fresh)
     now->log_json = fresh->log_json;
     live_log_format(now->log_json);
     now->log_probes = fresh->log_probes;
-    reload->told = false;
+    reload->told = reload->postponed = false;
     reload->differs =
         !g_string_equal(now->program_config, fresh->program_config);
     now->program_config = fresh->program_config;
@@ -243,10 +244,18 @@ live_reload_note(LiveReload *reload, const Effect *probe)
     g_autofree char *text = g_strndup((const char *)names.data, names.size);
     g_auto(GStrv) list = g_strsplit(text, " ", -1);
 
+    if (probe->probe.count == 0) {
+        reload->postponed = true;
+        return;
+    }
     reload->told = true;
     reload->changed += probe->probe.values[0];
     for (unsigned i = 0; list[i] != NULL && probe->probe.values[1] > 0; i++) {
         g_string_append_printf(reload->kept, " config.%s", list[i]);
+    }
+    if (reload->postponed) {
+        live_reload_end(reload);
+        reload->postponed = false;
     }
 }
 
@@ -259,6 +268,9 @@ live_reload_end(LiveReload *reload)
                               reload->changed, reload->changed == 1 ? "" : "s")
             : g_strdup("no setting changed");
 
+    if (reload->postponed && !reload->told) {
+        return;
+    }
     live_log("read %s again: %s%s%s%s", reload->now->path, changed,
              reload->differs && !reload->told
                  ? "; the program does not report which config.* it changed"

@@ -31,7 +31,7 @@ bool live_reload_begin(LiveReload *reload, bool may_grow, Input *input);
 /* Takes a PROBE_CONFIG of the program. */
 void live_reload_note(LiveReload *reload, const Effect *probe);
 /* Call it when the program has handled the input. Logs which settings
- * changed. */
+ * changed, unless the program is going to report later. */
 void live_reload_end(LiveReload *reload);
 
 #endif

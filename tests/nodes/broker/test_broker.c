@@ -543,6 +543,27 @@ START_TEST(a_long_reload_tells_what_it_kept)
 }
 END_TEST
 
+/* With _i 1, the last line is wrong. With _i 2, a short reload overtakes. */
+START_TEST(reads_many_settings_in_pieces)
+{
+    BrokerRig *rig = broker_rig_new("");
+    g_autoptr(GString) line = g_string_new("config topic.t.durable=yes");
+
+    for (unsigned i = 0; i < 3000; i++) {
+        g_string_append_printf(line, " topic.n%u.routing=queue", i);
+    }
+    g_string_append(line, _i == 1 ? " topic.n7.routing=queue" : "");
+    rig->interrupts = true;
+    broker_rig_do(rig, line->str);
+    ck_assert_uint_ne(rig->instant_id, 0);
+    broker_rig_do(rig, _i == 2 ? "config routing=queue" : "");
+    rig->interrupts = false;
+    ck_assert_str_eq(broker_rig_do(rig, PUB "a"),
+                     _i == 0 ? "1 synced 1" : "1 received 1");
+    broker_rig_free(rig);
+}
+END_TEST
+
 /* If each packet cost work for all consumers, the broker would need more steps
  * to get it done. With _i 1, they share a group. */
 START_TEST(a_packet_concerns_only_its_consumer)
@@ -653,6 +674,7 @@ main(void)
                         G_N_ELEMENTS(long_work));
     tcase_add_loop_test(tests, serves_between_the_pieces, 0,
                         G_N_ELEMENTS(unfinished));
+    tcase_add_loop_test(tests, reads_many_settings_in_pieces, 0, 3);
     tcase_add_test(tests, a_long_reload_tells_what_it_kept);
     tcase_add_loop_test(tests, a_packet_concerns_only_its_consumer, 0, 2);
     tcase_add_test(tests, a_large_backlog_keeps_its_priorities);

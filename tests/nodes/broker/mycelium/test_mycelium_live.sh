@@ -59,4 +59,8 @@ kill -9 "$(cat pid1)"
 ends 1 137
 serve broker.toml
 queued kept
+# The broker reads so many lines in several steps, and the log waits for the last.
+seq -f 'topic.n%g.routing = "queue"' 2000 >rules
+reload '/^durable = true/r rules' 'again: 2000 settings changed"'
+reload '/n7\./d; s/n8\./m8./; /n9\./s/queue/fanout/' 'again: 4 settings changed"'
 stop 1
