@@ -155,6 +155,8 @@ broker_is_behind(const Broker *broker)
            broker->leaving_clients.length > 0 ||
            broker->dropped_groups.length > 0 ||
            broker->memory.discarded.length > 0 ||
+           (broker->cluster != NULL &&
+            broker_cluster_is_restoring(broker->cluster)) ||
            broker->postponed_clients.length > 0 || broker->page != NULL ||
            broker->next_page_clients.length > 0;
 }
@@ -165,6 +167,9 @@ broker_continue(Broker *broker)
     broker->request_work = broker->topic_work = 0;
     broker_group_sweep(broker);
     broker_http_work(broker);
+    if (broker->cluster != NULL) {
+        broker_cluster_continue(broker->cluster);
+    }
 }
 
 static void

@@ -16,6 +16,11 @@
 /* A few lost packets must not end a client's connection. */
 #define SILENCE_MIN (2 * SIM_S)
 
+/* Restoring a record counts as so much for BROKER_WORK_MAX, and as 1 more for
+ * so many of its bytes. */
+#define RESTORE_WORK  2u
+#define RESTORE_BYTES 64u
+
 /* A follower compares its settings with the leader's so often. */
 #define COMPARE_EVERY SIM_S
 
@@ -36,7 +41,15 @@ struct BrokerCluster {
     uint64_t digest;          /* the sum of BrokerTopic.digest */
     /* The name of a replicated topic, for broker_snapshot_new(), or "". */
     char carrier[TOPIC_NAME_SIZE];
-    GQueue changed;     /* topics whose `digest` is outdated */
+    GQueue changed; /* topics whose `digest` is outdated */
+    /* The snapshot that is being restored. */
+    struct {
+        GByteArray *file; /* NULL if there is none, or it is borrowed */
+        Slice rest;
+        uint64_t digest;
+        uint64_t newest; /* the topics up to this number have to go first */
+        GQueue entries;  /* RaftEntry that were committed since */
+    } restoring;
     GTree *differences; /* a ladder of the nodes that have other settings */
     NodeId asked;       /* the leader that last got SETTINGS */
     SimTime ask_at;     /* when that leader gets the next */
@@ -101,27 +114,34 @@ apply_bytes(BrokerCluster *cluster, Slice bytes)
 }
 
 static void
-apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
+apply_entry(BrokerCluster *cluster, const RaftEntry *entry)
 {
-    BrokerCluster *cluster = self;
-
-    broker_facts_entry(cluster->broker, index, true, entry->data);
-    cluster->applied += entry->data.size;
-    if (cluster->raft->phase != RAFT_HALTED &&
-        !apply_bytes(cluster, entry->data)) {
+    if (entry->kind == RAFT_NOOP) {
+        apply_internal(cluster, entry->data);
+    } else if (cluster->raft->phase != RAFT_HALTED &&
+               !apply_bytes(cluster, entry->data)) {
         raft_halt(cluster->raft,
                   "broker: the log has a command of another program or version",
-                  fx);
+                  cluster->broker->turn.fx);
     }
 }
 
 static void
-apply_optional(void *self, uint64_t index, const RaftEntry *entry)
+apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
 {
     BrokerCluster *cluster = self;
+    RaftEntry *copy;
 
+    (void)fx;
     broker_facts_entry(cluster->broker, index, true, entry->data);
-    apply_internal(cluster, entry->data);
+    cluster->applied += entry->data.size;
+    if (!cluster->raft->restoring) {
+        apply_entry(cluster, entry);
+        return;
+    }
+    copy = g_memdup2(entry, sizeof *entry);
+    copy->data = slice_keep(entry->data);
+    g_queue_push_tail(&cluster->restoring.entries, copy);
 }
 
 /* The next entries may be those of another leader. */
@@ -182,28 +202,67 @@ frozen_free(void *self)
     g_clear_pointer(&((BrokerCluster *)self)->snapshot, broker_snapshot_free);
 }
 
-static bool
-restore(void *self, Slice bytes)
+static void
+free_entry(void *entry)
+{
+    slice_drop(&((RaftEntry *)entry)->data);
+    g_free(entry);
+}
+
+static void
+end_restoring(BrokerCluster *cluster)
+{
+    g_clear_pointer(&cluster->restoring.file, g_byte_array_unref);
+    g_queue_clear_full(&cluster->restoring.entries, free_entry);
+}
+
+static void
+restore_later(void *self, GByteArray *file, Slice bytes, uint64_t expected)
 {
     BrokerCluster *cluster = self;
+
+    g_assert(!cluster->broker->serving);
+    end_restoring(cluster);
+    cluster->restoring.file = file != NULL ? g_byte_array_ref(file) : NULL;
+    cluster->restoring.rest = bytes;
+    cluster->restoring.digest = expected;
+    cluster->restoring.newest = cluster->broker->made_topic_count;
+    cluster->carrier[0] = '\0';
+}
+
+/* Frees the old topics and applies the snapshot, until request_work is @most.
+ * Returns false if the snapshot is damaged. */
+static bool
+restore_piece(BrokerCluster *cluster, uint64_t most)
+{
+    Broker *broker = cluster->broker;
     BrokerTopic *topic;
     Slice record;
 
-    g_assert(!cluster->broker->serving);
-    while ((topic = ladder_first(cluster->broker->topics)) != NULL) {
-        if (cluster->snapshot != NULL) {
-            broker_snapshot_preserve(cluster->snapshot, topic, UINT64_MAX);
-        }
-        broker_topic_free(topic);
-    }
-    cluster->digest = 0;
-    cluster->carrier[0] = '\0';
-    while (topic_frames_next(&bytes, &record)) {
-        if (!apply_bytes(cluster, record)) {
+    for (; broker->request_work < most; broker->request_work += RESTORE_WORK) {
+        topic = ladder_first(broker->topics);
+        if (topic != NULL && topic->number <= cluster->restoring.newest) {
+            if (cluster->snapshot != NULL) {
+                broker_snapshot_preserve(cluster->snapshot, topic, UINT64_MAX);
+            }
+            cluster->digest -= topic->digest;
+            broker_topic_free(topic);
+        } else if (!topic_frames_next(&cluster->restoring.rest, &record)) {
+            return cluster->restoring.rest.size == 0;
+        } else if (apply_bytes(cluster, record)) {
+            broker->request_work += record.size / RESTORE_BYTES;
+        } else {
             return false;
         }
     }
-    return bytes.size == 0;
+    return true;
+}
+
+static bool
+restore(void *self, Slice bytes)
+{
+    restore_later(self, NULL, bytes, 0);
+    return restore_piece(self, UINT64_MAX);
 }
 
 static const RaftMachine machine = {.apply = apply,
@@ -213,7 +272,8 @@ static const RaftMachine machine = {.apply = apply,
                                     .frozen_free = frozen_free,
                                     .restore = restore,
                                     .digest = digest,
-                                    .apply_optional = apply_optional};
+                                    .apply_optional = apply,
+                                    .restore_later = restore_later};
 
 /* ---- the node ---- */
 
@@ -255,6 +315,7 @@ void
 broker_cluster_free(BrokerCluster *cluster)
 {
     raft_free(cluster->raft);
+    end_restoring(cluster);
     g_tree_unref(cluster->differences);
     g_free(cluster);
 }
@@ -313,6 +374,45 @@ broker_cluster_end(BrokerCluster *cluster)
 }
 
 bool
+broker_cluster_is_restoring(const BrokerCluster *cluster)
+{
+    return cluster->raft->restoring;
+}
+
+void
+broker_cluster_continue(BrokerCluster *cluster)
+{
+    Broker *broker = cluster->broker;
+    Raft *raft = cluster->raft;
+    uint64_t most =
+        MIN(BROKER_WORK_MAX, raft->settings.snapshot_chunk / RESTORE_BYTES + 1);
+    RaftEntry *entry;
+
+    if (cluster->restoring.file != NULL) {
+        bool good = restore_piece(cluster, most);
+        /* Each piece hashes its own topics. */
+        bool equal = digest(cluster) == cluster->restoring.digest;
+
+        if (!good || (broker->request_work < most && !equal)) {
+            raft_halt(raft,
+                      "raft: the snapshot is intact, but cannot be restored",
+                      broker->turn.fx);
+        } else if (broker->request_work < most) {
+            g_clear_pointer(&cluster->restoring.file, g_byte_array_unref);
+        }
+    }
+    while (cluster->restoring.file == NULL && broker->request_work < most &&
+           (entry = g_queue_pop_head(&cluster->restoring.entries)) != NULL) {
+        apply_entry(cluster, entry);
+        broker->request_work += RESTORE_WORK;
+        free_entry(entry);
+    }
+    raft->restoring = cluster->restoring.file != NULL ||
+                      cluster->restoring.entries.length > 0;
+    broker->halted = raft->phase == RAFT_HALTED;
+}
+
+bool
 broker_cluster_is_ready(const BrokerCluster *cluster)
 {
     return cluster->raft->phase == RAFT_ACTIVE;
@@ -329,7 +429,7 @@ broker_cluster_leads(const BrokerCluster *cluster)
 bool
 broker_cluster_may_serve(const BrokerCluster *cluster)
 {
-    return broker_cluster_leads(cluster) &&
+    return broker_cluster_leads(cluster) && !cluster->raft->restoring &&
            cluster->raft->applied_index == cluster->raft->log.last_index;
 }
 

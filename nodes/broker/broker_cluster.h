@@ -22,6 +22,11 @@ void broker_cluster_begin(BrokerCluster *cluster, const Input *input);
 void broker_cluster_handle(BrokerCluster *cluster, const Input *input);
 void broker_cluster_end(BrokerCluster *cluster);
 
+/* Returns true if a snapshot of the leader waits for broker_cluster_continue(),
+ * which restores its next piece. */
+bool broker_cluster_is_restoring(const BrokerCluster *cluster);
+void broker_cluster_continue(BrokerCluster *cluster);
+
 /* Returns true if Raft has read its files. */
 bool broker_cluster_is_ready(const BrokerCluster *cluster);
 /* Returns true if Raft takes proposals, and has refused none. */

@@ -201,10 +201,11 @@ raft_commit(Raft *raft, uint64_t index, Effects *fx)
         } else if (entry->kind == RAFT_NOOP && entry->data.size > 0 &&
                    raft->machine->apply_optional != NULL) {
             raft->machine->apply_optional(raft->machine_self,
-                                          raft->applied_index, entry);
+                                          raft->applied_index, entry, fx);
         }
-        if (raft->applied_index % STATE_EVERY(raft->applied_index) == 0 ||
-            raft->settings.hash_states) {
+        if ((raft->applied_index % STATE_EVERY(raft->applied_index) == 0 ||
+             raft->settings.hash_states) &&
+            !raft->restoring) {
             tell_state(raft, fx);
         }
     }

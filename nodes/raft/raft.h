@@ -166,7 +166,14 @@ typedef struct RaftMachine {
     uint64_t (*digest)(void *self);
     /* As apply(), for a RAFT_NOOP with data. May be NULL. Older releases skip
      * such an entry, so it must not change the digest. */
-    void (*apply_optional)(void *self, uint64_t index, const RaftEntry *entry);
+    void (*apply_optional)(void *self, uint64_t index, const RaftEntry *entry,
+                           Effects *fx);
+    /* Replaces restore() for a snapshot of the leader that has several chunks.
+     * May be NULL. It may keep a reference to @file, which has @bytes, and work
+     * in later steps. Entries come meanwhile. When it has checked @digest and
+     * applied them, it clears Raft.restoring. */
+    void (*restore_later)(void *self, GByteArray *file, Slice bytes,
+                          uint64_t digest);
 } RaftMachine;
 
 /* An answer that has to wait until something is durable. */
@@ -315,6 +322,7 @@ typedef struct Raft {
     /* The state machine sets this to the wall clock while its own time is far
      * ahead of that, and else to 0. Raft only takes it to the leader. */
     SimTime wall_behind;
+    bool restoring;     /* the state machine has no digest, and cannot freeze */
     bool votes_blindly; /* only a planted bug sets this */
     bool self_vote;     /* this node's own vote is durable and counts */
     uint64_t sequence;

@@ -247,6 +247,7 @@ raft_install_synced(Raft *raft, Token token, int error, Effects *fx)
     good = raft_snapshot_parse(
         slice_of(receiving->bytes->data, receiving->bytes->len), &view);
     g_assert(good && view.index == receiving->index);
+    view.file = receiving->bytes;
     if (view.index > raft->commit_index || BUG(RAFT_INSTALL_OLD)) {
         install(raft, &view, fx);
     } else {

@@ -55,7 +55,7 @@ void
 raft_snapshot_flush(Raft *raft, Effects *fx)
 {
     if (raft->settings.snapshot_threshold == 0 || raft->saving != NULL ||
-        BUG(RAFT_NO_SNAPSHOT)) {
+        raft->restoring || BUG(RAFT_NO_SNAPSHOT)) {
         return;
     }
     if (!is_due(raft) &&
@@ -114,6 +114,7 @@ raft_snapshot_parse(Slice bytes, RaftSnapshotView *view)
         return false;
     }
     memcpy(footer, bytes.data + bytes.size - FOOTER, FOOTER);
+    view->file = NULL;
     view->index = words[2];
     view->term = words[3];
     view->digest = words[4];
@@ -143,16 +144,23 @@ const char *
 raft_snapshot_restore(Raft *raft, const RaftSnapshotView *view, uint64_t size,
                       Effects *fx)
 {
-    uint64_t values[3] = {view->index, view->term, 0};
+    uint64_t values[3] = {view->index, view->term, view->digest};
 
     g_assert(view->index >= raft->applied_index || BUG(RAFT_INSTALL_OLD));
     if (!raft_members_restore(raft, view->index, view->members, fx)) {
         return "raft: the snapshot has no valid list of members";
     }
-    if (!raft->machine->restore(raft->machine_self, view->picture)) {
+    raft->restoring = view->file != NULL &&
+                      raft->machine->restore_later != NULL &&
+                      size > raft->settings.snapshot_chunk;
+    if (raft->restoring) {
+        raft->machine->restore_later(raft->machine_self, view->file,
+                                     view->picture, view->digest);
+    } else if (raft->machine->restore(raft->machine_self, view->picture)) {
+        values[2] = raft->machine->digest(raft->machine_self);
+    } else {
         return explain(raft, view, fx);
     }
-    values[2] = raft->machine->digest(raft->machine_self);
     if (values[2] != view->digest && !raft->witness &&
         !BUG(KV_RESTORE_MERGES)) {
         return explain(raft, view, fx);

@@ -19,6 +19,7 @@ typedef struct RaftSnapshotView {
     uint64_t index, term, digest, checksum;
     Slice members; /* as raft_members_pack() writes them */
     Slice picture;
+    GByteArray *file; /* has these bytes if the leader sent them; else NULL */
 } RaftSnapshotView;
 
 /* Begins a snapshot if enough entries have been applied. Call it at the end of

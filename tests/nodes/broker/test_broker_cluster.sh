@@ -15,6 +15,20 @@ for seed in 1 2 3 4 5 6; do
     says_not 'halt'
 done
 
+# A slow follower restores a snapshot in several steps.
+expect 0 "$seedbed" run "$scenarios/broker-cluster.yaml" --out "$folder/slow" --trace text \
+    --set nodes.config.snapshot_chunk=512B --set nodes.config.snapshot_threshold=100 \
+    --set nodes.config.retention_size=1MiB --set nodes.config.snapshot_trailing=0 \
+    --set 'faults={timed: [{at: 1 s, kind: kill, nodes: n3, for: 1500 ms},
+        {at: 2600 ms, kind: slow, nodes: n3, amount: 1 ms, for: 1 s}]}'
+says_not 'halt'
+# shellcheck disable=SC2016  # for awk
+expect 0 awk -F ']' '/node 3 . raft.restore/ { restored = $1 }
+    /node 3 . broker.topic: jobs/ { made = $1 }
+    END { if (restored != "" && made > restored) print "later" }' \
+    "$folder/slow/trace.txt"
+says later
+
 # The group of a pattern survives snapshots and a crash of all nodes, whether or
 # not a durable topic exists before. The first producer decides that.
 for first in jobs live; do
