@@ -5,8 +5,13 @@
 
 typedef Seedbed__Call__Variable Variable;
 
-static const DeclaredSetting enabled = {
-    "services", CONFIG_TEXT, "all", 1, 1000, "The services that take calls."};
+const DeclaredSetting settings_services = {
+    "services",
+    CONFIG_TEXT,
+    "all",
+    1,
+    1000,
+    "The services that take calls: all, or names with blanks between them."};
 
 /* Removes the key @name from @config, and returns its value or the default.
  * Returns NULL with one line in @error if one of them is wrong. */
@@ -44,8 +49,8 @@ static bool
 take_all(const Catalog *catalog, GString *config, GPtrArray *values,
          Arena *arena, char *error, size_t error_size)
 {
-    Variable *value =
-        take(&enabled, enabled.name, config, arena, error, error_size);
+    Variable *value = take(&settings_services, settings_services.name, config,
+                           arena, error, error_size);
     uint64_t disabled = 0;
     g_autofree char *unknown =
         value != NULL ? settings_disabled(catalog, value->text, &disabled)

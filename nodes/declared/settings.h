@@ -5,6 +5,9 @@
 
 #include "nodes/declared/catalog.h"
 
+/* The setting "services". */
+extern const DeclaredSetting settings_services;
+
 /* Returns all settings as packed Variables of proto/call.proto, and appends the
  * other lines of @config to @rest. If a value is wrong, returns NULL with one
  * line in @error. */

@@ -8,21 +8,21 @@
 #include "nodes/hash.h"
 #include "nodes/probes.h"
 
-/* A call is known by its session and its serial number. `text` is a hash of the
- * request or the answer as the client has it, and `packed` as the state machine
- * has it. */
+/* A call is known by its session and its serial number. `text` is a hash of what
+ * the client has, which may be JSON, and `packed` of what the log has. */
 typedef enum CallFact {
-    /* Of a client. */
+    /* Of a client, or of a node for the commands of its gateway. */
     CALL_FACT_SENT,     /* `text` of the request */
     CALL_FACT_ANSWERED, /* `index`, and `text` of the answer or the refusal */
     CALL_FACT_FAILED,   /* it has not happened */
     CALL_FACT_UNKNOWN,  /* it may have happened */
-    /* Of the node that accepts the call. */
-    CALL_FACT_COMMAND, /* `text` and `packed` of the request */
-    CALL_FACT_QUERY,   /* it is a query that must not be stale */
-    CALL_FACT_REPLIED, /* `text` of its answer; `packed` of the log's outcome */
-    /* Of every node: `index`, and `packed` of the outcome. The payload is the
-     * command. The session is 0 if it has none. */
+    /* A node answers a call: `index`, and `text` as the hash_pair() of request
+     * and answer. For a command, `packed` is that of request and outcome. */
+    CALL_FACT_COMMAND,
+    CALL_FACT_QUERY,
+    CALL_FACT_LOCAL, /* it is stale, or about the node itself */
+    /* A node has run a command: `index`, and `packed` of the outcome. The
+     * payload is the command. The session is 0 if it has none. */
     CALL_FACT_APPLIED,
 } CallFact;
 

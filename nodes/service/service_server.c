@@ -8,6 +8,7 @@
 #include "nodes/bugs.h"
 #include "nodes/probes.h"
 #include "nodes/raft/raft_read.h"
+#include "nodes/service/call_facts.h"
 #include "nodes/service/service_clients.h"
 #include "nodes/service/service_clock.h"
 #include "nodes/service/service_events.h"
@@ -50,7 +51,7 @@ static uint64_t propose(ServiceServer *server, ServiceNumber number,
 static void refuse(ServiceServer *server, LinkId link, ServiceReply *reply,
                    Effects *fx);
 static bool may_read_past_log(const ServiceServer *server);
-static void apply(ServiceServer *server, ServicePart *part, uint64_t index,
+static bool apply(ServiceServer *server, ServicePart *part, uint64_t index,
                   const ServiceCommand *command, ServiceReply *reply);
 COLD static void halt_lacking(ServiceServer *server, uint64_t number,
                               Effects *fx);
@@ -245,15 +246,18 @@ admit(ServicePart *part, uint64_t index, ServiceCommand command,
 }
 
 /* Carries out the command at @index, and keeps the value of the answer for this
- * step. */
-static void
+ * step. Returns false if the service has not got the command. */
+static bool
 apply(ServiceServer *server, ServicePart *part, uint64_t index,
       const ServiceCommand *command, ServiceReply *reply)
 {
+    bool applied = false;
+
     if (G_UNLIKELY(command->subscribes)) {
         service_events_answer(part->events, index, command, reply);
     } else if (!command->once || admit(part, index, *command, reply)) {
         part->service->apply(part->state, command, reply);
+        applied = true;
     }
     if (G_UNLIKELY(reply->event != NULL)) {
         g_ptr_array_add(server->trash, bytes_ref(reply->event));
@@ -262,6 +266,7 @@ apply(ServiceServer *server, ServicePart *part, uint64_t index,
     if (reply->value.owner != NULL) {
         g_ptr_array_add(server->trash, reply->value.owner);
     }
+    return applied;
 }
 
 /* Carries out a command of a service with steady time, and states it. */
@@ -274,7 +279,18 @@ apply_steady(ServiceServer *server, ServicePart *part, uint64_t index,
 
     service_steady_follow(&server->group.steady, server->raft, command->steady);
     service_events_advance(part->events, command->steady);
-    apply(server, part, index, command, reply);
+    if (apply(server, part, index, command, reply) &&
+        part->service->number == SERVICE_DECLARED &&
+        server->raft->host == NULL) {
+        uint64_t call[] = {hash_slice(&reply->value),
+                           command->session,
+                           command->serial,
+                           index,
+                           0,
+                           CALL_FACT_APPLIED};
+
+        effects_probe(fx, PROBE_CALL, call, 6, command->request);
+    }
     if (reply->event != NULL) {
         effects_probe(fx, PROBE_SERVICE_EVENT, values, 2,
                       slice_bytes(reply->event));

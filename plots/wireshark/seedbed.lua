@@ -108,6 +108,7 @@ learn("counter.proto")
 learn("swim.proto")
 learn("scheduler.proto")
 learn("broker.proto")
+learn("call.proto")
 
 -- The varint at @at: its low bits (enough for lengths) and what follows it, or
 -- nil when it does not end within @stop or ten bytes.
@@ -235,6 +236,27 @@ local function executor_message(tvb)
     return name, kind, inner
 end
 
+-- A call is named by its operation. Its JSON, and that of its answer, follows the
+-- name in the column Info.
+local function call_message(tvb, pinfo, port)
+    if pinfo.port_type == 3 then
+        return nil
+    end
+    local bytes, at, fields = tvb:raw(), 1, {}
+    while at and at <= #bytes do
+        local tag, size = bytes:byte(at)
+        size, at = varint(bytes, at + 1, #bytes)
+        if size and tag % 8 == 2 then
+            fields[tag], at = bytes:sub(at, at + size - 1), at + size
+        end
+    end
+    local reply = pinfo.src_port == port
+    local says = port == 46013 and fields[reply and 0x1a or 0x22] or nil
+    return reply and "reply" or fields[0x1a] or "open",
+           reply and "seedbed.kv.Reply" or "seedbed.call.Request", nil,
+           says and says:sub(1, 200)
+end
+
 local SWIM_KINDS = { "ping", "ack", "ping_request", "nack", "gossip",
                      "exchange", "exchange_reply" }
 
@@ -300,10 +322,13 @@ local channels = {
     [46008] = { name = "Cluster", message = cluster_message, framed = true },
     [46009] = { name = "Agent", message = agent_message },
     [46010] = { name = "Executor", message = executor_message },
+    [46013] = { name = "Calls", message = call_message, framed = true },
+    [46014] = { name = "Forward", message = call_message, framed = true },
 }
 -- Those of other programs too: Wireshark would guess at their bytes.
 for channel = 11, 63 do
-    channels[46000 + channel] = { name = "Channel " .. channel }
+    channels[46000 + channel] = channels[46000 + channel] or
+                                    { name = "Channel " .. channel }
 end
 
 local function channel_of(pinfo)
@@ -319,9 +344,9 @@ local words = {}
 
 -- One message without its length. @tree is ours.
 local function dissect_message(tvb, pinfo, tree, root, channel, port)
-    local name, kind, inner
+    local name, kind, inner, says
     if channel.message then
-        name, kind, inner = channel.message(tvb, pinfo, port)
+        name, kind, inner, says = channel.message(tvb, pinfo, port)
         tvb = inner or tvb
     end
     if name and not well_formed(tvb:raw(), 1, tvb:len(), kinds[kind]) then
@@ -336,7 +361,7 @@ local function dissect_message(tvb, pinfo, tree, root, channel, port)
             data:call(tvb, pinfo, root)
         end
     else
-        words[#words + 1] = name
+        words[#words + 1] = says and name .. " " .. says or name
         tree:add(f_message, name):set_generated()
         tree:append_text(", " .. name)
         pinfo.private["pb_msg_type"] = "message," .. kind

@@ -129,7 +129,7 @@ on_input(Checks *checks, const Record *record, NodeId id)
         }
         /* Of a client, only its operations are read. */
         if (!of_node && said->probe != PROBE_CLIENT_INVOKE &&
-            said->probe != PROBE_CLIENT_OUTCOME) {
+            said->probe != PROBE_CLIENT_OUTCOME && said->probe != PROBE_CALL) {
             continue;
         }
         /* No invariant can judge PROBE_BUGGIFY, or a role without a term. */
@@ -459,6 +459,29 @@ uint64_t
 checks_record(const Checks *checks)
 {
     return checks->record;
+}
+
+Slice
+checks_payload(const Checks *checks, const uint64_t *values)
+{
+    const Effects *fx = checks->now->fx;
+    const Effect *probe =
+        (const void *)((const char *)values - offsetof(Effect, probe.values));
+
+    g_assert(probe >= fx->items && probe < fx->items + fx->count);
+    return record_payload(probe);
+}
+
+void
+checks_witness(Checks *checks)
+{
+    checks->witnessed++;
+}
+
+uint64_t
+checks_witnessed(const Checks *checks)
+{
+    return checks->witnessed;
 }
 
 const uint64_t *

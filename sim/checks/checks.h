@@ -185,6 +185,12 @@ void checks_settle(Checks *checks);
  * if the family has not been called for it yet. Returns NULL if there is
  * none. */
 const uint64_t *checks_last_said(const Checks *checks, uint32_t probe);
+/* For probe(): returns the payload of the probe that has these @values. */
+Slice checks_payload(const Checks *checks, const uint64_t *values);
+/* Counts an answered operation that the family has found linearizable without a
+ * model. checks_witnessed() returns the count. */
+void checks_witness(Checks *checks);
+uint64_t checks_witnessed(const Checks *checks);
 /* Stops the calls of observe() for @family, which saves time if the nodes run
  * another program. Do not call it from observe(). */
 void checks_unobserve(Checks *checks, const void *family);

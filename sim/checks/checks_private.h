@@ -30,6 +30,7 @@ struct Checks {
     const Scenario *scenario; /* or NULL */
     SimTime at, alarm_at;
     uint64_t record;
+    uint64_t witnessed; /* see checks_witness() */
     uint64_t facts_read, facts_discounted;
     char *idle;        /* or NULL */
     char *unknown;     /* or NULL */

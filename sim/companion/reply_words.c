@@ -19,7 +19,10 @@ reply_words(GString *name, GString *says, Slice bytes,
     g_string_append_printf(says, "#%" PRIu64 " %s", reply.id,
                            service_wire_statuses[reply.status]);
     if (reply.leader != 0) {
-        g_string_append_printf(says, ", ask n%u", reply.leader);
+        g_string_append_printf(says, ", %s n%u",
+                               reply.status == SERVICE_NOT_LEADER ? "ask"
+                                                                  : "leader",
+                               reply.leader);
     }
     if (reply.value.size > 0) {
         g_string_append(says, ", ");

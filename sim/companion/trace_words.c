@@ -189,3 +189,12 @@ trace_words_text(GString *out, const char *data, size_t size)
                           data[i] < 0x20 || data[i] > 0x7e ? '?' : data[i]);
     }
 }
+
+void
+trace_words_json(GString *out, Slice text)
+{
+    const size_t most = 400;
+
+    trace_words_text(out, (const char *)text.data, MIN(text.size, most));
+    g_string_append(out, text.size > most ? "..." : "");
+}

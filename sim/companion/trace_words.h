@@ -59,5 +59,7 @@ const char *trace_words_member(TraceGroups groups, NodeId id);
 bool trace_words_any_group(TraceGroups groups);
 /* Appends up to @size bytes, with '?' for those that are not printable. */
 void trace_words_text(GString *out, const char *data, size_t size);
+/* The same for the first 400 bytes of @text. "..." follows if it has more. */
+void trace_words_json(GString *out, Slice text);
 
 #endif

@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/companion_table.c
 include sim/protocols/broker/local.mk
 include sim/protocols/membership/cluster/local.mk
 include sim/protocols/services/counter/local.mk
+include sim/protocols/services/declared/local.mk
 include sim/protocols/raft/duties/local.mk
 include sim/protocols/external/local.mk
 include sim/protocols/scheduler/jobs/local.mk

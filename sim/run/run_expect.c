@@ -197,7 +197,7 @@ violate_lag(const RunExpect *run, RunResult *result, const CatchUpLag *lag)
 static void
 add_linearizable(const RunExpect *run, RunResult *result)
 {
-    uint64_t ok = run_metric(result, "operations_ok");
+    uint64_t ok = run_metric(result, "operations_ok") + run->witnessed;
     bool none = ok + run_metric(result, "operations_fail") +
                     run_metric(result, "operations_info") +
                     run_metric(result, "operations_open") ==

@@ -201,7 +201,7 @@ static const char *
 history_lacks(const RunObserver *observer, const RunResult *result)
 {
     return !observer->scenario->expect.linearizable ? NULL
-           : observer->linear == NULL
+           : observer->linear == NULL && checks_witnessed(observer->checks) == 0
                ? "no client program has a model (see NodeClient.model)"
            : observer->refusal != NULL  ? "its model refuses an operation"
            : result->unknown[0] != '\0' ? "the search took too long"
@@ -215,6 +215,9 @@ static void
 judge_expectations(const RunObserver *observer, RunResult *result)
 {
     const RunOptions *options = observer->options;
+    uint64_t witnessed = observer->scenario->expect.linearizable
+                             ? checks_witnessed(observer->checks)
+                             : 0;
     const RunExpect run = {
         .scenario = observer->scenario,
         .checks = observer->checks,
@@ -228,11 +231,13 @@ judge_expectations(const RunObserver *observer, RunResult *result)
         .history_asked = observer->scenario->expect.linearizable &&
                          observer->scenario->expect.linearizable_asked &&
                          !options->passed,
-        .history_ok = observer->history != NULL
-                          ? run_history_judged_ok(observer->history)
-                          : 0,
-        .history_judged =
-            observer->linear != NULL && result->unknown[0] == '\0',
+        .history_ok =
+            witnessed + (observer->history != NULL
+                             ? run_history_judged_ok(observer->history)
+                             : 0),
+        .witnessed = witnessed,
+        .history_judged = (observer->linear != NULL || witnessed > 0) &&
+                          result->unknown[0] == '\0',
         .history_lacks = history_lacks(observer, result)};
 
     run_expect_judge(&run, result);

@@ -215,7 +215,14 @@ print_client(TraceLine *line, const Effect *effect, NodeId self)
     } else {
         g_string_append(out, operation->name);
     }
-    if (invoke) {
+    if (operation->number == SCRIPT_OPERATION_CALL) {
+        size_t name = invoke ? values[2] : 0;
+
+        g_string_append(out, payload.size > 0 ? " " : "");
+        trace_words_json(out, slice_sub(payload, 0, name));
+        trace_words_json(g_string_append(out, invoke ? " " : ""),
+                         slice_sub(payload, name, payload.size));
+    } else if (invoke) {
         Slice key = slice_sub(payload, 0, values[2]);
         Slice value = slice_sub(payload, values[2], values[3]);
         Slice expected =

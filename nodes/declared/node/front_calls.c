@@ -164,7 +164,15 @@ start(FrontCall *call, const Envelope *request)
     }
     set_operation(call, operation, body);
     call->stale = request->stale && !front->raft->witness;
+    if (front->host.checks) {
+        Slice name = request->operation;
+
+        call->text_hash = call_facts_hash(name, request->tenant, request->body);
+        call->packed_hash = call_facts_hash(name, request->tenant, body);
+    }
+    call->fact = operation->query ? CALL_FACT_QUERY : CALL_FACT_COMMAND;
     if (operation->run == NULL || call->stale) {
+        call->fact = CALL_FACT_LOCAL;
         front_calls_move(call, CALL_WOKEN);
     }
 }
@@ -237,6 +245,38 @@ for_step(Slice bytes, Effects *fx)
     return slice_of(copy, bytes.size);
 }
 
+void
+front_calls_state(const FrontCall *call, CallFact kind, uint64_t text,
+                  Effects *fx)
+{
+    if (call->front->host.checks && call->envelope.session != 0) {
+        call_facts_state(fx, kind, call->envelope.session,
+                         call->envelope.serial, call->reply.index, text,
+                         hash_pair(call->packed_hash, call->outcome_hash));
+    }
+}
+
+/* The node is also the client for a call of its guest. */
+static void
+state_end(const FrontCall *call, ServiceStatus status, Slice body, Effects *fx)
+{
+    bool answered = call->fact >= CALL_FACT_COMMAND &&
+                    (status == SERVICE_OK || status == SERVICE_MISMATCH);
+    uint64_t hash = call->front->host.checks ? hash_slice(&body) : 0;
+
+    if (answered) {
+        front_calls_state(call, call->fact, hash_pair(call->text_hash, hash),
+                          fx);
+    }
+    if (call->done != NULL) {
+        front_calls_state(call,
+                          answered                    ? CALL_FACT_ANSWERED
+                          : status == SERVICE_UNKNOWN ? CALL_FACT_UNKNOWN
+                                                      : CALL_FACT_FAILED,
+                          hash, fx);
+    }
+}
+
 /* @code is empty if @status is SERVICE_OK. */
 static void
 finish(FrontCall *call, ServiceStatus status, Slice code, Slice body,
@@ -251,6 +291,7 @@ finish(FrontCall *call, ServiceStatus status, Slice code, Slice body,
             code.size > 0 ? (const char *)for_step(code, fx).data : NULL,
             for_step(body, fx), call->reply.index};
 
+        state_end(call, status, body, fx);
         call->done(call->context, &answer, fx);
     } else {
         ServiceReply reply = {.id = call->client_id,
@@ -268,6 +309,7 @@ finish(FrontCall *call, ServiceStatus status, Slice code, Slice body,
             body = raft_client_address(front->raft, reply.leader);
         }
         reply.value = for_step(body, fx);
+        state_end(call, status, body, fx);
         service_clients_answer(front->clients, call->link, &reply, fx);
     }
     front_calls_free(call);
@@ -458,6 +500,7 @@ on_reply(FrontCall *call, Effects *fx)
             catch_up(call);
             return;
         }
+        call->outcome_hash = front->host.checks ? hash_slice(&reply->value) : 0;
         if (envelope_read_outcome(reply->value, &outcome)) {
             on_outcome(call, &outcome, fx);
             return;
@@ -480,6 +523,8 @@ on_reply(FrontCall *call, Effects *fx)
                 front->session = 0;
             }
             again = !call->doubtful;
+            front_calls_state(
+                call, again ? CALL_FACT_FAILED : CALL_FACT_UNKNOWN, 0, fx);
             call->envelope.session = 0;
         }
         break;

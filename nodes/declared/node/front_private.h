@@ -7,6 +7,7 @@
 #include "nodes/declared/node/front.h"
 #include "nodes/declared/node/waiters.h"
 #include "nodes/raft/raft.h"
+#include "nodes/service/call_facts.h"
 #include "nodes/service/service_protocol.h"
 
 #define FRONT_LOCAL_COUNT 3u
@@ -38,6 +39,9 @@ struct FrontCall {
     SimTime begun, wait_until, deadline;
     bool json, stale;
     bool doubtful; /* the command has happened, or may have */
+    /* In a simulation: what is stated when it is answered. */
+    CallFact fact;
+    uint64_t text_hash, packed_hash, outcome_hash;
     /* The caller is a client on this stream, or else `done`. */
     LinkId link;
     uint64_t client_id;
@@ -132,6 +136,9 @@ void front_calls_move(FrontCall *call, CallState state);
 void front_calls_set_deadline(FrontCall *call, SimTime deadline);
 /* Ends a call that has no outcome. */
 void front_calls_give_up(FrontCall *call, ServiceStatus status, Effects *fx);
+/* States @kind about a call in a session, if the node is simulated. */
+void front_calls_state(const FrontCall *call, CallFact kind, uint64_t text,
+                       Effects *fx);
 void front_calls_free(FrontCall *call);
 void front_calls_own(FrontCall *call, GQueue *owner);
 /* For service_protocol_wrap() and MachineHost. */

@@ -19,7 +19,7 @@ on_opened(void *context, const FrontAnswer *opened, Effects *fx)
 /* Puts a command of the guest into the node's session. Returns the call to send
  * next, which may be the one that opens the session, or NULL. */
 static FrontCall *
-join_session(FrontCall *call)
+join_session(FrontCall *call, Effects *fx)
 {
     Front *front = call->front;
 
@@ -37,6 +37,7 @@ join_session(FrontCall *call)
         call->envelope.session = front->session;
         call->envelope.serial = ++front->serial;
         front_calls_own(call, &front->in_session);
+        front_calls_state(call, CALL_FACT_SENT, call->text_hash, fx);
     }
     call->envelope.acknowledged =
         ((FrontCall *)front->in_session.head->data)->envelope.serial - 1;
@@ -69,7 +70,7 @@ send_held(Front *front, Effects *fx)
         return false;
     }
     if (call->done != NULL && front_is_command(call)) {
-        call = join_session(call);
+        call = join_session(call, fx);
     }
     if (call == NULL) {
         return false;

@@ -205,11 +205,11 @@ on_ended(void *self, void *owner, ClientOutcome outcome)
     } else if (call->process != CLIENT_LOOP_UNSTATED) {
         script_client_return(connection->client, (uint32_t)call->process);
     }
-    if (reply != NULL && client_answered(outcome)) {
+    /* Without an index, the node has refused the request itself. */
+    if (reply != NULL && client_answered(outcome) &&
+        (outcome == CLIENT_OK || reply->index != 0)) {
         state_call(connection, call, CALL_FACT_ANSWERED, reply->index,
-                   call->session != 0 && call->route != ROUTE_ONLY
-                       ? hash_slice(&reply->value)
-                       : 0);
+                   call->route != ROUTE_ONLY ? hash_slice(&reply->value) : 0);
     } else {
         state_call(connection, call,
                    outcome == CLIENT_INFO ? CALL_FACT_UNKNOWN

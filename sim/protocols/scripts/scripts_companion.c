@@ -13,28 +13,19 @@
 #include "sim/protocols/scripts/script_checks.h"
 #include "sim/protocols/scripts/script_observer.h"
 
-#define SHOWN_MAX 400u /* bytes of JSON in one line */
-
-static void
-append_json(GString *out, Slice text)
-{
-    trace_words_text(out, (const char *)text.data, MIN(text.size, SHOWN_MAX));
-    g_string_append(out, text.size > SHOWN_MAX ? "..." : "");
-}
-
 static bool
 message_words(G_GNUC_UNUSED Channel channel, GString *name, GString *says,
               G_GNUC_UNUSED bool to_opener, const uint8_t *data, size_t size)
 {
     g_string_append(name, "json");
-    append_json(says, slice_of(data, size));
+    trace_words_json(says, slice_of(data, size));
     return true;
 }
 
 static void
 fact_words(GString *out, G_GNUC_UNUSED const uint64_t *values, Slice bytes)
 {
-    append_json(out, bytes);
+    trace_words_json(out, bytes);
 }
 
 static void

@@ -298,7 +298,7 @@ append_settings(GString *out, const ScenarioManualSettings *settings)
     g_string_append(out, ".SH SETTINGS OF ");
     append_text(out, settings->program);
     append_text(out, settings->about);
-    for (unsigned i = 0; i < settings->count; i++) {
+    for (unsigned i = 0; i < settings->count && keys[i].name != NULL; i++) {
         g_autofree char *kind = setting_kind(&keys[i]);
         const char *note =
             settings->note != NULL ? settings->note(keys[i].name) : NULL;

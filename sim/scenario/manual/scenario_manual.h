@@ -10,7 +10,8 @@ typedef struct ScenarioManualSettings {
     const char *program;
     const char *about; /* the first paragraph of its section */
     unsigned count;
-    /* Fills in @count keys. Their targets are static and hold the defaults. */
+    /* Fills in up to @count keys, whose targets are static and hold the
+     * defaults. */
     void (*keys)(ConfigKey *keys);
     /* Returns one more sentence about a key, or NULL. May be NULL. */
     const char *(*note)(const char *name);
