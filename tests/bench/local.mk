@@ -75,7 +75,7 @@ benches += %D%/bench_scripts
 %C%_bench_scripts_SOURCES = %D%/scripts.c $(bench_common) $(bench_launch)
 %C%_bench_scripts_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_scripts_LDADD = $(LIBS_SIM)
-EXTRA_DIST += %D%/scripts.lua %D%/scripts.yaml
+EXTRA_DIST += %D%/calls.lua %D%/scripts.lua %D%/scripts.yaml
 
 benches += %D%/bench_sweep
 %C%_bench_sweep_SOURCES = %D%/sweep.c $(bench_common)
