@@ -6,6 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/companion/trace_words.h"
 #include "sim/util/build_id.h"
 
 static SimTime moment_of(const RunFolder *folder, SimTime until);
@@ -13,7 +14,8 @@ static int find_step(const ReplayGdb *gdb, const RunOptions *given,
                      RunResult *result, GError **error);
 static Debugger *start(const ReplayGdb *gdb, const LastStep *step,
                        SimTime until, GError **error);
-static void say_stop(const ReplayGdb *gdb, const LastStep *step, SimTime until);
+static void say_stop(const ReplayGdb *gdb, const LastStep *step, SimTime until,
+                     TraceGroups groups);
 static void note_leaving(ReplayGdb *gdb, const LastStep *step,
                          const RunResult *result);
 
@@ -29,9 +31,6 @@ replay_gdb_run(ReplayGdb *gdb, const RunOptions *options, RunResult *result,
     g_assert(options->isolation == ENGINE_PROCESS && options->workers == 1);
     if (status >= RUN_BAD_ARGUMENTS) {
         return status;
-    }
-    if (gdb->out != NULL) {
-        say_stop(gdb, &step, options->stop_at);
     }
     debugger = start(gdb, &step, options->stop_at, error);
     if (debugger == NULL) {
@@ -118,6 +117,10 @@ start(const ReplayGdb *gdb, const LastStep *step, SimTime until, GError **error)
     if (scenario == NULL) {
         return NULL;
     }
+    if (gdb->out != NULL) {
+        say_stop(gdb, step, until,
+                 (TraceGroups){scenario->hosts, scenario->host_group_count});
+    }
     config.binary = cluster_process_binary(
         scenario_node_group(scenario, step->node)->program,
         build_id_node_binary());
@@ -136,7 +139,8 @@ start(const ReplayGdb *gdb, const LastStep *step, SimTime until, GError **error)
 }
 
 static void
-say_stop(const ReplayGdb *gdb, const LastStep *step, SimTime until)
+say_stop(const ReplayGdb *gdb, const LastStep *step, SimTime until,
+         TraceGroups groups)
 {
     const RunFolder *folder = gdb->folder;
 
@@ -148,7 +152,8 @@ say_stop(const ReplayGdb *gdb, const LastStep *step, SimTime until)
         fprintf(gdb->out, "  since %.9f s: %s\n", (double)folder->since / 1e9,
                 folder->onset);
     }
-    fprintf(gdb->out, "node %u runs under gdb", step->node);
+    fprintf(gdb->out, "node %u%s runs under gdb", step->node,
+            trace_words_member(groups, step->node));
     if (gdb->node != 0) {
         fputs(": set breakpoints, then type `run`", gdb->out);
     }

@@ -184,11 +184,14 @@ last_number(const Plan *plan)
 static char *
 host_words(const World *world, NodeId id, uint64_t line)
 {
-    const char *host =
-        trace_words_host(id, world->shared->scenario->node_count);
+    const Scenario *scenario = world->shared->scenario;
+    const char *host = trace_words_host(id, scenario->node_count);
+    const char *member = trace_words_member(
+        (TraceGroups){scenario->hosts, scenario->host_group_count}, id);
 
-    return line > 0 ? g_strdup_printf("%s %u, line %" PRIu64, host, id, line)
-                    : g_strdup_printf("%s %u", host, id);
+    return line > 0 ? g_strdup_printf("%s %u%s, line %" PRIu64, host, id,
+                                      member, line)
+                    : g_strdup_printf("%s %u%s", host, id, member);
 }
 
 static void

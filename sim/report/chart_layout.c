@@ -6,11 +6,13 @@
 #include <string.h>
 
 #define MARGIN    12
-#define LINE      15   /* the height of a line of text, and of a lane */
-#define TALL      36   /* that of a lane with shares */
-#define LANE_GAP  5    /* below a lane with bars */
-#define LETTER    6.1  /* the average width of a letter */
-#define NOTE_SIZE 128u /* letters in a line */
+#define LEFT_MIN  104u /* room for the names of lanes */
+#define LEFT_MAX  300u
+#define RIGHT     884u
+#define LINE      15  /* the height of a line of text, and of a lane */
+#define TALL      36  /* that of a lane with shares */
+#define LANE_GAP  5   /* below a lane with bars */
+#define LETTER    6.1 /* the average width of a letter */
 #define TICKS_MAX 9u
 #define INK       0x222222u
 #define FAILURE   0xC00000u
@@ -51,8 +53,8 @@ add_text(ChartLayout *layout, ShapeKind kind, double x, char *text)
 static double
 place(const ChartLayout *layout, SimTime at)
 {
-    return CHART_LAYOUT_LEFT + (double)MIN(at, layout->end) /
-                                   (double)layout->end * CHART_LAYOUT_SPAN;
+    return layout->left +
+           (double)MIN(at, layout->end) / (double)layout->end * layout->span;
 }
 
 static Shape
@@ -124,7 +126,7 @@ add_note(ChartLayout *layout, double x, const char *text)
             size_t more = size + 1 + strcspn(text + size + 1, " ");
 
             /* A unit of one letter stays with its number. */
-            if (more > NOTE_SIZE &&
+            if (more > (size_t)(layout->span / LETTER) + 1 &&
                 !(g_ascii_isdigit(text[size - (size > 0)]) &&
                   more - size <= 3)) {
                 break;
@@ -198,13 +200,13 @@ add_scale(ChartLayout *layout, const ChartRow *row, double height)
 {
     double y = layout->height + 1 + (height - 2) * (100 - row->high) / 100;
 
-    add(layout, (Shape){.x = CHART_LAYOUT_LEFT,
+    add(layout, (Shape){.x = layout->left,
                         .y = y,
-                        .width = CHART_LAYOUT_SPAN,
+                        .width = layout->span,
                         .height = 0.6,
                         .colour = colours[CHART_SCALE]});
     add(layout, (Shape){.kind = SHAPE_NAME,
-                        .x = CHART_LAYOUT_LEFT - 8,
+                        .x = layout->left - 8,
                         .y = y + (row->high > 0 ? 3 : -3),
                         .colour = 0x666666,
                         .text = g_strdup(row->text)});
@@ -232,7 +234,7 @@ add_lane(ChartLayout *layout, const ChartRow *lane, const ChartRow *end)
         }
     }
     add(layout, (Shape){.kind = SHAPE_NAME,
-                        .x = CHART_LAYOUT_LEFT - 8,
+                        .x = layout->left - 8,
                         .y = layout->height + height / 2,
                         .colour = INK,
                         .text = g_strdup(lane->text)});
@@ -287,6 +289,23 @@ clear_shape(void *shape)
     g_free(((Shape *)shape)->text);
 }
 
+/* All charts of a run have one margin, so that their times line up. */
+static unsigned
+left_of(const Charts *charts)
+{
+    unsigned left = LEFT_MIN;
+
+    for (unsigned i = 0; i < charts->rows->len; i++) {
+        const ChartRow *row = charts_row(charts, i);
+
+        if (row->look == CHART_LANE) {
+            left = MAX(left,
+                       MARGIN + (unsigned)((double)strlen(row->text) * LETTER));
+        }
+    }
+    return MIN(left, LEFT_MAX);
+}
+
 ChartLayout *
 chart_layout_new(const Charts *charts, unsigned first, const ChartRun *run)
 {
@@ -299,6 +318,8 @@ chart_layout_new(const Charts *charts, unsigned first, const ChartRun *run)
     g_array_set_clear_func(layout->shapes, clear_shape);
     layout->end = MAX(run->end, 1);
     layout->height = 8;
+    layout->left = left_of(charts);
+    layout->span = RIGHT - layout->left;
     layout->failure[0] = (ChartRow){.start = run->failed,
                                     .end = run->failed,
                                     .meaning = "the run failed",
@@ -313,7 +334,7 @@ chart_layout_new(const Charts *charts, unsigned first, const ChartRun *run)
             layout->height += 8;
             add_text(layout, SHAPE_HEADING, MARGIN, g_strdup(row++->text));
             layout->height += LINE + 2;
-            indent = CHART_LAYOUT_LEFT;
+            indent = layout->left;
         } else if (row->look == CHART_LEGEND) {
             add_legend(layout, ++row, end);
         } else if (row->look == CHART_NOTE) {

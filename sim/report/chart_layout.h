@@ -7,9 +7,6 @@
 #include "sim/metrics/charts/charts.h"
 
 #define CHART_LAYOUT_WIDTH 900u
-/* Where time begins, and how wide the run is. */
-#define CHART_LAYOUT_LEFT 104u
-#define CHART_LAYOUT_SPAN 780u
 
 /* In the order of drawing. plots/chart.gp has the same numbers. */
 typedef enum ShapeKind {
@@ -42,6 +39,7 @@ typedef struct ChartRun {
 typedef struct ChartLayout {
     GArray *shapes; /* Shape */
     double height;
+    unsigned left, span; /* where time begins, and how wide the run is */
     SimTime end;         /* at least 1 */
     ChartRow failure[2]; /* the rows of the lines for `failed` and `began` */
 } ChartLayout;

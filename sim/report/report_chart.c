@@ -127,9 +127,8 @@ report_chart(GString *out, const ReportData *data, unsigned first)
         "</h2>\n<div class=\"scroll\"><svg id=\"chart-%s\" class=\"wide "
         "chart\" viewBox=\"0 0 %u %.0f\" data-left=\"%u\" data-width=\"%u\" "
         "data-span=\"%.9f\" data-axis=\"%.0f\">\n",
-        title->meaning, CHART_LAYOUT_WIDTH, layout->height, CHART_LAYOUT_LEFT,
-        CHART_LAYOUT_SPAN, (double)layout->end / (double)unit.size,
-        layout->height);
+        title->meaning, CHART_LAYOUT_WIDTH, layout->height, layout->left,
+        layout->span, (double)layout->end / (double)unit.size, layout->height);
     if (first == 0) {
         g_string_append(out, "<defs><pattern id=\"hatch\" width=\"5\" "
                              "height=\"5\" patternUnits=\"userSpaceOnUse\" "

@@ -235,10 +235,17 @@ draw_heads(const Diagram *diagram)
     for (NodeId node = 1; node <= count; node++) {
         if (node % step == 1 % step &&
             (node + step <= count + 1 || step == 1 || !diagram->clients)) {
+            const char *member = report_data_member(diagram->data, node) ?: "";
+            size_t letters = (size_t)(step * diagram->lane_width / 6.2);
+
             g_string_append_printf(
                 diagram->out,
-                "<text class=\"head\" x=\"%.1f\" y=\"16\">n%u</text>\n",
-                lane_x(diagram, node), node);
+                "<text class=\"head\" x=\"%.1f\" y=\"20\">n%u</text>\n"
+                "<text class=\"group\" x=\"%.1f\" y=\"8\">",
+                lane_x(diagram, node), node, lane_x(diagram, node));
+            html_text_size(diagram->out, member,
+                           MIN(strcspn(member, ":"), letters));
+            g_string_append(diagram->out, "</text>\n");
         }
     }
     if (!diagram->clients) {
@@ -246,7 +253,7 @@ draw_heads(const Diagram *diagram)
     }
     g_string_append_printf(
         diagram->out,
-        "<text class=\"head faint\" x=\"%.1f\" y=\"16\">clients</text>\n"
+        "<text class=\"head faint\" x=\"%.1f\" y=\"20\">clients</text>\n"
         "<line class=\"life clients\" x1=\"%.1f\" x2=\"%.1f\" y1=\"24\" "
         "y2=\"%.0f\"/>\n",
         lane_x(diagram, count + 1), lane_x(diagram, count + 1),

@@ -16,6 +16,19 @@ static void put_measured(GString *out, const char *unit, uint64_t value);
 static void put_name(GString *out, const char *name, size_t size);
 
 /* Shows the clocks at the start. Changes by faults can be unfolded. */
+static void
+put_node(GString *out, const ReportData *data, NodeId node, const char *before,
+         const char *after)
+{
+    const char *member = report_data_member(data, node);
+
+    g_string_append_printf(out, "%sn%u", before, node);
+    if (member != NULL) {
+        html_printf(out, " (%s)", member);
+    }
+    g_string_append(out, after);
+}
+
 void
 report_tables_clocks(GString *out, const ReportData *data)
 {
@@ -37,7 +50,7 @@ report_tables_clocks(GString *out, const ReportData *data)
             changes++;
             continue;
         }
-        g_string_append_printf(out, "<div><dt>n%u</dt><dd>", clock->node);
+        put_node(out, data, clock->node, "<div><dt>", "</dt><dd>");
         put_clock(out, clock);
         g_string_append(out, "</dd></div>\n");
     }
@@ -55,7 +68,7 @@ report_tables_clocks(GString *out, const ReportData *data)
         if (clock->at > 1) {
             g_string_append(out, "<tr><td class=\"number\">");
             html_time(out, clock->at, false);
-            g_string_append_printf(out, "</td><td>n%u</td><td>", clock->node);
+            put_node(out, data, clock->node, "</td><td>", "</td><td>");
             put_clock(out, clock);
             g_string_append(out, "</td></tr>\n");
         }

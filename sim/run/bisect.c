@@ -101,8 +101,7 @@ find_place(const char *a, const char *b, GString *out, BisectPlace *place,
         if (!trace_reader_alike(left, right) &&
             !record_difference_is_order(ours, theirs)) {
             place_at(place, ours);
-            record_difference(out, ours, theirs,
-                              trace_reader_about(left)->node_count);
+            record_difference(out, ours, theirs, trace_reader_about(left));
             break;
         }
     }

@@ -47,8 +47,7 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
     return good;
 }
 
-/* Adds the names of groups to headings and to the bars of faults. The margin
- * beside a lane has no room for them. */
+/* Adds the names of groups to headings, lanes and the bars of faults. */
 static void
 name_groups(Charts *charts, const Scenario *scenario)
 {
@@ -61,6 +60,12 @@ name_groups(Charts *charts, const Scenario *scenario)
             g_autofree char *named = fault_names_add(groups, row->text);
 
             row->text = g_string_chunk_insert(charts->texts, named);
+        } else if (row->look == CHART_LANE) {
+            /* Hosts are expected after the first word. */
+            g_autofree char *text = g_strconcat(" ", row->text, NULL);
+            g_autofree char *named = fault_names_add(groups, text);
+
+            row->text = g_string_chunk_insert(charts->texts, named + 1);
         }
     }
 }

@@ -10,9 +10,9 @@
 #include "sim/trace/trace_record.h"
 
 static bool compare_event(GString *out, const Record *a, const Record *b,
-                          unsigned node_count);
+                          const TraceAbout *about);
 static void say_next(GString *out, char name, const Record *record,
-                     unsigned node_count);
+                     const TraceAbout *about);
 static void compare_sends(GString *out, const Fact *a, const Fact *b);
 static void compare_input(GString *out, const Input *a, const Input *b);
 static void compare_bytes(GString *out, const char *what, Slice a, Slice b);
@@ -26,9 +26,9 @@ static void say(GString *out, const char *what, uint64_t a, uint64_t b);
 
 void
 record_difference(GString *out, const Record *a, const Record *b,
-                  unsigned node_count)
+                  const TraceAbout *about)
 {
-    if (!compare_event(out, a, b, node_count)) {
+    if (!compare_event(out, a, b, about)) {
         return;
     }
     if ((a->input == NULL) != (b->input == NULL)) {
@@ -65,14 +65,14 @@ record_difference_is_order(const Record *a, const Record *b)
  * sender are ignored, because --explore-order replaces them. */
 static bool
 compare_event(GString *out, const Record *a, const Record *b,
-              unsigned node_count)
+              const TraceAbout *about)
 {
     const Event *ours = a->event, *theirs = b->event;
 
     if (event_cell(ours) != event_cell(theirs) || ours->kind != theirs->kind ||
         a->peer != b->peer) {
-        say_next(out, 'A', a, node_count);
-        say_next(out, 'B', b, node_count);
+        say_next(out, 'A', a, about);
+        say_next(out, 'B', b, about);
         return false;
     }
     say(out, "true time, ns", event_at(ours), event_at(theirs));
@@ -83,17 +83,19 @@ compare_event(GString *out, const Record *a, const Record *b,
 }
 
 static void
-say_next(GString *out, char name, const Record *record, unsigned node_count)
+say_next(GString *out, char name, const Record *record, const TraceAbout *about)
 {
     NodeId cell = event_cell(record->event);
 
-    g_string_append_printf(out, "  next in %c: %s %u at %" PRIu64 " ns", name,
-                           trace_words_host(cell, node_count), cell,
+    g_string_append_printf(out, "  next in %c: %s %u%s at %" PRIu64 " ns", name,
+                           trace_words_host(cell, about->node_count), cell,
+                           trace_words_member(about->groups, cell),
                            event_at(record->event));
     if (record->peer != 0) {
-        g_string_append_printf(out, ", from %s %u",
-                               trace_words_host(record->peer, node_count),
-                               record->peer);
+        g_string_append_printf(
+            out, ", from %s %u%s",
+            trace_words_host(record->peer, about->node_count), record->peer,
+            trace_words_member(about->groups, record->peer));
     }
     g_string_append_c(out, '\n');
 }

@@ -7,11 +7,12 @@
 #include <glib.h>
 
 #include "sim/engine/record.h"
+#include "sim/trace/trace_text.h"
 
 /* Appends a line to @out for each difference between @a and @b, except
  * PROBEs. */
 void record_difference(GString *out, const Record *a, const Record *b,
-                       unsigned node_count);
+                       const TraceAbout *about);
 /* Returns true if @a and @b differ only in the place of their event among
  * others at the same time, which --explore-order draws. */
 bool record_difference_is_order(const Record *a, const Record *b);

@@ -24,7 +24,8 @@ static SweepGridValue value_of(SweepGrid *grid, const SweepGridCell *cell,
                                const char *key);
 static double round_trip_ms(const char *list);
 static double number_of(const char *text);
-static const char *title_of(SweepGrid *grid, unsigned key);
+static const char *title_of(SweepGrid *grid, const SweepTable *table,
+                            unsigned key);
 static void place_cells(SweepGrid *grid);
 static void place_by_word(const GPtrArray *texts, double *places);
 static double closest(const double *places, unsigned count, bool logarithmic);
@@ -47,8 +48,8 @@ sweep_grid_new(const SweepTable *table, const SweepTable *other,
     grid->texts = g_string_chunk_new(1024);
     grid->keys = g_ptr_array_ref(keys);
     grid->key_count = keys->len;
-    grid->x_title = title_of(grid, 0);
-    grid->y_title = title_of(grid, 1);
+    grid->x_title = title_of(grid, table, 0);
+    grid->y_title = title_of(grid, table, 1);
     for (unsigned i = 0; i < 2 && tables[i] != NULL; i++) {
         const GArray *variants = tables[i]->variants;
 
@@ -218,14 +219,14 @@ number_of(const char *text)
 
 /* Returns the title of the axis of key number @key, or "" if there is none. */
 static const char *
-title_of(SweepGrid *grid, unsigned key)
+title_of(SweepGrid *grid, const SweepTable *table, unsigned key)
 {
     const char *path = key < grid->key_count ? grid->keys->pdata[key] : NULL;
 
     return path == NULL ? ""
            : strcmp(path, REGIONS_KEY) == 0
                ? "longest round-trip time between the regions"
-               : keep(grid, sweep_key_words(path));
+               : keep(grid, sweep_key_words(table, path));
 }
 
 /* Keeps the places of the first key if they are different numbers.

@@ -3,7 +3,10 @@
  * are made from their names. */
 #include "sim/sweep/pictures/sweep_key_words.h"
 
+#include <stdlib.h>
 #include <string.h>
+
+#include "sim/scenario/scenario_read.h"
 
 /* The keys are without the numbers of list items. */
 static const struct {
@@ -90,10 +93,36 @@ static const struct {
 
 static char *words_of(const char *plain);
 
-char *
-sweep_key_words(const char *key)
+/* Returns @key, with the name of a group in the place of its index. */
+static char *
+with_name(const SweepTable *table, const char *key)
 {
-    g_autofree char *plain = g_strdup(key), *words = NULL;
+    g_auto(GStrv) cut =
+        g_regex_split_simple("^(nodes\\.groups|clients)[.[](\\d{1,4})]?(?=\\.)",
+                             key, G_REGEX_RAW, 0);
+    YamlTree *tree = table != NULL && g_strv_length(cut) == 4
+                         ? sweep_table_scenario(table)
+                         : NULL;
+    const YamlNode *list =
+        tree != NULL ? scenario_read_find(yaml_tree_root(tree), cut[1]) : NULL;
+    const YamlNode *name = NULL;
+    char *named;
+
+    if (list != NULL && list->kind == YAML_KIND_LIST &&
+        (unsigned)atoi(cut[2]) < list->count) {
+        name = scenario_read_find(list->items[atoi(cut[2])], "name");
+    }
+    named = name != NULL && name->text != NULL
+                ? g_strconcat(cut[1], ".", name->text, cut[3], NULL)
+                : g_strdup(key);
+    g_clear_pointer(&tree, yaml_tree_free);
+    return named;
+}
+
+char *
+sweep_key_words(const SweepTable *table, const char *key)
+{
+    g_autofree char *plain = with_name(table, key), *words = NULL;
     GString *text = g_string_new(NULL);
 
     for (unsigned i = 0; i < G_N_ELEMENTS(owners); i++) {
@@ -146,9 +175,9 @@ words_of(const char *plain)
 }
 
 void
-sweep_key_words_replace(GString *text, const char *key)
+sweep_key_words_replace(const SweepTable *table, GString *text, const char *key)
 {
-    g_autofree char *words = sweep_key_words(key);
+    g_autofree char *words = sweep_key_words(table, key);
     g_autofree char *from = g_strdup_printf(" %s=", key);
     g_autofree char *to = g_strdup_printf(" %s = ", words);
 

@@ -3,12 +3,13 @@
 #ifndef SEEDBED_SWEEP_KEY_WORDS_H
 #define SEEDBED_SWEEP_KEY_WORDS_H
 
-#include <glib.h>
+#include "sim/sweep/summary/sweep_table.h"
 
 /* Returns "election time-out" for "nodes.config.election_timeout". Any key gets
- * words, also a setting of the user's program. The caller owns them. */
-char *sweep_key_words(const char *key);
+ * words, also a setting of the user's program. The caller owns them. @table has the names of groups; it may be NULL. */
+char *sweep_key_words(const SweepTable *table, const char *key);
 /* Replaces "KEY=" in @text with "WORDS = ", where it begins a word. */
-void sweep_key_words_replace(GString *text, const char *key);
+void sweep_key_words_replace(const SweepTable *table, GString *text,
+                             const char *key);
 
 #endif

@@ -220,7 +220,7 @@ in_words(gconstpointer name, gpointer data)
     for (unsigned i = 0; i < 2 && tables[i] != NULL; i++) {
         for (unsigned j = 0; j < SWEEP_AXES_MAX && tables[i]->paths[j] != NULL;
              j++) {
-            sweep_key_words_replace(text, tables[i]->paths[j]);
+            sweep_key_words_replace(tables[i], text, tables[i]->paths[j]);
         }
     }
     return g_string_free(text, FALSE);

@@ -17,7 +17,6 @@ static bool add_remarks(SweepPlotWork *work, const SweepTableMetric *metric,
                         uint64_t all, uint64_t *explained, GError **error);
 static void add_keys(GPtrArray *lines, const SweepGrid *grid);
 static void add_subject(GPtrArray *lines, const SweepTable *table, bool named);
-static YamlTree *scenario_of(const SweepTable *table);
 static void append_nodes(GString *line, const SweepTable *table,
                          const YamlNode *root);
 static void append_build(GString *line, const SweepTable *table,
@@ -97,7 +96,7 @@ sweep_plot_caption_numbers(SweepPlotWork *work, const SweepGrid *grid, bool y)
         if (sweep_grid_number(texts, value->text, "") == known) {
             g_autoptr(GString) name = g_string_new(value->name);
 
-            sweep_key_words_replace(name, grid->keys->pdata[y]);
+            sweep_key_words_replace(cell->table, name, grid->keys->pdata[y]);
             add(work->caption, "%c%u: %s", y ? 'y' : 'x', known + 1, name->str);
         }
     }
@@ -146,7 +145,7 @@ static void
 add_subject(GPtrArray *lines, const SweepTable *table, bool named)
 {
     g_autoptr(GString) line = g_string_new(NULL);
-    YamlTree *tree = scenario_of(table);
+    YamlTree *tree = sweep_table_scenario(table);
     const YamlNode *title;
 
     if (tree == NULL) {
@@ -162,29 +161,6 @@ add_subject(GPtrArray *lines, const SweepTable *table, bool named)
     add(lines, "Scenario%s%s: %s", named ? " of " : "",
         named ? table->folder : "", line->str);
     yaml_tree_free(tree);
-}
-
-/* Returns the stored scenario after --set, or NULL. */
-static YamlTree *
-scenario_of(const SweepTable *table)
-{
-    /* The options are stored with a blank between them. */
-    g_auto(GStrv) sets = g_regex_split_simple(
-        " (?=[\\w.-]+=)", table->sets != NULL ? table->sets : "", 0, 0);
-    g_autofree char *text = NULL;
-    YamlTree *tree = NULL;
-
-    if (results_value(table->results, "scenario_text", &text, NULL) &&
-        text != NULL) {
-        tree = yaml_tree_parse(text, strlen(text), "", NULL);
-    }
-    if (tree != NULL && yaml_tree_root(tree)->kind != YAML_KIND_MAP) {
-        g_clear_pointer(&tree, yaml_tree_free);
-    }
-    for (unsigned i = 0; tree != NULL && sets[i] != NULL; i++) {
-        (void)yaml_tree_set(tree, sets[i], NULL, NULL);
-    }
-    return tree;
 }
 
 /* Appends "; nodes: 1 coordinator, 3 storage", unless the sweep varies them. */

@@ -193,7 +193,7 @@ begin_table(const SweepReport *report)
 
     g_string_append(out, "<div class=\"scroll\"><table>\n<tr>");
     for (unsigned i = 0; i < SWEEP_AXES_MAX && table->paths[i] != NULL; i++) {
-        g_autofree char *words = sweep_key_words(table->paths[i]);
+        g_autofree char *words = sweep_key_words(table, table->paths[i]);
 
         words[0] = g_ascii_toupper(words[0]);
         g_string_append(out, "<th title=\"");

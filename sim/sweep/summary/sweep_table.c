@@ -432,6 +432,28 @@ read_axes(SweepTable *table, GError **error)
     return results_end(table->results, list, error);
 }
 
+YamlTree *
+sweep_table_scenario(const SweepTable *table)
+{
+    /* The options are stored with a blank between them. */
+    g_auto(GStrv) sets = g_regex_split_simple(
+        " (?=[\\w.-]+=)", table->sets != NULL ? table->sets : "", 0, 0);
+    g_autofree char *text = NULL;
+    YamlTree *tree = NULL;
+
+    if (results_value(table->results, "scenario_text", &text, NULL) &&
+        text != NULL) {
+        tree = yaml_tree_parse(text, strlen(text), "", NULL);
+    }
+    if (tree != NULL && yaml_tree_root(tree)->kind != YAML_KIND_MAP) {
+        g_clear_pointer(&tree, yaml_tree_free);
+    }
+    for (unsigned i = 0; tree != NULL && sets[i] != NULL; i++) {
+        (void)yaml_tree_set(tree, sets[i], NULL, NULL);
+    }
+    return tree;
+}
+
 static void
 clear_variant(void *data)
 {

@@ -5,6 +5,7 @@
 
 #include <glib.h>
 
+#include "sim/scenario/yaml_tree.h"
 #include "sim/sweep/database/results.h"
 #include "sim/sweep/sweep_vary.h"
 
@@ -112,5 +113,7 @@ const char *sweep_table_manual(const char *name);
 GArray *sweep_table_values(const SweepTable *table,
                            const SweepTableMetric *metric, unsigned variant,
                            GError **error);
+/* Returns the stored scenario after --set, or NULL. The caller owns it. */
+YamlTree *sweep_table_scenario(const SweepTable *table);
 
 #endif

@@ -40,6 +40,8 @@ expect 0 "$seedbed" run s.yaml --out all
 says 'fault 1001: partition n. \| n. n.'
 has all/plan.yaml 'n: 1001, at: "1.005.*for: "500 ms", ordered: "t.lua:4"'
 has all/plan.yaml 'n: 1002, .*for: "200 ms", ordered: "client 5, line 3"'
+expect 0 "$seedbed" run s.yaml --out named --set clients.1.name=boss
+has named/plan.yaml 'ordered: "client 5 \(boss:1\), line 3"'
 has all/plan.yaml 'n: 1003, .*for: "100 ms"'
 has all/faults.csv partition
 has all/output.txt 'obeyed 9'

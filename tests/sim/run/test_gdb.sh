@@ -97,6 +97,7 @@ echo 'duration: 1 s
 nodes: {program: ./node.so, groups: [{name: a, count: 1}, {name: db, count: 2}]}' >"$odd/groups.yaml"
 expect 0 "$seedbed" run "$odd/groups.yaml" -i process --out groups
 debug 0 "run;$where" groups --gdb db:2 --until '250 ms'
+says '^node [0-9] \(db:2\) runs under gdb'
 says 'at [0-9]+ of node 3$'
 expect 254 "$seedbed" replay groups --gdb db
 complains "seedbed replay: --gdb: found 'db', expected a node such as 2 or GROUP:2"

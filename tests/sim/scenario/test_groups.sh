@@ -43,6 +43,8 @@ has raft/trace.txt '\] client 8 \(writers:2\) '
 has raft/trace.shiviz '^n4-log '
 has raft/capture.pcapng 'n3-fast'
 grep -qa 'crash n2 (slow:2)' raft/*perfetto* || fail "Perfetto lacks the group"
+expect 0 "$seedbed" report raft
+has raft/report.html 'class="group"[^>]*>fast<'
 has raft/groups.csv '^6,log,3$'
 expect 0 "$seedbed" replay raft --until '2 s'
 says 'node 4 +down .*\(log:1\)'
@@ -53,9 +55,15 @@ expect 0 "$seedbed" run raft/scenario.yaml --seed 1 --out other --trace binary \
     --set nodes.groups.slow.config.heartbeat='31 ms'
 expect 1 "$seedbed" bisect again other
 says '\((slow|fast):[12]\) '
+expect 0 "$seedbed" run raft/scenario.yaml --seed 1 --out other --trace binary \
+    --set nodes.groups.slow.disk.sync='1 us'
+expect 1 "$seedbed" bisect again other
+says 'next in A: (node|client) [0-9] \([a-z]+:[0-9]\) at '
 expect 0 "$seedbed" verify raft.yaml --seed 2 --workers 2
 expect 0 "$seedbed" sweep raft.yaml --seeds 1..1 --out sweep \
-    --vary nodes.groups.slow.count=2,4 --vary clients.writers.rate=20/s,30/s
+    --vary nodes.groups.0.count=2,4 --vary clients.writers.rate=20/s,30/s
+expect 0 "$seedbed" report sweep
+has sweep/report.html '\(group slow\)</th>'
 if command -v gnuplot >/dev/null; then
     expect 0 "$seedbed" plot raft
     has raft/roles.svg 'n6 \(log:3\)'
@@ -64,11 +72,18 @@ fi
 # Charts name the groups in their headings.
 cat >swim.yaml <<END
 duration: 2 s
-nodes: {program: swim, groups: [{name: east, count: 2}, {name: west, count: 1}]}
+nodes:
+  program: swim
+  clock: {offset: 5 ms}
+  groups: [{name: east, count: 2}, {name: west, count: 1}]
 faults: {timed: [{at: 1 s, kind: pause, nodes: east:2, for: 100 ms}]}
 END
 expect 0 "$seedbed" run swim.yaml --out swim
 has swim/charts.csv 'About n2 \(east:2\)'
+expect 0 "$seedbed" report swim
+has swim/report.html '>n2 \(east:2\) really is<'
+has swim/report.html '<dt>n3 \(west:1\)</dt>'
+! grep -q 'chart" .* data-left="104"' swim/report.html || fail "the margin is narrow"
 
 # Three programs, two companions, and one group in processes.
 cat >own.yaml <<END

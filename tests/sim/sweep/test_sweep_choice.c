@@ -296,12 +296,12 @@ START_TEST(key_words)
     g_autoptr(GString) legend = g_string_new("nodes=a, faults.timed.0.nodes=b");
 
     for (unsigned i = 0; i < G_N_ELEMENTS(cases); i++) {
-        g_autofree char *words = sweep_key_words(cases[i][0]);
+        g_autofree char *words = sweep_key_words(NULL, cases[i][0]);
 
         ck_assert_str_eq(words, cases[i][1]);
     }
-    sweep_key_words_replace(legend, "nodes");
-    sweep_key_words_replace(legend, "faults.timed.0.nodes");
+    sweep_key_words_replace(NULL, legend, "nodes");
+    sweep_key_words_replace(NULL, legend, "faults.timed.0.nodes");
     ck_assert_str_eq(legend->str, "nodes = a, nodes that the fault hits = b");
 }
 END_TEST
