@@ -491,8 +491,11 @@ on_report(Call *call, const Report *in)
     PUBLISH(metrics_updated, in);
     if (in->generation == one->wanted) {
         Statistics *all = statistics_of(call, in->experiment, in->variant);
+        Report even = *in; /* as if each variant had half of the traffic */
 
-        analysis_add(call, all, in);
+        even.cpu *= 50.0 / one->share;
+        even.throughput *= 50.0 / one->share;
+        analysis_add(call, all, &even);
         PUT(statistics, all);
     }
     if (experiment->state == STATE(INITIALIZING)) {

@@ -336,27 +336,36 @@ END_TEST
  * have 2.002, 2.663 and 3.466 for p of 0.05, 0.01 and 0.001. */
 static const struct {
     double series, cpu; /* of the candidate; the baseline has 100 */
-    unsigned reports, kept;
+    unsigned reports, kept, share;
     const char *expected;
 } trials[] = {
-    {60, 100, 30, 20, "'promote','cardinality_reduction':4*'promoted':true*"},
-    {60, 100, 29, 20, "'continue'*'promoted':false*"},
-    {60, 100, 30, 18, "'reject'*'critical_coverage':90.0,*"},
-    {80, 100, 30, 20, "'neutral'*"},
-    {60, 105.2, 30, 20, "'promote'*'risk':'low'*"},
-    {60, 105.3, 30, 20, "'reject'*'confidence':0.75,'risk':'medium'*"},
-    {60, 106.95, 30, 20, "'reject'*'confidence':0.75,'risk'*"},
-    {60, 107.05, 30, 20, "'reject'*'confidence':0.85,'risk'*"},
-    {60, 109.05, 30, 20, "'reject'*'confidence':0.85,'risk'*"},
-    {60, 109.15, 30, 20, "'reject'*'confidence':0.95,'risk':'medium'*"},
-    {60, 111, 30, 20, "'reject'*'risk':'high'*"}};
+    {60, 100, 30, 20, 50,
+     "'promote','cardinality_reduction':4*'promoted':true*"},
+    {60, 100, 29, 20, 50, "'continue'*'promoted':false*"},
+    {60, 100, 30, 18, 50, "'reject'*'critical_coverage':90.0,*"},
+    {80, 100, 30, 20, 50, "'neutral'*"},
+    {60, 105.2, 30, 20, 50, "'promote'*'risk':'low'*"},
+    {60, 105.3, 30, 20, 50, "'reject'*'confidence':0.75,'risk':'medium'*"},
+    {60, 106.95, 30, 20, 50, "'reject'*'confidence':0.75,'risk'*"},
+    {60, 107.05, 30, 20, 50, "'reject'*'confidence':0.85,'risk'*"},
+    {60, 109.05, 30, 20, 50, "'reject'*'confidence':0.85,'risk'*"},
+    {60, 109.15, 30, 20, 50, "'reject'*'confidence':0.95,'risk':'medium'*"},
+    {60, 111, 30, 20, 50, "'reject'*'risk':'high'*"},
+    {60, 100, 30, 20, 20, "'promote'*'risk':'low'*"},
+    {60, 100, 30, 20, 80, "'promote'*'risk':'low'*"},
+    {60, 111, 30, 20, 20, "'reject'*'risk':'high'*"}};
 
 START_TEST(analysis)
 {
     Replica *replica = replica_new(platform_services, "");
+    unsigned share = trials[_i].share;
     char line[300];
 
-    follow(replica, "experiments.create {'name':'a','nodes':['h']} => {*");
+    g_snprintf(line, sizeof(line),
+               "experiments.create {'name':'a','nodes':['h'],"
+               "'candidate_share':%u} => {*",
+               share);
+    follow(replica, line);
     follow(replica, "at 2");
     follow(replica, "experiments.configure {'experiment':1,'wanted':1,"
                     "'config':1} => {}");
@@ -365,16 +374,18 @@ START_TEST(analysis)
     follow(replica, "experiments.report {'experiment':1,'node':'x'} => not_f*");
     for (unsigned i = 0; i < 2 * trials[_i].reports; i++) {
         bool candidate = i % 2 == 1;
+        double traffic = (candidate ? share : 100 - share) / 50.0;
 
         g_snprintf(
             line, sizeof(line),
             "experiments.report {'experiment':1,'node':'h','variant':'%s',"
             "'generation':1,'series':%g,'cpu':%g,'critical':20,"
-            "'critical_kept':%u} => {}",
+            "'critical_kept':%u,'throughput':%g} => {}",
             candidate ? "candidate" : "baseline",
             candidate ? trials[_i].series : 100,
-            (candidate ? trials[_i].cpu : 100) + (i % 4 < 2 ? 10 : -10),
-            trials[_i].kept);
+            traffic *
+                ((candidate ? trials[_i].cpu : 100) + (i % 4 < 2 ? 10 : -10)),
+            trials[_i].kept, 500 * traffic);
         follow(replica, line);
     }
     follow(replica, "at 302");
