@@ -30,12 +30,17 @@ typedef struct ClientStream {
     size_t sent; /* bytes at the start of `out` */
 } ClientStream;
 
+typedef struct Attempt {
+    const char *address;
+    int error;
+} Attempt;
+
 struct LiveClient {
     LiveClientSetup setup;
     gint64 began_us;
     GArray *timers;     /* ClientTimer */
     GPtrArray *streams; /* ClientStream */
-    int *refusals;      /* by node - 1 */
+    Attempt *attempts;  /* the last one to connect, by node - 1 */
     Effects fx;
 };
 
@@ -46,10 +51,21 @@ live_client_now(const LiveClient *client)
 }
 
 int
-live_client_refusal(const LiveClient *client, NodeId node)
+live_client_refusal(const LiveClient *client, NodeId node, const char **address)
 {
     g_assert(node >= 1 && node <= client->setup.node_count);
-    return client->refusals[node - 1];
+    *address = client->attempts[node - 1].address;
+    return client->attempts[node - 1].error;
+}
+
+static const LiveAddress *
+address_of(const LiveClient *client, LinkId link)
+{
+    bool http =
+        link_channel(link) == CHANNEL_HTTP && client->setup.http != NULL;
+
+    return (http ? client->setup.http : client->setup.addresses) +
+           link_peer(link) - 1;
 }
 
 static void
@@ -76,10 +92,7 @@ open_stream(LiveClient *client, LinkId link)
         stream->error = EHOSTUNREACH;
         return;
     }
-    address = &client->setup.addresses[link_peer(link) - 1];
-    if (link_channel(link) == CHANNEL_HTTP && client->setup.http != NULL) {
-        address = &client->setup.http[link_peer(link) - 1];
-    }
+    address = address_of(client, link);
     stream->fd = socket(address->socket.ss_family,
                         SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
     if (stream->fd < 0 ||
@@ -92,7 +105,8 @@ open_stream(LiveClient *client, LinkId link)
                    sizeof(int));
     }
     /* This stays if the program gives up before the node answers. */
-    client->refusals[link_peer(link) - 1] = stream->error ?: ETIMEDOUT;
+    client->attempts[link_peer(link) - 1] =
+        (Attempt){address->text, stream->error ?: ETIMEDOUT};
 }
 
 static void
@@ -239,7 +253,8 @@ serve(LiveClient *client, ClientStream *stream, int events)
     if (live && !stream->connected) {
         getsockopt(stream->fd, SOL_SOCKET, SO_ERROR, &stream->error,
                    &(socklen_t){sizeof(int)});
-        client->refusals[link_peer(stream->link) - 1] = stream->error;
+        client->attempts[link_peer(stream->link) - 1] =
+            (Attempt){address_of(client, stream->link)->text, stream->error};
         stream->connected = stream->error == 0;
         if (stream->connected) {
             tell_link(client, stream, LINK_UP);
@@ -309,7 +324,7 @@ live_client_new(const LiveClientSetup *setup)
                      .began_us = g_get_monotonic_time(),
                      .timers = g_array_new(FALSE, FALSE, sizeof(ClientTimer)),
                      .streams = g_ptr_array_new_with_free_func(free_stream),
-                     .refusals = g_new0(int, setup->node_count)};
+                     .attempts = g_new0(Attempt, setup->node_count)};
     effects_init(&client->fx);
     deliver(client, (Input){.kind = INPUT_START, .start.incarnation = 1});
     return client;
@@ -320,7 +335,7 @@ live_client_free(LiveClient *client)
 {
     g_array_unref(client->timers);
     g_ptr_array_unref(client->streams);
-    g_free(client->refusals);
+    g_free(client->attempts);
     effects_clear(&client->fx);
     g_free(client);
 }

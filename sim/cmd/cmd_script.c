@@ -184,11 +184,12 @@ judge(const Session *session, const LiveClient *client)
     }
     script_checks_family.summarise(session->family, details);
     for (unsigned i = 0; i < session->addresses->len; i++) {
-        if (live_client_refusal(client, i + 1) != 0) {
-            g_string_append_printf(
-                details, "  unreachable %s: %s\n",
-                g_array_index(session->addresses, LiveAddress, i).text,
-                g_strerror(live_client_refusal(client, i + 1)));
+        const char *address;
+        int error = live_client_refusal(client, i + 1, &address);
+
+        if (error != 0) {
+            g_string_append_printf(details, "  unreachable %s: %s\n", address,
+                                   g_strerror(error));
         }
     }
     fputs(details->str, stderr);

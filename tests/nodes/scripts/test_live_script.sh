@@ -38,6 +38,8 @@ tells '^seedbed script: t.lua:1: .*timeout.*has not happened'
 tells 'traceback'
 tells 'unreachable unix:client.: No such file'
 grep -qF '"type":"fail"' none.jsonl || fail "the history lacks the failure"
+script 1 'require("http").get(2, "/")' --http unix:web1,unix:web2,unix:web3
+tells 'unreachable unix:web2: No such file'
 script 0 'assert(select(2, connect(1)) == "reset" and not connect(me.id))'
 script 1 'fault{kind = "kill", nodes = "n1"}'
 tells 't.lua:1: fault works only in a simulation'
