@@ -16,5 +16,14 @@ dist_platform_scenario_DATA += %D%/workload-burst.yaml %D%/workload-burst.lua
 dist_platform_scenario_DATA += %D%/workload-business.yaml %D%/workload-business.lua
 dist_platform_scenario_DATA += %D%/workload-steady.yaml %D%/workload-steady.lua
 dist_platform_scenario_DATA += %D%/workload-trading.yaml %D%/workload-trading.lua
+dist_platform_scenario_DATA += %D%/phoenix.lua %D%/generator.lua %D%/collector.lua
+dist_platform_scenario_DATA += %D%/experiment-concurrency.yaml %D%/experiment-concurrency.lua
+dist_platform_scenario_DATA += %D%/experiment-consistency.yaml %D%/experiment-consistency.lua
+dist_platform_scenario_DATA += %D%/experiment-lifecycle.yaml %D%/experiment-lifecycle.lua
+dist_platform_scenario_DATA += %D%/experiment-load.yaml %D%/experiment-load.lua
+dist_platform_scenario_DATA += %D%/experiment-recovery.yaml %D%/experiment-recovery.lua
+dist_platform_scenario_DATA += %D%/experiment-reload.yaml %D%/experiment-reload.lua
+dist_platform_scenario_DATA += %D%/experiment-tenants.yaml %D%/experiment-tenants.lua
+dist_platform_scenario_DATA += %D%/experiment-updates.yaml %D%/experiment-updates.lua
 
 EXTRA_DIST += %D%/README.md
