@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 SHELL_TESTS += %D%/test_reliability.sh
 EXTRA_DIST += %D%/README.md %D%/slow_sync.c
+EXTRA_DIST += %D%/kill_platform.sh %D%/kill_platform.lua
 
 check_PROGRAMS += %D%/trial
 %C%_trial_SOURCES = %D%/ordeal.c %D%/ordeal.h %D%/ordeal_clients.c \
@@ -20,6 +21,7 @@ CLEANFILES += %D%/slow_sync.so
 	  $(CC) -D_GNU_SOURCE $(CFLAGS) -shared -fPIC -o $@ $<
 
 .PHONY: reliability
-reliability: seedbed-node$(EXEEXT) %D%/trial %D%/slow_sync.so \
+reliability: seedbed$(EXEEXT) seedbed-node$(EXEEXT) seedbed-call$(EXEEXT) \
+	%D%/trial %D%/slow_sync.so \
 	tests/mycelium/traffic tests/nodes/live/test_live_kill
 	@srcdir='$(srcdir)' $(srcdir)/%D%/test_reliability.sh full $(TRIALS)

@@ -17,6 +17,7 @@ const Trial trial_table[] = {
     {"kill-broker", ordeal_kill_broker},
     {"kill-cluster", ordeal_kill_cluster},
     {"kill-kv", ordeal_kill_kv},
+    {"kill-platform", ordeal_kill_platform},
     {"recover-broker", ordeal_recover_broker},
     {"recover-cluster", ordeal_recover_cluster},
     {"recover-kv", ordeal_recover_kv},

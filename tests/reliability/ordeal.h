@@ -17,6 +17,7 @@ void ordeal_full_cluster(Site *site);
 void ordeal_kill_broker(Site *site);
 void ordeal_kill_cluster(Site *site);
 void ordeal_kill_kv(Site *site);
+void ordeal_kill_platform(Site *site);
 void ordeal_recover_broker(Site *site);
 void ordeal_recover_cluster(Site *site);
 void ordeal_recover_kv(Site *site);

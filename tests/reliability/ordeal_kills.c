@@ -255,3 +255,14 @@ ordeal_kill_kv(Site *site)
           G_STRINGIFY(KILLS), (char *)NULL);
     err(1, "cannot run test_live_kill");
 }
+
+void
+ordeal_kill_platform(Site *site)
+{
+    g_autofree char *script = g_build_filename(
+        g_getenv("srcdir") ?: ".", "tests/reliability/kill_platform.sh", NULL);
+
+    fflush(stdout);
+    execl(script, script, site->full ? "100" : "3", (char *)NULL);
+    err(1, "cannot run %s", script);
+}

@@ -4,7 +4,7 @@
 # Runs the tests of this folder, as test_mycelium.sh does with its own.
 SEEDBED_PROGRAMS=$(pwd)
 TRIAL_FOLDER=tests/reliability
-export SEEDBED_PROGRAMS TRIAL_FOLDER
+export SEEDBED_PROGRAMS TRIAL_FOLDER srcdir
 run=${srcdir:-.}/tests/mycelium/test_mycelium.sh
 [ $# = 0 ] || exec "$run" "$@"
 
