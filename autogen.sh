@@ -30,22 +30,23 @@ packages() {
     [ $# = 0 ] || printf '%s\n' "$@"
 }
 
-# The tests need promtool, but Debian would also start the server in its package,
-# now and at each boot. A temporary policy forbids the start, unless the machine
-# has its own policy.
-install_promtool() (
+# install_without_service PACKAGE SERVICE
+# Tests and benchmarks start their own servers, but Debian would also start the
+# service, now and at each boot. A temporary policy forbids the start, unless the
+# machine has its own policy.
+install_without_service() (
     policy=/usr/sbin/policy-rc.d
     if [ ! -e $policy ]; then
         trap '$sudo rm -f $policy' EXIT
         trap 'exit 1' HUP INT TERM
-        printf '#!/bin/sh\ncase "$*" in *prometheus*) exit 101 ;; esac\n' |
+        printf '#!/bin/sh\ncase "$*" in *%s*) exit 101 ;; esac\n' "$2" |
             $sudo tee $policy >/dev/null
         $sudo chmod 755 $policy
     fi
-    $apt_get install -y -qq --no-install-recommends prometheus >/dev/null ||
-        fail "apt-get could not install: prometheus"
-    $sudo update-rc.d prometheus disable
-    $sudo invoke-rc.d --quiet prometheus stop
+    $apt_get install -y -qq --no-install-recommends "$1" >/dev/null ||
+        fail "apt-get could not install: $1"
+    $sudo update-rc.d "$2" disable
+    $sudo invoke-rc.d --quiet "$2" stop
 )
 
 install_missing() {
@@ -77,7 +78,12 @@ install_missing() {
     apt_get="$sudo env DEBIAN_FRONTEND=noninteractive apt-get"
     $apt_get update -qq ||
         fail "apt-get update failed; these packages are missing:$missing"
-    case "$missing " in *" prometheus "*) install_promtool ;; esac
+    for package in $missing; do
+        case $package in
+        prometheus) install_without_service prometheus prometheus ;;
+        etcd-server) install_without_service etcd-server etcd ;;
+        esac
+    done
     # shellcheck disable=SC2086  # a list of words
     $apt_get install -y -qq --no-install-recommends $missing >/dev/null ||
         fail "apt-get could not install:$missing"

@@ -25,6 +25,11 @@ benches += %D%/bench_codec
 %C%_bench_codec_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_codec_LDADD = libsim.a $(LIBS_NODES)
 
+benches += %D%/bench_gateway
+%C%_bench_gateway_SOURCES = %D%/gateway.c $(bench_common) $(bench_server)
+%C%_bench_gateway_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_gateway_LDADD = $(LIBS_CLIENT)
+
 benches += %D%/bench_handoff
 %C%_bench_handoff_SOURCES = %D%/handoff.c $(bench_common)
 %C%_bench_handoff_CFLAGS = $(BENCH_CFLAGS)
