@@ -10,3 +10,9 @@ libnodes_a_SOURCES += %D%/experiments.c %D%/analysis.c %D%/analysis.h
 EXTRA_DIST += %D%/README.md
 
 include nodes/platform/gateway/local.mk
+
+bin_SCRIPTS = seedbed-platform
+CLEANFILES += seedbed-platform
+EXTRA_DIST += %D%/seedbed-platform.sh
+seedbed-platform: %D%/seedbed-platform.sh
+	$(AM_V_GEN)$(INSTALL_SCRIPT) $< $@

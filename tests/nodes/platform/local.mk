@@ -4,3 +4,4 @@ EXTRA_DIST += %D%/replica.h
 UNIT_TESTS += %D%/test_platform_random
 SHELL_TESTS += %D%/test_gateway.sh %D%/test_gateway_page.sh
 EXTRA_DIST += %D%/live_gateway.sh %D%/browse.js
+SHELL_TESTS += %D%/test_platform_live.sh
