@@ -135,7 +135,8 @@ commit(Machine *machine)
         call_cluster_trim(state);
     }
     tables_commit(state->tables);
-    for (unsigned i = 0; host->checks && i < host->catalog->service_count;
+    for (unsigned i = 0;
+         host->checks && !host->follows && i < host->catalog->service_count;
          i++) {
         const Declared *service = host->catalog->services[i];
 

@@ -15,6 +15,7 @@ typedef struct MachineHost {
     const Catalog *catalog;
     Bytes *settings; /* of this node: Variables of proto/call.proto */
     bool checks;     /* run the invariants */
+    bool follows;    /* leave them to the leader, which has the same state */
     /* Called while a command is applied, for each event that it has published;
      * with NULL after a snapshot was restored. It must not call the machine.
      * May be NULL. */

@@ -272,6 +272,8 @@ step(void *self, const Input *input, Effects *fx)
     SimTime next;
 
     front->input = input;
+    front->host.follows =
+        front->raft->role == RAFT_FOLLOWER && front->raft->leader != 0;
     front->answered = 0;
     service_clients_begin(front->clients);
     if (input->kind == INPUT_CONFIG) {
