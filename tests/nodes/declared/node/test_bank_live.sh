@@ -124,6 +124,18 @@ if command -v sqlite3 >/dev/null; then
         'select count(*), sum(balance) from t')" = '9|310' ] || fail "sqlite3"
 fi
 
+# A script calls the same nodes.
+cat >calls.lua <<'END'
+local services = require "services"
+local events = services.watch("bank.>", {node = 2})
+services.cast("bank.transfer", {from = "c", to = "c", amount = 2})
+assert(events:next("1 min").data.amount == 2)
+assert(services.refusal(services.bank.transfer, {from = "c", amount = 4}) == "overdrawn")
+assert(services.cluster.status(nil, {node = 3}).node == 3)
+END
+"$bin/seedbed" script calls.lua --nodes $SEEDBED_CALL --timeout 60s --duration 5min \
+    >out 2>&1 || fail "seedbed script: $(cat out)"
+
 # Without a quorum.
 expect 0 '"mode":"normal".*"name":"bank.accounts","rows":9,' \
     --connect unix:client1 cluster.status
