@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* PROBE_CALL: what clients and nodes state about the calls of declared services,
- * so that the simulator can compare them with the log. */
+/* PROBE_CALL: what clients and nodes state about the calls of declared
+ * services, so that the simulator can compare them with the log. */
 #ifndef SEEDBED_CALL_FACTS_H
 #define SEEDBED_CALL_FACTS_H
 
@@ -8,8 +8,8 @@
 #include "nodes/hash.h"
 #include "nodes/probes.h"
 
-/* A call is known by its session and its serial number. `text` is a hash of what
- * the client has, which may be JSON, and `packed` of what the log has. */
+/* A call is known by its session and its serial number. `text` is a hash of
+ * what the client has, which may be JSON, and `packed` of what the log has. */
 typedef enum CallFact {
     /* Of a client, or of a node for the commands of its gateway. */
     CALL_FACT_SENT,     /* `text` of the request */

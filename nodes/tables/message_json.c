@@ -62,7 +62,7 @@ is_json(const ProtobufCMessageDescriptor *type)
     return type->n_fields == 1 && strcmp(type->name, "seedbed.call.Json") == 0;
 }
 
-/* Descriptors do not mark maps. protoc gives them a nested type of this form. */
+/* Descriptors do not mark maps. protoc gives them such a nested type. */
 static bool
 is_map(const Field *field)
 {

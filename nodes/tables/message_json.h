@@ -13,8 +13,8 @@
 #include "nodes/tables/arena.h"
 
 /* Returns a message of @type in @arena. An empty @text means {}. If @text is
- * not JSON, has an unknown field or a wrong value, returns NULL with one line in
- * @error. */
+ * not JSON, has an unknown field or a wrong value, returns NULL with one line
+ * in @error. */
 void *message_json_read(const ProtobufCMessageDescriptor *type, Slice text,
                         Arena *arena, char *error, size_t error_size);
 /* Appends @message to @out. The result is valid JSON for any message. */

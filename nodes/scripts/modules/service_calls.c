@@ -29,8 +29,8 @@ is_verb(Slice verb, const char *name)
     return strcmp((const char *)verb.data, name) == 0;
 }
 
-/* Returns the time limit at @index. Raises an error if this step has no room for
- * the effects of a call. */
+/* Returns the time limit at @index. Raises an error if this step has no room
+ * for the effects of a call. */
 static SimTime
 check_limit(lua_State *lua, const Module *module, int index)
 {
