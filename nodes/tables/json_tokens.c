@@ -28,6 +28,7 @@ json_tokens_expect(const JsonTokens *reader, bool found, const char *what)
 
         g_snprintf(error, sizeof(error), "bad JSON at byte %zu: expected %s",
                    (size_t)(reader->at - reader->start) + 1, what);
+        g_assert(reader->fail != NULL);
         reader->fail(reader->context, error);
         g_assert_not_reached();
     }
