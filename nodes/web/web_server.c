@@ -16,8 +16,7 @@ struct WebServer {
     TimerId timer;
     bool ticking;
     GHashTable *by_link;
-    GQueue open;   /* in the order of WebConnection.since */
-    GQueue closed; /* freed in the next step */
+    GQueue open, closed; /* closed ones are freed in the next step */
     SimTime now;
     Effects *fx;
 };
@@ -41,14 +40,6 @@ struct WebConnection {
 };
 
 static void advance(WebConnection *connection);
-
-static void
-touch(WebConnection *connection)
-{
-    connection->since = connection->server->now;
-    g_queue_unlink(&connection->server->open, &connection->place);
-    g_queue_push_tail_link(&connection->server->open, &connection->place);
-}
 
 static void
 forget(WebConnection *connection)
@@ -116,7 +107,7 @@ web_answer(WebConnection *connection, unsigned status, const char *headers,
     web_request_free(request);
     connection->request = web_request_new(connection->server->limits->body);
     connection->handling = connection->continued = false;
-    touch(connection);
+    connection->since = connection->server->now;
     advance(connection);
 }
 
@@ -157,7 +148,7 @@ read_request(WebConnection *connection)
         request, slice_of(connection->input->data + connection->offset,
                           connection->input->len - connection->offset));
     if (request->begun != begun || request->status != 0) {
-        touch(connection);
+        connection->since = connection->server->now;
     }
     if (request->status > 200) {
         refuse(connection, request->status, request->mistake);
@@ -286,7 +277,7 @@ on_message(G_GNUC_UNUSED wslay_event_context_ptr socket,
                message->msg_length == sizeof mark &&
                memcmp(message->msg, &mark, sizeof mark) == 0) {
         connection->arrived = connection->pinged;
-        touch(connection);
+        connection->since = connection->server->now;
         if (web_has_room(connection)) {
             handler->pong(connection->client);
         } else {
@@ -370,6 +361,18 @@ give_up(WebConnection *connection)
     }
 }
 
+/* The lowest makes room for a new one. One that is idle after an answer gets a
+ * second more, so that a flood of slow requests displaces only itself. */
+static SimTime
+rank(const WebConnection *connection)
+{
+    bool idle = connection->sent > 0 && !connection->request->begun;
+
+    return connection->handling || connection->socket != NULL
+               ? SIM_NEVER
+               : connection->since + (idle ? SIM_S : 0);
+}
+
 static void
 welcome(WebServer *server, LinkId link)
 {
@@ -388,11 +391,13 @@ welcome(WebServer *server, LinkId link)
     if (server->open.length <= server->limits->connections) {
         return;
     }
-    for (GList *at = server->open.head;
-         (oldest = at->data)->handling || oldest->socket != NULL;) {
-        at = at->next;
+    for (GList *at = server->open.head; at != NULL; at = at->next) {
+        if (at->data != connection &&
+            rank(at->data) < (oldest != NULL ? rank(oldest) : SIM_NEVER)) {
+            oldest = at->data;
+        }
     }
-    if (oldest == connection) {
+    if (oldest == NULL) {
         refuse(connection, 503, "the node has too many connections");
     } else {
         give_up(oldest);

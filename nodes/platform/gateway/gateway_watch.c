@@ -37,7 +37,7 @@ void
 gateway_unsubscribe_all(GatewayClient *client)
 {
     while (client->subscriptions.length > 0) {
-        unsubscribe(client->subscriptions.head->data);
+        unsubscribe(g_queue_peek_head(&client->subscriptions));
     }
 }
 

@@ -38,7 +38,10 @@ END
 expect 0 "$seedbed" script t.lua --nodes unix:client1 --http "tcp:127.0.0.1:$port" --timeout 60s
 
 # Users come with a reload. No mistake shows a password in the log.
-echo 'config.gateway_users = ann:hunter2:admin' >>conf1
+echo 'config.gateway_users = ann:hunter2:chief' >>conf1
+kill -HUP "$(cat pid1)"
+logs 1 'gateway_users: expected a new NAME'
+sed -i s/chief/admin/ conf1
 kill -HUP "$(cat pid1)"
 logs 1 'gateway_secret: expected 32'
 ask 200 /api/experiments/list
