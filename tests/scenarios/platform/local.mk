@@ -17,6 +17,7 @@ dist_platform_scenario_DATA += %D%/workload-business.yaml %D%/workload-business.
 dist_platform_scenario_DATA += %D%/workload-steady.yaml %D%/workload-steady.lua
 dist_platform_scenario_DATA += %D%/workload-trading.yaml %D%/workload-trading.lua
 dist_platform_scenario_DATA += %D%/phoenix.lua %D%/generator.lua %D%/collector.lua
+dist_platform_scenario_DATA += %D%/gateway.yaml %D%/gateway.lua
 dist_platform_scenario_DATA += %D%/experiment-concurrency.yaml %D%/experiment-concurrency.lua
 dist_platform_scenario_DATA += %D%/experiment-consistency.yaml %D%/experiment-consistency.lua
 dist_platform_scenario_DATA += %D%/experiment-lifecycle.yaml %D%/experiment-lifecycle.lua
