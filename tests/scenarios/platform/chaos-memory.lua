@@ -3,8 +3,8 @@ local chaos = require "chaos"
 local services = require "services"
 
 -- Old events fill the store, so that each new one replaces one of them.
-local old = {}
-for i = 1, 100 do old[i] = {type = "old"} end
+local old, kilobyte = {}, ("x"):rep(1000)
+for i = 1, 100 do old[i] = {type = "old", data = kilobyte} end
 repeat services.events.store_batch{events = old} until services.events.stats().evicted > 0
 
 local budget = services.cluster.status().memory_used * 100 // 90
@@ -13,7 +13,7 @@ chaos.slow_links(50, "delay 1250ms 750ms", "45 s")
 local users = spawn(chaos.run_users, "20/s", "45 s")
 
 -- A burst needs more memory than is left.
-for _ = 1, 200 do spawn(pcall, services.events.store, {type = "burst"}) end
+for _ = 1, 30 do spawn(pcall, services.events.store, {type = "burst", data = kilobyte:rep(5)}) end
 
 local high, most, shed = 0, 0, {}
 for second = 1, 44 do

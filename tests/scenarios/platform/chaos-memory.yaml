@@ -10,7 +10,7 @@ duration: 120 s
 nodes:
   count: 5
   program: platform
-  config: {election_timeout: 5..10 s, heartbeat: 200 ms, events_memory: 400 KiB}
+  config: {election_timeout: 5..10 s, heartbeat: 200 ms, events_memory: 4 MiB}
 
 network:
   links: delay 2ms 1ms

@@ -17,7 +17,8 @@ end
 
 -- Users store events and read them back. Returns the acknowledged ones by id.
 function chaos.run_users(rate, time)
-  local stored, last, number = {}, nil, 0
+  local last, number = services.events.store{type = "chaos", data = 0}.ids[1], 0
+  local stored = {[last] = 0}
   local totals = load{users = 1000, rate = rate, duration = time, mix = {
     store = function()
       number = number + 1
@@ -27,7 +28,7 @@ function chaos.run_users(rate, time)
     end,
     get = function()
       local id = last
-      assert(id == nil or services.events.get{id = id}.data == stored[id])
+      assert(services.events.get{id = id}.data == stored[id])
     end}}
   local attempted = totals.ok + totals.failed + totals.timeout
   metric("attempted", attempted)

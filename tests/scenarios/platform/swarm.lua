@@ -8,9 +8,11 @@ local user, HOUR = "user_" .. me.index, duration("1 h")
 local tasks = {}
 
 -- Returns false if a call of `f` got no answer. Other errors violate the run.
+-- Without the pause, repeated calls could keep a slow cluster overloaded for ever.
 local function answered(f, ...)
   local ok, reason = pcall(f, ...)
   if not ok and not tostring(reason):find("timeout: ") then error(reason, 0) end
+  if not ok then sleep(math.random(now() // 4)) end
   return ok
 end
 
@@ -124,6 +126,7 @@ do -- The observer sees who has the lock. A user that gives up leaves the queue.
       count("locks_held")
     end
     insist(services.refusal, coordination.release_lock, claim)
+    if not ok then error(lock, 0) end
   end, function() end)
 end
 

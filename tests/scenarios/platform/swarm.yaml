@@ -5,7 +5,7 @@
 #     seedbed sweep tests/scenarios/platform/swarm.yaml --seeds 1..1000
 
 title: All services of the platform under all faults
-duration: 60 s
+duration: 5 min
 end_when: [verified >= 3]
 
 nodes:
