@@ -40,6 +40,21 @@ static void rest(ClientLoop *loop, unsigned number, SimTime until);
 static uint64_t process_name(const ClientLoop *loop, unsigned number);
 static LinkId link_of(const ClientLoop *loop);
 
+/* Old waits fade with time, not with answers. Otherwise quick refusals would
+ * make the loop leave a slow node, and repeat all requests at the next. */
+static void
+note_wait(ClientLoop *loop, SimTime waited)
+{
+    SimTime age = MIN(loop->now - loop->slowest_at, loop->timeout);
+
+    if (loop->lane.number > 0) {
+        loop->slowest -=
+            (SimTime)((unsigned __int128)loop->slowest * age / loop->timeout);
+        loop->slowest = MAX(loop->slowest, waited);
+        loop->slowest_at = loop->now;
+    }
+}
+
 void
 client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
 {
@@ -66,6 +81,7 @@ client_loop_step(ClientLoop *loop, const Input *input, Effects *fx)
         loop->wake_at = SIM_NEVER;
     }
     if (do_what_is_due(loop, fx)) {
+        note_wait(loop, loop->patience);
         loop->patience = MIN(2 * loop->patience, loop->timeout / 2);
         loop->broken = true;
     }
@@ -451,10 +467,7 @@ take_answer(ClientLoop *loop, uint64_t id)
     if (process->state != PROCESS_SENT || process->id != id) {
         return -1;
     }
-    if (loop->lane.number > 0) {
-        loop->slowest = MAX(loop->slowest - loop->slowest / 32,
-                            loop->now - MIN(process->sent_at, loop->now));
-    }
+    note_wait(loop, loop->now - MIN(process->sent_at, loop->now));
     loop->patience =
         MIN(MAX(loop->retry, 2 * loop->slowest), loop->timeout / 2);
     return (int)number;

@@ -58,7 +58,8 @@ struct ClientLoop {
     Stream dice; /* of this input */
     SimTime wake_at;
     ClientLane lane;
-    SimTime slowest; /* about the longest time that recent answers took */
+    SimTime slowest;    /* about the longest time that recent answers took */
+    SimTime slowest_at; /* when that was last updated */
     /* The connection. */
     NodeId node;
     uint32_t number; /* of the stream */
