@@ -44,6 +44,7 @@ end_process(Call *call, Process *process, char *reason)
             break;
         }
     }
+    g_assert(FIRST(names, "pid", .pid = process->pid) == NULL);
     REMOVE(processes, .pid = process->pid);
     process->problem = reason;
     PUBLISH(unmonitored, process);
@@ -177,21 +178,17 @@ on_monitor(Call *call, const Process *in)
     }
 }
 
-/* Only the first rows are checked, to keep large runs fast. */
+/* Compares only the first rows, to be cheap. end_process() asserts the rest. */
 static void
 names_have_processes(Call *call)
 {
-    unsigned checked = 0;
+    Name *name = FIRST(names, "pid>=");
+    Process *process = FIRST(processes, "");
 
-    REQUIRE(call_count(call, &processes) <= call_count(call, &names),
-            "monitored", "a process without a name is monitored");
-    EACH (name, names, "") {
-        REQUIRE(GET(processes, .pid = name->pid) != NULL, "orphan",
-                "the name %s has outlived its process", name->name);
-        if (++checked == 100) {
-            break;
-        }
-    }
+    REQUIRE(call_count(call, &processes) <= call_count(call, &names) &&
+                g_strcmp0(name ? name->pid : NULL,
+                          process ? process->pid : NULL) == 0,
+            "monitored", "the processes are not those that have names");
 }
 
 const Declared registry_service = {
