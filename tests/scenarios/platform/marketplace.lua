@@ -50,8 +50,10 @@ end
 local function verify(tally, counted)
   assert(tally.auctions == counted["economics.market_auction_created"])
   assert(tally.bids == counted["economics.market_price_updated"])
-  assert(economics.market_state{limit = 1}.active_count <=
-           tally.auctions - (counted["economics.market_auction_closed"] or 0))
+  eventually("2 s", function() -- an auction may end between the two queries
+    local closed = services.telemetry.metrics{prefix = "economics.market_auction_closed"}.series[1]
+    assert(economics.market_state().active_count + (closed and closed.value or 0) == tally.auctions)
+  end)
   for name, number in pairs(tally) do metric(name, number) end
 end
 
