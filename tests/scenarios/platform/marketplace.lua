@@ -54,7 +54,9 @@ local function verify(tally, counted)
     local closed = services.telemetry.metrics{prefix = "economics.market_auction_closed"}.series[1]
     assert(economics.market_state().active_count + (closed and closed.value or 0) == tally.auctions)
   end)
-  for name, number in pairs(tally) do metric(name, number) end
+  for _, name in ipairs{"auctions", "bids", "bid_too_low", "listings", "reports_with_sales"} do
+    metric(name, tally[name] or 0)
+  end
 end
 
 return {actions = actions, verify = verify}

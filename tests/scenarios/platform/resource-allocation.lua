@@ -12,7 +12,7 @@ local function assert_fair()
   local sum, most, least_of_short = 0, 0, CAPACITY
   for _, share in ipairs(demands) do
     local amount = coordination.agent_resources{id = share.agent}.allocated_resources[POOL]
-    assert(amount > 0 and amount <= share.demand, share.agent)
+    assert(amount > 0 and amount <= share.demand)
     sum, most = sum + amount, math.max(most, amount)
     if amount < share.demand then least_of_short = math.min(least_of_short, amount) end
   end

@@ -5,7 +5,7 @@ local coordination = services.coordination
 
 local function all_nodes_report(mode)
   for _, node in ipairs(nodes) do
-    assert(services.cluster.status({}, {node = node}).mode == mode, node)
+    assert(services.cluster.status({}, {node = node}).mode == mode)
   end
 end
 

@@ -81,7 +81,9 @@ local function verify(tally, counted)
   assert((tally.committed or 0) + (tally.aborted or 0) ==
            (counted["coordination.consensus_completed"] or 0))
   assert(tally.allocations == counted["coordination.resources_allocated"])
-  for name, number in pairs(tally) do metric(name, number) end
+  for _, name in ipairs{"committed", "aborted", "deaths_detected"} do
+    metric(name, tally[name] or 0)
+  end
 end
 
 return {prepare = prepare, actions = actions, verify = verify}
