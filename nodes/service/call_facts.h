@@ -24,6 +24,8 @@ typedef enum CallFact {
     /* A node has run a command: `index`, and `packed` of the outcome. The
      * payload is the command. The session is 0 if it has none. */
     CALL_FACT_APPLIED,
+    /* A node has ended its first call of the operation in the payload. */
+    CALL_FACT_FIRST,
 } CallFact;
 
 /* The places of the values. */

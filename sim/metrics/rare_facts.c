@@ -2,7 +2,12 @@
 /* Counts facts in O(1) for each probe and fact. */
 #include "sim/metrics/rare_facts.h"
 
-#define PROBES_COUNTED (PROBE_BIT(SOMETIMES) | PROBE_BIT(BUGGIFY))
+#include <string.h>
+
+#include "nodes/service/call_facts.h"
+
+#define PROBES_COUNTED                                                         \
+    (PROBE_BIT(SOMETIMES) | PROBE_BIT(BUGGIFY) | PROBE_BIT(CALL))
 
 static const ReachedRow sometimes[] = {
 #define SOMETIMES_ROW(name, text, manual) {text, manual},
@@ -19,6 +24,7 @@ static const ReachedRow buggify[] = {
 
 COLD static void on_fact(Reached *reached, const Fact *fact);
 static void on_input(Reached *reached, const Input *input);
+COLD static void on_operation(Reached *reached, Slice name);
 
 void
 reached_observe(Reached *reached, const Record *record)
@@ -40,7 +46,29 @@ reached_observe(Reached *reached, const Record *record)
             reached->sometimes[number]++;
         } else if (probe->probe.id == PROBE_BUGGIFY && number < BUGGIFY_COUNT) {
             reached->buggify[number]++;
+        } else if (probe->probe.id == PROBE_CALL &&
+                   probe->probe.count > CALL_KIND &&
+                   probe->probe.values[CALL_KIND] == CALL_FACT_FIRST) {
+            on_operation(reached, record_payload(probe));
         }
+    }
+}
+
+static void
+on_operation(Reached *reached, Slice name)
+{
+    g_autofree char *word = g_strdup_printf(" %.*s", (int)MIN(name.size, 200),
+                                            (const char *)name.data);
+    size_t size = strlen(word);
+    const char *at = reached->operations;
+
+    while ((at = strstr(at, word)) != NULL && at[size] != ' ' &&
+           at[size] != '\0') {
+        at += size;
+    }
+    if (at == NULL && g_str_is_ascii(word) &&
+        strlen(reached->operations) + size < sizeof(reached->operations)) {
+        g_strlcat(reached->operations, word, sizeof(reached->operations));
     }
 }
 

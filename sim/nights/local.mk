@@ -5,6 +5,7 @@ libsim_a_SOURCES += %D%/retest_print.c
 libsim_a_SOURCES += %D%/retest_today.c
 libsim_a_SOURCES += %D%/subfolders.c %D%/subfolders.h
 libsim_a_SOURCES += %D%/trend.c %D%/trend.h
+libsim_a_SOURCES += %D%/trend_alerts.c
 libsim_a_SOURCES += %D%/trend_differences.c
 libsim_a_SOURCES += %D%/trend_idle.c
 libsim_a_SOURCES += %D%/trend_json.c

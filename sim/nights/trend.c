@@ -77,6 +77,7 @@ night_new(const char *path)
     night->sweeps = g_ptr_array_new_with_free_func(g_free);
     night->troubles = g_array_new(FALSE, FALSE, sizeof(TrendTrouble));
     g_array_set_clear_func(night->troubles, clear_trouble);
+    night->alerts = g_array_new(FALSE, FALSE, sizeof(TrendAlert));
     find_sweeps(night, night->path, 0);
     return night;
 }
@@ -241,6 +242,11 @@ night_free(void *data)
 
     g_ptr_array_unref(night->sweeps);
     g_array_unref(night->troubles);
+    for (unsigned i = 0; i < night->alerts->len; i++) {
+        g_free(g_array_index(night->alerts, TrendAlert, i).text);
+    }
+    g_array_unref(night->alerts);
+    g_clear_pointer(&night->operations, g_tree_unref);
     g_free(night->path);
     g_free(night->name);
     g_free(night->begun);

@@ -72,8 +72,9 @@ typedef struct TrendWork {
     /* For each kind of fault: the faults that were drawn, and the runs in which
      * one of them mattered. */
     uint64_t drawn[FAULT_KIND_COUNT], mattered[FAULT_KIND_COUNT];
-    uint64_t halted; /* runs in which a node halted by itself */
-    GTree *signs;    /* name of a fact or metric -> TrendRate; or NULL */
+    uint64_t halted;    /* runs in which a node halted by itself */
+    uint64_t exhausted; /* runs that failed for lack of memory or disk space */
+    GTree *signs;       /* name of a fact or metric -> TrendRate; or NULL */
     bool idle; /* the nodes seem to do no work, so a pass proves nothing */
 } TrendWork;
 
@@ -98,6 +99,13 @@ typedef struct TrendTrouble {
     char *command; /* that helps, or NULL */
 } TrendTrouble;
 
+/* A scenario is beyond a limit. */
+typedef struct TrendAlert {
+    const char *kind, *scenario; /* borrowed */
+    char *text;
+    bool begins; /* the scenario's night before did not have it */
+} TrendAlert;
+
 typedef struct TrendNight {
     char *path, *name;
     bool unreported;   /* its folder has the file TREND_UNREPORTED */
@@ -106,6 +114,10 @@ typedef struct TrendNight {
     GPtrArray *sweeps; /* paths */
     TrendCanary canary;
     GArray *troubles; /* of TrendTrouble */
+    GArray *alerts;   /* of TrendAlert */
+    /* Operations of declared services, in order; NULL: no run called one. The
+     * value is not NULL if the operation was called. */
+    GTree *operations;
 } TrendNight;
 
 typedef struct Trend {
@@ -129,7 +141,7 @@ unsigned trend_count(const Trend *trend, unsigned night, TrendState state);
 /* Returns the runs and the CPU time of all scenarios in @night. */
 TrendWork trend_work(const Trend *trend, unsigned night);
 
-/* Returns true if the last night, or an unreported one, has a trouble, or if a
+/* Returns true if the last night, or an unreported one, has a trouble or a new alert, or if a
  * kind of failure or an old plan is new, back, gone or far more frequent. */
 bool trend_has_news(const Trend *trend);
 /* Prints one screenful about the last night. @page is the path of the page. */

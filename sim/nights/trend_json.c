@@ -35,6 +35,38 @@ trend_json(const Trend *trend, const char *page)
 }
 
 static void
+add_alerts(JsonBuilder *json, const TrendNight *night)
+{
+    json_builder_set_member_name(json, "alerts");
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < night->alerts->len; i++) {
+        const TrendAlert *alert = &g_array_index(night->alerts, TrendAlert, i);
+
+        json_builder_begin_object(json);
+        MEMBER("kind", string, alert->kind);
+        json_text_member(json, "scenario", alert->scenario);
+        MEMBER("text", string, alert->text);
+        MEMBER("new", boolean, alert->begins);
+        json_builder_end_object(json);
+    }
+    json_builder_end_array(json);
+}
+
+static void
+add_operations(JsonBuilder *json, const TrendNight *night)
+{
+    json_builder_set_member_name(json, "operations");
+    json_builder_begin_object(json);
+    for (GTreeNode *node = night->operations != NULL
+                               ? g_tree_node_first(night->operations)
+                               : NULL;
+         node != NULL; node = g_tree_node_next(node)) {
+        MEMBER(g_tree_node_key(node), boolean, g_tree_node_value(node) != NULL);
+    }
+    json_builder_end_object(json);
+}
+
+static void
 add_night(JsonBuilder *json, const Trend *trend, unsigned at)
 {
     static const char *const canaries[] = {"not run", "violated", "missed"};
@@ -56,6 +88,8 @@ add_night(JsonBuilder *json, const Trend *trend, unsigned at)
         json_builder_end_object(json);
     }
     json_builder_end_array(json);
+    add_alerts(json, night);
+    add_operations(json, night);
     json_builder_set_member_name(json, "scenarios");
     json_builder_begin_array(json);
     for (unsigned i = 0; i < trend->scenarios->len; i++) {

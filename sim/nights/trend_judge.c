@@ -40,6 +40,7 @@ trend_judge(Trend *trend)
         for (unsigned night = 0; night < trend->nights->len; night++) {
             trend_judge_idle(trend, trend->scenarios->pdata[i], night);
         }
+        trend_judge_alerts(trend, trend->scenarios->pdata[i]);
     }
     for (unsigned i = 0; i < trend->plans->len; i++) {
         judge_plan(trend->plans->pdata[i]);

@@ -38,6 +38,8 @@ static unsigned count_alike(const Trend *trend, unsigned night, unsigned at);
 static bool is_still_seen(const Trend *trend, unsigned night,
                           const TrendRow *plan);
 static void add_troubles(const Telling *telling);
+static void add_alerts(const Telling *telling);
+static void add_operations(const Telling *telling);
 static void add(const Telling *telling, TrendNews news);
 static void clear_news(void *news);
 static unsigned print_news(FILE *stream, const GArray *list, unsigned lines);
@@ -49,7 +51,8 @@ GArray *
 trend_news(const Trend *trend)
 {
     static void (*const steps[])(const Telling *telling) = {
-        add_bad_plans, add_bad_kinds, add_troubles, add_fixes};
+        add_bad_plans, add_bad_kinds, add_troubles,
+        add_alerts,    add_fixes,     add_operations};
     GArray *list = g_array_new(FALSE, FALSE, sizeof(TrendNews));
 
     g_array_set_clear_func(list, clear_news);
@@ -102,9 +105,10 @@ add_kinds(const Telling *telling, TrendState state)
 
             if (cell->state == state &&
                 (state != TREND_ONGOING || cell->jumped_from.runs > 0)) {
-                add(telling, (TrendNews){head_of(scenario, cell, runs),
-                                         kind->signature, cell->command,
-                                         cell->folder, state == TREND_GONE});
+                add(telling,
+                    (TrendNews){head_of(scenario, cell, runs), kind->signature,
+                                cell->command, cell->folder,
+                                .good = state == TREND_GONE});
             }
         }
     }
@@ -140,9 +144,9 @@ add_plans(const Telling *telling, TrendState state)
     for (unsigned i = 0; i < trend->plans->len; i++) {
         const TrendRow *plan = trend->plans->pdata[i];
         const TrendCell *cell = &plan->cells[telling->night];
-        TrendNews news = {NULL,
-                          cell->other != NULL ? cell->other : plan->signature,
-                          cell->command, cell->folder, state == TREND_GONE};
+        TrendNews news = {
+            NULL, cell->other != NULL ? cell->other : plan->signature,
+            cell->command, cell->folder, .good = state == TREND_GONE};
         unsigned count =
             cell->state == state ? count_alike(trend, telling->night, i) : 0;
         const char *but = "";
@@ -180,7 +184,7 @@ add_half_fixes(const Telling *telling)
                                 plan->scenario, tally.failing, tally.tried);
 
             add(telling, (TrendNews){head, plan->signature, cell->command,
-                                     cell->folder, false});
+                                     cell->folder, .good = false});
         }
     }
 }
@@ -271,6 +275,50 @@ add_troubles(const Telling *telling)
     }
 }
 
+static void
+add_alerts(const Telling *telling)
+{
+    const TrendNight *night = telling->trend->nights->pdata[telling->night];
+
+    for (unsigned i = 0; i < night->alerts->len; i++) {
+        const TrendAlert *alert = &g_array_index(night->alerts, TrendAlert, i);
+
+        add(telling,
+            (TrendNews){g_strdup_printf("alert %sin %s: %s",
+                                        alert->begins ? "" : "goes on ",
+                                        alert->scenario, alert->text),
+                        .known = !alert->begins});
+    }
+}
+
+static void
+add_operations(const Telling *telling)
+{
+    const TrendNight *night = telling->trend->nights->pdata[telling->night];
+    g_autoptr(GString) rest = g_string_new(NULL);
+    int called = 0;
+
+    if (night->operations == NULL) {
+        return;
+    }
+    for (GTreeNode *node = g_tree_node_first(night->operations); node != NULL;
+         node = g_tree_node_next(node)) {
+        if (g_tree_node_value(node) != NULL) {
+            called++;
+        } else {
+            g_string_append_printf(rest, "%s%s",
+                                   rest->len > 0 ? ", " : "not called: ",
+                                   (char *)g_tree_node_key(node));
+        }
+    }
+    add(telling,
+        (TrendNews){
+            g_strdup_printf("%d of %d known operations of services were called",
+                            called, g_tree_nnodes(night->operations)),
+            rest->len > 0 ? g_intern_string(rest->str) : NULL,
+            .good = rest->len == 0, .known = true});
+}
+
 /* Takes the head of @news, and names its night unless that is the last one. */
 static void
 add(const Telling *telling, TrendNews news)
@@ -297,7 +345,12 @@ trend_has_news(const Trend *trend)
 {
     g_autoptr(GArray) list = trend_news(trend);
 
-    return list->len > 0;
+    for (unsigned i = 0; i < list->len; i++) {
+        if (!g_array_index(list, TrendNews, i).known) {
+            return true;
+        }
+    }
+    return false;
 }
 
 char *
@@ -362,6 +415,10 @@ trend_print(FILE *stream, const Trend *trend, const char *page)
     bool brief = seconds < 360;
 
     fprintf(stream, "Night %s: %s\n\n", night->name, headline);
+    if (!trend_has_news(trend)) {
+        fputs("  no news\n", stream);
+        lines += list->len > 0;
+    }
     lines = print_news(stream, list, lines);
     print_differences(stream, changes, lines);
     fprintf(
@@ -375,9 +432,6 @@ trend_print(FILE *stream, const Trend *trend, const char *page)
 static unsigned
 print_news(FILE *stream, const GArray *list, unsigned lines)
 {
-    if (list->len == 0) {
-        fputs("  no news\n", stream);
-    }
     for (unsigned i = 0; i < list->len; i++) {
         const TrendNews *news = &g_array_index(list, TrendNews, i);
 

@@ -69,7 +69,7 @@ add_news(const TrendPage *page)
 {
     g_autoptr(GArray) list = trend_news(page->trend);
 
-    if (list->len == 0) {
+    if (!trend_has_news(page->trend)) {
         g_string_append(page->out, "<p>No news since the night before.</p>\n");
     }
     for (unsigned i = 0; i < list->len; i++) {

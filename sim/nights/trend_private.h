@@ -24,6 +24,8 @@ bool trend_read_signs(TrendWork *work, Results *results, uint64_t runs,
  * trouble and withdraws the passes of its old plans. Call it for the nights in
  * their order. */
 void trend_judge_idle(Trend *trend, TrendScenario *scenario, unsigned night);
+/* Adds the alerts of @scenario to all nights. */
+void trend_judge_alerts(Trend *trend, const TrendScenario *scenario);
 
 /* Returns true if @part is the result of `seedbed merge`. */
 bool trend_is_merge(const MergePart *part);
@@ -69,6 +71,7 @@ typedef struct TrendNews {
     const char *command; /* likewise */
     const char *folder;  /* likewise */
     bool good;
+    bool known; /* it is shown, but is no news */
 } TrendNews;
 
 /* Returns the news of the last night and of unreported ones, the most urgent

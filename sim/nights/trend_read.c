@@ -4,6 +4,8 @@
 #include <inttypes.h>
 #include <string.h>
 
+#include "nodes/declared/catalog.h"
+#include "nodes/platform/platform.h"
 #include "sim/nights/subfolders.h"
 #include "sim/nights/trend_private.h"
 #include "sim/scenario/catalogue.h"
@@ -12,6 +14,15 @@
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/util/shell_word.h"
+
+/* What GLib, Lua, the checkers and the system say when a resource is used up.
+ * The kernel ends a process with signal 9 if the machine has no memory left. */
+#define EXHAUSTED                                                              \
+    "message LIKE '%failed to allocate%' OR message LIKE '%out of memory%' "   \
+    "OR "                                                                      \
+    "message LIKE '%memory limit%' OR message LIKE '%needs more than%of "      \
+    "memory%' OR "                                                             \
+    "message LIKE '%no space left%' OR message LIKE '%died of signal 9%'"
 
 /* One sweep while it is read. */
 typedef struct Reading {
@@ -38,6 +49,8 @@ static void add_kind(const Reading *reading, const char *signature,
                      uint64_t count, const char *message, SweepUnit unit,
                      const char *slug);
 static bool read_states(const Reading *reading, GError **error);
+static bool read_operations(const Reading *reading, GError **error);
+static void note_uncalled(TrendNight *night);
 static void note_missing(Trend *trend, unsigned at);
 static void note_differences(Trend *trend, unsigned at);
 static void note_repeated(Trend *trend, unsigned at);
@@ -64,6 +77,7 @@ trend_read_night(Trend *trend, unsigned at)
     for (unsigned i = 0; i < parts->len; i++) {
         read_sweep(trend, at, parts, i);
     }
+    note_uncalled(night);
     note_missing(trend, at);
     note_differences(trend, at);
     note_repeated(trend, at);
@@ -114,6 +128,7 @@ read_sweep(Trend *trend, unsigned at, const GPtrArray *parts, unsigned number)
         good = read_kinds(&reading, &error) && read_errors(&reading, &error) &&
                read_work(&reading, &error) && read_states(&reading, &error) &&
                read_conditions(&reading, &error) &&
+               read_operations(&reading, &error) &&
                read_troubles(&reading, &error);
     }
     if (!good) {
@@ -174,16 +189,17 @@ read_work(const Reading *reading, GError **error)
     TrendWork *work = &reading->scenario->work[reading->at];
     ResultsFault faults[FAULT_KIND_COUNT];
     ResultsCoverage coverage;
-    uint64_t sums[3];
+    uint64_t sums[4];
 
     if (!results_coverage(reading->results, &coverage, error) ||
         !trend_count_fresh(reading->scenario, part, reading->results, work,
                            error) ||
         !results_faults(reading->results, faults, error) ||
         !results_numbers(reading->results,
-                         "SELECT count(*), sum(cpu_ns), sum(verdict = 'pass')"
-                         "  FROM runs",
-                         sums, 3, error) ||
+                         "SELECT count(*), sum(cpu_ns), sum(verdict = 'pass'),"
+                         "  sum(verdict <> 'pass' AND (" EXHAUSTED
+                         ")) FROM runs",
+                         sums, 4, error) ||
         !trend_read_signs(work, reading->results, sums[0], error)) {
         return false;
     }
@@ -195,6 +211,7 @@ read_work(const Reading *reading, GError **error)
     work->runs += sums[0];
     work->cpu_ns += sums[1];
     work->passed += sums[2];
+    work->exhausted += sums[3];
     work->covering += coverage.runs;
     work->lonely += coverage.lonely;
     work->scenario_hash =
@@ -356,6 +373,56 @@ read_states(const Reading *reading, GError **error)
         g_hash_table_insert(known, state, GUINT_TO_POINTER(reading->at + 1));
     }
     return results_end(reading->results, rows, error);
+}
+
+static gint
+by_name(gconstpointer left, gconstpointer right, G_GNUC_UNUSED gpointer data)
+{
+    return strcmp(left, right);
+}
+
+static bool
+read_operations(const Reading *reading, GError **error)
+{
+    TrendNight *night = reading->night;
+    sqlite3_stmt *rows = results_prepare(
+        reading->results, "SELECT name FROM reached WHERE kind = 'operation'",
+        error);
+
+    while (rows != NULL && sqlite3_step(rows) == SQLITE_ROW) {
+        if (night->operations == NULL) {
+            night->operations = g_tree_new_full(by_name, NULL, g_free, NULL);
+        }
+        g_tree_insert(night->operations, g_strdup(results_column(rows, 0)),
+                      night);
+    }
+    return results_end(reading->results, rows, error);
+}
+
+/* Only the declarations of the platform are known here. They count if the night
+ * has called one of its services. Service 0 is part of every program. */
+static void
+note_uncalled(TrendNight *night)
+{
+    char error[160];
+    Catalog *catalog =
+        night->operations != NULL
+            ? catalog_new(platform_services, error, sizeof(error))
+            : NULL;
+    bool used = false;
+
+    for (unsigned i = 0; catalog != NULL && i < catalog->operation_count; i++) {
+        used |= catalog->operations[i].number > 0 &&
+                g_tree_lookup(night->operations, catalog->operations[i].name) !=
+                    NULL;
+    }
+    for (unsigned i = 0; used && i < catalog->operation_count; i++) {
+        const char *name = catalog->operations[i].name;
+
+        g_tree_insert(night->operations, g_strdup(name),
+                      g_tree_lookup(night->operations, name));
+    }
+    g_clear_pointer(&catalog, catalog_free);
 }
 
 /* A sweep that could not begin leaves no folder. This is noticed only if each

@@ -334,6 +334,7 @@ free_front(void *self)
     service_clients_free(front->clients);
     g_hash_table_unref(front->by_link);
     g_hash_table_unref(front->by_id);
+    g_hash_table_unref(front->called);
     g_tree_unref(front->by_deadline);
     frame_clear(&front->forward.frame);
     g_byte_array_unref(front->forward.out);
@@ -364,6 +365,7 @@ new_front(Catalog *catalog, const NodeSetup *setup)
     front->by_link =
         g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, caller_free);
     front->by_id = g_hash_table_new(g_int64_hash, g_int64_equal);
+    front->called = g_hash_table_new(NULL, NULL);
     front->by_deadline = g_tree_new(compare_deadlines);
     front->forward.out = g_byte_array_new();
     front->timer = SIM_NEVER;

@@ -264,6 +264,13 @@ state_end(const FrontCall *call, ServiceStatus status, Slice body, Effects *fx)
                     (status == SERVICE_OK || status == SERVICE_MISMATCH);
     uint64_t hash = call->front->host.checks ? hash_slice(&body) : 0;
 
+    if (answered && call->front->host.checks &&
+        g_hash_table_add(call->front->called, (void *)call->operation)) {
+        uint64_t values[] = {[CALL_KIND] = CALL_FACT_FIRST};
+
+        effects_probe(fx, PROBE_CALL, values, G_N_ELEMENTS(values),
+                      slice_text(call->operation->name));
+    }
     if (answered) {
         front_calls_state(call, call->fact, hash_pair(call->text_hash, hash),
                           fx);

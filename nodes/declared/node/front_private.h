@@ -81,6 +81,7 @@ struct Front {
     GHashTable *by_link; /* the calls of each client */
     FrontForward forward;
 
+    GHashTable *called; /* operations with a CALL_FACT_FIRST */
     GTree *by_deadline; /* all calls */
     GHashTable *by_id;  /* all calls */
     GQueue held, forwarded, behind, ready;

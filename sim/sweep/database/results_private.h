@@ -57,7 +57,8 @@ bool results_add_states(Results *results, const ResultsRow *row,
                         GError **error);
 /* results_add_reached() adds a new row to the sums, results_write_reached()
  * writes them before the transaction ends. */
-void results_add_reached(Results *results, const ResultsRow *row);
+bool results_add_reached(Results *results, const ResultsRow *row,
+                         GError **error);
 bool results_write_reached(Results *results, GError **error);
 /* Returns a column as text, "" for NULL. Borrowed until the next step. */
 const char *results_column(sqlite3_stmt *statement, int column);

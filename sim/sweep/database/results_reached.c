@@ -8,14 +8,17 @@
 
 static const ReachedRow *catalogue_row(ResultsReachedKind kind,
                                        unsigned number);
-static bool write_one(sqlite3_stmt *add, ResultsReachedKind kind,
-                      const char *name, const ResultsReached *sum);
+static bool write_one(Results *results, const char *kind, const char *name,
+                      const ResultsReached *sum, GError **error);
 
 static const char *const kind_names[] = {"sometimes", "buggify"};
 
-void
-results_add_reached(Results *results, const ResultsRow *row)
+bool
+results_add_reached(Results *results, const ResultsRow *row, GError **error)
 {
+    g_auto(GStrv) names = g_strsplit(row->reached.operations, " ", -1);
+    bool good = true;
+
     for (unsigned i = 0; i < SOMETIMES_COUNT; i++) {
         ResultsReached *sum = &results->reached[RESULTS_SOMETIMES][i];
 
@@ -28,6 +31,11 @@ results_add_reached(Results *results, const ResultsRow *row)
         sum->runs += row->reached.buggify[i] > 0;
         sum->times += row->reached.buggify[i];
     }
+    for (char **name = names; good && *name != NULL; name++) {
+        good = **name == '\0' || write_one(results, "operation", *name,
+                                           &(ResultsReached){1, 1}, error);
+    }
+    return good;
 }
 
 bool
@@ -42,25 +50,8 @@ results_write_reached(Results *results, GError **error)
              i++) {
             const ResultsReached *sum = &results->reached[kind][i];
 
-            if (sum->runs == 0) {
-                continue;
-            }
-            if (results->add_reached == NULL) {
-                results->add_reached = results_prepare(
-                    results,
-                    "INSERT INTO reached(kind, name, runs, times)"
-                    "  VALUES (?, ?, ?, ?)"
-                    "  ON CONFLICT(kind, name) DO UPDATE SET"
-                    "  runs = runs + excluded.runs,"
-                    "  times = times + excluded.times",
-                    error);
-            }
-            if (results->add_reached == NULL) {
-                return false;
-            }
-            good = write_one(results->add_reached, (ResultsReachedKind)kind,
-                             row->name, sum) ||
-                   results_fail(results, error);
+            good = sum->runs == 0 ||
+                   write_one(results, kind_names[kind], row->name, sum, error);
         }
     }
     memset(results->reached, 0, sizeof(results->reached));
@@ -68,16 +59,31 @@ results_write_reached(Results *results, GError **error)
 }
 
 static bool
-write_one(sqlite3_stmt *add, ResultsReachedKind kind, const char *name,
-          const ResultsReached *sum)
+write_one(Results *results, const char *kind, const char *name,
+          const ResultsReached *sum, GError **error)
 {
+    sqlite3_stmt *add;
     bool good;
 
-    sqlite3_bind_text(add, 1, kind_names[kind], -1, SQLITE_STATIC);
+    if (results->add_reached == NULL) {
+        results->add_reached =
+            results_prepare(results,
+                            "INSERT INTO reached(kind, name, runs, times)"
+                            "  VALUES (?, ?, ?, ?)"
+                            "  ON CONFLICT(kind, name) DO UPDATE SET"
+                            "  runs = runs + excluded.runs,"
+                            "  times = times + excluded.times",
+                            error);
+    }
+    if (results->add_reached == NULL) {
+        return false;
+    }
+    add = results->add_reached;
+    sqlite3_bind_text(add, 1, kind, -1, SQLITE_STATIC);
     sqlite3_bind_text(add, 2, name, -1, SQLITE_STATIC);
     sqlite3_bind_int64(add, 3, (sqlite3_int64)sum->runs);
     sqlite3_bind_int64(add, 4, (sqlite3_int64)sum->times);
-    good = sqlite3_step(add) == SQLITE_DONE;
+    good = sqlite3_step(add) == SQLITE_DONE || results_fail(results, error);
     sqlite3_reset(add);
     return good;
 }

@@ -2,3 +2,4 @@
 SHELL_TESTS += %D%/test_evidence.sh
 SHELL_TESTS += %D%/test_retest.sh
 SHELL_TESTS += %D%/test_trend.sh
+SHELL_TESTS += %D%/test_trend_alerts.sh

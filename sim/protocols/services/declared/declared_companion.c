@@ -81,7 +81,7 @@ command_payload(GString *out, const uint64_t *values, Slice bytes)
 }
 
 static void
-call_words(GString *out, const uint64_t *values, G_GNUC_UNUSED Slice bytes)
+call_words(GString *out, const uint64_t *values, Slice bytes)
 {
     static const char *const kinds[] = {"sent",
                                         "answered",
@@ -92,6 +92,10 @@ call_words(GString *out, const uint64_t *values, G_GNUC_UNUSED Slice bytes)
                                         "reply of this node",
                                         "applied"};
 
+    if (values[CALL_KIND] == CALL_FACT_FIRST) {
+        trace_words_json(g_string_append(out, "first of "), bytes);
+        return;
+    }
     g_string_append_printf(out, "%s, session %" PRIu64 ", #%" PRIu64,
                            kinds[values[CALL_KIND] % G_N_ELEMENTS(kinds)],
                            values[CALL_SESSION], values[CALL_SERIAL]);
