@@ -91,6 +91,7 @@ include tests/sim/util/local.mk
 include tests/slurm/local.mk
 include tests/style/local.mk
 include tests/suite/local.mk
+include tests/stages/local.mk
 
 # Node programs and models as shared objects, from the sources in their lines.
 $(TEST_MODULES): libseedbed-node.a

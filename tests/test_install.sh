@@ -39,7 +39,8 @@ for page in mycelium-broker.1 seedbed-client.3 seedbed-tlv.3 seedbed-scenario.5 
     seedbed-sweep.5 seedbed-broker.7 seedbed-output.7; do
     has "$man/man${page##*.}/$page"
 done
-for file in scenarios/raft-partition.yaml plots/draw.gp plots/roles.gp \
+for file in scenarios/raft-partition.yaml scenarios/platform/swarm.lua \
+    plots/draw.gp plots/roles.gp \
     wireshark/seedbed/preferences wireshark/seedbed/seedbed.lua \
     wireshark/seedbed/protobuf_search_paths proto/raft.proto proto/broker.proto; do
     has "$data/$file"
@@ -52,6 +53,8 @@ cd "$work"
     --quiet --out "$work/run" || fail "raft-partition: exit $?"
 has run/run.json
 "$bin/seedbed" replay run --quiet || fail "seedbed replay: exit $?"
+"$bin/seedbed" run "$data/scenarios/platform/settlement.yaml" --no-out --quiet ||
+    fail "a scenario of the platform does not run"
 "$bin/seedbed" verify "$data/scenarios/echo-ring.yaml" --quiet ||
     fail "seedbed verify: exit $?"
 if command -v gnuplot >/dev/null 2>&1; then

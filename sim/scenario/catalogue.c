@@ -11,19 +11,30 @@
 
 #define SUFFIX ".yaml"
 #define LOCAL  "tests/scenarios"
+/* The subfolder whose scenarios have names, too. */
+#define PLATFORM "platform/"
 
 static char *find(const char *name, const char *skipped);
 static char *nearest(const char *path);
 static unsigned folder_count(void);
 static const char *folder(unsigned number);
-static void add_folder(GArray *entries, const char *path);
+static void add_folder(GArray *entries, const char *top, const char *below);
 static int by_name(const void *left, const void *right);
 static void clear(void *entry);
+
+/* Returns true if @word may be the name of a scenario, and not a path. */
+static bool
+is_name(const char *word)
+{
+    return strchr(word, '/') == NULL ||
+           (g_str_has_prefix(word, PLATFORM) &&
+            !g_file_test(word, G_FILE_TEST_IS_REGULAR));
+}
 
 char *
 catalogue_find(const char *name)
 {
-    if (strchr(name, '/') != NULL || g_str_has_suffix(name, SUFFIX)) {
+    if (!is_name(name) || g_str_has_suffix(name, SUFFIX)) {
         return g_strdup(name);
     }
     return find(name, "");
@@ -57,7 +68,8 @@ catalogue_scenarios(void)
 
     g_array_set_clear_func(entries, clear);
     for (unsigned i = 0; i < folder_count(); i++) {
-        add_folder(entries, folder(i));
+        add_folder(entries, folder(i), "");
+        add_folder(entries, folder(i), PLATFORM);
     }
     g_array_sort(entries, by_name);
     return entries;
@@ -74,7 +86,7 @@ catalogue_load(const char *path, GError **error)
         return tree;
     }
     if (!g_error_matches(reason, G_FILE_ERROR, G_FILE_ERROR_NOENT) ||
-        strchr(path, '/') != NULL) {
+        !is_name(path)) {
         g_propagate_error(error, g_steal_pointer(&reason));
     } else if ((near = nearest(path)) != NULL) {
         g_set_error(error, reason->domain, reason->code,
@@ -132,8 +144,9 @@ folder(unsigned number)
 }
 
 static void
-add_folder(GArray *entries, const char *path)
+add_folder(GArray *entries, const char *top, const char *below)
 {
+    g_autofree char *path = g_build_filename(top, below, NULL);
     GDir *dir = g_dir_open(path, 0, NULL);
     const char *file;
 
@@ -144,7 +157,8 @@ add_folder(GArray *entries, const char *path)
         if (!g_str_has_suffix(file, SUFFIX)) {
             continue;
         }
-        entry.name = g_strndup(file, strlen(file) - strlen(SUFFIX));
+        entry.name = g_strdup_printf(
+            "%s%.*s", below, (int)(strlen(file) - strlen(SUFFIX)), file);
         entry.path = g_build_filename(path, file, NULL);
         for (unsigned i = 0; i < entries->len && !known; i++) {
             known = strcmp(g_array_index(entries, CatalogueEntry, i).name,

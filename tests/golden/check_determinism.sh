@@ -7,8 +7,9 @@ set -eu
 
 # One of the calls below: --one FOLDER SCENARIO SEED prints one line.
 if [ "${1:-}" = --one ]; then
-    name=$(basename "$3" .yaml)
-    said=$2/$name-$4
+    name=${3##*/tests/scenarios/}
+    name=${name%.yaml}
+    said=$2/$(echo "$name" | tr / -)-$4
     code=0
     ./seedbed verify "$3" --seed "$4" >"$said" 2>&1 || code=$?
     if [ $code -eq 0 ]; then
@@ -26,11 +27,22 @@ seeds=${SEEDS:-1 2 3}
 folder=$(mktemp -d)
 trap 'rm -rf "$folder"' EXIT
 
-for scenario in "$srcdir"/tests/scenarios/*.yaml; do
-    for seed in $seeds; do
-        printf '%s\0%s\0' "$scenario" "$seed"
+# Prints pairs of a scenario and a seed. Of the platform, a few quick scenarios
+# have a digest for seed 1.
+runs() {
+    for scenario in "$srcdir"/tests/scenarios/*.yaml; do
+        for seed in $seeds; do
+            printf '%s\0%s\0' "$scenario" "$seed"
+        done
     done
-done | xargs -0 -n 2 -P "$(nproc 2>/dev/null || echo 1)" \
+    case " $seeds " in
+    *" 1 "*) for name in swarm gateway locks registry-contract settlement; do
+        printf '%s\0%s\0' "$srcdir/tests/scenarios/platform/$name.yaml" 1
+    done ;;
+    esac
+}
+
+runs | xargs -0 -n 2 -P "$(nproc 2>/dev/null || echo 1)" \
     sh "$0" --one "$folder" | tee "$folder/unsorted"
 LC_ALL=C sort "$folder/unsorted" >"$folder/fresh"
 if grep -q ' failed with ' "$folder/fresh"; then

@@ -1,30 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 platform_scenariodir = $(scenariodir)/platform
-dist_platform_scenario_DATA =
-dist_platform_scenario_DATA += %D%/agents.lua %D%/workload.lua
-dist_platform_scenario_DATA += %D%/marketplace.lua %D%/teamwork.lua
-dist_platform_scenario_DATA += %D%/agent-coordination.yaml %D%/agent-coordination.lua
-dist_platform_scenario_DATA += %D%/agent-recovery.yaml %D%/agent-recovery.lua
-dist_platform_scenario_DATA += %D%/auction-across-nodes.yaml %D%/auction-across-nodes.lua
-dist_platform_scenario_DATA += %D%/coordination-contract.yaml %D%/coordination-contract.lua
-dist_platform_scenario_DATA += %D%/economics-contract.yaml %D%/economics-contract.lua
-dist_platform_scenario_DATA += %D%/locks.yaml %D%/locks.lua
-dist_platform_scenario_DATA += %D%/resource-allocation.yaml %D%/resource-allocation.lua
-dist_platform_scenario_DATA += %D%/settlement.yaml %D%/settlement.lua
-dist_platform_scenario_DATA += %D%/split-brain.yaml %D%/split-brain.lua
-dist_platform_scenario_DATA += %D%/workload-burst.yaml %D%/workload-burst.lua
-dist_platform_scenario_DATA += %D%/workload-business.yaml %D%/workload-business.lua
-dist_platform_scenario_DATA += %D%/workload-steady.yaml %D%/workload-steady.lua
-dist_platform_scenario_DATA += %D%/workload-trading.yaml %D%/workload-trading.lua
-dist_platform_scenario_DATA += %D%/phoenix.lua %D%/generator.lua %D%/collector.lua
-dist_platform_scenario_DATA += %D%/gateway.yaml %D%/gateway.lua
-dist_platform_scenario_DATA += %D%/experiment-concurrency.yaml %D%/experiment-concurrency.lua
-dist_platform_scenario_DATA += %D%/experiment-consistency.yaml %D%/experiment-consistency.lua
-dist_platform_scenario_DATA += %D%/experiment-lifecycle.yaml %D%/experiment-lifecycle.lua
-dist_platform_scenario_DATA += %D%/experiment-load.yaml %D%/experiment-load.lua
-dist_platform_scenario_DATA += %D%/experiment-recovery.yaml %D%/experiment-recovery.lua
-dist_platform_scenario_DATA += %D%/experiment-reload.yaml %D%/experiment-reload.lua
-dist_platform_scenario_DATA += %D%/experiment-tenants.yaml %D%/experiment-tenants.lua
-dist_platform_scenario_DATA += %D%/experiment-updates.yaml %D%/experiment-updates.lua
+dist_platform_scenario_DATA = $(sort $(wildcard $(srcdir)/%D%/*.yaml $(srcdir)/%D%/*.lua))
 
 EXTRA_DIST += %D%/README.md

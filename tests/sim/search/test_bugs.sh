@@ -30,7 +30,7 @@ refuse() {
         complain "bugs $words: $(cat "$folder/said")"
 }
 
-rows=$(./seedbed bugs | grep -c -E '^[a-z-]+ +(raft|kv|swim|cluster|scheduler|broker) ')
+rows=$(./seedbed bugs | grep -c -E '^[a-z-]+ +(raft|kv|swim|cluster|scheduler|broker|platform) ')
 [ "$rows" -ge 24 ] || complain "only $rows planted bugs are listed"
 refuse '--tries 3' 'expected --measure with it'
 

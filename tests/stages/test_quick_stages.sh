@@ -1,0 +1,11 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# The scenarios of the platform that run on every change, with few seeds.
+# shellcheck disable=SC2154  # $folder and others come from command.sh
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+
+# A slow machine must not fail this test, so the time limits are lifted.
+awk '/^[a-z]/ { $3 = 86400 } { print }' "$srcdir/tests/stages/stages.txt" >"$folder/table"
+TABLE=$folder/table OUT=$folder/out REPEAT=$(sample_or_all 2 10) \
+    "$srcdir/tests/stages/stages.sh" change
