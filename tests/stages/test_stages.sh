@@ -47,12 +47,14 @@ expect 1 "$stages" week
 says '^stage third: passed'
 says '^stage late: FAILED: settlement exceeded the time limit of 0 s'
 
-export OPTIONS='--set expect.criteria=[events<=10,crashes>=2]'
+# OPTIONS are words, so YAML's escapes stand for the blanks.
+# shellcheck disable=SC2089,SC2090
+export OPTIONS='--set expect.criteria=["events\x20<=\x2010","crashes\x20>=\x202"]'
 expect 2 "$stages" first
 expect 1 "$stages" night
 says '^stage first: FAILED: events-contract did not pass'
 says '^stage second: FAILED'
 says '^stage third: not run, because second failed$'
-says 'missed events *<= *10: measured [0-9]+, bound 10, off by \+[0-9]+ \(count\)$'
-says 'missed crashes *>= *2: measured 0, bound 2, off by -2 '
+says 'missed events <= 10: measured [0-9]+, bound 10, off by \+[0-9]+ \(count\)$'
+says 'missed crashes >= 2: measured 0, bound 2, off by -2 '
 cmp "$folder/stdout" "$OUT/report.txt" || fail "the report differs"
