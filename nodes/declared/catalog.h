@@ -48,8 +48,8 @@ void catalog_free(Catalog *catalog);
 const CatalogOperation *catalog_operation(const Catalog *catalog, Slice name);
 const ProtobufCMessageDescriptor *catalog_event(const Catalog *catalog,
                                                 const char *topic);
-/* Returns the number of the service whose name is the first word of @text, as in
- * "bank.transfer", or -1. */
+/* Returns the number of the service whose name is the first word of @text, as
+ * in "bank.transfer", or -1. */
 int catalog_service(const Catalog *catalog, const char *text);
 
 #endif

@@ -70,6 +70,7 @@ typedef struct Table {
     typedef Row name_##_row;                                                   \
     static const Table name_ = {                                               \
         .shape.name = #name_, .shape.row = &row_##__descriptor, __VA_ARGS__}
+/* NOLINTBEGIN(bugprone-macro-parentheses): types and parts of names */
 #define ON_EXPIRY(function, Row)                                               \
     _Generic(function, void (*)(Call *, Row *) : (DeclaredFunction)(function))
 
@@ -132,6 +133,7 @@ typedef struct Declared {
     .name = name_, .commands = &prefix##commands__descriptor,                  \
     .queries = &prefix##queries__descriptor,                                   \
     .events = &prefix##events__descriptor
+/* NOLINTEND(bugprone-macro-parentheses) */
 
 /* Tables. Rows are copies: to change one, PUT() it. */
 

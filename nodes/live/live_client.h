@@ -32,8 +32,8 @@ void live_client_free(LiveClient *client);
 void live_client_turn(LiveClient *client, SimTime limit);
 /* Returns the program's clock, which begins at 0. */
 SimTime live_client_now(const LiveClient *client);
-/* Returns the errno of the last attempt to connect to @node, or 0. Sets @address
- * to where it went. */
+/* Returns the errno of the last attempt to connect to @node, or 0. Sets
+ * @address to where it went. */
 int live_client_refusal(const LiveClient *client, NodeId node,
                         const char **address);
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Uses only operations whose results IEEE 754 fixes, so that all nodes agree. */
+/* Uses only operations whose results IEEE 754 fixes, so all nodes agree. */
 #include "nodes/platform/analysis.h"
 
 #include <math.h>

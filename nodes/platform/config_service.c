@@ -61,7 +61,7 @@ type_of(const Json *value)
     }
 }
 
-/* Returns NULL if the rules of @entry allow @value, and else what they expect. */
+/* Returns NULL if the rules of @entry allow @value, or what they expect. */
 static const char *
 expected(Call *call, const Entry *entry, const Json *value)
 {

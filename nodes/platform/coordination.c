@@ -45,7 +45,7 @@ TABLE(shares, Share, coordination__share, .shape.key = "resource_pool_id agent",
 
 /* Lists of names */
 
-#define HAS(row, list, name)  (place_of((row)->list, (row)->n_##list, name) >= 0)
+#define HAS(row, list, id)    (place_of((row)->list, (row)->n_##list, id) >= 0)
 #define DROP(row, list, name) drop((row)->list, &(row)->n_##list, name)
 
 static int
@@ -326,7 +326,7 @@ add_agent(Call *call, Group *group, char *id)
     APPEND(group, working_agents, id);
 }
 
-/* Fills the empty places of @group as far as there are agents, and stores it. */
+/* Fills the empty places of @group while there are agents, and stores it. */
 static void
 recover(Call *call, Group *group)
 {

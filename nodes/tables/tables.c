@@ -24,8 +24,8 @@ add_order(Table *table, const char *list, char *error, size_t error_size)
                        list, table->order_count > 0 ? table->orders : NULL);
 
     if (wrong != NULL) {
-        snprintf(error, error_size, "table %s: \"%s\" %s", table->shape.name,
-                 list, wrong);
+        g_snprintf(error, error_size, "table %s: \"%s\" %s", table->shape.name,
+                   list, wrong);
     }
     table->order_count++;
     return wrong == NULL;
@@ -40,7 +40,7 @@ table_init(Table *table, const TableShape *shape, char *error, size_t size)
     table->shape = *shape;
     table->seed = hash_bytes(shape->name, strlen(shape->name), 0);
     if (shape->key == NULL) {
-        snprintf(error, size, "table %s has no key", shape->name);
+        g_snprintf(error, size, "table %s has no key", shape->name);
         return false;
     }
     for (unsigned i = 0; i <= TABLE_INDEXES_MAX; i++) {
@@ -60,8 +60,8 @@ table_init(Table *table, const TableShape *shape, char *error, size_t size)
     last->deadline = last->own == 1 && last->repeated == NULL &&
                      last->fields[0]->type == PROTOBUF_C_TYPE_UINT64;
     if (!last->deadline) {
-        snprintf(error, size, "table %s: the deadline \"%s\" is not a uint64",
-                 shape->name, shape->expires);
+        g_snprintf(error, size, "table %s: the deadline \"%s\" is not a uint64",
+                   shape->name, shape->expires);
     }
     return last->deadline;
 }
@@ -95,8 +95,8 @@ tables_new(const TableShape *shapes, unsigned count, char *error,
             break;
         }
         if (tables_named(tables, slice_text(shapes[i].name)) != NULL) {
-            snprintf(error, error_size, "two tables have the name %s",
-                     shapes[i].name);
+            g_snprintf(error, error_size, "two tables have the name %s",
+                       shapes[i].name);
             break;
         }
     }

@@ -23,7 +23,7 @@ typedef struct RunExpect {
     bool history_asked;  /* by the key expect.linearizable, not by default */
     bool history_judged; /* completely or in part */
     uint64_t
-        history_ok; /* operations that succeeded and that the model knows */
+        history_ok;     /* operations that succeeded and that the model knows */
     uint64_t witnessed; /* the share of checks_witnessed() in history_ok */
     /* The reason why the history was not judged completely, or NULL. */
     const char *history_lacks;

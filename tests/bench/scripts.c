@@ -61,7 +61,7 @@ run_writes(const char *self, const char *program, bool declared)
         .cpu_seconds;
 }
 
-/* A command of a declared service should cost at most three writes of raft-kv. */
+/* A command of a declared service should cost at most three raft-kv writes. */
 static void
 compare_calls(BenchReport *report, const char *self)
 {

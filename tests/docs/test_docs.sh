@@ -78,7 +78,7 @@ run_page() {
 if [ $# = 0 ]; then
     (cd "$srcdir" && perl "$here/check_links.pl") || fail "links are broken"
     set -- README.md docs/{tutorial,design-reviews,scripts}.md \
-        docs/{raft,membership,scheduler,broker,live}.md
+        docs/{raft,membership,scheduler,broker,platform,live}.md
 fi
 for page in "$@"; do
     run_page

@@ -77,6 +77,9 @@ sub exists_word {
 
     # Shorter ones are mathematics, such as x_i.
     return 1 if $is_word{$name} || length $name < 5;
+    # The key of a setting joins the names of a service and of the setting.
+    return 1 if $name =~ /^([a-z]+)_(\w+)$/ && $is_file{"proto/$1.proto"}
+        && $is_word{"${1}_service"} && $is_word{$2};
     return grep { /.\Q$name\E$/ } keys %is_word if $name =~ /^_/;
     return $name =~ /^(?:[a-z\d]+_)+(?=[A-Z]|$)|^(?:[A-Z\d]+_)+(?=[a-z]|$)/
         && grep { /^\Q$&\E./ } keys %is_word;

@@ -6,7 +6,8 @@
 #include "sim/sweep/summary/sweep_table.h"
 
 /* Returns "election time-out" for "nodes.config.election_timeout". Any key gets
- * words, also a setting of the user's program. The caller owns them. @table has the names of groups; it may be NULL. */
+ * words, also a setting of the user's program. The caller owns them.
+ * @table has the names of groups; it may be NULL. */
 char *sweep_key_words(const SweepTable *table, const char *key);
 /* Replaces "KEY=" in @text with "WORDS = ", where it begins a word. */
 void sweep_key_words_replace(const SweepTable *table, GString *text,
