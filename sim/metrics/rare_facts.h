@@ -13,7 +13,8 @@
 typedef struct Reached {
     uint64_t sometimes[SOMETIMES_COUNT];
     uint64_t buggify[BUGGIFY_COUNT];
-    /* The operations of declared services that nodes have answered, each after a blank. Those that do not fit are left out. */
+    /* The operations of declared services that nodes have answered, each after
+     * a blank. Those that do not fit are left out. */
     char operations[4096];
 } Reached;
 

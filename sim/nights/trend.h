@@ -141,8 +141,9 @@ unsigned trend_count(const Trend *trend, unsigned night, TrendState state);
 /* Returns the runs and the CPU time of all scenarios in @night. */
 TrendWork trend_work(const Trend *trend, unsigned night);
 
-/* Returns true if the last night, or an unreported one, has a trouble or a new alert, or if a
- * kind of failure or an old plan is new, back, gone or far more frequent. */
+/* Returns true if the last night, or an unreported one, has a trouble or a new
+ * alert, or if a kind of failure or an old plan is new, back, gone or far more
+ * frequent. */
 bool trend_has_news(const Trend *trend);
 /* Prints one screenful about the last night. @page is the path of the page. */
 void trend_print(FILE *stream, const Trend *trend, const char *page);
