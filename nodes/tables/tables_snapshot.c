@@ -149,7 +149,7 @@ load(Tables *tables, Slice bytes)
 bool
 tables_restore(Tables *tables, Slice bytes)
 {
-    g_autofree Content *old = g_new(Content, tables->count);
+    Content *old = g_new(Content, tables->count);
     uint64_t old_digest = tables->digest;
     bool loaded;
 
@@ -168,5 +168,6 @@ tables_restore(Tables *tables, Slice bytes)
         }
     }
     tables->digest = loaded ? tables->digest : old_digest;
+    g_free(old);
     return loaded;
 }
