@@ -12,7 +12,7 @@ fail() {
 
 # `jobs` first forgets the nodes that have ended, whose ids may be in use again.
 stop() {
-    trap '' HUP INT TERM
+    trap '' HUP INT QUIT TERM
     jobs >/dev/null
     jobs -p >running
     xargs -r kill <running 2>/dev/null || :
@@ -42,7 +42,7 @@ exec 9>lock
 flock -n 9 || fail 1 "other nodes run in $folder"
 
 trap stop EXIT
-trap 'exit 0' HUP INT TERM
+trap 'exit 0' HUP INT QUIT TERM
 for n in 1 2 3; do
     {
         printf '%s\n' "self = $n" "program = platform" "data = data$n" \
@@ -52,7 +52,8 @@ for n in 1 2 3; do
         [ $# = 0 ] || printf 'config.%s\n' "$@"
     } >$n.conf
     : >$n.log
-    "$node" --config $n.conf 2>>$n.log &
+    # Ctrl-C must not reach the node too: a second signal ends it at once.
+    setsid "$node" --config $n.conf 2>>$n.log &
     echo $! >$n.pid
 done
 

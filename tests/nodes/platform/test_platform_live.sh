@@ -43,8 +43,8 @@ await() {
 
 start_platform() {
     # A shell starts its background commands with SIGINT ignored.
-    start platform env --default-signal=INT "$build/seedbed-platform" --port 0 cluster \
-        gateway_secret=only-for-tests-0123456789abcdefghij \
+    start platform env --default-signal=INT setsid "$build/seedbed-platform" \
+        --port 0 cluster gateway_secret=only-for-tests-0123456789abcdefghij \
         "gateway_users=admin:admin-password:admin \
 tenant1:tenant1-password:experimenter:tenant1 tenant2:tenant2-password:experimenter:tenant2"
     await platform grep -q '^ready' platform.out
@@ -56,7 +56,7 @@ tenant1:tenant1-password:experimenter:tenant1 tenant2:tenant2-password:experimen
 
 press_ctrl_c() {
     node_ids=$(cat cluster/*.pid)
-    kill -INT "$(cat platform.pid)"
+    kill -INT "-$(cat platform.pid)" # the whole group, as a terminal does
     wait "$(cat platform.pid)" || fail "exit code $? after SIGINT"
     rm platform.pid
     for id in $node_ids; do
