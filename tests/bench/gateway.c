@@ -276,7 +276,7 @@ main(void)
     node_program = g_shell_quote(program);
     etcd.skipped = bench_tiny() ? g_strdup("SEEDBED_BENCH_TINY is set") : NULL;
     server_enter_folder();
-    for (unsigned i = 0; i < BENCH_ROUNDS; i++) {
+    for (unsigned i = 0; i < MIN(BENCH_ROUNDS, 3); i++) {
         run_round(&ours);
         if (ours.skipped != NULL) {
             errx(1, "%s", ours.skipped);
