@@ -6,6 +6,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "nodes/lua/sandbox_private.h"
 #include "nodes/tables/json_tokens.h"
 
 #define LIST "json.list" /* the metatable of lists, in the registry */
@@ -23,9 +24,10 @@ typedef struct TextBuilder {
 
 /* A member of an object that is being written. */
 typedef struct Member {
-    const char *name;
-    size_t size;
-    lua_Integer place; /* of its key, in the list of keys */
+    const char *text;   /* its key; NULL if that is an integer */
+    lua_Integer number; /* the integer */
+    size_t size;        /* of the text, or of the integer's digits */
+    char digits[JSON_TOKENS_INTEGER_MAX];
 } Member;
 
 static void write_value(TextBuilder *out, int index, unsigned depth);
@@ -85,6 +87,10 @@ push_string(lua_State *lua, Slice token)
 {
     luaL_Buffer text;
 
+    if (memchr(token.data, '\\', token.size) == NULL) {
+        lua_pushlstring(lua, (const char *)token.data, token.size);
+        return;
+    }
     luaL_pushresultsize(
         &text,
         json_tokens_unescape(token, luaL_buffinitsize(lua, &text, token.size)));
@@ -105,7 +111,7 @@ read_value(lua_State *lua, JsonTokens *reader)
             lua_rawseti(lua, -2, i);
         }
     } else if (kind == TOKEN_OBJECT) {
-        lua_newtable(lua);
+        lua_createtable(lua, 0, 4);
         for (bool first = true; json_tokens_more(reader, first, &token);
              first = false) {
             push_string(lua, token);
@@ -151,35 +157,58 @@ write_float(TextBuilder *out, double number)
     json_tokens_put_float(text_builder_add, out, number);
 }
 
+static const char *
+name_of(const Member *member)
+{
+    return member->text != NULL ? member->text : member->digits;
+}
+
 static int
 compare_members(const void *left, const void *right, void *unused)
 {
     const Member *a = left, *b = right;
-    int order = memcmp(a->name, b->name, MIN(a->size, b->size));
+    int order = memcmp(name_of(a), name_of(b), MIN(a->size, b->size));
 
     (void)unused;
     return order != 0 ? order : (a->size > b->size) - (a->size < b->size);
 }
 
-/* The list of the @count keys of @table is at the top of the stack. */
+/* Fills @members with the keys of @table. The order of lua_next() may depend on
+ * addresses, so it does not decide which wrong key is reported. */
 static void
-write_object(TextBuilder *out, int table, lua_Integer count, unsigned depth)
+list_members(lua_State *lua, int table, Member *members)
+{
+    int wrong = LUA_TNIL;
+
+    for (lua_pushnil(lua); lua_next(lua, table); lua_pop(lua, 1), members++) {
+        *members = (Member){0};
+        if (lua_type(lua, -2) == LUA_TSTRING) {
+            members->text = lua_tolstring(lua, -2, &members->size);
+        } else if (lua_isinteger(lua, -2)) {
+            members->number = lua_tointeger(lua, -2);
+            members->size = json_tokens_format_integer(
+                (uint64_t)members->number, true, members->digits);
+        } else if (wrong == LUA_TNIL || lua_type(lua, -2) < wrong) {
+            wrong = lua_type(lua, -2);
+        }
+    }
+    if (wrong != LUA_TNIL) {
+        luaL_error(lua, "JSON cannot hold a key that is a %s",
+                   wrong == LUA_TNUMBER ? "fraction"
+                                        : lua_typename(lua, wrong));
+    }
+}
+
+static void
+write_object(TextBuilder *out, int table, size_t count, unsigned depth)
 {
     lua_State *lua = out->lua;
-    int keys = lua_gettop(lua);
-    Member *members = lua_newuserdatauv(lua, (size_t)count * sizeof(Member), 0);
+    Member few[8], *members = few;
 
-    for (lua_Integer i = 0; i < count; i++) {
-        if (lua_rawgeti(lua, keys, i + 1) != LUA_TSTRING &&
-            !lua_isinteger(lua, -1)) {
-            luaL_error(lua, "JSON cannot hold a key that is a %s",
-                       lua_isnumber(lua, -1) ? "fraction"
-                                             : luaL_typename(lua, -1));
-        }
-        members[i].name = lua_tolstring(lua, -1, &members[i].size);
-        members[i].place = i + 1;
-        lua_rawseti(lua, keys, count + i + 1); /* keeps the name alive */
+    if (count > G_N_ELEMENTS(few)) {
+        members = lua_newuserdatauv(lua, count * sizeof(Member), 0);
     }
+    list_members(lua, table, members);
     g_qsort_with_data(members, (int)count, sizeof(Member), compare_members,
                       NULL);
     put(out, "{");
@@ -187,13 +216,17 @@ write_object(TextBuilder *out, int table, lua_Integer count, unsigned depth)
         if (member > members) {
             if (compare_members(member - 1, member, NULL) == 0) {
                 luaL_error(lua, "JSON cannot hold the key %s twice",
-                           member->name);
+                           name_of(member));
             }
             put(out, ",");
         }
-        write_string(out, member->name, member->size);
+        write_string(out, name_of(member), member->size);
         put(out, ":");
-        lua_rawgeti(lua, keys, member->place);
+        if (member->text != NULL) {
+            lua_pushlstring(lua, member->text, member->size);
+        } else {
+            lua_pushinteger(lua, member->number);
+        }
         lua_rawget(lua, table);
         write_value(out, lua_gettop(lua), depth);
         lua_pop(lua, 1);
@@ -205,25 +238,26 @@ static void
 write_table(TextBuilder *out, int table, unsigned depth)
 {
     lua_State *lua = out->lua;
-    lua_Integer count;
+    lua_Integer count = 0;
     bool list;
 
     if (depth > JSON_TOKENS_DEPTH_MAX) {
         luaL_error(lua, "JSON cannot hold a table that contains itself, or "
                         "is nested so deeply");
     }
-    list = lua_getmetatable(lua, table) &&
-           luaL_getmetatable(lua, LIST) != LUA_TNIL &&
-           lua_rawequal(lua, -1, -2);
-    sandbox_push_keys(lua, table);
-    count = (lua_Integer)lua_rawlen(lua, -1);
-    list |= count > 0;
+    for (lua_pushnil(lua); lua_next(lua, table); lua_pop(lua, 1)) {
+        count++;
+    }
+    sandbox_charge(lua, 8 * (uint64_t)count);
+    list = count > 0 || (lua_getmetatable(lua, table) &&
+                         luaL_getmetatable(lua, LIST) != LUA_TNIL &&
+                         lua_rawequal(lua, -1, -2));
     for (lua_Integer i = 1; list && i <= count; i++) {
         list = lua_rawgeti(lua, table, i) != LUA_TNIL;
         lua_pop(lua, 1);
     }
     if (!list) {
-        write_object(out, table, count, depth);
+        write_object(out, table, (size_t)count, depth);
         return;
     }
     put(out, "[");
@@ -250,8 +284,12 @@ write_value(TextBuilder *out, int index, unsigned depth)
     } else if (type == LUA_TNUMBER && !lua_isinteger(lua, index)) {
         write_float(out, lua_tonumber(lua, index));
     } else if (type == LUA_TNUMBER) {
-        lua_pushvalue(lua, index);
-        put(out, lua_tostring(lua, -1));
+        char digits[JSON_TOKENS_INTEGER_MAX];
+
+        text_builder_add(
+            out, digits,
+            json_tokens_format_integer((uint64_t)lua_tointeger(lua, index),
+                                       true, digits));
     } else if (type == LUA_TSTRING) {
         write_string(out, lua_tostring(lua, index), lua_rawlen(lua, index));
     } else {

@@ -11,14 +11,29 @@
 #define BYTES_PER_INSTRUCTION 32
 #define TRACEBACK_CALLS       20
 
+/* The collector frees small blocks by the thousand, and malloc() keeps only 7
+ * of a size at hand. So a sandbox keeps them, up to SPARE_BYTES. A sanitizer
+ * has to see each release. */
+#define SPARE_STEP  16u
+#define SPARE_SIZES 32u
+#if defined(__SANITIZE_ADDRESS__)
+#define SPARE_BYTES 0u
+#elif defined(__has_feature)
+#define SPARE_BYTES (__has_feature(address_sanitizer) ? 0u : 8u << 20)
+#else
+#define SPARE_BYTES (8u << 20)
+#endif
+
 typedef struct Sandbox {
     void *owner;
     Dice dice;
     uint64_t draws, instructions; /* in this turn */
     uint64_t bytes, bytes_max;
-    size_t refused;  /* size of an allocation that failed; 0: none */
-    uint64_t serial; /* of the newest object */
-    char *newest;    /* the newest object */
+    size_t refused;            /* size of an allocation that failed; 0: none */
+    uint64_t serial;           /* of the newest object */
+    char *newest;              /* the newest object */
+    void *spares[SPARE_SIZES]; /* lists; a block begins with the next one */
+    size_t spare_bytes;
     bool seeded;
     char exhausted[256];
 } Sandbox;
@@ -64,6 +79,61 @@ fix_seed(Sandbox *sandbox)
     g_assert_not_reached();
 }
 
+/* Returns the list for blocks that have room for @size bytes behind their word.
+ * Returns SPARE_SIZES or more if there is none. */
+static size_t
+spare_list(size_t size)
+{
+    return SPARE_BYTES > 0 ? (size + SPARE_STEP - 1) / SPARE_STEP : SPARE_SIZES;
+}
+
+static void *
+take_block(Sandbox *sandbox, size_t size)
+{
+    size_t list = spare_list(size);
+    void **block = list < SPARE_SIZES ? sandbox->spares[list] : NULL;
+
+    if (block == NULL) {
+        return g_malloc(sizeof(uint64_t) +
+                        (list < SPARE_SIZES ? list * SPARE_STEP : size));
+    }
+    sandbox->spares[list] = *block;
+    sandbox->spare_bytes -= list * SPARE_STEP;
+    return block;
+}
+
+static void
+release_block(Sandbox *sandbox, void *block, size_t size)
+{
+    size_t list = spare_list(size);
+
+    if (block == NULL || list >= SPARE_SIZES ||
+        sandbox->spare_bytes > SPARE_BYTES) {
+        g_free(block);
+        return;
+    }
+    *(void **)block = sandbox->spares[list];
+    sandbox->spares[list] = block;
+    sandbox->spare_bytes += list * SPARE_STEP;
+}
+
+/* As realloc(), for a block with room for @held bytes behind its word. */
+static void *
+resize_block(Sandbox *sandbox, void *block, size_t held, size_t size)
+{
+    void *moved;
+
+    if (spare_list(size) >= SPARE_SIZES) {
+        return g_realloc(block, sizeof(uint64_t) + size);
+    }
+    moved = take_block(sandbox, size);
+    if (block != NULL) {
+        memcpy(moved, block, sizeof(uint64_t) + MIN(held, size));
+        release_block(sandbox, block, held);
+    }
+    return moved;
+}
+
 /* Each block follows a word for sandbox_serial(). If @block is NULL, @old_size
  * is the type of the new object. */
 static void *
@@ -75,7 +145,7 @@ allocate(void *data, void *block, size_t old_size, size_t size)
 
     if (size == 0) {
         sandbox->bytes -= held;
-        g_free(head);
+        release_block(sandbox, head, held);
         return NULL;
     }
     if (size > held && size - held > sandbox->bytes_max - sandbox->bytes) {
@@ -89,8 +159,8 @@ allocate(void *data, void *block, size_t old_size, size_t size)
     if (G_UNLIKELY(!sandbox->seeded) && sandbox->bytes > 0) {
         fix_seed(sandbox);
     }
-    head = sandbox->seeded ? g_realloc(head, sizeof *head + size)
-                           : g_malloc0(sizeof *head + size);
+    head = sandbox->seeded ? resize_block(sandbox, head, held, size)
+                           : g_malloc0(sizeof *head + size + SPARE_STEP);
     sandbox->bytes += size - held;
     /* One instruction can copy a long string. */
     sandbox->instructions += block == NULL ? size / BYTES_PER_INSTRUCTION : 0;
@@ -228,6 +298,11 @@ sandbox_free(lua_State *lua)
 
         lua_close(lua);
         g_assert(sandbox->bytes == 0);
+        for (size_t list = 1; list < SPARE_SIZES; list++) {
+            while (sandbox->spares[list] != NULL) {
+                g_free(take_block(sandbox, list * SPARE_STEP));
+            }
+        }
         g_free(sandbox);
     }
 }

@@ -61,9 +61,8 @@ rank(const BtreeNode *node, Slice key, bool equal)
 {
     unsigned low = 0, high = node->count;
 
-    while (low < high) {
-        unsigned middle = (low + high) / 2;
-
+    /* Ids and times grow, so the last key is tried first. */
+    for (unsigned middle = high - 1; low < high; middle = (low + high) / 2) {
         if (compare(key_at(node, middle), key) < (int)equal) {
             low = middle + 1;
         } else {

@@ -255,6 +255,26 @@ json_tokens_put_string(JsonTokensAdd add, void *out, Slice text)
     return valid;
 }
 
+size_t
+json_tokens_format_integer(uint64_t bits, bool has_sign, char *out)
+{
+    bool negative = has_sign && (int64_t)bits < 0;
+    uint64_t rest = negative ? -bits : bits;
+    char digits[JSON_TOKENS_INTEGER_MAX], *end = digits + sizeof(digits);
+    char *at = end;
+
+    *--at = '\0';
+    do {
+        *--at = (char)('0' + rest % 10);
+        rest /= 10;
+    } while (rest > 0);
+    if (negative) {
+        *--at = '-';
+    }
+    memcpy(out, at, (size_t)(end - at));
+    return (size_t)(end - at) - 1;
+}
+
 void
 json_tokens_put_float(JsonTokensAdd add, void *out, double number)
 {

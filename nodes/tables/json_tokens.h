@@ -48,6 +48,10 @@ typedef void (*JsonTokensAdd)(void *out, const char *data, size_t size);
 /* Writes @text in quotes. Returns false if it has replaced bytes that are not
  * UTF-8 by U+FFFD. */
 bool json_tokens_put_string(JsonTokensAdd add, void *out, Slice text);
+/* Writes the digits of @bits and a byte 0 to @out, which has
+ * JSON_TOKENS_INTEGER_MAX bytes. Returns the length. */
+#define JSON_TOKENS_INTEGER_MAX 21u
+size_t json_tokens_format_integer(uint64_t bits, bool has_sign, char *out);
 /* Writes as few digits as are needed to read the finite @number again, with a
  * point or an exponent. */
 void json_tokens_put_float(JsonTokensAdd add, void *out, double number);

@@ -546,21 +546,13 @@ write_json(const char *text, GString *out)
 static void
 write_integer(ProtobufCType type, const void *from, GString *out)
 {
-    bool has_sign = types[type].below > 0, negative;
-    uint64_t rest = types[type].size == 8 ? *(const uint64_t *)from
+    bool has_sign = types[type].below > 0;
+    uint64_t bits = types[type].size == 8 ? *(const uint64_t *)from
                     : has_sign            ? (uint64_t) * (const int32_t *)from
                                           : *(const uint32_t *)from;
-    char text[21], *at = text + sizeof(text);
+    char text[JSON_TOKENS_INTEGER_MAX];
 
-    negative = has_sign && (int64_t)rest < 0;
-    rest = negative ? -rest : rest;
-    do {
-        *--at = (char)('0' + rest % 10);
-    } while ((rest /= 10) > 0);
-    if (negative) {
-        *--at = '-';
-    }
-    add(out, at, (size_t)(text + sizeof(text) - at));
+    add(out, text, json_tokens_format_integer(bits, has_sign, text));
 }
 
 static void
