@@ -6,7 +6,8 @@ std = "lua54"
 read_globals = {
   "await", "background", "cancel", "chance", "choose", "config", "connect",
   "count", "disk", "duration", "eventually", "fact", "fault", "groups", "halt",
-  "listen", "me", "metric", "nodes", "now", "receive", "send", "sleep", "spawn",
+  "listen", "mailbox", "me", "metric", "nodes", "now", "receive", "send", "sleep",
+  "spawn",
   "at_end", "invariant", "latest", "on", -- of the observer
 }
 

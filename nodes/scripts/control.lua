@@ -137,6 +137,30 @@ function eventually(limit, check, pause)
   error(("not true within %s: %s"):format(in_words(limit), reason), 0)
 end
 
+local Mailbox = {__name = "mailbox", __index = {}}
+
+function mailbox()
+  return setmetatable({first = 1, last = 0, waiting = core.queue()}, Mailbox)
+end
+
+function Mailbox.__index.put(self, value)
+  expect(value ~= nil, value, "a value")
+  if not core.wake_first(self.waiting, value) then
+    self.last = self.last + 1
+    self[self.last] = value
+  end
+end
+
+function Mailbox.__index.take(self, limit)
+  local value = self[self.first]
+  if value == nil then
+    return core.wait_in(self.waiting, limit)
+  end
+  self[self.first] = nil
+  self.first = self.first + 1
+  return value
+end
+
 -- Modules ----------------------------------------------------------------------
 
 local run_module = require

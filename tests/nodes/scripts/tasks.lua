@@ -85,6 +85,19 @@ local caller = spawn(eventually, "1 h", function() sleep("1 h") end)
 sleep("1 ms")
 cancel(caller)
 
+local box = mailbox()
+box:put(1)
+box:put(false)
+assert(box:take() == 1 and box:take() == false)
+takes("5 ms", function() assert(select(2, box:take("5 ms")) == "timeout") end)
+local takers = {spawn(box.take, box), spawn(box.take, box), spawn(box.take, box)}
+sleep(0)
+cancel(takers[1])
+box:put("a")
+box:put("b")
+assert(await(takers[2]) == "a" and await(takers[3]) == "b")
+raises("expected a value", box.put, box, nil)
+
 local seen, hits = {}, 0
 for _ = 1, 1000 do
   seen[choose {"a", "b"}] = true
