@@ -94,20 +94,6 @@ on_store(Call *call, const Event *in)
                    &(Events__Batch){.n_events = 1, .events = (Event **)&in});
 }
 
-static void
-on_prune(Call *call, const Query *in)
-{
-    Events__Count out = {0};
-
-    EACH (event, events, "created_at>=") {
-        if (event->created_at >= in->created_before || out.count == LIMIT_MAX) {
-            break;
-        }
-        out.count += REMOVE(events, .id = event->id);
-    }
-    ANSWER(&out);
-}
-
 static bool
 has_metadata(const Event *event, const Events__Query__MetadataEntry *wanted)
 {
@@ -145,12 +131,21 @@ best_index(Call *call, const Query *query)
                      query->oldest_first ? ">=" : "<=");
 }
 
+/* Returns true if @query lists @event behind @last, which may be NULL. */
+static bool
+is_behind(const Event *event, const Event *last, const Query *query)
+{
+    return last == NULL || event->created_at != last->created_at ||
+           (query->oldest_first ? event->id > last->id : event->id < last->id);
+}
+
 static Events__Batch
 search(Call *call, const Query *in)
 {
     SimTime from = in->created_after + (in->created_after != 0);
     SimTime to = in->created_before - 1; /* without a bound, the highest time */
     Events__Event__MetadataEntry entry = {0}, *metadata = &entry;
+    Event *last = in->after != 0 ? NEED(events, .id = in->after) : NULL;
     unsigned skipped = 0, examined = 0;
     Events__Batch out = {0};
 
@@ -158,6 +153,11 @@ search(Call *call, const Query *in)
     REQUIRE(in->created_after < SIM_NEVER, "invalid", "nothing is that late");
     if (in->within != 0 && in->within < call->wall) {
         from = MAX(from, call->wall - in->within);
+    }
+    if (last != NULL && in->oldest_first) {
+        from = MAX(from, last->created_at);
+    } else if (last != NULL) {
+        to = MIN(to, last->created_at);
     }
     if (in->n_metadata > 0) {
         entry.key = in->metadata[0]->key;
@@ -172,7 +172,8 @@ search(Call *call, const Query *in)
         }
         REQUIRE(++examined <= EXAMINED_MAX, "too_large",
                 "the query examines over 50,000 events; narrow its time");
-        if (matches(event, in) && skipped++ >= in->offset) {
+        if (matches(event, in) && is_behind(event, last, in) &&
+            skipped++ >= in->offset) {
             APPEND(&out, events, event);
         }
     }
@@ -191,6 +192,36 @@ static void
 on_count(Call *call, const Query *in)
 {
     ANSWER(&(Events__Count){.count = search(call, in).n_events});
+}
+
+static void
+on_data(Call *call, const Query *in)
+{
+    Seedbed__Call__Json none = {.text = "null"};
+    Events__Batch found = search(call, in);
+    Events__Data out = {0};
+
+    for (size_t i = 0; i < found.n_events; i++) {
+        APPEND(&out, data, found.events[i]->data ?: &none);
+    }
+    ANSWER(&out);
+}
+
+static void
+on_prune(Call *call, const Query *in)
+{
+    Query query = *in;
+    Events__Batch old = {0};
+
+    query.oldest_first = true;
+    query.limit = in->limit ?: LIMIT_MAX;
+    if (in->created_before != 0) {
+        old = search(call, &query);
+    }
+    for (size_t i = 0; i < old.n_events; i++) {
+        REMOVE(events, .id = old.events[i]->id);
+    }
+    ANSWER(&(Events__Count){.count = old.n_events});
 }
 
 static void
@@ -312,6 +343,7 @@ const Declared events_service = {
                    OPERATION(get, Events__Event),
                    OPERATION(query, Events__Query),
                    OPERATION(count, Events__Query),
+                   OPERATION(data, Events__Query),
                    OPERATION(chain, Events__Event),
                    OPERATION(stats, Seedbed__Call__Nothing),
                    OPERATION(publish, Events__Message),

@@ -3,6 +3,7 @@
  * services of the platform. */
 #include "tests/nodes/platform/replica.h"
 
+#include <check.h>
 #include <stdlib.h>
 
 /* A line is "OPERATION REQUEST => PATTERN", with * and ? in the pattern. Or it
@@ -85,6 +86,20 @@ static const struct {
       "events.count {} => {'count':1}",
       "at 14",
       "events.store {'type':'a'} => {'ids':[4]}"}},
+    /* Pages within a batch, and pruning of one type. */
+    {"",
+     {"events.store_batch {'events':[{'type':'a'},{'type':'b'},{'type':'a'}]} "
+      "=> *",
+      "at 1", "events.store {'type':'a','data':[7]} => *",
+      "events.data {'limit':2} => {'data':[[7],null]}",
+      "events.query {'after':3} => {'events':[{'id':2,*{'id':1,*",
+      "events.query {'after':2,'oldest_first':true} => *[{'id':3,*{'id':4,*",
+      "events.count {'after':4,'oldest_first':true} => {'count':0}",
+      "events.prune {'type':'a'} => {'count':0}",
+      "events.prune {'type':'a','created_before':1000001000000000} => "
+      "{'count':2}",
+      "events.query {} => {'events':[{'id':4,*{'id':2,*",
+      "events.query {'after':3} => not_found: *"}},
     /* Rules and history of a value. */
     {"config_history = 2",
      {"config.define {'path':'a.b','value':1,'updatable':true,"
