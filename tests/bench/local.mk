@@ -25,6 +25,11 @@ benches += %D%/bench_codec
 %C%_bench_codec_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_codec_LDADD = libsim.a $(LIBS_NODES)
 
+benches += %D%/bench_events
+%C%_bench_events_SOURCES = %D%/events.c $(bench_common)
+%C%_bench_events_CFLAGS = $(BENCH_CFLAGS)
+%C%_bench_events_LDADD = libsim.a $(LIBS_NODES)
+
 benches += %D%/bench_gateway
 %C%_bench_gateway_SOURCES = %D%/gateway.c $(bench_common) $(bench_server)
 %C%_bench_gateway_CFLAGS = $(BENCH_CFLAGS)

@@ -4,8 +4,6 @@
 #ifndef SEEDBED_TESTS_REPLICA_H
 #define SEEDBED_TESTS_REPLICA_H
 
-#include <check.h>
-
 #include "nodes/declared/machine.h"
 #include "nodes/platform/platform.h"
 #include "nodes/tables/message_json.h"
@@ -36,13 +34,13 @@ replica_apply(Replica *replica, Envelope envelope)
                           .steady = replica->now,
                           .time = WALL + replica->now},
         &reply);
-    ck_assert_int_eq(reply.status, SERVICE_OK);
+    g_assert_cmpint(reply.status, ==, SERVICE_OK);
     copy = memcpy(arena_alloc(&replica->arena, reply.value.size),
                   reply.value.data, reply.value.size);
-    ck_assert(
+    g_assert_true(
         envelope_read_outcome(slice_of(copy, reply.value.size), &outcome));
     bytes_unref(reply.value.owner);
-    ck_assert_msg(replica->host.broken == NULL, "%s", replica->host.broken);
+    g_assert_cmpstr(replica->host.broken, ==, NULL);
     return outcome;
 }
 
@@ -54,13 +52,13 @@ replica_new(const Declared *const *services, const char *config)
 
     replica->said = g_string_new(NULL);
     replica->catalog = catalog_new(services, error, sizeof(error));
-    ck_assert_str_eq(error, "");
+    g_assert_cmpstr(error, ==, "");
     machine_host_init(&replica->host, replica->catalog);
     replica->host.checks = true;
     (void)machine_host_configure(&replica->host, config, replica->said, error,
                                  sizeof(error));
-    ck_assert_str_eq(error, "");
-    ck_assert_str_eq(replica->said->str, "");
+    g_assert_cmpstr(error, ==, "");
+    g_assert_cmpstr(replica->said->str, ==, "");
     replica->machine = replica->host.service.make_for(&replica->host.service);
     arena_init(&replica->arena);
     replica_apply(replica,
@@ -92,11 +90,13 @@ replica_call(Replica *replica, const char *name, const char *json)
     void *request;
     Outcome outcome;
 
-    ck_assert_msg(operation != NULL, "no operation %s", name);
+    if (operation == NULL) {
+        g_error("no operation %s", name);
+    }
     arena_reset(&replica->arena);
     request = message_json_read(operation->request, slice_text(text),
                                 &replica->arena, error, sizeof(error));
-    ck_assert_str_eq(error, "");
+    g_assert_cmpstr(error, ==, "");
     outcome = replica_apply(
         replica, (Envelope){.operation = slice_text(name),
                             .body = arena_pack(&replica->arena,

@@ -5,6 +5,7 @@
  * snapshots, gives the same answers. */
 #include "tests/nodes/platform/replica.h"
 
+#include <check.h>
 #include <stdlib.h>
 
 #define CALLS 6000u
