@@ -37,8 +37,8 @@ fill(Replica *replica)
                     "'evicted':0") != NULL);
 }
 
-/* Returns microseconds for each query. Its JSON is @prefix, then a random one of
- * @count numbers that begin at @first and are @step apart, then @suffix. */
+/* Returns microseconds for each query. Its JSON is @prefix, a random one of
+ * @count numbers that begin at @first and are @step apart, and @suffix. */
 static double
 measure(Replica *replica, const char *prefix, uint64_t first, uint64_t step,
         unsigned count, const char *suffix)
