@@ -117,7 +117,7 @@ release_block(Sandbox *sandbox, void *block, size_t size)
     sandbox->spare_bytes += list * SPARE_STEP;
 }
 
-/* As realloc(), for a block with room for @held bytes behind its word. */
+/* @block is NULL, or has room for @held bytes behind its word. It may move. */
 static void *
 resize_block(Sandbox *sandbox, void *block, size_t held, size_t size)
 {
