@@ -6,7 +6,10 @@
 #include "nodes/declared/topics.h"
 
 #define DEPTH_MAX 16u
-#define TEXT_MAX  400u /* bytes of the text of a failure */
+#define WORK_MAX  (UINT64_C(64) << 20)
+/* Commands may depend on call_bytes(), so this must never change. */
+#define ROW_OVERHEAD 256u
+#define TEXT_MAX     400u /* bytes of the text of a failure */
 
 /* A list that APPEND() has made. */
 typedef struct CallList {
@@ -106,6 +109,7 @@ call_operation(CallState *state, const CatalogOperation *operation,
     if (*tenant != '\0' && !operation->service->tenants) {
         return failure("forbidden", "this service is not open to tenants");
     }
+    state->work_max = state->arena.work + WORK_MAX;
     return run_operation(state, operation, request, tenant, 0);
 }
 
@@ -116,6 +120,7 @@ call_function(CallState *state, unsigned service, DeclaredFunction function,
     CallFrame frame = {
         .state = state, .service = service, .query = row == NULL};
 
+    state->work_max = UINT64_MAX;
     return run(&frame, "", function, row);
 }
 
@@ -143,6 +148,22 @@ number_of(Call *call, const Table *table, bool writes)
     return number;
 }
 
+static void *
+count_work(Call *call, void *row)
+{
+    const CallState *state = ((CallFrame *)call)->state;
+
+    REQUIRE(state->arena.work <= state->work_max, "too_large",
+            "the operation reads too many rows; ask for less");
+    return row;
+}
+
+void *
+call_next(Call *call, TableScan *scan)
+{
+    return count_work(call, tables_next(scan));
+}
+
 void *
 call_get(Call *call, const Table *table, void *key, bool needed)
 {
@@ -152,7 +173,7 @@ call_get(Call *call, const Table *table, void *key, bool needed)
 
     REQUIRE(row != NULL || !needed, "not_found", "%s has no row with this %s",
             table->shape.name, table->shape.key);
-    return row;
+    return count_work(call, row);
 }
 
 void
@@ -188,8 +209,9 @@ call_count(Call *call, const Table *table)
 uint64_t
 call_bytes(Call *call, const Table *table)
 {
-    return tables_bytes(((CallFrame *)call)->state->tables,
-                        number_of(call, table, false));
+    return tables_row_bytes(((CallFrame *)call)->state->tables,
+                            number_of(call, table, false)) +
+           ROW_OVERHEAD * call_count(call, table);
 }
 
 /* Answers and failures */
@@ -240,6 +262,12 @@ call_fail(Call *call, const char *code, const char *format, ...)
 void
 call_wait(Call *call, const char *pattern)
 {
+    call_wait_again(call, pattern, (Slice){0});
+}
+
+void
+call_wait_again(Call *call, const char *pattern, Slice request)
+{
     CallFrame *frame = (CallFrame *)call;
 
     g_assert(frame->query && frame->answer != NULL);
@@ -247,7 +275,8 @@ call_wait(Call *call, const char *pattern)
             pattern);
     frame->outcome =
         (Outcome){.kind = OUTCOME_WAIT,
-                  .name = slice_text(call_text(call, "%s", pattern))};
+                  .name = slice_text(call_text(call, "%s", pattern)),
+                  .bytes = frame->depth == 0 ? request : (Slice){0}};
     longjmp(frame->exit, 1);
 }
 

@@ -19,6 +19,7 @@ typedef struct CallState {
     /* These are about the current command or query. */
     Arena arena;
     uint64_t changed;  /* bit n: service n may have changed its tables */
+    uint64_t work_max; /* of the arena; an operation fails beyond it */
     GPtrArray *topics; /* of its events */
     struct CallList *lists;
 } CallState;
@@ -42,6 +43,9 @@ Outcome call_operation(CallState *state, const CatalogOperation *operation,
 /* Runs an invariant if @row is NULL, and else a function for expiry. */
 Outcome call_function(CallState *state, unsigned service,
                       DeclaredFunction function, void *row);
+/* As call_wait(), but the query runs again with this packed @request. */
+G_GNUC_NORETURN void call_wait_again(Call *call, const char *pattern,
+                                     Slice request);
 /* Packs a message that a service has given with its @size. */
 Slice call_pack(Call *call, const ProtobufCMessageDescriptor *type,
                 const void *message, size_t size);

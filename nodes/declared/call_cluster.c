@@ -16,10 +16,10 @@ typedef Seedbed__Call__Event Event;
 typedef Seedbed__Call__Variable Variable;
 
 TABLE(events, Event, seedbed__call__event, .shape.key = "id");
-/* For each topic, the id of its last event that is no longer kept. So a watcher
- * of a rare topic does not expire because of the others. If there are too many
- * topics, "" stands for the further ones. */
-TABLE(dropped, Variable, seedbed__call__variable, .shape.key = "name");
+/* For each topic and tenant, the id of the last event that is no longer kept. So
+ * a watcher of rare events does not expire because of the others. If there are
+ * too many rows, the topic "" stands for the further ones. */
+TABLE(dropped, Event, seedbed__call__event, .shape.key = "topic tenant");
 TABLE(variables, Variable, seedbed__call__variable, .shape.key = "name");
 
 /* Their numbers, for use in the calls of other services. */
@@ -88,11 +88,13 @@ trim(Call *call, G_GNUC_UNUSED void *nothing)
     while (call_bytes(call, &events) > most) {
         Event *oldest = FIRST(events, "");
         bool listed = call_count(call, &dropped) < DROPPED_MAX ||
-                      GET(dropped, .name = oldest->topic) != NULL;
+                      GET(dropped, .topic = oldest->topic,
+                          .tenant = oldest->tenant) != NULL;
 
         REMOVE(events, .id = oldest->id);
-        PUT(dropped, &(Variable){.name = listed ? oldest->topic : "",
-                                 .number = oldest->id});
+        PUT(dropped, &(Event){.id = oldest->id,
+                              .topic = listed ? oldest->topic : "",
+                              .tenant = listed ? oldest->tenant : ""});
     }
 }
 
@@ -121,6 +123,13 @@ add_json(Call *call, Event *event)
     event->packed.len = 0;
 }
 
+static bool
+is_wanted(const Call *call, const Seedbed__Call__Watch *in, const Event *event)
+{
+    return topics_match(in->pattern, event->topic) &&
+           (*call->tenant == '\0' || strcmp(call->tenant, event->tenant) == 0);
+}
+
 static void
 require_kept(Call *call, const Seedbed__Call__Watch *in)
 {
@@ -129,9 +138,9 @@ require_kept(Call *call, const Seedbed__Call__Watch *in)
     if (in->after >= last - call_count(call, &events)) {
         return;
     }
-    EACH (topic, dropped, "") {
-        REQUIRE(topic->number <= in->after ||
-                    (*topic->name && !topics_match(in->pattern, topic->name)),
+    EACH (gone, dropped, "") {
+        REQUIRE(gone->id <= in->after ||
+                    (*gone->topic != '\0' && !is_wanted(call, in, gone)),
                 "expired", "events after this id are no longer kept");
     }
 }
@@ -151,16 +160,20 @@ on_watch(Call *call, const Seedbed__Call__Watch *in)
             break;
         }
         out.after = event->id;
-        if (event->id > in->after && topics_match(in->pattern, event->topic) &&
-            (*call->tenant == '\0' ||
-             strcmp(call->tenant, event->tenant) == 0)) {
+        if (event->id > in->after && is_wanted(call, in, event)) {
             add_json(call, event);
             bytes += event->data != NULL ? strlen(event->data->text) : 0;
             APPEND(&out, events, event);
         }
     }
     if (out.n_events == 0) {
-        call_wait(call, in->pattern);
+        /* The events of other topics and tenants need not be read again. */
+        Seedbed__Call__Watch again = *in;
+
+        again.after = MAX(in->after, out.after);
+        call_wait_again(call, in->pattern,
+                        call_pack(call, &seedbed__call__watch__descriptor,
+                                  &again, sizeof(again)));
     }
     ANSWER(&out);
 }

@@ -22,6 +22,8 @@
  * - An operation that fails is left at once, with longjmp(), and all its
  *   changes and events are taken back. So use no memory but that of this
  *   header, which is freed after the operation.
+ * - It fails with "too_large" if it reads 64 MiB of rows, counted as by
+ *   call_bytes().
  *
  * The macros need the variable `call`. Where they take fields, write these as
  * in an initializer: `GET(accounts, .name = in->from)`.
@@ -157,12 +159,13 @@ typedef struct Declared {
     for (table##_row * row,                                                    \
          *row##_scan = (void *)call_scan(call, &(table), where,                \
                                          &(table##_row){__VA_ARGS__});         \
-         ((row) = tables_next((void *)row##_scan)) != NULL;)
+         ((row) = call_next(call, (void *)row##_scan)) != NULL;)
 /* Returns the first row of such a loop, or NULL. */
 #define FIRST(table, where, ...)                                               \
-    ((table##_row *)tables_next(                                               \
-        call_scan(call, &(table), where, &(table##_row){__VA_ARGS__})))
-/* These return the number of rows, and an estimate of their memory. */
+    ((table##_row *)call_next(                                                 \
+        call, call_scan(call, &(table), where, &(table##_row){__VA_ARGS__})))
+/* These return the number of rows, and an estimate of their memory: their packed
+ * size and 256 bytes for each. */
 uint64_t call_count(Call *call, const Table *table);
 uint64_t call_bytes(Call *call, const Table *table);
 
@@ -228,7 +231,7 @@ G_GNUC_PRINTF(2, 3) char *call_text(Call *call, const char *format, ...);
 #define APPEND(message, field, ...)                                            \
     ((message)->field =                                                        \
          call_grow(call, (message)->field, (message)->n_##field,               \
-                   sizeof((message)->field[0])),                               \
+                   sizeof(__typeof__((message)->field[0]))),                   \
      (message)->field[(message)->n_##field] = (__VA_ARGS__),                   \
      (void)(message)->n_##field++)
 
@@ -265,6 +268,7 @@ void call_put(Call *call, const Table *table, void *row);
 bool call_remove(Call *call, const Table *table, void *key);
 TableScan *call_scan(Call *call, const Table *table, const char *where,
                      void *values);
+void *call_next(Call *call, TableScan *scan);
 void call_answer(Call *call, const void *message, size_t size);
 void call_then(Call *call, const char *query, const void *message, size_t size);
 void call_publish(Call *call, const char *name, const void *message,

@@ -32,7 +32,7 @@ Slice envelope_pack(const Envelope *envelope, Arena *arena);
 typedef enum OutcomeKind {
     OUTCOME_ANSWER, /* `bytes` are the packed answer */
     OUTCOME_FAILED, /* `name` is the code, `bytes` the text */
-    OUTCOME_WAIT,   /* call_wait(): `name` is the pattern */
+    OUTCOME_WAIT,   /* `name` is the pattern, `bytes` a new request or empty */
     OUTCOME_THEN,   /* THEN(): `name` is the query, `bytes` its request */
 } OutcomeKind;
 

@@ -31,6 +31,18 @@ struct LiveReload {
     bool postponed;   /* the program reports in a later step */
 };
 
+/* Other programs need not expect make() in a second thread. */
+static bool
+is_built_in(const NodeProgram *program)
+{
+    unsigned i = 0;
+
+    while (programs_builtin(i) != NULL && programs_builtin(i) != program) {
+        i++;
+    }
+    return programs_builtin(i) != NULL;
+}
+
 static LiveConfig *read_again(const LiveReload *reload, GError **error);
 static void take(LiveReload *reload, const LiveConfig *fresh);
 static void compare_peers(LiveReload *reload, const LiveConfig *fresh);
@@ -76,8 +88,9 @@ live_reload_read(LiveReload *reload, uv_loop_t *loop, void (*done)(void *user),
     reload->work.data = reload;
     reload->done = done;
     reload->user = user;
-    reload->reading =
-        stat(reload->now->path, &file) == 0 && file.st_size > READ_AT_ONCE_MAX;
+    reload->reading = is_built_in(reload->program) &&
+                      stat(reload->now->path, &file) == 0 &&
+                      file.st_size > READ_AT_ONCE_MAX;
     if (reload->reading) {
         uv_queue_work(loop, &reload->work, load, on_loaded);
     } else {

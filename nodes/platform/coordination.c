@@ -97,6 +97,7 @@ static void
 grant(Call *call, Claim *claim)
 {
     claim->held = true;
+    claim->deadline = call->now + claim->lease;
     PUT(claims, claim);
     claim->election ? ANNOUNCE(leader_elected, claim)
                     : ANNOUNCE(lock_acquired, claim);

@@ -253,6 +253,7 @@ sell(Call *call, Auction *auction)
             .payee = auction->seller, .amount = price);
     PUT(transactions, auction->winning_transaction);
     all->unpaid += price;
+    all->moved_at = call->now;
     PUT(books, all);
 }
 

@@ -48,8 +48,8 @@ add(Call *call, Event event, Events__Stats *total, SimTime retention)
             "the type of an event has 1 to 255 bytes");
     REQUIRE(event.id == 0 || GET(events, .id = event.id) == NULL, "conflict",
             "another event has this id");
+    REQUIRE(event.id < ID_MAX / 2, "invalid", "a chosen id is below 2^52");
     event.id = event.id ?: total->last_id + 1;
-    REQUIRE(event.id < ID_MAX, "invalid", "an id is below 2^53");
     if (*event.correlation_id == '\0') {
         Event *parent = GET(events, .id = event.parent_id);
 
@@ -76,7 +76,9 @@ on_store_batch(Call *call, const Events__Batch *in)
     for (size_t i = 0; i < in->n_events; i++) {
         APPEND(&out, ids, add(call, *in->events[i], total, retention));
     }
-    while (call_bytes(call, &events) > memory) {
+    /* If the setting was lowered, the store shrinks over many commands. */
+    for (size_t i = 0;
+         i < in->n_events + 2000 && call_bytes(call, &events) > memory; i++) {
         REMOVE(events, .id = FIRST(events, "expires>=", .expires = 1)->id);
         total->evicted++;
     }

@@ -11,7 +11,6 @@
 #define TO(name)    (1u << STATE(name))
 #define BASELINE    EXPERIMENTS__VARIANT__BASELINE
 #define CANDIDATE   EXPERIMENTS__VARIANT__CANDIDATE
-#define YEAR        (UINT64_C(8766) * 3600 * SIM_S)
 #define LIST_MAX    500u
 
 typedef Experiments__Experiment Experiment;
@@ -23,8 +22,8 @@ typedef Experiments__Id Id;
 static void time_is_up(Call *call, Experiment *experiment);
 
 TABLE(experiments, Experiment, experiments__experiment, .shape.key = "id",
-      .shape.indexes = {"tenant id", "tenant state", "state hold"},
-      .shape.expires = "deadline", .expire = ON_EXPIRY(time_is_up, Experiment));
+      .shape.indexes = {"tenant id", "state hold"}, .shape.expires = "deadline",
+      .expire = ON_EXPIRY(time_is_up, Experiment));
 TABLE(deployments, Deployment, experiments__deployment,
       .shape.key = "experiment variant",
       .shape.indexes = {"nodes experiment variant", "outdated experiment"});
@@ -88,6 +87,13 @@ enter(Call *call, Experiment *experiment, Experiments__State state,
     save(call, experiment);
 }
 
+static bool
+has_room(Call *call)
+{
+    return call_count(call, &deployments) / 2 <
+           call_setting(call, "active_max");
+}
+
 /* Deploys both variants, unless too many experiments are under way. */
 static void
 initialize(Call *call, Experiment *experiment)
@@ -101,8 +107,7 @@ initialize(Call *call, Experiment *experiment)
                       .outdated = true};
 
     g_assert(experiment->state == STATE(PENDING) && !experiment->hold);
-    if (call_count(call, &deployments) / 2 >=
-        call_setting(call, "active_max")) {
+    if (!has_room(call)) {
         experiment->deadline = 0;
         PUT(experiments, experiment);
         return;
@@ -122,8 +127,6 @@ static void
 finish(Call *call, Experiment *experiment, Experiments__State state,
        char *reason)
 {
-    Experiment *next;
-
     enter(call, experiment, state, 0, reason);
     if (state == STATE(COMPLETED)) {
         PUBLISH(completed, experiment);
@@ -138,8 +141,10 @@ finish(Call *call, Experiment *experiment, Experiments__State state,
                    .variant = one->variant);
         }
     }
-    next = FIRST(experiments, "state hold", .state = STATE(PENDING));
-    if (next != NULL) {
+    EACH (next, experiments, "state hold", .state = STATE(PENDING)) {
+        if (!has_room(call)) {
+            break;
+        }
         initialize(call, next);
     }
 }
@@ -187,6 +192,13 @@ time_is_up(Call *call, Experiment *experiment)
 /* Operations of users */
 
 static void
+require_small(Call *call, const void *request)
+{
+    REQUIRE(protobuf_c_message_get_packed_size(request) <= 65536, "too_large",
+            "the request has more than 64 KiB");
+}
+
+static void
 validate(Call *call, const Experiment *in)
 {
     const double percents[] = {in->criteria->cardinality_reduction,
@@ -205,8 +217,8 @@ validate(Call *call, const Experiment *in)
                     "the node %s is named twice", in->nodes[i]);
         }
     }
-    REQUIRE(in->duration <= YEAR && in->candidate_share < 100, "invalid",
-            "the duration is at most a year, the share below 100");
+    REQUIRE(in->duration <= PLATFORM_YEAR && in->candidate_share < 100,
+            "invalid", "the duration is at most a year, the share below 100");
     for (size_t i = 0; i < G_N_ELEMENTS(percents); i++) {
         REQUIRE(percents[i] >= 0 && percents[i] <= 100, "invalid",
                 "a criterion is from 0 to 100");
@@ -216,13 +228,14 @@ validate(Call *call, const Experiment *in)
 static void
 require_quota(Call *call, const Experiment *in)
 {
-    uint64_t count = 1, nodes = in->n_nodes;
+    uint64_t count = 1, nodes = in->n_nodes, ended = 0;
 
-    EACH (other, experiments, "tenant state<=", .tenant = in->tenant,
-          .state = STATE(ANALYZING)) {
-        count++;
-        nodes += other->n_nodes;
+    EACH (other, experiments, "tenant", .tenant = in->tenant) {
+        ended += has_ended(other);
+        count += !has_ended(other);
+        nodes += has_ended(other) ? 0 : other->n_nodes;
     }
+    REQUIRE(ended < 100, "quota", "remove some of the 100 that have ended");
     REQUIRE(count <= call_setting(call, "tenant_experiments") &&
                 2 * count <= call_setting(call, "tenant_pipelines") &&
                 2 * nodes <= call_setting(call, "tenant_collectors"),
@@ -254,6 +267,7 @@ on_create(Call *call, const Experiment *in)
     for (size_t i = 0; all != NULL && i < all->n_names; i++) {
         APPEND(own, nodes, all->names[i]->name);
     }
+    require_small(call, in);
     validate(call, own);
     if (*own->tenant != '\0') {
         require_quota(call, own);
@@ -296,6 +310,7 @@ on_update(Call *call, const Experiments__Update *in)
 
     REQUIRE(experiment->state <= STATE(RUNNING), "illegal_transition",
             "the experiment has run");
+    require_small(call, in);
     experiment->n_filter = in->n_filter;
     experiment->filter = in->filter;
     if (one != NULL) {
@@ -544,9 +559,10 @@ const Declared experiments_service = {
          OPERATION(assignments, Experiments__Report, .role = ROLE_ADMIN),
          OPERATION(report, Experiments__Report, .role = ROLE_ADMIN)},
     .tables = {&experiments, &deployments, &reports, &statistics},
-    .settings = {{"delay", CONFIG_DURATION, "2 s", SIM_MS, YEAR,
+    .settings = {{"delay", CONFIG_DURATION, "2 s", SIM_MS, PLATFORM_YEAR,
                   "How long an experiment is pending, and analyzing."},
-                 {"deploy_timeout", CONFIG_DURATION, "5 min", SIM_MS, YEAR,
+                 {"deploy_timeout", CONFIG_DURATION, "5 min", SIM_MS,
+                  PLATFORM_YEAR,
                   "An experiment fails if it is initializing for longer."},
                  {"active_max", CONFIG_COUNT, "100", 1, 10000,
                   "Further experiments stay pending until one ends."},

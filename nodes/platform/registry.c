@@ -5,9 +5,8 @@
 #include "nodes/platform/platform.h"
 #include "proto/registry.pb-c.h"
 
-#define TEXT_MAX  255u
-#define LEASE_MAX (UINT64_C(8766) * 3600 * SIM_S)
-#define LIST_MAX  1000u
+#define TEXT_MAX 255u
+#define LIST_MAX 1000u
 
 typedef Registry__Name Name;
 typedef Registry__Process Process;
@@ -60,7 +59,7 @@ lease_ended(Call *call, Process *process)
 static void
 renew(Call *call, Process *process, SimTime lease)
 {
-    REQUIRE(lease <= LEASE_MAX, "invalid", "a lease is at most one year");
+    REQUIRE(lease <= PLATFORM_YEAR, "invalid", "a lease is at most one year");
     process->lease = lease ?: (process->lease ?: call_setting(call, "lease"));
     process->deadline = call->now + process->lease;
     PUT(processes, process);
@@ -204,7 +203,7 @@ const Declared registry_service = {
                    OPERATION(process, Registry__Process),
                    OPERATION(monitor, Registry__Process)},
     .tables = {&names, &processes},
-    .settings = {{"lease", CONFIG_DURATION, "60 s", SIM_MS, LEASE_MAX,
+    .settings = {{"lease", CONFIG_DURATION, "60 s", SIM_MS, PLATFORM_YEAR,
                   "A process that names no lease loses its names if it does "
                   "not renew them for this long."}},
     .invariant = names_have_processes};

@@ -7,6 +7,7 @@
 #include "nodes/platform/platform.h"
 #include "proto/telemetry.pb-c.h"
 
+#define SAMPLES_MAX   4000u /* of one call */
 #define LABELS_MAX    16u
 #define LABEL_BYTES   1024u /* of all labels of a series */
 #define HIGHEST_VALUE (INT64_C(1) << 62)
@@ -42,10 +43,8 @@ static int64_t
 bucket_of(int64_t value)
 {
     g_assert(value >= 0 && value <= HIGHEST_VALUE);
-    return value < 16
-               ? value
-               : value |
-                     ((INT64_C(1) << (g_bit_storage((gulong)value) - 4)) - 1);
+    return value |
+           (int64_t)(((uint64_t)1 << g_bit_storage((gulong)value)) - 1) >> 4;
 }
 
 static void
@@ -166,7 +165,7 @@ on_record(Call *call, const Telemetry__Samples *in)
     Sample dropped = {.name = "telemetry.dropped"};
 
     for (size_t i = 0; i < in->n_samples; i++) {
-        dropped.value += !take(call, in->samples[i], true);
+        dropped.value += i >= SAMPLES_MAX || !take(call, in->samples[i], true);
     }
     if (dropped.value > 0) {
         (void)take(call, &dropped, false);
@@ -214,6 +213,7 @@ on_metrics(Call *call, const Telemetry__Query *in)
         row->p50 = quantile(row, 50);
         row->p95 = quantile(row, 95);
         row->p99 = quantile(row, 99);
+        row->n_buckets = in->buckets ? row->n_buckets : 0;
         row->label_text = NULL;
         row->expires = 0;
     }

@@ -8,6 +8,7 @@ void
 arena_init(Arena *arena)
 {
     effects_init(&arena->blocks);
+    arena->work = 0;
 }
 
 void
@@ -44,6 +45,7 @@ arena_unpack(Arena *arena, const ProtobufCMessageDescriptor *type, Slice bytes)
 {
     ProtobufCAllocator allocator = {allocate, free_nothing, arena};
 
+    arena->work += bytes.size + 256;
     return protobuf_c_message_unpack(type, &allocator, bytes.size, bytes.data);
 }
 
@@ -80,6 +82,7 @@ arena_complete(const ProtobufCMessageDescriptor *type, void *message)
             count = G_STRUCT_MEMBER(size_t, message, field->quantifier_offset);
             inner = *inner;
         }
+        g_assert(count == 0 || inner != NULL);
         for (size_t k = 0; k < count; k++) {
             arena_complete(field->descriptor, inner[k]);
         }

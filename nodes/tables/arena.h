@@ -9,6 +9,8 @@
 
 typedef struct Arena {
     Effects blocks; /* only for effects_alloc() */
+    /* Grows with each arena_unpack(), by the same amount on all machines. */
+    uint64_t work;
 } Arena;
 
 void arena_init(Arena *arena);

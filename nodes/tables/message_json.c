@@ -11,6 +11,9 @@
 
 #include "nodes/tables/json_tokens.h"
 
+/* Of a Json. Readers need the other levels for the messages around it. */
+#define VALUE_DEPTH_MAX 80u
+
 #define EXACT_MAX 9007199254740992.0 /* doubles lose integers from here on */
 
 typedef ProtobufCFieldDescriptor Field;
@@ -429,6 +432,18 @@ read_field(Reader *reader, const Field *field, Value *value, char *message)
     }
 }
 
+static bool
+is_within(const Value *value, unsigned levels)
+{
+    bool good = value->kind < TOKEN_LIST || levels > 0;
+
+    for (const Value *item = value->first; good && item != NULL;
+         item = item->next) {
+        good = is_within(item, levels - 1);
+    }
+    return good;
+}
+
 static void *
 read_message(Reader *reader, const ProtobufCMessageDescriptor *type,
              Value *value)
@@ -439,6 +454,8 @@ read_message(Reader *reader, const ProtobufCMessageDescriptor *type,
     if (is_json(type)) {
         GString *json = reader->json = reader->json ?: g_string_sized_new(200);
 
+        expect(reader, value, is_within(value, VALUE_DEPTH_MAX),
+               "at most 80 levels");
         g_string_truncate(json, 0);
         normalize(reader, value);
         G_STRUCT_MEMBER(char *, message, type->fields[0].offset) = memcpy(
@@ -526,7 +543,7 @@ skip_value(JsonTokens *text)
 }
 
 /* A service or a client with packed requests can put any text into a Json. If
- * that is not JSON, it is written as a string. */
+ * that is not JSON, or too deep, it is written as a string. */
 static void
 write_json(const char *text, GString *out)
 {
@@ -538,6 +555,7 @@ write_json(const char *text, GString *out)
         json_tokens_put_string(add, out, slice_text(text));
         return;
     }
+    reader.text.depth = JSON_TOKENS_DEPTH_MAX - VALUE_DEPTH_MAX;
     skip_value(&reader.text);
     json_tokens_end(&reader.text);
     g_string_append(out, text);

@@ -277,6 +277,12 @@ tables_digest(const Tables *tables)
 }
 
 uint64_t
+tables_row_bytes(const Tables *tables, unsigned table)
+{
+    return table_at(tables, table)->content.row_bytes;
+}
+
+uint64_t
 tables_bytes(const Tables *tables, unsigned table)
 {
     const Content *content = &table_at(tables, table)->content;

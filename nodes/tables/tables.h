@@ -83,6 +83,8 @@ uint64_t tables_digest(const Tables *tables);
 /* Returns an estimate of the memory of @table in bytes. It depends only on the
  * rows, and is the same on all machines. */
 uint64_t tables_bytes(const Tables *tables, unsigned table);
+/* Returns the size of its packed rows. */
+uint64_t tables_row_bytes(const Tables *tables, unsigned table);
 
 /* As Service.freeze() and the functions after it, in nodes/service/service.h.
  * There must be no change to commit. A snapshot may outlive its tables. It has

@@ -71,8 +71,9 @@ front_local_suggest(Front *front, Slice name)
     return front->text->str;
 }
 
+/* A tenant learns nothing about the load of others. */
 static void *
-status(Front *front)
+status(Front *front, bool tenant)
 {
     const Raft *raft = front->raft;
     Tables *tables = machine_tables(front_machine(front));
@@ -89,6 +90,11 @@ status(Front *front)
              .tables = arena_alloc(&front->arena, count * sizeof(void *)),
              .digest = arena_alloc(&front->arena, 17));
 
+    if (tenant) {
+        return MAKE(front, Seedbed__Call__Status, .node = out->node,
+                    .leader = out->leader, .term = out->term,
+                    .mode = out->mode);
+    }
     g_snprintf(out->digest, 17, "%016" PRIx64, tables_digest(tables));
     for (unsigned i = 0; i < count; i++) {
         out->tables[i] = MAKE(front, Seedbed__Call__TableStatus,
@@ -230,8 +236,9 @@ front_local_run(Front *front, const FrontCall *call)
     void *out;
 
     if (operation != &front->local[EXPORT]) {
-        out = operation == &front->local[STATUS] ? status(front)
-                                                 : describe(front);
+        out = operation == &front->local[STATUS]
+                  ? status(front, call->tenant[0] != '\0')
+                  : describe(front);
     } else if (call->tenant[0] != '\0') {
         return failure("forbidden", "a tenant cannot export tables");
     } else if ((in = arena_unpack(&front->arena, operation->request,

@@ -115,9 +115,13 @@ on_done(void *context, const FrontAnswer *answer, Effects *fx)
     if (message != NULL) {
         add_telemetry(page, message);
     }
-    web_answer(client->connection, first != NULL ? 200 : 503,
-               "Content-Type: text/plain; version=0.0.4\r\n",
-               slice_text(page->str));
+    web_answer(
+        client->connection,
+        message != NULL || (first != NULL &&
+                            g_strcmp0(answer->code, "unknown_operation") == 0)
+            ? 200
+            : 503,
+        "Content-Type: text/plain; version=0.0.4\r\n", slice_text(page->str));
 }
 
 void

@@ -8,6 +8,7 @@
 
 /* A line is "OPERATION REQUEST => PATTERN", with * and ? in the pattern. Or it
  * is "at SECONDS", at which the leader lets rows expire, or "tenant NAME". */
+/* NOLINTBEGIN(bugprone-suspicious-missing-comma): long lines are split */
 static const struct {
     const char *config;
     const char *lines[24];
@@ -285,6 +286,8 @@ static const struct {
       "experiments.wait_for {'id':2,'state':'running'} => ended: not dep*"}},
 };
 
+/* NOLINTEND(bugprone-suspicious-missing-comma) */
+
 static void
 follow(Replica *replica, const char *line)
 {
@@ -328,6 +331,37 @@ START_TEST(old_events)
     follow(replica, "cluster.watch {'pattern':'rare'} => *'id':101,*");
     follow(replica, "cluster.watch {'pattern':'often'} => expired: *");
     follow(replica, "cluster.watch {'pattern':'often','after':99} => *:100,*");
+    replica_free(replica);
+}
+END_TEST
+
+START_TEST(events_of_other_tenants)
+{
+    Replica *replica =
+        replica_new(platform_services, "cluster_events_kept = 2 KiB");
+
+    follow(replica, "tenant t1");
+    for (unsigned i = 0; i < 10; i++) {
+        follow(replica, "experiments.create {'name':'a','nodes':['h']} => {*");
+    }
+    follow(replica, "cluster.watch {'pattern':'>'} => expired: *");
+    follow(replica, "tenant t2");
+    follow(replica, "cluster.watch {'pattern':'>'} => wait: *");
+    replica_free(replica);
+}
+END_TEST
+
+START_TEST(work_is_bounded)
+{
+    Replica *replica = replica_new(platform_services, "");
+    g_autofree char *text = g_strnfill(200000, 'x');
+    g_autofree char *store = g_strdup_printf(
+        "events.store {'type':'a','id':1,'parent_id':1,'data':'%s'} => {*",
+        text);
+
+    follow(replica, store);
+    follow(replica, "events.chain {'id':1} => too_large: *too many rows*");
+    follow(replica, "events.store {'type':'a','id':9007199254740991} => inv*");
     replica_free(replica);
 }
 END_TEST
@@ -459,6 +493,8 @@ main(void)
     tcase_add_loop_test(tests, answers, 0, G_N_ELEMENTS(stories));
     tcase_add_loop_test(tests, analysis, 0, G_N_ELEMENTS(trials));
     tcase_add_test(tests, old_events);
+    tcase_add_test(tests, events_of_other_tenants);
+    tcase_add_test(tests, work_is_bounded);
     tcase_add_test(tests, stored_events_are_bounded);
     tcase_add_test(tests, mistakes);
     suite_add_tcase(suite, tests);
