@@ -28,11 +28,13 @@ plot_usual(SweepPlotWork *work, GError **error)
 
         if (choice->picture) {
             work->statistic = choice->statistic;
+            work->doubtful = choice->doubtful;
             work->choices = choice->metric.family != NULL ? choices : NULL;
             good = plot_metric(work, choice->metric.name, error);
         }
     }
     work->choices = NULL;
+    work->doubtful = false;
     return good;
 }
 

@@ -47,6 +47,10 @@ sweep_plot_caption(SweepPlotWork *work, const SweepGrid *grid,
         *valued += values->len;
     }
     g_ptr_array_set_size(work->caption, 0);
+    if (work->doubtful) {
+        add(work->caption, "No clear difference: the intervals overlap, or the "
+                           "values are less than 5 %% apart.");
+    }
     if (metric->meaning != NULL) {
         add(work->caption, "%s", metric->meaning);
     }

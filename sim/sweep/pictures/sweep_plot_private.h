@@ -18,7 +18,8 @@ typedef struct SweepPlotWork {
     GString *missing;   /* says which of the named metrics have no values */
     /* If the lines of a default metric show its family: all SweepChoice. */
     const GArray *choices;
-    bool asked; /* the user named the metric that is being drawn */
+    bool doubtful; /* of the SweepChoice that is being drawn */
+    bool asked;    /* the user named the metric that is being drawn */
     SweepStatistic statistic; /* of that metric, unless the options name one */
 } SweepPlotWork;
 

@@ -298,7 +298,7 @@ put_number(GString *out, const SweepTableMetric *metric, double value,
     html_printf(out, "%s%s", at_least ? "≥ " : "", text);
 }
 
-/* Lists the metrics with @change that have no column, with their values. */
+/* Lists the metrics with @change that have no column or are doubtful. */
 static void
 put_others(GString *out, const GArray *choices, SweepChange change)
 {
@@ -310,7 +310,7 @@ put_others(GString *out, const GArray *choices, SweepChange change)
     for (unsigned i = 0; i < choices->len; i++) {
         const SweepChoice *choice = &g_array_index(choices, SweepChoice, i);
 
-        if (!choice->column && choice->change == change) {
+        if ((!choice->column || choice->doubtful) && choice->change == change) {
             g_autofree char *range = sweep_choice_range(choice);
 
             g_string_append(out, any ? "; " : heads[change]);

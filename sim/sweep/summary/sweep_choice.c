@@ -26,6 +26,8 @@ static const struct {
     {"availability", "availability", false},
     {"steady_latency_p99_ns", "steady-latency.p99", false},
     {"latency_p99_ns", "latency.p99", false},
+    {"steady_latency_p50_ns", "steady-latency.p50", false},
+    {"latency_p50_ns", "latency.p50", false},
     {"takeover_max_ns", "takeover-time", true},
     {"failover_max_ns", "no-leader.max", true},
     {"failover_time_max_ns", "failover-time", false},
@@ -38,6 +40,7 @@ static const struct {
     const char *older, *better;
 } replaced[] = {
     {"latency_p99_ns", "steady_latency_p99_ns"},
+    {"latency_p50_ns", "steady_latency_p50_ns"},
     {"failover_max_ns", "takeover_max_ns"},
     {"detection_mean_ns", "undetected_mean_ns"},
     {"messages_per_minute", "steady_messages_per_minute"},
@@ -178,6 +181,7 @@ pick(GArray *choices, const SweepTable *table, bool compared)
             continue;
         }
         choice->column = columns++ < SWEEP_CHOICE_FEW;
+        choice->doubtful = !clear && (compared || table->variants->len > 1);
         choice->picture =
             drawn->len < SWEEP_CHOICE_FEW &&
             !g_ptr_array_find(drawn, subject, NULL) &&
@@ -268,6 +272,7 @@ consider(GArray *choices, const SweepTable *table, const SweepTable *other,
     /* These miss the operations of a load that wait for a user. */
     bool of_calls = strcmp(name, "availability") == 0 ||
                     strcmp(name, "latency_p99_ns") == 0 ||
+                    strcmp(name, "latency_p50_ns") == 0 ||
                     metrics_is_response_time(name);
     bool good;
 

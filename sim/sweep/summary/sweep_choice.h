@@ -31,7 +31,8 @@ typedef struct SweepChoice {
     SweepChange change;
     SweepEstimate least, most; /* of the variants */
     bool column;               /* it is one of the few in a table */
-    bool picture; /* it is drawn; against a key, with its whole family */
+    bool picture;  /* it is drawn; against a key, with its whole family */
+    bool doubtful; /* where it is shown, say that no difference is clear */
 } SweepChoice;
 
 /* Returns the SweepChoice for @table, the most important one first: the metrics

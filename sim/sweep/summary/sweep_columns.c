@@ -19,7 +19,7 @@ struct SweepColumns {
     Column shown[SWEEP_CHOICE_FEW];
     unsigned count;
     bool at_least, never, partial;      /* some cell is of this kind */
-    GString *notes[SWEEP_CHANGE_COUNT]; /* about metrics without a column */
+    GString *notes[SWEEP_CHANGE_COUNT]; /* what the cells do not show */
 };
 
 static bool add_column(SweepColumns *columns, const SweepTable *table,
@@ -44,7 +44,8 @@ sweep_columns_new(const char *path, GError **error)
 
         if (choice->column) {
             good = add_column(columns, table, choice, error);
-        } else {
+        }
+        if (!choice->column || choice->doubtful) {
             add_item(columns->notes[choice->change], choice);
         }
     }

@@ -141,11 +141,17 @@ END_TEST
 /* If the key changes nothing, one picture shows that. */
 START_TEST(only_noise)
 {
+    g_autofree char *path =
+        g_build_filename(folder, "line-rare-mean.svg", NULL);
+    g_autofree char *svg = NULL;
+
     make((const Metric[]){
         {"rare", {0, 0, 3, 0, 0, 0}}, {"noise", {1, 2, 9, 4, 5, 6}}, {0}});
     check_table("mean(rare) | 1 | 0 | medians of the seeds no clear "
-                "difference: noise 2 to 5");
+                "difference: rare 0 to 1 (mean), noise 2 to 5");
     check_pictures("line-rare-mean.svg");
+    ck_assert(g_file_get_contents(path, &svg, NULL, NULL));
+    ck_assert_ptr_nonnull(strstr(svg, ">No clear difference"));
 }
 END_TEST
 
@@ -153,6 +159,20 @@ END_TEST
     {                                                                          \
         1, 1, 1, 2, 2, 2                                                       \
     }
+
+START_TEST(medians)
+{
+    static const char *const names[] = {
+        "steady_latency_p50_ns", "steady_confirm_p50_ns",
+        "steady_end_to_end_p50_ns", "steady_task_wait_p50_ns",
+        "steady_task_turnaround_p50_ns"};
+    g_autofree char *want = g_strdup_printf("line-%s.svg", names[_i]);
+
+    make((const Metric[]){
+        {"noise", {1, 2, 9, 4, 5, 6}}, {names[_i], RISING}, {0}});
+    check_pictures(want);
+}
+END_TEST
 
 /* The metrics of criteria come first, even if no default has them. */
 START_TEST(six_at_most)
@@ -234,7 +254,8 @@ START_TEST(no_run_has_a_makespan)
     make((const Metric[]){
         {"makespan_open_ns", {SIM_S, SIM_S, SIM_S, SIM_S, SIM_S, SIM_S}}, {0}});
     check_table("makespan-open | >=1.000 s | >=1.000 s | medians of the seeds; "
-                ">= only a lower bound");
+                ">= only a lower bound no clear difference: makespan-open "
+                ">=1.000 s");
 }
 END_TEST
 
@@ -318,6 +339,7 @@ main(void)
     tcase_add_checked_fixture(cases, set_up, tear_down);
     tcase_add_test(cases, own_metrics);
     tcase_add_test(cases, only_noise);
+    tcase_add_loop_test(cases, medians, 0, 5);
     tcase_add_test(cases, six_at_most);
     tcase_add_test(cases, operations_of_a_load);
     tcase_add_test(cases, lower_bounds);
