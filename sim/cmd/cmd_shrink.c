@@ -25,6 +25,7 @@ static void on_interrupt(int signal);
 static void show(void *user, const ShrinkProgress *progress);
 static void print(const ShrinkOptions *options, const ShrinkResult *result);
 static void print_row(const char *name, uint64_t before, uint64_t after);
+static void print_groups(const GArray *groups, bool clients);
 static void print_plan(const ShrinkResult *result);
 static void print_json(const ShrinkOptions *options,
                        const ShrinkResult *result);
@@ -178,8 +179,10 @@ print(const ShrinkOptions *options, const ShrinkResult *result)
         print_row("clock errors", before->clocks, after->clocks);
     }
     print_row("nodes", before->nodes, after->nodes);
+    print_groups(result->groups, false);
     if (before->clients > 0) {
         print_row("clients", before->clients, after->clients);
+        print_groups(result->groups, true);
     }
     if (before->operations + after->operations > 0) {
         print_row("operations", before->operations, after->operations);
@@ -206,6 +209,19 @@ static void
 print_row(const char *name, uint64_t before, uint64_t after)
 {
     printf("  %-12s %12" PRIu64 " %12" PRIu64 "\n", name, before, after);
+}
+
+static void
+print_groups(const GArray *groups, bool clients)
+{
+    for (unsigned i = 0; i < groups->len; i++) {
+        const ShrinkGroup *group = &g_array_index(groups, ShrinkGroup, i);
+
+        if (group->clients == clients) {
+            printf("    %-18s %4u %12u\n", group->name, group->before,
+                   group->after);
+        }
+    }
 }
 
 static void

@@ -276,8 +276,14 @@ put_failure(GString *out, const ReportData *data, JsonObject *violation,
 
     g_string_append(out, "<div class=\"failure\"><p class=\"message\">");
     if (node > 0) { /* most messages don't name the node */
-        html_printf(out, "%s %" PRIu64 ": ",
+        const char *member = report_data_member(data, (NodeId)node);
+
+        html_printf(out, "%s %" PRIu64,
                     trace_words_host((NodeId)node, data->node_count), node);
+        if (member != NULL) {
+            html_printf(out, " (%s)", member);
+        }
+        g_string_append(out, ": ");
     }
     html_text(out, report_json_text(violation, "message", ""));
     g_string_append(out, "</p>\n");

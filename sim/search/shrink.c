@@ -40,6 +40,7 @@ static bool fits(void *user, const Trial *trial, const TrialAnswer *answer);
 static void cut(Shrink *shrink);
 static bool ends_by_failure(const Shrink *shrink);
 static void tell(void *user, uint64_t runs);
+static GArray *groups_of(const Scenario *scenario);
 static ShrinkSize size_of(const Trial *trial, const TrialAnswer *answer);
 static unsigned faults_of(const Scenario *scenario);
 static Trial *make_same(void *user, unsigned index);
@@ -181,6 +182,7 @@ reproduce(Shrink *shrink, GError **error)
     shrink->config.cpu_limit_s =
         10 + 20 * trials_cpu_ns(shrink->trials) / SIM_S;
     shrink->result->before = size_of(winner, &answer);
+    shrink->result->groups = groups_of(winner->scenario);
     shrink->result->seed_before = winner->seed;
     shrink->progress.before = shrink->result->before;
     shrink->start = shrink->result->before;
@@ -375,6 +377,15 @@ confirm(Shrink *shrink, GError **error)
     result->runs += shrink->options->no_folder ? 1 : 2;
     result->seed = shrink->best->seed;
     result->after = size_of(shrink->best, &shrink->answer);
+    for (unsigned i = 0; i < result->groups->len; i++) {
+        const Scenario *best = shrink->best->scenario;
+        ShrinkGroup *group = &g_array_index(result->groups, ShrinkGroup, i);
+        const NodeGroup *left = node_group_named(
+            best->hosts, best->group_count + best->client_group_count,
+            group->name);
+
+        group->after = left != NULL ? left->count : 0;
+    }
     result->plan = plan_text(shrink->best->scenario->timed);
     return status;
 }
@@ -438,6 +449,22 @@ tell(void *user, uint64_t runs)
     shrink->options->progress(shrink->options->user, &shrink->progress);
 }
 
+static GArray *
+groups_of(const Scenario *scenario)
+{
+    GArray *groups = g_array_new(FALSE, FALSE, sizeof(ShrinkGroup));
+
+    for (unsigned i = 0;
+         i < scenario->group_count + scenario->client_group_count; i++) {
+        const NodeGroup *host = &scenario->hosts[i];
+        ShrinkGroup group = {g_intern_string(host->name), host->clients,
+                             host->count, 0};
+
+        g_array_append_vals(groups, &group, host->name[0] != '\0');
+    }
+    return groups;
+}
+
 static ShrinkSize
 size_of(const Trial *trial, const TrialAnswer *answer)
 {
@@ -471,4 +498,5 @@ void
 shrink_result_clear(ShrinkResult *result)
 {
     g_clear_pointer(&result->plan, g_free);
+    g_clear_pointer(&result->groups, g_array_unref);
 }

@@ -40,9 +40,17 @@ typedef struct ShrinkOptions {
     void *user;
 } ShrinkOptions;
 
+/* The size of a group that has a name. */
+typedef struct ShrinkGroup {
+    const char *name; /* static */
+    bool clients;
+    unsigned before, after;
+} ShrinkGroup;
+
 typedef struct ShrinkResult {
     char signature[SIGNATURE_SIZE];
     ShrinkSize before, after;
+    GArray *groups; /* of ShrinkGroup; freed like `plan` */
     uint64_t seed_before, seed;
     uint64_t runs, wall_ns, cpu_ns;
     bool complete;  /* false: stopped before all was tried */

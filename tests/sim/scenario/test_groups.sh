@@ -124,10 +124,13 @@ complains "seedbed replay: --program: found 'raft.yaml', expected the file name 
 of one group's program, because the groups run different programs"
 expect 1 "$seedbed" replay moved --program gone/roll_call.so --json
 says '"same" : true'
+has moved/report.html 'class="message">node 8 \(fragile:3\): '
 has moved/report.html '#2 kill n8 \(fragile:3\)'
 expect 0 "$seedbed" why moved --futures 8 --points 1 --no-pictures
 says 'kill of n8 .*; here: kill n8 \(fragile:3\)$'
 expect 0 "$seedbed" shrink moved
+says '^    fragile +3 +1$'
+says '^    steady +[1-9] +0$'
 says '^    in this run: kill n[0-9] \(fragile\)$'
 has moved/shrunk/scenario.yaml 'name: "fragile", count: 1,'
 ! grep -q steady moved/shrunk/scenario.yaml || fail "a needless group stays"
