@@ -207,17 +207,17 @@ print_clients(FILE *stream, const RunResult *result)
 static void
 print_steady(FILE *stream, const RunResult *result)
 {
-    /* Rounded down, so that only a run without a failure has 100 %. */
-    uint64_t hundredths =
-        run_metric(result, "steady_availability_ppb") / 100000;
+    uint64_t ppb = run_metric(result, "steady_availability_ppb");
+    bool whole = ppb == 1000000000;
 
     /* A user's companion may have the other names, but hardly this one. */
     if (run_metric(result, "operations_ok") == 0 ||
         !has_metric(result, "steady_latency_p50_open_ns")) {
         return;
     }
-    fprintf(stream, "              availability %g %%, steady-latency",
-            (double)hundredths / 100);
+    /* As in a sweep's table, only a run without a failure has 100 %. */
+    fprintf(stream, "              availability %.*f %%, steady-latency",
+            whole ? 0 : 2, whole ? 100 : MIN((double)ppb * 1e-7, 99.99));
     print_latencies(stream, result, NULL);
     for (unsigned i = 0; i < result->metric_count; i++) {
         const char *name = result->metrics[i].name;
@@ -252,8 +252,10 @@ print_latencies(FILE *stream, const RunResult *result, const char *group)
             "steady_latency_", quantiles[i], group != NULL ? "_clients_" : "",
             group != NULL ? group : "", "_ns", NULL);
 
+        /* A quantile is the upper edge of a histogram's bucket. */
         fprintf(stream, "%s %s %s%.3f ms", i > 0 ? "," : "", quantiles[i],
-                at_least(result, name), (double)run_metric(result, name) / 1e6);
+                at_least(result, name)[0] != '\0' ? "at least about " : "",
+                (double)run_metric(result, name) / 1e6);
     }
     fputc('\n', stream);
 }

@@ -107,7 +107,7 @@ lower_bounds_get(const char *name, unsigned number, LowerBound *bound)
 
     *bound = (LowerBound){0};
     if (metrics_is_response_time(name) ||
-        (metrics_is_built_in(name) &&
+        (metrics_is_built_in(name) && g_str_has_suffix(name, "_ns") &&
          (strstr(name, "_clients_") || strstr(name, "_topic_")))) {
         join(bound->count, name, strlen(name) - strlen("_ns"), "_open_ns");
         bound->reason = metrics_is_response_time(name)

@@ -531,6 +531,12 @@ each_group(const Metrics *metrics, MetricsEach function, void *data)
                        "steady_latency_%s_clients_%s_open_ns", quantile, group);
             function(data, name, times->open[j]);
         }
+        if (times != NULL) {
+            g_autofree char *name =
+                g_strconcat("steady_latency_count_clients_", group, NULL);
+
+            function(data, name, steady_group_count(metrics->steady, i));
+        }
     }
 }
 

@@ -18,12 +18,14 @@ static const MetricsRow rows[] = {
      "steady_latency_p50_ns and steady_latency_p99_ns of each of the first 16 "
      "client groups, if there are several. GROUP is its name, with _ for -, or "
      "else its index. Each has a metric that ends with _open_ns, too"},
+    {"steady_latency_count_clients_GROUP", "count",
+     "the operations on which these latencies of a client group rest"},
     {"faults_KIND", "count",
      "faults of this kind that took effect; missing if there were none"},
 };
 
 /* The last rows stand for several metrics each. */
-#define PATTERNS 2u
+#define PATTERNS 3u
 
 const MetricsRow *
 metrics_row(unsigned number)
@@ -67,7 +69,10 @@ metrics_is_built_in(const char *name)
             return true;
         }
     }
-    return group_part(name) != NULL;
+    return group_part(name) != NULL ||
+           after(name, STEADY_LATENCY "count_clients_") ||
+           after(name, "steady_confirm_count_") ||
+           after(name, "steady_end_to_end_count_");
 }
 
 bool
@@ -76,7 +81,7 @@ metrics_is_response_time(const char *name)
     const char *group = group_part(name);
 
     return g_str_has_prefix(name, STEADY_LATENCY) &&
-           metrics_is_built_in(name) &&
+           metrics_is_built_in(name) && !after(name, STEADY_LATENCY "count_") &&
            !g_str_has_suffix(group != NULL ? group : name, "_open_ns");
 }
 

@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Shared by metrics.c, which counts, and metrics_files.c. */
+/* Shared by metrics.c, which counts, steady.c and metrics_files.c. */
 #ifndef SEEDBED_METRICS_PRIVATE_H
 #define SEEDBED_METRICS_PRIVATE_H
 
@@ -88,6 +88,9 @@ struct Metrics {
     uint64_t reads, removals, streams_opened;
     uint64_t faults[FAULT_KIND_COUNT];
 };
+
+/* Returns the number of times on which steady_group() rests, if it has any. */
+uint64_t steady_group_count(const Steady *steady, unsigned index);
 
 /* These write the CSV files. Only metrics_end_row() needs them to be open. */
 COLD void metrics_end_row(Metrics *metrics);

@@ -4,6 +4,7 @@
 #include "sim/metrics/steady.h"
 
 #include "nodes/quantity.h"
+#include "sim/metrics/metrics_private.h"
 #include "sim/util/histogram.h"
 
 /* A quantile is a lower bound if unanswered operations could raise it by more
@@ -254,6 +255,13 @@ steady_group(const Steady *steady, unsigned index)
     return index < ALL && steady->series[index].measured
                ? &steady->series[index].times
                : NULL;
+}
+
+uint64_t
+steady_group_count(const Steady *steady, unsigned index)
+{
+    g_assert(steady_group(steady, index) != NULL);
+    return steady->series[index].answered->count;
 }
 
 Steady *

@@ -236,15 +236,19 @@ report_part(MeterWay way, const char *kind, const char *key,
             void *data)
 {
     static const unsigned percents[] = {50, 99};
+    const char *wait = way == METER_CONFIRM ? "confirm" : "end_to_end";
+    g_autofree char *count =
+        g_strdup_printf("steady_%s_count_%s_%s", wait, kind, key);
 
-    for (unsigned i = 0;
-         times != NULL && times->count > 0 && i < G_N_ELEMENTS(percents); i++) {
+    if (times == NULL || times->count == 0) {
+        return;
+    }
+    function(data, count, times->count);
+    for (unsigned i = 0; i < G_N_ELEMENTS(percents); i++) {
         unsigned ppm = percents[i] * 10000;
         uint64_t value = histogram_quantile(times, ppm);
-        g_autofree char *stem =
-            g_strdup_printf("steady_%s_p%u_%s_%s",
-                            way == METER_CONFIRM ? "confirm" : "end_to_end",
-                            percents[i], kind, key);
+        g_autofree char *stem = g_strdup_printf("steady_%s_p%u_%s_%s", wait,
+                                                percents[i], kind, key);
         g_autofree char *name = g_strconcat(stem, "_ns", NULL);
         g_autofree char *bound = g_strconcat(stem, "_open_ns", NULL);
 

@@ -413,10 +413,12 @@ summarise_metrics(const ScriptChecks *self, GString *out)
     for (unsigned i = 0; i < sorted->len; i++) {
         const ScriptMetric *metric = sorted->pdata[i];
         bool full = out->len - start > SUMMARY_METRICS_SIZE;
+        bool rounded = metric->times != NULL && metric->ppm < 1000000;
         const char *low = lower_bounds_reason(metric->name, value_of(metric),
-                                              total_of, self) != NULL
-                              ? "at least "
-                              : "";
+                                              total_of, self) == NULL
+                              ? ""
+                          : rounded ? "at least about "
+                                    : "at least ";
         g_autofree char *text =
             full ? g_strdup_printf("and %u more in run.json", sorted->len - i)
             : g_str_has_suffix(metric->name, "_ns")

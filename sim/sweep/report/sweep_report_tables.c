@@ -33,7 +33,7 @@ static void put_heading(GString *out, const char *label,
                         SweepStatistic statistic);
 static bool put_cell(const SweepReport *report, const SweepTableMetric *metric,
                      unsigned variant, SweepStatistic statistic,
-                     GError **error);
+                     const char *more, GError **error);
 static void put_number(GString *out, const SweepTableMetric *metric,
                        double value, bool at_least);
 static void put_others(GString *out, const GArray *choices, SweepChange change);
@@ -105,7 +105,8 @@ put_results(const SweepReport *report, const GArray *choices, GError **error)
              "interval over the seeds, which takes 6 runs for a median; ∞ "
              "means that the runs give no upper end. <b>≥</b> marks a lower "
              "bound: a wait had not ended when its "
-             "run did, an operation timed out, or a run was not judged.</p>\n");
+             "run did, an operation timed out, or a run was not judged. "
+             "Percentiles, also those with ≥, are up to 0.8 % too high.</p>\n");
     for (SweepChange change = 0; change < SWEEP_CHANGE_COUNT; change++) {
         put_others(out, choices, change);
     }
@@ -151,7 +152,7 @@ put_table(const SweepReport *report, const GPtrArray *columns, unsigned first,
             const SweepChoice *choice = columns->pdata[j];
 
             good = put_cell(report, &choice->metric, variant->number,
-                            choice->statistic, error);
+                            choice->statistic, "", error);
         }
         g_string_append(out, "</tr>\n");
     }
@@ -245,9 +246,11 @@ put_heading(GString *out, const char *label, SweepStatistic statistic)
                                                                : "median run");
 }
 
+/* The markup @more ends a cell that has a value. */
 static bool
 put_cell(const SweepReport *report, const SweepTableMetric *metric,
-         unsigned variant, SweepStatistic statistic, GError **error)
+         unsigned variant, SweepStatistic statistic, const char *more,
+         GError **error)
 {
     GString *out = report->out;
     SweepEstimate estimate;
@@ -284,7 +287,7 @@ put_cell(const SweepReport *report, const SweepTableMetric *metric,
                                estimate.runs,
                                estimate.runs + estimate.left_out);
     }
-    g_string_append(out, "</td>");
+    g_string_append_printf(out, "%s</td>", more);
     return true;
 }
 
@@ -398,7 +401,10 @@ put_split(const SweepReport *report, const char *kind, const char *heading,
             &g_array_index(variants, SweepTableVariant, i / parts->len),
             parts->pdata[i % parts->len], error);
     }
-    g_string_append(out, "</table></div></section>\n");
+    g_string_append(
+        out, "</table></div><p class=\"note\">n is the number of operations or "
+             "messages in the median run. Below 100, it is <b>too few</b> for "
+             "a p99, which is then simply the longest time.</p></section>\n");
     return good;
 }
 
@@ -470,6 +476,32 @@ spelling(const SweepReport *report, const Split *split, const char *part)
     }
 }
 
+/* Returns markup with the number of times on which a quantile rests, or "" if
+ * the runs have not stored it. @stem ends with "_p99". The caller owns it. */
+static char *
+count_markup(const SweepReport *report, const char *stem, const char *kind,
+             const char *part, unsigned variant)
+{
+    const char *quantile = strrchr(stem, '_');
+    g_autofree char *name = g_strdup_printf(
+        "%.*s_count_%s_%s", (int)(quantile - stem), stem, kind, part);
+    SweepTableMetric metric = {0};
+    SweepEstimate count;
+    bool known = sweep_table_metric(report->table, name, &metric, NULL) &&
+                 sweep_estimate(report->table, &metric, variant,
+                                SWEEP_STATISTIC_MEDIAN, 0, &count, NULL) &&
+                 count.runs > 0;
+
+    sweep_table_metric_clear(&metric);
+    if (!known) {
+        return g_strdup("");
+    }
+    return g_strdup_printf("<small>n = %.0f%s</small>", floor(count.value),
+                           strcmp(quantile, "_p99") == 0 && count.value < 100
+                               ? ", <b>too few</b>"
+                               : "");
+}
+
 static bool
 put_split_row(const SweepReport *report, const Split *split,
               const SweepTableVariant *variant, const char *part,
@@ -497,8 +529,12 @@ put_split_row(const SweepReport *report, const Split *split,
         SweepTableMetric metric = {0};
 
         if (sweep_table_metric(report->table, name, &metric, NULL)) {
+            g_autofree char *count =
+                count_markup(report, split->stems->pdata[i], split->kind, part,
+                             variant->number);
+
             good = put_cell(report, &metric, variant->number,
-                            SWEEP_STATISTIC_MEDIAN, error);
+                            SWEEP_STATISTIC_MEDIAN, count, error);
         } else {
             g_string_append(out, "<td></td>");
         }

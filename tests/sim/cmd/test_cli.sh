@@ -255,7 +255,7 @@ expect 1 "$seedbed" run "$scenarios/raft-partition.yaml" --no-out --json \
 sed -n '/^  "metrics" : {/,/}/s/^    "\([a-z0-9_]*\)" : .*/\1/p' stdout >counted
 grep -q '^faults_partition$' counted || fail "no metrics: $(cat counted)"
 sed -e 's/^faults_.*/faults_KIND/' -e 's/_p[0-9]*_clients_.*/_pN_clients_GROUP_ns/' \
-    counted | while read -r metric; do
+    -e 's/_count_clients_.*/_count_clients_GROUP/' counted | while read -r metric; do
     grep -qE "^$metric +([a-z0-9.-]+ +)?[a-z_]+  +[a-z0-9]" metrics ||
         fail "\`seedbed list metrics\` does not explain $metric"
 done

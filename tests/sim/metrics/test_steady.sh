@@ -102,8 +102,9 @@ run "$@" --set nodes.config.election_timeout=100..200ms \
 says 'takeover-time 0\.... s, failover-time [1-5]\.... s$'
 says "see the clients' timeout"
 says 'startup +0\.... s;'
-says ' availability [0-9.]+ %, steady-latency p50 [0-9.]+ ms, p99 at least '
-says '^ +clients 1: p50 [0-9.]+ ms, p99 at least '
+says ' availability [0-9.]+ %, steady-latency p50 [0-9.]+ ms, p99 at least about '
+says '^ +clients 1: p50 [0-9.]+ ms, p99 at least about '
+says " availability $(metric steady_availability_ppb | awk '{ printf "%.2f", $1 * 1e-7 }') %"
 says 'ok latency.max <= 2 s: .*operations that got no answer are left out'
 is steady_latency_p99_open_ns "$(metric steady_latency_p99_ns)"
 [ "$(metric steady_latency_p50_open_ns)" = 0 ] || fail "the median is marked"

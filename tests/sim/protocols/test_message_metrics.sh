@@ -259,7 +259,8 @@ expect 0 "$seedbed" sweep "$folder/ten.yaml" --seeds 1..2 --jobs 1 \
     --vary nodes.count=1,3 --out "$folder/sweep"
 says 'other +[a-z.-]*confirm-rate  variant'
 says '166.../s  nodes.count=1'
-says 'no clear difference: [a-z.-]*end-to-end.p99 0.906 s to '
+says 'no clear difference: steady-confirm-rate '
+says '^    steady-end-to-end.p99 0.906 s to '
 says 'gap 6.0.. ms to '
 says 'always the same: backlog.max 10,'
 expect 0 "$seedbed" plot "$folder/sweep"

@@ -52,6 +52,7 @@ says '^ 2 8 100[.0]* % 67\.[56]+ % to 100[.0]* % '
 says '^ 2 .*≥ [0-9.]+ m?s [0-9.]+ m?s to ∞'
 says 'Latency by client group'
 says '^ 3 clients.1 \(kv\) [0-9.]+ ms [0-9.]+ ms to [0-9.]+ ms'
+says '^ 3 clients.1 .* n = [1-9][0-9] [^n]* n = [1-9][0-9], too few'
 says 'Not drawn: .*gnuplot'
 says '8 of 16 runs, such as seed [0-9] with nodes.count=2: elections'
 says_not 'unfinished|shards|different builds|Latency by topic'
@@ -116,7 +117,7 @@ expect 0 "$seedbed" sweep topics.yaml --seeds 1..2 --out topics
 page topics
 says 'Latency by topic'
 says ' ms no interval'
-says '^ orders [0-9.]+ [mu]?s'
+says '^ orders [0-9.]+ [mu]?s.* n = [1-9][0-9], too few'
 
 expect 254 "$seedbed" report all -m nothing
 grep -q "^seedbed report: --metric: found 'nothing'" stderr || fail "$(cat stderr)"
