@@ -80,8 +80,8 @@ reload_lines(Broker *broker)
         if (broker->cluster != NULL) {
             values[1] = broker_cluster_configure(broker->cluster, kept);
         }
-        broker->reload.unfinished = true;
-        broker->reload.last[0] = '\0';
+        broker->reload.unfinished = broker->reload.patterns_left = true;
+        broker->reload.last[0] = broker->reload.last_pattern[0] = '\0';
         broker->reload.kept = broker->request_work = 0;
         values[1] += reload_topics(broker, kept);
         values[0] = broker->settings.changed;
@@ -117,6 +117,9 @@ broker_work(Broker *broker)
     if (broker->reload.unfinished) {
         reload_topics(broker, NULL);
     }
+    if (broker->reload.patterns_left) {
+        broker_pattern_reload(broker);
+    }
     broker_client_leave(broker);
     for (;;) {
         if ((client = g_queue_peek_head(&broker->awake_clients)) != NULL) {
@@ -151,6 +154,7 @@ broker_is_behind(const Broker *broker)
 {
     return broker->awake_topics.length > 0 ||
            broker->unfed_clients.length > 0 || broker->reload.unfinished ||
+           broker->reload.patterns_left ||
            broker->reload.fresh.unread != NULL ||
            broker->leaving_clients.length > 0 ||
            broker->dropped_groups.length > 0 ||

@@ -271,11 +271,11 @@ struct Broker {
     uint64_t connections, welcomed, turned_away;
 
     /* A reload reads `fresh`. Then the topics behind `last` still have their
-     * old settings. */
+     * old settings. The patterns behind `last_pattern` follow. */
     struct {
         BrokerSettings fresh; /* all 0 unless it is being read */
-        bool unfinished;
-        char last[TOPIC_NAME_SIZE];
+        bool unfinished, patterns_left;
+        char last[TOPIC_NAME_SIZE], last_pattern[TOPIC_NAME_SIZE];
         uint64_t kept; /* topics that wait for a restart, and are not logged */
     } reload;
 

@@ -7,6 +7,9 @@
 #include "nodes/broker/broker_reply.h"
 #include "nodes/broker/broker_topic.h"
 
+/* Storing a group counts as so much for BROKER_WORK_MAX. */
+#define STORE_WORK 8u
+
 void
 broker_pattern_free(void *item)
 {
@@ -218,6 +221,13 @@ store(Broker *broker, TopicRecordKind kind, const BrokerPattern *pattern,
         &(TopicRecord){.kind = kind, .group = slice_text(key)});
 }
 
+/* Only a pattern for dead letters can be too long to be stored. */
+static bool
+fits(const BrokerPattern *pattern, const char *group)
+{
+    return strlen(group) + 1 + strlen(pattern->text) < TOPIC_NAME_SIZE;
+}
+
 static void
 remember(BrokerClient *client, BrokerPattern *pattern, const char *group)
 {
@@ -236,9 +246,7 @@ remember(BrokerClient *client, BrokerPattern *pattern, const char *group)
                  count == 0 ? "max_topics" : "max_groups");
         return;
     }
-    /* Only a pattern for dead letters can be too long to be stored. */
-    if (!stored &&
-        strlen(group) + 1 + strlen(pattern->text) < TOPIC_NAME_SIZE &&
+    if (!stored && fits(pattern, group) &&
         broker_settings_may_be_durable(settings, pattern->text)) {
         store(broker, TOPIC_GROUP, pattern, group);
         stored = true;
@@ -259,6 +267,53 @@ broker_pattern_remember(BrokerClient *client)
             remember(client, use(client->broker, *text), subscription->group);
         }
     }
+}
+
+/* Stores the groups that have become durable. Returns false if some are left
+ * for the next piece of work. */
+static bool
+reload(Broker *broker, BrokerPattern *pattern)
+{
+    const BrokerSettings *settings = &broker->settings;
+    bool durable = false;
+
+    LADDER_EACH (node, pattern->groups) {
+        const char *group = g_tree_node_key(node);
+
+        if (g_tree_node_value(node) != NULL || !fits(pattern, group)) {
+            continue;
+        }
+        if (broker->request_work >= BROKER_WORK_MAX) {
+            return false;
+        }
+        if (!durable) {
+            broker->request_work +=
+                (unsigned)g_tree_nnodes(settings->rules) / 8;
+            durable = broker_settings_may_be_durable(settings, pattern->text);
+        }
+        if (!durable) {
+            break;
+        }
+        store(broker, TOPIC_GROUP, pattern, group);
+        add_group(broker, pattern, group, true);
+        broker->request_work += STORE_WORK;
+    }
+    return true;
+}
+
+void
+broker_pattern_reload(Broker *broker)
+{
+    char *last = broker->reload.last_pattern;
+    GTreeNode *node = g_tree_upper_bound(broker->patterns, last);
+
+    while (node != NULL && broker->request_work < BROKER_WORK_MAX &&
+           reload(broker, ladder_item(node))) {
+        broker->request_work++;
+        g_strlcpy(last, g_tree_node_key(node), TOPIC_NAME_SIZE);
+        node = g_tree_node_next(node);
+    }
+    broker->reload.patterns_left = node != NULL;
 }
 
 bool

@@ -40,6 +40,9 @@ void broker_pattern_remember(BrokerClient *client);
  * @pattern, and the next answer of @client waits for the change. */
 bool broker_pattern_forget(BrokerClient *client, BrokerPattern *pattern,
                            const char *group);
+/* Does the next piece of a reload: stores the groups of patterns that have
+ * become durable. */
+void broker_pattern_reload(Broker *broker);
 /* Reads broker->internal when the broker begins to serve. */
 void broker_pattern_restore(Broker *broker);
 

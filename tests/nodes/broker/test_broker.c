@@ -543,6 +543,37 @@ START_TEST(a_long_reload_tells_what_it_kept)
 }
 END_TEST
 
+/* With _i 1, there are too many groups for one piece of work. */
+START_TEST(a_reload_makes_the_groups_of_patterns_durable)
+{
+    BrokerRig *rig = broker_rig_new("max_topics=9999");
+
+    for (unsigned i = 0; i < (_i == 1 ? 2000 : 0); i++) {
+        g_autofree char *line = g_strdup_printf(
+            "3 subscribe body=p.%u.* name=g%u; 3 drop", i / 7, i % 7);
+
+        broker_rig_do(rig, line);
+    }
+    broker_rig_do(rig, "3 subscribe body=p.>,q.> name=g; 3 drop");
+    rig->interrupts = true;
+    broker_rig_do(rig, "config max_topics=9999 topic.p.>.durable=yes");
+    ck_assert_int_eq(rig->instant_id != 0, _i);
+    rig->interrupts = false;
+    broker_rig_do(rig, "wait 60; restart; 1 publish topic=p.a body=x");
+    ck_assert_str_eq(broker_rig_do(rig, "3 subscribe body=p.> name=g"),
+                     "3 p.a@0 x");
+    ck_assert_str_eq(broker_rig_do(rig, "4 delete topic=q.> name=g"),
+                     "4 NOT_FOUND");
+    for (unsigned i = 0; i < (_i == 1 ? 2000 : 0); i++) {
+        g_autofree char *line =
+            g_strdup_printf("4 delete topic=p.%u.* name=g%u", i / 7, i % 7);
+
+        ck_assert_str_eq(broker_rig_do(rig, line), "4 OK");
+    }
+    broker_rig_free(rig);
+}
+END_TEST
+
 /* With _i 1, the last line is wrong. With _i 2, a short reload overtakes. */
 START_TEST(reads_many_settings_in_pieces)
 {
@@ -676,6 +707,8 @@ main(void)
                         G_N_ELEMENTS(unfinished));
     tcase_add_loop_test(tests, reads_many_settings_in_pieces, 0, 3);
     tcase_add_test(tests, a_long_reload_tells_what_it_kept);
+    tcase_add_loop_test(tests, a_reload_makes_the_groups_of_patterns_durable, 0,
+                        2);
     tcase_add_loop_test(tests, a_packet_concerns_only_its_consumer, 0, 2);
     tcase_add_test(tests, a_large_backlog_keeps_its_priorities);
     tcase_add_loop_test(tests, says_why_a_client_waits, 0, G_N_ELEMENTS(waits));
