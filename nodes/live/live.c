@@ -14,6 +14,7 @@
 #include "nodes/live/identity/live_found_mark.h"
 #include "nodes/live/identity/live_membership.h"
 #include "nodes/live/live_private.h"
+#include "nodes/live/live_standard.h"
 #include "nodes/live/identity/live_program_label.h"
 #include "nodes/live/disk/live_disk_reserve.h"
 
@@ -354,6 +355,7 @@ open_all(Live *live)
     live_notify_open(&live->notify, &live->loop);
     live_memory_init(&live->memory, &live->loop);
     live_events_init(live);
+    live_standard_hold_hangup(false);
     live_children_init(live);
     live->net = live_network_new(&live->loop, live->config, live_deliver, live);
     live_leader_init(&live->leader, &live->loop, live->config, live->net);
@@ -400,7 +402,9 @@ close_all(Live *live)
     live_children_close(live);
     live_disk_close(live->disk);
     live_network_stop(live->net);
+    live_standard_hold_hangup(true);
     uv_walk(&live->loop, close_handle, NULL);
+    signal(SIGHUP, SIG_IGN); /* libuv has restored the default */
     live_network_drain(live->net);
     uv_run(&live->loop, UV_RUN_DEFAULT);
     live_network_free(live->net);

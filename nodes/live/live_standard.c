@@ -25,6 +25,16 @@ live_standard_hold(void)
     signal(SIGXFSZ, SIG_IGN); /* then a write fails instead */
 }
 
+void
+live_standard_hold_hangup(bool held)
+{
+    sigset_t hangup;
+
+    sigemptyset(&hangup);
+    sigaddset(&hangup, SIGHUP);
+    pthread_sigmask(held ? SIG_BLOCK : SIG_UNBLOCK, &hangup, NULL);
+}
+
 int
 live_standard_end(const char *program, int code)
 {

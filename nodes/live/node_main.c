@@ -89,6 +89,7 @@ main(int argc, char **argv)
     if (argc == 1 && strcmp(argv[0], LIVE_KEEPER_NAME) == 0) {
         return live_keeper_main();
     }
+    live_standard_hold_hangup(true);
     live_standard_hold();
     if (argc == 3 && strcmp(argv[1], "--config") == 0) {
         return live_main(argv[2], LIVE_RUN);

@@ -75,6 +75,7 @@ main(int argc, char **argv)
     const char *path = NULL;
     bool check = false;
 
+    live_standard_hold_hangup(true);
     live_standard_hold();
     g_set_prgname(NAME);
     for (int i = 1; i < argc; i++) {

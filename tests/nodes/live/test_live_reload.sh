@@ -9,6 +9,10 @@ cd "$folder"
 # Sends SIGHUP and waits for the line that answers it.
 reload() {
     kill -HUP $node
+    answers "$1"
+}
+
+answers() {
     tries=0
     until grep -qE ": $1\$" log; do
         tries=$((tries + 1))
@@ -33,12 +37,18 @@ data = data
 listen.clients = unix:client
 config.heartbeat = 50 ms
 CONFIG
+# The first signal comes while the node reads its file for the first time.
+mv node.conf first.conf
+mkfifo node.conf
 "$build/seedbed-node" --config node.conf 2>>log &
 node=$!
 trap 'kill -9 $node 2>/dev/null || true; rm -rf "$folder"' EXIT
-until grep -q ': started: ' log; do
-    sleep 0.05
-done
+{
+    kill -HUP $node
+    cat first.conf
+    mv first.conf node.conf
+} >node.conf
+answers 'read node.conf again: no setting changed'
 
 reload 'read node.conf again: no setting changed'
 sed -i 's/50 ms/45 ms/' node.conf
