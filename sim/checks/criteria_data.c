@@ -49,6 +49,34 @@ criteria_data_lack(const Criterion *criterion, const ClusterView *view,
     g_assert_not_reached();
 }
 
+const char *
+criteria_data_missed(const Criterion *criterion, GHashTable *totals)
+{
+    /* These are 0 if there was nothing to measure. */
+    static const char *const waits[][2] = {
+        {"takeover_max_ns", "no leader that had served clients was lost"},
+        {"failover_time_max_ns", "no leader that had served clients was lost"},
+        {"failover_time_mean_ns", "no leader that had served clients was lost"},
+        {"failover_max_ns", "no leader was lost"},
+        {"recovery_ns", "no client began an operation after a fault"}};
+
+    /* A bound of 0 says that the event must not happen. */
+    if (criterion->subject != CRITERION_METRIC || criterion->at_least ||
+        criterion->bound == 0) {
+        return NULL;
+    }
+    for (unsigned i = 0; i < G_N_ELEMENTS(waits); i++) {
+        if (strcmp(criterion->metric, waits[i][0]) == 0 &&
+            criteria_data_total(totals, waits[i][0]) == 0 &&
+            /* A leader that is cut off can be replaced without a gap. */
+            (strcmp(waits[i][0], "failover_max_ns") != 0 ||
+             criteria_data_total(totals, "elections") <= 1)) {
+            return waits[i][1];
+        }
+    }
+    return NULL;
+}
+
 static const char *
 lack_of_operations(const Criterion *criterion, GHashTable *totals)
 {
@@ -179,6 +207,11 @@ lack_of_metric(const Criterion *criterion, const ClusterView *view,
 
             return reason != NULL ? reason : lack_of_end(criterion, totals);
         }
+    }
+    if (strcmp(name, "steady_outage_max_ns") == 0 &&
+        criteria_data_total(totals, name) == 0 &&
+        !g_hash_table_contains(totals, "steady_latency_max_ns")) {
+        return "no operation ended after the start of the cluster";
     }
     if (strcmp(name, "commits") == 0 &&
         (view->stated & STATEMENT_BIT(STATEMENT_COMMIT)) == 0) {

@@ -101,9 +101,12 @@ criteria_finish(Criteria *criteria, SimTime at, CriterionResult *results)
             item->criterion.subject == CRITERION_CONVERGED) {
             lacks = "nothing was committed a second before the end";
         }
+        result->no_data |= lacks != NULL;
+        if (lacks == NULL) {
+            lacks = criteria_data_missed(&item->criterion, criteria->totals);
+        }
         if (lacks != NULL) {
             result->judged = false;
-            result->no_data = true;
             result->holds = true;
             g_strlcpy(result->lacks, lacks, sizeof(result->lacks));
         }

@@ -107,8 +107,13 @@ judge_criteria(const RunExpect *run, RunResult *result)
 {
     for (unsigned i = 0; i < result->criterion_count; i++) {
         CriterionResult *one = &result->criteria[i];
+        /* Older scenarios without faults may limit these waits. */
+        bool excused = run->scenario->timed->count == 0 &&
+                       (g_str_has_prefix(one->text, "failover") ||
+                        g_str_has_prefix(one->text, "no-leader") ||
+                        g_str_has_prefix(one->text, "recovery_ns"));
 
-        one->no_data = one->no_data || (!one->judged && !seeds_differ(run));
+        one->no_data |= !one->judged && !seeds_differ(run) && !excused;
 
         if (!one->holds) {
             RunViolation *kept = run_expect_violate(result, one->check,

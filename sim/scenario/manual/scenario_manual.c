@@ -96,7 +96,7 @@ static const char *const criteria[][2] = {
      "longest time in which clients waited and no operation succeeded, the "
      "start of the run included; not judged if the run ends in an outage "
      "(outage_open_ns) and the bound has not passed. steady-outage leaves the "
-     "start out."},
+     "start out, and needs an operation after it."},
     {"takeover-time <= 1 s",
      "longest time from the loss of a leader to the election of the next one "
      "that served clients; not judged if no node leads at the end and the "
@@ -432,7 +432,10 @@ append_criteria(GString *out)
         "nothing that a criterion is about, the verdict is unknown. So it is "
         "if no event was judged, unless the seed draws the faults: then other "
         "seeds may have the event. All other keys of expect that the scenario "
-        "has follow the same rule.");
+        "has follow the same rule. So does an upper bound above 0 on "
+        "takeover-time, failover-time, no-leader.max or recovery_ns, if there "
+        "was no such wait. In a scenario without faults, the last three then "
+        "leave the verdict as it is.");
     for (unsigned i = 0; i < G_N_ELEMENTS(criteria); i++) {
         append_head(out, criteria[i][0]);
         append_text(out, criteria[i][1]);

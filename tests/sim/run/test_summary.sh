@@ -67,6 +67,29 @@ for criterion in 'failover-time <= 2 s' 'failover_time_mean_ns <= 2 s' \
     says 'not judged, clients still wait at the end of the run'
 done
 
+# A wait that never began meets no bound. At 0 s there is no leader to crash.
+unmeasured() {
+    rm -rf out
+    expect "$1" "$seedbed" run "$scenarios/raft-partition.yaml" --out out \
+        --set 'duration=2 s' --set "expect={criteria: [$2]}" \
+        --set "faults={$3}" --set "clients=[{count: 2, rate: 100/s${4:-}}]"
+}
+miss='timed: [{at: 0 s, kind: crash, nodes: leader}]'
+for name in takeover-time failover-time failover_time_mean_ns no-leader.max; do
+    unmeasured 2 "$name <= 1 s" "$miss"
+    says 'not judged, no leader .*was lost'
+done
+unmeasured 0 'failover-time <= 0 s' "$miss"
+unmeasured 0 'takeover-time <= 1 s' 'random: [{kind: crash, every: 1000 s}]'
+says 'not judged'
+unmeasured 2 'takeover-time <= 1 s' ''
+unmeasured 2 'leader within 1 s of crash' ''
+unmeasured 0 'failover-time <= 1 s, no-leader.max <= 1 s, recovery_ns <= 1 s' ''
+says 'not judged, no client began an operation after a fault'
+unmeasured 0 'steady-outage <= 100 ms' ''
+unmeasured 2 'steady-outage <= 100 ms' '' ', stop: 100 ms'
+says 'not judged, no operation ended after the start'
+
 # A paused node does not lead, and is not elected again when it continues.
 run 1 '{at: 1 s, kind: pause, nodes: all, for: 20 ms}' \
     'criteria: [leader within 1 ms of pause, leader within 1 s of pause]'
