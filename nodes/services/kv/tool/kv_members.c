@@ -162,7 +162,7 @@ slowest(const KvAnswer *answer)
 }
 
 static void
-print_timeout(NodeId awaited)
+print_timeout(NodeId awaited, NodeId successor)
 {
     fputs("seedbed-kv: not complete in time; it may go on, see seedbed-kv "
           "members",
@@ -172,6 +172,10 @@ print_timeout(NodeId awaited)
                 "; it waits for node %u to catch up (to cancel that: "
                 "seedbed-kv remove %u)",
                 awaited, awaited);
+    } else if (successor != 0) {
+        fprintf(stderr,
+                "; node %u does not answer, or is too slow to take over",
+                successor);
     }
     fputc('\n', stderr);
 }
@@ -275,7 +279,7 @@ await(KvClient *client, const ServiceAdminister *wanted, gint64 until,
             }
         }
         if (g_get_monotonic_time() >= until) {
-            print_timeout(awaited);
+            print_timeout(awaited, answer->outcome == KV_OK ? wanted->to : 0);
             return KV_UNKNOWN;
         }
         if (answer->outcome == KV_OK && wanted->verb == SERVICE_TRANSFER) {
@@ -307,6 +311,9 @@ kv_members_run(KvClient *client, char **words, bool json, unsigned timeout_ms,
     }
     if (*outcome == KV_OK) {
         print_members(&answer, json);
+    } else if (json) {
+        printf("{\"outcome\":\"%s\",\"index\":0,\"node\":%u}\n",
+               kv_outcome_text(*outcome), answer.node);
     }
     return true;
 }
