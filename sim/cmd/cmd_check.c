@@ -345,6 +345,7 @@ read_history(Check *check, GError **error)
     }
     history_reader_set_memory(reader, check->memory);
     while (limit == NULL && history_reader_next(reader, &event, &mistake) > 0) {
+        events++;
         check->lines = history_reader_line(reader);
         check_hints_see(&check->hints, &event, check->lines);
         if (!linear_add(check->linear, &event, check->lines, &mistake)) {
@@ -362,7 +363,7 @@ read_history(Check *check, GError **error)
         }
         if (linear_full(check->linear)) {
             limit = MEMORY_REACHED;
-        } else if (++events % CLOCK_EVERY == 0 && time_is_up(check)) {
+        } else if (events % CLOCK_EVERY == 0 && time_is_up(check)) {
             limit = "the time limit was reached";
         }
     }
@@ -392,7 +393,8 @@ read_history(Check *check, GError **error)
         check->verdict = LINEAR_UNKNOWN;
         check->why = "no operation succeeded";
     }
-    return true;
+    return check->verdict == LINEAR_BAD || check->unread ||
+           check_origin_is_whole(check->origin, check->name, events, error);
 }
 
 static bool

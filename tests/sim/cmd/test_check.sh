@@ -302,6 +302,9 @@ expect 0 "$seedbed" run "$scenarios/counter-events.yaml" --out own
 expect 0 "$seedbed" check own/history.jsonl
 says 'linearizable by model lease'
 says "^left out: $(grep -c '"invoke","f":"next"' own/history.jsonl) op.*\(next\)"
+sed -i '$d' own/history.jsonl
+expect 254 "$seedbed" check own/history.jsonl
+grep -q 'events, expected at least .* run.json' stderr || fail "$(cat stderr)"
 expect 0 "$seedbed" run "$scenarios/raft-partition.yaml" --out own \
     --set 'clients.1={program: members, rate: 1/s}' --set 'expect={}'
 expect 0 "$seedbed" check own/history.jsonl
