@@ -373,6 +373,7 @@ put_split(const SweepReport *report, const char *kind, const char *heading,
     const GArray *variants = report->table->variants;
     Split split = {kind, stems, parts};
     GString *out = report->out;
+    size_t start = out->len;
     bool good = find_split(report, &split, error);
 
     if (!good || parts->len == 0) {
@@ -401,10 +402,14 @@ put_split(const SweepReport *report, const char *kind, const char *heading,
             &g_array_index(variants, SweepTableVariant, i / parts->len),
             parts->pdata[i % parts->len], error);
     }
-    g_string_append(
-        out, "</table></div><p class=\"note\">n is the number of operations or "
-             "messages in the median run. Below 100, it is <b>too few</b> for "
-             "a p99, which is then simply the longest time.</p></section>\n");
+    g_string_append_printf(
+        out, "</table></div>%s</section>\n",
+        strstr(out->str + start, "<small>n = ") == NULL
+            ? ""
+            : "<p class=\"note\">n is the number of operations or messages in "
+              "the median run. Below 100, it is <b>too few</b> for a p99, "
+              "which "
+              "is then simply the longest time.</p>");
     return good;
 }
 

@@ -61,6 +61,8 @@ typedef struct Spread {
 
 static bool add_named(GArray *choices, const SweepTable *table,
                       const SweepTable *other, GError **error);
+static bool add_part(GArray *choices, unsigned whole, const SweepTable *table,
+                     const SweepTable *other, GError **error);
 static void pick(GArray *choices, const SweepTable *table, bool compared);
 static unsigned add_main(Results *results, bool views, const char **names,
                          unsigned count);
@@ -121,6 +123,9 @@ sweep_choice_new(const SweepTable *table, const SweepTable *other,
         good = consider(choices, table, other,
                         (SweepChoice){.metric.name = names[i]}, error);
     }
+    for (unsigned i = 0; good && i < choices->len; i++) {
+        good = add_part(choices, i, table, other, error);
+    }
     pick(choices, table, other != NULL);
     return good ? g_steal_pointer(&choices) : NULL;
 }
@@ -150,6 +155,49 @@ add_named(GArray *choices, const SweepTable *table, const SweepTable *other,
                consider(choices, table, other, choice, error);
     }
     sqlite3_finalize(list);
+    return good;
+}
+
+/* A median of all waits hides those of a smaller topic or client group. If the
+ * one at @whole does not change clearly, inserts the first part that does. */
+static bool
+add_part(GArray *choices, unsigned whole, const SweepTable *table,
+         const SweepTable *other, GError **error)
+{
+    const SweepChoice *all = &g_array_index(choices, SweepChoice, whole);
+    unsigned count = choices->len;
+    sqlite3_stmt *list;
+    bool good = true;
+
+    if (all->change == SWEEP_CHANGE_CLEAR ||
+        !g_str_has_suffix(all->metric.name, "_p50_ns")) {
+        return true;
+    }
+    list = results_prepare(
+        table->results,
+        "SELECT substr(name, 8) FROM pragma_table_info('runs') WHERE name GLOB"
+        "  'metric_' || rtrim(?, 'ns') || '*_*_ns' AND name NOT GLOB"
+        "  '*_open_ns' ORDER BY name GLOB '*_p50_clients_*', name",
+        NULL);
+    sqlite3_bind_text(list, 1, all->metric.name, -1, SQLITE_STATIC);
+    while (good && choices->len == count && sqlite3_step(list) == SQLITE_ROW) {
+        good = consider(choices, table, other,
+                        (SweepChoice){.metric.name = results_column(list, 0)},
+                        error);
+        if (choices->len > count &&
+            g_array_index(choices, SweepChoice, count).change !=
+                SWEEP_CHANGE_CLEAR) {
+            g_array_remove_index(choices, count);
+        }
+    }
+    sqlite3_finalize(list);
+    if (choices->len > count) {
+        SweepChoice *first = &g_array_index(choices, SweepChoice, whole + 1);
+        SweepChoice part = g_array_index(choices, SweepChoice, count);
+
+        memmove(first + 1, first, (count - whole - 1) * sizeof(part));
+        *first = part;
+    }
     return good;
 }
 

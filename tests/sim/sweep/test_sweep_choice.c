@@ -174,6 +174,20 @@ START_TEST(medians)
 }
 END_TEST
 
+START_TEST(median_of_one_topic)
+{
+    make((const Metric[]){{"steady_confirm_p50_ns", {5, 5, 5, 5, 5, 5}},
+                          {"steady_confirm_p50_clients_0_ns", RISING},
+                          {"steady_confirm_p50_topic_a_ns", {1, 2, 9, 4, 5, 6}},
+                          {"steady_confirm_p50_topic_b_ns", RISING},
+                          {"steady_confirm_count_topic_b", RISING},
+                          {"steady_gap_max_ns", RISING},
+                          {0}});
+    check_pictures("line-steady_confirm_p50_topic_b_ns.svg "
+                   "line-steady_gap_max_ns.svg");
+}
+END_TEST
+
 /* The metrics of criteria come first, even if no default has them. */
 START_TEST(six_at_most)
 {
@@ -340,6 +354,7 @@ main(void)
     tcase_add_test(cases, own_metrics);
     tcase_add_test(cases, only_noise);
     tcase_add_loop_test(cases, medians, 0, 5);
+    tcase_add_test(cases, median_of_one_topic);
     tcase_add_test(cases, six_at_most);
     tcase_add_test(cases, operations_of_a_load);
     tcase_add_test(cases, lower_bounds);
