@@ -164,8 +164,8 @@ typedef struct Declared {
 #define FIRST(table, where, ...)                                               \
     ((table##_row *)call_next(                                                 \
         call, call_scan(call, &(table), where, &(table##_row){__VA_ARGS__})))
-/* These return the number of rows, and an estimate of their memory: their packed
- * size and 256 bytes for each. */
+/* These return the number of rows, and an estimate of their memory: their
+ * packed size and 256 bytes for each. */
 uint64_t call_count(Call *call, const Table *table);
 uint64_t call_bytes(Call *call, const Table *table);
 
