@@ -118,7 +118,7 @@ broker_work(Broker *broker)
         reload_topics(broker, NULL);
     }
     if (broker->reload.patterns_left) {
-        broker_pattern_reload(broker);
+        broker_pattern_reload(broker, RELOAD_WORK);
     }
     broker_client_leave(broker);
     for (;;) {

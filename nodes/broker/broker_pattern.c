@@ -7,9 +7,6 @@
 #include "nodes/broker/broker_reply.h"
 #include "nodes/broker/broker_topic.h"
 
-/* Storing a group counts as so much for BROKER_WORK_MAX. */
-#define STORE_WORK 8u
-
 void
 broker_pattern_free(void *item)
 {
@@ -221,11 +218,21 @@ store(Broker *broker, TopicRecordKind kind, const BrokerPattern *pattern,
         &(TopicRecord){.kind = kind, .group = slice_text(key)});
 }
 
-/* Only a pattern for dead letters can be too long to be stored. */
+/* Stores the @group if that is due. Returns true if it is stored. */
 static bool
-fits(const BrokerPattern *pattern, const char *group)
+secure(Broker *broker, BrokerPattern *pattern, const char *group)
 {
-    return strlen(group) + 1 + strlen(pattern->text) < TOPIC_NAME_SIZE;
+    bool stored = g_tree_lookup(pattern->groups, group) != NULL;
+
+    /* Only a pattern for dead letters can be too long to be stored. */
+    if (!stored &&
+        strlen(group) + 1 + strlen(pattern->text) < TOPIC_NAME_SIZE &&
+        broker_settings_may_be_durable(&broker->settings, pattern->text)) {
+        store(broker, TOPIC_GROUP, pattern, group);
+        stored = true;
+    }
+    add_group(broker, pattern, group, stored);
+    return stored;
 }
 
 static void
@@ -234,7 +241,6 @@ remember(BrokerClient *client, BrokerPattern *pattern, const char *group)
     Broker *broker = client->broker;
     const BrokerSettings *settings = &broker->settings;
     uint64_t count = (uint64_t)g_tree_nnodes(pattern->groups);
-    bool stored = g_tree_lookup(pattern->groups, group) != NULL;
 
     if (count == 0
             ? broker->remembered_patterns >= settings->max_topics
@@ -246,13 +252,7 @@ remember(BrokerClient *client, BrokerPattern *pattern, const char *group)
                  count == 0 ? "max_topics" : "max_groups");
         return;
     }
-    if (!stored && fits(pattern, group) &&
-        broker_settings_may_be_durable(settings, pattern->text)) {
-        store(broker, TOPIC_GROUP, pattern, group);
-        stored = true;
-    }
-    add_group(broker, pattern, group, stored);
-    if (stored) {
+    if (secure(broker, pattern, group)) {
         broker_reply_await(client, broker->internal);
     }
 }
@@ -269,51 +269,30 @@ broker_pattern_remember(BrokerClient *client)
     }
 }
 
-/* Stores the groups that have become durable. Returns false if some are left
- * for the next piece of work. */
-static bool
-reload(Broker *broker, BrokerPattern *pattern)
+void
+broker_pattern_reload(Broker *broker, unsigned cost)
 {
     const BrokerSettings *settings = &broker->settings;
-    bool durable = false;
+    unsigned work = cost + (unsigned)g_tree_nnodes(settings->rules) / 8;
+    GTreeNode *at =
+        g_tree_upper_bound(broker->patterns, broker->reload.last_pattern);
 
-    LADDER_EACH (node, pattern->groups) {
-        const char *group = g_tree_node_key(node);
+    for (; at != NULL && broker->request_work < BROKER_WORK_MAX;
+         at = g_tree_node_next(at)) {
+        BrokerPattern *pattern = ladder_item(at);
+        bool durable = broker_settings_may_be_durable(settings, pattern->text);
 
-        if (g_tree_node_value(node) != NULL || !fits(pattern, group)) {
-            continue;
+        broker->request_work += work;
+        LADDER_EACH (node, pattern->groups) {
+            if (durable && g_tree_node_value(node) == NULL &&
+                secure(broker, pattern, g_tree_node_key(node)) &&
+                (broker->request_work += work) >= BROKER_WORK_MAX) {
+                return;
+            }
         }
-        if (broker->request_work >= BROKER_WORK_MAX) {
-            return false;
-        }
-        if (!durable) {
-            broker->request_work +=
-                (unsigned)g_tree_nnodes(settings->rules) / 8;
-            durable = broker_settings_may_be_durable(settings, pattern->text);
-        }
-        if (!durable) {
-            break;
-        }
-        store(broker, TOPIC_GROUP, pattern, group);
-        add_group(broker, pattern, group, true);
-        broker->request_work += STORE_WORK;
+        g_strlcpy(broker->reload.last_pattern, pattern->text, TOPIC_NAME_SIZE);
     }
-    return true;
-}
-
-void
-broker_pattern_reload(Broker *broker)
-{
-    char *last = broker->reload.last_pattern;
-    GTreeNode *node = g_tree_upper_bound(broker->patterns, last);
-
-    while (node != NULL && broker->request_work < BROKER_WORK_MAX &&
-           reload(broker, ladder_item(node))) {
-        broker->request_work++;
-        g_strlcpy(last, g_tree_node_key(node), TOPIC_NAME_SIZE);
-        node = g_tree_node_next(node);
-    }
-    broker->reload.patterns_left = node != NULL;
+    broker->reload.patterns_left = at != NULL;
 }
 
 bool

@@ -40,9 +40,8 @@ void broker_pattern_remember(BrokerClient *client);
  * @pattern, and the next answer of @client waits for the change. */
 bool broker_pattern_forget(BrokerClient *client, BrokerPattern *pattern,
                            const char *group);
-/* Does the next piece of a reload: stores the groups of patterns that have
- * become durable. */
-void broker_pattern_reload(Broker *broker);
+/* Stores the next groups that a reload has made durable, at @cost each. */
+void broker_pattern_reload(Broker *broker, unsigned cost);
 /* Reads broker->internal when the broker begins to serve. */
 void broker_pattern_restore(Broker *broker);
 
