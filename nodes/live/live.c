@@ -402,7 +402,6 @@ close_all(Live *live)
     live_children_close(live);
     live_disk_close(live->disk);
     live_network_stop(live->net);
-    live_standard_hold_hangup(true);
     uv_walk(&live->loop, close_handle, NULL);
     signal(SIGHUP, SIG_IGN); /* libuv has restored the default */
     live_network_drain(live->net);

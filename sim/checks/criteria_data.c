@@ -52,29 +52,22 @@ criteria_data_lack(const Criterion *criterion, const ClusterView *view,
 const char *
 criteria_data_missed(const Criterion *criterion, GHashTable *totals)
 {
-    /* These are 0 if there was nothing to measure. */
-    static const char *const waits[][2] = {
-        {"takeover_max_ns", "no leader that had served clients was lost"},
-        {"failover_time_max_ns", "no leader that had served clients was lost"},
-        {"failover_time_mean_ns", "no leader that had served clients was lost"},
-        {"failover_max_ns", "no leader was lost"},
-        {"recovery_ns", "no client began an operation after a fault"}};
+    static const char *const waits[] = {
+        "takeover_max_ns", "failover_time_max_ns", "failover_time_mean_ns",
+        "failover_max_ns", "recovery_ns",          NULL};
+    const char *name = criterion->metric;
 
-    /* A bound of 0 says that the event must not happen. */
-    if (criterion->subject != CRITERION_METRIC || criterion->at_least ||
-        criterion->bound == 0) {
+    /* A bound of 0 says that the event must not happen. A leader that is cut
+     * off can be replaced without a gap. */
+    if (!g_strv_contains(waits, name) || criterion->at_least ||
+        criterion->bound == 0 || criteria_data_total(totals, name) > 0 ||
+        (strcmp(name, "failover_max_ns") == 0 &&
+         criteria_data_total(totals, "elections") > 1)) {
         return NULL;
     }
-    for (unsigned i = 0; i < G_N_ELEMENTS(waits); i++) {
-        if (strcmp(criterion->metric, waits[i][0]) == 0 &&
-            criteria_data_total(totals, waits[i][0]) == 0 &&
-            /* A leader that is cut off can be replaced without a gap. */
-            (strcmp(waits[i][0], "failover_max_ns") != 0 ||
-             criteria_data_total(totals, "elections") <= 1)) {
-            return waits[i][1];
-        }
-    }
-    return NULL;
+    return strcmp(name, "recovery_ns") == 0
+               ? "no client began an operation after a fault"
+               : "no leader that had served clients was lost";
 }
 
 static const char *

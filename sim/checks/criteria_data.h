@@ -18,8 +18,7 @@ uint64_t criteria_data_total(GHashTable *totals, const char *name);
  * returns what is missing, such as "no node stated its role". Static. */
 const char *criteria_data_lack(const Criterion *criterion,
                                const ClusterView *view, GHashTable *totals);
-/* Returns NULL, unless @criterion limits the wait after an event that did not
- * happen. Then it returns a static text such as "no leader was lost". */
+/* Likewise, if @criterion limits the wait after an event that never came. */
 const char *criteria_data_missed(const Criterion *criterion,
                                  GHashTable *totals);
 

@@ -102,9 +102,8 @@ criteria_finish(Criteria *criteria, SimTime at, CriterionResult *results)
             lacks = "nothing was committed a second before the end";
         }
         result->no_data |= lacks != NULL;
-        if (lacks == NULL) {
-            lacks = criteria_data_missed(&item->criterion, criteria->totals);
-        }
+        lacks =
+            lacks ?: criteria_data_missed(&item->criterion, criteria->totals);
         if (lacks != NULL) {
             result->judged = false;
             result->holds = true;

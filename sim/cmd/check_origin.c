@@ -2,7 +2,6 @@
 /* If run.json cannot be read, the history is judged like a foreign one. */
 #include "sim/cmd/check_origin.h"
 
-#include <inttypes.h>
 #include <string.h>
 
 #include "sim/report/report_data.h"
@@ -16,10 +15,10 @@ read_run(CheckOrigin *origin, JsonObject *run)
     JsonObject *metrics = report_json_object(run, "metrics");
 
     if (metrics != NULL) {
-        origin->events = report_json_count(metrics, "operations_open") +
-                         2 * (report_json_count(metrics, "operations_ok") +
-                              report_json_count(metrics, "operations_fail") +
-                              report_json_count(metrics, "operations_info"));
+        origin->lines = report_json_count(metrics, "operations_open") +
+                        2 * (report_json_count(metrics, "operations_ok") +
+                             report_json_count(metrics, "operations_fail") +
+                             report_json_count(metrics, "operations_info"));
     }
     /* Only --model may load a shared object. */
     if (model[0] != '\0' && strchr(model, '/') == NULL) {
@@ -62,19 +61,6 @@ check_origin_excuses(const CheckOrigin *origin, const HistoryEvent *event)
         }
     }
     return false;
-}
-
-bool
-check_origin_is_whole(const CheckOrigin *origin, const char *path,
-                      uint64_t events, GError **error)
-{
-    if (events < origin->events) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "%s: found %" PRIu64 " events, expected at least %" PRIu64
-                    " as in run.json; to check a part, copy it to another name",
-                    path, events, origin->events);
-    }
-    return events >= origin->events;
 }
 
 void

@@ -8,16 +8,13 @@
 typedef struct CheckOrigin {
     char *model;           /* NULL: not known */
     GPtrArray *unmodelled; /* names of operations, ended by NULL */
-    uint64_t events;       /* the history has at least so many */
+    uint64_t lines;        /* the history has at least so many */
 } CheckOrigin;
 
 /* The result is empty unless @path is the history.jsonl of a run folder. */
 CheckOrigin check_origin_read(const char *path);
 /* Returns true if the run left @event out in case its model refused it. */
 bool check_origin_excuses(const CheckOrigin *origin, const HistoryEvent *event);
-/* Returns false and sets @error if the run had more than these @events. */
-bool check_origin_is_whole(const CheckOrigin *origin, const char *path,
-                           uint64_t events, GError **error);
 void check_origin_clear(CheckOrigin *origin);
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(CheckOrigin, check_origin_clear)
 

@@ -191,7 +191,13 @@ judge(const Question *question)
         return RUN_BAD_ARGUMENTS;
     }
     check.linear = linear_new(&options);
-    if (read_history(&check, &error)) {
+    if (read_history(&check, &error) && check.verdict != LINEAR_BAD &&
+        !check.unread && check.lines < origin.lines) {
+        g_set_error(&error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "%s: found %" PRIu64 " events, expected at least %" PRIu64
+                    " as in run.json; to check a part, copy it to another name",
+                    check.name, check.lines, origin.lines);
+    } else if (error == NULL) {
         bool bad = check.verdict == LINEAR_BAD;
 
         if (bad && !question->quiet) {
@@ -345,7 +351,6 @@ read_history(Check *check, GError **error)
     }
     history_reader_set_memory(reader, check->memory);
     while (limit == NULL && history_reader_next(reader, &event, &mistake) > 0) {
-        events++;
         check->lines = history_reader_line(reader);
         check_hints_see(&check->hints, &event, check->lines);
         if (!linear_add(check->linear, &event, check->lines, &mistake)) {
@@ -363,7 +368,7 @@ read_history(Check *check, GError **error)
         }
         if (linear_full(check->linear)) {
             limit = MEMORY_REACHED;
-        } else if (events % CLOCK_EVERY == 0 && time_is_up(check)) {
+        } else if (++events % CLOCK_EVERY == 0 && time_is_up(check)) {
             limit = "the time limit was reached";
         }
     }
@@ -393,8 +398,7 @@ read_history(Check *check, GError **error)
         check->verdict = LINEAR_UNKNOWN;
         check->why = "no operation succeeded";
     }
-    return check->verdict == LINEAR_BAD || check->unread ||
-           check_origin_is_whole(check->origin, check->name, events, error);
+    return true;
 }
 
 static bool
