@@ -96,7 +96,8 @@ compare(Call *call, const Statistics *baseline, const Statistics *candidate,
 
     g_assert(n >= SAMPLES_MIN && m >= SAMPLES_MIN);
     if (gain != 0) {
-        out->improvement = 100 * gain / (out->baseline ?: out->candidate);
+        out->improvement =
+            100 * gain / (out->baseline > 0 ? out->baseline : out->candidate);
     }
     out->confidence = gain != 0 ? 0.95 : 0.5;
     if (a + b > 0) {
@@ -134,7 +135,7 @@ recommend(Experiments__Results *results, const Experiments__Criteria *criteria)
         better = 0;
     }
     results->risk = worst < -10 ? "high" : worst < -5 ? "medium" : "low";
-    results->confidence = worse ?: (better ?: 0.5);
+    results->confidence = worse > 0 ? worse : MAX(better, 0.5);
     results->recommendation = worse > 0 ? EXPERIMENTS__RECOMMENDATION__REJECT
                               : better > 0
                                   ? EXPERIMENTS__RECOMMENDATION__PROMOTE

@@ -79,7 +79,7 @@ play(const char *program, const Scenario *scenario)
     addresses = troupe_addresses(stage.troupe);
     client = live_client_new(&(LiveClientSetup){&steps_program, steps,
                                                 addresses, scenario->node_count,
-                                                observe, &stage});
+                                                observe, &stage, NULL});
     troupe_start(stage.troupe);
     while (!jury_judge(stage.jury, now()) && jury_failure(stage.jury) == NULL &&
            now() < end) {
