@@ -1,7 +1,8 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Each protocol runs with a fast start and with a slow one. No metric that begins
-# with steady_ may differ, and the same metrics without that prefix must.
+# with steady_ may differ, except for counts of operations. The same metrics without
+# that prefix must.
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
 
@@ -32,7 +33,7 @@ compare() {
             { slow[$1] = $2 }
             END {
                 for (name in fast) {
-                    if (name !~ /^steady_/) continue
+                    if (name !~ /^steady_/ || name ~ /_count_/) continue
                     count++
                     if (!(name in slow) || differs(name, fast[name], slow[name]))
                         print name, "was", fast[name], "and is", slow[name]

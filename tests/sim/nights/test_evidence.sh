@@ -177,11 +177,12 @@ rate() {
         WHERE seed % 100 >= $2"
     news
 }
-rate 01 1
-rate 02 4
+# Both are above the rate of an alert, which is news in its first night.
+rate 01 3
+rate 02 7
 no_news
 rate 03 30
-says '^  more frequent in tiny, 30 of 40 runs, earlier 5 of 80$'
+says '^  more frequent in tiny, 30 of 40 runs, earlier 10 of 80$'
 rate 04 33
 no_news
 
