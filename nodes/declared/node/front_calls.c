@@ -459,7 +459,7 @@ on_outcome(FrontCall *call, const Outcome *outcome, Effects *fx)
         finish(call, SERVICE_MISMATCH, outcome->name, outcome->bytes, fx);
         break;
     case OUTCOME_WAIT:
-        if (outcome->bytes.size > 0) {
+        if (call->operation != NULL && outcome->bytes.size > 0) {
             set_operation(call, call->operation, outcome->bytes);
         }
         park(call, outcome->name, fx);
