@@ -17,8 +17,8 @@ typedef Seedbed__Call__Variable Variable;
 
 TABLE(events, Event, seedbed__call__event, .shape.key = "id");
 /* For each topic and tenant, the id of the last event that is no longer kept.
- * So a watcher of rare events does not expire because of the others. If there are
- * too many rows, the topic "" stands for the further ones. */
+ * So a watcher of rare events does not expire because of the others. If there
+ * are too many rows, the topic "" stands for the further ones. */
 TABLE(dropped, Event, seedbed__call__event, .shape.key = "topic tenant");
 TABLE(variables, Variable, seedbed__call__variable, .shape.key = "name");
 
