@@ -50,9 +50,13 @@ script_error_text(const char *message, const GPtrArray *parts,
 {
     const char *rest = after_place(message);
     g_autofree char *code = NULL;
+    /* An error that was caught and raised again has another place. */
+    g_autofree char *asserted_here =
+        g_strdup_printf("%s:%u: " ASSERTION, place.file ?: "", place.line);
 
-    if (place.file == NULL || (rest != NULL && strcmp(rest, ASSERTION) != 0 &&
-                               !g_str_has_prefix(message, RUNTIME_FILES))) {
+    if (place.file == NULL ||
+        (rest != NULL && strcmp(message, asserted_here) != 0 &&
+         !g_str_has_prefix(message, RUNTIME_FILES))) {
         return g_strdup(message);
     }
     rest = rest != NULL ? rest : message;
