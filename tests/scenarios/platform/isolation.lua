@@ -25,8 +25,9 @@ assert(registry.lookup(process, {node = 1}).pid == process.pid)
 while now() < heals_at - duration("4 s") do
   for _, node in ipairs(minority) do
     local there = {node = node, limit = "1 s"}
-    assert(not pcall(registry.register, {name = "minority", pid = "n4/1"}, there))
-    assert(not pcall(registry.lookup, process, there))
+    -- These get no answer at all, not even not_found.
+    assert(not pcall(services.refusal, registry.register, {name = "minority", pid = "n4/1"}, there))
+    assert(not pcall(services.refusal, registry.lookup, process, there))
     assert(services.refusal(registry.lookup, process, {node = node, stale = true}) == "not_found")
     count("refused")
   end
