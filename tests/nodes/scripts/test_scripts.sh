@@ -33,6 +33,8 @@ violates() {
 }
 
 violates 't.yaml:6: assertion failed: assert\(1 == 2\)$' 'sleep("1 s")' 'assert(1 == 2)'
+violates 't.yaml:5: assertion failed!$' 'local _, why = pcall(function() assert(false) end)' \
+    'error(why, 0)'
 violates 't.yaml:5: boom$' 'local function inner() assert(false, "boom") end' \
     'spawn(function()' '  inner()' 'end)'
 says 'at t.yaml:5 in inner'
