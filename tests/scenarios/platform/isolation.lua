@@ -12,6 +12,10 @@ local function modes_are(side, mode)
 end
 
 eventually("3 s", function() modes_are(nodes, "normal") end)
+-- This also opens the sessions, without which later calls would not be sent.
+for _, node in ipairs(minority) do
+  assert(services.refusal(registry.lookup, process, {node = node}) == "not_found")
+end
 local split = fault{kind = "partition", groups = {majority, minority}}
 local heals_at = now() + duration("30 s")
 eventually("3 s", function()
