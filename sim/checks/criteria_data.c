@@ -67,7 +67,7 @@ criteria_data_missed(const Criterion *criterion, GHashTable *totals)
     }
     return strcmp(name, "recovery_ns") == 0
                ? "no client began an operation after a fault"
-               : "no leader that had served clients was lost";
+               : "no client needed a new leader";
 }
 
 static const char *

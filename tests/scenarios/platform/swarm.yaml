@@ -37,13 +37,15 @@ disk:
   sync: 0.2..8 ms
 
 clients:
-  - {name: users, count: 3, script_file: swarm.lua, timeout: {choose: [300 ms, 1 s, 3 s]}}
+  - {name: users, count: 3, script_file: swarm.lua, timeout: {choose: [500 ms, 1 s, 3 s]}}
 
 faults:
   start: 1 s
   stop: 7 s
   overlap: 6
   budget: {choose: [quorum, quorum, none]}
+  # Nodes halt after errors of their disks. This starts a majority again.
+  timed: [{at: 12 s, kind: heal-core}]
   random:
     - {kind: clog, every: 8 s, nodes: leader, for: 1..4 s}
     - {kind: memory, every: 8 s, nodes: one, amount: 16 KiB, for: 0.2..2 s}
