@@ -25,12 +25,13 @@ cmp mine/node.so stuck/program/node.so || fail "no copy"
 expect 1 "$seedbed" replay stuck
 [ ! -s stderr ] || fail "a warning about the original: $(cat stderr)"
 
-# A copy is no reason to keep an earlier folder, and neighbours share it.
+# A copy is no reason to keep an earlier folder, and neighbours share it, unless
+# they are written at the same moment.
 expect 1 "$seedbed" run "$ring" --set nodes.program=mine/node.so --out stuck
 [ ! -e stuck.~1~ ] || fail "the earlier folder was kept"
 expect 1 "$seedbed" sweep "$ring" --set nodes.program=mine/node.so --seeds 1..2 \
     --set 'expect={}' --set 'expect.criteria=["echo_answers >= 100000"]' \
-    --vary expect.safety=true,false --out sweep
+    --vary expect.safety=true,false --jobs 1 --out sweep
 [ "$(stat -c %h sweep/failures/*/program/node.so | xargs)" = '2 2' ] ||
     fail "the failures of a sweep do not share their program"
 

@@ -77,7 +77,7 @@ unmeasured() {
 miss='timed: [{at: 0 s, kind: crash, nodes: leader}]'
 for name in takeover-time failover-time failover_time_mean_ns no-leader.max; do
     unmeasured 2 "$name <= 1 s" "$miss"
-    says 'not judged, no leader .*was lost'
+    says 'not judged, (no leader was lost|no client needed a new leader)'
 done
 unmeasured 0 'failover-time <= 0 s' "$miss"
 unmeasured 0 'takeover-time <= 1 s' 'random: [{kind: crash, every: 1000 s}]'
