@@ -118,7 +118,8 @@ static bool
 take(Anomalies *anomalies, const AnomalyCall *call)
 {
     Sets *state = anomalies->state;
-    bool adds = term_is(call->function, "add");
+    bool adds =
+        term_is(call->function, "add") || term_is(call->function, "broadcast");
     uint32_t set;
 
     if (adds ? term_is_null(call->value) : !term_is(call->function, "read")) {

@@ -88,6 +88,8 @@ static const struct {
     {"set-full:linearizable", LAGS, "fail stale"},
     {"set-full", "0 N add 1;1 O read [1];1 O read []", "fail lost stale"},
     {"set-full", "0 N add 1;1 O read []", "unknown"},
+    {"set-full", "0 O broadcast 1;1 O read [1]", "pass"},
+    {"set-full", "0 O broadcast 1;1 O read []", "fail lost stale"},
     {"set-full", "0 F add 1;1 O read [1 2 2]",
      "fail garbage-read duplicate-elements G1a"},
     {"set-full", "0 O add [\"a\\n\" 1];1 O read [[\"a\\n\" 1]]", "pass"},
