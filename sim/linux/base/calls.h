@@ -6,6 +6,7 @@
 #include <linux/futex.h>
 #include <sys/epoll.h>
 #include <sys/select.h>
+#include <sys/shm.h>
 #include <sys/socket.h>
 #include <sys/statfs.h>
 #include <sys/sysinfo.h>

@@ -2,22 +2,91 @@
 /* A sorted array of ranges. Neighbours merge, so it stays short. */
 #include "sim/linux/kernel/areas.h"
 
+/* Adds a copy of @model behind @previous, or first if that is NULL. */
+static AreasAttachment *
+add_attachment(Areas *areas, AreasAttachment *previous,
+               const AreasAttachment *model)
+{
+    AreasAttachment *added = base_new(AreasAttachment);
+
+    *added = *model;
+    descriptor_ref(added->file);
+    if (previous != NULL) {
+        LIST_INSERT_AFTER(previous, added, link);
+    } else {
+        LIST_INSERT_HEAD(&areas->attachments, added, link);
+    }
+    return added;
+}
+
+void
+areas_attach(Areas *areas, uintptr_t start, size_t size, File *file)
+{
+    const AreasAttachment whole = {
+        .start = start, .end = start + size, .origin = start, .file = file};
+
+    assert(!areas_are_attached(areas, start, size));
+    add_attachment(areas, NULL, &whole);
+}
+
+bool
+areas_are_attached(const Areas *areas, uintptr_t start, size_t size)
+{
+    const AreasAttachment *one;
+
+    LIST_FOREACH (one, &areas->attachments, link) {
+        if (one->start < start + size && start < one->end) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void
+detach(Areas *areas, uintptr_t start, uintptr_t end, Process *process)
+{
+    AreasAttachment *one = LIST_FIRST(&areas->attachments), *next;
+
+    for (; one != NULL; one = next) {
+        next = LIST_NEXT(one, link);
+        if (end <= one->start || one->end <= start) {
+            continue;
+        }
+        if (end < one->end) {
+            add_attachment(areas, one, one)->start = end;
+        }
+        if (one->start < start) {
+            add_attachment(areas, one, one)->end = start;
+        }
+        LIST_REMOVE(one, link);
+        one->file->kind->closed(one->file, process);
+        descriptor_unref(one->file);
+        base_free(one);
+    }
+}
+
 Areas *
 areas_copy(const Areas *areas)
 {
     Areas *copy = base_new(Areas);
+    AreasAttachment *one, *last = NULL;
 
     if (areas != NULL) {
         *copy = *areas;
         copy->mapped = memcpy(base_alloc(areas->count * sizeof(Area)),
                               areas->mapped, areas->count * sizeof(Area));
+        LIST_INIT(&copy->attachments);
+        LIST_FOREACH (one, &areas->attachments, link) {
+            last = add_attachment(copy, last, one);
+        }
     }
     return copy;
 }
 
 void
-areas_free(Areas *areas)
+areas_free(Areas *areas, Process *process)
 {
+    detach(areas, 0, BASE_KERNEL, process);
     base_free(areas->mapped);
     base_free(areas);
 }
@@ -31,6 +100,7 @@ areas_mark(Areas *areas, uintptr_t start, size_t size, bool mapped)
     Area pieces[2];
 
     assert(size > 0 && (start | size) % BASE_PAGE == 0 && end <= BASE_KERNEL);
+    detach(areas, start, end, thread_current->process);
     while (first < areas->count && areas->mapped[first].end < start) {
         first++;
     }

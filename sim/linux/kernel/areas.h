@@ -4,7 +4,7 @@
 #ifndef SEEDBED_AREAS_H
 #define SEEDBED_AREAS_H
 
-#include "sim/linux/base/thread.h"
+#include "sim/linux/base/descriptor.h"
 
 /* Mappings are placed below this address, and the first stack above it. */
 #define AREAS_TOP         ((uintptr_t)0x5f0000000000)
@@ -26,20 +26,35 @@ typedef struct AreasBreakpoint {
     uint8_t byte;        /* of the program, which the breakpoint has replaced */
 } AreasBreakpoint;
 
+/* A range that shows a segment of shared memory, or what munmap() has left of
+ * it. */
+typedef struct AreasAttachment {
+    uintptr_t start, end;
+    uintptr_t origin; /* the address of the segment's first byte */
+    File *file;       /* owned */
+    LIST_ENTRY(AreasAttachment) link;
+} AreasAttachment;
+
 typedef struct Areas {
     uintptr_t heap_start, heap_end; /* of brk() */
     uintptr_t first_stack_pointer;
     uintptr_t auxiliary; /* the address of the auxiliary vector */
     AreasBreakpoint breakpoints[AREAS_BREAKPOINTS];
     size_t count;
-    Area *mapped; /* in order; no two touch */
+    Area *mapped;                             /* in order; no two touch */
+    LIST_HEAD(, AreasAttachment) attachments; /* the latest is first */
 } Areas;
 
 /* Returns a copy of @areas, or none if it is NULL. */
 Areas *areas_copy(const Areas *areas);
-void areas_free(Areas *areas);
+/* Frees @areas. @process is the last one that has used them. */
+void areas_free(Areas *areas, Process *process);
 /* Notes that @size bytes from @start on are now mapped, or no longer. */
 void areas_mark(Areas *areas, uintptr_t start, size_t size, bool mapped);
+/* Keeps a reference to @file while the range stays mapped, also in copies.
+ * Calls the file's `closed` when a part of the range is unmapped. */
+void areas_attach(Areas *areas, uintptr_t start, size_t size, File *file);
+bool areas_are_attached(const Areas *areas, uintptr_t start, size_t size);
 bool areas_are_free(const Areas *areas, uintptr_t start, size_t size);
 /* Returns the highest free place for @size bytes, or 0. */
 uintptr_t areas_place(const Areas *areas, size_t size);

@@ -243,7 +243,7 @@ life_end_process(int status)
     thread_free(thread_current);
     if (--process->space->users == 0) {
         /* The real process stays until another one takes over. */
-        areas_free(process->space->areas);
+        areas_free(process->space->areas, process);
         REAL(munmap, 0, BASE_KERNEL);
     }
     process->space = NULL;

@@ -294,7 +294,8 @@ forget_old_program(Process *process)
     }
     life_end_vfork(process);
     REAL(munmap, 0, BASE_KERNEL);
-    *process->space->areas = (Areas){.mapped = process->space->areas->mapped};
+    areas_free(process->space->areas, process);
+    process->space->areas = areas_copy(NULL);
     descriptor_close_on_exec(process);
     for (int number = 1; number <= THREAD_SIGNALS; number++) {
         if (process->actions[number].handler != (uintptr_t)SIG_IGN) {

@@ -23,6 +23,7 @@ seedbed_linux_SOURCES += %D%/sys_memory.c
 seedbed_linux_SOURCES += %D%/sys_pipe.c
 seedbed_linux_SOURCES += %D%/sys_poll.c
 seedbed_linux_SOURCES += %D%/sys_process.c
+seedbed_linux_SOURCES += %D%/sys_shm.c
 seedbed_linux_SOURCES += %D%/sys_signal.c
 seedbed_linux_SOURCES += %D%/sys_time.c
 

@@ -130,6 +130,9 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
     if ((flags & ~(MREMAP_MAYMOVE | MREMAP_FIXED)) != 0 || size == 0) {
         return -EINVAL;
     }
+    if (areas_are_attached(own_areas(), start, size)) {
+        user_unsupported("mremap on shared memory of System V");
+    }
     if (flags & MREMAP_FIXED) {
         result = REAL(mremap, start, size, new_size, flags, to);
     } else if (new_size <= size ||
