@@ -22,11 +22,10 @@
 #include "nodes/service/service_members.h"
 #include "proto/kv.pb-c.h"
 
-#define REPLY_MAX   (64u * 1024u * 1024u) /* an answer of 1 MiB, as JSON */
-#define AGAIN_MS    20                    /* for a round of all nodes */
-#define CONNECT_MS  1000                  /* twice as much with TLS */
-#define FAILED_MS   100 /* a failed handshake or lookup is costly */
-#define HEADER_SIZE 4u
+#define REPLY_MAX  (64u * 1024u * 1024u) /* an answer of 1 MiB, as JSON */
+#define AGAIN_MS   20                    /* for a round of all nodes */
+#define CONNECT_MS 1000                  /* twice as much with TLS */
+#define FAILED_MS  100 /* a failed handshake or lookup is costly */
 /* A node that does not answer for this long may be cut off. A greeting or a
  * read then goes to another node, but a write waits until its time is over. */
 #define MUTE_MS 1000
@@ -75,7 +74,7 @@ struct KvClient {
     GByteArray *hello; /* the greeting: a request without effect */
     GByteArray *out;
     size_t sent; /* bytes of the greeting or the question */
-    GByteArray *in;
+    Frame in;
     GBytes *value;
     const char *why; /* why the outcome is unknown */
 };
@@ -136,11 +135,9 @@ pack(GByteArray *out, const Seedbed__Kv__Request *request)
 {
     size_t size = seedbed__kv__request__get_packed_size(request);
 
-    g_byte_array_set_size(out, (guint)(HEADER_SIZE + size));
-    for (unsigned i = 0; i < HEADER_SIZE; i++) {
-        out->data[i] = (uint8_t)(size >> (24 - 8 * i));
-    }
-    seedbed__kv__request__pack(request, out->data + HEADER_SIZE);
+    g_byte_array_set_size(out, (guint)(FRAME_HEADER + size));
+    frame_header(out->data, size);
+    seedbed__kv__request__pack(request, out->data + FRAME_HEADER);
 }
 
 static void
@@ -156,10 +153,10 @@ pack_other(GByteArray *out, const KvQuestion *question, uint64_t id)
 {
     size_t size = question->value_size + packed_u64_size(id);
 
-    g_byte_array_set_size(out, (guint)(HEADER_SIZE + size));
+    g_byte_array_set_size(out, (guint)(FRAME_HEADER + size));
     frame_header(out->data, size);
-    memcpy(out->data + HEADER_SIZE, question->value, question->value_size);
-    packed_put_u64(out->data + HEADER_SIZE + question->value_size, 1, id);
+    memcpy(out->data + FRAME_HEADER, question->value, question->value_size);
+    packed_put_u64(out->data + FRAME_HEADER + question->value_size, 1, id);
 }
 
 /* Packs the question and the greeting. The nodes may run any service if the
@@ -401,10 +398,17 @@ kv_client_continue(KvClient *client, KvAnswer *answer)
 /* ---- connections ---- */
 
 static void
+forget_input(KvClient *client)
+{
+    frame_clear(&client->in);
+    frame_init(&client->in, REPLY_MAX);
+}
+
+static void
 disconnect(KvClient *client)
 {
     dial_close(&client->dial);
-    g_byte_array_set_size(client->in, 0);
+    forget_input(client);
     client->sent = 0;
     client->greeting = client->heard = false;
 }
@@ -561,41 +565,28 @@ send_some(KvClient *client)
     return KV_WAITING;
 }
 
-static size_t
-reply_size(const GByteArray *in)
-{
-    return (size_t)in->data[0] << 24 | (size_t)in->data[1] << 16 |
-           (size_t)in->data[2] << 8 | in->data[3];
-}
-
 static KvOutcome
 receive_some(KvClient *client, KvAnswer *answer)
 {
-    for (;;) {
-        uint8_t bytes[65536];
+    FrameStatus status = FRAME_MORE;
+    uint8_t bytes[65536];
+    KvOutcome outcome;
+    Slice reply;
+
+    while (status == FRAME_MORE) {
         ssize_t count = dial_read(&client->dial, bytes, sizeof bytes);
 
         if (count <= 0) {
             return count == 0 ? KV_WAITING : lost(client, closed);
         }
-        g_byte_array_append(client->in, bytes, (guint)count);
-        if (client->in->len < HEADER_SIZE) {
-            continue;
-        }
-
-        size_t size = reply_size(client->in);
-
-        if (size > REPLY_MAX) {
-            return lost(client, strange);
-        }
-        if (client->in->len >= HEADER_SIZE + size) {
-            KvOutcome outcome = take_reply(
-                client, client->in->data + HEADER_SIZE, size, answer);
-
-            g_byte_array_set_size(client->in, 0);
-            return outcome;
-        }
+        frame_feed(&client->in, slice_of(bytes, (size_t)count));
+        status = frame_next(&client->in, &reply);
     }
+    outcome = status == FRAME_BAD
+                  ? lost(client, strange)
+                  : take_reply(client, reply.data, reply.size, answer);
+    forget_input(client);
+    return outcome;
 }
 
 /* @reason is the node's own line, or empty. */
@@ -798,7 +789,7 @@ kv_client_of(DialServers *servers, unsigned timeout_ms)
     client->reached = g_array_new(TRUE, FALSE, sizeof(NodeId));
     client->hello = g_byte_array_new();
     client->out = g_byte_array_new();
-    client->in = g_byte_array_new();
+    frame_init(&client->in, REPLY_MAX);
     return client;
 }
 
@@ -832,7 +823,6 @@ kv_client_free(KvClient *client)
     g_array_unref(client->reached);
     g_byte_array_unref(client->hello);
     g_byte_array_unref(client->out);
-    g_byte_array_unref(client->in);
     g_clear_pointer(&client->value, g_bytes_unref);
     g_free(client);
 }
