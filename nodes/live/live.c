@@ -277,6 +277,7 @@ start_node(Live *live)
         check_folder(live);
         live->backup = (LiveBackupServer){.config = live->config,
                                           .disk = live->disk,
+                                          .permits = &live->permits,
                                           .ask = tell_raft,
                                           .user = live};
         live_backup_server_open(&live->backup, &live->loop);

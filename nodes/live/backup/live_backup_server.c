@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "nodes/live/backup/live_backup_file.h"
+#include "nodes/live/network/live_unix.h"
 #include "nodes/live/util/live_log.h"
 
 socklen_t
@@ -56,18 +57,15 @@ live_backup_server_answer(LiveBackupServer *server, RaftNote note)
               "is 0, or the broker has no durable topic yet");
 }
 
-/* Returns NULL if the client @fd is served, or else the answer. */
+/* Returns NULL if @caller is served, or else the answer. */
 static const char *
-refusal(const LiveBackupServer *server, int fd, struct ucred *user)
+refusal(const LiveBackupServer *server, const LiveCaller *caller)
 {
     const LiveConfig *config = server->config;
-    socklen_t size = sizeof *user;
     char byte;
 
-    if (getsockopt(fd, SOL_SOCKET, SO_PEERCRED, user, &size) != 0 ||
-        (user->uid != 0 && user->uid != geteuid())) {
-        live_log_seldom_audit("refused a backup for uid %u",
-                              (unsigned)user->uid);
+    if (caller->user != 0 && caller->user != geteuid()) {
+        live_permits_log(server->permits, caller, "back up", false);
         return "never only the node's user and root may make a backup";
     }
     if (node_set_has(&config->witnesses, config->self)) {
@@ -85,13 +83,16 @@ on_client(uv_poll_t *poll, G_GNUC_UNUSED int status, G_GNUC_UNUSED int events)
 {
     LiveBackupServer *server = poll->data;
     int fd = accept4(server->listener, NULL, NULL, SOCK_CLOEXEC);
-    struct ucred user = {0};
+    g_autofree LiveCaller *caller = NULL;
     const char *refused;
 
     if (fd < 0) {
         return;
     }
-    if ((refused = refusal(server, fd, &user)) != NULL) {
+    caller = live_unix_caller(fd);
+    refused = caller != NULL ? refusal(server, caller)
+                             : "never the node cannot identify this user";
+    if (refused != NULL) {
         say(fd, refused);
         close(fd);
         return;
@@ -100,8 +101,11 @@ on_client(uv_poll_t *poll, G_GNUC_UNUSED int status, G_GNUC_UNUSED int events)
         close(server->client);
     }
     server->client = fd;
-    live_log_seldom_audit("uid %u, pid %d asks for a backup",
-                          (unsigned)user.uid, (int)user.pid);
+    /* The id is 0 for a process of another namespace. */
+    if (caller->process != server->logged || caller->process == 0) {
+        live_permits_log(server->permits, caller, "back up", true);
+    }
+    server->logged = caller->process;
     if (!server->ask(server->user,
                      (RaftNote){RAFT_NOTE_BACKUP, ++server->serial,
                                 live_backup_file_room(server->config->data)})) {

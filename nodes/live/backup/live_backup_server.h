@@ -18,21 +18,24 @@
 
 #include "nodes/live/config/live_config.h"
 #include "nodes/live/disk/live_disk.h"
+#include "nodes/live/network/live_permits.h"
 #include "nodes/raft/raft_live.h"
 
 typedef struct LiveBackupServer {
     const LiveConfig *config; /* NULL until it listens */
     LiveDisk *disk;
+    LivePermits *permits;
     /* Passes a note to Raft. Returns false if the program has no Raft. */
     bool (*ask)(void *user, RaftNote note);
     void *user;
     int listener;
     int client;      /* -1: none; there is one at a time */
     uint64_t serial; /* counts the clients */
+    pid_t logged;    /* the last client in the log; it may ask many times */
     uv_poll_t poll;
 } LiveBackupServer;
 
-/* Begins to listen, or logs why it cannot. The caller has set the first four
+/* Begins to listen, or logs why it cannot. The caller has set the first five
  * members of @server. */
 void live_backup_server_open(LiveBackupServer *server, uv_loop_t *loop);
 /* Call it after the loop has closed its handles. @server may be all zero. */

@@ -33,6 +33,9 @@ client_at(const LivePermits *permits, LinkId link)
 static const LiveCaller *
 identify(LiveConnection *conn)
 {
+    if (conn == NULL) {
+        return &nobody;
+    }
     if (conn->caller == NULL && conn->uv.handle.type == UV_NAMED_PIPE) {
         conn->caller = live_unix_caller(live_connection_fd(conn));
     } else if (conn->caller == NULL && conn->tls != NULL) {
@@ -71,19 +74,19 @@ append_user(GString *line, const LiveCaller *caller)
 }
 
 static void
-append_client(GString *line, LiveConnection *conn, const PermitRequest *request)
+append_client(GString *line, LiveConnection *conn, const LiveCaller *caller,
+              const PermitRequest *request)
 {
-    const LiveCaller *caller = conn != NULL ? identify(conn) : &nobody;
     LiveAddress remote;
 
     if (request->user != NULL) {
         g_string_append_printf(line, "token:%s via ", request->user);
     }
-    if (conn == NULL) {
+    if (caller->is_unix) {
+        append_user(line, caller);
+    } else if (conn == NULL) {
         g_string_append_printf(line, "a client of node %u",
                                link_peer(request->link));
-    } else if (caller->is_unix) {
-        append_user(line, caller);
     } else {
         live_address_of(&remote, live_connection_fd(conn), true);
         if (conn->tls != NULL && g_str_has_prefix(remote.text, "tcp:")) {
@@ -112,10 +115,9 @@ is_within_rate(LivePermits *permits, const LiveCaller *caller, const char *user)
 
 /* Returns NULL if the client causes too many lines. */
 static char *
-line_about(LivePermits *permits, LiveConnection *conn,
+line_about(LivePermits *permits, LiveConnection *conn, const LiveCaller *caller,
            const PermitRequest *request, bool allowed)
 {
-    const LiveCaller *caller = conn != NULL ? identify(conn) : &nobody;
     bool known = request->user || caller->is_unix || *caller->certificate;
     Slice name = slice_sub(request->name, 0, NAME_SHOWN);
     GString *line;
@@ -126,7 +128,7 @@ line_about(LivePermits *permits, LiveConnection *conn,
         return NULL;
     }
     line = g_string_new(allowed ? "allowed " : "refused ");
-    append_client(line, conn, request);
+    append_client(line, conn, caller, request);
     g_string_append_printf(line, ": %s", request->act);
     if (request->number != 0) {
         g_string_append_printf(line, " %" G_GUINT64_FORMAT, request->number);
@@ -155,6 +157,17 @@ log_line(char *line, uint64_t created)
     g_free(line);
 }
 
+void
+live_permits_log(LivePermits *permits, const LiveCaller *caller,
+                 const char *act, bool allowed)
+{
+    g_assert(caller->is_unix);
+    permit_log(&permits->shown,
+               line_about(permits, NULL, caller, &(PermitRequest){.act = act},
+                          allowed),
+               0);
+}
+
 /* Administration is audited. So is PERMIT_RUN, if it can be refused. */
 static char *
 describe(Permits *shown, const PermitRequest *request)
@@ -168,7 +181,9 @@ describe(Permits *shown, const PermitRequest *request)
         return NULL;
     }
     conn = client_at(permits, request->link);
-    return conn != NULL ? line_about(permits, conn, request, true) : NULL;
+    return conn != NULL
+               ? line_about(permits, conn, identify(conn), request, true)
+               : NULL;
 }
 
 static bool
@@ -190,7 +205,9 @@ check(Permits *shown, const PermitRequest *request, bool allowed)
         allowed = live_rules_allow(permits->rules, identify(conn), request);
     }
     if (!allowed && !request->quiet) {
-        permit_log(shown, line_about(permits, conn, request, false), 0);
+        permit_log(shown,
+                   line_about(permits, conn, identify(conn), request, false),
+                   0);
     }
     if (!allowed) {
         live_rules_explain(request, shown);

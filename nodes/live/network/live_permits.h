@@ -19,6 +19,9 @@ void live_permits_init(LivePermits *permits, const LiveConfig *config);
 void live_permits_clear(LivePermits *permits);
 /* Takes new rules, and resets the clients that lose something by them. */
 void live_permits_reload(LivePermits *permits, const LiveConfig *config);
+/* Logs the @act of a Unix user who is not a client of the program. */
+void live_permits_log(LivePermits *permits, const LiveCaller *caller,
+                      const char *act, bool allowed);
 /* Logs a warning for each kind of address at which the node takes
  * administration or tasks without authentication. */
 void live_permits_warn(const LivePermits *permits, const LiveConfig *config);

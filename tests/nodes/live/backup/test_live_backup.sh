@@ -19,6 +19,8 @@ for node in 1 2 3; do
 done
 expect 0 kv --session put colour red
 run 0 1 --backup red
+run 0 1 --backup again
+[ "$(grep -c 'audit: allowed user:.*: back up$' log1)" = 2 ] || fail "$(cat log1)"
 expect 0 kv --session bench --clients 1 --ops 20
 expect 0 kv --session put colour green
 run 0 2 --backup green
