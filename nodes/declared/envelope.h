@@ -15,6 +15,7 @@ typedef enum EnvelopeVerb {
     ENVELOPE_EXPIRE,   /* only from the leader: lets rows expire */
     ENVELOPE_SETTINGS, /* only from the leader: the body is Variables */
     ENVELOPE_ROOM,     /* only from the leader: `serial` is CallState.room */
+    ENVELOPE_VERBS,
 } EnvelopeVerb;
 
 typedef struct Envelope {

@@ -13,6 +13,9 @@ static const unsigned char page[] = {
 #include "nodes/platform/gateway/page.html.h"
 };
 
+const char *const gateway_paths[] = {"/",        "/health", "/login",
+                                     "/metrics", "/ws",     NULL};
+
 void *
 gateway_read(Gateway *gateway, const ProtobufCMessageDescriptor *type,
              Slice json)
@@ -45,6 +48,7 @@ gateway_enter(Gateway *gateway, Effects *fx)
     web_server_enter(gateway->server, front_input(gateway->front)->now, fx);
 }
 
+/* Answers with an error, and logs it if it is a refusal of access. */
 static void
 fail(GatewayClient *client, const char *code, const char *text)
 {
@@ -73,13 +77,17 @@ fail(GatewayClient *client, const char *code, const char *text)
                 {"*", 409, ""}};
     unsigned i = 0;
     g_autofree char *headers = NULL;
+    Slice body = gateway_failure(client->gateway, code, text);
 
     while (!g_pattern_match_simple(rows[i].pattern, code)) {
         i++;
     }
     headers = g_strconcat(WEB_JSON PRIVATE, rows[i].header, NULL);
-    web_answer(client->connection, rows[i].status, headers,
-               gateway_failure(client->gateway, code, text));
+    if (rows[i].status == 401 || rows[i].status == 403 ||
+        strcmp(code, "too_many_logins") == 0) {
+        permit_refuse(client->gateway->permits, &client->permit);
+    }
+    web_answer(client->connection, rows[i].status, headers, body);
 }
 
 static void
@@ -165,38 +173,28 @@ key_of(const GatewayUser *user, const char *given)
     return g_strdup_printf("@%.16s%.32s", owner, key);
 }
 
-/* Fills in @request. Returns false after it has answered. Without @operation,
- * it is about the metrics. */
+/* Returns false after it has answered. Without @operation, the request is for
+ * the metrics. */
 static bool
 is_allowed(GatewayClient *client, const GatewayUser *user,
-           const CatalogOperation *operation, PermitRequest *request)
+           const CatalogOperation *operation)
 {
-    *request = gateway_permit(client, user);
-    request->needs = PERMIT_READ | PERMIT_MONITOR;
-    request->either = true;
-    request->act = "get /metrics";
-    if (operation != NULL) {
-        front_permit(operation, request);
-    }
-    if (permit_check(client->gateway->permits, request)) {
+    PermitRequest request = gateway_permit(client, user, operation);
+
+    g_free(client->user_name);
+    client->permit = request;
+    client->permit.user = client->user_name = g_strdup(request.user);
+    request.quiet = true; /* fail() logs it */
+    if (operation == NULL && *user->tenant->name != '\0') {
+        fail(client, "forbidden", "the metrics are not open to tenants");
+    } else if (!permit_check(client->gateway->permits, &request)) {
+        fail(client, "forbidden",
+             request.user != NULL ? "this operation needs a higher role"
+                                  : permit_refusal(client->gateway->permits));
+    } else {
         return true;
     }
-    fail(client, "forbidden",
-         request->user != NULL ? "this operation needs a higher role"
-                               : permit_refusal(client->gateway->permits));
     return false;
-}
-
-/* @user may be NULL. */
-static void
-fail_unauthorized(GatewayClient *client, const GatewayUser *user,
-                  const char *text)
-{
-    permit_refuse(client->gateway->permits,
-                  &(PermitRequest){.link = web_link(client->connection),
-                                   .act = "authenticate",
-                                   .name = slice_text(user ? user->name : "")});
-    fail(client, "unauthorized", text);
 }
 
 static void
@@ -216,7 +214,6 @@ call_operation(GatewayClient *client, const GatewayUser *user,
                              slice_of(request->body->str, request->body->len),
                          .tenant = user->tenant->name};
     g_autoptr(GString) json = g_string_new(NULL);
-    PermitRequest permit;
     const char *mistake;
 
     if (operation == NULL) {
@@ -224,7 +221,7 @@ call_operation(GatewayClient *client, const GatewayUser *user,
              "there is no such operation; /api/cluster/describe lists all");
     } else if (request->parser.method != HTTP_POST && !operation->query) {
         fail(client, "needs_post", "this operation is a command");
-    } else if (!is_allowed(client, user, operation, &permit)) {
+    } else if (!is_allowed(client, user, operation)) {
         return;
     } else if (g_strcmp0(given, "") == 0) {
         fail(client, "invalid", "Idempotency-Key is empty, or has two values");
@@ -235,7 +232,7 @@ call_operation(GatewayClient *client, const GatewayUser *user,
                         ? slice_text(g_string_append_c(json, '}')->str)
                         : call.json;
         client->call = front_call(front, &call, on_done, client);
-        front_audit(client->call, &permit);
+        front_audit(client->call, &client->permit);
     }
 }
 
@@ -247,14 +244,16 @@ check_password(GatewayClient *client, const char *name, const char *password)
     const GatewayUser *user =
         gateway_login(client->gateway, name, password, &locked);
 
+    /* An unknown name may be a password in the wrong field. */
+    if (user == NULL && g_hash_table_contains(client->gateway->users, name)) {
+        client->permit.name = slice_text(name);
+    }
     if (g_hash_table_size(client->gateway->users) == 0) {
         fail(client, "invalid", "this node has no users; send no password");
     } else if (locked) {
         fail(client, "too_many_logins", "the password was wrong too often");
     } else if (user == NULL) {
-        fail_unauthorized(client,
-                          g_hash_table_lookup(client->gateway->users, name),
-                          "the user or the password is wrong");
+        fail(client, "unauthorized", "the user or the password is wrong");
     }
     return user;
 }
@@ -297,8 +296,7 @@ identify(GatewayClient *client, const WebRequest *request)
                      ? request->query + 6
                      : "");
     if ((user = gateway_verify(gateway, client->token)) == NULL) {
-        fail_unauthorized(client, NULL,
-                          "expected a valid token from POST /login");
+        fail(client, "unauthorized", "expected a valid token from POST /login");
     }
     return user;
 }
@@ -319,7 +317,6 @@ static void
 serve(GatewayClient *client, const GatewayUser *user, const WebRequest *request)
 {
     Gateway *gateway = client->gateway;
-    PermitRequest permit;
 
     set_tenant(client, user->tenant);
     if (*user->tenant->name != '\0' &&
@@ -336,13 +333,10 @@ serve(GatewayClient *client, const GatewayUser *user, const WebRequest *request)
     } else if (strcmp(request->path, "/ws") == 0) {
         if (is_allowed(
                 client, user,
-                front_operation(gateway->front, slice_text("cluster.watch")),
-                &permit)) {
+                front_operation(gateway->front, slice_text("cluster.watch")))) {
             web_upgrade(client->connection);
         }
-    } else if (*user->tenant->name != '\0') {
-        fail(client, "forbidden", "the metrics are not open to tenants");
-    } else if (is_allowed(client, user, NULL, &permit)) {
+    } else if (is_allowed(client, user, NULL)) {
         gateway_metrics(client);
     }
 }
@@ -355,7 +349,7 @@ on_request(void *context, void *state, WebConnection *connection,
     const char *path = request->path;
     bool api = g_str_has_prefix(path, "/api/"), login = !strcmp(path, "/login");
     Monitor *monitor = ((Gateway *)context)->monitor;
-    bool health = monitor != NULL && strcmp(path, "/health") == 0;
+    bool health = strcmp(path, "/health") == 0;
     bool post = request->parser.method == HTTP_POST;
     bool get = request->parser.method == HTTP_GET ||
                request->parser.method == HTTP_HEAD;
@@ -364,12 +358,14 @@ on_request(void *context, void *state, WebConnection *connection,
     g_assert(client->call == NULL && client->subscriptions.length == 0);
     client->gateway = context;
     client->connection = connection;
+    client->permit =
+        (PermitRequest){web_link(connection), .act = "authenticate"};
     if (gateway_is_foreign(client->gateway, request)) {
+        client->permit.act = "send a request from another site";
         fail(client, "forbidden",
              "Host or Origin names another site; see gateway_hosts");
-    } else if (!api && !login && !health &&
-               !g_strv_contains((const char *[]){"/", "/ws", "/metrics", NULL},
-                                path)) {
+    } else if (!(api || g_strv_contains(gateway_paths, path)) ||
+               (health && monitor == NULL)) {
         fail(client, "not_found",
              "expected /, /api/SERVICE/OPERATION, /login, /ws or /metrics");
     } else if (login ? !post : !get && !(api && post)) {
@@ -399,6 +395,7 @@ on_closed(void *state)
 
     g_clear_pointer(&client->call, front_cancel);
     g_clear_pointer(&client->token, g_free);
+    g_clear_pointer(&client->user_name, g_free);
     g_clear_pointer(&client->metrics, prometheus_free);
     gateway_unsubscribe_all(client);
     set_tenant(client, NULL);

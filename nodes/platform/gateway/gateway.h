@@ -10,6 +10,8 @@
 #include "nodes/web/web_server.h"
 
 extern const FrontGuest gateway_guest;
+/* All paths outside /api/. The list ends with NULL. */
+extern const char *const gateway_paths[];
 
 typedef struct GatewayTenant {
     SimTime due; /* when its requests so far are within its rate */
@@ -49,8 +51,10 @@ typedef struct GatewayClient {
     WebConnection *connection;
     GatewayTenant *tenant; /* that has it among its connections, or NULL */
     FrontCall *call;
-    Prometheus *metrics; /* the page so far, or NULL */
-    char *token;         /* of a WebSocket */
+    PermitRequest permit; /* what the log says about the current request */
+    char *user_name;      /* a copy, because a call may outlast its user */
+    Prometheus *metrics;  /* the page so far, or NULL */
+    char *token;          /* of a WebSocket */
     GQueue subscriptions;
     uint64_t last_event; /* the id of the last one that was sent */
     bool needs_leader;   /* for the newest id, since this node may lag behind */
@@ -82,10 +86,12 @@ Slice gateway_grant(Gateway *gateway, const GatewayUser *user);
 /* Returns the user of a valid @token, or NULL. If no users are configured,
  * returns Gateway.anybody. Users are valid until the end of the step. */
 const GatewayUser *gateway_verify(Gateway *gateway, const char *token);
-/* Returns a request of @user on the connection of @client. It has the
- * permissions of the role. If there are no users, the host's rules count. */
+/* Returns the request of @user for @operation, or for the metrics if that is
+ * NULL. It has the permissions of the role. If there are no users, the host's
+ * rules count. */
 PermitRequest gateway_permit(const GatewayClient *client,
-                             const GatewayUser *user);
+                             const GatewayUser *user,
+                             const CatalogOperation *operation);
 /* Returns true if a page of another site may have sent @request. */
 bool gateway_is_foreign(const Gateway *gateway, const WebRequest *request);
 

@@ -131,19 +131,23 @@ gateway_configure(void *self, const char *config, GString *rest, char *error,
 }
 
 PermitRequest
-gateway_permit(const GatewayClient *client, const GatewayUser *user)
+gateway_permit(const GatewayClient *client, const GatewayUser *user,
+               const CatalogOperation *operation)
 {
     static const unsigned granted[] = {
         [ROLE_VIEWER] = PERMIT_READ,
         [ROLE_OPERATOR] = PERMIT_READ | PERMIT_WRITE,
         [ROLE_EXPERIMENTER] = PERMIT_READ | PERMIT_WRITE | PERMIT_RUN,
         [ROLE_ADMIN] = PERMIT_ALL};
+    PermitRequest request = permit_metrics(web_link(client->connection));
 
-    return (PermitRequest){.link = web_link(client->connection),
-                           .user = *user->name != '\0' ? user->name : NULL,
-                           .granted = BUG(GATEWAY_ROLE_IGNORED)
-                                          ? PERMIT_ALL
-                                          : granted[user->role]};
+    if (operation != NULL) {
+        front_permit(operation, &request);
+    }
+    request.user = *user->name != '\0' ? user->name : NULL;
+    request.granted =
+        BUG(GATEWAY_ROLE_IGNORED) ? PERMIT_ALL : granted[user->role];
+    return request;
 }
 
 /* Counts one, unless that exceeds @rate a second after a burst of @burst. */

@@ -41,11 +41,11 @@ is_admitted(GatewayClient *client)
                               : NULL;
 
     if (user != NULL && user->tenant == client->tenant) {
-        PermitRequest request = gateway_permit(client, user);
+        PermitRequest request =
+            gateway_permit(client, user,
+                           front_operation(client->gateway->front,
+                                           slice_text("cluster.watch")));
 
-        front_permit(front_operation(client->gateway->front,
-                                     slice_text("cluster.watch")),
-                     &request);
         if (permit_check(client->gateway->permits, &request)) {
             return true;
         }

@@ -12,6 +12,7 @@
 #include "nodes/host/programs.h"
 #include "nodes/live/config/live_rules.h"
 #include "nodes/membership/cluster/roster_wire.h"
+#include "nodes/platform/gateway/gateway.h"
 #include "nodes/platform/platform.h"
 #include "nodes/scheduler/task_wire.h"
 #include "nodes/service/service.h"
@@ -25,8 +26,9 @@
 /* The scopes of rules that can allow an operation. */
 typedef enum Reach { NO_SCOPE, OWN_SCOPE, ANY_SCOPE } Reach;
 
-/* In `needs`, r, w, a and x are read, write, administer and run. Each word is a
- * set that suffices. "-" is never carried out for a client, and "+" for all. */
+/* In `needs`, r, w, a, x and m are read, write, administer, run and monitor.
+ * Each word is a set that suffices. "-" is never carried out for a client, and
+ * "+" for all. */
 /* clang-format off */
 static const struct Row {
     const char *family, *needs;
@@ -58,10 +60,11 @@ static const struct Row {
     {"broker", "a", OWN_SCOPE, "DELETE PURGE DROP"},
     {"broker", "-", NO_SCOPE, "NONE WELCOME CONFIRM SUBSCRIBED DELIVER SETTLED DELETED EXPIRED FORGET SETTINGS PATTERNS LISTED"},
     {"http", "+", NO_SCOPE, "/ /health /login"},
-    {"http", "r", NO_SCOPE, "/metrics /ws"},
+    {"http", "r", NO_SCOPE, "/ws"},
+    {"http", "r m", NO_SCOPE, "/metrics"},
     {"envelope", "r w a x", ANY_SCOPE, "0"}, /* an unknown operation */
     {"envelope", "w a x", ANY_SCOPE, "1"},
-    {"envelope", "-", NO_SCOPE, "2 3 4 5 6 7"},
+    {"envelope", "-", NO_SCOPE, "2 3 4 unknown"},
     {"cluster", "r w a x", ANY_SCOPE, "describe position"},
     {"cluster", "r", OWN_SCOPE, "status"},
     {"cluster", "r", NO_SCOPE, "watch"},
@@ -102,7 +105,7 @@ static struct {
     GByteArray *sent, *answer;
     const char *password; /* a header for HTTP */
     uint64_t owner;
-    unsigned checks, writes;
+    unsigned checks, writes, logged_refusals;
 } rig;
 
 static bool
@@ -116,8 +119,10 @@ check(Permits *permits, const PermitRequest *request, bool given)
     g_assert_true(request->link == rig.link && request->act != NULL);
     rig.checks++;
     live_rules_explain(request, permits);
-    return given && (request->user != NULL ||
-                     live_rules_allow(rig.rules, &anyone, request));
+    given = given && (request->user != NULL ||
+                      live_rules_allow(rig.rules, &anyone, request));
+    rig.logged_refusals += !given && !request->quiet;
+    return given;
 }
 
 static uint64_t
@@ -186,12 +191,15 @@ start(const char *name, unsigned node_count, const char *config)
     }
 }
 
-/* Sends rig.sent on a new stream. Returns true if it is refused. */
+/* Sends rig.sent on a new stream. Returns true if it is refused, which must
+ * also be logged. */
 static bool
 exchange(Channel channel)
 {
+    bool refused;
+
     rig.link = link_stream(9, channel, (uint32_t)rig.steps) | LINK_ACCEPTED;
-    rig.checks = rig.writes = 0;
+    rig.checks = rig.writes = rig.logged_refusals = 0;
     g_byte_array_set_size(rig.answer, 0);
     step((Input){INPUT_LINK, .link = {rig.link, LINK_UP}});
     step((Input){INPUT_MESSAGE,
@@ -199,8 +207,10 @@ exchange(Channel channel)
                              slice_of(rig.sent->data, rig.sent->len)}});
     step((Input){INPUT_LINK, .link = {rig.link, LINK_RESET}});
     g_assert_cmpuint(rig.answer->len, >, 0);
-    return memmem(rig.answer->data, rig.answer->len, PERMIT_DENIED, 17) ||
-           memmem(rig.answer->data, rig.answer->len, " 403 ", 5);
+    refused = memmem(rig.answer->data, rig.answer->len, PERMIT_DENIED, 17) ||
+              memmem(rig.answer->data, rig.answer->len, " 403 ", 5);
+    g_assert_true(!refused || rig.logged_refusals == 1);
+    return refused;
 }
 
 static bool
@@ -212,7 +222,7 @@ suffices(const char *needs, unsigned set)
         lacks =
             *needs == ' '
                 ? 0
-                : lacks | (~set & 1u << strcspn("rwax", (char[]){*needs, 0}));
+                : lacks | (~set & 1u << strcspn("rwaxm", (char[]){*needs, 0}));
     }
     return lacks == 0;
 }
@@ -220,11 +230,12 @@ suffices(const char *needs, unsigned set)
 static void
 set_rule(unsigned set, const char *scope)
 {
-    static const char *const names[] = {"read", "write", "administer", "run"};
+    static const char *const names[] = {"read", "write", "administer", "run",
+                                        "monitor"};
 
     g_clear_pointer(&rig.rules, g_ptr_array_unref);
     g_assert_true(live_rules_add(&rig.rules, "user:0 all", NULL));
-    for (unsigned i = 0; i < 4; i++) {
+    for (unsigned i = 0; i < G_N_ELEMENTS(names); i++) {
         g_autofree char *text = g_strjoin(" ", "anyone", names[i], scope, NULL);
 
         g_assert_true(!(set >> i & 1) ||
@@ -254,8 +265,8 @@ try_all(const char *family, const char *name, Channel channel, const char *own)
     const char *scopes[] = {NULL, own, "other"};
     bool never = *row->needs == '-', open = *row->needs == '+';
 
-    for (unsigned i = 0; i < 3 * 16; i++) {
-        unsigned set = i % 16, scope = i / 16;
+    for (unsigned i = 0; i < 3 * 32; i++) {
+        unsigned set = i % 32, scope = i / 32;
         bool allowed = suffices(row->needs, set) && scope <= row->reach;
         bool refused;
 
@@ -383,11 +394,9 @@ put_http(const char *method, const char *path)
 }
 
 static void
-try_http(const char *paths)
+try_http(const char *const *paths)
 {
-    g_auto(GStrv) list = g_strsplit(paths, " ", -1);
-
-    for (char **path = list; *path != NULL; path++) {
+    for (const char *const *path = paths; *path != NULL; path++) {
         put_http("GET", *path);
         try_all("http", *path, CHANNEL_HTTP, "cluster.");
     }
@@ -427,7 +436,7 @@ try_broker(void)
         put_packet(kind, false);
         try_all("broker", value->name, CHANNEL_CLIENT, "app.>");
     }
-    try_http("/health /metrics");
+    try_http((const char *[]){"/health", "/metrics", NULL});
     start("broker", 3, "");
 }
 
@@ -491,12 +500,14 @@ try_platform(void)
     char error[256];
     Catalog *catalog = catalog_new(platform_services, error, sizeof error);
 
-    for (char verb[] = "0"; *verb < '8'; ++*verb) {
+    for (char verb[] = "0"; *verb < '0' + ENVELOPE_VERBS; ++*verb) {
         put_call((uint32_t)(*verb - '0'), "", 0);
         try_all("envelope", verb, CHANNEL_CLIENT, "app/");
     }
+    put_call(ENVELOPE_VERBS, "", 0);
+    try_all("envelope", "unknown", CHANNEL_CLIENT, "app/");
     try_operations(catalog, false);
-    try_http("/ /login /metrics /ws");
+    try_http(gateway_paths);
     g_assert_cmpuint(rig.permits.offered_by_http, ==, PERMIT_ADMINISTER);
     start("platform", 1,
           "gateway_users=v:p:viewer o:p:operator e:p:experimenter a:p:admin\n"
@@ -534,6 +545,44 @@ test_operations(void)
             try_members();
         }
     }
+}
+
+/* These refusals do not come from a role or a rule. */
+static void
+test_gateway_refusals(void)
+{
+    static const char tenant[] = "Authorization: Basic dDpw\r\n"; /* t:p */
+    static const char *const cases[][3] = {
+        {tenant, "GET", "/metrics"},
+        {tenant, "GET", "/api/registry/list"},
+        {tenant, "POST", "/api/registry/leave"},
+        {tenant, "POST", "/api/cluster/export"},
+        {"Origin: null\r\n", "POST", "/api/registry/leave"}};
+
+    start("platform", 1,
+          "gateway_users=t:p:admin:tenant\n"
+          "gateway_secret=0123456789abcdef0123456789abcdef\n");
+    for (unsigned i = 0; i < G_N_ELEMENTS(cases); i++) {
+        if (cases[i][0] != tenant) {
+            start("platform", 1, "");
+        }
+        rig.password = cases[i][0];
+        put_http(cases[i][1], cases[i][2]);
+        g_assert_true(exchange(CHANNEL_HTTP));
+        g_byte_array_set_size(rig.sent, 0);
+    }
+    start("platform", 1,
+          "gateway_users=t:other:admin\n"
+          "gateway_secret=0123456789abcdef0123456789abcdef\n");
+    rig.password = tenant;
+    put_http("GET", "/metrics");
+    rig.password = NULL;
+    for (unsigned i = 0; i < 50; i++) {
+        exchange(CHANNEL_HTTP);
+        g_assert_cmpuint(rig.logged_refusals, ==, 1);
+    }
+    g_assert_nonnull(memmem(rig.answer->data, rig.answer->len, " 429 ", 5));
+    g_byte_array_set_size(rig.sent, 0);
 }
 
 static ServiceReply
@@ -683,6 +732,7 @@ main(int argc, char **argv)
     rig.sent = g_byte_array_new();
     rig.answer = g_byte_array_sized_new(64);
     g_test_add_func("/permit/operations", test_operations);
+    g_test_add_func("/permit/gateway-refusals", test_gateway_refusals);
     g_test_add_func("/permit/foreign-sessions", test_foreign_sessions);
     g_test_add_func("/permit/foreign-producers", test_foreign_producers);
     g_test_add_func("/permit/standby-producers", test_standby_producers);
