@@ -12,7 +12,7 @@
         name "-realtime", isolation, ORDER_REALTIME                            \
     }
 
-/* A level, or an anomaly with the weakest level that forbids it. */
+/* A level, or an anomaly with the least isolation and order that forbid it. */
 typedef struct Row {
     const char *name;
     AnomalyIsolation isolation;
@@ -35,6 +35,8 @@ static const Row kinds[ANOMALY_COUNT] = {
                                     0},
     [ANOMALY_INTERNAL] = {"internal", ISOLATION_SNAPSHOT, 0},
     [ANOMALY_LOST_UPDATE] = {"lost-update", ISOLATION_SNAPSHOT, 0},
+    [ANOMALY_OTV] = {"OTV", ISOLATION_SNAPSHOT, 0},
+    [ANOMALY_FRACTURED_READ] = {"fractured-read", ISOLATION_SNAPSHOT, 0},
     [ANOMALY_WRONG_TOTAL] = {.name = "wrong-total"},
     [ANOMALY_NEGATIVE_VALUE] = {.name = "negative-value"},
     [ANOMALY_NIL_BALANCE] = {.name = "nil-balance"},
@@ -55,23 +57,65 @@ static const Row kinds[ANOMALY_COUNT] = {
     [ANOMALY_PRECOMMITTED_READ] = {.name = "precommitted-read"},
 };
 
+#define FRACTURED                                                              \
+    (ANOMALY_BIT(ANOMALY_OTV) | ANOMALY_BIT(ANOMALY_FRACTURED_READ))
+
 /* No level comes after a stronger one. */
-static const Row levels[] = {
-    {"read-uncommitted", ISOLATION_UNCOMMITTED, ORDER_NONE},
-    {"read-committed", ISOLATION_COMMITTED, ORDER_NONE},
-    {"snapshot-isolation", ISOLATION_SNAPSHOT, ORDER_NONE},
-    {"repeatable-read", ISOLATION_SERIAL, ORDER_NONE},
-    {"serializable", ISOLATION_SERIAL, ORDER_NONE},
-    {"strong-session-read-uncommitted", ISOLATION_UNCOMMITTED, ORDER_PROCESS},
-    {"strong-session-read-committed", ISOLATION_COMMITTED, ORDER_PROCESS},
-    {"strong-session-snapshot-isolation", ISOLATION_SNAPSHOT, ORDER_PROCESS},
-    {"strong-session-serializable", ISOLATION_SERIAL, ORDER_PROCESS},
-    {"strong-read-uncommitted", ISOLATION_UNCOMMITTED, ORDER_REALTIME},
-    {"strong-read-committed", ISOLATION_COMMITTED, ORDER_REALTIME},
-    {"strong-snapshot-isolation", ISOLATION_SNAPSHOT, ORDER_REALTIME},
-    {"strict-serializable", ISOLATION_SERIAL, ORDER_REALTIME},
-    {"strong-serializable", ISOLATION_SERIAL, ORDER_REALTIME},
+static const struct {
+    Row row;
+    uint64_t more; /* the kinds of a higher isolation that it forbids, too */
+} levels[] = {
+    {{"read-uncommitted", ISOLATION_UNCOMMITTED, ORDER_NONE}, 0},
+    {{"read-committed", ISOLATION_COMMITTED, ORDER_NONE}, 0},
+    {{"monotonic-atomic-view", ISOLATION_COMMITTED, ORDER_NONE},
+     ANOMALY_BIT(ANOMALY_OTV)},
+    {{"read-atomic", ISOLATION_COMMITTED, ORDER_NONE},
+     FRACTURED | ANOMALY_BIT(ANOMALY_INTERNAL)},
+    {{"snapshot-isolation", ISOLATION_SNAPSHOT, ORDER_NONE}, 0},
+    {{"repeatable-read", ISOLATION_SERIAL, ORDER_NONE}, 0},
+    {{"serializable", ISOLATION_SERIAL, ORDER_NONE}, 0},
+    {{"strong-session-read-uncommitted", ISOLATION_UNCOMMITTED, ORDER_PROCESS},
+     0},
+    {{"strong-session-read-committed", ISOLATION_COMMITTED, ORDER_PROCESS}, 0},
+    {{"strong-session-snapshot-isolation", ISOLATION_SNAPSHOT, ORDER_PROCESS},
+     0},
+    {{"strong-session-serializable", ISOLATION_SERIAL, ORDER_PROCESS}, 0},
+    {{"strong-read-uncommitted", ISOLATION_UNCOMMITTED, ORDER_REALTIME}, 0},
+    {{"strong-read-committed", ISOLATION_COMMITTED, ORDER_REALTIME}, 0},
+    {{"strong-snapshot-isolation", ISOLATION_SNAPSHOT, ORDER_REALTIME}, 0},
+    {{"strict-serializable", ISOLATION_SERIAL, ORDER_REALTIME}, 0},
 };
+
+/* Other names that Elle has for levels and anomalies. */
+static const char *const aliases[][2] = {
+    {"PL-1", "read-uncommitted"},
+    {"PL-2", "read-committed"},
+    {"PL-SI", "snapshot-isolation"},
+    {"PL-2.99", "repeatable-read"},
+    {"PL-3", "serializable"},
+    {"conflict-serializable", "serializable"},
+    {"PL-SS", "strict-serializable"},
+    {"strong-serializable", "strict-serializable"},
+    {"dirty-update", "G1a"},
+};
+
+/* Returns true if @given means @name. Without predicates, "-item" in the name
+ * of a cycle makes no difference. */
+static bool
+is_name(const char *given, const char *name)
+{
+    g_autoptr(GString) left = g_string_new(given);
+    g_autoptr(GString) right = g_string_new(name);
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(aliases); i++) {
+        if (strcmp(given, aliases[i][0]) == 0) {
+            g_string_assign(left, aliases[i][1]);
+        }
+    }
+    g_string_replace(left, "-item", "", 1);
+    g_string_replace(right, "-item", "", 1);
+    return g_string_equal(left, right);
+}
 
 static bool
 includes(const Row *strong, const Row *weak)
@@ -89,6 +133,13 @@ forbidden_by(const Row *level, unsigned last)
         found |= includes(level, &kinds[kind]) ? ANOMALY_BIT(kind) : 0;
     }
     return found;
+}
+
+static uint64_t
+forbidden_at(unsigned level)
+{
+    return forbidden_by(&levels[level].row, ANOMALY_FRACTURED_READ) |
+           levels[level].more;
 }
 
 const char *
@@ -110,8 +161,8 @@ uint64_t
 anomaly_kind_of_level(const char *name)
 {
     for (unsigned i = 0; i < G_N_ELEMENTS(levels); i++) {
-        if (strcmp(levels[i].name, name) == 0) {
-            return forbidden_by(&levels[i], ANOMALY_LOST_UPDATE);
+        if (is_name(name, levels[i].row.name)) {
+            return forbidden_at(i);
         }
     }
     return 0;
@@ -123,12 +174,12 @@ anomaly_kind_named(const char *name)
     if (strcmp(name, "G1") == 0) {
         return anomaly_kind_of_level("read-committed");
     }
-    name = strcmp(name, "G2") == 0 ? "G2-item" : name;
     for (unsigned kind = 0; kind < ANOMALY_COUNT; kind++) {
-        if (strcmp(kinds[kind].name, name) == 0) {
+        if (is_name(name, kinds[kind].name)) {
             return kind < ANOMALY_GARBAGE_READ
                        ? forbidden_by(&kinds[kind], kind)
-                       : ANOMALY_BIT(kind);
+                   : kind == ANOMALY_FRACTURED_READ ? FRACTURED
+                                                    : ANOMALY_BIT(kind);
         }
     }
     return 0;
@@ -142,14 +193,13 @@ anomaly_kind_weakest(uint64_t found)
     unsigned count = 0;
 
     for (unsigned i = 0; i < G_N_ELEMENTS(levels); i++) {
-        bool weakest = fails[i] =
-            (forbidden_by(&levels[i], ANOMALY_LOST_UPDATE) & found) != 0;
+        bool weakest = fails[i] = (forbidden_at(i) & found) != 0;
 
         for (unsigned k = 0; k < i; k++) {
-            weakest &= !(fails[k] && includes(&levels[i], &levels[k]));
+            weakest &= !(fails[k] && (forbidden_at(k) & ~forbidden_at(i)) == 0);
         }
         if (weakest) {
-            names[count++] = levels[i].name;
+            names[count++] = levels[i].row.name;
         }
     }
     return names;

@@ -38,7 +38,9 @@ typedef enum AnomalyKind {
     ANOMALY_FUTURE_READ,
     ANOMALY_INCOMPATIBLE_ORDER,
     ANOMALY_INTERNAL,
-    ANOMALY_LOST_UPDATE, /* the last that has a level */
+    ANOMALY_LOST_UPDATE,
+    ANOMALY_OTV,            /* observed transaction vanishes */
+    ANOMALY_FRACTURED_READ, /* the last that has a level */
     ANOMALY_WRONG_TOTAL,
     ANOMALY_NEGATIVE_VALUE,
     ANOMALY_NIL_BALANCE,

@@ -7,12 +7,18 @@
 #include "sim/anomalies/anomalies_private.h"
 #include "sim/util/one_line.h"
 
+#define LEVELS                                                                 \
+    "an anomaly or a level that it can judge: read-uncommitted, "              \
+    "read-committed, snapshot-isolation, serializable (these also after "      \
+    "strong- or strong-session-), monotonic-atomic-view, read-atomic, "        \
+    "repeatable-read or strict-serializable"
+
 static const struct {
     const AnomalyModel *model;
     const char *options; /* for messages */
 } rows[] = {
-    {&transactions_list_append, NULL},
-    {&transactions_rw_register, NULL},
+    {&transactions_list_append, LEVELS},
+    {&transactions_rw_register, LEVELS},
     {&bank_model, "total-amount=N or allow-negative-balances"},
     {&set_full_model, "linearizable"},
     {&long_fork_model, "group-size=N"},
@@ -86,16 +92,13 @@ anomaly_options_parse(const char *text, AnomalyOptions *options, GError **error)
                          .any_name = model->any_name,
                          .forbidden = model->has_levels ? 0 : ~model->allowed};
     for (char **word = words; *word != NULL; word++) {
-        if (!take_option(options, *word, &of_levels)) {
+        if (*g_strstrip(*word) != '\0' &&
+            !take_option(options, *word, &of_levels)) {
             g_autofree char *shown = one_line(*word);
 
             g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
                         "found the option '%s' for model %s, expected %s",
-                        shown, model->name,
-                        rows[row].options
-                            ?: "an anomaly or a level, such as read-committed, "
-                               "snapshot-isolation, serializable or "
-                               "strict-serializable");
+                        shown, model->name, rows[row].options);
             return false;
         }
     }

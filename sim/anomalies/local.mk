@@ -14,6 +14,6 @@ libsim_a_SOURCES += %D%/long_fork_model.c
 libsim_a_SOURCES += %D%/set_full_model.c
 libsim_a_SOURCES += %D%/term.c %D%/term.h
 libsim_a_SOURCES += %D%/transactions.c %D%/transactions.h
-libsim_a_SOURCES += %D%/transactions_edges.c
+libsim_a_SOURCES += %D%/transactions_atomic.c %D%/transactions_edges.c
 
 EXTRA_DIST += %D%/README.md

@@ -284,7 +284,7 @@ take_read(Anomalies *anomalies, uint32_t op, const Slice *parts)
     }
     key->read = number;
     key->appended = 0;
-    *ITEM(state->reads, TxnRead, read) = (TxnRead){op, number, 0};
+    *ITEM(state->reads, TxnRead, read) = (TxnRead){.op = op, .version = number};
     return true;
 }
 

@@ -17,7 +17,7 @@ typedef struct TxnVersion {
     uint32_t reader; /* the first transaction that saw it, or 0 */
     uint32_t stamp;  /* the last TxnRead that saw it */
     uint32_t before; /* the writer's previous version of this key */
-    uint32_t update; /* the first version whose writer had read this one */
+    uint32_t update; /* a later version whose writer read from `writer` */
     /* Lists: the next version. Registers: one that a process met later. */
     uint32_t next;
     uint32_t place;    /* lists: its position, from 1; 0: not known */
@@ -41,7 +41,8 @@ typedef struct TxnKey {
 
 typedef struct TxnRead {
     uint32_t op, version;
-    uint32_t own; /* the last version of this key that `op` wrote */
+    uint32_t own;    /* the last version of this key that `op` wrote */
+    uint32_t before; /* the previous read of this key by `op`, or 0 */
 } TxnRead;
 
 typedef struct Transactions {
@@ -70,6 +71,9 @@ key_at(const Transactions *state, uint32_t key)
 /* Returns "[..., 5] from key 2" or "5 from key 2" for a read of @version. The
  * caller frees it. */
 char *transactions_read_text(Anomalies *anomalies, uint32_t version);
+/* Reports fractured reads, and completes TxnVersion.update and TxnRead.before.
+ * Call it once, when AnomalyOp.committed is final. */
+void transactions_atomic_check(Anomalies *anomalies);
 /* AnomalyModel.finish of both models. */
 const char *transactions_edges_finish(Anomalies *anomalies, bool whole);
 

@@ -33,7 +33,7 @@ explain(Anomalies *anomalies, const Dependency *edge)
                                value, edge->to, read);
     }
     if (edge->kind == DEPENDENCY_RW) {
-        return g_strdup_printf("T%u read %s, and T%u %s %s after that%s",
+        return g_strdup_printf("T%u read %s, and missed that T%u %s %s%s",
                                edge->from, read, edge->to, verb, later,
                                proofs[edge->order]);
     }
@@ -179,7 +179,7 @@ is_external(const Anomalies *anomalies, const TxnRead *read)
            !version->intermediate;
 }
 
-/* A register's version is followed by one whose writer read it first. If
+/* A register's version is followed by one whose writer saw its writer. If
  * processes keep their order, it is also followed by those that they met next.
  */
 static void
@@ -355,6 +355,9 @@ transactions_edges_finish(Anomalies *anomalies, G_GNUC_UNUSED bool whole)
             judged = true;
         }
     }
+    if (!state->lists) {
+        transactions_atomic_check(anomalies);
+    }
     for (uint32_t i = 1; i <= state->keys->count; i++) {
         order_versions(&graph, key_at(state, i));
     }
@@ -376,5 +379,10 @@ transactions_edges_finish(Anomalies *anomalies, G_GNUC_UNUSED bool whole)
     }
     dependency_graph_add_orders(&graph);
     dependency_cycles_find(&graph);
+    /* A fractured read of lists always shows as another anomaly, too. */
+    if (state->lists && (anomalies->result.found &
+                         anomaly_kind_of_level("snapshot-isolation")) != 0) {
+        transactions_atomic_check(anomalies);
+    }
     return judged ? NULL : "no transaction read a key that was written";
 }

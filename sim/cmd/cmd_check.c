@@ -112,6 +112,8 @@ parse(int argc, char **argv, Question *question, int *status)
          "long-fork: the number of keys in each read (default: any)", "N"},
         {"linearizable", 0, 0, G_OPTION_ARG_NONE, &question->linearizable,
          "set-full: forbid stale reads", NULL},
+        {"verbose", 'v', G_OPTION_FLAG_HIDDEN, G_OPTION_ARG_NONE,
+         &question->json, NULL, NULL},
         IGNORED("cycle-search-timeout", 's'),
         IGNORED("max-plot-bytes", 'b'),
         IGNORED("max-transfer", 0),
@@ -132,7 +134,8 @@ parse(int argc, char **argv, Question *question, int *status)
          "2 GiB)",
          "SIZE"},
         {"svg", 0, 0, G_OPTION_ARG_FILENAME, &question->svg,
-         "draw the operations that cannot be ordered", "FILE"},
+         "draw the operations that cannot be ordered, or the first anomaly",
+         "FILE"},
         {"json", 0, 0, G_OPTION_ARG_NONE, &question->json,
          "print one JSON object and nothing else", NULL},
         {"quiet", 'q', 0, G_OPTION_ARG_NONE, &question->quiet,
@@ -367,22 +370,23 @@ options_of(const Question *question, Check *check, LinearOptions *options)
     g_autofree char *model = model_text(question, check->origin);
     GError *error = NULL;
     uint64_t time = 600 * SIM_S, memory = MEMORY_DEFAULT;
+    bool bad_time =
+        time_limit != NULL && !quantity_duration(time_limit, &time, &error);
 
-    if ((time_limit != NULL && !quantity_duration(time_limit, &time, &error)) ||
-        (memory_limit != NULL &&
-         !quantity_size(memory_limit, &memory, &error))) {
+    if (bad_time || (memory_limit != NULL &&
+                     !quantity_size(memory_limit, &memory, &error))) {
         command_complain("check", "%s: %s",
-                         time_limit != NULL && memory == MEMORY_DEFAULT &&
-                                 !quantity_duration(time_limit, &time, NULL)
-                             ? "--time-limit"
-                             : "--memory-limit",
+                         bad_time ? "--time-limit" : "--memory-limit",
                          error->message);
         g_error_free(error);
         return false;
     }
     check->model = linear_models_find(model, &error);
     if (check->model == NULL) {
-        command_complain("check", "--model: %s", error->message);
+        bool named = g_strcmp0(model, question->model) == 0;
+
+        command_complain("check", "%s%s", named ? "--model: " : "",
+                         error->message);
         g_error_free(error);
         return false;
     }
@@ -599,6 +603,12 @@ append_verdict(GString *text, const Check *check)
                                "and --memory-limit)\n",
                                check->why, counts->unknown,
                                counts->unknown == 1 ? " was" : "s were");
+        if (counts->reached_line > 0) {
+            g_string_append_printf(text,
+                                   "the search came as far as line %" PRIu64
+                                   " of %" PRIu64 "\n",
+                                   counts->reached_line, check->lines);
+        }
     }
 }
 
@@ -617,6 +627,9 @@ print_json(const Check *check, const char *svg)
     MEMBER("verdict", string, verdicts[check->verdict]);
     if (check->verdict == LINEAR_UNKNOWN) {
         MEMBER("why", string, check->why);
+    }
+    if (counts->reached_line > 0) {
+        MEMBER("reached_line", int, (gint64)counts->reached_line);
     }
     if (check->direct != NULL) {
         anomaly_text_json(json, linear_anomalies(check->linear));

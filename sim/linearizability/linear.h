@@ -84,6 +84,9 @@ typedef struct LinearCounts {
     uint64_t pieces;       /* parts that were checked separately */
     unsigned bad, unknown; /* numbers of keys */
     size_t memory;         /* the most memory in bytes */
+    /* The first return that the search of the first unknown key did not get
+     * past; 0: none. */
+    uint64_t reached_line;
 } LinearCounts;
 
 /* Returns how many operations have no known outcome: they ended with an info,

@@ -20,7 +20,8 @@
 #define MOST   20u
 #define LETTER 7 /* width of one in a label, at most */
 #define BOLD   8
-#define LONG   48 /* letters of a label */
+#define DRAWN  40u /* bars, beside the one that no order explains */
+#define LONG   48  /* letters of a label */
 
 /* What a bar says stands above it, where it does not touch its neighbours'. */
 typedef struct Label {
@@ -87,9 +88,20 @@ linear_draw_first(const Linear *linear)
 char *
 linear_draw(const LinearFailure *failure)
 {
-    Draw draw = {.failure = failure, .out = g_string_new(NULL)};
+    g_autoptr(GArray) bars = g_array_new(FALSE, FALSE, sizeof(LinearBar));
+    LinearFailure drawn = *failure;
+    Draw draw = {.failure = &drawn, .out = g_string_new(NULL)};
     int bottom;
 
+    for (unsigned i = 0; i < failure->bars->len; i++) {
+        const LinearBar *bar = &g_array_index(failure->bars, LinearBar, i);
+
+        if (bar->last || i + DRAWN >= failure->bars->len) {
+            g_array_append_val(bars, *bar);
+        }
+    }
+    drawn.bars = bars;
+    drawn.left_out += failure->bars->len - bars->len;
     draw.times = g_array_new(FALSE, FALSE, sizeof(SimTime));
     draw.xs = g_array_new(FALSE, FALSE, sizeof(int));
     draw.processes = g_array_new(FALSE, FALSE, sizeof(uint64_t));

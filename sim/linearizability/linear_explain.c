@@ -47,6 +47,7 @@ typedef struct Explain {
 static bool is_bad(Explain *explain, uint32_t limit);
 static void find_prefix(Explain *explain);
 static void loosen(Explain *explain);
+static void leave_out_holds(Explain *explain);
 static void leave_out_values(Explain *explain);
 static GArray *find_values(const Explain *explain, uint32_t *value_of);
 static void loosen_reads(Explain *explain, GArray *ended);
@@ -88,6 +89,9 @@ linear_explain(const LinearModel *model, LinearTools *tools,
     explain.maker = g_new(uint32_t, part->operations->len + 1);
     memset(explain.maker, 0xff, (part->operations->len + 1) * sizeof(uint32_t));
     find_prefix(&explain);
+    if (model == &linear_models_mutex || model == &linear_models_fenced_lock) {
+        leave_out_holds(&explain);
+    }
     if (is_queue(model)) {
         leave_out_values(&explain);
     } else {
@@ -187,7 +191,7 @@ loosen(Explain *explain)
     for (uint32_t i = 0; i < explain->part->operations->len; i++) {
         const Operation *operation = operation_at(explain->part, i);
 
-        if (operation->state == OPERATION_OK &&
+        if (operation->state == OPERATION_OK && !explain->loose[i] &&
             operation->ended < explain->limit) {
             unsigned at = ended->len;
 
@@ -220,6 +224,39 @@ loosen(Explain *explain)
         }
     }
     g_array_free(ended, TRUE);
+}
+
+/* Any earlier release of a lock could explain the last acquire, so loosen()
+ * would keep every acquire. Leaves out each acquire together with the release
+ * by the same process, if the rest still fails first at the same return. */
+static void
+leave_out_holds(Explain *explain)
+{
+    const Part *part = explain->part;
+    g_autoptr(GHashTable) holds = g_hash_table_new(NULL, NULL); /* by process */
+
+    /* LinearEnd.used refers to the infos of earlier pieces, so they stay. */
+    for (unsigned i = g_array_index(part->from, LinearEnd, 0).count;
+         i < part->operations->len; i++) {
+        const Operation *operation = operation_at(part, i);
+        gpointer process = (gpointer)operation->process, acquire;
+
+        if (operation->state == OPERATION_GONE ||
+            operation->called > explain->limit ||
+            operation->ended == explain->limit) {
+            continue;
+        }
+        if (strcmp(operation->function, "acquire") == 0) {
+            g_hash_table_insert(holds, process, &explain->loose[i]);
+        } else if (g_hash_table_steal_extended(holds, process, NULL,
+                                               &acquire)) {
+            *(uint8_t *)acquire = explain->loose[i] = LEFT_OUT;
+        }
+    }
+    if (!is_bad(explain, explain->limit) ||
+        is_bad(explain, explain->limit - 1)) {
+        memset(explain->loose, 0, part->operations->len);
+    }
 }
 
 /* Without all that was done to some value what is left of an order for a queue
@@ -517,7 +554,8 @@ choose(const Explain *explain, uint8_t *shown)
         for (unsigned k = 0; odd->call.has_needs && k < length; k++) {
             const Operation *other = operation_at(part, k);
 
-            if (other->state != OPERATION_GONE && other->call.has_gives &&
+            if (other->state != OPERATION_GONE &&
+                explain->loose[k] != LEFT_OUT && other->call.has_gives &&
                 other->call.gives == odd->call.needs &&
                 other->called < odd->ended && !shown[k] && count < BARS_MAX) {
                 shown[k] = SOURCE;

@@ -243,6 +243,21 @@ check_rest(Linear *linear, Part *part)
     }
 }
 
+/* Returns the line of the return at @place, or 0 if there is none. */
+static uint64_t
+line_of_return(const Part *part, uint32_t place)
+{
+    for (unsigned i = 0; i < part->operations->len; i++) {
+        const Operation *operation =
+            &g_array_index(part->operations, Operation, i);
+
+        if (operation->state == OPERATION_OK && operation->ended == place) {
+            return operation->end_line;
+        }
+    }
+    return 0;
+}
+
 static void
 settle(Linear *linear, Part *part, LinearVerdict verdict)
 {
@@ -253,6 +268,8 @@ settle(Linear *linear, Part *part, LinearVerdict verdict)
         linear->counts.unknown++;
         if (linear->why == NULL) {
             linear->why = linear_search_why(linear->search);
+            linear->counts.reached_line =
+                line_of_return(part, linear_search_furthest(linear->search));
         }
     } else if (verdict == LINEAR_BAD) {
         linear->counts.bad++;

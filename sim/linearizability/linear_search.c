@@ -354,8 +354,9 @@ add_info(LinearSearch *search, Frame *frame, uint32_t info)
         !linear_search_seen(search, choice.next)) {
         return;
     }
-    if (frame->by_info && step(search, frame->before, info, &without) &&
-        without == choice.next) {
+    if (frame->by_info && (choice.next == frame->before ||
+                           (step(search, frame->before, info, &without) &&
+                            without == choice.next))) {
         return;
     }
     g_array_append_val(search->choices, choice);

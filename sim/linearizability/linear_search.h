@@ -23,7 +23,7 @@
  *   makes a difference: if the next operation would give the same result
  *   without it, it is left out. And a configuration fails if another one with
  *   the same state and fewer used infos has failed, because that one still had
- *   all of these infos.
+ *   all of these infos. Two infos in a row that undo each other are left out.
  * - If the search leaves a state that some operation still needs, and no
  *   remaining operation can restore it, it goes back at once.
  * - In a queue, the order in which items come out shows the order in which

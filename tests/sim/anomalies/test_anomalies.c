@@ -50,7 +50,19 @@ static const struct {
      "pass G-single-process"},
     {A ":snapshot-isolation",
      "0 O txn [[:append 1 1] [:append 2 1]];1 O txn [[:r 1 [1]] [:r 2 []]]",
-     "fail G-single"},
+     "fail G-single OTV"},
+#define BOTH "0 N txn [[:w 1 1] [:w 2 1]];"
+    {R ":monotonic-atomic-view", BOTH "1 O txn [[:r 1 nil] [:r 2 1]]",
+     "pass G-single fractured-read"},
+    {R ":PL-2,G-single-item", BOTH "1 O txn [[:r 1 nil] [:r 2 1]]",
+     "fail G-single fractured-read"},
+    {R ":PL-2,fractured-read", BOTH "1 O txn [[:r 2 1] [:r 1 nil]]",
+     "fail G-single OTV"},
+    {R, BOTH "1 N txn [[:w 1 2] [:w 2 2]];2 O txn [[:r 1 1] [:r 2 2]]",
+     "fail fractured-read"},
+    {R,
+     BOTH "1 i txn [];2 O txn [[:r 1 1] [:w 2 2]];1 o txn [[:r 2 1] [:w 1 2]]",
+     "fail G2-item"},
     {A ":snapshot-isolation",
      "0 O txn [[:append 1 1]];1 O txn [[:append 2 1]];2 O txn [[:r 1 [1]] [:r "
      "2 []]];3 O txn [[:r 1 []] [:r 2 [1]]]",
@@ -205,6 +217,27 @@ START_TEST(long_queue)
     }
     text = expand(g_string_append(events, ";0 O dequeue 0")->str);
     linear = judge_text("unordered-queue", limits, text->str, NULL);
+    ck_assert_int_eq(linear_finish(linear), LINEAR_BAD);
+    linear_free(linear);
+}
+END_TEST
+
+/* The search does not try unanswered acquires and releases that cancel out. */
+START_TEST(unanswered_locks)
+{
+    g_autoptr(GString) events = g_string_new(NULL);
+    g_autoptr(GString) text = NULL;
+    LinearLimits limits = {.steps = 5000, .memory = SIZE_MAX};
+    Linear *linear;
+
+    for (unsigned i = 1; i < 200; i++) {
+        g_string_append_printf(
+            events,
+            "0 N acquire nil;0 N release nil;1 O acquire %u;1 O release %u;", i,
+            i);
+    }
+    text = expand(g_string_append(events, "1 O acquire 1")->str);
+    linear = judge_text("fenced-lock", limits, text->str, NULL);
     ck_assert_int_eq(linear_finish(linear), LINEAR_BAD);
     linear_free(linear);
 }
@@ -472,7 +505,7 @@ START_TEST(as_every_order)
            found, bad, rounds);
     ck_assert_uint_ge(bad, rounds / 50);
     ck_assert_uint_le(bad, rounds - rounds / 10);
-    ck_assert_uint_ge(found, bad * 7 / 10);
+    ck_assert_uint_ge(found, bad * 85 / 100);
 }
 END_TEST
 
@@ -483,6 +516,7 @@ main(void)
 
     tcase_add_loop_test(tests, verdict_and_names, 0, G_N_ELEMENTS(rows));
     tcase_add_test(tests, cut);
+    tcase_add_test(tests, unanswered_locks);
     tcase_add_test(tests, long_queue);
     tcase_add_loop_test(tests, stopped, 0, 2);
     tcase_add_loop_test(tests, as_every_order, 0, KAFKA + 1);

@@ -17,7 +17,7 @@ EOF
 expect 1 "$seedbed" check -m list-append skew.edn --svg skew.svg
 says '^G2-item \(not repeatable-read\): each of 2 transactions must come before'
 says '^  T2, process 1, lines 2 to 4, ok: '
-says '^    before T1 \(rw\): T2 read \[\] from key :y, and T1 appended 1 after that$'
+says '^    before T1 \(rw\): T2 read \[\] from key :y, and missed that T1 appended 1$'
 says '^skew.edn: not valid by model list-append \(2 operations on 2 keys'
 grep -q 'T2 appended &quot;&lt;a&gt;&quot;' skew.svg || fail "no cycle in the picture"
 expect 0 "$seedbed" check -m list-append skew.edn --consistency snapshot-isolation
@@ -31,14 +31,60 @@ says '"relation" *: *"rw"'
 expect 254 "$seedbed" check -m rw-register skew.edn
 complains 'seedbed check: skew.edn:1: model rw-register expects a list of ["r", key, result] and ["w", key, value]'
 expect 254 "$seedbed" check -m list-append skew.edn -c causal
-complains "seedbed check: --model: found the option 'causal' for model list-append, expected an anomaly or a level, such as read-committed, snapshot-isolation, serializable or strict-serializable"
+complains "seedbed check: found the option 'causal' for model list-append, expected an anomaly or a level that it can judge: read-uncommitted, read-committed, snapshot-isolation, serializable (these also after strong- or strong-session-), monotonic-atomic-view, read-atomic, repeatable-read or strict-serializable"
 expect 254 "$seedbed" check skew.edn -c serializable
-complains "seedbed check: --model: found 'serializable', but model kv has no options"
+complains "seedbed check: found 'serializable', but model kv has no options"
 expect 254 "$seedbed" check -m list-append skew.edn --independent
 expect 2 "$seedbed" check -m list-append skew.edn --memory-limit "1 KiB"
 says '^the memory limit was reached after 2 operations, while '
 head -2 skew.edn >open.edn
 expect 2 "$seedbed" check -m list-append open.edn
+
+expect 0 "$seedbed" check -m list-append skew.edn -v -c 'read-atomic, PL-SI' -a ''
+json verdict
+sed 's/:r :x \[\]/:r :x []] [:r :x ["<a>"]/' skew.edn >fractured.edn
+expect 1 "$seedbed" check -m list-append fractured.edn -c read-atomic
+says '^fractured-read \(not read-atomic\): T1 saw T2 when it read \["<a>"\] from key :x, but missed'
+says '^weakest level that fails: read-atomic$'
+
+# Prints 1000 pairs of operations. Each argument is "f value", with @ for a number.
+pairs() {
+    awk -v a="$1" -v b="$2" 'BEGIN {
+        for (i = 0; i < 4000; i++) {
+            op = i % 4 < 2 ? a : b; gsub(/@/, int(i / 4), op); sub(/ /, " :value ", op)
+            printf "{:process %d :type :%s :f :%s}\n", i / 2 % 2, i % 2 ? "ok" : "invoke", op
+        } }'
+}
+# Each model ends as unknown at each limit, and says how far it came.
+while IFS='|' read -r model first second; do
+    pairs "$first" "$second" >long.edn
+    expect 2 "$seedbed" check -m "$model" long.edn --memory-limit "16 KiB"
+    says '^the memory limit was reached; the rest after line [1-9]'
+    expect 2 "$seedbed" check -m "$model" long.edn --time-limit "0 s"
+    says 'the rest after line [1-9]|the search came as far as line [1-9][0-9]* of 4000'
+done <<EOF
+list-append|txn [[:append @ 1]]|txn [[:r @ [1]]]
+rw-register|txn [[:w 1 @]]|txn [[:r 1 @]]
+long-fork|txn [[:w @ 1]]|txn [[:r @ 1]]
+bank|transfer nil|read [1 2]
+set-full|add @|read [0]
+kafka|send [[:send 1 [@ @]]]|poll [[:poll {1 [[@ @]]}]]
+mutex|acquire nil|release nil
+fenced-lock|acquire @|release @
+unordered-queue|enqueue 1|dequeue 1
+EOF
+
+# One release is missing. If other processes release the lock, all
+# acquires are suspects, but the picture has only the last ones.
+pairs 'acquire @' 'release nil' | sed 399,400d >others.edn
+sed 's/process 1/process 0/' others.edn >holders.edn
+for model in mutex fenced-lock; do
+    expect 1 "$seedbed" check -m $model holders.edn
+    says 'these 2 operations cannot be ordered'
+    says 'acquire .* lines 397, 398$'
+done
+expect 1 "$seedbed" check -m mutex others.edn --svg lock.svg
+[ "$(grep -c '<title>' lock.svg)" -eq 40 ] || fail "expected 40 bars in the picture"
 
 # Each key is a bank of its own.
 cat >banks.jsonl <<EOF

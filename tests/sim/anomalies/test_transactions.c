@@ -24,12 +24,16 @@ typedef struct Txn {
     HistoryType outcome;
 } Txn;
 
+/* Which reads must show a transaction once one read has shown it. */
+typedef enum View { VIEW_NONE, VIEW_LATER, VIEW_ALL } View;
+
 typedef struct World {
     bool lists;
     Txn txns[TXNS];
     unsigned count;
     AnomalyIsolation isolation;
     AnomalyOrder order;
+    View view;
     State states[TXNS + 1]; /* after so many commits */
     const Txn *commits[TXNS];
 } World;
@@ -88,6 +92,59 @@ reads_committed(const World *world, const Txn *txn, unsigned place)
     return true;
 }
 
+/* Returns the first state up to @place that @read fits, else @place + 1. */
+static unsigned
+first_state(const World *world, const Part *read, unsigned place)
+{
+    unsigned k = 0;
+
+    while (k <= place && world->states[k].keys[read->key] != read->value) {
+        k++;
+    }
+    return k;
+}
+
+/* No read is older than a write of a transaction that another read saw. */
+static bool
+sees_whole(const World *world, const Txn *txn, unsigned place)
+{
+    for (unsigned i = 0; i < txn->count * txn->count; i++) {
+        const Part *a = &txn->parts[i / txn->count],
+                   *b = &txn->parts[i % txn->count];
+        unsigned seen = first_state(world, a, place);
+
+        if (!a->writes && !b->writes && (a < b || world->view == VIEW_ALL) &&
+            seen <= place && first_state(world, b, place) < seen &&
+            world->states[seen].keys[b->key] !=
+                world->states[seen - 1].keys[b->key]) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* All reads of a key fit one state, followed by the transaction's writes. */
+static bool
+repeats_reads(const World *world, const Txn *txn, unsigned place)
+{
+    unsigned never = ~0u; /* one bit for each key */
+
+    for (unsigned k = 0; k <= place; k++) {
+        State state = world->states[k];
+        unsigned wrong = 0;
+
+        for (const Part *part = txn->parts; part < txn->parts + txn->count;
+             part++) {
+            if (!part->writes && state.keys[part->key] != part->value) {
+                wrong |= 1u << part->key;
+            }
+            apply(world, &state, part);
+        }
+        never &= wrong;
+    }
+    return never == 0;
+}
+
 static bool
 may_commit(const World *world, const Txn *txn, unsigned place)
 {
@@ -95,7 +152,9 @@ may_commit(const World *world, const Txn *txn, unsigned place)
         return true;
     }
     if (world->isolation == ISOLATION_COMMITTED) {
-        return reads_committed(world, txn, place);
+        return reads_committed(world, txn, place) &&
+               (world->view == VIEW_NONE || sees_whole(world, txn, place)) &&
+               (world->view != VIEW_ALL || repeats_reads(world, txn, place));
     }
     for (unsigned snapshot = place;; snapshot--) {
         State state = world->states[snapshot];
@@ -184,7 +243,8 @@ execute(World *world, Txn *txn, Stream *dice, State *shown, unsigned *count)
     for (unsigned i = 0; i < txn->count; i++) {
         Part *part = &txn->parts[i];
 
-        if (stream_below(dice, i == 0 ? 2 : 12) == 0) {
+        if (stream_below(dice, i == 0 || world->view != VIEW_NONE ? 2 : 12) ==
+            0) {
             view = shown[stream_below(dice, *count)];
         }
         part->value = part->writes ? part->value : view.keys[part->key];
@@ -254,17 +314,21 @@ START_TEST(as_every_order)
                                          "strong-session-serializable",
                                          "strong-read-committed",
                                          "strong-snapshot-isolation",
-                                         "strict-serializable"};
-    bool lists = _i < 9;
+                                         "strict-serializable",
+                                         "monotonic-atomic-view",
+                                         "read-atomic"};
+    bool lists = _i % 2 == 0;
+    unsigned level = (unsigned)_i / 2, base = level < 9 ? level : 0;
     g_autofree char *model = g_strdup_printf(
-        "%s:%s", lists ? "list-append" : "rw-register", levels[_i % 9]);
+        "%s:%s", lists ? "list-append" : "rw-register", levels[level]);
     unsigned rounds = judge_text_rounds(500), bad = 0, found = 0;
     Stream dice = {4711, (uint64_t)_i << 32};
 
     for (unsigned round = 0; round < rounds; round++) {
         World world = {.lists = lists,
-                       .isolation = ISOLATION_COMMITTED + (unsigned)_i % 3,
-                       .order = (unsigned)_i % 9 / 3};
+                       .isolation = ISOLATION_COMMITTED + base % 3,
+                       .order = base / 3,
+                       .view = level < 9 ? VIEW_NONE : level - 8};
         bool final = round % 2 == 0;
         g_autoptr(GString) text = make_history(&world, &dice, final);
         bool valid = has_order(&world, 0, 0);
@@ -291,6 +355,6 @@ main(void)
 {
     TCase *tests = tcase_create("random");
 
-    tcase_add_loop_test(tests, as_every_order, 0, 18);
+    tcase_add_loop_test(tests, as_every_order, 0, 22);
     return judge_text_main("transactions", tests);
 }
