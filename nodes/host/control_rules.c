@@ -2,6 +2,7 @@
 /* The rules of node.h and effects.h for effects. They apply on both sides of a
  * process border. */
 #include "nodes/cold.h"
+#include "nodes/maelstrom_wire.h"
 #include "nodes/host/control.h"
 #include "nodes/ports.h"
 
@@ -99,7 +100,8 @@ check_send(const Effect *effect)
         return "a channel out of range";
     }
     if (!link_is_stream(effect->send.link) &&
-        effects_parts_size(effect) > DATAGRAM_MAX) {
+        effects_parts_size(effect) >
+            maelstrom_wire_datagram_max(effect->send.channel)) {
         return "a datagram that is too large";
     }
     return check_link(effect->send.link);

@@ -96,6 +96,24 @@ push_string(lua_State *lua, Slice token)
         json_tokens_unescape(token, luaL_buffinitsize(lua, &text, token.size)));
 }
 
+/* The second argument of decode() is the prefix for large integers, or nil. */
+static void
+push_number(lua_State *lua, const JsonTokens *reader, Slice token)
+{
+    const char *text =
+        lua_pushlstring(lua, (const char *)token.data, token.size);
+    size_t size = lua_stringtonumber(lua, text);
+
+    if (size > 0 && !lua_isinteger(lua, -1) &&
+        lua_type(lua, 2) == LUA_TSTRING && strpbrk(text, ".eE") == NULL) {
+        lua_pop(lua, 1);
+        lua_pushfstring(lua, "%s%s", lua_tostring(lua, 2), text);
+    }
+    json_tokens_expect(reader, size > 0 && isfinite(lua_tonumber(lua, -1)),
+                       "a smaller number");
+    lua_remove(lua, -2);
+}
+
 static void
 read_value(lua_State *lua, JsonTokens *reader)
 {
@@ -121,12 +139,7 @@ read_value(lua_State *lua, JsonTokens *reader)
     } else if (kind == TOKEN_STRING) {
         push_string(lua, token);
     } else if (kind == TOKEN_NUMBER) {
-        size_t size = lua_stringtonumber(
-            lua, lua_pushlstring(lua, (const char *)token.data, token.size));
-
-        json_tokens_expect(reader, size > 0 && isfinite(lua_tonumber(lua, -1)),
-                           "a smaller number");
-        lua_remove(lua, -2);
+        push_number(lua, reader, token);
     } else if (kind == TOKEN_NULL) {
         push_null(lua);
     } else {
@@ -309,6 +322,7 @@ decode(lua_State *lua)
     const char *text = luaL_checklstring(lua, 1, &size);
     JsonTokens reader = {text, text, text + size, fail, lua, 0};
 
+    lua_settop(lua, 2);
     read_value(lua, &reader);
     json_tokens_end(&reader);
     return 1;

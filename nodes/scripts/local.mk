@@ -13,4 +13,5 @@ luacheck_DATA = .luacheckrc
 
 EXTRA_DIST += %D%/README.md
 
+include nodes/scripts/maelstrom/local.mk
 include nodes/scripts/modules/local.mk

@@ -4,6 +4,7 @@
  * functions for tasks are in runtime_tasks.c. */
 #include <string.h>
 
+#include "nodes/maelstrom_wire.h"
 #include "nodes/ports.h"
 #include "nodes/quantity.h"
 #include "nodes/scripts/runtime_private.h"
@@ -222,11 +223,12 @@ datagram(lua_State *lua)
     Channel channel = check_channel(lua, 2);
     Slice bytes = runtime_check_bytes(lua, 3);
 
-    if (bytes.size > (size_t)DATAGRAM_MAX) {
+    if (bytes.size > maelstrom_wire_datagram_max(channel)) {
         return luaL_error(lua,
                           "found a datagram of %I bytes, expected at most %d; "
                           "use a stream",
-                          (lua_Integer)bytes.size, (int)DATAGRAM_MAX);
+                          (lua_Integer)bytes.size,
+                          (int)maelstrom_wire_datagram_max(channel));
     }
     effects_send(runtime_effects(lua), link_datagram(peer), channel, &bytes, 1);
     return 0;
@@ -458,6 +460,8 @@ runtime_core_open(lua_State *lua)
     set_number(lua, "CHANNEL", CHANNEL_SCRIPT);
     set_number(lua, "TCP", CHANNEL_TCP);
     set_number(lua, "UDP", CHANNEL_UDP);
+    set_number(lua, "MAELSTROM_SERVERS", CHANNEL_MAELSTROM_SERVERS);
+    set_number(lua, "MAELSTROM_CLIENTS", CHANNEL_MAELSTROM_CLIENTS);
     set_number(lua, "FAULT_TIMER", RUNTIME_FAULT_TIMER);
     set_number(lua, "METRIC_SET", PROBE_SCRIPT_SET);
     set_number(lua, "METRIC_ADD", PROBE_SCRIPT_ADD);

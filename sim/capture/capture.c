@@ -233,9 +233,15 @@ datagram(Capture *capture, NodeId from, NodeId to, Channel channel, Slice bytes)
         receiver = capture_port_end(capture, to, receiver.port);
     }
     capture->packet.outbound = from == capture->self;
-    capture_frame_udp(&sender, &receiver, capture->identifications[from]++,
-                      capture->mtu, bytes.data, bytes.size, capture_emit,
-                      capture);
+    /* A message of Maelstrom may be too large for one datagram of UDP. */
+    do {
+        Slice part = slice_sub(bytes, 0, (size_t)DATAGRAM_MAX);
+
+        capture_frame_udp(&sender, &receiver, capture->identifications[from]++,
+                          capture->mtu, part.data, part.size, capture_emit,
+                          capture);
+        bytes = slice_sub(bytes, part.size, bytes.size);
+    } while (bytes.size > 0);
 }
 
 CaptureEnd

@@ -14,7 +14,7 @@
 #include "sim/scenario/manual/scenario_manual.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/cmd/command.h"
-#include "sim/cmd/list_table.h"
+#include "sim/util/list_table.h"
 #include "sim/companion/companion.h"
 #include "sim/linearizability/linear_models.h"
 #include "sim/scenario/catalogue.h"

@@ -38,6 +38,8 @@ static const Command commands[] = {
      cmd_shrink},
     {"script", "FILE", "run a Lua script against live nodes, in real time",
      cmd_script},
+    {"maelstrom", "test", "run a workload of Maelstrom, with its options",
+     cmd_maelstrom},
     {"check", "HISTORY", "check whether a history is linearizable", cmd_check},
     {"report", "DIR", "write an HTML page about a run or a sweep", cmd_report},
     {"why", "DIR",
@@ -61,7 +63,7 @@ usage(FILE *stream)
                     "--seed 7\n\n"
                     "Usage: seedbed VERB ...\n");
     for (unsigned i = 0; i < G_N_ELEMENTS(commands); i++) {
-        fprintf(stream, "  %-7s %-11s %s\n", commands[i].name,
+        fprintf(stream, "  %-9s %-11s %s\n", commands[i].name,
                 commands[i].arguments, commands[i].does);
     }
     fprintf(stream, "\n"

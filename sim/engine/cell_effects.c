@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "nodes/maelstrom_wire.h"
 #include "sim/engine/tcp.h"
 
 /* The first TIMERS_FEW timers of a cell are searched linearly. */
@@ -213,9 +214,10 @@ send(Cell *cell, Effect *effect, uint64_t seq)
                       cell->world->host_count);
         return;
     }
-    if (!link_is_stream(link) && size > DATAGRAM_MAX) {
+    if (!link_is_stream(link) &&
+        size > maelstrom_wire_datagram_max(effect->send.channel)) {
         cell_nonsense(cell, "sent a datagram of %zu bytes, more than %u", size,
-                      DATAGRAM_MAX);
+                      maelstrom_wire_datagram_max(effect->send.channel));
         return;
     }
     bytes = whole(effect, size);

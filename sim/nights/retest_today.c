@@ -62,7 +62,7 @@ add_command(GStrvBuilder *sets, const char *path, const ScenarioCommand *today)
     char **const lists[] = {today->share, today->copy, today->texts,
                             today->versions};
 
-    add_text(sets, path, "command", today->text);
+    add_text(sets, path, scenario_command_key(today), today->text);
     for (unsigned i = 0; i < G_N_ELEMENTS(keys); i++) {
         g_autoptr(GString) set = g_string_new(NULL);
 

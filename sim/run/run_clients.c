@@ -92,7 +92,8 @@ run_clients_choose_model(RunClients *clients, NodeId id, const Effect *probe,
         return;
     }
     group = scenario_client_group(clients->scenario, id);
-    if (group == NULL) {
+    if (group == NULL ||
+        (name.size == 4 && memcmp(name.data, "none", 4) == 0)) {
         return;
     }
     clients->groups[group - clients->scenario->clients].modelled[number] = true;

@@ -21,6 +21,7 @@ libsim_a_SOURCES += %D%/scenario_read.c %D%/scenario_read.h
 libsim_a_SOURCES += %D%/scenario_read_private.h
 libsim_a_SOURCES += %D%/scenario_read_words.c
 libsim_a_SOURCES += %D%/scenario_script.c %D%/scenario_script.h
+libsim_a_SOURCES += %D%/scenario_share.c %D%/scenario_share.h
 libsim_a_SOURCES += %D%/scenario_set.c %D%/scenario_set.h
 libsim_a_SOURCES += %D%/scenario_text.c %D%/scenario_text.h
 libsim_a_SOURCES += %D%/scenario_value.c %D%/scenario_value.h

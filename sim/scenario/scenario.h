@@ -56,6 +56,7 @@ typedef enum ScenarioLog {
  * whose keys are missing are NULL or 0. */
 typedef struct ScenarioCommand {
     char *text;              /* for /bin/sh -c */
+    char *maelstrom;         /* a copy of `text` if that key has given it */
     ScenarioLines variables; /* "NAME=VALUE" */
     /* Each list has texts "NAME\nVALUE", and NULL at its end. */
     char **share, **copy; /* a path in the machine, and one of the host */
@@ -178,9 +179,10 @@ typedef struct Expect {
     ScenarioScript observer;
     const NodeGroup *hosts; /* Scenario.hosts, for the observer */
     unsigned host_group_count;
-    bool scripts;  /* the scenario has one, which may state any metric */
-    bool commands; /* a node or client of the scenario has one */
-    char *model;   /* for the histories that commands print; or NULL */
+    bool scripts;   /* the scenario has one, which may state any metric */
+    bool commands;  /* a node or client of the scenario has one */
+    bool maelstrom; /* a node has that key */
+    char *model;    /* for the histories that commands print; or NULL */
 } Expect;
 
 typedef struct Scenario {

@@ -4,7 +4,8 @@
 
 #include <string.h>
 
-#include "sim/util/pinned_file.h"
+#include "sim/scenario/scenario_script.h"
+#include "sim/scenario/scenario_share.h"
 
 /* The kernel gets all keys of a command in a buffer of 4 MiB. */
 #define COMMAND_SIZE_MAX ((size_t)1 << 20)
@@ -25,15 +26,6 @@ static const char *const command_keys[] = {"variables", "share",      "copy",
                                            "log",       "disk.model", NULL};
 
 static const char *const program_keys[] = {"config", "files", "memory", NULL};
-
-/* Returns true if @path has only proper names, and so stays below its start. */
-static bool
-is_path(const char *path, bool may_be_absolute)
-{
-    return g_regex_match_simple(
-        "^((?!\\.\\.?(/|\\z))[^/\\n]{1,255}(/(?!\\z)|\\z))+\\z",
-        path + (may_be_absolute && path[0] == '/'), G_REGEX_RAW, 0);
-}
 
 /* Returns the absolute path of the host's file that @node names. */
 static char *
@@ -65,7 +57,7 @@ read_file(ScenarioReader *reader, const ScenarioField *field, const char *key,
            : shared && g_path_is_absolute(item->text)
                ? g_strdup(value)
                : g_path_get_basename(value);
-    if (!is_path(name, shared)) {
+    if (!scenario_share_is_path(name, shared)) {
         scenario_read_refuse(reader, item, item->key != NULL, key,
                              shared ? "found a wrong path, expected names with "
                                       "/ between them, without . and .."
@@ -213,32 +205,9 @@ check_lists(const Keys *keys, const ScenarioCommand *command)
         }
     }
     return size <= COMMAND_SIZE_MAX ||
-           refuse(keys, "command",
+           refuse(keys, scenario_command_key(command),
                   "found more than 1 MiB with its texts and variables, "
                   "expected large files in share or copy");
-}
-
-/* Shares the executables beside the scenario that are named as ./NAME. */
-static void
-share_executables(const Scenario *scenario, ScenarioCommand *command)
-{
-    g_auto(GStrv) words = scenario_command_undeclared(scenario, command);
-    g_autofree char *folder = g_path_get_dirname(scenario->path);
-    g_autofree char *base = g_canonicalize_filename(folder, NULL);
-
-    for (char **word = words; *word != NULL; word++) {
-        g_autofree char *path = g_canonicalize_filename(*word, base);
-        unsigned count =
-            command->share != NULL ? g_strv_length(command->share) : 0;
-
-        if (g_str_has_prefix(*word, "./") &&
-            (pinned_file_has(path) ||
-             g_file_test(path, G_FILE_TEST_IS_EXECUTABLE))) {
-            command->share = g_renew(char *, command->share, count + 2);
-            command->share[count] = g_strconcat(*word + 2, "\n", path, NULL);
-            command->share[count + 1] = NULL;
-        }
-    }
 }
 
 /* @defaults_count: no group of nodes has a command that could use them. */
@@ -247,6 +216,8 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
            bool defaults_count, ScenarioCommand *command)
 {
     const char *model = command->disk_model;
+    const YamlNode *maelstrom = scenario_script_maelstrom(
+        keys->reader, keys->item, scenario_read_find(keys->root, "nodes"));
 
     if (strcmp(program, SCENARIO_COMMAND_PROGRAM) != 0) {
         scenario_command_clear(command);
@@ -254,19 +225,28 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
                            "found a key for commands, expected it beside "
                            "command");
     }
+    if (maelstrom != NULL) {
+        g_free(command->text);
+        command->text = g_strdup(command->maelstrom);
+    } else {
+        g_clear_pointer(&command->maelstrom, g_free);
+    }
     if (command->text == NULL) {
         return refuse(keys, "program",
                       "found no key \"command\", expected one");
     }
     if (command->text[strspn(command->text, " \t\r\n")] == '\0') {
-        return refuse(keys, "command", "found nothing, expected a command");
+        return refuse(keys, scenario_command_key(command),
+                      "found nothing, expected a command");
     }
     if (model != NULL && strcmp(model, "ext4") != 0 &&
         strcmp(model, "strict") != 0) {
         return refuse(keys, "disk.model",
                       "found an unknown model, expected ext4 or strict");
     }
-    share_executables(scenario, command);
+    scenario_share_named(
+        maelstrom != NULL && maelstrom->line == 0 ? "" : scenario->path,
+        command);
     return check_patterns(keys, command) && check_lists(keys, command);
 }
 
@@ -293,6 +273,18 @@ scenario_command_read_nodes(ScenarioReader *reader, const YamlNode *root,
         g_string_assign(reader->path, group->path);
         good = read_group(&keys, scenario, group->program, commands == 0,
                           &group->command);
+        if (good && group->command.maelstrom != NULL) {
+            const YamlNode *clients = scenario_read_find(root, "clients");
+
+            scenario->expect.maelstrom = true;
+            good =
+                (!group->outside && clients != NULL && clients->count > 0) ||
+                refuse(&keys, "maelstrom",
+                       group->outside
+                           ? "found it outside the cluster, expected it inside"
+                           : "found no clients, expected one with the script "
+                             "require(\"maelstrom\").test(config)");
+        }
         if (good && group->command.text != NULL) {
             good = has_none_of(&keys, program_keys,
                                commands == scenario->group_count,
@@ -319,6 +311,7 @@ void
 scenario_command_clear(ScenarioCommand *command)
 {
     g_free(command->text);
+    g_free(command->maelstrom);
     g_strfreev(command->variables.lines);
     g_strfreev(command->variables.places);
     g_strfreev(command->share);
@@ -342,6 +335,12 @@ scenario_command_of(const Scenario *scenario, NodeId id)
                                                        : NULL;
 
     return command != NULL && command->text != NULL ? command : NULL;
+}
+
+const char *
+scenario_command_key(const ScenarioCommand *command)
+{
+    return command->maelstrom != NULL ? "maelstrom" : "command";
 }
 
 SimTime
@@ -400,44 +399,4 @@ scenario_command_pattern(const char *pattern, GError **error)
 {
     /* Programs may print any bytes. */
     return g_regex_new(pattern, G_REGEX_RAW | G_REGEX_DUPNAMES, 0, error);
-}
-
-/* Returns true if @command gets @path, or a folder above it. */
-static bool
-is_declared(const ScenarioCommand *command, const char *path)
-{
-    g_autofree char *above = g_path_get_dirname(path);
-
-    return scenario_command_find(command->share, path) != NULL ||
-           scenario_command_find(command->copy, path) != NULL ||
-           scenario_command_find(command->texts, path) != NULL ||
-           (strchr(path, '/') != NULL && is_declared(command, above));
-}
-
-char **
-scenario_command_undeclared(const Scenario *scenario,
-                            const ScenarioCommand *command)
-{
-    g_autofree char *folder = g_path_get_dirname(scenario->path);
-    g_autofree char *base = g_canonicalize_filename(folder, NULL);
-    g_autofree char *versions =
-        command->versions != NULL ? g_strjoinv("\n", command->versions) : NULL;
-    g_autofree char *text = g_strconcat(command->text, "\n", versions, NULL);
-    g_auto(GStrv) words = g_strsplit_set(text, " \t\n;&|()<>\"'`=", -1);
-    GPtrArray *found = g_ptr_array_new();
-
-    for (char **word = words; *word != NULL; word++) {
-        const char *name = *word + (g_str_has_prefix(*word, "./") ? 2 : 0);
-        g_autofree char *path = g_build_filename(base, name, NULL);
-
-        if (is_path(name, false) && !is_declared(command, name) &&
-            (pinned_file_has(path) ||
-             g_file_test(path, G_FILE_TEST_IS_REGULAR)) &&
-            !g_ptr_array_find_with_equal_func(found, *word, g_str_equal,
-                                              NULL)) {
-            g_ptr_array_add(found, g_strdup(*word));
-        }
-    }
-    g_ptr_array_add(found, NULL);
-    return (char **)g_ptr_array_free(found, FALSE);
 }

@@ -27,6 +27,8 @@ void scenario_command_clear(ScenarioCommand *command);
 
 /* Returns the command of the node or client @id, or NULL if it has none. */
 const ScenarioCommand *scenario_command_of(const Scenario *scenario, NodeId id);
+/* Returns the name of the key that has the text of @command. */
+const char *scenario_command_key(const ScenarioCommand *command);
 /* Returns the key `date` in nanoseconds since 1970, or 0 if it is wrong. */
 SimTime scenario_command_date(const Scenario *scenario);
 /* Returns `start` for a client with a command, and 0 for any other host. */
@@ -37,9 +39,5 @@ ScenarioCommand *scenario_command_at(const Scenario *scenario, unsigned number);
 const char *scenario_command_find(char **list, const char *name);
 /* Compiles a pattern of ScenarioCommand.log. Returns NULL if it is wrong. */
 GRegex *scenario_command_pattern(const char *pattern, GError **error);
-/* Returns the words of @command that name files beside the scenario which the
- * command does not get. The caller owns the list, which ends with NULL. */
-char **scenario_command_undeclared(const Scenario *scenario,
-                                   const ScenarioCommand *command);
 
 #endif

@@ -13,10 +13,10 @@
 
 #define BUNDLE_SIZE_MAX (1u << 20)
 
-enum { PROGRAM, TEXT, PATH, COMMAND, KEYS };
+enum { PROGRAM, TEXT, PATH, COMMAND, MAELSTROM, KEYS };
 
 static const char *const keys[KEYS] = {"program", "script", "script_file",
-                                       "command"};
+                                       "command", "maelstrom"};
 
 typedef struct Collector {
     GString *bundle;
@@ -194,6 +194,17 @@ choose_key(ScenarioReader *reader, const YamlNode *item,
     return best;
 }
 
+const YamlNode *
+scenario_script_maelstrom(ScenarioReader *reader, const YamlNode *item,
+                          const YamlNode *defaults)
+{
+    const YamlNode *nodes[KEYS];
+
+    return choose_key(reader, item, defaults, nodes) == MAELSTROM
+               ? nodes[MAELSTROM]
+               : NULL;
+}
+
 bool
 scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
                      const YamlNode *item, const YamlNode *defaults,
@@ -206,7 +217,7 @@ scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
 
     g_clear_pointer(&script->text, g_free);
     g_clear_pointer(&script->file, g_free);
-    if (key == COMMAND) {
+    if (key == COMMAND || key == MAELSTROM) {
         g_free(*program);
         *program = g_strdup(SCENARIO_COMMAND_PROGRAM);
     }

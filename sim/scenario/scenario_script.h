@@ -14,6 +14,11 @@
 bool scenario_script_read(ScenarioReader *reader, const Scenario *scenario,
                           const YamlNode *item, const YamlNode *defaults,
                           ScenarioScript *script, char **program);
+/* After scenario_script_read() has succeeded: returns the value of the key
+ * `maelstrom` if that key counts, or NULL. */
+const YamlNode *scenario_script_maelstrom(ScenarioReader *reader,
+                                          const YamlNode *item,
+                                          const YamlNode *defaults);
 /* Reads the file @path and its modules into @script, without a scenario. On an
  * error, returns false and sets @error. Clear @script in any case. */
 bool scenario_script_load(const char *path, ScenarioScript *script,

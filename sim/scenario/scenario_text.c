@@ -210,6 +210,10 @@ append_value(GString *out, const ScenarioField *field, const void *from,
     g_autofree char *netem = NULL;
     g_auto(GStrv) lines = NULL;
 
+    if (strcmp(field->path, "nodes.command") == 0 &&
+        ((const ScenarioGroup *)from)->command.maelstrom != NULL) {
+        return false;
+    }
     switch (field->type) {
     case SCENARIO_TYPE_KIND:
         g_string_append(out, fault_kind_name(kind));

@@ -1,8 +1,9 @@
 #!/bin/bash
 # SPDX-License-Identifier: Apache-2.0
 #
-# Runs clang-tidy on all C files, shellcheck on all shell scripts and luacheck on
-# all Lua scripts. Prints one line for each mistake, `file:line:column: what`,
+# Runs clang-tidy on all C files, shellcheck on all shell scripts, luacheck on
+# all Lua scripts and pyflakes on those in Python.
+# Prints one line for each mistake, `file:line:column: what`,
 # and exits 1 if there was one.
 #
 #     tests/style/lint.sh SOURCE [FLAG]...
@@ -12,7 +13,7 @@
 set -u
 export LC_ALL=C
 
-for tool in clang-tidy shellcheck luacheck; do
+for tool in clang-tidy shellcheck luacheck pyflakes3; do
     command -v "$tool" >/dev/null || {
         echo "lint: found no $tool; install the Debian package" \
             "${tool/luacheck/lua-check}" >&2
@@ -56,7 +57,12 @@ judge_lua() {
         ' lint
 }
 
-mistakes=$({ judge_c; judge_shell; judge_lua; } | sed "s,^$PWD/,," | sort -u)
+judge_python() {
+    sources -name '*.py' | xargs -r pyflakes3 2>&1
+}
+
+mistakes=$({ judge_c; judge_shell; judge_lua; judge_python; } |
+    sed "s,^$PWD/,," | sort -u)
 if [ -n "$mistakes" ]; then
     echo "$mistakes"
     echo "lint: $(wc -l <<<"$mistakes") mistakes" >&2

@@ -7,7 +7,7 @@ local json = require "json"
 
 local history = {}
 local model = "kv"
-local idle = {} -- processes that this module has used before
+local shared = {} -- idle processes of operations without a session
 
 local function check_name(name, what, pattern)
   if type(name) ~= "string" or not name:find(pattern or "^[%w_.-]+$") then
@@ -31,7 +31,7 @@ for outcome, name in ipairs{"ok", "fail", "info", "mismatch"} do
     local told = outcome == 1 and value ~= nil
     core.probe("client.outcome", told and json.encode(value) or "", self.process,
                outcome, client.OPERATION, told and 0 or 1)
-    idle[#idle + 1], self.process = self.process, nil
+    self.idle[#self.idle + 1], self.process = self.process, nil
   end
 end
 
@@ -41,14 +41,23 @@ function Operation.__close(self)
   end
 end
 
-function history.invoke(name, key, value)
+local function invoke(idle, name, key, value)
   local words = check_name(name, "an operation") .. " " .. model
   local text = json.encode(value)
   key = tostring(key or "")
   local process = table.remove(idle) or client.take_process()
   core.probe("client.invoke", key .. text .. words, process,
              client.OPERATION | client.JSON, #key, #text)
-  return setmetatable({process = process}, Operation)
+  return setmetatable({process = process, idle = idle}, Operation)
+end
+
+function history.invoke(...)
+  return invoke(shared, ...)
+end
+
+function history.session()
+  local idle = {client.take_process()}
+  return {invoke = function(...) return invoke(idle, ...) end}
 end
 
 function history.record(name, key, value, work, ...)

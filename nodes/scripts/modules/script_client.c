@@ -108,6 +108,8 @@ script_client_open(lua_State *lua)
     lua_setfield(lua, -2, "timeout");
     lua_pushinteger(lua, SCRIPT_OPERATION);
     lua_setfield(lua, -2, "OPERATION");
+    lua_pushinteger(lua, SCRIPT_OPERATION_VERDICT);
+    lua_setfield(lua, -2, "VERDICT");
     lua_pushinteger(lua, CLIENT_JSON);
     lua_setfield(lua, -2, "JSON");
     return 1;

@@ -26,6 +26,9 @@
 /* In place of a ProbeScript: an operation of load{} begins, so many nanoseconds
  * later than planned. The payload is the prefix of its metrics. */
 #define SCRIPT_OPERATION_BEGUN 126u
+/* In place of a ProbeScript: the verdict of a built-in workload. The value is 1
+ * for violated and 0 for unknown, and the payload is the reason. */
+#define SCRIPT_OPERATION_VERDICT 125u
 
 /* Further values of SCRIPT_OPERATION_BEGUN. */
 enum {

@@ -4,6 +4,7 @@
 
 #include "nodes/lua/json_tables.h"
 #include "nodes/lua/protobuf_tables.h"
+#include "nodes/scripts/maelstrom/maelstrom_modules.h"
 #include "nodes/scripts/modules/broker_calls.h"
 #include "nodes/scripts/modules/script_client.h"
 #include "nodes/scripts/modules/service_calls.h"
@@ -57,6 +58,7 @@ offer_modules(lua_State *lua)
     OFFER("kv", kv_text, "kv.lua");
     OFFER("seedbed.load", load_text, "load.lua");
     OFFER("services", services_text, "services.lua");
+    maelstrom_modules_offer(lua);
 }
 
 static void *

@@ -5,8 +5,10 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 
+#include "nodes/maelstrom_wire.h"
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/filesystem.h"
+#include "sim/linux/kernel/console.h"
 #include "sim/linux/kernel/cpu_model.h"
 #include "sim/linux/kernel/fault_order.h"
 #include "sim/linux/kernel/init.h"
@@ -66,6 +68,10 @@ prepare_process(void)
 static void
 handle(const Input *input)
 {
+    if (maelstrom_wire_brings(input)) {
+        console_feed(input->message.bytes);
+        return;
+    }
     switch (input->kind) {
     case INPUT_MESSAGE:
     case INPUT_LINK:

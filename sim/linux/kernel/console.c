@@ -2,6 +2,9 @@
 /* To programs the outputs are pipes that are never full, as in a container. */
 #include "sim/linux/kernel/console.h"
 
+#include <sys/ioctl.h>
+
+#include "nodes/maelstrom_wire.h"
 #include "sim/linux/base/fifo.h"
 
 #define LINE_MAX_SIZE 65536u /* a longer line is split */
@@ -12,6 +15,8 @@
 #define LINE_TIME (10 * SIM_US)
 #define PATIENCE  SIM_S
 
+#define UNREAD_MAX ((size_t)64 << 20) /* bytes of standard input */
+
 typedef struct Console {
     File file;
     MailboxOutput output;
@@ -19,7 +24,11 @@ typedef struct Console {
     Fifo line;
     ThreadAlarm patience; /* for the end of the line */
     bool told;            /* the simulator knows that the line has begun */
+    bool messages;        /* its lines are never split */
 } Console;
+
+/* Standard input if it is a pipe, or NULL. Its `line` has the unread bytes. */
+static Console *piped;
 
 /* By MailboxOutput: the console that was written to in this step, or NULL. */
 static Console *written[MAILBOX_OUTPUT_HISTORY + 1];
@@ -39,15 +48,26 @@ state_open_lines(void)
 {
     for (int i = MAILBOX_OUTPUT_STDOUT; i <= MAILBOX_OUTPUT_STDERR; i++) {
         if (written[i] != NULL) {
-            state_open_line(written[i], written[i]->line.size);
+            state_open_line(written[i],
+                            MIN(written[i]->line.size, LINE_MAX_SIZE));
         }
         written[i] = NULL;
     }
 }
 
 static void
+check_size(size_t size)
+{
+    if (size > MAELSTROM_WIRE_MAX) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0, "a message has more than %u MiB",
+                      MAELSTROM_WIRE_MAX >> 20);
+    }
+}
+
+static void
 state_line(Console *console, size_t size)
 {
+    check_size(size);
     state_open_line(console, 0);
     border_probe(MAILBOX_PROBE_OUTPUT,
                  (uint64_t[]){console->output, (uint64_t)console->writer}, 2,
@@ -87,6 +107,10 @@ console_write(File *file, UserBytes *from, off_t offset)
         fifo_drop(line, (size_t)(end - fifo_bytes(line)) + 1);
         searched = 0;
     }
+    if (console->messages) {
+        check_size(line->size);
+        return (long)size;
+    }
     if (line->size >= LINE_MAX_SIZE) {
         state_rest(&console->patience);
     }
@@ -100,8 +124,30 @@ console_write(File *file, UserBytes *from, off_t offset)
 static long
 console_read(File *file, UserBytes *to, off_t offset)
 {
-    (void)file, (void)to, (void)offset;
+    assert(offset == -1);
+    if ((Console *)file != piped || to->left == 0) {
+        return 0;
+    }
+    return piped->line.size > 0 ? (long)fifo_pop_user(&piped->line, to)
+                                : -EAGAIN;
+}
+
+static long
+piped_ioctl(File *file, unsigned request, void *argument)
+{
+    int unread = (int)((Console *)file)->line.size;
+
+    if (request != FIONREAD) {
+        return -ENOTTY;
+    }
+    user_write(argument, &unread, sizeof unread);
     return 0;
+}
+
+static unsigned
+piped_poll(File *file)
+{
+    return ((Console *)file)->line.size > 0 ? POLLIN | POLLRDNORM : 0;
 }
 
 static unsigned
@@ -117,6 +163,9 @@ console_free(File *file)
     if (file->kind->write != NULL) {
         state_rest(&((Console *)file)->patience);
         written[((Console *)file)->output] = NULL;
+    } else if ((Console *)file == piped) {
+        fifo_clear(&piped->line);
+        piped = NULL;
     }
     base_free(file);
 }
@@ -125,6 +174,12 @@ static const FileKind input_kind = {.name = "null",
                                     .type = S_IFCHR,
                                     .read = console_read,
                                     .free = console_free};
+static const FileKind piped_kind = {.name = "pipe",
+                                    .type = S_IFIFO,
+                                    .read = console_read,
+                                    .poll = piped_poll,
+                                    .ioctl = piped_ioctl,
+                                    .free = console_free};
 static const FileKind output_kind = {.name = "pipe",
                                      .type = S_IFIFO,
                                      .write = console_write,
@@ -132,17 +187,39 @@ static const FileKind output_kind = {.name = "pipe",
                                      .free = console_free};
 
 void
+console_feed(Slice bytes)
+{
+    if (piped == NULL) {
+        return;
+    }
+    if (piped->line.size > UNREAD_MAX) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "more than %zu MiB of messages are unread",
+                      UNREAD_MAX >> 20);
+    }
+    fifo_push(&piped->line, bytes.data, bytes.size);
+    descriptor_changed(&piped->file, POLLIN | POLLRDNORM);
+}
+
+void
 console_open(Process *process)
 {
+    const char *init = border_setting("maelstrom", NULL);
+    Console *input = descriptor_file(init != NULL ? &piped_kind : &input_kind,
+                                     sizeof(Console), O_RDONLY);
+
     border_on_exchange = state_open_lines;
-    descriptor_install(process, 0,
-                       descriptor_file(&input_kind, sizeof(Console), O_RDONLY),
-                       false);
+    descriptor_install(process, 0, &input->file, false);
+    if (init != NULL) {
+        piped = input;
+        console_feed(slice_of(init, strlen(init)));
+    }
     for (int fd = MAILBOX_OUTPUT_STDOUT; fd <= MAILBOX_OUTPUT_HISTORY; fd++) {
         Console *console =
             descriptor_file(&output_kind, sizeof(Console), O_WRONLY);
 
         console->output = (MailboxOutput)fd;
+        console->messages = init != NULL && fd == MAILBOX_OUTPUT_STDOUT;
         console->patience = (ThreadAlarm){.ring = state_rest, .owner = console};
         descriptor_install(process, fd, &console->file, false);
     }

@@ -5,8 +5,11 @@
 
 #include "sim/linux/base/descriptor.h"
 
-/* Gives @process an empty standard input, and the descriptors of MailboxOutput.
- * Each line that is written to them becomes a probe. */
+/* Gives @process standard input, and the descriptors of MailboxOutput. Each
+ * line that is written to them becomes a probe. With the setting "maelstrom",
+ * standard input is a pipe that begins with its value. Otherwise it is empty. */
 void console_open(Process *process);
+/* Appends @bytes to standard input, if that is an open pipe. */
+void console_feed(Slice bytes);
 
 #endif

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Patterns and histories only add probes to the kernel's effects, so they
- * change no digest. */
+ * change no digest. The lines of a Maelstrom node become datagrams. */
 #include "sim/protocols/commands/command_carrier.h"
 
 #include <string.h>
@@ -13,6 +13,7 @@
 #include "sim/protocols/commands/command_log.h"
 #include "sim/protocols/commands/command_settings.h"
 #include "sim/protocols/commands/commands_companion.h"
+#include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/scenario/scenario_command.h"
 
 typedef struct CommandCarrier {
@@ -28,6 +29,8 @@ typedef struct CommandCarrier {
     bool stopping;           /* this incarnation got INPUT_STOP */
     bool finished;           /* the command of a client has ended for good */
     bool empty;              /* this incarnation runs no kernel */
+    uint64_t received;       /* messages of Maelstrom */
+    GString *line;           /* of the last one */
 } CommandCarrier;
 
 /* Makes a new carrier of the kernel if an upgrade has changed the command, or
@@ -76,7 +79,7 @@ start(Carrier *carrier, const NodeSetup *setup, GError **error)
             host->kernel->ops->start(host->kernel, setup, error));
 }
 
-/* Lines of a history stay as they are. All others become PROBE_PRINTED. */
+/* A line that is no operation or message becomes PROBE_PRINTED. */
 static void
 on_output(CommandCarrier *host, Effects *fx, unsigned index)
 {
@@ -86,6 +89,11 @@ on_output(CommandCarrier *host, Effects *fx, unsigned index)
     if (host->history != NULL &&
         probe->probe.values[0] == MAILBOX_OUTPUT_HISTORY) {
         command_history_line(host->history, line, fx);
+        return;
+    }
+    if (host->command->maelstrom != NULL &&
+        probe->probe.values[0] == MAILBOX_OUTPUT_STDOUT) {
+        maelstrom_message_send(host->scenario, fx, index);
         return;
     }
     probe->probe.id = PROBE_PRINTED;
@@ -144,6 +152,7 @@ step(Carrier *carrier, const Input *input, G_GNUC_UNUSED unsigned count,
      Effects *fx, unsigned *done, CarrierDeath *death)
 {
     CommandCarrier *host = (CommandCarrier *)carrier;
+    Input line;
 
     host->stopping |= input->kind == INPUT_STOP;
     if (host->empty && host->stopping) {
@@ -152,6 +161,14 @@ step(Carrier *carrier, const Input *input, G_GNUC_UNUSED unsigned count,
     if (host->empty || input->kind == INPUT_CONFIG ||
         input->kind == INPUT_MEMORY) {
         return 1;
+    }
+    if (maelstrom_wire_brings(input)) {
+        maelstrom_message_line(host->line, input->message.bytes,
+                               ++host->received * host->scenario->node_count +
+                                   carrier->node);
+        line = *input;
+        line.message.bytes = slice_of(host->line->str, host->line->len);
+        input = &line;
     }
     host->kernel->disk_full = carrier->disk_full;
     if (host->kernel->ops->step(host->kernel, input, 1, fx, done, death) == 0) {
@@ -183,6 +200,7 @@ free_host(Carrier *carrier)
         host->kernel->ops->free(host->kernel);
     }
     g_strfreev(host->settings);
+    g_string_free(host->line, TRUE);
     command_log_free(host->log);
     g_clear_pointer(&host->history, command_history_free);
     g_free(host);
@@ -266,6 +284,7 @@ command_carrier_new(const CarrierConfig *config, const Scenario *scenario,
                              .scenario = scenario,
                              .command = command,
                              .traces_calls = traces_calls,
+                             .line = g_string_new(NULL),
                              .log = command_log_new(command, id),
                              .history = id > scenario->node_count
                                             ? command_history_new(scenario, id)

@@ -10,7 +10,9 @@
 #include "sim/protocols/commands/command_settings.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_share.h"
 
+#define INIT_TIME  (10 * SIM_S) /* as in Maelstrom */
 #define LINES_KEPT 8u
 #define LINE_SIZE  160u
 
@@ -28,6 +30,7 @@ typedef struct CommandHost {
         char *text;
         uint64_t failure; /* as from command_log_failure() */
     } open[2];
+    SimTime init_due; /* for the answer of a Maelstrom node; 0: none */
 } CommandHost;
 
 typedef struct CommandChecks {
@@ -101,8 +104,8 @@ note_last_words(CommandChecks *self, NodeId id)
         g_string_append_printf(self->last_words, "              | %s\n",
                                host->lines[i % LINES_KEPT]);
     }
-    undeclared = scenario_command_undeclared(scenario,
-                                             scenario_command_of(scenario, id));
+    undeclared = scenario_share_missing(scenario->path,
+                                        scenario_command_of(scenario, id));
     if (undeclared[0] != NULL) {
         g_string_append_printf(
             self->last_words,
@@ -166,7 +169,8 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t status)
 {
     const Scenario *scenario = checks_scenario(self->checks);
     CommandHost *host = &self->hosts[id];
-    SimTime restart = scenario_command_of(scenario, id)->restart;
+    const ScenarioCommand *command = scenario_command_of(scenario, id);
+    SimTime restart = command->restart;
     bool client = id > scenario->node_count;
     uint64_t code = status >> 8 & 0xff;
     g_autoptr(GString) text = g_string_new("its command ");
@@ -181,7 +185,8 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t status)
     self->restarts += restart != 0 && restart != SIM_NEVER;
     commands_companion_ending(text, status);
     /* With 126 and 127, the shell could not run the program at all. */
-    if (status == 0 || (restart != 0 && code != 126 && code != 127)) {
+    if ((status == 0 && command->maelstrom == NULL) ||
+        (restart != 0 && code != 126 && code != 127)) {
         g_autofree char *line = g_strconcat(name, ": ", text->str, NULL);
 
         checks_tell_detail(self->checks, line);
@@ -222,6 +227,7 @@ on_ready(CommandChecks *self, NodeId id)
     g_autofree char *line = g_strconcat(name, " is ready", NULL);
 
     checks_tell_detail(self->checks, line);
+    self->hosts[id].init_due = 0;
     if (!self->hosts[id].was_ready) {
         self->hosts[id].was_ready = true;
         self->ready++;
@@ -301,6 +307,10 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         doubt(self, id, "a wrong line of its history", record_payload(probe),
               "print one operation in each line on descriptor 3");
         break;
+    case COMMANDS_PROBE_BAD_MESSAGE:
+        line = clean_text(record_payload(probe));
+        violate(self, "maelstrom-protocol", id, line);
+        break;
     case MAILBOX_PROBE_DEFEAT:
         on_defeat(self, id, probe);
         break;
@@ -333,6 +343,10 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
         host->stopping = host->failed = false;
         host->line_count = 0;
         host->spinner = 0;
+        if (scenario_command_of(checks_scenario(self->checks), id)->maelstrom) {
+            host->init_due = checks_now(self->checks) + INIT_TIME;
+            checks_alarm(self->checks, host->init_due);
+        }
     }
     host->stopping |= record->input->kind == INPUT_STOP;
     for (unsigned round = 0; round < 3; round++) {
@@ -370,9 +384,11 @@ observe(void *family, const Record *record)
 
         if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
             host->state = "is down";
+            host->init_due = 0;
             end_open_lines(self, fact->node);
         } else if (fact->kind == FACT_PAUSE) {
             host->state = "is paused";
+            host->init_due = 0;
         } else if (fact->kind == FACT_RESTART || fact->kind == FACT_RESUME) {
             host->state = NULL;
         } else if (fact->kind == FACT_FAULT &&
@@ -382,6 +398,27 @@ observe(void *family, const Record *record)
     }
     if (record->input != NULL && scenario_command_of(scenario, id) != NULL) {
         on_step(self, id, record);
+    }
+}
+
+static void
+judge_inits(void *family)
+{
+    CommandChecks *self = family;
+
+    for (NodeId id = 1; id <= self->host_count; id++) {
+        SimTime due = self->hosts[id].init_due;
+
+        if (due > checks_now(self->checks)) {
+            checks_alarm(self->checks, due);
+        } else if (due != 0) {
+            end_open_lines(self, id);
+            violate(
+                self, "maelstrom-protocol", id,
+                "no init_ok with in_reply_to has come within 10 s; end each "
+                "message with a newline, and flush standard output");
+            return;
+        }
     }
 }
 
@@ -543,6 +580,7 @@ const CheckFamily command_checks_family = {
     .make = make,
     .free = destroy,
     .observe = observe,
+    .alarm = judge_inits,
     .finish = finish,
     .summarise = summarise,
 };

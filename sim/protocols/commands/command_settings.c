@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "sim/engine/clock.h"
+#include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/scenario/scenario_command.h"
 
 #define HOME_FOLDER "/home/node"
@@ -108,6 +109,11 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         nodes != NULL ? nodes->disk_size : SCENARIO_COMMAND_CLIENT_DISK);
     if (nodes == NULL) {
         ADD(settings, "client=1");
+    }
+    if (command->maelstrom != NULL) {
+        g_autofree char *init = maelstrom_message_init(scenario, id);
+
+        ADD(settings, "maelstrom=%s", init);
     }
     if (command->restart != 0 && command->restart != SIM_NEVER) {
         ADD(settings, "restart=%" PRIu64, command->restart);

@@ -8,6 +8,8 @@
 
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/commands/command_checks.h"
+#include "sim/protocols/commands/maelstrom_message.h"
+#include "sim/protocols/commands/maelstrom_metrics.h"
 
 void
 commands_companion_ending(GString *out, uint64_t status)
@@ -67,10 +69,23 @@ static const CompanionProbe probes[] = {
     SAYS(COMMANDS_PROBE_PANIC, "panic", text_words),
     SAYS(COMMANDS_PROBE_VIOLATION, "violation", text_words),
     SAYS(COMMANDS_PROBE_BAD_HISTORY, "bad history", text_words),
+    SAYS(COMMANDS_PROBE_BAD_MESSAGE, "bad message", text_words),
 #undef SAYS
     {0}};
 
-static const CheckFamily *const families[] = {&command_checks_family, NULL};
+static const CompanionChannel channels[] = {
+    {.channel = CHANNEL_MAELSTROM_SERVERS,
+     .name = "servers",
+     .message = maelstrom_message_words,
+     .unpaired = true},
+    {.channel = CHANNEL_MAELSTROM_CLIENTS,
+     .name = "clients",
+     .message = maelstrom_message_words,
+     .unpaired = true},
+    {0}};
+
+static const CheckFamily *const families[] = {&command_checks_family,
+                                              &maelstrom_metrics_family, NULL};
 static const CheckGroup group = {.families = families};
 
 #define MANUAL "seedbed-scenario(5)"
@@ -82,6 +97,9 @@ static const CompanionCheck check_names[] = {
     {"log-violation", "no line of a command matches log.violation", MANUAL},
     {"node-exit", "the command of a node does not end with an error", MANUAL},
     {"client-exit", "the command of a client ends with status 0", MANUAL},
+    {"maelstrom-protocol",
+     "a Maelstrom node answers init, and prints only messages",
+     "docs/maelstrom.md"},
     {0}};
 
 /* It is only listed: such clients get a carrier in place of a program. */
@@ -96,6 +114,8 @@ static const CompanionClient clients[] = {{.name = SCENARIO_COMMAND_PROGRAM,
 
 const Companion commands_companion = {
     .name = "commands",
+    .channels = channels,
+    .metrics = maelstrom_metrics_names,
     .probes = probes,
     .checks = &group,
     .check_names = check_names,

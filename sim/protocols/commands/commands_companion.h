@@ -11,6 +11,7 @@ enum {
     COMMANDS_PROBE_PANIC = 950, /* the line */
     COMMANDS_PROBE_VIOLATION,   /* the line that matches log.violation */
     COMMANDS_PROBE_BAD_HISTORY, /* why a line is no operation */
+    COMMANDS_PROBE_BAD_MESSAGE, /* why a line is no message of Maelstrom */
 };
 
 /* The values of MAILBOX_PROBE_EXIT. */

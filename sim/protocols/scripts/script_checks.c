@@ -260,6 +260,13 @@ on_probe(ScriptChecks *self, NodeId host, const Effect *probe)
     case PROBE_SCRIPT_ERROR:
         script_checks_fail(self, CHECK, host, record_payload(probe));
         break;
+    case SCRIPT_OPERATION_VERDICT:
+        if (values[0] != 0) {
+            checks_violate(self->checks, "workload", host, "%s", text);
+        } else {
+            checks_doubt(self->checks, text);
+        }
+        break;
     case SCRIPT_OPERATION_BEGUN:
         begin_operation(self, host, text, values);
         break;

@@ -48,6 +48,9 @@ script_words(GString *out, const uint64_t *values, Slice bytes)
     case PROBE_SCRIPT_ERROR:
         g_string_append_printf(out, "fails at %s", line->str);
         break;
+    case SCRIPT_OPERATION_VERDICT:
+        g_string_append_printf(out, "finds: %s", line->str);
+        break;
     case SCRIPT_OPERATION_TIME:
         g_string_append_printf(out, "%s took %" PRIu64 " ns",
                                line->len > 0 ? line->str : "a failure",
@@ -93,6 +96,8 @@ static const CompanionCheck check_names[] = {
     {"script-error", "a script catches every error that it raises",
      "docs/scripts.md"},
     {"observer", "what the script under expect demands", "docs/scripts.md"},
+    {"workload", "what a workload of Maelstrom demands of the answers",
+     "docs/maelstrom.md"},
     {0}};
 
 static const CompanionClient clients[] = {{.name = SCENARIO_SCRIPT_PROGRAM,

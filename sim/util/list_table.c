@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The layout of the tables of `seedbed list`. */
-#include "sim/cmd/list_table.h"
+#include "sim/util/list_table.h"
 
 #include <stdbool.h>
 #include <stdio.h>

@@ -1,0 +1,104 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# `seedbed maelstrom`: each workload passes a correct node, and fails a wrong one.
+# shellcheck disable=SC2154  # command.sh sets the variables
+set -eu
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+
+export SEEDBED_SCENARIOS="$scenarios"
+[ -x /usr/bin/python3 ] || exit 77
+
+# change SED: makes node.py from the correct node.
+change() {
+    sed "$1" "$scenarios/linux/maelstrom_node.py" >node.py
+    chmod +x node.py
+    [ -z "$1" ] || ! cmp -s node.py "$scenarios/linux/maelstrom_node.py" ||
+        fail "$1 changes nothing"
+}
+
+# try CODE WORKLOAD OPTION...
+try() {
+    code=$1 workload=$2
+    shift 2
+    expect "$code" "$seedbed" maelstrom test -w "$workload" --bin node.py --out run \
+        --node-count 2 --time-limit 2 --rate 40 --latency 5 "$@" "$workload"
+}
+
+# wrong SED PATTERN WORKLOAD OPTION...
+wrong() {
+    change "$1"
+    pattern=$2
+    shift 2
+    try 1 "$@"
+    says "$pattern"
+}
+
+change ''
+for name in echo unique-ids g-set g-counter pn-counter kafka lin-kv \
+    txn-rw-register txn-list-append broadcast; do
+    try 0 $name --nemesis partition --availability total --concurrency 2n
+done
+says 'partition 1 of 1'
+rm node.py
+expect 0 "$seedbed" replay run
+expect 0 "$seedbed" check run/history.jsonl
+expect 0 "$seedbed" verify linux/maelstrom --set nodes.count=2 \
+    --set clients.workload.config.time-limit=4
+
+careless='s/type="cas", \*\*swap)\["type"\] == "cas_ok"/type="write", key=key, value=new)/'
+sequential='s/^STORE = .*/STORE = "seq-kv"/'
+wrong 's/body\["echo"\]/"no"/' 'wrong echo' echo
+wrong 's/call("lin-tso".*\]/body["msg_id"]/' 'duplicate id' unique-ids
+wrong 's/continue$/break/' 'lost: the final read of n' broadcast --nemesis partition
+wrong 's/list(node\["messages"\])/& + [-1]/' 'garbage-read' broadcast
+wrong "$careless" 'lost' g-set
+wrong "$careless" 'wrong sum' g-counter
+wrong 's/sum(items)/sum(map(abs, items))/' 'wrong sum' pn-counter
+wrong "$careless" 'inconsistent-offsets' kafka
+wrong 's/\[offset:\]/[offset:1]/' 'unseen' kafka
+wrong "$careless" 'lost-update|incompatible-order' txn-list-append
+wrong 's/^STORE = .*/STORE = "lww-kv"/' 'linearizability' lin-kv
+wrong "$sequential" 'linearizability' lin-kv
+wrong "$sequential" 'realtime' txn-rw-register --time-limit 6
+try 0 txn-list-append --consistency-models strong-session-serializable
+
+# The protocol.
+wrong 's/^STORE = .*/print("hello", flush=True)/' 'not one JSON object.*: hello' echo
+wrong 's/, flush=True//' 'no init_ok' echo
+wrong 's/^STORE = .*/sys.exit()/' 'ended with status 0' echo
+wrong 's/^STORE = .*/STORE = "n2"/' 'no node, client or service' lin-kv
+wrong 's/"body": body}/"body": body, "to": 1}/' 'and nothing else' echo
+wrong 's/return {"echo"/return {"text"/' 'no echo has succeeded.*echo is missing' echo
+
+# An add whose answer is no definite error may have happened.
+refuses='/update("adds", lambda/a\            if body["msg_id"] % 3 == 0: return {"type": "error", "code":'
+wrong "$refuses 11}" 'wrong sum' g-counter
+wrong "$refuses 13}" 'availability is too low' g-counter --availability 0.99
+try 0 pn-counter
+
+# Large numbers and messages stay as they are, and a node gets its modules.
+echo 'BASE = 2 ** 100' >base.py
+change 's/call("lin-tso".*\]/[__import__("base").BASE + &, "x" * 100000]/'
+try 0 unique-ids --rate 5
+expect 0 "$seedbed" run run/scenario.yaml --isolation process --capture pcap --out large
+
+# On a line of four, a broadcast takes three messages and their answers, and three hops.
+change ''
+try 0 broadcast --node-count 4 --topology line --latency 100 --rate 200 --time-limit 1 \
+    --set 'expect.criteria=[stable_latency_max_ns >= 280 ms, stable_latency_max_ns <= 302 ms]'
+number() { sed -n "s/.*\"$1\" *: *\([0-9]*\).*/\1/p" run/run.json | head -n 1; }
+[ "$(number maelstrom_server_messages)" -eq $((6 * $(number broadcast_ok))) ] ||
+    fail "wrong count of messages: $(cat stdout)"
+
+try 0 lin-kv --nemesis kill,pause --nemesis-interval 0.3 --time-limit 8
+says 'start number 2'
+try 2 echo --rate 0
+try 0 echo --test-count 2 --out sweep
+says '2 seeds: 2 passed'
+for option in --workload=none --rate=fast --nemesis=fire --bin=base.py \
+    --concurrency=0 --consistency-models=nice --node-count=0 --share=none; do
+    try 254 echo "$option"
+    [ "$(wc -l <stderr)" -eq 1 ] || fail "$option: $(cat stderr)"
+done
+echo 'nodes: {maelstrom: ./node.py}' >s.yaml
+run 254
