@@ -215,6 +215,10 @@ add_linearizable(const RunExpect *run, RunResult *result)
         return;
     }
     row = add_row(result, "linearizability", "linearizable");
+    if (run->anomaly_model != NULL) {
+        g_snprintf(row->text, sizeof(row->text), RUN_EXPECT_VALID "%s",
+                   run->anomaly_model);
+    }
     row->unit = CRITERION_OPERATIONS;
     row->measured = run->history_ok;
     row->holds = !was_violated(result, "linearizability");

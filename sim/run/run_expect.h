@@ -27,7 +27,11 @@ typedef struct RunExpect {
     uint64_t witnessed; /* the share of checks_witnessed() in history_ok */
     /* The reason why the history was not judged completely, or NULL. */
     const char *history_lacks;
+    const char *anomaly_model; /* its name, if such a model judges; or NULL */
 } RunExpect;
+
+/* With the name of that model, this replaces the criterion "linearizable". */
+#define RUN_EXPECT_VALID "valid as "
 
 /* Ends the reason of a criterion that may stay without a measurement. */
 #define RUN_EXPECT_EXCUSED ", and no fault is planned"

@@ -239,7 +239,7 @@ judge_expectations(const RunObserver *observer, RunResult *result)
     uint64_t witnessed = observer->scenario->expect.linearizable
                              ? checks_witnessed(observer->checks)
                              : 0;
-    const RunExpect run = {
+    RunExpect run = {
         .scenario = observer->scenario,
         .checks = observer->checks,
         .metrics = observer->metrics,
@@ -261,6 +261,10 @@ judge_expectations(const RunObserver *observer, RunResult *result)
                           result->unknown[0] == '\0',
         .history_lacks = history_lacks(observer, result)};
 
+    if (observer->linear != NULL &&
+        linear_anomalies(observer->linear) != NULL) {
+        run.anomaly_model = run_clients_model(observer->clients)->name;
+    }
     run_expect_judge(&run, result);
 }
 

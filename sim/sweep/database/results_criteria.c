@@ -120,6 +120,7 @@ results_unjudged(const GArray *criteria)
             &g_array_index(criteria, ResultsCriterion, i);
 
         if (one->judged == 0 && strcmp(one->text, "linearizable") != 0 &&
+            !g_str_has_prefix(one->text, RUN_EXPECT_VALID) &&
             !g_str_has_suffix(one->reason, RUN_EXPECT_EXCUSED)) {
             return one;
         }

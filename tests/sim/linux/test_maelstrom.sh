@@ -39,6 +39,7 @@ for name in echo unique-ids g-set g-counter pn-counter kafka lin-kv \
     try 0 $name --nemesis partition --availability total --concurrency 2n
 done
 says 'partition 1 of 1'
+says 'ok valid as set-full'
 rm node.py
 expect 0 "$seedbed" replay run
 expect 0 "$seedbed" check run/history.jsonl
@@ -91,7 +92,7 @@ number() { sed -n "s/.*\"$1\" *: *\([0-9]*\).*/\1/p" run/run.json | head -n 1; }
     fail "wrong count of messages: $(cat stdout)"
 
 try 0 lin-kv --nemesis kill,pause --nemesis-interval 0.3 --time-limit 8
-says 'start number 2'
+says 'kill [0-9]+ of [0-9]+, pause'
 try 2 echo --rate 0
 try 0 echo --test-count 2 --out sweep
 says '2 seeds: 2 passed'
