@@ -2,7 +2,7 @@
 /* The rules of node.h and effects.h for effects. They apply on both sides of a
  * process border. */
 #include "nodes/cold.h"
-#include "nodes/maelstrom_wire.h"
+#include "nodes/scripts/maelstrom_wire.h"
 #include "nodes/host/control.h"
 #include "nodes/ports.h"
 

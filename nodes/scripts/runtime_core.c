@@ -4,7 +4,7 @@
  * functions for tasks are in runtime_tasks.c. */
 #include <string.h>
 
-#include "nodes/maelstrom_wire.h"
+#include "nodes/scripts/maelstrom_wire.h"
 #include "nodes/ports.h"
 #include "nodes/quantity.h"
 #include "nodes/scripts/runtime_private.h"

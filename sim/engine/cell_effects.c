@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "nodes/maelstrom_wire.h"
+#include "nodes/scripts/maelstrom_wire.h"
 #include "sim/engine/tcp.h"
 
 /* The first TIMERS_FEW timers of a cell are searched linearly. */

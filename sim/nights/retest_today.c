@@ -6,7 +6,7 @@
 #include "nodes/scripts/bundle.h"
 #include "sim/nights/retest.h"
 #include "sim/scenario/scenario_command.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* Adds the --set of @key below @path. @value NULL restores the default. */
 static void

@@ -6,7 +6,7 @@
 
 #include <glib.h>
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define CATALOGUE_CANARY "canary" /* the scenario that must fail */
 

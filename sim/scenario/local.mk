@@ -26,11 +26,11 @@ libsim_a_SOURCES += %D%/scenario_set.c %D%/scenario_set.h
 libsim_a_SOURCES += %D%/scenario_text.c %D%/scenario_text.h
 libsim_a_SOURCES += %D%/scenario_value.c %D%/scenario_value.h
 libsim_a_SOURCES += %D%/selector.c %D%/selector.h
-libsim_a_SOURCES += %D%/yaml_tree.c %D%/yaml_tree.h
-libsim_a_SOURCES += %D%/yaml_tree_private.h
-libsim_a_SOURCES += %D%/yaml_tree_problem.c
-libsim_a_SOURCES += %D%/yaml_tree_set.c
-libsim_a_SOURCES += %D%/yaml_tree_unfold.c
+libsim_a_SOURCES += %D%/yaml/yaml_tree.c %D%/yaml/yaml_tree.h
+libsim_a_SOURCES += %D%/yaml/yaml_tree_private.h
+libsim_a_SOURCES += %D%/yaml/yaml_tree_problem.c
+libsim_a_SOURCES += %D%/yaml/yaml_tree_set.c
+libsim_a_SOURCES += %D%/yaml/yaml_tree_unfold.c
 
 # They deal with the real machine.
 HOST_FILES += %D%/catalogue

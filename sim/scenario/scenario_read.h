@@ -5,7 +5,7 @@
 #define SEEDBED_SCENARIO_READ_H
 
 #include "sim/scenario/scenario_keys.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* The state of the reader. The first error ends it. */
 typedef struct ScenarioReader {

@@ -5,7 +5,7 @@
 #ifndef SEEDBED_SCENARIO_SET_H
 #define SEEDBED_SCENARIO_SET_H
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* Applies @option, "path.to.key=value", to @tree. Errors name the option. */
 bool scenario_set(YamlTree *tree, const char *option, GError **error);

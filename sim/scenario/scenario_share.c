@@ -97,7 +97,7 @@ share(ScenarioCommand *command, const char *name, const char *path)
     }
 }
 
-/* Shares the files beside @path that have its ending. It is @name in the node. */
+/* Shares the files beside @path, the node's @name, that have its ending. */
 static void
 share_modules(ScenarioCommand *command, const char *name, const char *path)
 {

@@ -10,7 +10,7 @@
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_read.h"
 #include "sim/scenario/scenario_value.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 const char *const scenario_text_operations[5] = {"read", "write", "cas",
                                                  "append", "delete"};

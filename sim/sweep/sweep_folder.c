@@ -14,7 +14,7 @@
 #include "nodes/hash.h"
 #include "nodes/host/stamp.h"
 #include "sim/run/capsule.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/util/build_id.h"

@@ -1,5 +1,5 @@
 -- SPDX-License-Identifier: Apache-2.0
--- Sends and receives the datagrams of nodes/maelstrom_wire.h.
+-- Sends and receives the datagrams of nodes/scripts/maelstrom_wire.h.
 local core = require "seedbed.core"
 local json = require "json"
 

@@ -5,7 +5,7 @@
 #include <sys/mman.h>
 #include <sys/prctl.h>
 
-#include "nodes/maelstrom_wire.h"
+#include "nodes/scripts/maelstrom_wire.h"
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/kernel/console.h"

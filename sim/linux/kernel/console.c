@@ -4,7 +4,7 @@
 
 #include <sys/ioctl.h>
 
-#include "nodes/maelstrom_wire.h"
+#include "nodes/scripts/maelstrom_wire.h"
 #include "sim/linux/base/fifo.h"
 
 #define LINE_MAX_SIZE 65536u /* a longer line is split */

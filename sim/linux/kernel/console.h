@@ -7,7 +7,7 @@
 
 /* Gives @process standard input, and the descriptors of MailboxOutput. Each
  * line that is written to them becomes a probe. With the setting "maelstrom",
- * standard input is a pipe that begins with its value. Otherwise it is empty. */
+ * standard input is a pipe that begins with its value; else it is empty. */
 void console_open(Process *process);
 /* Appends @bytes to standard input, if that is an open pipe. */
 void console_feed(Slice bytes);

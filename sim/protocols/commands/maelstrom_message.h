@@ -1,11 +1,11 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Converts between the lines of a Maelstrom node and the datagrams of
- * nodes/maelstrom_wire.h. */
+ * nodes/scripts/maelstrom_wire.h. */
 #ifndef SEEDBED_MAELSTROM_MESSAGE_H
 #define SEEDBED_MAELSTROM_MESSAGE_H
 
 #include "nodes/effects.h"
-#include "nodes/maelstrom_wire.h"
+#include "nodes/scripts/maelstrom_wire.h"
 #include "sim/scenario/scenario.h"
 
 /* Returns the first line for node @id. The caller owns it. */

@@ -5,7 +5,7 @@
 
 #include <inttypes.h>
 
-#include "nodes/maelstrom_wire.h"
+#include "nodes/scripts/maelstrom_wire.h"
 
 typedef struct Counts {
     uint64_t all, servers, operations;

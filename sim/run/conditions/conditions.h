@@ -9,7 +9,7 @@
 #include <stdio.h>
 
 #include "sim/run/run_folder.h"
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 /* Keys that are not those of a scenario or an option. */
 #define CONDITIONS_BUILD   "build"

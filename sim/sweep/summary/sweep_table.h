@@ -5,7 +5,7 @@
 
 #include <glib.h>
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 #include "sim/sweep/database/results.h"
 #include "sim/sweep/sweep_vary.h"
 

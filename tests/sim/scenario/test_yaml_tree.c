@@ -3,7 +3,7 @@
 #include <check.h>
 #include <string.h>
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 static YamlTree *parse(const char *text);
 static void dump(GString *out, const YamlNode *node);

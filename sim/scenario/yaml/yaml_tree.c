@@ -2,14 +2,14 @@
 /* Builds a tree with places from the events of libyaml. Everything that the
  * tree cannot hold is refused here, so its readers only get scalars, lists and
  * maps. */
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #include <string.h>
 #include <yaml.h>
 
 #include "nodes/hash.h"
 #include "nodes/text_start.h"
-#include "sim/scenario/yaml_tree_private.h"
+#include "sim/scenario/yaml/yaml_tree_private.h"
 
 /* The state of the parser: the open maps and lists, innermost last. */
 typedef struct Builder {

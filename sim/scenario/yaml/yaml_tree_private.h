@@ -5,7 +5,7 @@
 
 #include <yaml.h>
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 struct YamlTree {
     YamlNode *root;

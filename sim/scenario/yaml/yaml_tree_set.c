@@ -2,7 +2,7 @@
 /* Applies --set path.to.key=value: replaces or adds a value in a tree. */
 #include <string.h>
 
-#include "sim/scenario/yaml_tree_private.h"
+#include "sim/scenario/yaml/yaml_tree_private.h"
 
 static YamlNode **find_slot(YamlTree *tree, const char *path,
                             YamlKeyWords key_words, const char *source,

@@ -2,12 +2,12 @@
 /* Explains why libyaml cannot parse a text. Its own messages use the terms of
  * the specification, and some of them name the place where it gave up, not that
  * of the mistake. */
-#include "sim/scenario/yaml_tree_private.h"
+#include "sim/scenario/yaml/yaml_tree_private.h"
 
 #include <stdbool.h>
 #include <string.h>
 
-#include "sim/scenario/yaml_tree.h"
+#include "sim/scenario/yaml/yaml_tree.h"
 
 #define MAPPING "mapping values are not allowed in this context"
 

@@ -2,7 +2,7 @@
 /* Recovers the line breaks that YAML folds into spaces. */
 #include <string.h>
 
-#include "sim/scenario/yaml_tree_private.h"
+#include "sim/scenario/yaml/yaml_tree_private.h"
 
 static const char *
 advance(YamlCursor *cursor, yaml_mark_t mark)
