@@ -3,7 +3,9 @@
  * `sweep` for the scenario linux/maelstrom. */
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "sim/cmd/command.h"
 #include "sim/linearizability/linear_models.h"
@@ -157,34 +159,61 @@ check_values(void)
     return error == NULL;
 }
 
-/* Adds @file to the map of nodes.share. If it is below the folder of @program,
- * it keeps its place relative to the program. */
-static void
-add_shared(GString *map, const char *program, const char *file)
+/* Returns the absolute path of @file without links. The caller owns it. */
+static char *
+real_path(const char *file)
 {
-    g_autofree char *path = g_canonicalize_filename(file, NULL);
-    size_t folder = (size_t)(strrchr(program, '/') + 1 - program);
+    char path[PATH_MAX];
 
-    yaml_tree_quote(map,
-                    strncmp(path, program, folder) == 0 ? path + folder : path);
+    return g_canonicalize_filename(realpath(file, path) ?: file, NULL);
+}
+
+/* Returns false after one line if Linux could not start @bin. */
+static bool
+check_program(const char *bin)
+{
+    char line[256] = "", interpreter[256];
+    FILE *file = g_file_test(bin, G_FILE_TEST_IS_REGULAR) &&
+                         g_file_test(bin, G_FILE_TEST_IS_EXECUTABLE)
+                     ? fopen(bin, "re")
+                     : NULL;
+    const char *expected = file == NULL ? "an executable file" : NULL;
+
+    if (file != NULL && fgets(line, sizeof line, file) != NULL &&
+        sscanf(line, "#! %255s", interpreter) == 1) {
+        expected = strchr(line, '\r') != NULL
+                       ? "a script whose lines do not end with CR LF"
+                   : access(interpreter, X_OK) != 0
+                       ? "an interpreter that exists after its #!"
+                       : NULL;
+    }
+    g_clear_pointer(&file, fclose);
+    if (expected != NULL) {
+        command_complain(VERB, "--bin: found '%s', expected %s", bin, expected);
+    }
+    return expected == NULL;
+}
+
+static void
+add_file(GString *map, const char *name, const char *path)
+{
+    yaml_tree_quote(g_string_append(map, map->len > 0 ? ", " : ""), name);
     yaml_tree_quote(g_string_append(map, ": "), path);
 }
 
-static bool
+/* Without --share, the program lies in the node's folder, so the digest does not
+ * depend on its path. With it, all files keep their paths. */
+static void
 add_program(GPtrArray *words, char **arguments)
 {
-    const char *bin = last_value("bin", "");
-    g_autofree char *path = g_canonicalize_filename(bin, NULL);
-    g_autofree char *name = g_strconcat(".", strrchr(path, '/'), NULL);
-    g_autoptr(GString) command = shell_word_begin(name);
+    char **shared = find("share")->values;
+    g_autofree char *path = real_path(last_value("bin", ""));
+    const char *base = strrchr(path, '/') + 1;
+    g_autofree char *name = g_strconcat("./", base, NULL);
+    g_autoptr(GString) command = shell_word_begin(shared != NULL ? path : name);
     g_autoptr(GString) value = g_string_new(NULL);
+    bool covered = false; /* the program is below a shared folder */
 
-    if (!g_file_test(path, G_FILE_TEST_IS_REGULAR) ||
-        !g_file_test(path, G_FILE_TEST_IS_EXECUTABLE)) {
-        command_complain(VERB, "--bin: found '%s', expected an executable file",
-                         bin);
-        return false;
-    }
     /* GLib leaves "--" in place if an option follows it. */
     arguments += g_strcmp0(arguments[0], "--") == 0;
     for (; *arguments != NULL; arguments++) {
@@ -192,12 +221,18 @@ add_program(GPtrArray *words, char **arguments)
     }
     yaml_tree_quote(value, command->str);
     SET(words, "nodes.maelstrom=%s", value->str);
-    add_shared(g_string_truncate(value, 0), path, path);
-    for (char **at = find("share")->values; at != NULL && *at != NULL; at++) {
-        add_shared(g_string_append(value, ", "), path, *at);
+    g_string_truncate(value, 0);
+    for (char **at = shared; at != NULL && *at != NULL; at++) {
+        g_autofree char *file = real_path(*at);
+
+        covered |= g_str_has_prefix(path, file) &&
+                   strchr("/", path[strlen(file)]) != NULL;
+        add_file(value, file, file);
+    }
+    if (!covered) {
+        add_file(value, shared != NULL ? path : base, path);
     }
     SET(words, "nodes.share={%s}", value->str);
-    return true;
 }
 
 static void
@@ -305,9 +340,10 @@ cmd_maelstrom(int argc, char **argv)
         return RUN_BAD_ARGUMENTS;
     }
     g_ptr_array_add(words, catalogue_find_shipped("linux/maelstrom"));
-    if (!check_values() || !add_program(words, operands + 1)) {
+    if (!check_values() || !check_program(last_value("bin", ""))) {
         return RUN_BAD_ARGUMENTS;
     }
+    add_program(words, operands + 1);
     add_cluster(words);
     sweeps = add_options(words);
     g_ptr_array_insert(words, 0, g_strdup(sweeps ? "sweep" : "run"));

@@ -216,6 +216,9 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
            bool defaults_count, ScenarioCommand *command)
 {
     const char *model = command->disk_model;
+    const YamlNode *share =
+        scenario_read_find(keys->item, "share")
+            ?: scenario_read_find(keys->root, "nodes.share");
     const YamlNode *maelstrom = scenario_script_maelstrom(
         keys->reader, keys->item, scenario_read_find(keys->root, "nodes"));
 
@@ -244,9 +247,13 @@ read_group(const Keys *keys, const Scenario *scenario, const char *program,
         return refuse(keys, "disk.model",
                       "found an unknown model, expected ext4 or strict");
     }
-    scenario_share_named(
-        maelstrom != NULL && maelstrom->line == 0 ? "" : scenario->path,
-        command);
+    if (maelstrom == NULL || maelstrom->line != 0) {
+        scenario_share_named(scenario->path, command);
+    } else if (share != NULL && share->line == 0) {
+        scenario_share_named("", command);
+    } else { /* only the program comes from --set */
+        scenario_share_anew(command);
+    }
     return check_patterns(keys, command) && check_lists(keys, command);
 }
 

@@ -153,3 +153,16 @@ scenario_share_named(const char *beside, ScenarioCommand *command)
         }
     }
 }
+
+void
+scenario_share_anew(ScenarioCommand *command)
+{
+    g_auto(GStrv) old = g_steal_pointer(&command->share);
+
+    scenario_share_named("", command);
+    for (char **at = old; at != NULL && *at != NULL; at++) {
+        g_auto(GStrv) file = g_strsplit(*at, "\n", 2);
+
+        share(command, file[0], file[1]);
+    }
+}

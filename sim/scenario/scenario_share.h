@@ -10,6 +10,8 @@
 bool scenario_share_is_path(const char *path, bool may_be_absolute);
 /* Adds the files that need no key to ScenarioCommand.share. */
 void scenario_share_named(const char *beside, ScenarioCommand *command);
+/* The same from the current folder, but these files replace shared ones. */
+void scenario_share_anew(ScenarioCommand *command);
 /* Returns the words of @command that name files which it does not get. The
  * caller owns the list, which ends with NULL. */
 char **scenario_share_missing(const char *beside,

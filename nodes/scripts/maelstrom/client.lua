@@ -9,6 +9,7 @@ local own = require "seedbed.client"
 local clients = {
   started = mailbox(), -- gets the name of each node that answers init
   tallies = {}, -- by operation: numbers by outcome, and the last `problem`
+  responsive = {}, -- by node: true if it has answered the request that ended last
 }
 
 -- After an error with one of these codes, the request has had no effect.
@@ -113,6 +114,7 @@ function Client:call(request, forms)
   request.msg_id = self.sent
   messages.send(messages.CLIENTS, self.name, self.node, request)
   local answer = self.answers:take(self.timeout)
+  clients.responsive[self.node] = answer ~= nil
   if not answer then
     return nil, ("%s did not answer %s"):format(self.node, request.type)
   elseif answer.type == "error" then
@@ -123,7 +125,7 @@ function Client:call(request, forms)
     wrong = ("the answer of %s is malformed, %s: %s"):format(
       self.node, wrong, messages.text(answer):sub(1, 200))
     count("malformed_answers")
-    print(wrong)
+    clients.doubt("%s", wrong)
     return nil, wrong
   end
   return answer

@@ -34,7 +34,8 @@ workloads["lin-kv"] = function(options)
     client:invoke(request.type, request.from and {request.from, request.to} or request.value, team.key)
     local answer, problem, code = client:call(request, {value = reads and clients.any or nil})
     if answer or reads and code == NO_KEY then
-      client:finish("ok", answer and answer.value)
+      local value = answer and answer.value -- the model takes a list for several values
+      client:finish("ok", type(value) == "table" and json.encode(value) or value)
     elseif request.type == "cas" and (code == NO_KEY or code == MISMATCH) then
       client:finish("mismatch")
     elseif client:give_up(problem, code) == "info" then
@@ -79,8 +80,10 @@ end
 
 local function transactions(model, write, read_form)
   return function(options)
-    local draw = key_source(options)
-    return {model = model .. ":" .. options["consistency-models"], operate = function(client)
+    local draw, has_read = key_source(options), false
+    local workload = {model = model .. ":" .. options["consistency-models"]}
+
+    function workload.operate(client)
       local parts = {}
       for i = 1, math.random(options["max-txn-length"]) do
         local name = choose{"r", write}
@@ -88,8 +91,18 @@ local function transactions(model, write, read_form)
       end
       client:invoke("txn", parts)
       local answer = client:ask({type = "txn", txn = parts}, {txn = completion_of(parts, read_form)})
+      for _, part in ipairs(answer and answer.txn or {}) do
+        has_read = has_read or part[1] == "r" and json.encode(part[3]):find("%d")
+      end
       return answer and client:finish("ok", answer.txn)
-    end}
+    end
+
+    -- The weak levels allow a store that forgets everything.
+    function workload.judge()
+      return has_read or clients.doubt("no read has returned a value")
+    end
+
+    return workload
   end
 end
 
@@ -99,18 +112,38 @@ workloads["txn-rw-register"] = transactions("rw-register", "w", clients.any)
 -- kafka ---------------------------------------------------------------------------
 
 local ASSIGN_CHANCE, UNSEEN_CHANCE = 1 / 64, 1 / 3
-local LIFETIME, FINAL_TIME = "0..60 s", "10 s" -- of a consumer; of the final polls
+local LIFETIME, FINAL_TIME = "0..60 s", "10 s" -- of a consumer; of final polls without news
 
 local LOGS = clients.map_of(clients.list_of(function(pair)
   return type(pair) == "table" and #pair == 2 and clients.integer(pair[1])
 end))
 
+local function raise(offsets, news)
+  for key, offset in pairs(news or {}) do
+    offsets[key] = math.max(offsets[key] or offset, offset)
+  end
+  return news
+end
+
+local committed = {} -- the highest offsets that clients have tried to commit, by key
+
+local function list_committed(client, keys)
+  local answer = client:ask({type = "list_committed_offsets", keys = keys},
+                            {offsets = clients.map_of(clients.integer)})
+  for key, offset in pairs(answer and answer.offsets or {}) do
+    if committed[key] and offset > committed[key] + 1 then
+      clients.violate("wrong offset: %s lists %d as committed for key %s, but nobody committed more than %d",
+                      client.node, offset, key, committed[key])
+    end
+  end
+  return answer
+end
+
 -- `client.offsets` has the next offset of each assigned key. As in Maelstrom, a new key
 -- begins at 0, whatever was committed.
 local function assign(client, keys, is_final)
   client:invoke("assign", keys)
-  if is_final or client:ask({type = "list_committed_offsets", keys = keys},
-                            {offsets = clients.map_of(clients.integer)}) then
+  if is_final or list_committed(client, keys) then
     local offsets = {}
     for _, key in ipairs(keys) do
       offsets[key] = not is_final and client.offsets[key] or 0
@@ -130,6 +163,7 @@ local function poll(client)
       highest[key], logs[key] = math.max(highest[key] or 0, pair[1]), log
     end
   end
+  raise(committed, highest)
   if not answer or next(highest) and not client:ask({type = "commit_offsets", offsets = highest}, {}) then
     return nil
   end
@@ -155,13 +189,6 @@ local function unseen(last, polled)
   return keys
 end
 
-local function raise(offsets, news)
-  for key, offset in pairs(news or {}) do
-    offsets[key] = math.max(offsets[key] or offset, offset)
-  end
-  return news
-end
-
 function workloads.kafka(options)
   local draw, sent, polled = key_source(options), {}, {} -- the highest offsets, by key
   local workload = {model = "kafka:unseen"}
@@ -184,11 +211,17 @@ function workloads.kafka(options)
   function workload.conclude(client)
     local deadline, own = now() + duration(FINAL_TIME), {}
     assign(client, unseen(sent, own), true)
-    local answered = raise(own, poll(client))
-    while unseen(sent, own)[1] and now() < deadline do
-      sleep("0..400 ms")
-      answered = raise(own, poll(client)) or answered
-    end
+    local answered
+    repeat -- as long as the polls bring news
+      local highest = poll(client)
+      if highest and unseen(highest, own)[1] then
+        deadline = now() + duration(FINAL_TIME)
+      else
+        sleep("0..400 ms")
+      end
+      answered = raise(own, highest) or answered
+    until answered and not unseen(sent, own)[1] or now() >= deadline
+    assign(client, unseen(sent, {})) -- to see the committed offsets
     return answered
   end
 

@@ -27,7 +27,7 @@ local DEFAULTS = {
 local function read_options(given)
   local options = setmetatable({}, {__index = DEFAULTS})
   for name, value in pairs(given) do
-    assert(DEFAULTS[name], "found the setting " .. name .. ", expected an option of Maelstrom")
+    assert(DEFAULTS[name], "found the setting " .. name .. ", expected an option of the workload")
     if type(DEFAULTS[name]) == "number" then
       value = name == "availability" and value == "total" and 1 or tonumber(value)
       assert(value and value >= 0, name .. ": expected a number without a unit")
@@ -96,8 +96,8 @@ local function start(greeting)
 end
 
 -- Gives operations to random idle clients, at random intervals, until `finish`.
-local function generate(workload, all, rate, finish)
-  local idle, freed = table.move(all, 1, #all, 1, {}), nil
+local function generate(workload, idle, rate, finish)
+  local size, freed = #idle, nil
   local function operate(client)
     workload.operate(client)
     idle[#idle + 1] = client
@@ -116,7 +116,21 @@ local function generate(workload, all, rate, finish)
     await_idle(1)
   end
   sleep(finish - now())
-  await_idle(#all)
+  await_idle(size)
+end
+
+-- A node that hangs would break no rule. So each node that has not answered its last
+-- request gets some more, after the faults.
+local function find_silent(workload, all)
+  for_all(table.move(all, 1, #names, 1, {}), function(client)
+    if not clients.responsive[client.node] then
+      sleep(RECOVERY_TIME)
+      return persist(function()
+        workload.operate(client)
+        return clients.responsive[client.node]
+      end) or clients.doubt("%s still answers nothing, long after the last fault", client.node)
+    end
+  end)
 end
 
 local function judge_tallies(availability)
@@ -125,14 +139,14 @@ local function judge_tallies(availability)
     local ok = tally.ok + tally.mismatch
     answered, invoked = answered + ok, invoked + ok + tally.fail + tally.info
     problem = tally.problem or problem
-    metric(name .. "_ok", ok)
+    metric(name .. "_ok", tally.ok)
     if ok == 0 then
       clients.violate("no %s has succeeded; the last time, %s", name, tally.problem)
+    elseif tally.ok == 0 then
+      clients.doubt("no %s has taken effect; raise the rate or the time limit", name)
     end
   end
-  if invoked == 0 then
-    clients.doubt("there was no operation; raise the rate")
-  elseif answered / invoked < availability then
+  if answered / invoked < availability then
     clients.violate("the availability is too low: %d of %d operations have succeeded; " ..
                       "for example, %s", answered, invoked, problem)
   end
@@ -144,20 +158,25 @@ function maelstrom.test(given)
   local options = read_options(given)
   local workload, all = make_workload(options), {}
   history.model(workload.model or "none")
-  for i = 1, options.concurrency do
+  for i = 1, math.max(options.concurrency, #names) do -- in the end, each node is asked
     all[i] = clients.new(names[(i - 1) % #names + 1])
     all[i].index = i - 1
   end
   start(workload.greeting)
   local finish = now() + math.floor(options["time-limit"] * SECOND)
   nemesis(options.nemesis, math.ceil(options["nemesis-interval"] * SECOND), finish)
-  generate(workload, all, options.rate, finish)
+  generate(workload, table.move(all, 1, options.concurrency, 1, {}), options.rate, finish)
+  if not next(clients.tallies) then
+    clients.doubt("there was no operation; raise the rate")
+  end
   if workload.conclude then
     sleep(RECOVERY_TIME)
     for_all(all, function(client)
       return persist(workload.conclude, client) or
                clients.doubt("a final read has failed: %s", client.tally.problem)
     end)
+  else
+    find_silent(workload, all)
   end
   judge_tallies(options.availability)
   if workload.judge then

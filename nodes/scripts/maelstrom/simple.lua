@@ -6,7 +6,9 @@ local text = require("maelstrom.messages").text
 local workloads = {}
 
 function workloads.echo(options)
-  options.availability = 1 -- Maelstrom's checker demands every answer
+  if not (options.nemesis:find("kill") or options.nemesis:find("pause")) then
+    options.availability = 1 -- Maelstrom's checker demands every answer
+  end
   return {operate = function(client)
     local words = "Please echo " .. math.random(0, 127)
     client:invoke("echo", words)

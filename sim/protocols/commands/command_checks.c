@@ -112,6 +112,11 @@ note_last_words(CommandChecks *self, NodeId id)
             "  hint        its command names %.80s, but does "
             "not get that file; add it to the key share\n",
             undeclared[0]);
+    } else if (scenario_command_of(scenario, id)->maelstrom != NULL &&
+               !host->was_ready && host->state != NULL) {
+        g_string_append(self->last_words,
+                        "  hint        if the node lacks a file, name it with "
+                        "--share or in nodes.share\n");
     }
 }
 

@@ -18,6 +18,7 @@
 typedef struct Message {
     Slice src, dest, body, type, in_reply_to;
     jmp_buf escape;
+    char problem[200];
 } Message;
 
 static bool
@@ -28,9 +29,13 @@ is(Slice token, const char *text)
 }
 
 static void
-escape(void *message, G_GNUC_UNUSED const char *error)
+escape(void *context, const char *error)
 {
-    longjmp(((Message *)message)->escape, 1);
+    Message *message = context;
+
+    g_snprintf(message->problem, sizeof message->problem,
+               "standard output is only for messages (%s)", error);
+    longjmp(message->escape, 1);
 }
 
 /* Reads a whole value. Notes the members of an object if it @is_body. */
@@ -97,8 +102,7 @@ parse(Slice line, Message *message)
     reader.at = reader.start;
     reader.end = reader.start + line.size;
     if (setjmp(message->escape) != 0) {
-        return "a line of standard output is not one JSON object (logs belong "
-               "on standard error)";
+        return message->problem;
     }
     return read_envelope(&reader, message)
                ? NULL

@@ -63,8 +63,37 @@ wrong "$sequential" 'linearizability' lin-kv
 wrong "$sequential" 'realtime' txn-rw-register --time-limit 6
 try 0 txn-list-append --consistency-models strong-session-serializable
 
+wrong 's/state.update(body\["offsets"\])/state.update({"9": 1000})/' 'wrong offset' kafka
+wrong 's/call(STORE, \*\*body)/{k: [v] if k == "value" else v for k, v in &.items()}/' \
+    'linearizability' lin-kv
+
+# Nodes that hide from the checks get no pass.
+# hides SED PATTERN WORKLOAD OPTION...
+hides() {
+    change "$1"
+    pattern=$2
+    shift 2
+    try 2 "$@"
+    says "$pattern"
+}
+hides '/^def serve/a\    if body["msg_id"] > 1 and node["node_id"] == "n1": return' \
+    'n1 still answers nothing' unique-ids
+hides '/case "generate"/a\            if body["msg_id"] > 3: return {"id": 0, "x": 1}' \
+    'x does not belong' unique-ids
+hides 's/{"txn": .*/{"txn": body["txn"]}/' 'no read has returned' txn-rw-register \
+    --consistency-models read-committed
+
+# A slow consumer is correct.
+change 's/\[offset:\]/[offset:offset + 1]/'
+try 0 kafka --key-count 1 --max-writes-per-key 999 --time-limit 5
+
+# retest takes the node of --set, not the stored one.
+wrong 's/body\["echo"\]/"no"/' 'wrong echo' echo --test-count 2 --out failed
+change ''
+expect 0 "$seedbed" retest failed --set nodes.maelstrom=./node.py --repeat 1
+
 # The protocol.
-wrong 's/^STORE = .*/print("hello", flush=True)/' 'not one JSON object.*: hello' echo
+wrong 's/^STORE = .*/print("hello", flush=True)/' 'only for messages.*: hello' echo
 wrong 's/, flush=True//' 'no init_ok' echo
 wrong 's/^STORE = .*/sys.exit()/' 'ended with status 0' echo
 wrong 's/^STORE = .*/STORE = "n2"/' 'no node, client or service' lin-kv
@@ -83,6 +112,17 @@ change 's/call("lin-tso".*\]/[__import__("base").BASE + &, "x" * 100000]/'
 try 0 unique-ids --rate 5
 expect 0 "$seedbed" run run/scenario.yaml --isolation process --capture pcap --out large
 
+mkdir -p tree/lib
+mv node.py base.py tree/lib
+printf '#!/bin/sh\nexec "$(dirname "$0")/lib/node.py"\n' >tree/start
+printf '#!/bin/sh\r\n' >windows
+chmod +x tree/start windows
+ln -s tree/lib/node.py link
+try 0 unique-ids --rate 2 --bin link
+try 0 unique-ids --rate 2 --bin tree/start --share tree
+try 1 unique-ids --bin tree/start
+says 'with --share'
+
 # On a line of four, a broadcast takes three messages and their answers, and three hops.
 change ''
 try 0 broadcast --node-count 4 --topology line --latency 100 --rate 200 --time-limit 1 \
@@ -96,7 +136,7 @@ says 'kill [0-9]+ of [0-9]+, pause'
 try 2 echo --rate 0
 try 0 echo --test-count 2 --out sweep
 says '2 seeds: 2 passed'
-for option in --workload=none --rate=fast --nemesis=fire --bin=base.py \
+for option in --workload=none --rate=fast --nemesis=fire --bin=tree --bin=windows \
     --concurrency=0 --consistency-models=nice --node-count=0 --share=none; do
     try 254 echo "$option"
     [ "$(wc -l <stderr)" -eq 1 ] || fail "$option: $(cat stderr)"
