@@ -67,6 +67,10 @@ install_missing() {
         if [ "$package" = prometheus ] && command -v promtool >/dev/null; then
             continue
         fi
+        # All versions share one service, which may be in use.
+        if [ "$package" = postgresql ] && [ -e /etc/init.d/postgresql ]; then
+            continue
+        fi
         # config-files and half-installed packages are not installed.
         status=$(dpkg-query -W -f '${db:Status-Status}' "$package" \
             2>/dev/null || true)
@@ -85,7 +89,7 @@ install_missing() {
         fail "apt-get update failed; these packages are missing:$missing"
     for package in $missing; do
         case $package in
-        nats-server | prometheus | redis-sentinel | redis-server | serf)
+        nats-server | postgresql | prometheus | redis-sentinel | redis-server | serf)
             install_without_service "$package" "$package"
             ;;
         etcd-server) install_without_service etcd-server etcd ;;
