@@ -247,9 +247,10 @@ add_cluster(GPtrArray *words)
         g_strv_length(names) + (more != NULL ? g_strv_length(more) : 0);
 
     SET(words, "name=maelstrom-%s", workload);
-    if (!g_regex_match_simple("echo|ids|counter", workload, 0, 0)) {
-        SET(words, "expect.linearizable=true"); /* a model judges the history */
-    }
+    /* These workloads judge their answers without a model. */
+    SET(words, "expect.linearizable=%s",
+        g_regex_match_simple("echo|ids|counter", workload, 0, 0) ? "false"
+                                                                 : "true");
     if (count != NULL) {
         SET(words, "nodes.count=%s", count);
     } else if (named > 0) {

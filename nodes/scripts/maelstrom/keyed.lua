@@ -211,7 +211,7 @@ function workloads.kafka(options)
   function workload.conclude(client)
     local deadline, own = now() + duration(FINAL_TIME), {}
     assign(client, unseen(sent, own), true)
-    local answered
+    local answered, singly
     repeat -- as long as the polls bring news
       local highest = poll(client)
       if highest and unseen(highest, own)[1] then
@@ -220,6 +220,9 @@ function workloads.kafka(options)
         sleep("0..400 ms")
       end
       answered = raise(own, highest) or answered
+      singly = singly or not highest -- all keys at once may take longer than the time-out
+      local key = singly and unseen(sent, own)[1]
+      client.offsets = key and {[key] = (own[key] or -1) + 1} or client.offsets
     until answered and not unseen(sent, own)[1] or now() >= deadline
     assign(client, unseen(sent, {})) -- to see the committed offsets
     return answered

@@ -116,7 +116,9 @@ note_last_words(CommandChecks *self, NodeId id)
                !host->was_ready && host->state != NULL) {
         g_string_append(self->last_words,
                         "  hint        if the node lacks a file, name it with "
-                        "--share or in nodes.share\n");
+                        "--share or in nodes.share\n"
+                        "              for an interpreter outside /usr, also "
+                        "set nodes.variables.PATH\n");
     }
 }
 

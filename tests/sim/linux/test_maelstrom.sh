@@ -86,6 +86,8 @@ hides 's/{"txn": .*/{"txn": body["txn"]}/' 'no read has returned' txn-rw-registe
 # A slow consumer is correct.
 change 's/\[offset:\]/[offset:offset + 1]/'
 try 0 kafka --key-count 1 --max-writes-per-key 999 --time-limit 5
+change '/case "poll"/a\            threading.Event().wait(2 * len(body["offsets"]))'
+try 0 kafka
 
 # retest takes the node of --set, not the stored one.
 wrong 's/body\["echo"\]/"no"/' 'wrong echo' echo --test-count 2 --out failed
