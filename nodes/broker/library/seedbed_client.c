@@ -227,13 +227,16 @@ ask(const SeedbedOptions *options, PubsubRequest request, int timeout_ms)
     standby_enter(&client->standby);
     if (!standby_wait(&client->standby, has_ended, core, timeout_ms) ||
         core->status != BROKER_OK) {
-        status = core->metrics.connections > 0
-                     ? seedbed_explain(client, SEEDBED_UNCONFIRMED,
-                                       request.visit != NULL
-                                           ? "the list is incomplete"
-                                       : request.kind == BROKER_PURGE
-                                           ? "the purge is unconfirmed"
-                                           : "the deletion is unconfirmed")
+        const char *doubt = request.visit != NULL ? "the list is incomplete"
+                            : request.kind == BROKER_PURGE
+                                ? "the purge is unconfirmed"
+                                : "the deletion is unconfirmed";
+
+        status = core->status == BROKER_UNAVAILABLE
+                     ? seedbed_fail(SEEDBED_UNCONFIRMED, "%s: %s", doubt,
+                                    core->reason)
+                 : core->metrics.connections > 0
+                     ? seedbed_explain(client, SEEDBED_UNCONFIRMED, doubt)
                      : seedbed_explain(client, SEEDBED_UNAVAILABLE,
                                        "cannot connect");
     }

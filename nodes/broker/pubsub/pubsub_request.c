@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends the request on each connection until it has an answer. */
+/* Sends the request on each connection until it has an answer. PURGE and DROP
+ * are sent only once, because a repetition would remove newer messages. */
 #include "nodes/broker/pubsub/pubsub_request.h"
 
 #include "nodes/broker/pubsub/pubsub_role.h"
@@ -24,7 +25,18 @@ static void
 on_welcome(Pubsub *client, uint64_t now,
            const BrokerPacket *packet G_GNUC_UNUSED)
 {
-    ask((Asker *)client);
+    Asker *asker = (Asker *)client;
+    BrokerKind kind = asker->request.kind;
+
+    if (client->metrics.connections > 0 &&
+        (kind == BROKER_PURGE || kind == BROKER_DROP)) {
+        pubsub_end(client, &(BrokerPacket){
+                               .status = BROKER_UNAVAILABLE,
+                               .body = slice_text(
+                                   "the connection ended before the answer")});
+        return;
+    }
+    ask(asker);
     pubsub_ready(client, now);
 }
 
@@ -55,9 +67,8 @@ on_packet(Pubsub *client, uint64_t now G_GNUC_UNUSED,
 {
     Asker *asker = (Asker *)client;
     /* An earlier deletion may have worked, though its answer was lost. */
-    bool gone = asker->request.kind != BROKER_PURGE &&
-                packet->status == BROKER_NOT_FOUND &&
-                client->metrics.connections > 1;
+    bool gone =
+        packet->status == BROKER_NOT_FOUND && client->metrics.connections > 1;
 
     if (asker->request.kind == BROKER_LIST) {
         return packet->kind == BROKER_LISTED && on_listed(asker, packet);

@@ -282,16 +282,16 @@ START_TEST(hints_and_deletion)
 }
 END_TEST
 
-START_TEST(repeated_purge_finds_no_topic)
+START_TEST(purge_is_sent_once)
 {
     client = pubsub_request_new(&(PubsubSettings){.server_count = 1},
                                 (PubsubRequest){BROKER_PURGE, .topic = "t"});
     attempt();
     reconnect();
-    reconnect();
     EXPECT(BROKER_PURGE);
-    SAY(BROKER_DELETED, .status = BROKER_NOT_FOUND);
-    EQ(client->status, BROKER_NOT_FOUND);
+    reconnect();
+    ck_assert(!hear());
+    EQ(client->status, BROKER_UNAVAILABLE);
 }
 END_TEST
 
@@ -593,7 +593,7 @@ main(void)
     tcase_add_test(t, back_off_and_circuit);
     tcase_add_test(t, heartbeats);
     tcase_add_test(t, hints_and_deletion);
-    tcase_add_test(t, repeated_purge_finds_no_topic);
+    tcase_add_test(t, purge_is_sent_once);
     tcase_add_test(t, silent_leader);
     tcase_add_test(t, explanation_lasts_one_round);
     tcase_add_test(t, named_producer_stops);

@@ -94,7 +94,8 @@ expect 0 sub --topics '*'
 [ "$(wc -l <stdout)" = 181 ] || fail "$(cat stdout)"
 
 # mock [REFUSAL]: a broker that sends WELCOME with a time-out of over an hour, and
-# then BYE with INVALID, or nothing.
+# then BYE with INVALID, or nothing. If the file `cut` exists, it adds a line
+# there for each request, and closes the connection.
 mock() {
     rm -f mock listens
     perl -MIO::Socket::UNIX -e '$server = IO::Socket::UNIX->new(Local => "mock", Listen => 9);
@@ -104,6 +105,9 @@ mock() {
                  map { pack "a6 C/a", "\x08\x04\x68\x04\x92\x02", $_ } @ARGV) {
                 read $client, $size, 4; read $client, $body, unpack "N", $size;
                 print $client pack "N/a", $_ }
+            if (-e "cut") {
+                system "echo >>cut" if read $client, $body, 1;
+                close $client; next }
             1 while read $client, $body, 1 }' "$@" >listens &
     pids="$pids $!"
     await listens listens
@@ -121,3 +125,12 @@ for time in 300ms 3s 30s; do
     grep -q 'cannot connect' stderr || break
 done
 tells 'the purge is unconfirmed'
+
+# A second request would remove the messages that came after the first.
+for option in --purge --delete-topic; do
+    : >./cut
+    mock
+    expect 2 sub -s unix:mock t $option
+    tells 'is unconfirmed: the connection ended before the answer'
+    [ "$(wc -l <./cut)" = 1 ] || fail "$option was sent again"
+done
