@@ -118,6 +118,12 @@ main(int argc, char **argv)
         bool restores = strcmp(argv[4 - at], "--restore") == 0;
         guint64 attempt = 1;
 
+        if (argc == 7 && !restores && strcmp(argv[at], "--config") == 0) {
+            fprintf(stderr,
+                    "seedbed-node: found '%s', expected no option after %s\n",
+                    argv[5], argv[4 - at]);
+            return LIVE_BAD_CONFIG;
+        }
         if (argc == 7 && restores &&
             (strcmp(argv[5], "--attempt") != 0 ||
              !g_ascii_string_to_unsigned(argv[6], 10, 1, RAFT_ATTEMPT_MAX,

@@ -174,6 +174,15 @@ live_backup(const LiveConfig *config, GError **error)
     bool good = false, again = true;
     struct stat status;
 
+    if (config->backup[0] == '-') {
+        return FAIL(error, "found '%s', expected the name of a new file",
+                    config->backup);
+    }
+    if (stat(config->data, &status) != 0) {
+        g_autofree char *whole = g_canonicalize_filename(config->data, NULL);
+
+        return FAIL(error, "cannot find the node's folder %s", whole);
+    }
     if (lstat(config->backup, &status) == 0) {
         return FAIL(error, "%s exists; name a new file", config->backup);
     }

@@ -124,7 +124,8 @@ live_backup_file_read(LiveBackup *backup, const char *path, GError **error)
     }
     rest = all;
     first = take_line(&rest);
-    if (strcmp(first, MAGIC FORMAT) != 0) {
+    /* The checksum reports a file whose line ends were converted. */
+    if (strcmp(g_strchomp(first), MAGIC FORMAT) != 0) {
         return live_backup_file_fail(
             error, "%s %s", path,
             g_str_has_prefix(first, MAGIC)

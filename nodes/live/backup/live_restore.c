@@ -9,6 +9,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "nodes/live/backup/live_backup_file.h"
@@ -31,7 +32,8 @@ live_restore_is_whole(const LiveConfig *config, GError **error)
 
     return !g_file_test(path, G_FILE_TEST_EXISTS) ||
            FAIL(error,
-                "the folder %s is not fully restored; run --restore again",
+                "the folder %s is not fully restored; run --restore again, or "
+                "remove it",
                 config->data);
 }
 
@@ -78,9 +80,7 @@ fits(const LiveBackup *backup, const LiveConfig *config, GError **error)
         return FAIL(error, "%s is a backup of %s, but this node runs %s",
                     config->backup, found, wanted);
     }
-    return config->self <= live_config_founders(config) ||
-           FAIL(error, "node %u is not a founder; start it without --restore",
-                config->self);
+    return true;
 }
 
 /* Leaves only the file UNFINISHED in the folder. Files are removed only if an
@@ -90,11 +90,18 @@ claim(const LiveConfig *config, int folder, GError **error)
 {
     g_autoptr(GDir) files = g_dir_open(config->data, 0, error);
     bool resumes = !live_restore_is_whole(config, NULL);
+    struct stat status;
     const char *name;
     int fd;
 
     if (files == NULL) {
         return false;
+    }
+    if (geteuid() == 0 && fstat(folder, &status) == 0 && status.st_uid != 0) {
+        return FAIL(error,
+                    "the folder %s belongs to uid %u, who could not read the "
+                    "files of root; run --restore as that user",
+                    config->data, status.st_uid);
     }
     if (flock(folder, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
         return FAIL(error, "the folder %s is in use", config->data);
@@ -180,14 +187,21 @@ live_restore(const LiveConfig *config, const NodeProgram *program, void *node,
     bool good;
     int folder;
 
-    if (!live_backup_file_read(backup, config->backup, error) ||
-        !fits(backup, config, error) ||
-        !try_names(backup, program, node, error) ||
-        !live_sync_make_folder(config->data, error)) {
+    if (config->self > live_config_founders(config)) {
+        return FAIL(error,
+                    "node %u is not a founder; start it without --restore",
+                    config->self);
+    }
+    if (!live_sync_make_folder(config->data, error)) {
         return false;
     }
     folder = open(config->data, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
-    good = claim(config, folder, error) && live_program_claim(config, error);
+    /* The mark comes first, so that no failure lets the node start empty. */
+    good = claim(config, folder, error) &&
+           live_backup_file_read(backup, config->backup, error) &&
+           fits(backup, config, error) &&
+           try_names(backup, program, node, error) &&
+           live_program_claim(config, error);
     for (guint i = 0; good && !witness && i < backup->parts->len; i++) {
         good =
             write_part(config, folder,

@@ -47,8 +47,8 @@ static const char *const reasons[] = {
         "two survivors were recovered by force, so there are two clusters; "
         "stop one, see LOST MAJORITY in seedbed-node(1)",
     [LIVE_FOLDER_OTHER_BACKUP] =
-        "the two nodes were not restored from the same backup; see BACKUP in "
-        "seedbed-node(1)",
+        "the two nodes were not restored from the same backup with the same "
+        "--attempt; see BACKUP in seedbed-node(1)",
     [LIVE_FOLDER_OTHER_WITNESSES] =
         "it has other witnesses; compare config.witnesses of both nodes",
     [LIVE_FOLDER_OTHER_PROGRAM] = "it has another program or other services; "

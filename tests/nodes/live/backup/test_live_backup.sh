@@ -27,6 +27,9 @@ run 0 2 --backup green
 [ "$(stat -c %a green)" = 600 ] || fail "others can read the backup"
 run 255 1 --backup green 'green exists'
 run 255 1 --backup nowhere/none 'cannot write nowhere/none'
+run 255 1 --backup - 'expected the name of a new file'
+expect 254 "$build/seedbed-node" --config conf1 --backup none --attempt 2
+grep -q "found '--attempt'" stderr || fail "$(cat stderr)"
 mkdir small
 head -c 5000 /dev/zero | tr '\0' x | kv --session put large -
 (ulimit -f 2 && run 255 1 --backup small/none 'cannot write small/none')
@@ -51,6 +54,7 @@ run 255 1 --restore green 'data1 is not empty'
 old=$(grep '^cluster' data1/CLUSTER)
 mv data3 old3
 rm -r data?
+run 255 1 --backup none "cannot find the node's folder /"
 
 size=$(wc -c <green)
 for length in 17 30 $((size - 17)) $((size - 1)); do
@@ -67,7 +71,13 @@ run 255 1 --restore small 'cannot read small'
 sed -i 's/raft-kv/broker/; /segment_size/d' conf1
 run 255 1 --restore green 'a backup of raft-kv .* runs broker'
 sed -i s/broker/raft-kv/ conf1
-[ ! -e data1 ] || fail "a refused restore has made the folder"
+sed 's/$/\r/' green >bad
+run 255 1 --restore bad 'bad is damaged or cut'
+[ "$(ls data1)" = RESTORING ] || fail "after a refused restore, the node can start empty"
+if [ "$(id -u)" = 0 ] && chown 1 data1; then
+    run 255 1 --restore green 'run --restore as that user'
+    chown 0 data1
+fi
 
 # A restore that fails half-way must be repeated.
 (ulimit -f 2 && run 255 1 --restore late 'cannot write data1/raft-snapshot')
@@ -89,7 +99,7 @@ for backup in '' red 'green --attempt 2'; do
     # shellcheck disable=SC2086 # several words
     [ -z "$backup" ] || expect 0 "$build/seedbed-node" --config conf2 --restore $backup
     start 2 "$witness"
-    logs 2 'node 1: .* not restored from the same backup'
+    logs 2 'node 1: .* not restored from the same backup with the same --attempt'
     no_leader
     stop 2
     rm -r data2
