@@ -3,6 +3,8 @@
 
 #include <stdio.h>
 
+#include "nodes/quantity.h"
+
 ConnectOptions connect_options;
 
 /* GLib leaves the bytes of a "file name" as they are, in any locale. */
@@ -30,6 +32,26 @@ connect_options_print_help(void)
                23 - (int)strlen(at->long_name), at->arg_description,
                at->description);
     }
+}
+
+unsigned
+connect_options_timeout_ms(const char *text, GError **error)
+{
+    char *end;
+    uint64_t ns, ms = g_ascii_strtoull(text ?: "5000", &end, 10);
+
+    if (*end != '\0') {
+        ms = quantity_duration(text, &ns, NULL) ? ns / 1000000 : 0;
+    }
+    if (ms < 1 || ms > INT32_MAX) {
+        g_autofree char *shown = g_strescape(text, NULL);
+
+        g_set_error(error, G_OPTION_ERROR, G_OPTION_ERROR_BAD_VALUE,
+                    "--timeout: found '%s', expected 1ms to 24d, such as 5s",
+                    shown);
+        return 0;
+    }
+    return (unsigned)ms;
 }
 
 /* An empty variable counts as unset. */

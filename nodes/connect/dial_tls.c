@@ -22,10 +22,13 @@ take_error(void)
 
 /* This function and the next one return false. */
 static bool
-refuse(GError **error, const char *what, const char *name)
+refuse(GError **error, const char *what, const char *name, const char *expected)
 {
-    g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL, "%s%s: %s", what, name,
-                take_error());
+    bool explains = expected != NULL && !ERR_SYSTEM_ERROR(ERR_peek_error());
+
+    g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL, "%s%s: %s%s%s", what,
+                name, take_error(), explains ? "; expected " : "",
+                explains ? expected : "");
     return false;
 }
 
@@ -78,7 +81,7 @@ dial_tls_init(DialServers *servers, const ConnectOptions *options,
     servers->context = context = SSL_CTX_new(TLS_client_method());
     servers->writer = BIO_meth_new(BIO_TYPE_SOURCE_SINK, "seedbed");
     if (context == NULL || servers->writer == NULL) {
-        return refuse(error, "cannot set up TLS", "");
+        return refuse(error, "cannot set up TLS", "", NULL);
     }
     /* An empty name would switch the check off. */
     if (options->tls_name != NULL && options->tls_name[0] != '\0') {
@@ -101,16 +104,18 @@ dial_tls_init(DialServers *servers, const ConnectOptions *options,
     if ((ca != NULL ? SSL_CTX_load_verify_locations(context, ca, NULL)
                     : SSL_CTX_set_default_verify_paths(context)) != 1) {
         return refuse(error, "cannot read the authorities of ",
-                      ca ?: "the system");
+                      ca ?: "the system", "a PEM file");
     }
     if (chain != NULL &&
         SSL_CTX_use_certificate_chain_file(context, chain) != 1) {
-        return refuse(error, "cannot read the certificate ", chain);
+        return refuse(error, "cannot read the certificate ", chain,
+                      "a PEM file");
     }
     if (key != NULL &&
         (SSL_CTX_use_PrivateKey_file(context, key, SSL_FILETYPE_PEM) != 1 ||
          SSL_CTX_check_private_key(context) != 1)) {
-        return refuse(error, "cannot use the key in ", key);
+        return refuse(error, "cannot use the key in ", key,
+                      "the key of the certificate as a PEM file (--tls-key)");
     }
     return true;
 }

@@ -21,6 +21,9 @@ make_pair() {
     stem=$1 subject=$2
     shift 2
     if [ -e "$stem.pem" ] || [ -e "$stem.key" ]; then
+        public=$(openssl x509 -in "$stem.pem" -noout -pubkey 2>/dev/null) &&
+            [ "$public" = "$(openssl pkey -in "$stem.key" -passin pass: -pubout 2>/dev/null)" ] ||
+            fail 254 "$folder/$stem.pem or its key is missing or damaged; put it back, or delete both"
         echo "kept $folder/$stem.pem"
         return
     fi
@@ -45,6 +48,7 @@ issue() {
 }
 
 host='[A-Za-z0-9:][A-Za-z0-9:.-]{0,199}'
+byte='(25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])'
 folder='' days=365 nodes='' clients=''
 while [ $# -gt 0 ]; do
     case $1 in
@@ -52,6 +56,10 @@ while [ $# -gt 0 ]; do
     --days) check "$1" "${2-}" '[1-9][0-9]{0,3}' '1 to 9999' && days=$2 ;;
     --node)
         check "$1" "${2-}" "$host(,$host)*" 'IP addresses or host names'
+        for name in $(echo "$2" | tr , ' '); do
+            check "$1" "$name" "$byte(\\.$byte){3}|([0-9A-Fa-f]{0,4}:){2,7}[0-9A-Fa-f.]*|[^:]*[^:0-9.][^:]*" \
+                'an IP address or a host name, without a port'
+        done
         nodes="$nodes $2" ;;
     --client)
         check "$1" "${2-}" '[A-Za-z0-9][A-Za-z0-9._@-]{0,63}' 'at most 64 letters, digits and ._@-'
@@ -79,11 +87,15 @@ trap 'exit 255' HUP INT TERM
 make_pair ca "Seedbed CA ${new#.new.}" -days $((days > 3650 ? days : 3650)) \
     -addext basicConstraints=critical,CA:TRUE,pathlen:0 \
     -addext keyUsage=critical,keyCertSign,cRLSign
-[ -r ca.pem ] && [ -r ca.key ] ||
-    fail 254 "cannot read ca.pem and ca.key in $folder; put them back, or use a new folder"
 # The subject of a node has a blank, so no client can have the same name.
 for node in $nodes; do
     names=$(echo "$node" | tr , '\n' | sed -E 's/^([0-9.]+|.*:.*)$/IP:&/; t; s/^/DNS:/' | paste -sd,)
+    file=node-${node%%,*}.pem
+    for name in $(echo "$names" | tr , ' '); do
+        case $name in IP:*) option=-checkip ;; *) option=-checkhost ;; esac
+        ! openssl x509 -in "$file" -noout $option "${name#*:}" 2>/dev/null | grep -q ' NOT ' ||
+            fail 254 "$folder/$file does not name ${name#*:}; delete it and its key first"
+    done
     issue "node-${node%%,*}" "$(printf 'node %.59s' "${node%%,*}")" \
         serverAuth,clientAuth -addext "subjectAltName=$names"
 done

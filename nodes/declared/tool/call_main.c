@@ -23,7 +23,7 @@ static const char help[] =
     "Usage: seedbed-call [OPTIONS] [OPERATION [JSON]]\n"
     "       seedbed-call [OPTIONS] --csv TABLE\n"
     "\n"
-    "  --timeout MS              time limit for all attempts (default 5000)\n"
+    "  --timeout TIME            time limit for all attempts (default 5s)\n"
     "  --wait MS                 how long a query may wait for events (0)\n"
     "  --stale                   read from one node, even without a quorum\n"
     "  --tenant NAME             act for this tenant\n"
@@ -40,7 +40,8 @@ static const char help[] =
 
 typedef struct Tool {
     char *tenant, *csv;
-    int timeout_ms, wait_ms;
+    unsigned timeout_ms;
+    int wait_ms;
     gboolean stale, help, version;
     KvClient *client;
     Arena arena;
@@ -237,9 +238,8 @@ mistake(const Tool *tool, char **words)
         return "found too many arguments, expected OPERATION [JSON] or --csv "
                "TABLE";
     }
-    if (tool->timeout_ms < 1 || tool->wait_ms < 0) {
-        return "expected a --timeout of 1 ms or more, and a --wait of 0 or "
-               "more";
+    if (tool->wait_ms < 0) {
+        return "expected a --wait of 0 or more";
     }
     if (strlen(tool->tenant ?: "") > ENVELOPE_NAME_MAX ||
         strlen(words[0] ?: "") > ENVELOPE_NAME_MAX) {
@@ -255,8 +255,9 @@ static int
 run(Tool *tool, int argc, char **argv)
 {
     /* File names are taken as bytes, whatever the locale is. */
+    g_autofree char *timeout = NULL;
     const GOptionEntry entries[] = {
-        {"timeout", 0, 0, G_OPTION_ARG_INT, &tool->timeout_ms, NULL, NULL},
+        {"timeout", 0, 0, G_OPTION_ARG_FILENAME, &timeout, NULL, NULL},
         {"wait", 0, 0, G_OPTION_ARG_INT, &tool->wait_ms, NULL, NULL},
         {"stale", 0, 0, G_OPTION_ARG_NONE, &tool->stale, NULL, NULL},
         {"tenant", 0, 0, G_OPTION_ARG_FILENAME, &tool->tenant, NULL, NULL},
@@ -288,8 +289,9 @@ run(Tool *tool, int argc, char **argv)
     if ((wrong = mistake(tool, argv + 1)) != NULL) {
         return fail(USAGE, "%s; see seedbed-call --help", wrong);
     }
-    if (connect_options_complete("SEEDBED_CALL", &error)) {
-        tool->client = kv_client_new(NULL, (unsigned)tool->timeout_ms, &error);
+    if ((tool->timeout_ms = connect_options_timeout_ms(timeout, &error)) != 0 &&
+        connect_options_complete("SEEDBED_CALL", &error)) {
+        tool->client = kv_client_new(NULL, tool->timeout_ms, &error);
     }
     return tool->client == NULL ? fail(USAGE, "%s", error->message)
                                 : run_words(tool, argv + 1);
@@ -298,7 +300,7 @@ run(Tool *tool, int argc, char **argv)
 int
 main(int argc, char **argv)
 {
-    Tool tool = {.timeout_ms = 5000};
+    Tool tool = {0};
     int code;
 
     live_standard_hold();

@@ -51,6 +51,23 @@ new_context(void)
     return context;
 }
 
+/* Returns true if a chain could end in one of the trusted certificates. */
+static bool
+has_authority(const SSL_CTX *context)
+{
+    STACK_OF(X509) *all =
+        X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(context));
+    bool found = false;
+
+    for (int i = 0; i < sk_X509_num(all); i++) {
+        X509 *one = sk_X509_value(all, i);
+
+        found |= X509_self_signed(one, 0) == 1 || X509_trusted(one);
+    }
+    sk_X509_pop_free(all, X509_free);
+    return found;
+}
+
 bool
 live_certificates_load(LiveCertificates *files, const char **key,
                        GError **error)
@@ -90,8 +107,10 @@ live_certificates_load(LiveCertificates *files, const char **key,
     *key = "tls.ca";
     SSL_CTX_set_verify(context,
                        SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
-    return SSL_CTX_load_verify_file(context, files->ca) == 1 ||
-           refuse(error, files->ca, "a PEM file with certificates");
+    return (SSL_CTX_load_verify_file(context, files->ca) == 1 &&
+            has_authority(context)) ||
+           refuse(error, files->ca,
+                  "a PEM file with the certificate of a root authority");
 }
 
 void

@@ -37,7 +37,7 @@ static const char help[] =
     "  forget NODE   let a removed, rejected or expired node ask again\n"
     "  watch         print events as they happen\n"
     "\n"
-    "  --timeout MS  time limit for a request (default 5000)\n"
+    "  --timeout T   time limit for a request (default 5s)\n"
     "  --json        print JSON, one object in each line\n"
     "  --state STATE[,STATE...]  tasks: list only those in these states\n"
     "  --follow, -f  logs: go on until the task has ended\n"
@@ -271,7 +271,7 @@ run(Options *options, char **words)
     bool as_kv =
         g_getenv("SEEDBED_CLUSTER") == NULL && g_getenv("SEEDBED_KV") != NULL;
     const Command *command;
-    uint64_t timeout_ms = 5000;
+    unsigned timeout_ms;
 
     steward->command = words[0];
     command = find_command(steward);
@@ -283,15 +283,15 @@ run(Options *options, char **words)
         (options->states != NULL && !read_states(steward, options->states)) ||
         (command->run == steward_submit &&
          !read_task(steward, (char **)options->task->pdata)) ||
-        !read_number("--timeout", options->timeout, INT32_MAX, &timeout_ms) ||
         !read_number("--after", options->after, INT64_MAX, &steward->after) ||
         !read_number("--count", options->count, INT32_MAX, &steward->count)) {
         return STEWARD_USAGE;
     }
-    if (!connect_options_complete(as_kv ? "SEEDBED_KV" : "SEEDBED_CLUSTER",
+    timeout_ms = connect_options_timeout_ms(options->timeout, &error);
+    if (error != NULL ||
+        !connect_options_complete(as_kv ? "SEEDBED_KV" : "SEEDBED_CLUSTER",
                                   &error) ||
-        !(steward->client =
-              kv_client_new(NULL, (unsigned)timeout_ms, &error))) {
+        !(steward->client = kv_client_new(NULL, timeout_ms, &error))) {
         return usage_error("%s", error->message);
     }
     return command->run(steward);

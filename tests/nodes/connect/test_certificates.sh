@@ -29,8 +29,15 @@ for name in '' ca node-1 ../x a/CN=b "$(printf 'a\nb')"; do
     expect 254 seedbed-certificates tls --client "$name"
 done
 expect 254 seedbed-certificates tls --node
-expect 255 seedbed-certificates tls --node 10.0.0.256
+for hosts in 10.0.0.256 10.0.0.2:7001 db.test:1 10.0.0.1,new.test 10.0.0.1,::2; do
+    expect 254 seedbed-certificates tls --node $hosts
+done
+expect 0 seedbed-certificates tls --node 10.0.0.1,db.test,::1
 [ "$(find tls | wc -l)" = 9 ] || fail "left over: $(find tls)"
+rm tls/alice.key
+: >tls/bob.pem
+expect 254 seedbed-certificates tls --client alice
+expect 254 seedbed-certificates tls --client bob
 for lost in ca.key ca.pem; do
     rm "tls/$lost"
     expect 254 seedbed-certificates tls --client carol

@@ -86,6 +86,18 @@ start_cluster cluster
 expect 0 kv 60000 --connect unix:plain1
 expect 254 kv 60000 --connect unix:plain1 --tls-ca ca.pem
 expect 0 seedbed-kv --connect "$all" --timeout 60000 bench --session --clients 3 --ops 6 --value-size 1000000
+expect 254 kv 1s --connect "$all" --tls-cert alice.pem
+tells 'PEM file \(--tls-key\)'
+expect 254 kv 1s --connect "$all" --tls-cert t.lua
+tells 'expected a PEM file'
+cannot_connect 'write tls: for tcp:' kv 300ms --connect "tcp:127.0.0.1:${base}1"
+for tool in kv cluster call; do
+    expect 3 $tool 0.01s --connect unix:none
+    for time in 0 -1 5x 25d ''; do
+        expect 254 $tool "$time" --connect unix:none
+        tells 'expected 1ms to 24d'
+    done
+done
 try_tools kv cluster script
 start_cluster platform
 try_tools call

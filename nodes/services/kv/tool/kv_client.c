@@ -66,6 +66,7 @@ struct KvClient {
     bool met_old;   /* a node was too old for this question */
     NodeId refuser; /* the last node that said it does not lead, or 0 */
     bool several_refused;
+    bool hung_up; /* a tcp: address has ended a connection without an answer */
     NodeId unreached; /* the last hint, if the client had no address for it */
     char *obstacle;   /* a failure of TLS or of a host name, or NULL */
     char silent_why[800];
@@ -241,7 +242,7 @@ kv_client_begin(KvClient *client, const KvQuestion *question)
     g_clear_pointer(&client->obstacle, g_free);
     client->met_old = false;
     client->refuser = client->unreached = 0;
-    client->several_refused = false;
+    client->several_refused = client->hung_up = false;
     client->busy = false;
     g_clear_pointer(&client->value, g_bytes_unref);
     prepare(client);
@@ -291,6 +292,11 @@ explain_no_leader(KvClient *client)
                    "%s: only node %u answered; if it is no longer a member, "
                    "add a member to --connect",
                    silent, client->refuser);
+    } else if (client->hung_up && client->answered == 0) {
+        g_snprintf(client->silent_why, sizeof client->silent_why,
+                   "%s: a node closed the connection; if it uses TLS, write "
+                   "tls: for tcp:",
+                   silent);
     } else {
         return silent;
     }
@@ -523,6 +529,7 @@ lost(KvClient *client, const char *why)
 {
     bool certain = client->greeting || client->sent < client->out->len;
 
+    client->hung_up |= client->dial.address.kind == DIAL_TCP;
     if (why == closed) {
         note_failure(client);
     } else {

@@ -41,7 +41,7 @@ static const char help[] =
     "       seedbed-kv [OPTIONS] bench [--gets] [--clients N] [--ops N]\n"
     "                                  [--value-size B]\n"
     "\n"
-    "  --timeout MS              time limit for all attempts (default 5000)\n"
+    "  --timeout TIME            time limit for all attempts (default 5s)\n"
     "  --session                 repeat a write until there is an answer; it "
     "still\n"
     "                            happens at most once\n"
@@ -69,7 +69,7 @@ static const char help[] =
 #define UNSET G_MININT /* a number that was not given */
 
 typedef struct Options {
-    int timeout_ms;
+    unsigned timeout_ms;
     gboolean session;
     gboolean absent;
     gboolean json;
@@ -137,12 +137,11 @@ split(int argc, char **argv, const GOptionEntry *entries, gboolean *help_asked,
 static int
 run(int argc, char **argv)
 {
-    Options options = {.timeout_ms = 5000,
-                       .clients = UNSET,
-                       .operations = UNSET,
-                       .value_size = UNSET};
+    g_autofree char *timeout = NULL;
+    Options options = {
+        .clients = UNSET, .operations = UNSET, .value_size = UNSET};
     const GOptionEntry entries[] = {
-        {"timeout", 0, 0, G_OPTION_ARG_INT, &options.timeout_ms, NULL, NULL},
+        {"timeout", 0, 0, G_OPTION_ARG_FILENAME, &timeout, NULL, NULL},
         {"session", 0, 0, G_OPTION_ARG_NONE, &options.session, NULL, NULL},
         {"absent", 0, 0, G_OPTION_ARG_NONE, &options.absent, NULL, NULL},
         {"json", 0, 0, G_OPTION_ARG_NONE, &options.json, NULL, NULL},
@@ -172,12 +171,9 @@ run(int argc, char **argv)
     if (words[0] == NULL) {
         return usage_error("found no command, expected " COMMANDS);
     }
-    if (!connect_options_complete("SEEDBED_KV", &error)) {
+    options.timeout_ms = connect_options_timeout_ms(timeout, &error);
+    if (error != NULL || !connect_options_complete("SEEDBED_KV", &error)) {
         return usage_error("%s", error->message);
-    }
-    if (options.timeout_ms < 1) {
-        return usage_error("--timeout: found %d, expected 1 ms or more",
-                           options.timeout_ms);
     }
 
     const char *unused = unused_option(&options, words[0]);
@@ -343,8 +339,7 @@ ask(const Options *options, const KvQuestion *question)
 {
     g_autoptr(GError) error = NULL;
     KvAnswer answer;
-    KvClient *client =
-        kv_client_new(NULL, (unsigned)options->timeout_ms, &error);
+    KvClient *client = kv_client_new(NULL, options->timeout_ms, &error);
 
     if (client == NULL) {
         return usage_error("%s", error->message);
@@ -362,16 +357,15 @@ static int
 run_members(const Options *options, char **words)
 {
     g_autoptr(GError) error = NULL;
-    KvClient *client =
-        kv_client_new(NULL, (unsigned)options->timeout_ms, &error);
+    KvClient *client = kv_client_new(NULL, options->timeout_ms, &error);
     KvOutcome outcome;
     bool valid;
 
     if (client == NULL) {
         return usage_error("%s", error->message);
     }
-    valid = kv_members_run(client, words, options->json,
-                           (unsigned)options->timeout_ms, &outcome);
+    valid = kv_members_run(client, words, options->json, options->timeout_ms,
+                           &outcome);
     kv_client_free(client);
     return valid ? exit_code(outcome)
                  : usage_error("%s: expected the numbers of nodes", words[0]);
@@ -466,7 +460,7 @@ run_bench(Options *options, char **words)
         .client_count = (unsigned)options->clients,
         .operations = (unsigned)options->operations,
         .value_size = (unsigned)options->value_size,
-        .timeout_ms = (unsigned)options->timeout_ms,
+        .timeout_ms = options->timeout_ms,
         .gets = options->gets,
         .session = options->session,
     };

@@ -188,6 +188,7 @@ START_TEST(test_reload)
         {FILES("node", "locked"), "cannot use locked.key"},
         {FILES("expired", "node"), "whose dates include the present"},
         {FILES("none", "node"), "cannot read none.pem: No such file"},
+        {NODE "tls.ca = client.pem", "conf:3: tls.ca: cannot use client.pem"},
         {NODE "tls.ca = conf", "conf:3: tls.ca: cannot use conf"},
         {"", "kept all settings: conf: tls.certificate: missing"},
     };
