@@ -86,8 +86,12 @@ broker_list(BrokerClient *client, const BrokerPacket *packet)
                       &(PermitRequest){client->link, PERMIT_READ, "list topics",
                                        all ? PERMIT_WHOLE : PERMIT_TOPIC,
                                        .name = packet->topic})) {
-        broker_client_dismiss(client, BROKER_INVALID,
-                              wrong ?: permit_refusal(client->broker->permits));
+        broker_client_dismiss(
+            client, BROKER_INVALID,
+            wrong
+                ?: turn_text(&client->broker->turn, "%s%s",
+                             permit_refusal(client->broker->permits),
+                             all ? "; or name a pattern of topics" : ""));
         return NULL;
     }
     for (; at != NULL && rows < PAGE_ROWS; at = g_tree_node_next(at)) {

@@ -25,6 +25,11 @@ permit_for(const TaskRequest *own)
                      : own->verb == TASK_CANCEL ? PERMIT_RUN | PERMIT_ADMINISTER
                                                 : PERMIT_ADMINISTER;
 
+    if (own->verb == TASK_OPEN) {
+        return (PermitRequest){.needs = PERMIT_RUN,
+                               .act = "open a session to submit tasks",
+                               .scope = PERMIT_ANY};
+    }
     /* Such a list has only the workers. The tool needs it to wait for a drain.
      */
     if (own->verb == TASK_LIST && own->task >= INT64_MAX) {

@@ -28,9 +28,12 @@ permit_for(LinkId link, const ServiceAdminister *ask, char act[ACT_SIZE])
     } else if (ask->verb == SERVICE_TRANSFER) {
         request.act = "transfer leadership";
         request.number = ask->to;
+    } else if (ask->add == 0 || ask->remove == 0) {
+        request.act = ask->add != 0 ? "add node" : "remove node";
+        request.number = ask->add ?: ask->remove;
     } else {
-        g_snprintf(act, ACT_SIZE, "change members: add %u, remove %u", ask->add,
-                   ask->remove);
+        g_snprintf(act, ACT_SIZE, "replace node %u by node %u", ask->remove,
+                   ask->add);
         request.act = act;
     }
     return request;

@@ -50,8 +50,9 @@ service_permit(Permits *permits, const Raft *raft, const ServicePart *part,
 {
     PermitRequest *permit = &request->permit;
     bool reads = request->reads || request->subscribes;
+    bool opens = request->once && request->session == 0 && !reads;
 
-    if (request->once && request->session == 0 && !reads) {
+    if (opens && permit->scope != PERMIT_ANY) {
         *permit = service_permit_open(link);
     }
     permit->link = link;
@@ -61,6 +62,9 @@ service_permit(Permits *permits, const Raft *raft, const ServicePart *part,
     }
     if (!service_permit_check(permits, permit, reply)) {
         return false;
+    }
+    if (opens) {
+        *permit = service_permit_open(link); /* which is not audited */
     }
     if (!request->once) {
         return true;

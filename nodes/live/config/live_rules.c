@@ -270,13 +270,17 @@ live_rules_allow(const GPtrArray *rules, const LiveCaller *caller,
 void
 live_rules_explain(const PermitRequest *request, Permits *permits)
 {
-    g_autoptr(GString) text = g_string_new(PERMIT_DENIED ": this needs ");
+    /* The request only prepares another one, whose needs are not known yet. */
+    bool early = request->either && request->scope == PERMIT_ANY;
+    g_autoptr(GString) text =
+        g_string_new(early ? PERMIT_DENIED ": this client has none of "
+                           : PERMIT_DENIED ": this needs ");
     const char *joint = "";
 
     for (unsigned i = 0; i < WORD_ALL; i++) {
         if ((request->needs >> i & 1) != 0) {
             g_string_append_printf(text, "%s'%s'", joint, words[i]);
-            joint = request->either ? " or " : " and ";
+            joint = early ? ", " : request->either ? " or " : " and ";
         }
     }
     if (request->scope == PERMIT_WHOLE) {

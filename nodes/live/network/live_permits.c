@@ -275,6 +275,10 @@ live_permits_reload(LivePermits *permits, const LiveConfig *config)
             count++;
         }
     }
+    if (permits->rules == NULL) {
+        live_log_warning(
+            "no permit line is left, so every client may do everything");
+    }
     live_log("took new rules, and reset %u client%s", count,
              count == 1 ? "" : "s");
 }

@@ -188,8 +188,12 @@ is_allowed(GatewayClient *client, const GatewayUser *user,
     if (operation == NULL && *user->tenant->name != '\0') {
         fail(client, "forbidden", "the metrics are not open to tenants");
     } else if (!permit_check(client->gateway->permits, &request)) {
+        g_autofree char *line = g_strconcat(
+            "this operation needs the role ",
+            gateway_roles[operation ? operation->role : ROLE_VIEWER], NULL);
+
         fail(client, "forbidden",
-             request.user != NULL ? "this operation needs a higher role"
+             request.user != NULL ? line
                                   : permit_refusal(client->gateway->permits));
     } else {
         return true;

@@ -12,6 +12,7 @@
 extern const FrontGuest gateway_guest;
 /* All paths outside /api/. The list ends with NULL. */
 extern const char *const gateway_paths[];
+extern const char *const gateway_roles[]; /* by DeclaredRole */
 
 typedef struct GatewayTenant {
     SimTime due; /* when its requests so far are within its rate */

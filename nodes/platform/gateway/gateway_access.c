@@ -7,8 +7,8 @@
 /* {"alg":"HS256","typ":"JWT"}. The header of a token chooses nothing. */
 #define TOKEN_HEADER "eyJhbGciOiJIUzI1NiIsInR5cCI6IkpXVCJ9"
 
-static const char *const roles[] = {"", "viewer", "operator", "experimenter",
-                                    "admin"};
+const char *const gateway_roles[] = {"", "viewer", "operator", "experimenter",
+                                     "admin"};
 
 static GatewayTenant *
 tenant_named(Gateway *gateway, const char *name)
@@ -33,7 +33,8 @@ add_user(Gateway *gateway, GHashTable *users, char *text)
     user.name = strsep(&text, ":");
     user.password = strsep(&text, ":");
     role = strsep(&text, ":");
-    while (user.role != ROLE_DEFAULT && g_strcmp0(role, roles[user.role])) {
+    while (user.role != ROLE_DEFAULT &&
+           g_strcmp0(role, gateway_roles[user.role])) {
         user.role--;
     }
     if (user.role == ROLE_DEFAULT || !*user.name || !*user.password ||
@@ -247,11 +248,12 @@ gateway_grant(Gateway *gateway, const GatewayUser *user)
     g_autofree char *signature = sign(gateway, text);
     g_autofree char *token = g_strconcat(text, ".", signature, NULL);
 
-    return gateway_json(gateway, &gateway__grant__descriptor,
-                        &(Gateway__Grant){.token = token,
-                                          .expires = expires,
-                                          .role = (char *)roles[user->role],
-                                          .tenant = user->tenant->name});
+    return gateway_json(
+        gateway, &gateway__grant__descriptor,
+        &(Gateway__Grant){.token = token,
+                          .expires = expires,
+                          .role = (char *)gateway_roles[user->role],
+                          .tenant = user->tenant->name});
 }
 
 const GatewayUser *

@@ -116,8 +116,11 @@ const Service raft_kv_service = {
 
 static const char *
 check_scope(G_GNUC_UNUSED const void *context, unsigned permission,
-            G_GNUC_UNUSED const char *scope)
+            const char *scope)
 {
+    if (g_str_has_suffix(scope, "*")) {
+        return "a prefix of keys such as app/, not a pattern";
+    }
     return permission == PERMIT_READ || permission == PERMIT_WRITE
                ? NULL
                : "no scope with administer or run; give them a line of their "

@@ -50,6 +50,10 @@ denied() {
         fail "$*: $(cat "$folder/stderr")"
 }
 
+because() {
+    grep -q "$1" "$folder/stderr" || fail "expected $1: $(cat "$folder/stderr")"
+}
+
 # wrong TEXT: the node refuses a file that ends with TEXT, and names that line.
 wrong() {
     write "$(printf %b "$1")"
@@ -81,7 +85,7 @@ with_tls() {
 
 program=raft-kv
 for text in 'permit = anyone read #team/' '# rules\rpermit = anyone read\r' \
-    'permit = anyone read write' 'permit = anyone read ,write' \
+    'permit = anyone read app/*' 'permit = anyone read write' 'permit = anyone read ,write' \
     'permit = anyone administer app/' 'permit = anyone monitor app/'; do
     wrong "$text"
 done
@@ -119,8 +123,10 @@ expect 0 kv --session put app/a 1
 expect 0 kv cas app/a 1 2
 denied kv cas app/b 1 2
 denied kv --session put secret 1
-grep -q "needs 'write' for 'secret'" "$folder/stderr" || fail "$(cat "$folder/stderr")"
+because "needs 'write' for 'secret'"
 denied kv transfer 1
+denied kv remove 1
+logs 1 'audit: refused .*: remove node 1$'
 denied kv bench --ops 1
 logs 1 "audit: refused user:.*: put secret$"
 [ "$(grep -c 'put secret' log1)" = 1 ] || fail "the tool has tried again"
@@ -159,6 +165,8 @@ begin broker "permit = $me read,write a.>"
 tool sub 'a.*' >messages 2>notices &
 subscriber=$!
 denied tool sub '>'
+denied tool sub --topics
+because 'name a pattern'
 denied tool pub b.c text
 denied tool sub a.b --delete-group g
 reload "permit = $me read,write a.>" "permit = $other all"
@@ -181,10 +189,13 @@ stop 1
 
 begin cluster 'peer.1 = unix:peer1' 'config.run_tasks = yes' "permit = $me read"
 denied tool cluster submit true
+because "needs 'run'$"
+logs 1 'audit: refused .* to submit tasks'
 denied tool cluster drain 1
 reload 'peer.1 = unix:peer1' 'config.run_tasks = yes' "permit = $me run"
 expect 0 tool cluster --timeout 60000 submit --env PW=secret --wait echo hello
 says hello
+audited 0 session
 audited 1 'user:.*: submit (tasks), created 1$'
 expect 0 tool cluster submit --delay 1h true
 expect 0 tool cluster cancel 2
@@ -211,10 +222,11 @@ stop 1
 begin platform 'listen.http = tcp:127.0.0.1:0' "permit = $me read registry."
 expect 0 tool call --timeout 60000 registry.list
 denied tool call registry.leave
+because "has none of 'write', "
 denied tool call --csv registry.names
 reload 'listen.http = tcp:127.0.0.1:0' "permit = $me all events." "permit = $me all cluster."
 denied tool call cluster.watch '{"pattern": "config.>"}'
-grep -q "needs 'read' without a scope" "$folder/stderr" || fail "$(cat "$folder/stderr")"
+because "needs 'read' without a scope"
 denied tool call events.receive '{"name": "s"}'
 denied tool call --csv economics.accounts
 reload 'listen.http = tcp:127.0.0.1:0' "permit = $me administer"
@@ -225,6 +237,7 @@ expect 0 tool call experiments.assignments '{"node": "a"}'
 audited 0 experiments
 ! grep warning log1 || fail "it warns of a safe file"
 reload 'listen.http = tcp:127.0.0.1:0'
+logs 1 'every client may do everything'
 logs 1 'warning: every user of this machine .* can administer this node'
 stop 1
 

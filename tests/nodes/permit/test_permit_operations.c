@@ -49,7 +49,7 @@ static const struct Row {
     {"roster", "a", NO_SCOPE, "approve reject cordon drain resume remove forget join heartbeat leave"},
     {"roster", "-", NO_SCOPE, "lead found observe time_out release"},
     {"tasks", "r x", NO_SCOPE, "list get next"},
-    {"tasks", "w a x", ANY_SCOPE, "open"},
+    {"tasks", "x", ANY_SCOPE, "open"},
     {"tasks", "x", NO_SCOPE, "submit"},
     {"tasks", "x a", NO_SCOPE, "cancel"},
     {"tasks", "a", NO_SCOPE, "start renew output finish deliver"},
@@ -470,6 +470,9 @@ try_roles(const char *family, const char *name, const char *path)
         set_rule(i % 2 * PERMIT_ALL, NULL);
         g_assert_true(exchange(CHANNEL_HTTP) !=
                       suffices(row_of(family, name)->needs, sets[i / 2]));
+        g_assert_true(
+            i / 2 != 2 || rig.logged_refusals == 0 ||
+            memmem(rig.answer->data, rig.answer->len, "role admin", 10));
         g_byte_array_set_size(rig.sent, 0);
     }
 }
