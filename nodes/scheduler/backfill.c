@@ -5,6 +5,7 @@
  * time, backfilled tasks that overrun could keep the head waiting for ever. */
 #include "nodes/scheduler/backfill.h"
 
+#include "nodes/quantity.h"
 #include "nodes/scheduler/fit.h"
 
 typedef struct End {
@@ -22,10 +23,19 @@ compare_ends(gconstpointer one, gconstpointer other)
     return (left->at > right->at) - (left->at < right->at);
 }
 
+/* Steady time runs slow by the drift margin, and estimates do not. */
+static SimTime
+without_margin(const Board *board, SimTime steady)
+{
+    return steady + (SimTime)((unsigned __int128)steady * board->drift_margin /
+                              QUANTITY_ONE);
+}
+
 /* Adds the ends on @usable nodes of the tasks whose first lasting part is on
  * @desk. A part that has completed keeps its room until its task ends. */
 static void
-add_ends(GArray *ends, const Desk *desk, const NodeSet *usable)
+add_ends(GArray *ends, const Board *board, const Desk *desk,
+         const NodeSet *usable)
 {
     BOARD_EACH (at, desk->attempts) {
         const Task *task = ((const Card *)g_tree_node_value(at))->task;
@@ -38,8 +48,9 @@ add_ends(GArray *ends, const Desk *desk, const NodeSet *usable)
         for (unsigned i = 0; i < count; i++) {
             SimTime start = task->state == TASK_RUNNING ? task_wire_began(task)
                                                         : parts[i]->renewed;
-            End end = {start + task_wire_estimate(task->spec), task->spec,
-                       parts[i]->node};
+            End end = {without_margin(board, start) +
+                           task_wire_estimate(task->spec),
+                       task->spec, parts[i]->node};
 
             if (node_set_has(usable, end.node)) {
                 g_array_append_val(ends, end);
@@ -72,13 +83,13 @@ try_node(Backfill *plan, const TaskSpec *head, const TaskWorker *worker,
 
 void
 backfill_plan(Backfill *plan, const Board *board, const TaskSpec *head,
-              const NodeSet *usable)
+              const NodeSet *usable, SimTime now)
 {
     g_autoptr(GArray) ends = g_array_sized_new(FALSE, FALSE, sizeof(End), 256);
     unsigned count = 0, width = task_wire_width(head);
     TaskResources used[NODE_SET_MAX + 1];
+    SimTime start = 0;
 
-    plan->start = 0;
     plan->nodes = (NodeSet){0};
     for (NodeId node = 0; (node = node_set_next(usable, node)) != 0;) {
         const Desk *desk = &board->desks[node];
@@ -87,20 +98,22 @@ backfill_plan(Backfill *plan, const Board *board, const TaskSpec *head,
         count += try_node(plan, head, desk->worker, used[node]);
     }
     for (size_t i = 0; i < board->head->n_workers; i++) {
-        add_ends(ends, &board->desks[board->head->workers[i]->node], usable);
+        add_ends(ends, board, &board->desks[board->head->workers[i]->node],
+                 usable);
     }
     g_array_sort(ends, compare_ends);
     for (unsigned i = 0; i < ends->len; i++) {
         End end = g_array_index(ends, End, i);
 
-        if (count >= width && end.at > plan->start) {
+        if (count >= width && end.at > start) {
             break;
         }
-        plan->start = end.at;
+        start = end.at;
         fit_release(&used[end.node], end.spec);
         count +=
             try_node(plan, head, board->desks[end.node].worker, used[end.node]);
     }
     g_assert(count >= width);
+    plan->left = start - MIN(start, without_margin(board, now));
     plan->spare = count - width;
 }

@@ -8,13 +8,13 @@
 #include "nodes/scheduler/board.h"
 
 typedef struct Backfill {
-    /* The shadow time, in steady time. It is in the past if the head waits for
-     * a task that has outlasted its estimate. */
-    SimTime start;
-    NodeSet nodes;  /* have room for the head at `start` */
+    /* The longest run time that ends before the head's start. It is 0 if the
+     * head waits for a task that has outlasted its estimate. */
+    SimTime left;
+    NodeSet nodes;  /* have room for the head at its start */
     unsigned spare; /* the head does not need this many of `nodes` */
     /* For each of `nodes`: the resources that are free now, and that the head
-     * leaves free at `start`. */
+     * leaves free at its start. */
     TaskResources extra[NODE_SET_MAX + 1];
 } Backfill;
 
@@ -22,6 +22,6 @@ typedef struct Backfill {
  * for it when they are idle. With r attempts there, it takes O(r log r) steps.
  */
 void backfill_plan(Backfill *plan, const Board *board, const TaskSpec *head,
-                   const NodeSet *usable);
+                   const NodeSet *usable, SimTime now);
 
 #endif

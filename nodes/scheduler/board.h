@@ -72,9 +72,11 @@ typedef struct Board {
     Desk desks[NODE_SET_MAX + 1];
     uint64_t cron_backlog; /* the waiting or queued tasks of all crons */
     GQueue changed;
-    uint64_t sum;      /* of the hashes of all packed cards */
-    NodeSet news;      /* the nodes whose executors have something to look at */
-    TaskPolicy policy; /* this node's setting, which is not replicated */
+    uint64_t sum; /* of the hashes of all packed cards */
+    NodeSet news; /* the nodes whose executors have something to look at */
+    /* This node's settings, which are not replicated. */
+    TaskPolicy policy;
+    uint64_t drift_margin;
 } Board;
 
 /* Walks over the values of a tree that does not change meanwhile. */

@@ -115,13 +115,6 @@ earlier(const BacklogItem *one, const BacklogItem *other)
                : one;
 }
 
-/* Returns the longest run time that ends before the head's planned start. */
-static SimTime
-time_left(const Dispatch *dispatch)
-{
-    return dispatch->plan.start - MIN(dispatch->plan.start, dispatch->now);
-}
-
 /* Returns the first task of @class that fits into @room, or NULL. A task that
  * ends in time needs no extra room. Nor does any task on the spare nodes. */
 static const BacklogItem *
@@ -138,7 +131,7 @@ find_in_class(const Dispatch *dispatch, const BoardClass *class, Room room)
         return backlog_find(class->backlog, dispatch->last, memory);
     }
     brief = backlog_search(class->backlog, dispatch->last, memory,
-                           time_left(dispatch));
+                           dispatch->plan.left);
     if (class->width > dispatch->plan.spare &&
         !limit_memory(dispatch, class, ROOM_EXTRA,
                       class->width - dispatch->plan.spare, &memory)) {
@@ -242,11 +235,12 @@ backfill(Dispatch *dispatch, NodeId *node)
     while ((worker = next_open(dispatch, head->class, worker)) != NULL) {
         node_set_add(&usable, worker->node);
     }
-    backfill_plan(&dispatch->plan, dispatch->board, head->task->spec, &usable);
+    backfill_plan(&dispatch->plan, dispatch->board, head->task->spec, &usable,
+                  dispatch->now);
     card = find_first(dispatch, ROOM_EXTRA);
     if (card != NULL) {
         *node = take(dispatch, card,
-                     card->item.time > time_left(dispatch) ? ROOM_EXTRA
+                     card->item.time > dispatch->plan.left ? ROOM_EXTRA
                                                            : ROOM_FREE);
     }
     return card;

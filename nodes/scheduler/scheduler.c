@@ -176,6 +176,7 @@ restore(void *state, Slice bytes)
     TaskListing *listing = task_wire_listing(bytes);
     Board *board = state;
     TaskPolicy policy = board->policy;
+    uint64_t margin = board->drift_margin;
 
     if (listing == NULL) {
         return false;
@@ -183,6 +184,7 @@ restore(void *state, Slice bytes)
     board_clear(board);
     board_init(board, listing);
     board->policy = policy;
+    board->drift_margin = margin;
     return true;
 }
 

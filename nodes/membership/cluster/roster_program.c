@@ -35,6 +35,7 @@ services_step(void *self, const Input *input, Effects *fx)
     Input own = *input;
 
     board->policy = (TaskPolicy)node->context.settings.policy.chosen;
+    board->drift_margin = node->context.settings.service.drift_margin;
     if (input->kind == INPUT_CONFIG) {
         own.config.bytes = slice_text(node->lines->str);
     }

@@ -360,12 +360,14 @@ ledger_executor_step(Ledger *ledger, LedgerSite *site, const Record *record)
     const AuditNode *own = &ledger->audit->nodes[site->node];
     bool news = on_input(ledger, site, record->input);
     SimTime timer = site->timer;
+    LedgerNote known = ledger_note(site->policies, SIM_NEVER);
+    LedgerNote set = {
+        own->configured, .policy = (TaskPolicy)own->settings.policy.chosen,
+        .drift_margin = (uint32_t)own->settings.service.drift_margin};
 
-    if (own->settings.policy.chosen !=
-        ledger_note(site->policies, SIM_NEVER).number) {
-        add_note(site->policies,
-                 (LedgerNote){own->configured,
-                              .number = own->settings.policy.chosen});
+    if (set.policy != known.policy ||
+        (set.policy == TASK_EASY && set.drift_margin != known.drift_margin)) {
+        add_note(site->policies, set);
     }
     site->now = record->input->now;
     if (!node->up) {

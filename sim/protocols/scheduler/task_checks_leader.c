@@ -183,8 +183,8 @@ find_debt(LedgerLeader *leader, const AuditCommand *command)
     /* After a change of the policy, the step runs when an entry is applied. */
     task = policy.index > leader->seen_at
                ? 0
-               : ledger_queue_choose(leader->queue, (TaskPolicy)policy.number,
-                                     command->steady)
+               : ledger_queue_choose(leader->queue, policy.policy,
+                                     policy.drift_margin, command->steady)
                      .task;
     return (Debt){task != 0 ? "task-starved" : NULL, TASK_ASSIGN, task};
 }
@@ -219,9 +219,10 @@ static void
 judge_placement(LedgerLeader *leader, const AuditCommand *command,
                 const TaskRequest *request)
 {
-    TaskPolicy policy = (TaskPolicy)policy_of(leader, command).number;
-    LedgerChoice choice =
-        ledger_queue_choose(leader->queue, policy, command->steady);
+    LedgerNote note = policy_of(leader, command);
+    TaskPolicy policy = note.policy;
+    LedgerChoice choice = ledger_queue_choose(
+        leader->queue, policy, note.drift_margin, command->steady);
     const char *check = "task-node";
     NodeSet nodes = {0};
     char reason[120];

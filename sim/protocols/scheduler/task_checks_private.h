@@ -20,6 +20,10 @@ typedef struct LedgerNote {
     uint64_t index;
     union {
         uint64_t number;
+        struct {
+            TaskPolicy policy;
+            uint32_t drift_margin;
+        };
         const TaskRules *rules;
         const TaskWorker *worker;
     };

@@ -33,10 +33,11 @@ struct LedgerQueue {
     GPtrArray *entries; /* by the id of the task */
     GTree *shapes;
     BacklogItem *lists[LISTS];
-    uint64_t version;  /* grows when a worker changes */
-    bool stuck;        /* no task can be placed until the model changes */
-    LedgerChoice none; /* says why, if so */
-    TaskPolicy policy; /* of the last choice */
+    uint64_t version;      /* grows when a worker changes */
+    bool stuck;            /* no task can be placed until the model changes */
+    LedgerChoice none;     /* says why, if so */
+    TaskPolicy policy;     /* of the last choice */
+    uint64_t drift_margin; /* of the last choice */
     NodeSet sound, set_aside;                /* during a choice */
     GArray *taken;                           /* LedgerChoice */
     LedgerAmount promised[NODE_SET_MAX + 1]; /* to these tasks */
@@ -405,7 +406,7 @@ backfill(const LedgerQueue *queue, LedgerChoice *choice,
     LedgerShadow shadow;
 
     ledger_shadow_find(&shadow, queue->model, head->spec,
-                       nodes_for(queue, head), steady);
+                       nodes_for(queue, head), queue->drift_margin, steady);
     for (GTreeNode *at = g_tree_node_first(queue->shapes); at != NULL;
          at = g_tree_node_next(at)) {
         Shape *shape = g_tree_node_value(at);
@@ -441,16 +442,20 @@ backfill(const LedgerQueue *queue, LedgerChoice *choice,
 }
 
 LedgerChoice
-ledger_queue_choose(LedgerQueue *queue, TaskPolicy policy, SimTime steady)
+ledger_queue_choose(LedgerQueue *queue, TaskPolicy policy,
+                    uint64_t drift_margin, SimTime steady)
 {
     LedgerAmount sizes[NODE_SET_MAX + 1], rooms[NODE_SET_MAX + 1];
     BacklogKey after = {0};
     LedgerChoice choice = {0};
     const LedgerTask *task;
 
-    if (queue->stuck && queue->policy == policy) {
+    if (queue->stuck && queue->policy == policy &&
+        queue->drift_margin == drift_margin) {
         return queue->none;
     }
+    queue->policy = policy;
+    queue->drift_margin = drift_margin;
     queue->sound = queue->set_aside = (NodeSet){0};
     for (NodeId node = 0; node <= queue->node_count; node++) {
         if (node != 0) {
@@ -486,7 +491,6 @@ ledger_queue_choose(LedgerQueue *queue, TaskPolicy policy, SimTime steady)
     }
     queue->stuck = choice.task == 0 && queue->taken->len == 0 &&
                    node_set_is_empty(&queue->set_aside);
-    queue->policy = policy;
     queue->none = choice;
     return choice;
 }

@@ -26,7 +26,7 @@ const LedgerTask *ledger_queue_due(const LedgerQueue *queue, SimTime steady,
 /* Returns the next placement. Takes O(nodes + log tasks) steps for each
  * combination of CPUs, GPUs and constraints in the queue. */
 LedgerChoice ledger_queue_choose(LedgerQueue *queue, TaskPolicy policy,
-                                 SimTime steady);
+                                 uint64_t drift_margin, SimTime steady);
 /* Treats @choice as carried out, until ledger_queue_undo(). */
 void ledger_queue_take(LedgerQueue *queue, LedgerChoice choice);
 void ledger_queue_undo(LedgerQueue *queue);

@@ -2,6 +2,8 @@
 /* Finds the shadow time by bisection, and tries whether the head fits then. */
 #include "sim/protocols/scheduler/task_checks_shadow.h"
 
+#include "nodes/quantity.h"
+
 SimTime
 ledger_shadow_estimate(const TaskSpec *spec)
 {
@@ -11,13 +13,22 @@ ledger_shadow_estimate(const TaskSpec *spec)
     return spec->run_timeout > 0 ? spec->run_timeout : TASK_DURATION_MAX;
 }
 
+/* Returns how long the leaders' clocks have run at the time @steady. */
 static SimTime
-expected_end(const LedgerAttempt *attempt)
+clock_time(const LedgerShadow *shadow, SimTime steady)
+{
+    return (SimTime)((unsigned __int128)steady *
+                     (QUANTITY_ONE + shadow->drift_margin) / QUANTITY_ONE);
+}
+
+static SimTime
+expected_end(const LedgerShadow *shadow, const LedgerAttempt *attempt)
 {
     const LedgerTask *task = attempt->task;
 
     return ledger_shadow_estimate(task->spec) +
-           (task->state == TASK_RUNNING ? task->began : attempt->renewed);
+           clock_time(shadow, task->state == TASK_RUNNING ? task->began
+                                                          : attempt->renewed);
 }
 
 /* Returns true if the head fits, although @spec also runs on @nodes. */
@@ -52,7 +63,7 @@ look_at(LedgerShadow *shadow, SimTime time, SimTime *before, SimTime *after)
         for (const GList *at = shadow->model->workers[id].holders.head;
              at != NULL; at = at->next) {
             const LedgerAttempt *attempt = at->data;
-            SimTime end = expected_end(attempt);
+            SimTime end = expected_end(shadow, attempt);
 
             if (end > time) {
                 ledger_model_add(&shadow->used[id], attempt->task->spec, 1);
@@ -66,12 +77,14 @@ look_at(LedgerShadow *shadow, SimTime time, SimTime *before, SimTime *after)
 
 void
 ledger_shadow_find(LedgerShadow *shadow, const LedgerModel *model,
-                   const TaskSpec *head, NodeSet nodes, SimTime now)
+                   const TaskSpec *head, NodeSet nodes, uint64_t drift_margin,
+                   SimTime now)
 {
     SimTime low = 0, high = SIM_NEVER, before, after;
 
     shadow->model = model;
     shadow->head = head;
+    shadow->drift_margin = drift_margin;
     shadow->nodes = nodes;
     while (low < high) {
         look_at(shadow, low + (high - low) / 2, &before, &after);
@@ -82,7 +95,7 @@ ledger_shadow_find(LedgerShadow *shadow, const LedgerModel *model,
         }
     }
     look_at(shadow, high, &before, &after);
-    shadow->left = high - MIN(high, now);
+    shadow->left = high - MIN(high, clock_time(shadow, now));
 }
 
 bool

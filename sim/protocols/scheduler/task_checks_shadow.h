@@ -10,6 +10,7 @@
 typedef struct LedgerShadow {
     const LedgerModel *model;
     const TaskSpec *head;
+    uint64_t drift_margin;
     NodeSet nodes; /* the suitable ones for the head */
     SimTime left;  /* until that time; 0 if it has passed */
     LedgerAmount used[NODE_SET_MAX + 1];
@@ -19,7 +20,8 @@ typedef struct LedgerShadow {
 SimTime ledger_shadow_estimate(const TaskSpec *spec);
 /* Fills @shadow, which borrows @model and @head. */
 void ledger_shadow_find(LedgerShadow *shadow, const LedgerModel *model,
-                        const TaskSpec *head, NodeSet nodes, SimTime now);
+                        const TaskSpec *head, NodeSet nodes,
+                        uint64_t drift_margin, SimTime now);
 /* Returns true if the head starts later when @spec starts on @nodes now. */
 bool ledger_shadow_delays(const LedgerShadow *shadow, const TaskSpec *spec,
                           const NodeSet *nodes);
