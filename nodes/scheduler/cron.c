@@ -103,6 +103,7 @@ read_fields(Cron *cron, const char *text)
 {
     g_auto(GStrv) parts = g_strsplit_set(text, " \t", -1);
     const char *all[CRON_FIELDS + 2] = {"0"}, **words;
+    const TaskZone *zone = cron->zone.source;
     unsigned count = 0;
 
     for (unsigned i = 0; parts[i] != NULL && count <= CRON_FIELDS; i++) {
@@ -124,8 +125,12 @@ read_fields(Cron *cron, const char *text)
     cron->fields[CRON_WEEKDAY] |= (cron->fields[CRON_WEEKDAY] & 1) << 7;
     cron->either = words[CRON_DAY][0] != '*' && words[CRON_WEEKDAY][0] != '*';
     cron->fixed = words[CRON_MINUTE][0] != '*' && words[CRON_HOUR][0] != '*';
-    return cron_next(cron, 0) == SIM_NEVER ? "--cron: there is no such date"
-                                           : NULL;
+    /* Before the first listed change of a zone, no time is ever skipped. */
+    return cron_next(cron, zone != NULL && zone->n_ends > 0
+                               ? zone->ends[0] * SIM_S
+                               : 0) == SIM_NEVER
+               ? "--cron: there is no such date"
+               : NULL;
 }
 
 const char *

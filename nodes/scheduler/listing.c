@@ -112,7 +112,7 @@ why_queued(const Dispatch *dispatch, const Card *card)
     const TaskHead *head = dispatch->board->head;
     unsigned reason = find_reason(head, task);
 
-    for (size_t i = 0; i < head->n_workers; i++) {
+    for (size_t i = 0; reason >= LASTING_REASONS && i < head->n_workers; i++) {
         const TaskWorker *worker = head->workers[i];
         TaskResources room = fit_free(worker, worker->used);
 
@@ -189,9 +189,31 @@ append_task(GByteArray *out, const Dispatch *dispatch, const Card *card,
     append(out, &listing);
 }
 
+/* Returns true if the process of a cancelled part may still run on @node. A node
+ * that has lost the process never reports its end. */
+static bool
+ends_process(const Board *board, NodeId node, SimTime wall)
+{
+    SimTime patience = board->head->rules->kill_after + BOARD_REPORT_TIME;
+
+    BOARD_EACH (at, board->cards) {
+        const Task *task = ((const Card *)g_tree_node_value(at))->task;
+
+        for (size_t i = 0; i < task->n_attempts; i++) {
+            const TaskAttempt *part = task->attempts[i];
+
+            if (part->node == node && task_wire_lingers(part) &&
+                wall < part->ended + patience) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 void
-listing_answer(const Board *board, const TaskRequest *request, SimTime now,
-               ServiceReply *reply)
+listing_answer(const Board *board, const TaskRequest *request,
+               const ServiceCommand *command, ServiceReply *reply)
 {
     TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
     g_autoptr(GByteArray) out = g_byte_array_new();
@@ -200,7 +222,7 @@ listing_answer(const Board *board, const TaskRequest *request, SimTime now,
     const Card *card;
     NodeId node;
 
-    dispatch_begin(&dispatch, board, now);
+    dispatch_begin(&dispatch, board, command->steady);
     dispatch_next(&dispatch, &node); /* finds the reservation */
     if (request->verb == TASK_LIST) {
         at = g_tree_upper_bound(board->cards, &request->task);
@@ -217,7 +239,9 @@ listing_answer(const Board *board, const TaskRequest *request, SimTime now,
         }
     }
     listing.head = board->head;
-    listing.more = at != NULL;
+    listing.more =
+        at != NULL || (request->node != 0 &&
+                       ends_process(board, request->node, command->time));
     append(out, &listing);
     reply->value = slice_keep(slice_of(out->data, out->len));
 }

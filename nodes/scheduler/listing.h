@@ -6,9 +6,10 @@
 #include "nodes/scheduler/board.h"
 #include "nodes/service/service.h"
 
-/* Answers TASK_LIST or TASK_GET at the steady time @now. */
-void listing_answer(const Board *board, const TaskRequest *request, SimTime now,
-                    ServiceReply *reply);
+/* Answers TASK_LIST or TASK_GET at the time of @command. If the request names a
+ * node, Listing.more is also set while that node ends a cancelled process. */
+void listing_answer(const Board *board, const TaskRequest *request,
+                    const ServiceCommand *command, ServiceReply *reply);
 /* Returns the card of task @id. If there is none, returns NULL and makes
  * @reply a refusal. */
 Card *listing_find(const Board *board, uint64_t id, ServiceReply *reply);

@@ -87,7 +87,7 @@ apply(void *state, const ServiceCommand *command, ServiceReply *reply)
     if (request != NULL && request->verb >= TASK_SUBMIT) {
         lifecycle_apply(state, request, command, reply);
     } else if (request != NULL && request->verb <= TASK_GET) {
-        listing_answer(state, request, command->steady, reply);
+        listing_answer(state, request, command, reply);
     } else {
         reply->status = SERVICE_INVALID;
     }

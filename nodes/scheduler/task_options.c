@@ -188,6 +188,11 @@ take_zone(TaskSpec *spec, TaskZoneFinder find)
     zone.name = zone.rule = name = g_strndup(at, strcspn(at, " \t"));
     at += strlen(name);
     spec->cron = at + strspn(at, " \t");
+    if (g_regex_match_simple("^(UTC|GMT)[-+]?[0:]*[1-9][0-9:]*$", name,
+                             G_REGEX_RAW | G_REGEX_CASELESS, 0)) {
+        return "--cron: the sign of this time zone is ambiguous; expected a "
+               "name such as Europe/Berlin, or <+02>-2 for 2 h east";
+    }
     spec->zone = find == NULL || time_zone_parse(&(TimeZone){0}, &zone)
                      ? service_message_copy(&zone)
                      : find(name, &mistake);

@@ -213,6 +213,14 @@ task_wire_began(const Task *task)
     return task->spec->nodes != 0 ? task->began : task_wire_last(task)->since;
 }
 
+/* Returns true if @part was cancelled, and its process has not reported its end. */
+static inline bool
+task_wire_lingers(const TaskAttempt *part)
+{
+    return part->cause == TASK_CAUSE_CANCELLED && part->started != 0 &&
+           !part->reported;
+}
+
 /* Returns how long an attempt is expected to run. */
 static inline SimTime
 task_wire_estimate(const TaskSpec *spec)

@@ -147,8 +147,7 @@ is_over(Reader *reader, const TaskListing *listing)
         const TaskAttempt *part = task->attempts[i];
 
         awaited |= part->number == task_wire_last(task)->number &&
-                   part->cause == TASK_CAUSE_CANCELLED && part->started != 0 &&
-                   !part->reported;
+                   task_wire_lingers(part);
     }
     if (!awaited || !task_wire_is_final(task->state)) {
         return task_wire_is_final(task->state);

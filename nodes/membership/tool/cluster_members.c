@@ -26,16 +26,18 @@ is_idle(const TaskHead *head, NodeId node)
     return true;
 }
 
-/* Waits until the last task of the draining @node has ended, also while there
+/* Waits until the last process of the draining @node has ended, also while there
  * is no leader. @answer gets the outcome. */
 static void
 await_drained(const Steward *steward, NodeId node, KvAnswer *answer)
 {
+    TaskRequest request = task_wire_ask(TASK_LIST, INT64_MAX);
+
+    request.node = node;
     for (gulong pause = 20000;;
          g_usleep(pause), pause = MIN(2 * pause, POLL_MAX_US)) {
         g_autoptr(TaskListing) listing =
-            task_wire_listing(steward_ask_scheduler(
-                steward, task_wire_ask(TASK_LIST, INT64_MAX), answer));
+            task_wire_listing(steward_ask_scheduler(steward, request, answer));
         g_autoptr(Roster) roster =
             answer->outcome != KV_OK
                 ? NULL
@@ -54,8 +56,8 @@ await_drained(const Steward *steward, NodeId node, KvAnswer *answer)
             *answer = (KvAnswer){.outcome = KV_INVALID,
                                  .why = "it was resumed meanwhile"};
         }
-        if (answer->outcome != KV_OK ||
-            (listing != NULL && is_idle(listing->head, node))) {
+        if (answer->outcome != KV_OK || (listing != NULL && !listing->more &&
+                                         is_idle(listing->head, node))) {
             return;
         }
     }

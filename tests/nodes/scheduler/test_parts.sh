@@ -56,6 +56,10 @@ passes easy 'submit slow --estimate 1s sleep 9' 'submit head --nodes 4 true' 'sl
 passes easy "submit wide --nodes 2 --estimate 9s sh -c 'test \$SEEDBED_RANK = 0 || sleep 9'" \
     'submit head --exclude n2 --nodes 3 true' 'sleep 2s' 'submit short --estimate 1s true' \
     'within 1s await short completed' 'check head state=queued' 'await head completed'
+# A task that can never run says so, also behind a head.
+passes easy 'submit long --nodes 2 sleep 9' 'submit head --nodes 4 true' 'submit huge --nodes 9 true' \
+    'submit small true' 'sleep 1s' \
+    "check huge 'why=too few members run tasks; see the settings run_tasks and slots'"
 
 cat >"$folder/script.yaml" <<'END'
 duration: 10 s
@@ -90,3 +94,11 @@ says '"nodes":2,.*"estimate_ms":60000,.*"rank":1,'
 expect 10 cluster submit --wait --nodes 2 --retries 0 sh -c 'test $SEEDBED_RANK = 1 || exit 3; sleep 600'
 grep -q 'failed: exit code 3' stderr || fail "another reason: $(cat stderr)"
 expect 254 cluster submit --nodes 0 true
+
+# A drain waits for a process that cleans up, although its attempt has ended.
+expect 0 cluster submit --nodes 2 sh -c 'test $SEEDBED_NODE = 2 || exec sleep 600
+    trap "sleep 1; : >cleaned; exit" TERM; : >began; sleep 600 & wait'
+timeout 60 sh -c 'until [ -e began ]; do sleep 0.05; done'
+expect 0 cluster drain --wait 1
+expect 0 cluster cordon --wait 2
+[ -e cleaned ] || fail "the drain has ended before the process"

@@ -198,13 +198,15 @@ mkdir zones
     printf 'TZif2%39sTZif2%39s' '' '' | tr ' ' '\0'
     printf '\nIST-5:30\n'
 } >zones/Here
+expect 254 cluster submit --cron 'TZ=Europe/Berlin * 2 25-31 3 */7' true
+warns 'no such date'
 export TZDIR=zones
 id=$(cluster submit --cron 'CRON_TZ=Here 0 9 * * *' true)
 expect 0 cluster tasks "$id"
 says 'due +.*T03:30:00'
 says 'zone +Here'
 head -c 60 zones/Here >zones/Cut
-for cron in 'TZ=Nowhere @daily' 'TZ=Cut @daily' 'TZ= @daily' 'TZ=Here @every 1s'; do
+for cron in 'TZ=Nowhere @daily' 'TZ=UTC+2 @daily' 'TZ=Cut @daily' 'TZ= @daily' 'TZ=Here @every 1s'; do
     expect 254 cluster submit --cron "$cron" true
     warns 'time zone'
 done
