@@ -172,7 +172,8 @@ choose(const Dispatch *dispatch, const Card *card, Room room)
         if (room == ROOM_IDLE || fit_into(spec, &now)) {
             scores[worker->node] = room == ROOM_IDLE
                                        ? -fit_lack(spec, &now)
-                                       : fit_score(card->task, worker, used);
+                                       : fit_score(card->task, worker, used,
+                                                   dispatch->board->policy);
             node_set_add(&left, worker->node);
         }
         if (!fit_into(spec, &allowed)) {

@@ -87,17 +87,23 @@ share(uint64_t scale, uint64_t part, uint64_t whole)
 }
 
 int64_t
-fit_score(const Task *task, const TaskWorker *worker, const TaskResources *used)
+fit_score(const Task *task, const TaskWorker *worker, const TaskResources *used,
+          TaskPolicy policy)
 {
-    const TaskResources room = fit_free(worker, used), *all = worker->capacity;
+    /* With the other policies, a head that lacks a whole node holds back all
+     * other tasks. */
+    bool spreads = policy == TASK_FIRST_FIT;
+    const TaskResources room = fit_free(worker, used);
+    const TaskResources part = spreads ? room : fit_free(worker, &room),
+                        *all = worker->capacity;
     const TaskAttempt *last = task_wire_last(task);
     const TaskSpec *spec = task->spec;
-    int64_t score = share(30 * POINT, room.cpus, all->cpus) +
-                    share(30 * POINT, room.memory, all->memory) -
-                    10 * POINT * (int64_t)used->slots;
+    int64_t score = share(30 * POINT, part.cpus, all->cpus) +
+                    share(30 * POINT, part.memory, all->memory) -
+                    (spreads ? 10 * POINT * (int64_t)used->slots : 0);
 
     if (spec->gpus > 0) {
-        score += share(20 * POINT, room.gpus, all->gpus);
+        score += share(20 * POINT, part.gpus, all->gpus);
     }
     if (tags_any(worker->tags, spec->prefer) ||
         (spec->prefer_local && spec->submitter == worker->node)) {

@@ -20,7 +20,7 @@ bool fit_spread(TaskSpec *spec, const TaskHead *head);
 bool fit_allows(const TaskSpec *spec, const TaskWorker *worker);
 /* Returns the score of seedbed-cluster(1), in thousandths of a point. */
 int64_t fit_score(const Task *task, const TaskWorker *worker,
-                  const TaskResources *used);
+                  const TaskResources *used, TaskPolicy policy);
 /* Returns the sum of the shares of each need that @room lacks, in millionths.
  */
 int64_t fit_lack(const TaskSpec *spec, const TaskResources *room);

@@ -341,6 +341,10 @@ score(const LedgerQueue *queue, const LedgerTask *task, NodeId node)
     if (!ledger_model_within(ledger_model_needs(spec), room)) {
         return INT64_MIN;
     }
+    if (queue->policy != TASK_FIRST_FIT) {
+        room = ledger_model_less(worker->capacity, room);
+        tasks = 0;
+    }
     return sum_of_shares(weights, room, worker->capacity) +
            1000 * (50 * preferred - 40 * avoided - 40 * tried - 10 * tasks);
 }

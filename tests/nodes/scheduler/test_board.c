@@ -316,7 +316,8 @@ START_TEST(the_best_suitable_node_wins)
     set_worker(2, 8, "n2,big", TASK_MODE_OPEN);
     set_worker(3, 8, "n3,ssd,big", TASK_MODE_OPEN);
     start(submit("--memory 50"));
-    ck_assert_int_eq(fit_score(board_find(board, 1)->task, first, first->used),
+    ck_assert_int_eq(fit_score(board_find(board, 1)->task, first, first->used,
+                               TASK_FIRST_FIT),
                      27500 - 40000);
     ck_assert_uint_eq(submit(placements[_i][0]), 2);
     ck_assert_str_eq(plan(board), placements[_i][1]);

@@ -73,6 +73,8 @@ generate 40 100 8 >short.csv
 printf '%s\n' 25000,100,36000,128 25010,100,200,128 25020,300,300,8 >>short.csv
 # After hours, a job that ends 3 s too late must still wait, and one that ends 3 s early must pass.
 printf '%s\n' 26000,14000,14000,64 26001,60,60,128 35000,5003,5003,32 35010,4987,4987,32 >>short.csv
+# Small jobs share a node, and leave the others to a large one.
+printf '%s\n' 46000,100,100,1 46001,100,100,1 46010,10,10,120 >>short.csv
 for policy in fcfs easy; do
     sed '1d; y/,/ /' short.csv | plain $policy 128 >expected
     for nodes in 1 16; do
@@ -80,7 +82,7 @@ for policy in fcfs easy; do
             --set clients.0.input_file=short.csv --set duration=13h --set nodes.config.policy=$policy \
             --set nodes.count=$((3 + nodes)) --set nodes.config.role-n5-n19=worker \
             --set nodes.config.cpus-n4=$((128 / nodes)) --set nodes.config.cpus-n5-n19=8 \
-            --set 'expect.criteria=[tasks-completed >= 47]'
+            --set 'expect.criteria=[tasks-completed >= 50]'
         sed 1d run/jobs.csv | cut -d, -f11 | paste expected - >both
         awk '$6 < $5 - 1 || $6 > $5 + 1 { exit 1 }' both || fail "$policy on $nodes nodes: $(cat both)"
         ! grep -q 'later attempt' run/charts.csv || fail "the chart has retries"
