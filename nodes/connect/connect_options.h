@@ -21,7 +21,8 @@ extern const GOptionEntry connect_options_entries[CONNECT_OPTIONS_COUNT + 1];
 /* Prints their lines of --help. */
 void connect_options_print_help(void);
 /* Reads the @text of --timeout, which is a duration or a number of
- * milliseconds, or NULL for the default. Returns 0 and sets @error if it is wrong. */
+ * milliseconds, or NULL for the default. Returns 0 and sets @error
+ * if it is wrong. */
 unsigned connect_options_timeout_ms(const char *text, GError **error);
 /* Completes connect_options from the environment. The tool's own @variable,
  * which may be NULL, counts before SEEDBED_CONNECT. If there is no address,

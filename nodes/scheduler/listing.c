@@ -189,8 +189,8 @@ append_task(GByteArray *out, const Dispatch *dispatch, const Card *card,
     append(out, &listing);
 }
 
-/* Returns true if the process of a cancelled part may still run on @node. A node
- * that has lost the process never reports its end. */
+/* Returns true if the process of a cancelled part may still run on @node. A
+ * node that has lost the process never reports its end. */
 static bool
 ends_process(const Board *board, NodeId node, SimTime wall)
 {

@@ -213,7 +213,7 @@ task_wire_began(const Task *task)
     return task->spec->nodes != 0 ? task->began : task_wire_last(task)->since;
 }
 
-/* Returns true if @part was cancelled, and its process has not reported its end. */
+/* Returns true if @part was cancelled, and its process may still run. */
 static inline bool
 task_wire_lingers(const TaskAttempt *part)
 {

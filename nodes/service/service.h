@@ -144,7 +144,7 @@ typedef struct ServiceRequest {
     /* What a client of a live node must be allowed; the layer sets the link. If
      * `needs` is 0, reads and subscribers need PERMIT_READ, and other requests
      * PERMIT_WRITE. A refusal is SERVICE_INVALID with permit_refusal().
-     * For the opening of a session, it counts only with the scope PERMIT_ANY. */
+     * To open a session, this field counts only with the scope PERMIT_ANY. */
     PermitRequest permit;
     /* In a request that a peer has forwarded: permit_owner() of its client. */
     uint64_t owner;

@@ -13,7 +13,8 @@ typedef struct PubsubRequest {
     void *user;
 } PubsubRequest;
 
-/* In the state PUBSUB_ENDED, `status` and `reason` have the answer. With BROKER_UNAVAILABLE, the request may have been carried out. The caller
+/* In the state PUBSUB_ENDED, `status` and `reason` have the answer. With
+ * BROKER_UNAVAILABLE, the request may have been carried out. The caller
  * frees the result with pubsub_free(). */
 Pubsub *pubsub_request_new(const PubsubSettings *settings,
                            PubsubRequest request);

@@ -26,8 +26,8 @@ is_idle(const TaskHead *head, NodeId node)
     return true;
 }
 
-/* Waits until the last process of the draining @node has ended, also while there
- * is no leader. @answer gets the outcome. */
+/* Waits until the last process of the draining @node has ended, also while
+ * there is no leader. @answer gets the outcome. */
 static void
 await_drained(const Steward *steward, NodeId node, KvAnswer *answer)
 {

@@ -70,7 +70,7 @@ expect 0 run --set clients.0.input_file=wide.csv --set nodes.count=6 \
 table 4,8,14,15 <<'END'
 10,10,0-4 8-12,4 5
 3,11,5-7,4
-3,12,16-18,6
+3,12,13-15,5
 24,110,0-7 8-15 16-23,4 5 6
 END
 
