@@ -5,6 +5,7 @@ title: etcd stays linearizable under chaos
 duration: 45 s
 nodes:
   count: 3
+  clock: {offset: 50 ms} # etcd draws its election timeouts from the time of its start
   command: >
     etcd --name $NODE_NAME --heartbeat-interval 50 --election-timeout 500
     --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://$NODE_IP:2380
@@ -22,7 +23,7 @@ clients:
     start: 2 s
     timeout: 500 ms
     config: {finish: 14 s, think: 50..200 ms, serializable: false}
-    script_file: etcd.lua
+    script: require "registers" (require("etcd").client())
 faults:
   start: 3 s # etcd does not survive a power loss while it founds the cluster
   stop: 11 s

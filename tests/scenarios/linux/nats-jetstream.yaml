@@ -1,6 +1,7 @@
 # This scenario fails. JetStream acknowledges a message once a majority has written it,
 # but syncs its files only every two minutes. A power loss of all nodes loses messages,
-# or the whole stream. It passes if only the processes die:
+# or the whole stream. Version 2.9 has no setting against that; later ones can sync
+# each write. It passes if only the processes die:
 #   --set faults.random.0.kind=kill
 title: NATS JetStream loses acknowledged messages at a power loss
 duration: 60 s

@@ -70,3 +70,22 @@ fails '^  linearizability at ' etcd --set clients.0.config.serializable=true
 passes 200 etcd
 passes 200 redis-chaos
 passes 30 serf
+
+stale='--set=clients.0.config.serializable=true'
+fails 'G-[a-z-]*-(realtime|process)' etcd-transactions "$stale"
+passes 30 etcd-transactions "$stale" --set clients.0.config.consistency=serializable
+passes 100 etcd-transactions
+
+fails 'was told .acquire' etcd-locks
+passes 50 etcd-locks --set clients.0.config.ttl=60
+
+fails 'a watch skips' etcd-watches --set clients.0.config.resume=false
+passes 50 etcd-watches
+passes 30 etcd-compaction --set nodes.variables.BATCH=1000
+
+# Later versions have fixes for these bugs.
+if [ -n "$night" ] && etcd --version | grep -qx 'etcd Version: 3.4.23'; then
+    fails 'was told .read' etcd-stale-read
+    fails 'a watch goes back' etcd-watches --set nodes.variables.ETCD_SNAPSHOT_COUNT=5
+    fails 'the revision falls' etcd-compaction
+fi
