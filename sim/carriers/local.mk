@@ -8,6 +8,8 @@ libsim_a_SOURCES += %D%/crash_box.c %D%/crash_box.h
 libsim_a_SOURCES += %D%/debugger.c %D%/debugger.h
 libsim_a_SOURCES += %D%/diversion.c %D%/diversion.h
 libsim_a_SOURCES += %D%/input_log.c %D%/input_log.h
+libsim_a_SOURCES += %D%/mutant.c %D%/mutant.h
+libsim_a_SOURCES += %D%/mutation_target.c %D%/mutation_target.h
 libsim_a_SOURCES += %D%/placement.c %D%/placement.h
 libsim_a_SOURCES += %D%/process.c %D%/process.h
 

@@ -9,11 +9,11 @@
 
 #include "nodes/quantity.h"
 #include "sim/anomalies/anomaly_text.h"
-#include "sim/cmd/check_hints.h"
 #include "sim/cmd/check_origin.h"
 #include "sim/cmd/command.h"
 #include "sim/cmd/no_memory.h"
 #include "sim/cmd/output_file.h"
+#include "sim/history/check_hints.h"
 #include "sim/linearizability/linear.h"
 #include "sim/linearizability/linear_draw.h"
 #include "sim/linearizability/linear_models.h"

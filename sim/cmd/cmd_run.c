@@ -2,6 +2,7 @@
 /* `seedbed run`: runs a scenario once and prints a summary. */
 #include <stdio.h>
 
+#include "sim/carriers/mutant.h"
 #include "sim/cmd/client_warning.h"
 #include "sim/cmd/command.h"
 #include "sim/cmd/summary.h"
@@ -21,6 +22,7 @@ cmd_run(int argc, char **argv)
          "report what happens while it runs, with virtual and real time", NULL},
         {NULL, 0, 0, 0, NULL, NULL, NULL}};
     g_autofree char *path = NULL;
+    const MutantCounts *mutations = mutant_count(false);
     int status;
 
     if (!command_parse(&argc, &argv, "SCENARIO",
@@ -43,6 +45,12 @@ cmd_run(int argc, char **argv)
         return status;
     }
     if (!given.quiet) {
+        if (mutations->count > 0 && mutations->rows[0].times == 0) {
+            command_complain("run",
+                             "warning: the mutation %s never took effect; "
+                             "`seedbed mutate` lists those that do",
+                             mutations->rows[0].name);
+        }
         command_tell_kept("run", &result);
         (void)client_warning_print("run", &options, options.sets, "");
         if (!options.no_folder) {

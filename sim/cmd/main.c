@@ -31,6 +31,8 @@ static const Command commands[] = {
      cmd_trend},
     {"retest", "FOLDER", "run the fault plans of old failures with this build",
      cmd_retest},
+    {"mutate", "SCENARIO", "plant bugs in the nodes, and see which are noticed",
+     cmd_mutate},
     {"bisect", "A B",
      "find the first event in which two runs differ, and its causes",
      cmd_bisect},

@@ -9,6 +9,7 @@
 
 #include "nodes/host/programs.h"
 #include "sim/carriers/crash_box.h"
+#include "sim/carriers/mutant.h"
 #include "sim/carriers/placement.h"
 #include "sim/engine/client_program.h"
 #include "sim/engine/pace.h"
@@ -641,6 +642,7 @@ add_cells(Engine *engine, GError **error)
         if (carrier == NULL) {
             return false;
         }
+        carrier = mutant_wrap(carrier, scenario);
         engine->shared.cells[id] =
             cell_new(&engine->shared, id, carrier, config, clients != NULL);
         engine->shared.cells[id]->queue = engine->queue;

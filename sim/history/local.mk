@@ -1,4 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
+libsim_a_SOURCES += %D%/check_hints.c %D%/check_hints.h
 libsim_a_SOURCES += %D%/history.c %D%/history.h
 libsim_a_SOURCES += %D%/form.c %D%/form.h
 libsim_a_SOURCES += %D%/form_number.c %D%/form_number.h

@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 libsim_a_SOURCES += %D%/catalogue.c %D%/catalogue.h
 libsim_a_SOURCES += %D%/faults.def
+libsim_a_SOURCES += %D%/mutation.c %D%/mutation.h
 libsim_a_SOURCES += %D%/nemesis.c %D%/nemesis.h
 libsim_a_SOURCES += %D%/plan.c %D%/plan.h
 libsim_a_SOURCES += %D%/plans/plan_draw.c

@@ -9,6 +9,7 @@
 #include "netmodel/topology.h"
 #include "sim/scenario/plan_read.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/mutation.h"
 #include "sim/scenario/scenario_chaos.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_input.h"
@@ -155,6 +156,12 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
     scenario->swarm_asked = scenario_read_find(root, "faults.swarm") != NULL;
     if (!good || !scenario_groups_read(reader, root, scenario)) {
         return false;
+    }
+    if (scenario->mutation != NULL &&
+        mutation_kind(scenario->mutation) == MUTATION_NONE) {
+        return scenario_read_fail(
+            reader, scenario_read_find(root, "mutation"), "mutation",
+            "a name that `seedbed mutate` prints, such as no-sync:log");
     }
     reader->scenario = scenario;
     good = read_list(reader, root, "clients", read_client, sizeof(ClientGroup),
@@ -467,6 +474,7 @@ scenario_free(Scenario *scenario)
     g_free(scenario->path);
     g_free(scenario->name);
     g_free(scenario->title);
+    g_free(scenario->mutation);
     g_free(scenario->date);
     for (unsigned i = 0;
          scenario->groups != &scenario->plain && i < scenario->group_count;

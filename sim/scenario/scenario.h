@@ -233,7 +233,8 @@ typedef struct Scenario {
     bool quorum_budget; /* at most a minority is down at the same time */
     bool beyond_budget; /* faults that no system survives are allowed */
     Expect expect;
-    bool buggify; /* nodes/buggify.h */
+    bool buggify;   /* nodes/buggify.h */
+    char *mutation; /* see mutation.h; or NULL */
     /* explore */
     SimTime explore_spread;
 } Scenario;

@@ -82,7 +82,7 @@ static const struct {
     {"frobnicate: 5 s\n", NULL,
      "x.yaml:1:1: frobnicate: found an unknown key, expected one of name, "
      "title, duration, date, end_when, nodes, network, disk, clients, faults, "
-     "expect, buggify, explore"},
+     "expect, buggify, mutation, explore"},
     {"faults: {nemesis: partition}\n", NULL,
      "x.yaml:1:19: faults.nemesis: found \"partition\", expected a list of "
      "packages such as [partition, kill]"},
@@ -417,7 +417,7 @@ static const struct {
     {"explore.spread: 1 ms\n", NULL,
      "x.yaml:1:1: explore.spread: found an unknown key, expected one of name, "
      "title, duration, date, end_when, nodes, network, disk, clients, faults, "
-     "expect, buggify, explore"},
+     "expect, buggify, mutation, explore"},
     {"network:\n  rules:\n    - # nothing\n", NULL,
      "x.yaml:3:6: network.rules.0: found no key \"netem\", expected one"},
     {"faults:\n  random:\n    - null\n", NULL,

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Hints about histories. */
-#include "sim/cmd/check_hints.h"
+#include "sim/history/check_hints.h"
 
 #include <string.h>
 

@@ -1,0 +1,317 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* `seedbed mutate`: plants bugs at the border of the node programs, and prints
+ * which of them the scenario notices. */
+#include <inttypes.h>
+#include <signal.h>
+#include <stdio.h>
+
+#include "nodes/quantity.h"
+#include "sim/cmd/command.h"
+#include "sim/run/stored_code.h"
+#include "sim/scenario/catalogue.h"
+#include "sim/search/mutate.h"
+#include "sim/util/json_text.h"
+#include "sim/util/shell_word.h"
+
+#define VERB "mutate"
+
+static const struct {
+    const char *json, *words;
+} outcomes[MUTATE_OUTCOMES] = {
+    {"noticed", "noticed"},
+    {"got_away", "got away"},
+    {"unknown", "without a verdict"},
+    {"not_tried", "not tried in time"},
+    {"no_effect", "never took effect"},
+};
+
+static volatile int stop;
+
+static void
+on_interrupt(G_GNUC_UNUSED int number)
+{
+    stop = 1;
+}
+
+/* Returns the command for one run, which the caller owns. @mutation may be
+ * NULL. */
+static char *
+run_command(const RunOptions *run, uint64_t seed, const char *mutation)
+{
+    g_autofree char *start = shell_word_command("run", run->scenario);
+    GString *command = g_string_new(start);
+
+    g_string_append_printf(command, " --seed %" PRIu64, seed);
+    if (run->isolation == ENGINE_PROCESS) {
+        g_string_append(command, " --isolation process");
+    }
+    for (char **set = run->sets; set != NULL && *set != NULL; set++) {
+        shell_word(command, "--set");
+        shell_word(command, *set);
+    }
+    if (mutation != NULL) {
+        g_string_append_printf(command, " --set mutation=%s", mutation);
+    }
+    return g_string_free(command, FALSE);
+}
+
+/* Returns why the result is empty or incomplete, or NULL. The caller owns the
+ * text. */
+static char *
+problem_of(const RunOptions *run, const MutateResult *result)
+{
+    const MutateRun *obstacle = &result->obstacle;
+
+    if (obstacle->status != RUN_PASS) {
+        g_autofree char *command = run_command(run, obstacle->seed, NULL);
+
+        return g_strdup_printf(
+            "the scenario must pass without a mutation, but "
+            "%s; see `%s`",
+            obstacle->status == RUN_VIOLATED ? "is violated" : "has no verdict",
+            command);
+    }
+    if (result->seeds == 0) {
+        return g_strdup("no run has ended in time (try a longer --for)");
+    }
+    if (result->rows->len == 0) {
+        return g_strdup("no mutation applies: the nodes use no messages, files "
+                        "or timers, or --only and --skip leave none");
+    }
+    return result->incomplete
+               ? g_strdup_printf("only the first %u mutations of each seed "
+                                 "were tried",
+                                 MUTANT_COUNTS_MAX)
+               : NULL;
+}
+
+static void
+print_row(const RunOptions *run, const MutateRow *row, bool power_loss)
+{
+    g_autofree char *command = run_command(run, row->run.seed, row->name);
+    MutationKind kind = mutation_kind(row->name);
+
+    printf("  %-38s ", row->name);
+    if (row->outcome == MUTATE_NOTICED) {
+        printf("by %s, seed %" PRIu64 "\n", row->run.check, row->run.seed);
+        return;
+    }
+    puts(mutation_kind_text(kind));
+    if (row->outcome == MUTATE_NO_EFFECT) {
+        puts("      no node restarted while it had data in this file");
+    } else if (row->outcome == MUTATE_UNKNOWN) {
+        printf("      %s\n      %s\n", row->run.message, command);
+    } else if (row->outcome == MUTATE_GOT_AWAY) {
+        printf("      took effect %" PRIu64 " time%s in %" PRIu64 " seed%s",
+               row->times, row->times == 1 ? "" : "s", row->passed,
+               row->passed == 1 ? "" : "s");
+        if (row->unknown > 0) {
+            printf("; %" PRIu64 " more had no verdict", row->unknown);
+        }
+        if (kind <= MUTATION_NO_SYNC && !power_loss) {
+            printf("; no node lost power (add a fault `crash`)");
+        }
+        printf("\n      %s\n", command);
+    }
+}
+
+static void
+print_text(const RunOptions *run, const MutateResult *result,
+           const unsigned *totals)
+{
+    unsigned at = 0;
+
+    for (unsigned i = 0; i < MUTATE_OUTCOMES; i++) {
+        if (totals[i] > 0) {
+            printf("%u %s:\n", totals[i], outcomes[i].words);
+            for (unsigned k = 0; k < totals[i]; k++) {
+                print_row(run, result->rows->pdata[at++], result->power_loss);
+            }
+            putchar('\n');
+        }
+    }
+    printf("The scenario noticed %u of %u mutations in %" PRIu64 " seed%s.\n",
+           totals[MUTATE_NOTICED], at, result->seeds,
+           result->seeds == 1 ? "" : "s");
+    if (totals[MUTATE_GOT_AWAY] > 0) {
+        puts("A mutation that got away may need another check, fault or seed "
+             "(try --only NAME).\nOr it is harmless: a correct system "
+             "tolerates some. Leave those out with --skip.");
+    }
+}
+
+static void
+add_number(JsonBuilder *json, const char *name, uint64_t number)
+{
+    json_builder_set_member_name(json, name);
+    json_builder_add_int_value(json, (gint64)number);
+}
+
+static void
+print_json(const RunOptions *run, const MutateResult *result,
+           const unsigned *totals, const char *problem)
+{
+    JsonBuilder *json = json_builder_begin_object(json_builder_new());
+    g_autofree char *text = NULL;
+
+    json_text_member(json, "problem", problem);
+    add_number(json, "seeds", result->seeds);
+    for (unsigned i = 0; i < MUTATE_OUTCOMES; i++) {
+        add_number(json, outcomes[i].json, totals[i]);
+    }
+    json_builder_set_member_name(json, "mutations");
+    json_builder_begin_array(json);
+    for (unsigned i = 0; i < result->rows->len; i++) {
+        const MutateRow *row = result->rows->pdata[i];
+        g_autofree char *command = run_command(run, row->run.seed, row->name);
+        g_autofree char *seed = g_strdup_printf("%" PRIu64, row->run.seed);
+
+        json_builder_begin_object(json);
+        json_text_member(json, "name", row->name);
+        json_text_member(json, "outcome", outcomes[row->outcome].json);
+        add_number(json, "passed", row->passed);
+        add_number(json, "unknown", row->unknown);
+        add_number(json, "times", row->times);
+        if (row->outcome != MUTATE_NO_EFFECT) {
+            json_text_member(json, "seed", seed);
+            json_text_member(json, "check", row->run.check);
+            json_text_member(json, "message", row->run.message);
+            json_text_member(json, "command", command);
+        }
+        json_builder_end_object(json);
+    }
+    text = json_text(json_builder_end_object(json_builder_end_array(json)));
+    puts(text);
+}
+
+static int
+conclude(const CommandOptions *given, const RunOptions *run,
+         const MutateResult *result)
+{
+    g_autofree char *problem = problem_of(run, result);
+    unsigned totals[MUTATE_OUTCOMES] = {0};
+
+    if (result->obstacle.status >= RUN_BAD_ARGUMENTS) {
+        command_complain(VERB, "%s", result->obstacle.message);
+        return result->obstacle.status;
+    }
+    for (unsigned i = 0; i < result->rows->len; i++) {
+        totals[((const MutateRow *)result->rows->pdata[i])->outcome]++;
+    }
+    if (given->json) {
+        print_json(run, result, totals, problem);
+    } else if (!given->quiet && result->rows->len > 0) {
+        print_text(run, result, totals);
+    }
+    if (problem != NULL && !given->json) {
+        command_complain(VERB, "%s", problem);
+    }
+    if (totals[MUTATE_GOT_AWAY] > 0) {
+        return RUN_VIOLATED;
+    }
+    return problem == NULL && totals[MUTATE_NOTICED] == result->rows->len
+               ? RUN_PASS
+               : RUN_UNKNOWN;
+}
+
+static int
+search(const CommandOptions *given, const MutateOptions *options)
+{
+    const RunOptions *run = &options->run;
+    struct sigaction action = {.sa_handler = on_interrupt};
+    g_autoptr(GError) error = NULL;
+    Scenario *scenario = scenario_load(
+        run->scenario, (const char *const *)run->sets,
+        run->sets != NULL ? g_strv_length(run->sets) : 0, run->seed, &error);
+    int status = RUN_BAD_ARGUMENTS;
+    MutateResult result;
+
+    if (scenario == NULL) {
+        command_complain(VERB, "%s", error->message);
+        return status;
+    }
+    if (scenario->mutation != NULL) {
+        command_complain(VERB, "found the key `mutation`, expected a scenario "
+                               "without it; choose mutations with --only");
+    } else {
+        stored_code_pin(scenario, run->isolation);
+        sigaction(SIGINT, &action, NULL);
+        sigaction(SIGTERM, &action, NULL);
+        mutate_search(options, &result);
+        status = conclude(given, run, &result);
+        g_ptr_array_unref(result.rows);
+    }
+    scenario_free(scenario);
+    return status;
+}
+
+static bool
+read_number(const char *option, const char *text, unsigned high,
+            uint64_t *value)
+{
+    if (text == NULL || command_number(text, 1, high, value)) {
+        return true;
+    }
+    command_complain(VERB, "--%s: found '%s', expected 1 to %u", option, text,
+                     high);
+    return false;
+}
+
+int
+cmd_mutate(int argc, char **argv)
+{
+    g_auto(CommandOptions) given = {.verb = VERB};
+    g_autofree char *limit = NULL, *repeat = NULL, *jobs = NULL, *path = NULL;
+    g_auto(GStrv) only = NULL, skip = NULL;
+    const GOptionEntry entries[] = {
+        {"for", 0, 0, G_OPTION_ARG_STRING, &limit,
+         "stop after this time (default 55s)", "TIME"},
+        {"repeat", 0, 0, G_OPTION_ARG_STRING, &repeat,
+         "stop after this number of seeds (default 1000)", "N"},
+        {"seed", 's', 0, G_OPTION_ARG_STRING, &given.seed,
+         "the first seed (default 1)", "N"},
+        {"only", 0, 0, G_OPTION_ARG_STRING_ARRAY, &only,
+         "try only mutations such as 'no-sync:*'; may be repeated", "PATTERN"},
+        {"skip", 0, 0, G_OPTION_ARG_STRING_ARRAY, &skip,
+         "leave out these mutations; may be repeated", "PATTERN"},
+        {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &given.sets,
+         "set any key of the scenario; may be repeated", "path.to.key=VALUE"},
+        {"isolation", 'i', 0, G_OPTION_ARG_STRING, &given.isolation,
+         "run nodes inside seedbed (inline, default) or each in a process",
+         "inline|process"},
+        {"jobs", 'j', 0, G_OPTION_ARG_STRING, &jobs,
+         "number of parallel runs (default: one per core)", "N"},
+        {"json", 0, 0, G_OPTION_ARG_NONE, &given.json,
+         "print one JSON object and nothing else", NULL},
+        {"quiet", 'q', 0, G_OPTION_ARG_NONE, &given.quiet,
+         "print nothing but errors", NULL},
+        {NULL, 0, 0, 0, NULL, NULL, NULL}};
+    MutateOptions options = {
+        .seed_count = 1000, .limit_ns = 55 * SIM_S, .stop = &stop};
+    uint64_t job_count = 0;
+    char *operands[1];
+    int status;
+
+    if (!command_parse(&argc, &argv, "SCENARIO",
+                       "seedbed mutate raft-chaos --skip 'send-twice:*'",
+                       entries, NULL, 1, 1, operands, &status)) {
+        return status;
+    }
+    if (!command_run_options(&given, &options.run) ||
+        !read_number("repeat", repeat, 1000000, &options.seed_count) ||
+        !read_number("jobs", jobs, 1024, &job_count)) {
+        return RUN_BAD_ARGUMENTS;
+    }
+    if (limit != NULL && (!quantity_duration(limit, &options.limit_ns, NULL) ||
+                          options.limit_ns == 0)) {
+        command_complain(VERB, "--for: found '%s', expected a time such as 90s",
+                         limit);
+        return RUN_BAD_ARGUMENTS;
+    }
+    path = catalogue_find(operands[0]);
+    options.run.scenario = path;
+    options.jobs = (unsigned)job_count;
+    options.only = only;
+    options.skip = skip;
+    return search(&given, &options);
+}
