@@ -165,7 +165,7 @@ anomaly_text_json(JsonBuilder *json, const Anomalies *anomalies)
         g_autofree char *sentence = anomaly_text_sentence(anomalies, anomaly);
 
         json_builder_begin_object(json);
-        MEMBER("check", string, "linearizability");
+        MEMBER("check", string, "anomaly");
         MEMBER("anomaly", string, anomaly_kind_name(anomaly->kind));
         MEMBER("message", string, sentence);
         json_builder_set_member_name(json, "operations");

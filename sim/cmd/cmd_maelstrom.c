@@ -201,8 +201,8 @@ add_file(GString *map, const char *name, const char *path)
     yaml_tree_quote(g_string_append(map, ": "), path);
 }
 
-/* Without --share, the program lies in the node's folder, so the digest does not
- * depend on its path. With it, all files keep their paths. */
+/* Without --share, the program lies in the node's folder, so the digest does
+ * not depend on its path. With it, all files keep their paths. */
 static void
 add_program(GPtrArray *words, char **arguments)
 {

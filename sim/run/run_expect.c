@@ -214,14 +214,16 @@ add_linearizable(const RunExpect *run, RunResult *result)
     if (none && !run->history_asked) {
         return;
     }
-    row = add_row(result, "linearizability", "linearizable");
+    row = add_row(result,
+                  run->anomaly_model != NULL ? "anomaly" : "linearizability",
+                  "linearizable");
     if (run->anomaly_model != NULL) {
         g_snprintf(row->text, sizeof(row->text), RUN_EXPECT_VALID "%s",
                    run->anomaly_model);
     }
     row->unit = CRITERION_OPERATIONS;
     row->measured = run->history_ok;
-    row->holds = !was_violated(result, "linearizability");
+    row->holds = !was_violated(result, row->check);
     if (none) {
         lack(row, true, "no client began an operation");
     } else if (row->holds && !run->history_judged) {

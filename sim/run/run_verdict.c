@@ -195,15 +195,15 @@ judge_history(RunObserver *observer, RunResult *result)
          (anomaly = anomalies_next(anomalies, anomaly)) != NULL;) {
         g_autofree char *sentence = anomaly_text_sentence(anomalies, anomaly);
 
-        run_expect_violate(result, "linearizability",
+        run_expect_violate(result, "anomaly",
                            anomaly_text_time(anomalies, anomaly), "%s",
                            sentence);
     }
     if (observer->refusal != NULL) {
         g_strlcpy(result->unknown, observer->refusal, sizeof(result->unknown));
     } else if (verdict == LINEAR_UNKNOWN && anomalies != NULL) {
-        g_snprintf(result->unknown, sizeof(result->unknown),
-                   "linearizability: %s", linear_why(observer->linear));
+        g_snprintf(result->unknown, sizeof(result->unknown), "the history: %s",
+                   linear_why(observer->linear));
     } else if (verdict == LINEAR_UNKNOWN) {
         g_snprintf(result->unknown, sizeof(result->unknown),
                    "linearizability: %s; %u of %" PRIu64

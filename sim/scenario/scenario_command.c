@@ -280,18 +280,7 @@ scenario_command_read_nodes(ScenarioReader *reader, const YamlNode *root,
         g_string_assign(reader->path, group->path);
         good = read_group(&keys, scenario, group->program, commands == 0,
                           &group->command);
-        if (good && group->command.maelstrom != NULL) {
-            const YamlNode *clients = scenario_read_find(root, "clients");
-
-            scenario->expect.maelstrom = true;
-            good =
-                (!group->outside && clients != NULL && clients->count > 0) ||
-                refuse(&keys, "maelstrom",
-                       group->outside
-                           ? "found it outside the cluster, expected it inside"
-                           : "found no clients, expected one with the script "
-                             "require(\"maelstrom\").test(config)");
-        }
+        scenario->expect.maelstrom |= group->command.maelstrom != NULL;
         if (good && group->command.text != NULL) {
             good = has_none_of(&keys, program_keys,
                                commands == scenario->group_count,

@@ -82,7 +82,8 @@ shrink_expect_narrow(Expect *expect, const RunFolder *folder, bool loosely)
     }
     /* These two are on by default, so only `false` needs a key. */
     expect->safety_asked = !expect->safety;
-    if (strcmp(folder->check, "linearizability") != 0) {
+    if (strcmp(folder->check, "linearizability") != 0 &&
+        strcmp(folder->check, "anomaly") != 0) {
         expect->linearizable_asked = !expect->linearizable;
     }
 }

@@ -258,6 +258,18 @@ check_scenario(const Scenario *scenario, NodeId id, GError **error)
                     place ?: scenario->path, model);
         return false;
     }
+    if (command->maelstrom != NULL &&
+        (id > scenario->cluster_count || scenario->client_group_count == 0)) {
+        g_autofree char *place = scenario_group_place(
+            scenario, scenario_node_group(scenario, id), "maelstrom", true);
+
+        g_set_error(error, CARRIER_ERROR, 0, "%s: %s", place ?: scenario->path,
+                    id > scenario->cluster_count
+                        ? "found it outside the cluster, expected it inside"
+                        : "found no clients, expected one with the script "
+                          "require(\"maelstrom\").test(config)");
+        return false;
+    }
     return check_files(scenario, id, "share", command->share, error) &&
            check_files(scenario, id, "copy", command->copy, error);
 }

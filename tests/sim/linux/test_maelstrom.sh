@@ -51,7 +51,7 @@ sequential='s/^STORE = .*/STORE = "seq-kv"/'
 wrong 's/body\["echo"\]/"no"/' 'wrong echo' echo
 wrong 's/call("lin-tso".*\]/body["msg_id"]/' 'duplicate id' unique-ids
 wrong 's/continue$/break/' 'lost: the final read of n' broadcast --nemesis partition
-wrong 's/list(node\["messages"\])/& + [-1]/' 'garbage-read' broadcast
+wrong 's/list(node\["messages"\])/& + [-1]/' 'anomaly at .*garbage-read' broadcast
 wrong "$careless" 'lost' g-set
 wrong "$careless" 'wrong sum' g-counter
 wrong 's/sum(items)/sum(map(abs, items))/' 'wrong sum' pn-counter
