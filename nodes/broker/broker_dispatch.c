@@ -101,6 +101,8 @@ deliver(BrokerGroup *group, BrokerMember *member, const TopicBatch *batch,
                            .topic = slice_text(topic->stored->name),
                            .body = topic_slice(batch, run.offset, count)};
 
+    g_assert(member->group == group && subscription->confirmed);
+    g_assert(run.failures != CURSOR_DEAD);
     if (group->missed > 0 || member->told == UINT64_MAX) {
         broker_dispatch_tell(member);
     }

@@ -36,6 +36,7 @@ add_run(BrokerGroup *group, BrokerRun run)
     BrokerRun key = {.end = run.offset, .priority = run.priority};
     BrokerRun *before = g_tree_lookup(group->ready, &key);
 
+    g_assert(run.offset < run.end);
     if (run.failures == CURSOR_DEAD) {
         g_queue_push_tail(&group->dead, g_memdup2(&run, sizeof run));
     } else if (run.due > group->topic->broker->turn.wall +
@@ -144,6 +145,7 @@ broker_group_new(BrokerTopic *topic, const char *name, uint64_t start)
 static void
 set_runs_size(BrokerGroup *group, uint64_t size)
 {
+    g_assert(group->runs_size <= group->topic->runs_size);
     group->topic->runs_size += size - group->runs_size;
     group->topic->broker->runs_size += size - group->runs_size;
     group->runs_size = size;
@@ -319,6 +321,7 @@ broker_group_propose(BrokerGroup *group, TopicRecordKind kind, BrokerRun run)
                           .offset = run.offset,
                           .count = run.end - run.offset};
 
+    g_assert(run.offset <= run.end);
     if (kind == TOPIC_RETURN) {
         record.failures = run.failures;
         record.due = run.due;

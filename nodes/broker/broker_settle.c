@@ -18,15 +18,21 @@ typedef struct Held {
 static void
 put(BrokerSubscription *subscription, Held held)
 {
+    g_assert(held.end - held.tag == held.run.end - held.run.offset);
+    g_assert(held.end <= subscription->last_tag + 1);
     if (held.tag < held.end) {
         ladder_add(subscription->held, &held, sizeof held);
         subscription->unacked += held.end - held.tag;
     }
+    g_assert(subscription->unacked <= subscription->unacked_max);
+    g_assert((subscription->unacked == 0) ==
+             (g_tree_nnodes(subscription->held) == 0));
 }
 
 static Held
 part_of(Held held, uint64_t tag, uint64_t end)
 {
+    g_assert(held.tag <= tag && tag <= end && end <= held.end);
     held.run.offset += tag - held.tag;
     held.run.end -= held.end - end;
     held.tag = tag;

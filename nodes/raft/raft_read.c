@@ -84,6 +84,7 @@ raft_read_anyway(Raft *raft)
 static void
 end_reads(Raft *raft, uint64_t number, bool good, Effects *fx)
 {
+    g_assert(number > 0 && number <= raft->reads->number);
     raft_live_read(raft, number, good, fx);
     if (raft->machine->read != NULL) {
         raft->machine->read(raft->machine_self, number, good, fx);
@@ -182,6 +183,8 @@ is_ready(const Raft *raft, const Waiting *waiting, uint64_t heard)
 static void
 begin_round(Raft *raft, Waiting waiting, Effects *fx)
 {
+    g_assert(raft->role == RAFT_LEADER);
+    g_assert((waiting.number == 0) != (waiting.from == 0));
     waiting.index = BUG(RAFT_READ_BEFORE_COMMIT)
                         ? raft->commit_index
                         : MAX(raft->commit_index, raft->reads->term_index);
@@ -381,6 +384,7 @@ oldest(const RaftReads *reads)
 static void
 drop_oldest(RaftReads *reads)
 {
+    g_assert(reads->first < reads->waiting->len);
     reads->first++;
     if (reads->first * 2 >= reads->waiting->len) {
         g_array_remove_range(reads->waiting, 0, reads->first);

@@ -109,6 +109,7 @@ raft_storage_synced(Raft *raft, Token token, int error, Effects *fx)
         return true;
     }
     sync = raft->syncs[i];
+    g_assert(sync.vote_generation <= raft->vote_written);
     raft->sync_count--;
     memmove(&raft->syncs[i], &raft->syncs[i + 1],
             (raft->sync_count - i) * sizeof(RaftSync));
@@ -197,6 +198,10 @@ issue_sync(Raft *raft, Effects *fx)
         (!raft->stopping && RAFT_BUGGIFY(raft, DELAY_SYNC, fx))) {
         return;
     }
+    g_assert(raft->log.durable_index <= raft->log.written_index &&
+             raft->log.written_index <= raft->log.last_index);
+    g_assert(raft->vote_durable <= raft->vote_written &&
+             raft->vote_written <= raft->vote_generation);
     count = raft_log_dirty_files(&raft->log, names, SYNC_FILES_MAX - 1,
                                  &sync.index, &sync.offset);
     count = BUG(RAFT_LOG_NOT_SYNCED) ? 0 : count;

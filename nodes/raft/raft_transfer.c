@@ -40,6 +40,7 @@ raft_transfer_flush(Raft *raft, Effects *fx)
     if (to == 0) {
         return;
     }
+    g_assert(raft->role == RAFT_LEADER && to != raft->self);
     if (raft->now >= raft->transfer_by) {
         raft->transfer_to = 0;
         if (!raft->votes) { /* it has left the cluster */

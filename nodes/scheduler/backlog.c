@@ -55,6 +55,7 @@ backlog_remove(BacklogItem **backlog, const BacklogItem *item)
 {
     BacklogItem *top;
 
+    g_assert(*backlog != NULL);
     if (*backlog == item) {
         if (item->below[0] == NULL || item->below[1] == NULL) {
             *backlog = item->below[item->below[0] == NULL];

@@ -310,6 +310,7 @@ sort_in(Board *board, Card *card)
 {
     GTree *list = choose_list(board, card->task, &card->place.rank);
 
+    g_assert(card->list == NULL && card->class == NULL);
     if (card->place.rank != SIM_NEVER) {
         card->list = list;
         g_tree_insert(list, &card->place, card);
@@ -322,6 +323,7 @@ sort_in(Board *board, Card *card)
 static void
 sort_out(Board *board, Card *card)
 {
+    g_assert(card->class == NULL || card->task->state == TASK_QUEUED);
     if (card->list != NULL) {
         g_tree_remove(g_steal_pointer(&card->list), &card->place);
     }
@@ -342,6 +344,7 @@ count_backlog(Board *board, const Task *task, int sign)
     if (task->recurring != 0 && task->state <= TASK_QUEUED) {
         Card *cron = board_find(board, task->recurring);
 
+        g_assert(sign > 0 || board->cron_backlog > 0);
         board->cron_backlog += (uint64_t)sign;
         if (cron != NULL) {
             cron->backlog += (uint64_t)sign;
@@ -356,6 +359,9 @@ board_file(Board *board, Card *card)
     unsigned count;
     TaskAttempt **parts = task_wire_parts(task, &count);
 
+    g_assert(!card->filed);
+    g_assert(count == 0 || task_wire_current(task, 0) != NULL);
+    card->filed = true;
     sort_in(board, card);
     count_backlog(board, task, 1);
     if (task->spec->long_output && task_wire_is_final(task->state)) {
@@ -395,6 +401,8 @@ board_unfile(Board *board, Card *card)
     unsigned count;
     TaskAttempt **parts = task_wire_parts(task, &count);
 
+    g_assert(card->filed);
+    card->filed = false;
     sort_out(board, card);
     count_backlog(board, task, -1);
     g_tree_remove(board->long_outputs, &task->order);
@@ -501,6 +509,7 @@ board_prune(Board *board)
                board->head->rules->tasks_kept) {
             Card *card = board_first(board->lists[i]);
 
+            g_assert(task_wire_is_final(card->task->state));
             board_unfile(board, card);
             g_queue_unlink(&board->changed, &card->changed);
             g_tree_remove(board->cards, &card->task->id);
@@ -518,6 +527,7 @@ board_digest(Board *board)
         Card *card = g_queue_pop_head_link(&board->changed)->data;
         TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
 
+        g_assert(card->filed && card->packed == NULL);
         listing.n_tasks = 1;
         listing.tasks = &card->task;
         card->packed = service_message_pack(&listing);

@@ -34,6 +34,7 @@ typedef struct Card {
     uint64_t backlog;  /* of a cron: its tasks that are waiting or queued */
     Bytes *packed;     /* NULL if the task has changed since the last digest */
     GList changed;     /* in Board.changed, if so */
+    bool filed;        /* true from board_file() to board_unfile() */
 } Card;
 
 typedef struct BoardChild {

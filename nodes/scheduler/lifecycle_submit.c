@@ -146,6 +146,7 @@ lifecycle_submit_fire(Change *change)
     bool late = change->wall - source->fire > missed_after &&
                 spec.missed != TASK_MISSED_ALL;
 
+    g_assert(source->state == TASK_RECURRING);
     if (board_is_full(change->board)) {
         return TASK_EVENT_NONE;
     }

@@ -39,6 +39,7 @@ service_reads_take(ServiceReads *reads, uint64_t number, ServiceRead *read)
         g_array_remove_range(reads->waiting, 0, reads->first);
         reads->first = 0;
     }
+    g_assert(reads->waiting->len > 0 || reads->bytes == 0);
     return true;
 }
 

@@ -444,6 +444,7 @@ machine_apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
         g_assert(pending->index > index);
         return;
     }
+    g_assert(server->pending_bytes >= pending->size);
     server->pending_first++;
     server->pending_bytes -= pending->size;
     if (G_UNLIKELY(pending->audit != NULL)) {

@@ -22,6 +22,8 @@ static void
 add(Cursor *cursor, CursorRange range)
 {
     if (range.offset < range.end) {
+        /* A range that is done and touches the floor must raise the floor. */
+        g_assert(range.offset >= cursor->floor + range.done);
         ladder_add(cursor->ranges, &range, sizeof range);
         cursor->done += range.done ? range.end - range.offset : 0;
     }
@@ -37,6 +39,7 @@ clear(Cursor *cursor, uint64_t offset, uint64_t end)
            old->offset < end) {
         CursorRange before = *old, after = *old;
 
+        g_assert(!old->done || cursor->done >= old->end - old->offset);
         cursor->done -= old->done ? old->end - old->offset : 0;
         g_tree_remove(cursor->ranges, old);
         before.end = offset;
@@ -69,6 +72,7 @@ set(Cursor *cursor, CursorRange range)
     } else {
         add(cursor, range);
     }
+    g_assert(cursor->done == 0 || g_tree_nnodes(cursor->ranges) > 0);
 }
 
 void

@@ -28,6 +28,7 @@ on_loaded(const JournalRequest *request, int error, Slice bytes)
     uint64_t offset = request->from;
     TopicBatch *batch;
 
+    g_assert(journal->loading);
     journal->loading = false;
     if (error != 0 && error != ENOENT) {
         TURN_LOG(turn, ERROR, "topic %s: cannot read %s: %s; trying again",
@@ -68,6 +69,7 @@ journal_load(Journal *journal, const TopicBatch *batch)
                               .place = batch->place};
     TopicPlace *place = &request.place;
 
+    g_assert(batch->frames.size == 0 && batch->place.segment != 0);
     if (journal->loading || turn->now < journal->load_at) {
         return;
     }

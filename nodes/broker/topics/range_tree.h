@@ -30,8 +30,10 @@ static inline void *
 ladder_add(GTree *ladder, const void *item, size_t size)
 {
     void *copy = g_memdup2(item, size);
+    int count = g_tree_nnodes(ladder);
 
     g_tree_insert(ladder, copy, copy);
+    g_assert(g_tree_nnodes(ladder) == count + 1);
     return copy;
 }
 

@@ -29,6 +29,7 @@ charge(Topic *topic, uint64_t size)
 static void
 refund(Topic *topic, uint64_t size)
 {
+    g_assert(size <= topic->held && topic->held <= topic->memory->held);
     topic->held -= size;
     topic->memory->held -= size;
 }
@@ -60,6 +61,8 @@ keep(Slice frames)
 static void
 enter_cache(TopicMemory *memory, TopicBatch *batch)
 {
+    g_assert(batch->cached.data == NULL && batch->place.segment != 0);
+    g_assert(batch->frames.size == batch->size);
     batch->cached.data = batch;
     g_queue_push_tail_link(&memory->cache, &batch->cached);
     memory->cached += batch->size;
@@ -69,9 +72,11 @@ static void
 drop_frames(TopicMemory *memory, TopicBatch *batch)
 {
     if (g_steal_pointer(&batch->cached.data) != NULL) {
+        g_assert(memory->cached >= batch->size);
         g_queue_unlink(&memory->cache, &batch->cached);
         memory->cached -= batch->size;
     }
+    g_assert(memory->cache.length > 0 || memory->cached == 0);
     slice_drop(&batch->frames);
 }
 
@@ -114,6 +119,10 @@ topic_remove(Topic *topic, TopicBatch *batch)
     topic->hash ^= batch->hash;
     drop_frames(topic->memory, batch);
     g_tree_remove(topic->batches, batch);
+    g_assert(g_tree_nnodes(topic->batches) > 0 ||
+             (topic->size == 0 && topic->count == 0 && topic->hash == 0 &&
+              topic->held ==
+                  TOPIC_OVERHEAD * (uint64_t)g_tree_nnodes(topic->producers)));
 }
 
 void
@@ -150,6 +159,8 @@ topic_slice(const TopicBatch *batch, uint64_t offset, uint64_t count)
 {
     Slice frames = batch->frames;
 
+    g_assert(frames.size == batch->size);
+    g_assert(offset >= batch->offset && offset + count <= batch->end);
     topic_frames_take(&frames, offset - batch->offset);
     return offset + count == batch->end ? frames
                                         : topic_frames_take(&frames, count);

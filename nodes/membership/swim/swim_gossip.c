@@ -66,6 +66,7 @@ plan_round(Swim *swim)
     if (swim->gossip_at <= now) {
         swim->gossip_at = now + interval - (now - swim->gossip_at) % interval;
     }
+    g_assert(swim->gossip_at > now);
     swim->gossip_due = true;
     swim_timer(swim, SWIM_TIMER_GOSSIP, 0, swim->gossip_at);
 }
@@ -75,6 +76,7 @@ swim_gossip_spread(Swim *swim, NodeId member, bool own)
 {
     SwimRumour *rumours = swim->rumours;
 
+    g_assert(swim->rows[member].known.member == member);
     if (swim->settings.multicast) {
         if (own) {
             send_row(swim, member, swim->node_count);
@@ -85,6 +87,7 @@ swim_gossip_spread(Swim *swim, NodeId member, bool own)
         unsigned at = --swim->rumour_count;
 
         while (rumours[at].member != member) {
+            g_assert(at > 0);
             at--;
         }
         memmove(&rumours[at], &rumours[at + 1],
@@ -125,6 +128,10 @@ take(Swim *swim, SwimUpdate *updates)
     for (unsigned i = 0; i < count; i++) {
         SwimRumour rumour = swim->rumours[--swim->rumour_count];
 
+        g_assert(swim->rumoured[rumour.member]);
+        g_assert(swim->rumour_count == 0 ||
+                 swim->rumours[swim->rumour_count - 1].transmissions >=
+                     rumour.transmissions);
         updates[i] = swim->rows[rumour.member].known;
         if (++rumour.transmissions < limit || BUG(SWIM_GOSSIP_FOR_EVER)) {
             kept[kept_count++] = rumour;

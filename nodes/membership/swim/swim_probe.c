@@ -28,6 +28,7 @@ accuse(Swim *swim)
 {
     SwimUpdate accusation = swim->probe.target;
 
+    g_assert(accusation.member != swim->name && swim_wire_is_live(&accusation));
     accusation.state =
         swim->settings.suspicion ? PROBE_VIEW_SUSPECT : PROBE_VIEW_DEAD;
     accusation.accuser = (uint16_t)swim->self;
@@ -41,6 +42,7 @@ swim_probe_period(Swim *swim)
     SwimProbe *probe = &swim->probe;
     SimTime now = swim->input->now;
 
+    g_assert(probe->silent <= probe->asked);
     if (probe->target.member != 0) {
         /* If all helpers have answered, the fault is not here. */
         swim_table_rate_health(

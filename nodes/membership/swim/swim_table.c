@@ -83,6 +83,12 @@ store(Swim *swim, const SwimUpdate *update)
     uint64_t values[] = {update->member,   update->address, update->incarnation,
                          update->metadata, update->accuser, update->state};
 
+    g_assert(update->member != 0 && update->state != PROBE_VIEW_UNKNOWN);
+    g_assert(update->member != swim->name ||
+             update->state != PROBE_VIEW_SUSPECT);
+    g_assert((row->suspicion != NULL) ==
+             (row->known.state == PROBE_VIEW_SUSPECT));
+    g_assert(swim->live > 0 || !swim_wire_is_live(&row->known));
     if (row->suspicion != NULL) {
         g_clear_pointer(&row->suspicion, g_free);
         if (!BUG(SWIM_SUSPICION_KEPT)) {
@@ -120,6 +126,7 @@ confirm(Swim *swim, SwimRow *row, uint16_t accuser)
             return false;
         }
     }
+    g_assert(suspicion->confirmations < SWIM_CONFIRMATIONS_MAX);
     suspicion->accusers[++suspicion->confirmations] = accuser;
     row->known.accuser = accuser;
     set_deadline(swim, row);

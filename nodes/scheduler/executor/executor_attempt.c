@@ -89,6 +89,7 @@ report(Execution *execution, ExecutionSite *site, TaskVerb verb)
 {
     TaskRequest request = execution_request(execution, verb);
 
+    g_assert(verb != TASK_FINISH || execution->phase == EXECUTION_OVER);
     if (verb == TASK_START) {
         request.life = site->life;
         request.stamp = site->courier.now;
@@ -99,6 +100,7 @@ report(Execution *execution, ExecutionSite *site, TaskVerb verb)
 static void
 end(Execution *execution, ExecutionSite *site, TaskCause cause)
 {
+    g_assert(execution->phase != EXECUTION_OVER);
     if (execution->phase != EXECUTION_OFFERED) {
         fit_release(&site->used, execution->spec);
         site->courier.wake = site->courier.now; /* another one may fit now */
@@ -143,6 +145,9 @@ spawn(Execution *execution, ExecutionSite *site, const Task *task,
         fx, (spec->n_environment + 6 + spec->n_command) * sizeof(Slice));
     unsigned count = 0;
 
+    g_assert(execution->phase < EXECUTION_RUNNING);
+    g_assert(attempt->token == execution->token &&
+             attempt->cause == TASK_CAUSE_NONE);
     for (size_t i = 0; i < spec->n_environment; i++) {
         arguments[count++] = slice_text(spec->environment[i]);
     }
