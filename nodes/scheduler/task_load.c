@@ -21,7 +21,7 @@ typedef struct Load {
     SimTime start_timeout, run_timeout;
     /* Chances, in parts per billion. */
     uint64_t failing, stubborn, cancelled, prioritised, constrained, delayed,
-        dependent, unique, recurring, dated, noisy, estimated;
+        dependent, unique, recurring, dated, noisy, estimated, reading;
     char tags[TAGS_MAX + 1];
     uint64_t submitted, latest;
     SimTime wall; /* of this step */
@@ -172,6 +172,21 @@ draw_start(const Load *load, Drawn *drawn, Stream *dice)
     }
 }
 
+static TaskRequest
+draw_read(const Load *load, Stream *dice)
+{
+    TaskRequest request =
+        task_wire_ask(TASK_GET, stream_below(dice, load->latest + 2));
+
+    if (stream_below(dice, 3) == 0) {
+        request.verb = TASK_LIST;
+        if (stream_below(dice, 2) == 0) {
+            request.states = (uint32_t)stream_below(dice, 1u << TASK_STATES);
+        }
+    }
+    return request;
+}
+
 static void
 next(void *self, ClientCall *call, Stream *dice)
 {
@@ -181,6 +196,9 @@ next(void *self, ClientCall *call, Stream *dice)
 
     if (load->submitted == load->tasks) {
         request = task_wire_ask(TASK_GET, load->latest);
+    } else if (load->latest > 0 && load->reading > 0 &&
+               happens(load->reading, dice)) {
+        request = draw_read(load, dice);
     } else if (load->latest > 0 && happens(load->cancelled, dice)) {
         request = task_wire_ask(TASK_CANCEL, draw_recent(load, dice));
     } else {
@@ -246,6 +264,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
         CHANCE(failing),
         CHANCE(stubborn),
         CHANCE(cancelled),
+        CHANCE(reading),
         CHANCE(prioritised),
         CHANCE(constrained),
         CHANCE(delayed),

@@ -187,6 +187,7 @@ on_command(void *data, ServiceNumber service, const AuditCommand *command,
                            command->wall);
         compare(ledger, command, request, event);
         ledger_executor_command(ledger, request, command->index);
+        ledger_answers_expect(ledger, request, command->index);
     }
     ledger_leader_command(ledger->leader, command, request);
 }
@@ -227,8 +228,13 @@ observe(void *family, const Record *record)
     Ledger *ledger = family;
     NodeId id = event_cell(record->event);
 
-    if (record->input != NULL && ledger->model != NULL && !ledger->violated &&
-        id <= checks_node_count(ledger->checks) && record->death == NULL) {
+    if (record->input == NULL || ledger->model == NULL || ledger->violated ||
+        record->death != NULL) {
+        return;
+    }
+    if (id > checks_node_count(ledger->checks)) {
+        ledger_answers_input(ledger, id, record->input);
+    } else {
         compare_replica(ledger, id, record);
         ledger_executor_step(ledger, &ledger->sites[id], record);
     }
@@ -245,6 +251,7 @@ start(void *family, G_GNUC_UNUSED NodeId id)
         ledger->model = g_new(LedgerModel, 1);
         ledger_model_init(ledger->model);
         ledger->leader = ledger_leader_new(ledger);
+        ledger->answers = ledger_answers_new();
         ledger->events = g_array_new(FALSE, FALSE, sizeof(LedgerNote));
         ledger->submissions = g_hash_table_new_full(
             g_bytes_hash, g_bytes_equal, (GDestroyNotify)g_bytes_unref, NULL);
@@ -271,6 +278,7 @@ destroy(void *family)
         ledger_executor_clear(ledger);
         ledger_model_clear(ledger->model);
         ledger_leader_free(ledger->leader);
+        ledger_answers_free(ledger->answers);
         g_array_unref(ledger->events);
         g_hash_table_unref(ledger->submissions);
         g_free(ledger->model);

@@ -83,6 +83,10 @@ const CompanionCheck ledger_names[] = {
      MANUAL},
     {"task-exit", "the recorded exit code and cause are those of the process",
      MANUAL},
+    {"task-answer",
+     "list and get return the tasks, attempts and output that the log has "
+     "at their index",
+     MANUAL},
     {"task-output",
      "the committed lines are those of the process; only old lines beyond "
      "output_max are missing",

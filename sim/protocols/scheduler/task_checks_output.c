@@ -103,6 +103,7 @@ ledger_output_judge(Ledger *ledger, LedgerRun *run, const TaskRequest *request)
             ledger, "task-output", run,
             "line %" PRIu64 " is dropped, but fits into output_max", first - 1);
     }
+    ledger_answers_output(ledger, run, request);
     run->logged = MAX(run->logged, first - 1 + request->n_lines);
     if (request->verb == TASK_FINISH && request->exit != TASK_EXIT_UNKNOWN &&
         run->logged < count) {

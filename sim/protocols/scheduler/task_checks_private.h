@@ -14,6 +14,7 @@
 #define LEDGER_REPEAT SIM_S
 
 typedef struct LedgerLeader LedgerLeader;
+typedef struct LedgerAnswers LedgerAnswers;
 
 /* A value that holds from a command on. Arrays of them are sorted. */
 typedef struct LedgerNote {
@@ -81,6 +82,7 @@ typedef struct Ledger {
     bool violated;      /* then the model is of no more use */
     LedgerModel *model; /* after all committed commands */
     LedgerLeader *leader;
+    LedgerAnswers *answers;
     LedgerSite *sites;       /* by node */
     GPtrArray *runs;         /* by token; [0] is NULL */
     GArray *rules;           /* LedgerNote */
@@ -149,6 +151,17 @@ void ledger_output_child(LedgerRun *run, const Input *input);
 void ledger_output_judge(Ledger *ledger, LedgerRun *run,
                          const TaskRequest *request);
 void ledger_output_clear(LedgerRun *run);
+
+/* task_checks_answers.c: judges what clients read back. */
+LedgerAnswers *ledger_answers_new(void);
+void ledger_answers_free(LedgerAnswers *answers);
+/* Keeps the lines of @request that come after LedgerRun.logged. */
+void ledger_answers_output(Ledger *ledger, const LedgerRun *run,
+                           const TaskRequest *request);
+/* If the committed @request is a list or a get, works out its answer. */
+void ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
+                           uint64_t index);
+void ledger_answers_input(Ledger *ledger, NodeId client, const Input *input);
 
 /* task_checks_results.c: judges the submitter's file. Call this function when
  * the model has ended a task that has a submitter. */

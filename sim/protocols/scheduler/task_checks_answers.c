@@ -1,0 +1,318 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Compares the answers to list and get, as they reach a client, with the model
+ * at their place in the log. */
+#include "nodes/frame.h"
+#include "nodes/hash.h"
+#include "sim/protocols/scheduler/task_checks_private.h"
+
+enum { ID, STATE, FAILURES, CRON, RESULT, COMMAND, ATTEMPTS, OUTPUT, FIELDS };
+
+static const char *const field_names[FIELDS] = {"id",
+                                                "state",
+                                                "number of failures",
+                                                "recurring task",
+                                                "result number",
+                                                "command or environment",
+                                                "list of attempts",
+                                                "output"};
+
+/* One task of an answer. Texts and lists are hashed. */
+typedef struct Row {
+    uint64_t fields[FIELDS];
+} Row;
+
+typedef struct Expected {
+    uint64_t index; /* its key in LedgerAnswers.expected */
+    uint64_t request_id;
+    TaskVerb verb;
+    GArray *rows;
+} Expected;
+
+typedef struct Line {
+    uint64_t hash;
+    size_t size;
+} Line;
+
+/* The lines of a task that a client can still read. */
+typedef struct Output {
+    GQueue lines;
+    size_t size;
+} Output;
+
+struct LedgerAnswers {
+    GHashTable *expected; /* Expected by index, until the answer arrives */
+    GHashTable *outputs;  /* Output by LedgerTask */
+    GHashTable *streams;  /* Frame by a hash of client and link */
+};
+
+static uint64_t
+hash_line(const TaskLine *line, unsigned attempt, unsigned rank)
+{
+    uint64_t words[] = {attempt, rank, line->number, line->time,
+                        line->error != 0};
+
+    return hash_bytes(line->text.data, line->text.len,
+                      hash_words(words, G_N_ELEMENTS(words), 0));
+}
+
+static uint64_t
+hash_texts(char *const *texts, size_t count, uint64_t hash)
+{
+    for (size_t i = 0; i < count; i++) {
+        hash = hash_bytes(texts[i], strlen(texts[i]), hash);
+    }
+    return hash;
+}
+
+static uint64_t
+hash_command(const TaskSpec *spec)
+{
+    return hash_texts(spec->command, spec->n_command,
+                      hash_texts(spec->environment, spec->n_environment, 0));
+}
+
+/* @part is a LedgerAttempt or a TaskAttempt. */
+#define HASH_PART(part)                                                        \
+    hash_words((uint64_t[]){(part)->token, (part)->number, (part)->rank,       \
+                            (part)->node, (part)->cause,                       \
+                            (uint64_t)(part)->exit, (part)->late != 0},        \
+               7, 0)
+
+void
+ledger_answers_output(Ledger *ledger, const LedgerRun *run,
+                      const TaskRequest *request)
+{
+    const LedgerAttempt *part = run->attempt;
+    Output *output = g_hash_table_lookup(ledger->answers->outputs, part->task);
+
+    if (part->number != part->task->last->number ||
+        part->task->spec->long_output) {
+        return;
+    }
+    if (output == NULL) {
+        output = g_new0(Output, 1);
+        g_hash_table_insert(ledger->answers->outputs, part->task, output);
+    }
+    for (size_t i = 0; i < request->n_lines; i++) {
+        const TaskLine *sent = request->lines[i];
+
+        if (sent->number > run->logged) {
+            Line line = {hash_line(sent, part->number, part->rank),
+                         sent->text.len + TASK_LINE_HEAD};
+
+            g_queue_push_tail(&output->lines, g_memdup2(&line, sizeof(line)));
+            output->size += line.size;
+        }
+    }
+    while (output->size > ledger->model->rules->output_max) {
+        g_autofree Line *oldest = g_queue_pop_head(&output->lines);
+
+        output->size -= oldest->size;
+    }
+}
+
+static void
+expect_task(const Ledger *ledger, Expected *expected, const LedgerTask *task)
+{
+    const Output *output =
+        expected->verb == TASK_GET
+            ? g_hash_table_lookup(ledger->answers->outputs, task)
+            : NULL;
+    Row row = {{task->id, task->state, task->failures, task->recurring,
+                task->result, hash_command(task->spec)}};
+
+    for (const LedgerAttempt *last = task->last;
+         last != NULL && last->number + TASK_ATTEMPTS_KEPT > task->last->number;
+         last = last->previous) {
+        for (const LedgerAttempt *part =
+                 ledger->model->attempts->pdata[last->token - last->rank];
+             part != NULL; part = part->next) {
+            row.fields[ATTEMPTS] += HASH_PART(part);
+        }
+    }
+    for (const GList *at = output != NULL ? output->lines.head : NULL;
+         at != NULL; at = at->next) {
+        row.fields[OUTPUT] =
+            hash_words(&((const Line *)at->data)->hash, 1, row.fields[OUTPUT]);
+    }
+    g_array_append_val(expected->rows, row);
+}
+
+void
+ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
+                      uint64_t index)
+{
+    const LedgerModel *model = ledger->model;
+    const LedgerTask *task = ledger_model_task(model, request->task);
+    Expected *expected;
+
+    if (request->verb > TASK_GET || request->redact) {
+        return;
+    }
+    expected = g_new(Expected, 1);
+    *expected = (Expected){index, request->id, request->verb,
+                           g_array_new(FALSE, FALSE, sizeof(Row))};
+    g_hash_table_replace(ledger->answers->expected, &expected->index, expected);
+    if (request->verb == TASK_GET && task != NULL) {
+        expect_task(ledger, expected, task);
+    }
+    for (uint64_t id = request->task;
+         request->verb == TASK_LIST && id < model->tasks->len; id++) {
+        task = ledger_model_task(model, id + 1);
+        if (task != NULL && (request->states == 0 ||
+                             (request->states & 1u << task->state) != 0)) {
+            expect_task(ledger, expected, task);
+        }
+    }
+}
+
+static Row
+read_row(const Task *task, bool with_output)
+{
+    Row row = {{task->id, task->state, task->failures, task->recurring,
+                task->result, hash_command(task->spec)}};
+
+    for (size_t i = 0; i < task->n_attempts; i++) {
+        row.fields[ATTEMPTS] += HASH_PART(task->attempts[i]);
+    }
+    for (size_t i = 0; with_output && i < task->n_output; i++) {
+        const TaskLine *line = task->output[i];
+        uint64_t hash = hash_line(line, line->attempt, line->rank);
+
+        row.fields[OUTPUT] = hash_words(&hash, 1, row.fields[OUTPUT]);
+    }
+    return row;
+}
+
+static void
+judge(Ledger *ledger, NodeId node, const Expected *expected,
+      const ServiceReply *reply)
+{
+    g_autoptr(TaskListing) listing =
+        reply->status == SERVICE_OK ? task_wire_listing(reply->value) : NULL;
+    const char *verb = task_wire_verbs[expected->verb];
+    size_t count = listing != NULL ? listing->n_tasks : 0;
+    unsigned due = expected->rows->len;
+
+    if (expected->verb == TASK_GET && due == 0
+            ? reply->status != SERVICE_MISMATCH
+            : listing == NULL) {
+        ledger_violate(ledger, "task-answer", node,
+                       "the answer to \"%s\" at index %" PRIu64
+                       " is malformed or has a wrong status (%s)",
+                       verb, reply->index,
+                       service_wire_statuses[reply->status]);
+    } else if (count > due || (count < due && !(count > 0 && listing->more))) {
+        ledger_violate(ledger, "task-answer", node,
+                       "the answer to \"%s\" at index %" PRIu64
+                       " has %zu tasks, expected %u",
+                       verb, reply->index, count, due);
+    }
+    for (size_t i = 0; i < MIN(count, due); i++) {
+        const Row *row = &g_array_index(expected->rows, Row, i);
+        const LedgerTask *task = ledger->model->tasks->pdata[row->fields[ID]];
+        Row found = read_row(listing->tasks[i], !task->spec->long_output);
+
+        for (unsigned field = 0; field < FIELDS; field++) {
+            if (found.fields[field] != row->fields[field]) {
+                ledger_violate(ledger, "task-answer", node,
+                               "the answer to \"%s\" at index %" PRIu64
+                               " has a wrong %s for task %" PRIu64,
+                               verb, reply->index, field_names[field],
+                               task->id);
+            }
+        }
+    }
+}
+
+static uint64_t
+stream_key(NodeId client, LinkId link)
+{
+    return hash_words((uint64_t[]){client, link}, 2, 0);
+}
+
+static void
+on_bytes(Ledger *ledger, NodeId client, LinkId link, Slice bytes)
+{
+    LedgerAnswers *answers = ledger->answers;
+    uint64_t key = stream_key(client, link);
+    Frame *frame = g_hash_table_lookup(answers->streams, &key);
+    Slice message;
+
+    if (frame == NULL) {
+        frame = g_new(Frame, 1);
+        frame_init(frame, TASK_REPLY_MAX);
+        g_hash_table_insert(answers->streams, g_memdup2(&key, sizeof(key)),
+                            frame);
+    }
+    frame_feed(frame, slice_of(bytes.data, bytes.size));
+    while (frame_next(frame, &message) == FRAME_READY) {
+        ServiceReply reply;
+        const Expected *expected =
+            service_wire_decode(message, &reply)
+                ? g_hash_table_lookup(answers->expected, &reply.index)
+                : NULL;
+
+        if (expected != NULL && expected->request_id == reply.id) {
+            judge(ledger, link_peer(link), expected, &reply);
+            g_hash_table_remove(answers->expected, &reply.index);
+        }
+    }
+}
+
+void
+ledger_answers_input(Ledger *ledger, NodeId client, const Input *input)
+{
+    if (input->kind == INPUT_LINK) {
+        uint64_t key = stream_key(client, input->link.link);
+
+        g_hash_table_remove(ledger->answers->streams, &key);
+    } else if (input->kind == INPUT_MESSAGE &&
+               input->message.channel == CHANNEL_SCHEDULER &&
+               link_is_stream(input->message.link)) {
+        on_bytes(ledger, client, input->message.link, input->message.bytes);
+    }
+}
+
+static void
+free_expected(void *expected)
+{
+    g_array_unref(((Expected *)expected)->rows);
+    g_free(expected);
+}
+
+static void
+free_output(void *output)
+{
+    g_queue_clear_full(&((Output *)output)->lines, g_free);
+    g_free(output);
+}
+
+static void
+free_stream(void *frame)
+{
+    frame_clear(frame);
+    g_free(frame);
+}
+
+LedgerAnswers *
+ledger_answers_new(void)
+{
+    LedgerAnswers *answers = g_new(LedgerAnswers, 1);
+
+    answers->expected =
+        g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, free_expected);
+    answers->outputs = g_hash_table_new_full(NULL, NULL, NULL, free_output);
+    answers->streams =
+        g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, free_stream);
+    return answers;
+}
+
+void
+ledger_answers_free(LedgerAnswers *answers)
+{
+    g_hash_table_unref(answers->expected);
+    g_hash_table_unref(answers->outputs);
+    g_hash_table_unref(answers->streams);
+    g_free(answers);
+}
