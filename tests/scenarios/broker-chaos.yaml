@@ -40,7 +40,7 @@ clients:
     rate: "60/s"
     stop: "4 s"
     config: {topics: jobs, batch: 3, size: "0 B", size_max: "600 B", priorities: {choose: ["1", "3"]},
-             delayed: "10%", scheduled: "5%", delay: "10..300 ms", backoff: "100 ms"}
+             delayed: "10%", scheduled: "5%", delay: {choose: ["10..300 ms", "10..1500 ms"]}, backoff: "100 ms"}
   - program: producer
     rate: "40/s"
     stop: "4 s"
@@ -83,6 +83,8 @@ faults:
     - {kind: disk-slow, every: "2 s", amount: "5..50 ms", for: "100..600 ms"}
     - {kind: disk-full, every: "4 s", for: "20..400 ms"}
     - {kind: disk-eio, every: "4 s", for: "20..300 ms"}
+    # A restart that is faster than the messages in flight.
+    - {kind: kill, every: "3 s", for: "10..900 us"}
     - {kind: clock-step, every: "3 s", amount: "-200..300 ms"}
     - {kind: config, every: "4 s", for: "100..700 ms",
        config: {cache_size: "256 B", log_segment_size: "1 KiB", retention_age: "100 ms", buffer_size: "8"}}

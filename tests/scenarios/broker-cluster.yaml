@@ -32,6 +32,8 @@ network:
   stream: {retry: "30 ms", reset: "1 s"}
 
 disk:
+  # Slow reads make a recovery so long that other faults interrupt it.
+  read: {choose: ["100 us", "100 us", "30 ms"]}
   sync: "0.5..5 ms"
   jitter: "2 ms"
 
@@ -41,7 +43,7 @@ clients:
     stop: "4 s"
     timeout: "200 ms"
     config: {topics: jobs, batch: 3, size: "0 B", size_max: "200 B", priorities: {choose: ["1", "3"]},
-             delayed: "10%", scheduled: "5%", delay: "10..300 ms", backoff: "100 ms"}
+             delayed: "10%", scheduled: "5%", delay: {choose: ["10..300 ms", "10..1500 ms"]}, backoff: "100 ms"}
   - program: producer
     rate: "24/s"
     stop: "4 s"
@@ -92,6 +94,8 @@ faults:
     - {kind: disk-slow, every: "3 s", amount: "5..40 ms", for: "100..600 ms"}
     # A node halts if its disk is full, so this hits only one.
     - {kind: disk-full, every: "5 s", nodes: n3, for: "20..300 ms"}
+    # A restart that is faster than the messages in flight.
+    - {kind: kill, every: "3 s", for: "10..900 us"}
     - {kind: clock-step, every: "3 s", amount: "-200..300 ms"}
     - {kind: config, every: "4 s", for: "100..700 ms", config: {retention_age: "100 ms", buffer_size: "8"}}
 

@@ -39,6 +39,8 @@ network:
   stream: {retry: "50 ms", reset: "2 s"}
 
 disk:
+  # Slow reads make a recovery so long that other faults interrupt it.
+  read: {choose: ["100 us", "100 us", "100 ms"]}
   sync: "0.2..8 ms"
 
 clients:
@@ -61,6 +63,12 @@ faults:
     - {kind: disk-slow, every: "6 s", nodes: all, amount: "20..100 ms", for: "1..2 s"}
     - {kind: clock-step, every: "3 s", nodes: leader, amount: "-60..60 s"}
     - {kind: config, every: "6 s", nodes: one, config: {leave: "on"}, for: "0.1..2 s"}
+    # Restarts that are faster than the messages in flight.
+    - {kind: kill, every: "5 s", nodes: one, for: "10..900 us"}
+    - {kind: crash, every: "8 s", nodes: leader, for: "10..900 us"}
+    # Nodes ask for another role, or gain and lose the tag that approves them.
+    - {kind: config, every: "6 s", nodes: one, config: {role-n4: worker, tags: trusted}, for: "1..5 s"}
+    - {kind: config, every: "6 s", nodes: one, config: {role-n5-n6: voter, tags-n4-n5: ssd}, for: "1..5 s"}
   swarm: {on: "70%", strength: "0.5..2"}
 
 expect:

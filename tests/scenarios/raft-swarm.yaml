@@ -45,6 +45,8 @@ network:
     read: {choose: ["none", "none", "100 B", "20 KiB"]}
 
 disk:
+  # Slow reads make a recovery so long that other faults interrupt it.
+  read: {choose: ["100 us", "100 us", "50 ms"]}
   sync: "0.2..8 ms"
   jitter: {choose: ["0", "1 ms", "5 ms"]}
 
@@ -72,6 +74,9 @@ faults:
   random:
     - {kind: clog, every: "8 s", nodes: leader, for: "1..4 s"}
     - {kind: disk-eio, every: "10 s", nodes: one, file: raft-snapshot, for: "0.2..2 s"}
+    # Restarts that are faster than the messages in flight.
+    - {kind: kill, every: "5 s", nodes: one, for: "10..900 us"}
+    - {kind: crash, every: "8 s", nodes: leader, for: "10..900 us"}
   nemesis: [partition, kill, pause, clock, packet, disk]
   swarm: {on: "50%", strength: "0.25..4"}
 

@@ -59,6 +59,9 @@ faults:
     - {kind: clog, every: "40 s", for: "2..30 s"}
     - {kind: link, every: "50 s", netem: "loss 50%", for: "5..30 s"}
     - {kind: config, every: "20 s", config: {metadata: "7"}, for: "2..30 s"}
+    # Restarts that are faster than the messages in flight.
+    - {kind: crash, every: "20 s", for: "10..900 us"}
+    - {kind: stop, every: "30 s", for: "10..900 us"}
   swarm: {on: "60%", strength: "0.5..3"}
 
 expect:

@@ -46,6 +46,8 @@ network:
   stream: {retry: "50 ms", reset: "2 s"}
 
 disk:
+  # Slow reads make a recovery so long that other faults interrupt it.
+  read: {choose: ["100 us", "100 us", "100 ms"]}
   sync: "0.2..8 ms"
 
 clients:
@@ -54,17 +56,19 @@ clients:
     stop: "14 s"
     outstanding: {choose: [1, 3]}
     config:
-      duration: "10..2000 ms"
+      # In the second range, the end of a task races with its run time-out.
+      duration: {choose: ["10..2000 ms", "10..2000 ms", "990..1010 ms"]}
       cpus: "4"
       memory: "6 GiB"
       gpus: {choose: ["0", "1"]}
       retries: {choose: ["0", "1", "3"]}
-      start_timeout: {choose: ["0", "2 s"]}
+      start_timeout: {choose: ["0", "0", "2 s", "2 s", "150 ms"]}
       run_timeout: {choose: ["0", "1 s"]}
       tags: "ssd,zone=a"
       failing: "30%"
       stubborn: "30%"
       cancelled: "15%"
+      reading: "20%"
       prioritised: "50%"
       constrained: "40%"
       delayed: "15%"
@@ -102,6 +106,9 @@ faults:
       nodes: leader
       for: "1..3 s"
       config: {ageing: "50 ms", kill_after: "100 ms", queue_max: "8", tasks_kept: "4", task_lease: "300 ms"}
+    # Restarts that are faster than the messages in flight.
+    - {kind: kill, every: "5 s", nodes: one, for: "10..900 us"}
+    - {kind: crash, every: "8 s", nodes: leader, for: "10..900 us"}
   swarm: {on: "70%", strength: "0.5..2"}
 
 buggify: {choose: [on, off]}

@@ -167,7 +167,7 @@ queue 0 disk.sync=50ms 'faults.timed=[{at: 30 ms, kind: config, nodes: n1, confi
 
 # Consumers move between private groups and the group default.
 expect 0 "$seedbed" sweep "$scenarios/broker-chaos.yaml" --no-out --jobs 1 --seeds "$seeds" \
-    --set 'expect={safety: true}' --set 'faults.random.13={kind: config, every: 1 s,
+    --set 'expect={safety: true}' --set 'faults.random.14={kind: config, every: 1 s,
         for: 0.1..1 s, config: {routing: queue, topic.jobs.routing: fanout}}'
 
 while IFS='|' read -r client text; do
