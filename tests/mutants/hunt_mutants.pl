@@ -17,23 +17,32 @@ use File::Temp qw(tempdir);
 my $source = abs_path($ARGV[0] // die "usage: hunt_mutants.pl SOURCE\n");
 require "$source/tests/mutants/mutations.pl";
 
-my $goal = 95;         # percent that must be found of those that change behaviour
 my $declared_max = 25; # for each 100 hunted mutants
 my $count = $ENV{COUNT} || 100;
 my $limit = $ENV{LIMIT} || 60;
 my $jobs = $ENV{JOBS} || 2;
 my $optimize = $ENV{OPTIMIZE} || '-O2';
+my $without_duties = {yes => '', no => '--set expect.duties=false'}->{$ENV{DUTIES} || 'yes'}
+    // die "mutants: DUTIES must be yes or no\n";
+my $goal = $without_duties ? 85 : 95; # percent that must be found of those that change behaviour
 my $memory_max = 4_000_000; # KiB; some mutants allocate without end
 # The scenarios of each protocol, and its files.
 my %protocols = (
-    raft => ['{raft,counter}', qw(raft/*.c service/*.c services/kv/*.c member.c frame.c packed.c)],
-    swim => ['swim', 'membership/swim/*.c']);
+    raft => ['{raft,counter}-*', qw(raft/*.c service/*.c services/kv/*.c member.c frame.c packed.c)],
+    counter => ['counter-*', 'services/counter/*.c'],
+    swim => ['swim-*', 'membership/swim/*.c'],
+    cluster => ['{members,cluster}-*', 'membership/cluster/*.c'],
+    scheduler => ['{tasks,cluster-lifecycle,cluster-state}-*', 'scheduler/{,executor/}*.c'],
+    broker => ['broker*', qw(broker/*.c broker/topics/*.c)],
+    platform => ['platform/{swarm,gateway,locks,settlement,experiment-lifecycle,*-contract}',
+                 '{platform,declared,tables}/*.c'],
+    echo => ['echo-*', 'examples/echo/*.c']);
 my ($family, @files) = @{$protocols{$ENV{PROTOCOL} || 'raft'}
     // die "mutants: PROTOCOL must be one of: @{[sort keys %protocols]}\n"};
 # One run of raft-streams costs as much as two hundred others; raft-values has streams
 # as well. swim-thousand is as expensive.
 my @scenarios = map { abs_path($_) } $ENV{SCENARIOS} ? split ' ', $ENV{SCENARIOS}
-    : grep { !/raft-streams|swim-thousand/ } glob "$source/tests/scenarios/$family-*.yaml";
+    : grep { !/raft-streams|swim-thousand/ } glob "$source/tests/scenarios/$family.yaml";
 my $row = "%-28s %-12s %5s %6s  %-44.44s  %s\n";
 
 my %words = (missed => 'NOT FOUND', same => 'same digests', declared => 'equivalent');
@@ -53,8 +62,9 @@ exit main();
 
 sub main {
     # Client programs are a part of the test, not of the nodes.
-    my ($declared, @places) = choose(grep { !/_client\.c$/ } map { glob "$source/nodes/$_" }
-                                     @files);
+    # broker_client.c is the broker's side of a connection.
+    my ($declared, @places) = choose(grep { !/(?:(?<!broker)_client|task_load|task_options)\.c$/ }
+                                     map { glob "$source/nodes/$_" } @files);
     my ($next, $shown, $hunted) = (0, 0, 0);
 
     make_path("$work/$$", "$work/digests");
@@ -266,7 +276,7 @@ sub sweep {
 
     unlink $table;
     run("ulimit -t $limit; ulimit -v $memory_max; $program sweep $scenario --seeds $range --jobs 1"
-        . " --fail-fast 1 --no-out --quiet --csv $table");
+        . " $without_duties --fail-fast 1 --no-out --quiet --csv $table");
     return {verdict => 'error', signature => "seedbed ends with status $?"} if !-s $table;
 
     my ($names, @lines) = map { [/("(?:[^"]|"")*"|[^,]+|(?<=,)(?=,))/g] }

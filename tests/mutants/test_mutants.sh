@@ -44,6 +44,18 @@ for check in probe answer exchange load; do
     says ": swim-$check: "
 done
 
+# In this scenario, only a duty finds the first mutant of the list.
+SCENARIOS=$scenarios/raft-operator.yaml
+grep -m 1 '^nodes' "$srcdir/tests/mutants/duties.txt" >"$folder/list"
+expect 2 make -s -o all mutants MUTANTS="$folder/list" DUTIES=no LIMIT=1
+says '^0 of 1 mutants .*goal: 85 %'
+
+# Only a client that reads a task back misses its output.
+SCENARIOS=$scenarios/tasks-swarm.yaml
+echo 'nodes/scheduler/lifecycle_attempt.c: {without add_output(change);}' >"$folder/list"
+expect 0 make -s -o all mutants PROTOCOL=scheduler MUTANTS="$folder/list"
+says 'tasks-swarm: task-answer[ :]'
+
 # A scenario that fails without any change has found nothing.
 printf 'duration: 1 s\nnodes: {count: 3}\nexpect: {elections: "9.."}\n' >"$folder/fails.yaml"
 SCENARIOS=$folder/fails.yaml
