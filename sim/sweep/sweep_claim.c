@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Finds the next runs, and claims them so that no other sweep takes them. */
 #include "sim/sweep/sweep_private.h"
+#include "sim/util/real_clock.h"
 
-/* The duration of a batch. It is long enough that forking and writing cost
- * little, and short enough that little is lost if the sweep is killed. */
-#define BATCH_NS (100 * SIM_MS)
+/* The duration of a batch. A new process and its memory cost about 10 ms. An
+ * interrupt waits for the batch, and a killed sweep loses it. */
+#define BATCH_MIN_NS (100 * SIM_MS)
+#define BATCH_MAX_NS SIM_S
 /* On a network file system, a batch takes this much longer for each worker. So
  * more workers do not need more transactions a second. */
 #define BATCH_NETWORK_NS (100 * SIM_MS)
@@ -30,6 +32,20 @@ sweep_claim(Sweep *sweep, SweepJob *job)
     }
 }
 
+/* The first batches are short, so that early failures are reported soon. The
+ * last one ends at about the time of --for. */
+static uint64_t
+batch_duration(const Sweep *sweep)
+{
+    uint64_t age = real_clock_now() - sweep->began;
+    uint64_t limit = sweep->options->for_ns;
+    uint64_t left = limit != 0 ? limit - MIN(age, limit) : UINT64_MAX;
+    uint64_t worked = (uint64_t)(sweep->run_ns * (double)sweep->progress.done) /
+                      pool_jobs(sweep->pool);
+
+    return CLAMP(MIN(MIN(age, worked), left) / 2, BATCH_MIN_NS, BATCH_MAX_NS);
+}
+
 /* Returns how many runs fit into the duration of a batch. Fewer towards the
  * end, so that all workers finish at about the same time. */
 static unsigned
@@ -38,9 +54,9 @@ batch_size(const Sweep *sweep)
     uint64_t left = sweep->total - sweep->next;
     uint64_t share = left / (2 * (uint64_t)pool_jobs(sweep->pool));
     uint64_t batch_ns =
-        BATCH_NS + (results_on_network(sweep->folder.results)
-                        ? BATCH_NETWORK_NS * pool_jobs(sweep->pool)
-                        : 0);
+        batch_duration(sweep) + (results_on_network(sweep->folder.results)
+                                     ? BATCH_NETWORK_NS * pool_jobs(sweep->pool)
+                                     : 0);
     double size = sweep->run_ns > 0 ? (double)batch_ns / sweep->run_ns : 1;
 
     return (unsigned)CLAMP(MIN((uint64_t)size, share), 1, SWEEP_BATCH_MAX);

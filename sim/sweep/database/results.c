@@ -455,14 +455,14 @@ results_end(const Results *results, sqlite3_stmt *statement, GError **error)
 bool
 results_has_column(const Results *results, const char *column)
 {
-    sqlite3_stmt *find = results_prepare(
-        results, "SELECT 1 FROM pragma_table_info('runs') WHERE name = ?",
-        NULL);
-    bool found;
+    char *text = sqlite3_mprintf("SELECT runs.\"%w\" FROM runs", column);
+    sqlite3_stmt *find = results_prepare(results, text, NULL);
+    /* SQLite ignores the case of letters in names. */
+    bool found =
+        find != NULL && g_strcmp0(sqlite3_column_name(find, 0), column) == 0;
 
-    sqlite3_bind_text(find, 1, column, -1, SQLITE_STATIC);
-    found = sqlite3_step(find) == SQLITE_ROW;
     sqlite3_finalize(find);
+    sqlite3_free(text);
     return found;
 }
 

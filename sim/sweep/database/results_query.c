@@ -225,7 +225,7 @@ results_remove(Results *results, unsigned variant, uint64_t seed,
 }
 
 /* Returns the names of the columns of `runs`. To ask for each one with
- * results_has_column() would take far longer. The caller owns the set. */
+ * results_has_column() would take longer. The caller owns the set. */
 static GHashTable *
 columns_of(Results *results)
 {
