@@ -230,7 +230,7 @@ TaskRequest *
 task_wire_request(Slice bytes)
 {
     g_autoptr(TaskRequest) request =
-        seedbed__scheduler__request__unpack(NULL, bytes.size, bytes.data);
+        service_message_unpack(&seedbed__scheduler__request__descriptor, bytes);
 
     if (request == NULL || task_wire_is_recent(request->spec)) {
         return NULL;
@@ -269,7 +269,7 @@ TaskListing *
 task_wire_listing(Slice bytes)
 {
     g_autoptr(TaskListing) listing =
-        seedbed__scheduler__listing__unpack(NULL, bytes.size, bytes.data);
+        service_message_unpack(&seedbed__scheduler__listing__descriptor, bytes);
     const TaskHead *head = listing != NULL ? listing->head : NULL;
     NodeSet workers = {0};
 
@@ -298,7 +298,7 @@ TaskReceipt *
 task_wire_receipt(Slice bytes)
 {
     g_autoptr(TaskReceipt) receipt =
-        seedbed__scheduler__receipt__unpack(NULL, bytes.size, bytes.data);
+        service_message_unpack(&seedbed__scheduler__receipt__descriptor, bytes);
 
     return receipt != NULL && receipt->task != 0 ? g_steal_pointer(&receipt)
                                                  : NULL;
@@ -308,7 +308,7 @@ TaskEvent *
 task_wire_event(Slice bytes)
 {
     g_autoptr(TaskEvent) event =
-        seedbed__scheduler__event__unpack(NULL, bytes.size, bytes.data);
+        service_message_unpack(&seedbed__scheduler__event__descriptor, bytes);
 
     for (size_t i = 0; event != NULL && i < event->n_nodes; i++) {
         if (!is_node(event->nodes[i])) {
@@ -337,8 +337,8 @@ task_wire_seal(Slice request)
 TaskRequest *
 task_wire_unseal(Slice datagram)
 {
-    Seedbed__Scheduler__Datagram *sealed = seedbed__scheduler__datagram__unpack(
-        NULL, datagram.size, datagram.data);
+    Seedbed__Scheduler__Datagram *sealed = service_message_unpack(
+        &seedbed__scheduler__datagram__descriptor, datagram);
     TaskRequest *request = NULL;
 
     if (sealed != NULL &&

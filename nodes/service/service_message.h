@@ -9,6 +9,9 @@
 Bytes *service_message_pack(const void *message);
 void *service_message_copy(const void *message);
 uint64_t service_message_hash(const void *message);
+/* Returns the message in @bytes, or NULL if they are malformed. @type is its
+ * ProtobufCMessageDescriptor. The caller owns the result. */
+void *service_message_unpack(const void *type, Slice bytes);
 /* Frees a copied or unpacked message. GLib allocates with malloc(), so its
  * parts may also come from there. */
 void service_message_free(void *message);

@@ -71,7 +71,7 @@ RosterRequest *
 roster_wire_request(Slice bytes)
 {
     g_autoptr(RosterRequest) request =
-        seedbed__cluster__request__unpack(NULL, bytes.size, bytes.data);
+        service_message_unpack(&seedbed__cluster__request__descriptor, bytes);
 
     if (request == NULL || request->verb >= ROSTER_VERBS ||
         request->node > NODE_SET_MAX ||
@@ -89,7 +89,7 @@ Roster *
 roster_wire_roster(Slice bytes)
 {
     g_autoptr(Roster) roster =
-        seedbed__cluster__roster__unpack(NULL, bytes.size, bytes.data);
+        service_message_unpack(&seedbed__cluster__roster__descriptor, bytes);
     NodeId last = 0;
 
     if (roster == NULL || roster->rules == NULL) {
@@ -112,7 +112,7 @@ RosterEvent *
 roster_wire_event(Slice bytes)
 {
     g_autoptr(RosterEvent) event =
-        seedbed__cluster__event__unpack(NULL, bytes.size, bytes.data);
+        service_message_unpack(&seedbed__cluster__event__descriptor, bytes);
 
     return event != NULL && event->kind != ROSTER_EVENT_NONE &&
                    event->kind < ROSTER_KINDS
@@ -133,7 +133,7 @@ RosterDatagram *
 roster_wire_datagram(Slice bytes)
 {
     g_autoptr(RosterDatagram) datagram =
-        seedbed__cluster__datagram__unpack(NULL, bytes.size, bytes.data);
+        service_message_unpack(&seedbed__cluster__datagram__descriptor, bytes);
 
     return datagram != NULL && datagram->checksum == checksum(datagram)
                ? g_steal_pointer(&datagram)

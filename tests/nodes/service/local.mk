@@ -5,6 +5,7 @@ UNIT_TESTS += %D%/test_service_events
 UNIT_TESTS += %D%/test_service_group
 UNIT_TESTS += %D%/test_service_leader
 UNIT_TESTS += %D%/test_service_log
+UNIT_TESTS += %D%/test_service_message
 UNIT_TESTS += %D%/test_service_reads
 UNIT_TESTS += %D%/test_service_picture
 UNIT_TESTS += %D%/test_service_sessions
