@@ -37,6 +37,8 @@ static uint64_t shuffled(const Cell *cell, uint64_t order1, uint64_t seq,
 bool
 cell_handle(Cell *cell, const Event *event)
 {
+    g_assert(event_cell(event) == cell->id);
+    g_assert(event_at(event) >= cell->now);
     cell->now = event_at(event);
     if (event != &cell->out->event) {
         cell->out->event = *event;
@@ -52,6 +54,7 @@ cell_handle(Cell *cell, const Event *event)
 
     switch (event->kind) {
     case EVENT_CPU:
+        g_assert(cell->cpu_queued);
         cell->cpu_queued = false;
         run_inbox(cell);
         break;
@@ -221,6 +224,9 @@ start(Cell *cell)
         setup.buggify = streams_key(cell->world->seed, "buggify", 0, 0) | 1;
     }
     cell->carrier->ops->kill(cell->carrier);
+    /* Nothing of the previous process is left. */
+    g_assert(cell->timers->len == 0 && cell->waiting->len == 0);
+    g_assert(cell->operations->len == 0 && cell->inbox->length == 0);
     cell->incarnation++;
     cell->started_at = cell->now;
     if (cell->disk != NULL && cell->powered && cell->incarnation > 1) {
@@ -336,6 +342,7 @@ timer_due(Cell *cell, const Event *event)
     if (event->c != cell->incarnation || !cell->up) {
         return false;
     }
+    g_assert(event->a < cell->timers->len);
     timer = &g_array_index(cell->timers, CellTimer, event->a);
     if (timer->queued_at != event_at(event)) {
         return false;
@@ -394,6 +401,7 @@ cell_step(Cell *cell)
     unsigned done = 0;
     Input *input = &cell->out->input;
 
+    g_assert(cell->powered && !cell->paused && !cell->failed);
     g_assert(cell->up && !cell->out->has_input);
     input->now = clock_mono(&cell->clock, cell->now);
     input->wall = clock_wall(&cell->clock, cell->now);

@@ -68,6 +68,7 @@ cell_block_forget(Cell *cell)
 static void
 free_unsent(Cell *cell)
 {
+    g_assert(cell->up || cell->unsent->len == 0);
     for (unsigned i = 0; i < cell->unsent->len; i++) {
         const CellHeld *one = &g_array_index(cell->unsent, CellHeld, i);
 

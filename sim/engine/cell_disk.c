@@ -94,6 +94,7 @@ start(Cell *cell, EventKind kind, Token token, SimTime due, uint64_t seq)
         .extra = cell->disk_slow,
     };
 
+    g_assert(cell->up && cell->disk != NULL);
     g_array_append_val(cell->operations, operation);
     emit(cell, &operation, seq);
 }
@@ -153,6 +154,7 @@ hasten(Cell *cell, SimTime now, SimTime extra)
         }
         busy |= operation->due > now; /* the first one has begun */
         if (gain > 0) {
+            g_assert(operation->due > gain);
             operation->due -= gain;
             emit(cell, operation, cell_seq(cell));
         }
@@ -216,6 +218,8 @@ cell_disk_read(Cell *cell, const Event *event)
 static bool
 finish(Cell *cell, const Event *event)
 {
+    g_assert(event->c <= cell->incarnation);
+    g_assert(event->a < cell->next_disk_operation);
     if (event->c != cell->incarnation || !cell->up) {
         return false;
     }

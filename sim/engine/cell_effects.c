@@ -134,6 +134,7 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
 {
     Fact *fact;
 
+    g_assert(cell->up);
     switch (effect->kind) {
     case EFFECT_SEND:
         send(cell, effect, seq);
@@ -277,6 +278,7 @@ cell_effects_datagram(Cell *cell, NodeId peer, Channel channel, uint64_t seq,
     PartitionVerdict verdict = cell_link_check(cell, peer, way);
     Fact *fact;
 
+    g_assert(peer >= 1 && peer <= cell->world->host_count);
     if (verdict == PARTITION_HELD) {
         hold(cell, cell->held, (CellHeld){peer, channel, seq, bytes});
         return;
@@ -470,6 +472,7 @@ wait_for(Cell *cell, const Effect *effect, uint64_t seq)
     size_t size = effects_parts_size(effect);
     uint8_t *out;
 
+    g_assert(cell->up && effect->after != 0);
     if (effect->kind == EFFECT_WRITE || effect->kind == EFFECT_TRUNCATE ||
         effect->kind == EFFECT_ALLOCATE || effect->kind == EFFECT_RENAME ||
         effect->kind == EFFECT_REMOVE || effect->kind == EFFECT_READ) {

@@ -29,14 +29,20 @@ clock_billionths(const Clock *clock, SimTime true_at)
            (Wide)(true_at - clock->changed_at) * clock_rate(clock);
 }
 
+/* Returns clock_billionths() / BILLION. Whole seconds are counted apart, because
+ * a division of 128 bits is slow. */
 static Wide
 clock_count(const Clock *clock, SimTime true_at)
 {
-    if (clock->drift_ppb == 0) { /* saves a division */
-        g_assert(true_at >= clock->changed_at);
-        return (Wide)clock->count + (true_at - clock->changed_at);
+    uint64_t elapsed = true_at - clock->changed_at;
+    uint64_t rate = clock_rate(clock);
+
+    g_assert(true_at >= clock->changed_at);
+    if (clock->drift_ppb == 0) {
+        return (Wide)clock->count + elapsed;
     }
-    return clock_billionths(clock, true_at) / BILLION;
+    return (Wide)(elapsed / BILLION) * rate + clock->count +
+           (elapsed % BILLION * rate + clock->fraction) / BILLION;
 }
 
 static SimTime

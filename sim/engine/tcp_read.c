@@ -22,6 +22,7 @@ tcp_arrive(Cell *cell, StreamEnd *end, Chunk *chunk)
 void
 tcp_read_next(Cell *cell, StreamEnd *end)
 {
+    g_assert(end->unread->length > 0);
     read_chunk(cell, end, g_queue_pop_head(end->unread));
 }
 
@@ -63,6 +64,7 @@ read_data(Cell *cell, StreamEnd *end, Chunk *chunk)
     uint64_t most = cell->world->scenario->stream_read;
     Slice bytes = slice_sub(slice_bytes(chunk->bytes), chunk->read, SIZE_MAX);
 
+    g_assert(chunk->read <= chunk->bytes->size);
     if (most > 0) {
         bytes = slice_sub(bytes, 0, 1 + stream_below(&end->pieces, most));
     }

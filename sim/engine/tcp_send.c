@@ -16,9 +16,9 @@ void
 tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind, Channel channel,
                 uint64_t seq, Bytes *bytes)
 {
-    Chunk *chunk = g_new0(Chunk, 1);
+    Chunk *chunk = g_new(Chunk, 1); /* calloc() has no cache of blocks */
 
-    chunk->kind = kind;
+    *chunk = (Chunk){.kind = kind};
     chunk->channel = channel;
     chunk->link = link_far_end(end->link, cell->id);
     chunk->instance = end->instance;
@@ -73,6 +73,7 @@ push_out(Cell *cell, StreamEnd *end)
         }
         end->retry_ns = 0;
         g_queue_pop_head(end->unsent);
+        g_assert(end->unsent_bytes >= size);
         end->unsent_bytes -= size;
         if (size > 0) {
             account(cell, end, size, arrival + (arrival - cell->now));

@@ -93,6 +93,7 @@ add_due(Window *window, const Event *event)
 {
     GArray *due = window->due[event_cell(event)];
 
+    g_assert(event_cell(event) != 0 && event_at(event) < window->end);
     if (due->len == 0) {
         window->busy[window->busy_count++] = event_cell(event);
     }

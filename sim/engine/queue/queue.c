@@ -216,6 +216,7 @@ bottom_take(Queue *queue, Event *out)
     Event *event = &queue->events[slot];
     uint32_t next = (uint32_t)event->at;
 
+    g_assert(queue->count > 0 && slot < queue->event_count);
     if (from_run) {
         queue->run_head++;
         if (queue->run_head + PREFETCH_KEYS <= queue->run.count) {
