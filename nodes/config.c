@@ -56,12 +56,12 @@ bool
 config_take(const char *text, const ConfigKey *keys, unsigned key_count,
             GString *rest, char *error, size_t error_size)
 {
-    g_auto(GStrv) lines = g_strsplit(text, "\n", -1);
+    g_autofree char *copy = g_strdup(text);
     uint64_t seen = 0;
 
     g_assert(key_count <= KEYS_MAX);
-    for (unsigned i = 0; lines[i] != NULL; i++) {
-        char *line = g_strstrip(lines[i]);
+    for (char *next = copy; next != NULL;) {
+        char *line = g_strstrip(strsep(&next, "\n"));
 
         if (line[0] == '\0' || line[0] == '#') {
             continue;
@@ -91,7 +91,7 @@ parse_line(char *line, const ConfigKey *keys, unsigned key_count,
     value = g_strstrip(equals + 1);
     g_strchomp(line);
     for (unsigned i = 0; i < key_count; i++) {
-        if (strcmp(keys[i].name, line) != 0) {
+        if (keys[i].name[0] != line[0] || strcmp(keys[i].name, line) != 0) {
             continue;
         }
         if ((*seen >> i & 1) != 0) {
@@ -106,7 +106,10 @@ parse_line(char *line, const ConfigKey *keys, unsigned key_count,
         return true;
     }
     if (rest != NULL) {
-        g_string_append_printf(rest, "%s=%s\n", line, value);
+        g_string_append(rest, line);
+        g_string_append_c(rest, '=');
+        g_string_append(rest, value);
+        g_string_append_c(rest, '\n');
         return true;
     }
     g_snprintf(error, error_size, "%.60s: found an unknown key", line);

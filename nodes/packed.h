@@ -26,6 +26,9 @@ enum {
 
 #define PACKED_TAG(number, type) ((uint32_t)(number) << 3 | (uint32_t)(type))
 
+/* One call that is not inlined would keep the caller's reader in memory. */
+#define PACKED_INLINE __attribute__((always_inline)) static inline
+
 typedef struct PackedReader {
     const uint8_t *at, *end;
     bool bad;
@@ -48,7 +51,7 @@ typedef struct PackedVarint {
 } PackedVarint;
 PackedVarint packed_long_varint(const uint8_t *at, const uint8_t *end);
 
-static inline uint64_t
+PACKED_INLINE uint64_t
 packed_get_varint(PackedReader *reader)
 {
     PackedVarint varint;
@@ -67,7 +70,7 @@ packed_get_varint(PackedReader *reader)
 
 /* Returns the tag of the next field, or 0 at the end or if the bytes are
  * bad. */
-static inline uint32_t
+PACKED_INLINE uint32_t
 packed_get_tag(PackedReader *reader)
 {
     uint64_t tag;
@@ -87,7 +90,7 @@ packed_get_tag(PackedReader *reader)
  * put fields in the order of their numbers. So ask for the fields one after the
  * other first, and then loop over all remaining tags: that is faster, because
  * the processor can predict it. */
-static inline bool
+PACKED_INLINE bool
 packed_next_is(PackedReader *reader, uint32_t tag)
 {
     if (reader->at < reader->end && *reader->at == tag) {
@@ -99,7 +102,7 @@ packed_next_is(PackedReader *reader, uint32_t tag)
 
 /* Reads varint field @number, below 16, if it comes next. Otherwise returns 0,
  * because a field that is 0 is not written. */
-static inline uint64_t
+PACKED_INLINE uint64_t
 packed_next_u64(PackedReader *reader, uint32_t number)
 {
     return packed_next_is(reader, PACKED_TAG(number, PACKED_VARINT))
@@ -107,7 +110,7 @@ packed_next_u64(PackedReader *reader, uint32_t number)
                : 0;
 }
 
-static inline uint64_t
+PACKED_INLINE uint64_t
 packed_get_fixed64(PackedReader *reader)
 {
     uint64_t value;
@@ -123,7 +126,7 @@ packed_get_fixed64(PackedReader *reader)
 
 /* Reads bytes that are preceded by their length. They are borrowed from what is
  * being read. */
-static inline Slice
+PACKED_INLINE Slice
 packed_get_bytes(PackedReader *reader)
 {
     uint64_t size = packed_get_varint(reader);
@@ -138,9 +141,8 @@ packed_get_bytes(PackedReader *reader)
     return bytes;
 }
 
-/* Skips an unknown field, as protobuf demands. */
 COLD static inline void
-packed_skip(PackedReader *reader, uint32_t tag)
+packed_skip_slowly(PackedReader *reader, uint32_t tag)
 {
     switch (tag & 7) {
     case PACKED_VARINT:
@@ -162,6 +164,18 @@ packed_skip(PackedReader *reader, uint32_t tag)
     default:
         reader->bad = true;
     }
+}
+
+/* Skips an unknown field, as protobuf demands. The call gets a copy, so that the
+ * caller's reader can stay in registers. */
+PACKED_INLINE void
+packed_skip(PackedReader *reader, uint32_t tag)
+{
+    PackedReader copy = {reader->at, reader->end, reader->bad};
+
+    packed_skip_slowly(&copy, tag);
+    reader->at = copy.at;
+    reader->bad = copy.bad;
 }
 
 static inline size_t

@@ -218,22 +218,24 @@ quantity_plain(const char *text)
         {"\xe2\x80\xaf", ' '}, /* narrow no-break space */
         {"\xe2\x80\x89", ' '}, /* thin space */
     };
-    GString *out = g_string_new(NULL);
+    char *copy = g_malloc(strlen(text) + 1), *out = copy;
 
     while (*text != '\0') {
         size_t length = 1;
         char plain = *text;
 
-        for (size_t i = 0; i < G_N_ELEMENTS(signs); i++) {
+        for (size_t i = 0; (*text & 0x80) != 0 && i < G_N_ELEMENTS(signs);
+             i++) {
             if (g_str_has_prefix(text, signs[i].bytes)) {
                 length = strlen(signs[i].bytes);
                 plain = signs[i].plain;
             }
         }
-        g_string_append_c(out, plain);
+        *out++ = plain;
         text += length;
     }
-    return g_string_free(out, FALSE);
+    *out = '\0';
+    return copy;
 }
 
 static gboolean

@@ -332,11 +332,16 @@ raft_buggify(Raft *raft, unsigned site, Effects *fx)
 #include "nodes/buggify.def"
 #undef BUGGIFY_SITE
     };
-    uint64_t value = site;
+    uint64_t value = site, visit = raft->buggify_visits++;
 
+    G_STATIC_ASSERT(BUGGIFY_COUNT <= 64);
     g_assert(site < BUGGIFY_COUNT && raft->input != NULL);
-    if (!buggify_fires(raft->buggify, names[site], &raft->input->dice,
-                       raft->buggify_visits++)) {
+    if ((raft->buggify_off >> site & 1) != 0 ||
+        !buggify_on(raft->buggify, names[site])) {
+        raft->buggify_off |= UINT64_C(1) << site;
+        return false;
+    }
+    if (!buggify_visit(names[site], &raft->input->dice, visit)) {
         return false;
     }
     effects_probe(fx, PROBE_BUGGIFY, &value, 1, slice_of(NULL, 0));

@@ -294,6 +294,7 @@ typedef struct Raft {
     RaftPacked packed[RAFT_PACKED_MAX];
 
     uint64_t buggify;        /* NodeSetup.buggify; 0: off */
+    uint64_t buggify_off;    /* bits of the sites that are known to be off */
     uint64_t buggify_visits; /* visits to buggify sites in this step */
 
     RaftPhase phase;

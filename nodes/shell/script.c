@@ -247,7 +247,16 @@ read_word(Script *script)
 
     while (wrong == NULL && (quote != '\0' || !at_word_end(script))) {
         char letter = *script->at;
+        size_t plain = 0;
 
+        while (g_ascii_isalnum(script->at[plain])) {
+            plain++;
+        }
+        if (plain > 0) {
+            g_string_append_len(script->word, script->at, (gssize)plain);
+            script->at += plain;
+            continue;
+        }
         if (letter == '\0') {
             return "a quote is not closed";
         }

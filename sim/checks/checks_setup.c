@@ -137,25 +137,24 @@ static Readers
 readers_of(Checks *checks, unsigned first, unsigned end, Reads reads,
            unsigned number)
 {
-    GArray *found = g_array_new(TRUE, TRUE, sizeof(Reader));
-    Reader *list;
+    Reader *list = NULL;
+    unsigned count = 0;
 
     for (unsigned i = first; i < end; i++) {
         Reader reader = g_array_index(checks->all, Reader, i);
         const CheckFamily *family = reader.family;
 
-        if ((family->asked != NULL ? family->asked(checks->expect)
-                                   : checks->expect->safety) &&
-            reads(family, number)) {
-            g_array_append_val(found, reader);
+        if (reads(family, number) &&
+            (family->asked != NULL ? family->asked(checks->expect)
+                                   : checks->expect->safety)) {
+            list = g_renew(Reader, list, count + 2);
+            list[count++] = reader;
+            list[count] = (Reader){0};
         }
     }
-    if (found->len == 0) {
-        g_array_free(found, TRUE);
-        return NULL;
+    if (list != NULL) {
+        g_ptr_array_add(checks->lists, list);
     }
-    list = (Reader *)(void *)g_array_free(found, FALSE);
-    g_ptr_array_add(checks->lists, list);
     return list;
 }
 

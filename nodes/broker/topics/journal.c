@@ -61,12 +61,30 @@ journal_error_text(int error)
 
 /* ---- segments ---- */
 
+/* Writes @number with at least @width digits before @end, and returns its
+ * beginning. Every write needs a file's name, and printf() is slow. */
+static char *
+prepend_number(char *end, uint64_t number, int width)
+{
+    for (; width > 0 || number > 0; width--, number /= 10) {
+        *--end = (char)('0' + number % 10);
+    }
+    return end;
+}
+
 const char *
 journal_file(const Journal *journal, uint64_t segment)
 {
-    return turn_text(journal->shelf->turn, "%s%08" PRIu64 "-%012" PRIu64,
-                     journal->scratch ? JOURNAL_SCRATCH_PREFIX : JOURNAL_PREFIX,
-                     journal->number, segment);
+    Slice prefix =
+        slice_text(journal->scratch ? JOURNAL_SCRATCH_PREFIX : JOURNAL_PREFIX);
+    size_t size = prefix.size + 2 * sizeof "18446744073709551615";
+    char *name = (char *)effects_alloc(journal->shelf->turn->fx, size) + size;
+
+    *--name = '\0';
+    name = prepend_number(name, segment, 12);
+    *--name = '-';
+    name = prepend_number(name, journal->number, 8);
+    return memcpy(name - prefix.size, prefix.data, prefix.size);
 }
 
 JournalSegment *

@@ -54,7 +54,8 @@ topic_name_copy(Slice name, char out[TOPIC_NAME_SIZE])
     size_t size = MIN(name.size, TOPIC_NAME_SIZE - 1);
 
     if (size > 0) {
-        memcpy(out, name.data, size);
+        /* gcc turns a memcpy() of a bounded size into a slow loop. */
+        memmove(out, name.data, size);
     }
     out[size] = '\0';
     return out;

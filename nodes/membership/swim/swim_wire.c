@@ -46,7 +46,7 @@ swim_wire_encode(const SwimMessage *message, Effects *fx)
 }
 
 /* Reads field @number if it comes next. It must not be above @max. */
-static inline uint32_t
+PACKED_INLINE uint32_t
 next(PackedReader *reader, uint32_t number, uint32_t max)
 {
     uint64_t value = packed_next_u64(reader, number);
@@ -57,7 +57,7 @@ next(PackedReader *reader, uint32_t number, uint32_t max)
 
 /* Skips the fields above @last, which a later release may add. Returns false if
  * anything was wrong. */
-static inline bool
+PACKED_INLINE bool
 finish(PackedReader *reader, uint32_t last)
 {
     uint32_t tag;

@@ -245,7 +245,9 @@ meter_groups_fact(Meter *meter, NodeId node, const Effect *probe)
     MeterGroup *group;
 
     g_strdelimit(topic, " ", '\0');
-    g_snprintf(owner, sizeof owner, "client %" PRIu64, values[0]);
+    if (private) {
+        g_snprintf(owner, sizeof owner, "client %" PRIu64, values[0]);
+    }
     group = use_group(meter, &(MeterGroup){.topic = topic,
                                            .source = meter_topics_use(
                                                meter, slice_text(topic)),

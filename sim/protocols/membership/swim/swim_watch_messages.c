@@ -116,12 +116,14 @@ judge_updates(const SwimWatchStep *step, const SwimMessage *message)
     for (unsigned i = 0; i < message->update_count; i++) {
         SwimUpdate sent = message->updates[i];
         const SwimUpdate *known = &step->member->rows[sent.member].known;
+        /* The accuser may differ. */
+        bool same =
+            sent.member == known->member && sent.address == known->address &&
+            sent.incarnation == known->incarnation &&
+            sent.state == known->state && sent.metadata == known->metadata;
 
-        sent.accuser = known->accuser;
         /* A multicast leaves before the rest of the step's news is read. */
-        SWIM_DEMAND(step,
-                    memcmp(&sent, known, sizeof(sent)) == 0 ||
-                        step->member->settings.multicast,
+        SWIM_DEMAND(step, same || step->member->settings.multicast,
                     "swim-gossip",
                     "said something about member %u that is not in its view",
                     sent.member);
