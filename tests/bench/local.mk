@@ -118,11 +118,16 @@ bench-kv: %D%/bench_kv seedbed-node$(EXEEXT)
 	@%D%/bench_kv
 
 # Instruction counts: compared, never timed.
-EXTRA_DIST += %D%/callgrind.sh %D%/instructions.txt %D%/train.sh
-bench-instructions: %D%/bench_raft
-	$(SHELL) $(srcdir)/%D%/callgrind.sh %D%/bench_raft
-update-instructions: %D%/bench_raft
-	$(SHELL) $(srcdir)/%D%/callgrind.sh %D%/bench_raft --update
+EXTRA_DIST += %D%/instructions.sh %D%/instructions.txt %D%/train.sh
+COUNTED_BUILD = $$($(CC) -dumpmachine), $$($(CC) --version | \
+	sed 's/ (.*)//; q'), $(CFLAGS) $(LEVEL_sim) $(LTO_CFLAGS) $(TRAINING) \
+	$(SANITIZE_CFLAGS) $$(grep -o 'SEEDBED_BUGS 1' $(CONFIG_HEADER)) with \
+	$$(getconf GNU_LIBC_VERSION), GLib and protobuf-c \
+	$$($(PKG_CONFIG) --modversion glib-2.0 libprotobuf-c)
+bench-instructions update-instructions: seedbed$(EXEEXT)
+	@$(SHELL) $(srcdir)/%D%/instructions.sh ./seedbed$(EXEEXT) \
+	  $(srcdir)/%D%/instructions.txt "$$(echo $(COUNTED_BUILD))" \
+	  $(if $(filter update-%,$@),--update)
 .PHONY: bench-instructions update-instructions
 
 .PHONY: bench

@@ -328,7 +328,7 @@ is_chosen(const char *name, int argc, char **argv)
     return argc == 1;
 }
 
-/* `bench_raft once SECONDS` runs only once, for callgrind.sh. */
+/* `bench_raft once SECONDS` runs only once, for train.sh. */
 static int
 once(const char *seconds)
 {
@@ -338,7 +338,6 @@ once(const char *seconds)
     static RunResult result;
 
     run(&one, &result);
-    /* callgrind.sh reads the numbers of events and commits. */
     printf("events %" G_GUINT64_FORMAT " commits %" G_GUINT64_FORMAT "\n",
            result.events, run_metric(&result, "commits"));
     return EXIT_SUCCESS;

@@ -1,4 +1,4 @@
-# Raft under load, for tests/bench/raft.c and callgrind.sh: 16 requests
+# Raft under load, for tests/bench/raft.c: 16 requests
 # outstanding, always, and one entry in each AppendRequest. One SYNC at a time
 # makes durable all that came since the one before (group commit). All checks
 # of nodes are on, after every event; whether the history of the client is
