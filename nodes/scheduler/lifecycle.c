@@ -25,6 +25,11 @@ lifecycle_refuse(Change *change, const char *format, ...)
 void
 lifecycle_become(Change *change, TaskState state)
 {
+    g_assert(!task_wire_is_final(change->task->state) ||
+             BUG(TASK_CANCEL_ENDED));
+    g_assert(state != TASK_ASSIGNED || change->task->state == TASK_QUEUED);
+    g_assert(state != TASK_WAITING || change->task->state == TASK_RUNNING);
+    g_assert(state != TASK_COMPLETED || change->task->state == TASK_RUNNING);
     change->board->head->counts[change->task->state]--;
     change->board->head->counts[state]++;
     change->task->state = state;
@@ -39,6 +44,7 @@ lifecycle_inherit(Task *child, const Task *parent, TaskCondition condition)
                (condition == TASK_IF_FAILED ? failed
                                             : parent->state == TASK_COMPLETED);
 
+    g_assert(task_wire_is_final(parent->state));
     child->parents_left--;
     if (!met && child->blocker == 0) {
         child->blocker = parent->id;
@@ -52,6 +58,8 @@ lifecycle_end(Change *change, TaskState state, TaskCause cause)
     Task *task = change->task;
     const GArray *children = board_find(board, task->id)->children;
 
+    g_assert(task_wire_is_final(state) && cause != TASK_CAUSE_NONE);
+    g_assert(task_wire_current(task, 0) == NULL);
     lifecycle_become(change, state);
     task->cause = change->event.cause = cause;
     task->ended = change->wall;

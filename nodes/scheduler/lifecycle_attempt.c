@@ -184,6 +184,7 @@ start(Change *change)
     unsigned count;
     TaskAttempt **parts = task_wire_parts(change->task, &count);
 
+    g_assert(count > 0 && attempt->cause == TASK_CAUSE_NONE);
     if (attempt->life != 0 || !may_start(change)) {
         return lifecycle_refuse(change, "the attempt has started or expired");
     }

@@ -244,8 +244,14 @@ task_wire_request(Slice bytes)
 static bool
 task_valid(const Task *task, const NodeSet *workers)
 {
+    bool placed = task->state == TASK_ASSIGNED || task->state == TASK_RUNNING;
+    size_t parts =
+        placed && task->spec != NULL ? task_wire_width(task->spec) : 0;
+
     for (size_t i = 0; i < task->n_attempts; i++) {
         if (!node_set_has(workers, task->attempts[i]->node) ||
+            (task->attempts[i]->cause == TASK_CAUSE_NONE &&
+             i + parts < task->n_attempts) ||
             task->attempts[i]->cause >= TASK_CAUSES ||
             task->attempts[i]->rank >= NODE_SET_MAX) {
             return false;
@@ -260,9 +266,8 @@ task_valid(const Task *task, const NodeSet *workers)
            task->spec != NULL && content_mistake(task->spec) == NULL &&
            (task->spec->submitter == 0 ||
             node_set_has(workers, task->spec->submitter)) &&
-           ((task->state != TASK_ASSIGNED && task->state != TASK_RUNNING) ||
-            (task->n_attempts >= task_wire_width(task->spec) &&
-             task_wire_current(task, 0) != NULL));
+           (!placed ||
+            (task->n_attempts >= parts && task_wire_current(task, 0) != NULL));
 }
 
 TaskListing *

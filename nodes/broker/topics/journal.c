@@ -228,6 +228,7 @@ journal_commit(Journal *journal, uint64_t number)
     journal->committed = MAX(journal->committed, number);
     journal->written = MAX(journal->written, number);
     journal->appended = MAX(journal->appended, number);
+    g_assert((journal->pending.length == 0) == (journal->pending_size == 0));
 }
 
 /* ---- answers of the disk ---- */
@@ -269,6 +270,9 @@ on_synced(const JournalRequest *request, int error, Slice bytes)
     Turn *turn = journal->shelf->turn;
 
     (void)bytes;
+    g_assert(journal->syncing && journal->open);
+    g_assert(request->place.size <= newest(journal)->size);
+    g_assert(journal->error == 0 || journal->shelf->failing > 0);
     if (error != 0 && journal->error == 0) {
         TURN_LOG(turn, ERROR, "topic %s: cannot write %s: %s; trying again",
                  journal->topic->name,
@@ -377,6 +381,7 @@ write_entries(Journal *journal)
     TopicPlace place = {segment->number, segment->size, 0};
     uint64_t last = journal->unwritten != NULL ? journal->appended : 0;
 
+    g_assert(journal->open && journal->synced <= segment->size);
     if (segment->size == 0 && !journal->scratch) {
         topic_describe(journal->topic, put_unnumbered, &write);
         topic_describe(journal->topic, put_unnumbered, &write);

@@ -186,6 +186,29 @@ finish(void)
     g_string_free(choices, TRUE);
 }
 
+/* A report for this attempt would end the task a second time. */
+START_TEST(a_snapshot_with_an_open_attempt_of_an_ended_task_is_refused)
+{
+    TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
+    Task task;
+
+    set_worker(1, 4, "", TASK_MODE_OPEN);
+    start(submit(""));
+    task = *board_find(board, 1)->task;
+    listing.head = board->head;
+    listing.n_tasks = 1;
+    listing.tasks = (Task *[]){&task};
+    for (unsigned ended = 0; ended < 2; ended++) {
+        Bytes *bytes;
+
+        task.state = ended ? TASK_COMPLETED : TASK_RUNNING;
+        bytes = service_message_pack(&listing);
+        ck_assert_int_eq(service->restore(twin, slice_bytes(bytes)), !ended);
+        bytes_unref(bytes);
+    }
+}
+END_TEST
+
 START_TEST(retries_end_as_a_dead_letter)
 {
     submit("");
@@ -462,6 +485,8 @@ main(void)
 
     tcase_set_timeout(tests, 120);
     tcase_add_checked_fixture(tests, begin, finish);
+    tcase_add_test(tests,
+                   a_snapshot_with_an_open_attempt_of_an_ended_task_is_refused);
     tcase_add_test(tests, retries_end_as_a_dead_letter);
     tcase_add_test(tests, an_old_token_is_refused_on_the_same_node);
     tcase_add_test(tests, the_leader_enforces_times);
