@@ -79,7 +79,7 @@ passes 100 etcd-transactions
 fails 'was told .acquire' etcd-locks
 passes 50 etcd-locks --set clients.0.config.ttl=60
 
-fails 'a watch skips' etcd-watches --set clients.0.config.resume=false
+fails 'a watch (skips|stays)' etcd-watches --set clients.0.config.resume=false
 passes 50 etcd-watches
 passes 30 etcd-compaction --set nodes.variables.BATCH=1000
 
