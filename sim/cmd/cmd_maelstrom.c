@@ -168,7 +168,7 @@ real_path(const char *file)
     return g_canonicalize_filename(realpath(file, path) ?: file, NULL);
 }
 
-/* Returns false after one line if Linux could not start @bin. */
+/* Prints an error and returns false if Linux could not start @bin. */
 static bool
 check_program(const char *bin)
 {
@@ -217,7 +217,10 @@ add_program(GPtrArray *words, char **arguments)
     /* GLib leaves "--" in place if an option follows it. */
     arguments += g_strcmp0(arguments[0], "--") == 0;
     for (; *arguments != NULL; arguments++) {
-        shell_word(command, *arguments);
+        g_autofree char *above =
+            g_str_has_prefix(*arguments, "../") ? real_path(*arguments) : NULL;
+
+        shell_word(command, above ?: *arguments);
     }
     yaml_tree_quote(value, command->str);
     SET(words, "nodes.maelstrom=%s", value->str);
@@ -238,7 +241,6 @@ add_program(GPtrArray *words, char **arguments)
 static void
 add_cluster(GPtrArray *words)
 {
-    const char *workload = last_value("workload", "lin-kv");
     const char *count = last_value("node-count", NULL);
     const char *latency = last_value("latency", "0");
     g_auto(GStrv) names = g_strsplit(last_value("nodes", ""), ",", -1);
@@ -246,11 +248,7 @@ add_cluster(GPtrArray *words)
     unsigned named =
         g_strv_length(names) + (more != NULL ? g_strv_length(more) : 0);
 
-    SET(words, "name=maelstrom-%s", workload);
-    /* These workloads judge their answers without a model. */
-    SET(words, "expect.linearizable=%s",
-        g_regex_match_simple("echo|ids|counter", workload, 0, 0) ? "false"
-                                                                 : "true");
+    SET(words, "name=maelstrom-%s", last_value("workload", "lin-kv"));
     if (count != NULL) {
         SET(words, "nodes.count=%s", count);
     } else if (named > 0) {
@@ -320,12 +318,13 @@ cmd_maelstrom(int argc, char **argv)
             .description = options[i].help,
             .arg_description = options[i].value};
     }
-    /* An option that was copied from a web page may begin with an en dash. It
-     * must not become an argument of the node. */
+    /* An option that was copied from a web page may begin with a long dash.
+     * It must not become an argument of the node. */
     for (int i = 1; i < argc; i++) {
-        if (g_str_has_prefix(argv[i], "\u2013-")) {
-            argv[i] += 2;
-            argv[i][0] = '-';
+        if (g_str_has_prefix(argv[i], "\u2013") ||
+            g_str_has_prefix(argv[i], "\u2014")) {
+            argv[i] += argv[i][3] == '-' ? 2 : 1; /* the dash has three bytes */
+            argv[i][0] = argv[i][1] = '-';
         }
     }
     if (!command_parse(&argc, &argv, "test [-- ARGUMENT...]",

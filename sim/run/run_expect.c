@@ -37,8 +37,12 @@ run_expect_judge(const RunExpect *run, RunResult *result)
     if (expect->safety && expect->safety_asked) {
         add_safety(run, result);
     }
-    if (run->history_asked || run->history_lacks != NULL ||
-        (run->history_judged && run->history_ok == 0)) {
+    if (expect->maelstrom && !run->history_asked) {
+        if (run->history_judged) { /* some workloads need no model */
+            add_linearizable(run, result);
+        }
+    } else if (run->history_asked || run->history_lacks != NULL ||
+               (run->history_judged && run->history_ok == 0)) {
         add_linearizable(run, result);
     } else if (run->history_judged && run->whole) {
         add_linearizable(run, result);

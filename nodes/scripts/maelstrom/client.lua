@@ -138,7 +138,7 @@ function Client:invoke(name, value, key)
   self.session = self.session or history.session()
   self.operation = self.session.invoke(name, key, value)
   self.tally = clients.tallies[name] or {ok = 0, mismatch = 0, fail = 0, info = 0}
-  self.is_harmless = name == "read" or name == "assign"
+  self.is_read_only = name == "read" or name == "assign"
   clients.tallies[name] = self.tally
 end
 
@@ -153,7 +153,7 @@ end
 -- Ends the operation after a failed call, and returns "fail" or "info".
 function Client:give_up(problem, code)
   self.tally.problem = problem
-  return self:finish((self.is_harmless or DEFINITE[code]) and "fail" or "info")
+  return self:finish((self.is_read_only or DEFINITE[code]) and "fail" or "info")
 end
 
 -- Returns the answer. Without one, ends the operation and returns nil and its outcome.

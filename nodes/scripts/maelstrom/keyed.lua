@@ -150,6 +150,7 @@ local function assign(client, keys, is_final)
     end
     client.offsets = offsets
     client:finish("ok")
+    client.tally.ok = client.tally.ok - (is_final and 1 or 0) -- the node was not asked
   end
 end
 

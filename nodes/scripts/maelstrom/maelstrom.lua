@@ -31,6 +31,7 @@ local function read_options(given)
     if type(DEFAULTS[name]) == "number" then
       value = name == "availability" and value == "total" and 1 or tonumber(value)
       assert(value and value >= 0, name .. ": expected a number without a unit")
+      assert(value > 0 or DEFAULTS[name] == 0 or name == "rate", name .. ": expected more than 0")
     end
     options[name] = value
   end
@@ -50,7 +51,7 @@ local function make_workload(options)
   error(("found the workload %s, expected one of Maelstrom's"):format(options.workload))
 end
 
--- Returns the last results of `attempt`, which is called until it succeeds.
+-- Returns a true value as soon as `attempt` does, and otherwise its last results.
 local function persist(attempt, ...)
   for _ = 2, ATTEMPTS do
     if attempt(...) then

@@ -19,7 +19,7 @@ end
 local STREAM_NOT_FOUND = 10059
 
 eventually("20 s", function()
-  local stream = {name = "numbers", subjects = {"numbers.*"}, storage = "file", num_replicas = 3}
+  local stream = {name = "numbers", subjects = {"numbers.*"}, storage = config.storage, num_replicas = 3}
   assert(request("$JS.API.STREAM.CREATE.numbers", stream).created)
 end, "200 ms")
 

@@ -3,6 +3,8 @@
 # or the whole stream. Version 2.9 has no setting against that; later ones can sync
 # each write. It passes if only the processes die:
 #   --set faults.random.0.kind=kill
+# A stream in memory does not survive even that, so it fails again with
+#   --set clients.0.config.storage=memory
 title: NATS JetStream loses acknowledged messages at a power loss
 duration: 60 s
 nodes:
@@ -15,7 +17,7 @@ nodes:
     leader: JetStream cluster new stream leader
 network: {links: delay 1ms}
 clients:
-  - config: {finish: 23 s}
+  - config: {finish: 23 s, storage: file}
     script_file: nats-jetstream.lua
 faults:
   start: 13 s # the first election takes up to 9 s

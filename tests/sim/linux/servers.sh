@@ -7,7 +7,7 @@
 night=${1:-}
 export SEEDBED_SCENARIOS="$scenarios"
 
-# passes SEEDS SCENARIO OPTION...: by day, only the seed that has failed last.
+# passes SEEDS SCENARIO OPTION...: without `night`, runs only the seed that `fails` found last.
 passes() {
     seeds=$1 scenario=linux/$2
     shift 2

@@ -67,6 +67,10 @@ wrong 's/state.update(body\["offsets"\])/state.update({"9": 1000})/' 'wrong offs
 wrong 's/call(STORE, \*\*body)/{k: [v] if k == "value" else v for k, v in &.items()}/' \
     'linearizability' lin-kv
 
+wrong 's/{"offsets": update.*/{"type": "error", "code": 10}/' 'no assign has succeeded' kafka
+wrong "$sequential" 'linearizability' echo --set clients.workload.config.workload=lin-kv
+wrong 's/continue$/break/' 'lost' broadcast "$(printf '\342\200\223')nemesis" partition
+
 # Nodes that hide from the checks get no pass.
 # hides SED PATTERN WORKLOAD OPTION...
 hides() {

@@ -4,39 +4,16 @@
 # setting passes. The installed packages decide the course of a run, so no digest
 # is compared, and a failing seed is searched for.
 #
-#     test_servers.sh          one seed of each
+#     test_servers.sh          one seed of each, except for the bugs of etcd
 #     test_servers.sh night    many seeds; losses are also shrunk and reported
 # shellcheck disable=SC2154  # command.sh sets the variables
 set -eu
-. "${srcdir:-.}/tests/sim/linux/commands.sh"
+. "${srcdir:-.}/tests/sim/linux/servers.sh"
 
-night=${1:-}
-export SEEDBED_SCENARIOS="$scenarios"
 PATH=$PATH:/usr/sbin
 for program in redis-server redis-sentinel etcd nats-server serf; do
     command -v $program >/dev/null || exit 77
 done
-
-# passes SEEDS SCENARIO OPTION...: by day, only the seed that has failed last.
-passes() {
-    seeds=$1 scenario=linux/$2
-    shift 2
-    if [ -n "$night" ]; then
-        expect 0 "$seedbed" sweep "$scenario" --seeds "1..$seeds" --no-out "$@"
-    else
-        expect 0 "$seedbed" run "$scenario" --seed "$seed" --no-out "$@"
-    fi
-}
-
-# fails PATTERN SCENARIO OPTION...: sets `seed` to the first one that fails.
-fails() {
-    pattern=$1 scenario=linux/$2 seed=1
-    shift 2
-    while "$seedbed" run "$scenario" --seed $seed --no-out "$@" >stdout; do
-        [ $((seed += 1)) -le 30 ] || fail "$scenario $*: 30 seeds pass"
-    done
-    says "$pattern"
-}
 
 # loses FAULT SCENARIO: at night, shrinking leaves only this fault.
 loses() {
@@ -64,6 +41,7 @@ loses kill redis-empty-master
 passes 30 redis-empty-master --set nodes.variables.APPENDONLY=yes
 
 loses crash nats-jetstream
+fails "$lost" nats-jetstream --set faults.random.0.kind=kill --set clients.0.config.storage=memory
 passes 30 nats-jetstream --set faults.random.0.kind=kill
 
 fails '^  linearizability at ' etcd --set clients.0.config.serializable=true
