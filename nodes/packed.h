@@ -166,8 +166,8 @@ packed_skip_slowly(PackedReader *reader, uint32_t tag)
     }
 }
 
-/* Skips an unknown field, as protobuf demands. The call gets a copy, so that the
- * caller's reader can stay in registers. */
+/* Skips an unknown field, as protobuf demands. The call gets a copy, so that
+ * the caller's reader can stay in registers. */
 PACKED_INLINE void
 packed_skip(PackedReader *reader, uint32_t tag)
 {

@@ -218,7 +218,7 @@ quantity_plain(const char *text)
         {"\xe2\x80\xaf", ' '}, /* narrow no-break space */
         {"\xe2\x80\x89", ' '}, /* thin space */
     };
-    char *copy = g_malloc(strlen(text) + 1), *out = copy;
+    char *copy = g_strdup(text), *out = copy;
 
     while (*text != '\0') {
         size_t length = 1;

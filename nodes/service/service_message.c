@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Everything goes through the packed bytes. protobuf-c needs two passes to pack
  * or unpack a message. The code here needs one, but knows only the usual types
- * of proto3 in their usual encoding. It leaves all other messages to protobuf-c,
+ * of proto3 in their usual encoding. It leaves other messages to protobuf-c,
  * so the results are always the same. */
 #include "nodes/service/service_message.h"
 

@@ -29,8 +29,8 @@ clock_billionths(const Clock *clock, SimTime true_at)
            (Wide)(true_at - clock->changed_at) * clock_rate(clock);
 }
 
-/* Returns clock_billionths() / BILLION. Whole seconds are counted apart, because
- * a division of 128 bits is slow. */
+/* Returns clock_billionths() / BILLION. Whole seconds are counted apart,
+ * because a division of 128 bits is slow. */
 static Wide
 clock_count(const Clock *clock, SimTime true_at)
 {
