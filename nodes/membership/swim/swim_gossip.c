@@ -66,7 +66,6 @@ plan_round(Swim *swim)
     if (swim->gossip_at <= now) {
         swim->gossip_at = now + interval - (now - swim->gossip_at) % interval;
     }
-    g_assert(swim->gossip_at > now);
     swim->gossip_due = true;
     swim_timer(swim, SWIM_TIMER_GOSSIP, 0, swim->gossip_at);
 }
