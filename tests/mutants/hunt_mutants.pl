@@ -36,7 +36,7 @@ my %protocols = (
     broker => ['broker*', qw(broker/*.c broker/topics/*.c)],
     platform => ['platform/{swarm,gateway,locks,settlement,experiment-lifecycle,*-contract}',
                  '{platform,declared,tables}/*.c'],
-    echo => ['echo-*', 'examples/echo/*.c']);
+    echo => ['echo-*', 'examples/echo/echo.c']);
 my ($family, @files) = @{$protocols{$ENV{PROTOCOL} || 'raft'}
     // die "mutants: PROTOCOL must be one of: @{[sort keys %protocols]}\n"};
 # One run of raft-streams costs as much as two hundred others; raft-values has streams
