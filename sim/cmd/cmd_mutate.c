@@ -214,6 +214,28 @@ conclude(const CommandOptions *given, const RunOptions *run,
                : RUN_UNKNOWN;
 }
 
+/* Prints an error and returns false if a pattern of --only matches no row. */
+static bool
+all_match(char **patterns, const GPtrArray *rows)
+{
+    for (; patterns != NULL && *patterns != NULL; patterns++) {
+        bool found = false;
+
+        for (unsigned i = 0; i < rows->len; i++) {
+            found |= g_pattern_match_simple(
+                *patterns, ((MutateRow *)rows->pdata[i])->name);
+        }
+        if (!found) {
+            command_complain(
+                VERB,
+                "--only: '%s' matches no mutation; a run without it lists them",
+                *patterns);
+            return false;
+        }
+    }
+    return true;
+}
+
 static int
 search(const CommandOptions *given, const MutateOptions *options)
 {
@@ -239,6 +261,9 @@ search(const CommandOptions *given, const MutateOptions *options)
         sigaction(SIGTERM, &action, NULL);
         mutate_search(options, &result);
         status = conclude(given, run, &result);
+        if (status == RUN_PASS && !all_match(options->only, result.rows)) {
+            status = RUN_UNKNOWN;
+        }
         g_ptr_array_unref(result.rows);
     }
     scenario_free(scenario);

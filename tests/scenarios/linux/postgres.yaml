@@ -7,9 +7,14 @@
 #   repeatable-read  strong-snapshot-isolation  serializable: G2-item, a write skew
 #   serializable     also serializable
 #
+# PostgreSQL's repeatable read is snapshot isolation. The checker's level of that name
+# is Adya's, which is stronger. Many transactions fail, because they conflict.
+#
 # An asynchronous commit is acknowledged before it is durable. So a power loss or a kill
 # loses commits, and the scenario fails, with
 #   --set nodes.variables.OPTIONS=--synchronous_commit=off
+# A lost commit shows as two reads in incompatible-order. linearizability.txt in the
+# run folder has the transactions of each anomaly.
 # With --fsync=off, a power loss can also damage tables.
 title: PostgreSQL keeps its isolation levels under kills and power losses
 duration: 30 s

@@ -102,6 +102,8 @@ expect 0 "$seedbed" verify store.yaml --set mutation=early-sync:all@store \
 mutate 2 store.yaml --set disk.sync=1s
 grep -q 'must pass without a mutation, but is violated' stderr || fail "$(cat stderr)"
 mutate 2 store.yaml --only nothing
+mutate 2 "$scenarios/raft-chaos.yaml" --only no-send:kv/reply --only nothing
+grep -q "'nothing' matches no" stderr || fail "$(cat stderr)"
 mutate 2 store.yaml --for 1ns
 complains 'seedbed mutate: no run has ended in time (try a longer --for)'
 for wrong in --for=0s --repeat=0 --jobs=x --set=mutation=no-sync:log \
