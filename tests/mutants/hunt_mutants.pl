@@ -194,7 +194,8 @@ sub compile {
 
     make_path("$folder/" . dirname $file);
     write_file("$folder/$file", $text);
-    return if run("cd $folder && $ENV{MUTANT_CC} $optimize -g0 -w -c -o object.o $file");
+    return if run("cd $folder && $ENV{MUTANT_CC} $optimize -g0 -w -c -o object.o $file"
+                  . " -iquote $source/" . dirname $file);
     return "$folder/object.o";
 }
 
