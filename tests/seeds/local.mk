@@ -5,6 +5,6 @@ EXTRA_DIST += %D%/seeds.list %D%/chaos-1.yaml %D%/chaos-2.yaml %D%/long.yaml
 EXTRA_DIST += %D%/healed-full-disk.yaml %D%/rejoin-snapshots.yaml
 EXTRA_DIST += %D%/rejoin-streams.yaml %D%/streams-power-loss.yaml
 EXTRA_DIST += %D%/fast-heartbeat.yaml %D%/rotten-snapshot.yaml
-EXTRA_DIST += %D%/torn-first-header.yaml
+EXTRA_DIST += %D%/torn-first-header.yaml %D%/replaced-log.yaml
 
 EXTRA_DIST += %D%/README.md

@@ -40,6 +40,12 @@ raft_view_probe(RaftView *view, NodeId id, const uint64_t *values,
         break;
     case PROBE_RAFT_TRUNCATE:
         index_ring_cut(&node->log, values[0]);
+        /* After a restart, a node may read and drop a log that its snapshot has
+         * replaced. Its log then begins behind the snapshot again. */
+        if (node->log.last < node->snapshot &&
+            node->applied == node->snapshot) {
+            on_restore(view, node, node->snapshot);
+        }
         break;
     case PROBE_RAFT_COMMIT:
         on_commit(view, node, values[0]);
