@@ -116,6 +116,20 @@ message_of(const Entry *entry, uint64_t index)
                : NULL;
 }
 
+/* If a message was lost in a permitted way and is written at a new @offset, its
+ * old slot is free. A SYNC of the new copy promises nothing about that slot. */
+static void
+release_old_slot(const TrackedMessage *message, uint64_t offset)
+{
+    TrackedLog *log = message->log;
+
+    if (log != NULL && message->sync_failed && message->offset != offset &&
+        tracker_slot(log, message->offset)->message == message &&
+        tracker_log_message(log, message->offset) == NULL) {
+        tracker_slot(log, message->offset)->pledge = (Pledge){0};
+    }
+}
+
 static void
 on_write(Tracker *tracker, File *file, const Effect *effect)
 {
@@ -152,6 +166,7 @@ on_write(Tracker *tracker, File *file, const Effect *effect)
         for (uint64_t i = 0;
              !file->scratch && (message = message_of(&entry, i)) != NULL; i++) {
             message->written = true;
+            release_old_slot(message, entry.offset + i);
         }
     }
 }
