@@ -133,8 +133,10 @@ raft_log_reset(RaftLog *log, uint64_t index, uint64_t term, uint64_t durable,
     for (uint64_t i = log->first_index; i <= log->last_index; i++) {
         raft_log_discard(log, log->entries[i & log->mask].data.owner);
     }
-    for (unsigned i = 0; i < log->segments->len; i++) {
-        RaftSegment *segment = g_ptr_array_index(log->segments, i);
+    /* The newest file goes first, so a crash leaves an earlier state of the
+     * log. A start could not tell a log without its beginning from damage. */
+    for (unsigned i = log->segments->len; i > 0; i--) {
+        RaftSegment *segment = g_ptr_array_index(log->segments, i - 1);
         char *name = effects_alloc(fx, RAFT_LOG_NAME_MAX);
 
         memcpy(name, segment->name, RAFT_LOG_NAME_MAX);

@@ -47,6 +47,7 @@ struct RaftRecovery {
      * go wrong any more. If the node refuses to start, all files stay, and the
      * next start refuses as well. */
     GPtrArray *removals;
+    unsigned early_removals; /* how many were listed before any damage */
     unsigned cursor;
     bool began;   /* the first file of the log was found */
     bool damaged; /* there is damage, and the log ends before it */
@@ -76,6 +77,7 @@ static void find_stamps(RaftRecovery *recovery, const LogFile *file,
 static void finish_log(Raft *raft, Effects *fx);
 static bool go_on_in_file(const RaftRecovery *recovery, RaftLog *log);
 static void remove_later(RaftRecovery *recovery, const char *name);
+static void drop_files_behind_end(RaftRecovery *recovery, RaftLog *log);
 static void remove_now(const RaftRecovery *recovery, Effects *fx);
 static void sync_all(Raft *raft, Effects *fx);
 static void refuse(Raft *raft, uint64_t offset, const char *reason,
@@ -426,7 +428,10 @@ begin_file(Raft *raft, const LogFile *file)
         log->end_offset = file->header.offset;
         return true;
     }
+    /* If a power loss tore the file before this one, the log may end with the
+     * entries that the torn file replaced. Then only the term may differ. */
     if (file->first_index != log->last_index + 1 ||
+        file->header.base_term != raft_log_term(log, log->last_index) ||
         file->header.offset != log->end_offset) {
         damage(recovery, log->end_offset, file->epoch);
         return false;
@@ -553,6 +558,7 @@ finish_log(Raft *raft, Effects *fx)
     if (recovery->newer_offset != UINT64_MAX) {
         SOMETIMES(fx, RAFT_RECOVER_NEWER_TERM);
     }
+    drop_files_behind_end(recovery, log);
     log->written_index = log->durable_index = log->last_index;
     log->durable_offset = log->end_offset;
     log->fresh_file =
@@ -608,10 +614,30 @@ go_on_in_file(const RaftRecovery *recovery, RaftLog *log)
     return false;
 }
 
+/* The files behind damage are removed in reverse order. Otherwise a crash could
+ * leave a log without its beginning. */
 static void
 remove_later(RaftRecovery *recovery, const char *name)
 {
-    g_ptr_array_add(recovery->removals, g_strdup(name));
+    g_ptr_array_insert(recovery->removals, (int)recovery->early_removals,
+                       g_strdup(name));
+    recovery->early_removals += !recovery->damaged;
+}
+
+/* Removes the last files if they begin behind the end of the log. The file that
+ * replaced their entries was itself dropped as damaged. */
+static void
+drop_files_behind_end(RaftRecovery *recovery, RaftLog *log)
+{
+    for (unsigned i = log->segments->len; i > 0; i--) {
+        const RaftSegment *last = g_ptr_array_index(log->segments, i - 1);
+
+        if (last->first_index <= log->last_index + 1) {
+            break;
+        }
+        g_ptr_array_add(recovery->removals, g_strdup(last->name));
+        g_ptr_array_remove_index(log->segments, i - 1);
+    }
 }
 
 static void

@@ -22,6 +22,7 @@ typedef struct File {
 
 static File files[FILES_MAX]; /* by name, as in INPUT_START */
 static unsigned file_count;
+static uint32_t last_epoch; /* of the last log file added, or 0 */
 static Raft *raft;
 static Effects fx;
 static GString *said; /* removals, appended indexes, reason of a halt */
@@ -73,7 +74,8 @@ add_file(const char *name)
 }
 
 /* Adds a log file with the entries @first..@last of @term. Its offset is
- * computed as if each earlier entry took one record. */
+ * computed as if each earlier entry took one record. The entry before it has
+ * @term if the last file added has the same @epoch, and otherwise term 1. */
 static GByteArray *
 add_log(uint64_t first, uint64_t last, uint64_t term, uint32_t epoch,
         bool starts_log)
@@ -90,6 +92,10 @@ add_log(uint64_t first, uint64_t last, uint64_t term, uint32_t epoch,
     char name[RAFT_LOG_NAME_MAX];
     GByteArray *bytes;
 
+    if (epoch == last_epoch) {
+        header.base_term = term;
+    }
+    last_epoch = epoch;
     raft_record_name(name, first, epoch);
     bytes = add_file(name);
     raft_record_file_header(head, &header);
@@ -242,7 +248,7 @@ clear_files(void)
     for (unsigned i = 0; i < file_count; i++) {
         g_byte_array_unref(files[i].bytes);
     }
-    file_count = 0;
+    file_count = last_epoch = 0;
 }
 
 /* A compaction removed the file before this one, and then the node crashed.
@@ -290,9 +296,43 @@ START_TEST(below_the_snapshot)
     add_log(100, 156, 1, 1, false);
     add_log(157, 160, 1, 1, false);
     start();
-    ck_assert_str_eq(said->str, "remove raft-log-0000000000100-00000001\n"
-                                "remove raft-log-0000000000157-00000001\n"
+    ck_assert_str_eq(said->str, "remove raft-log-0000000000157-00000001\n"
+                                "remove raft-log-0000000000100-00000001\n"
                                 "recover 301..300\n");
+    stop();
+    clear_files();
+}
+END_TEST
+
+/* A power loss tore the first of two files that replace entries. The second has
+ * the index and the offset to continue the old entries, but must not. */
+START_TEST(torn_replacement)
+{
+    add_vote(2);
+    add_log(1, 30, 1, 1, true);
+    add_log(31, 40, 1, 1, false);
+    g_byte_array_set_size(add_log(11, 20, 2, 2, false), 0);
+    add_log(21, 21, 2, 2, false);
+    start();
+    ck_assert_str_eq(said->str, "remove raft-log-0000000000011-00000002\n"
+                                "remove raft-log-0000000000021-00000002\n"
+                                "remove raft-log-0000000000031-00000001\n"
+                                "recover 1..20\n");
+    stop();
+    clear_files();
+}
+END_TEST
+
+/* A torn first file goes last: the next start would refuse the second alone. */
+START_TEST(torn_beginning)
+{
+    add_vote(1);
+    g_byte_array_set_size(add_log(1, 10, 1, 1, true), 0);
+    add_log(11, 11, 1, 1, false);
+    start();
+    ck_assert_str_eq(said->str, "remove raft-log-0000000000011-00000001\n"
+                                "remove raft-log-0000000000001-00000001\n"
+                                "recover 1..0\n");
     stop();
     clear_files();
 }
@@ -497,6 +537,8 @@ suite(void)
     tcase_add_test(t, superseded_first);
     tcase_add_test(t, removed_as_made);
     tcase_add_test(t, below_the_snapshot);
+    tcase_add_test(t, torn_replacement);
+    tcase_add_test(t, torn_beginning);
     tcase_add_test(t, refusal_removes_nothing);
     tcase_add_test(t, entry_without_its_term);
     tcase_add_test(t, vote_file_lost_a_term);
