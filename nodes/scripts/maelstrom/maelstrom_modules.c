@@ -27,19 +27,19 @@ static const unsigned char stores[] = {
 #include "nodes/scripts/maelstrom/stores.lua.h"
 };
 
-#define OFFER(prefix, file)                                                    \
-    sandbox_offer_text(lua, prefix #file, slice_of(file, sizeof(file)),        \
+#define OFFER(name, file)                                                      \
+    sandbox_offer_text(lua, name, slice_of(file, sizeof(file)),                \
                        RUNTIME_FILES "maelstrom/" #file ".lua")
 
 void
 maelstrom_modules_offer(lua_State *lua)
 {
-    OFFER("", maelstrom);
-    OFFER("maelstrom.", client);
-    OFFER("maelstrom.", keyed);
-    OFFER("maelstrom.", messages);
-    OFFER("maelstrom.", nemesis);
-    OFFER("maelstrom.", sets);
-    OFFER("maelstrom.", simple);
-    OFFER("maelstrom.", stores);
+    OFFER("maelstrom", maelstrom);
+    OFFER("maelstrom.client", client);
+    OFFER("maelstrom.keyed", keyed);
+    OFFER("maelstrom.messages", messages);
+    OFFER("maelstrom.nemesis", nemesis);
+    OFFER("maelstrom.sets", sets);
+    OFFER("maelstrom.simple", simple);
+    OFFER("maelstrom.stores", stores);
 }
