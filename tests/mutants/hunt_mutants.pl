@@ -13,6 +13,7 @@ use Digest::MD5 qw(md5_hex);
 use File::Basename qw(basename dirname);
 use File::Path qw(make_path remove_tree);
 use File::Temp qw(tempdir);
+use List::Util qw(max);
 
 my $source = abs_path($ARGV[0] // die "usage: hunt_mutants.pl SOURCE\n");
 require "$source/tests/mutants/mutations.pl";
@@ -47,8 +48,9 @@ my $row = "%-28s %-12s %5s %6s  %-44.44s  %s\n";
 
 my %words = (missed => 'NOT FOUND', same => 'same digests', declared => 'equivalent');
 
-my $first_seeds = 4; # of each scenario; starting a program costs as much as 3 runs
-my %first_cost;      # scenario => cost of its first seeds without a change
+my $sweep_seeds = 8; # at least; starting a sweep costs as much as 3 runs
+my $broad_share = 8; # a scenario that draws many conditions gets so many times the time
+my %first_cost;      # scenario => cost of its first seed without a change
 my %running;         # process => the place that it changed
 my $stopped;         # in a worker: leave as soon as the program has ended
 
@@ -68,7 +70,7 @@ sub main {
     my ($next, $shown, $hunted) = (0, 0, 0);
 
     make_path("$work/$$", "$work/digests");
-    $first_cost{$_} = cost(sweep('./seedbed', $_, "1..$first_seeds")) for @scenarios;
+    $first_cost{$_} = cost($_, original_runs($_, '1..1')) for @scenarios;
     printf $row, 'place', 'operator', 'runs', 'CPU s', 'found by', 'change';
     # The order is fixed, and the first $count mutants that change behaviour are hunted,
     # however many jobs there are.
@@ -199,14 +201,13 @@ sub compile {
     return "$folder/object.o";
 }
 
-# The scenario comes next that will then have cost least, with twice as many seeds as the
-# last time. A mutant that is declared equivalent has a tenth of the time to change a
-# digest. If it does, it counts like any other.
+# The scenario comes next that will then have cost least. It runs one seed at first, and
+# then sweeps of doubling size. A mutant that is declared equivalent has a tenth of the time
+# to change a digest. If it does, it counts like any other.
 sub hunt {
     my ($program, $declared) = @_;
     my ($runs, $differs, $start) = (0, 0, cpu());
-    my @tries = map { {scenario => $_, first => 1, seeds => $first_seeds,
-                       cost => $first_cost{$_}} } @scenarios;
+    my @tries = map { {scenario => $_, first => 1, seeds => 1, cost => $first_cost{$_}} } @scenarios;
 
     while (1) {
         my ($try) = sort { $a->{cost} <=> $b->{cost} } @tries;
@@ -217,8 +218,8 @@ sub hunt {
 
         $runs += @run;
         if ($failed) {
-            original_digests($try->{scenario}, "$failed->{seed}..$failed->{seed}")
-                if $failed->{seed};
+            original_digests($try->{scenario},
+                             $failed->{seed} ? "$failed->{seed}..$failed->{seed}" : $range);
             return ('found', $runs, $used,
                     basename($try->{scenario}, '.yaml') . ": $failed->{signature}");
         }
@@ -230,18 +231,20 @@ sub hunt {
         }
         return ('declared', $runs, $used, '') if $declared && !$differs && $used > $limit / 10;
         return ($differs ? 'missed' : 'same', $runs, $used, '') if $stopped || $used > $limit;
-        $try->{cost} += 2 * cost(@run);
         $try->{first} += $try->{seeds};
-        $try->{seeds} *= 2;
+        $try->{seeds} = max($sweep_seeds, 2 * $try->{seeds});
+        $try->{cost} += cost($try->{scenario}, @run) / @run * $try->{seeds};
     }
 }
 
 # About proportional to the time that the runs take, and the same on all machines.
+# Broad scenarios count less.
 sub cost {
+    my $scenario = shift;
     my $cost = 0;
 
     $cost += ($_->{events} || 0) + ($_->{metric_sent_bytes} || 0) / 300 for @_;
-    return $cost;
+    return basename($scenario) =~ /swarm|chaos|operator/ ? $cost / $broad_share : $cost;
 }
 
 sub fails {
@@ -252,31 +255,54 @@ sub digests {
     return join ' ', map { $_->{digest} // '' } @_;
 }
 
-# The digests without a change. They are kept for all mutants. A seed that fails without
-# a change would "find" every mutant, so it ends the hunt.
-sub original_digests {
+# Returns the runs without a change, and keeps their digests for all mutants. A seed that
+# fails without a change would "find" every mutant, so it ends the hunt.
+sub original_runs {
     my ($scenario, $range) = @_;
-    my $file = "$work/digests/" . basename($scenario, '.yaml') . "-$range";
+    my @runs = sweep('./seedbed', $scenario, $range);
 
-    if (!-e $file) {
-        my @runs = sweep('./seedbed', $scenario, $range);
+    die 'mutants: ', basename($scenario), ' fails without any change, seed ',
+        $_->{seed} // $range, ": $_->{signature}\n" for grep { fails($_) } @runs;
+    write_file("$work/$$/digests", digests(@runs));
+    rename "$work/$$/digests", digests_file(@_) or die "mutants: $work/digests: $!\n";
+    return @runs;
+}
 
-        die 'mutants: ', basename($scenario), ' fails without any change, seed ',
-            $_->{seed} // $range, ": $_->{signature}\n" for grep { fails($_) } @runs;
-        write_file("$work/$$/digests", digests(@runs));
-        rename "$work/$$/digests", $file or die "mutants: $file: $!\n";
-    }
-    return read_file($file);
+sub original_digests {
+    original_runs(@_) if !-e digests_file(@_);
+    return read_file(digests_file(@_));
+}
+
+sub digests_file {
+    return "$work/digests/" . md5_hex("@_");
+}
+
+# Returns a row like those of sweep() for seed 1, at a third of the cost of a sweep.
+sub run_first {
+    my ($program, $scenario) = @_;
+    my $file = "$work/$$/run.json";
+
+    run("ulimit -t $limit; ulimit -v $memory_max; $program run $scenario --seed 1"
+        . " $without_duties --no-out --json >$file");
+    my $json = read_file($file);
+
+    return {verdict => 'error', signature => "seedbed ends with status $?",
+            metric_sent_bytes => $json =~ /"sent_bytes" : (\d+)/ ? 0 + $1 : 0,
+            $json =~ /^  "(seed|verdict|signature|digest|events)" : "?(.*?)"?,?$/mg};
 }
 
 # Returns the table's row of each run.
 sub sweep {
     my ($program, $scenario, $range) = @_;
+
+    return run_first($program, $scenario) if $range eq '1..1';
+    # The last sweep of a hunt may take longer than all before it. That is no hang.
+    my $seconds = 2 * $limit + 2;
     my $table = "$work/$$/runs.csv";
     my @runs;
 
     unlink $table;
-    run("ulimit -t $limit; ulimit -v $memory_max; $program sweep $scenario --seeds $range --jobs 1"
+    run("ulimit -t $seconds; ulimit -v $memory_max; $program sweep $scenario --seeds $range --jobs 1"
         . " $without_duties --fail-fast 1 --no-out --quiet --csv $table");
     return {verdict => 'error', signature => "seedbed ends with status $?"} if !-s $table;
 
