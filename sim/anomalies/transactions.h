@@ -35,6 +35,7 @@ typedef struct TxnKey {
     uint32_t wrote, appended;   /* its last write; writes since that read */
     /* Versions that come after `last`, in an unknown order. */
     uint32_t last, unplaced;
+    uint32_t last_ok; /* the last one up to `last` whose writer is ok */
     uint32_t hub;     /* leads to their writers */
     uint32_t insider; /* the first of them whose writer read `last` */
 } TxnKey;

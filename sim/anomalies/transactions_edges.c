@@ -97,22 +97,41 @@ check_origin(Anomalies *anomalies, const TxnVersion *version)
     }
 }
 
+/* Adds the ww edges to a @version that follows TxnKey.last. Read uncommitted
+ * counts only those between ok writers, so one passes over unanswered ones. */
+static void
+follow_last(DependencyGraph *graph, const TxnKey *key, uint32_t version)
+{
+    const Transactions *state = graph->anomalies->state;
+
+    add_edge(graph, DEPENDENCY_WW, ORDER_NONE,
+             version_at(state, key->last)->writer, key->last, version);
+    if (key->last_ok != key->last) {
+        add_edge(graph, DEPENDENCY_WW, ORDER_NONE,
+                 version_at(state, key->last_ok)->writer, key->last_ok,
+                 version);
+    }
+}
+
 /* Adds the ww edges of a list as far as it was read, and sets TxnKey.last. */
 static void
 order_versions(DependencyGraph *graph, TxnKey *key)
 {
     const Transactions *state = graph->anomalies->state;
 
-    key->last = key->initial;
+    key->last = key->last_ok = key->initial;
     if (!state->lists || key->unordered) {
         return;
     }
     for (uint32_t i = version_at(state, key->initial)->next; i != 0;
          i = version_at(state, i)->next) {
-        if (is_committed(graph->anomalies, version_at(state, i))) {
-            add_edge(graph, DEPENDENCY_WW, ORDER_NONE,
-                     version_at(state, key->last)->writer, key->last, i);
+        const AnomalyOp *writer =
+            op_at(graph->anomalies, version_at(state, i)->writer);
+
+        if (writer->committed) {
+            follow_last(graph, key, i);
             key->last = i;
+            key->last_ok = writer->outcome == HISTORY_OK ? i : key->last_ok;
         }
     }
 }
@@ -138,8 +157,7 @@ add_unplaced(DependencyGraph *graph, uint32_t number)
     key->unplaced = number;
     key->hub = key->hub ?: dependency_graph_hub(graph);
     add_edge(graph, DEPENDENCY_ONWARD, ORDER_NONE, key->hub, 0, number);
-    add_edge(graph, DEPENDENCY_WW, ORDER_NONE,
-             version_at(state, key->last)->writer, key->last, number);
+    follow_last(graph, key, number);
 }
 
 /* A reader of TxnKey.last comes before the writers of all unplaced versions. If

@@ -302,6 +302,7 @@ typedef struct State {
 
 typedef struct Op {
     bool first; /* acquire, enqueue, add, write, transfer or send */
+    bool lags;  /* a read that may lack elements */
     int value, result;
     unsigned process, began, ended;
     HistoryType outcome;
@@ -373,7 +374,8 @@ has_order(Model model, const Op *ops, State state, unsigned done)
             int result = apply(model, &next, &ops[i], choice);
 
             if (result != IMPOSSIBLE &&
-                (result == ops[i].result || ops[i].outcome == HISTORY_INFO) &&
+                (result == ops[i].result || ops[i].outcome == HISTORY_INFO ||
+                 (ops[i].lags && (ops[i].result & ~result) == 0)) &&
                 has_order(model, ops, next, done | 1u << i)) {
                 return true;
             }
@@ -446,6 +448,18 @@ execute(Model model, Op *op, State *state, Stream *dice)
     }
 }
 
+/* In a set that is not linearizable, only the last read must be complete. */
+static void
+let_reads_lag(Op *ops)
+{
+    bool later = false;
+
+    for (unsigned i = OPS; i-- > 0;) {
+        ops[i].lags = later && !ops[i].first;
+        later |= !ops[i].first && ops[i].outcome == HISTORY_OK;
+    }
+}
+
 /* A model never gives a false alarm. The exact ones find every violation. */
 START_TEST(as_every_order)
 {
@@ -456,8 +470,10 @@ START_TEST(as_every_order)
                                          "set-full:linearizable",
                                          "long-fork",
                                          "bank:total-amount=3",
-                                         "kafka"};
-    const Model model = (Model)_i;
+                                         "kafka",
+                                         "set-full",
+                                         "set-full"};
+    const Model model = (Model)(_i > KAFKA ? _i - KAFKA - 1 + SET : _i);
     bool exact = model != SET && model < BANK;
     unsigned rounds = judge_text_rounds(500), bad = 0, found = 0;
     Stream dice = {4711, (uint64_t)_i << 32};
@@ -492,17 +508,20 @@ START_TEST(as_every_order)
                 print(text, model, op, HISTORY_INVOKE);
             }
         }
+        if (_i > KAFKA) {
+            let_reads_lag(ops);
+        }
         valid = has_order(model, ops, (State){0}, 0);
-        fails = judge_text_fails(models[model], text->str);
+        fails = judge_text_fails(models[_i], text->str);
         if (valid ? fails : !fails && exact) {
-            ck_abort_msg("%s: %s:\n%s", models[model],
+            ck_abort_msg("%s: %s:\n%s", models[_i],
                          valid ? "false alarm" : "missed", text->str);
         }
         bad += !valid;
         found += fails;
     }
-    printf("%s: found %u of %u violations in %u histories\n", models[model],
-           found, bad, rounds);
+    printf("%s: found %u of %u violations in %u histories\n", models[_i], found,
+           bad, rounds);
     ck_assert_uint_ge(bad, rounds / 50);
     ck_assert_uint_le(bad, rounds - rounds / 10);
     ck_assert_uint_ge(found, bad * 85 / 100);
@@ -519,6 +538,6 @@ main(void)
     tcase_add_test(tests, unanswered_locks);
     tcase_add_test(tests, long_queue);
     tcase_add_loop_test(tests, stopped, 0, 2);
-    tcase_add_loop_test(tests, as_every_order, 0, KAFKA + 1);
+    tcase_add_loop_test(tests, as_every_order, 0, KAFKA + 3);
     return judge_text_main("anomalies", tests);
 }

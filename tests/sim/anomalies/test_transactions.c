@@ -145,9 +145,62 @@ repeats_reads(const World *world, const Txn *txn, unsigned place)
     return never == 0;
 }
 
+/* Returns @list without the values of transactions that are not ok. */
+static uint64_t
+certain_values(const World *world, uint64_t list)
+{
+    uint64_t certain = 0;
+
+    for (int shift = 60; shift >= 0; shift -= 4) {
+        for (unsigned i = 0; i < world->count * PARTS; i++) {
+            const Txn *txn = &world->txns[i / PARTS];
+            const Part *part = &txn->parts[i % PARTS];
+
+            if (txn->outcome == HISTORY_OK && part->writes &&
+                part->value == (list >> shift & 15)) {
+                certain = certain * 16 + part->value;
+            }
+        }
+    }
+    return certain;
+}
+
+/* A read may show any moment, but has committed appends in their order. */
+static bool
+keeps_write_order(const World *world, const Txn *txn, unsigned place)
+{
+    State state = world->states[place];
+
+    for (unsigned i = 0; i < txn->count; i++) {
+        apply(world, &state, &txn->parts[i]);
+    }
+    for (unsigned i = 0; world->lists && i < world->count * PARTS; i++) {
+        const Txn *reader = &world->txns[i / PARTS];
+        const Part *part = &reader->parts[i % PARTS];
+
+        if (reader->outcome == HISTORY_OK && !part->writes) {
+            uint64_t read = certain_values(world, part->value);
+            uint64_t shorter = MIN(read, state.keys[part->key]);
+            uint64_t longer = MAX(read, state.keys[part->key]);
+
+            while (longer > shorter) {
+                longer /= 16;
+            }
+            if (longer != shorter) {
+                return false;
+            }
+        }
+    }
+    return true;
+}
+
 static bool
 may_commit(const World *world, const Txn *txn, unsigned place)
 {
+    if (world->isolation == ISOLATION_UNCOMMITTED) {
+        return txn->outcome == HISTORY_OK &&
+               keeps_write_order(world, txn, place);
+    }
     if (txn->outcome == HISTORY_INFO) { /* its reads are not known */
         return true;
     }
@@ -302,6 +355,74 @@ make_history(World *world, Stream *dice, bool final)
     return text;
 }
 
+/* Writes @text again for a store without isolation. It interleaves the writes
+ * of all transactions, and a read returns any of its states. */
+static void
+interleave(World *world, Stream *dice, GString *text)
+{
+    enum { STEPS = 2 * TXNS * PARTS };
+    State shown[STEPS + 1] = {0};
+    unsigned done[TXNS] = {0};
+
+    for (unsigned step = 1; step <= STEPS; step++) {
+        uint64_t i = stream_below(dice, world->count);
+
+        shown[step] = shown[step - 1];
+        if (done[i] < world->txns[i].count) {
+            apply(world, &shown[step], &world->txns[i].parts[done[i]++]);
+        }
+    }
+    g_string_truncate(text, 0);
+    for (unsigned i = 0; i < 2 * TXNS * world->count; i++) {
+        Txn *txn = &world->txns[i % world->count];
+
+        if (txn->began == i / world->count) {
+            print(text, world, txn, HISTORY_INVOKE);
+        } else if (txn->ended == i / world->count) {
+            for (Part *part = txn->parts; part < txn->parts + txn->count;
+                 part++) {
+                const State *view = &shown[stream_below(dice, STEPS + 1)];
+
+                part->value =
+                    part->writes ? part->value : view->keys[part->key];
+            }
+            print(text, world, txn, txn->outcome);
+        }
+    }
+}
+
+/* Registers do not show the order of their writes, so they always pass. */
+START_TEST(uncommitted_as_every_order)
+{
+    static const char *const orders[] = {"", "strong-session-", "strong-"};
+    bool lists = _i % 2 == 0;
+    g_autofree char *model =
+        g_strdup_printf("%s:%sread-uncommitted",
+                        lists ? "list-append" : "rw-register", orders[_i / 2]);
+    unsigned rounds = judge_text_rounds(500), bad = 0;
+    Stream dice = {4712, (uint64_t)_i << 32};
+
+    for (unsigned round = 0; round < rounds; round++) {
+        World world = {.lists = lists,
+                       .isolation = ISOLATION_UNCOMMITTED,
+                       .order = (unsigned)_i / 2};
+        g_autoptr(GString) text = make_history(&world, &dice, true);
+        bool valid;
+
+        interleave(&world, &dice, text);
+        valid = has_order(&world, 0, 0);
+        if (valid == judge_text_fails(model, text->str)) {
+            ck_abort_msg("%s: %s:\n%s", model, valid ? "false alarm" : "missed",
+                         text->str);
+        }
+        bad += !valid;
+    }
+    printf("%s: found all %u violations in %u histories\n", model, bad, rounds);
+    ck_assert_uint_ge(bad, lists ? rounds / 50 : 0);
+    ck_assert_uint_le(bad, rounds - rounds / 10);
+}
+END_TEST
+
 /* There is never a false alarm. For lists, every violation is found, except
  * those of snapshot isolation that depend on the order of unread appends. */
 START_TEST(as_every_order)
@@ -356,5 +477,6 @@ main(void)
     TCase *tests = tcase_create("random");
 
     tcase_add_loop_test(tests, as_every_order, 0, 22);
+    tcase_add_loop_test(tests, uncommitted_as_every_order, 0, 6);
     return judge_text_main("transactions", tests);
 }
