@@ -32,6 +32,16 @@ live_config_fits_tls(const LiveConfig *config, const LiveCertificates *files,
         require("tls.ca", files->ca, config->peers + 1, config->node_count,
                 error);
 
+    /* A reload must not lock everybody out. A start with such a file is
+     * allowed, because the node's addresses without TLS work. */
+    if (good && live_certificates_lack_root(files) &&
+        !live_certificates_lack_root(&config->access.tls)) {
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "tls.ca: cannot use %s, expected a PEM file with the "
+                    "certificate of a root authority",
+                    files->ca);
+        good = false;
+    }
     if (!good) {
         g_prefix_error(error, "%s: ", config->path);
     }

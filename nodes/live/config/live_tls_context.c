@@ -51,21 +51,23 @@ new_context(void)
     return context;
 }
 
-/* Returns true if a chain could end in one of the trusted certificates. */
-static bool
-has_authority(const SSL_CTX *context)
+bool
+live_certificates_lack_root(const LiveCertificates *files)
 {
-    STACK_OF(X509) *all =
-        X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(context));
+    STACK_OF(X509) * all;
     bool found = false;
 
+    if (files->ca == NULL) {
+        return false;
+    }
+    all = X509_STORE_get1_all_certs(SSL_CTX_get_cert_store(files->context));
     for (int i = 0; i < sk_X509_num(all); i++) {
         X509 *one = sk_X509_value(all, i);
 
         found |= X509_self_signed(one, 0) == 1 || X509_trusted(one);
     }
     sk_X509_pop_free(all, X509_free);
-    return found;
+    return !found;
 }
 
 bool
@@ -107,8 +109,7 @@ live_certificates_load(LiveCertificates *files, const char **key,
     *key = "tls.ca";
     SSL_CTX_set_verify(context,
                        SSL_VERIFY_PEER | SSL_VERIFY_FAIL_IF_NO_PEER_CERT, NULL);
-    return (SSL_CTX_load_verify_file(context, files->ca) == 1 &&
-            has_authority(context)) ||
+    return SSL_CTX_load_verify_file(context, files->ca) == 1 ||
            refuse(error, files->ca,
                   "a PEM file with the certificate of a root authority");
 }
@@ -128,8 +129,11 @@ live_certificates_log(const LiveCertificates *files)
     ASN1_TIME_to_tm(X509_get0_notAfter(own), &end);
     strftime(until, sizeof until, "%FT%TZ", &end);
     live_log("TLS uses the certificate %s, valid until %s; clients need %s "
-             "certificate",
-             name, until, files->ca != NULL ? "a" : "no");
+             "certificate%s",
+             name, until, files->ca != NULL ? "a" : "no",
+             live_certificates_lack_root(files)
+                 ? ", but all are refused: tls.ca has no root authority"
+                 : "");
 }
 
 void

@@ -17,6 +17,9 @@ typedef struct LiveCertificates {
  * about. */
 bool live_certificates_load(LiveCertificates *files, const char **key,
                             GError **error);
+/* Returns true if no chain can end in the loaded tls.ca, so that the node
+ * refuses every certificate. */
+bool live_certificates_lack_root(const LiveCertificates *files);
 /* Logs the name and the end of the certificate, if there is one. */
 void live_certificates_log(const LiveCertificates *files);
 /* Connections keep their own reference to the context. */

@@ -160,6 +160,19 @@ logs 1 'audit: left out a line'
 [ "$(wc -l <log1)" -lt 1000 ] || fail "a flood fills the log"
 stop 1
 
+# A node starts with a tls.ca that lets nobody in, but does not change to one.
+mv ca.pem root.pem && cp client.pem ca.pem
+begin raft-kv
+logs 1 'tls.ca has no root authority'
+who=client
+for file in root.pem client.pem; do
+    cp $file ca.pem && reload
+    expect 0 with_tls --tls-ca root.pem get app/a
+done
+logs 1 'kept all settings: conf1: tls.ca: .* root authority'
+mv root.pem ca.pem
+stop 1
+
 # A subscription ends with its permission, and outlives other changes.
 begin broker "permit = $me read,write a.>"
 tool sub 'a.*' >messages 2>notices &
