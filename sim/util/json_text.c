@@ -1,19 +1,65 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Writes JSON with json-glib's generator, and reads it with its parser. */
+/* json-glib builds and parses the trees. Its generator is not used for text,
+ * because version 1.6 leaves some control characters unescaped. */
 #include "sim/util/json_text.h"
 
 #include <string.h>
+
+#include "nodes/tables/json_tokens.h"
+
+static void put_node(GString *out, JsonNode *node, int indent);
+
+/* Each item of an object or an array has its own line. */
+static void
+put_items(GString *out, JsonNode *node, int indent)
+{
+    JsonObject *object =
+        JSON_NODE_HOLDS_OBJECT(node) ? json_node_get_object(node) : NULL;
+    g_autoptr(GList) items =
+        object != NULL ? json_object_get_members(object)
+                       : json_array_get_elements(json_node_get_array(node));
+
+    if (items == NULL) {
+        g_string_append(out, object != NULL ? "{}" : "[]");
+        return;
+    }
+    g_string_append(out, object != NULL ? "{\n" : "[\n");
+    for (const GList *item = items; item != NULL; item = item->next) {
+        JsonNode *value = item->data;
+
+        g_string_append_printf(out, "%*s", indent + 2, "");
+        if (object != NULL) {
+            json_tokens_quote(out, slice_text(item->data));
+            g_string_append(out, " : ");
+            value = json_object_get_member(object, item->data);
+        }
+        put_node(out, value, indent + 2);
+        g_string_append(out, item->next != NULL ? ",\n" : "\n");
+    }
+    g_string_append_printf(out, "%*s", indent + 1, object != NULL ? "}" : "]");
+}
+
+static void
+put_node(GString *out, JsonNode *node, int indent)
+{
+    if (JSON_NODE_HOLDS_OBJECT(node) || JSON_NODE_HOLDS_ARRAY(node)) {
+        put_items(out, node, indent);
+    } else if (json_node_get_value_type(node) == G_TYPE_STRING) {
+        json_tokens_quote(out, slice_text(json_node_get_string(node) ?: ""));
+    } else {
+        g_autofree char *text = json_to_string(node, FALSE);
+
+        g_string_append(out, text);
+    }
+}
 
 char *
 json_text(JsonBuilder *json)
 {
     g_autoptr(JsonNode) root = json_builder_get_root(json);
-    g_autofree char *raw = json_to_string(root, TRUE);
-    g_autofree char *valid = g_utf8_make_valid(raw, -1);
-    GString *text = g_string_new(valid);
+    GString *text = g_string_new(NULL);
 
-    /* json-glib 1.6 escapes all control characters but this one. */
-    g_string_replace(text, "\x1f", "\\u001f", 0);
+    put_node(text, root, 0);
     g_object_unref(json);
     return g_string_free(text, FALSE);
 }
