@@ -6,13 +6,13 @@
 
 #include <string.h>
 
+#include "nodes/leader_search.h"
 #include "nodes/service/service_protocol.h"
 #include "nodes/membership/swim/swim.h"
 
 /* An id has the incarnation, a count, and in its lowest bits the node. */
 #define ID_NODES          ((uint64_t)NODE_ID_MAX + 1)
 #define INCARNATION_SHIFT 44
-#define REDIRECTS_MAX     3u
 #define RETRY_MAX         (200 * SIM_MS)
 /* How long a node that stops tries to leave. */
 #define FAREWELL (800 * SIM_MS)
@@ -31,7 +31,6 @@ typedef struct Handed {
 typedef struct Agent {
     const RosterSettings *settings;
     NodeId self;
-    unsigned node_count;
     const NodePeers *peers; /* NULL in a simulation */
     uint64_t incarnation;
     bool started; /* it has made its first request */
@@ -39,7 +38,7 @@ typedef struct Agent {
     bool stopping;
     bool refused;  /* it may not leave now, so a heartbeat comes next */
     NodeId leader; /* the last node that answered as one */
-    unsigned guesses;
+    LeaderSearch founders, everybody;
     RosterVerb verb;
     uint64_t id;       /* of the last attempt */
     unsigned attempts; /* without an answer */
@@ -104,23 +103,24 @@ ask(Agent *agent, SimTime now, Effects *fx)
 static NodeId
 choose(Agent *agent, NodeId hint)
 {
-    unsigned count;
+    LeaderSearch *search = agent->founders.failures == agent->everybody.failures
+                               ? &agent->founders
+                               : &agent->everybody;
 
     hint = hint != 0 ? hint : agent->leader;
     if (hint != 0 && hint != agent->self && agent->attempts % 2 == 1) {
         return hint;
     }
-    count =
-        agent->guesses % 2 == 0 ? agent->settings->founders : agent->node_count;
-    g_assert(count > 0);
-    return agent->guesses++ / 2 % count + 1;
+    agent->founders.count = agent->settings->founders;
+    (void)leader_search_next(search, 0, NULL);
+    return search->server;
 }
 
 static void
 forward(Agent *agent, NodeId to, Effects *fx)
 {
-    if (to >= 1 && to <= agent->node_count && to != agent->self &&
-        agent->redirects++ <= REDIRECTS_MAX) {
+    if (to >= 1 && to <= agent->everybody.count && to != agent->self &&
+        agent->redirects++ <= LEADER_SEARCH_HINTS_MAX) {
         roster_wire_send(to, true, slice_bytes(agent->request), fx);
     }
 }
@@ -144,7 +144,7 @@ on_reply(Agent *agent, NodeId from, const ServiceReply *reply, SimTime now,
         return; /* it answers an earlier request */
     }
     if (agent->peers != NULL) { /* a live cluster may grow */
-        agent->node_count = agent->peers->node_count;
+        agent->everybody.count = agent->peers->node_count;
     }
     if (reply->status == SERVICE_NOT_LEADER) {
         forward(agent,
@@ -290,7 +290,7 @@ roster_agent_new(const NodeSetup *setup, const RosterSettings *settings)
 
     agent->settings = settings;
     agent->self = setup->self;
-    agent->node_count = setup->node_count;
+    agent->everybody.count = setup->node_count;
     agent->peers = setup->peers;
     return (MemberProtocol){.name = "agent",
                             .channel = CHANNEL_AGENT,
