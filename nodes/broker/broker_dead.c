@@ -96,8 +96,9 @@ broker_dead_bury(BrokerGroup *group)
             break;
         }
     }
-    while ((burial = g_queue_peek_head(&group->buried)) != NULL &&
-           burial->ticket <= to->applied) {
+    while (
+        (burial = g_queue_peek_head(&group->buried)) != NULL &&
+        (burial->ticket <= to->applied || BUG(BROKER_DEAD_LETTER_UNSYNCED))) {
         broker_group_propose(group, TOPIC_DONE, burial->run);
         g_free(g_queue_pop_head(&group->buried));
     }

@@ -111,7 +111,8 @@ raft_install_reply(Raft *raft, NodeId from, const RaftMessage *m, Effects *fx)
         raft_replication_probe(raft, from, m->snapshot_reply.last_index);
     }
     if (peer->mode != RAFT_SNAPSHOT || peer->install_index == 0 ||
-        m->snapshot_reply.last_index != peer->install_index) {
+        (m->snapshot_reply.last_index != peer->install_index &&
+         !(m->snapshot_reply.done && BUG(RAFT_OLD_INSTALL_COUNTED)))) {
         return;
     }
     peer->install_quiet = 0;

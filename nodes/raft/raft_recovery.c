@@ -547,7 +547,8 @@ finish_log(Raft *raft, Effects *fx)
      * with that term, and no such SYNC is known to be done. So nothing was
      * answered in that term. But if these entries are known to be durable, the
      * vote file has lost something. */
-    if (recovery->newer_offset < recovery->taken_stamp) {
+    if (recovery->newer_offset <
+        (BUG(RAFT_TORN_TERM_REFUSED) ? UINT64_MAX : recovery->taken_stamp)) {
         refuse(raft, recovery->newer_offset,
                "raft: raft-vote is older than the log; refusing to start", fx);
         return;

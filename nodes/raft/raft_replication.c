@@ -172,7 +172,8 @@ raft_replication_reply(Raft *raft, NodeId from, const RaftMessage *m,
         m->append_reply.sequence == 0 && m->term < raft->term) {
         raft_election_follow(raft, m->term, 0, fx);
     }
-    if (raft->role != RAFT_LEADER || m->term < raft->term) {
+    if (raft->role != RAFT_LEADER ||
+        (m->term < raft->term && !BUG(RAFT_OLD_REPLY_COUNTED))) {
         return;
     }
     if (m->append_reply.sequence > raft->sequence ||

@@ -246,7 +246,8 @@ lifecycle_attempt_report(Change *change)
         return start(change);
     }
     /* The last lines of a cancelled task are kept, too. */
-    if (attempt->number == task_wire_last(change->task)->number) {
+    if (attempt->number == task_wire_last(change->task)->number ||
+        BUG(TASK_OLD_OUTPUT_KEPT)) {
         add_output(change);
     }
     if (request->verb == TASK_OUTPUT) {
@@ -264,7 +265,8 @@ lifecycle_attempt_report(Change *change)
         change->attempt = task_wire_current(change->task, 0);
     }
     /* The drain would have ended the process anyway. */
-    if ((request->cause == TASK_CAUSE_RESTARTED ||
+    if (((request->cause == TASK_CAUSE_RESTARTED &&
+          !BUG(TASK_DRAIN_RESTART_COUNTS)) ||
          request->cause == TASK_CAUSE_LEASE) &&
         change->board->desks[attempt->node].worker->mode ==
             TASK_MODE_DRAINING) {

@@ -144,7 +144,8 @@ remove_unused(Journal *journal)
 {
     GList *at = journal->segments.head;
 
-    while (journal->open && journal->synced > 0 &&
+    while (journal->open &&
+           (journal->synced > 0 || BUG(BROKER_SEGMENT_REMOVED_EARLY)) &&
            at != journal->segments.tail) {
         JournalSegment *segment = at->data;
 

@@ -153,7 +153,9 @@ hear(const Change *change)
     member->offer = service_message_copy(change->request->offer);
     switch (member->status) {
     case ROSTER_ACTIVE:
-        member->offer->worker = worker; /* it was approved with this role */
+        if (!(BUG(CLUSTER_ROLE_ON_RETURN) && member->offline)) {
+            member->offer->worker = worker; /* it was approved with this role */
+        }
         if (!member->offline) {
             return ROSTER_EVENT_NONE;
         }
@@ -260,7 +262,8 @@ from_operator(const Change *change)
         if (status == ROSTER_LEFT) {
             return become(change, ROSTER_REMOVED, ROSTER_EVENT_REMOVED);
         }
-        member->removed |= status == ROSTER_LEAVING;
+        member->removed |=
+            status == ROSTER_LEAVING && !BUG(CLUSTER_REMOVAL_FORGOTTEN);
         done = status == ROSTER_LEAVING || status == ROSTER_REMOVED;
         break;
     case ROSTER_FORGET:

@@ -166,7 +166,8 @@ swim_table_merge(Swim *swim, const SwimUpdate *update, bool own)
         store(swim, update);
         swim_gossip_spread(swim, update->member, own);
     } else if (row->suspicion != NULL &&
-               update->address == row->known.address &&
+               (update->address == row->known.address ||
+                BUG(SWIM_NAMESAKE_CONFIRMS)) &&
                compare(update, &row->known) == 0 &&
                confirm(swim, row, update->accuser)) {
         swim_gossip_spread(swim, update->member, own);

@@ -30,7 +30,8 @@ refuse() {
         complain "bugs $words: $(cat "$folder/said")"
 }
 
-rows=$(./seedbed bugs | grep -c -E '^[a-z-]+ +(raft|kv|swim|cluster|scheduler|broker|platform) ')
+row='^[a-z-]+ +(raft|kv|swim|cluster|scheduler|broker|platform) '
+rows=$(./seedbed bugs | grep -c -E "$row")
 [ "$rows" -ge 24 ] || complain "only $rows planted bugs are listed"
 refuse '--tries 3' 'expected --measure with it'
 
@@ -91,9 +92,21 @@ if command -v flock >"$folder/said"; then
         complain "two at once: exit code $code: $(cat "$folder/said")"
 fi
 
-# All of them.
+# The rare ones need hundreds of seeds each.
+rare=$(sed 's/ .*//; s/^/--bug=/' "$srcdir/tests/bugs/rare.txt")
+if [ -n "${TEST_FULL:-}" ]; then
+    # shellcheck disable=SC2086
+    ./seedbed bugs --measure $rare --tries 1 --shrink 0 --seeds $((5 * limit)) \
+        --out "$folder/rare" >"$folder/said" 2>&1 ||
+        complain "rare bugs: $(tail -n 1 "$folder/said")"
+fi
+
+# All others.
+others=$(./seedbed bugs | grep -E "$row" | sed 's/ .*//; s/^/--bug=/' | grep -vxF -e "$rare")
+rows=$((rows - $(echo "$rare" | wc -l)))
 code=0
-./seedbed bugs --measure --tries 1 --shrink 0 --seeds "$limit" \
+# shellcheck disable=SC2086
+./seedbed bugs --measure $others --tries 1 --shrink 0 --seeds "$limit" \
     --out "$folder/all" >"$folder/said" 2>"$folder/progress" || code=$?
 sed -n '2,/^$/p' "$folder/said"
 [ "$code" = 0 ] ||
