@@ -96,6 +96,8 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
 {
     unsigned scale = options->debugger != NULL ? 0 : TIME_SCALE;
     CrashReport report, crash = {0};
+    NodeId killed = 0;
+    uint64_t killed_in = 0;
 
     for (;;) {
         uint64_t printed = area->result.printed;
@@ -127,7 +129,9 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
                         report.death.signal);
             return RUN_INTERNAL;
         }
-        if (!run_death_is_crash(&report) || work->fatal_node != 0) {
+        if (!run_death_is_crash(&report) || work->fatal_node != 0 ||
+            (killed != 0 && run_death_is_kill(&report) &&
+             (report.node != killed || report.event != killed_in))) {
             /* Among other runs, nobody knows whose lines these are. The error
              * has the last one. */
             if (report.death.printed != NULL && options->alone) {
@@ -135,6 +139,13 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
             }
             return run_death_tell(&report, work->fatal_node, work->scenario,
                                   options->isolation, error);
+        }
+        /* A kill is a node's crash only if it comes twice in the same step. */
+        if (run_death_is_kill(&report) && killed == 0) {
+            killed = options->workers > 1 ? 0 : report.node;
+            killed_in = report.event;
+            options->workers = 1;
+            continue;
         }
         crash = report;
         if (options->workers > 1) {

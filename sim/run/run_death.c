@@ -2,6 +2,7 @@
 /* Says in one line why the process of a run ended. */
 #include "sim/run/run_death.h"
 
+#include <signal.h>
 #include <string.h>
 
 #include "sim/companion/trace_words.h"
@@ -15,6 +16,13 @@ run_death_is_crash(const CrashReport *report)
 {
     return report->node != 0 &&
            (report->call == CRASH_STEP || report->call == CRASH_MAKE);
+}
+
+bool
+run_death_is_kill(const CrashReport *report)
+{
+    return !report->death.hang &&
+           (report->death.signal == SIGKILL || report->death.signal == SIGXCPU);
 }
 
 void
@@ -51,7 +59,13 @@ run_death_tell(CrashReport *report, NodeId before, const Scenario *scenario,
                     death->text, hint(group->program));
         return RUN_BAD_ARGUMENTS; /* the seed does not matter */
     }
-    if (report->node != 0 && report->call == CRASH_COMPANION) {
+    if (run_death_is_kill(report)) {
+        /* Whose code ran at that moment is an accident. */
+        g_set_error(error, RUN_ERROR, RUN_DIED,
+                    "the simulator %s: somebody killed it, or it reached a "
+                    "limit of CPU time or memory",
+                    death->text);
+    } else if (report->node != 0 && report->call == CRASH_COMPANION) {
         g_set_error(
             error, RUN_ERROR, RUN_DIED, "the companion %s failed at %.9f s: %s",
             group->companion != NULL ? group->companion : group->program, at,

@@ -10,6 +10,8 @@
  * made for a new incarnation. Such a crash can be shown by repeating the
  * run. */
 bool run_death_is_crash(const CrashReport *report);
+/* Returns true if the signal is one that the machine sends at its limits. */
+bool run_death_is_kill(const CrashReport *report);
 /* The node died in make(): sets the same text as for a node process. */
 void run_death_unborn(CarrierDeath *death);
 /* Reports in @error why there is no result: @report is not the crash of a node,

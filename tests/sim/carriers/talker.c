@@ -3,7 +3,9 @@
  * all ways there are; in a "flood"; as "last" words before it dies; or with a
  * "zero" before each word. With
  * "damage", it says nothing and damages the simulator's memory. With "leak", it
- * complains when it is freed, as a sanitizer does. */
+ * complains when it is freed, as a sanitizer does. With "kill", it sends itself
+ * SIGKILL. */
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,7 +16,7 @@
 typedef struct Talker {
     NodeId self;
     unsigned ticks;
-    bool words, flood, last, zero, damage, leak;
+    bool words, flood, last, zero, damage, leak, kill;
 } Talker;
 
 static void *
@@ -30,6 +32,7 @@ make(const NodeSetup *setup, char *error, size_t error_size)
     talker->last = strstr(setup->config, "last") != NULL;
     talker->zero = strstr(setup->config, "zero") != NULL;
     talker->damage = strstr(setup->config, "damage") != NULL;
+    talker->kill = strstr(setup->config, "kill") != NULL;
     talker->leak = strstr(setup->config, "leak") != NULL;
     if (talker->words) {
         printf("made %u\n", talker->self);
@@ -44,6 +47,9 @@ step(void *node, const Input *input, Effects *fx)
 
     effects_timer(fx, 1, input->now + 100 * SIM_MS);
     talker->ticks++;
+    if (talker->kill) {
+        raise(SIGKILL);
+    }
     if (talker->words) {
         printf("tick %u of %u\nno end", talker->ticks, talker->self);
         fprintf(stderr, ", \xc3\xa9t\xc3\xa9\n");

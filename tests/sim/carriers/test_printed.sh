@@ -92,6 +92,13 @@ expect 0 "$seedbed" sweep "$folder/talk.yaml" --set nodes.config.say=words \
     --seeds 1..3 --json --out "$folder/sweep"
 json runs_done=3
 
+# No node is blamed for a limit of the machine.
+expect 255 prlimit --cpu=1 "$seedbed" run "$srcdir/tests/scenarios/raft-chaos.yaml" \
+    --set duration=5h --no-out
+grep -q 'SIGKILL: .* a limit of CPU time' "$folder/stderr" || fail "$(cat "$folder/stderr")"
+expect 1 "$seedbed" run "$folder/talk.yaml" --set nodes.config.say=kill --no-out
+says 'died of SIGKILL'
+
 # A program that damages the simulator's memory costs its seeds, not the sweep.
 damage="--set nodes.config.say=damage"
 # shellcheck disable=SC2086
