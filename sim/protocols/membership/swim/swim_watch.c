@@ -2,6 +2,8 @@
 /* Finds the members that run SWIM, and decodes their steps. */
 #include "sim/protocols/membership/swim/swim_watch.h"
 
+#include "nodes/membership/swim/swim_program.h"
+
 const char *const swim_watch_kinds[] = {
     "",     "ping",   "ack",      "ping_request",
     "nack", "gossip", "exchange", "exchange_reply"};
@@ -9,6 +11,7 @@ const char *const swim_watch_kinds[] = {
 typedef struct SwimWatch {
     Checks *checks;
     unsigned node_count;
+    SwimWatchDraws draws;
     SwimWatchMember members[]; /* by node */
 } SwimWatch;
 
@@ -39,7 +42,7 @@ begin(const SwimWatch *watch, SwimWatchMember *member)
         return false;
     }
     member->name = (NodeId)values[0];
-    member->live = member->alive = (unsigned)values[1];
+    member->known = member->live = member->alive = (unsigned)values[1];
     member->joined = member->live > 0 || watch->node_count == 1;
     member->rows = g_new0(SwimWatchRow, watch->node_count + 1);
     member->followers = g_new0(uint16_t, watch->node_count + 1);
@@ -58,6 +61,7 @@ judge(SwimWatch *watch, NodeId id, const Record *record)
     SwimWatchMember *member = &watch->members[id];
     SwimUpdate room[SWIM_WIRE_UPDATES_MAX];
     SwimWatchStep step = {.checks = watch->checks,
+                          .draws = &watch->draws,
                           .node_count = watch->node_count,
                           .self = id,
                           .member = member,
@@ -65,6 +69,10 @@ judge(SwimWatch *watch, NodeId id, const Record *record)
                           .fx = record->fx,
                           .begins = member->rows == NULL};
 
+    if (record->death == NULL && member->alone &&
+        input->kind != INPUT_MESSAGE && input->kind != INPUT_TIMER) {
+        swim_watch_life(&step);
+    }
     if (record->death != NULL || (step.begins && !begin(watch, member))) {
         return;
     }
@@ -90,6 +98,7 @@ judge(SwimWatch *watch, NodeId id, const Record *record)
     if (member->rows[member->name].known.state != PROBE_VIEW_ALIVE) {
         char *config = g_steal_pointer(&member->config);
 
+        swim_watch_farewell(&step);
         forget(watch, member);
         member->config = config; /* it may begin again */
         return;
@@ -111,8 +120,11 @@ observe(void *family, const Record *record)
     if (record->input->kind == INPUT_START) {
         forget(watch, &watch->members[id]);
         watch->members[id].config = g_strdup(record->config);
+        watch->members[id].alone =
+            record->config != NULL &&
+            g_strcmp0(record->program, swim_program.name) == 0;
     }
-    if (watch->members[id].rows != NULL ||
+    if (watch->members[id].rows != NULL || watch->members[id].alone ||
         (record->absent_probes & PROBE_BIT(SWIM_HEALTH)) == 0) {
         judge(watch, id, record);
     }

@@ -7,7 +7,6 @@
 #define SEEDBED_SWIM_WATCH_H
 
 #include "nodes/membership/swim/swim.h"
-#include "nodes/membership/swim/swim_limits.h"
 #include "nodes/membership/swim/swim_wire.h"
 #include "sim/checks/checks.h"
 #include "sim/companion/trace_words.h"
@@ -30,12 +29,14 @@ typedef struct SwimWatchRow {
 
 typedef struct SwimWatchMember {
     char *config;
+    bool alone; /* its node runs the program "swim" */
     SwimSettings settings;
     SwimWatchRow *rows; /* by name; NULL if it is not watched */
     NodeId name;
-    unsigned live, alive, unsent, spreading; /* numbers of rows */
+    unsigned known, live, alive, unsent, spreading; /* numbers of rows */
     bool joined;
-    bool gossips; /* it has planned a round */
+    bool gossips;     /* it has planned a round */
+    SimTime round_at; /* the last planned round, or 0 */
 
     SwimUpdate target; /* of the open probe; member 0: none */
     uint32_t sequence, probes;
@@ -50,7 +51,18 @@ typedef struct SwimWatchMember {
     uint64_t load;
 } SwimWatchMember;
 
+/* A number that each member must draw at random when it begins. */
+typedef struct SwimWatchDraw {
+    uint64_t last;
+    unsigned repeats;
+} SwimWatchDraw;
+
+typedef struct SwimWatchDraws {
+    SwimWatchDraw sequence, gossip_phase;
+} SwimWatchDraws;
+
 typedef struct SwimWatchStep {
+    SwimWatchDraws *draws; /* shared by all members */
     Checks *checks;
     unsigned node_count;
     NodeId self;
@@ -64,6 +76,7 @@ typedef struct SwimWatchStep {
     SwimMessage heard; /* kind 0: nothing */
     /* Set by the checks, in the order below: */
     unsigned refutations;
+    unsigned multicasts; /* messages that its own news calls for */
     unsigned sent[SWIM_EXCHANGE_REPLY + 1]; /* by kind, without answers */
     NodeId pinged;                          /* by a new probe, or 0 */
 } SwimWatchStep;
@@ -100,6 +113,29 @@ swim_watch_deadline(const SwimWatchStep *step, SwimTimer timer, uint64_t number)
     return 0;
 }
 
+/* Returns true if five members in a row have drawn this @value. */
+static inline bool
+swim_watch_repeats(SwimWatchDraw *draw, uint64_t value)
+{
+    draw->repeats = value == draw->last ? draw->repeats + 1 : 1;
+    draw->last = value;
+    return draw->repeats == 5;
+}
+
+/* Returns how often @member must send each update. */
+unsigned swim_watch_transmissions(const SwimWatchMember *member);
+/* Returns the number of confirmations that makes a suspicion shortest. */
+unsigned swim_watch_confirmations(const SwimSettings *settings, unsigned live);
+/* Returns how long @suspicion must last, give or take *@tolerance. */
+SimTime swim_watch_suspicion(const SwimSettings *settings,
+                             const SwimWatchSuspicion *suspicion,
+                             SimTime *tolerance);
+SimTime swim_watch_exchange_interval(const SwimWatchMember *member);
+/* Returns how many members may get gossip, but at most @limit. */
+unsigned swim_watch_listeners(const SwimWatchStep *step, unsigned limit);
+
+void swim_watch_life(const SwimWatchStep *step);
+void swim_watch_farewell(const SwimWatchStep *step);
 void swim_watch_table(SwimWatchStep *step);
 void swim_watch_own_row(const SwimWatchStep *step);
 void swim_watch_messages(SwimWatchStep *step);

@@ -79,7 +79,8 @@ static void
 judge_gossip(const SwimWatchStep *step, NodeId to, const SwimMessage *message)
 {
     SwimWatchMember *member = step->member;
-    unsigned limit = swim_limits_transmissions(&member->settings, member->live);
+    unsigned limit =
+        message->update_count > 0 ? swim_watch_transmissions(member) : 0;
     unsigned first = judge_buddy(step, to, message), fresh = 0;
     uint64_t due = MIN(member->spreading, member->settings.piggyback_max);
 
@@ -87,6 +88,10 @@ judge_gossip(const SwimWatchStep *step, NodeId to, const SwimMessage *message)
         step, message->update_count - first <= member->settings.piggyback_max,
         "swim-gossip", "sent %u updates in one message", message->update_count);
     if (member->settings.multicast) {
+        SWIM_DEMAND(step,
+                    message->update_count - first ==
+                        (message->kind == SWIM_GOSSIP),
+                    "swim-gossip", "gossips although multicast is on");
         return;
     }
     for (unsigned i = first; i < message->update_count; i++) {
@@ -163,6 +168,13 @@ note_probe(SwimWatchStep *step, NodeId to, const SwimMessage *message)
     SwimWatchMember *member = step->member;
 
     if (message->kind == SWIM_PING) {
+        /* Otherwise a late ack would count for this probe. */
+        SWIM_DEMAND(
+            step,
+            member->probes > 0 ? message->sequence != member->sequence
+                               : !swim_watch_repeats(&step->draws->sequence,
+                                                     message->sequence),
+            "swim-probe", "uses the sequence number of an earlier probe");
         member->sequence = message->sequence;
         step->pinged = to;
     } else if (message->kind == SWIM_PING_REQUEST &&
@@ -177,12 +189,80 @@ note_probe(SwimWatchStep *step, NodeId to, const SwimMessage *message)
     }
 }
 
+static bool
+listens(const SwimWatchStep *step, const SwimWatchRow *row)
+{
+    return row->known.state == PROBE_VIEW_DEAD
+               ? step->input->now - row->since <=
+                     step->member->settings.gossip_to_dead
+               : swim_wire_is_live(&row->known);
+}
+
+unsigned
+swim_watch_listeners(const SwimWatchStep *step, unsigned limit)
+{
+    const SwimWatchMember *member = step->member;
+    unsigned count = 0;
+
+    for (NodeId name = 1; name <= step->node_count && count < limit; name++) {
+        count += name != member->name && listens(step, &member->rows[name]);
+    }
+    return count;
+}
+
+/* Judges the receiver of a message that answers nothing. */
+static void
+judge_receiver(const SwimWatchStep *step, NodeId to, SwimKind kind)
+{
+    const SwimWatchMember *member = step->member;
+    const SwimWatchRow *row =
+        &member->rows[swim_settings_name(&member->settings, to)];
+    bool fits;
+
+    if (kind == SWIM_GOSSIP) {
+        fits = listens(step, row) && row->known.address == to;
+    } else if (kind != SWIM_EXCHANGE) {
+        fits = kind == SWIM_PING || (kind == SWIM_PING_REQUEST &&
+                                     row->known.state == PROBE_VIEW_ALIVE);
+    } else if (step->timer == SWIM_TIMER_RECONNECT) {
+        fits = !swim_wire_is_live(&row->known) || row->known.address != to;
+    } else if (step->begins) {
+        fits = to == 1 || step->self == 1;
+    } else {
+        fits = step->timer == SWIM_TIMER_EXCHANGE &&
+               (!member->joined || row->known.state == PROBE_VIEW_ALIVE);
+    }
+    SWIM_DEMAND(step, fits, "swim-load",
+                "has no reason to send %s to node %u, which it considers %s",
+                swim_watch_kinds[kind], to,
+                trace_words_views[row->known.state]);
+}
+
+void
+swim_watch_farewell(const SwimWatchStep *step)
+{
+    const SwimWatchMember *member = step->member;
+    unsigned sent = 0, due = swim_watch_listeners(
+                           step, member->settings.multicast
+                                     ? step->node_count
+                                     : swim_watch_transmissions(member));
+
+    for (unsigned i = 0; i < step->fx->count; i++) {
+        sent += step->fx->items[i].kind == EFFECT_SEND &&
+                step->fx->items[i].send.channel == CHANNEL_MEMBERSHIP;
+    }
+    /* A member that hears of its own end does not announce it. */
+    SWIM_DEMAND(step, sent == due || step->heard.kind != 0, "swim-gossip",
+                "told %u members that it leaves, expected %u", sent, due);
+}
+
 void
 swim_watch_messages(SwimWatchStep *step)
 {
     Answer due = answer_due(step);
     SwimUpdate room[SWIM_WIRE_UPDATES_MAX];
     SwimMessage message;
+    unsigned multicasts = 0;
 
     if (step->heard.kind == SWIM_PING_REQUEST ||
         (step->heard.kind == SWIM_ACK && due.kind != 0)) {
@@ -207,6 +287,10 @@ swim_watch_messages(SwimWatchStep *step)
         judge_updates(step, &message);
         if (!swim_wire_is_exchange(message.kind)) {
             judge_gossip(step, to, &message);
+        } else {
+            SWIM_DEMAND(step, message.update_count == step->member->known,
+                        "swim-exchange", "sent %u of the %u rows of its table",
+                        message.update_count, step->member->known);
         }
         if (message.kind == due.kind && to == due.to &&
             message.sequence == due.sequence && message.node == due.node) {
@@ -216,8 +300,14 @@ swim_watch_messages(SwimWatchStep *step)
             step->sent[message.kind]++;
             note_probe(step, to, &message);
             judge_load(step);
+            judge_receiver(step, to, message.kind);
+        } else {
+            multicasts++;
         }
     }
+    SWIM_DEMAND(step, multicasts == step->multicasts, "swim-gossip",
+                "sent %u messages with news, but its own news calls for %u",
+                multicasts, step->multicasts);
     SWIM_DEMAND(step, due.kind == 0, "swim-answer",
                 "did not send node %u the %s that is due", due.to,
                 swim_watch_kinds[due.kind]);

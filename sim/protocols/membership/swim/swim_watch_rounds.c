@@ -35,6 +35,24 @@ swim_watch_own_row(const SwimWatchStep *step)
 }
 
 static void
+judge_rhythm(const SwimWatchStep *step, SimTime planned)
+{
+    SwimWatchMember *member = step->member;
+    SimTime interval = member->settings.gossip_interval;
+
+    if (member->round_at == 0) {
+        SWIM_DEMAND(
+            step,
+            !swim_watch_repeats(&step->draws->gossip_phase, planned % interval),
+            "swim-load", "gossips in step with the other members");
+    } else {
+        SWIM_DEMAND(step, planned >= member->round_at + interval, "swim-load",
+                    "plans two rounds within gossip_interval");
+    }
+    member->round_at = planned;
+}
+
+static void
 judge_gossip(const SwimWatchStep *step)
 {
     SwimWatchMember *member = step->member;
@@ -43,6 +61,9 @@ judge_gossip(const SwimWatchStep *step)
     unsigned sent = step->sent[SWIM_GOSSIP];
     bool round = step->timer == SWIM_TIMER_GOSSIP;
 
+    if (planned != 0) {
+        judge_rhythm(step, planned);
+    }
     if (round || planned != 0) {
         member->gossips =
             planned != 0 &&
@@ -56,9 +77,29 @@ judge_gossip(const SwimWatchStep *step)
                     "has news, but plans no round of gossip");
         SWIM_DEMAND(step,
                     !round ||
-                        sent >= MIN(settings->gossip_fanout, member->live - 1),
+                        sent >= swim_watch_listeners(
+                                    step, (unsigned)settings->gossip_fanout),
                     "swim-gossip", "told its news to only %u members", sent);
     }
+}
+
+/* A member that has just joined must try within one period. */
+static void
+judge_reconnect(const SwimWatchStep *step, bool joins)
+{
+    const SwimSettings *settings = &step->member->settings;
+    SimTime planned = swim_watch_deadline(step, SWIM_TIMER_RECONNECT, 0);
+    SimTime max = settings->reconnect_interval;
+    SimTime min = MIN(max, settings->probe_period);
+    SimTime wait = planned - step->input->now;
+
+    SWIM_DEMAND(step,
+                max == 0
+                    ? planned == SIM_NEVER
+                    : wait <= (joins ? min : max) &&
+                          (step->timer != SWIM_TIMER_RECONNECT || wait >= min),
+                "swim-exchange",
+                "plans its next attempt to reconnect for the wrong time");
 }
 
 static void
@@ -71,10 +112,14 @@ judge_exchange(const SwimWatchStep *step)
     SimTime interval, wait;
 
     member->joined |= joins;
+    if (joins || (step->begins && member->joined) ||
+        step->timer == SWIM_TIMER_RECONNECT) {
+        judge_reconnect(step, joins);
+    }
     if (!joins && !due && !step->begins) {
         return;
     }
-    interval = member->joined ? swim_limits_exchange(settings, member->live)
+    interval = member->joined ? swim_watch_exchange_interval(member)
                               : settings->probe_period;
     wait = swim_watch_deadline(step, SWIM_TIMER_EXCHANGE, 0) - step->input->now;
     SWIM_DEMAND(step,

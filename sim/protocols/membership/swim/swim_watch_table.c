@@ -62,8 +62,17 @@ gather(const SwimWatchStep *step, Evidence *evidence)
 }
 
 static void
-renew(SwimWatchMember *member, SwimWatchRow *row)
+renew(SwimWatchStep *step, SwimWatchRow *row)
 {
+    SwimWatchMember *member = step->member;
+
+    /* Its own news is about itself, from a timer, or about a member that it admits. */
+    if (member->settings.multicast &&
+        (row->known.member == member->name || step->heard.kind == 0 ||
+         (step->heard.kind == SWIM_EXCHANGE &&
+          row->known.address == step->from))) {
+        step->multicasts += swim_watch_listeners(step, step->node_count);
+    }
     member->unsent += !row->unsent;
     member->spreading += !row->spreading;
     row->unsent = row->spreading = true;
@@ -71,7 +80,7 @@ renew(SwimWatchMember *member, SwimWatchRow *row)
 }
 
 static void
-store(const SwimWatchStep *step, const SwimUpdate *update)
+store(SwimWatchStep *step, const SwimUpdate *update)
 {
     SwimWatchMember *member = step->member;
     SwimWatchRow *row = &member->rows[update->member];
@@ -83,9 +92,10 @@ store(const SwimWatchStep *step, const SwimUpdate *update)
                    swim_wire_is_live(&row->known);
     member->alive = member->alive + (update->state == PROBE_VIEW_ALIVE) -
                     (row->known.state == PROBE_VIEW_ALIVE);
+    member->known += row->known.state == PROBE_VIEW_UNKNOWN;
     row->known = *update;
     row->since = step->input->now;
-    renew(member, row);
+    renew(step, row);
     g_clear_pointer(&row->suspicion, g_free);
     if (update->state == PROBE_VIEW_SUSPECT) {
         row->suspicion = g_new0(SwimWatchSuspicion, 1);
@@ -165,23 +175,24 @@ judge_change(SwimWatchStep *step, Evidence *evidence, const SwimUpdate *update)
 }
 
 static void
-confirm(SwimWatchMember *member, SwimWatchRow *row, uint16_t accuser)
+confirm(SwimWatchStep *step, SwimWatchRow *row, uint16_t accuser)
 {
     SwimWatchSuspicion *suspicion = row->suspicion;
-    bool counts = suspicion->confirmations <
-                  swim_limits_confirmations(&member->settings, suspicion->live);
+    bool counts =
+        suspicion->confirmations <
+        swim_watch_confirmations(&step->member->settings, suspicion->live);
 
     for (unsigned i = 0; i <= suspicion->confirmations; i++) {
         counts &= suspicion->accusers[i] != accuser;
     }
     if (counts) {
         suspicion->accusers[++suspicion->confirmations] = accuser;
-        renew(member, row);
+        renew(step, row);
     }
 }
 
 static void
-judge_taken(const SwimWatchStep *step, const SwimUpdate *item)
+judge_taken(SwimWatchStep *step, const SwimUpdate *item)
 {
     SwimWatchMember *member = step->member;
     SwimWatchRow *row = &member->rows[item->member];
@@ -210,7 +221,7 @@ judge_taken(const SwimWatchStep *step, const SwimUpdate *item)
                 item->metadata, trace_words_views[row->known.state],
                 row->known.incarnation, row->known.metadata);
     if (row->suspicion != NULL && same(item, &row->known)) {
-        confirm(member, row, item->accuser);
+        confirm(step, row, item->accuser);
     }
 }
 
@@ -218,11 +229,15 @@ static void
 judge_deadline(const SwimWatchStep *step, const SwimWatchRow *row)
 {
     const SwimWatchSuspicion *suspicion = row->suspicion;
-    SimTime due = swim_limits_suspicion(
-        &step->member->settings, suspicion->live, suspicion->confirmations);
+    SimTime tolerance;
+    SimTime due =
+        swim_watch_suspicion(&step->member->settings, suspicion, &tolerance);
 
     SWIM_DEMAND(
-        step, suspicion->deadline == row->since + due, "swim-suspicion",
+        step,
+        suspicion->deadline + tolerance >= row->since + due &&
+            suspicion->deadline <= row->since + due + tolerance,
+        "swim-suspicion",
         "gives suspect %u %" PRIu64
         " ms to refute; with %u independent confirmations it is due %" PRIu64
         " ms",
