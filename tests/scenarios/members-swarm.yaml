@@ -22,6 +22,8 @@ nodes:
     role-n5-n6: worker
     tags-n4-n5: "trusted,ssd"
     cpus-n5: "16"
+    gpus-n4: "2"
+    memory: "1 GiB"
     join_after-n5: "3 s"
     snapshot_threshold: {choose: ["10", "50", "8192"]}
     snapshot_trailing: {choose: ["0", "10"]}
@@ -48,6 +50,12 @@ clients:
   - {program: cluster-events, think: "200 ms", outstanding: 2}
   - {program: cluster-events, think: "1800..2500 ms"}
   - {program: kv, rate: "3/s", config: {sessions: "on"}}
+  # This approval races with the end of node 5's request. Then the operator lists the members.
+  - program: cluster-operator
+    start: {choose: ["3950..4050 ms", "6950..7050 ms"]}
+    think: "400 ms"
+    config: {approve: "5"}
+  - {program: cluster-operator, start: "1..9 s", think: "400 ms", config: {cordon: "1"}}
 
 faults:
   start: "3 s"
@@ -69,6 +77,7 @@ faults:
     # Nodes ask for another role, or gain and lose the tag that approves them.
     - {kind: config, every: "6 s", nodes: one, config: {role-n4: worker, tags: trusted}, for: "1..5 s"}
     - {kind: config, every: "6 s", nodes: one, config: {role-n5-n6: voter, tags-n4-n5: ssd}, for: "1..5 s"}
+    - {kind: config, every: "8 s", nodes: leader, config: {approval: manual, approval_timeout: "300 ms"}, for: "1..3 s"}
   swarm: {on: "70%", strength: "0.5..2"}
 
 expect:

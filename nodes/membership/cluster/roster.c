@@ -4,6 +4,7 @@
 #include "nodes/membership/cluster/roster.h"
 
 #include "nodes/bugs.h"
+#include "nodes/node_set.h"
 
 /* A command that is being applied. */
 typedef struct Change {
@@ -62,12 +63,14 @@ add(Roster *roster, NodeId node)
     RosterOffer offer = SEEDBED__CLUSTER__OFFER__INIT;
     size_t place = roster->n_members++;
 
+    g_assert(node >= 1 && node <= NODE_SET_MAX && place < NODE_SET_MAX);
     member.node = node;
     member.offer = &offer;
     roster->members = g_renew(RosterMember *, roster->members, place + 1);
     for (; place > 0 && roster->members[place - 1]->node > node; place--) {
         roster->members[place] = roster->members[place - 1];
     }
+    g_assert(place == 0 || roster->members[place - 1]->node < node);
     roster->members[place] = service_message_copy(&member);
     return roster->members[place];
 }
@@ -99,6 +102,11 @@ refuse_in_status(const Change *change)
 static RosterKind
 become(const Change *change, RosterStatus status, RosterKind event)
 {
+    g_assert(event != ROSTER_EVENT_NONE && change->reply->status == SERVICE_OK);
+    g_assert(status != ROSTER_LEAVING ||
+             change->member->status == ROSTER_ACTIVE);
+    g_assert(status < ROSTER_REJECTED ||
+             change->member->status == ROSTER_PENDING);
     change->member->status = status;
     if (event == ROSTER_EVENT_REMOVED || event == ROSTER_EVENT_FORGOTTEN) {
         change->member->draining = change->member->cordoned = false;
@@ -121,6 +129,9 @@ ask_to_join(const Change *change)
     const RosterRules *rules = roster->rules;
     uint64_t pending = 0;
 
+    g_assert(change->member->status != ROSTER_ACTIVE &&
+             change->member->status != ROSTER_LEAVING &&
+             change->member->status != ROSTER_REJECTED);
     if (rules->approval == ROSTER_AUTO ||
         (rules->approval == ROSTER_RULE &&
          tags_any(rules->approve_tags, change->member->offer->tags))) {
@@ -147,6 +158,7 @@ hear(const Change *change)
     bool restarted = change->request->incarnation > member->incarnation;
     bool worker = member->offer->worker;
 
+    g_assert(change->request->id == member->last_id);
     member->heard = change->command->steady;
     member->incarnation = change->request->incarnation;
     service_message_free(member->offer);
@@ -240,6 +252,7 @@ from_operator(const Change *change)
     RosterStatus status = member->status;
     bool done;
 
+    g_assert(roster_wire_is_order(verb));
     switch (verb) {
     case ROSTER_APPROVE:
         if (status == ROSTER_PENDING) {
@@ -351,6 +364,7 @@ from_leader(const Change *change)
         return !voted && member->raft == SERVICE_VOTER ? ROSTER_EVENT_VOTER
                                                        : ROSTER_EVENT_NONE;
     default: /* ROSTER_RELEASE */
+        g_assert(request->verb == ROSTER_RELEASE);
         member->raft = SERVICE_ABSENT;
         member->swim = PROBE_VIEW_UNKNOWN;
         member->offline = member->unheard = false;
@@ -382,6 +396,8 @@ roster_apply(Roster *roster, const RosterRequest *request,
                  : request->verb >= ROSTER_LEAD      ? from_leader(&change)
                                                      : from_agent(&change);
     if (event.kind != ROSTER_EVENT_NONE) {
+        g_assert(reply->status == SERVICE_OK &&
+                 change.member->node == request->node);
         event.node = request->node;
         event.term = roster->term;
         event.time = command->time;

@@ -58,6 +58,7 @@ propose(ServiceLead *lead, RosterRequest request)
 {
     Bytes *bytes = service_message_pack(&request);
 
+    g_assert(request.verb >= ROSTER_LEAD && request.verb <= ROSTER_RELEASE);
     service_lead_propose(lead, slice_bytes(bytes));
     bytes_unref(bytes);
 }

@@ -1,11 +1,25 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Compares the answers to list and get, as they reach a client, with the model
+/* Compares the answers to submit, list and get, as they reach a client, with the model
  * at their place in the log. */
-#include "nodes/frame.h"
 #include "nodes/hash.h"
 #include "sim/protocols/scheduler/task_checks_private.h"
 
-enum { ID, STATE, FAILURES, CRON, RESULT, COMMAND, ATTEMPTS, OUTPUT, FIELDS };
+/* A shorter list that is complete must not promise more. */
+#define PAGE_MIN (64u * 1024)
+
+enum {
+    ID,
+    STATE,
+    FAILURES,
+    CRON,
+    RESULT,
+    COMMAND,
+    ATTEMPTS,
+    OUTPUT,
+    TIMES,
+    REASON,
+    FIELDS
+};
 
 static const char *const field_names[FIELDS] = {"id",
                                                 "state",
@@ -14,11 +28,14 @@ static const char *const field_names[FIELDS] = {"id",
                                                 "result number",
                                                 "command or environment",
                                                 "list of attempts",
-                                                "output"};
+                                                "output",
+                                                "time or cause",
+                                                "reason for waiting"};
 
 /* One task of an answer. Texts and lists are hashed. */
 typedef struct Row {
-    uint64_t fields[FIELDS];
+    uint64_t fields[FIELDS]; /* TIMES and REASON are 0 if they are right */
+    LedgerReason reason;
 } Row;
 
 typedef struct Expected {
@@ -26,6 +43,9 @@ typedef struct Expected {
     uint64_t request_id;
     TaskVerb verb;
     GArray *rows;
+    bool of_node;     /* Listing.more may be about the processes of a node */
+    uint64_t created; /* the task that a submission has made, or 0 */
+    guint unique;     /* a hash of a submission's unique key */
 } Expected;
 
 typedef struct Line {
@@ -42,7 +62,6 @@ typedef struct Output {
 struct LedgerAnswers {
     GHashTable *expected; /* Expected by index, until the answer arrives */
     GHashTable *outputs;  /* Output by LedgerTask */
-    GHashTable *streams;  /* Frame by a hash of client and link */
 };
 
 static uint64_t
@@ -119,7 +138,8 @@ expect_task(const Ledger *ledger, Expected *expected, const LedgerTask *task)
             ? g_hash_table_lookup(ledger->answers->outputs, task)
             : NULL;
     Row row = {{task->id, task->state, task->failures, task->recurring,
-                task->result, hash_command(task->spec)}};
+                task->result, hash_command(task->spec)},
+               ledger_reason(ledger->model, task)};
 
     for (const LedgerAttempt *last = task->last;
          last != NULL && last->number + TASK_ATTEMPTS_KEPT > task->last->number;
@@ -146,12 +166,19 @@ ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
     const LedgerTask *task = ledger_model_task(model, request->task);
     Expected *expected;
 
-    if (request->verb > TASK_GET || request->redact) {
+    if ((request->verb > TASK_GET && request->verb != TASK_SUBMIT) ||
+        request->redact) {
         return;
     }
     expected = g_new(Expected, 1);
     *expected = (Expected){index, request->id, request->verb,
-                           g_array_new(FALSE, FALSE, sizeof(Row))};
+                           g_array_new(FALSE, FALSE, sizeof(Row)),
+                           .of_node = request->node != 0};
+    if (request->verb == TASK_SUBMIT) {
+        expected->unique = g_str_hash(request->spec->unique);
+        expected->created =
+            model->event.kind == TASK_EVENT_SUBMITTED ? model->event.task : 0;
+    }
     g_hash_table_replace(ledger->answers->expected, &expected->index, expected);
     if (request->verb == TASK_GET && task != NULL) {
         expect_task(ledger, expected, task);
@@ -166,11 +193,33 @@ ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
     }
 }
 
+/* Returns true if @task has a time for each thing that has happened to it, and a cause for a failure or its end. */
+static bool
+has_times(const Task *task)
+{
+    bool final = task_wire_is_final(task->state);
+    bool good =
+        task->submitted != 0 && (task->ended != 0) == final &&
+        (task->cause != TASK_CAUSE_NONE) == (final || task->failures > 0) &&
+        (task->recurring == 0 || task->fire != 0);
+
+    for (size_t i = 0; i < task->n_attempts; i++) {
+        const TaskAttempt *part = task->attempts[i];
+
+        good &= part->assigned != 0 &&
+                (part->ended != 0) == (part->cause != TASK_CAUSE_NONE) &&
+                (part->started != 0 || part->exit == TASK_EXIT_UNKNOWN);
+    }
+    return good;
+}
+
 static Row
 read_row(const Task *task, bool with_output)
 {
-    Row row = {{task->id, task->state, task->failures, task->recurring,
-                task->result, hash_command(task->spec)}};
+    Row row = {
+        .fields = {task->id, task->state, task->failures, task->recurring,
+                   task->result,
+                   hash_command(task->spec), [TIMES] = !has_times(task)}};
 
     for (size_t i = 0; i < task->n_attempts; i++) {
         row.fields[ATTEMPTS] += HASH_PART(task->attempts[i]);
@@ -202,7 +251,10 @@ judge(Ledger *ledger, NodeId node, const Expected *expected,
                        " is malformed or has a wrong status (%s)",
                        verb, reply->index,
                        service_wire_statuses[reply->status]);
-    } else if (count > due || (count < due && !(count > 0 && listing->more))) {
+    } else if (count > due ||
+               (count == due && listing != NULL && listing->more &&
+                !expected->of_node && reply->value.size < PAGE_MIN) ||
+               (count < due && !(count > 0 && listing->more))) {
         ledger_violate(ledger, "task-answer", node,
                        "the answer to \"%s\" at index %" PRIu64
                        " has %zu tasks, expected %u",
@@ -213,6 +265,8 @@ judge(Ledger *ledger, NodeId node, const Expected *expected,
         const LedgerTask *task = ledger->model->tasks->pdata[row->fields[ID]];
         Row found = read_row(listing->tasks[i], !task->spec->long_output);
 
+        found.fields[REASON] =
+            !ledger_reason_allows(&row->reason, listing->tasks[i]->why);
         for (unsigned field = 0; field < FIELDS; field++) {
             if (found.fields[field] != row->fields[field]) {
                 ledger_violate(ledger, "task-answer", node,
@@ -225,53 +279,52 @@ judge(Ledger *ledger, NodeId node, const Expected *expected,
     }
 }
 
-static uint64_t
-stream_key(NodeId client, LinkId link)
+static void
+judge_receipt(Ledger *ledger, NodeId node, const Expected *expected,
+              const ServiceReply *reply)
 {
-    return hash_words((uint64_t[]){client, link}, 2, 0);
+    g_autoptr(TaskReceipt) receipt = task_wire_receipt(reply->value);
+    const GPtrArray *tasks = ledger->model->tasks;
+    const LedgerTask *task = receipt != NULL && receipt->task < tasks->len
+                                 ? tasks->pdata[receipt->task]
+                                 : NULL;
+
+    if (task == NULL ||
+        (receipt->duplicate
+             ? expected->created != 0 ||
+                   g_str_hash(task->spec->unique) != expected->unique
+             : task->id != expected->created)) {
+        ledger_violate(ledger, "task-answer", node,
+                       "the answer to \"submit\" at index %" PRIu64
+                       " names a wrong task",
+                       reply->index);
+    }
 }
 
 static void
-on_bytes(Ledger *ledger, NodeId client, LinkId link, Slice bytes)
+on_reply(void *data, G_GNUC_UNUSED NodeId client, NodeId node,
+         const ServiceReply *reply)
 {
-    LedgerAnswers *answers = ledger->answers;
-    uint64_t key = stream_key(client, link);
-    Frame *frame = g_hash_table_lookup(answers->streams, &key);
-    Slice message;
+    Ledger *ledger = data;
+    const Expected *expected =
+        g_hash_table_lookup(ledger->answers->expected, &reply->index);
 
-    if (frame == NULL) {
-        frame = g_new(Frame, 1);
-        frame_init(frame, TASK_REPLY_MAX);
-        g_hash_table_insert(answers->streams, g_memdup2(&key, sizeof(key)),
-                            frame);
+    if (expected == NULL || expected->request_id != reply->id) {
+        return;
     }
-    frame_feed(frame, slice_of(bytes.data, bytes.size));
-    while (frame_next(frame, &message) == FRAME_READY) {
-        ServiceReply reply;
-        const Expected *expected =
-            service_wire_decode(message, &reply)
-                ? g_hash_table_lookup(answers->expected, &reply.index)
-                : NULL;
-
-        if (expected != NULL && expected->request_id == reply.id) {
-            judge(ledger, link_peer(link), expected, &reply);
-            g_hash_table_remove(answers->expected, &reply.index);
-        }
+    if (expected->verb != TASK_SUBMIT) {
+        judge(ledger, node, expected, reply);
+    } else if (reply->status == SERVICE_OK) {
+        judge_receipt(ledger, node, expected, reply);
     }
+    g_hash_table_remove(ledger->answers->expected, &reply->index);
 }
 
 void
 ledger_answers_input(Ledger *ledger, NodeId client, const Input *input)
 {
-    if (input->kind == INPUT_LINK) {
-        uint64_t key = stream_key(client, input->link.link);
-
-        g_hash_table_remove(ledger->answers->streams, &key);
-    } else if (input->kind == INPUT_MESSAGE &&
-               input->message.channel == CHANNEL_SCHEDULER &&
-               link_is_stream(input->message.link)) {
-        on_bytes(ledger, client, input->message.link, input->message.bytes);
-    }
+    audit_answers_read(ledger->audit, client, input, CHANNEL_SCHEDULER,
+                       on_reply, ledger);
 }
 
 static void
@@ -288,13 +341,6 @@ free_output(void *output)
     g_free(output);
 }
 
-static void
-free_stream(void *frame)
-{
-    frame_clear(frame);
-    g_free(frame);
-}
-
 LedgerAnswers *
 ledger_answers_new(void)
 {
@@ -303,8 +349,6 @@ ledger_answers_new(void)
     answers->expected =
         g_hash_table_new_full(g_int64_hash, g_int64_equal, NULL, free_expected);
     answers->outputs = g_hash_table_new_full(NULL, NULL, NULL, free_output);
-    answers->streams =
-        g_hash_table_new_full(g_int64_hash, g_int64_equal, g_free, free_stream);
     return answers;
 }
 
@@ -313,6 +357,5 @@ ledger_answers_free(LedgerAnswers *answers)
 {
     g_hash_table_unref(answers->expected);
     g_hash_table_unref(answers->outputs);
-    g_hash_table_unref(answers->streams);
     g_free(answers);
 }

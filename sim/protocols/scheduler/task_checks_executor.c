@@ -180,6 +180,8 @@ on_send(Ledger *ledger, LedgerSite *site, Slice datagram)
                                 run->attempt->task->spec->long_output))) {
         /* Long output goes ahead of the result. */
         run->report_at = again;
+    } else if (run != NULL && request->verb == TASK_OUTPUT) {
+        run->output_at = again + LEDGER_REPEAT;
     }
 }
 
@@ -319,6 +321,14 @@ judge_requests(Ledger *ledger, const LedgerSite *site, const LedgerRun *run)
             ledger_process_violate(
                 ledger, "task-renewal", run,
                 "the node does not renew the lease after a third of its time");
+        } else if (!site->stopping && run->lines != NULL &&
+                   run->lines->len > run->logged &&
+                   ledger_executor_is_silent(
+                       site, MAX(run->output_at,
+                                 site->leader_since + LEDGER_REPEAT))) {
+            ledger_process_violate(
+                ledger, "task-output", run,
+                "the node holds back output while the process runs");
         }
     } else if (site->applied >= run->released &&
                ledger_executor_is_silent(site, run->report_at)) {
@@ -377,6 +387,9 @@ ledger_executor_step(Ledger *ledger, LedgerSite *site, const Record *record)
     }
     news |= site->applied != node->applied || site->leader != node->leader;
     site->applied = node->applied;
+    if (site->leader != node->leader) {
+        site->leader_since = site->now;
+    }
     site->leader = node->leader;
     for (unsigned i = 0; i < record->fx->count; i++) {
         on_effect(ledger, site, &record->fx->items[i]);

@@ -85,7 +85,7 @@ const CompanionCheck ledger_names[] = {
      MANUAL},
     {"task-answer",
      "list and get return the tasks, attempts and output that the log has "
-     "at their index",
+     "at their index, and true reasons for waiting; submit names its task",
      MANUAL},
     {"task-output",
      "the committed lines are those of the process; only old lines beyond "

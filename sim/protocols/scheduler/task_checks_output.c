@@ -49,6 +49,9 @@ ledger_output_child(LedgerRun *run, const Input *input)
         run->begun[0] = g_string_new(NULL);
         run->begun[1] = g_string_new(NULL);
     }
+    if (run->lines->len <= run->logged) {
+        run->output_at = MAX(run->output_at, input->now + LEDGER_REPEAT);
+    }
     if (!input->child.exited) {
         g_string_append_len(run->begun[input->child.status == 2],
                             (const char *)input->child.bytes.data,

@@ -46,7 +46,7 @@ typedef struct LedgerRun {
     GArray *stamps;    /* LedgerNote: when its lease began, or was renewed */
     SimTime start_by;  /* by its start time-out, or SIM_NEVER */
     SimTime signal_at; /* by its run time-out, or by kill_after */
-    SimTime claim_at, report_at; /* the next such request is due */
+    SimTime claim_at, report_at, output_at; /* the next such request is due */
     LedgerPhase phase;
     bool spawned;
     bool hurried; /* its node stops, or it has ended: one request must do */
@@ -66,6 +66,7 @@ typedef struct LedgerSite {
     GArray *policies; /* LedgerNote with its setting; `index` is a true time */
     uint64_t applied;
     NodeId leader;
+    SimTime leader_since;
     SimTime now, timer, renew_at, deliver_at;
     bool stopping, failed;
     /* Its file of results. */
@@ -158,10 +159,21 @@ void ledger_answers_free(LedgerAnswers *answers);
 /* Keeps the lines of @request that come after LedgerRun.logged. */
 void ledger_answers_output(Ledger *ledger, const LedgerRun *run,
                            const TaskRequest *request);
-/* If the committed @request is a list or a get, works out its answer. */
+/* If the committed @request is a submit, list or get, works out its answer. */
 void ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
                            uint64_t index);
 void ledger_answers_input(Ledger *ledger, NodeId client, const Input *input);
+
+/* task_checks_reasons.c: what an answer may say about why a task waits. */
+typedef struct LedgerReason {
+    uint64_t task;
+    char words[48]; /* a part of the true reason; empty if there is none */
+    bool may_yield; /* a node has room, which may be kept for other tasks */
+    bool retries;
+} LedgerReason;
+
+LedgerReason ledger_reason(const LedgerModel *model, const LedgerTask *task);
+bool ledger_reason_allows(const LedgerReason *reason, const char *text);
 
 /* task_checks_results.c: judges the submitter's file. Call this function when
  * the model has ended a task that has a submitter. */

@@ -26,22 +26,6 @@ typedef struct Reader {
     SimTime led_until, outages;
 } Reader;
 
-static void
-read_settings(Audit *audit, NodeId id, Slice config)
-{
-    g_autoptr(GString) rest = g_string_new(NULL);
-    NodeSetup setup = {.self = id,
-                       .node_count = checks_node_count(audit->checks)};
-    RosterSettings settings;
-    char error[1];
-
-    if (roster_settings_parse(&settings, setup, config, rest, error,
-                              sizeof(error))) {
-        audit->nodes[id].settings = settings;
-        audit->nodes[id].configured = checks_now(audit->checks);
-    }
-}
-
 /* Followers need an election time-out to notice an outage, and one gap between
  * steps may count, so an outage begins after both. */
 static void
@@ -78,6 +62,16 @@ reaches_raft(const Input *input)
             input->message.channel == CHANNEL_RAFT) ||
            (input->kind == INPUT_TIMER &&
             member_timer_channel(input->timer.id) == CHANNEL_RAFT);
+}
+
+static bool
+reaches_agent(const Input *input)
+{
+    return input->kind == INPUT_START || input->kind == INPUT_STOP ||
+           (input->kind == INPUT_MESSAGE &&
+            input->message.channel == CHANNEL_AGENT) ||
+           (input->kind == INPUT_TIMER &&
+            member_timer_channel(input->timer.id) == CHANNEL_AGENT);
 }
 
 static void
@@ -157,16 +151,26 @@ static void
 judge(Audit *audit, AuditCommand *command, Slice event)
 {
     if (event.size > 0) {
+        g_autoptr(RosterEvent) whole = roster_wire_event(event);
+
         command->event = read_event(event, command->index);
+        if (whole != NULL &&
+            (whole->time != command->wall || whole->term != command->term)) {
+            checks_violate(
+                audit->checks, "member-event", command->leader,
+                "an event has another time or term than its command");
+        }
     }
     checks_read_fact(audit->checks);
     audit_members_command(audit, command);
+    audit_answers_note(audit, command);
     if (command->request->verb == ROSTER_NEXT) {
         audit_events_asked(audit, command);
     }
     if (command->time.at > audit->round_began) {
         audit_members_round(audit, command);
         audit_raft_round(audit, command->leader);
+        audit_settings_round(audit, command->leader);
         audit->round_began = checks_now(audit->checks);
     }
 }
@@ -257,8 +261,9 @@ on_start(Audit *audit, NodeId id, const Record *record)
     if (first) {
         audit->nodes = g_new0(AuditNode, count + 1);
         audit->members = g_new0(AuditMember, NODE_SET_MAX + 1);
+        audit->answers = audit_answers_new();
     }
-    read_settings(audit, id, slice_text(record->config));
+    audit_settings_read(audit, id, record);
     for (NodeId node = 1; first && node <= count; node++) {
         if (node <= audit->nodes[id].settings.founders) {
             node_set_add(&audit->founders, node);
@@ -298,6 +303,7 @@ observe(void *family, const Record *record)
     const Input *input = record->input;
     NodeId id = event_cell(record->event);
     bool of_node = input != NULL && id <= checks_node_count(audit->checks);
+    bool concerns_agent = of_node && reaches_agent(input);
 
     if (of_node && input->kind == INPUT_START &&
         g_strcmp0(record->program, roster_program.name) == 0) {
@@ -311,16 +317,21 @@ observe(void *family, const Record *record)
         count_awake(&audit->nodes[id], checks_now(audit->checks));
     }
     if (of_node && input->kind == INPUT_CONFIG) {
-        read_settings(audit, id, input->config.bytes);
+        concerns_agent = audit_settings_read(audit, id, record);
     }
     if (of_node) {
         note_contact(audit, id, input);
+    } else if (input != NULL) {
+        audit_answers_step(audit, id, record);
     }
     for (unsigned i = 0; input != NULL && i < record->fx->count; i++) {
         const Effect *effect = &record->fx->items[i];
         const uint64_t *values = effect->probe.values;
 
         if (effect->kind != EFFECT_PROBE) {
+            concerns_agent |=
+                effect->kind == EFFECT_TIMER &&
+                member_timer_channel(effect->timer.id) == CHANNEL_AGENT;
             continue;
         }
         if (effect->probe.id == PROBE_EVENT_PROCESSED &&
@@ -330,6 +341,9 @@ observe(void *family, const Record *record)
         } else if (of_node) {
             on_probe(reader, id, effect);
         }
+    }
+    if (of_node && concerns_agent && record->death == NULL) {
+        audit_agent_step(audit, id, record);
     }
 }
 
@@ -492,6 +506,7 @@ destroy(void *family)
     g_array_unref(reader->audit.events);
     g_array_unref(reader->audit.subscribers);
     service_message_free(reader->audit.rules);
+    g_clear_pointer(&reader->audit.answers, audit_answers_free);
     g_free(reader->audit.nodes);
     g_free(reader->audit.members);
     g_free(reader);

@@ -19,6 +19,11 @@ typedef struct AuditTime {
 typedef struct AuditMember {
     RosterStatus status;
     bool worker, offline, draining, cordoned, removed, votes, suspected;
+    /* As a leader has last logged them. */
+    uint32_t raft, swim;
+    bool unheard;
+
+    SimTime joined;     /* wall time */
     RosterOffer *offer; /* its last one, or NULL */
     uint64_t last_id, incarnation;
     AuditTime since;   /* its last heartbeat, its approval or its request */
@@ -31,7 +36,21 @@ typedef struct AuditMember {
     uint64_t work_index; /* of the last command about one */
 } AuditMember;
 
+/* The agent of a node since its start. Times are on its own clock. */
+typedef struct AuditAgent {
+    uint64_t incarnation;
+    bool worker, in_swim, has_asked, stopping;
+    bool refused;       /* the cluster has refused to let the node leave */
+    uint64_t open_id;   /* its last request if that has no answer, or 0 */
+    SimTime planned;    /* its next request */
+    SimTime earliest;   /* for the request after the next answer */
+    SimTime quiet_from; /* a node that stops must not ask after this time */
+} AuditAgent;
+
+typedef struct AuditAnswers AuditAnswers;
+
 typedef struct AuditNode {
+    AuditAgent agent;
     RosterSettings settings;
     SimTime configured; /* when it got them */
     SimTime stepped,
@@ -76,6 +95,8 @@ typedef struct Audit {
     int64_t slowest_ppb, fastest_ppb; /* of all clocks */
     GArray *events;                   /* AuditEvent */
     GArray *subscribers;
+    AuditAnswers *answers;
+    unsigned stale_rounds; /* in which `rules` were not the leader's */
     /* For metrics. */
     uint64_t counts[ROSTER_KINDS];
     uint64_t heartbeats, processed, pending_max, departed, refused;
@@ -117,6 +138,27 @@ void audit_events_processed(Audit *audit, NodeId client, uint64_t name,
                             AuditEvent event);
 /* Returns how many events the subscribers have yet to process. */
 uint64_t audit_events_waiting(const Audit *audit);
+
+/* member_checks_answers.c: judges the lists that clients get. */
+AuditAnswers *audit_answers_new(void);
+void audit_answers_free(AuditAnswers *answers);
+/* Remembers the members as they are after @command. */
+void audit_answers_note(Audit *audit, const AuditCommand *command);
+void audit_answers_step(Audit *audit, NodeId client, const Record *record);
+typedef void (*AuditReplyEach)(void *data, NodeId client, NodeId node,
+                               const ServiceReply *reply);
+/* Calls @function for each reply on @channel that @input completes. */
+void audit_answers_read(const Audit *audit, NodeId client, const Input *input,
+                        Channel channel, AuditReplyEach function, void *data);
+
+/* member_checks_agent.c: judges a step of node @id. */
+void audit_agent_step(Audit *audit, NodeId id, const Record *record);
+
+/* member_checks_settings.c: reads the settings of a start or a reload. Returns
+ * false if they are invalid. */
+bool audit_settings_read(Audit *audit, NodeId id, const Record *record);
+/* Judges rules that are late. */
+void audit_settings_round(Audit *audit, NodeId leader);
 
 /* member_chart.c: notes the present state of node @id for the chart. */
 void audit_chart_note(Audit *audit, NodeId id);

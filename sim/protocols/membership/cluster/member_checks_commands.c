@@ -73,16 +73,37 @@ on_heartbeat(Audit *audit, AuditMember *member, const AuditCommand *command)
                 ROSTER_EVENT_PENDING);
 }
 
+/* Returns true if the log says that the cluster needs the vote of @leaver. */
+static bool
+is_needed(const Audit *audit, const AuditMember *leaver)
+{
+    unsigned others[2] = {0}; /* voters that are silent, and that answer */
+    bool helps = false;
+
+    for (NodeId node = 1; node <= checks_node_count(audit->checks); node++) {
+        const AuditMember *member = &audit->members[node];
+        bool answers = !member->offline && !member->unheard;
+
+        if (member->status == ROSTER_ACTIVE && member->raft == SERVICE_VOTER) {
+            helps |= member == leaver && answers;
+            others[answers] += member != leaver;
+        }
+    }
+    return others[0] + others[1] == 0 || (helps && others[1] <= others[0]);
+}
+
 static RosterKind
-on_departure(AuditMember *member, const AuditCommand *command)
+on_departure(Audit *audit, AuditMember *member, const AuditCommand *command)
 {
     bool removes = command->request->verb == ROSTER_REMOVE;
 
-    /* Only a voter may be refused, for the sake of the quorum. */
     if (member->status == ROSTER_ACTIVE) {
         member->removed = removes;
-        return when(command->status == SERVICE_OK || !member->votes,
-                    ROSTER_EVENT_LEAVING);
+        if (!removes && command->status != SERVICE_OK &&
+            command->request->node <= checks_node_count(audit->checks)) {
+            audit->nodes[command->request->node].agent.refused = true;
+        }
+        return when(!is_needed(audit, member), ROSTER_EVENT_LEAVING);
     }
     if (member->status == ROSTER_LEFT) {
         return when(removes, ROSTER_EVENT_REMOVED);
@@ -147,7 +168,7 @@ expect(Audit *audit, AuditMember *member, const AuditCommand *command)
         }
         member->last_id = request->id;
         return request->verb == ROSTER_LEAVE
-                   ? on_departure(member, command)
+                   ? on_departure(audit, member, command)
                    : on_heartbeat(audit, member, command);
     case ROSTER_APPROVE:
         return when(pending && !has_timed_out(audit, member, command,
@@ -165,16 +186,20 @@ expect(Audit *audit, AuditMember *member, const AuditCommand *command)
                         member->status != ROSTER_LEAVING,
                     ROSTER_EVENT_RESUMED);
     case ROSTER_REMOVE:
-        return on_departure(member, command);
+        return on_departure(audit, member, command);
     case ROSTER_FORGET:
         return when(member->status > ROSTER_LEAVING, ROSTER_EVENT_FORGOTTEN);
     case ROSTER_LEAD:
         return on_lead(audit, command);
     case ROSTER_FOUND:
+        member->raft = request->raft;
         member->votes = true;
         return when(node_set_has(&audit->founders, request->node),
                     ROSTER_EVENT_JOINED);
     case ROSTER_OBSERVE:
+        member->raft = request->raft;
+        member->swim = request->swim;
+        member->unheard = request->unheard;
         member->suspected =
             request->unheard || request->swim > PROBE_VIEW_ALIVE;
         return when(!member->votes && request->raft == SERVICE_VOTER &&
@@ -185,6 +210,7 @@ expect(Audit *audit, AuditMember *member, const AuditCommand *command)
             has_timed_out(audit, member, command, command->event.index != 0),
             pending ? ROSTER_EVENT_EXPIRED : ROSTER_EVENT_OFFLINE);
     case ROSTER_RELEASE:
+        member->raft = member->swim = member->unheard = 0;
         return when(member->status == ROSTER_LEAVING &&
                         !audit_raft_has(&audit->raft, request->node),
                     member->removed ? ROSTER_EVENT_REMOVED : ROSTER_EVENT_LEFT);
@@ -234,6 +260,7 @@ change(Audit *audit, AuditMember *member, const AuditCommand *command)
         audit->departed += member->status == ROSTER_LEAVING;
         member->status = statuses[kind];
         member->index = command->index;
+        member->joined = kind == ROSTER_EVENT_JOINED ? command->wall : 0;
         member->since = command->time;
         member->offline &= kind == ROSTER_EVENT_LEAVING;
         member->suspected &= member->status <= ROSTER_LEAVING;
@@ -305,6 +332,28 @@ on_refusal(Audit *audit, AuditMember *member, const RosterRequest *request)
     audit->refused++;
 }
 
+/* Returns true if @member is as an operator's @verb wants it. */
+static bool
+is_fulfilled(const AuditMember *member, RosterVerb verb)
+{
+    RosterStatus status = member->status;
+
+    switch (verb) {
+    case ROSTER_APPROVE:
+        return status == ROSTER_ACTIVE;
+    case ROSTER_REJECT:
+        return status == ROSTER_REJECTED;
+    case ROSTER_REMOVE:
+        return status == ROSTER_LEAVING || status == ROSTER_REMOVED;
+    case ROSTER_FORGET:
+        return status == ROSTER_UNKNOWN &&
+               (member->index | member->last_id) != 0;
+    default:
+        return status == ROSTER_ACTIVE || status == ROSTER_LEFT ||
+               (status == ROSTER_LEAVING && verb != ROSTER_RESUME);
+    }
+}
+
 /* Returns the check that an unexpected event of @kind violates. */
 static const char *
 check_of(const AuditMember *member, RosterKind kind)
@@ -351,6 +400,16 @@ audit_members_command(Audit *audit, const AuditCommand *command)
         change(audit, member, command);
     } else if (command->status == SERVICE_MISMATCH && by_operator) {
         on_refusal(audit, member, command->request);
+    }
+    if (by_operator && found == due &&
+        (command->status == SERVICE_OK) !=
+            is_fulfilled(member, command->request->verb)) {
+        checks_violate(
+            audit->checks, "member-answer", node,
+            "\"%s\" for node %u gets the answer \"%s\", but its status is %s",
+            roster_wire_verbs[command->request->verb], node,
+            service_wire_statuses[command->status],
+            roster_wire_statuses[member->status]);
     }
     audit_chart_note(audit, node);
 }

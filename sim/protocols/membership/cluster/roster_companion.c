@@ -130,6 +130,18 @@ static const CompanionCheck check_names[] = {
      "each change of a member and each new leader has one event, and there are "
      "no others",
      MANUAL},
+    {"member-answer",
+     "a list shows the members as they were at its place in the log, and a "
+     "command succeeds exactly if its aim is reached",
+     MANUAL},
+    {"member-request",
+     "a node asks to join, stay or leave as its settings say, once in each "
+     "member_heartbeat",
+     MANUAL},
+    {"member-settings",
+     "a node reports which new settings take effect, and the cluster follows "
+     "those of its leader",
+     MANUAL},
     {"event-once",
      "a subscriber processes each event once and in order, until it is told "
      "that its subscription has expired",
