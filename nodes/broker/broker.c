@@ -258,6 +258,9 @@ broker_resign(Broker *broker)
             broker_topic_remove(topic);
         }
     }
+    g_assert(broker->pending_size == 0 && broker->runs_size == 0);
+    g_assert(broker->welcomed == 0 && g_tree_nnodes(broker->producers) == 0 &&
+             g_hash_table_size(broker->instances) == 0);
     broker_group_sweep(broker);
     topic_sweep(&broker->memory, BROKER_WORK_MAX);
 }

@@ -203,6 +203,7 @@ apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
     broker_facts_entry(cluster->broker, index, true, entry->data);
     cluster->applied += entry->data.size;
     if (!cluster->raft->restoring) {
+        g_assert(cluster->restoring.entries.length == 0);
         apply_entry(cluster, entry);
         return;
     }
@@ -324,6 +325,7 @@ restore_later(void *self, GByteArray *file, Slice bytes, uint64_t expected)
 static void
 free_old_topic(BrokerCluster *cluster, BrokerTopic *topic)
 {
+    g_assert(!topic->open && topic->groups->len == 0 && topic->replies == 0);
     if (cluster->snapshot != NULL) {
         broker_snapshot_preserve(cluster->snapshot, topic, UINT64_MAX);
     }
@@ -362,6 +364,7 @@ restore_piece(BrokerCluster *cluster, uint64_t most)
     BrokerTopic *topic;
     Slice record;
 
+    g_assert(!broker->serving);
     for (; broker->request_work < most; broker->request_work += RESTORE_WORK) {
         topic = ladder_item(g_tree_upper_bound(
             broker->topics,
@@ -619,6 +622,7 @@ broker_cluster_propose(BrokerCluster *cluster, const TopicRecord *record)
     size_t size = topic_record_head(record, head);
     Bytes *data = bytes_new(size + record->frames.size);
 
+    g_assert(cluster->broker->serving && !cluster->raft->restoring);
     memcpy(data->data, head, size);
     if (record->frames.size > 0) {
         memcpy(data->data + size, record->frames.data, record->frames.size);
@@ -683,6 +687,7 @@ broker_cluster_send(BrokerCluster *cluster, NodeId to, BrokerPacket packet)
     uint8_t *head = effects_alloc(fx, broker_packet_head_max(&packet));
     Slice parts[2] = {[1] = turn_keep(&cluster->broker->turn, packet.body)};
 
+    g_assert(to != 0 && to != cluster->raft->self);
     packet.tag = tag_of(&packet);
     parts[0] = slice_sub(slice_of(head, broker_packet_head(&packet, head)),
                          FRAME_HEADER, SIZE_MAX);

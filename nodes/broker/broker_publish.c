@@ -71,6 +71,8 @@ audit(const Offer *offer, uint64_t count, const char *outcome)
 static void
 refuse(Offer *offer)
 {
+    g_assert(offer->status > BROKER_DUPLICATE);
+    g_assert(offer->count > 0 && offer->count <= offer->packet->count);
     if (is_audited(offer)) {
         audit(offer, offer->count,
               turn_text(offer->turn, "refused: %s", offer->refusal));
@@ -260,11 +262,14 @@ confirm(Offer *offer, uint64_t count, BrokerStatus status)
                                   ? packet->body
                                   : topic_frames_take(&packet->body, count)};
 
+    g_assert(count > 0 && count <= offer->count && count <= packet->count);
+    g_assert(offer->level >= MAX(packet->level, BROKER_RECEIVED));
     if (status == BROKER_DUPLICATE) {
         SOMETIMES(offer->turn->fx, BROKER_DUPLICATE);
         BROKER_COUNT(offer->topic, client, duplicates, count);
     } else {
         broker_topic_propose(offer->topic, &record);
+        g_assert(record.offset + count == offer->topic->end);
         BROKER_COUNT(offer->topic, client, published, count);
         BROKER_COUNT(offer->topic, client, published_bytes,
                      record.frames.size - count * TOPIC_FRAME_HEADER);
@@ -315,6 +320,9 @@ consider(Offer *offer)
     }
     valid = count_valid(offer, room.count);
     if (valid > 0) {
+        g_assert(offer->topic->settings.when_full.chosen == BROKER_SPILL ||
+                 broker_room_backlog(offer->topic) + valid <=
+                     offer->topic->settings.buffer_size);
         confirm(offer, valid, BROKER_OK);
     }
     offer->count = 1; /* an invalid message is refused alone */
@@ -324,6 +332,7 @@ consider(Offer *offer)
 BrokerTopic *
 broker_publish(BrokerClient *client, BrokerPacket *packet, SimTime received)
 {
+    g_assert(client->welcomed && client->producer != 0);
     while (packet->count > 0 && packet->round >= client->refusals &&
            !client->closed && !client->broker->stopping &&
            !broker_postpones(client)) {

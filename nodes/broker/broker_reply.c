@@ -36,6 +36,7 @@ pop(BrokerClient *client)
     g_autofree Reply *reply = g_queue_pop_head(&client->replies);
 
     if (reply->topic != NULL) {
+        g_assert(reply->topic->replies > 0);
         reply->topic->replies--;
     }
     slice_drop(&reply->packet.body);

@@ -137,6 +137,7 @@ restore(BrokerGroup *group, const Position *position)
     const BrokerTopic *topic = group->topic;
     uint64_t end = 0;
 
+    g_assert(broker_group_is_private(group) && group->members->len == 1);
     if (position == NULL || position->epoch != topic->stored->epoch ||
         position->done->len == 0) {
         return;
@@ -165,6 +166,8 @@ join(BrokerClient *client, BrokerTopic *topic)
     BrokerGroup *group = broker_group_find(topic, name);
     bool existed = group != NULL;
 
+    g_assert(topic->open && !client->closed);
+    g_assert(!existed || !group->deleting);
     if (!existed) {
         uint64_t start = start_of(client, topic);
 
@@ -403,6 +406,7 @@ begin(BrokerClient *client, const BrokerPacket *packet)
         subscription->start = BROKER_START_OFFSET;
         subscription->offset = 0;
     }
+    g_assert(client->subscription == NULL && client->producer == 0);
     client->subscription = subscription;
     broker_pattern_rewind(client);
     broker_pattern_add_client(client);
@@ -445,6 +449,7 @@ broker_subscribe_confirm(BrokerClient *client)
 {
     BrokerSubscription *subscription = client->subscription;
 
+    g_assert(!subscription->confirmed && subscription->last_tag == 0);
     subscription->confirmed = true;
     for (unsigned i = 0; i < subscription->members->len; i++) {
         broker_dispatch_tell(subscription->members->pdata[i]);
@@ -532,6 +537,8 @@ leave_group(BrokerMember *member)
     const BrokerClient *client = member->client;
     BrokerGroup *group = member->group;
 
+    g_assert(client->closed);
+    g_assert(client->subscription->unacked == 0 || BUG(BROKER_UNACKED_STUCK));
     broker_group_remove_member(member);
     broker_facts_group(group, client, BROKER_GROUP_LEFT);
     group->topic->used = client->broker->turn.now;
@@ -548,6 +555,7 @@ broker_subscribe_leave(BrokerClient *client)
     GPtrArray *members = subscription->members;
     Broker *broker = client->broker;
 
+    g_assert(broker->serving && subscription->left <= members->len);
     for (; broker->request_work < BROKER_WORK_MAX;
          broker->request_work += LEAVE_WORK) {
         if (!BUG(BROKER_UNACKED_STUCK) && broker_settle_take_back(client)) {

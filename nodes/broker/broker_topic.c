@@ -217,6 +217,7 @@ broker_topic_adopt(void *user, Journal *journal, const TopicRecord *record)
 void
 broker_topic_close(BrokerTopic *topic)
 {
+    g_assert(topic->replies == 0 && topic->confirming.length == 0);
     if (topic->applied < topic->proposed) {
         SOMETIMES(topic->broker->turn.fx, BROKER_RESIGNED_PENDING);
     }
@@ -552,6 +553,8 @@ broker_topic_work(BrokerTopic *topic)
     if (topic->deleting && finish_deleting(topic)) {
         return;
     }
+    g_assert(topic->pending_size <= topic->broker->pending_size);
+    g_assert(topic->runs_size <= topic->broker->runs_size);
     turn->thorough |= topic->overdue;
     if (!topic->open && !topic->deleting && topic->broker->serving &&
         topic->applied == topic->proposed) {

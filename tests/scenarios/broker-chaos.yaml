@@ -53,10 +53,12 @@ clients:
   - count: 2
     program: consumer
     config: {topics: jobs, acks: {choose: [single, cumulative, shuffled]}, prefetch: {choose: ["2", "16"]},
-             processing: "0..4 ms", nack: "5%", nack_delay: {choose: ["0 ms", "0..100 ms"]},
+             processing: "0..4 ms", nack: "5%", nack_delay: {choose: ["0 ms", "0..100 ms", "0..800 ms"]},
              poison: "3%", on_poison: {choose: [nack, reject, crash]}, downtime: "5..50 ms",
              crash_every: "3 s", vanish_every: "4 s", leave_every: "3 s",
-             stall_every: "2 s", stall: "50..400 ms", calm: "4 s", backoff: "100 ms"}
+             # In the second range, acknowledgements race with ack_timeout.
+             stall_every: "2 s", stall: {choose: ["50..400 ms", "145..200 ms"]},
+             calm: "4 s", backoff: "100 ms"}
   - program: consumer
     config: {topics: "news.* dead.>", group: archive, from: oldest, acks: cumulative,
              leave_every: "2 s", calm: "4 s", backoff: "100 ms"}
@@ -67,6 +69,7 @@ clients:
   - program: consumer
     config: {topics: "news.>", acks: {choose: [single, cumulative, shuffled]}, prefetch: 16,
              processing: "0..4 ms", nack: "3%", nack_delay: "0..300 ms", backoff: "100 ms"}
+  - {program: lister, stop: "5 s", config: {downtime: "0.1..1 s", backoff: "100 ms"}}
 
 faults:
   stop: "4 s"

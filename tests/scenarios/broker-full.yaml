@@ -47,6 +47,7 @@ clients:
   - program: consumer
     config: {topics: "block reject drop spill", group: workers, acks: {choose: [none, cumulative, shuffled]},
              stall_every: "1 s", stall: "100..600 ms", crash_every: "2 s", calm: "3 s", backoff: "100 ms"}
+  - {program: lister, stop: "5 s", config: {downtime: "0.1..1 s", backoff: "100 ms"}}
 
 faults:
   stop: "3 s"

@@ -40,6 +40,7 @@ clients:
   - program: consumer
     config: {topics: "news.>", acks: {choose: [none, single]},
              stall_every: "1 s", stall: "50..400 ms", calm: "4 s", backoff: "100 ms"}
+  - {program: lister, stop: "5 s", config: {pattern: "news.*", downtime: "0.1..1 s", backoff: "100 ms"}}
 
 faults:
   stop: "4 s"

@@ -3,6 +3,7 @@
 #include "sim/protocols/broker/broker_companion.h"
 
 #include "nodes/broker/traffic/traffic_consumer.h"
+#include "nodes/broker/traffic/traffic_lister.h"
 #include "nodes/broker/traffic/traffic_producer.h"
 #include "sim/protocols/broker/message_checks.h"
 #include "sim/scenario/manual/scenario_manual.h"
@@ -13,6 +14,10 @@ static const CompanionClient clients[] = {{.name = "producer",
                                            .own_loop = true},
                                           {.name = "consumer",
                                            .program = &traffic_consumer_program,
+                                           .needs = "broker",
+                                           .own_loop = true},
+                                          {.name = "lister",
+                                           .program = &traffic_lister_program,
                                            .needs = "broker",
                                            .own_loop = true},
                                           {0}};
@@ -54,7 +59,9 @@ static const ScenarioManualSettings shared_settings = {
         "order and time, its deliveries and its acknowledgements (`seedbed "
         "list checks`). expect.drained_within checks that it arrives in the "
         "end. Both programs connect at clients[].start, give up an attempt "
-        "after clients[].timeout, and have these keys of clients[].config.",
+        "after clients[].timeout, and have these keys of clients[].config. "
+        "So does the client program lister. It lists the topics that match its "
+        "key pattern, or all, and does so again after each downtime.",
     .count = TRAFFIC_KEYS,
     .keys = shared_keys,
     .next = &producer_settings};

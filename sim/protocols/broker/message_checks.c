@@ -162,12 +162,15 @@ on_broker_input(Tracker *tracker, const Record *record)
     if (input->kind == INPUT_START) {
         node->tenure = NULL;
         node->halted = false;
+        node->stop_by = SIM_NEVER;
         tracker_topic_configure(tracker, slice_text(record->config));
     } else if (input->kind == INPUT_CONFIG) {
         tracker_topic_configure(tracker, input->config.bytes);
         LADDER_EACH (at, node->links) {
             tracker_delivery_reload(tracker, ladder_item(at));
         }
+    } else if (input->kind == INPUT_STOP && node->stop_by == SIM_NEVER) {
+        node->stop_by = input->now + node->settings->drain_timeout;
     } else if (input->kind == INPUT_MEMORY) {
         tracker->memory_limit =
             MIN(tracker->memory_limit, input->memory.budget / 2);
@@ -236,7 +239,7 @@ observe(void *family, const Record *record)
         const Effect *effect = &record->fx->items[i];
 
         if (effect->kind == EFFECT_HALT && effect->after == 0) {
-            break;
+            return;
         }
         if (of_node && effect->kind == EFFECT_PROBE) {
             on_broker_probe(tracker, effect);
@@ -247,6 +250,9 @@ observe(void *family, const Record *record)
         } else {
             tracker_client_effect(tracker, id, effect);
         }
+    }
+    if (of_node) {
+        tracker_limits_step(tracker);
     }
 }
 

@@ -57,6 +57,7 @@ tracker_link_free(void *item)
     g_hash_table_unref(link->names);
     g_array_unref(link->tags);
     g_queue_clear_full(&link->settles, g_free);
+    g_free(link->list);
     g_free(link);
 }
 
@@ -102,6 +103,8 @@ on_welcome(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
     }
     link->tenure = node->tenure;
     link->timeout = packet->timeout;
+    link->silence = packet->silence;
+    link->window = packet->size;
     /* The client numbers its streams, and a HELLO may come late. */
     if (client->link == NULL || client->link->id < link->id) {
         client->link = link;
@@ -116,8 +119,16 @@ from_broker(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
     if (packet->kind == BROKER_WELCOME) {
         on_welcome(tracker, link, packet);
     }
-    switch (link->tenure != NULL ? packet->kind : 0) {
+    if (link->tenure == NULL) {
+        return;
+    }
+    tracker_limits_sent(tracker, link, packet);
+    switch (packet->kind) {
+    case BROKER_LISTED:
+        tracker_list_row(tracker, link, packet);
+        break;
     case BROKER_CONFIRM:
+        link->tenure->unanswered -= packet->count;
         tracker_log_confirm(tracker, link, packet);
         break;
     case BROKER_SUBSCRIBED:
@@ -180,7 +191,16 @@ from_client(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
         link->attempt = packet->round;
         link->producer = packet->producer;
         break;
+    case BROKER_LIST:
+        tracker_list_asked(link, packet);
+        break;
+    case BROKER_CREDIT:
+        link->unread -= MIN(link->unread, packet->size);
+        break;
     case BROKER_PUBLISH:
+        if (link->tenure != NULL) {
+            link->tenure->unanswered += packet->count;
+        }
         tracker_log_publish(tracker, link, packet);
         break;
     case BROKER_POSITION:
@@ -199,9 +219,11 @@ from_client(Tracker *tracker, TrackedLink *link, const BrokerPacket *packet)
         on_subscribe(link, packet);
         break;
     case BROKER_RESUME:
+        link->settled = tracker->input->now;
         link->expired = packet->tag == link->expired ? 0 : link->expired;
         break;
     case BROKER_SETTLE:
+        link->settled = tracker->input->now;
         tracker_delivery_settle(tracker, link, packet);
         break;
     case BROKER_BYE:
@@ -247,7 +269,7 @@ tracker_link_input(Tracker *tracker)
         }
     } else if (input->kind == INPUT_MESSAGE &&
                (link = ladder_find(node->links, input->message.link)) != NULL) {
-        link->heard = input->now;
+        link->heard = link->received = input->now;
         feed(tracker, link, &link->in, input->message.bytes, from_client);
     }
 }

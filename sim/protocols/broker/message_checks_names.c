@@ -87,6 +87,14 @@ const CompanionCheck tracker_names[] = {
      "the broker's packets are well formed, and their tags and counts are "
      "right",
      "broker.proto"},
+    {"broker-list",
+     "a list has each topic and named group once, with its offsets, consumers "
+     "and backlog",
+     "broker.proto"},
+    {"broker-limits",
+     "the broker keeps its time-outs and windows, and refuses or dismisses no "
+     "client within its limits",
+     "seedbed-broker(7), SETTINGS OF THE BROKER"},
     {"client-library",
      "an application gets what the broker has sent, and the broker gets what "
      "the application has decided",

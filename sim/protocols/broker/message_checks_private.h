@@ -19,7 +19,8 @@ typedef struct Tenure {
     uint64_t term;
     SimTime replaced; /* when a later leader began to serve, or SIM_NEVER */
     bool ended, power_lost;
-    GHashTable *logs; /* TrackedLog by TrackedTopic */
+    uint64_t unanswered; /* messages that it has got, but not answered */
+    GHashTable *logs;    /* TrackedLog by TrackedTopic */
 } Tenure;
 
 /* A broker has said that a message has reached a level. */
@@ -42,7 +43,8 @@ typedef struct TrackedTopic {
     uint64_t ack_timeout, dedup_window, deliveries_min, deliveries_max;
     uint64_t buffer_size, buffer_bytes, retention_size, retention_age,
         slow_timeout;
-    bool drops, fans_out, queues;
+    uint64_t ack_timeout_max;
+    bool drops, rejects, fans_out, queues;
 } TrackedTopic;
 
 /* In a topic with dead letters, it exists once it may become one. */
@@ -144,6 +146,12 @@ typedef struct TrackedRange {
     uint64_t epoch, offset, end;
 } TrackedRange;
 
+/* A page of a list, and its last row so far. */
+typedef struct TrackedList {
+    char pattern[TOPIC_NAME_SIZE], topic[TOPIC_NAME_SIZE],
+        group[TOPIC_NAME_SIZE];
+} TrackedList;
+
 /* A connection, as the broker's end sees it. */
 struct TrackedLink {
     LinkId id;
@@ -164,8 +172,14 @@ struct TrackedLink {
     GHashTable *names; /* of the groups that it has joined, by TrackedTopic */
     GArray *tags;      /* TrackedTag; tag 1 is first */
     unsigned first_open;
-    uint64_t expired; /* the tag of an EXPIRED that awaits RESUME, or 0 */
-    GQueue settles;   /* that have no answer yet */
+    uint64_t expired;  /* the tag of an EXPIRED that awaits RESUME, or 0 */
+    GQueue settles;    /* that have no answer yet */
+    TrackedList *list; /* NULL unless a LIST awaits its end */
+    uint64_t silence, window; /* as in WELCOME */
+    uint64_t unread;          /* a lower bound of the bytes without a CREDIT */
+    /* The last packet in each direction, and the last SETTLE or RESUME, on the broker's clock. */
+    SimTime sent, received, settled;
+    bool explained; /* the last packet said why the client waits */
 };
 
 enum {
@@ -197,6 +211,7 @@ typedef struct TrackedNode {
     GTree *links;          /* a ladder of the open ones */
     GHashTable *in_memory; /* each TrackedTopic that it made without a log */
     SimTime wall;
+    SimTime stop_by; /* on its clock; SIM_NEVER unless it stops */
     bool halted;
 } TrackedNode;
 
@@ -388,6 +403,17 @@ uint8_t *tracker_client_flags(const Tracker *tracker, NodeId id,
  * above NODE_ID_MAX. */
 NodeId tracker_client_id(Tracker *tracker, NodeId host, unsigned connection);
 void tracker_client_clear(void *client);
+
+/* message_checks_list.c */
+void tracker_list_asked(TrackedLink *link, const BrokerPacket *packet);
+void tracker_list_row(Tracker *tracker, TrackedLink *link,
+                      const BrokerPacket *row);
+
+/* message_checks_limits.c */
+void tracker_limits_sent(Tracker *tracker, TrackedLink *link,
+                         const BrokerPacket *packet);
+/* Call it after the effects of a broker's step. */
+void tracker_limits_step(Tracker *tracker);
 
 /* message_checks_idle.c */
 void tracker_idle_tell(const Tracker *tracker);

@@ -27,6 +27,8 @@ widen(const Tracker *tracker, TrackedTopic *topic, const BrokerSettings *all)
     lower(&topic->retention_age, own.retention_age);
     lower(&topic->slow_timeout, own.slow_consumer_timeout ?: UINT64_MAX);
     topic->deliveries_max = MAX(topic->deliveries_max, deliveries);
+    topic->ack_timeout_max = MAX(topic->ack_timeout_max, own.ack_timeout);
+    topic->rejects |= own.when_full.chosen == BROKER_REJECT_NEW;
     topic->drops |= own.when_full.chosen == BROKER_DROP_OLDEST;
     topic->fans_out |= own.routing.chosen == BROKER_FANOUT;
     topic->queues |= own.routing.chosen == BROKER_QUEUE;
