@@ -22,7 +22,8 @@ demand(Tracker *tracker, TrackedPlace at, const char *what, uint64_t found,
     }
 }
 
-/* Returns the log that the broker of @link certainly has, or NULL. An idle topic in memory may have ended. */
+/* Returns the log that the broker of @link certainly has, or NULL. An idle
+ * topic in memory may have ended. */
 static const TrackedLog *
 known_log(const Tracker *tracker, const TrackedLink *link,
           const TrackedTopic *topic)
@@ -36,7 +37,8 @@ known_log(const Tracker *tracker, const TrackedLink *link,
                : NULL;
 }
 
-/* Counts the consumers of @topic in the group @name, or in all if that is empty. */
+/* Counts the consumers of @topic in the group @name, or in all if that is
+ * empty. */
 static Bounds
 count_consumers(const Tracker *tracker, const TrackedTopic *topic,
                 const char *name)
@@ -162,7 +164,8 @@ compare(const char *topic, const char *group, const char *other_topic,
     return strcmp(topic, other_topic) ?: strcmp(group, other_group);
 }
 
-/* No row may be missing between the last one and that of @next and @name. @next is NULL at the end of the list. */
+/* No row may be missing between the last one and that of @next and @name. @next
+ * is NULL at the end of the list. */
 static void
 judge_gap(Tracker *tracker, const TrackedLink *link, const TrackedTopic *next,
           const char *name)

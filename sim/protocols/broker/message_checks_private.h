@@ -177,7 +177,8 @@ struct TrackedLink {
     TrackedList *list; /* NULL unless a LIST awaits its end */
     uint64_t silence, window; /* as in WELCOME */
     uint64_t unread;          /* a lower bound of the bytes without a CREDIT */
-    /* The last packet in each direction, and the last SETTLE or RESUME, on the broker's clock. */
+    /* The last packet in each direction, and the last SETTLE or RESUME, on the
+     * broker's clock. */
     SimTime sent, received, settled;
     bool explained; /* the last packet said why the client waits */
 };

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Compares the answers to submit, list and get, as they reach a client, with the model
- * at their place in the log. */
+/* Compares the answers to submit, list and get, as they reach a client, with
+ * the model at their place in the log. */
 #include "nodes/hash.h"
 #include "sim/protocols/scheduler/task_checks_private.h"
 
@@ -193,7 +193,8 @@ ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
     }
 }
 
-/* Returns true if @task has a time for each thing that has happened to it, and a cause for a failure or its end. */
+/* Returns true if @task has a time for each thing that has happened to it, and
+ * a cause for a failure or its end. */
 static bool
 has_times(const Task *task)
 {

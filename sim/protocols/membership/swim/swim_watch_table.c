@@ -66,7 +66,8 @@ renew(SwimWatchStep *step, SwimWatchRow *row)
 {
     SwimWatchMember *member = step->member;
 
-    /* Its own news is about itself, from a timer, or about a member that it admits. */
+    /* Its own news is about itself, from a timer, or about a member that it
+     * admits. */
     if (member->settings.multicast &&
         (row->known.member == member->name || step->heard.kind == 0 ||
          (step->heard.kind == SWIM_EXCHANGE &&
