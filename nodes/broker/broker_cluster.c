@@ -106,6 +106,9 @@ apply_record(BrokerCluster *cluster, const TopicRecord *record)
     if (topic == NULL) {
         topic = broker_topic_new(broker, name, true);
     }
+    /* A snapshot replaces all older topics. */
+    g_assert(topic->number > cluster->restoring.newest ||
+             cluster->restoring.keeps_patterns);
     if (cluster->snapshot != NULL) {
         broker_snapshot_preserve(
             cluster->snapshot, topic,

@@ -34,7 +34,7 @@ my %protocols = (
     swim => ['swim-*', 'membership/swim/*.c'],
     cluster => ['{members,cluster}-*', 'membership/cluster/*.c'],
     scheduler => ['{tasks,cluster-lifecycle,cluster-state}-*', 'scheduler/{,executor/}*.c'],
-    broker => ['broker*', qw(broker/*.c broker/topics/*.c)],
+    broker => ['{broker,mycelium}*', qw(broker/*.c broker/topics/*.c)],
     platform => ['platform/{swarm,gateway,locks,settlement,experiment-lifecycle,*-contract}',
                  '{platform,declared,tables}/*.c'],
     echo => ['echo-*', 'examples/echo/echo.c']);

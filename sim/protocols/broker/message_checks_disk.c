@@ -130,6 +130,26 @@ release_old_slot(const TrackedMessage *message, uint64_t offset)
     }
 }
 
+/* If an earlier entry is damaged, a restart takes the topic's end from
+ * @entry. */
+static void
+judge_end(Tracker *tracker, const TrackedTopic *topic,
+          const JournalEntry *entry)
+{
+    const Tenure *tenure = tracker->nodes[tracker->node].tenure;
+    const TrackedLog *log =
+        tenure != NULL ? g_hash_table_lookup(tenure->logs, topic) : NULL;
+
+    if (log != NULL && log == topic->durable && !tracker->flipped &&
+        entry->record.kind == TOPIC_BATCH && entry->end < log->visible &&
+        entry->record.offset >= log->visible) {
+        tracker_violate(tracker, "damage-contained",
+                        (TrackedPlace){topic, .offset = entry->end},
+                        "the log says that the topic ends here, so damage "
+                        "could make it use an offset twice");
+    }
+}
+
 static void
 on_write(Tracker *tracker, File *file, const Effect *effect)
 {
@@ -161,6 +181,16 @@ on_write(Tracker *tracker, File *file, const Effect *effect)
             entry.floor = record->floor;
             entry.producer = record->producer;
             entry.sequence = record->sequence;
+            judge_end(tracker, entry.topic, &found);
+        } else if (record->kind == TOPIC_PRODUCER &&
+                   tracker_client_message(tracker, record->producer,
+                                          record->sequence) == NULL) {
+            tracker_violate(
+                tracker, "message-duplicate",
+                (TrackedPlace){tracker_topic(tracker, record->topic),
+                               .offset = TRACKED_NOWHERE},
+                "the log remembers a sequence number that no producer has "
+                "used");
         }
         g_array_append_val(file->entries, entry);
         for (uint64_t i = 0;
