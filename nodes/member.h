@@ -30,6 +30,12 @@ typedef struct MemberProtocol {
     void (*free)(void *self);
 } MemberProtocol;
 
+/* Tells a power loss before the first SYNC from a wiped disk. In the simulator,
+ * a missing file whose name ends like this reads as empty until a SYNC of the
+ * protocol has succeeded, in any incarnation. Afterwards the READ fails with
+ * ENOENT. A live host instead counts the first start only after a SYNC. */
+#define MEMBER_NEVER_SYNCED "-never-synced"
+
 #define MEMBER_TIMER_BITS 48
 #define MEMBER_TOKEN_BITS 56
 

@@ -5,9 +5,11 @@
  * follower. */
 #include "nodes/raft/raft_recovery.h"
 
+#include <errno.h>
 #include <string.h>
 
 #include "nodes/bugs.h"
+#include "nodes/member.h"
 #include "nodes/probes.h"
 #include "nodes/raft/raft_election.h"
 #include "nodes/raft/raft_install.h"
@@ -19,6 +21,7 @@
 
 typedef enum Stage {
     READ_VOTE,
+    READ_NEVER_SYNCED,
     READ_SNAPSHOT,
     READ_HEADERS,
     READ_LOG,
@@ -82,6 +85,7 @@ static void remove_now(const RaftRecovery *recovery, Effects *fx);
 static void sync_all(Raft *raft, Effects *fx);
 static void refuse(Raft *raft, uint64_t offset, const char *reason,
                    Effects *fx);
+static void check_blank(Raft *raft, Effects *fx);
 static void refuse_blank(Raft *raft, Effects *fx);
 static int file_cmp(gconstpointer a, gconstpointer b);
 static uint64_t limit_of(const RaftRecovery *recovery, unsigned number);
@@ -105,7 +109,7 @@ raft_recovery_begin(Raft *raft, const Input *input, Effects *fx)
     }
     recovery->stage = READ_VOTE;
     if (!recovery->has_vote_file && !recovery->first_start) {
-        refuse_blank(raft, fx);
+        check_blank(raft, fx);
     } else if (recovery->has_vote_file) {
         recovery->token = raft_token(raft);
         effects_read(fx, recovery->token, RAFT_VOTE_FILE, 0,
@@ -127,6 +131,10 @@ raft_recovery_read(Raft *raft, const Input *input, Effects *fx)
         raft_strange(raft, raft->self, RAFT_STRANGE_INPUT, fx);
         return;
     }
+    if (recovery->stage == READ_NEVER_SYNCED && input->read.error == ENOENT) {
+        refuse_blank(raft, fx);
+        return;
+    }
     if (input->read.error != 0) {
         raft_halt(raft, "raft: cannot read what was stored", fx);
         return;
@@ -143,9 +151,12 @@ raft_recovery_read(Raft *raft, const Input *input, Effects *fx)
             return;
         }
         if (raft->vote_counter == 0 && !recovery->first_start) {
-            refuse_blank(raft, fx);
+            check_blank(raft, fx);
             return;
         }
+        recovery->stage = READ_SNAPSHOT;
+        break;
+    case READ_NEVER_SYNCED:
         recovery->stage = READ_SNAPSHOT;
         break;
     case READ_SNAPSHOT:
@@ -681,10 +692,23 @@ refuse(Raft *raft, uint64_t offset, const char *reason, Effects *fx)
     raft_halt(raft, reason, fx);
 }
 
-/* Refuses to start without a vote file if this is not the first start. The disk
- * was wiped or replaced, or a simulated node lost power before its very first
- * SYNC was done. The node cannot tell which, nor what it once promised. So it
- * must not promise anything again. */
+/* Handles a later start without term and vote. A node sends nothing before its
+ * first SYNC is done, so it may begin anew if no SYNC ever was. A live host
+ * does not count such a start. */
+static void
+check_blank(Raft *raft, Effects *fx)
+{
+    if (raft->host != NULL) {
+        refuse_blank(raft, fx);
+        return;
+    }
+    raft->recovery->stage = READ_NEVER_SYNCED;
+    raft->recovery->token = raft_token(raft);
+    effects_read(fx, raft->recovery->token, "raft" MEMBER_NEVER_SYNCED, 0, 1);
+}
+
+/* Refuses to start with a disk that was wiped or replaced. The node cannot tell
+ * what it once promised. So it must not promise anything again. */
 static void
 refuse_blank(Raft *raft, Effects *fx)
 {

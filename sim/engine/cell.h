@@ -104,7 +104,8 @@ typedef struct CellLink {
 typedef struct CellDiskOperation {
     uint64_t id;
     Token token;
-    EventKind kind; /* of the event at its end */
+    EventKind kind;    /* of the event at its end */
+    bool never_synced; /* a READ that succeeds by MEMBER_NEVER_SYNCED */
     SimTime due;
     SimTime extra; /* the part of its time that faults add */
 } CellDiskOperation;
@@ -200,6 +201,7 @@ typedef struct Cell {
     /* The latest SYNC of each channel. nodes/member.h puts the channel into a
      * token. */
     Token issued[CHANNEL_MAX + 1];
+    uint64_t synced_channels; /* bit n: a SYNC of channel n has succeeded */
     uint64_t next_disk_operation;
     /* Indexed by peer / CELL_LINK_BLOCK, then by the remainder. NULL: not used
      * yet. */

@@ -2,15 +2,25 @@
 /* Ends SYNCs and READs, and makes the inputs for the program. */
 #include "sim/engine/cell_private.h"
 
+#include <errno.h>
 #include <string.h>
 
+#include "nodes/member.h"
 #include "sim/disk/disk_names.h"
 
-static void start(Cell *cell, EventKind kind, Token token, SimTime due,
-                  uint64_t seq);
+static CellDiskOperation *start(Cell *cell, EventKind kind, Token token,
+                                SimTime due, uint64_t seq);
 static void emit(Cell *cell, const CellDiskOperation *operation, uint64_t seq);
 static SimTime hasten(Cell *cell, SimTime now, SimTime extra);
-static bool finish(Cell *cell, const Event *event);
+static bool finish(Cell *cell, const Event *event,
+                   CellDiskOperation *operation);
+
+/* nodes/member.h puts the channel into a token. */
+static uint64_t
+channel_bit(Token token)
+{
+    return UINT64_C(1) << (token >> 56 & CHANNEL_MAX);
+}
 
 void
 cell_disk_start_sync(Cell *cell, const Effect *effect, uint64_t seq)
@@ -44,7 +54,9 @@ cell_disk_start_read(Cell *cell, const Effect *effect, uint64_t seq)
     }
     due = disk_read(cell->disk, cell->now, cell->next_disk_operation,
                     effect->disk.file, effect->disk.offset, effect->disk.size);
-    start(cell, EVENT_READ, effect->disk.token, due, seq);
+    start(cell, EVENT_READ, effect->disk.token, due, seq)->never_synced =
+        (cell->synced_channels & channel_bit(effect->disk.token)) == 0 &&
+        g_str_has_suffix(effect->disk.file, MEMBER_NEVER_SYNCED);
 }
 
 /* Returns a copy of @text that lives as long as the effects. */
@@ -83,7 +95,8 @@ cell_disk_name_paths(Cell *cell, Fact *fact)
     }
 }
 
-static void
+/* Returns the new operation, which is valid until the next begins or ends. */
+static CellDiskOperation *
 start(Cell *cell, EventKind kind, Token token, SimTime due, uint64_t seq)
 {
     CellDiskOperation operation = {
@@ -97,6 +110,8 @@ start(Cell *cell, EventKind kind, Token token, SimTime due, uint64_t seq)
     g_assert(cell->up && cell->disk != NULL);
     g_array_append_val(cell->operations, operation);
     emit(cell, &operation, seq);
+    return &g_array_index(cell->operations, CellDiskOperation,
+                          cell->operations->len - 1);
 }
 
 static void
@@ -165,10 +180,11 @@ hasten(Cell *cell, SimTime now, SimTime extra)
 bool
 cell_disk_synced(Cell *cell, const Event *event)
 {
+    CellDiskOperation operation;
     bool durable = false;
     int error;
 
-    if (!finish(cell, event)) {
+    if (!finish(cell, event, &operation)) {
         return false;
     }
     error = disk_sync_done(cell->disk, event->a, &durable);
@@ -179,6 +195,8 @@ cell_disk_synced(Cell *cell, const Event *event)
     }
     if (error != 0) {
         g_array_append_val(cell->failed_tokens, event->b);
+    } else {
+        cell->synced_channels |= channel_bit(event->b);
     }
     cell_effects_release(cell, event->b, error == 0);
     if (cell->up) { /* no HALT waited for it */
@@ -194,16 +212,18 @@ cell_disk_synced(Cell *cell, const Event *event)
 bool
 cell_disk_read(Cell *cell, const Event *event)
 {
+    CellDiskOperation operation;
     Bytes *bytes = NULL;
     int error;
 
-    if (!finish(cell, event)) {
+    if (!finish(cell, event, &operation)) {
         return false;
     }
     error = disk_read_done(cell->disk, event->a, &bytes);
     cell->out->input.kind = INPUT_READ;
     cell->out->input.read.token = event->b;
-    cell->out->input.read.error = error;
+    cell->out->input.read.error =
+        error == ENOENT && operation.never_synced ? 0 : error;
     cell->out->input.read.bytes = slice_of(NULL, 0);
     if (bytes != NULL) {
         cell->out->input.read.bytes = slice_bytes(bytes);
@@ -213,10 +233,11 @@ cell_disk_read(Cell *cell, const Event *event)
     return true;
 }
 
-/* Returns false if the process that asked is gone, or if it already got the
- * answer because the disk became faster. */
+/* Ends the operation of @event and copies it to @operation. Returns false if
+ * the process that asked is gone, or if it already got the answer because the
+ * disk became faster. */
 static bool
-finish(Cell *cell, const Event *event)
+finish(Cell *cell, const Event *event, CellDiskOperation *operation)
 {
     g_assert(event->c <= cell->incarnation);
     g_assert(event->a < cell->next_disk_operation);
@@ -226,6 +247,7 @@ finish(Cell *cell, const Event *event)
     for (unsigned i = 0; i < cell->operations->len; i++) {
         if (g_array_index(cell->operations, CellDiskOperation, i).id ==
             event->a) {
+            *operation = g_array_index(cell->operations, CellDiskOperation, i);
             g_array_remove_index(cell->operations, i);
             return true;
         }

@@ -80,7 +80,6 @@ clients:
   - {program: lister, stop: "5 s", timeout: "200 ms", config: {downtime: "0.1..1 s", backoff: "100 ms"}}
 
 faults:
-  # Raft refuses to start again if it loses power before its first sync.
   start: "50 ms"
   stop: "4 s"
   swarm: {on: "70%", strength: "0.5..2"}

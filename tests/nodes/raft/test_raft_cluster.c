@@ -268,8 +268,7 @@ chaos(uint64_t seed, unsigned count, const char *config)
     bool down[RAFT_NET_NODES_MAX + 1] = {false};
     unsigned written = 0;
 
-    /* A node that loses power before its very first SYNC has ended never
-     * returns. */
+    /* This host lacks MEMBER_NEVER_SYNCED, so the first SYNCs must end. */
     raft_net_run(net, 10 * SIM_MS);
     raft_net_trouble(net, 10);
     for (unsigned round = 0; round < 150; round++) {

@@ -3,7 +3,7 @@ UNIT_TESTS += %D%/test_kv_workload
 UNIT_TESTS += %D%/test_other_client
 UNIT_TESTS += %D%/test_metric_titles
 SHELL_TESTS += %D%/test_task_metrics.sh
-SHELL_TESTS += %D%/test_counter.sh
+SHELL_TESTS += %D%/test_counter.sh %D%/test_first_sync.sh
 SHELL_TESTS += %D%/test_echo_client.sh
 SHELL_TESTS += %D%/test_broker_words.sh %D%/test_message_metrics.sh
 
