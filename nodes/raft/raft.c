@@ -11,6 +11,7 @@
 #include "nodes/raft/raft_election.h"
 #include "nodes/raft/raft_idle.h"
 #include "nodes/raft/raft_install.h"
+#include "nodes/raft/raft_invariants.h"
 #include "nodes/raft/raft_read.h"
 #include "nodes/raft/raft_record.h"
 #include "nodes/raft/raft_recovery.h"
@@ -463,6 +464,8 @@ on_timer(Raft *raft, TimerId id, Effects *fx)
     }
     switch (id) {
     case RAFT_TIMER_ELECTION:
+        /* This timer runs in all roles, and is rare enough for the cost. */
+        raft_invariants_assert(raft);
         if (!raft->stopping || raft->role == RAFT_LEADER) {
             raft_election_timer(raft, fx);
         }

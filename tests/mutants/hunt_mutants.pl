@@ -63,9 +63,9 @@ $ENV{TMPDIR} = $work; # for the files of programs that are killed
 exit main();
 
 sub main {
-    # Client programs are a part of the test, not of the nodes.
+    # Client programs and invariants are a part of the test, not of the nodes.
     # broker_client.c is the broker's side of a connection.
-    my ($declared, @places) = choose(grep { !/(?:(?<!broker)_client|task_load|task_options)\.c$/ }
+    my ($declared, @places) = choose(grep { !/(?:(?<!broker)_client|task_load|task_options|_invariants)\.c$/ }
                                      map { glob "$source/nodes/$_" } @files);
     my ($next, $shown, $hunted) = (0, 0, 0);
 
