@@ -29,6 +29,11 @@ nodes:
     check_quorum: {choose: ["on", "on", "off"]}
     reads: {choose: ["log", "index", "lease"]}
     follower_reads: {choose: ["on", "off"]}
+    # Some nodes begin outside the cluster, or vote without having data.
+    founders: {choose: ["0", "0", "0", "1", "3"]}
+    witnesses: {choose: ["none", "none", "none", "3", "3,5"]}
+    # The long time-out outlasts restarts, snapshots and new log files.
+    session_timeout: {choose: ["100 ms", "2 s"]}
 
 network:
   links:
@@ -61,8 +66,13 @@ clients:
     mix: {read: "0..60", write: "10..60", cas: "0..40", append: "0..20", delete: "0..10"}
     value_size: {choose: ["16 B", "16 B", "300 B", "5 KiB"]}
     timeout: {choose: ["300 ms", "500 ms", "1 s"]}
-  # Members leave and come back, and leaders hand over.
-  - {program: members, think: {choose: ["200 ms", "1 s", "30 s"]}, timeout: "1 s"}
+  # Members leave and come back, and leaders hand over. With `any`, nodes also become
+  # learners.
+  - {program: members, think: {choose: ["200 ms", "1 s", "30 s"]}, timeout: "1 s",
+     config: {any: {choose: ["off", "off", "on"]}}}
+  # Their requests arrive at about the time when their sessions end.
+  - {think: "80..100 ms", keys: 20, mix: {write: 1, append: 1}, timeout: "1 s", config: {sessions: on, retry: "100 ms"}}
+  - {think: "1950..2000 ms", keys: 20, mix: {write: 1, append: 1}, timeout: "1 s", config: {sessions: on, retry: "100 ms"}}
 
 faults:
   start: "1 s"
@@ -77,6 +87,11 @@ faults:
     # Restarts that are faster than the messages in flight.
     - {kind: kill, every: "5 s", nodes: one, for: "10..900 us"}
     - {kind: crash, every: "8 s", nodes: leader, for: "10..900 us"}
+    # Requests race with the deadline of a leader that stops and hands over.
+    - {kind: stop, every: "5 s", nodes: leader, for: "1..300 ms"}
+    # A running node begins to serve reads as a follower, and to stand without asking.
+    - {kind: config, every: "4 s", nodes: one, for: "0.2..2 s",
+       config: {follower_reads: on, pre_vote: off, sessions_max: 1}}
   nemesis: [partition, kill, pause, clock, packet, disk]
   swarm: {on: "50%", strength: "0.25..4"}
 
