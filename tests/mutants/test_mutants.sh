@@ -38,6 +38,10 @@ while read -r duty; do
     says "raft-operator: ${duty}[ :]"
 done <"$folder/duties"
 
+SCENARIOS=$(echo "$scenarios"/raft-cost-*.yaml "$scenarios/raft-reorder.yaml")
+expect 0 make -s -o all mutants MUTANTS="$srcdir/tests/mutants/costs.txt" DUTIES=no
+says '^7 of 7 mutants'
+
 SCENARIOS=$scenarios/swim-partition.yaml\ $scenarios/swim-crash.yaml
 expect 0 make -s -o all mutants PROTOCOL=swim MUTANTS="$srcdir/tests/mutants/swim.txt"
 for check in probe answer exchange load; do

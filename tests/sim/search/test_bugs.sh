@@ -221,9 +221,9 @@ broker-stale-replica broker-cluster leader-completeness
 EOF
 
 # A duty notices many bugs first. The invariants must find them without it, except
-# for two that only cost time or need an older node.
+# for one that needs an older node.
 grep ',"duty-' "$folder/all/bugs.csv" | cut -d, -f1 |
-    grep -vx 'raft-heartbeat-mistaken\|raft-identity-early' >"$folder/by-duty"
+    grep -vx 'raft-identity-early' >"$folder/by-duty"
 while read -r bug; do
     scenario=$(grep "^| \`$bug\`" "$folder/all/README.md" | cut -d'|' -f9 | tr -d ' ')
     code=0

@@ -45,7 +45,6 @@ static void
 node_free(Node *node)
 {
     duty_step_clear(&node->step);
-    duty_leader_clear(&node->leader);
     duty_reads_clear(&node->reads);
     duty_requests_clear(&node->requests);
     g_array_unref(node->files);
@@ -139,17 +138,13 @@ judge(Duties *duties, Node *node)
     if (step->input->kind == INPUT_SYNCED && step->input->synced.error != 0) {
         return; /* it has to halt: the check failed-sync */
     }
-    if (step->input->kind == INPUT_START) {
-        duty_disk_start(&node->disk, step->input);
-    }
     duty_files_judge(node->files, step);
     if (step->after.active) {
         duty_configurations_judge(duties->configurations, &node->step);
         duty_votes_judge(&node->votes, step);
         duty_follower_judge(&node->follower, step);
         duty_leader_judge(&node->leader, step);
-        duty_disk_judge(&node->disk, step,
-                        duty_leader_threshold(&node->leader, step));
+        duty_disk_judge(&node->disk, step);
     } else {
         judge_start(step);
     }

@@ -61,15 +61,7 @@ on_entries(DutyFollower *follower, const DutyStep *step,
                "did not take the entries up to %" PRIu64
                " and commit up to %" PRIu64,
                last, commit);
-        DEMAND(step,
-               follower->early == 0 || is->last != follower->early ||
-                   is->last != last,
-               "duty-append",
-               "has dropped the entries behind %" PRIu64 ", which came early",
-               last);
         follower->taken = last > previous ? last : follower->taken;
-    } else if (previous > is->last && last > previous) {
-        follower->early = heard->stream ? 0 : previous;
     }
     if (follower->term_durable && (!fits || last == previous)) {
         judge_answer(step, heard, fits);
@@ -116,7 +108,7 @@ on_request(DutyFollower *follower, const DutyStep *step,
     } else if (step->heard->len == 1) {
         on_entries(follower, step, heard);
     } else { /* the log between two messages of a step is not known */
-        follower->taken = follower->early = 0;
+        follower->taken = 0;
     }
 }
 
@@ -165,7 +157,7 @@ duty_follower_judge(DutyFollower *follower, const DutyStep *step)
     const DutyState *was = &step->before, *is = &step->after;
 
     if (is->term != was->term || step->restores) {
-        follower->owed = follower->early = 0;
+        follower->owed = 0;
         follower->taken = was->active && step->restores ? is->snapshot : 0;
     } else if (is->snapshot_syncs < was->snapshot_syncs &&
                follower->index != 0) {
@@ -184,7 +176,6 @@ duty_follower_judge(DutyFollower *follower, const DutyStep *step)
             on_reply(follower, step, sent);
         }
     }
-    follower->early = is->last < follower->early ? follower->early : 0;
     follower->term_durable |= is->rests;
     if (is->rests && is->snapshot_syncs == 0) {
         DEMAND(step, follower->owed == 0, "duty-append",

@@ -11,7 +11,6 @@ typedef struct DutyFollower {
     DutySet owed;      /* leaders that wait for any answer */
     uint64_t requests; /* that have had no answer of their own */
     uint64_t taken;    /* it has yet to acknowledge the log up to here */
-    uint64_t early;    /* the last entries that came early follow this one */
     /* The snapshot that it receives. */
     uint64_t index, checksum, size, held;
 } DutyFollower;

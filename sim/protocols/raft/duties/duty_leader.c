@@ -1,18 +1,33 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 #include "sim/protocols/raft/duties/duty_leader.h"
 
+#include "sim/protocols/raft/duties/duty_links.h"
+
 /* The leader begins to lead the nodes @fresh. */
 static void
-meet(DutyLeader *leader, const DutyStep *step, DutySet fresh, uint64_t next)
+meet(DutyLeader *leader, const DutyStep *step, DutySet fresh)
 {
     for (; fresh != 0; fresh &= fresh - 1) {
         NodeId id = 1 + (NodeId)__builtin_ctzll(fresh);
 
         leader->match[id] = leader->answered[id] = 0;
-        leader->heard_at[id] = step->now;
-        duty_flow_begin(&leader->flows[id], step, id, next);
+        leader->heard_at[id] = leader->sent_at[id] = step->now;
     }
     leader->changed_at = step->now;
+}
+
+/* Returns the last entry that @heard acknowledges, or 0. A leader may ignore
+ * the answer to a snapshot that it no longer sends. */
+static uint64_t
+acknowledged(const DutyStep *step, const DutyMessage *heard)
+{
+    const RaftMessage *m = &heard->raft;
+
+    if (m->kind == RAFT_APPEND_REPLY) {
+        return m->append_reply.success ? m->append_reply.match_index : 0;
+    }
+    return duty_is_witness(step, heard->peer) ? m->snapshot_reply.last_index
+                                              : step->stated_match;
 }
 
 /* Returns true if a node has acknowledged entries that were not committed. */
@@ -40,8 +55,8 @@ take_replies(DutyLeader *leader, const DutyStep *step)
             leader->upgraded |= m->append_reply.upgraded ? DUTY_ONE(id) : 0;
         }
         if ((step->before.members.all & DUTY_ONE(id)) != 0) {
-            duty_flow_hears(&leader->flows[id], step, m, leader->sequence);
-            leader->match[id] = leader->flows[id].match;
+            leader->match[id] =
+                MAX(leader->match[id], acknowledged(step, heard));
         }
     }
     if (step->after.rests && step->before.syncs > 0) {
@@ -85,21 +100,6 @@ judge_quorum(const DutyLeader *leader, const DutyStep *step)
     }
 }
 
-/* Followers that need the same AppendRequest share it, and its sequence. */
-static bool
-is_packed_again(const DutyStep *step, const DutyMessage *one,
-                const DutyMessage *next)
-{
-    const RaftMessage *a = &one->raft, *b = &next->raft;
-
-    return a->append_request.sequence != b->append_request.sequence &&
-           a->append_request.previous_index ==
-               b->append_request.previous_index &&
-           a->append_request.entry_count == b->append_request.entry_count &&
-           duty_is_witness(step, one->peer) ==
-               duty_is_witness(step, next->peer);
-}
-
 /* Returns the last entry that a voter with data has on disk. */
 static uint64_t
 stored(const DutyLeader *leader, const DutyStep *step)
@@ -116,12 +116,41 @@ stored(const DutyLeader *leader, const DutyStep *step)
     return last;
 }
 
+static void
+judge_request(const DutyLeader *leader, const DutyStep *step,
+              const DutyMessage *sent)
+{
+    const RaftMessage *m = &sent->raft;
+    unsigned count = m->append_request.entry_count;
+
+    DEMAND(step, m->append_request.commit_index == step->after.commit,
+           "duty-commit", "did not tell node %u what is committed", sent->peer);
+    DEMAND(step,
+           count == 0 || !duty_is_witness(step, sent->peer) ||
+               m->append_request.previous_index + count <= stored(leader, step),
+           "duty-replicate",
+           "sent witness %u an entry that no voter with data has stored",
+           sent->peer);
+}
+
+/* A message may have to wait until its stream is open. */
+static void
+judge_silence(const DutyLeader *leader, const DutyStep *step, NodeId peer)
+{
+    const DutyLink *link = duty_links_to(step, peer);
+
+    DEMAND(step,
+           step->now < leader->sent_at[peer] + step->settings.raft.heartbeat ||
+               (link != NULL && !link->up),
+           "duty-heartbeat", "sent node %u nothing for a heartbeat interval",
+           peer);
+}
+
 void
 duty_leader_judge(DutyLeader *leader, const DutyStep *step)
 {
     const DutyState *was = &step->before, *is = &step->after;
     DutySet others = is->members.all & ~DUTY_ONE(step->self);
-    const DutyMessage *last = NULL;
 
     leader->sequence = leader->newest;
     leader->heard_at[step->self] = step->now;
@@ -131,7 +160,7 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         }
         if (is->members.index != was->members.index ||
             step->input->kind == INPUT_CONFIG) {
-            meet(leader, step, others & ~was->members.all, is->last + 1);
+            meet(leader, step, others & ~was->members.all);
         }
         if (step->timer != 0 || is->role != RAFT_LEADER) {
             judge_quorum(leader, step);
@@ -141,7 +170,7 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
         leader->sequence = leader->newest = leader->match[step->self] = 0;
         leader->upgraded = DUTY_ONE(step->self);
         leader->answered[step->self] = UINT64_MAX;
-        meet(leader, step, others, was->last + 1);
+        meet(leader, step, others);
         DEMAND(step, is->last_term == is->term && is->leader == step->self,
                "duty-commit", "did not begin its term with an entry");
     }
@@ -156,43 +185,17 @@ duty_leader_judge(DutyLeader *leader, const DutyStep *step)
     }
     DUTY_EACH (const DutyMessage, sent, step->sent) {
         if (sent->raft.kind == RAFT_APPEND_REQUEST) {
-            DEMAND(step, last == NULL || !is_packed_again(step, last, sent),
-                   "duty-replicate", "packed the same message twice");
-            last = sent;
+            judge_request(leader, step, sent);
             leader->newest =
                 MAX(leader->newest, sent->raft.append_request.sequence);
         }
+        if (sent->raft.kind == RAFT_APPEND_REQUEST ||
+            sent->raft.kind == RAFT_SNAPSHOT_REQUEST) {
+            leader->sent_at[sent->peer] = step->now;
+        }
     }
-    for (; others != 0; others &= others - 1) {
-        DutyFlow *flow = &leader->flows[1 + __builtin_ctzll(others)];
-
-        flow->last =
-            duty_is_witness(step, flow->peer) ? stored(leader, step) : is->last;
-        duty_flow_judge(flow, step, leader->sequence);
-    }
-}
-
-uint64_t
-duty_leader_threshold(const DutyLeader *leader, const DutyStep *step)
-{
-    const DutyState *is = &step->after;
-    uint64_t entries = step->settings.raft.snapshot_threshold;
-    bool never = entries == 0 || is->stopping;
-
-    for (NodeId id = 1; is->role == RAFT_LEADER && id <= step->node_count;
-         id++) {
-        const DutyInstall *install = &leader->flows[id].install;
-
-        never |= (is->members.all & DUTY_ONE(id)) != 0 && install->index != 0 &&
-                 install->quiet < RAFT_PATIENT_HEARTBEATS;
-    }
-    return never ? UINT64_MAX : entries;
-}
-
-void
-duty_leader_clear(DutyLeader *leader)
-{
-    for (unsigned i = 0; i < G_N_ELEMENTS(leader->flows); i++) {
-        duty_flow_clear(&leader->flows[i]);
+    for (; step->timer == RAFT_TIMER_HEARTBEAT && others != 0;
+         others &= others - 1) {
+        judge_silence(leader, step, 1 + (NodeId)__builtin_ctzll(others));
     }
 }

@@ -4,7 +4,7 @@
 #ifndef SEEDBED_DUTY_LEADER_H
 #define SEEDBED_DUTY_LEADER_H
 
-#include "sim/protocols/raft/duties/duty_flow.h"
+#include "sim/protocols/raft/duties/duty_step.h"
 
 typedef struct DutyLeader {
     uint64_t term_index; /* the first entry of its term */
@@ -17,13 +17,9 @@ typedef struct DutyLeader {
     uint64_t match[DUTY_NODES_MAX + 1];
     uint64_t answered[DUTY_NODES_MAX + 1];
     SimTime heard_at[DUTY_NODES_MAX + 1];
-    DutyFlow flows[DUTY_NODES_MAX + 1];
+    SimTime sent_at[DUTY_NODES_MAX + 1]; /* of the last request to a node */
 } DutyLeader;
 
 void duty_leader_judge(DutyLeader *leader, const DutyStep *step);
-void duty_leader_clear(DutyLeader *leader);
-/* Returns after how many entries the next snapshot is due. A leader waits while
- * it sends the last one. */
-uint64_t duty_leader_threshold(const DutyLeader *leader, const DutyStep *step);
 
 #endif

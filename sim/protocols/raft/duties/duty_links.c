@@ -239,7 +239,6 @@ duty_links_read(DutyStep *step)
             on_send(step, effect);
         } else if (effect->kind == EFFECT_OPEN) {
             add(step, effect->stream.link);
-            step->opens |= DUTY_ONE(link_peer(effect->stream.link));
             changed = true;
         } else if (effect->kind == EFFECT_CLOSE) {
             on_close(step, effect->stream.link,

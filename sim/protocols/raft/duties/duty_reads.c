@@ -118,7 +118,8 @@ judge_round(const DutyStep *step, const Read *read, bool lease)
             asked |= DUTY_ONE(sent->peer);
         }
     }
-    DEMAND(step, asked == due || members->index != step->before.members.index,
+    DEMAND(step,
+           (due & ~asked) == 0 || members->index != step->before.members.index,
            "duty-read", "asked %d nodes because of a read, not %d",
            __builtin_popcountll(asked), __builtin_popcountll(due));
 }

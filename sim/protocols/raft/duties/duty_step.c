@@ -19,9 +19,7 @@ take_settings(DutyStep *step, const char *text, bool starts)
         return;
     }
     if (!starts) {
-        fresh.raft.inflight_max = old->inflight_max;
         fresh.raft.founders = old->founders;
-        fresh.raft.segment_size = old->segment_size;
     }
     step->settings = fresh;
     step->timeout_max =
@@ -88,8 +86,7 @@ append(DutyStep *step, const uint64_t *values)
         step->log.first = values[0];
         step->log.last = values[0] - 1;
     }
-    *index_ring_push(&step->log) =
-        (IndexItem){values[1], step->now, values[4] << 8 | values[3]};
+    *index_ring_push(&step->log) = (IndexItem){values[1], step->now, 0};
 }
 
 static void
@@ -114,7 +111,6 @@ on_log(DutyStep *step, uint32_t probe, const uint64_t *values)
     case PROBE_RAFT_RESTORE:
         step->restores = true;
         state->snapshot = state->commit = values[0];
-        step->fits_snapshot = duty_step_term(step, values[0]) == values[1];
         step->base_term = state->active ? step->base_term : values[1];
         break;
     default:
@@ -157,6 +153,7 @@ on_probe(DutyStep *step, uint32_t probe, const uint64_t *values)
                                        .leaves = values[5]};
         break;
     case PROBE_RAFT_MATCH:
+        step->stated_match = values[1];
         state->durable = values[0] == step->self ? values[1] : state->durable;
         break;
     case PROBE_RAFT_STRANGE:
@@ -250,15 +247,12 @@ duty_step_read(DutyStep *step, const Record *record)
 {
     DutyState *state = &step->after;
 
-    for (; step->opens != 0; step->opens &= step->opens - 1) {
-        step->reopen_at[1 + __builtin_ctzll(step->opens)] =
-            step->now + RAFT_REOPEN_PAUSE;
-    }
     step->input = record->input;
     step->fx = record->fx;
     step->now = record->input->now;
     step->before = *state;
     step->timer = step->turns = step->roles = step->dropped = 0;
+    step->stated_match = 0;
     step->restores = step->reconfigures = step->halts = false;
     step->new_entries = step->rejects = false;
     forget_messages(step);
@@ -289,25 +283,6 @@ duty_step_term(const DutyStep *step, uint64_t index)
         return index_ring_at(&step->log, index)->term;
     }
     return index + 1 == step->log.first ? step->base_term : 0;
-}
-
-uint64_t
-duty_step_size(const DutyStep *step, NodeId peer, uint64_t index)
-{
-    RaftEntry entry = {.kind = RAFT_STUB, .hash = 1, .data.size = 8};
-    const IndexItem *item;
-
-    if (!index_ring_has(&step->log, index)) {
-        return 0;
-    }
-    item = index_ring_at(&step->log, index);
-    entry.term = item->term;
-    if (!duty_is_witness(step, peer) ||
-        item->prefix % 256 == RAFT_CONFIGURATION) {
-        entry.kind = (RaftEntryKind)(item->prefix % 256);
-        entry.data.size = item->prefix / 256;
-    }
-    return raft_wire_entry_size(&entry);
 }
 
 const RaftMessage *

@@ -88,32 +88,29 @@ typedef struct DutyStep {
     /* The longest election timeout since the start: a timer may stem from it.
      */
     SimTime timeout_max;
-    /* Its entries. `hash` is the time at which the node appended the entry,
-     * `prefix` its size times 256 plus its kind. */
+    /* Its entries. `hash` is the time at which the node appended the entry. */
     IndexRing log;
     uint64_t base_term; /* of the entry before log.first */
     GPtrArray *links;   /* DutyLink, as they are after the step */
     GArray *tokens;     /* of the SYNCs of snapshots that are under way */
-    SimTime reopen_at[DUTY_NODES_MAX + 1]; /* by peer, as of the step before */
-    DutySet opens; /* streams to these nodes, in this step */
     SimTime timers[RAFT_TIMER_READ + 1];
 
     const Input *input;
     const Effects *fx;
     SimTime now;
     DutyState before, after;
-    GArray *heard, *sent; /* DutyMessage */
-    GArray *requests;     /* DutyRequest */
-    GArray *replies;      /* DutyReply */
-    TimerId timer;        /* the RAFT_TIMER_ELECTION etc. that is due, or 0 */
-    unsigned roles;       /* a bit for each RaftRole that it stated */
-    uint64_t turns;       /* a bit for each buggify site that fired */
-    bool restores;        /* a snapshot replaced its state */
-    bool fits_snapshot;   /* the log had the last entry of that snapshot */
-    unsigned dropped;     /* messages, by an unusual turn */
-    bool reconfigures;    /* its members may have changed */
-    bool new_entries;     /* it appended some of the kind RAFT_SERVICE */
-    bool rejects;         /* a snapshot has arrived damaged */
+    GArray *heard, *sent;  /* DutyMessage */
+    GArray *requests;      /* DutyRequest */
+    GArray *replies;       /* DutyReply */
+    TimerId timer;         /* the RAFT_TIMER_ELECTION etc. that is due, or 0 */
+    unsigned roles;        /* a bit for each RaftRole that it stated */
+    uint64_t turns;        /* a bit for each buggify site that fired */
+    bool restores;         /* a snapshot replaced its state */
+    uint64_t stated_match; /* the match index that it stated last, or 0 */
+    unsigned dropped;      /* messages, by an unusual turn */
+    bool reconfigures;     /* its members may have changed */
+    bool new_entries;      /* it appended some of the kind RAFT_SERVICE */
+    bool rejects;          /* a snapshot has arrived damaged */
     bool halts;
 } DutyStep;
 
@@ -127,8 +124,6 @@ void duty_step_read(DutyStep *step, const Record *record);
 /* Returns the term of entry @index, or 0 if the log does not have it after the
  * step. */
 uint64_t duty_step_term(const DutyStep *step, uint64_t index);
-/* Returns the bytes of that entry in a message to @peer, or 0. */
-uint64_t duty_step_size(const DutyStep *step, NodeId peer, uint64_t index);
 /* Returns true if @sync is for a snapshot, and not for log or vote. */
 bool duty_step_of_snapshot(const Effect *sync);
 /* Returns the first message of @kind that the step sent to @peer, or NULL. */
