@@ -26,3 +26,19 @@ expect:
   duties: true
   linearizable: true
   elections: "1..1"
+  criteria: [operations_ok >= 400, operations_fail <= 0, messages_sent <= 2900, disk_syncs <= 1300]
+  script: |
+    local OK, READ, ADD, NEXT = 1, 0, 6, 8  -- of nodes/client.h
+    local adds, read, event, holders = 0, 0, 0, {}
+    on("client.outcome", function(call, client)
+      if call.outcome ~= OK then return end
+      if call.operation == ADD then
+        adds, holders[client] = adds + 1, true
+      elseif call.operation == READ then
+        read = assert(tonumber(call.payload), "a read has no count")
+      elseif call.operation == NEXT then
+        event = tonumber(call.payload or "") or event
+      end
+    end)
+    at_end("both clients have added", function() return adds >= 30 and holders[4] and holders[5] end)
+    at_end("readers see the adds", function() return read >= adds / 2 and event >= adds / 2 end)
