@@ -237,6 +237,9 @@ on_probe(Reader *reader, NodeId id, const Effect *probe)
     case PROBE_RAFT_MEMBERS:
         audit_raft_stated(audit, id, probe);
         break;
+    case PROBE_VIEW:
+        audit_members_view(audit, id, probe);
+        break;
     case PROBE_SERVICE_EVENT:
         if (first) {
             reader->event = payload(probe);
@@ -264,6 +267,8 @@ on_start(Audit *audit, NodeId id, const Record *record)
         audit->answers = audit_answers_new();
     }
     audit_settings_read(audit, id, record);
+    audit->nodes[id].probe_period = audit->nodes[id].settings.swim.probe_period;
+    audit->nodes[id].suspects = (NodeSet){0};
     for (NodeId node = 1; first && node <= count; node++) {
         if (node <= audit->nodes[id].settings.founders) {
             node_set_add(&audit->founders, node);

@@ -22,6 +22,8 @@ typedef struct AuditMember {
     /* As a leader has last logged them. */
     uint32_t raft, swim;
     bool unheard;
+    AuditTime accurate; /* when these were last seen to be right */
+    unsigned misstated; /* rounds since their correction was due */
 
     SimTime joined;     /* wall time */
     RosterOffer *offer; /* its last one, or NULL */
@@ -51,6 +53,8 @@ typedef struct AuditAnswers AuditAnswers;
 
 typedef struct AuditNode {
     AuditAgent agent;
+    SimTime probe_period; /* as at its start; a reload does not change it */
+    NodeSet suspects;     /* known to its SWIM, but not as alive */
     RosterSettings settings;
     SimTime configured; /* when it got them */
     SimTime stepped,
@@ -122,6 +126,9 @@ void audit_members_command(Audit *audit, const AuditCommand *command);
 /* Judges time-outs that are late. A round ends with a @command that was
  * proposed after the last round had ended. */
 void audit_members_round(Audit *audit, const AuditCommand *command);
+
+/* Node @id states a fact about its SWIM view. */
+void audit_members_view(Audit *audit, NodeId id, const Effect *probe);
 
 /* member_checks_raft.c: judges a configuration that node @id states. */
 void audit_raft_stated(Audit *audit, NodeId id, const Effect *probe);

@@ -144,6 +144,7 @@ on_lead(Audit *audit, const AuditCommand *command)
     audit->rules = service_message_copy(command->request->rules);
     for (NodeId node = 1; node <= NODE_SET_MAX; node++) {
         audit->members[node].overdue = audit->members[node].unplaced = 0;
+        audit->members[node].accurate.at = 0;
     }
     return when(command->term != audit->term &&
                     command->request->node == command->leader,
@@ -197,6 +198,7 @@ expect(Audit *audit, AuditMember *member, const AuditCommand *command)
         return when(node_set_has(&audit->founders, request->node),
                     ROSTER_EVENT_JOINED);
     case ROSTER_OBSERVE:
+        member->accurate.at = 0;
         member->raft = request->raft;
         member->swim = request->swim;
         member->unheard = request->unheard;
@@ -415,6 +417,51 @@ audit_members_command(Audit *audit, const AuditCommand *command)
 }
 
 void
+audit_members_view(Audit *audit, NodeId id, const Effect *probe)
+{
+    NodeSet *suspects = &audit->nodes[id].suspects;
+    NodeId node = (NodeId)probe->probe.values[0];
+
+    audit->members[node].accurate.at = 0;
+    if (probe->probe.values[5] == PROBE_VIEW_ALIVE) {
+        node_set_remove(suspects, node);
+    } else if (node == id) {
+        *suspects = (NodeSet){0};
+    } else {
+        node_set_add(suspects, node);
+    }
+}
+
+/* The leader must log that it suspects a member, or that a voter is down. */
+static void
+judge_health(Audit *audit, NodeId node, const AuditCommand *command)
+{
+    const AuditNode *leader = &audit->nodes[command->leader];
+    const RaftSettings *raft = &leader->settings.service.raft;
+    AuditMember *member = &audit->members[node];
+    bool down = !checks_cluster(audit->checks)->nodes[node].up &&
+                audit->nodes[node].answered < member->accurate.at;
+    bool wrong = (node_set_has(&leader->suspects, node) &&
+                  member->swim <= PROBE_VIEW_ALIVE) ||
+                 (down && member->raft == SERVICE_VOTER && !member->unheard);
+
+    if (!wrong || member->status != ROSTER_ACTIVE ||
+        member->raft == SERVICE_ABSENT || member->accurate.at == 0) {
+        member->accurate = command->time;
+        member->misstated = 0;
+    } else if (audit_is_over(audit, command, member->accurate,
+                             leader->probe_period +
+                                 2 * (raft->election_timeout.high +
+                                      raft->idle_heartbeat)) &&
+               ++member->misstated == 2 * ROUNDS_MAX) {
+        checks_violate(
+            audit->checks, "member-health", node,
+            "node %u is down or suspected, but the leader does not log that",
+            node);
+    }
+}
+
+void
 audit_members_round(Audit *audit, const AuditCommand *command)
 {
     for (NodeId node = 1; node <= checks_node_count(audit->checks); node++) {
@@ -422,6 +469,7 @@ audit_members_round(Audit *audit, const AuditCommand *command)
         SimTime limit = limit_of(audit, member);
         bool pending = member->status == ROSTER_PENDING;
 
+        judge_health(audit, node, command);
         if (limit != 0 && audit_is_over(audit, command, member->since, limit) &&
             ++member->overdue == ROUNDS_MAX) {
             checks_violate(audit->checks,

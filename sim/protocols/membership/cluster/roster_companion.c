@@ -134,6 +134,10 @@ static const CompanionCheck check_names[] = {
      "a list shows the members as they were at its place in the log, and a "
      "command succeeds exactly if its aim is reached",
      MANUAL},
+    {"member-health",
+     "the leader logs that its SWIM suspects a member, and that a voter does "
+     "not answer",
+     MANUAL},
     {"member-request",
      "a node asks to join, stay or leave as its settings say, once in each "
      "member_heartbeat",
