@@ -54,6 +54,16 @@ grep -m 1 '^nodes' "$srcdir/tests/mutants/duties.txt" >"$folder/list"
 expect 2 make -s -o all mutants MUTANTS="$folder/list" DUTIES=no LIMIT=1
 says '^0 of 1 mutants .*goal: 85 %'
 
+SCENARIOS=$scenarios/members-swarm.yaml
+expect 0 make -s -o all mutants PROTOCOL=cluster MUTANTS="$srcdir/tests/mutants/promises.txt"
+for check in answer request settings health; do
+    says ": member-${check}[ :]"
+done
+SCENARIOS=$scenarios/broker-chaos.yaml
+expect 0 make -s -o all mutants PROTOCOL=broker MUTANTS="$srcdir/tests/mutants/promises.txt"
+says ': broker-list[ :]'
+says ': broker-limits[ :]'
+
 # Only a client that reads a task back misses its output.
 SCENARIOS=$scenarios/tasks-swarm.yaml
 echo 'nodes/scheduler/lifecycle_attempt.c: {without add_output(change);}' >"$folder/list"

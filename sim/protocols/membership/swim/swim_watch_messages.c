@@ -232,10 +232,10 @@ judge_receiver(const SwimWatchStep *step, NodeId to, SwimKind kind)
         fits = step->timer == SWIM_TIMER_EXCHANGE &&
                (!member->joined || row->known.state == PROBE_VIEW_ALIVE);
     }
-    SWIM_DEMAND(step, fits, "swim-load",
-                "has no reason to send %s to node %u, which it considers %s",
-                swim_watch_kinds[kind], to,
-                trace_words_views[row->known.state]);
+    SWIM_DEMAND(
+        step, fits, kind == SWIM_EXCHANGE ? "swim-exchange" : "swim-load",
+        "has no reason to send %s to node %u, which it considers %s",
+        swim_watch_kinds[kind], to, trace_words_views[row->known.state]);
 }
 
 void
