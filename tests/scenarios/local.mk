@@ -120,6 +120,7 @@ dist_scenario_DATA += %D%/swim-slow-member.yaml
 dist_scenario_DATA += %D%/swim-swarm.yaml
 dist_scenario_DATA += %D%/swim-thousand.yaml
 dist_scenario_DATA += %D%/tasks-backfill.yaml
+dist_scenario_DATA += %D%/tasks-cost.yaml %D%/tasks-cron.yaml
 dist_scenario_DATA += %D%/tasks-swarm.yaml
 
 EXTRA_DIST += %D%/README.md
