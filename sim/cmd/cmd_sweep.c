@@ -9,6 +9,7 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/sweep_output.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/plan_draw.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_progress.h"
 #include "sim/sweep/sweep_vary.h"
@@ -25,7 +26,7 @@ typedef struct Given {
     char **vary;
     char *against;
     SweepOutput output;
-    gboolean resume, restart, canary, dry_run;
+    gboolean resume, restart, guided, canary, dry_run;
 } Given;
 
 static int begin(Given *given, const char *scenario, const char *command);
@@ -34,6 +35,7 @@ static bool judge_seeds(const Given *given, SweepOptions *options,
                         RunOptions *run);
 static bool judge_shard(const char *text, SweepOptions *options);
 static bool judge_numbers(const Given *given, SweepOptions *options);
+static bool judge_guided(const SweepOptions *options, const Scenario *first);
 static char *program_path(const char *name);
 static bool take_up(const Given *given, SweepOptions *options, RunOptions *run,
                     GError **error);
@@ -72,6 +74,8 @@ cmd_sweep(int argc, char **argv)
          "run the same seeds with another build of seedbed too, and compare "
          "(A/B)",
          "PROGRAM"},
+        {"guided", 0, 0, G_OPTION_ARG_NONE, &given.guided,
+         "in half of the seeds, aim faults at rare steps of the nodes", NULL},
         {"canary", 0, 0, G_OPTION_ARG_NONE, &given.canary,
          "first check that a scenario that must fail does fail", NULL},
         {"dry-run", 0, 0, G_OPTION_ARG_NONE, &given.dry_run,
@@ -92,6 +96,9 @@ cmd_sweep(int argc, char **argv)
                       entries, &given.shared, 1, 1, operands, &status)) {
         given.output.json = given.shared.json;
         given.output.quiet = given.shared.quiet;
+        if (given.guided) {
+            command_add_set(&given.shared, PLAN_DRAW_GUIDED_SET);
+        }
         status = begin(&given, operands[0], command);
     }
     given_clear(&given);
@@ -144,7 +151,8 @@ begin(Given *given, const char *scenario, const char *command)
         options.against = against;
         given->output.inputs[0] = path;
         given->output.inputs[1] = run.plan;
-        if (sweep_output_check(&given->output, out) &&
+        if ((!given->guided || judge_guided(&options, first)) &&
+            sweep_output_check(&given->output, out) &&
             sweep_output_since(&given->output, name) &&
             take_up(given, &options, &run, &error)) {
             status = given->dry_run        ? sweep_check(&options, &error)
@@ -354,6 +362,28 @@ judge_shard(const char *text, SweepOptions *options)
     options->shard = (unsigned)shard;
     options->shards = (unsigned)shards;
     return true;
+}
+
+/* Returns false after one line if --guided would change no run. @first may be
+ * NULL. In a swarm or another variant, other runs may have other faults. */
+static bool
+judge_guided(const SweepOptions *options, const Scenario *first)
+{
+    bool aims =
+        first == NULL || first->swarm_asked || options->variant_count > 1;
+
+    if (options->run->plan != NULL) {
+        command_complain(VERB, "--guided and --plan: expected one of them");
+        return false;
+    }
+    for (unsigned i = 0; !aims && i < first->rate_count; i++) {
+        aims = plan_draw_aimed_max(first, &first->rates[i]) > 0;
+    }
+    if (!aims) {
+        command_complain(VERB, "--guided: the scenario has no faults to aim; "
+                               "see faults.guided in `seedbed list keys`");
+    }
+    return aims;
 }
 
 /* Gives each warning once, about the first variant that deserves it. */

@@ -17,7 +17,6 @@
 #define COMMIT_DIGITS 40u
 #define WORKERS_MOST  64u
 
-static void add_set(CommandOptions *options, const char *set);
 static void split_numbers(int *argc, char ***argv);
 static const char *out_text(const char *verb);
 static bool parse_isolation(const char *verb, const char *text,
@@ -117,7 +116,7 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     }
     o->verb = verb;
     if (o->beyond_budget) {
-        add_set(o, "faults.beyond_budget=true");
+        command_add_set(o, "faults.beyond_budget=true");
     }
     return true;
 }
@@ -135,8 +134,8 @@ out_text(const char *verb)
 }
 
 /* Adds a --set after those given. */
-static void
-add_set(CommandOptions *options, const char *set)
+void
+command_add_set(CommandOptions *options, const char *set)
 {
     unsigned count = options->sets != NULL ? g_strv_length(options->sets) : 0;
 

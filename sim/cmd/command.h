@@ -55,6 +55,8 @@ typedef struct CommandOptions {
 } CommandOptions;
 
 void command_options_clear(CommandOptions *options);
+/* Appends a copy of @set, as if it had been given with --set. */
+void command_add_set(CommandOptions *options, const char *set);
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(CommandOptions, command_options_clear)
 
 /* Parses @argv with the options of the verb, @entries, and the shared ones if

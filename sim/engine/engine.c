@@ -231,7 +231,7 @@ run_window(Engine *engine, WindowMode mode)
 static SimTime
 window_end(const Engine *engine, SimTime begin)
 {
-    return begin + MIN(world_lookahead(engine->world), WINDOW_LENGTH_MAX);
+    return begin + MIN(world_window(engine->world), WINDOW_LENGTH_MAX);
 }
 
 /* If a run stops within a window, cells have already counted later events. Real

@@ -13,6 +13,7 @@
 #define SEQ_END ((uint64_t)1 << 40)
 
 static void push(World *world, EventKind kind, SimTime at, uint64_t a);
+static unsigned line_of(const World *world, const Event *event);
 static void on_fault(World *world, unsigned index);
 static void apply(World *world, unsigned index);
 static void add_active(World *world, unsigned index);
@@ -37,16 +38,16 @@ world_handle(World *world, const Event *event, Record *record)
     g_ptr_array_set_size(world->texts, 0);
     switch (event->kind) {
     case EVENT_FAULT:
-        on_fault(world, (unsigned)event->a);
+        on_fault(world, line_of(world, event));
         break;
     case EVENT_HEAL:
-        world_heal_line(world, (unsigned)event->a);
+        world_heal_line(world, line_of(world, event));
         break;
     case EVENT_FAULT_STEP:
         on_step(world);
         break;
     case EVENT_CYCLE:
-        on_cycle(world, (unsigned)event->a);
+        on_cycle(world, line_of(world, event));
         break;
     case EVENT_END:
         break;
@@ -58,6 +59,19 @@ world_handle(World *world, const Event *event, Record *record)
     record->facts = &g_array_index(world->facts, Fact, 0);
     record->fact_count = world->facts->len;
     return event->kind != EVENT_END;
+}
+
+/* Returns the index of the line that @event belongs to. */
+static unsigned
+line_of(const World *world, const Event *event)
+{
+    unsigned index = (unsigned)event->a;
+
+    g_assert(index < world->plan->count);
+    while (world->actives[index].serial != event->a) {
+        index = (index + 1) % world->plan->count;
+    }
+    return index;
 }
 
 static void
@@ -297,7 +311,9 @@ push(World *world, EventKind kind, SimTime at, uint64_t a)
     event = event_key(at, 0, EVENT_CLASS_WORLD, 0, seq, 0);
 
     event.kind = kind;
-    event.a = a;
+    if (kind != EVENT_END && kind != EVENT_FAULT_STEP) {
+        event.a = world->actives[a].serial;
+    }
     queue_push(world->queue, &event);
 }
 
@@ -503,6 +519,37 @@ world_add_line(World *world, const Fault *fault)
     push(world, EVENT_FAULT, fault->at, count);
 }
 
+/* The order of the lines decides which settings and words of netem count, and
+ * in which order heal-core ends faults. Orders come after all other lines. */
+void
+world_insert_line(World *world, const Fault *fault)
+{
+    unsigned at = world->plan->count;
+    Fault *faults, added;
+    Active active;
+
+    g_assert(fault->ordered == NULL && fault->number > world->plan->number_max);
+    world_add_line(world, fault);
+    faults = world->plan->faults;
+    added = faults[at];
+    active = world->actives[at];
+    while (at > 0 &&
+           (faults[at - 1].ordered != NULL || faults[at - 1].at > added.at)) {
+        faults[at] = faults[at - 1];
+        world->actives[at] = world->actives[at - 1];
+        at--;
+    }
+    faults[at] = added;
+    world->actives[at] = active;
+    world->link_count = 0;
+    for (unsigned i = 0; i < world->plan->count; i++) {
+        world->actives[i].fault = &faults[i];
+        if (faults[i].kind == FAULT_LINK) {
+            world->link_lines[world->link_count++] = i;
+        }
+    }
+}
+
 static void
 add_active(World *world, unsigned index)
 {
@@ -510,6 +557,7 @@ add_active(World *world, unsigned index)
     Active *active = &world->actives[index];
 
     *active = (Active){.fault = &world->plan->faults[index],
+                       .serial = index,
                        .nodes = g_new0(uint8_t, hosts + 1),
                        .peers = g_new0(uint8_t, hosts + 1)};
     if (active->fault->kind == FAULT_LINK) {
@@ -548,6 +596,7 @@ world_new(CellWorld *shared, const Plan *plan, Queue *queue)
     world->shared = shared;
     world->given = plan;
     world->plan = plan_new();
+    world->guide = world_guide_new(shared->scenario, plan, shared->seed);
     world->queue = queue;
     world->statements = statements_new(shared->scenario->cluster_count);
     world->next_seq = 1;
@@ -598,6 +647,7 @@ world_free(World *world)
     g_free(world->link_lines);
     plan_free(world->plan);
     g_free(world->error);
+    g_free(world->guide);
     g_clear_pointer(&world->shared->ways, ways_free);
     g_free(world->core);
     g_free(world->drift_ppb);

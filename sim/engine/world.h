@@ -35,7 +35,8 @@ const char *world_error(const World *world);
  * NULL. Borrowed. After heal-core, orders are not meant to hit. */
 const Fault *world_missed_order(const World *world);
 /* Returns the plan as text, with the orders of this run in place of those that
- * it had. The caller owns it. Returns NULL if neither has any. */
+ * it had. The caller owns it. Returns NULL if neither has any, and no fault
+ * was aimed. */
 char *world_plan_text(const World *world);
 
 /* Queues the plan, the end of the run and the first starts. */
@@ -54,6 +55,9 @@ void world_observe(World *world, Record *record);
  * network.floor, or more if all links are certainly slower. It changes with the
  * faults in force. */
 SimTime world_lookahead(const World *world);
+/* Returns how far cells may run ahead of the records. In a guided run this is
+ * only network.floor, so that a fault can closely follow a step. */
+SimTime world_window(const World *world);
 
 /* Returns the leader that the trace shows: of the running nodes, the one that
  * was the last to state this role in the highest term. Returns 0 if there is

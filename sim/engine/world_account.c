@@ -38,6 +38,9 @@ world_observe(World *world, Record *record)
     if ((record->absent_probes & PROBE_BIT(FAULT)) == 0) {
         world_orders_take(world, record);
     }
+    if (RARE(world->guide != NULL)) {
+        world_guide_observe(world, record);
+    }
     if (world->counts[FAULT_MEMORY].applied > 0 && record->input != NULL) {
         observe_memory(world, record);
     }

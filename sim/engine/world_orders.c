@@ -164,7 +164,9 @@ end(World *world, NodeId orderer, uint64_t handle)
 static unsigned
 last_number(const Plan *plan)
 {
-    unsigned most = 0, first = UINT_MAX;
+    unsigned most =
+        plan->aimed_max > 0 ? plan->number_max + plan->aimed_max : 0;
+    unsigned first = UINT_MAX;
 
     for (const Plan *part = plan; part != NULL; part = part->ignored) {
         for (unsigned i = 0; i < part->count; i++) {

@@ -12,6 +12,7 @@
 /* A line of the plan, from its beginning to its end. */
 typedef struct Active {
     const Fault *fault;
+    unsigned serial; /* names the line in events, as its index may change */
     bool begun, in_force;
     bool applied, mattered;
     bool for_good;        /* in force when a core was healed: it never ends */
@@ -38,6 +39,8 @@ typedef struct WorldRole {
     uint64_t since;       /* the record in which it stated its role */
 } WorldRole;
 
+typedef struct WorldGuide WorldGuide;
+
 struct World {
     CellWorld *shared;
     const Plan *given;
@@ -47,7 +50,8 @@ struct World {
     SimTime order_at;      /* when the last order takes effect */
     WorldJudge judge;      /* may be NULL */
     void *judge_user;
-    char *error; /* see world_error() */
+    char *error;       /* see world_error() */
+    WorldGuide *guide; /* NULL: no faults are aimed */
     Queue *queue;
     Statements *statements;
     uint64_t next_seq;
@@ -80,6 +84,9 @@ void world_network_changed(World *world);
 /* Queue the beginning of a new line, and an end that the plan does not have. */
 void world_add_line(World *world, const Fault *fault);
 void world_end_line(World *world, unsigned index, SimTime at);
+/* Like world_add_line(), but the line gets the place that it would have had in
+ * the given plan. The indexes of later lines change. */
+void world_insert_line(World *world, const Fault *fault);
 /* Ends a line now. Does nothing if it is not in force. */
 void world_heal_line(World *world, unsigned index);
 
@@ -88,6 +95,13 @@ void world_orders_take(World *world, const Record *record);
 /* Returns false if @active, which is about to begin, must hit nobody because of
  * orders and the budget. May end other lines to make room for an order. */
 bool world_orders_admit(World *world, const Active *active);
+
+/* In world_guide.c. Returns NULL unless @plan was drawn for a guided run. The
+ * caller frees the guide with g_free(). */
+WorldGuide *world_guide_new(const Scenario *scenario, const Plan *plan,
+                            uint64_t seed);
+/* May add a fault that begins soon after @record. */
+void world_guide_observe(World *world, const Record *record);
 
 /* In world_apply.c: a line takes effect. */
 void world_apply_life(World *world, Active *active);

@@ -143,6 +143,13 @@ world_lookahead(const World *world)
     return world->lookahead;
 }
 
+SimTime
+world_window(const World *world)
+{
+    return world->guide != NULL ? world->shared->scenario->floor
+                                : world->lookahead;
+}
+
 void
 world_state_clocks(World *world)
 {

@@ -232,6 +232,7 @@ typedef struct Scenario {
     unsigned fault_overlap_max;      /* at the same time; 0: any number */
     bool quorum_budget; /* at most a minority is down at the same time */
     bool beyond_budget; /* faults that no system survives are allowed */
+    bool guided;        /* random faults are aimed at rare steps */
     Expect expect;
     bool buggify;   /* nodes/buggify.h */
     char *mutation; /* see mutation.h; or NULL */

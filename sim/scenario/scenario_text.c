@@ -136,6 +136,7 @@ is_asked(const Scenario *scenario, const char *path)
     const Expect *expect = &scenario->expect;
 
     return (strcmp(path, "expect.safety") != 0 || expect->safety_asked) &&
+           (strcmp(path, "faults.guided") != 0 || scenario->guided) &&
            (strcmp(path, "expect.duties") != 0 || expect->duties) &&
            (strcmp(path, "expect.drained_allows_loss") != 0 ||
             expect->drained_loss_asked) &&

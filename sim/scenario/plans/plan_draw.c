@@ -6,11 +6,12 @@
  * after the other, and the budget counts the faults drawn so far. So an entry
  * that is added at the end does not change the lines of the others. An entry
  * that is added elsewhere changes only which of them the budget refuses. */
+#include "sim/scenario/plan_draw.h"
+
 #include <string.h>
 #include <xxhash.h>
 
 #include "netmodel/distribution.h"
-#include "sim/scenario/scenario.h"
 #include "sim/scenario/selector.h"
 
 /* The effect of these kinds lasts longer than the fault. If a SYNC fails, the
@@ -21,6 +22,8 @@
 /* The kinds that the budget counts: the node is down, or may never again have
  * the data that it acknowledged. */
 #define TAKES_DOWN (FAULT_AWAY | LASTING)
+/* A guided run adds at most this many times the usual number of faults. */
+#define AIMED_FACTOR 6u
 
 /* A fault in force, which may take nodes down. */
 typedef struct Span {
@@ -103,6 +106,49 @@ scenario_plan_judge(const Scenario *scenario, const Plan *plan, GError **error)
                     count, scenario->cluster_count, most);
     }
     return count <= most;
+}
+
+/* More faults of clocks would add up to errors that the scenario hardly ever
+ * has. More faults with a lasting effect would leave no node to test, unless
+ * the budget limits them. */
+unsigned
+plan_draw_aimed_max(const Scenario *scenario, const FaultRate *rate)
+{
+    SimTime stop = MIN(scenario->fault_stop, scenario->duration);
+    bool limited = fault_kind_is(rate->kind, LASTING) ? scenario->quorum_budget
+                                                      : rate->duration_max > 0;
+
+    if (!limited || rate->regular || stop <= scenario->fault_start ||
+        fault_kind_is(rate->kind, FAULT_PROGRAM | FAULT_SHIFT | FAULT_PPM)) {
+        return 0;
+    }
+    return (unsigned)(AIMED_FACTOR * (stop - scenario->fault_start) /
+                      rate->mean_between);
+}
+
+bool
+plan_draw_one(const Scenario *scenario, const Plan *plan, const FaultRate *rate,
+              uint64_t key, Fault *fault)
+{
+    Draw draw = {.scenario = scenario};
+    bool good;
+
+    g_assert(fault->at >= scenario->fault_start &&
+             fault->at < scenario->fault_stop);
+    draw.spans = g_array_new(FALSE, FALSE, sizeof(Span));
+    for (unsigned i = 0; i < plan->count; i++) {
+        const Fault *other = &plan->faults[i];
+        bool over = other->duration > 0 &&
+                    other->at + other->duration < fault->at &&
+                    !fault_kind_is(other->kind, LASTING);
+
+        if (other->ordered == NULL && !over) {
+            add_span(&draw, other);
+        }
+    }
+    good = draw_fault(&draw, rate, key, 0, fault);
+    clear_spans(&draw);
+    return good;
 }
 
 static void
@@ -199,6 +245,7 @@ draw_rate(Draw *draw, unsigned index)
     const char *kind = fault_kind_name(rate->kind);
     SimTime stop = MIN(scenario->fault_stop, scenario->duration);
     SimTime at = scenario->fault_start;
+    SimTime between = rate->mean_between;
     unsigned twins = 0;
     Stream gaps = {0};
     uint64_t key = 0;
@@ -206,14 +253,17 @@ draw_rate(Draw *draw, unsigned index)
     for (unsigned i = 0; i < index; i++) {
         twins += scenario->rates[i].kind == rate->kind ? 1 : 0;
     }
+    if (scenario->guided && plan_draw_aimed_max(scenario, rate) > 0) {
+        draw->plan->aimed_max += plan_draw_aimed_max(scenario, rate);
+        between *= PLAN_DRAW_BLIND_ONE_IN;
+    }
     gaps.key = stream_key(draw->seed, "gap", kind, twins);
     key = stream_key(draw->seed, "fault", kind, twins);
     for (uint64_t i = 0;; i++) {
         Fault fault = {0};
 
-        at += rate->regular
-                  ? rate->mean_between
-                  : distribution_exponential(&gaps, rate->mean_between);
+        at +=
+            rate->regular ? between : distribution_exponential(&gaps, between);
         if (at >= stop) {
             break;
         }

@@ -10,6 +10,7 @@
 #include "sim/sweep/database/sweep_conditions.h"
 #include "sim/sweep/sweep_vary.h"
 #include "sim/util/arguments.h"
+#include "sim/scenario/plan_draw.h"
 
 const char *const merge_part_build_values[] = {"build", "files_hash", "against",
                                                NULL};
@@ -191,6 +192,9 @@ read_run_options(MergePart *part, char **command)
 
     if (arguments_take_flag(words, "--beyond-budget")) {
         g_ptr_array_add(words, g_strdup("--set=faults.beyond_budget=true"));
+    }
+    if (arguments_take_flag(words, "--guided")) {
+        g_ptr_array_add(words, g_strdup("--set=" PLAN_DRAW_GUIDED_SET));
     }
     run_options_init(run);
     run->scenario = merge_part_value(part, "scenario_path");

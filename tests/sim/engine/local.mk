@@ -12,6 +12,8 @@ UNIT_TESTS += %D%/test_tcp
 UNIT_TESTS += %D%/test_ways
 UNIT_TESTS += %D%/test_world
 SHELL_TESTS += %D%/test_client_faults.sh
+SHELL_TESTS += %D%/test_guided.sh
+SHELL_TESTS += %D%/test_guided_linux.sh
 SHELL_TESTS += %D%/test_orders.sh
 SHELL_TESTS += %D%/test_upgrade_fault.sh
 

@@ -7,3 +7,4 @@ SHELL_TESTS += %D%/test_mutate.sh
 SHELL_TESTS += %D%/test_mutate_linux.sh
 SHELL_TESTS += %D%/test_shrink.sh
 SHELL_TESTS += %D%/test_why.sh
+EXTRA_DIST += %D%/measure_guided.sh

@@ -94,7 +94,7 @@ fi
 
 # The rare ones need hundreds of seeds each.
 rare=$(sed 's/ .*//; s/^/--bug=/' "$srcdir/tests/bugs/rare.txt")
-if [ -n "${TEST_FULL:-}" ]; then
+if [ -n "${TEST_RARE_BUGS:-}" ]; then
     # shellcheck disable=SC2086
     ./seedbed bugs --measure $rare --tries 1 --shrink 0 --seeds $((5 * limit)) \
         --out "$folder/rare" >"$folder/said" 2>&1 ||

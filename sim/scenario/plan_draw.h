@@ -1,0 +1,25 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Draws single faults during a run with faults.guided. scenario_plan() draws
+ * the plan with which such a run begins. */
+#ifndef SEEDBED_PLAN_DRAW_H
+#define SEEDBED_PLAN_DRAW_H
+
+#include "sim/scenario/scenario.h"
+
+/* The --set that `sweep --guided` stands for. Half of the seeds stay blind,
+ * because many faults hide the bugs that need a working cluster. */
+#define PLAN_DRAW_GUIDED_SET "faults.guided={choose: [true, false]}"
+/* Of the faults that can be aimed, one in this many stays in the drawn plan. */
+#define PLAN_DRAW_BLIND_ONE_IN 3u
+
+/* Returns how many faults of @rate a guided run may add. Returns 0 if they are
+ * drawn as in any other run. */
+unsigned plan_draw_aimed_max(const Scenario *scenario, const FaultRate *rate);
+/* Draws a fault of @rate that begins at @fault->at, from the random number
+ * @key. Returns false if budget or overlap forbid it beside the lines of @plan.
+ * In both cases the caller frees @fault->nodes. The other texts are borrowed
+ * from @rate. */
+bool plan_draw_one(const Scenario *scenario, const Plan *plan,
+                   const FaultRate *rate, uint64_t key, Fault *fault);
+
+#endif

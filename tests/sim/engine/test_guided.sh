@@ -1,0 +1,107 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# `sweep --guided` and faults.guided.
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+disable_tools gnuplot
+cd "$folder"
+
+# The finished plan repeats the run. The order of lines matters for settings,
+# links and heal-core. A script orders a fault, too.
+cat >s.yaml <<'END'
+duration: 4 s
+nodes: {count: 3, program: raft-kv}
+network: {links: delay 5ms}
+clients:
+  - {rate: 30/s}
+  - script: |
+      sleep("700 ms")
+      fault{kind = "slow", nodes = "n1", amount = "1 ms", ["for"] = "5 s"}
+    background: true
+faults:
+  start: 500 ms
+  stop: 2 s
+  budget: quorum
+  timed: [{n: 480, at: 2 s, kind: heal-core, nodes: all}]
+  random:
+    - {kind: crash, every: 300 ms, nodes: one, for: 50..200 ms}
+    - {kind: pause, every: 300 ms, nodes: n2, for: 50..200 ms}
+    - {kind: link, every: 300 ms, nodes: one, netem: delay 2ms, for: 1 s}
+    - {kind: link, every: 300 ms, nodes: one, netem: delay 9ms, for: 1 s}
+    - {kind: config, every: 1 s, config: {heartbeat: 20 ms}, for: 1 s}
+    - {kind: config, every: 1 s, config: {heartbeat: 30 ms}, for: 1 s}
+END
+for seed in 1 2 3 4 5; do
+    expect 0 "$seedbed" run s.yaml --set faults.guided=true --seed $seed --out run
+    expect 0 "$seedbed" replay run
+    says '^the same'
+    # Times, nodes, durations and the budget are those of the scenario.
+    tr -d '",' <run/plan.yaml | awk '
+        function ms(i) { return $i * ($(i + 1) == "s" ? 1000 : 1) }
+        $8 == "crash" || $8 == "pause" {
+            count++
+            bad += ms(5) < 500 || ms(5) > 2000 || ms(12) < 50 || ms(12) > 200
+            bad += ($8 == "pause" && $10 != "n2") || (ms(5) < end && $10 != node)
+            node = $10
+            if (ms(5) + ms(12) > end) end = ms(5) + ms(12)
+        }
+        END { exit bad || count < 5 }' || fail "wrong plan: $(cat run/plan.yaml)"
+done
+expect 0 "$seedbed" verify s.yaml --set faults.guided=true
+
+# Shards and a resumed sweep have the runs of a whole one.
+set -- "$seedbed" sweep s.yaml --guided --jobs 1 --seeds 1..6
+expect 0 "$@" --out whole --csv whole.csv
+expect 0 "$@" --out a --shard 1/2
+expect 0 "$@" --out b --shard 2/2
+expect 0 "$seedbed" merge merged a b --csv merged.csv
+expect 254 "$seedbed" sweep s.yaml --seeds 1..6 --out a --resume
+expect 0 "$@" --out a --resume --csv resumed.csv
+for csv in merged.csv resumed.csv; do
+    [ "$(cut -d, -f4-6 $csv)" = "$(cut -d, -f4-6 whole.csv)" ] || fail "$csv differs"
+done
+
+# Some seeds stay blind, and only these judge bounds on metrics.
+expect 0 "$seedbed" sweep s.yaml --jobs 1 --seeds 1..6 --no-out --csv blind.csv
+same=$(cut -d, -f4-6 blind.csv whole.csv | sort | uniq -d | grep -c pass)
+[ "$same" -lt 6 ] || fail "no seed is guided"
+expect 1 "$@" --no-out --set 'expect.criteria=[elections >= 1000]'
+says "$same violated"
+
+expect 254 "$@" --plan run/plan.yaml
+complains 'seedbed sweep: --guided and --plan: expected one of them'
+for entry in 'kind: crash' 'kind: clock-step, amount: 1 s' 'kind: disk-full, for: 1 s'; do
+    expect 254 "$@" --set faults.budget=none --set "faults.random=[{every: 1 s, $entry}]"
+    grep -q 'no faults to aim' stderr || fail "$entry: $(cat stderr)"
+done
+
+# Correct code passes, also if faults may begin with the run.
+expect 0 "$seedbed" sweep "$scenarios/raft-single.yaml" --guided --repeat 10 --jobs 1 --no-out
+
+# This program fails if it is stopped in one millisecond of ten seconds.
+cat >gap.yaml <<'END'
+duration: 10 s
+nodes:
+  count: 1
+  script: |
+    for round = 1, 700 do
+      sleep("10 ms")
+      if round == 500 then
+        local before = now()
+        fact("moving", {})
+        sleep("1 ms")
+        assert(now() - before < 5000000, "too late")
+      end
+    end
+faults:
+  start: 100 ms
+  random: [{kind: pause, every: 1 s, for: 10 ms}]
+END
+set -- "$seedbed" sweep gap.yaml --jobs 1 --repeat 20
+expect 0 "$@" --no-out
+expect 1 "$@" --guided --out gap
+failure=$(dirname "$(find gap -name plan.yaml | head -1)")
+expect 1 "$seedbed" replay "$failure"
+says '^the same'
+expect 0 "$seedbed" shrink "$failure" --jobs 1
+says 'faults +[0-9]+ +1$'
