@@ -138,7 +138,7 @@ read_again(const LiveReload *reload, GError **error)
     }
     if (!live_membership_of(fresh, &wanted, error) ||
         !live_config_fits_rules(fresh, now->permits, error) ||
-        !live_config_fits_tls(now, &fresh->access.tls, error)) {
+        !live_config_fits_tls(now, fresh, error)) {
         live_config_free(fresh);
         return NULL;
     }

@@ -129,9 +129,10 @@ char *live_config_read(const char *path, GError **error);
 void live_config_free(LiveConfig *config);
 /* Reads the files for TLS. live_config_parse() calls it. */
 bool live_config_load_tls(LiveConfig *config, GError **error);
-/* Returns false if an address of @config needs a file that @files lacks. */
-bool live_config_fits_tls(const LiveConfig *config,
-                          const LiveCertificates *files, GError **error);
+/* Returns false if an address of @config needs a file that @fresh lacks, or
+ * if only @fresh has a tls.ca without a root. */
+bool live_config_fits_tls(const LiveConfig *config, const LiveConfig *fresh,
+                          GError **error);
 /* Returns false if @config has rules that the program of @permits does not
  * check, or a rule that can allow nothing. */
 bool live_config_fits_rules(const LiveConfig *config, const Permits *permits,

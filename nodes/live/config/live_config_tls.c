@@ -19,9 +19,10 @@ require(const char *key, const char *file, const LiveAddress *addresses,
 }
 
 bool
-live_config_fits_tls(const LiveConfig *config, const LiveCertificates *files,
+live_config_fits_tls(const LiveConfig *config, const LiveConfig *fresh,
                      GError **error)
 {
+    const LiveCertificates *files = &fresh->access.tls;
     bool good =
         require("tls.certificate", files->certificate, config->listen_clients,
                 config->listen_client_count, error) &&
@@ -32,20 +33,23 @@ live_config_fits_tls(const LiveConfig *config, const LiveCertificates *files,
         require("tls.ca", files->ca, config->peers + 1, config->node_count,
                 error);
 
-    /* A reload must not lock everybody out. A start with such a file is
-     * allowed, because the node's addresses without TLS work. */
-    if (good && live_certificates_lack_root(files) &&
-        !live_certificates_lack_root(&config->access.tls)) {
-        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
-                    "tls.ca: cannot use %s, expected a PEM file with the "
-                    "certificate of a root authority",
-                    files->ca);
-        good = false;
-    }
     if (!good) {
         g_prefix_error(error, "%s: ", config->path);
+        return false;
     }
-    return good;
+    /* A reload must not lock everybody out. A start with such a file is
+     * allowed, because the node's addresses without TLS work. */
+    if (live_certificates_lack_root(files) &&
+        !live_certificates_lack_root(&config->access.tls)) {
+        g_autofree char *place = live_config_place(fresh, "tls.ca");
+
+        g_set_error(error, G_FILE_ERROR, G_FILE_ERROR_INVAL,
+                    "%s: tls.ca: cannot use %s, expected a PEM file with the "
+                    "certificate of a root authority",
+                    place, files->ca);
+        return false;
+    }
+    return true;
 }
 
 bool
@@ -59,5 +63,5 @@ live_config_load_tls(LiveConfig *config, GError **error)
         g_prefix_error(error, "%s: %s: ", place, key);
         return false;
     }
-    return live_config_fits_tls(config, &config->access.tls, error);
+    return live_config_fits_tls(config, config, error);
 }

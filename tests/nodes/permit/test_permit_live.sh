@@ -169,7 +169,7 @@ for file in root.pem client.pem; do
     cp $file ca.pem && reload
     expect 0 with_tls --tls-ca root.pem get app/a
 done
-logs 1 'kept all settings: conf1: tls.ca: .* root authority'
+logs 1 'kept all settings: conf1:10: tls.ca: .* root authority'
 mv root.pem ca.pem
 stop 1
 
