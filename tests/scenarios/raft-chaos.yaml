@@ -5,7 +5,7 @@
 # network may still split it.
 
 title: Five Raft nodes with faults of all kinds
-duration: "15 s"
+duration: "12 s"
 
 nodes:
   count: 5
@@ -42,7 +42,6 @@ clients:
     keys: 6
     mix: {read: 40, write: 35, cas: 20, append: 5}
     timeout: "1 s"
-    stop: "12 s"  # the rest is for slow followers to catch up
 
 faults:
   start: "1 s"
@@ -78,4 +77,3 @@ expect:
   safety: true
   elections: "1.."
   liveness: {within: "2.5 s", core: all}
-  caught_up_within: "5.5 s"

@@ -129,7 +129,7 @@ for isolation in inline process; do
     for signal in TERM KILL; do
         mkdir "$folder/half"
         "$seedbed" run "$scenarios/raft-chaos.yaml" --isolation $isolation \
-            --set duration="50000 s" --out "$folder/half/run" \
+            --set duration="5000 s" --out "$folder/half/run" \
             >"$folder/said" 2>&1 &
         victim=$!
         for _ in $(seq 100); do

@@ -94,7 +94,7 @@ json runs_done=3
 
 # No node is blamed for a limit of the machine.
 expect 255 prlimit --cpu=1 "$seedbed" run "$srcdir/tests/scenarios/raft-chaos.yaml" \
-    --set duration=50h --no-out
+    --set duration=5h --no-out
 grep -q 'SIGKILL: .* a limit of CPU time' "$folder/stderr" || fail "$(cat "$folder/stderr")"
 expect 1 "$seedbed" run "$folder/talk.yaml" --set nodes.config.say=kill --no-out
 says 'died of SIGKILL'

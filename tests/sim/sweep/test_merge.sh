@@ -8,7 +8,7 @@ set -eu
 
 cd "$folder"
 disable_tools gnuplot addr2line
-sed '/^  liveness:/d; /^  caught_up_within:/d' "$scenarios/raft-chaos.yaml" >chaos.yaml
+sed '/^  liveness:/d' "$scenarios/raft-chaos.yaml" >chaos.yaml
 
 # sweep folder, SQL: prints the answer of the database.
 ask() {

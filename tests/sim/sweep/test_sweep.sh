@@ -10,7 +10,7 @@ cd "$folder"
 disable_tools gnuplot addr2line
 # So short a run cannot judge its liveness.
 chaos=$folder/raft-chaos.yaml
-sed '/^  liveness:/d; /^  caught_up_within:/d' "$scenarios/raft-chaos.yaml" >"$chaos"
+sed '/^  liveness:/d' "$scenarios/raft-chaos.yaml" >"$chaos"
 short='duration=2 s'
 
 # sweep folder, SQL: what the database answers.
