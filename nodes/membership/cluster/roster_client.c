@@ -28,7 +28,7 @@ typedef struct Client {
     /* A subscriber. */
     bool subscribes;
     uint64_t name, after;
-    uint64_t stale; /* calls up to this id used another name */
+    uint64_t stale; /* calls up to this id used another name or event */
 } Client;
 
 static RosterRequest
@@ -95,8 +95,11 @@ process(Client *client, ServiceReply *reply, Effects *fx)
 {
     g_autoptr(RosterEvent) event = roster_wire_event(reply->value);
     uint64_t values[] = {SERVICE_CLUSTER, client->name, reply->index};
+    void *copy;
 
-    if (reply->status == SERVICE_EXPIRED) {
+    /* After an expiry, a late first request may have subscribed again. Then
+     * the answer is SERVICE_MISMATCH. */
+    if (reply->status == SERVICE_EXPIRED || reply->status == SERVICE_MISMATCH) {
         client->name += NODE_ID_MAX + 1;
         client->after = 0;
         client->stale = client->request.id;
@@ -108,13 +111,13 @@ process(Client *client, ServiceReply *reply, Effects *fx)
     if (event == NULL) {
         return;
     }
-    if (reply->index > client->after || BUG(CLUSTER_EVENT_TWICE)) {
-        void *copy = effects_alloc(fx, reply->value.size);
-
-        memcpy(copy, reply->value.data, reply->value.size);
-        effects_probe(fx, PROBE_EVENT_PROCESSED, values, 3,
-                      slice_of(copy, reply->value.size));
-        client->after = reply->index;
+    copy = effects_alloc(fx, reply->value.size);
+    memcpy(copy, reply->value.data, reply->value.size);
+    effects_probe(fx, PROBE_EVENT_PROCESSED, values, 3,
+                  slice_of(copy, reply->value.size));
+    client->after = reply->index;
+    if (!BUG(CLUSTER_EVENT_TWICE)) {
+        client->stale = client->request.id;
     }
     g_snprintf(client->text, sizeof(client->text), "n%u %s", event->node,
                roster_wire_kinds[event->kind].name);

@@ -90,7 +90,6 @@ ledger_executor_command(Ledger *ledger, const TaskRequest *request,
 
         if (request->verb != TASK_RENEW) {
             member->works = model->workers[part->node].attempts.length > 0;
-            member->work_index = index;
         }
         on_attempt(ledger, part, index);
     }

@@ -172,6 +172,7 @@ judge(Audit *audit, AuditCommand *command, Slice event)
         audit_raft_round(audit, command->leader);
         audit_settings_round(audit, command->leader);
         audit->round_began = checks_now(audit->checks);
+        audit->round_index = command->index;
     }
 }
 
@@ -237,6 +238,13 @@ on_probe(Reader *reader, NodeId id, const Effect *probe)
     case PROBE_RAFT_MEMBERS:
         audit_raft_stated(audit, id, probe);
         break;
+    case PROBE_RAFT_MATCH:
+        if (cluster_view_leads(checks_cluster(audit->checks), id) &&
+            values[0] <= checks_node_count(audit->checks)) {
+            audit->nodes[values[0]].stored = values[1];
+            audit->nodes[values[0]].stored_at = checks_now(audit->checks);
+        }
+        break;
     case PROBE_VIEW:
         audit_members_view(audit, id, probe);
         break;
@@ -291,12 +299,7 @@ note_contact(Audit *audit, NodeId id, const Input *input)
     if (input->kind == INPUT_MESSAGE &&
         input->message.channel == CHANNEL_RAFT &&
         link_peer(input->message.link) <= view->node_count) {
-        AuditNode *sender = &audit->nodes[link_peer(input->message.link)];
-
-        sender->answered = now;
-        if (cluster_view_leads(view, id)) {
-            sender->heard = now;
-        }
+        audit->nodes[link_peer(input->message.link)].answered = now;
     }
 }
 

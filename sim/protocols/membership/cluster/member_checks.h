@@ -33,9 +33,7 @@ typedef struct AuditMember {
     unsigned refused;  /* bit n: the story has a refusal of verb n */
     unsigned overdue;  /* rounds since its time-out was due */
     unsigned unplaced; /* rounds in which Raft did not follow its status */
-    /* The ledger of tasks sets these. */
-    bool works;          /* it has an attempt */
-    uint64_t work_index; /* of the last command about one */
+    bool works;        /* it has an attempt; the checks of tasks set this */
 } AuditMember;
 
 /* The agent of a node since its start. Times are on its own clock. */
@@ -61,7 +59,8 @@ typedef struct AuditNode {
         awake; /* its last step; the sum of short gaps between steps */
     MembershipConfiguration raft; /* its latest one */
     NodeSet joining;              /* in that one */
-    SimTime heard;    /* when a leader last got a message of its Raft */
+    uint64_t stored; /* its last durable index that counted for a commit */
+    SimTime stored_at;
     SimTime answered; /* when it last led or reached a leader of any term */
     GArray *past;     /* for the chart, or NULL */
 } AuditNode;
@@ -91,11 +90,12 @@ typedef struct Audit {
     AuditNode *nodes;             /* by id; NULL if they run another program */
     AuditMember *members;         /* by id, up to NODE_SET_MAX */
     RosterRules *rules;           /* NULL before the first command */
-    uint64_t term, term_index;    /* of the last event about a leader */
+    uint64_t term;                /* of the last event about a leader */
     MembershipConfiguration raft; /* the last committed one */
     unsigned founded;             /* founders that have joined */
     NodeSet founders;             /* those that have not joined yet */
     SimTime round_began;
+    uint64_t round_index; /* of the command that ended the last round */
     int64_t slowest_ppb, fastest_ppb; /* of all clocks */
     GArray *events;                   /* AuditEvent */
     GArray *subscribers;

@@ -238,7 +238,6 @@ change(Audit *audit, AuditMember *member, const AuditCommand *command)
     switch (kind) {
     case ROSTER_EVENT_LEADER:
         audit->term = command->term;
-        audit->term_index = command->index;
         break;
     case ROSTER_EVENT_VOTER:
         member->votes = true;

@@ -4,9 +4,12 @@
 
 #include "sim/protocols/membership/cluster/member_checks.h"
 
+/* A name gets a new one of these whenever its subscription may begin anew,
+ * because an event of the old subscription can still be on its way. */
 typedef struct Subscriber {
     uint64_t name;
-    guint next; /* the place in Audit.events of the next one to process */
+    uint64_t began; /* index of the command; 0 for the first of a name */
+    guint next;     /* the place in Audit.events of the next one to process */
     bool ended;
     AuditTime asked;
     SimTime lifetime;
@@ -19,12 +22,15 @@ audit_events_init(Audit *audit)
     audit->subscribers = g_array_new(FALSE, FALSE, sizeof(Subscriber));
 }
 
+/* Returns the last subscription of @name that began up to @index, or NULL. */
 static Subscriber *
-find(const Audit *audit, uint64_t name)
+find(const Audit *audit, uint64_t name, uint64_t index)
 {
     for (guint i = audit->subscribers->len; i > 0; i--) {
-        if (g_array_index(audit->subscribers, Subscriber, i - 1).name == name) {
-            return &g_array_index(audit->subscribers, Subscriber, i - 1);
+        Subscriber *one = &g_array_index(audit->subscribers, Subscriber, i - 1);
+
+        if (one->name == name && one->began <= index) {
+            return one;
         }
     }
     return NULL;
@@ -41,16 +47,19 @@ audit_events_asked(Audit *audit, const AuditCommand *command)
         none = command->status == SERVICE_OK && command->answer == 0;
     const char *wrong = NULL;
 
-    if (find(audit, fresh.name) == NULL) {
+    if (find(audit, fresh.name, command->index) == NULL) {
         g_array_append_val(audit->subscribers, fresh);
     }
-    one = find(audit, fresh.name);
+    one = find(audit, fresh.name, command->index);
     may_be_over =
         one->ended || command->time.most - one->asked.most > one->lifetime;
     if (command->status == SERVICE_EXPIRED) {
         wrong = may_be_over ? NULL : "loses its subscription too early";
     } else if (request->after == 0 && none && may_be_over) {
-        one->next = audit->events->len;
+        one->ended = true;
+        fresh.began = command->index;
+        g_array_append_val(audit->subscribers, fresh);
+        one = find(audit, fresh.name, command->index);
     } else if (one->ended ||
                audit_is_over(audit, command, one->asked, one->lifetime)) {
         wrong = "is served, but its subscription has expired";
@@ -72,7 +81,7 @@ void
 audit_events_processed(Audit *audit, NodeId client, uint64_t name,
                        AuditEvent event)
 {
-    Subscriber *one = find(audit, name);
+    Subscriber *one = find(audit, name, event.index);
     AuditEvent due = {0};
 
     if (one != NULL && one->next < audit->events->len) {

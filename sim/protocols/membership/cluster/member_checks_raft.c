@@ -20,17 +20,16 @@ has_answered(const Audit *audit, NodeId id, const AuditMember *leaver)
     return audit->nodes[id].answered >= leaver->since.at;
 }
 
+/* A node with a slow disk answers and applies entries, but is of no use for a
+ * quorum. This holds for the leader, too. */
 static bool
-keeps_up(const Audit *audit, NodeId id, const AuditMember *leaver)
+keeps_up(const Audit *audit, NodeId id, G_GNUC_UNUSED const AuditMember *leaver)
 {
-    const ClusterView *view = checks_cluster(audit->checks);
     const AuditNode *node = &audit->nodes[id];
 
-    return view->nodes[id].up &&
-           view->nodes[id].applied > MAX(leaver->index, audit->raft.index) &&
-           view->nodes[id].applied >
-               MAX(audit->term_index, leaver->work_index) &&
-           node->heard >= audit->round_began;
+    return checks_cluster(audit->checks)->nodes[id].up &&
+           node->stored >= audit->round_index &&
+           node->stored_at >= audit->round_began;
 }
 
 /* Returns true if most committed voters other than @leaver fit. */
@@ -129,18 +128,18 @@ audit_raft_round(Audit *audit, NodeId leader)
                       node_set_is_empty(&audit->nodes[leader].joining) &&
                       membership_votes(&audit->raft, leader);
 
-    audit->nodes[leader].heard = checks_now(audit->checks);
     for (NodeId node = 1; node <= checks_node_count(audit->checks); node++) {
         AuditMember *member = &audit->members[node];
         bool leaves = member->status == ROSTER_LEAVING;
         bool due = leaves || (member->status == ROSTER_ACTIVE &&
                               !audit_raft_has(&audit->raft, node));
 
-        if (leaves && membership_votes(&audit->raft, node)) {
-            due = most_others(audit, node, keeps_up);
+        if (!due || !may_change || (leaves && member->works)) {
+            member->unplaced = 0;
+        } else if (!membership_votes(&audit->raft, node) ||
+                   most_others(audit, node, keeps_up)) {
+            member->unplaced++;
         }
-        due &= !(leaves && member->works);
-        member->unplaced = due && may_change ? member->unplaced + 1 : 0;
         if (member->unplaced == ROUNDS_MAX) {
             checks_violate(audit->checks, "member-raft", node,
                            "node %u is still %s, although the leader has "

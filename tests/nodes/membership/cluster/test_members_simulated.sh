@@ -43,6 +43,23 @@ run 0 offline --set duration=12s \
     --set 'clients=[{program: cluster-operator, start: 3 s, think: 10 ms, config: {remove: "2"}}]' \
     --set 'expect={criteria: [members-departed >= 1]}'
 
+# It also waits for a voter whose disk stalls, whether that one leads or not.
+for pair in 1:2 2:3 3:1; do
+    run 0 quorum --set nodes.config.member_heartbeat=200ms \
+        --set "faults.timed=[{at: 2900 ms, kind: disk-slow, nodes: n${pair%:*}, amount: 4 s, for: 1 s}]" \
+        --set "clients.0.config.remove=${pair#*:}"
+done
+
+# While the disk stalls, a subscription begins, gets an event, expires and begins again.
+# The subscriber gets all answers at once, and must still get the last event.
+run 0 outage --set duration=15s --set nodes.config.subscriber_timeout=1s \
+    --set 'faults.timed=[{at: 2900 ms, kind: disk-slow, nodes: n1, amount: 6 s, for: 1 s},
+                         {at: 5 s, kind: pause, nodes: c4, for: 3 s}]' \
+    --set 'clients=[{program: cluster-events, start: 3 s, rate: 10/s, timeout: 1 min, config: {retry: 1 min}},
+                    {program: cluster-operator, start: 3500 ms, think: 1 min, config: {drain: "2"}},
+                    {program: cluster-operator, start: 13 s, think: 1 min, config: {resume: "2"}}]' \
+    --set 'expect={criteria: [member-events-processed >= 2]}'
+
 # stall TIME CRITERION: the leader commits nothing for a while.
 stall() {
     run 0 outage --set duration=130s --set 'clients=[]' \
