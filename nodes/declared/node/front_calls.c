@@ -548,7 +548,9 @@ on_reply(FrontCall *call, Effects *fx)
         again = true;
         break;
     case SERVICE_BUSY:
-        again = reply->value.size > 0; /* the leader is new, and not loaded */
+        /* A new leader or a new cluster is busy without any load. */
+        again =
+            reply->value.size > 0 || front->raft->configuration->cluster == 0;
         break;
     case SERVICE_EXPIRED:
         if (call->owner == &front->in_session) {
