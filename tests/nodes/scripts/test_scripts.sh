@@ -15,6 +15,7 @@ grep -qF 'fact: done {"a":1,"b":true}' all/trace.txt || fail "no fact in the tra
 grep -qE 'all.2$' all/output.txt || fail "nothing is printed"
 expect 0 "$seedbed" run "$here/scripts.yaml" --out apart --isolation process
 grep -qF "$digest" apart/run.json || fail "processes have another digest"
+expect 0 "$seedbed" run "$here/limits-tour.yaml" --no-out
 
 # Lines of a script: writes t.yaml, in which the script begins at line 5.
 script() {

@@ -8,7 +8,7 @@ disable_tools gnuplot
 here=$srcdir/tests/nodes/scripts/modules
 cd "$folder"
 
-for scenario in kv once cluster load; do
+for scenario in kv once cluster load broker-tour; do
     expect 0 "$seedbed" run "$here/$scenario.yaml" --no-out
 done
 for scenario in kv-chaos broker; do

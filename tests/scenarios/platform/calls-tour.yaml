@@ -1,0 +1,25 @@
+# How long calls take at the leader and at followers, and how they end under faults. The
+# links have a fixed delay, and the time-outs decide who leads. So one more trip is noticed.
+
+title: "A tour of the platform: calls in a cluster"
+duration: 2 min
+end_when: [finished >= 1]
+
+nodes:
+  program: platform
+  config: {heartbeat: 200 ms, gateway_hosts: n1 n2 n3, session_timeout: 10 s,
+           snapshot_threshold: 20, snapshot_trailing: 0}
+  groups:
+    - {name: first, count: 1, config: {election_timeout: 800..801 ms}}
+    - {name: second, count: 1, config: {election_timeout: 900..901 ms}}
+    - {name: third, count: 1, config: {election_timeout: 600..601 ms, follower_reads: "off"}}
+
+network: {links: delay 2ms}
+disk: {sync: 20 us, jitter: "0"}
+
+clients:
+  - {script_file: calls-tour.lua, timeout: 20 s, start: 1 s}
+
+expect:
+  safety: true
+  criteria: [finished >= 1, messages_sent <= 2600, streams_opened <= 140, events <= 4200, commits <= 135]
