@@ -35,8 +35,11 @@ my %protocols = (
     cluster => ['{members,cluster}-*', 'membership/cluster/*.c'],
     scheduler => ['{tasks,cluster-lifecycle,cluster-state}-*', 'scheduler/{,executor/}*.c'],
     broker => ['{broker,mycelium}*', qw(broker/*.c broker/topics/*.c)],
-    platform => ['platform/{swarm,gateway,locks,settlement,experiment-lifecycle,*-contract}',
-                 '{platform,declared,tables}/*.c'],
+    platform => ['platform/{*-tour,swarm,locks}', '{platform,declared,tables}/*.c'],
+    gateway => ['platform/{{calls,cluster,coordination,gateway}-tour,swarm,gateway}',
+                qw(platform/gateway/*.c declared/node/*.c)],
+    script => ['{scripts-tour,platform/calls-tour,../nodes/scripts/{*,modules/{broker*,cluster,kv*,once}}}',
+               'scripts/{,modules/}*.c'],
     echo => ['echo-*', 'examples/echo/echo.c']);
 my ($family, @files) = @{$protocols{$ENV{PROTOCOL} || 'raft'}
     // die "mutants: PROTOCOL must be one of: @{[sort keys %protocols]}\n"};
@@ -50,6 +53,8 @@ my %words = (missed => 'NOT FOUND', same => 'same digests', declared => 'equival
 
 my $sweep_seeds = 8; # at least; starting a sweep costs as much as 3 runs
 my $broad_share = 8; # a scenario that draws many conditions gets so many times the time
+# A tour checks every answer on one fixed path. So its first seed finds much, and others little.
+my $tour = qr{(?:-tour|/gateway|/tests/nodes/scripts/.*)\.yaml$};
 my %first_cost;      # scenario => cost of its first seed without a change
 my %running;         # process => the place that it changed
 my $stopped;         # in a worker: leave as soon as the program has ended
@@ -65,7 +70,7 @@ exit main();
 sub main {
     # Client programs and invariants are a part of the test, not of the nodes.
     # broker_client.c is the broker's side of a connection.
-    my ($declared, @places) = choose(grep { !/(?:(?<!broker)_client|task_load|task_options|_invariants)\.c$/ }
+    my ($declared, @places) = choose(grep { !/(?:(?<!broker|script)_client|task_load|task_options|_invariants)\.c$/ }
                                      map { glob "$source/nodes/$_" } @files);
     my ($next, $shown, $hunted) = (0, 0, 0);
 
@@ -176,9 +181,12 @@ sub start {
 sub build_and_hunt {
     my ($place, $declared) = @_;
     my $text = read_file("$source/$place->{file}");
-    my $original = compile($place->{file}, $text)
-        // die "mutants: $place->{file} does not compile\n";
+    my $original = "$work/" . md5_hex($place->{file}) . '.o'; # for all mutants of the file
 
+    if (!-e $original) {
+        rename compile($place->{file}, $text) // die("mutants: $place->{file} does not compile\n"),
+            $original or die "mutants: $original: $!\n";
+    }
     substr $text, $place->{at}, $place->{size}, $place->{new};
     my $object = compile($place->{file}, $text);
 
@@ -201,6 +209,7 @@ sub compile {
     return "$folder/object.o";
 }
 
+# Each tour runs once before all others.
 # The scenario comes next that will then have cost least. It runs one seed at first, and
 # then sweeps of doubling size. A mutant that is declared equivalent has a tenth of the time
 # to change a digest. If it does, it counts like any other.
@@ -208,9 +217,10 @@ sub hunt {
     my ($program, $declared) = @_;
     my ($runs, $differs, $start) = (0, 0, cpu());
     my @tries = map { {scenario => $_, first => 1, seeds => 1, cost => $first_cost{$_}} } @scenarios;
+    my @tours = sort { $a->{cost} <=> $b->{cost} } grep { $_->{scenario} =~ $tour } @tries;
 
     while (1) {
-        my ($try) = sort { $a->{cost} <=> $b->{cost} } @tries;
+        my ($try) = @tours ? shift @tours : sort { $a->{cost} <=> $b->{cost} } @tries;
         my $range = "$try->{first}.." . ($try->{first} + $try->{seeds} - 1);
         my @run = sweep($program, $try->{scenario}, $range);
         my ($failed) = grep { fails($_) } @run;
@@ -238,12 +248,13 @@ sub hunt {
 }
 
 # About proportional to the time that the runs take, and the same on all machines.
-# Broad scenarios count less.
+# Broad scenarios count less, and tours more.
 sub cost {
     my $scenario = shift;
     my $cost = 0;
 
     $cost += ($_->{events} || 0) + ($_->{metric_sent_bytes} || 0) / 300 for @_;
+    return $cost * $broad_share if $scenario =~ $tour;
     return basename($scenario) =~ /swarm|chaos|operator/ ? $cost / $broad_share : $cost;
 }
 
