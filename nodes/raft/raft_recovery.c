@@ -1,8 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Recovery reads the vote file, the snapshot, the headers of the log files and
- * then the files, the oldest first. A SYNC follows, because changes may still
- * be in the cache if only the process has crashed. Then the node begins as a
- * follower. */
+ * then the files, the oldest first. Every host makes them durable before the
+ * start. A SYNC follows for the changes of the recovery itself; it names the
+ * log files only as a precaution. Then the node begins as a follower. */
 #include "nodes/raft/raft_recovery.h"
 
 #include <errno.h>
