@@ -60,7 +60,12 @@ faults:
     - {kind: link, every: "50 s", netem: "loss 50%", for: "5..30 s"}
     - {kind: config, every: "20 s", config: {metadata: "7"}, for: "2..30 s"}
     # A node that restarts meanwhile keeps these settings, so the group becomes mixed.
-    - {kind: config, every: "40 s", config: {metadata: "3", nacks: "off", gossip_fanout: "1"}, for: "2..30 s"}
+    # It may also come back under another name.
+    - kind: config
+      every: "40 s"
+      nodes: {choose: [one, all]}
+      for: "2..30 s"
+      config: {metadata: "3", nacks: "off", gossip_fanout: "1", acquainted: "0", names: {choose: ["0", "4", "6"]}}
     # Restarts that are faster than the messages in flight.
     - {kind: crash, every: "20 s", for: "10..900 us"}
     - {kind: stop, every: "30 s", for: "10..900 us"}

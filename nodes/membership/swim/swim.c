@@ -128,6 +128,30 @@ on_timer(Swim *swim, TimerId id)
     }
 }
 
+/* A node that restarts under another name still answers the pings for its old
+ * one, so only the node itself can end that name. It tells @from directly,
+ * because its own row for the name may belong to another node by now. Removes
+ * such news from @updates, and returns how many are left. */
+static unsigned
+disown_old_names(Swim *swim, NodeId from, SwimUpdate *updates, unsigned count)
+{
+    unsigned kept = 0;
+
+    for (unsigned i = 0; i < count; i++) {
+        if (swim_wire_is_old_name(&updates[i], swim->self, swim->name)) {
+            updates[i].state = PROBE_VIEW_LEFT;
+            updates[i].accuser = 0;
+            swim_send(swim, from,
+                      &(SwimMessage){.kind = SWIM_GOSSIP,
+                                     .update_count = 1,
+                                     .updates = &updates[i]});
+        } else {
+            updates[kept++] = updates[i];
+        }
+    }
+    return kept;
+}
+
 static void
 on_message(Swim *swim, LinkId link, Slice bytes)
 {
@@ -140,6 +164,8 @@ on_message(Swim *swim, LinkId link, Slice bytes)
         !swim_wire_decode(bytes, swim->node_count, &message, room)) {
         return;
     }
+    message.update_count =
+        disown_old_names(swim, from, room, message.update_count);
     if (swim_wire_is_exchange(message.kind)) {
         swim_exchange_handle(swim, from, &message);
         return;

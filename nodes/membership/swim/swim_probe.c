@@ -68,7 +68,8 @@ static bool
 can_help(const Swim *swim, const SwimRow *row)
 {
     return row->known.state == PROBE_VIEW_ALIVE &&
-           row->known.member != swim->probe.target.member;
+           row->known.member != swim->probe.target.member &&
+           row->known.address != swim->probe.target.address;
 }
 
 void

@@ -54,4 +54,13 @@ swim_wire_is_live(const SwimUpdate *update)
            update->state == PROBE_VIEW_SUSPECT;
 }
 
+/* Returns true if @update gives @node another name than @name, and does not say
+ * that it has left. */
+static inline bool
+swim_wire_is_old_name(const SwimUpdate *update, NodeId node, NodeId name)
+{
+    return update->address == node && update->member != name &&
+           update->state != PROBE_VIEW_LEFT;
+}
+
 #endif

@@ -39,6 +39,14 @@ run 1 crash "$@"
 says 'member 3 is still dead'
 run 0 crash "$@" --set nodes.config.reclaim_after=5s
 
+# Node 8 restarts under another name and still answers pings. Its old name must go, also
+# if the new one is taken, and when it changes back.
+renamed='{at: 19 s, kind: config, nodes: n8, config: {names: "6"}, for: 5 s},
+         {at: 20 s, kind: crash, nodes: n8, for: 1 ms}'
+for more in '' ', {at: 15 s, kind: stop, nodes: n2}, {at: 30 s, kind: crash, nodes: n8, for: 1 ms}'; do
+    run 0 crash --set "faults.timed=[$renamed$more]" --set 'expect={views_within: 40 s}'
+done
+
 # Node 1 misses the first requests to join, so new members form groups of their own.
 expect 0 "$seedbed" sweep "$scenarios/swim-crash.yaml" --no-out --seeds 1..20 --set duration=20s \
     --set 'nodes.config={}' --set 'expect={views_within: 10 s}' \

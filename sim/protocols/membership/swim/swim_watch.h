@@ -75,6 +75,7 @@ typedef struct SwimWatchStep {
     NodeId from;
     SwimMessage heard; /* kind 0: nothing */
     /* Set by the checks, in the order below: */
+    unsigned old_names; /* updates that give the node an earlier name */
     unsigned refutations;
     unsigned multicasts; /* messages that its own news calls for */
     unsigned sent[SWIM_EXCHANGE_REPLY + 1]; /* by kind, without answers */

@@ -210,6 +210,16 @@ swim_watch_listeners(const SwimWatchStep *step, unsigned limit)
     return count;
 }
 
+/* Returns true if @row is a reason to send node @to a message of @kind. */
+static bool
+is_reason(const SwimWatchStep *step, const SwimWatchRow *row, NodeId to,
+          SwimKind kind)
+{
+    return row->known.address == to &&
+           (kind == SWIM_GOSSIP ? listens(step, row)
+                                : row->known.state == PROBE_VIEW_ALIVE);
+}
+
 /* Judges the receiver of a message that answers nothing. */
 static void
 judge_receiver(const SwimWatchStep *step, NodeId to, SwimKind kind)
@@ -217,20 +227,21 @@ judge_receiver(const SwimWatchStep *step, NodeId to, SwimKind kind)
     const SwimWatchMember *member = step->member;
     const SwimWatchRow *row =
         &member->rows[swim_settings_name(&member->settings, to)];
-    bool fits;
+    bool fits = kind == SWIM_PING || is_reason(step, row, to, kind);
 
-    if (kind == SWIM_GOSSIP) {
-        fits = listens(step, row) && row->known.address == to;
-    } else if (kind != SWIM_EXCHANGE) {
-        fits = kind == SWIM_PING || (kind == SWIM_PING_REQUEST &&
-                                     row->known.state == PROBE_VIEW_ALIVE);
+    /* The receiver's own settings may give it another name. */
+    for (NodeId name = 1; !fits && name <= step->node_count; name++) {
+        fits = is_reason(step, &member->rows[name], to, kind);
+    }
+    if (kind != SWIM_EXCHANGE) {
+        fits &= kind == SWIM_PING || kind == SWIM_PING_REQUEST ||
+                kind == SWIM_GOSSIP;
     } else if (step->timer == SWIM_TIMER_RECONNECT) {
         fits = !swim_wire_is_live(&row->known) || row->known.address != to;
     } else if (step->begins) {
         fits = to == 1 || step->self == 1;
     } else {
-        fits = step->timer == SWIM_TIMER_EXCHANGE &&
-               (!member->joined || row->known.state == PROBE_VIEW_ALIVE);
+        fits = step->timer == SWIM_TIMER_EXCHANGE && (!member->joined || fits);
     }
     SWIM_DEMAND(
         step, fits, kind == SWIM_EXCHANGE ? "swim-exchange" : "swim-load",
@@ -282,6 +293,12 @@ swim_watch_messages(SwimWatchStep *step)
                               room)) {
             SWIM_DEMAND(step, false, "swim-gossip",
                         "sent node %u a malformed message", to);
+            continue;
+        }
+        if (step->old_names > 0 && to == step->from &&
+            message.update_count == 1 && room[0].address == step->self &&
+            room[0].state == PROBE_VIEW_LEFT) {
+            step->old_names--; /* view-wrong judges whether the name ends */
             continue;
         }
         judge_updates(step, &message);

@@ -55,11 +55,15 @@ judge_period(const SwimWatchStep *step)
                 "swim-probe", "its period is not %u times probe_period",
                 factor);
     if (step->pinged != 0) {
-        NodeId name = swim_settings_name(settings, step->pinged);
+        const uint64_t *said = checks_last_said(step->checks, PROBE_VIEW_PING);
+        NodeId name =
+            said != NULL && said[0] <= step->node_count ? (NodeId)said[0] : 0;
 
         member->target = member->rows[name].known;
         SWIM_DEMAND(step,
-                    name != member->name && swim_wire_is_live(&member->target),
+                    name != member->name &&
+                        swim_wire_is_live(&member->target) &&
+                        member->target.address == step->pinged,
                     "swim-probe", "probed node %u, which is no other member",
                     step->pinged);
         SWIM_DEMAND(step,
@@ -126,10 +130,15 @@ swim_watch_probes(const SwimWatchStep *step)
     unsigned helpers = 0;
 
     if (step->timer == SWIM_TIMER_HELPERS && member->target.member != 0) {
-        helpers = member->alive - 1 -
-                  (member->rows[member->target.member].known.state ==
-                   PROBE_VIEW_ALIVE);
-        helpers = MIN(helpers, (unsigned)member->settings.helpers);
+        for (NodeId name = 1;
+             name <= step->node_count && helpers < member->settings.helpers;
+             name++) {
+            const SwimUpdate *known = &member->rows[name].known;
+
+            helpers += known->state == PROBE_VIEW_ALIVE &&
+                       name != member->name && name != member->target.member &&
+                       known->address != member->target.address;
+        }
     }
     SWIM_DEMAND(step, step->sent[SWIM_PING] == pings, "swim-probe",
                 "began %u probes instead of %u", step->sent[SWIM_PING], pings);

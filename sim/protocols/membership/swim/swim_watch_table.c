@@ -27,7 +27,7 @@ same(const SwimUpdate *one, const SwimUpdate *other)
 }
 
 static void
-gather(const SwimWatchStep *step, Evidence *evidence)
+gather(SwimWatchStep *step, Evidence *evidence)
 {
     const SwimWatchMember *member = step->member;
     const SwimSettings *settings = &member->settings;
@@ -35,14 +35,20 @@ gather(const SwimWatchStep *step, Evidence *evidence)
                 settings->suspicion;
     SwimUpdate *items = evidence->items;
 
-    evidence->next = 0;
-    evidence->count = step->heard.update_count;
-    for (unsigned i = 0; i < evidence->count; i++) {
-        items[i] = step->heard.updates[i];
-        __builtin_prefetch(&member->rows[items[i].member]);
-        if (mild && items[i].state == PROBE_VIEW_DEAD &&
-            swim_wire_is_live(&member->rows[items[i].member].known)) {
-            items[i].state = PROBE_VIEW_SUSPECT;
+    evidence->next = evidence->count = 0;
+    for (unsigned i = 0; i < step->heard.update_count; i++) {
+        SwimUpdate *item = &items[evidence->count];
+
+        *item = step->heard.updates[i];
+        if (swim_wire_is_old_name(item, step->self, member->name)) {
+            step->old_names++;
+            continue;
+        }
+        evidence->count++;
+        __builtin_prefetch(&member->rows[item->member]);
+        if (mild && item->state == PROBE_VIEW_DEAD &&
+            swim_wire_is_live(&member->rows[item->member].known)) {
+            item->state = PROBE_VIEW_SUSPECT;
         }
     }
     if (step->timer == SWIM_TIMER_PERIOD && member->target.member != 0) {
