@@ -31,6 +31,8 @@ expect:
   criteria:
     - members-joined >= 5
     - members-departed >= 1
+    - member-heartbeats >= 105
+    - member-datagrams <= 216
     - commits <= 168
     - node_inputs <= 4150
     - messages_sent <= 2900

@@ -175,6 +175,7 @@ on_local(Agent *agent, const Input *input, Effects *fx)
     ServiceReply reply;
     NodeId asker;
 
+    g_assert(agent->waiting > 0 && agent->waiting <= WAITING_MAX);
     agent->waiting--;
     if (!service_wire_decode(input->local.bytes, &reply)) {
         return;

@@ -64,16 +64,6 @@ reaches_raft(const Input *input)
             member_timer_channel(input->timer.id) == CHANNEL_RAFT);
 }
 
-static bool
-reaches_agent(const Input *input)
-{
-    return input->kind == INPUT_START || input->kind == INPUT_STOP ||
-           (input->kind == INPUT_MESSAGE &&
-            input->message.channel == CHANNEL_AGENT) ||
-           (input->kind == INPUT_TIMER &&
-            member_timer_channel(input->timer.id) == CHANNEL_AGENT);
-}
-
 static void
 count_awake(AuditNode *node, SimTime now)
 {
@@ -311,7 +301,8 @@ observe(void *family, const Record *record)
     const Input *input = record->input;
     NodeId id = event_cell(record->event);
     bool of_node = input != NULL && id <= checks_node_count(audit->checks);
-    bool concerns_agent = of_node && reaches_agent(input);
+    bool concerns_agent =
+        of_node && (input->kind == INPUT_START || input->kind == INPUT_STOP);
 
     if (of_node && input->kind == INPUT_START &&
         g_strcmp0(record->program, roster_program.name) == 0) {
@@ -325,7 +316,7 @@ observe(void *family, const Record *record)
         count_awake(&audit->nodes[id], checks_now(audit->checks));
     }
     if (of_node && input->kind == INPUT_CONFIG) {
-        concerns_agent = audit_settings_read(audit, id, record);
+        audit_settings_read(audit, id, record);
     }
     if (of_node) {
         note_contact(audit, id, input);
@@ -337,9 +328,8 @@ observe(void *family, const Record *record)
         const uint64_t *values = effect->probe.values;
 
         if (effect->kind != EFFECT_PROBE) {
-            concerns_agent |=
-                effect->kind == EFFECT_TIMER &&
-                member_timer_channel(effect->timer.id) == CHANNEL_AGENT;
+            concerns_agent |= effect->kind == EFFECT_SEND &&
+                              effect->send.channel == CHANNEL_AGENT;
             continue;
         }
         if (effect->probe.id == PROBE_EVENT_PROCESSED &&
@@ -385,6 +375,8 @@ const CompanionMetric audit_metrics[] = {
      "how often a member went offline"},
     {"member_heartbeats", "member-heartbeats", false, "requests",
      "committed heartbeats of members"},
+    {"member_datagrams", "member-datagrams", false, "messages",
+     "datagrams with requests to join, stay or leave, or with their answers"},
     {"member_silence_min_ns", "member-silence.min", true, "ns",
      "the shortest time from a member's last heartbeat until it was offline"},
     {"member_silence_max_ns", "member-silence.max", true, "ns",
@@ -422,6 +414,7 @@ totals(const void *family, MetricsEach function, void *data)
         {audit->departed, founded},
         {counts[ROSTER_EVENT_OFFLINE], founded},
         {audit->heartbeats, founded},
+        {audit->datagrams, founded},
         {audit->silence_min, silent},
         {audit->silence_max, silent},
         {audit->pending_max, founded},

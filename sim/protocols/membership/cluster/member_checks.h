@@ -36,15 +36,11 @@ typedef struct AuditMember {
     bool works;        /* it has an attempt; the checks of tasks set this */
 } AuditMember;
 
-/* The agent of a node since its start. Times are on its own clock. */
+/* The agent of a node since its start. */
 typedef struct AuditAgent {
     uint64_t incarnation;
-    bool worker, in_swim, has_asked, stopping;
-    bool refused;       /* the cluster has refused to let the node leave */
-    uint64_t open_id;   /* its last request if that has no answer, or 0 */
-    SimTime planned;    /* its next request */
-    SimTime earliest;   /* for the request after the next answer */
-    SimTime quiet_from; /* a node that stops must not ask after this time */
+    bool worker, stopping;
+    bool refused; /* the cluster has refused to let the node leave */
 } AuditAgent;
 
 typedef struct AuditAnswers AuditAnswers;
@@ -103,7 +99,7 @@ typedef struct Audit {
     unsigned stale_rounds; /* in which `rules` were not the leader's */
     /* For metrics. */
     uint64_t counts[ROSTER_KINDS];
-    uint64_t heartbeats, processed, pending_max, departed, refused;
+    uint64_t heartbeats, datagrams, processed, pending_max, departed, refused;
     bool operated; /* a command of an operator was committed */
     SimTime silence_min, silence_max;
 } Audit;
@@ -161,9 +157,9 @@ void audit_answers_read(const Audit *audit, NodeId client, const Input *input,
 /* member_checks_agent.c: judges a step of node @id. */
 void audit_agent_step(Audit *audit, NodeId id, const Record *record);
 
-/* member_checks_settings.c: reads the settings of a start or a reload. Returns
- * false if they are invalid. */
-bool audit_settings_read(Audit *audit, NodeId id, const Record *record);
+/* member_checks_settings.c: reads the settings of a start or a reload. Ignores
+ * invalid ones. */
+void audit_settings_read(Audit *audit, NodeId id, const Record *record);
 /* Judges rules that are late. */
 void audit_settings_round(Audit *audit, NodeId leader);
 

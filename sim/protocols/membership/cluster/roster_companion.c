@@ -138,13 +138,9 @@ static const CompanionCheck check_names[] = {
      "the leader logs that its SWIM suspects a member, and that a voter does "
      "not answer",
      MANUAL},
-    {"member-request",
-     "a node asks to join, stay or leave as its settings say, once in each "
-     "member_heartbeat",
+    {"member-request", "a node asks to join, stay or leave as its settings say",
      MANUAL},
-    {"member-settings",
-     "a node reports which new settings take effect, and the cluster follows "
-     "those of its leader",
+    {"member-settings", "the cluster follows the settings of its leader",
      MANUAL},
     {"event-once",
      "a subscriber processes each event once and in order, until it is told "
