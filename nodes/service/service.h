@@ -65,7 +65,7 @@
  *   faster than the setting "drift_margin" allows.
  * - It stands still while there is no leader or the leader is paused, because
  *   no client is heard then. Of each such outage, at most the shortest
- *   "election_timeout" counts.
+ *   "election_timeout" counts. Late messages of a leader count as its work.
  * - A new leader goes on where the last one stopped. If it was restarted or cut
  *   off, the time since the last command may be lost.
  *

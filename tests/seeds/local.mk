@@ -7,6 +7,6 @@ EXTRA_DIST += %D%/rejoin-streams.yaml %D%/streams-power-loss.yaml
 EXTRA_DIST += %D%/fast-heartbeat.yaml %D%/rotten-snapshot.yaml
 EXTRA_DIST += %D%/torn-first-header.yaml %D%/replaced-log.yaml
 EXTRA_DIST += %D%/half-removed-log.yaml %D%/torn-replacement.yaml
-EXTRA_DIST += %D%/written-again.yaml
+EXTRA_DIST += %D%/written-again.yaml %D%/late-heartbeats.yaml
 
 EXTRA_DIST += %D%/README.md

@@ -26,28 +26,48 @@ typedef struct Reader {
     SimTime led_until, outages;
 } Reader;
 
+/* Returns true if @record delivers what a node sent before its time as leader
+ * ended. Nobody can tell from such a late message that the leader is gone. */
+static bool
+is_from_leader(const Audit *audit, const Record *record)
+{
+    return record->message != 0 &&
+           record->peer <= checks_node_count(audit->checks) &&
+           event_cell(record->event) <= checks_node_count(audit->checks) &&
+           record->message <= audit->nodes[record->peer].led_message;
+}
+
 /* Followers need an election time-out to notice an outage, and one gap between
  * steps may count, so an outage begins after both. */
 static void
-count_outage(Reader *reader)
+count_outage(Reader *reader, const Record *record)
 {
     const ClusterView *view = checks_cluster(reader->audit.checks);
     SimTime now = checks_now(reader->audit.checks);
-    NodeId id = view->node_count;
+    NodeId id = view->node_count, self = event_cell(record->event);
 
+    if (self > 0 && self <= id && cluster_view_leads(view, self)) {
+        for (unsigned i = 0; i < record->fact_count; i++) {
+            if (record->facts[i].kind == FACT_SEND) {
+                reader->audit.nodes[self].led_message =
+                    record->facts[i].message;
+            }
+        }
+    }
     while (id > 0 && !(view->nodes[id].up && cluster_view_leads(view, id))) {
         id--;
     }
     if (reader->led) {
         reader->led_until = now;
-    } else if (id != 0) {
+    } else if (id != 0 || is_from_leader(&reader->audit, record)) {
         const RaftSettings *raft =
-            &reader->audit.nodes[id].settings.service.raft;
+            &reader->audit.nodes[id ?: record->peer].settings.service.raft;
         SimTime counted = raft->election_timeout.low +
                           raft->election_timeout.high +
                           2 * raft->idle_heartbeat;
 
         reader->outages += now - MIN(now, reader->led_until + counted);
+        reader->led_until = now;
     }
     reader->led = id != 0;
 }
@@ -311,7 +331,7 @@ observe(void *family, const Record *record)
     if (audit->nodes == NULL) {
         return;
     }
-    count_outage(reader);
+    count_outage(reader, record);
     if (of_node && reaches_raft(input)) {
         count_awake(&audit->nodes[id], checks_now(audit->checks));
     }

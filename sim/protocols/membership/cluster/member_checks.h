@@ -57,8 +57,9 @@ typedef struct AuditNode {
     NodeSet joining;              /* in that one */
     uint64_t stored; /* its last durable index that counted for a commit */
     SimTime stored_at;
-    SimTime answered; /* when it last led or reached a leader of any term */
-    GArray *past;     /* for the chart, or NULL */
+    SimTime answered;     /* when it last led or reached a leader of any term */
+    uint64_t led_message; /* the last one that it sent as a leader */
+    GArray *past;         /* for the chart, or NULL */
 } AuditNode;
 
 typedef struct AuditEvent {
