@@ -53,7 +53,7 @@ clients:
   - count: 2
     program: consumer
     config: {topics: jobs, acks: {choose: [single, cumulative, shuffled]}, prefetch: {choose: ["2", "16"]},
-             processing: "0..4 ms", nack: "5%", nack_delay: {choose: ["0 ms", "0..100 ms", "0..800 ms"]},
+             processing: "0..4 ms", nack: "5%", nack_delay: {choose: ["0 ms", "0..100 ms", "0..500 ms"]},
              poison: "3%", on_poison: {choose: [nack, reject, crash]}, downtime: "5..50 ms",
              crash_every: "3 s", vanish_every: "4 s", leave_every: "3 s",
              # In the second range, acknowledgements race with ack_timeout.

@@ -26,7 +26,7 @@ disk:
   rate: "4 MiB/s"
   jitter: "2 ms"
   read: "1..3 ms"
-  size: "1200 KiB"
+  size: "3 MiB"  # the whole log fits, because faults may interrupt every snapshot
 
 clients:
   - {count: 4, rate: "50/s", keys: 60, value_size: "1..2 KiB", mix: {write: 80, read: 20}, timeout: "800 ms", stop: "8 s"}
