@@ -75,7 +75,7 @@ cmd_sweep(int argc, char **argv)
          "(A/B)",
          "PROGRAM"},
         {"guided", 0, 0, G_OPTION_ARG_NONE, &given.guided,
-         "in half of the seeds, aim faults at rare steps of the nodes", NULL},
+         "in two of three seeds, aim faults at rare steps of the nodes", NULL},
         {"canary", 0, 0, G_OPTION_ARG_NONE, &given.canary,
          "first check that a scenario that must fail does fail", NULL},
         {"dry-run", 0, 0, G_OPTION_ARG_NONE, &given.dry_run,

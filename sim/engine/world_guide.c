@@ -1,11 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Aims faults at rare steps of the nodes, for faults.guided. Two steps are of
- * one kind if they have the same kinds of input, disk operations and facts. The
- * less often a run has seen a kind, the more likely a fault follows it.
+ * one kind if they have the same kinds of input, effects and facts. Each kind
+ * gets about as many faults as any other, however often it happens.
  *
  * An aimed fault becomes an ordinary line of the plan. So a run with the
  * finished plan takes the same course without this file. docs/validation.md has
  * the measurement to repeat if one of the numbers here changes. */
+#include <inttypes.h>
 #include <string.h>
 
 #include "nodes/hash.h"
@@ -18,20 +19,6 @@
 /* Kinds of steps are hashed into this many counters. */
 #define KINDS      4096u
 #define KIND_WORDS 8u
-/* A fault follows the n-th step of a kind with the probability
- * (RARE_STEPS / (RARE_STEPS + n))^2, until n reaches COMMON_STEPS. */
-#define RARE_STEPS   UINT64_C(10)
-#define COMMON_STEPS 500u
-/* Steps are only counted in at most the first of this many parts of a run. */
-#define WARM_UP_PARTS 8u
-/* If rare steps have caused too few faults, one of this many steps gets one. */
-#define OVERDUE_ONE_IN 8u
-/* After a change on a disk, faults that may lose it weigh this much more. */
-#define DISK_WEIGHT 6u
-/* One of this many faults may have any duration of its range. The others take
- * it from the lowest part, so that more of them fit into the budget. */
-#define LONG_ONE_IN 10u
-#define SHORT_PARTS 8u
 /* No fault is added while this many of its kind are in force or about to be.
  * Delays add up, and dozens of them would stall a node beyond faults.stop. */
 #define STACKED_MAX 3u
@@ -42,25 +29,52 @@
 /* The weight of an entry of faults.random is its number of faults in this time,
  * which is three days. */
 #define WEIGHT_TIME (UINT64_C(1) << 48)
+/* After this time, a node that was interrupted starts again. */
+#define RESTART_TIME (100 * SIM_US)
+/* Packets are made late during one of this many parts of a fault's time. */
+#define LATE_PARTS 128u
+/* A fault's time is halved at random, less often than this. */
+#define HALVINGS 4u
+
+/* The first two hardly disturb the nodes, so a run can have many such faults
+ * and still reach what needs a working cluster. */
+typedef enum Tactic {
+    TACTIC_INTERRUPT, /* a change on a disk, by a crash or kill and a restart */
+    TACTIC_LATE,      /* a few packets, in place of a fault of the network */
+    TACTIC_PLAIN,     /* a fault as its entry describes it */
+    TACTIC_COUNT
+} Tactic;
+
+static const struct {
+    unsigned percent; /* of the seeds use the tactic */
+    /* A seed aims at one of this many kinds. Otherwise a fault would always end
+     * a rare sequence of steps at its beginning. */
+    unsigned kinds;
+    uint64_t faults; /* in a run, for a kind that is common */
+} tactics[TACTIC_COUNT] = {{80, 2, 3}, {90, 2, 12}, {25, 3, 2}};
 
 struct WorldGuide {
     Stream stream;
-    SimTime start, stop; /* aimed faults begin between these times */
-    SimTime gap; /* mean time between the faults that the plan left out */
-    SimTime due; /* from this time on, the run has fewer faults than usual */
-    uint16_t seen[KINDS];
+    SimTime stop; /* aimed faults begin before this time */
+    bool uses[TACTIC_COUNT];
+    uint32_t seen[KINDS];
     unsigned left[]; /* by entry: faults that may still be added */
 };
 
 static unsigned step_kind(const World *world, const Record *record,
                           bool *writes);
 static uint64_t fact_detail(const Effect *probe);
-static bool wants_fault(WorldGuide *guide, unsigned kind, SimTime now);
-static const FaultRate *choose_rate(World *world, NodeId id, bool writes);
-static void aim(World *world, unsigned entry, NodeId id, SimTime now);
+static bool wants_fault(WorldGuide *guide, Tactic tactic, unsigned kind,
+                        SimTime now);
+static const FaultRate *choose_rate(World *world, Tactic tactic, NodeId id);
+static bool suits(const Scenario *scenario, const FaultRate *rate,
+                  Tactic tactic);
+static void aim(World *world, Tactic tactic, const FaultRate *entry, NodeId id,
+                SimTime now);
+static char *late_words(const Scenario *scenario, SimTime most);
 static unsigned stacked(const Plan *plan, FaultKind kind, SimTime now);
-static bool may_draw(const Scenario *scenario, const char *nodes, NodeId id);
-static uint64_t weight_of(const FaultRate *rate);
+static bool may_draw(const Scenario *scenario, const char *nodes, NodeId id,
+                     bool many);
 
 void
 world_guide_observe(World *world, const Record *record)
@@ -69,25 +83,24 @@ world_guide_observe(World *world, const Record *record)
     WorldGuide *guide = world->guide;
     NodeId id = event_cell(record->event);
     SimTime now = event_at(record->event);
-    const FaultRate *rate;
     bool writes = false;
     unsigned kind;
 
-    if (id == 0 || id > scenario->node_count || now >= guide->stop ||
-        world->error != NULL) {
+    if (id == 0 || id > scenario->node_count || now >= guide->stop) {
         return;
     }
     kind = step_kind(world, record, &writes);
-    if (guide->seen[kind] < COMMON_STEPS) {
-        guide->seen[kind]++;
-    }
-    if (now < guide->start || !wants_fault(guide, kind, now)) {
-        return;
-    }
-    rate = choose_rate(world, id, writes);
-    if (rate != NULL) {
-        guide->due = MIN(guide->due + guide->gap, guide->stop);
-        aim(world, (unsigned)(rate - scenario->rates), id, now);
+    guide->seen[kind]++;
+    for (Tactic tactic = 0; tactic < TACTIC_COUNT; tactic++) {
+        if (guide->uses[tactic] && (writes || tactic != TACTIC_INTERRUPT) &&
+            now >= scenario->fault_start && world->error == NULL &&
+            wants_fault(guide, tactic, kind, now)) {
+            const FaultRate *entry = choose_rate(world, tactic, id);
+
+            if (entry != NULL) {
+                aim(world, tactic, entry, id, now);
+            }
+        }
     }
 }
 
@@ -105,6 +118,7 @@ step_kind(const World *world, const Record *record, bool *writes)
         FactKind kind = record->facts[i].kind;
 
         if (kind >= FACT_WRITE && kind <= FACT_DURABLE) {
+            words[1] |= words[0] & 1u << kind; /* more than one */
             words[0] |= 1u << kind;
             *writes |= kind != FACT_DURABLE;
         }
@@ -113,6 +127,9 @@ step_kind(const World *world, const Record *record, bool *writes)
         const Effect *effect = &record->fx->items[i];
         uint64_t bit;
 
+        if (effect->kind != EFFECT_PROBE && effect->kind != EFFECT_TIMER) {
+            words[0] |= UINT64_C(1) << (40 + effect->kind);
+        }
         if (effect->kind != EFFECT_PROBE || effect->probe.id == PROBE_PRINTED ||
             effect->probe.id == PROBE_LOG ||
             effect->probe.id == PROBE_BUGGIFY ||
@@ -150,25 +167,24 @@ fact_detail(const Effect *probe)
     }
 }
 
-/* Each seed spares half of the kinds. Otherwise a fault would always interrupt
- * a rare sequence of steps at its beginning. */
+/* At first every step is new. So the probability depends on how many steps of
+ * @kind the whole run would have at their rate so far. */
 static bool
-wants_fault(WorldGuide *guide, unsigned kind, SimTime now)
+wants_fault(WorldGuide *guide, Tactic tactic, unsigned kind, SimTime now)
 {
-    uint64_t odds = RARE_STEPS + guide->seen[kind];
+    uint64_t faults = tactics[tactic].faults;
+    uint64_t expected =
+        guide->seen[kind] * MIN(guide->stop / (now + 1), INT_MAX);
 
-    if (guide->seen[kind] < COMMON_STEPS &&
-        hash_pair(guide->stream.key, kind) % 2 == 0 &&
-        stream_below(&guide->stream, odds * odds) < RARE_STEPS * RARE_STEPS) {
-        return true;
-    }
-    return now >= guide->due &&
-           stream_below(&guide->stream, OVERDUE_ONE_IN) == 0;
+    return hash_pair(guide->stream.key + tactic, kind) %
+                   tactics[tactic].kinds ==
+               0 &&
+           stream_below(&guide->stream, faults + expected) < faults;
 }
 
 /* Returns NULL if no entry for node @id has faults left. */
 static const FaultRate *
-choose_rate(World *world, NodeId id, bool writes)
+choose_rate(World *world, Tactic tactic, NodeId id)
 {
     const Scenario *scenario = world->shared->scenario;
     const FaultRate *chosen = NULL;
@@ -176,16 +192,12 @@ choose_rate(World *world, NodeId id, bool writes)
 
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         const FaultRate *rate = &scenario->rates[i];
-        uint64_t weight = weight_of(rate);
+        uint64_t weight = WEIGHT_TIME / rate->mean_between + 1;
 
-        if (world->guide->left[i] == 0 ||
+        if (world->guide->left[i] == 0 || !suits(scenario, rate, tactic) ||
             (g_strcmp0(rate->nodes, "leader") == 0 &&
              world_leader(world) != id)) {
             continue;
-        }
-        if (writes && (rate->kind == FAULT_CRASH ||
-                       fault_kind_is(rate->kind, FAULT_SYNC_FAILS))) {
-            weight *= DISK_WEIGHT;
         }
         sum += weight;
         if (stream_below(&world->guide->stream, sum) < weight) {
@@ -195,28 +207,58 @@ choose_rate(World *world, NodeId id, bool writes)
     return chosen;
 }
 
+/* A program may rely on a network that keeps the order of packets. */
+static bool
+suits(const Scenario *scenario, const FaultRate *rate, Tactic tactic)
+{
+    switch (tactic) {
+    case TACTIC_INTERRUPT:
+        return rate->kind == FAULT_CRASH || rate->kind == FAULT_KILL;
+    case TACTIC_LATE:
+        return fault_kind_is(rate->kind, FAULT_LINKS) &&
+               scenario->links.reorder > 0;
+    default:
+        return true;
+    }
+}
+
 /* Adds a fault of @entry soon after @now, if the scenario allows it. */
 static void
-aim(World *world, unsigned entry, NodeId id, SimTime now)
+aim(World *world, Tactic tactic, const FaultRate *entry, NodeId id, SimTime now)
 {
     const Scenario *scenario = world->shared->scenario;
     WorldGuide *guide = world->guide;
-    FaultRate rate = scenario->rates[entry];
+    FaultRate rate = *entry;
     SimTime delay = DELAY_UNIT << stream_below(&guide->stream, DELAY_SCALES);
-    Fault fault = {.at = now + world_window(world) +
-                         stream_below(&guide->stream, delay)};
+    SimTime length =
+        rate.duration_max >> stream_below(&guide->stream, HALVINGS);
+    SimTime after = 0; /* how long the fault must begin before the stop */
+    Fault fault = {.at = now + world_window(world)};
     g_autofree char *name = g_strdup_printf("n%u", id);
+    g_autofree char *netem = NULL;
     g_autoptr(GError) error = NULL;
 
-    if (may_draw(scenario, rate.nodes, id)) {
+    if (may_draw(scenario, rate.nodes, id, tactic == TACTIC_LATE)) {
         rate.nodes = name;
     }
-    if (stream_below(&guide->stream, LONG_ONE_IN) != 0) {
-        rate.duration_max =
-            rate.duration_min +
-            (rate.duration_max - rate.duration_min) / SHORT_PARTS;
+    if (tactic == TACTIC_LATE) {
+        netem = late_words(scenario, length);
+        rate = (FaultRate){.kind = FAULT_LINK,
+                           .nodes = rate.nodes,
+                           .peers = rate.peers,
+                           .netem = netem};
+        rate.duration_min = rate.duration_max =
+            entry->duration_max / LATE_PARTS + 1;
+        after = length;
+    } else if (tactic == TACTIC_INTERRUPT) {
+        fault.at += stream_below(&guide->stream, delay);
+        rate.duration_min = rate.duration_max =
+            MIN(RESTART_TIME, rate.duration_max);
+    } else {
+        fault.at += stream_below(&guide->stream, delay);
+        rate.duration_max = MAX(length, rate.duration_min);
     }
-    if (fault.at < guide->stop &&
+    if (fault.at + after < guide->stop &&
         stacked(world->plan, rate.kind, now) < STACKED_MAX &&
         plan_draw_one(scenario, world->plan, &rate, stream_u64(&guide->stream),
                       &fault)) {
@@ -224,12 +266,25 @@ aim(World *world, unsigned entry, NodeId id, SimTime now)
         if (world->judge == NULL ||
             world->judge(world->judge_user, &fault, &error)) {
             world_insert_line(world, &fault);
-            guide->left[entry]--;
+            guide->left[entry - scenario->rates]--;
         } else {
             world->error = g_strdup(error->message);
         }
     }
     g_free(fault.nodes);
+}
+
+/* Returns words of netem that delay half of the packets by up to @most. If the
+ * network duplicates packets anyway, each also gets a late copy. The caller
+ * frees the text. */
+static char *
+late_words(const Scenario *scenario, SimTime most)
+{
+    uint64_t half = most / 2 / SIM_US;
+
+    return g_strdup_printf(
+        "delay +%" PRIu64 "us %" PRIu64 "us reorder 50%%%s", half, half,
+        scenario->links.duplicate > 0 ? " duplicate 100%" : "");
 }
 
 /* Returns how many faults of @kind are in force at @now, or begin within the
@@ -248,34 +303,30 @@ stacked(const Plan *plan, FaultKind kind, SimTime now)
     return count;
 }
 
-/* Returns true if the selector @nodes draws a single node, which may be @id. */
+/* Returns true if the selector @nodes may choose @id: alone, or with others if @many. */
 static bool
-may_draw(const Scenario *scenario, const char *nodes, NodeId id)
+may_draw(const Scenario *scenario, const char *nodes, NodeId id, bool many)
 {
     Selector selector;
     SelectorRange range;
-    bool single;
+    bool fits;
 
     if (nodes == NULL || !selector_parse(nodes, NULL, &selector, NULL)) {
         return false;
     }
     range = selector_range(selector.terms, scenario);
-    single = selector.count == 1 && range.drawn && range.most == 1;
+    fits = selector.count == 1 &&
+           (many ? range.drawn || selector.terms->kind == SELECTOR_ALL
+                 : range.drawn && range.most == 1);
     selector_clear(&selector);
-    return single && id >= range.first && id < range.first + range.count;
-}
-
-static uint64_t
-weight_of(const FaultRate *rate)
-{
-    return WEIGHT_TIME / rate->mean_between + 1;
+    return fits && id >= range.first && id < range.first + range.count;
 }
 
 WorldGuide *
 world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed)
 {
     WorldGuide *guide;
-    uint64_t sum = 0;
+    bool any = false;
 
     if (plan->aimed_max == 0) {
         return NULL;
@@ -284,18 +335,21 @@ world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed)
                       scenario->rate_count * sizeof(guide->left[0]));
     for (unsigned i = 0; i < scenario->rate_count; i++) {
         guide->left[i] = plan_draw_aimed_max(scenario, &scenario->rates[i]);
-        sum += guide->left[i] > 0 ? weight_of(&scenario->rates[i]) : 0;
     }
-    g_assert(sum > 0);
     guide->stream = streams_make(seed, "fault.guide", 0, 0);
-    guide->gap = WEIGHT_TIME / sum * PLAN_DRAW_BLIND_ONE_IN /
-                 (PLAN_DRAW_BLIND_ONE_IN - 1);
-    guide->due = scenario->fault_start + guide->gap;
+    for (Tactic tactic = 0; tactic < TACTIC_COUNT; tactic++) {
+        bool possible = false;
+
+        for (unsigned i = 0; i < scenario->rate_count; i++) {
+            possible |= guide->left[i] > 0 &&
+                        suits(scenario, &scenario->rates[i], tactic);
+        }
+        guide->uses[tactic] = possible && stream_below(&guide->stream, 100) <
+                                              tactics[tactic].percent;
+        any |= guide->uses[tactic];
+    }
+    guide->uses[TACTIC_PLAIN] |= !any;
     guide->stop = MIN(scenario->fault_stop, scenario->duration);
-    /* At first every step is new. Faults there would keep the nodes from ever
-     * starting. */
-    guide->start = MAX(scenario->fault_start,
-                       MIN(guide->gap, guide->stop / WARM_UP_PARTS));
     /* A drawn heal-core comes at least 1 ms after the last fault. */
     for (unsigned i = 0; i < plan->count; i++) {
         if (plan->faults[i].kind == FAULT_HEAL_CORE) {

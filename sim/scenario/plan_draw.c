@@ -23,7 +23,7 @@
  * the data that it acknowledged. */
 #define TAKES_DOWN (FAULT_AWAY | LASTING)
 /* A guided run adds at most this many times the usual number of faults. */
-#define AIMED_FACTOR 6u
+#define AIMED_FACTOR 12u
 
 /* A fault in force, which may take nodes down. */
 typedef struct Span {
@@ -253,9 +253,8 @@ draw_rate(Draw *draw, unsigned index)
     for (unsigned i = 0; i < index; i++) {
         twins += scenario->rates[i].kind == rate->kind ? 1 : 0;
     }
-    if (scenario->guided && plan_draw_aimed_max(scenario, rate) > 0) {
+    if (scenario->guided) {
         draw->plan->aimed_max += plan_draw_aimed_max(scenario, rate);
-        between *= PLAN_DRAW_BLIND_ONE_IN;
     }
     gaps.key = stream_key(draw->seed, "gap", kind, twins);
     key = stream_key(draw->seed, "fault", kind, twins);

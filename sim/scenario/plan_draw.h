@@ -6,14 +6,11 @@
 
 #include "sim/scenario/scenario.h"
 
-/* The --set that `sweep --guided` stands for. Half of the seeds stay blind,
+/* The --set that `sweep --guided` stands for. A third of the seeds stay blind,
  * because many faults hide the bugs that need a working cluster. */
-#define PLAN_DRAW_GUIDED_SET "faults.guided={choose: [true, false]}"
-/* Of the faults that can be aimed, one in this many stays in the drawn plan. */
-#define PLAN_DRAW_BLIND_ONE_IN 3u
+#define PLAN_DRAW_GUIDED_SET "faults.guided={choose: [true, true, false]}"
 
-/* Returns how many faults of @rate a guided run may add. Returns 0 if they are
- * drawn as in any other run. */
+/* Returns how many faults of @rate a guided run may add. */
 unsigned plan_draw_aimed_max(const Scenario *scenario, const FaultRate *rate);
 /* Draws a fault of @rate that begins at @fault->at, from the random number
  * @key. Returns false if budget or overlap forbid it beside the lines of @plan.

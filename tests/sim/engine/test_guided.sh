@@ -11,7 +11,7 @@ cd "$folder"
 cat >s.yaml <<'END'
 duration: 4 s
 nodes: {count: 3, program: raft-kv}
-network: {links: delay 5ms}
+network: {links: delay 5ms reorder 1%}
 clients:
   - {rate: 30/s}
   - script: |
@@ -35,12 +35,14 @@ for seed in 1 2 3 4 5; do
     expect 0 "$seedbed" run s.yaml --set faults.guided=true --seed $seed --out run
     expect 0 "$seedbed" replay run
     says '^the same'
-    # Times, nodes, durations and the budget are those of the scenario.
+    # Times, nodes, durations and the budget are those of the scenario, except
+    # that a node may start again at once.
     tr -d '",' <run/plan.yaml | awk '
-        function ms(i) { return $i * ($(i + 1) == "s" ? 1000 : 1) }
+        function ms(i) { return $i * ($(i + 1) == "s" ? 1000 : $(i + 1) == "us" ? 0.001 : 1) }
         $8 == "crash" || $8 == "pause" {
             count++
-            bad += ms(5) < 500 || ms(5) > 2000 || ms(12) < 50 || ms(12) > 200
+            bad += ms(5) < 500 || ms(5) > 2000 || ms(12) > 200
+            bad += ms(12) < 50 && !($8 == "crash" && $12 $13 == "100us")
             bad += ($8 == "pause" && $10 != "n2") || (ms(5) < end && $10 != node)
             node = $10
             if (ms(5) + ms(12) > end) end = ms(5) + ms(12)
@@ -85,7 +87,7 @@ nodes:
   count: 1
   script: |
     for round = 1, 700 do
-      sleep("10 ms")
+      sleep(math.max(round * duration("10 ms") - now(), 1))
       if round == 500 then
         local before = now()
         fact("moving", {})
@@ -105,3 +107,33 @@ expect 1 "$seedbed" replay "$failure"
 says '^the same'
 expect 0 "$seedbed" shrink "$failure" --jobs 1
 says 'faults +[0-9]+ +1$'
+
+# Only a copy of the one message that is 100 ms late fails this program.
+cat >late.yaml <<'END'
+duration: 10 s
+nodes:
+  count: 2
+  script: |
+    if me.id == 1 then
+      sleep("5 s")
+      fact("voting", {})
+      sleep("1 ms")
+      send(2, {})
+    else
+      receive()
+      local first = now()
+      receive()
+      assert(now() - first < duration("100 ms"), "a late copy")
+    end
+network: {links: delay 1ms reorder 1% duplicate 1%}
+faults:
+  start: 100 ms
+  random: [{kind: partition, every: 2 s, nodes: one, for: 0.1..1 s}]
+END
+set -- "$seedbed" sweep late.yaml --jobs 1 --repeat 20 --no-out
+expect 0 "$@"
+expect 1 "$@" --guided
+says 'a late copy'
+# A network that keeps the order of packets, or copies none, stays so.
+expect 0 "$@" --guided --set 'network.links=delay 1ms duplicate 1%'
+expect 0 "$@" --guided --set 'network.links=delay 1ms reorder 1%'

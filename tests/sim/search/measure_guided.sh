@@ -17,7 +17,7 @@ seed=${FIRST_SEED:-60000000}
     # --guided itself would refuse raft-rot, which has no random faults.
     for guided in '' --guided; do
         ./seedbed sweep "$tests/scenarios/$scenario.yaml" --bug "$bug" \
-            ${guided:+"--set=faults.guided={choose: [true, false]}"} \
+            ${guided:+"--set=faults.guided={choose: [true, true, false]}"} \
             --seed $seed --repeat $((seeds * ${SCALE:-1})) --jobs 1 --no-out \
             --quiet --csv "$folder/runs$guided" >/dev/null || [ $? -le 2 ]
     done
