@@ -36,7 +36,7 @@ my %protocols = (
     scheduler => ['{tasks,cluster-lifecycle,cluster-state}-*', 'scheduler/{,executor/}*.c'],
     broker => ['{broker,mycelium}*', qw(broker/*.c broker/topics/*.c)],
     platform => ['platform/{*-tour,swarm,locks}', '{platform,declared,tables}/*.c'],
-    gateway => ['platform/{{calls,cluster,coordination,gateway}-tour,swarm,gateway}',
+    gateway => ['platform/{{calls,cluster,coordination,cost,gateway}-tour,swarm,gateway}',
                 qw(platform/gateway/*.c declared/node/*.c)],
     script => ['{scripts-tour,platform/calls-tour,../nodes/scripts/{*,modules/{broker*,cluster,kv*,once}}}',
                'scripts/{,modules/}*.c'],

@@ -85,6 +85,8 @@ clients:
       sleep("1 ms")
       fact("ended")
 
+      background(spawn, sleep, "1 h")
+
       -- The built-in code has globals of its own.
       table = nil
       assert(await(spawn(require, "maelstrom")))

@@ -2,8 +2,14 @@
 local http = require "http"
 local protobuf = require "protobuf"
 local services = require "services"
-local tour = require "tour"
 local websocket = require "websocket"
+
+-- Calls from before the first election end soon after it.
+local early = {}
+for i = 1, 6 do early[i] = spawn(http.post, i % 3 + 1, "/api/events/store_batch", {}) end
+for _, task in ipairs(early) do assert(await(task).status == 200 and now() < duration("900 ms")) end
+
+local tour = require "tour"
 local like, economics, MS = tour.like, services.economics, duration("1 ms")
 
 local CALLS = 13 -- the channel, of nodes/node.h
@@ -32,15 +38,20 @@ paid(economics.deposit(PAY))
 sleep("10 ms")
 paid(hops(4, economics.deposit, PAY))
 for node = 1, 3 do
-  local at, more = {node = node}, node == 1 and 0 or 2
-  like(hops(4, status, node), {node = node, leader = 1})
+  local at, more = {node = node}, node == config.leader and 0 or 2
+  like(hops(4, status, node), {node = node, leader = config.leader})
   paid(hops(10 + 3 * more, economics.deposit, PAY, at))
   paid(hops(4 + more, economics.deposit, PAY, at))
   like(hops(4 + more, economics.account, PAY, at).balance, balance)
   like(hops(2, economics.account, PAY, {node = node, stale = true}).balance, balance)
-  paid(hops(8 + 2 * more, post, node).json)
+  paid(hops(6 + more, post, node).json)
   paid(hops(4 + more, post, node).json)
   hops(4 + 2 * more, services.coordination.arrive, {name = "b" .. node, agent = "a", count = 1}, at)
+
+  -- A request in a pipeline begins as soon as the one before it is answered.
+  local stream <close> = assert(connect(node, nil, http.CHANNEL))
+  stream:write(("POST /api/events/store_batch HTTP/1.1\r\nHost: n1\r\nContent-Length: 0\r\n\r\n"):rep(3))
+  for i = 1, 3 do like(hops((i == 1 and 4 or 2) + more, http.read, stream).status, 200) end
 
   -- An event reaches a waiting call without waiting for a heartbeat, however long the call has waited.
   local waiter, other = watch("news.a", {node = node, wait = "1 min"}), watch("news.*.c", {node = node, wait = "3 s"})
@@ -57,12 +68,19 @@ for _ = 1, 5 do services.cast("economics.deposit", PAY) end
 for _, task in ipairs(tour.list(5, function() return spawn(post, 2) end)) do like(await(task).status, 200) end
 balance = balance + 10
 
+-- Events cost no more messages once no call waits for them.
+sleep("2 s")
+for _ = 1, 10 do services.events.publish{topic = "news.a"} end
+if not config.faults then return count("finished") end
+
 -- Sessions that have expired are replaced.
 sleep("25 s")
 paid(hops(12, economics.deposit, PAY))
 paid(takes(50, 85, post, 2).json) -- The node pauses for a quarter of a heartbeat.
 
 -- Waiting calls get a quarter of the memory that the tables leave, and so do the others.
+services.events.store({type = "t", data = ("x"):rep(30000)})
+economics.account(PAY, {node = 2})
 local short = fault{kind = "memory", nodes = "n2", amount = status(2).memory_used + 100000 .. " B"}
 local function crowd(path, request, pause)
   local tasks = tour.list(4, function()
@@ -79,6 +97,12 @@ for _ = 1, 2 do
   like(crowd("/api/registry/lookup", large, 0), {"busy", "busy", "not_found", "not_found"})
 end
 like(http.post(2, "/api/registry/lookup", {name = ("x"):rep(50000)}).status, 404)
+do -- Stale queries that arrive together need no memory together.
+  local wire <close> = assert(connect(2, nil, CALLS))
+  local request = protobuf.encode("seedbed.call.Request", {id = 1, operation = "cluster.position", stale = true})
+  wire:write(string.pack(">s4", request):rep(100))
+  for _ = 1, 100 do like(protobuf.decode("seedbed.kv.Reply", wire:receive("10 ms")).status, "OK") end
+end
 like(status(2).shed, 8)
 short:heal()
 like(status(2).memory_budget, 0)
@@ -154,6 +178,19 @@ sleep("3 ms")
 fault{kind = "crash", nodes = 2, duration = "100 ms"}
 paid(takes(490, 540, await, call))
 for node = 1, 3 do like(status(node), {calls = 0, waiting = 0}) end
+
+-- A leader that is stopped hands over, so calls need not wait for an election time-out.
+sleep("1 s")
+local leader = status(1).leader
+local others = {leader % 3 + 1, (leader + 1) % 3 + 1}
+for _, node in ipairs(others) do
+  for _ = 1, 8 do http.get(node, "/api/cluster/position") end -- Only a GET replaces a lost connection.
+  paid(post(node).json)
+end
+local stop = fault{kind = "stop", nodes = leader}
+for _, node in ipairs(others) do paid(takes(0, 100, post, node).json) end
+stop:heal()
+sleep("1 s")
 
 fault{kind = "kill", nodes = {1, 3}}
 sleep("1 s")

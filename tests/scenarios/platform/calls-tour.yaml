@@ -18,8 +18,8 @@ network: {links: delay 2ms}
 disk: {sync: 20 us, jitter: "0"}
 
 clients:
-  - {script_file: calls-tour.lua, timeout: 20 s, start: 1 s}
+  - {script_file: calls-tour.lua, timeout: 20 s, config: {leader: 1, faults: true}}
 
 expect:
   safety: true
-  criteria: [finished >= 1, messages_sent <= 2600, streams_opened <= 140, events <= 4200, commits <= 135]
+  criteria: [finished >= 1, messages_sent <= 3020, streams_opened <= 130, events <= 4750, commits <= 170]

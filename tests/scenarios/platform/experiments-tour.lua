@@ -147,7 +147,7 @@ analyze({{series = 60}, {series = 80, critical_kept = 96}},
         {recommendation = "promote", confidence = 0.95, critical_coverage = 96.0,
          comparisons = {{baseline = 100.0, candidate = 70.0, node = ""}, {}, {}, {}, {}, {}}})
 analyze({{series = 71}}, {recommendation = "neutral", confidence = 0.5, critical_coverage = 100.0})
-analyze({{cpu = {105.5, 2.5 * ROOT}, memory = 99}},
+analyze({{cpu = {105.5, 2.5 * ROOT}, memory = {105.2, 2.3 * ROOT}, error_rate = 99}},
         {recommendation = "reject", reason = "cpu is beyond its limit on h1", confidence = 0.75, risk = "medium"})
 analyze({{cpu = {110, 17}, error_rate = 0.5, baseline = {series = 100, error_rate = 0}},
          {cpu = {110, 17}, error_rate = 120}},

@@ -15,7 +15,7 @@ local function publish(topic, size) services.events.publish{topic = topic, data 
 -- Without users, only the own site and gateway_hosts are admitted.
 for headers, status in pairs{
   ["Host: LOCALHOST:80"] = 200, ["Host: 10.0.0.1"] = 200, ["Host: [::1]"] = 200, ["Host: other"] = 403,
-  ["Host: n1\r\nOrigin: http://n1"] = 200, ["Host: n1\r\nOrigin: http://friend:80"] = 200,
+  ["Host: n1:8\r\nOrigin: http://n1:8"] = 200, ["Host: n1\r\nOrigin: http://friend:80"] = 200,
   ["Host: n1\r\nOrigin: http://other"] = 403, ["Host: n1\r\nOrigin: null"] = 403} do
   local stream <close> = assert(connect(1, nil, http.CHANNEL))
   stream:write("GET " .. POSITION .. " HTTP/1.1\r\n" .. headers .. "\r\n\r\n")
