@@ -10,9 +10,10 @@
 
 enum { BY_STEADY, BY_WALL, BY_CRON, LISTS };
 
-/* The queued tasks with equal CPUs, GPUs, width, constraints and failures. */
+/* The queued tasks with equal CPUs, GPUs, width, constraints and failures, for
+ * which the same nodes have too little memory. */
 typedef struct Shape {
-    TaskSpec spec; /* needs no memory */
+    TaskSpec spec; /* needs the least memory that rules out those nodes */
     /* For a late retry: the nodes of failed attempts, or 0. */
     NodeId failed[TASK_ATTEMPTS_KEPT];
     BacklogItem *tasks;
@@ -60,6 +61,9 @@ by_shape(gconstpointer one, gconstpointer other, G_GNUC_UNUSED gpointer data)
     if (left->cpus != right->cpus) {
         return left->cpus < right->cpus ? -1 : 1;
     }
+    if (left->memory != right->memory) {
+        return left->memory < right->memory ? -1 : 1;
+    }
     if (left->gpus != right->gpus) {
         return left->gpus < right->gpus ? -1 : 1;
     }
@@ -98,6 +102,13 @@ enqueue(LedgerQueue *queue, const LedgerTask *task)
     Shape shape = {.spec = *task->spec};
 
     shape.spec.memory = 0;
+    for (NodeId node = 1; node <= queue->node_count; node++) {
+        uint64_t has = queue->model->workers[node].capacity.of[LEDGER_MEMORY];
+
+        if (has < task->spec->memory) {
+            shape.spec.memory = MAX(shape.spec.memory, has + 1);
+        }
+    }
     for (unsigned i = 0; attempt != NULL && i < TASK_ATTEMPTS_KEPT; i++) {
         shape.failed[i] = attempt->failed ? attempt->node : 0;
         attempt = attempt->previous;
@@ -150,6 +161,15 @@ ledger_queue_update(LedgerQueue *queue, TaskVerb verb)
                               : ledger_model_by_wall(task) ? BY_WALL
                                                            : BY_STEADY];
             backlog_add(entry->list, &entry->deadline);
+        }
+    }
+    /* The worker may offer another amount of memory. */
+    for (unsigned id = 1; verb == TASK_WORKER && id < model->tasks->len; id++) {
+        Entry *entry = queue->entries->pdata[id];
+
+        if (entry->shape != NULL) {
+            dequeue(queue, entry);
+            enqueue(queue, model->tasks->pdata[id]);
         }
     }
 }
