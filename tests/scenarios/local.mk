@@ -10,6 +10,9 @@ dist_scenario_DATA += %D%/broker-cost-full.yaml
 dist_scenario_DATA += %D%/broker-full.yaml
 dist_scenario_DATA += %D%/broker-reload.yaml
 dist_scenario_DATA += %D%/broker-rot.yaml
+dist_scenario_DATA += %D%/broker-cluster-tour.yaml %D%/broker-damage-tour.yaml
+dist_scenario_DATA += %D%/broker-disk-tour.yaml %D%/broker-many-tour.yaml
+dist_scenario_DATA += %D%/broker-memory-tour.yaml
 dist_scenario_DATA += %D%/canary.yaml
 dist_scenario_DATA += %D%/cluster.yaml
 dist_scenario_DATA += %D%/cluster-events-chain.yaml
@@ -123,5 +126,11 @@ dist_scenario_DATA += %D%/swim-thousand.yaml
 dist_scenario_DATA += %D%/tasks-backfill.yaml
 dist_scenario_DATA += %D%/tasks-cost.yaml %D%/tasks-cron.yaml
 dist_scenario_DATA += %D%/tasks-swarm.yaml
+dist_scenario_DATA += %D%/tasks-queue-swarm.yaml
+dist_scenario_DATA += %D%/tasks-answers-tour.yaml %D%/tasks-cron-tour.yaml
+dist_scenario_DATA += %D%/tasks-failover-tour.yaml %D%/tasks-stops-tour.yaml
 
-EXTRA_DIST += %D%/README.md
+tour_scriptdir = $(scenariodir)/tours
+dist_tour_script_DATA = $(sort $(wildcard $(srcdir)/%D%/tours/*.lua))
+
+EXTRA_DIST += %D%/README.md %D%/tours/README.md

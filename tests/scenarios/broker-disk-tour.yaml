@@ -1,0 +1,28 @@
+# A script tries the promises of seedbed-broker(7) one by one, with durable topics.
+# It judges packets, lists, metrics and the log.
+
+title: The broker keeps its manual with durable topics
+duration: "5 s"
+
+nodes:
+  count: 1
+  program: broker
+
+network:
+  links: "delay 100us"
+
+disk: {sync: "2 ms", jitter: "0"}
+
+clients:
+  - script_file: tours/broker_disk.lua
+
+expect:
+  script_file: tours/broker_log.lua
+  criteria:
+    - cases >= 18
+    - node_inputs <= 1190
+    - messages_sent <= 1170
+    - disk_writes <= 305
+    - disk_syncs <= 228
+    - disk_reads <= 53
+    - disk_written_bytes <= 78 KiB

@@ -1,0 +1,37 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- The observer. Brokers must log the lines that a case expects, and no others.
+local LEVELS = {[0] = "info", "warning", "error", "audit"}
+local lines = {}
+
+on("log", function(line)
+  lines[#lines + 1] = LEVELS[line.level] .. ": " .. line.payload
+end)
+
+on("config", function(reload)
+  if (reload.payload or "") ~= "" then
+    lines[#lines + 1] = ("reload: %d changed, %d kept: %s"):format(reload.changed, reload.kept, reload.payload)
+  end
+end)
+
+-- Long steps would hold up the heartbeats of Raft. Event 0 only reports a backlog.
+local changes = 0
+on("broker.group", function(group)
+  changes = changes + math.min(group.event, 1)
+end)
+invariant("no step joins, leaves or deletes 600 groups", function()
+  local few = changes < 600
+  changes = 0
+  return few
+end)
+
+on("logged", function(wanted)
+  local others = {}
+  for _, line in ipairs(lines) do
+    if not line:find(wanted.pattern) then others[#others + 1] = line end
+  end
+  if wanted.times ~= "any" and #lines - #others ~= wanted.times then
+    error(("%s: expected %d lines like '%s' in: %s"):format(
+      wanted.case, wanted.times, wanted.pattern, table.concat(lines, " | ")))
+  end
+  lines = others
+end)

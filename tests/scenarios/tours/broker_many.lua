@@ -1,0 +1,42 @@
+-- SPDX-License-Identifier: Apache-2.0
+-- Work that takes several steps must be done completely, once, and without a pause.
+local expect = require "expect"
+local wire = require "broker_wire"
+
+local like, TOPICS = expect.like, 700
+
+wire.durable = false
+wire.find_leader()
+wire.case("many topics", {}, function(producer)
+  local function make(first, last)
+    for i = first, last do producer:offer(("t.%03d"):format(i), "x") end
+    for _ = first, last do producer:gets("CONFIRM", {status = "OK"}, "1 ms") end
+  end
+  make(1, 100)
+  local pages = {spawn(wire.metrics), spawn(wire.metrics)}
+  for _, page in ipairs(pages) do
+    like(like(await(page, "5 ms"), {topics = 100}).of("topic", 'topic="t.100"').published_total, 1)
+  end
+  make(101, TOPICS)
+
+  local worker, seen = expect.takes(0, "2 ms", wire.consumer, "t.*", {name = "g", start = "OLDEST", count = TOPICS}), {}
+  for _ = 1, TOPICS do
+    local topic = worker:gets("DELIVER", nil, "1 ms").topic
+    assert(not seen[topic], topic)
+    seen[topic] = true
+  end
+  worker:leave()
+  wire.configure{durable = "yes", max_message_size = "1 B"}
+  producer:offer("t.700", "xx"):refused("TOO_LARGE", "max_message_size")
+  wire.logged("^reload: 2 changed, %d+ kept")
+  wire.logged("^reload: 0 changed", "any")
+  wire.logged("^warning: further topics that become durable only after a restart: %d%d$", 2)
+
+  local rows, count = wire.list("t.*")
+  like({#rows, count}, {2 * TOPICS, expect.between(2, 10)})
+  for i, row in ipairs(rows) do
+    assert(row.topic == ("t.%03d"):format((i + 1) // 2) and row.deliveries == 0 and row.sequence == 1, i)
+  end
+  expect.takes(0, "6 ms", producer.order, producer, "DELETE", "t.*", "g")
+  wire.logged("deleted the group g", TOPICS + 1)
+end)
