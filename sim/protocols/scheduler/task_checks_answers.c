@@ -34,8 +34,7 @@ static const char *const field_names[FIELDS] = {"id",
 
 /* One task of an answer. Texts and lists are hashed. */
 typedef struct Row {
-    uint64_t fields[FIELDS]; /* TIMES and REASON are 0 if they are right */
-    LedgerReason reason;
+    uint64_t fields[FIELDS]; /* TIMES is 0 if they are right */
 } Row;
 
 typedef struct Expected {
@@ -138,9 +137,9 @@ expect_task(const Ledger *ledger, Expected *expected, const LedgerTask *task)
             ? g_hash_table_lookup(ledger->answers->outputs, task)
             : NULL;
     Row row = {{task->id, task->state, task->failures, task->recurring,
-                task->result, hash_command(task->spec)},
-               ledger_reason(ledger->model, task)};
+                task->result, hash_command(task->spec)}};
 
+    row.fields[REASON] = ledger_reason(ledger->model, task);
     for (const LedgerAttempt *last = task->last;
          last != NULL && last->number + TASK_ATTEMPTS_KEPT > task->last->number;
          last = last->previous) {
@@ -266,8 +265,7 @@ judge(Ledger *ledger, NodeId node, const Expected *expected,
         const LedgerTask *task = ledger->model->tasks->pdata[row->fields[ID]];
         Row found = read_row(listing->tasks[i], !task->spec->long_output);
 
-        found.fields[REASON] =
-            !ledger_reason_allows(&row->reason, listing->tasks[i]->why);
+        found.fields[REASON] = ledger_reason_read(listing->tasks[i]->why);
         for (unsigned field = 0; field < FIELDS; field++) {
             if (found.fields[field] != row->fields[field]) {
                 ledger_violate(ledger, "task-answer", node,

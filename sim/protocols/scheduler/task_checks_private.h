@@ -165,15 +165,15 @@ void ledger_answers_expect(Ledger *ledger, const TaskRequest *request,
 void ledger_answers_input(Ledger *ledger, NodeId client, const Input *input);
 
 /* task_checks_reasons.c: what an answer may say about why a task waits. */
-typedef struct LedgerReason {
-    uint64_t task;
-    char words[48]; /* a part of the true reason; empty if there is none */
-    bool may_yield; /* a node has room, which may be kept for other tasks */
-    bool retries;
+typedef enum LedgerReason {
+    LEDGER_NO_REASON,
+    LEDGER_PARENT,  /* a parent has not ended */
+    LEDGER_PASSING, /* the task waits for a time or for room */
+    LEDGER_LASTING, /* the present members can never run the task */
 } LedgerReason;
 
 LedgerReason ledger_reason(const LedgerModel *model, const LedgerTask *task);
-bool ledger_reason_allows(const LedgerReason *reason, const char *text);
+LedgerReason ledger_reason_read(const char *text);
 
 /* task_checks_results.c: judges the submitter's file. Call this function when
  * the model has ended a task that has a submitter. */
