@@ -72,6 +72,7 @@ include tests/reliability/local.mk
 include tests/scenarios/local.mk
 include tests/scenarios/linux/local.mk
 include tests/scenarios/platform/local.mk
+include tests/scenarios/tours/local.mk
 include tests/seeds/local.mk
 include tests/sim/anomalies/local.mk
 include tests/sim/capture/local.mk

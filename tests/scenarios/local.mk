@@ -130,7 +130,4 @@ dist_scenario_DATA += %D%/tasks-queue-swarm.yaml
 dist_scenario_DATA += %D%/tasks-answers-tour.yaml %D%/tasks-cron-tour.yaml
 dist_scenario_DATA += %D%/tasks-failover-tour.yaml %D%/tasks-stops-tour.yaml
 
-tour_scriptdir = $(scenariodir)/tours
-dist_tour_script_DATA = $(sort $(wildcard $(srcdir)/%D%/tours/*.lua))
-
-EXTRA_DIST += %D%/README.md %D%/tours/README.md
+EXTRA_DIST += %D%/README.md

@@ -20,7 +20,8 @@ case("the level written waits for no sync", {}, function(producer)
   like(wire.list("a"), {{count = 8}})
 end)
 
-case("files come and go", {log_segment_size = "4 KiB", retention_size = "0 B", cache_size = "5004 B"}, function(producer)
+case("files come and go", {log_segment_size = "4 KiB", retention_size = "0 B",
+                           cache_size = "5004 B"}, function(producer)
   local large = ("x"):rep(5000)
   consumer("a", {name = "g"}):leave()
   consumer("a", {name = "old"}):leave()

@@ -79,8 +79,9 @@ for words, crons in pairs{
   ["no such date"] = {"0 0 30 2 *"}, duration = {"@every 99 ms", "@every 367 d", "@every x"}} do
   for _, cron in ipairs(crons) do wire.refuses(words, {cron = cron}) end
 end
-for rule in ([[AB0 ABC ABC25 <ABC:0 ABC1:60 ABC1:0:60 ABC0DEF ABC0D,1,2 ABC0DEF,1 ABC0DEF,1,2x ABC0DEF,J0,2 ABC0DEF,366,2
-               ABC0DEF,M13.1.0,2 ABC0DEF,M1.6.0,2 ABC0DEF,M1.1.7,2 ABC0DEF,M1.1,2 ABC0DEF,1/168,2]]):gmatch("%S+") do
+for rule in ([[AB0 ABC ABC25 <ABC:0 ABC1:60 ABC1:0:60 ABC0DEF ABC0D,1,2 ABC0DEF,1 ABC0DEF,1,2x ABC0DEF,J0,2
+               ABC0DEF,366,2 ABC0DEF,M13.1.0,2 ABC0DEF,M1.6.0,2 ABC0DEF,M1.1.7,2 ABC0DEF,M1.1,2
+               ABC0DEF,1/168,2]]):gmatch("%S+") do
   wire.refuses("as a rule", {cron = "@daily", zone = {rule = rule}})
 end
 for _, zone in ipairs{{ends = {1}}, {ends = {5, 5}, offsets = {0, 0}}, {ends = {-1}, offsets = {0}},
