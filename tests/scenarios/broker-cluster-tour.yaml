@@ -20,9 +20,9 @@ clients:
 expect:
   script_file: tours/broker_log.lua
   criteria:
-    - cases >= 18
-    - commits <= 275
-    - node_inputs <= 5300
-    - messages_sent <= 3330
-    - disk_syncs <= 910
-    - disk_written_bytes <= 200 KiB
+    - cases >= 19
+    - commits <= 288
+    - node_inputs <= 5430
+    - messages_sent <= 3420
+    - disk_syncs <= 950
+    - disk_written_bytes <= 204 KiB

@@ -19,10 +19,10 @@ clients:
 expect:
   script_file: tours/broker_log.lua
   criteria:
-    - cases >= 18
-    - node_inputs <= 1190
-    - messages_sent <= 1170
-    - disk_writes <= 305
-    - disk_syncs <= 228
-    - disk_reads <= 53
-    - disk_written_bytes <= 78 KiB
+    - cases >= 21
+    - node_inputs <= 1285
+    - messages_sent <= 1265
+    - disk_writes <= 334
+    - disk_syncs <= 253
+    - disk_reads <= 56
+    - disk_written_bytes <= 86 KiB

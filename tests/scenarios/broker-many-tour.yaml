@@ -19,6 +19,6 @@ clients:
 expect:
   script_file: tours/broker_log.lua
   criteria:
-    - cases >= 1
-    - node_inputs <= 2180
-    - messages_sent <= 6400
+    - cases >= 2
+    - node_inputs <= 2636 # the same for all seeds
+    - messages_sent <= 7270

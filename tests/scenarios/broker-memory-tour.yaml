@@ -19,7 +19,7 @@ clients:
 expect:
   script_file: tours/broker_log.lua
   criteria:
-    - cases >= 29
-    - node_inputs <= 2650
-    - messages_sent <= 1765
+    - cases >= 30
+    - node_inputs <= 2675
+    - messages_sent <= 1810
     - disk_writes <= 2

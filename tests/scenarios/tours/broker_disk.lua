@@ -20,6 +20,18 @@ case("the level written waits for no sync", {}, function(producer)
   like(wire.list("a"), {{count = 8}})
 end)
 
+case("a stop confirms what it has, and waits only for the disk", {}, function(producer)
+  local worker = consumer("a", {name = "g", count = 0})
+  sleep("10 ms")
+  producer:offer("a", "x")
+  sleep("0.3 ms")
+  fault{kind = "stop", nodes = 1, duration = "1 ms"}
+  producer:gets("CONFIRM", {status = "OK"})
+  worker:gets("BYE", {status = "UNAVAILABLE"}, "5 ms")
+  sleep("10 ms")
+  consumer("a", {name = "g"}):receives("x", {deliveries = 1})
+end)
+
 case("files come and go", {log_segment_size = "4 KiB", retention_size = "0 B",
                            cache_size = "5004 B"}, function(producer)
   local large = ("x"):rep(5000)
@@ -43,6 +55,13 @@ case("files come and go", {log_segment_size = "4 KiB", retention_size = "0 B",
   wire.hello():order("PURGE", "a")
   logged("purged it")
   sleep("10 ms")
+  like(wire.topic("a"), {files = 1, disk_bytes = between(1, 1000)})
+end)
+
+case("acknowledged messages free their file before it is full", {log_segment_size = "64 KiB", retention_size = "0 B"},
+     function(producer)
+  producer:publish("a", ("x"):rep(5000))
+  sleep("70 ms")
   like(wire.topic("a"), {files = 1, disk_bytes = between(1, 1000)})
 end)
 

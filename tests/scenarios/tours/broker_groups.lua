@@ -274,6 +274,21 @@ case("a full topic drops its oldest messages", {buffer_size = 4, when_full = "dr
   like(worker.missed, 2)
 end)
 
+case("dead letters wait for room", {["topic.dead.>.buffer_size"] = 1}, function(producer)
+  local worker = consumer("a", {name = "g"})
+  for tag, message in ipairs{"x", "y"} do
+    producer:publish("a", message)
+    worker:receives(message)
+    worker:settle("REJECT", tag)
+  end
+  worker:leave()
+  sleep("110 ms")
+  like(wire.list("a")[2], {floor = 1, sequence = 1})
+  logged("is full", "any")
+  consumer("dead.a.g", {count = 0}):receives("x y", nil, "70 ms")
+  logged("1 dead letter", 2)
+end)
+
 case("metrics count each message", {max_message_size = "4 B"}, function()
   local producer, worker = wire.producer('p"1'), wire.hello{name = "c"}:subscribe("a", {name = "g", count = 4})
   consumer("a", {start = "NEW", count = 0}):leave()

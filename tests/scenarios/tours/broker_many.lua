@@ -40,3 +40,14 @@ wire.case("many topics", {}, function(producer)
   expect.takes(0, "6 ms", producer.order, producer, "DELETE", "t.*", "g")
   wire.logged("deleted the group g", TOPICS + 1)
 end)
+
+-- The scenario bounds the number of steps: an acknowledgement must cause no work in other groups.
+wire.case("many groups", {}, function(producer)
+  for i = 1, 80 do wire.consumer("a", {name = "g" .. i}):leave() end
+  local worker = wire.consumer("a", {name = "g1", count = 120})
+  producer:publish("a", ("x "):rep(120))
+  worker:receives(("x "):rep(120), nil, "1 ms")
+  for tag = 1, 120 do worker:settle("ACK", tag) end
+  local rows = wire.list()
+  like({#rows, rows[2], rows[81]}, {81, {name = "g1", sequence = 0}, {sequence = 120}})
+end)
