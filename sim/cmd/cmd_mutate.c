@@ -9,6 +9,7 @@
 #include "sim/cmd/command.h"
 #include "sim/run/stored_code.h"
 #include "sim/scenario/catalogue.h"
+#include "sim/scenario/plan_draw.h"
 #include "sim/search/mutate.h"
 #include "sim/util/json_text.h"
 #include "sim/util/shell_word.h"
@@ -58,7 +59,7 @@ run_command(const RunOptions *run, uint64_t seed, const char *mutation)
 /* Returns why the result is empty or incomplete, or NULL. The caller owns the
  * text. */
 static char *
-problem_of(const RunOptions *run, const MutateResult *result)
+problem_of(const RunOptions *run, char **only, const MutateResult *result)
 {
     const MutateRun *obstacle = &result->obstacle;
 
@@ -77,6 +78,19 @@ problem_of(const RunOptions *run, const MutateResult *result)
     if (result->rows->len == 0) {
         return g_strdup("no mutation applies: the nodes use no messages, files "
                         "or timers, or --only and --skip leave none");
+    }
+    for (; only != NULL && *only != NULL; only++) {
+        bool found = false;
+
+        for (unsigned i = 0; i < result->rows->len; i++) {
+            found |= g_pattern_match_simple(
+                *only, ((MutateRow *)result->rows->pdata[i])->name);
+        }
+        if (!found) {
+            return g_strdup_printf(
+                "--only: '%s' matches no mutation; a run without it lists them",
+                *only);
+        }
     }
     return result->incomplete
                ? g_strdup_printf("only the first %u mutations of each seed "
@@ -110,6 +124,8 @@ print_row(const RunOptions *run, const MutateRow *row, bool power_loss)
         }
         if (kind <= MUTATION_NO_SYNC && !power_loss) {
             printf("; no node lost power (add a fault `crash`)");
+        } else if (g_str_has_prefix(row->name, "no-sync:/folders")) {
+            printf("; it matters most with disk.model `strict`");
         }
         printf("\n      %s\n", command);
     }
@@ -135,7 +151,7 @@ print_text(const RunOptions *run, const MutateResult *result,
            result->seeds == 1 ? "" : "s");
     if (totals[MUTATE_GOT_AWAY] > 0) {
         puts("A mutation that got away may need another check, fault or seed "
-             "(try --only NAME).\nOr it is harmless: a correct system "
+             "(try --only NAME --guided).\nOr it is harmless: a correct system "
              "tolerates some. Leave those out with --skip.");
     }
 }
@@ -185,10 +201,11 @@ print_json(const RunOptions *run, const MutateResult *result,
 }
 
 static int
-conclude(const CommandOptions *given, const RunOptions *run,
+conclude(const CommandOptions *given, const MutateOptions *options,
          const MutateResult *result)
 {
-    g_autofree char *problem = problem_of(run, result);
+    const RunOptions *run = &options->run;
+    g_autofree char *problem = problem_of(run, options->only, result);
     unsigned totals[MUTATE_OUTCOMES] = {0};
 
     if (result->obstacle.status >= RUN_BAD_ARGUMENTS) {
@@ -212,28 +229,6 @@ conclude(const CommandOptions *given, const RunOptions *run,
     return problem == NULL && totals[MUTATE_NOTICED] == result->rows->len
                ? RUN_PASS
                : RUN_UNKNOWN;
-}
-
-/* Prints an error and returns false if a pattern of --only matches no row. */
-static bool
-all_match(char **patterns, const GPtrArray *rows)
-{
-    for (; patterns != NULL && *patterns != NULL; patterns++) {
-        bool found = false;
-
-        for (unsigned i = 0; i < rows->len; i++) {
-            found |= g_pattern_match_simple(
-                *patterns, ((MutateRow *)rows->pdata[i])->name);
-        }
-        if (!found) {
-            command_complain(
-                VERB,
-                "--only: '%s' matches no mutation; a run without it lists them",
-                *patterns);
-            return false;
-        }
-    }
-    return true;
 }
 
 static int
@@ -260,10 +255,7 @@ search(const CommandOptions *given, const MutateOptions *options)
         sigaction(SIGINT, &action, NULL);
         sigaction(SIGTERM, &action, NULL);
         mutate_search(options, &result);
-        status = conclude(given, run, &result);
-        if (status == RUN_PASS && !all_match(options->only, result.rows)) {
-            status = RUN_UNKNOWN;
-        }
+        status = conclude(given, options, &result);
         g_ptr_array_unref(result.rows);
     }
     scenario_free(scenario);
@@ -295,6 +287,8 @@ cmd_mutate(int argc, char **argv)
          "stop after this number of seeds (default 1000)", "N"},
         {"seed", 's', 0, G_OPTION_ARG_STRING, &given.seed,
          "the first seed (default 1)", "N"},
+        {"guided", 0, 0, G_OPTION_ARG_NONE, &given.guided,
+         "aim faults, as a sweep does with this option", NULL},
         {"only", 0, 0, G_OPTION_ARG_STRING_ARRAY, &only,
          "try only mutations such as 'no-sync:*'; may be repeated", "PATTERN"},
         {"skip", 0, 0, G_OPTION_ARG_STRING_ARRAY, &skip,
@@ -321,6 +315,9 @@ cmd_mutate(int argc, char **argv)
                        "seedbed mutate raft-chaos --skip 'send-twice:*'",
                        entries, NULL, 1, 1, operands, &status)) {
         return status;
+    }
+    if (given.guided) {
+        command_add_set(&given, PLAN_DRAW_GUIDED_SET);
     }
     if (!command_run_options(&given, &options.run) ||
         !read_number("repeat", repeat, 1000000, &options.seed_count) ||

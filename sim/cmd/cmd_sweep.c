@@ -26,7 +26,7 @@ typedef struct Given {
     char **vary;
     char *against;
     SweepOutput output;
-    gboolean resume, restart, guided, canary, dry_run;
+    gboolean resume, restart, canary, dry_run;
 } Given;
 
 static int begin(Given *given, const char *scenario, const char *command);
@@ -74,8 +74,6 @@ cmd_sweep(int argc, char **argv)
          "run the same seeds with another build of seedbed too, and compare "
          "(A/B)",
          "PROGRAM"},
-        {"guided", 0, 0, G_OPTION_ARG_NONE, &given.guided,
-         "in two of three seeds, aim faults at rare steps of the nodes", NULL},
         {"canary", 0, 0, G_OPTION_ARG_NONE, &given.canary,
          "first check that a scenario that must fail does fail", NULL},
         {"dry-run", 0, 0, G_OPTION_ARG_NONE, &given.dry_run,
@@ -96,9 +94,6 @@ cmd_sweep(int argc, char **argv)
                       entries, &given.shared, 1, 1, operands, &status)) {
         given.output.json = given.shared.json;
         given.output.quiet = given.shared.quiet;
-        if (given.guided) {
-            command_add_set(&given.shared, PLAN_DRAW_GUIDED_SET);
-        }
         status = begin(&given, operands[0], command);
     }
     given_clear(&given);
@@ -151,7 +146,7 @@ begin(Given *given, const char *scenario, const char *command)
         options.against = against;
         given->output.inputs[0] = path;
         given->output.inputs[1] = run.plan;
-        if ((!given->guided || judge_guided(&options, first)) &&
+        if ((!given->shared.guided || judge_guided(&options, first)) &&
             sweep_output_check(&given->output, out) &&
             sweep_output_since(&given->output, name) &&
             take_up(given, &options, &run, &error)) {

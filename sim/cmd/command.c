@@ -12,6 +12,7 @@
 #include "config.h"
 #include "sim/run/run_files.h"
 #include "sim/run/stored_files.h"
+#include "sim/scenario/plan_draw.h"
 #include "sim/util/arguments.h"
 
 #define COMMIT_DIGITS 40u
@@ -45,6 +46,8 @@ command_parse(int *argc, char ***argv, const char *synopsis,
          "read the faults from FILE instead of drawing them", "FILE"},
         {"beyond-budget", 0, 0, G_OPTION_ARG_NONE, &o->beyond_budget,
          "allow faults that no correct system survives", NULL},
+        {"guided", 0, 0, G_OPTION_ARG_NONE, &o->guided,
+         "in two of three seeds, aim faults at rare steps of the nodes", NULL},
         {"explore-order", 0, 0, G_OPTION_ARG_STRING, &o->explore,
          "process events in another legal order, chosen by K", "K"},
         {"set", 0, 0, G_OPTION_ARG_FILENAME_ARRAY, &o->sets,
@@ -117,6 +120,9 @@ command_parse(int *argc, char ***argv, const char *synopsis,
     o->verb = verb;
     if (o->beyond_budget) {
         command_add_set(o, "faults.beyond_budget=true");
+    }
+    if (o->guided) {
+        command_add_set(o, PLAN_DRAW_GUIDED_SET);
     }
     return true;
 }

@@ -48,7 +48,7 @@ typedef struct CommandOptions {
     char **bugs;
     char *out;
     gboolean no_out;
-    gboolean beyond_budget; /* also in `sets` */
+    gboolean beyond_budget, guided; /* also in `sets` */
     gboolean json, quiet;
     char **traces;
     char **captures;

@@ -19,7 +19,7 @@ static bool finish(Cell *cell, const Event *event,
 static uint64_t
 channel_bit(Token token)
 {
-    return UINT64_C(1) << (token >> 56 & CHANNEL_MAX);
+    return UINT64_C(1) << (token >> MEMBER_TOKEN_BITS & CHANNEL_MAX);
 }
 
 void

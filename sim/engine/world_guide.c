@@ -303,7 +303,8 @@ stacked(const Plan *plan, FaultKind kind, SimTime now)
     return count;
 }
 
-/* Returns true if the selector @nodes may choose @id: alone, or with others if @many. */
+/* Returns true if the selector @nodes may choose @id: alone, or with others if
+ * @many. */
 static bool
 may_draw(const Scenario *scenario, const char *nodes, NodeId id, bool many)
 {

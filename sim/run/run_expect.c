@@ -106,6 +106,22 @@ may_miss(const Fault *fault)
     return drawn;
 }
 
+/* Returns true if a correct program may miss @row under more faults than usual.
+ * A bound that forbids something altogether is about correctness. */
+static bool
+needs_usual_faults(const CriterionResult *row)
+{
+    Criterion one;
+
+    if (!criterion_parse_any(row->text, &one, NULL) ||
+        one.subject < CRITERION_AVAILABILITY) {
+        return false;
+    }
+    return one.subject != CRITERION_METRIC || one.at_least ||
+           (one.bound > 0 &&
+            strcmp(criterion_short_name(one.metric), "leaders-per-term") != 0);
+}
+
 static void
 judge_criteria(const RunExpect *run, RunResult *result)
 {
@@ -117,6 +133,12 @@ judge_criteria(const RunExpect *run, RunResult *result)
                         g_str_has_prefix(one->text, "no-leader") ||
                         g_str_has_prefix(one->text, "recovery_ns"));
 
+        if (run->scenario->guided && needs_usual_faults(one)) {
+            lack(one, false,
+                 "faults.guided adds more faults than a bound allows for");
+            one->holds = true;
+            continue;
+        }
         one->no_data |= !one->judged && !seeds_differ(run) && !excused;
         if (!one->judged && !one->no_data && !seeds_differ(run)) {
             g_strlcat(one->lacks, RUN_EXPECT_EXCUSED, sizeof(one->lacks));

@@ -245,7 +245,6 @@ draw_rate(Draw *draw, unsigned index)
     const char *kind = fault_kind_name(rate->kind);
     SimTime stop = MIN(scenario->fault_stop, scenario->duration);
     SimTime at = scenario->fault_start;
-    SimTime between = rate->mean_between;
     unsigned twins = 0;
     Stream gaps = {0};
     uint64_t key = 0;
@@ -261,8 +260,9 @@ draw_rate(Draw *draw, unsigned index)
     for (uint64_t i = 0;; i++) {
         Fault fault = {0};
 
-        at +=
-            rate->regular ? between : distribution_exponential(&gaps, between);
+        at += rate->regular
+                  ? rate->mean_between
+                  : distribution_exponential(&gaps, rate->mean_between);
         if (at >= stop) {
             break;
         }

@@ -8,7 +8,6 @@
 #include "sim/scenario/nemesis.h"
 #include "sim/scenario/plan_read.h"
 #include "sim/scenario/selector.h"
-#include "sim/scenario/plan_draw.h"
 
 #define DAYS (30 * 86400 * SIM_S)
 
@@ -83,18 +82,6 @@ scenario_chaos_rate(ScenarioReader *reader, const Scenario *scenario,
                        "at most a minority, because faults.budget is quorum");
 }
 
-/* Bounds on metrics are meant for the scenario's own rates of faults. A correct
- * program would miss them in a guided run. */
-static void
-drop_bounds(Expect *expect)
-{
-    g_clear_pointer(&expect->criteria.lines, g_strfreev);
-    g_clear_pointer(&expect->criteria.places, g_strfreev);
-    expect->elections_min = 0;
-    expect->elections_max = UINT64_MAX;
-    expect->operations_min = expect->availability_ppb_min = 0;
-}
-
 bool
 scenario_chaos_read(ScenarioReader *reader, const YamlNode *root,
                     Scenario *scenario)
@@ -104,11 +91,6 @@ scenario_chaos_read(ScenarioReader *reader, const YamlNode *root,
     }
     if (scenario->swarm_on_ppb != 0) {
         swarm(reader, scenario);
-    }
-    for (unsigned i = 0; scenario->guided && i < scenario->rate_count; i++) {
-        if (plan_draw_aimed_max(scenario, &scenario->rates[i]) > 0) {
-            drop_bounds(&scenario->expect);
-        }
     }
     /* The result is in faults.random now. */
     scenario->swarm_on_ppb = 0;

@@ -489,7 +489,6 @@ trials_one_load(const RunFolder *folder, GError **error)
         scenario_chaos_rate_clear(&scenario->rates[i]);
     }
     scenario->rate_count = 0;
-    scenario->guided = false;
     plan_free(scenario->timed);
     scenario->timed = plan;
     return trial;

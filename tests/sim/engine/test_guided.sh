@@ -48,7 +48,9 @@ for seed in 1 2 3 4 5; do
             if (ms(5) + ms(12) > end) end = ms(5) + ms(12)
         }
         END { exit bad || count < 5 }' || fail "wrong plan: $(cat run/plan.yaml)"
+    cat run/plan.yaml >>plans
 done
+grep -q 'crash.*"100 us"' plans || fail "no write was interrupted"
 expect 0 "$seedbed" verify s.yaml --set faults.guided=true
 
 # Shards and a resumed sweep have the runs of a whole one.
@@ -69,6 +71,10 @@ same=$(cut -d, -f4-6 blind.csv whole.csv | sort | uniq -d | grep -c pass)
 [ "$same" -lt 6 ] || fail "no seed is guided"
 expect 1 "$@" --no-out --set 'expect.criteria=[elections >= 1000]'
 says "$same violated"
+says "elections >= 1000 <- not judged in $((6 - same)) of 6"
+expect 254 "$seedbed" run "$scenarios/raft-chaos.yaml" --set faults.guided=true --set 'expect.criteria=[nonsense >= 1]'
+expect 1 "$@" --no-out --set 'expect.criteria=[elections <= 0]'
+says '6 violated'
 
 expect 254 "$@" --plan run/plan.yaml
 complains 'seedbed sweep: --guided and --plan: expected one of them'
@@ -102,6 +108,10 @@ END
 set -- "$seedbed" sweep gap.yaml --jobs 1 --repeat 20
 expect 0 "$@" --no-out
 expect 1 "$@" --guided --out gap
+seed=$(sed -n 's/.*first seed \([0-9]*\).*/\1/p' stdout)
+expect 1 "$seedbed" run gap.yaml --guided --seed "$seed" --no-out
+expect 2 "$seedbed" mutate gap.yaml --guided --seed "$seed" --repeat 1
+grep -q 'must pass without a mutation' stderr || fail "$(cat stderr)"
 failure=$(dirname "$(find gap -name plan.yaml | head -1)")
 expect 1 "$seedbed" replay "$failure"
 says '^the same'

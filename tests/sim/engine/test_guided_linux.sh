@@ -33,4 +33,5 @@ says '^the same'
 set -- "$seedbed" run s.yaml --set faults.guided=true --set faults.random.0.kind=pause
 expect 0 "$@" --out plain
 expect 0 "$@" --out traced --trace text
+grep -q "nodes: n1" plain/plan.yaml || fail "no fault was aimed"
 cmp plain/plan.yaml traced/plan.yaml || fail "the trace has changed the plan"
