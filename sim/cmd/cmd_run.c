@@ -45,12 +45,7 @@ cmd_run(int argc, char **argv)
         return status;
     }
     if (!given.quiet) {
-        if (mutations->count > 0 && mutations->rows[0].times == 0) {
-            command_complain("run",
-                             "warning: the mutation %s never took effect; "
-                             "`seedbed mutate` lists those that do",
-                             mutations->rows[0].name);
-        }
+        command_warn_mutation("run", mutations);
         command_tell_kept("run", &result);
         (void)client_warning_print("run", &options, options.sets, "");
         if (!options.no_folder) {

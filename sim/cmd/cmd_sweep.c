@@ -375,7 +375,8 @@ judge_guided(const SweepOptions *options, const Scenario *first)
         aims = plan_draw_aimed_max(first, &first->rates[i]) > 0;
     }
     if (!aims) {
-        command_complain(VERB, "--guided: the scenario has no faults to aim; "
+        command_complain(VERB, "--guided: the scenario has no faults to aim, "
+                               "or they are too rare; "
                                "see faults.guided in `seedbed list keys`");
     }
     return aims;
@@ -400,6 +401,7 @@ static int
 sweep(const Given *given, const SweepOptions *judged)
 {
     SweepOptions options = *judged;
+    const MutantCounts *mutations = mutant_count(false);
     SweepProgressView view;
     SweepOutcome outcome;
     GError *error = NULL;
@@ -418,6 +420,9 @@ sweep(const Given *given, const SweepOptions *judged)
                 "seedbed " VERB ": the earlier sweep is of another scenario, "
                 "so it is kept as %s\n",
                 outcome.kept);
+    }
+    if (status == 0 && outcome.done > 0 && !given->shared.quiet) {
+        command_warn_mutation(VERB, mutations);
     }
     if (status == 0) {
         return sweep_output_write(&given->output, &options, &outcome);

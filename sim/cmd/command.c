@@ -385,3 +385,14 @@ command_tell_kept(const char *verb, const RunResult *result)
                 result->kept);
     }
 }
+
+void
+command_warn_mutation(const char *verb, const MutantCounts *counts)
+{
+    if (counts->count == 1 && counts->rows[0].times == 0) {
+        command_complain(verb,
+                         "warning: the mutation %s never took effect; "
+                         "`seedbed mutate` lists those that do",
+                         counts->rows[0].name);
+    }
+}

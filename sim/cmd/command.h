@@ -7,6 +7,7 @@
 
 #include <glib.h>
 
+#include "sim/carriers/mutant.h"
 #include "sim/run/run.h"
 
 typedef struct Command {
@@ -57,6 +58,8 @@ typedef struct CommandOptions {
 void command_options_clear(CommandOptions *options);
 /* Appends a copy of @set, as if it had been given with --set. */
 void command_add_set(CommandOptions *options, const char *set);
+/* Warns if all runs had the same mutation, and it never took effect. */
+void command_warn_mutation(const char *verb, const MutantCounts *counts);
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(CommandOptions, command_options_clear)
 
 /* Parses @argv with the options of the verb, @entries, and the shared ones if

@@ -10,6 +10,7 @@
 #include "sim/run/capsule.h"
 #include "sim/run/commands/host_files.h"
 #include "sim/run/stored_files.h"
+#include "sim/scenario/plan_draw.h"
 #include "sim/scenario/scenario_set.h"
 #include "sim/sweep/database/results_private.h"
 #include "sim/util/arguments.h"
@@ -285,6 +286,13 @@ sweep_conditions_explain(GError **error, const char *name, GHashTable *found,
         return;
     }
     g_assert(*error != NULL);
+    if (strstr((*error)->message, PLAN_DRAW_GUIDED_SET) != NULL) {
+        GString *typed = g_string_new((*error)->message);
+
+        g_string_replace(typed, PLAN_DRAW_GUIDED_SET, "--guided", 0);
+        g_free((*error)->message);
+        (*error)->message = g_string_free(typed, FALSE);
+    }
     first = sweep_conditions_new(found);
     second = sweep_conditions_new(expected);
     differences = conditions_compare(first, second);

@@ -60,6 +60,7 @@ expect 0 "$@" --out a --shard 1/2
 expect 0 "$@" --out b --shard 2/2
 expect 0 "$seedbed" merge merged a b --csv merged.csv
 expect 254 "$seedbed" sweep s.yaml --seeds 1..6 --out a --resume
+grep -qF "(--guided)" stderr || fail "$(cat stderr)"
 expect 0 "$@" --out a --resume --csv resumed.csv
 for csv in merged.csv resumed.csv; do
     [ "$(cut -d, -f4-6 $csv)" = "$(cut -d, -f4-6 whole.csv)" ] || fail "$csv differs"
