@@ -595,11 +595,22 @@ board_init(Board *board, TaskListing *listing)
         board->lists[i] = g_tree_new(compare_places);
     }
     for (size_t i = 0; i < board->head->n_workers; i++) {
+        TaskResources *used = board->head->workers[i]->used;
+
+        /* Plans rely on these sums, so they are derived from the tasks. */
+        used->cpus = used->gpus = used->slots = 0;
+        used->memory = 0;
         add_desk(board, board->head->workers[i]);
     }
     for (size_t i = 0; listing != NULL && i < listing->n_tasks; i++) {
-        board_file(board,
-                   board_add(board, g_steal_pointer(&listing->tasks[i])));
+        Task *task = g_steal_pointer(&listing->tasks[i]);
+        unsigned count;
+        TaskAttempt **parts = task_wire_parts(task, &count);
+
+        for (unsigned k = 0; k < count; k++) {
+            fit_take(board->desks[parts[k]->node].worker->used, task->spec);
+        }
+        board_file(board, board_add(board, task));
     }
     if (BUG(TASK_KEYS_NOT_RESTORED)) {
         g_hash_table_remove_all(board->keys[0]);

@@ -209,6 +209,27 @@ START_TEST(a_snapshot_with_an_open_attempt_of_an_ended_task_is_refused)
 }
 END_TEST
 
+START_TEST(a_snapshot_cannot_claim_resources_that_no_task_uses)
+{
+    TaskListing listing = SEEDBED__SCHEDULER__LISTING__INIT;
+    TaskResources *used;
+    Bytes *bytes;
+
+    set_worker(1, 4, "", TASK_MODE_OPEN);
+    start(submit(""));
+    used = board->desks[1].worker->used;
+    listing.head = board->head;
+    listing.n_tasks = 1;
+    listing.tasks = &board_find(board, 1)->task;
+    used->slots += 9;
+    bytes = service_message_pack(&listing);
+    used->slots -= 9;
+    ck_assert(service->restore(twin, slice_bytes(bytes)));
+    ck_assert_uint_eq(service->digest(twin), service->digest(board));
+    bytes_unref(bytes);
+}
+END_TEST
+
 START_TEST(retries_end_as_a_dead_letter)
 {
     submit("");
@@ -488,6 +509,7 @@ main(void)
     tcase_add_test(tests,
                    a_snapshot_with_an_open_attempt_of_an_ended_task_is_refused);
     tcase_add_test(tests, retries_end_as_a_dead_letter);
+    tcase_add_test(tests, a_snapshot_cannot_claim_resources_that_no_task_uses);
     tcase_add_test(tests, an_old_token_is_refused_on_the_same_node);
     tcase_add_test(tests, the_leader_enforces_times);
     tcase_add_test(tests, a_drained_task_keeps_its_retries_and_its_place);
