@@ -35,10 +35,9 @@
 #define LATE_PARTS 128u
 /* A fault's time is halved at random, less often than this. */
 #define HALVINGS 4u
-/* One of this many runs does not leave the nodes in peace at first. */
-#define AT_ONCE_ONE_IN 6u
 
-/* The first two disturb the nodes only briefly, so a run can have many. */
+/* The first two hardly disturb the nodes, so a run can have many such faults
+ * and still reach what needs a working cluster. */
 typedef enum Tactic {
     TACTIC_INTERRUPT, /* a change on a disk, by a crash or kill and a restart */
     TACTIC_LATE,      /* a few packets, in place of a fault of the network */
@@ -52,12 +51,12 @@ static const struct {
      * a rare sequence of steps at its beginning. */
     unsigned kinds;
     uint64_t faults; /* in a run, for a kind that is common */
-} tactics[TACTIC_COUNT] = {{80, 2, 4}, {90, 2, 12}, {25, 3, 2}};
+} tactics[TACTIC_COUNT] = {{80, 2, 3}, {90, 2, 12}, {25, 3, 2}};
 
 struct WorldGuide {
     Stream stream;
-    SimTime stop;               /* aimed faults begin before this time */
-    SimTime from[TACTIC_COUNT]; /* SIM_NEVER: this seed does not use it */
+    SimTime stop; /* aimed faults begin before this time */
+    bool uses[TACTIC_COUNT];
     uint32_t seen[KINDS];
     unsigned left[]; /* by entry: faults that may still be added */
 };
@@ -93,8 +92,8 @@ world_guide_observe(World *world, const Record *record)
     kind = step_kind(world, record, &writes);
     guide->seen[kind]++;
     for (Tactic tactic = 0; tactic < TACTIC_COUNT; tactic++) {
-        if (now >= guide->from[tactic] &&
-            (writes || tactic != TACTIC_INTERRUPT) && world->error == NULL &&
+        if (guide->uses[tactic] && (writes || tactic != TACTIC_INTERRUPT) &&
+            now >= scenario->fault_start && world->error == NULL &&
             wants_fault(guide, tactic, kind, now)) {
             const FaultRate *entry = choose_rate(world, tactic, id);
 
@@ -324,38 +323,11 @@ may_draw(const Scenario *scenario, const char *nodes, NodeId id, bool many)
     return fits && id >= range.first && id < range.first + range.count;
 }
 
-/* Many faults hide the bugs that need a working cluster. So all tactics but the
- * mildest begin at a random time. */
-static void
-draw_tactics(WorldGuide *guide, const Scenario *scenario)
-{
-    SimTime start = scenario->fault_start, later = start;
-    bool any = false;
-
-    g_assert(start < guide->stop);
-    if (stream_below(&guide->stream, AT_ONCE_ONE_IN) != 0) {
-        later += stream_below(&guide->stream, guide->stop - start);
-    }
-    for (Tactic tactic = 0; tactic < TACTIC_COUNT; tactic++) {
-        bool drawn =
-            stream_below(&guide->stream, 100) < tactics[tactic].percent ||
-            (tactic == TACTIC_PLAIN && !any);
-
-        guide->from[tactic] = SIM_NEVER;
-        for (unsigned i = 0; drawn && i < scenario->rate_count; i++) {
-            if (guide->left[i] > 0 &&
-                suits(scenario, &scenario->rates[i], tactic)) {
-                guide->from[tactic] = tactic == TACTIC_LATE ? start : later;
-                any = true;
-            }
-        }
-    }
-}
-
 WorldGuide *
 world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed)
 {
     WorldGuide *guide;
+    bool any = false;
 
     if (plan->aimed_max == 0) {
         return NULL;
@@ -366,8 +338,19 @@ world_guide_new(const Scenario *scenario, const Plan *plan, uint64_t seed)
         guide->left[i] = plan_draw_aimed_max(scenario, &scenario->rates[i]);
     }
     guide->stream = streams_make(seed, "fault.guide", 0, 0);
+    for (Tactic tactic = 0; tactic < TACTIC_COUNT; tactic++) {
+        bool possible = false;
+
+        for (unsigned i = 0; i < scenario->rate_count; i++) {
+            possible |= guide->left[i] > 0 &&
+                        suits(scenario, &scenario->rates[i], tactic);
+        }
+        guide->uses[tactic] = possible && stream_below(&guide->stream, 100) <
+                                              tactics[tactic].percent;
+        any |= guide->uses[tactic];
+    }
+    guide->uses[TACTIC_PLAIN] |= !any;
     guide->stop = MIN(scenario->fault_stop, scenario->duration);
-    draw_tactics(guide, scenario);
     /* A drawn heal-core comes at least 1 ms after the last fault. */
     for (unsigned i = 0; i < plan->count; i++) {
         if (plan->faults[i].kind == FAULT_HEAL_CORE) {
