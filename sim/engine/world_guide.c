@@ -36,8 +36,7 @@
 /* A fault's time is halved at random, less often than this. */
 #define HALVINGS 4u
 
-/* The first two hardly disturb the nodes, so a run can have many such faults
- * and still reach what needs a working cluster. */
+/* The first two disturb the nodes only briefly, so a run can have many. */
 typedef enum Tactic {
     TACTIC_INTERRUPT, /* a change on a disk, by a crash or kill and a restart */
     TACTIC_LATE,      /* a few packets, in place of a fault of the network */

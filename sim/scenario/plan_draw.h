@@ -6,9 +6,9 @@
 
 #include "sim/scenario/scenario.h"
 
-/* The --set that `sweep --guided` stands for. A third of the seeds stay blind,
+/* The --set that `sweep --guided` stands for. Half of the seeds stay blind,
  * because many faults hide the bugs that need a working cluster. */
-#define PLAN_DRAW_GUIDED_SET "faults.guided={choose: [true, true, false]}"
+#define PLAN_DRAW_GUIDED_SET "faults.guided={choose: [true, false]}"
 
 /* Returns how many faults of @rate a guided run may add. */
 unsigned plan_draw_aimed_max(const Scenario *scenario, const FaultRate *rate);

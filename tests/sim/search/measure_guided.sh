@@ -14,10 +14,11 @@ seed=${FIRST_SEED:-60000000}
     tail -20 "$tests/bugs/bugs.csv" | awk -F, '{ print $1, $2, ($5 > 25 ? 150 : 6 * $5) }'
 } | while read -r bug scenario seeds; do
     seed=$((seed + 1000000))
-    # --guided itself would refuse raft-rot, which has no random faults.
+    set -- ./seedbed sweep "$tests/scenarios/$scenario.yaml" --bug "$bug"
+    # If the scenario has no faults to aim, both sweeps are blind.
+    "$@" --guided --dry-run >/dev/null 2>&1 && option=--guided || option=
     for guided in '' --guided; do
-        ./seedbed sweep "$tests/scenarios/$scenario.yaml" --bug "$bug" \
-            ${guided:+"--set=faults.guided={choose: [true, true, false]}"} \
+        "$@" ${guided:+$option} \
             --seed $seed --repeat $((seeds * ${SCALE:-1})) --jobs 1 --no-out \
             --quiet --csv "$folder/runs$guided" >/dev/null || [ $? -le 2 ]
     done
