@@ -115,6 +115,7 @@ try_plan(void *data, GByteArray *reply)
     run.bugs = job->options->bugs;
     run.keep_going = false;
     for (; wants_more(&attempt, job->options); run.seed++) {
+        run.plan = retest_plan_path(job->plan, run.seed);
         judge(job->plan, &run, &attempt);
     }
     if (result->outcome == RETEST_PASSES) {
@@ -377,6 +378,7 @@ keep(const Job *job, RunOptions *run, RetestResult *result)
     name = g_strdup_printf("%u-%s", job->number, slug);
     path = g_build_filename(job->options->out, name, NULL);
     run->seed = result->seed;
+    run->plan = retest_plan_path(job->plan, run->seed);
     run->no_folder = false;
     run->out = path;
     if (run_scenario(run, &again, &error) == RUN_VIOLATED) {

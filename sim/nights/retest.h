@@ -56,7 +56,18 @@ typedef struct RetestPlan {
     char *program; /* that its nodes run; NULL: the same built-in one */
     RetestResult result;
     bool old_script; /* its scripts are the copies in its folder */
+    bool guided;     /* its faults were aimed */
 } RetestPlan;
+
+/* Returns the file with the faults for @seed, or NULL if they are drawn. Aimed
+ * faults miss as soon as the timing changes, so every second seed aims anew. */
+static inline const char *
+retest_plan_path(const RetestPlan *plan, uint64_t seed)
+{
+    return plan->guided && (seed - plan->folder->seed) % 2 == 1
+               ? NULL
+               : plan->folder->plan_path;
+}
 
 /* Returns the failed runs in and below the folder @path, in the order of their
  * names. Follows symbolic links. The caller owns the array (of RetestPlan). */

@@ -206,6 +206,7 @@ retest_choose_code(RetestPlan *plan, const RetestOptions *options)
     if (scenario != NULL) {
         plan->old_script = options->today == NULL && old != NULL &&
                            has_old_script(old, scenario);
+        plan->guided = scenario->guided;
         chosen = note_program(plan, old, scenario);
         stored_code_pin(scenario, plan->folder->isolation);
     }

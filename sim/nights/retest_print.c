@@ -98,7 +98,7 @@ static void
 print_programs(FILE *stream, const GArray *plans)
 {
     g_autoptr(GHashTable) named = g_hash_table_new(g_str_hash, g_str_equal);
-    bool old_script = false;
+    bool old_script = false, guided = false;
 
     for (unsigned i = 0; i < plans->len; i++) {
         char *program = g_array_index(plans, RetestPlan, i).program;
@@ -107,6 +107,12 @@ print_programs(FILE *stream, const GArray *plans)
             fprintf(stream, "  the nodes ran %s\n", program);
         }
         old_script |= g_array_index(plans, RetestPlan, i).old_script;
+        guided |= g_array_index(plans, RetestPlan, i).guided;
+    }
+    if (guided) {
+        fputs("  plans with faults.guided do not judge bounds on cost and "
+              "progress\n",
+              stream);
     }
     if (old_script) {
         fputs("  the scripts are the old copies; --program-of SCENARIO runs "
@@ -203,6 +209,7 @@ run_command(const RetestPlan *plan, const RetestOptions *options)
         .run = &run, .variants = &only, .variant_count = 1};
 
     run_folder_options(plan->folder, &run);
+    run.plan = retest_plan_path(plan, unit.seed);
     run.sets = plan->sets;
     run.bugs = options->bugs;
     return sweep_job_command(
