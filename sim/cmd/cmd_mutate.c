@@ -250,7 +250,7 @@ search(const CommandOptions *given, const MutateOptions *options)
     if (scenario->mutation != NULL) {
         command_complain(VERB, "found the key `mutation`, expected a scenario "
                                "without it; choose mutations with --only");
-    } else {
+    } else if (command_can_guide(given, run, run->scenario)) {
         stored_code_pin(scenario, run->isolation);
         sigaction(SIGINT, &action, NULL);
         sigaction(SIGTERM, &action, NULL);

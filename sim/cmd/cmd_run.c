@@ -37,6 +37,9 @@ cmd_run(int argc, char **argv)
     options.verbose = verbose;
     options.alone = true;
     path = catalogue_find(operands[0]);
+    if (!command_can_guide(&given, &options, path)) {
+        return RUN_BAD_ARGUMENTS;
+    }
     options.scenario = path;
     status = run_scenario(&options, &result, &error);
     if (error != NULL) {

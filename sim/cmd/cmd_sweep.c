@@ -9,7 +9,6 @@
 #include "sim/cmd/command.h"
 #include "sim/cmd/sweep_output.h"
 #include "sim/scenario/catalogue.h"
-#include "sim/scenario/plan_draw.h"
 #include "sim/sweep/sweep_job.h"
 #include "sim/sweep/sweep_progress.h"
 #include "sim/sweep/sweep_vary.h"
@@ -35,7 +34,6 @@ static bool judge_seeds(const Given *given, SweepOptions *options,
                         RunOptions *run);
 static bool judge_shard(const char *text, SweepOptions *options);
 static bool judge_numbers(const Given *given, SweepOptions *options);
-static bool judge_guided(const SweepOptions *options, const Scenario *first);
 static char *program_path(const char *name);
 static bool take_up(const Given *given, SweepOptions *options, RunOptions *run,
                     GError **error);
@@ -146,7 +144,8 @@ begin(Given *given, const char *scenario, const char *command)
         options.against = against;
         given->output.inputs[0] = path;
         given->output.inputs[1] = run.plan;
-        if ((!given->shared.guided || judge_guided(&options, first)) &&
+        if ((options.variant_count > 1 ||
+             command_can_guide(&given->shared, &run, path)) &&
             sweep_output_check(&given->output, out) &&
             sweep_output_since(&given->output, name) &&
             take_up(given, &options, &run, &error)) {
@@ -357,29 +356,6 @@ judge_shard(const char *text, SweepOptions *options)
     options->shard = (unsigned)shard;
     options->shards = (unsigned)shards;
     return true;
-}
-
-/* Returns false after one line if --guided would change no run. @first may be
- * NULL. In a swarm or another variant, other runs may have other faults. */
-static bool
-judge_guided(const SweepOptions *options, const Scenario *first)
-{
-    bool aims =
-        first == NULL || first->swarm_asked || options->variant_count > 1;
-
-    if (options->run->plan != NULL) {
-        command_complain(VERB, "--guided and --plan: expected one of them");
-        return false;
-    }
-    for (unsigned i = 0; !aims && i < first->rate_count; i++) {
-        aims = plan_draw_aimed_max(first, &first->rates[i]) > 0;
-    }
-    if (!aims) {
-        command_complain(VERB, "--guided: the scenario has no faults to aim, "
-                               "or they are too rare; "
-                               "see faults.guided in `seedbed list keys`");
-    }
-    return aims;
 }
 
 /* Gives each warning once, about the first variant that deserves it. */

@@ -114,6 +114,9 @@ cmd_verify(int argc, char **argv)
         return RUN_BAD_ARGUMENTS;
     }
     path = catalogue_find(operands[0]);
+    if (!command_can_guide(&given, &work.options, path)) {
+        return RUN_BAD_ARGUMENTS;
+    }
     work.scenario = path;
     work.words = g_string_new(NULL);
     choose_cells(&work);

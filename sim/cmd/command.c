@@ -193,6 +193,10 @@ command_run_options(const CommandOptions *options, RunOptions *run)
                          options->seed);
         return false;
     }
+    if (options->guided && options->plan != NULL) {
+        command_complain(verb, "--guided and --plan: expected one of them");
+        return false;
+    }
     if (!parse_isolation(verb, options->isolation, run)) {
         return false;
     }
@@ -389,10 +393,37 @@ command_tell_kept(const char *verb, const RunResult *result)
 void
 command_warn_mutation(const char *verb, const MutantCounts *counts)
 {
-    if (counts->count == 1 && counts->rows[0].times == 0) {
-        command_complain(verb,
-                         "warning: the mutation %s never took effect; "
-                         "`seedbed mutate` lists those that do",
-                         counts->rows[0].name);
+    for (unsigned i = 0; i < counts->count; i++) {
+        if (counts->rows[i].times == 0) {
+            command_complain(verb,
+                             "warning: the mutation %s never took effect; "
+                             "`seedbed mutate` lists those that do",
+                             counts->rows[i].name);
+        }
     }
+}
+
+/* In a swarm, other seeds may have other faults. */
+bool
+command_can_guide(const CommandOptions *options, const RunOptions *run,
+                  const char *path)
+{
+    Scenario *first =
+        options->guided
+            ? scenario_load(path, (const char *const *)run->sets,
+                            g_strv_length(run->sets), run->seed, NULL)
+            : NULL;
+    bool aims = first == NULL || first->swarm_asked;
+
+    for (unsigned i = 0; !aims && i < first->rate_count; i++) {
+        aims = plan_draw_aimed_max(first, &first->rates[i]) > 0;
+    }
+    if (!aims) {
+        command_complain(options->verb,
+                         "--guided: the scenario has no faults to aim, "
+                         "or they are too rare; "
+                         "see faults.guided in `seedbed list keys`");
+    }
+    scenario_free(first);
+    return aims;
 }

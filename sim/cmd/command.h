@@ -58,7 +58,11 @@ typedef struct CommandOptions {
 void command_options_clear(CommandOptions *options);
 /* Appends a copy of @set, as if it had been given with --set. */
 void command_add_set(CommandOptions *options, const char *set);
-/* Warns if all runs had the same mutation, and it never took effect. */
+/* Returns false after one line if --guided was given, and would change no run
+ * of the scenario at @path. Mistakes in the scenario are left to the run. */
+bool command_can_guide(const CommandOptions *options, const RunOptions *run,
+                       const char *path);
+/* Warns about each mutation that took effect in no run. */
 void command_warn_mutation(const char *verb, const MutantCounts *counts);
 G_DEFINE_AUTO_CLEANUP_CLEAR_FUNC(CommandOptions, command_options_clear)
 

@@ -84,6 +84,10 @@ for entry in 'kind: crash' 'kind: clock-step, amount: 1 s' 'kind: disk-full, for
     grep -q 'no faults to aim' stderr || fail "$entry: $(cat stderr)"
 done
 
+for verb in run verify mutate; do
+    expect 254 "$seedbed" $verb "$scenarios/raft-steady.yaml" --guided
+done
+
 # Correct code passes, also if faults may begin with the run.
 expect 0 "$seedbed" sweep "$scenarios/raft-single.yaml" --guided --repeat 10 --jobs 1 --no-out
 
@@ -113,6 +117,10 @@ seed=$(sed -n 's/.*first seed \([0-9]*\).*/\1/p' stdout)
 expect 1 "$seedbed" run gap.yaml --guided --seed "$seed" --no-out
 expect 2 "$seedbed" mutate gap.yaml --guided --seed "$seed" --repeat 1
 grep -q 'must pass without a mutation' stderr || fail "$(cat stderr)"
+# If the moment moves, the old plan misses it.
+sed 's/round == 500/round == 555/' gap.yaml >moved.yaml
+expect 1 "$seedbed" retest gap --program-of moved.yaml --repeat 60 --out again
+expect 1 "$seedbed" replay again/1-*
 failure=$(dirname "$(find gap -name plan.yaml | head -1)")
 expect 1 "$seedbed" replay "$failure"
 says '^the same'

@@ -96,7 +96,7 @@ digest() {
 }
 [ "$(digest)" = "$(digest --set mutation=no-sync:log-N-N@other)" ] || fail "another run"
 grep -q 'no-sync:log-N-N@other never took effect' stderr || fail "no warning"
-expect 0 "$seedbed" sweep store.yaml --repeat 2 --no-out --set mutation=no-sync:typo
+expect 0 "$seedbed" sweep store.yaml --repeat 2 --no-out --vary mutation=no-sync:a,no-sync:typo
 grep -q 'no-sync:typo never took effect' stderr || fail "no warning of a sweep"
 expect 0 "$seedbed" verify store.yaml --set mutation=early-sync:all@store \
     --set clients.0.config.checks=false
