@@ -49,11 +49,12 @@ settle(void *family)
 {
     ChecksRecovery *recovery = family;
 
-    if (recovery->failed != 0) {
+    if (recovery->failed != 0 &&
+        recovery->raft->shadow.nodes[recovery->failed].must_halt) {
         checks_violate(recovery->checks, "failed-sync", recovery->failed,
                        "goes on although a SYNC has failed");
-        recovery->failed = 0;
     }
+    recovery->failed = 0;
 }
 
 static void

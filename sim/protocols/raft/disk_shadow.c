@@ -11,6 +11,7 @@
 #include "nodes/raft/raft_storage.h"
 #include "sim/scenario/plan.h"
 
+#define FILE_PREFIX     "raft-"
 #define LOG_PREFIX      "raft-log-"
 #define SNAPSHOT_PREFIX "raft-snapshot-0"
 
@@ -30,6 +31,7 @@ typedef struct DiskShadowPending {
 typedef struct Cover {
     Token token;
     uint64_t write_count;
+    bool foreign; /* it names files, and none of them belongs to Raft */
     unsigned file_count;
     uint64_t files[SYNC_FILES_MAX]; /* name_hash() */
 } Cover;
@@ -306,7 +308,11 @@ on_sync(DiskShadowNode *node, const Fact *fact)
     cover->token = fact->token;
     cover->write_count = node->write_count;
     cover->file_count = 0;
+    cover->foreign = fact->file_count > 0;
     for (unsigned i = 0; i < fact->file_count && i < SYNC_FILES_MAX; i++) {
+        cover->foreign &=
+            fact->files[i].size < strlen(FILE_PREFIX) ||
+            memcmp(fact->files[i].data, FILE_PREFIX, strlen(FILE_PREFIX)) != 0;
         cover->files[cover->file_count++] =
             name_hash(fact->files[i].data, fact->files[i].size);
     }
@@ -322,8 +328,7 @@ disk_shadow_synced(DiskShadow *shadow, NodeId id, Token token, int error)
     unsigned which = 0;
 
     if (error != 0) {
-        node->failing = true;
-        return;
+        node->failing = node->must_halt = true;
     }
     while (which < node->covers->len &&
            g_array_index(node->covers, Cover, which).token != token) {
@@ -333,6 +338,11 @@ disk_shadow_synced(DiskShadow *shadow, NodeId id, Token token, int error)
         return;
     }
     cover = &g_array_index(node->covers, Cover, which);
+    if (error != 0) {
+        node->must_halt = !cover->foreign;
+        g_array_remove_index(node->covers, which);
+        return;
+    }
     for (unsigned i = 0; i < node->pending_count; i++) {
         Pending *one = &node->pending[i];
 

@@ -37,6 +37,7 @@ typedef struct DiskShadowNode {
                             * bytes may stay, but promise nothing */
     bool failing;   /* a SYNC failed, or may have: of what was written since, a
                     * new process finds a part, as after a power loss */
+    bool must_halt; /* the last SYNC that failed was one of Raft's */
     bool damaged;   /* what was acknowledged is gone, until the node has told
                     * what it found */
     bool rotten;    /* a spoilt place may show at any start */
