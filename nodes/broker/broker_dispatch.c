@@ -154,6 +154,7 @@ deliver_ready(BrokerGroup *group)
             BrokerSubscription *subscription = member->client->subscription;
 
             share = MIN(share, appetite(member->client));
+            subscription->alone = 0;
             if (is_last(group, run) && run->offset < group->suspects_end) {
                 subscription->alone = subscription->last_tag + 1;
                 share = 1;

@@ -2,7 +2,7 @@
 # It judges packets, lists, metrics and the log.
 
 title: The broker keeps its manual in a cluster
-duration: "14 s"
+duration: "16 s"
 
 nodes:
   count: 3
@@ -20,9 +20,9 @@ clients:
 expect:
   script_file: tours/broker_log.lua
   criteria:
-    - cases >= 19
-    - commits <= 288
-    - node_inputs <= 5430
-    - messages_sent <= 3420
-    - disk_syncs <= 950
-    - disk_written_bytes <= 204 KiB
+    - cases >= 25
+    - commits <= 349
+    - node_inputs <= 6300
+    - messages_sent <= 3990
+    - disk_syncs <= 1155
+    - disk_written_bytes <= 236 KiB

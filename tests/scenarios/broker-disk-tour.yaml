@@ -2,7 +2,7 @@
 # It judges packets, lists, metrics and the log.
 
 title: The broker keeps its manual with durable topics
-duration: "5 s"
+duration: "6 s"
 
 nodes:
   count: 1
@@ -19,10 +19,10 @@ clients:
 expect:
   script_file: tours/broker_log.lua
   criteria:
-    - cases >= 21
-    - node_inputs <= 1285
-    - messages_sent <= 1265
-    - disk_writes <= 334
-    - disk_syncs <= 253
-    - disk_reads <= 56
-    - disk_written_bytes <= 86 KiB
+    - cases >= 28
+    - node_inputs <= 1610
+    - messages_sent <= 1560
+    - disk_writes <= 442
+    - disk_syncs <= 324
+    - disk_reads <= 84
+    - disk_written_bytes <= 118 KiB

@@ -19,6 +19,6 @@ clients:
 expect:
   script_file: tours/broker_log.lua
   criteria:
-    - cases >= 2
-    - node_inputs <= 2636 # the same for all seeds
-    - messages_sent <= 7270
+    - cases >= 4
+    - node_inputs <= 4418 # the same for all seeds
+    - messages_sent <= 11450

@@ -2,7 +2,7 @@
 # It judges packets, lists, metrics and the log.
 
 title: The broker keeps its manual with topics in memory
-duration: "69 s"
+duration: "70 s"
 
 nodes:
   count: 1
@@ -19,7 +19,7 @@ clients:
 expect:
   script_file: tours/broker_log.lua
   criteria:
-    - cases >= 30
-    - node_inputs <= 2675
-    - messages_sent <= 1810
-    - disk_writes <= 2
+    - cases >= 36
+    - node_inputs <= 2865
+    - messages_sent <= 2048
+    - disk_writes <= 3

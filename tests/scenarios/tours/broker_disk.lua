@@ -118,3 +118,34 @@ case("a reload makes topics durable", {durable = "no"}, function(producer)
   end
   logged("deleted the group g", 3)
 end)
+
+case("a purge frees a small file, also after a restart", {}, function(producer)
+  for _, name in ipairs{"a", "b"} do producer:publish(name, ("x"):rep(2000)) end
+  for _, name in ipairs{"a", "b"} do
+    wire.hello():order("PURGE", name)
+    logged("purged it")
+    sleep("5 ms")
+    like(wire.topic(name), {files = 1, disk_bytes = between(1, 1000)})
+    wire.restart()
+  end
+end)
+
+case("a power loss takes no byte from an idle broker", {log_segment_size = "1 KiB"}, function(producer)
+  for _ = 1, 8 do producer:publish("a", ("x"):rep(1500)) end
+  sleep("60 ms")
+  local before = like(wire.topic("a"), {files = 9})
+  fault{kind = "crash", nodes = 1, duration = "1 ms"}
+  sleep("2 ms")
+  wire.find_leader()
+  like(wire.topic("a"), {files = 9, disk_bytes = before.disk_bytes, damaged_total = 0})
+end)
+
+case("spilled messages do not survive a restart",
+     {durable = "no", routing = "queue", buffer_size = 1, when_full = "spill"},
+     function(producer)
+  for _ = 1, 3 do producer:publish("a", "x") end
+  sleep("10 ms")
+  like(wire.topic("a").files, 1)
+  wire.restart("kill")
+  like(wire.list(), {})
+end)

@@ -321,3 +321,63 @@ case("metrics count each message", {max_message_size = "4 B"}, function()
   local later = like(wire.metrics(), {connections_total = all.connections_total + 2})
   assert(not later.page:find('group=""', 1, true) and not later.page:find("(patterns)", 1, true))
 end)
+
+case("dropping goes on, behind retained and acknowledged messages", {buffer_size = 4, when_full = "drop_oldest",
+                                                                     ["topic.q.routing"] = "queue"}, function(producer)
+  for _ = 1, 5 do producer:publish("q", "x y") end
+  like(wire.list("q"), {{floor = 6, count = 4}})
+  local worker = consumer("a", {name = "g"})
+  producer:publish("a", "0 1 2 3")
+  worker:receives("0 1 2 3")
+  worker:settle("ACK", 1)
+  worker:settle("ACK", 4)
+  worker:leave(0)
+  producer:publish("a", "4 5")
+  producer:offer("a", "6 7")
+  sleep("20 ms")
+  worker = consumer("a", {name = "g"})
+  worker:receives("4 5 6 7")
+  like(worker.missed, 2)
+end)
+
+case("after a time-out, a last delivery goes out alone if the next message was held", {
+  ack_timeout = "30 ms", max_deliveries = 2}, function(producer)
+  for held, messages in ipairs{"x", "x y"} do
+    local topic = "t" .. held
+    local worker = consumer(topic, {name = "g"})
+    producer:publish(topic, messages)
+    worker:receives(messages)
+    worker:gets("EXPIRED", {tag = held}, "90 ms")
+    logged("did not acknowledge offset 0")
+    producer:publish(topic, "z")
+    worker:send("RESUME", {tag = held}):receives("x", {last = true})
+    if held == 2 then
+      worker:quiet()
+      worker:send("SETTLE", {tag = 3, count = 1})
+      if not wire.durable then worker:gets("SETTLED") end
+    end
+    worker:receives(held == 2 and "y z" or "z", {deliveries = 1})
+    if held == 2 and wire.durable then worker:gets("SETTLED") end
+    worker:leave(0)
+  end
+end)
+
+case("spill passes buffer_size, except in a cluster", {buffer_size = 2, when_full = "spill"}, function(producer)
+  consumer("a", {name = "g"}):leave()
+  producer:publish("a", "0 1")
+  producer:offer("a", "2 3"):gets(wire.clustered and "missing" or "CONFIRM")
+  logged("is full", wire.clustered and 1 or 0)
+  consumer("a", {name = "g", count = 0}):receives("0 1 2 3")
+end)
+
+case("a watcher loses nothing while a group is as far behind", {buffer_size = 2, when_full = "reject"},
+     function(producer)
+  local early = consumer("a", {watch = true})
+  consumer("a", {name = "g"})
+  local late = consumer("a", {watch = true})
+  producer:publish("a", "0 1")
+  producer:offer("a", "2"):refused("FULL", "the group g")
+  logged("is full")
+  like({early.missed, late.missed}, {0, 0})
+  producer:order("DELETE", "a", "g", "IN_USE")
+end)

@@ -14,13 +14,13 @@ on("config", function(reload)
 end)
 
 -- Long steps would hold up the heartbeats of Raft. Event 0 only reports a backlog.
-local changes = 0
+local changes, reports = 0, 0
 on("broker.group", function(group)
-  changes = changes + math.min(group.event, 1)
+  changes, reports = changes + math.min(group.event, 1), reports + 1
 end)
-invariant("no step joins, leaves or deletes 600 groups", function()
-  local few = changes < 600
-  changes = 0
+invariant("no step joins, leaves or deletes 600 groups, or works on 1000", function()
+  local few = changes < 600 and reports < 1000
+  changes, reports = 0, 0
   return few
 end)
 
@@ -35,3 +35,15 @@ on("logged", function(wanted)
   end
   lines = others
 end)
+
+-- A case says whether the state has changed between two snapshots of a node.
+if #nodes > 1 then
+  local snapshots, before = latest("raft.snapshot"), {index = 0}
+  on("digest", function(wanted)
+    local last = snapshots[wanted.node]
+    assert(last.index > before.index, "the node has taken no new snapshot")
+    assert(wanted.changed == nil or wanted.changed == (last.digest ~= before.digest),
+           wanted.changed and "two states have the same digest" or "one state has two digests")
+    before = last
+  end)
+end

@@ -51,3 +51,22 @@ wire.case("many groups", {}, function(producer)
   local rows = wire.list()
   like({#rows, rows[2], rows[81]}, {81, {name = "g1", sequence = 0}, {sequence = 120}})
 end)
+
+wire.case("many durable groups", {durable = "yes"}, function(producer)
+  for i = 1, 40 do wire.consumer("t.*", {name = "g" .. i}):leave() end
+  for i = 1, 40 do producer:publish("t." .. i, "x") end
+  wire.restart("stop")
+  wire.consumer("t.*", {name = "g40"}):receives(("x "):rep(40), nil, "1 ms")
+  like(wire.list("t.40")[41], {sequence = 1})
+end)
+
+-- A tick looks at only some of the idle topics, but at each one that has a delayed message.
+wire.case("idle topics delay no other", {}, function(producer)
+  for i = 1, 400 do producer:offer("idle." .. i, "x") end
+  for _ = 1, 400 do producer:gets("CONFIRM") end
+  local reader = wire.consumer("a", {count = 0})
+  for _ = 1, 2 do
+    producer:publish("a", "late", {delay = duration("60 ms")})
+    expect.takes("59 ms", "112 ms", reader.receives, reader, "late", nil, "1 s")
+  end
+end)

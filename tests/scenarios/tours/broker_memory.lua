@@ -277,3 +277,24 @@ case("idle topics end", {max_topics = 5, connection_timeout = "5 min", dedup_win
   takes("49.8 s", "50 s", any.gets, any, "FORGET", {topic = "t.a"}, "1 min")
   like(wire.metrics().topics, 4)
 end)
+
+case("a topic logs one time-out a minute", {ack_timeout = "10 ms"}, function(producer)
+  local worker = consumer("a", {name = "g"})
+  producer:publish("a", "x")
+  for tag = 1, 3 do
+    worker:receives("x", {deliveries = tag})
+    worker:gets("EXPIRED", {tag = tag}, "65 ms")
+    worker:send("RESUME", {tag = tag})
+  end
+  logged("did not acknowledge")
+end)
+
+case("a stop does not wait for idle or absent consumers", {}, function(producer)
+  consumer("a", {name = "g"}):leave()
+  producer:publish("a", "x")
+  local idle = consumer("b")
+  fault{kind = "stop", nodes = 1, duration = "1 ms"}
+  idle:gets("BYE", {status = "UNAVAILABLE"}, "2 ms")
+  logged("dropped a backlog of 1$")
+  sleep("5 ms")
+end)
