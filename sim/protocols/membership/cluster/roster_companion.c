@@ -154,6 +154,7 @@ static const CompanionTitle titles[] = {
     {"members_departed", "Members that left or were removed", false},
     {"members_offline", "Times that a member went offline", false},
     {"member_heartbeats", "Committed heartbeats of members", false},
+    {"member_datagrams", "Datagrams to join, stay or leave", false},
     {"member_silence_min_ns", "Shortest silence before a member was offline",
      false},
     {"member_silence_max_ns", "Longest silence before a member was offline",
