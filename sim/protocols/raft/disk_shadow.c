@@ -316,6 +316,7 @@ on_sync(DiskShadowNode *node, const Fact *fact)
         cover->files[cover->file_count++] =
             name_hash(fact->files[i].data, fact->files[i].size);
     }
+    node->own_names |= fact->file_count > 0 && !cover->foreign;
 }
 
 /* Everything that the SYNC covered is durable, as far as the node can know. */
@@ -339,7 +340,7 @@ disk_shadow_synced(DiskShadow *shadow, NodeId id, Token token, int error)
     }
     cover = &g_array_index(node->covers, Cover, which);
     if (error != 0) {
-        node->must_halt = !cover->foreign;
+        node->must_halt = !cover->foreign || !node->own_names;
         g_array_remove_index(node->covers, which);
         return;
     }

@@ -37,6 +37,7 @@ typedef struct DiskShadowNode {
                             * bytes may stay, but promise nothing */
     bool failing;   /* a SYNC failed, or may have: of what was written since, a
                     * new process finds a part, as after a power loss */
+    bool own_names; /* its files have the names that Seedbed's Raft gives */
     bool must_halt; /* the last SYNC that failed was one of Raft's */
     bool damaged;   /* what was acknowledged is gone, until the node has told
                     * what it found */
