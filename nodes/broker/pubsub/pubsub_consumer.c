@@ -181,6 +181,7 @@ add_delivery(Consumer *consumer, PubsubPosition *position,
                             .base = consumer->base,
                             .epoch = packet->epoch,
                             .offset = packet->offset,
+                            .time = packet->time,
                             .position = position});
     }
     position->missed = 0;
@@ -207,6 +208,7 @@ on_deliver(Consumer *consumer, uint64_t now, const BrokerPacket *packet)
     if (position == NULL) {
         return false;
     }
+    pubsub_positions_arrive(position, packet);
     for (uint64_t left = packet->count; left > 0; left -= part.count) {
         bool wanted;
 
@@ -285,7 +287,8 @@ pubsub_consumer_drop_repeats(Consumer *consumer, uint64_t now,
 
         next = link->next;
         if (delivery->position != acked->position ||
-            copy->epoch != acked->epoch || first >= end) {
+            copy->epoch != acked->epoch || copy->time != acked->time ||
+            first >= end) {
             continue;
         }
         if (first > copy->offset) {

@@ -128,6 +128,21 @@ pubsub_positions_set_floor(PubsubPosition *position, uint64_t floor)
     return position->done->floor + position->done->done - before;
 }
 
+void
+pubsub_positions_arrive(PubsubPosition *position, const BrokerPacket *packet)
+{
+    /* A repeat has arrived before, so it cannot be newer than all others. */
+    if (packet->time > position->newest) {
+        CursorRange range = cursor_at(position->done, packet->offset);
+
+        position->newest = packet->time;
+        if (packet->offset >= position->floor &&
+            (range.done || range.end - packet->offset < packet->count)) {
+            reset(position);
+        }
+    }
+}
+
 bool
 pubsub_positions_is_repeat(const PubsubPosition *position, uint64_t offset,
                            uint64_t *count)

@@ -12,6 +12,7 @@ typedef struct PubsubPosition {
     uint64_t attempt; /* the last connection that has named the topic */
     uint64_t missed;  /* not yet attached to a message */
     uint64_t gone;    /* the broker will deliver no offset below this again */
+    uint64_t newest;  /* the latest time of a message that has arrived */
     bool shared;      /* the group has a name, so the broker keeps its state */
     bool ended;       /* the topic is no longer in the table */
     /* The offsets that the application must not get again. Priorities, delays
@@ -34,6 +35,10 @@ void pubsub_positions_prune(GTree *positions, uint64_t attempt);
 void pubsub_positions_put(GTree *positions, Pubsub *client);
 /* Returns how many offsets below @floor were not done. */
 uint64_t pubsub_positions_set_floor(PubsubPosition *position, uint64_t floor);
+/* Call this first for each DELIVER. After damage to its log, the broker may
+ * give offsets again. Their new messages are no repeats. */
+void pubsub_positions_arrive(PubsubPosition *position,
+                             const BrokerPacket *packet);
 /* Returns true if @offset is done, and not below the floor. Lowers @count to
  * the number of offsets with the same answer. */
 bool pubsub_positions_is_repeat(const PubsubPosition *position, uint64_t offset,

@@ -11,7 +11,7 @@
 typedef struct PubsubReceipt {
     uint64_t end, id;
     uint64_t base; /* the last id of earlier connections */
-    uint64_t epoch, offset;
+    uint64_t epoch, offset, time;
     PubsubPosition *position;
 } PubsubReceipt;
 

@@ -16,7 +16,7 @@
 
 static const PubsubSettings one = {.seed = 1, .server_count = 1};
 static Pubsub *client;
-static uint64_t now, outcomes;
+static uint64_t now, outcomes, stored_at;
 static PubsubOutcome outcome;
 static BrokerPacket heard;
 static Slice written;
@@ -25,7 +25,7 @@ static Frame frame;
 static void
 set_up(void)
 {
-    now = outcomes = 0;
+    now = outcomes = stored_at = 0;
     outcome = (PubsubOutcome){0};
     frame_init(&frame, BROKER_PACKET_MAX);
 }
@@ -155,7 +155,7 @@ deliver(uint64_t tag, uint64_t offset, uint64_t count, uint64_t deliveries)
         body[5 * i + 4] = (uint8_t)(offset + i);
     }
     SAY(BROKER_DELIVER, .tag = tag, .offset = offset, .count = count,
-        .epoch = 7, .floor = 10, .deliveries = deliveries,
+        .epoch = 7, .floor = 10, .deliveries = deliveries, .time = stored_at,
         .topic = slice_text("t"), .body = slice_of(body, 5 * count));
 }
 
@@ -528,6 +528,28 @@ START_TEST(resuming_a_private_group)
 }
 END_TEST
 
+/* After damage, the broker gives the offset 10 to a new message. The old one is
+ * acknowledged before (0) or after (1) it arrives, or needs no ack (2). */
+START_TEST(a_new_message_at_an_old_offset)
+{
+    uint64_t max_unacked = _i == 2 ? 0 : 100;
+
+    consumer(max_unacked);
+    deliver(1, 10, 1, 1);
+    take(10);
+    if (_i == 0) {
+        ack(1);
+    }
+    resubscribe(max_unacked, 10, 7);
+    stored_at = SECOND;
+    deliver(1, 10, 1, 1);
+    if (_i == 1) {
+        ack(1);
+    }
+    EQ(take(10).time, SECOND);
+}
+END_TEST
+
 START_TEST(late_acks_of_removed_messages)
 {
     consumer(100);
@@ -607,6 +629,7 @@ main(void)
     tcase_add_test(t, resuming_without_acks);
     tcase_add_test(t, resuming_a_private_group);
     tcase_add_loop_test(t, forgetting_a_topic, 0, 2);
+    tcase_add_loop_test(t, a_new_message_at_an_old_offset, 0, 3);
     tcase_add_test(t, late_acks_of_removed_messages);
     tcase_add_test(t, expiry);
     tcase_add_test(t, no_acknowledgement_waits_after_an_expiry);
