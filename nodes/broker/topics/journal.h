@@ -9,8 +9,9 @@
  *   pending records go into a new one, with the same numbers.
  * - Each entry says how much of its file was durable. Bad bytes in that part
  *   are damage, and are skipped. Later ones are an unfinished write, and end
- *   the file: a record behind a gap would make its producer's missing messages
- *   look like duplicates. If no record follows a SYNC, a mark does. */
+ *   the records: one behind a gap would make its producer's missing messages
+ *   look like duplicates. If no record follows a SYNC of records, a mark
+ *   does. */
 #ifndef SEEDBED_JOURNAL_H
 #define SEEDBED_JOURNAL_H
 

@@ -168,6 +168,23 @@ take(Journal *journal, JournalSegment *segment, const JournalEntry *entry)
     journal_note_batch(segment, record);
 }
 
+/* Drops the records from @entry on, which is behind an unfinished write. What
+ * the entries say about the durable past is still true, and damage may have hit
+ * its other copy. The numbers of lost records are free again, but not their
+ * offsets. */
+static void
+salvage(Journal *journal, JournalSegment *segment, Slice file,
+        JournalEntry entry)
+{
+    do {
+        entry.committed = MIN(entry.committed, journal->appended);
+        if (entry.number != 0) {
+            entry.record.kind = 0;
+        }
+        take(journal, segment, &entry);
+    } while (journal_entry_find(file, segment->number, end_of(&entry), &entry));
+}
+
 /* Returns how many bytes of @file come before an unfinished write. */
 static uint64_t
 take_file(Journal *journal, uint64_t number, Slice file)
@@ -182,6 +199,7 @@ take_file(Journal *journal, uint64_t number, Slice file)
         if (entry.place.position > position) {
             if (!was_synced(file, entry, entry.place.position - 1)) {
                 SOMETIMES(journal->shelf->turn->fx, BROKER_RECOVER_GAP);
+                salvage(journal, segment, file, entry);
                 break;
             }
             journal_report_damage(

@@ -4,6 +4,7 @@
 #include <check.h>
 #include <stdlib.h>
 
+#include "nodes/broker/topics/journal_entry.h"
 #include "nodes/broker/topics/range_tree.h"
 #include "tests/helpers/broker_rig.h"
 
@@ -87,6 +88,50 @@ START_TEST(a_torn_write_loses_nothing_that_is_repeated)
         ck_assert_str_eq(broker_rig_do(rig, "restart; " GROUP " start=oldest"),
                          "3 t@0 A; 3 t@1 B; 3 t@2 C");
         ck_assert_ptr_null(strstr(rig->log->str, "damaged"));
+        broker_rig_free(rig);
+    }
+}
+END_TEST
+
+/* B is damaged, and the mark behind it is lost. C shows that B was durable. */
+START_TEST(damage_before_a_torn_write_frees_no_offset)
+{
+    BrokerRig *rig = broker_rig_new("durable=yes");
+    GByteArray *file;
+    unsigned mark;
+
+    broker_rig_do(rig, PUB "A; " PUB "B");
+    file = ladder_first(rig->files);
+    mark = file->len - JOURNAL_ENTRY_HEADER;
+    broker_rig_do(rig, "hold; " PUB "C level=written");
+    memset(file->data + mark - 1, 0, 1 + JOURNAL_ENTRY_HEADER);
+    broker_rig_do(rig, "restart; release; " PUB "C sequence=3");
+    ck_assert_str_eq(broker_rig_do(rig, "restart; " GROUP " start=oldest"),
+                     "3 t@0 A; 3 missed 1; 3 t@2 C");
+    broker_rig_free(rig);
+}
+END_TEST
+
+/* No later entry says that the description in the only file was durable. */
+START_TEST(a_flipped_bit_in_a_lone_description_costs_nothing)
+{
+    uint8_t *byte = NULL;
+
+    for (unsigned place = 0; place == 0 || byte != NULL; place++) {
+        BrokerRig *rig = broker_rig_new(
+            "durable=yes log_segment_size=4096 retention_size=0");
+
+        broker_rig_do(rig, GROUP
+                      "; " PUB "AB; 3 settle tag=1 count=2; 3 drop; wait 200");
+        ck_assert_int_eq(g_tree_nnodes(rig->files), 1);
+        ck_assert_ptr_null(
+            g_tree_lookup(rig->files, "broker-00000001-000000000001"));
+        if ((byte = byte_at(rig, place)) != NULL) {
+            *byte ^= (uint8_t)(1u << place % 8);
+        }
+        ck_assert_str_eq(
+            broker_rig_do(rig, "restart; " PUB "a; restart; " GROUP),
+            "1 synced 1; 3 t@2 a");
         broker_rig_free(rig);
     }
 }
@@ -235,6 +280,8 @@ main(void)
     tcase_set_timeout(tests, 120);
     tcase_add_loop_test(tests, a_flipped_bit_costs_at_most_one_record, 0, 2);
     tcase_add_test(tests, a_torn_write_loses_nothing_that_is_repeated);
+    tcase_add_test(tests, damage_before_a_torn_write_frees_no_offset);
+    tcase_add_test(tests, a_flipped_bit_in_a_lone_description_costs_nothing);
     tcase_add_loop_test(tests, patterns_share_one_log, 0, 2);
     tcase_add_test(tests, files_go_when_their_messages_are_acknowledged);
     tcase_add_test(tests, acknowledged_spills_free_a_full_disk);
