@@ -69,10 +69,12 @@ check_order(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
             }
         }
     }
-    /* The message may have been unknown when a later one passed it. */
+    /* The message may have been unknown when a later one passed it. If it
+     * was passed as damaged, a restart may have found an intact copy. */
     for (uint64_t priority = 0; priority <= own; priority++) {
         if (group->high[priority] > tag->offset && tag->message->due == 0 &&
-            tracker_mark(group, tag->offset)->sent == 0) {
+            tracker_mark(group, tag->offset)->sent == 0 &&
+            !tracker_slot(group->log, tag->offset)->damaged) {
             report_passed(tracker, link, group, tag->offset,
                           group->high[priority] - 1, priority < own);
         }

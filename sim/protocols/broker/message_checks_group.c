@@ -121,7 +121,9 @@ pass(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
     tracker_mark(group, offset)->finished = tracker->now;
     if (may_drop(tracker, group, offset) ||
         tracker_group_came_late(tracker, group, offset) || slot.reported) {
-        group->missed += mark.sent == 0 && group->tenure == link->tenure;
+        /* After damage, a group may pass an offset a second time. */
+        group->missed += mark.sent == 0 && mark.finished == 0 &&
+                         group->tenure == link->tenure;
         group->skipped_unknown |= at.message == NULL && !slot.damaged;
     } else if (mark.doomed) {
         expect_dead_letter(tracker, link, group, slot.message);

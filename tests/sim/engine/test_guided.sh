@@ -156,3 +156,11 @@ says 'a late copy'
 # A network that keeps the order of packets, or copies none, stays so.
 expect 0 "$@" --guided --set 'network.links=delay 1ms duplicate 1%'
 expect 0 "$@" --guided --set 'network.links=delay 1ms reorder 1%'
+
+# The broker skips a damaged record, and a restart finds an intact older copy. To
+# deliver it then breaks no order.
+expect 0 "$seedbed" run "$scenarios/broker-rot.yaml" --guided --seed 70025 --out rot
+expect 0 "$seedbed" replay rot --print-trace
+sed -n 's/.*deliver to client 5 .* offset \([0-9]*\).*/\1/p' stdout |
+    awk '$1 == 108 { late = high > 108; exit } { high = $1 > high ? $1 : high }
+        END { exit !late }' || fail "no late copy"
