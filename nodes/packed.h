@@ -184,7 +184,7 @@ packed_varint_size(uint64_t value)
     /* One byte for every seven bits; 0 takes one byte, too. */
     unsigned bits = 64 - (unsigned)__builtin_clzll(value | 1);
 
-    return (bits + 6) / 7;
+    return (bits * 9 + 64) / 64; /* the same as (bits + 6) / 7, up to 64 */
 }
 
 /* Returns the size of a varint field with a number below 16. A field that is 0

@@ -66,7 +66,11 @@ is_default(const Field *field, const void *value)
 static inline uint8_t *
 put_varint(uint8_t *out, uint64_t value)
 {
-    out -= value < 0x80 ? 1 : packed_varint_size(value);
+    if (value < 0x80) {
+        *--out = (uint8_t)value;
+        return out;
+    }
+    out -= packed_varint_size(value);
     packed_put_varint(out, value);
     return out;
 }

@@ -497,7 +497,10 @@ tcp_drop(Cell *cell, StreamEnd *end)
 static void
 end_free(StreamEnd *end)
 {
-    g_queue_free_full(end->unsent, (GDestroyNotify)tcp_chunk_free);
+    while (end->unsent->length > 0) {
+        tcp_chunk_free(g_queue_pop_head_link(end->unsent)->data);
+    }
+    g_queue_free(end->unsent);
     g_queue_free_full(end->unread, (GDestroyNotify)tcp_chunk_free);
     g_array_free(end->unacked, TRUE);
     g_free(end);

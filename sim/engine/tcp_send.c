@@ -18,7 +18,7 @@ tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind, Channel channel,
 {
     Chunk *chunk = g_new(Chunk, 1); /* calloc() has no cache of blocks */
 
-    *chunk = (Chunk){.kind = kind};
+    *chunk = (Chunk){.kind = kind, .unsent.data = chunk};
     chunk->channel = channel;
     chunk->link = link_far_end(end->link, cell->id);
     chunk->instance = end->instance;
@@ -26,7 +26,7 @@ tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind, Channel channel,
     chunk->seq = seq;
     chunk->bytes = bytes;
     end->unsent_bytes += bytes != NULL ? bytes->size : 0;
-    g_queue_push_tail(end->unsent, chunk);
+    g_queue_push_tail_link(end->unsent, &chunk->unsent);
     if (end->unsent_bytes + end->unacked_bytes >
             cell->world->scenario->stream_buffer / 2 &&
         !ports_is_tcp(end->link)) {
@@ -72,7 +72,7 @@ push_out(Cell *cell, StreamEnd *end)
             return;
         }
         end->retry_ns = 0;
-        g_queue_pop_head(end->unsent);
+        g_queue_pop_head_link(end->unsent);
         g_assert(end->unsent_bytes >= size);
         end->unsent_bytes -= size;
         if (size > 0) {

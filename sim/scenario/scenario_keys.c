@@ -350,5 +350,5 @@ belongs(const ScenarioField *field, const char *section)
             return false;
         }
     }
-    return strstr(tail, "[]") == NULL;
+    return strchr(tail, '[') == NULL;
 }

@@ -121,10 +121,12 @@ read_key(ScenarioReader *reader, const ScenarioField *field, const char *key,
 const YamlNode *
 scenario_read_find(const YamlNode *node, const char *path)
 {
-    g_auto(GStrv) words = g_strsplit(path, ".", -1);
+    g_autofree char *words = g_strdup(path);
 
-    for (char **word = words; node != NULL && *word != NULL; word++) {
-        node = node->kind == YAML_KIND_MAP ? yaml_tree_get(node, *word) : NULL;
+    for (char *rest = words; node != NULL && rest != NULL && *path != '\0';) {
+        const char *word = strsep(&rest, ".");
+
+        node = node->kind == YAML_KIND_MAP ? yaml_tree_get(node, word) : NULL;
     }
     /* The word null means the default. A key without a value is an error if the
      * key needs one. */

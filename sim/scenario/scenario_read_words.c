@@ -90,7 +90,7 @@ scenario_read_settings(ScenarioReader *reader, const char *key,
     }
     for (unsigned i = 0; i < node->count; i++) {
         const YamlNode *item = node->items[i];
-        g_autofree char *path = g_strdup_printf("%s.%s", key, item->key);
+        g_autofree char *path = g_strconcat(key, ".", item->key, NULL);
         g_autofree char *value = NULL;
 
         if (!is_word(item->key, "-_.*>", 320)) {
@@ -103,7 +103,7 @@ scenario_read_settings(ScenarioReader *reader, const char *key,
         if (value == NULL) {
             return false;
         }
-        g_ptr_array_add(lines, g_strdup_printf("%s=%s", item->key, value));
+        g_ptr_array_add(lines, g_strconcat(item->key, "=", value, NULL));
         g_ptr_array_add(places, place_of(reader, path, item));
     }
     take_lines(into, lines, places);
@@ -171,7 +171,7 @@ place_of(const ScenarioReader *reader, const char *path, const YamlNode *node)
 {
     g_autofree char *place = yaml_tree_place(node, false);
 
-    return g_strdup_printf("%s%s%s: ", place, reader->path->str, path);
+    return g_strconcat(place, reader->path->str, path, ": ", NULL);
 }
 
 /* Moves the texts of @lines and @places to @into. */
@@ -197,7 +197,7 @@ scenario_read_mix(ScenarioReader *reader, const char *key, const YamlNode *node,
     }
     for (unsigned i = 0; i < node->count; i++) {
         const YamlNode *item = node->items[i];
-        g_autofree char *path = g_strdup_printf("%s.%s", key, item->key);
+        g_autofree char *path = g_strconcat(key, ".", item->key, NULL);
         const ScenarioField field = {.type = SCENARIO_TYPE_COUNT,
                                      .most = 1000000};
         unsigned at = 0;
