@@ -94,7 +94,9 @@ enum {
  *     bits 0..23   the number of a stream, chosen by the opener; give a new
  *                  stream a new number if the old one broke
  *
- * Both ends of a stream have the same channel and number. */
+ * Both ends of a stream have the same channel and number. A peer that restarts
+ * may use a number again, so drop the answers that you owe to a stream when it
+ * ends. */
 typedef uint64_t LinkId;
 #define LINK_STREAM   ((LinkId)1 << 63)
 #define LINK_ACCEPTED ((LinkId)1 << 62)

@@ -18,11 +18,13 @@
 
 typedef struct Client {
     LinkId link;
+    uint64_t serial;
     Frame frame;
 } Client;
 
 struct ServiceClients {
     size_t request_max;
+    uint64_t last_serial;
     NodeId self;       /* for ServiceReply.node, or 0 */
     GHashTable *table; /* LinkId -> Client; never walked through */
     Client *last;      /* the result of the last look-up, or NULL */
@@ -56,6 +58,7 @@ service_clients_link(ServiceClients *clients, LinkId link, LinkState state,
         Client *client = g_new0(Client, 1);
 
         client->link = link;
+        client->serial = ++clients->last_serial;
         frame_init(&client->frame, clients->request_max);
         g_hash_table_replace(clients->table, &client->link, client);
         return;
@@ -225,10 +228,12 @@ service_clients_adopt(ServiceClients *clients, ServiceAnswered answered,
     clients->context = context;
 }
 
-bool
-service_clients_has(ServiceClients *clients, LinkId link)
+uint64_t
+service_clients_serial(ServiceClients *clients, LinkId link)
 {
-    return find(clients, link) != NULL;
+    const Client *client = find(clients, link);
+
+    return client != NULL ? client->serial : 0;
 }
 
 void

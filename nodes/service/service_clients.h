@@ -21,8 +21,9 @@ typedef void (*ServiceAnswered)(void *context, const ServiceReply *reply);
 /* From now on, they go to @answered, and not into LOCAL effects. */
 void service_clients_adopt(ServiceClients *clients, ServiceAnswered answered,
                            void *context);
-/* Returns false if the stream @link has ended. */
-bool service_clients_has(ServiceClients *clients, LinkId link);
+/* Returns a number that no other stream gets, or 0 if @link is no open stream.
+ * A peer that restarts may use the id of a link again. */
+uint64_t service_clients_serial(ServiceClients *clients, LinkId link);
 
 /* Call it first in each step. */
 void service_clients_begin(ServiceClients *clients);

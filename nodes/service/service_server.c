@@ -24,6 +24,7 @@ typedef struct Pending {
     uint64_t index;
     uint64_t id;
     LinkId link;
+    uint64_t serial; /* of service_clients_serial() */
     size_t size;
     char *audit;                      /* from permit_describe() */
     uint64_t (*created)(Slice value); /* as in ServiceRequest */
@@ -174,6 +175,7 @@ is_allowed(ServiceServer *server, const ServicePart *part, LinkId link,
 static void
 on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
 {
+    uint64_t serial = service_clients_serial(server->clients, link);
     ServiceRequest request = {0};
     ServiceReply reply = {0};
     uint64_t waiting =
@@ -219,15 +221,15 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
                server->raft->role == RAFT_LEADER) {
         read_state(server, part, bytes, &reply);
     } else if (request.reads && (number = raft_read(server->raft)) != 0) {
-        service_reads_add(server->reads,
-                          (ServiceRead){number, request.id, link, bytes, part},
-                          fx);
+        service_reads_add(
+            server->reads,
+            (ServiceRead){number, request.id, link, serial, bytes, part}, fx);
         return;
     } else if ((index = propose(server, part->service->number, &request, bytes,
                                 fx)) != 0) {
         if (!BUG(KV_ANSWER_EARLY) || !request.blind) {
             push(server,
-                 (Pending){index, request.id, link, bytes.size,
+                 (Pending){index, request.id, link, serial, bytes.size,
                            permit_describe(server->permits, &request.permit),
                            request.created});
             return;
@@ -237,6 +239,16 @@ on_request(ServiceServer *server, LinkId link, Slice bytes, Effects *fx)
     }
     reply.id = request.id;
     service_clients_answer(server->clients, link, &reply, fx);
+}
+
+/* Answers a request of an earlier step, unless its stream has ended. */
+static void
+answer_later(ServiceServer *server, LinkId link, uint64_t serial,
+             ServiceReply *reply, Effects *fx)
+{
+    if (service_clients_serial(server->clients, link) == serial) {
+        service_clients_answer(server->clients, link, reply, fx);
+    }
 }
 
 static void
@@ -452,7 +464,7 @@ machine_apply(void *self, uint64_t index, const RaftEntry *entry, Effects *fx)
     }
     reply.id = pending->id;
     reply.index = reply.index != 0 ? reply.index : index;
-    service_clients_answer(server->clients, pending->link, &reply, fx);
+    answer_later(server, pending->link, pending->serial, &reply, fx);
 }
 
 /* Called when the role has changed. A node that no longer leads cannot know
@@ -483,7 +495,7 @@ machine_role(void *self, Effects *fx)
 
         server->pending_bytes -= pending->size;
         permit_log(server->permits, pending->audit, 0);
-        service_clients_answer(server->clients, pending->link, &reply, fx);
+        answer_later(server, pending->link, pending->serial, &reply, fx);
     }
     g_assert(server->pending_bytes == 0);
 }
@@ -510,7 +522,7 @@ machine_read(void *self, uint64_t number, bool good, Effects *fx)
             refuse(server, read.link, &reply, fx);
         }
         reply.id = read.id;
-        service_clients_answer(server->clients, read.link, &reply, fx);
+        answer_later(server, read.link, read.serial, &reply, fx);
         g_ptr_array_add(server->trash, read.request.owner);
     }
 }

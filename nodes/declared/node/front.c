@@ -206,7 +206,7 @@ on_client(Front *front, const Input *input, LinkId link, Effects *fx)
             }
         }
     }
-    if (!service_clients_has(front->clients, link)) {
+    if (service_clients_serial(front->clients, link) == 0) {
         g_hash_table_remove(front->by_link, &link);
     }
 }

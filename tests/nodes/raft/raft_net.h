@@ -14,6 +14,7 @@
 #include "nodes/service/service_wire.h"
 
 #define RAFT_NET_NODES_MAX 9u
+#define CLIENT_LINK_NUMBER 7u
 
 typedef struct RaftNet RaftNet;
 

@@ -7,8 +7,6 @@
 #include "nodes/probes.h"
 #include "tests/nodes/raft/raft_net.h"
 
-#define CLIENT_LINK_NUMBER 7u
-
 typedef struct File {
     char name[FILE_NAME_MAX + 1];
     GByteArray *now, *durable; /* durable: NULL if it was never synced */

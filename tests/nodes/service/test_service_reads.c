@@ -66,6 +66,30 @@ START_TEST(writes_nothing)
 }
 END_TEST
 
+/* A client that restarts uses the ids of its stream and its requests again. */
+START_TEST(a_new_stream_gets_no_old_answer)
+{
+    RaftNet *net = make(_i == 0 ? "" : "reads=index\n");
+    NodeId leader = raft_net_leader(net);
+    Input input = {.kind = INPUT_LINK,
+                   .link = {link_stream(4, CHANNEL_CLIENT, CLIENT_LINK_NUMBER) |
+                                LINK_ACCEPTED,
+                            LINK_RESET}};
+    uint64_t old = ask(net, leader), fresh;
+    RaftNetAnswer answer;
+
+    raft_net_run(net, 3 * SIM_MS / 2);
+    raft_net_tell(net, leader, input);
+    input.link.state = LINK_UP;
+    raft_net_tell(net, leader, input);
+    fresh = ask(net, leader);
+    raft_net_run(net, 10 * SIM_MS);
+    ck_assert(!raft_net_answer(net, old, &answer));
+    expect(net, fresh, "a");
+    done(net);
+}
+END_TEST
+
 /* A leader that is cut off does not know of later writes. */
 START_TEST(old_leader_refuses)
 {
@@ -196,6 +220,7 @@ main(void)
     int failed;
 
     tcase_add_loop_test(reads, writes_nothing, 0, 2);
+    tcase_add_loop_test(reads, a_new_stream_gets_no_old_answer, 0, 2);
     tcase_add_test(reads, old_leader_refuses);
     tcase_add_loop_test(reads, followers_answer, 0, 2);
     tcase_add_test(reads, lonely_follower_refuses);
