@@ -19,8 +19,10 @@
 #include "sim/util/scratch.h"
 #include "tests/bench/bench.h"
 
-#define SCENARIO BENCH_SOURCE_TOP "/tests/scenarios/raft-chaos.yaml"
-#define SEEDS    bench_size(400)
+#define SCENARIO(name) BENCH_SOURCE_TOP "/tests/scenarios/" name ".yaml"
+#define SEEDS          bench_size(400)
+/* Training keeps away from the seeds that are measured. */
+#define TRAINING_SEED 1000000u
 
 /* Returns the CPU time of this process and of the children that it has waited
  * for. */
@@ -44,7 +46,7 @@ static void
 fill(RunOptions *options)
 {
     run_options_init(options);
-    options->scenario = SCENARIO;
+    options->scenario = SCENARIO("raft-chaos");
     options->seed = 1;
     options->no_folder = true;
     options->coverage = true;
@@ -52,7 +54,7 @@ fill(RunOptions *options)
 
 /* Returns the CPU seconds of the plain runs. */
 static double
-bare(unsigned first, unsigned count)
+bare(const char *scenario, unsigned first, unsigned count)
 {
     static RunResult result;
     RunOptions options;
@@ -60,11 +62,12 @@ bare(unsigned first, unsigned count)
     double before = cpu_seconds();
 
     fill(&options);
+    options.scenario = scenario;
     options.no_fork = true;
     for (unsigned seed = first; seed < first + count; seed++) {
         options.seed = seed;
         if (run_scenario(&options, &result, &error) != RUN_PASS) {
-            fprintf(stderr, "bench sweep: seed %u: %s\n", seed,
+            fprintf(stderr, "bench sweep: %s, seed %u: %s\n", scenario, seed,
                     error != NULL                ? error->message
                     : result.violation_count > 0 ? result.violations[0].message
                                                  : result.unknown);
@@ -72,6 +75,18 @@ bare(unsigned first, unsigned count)
         }
     }
     return cpu_seconds() - before;
+}
+
+/* Runs each kind of node for some seconds, for `make trained`. */
+static void
+train(void)
+{
+    bare(SCENARIO("raft-chaos"), TRAINING_SEED, 200);
+    bare(SCENARIO("tasks-swarm"), TRAINING_SEED, 80);
+    bare(SCENARIO("broker-chaos"), TRAINING_SEED, 200);
+    bare(SCENARIO("broker-cluster"), TRAINING_SEED, 60);
+    bare(SCENARIO("swim-swarm"), TRAINING_SEED, 600);
+    bare(SCENARIO("platform/swarm"), TRAINING_SEED, 20);
 }
 
 typedef struct Swept {
@@ -131,7 +146,7 @@ apart(unsigned jobs)
         if (jobs > 0) {
             *swept = sweep(jobs, SEEDS);
         } else {
-            swept->cpu = bare(1, SEEDS);
+            swept->cpu = bare(SCENARIO("raft-chaos"), 1, SEEDS);
         }
         _exit(EXIT_SUCCESS);
     }
@@ -156,7 +171,9 @@ main(int argc, char **argv)
 
     if (argc == 2) {
         if (strcmp(argv[1], "bare") == 0) {
-            bare(1, SEEDS);
+            bare(SCENARIO("raft-chaos"), 1, SEEDS);
+        } else if (strcmp(argv[1], "train") == 0) {
+            train();
         } else {
             sweep(1, SEEDS);
         }
