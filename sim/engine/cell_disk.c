@@ -150,6 +150,17 @@ cell_slow_disk(Cell *cell, SimTime now, SimTime extra)
     disk_set_slow(cell->disk, extra);
 }
 
+void
+cell_disk_abandon(Cell *cell)
+{
+    /* The first one has begun. */
+    for (unsigned i = 1; i < cell->operations->len; i++) {
+        disk_free_earlier(
+            cell->disk,
+            g_array_index(cell->operations, CellDiskOperation, i).extra);
+    }
+}
+
 /* The disk is faster again, so the waiting operations lose the time that the
  * fault added. Returns how much earlier the last one ends, or SIM_NEVER if the
  * disk is idle: then the next one begins at once. */

@@ -47,6 +47,7 @@ void
 cell_end_process(Cell *cell)
 {
     tcp_kill(cell);
+    cell_disk_abandon(cell);
     cell_stop_program(cell);
     if (cell->disk != NULL) {
         disk_kill(cell->disk);

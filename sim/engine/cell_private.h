@@ -28,6 +28,9 @@ void cell_disk_start_sync(Cell *cell, const Effect *effect, uint64_t seq);
 /* Makes the @fact of a WRITE or SYNC show the paths of Linux programs. */
 void cell_disk_name_paths(Cell *cell, Fact *fact);
 void cell_disk_start_read(Cell *cell, const Effect *effect, uint64_t seq);
+/* For a process that ends: its waiting operations lose the time that faults
+ * added. Otherwise the disk would stay slow after it is healed. */
+void cell_disk_abandon(Cell *cell);
 /* Returns true if the SYNC with @token has not ended. */
 bool cell_disk_syncs(const Cell *cell, Token token);
 /* The same, but also true if that SYNC itself waits for another token. */

@@ -35,7 +35,7 @@ typedef struct Chunk {
     uint64_t seq;      /* emission number at its sender */
     Bytes *bytes;      /* DATA */
     size_t read;       /* how many of them the program has read */
-    GList unsent;      /* its place in the queue of its sender */
+    GList unsent;      /* the link in StreamEnd.unsent */
 } Chunk;
 
 void tcp_chunk_free(Chunk *chunk);

@@ -805,6 +805,27 @@ START_TEST(a_disk_that_was_slow_is_as_fast_as_before)
 }
 END_TEST
 
+/* The old process keeps the disk busy until 38 ms, and the first sync of the new
+ * one is slow. */
+START_TEST(a_kill_does_not_keep_a_disk_slow)
+{
+    Rig *rig = rig_new("duration: 1 s\n"
+                       "nodes: {count: 1}\n"
+                       "disk: {sync: 1 ms, read: 2 ms, jitter: 0}\n",
+                       "- {at: 5 ms, kind: disk-slow, nodes: n1, amount: 20 ms,"
+                       " for: 50 ms}\n"
+                       "- {at: 15 ms, kind: kill, nodes: n1, for: 1 ms}\n",
+                       1, burst);
+    g_autofree char *lines = NULL;
+
+    rig_run(rig, SIM_NEVER);
+    lines = rig_inputs(rig, "n1 ");
+    ck_assert_msg(g_str_has_suffix(lines, "\n66.000 n1 read 7 2\n"), "%s",
+                  lines);
+    rig_free(rig);
+}
+END_TEST
+
 /* Two runs with the same past and different futures. */
 
 START_TEST(a_changed_plan_leaves_the_past_as_it_was)
@@ -874,6 +895,7 @@ world_suite(void)
     tcase_add_test(tcase, partitions_lie_over_each_other_and_heal_one_by_one);
     tcase_add_test(tcase, each_partition_in_the_way_mattered);
     tcase_add_test(tcase, disk_faults_compose);
+    tcase_add_test(tcase, a_kill_does_not_keep_a_disk_slow);
     tcase_add_test(tcase, a_disk_that_was_slow_is_as_fast_as_before);
     tcase_add_loop_test(tcase, a_changed_plan_leaves_the_past_as_it_was, 0, 16);
     suite_add_tcase(suite, tcase);
