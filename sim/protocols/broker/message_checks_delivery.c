@@ -70,7 +70,7 @@ check_order(Tracker *tracker, const TrackedLink *link, TrackedGroup *group,
         }
     }
     /* The message may have been unknown when a later one passed it. If it
-     * was passed as damaged, a restart may have found an intact copy. */
+     * was skipped as damaged, a restart may have found an intact copy. */
     for (uint64_t priority = 0; priority <= own; priority++) {
         if (group->high[priority] > tag->offset && tag->message->due == 0 &&
             tracker_mark(group, tag->offset)->sent == 0 &&

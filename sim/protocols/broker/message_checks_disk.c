@@ -218,6 +218,9 @@ on_synced(Tracker *tracker, const Request *request, bool failed)
     }
     if (failed) {
         tracker->sync_failed = tracker->now;
+        if (file->scratch && end > 0 && entry_at(file, 0)->topic != NULL) {
+            entry_at(file, 0)->topic->spill_failed = true;
+        }
     } else {
         file->synced = (unsigned)end;
     }

@@ -100,9 +100,7 @@ judge_topic(Tracker *tracker, const TrackedLog *log, const BrokerPacket *row)
 {
     const TrackedTopic *topic = log->topic;
     TrackedPlace at = {topic, .offset = TRACKED_NOWHERE};
-    /* A topic that cannot spill retains no acknowledged messages. */
-    bool whole = !tracker_topic_may_trim(tracker, topic) && !topic->dead &&
-                 (log->tenure == NULL || tracker->sync_failed == 0);
+    bool whole = !tracker_topic_may_trim(tracker, topic) && !topic->dead;
     uint64_t level = log->tenure == NULL ? BROKER_SYNCED : BROKER_RECEIVED;
 
     demand(tracker, at, "the first offset", row->floor,
