@@ -3,7 +3,7 @@
 # from the other nodes. The checks of Raft and those of the broker judge each run.
 
 title: A cluster of brokers with faults of all kinds
-duration: "9 s"
+duration: "10 s"
 
 nodes:
   count: 3
@@ -106,4 +106,5 @@ buggify: {choose: [on, off]}
 expect:
   safety: true
   elections: "1.."
-  drained_within: "3 s"
+  # The clients alone may delay a message by 1.5 s, and then three times by 0.8 s.
+  drained_within: "4 s"
