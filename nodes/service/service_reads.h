@@ -12,7 +12,7 @@ typedef struct ServiceRead {
     uint64_t number; /* of raft_read() */
     uint64_t id;     /* of the request */
     LinkId link;
-    uint64_t serial; /* of service_clients_serial() */
+    uint64_t serial; /* see service_clients_serial() */
     Slice request;
     struct ServicePart *part; /* the service that is asked */
 } ServiceRead;

@@ -24,7 +24,7 @@ typedef struct Pending {
     uint64_t index;
     uint64_t id;
     LinkId link;
-    uint64_t serial; /* of service_clients_serial() */
+    uint64_t serial; /* see service_clients_serial() */
     size_t size;
     char *audit;                      /* from permit_describe() */
     uint64_t (*created)(Slice value); /* as in ServiceRequest */

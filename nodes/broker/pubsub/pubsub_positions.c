@@ -71,6 +71,7 @@ pubsub_positions_get(GTree *positions, const BrokerPacket *packet)
     }
     if (position->epoch != packet->epoch) {
         position->epoch = packet->epoch;
+        position->newest = 0;
         reset(position);
     }
     return position;

@@ -35,8 +35,8 @@ void pubsub_positions_prune(GTree *positions, uint64_t attempt);
 void pubsub_positions_put(GTree *positions, Pubsub *client);
 /* Returns how many offsets below @floor were not done. */
 uint64_t pubsub_positions_set_floor(PubsubPosition *position, uint64_t floor);
-/* Call this first for each DELIVER. After damage to its log, the broker may
- * give offsets again. Their new messages are no repeats. */
+/* Forgets all done offsets if a new message in this DELIVER has one of them.
+ * After damage to its log, the broker may give offsets again. */
 void pubsub_positions_arrive(PubsubPosition *position,
                              const BrokerPacket *packet);
 /* Returns true if @offset is done, and not below the floor. Lowers @count to

@@ -8,10 +8,10 @@
  * - After a failure or a restart, the old segment is never written again. The
  *   pending records go into a new one, with the same numbers.
  * - Each entry says how much of its file was durable. Bad bytes in that part
- *   are damage, and are skipped. Later ones are an unfinished write, and end
- *   the records: one behind a gap would make its producer's missing messages
- *   look like duplicates. If no record follows a SYNC of records, a mark
- *   does. */
+ *   are damage, and are skipped. Later ones are an unfinished write. Records
+ *   behind it are dropped, because they would make a producer's missing
+ *   messages look like duplicates. After a SYNC of records, the journal writes
+ *   a mark unless a record follows. */
 #ifndef SEEDBED_JOURNAL_H
 #define SEEDBED_JOURNAL_H
 

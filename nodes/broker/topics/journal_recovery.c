@@ -162,16 +162,19 @@ take(Journal *journal, JournalSegment *segment, const JournalEntry *entry)
         topic_apply(journal->topic, record);
     } else if (entry->number > journal->appended) {
         journal_push(journal, entry);
+        /* Older releases gave the offsets again that salvage() keeps. */
+        if (record->kind == TOPIC_BATCH) {
+            journal->topic->end = MIN(journal->topic->end, record->offset);
+        }
     } else {
         move(journal, entry);
     }
     journal_note_batch(segment, record);
 }
 
-/* Drops the records from @entry on, which is behind an unfinished write. What
- * the entries say about the durable past is still true, and damage may have hit
- * its other copy. The numbers of lost records are free again, but not their
- * offsets. */
+/* Reads the entries behind an unfinished write, from @entry on. Skips their
+ * numbered records, but applies descriptions and the topic's end: damage may
+ * have hit the earlier entries that had them. */
 static void
 salvage(Journal *journal, JournalSegment *segment, Slice file,
         JournalEntry entry)
@@ -196,21 +199,21 @@ take_file(Journal *journal, uint64_t number, Slice file)
 
     segment->size = file.size;
     while (journal_entry_find(file, number, position, &entry)) {
-        if (entry.place.position > position) {
-            if (!was_synced(file, entry, entry.place.position - 1)) {
-                SOMETIMES(journal->shelf->turn->fx, BROKER_RECOVER_GAP);
-                salvage(journal, segment, file, entry);
-                break;
-            }
-            journal_report_damage(
-                journal, (TopicPlace){number, position,
-                                      entry.place.position - position});
+        uint64_t bad = entry.place.position - position;
+
+        if (gap && position == 0) {
+            bridge(journal, &entry);
+        }
+        if (bad > 0 && was_synced(file, entry, position)) {
+            journal_report_damage(journal, (TopicPlace){number, position, bad});
             if (BUG(BROKER_FLIP_CUTS_LOG)) {
                 break;
             }
         }
-        if (gap && position == 0) {
-            bridge(journal, &entry);
+        if (bad > 0 && !was_synced(file, entry, entry.place.position - 1)) {
+            SOMETIMES(journal->shelf->turn->fx, BROKER_RECOVER_GAP);
+            salvage(journal, segment, file, entry);
+            break;
         }
         take(journal, segment, &entry);
         position = end_of(&entry);

@@ -108,6 +108,29 @@ START_TEST(damage_before_a_torn_write_frees_no_offset)
     broker_rig_do(rig, "restart; release; " PUB "C sequence=3");
     ck_assert_str_eq(broker_rig_do(rig, "restart; " GROUP " start=oldest"),
                      "3 t@0 A; 3 missed 1; 3 t@2 C");
+    ck_assert_ptr_nonnull(strstr(rig->log->str, "damaged bytes"));
+    broker_rig_free(rig);
+}
+END_TEST
+
+/* Release f72ba251 ignored C in such a file, and gave the offsets of B again. */
+START_TEST(offsets_that_a_release_gave_again_stay_valid)
+{
+    BrokerRig *rig = broker_rig_new("durable=yes");
+    GByteArray *file;
+    unsigned mark;
+
+    broker_rig_do(rig, PUB "A; " PUB "BBBB");
+    file = ladder_first(rig->files);
+    mark = file->len - JOURNAL_ENTRY_HEADER;
+    broker_rig_do(rig, "hold; " PUB "C level=written");
+    memset(file->data + mark - 1, 0, 1 + JOURNAL_ENTRY_HEADER);
+    file->data[file->len - 1] ^= 1; /* hides C for one start */
+    broker_rig_do(rig, "restart; " PUB "D level=written");
+    file->data[file->len - 1] ^= 1;
+    ck_assert_str_eq(broker_rig_do(rig, "restart; release; " GROUP
+                                        " start=oldest; " PUB "E"),
+                     "3 t@0 A; 3 t@1 D; 3 t@2 E; 1 synced 1");
     broker_rig_free(rig);
 }
 END_TEST
@@ -280,6 +303,7 @@ main(void)
     tcase_set_timeout(tests, 120);
     tcase_add_loop_test(tests, a_flipped_bit_costs_at_most_one_record, 0, 2);
     tcase_add_test(tests, a_torn_write_loses_nothing_that_is_repeated);
+    tcase_add_test(tests, offsets_that_a_release_gave_again_stay_valid);
     tcase_add_test(tests, damage_before_a_torn_write_frees_no_offset);
     tcase_add_test(tests, a_flipped_bit_in_a_lone_description_costs_nothing);
     tcase_add_loop_test(tests, patterns_share_one_log, 0, 2);
