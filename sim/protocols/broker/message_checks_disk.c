@@ -174,6 +174,7 @@ on_write(Tracker *tracker, File *file, const Effect *effect)
         if (found.number != 0) {
             entry.kind = (TopicRecordKind)record->kind;
             entry.topic = tracker_topic(tracker, record->topic);
+            entry.topic->spilled |= file->scratch;
             entry.group = g_string_chunk_insert_const(
                 tracker->disk->groups, topic_name_copy(record->group, group));
             entry.offset = record->offset;
@@ -218,9 +219,6 @@ on_synced(Tracker *tracker, const Request *request, bool failed)
     }
     if (failed) {
         tracker->sync_failed = tracker->now;
-        if (file->scratch && end > 0 && entry_at(file, 0)->topic != NULL) {
-            entry_at(file, 0)->topic->spill_failed = true;
-        }
     } else {
         file->synced = (unsigned)end;
     }

@@ -45,7 +45,7 @@ typedef struct TrackedTopic {
         slow_timeout;
     uint64_t ack_timeout_max;
     bool drops, rejects, fans_out, queues;
-    bool spill_failed; /* then it retains no acknowledged messages */
+    bool spilled; /* if that fails, it retains no acknowledged messages */
 } TrackedTopic;
 
 /* In a topic with dead letters, it exists once it may become one. */

@@ -175,7 +175,7 @@ bool
 tracker_topic_may_trim(const Tracker *tracker, const TrackedTopic *topic)
 {
     return topic->size > topic->retention_size || topic->drops ||
-           topic->spill_failed ||
+           (topic->spilled && tracker->sync_failed != 0) ||
            tracker->wall_max - tracker->wall_min > topic->retention_age ||
            tracker_topic_may_lack_memory(tracker, topic);
 }
