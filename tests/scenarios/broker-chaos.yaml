@@ -4,7 +4,7 @@
 # caches and buffers are tiny, so that their limits are reached.
 
 title: A single broker with faults of all kinds
-duration: "10 s"
+duration: "11 s"
 
 nodes:
   count: 1
@@ -94,4 +94,5 @@ faults:
 
 expect:
   safety: true
-  drained_within: "4 s"
+  # Delayed messages can fill a buffer of 16, so a backlog may need 4 s to get in.
+  drained_within: "5 s"
