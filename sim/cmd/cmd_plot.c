@@ -19,17 +19,18 @@ static bool plot(const SweepPlotOptions *options, bool sweep, gboolean quiet,
 int
 cmd_plot(int argc, char **argv)
 {
-    SweepPlotOptions options = {0};
-    g_autofree char *quantile = NULL, *scale = NULL;
+    SweepPlotOptions options;
+    g_autofree char *quantile = NULL, *scale = NULL, *out = NULL;
+    g_auto(GStrv) metrics = NULL, by = NULL;
     gboolean quiet = FALSE;
     const GOptionEntry entries[] = {
-        {"metric", 'm', 0, G_OPTION_ARG_STRING_ARRAY, &options.metrics,
+        {"metric", 'm', 0, G_OPTION_ARG_STRING_ARRAY, &metrics,
          "of a sweep: the metric to draw, such as latency_p50_ns; may be "
          "repeated. One of `seedbed list metrics`, or also availability, "
          "failed, messages_sent, messages_delivered, messages_dropped, "
          "virtual_ns, wall_ns, cpu_ns",
          "NAME"},
-        {"by", 0, 0, G_OPTION_ARG_STRING_ARRAY, &options.by,
+        {"by", 0, 0, G_OPTION_ARG_STRING_ARRAY, &by,
          "of a sweep: the varied key on the x axis; repeated, the key of the "
          "lines",
          "KEY"},
@@ -40,7 +41,7 @@ cmd_plot(int argc, char **argv)
         {"scale", 0, 0, G_OPTION_ARG_STRING, &scale,
          "of a sweep: the ends of the scale for --metric, such as 0..2000",
          "LOW..HIGH"},
-        {"out", 'o', 0, G_OPTION_ARG_FILENAME, &options.out,
+        {"out", 'o', 0, G_OPTION_ARG_FILENAME, &out,
          "of a sweep: the folder for the pictures (default: the sweep's)",
          "DIR"},
         {"quiet", 'q', 0, G_OPTION_ARG_NONE, &quiet, "print nothing but errors",
@@ -57,6 +58,7 @@ cmd_plot(int argc, char **argv)
                        entries, NULL, 1, 2, operands, &status)) {
         return status;
     }
+    options = (SweepPlotOptions){.out = out, .metrics = metrics, .by = by};
     if (!read_quantile(quantile, &options) || !read_scale(scale, &options)) {
         return RUN_BAD_ARGUMENTS;
     }
