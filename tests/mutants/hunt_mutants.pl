@@ -26,7 +26,8 @@ my $optimize = $ENV{OPTIMIZE} || '-O2';
 my $without_duties = {yes => '', no => '--set expect.duties=false'}->{$ENV{DUTIES} || 'yes'}
     // die "mutants: DUTIES must be yes or no\n";
 my $goal = $without_duties ? 85 : 95; # percent that must be found of those that change behaviour
-my $memory_max = 4_000_000; # KiB; some mutants allocate without end
+# KiB; some mutants allocate without end. Sanitizers need far more addresses.
+my $memory_max = ($ENV{MUTANT_LINK} // '') =~ /-fsanitize/ ? 'unlimited' : 4_000_000;
 # The scenarios of each protocol, and its files.
 my %protocols = (
     raft => ['{raft,counter}-*', qw(raft/*.c service/*.c services/kv/*.c member.c frame.c packed.c)],

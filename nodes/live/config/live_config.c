@@ -73,7 +73,8 @@ live_config_parse(const char *path, const char *text, GError **error)
 {
     Parser parser = {.path = path};
     size_t mark = text_start_mark(text, strlen(text));
-    g_auto(GStrv) lines = g_strsplit(text + mark, "\n", -1);
+    /* With AddressSanitizer, g_strsplit() takes quadratic time. */
+    g_auto(GStrv) lines = g_strsplit_set(text + mark, "\n", -1);
     bool good = true;
 
     parser.config = g_new0(LiveConfig, 1);
