@@ -103,7 +103,7 @@ trials_first(Trials *trials, unsigned count, TrialsMake make, void *user,
         if (candidate->trial != NULL && !candidate->judged) {
             pool_cancel(trials->pool, i);
         }
-        if ((int)i == search.winner) {
+        if ((int)i == search.winner && !trials->over) {
             *answer = candidate->answer;
             if (winner != NULL) {
                 *winner = g_steal_pointer(&candidate->trial);
