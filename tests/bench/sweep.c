@@ -161,7 +161,8 @@ apart(unsigned jobs)
 }
 
 /* `bench_sweep bare` and `bench_sweep one` do only one thing and print nothing,
- * so that their instructions can be counted. `bench_sweep train` is silent, too. */
+ * so that their instructions can be counted. `bench_sweep train` is silent,
+ * too. */
 int
 main(int argc, char **argv)
 {

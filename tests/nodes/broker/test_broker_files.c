@@ -113,7 +113,7 @@ START_TEST(damage_before_a_torn_write_frees_no_offset)
 }
 END_TEST
 
-/* Release f72ba251 ignored C in such a file, and gave the offsets of B again. */
+/* Release f72ba251 ignored C in such a file, and gave B's offsets again. */
 START_TEST(offsets_that_a_release_gave_again_stay_valid)
 {
     BrokerRig *rig = broker_rig_new("durable=yes");

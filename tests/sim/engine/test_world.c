@@ -805,8 +805,8 @@ START_TEST(a_disk_that_was_slow_is_as_fast_as_before)
 }
 END_TEST
 
-/* The old process keeps the disk busy until 38 ms, and the first sync of the new
- * one is slow. */
+/* The old process keeps the disk busy until 38 ms, and the first sync of the
+ * new one is slow. */
 START_TEST(a_kill_does_not_keep_a_disk_slow)
 {
     Rig *rig = rig_new("duration: 1 s\n"
