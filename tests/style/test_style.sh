@@ -251,14 +251,14 @@ for name in time clock sleep rand random; do
     grep -q "banned_${name}_" <<<"$said"
     report $? "$name has to be banned: $said"
 done
-# One name on each line. clang stops after 20 errors.
+# One name on each line. clang gives two errors for each, and stops after 20.
 while read -ra names; do
     said=$(printf 'extern int %s;\n' "${names[@]}" | compile)
     for i in "${!names[@]}"; do
         grep -q "^<stdin>:$((i + 1)):.*poisoned" <<<"$said"
         report $? "${names[i]} has to be poisoned"
     done
-done < <(sed -n 's/^#pragma GCC poison//p' "$top/nodes/banned.h" | xargs -n 18)
+done < <(sed -n 's/^#pragma GCC poison//p' "$top/nodes/banned.h" | xargs -n 9)
 
 # The line that libcheck prints, so that one counter serves all tests.
 echo "$((100 * passed / (passed + failed)))%: Checks: $((passed + failed))," \
