@@ -330,3 +330,12 @@ effects_clear(Effects *fx)
     g_free(fx->items);
     effects_init(fx);
 }
+
+bool
+effects_uses_link(const Effect *effect, LinkId link)
+{
+    if (effect->kind == EFFECT_CLOSE || effect->kind == EFFECT_PAUSE) {
+        return effect->stream.link == link;
+    }
+    return effect->kind == EFFECT_SEND && effect->send.link == link;
+}

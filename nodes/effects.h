@@ -19,6 +19,7 @@
  * - If the SYNC fails, they are dropped, and INPUT_SYNCED has an error. A SYNC
  *   that is dropped gets no answer of its own.
  * - If the node crashes, they are lost.
+ * - Those for a stream are dropped if the peer opens another with the same id.
  * - This holds for probes, too: checks and traces get them only then.
  *
  * Bytes and file names are not copied. They must stay valid and unchanged until
@@ -219,6 +220,8 @@ Effect *effects_halt(Effects *fx, const char *reason);
  * of them, one behind the other, in @out. */
 size_t effects_parts_size(const Effect *effect);
 void effects_parts_gather(const Effect *effect, uint8_t *out);
+/* Returns true if @effect is a SEND, CLOSE or PAUSE for @link. */
+bool effects_uses_link(const Effect *effect, LinkId link);
 
 #ifdef __cplusplus
 }

@@ -96,8 +96,7 @@ enum {
  *
  * Both ends of a stream have the same channel and number. A peer that restarts
  * may use a number again, so drop the answers that you owe to a stream when it
- * ends. A SEND that waits for a token goes to the stream that then has its
- * id. */
+ * ends. The host drops those that wait for a token. */
 typedef uint64_t LinkId;
 #define LINK_STREAM   ((LinkId)1 << 63)
 #define LINK_ACCEPTED ((LinkId)1 << 62)

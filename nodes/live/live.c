@@ -361,6 +361,10 @@ step(Live *live, Input *input)
     if (input->kind != INPUT_TIMER) {
         live->poll.heard = input->now;
     }
+    if (input->kind == INPUT_LINK && input->link.state == LINK_UP &&
+        (input->link.link & LINK_ACCEPTED) != 0) {
+        live_wait_drop_stream(live->wait, input->link.link);
+    }
     effects_reset(&live->fx);
     if (live->monitor.server == NULL ||
         !live_monitor_step(&live->monitor, input, &live->fx)) {

@@ -129,6 +129,25 @@ live_wait_hold(LiveWait *wait, const Effect *effect)
     g_ptr_array_add(entry(wait, effect->after), effect_keep(effect));
 }
 
+void
+live_wait_drop_stream(LiveWait *wait, LinkId link)
+{
+    GHashTableIter iter;
+    gpointer value;
+
+    g_assert(link_is_stream(link));
+    g_hash_table_iter_init(&iter, wait->waiting);
+    while (g_hash_table_iter_next(&iter, NULL, &value)) {
+        GPtrArray *effects = value;
+
+        for (unsigned i = effects->len; i-- > 0;) {
+            if (effects_uses_link(effects->pdata[i], link)) {
+                g_ptr_array_remove_index(effects, i);
+            }
+        }
+    }
+}
+
 GPtrArray *
 live_wait_settle(LiveWait *wait, Token token, int error)
 {

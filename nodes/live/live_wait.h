@@ -34,6 +34,8 @@ void live_wait_announce(LiveWait *wait, const Effects *fx);
 LiveWaitState live_wait_state(const LiveWait *wait, Token token);
 /* Keeps a copy of @effect until its `after` token is settled. */
 void live_wait_hold(LiveWait *wait, const Effect *effect);
+/* Drops the waiting effects for the stream @link. */
+void live_wait_drop_stream(LiveWait *wait, LinkId link);
 /* The SYNC of @token is durable (@error 0) or has failed. Returns the effects
  * that can be carried out now, Effect * in list order, or NULL if there is
  * none. The caller owns array and effects (g_ptr_array_unref). */

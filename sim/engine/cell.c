@@ -451,6 +451,9 @@ never_ends(Cell *cell)
 void
 cell_input_link(Cell *cell, LinkId link, LinkState state)
 {
+    if (state == LINK_UP && (link & LINK_ACCEPTED) != 0) {
+        cell_effects_drop_stream(cell, link);
+    }
     cell->out->input.kind = INPUT_LINK;
     cell->out->input.link.link = link;
     cell->out->input.link.state = state;

@@ -553,6 +553,20 @@ release(Cell *cell, CellWaiting *waiting)
 }
 
 void
+cell_effects_drop_stream(Cell *cell, LinkId link)
+{
+    g_assert(link_is_stream(link));
+    for (unsigned i = cell->waiting->len; i-- > 0;) {
+        CellWaiting *one = &g_array_index(cell->waiting, CellWaiting, i);
+
+        if (effects_uses_link(&one->effect, link)) {
+            cell_effects_waiting_clear(one);
+            g_array_remove_index(cell->waiting, i);
+        }
+    }
+}
+
+void
 cell_effects_waiting_clear(CellWaiting *waiting)
 {
     bytes_unref(waiting->bytes);

@@ -21,6 +21,8 @@ void cell_effects_apply(Cell *cell);
 void cell_effects_datagram(Cell *cell, NodeId peer, Channel channel,
                            uint64_t seq, Bytes *bytes);
 void cell_effects_release(Cell *cell, Token token, bool ok);
+/* Drops the waiting effects for the stream @link. */
+void cell_effects_drop_stream(Cell *cell, LinkId link);
 /* Puts the probes that were released in this event before the effects of its
  * record. Call it after the step. */
 void cell_effects_show_probes(Cell *cell);

@@ -12,7 +12,7 @@
 /* Effects in one word a step: "#1" is SYNC of token 1, "#3/1" one that waits
  * for token 1; "a" is a SEND, "a1" one that waits for token 1. Between steps,
  * "+1" settles token 1 as durable ("S" is written down), "-1" as failed
- * ("F"). What leaves is written down in order. */
+ * ("F"). "!a" drops the stream of "a". What leaves is written down in order. */
 static const struct {
     const char *name;
     const char *script; /* steps are separated by spaces */
@@ -32,6 +32,7 @@ static const struct {
     {"later tokens live on", "#1a1 #2b2 -1 +2", "FSb"},
     {"a dropped sync takes its waiters", "#1#2/1a2b -1 c2 +2", "bF"},
     {"a sync that waits", "#1#2/1a2b +1 +2", "bS2Sa"},
+    {"a new stream", "#1a1b1a1 #2a2 !a a2 +1 +2", "SbSa"},
 };
 
 static void
@@ -59,7 +60,8 @@ run_step(LiveWait *wait, const char *word, GString *log)
             effect = effects_sync(&fx, (Token)(at[1] - '0'), NULL, 0);
             at += at[2] == '/' ? 2 : 1;
         } else {
-            effect = effects_send(&fx, link_datagram(1), 1, &part, 1);
+            effect =
+                effects_send(&fx, link_stream(1, 1, (uint8_t)*at), 1, &part, 1);
         }
         if (at[1] >= '0' && at[1] <= '9') {
             effect->after = (Token)(at[1] - '0');
@@ -95,6 +97,10 @@ START_TEST(test_script)
     for (unsigned i = 0; words[i] != NULL; i++) {
         const char *word = words[i];
 
+        if (word[0] == '!') {
+            live_wait_drop_stream(wait, link_stream(1, 1, (uint8_t)word[1]));
+            continue;
+        }
         if (word[0] != '+' && word[0] != '-') {
             run_step(wait, word, log);
             continue;

@@ -611,6 +611,36 @@ START_TEST(an_opener_that_forgot_resets_the_old_stream_first)
 END_TEST
 
 static void
+answer_when_durable(NodeId self, const Input *input, Effects *fx)
+{
+    if (self == 2 && input->kind == INPUT_MESSAGE) {
+        Slice part = slice_text(input->now < 100 * SIM_MS ? "old" : "new");
+        Token token = input->now;
+
+        effects_write(fx, "log", 0, &part, 1);
+        effects_sync(fx, token, (const char *[]){"log"}, 1);
+        effects_send(fx, FAR(1), CHANNEL_ECHO, &part, 1)->after = token;
+        effects_close(fx, FAR(1))->after = token;
+    } else if (input->kind != INPUT_LINK || input->link.state == LINK_UP) {
+        reopen(self, input, fx);
+    }
+}
+
+START_TEST(a_new_stream_gets_nothing_that_waited_for_the_old_one)
+{
+    Rig *rig = rig_new(QUIET "disk: {sync: 1 s}\n",
+                       "- {at: 100 ms, kind: crash, nodes: n1, for: 10 ms}\n",
+                       1, answer_when_durable);
+    g_autofree char *answers = NULL;
+
+    rig_run(rig, SIM_NEVER);
+    answers = rig_inputs(rig, "n1 message");
+    ck_assert_str_eq(strchr(answers, ' ') ?: "", " n1 message n2/1 'new'\n");
+    rig_free(rig);
+}
+END_TEST
+
+static void
 speaks_later(NodeId self, const Input *input, Effects *fx)
 {
     if (self == 1 && input->kind == INPUT_START &&
@@ -738,6 +768,8 @@ tcp_suite(void)
     tcase_add_test(tcase, a_writer_that_is_held_back_learns_of_a_power_loss);
     tcase_add_test(tcase, a_stream_that_was_reset_is_followed_by_a_fresh_one);
     tcase_add_test(tcase, an_opener_that_forgot_resets_the_old_stream_first);
+    tcase_add_test(tcase,
+                   a_new_stream_gets_nothing_that_waited_for_the_old_one);
     tcase_add_test(tcase, a_half_open_stream_is_reset_when_it_is_used);
     tcase_add_loop_test(tcase, whatever_programs_do_streams_stay_sane, 0, 30);
     suite_add_tcase(suite, tcase);
