@@ -24,6 +24,10 @@ typedef struct DiskShadowPending {
     uint64_t generation; /* of the shadow log at that index, or of the vote */
     uint64_t term;
     NodeId vote;
+    /* A new log begins behind this snapshot. Until its name is durable, only
+     * the old log counts, up to `old_last`. */
+    bool bears_log;
+    uint64_t old_last;
 } Pending;
 
 /* A SYNC that has not ended. It covers the first write_count writes to its
@@ -219,6 +223,23 @@ on_vote(DiskShadowNode *node, const Fact *fact)
     return true;
 }
 
+static void
+start_log(DiskShadowNode *node, uint64_t first)
+{
+    uint64_t old_last = promised(node);
+
+    for (unsigned i = 0; i < node->pending_count; i++) {
+        Pending *one = &node->pending[i];
+
+        if (one->snapshot && one->index == first - 1) {
+            one->bears_log = true;
+            one->old_last = MIN(old_last, one->index);
+        }
+    }
+    node->log.first = first;
+    node->log.last = first - 1;
+}
+
 /* Handles records written to the log file log_name. */
 static bool
 on_records(DiskShadowNode *node, const Fact *fact)
@@ -232,8 +253,7 @@ on_records(DiskShadowNode *node, const Fact *fact)
         ours = true;
         left = slice_sub(left, RAFT_LOG_HEADER, left.size);
         if (header.starts_log) {
-            node->log.first = header.first_index;
-            node->log.last = header.first_index - 1;
+            start_log(node, header.first_index);
         }
         index_ring_cut(&node->log, header.first_index);
     }
@@ -399,6 +419,9 @@ disk_shadow_durable(const DiskShadowNode *node)
     for (unsigned i = 0; i < node->pending_count; i++) {
         const Pending *one = &node->pending[i];
 
+        if (one->bears_log) {
+            return MAX(one->old_last, held);
+        }
         if (!one->snapshot && one->index > held && one->index <= last &&
             index_ring_has(&node->log, one->index) &&
             index_ring_at((IndexRing *)&node->log, one->index)->hash ==

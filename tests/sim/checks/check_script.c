@@ -175,13 +175,14 @@ static void
 write_log(Script *script)
 {
     const uint64_t *n = script->numbers;
-    RaftFileHeader header = {
-        .first_index = n[0], .epoch = (uint32_t)n[3], .starts_log = n[0] == 1};
+    RaftFileHeader header = {.first_index = n[0],
+                             .epoch = (uint32_t)n[3],
+                             .starts_log = n[0] == 1 || script->count > 4};
     RaftEntry entry = {
         .term = n[2], .kind = RAFT_NOOP, .data = slice_of(NULL, 0)};
     uint8_t head[RAFT_LOG_HEADER];
 
-    ck_assert_uint_eq(script->count, 4);
+    ck_assert_uint_ge(script->count, 4);
     raft_record_name(script->file, n[0], header.epoch);
     raft_record_file_header(head, &header);
     g_byte_array_append(script->bytes, head, RAFT_LOG_HEADER);

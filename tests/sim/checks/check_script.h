@@ -14,7 +14,7 @@
  *   restore INDEX DIGEST  recover TERM VOTE FIRST LAST   corrupt OFFSET
  *   match NODE MATCH NEXT  state INDEX DIGEST
  *   reply INDEX SESSION SERIAL EFFECT HASH   (to the request of a session)
- *   log FIRST LAST TERM EPOCH      (writes; a file of its own)
+ *   log FIRST LAST TERM EPOCH [1]  (writes a new file; 1: it starts the log)
  *   vote TERM CANDIDATE            (writes)
  *   begin READ            reads READ INDEX  (without an entry in the log)
  *   name INDEX                     (renames a snapshot)

@@ -93,6 +93,18 @@ static const CheckScriptRow rows[] = {
      THREE("2") "2 name 50\n2 ack 1 1 49\n",
      "durable-append n2: entries up to 49 were acknowledged, but only 3 are "
      "durable\n"},
+    {"the same with a new log behind it",
+     THREE("2") "2 name 50\n2 log 51 52 1 2 1\n2 ack 1 1 50\n",
+     "durable-append n2: entries up to 50 were acknowledged, but only 3 are "
+     "durable\n"},
+    {"a power loss may take both",
+     THREE("2") "2 name 50\n2 log 51 52 1 2 1\n2 power-loss\n2 restart\n"
+                "2 start\n2 recover 1 0 1 3\n",
+     ""},
+    {"one sync makes both durable",
+     THREE("2") "2 name 50\n2 log 51 52 1 2 1\n2 sync 4 51 2\n2 durable 4\n"
+                "2 ack 1 1 52\n",
+     ""},
     /* C1 */
     {"a majority holds it", THREE("1") THREE("2") LEADS, ""},
     {"a minority holds it", THREE("1") "2 log 1 3 1 1\n" LEADS,
