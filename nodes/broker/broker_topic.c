@@ -35,6 +35,7 @@ broker_topic_configure(BrokerTopic *topic)
 static void
 open_topic(BrokerTopic *topic)
 {
+    g_assert(topic->groups->len == 0 && topic != topic->broker->internal);
     topic->open = true;
     topic->looked = topic->used = topic->broker->turn.now;
     topic->looked_time = ++topic->time;

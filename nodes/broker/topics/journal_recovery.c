@@ -249,6 +249,7 @@ journal_recovery_read(JournalRecovery *recovery, const Input *input)
     Slice bytes = input->read.bytes;
     uint64_t number = 0, segment = 0, used = 0;
 
+    g_assert(!recovery->failed && input->read.token == *turn->last_token);
     if (input->read.error != 0 && ++recovery->failures < FAILURES_MAX) {
         g_queue_push_head(&recovery->files, g_steal_pointer(&file));
         recovery->failed = true;
