@@ -30,5 +30,5 @@ expect:
     - cases >= 3
     - commits >= 87 # fewer: the leader has not repeated a group that a page lacks
     - commits <= 87
-    - messages_sent <= 842
+    - messages_sent <= 855
     - sent_bytes >= 38000 B # fewer: the slow follower has not sent its 2 KB of pages

@@ -46,4 +46,18 @@ if #nodes > 1 then
            wanted.changed and "two states have the same digest" or "one state has two digests")
     before = last
   end)
+
+  local recovered, restored = {}, {}
+  on("node.start", function(_, node) recovered[node] = false end)
+  on("raft.recover", function(_, node) recovered[node] = true end)
+  on("ready", function(_, node) assert(recovered[node], "the node is ready before it has read its log") end)
+
+  -- A case says how many snapshots a node has got from a leader since the case last asked.
+  on("raft.restore", function(_, node)
+    if recovered[node] then restored[node] = (restored[node] or 0) + 1 end
+  end)
+  on("restored", function(wanted)
+    assert(not wanted.times or wanted.times == restored[wanted.node], "another number of snapshots was installed")
+    restored[wanted.node] = 0
+  end)
 end

@@ -40,6 +40,8 @@ like(page("\na p.*", RECENT, true, 1), false)
 for i = 1, 2 do
   like(page("\na p.*", 12, true, 0x1004d2d1a6ff4660), false)
   like(groups_of("p.new" .. i), "bdefg")
+  -- The deletion ends at index 33. Only the first leader knows that later entries change no pattern.
+  like({page("z", 32, true, 0xf97765f310349a81), page("z", 33, true, 0xd72769b431ed431e)}, {false, i == 1 and ""})
   fault{kind = "stop", nodes = wire.leader, duration = "1 ms"}
   wire.find_leader(wire.leader)
 end

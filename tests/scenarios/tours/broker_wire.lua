@@ -19,6 +19,7 @@ end
 local function read_packets(self)
   for bytes in function() return self.stream:receive() end do
     local packet = protobuf.decode(PACKET, bytes)
+    packet.wire_size = #bytes
     if packet.kind == "PING" then
       self.why, self.pings = packet.body, self.pings + 1
     elseif packet.kind == "POSITION" then
@@ -150,6 +151,7 @@ function wire.list(pattern)
       rows[#rows + 1], row = row, self:gets("LISTED")
     end
     pages = pages + 1
+    assert(#rows <= 256 * pages, "a page is too long")
   until row.topic == ""
   self:leave()
   return rows, pages

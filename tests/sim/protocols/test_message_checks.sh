@@ -27,6 +27,13 @@ for fact in $("$seedbed" list sometimes | grep -o '^broker-[a-z-]*'); do
     grep -q "\"$fact\" *: *[1-9]" "$folder/all" || fail "$fact never reached"
 done
 
+# The deadlines of these scenarios allow for long delays. Without those, they are shorter.
+for row in chaos:4s cluster:3s; do
+    expect 0 "$seedbed" sweep "$scenarios/broker-${row%:*}.yaml" --no-out --jobs 1 --seeds "$seeds" \
+        --set 'clients[0].config.delay=10..300 ms' --set 'clients[3].config.nack_delay=0..100 ms' \
+        --set "expect.drained_within=${row#*:}"
+done
+
 # Two leaders serve for seconds, and clients move between them.
 expect 0 "$seedbed" sweep "$scenarios/broker-cluster.yaml" --no-out --jobs 1 --seeds "$seeds" \
     --set nodes.config.check_quorum=off --set nodes.config.connection_timeout=300ms \
