@@ -24,10 +24,6 @@ typedef struct DiskShadowPending {
     uint64_t generation; /* of the shadow log at that index, or of the vote */
     uint64_t term;
     NodeId vote;
-    /* A new log begins behind this snapshot. Until its name is durable, only
-     * the old log counts, up to `old_last`. */
-    bool bears_log;
-    uint64_t old_last;
 } Pending;
 
 /* A SYNC that has not ended. It covers the first write_count writes to its
@@ -226,14 +222,10 @@ on_vote(DiskShadowNode *node, const Fact *fact)
 static void
 start_log(DiskShadowNode *node, uint64_t first)
 {
-    uint64_t old_last = promised(node);
-
+    node->old_durable = disk_shadow_durable(node);
     for (unsigned i = 0; i < node->pending_count; i++) {
-        Pending *one = &node->pending[i];
-
-        if (one->snapshot && one->index == first - 1) {
-            one->bears_log = true;
-            one->old_last = MIN(old_last, one->index);
+        if (node->pending[i].snapshot && node->pending[i].index == first - 1) {
+            node->awaited_snapshot = first - 1;
         }
     }
     node->log.first = first;
@@ -384,9 +376,14 @@ settle(DiskShadowNode *node, const Pending *pending)
 {
     if (pending->snapshot) {
         node->snapshot = MAX(node->snapshot, pending->index);
+        if (node->snapshot >= node->awaited_snapshot) {
+            node->awaited_snapshot = 0;
+        }
     } else if (pending->index == 0) {
         node->vote_term = pending->term;
         node->vote = pending->vote;
+    } else {
+        node->old_durable = MAX(node->old_durable, pending->index);
     }
 }
 
@@ -416,12 +413,12 @@ disk_shadow_durable(const DiskShadowNode *node)
     uint64_t last = node->log.last;
     uint64_t held = MAX(node->snapshot, node->found);
 
+    if (RARE(node->awaited_snapshot != 0)) {
+        return MAX(MIN(node->old_durable, node->awaited_snapshot), held);
+    }
     for (unsigned i = 0; i < node->pending_count; i++) {
         const Pending *one = &node->pending[i];
 
-        if (one->bears_log) {
-            return MAX(one->old_last, held);
-        }
         if (!one->snapshot && one->index > held && one->index <= last &&
             index_ring_has(&node->log, one->index) &&
             index_ring_at((IndexRing *)&node->log, one->index)->hash ==
@@ -437,7 +434,7 @@ disk_shadow_durable(const DiskShadowNode *node)
 static uint64_t
 promised(const DiskShadowNode *node)
 {
-    uint64_t last = disk_shadow_durable(node);
+    uint64_t last = node->awaited_snapshot != 0 ? 0 : disk_shadow_durable(node);
 
     return MAX(MIN(last, node->dropped_from - 1),
                MAX(node->snapshot, node->found));
@@ -462,6 +459,7 @@ crash(DiskShadowNode *node)
         node->promised = promised(node);
     }
     node->pending_count = 0;
+    node->awaited_snapshot = 0;
     node->recovering = true;
 }
 

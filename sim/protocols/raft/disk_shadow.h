@@ -23,12 +23,15 @@ typedef struct DiskShadowNode {
     struct DiskShadowPending *pending;
     unsigned pending_count, pending_capacity;
     uint64_t write_count;
-    GArray *covers;     /* SYNCs that have not ended */
-    uint64_t snapshot;  /* index of the last durable one */
-    uint64_t restored;  /* of the snapshot with which the node's state began */
-    uint64_t found;     /* the last restart found the log up to here, though
+    GArray *covers;    /* SYNCs that have not ended */
+    uint64_t snapshot; /* index of the last durable one */
+    uint64_t restored; /* of the snapshot with which the node's state began */
+    uint64_t found;    /* the last restart found the log up to here, though
                          * what was known of it ended before; until that is
                          * removed */
+    /* Not 0: `log` begins behind this snapshot, whose name is not durable yet.
+     * So only the old log counts, which is durable up to `old_durable`. */
+    uint64_t awaited_snapshot, old_durable;
     uint64_t vote_term; /* durable */
     NodeId vote;
     bool recovering;       /* from a power loss until the node states its log */

@@ -177,7 +177,8 @@ write_log(Script *script)
     const uint64_t *n = script->numbers;
     RaftFileHeader header = {.first_index = n[0],
                              .epoch = (uint32_t)n[3],
-                             .starts_log = n[0] == 1 || script->count > 4};
+                             .starts_log =
+                                 n[0] == 1 || (script->count > 4 && n[4] == 1)};
     RaftEntry entry = {
         .term = n[2], .kind = RAFT_NOOP, .data = slice_of(NULL, 0)};
     uint8_t head[RAFT_LOG_HEADER];

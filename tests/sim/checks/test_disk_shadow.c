@@ -97,6 +97,11 @@ static const CheckScriptRow rows[] = {
      THREE("2") "2 name 50\n2 log 51 52 1 2 1\n2 ack 1 1 50\n",
      "durable-append n2: entries up to 50 were acknowledged, but only 3 are "
      "durable\n"},
+    {"the old log counts until then, also if its sync ends late",
+     THREE("2") "2 log 4 6 1 2\n2 sync 2 4 2\n2 restore 50 7\n2 truncate 1\n"
+                "2 name 50\n2 log 51 52 1 3 1\n2 ack 1 1 3\n2 durable 2\n"
+                "2 ack 1 1 6\n",
+     ""},
     {"a power loss may take both",
      THREE("2") "2 name 50\n2 log 51 52 1 2 1\n2 power-loss\n2 restart\n"
                 "2 start\n2 recover 1 0 1 3\n",
