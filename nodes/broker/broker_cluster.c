@@ -94,6 +94,7 @@ apply_record(BrokerCluster *cluster, const TopicRecord *record)
     Broker *broker = cluster->broker;
     char name[TOPIC_NAME_SIZE];
     BrokerTopic *topic;
+    int count;
 
     topic = g_tree_lookup(broker->topics, topic_name_copy(record->topic, name));
     cluster->purged |=
@@ -121,7 +122,13 @@ apply_record(BrokerCluster *cluster, const TopicRecord *record)
             g_strlcpy(cluster->carrier, name, sizeof cluster->carrier);
         }
     }
+    count = g_tree_nnodes(topic->stored->cursors);
     broker_topic_apply(topic, record);
+    if (topic == broker->internal &&
+        count != g_tree_nnodes(topic->stored->cursors)) {
+        cluster->patterns.hash ^=
+            hash_bytes(record->group.data, record->group.size, 0);
+    }
 }
 
 /* The patterns of @topic forget a deleted @group. A leader that knows them has
@@ -314,6 +321,7 @@ restore_later(void *self, GByteArray *file, Slice bytes, uint64_t expected)
         cluster->applied = UINT64_MAX / 2; /* its own snapshot stores them */
     } else {
         g_queue_clear_full(&cluster->restoring.groups, g_free);
+        cluster->patterns.hash = 0;
     }
 }
 
@@ -490,8 +498,8 @@ broker_cluster_handle(BrokerCluster *cluster, const Input *input)
 void
 broker_cluster_end(BrokerCluster *cluster)
 {
-    /* Journals share their tokens with Raft. */
-    g_assert(*cluster->broker->turn.last_token == cluster->raft->last_token);
+    /* Otherwise a journal could take the answer to a SYNC of Raft. */
+    g_assert(cluster->broker->turn.last_token == &cluster->raft->last_token);
     /* A snapshot would lose the groups of patterns, so the log keeps them. */
     if (cluster->broker->internal != NULL && cluster->carrier[0] == '\0') {
         cluster->raft->settings.snapshot_threshold = 0;
@@ -697,7 +705,7 @@ send_settings(BrokerCluster *cluster, NodeId to, bool answer)
     uint64_t hashes[BROKER_TOPIC_KEYS] = {0};
     BrokerPacket packet = {.kind = BROKER_SETTINGS,
                            .last = answer,
-                           .epoch = broker_pattern_hash(cluster->broker),
+                           .epoch = cluster->patterns.hash,
                            .body = slice_of(hashes, sizeof hashes)};
 
     for (unsigned i = 0; i < BROKER_TOPIC_KEYS; i++) {
@@ -777,8 +785,7 @@ broker_cluster_compare(BrokerCluster *cluster, NodeId from, Slice bytes)
     if (!packet.last) {
         send_settings(cluster, from, true);
     } else if (from == cluster->asked && !cluster->patterns.differ) {
-        cluster->patterns.differ =
-            packet.epoch != broker_pattern_hash(cluster->broker);
+        cluster->patterns.differ = packet.epoch != cluster->patterns.hash;
         cluster->patterns.after[0] = '\0';
     }
 }

@@ -53,13 +53,12 @@ bool broker_pattern_repeat(Broker *broker, uint64_t kind, Slice key,
 
 /* What a node of a cluster knows about its stored groups of patterns. */
 typedef struct BrokerRepair {
+    uint64_t hash;               /* the XOR of the hashes of their keys */
     uint64_t index;              /* on a leader: no later entry changes them */
     bool differ;                 /* this follower sends them to its leader */
     char after[TOPIC_NAME_SIZE]; /* the next page begins above this key */
 } BrokerRepair;
 
-/* Returns the XOR of the hashes of their keys. */
-uint64_t broker_pattern_hash(const Broker *broker);
 /* Send the next PATTERNS of a follower, if its groups differ, and handle a
  * PATTERNS of another node. @applied is this node's index in Raft. */
 void broker_pattern_send_page(Broker *broker, const BrokerRepair *repair,

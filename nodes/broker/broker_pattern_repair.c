@@ -7,7 +7,6 @@
 #include "nodes/broker/broker_pattern.h"
 
 #include "nodes/broker/broker_cluster.h"
-#include "nodes/hash.h"
 
 /* A page ends after so many bytes, so that it fits into one packet. */
 #define PAGE_SIZE_MAX 1000u
@@ -24,21 +23,6 @@ key_above(const Broker *broker, const char *key)
             : NULL;
 
     return node != NULL ? g_tree_node_key(node) : NULL;
-}
-
-uint64_t
-broker_pattern_hash(const Broker *broker)
-{
-    uint64_t hash = 0;
-
-    if (broker->internal != NULL) {
-        LADDER_EACH (node, broker->internal->stored->cursors) {
-            Slice key = slice_text(g_tree_node_key(node));
-
-            hash ^= hash_bytes(key.data, key.size, 0);
-        }
-    }
-    return hash;
 }
 
 void
