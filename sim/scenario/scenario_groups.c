@@ -94,6 +94,36 @@ read_group(ScenarioReader *reader, const YamlNode *root,
     return good && scenario_read_defaults(reader, root, group->item, group);
 }
 
+/* Refuses a --set of a setting in nodes.config that no group takes. */
+static bool
+judge_settings(ScenarioReader *reader, const YamlNode *root,
+               const Scenario *scenario)
+{
+    const YamlNode *config = scenario_read_find(root, "nodes.config");
+
+    for (unsigned k = 0; config != NULL && k < config->count; k++) {
+        const YamlNode *value = config->items[k];
+        bool idle = value->line == 0 && value->key != NULL;
+
+        for (unsigned i = 0; idle && i < scenario->group_count; i++) {
+            const YamlNode *own = own_value(&scenario->groups[i], "config");
+
+            idle = own != NULL && own->kind == YAML_KIND_MAP &&
+                   yaml_tree_get(own, value->key) != NULL;
+        }
+        if (idle) {
+            g_autofree char *what = g_strdup_printf(
+                "found a setting that every group replaces, expected the key "
+                "of a group, such as nodes.groups.0.config.%s",
+                value->key);
+
+            return scenario_read_refuse(reader, value, false, "nodes.config",
+                                        what);
+        }
+    }
+    return true;
+}
+
 /* Refuses a --set of a default that no group takes: a sweep over its values
  * would compare equal runs. */
 static bool
@@ -125,7 +155,7 @@ judge_defaults(ScenarioReader *reader, const YamlNode *root,
                                         what);
         }
     }
-    return true;
+    return judge_settings(reader, root, scenario);
 }
 
 /* Gives the nodes of @group the next ids. */
