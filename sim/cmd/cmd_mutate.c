@@ -75,9 +75,9 @@ problem_of(const RunOptions *run, char **only, const MutateResult *result)
     if (result->seeds == 0) {
         return g_strdup("no run has ended in time (try a longer --for)");
     }
-    if (result->rows->len == 0) {
+    if (result->rows->len == 0 && only == NULL) {
         return g_strdup("no mutation applies: the nodes use no messages, files "
-                        "or timers, or --only and --skip leave none");
+                        "or timers, or --skip leaves none");
     }
     for (; only != NULL && *only != NULL; only++) {
         bool found = false;

@@ -39,6 +39,8 @@ static bool take_up(const Given *given, SweepOptions *options, RunOptions *run,
                     GError **error);
 static bool canary(const Given *given, const RunOptions *run);
 static int sweep(const Given *given, const SweepOptions *options);
+static bool can_guide(const CommandOptions *shared,
+                      const SweepOptions *options);
 static Scenario *first_scenario(const SweepOptions *options);
 static void given_clear(Given *given);
 
@@ -144,8 +146,7 @@ begin(Given *given, const char *scenario, const char *command)
         options.against = against;
         given->output.inputs[0] = path;
         given->output.inputs[1] = run.plan;
-        if ((options.variant_count > 1 ||
-             command_can_guide(&given->shared, &run, path)) &&
+        if (can_guide(&given->shared, &options) &&
             sweep_output_check(&given->output, out) &&
             sweep_output_since(&given->output, name) &&
             take_up(given, &options, &run, &error)) {
@@ -417,6 +418,24 @@ first_scenario(const SweepOptions *options)
 
     return scenario_load(options->run->scenario, (const char *const *)sets,
                          g_strv_length(sets), options->run->seed, NULL);
+}
+
+/* One variant with faults to aim is enough. */
+static bool
+can_guide(const CommandOptions *shared, const SweepOptions *options)
+{
+    g_auto(GStrv) first = sweep_job_sets(options, 1);
+    RunOptions run = *options->run;
+
+    for (unsigned i = 2; shared->guided && i <= options->variant_count; i++) {
+        g_auto(GStrv) sets = sweep_job_sets(options, i);
+
+        if (command_has_faults_to_aim(run.scenario, sets, run.seed)) {
+            return true;
+        }
+    }
+    run.sets = first;
+    return command_can_guide(shared, &run, run.scenario);
 }
 
 static void

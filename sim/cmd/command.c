@@ -197,6 +197,14 @@ command_run_options(const CommandOptions *options, RunOptions *run)
         command_complain(verb, "--guided and --plan: expected one of them");
         return false;
     }
+    for (char **set = options->sets; options->guided && *set != NULL; set++) {
+        if (g_str_has_prefix(*set, "faults.guided=") &&
+            strcmp(*set, PLAN_DRAW_GUIDED_SET) != 0) {
+            command_complain(
+                verb, "--guided and --set faults.guided: expected one of them");
+            return false;
+        }
+    }
     if (!parse_isolation(verb, options->isolation, run)) {
         return false;
     }
@@ -405,25 +413,30 @@ command_warn_mutation(const char *verb, const MutantCounts *counts)
 
 /* In a swarm, other seeds may have other faults. */
 bool
-command_can_guide(const CommandOptions *options, const RunOptions *run,
-                  const char *path)
+command_has_faults_to_aim(const char *path, char **sets, uint64_t seed)
 {
-    Scenario *first =
-        options->guided
-            ? scenario_load(path, (const char *const *)run->sets,
-                            g_strv_length(run->sets), run->seed, NULL)
-            : NULL;
+    Scenario *first = scenario_load(path, (const char *const *)sets,
+                                    g_strv_length(sets), seed, NULL);
     bool aims = first == NULL || first->swarm_asked;
 
     for (unsigned i = 0; !aims && i < first->rate_count; i++) {
         aims = plan_draw_aimed_max(first, &first->rates[i]) > 0;
     }
-    if (!aims) {
+    scenario_free(first);
+    return aims;
+}
+
+bool
+command_can_guide(const CommandOptions *options, const RunOptions *run,
+                  const char *path)
+{
+    if (options->guided &&
+        !command_has_faults_to_aim(path, run->sets, run->seed)) {
         command_complain(options->verb,
                          "--guided: the scenario has no faults to aim, "
                          "or they are too rare; "
                          "see faults.guided in `seedbed list keys`");
+        return false;
     }
-    scenario_free(first);
-    return aims;
+    return true;
 }

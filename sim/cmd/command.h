@@ -58,8 +58,10 @@ typedef struct CommandOptions {
 void command_options_clear(CommandOptions *options);
 /* Appends a copy of @set, as if it had been given with --set. */
 void command_add_set(CommandOptions *options, const char *set);
-/* Returns false after one line if --guided was given, and would change no run
- * of the scenario at @path. Mistakes in the scenario are left to the run. */
+/* Returns false if --guided would change no run of the scenario at @path.
+ * Mistakes in the scenario are left to the run. */
+bool command_has_faults_to_aim(const char *path, char **sets, uint64_t seed);
+/* Returns false after one line if --guided was given without faults to aim. */
 bool command_can_guide(const CommandOptions *options, const RunOptions *run,
                        const char *path);
 /* Warns about each mutation that took effect in no run. */

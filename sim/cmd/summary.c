@@ -51,6 +51,9 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
             result->events, result->events == 1 ? "" : "s");
     print_traffic(stream, result);
     fputs(result->summary, stream);
+    if (result->mutation[0] != '\0') {
+        fprintf(stream, "  mutation    %s, a planted bug\n", result->mutation);
+    }
     print_faults(stream, result);
     print_criteria(stream, result);
     fprintf(stream, "  digest      %s\n", digest);

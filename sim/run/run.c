@@ -98,6 +98,8 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
             ? run_unless_changed(judge(&work, &after, error), error)
             : RUN_BAD_ARGUMENTS;
     g_strlcpy(result->name, scenario->name, sizeof(result->name));
+    g_strlcpy(result->mutation, scenario->mutation ?: "",
+              sizeof(result->mutation));
     if (status == RUN_BAD_ARGUMENTS || status == RUN_INTERNAL) {
         goto out;
     }

@@ -14,6 +14,7 @@
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/engine/engine.h"
+#include "sim/scenario/mutation.h"
 #include "sim/scenario/scenario_name.h"
 #include "sim/trace/digest.h"
 #include "sim/trace/last_step.h"
@@ -142,7 +143,8 @@ typedef struct RunDifference {
 
 /* Plain data, because it is in memory shared with the child. */
 typedef struct RunResult {
-    char name[SCENARIO_NAME_MAX + 1]; /* of the scenario */
+    char name[SCENARIO_NAME_MAX + 1];  /* of the scenario */
+    char mutation[MUTATION_NAME_SIZE]; /* the planted one, or "" */
     unsigned node_count;
     RunVerdict verdict;
     RunViolation violations[RUN_VIOLATIONS_MAX];

@@ -84,6 +84,12 @@ for entry in 'kind: crash' 'kind: clock-step, amount: 1 s' 'kind: disk-full, for
     grep -q 'no faults to aim' stderr || fail "$entry: $(cat stderr)"
 done
 
+expect 254 "$@" --set faults.guided=false
+complains 'seedbed sweep: --guided and --set faults.guided: expected one of them'
+set -- "$@" --no-out --dry-run --set 'faults.random=[{kind: kill, every: 1 s, for: 1 ms}]'
+expect 254 "$@" --vary faults.random.0.every=100h,200h
+expect 0 "$@" --vary faults.random.0.every=100h,1s
+
 for verb in run verify mutate; do
     expect 254 "$seedbed" $verb "$scenarios/raft-steady.yaml" --guided
 done

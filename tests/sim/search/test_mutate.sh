@@ -59,6 +59,7 @@ says 'took effect 30 times in 3 seeds; no node lost power'
 says '^1 never took effect'
 command=$(grep 'mutation=no-sync' stdout)
 expect 0 sh -c "$command"
+says '^  mutation    no-sync'
 [ ! -s stderr ] || fail "$(cat stderr)"
 expect 1 sh -c "$command --set clients.0.config.crashes=true --out failure"
 expect 1 "$seedbed" replay failure
@@ -104,6 +105,7 @@ expect 0 "$seedbed" verify store.yaml --set mutation=early-sync:all@store \
 mutate 2 store.yaml --set disk.sync=1s
 grep -q 'must pass without a mutation, but is violated' stderr || fail "$(cat stderr)"
 mutate 2 store.yaml --only nothing
+grep -q "'nothing' matches no" stderr || fail "$(cat stderr)"
 mutate 2 "$scenarios/raft-chaos.yaml" --only no-send:kv/reply --only nothing
 grep -q "'nothing' matches no" stderr || fail "$(cat stderr)"
 mutate 2 store.yaml --for 1ns
