@@ -19,8 +19,9 @@
  * - If the SYNC fails, they are dropped, and INPUT_SYNCED has an error. A SYNC
  *   that is dropped gets no answer of its own.
  * - If the node crashes, they are lost.
- * - Those for a stream are dropped if the peer opens another with the same id.
  * - This holds for probes, too: checks and traces get them only then.
+ * - If a peer opens a stream, the waiting effects of an older stream with the
+ *   same id are dropped.
  *
  * Bytes and file names are not copied. They must stay valid and unchanged until
  * the next input, because effects are carried out after step() has returned.

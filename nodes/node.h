@@ -96,7 +96,7 @@ enum {
  *
  * Both ends of a stream have the same channel and number. A peer that restarts
  * may use a number again, so drop the answers that you owe to a stream when it
- * ends. The host drops those that wait for a token. */
+ * ends. Those that wait for a token never reach the peer's new stream. */
 typedef uint64_t LinkId;
 #define LINK_STREAM   ((LinkId)1 << 63)
 #define LINK_ACCEPTED ((LinkId)1 << 62)
