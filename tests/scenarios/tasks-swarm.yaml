@@ -93,7 +93,8 @@ faults:
     - {kind: clog, every: "6 s", nodes: one, for: "0.3..2 s"}
     - {kind: disk-slow, every: "6 s", nodes: all, amount: "20..100 ms", for: "1..2 s"}
     - {kind: clock-step, every: "5 s", nodes: leader, amount: "-5..5 s"}
-    - {kind: clock-drift, every: "8 s", nodes: one, amount: "-1000..1000 ppm", for: "1..3 s"}
+    # This adds to nodes.clock.drift, and the sum must stay within drift_margin.
+    - {kind: clock-drift, every: "8 s", nodes: one, amount: "-1000..-1 ppm", for: "1..3 s"}
     - {kind: slow, every: "10 s", nodes: one, amount: "1..5 ms", for: "0.5..2 s"}
     - {kind: block, every: "12 s", nodes: one, for: "0.2..2 s"}
     - {kind: memory, every: "12 s", nodes: leader, amount: "100..800 B", for: "0.2..1 s"}

@@ -101,7 +101,7 @@ case("the digest follows every change, and forgets deleted topics", {}, function
     producer:order("DROP", "scratch")
     logged("deleted it")
     sleep("30 ms")
-    fact("digest", {node = wire.leader, changed = changed})
+    fact("snapshot", {node = wire.leader, changed = changed})
   end
   sleep("200 ms")
   snapshot()

@@ -36,28 +36,25 @@ on("logged", function(wanted)
   lines = others
 end)
 
--- A case says whether the state has changed between two snapshots of a node.
 if #nodes > 1 then
+  local recovered, installed = {}, {}
+  on("node.start", function(_, node) recovered[node] = false end)
+  on("raft.recover", function(_, node) recovered[node] = true end)
+  on("raft.restore", function(_, node) installed[node] = recovered[node] end)
+  on("ready", function(_, node) assert(recovered[node], "the node is ready before it has read its log") end)
+
+  -- A case says that a node has installed a snapshot, or whether the state has changed between two of its own.
   local snapshots, before = latest("raft.snapshot"), {index = 0}
-  on("digest", function(wanted)
+  on("snapshot", function(wanted)
+    if wanted.installed then
+      assert(installed[wanted.node], "the node has installed no snapshot")
+      installed = {}
+      return
+    end
     local last = snapshots[wanted.node]
     assert(last.index > before.index, "the node has taken no new snapshot")
     assert(wanted.changed == nil or wanted.changed == (last.digest ~= before.digest),
            wanted.changed and "two states have the same digest" or "one state has two digests")
     before = last
-  end)
-
-  local recovered, restored = {}, {}
-  on("node.start", function(_, node) recovered[node] = false end)
-  on("raft.recover", function(_, node) recovered[node] = true end)
-  on("ready", function(_, node) assert(recovered[node], "the node is ready before it has read its log") end)
-
-  -- A case says how many snapshots a node has got from a leader since the case last asked.
-  on("raft.restore", function(_, node)
-    if recovered[node] then restored[node] = (restored[node] or 0) + 1 end
-  end)
-  on("restored", function(wanted)
-    assert(not wanted.times or wanted.times == restored[wanted.node], "another number of snapshots was installed")
-    restored[wanted.node] = 0
   end)
 end

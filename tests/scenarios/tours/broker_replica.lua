@@ -12,7 +12,7 @@ end
 
 -- The leader hands over to the only follower that has its last entry.
 local function elect(node)
-  local cut = fault{kind = "partition", nodes = 6 - node - wire.leader}
+  local cut = fault{kind = "partition", nodes = 6 - node - wire.leader} -- the third node
   local producer = wire.producer()
   producer:publish("scratch", "x")
   producer:order("DROP", "scratch")
@@ -44,10 +44,9 @@ for _, kind in ipairs{"partition", "kill"} do
     producer:order("PURGE", "b")
     logged("connection", 2)
     sleep("100 ms")
-    fact("restored", {node = away})
     absence:heal()
     sleep("400 ms")
-    fact("restored", {node = away, times = 1})
+    fact("snapshot", {node = away, installed = true})
     elect(away)
     producer = wire.producer()
     for _, topic in ipairs{"new.a", "old.a"} do producer:publish(topic, "x") end

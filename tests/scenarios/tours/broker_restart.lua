@@ -21,11 +21,13 @@ case("records that were not synced are read from their last copy", {}, function(
   sleep("60 ms")
   wire.restart("kill")
   like(wire.topic("a").files, 3)
+  -- A read of an older copy would fail.
   for segment = 1, 2 do fault{kind = "disk-eio", nodes = 1, file = file(segment), duration = "10 ms"} end
   consumer("a", {start = "OLDEST"}):receives("1 2 3")
   sleep("10 ms")
 end)
 
+local reported = 0
 for round = 1, 4 do
   case("damage in a complete file is no unfinished write", {log_segment_size = "1 KiB"}, function()
     wire.restart("stop")
@@ -36,6 +38,7 @@ for round = 1, 4 do
     local damaged = wire.topic("a").damaged_total
     assert(damaged == 1 or wire.list()[1].count == 1)
     logged("skipped %d+ damaged bytes", damaged)
+    reported = reported + damaged
   end)
 
   case("damage in the only write of a file costs no group, producer or offset",
@@ -48,6 +51,7 @@ for round = 1, 4 do
     like(wire.topic("a"), {groups = round, producers = 1, next_offset = 2})
   end)
 end
+assert(reported > 0)
 
 case("each answer waits for one sync, and then survives a power loss", {}, function()
   local function durable(f, ...)

@@ -146,12 +146,13 @@ end
 function wire.list(pattern)
   local self, rows, pages, row = wire.hello(), {}, 0, {}
   repeat
+    local before = #rows
     row = self:send("LIST", {topic = pattern, body = row.topic, name = row.name}):gets("LISTED")
     while not row.last do
       rows[#rows + 1], row = row, self:gets("LISTED")
     end
     pages = pages + 1
-    assert(#rows <= 256 * pages, "a page is too long")
+    assert(#rows - before <= 256, "a page is too long")
   until row.topic == ""
   self:leave()
   return rows, pages

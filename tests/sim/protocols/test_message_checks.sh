@@ -27,7 +27,7 @@ for fact in $("$seedbed" list sometimes | grep -o '^broker-[a-z-]*'); do
     grep -q "\"$fact\" *: *[1-9]" "$folder/all" || fail "$fact never reached"
 done
 
-# The deadlines of these scenarios allow for long delays. Without those, they are shorter.
+# If the clients ask only for short delays, the broker must drain sooner.
 for row in chaos:4s cluster:3s; do
     expect 0 "$seedbed" sweep "$scenarios/broker-${row%:*}.yaml" --no-out --jobs 1 --seeds "$seeds" \
         --set 'clients[0].config.delay=10..300 ms' --set 'clients[3].config.nack_delay=0..100 ms' \
