@@ -87,9 +87,9 @@ problem_of(const RunOptions *run, char **only, const MutateResult *result)
                 *only, ((MutateRow *)result->rows->pdata[i])->name);
         }
         if (!found) {
-            return g_strdup_printf(
-                "--only: '%s' matches no mutation; a run without it lists them",
-                *only);
+            return g_strdup_printf("--only: '%s' matches no mutation, or only "
+                                   "skipped ones; a run without it lists them",
+                                   *only);
         }
     }
     return result->incomplete
@@ -223,7 +223,7 @@ conclude(const CommandOptions *given, const MutateOptions *options,
     if (problem != NULL && !given->json) {
         command_complain(VERB, "%s", problem);
     }
-    if (totals[MUTATE_GOT_AWAY] > 0) {
+    if (problem == NULL && totals[MUTATE_GOT_AWAY] > 0) {
         return RUN_VIOLATED;
     }
     return problem == NULL && totals[MUTATE_NOTICED] == result->rows->len

@@ -108,6 +108,7 @@ mutate 2 store.yaml --only nothing
 grep -q "'nothing' matches no" stderr || fail "$(cat stderr)"
 mutate 2 "$scenarios/raft-chaos.yaml" --only no-send:kv/reply --only nothing
 grep -q "'nothing' matches no" stderr || fail "$(cat stderr)"
+mutate 2 store.yaml --set clients.0.config.crashes=false --repeat 1 --only 'no-sync:*' --only nothing
 mutate 2 store.yaml --for 1ns
 complains 'seedbed mutate: no run has ended in time (try a longer --for)'
 for wrong in --for=0s --repeat=0 --jobs=x --set=mutation=no-sync:log \
