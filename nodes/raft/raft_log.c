@@ -308,6 +308,7 @@ begin_file(RaftLog *log, uint8_t *header)
     RaftSegment *segment = g_new0(RaftSegment, 1);
     uint64_t first = log->written_index + 1;
 
+    g_assert(log->fresh_file || !log->starts_log);
     if (log->fresh_file) {
         log->epoch++;
     }

@@ -219,6 +219,7 @@ static void
 send_answers(Raft *raft, Effects *fx)
 {
     for (NodeId id = 0; (id = node_set_next(&raft->vote_answers, id)) != 0;) {
+        g_assert(raft->peers[id].vote_answer.message.kind == RAFT_VOTE_REPLY);
         if (send_answer(raft, id, &raft->peers[id].vote_answer,
                         BUG(RAFT_VOTE_NOT_DURABLE), fx)) {
             node_set_remove(&raft->vote_answers, id);

@@ -64,6 +64,7 @@ dist_scenario_DATA += %D%/raft-clocks.yaml
 dist_scenario_DATA += %D%/raft-conflict.yaml
 dist_scenario_DATA += %D%/raft-cost.yaml
 dist_scenario_DATA += %D%/raft-cost-batches.yaml
+dist_scenario_DATA += %D%/raft-cost-growth.yaml
 dist_scenario_DATA += %D%/raft-cost-handover.yaml
 dist_scenario_DATA += %D%/raft-cost-idle.yaml
 dist_scenario_DATA += %D%/raft-cost-install.yaml

@@ -27,6 +27,7 @@ expect:
     - operations_ok >= 4
     - latency.max <= 18 ms
     - failover_max_ns <= 1500 ms
+    - node_inputs <= 330
     - messages_sent <= 185
     - streams_opened <= 8
     - converged

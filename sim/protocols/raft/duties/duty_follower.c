@@ -72,6 +72,12 @@ static void
 on_snapshot(DutyFollower *follower, const DutyStep *step, const RaftMessage *m)
 {
     follower->taken = 0; /* the answer to this may replace that one */
+    DEMAND(step,
+           m->snapshot_request.done ==
+               (m->snapshot_request.offset + m->snapshot_request.data.size ==
+                m->snapshot_request.size),
+           "duty-install",
+           "got a piece of a snapshot whose `done` does not mark the end");
     if (m->snapshot_request.last_index <= step->before.commit) {
         follower->taken = m->snapshot_request.last_index;
         return;
