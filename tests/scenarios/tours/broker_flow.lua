@@ -91,7 +91,8 @@ case("one busy topic goes on without a pause", {durable = "no"}, function(produc
   end
 end)
 
-case("idle topics delay no position or retry", {durable = "no", ["topic.a.durable"] = "yes", cache_size = "0 B"}, function(producer)
+case("idle topics delay no position or retry",
+     {durable = "no", ["topic.a.durable"] = "yes", cache_size = "0 B"}, function(producer)
   for i = 1, 600 do producer:offer("idle." .. i, "x") end
   for _ = 1, 600 do producer:gets("CONFIRM") end
   local worker = consumer("b", {name = "g"})
