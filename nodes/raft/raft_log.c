@@ -194,6 +194,8 @@ raft_log_term_first(const RaftLog *log, uint64_t index)
             high = middle;
         }
     }
+    g_assert(raft_log_term(log, high) >= term);
+    g_assert(high <= log->first_index || raft_log_term(log, high - 1) < term);
     return high;
 }
 
@@ -211,6 +213,9 @@ raft_log_term_last(const RaftLog *log, uint64_t limit, uint64_t term)
             low = middle;
         }
     }
+    g_assert(low < log->first_index || raft_log_term(log, low) <= term);
+    g_assert(low >= MIN(limit, log->last_index) ||
+             raft_log_term(log, low + 1) > term);
     return low;
 }
 

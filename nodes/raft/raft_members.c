@@ -125,6 +125,7 @@ raft_members_restore(Raft *raft, uint64_t index, Slice words, Effects *fx)
     }
     g_ptr_array_remove_range(raft->configurations, 0, old);
     g_ptr_array_insert(raft->configurations, 0, configuration);
+    g_assert(raft->configurations->len == 1 || at(raft, 1)->index > index);
     in_force(raft, fx);
     raft_members_commit(raft, index, fx);
     return true;
@@ -166,6 +167,7 @@ raft_members_at(const Raft *raft, uint64_t index)
     while (i > 0 && at(raft, i)->index > index) {
         i--;
     }
+    g_assert(i == 0 || at(raft, i)->index <= index);
     return at(raft, i);
 }
 

@@ -41,6 +41,7 @@ raft_quorum_votes(const Raft *raft, RaftValue votes)
             before += given;
         }
     }
+    g_assert(MAX(voters, voted) <= configuration->count);
     /* If some nodes are spare, one that has lost its data may believe that it
      * founds the cluster, although others belong to it by now. So all founders
      * must agree: one of those that have a log refuses. */

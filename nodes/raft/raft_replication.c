@@ -617,6 +617,7 @@ refused(Raft *raft, NodeId id, const RaftMessage *m, Effects *fx)
     next = MIN(next, peer->next_index);
     next = MAX(next, BUG(RAFT_NEXT_BELOW_MATCH) ? 1 : peer->match_index + 1);
     raft_replication_probe(raft, id, peer->match_index);
+    g_assert(next > peer->match_index || BUG(RAFT_NEXT_BELOW_MATCH));
     peer->next_index = MIN(next, raft->log.last_index + 1);
 }
 

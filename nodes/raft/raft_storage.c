@@ -113,6 +113,7 @@ raft_storage_synced(Raft *raft, Token token, int error, Effects *fx)
     raft->sync_count--;
     memmove(&raft->syncs[i], &raft->syncs[i + 1],
             (raft->sync_count - i) * sizeof(RaftSync));
+    g_assert(i == raft->sync_count || raft->syncs[i].token > token);
     raft->vote_durable = MAX(raft->vote_durable, sync.vote_generation);
     raft_log_durable(&raft->log, sync.index, sync.offset);
     raft_election_durable(raft, fx);

@@ -130,6 +130,7 @@ open_session(ServiceSessions *sessions, uint64_t index,
         end_oldest(sessions);
     }
     add_session(sessions, opened);
+    g_assert(sessions->all->len <= MAX(command->sessions_max, 1));
 }
 
 static void
@@ -207,6 +208,7 @@ add_answer(Session *session, Answer answer)
         place--;
     }
     g_array_insert_val(answers, place, answer);
+    g_assert(g_array_index(answers, Answer, 0).serial <= answer.serial);
     session->size += SERVICE_SESSIONS_ANSWER_HEAD + answer.value.size;
     while (session->size > SERVICE_SESSIONS_ANSWERS) {
         forget(session, g_array_index(answers, Answer, 0).serial);

@@ -70,6 +70,7 @@ dist_scenario_DATA += %D%/raft-cost-idle.yaml
 dist_scenario_DATA += %D%/raft-cost-install.yaml
 dist_scenario_DATA += %D%/raft-cost-lease.yaml
 dist_scenario_DATA += %D%/raft-cost-loss.yaml
+dist_scenario_DATA += %D%/raft-cost-lost-reads.yaml
 dist_scenario_DATA += %D%/raft-cost-reads.yaml
 dist_scenario_DATA += %D%/raft-cost-large.yaml
 dist_scenario_DATA += %D%/raft-cost-snapshots.yaml
