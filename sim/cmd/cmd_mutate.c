@@ -223,7 +223,8 @@ conclude(const CommandOptions *given, const MutateOptions *options,
     if (problem != NULL && !given->json) {
         command_complain(VERB, "%s", problem);
     }
-    if (problem == NULL && totals[MUTATE_GOT_AWAY] > 0) {
+    if (totals[MUTATE_GOT_AWAY] > 0 &&
+        (problem == NULL || result->incomplete)) {
         return RUN_VIOLATED;
     }
     return problem == NULL && totals[MUTATE_NOTICED] == result->rows->len
