@@ -16,7 +16,7 @@ metrics() {
 
 # The setting that makes the start slow, and the metrics that have to show it. The
 # scenario is on stdin. Chance may move a time by 25 % and 15 ms, another figure by 3 %,
-# and a rate also by two operations in a run.
+# and a rate also by two operations in a run. Figures are rounded to whole numbers.
 compare() {
     setting=$1
     shift
@@ -26,6 +26,7 @@ compare() {
         metrics --seed "$seed" --set "$setting" >slow
         awk -v moving="startup_ns $*" '
             function differs(name, a, b) {
+                if (a > 0 && b > 0 && (a - b) ^ 2 == 1) return 0
                 return (a > b ? a - b : b - a) > (name ~ /_ns$/ ? a / 4 + 15e6 : a * 0.03 + \
                     (name ~ /_per_s$/ ? 60 : 0))
             }
@@ -122,8 +123,9 @@ clients:
 END
 done
 
-# Jobs that pile up in the start are submitted one by one, so these are far apart.
-seq 0 13 | awk '{ print $1 + 1, 3 * $1, "-1 2 1 -1 -1 1 60 -1 1 1 1 -1 1 -1 -1 -1" }' >jobs.swf
+# Jobs that pile up in the start end after it. So these are further apart than the slowest
+# start is long.
+seq 0 4 | awk '{ print $1 + 1, 8 * $1, "-1 2 1 -1 -1 1 60 -1 1 1 1 -1 1 -1 -1 -1" }' >jobs.swf
 for setting in $late_leader nodes.config.join_after-n4=4s; do
     compare "$setting" job_delay_max_ns <<END
 $cluster
