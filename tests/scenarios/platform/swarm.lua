@@ -247,11 +247,13 @@ do -- A spare agent takes over from a silent one. Shares are fair, and a barrier
     local shares = coordination.allocate_resources{resource_pool_id = team, agents = {
       {agent = silent.id, demand = 3}, {agent = spare.id, demand = 10}}}.agents
     assert(shares[1].amount == 3 and shares[2].amount == 7, "unfair shares")
+    -- With buggify, a leader may last only a second. Many calls in a row must outlast elections.
+    local patient = {limit = "4 s"}
     repeat
       sleep("500 ms")
-      coordination.heartbeat(spare)
+      coordination.heartbeat(spare, patient)
       local code, answer = allow("not_working", refusal(coordination.finish,
-                                 {coordination_id = group.coordination_id, agent = spare.id}))
+                                 {coordination_id = group.coordination_id, agent = spare.id}, patient))
       assert(code or answer.failed_agents[1] == silent.id and answer.state == "completed")
     until not code
     local early = allow("timeout", refusal(coordination.arrive, {name = team, agent = "a", count = 2}))
