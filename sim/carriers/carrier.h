@@ -64,7 +64,12 @@ struct Carrier {
     /* If not NULL, start() runs this instead of CarrierConfig.program. It must
      * have been checked. Borrowed. */
     const char *program;
-    bool disk_full; /* that fault is in force */
+    bool disk_full;    /* that fault is in force */
+    bool disk_damaged; /* by a fault; the carrier clears it at INPUT_START */
+    /* The carrier sets this while it runs a kernel for Linux programs. Only
+     * kill() ends a kernel: it takes inputs after a HALT, and start() then runs
+     * the program in it again. */
+    bool has_kernel;
 };
 
 /* The settings of both kinds of carriers. The strings are borrowed as long as

@@ -212,9 +212,10 @@ put_input(Machine *self, const Input *input)
     Mailbox *mailbox = self->mailbox;
     size_t size = 0;
     Input *copy = &mailbox->input;
-    Slice *bytes = input->kind == INPUT_MESSAGE ? &copy->message.bytes
-                   : input->kind == INPUT_READ  ? &copy->read.bytes
-                                                : NULL;
+    Slice *bytes = input->kind == INPUT_MESSAGE  ? &copy->message.bytes
+                   : input->kind == INPUT_READ   ? &copy->read.bytes
+                   : input->kind == INPUT_CONFIG ? &copy->config.bytes
+                                                 : NULL;
 
     *copy = *input;
     if (bytes != NULL) {

@@ -347,6 +347,9 @@ change_input(Mutant *self, Input *input)
     if (input->kind == INPUT_START) {
         g_queue_clear(&self->pending);
         hide_files(self, input);
+        self->inner->disk_damaged =
+            self->carrier.disk_damaged || self->lost->len > 0;
+        self->carrier.disk_damaged = false;
     } else if (input->kind == INPUT_SYNCED) {
         if (self->syncs_early) {
             return false;
@@ -381,6 +384,7 @@ step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
     if (self->inner->ops->step(self->inner, &input, 1, fx, done, death) == 0) {
         return 0;
     }
+    carrier->has_kernel = self->inner->has_kernel;
     for (unsigned i = 0; input.kind == INPUT_START && i < self->lost->len;
          i++) {
         const char *name = g_array_index(self->lost, FileInfo, i).name;
@@ -410,6 +414,7 @@ kill_inner(Carrier *carrier)
     Carrier *inner = ((Mutant *)carrier)->inner;
 
     inner->ops->kill(inner);
+    carrier->has_kernel = false;
 }
 
 /* A survey also lists the files that a restart at the end could lose. */

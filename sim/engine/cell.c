@@ -76,6 +76,9 @@ cell_handle(Cell *cell, const Event *event)
     case EVENT_STOP_LATE:
         cell_on_late(cell, event);
         break;
+    case EVENT_SIGNAL:
+        cell_kernel_on_signal(cell);
+        break;
     case EVENT_GONE:
         break; /* sim/engine/statements.c fills in the record */
     case EVENT_TIMER:
@@ -197,6 +200,35 @@ cell_wake(Cell *cell)
     }
 }
 
+/* Prepares a start of a host that is not up. Returns false if the cell is
+ * condemned now. */
+static bool
+boot(Cell *cell)
+{
+    cell->carrier->ops->kill(cell->carrier);
+    /* Nothing of the previous process is left. */
+    g_assert(cell->timers->len == 0 && cell->waiting->len == 0);
+    g_assert(cell->operations->len == 0 && cell->inbox->length == 0);
+    cell->boot = cell->incarnation;
+    cell->booted_at = cell->now;
+    if (cell->disk != NULL && cell->powered && cell->incarnation > 1) {
+        /* The files that START lists are durable. */
+        if (disk_reopen(cell->disk)) {
+            cell_damaged(cell, FAULT_DISK_LOST_SYNC);
+        }
+        if (cell->condemned) {
+            return false;
+        }
+    }
+    cell->powered = true;
+    cell->busy_until = 0;
+    /* The times `start` and `stop` of a client count from its first start. */
+    if (!cell->is_client || cell->incarnation == 1) {
+        clock_restart(&cell->clock, cell->now, 0);
+    }
+    return true;
+}
+
 static bool
 start(Cell *cell)
 {
@@ -208,7 +240,9 @@ start(Cell *cell)
     unsigned file_count = 0;
     Fact *fact;
 
-    if (cell->up || cell->failed || cell->held_down ||
+    cell->start_waits = cell->processes == CELL_PROCESSES_DYING;
+    if (cell_runs(cell) || cell->start_waits || cell->failed ||
+        cell->held_down ||
         cell->now < scenario_command_start(cell->world->scenario, cell->id)) {
         return false;
     }
@@ -223,26 +257,9 @@ start(Cell *cell)
     if (cell->world->scenario->buggify && !cell->is_client) {
         setup.buggify = streams_key(cell->world->seed, "buggify", 0, 0) | 1;
     }
-    cell->carrier->ops->kill(cell->carrier);
-    /* Nothing of the previous process is left. */
-    g_assert(cell->timers->len == 0 && cell->waiting->len == 0);
-    g_assert(cell->operations->len == 0 && cell->inbox->length == 0);
     cell->incarnation++;
-    cell->started_at = cell->now;
-    if (cell->disk != NULL && cell->powered && cell->incarnation > 1) {
-        /* The files that START lists are durable. */
-        if (disk_reopen(cell->disk)) {
-            cell_damaged(cell, FAULT_DISK_LOST_SYNC);
-        }
-        if (cell->condemned) {
-            return start(cell);
-        }
-    }
-    cell->powered = true;
-    cell->busy_until = 0;
-    /* The times `start` and `stop` of a client count from its first start. */
-    if (!cell->is_client || cell->incarnation == 1) {
-        clock_restart(&cell->clock, cell->now, 0);
+    if (!cell->up && !boot(cell)) {
+        return start(cell);
     }
     fact = cell_fact(cell, FACT_RESTART);
     fact->value = cell->incarnation;
@@ -254,6 +271,7 @@ start(Cell *cell)
         return true;
     }
     cell->up = true;
+    cell->processes = CELL_PROCESSES_RUNNING;
     cell->stopping = false;
     if (cell->disk != NULL) {
         file_count = disk_files(cell->disk, NULL, 0);
@@ -274,7 +292,7 @@ start(Cell *cell)
          * own. */
         cell_memory(cell, cell->memory_budget, cell->now + 1);
     }
-    if (cell->starts_paused && cell->incarnation == 1) {
+    if (cell->starts_paused) {
         cell_pause(cell, true, cell->now);
     }
     return true;
@@ -308,16 +326,20 @@ static bool
 on_datagram(Cell *cell, const Event *event)
 {
     Bytes *bytes = event->data;
+    const char *dropped = cell->up ? NULL : "node down";
 
     cell_scrap(cell, bytes);
-    if (!cell->up) {
+    if (RARE(cell->processes != CELL_PROCESSES_RUNNING)) {
+        dropped = cell_kernel_drops(cell, (Channel)event->b);
+    }
+    if (dropped != NULL) {
         Fact *fact = cell_fact(cell, FACT_DROP);
 
         fact->message = event->a;
         fact->link = link_datagram(event->flags);
         fact->channel = (Channel)event->b;
         fact->bytes = slice_bytes(bytes);
-        fact->text = "node down";
+        fact->text = dropped;
         return true;
     }
     cell->out->input.kind = INPUT_MESSAGE;
@@ -339,7 +361,7 @@ timer_due(Cell *cell, const Event *event)
     CellTimer *timer;
     Event again;
 
-    if (event->c != cell->incarnation || !cell->up) {
+    if (event->c != cell->boot || !cell->up) {
         return false;
     }
     g_assert(event->a < cell->timers->len);
@@ -352,8 +374,7 @@ timer_due(Cell *cell, const Event *event)
         return true;
     }
     if (timer->at != SIM_NEVER) {
-        again =
-            (Event){.kind = EVENT_TIMER, .a = event->a, .c = cell->incarnation};
+        again = (Event){.kind = EVENT_TIMER, .a = event->a, .c = cell->boot};
         timer->queued_at = timer->at;
         cell_emit(cell, cell->id, EVENT_CLASS_TIMER, timer->at, timer->seq, 0,
                   &again);
@@ -366,7 +387,7 @@ on_timer(Cell *cell, const Event *event)
 {
     CellTimer *timer;
 
-    if (event->c != cell->incarnation || !cell->up) {
+    if (event->c != cell->boot || !cell->up) {
         return false;
     }
     timer = &g_array_index(cell->timers, CellTimer, event->a);
@@ -409,6 +430,9 @@ cell_step(Cell *cell)
     cell->out->has_input = true;
     cell->busy_until = cell->now + cell->service_time;
     cell->busy_slowly = cell->slow_time > 0;
+    if (RARE(cell->processes != CELL_PROCESSES_RUNNING)) {
+        cell_kernel_count_input(cell);
+    }
     crash_box_event(cell->now, cell->input_count);
     if (cell->world->fatal_node == cell->id &&
         cell->world->fatal_input == cell->input_count) {
@@ -468,6 +492,7 @@ cell_damaged(Cell *cell, FaultKind kind)
 
     fact->fault_kind = kind;
     fact->text = fault_kind_name(kind);
+    cell->carrier->disk_damaged = true;
     /* Acknowledged data now reads as if it had never been written. A program
      * that starts with this disk would vote again, and lacks entries that
      * others count on. */

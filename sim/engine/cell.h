@@ -31,7 +31,7 @@ typedef enum EventKind {
     EVENT_END,
     /* events of a cell */
     EVENT_START,         /* a = incarnation */
-    EVENT_SYNCED,        /* a = disk operation, b = token, c = incarnation */
+    EVENT_SYNCED,        /* a = disk operation, b = token, c = boot */
     EVENT_READ,          /* likewise */
     EVENT_DATAGRAM,      /* a = message id, b = channel; data = Bytes */
     EVENT_CHUNK,         /* of a stream, see tcp.h; data = Chunk */
@@ -39,7 +39,7 @@ typedef enum EventKind {
     EVENT_STREAM_RESET,  /* a = link at the receiver, b = instance */
     EVENT_STREAM_DEAD,   /* a = link, b = instance, c = tries, data = peer */
     EVENT_STREAM_ROOM,   /* a = link, b = instance */
-    EVENT_TIMER,         /* a = slot, c = incarnation */
+    EVENT_TIMER,         /* a = slot, c = boot */
     EVENT_MEMORY,        /* a = budget */
     EVENT_CPU,           /* the CPU is free for the next input */
     EVENT_STREAM_WINDOW, /* a = link, b = instance, c = count << 1 | closed */
@@ -52,7 +52,16 @@ typedef enum EventKind {
     EVENT_CHILD,         /* a = token, c = incarnation: output or exit */
     EVENT_OBEYED,        /* a = timer id, b = time of the order (PROBE_FAULT) */
     EVENT_GONE,          /* see Record.client_gone */
+    EVENT_SIGNAL,        /* a fault has changed Cell.processes */
 } EventKind;
+
+/* The processes of a kernel (Carrier.has_kernel). */
+typedef enum CellProcesses {
+    CELL_PROCESSES_RUNNING, /* also for a host without a running kernel */
+    CELL_PROCESSES_PAUSED,
+    CELL_PROCESSES_DYING, /* killed; one may still wait for the disk */
+    CELL_PROCESSES_GONE,
+} CellProcesses;
 
 /* A timer of the program. If a deadline moves to an earlier time, another event
  * is queued. If it moves to a later time, the queued event is moved when it
@@ -162,16 +171,19 @@ typedef struct CellAhead CellAhead;
 typedef struct Cell {
     NodeId id;
     bool is_client;
-    bool up;      /* a program runs */
+    bool up;      /* a program or a kernel takes inputs; see cell_runs() */
     bool powered; /* the machine runs: false after a crash */
-    bool paused;
-    bool starts_paused; /* a pause began before the first start */
+    bool paused;  /* inputs wait */
+    bool starts_paused; /* a pause began before a start that is due */
+    bool start_waits;   /* until the killed processes are gone */
     bool failed;        /* the program crashed by itself: see `death` */
     bool wipe;          /* the disk is empty after the next crash */
     bool held_down;     /* a crash, kill or stop is in force: no start */
     bool stopping;      /* the program was asked to stop */
     bool condemned; /* its disk lost data unnoticeably: never start it again */
-    uint64_t memory_budget; /* sent after each start; 0: none */
+    CellProcesses processes;
+    uint64_t paused_datagrams; /* arrived in this CELL_PROCESSES_PAUSED */
+    uint64_t memory_budget;    /* sent after each start; 0: none */
     CellWorld *world;
     Carrier *carrier;
     CarrierDeath death;
@@ -189,7 +201,8 @@ typedef struct Cell {
     Clock clock;
     Disk *disk; /* NULL for clients */
     uint64_t incarnation;
-    SimTime started_at; /* when this incarnation began */
+    uint64_t boot;     /* the incarnation in which `up` became true */
+    SimTime booted_at; /* when `up` became true */
     uint64_t dice_key;
     uint64_t input_count;
 
@@ -222,6 +235,7 @@ typedef struct Cell {
     /* What faults have changed so far. world_account.c uses it to find out
      * which faults mattered. */
     uint64_t paused_count;  /* inputs that came during a pause */
+    uint64_t down_count;    /* inputs of a kernel whose program had ended */
     uint64_t slowed_count;  /* inputs that waited for a slowed one */
     uint64_t retimed_count; /* timers that fired at another true time */
     uint64_t told_count;    /* memory budgets and settings sent to it */
@@ -245,6 +259,13 @@ typedef struct Cell {
     CellOutput *out;  /* of the current event */
     CellAhead *ahead; /* NULL until it is used */
 } Cell;
+
+/* Returns true if the program has started and not ended. It may be paused. */
+static inline bool
+cell_runs(const Cell *cell)
+{
+    return cell->up && cell->processes < CELL_PROCESSES_DYING;
+}
 
 /* Makes a host. Takes @carrier. If @config is NULL, the configuration is
  * empty. */

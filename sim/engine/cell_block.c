@@ -47,7 +47,8 @@ cell_block_holds(Cell *cell, const Event *event)
         event->kind == EVENT_DATAGRAM || event->kind == EVENT_CHUNK ||
         event->kind == EVENT_STREAM_RESET || event->kind == EVENT_STREAM_ROOM;
 
-    if (!message || !cell->up || (cell->block & FACT_BLOCK_RECEIVE) == 0) {
+    if (!message || !cell_runs(cell) ||
+        (cell->block & FACT_BLOCK_RECEIVE) == 0) {
         return false;
     }
     cell->unread_count++;

@@ -120,7 +120,7 @@ emit(Cell *cell, const CellDiskOperation *operation, uint64_t seq)
     Event event = {.kind = operation->kind,
                    .a = operation->id,
                    .b = operation->token,
-                   .c = cell->incarnation};
+                   .c = cell->boot};
 
     cell_emit(cell, cell->id, EVENT_CLASS_DISK,
               cell_explored(cell, operation->due, seq), seq, 0, &event);
@@ -250,9 +250,9 @@ cell_disk_read(Cell *cell, const Event *event)
 static bool
 finish(Cell *cell, const Event *event, CellDiskOperation *operation)
 {
-    g_assert(event->c <= cell->incarnation);
+    g_assert(event->c <= cell->boot);
     g_assert(event->a < cell->next_disk_operation);
-    if (event->c != cell->incarnation || !cell->up) {
+    if (event->c != cell->boot || !cell->up) {
         return false;
     }
     for (unsigned i = 0; i < cell->operations->len; i++) {

@@ -172,6 +172,10 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
         tcp_pause(cell, effect->stream.link, effect->stream.paused);
         break;
     case EFFECT_HALT:
+        if (!cell_runs(cell)) {
+            cell_end_process(cell); /* FACT_CRASH has told of this end */
+            break;
+        }
         fact = cell_fact(cell, FACT_HALT);
         if (effect->part_count > 0) {
             Bytes *text = bytes_new(effect->parts[0].size + 1);
@@ -345,7 +349,7 @@ set_timer(Cell *cell, TimerId id, SimTime mono, uint64_t seq)
         timer->at = cell_explored(cell, timer->at, seq);
     }
     if (timer->at < timer->queued_at) {
-        Event event = {.kind = EVENT_TIMER, .a = slot, .c = cell->incarnation};
+        Event event = {.kind = EVENT_TIMER, .a = slot, .c = cell->boot};
 
         timer->queued_at = timer->at;
         cell_emit(cell, cell->id, EVENT_CLASS_TIMER, timer->at, seq, 0, &event);

@@ -46,15 +46,40 @@ cell_die(Cell *cell)
 void
 cell_end_process(Cell *cell)
 {
-    tcp_kill(cell);
-    cell_disk_abandon(cell);
-    cell_stop_program(cell);
-    if (cell->disk != NULL) {
-        disk_kill(cell->disk);
+    if (cell->carrier->has_kernel && !cell->failed) {
+        cell_kernel_on_halt(cell);
+    } else {
+        tcp_kill(cell);
+        cell_disk_abandon(cell);
+        cell_stop_program(cell);
+        if (cell->disk != NULL) {
+            disk_kill(cell->disk);
+        }
     }
-    if (cell->stopping && !cell->held_down && !cell->failed) {
+    if ((cell->stopping || cell->start_waits) && !cell->held_down &&
+        !cell->failed) {
         cell_restart(cell,
                      cell->now + 1); /* it stopped after the fault's end */
+    }
+}
+
+void
+cell_note_end(Cell *cell)
+{
+    cell_block_forget(cell);
+    if (!cell_runs(cell)) {
+        return;
+    }
+    cell->missed_at = SIM_NEVER;
+    for (unsigned i = 0; i < cell->timers->len; i++) {
+        cell->missed_at =
+            MIN(cell->missed_at, g_array_index(cell->timers, CellTimer, i).at);
+    }
+    if (cell->is_client && (cell->held_down || cell->stopping)) {
+        Event gone = {.kind = EVENT_GONE};
+
+        cell_emit(cell, cell->id, EVENT_CLASS_START, cell->now + 1,
+                  cell_seq(cell), 0, &gone);
     }
 }
 
@@ -66,24 +91,12 @@ cell_stop_program(Cell *cell)
 {
     Event *event;
 
-    if (cell->up) {
-        cell->missed_at = SIM_NEVER;
-        for (unsigned i = 0; i < cell->timers->len; i++) {
-            cell->missed_at = MIN(cell->missed_at,
-                                  g_array_index(cell->timers, CellTimer, i).at);
-        }
-    }
-    if (cell->up && cell->is_client && (cell->held_down || cell->stopping)) {
-        Event gone = {.kind = EVENT_GONE};
-
-        cell_emit(cell, cell->id, EVENT_CLASS_START, cell->now + 1,
-                  cell_seq(cell), 0, &gone);
-    }
+    cell_note_end(cell);
+    cell->processes = CELL_PROCESSES_RUNNING;
     cell->up = false;
     cell->paused = false;
     cell->busy_until = 0;
     cell_forget_answers(cell);
-    cell_block_forget(cell);
     while ((event = g_queue_pop_head(cell->inbox)) != NULL) {
         cell->undone_count +=
             event->kind == EVENT_DATAGRAM || event->kind == EVENT_CHUNK;
@@ -155,6 +168,10 @@ kill_process(Cell *cell, FactCrash how, const char *text)
 
     fact->text = text;
     fact->value = how;
+    if (cell->carrier->has_kernel) {
+        cell_kernel_signal(cell, CELL_PROCESSES_DYING);
+        return;
+    }
     cell_end_process(cell);
     cell->carrier->ops->kill(cell->carrier);
 }
@@ -165,7 +182,7 @@ cell_stop(Cell *cell, SimTime time)
     Event told = {.kind = EVENT_STOP, .c = cell->incarnation};
     Event late = {.kind = EVENT_STOP_LATE, .c = cell->incarnation};
 
-    if (!cell->up || cell->stopping) {
+    if (!cell_runs(cell) || cell->stopping) {
         return;
     }
     cell->stopping = true;
@@ -178,7 +195,7 @@ cell_stop(Cell *cell, SimTime time)
 bool
 cell_on_stop(Cell *cell, const Event *event)
 {
-    if (!cell->up || event->c != cell->incarnation) {
+    if (!cell_runs(cell) || event->c != cell->incarnation) {
         return false;
     }
     cell->out->input.kind = INPUT_STOP;
@@ -189,7 +206,7 @@ cell_on_stop(Cell *cell, const Event *event)
 void
 cell_on_late(Cell *cell, const Event *event)
 {
-    if (cell->up && event->c == cell->incarnation) {
+    if (cell_runs(cell) && event->c == cell->incarnation) {
         kill_process(cell, FACT_CRASH_LATE, "did not stop in time");
     }
 }
@@ -201,7 +218,7 @@ cell_configure(Cell *cell, char *config)
 
     g_free(cell->config);
     cell->config = config;
-    if (cell->up) {
+    if (cell_runs(cell)) {
         cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + 1,
                   cell_seq(cell), 0, &event);
     }
@@ -214,7 +231,7 @@ cell_on_config(Cell *cell, const Event *event)
 {
     Bytes *bytes;
 
-    if (!cell->up || event->c != cell->incarnation) {
+    if (!cell_runs(cell) || event->c != cell->incarnation) {
         return false;
     }
     bytes = bytes_copy(cell->config, strlen(cell->config));
@@ -229,7 +246,7 @@ cell_on_config(Cell *cell, const Event *event)
 bool
 cell_on_obeyed(Cell *cell, const Event *event)
 {
-    if (!cell->up || cell->started_at > event->b) {
+    if (!cell->up || cell->booted_at > event->b) {
         return false;
     }
     cell->out->input.kind = INPUT_TIMER;
@@ -251,12 +268,22 @@ cell_restart(Cell *cell, SimTime at)
 void
 cell_pause(Cell *cell, bool paused, SimTime at)
 {
-    cell->starts_paused = paused && cell->incarnation == 0;
-    if (!cell->up || cell->paused == paused) {
+    bool has_kernel = cell->carrier->has_kernel;
+    bool was_paused =
+        has_kernel ? cell->processes == CELL_PROCESSES_PAUSED : cell->paused;
+
+    cell->starts_paused =
+        paused && (cell->incarnation == 0 || cell->start_waits);
+    if (!cell_runs(cell) || was_paused == paused) {
+        return;
+    }
+    cell_fact(cell, paused ? FACT_PAUSE : FACT_RESUME);
+    if (has_kernel) {
+        cell_kernel_signal(cell, paused ? CELL_PROCESSES_PAUSED
+                                        : CELL_PROCESSES_RUNNING);
         return;
     }
     cell->paused = paused;
-    cell_fact(cell, paused ? FACT_PAUSE : FACT_RESUME);
     if (!paused && cell->inbox->length > 0 && !cell->cpu_queued) {
         Event wake = {.kind = EVENT_CPU};
 
@@ -279,7 +306,7 @@ cell_clock_changed(Cell *cell, SimTime at)
 {
     for (unsigned i = 0; i < cell->timers->len; i++) {
         CellTimer *timer = &g_array_index(cell->timers, CellTimer, i);
-        Event event = {.kind = EVENT_TIMER, .a = i, .c = cell->incarnation};
+        Event event = {.kind = EVENT_TIMER, .a = i, .c = cell->boot};
         SimTime before;
 
         if (timer->mono_at == SIM_NEVER) {

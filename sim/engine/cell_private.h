@@ -50,6 +50,18 @@ COLD void cell_nonsense(Cell *cell, const char *format, ...)
     G_GNUC_PRINTF(2, 3);
 COLD void cell_die(Cell *cell);
 void cell_end_process(Cell *cell);
+/* Call it just before the program ends, whether or not a kernel goes on. */
+void cell_note_end(Cell *cell);
+/* Kills, pauses or resumes the processes of a kernel. */
+void cell_kernel_signal(Cell *cell, CellProcesses processes);
+/* Handle EVENT_SIGNAL, and the HALT of a kernel that goes on. */
+COLD void cell_kernel_on_signal(Cell *cell);
+void cell_kernel_on_halt(Cell *cell);
+/* Accounts for the current input of a kernel whose processes do not run. */
+COLD void cell_kernel_count_input(Cell *cell);
+/* A datagram arrives at a kernel whose processes do not run. Returns the reason
+ * to drop it, or NULL. */
+COLD const char *cell_kernel_drops(Cell *cell, Channel channel);
 /* Handle the events of cell_stop() and cell_configure(). */
 bool cell_on_stop(Cell *cell, const Event *event);
 void cell_on_late(Cell *cell, const Event *event);

@@ -5,6 +5,7 @@ libsim_a_SOURCES += %D%/cell_block.c
 libsim_a_SOURCES += %D%/cell_child.c
 libsim_a_SOURCES += %D%/cell_disk.c
 libsim_a_SOURCES += %D%/cell_effects.c
+libsim_a_SOURCES += %D%/cell_kernel.c
 libsim_a_SOURCES += %D%/cell_life.c
 libsim_a_SOURCES += %D%/cell_link.c
 libsim_a_SOURCES += %D%/cell_output.c

@@ -303,12 +303,13 @@ world_account_stop(World *world, Active *active, NodeId id)
     }
 }
 
-/* Returns how many inputs the node has got, without those that only started it,
+/* Returns how many inputs the program has got, without those that only started it,
  * plus one. */
 static uint64_t
 work_of(const Cell *cell)
 {
-    return cell->input_count + 1 - MIN(cell->incarnation, cell->input_count);
+    return cell->input_count - cell->down_count + 1 -
+           MIN(cell->incarnation, cell->input_count);
 }
 
 /* A process that ends forgets all that is not on its disk. This matters as soon
@@ -326,8 +327,8 @@ was_missed(const World *world, const Active *active)
     }
     for (unsigned id = 1; id <= world->shared->host_count; id++) {
         const Cell *cell = world->shared->cells[id];
-        bool ended = !cell->up || !cell->stopping;
-        bool halted = !cell->up && !cell->held_down;
+        bool ended = !cell_runs(cell) || !cell->stopping;
+        bool halted = !cell_runs(cell) && !cell->held_down;
 
         if (active->work[id] > 0 &&
             (work_of(cell) > active->work[id] + told || halted ||
@@ -355,7 +356,7 @@ world_leader(const World *world)
     NodeId leader = 0;
 
     for (unsigned id = 1; id <= world->shared->scenario->node_count; id++) {
-        if (world->shared->cells[id]->up &&
+        if (cell_runs(world->shared->cells[id]) &&
             world->roles[id].role == PROBE_ROLE_LEADER &&
             (leader == 0 || leads_later(world, id, leader))) {
             leader = id;

@@ -22,7 +22,7 @@ world_apply_life(World *world, Active *active)
         if (!active->nodes[id]) {
             continue;
         }
-        if (cell->up && is_stop(active->fault->kind)) {
+        if (cell_runs(cell) && is_stop(active->fault->kind)) {
             world_account_stop(world, active, id);
         }
         switch (active->fault->kind) {
@@ -32,7 +32,7 @@ world_apply_life(World *world, Active *active)
             cell->held_down = true;
             if (active->fault->kind == FAULT_CRASH && cell->powered) {
                 cell_crash(cell);
-            } else if (cell->up) {
+            } else if (cell_runs(cell)) {
                 cell_kill(cell);
             }
             world->roles[id].role = 0;
@@ -79,7 +79,7 @@ world_apply_memory(World *world, Cell *cell)
     }
     cell->memory_budget =
         budget != UINT64_MAX ? budget : cell->group->memory_budget;
-    if (cell->up) {
+    if (cell_runs(cell)) {
         /* If the scenario has no budget, memory is unlimited again. */
         cell_memory(cell,
                     cell->memory_budget > 0 ? cell->memory_budget : budget,
@@ -123,7 +123,7 @@ world_apply_upgrade(World *world, const Active *active)
             continue; /* a later upgrade has replaced this one */
         }
         cell->carrier->program = program;
-        if (cell->up) {
+        if (cell_runs(cell)) {
             cell_stop(cell, (SimTime)active->fault->amount);
         } else if (cell->incarnation > 0) {
             cell_restart(cell, world->now + 1); /* unless it is held down */

@@ -86,7 +86,7 @@ world_core_heal(World *world, Active *heal)
 
         /* The node was down because of a fault that has ended, or because it
          * halted. */
-        if (heal->nodes[id] && !cell->up && !cell->held_down) {
+        if (heal->nodes[id] && !cell_runs(cell) && !cell->held_down) {
             heal->mattered = true;
             cell_restart(cell, world->now + 1);
         }

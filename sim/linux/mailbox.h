@@ -5,7 +5,11 @@
  * To the simulator, a machine with Linux programs is a step program: the
  * carrier puts an Input here, and the kernel answers with effects. They take
  * turns, so nothing needs a lock. All pointers in the mailbox point into it, as
- * the kernel sees it at MAILBOX_ADDRESS. */
+ * the kernel sees it at MAILBOX_ADDRESS.
+ *
+ * INPUT_START boots the kernel. A HALT says that no process is left, and the
+ * kernel goes on unless it has stated MAILBOX_PROBE_DEFEAT. An INPUT_CONFIG then
+ * runs the command again; its bytes replace Mailbox.settings. */
 #ifndef SEEDBED_MAILBOX_H
 #define SEEDBED_MAILBOX_H
 
@@ -19,6 +23,15 @@
 #define MAILBOX_THREADS_MAX   4096u
 #define MAILBOX_SETTINGS_SIZE ((size_t)4 << 20)
 #define MAILBOX_BYTES_SIZE    ((size_t)256 << 20)
+
+/* The ids of INPUT_TIMER. */
+enum {
+    MAILBOX_TIMER_ALARM,  /* the deadline of border_exchange() */
+    MAILBOX_TIMER_OBEYED, /* an ordered fault has taken effect */
+    MAILBOX_TIMER_KILL,   /* kill all processes, then HALT */
+    MAILBOX_TIMER_PAUSE,  /* run no thread until a resume, a kill or a HALT */
+    MAILBOX_TIMER_RESUME,
+};
 
 typedef enum MailboxTurn {
     MAILBOX_TURN_CARRIER = 1,

@@ -12,8 +12,9 @@
 struct LastSteps {
     unsigned node_count, host_count;
     LastStep *hosts; /* by id */
-    NodeId node;     /* that took the last step of a node; 0: none */
-    NodeId client;   /* that got the last input of a client; 0: none */
+    bool *down;    /* by id: only a kernel can take steps, without processes */
+    NodeId node;   /* that took the last step of a node; 0: none */
+    NodeId client; /* that got the last input of a client; 0: none */
     SimTime client_at;
     NodeId spinner; /* the host of the latest MAILBOX_PROBE_SPIN, if it spins */
 };
@@ -26,6 +27,7 @@ last_step_new(const TraceAbout *about)
     steps->node_count = about->node_count;
     steps->host_count = about->node_count + about->client_count;
     steps->hosts = g_new0(LastStep, steps->host_count + 1);
+    steps->down = g_new0(bool, steps->host_count + 1);
     return steps;
 }
 
@@ -47,6 +49,24 @@ see_probes(LastSteps *steps, NodeId id, const Effects *fx)
     return command;
 }
 
+/* Returns true if the program of host @id had ended before @record. */
+static bool
+see_life(LastSteps *steps, NodeId id, const Record *record)
+{
+    bool was_down = steps->down[id];
+
+    for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
+        const Fact *fact = &record->facts[i];
+
+        if (fact->kind == FACT_RESTART) {
+            was_down = steps->down[id] = false;
+        } else if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
+            steps->down[fact->node] = true;
+        }
+    }
+    return was_down;
+}
+
 void
 last_step_observe(LastSteps *steps, const Record *record)
 {
@@ -55,7 +75,8 @@ last_step_observe(LastSteps *steps, const Record *record)
     bool command;
 
     g_assert(id <= steps->host_count);
-    if (record->input == NULL && death == NULL) {
+    if (see_life(steps, id, record) ||
+        (record->input == NULL && death == NULL)) {
         return;
     }
     command = (record->input != NULL && see_probes(steps, id, record->fx)) ||
@@ -115,5 +136,6 @@ void
 last_step_free(LastSteps *steps)
 {
     g_free(steps->hosts);
+    g_free(steps->down);
     g_free(steps);
 }

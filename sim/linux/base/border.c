@@ -17,6 +17,7 @@ static SimTime timer = SIM_NEVER;
 static size_t bytes_used;
 static Stream dice;
 static uint64_t call_count, call_hash, call_count_told;
+static const char *settings = MAILBOX->settings;
 static bool ending;
 static bool has_spoken; /* in this step */
 void (*border_on_speaking)(void);
@@ -49,7 +50,7 @@ border_setting(const char *key, const char *previous)
 {
     size_t length = strlen(key);
     const char *at =
-        previous == NULL ? MAILBOX->settings : previous + strlen(previous) + 1;
+        previous == NULL ? settings : previous + strlen(previous) + 1;
 
     for (; *at != '\0'; at += strlen(at) + 1) {
         if (strncmp(at, key, length) == 0 && at[length] == '=') {
@@ -57,6 +58,19 @@ border_setting(const char *key, const char *previous)
         }
     }
     return NULL;
+}
+
+/* Callers may have kept values, so the old settings are not freed. */
+void
+border_replace_settings(Slice bytes)
+{
+    static size_t size;
+
+    assert(bytes.size >= 2 && bytes.data[bytes.size - 1] == '\0');
+    if (bytes.size != size || memcmp(settings, bytes.data, size) != 0) {
+        size = bytes.size;
+        settings = memcpy(base_alloc(size), bytes.data, size);
+    }
 }
 
 void *
@@ -170,7 +184,7 @@ border_start(void)
     wall_offset = input->wall + wall_ahead - input->now;
     dice = (Stream){dice_u64(&input->dice, 0), 0};
     bytes_used = 0;
-    if (input->kind == INPUT_TIMER && input->timer.id == 0) {
+    if (input->kind == INPUT_TIMER && input->timer.id == MAILBOX_TIMER_ALARM) {
         timer = SIM_NEVER;
     }
     return input;
@@ -217,17 +231,6 @@ border_exchange(SimTime deadline)
 }
 
 void
-border_halt(const char *reason)
-{
-    ending = true;
-    border_effect(EFFECT_HALT, reason, strlen(reason));
-    end_step();
-    for (;;) {
-        REAL(exit_group, 0);
-    }
-}
-
-void
 border_defeat(MailboxDefeat kind, uintptr_t address, const char *format, ...)
 {
     char text[1024];
@@ -240,5 +243,9 @@ border_defeat(MailboxDefeat kind, uintptr_t address, const char *format, ...)
     va_end(values);
     border_probe(MAILBOX_PROBE_DEFEAT, (uint64_t[]){kind, address}, 2, text,
                  length);
-    border_halt(text);
+    border_effect(EFFECT_HALT, text, length);
+    end_step();
+    for (;;) {
+        REAL(exit_group, 0);
+    }
 }

@@ -23,6 +23,8 @@ void border_random_fill(void *out, size_t size);
 /* Returns the value of the setting @key that follows the value @previous, or
  * the first if that is NULL. Returns NULL if there is no more. */
 const char *border_setting(const char *key, const char *previous);
+/* Copies new settings, which have the form of Mailbox.settings. */
+void border_replace_settings(Slice bytes);
 
 /* Adds an effect whose members are zero, for the caller to fill in. If @size is
  * not 0, it has one part of that size with a copy of @bytes. If @bytes is NULL,
@@ -57,8 +59,6 @@ void border_hash(int thread, long number, long result, uintptr_t address);
 /* Adds bytes that leave only as a probe. */
 void border_hash_bytes(const uint8_t *bytes, size_t size);
 
-/* Ends the node. */
-_Noreturn void border_halt(const char *reason);
 /* Ends the node and makes the verdict unknown. */
 PRINTF(3)
 _Noreturn void border_defeat(MailboxDefeat kind, uintptr_t address,

@@ -17,6 +17,7 @@
 Threads thread_all = TAILQ_HEAD_INITIALIZER(thread_all);
 Processes thread_processes = TAILQ_HEAD_INITIALIZER(thread_processes);
 Thread *thread_current;
+bool thread_paused;
 bool thread_has_wrfsbase;
 
 static TAILQ_HEAD(Alarms, ThreadAlarm) alarms = TAILQ_HEAD_INITIALIZER(alarms);
@@ -277,6 +278,9 @@ thread_wait(const void *key, SimTime deadline)
     self->deadline.owner = self;
     thread_alarm(&self->deadline, deadline);
     suspend();
+    if (thread_is_killed(self->process)) {
+        return THREAD_INTERRUPTED; /* bytes that woke it must stay unread */
+    }
     /* Another thread may have taken the signal. */
     return self->woken == THREAD_INTERRUPTED && !is_interrupted(self)
                ? THREAD_WOKEN
@@ -395,7 +399,7 @@ thread_schedule(Space *here, void (*prepare)(void),
             here = give_birth(here, prepare);
         } else if (thread_current == NULL) {
             SimTime next_alarm = ring_alarms();
-            Thread *next = choose();
+            Thread *next = thread_paused ? NULL : choose();
 
             if (next != NULL && border_may_go_on()) {
                 thread_current = next;

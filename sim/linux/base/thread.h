@@ -80,6 +80,7 @@ typedef struct Process {
     bool has_news;    /* the status has not been waited for */
     bool stopped;     /* by a signal */
     bool in_vfork;    /* its parent waits */
+    bool is_daemon;   /* it has taken the place of the node's shell */
     int exit_signal;  /* for its parent */
     int death_signal; /* for itself, when its parent ends */
     SimTime started_at, used;
@@ -155,6 +156,7 @@ typedef TAILQ_HEAD(Processes, Process) Processes;
 extern Threads thread_all;
 extern Processes thread_processes; /* also those that have ended */
 extern Thread *thread_current;     /* NULL during inputs and alarms */
+extern bool thread_paused; /* no thread runs, but inputs and alarms go on */
 
 /* Returns the process @id, which may have ended, or NULL. */
 Process *thread_find_process(int id);
@@ -183,6 +185,8 @@ void thread_signal(Process *process, Thread *thread, int number, int code,
                    int sender, long value);
 /* Returns the pending signals that @thread does not block. */
 Signals thread_deliverable(const Thread *thread);
+/* Returns true if SIGKILL is pending for @process. */
+bool thread_is_killed(const Process *process);
 /* Returns true if the signal would have no effect on @process. */
 bool thread_ignores(const Process *process, int number);
 /* Blocks the signals *@mask until the current call has ended, as ppoll() does.

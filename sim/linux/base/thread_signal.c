@@ -18,6 +18,12 @@ thread_ignores(const Process *process, int number)
            (handler == (uintptr_t)SIG_DFL && (HARMLESS & SIGNAL_BIT(number)));
 }
 
+bool
+thread_is_killed(const Process *process)
+{
+    return (process->pending.set & SIGNAL_BIT(SIGKILL)) != 0;
+}
+
 Signals
 thread_deliverable(const Thread *thread)
 {

@@ -99,6 +99,18 @@ content_restore(Inode *inode, uint64_t size)
     set_space(inode, size <= content_capacity(VOLUME_DISK) ? size : 0);
 }
 
+void
+content_forget(Inode *inode, uint64_t size)
+{
+    mapped_file_forget(inode);
+    if (inode->real >= 0) {
+        REAL(close, inode->real);
+    }
+    inode->real = -1;
+    inode->loaded = 0;
+    content_restore(inode, size);
+}
+
 long
 content_load(Inode *inode)
 {

@@ -14,6 +14,9 @@
 
 /* Notes that the disk has @size bytes for a new @inode. */
 void content_restore(Inode *inode, uint64_t size);
+/* Drops the cached bytes of a file that no process maps. Its next use fetches
+ * @size bytes from the disk. */
+void content_forget(Inode *inode, uint64_t size);
 /* Fetches them if that is still to do, and may wait for it. Keep a
  * reference. */
 long content_load(Inode *inode);

@@ -215,6 +215,31 @@ filesystem_stop(void)
     mapped_file_flush(NULL);
 }
 
+static void
+evict(Inode *inode)
+{
+    const char *empty = NULL;
+
+    if (inode->stored) {
+        do {
+            empty = border_setting("empty", empty);
+        } while (empty != NULL && base_number(empty) != inode->number);
+        content_forget(inode, empty != NULL ? 0 : inode->size);
+    }
+    for (unsigned i = 0; i < inode->entry_count; i++) {
+        evict(inode->entries[i].inode);
+    }
+}
+
+void
+filesystem_restart(void)
+{
+    assert(TAILQ_EMPTY(&thread_all));
+    if (border_setting("damaged", NULL) != NULL) {
+        evict(inode_root);
+    }
+}
+
 long
 filesystem_make_socket(const char *path)
 {

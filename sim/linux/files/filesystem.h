@@ -31,6 +31,10 @@ void filesystem_add_script(const char *path, const char *text);
 
 /* Call it when the command has ended, before the node halts. */
 void filesystem_stop(void);
+/* Call it before the command runs again. If the setting "damaged" is there, it
+ * empties the page cache, as Linux may at any time, so that programs meet the
+ * damage. Each setting "empty" names an inode that has no bytes on the disk. */
+void filesystem_restart(void);
 /* For named Unix sockets; @path is a text of the kernel. These return the
  * number of the socket's inode, which is never given to another, or the
  * negative errno value for bind() and for connect(). */

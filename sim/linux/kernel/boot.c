@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The start of the program seedbed-linux, which a carrier runs for each start
+/* The start of the program seedbed-linux, which a carrier runs for each boot
  * of a node. It clears its process for the node's programs, and confines it. */
 #include <elf.h>
 #include <sys/mman.h>
@@ -84,9 +84,11 @@ handle(const Input *input)
         break;
     case INPUT_TIMER:
         fault_order_input(input);
+        init_input(input);
         break;
     case INPUT_STOP:
-        init_stop();
+    case INPUT_CONFIG:
+        init_input(input);
         break;
     default:
         break;

@@ -9,7 +9,6 @@
 #define DEVICE         "/dev/seedbed-fault"
 #define ORDER_SIZE_MAX 4096u
 #define HANDLE         1u /* of all orders */
-#define TIMER_ID       1u /* the scheduler has 0 */
 
 /* Orders take effect in the order in which they were given. */
 static uint64_t ordered, obeyed;
@@ -26,8 +25,8 @@ order_write(File *file, UserBytes *from, off_t offset)
         return size == 0 ? 0 : -EMSGSIZE;
     }
     user_take(from, text, size);
-    border_probe(PROBE_FAULT, (uint64_t[]){0, HANDLE, 0, TIMER_ID}, 4, text,
-                 size - (text[size - 1] == '\n'));
+    border_probe(PROBE_FAULT, (uint64_t[]){0, HANDLE, 0, MAILBOX_TIMER_OBEYED},
+                 4, text, size - (text[size - 1] == '\n'));
     ordered = number;
     while (obeyed < number) {
         thread_wait_firmly(&obeyed);
@@ -73,7 +72,7 @@ void
 fault_order_input(const Input *input)
 {
     assert(input->kind == INPUT_TIMER);
-    if (input->timer.id == TIMER_ID) {
+    if (input->timer.id == MAILBOX_TIMER_OBEYED) {
         obeyed++;
         assert(obeyed <= ordered);
         thread_wake(&obeyed);

@@ -1,7 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The command has ended when its first process has. The others are then killed,
  * unless a server has put itself into the background. After that the command
- * runs again, or the node halts, or a client stays idle. */
+ * runs again, or the node halts, or a client stays idle. The kernel goes on in
+ * each case. */
 #include "sim/linux/kernel/init.h"
 
 #include <sys/wait.h>
@@ -14,7 +15,10 @@
 
 #define SHELL "/bin/sh"
 
-static int first_id; /* 0: it has ended */
+static void begin_again(ThreadAlarm *alarm);
+
+static ThreadAlarm restart = {.ring = begin_again};
+static int first_id; /* 0: the command has ended, or a fault has killed it */
 static int first_status;
 static bool stopping;
 static bool detached; /* the last process takes the place of the first */
@@ -61,7 +65,7 @@ begin(void)
     Process *process = life_begin(NULL);
 
     first_id = process->id;
-    detached = false;
+    detached = stopping = false;
     thread_new(process, process->id, run_first_thread);
     return life_new_space(process);
 }
@@ -69,7 +73,7 @@ begin(void)
 static void
 begin_again(ThreadAlarm *alarm)
 {
-    (void)alarm;
+    assert(!alarm->set && TAILQ_EMPTY(&thread_all));
     thread_fork_space(begin());
 }
 
@@ -86,23 +90,41 @@ signal_all(int number)
 }
 
 static void
+halt(const char *reason)
+{
+    thread_paused = false;
+    thread_alarm(&restart, SIM_NEVER);
+    border_effect(EFFECT_HALT, reason, strlen(reason));
+}
+
+static void
 on_all_ended(void)
 {
-    static ThreadAlarm restart = {.ring = begin_again};
     const char *delay = border_setting("restart", NULL);
     char reason[64];
 
     filesystem_stop();
     if (stopping) {
-        border_halt("stopped");
-    }
-    if (delay != NULL) {
+        halt("stopped");
+    } else if (delay != NULL) {
         thread_alarm(&restart, thread_after(base_number(delay)));
     } else if (border_setting("client", NULL) == NULL) {
         base_format(reason, sizeof reason, "its command ended %s %d",
                     WIFEXITED(first_status) ? "with status" : "by signal",
                     life_child_status(first_status));
-        border_halt(reason);
+        halt(reason);
+    }
+}
+
+/* The shell has left servers in the background, and they are the command now. */
+static void
+detach(void)
+{
+    Process *process;
+
+    detached = true;
+    TAILQ_FOREACH (process, &thread_processes, link) {
+        process->is_daemon = process->parent == NULL;
     }
 }
 
@@ -112,12 +134,12 @@ on_ended(const Process *process)
     bool last = TAILQ_EMPTY(&thread_all);
     bool serves = !stopping && border_setting("client", NULL) == NULL;
     /* Nobody else would see that a daemon has failed. */
-    bool failed = serves && first_id != 0 && process->parent == NULL &&
+    bool failed = serves && first_id != 0 && process->is_daemon &&
                   WIFEXITED(process->status) && process->status != 0;
     bool first = process->id == first_id || (detached && last) || failed;
 
     if (first && !last && serves && process->status == 0) {
-        detached = true;
+        detach();
         first = false;
     }
     border_probe(
@@ -148,12 +170,33 @@ init_start(void)
     return space;
 }
 
-void
-init_stop(void)
+/* Sends a signal to all processes, and halts when they have ended. */
+static void
+stop(int number)
 {
     stopping = true;
-    signal_all(SIGTERM);
+    signal_all(number);
     if (TAILQ_EMPTY(&thread_all)) {
         on_all_ended();
+    }
+}
+
+void
+init_input(const Input *input)
+{
+    if (input->kind == INPUT_STOP) {
+        stop(SIGTERM);
+    } else if (input->kind == INPUT_CONFIG) {
+        border_replace_settings(input->config.bytes);
+        filesystem_restart();
+        begin_again(&restart);
+    } else if (input->timer.id == MAILBOX_TIMER_KILL) {
+        first_id = 0;
+        detached = thread_paused = false;
+        stop(SIGKILL);
+    } else if (input->timer.id == MAILBOX_TIMER_PAUSE) {
+        thread_paused = true;
+    } else if (input->timer.id == MAILBOX_TIMER_RESUME) {
+        thread_paused = false;
     }
 }

@@ -7,7 +7,8 @@
 
 /* Starts the command in the real process that has booted. Returns its space. */
 Space *init_start(void);
-/* Asks all processes to end, and halts when they have. */
-void init_stop(void);
+/* Handles INPUT_STOP, INPUT_CONFIG and INPUT_TIMER, which stop, restart, kill
+ * and pause the command (mailbox.h). */
+void init_input(const Input *input);
 
 #endif

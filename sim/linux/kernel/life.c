@@ -209,6 +209,7 @@ abandon_children(const Process *parent)
             continue;
         }
         one->parent = NULL;
+        one->is_daemon = parent->is_daemon;
         if (one->space == NULL) {
             life_reap(one);
         } else if (one->death_signal != 0) {

@@ -63,6 +63,9 @@ sys_clone(uint64_t flags, char *stack, int *parent_id, int *child_id,
         (kind & ~(uint64_t)(CLONE_VM | CLONE_VFORK)) != 0) {
         user_unsupported("clone() with the flags 0x%lx", flags);
     }
+    if (thread_is_killed(self->process)) {
+        return -EINTR; /* a child would escape the fault kill */
+    }
     process = kind == AS_THREAD ? self->process : new_process(flags);
     id = kind == AS_THREAD ? life_new_id() : process->id;
     thread = thread_new(

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Shared memory of System V. A segment is a memory file without a name, so it
- * lasts until the node ends. */
+ * lasts until a power loss. */
 #include "sim/linux/base/calls.h"
 
 #include <sys/mman.h>

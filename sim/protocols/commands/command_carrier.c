@@ -22,29 +22,37 @@ typedef struct CommandCarrier {
     const Scenario *scenario;
     const ScenarioCommand *command;
     bool traces_calls;
-    Carrier *kernel; /* NULL if it could not be made again */
-    char **settings; /* of `kernel` */
+    Carrier *kernel;  /* NULL if it could not be made again */
+    char **settings;  /* of `kernel` */
+    GString *restart; /* the settings of a start without a boot, or empty */
     CommandLog *log;
     CommandHistory *history; /* NULL for a node */
     bool stopping;           /* this incarnation got INPUT_STOP */
+    bool killed;             /* this incarnation got MAILBOX_TIMER_KILL */
     bool finished;           /* the command of a client has ended for good */
-    bool empty;              /* this incarnation runs no kernel */
     uint64_t received;       /* messages of Maelstrom */
     GString *line;           /* of the last one */
 } CommandCarrier;
 
-/* Makes a new carrier of the kernel if an upgrade has changed the command, or
- * the fault config has changed the variables to @config. */
-static bool
-prepare_kernel(CommandCarrier *host, const char *config, GError **error)
+/* An upgrade changes the command, and the fault config changes the variables to
+ * @config. The caller frees the result. */
+static char **
+current_settings(const CommandCarrier *host, const char *config)
 {
     const char *version =
         host->base.program != NULL
             ? scenario_command_find(host->command->versions, host->base.program)
             : NULL;
-    g_auto(GStrv) settings =
-        command_settings_new(host->scenario, host->base.node,
-                             version ?: host->command->text, config);
+
+    return command_settings_new(host->scenario, host->base.node,
+                                version ?: host->command->text, config);
+}
+
+/* Makes a new carrier of the kernel if the settings have changed. */
+static bool
+prepare_kernel(CommandCarrier *host, const char *config, GError **error)
+{
+    g_auto(GStrv) settings = current_settings(host, config);
 
     if (host->kernel != NULL &&
         g_strv_equal((const char *const *)settings,
@@ -63,20 +71,57 @@ prepare_kernel(CommandCarrier *host, const char *config, GError **error)
     return host->kernel != NULL;
 }
 
+static void
+prepare_restart(CommandCarrier *host, const char *config)
+{
+    g_auto(GStrv) settings = current_settings(host, config);
+
+    for (char **at = settings; *at != NULL; at++) {
+        g_string_append_c(g_string_append(host->restart, *at), '\0');
+    }
+}
+
+/* Returns the input that stands for @start in a kernel that still runs. */
+static Input
+restart_input(CommandCarrier *host, const Input *start)
+{
+    Input input = *start;
+
+    if (host->base.disk_damaged) {
+        g_string_append_printf(host->restart, "damaged=1%c", '\0');
+        for (unsigned i = 0; i < start->start.file_count; i++) {
+            if (start->start.files[i].size == 0) {
+                g_string_append_printf(host->restart, "empty=%s%c",
+                                       start->start.files[i].name, '\0');
+            }
+        }
+    }
+    input.kind = INPUT_CONFIG;
+    input.config.bytes = slice_of(host->restart->str, host->restart->len + 1);
+    return input;
+}
+
 static bool
 start(Carrier *carrier, const NodeSetup *setup, GError **error)
 {
     CommandCarrier *host = (CommandCarrier *)carrier;
 
-    host->stopping = false;
-    host->empty = host->finished;
+    host->stopping = host->killed = false;
+    g_string_truncate(host->restart, 0);
     if (host->history != NULL) {
         command_history_end(host->history,
                             NULL); /* the engine has ended them */
     }
-    return host->empty ||
-           (prepare_kernel(host, setup->config, error) &&
-            host->kernel->ops->start(host->kernel, setup, error));
+    if (host->finished) {
+        return true;
+    }
+    if (carrier->has_kernel) {
+        prepare_restart(host, setup->config);
+        return true;
+    }
+    carrier->has_kernel = prepare_kernel(host, setup->config, error) &&
+                          host->kernel->ops->start(host->kernel, setup, error);
+    return carrier->has_kernel;
 }
 
 /* A line that is no operation or message becomes PROBE_PRINTED. */
@@ -121,6 +166,25 @@ on_end(CommandCarrier *host, Effects *fx)
     }
 }
 
+/* Killed processes leave half lines, which are no messages, operations or roles.
+ * The checks have judged them as open lines. */
+static void
+drop_output(Effects *fx)
+{
+    unsigned kept = 0;
+
+    for (unsigned i = 0; i < fx->count; i++) {
+        const Effect *effect = &fx->items[i];
+
+        if (effect->kind != EFFECT_PROBE ||
+            (effect->probe.id != MAILBOX_PROBE_OUTPUT &&
+             effect->probe.id != MAILBOX_PROBE_OPEN_LINE)) {
+            fx->items[kept++] = *effect;
+        }
+    }
+    fx->count = kept;
+}
+
 static void
 translate(CommandCarrier *host, Effects *fx)
 {
@@ -143,6 +207,8 @@ translate(CommandCarrier *host, Effects *fx)
         } else if (effect->probe.id == MAILBOX_PROBE_EXIT &&
                    effect->probe.values[COMMANDS_EXIT_FIRST] != 0) {
             on_end(host, fx);
+        } else if (effect->probe.id == MAILBOX_PROBE_DEFEAT) {
+            host->base.has_kernel = false;
         }
     }
 }
@@ -152,30 +218,38 @@ step(Carrier *carrier, const Input *input, G_GNUC_UNUSED unsigned count,
      Effects *fx, unsigned *done, CarrierDeath *death)
 {
     CommandCarrier *host = (CommandCarrier *)carrier;
-    Input line;
+    Input given = *input;
 
     host->stopping |= input->kind == INPUT_STOP;
-    if (host->empty && host->stopping) {
+    host->killed |=
+        input->kind == INPUT_TIMER && input->timer.id == MAILBOX_TIMER_KILL;
+    if (!carrier->has_kernel && host->stopping) {
         effects_halt(fx, "stopped");
     }
-    if (host->empty || input->kind == INPUT_CONFIG ||
-        input->kind == INPUT_MEMORY) {
+    if (!carrier->has_kernel || input->kind == INPUT_CONFIG ||
+        input->kind == INPUT_MEMORY ||
+        (input->kind == INPUT_START && host->finished)) {
         return 1;
     }
     if (maelstrom_wire_brings(input)) {
         maelstrom_message_line(host->line, input->message.bytes,
                                ++host->received * host->scenario->node_count +
                                    carrier->node);
-        line = *input;
-        line.message.bytes = slice_of(host->line->str, host->line->len);
-        input = &line;
+        given.message.bytes = slice_of(host->line->str, host->line->len);
+    } else if (input->kind == INPUT_START && host->restart->len > 0) {
+        given = restart_input(host, input);
     }
     host->kernel->disk_full = carrier->disk_full;
-    if (host->kernel->ops->step(host->kernel, input, 1, fx, done, death) == 0) {
+    if (host->kernel->ops->step(host->kernel, &given, 1, fx, done, death) ==
+        0) {
         return 0;
     }
     if (input->kind == INPUT_START) {
+        carrier->disk_damaged = false;
         command_log_start(host->log, fx);
+    }
+    if (host->killed) {
+        drop_output(fx);
     }
     translate(host, fx);
     return 1;
@@ -186,6 +260,7 @@ kill_host(Carrier *carrier)
 {
     Carrier *kernel = ((CommandCarrier *)carrier)->kernel;
 
+    carrier->has_kernel = false;
     if (kernel != NULL) {
         kernel->ops->kill(kernel);
     }
@@ -201,6 +276,7 @@ free_host(Carrier *carrier)
     }
     g_strfreev(host->settings);
     g_string_free(host->line, TRUE);
+    g_string_free(host->restart, TRUE);
     command_log_free(host->log);
     g_clear_pointer(&host->history, command_history_free);
     g_free(host);
@@ -297,6 +373,7 @@ command_carrier_new(const CarrierConfig *config, const Scenario *scenario,
                              .command = command,
                              .traces_calls = traces_calls,
                              .line = g_string_new(NULL),
+                             .restart = g_string_new(NULL),
                              .log = command_log_new(command, id),
                              .history = id > scenario->node_count
                                             ? command_history_new(scenario, id)

@@ -2,6 +2,7 @@
 SHELL_TESTS += %D%/test_fidelity.sh
 SHELL_TESTS += %D%/test_files.sh
 SHELL_TESTS += %D%/test_loops.sh
+SHELL_TESTS += %D%/test_kill.sh
 SHELL_TESTS += %D%/test_maelstrom.sh
 SHELL_TESTS += %D%/test_network.sh
 SHELL_TESTS += %D%/test_power_loss.sh

@@ -66,10 +66,14 @@ node 1 'printf "panic: x" >&2; echo; sleep 9' \
 says '^  panic at 0\.5.*: panic: x$'
 node 0 'printf bad; sleep 0.1; echo ge; sleep 9' --set $bad --set nodes.log.ignore=badge
 
-# Any daemon can fail, but its children are its own business.
+# Any daemon can fail, but its children and orphans are its own business.
 node 1 'sleep 100 & (sleep 1; exit 3) &'
 says '^  node-exit at 1\..*status 3$'
-node 1 '( (sleep 1; exit 3) &); sleep 100'
+node 1 '(sleep 0.5; (sleep 1; exit 3) &) & sleep 100 &'
+node 0 '( (sleep 1; exit 3) &); sleep 2; echo alive; sleep 100'
+printed alive
+node 0 '(sleep 1; ( (sleep 1; exit 3) &); sleep 2; echo alive; sleep 100) &'
+printed alive
 node 0 '(sleep 1; sh -c "exit 3"; sleep 100) & sleep 2 &'
 
 node 0 'sleep 1; echo up; sleep 9' --set 'nodes.log.ready=^up$'

@@ -44,7 +44,7 @@ printed_times 0 'allowed|undeclared'
     fail "the host's files have changed"
 
 # Initial files are there at once, and only on an empty disk. All kinds of
-# entries outlast a kill, a power loss and a halt. /tmp does not.
+# entries outlast a kill, a power loss and a halt. /tmp outlasts no power loss.
 mkdir -p tree/deep
 echo copied >tree/deep/file
 ln -s deep/file tree/link
@@ -80,7 +80,8 @@ faults:
 END
     run 0
     printed_times 2 'found n1copied$'
-    printed_times 2 'found copied more$'
+    printed_times 1 'found copied more lost$'
+    printed_times 1 'found copied more$'
     printed_times 4 "state .* $(cksum <tree/large) 1234 "
     [ "$(sed -n 's/.*| state//p' run/output.txt | sort -u | wc -l)" -eq 1 ] ||
         fail "$model: the files differ after a restart: $(cat run/output.txt)"
@@ -89,7 +90,7 @@ done
 run 2 --set disk.size=1MiB
 grep -q 'disk.size is too small' stdout || fail "$(cat stdout)"
 
-# After random changes, a kill leaves the same tree, and a power loss some tree.
+# After random changes, a power loss leaves some tree, and the same after a sync.
 compile "$srcdir/tests/sim/linux/programs/shuffle.c" shuffle
 for model in ext4 strict; do
     cat >s.yaml <<END
@@ -102,19 +103,20 @@ nodes:
         echo \$1 \$(find . -printf '%p %y %m %n %s %l\\n' |
             sort | cksum) \$(find . -type f | sort | xargs -r cat | cksum)
     }
-    cd /data; show found; ~/shuffle \$NODE\$(date +%s) >/dev/null; show left; sleep 9
+    cd /data; show found; ~/shuffle \$NODE\$(date +%s) >/dev/null; show left
+    [ -e ~/synced ] || { touch ~/synced; sync; }; sleep 9
   share: [shuffle]
 faults:
   budget: none
   timed:
-    - {at: 2 s, kind: kill, nodes: all, for: 1 ms}
+    - {at: 2 s, kind: crash, nodes: all, for: 1 ms}
     - {at: 4 s, kind: crash, nodes: all, for: 1 ms}
     - {at: 4010 ms, kind: crash, nodes: all, for: 1 s}
 END
     run 0
     [ "$(sed -n 's/.* \(node [0-9]* |\) \(left\|found\)/\1/p' run/output.txt |
         sort -s -k2,2n | awk '++n[$2] == 2 || n[$2] == 3' | uniq -u)" = '' ] ||
-        fail "$model: a kill has changed files: $(cat run/output.txt)"
+        fail "$model: synced files have changed: $(cat run/output.txt)"
     printed '5\.[0-9]*\] node 1 \| left'
 done
 

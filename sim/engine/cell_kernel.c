@@ -1,0 +1,80 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A host with Linux programs, whose kernel outlives its processes. The kernel
+ * keeps its timers, streams and disk operations, and takes inputs while the
+ * program is paused or gone. */
+#include "sim/engine/cell_private.h"
+
+#include "nodes/ports.h"
+#include "sim/linux/mailbox.h"
+
+/* All other inputs wait for the signal, so that the program takes no step after
+ * the fault. */
+void
+cell_kernel_signal(Cell *cell, CellProcesses processes)
+{
+    Event event = {.kind = EVENT_SIGNAL};
+
+    g_assert(cell_runs(cell) && cell->carrier->has_kernel);
+    g_assert(processes != CELL_PROCESSES_GONE);
+    if (processes == CELL_PROCESSES_DYING) {
+        cell_note_end(cell);
+    }
+    cell->processes = processes;
+    cell->paused = true;
+    cell->paused_datagrams = 0;
+    cell_emit(cell, cell->id, EVENT_CLASS_WORLD, cell->now + 1, cell_seq(cell),
+              0, &event);
+}
+
+void
+cell_kernel_on_signal(Cell *cell)
+{
+    static const TimerId ids[] = {[CELL_PROCESSES_RUNNING] =
+                                      MAILBOX_TIMER_RESUME,
+                                  [CELL_PROCESSES_PAUSED] = MAILBOX_TIMER_PAUSE,
+                                  [CELL_PROCESSES_DYING] = MAILBOX_TIMER_KILL};
+
+    if (!cell->paused) {
+        return; /* another event has told the kernel, or the power is lost */
+    }
+    g_assert(cell->processes < G_N_ELEMENTS(ids));
+    cell->paused = false;
+    cell->out->input.kind = INPUT_TIMER;
+    cell->out->input.timer.id = ids[cell->processes];
+    cell_step(cell);
+    cell_wake(cell);
+}
+
+void
+cell_kernel_on_halt(Cell *cell)
+{
+    g_assert(cell->up && !cell->paused);
+    cell_note_end(cell);
+    cell->processes = CELL_PROCESSES_GONE;
+    cell_wake(cell);
+}
+
+void
+cell_kernel_count_input(Cell *cell)
+{
+    InputKind kind = cell->out->input.kind;
+
+    g_assert(cell->processes != CELL_PROCESSES_RUNNING);
+    cell->busy_until = cell->now; /* service_time is that of the program */
+    if (cell->processes == CELL_PROCESSES_PAUSED) {
+        cell->paused_count += cell->out->event.kind != EVENT_SIGNAL;
+    } else {
+        cell->down_count++;
+        cell->undone_count += kind == INPUT_MESSAGE || kind == INPUT_LINK;
+    }
+}
+
+const char *
+cell_kernel_drops(Cell *cell, Channel channel)
+{
+    g_assert(cell->processes != CELL_PROCESSES_RUNNING);
+    if (cell->processes == CELL_PROCESSES_PAUSED) {
+        return cell->paused_datagrams++ < cell->inbox_max ? NULL : "inbox full";
+    }
+    return channel == CHANNEL_UDP ? NULL : "node down";
+}
