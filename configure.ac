@@ -167,9 +167,11 @@ AC_CHECK_HEADER([libdeflate.h],[],[missing="$missing libdeflate-dev"])
 AC_CHECK_LIB([deflate],[libdeflate_crc32],[DEFLATE_LIBS=-ldeflate],[missing="$missing libdeflate-dev"])
 AC_SUBST([DEFLATE_CFLAGS])
 AC_SUBST([DEFLATE_LIBS])
-dnl Debian has no pkg-config files for these two.
+dnl Debian has no pkg-config files for these three.
 AC_CHECK_HEADER([http_parser.h],[],[missing="$missing libhttp-parser-dev"])
 AC_CHECK_HEADER([wslay/wslay.h],[],[missing="$missing libwslay-dev"])
+AC_CHECK_DECL([ZydisDecoderDecodeInstruction],[],
+  [missing="$missing libzydis-dev"],[#include <Zydis/Zydis.h>])
 AC_PATH_PROG([PROTOC],[protoc])
 AS_IF([test -z "$PROTOC"],[missing="$missing protobuf-compiler"])
 AC_PATH_PROG([PROTOC_GEN_C],[protoc-gen-c])

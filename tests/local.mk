@@ -12,7 +12,7 @@ LIBS_PROTO = libproto.a $(PROTOBUFC_LIBS) $(XXHASH_LIBS) $(DEFLATE_LIBS) \
 LIBS_NODES = libnodes.a $(LUA_LIBS) $(WEB_LIBS) -lm $(LIBS_PROTO)
 LIBS_NETMODEL = libnetmodel.a $(LIBS_NODES)
 LIBS_SIM = $(filter %companion_table.o,$(libsim_a_OBJECTS)) \
-	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) \
+	libsim.a $(LIBS_NETMODEL) $(JSON_LIBS) $(YAML_LIBS) $(ZSTD_LIBS) -lZydis \
 	$(SQLITE_LIBS) -lpthread -lm
 
 # What unit tests are compiled and linked with.

@@ -18,6 +18,7 @@
 #include "sim/carriers/core_file.h"
 #include "sim/carriers/debugger.h"
 #include "sim/carriers/input_log.h"
+#include "sim/carriers/scan_cache.h"
 #include "sim/linux/mailbox.h"
 #include "sim/util/build_id.h"
 
@@ -343,6 +344,9 @@ look(Machine *self, uint32_t request, const char *core_folder)
         core_file_name_place(pid, view);
     } else if (request == MAILBOX_REQUEST_CORE && core_folder != NULL) {
         core_file_write(pid, view, core_folder);
+    } else if (request == MAILBOX_REQUEST_SCAN) {
+        scan_cache_answer(self->mailbox->scan.real_process ?: self->group,
+                          &self->mailbox->scan);
     }
 }
 

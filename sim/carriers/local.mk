@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/carrier.c %D%/carrier.h
 libsim_a_SOURCES += %D%/cluster_inline.c
 libsim_a_SOURCES += %D%/cluster_linux.c %D%/cluster_linux.h
 libsim_a_SOURCES += %D%/cluster_process.c
+libsim_a_SOURCES += %D%/code_scan.c %D%/code_scan.h
 libsim_a_SOURCES += %D%/core_file.c %D%/core_file.h
 libsim_a_SOURCES += %D%/crash_box.c %D%/crash_box.h
 libsim_a_SOURCES += %D%/debugger.c %D%/debugger.h
@@ -12,6 +13,7 @@ libsim_a_SOURCES += %D%/mutant.c %D%/mutant.h
 libsim_a_SOURCES += %D%/mutation_target.c %D%/mutation_target.h
 libsim_a_SOURCES += %D%/placement.c %D%/placement.h
 libsim_a_SOURCES += %D%/process.c %D%/process.h
+libsim_a_SOURCES += %D%/scan_cache.c %D%/scan_cache.h
 
 # They deal with the real machine.
 HOST_FILES += %D%/cluster_linux
@@ -23,5 +25,6 @@ HOST_FILES += %D%/diversion
 HOST_FILES += %D%/input_log
 HOST_FILES += %D%/placement
 HOST_FILES += %D%/process
+HOST_FILES += %D%/scan_cache
 
 EXTRA_DIST += %D%/README.md

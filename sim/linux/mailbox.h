@@ -45,6 +45,7 @@ typedef enum MailboxRequest {
     MAILBOX_REQUEST_REWIND = 1,
     MAILBOX_REQUEST_PLACE, /* fill in MailboxView.place */
     MAILBOX_REQUEST_CORE,  /* write a core file of the MailboxView */
+    MAILBOX_REQUEST_SCAN,  /* fill in the result of the MailboxScan */
 } MailboxRequest;
 
 /* A yield point that the kernel sets after a rewind. */
@@ -70,6 +71,26 @@ typedef struct MailboxView {
     MailboxThread threads[MAILBOX_THREADS_MAX];
 } MailboxView;
 
+/* A byte to disarm (opcode.h). */
+typedef struct MailboxSite {
+    uint64_t offset;
+    uint64_t proven; /* 0: the byte may also be data */
+} MailboxSite;
+
+#define MAILBOX_SCAN_MARGIN 256u
+
+/* A search for sites, in a file or in a page with its margins. */
+typedef struct MailboxScan {
+    int real_process; /* as in MailboxView */
+    int descriptor;   /* of the file; -1: scan `memory` */
+    uint8_t memory[4096 + 2 * MAILBOX_SCAN_MARGIN];
+    size_t entry;   /* the offset of an instruction in `memory` */
+    bool generated; /* the program can write to the page */
+    bool failed;    /* the file cannot be scanned */
+    unsigned site_count;
+    MailboxSite sites[65536];
+} MailboxScan;
+
 typedef struct Mailbox {
     uint32_t turn;  /* a MailboxTurn, and a futex */
     uint32_t ended; /* real processes that the carrier has to reap */
@@ -86,6 +107,7 @@ typedef struct Mailbox {
     unsigned mark_count;
     MailboxMark marks[MAILBOX_MARKS_MAX]; /* in order; they outlast a rewind */
     MailboxView view;
+    MailboxScan scan;
     /* Texts "key=value", each with a NUL, and then an empty one. A key may
      * occur several times. See border_setting(). */
     char settings[MAILBOX_SETTINGS_SIZE];
@@ -119,6 +141,8 @@ enum {
      * the step. The machine may stop before the line ends. The simulator
      * adds the result of command_log_failure(). */
     MAILBOX_PROBE_OPEN_LINE,
+    /* a program, and why it may see the real CPU */
+    MAILBOX_PROBE_LEAK,
 };
 
 /* Where a program has printed a line. The first three are descriptors. */

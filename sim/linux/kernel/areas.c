@@ -75,6 +75,10 @@ areas_copy(const Areas *areas)
         *copy = *areas;
         copy->mapped = memcpy(base_alloc(areas->count * sizeof(Area)),
                               areas->mapped, areas->count * sizeof(Area));
+        for (AreasSet set = 0; set < AREAS_SETS; set++) {
+            copy->sets[set] =
+                areas->sets[set] != NULL ? areas_copy(areas->sets[set]) : NULL;
+        }
         LIST_INIT(&copy->attachments);
         LIST_FOREACH (one, &areas->attachments, link) {
             last = add_attachment(copy, last, one);
@@ -87,6 +91,11 @@ void
 areas_free(Areas *areas, Process *process)
 {
     detach(areas, 0, BASE_KERNEL, process);
+    for (AreasSet set = 0; set < AREAS_SETS; set++) {
+        if (areas->sets[set] != NULL) {
+            areas_free(areas->sets[set], process);
+        }
+    }
     base_free(areas->mapped);
     base_free(areas);
 }
@@ -101,6 +110,9 @@ areas_mark(Areas *areas, uintptr_t start, size_t size, bool mapped)
 
     assert(size > 0 && (start | size) % BASE_PAGE == 0 && end <= BASE_KERNEL);
     detach(areas, start, end, thread_current->process);
+    for (AreasSet set = 0; set < AREAS_SETS; set++) {
+        areas_change_set(areas, set, start, size, false);
+    }
     while (first < areas->count && areas->mapped[first].end < start) {
         first++;
     }
@@ -136,6 +148,23 @@ areas_are_free(const Areas *areas, uintptr_t start, size_t size)
         }
     }
     return start < BASE_KERNEL && size <= BASE_KERNEL - start;
+}
+
+void
+areas_change_set(Areas *areas, AreasSet set, uintptr_t start, size_t size,
+                 bool member)
+{
+    if (member || areas_meet_set(areas, set, start, size)) {
+        areas->sets[set] = areas->sets[set] ?: areas_copy(NULL);
+        areas_mark(areas->sets[set], start, size, member);
+    }
+}
+
+bool
+areas_meet_set(const Areas *areas, AreasSet set, uintptr_t start, size_t size)
+{
+    return areas->sets[set] != NULL && start < BASE_KERNEL &&
+           !areas_are_free(areas->sets[set], start, size);
 }
 
 uintptr_t

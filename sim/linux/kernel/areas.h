@@ -35,6 +35,14 @@ typedef struct AreasAttachment {
     LIST_ENTRY(AreasAttachment) link;
 } AreasAttachment;
 
+/* Sets of mapped pages, for code_watch.h. A new mapping is in none of them. */
+typedef enum AreasSet {
+    AREAS_WATCHED,  /* the program takes them for executable */
+    AREAS_WRITABLE, /* watched, and the program also takes them for writable */
+    AREAS_SHARED,
+    AREAS_SETS,
+} AreasSet;
+
 typedef struct Areas {
     uintptr_t heap_start, heap_end; /* of brk() */
     uintptr_t first_stack_pointer;
@@ -43,6 +51,8 @@ typedef struct Areas {
     size_t count;
     Area *mapped;                             /* in order; no two touch */
     LIST_HEAD(, AreasAttachment) attachments; /* the latest is first */
+    struct Areas *sets[AREAS_SETS];           /* NULL: empty */
+    uint16_t watch_costs[1024]; /* by the low bits of the page number */
 } Areas;
 
 /* Returns a copy of @areas, or none if it is NULL. */
@@ -56,6 +66,11 @@ void areas_mark(Areas *areas, uintptr_t start, size_t size, bool mapped);
 void areas_attach(Areas *areas, uintptr_t start, size_t size, File *file);
 bool areas_are_attached(const Areas *areas, uintptr_t start, size_t size);
 bool areas_are_free(const Areas *areas, uintptr_t start, size_t size);
+void areas_change_set(Areas *areas, AreasSet set, uintptr_t start, size_t size,
+                      bool member);
+/* Returns true if any page of the range is in @set. */
+bool areas_meet_set(const Areas *areas, AreasSet set, uintptr_t start,
+                    size_t size);
 /* Returns the highest free place for @size bytes, or 0. */
 uintptr_t areas_place(const Areas *areas, size_t size);
 

@@ -9,11 +9,31 @@
 /* The features in EDX of leaf 1: all that every x86-64 has. */
 #define CPU_MODEL_BASICS 0x078bfbffu
 
-/* Makes cpuid and rdtsc fault from now on, as far as the real CPU can. */
+/* Offsets in the area of XSAVE: the low halves of the vector registers, the set
+ * of parts that are in use, and the high halves. */
+#define CPU_MODEL_XMM   160u
+#define CPU_MODEL_PARTS 512u
+#define CPU_MODEL_YMM   576u
+
+/* The ways in which a program may still see the real CPU. */
+typedef enum CpuModelLeak {
+    CPU_MODEL_LEAK_FEATURES,
+    CPU_MODEL_LEAK_AVX512,
+    CPU_MODEL_LEAK_X87,
+    CPU_MODEL_LEAK_SHARED,
+    CPU_MODEL_LEAK_UNWATCHED,
+} CpuModelLeak;
+
+/* Makes rdtsc fault from now on. */
 void cpu_model_start(void);
-/* If the current thread has faulted at such an instruction, carries it out and
- * returns true. */
-bool cpu_model_emulate(void);
+/* States MAILBOX_PROBE_LEAK for the current process, once for each @leak. */
+void cpu_model_leak(CpuModelLeak leak);
+/* Carries out cpuid. */
+void cpu_model_identify(greg_t *general);
+/* Gives the saved vector registers the same bytes on every real CPU. */
+void cpu_model_normalise(Registers *registers);
+/* Carries out fxsave, or xsave if @extended. Returns false if @to is bad. */
+bool cpu_model_save(Registers *registers, uint8_t *to, bool extended);
 /* Sets the vector registers, or all, as they are when a program begins. */
 void cpu_model_reset_vector(Registers *registers);
 void cpu_model_reset(Registers *registers);

@@ -82,6 +82,7 @@ call_handler(const siginfo_t *info)
     frame.context.blocked =
         self->has_blocked_before ? self->blocked_before : self->blocked;
     self->has_blocked_before = false;
+    cpu_model_normalise(registers);
     if (!user_try_copy((void *)top, registers->vector,
                        sizeof registers->vector) ||
         !user_try_copy(place, &frame, sizeof frame)) {

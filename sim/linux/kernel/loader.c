@@ -12,6 +12,7 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/filesystem.h"
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/cpu_model.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/vdso.h"
@@ -172,6 +173,7 @@ map_or_die(uintptr_t start, size_t size, int protection, int real, off_t offset)
         life_end_process(SIGSEGV);
     }
     areas_mark(thread_current->process->space->areas, start, size, true);
+    code_watch_map(start, size, protection, false, real, offset);
 }
 
 static void

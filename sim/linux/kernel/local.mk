@@ -1,8 +1,10 @@
 # SPDX-License-Identifier: Apache-2.0
 seedbed_linux_SOURCES += %D%/areas.c %D%/areas.h
+seedbed_linux_SOURCES += %D%/code_watch.c %D%/code_watch.h
 seedbed_linux_SOURCES += %D%/console.c %D%/console.h
 seedbed_linux_SOURCES += %D%/cpu_model.c %D%/cpu_model.h
 seedbed_linux_SOURCES += %D%/delivery.c %D%/delivery.h
+seedbed_linux_SOURCES += %D%/emulation.c %D%/emulation.h
 seedbed_linux_SOURCES += %D%/fault_order.c %D%/fault_order.h
 seedbed_linux_SOURCES += %D%/init.c %D%/init.h
 seedbed_linux_SOURCES += %D%/inspect.c %D%/inspect.h

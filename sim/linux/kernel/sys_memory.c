@@ -6,6 +6,7 @@
 
 #include "sim/linux/base/real.h"
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/code_watch.h"
 
 /* Linux refuses lower addresses, by default. */
 #define LOWEST ((uintptr_t)0x10000)
@@ -102,6 +103,7 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
                   real, offset);
     if (result >= 0) {
         areas_mark(own_areas(), start, size, true);
+        code_watch_map(start, size, protection, shared, real, offset);
     }
     return result;
 }
@@ -123,6 +125,7 @@ long
 sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
 {
     uintptr_t start = (uintptr_t)address;
+    unsigned sets;
     long result;
 
     size = pages(address, size, EFAULT);
@@ -133,6 +136,7 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
     if (areas_are_attached(own_areas(), start, size)) {
         user_unsupported("mremap on shared memory of System V");
     }
+    sets = code_watch_before_move(start, size);
     if (flags & MREMAP_FIXED) {
         result = REAL(mremap, start, size, new_size, flags, to);
     } else if (new_size <= size ||
@@ -147,6 +151,7 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
     if (result >= 0) {
         areas_mark(own_areas(), start, size, false);
         areas_mark(own_areas(), (uintptr_t)result, new_size, true);
+        code_watch_after_move((uintptr_t)result, new_size, sets);
     }
     return result;
 }
@@ -155,8 +160,13 @@ long
 sys_mprotect(char *address, size_t size, int protection)
 {
     /* The first stack does not grow: all of it is mapped. */
-    return REAL(mprotect, address, pages(address, size, ENOMEM),
-                protection & ~PROT_GROWSDOWN);
+    long result = REAL(mprotect, address, pages(address, size, ENOMEM),
+                       protection & ~PROT_GROWSDOWN);
+
+    if (result == 0) {
+        code_watch_protect((uintptr_t)address, base_page_up(size), protection);
+    }
+    return result;
 }
 
 long

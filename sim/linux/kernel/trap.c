@@ -11,8 +11,9 @@
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/real.h"
-#include "sim/linux/kernel/cpu_model.h"
+#include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/delivery.h"
+#include "sim/linux/kernel/emulation.h"
 #include "sim/linux/kernel/polling.h"
 #include "sim/linux/kernel/strace.h"
 #include "sim/linux/kernel/vdso.h"
@@ -131,8 +132,7 @@ enter(void)
     } else if (cause.si_signo == SIGSYS) {
         call = cause.si_syscall;
         answer(call);
-    } else if (cause.si_signo != SIGSEGV || cause.si_code != SI_KERNEL ||
-               !cpu_model_emulate()) {
+    } else if (!emulation_run(&cause)) {
         siginfo_t fault = {.si_signo = cause.si_signo,
                            .si_code = cause.si_code};
 
@@ -176,10 +176,14 @@ on_signal(int number, siginfo_t *info, ucontext_t *context)
         return; /* a real process has sent it, or the watchdog is not needed */
     }
     if (!in_kernel) {
-        verdict = yield_point_signal(info, &context->uc_mcontext);
+        verdict = code_watch_signal(info, &context->uc_mcontext)
+                      ? YIELD_GO_ON
+                      : yield_point_signal(info, &context->uc_mcontext);
         if (verdict == YIELD_GO_ON) {
+            code_watch_resume(&context->uc_mcontext);
             return;
         }
+        code_watch_rest();
         cause = *info;
         save(thread_current->registers, &context->uc_mcontext);
         __asm__ volatile("mov %0, %%rsp; call *%1"
@@ -187,7 +191,9 @@ on_signal(int number, siginfo_t *info, ucontext_t *context)
                          : "r"(thread_current->registers), "r"(enter)
                          : "memory");
     } else if (user_recovery(address) != 0) {
-        general[REG_RIP] = (greg_t)user_recovery(address);
+        if (!code_watch_allow_store(info)) {
+            general[REG_RIP] = (greg_t)user_recovery(address);
+        }
     } else {
         border_defeat(MAILBOX_DEFEAT_BUG, address,
                       "the kernel got signal %d at 0x%lx", number, address);

@@ -284,6 +284,18 @@ on_defeat(CommandChecks *self, NodeId id, const Effect *probe)
 }
 
 static void
+on_leak(CommandChecks *self, const Effect *probe)
+{
+    g_autofree char *reason = clean_text(record_payload(probe));
+    g_autofree char *text =
+        g_strconcat("the run may depend on the real CPU: ", reason, NULL);
+
+    if (strstr(checks_idle(self->checks) ?: "", text) == NULL) {
+        checks_tell_idle(self->checks, text);
+    }
+}
+
+static void
 on_probe(CommandChecks *self, NodeId id, const Effect *probe)
 {
     CommandHost *host = &self->hosts[id];
@@ -317,6 +329,9 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
     case COMMANDS_PROBE_BAD_MESSAGE:
         line = clean_text(record_payload(probe));
         violate(self, "maelstrom-protocol", id, line);
+        break;
+    case MAILBOX_PROBE_LEAK:
+        on_leak(self, probe);
         break;
     case MAILBOX_PROBE_DEFEAT:
         on_defeat(self, id, probe);

@@ -1,0 +1,16 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Finds the instructions of sim/linux/opcode.h in x86-64 code. The results are
+ * arrays of MailboxSite, which the caller owns. */
+#ifndef SEEDBED_CODE_SCAN_H
+#define SEEDBED_CODE_SCAN_H
+
+#include <glib.h>
+
+#include "sim/linux/mailbox.h"
+
+/* Returns NULL if @file is no ELF file of 64 bits. It may be damaged. */
+GArray *code_scan_file(Slice file);
+/* Scans @memory, in which a thread is about to execute the byte @entry. */
+GArray *code_scan_memory(Slice memory, size_t entry, bool generated);
+
+#endif

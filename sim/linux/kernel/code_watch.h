@@ -1,0 +1,33 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Disarms the instructions of sim/linux/opcode.h before a program executes
+ * them. None of this takes virtual time. */
+#ifndef SEEDBED_CODE_WATCH_H
+#define SEEDBED_CODE_WATCH_H
+
+#include "sim/linux/base/thread.h"
+
+/* Call these when a range has been mapped, or has got another protection. @real
+ * is the descriptor of the mapped file, or -1. */
+void code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
+                    int real, off_t offset);
+void code_watch_protect(uintptr_t start, size_t size, int protection);
+/* Call the first before mremap(), and give its result to the second. */
+unsigned code_watch_before_move(uintptr_t start, size_t size);
+void code_watch_after_move(uintptr_t start, size_t size, unsigned sets);
+
+/* Sees each real signal of a program first. Returns true if the watch has
+ * caused it. One of the next two functions must follow. */
+bool code_watch_signal(const siginfo_t *info, mcontext_t *machine);
+/* The thread goes on at once. */
+void code_watch_resume(mcontext_t *machine);
+/* The thread enters the kernel. */
+void code_watch_rest(void);
+/* Returns true if the watch has made a store of the kernel fail, which can now
+ * be repeated. */
+bool code_watch_allow_store(const siginfo_t *info);
+
+/* Restores the disarmed byte at @address, and leaves all further instructions
+ * of the kind OPCODE_X87 to the real CPU. */
+void code_watch_allow_x87(uintptr_t address);
+
+#endif
