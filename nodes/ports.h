@@ -12,12 +12,20 @@
  * - A CLOSE during a PAUSE resets the stream, as close() does with unread data.
  *   So do bytes that arrive after a CLOSE.
  * - INPUT_ROOM comes each time that the peer has acknowledged PORTS_ROOM bytes.
- * - Another OPEN sends a keep-alive probe.
  * - If the peer does not answer, the state is PORTS_TIMED_OUT, not LINK_RESET.
  * - If the program ends, its machine closes the stream in good order.
  *
  * A datagram on CHANNEL_UDP begins with the ports of its sender and its
- * receiver, in big-endian order. */
+ * receiver, in big-endian order.
+ *
+ * A Linux kernel gets no INPUT_ROOM. It describes a socket with a PortsSocket
+ * in a LOCAL effect for CHANNEL_TCP. It gets a PortsStatus as INPUT_LOCAL when
+ * it asks, when a quarter of the send buffer has become free, and when the
+ * handshake of an accepted stream is complete. It refuses a request with a
+ * CLOSE; without any answer, the peer tries again.
+ *
+ * On CHANNEL_UDP, the same effect tells another kernel that its datagram has
+ * found no socket. Only `link` counts, which has the ports of the datagram. */
 #ifndef SEEDBED_PORTS_H
 #define SEEDBED_PORTS_H
 
@@ -28,8 +36,72 @@ enum { CHANNEL_TCP = 15, CHANNEL_UDP = 16 };
 #define PORTS_TIMED_OUT   ((LinkState)(LINK_RESET + 1))
 #define PORTS_ROOM        ((size_t)64 << 10)
 #define PORTS_HEADER_SIZE 4u /* of a datagram */
-/* The streams of another channel appear at this port plus the channel. */
+/* Between a Linux program and a step program, the streams of another channel
+ * appear at this port plus the channel. */
 #define PORTS_CHANNELS 46000u
+
+#define PORTS_MSS              1448u
+#define PORTS_BURST            16384u /* the most bytes that travel together */
+#define PORTS_FIRST_WINDOW     14480u /* ten segments (RFC 6928) */
+#define PORTS_WINDOWS_BUFFERED 5u     /* congestion windows in a send buffer */
+#define PORTS_LINEAR_SYNS      4u     /* tcp_syn_linear_timeouts */
+#define PORTS_TIME_WAIT        (60 * SIM_S)
+
+/* These two have no padding, because they go into the digest. */
+typedef struct PortsSocket {
+    LinkId link;
+    uint64_t read;                   /* bytes that the program has read */
+    SimTime user_timeout, keep_idle; /* 0: off */
+    SimTime keep_interval;
+    uint32_t keep_count, syn_retries;
+    uint32_t send_buffer, receive_buffer; /* 0: it grows with the traffic */
+    uint32_t asks;                        /* not 0: wants a status now */
+    uint32_t lingers; /* not 0: wants a status when all is acknowledged */
+} PortsSocket;
+
+typedef struct PortsStatus {
+    LinkId link;
+    uint64_t acked;                          /* bytes */
+    SimTime round_trip, variation, time_out; /* SRTT, RTTVAR and RTO */
+    SimTime silence;                         /* since the peer's last packet */
+    uint32_t send_buffer, receive_buffer, congestion_window, in_flight;
+    uint32_t retransmits, total_retransmits, probes; /* as in TCP_INFO */
+    uint32_t drained; /* not 0: all is acknowledged, also a FIN */
+} PortsStatus;
+
+static inline PortsStatus
+ports_first_status(LinkId link)
+{
+    return (PortsStatus){.link = link,
+                         .send_buffer =
+                             PORTS_FIRST_WINDOW * PORTS_WINDOWS_BUFFERED,
+                         .receive_buffer = 128 << 10,
+                         .congestion_window = PORTS_FIRST_WINDOW};
+}
+
+/* Returns @wait, doubled for each of @tries after the first @linear ones, up to
+ * two minutes. */
+static inline SimTime
+ports_back_off(SimTime wait, unsigned tries, unsigned linear)
+{
+    for (; tries > linear && wait < 120 * SIM_S; tries--) {
+        wait = wait < 60 * SIM_S ? 2 * wait : 120 * SIM_S;
+    }
+    return wait;
+}
+
+/* A handshake with TCP_SYNCNT @retries ends at its first time-out after the
+ * time that this returns. */
+static inline SimTime
+ports_handshake_time(unsigned retries)
+{
+    SimTime sum = 0;
+
+    for (unsigned tries = 0; tries <= retries; tries++) {
+        sum += ports_back_off(SIM_S, tries, 0);
+    }
+    return sum;
+}
 
 /* Returns the id of a stream from the port @source to @port of @peer. */
 static inline LinkId

@@ -160,6 +160,8 @@ capture_stream_lost(Capture *capture, const Fact *fact, NodeId from, NodeId to)
         flags |= CAPTURE_TCP_SYN;
     } else if (kind == CHUNK_FIN) {
         flags |= CAPTURE_TCP_FIN;
+    } else if (kind == CHUNK_RESET) {
+        flags |= CAPTURE_TCP_RST;
     } else if (fact->bytes.size > 0) {
         flags |= CAPTURE_TCP_PSH;
     }
@@ -184,7 +186,8 @@ capture_stream_sent(Capture *capture, const Fact *fact)
     unsigned side = (fact->link & LINK_ACCEPTED) != 0 ? ACCEPTER : OPENER;
 
     if (connection == NULL ||
-        (fact->value == CHUNK_SYN && connection->shaken)) {
+        (fact->value == CHUNK_SYN && connection->shaken &&
+         (connection->up[OPENER] || !ports_is_tcp(fact->link)))) {
         connection = connection_new(capture, fact->node, peer, fact->link);
     }
     if (fact->fate.drop == FATE_NOT_DROPPED && fact->value == CHUNK_DATA) {

@@ -216,6 +216,7 @@ put_input(Machine *self, const Input *input)
     Slice *bytes = input->kind == INPUT_MESSAGE  ? &copy->message.bytes
                    : input->kind == INPUT_READ   ? &copy->read.bytes
                    : input->kind == INPUT_CONFIG ? &copy->config.bytes
+                   : input->kind == INPUT_LOCAL  ? &copy->local.bytes
                                                  : NULL;
 
     *copy = *input;

@@ -21,6 +21,7 @@ static const DiskConfig client_disk = {.write = 10 * SIM_US,
                                        .size = SCENARIO_COMMAND_CLIENT_DISK,
                                        .model = DISK_MODEL_EXT4};
 
+COLD static void on_segment(Cell *cell, Event event);
 static bool deliver(Cell *cell, const Event *event);
 static bool must_wait(Cell *cell, const Event *event);
 static void run_inbox(Cell *cell);
@@ -67,6 +68,9 @@ cell_handle(Cell *cell, const Event *event)
     case EVENT_STREAM_WINDOW:
         tcp_window(cell, event);
         break;
+    case EVENT_SEGMENT:
+        on_segment(cell, *event);
+        break;
     case EVENT_BLOCK:
         cell_on_block(cell);
         break;
@@ -101,6 +105,16 @@ cell_handle(Cell *cell, const Event *event)
            event->kind == EVENT_GONE;
 }
 
+/* The machine acknowledges a segment at once. The program may get it later. */
+static void
+on_segment(Cell *cell, Event event)
+{
+    event.kind = EVENT_CHUNK;
+    if (tcp_flow_segment(cell, event.data) && !must_wait(cell, &event)) {
+        deliver(cell, &event);
+    }
+}
+
 /* Makes the input of an event. Releases what the event carries. */
 static bool
 deliver(Cell *cell, const Event *event)
@@ -123,6 +137,8 @@ deliver(Cell *cell, const Event *event)
         return tcp_reset(cell, event);
     case EVENT_STREAM_ROOM:
         return tcp_room(cell, event);
+    case EVENT_SOCKET:
+        return tcp_socket_input(cell, event);
     case EVENT_TIMER:
         return on_timer(cell, event);
     case EVENT_MEMORY:
@@ -587,7 +603,7 @@ cell_event_drop(const Event *event)
 {
     if (event->kind == EVENT_DATAGRAM) {
         bytes_unref(event->data);
-    } else if (event->kind == EVENT_CHUNK) {
+    } else if (event->kind == EVENT_CHUNK || event->kind == EVENT_SEGMENT) {
         tcp_chunk_free(event->data);
     }
 }

@@ -53,6 +53,8 @@ typedef enum EventKind {
     EVENT_OBEYED,        /* a = timer id, b = time of the order (PROBE_FAULT) */
     EVENT_GONE,          /* see Record.client_gone */
     EVENT_SIGNAL,        /* a fault has changed Cell.processes */
+    EVENT_SEGMENT,       /* of a flow, see tcp_flow.h; data = Chunk */
+    EVENT_SOCKET,        /* a = link, b = instance, c = channel */
 } EventKind;
 
 /* The processes of a kernel (Carrier.has_kernel). */

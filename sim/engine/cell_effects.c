@@ -194,6 +194,9 @@ carry_out(Cell *cell, Effect *effect, uint64_t seq)
         cell_child_signal(cell, effect->child.token, effect->child.number);
         break;
     case EFFECT_LOCAL:
+        if (tcp_socket_effect(cell, effect)) {
+            break;
+        }
         cell_nonsense(cell, "a LOCAL effect for channel %u left its member",
                       effect->local.to);
         break;

@@ -56,6 +56,7 @@ cell_end_process(Cell *cell)
             disk_kill(cell->disk);
         }
     }
+    tcp_forget_blocked(cell);
     if ((cell->stopping || cell->start_waits) && !cell->held_down &&
         !cell->failed) {
         cell_restart(cell,

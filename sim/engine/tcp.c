@@ -3,15 +3,13 @@
  * to the program. */
 #include "sim/engine/tcp.h"
 
-#include "sim/engine/tcp_private.h"
+#include "sim/engine/tcp_flow.h"
 #include "sim/util/streams.h"
 
 static bool find(const Cell *cell, LinkId link, unsigned *position);
 static StreamEnd *add(Cell *cell, LinkId link, uint64_t instance);
 static void end_free(StreamEnd *end);
 static void accept(Cell *cell, Chunk *chunk);
-static void answer_reset(Cell *cell, NodeId peer, LinkId far_link,
-                         uint64_t instance);
 static bool send_reset(Cell *cell, NodeId peer, LinkId far_link,
                        uint64_t instance);
 static void reset_in_order(Cell *cell, const StreamEnd *end);
@@ -30,7 +28,8 @@ tcp_open(Cell *cell, LinkId link, uint64_t seq)
             tcp_ports_open_again(cell, end, seq);
             return;
         }
-        if (!ports_is_tcp(link) && !end->finished) {
+        if (!ports_is_tcp(link) &&
+            !(end->flow != NULL ? end->closing : end->finished)) {
             return; /* already open: the program gets one LINK_UP only */
         }
         tcp_drop(cell, end);
@@ -53,7 +52,8 @@ tcp_send(Cell *cell, LinkId link, Channel channel, uint64_t seq, Bytes *bytes)
         return;
     }
     end = cell->streams->pdata[position];
-    if (end->closing) {
+    if (end->closing ||
+        (end->flow != NULL && bytes->size == 0 && !ports_is_tcp(link))) {
         bytes_unref(bytes);
     } else if (ports_is_tcp(link)) {
         tcp_ports_send(cell, end, seq, bytes);
@@ -90,7 +90,7 @@ tcp_pause(Cell *cell, LinkId link, bool paused)
         return;
     }
     end = cell->streams->pdata[position];
-    if (end->paused != paused) {
+    if (end->paused != paused && end->flow == NULL) {
         Event window = {.kind = EVENT_STREAM_WINDOW,
                         .a = link_far_end(link, cell->id),
                         .b = end->instance,
@@ -126,9 +126,9 @@ tcp_chunk(Cell *cell, const Event *event)
         return true;
     }
     if (end == NULL) {
-        if (chunk->kind != CHUNK_FIN) {
-            answer_reset(cell, peer, link_far_end(chunk->link, cell->id),
-                         chunk->instance);
+        if (chunk->kind != CHUNK_FIN && chunk->stamp == 0) {
+            tcp_answer_reset(cell, peer, link_far_end(chunk->link, cell->id),
+                             chunk->instance);
         }
         tcp_chunk_free(chunk);
         return true;
@@ -144,8 +144,7 @@ tcp_foresee(const Cell *cell, const Event *event, Input *input)
 
     if (chunk->kind != CHUNK_DATA || end == NULL || end->closing ||
         end->paused || end->unread->length > 0 ||
-        cell->world->scenario->stream_read > 0 ||
-        (ports_is_tcp(end->link) && chunk->bytes->size == 0)) {
+        cell->world->scenario->stream_read > 0) {
         return false;
     }
     input->message.link = end->link;
@@ -199,7 +198,7 @@ accept(Cell *cell, Chunk *chunk)
 void
 tcp_abandon(Cell *cell, StreamEnd *end)
 {
-    if (end->paused) {
+    if (end->paused && end->flow == NULL) {
         answer_sender(cell, end->link, end->instance);
     }
     tcp_drop(cell, end);
@@ -208,8 +207,38 @@ tcp_abandon(Cell *cell, StreamEnd *end)
 void
 tcp_abort(Cell *cell, StreamEnd *end)
 {
-    reset_in_order(cell, end);
+    if (end->flow == NULL) {
+        reset_in_order(cell, end);
+    } else if (end->flow->received > 0 && !end->flow->broken) {
+        tcp_flow_reset(cell, end->link, end->instance, end->last_arrival);
+    }
     tcp_drop(cell, end);
+}
+
+void
+tcp_break(Cell *cell, StreamEnd *end, bool timed_out)
+{
+    if (end->flow != NULL) {
+        end->flow->broken = true;
+    }
+    tcp_emit_reset(cell, cell->id, cell->now + 1, end->link, end->instance,
+                   timed_out);
+}
+
+bool
+tcp_reset_all(Cell *cell, NodeId peer)
+{
+    bool any = false;
+
+    for (unsigned i = 0; i < cell->streams->len; i++) {
+        StreamEnd *end = cell->streams->pdata[i];
+
+        if (link_peer(end->link) == peer) {
+            any |= !end->closing;
+            tcp_break(cell, end, false);
+        }
+    }
+    return any;
 }
 
 /* Resets the peer, but not before the chunks on their way have arrived. */
@@ -224,17 +253,22 @@ reset_in_order(Cell *cell, const StreamEnd *end)
         tcp_emit_reset(cell, peer, MAX(end->last_arrival, soonest) + 1,
                        far_link, end->instance, false);
     } else {
-        answer_reset(cell, peer, far_link, end->instance);
+        tcp_answer_reset(cell, peer, far_link, end->instance);
     }
 }
 
 bool
 tcp_reset(Cell *cell, const Event *event)
 {
-    StreamEnd *end = cell->up ? tcp_lookup(cell, event->a, event->b) : NULL;
+    StreamEnd *end = tcp_lookup(cell, event->a, event->b);
     bool told;
 
     if (end == NULL) {
+        return false;
+    }
+    if (end->flow != NULL && end->unread->length > 0 && !end->paused &&
+        !end->closing) {
+        tcp_break(cell, end, event->c); /* after the bytes that came first */
         return false;
     }
     told = !end->closing;
@@ -253,6 +287,18 @@ static void
 lost_peer(Cell *cell, const Event *event)
 {
     const Chunk *chunk = event->data;
+
+    tcp_note_drop(cell, chunk);
+    /* A machine that has closed a stream acknowledges the peer's FIN. */
+    if (chunk->kind != CHUNK_FIN || !ports_is_tcp(chunk->link) ||
+        !cell->powered) {
+        answer_sender(cell, chunk->link, chunk->instance);
+    }
+}
+
+void
+tcp_note_drop(Cell *cell, const Chunk *chunk)
+{
     Fact *fact = cell_fact(cell, FACT_DROP);
 
     fact->message = chunk->message;
@@ -264,11 +310,6 @@ lost_peer(Cell *cell, const Event *event)
         fact->bytes = slice_bytes(chunk->bytes);
         cell_scrap(cell, bytes_ref(chunk->bytes));
     }
-    /* A machine that has closed a stream acknowledges the peer's FIN. */
-    if (chunk->kind != CHUNK_FIN || !ports_is_tcp(chunk->link) ||
-        !cell->powered) {
-        answer_sender(cell, chunk->link, chunk->instance);
-    }
 }
 
 void
@@ -276,6 +317,9 @@ tcp_unread(Cell *cell, const Event *event)
 {
     const Chunk *chunk = event->data;
 
+    if (chunk->stamp != 0) {
+        return; /* the sender of a flow has its own timer */
+    }
     if (chunk->kind == CHUNK_SYN ||
         (chunk->kind == CHUNK_DATA && ports_is_tcp(chunk->link))) {
         answer_sender(cell, chunk->link, chunk->instance);
@@ -294,7 +338,7 @@ answer_sender(Cell *cell, LinkId link, uint64_t instance)
                   .c = 1};
 
     if (cell->powered) {
-        answer_reset(cell, link_peer(link), far_link, instance);
+        tcp_answer_reset(cell, link_peer(link), far_link, instance);
         return;
     }
     cell_emit(cell, cell->id, EVENT_CLASS_LINK,
@@ -314,7 +358,7 @@ tcp_dead(Cell *cell, const Event *event)
     if (cell->powered && send_reset(cell, peer, event->a, event->b)) {
         return;
     }
-    if (wait >= scenario->stream_reset) {
+    if (wait >= tcp_reset_time(cell)) {
         /* The sender gives up by itself, so there is no packet that could be
          * lost. */
         tcp_emit_reset(cell, peer, cell->now + tcp_delay(cell, peer), event->a,
@@ -327,8 +371,8 @@ tcp_dead(Cell *cell, const Event *event)
 }
 
 /* If this reset is lost, another one follows when the sender tries again. */
-static void
-answer_reset(Cell *cell, NodeId peer, LinkId far_link, uint64_t instance)
+void
+tcp_answer_reset(Cell *cell, NodeId peer, LinkId far_link, uint64_t instance)
 {
     Event again = {.kind = EVENT_STREAM_DEAD,
                    .data = GUINT_TO_POINTER(peer),
@@ -356,24 +400,33 @@ tcp_delay(const Cell *cell, NodeId peer)
 static bool
 send_reset(Cell *cell, NodeId peer, LinkId far_link, uint64_t instance)
 {
+    SimTime at = tcp_send_packet(cell, peer);
+
+    if (at != 0) {
+        tcp_emit_reset(cell, peer, at, far_link, instance, false);
+    }
+    /* Without a link, no host there waits for it. */
+    return at != 0 || cell_link(cell, peer) == NULL;
+}
+
+SimTime
+tcp_send_packet(Cell *cell, NodeId peer)
+{
     CellLink *way = cell_link(cell, peer);
-    SimTime at;
     Fate fate;
 
     if (way == NULL) {
-        return true; /* no host there waits for it */
+        return 0;
     }
     if (cell_link_check(cell, peer, way) != PARTITION_OPEN) {
         link_refuse(&way->link, FATE_PARTITION, &fate);
-        return false;
+        return 0;
     }
     link_send(&way->link, cell->now, 40, &way->streams, &fate);
     if (fate.copy_count == 0) {
-        return false;
+        return 0;
     }
-    at = MAX(fate.copies[0].at, cell->now + cell->world->scenario->floor);
-    tcp_emit_reset(cell, peer, at, far_link, instance, false);
-    return true;
+    return MAX(fate.copies[0].at, cell->now + cell->world->scenario->floor);
 }
 
 void
@@ -394,6 +447,9 @@ tcp_kill(Cell *cell)
     for (unsigned i = 0; i < cell->streams->len; i++) {
         StreamEnd *end = cell->streams->pdata[i];
 
+        if (end->flow != NULL) {
+            continue;
+        }
         if (ports_is_tcp(end->link)) {
             tcp_ports_kill(cell, end);
         }
@@ -405,11 +461,22 @@ tcp_kill(Cell *cell)
              * they must arrive before the reset. */
             reset_in_order(cell, end);
         } else {
-            answer_reset(cell, link_peer(end->link),
-                         link_far_end(end->link, cell->id), end->instance);
+            tcp_answer_reset(cell, link_peer(end->link),
+                             link_far_end(end->link, cell->id), end->instance);
         }
     }
-    tcp_crash(cell);
+    /* The machine goes on sending the bytes of a flow. */
+    for (unsigned i = cell->streams->len; i-- > 0;) {
+        StreamEnd *end = cell->streams->pdata[i];
+
+        if (end->flow == NULL || end->flow->broken) {
+            tcp_drop(cell, end);
+        } else if (end->flow->undelivered > 0) {
+            tcp_abort(cell, end);
+        } else {
+            tcp_close(cell, end->link, cell_seq(cell));
+        }
+    }
 }
 
 void
@@ -421,7 +488,7 @@ tcp_crash(Cell *cell)
 
         /* The peer still waits for the answer to its SYN, or it probes the
          * closed window. */
-        if (!cell->powered &&
+        if (!cell->powered && end->flow == NULL &&
             (end->paused || (first != NULL && first->kind == CHUNK_SYN_ACK))) {
             answer_sender(cell, end->link, end->instance);
         }
@@ -452,16 +519,19 @@ find(const Cell *cell, LinkId link, unsigned *position)
 }
 
 StreamEnd *
-tcp_lookup(const Cell *cell, LinkId link, uint64_t instance)
+tcp_find(const Cell *cell, LinkId link)
 {
     unsigned position;
-    StreamEnd *end;
 
-    if (!find(cell, link, &position)) {
-        return NULL;
-    }
-    end = cell->streams->pdata[position];
-    return end->instance == instance ? end : NULL;
+    return find(cell, link, &position) ? cell->streams->pdata[position] : NULL;
+}
+
+StreamEnd *
+tcp_lookup(const Cell *cell, LinkId link, uint64_t instance)
+{
+    StreamEnd *end = tcp_find(cell, link);
+
+    return end != NULL && end->instance == instance ? end : NULL;
 }
 
 static StreamEnd *
@@ -479,6 +549,9 @@ add(Cell *cell, LinkId link, uint64_t instance)
     end->pieces =
         streams_make(cell->world->seed, "stream.read", cell->id, instance);
     end->unacked = g_array_new(FALSE, FALSE, sizeof(Unacked));
+    if (cell->world->scenario->expect.commands) {
+        end->flow = tcp_flow_new(cell, link);
+    }
     g_ptr_array_insert(cell->streams, (int)position, end);
     return end;
 }
@@ -503,6 +576,7 @@ end_free(StreamEnd *end)
     g_queue_free(end->unsent);
     g_queue_free_full(end->unread, (GDestroyNotify)tcp_chunk_free);
     g_array_free(end->unacked, TRUE);
+    g_free(end->flow);
     g_free(end);
 }
 

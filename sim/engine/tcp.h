@@ -12,7 +12,9 @@
  * There is no event for an acknowledgement: the sender knows at once whether a
  * chunk arrives, and an end that lost its state answers with a reset. A machine
  * without power does not answer. When it is back, or after
- * network.stream.reset, the sender is reset. */
+ * network.stream.reset, the sender is reset.
+ *
+ * If a Linux program is at one end, tcp_flow.h has the rules of sending. */
 #ifndef SEEDBED_TCP_H
 #define SEEDBED_TCP_H
 
@@ -22,7 +24,11 @@ typedef enum ChunkKind {
     CHUNK_SYN = 1,
     CHUNK_SYN_ACK,
     CHUNK_DATA,
-    CHUNK_FIN
+    CHUNK_FIN,
+    /* Only in a flow. A CHUNK_ACK has a FACT_SEND only if it is lost. */
+    CHUNK_ACK,
+    CHUNK_PROBE,
+    CHUNK_RESET,
 } ChunkKind;
 
 /* The data of an EVENT_CHUNK. */
@@ -34,8 +40,11 @@ typedef struct Chunk {
     uint64_t message;  /* id of the FACT_SEND */
     uint64_t seq;      /* emission number at its sender */
     Bytes *bytes;      /* DATA */
-    size_t read;       /* how many of them the program has read */
+    size_t read;       /* how many of them were read, or cut off to be sent */
     GList unsent;      /* the link in StreamEnd.unsent */
+    /* Only in a flow: */
+    uint64_t acked, window_end;
+    SimTime stamp; /* when it left; an ACK echoes that, or has 0 */
 } Chunk;
 
 void tcp_chunk_free(Chunk *chunk);
@@ -47,6 +56,8 @@ void tcp_send(Cell *cell, LinkId link, Channel channel, uint64_t seq,
               Bytes *bytes);
 void tcp_close(Cell *cell, LinkId link, uint64_t seq);
 void tcp_pause(Cell *cell, LinkId link, bool paused);
+/* Returns false if the LOCAL @effect is not about a socket. */
+bool tcp_socket_effect(Cell *cell, const Effect *effect);
 
 /* If the chunk of @event will become a message for the program as soon as it
  * arrives, fills in @input and returns true. */
@@ -59,6 +70,9 @@ bool tcp_room(Cell *cell, const Event *event);
 void tcp_window(Cell *cell, const Event *event);
 void tcp_retry(Cell *cell, LinkId link, uint64_t instance);
 void tcp_dead(Cell *cell, const Event *event);
+bool tcp_socket_input(Cell *cell, const Event *event);
+/* Returns true if @chunk goes on to tcp_chunk(). Otherwise takes it. */
+bool tcp_flow_segment(Cell *cell, Chunk *chunk);
 
 /* The process ended before it read the chunk of @event. If the chunk opened a
  * connection, the peer gets the same answer as if it had arrived after that. */
@@ -67,9 +81,13 @@ void tcp_unread(Cell *cell, const Event *event);
  * crashed, too. */
 void tcp_kill(Cell *cell);
 void tcp_crash(Cell *cell);
+/* Resets this end of all streams to @peer. Returns true if one was in use. */
+bool tcp_reset_all(Cell *cell, NodeId peer);
 void tcp_network_changed(Cell *cell, SimTime at);
 /* Sends the chunks that a block has held. */
 void tcp_unblock(Cell *cell);
+/* The process has ended. Resets the streams whose chunks a block holds. */
+void tcp_forget_blocked(Cell *cell);
 void tcp_free(Cell *cell);
 
 #endif

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What only streams on CHANNEL_TCP do: a program accepts or refuses them,
  * closes one half, or resets them. nodes/ports.h has the rules. */
-#include "sim/engine/tcp_private.h"
+#include "sim/engine/tcp_flow.h"
 
 static void queue_control(Cell *cell, StreamEnd *end, ChunkKind kind,
                           uint64_t seq);
@@ -15,7 +15,12 @@ tcp_ports_offer(Cell *cell, StreamEnd *end)
     g_assert(ports_is_tcp(link) && !end->up);
     cell_input_link(cell, link, LINK_UP);
     end = tcp_lookup(cell, link, instance);
-    if (end != NULL && !end->up) {
+    if (end == NULL || end->up) {
+        return;
+    }
+    if (end->flow != NULL && end->flow->is_linux) {
+        tcp_drop(cell, end); /* the backlog is full */
+    } else {
         tcp_abort(cell, end);
     }
 }
@@ -27,8 +32,6 @@ tcp_ports_open_again(Cell *cell, StreamEnd *end, uint64_t seq)
     if (!end->up && (end->link & LINK_ACCEPTED) != 0) {
         end->up = true;
         queue_control(cell, end, CHUNK_SYN_ACK, seq);
-    } else if (end->up && !end->shut && end->unsent->length == 0) {
-        tcp_queue_chunk(cell, end, CHUNK_DATA, CHANNEL_TCP, seq, bytes_new(0));
     }
 }
 
@@ -58,6 +61,8 @@ tcp_ports_close(Cell *cell, StreamEnd *end, uint64_t seq)
     end->closing = true;
     if (!end->shut) {
         queue_control(cell, end, CHUNK_FIN, seq);
+    } else if (end->flow != NULL) {
+        tcp_timer_set(cell, end);
     } else if (end->unsent->length == 0) {
         tcp_finish(cell, end, MAX(end->last_arrival, cell->now + 1), seq);
     }
@@ -90,7 +95,7 @@ tcp_ports_account(Cell *cell, StreamEnd *end, uint64_t size, SimTime at)
 bool
 tcp_ports_read(Cell *cell, StreamEnd *end, Chunk *chunk)
 {
-    bool is_data = chunk->kind == CHUNK_DATA && chunk->bytes->size > 0;
+    bool is_data = chunk->kind == CHUNK_DATA;
     bool is_fin = chunk->kind == CHUNK_FIN;
 
     if (chunk->kind == CHUNK_SYN_ACK || (is_data && !end->closing)) {

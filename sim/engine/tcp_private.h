@@ -36,6 +36,7 @@ typedef struct StreamEnd {
     /* Only on CHANNEL_TCP: */
     bool shut;           /* the program has closed its half */
     uint64_t uncredited; /* bytes that were sent, and that no ROOM stands for */
+    struct Flow *flow;   /* NULL between two step programs */
 } StreamEnd;
 
 typedef struct Unacked {
@@ -43,20 +44,45 @@ typedef struct Unacked {
     uint64_t size;
 } Unacked;
 
+/* Returns network.stream.reset for a step program. */
+static inline SimTime
+tcp_reset_time(const Cell *cell)
+{
+    return cell->world->scenario->stream_reset ?: SCENARIO_STREAM_RESET;
+}
+
 /* In tcp_send.c. @seq is the number of the emission. Takes @bytes. */
 void tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind,
                      Channel channel, uint64_t seq, Bytes *bytes);
+Chunk *tcp_chunk_new(const Cell *cell, const StreamEnd *end, ChunkKind kind,
+                     Channel channel, uint64_t seq);
+/* Decides the fate of @chunk on @link. Returns false if it is lost. Otherwise
+ * it arrives later than *@arrival, which gets that time. */
+bool tcp_transmit(Cell *cell, LinkId link, const Chunk *chunk,
+                  SimTime *arrival);
 /* The program has closed @end, and its FIN arrives at @arrival. */
 void tcp_finish(Cell *cell, StreamEnd *end, SimTime arrival, uint64_t seq);
 
 /* In tcp.c. Returns NULL if there is no such stream, or another connection in
  * its place. */
 StreamEnd *tcp_lookup(const Cell *cell, LinkId link, uint64_t instance);
+StreamEnd *tcp_find(const Cell *cell, LinkId link);
 void tcp_drop(Cell *cell, StreamEnd *end);
 /* Like tcp_drop(). A peer that probes the closed window of @end is reset. */
 void tcp_abandon(Cell *cell, StreamEnd *end);
 /* Like tcp_drop(). The peer is reset after the chunks that are on their way. */
 void tcp_abort(Cell *cell, StreamEnd *end);
+/* Ends @end without a packet. The program learns it in an event of its own,
+ * because its CPU may be busy. */
+void tcp_break(Cell *cell, StreamEnd *end, bool timed_out);
+/* Records that @chunk has reached a node that is down. */
+void tcp_note_drop(Cell *cell, const Chunk *chunk);
+/* Sends resets until one arrives, or until the peer would give up. */
+void tcp_answer_reset(Cell *cell, NodeId peer, LinkId far_link,
+                      uint64_t instance);
+/* Sends a small packet without a fact. Returns its arrival, or 0 if it is
+ * lost. */
+SimTime tcp_send_packet(Cell *cell, NodeId peer);
 /* Returns the delay to @peer without jitter. */
 SimTime tcp_delay(const Cell *cell, NodeId peer);
 /* @timed_out: no reset was sent; the other end gives up by itself. */

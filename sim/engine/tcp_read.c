@@ -3,7 +3,7 @@
  * With network.stream.read, the program gets it in pieces of random sizes, as
  * from a socket. */
 #include "sim/engine/cell_private.h"
-#include "sim/engine/tcp_private.h"
+#include "sim/engine/tcp_flow.h"
 
 static void read_chunk(Cell *cell, StreamEnd *end, Chunk *chunk);
 static void read_data(Cell *cell, StreamEnd *end, Chunk *chunk);
@@ -69,6 +69,9 @@ read_data(Cell *cell, StreamEnd *end, Chunk *chunk)
         bytes = slice_sub(bytes, 0, 1 + stream_below(&end->pieces, most));
     }
     chunk->read += bytes.size;
+    if (end->flow != NULL) {
+        tcp_flow_delivered(cell, end, bytes.size);
+    }
     cell_scrap(cell, bytes_ref(chunk->bytes));
     cell->out->input.kind = INPUT_MESSAGE;
     cell->out->input.message.link = end->link;

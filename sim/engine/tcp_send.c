@@ -3,18 +3,15 @@
  * other. The first one is sent again until it arrives. The program gets an
  * input when its buffer has room again. */
 #include "sim/engine/cell_private.h"
-#include "sim/engine/tcp_private.h"
+#include "sim/engine/tcp_flow.h"
 
 static void push_out(Cell *cell, StreamEnd *end);
-static bool send_chunk(Cell *cell, StreamEnd *end, Chunk *chunk,
-                       SimTime *arrival);
 static void account(Cell *cell, StreamEnd *end, uint64_t size, SimTime at);
 static void settle(Cell *cell, StreamEnd *end);
 
-/* @seq is the number of the emission. Takes @bytes. */
-void
-tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind, Channel channel,
-                uint64_t seq, Bytes *bytes)
+Chunk *
+tcp_chunk_new(const Cell *cell, const StreamEnd *end, ChunkKind kind,
+              Channel channel, uint64_t seq)
 {
     Chunk *chunk = g_new(Chunk, 1); /* calloc() has no cache of blocks */
 
@@ -24,6 +21,15 @@ tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind, Channel channel,
     chunk->instance = end->instance;
     chunk->message = (uint64_t)cell->id << 40 | seq;
     chunk->seq = seq;
+    return chunk;
+}
+
+void
+tcp_queue_chunk(Cell *cell, StreamEnd *end, ChunkKind kind, Channel channel,
+                uint64_t seq, Bytes *bytes)
+{
+    Chunk *chunk = tcp_chunk_new(cell, end, kind, channel, seq);
+
     chunk->bytes = bytes;
     end->unsent_bytes += bytes != NULL ? bytes->size : 0;
     g_queue_push_tail_link(end->unsent, &chunk->unsent);
@@ -44,19 +50,23 @@ push_out(Cell *cell, StreamEnd *end)
     const Scenario *scenario = cell->world->scenario;
     Chunk *chunk;
 
+    if (end->flow != NULL) {
+        tcp_flow_push(cell, end);
+        return;
+    }
     if (RARE((cell->block & FACT_BLOCK_SEND) != 0)) {
         cell->unsent_count += end->unsent->length > 0;
         return;
     }
     while (!end->held && (chunk = g_queue_peek_head(end->unsent)) != NULL) {
         NodeId peer = link_peer(end->link);
-        SimTime arrival;
+        SimTime arrival = end->last_arrival;
         Event event;
         uint64_t size = chunk->bytes != NULL ? chunk->bytes->size : 0;
         uint64_t seq = chunk->seq;
         bool last = chunk->kind == CHUNK_FIN && end->closing;
 
-        if (!send_chunk(cell, end, chunk, &arrival)) {
+        if (!tcp_transmit(cell, end->link, chunk, &arrival)) {
             Event retry = {
                 .kind = EVENT_STREAM_RETRY, .a = end->link, .b = end->instance};
 
@@ -68,10 +78,11 @@ push_out(Cell *cell, StreamEnd *end)
             end->retry_at = cell->now + end->retry_ns;
             cell_emit(cell, cell->id, EVENT_CLASS_LINK, end->retry_at,
                       cell_seq(cell), 0, &retry);
-            end->retry_ns = MIN(end->retry_ns * 2, scenario->stream_reset);
+            end->retry_ns = MIN(end->retry_ns * 2, tcp_reset_time(cell));
             return;
         }
         end->retry_ns = 0;
+        end->last_arrival = arrival;
         g_queue_pop_head_link(end->unsent);
         g_assert(end->unsent_bytes >= size);
         end->unsent_bytes -= size;
@@ -101,19 +112,18 @@ tcp_finish(Cell *cell, StreamEnd *end, SimTime arrival, uint64_t seq)
               seq, 0, &gone);
 }
 
-/* Sends a chunk once. Returns false if it was lost. Control chunks and whole
- * data chunks count as one packet each: the link model computes the loss for
- * all fragments. */
-static bool
-send_chunk(Cell *cell, StreamEnd *end, Chunk *chunk, SimTime *arrival)
+/* Control chunks and whole data chunks count as one packet each: the link model
+ * computes the loss for all fragments. */
+bool
+tcp_transmit(Cell *cell, LinkId link, const Chunk *chunk, SimTime *arrival)
 {
-    NodeId peer = link_peer(end->link);
+    NodeId peer = link_peer(link);
     CellLink *way = cell_link(cell, peer);
     size_t size = chunk->bytes != NULL ? chunk->bytes->size : 40;
     PartitionVerdict verdict = cell_link_check(cell, peer, way);
     Fact *fact = cell_fact(cell, FACT_SEND);
 
-    fact->link = end->link;
+    fact->link = link;
     fact->channel = chunk->channel;
     fact->message = chunk->message;
     fact->value = chunk->kind;
@@ -136,11 +146,13 @@ send_chunk(Cell *cell, StreamEnd *end, Chunk *chunk, SimTime *arrival)
     if (fact->fate.copy_count == 0) {
         return false;
     }
-    *arrival =
-        MAX(fact->fate.copies[0].at, cell->now + cell->world->scenario->floor);
-    *arrival = MAX(*arrival, end->last_arrival + 1);
-    end->last_arrival = *arrival;
+    *arrival = MAX(*arrival + 1, cell->now + cell->world->scenario->floor);
+    *arrival = MAX(*arrival, fact->fate.copies[0].at);
     fact->fate.copies[0].at = *arrival;
+    if (chunk->kind == CHUNK_ACK) {
+        *fact = (Fact){0};
+        cell->out->facts.count--;
+    }
     return true;
 }
 
@@ -216,8 +228,12 @@ tcp_room(Cell *cell, const Event *event)
 void
 tcp_retry(Cell *cell, LinkId link, uint64_t instance)
 {
-    StreamEnd *end = cell->up ? tcp_lookup(cell, link, instance) : NULL;
+    StreamEnd *end = tcp_lookup(cell, link, instance);
 
+    if (end != NULL && end->flow != NULL) {
+        tcp_timer_ring(cell, end);
+        return;
+    }
     if (end != NULL && end->finished) {
         tcp_abandon(cell, end);
         return;
@@ -225,10 +241,8 @@ tcp_retry(Cell *cell, LinkId link, uint64_t instance)
     if (end == NULL || !end->retrying || end->retry_at != cell->now) {
         return;
     }
-    if (cell->now - end->failing_since >= cell->world->scenario->stream_reset) {
-        /* The program gets this in an event of its own, because its CPU may be
-         * busy. */
-        tcp_emit_reset(cell, cell->id, cell->now + 1, link, instance, true);
+    if (cell->now - end->failing_since >= tcp_reset_time(cell)) {
+        tcp_break(cell, end, true);
         return;
     }
     end->retrying = false;
@@ -266,6 +280,19 @@ tcp_unblock(Cell *cell)
     }
 }
 
+void
+tcp_forget_blocked(Cell *cell)
+{
+    for (unsigned i = cell->streams->len; i-- > 0;) {
+        StreamEnd *end = cell->streams->pdata[i];
+
+        if ((cell->block & FACT_BLOCK_SEND) != 0 && end->closing &&
+            end->unsent->length > 0) {
+            tcp_abort(cell, end);
+        }
+    }
+}
+
 /* If the network is open again, streams try again at once. Real TCP would wait
  * for its next time-out. But held chunks leave at once when a clog heals, so
  * streams must not be slower. */
@@ -278,9 +305,11 @@ tcp_network_changed(Cell *cell, SimTime at)
         Event retry = {
             .kind = EVENT_STREAM_RETRY, .a = end->link, .b = end->instance};
 
-        if (end->retrying && cell->up &&
-            cell_link_check(cell, peer, cell_link(cell, peer)) ==
-                PARTITION_OPEN) {
+        if (end->flow != NULL) {
+            tcp_flow_network_changed(cell, end);
+        } else if (end->retrying && cell->up &&
+                   cell_link_check(cell, peer, cell_link(cell, peer)) ==
+                       PARTITION_OPEN) {
             SimTime soon = at + cell->world->scenario->stream_retry;
 
             end->retry_ns = cell->world->scenario->stream_retry;

@@ -151,6 +151,9 @@ apply(World *world, unsigned index)
     case FAULT_UPGRADE:
         world_apply_upgrade(world, active);
         break;
+    case FAULT_RESET:
+        world_apply_reset(world, active);
+        break;
     case FAULT_LINK:
         world_state_links(world);
         break;
@@ -391,7 +394,7 @@ resolve(World *world, Active *active)
     active->applied = anybody && two_sides(world, active);
     /* The rules of a partition include these clients by themselves. */
     if (fault->kind == FAULT_CRASH || fault->kind == FAULT_PAUSE ||
-        fault->kind == FAULT_LINK) {
+        fault->kind == FAULT_LINK || fault->kind == FAULT_RESET) {
         resolve_guests(&view, active->nodes);
         resolve_guests(&view, active->peers);
     }
@@ -417,7 +420,8 @@ two_sides(const World *world, const Active *active)
     unsigned hosts = world->shared->host_count;
     unsigned first = 0;
 
-    if (active->fault->kind == FAULT_LINK) {
+    if (active->fault->kind == FAULT_LINK ||
+        active->fault->kind == FAULT_RESET) {
         for (unsigned a = 1; a <= hosts; a++) {
             for (unsigned b = 1; active->nodes[a] && b <= hosts; b++) {
                 if (a != b && active->peers[b]) {

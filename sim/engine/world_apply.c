@@ -2,6 +2,7 @@
 /* Applies a line of the plan to processes, partitions and disks. */
 #include <string.h>
 
+#include "sim/engine/tcp.h"
 #include "sim/engine/world_private.h"
 #include "sim/scenario/scenario_programs.h"
 #include "sim/util/streams.h"
@@ -248,6 +249,22 @@ world_apply_partition(World *world, Active *active)
     active->rule = partition_add(shared->partition, &rule);
     world_network_changed(world);
     world_queue_step(world);
+}
+
+void
+world_apply_reset(World *world, Active *active)
+{
+    const uint8_t *core = world->core;
+
+    for (NodeId a = 1; a <= world->shared->host_count; a++) {
+        for (NodeId b = 1; b <= world->shared->host_count; b++) {
+            if (a != b && !(core != NULL && core[a] && core[b]) &&
+                ((active->nodes[a] && active->peers[b]) ||
+                 (active->peers[a] && active->nodes[b]))) {
+                active->mattered |= tcp_reset_all(world->shared->cells[a], b);
+            }
+        }
+    }
 }
 
 bool

@@ -113,6 +113,7 @@ void world_apply_upgrade(World *world, const Active *active);
 void world_apply_upgraded(const World *world, const Fault *fault,
                           uint8_t *nodes);
 void world_apply_partition(World *world, Active *active);
+void world_apply_reset(World *world, Active *active);
 /* Removes the targets whose disk had nothing to damage. Returns false if none
  * is left. */
 bool world_apply_disk(World *world, Active *active);

@@ -217,7 +217,8 @@ step_at(BisectStep *step, const Record *record)
         [EVENT_CHUNK] = "message",    [EVENT_TIMER] = "timer",
         [EVENT_CPU] = "timer",        [EVENT_CYCLE] = "world",
         [EVENT_CHILD_WAKE] = "child", [EVENT_CHILD] = "child",
-        [EVENT_OBEYED] = "timer",     [EVENT_GONE] = "end of a client"};
+        [EVENT_OBEYED] = "timer",     [EVENT_GONE] = "end of a client",
+        [EVENT_SEGMENT] = "message"};
     unsigned kind = record->event->kind;
 
     step->event = record->number;

@@ -114,6 +114,7 @@ nemesis_of(FaultKind kind)
     case FAULT_CLOG_SWIZZLE:
         return "partition";
     case FAULT_LINK:
+    case FAULT_RESET:
         return "packet";
     case FAULT_CLOCK_STEP:
     case FAULT_CLOCK_DRIFT:

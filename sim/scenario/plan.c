@@ -246,6 +246,8 @@ fault_kind_example(FaultKind kind)
                                 "one, for: \"1 s\"}",
         [FAULT_UPGRADE] = "{at: \"5 s\", kind: upgrade, nodes: one, program: "
                           "raft-kv, for: \"3 s\"}",
+        [FAULT_RESET] =
+            "{at: \"5 s\", kind: reset, nodes: leader, to: clients}",
     };
 
     g_assert(kind > FAULT_NONE && kind < FAULT_KIND_COUNT);

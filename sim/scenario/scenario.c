@@ -176,6 +176,9 @@ read_all(ScenarioReader *reader, const YamlNode *root, Scenario *scenario)
     }
     scenario->expect.scripts = scenario_script_at(scenario, 0) != NULL;
     scenario->expect.commands = scenario_command_at(scenario, 0) != NULL;
+    if (scenario->stream_reset == 0 && !scenario->expect.commands) {
+        scenario->stream_reset = SCENARIO_STREAM_RESET;
+    }
     good = read_list(reader, root, "network.rules", read_rule, sizeof(LinkRule),
                      scenario, &rules, &scenario->rule_count);
     scenario->rules = rules;

@@ -11,6 +11,9 @@
 #include "nodes/node.h"
 #include "sim/scenario/plan.h"
 
+/* The default of network.stream.reset for step programs. */
+#define SCENARIO_STREAM_RESET (10 * SIM_S)
+
 /* Lines that other code checks before a run begins, because it knows their
  * syntax. Both lists end with NULL, or are NULL. */
 typedef struct ScenarioLines {
@@ -212,7 +215,7 @@ typedef struct Scenario {
     unsigned rule_count;
     bool checksums;         /* damaged datagrams are dropped */
     SimTime stream_retry;   /* first retransmission */
-    SimTime stream_reset;   /* reset after this time without acknowledgement */
+    SimTime stream_reset;   /* 0: not set, and there are Linux programs */
     uint64_t stream_buffer; /* bytes, per direction */
     uint64_t stream_read;   /* most bytes at once; 0: all that arrived */
     /* clients */

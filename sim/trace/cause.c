@@ -185,6 +185,8 @@ is_send(const Fact *fact, const Cause *cause)
                (fact->value == CHUNK_SYN || fact->value == CHUNK_SYN_ACK);
     case CAUSE_DOWN:
         return ours && arrives && fact->value == CHUNK_FIN;
+    case CAUSE_RESET:
+        return ours && arrives && fact->value == CHUNK_RESET;
     case CAUSE_RETRY:
     case CAUSE_SENT:
         return ours;

@@ -68,8 +68,7 @@ trace_talk_send(TraceLine *line, const Fact *fact)
     talk.fate = &fact->fate;
     if (!link_is_stream(fact->link)) {
         print_talk(&talk, fact->bytes.data, fact->bytes.size);
-    } else if (fact->value == CHUNK_SYN || fact->value == CHUNK_SYN_ACK ||
-               fact->value == CHUNK_FIN) {
+    } else if (fact->value != 0 && fact->value != CHUNK_DATA) {
         print_control(&talk, fact);
     } else {
         print_sent(&talk, fact->bytes);
@@ -109,13 +108,15 @@ trace_talk_held(TraceLine *line, const Effect *effect, NodeId self)
 static void
 print_control(const Talk *talk, const Fact *fact)
 {
+    static const char *const names[] = {
+        [CHUNK_SYN] = "syn",     [CHUNK_SYN_ACK] = "syn-ack",
+        [CHUNK_FIN] = "fin",     [CHUNK_ACK] = "ack",
+        [CHUNK_PROBE] = "probe", [CHUNK_RESET] = "reset"};
     TraceLine *line = talk->line;
 
     trace_line_open(line, trace_words_channel(talk->channel), talk->self, '>');
-    g_string_append_printf(line->out, "%s stream %s to ",
-                           fact->value == CHUNK_SYN       ? "syn of"
-                           : fact->value == CHUNK_SYN_ACK ? "syn-ack of"
-                                                          : "fin of",
+    g_string_append_printf(line->out, "%s of stream %s to ",
+                           names[MIN(fact->value, CHUNK_RESET)],
                            trace_line_stream(fact->link).text);
     trace_line_peer_message(line, talk->peer, talk->message);
     print_fate(line, talk->fate);

@@ -284,8 +284,12 @@ descriptor_close_all(Process *process)
 long
 sys_close(int fd)
 {
-    descriptor_get(fd);
+    File *file = descriptor_get(fd);
+
     close_slot(thread_current->process, fd);
+    if (file->references == 1 && file->kind->linger != NULL) {
+        file->kind->linger(file);
+    }
     return 0;
 }
 

@@ -42,6 +42,8 @@ typedef struct FileKind {
     int (*map)(File *file, FileMap how);
     /* @process has closed one of its descriptors of the file. */
     void (*closed)(File *file, Process *process);
+    /* close() is about to drop the last reference. It may wait. */
+    void (*linger)(File *file);
     /* The last reference is gone. Frees the file. It must not wait. */
     void (*free)(File *file);
 } FileKind;

@@ -75,7 +75,7 @@ handle(const Input *input)
     switch (input->kind) {
     case INPUT_MESSAGE:
     case INPUT_LINK:
-    case INPUT_ROOM:
+    case INPUT_LOCAL:
         network_input(input);
         break;
     case INPUT_SYNCED:

@@ -2,24 +2,27 @@
 /* Connects sockets with other hosts: makes the effects of TCP connections, and
  * hands inputs to sockets. nodes/ports.h has the rules of the border.
  *
- * A connection to the port of a channel is an ordinary stream of that channel,
- * so that it reaches any step program. It has no half-close and no limit. */
+ * A connection to the port of a step program's channel is an ordinary stream of
+ * that channel. It has no half-close. */
 #include "sim/linux/network/network.h"
 
 #include "sim/linux/network/sock.h"
 
-/* The network loses the bytes of one effect together, so this is small. */
-#define SEGMENT_SIZE ((size_t)16 << 10)
-#define BUCKET_COUNT 251u
+/* Linux fills a large segment even if SO_SNDBUF is smaller. */
+#define SEND_BUFFER_MIN (40u << 10)
+#define BUCKET_COUNT    251u
 
 static void on_datagram(NodeId host, Slice bytes);
 static void on_request(LinkId link);
+static void on_status(Channel channel, Slice bytes);
+static Sock *find_or_admit(LinkId link);
 static void on_link(Sock *sock, LinkState state);
 static void attach(Sock *sock, LinkId link);
+static void close_link(LinkId link, bool abort);
 static Sock *find(LinkId link);
 static Effect *control(EffectKind kind, LinkId link);
-static void set_paused(Sock *sock, bool paused);
-static void on_silence(ThreadAlarm *alarm);
+static PortsSocket *tell(Channel channel, LinkId link);
+static PortsSocket *describe(Sock *sock, LinkId link);
 
 static LIST_HEAD(, Sock) buckets[BUCKET_COUNT];
 
@@ -35,31 +38,34 @@ network_input(const Input *input)
                 on_datagram(link_peer(input->message.link),
                             input->message.bytes);
             }
-        } else if ((sock = find(input->message.link)) != NULL) {
+        } else if ((sock = find_or_admit(input->message.link)) != NULL) {
             fifo_push(&sock->inbox, input->message.bytes.data,
                       input->message.bytes.size);
-            network_window(sock);
-            network_keep_alive(sock);
             descriptor_changed(&sock->file, POLLIN | POLLRDNORM);
         }
         break;
     case INPUT_LINK:
-        if ((sock = find(input->link.link)) != NULL) {
+        sock = input->link.state == LINK_DOWN ? find_or_admit(input->link.link)
+                                              : find(input->link.link);
+        if (sock != NULL) {
             on_link(sock, input->link.state);
         } else if (input->link.state == LINK_UP) {
             on_request(input->link.link);
         }
         break;
     default:
-        assert(input->kind == INPUT_ROOM);
-        sock = find(input->room.link);
-        if (sock != NULL && ports_is_tcp(sock->link)) {
-            assert(sock->unacknowledged >= PORTS_ROOM);
-            sock->unacknowledged -= PORTS_ROOM;
-            descriptor_changed(&sock->file, POLLOUT | POLLWRNORM);
-        }
+        assert(input->kind == INPUT_LOCAL);
+        on_status(input->local.from, input->local.bytes);
         break;
     }
+}
+
+/* Returns false if @host runs a step program. */
+static bool
+has_kernel(NodeId host)
+{
+    assert(host >= 1 && host <= BORDER_MAILBOX->host_count);
+    return border_setting("kernels", NULL)[host - 1] == '1';
 }
 
 static void
@@ -68,33 +74,88 @@ on_datagram(NodeId host, Slice bytes)
     SockAddress from = sock_address_inet(SOCK_NETWORK + host, 0);
     SockAddress to = sock_address_inet(sock_own_ip(), 0);
 
-    if (ports_take_header(&bytes, &from.port, &to.port)) {
-        sock_datagram_arrive(&to, &from, bytes);
+    if (ports_take_header(&bytes, &from.port, &to.port) &&
+        !sock_datagram_arrive(&to, &from, bytes) && has_kernel(host)) {
+        tell(CHANNEL_UDP, ports_stream(host, to.port, from.port));
     }
 }
 
-/* Another host opens a stream. */
+/* Returns the listener for the stream @link of another host, and stores its
+ * addresses. If there is none, refuses the stream and returns NULL. */
+static Sock *
+listener_of(LinkId link, SockAddress *to, SockAddress *from)
+{
+    Sock *listener;
+
+    assert((link & LINK_ACCEPTED) != 0);
+    *to = sock_address_inet(sock_own_ip(), ports_target(link));
+    *from =
+        sock_address_inet(SOCK_NETWORK + link_peer(link), ports_source(link));
+    if (!ports_is_tcp(link)) {
+        to->port = (uint16_t)(PORTS_CHANNELS + link_channel(link));
+        from->port = (uint16_t)(link | 0x8000);
+    }
+    listener = sock_find_inet(SOCK_STREAM, to, from);
+    if (listener == NULL) {
+        close_link(link, true);
+    }
+    return listener;
+}
+
+/* Answers a SYN. As with SYN cookies, no socket exists yet. */
 static void
 on_request(LinkId link)
 {
-    SockAddress to = sock_address_inet(sock_own_ip(), ports_target(link));
-    SockAddress from =
-        sock_address_inet(SOCK_NETWORK + link_peer(link), ports_source(link));
-    Sock *listener;
+    SockAddress to, from;
+    Sock *listener = listener_of(link, &to, &from);
 
-    if (!ports_is_tcp(link)) {
-        to.port = (uint16_t)(PORTS_CHANNELS + link_channel(link));
-        from.port = (uint16_t)(link | 0x8000);
-    }
-    listener = sock_find_inet(SOCK_STREAM, &to, &from);
-    if (listener == NULL) {
-        control(EFFECT_CLOSE, link);
-        return;
-    }
-    if (ports_is_tcp(link)) {
+    if (listener != NULL && ports_is_tcp(link) &&
+        listener->waiting_count <= listener->backlog) {
+        describe(listener, link);
         control(EFFECT_OPEN, link);
     }
-    attach(sock_admit(listener, &to, &from), link);
+}
+
+/* Returns the socket of @link, whose handshake is complete. Returns NULL if the
+ * listener was closed meanwhile. */
+static Sock *
+find_or_admit(LinkId link)
+{
+    Sock *sock = find(link), *listener;
+    SockAddress to, from;
+
+    if (sock == NULL && (listener = listener_of(link, &to, &from)) != NULL) {
+        sock = sock_admit(listener, &to, &from);
+        attach(sock, link);
+    }
+    return sock;
+}
+
+static void
+on_status(Channel channel, Slice bytes)
+{
+    const PortsStatus *status = (const void *)bytes.data;
+    LinkId link = status->link;
+    Sock *sock;
+
+    assert(bytes.size == sizeof *status);
+    if (channel == CHANNEL_UDP) {
+        SockAddress from = sock_address_inet(sock_own_ip(), ports_source(link));
+        SockAddress to = sock_address_inet(SOCK_NETWORK + link_peer(link),
+                                           ports_target(link));
+
+        sock_datagram_refused(&from, &to);
+    } else if ((sock = find_or_admit(link)) != NULL) {
+        unsigned before = sock_stream_poll(sock);
+
+        assert(status->acked <= sock->sent_count);
+        sock->status = *status;
+        sock->status_expires = border_now + BORDER_STEP;
+        thread_wake(&sock->status);
+        if (sock_stream_poll(sock) != before) {
+            descriptor_changed(&sock->file, POLLOUT | POLLWRNORM);
+        }
+    }
 }
 
 static void
@@ -103,7 +164,6 @@ on_link(Sock *sock, LinkState state)
     if (state == LINK_UP) {
         assert(sock->state == SOCK_CONNECTING);
         sock->state = SOCK_CONNECTED;
-        network_keep_alive(sock);
         sock_changed(sock);
     } else if (state == LINK_DOWN) {
         if (!ports_is_tcp(sock->link)) {
@@ -120,7 +180,8 @@ on_link(Sock *sock, LinkState state)
 long
 network_open(Sock *sock, NodeId host)
 {
-    Channel channel = ports_channel(sock->remote.port);
+    Channel channel =
+        has_kernel(host) ? CHANNEL_TCP : ports_channel(sock->remote.port);
     LinkId link = channel == CHANNEL_TCP
                       ? ports_stream(host, sock->remote.port, sock->local.port)
                       : link_stream(host, channel, sock->local.port);
@@ -129,8 +190,8 @@ network_open(Sock *sock, NodeId host)
         sock->state = SOCK_IDLE;
         return -EADDRNOTAVAIL;
     }
-    attach(sock, link);
     control(EFFECT_OPEN, link);
+    attach(sock, link);
     return 0;
 }
 
@@ -139,15 +200,15 @@ network_send(Sock *sock, UserBytes *bytes, size_t size)
 {
     assert(sock->link != 0 && size > 0 && size <= BORDER_CALL_BYTES_MAX);
     while (size > 0) {
-        static uint8_t segment[SEGMENT_SIZE];
-        size_t part = MIN(size, SEGMENT_SIZE);
+        static uint8_t segment[PORTS_BURST];
+        size_t part = MIN(size, PORTS_BURST);
         Effect *effect;
 
         user_take(bytes, segment, part); /* first, because it may fail */
         effect = border_effect(EFFECT_SEND, segment, part);
         effect->send.link = sock->link;
         effect->send.channel = link_channel(sock->link);
-        sock->unacknowledged += ports_is_tcp(sock->link) ? part : 0;
+        sock->sent_count += part;
         size -= part;
     }
 }
@@ -167,58 +228,106 @@ void
 network_close(Sock *sock, bool abort)
 {
     assert(sock->link != 0);
-    set_paused(sock, abort && ports_is_tcp(sock->link));
-    control(EFFECT_CLOSE, sock->link);
-    thread_alarm(&sock->keep_alive, SIM_NEVER);
+    close_link(sock->link, abort);
     LIST_REMOVE(sock, same_hash);
     sock->link = 0;
-    sock->unacknowledged = 0;
-    sock->paused = false;
+    sock->sent_count = 0;
+    sock->status = (PortsStatus){0};
+    thread_wake(&sock->status);
+}
+
+static void
+close_link(LinkId link, bool abort)
+{
+    if (abort && ports_is_tcp(link)) {
+        control(EFFECT_PAUSE, link)->stream.paused = true;
+    }
+    control(EFFECT_CLOSE, link);
 }
 
 void
 network_window(Sock *sock)
 {
-    size_t limit = (size_t)sock->options[SOCK_RECEIVE_BUFFER];
+    size_t buffer = (size_t)sock->options[SOCK_RECEIVE_BUFFER];
 
-    set_paused(sock, sock->inbox.size >= (sock->paused ? limit / 2 : limit));
-}
-
-static void
-set_paused(Sock *sock, bool paused)
-{
-    if (sock->paused != paused) {
-        sock->paused = paused;
-        control(EFFECT_PAUSE, sock->link)->stream.paused = paused;
+    if (sock->read_count - sock->read_told >= MIN(buffer / 4, PORTS_BURST)) {
+        describe(sock, sock->link);
     }
 }
 
 void
-network_keep_alive(Sock *sock)
+network_configure(Sock *sock)
 {
-    bool wanted = sock->options[SOCK_KEEP_ALIVE] && ports_is_tcp(sock->link);
-
-    sock->heard_at = border_now;
-    if (wanted != sock->keep_alive.set) {
-        sock->keep_alive.ring = on_silence;
-        sock->keep_alive.owner = sock;
-        thread_alarm(&sock->keep_alive,
-                     wanted ? border_now + SIM_S : SIM_NEVER);
+    if (sock->link != 0) {
+        describe(sock, sock->link);
     }
 }
 
-/* The alarm is not moved for each message, so it may ring too early. */
-static void
-on_silence(ThreadAlarm *alarm)
+size_t
+network_send_buffer(const Sock *sock)
 {
-    Sock *sock = alarm->owner;
-    SimTime idle = (SimTime)sock->options[SOCK_KEEP_IDLE] * SIM_S;
+    size_t size = (size_t)sock->options[SOCK_SEND_BUFFER];
 
-    if (border_now >= sock->heard_at + idle) {
-        control(EFFECT_OPEN, sock->link);
-        sock->heard_at = border_now;
+    return size == SOCK_BUFFER_TUNED ? sock->status.send_buffer
+                                     : MAX(size, SEND_BUFFER_MIN);
+}
+
+void
+network_refresh(Sock *sock)
+{
+    if (sock->link != 0 && border_now >= sock->status_expires) {
+        describe(sock, sock->link)->asks = true;
+        thread_wait_firmly(&sock->status);
     }
-    thread_alarm(alarm, sock->heard_at + idle);
+}
+
+void
+network_linger(Sock *sock)
+{
+    SimTime deadline = thread_after((unsigned)sock->linger.l_linger * SIM_S);
+
+    assert(sock->link != 0 && sock->state == SOCK_CONNECTED);
+    sock_keep_port(sock);
+    network_shutdown(sock);
+    sock->status.drained = false;
+    describe(sock, sock->link)->lingers = true;
+    while (sock->link != 0 && !sock->status.drained &&
+           thread_wait(&sock->status, deadline) == THREAD_WOKEN) {
+    }
+}
+
+/* Adds a LOCAL effect about @link, for the caller to fill in. */
+static PortsSocket *
+tell(Channel channel, LinkId link)
+{
+    Effect *effect = border_effect(EFFECT_LOCAL, &(PortsSocket){.link = link},
+                                   sizeof(PortsSocket));
+
+    effect->local.to = channel;
+    return border_payload(effect);
+}
+
+/* Tells the engine that @link has the options and the window of @sock. */
+static PortsSocket *
+describe(Sock *sock, LinkId link)
+{
+    const unsigned *options = (const unsigned *)sock->options;
+    PortsSocket *out = tell(CHANNEL_TCP, link);
+
+    out->read = sock->read_told = sock->read_count;
+    out->user_timeout = options[SOCK_USER_TIMEOUT] * SIM_MS;
+    out->keep_idle =
+        options[SOCK_KEEP_ALIVE] ? options[SOCK_KEEP_IDLE] * SIM_S : 0;
+    out->keep_interval = options[SOCK_KEEP_INTERVAL] * SIM_S;
+    out->keep_count = options[SOCK_KEEP_COUNT];
+    out->syn_retries = options[SOCK_SYN_RETRIES];
+    if (options[SOCK_SEND_BUFFER] != SOCK_BUFFER_TUNED) {
+        out->send_buffer = (uint32_t)network_send_buffer(sock);
+    }
+    if (options[SOCK_RECEIVE_BUFFER] != SOCK_BUFFER_TUNED) {
+        out->receive_buffer = options[SOCK_RECEIVE_BUFFER];
+    }
+    return out;
 }
 
 static void
@@ -227,7 +336,8 @@ attach(Sock *sock, LinkId link)
     assert(sock->link == 0 && find(link) == NULL);
     sock->link = link;
     LIST_INSERT_HEAD(&buckets[link % BUCKET_COUNT], sock, same_hash);
-    network_keep_alive(sock);
+    sock->status = ports_first_status(link);
+    describe(sock, link);
 }
 
 static Sock *

@@ -5,7 +5,7 @@
 
 #include "sim/linux/base/base.h"
 
-/* Handles INPUT_MESSAGE, INPUT_LINK and INPUT_ROOM. */
+/* Handles INPUT_MESSAGE, INPUT_LINK and INPUT_LOCAL. */
 void network_input(const Input *input);
 
 #endif

@@ -10,6 +10,7 @@ static long on_read(File *file, UserBytes *to, off_t offset);
 static long on_write(File *file, UserBytes *from, off_t offset);
 static unsigned on_poll(File *file);
 static long on_ioctl(File *file, unsigned request, void *argument);
+static void on_linger(File *file);
 static void on_free(File *file);
 
 static const FileKind kind = {.name = "socket",
@@ -18,6 +19,7 @@ static const FileKind kind = {.name = "socket",
                               .write = on_write,
                               .poll = on_poll,
                               .ioctl = on_ioctl,
+                              .linger = on_linger,
                               .free = on_free};
 
 Socks sock_all = TAILQ_HEAD_INITIALIZER(sock_all);
@@ -164,21 +166,41 @@ on_ioctl(File *file, unsigned request, void *argument)
     const SockRecord *first = STAILQ_FIRST(&sock->records);
     size_t count = 0;
 
-    if (request != FIONREAD && request != SIOCOUTQ && request != SIOCATMARK) {
+    if (request != FIONREAD && request != SIOCOUTQ && request != SIOCOUTQNSD &&
+        request != SIOCATMARK) {
         return sock_interfaces_ioctl(request, argument);
     }
     if (sock->state == SOCK_LISTENING) {
         return -EINVAL;
     }
-    if (request == SIOCOUTQ && sock_has_connections(sock)) {
-        /* ROOM does not tell when the last few bytes are acknowledged. */
-        count = sock_stream_queued(sock) / PORTS_ROOM * PORTS_ROOM;
+    if ((request == SIOCOUTQ || request == SIOCOUTQNSD) &&
+        sock_has_connections(sock)) {
+        network_refresh(sock);
+        count = sock_stream_queued(sock);
+        if (sock->link == 0) {
+            /* Within a host, a small rest counts as acknowledged. */
+            count -= count % PORTS_ROOM;
+        } else if (request == SIOCOUTQNSD) {
+            count -= sock->status.in_flight;
+        }
     } else if (request == FIONREAD) {
         count = sock_has_connections(sock) || first == NULL ? sock->inbox.size
                                                             : first->size;
     }
     USER_PUT((int *)argument, (int)count);
     return 0;
+}
+
+static void
+on_linger(File *file)
+{
+    Sock *sock = (Sock *)file;
+
+    if (sock->linger.l_onoff != 0 && sock->linger.l_linger != 0 &&
+        sock->link != 0 && sock->state == SOCK_CONNECTED &&
+        sock_inbox_is_empty(sock)) {
+        network_linger(sock);
+    }
 }
 
 static void
@@ -197,7 +219,7 @@ on_free(File *file)
             other->peer = other->peer != sock ? other->peer : NULL;
         }
     }
-    assert(sock->link == 0 && !sock->keep_alive.set);
+    assert(sock->link == 0 && !sock->retry.set);
     sock_inbox_clear(sock);
     sock_unstall();
     base_free(sock);

@@ -17,6 +17,9 @@
 #define SOCK_RIGHTS_MAX 253
 #define SOCK_NETWORK    0x0a000000u /* 10.0.0.0; host N adds N */
 #define SOCK_NETMASK    0xffff0000u
+/* The size of a TCP buffer that the program has not set. Between hosts, such a
+ * buffer begins small and grows. */
+#define SOCK_BUFFER_TUNED (1 << 20)
 
 /* Bits of Sock.shut. They are the argument of shutdown() plus one. */
 enum { SOCK_SHUT_READ = 1, SOCK_SHUT_WRITE = 2, SOCK_SHUT_BOTH = 3 };
@@ -69,6 +72,10 @@ typedef enum SockOption {
     SOCK_RECEIVE_BUFFER,
     SOCK_KEEP_ALIVE,
     SOCK_KEEP_IDLE,
+    SOCK_KEEP_INTERVAL,
+    SOCK_KEEP_COUNT,
+    SOCK_SYN_RETRIES,
+    SOCK_USER_TIMEOUT,
     SOCK_RECEIVE_ERRORS,
     SOCK_PACKET_INFO,
     SOCK_OPTION_COUNT = 32,
@@ -99,12 +106,15 @@ typedef struct Sock {
     STAILQ_HEAD(, SockRecord) records;
     unsigned record_count;
 
-    struct Sock *peer; /* the other end, if it is on this host */
-    LinkId link;       /* the stream to another host, or 0 */
-    size_t unacknowledged;
-    bool paused;
-    SimTime heard_at;
-    ThreadAlarm keep_alive;
+    struct Sock *peer;   /* the other end, if it is on this host */
+    LinkId link;         /* the stream to another host, or 0 */
+    uint64_t sent_count; /* bytes that have gone to `link` */
+    uint64_t read_told;  /* read_count, as the engine knows it */
+    PortsStatus status;  /* the latest of `link` */
+    SimTime status_expires;
+    ThreadAlarm retry; /* connects again, if a backlog on this host was full */
+    unsigned retries;
+    SimTime retries_end;
     LIST_ENTRY(Sock) same_hash;
 
     unsigned backlog, waiting_count;
@@ -164,6 +174,9 @@ long sock_route(const Sock *sock, SockAddress *to, uint32_t *source);
 long sock_bind(Sock *sock, const SockAddress *address);
 /* Gives an IP or netlink socket a port unless it has one. */
 long sock_bind_any(Sock *sock);
+/* @sock sends a FIN. If it is the first to do so, its port stays taken for the
+ * time of TIME-WAIT. */
+void sock_keep_port(const Sock *sock);
 /* Returns true if another socket keeps @sock from having @address. */
 bool sock_is_taken(const Sock *sock, const SockAddress *address);
 /* Returns the listener or UDP socket that gets packets of @from at @to, or
@@ -223,6 +236,8 @@ unsigned sock_datagram_poll(Sock *sock);
 /* Hands a UDP datagram to its socket. Returns false if there is none. */
 bool sock_datagram_arrive(const SockAddress *to, const SockAddress *from,
                           Slice bytes);
+/* A datagram of this host has found no socket at @to. */
+void sock_datagram_refused(const SockAddress *from, const SockAddress *to);
 
 /* sock_interfaces.c */
 /* Answers the netlink request of @transfer. */
@@ -237,9 +252,15 @@ long network_open(Sock *sock, NodeId host);
 void network_send(Sock *sock, UserBytes *bytes, size_t size);
 void network_shutdown(Sock *sock);
 void network_close(Sock *sock, bool abort);
-/* Closes or opens the window, after the inbox of @sock has changed. */
+/* Opens the window, after the program has read from @sock. */
 void network_window(Sock *sock);
-/* Sets the time of the next keep-alive probe, after traffic or new options. */
-void network_keep_alive(Sock *sock);
+/* Call it when the options of @sock have changed. */
+void network_configure(Sock *sock);
+/* Returns how many bytes may wait for their acknowledgement. */
+size_t network_send_buffer(const Sock *sock);
+/* Waits until Sock.status is up to date, if @sock has a link. */
+void network_refresh(Sock *sock);
+/* Sends a FIN, and waits until all is acknowledged or SO_LINGER has passed. */
+void network_linger(Sock *sock);
 
 #endif

@@ -7,10 +7,25 @@
 #define EPHEMERAL_FIRST 32768u
 #define EPHEMERAL_COUNT 28232u
 
+/* What decides whether two sockets may have the same port. */
+typedef struct Claim {
+    uint32_t ip;
+    uint16_t port;
+    bool reuses_address, reuses_port;
+} Claim;
+
+/* Stands for all closed TCP connections with the same claim. */
+typedef struct TimeWait {
+    Claim claim;
+    SimTime until;
+    SLIST_ENTRY(TimeWait) next;
+} TimeWait;
+
+static SLIST_HEAD(, TimeWait) time_waits;
+
 static long bind_inet(Sock *sock, const SockAddress *address);
 static long bind_unix(Sock *sock, SockAddress address);
 static uint16_t free_port(const Sock *sock);
-static bool may_share(const Sock *sock, const Sock *other);
 static unsigned fitness(const Sock *sock, int type, const SockAddress *to,
                         const SockAddress *from);
 static Sock *find_name(int type, const SockAddress *address, ino_t inode);
@@ -106,39 +121,78 @@ free_port(const Sock *sock)
                (other->type != sock->type || other->local.port != port)) {
             other = TAILQ_NEXT(other, next);
         }
-        if (other == NULL && ports_channel(port) == CHANNEL_TCP) {
+        if (other == NULL &&
+            !sock_is_taken(sock, &(SockAddress){.port = port})) {
             return port;
         }
     }
     return 0;
 }
 
+static Claim
+claim_of(const Sock *sock)
+{
+    return (Claim){sock->local.ip, sock->local.port,
+                   sock->options[SOCK_REUSE_ADDRESS] &&
+                       sock->state != SOCK_LISTENING,
+                   sock->options[SOCK_REUSE_PORT]};
+}
+
+static bool
+excludes(Claim claim, const Sock *sock, const SockAddress *address)
+{
+    return claim.port == address->port &&
+           (claim.ip == address->ip || address->ip == INADDR_ANY ||
+            claim.ip == INADDR_ANY) &&
+           !(claim.reuses_port && sock->options[SOCK_REUSE_PORT]) &&
+           !(claim.reuses_address && sock->options[SOCK_REUSE_ADDRESS]);
+}
+
+/* The ports that connect() chooses are left out, so that the list is short. */
+void
+sock_keep_port(const Sock *sock)
+{
+    Claim claim = claim_of(sock);
+    TimeWait *wait = SLIST_FIRST(&time_waits);
+
+    assert(sock->family == AF_INET && sock->type == SOCK_STREAM);
+    if (sock->state != SOCK_CONNECTED || sock->peer_ended ||
+        !(sock->accepted || sock->keeps_port)) {
+        return;
+    }
+    while (wait != NULL && wait->until > border_now &&
+           memcmp(&wait->claim, &claim, sizeof claim) != 0) {
+        wait = SLIST_NEXT(wait, next);
+    }
+    if (wait == NULL) {
+        wait = base_new(TimeWait);
+        SLIST_INSERT_HEAD(&time_waits, wait, next);
+    }
+    wait->claim = claim;
+    wait->until = border_now + PORTS_TIME_WAIT;
+}
+
 bool
 sock_is_taken(const Sock *sock, const SockAddress *address)
 {
     const Sock *other;
+    const TimeWait *wait;
 
     assert(address->port != 0);
     TAILQ_FOREACH (other, &sock_all, next) {
         if (other != sock && other->type == sock->type &&
-            other->local.port == address->port &&
-            (other->local.ip == address->ip || address->ip == INADDR_ANY ||
-             other->local.ip == INADDR_ANY) &&
-            !may_share(sock, other)) {
+            excludes(claim_of(other), sock, address)) {
+            return true;
+        }
+    }
+    for (wait = SLIST_FIRST(&time_waits); wait != NULL;
+         wait = SLIST_NEXT(wait, next)) {
+        if (sock->type == SOCK_STREAM && wait->until > border_now &&
+            excludes(wait->claim, sock, address)) {
             return true;
         }
     }
     return false;
-}
-
-static bool
-may_share(const Sock *sock, const Sock *other)
-{
-    return (sock->options[SOCK_REUSE_PORT] &&
-            other->options[SOCK_REUSE_PORT]) ||
-           (sock->options[SOCK_REUSE_ADDRESS] &&
-            other->options[SOCK_REUSE_ADDRESS] &&
-            other->state != SOCK_LISTENING);
 }
 
 Sock *

@@ -3,6 +3,7 @@
  * Within a host each step takes effect at once at the other end. */
 #include "sim/linux/network/sock.h"
 
+static void connect_here(ThreadAlarm *retry);
 static long shutdown_tcp(Sock *sock, unsigned how);
 static void finish_if_both_ended(Sock *sock);
 
@@ -31,7 +32,6 @@ sock_connect_tcp(Sock *sock, SockAddress to)
 {
     uint32_t source = 0;
     long host = sock_route(sock, &to, &source);
-    Sock *listener;
 
     assert(sock->state == SOCK_IDLE && sock->link == 0 && sock->peer == NULL);
     if (host < 0 || sock_bind_any(sock) < 0) {
@@ -45,13 +45,33 @@ sock_connect_tcp(Sock *sock, SockAddress to)
     if (host > 0) {
         return network_open(sock, (NodeId)host);
     }
-    listener = sock_find_inet(SOCK_STREAM, &to, &sock->local);
-    if (listener == NULL) {
-        sock_on_reset(sock);
-    } else {
-        sock_pair(sock, sock_admit(listener, &to, &sock->local));
-    }
+    sock->retry = (ThreadAlarm){.ring = connect_here, .owner = sock};
+    sock->retries = 0;
+    sock->retries_end =
+        border_now +
+        ports_handshake_time((unsigned)sock->options[SOCK_SYN_RETRIES]);
+    connect_here(&sock->retry);
     return 0;
+}
+
+/* Connects within the host. A listener with a full backlog ignores the SYN. */
+static void
+connect_here(ThreadAlarm *retry)
+{
+    Sock *sock = retry->owner;
+    Sock *listener = sock_find_inet(SOCK_STREAM, &sock->remote, &sock->local);
+
+    assert(sock->state == SOCK_CONNECTING);
+    if (border_now >= sock->retries_end) {
+        sock_finish(sock, ETIMEDOUT);
+    } else if (listener == NULL) {
+        sock_on_reset(sock);
+    } else if (listener->waiting_count <= listener->backlog) {
+        sock_pair(sock, sock_admit(listener, &sock->remote, &sock->local));
+    } else {
+        thread_alarm(retry, border_now + ports_back_off(SIM_S, sock->retries++,
+                                                        PORTS_LINEAR_SYNS));
+    }
 }
 
 long
@@ -155,6 +175,9 @@ shutdown_tcp(Sock *sock, unsigned how)
         sock->was_connected = true;
         sock->owes_outcome = false;
         sock->shut |= how;
+        if (ends) {
+            sock_keep_port(sock);
+        }
         if (ends && sock->link != 0) {
             network_shutdown(sock);
         } else if (ends && sock->peer != NULL) {
@@ -221,6 +244,11 @@ sock_disconnect(Sock *sock, bool abort)
         descriptor_unref(&waiting->file);
     }
     sock->waiting_count = 0;
+    thread_alarm(&sock->retry, SIM_NEVER);
+    if (!abort && sock->family == AF_INET &&
+        (sock->link != 0 || peer != NULL)) {
+        sock_keep_port(sock);
+    }
     if (sock->link != 0) {
         network_close(sock, abort);
     }

@@ -106,13 +106,22 @@ send_udp(Sock *sock, SockTransfer *transfer)
         effect = border_effect(EFFECT_SEND, packet, PORTS_HEADER_SIZE + size);
         effect->send.link = link_datagram((NodeId)host);
         effect->send.channel = CHANNEL_UDP;
-    } else if (!sock_datagram_arrive(&to, &from, (Slice){bytes, size, NULL}) &&
-               (sock->state == SOCK_CONNECTED ||
-                sock->options[SOCK_RECEIVE_ERRORS])) {
+    } else if (!sock_datagram_arrive(&to, &from, (Slice){bytes, size, NULL})) {
+        sock_datagram_refused(&from, &to);
+    }
+    return (long)size;
+}
+
+void
+sock_datagram_refused(const SockAddress *from, const SockAddress *to)
+{
+    Sock *sock = sock_find_inet(SOCK_DGRAM, from, to);
+
+    if (sock != NULL &&
+        (sock->state == SOCK_CONNECTED || sock->options[SOCK_RECEIVE_ERRORS])) {
         sock->error = ECONNREFUSED;
         sock_changed(sock);
     }
-    return (long)size;
 }
 
 bool

@@ -85,6 +85,7 @@ sock_inbox_clear(Sock *sock)
         drop_record(sock);
     }
     fifo_clear(&sock->inbox);
+    sock->read_count = 0;
 }
 
 static void

@@ -125,7 +125,8 @@ sock_stream_poll(const Sock *sock)
 size_t
 sock_stream_queued(const Sock *sock)
 {
-    return sock->peer != NULL ? sock->peer->inbox.size : sock->unacknowledged;
+    return sock->peer != NULL ? sock->peer->inbox.size
+                              : sock->sent_count - sock->status.acked;
 }
 
 /* Returns how many bytes may be queued. */
@@ -140,8 +141,7 @@ capacity(const Sock *sock)
     if (sock->peer != NULL) {
         return own + (size_t)sock->peer->options[SOCK_RECEIVE_BUFFER];
     }
-    /* Nearly PORTS_ROOM bytes may stay unacknowledged for ever. */
-    return own + 2 * PORTS_ROOM;
+    return sock->link != 0 ? network_send_buffer(sock) : own;
 }
 
 /* A socket takes bytes as long as it has room, but it counts as writable only

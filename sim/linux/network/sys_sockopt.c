@@ -8,8 +8,7 @@
 #include "sim/linux/network/sock.h"
 
 #define BUFFER_DEFAULT 212992
-#define BUFFER_TCP     (1 << 20) /* stands for buffers that Linux tunes */
-#define FLAG           (-1)      /* as `most`: the value is 0 or 1 */
+#define FLAG           (-1) /* as `most`: the value is 0 or 1 */
 
 typedef struct Option {
     int level, name, initial, least, most;
@@ -23,6 +22,10 @@ static const Option options[] = {
     [SOCK_RECEIVE_BUFFER] = {SOL_SOCKET, SO_RCVBUF, BUFFER_DEFAULT, 2304, 0},
     [SOCK_KEEP_ALIVE] = {SOL_SOCKET, SO_KEEPALIVE, 0, 0, FLAG},
     [SOCK_KEEP_IDLE] = {SOL_TCP, TCP_KEEPIDLE, 7200, 1, 32767},
+    [SOCK_KEEP_INTERVAL] = {SOL_TCP, TCP_KEEPINTVL, 75, 1, 32767},
+    [SOCK_KEEP_COUNT] = {SOL_TCP, TCP_KEEPCNT, 9, 1, 127},
+    [SOCK_SYN_RETRIES] = {SOL_TCP, TCP_SYNCNT, 6, 1, 127},
+    [SOCK_USER_TIMEOUT] = {SOL_TCP, TCP_USER_TIMEOUT, 0, 0, INT32_MAX},
     [SOCK_RECEIVE_ERRORS] = {SOL_IP, IP_RECVERR, 0, 0, FLAG},
     [SOCK_PACKET_INFO] = {SOL_IP, IP_PKTINFO, 0, 0, FLAG},
     {SOL_SOCKET, SO_BROADCAST, 0, 0, FLAG},
@@ -32,11 +35,7 @@ static const Option options[] = {
     {SOL_TCP, TCP_NODELAY, 0, 0, FLAG},
     {SOL_TCP, TCP_CORK, 0, 0, FLAG},
     {SOL_TCP, TCP_QUICKACK, 1, 0, FLAG},
-    {SOL_TCP, TCP_KEEPINTVL, 75, 1, 32767},
-    {SOL_TCP, TCP_KEEPCNT, 9, 1, 127},
-    {SOL_TCP, TCP_SYNCNT, 6, 1, 127},
     {SOL_TCP, TCP_MAXSEG, 1448, 88, 32767},
-    {SOL_TCP, TCP_USER_TIMEOUT, 0, 0, INT32_MAX},
     {SOL_TCP, TCP_DEFER_ACCEPT, 0, 0, INT32_MAX},
     {SOL_TCP, TCP_FASTOPEN, 0, 0, INT32_MAX},
     {SOL_TCP, TCP_NOTSENT_LOWAT, 0, 0, INT32_MAX},
@@ -63,6 +62,8 @@ static bool has_level(const Sock *sock, int level);
 static const Option *find(int level, int name);
 static long set_number(Sock *sock, const Option *option, int value);
 static long set_limit(SimTime *limit, const struct timeval *time);
+static int get_number(const Sock *sock, ptrdiff_t index);
+static void get_info(Sock *sock, struct tcp_info *info);
 static size_t get_fact(Sock *sock, int name, Value *value);
 
 void
@@ -72,8 +73,8 @@ sys_sockopt_defaults(Sock *sock)
         sock->options[i] = options[i].initial;
     }
     if (has_level(sock, SOL_TCP)) {
-        sock->options[SOCK_SEND_BUFFER] = BUFFER_TCP;
-        sock->options[SOCK_RECEIVE_BUFFER] = BUFFER_TCP;
+        sock->options[SOCK_SEND_BUFFER] = SOCK_BUFFER_TUNED;
+        sock->options[SOCK_RECEIVE_BUFFER] = SOCK_BUFFER_TUNED;
     }
 }
 
@@ -142,9 +143,11 @@ set_number(Sock *sock, const Option *option, int value)
         return -EINVAL;
     }
     sock->options[index] = value;
-    if (index == SOCK_KEEP_ALIVE || index == SOCK_KEEP_IDLE) {
-        thread_alarm(&sock->keep_alive, SIM_NEVER);
-        network_keep_alive(sock);
+    if (index >= SOCK_SEND_BUFFER && index <= SOCK_USER_TIMEOUT) {
+        network_configure(sock);
+    }
+    if (index == SOCK_SEND_BUFFER) {
+        descriptor_changed(&sock->file, POLLOUT);
     }
     return 0;
 }
@@ -180,17 +183,12 @@ sys_getsockopt(int fd, int level, int name, void *out, int *size)
         return -EINVAL;
     }
     if (option != NULL) {
-        value.number = sock->options[option - options];
+        value.number = get_number(sock, option - options);
         length = sizeof value.number;
     } else if (level == SOL_SOCKET) {
         length = get_fact(sock, name, &value);
     } else if (level == SOL_TCP && name == TCP_INFO) {
-        static const uint8_t states[] = {TCP_CLOSE, TCP_LISTEN, TCP_SYN_SENT,
-                                         TCP_ESTABLISHED};
-
-        value.tcp.tcpi_state = sock->state == SOCK_CONNECTED && sock->peer_ended
-                                   ? TCP_CLOSE_WAIT
-                                   : states[sock->state];
+        get_info(sock, &value.tcp);
         length = sizeof value.tcp;
     } else if (level == SOL_IP && name == IP_OPTIONS) {
         room = 0;
@@ -202,6 +200,50 @@ sys_getsockopt(int fd, int level, int name, void *out, int *size)
     user_write(out, &value, MIN(length, (size_t)room));
     USER_PUT(size, MIN((int)length, room));
     return 0;
+}
+
+static int
+get_number(const Sock *sock, ptrdiff_t index)
+{
+    bool tuned = sock->link != 0 && sock->options[index] == SOCK_BUFFER_TUNED;
+
+    return tuned && index == SOCK_SEND_BUFFER ? (int)sock->status.send_buffer
+           : tuned && index == SOCK_RECEIVE_BUFFER
+               ? (int)sock->status.receive_buffer
+               : sock->options[index];
+}
+
+static void
+get_info(Sock *sock, struct tcp_info *info)
+{
+    static const uint8_t states[] = {TCP_CLOSE, TCP_LISTEN, TCP_SYN_SENT,
+                                     TCP_ESTABLISHED};
+    const PortsStatus *status = &sock->status;
+
+    network_refresh(sock);
+    info->tcpi_state = states[sock->state];
+    if (sock->state == SOCK_LISTENING) {
+        info->tcpi_unacked = sock->waiting_count;
+        info->tcpi_sacked = sock->backlog;
+        return;
+    }
+    if (sock->state == SOCK_CONNECTED && sock->peer_ended) {
+        info->tcpi_state = TCP_CLOSE_WAIT;
+    } else if (sock->state == SOCK_CONNECTED &&
+               (sock->shut & SOCK_SHUT_WRITE) != 0) {
+        info->tcpi_state =
+            sock->link == 0 || status->drained ? TCP_FIN_WAIT2 : TCP_FIN_WAIT1;
+    }
+    info->tcpi_retransmits = info->tcpi_backoff = (uint8_t)status->retransmits;
+    info->tcpi_total_retrans = status->total_retransmits;
+    info->tcpi_probes = (uint8_t)status->probes;
+    info->tcpi_rto = (uint32_t)(status->time_out / SIM_US);
+    info->tcpi_rtt = (uint32_t)(status->round_trip / SIM_US);
+    info->tcpi_rttvar = (uint32_t)(status->variation / SIM_US);
+    info->tcpi_last_ack_recv = (uint32_t)(status->silence / SIM_MS);
+    info->tcpi_snd_mss = info->tcpi_rcv_mss = info->tcpi_advmss = PORTS_MSS;
+    info->tcpi_unacked = howmany(status->in_flight, PORTS_MSS);
+    info->tcpi_snd_cwnd = MAX(status->congestion_window / PORTS_MSS, 1);
 }
 
 /* Stores an option of SOL_SOCKET that is not in the table. Returns its size, or

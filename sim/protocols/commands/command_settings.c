@@ -97,6 +97,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     const ScenarioGroup *nodes = scenario_node_group(scenario, id);
     g_auto(GStrv) variables = variables_of(scenario, id, config);
     g_autofree char *own_name = host_name(scenario, id);
+    g_autoptr(GString) kernels = g_string_new(NULL); /* a digit for each host */
     GPtrArray *settings = g_ptr_array_new();
 
     ADD(settings, "command=%s", text);
@@ -124,7 +125,10 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         g_autofree char *address = host_address(host);
 
         ADD(settings, "host=%s %s", address, name);
+        g_string_append_c(
+            kernels, scenario_command_of(scenario, host) != NULL ? '1' : '0');
     }
+    ADD(settings, "kernels=%s", kernels->str);
     add_files(settings, command, variables);
     variables = g_environ_setenv(variables, "HOME", HOME_FOLDER, FALSE);
     variables = g_environ_setenv(

@@ -46,6 +46,7 @@ static const char *const formats[FAULT_KIND_COUNT] = {
     [FAULT_BLOCK_SEND] = "%n: sending is blocked",
     [FAULT_BLOCK_RECEIVE] = "%n: receiving is blocked",
     [FAULT_UPGRADE] = "upgrade of %n to %g",
+    [FAULT_RESET] = "connections between %n and %t are reset",
 };
 
 static char *time_text(SimTime time);

@@ -79,6 +79,26 @@ START_TEST(each_end_has_its_own_name_for_a_stream)
 }
 END_TEST
 
+START_TEST(the_fault_reset_hits_both_ends_at_once)
+{
+    Rig *rig = rig_new(QUIET,
+                       "- {at: 15 ms, kind: reset, nodes: n3}\n"
+                       "- {at: 25 ms, kind: reset, nodes: n2, to: n1}\n",
+                       1, talk);
+
+    rig_run(rig, SIM_NEVER);
+    check_inputs(rig, "/7",
+                 "10.000 n2 link n1/7a up\n"
+                 "10.000 n2 message n1/7a '1'\n"
+                 "20.000 n1 link n2/7 up\n"
+                 "20.000 n1 message n2/7 'one!'\n"
+                 "25.000 n1 link n2/7 reset\n"
+                 "25.000 n2 link n1/7a reset\n");
+    ck_assert_uint_eq(rig_world_count(rig, FAULT_RESET)->mattered, 1);
+    rig_free(rig);
+}
+END_TEST
+
 /* Sends a few numbered messages each millisecond. The receiver checks their
  * order. */
 #define MESSAGES 200u
@@ -748,6 +768,7 @@ tcp_suite(void)
     TCase *tcase = tcase_create("tcp");
 
     tcase_add_test(tcase, each_end_has_its_own_name_for_a_stream);
+    tcase_add_test(tcase, the_fault_reset_hits_both_ends_at_once);
     tcase_add_loop_test(tcase, every_byte_comes_once_and_in_order, 0, 40);
     tcase_add_test(tcase, a_program_reads_pieces_of_random_sizes);
     tcase_add_test(tcase, a_partition_stalls_a_stream_and_a_heal_lets_it_go_on);

@@ -92,6 +92,7 @@ static const struct {
     {FAULT_BLOCK_SEND, "nodes: n1, for: 300 ms", "+ held n1", true},
     {FAULT_BLOCK_RECEIVE, "nodes: n1, for: 300 ms", "+ block n1 2", true},
     {FAULT_UPGRADE, "nodes: n1, program: echo, amount: 50 ms", "n1 stop", true},
+    {FAULT_RESET, "nodes: n1", NULL, false}, /* test_tcp.c has streams */
 };
 
 static char *

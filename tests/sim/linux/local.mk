@@ -23,5 +23,7 @@ SHELL_TESTS += %D%/test_postgres.sh
 EXTRA_DIST += %D%/servers.sh %D%/zookeeper.sh
 SHELL_TESTS += %D%/test_processes.sh
 SHELL_TESTS += %D%/test_servers.sh
+SHELL_TESTS += %D%/test_tcp_faults.sh
+EXTRA_DIST += %D%/real_tcp.sh
 SHELL_TESTS += %D%/test_repeat.sh
 EXTRA_DIST += %D%/languages

@@ -22,6 +22,10 @@ for seed in $(seq "$(sample_or_all 1 20)"); do
     two_hosts --seed "$seed" --set 'network.links=delay 2ms 1ms loss 0.1%' \
         --set network.stream.read=9000B
 done
+for seed in $(seq "$(sample_or_all 3 60)"); do
+    expect 0 "$seedbed" run "$here/rough.yaml" --seed "$seed" --no-out
+    says '1 client finished'
+done
 
 expect 0 /usr/bin/python3 "$here/outside.py" "$seedbed"
 grep -q 'all refused' run/output.txt || fail "$(cat run/output.txt)"

@@ -108,6 +108,33 @@ def check_resets():
     fails(errno.EPIPE, stream.send, b"x")
 
 
+def fault(text, hosts="nodes: n1, to: c4"):
+    assert os.system(f"seedbed-fault '{text}, {hosts}'") == 0
+
+
+def check_reset_and_clog():
+    hit, spared = order(b"w"), order(b"", "n2")
+    fault("kind: reset")
+    fails(errno.ECONNRESET, hit.recv, 9)
+    spared.send(b"p")
+    assert drain(spared)
+    stream = order(b"")
+    fault("kind: clog, for: 7 s")
+    stream.send(b"p")
+    stream.settimeout(9)  # a clog holds packets, so TCP's back-off plays no part
+    assert drain(stream)
+
+
+def check_kill_loses_blocked_bytes():
+    stream = order(b"", "n2")
+    fault("kind: block-send, for: 2 s", "nodes: n2")
+    stream.send(b"p")
+    time.sleep(1)
+    fault("kind: kill, for: 1 s", "nodes: n2")
+    fails(errno.ECONNRESET, stream.recv, 99)
+    time.sleep(3)
+
+
 def check_faults():
     """At 100 s, n1 is killed and n2 loses power."""
     killed, silent = order(b"w"), order(b"w", "n2")

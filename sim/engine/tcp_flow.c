@@ -1,0 +1,370 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Sends chunks within the windows, and acknowledges those that arrive. */
+#include "sim/engine/tcp_flow.h"
+
+#include "sim/engine/cell_private.h"
+#include "sim/scenario/scenario_command.h"
+
+#define GAP_PROBES_MAX     3u
+#define SEND_BUFFER_MAX    (4u << 20) /* tcp_wmem */
+#define RECEIVE_BUFFER_MAX (6u << 20) /* tcp_rmem */
+
+static Chunk *next_segment(Cell *cell, StreamEnd *end);
+static bool transmit(Cell *cell, StreamEnd *end, Chunk *chunk);
+static void send_control(Cell *cell, StreamEnd *end, ChunkKind kind,
+                         SimTime echo);
+static void on_ack(Cell *cell, StreamEnd *end, const Chunk *chunk);
+static void on_progress(Cell *cell, StreamEnd *end, uint64_t acked);
+
+Flow *
+tcp_flow_new(const Cell *cell, LinkId link)
+{
+    const Scenario *scenario = cell->world->scenario;
+    Flow flow = {.is_linux = scenario_command_of(scenario, cell->id) != NULL,
+                 .status = ports_first_status(link),
+                 .reported = ports_first_status(link),
+                 .received = (link & LINK_ACCEPTED) != 0,
+                 .tuned_at = cell->now,
+                 .queued_at = SIM_NEVER};
+
+    return flow.is_linux || scenario_command_of(scenario, link_peer(link))
+               ? g_memdup2(&flow, sizeof flow)
+               : NULL;
+}
+
+static size_t
+size_of(const Chunk *chunk)
+{
+    return chunk->bytes != NULL ? chunk->bytes->size - chunk->read : 0;
+}
+
+void
+tcp_flow_push(Cell *cell, StreamEnd *end)
+{
+    Flow *flow = end->flow;
+    Chunk *chunk;
+
+    if (flow->broken) {
+        return;
+    }
+    while (flow->lost_at == 0 && (chunk = next_segment(cell, end)) != NULL) {
+        size_t size = size_of(chunk);
+
+        g_queue_pop_head_link(end->unsent);
+        if (chunk->kind == CHUNK_SYN) {
+            /* A SYN may be ignored, so tcp_flow_resend() makes new ones. */
+            tcp_chunk_free(chunk);
+            send_control(cell, end, CHUNK_SYN, 0);
+        } else if (!transmit(cell, end, chunk)) {
+            g_queue_push_head_link(end->unsent, &chunk->unsent);
+            flow->lost_at = cell->now;
+            flow->gap_probes = 0;
+            break;
+        }
+        flow->sent += MAX(size, 1);
+        end->unsent_bytes -= size;
+        end->unacked_bytes += size;
+    }
+    /* The segments behind a gap reveal it (RFC 8985). */
+    while (flow->lost_at != 0 && flow->acked > 0 &&
+           flow->status.congestion_window > 0 &&
+           flow->gap_probes < MIN(end->unsent->length - 1, GAP_PROBES_MAX)) {
+        flow->gap_probes++;
+        send_control(cell, end, CHUNK_PROBE, 0);
+    }
+    tcp_timer_set(cell, end);
+}
+
+/* A link loses a chunk as a whole. So chunks are large, and save steps, only if
+ * the link treats no packet by itself. */
+static size_t
+segment_size(const Cell *cell, NodeId peer)
+{
+    const NetemConfig *config = ways_between(cell->world->ways, cell->id, peer);
+
+    return config != NULL &&
+                   ((config->words & (NETEM_LOSS | NETEM_CORRUPT)) != 0 ||
+                    config->mtu_drop)
+               ? PORTS_MSS
+               : PORTS_BURST;
+}
+
+/* Returns the first unsent chunk, cut to the size that may leave now. Returns
+ * NULL if nothing may leave. */
+static Chunk *
+next_segment(Cell *cell, StreamEnd *end)
+{
+    const Flow *flow = end->flow;
+    Chunk *chunk = g_queue_peek_head(end->unsent), *part;
+    uint64_t in_flight = flow->sent - flow->acked;
+    size_t size, room;
+
+    if (chunk != NULL && (cell->block & FACT_BLOCK_SEND) != 0) {
+        cell->unsent_count++;
+        return NULL;
+    }
+    if (chunk == NULL ||
+        in_flight > (flow->acked > 0 ? flow->status.congestion_window : 0)) {
+        return NULL;
+    }
+    if (chunk->kind != CHUNK_DATA) {
+        return chunk;
+    }
+    g_assert(flow->sent <= flow->peer_window_end && size_of(chunk) > 0);
+    room = flow->peer_window_end - flow->sent;
+    size = MIN(size_of(chunk), segment_size(cell, link_peer(end->link)));
+    if (room < (in_flight > 0 ? size : 1)) {
+        return NULL;
+    }
+    size = MIN(size, room);
+    if (size == chunk->bytes->size) {
+        return chunk;
+    }
+    part = tcp_chunk_new(cell, end, CHUNK_DATA, chunk->channel, cell_seq(cell));
+    part->bytes = bytes_copy(chunk->bytes->data + chunk->read, size);
+    chunk->read += size;
+    if (size_of(chunk) == 0) {
+        tcp_chunk_free(g_queue_pop_head_link(end->unsent)->data);
+    }
+    g_queue_push_head_link(end->unsent, &part->unsent);
+    return part;
+}
+
+static PartitionVerdict
+way_to(Cell *cell, NodeId peer)
+{
+    return cell_link_check(cell, peer, cell_link(cell, peer));
+}
+
+/* Takes @chunk, unless it is lost. Then it returns false. */
+static bool
+transmit(Cell *cell, StreamEnd *end, Chunk *chunk)
+{
+    Flow *flow = end->flow;
+    NodeId peer = link_peer(end->link);
+    uint64_t read = end->closing ? flow->received : 1 + flow->socket.read;
+    SimTime arrival = chunk->kind != CHUNK_ACK ? end->last_arrival : 0;
+
+    if (chunk->kind != CHUNK_SYN) {
+        flow->window_end =
+            MAX(flow->window_end, read + flow->status.receive_buffer);
+    }
+    chunk->acked = flow->received;
+    chunk->window_end = flow->window_end;
+    if (chunk->kind != CHUNK_ACK) {
+        chunk->stamp = cell->now;
+    }
+    if (!tcp_transmit(cell, end->link, chunk, &arrival)) {
+        PartitionVerdict verdict = way_to(cell, peer);
+
+        flow->resends_at_heal |= verdict == PARTITION_HELD ||
+                                 (verdict == PARTITION_CUT && !flow->is_linux);
+        return false;
+    }
+    if (chunk->kind != CHUNK_ACK) {
+        end->last_arrival = arrival;
+    }
+    cell_emit(cell, peer, EVENT_CLASS_MESSAGE, arrival, chunk->seq, 0,
+              &(Event){.kind = EVENT_SEGMENT, .data = chunk});
+    return true;
+}
+
+static void
+send_control(Cell *cell, StreamEnd *end, ChunkKind kind, SimTime echo)
+{
+    Chunk *chunk =
+        tcp_chunk_new(cell, end, kind, link_channel(end->link), cell_seq(cell));
+
+    chunk->stamp = echo;
+    if (!transmit(cell, end, chunk)) {
+        tcp_chunk_free(chunk);
+    }
+}
+
+void
+tcp_flow_resend(Cell *cell, StreamEnd *end)
+{
+    Flow *flow = end->flow;
+
+    if (flow->lost_at != 0 && flow->sent == flow->acked) {
+        flow->lost_at = 0;
+    } else {
+        send_control(cell, end, flow->received > 0 ? CHUNK_PROBE : CHUNK_SYN,
+                     0);
+    }
+    tcp_flow_push(cell, end);
+}
+
+void
+tcp_flow_network_changed(Cell *cell, StreamEnd *end)
+{
+    Flow *flow = end->flow;
+
+    if (flow->resends_at_heal && !flow->broken &&
+        way_to(cell, link_peer(end->link)) == PARTITION_OPEN) {
+        flow->resends_at_heal = false;
+        tcp_flow_resend(cell, end);
+    }
+}
+
+void
+tcp_flow_reset(Cell *cell, LinkId link, uint64_t instance, SimTime after)
+{
+    NodeId peer = link_peer(link);
+    LinkId far_link = link_far_end(link, cell->id);
+    Chunk chunk = {.kind = CHUNK_RESET,
+                   .channel = link_channel(link),
+                   .message = (uint64_t)cell->id << 40 | cell_seq(cell)};
+
+    if (tcp_transmit(cell, link, &chunk, &after)) {
+        tcp_emit_reset(cell, peer, after, far_link, instance, false);
+    } else if (way_to(cell, peer) == PARTITION_HELD) {
+        tcp_answer_reset(cell, peer, far_link, instance);
+    }
+}
+
+/* Returns true if @chunk is for the program. */
+static bool
+receive(Cell *cell, const Chunk *chunk)
+{
+    StreamEnd *end = tcp_lookup(cell, chunk->link, chunk->instance);
+    bool has_number = chunk->kind <= CHUNK_FIN;
+
+    if (end == NULL && chunk->kind == CHUNK_SYN && cell->up) {
+        return true;
+    }
+    if (end == NULL || end->flow->broken) {
+        if (!cell->up && has_number) {
+            tcp_note_drop(cell, chunk);
+        }
+        if (cell->powered && chunk->kind != CHUNK_ACK) {
+            tcp_flow_reset(cell, chunk->link, chunk->instance, 0);
+        }
+        return false;
+    }
+    if (chunk->kind == CHUNK_SYN) {
+        if (end->flow->wait == FLOW_HANDSHAKE) {
+            tcp_flow_resend(cell, end);
+        }
+        return false;
+    }
+    if (chunk->kind == CHUNK_DATA && end->closing && ports_is_tcp(end->link)) {
+        tcp_abort(cell, end);
+        return false;
+    }
+    end->flow->received += MAX(size_of(chunk), has_number);
+    end->flow->undelivered += size_of(chunk);
+    if (chunk->kind != CHUNK_ACK) {
+        send_control(cell, end, CHUNK_ACK, chunk->stamp);
+    }
+    on_ack(cell, end, chunk);
+    return has_number && !end->closing;
+}
+
+bool
+tcp_flow_segment(Cell *cell, Chunk *chunk)
+{
+    if (receive(cell, chunk)) {
+        return true;
+    }
+    tcp_chunk_free(chunk);
+    return false;
+}
+
+static void
+on_ack(Cell *cell, StreamEnd *end, const Chunk *chunk)
+{
+    Flow *flow = end->flow;
+    uint32_t *window = &flow->status.congestion_window;
+    SimTime echo = chunk->kind == CHUNK_ACK       ? chunk->stamp
+                   : chunk->kind == CHUNK_SYN_ACK ? flow->tried_at
+                                                  : 0;
+
+    g_assert(chunk->acked <= flow->sent);
+    flow->heard_at = cell->now;
+    flow->unanswered = 0;
+    flow->peer_window_end = MAX(flow->peer_window_end, chunk->window_end);
+    if (echo != 0) {
+        tcp_timer_measure(flow, cell->now - echo);
+    }
+    if (chunk->acked > flow->acked) {
+        on_progress(cell, end, chunk->acked);
+    }
+    if (flow->lost_at != 0 && echo >= flow->lost_at) {
+        flow->lost_at = 0;
+        flow->status.total_retransmits++;
+        *window = MAX(*window / 2, MIN(*window, PORTS_FIRST_WINDOW));
+    }
+    tcp_flow_push(cell, end);
+}
+
+static void
+on_progress(Cell *cell, StreamEnd *end, uint64_t acked)
+{
+    Flow *flow = end->flow;
+    PortsStatus *status = &flow->status;
+    uint32_t size = (uint32_t)MIN(acked - flow->acked, end->unacked_bytes);
+    uint32_t window = status->congestion_window;
+
+    /* Slow start, while the sender uses its window (RFC 5681, RFC 7661). */
+    if (window < PORTS_FIRST_WINDOW ||
+        2 * (end->unacked_bytes + end->unsent_bytes) >= window) {
+        window = MIN(window + MAX(size, PORTS_MSS), SEND_BUFFER_MAX);
+    }
+    status->congestion_window = window;
+    status->send_buffer = CLAMP(window * PORTS_WINDOWS_BUFFERED,
+                                status->send_buffer, SEND_BUFFER_MAX);
+    status->acked += size;
+    end->unacked_bytes -= size;
+    flow->socket.asks |= flow->acked == 0 && (end->link & LINK_ACCEPTED) != 0;
+    flow->acked = acked;
+    tcp_timer_restart(cell, flow);
+    if (flow->is_linux) {
+        tcp_socket_report(cell, end);
+    } else if (ports_is_tcp(end->link)) {
+        tcp_ports_account(cell, end, size, cell->now + 1);
+    } else if (end->room_queued) {
+        Event room = {
+            .kind = EVENT_STREAM_ROOM, .a = end->link, .b = end->instance};
+
+        cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + 1,
+                  cell_seq(cell), 0, &room);
+    }
+}
+
+void
+tcp_flow_delivered(Cell *cell, StreamEnd *end, size_t size)
+{
+    g_assert(size <= end->flow->undelivered);
+    end->flow->undelivered -= size;
+    if (!end->flow->is_linux) {
+        end->flow->socket.read += size;
+        tcp_flow_open_window(cell, end);
+    }
+}
+
+void
+tcp_flow_open_window(Cell *cell, StreamEnd *end)
+{
+    Flow *flow = end->flow;
+    uint32_t *buffer = &flow->status.receive_buffer;
+    SimTime passed = cell->now - flow->tuned_at;
+    uint64_t read = flow->socket.read;
+
+    if (flow->socket.receive_buffer != 0) {
+        *buffer = flow->socket.receive_buffer;
+    } else if (passed > flow->status.round_trip) {
+        /* The buffer grows to what the program reads in four round trips. */
+        uint64_t wanted =
+            4 * (read - flow->tuned_read) * flow->status.round_trip / passed;
+
+        *buffer = (uint32_t)CLAMP(wanted, *buffer, RECEIVE_BUFFER_MAX);
+        flow->tuned_read = read;
+        flow->tuned_at = cell->now;
+    }
+    if (flow->acked > 0 && !flow->broken &&
+        flow->window_end < flow->received + *buffer / 2 &&
+        read + *buffer >= flow->window_end + MIN(*buffer / 4, PORTS_BURST)) {
+        send_control(cell, end, CHUNK_ACK, 0);
+    }
+}

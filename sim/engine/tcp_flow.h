@@ -1,0 +1,77 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* TCP as Linux has it, for the streams with a Linux program at one end or both:
+ * acknowledgements, windows and time-outs. The machine does this work without a
+ * step of its program, also when the program is paused or has ended.
+ *
+ * As on other streams, a sender stops at a lost chunk. So each byte arrives
+ * once and in order, and observers need no reassembly. Where Linux would send a
+ * duplicate or a segment behind a gap, a CHUNK_PROBE asks for the same
+ * acknowledgement.
+ *
+ * Sequence numbers begin at 0. SYN, SYN-ACK and FIN count as one byte. */
+#ifndef SEEDBED_TCP_FLOW_H
+#define SEEDBED_TCP_FLOW_H
+
+#include "sim/engine/tcp_private.h"
+
+/* What the timer of an end waits for. */
+typedef enum FlowWait {
+    FLOW_IDLE,      /* the time for a keep-alive probe */
+    FLOW_HANDSHAKE, /* the answer to a SYN or SYN-ACK */
+    FLOW_ACK,
+    FLOW_WINDOW,
+    FLOW_CLOSED, /* the end of FIN-WAIT-2 or TIME-WAIT */
+} FlowWait;
+
+typedef struct Flow {
+    bool is_linux; /* false: this end belongs to a step program */
+    bool broken;   /* an EVENT_STREAM_RESET will drop this end */
+    PortsSocket socket;
+    PortsStatus status;
+    PortsStatus reported; /* the latest that the kernel has got */
+    bool report_queued;
+
+    uint64_t sent, acked, peer_window_end; /* sequence numbers */
+    SimTime lost_at; /* when the first unsent chunk was lost; 0: it wasn't */
+    unsigned gap_probes;  /* probes since lost_at */
+    bool resends_at_heal; /* does not wait for the timer after this partition */
+
+    uint64_t received, window_end; /* sequence numbers */
+    uint64_t undelivered;          /* bytes that wait to become inputs */
+    uint64_t tuned_read;           /* socket.read at tuned_at */
+    SimTime tuned_at;
+
+    FlowWait wait;
+    unsigned tries, unanswered;
+    SimTime waits_since, tried_at, heard_at;
+    SimTime asked_at;  /* the time of the first unanswered try */
+    SimTime queued_at; /* of the timer's event, or SIM_NEVER */
+} Flow;
+
+/* tcp_flow.c. Returns NULL for a stream between two step programs. */
+Flow *tcp_flow_new(const Cell *cell, LinkId link);
+/* Sends the chunks that the windows allow, and sets the timer. */
+void tcp_flow_push(Cell *cell, StreamEnd *end);
+/* Repeats the oldest chunk that has no acknowledgement, or sends a probe. */
+void tcp_flow_resend(Cell *cell, StreamEnd *end);
+/* Call it when @size bytes become an input. */
+void tcp_flow_delivered(Cell *cell, StreamEnd *end, size_t size);
+/* Call it when Flow.socket.read has grown. */
+void tcp_flow_open_window(Cell *cell, StreamEnd *end);
+/* Sends one reset, which arrives later than @after or is lost. */
+void tcp_flow_reset(Cell *cell, LinkId link, uint64_t instance, SimTime after);
+void tcp_flow_network_changed(Cell *cell, StreamEnd *end);
+
+/* tcp_timer.c. Call tcp_timer_set() after each change of the flow. */
+void tcp_timer_set(Cell *cell, StreamEnd *end);
+/* Begins the current wait again, without back-off. */
+void tcp_timer_restart(const Cell *cell, Flow *flow);
+void tcp_timer_measure(Flow *flow, SimTime round_trip);
+/* Returns the retransmission time-out with its back-off. */
+SimTime tcp_timer_interval(const Cell *cell, const Flow *flow);
+void tcp_timer_ring(Cell *cell, StreamEnd *end);
+
+/* tcp_socket.c. Queues a PortsStatus for the kernel if it needs one. */
+void tcp_socket_report(Cell *cell, StreamEnd *end);
+
+#endif

@@ -1,0 +1,117 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The LOCAL effects and inputs by which a Linux kernel and the engine tell each
+ * other about sockets. nodes/ports.h has their rules. */
+#include "sim/engine/tcp_flow.h"
+
+/* Sends ICMP's "port unreachable". */
+static void
+refuse_datagram(Cell *cell, LinkId link)
+{
+    NodeId peer = link_peer(link);
+    Event event = {.kind = EVENT_SOCKET,
+                   .a = link_far_end(link, cell->id),
+                   .c = CHANNEL_UDP};
+    SimTime at =
+        peer <= cell->world->host_count ? tcp_send_packet(cell, peer) : 0;
+
+    if (at != 0) {
+        cell_emit(cell, peer, EVENT_CLASS_MESSAGE, at, cell_seq(cell), 0,
+                  &event);
+    }
+}
+
+bool
+tcp_socket_effect(Cell *cell, const Effect *effect)
+{
+    PortsSocket socket;
+    StreamEnd *end;
+
+    if (!cell->world->scenario->expect.commands ||
+        (effect->local.to != CHANNEL_TCP && effect->local.to != CHANNEL_UDP) ||
+        effects_parts_size(effect) != sizeof socket) {
+        return false;
+    }
+    effects_parts_gather(effect, (uint8_t *)&socket);
+    if (effect->local.to == CHANNEL_UDP) {
+        refuse_datagram(cell, socket.link);
+    } else if ((end = tcp_find(cell, socket.link)) != NULL &&
+               end->flow != NULL) {
+        end->flow->socket = socket;
+        tcp_flow_open_window(cell, end);
+        tcp_timer_set(cell, end);
+        tcp_socket_report(cell, end);
+    }
+    return true;
+}
+
+static bool
+is_drained(const StreamEnd *end)
+{
+    return end->unsent->length == 0 && end->flow->acked == end->flow->sent;
+}
+
+void
+tcp_socket_report(Cell *cell, StreamEnd *end)
+{
+    Flow *flow = end->flow;
+    uint32_t buffer = flow->socket.send_buffer ?: flow->reported.send_buffer;
+    Event event = {.kind = EVENT_SOCKET,
+                   .a = end->link,
+                   .b = end->instance,
+                   .c = CHANNEL_TCP};
+
+    if (!flow->report_queued && !end->closing &&
+        (flow->socket.asks || (flow->socket.lingers && is_drained(end)) ||
+         flow->status.acked - flow->reported.acked >= buffer / 4)) {
+        flow->report_queued = true;
+        cell_emit(cell, cell->id, EVENT_CLASS_LINK, cell->now + 1,
+                  cell_seq(cell), 0, &event);
+    }
+}
+
+static PortsStatus
+take_status(const Cell *cell, const StreamEnd *end)
+{
+    Flow *flow = end->flow;
+    PortsStatus status = flow->status;
+    uint64_t lost = flow->lost_at != 0 ? end->unsent_bytes : 0;
+
+    flow->report_queued = false;
+    flow->socket.asks = 0;
+    flow->reported = status;
+    status.time_out = tcp_timer_interval(cell, flow);
+    status.silence = cell->now - flow->heard_at;
+    status.in_flight =
+        (uint32_t)(end->unacked_bytes + MIN(lost, PORTS_FIRST_WINDOW));
+    status.drained = is_drained(end);
+    if (flow->wait == FLOW_ACK || flow->wait == FLOW_HANDSHAKE) {
+        status.retransmits =
+            flow->tries - (flow->tries > 0 && flow->wait == FLOW_ACK);
+    } else {
+        status.probes = flow->unanswered;
+    }
+    return status;
+}
+
+bool
+tcp_socket_input(Cell *cell, const Event *event)
+{
+    const StreamEnd *end = tcp_lookup(cell, event->a, event->b);
+    PortsStatus status = {.link = event->a};
+    Bytes *bytes;
+
+    if (!cell->up ||
+        (event->c == CHANNEL_TCP && (end == NULL || end->closing))) {
+        return false;
+    }
+    if (event->c == CHANNEL_TCP) {
+        status = take_status(cell, end);
+    }
+    bytes = bytes_copy(&status, sizeof status);
+    cell_scrap(cell, bytes);
+    cell->out->input.kind = INPUT_LOCAL;
+    cell->out->input.local.from = (Channel)event->c;
+    cell->out->input.local.bytes = slice_bytes(bytes);
+    cell_step(cell);
+    return true;
+}

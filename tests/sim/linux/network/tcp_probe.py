@@ -1,0 +1,262 @@
+# SPDX-License-Identifier: Apache-2.0
+"""Prints how TCP behaves under faults, one line for each case.
+
+tcp_probe.yaml runs the cases in the simulator, and tcp_real.py on real Linux.
+"""
+import errno
+import fcntl
+import os
+import select
+import socket
+import struct
+import sys
+import termios
+import threading
+from time import monotonic, sleep
+
+HOST, PORT, NARROW_PORT, CLOSED_PORT = "10.0.0.1", 46020, 7001, 7002
+ONE_WAY = "partition-one-way"  # the server's packets are lost
+fault_ends, arrivals = [0], []
+
+
+def serve(stream):
+    """The first byte says what the server does with the connection."""
+    order = stream.recv(1)
+    if order == b"e":  # echoes
+        stream.send(stream.recv(1))
+    elif order == b"h":  # answers after the end of the request
+        stream.send(b"got-" + drain(stream).encode())
+    elif order == b"r":  # reads, and notes when
+        while data := stream.recv(1 << 20):
+            arrivals.append((monotonic(), len(data)))
+    elif order == b"n":  # tells how much "r" read in its first two seconds
+        stream.send(b"%d" % sum(n for at, n in arrivals if at < arrivals[0][0] + 2))
+    elif order in b"aA":  # answers late
+        sleep(2)
+        stream.send(b"answer")
+    elif order in b"bB":  # sends more than the client's window
+        stream.sendall(bytes(200_000))
+    elif order == b"u":  # leaves a byte unread
+        stream.recv(1, socket.MSG_PEEK)
+    if order.isupper():
+        os._exit(0)
+    if order in b"wa":  # waits
+        sleep(99999)
+    stream.close()
+
+
+def server():
+    listener = socket.create_server(("", PORT))
+    with socket.create_server(("", NARROW_PORT), backlog=1):
+        print("listening", flush=True)
+        while True:
+            threading.Thread(target=attempt, args=(serve, listener.accept()[0])).start()
+
+
+def fault(kind, seconds):
+    peers = ", to: c2" if "partition" in kind else ""
+    assert os.system(f"seedbed-fault 'kind: {kind}, nodes: n1{peers}, for: {seconds} s'") == 0
+    fault_ends.append(monotonic() + seconds)
+
+
+def attempt(action, *arguments):
+    try:
+        result = action(*arguments)
+    except OSError as error:
+        return errno.errorcode.get(error.errno, "nothing")
+    return result.decode() or "end" if isinstance(result, bytes) else result or "ok"
+
+
+def timed(action, *arguments):
+    began = monotonic()
+    return f"{attempt(action, *arguments)} after {monotonic() - began:.1f} s"
+
+
+def configure(stream, **options):
+    for name, value in options.items():
+        level = socket.SOL_SOCKET if name.startswith("SO_") else socket.SOL_TCP
+        stream.setsockopt(level, getattr(socket, name), value)
+    return stream
+
+
+def connect(order, *then_fault, **options):
+    stream = socket.create_connection((HOST, PORT))
+    stream.send(order)
+    sleep(0.5)
+    if then_fault:
+        fault(*then_fault)
+    return configure(stream, **options)
+
+
+def drain(stream):
+    return "%d-bytes" % sum(map(len, iter(lambda: stream.recv(1 << 16), b"")))
+
+
+def fill(stream):
+    size = 0
+    stream.setblocking(False)
+    for _ in range(4):
+        while size < 32 << 20 and (sent := attempt(stream.send, bytes(16384))) != "EAGAIN":
+            size += sent
+        sleep(0.3)
+    stream.setblocking(True)
+    return f"{size >> 10} KiB accepted"
+
+
+def receive(stream, limit=1900):
+    stream.settimeout(limit)
+    return timed(stream.recv, 99)
+
+
+def ask(stream, wait=0):
+    stream.send(b"x")
+    sleep(wait)
+    return receive(stream)
+
+
+def connect_during(*during, **options):
+    fault(*during)
+    return timed(configure(socket.socket(), **options).connect, (HOST, PORT))
+
+
+def keep_alive(kind, seconds, count):
+    return receive(connect(b"w", kind, 400, SO_KEEPALIVE=1, TCP_KEEPIDLE=seconds,
+                           TCP_KEEPINTVL=seconds, TCP_KEEPCNT=count))
+
+
+def send_one_way():
+    stream = connect(b"r", ONE_WAY, 4)
+    accepted = fill(stream)
+    sleep(5)
+    return f"{accepted} and {int(connect(b'n').recv(99)) >> 10} KiB arrived"
+
+
+def last_words(order):
+    stream = connect(order, "partition", 5)
+    sleep(3)
+    if order.islower():
+        fault("kill", 20)
+    return attempt(drain, stream)
+
+
+def closed_window(**options):
+    stream = connect(b"w")
+    fill(stream)
+    fault("partition", 2000)
+    return receive(configure(stream, **options))
+
+
+def queue_and_info():
+    stream = connect(b"w", "partition", 9)
+    stream.send(bytes(1000))
+    sleep(2.5)
+    queued, = struct.unpack("i", fcntl.ioctl(stream, termios.TIOCOUTQ, bytes(4)))
+    info = struct.unpack("BxB5xI12xI", stream.getsockopt(socket.SOL_TCP, socket.TCP_INFO, 28))
+    return "queued=%d state=%d retransmits %d rto %d unacked=%d" % (queued, *info)
+
+
+def linger(*during):
+    stream = connect(b"w", *during, SO_LINGER=struct.pack("ii", 1, 3))
+    stream.send(b"x")
+    return timed(stream.close)
+
+
+def backlog(address):
+    streams = [socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK) for _ in range(10)]
+    for stream in streams:
+        stream.connect_ex(address)
+        sleep(0.05)
+    return "connected=%d" % len(select.select([], streams, [], 0)[1])
+
+
+def local_backlog():
+    with socket.create_server(("127.0.0.1", 0), backlog=1) as listener:
+        address = listener.getsockname()
+        result = backlog(address)
+        threading.Timer(1.5, listener.accept).start()
+        return f"{result} then {timed(socket.socket().connect, address)}"
+
+
+def bind_again(port, **options):
+    with configure(socket.socket(), **options) as stream:
+        stream.bind(("", port))
+        stream.connect((HOST, PORT))
+        stream.send(b"r")
+    results = []
+    for wait in 1, 70:
+        sleep(wait)
+        results.append(attempt(configure(socket.socket(), **options).bind, ("", port)))
+    return " then ".join(results)
+
+
+def read_late(order):
+    stream = connect(order)
+    sleep(3)
+    return attempt(drain, stream)
+
+
+def half_close():
+    stream = connect(b"hello")
+    stream.shutdown(socket.SHUT_WR)
+    return receive(stream)
+
+
+def half_open():
+    stream = connect(b"w", "crash", 2)
+    return f"{receive(stream, 30)} then {ask(stream)}"
+
+
+def closed_udp_port():
+    udp = socket.socket(type=socket.SOCK_DGRAM)
+    udp.sendto(b"x", (HOST, CLOSED_PORT))
+    unconnected = receive(udp, 1)
+    udp.connect((HOST, CLOSED_PORT))
+    return f"{unconnected} then {ask(udp)}"
+
+
+CASES = {
+    "connect-to-paused": lambda: connect_during("pause", 9),
+    "send-to-paused": lambda: fill(connect(b"w", "pause", 9)),
+    "send-one-way": send_one_way,
+    "keep-alive-one-way": lambda: keep_alive(ONE_WAY, 1, 3),
+    "kill-with-unread": lambda: receive(connect(b"wx", "kill", 9)),
+    "exit-with-lost-bytes": lambda: last_words(b"A"),
+    "kill-with-lost-bytes": lambda: last_words(b"a"),
+    "connect-during-reboot": lambda: connect_during("crash", 8),
+    "closed-window-user-timeout": lambda: closed_window(TCP_USER_TIMEOUT=3000),
+    "partition-of-7-s": lambda: ask(connect(b"e", "partition", 7), 7),
+    "half-close": half_close,
+    "queue-and-info": queue_and_info,
+    "linger": lambda: linger("partition", 9),
+    "small-buffer": lambda: fill(connect(b"w", "partition", 9, SO_SNDBUF=4096)),
+    "default-buffer": lambda: fill(connect(b"w", "partition", 9)),
+    "user-timeout": lambda: ask(connect(b"w", "partition", 30, TCP_USER_TIMEOUT=2000)),
+    "keep-alive-1-1-3": lambda: keep_alive("partition", 1, 3),
+    "keep-alive-15-15-9": lambda: keep_alive("partition", 15, 9),
+    "unanswered-bytes": lambda: ask(connect(b"w", "partition", 2000)),
+    "unanswered-connect": lambda: connect_during("partition", 400),
+    "partition-of-15-s": lambda: ask(connect(b"e", "partition", 15), 15),
+    "backlog": lambda: backlog((HOST, NARROW_PORT)),
+    "bind-again": lambda: bind_again(7003),
+    "kill-when-idle": lambda: receive(connect(b"w", "kill", 9)),
+    "connect-to-killed": lambda: connect_during("kill", 9),
+    "close-with-unread": lambda: read_late(b"ux"),
+    "close-with-unsent": lambda: read_late(b"b"),
+    "exit-with-slow-reader": lambda: read_late(b"B"),
+    "half-open": half_open,
+    "full-window": lambda: fill(connect(b"w")),
+    "unanswered-window-probes": closed_window,
+    "two-syn-retries": lambda: connect_during("partition", 400, TCP_SYNCNT=2),
+    "connect-user-timeout": lambda: connect_during(ONE_WAY, 400, TCP_USER_TIMEOUT=2500),
+    "linger-acknowledged": linger,
+    "local-backlog": local_backlog,
+    "bind-again-with-reuse": lambda: bind_again(7004, SO_REUSEADDR=1),
+    "closed-udp-port": closed_udp_port,
+}
+
+if __name__ == "__main__":
+    if sys.argv[1:] == ["server"]:
+        server()
+    for case in sys.argv[1:] or CASES:
+        sleep(max(max(fault_ends) - monotonic(), 0) + 5)
+        print("case", case, attempt(CASES[case]), flush=True)

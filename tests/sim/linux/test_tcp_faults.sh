@@ -1,0 +1,28 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# TCP under faults does what Linux did. The argument is a file with the results
+# of real Linux, in place of the stored ones.
+# shellcheck disable=SC2154  # $seedbed and others come from command.sh
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+. "$srcdir/tests/sim/linux/linux.sh"
+[ -x /usr/bin/python3 ] || exit 77
+here=$srcdir/tests/sim/linux/network
+cd "$folder"
+
+expect 0 "$seedbed" run "$here/tcp_probe.yaml" --out run
+awk -f "$here/tcp_compare.awk" "${1:-$here/tcp_linux.txt}" run/output.txt ||
+    fail "TCP differs from that of Linux"
+
+# network.stream.reset replaces the long time-outs of Linux, but no shorter one.
+cat >limited <<END
+case unanswered-bytes ETIMEDOUT after 20 s
+case unanswered-connect ETIMEDOUT after 20 s
+case unanswered-window-probes ETIMEDOUT after 20 s
+case keep-alive-15-15-9 ETIMEDOUT after 35 s
+case partition-of-15-s x after 5 s
+case user-timeout ETIMEDOUT after 2 s
+END
+expect 0 "$seedbed" run "$here/tcp_probe.yaml" --out run --set network.stream.reset=20s \
+    --set "clients.0.command=python3 -S tcp_probe.py $(cut -d ' ' -f 2 limited | xargs)"
+awk -f "$here/tcp_compare.awk" limited run/output.txt || fail "network.stream.reset is ignored"
