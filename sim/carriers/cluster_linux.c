@@ -227,7 +227,7 @@ put_input(Machine *self, const Input *input)
         size = input->start.file_count * sizeof(FileInfo);
         copy->start.files = lend(mailbox, input->start.files, size);
     }
-    input_log_add(self->inputs, mailbox, size);
+    mailbox->can_rewind = input_log_add(self->inputs, mailbox, size);
     mailbox->effect_count = 0;
 }
 

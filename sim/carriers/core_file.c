@@ -14,6 +14,7 @@
 #include <ucontext.h>
 #include <unistd.h>
 
+#include "sim/carriers/go_symbols.h"
 #include "sim/util/backtrace.h"
 
 #ifdef __x86_64__
@@ -136,6 +137,20 @@ has_symbols(const char *path, const Elf64_Ehdr *header)
     return section.sh_type == SHT_SYMTAB;
 }
 
+/* Returns how far @file is from the address that it was linked for. */
+static uint64_t
+load_bias(const Target *self, const Mapping *file, const Elf64_Ehdr *header)
+{
+    Elf64_Phdr segment = {0};
+
+    for (unsigned i = 0; i < header->e_phnum && segment.p_type != PT_LOAD;
+         i++) {
+        peek(self, file->start + header->e_phoff + i * sizeof segment, &segment,
+             sizeof segment);
+    }
+    return file->start - (segment.p_vaddr - segment.p_offset);
+}
+
 void
 core_file_name_place(pid_t pid, MailboxView *view)
 {
@@ -150,11 +165,12 @@ core_file_name_place(pid_t pid, MailboxView *view)
     address = (uint64_t)general[REG_RIP];
     file = file_at(&self, address);
     if (file != NULL && peek(&self, file->start, &header, sizeof header)) {
+        uint64_t linked = address - load_bias(&self, file, &header);
+
         path = path_of(&self, file);
-        if (has_symbols(path, &header)) {
-            name = backtrace_function(
-                path, address - (header.e_type == ET_DYN ? file->start : 0));
-        } else if (strstr(path, ".so") != NULL) {
+        name = has_symbols(path, &header) ? backtrace_function(path, linked)
+                                          : go_symbols_function(path, linked);
+        if (name == NULL && strstr(path, ".so") != NULL) {
             name = g_path_get_basename(path);
         }
     }

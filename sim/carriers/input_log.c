@@ -38,7 +38,7 @@ input_log_free(InputLog *log)
     g_free(log);
 }
 
-void
+bool
 input_log_add(InputLog *log, const Mailbox *mailbox, size_t size)
 {
     const Entry entry = {mailbox->input, mailbox->disk_full, size};
@@ -51,6 +51,7 @@ input_log_add(InputLog *log, const Mailbox *mailbox, size_t size)
          fwrite_unlocked(mailbox->input_bytes, 1, size, log->file) != size)) {
         g_clear_pointer(&log->file, fclose);
     }
+    return log->file != NULL;
 }
 
 uint64_t

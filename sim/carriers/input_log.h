@@ -12,8 +12,9 @@ typedef struct InputLog InputLog;
 
 InputLog *input_log_new(void);
 void input_log_free(InputLog *log);
-/* Adds the input that is in @mailbox, and has @size bytes. */
-void input_log_add(InputLog *log, const Mailbox *mailbox, size_t size);
+/* Adds the input that is in @mailbox, and has @size bytes. Returns false if
+ * this or an earlier input could not be kept. */
+bool input_log_add(InputLog *log, const Mailbox *mailbox, size_t size);
 /* Lets input_log_read() begin with the first input. Returns the number of
  * inputs, or 0 if they could not all be kept. */
 uint64_t input_log_rewind(InputLog *log);

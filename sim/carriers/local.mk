@@ -5,6 +5,7 @@ libsim_a_SOURCES += %D%/cluster_linux.c %D%/cluster_linux.h
 libsim_a_SOURCES += %D%/cluster_process.c
 libsim_a_SOURCES += %D%/code_scan.c %D%/code_scan.h
 libsim_a_SOURCES += %D%/core_file.c %D%/core_file.h
+libsim_a_SOURCES += %D%/go_symbols.c %D%/go_symbols.h
 libsim_a_SOURCES += %D%/crash_box.c %D%/crash_box.h
 libsim_a_SOURCES += %D%/debugger.c %D%/debugger.h
 libsim_a_SOURCES += %D%/diversion.c %D%/diversion.h

@@ -19,7 +19,7 @@
 #define MAILBOX_DESCRIPTOR 3 /* of its memory file, when the kernel starts */
 
 #define MAILBOX_EFFECTS_MAX   16384u
-#define MAILBOX_MARKS_MAX     64u
+#define MAILBOX_MARKS_MAX     4u
 #define MAILBOX_THREADS_MAX   4096u
 #define MAILBOX_SETTINGS_SIZE ((size_t)4 << 20)
 #define MAILBOX_BYTES_SIZE    ((size_t)256 << 20)
@@ -47,13 +47,6 @@ typedef enum MailboxRequest {
     MAILBOX_REQUEST_CORE,  /* write a core file of the MailboxView */
     MAILBOX_REQUEST_SCAN,  /* fill in the result of the MailboxScan */
 } MailboxRequest;
-
-/* A yield point that the kernel sets after a rewind. */
-typedef struct MailboxMark {
-    uint64_t departure; /* when threads have left the kernel so often */
-    uint64_t address;
-    unsigned steps;
-} MailboxMark;
 
 typedef struct MailboxThread {
     int id;
@@ -105,7 +98,10 @@ typedef struct Mailbox {
     unsigned effect_count;
     Effect effects[MAILBOX_EFFECTS_MAX];
     unsigned mark_count;
-    MailboxMark marks[MAILBOX_MARKS_MAX]; /* in order; they outlast a rewind */
+    /* When threads have left the kernel so often, a long computation begins.
+     * The marks are in order, and outlast a rewind. */
+    uint64_t marks[MAILBOX_MARKS_MAX];
+    bool can_rewind; /* the carrier has kept all inputs */
     MailboxView view;
     MailboxScan scan;
     /* Texts "key=value", each with a NUL, and then an empty one. A key may
@@ -134,7 +130,7 @@ enum {
     MAILBOX_PROBE_HOST_FILE,
     /* MailboxView.place of the thread that the next probe is about */
     MAILBOX_PROBE_PLACE,
-    /* process, 1 if a thread of it has long been at a yield point or 0 if it
+    /* process, 1 if a thread of it has long run without a call or 0 if it
      * has gone on; the name of its program */
     MAILBOX_PROBE_SPIN,
     /* MailboxOutput; what it has behind its last line, if that has changed in

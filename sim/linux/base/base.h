@@ -27,6 +27,7 @@
 /* Programs live below, and the kernel's code is linked here. */
 #define BASE_KERNEL ((uintptr_t)0x600000000000)
 #define BASE_STACKS ((uintptr_t)0x600200000000)
+#define BASE_COPIES ((uintptr_t)0x600300000000)
 #define BASE_HEAP   ((uintptr_t)0x600400000000)
 #define BASE_END    ((uintptr_t)0x600800000000)
 

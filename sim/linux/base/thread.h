@@ -58,6 +58,7 @@ typedef struct Space {
     unsigned users;
     uint32_t turn;    /* a futex: 1 if it may run */
     bool born;        /* the real process exists */
+    bool has_copies;  /* it has mapped BASE_COPIES (counted_code.h) */
     int real_process; /* 0: the first */
     uintptr_t thread_pointer;
     struct Areas *areas; /* what is mapped */
@@ -84,6 +85,7 @@ typedef struct Process {
     int exit_signal;  /* for its parent */
     int death_signal; /* for itself, when its parent ends */
     SimTime started_at, used;
+    SimTime busy_until; /* its threads are preempted after each slice */
 
     char *program; /* the path of the executable */
     char *arguments;
@@ -124,6 +126,7 @@ typedef struct Thread {
     struct robust_list_head *robust_mutexes;
     SimTime used;
     uint64_t polled; /* grows with calls that neither wait nor move data */
+    uint64_t slices; /* of computation, since its last call or fault */
     bool spins;      /* as last stated by MAILBOX_PROBE_SPIN */
 
     Signals blocked;

@@ -3,27 +3,23 @@
  * operand in memory. If that repeats for two rounds, the second round has
  * stored what the first has, so the loop can never end by itself. `control`
  * covers only what steers the loop: addresses, compared values, and the flags
- * at branches.
- *
- * The encoding of instructions is in Intel's Software Developer's Manual,
- * volume 2, chapter 2 and appendix A. */
+ * at branches. */
 #include "sim/linux/kernel/loop_proof.h"
+
+#include "sim/linux/kernel/instruction.h"
 
 #define ARITHMETIC_FLAGS 0xcd5
 #define BRANCH_FLAGS     0x8c5
 #define CARRY_FLAG       0x1
 #define SIGN_FLAG        0x80
-#define TWO_BYTES        0x100u /* in Instruction.code: it begins with 0x0f */
-#define REX_W            8u
 
 /* What the hashes need to know of an instruction. */
-typedef struct Instruction {
+typedef struct Operation {
     unsigned code, rex, modrm;
     size_t size;    /* of its operands */
     bool in_memory; /* it has an operand at `address` */
-    bool relative;  /* add the address of the next instruction */
     uintptr_t address;
-} Instruction;
+} Operation;
 
 typedef struct Step {
     uint64_t state, control;
@@ -36,7 +32,7 @@ static struct {
         goal; /* the count at which a loop that repeats is at its address */
     bool begun;
     bool opaque; /* an instruction's operands are unknown */
-    Instruction last;
+    Operation last;
     Loop loop;
 } row;
 static Step steps[LOOP_PROOF_STEPS_MAX];
@@ -45,82 +41,49 @@ static Step steps[LOOP_PROOF_STEPS_MAX];
 static uint64_t
 value(const greg_t *general, unsigned number)
 {
-    static const uint8_t first[] = {REG_RAX, REG_RCX, REG_RDX, REG_RBX,
-                                    REG_RSP, REG_RBP, REG_RSI, REG_RDI};
-
-    assert(number < 16);
-    return (uint64_t)general[number < 8 ? first[number] : REG_R8 + number - 8];
+    return (uint64_t)general[instruction_register(number)];
 }
 
-static bool
-has_modrm(unsigned code)
+static uintptr_t
+operand_address(const Instruction *one, const greg_t *general)
 {
-    static const uint8_t others[] = {0x63, 0x69, 0x6b, 0xc0, 0xc1,
-                                     0xc6, 0xc7, 0xd0, 0xd1, 0xd2,
-                                     0xd3, 0xf6, 0xf7, 0xfe, 0xff};
-    unsigned low = code & 0xff;
+    uintptr_t address = (uintptr_t)one->displacement;
+    unsigned base = one->modrm & 7;
 
-    if (code & TWO_BYTES) {
-        return low >> 4 != 8 && low >> 3 != 0xc8 >> 3;
-    }
-    return (low < 0x40 && (low & 4) == 0) || low >> 4 == 8 ||
-           memchr(others, (int)low, sizeof others) != NULL;
-}
-
-/* @at is behind the byte ModR/M. */
-static void
-decode_address(Instruction *out, const uint8_t *at, const greg_t *general)
-{
-    unsigned mode = out->modrm >> 6, base = out->modrm & 7;
-    int32_t offset = 0;
-
-    out->in_memory = true;
-    out->relative = mode == 0 && base == 5;
     if (base == 4) {
-        unsigned index = (*at >> 3 & 7) | (out->rex & 2) << 2;
+        unsigned sib = one->bytes[one->modrm_at + 1];
+        unsigned index = (sib >> 3 & 7) | (one->rex & 2) << 2;
 
-        out->address += index != 4 ? value(general, index) << (*at >> 6) : 0;
-        base = *at++ & 7;
+        address += index != 4 ? value(general, index) << (sib >> 6) : 0;
+        base = sib & 7;
     }
-    if (mode != 0 || base != 5) {
-        out->address += value(general, base | (out->rex & 1) << 3);
+    if (one->relative) {
+        address += (uintptr_t)general[REG_RIP] + one->size;
+    } else if (one->modrm >> 6 != 0 || base != 5) {
+        address += value(general, base | (one->rex & 1) << 3);
     }
-    if (mode == 2 || (mode == 0 && base == 5)) {
-        memcpy(&offset, at, sizeof offset);
-    }
-    out->address += (uintptr_t)(mode == 1 ? (int8_t)*at : offset);
+    return address +
+           (one->segment == 0x64 ? thread_current->thread_pointer : 0);
 }
 
-static Instruction
+static Operation
 decode(const greg_t *general)
 {
-    static const uint8_t prefixes[] = {0x26, 0x2e, 0x36, 0x3e, 0x64, 0x65,
-                                       0x66, 0x67, 0xf0, 0xf2, 0xf3};
-    Instruction out = {.size = 4};
-    uint8_t bytes[32] = {0};
-    const uint8_t *at = bytes;
+    Instruction one = {0};
+    Operation out;
 
     /* The copy may end early, at the end of the code. */
-    user_try_copy(bytes, (void *)general[REG_RIP], 15);
-    for (; memchr(prefixes, *at, sizeof prefixes); at++) {
-        out.size = *at == 0x66 ? 2 : out.size;
-        out.address =
-            *at == 0x64 ? thread_current->thread_pointer : out.address;
-    }
-    out.rex = *at >> 4 == 4 ? *at++ : 0;
-    out.code = *at == 0x0f ? TWO_BYTES | at[1] : at[0];
-    at += out.code & TWO_BYTES ? 2 : 1;
-    out.size = out.rex & REX_W ? 8 : out.size;
-    if (out.code < TWO_BYTES && out.code % 2 == 0) {
+    user_try_copy(one.bytes, (void *)general[REG_RIP], INSTRUCTION_SIZE_MAX);
+    instruction_decode(&one);
+    out = (Operation){.code = one.code, .rex = one.rex, .modrm = one.modrm};
+    out.size = one.rex & INSTRUCTION_REX_W ? 8 : one.short_operands ? 2 : 4;
+    if (one.code < INSTRUCTION_TWO_BYTES && one.code % 2 == 0) {
         out.size = 1;
     }
     /* lea, hints and long forms of nop touch no memory. */
-    if (has_modrm(out.code) && out.code != 0x8d &&
-        out.code >> 3 != 0x118 >> 3) {
-        out.modrm = *at;
-        if (out.modrm >> 6 != 3) {
-            decode_address(&out, at + 1, general);
-        }
+    if (one.in_memory && one.code != 0x8d && one.code >> 3 != 0x118 >> 3) {
+        out.in_memory = true;
+        out.address = operand_address(&one, general);
     }
     return out;
 }
@@ -152,7 +115,7 @@ mix(uint64_t *hash, uint64_t word)
  * cmp or test, its operands. Flags alone would hide a counter that grows by
  * 256. */
 static void
-mix_compared(uint64_t *hash, const Instruction *done, uint64_t operand,
+mix_compared(uint64_t *hash, const Operation *done, uint64_t operand,
              const greg_t *general)
 {
     uint64_t mask = UINT64_MAX >> (64 - 8 * done->size);
@@ -177,7 +140,7 @@ mix_compared(uint64_t *hash, const Instruction *done, uint64_t operand,
 /* Returns the flags that may show progress towards the instruction @next. A
  * check whether a counter has overflowed shows none. */
 static uint64_t
-steering_flags(const Instruction *done, unsigned next, greg_t flags)
+steering_flags(const Operation *done, unsigned next, greg_t flags)
 {
     unsigned field = done->modrm >> 3 & 7;
     bool counts_up = done->size == 8 && field == 0 &&
@@ -191,7 +154,7 @@ steering_flags(const Instruction *done, unsigned next, greg_t flags)
 
 /* Describes the moment between the instructions @done and @next. */
 static Step
-describe(const mcontext_t *machine, const Instruction *done, unsigned next)
+describe(const mcontext_t *machine, const Operation *done, unsigned next)
 {
     const greg_t *general = machine->gregs;
     const uint64_t *vector = (const void *)machine->fpregs;
@@ -204,12 +167,10 @@ describe(const mcontext_t *machine, const Instruction *done, unsigned next)
         mix(&step.control, vector[i]);
     }
     if (done->in_memory) {
-        uintptr_t address = done->address + (done->relative ? step.address : 0);
-
-        if (address < BASE_KERNEL) {
-            user_try_copy(&operand, (void *)address, done->size);
+        if (done->address < BASE_KERNEL) {
+            user_try_copy(&operand, (void *)done->address, done->size);
         }
-        mix(&step.control, address);
+        mix(&step.control, done->address);
     }
     mix_compared(&step.control, done, operand, general);
     mix(&step.control, steering_flags(done, next, general[REG_EFL]));
@@ -299,7 +260,7 @@ loop_proof_begin(unsigned most)
 Loop
 loop_proof_step(const mcontext_t *machine)
 {
-    Instruction next = decode(machine->gregs);
+    Operation next = decode(machine->gregs);
 
     if (row.loop.kind != LOOP_UNDECIDED) {
         row.count++;

@@ -98,17 +98,31 @@ polling_after_call(long number, unsigned readings)
     }
 }
 
-void
-polling_yield(void)
+static void
+interrupt(bool seems_stuck)
 {
     Thread *self = thread_current;
 
     border_hash(self->id, SYS_sched_yield, 1,
                 (uintptr_t)self->registers->general[REG_RIP]);
-    if (!self->spins && self->polled / ATTEMPT >= STUCK_ATTEMPTS) {
+    if (!self->spins && seems_stuck) {
         inspect_place(0);
         state_spinning(true);
     }
+}
+
+void
+polling_yield(void)
+{
+    interrupt(thread_current->polled / ATTEMPT >= STUCK_ATTEMPTS);
     sys_sched_yield();
     charge(ATTEMPT);
+}
+
+void
+polling_preempt(SimTime slice)
+{
+    interrupt(thread_current->slices * slice >= SIM_S);
+    thread_spend(slice);
+    thread_yield();
 }

@@ -12,5 +12,7 @@ void polling_before_call(long number);
 void polling_after_call(long number, unsigned readings);
 /* The current thread has hit a yield point. */
 void polling_yield(void);
+/* The current thread has computed for another @slice of time. */
+void polling_preempt(SimTime slice);
 
 #endif

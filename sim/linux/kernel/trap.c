@@ -129,6 +129,8 @@ enter(void)
         yield_point_give_up();
     } else if (verdict == YIELD_NOW) {
         polling_yield();
+    } else if (verdict == YIELD_PREEMPT) {
+        polling_preempt(YIELD_POINT_SLICE);
     } else if (cause.si_signo == SIGSYS) {
         call = cause.si_syscall;
         answer(call);

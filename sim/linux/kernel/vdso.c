@@ -10,8 +10,13 @@
  * system call lets other threads run. */
 #define READING_TIME ((SimTime)50)
 #define READINGS_MAX 2000u
-#define VERSION      "LINUX_2.6"
-#define VERSION_HASH 0x3ae75f6u
+/* Now and then a reading takes longer, as after an interrupt. So a program that
+ * doubles some work until it takes a microsecond ends soon. The period is odd,
+ * because such a program reads the clock in pairs. */
+#define SLOW_READING_TIME   (2 * SIM_US)
+#define SLOW_READING_PERIOD 17u
+#define VERSION             "LINUX_2.6"
+#define VERSION_HASH        0x3ae75f6u
 #define NAMES                                                                  \
     "\0linux-vdso.so.1\0__vdso_clock_gettime\0__vdso_gettimeofday\0"           \
     "__vdso_time\0" VERSION
@@ -77,7 +82,8 @@ read_clock(long clock, struct timespec *out)
 
     if (++readings < READINGS_MAX &&
         (wall || clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE)) {
-        border_now += READING_TIME;
+        border_now += readings % SLOW_READING_PERIOD == 0 ? SLOW_READING_TIME
+                                                          : READING_TIME;
         *out = user_as_timespec(wall ? border_wall() : border_now);
         return 0;
     }

@@ -1,26 +1,36 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* If a thread stays away from the kernel, the watchdog single-steps it now and
- * then. That changes nothing in the program, so it does not matter when it
- * happens, or whether.
- *
+/* If a thread stays away from the kernel, the watchdog begins to count its work
+ * in slices. After some of them, the thread is single-stepped. Neither changes
+ * anything in the program, so it does not matter when it happens, or whether.
  * A loop that repeats gets its breakpoint at once, in the one state that
- * loop_proof.c chooses. A loop that counts has counted for a real time. So the
- * carrier rewinds the node, and the breakpoint is set when the thread last
- * leaves the kernel before that loop. Either way, every run finds the same. */
+ * loop_proof.c chooses.
+ *
+ * All else happens after exactly FREE_SLICES: a loop that only counts gets a
+ * breakpoint, and any other computation is preempted from then on. But the
+ * watchdog has missed the first slices. So halfway there, the carrier rewinds
+ * the node, and a mark lets the count begin when the thread leaves the kernel.
+ * A mark has no other effect, so runs may differ in their marks. */
 #include "sim/linux/kernel/yield_point.h"
 
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/counted_code.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/loop_proof.h"
 
-#define BREAKPOINT 0xcc
-#define TRAP_FLAG  0x100
-/* A single step takes about 10 microseconds. So rows begin short, and have
- * their full length only after so many ticks. */
-#define TICKS_MAX 128u
+#define BREAKPOINT  0xcc
+#define TRAP_FLAG   0x100
+#define SLICE_WORK  (1 << 20)
+#define FREE_SLICES 4096u
+/* No CPU does half of FREE_SLICES in so many ticks. That would be 70
+ * instructions in a nanosecond. */
+#define UNCOUNTED_TICKS 3u
+/* A loop goes on after a signal, or in another thread. So a process has no free
+ * slices until none of its threads has used BUSY_SLICES for BUSY_TIME. */
+#define BUSY_SLICES 16u
+#define BUSY_TIME   SIM_S
 /* The code of a loop may later do real work, as that of an interpreter does. So
  * the loop is examined again after so many hits, or sooner if the registers do
  * not come back. */
@@ -33,6 +43,12 @@
 #define SLOW_FACTOR 3u
 
 static enum { RUNNING, SEARCHING, PASSING, CHECKING } mode;
+static enum {
+    COUNT_LATE,    /* the watchdog has begun the count, or will */
+    COUNT_EXACT,   /* the count began at the departure */
+    COUNT_CHARGED, /* it is exact, and each slice takes time */
+    COUNT_LOST,    /* no rewind can make it exact */
+} count;
 static AreasBreakpoint *lifted; /* while PASSING or CHECKING */
 static uint64_t ticks;          /* since the last departure */
 static uint64_t departures;
@@ -87,34 +103,45 @@ plant(uintptr_t address, unsigned steps)
     }
 }
 
+/* Rewinds get dearer as a run goes on. So after the last mark, all is counted. */
 void
 yield_point_depart(void)
 {
-    const MailboxMark *mark = &BORDER_MAILBOX->marks[marks_used];
+    const Mailbox *mailbox = BORDER_MAILBOX;
+    Thread *self = thread_current;
 
     assert(mode == RUNNING);
     ticks = 0;
     departures++;
-    if (marks_used < BORDER_MAILBOX->mark_count &&
-        mark->departure == departures) {
-        plant(mark->address, mark->steps);
+    count = marks_used == MAILBOX_MARKS_MAX ? COUNT_EXACT : COUNT_LATE;
+    if (marks_used < mailbox->mark_count &&
+        mailbox->marks[marks_used] == departures) {
+        count = COUNT_EXACT;
         marks_used++;
+    }
+    if (self->slices > 0 || border_now < self->process->busy_until) {
+        count = COUNT_CHARGED;
+    } else if (!mailbox->can_rewind) {
+        count = COUNT_LOST;
+    }
+    if (count == COUNT_EXACT || count == COUNT_CHARGED) {
+        counted_code_enter(self->registers->general, SLICE_WORK);
     }
 }
 
-/* Returns only if the node cannot be rewound. */
+/* While the node repeats its inputs, later marks may exist. This computation
+ * has then ended in time before, so it needs none. */
 static void
-rewind_node(const Loop *loop)
+rewind_node(void)
 {
     Mailbox *mailbox = BORDER_MAILBOX;
 
-    if (marks_used == mailbox->mark_count && marks_used < MAILBOX_MARKS_MAX &&
-        (marks_used == 0 ||
-         mailbox->marks[marks_used - 1].departure < departures)) {
-        mailbox->marks[mailbox->mark_count++] =
-            (MailboxMark){departures, loop->address, loop->steps};
+    if (marks_used == mailbox->mark_count) {
+        assert(marks_used < MAILBOX_MARKS_MAX);
+        mailbox->marks[mailbox->mark_count++] = departures;
         border_request(MAILBOX_REQUEST_REWIND);
-        mailbox->mark_count--;
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "the temporary file with its inputs cannot be written");
     }
 }
 
@@ -142,14 +169,16 @@ step(mcontext_t *machine)
         return YIELD_GO_ON;
     }
     stop_stepping(machine, loop.kind != LOOP_WORKS);
-    if (searching && loop.kind == LOOP_REPEATS) {
-        assert(loop.address == (uintptr_t)machine->gregs[REG_RIP]);
-        plant(loop.address, loop.steps);
-    } else if (searching && loop.kind == LOOP_COUNTS && ticks >= TICKS_MAX) {
-        /* A shorter row may miss that a small counter repeats. */
-        rewind_node(&loop);
+    if (!searching) {
+        return YIELD_NOW;
     }
-    return searching ? YIELD_GO_ON : YIELD_NOW;
+    if (loop.kind == LOOP_REPEATS ||
+        (loop.kind == LOOP_COUNTS && thread_current->slices >= FREE_SLICES &&
+         (count == COUNT_EXACT || count == COUNT_CHARGED))) {
+        plant(loop.address, loop.steps);
+    }
+    counted_code_enter(machine->gregs, SLICE_WORK);
+    return YIELD_GO_ON;
 }
 
 static bool
@@ -204,39 +233,87 @@ limit_seconds(void)
     return LIMIT_DEFAULT;
 }
 
+/* Returns true if the thread has reached the limit without a call: in real time
+ * or, while it is preempted, in virtual time. */
+static bool
+is_silent(void)
+{
+    SimTime time = ticks * YIELD_POINT_TICK;
+
+    if (count == COUNT_CHARGED) {
+        time = MAX(time, thread_current->slices * YIELD_POINT_SLICE);
+    }
+    return time >= SIM_S && time / SIM_S >= limit_seconds();
+}
+
 static YieldAction
-tick(mcontext_t *machine)
+end_slice(mcontext_t *machine)
+{
+    Thread *self = thread_current;
+    uint64_t slices = ++self->slices;
+
+    ticks = count == COUNT_LOST ? ticks : 0;
+    /* A single step takes about 10 microseconds. So rows are rare, and short at
+     * first. They come at the powers of 4. */
+    if (slices > 1 && powerof2(slices) && __builtin_ctzl(slices) % 2 == 0) {
+        mode = SEARCHING;
+        loop_proof_begin(slices >= FREE_SLICES ? LOOP_PROOF_STEPS_MAX
+                                               : 4 * (unsigned)slices);
+        return step(machine);
+    }
+    if (count == COUNT_LATE && slices == FREE_SLICES / 2) {
+        rewind_node();
+    } else if (count == COUNT_EXACT && slices > FREE_SLICES) {
+        count = COUNT_CHARGED;
+        self->slices = 1;
+    }
+    if (count != COUNT_CHARGED) {
+        counted_code_enter(machine->gregs, SLICE_WORK);
+        return YIELD_GO_ON;
+    }
+    if (slices >= BUSY_SLICES) {
+        self->process->busy_until = thread_after(BUSY_TIME);
+    }
+    return is_silent() ? YIELD_STUCK : YIELD_PREEMPT;
+}
+
+static YieldAction
+tick(siginfo_t *info, greg_t *general)
 {
     if (border_now - slow_since >= SLOW_TIME) {
         slow_since = border_now;
         slow_ticks = 0;
     }
-    if (++slow_ticks * YIELD_POINT_TICK / SIM_S >=
-        SLOW_FACTOR * limit_seconds()) {
+    ticks++;
+    if (is_silent() || ++slow_ticks * YIELD_POINT_TICK / SIM_S >=
+                           SLOW_FACTOR * limit_seconds()) {
+        if (counted_code_runs(general)) {
+            counted_code_signal(info, general);
+        }
         return YIELD_STUCK;
     }
-    if (++ticks < 2) {
-        return YIELD_GO_ON;
+    if (ticks >= UNCOUNTED_TICKS && !counted_code_runs(general)) {
+        /* A special instruction that does not trap ends an exact count. */
+        count = count == COUNT_LATE ? COUNT_LATE : COUNT_LOST;
+        counted_code_enter(general, SLICE_WORK);
     }
-    if (ticks * YIELD_POINT_TICK / SIM_S >= limit_seconds()) {
-        return YIELD_STUCK;
-    }
-    if (!powerof2(ticks) && ticks % (2 * TICKS_MAX) != 0) {
-        return YIELD_GO_ON;
-    }
-    mode = SEARCHING;
-    loop_proof_begin(ticks >= TICKS_MAX ? LOOP_PROOF_STEPS_MAX
-                                        : (unsigned)(2 * ticks * ticks));
-    return step(machine);
+    return YIELD_GO_ON;
 }
 
-YieldAction
-yield_point_signal(const siginfo_t *info, mcontext_t *machine)
+static YieldAction
+handle(siginfo_t *info, mcontext_t *machine)
 {
     AreasBreakpoint *point;
 
     if (info->si_signo == SIGPROF) {
-        return mode == RUNNING ? tick(machine) : YIELD_GO_ON;
+        return mode == RUNNING ? tick(info, machine->gregs) : YIELD_GO_ON;
+    }
+    if (counted_code_runs(machine->gregs)) {
+        CountedSignal kind = counted_code_signal(info, machine->gregs);
+
+        return kind == COUNTED_DONE    ? end_slice(machine)
+               : kind == COUNTED_GO_ON ? YIELD_GO_ON
+                                       : YIELD_FOREIGN;
     }
     if (mode != RUNNING && info->si_signo == SIGTRAP &&
         info->si_code == TRAP_TRACE) {
@@ -252,11 +329,22 @@ yield_point_signal(const siginfo_t *info, mcontext_t *machine)
     return YIELD_FOREIGN;
 }
 
+YieldAction
+yield_point_signal(siginfo_t *info, mcontext_t *machine)
+{
+    YieldAction action = handle(info, machine);
+
+    if (action == YIELD_FOREIGN || action == YIELD_NOW) {
+        thread_current->slices = 0;
+    }
+    return action;
+}
+
 /* The text goes into the digest, so it must not have the address. */
 void
 yield_point_give_up(void)
 {
-    bool silent = ticks * YIELD_POINT_TICK / SIM_S >= limit_seconds();
+    bool silent = is_silent();
 
     inspect_place(0);
     border_defeat(MAILBOX_DEFEAT_STUCK,

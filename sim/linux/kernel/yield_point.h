@@ -1,6 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds loops in which a thread waits without a system call, and puts a
- * breakpoint into each. A thread that hits one yields. */
+/* Interrupts threads that make no system call, at places that follow from the
+ * seed. A loop that only waits gets a breakpoint, at which threads yield. Any
+ * other long computation is preempted in slices. */
 #ifndef SEEDBED_YIELD_POINT_H
 #define SEEDBED_YIELD_POINT_H
 
@@ -8,18 +9,21 @@
 
 /* The watchdog sends SIGPROF after so much real CPU time. */
 #define YIELD_POINT_TICK (10 * SIM_MS)
+/* A slice takes so much virtual time. */
+#define YIELD_POINT_SLICE (250 * SIM_US)
 
 typedef enum YieldAction {
     YIELD_FOREIGN, /* the signal is a call or a fault of the program */
     YIELD_GO_ON,   /* return to the program, which notices nothing */
     YIELD_NOW,     /* the thread waits in a loop */
+    YIELD_PREEMPT, /* the thread has computed for a slice */
     YIELD_STUCK,   /* the thread has reached the limit of CPU time */
 } YieldAction;
 
 /* Call it with each real signal that interrupts the program. May change
- * @machine. */
-YieldAction yield_point_signal(const siginfo_t *info, mcontext_t *machine);
-/* Call it whenever a thread leaves the kernel. */
+ * @info and @machine. */
+YieldAction yield_point_signal(siginfo_t *info, mcontext_t *machine);
+/* Call it whenever a thread leaves the kernel. May change its registers. */
 void yield_point_depart(void);
 /* Ends the run after YIELD_STUCK. */
 _Noreturn void yield_point_give_up(void);

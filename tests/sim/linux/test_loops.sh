@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Threads get past loops that wait without a system call, always in the same way.
-# Computations are left alone, and loops that never end give no pass.
+# Only long computations take time, and loops that never end give no pass.
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
 . "${srcdir:-.}/tests/helpers/command.sh"
@@ -10,6 +10,7 @@ set -eu
 cd "$folder"
 mkdir bin
 compile "$srcdir/tests/sim/linux/loops/loops.c" bin/loops
+compile "$srcdir/tests/sim/linux/loops/unusual.c" bin/unusual
 echo 'duration: 60 s
 nodes: {count: 1, command: sleep 100, share: [bin]}
 clients: [{command: "true", share: [bin]}]' >s.yaml
@@ -42,10 +43,17 @@ printed '\| data$'
 [ "$(grep -c early run/output.txt)" = 1 ] || fail "$(cat run/output.txt)"
 repeats
 
-# The full run is long enough for the watchdog to look for counting loops.
-run 0 "bin/loops compute $(sample_or_all 50000000 1000000000)" \
-    --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 1000}'
+# A computation that is counted, but too short to be preempted.
+run 0 'bin/loops compute 20000000'
 printed ' times, 0 ms'
+run 0 'bin/loops calibrate'
+printed 'calibrate: [0-9]{1,6} times, 0 ms'
+
+# Two waits of 20 ms, and a calibration that takes 10 to 20 ms.
+run 0 'bin/loops draw bin/unusual'
+printed ' times, [56][0-9] ms'
+printed "\| $(bin/unusual)\$"
+repeats
 
 for kind in yield read; do
     run 0 "bin/loops poll $kind"
@@ -65,11 +73,19 @@ printed 'clock: 2[0-9]{7} times'
 run 2 'bin/loops compute 4000000000' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 1}'
 says 'has computed for 1 s without a system call.* at 0x.*SEEDBED_CPU_SECONDS'
 
+# These need more rewinds than a node gets. The third one is not preempted.
+run 0 'echo 90000000 90000000 40000000 90000000 90000000 | xargs -n 1 bin/loops compute'
+printed '40000000 times, 0 ms'
+[ "$(grep -cE '90000000 times, [1-9][0-9]+ ms' run/output.txt)" = 4 ] || fail "$(cat run/output.txt)"
+repeats
+
 if command -v go >/dev/null; then
-    GOCACHE=$folder/cache go build -o bin/go "$srcdir/tests/sim/linux/loops/loops.go"
+    GOCACHE=$folder/cache go build -ldflags=-s -o bin/go "$srcdir/tests/sim/linux/loops/loops.go"
     run 0 bin/go
     printed 'go: [0-9]+ times'
     repeats
+    run 2 'GODEBUG=asyncpreemptoff=1 bin/go forever' --set duration=3s
+    says 'a thread is stuck .* in main.main at 0x'
 fi
 if command -v javac >/dev/null; then
     javac -d bin "$srcdir/tests/sim/linux/loops/Loops.java"

@@ -16,6 +16,15 @@ static struct {
     volatile unsigned count;
 } shared;
 
+static long
+now(void)
+{
+    struct timespec time;
+
+    clock_gettime(CLOCK_MONOTONIC, &time);
+    return time.tv_sec * 1000000000 + time.tv_nsec;
+}
+
 static void
 on_alarm(int number)
 {
@@ -81,6 +90,33 @@ never_ends(void)
     }
 }
 
+/* No proof shows that this loop waits, because it branches at random. */
+static long
+wait_and_draw(void)
+{
+    long count = 0;
+
+    for (start_setter(20000); !shared.flag;) {
+        count += random() % 3 == 0;
+    }
+    return count;
+}
+
+/* Doubles some work until it takes @nanoseconds. */
+static long
+calibrate(long nanoseconds)
+{
+    for (unsigned rounds = 1;; rounds *= 2) {
+        long began = now();
+
+        shared.flag = 0;
+        wait_or_work(rounds);
+        if (now() - began >= nanoseconds) {
+            return rounds;
+        }
+    }
+}
+
 static long
 wait_without_calls(const char *name)
 {
@@ -100,6 +136,12 @@ wait_without_calls(const char *name)
     } else if (strcmp(name, "count") == 0) {
         count = wait_and_count(0);
         count += wait_and_count(3);
+    } else if (strcmp(name, "draw") == 0) {
+        count = wait_and_draw();
+        count += wait_and_draw();
+        count += calibrate(5000000);
+    } else if (strcmp(name, "calibrate") == 0) {
+        count = calibrate(1000);
     } else if (strcmp(name, "forever") == 0) {
         never_ends();
     }
@@ -146,11 +188,10 @@ compute(long rounds)
 int
 main(int argc, char **argv)
 {
-    struct timespec began, ended;
+    long began = now();
     pthread_t thread;
     long count;
 
-    clock_gettime(CLOCK_MONOTONIC, &began);
     if (strcmp(argv[1], "crash") == 0) {
         pthread_create(&thread, NULL, crash_here, NULL);
         return pthread_join(thread, NULL);
@@ -162,10 +203,11 @@ main(int argc, char **argv)
     } else {
         count = wait_without_calls(argv[1]);
     }
-    clock_gettime(CLOCK_MONOTONIC, &ended);
     printf("%s: %ld times, %ld ms\n", argv[argc - 1], count,
-           ((ended.tv_sec - began.tv_sec) * 1000000000 + ended.tv_nsec -
-            began.tv_nsec) /
-               1000000);
+           (now() - began) / 1000000);
+    if (argc > 2 && strcmp(argv[1], "draw") == 0) {
+        fflush(stdout);
+        return execvp(argv[2], argv + 2); /* its code is counted, too */
+    }
     return lseek(open("count", O_CREAT | O_WRONLY, 0600), count, SEEK_SET) < 0;
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"os"
 	"sync/atomic"
 	"time"
 )
@@ -14,7 +15,22 @@ func setLater() {
 	atomic.AddInt32(&flag, 1)
 }
 
+// Each select draws a random order of its cases.
+func selectUntil(stop <-chan time.Time) {
+	closed := make(chan int)
+	close(closed)
+	for {
+		select {
+		case <-stop:
+			return
+		case <-closed:
+		}
+	}
+}
+
 func main() {
+	for len(os.Args) > 1 {
+	}
 	go setLater()
 	for atomic.LoadInt32(&flag) == 0 {
 	}
@@ -23,5 +39,6 @@ func main() {
 	for atomic.LoadInt32(&flag) == 1 {
 		count++
 	}
+	selectUntil(time.After(50 * time.Millisecond))
 	println("go:", count, "times")
 }

@@ -1,0 +1,417 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Code is copied in blocks, when it is first reached. Each jump, call and
+ * return becomes an exit: it saves rax, rcx and rdx, puts its target into rax,
+ * subtracts the block's work, and finds the next block in a hash table. A block
+ * first compares a checksum of its original, so programs may change their code.
+ *
+ * No added instruction changes a flag or uses the stack, and calls push the
+ * original addresses. */
+#include "sim/linux/kernel/counted_code.h"
+
+#include <sys/mman.h>
+
+#include "sim/linux/base/real.h"
+#include "sim/linux/kernel/instruction.h"
+
+#define JUMP_WORK    4u
+#define SLOW_WORK    24u
+#define BUCKETS      65536u
+#define BLOCK_LENGTH 16u   /* instructions */
+#define BLOCK_ROOM   4096u /* bytes of its copy, at most */
+#define EXIT_SAVES   (1u << RAX | 1u << RCX | 1u << RDX)
+
+/* Adds the bytes of the string @text, and then @size bytes of @number. */
+#define EMIT(text, number, size)                                               \
+    (emit(text, sizeof(text) - 1), emit(&(uint64_t){(uint64_t)(number)}, size))
+
+enum { RAX, RCX, RDX, RBP = 5 };
+
+/* The copy of one instruction, or the check at the start of a block. */
+typedef struct Site {
+    uintptr_t original; /* 0: a check */
+    uint32_t offset;    /* in Copies.code */
+    unsigned saves;     /* a bit for each register that is in Copies.saved */
+} Site;
+
+/* Each real process has its own. */
+typedef struct Copies {
+    int64_t work_left;
+    greg_t saved[8];
+    uint32_t size, site_count;
+    /* Offsets in `code`, by the low bits of an address. At offset 0 is a
+     * breakpoint. If work_left is negative, exits look into `no_blocks`. */
+    uint32_t no_blocks[BUCKETS], blocks[BUCKETS];
+    Site sites[4 << 20];
+    _Alignas(4096) uint8_t code[128 << 20];
+} Copies;
+
+static Copies *const copies = (Copies *)BASE_COPIES;
+
+static void
+emit(const void *bytes, size_t size)
+{
+    assert(copies->size + size <= sizeof copies->code);
+    for (size_t i = 0; i < size; i++) {
+        copies->code[copies->size++] = ((const uint8_t *)bytes)[i];
+    }
+}
+
+/* Adds the four bytes that end an instruction with the relative @address. */
+static void
+emit_relative(const void *address)
+{
+    EMIT("", (uintptr_t)address - (uintptr_t)&copies->code[copies->size + 4],
+         4);
+}
+
+/* Adds moves of the set of @registers to Copies.saved, or @back from there. */
+static void
+emit_moves(unsigned registers, bool back)
+{
+    for (unsigned i = 0; i < COUNT_OF(copies->saved); i++) {
+        if (registers >> i & 1) {
+            emit((uint8_t[]){0x48, back ? 0x8b : 0x89, (uint8_t)(i << 3 | 5)},
+                 3);
+            emit_relative(&copies->saved[i]);
+        }
+    }
+}
+
+static void
+emit_constant(unsigned target_register, uint64_t value)
+{
+    EMIT("\x48", 0xb8 + target_register, 1);
+    EMIT("", value, 8);
+}
+
+/* Begins the copy of the instruction at @original. */
+static void
+emit_site(uintptr_t original, unsigned saves)
+{
+    assert(copies->site_count < COUNT_OF(copies->sites));
+    copies->sites[copies->site_count++] = (Site){original, copies->size, saves};
+    emit_moves(saves, false);
+}
+
+/* Adds the end of an exit, whose target is in rax. */
+static void
+emit_lookup(unsigned work)
+{
+    emit_constant(RDX, BASE_COPIES);
+    EMIT("\x48\x8b\x0a"  /* mov (%rdx), %rcx */
+         "\x48\x8d\x89", /* lea -work(%rcx), %rcx */
+         -work, 4);
+    EMIT("\x48\x89\x0a"     /* mov %rcx, (%rdx) */
+         "\x48\x63\x4a\x04" /* movslq 4(%rdx), %rcx */
+         "\x66\x89\xc1"     /* mov %ax, %cx */
+         "\x8b\x8c\x8a",    /* mov blocks(%rdx,%rcx,4), %ecx */
+         offsetof(Copies, blocks), 4);
+    EMIT("\x48\x8d\x8c\x0a", /* lea code(%rdx,%rcx), %rcx */
+         offsetof(Copies, code), 4);
+    emit("\xff\xe1", 2); /* jmp *%rcx */
+}
+
+/* Adds the start of the block from @start to @end. If rax or the checksum
+ * differ, it jumps to the block at the offset @other. */
+static void
+emit_check(uintptr_t start, uintptr_t end, uint32_t other)
+{
+    uint64_t sum = 0;
+
+    emit_site(0, 0);
+    EMIT("\xb9", 0, 4); /* mov $0, %ecx */
+    for (uintptr_t at = start & ~(uintptr_t)7; at < end; at += 8) {
+        __asm__("crc32q %1, %0" : "+r"(sum) : "m"(*(const uint64_t *)at));
+        EMIT("\xf2\x48\x0f\x38\xf1\x88", at - start, 4); /* of n(%rax) */
+    }
+    emit_constant(RDX, -(sum + start));
+    EMIT("\x48\x8d\x14\x02" /* lea (%rdx,%rax), %rdx */
+         "\x48\x8d\x0c\x0a" /* lea (%rdx,%rcx), %rcx */
+         "\xe3\x05\xe9",    /* jrcxz over; jmp other */
+         0, 0);
+    emit_relative(&copies->code[other]);
+    emit_moves(EXIT_SAVES, true);
+}
+
+static bool
+is_conditional(const Instruction *one)
+{
+    return one->code >> 4 == 0x7 || one->code >> 4 == 0x18 ||
+           one->code >> 2 == 0xe0 >> 2;
+}
+
+static bool
+is_call(const Instruction *one)
+{
+    return one->code == 0xe8 ||
+           (one->code == 0xff && (one->modrm & 070) == 020);
+}
+
+static bool
+always_jumps(const Instruction *one)
+{
+    return is_call(one) || one->code == 0xe9 || one->code == 0xeb ||
+           one->code == 0xc2 || one->code == 0xc3 ||
+           (one->code == 0xff && (one->modrm & 070) == 040);
+}
+
+/* Adds a move of the operand of @one to rax. */
+static void
+emit_operand(const Instruction *one, uintptr_t next)
+{
+    if (one->relative) {
+        emit_constant(RAX, next);
+    }
+    EMIT("", one->segment, one->segment != 0);
+    emit("\x67", one->short_address);
+    EMIT("", 0x48 | (one->relative ? 0 : one->rex & 3), 1);
+    EMIT("\x8b", one->relative ? 0200 : one->modrm & 0307, 1);
+    emit(one->bytes + one->modrm_at + 1, one->size - one->modrm_at - 1);
+}
+
+static void
+copy_jump(const Instruction *one, uintptr_t address, unsigned work)
+{
+    uintptr_t next = address + one->size;
+
+    emit_site(address, EXIT_SAVES);
+    if (one->code == 0xff) {
+        emit_operand(one, next);
+    } else if (one->code == 0xc3) {
+        emit("\x58", 1); /* pop %rax */
+    } else if (one->code == 0xc2) {
+        EMIT("\x58\x48\x8d\xa4\x24", one->immediate, 4); /* lea n(%rsp), %rsp */
+    } else {
+        emit_constant(RAX, next + (uintptr_t)one->immediate);
+    }
+    if (is_call(one)) {
+        emit_constant(RCX, next);
+        emit("\x51", 1); /* push %rcx */
+    }
+    /* The work of the vDSO would depend on the kernel's compiler. */
+    emit_lookup(address < BASE_KERNEL ? work : 0);
+}
+
+/* The opposite condition skips the exit. loop and jrcxz have no opposite. */
+static void
+copy_conditional(const Instruction *one, uintptr_t address, unsigned work)
+{
+    uint32_t exit;
+
+    if (one->code >> 4 == 0xe) {
+        emit(one->bytes, one->size - 1);
+        EMIT("\x02\xeb", 0, 1);
+    } else {
+        EMIT("", 0x71 ^ (one->code & 15), 2);
+    }
+    exit = copies->size;
+    copy_jump(one, address, work);
+    assert(copies->size - exit <= INT8_MAX);
+    copies->code[exit - 1] = (uint8_t)(copies->size - exit);
+}
+
+/* A register that the instruction does not use takes the place of rip. */
+static void
+copy_relative(Instruction *one, uintptr_t address)
+{
+    unsigned base = RBP;
+
+    while (base == (one->modrm >> 3 & 7) || base == (one->vex_register & 7)) {
+        base++;
+    }
+    one->bytes[one->modrm_at] = (uint8_t)(0200 | (one->modrm & 070) | base);
+    if (one->code == 0xc4 || one->code == 0x62) {
+        one->bytes[one->code_at + 1] |= 0x20; /* the bit B, inverted */
+    } else if (one->rex != 0) {
+        one->bytes[one->code_at - 1] &= 0xfe;
+    }
+    emit_site(address, 1u << base);
+    emit_constant(base, address + one->size);
+    emit(one->bytes, one->size);
+    emit_moves(1u << base, true);
+}
+
+static unsigned
+work_of(const Instruction *one)
+{
+    bool pauses = one->code == 0x90 && one->bytes[0] == 0xf3;
+    bool exchanges = (one->code | 1) == 0x87 && one->in_memory;
+
+    return one->locked || pauses || exchanges ? SLOW_WORK : 1;
+}
+
+/* Decodes the instruction at @address. If it cannot be fetched, it is special
+ * and has the size 0. */
+static void
+fetch(Instruction *one, uintptr_t address)
+{
+    size_t size = MIN(INSTRUCTION_SIZE_MAX, BASE_PAGE - address % BASE_PAGE);
+
+    for (;; size = INSTRUCTION_SIZE_MAX) {
+        *one = (Instruction){0};
+        if (!user_try_copy(one->bytes, (void *)address, size)) {
+            one->special = true;
+            return;
+        }
+        instruction_decode(one);
+        one->size = MIN(one->size, INSTRUCTION_SIZE_MAX);
+        if (one->size <= size) {
+            return;
+        }
+    }
+}
+
+/* Copies the block at @address. Returns false if there is no code. */
+static bool
+copy_block(uintptr_t address)
+{
+    Instruction block[BLOCK_LENGTH], *last = block;
+    uint32_t *bucket = &copies->blocks[address % BUCKETS], other = *bucket;
+    uintptr_t end = address;
+    unsigned work = 0;
+
+    for (;; last++) {
+        fetch(last, end);
+        end += last->size;
+        if (last->special || always_jumps(last) ||
+            last == &block[BLOCK_LENGTH - 1] || (end ^ address) >= BASE_PAGE) {
+            break;
+        }
+    }
+    if (end == address) {
+        return false;
+    }
+    *bucket = copies->size;
+    emit_check(address, end, other);
+    for (Instruction *one = block; one <= last; address += one++->size) {
+        work += work_of(one);
+        if (one->special) {
+            EMIT("\xff\x25\0\0\0\0", address, 8); /* jmp to the original */
+        } else if (always_jumps(one)) {
+            copy_jump(one, address, work + JUMP_WORK);
+        } else if (is_conditional(one)) {
+            copy_conditional(one, address, work + JUMP_WORK);
+        } else if (one->relative) {
+            copy_relative(one, address);
+        } else {
+            emit_site(address, 0);
+            emit(one->bytes, one->size);
+        }
+    }
+    if (!last->special && !always_jumps(last)) {
+        copy_jump(&(Instruction){.code = 0xe9}, end, work);
+    }
+    return true;
+}
+
+static void
+forget_blocks(void)
+{
+    memset(copies->blocks, 0, sizeof copies->blocks);
+    copies->size = copies->site_count = 0;
+    emit_site(0, 0);
+    emit("\xcc", 1);
+}
+
+/* Jumps to the first block that may be for the address in rax. */
+static void
+look_up(greg_t *general)
+{
+    general[REG_RIP] =
+        (greg_t)&copies->code[copies->blocks[(uint16_t)general[REG_RAX]]];
+}
+
+void
+counted_code_enter(greg_t *general, int32_t work)
+{
+    Space *space = thread_current->process->space;
+
+    assert(work > 0 && !counted_code_runs(general));
+    if (!space->has_copies) {
+        if (REAL(mmap, copies, sizeof *copies,
+                 PROT_READ | PROT_WRITE | PROT_EXEC,
+                 MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE, -1,
+                 0) < 0) {
+            border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                          "the machine refuses memory for a copy of its code");
+        }
+        space->has_copies = true;
+        forget_blocks();
+    }
+    copies->work_left = work;
+    for (unsigned i = RAX; i <= RDX; i++) {
+        copies->saved[i] = general[instruction_register(i)];
+    }
+    general[REG_RAX] = general[REG_RIP];
+    look_up(general);
+}
+
+bool
+counted_code_runs(const greg_t *general)
+{
+    return (uintptr_t)general[REG_RIP] - BASE_COPIES < sizeof *copies;
+}
+
+static Site
+site_at(uintptr_t address)
+{
+    uint32_t low = 0, high = copies->site_count;
+
+    while (high - low > 1) {
+        uint32_t middle = (low + high) / 2;
+
+        if ((uintptr_t)&copies->code[copies->sites[middle].offset] <= address) {
+            low = middle;
+        } else {
+            high = middle;
+        }
+    }
+    return copies->sites[low];
+}
+
+/* Handles a signal between two blocks. Returns COUNTED_GO_ON if the block at
+ * @target is needed, and makes room for it. */
+static CountedSignal
+between_blocks(int signal, uintptr_t target)
+{
+    if (signal == SIGPROF) {
+        return COUNTED_FOREIGN;
+    }
+    if (copies->work_left < 0 && target < BASE_KERNEL) {
+        return COUNTED_DONE;
+    }
+    copies->work_left = MAX(copies->work_left, 0);
+    /* A check faults if its original is no longer mapped. */
+    if (signal != SIGTRAP || copies->size + BLOCK_ROOM > sizeof copies->code ||
+        copies->site_count + 2 * BLOCK_LENGTH > COUNT_OF(copies->sites)) {
+        forget_blocks();
+    }
+    return COUNTED_GO_ON;
+}
+
+CountedSignal
+counted_code_signal(siginfo_t *info, greg_t *general)
+{
+    Site site = site_at((uintptr_t)general[REG_RIP]);
+    CountedSignal result = COUNTED_FOREIGN;
+
+    assert(counted_code_runs(general));
+    if (site.original == 0) {
+        site = (Site){(uintptr_t)general[REG_RAX], 0, EXIT_SAVES};
+        result = between_blocks(info->si_signo, site.original);
+        if (result == COUNTED_GO_ON && copy_block(site.original)) {
+            look_up(general);
+            return result;
+        }
+    }
+    for (unsigned i = 0; i < COUNT_OF(copies->saved); i++) {
+        if (site.saves >> i & 1) {
+            general[instruction_register(i)] = copies->saved[i];
+        }
+    }
+    if (info->si_addr == (void *)general[REG_RIP]) {
+        info->si_addr = (void *)site.original;
+    }
+    general[REG_RIP] = (greg_t)site.original;
+    return result;
+}
