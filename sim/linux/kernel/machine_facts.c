@@ -8,17 +8,38 @@
 
 #define RESIDENT_PAGES (MACHINE_RESIDENT / BASE_PAGE)
 
-static const char *
-name_of(const Process *process)
+/* Returns NULL if @process has ended. */
+static const Thread *
+first_thread(const Process *process)
 {
     const Thread *thread;
 
     TAILQ_FOREACH (thread, &thread_all, link) {
         if (thread->process == process) {
-            return thread->name;
+            break;
         }
     }
-    return "";
+    return thread;
+}
+
+static const char *
+name_of(const Process *process)
+{
+    const Thread *thread = first_thread(process);
+
+    return thread != NULL ? thread->name : "";
+}
+
+static const char *
+state_of(const Process *process)
+{
+    const Thread *thread = first_thread(process);
+
+    return thread == NULL              ? "Z (zombie)"
+           : process->stopped          ? "T (stopped)"
+           : thread->waits_for == NULL ? "R (running)"
+           : thread->interruptible     ? "S (sleeping)"
+                                       : "D (disk sleep)";
 }
 
 static int
@@ -32,12 +53,11 @@ print_stat(Fifo *out, Process *process)
 {
     const Space *space = process->space;
 
-    fifo_print(out,
-               "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 %lu 0 0 0 20 0 %u 0 %lu ",
-               process->id, name_of(process), space != NULL ? 'R' : 'Z',
-               parent_of(process), process->group, process->session,
-               process->used / MACHINE_TICK, process->thread_count,
-               process->started_at / MACHINE_TICK);
+    fifo_print(
+        out, "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 %lu 0 0 0 20 0 %u 0 %lu ",
+        process->id, name_of(process), state_of(process)[0], parent_of(process),
+        process->group, process->session, process->used / MACHINE_TICK,
+        process->thread_count, process->started_at / MACHINE_TICK);
     fifo_print(out, "%lu %lu %lu 0 0 %lu", MACHINE_RESIDENT, RESIDENT_PAGES,
                UINT64_MAX,
                space != NULL ? space->areas->first_stack_pointer : 0);
@@ -56,13 +76,22 @@ print_statm(Fifo *out, Process *process)
 static void
 print_status(Fifo *out, Process *process)
 {
-    fifo_print(
-        out,
-        "Name:\t%s\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\n"
-        "TracerPid:\t0\nVmSize:\t%lu kB\nVmRSS:\t%lu kB\nThreads:\t%u\n",
-        name_of(process), process->space != NULL ? "R (running)" : "Z (zombie)",
-        process->id, process->id, parent_of(process), MACHINE_RESIDENT >> 10,
-        MACHINE_RESIDENT >> 10, process->thread_count);
+    fifo_print(out,
+               "Name:\t%s\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\n"
+               "TracerPid:\t0\nVmSize:\t%lu kB\nVmRSS:\t%lu kB\nThreads:\t%u\n",
+               name_of(process), state_of(process), process->id, process->id,
+               parent_of(process), MACHINE_RESIDENT >> 10,
+               MACHINE_RESIDENT >> 10, process->thread_count);
+    for (const char *kind = "UG"; *kind != '\0'; kind++) {
+        fifo_print(out, "%cid:\t%u\t%u\t%u\t%u\n", *kind, THREAD_USER,
+                   THREAD_USER, THREAD_USER, THREAD_USER);
+    }
+}
+
+static void
+print_comm(Fifo *out, Process *process)
+{
+    fifo_print(out, "%s\n", name_of(process));
 }
 
 static void
@@ -103,6 +132,17 @@ print_uptime(Fifo *out, Process *process)
                border_now % SIM_S / MACHINE_TICK);
 }
 
+/* Programs add btime to the start time of a process, to tell whether the id in a
+ * pid file has been given to another. */
+static void
+print_usage(Fifo *out, Process *process)
+{
+    (void)process;
+    fifo_print(
+        out, "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nbtime %lu\n",
+        (border_wall() - border_now) / SIM_S);
+}
+
 #define CONSTANT(name, text)                                                   \
     static void print_##name(Fifo *out, Process *process)                      \
     {                                                                          \
@@ -115,7 +155,6 @@ CONSTANT(backlog, "4096\n")
 CONSTANT(loadavg, "0.00 0.00 0.00 1/1 1\n")
 CONSTANT(cpuinfo,
          "processor\t: 0\nmodel name\t: Seedbed\ncpu MHz\t\t: 2000\n\n")
-CONSTANT(usage, "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nbtime 0\n")
 
 void
 machine_facts_start(void)
@@ -125,6 +164,7 @@ machine_facts_start(void)
         void (*print)(Fifo *out, Process *process);
     } files[] = {
         {"/proc/self/cmdline", print_cmdline},
+        {"/proc/self/comm", print_comm},
         {"/proc/self/maps", print_maps},
         {"/proc/self/stat", print_stat},
         {"/proc/self/statm", print_statm},

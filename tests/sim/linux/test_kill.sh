@@ -61,6 +61,25 @@ meets '[ -e f ] || { echo good >f; sync; }; echo good | cmp - f; sleep 9' \
     "$kill, {at: 2.5 s, kind: disk-bit-flip, nodes: n1}"
 printed '^\[  3\..*differ'
 
+# A supervisor recognises a process by its name, owner, state and start time.
+cat >recognise <<'END'
+sleep 9 &
+now=$(date +%s)
+sleep 0.1; kill -STOP $!; sleep 0.1
+booted=$(sed -n 's/^btime //p' /proc/stat)
+echo $(cat /proc/$!/comm; grep '^[SU]' /proc/$!/status) \
+    $((booted + $(cut -d' ' -f22 /proc/$!/stat) / 100 - now))
+END
+meets 'sleep 0.5; sh recognise' "$kill" --set 'nodes.share=[recognise]'
+printed_times 2 '\| sleep State: T \(stopped\) Uid:( 1000){4} -?[01]$'
+
+# A rewind repeats the earlier starts, each with its own command.
+compile "$srcdir/tests/sim/linux/loops/loops.c" loops
+meets 'echo old >>/tmp/f; sleep 9' \
+    "$kill, {at: 2.5 s, kind: upgrade, nodes: n1, program: new}" \
+    --set 'nodes.share=[loops]' --set 'nodes.versions={new: ./loops count; cat /tmp/f}'
+printed_times 1 '\| old$'
+
 [ -x /usr/bin/python3 ] || exit 0
 cat >server.py <<'END'
 import mmap, os, socket, sys, time
