@@ -7,6 +7,7 @@
 #include <signal.h>
 #include <stdio.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "nodes/host/stamp.h"
 #include "nodes/quantity.h"
@@ -159,6 +160,8 @@ replay_folder(Replay *replay, SimTime until)
     }
     if (!given->json && !given->quiet) {
         say_begin(replay);
+        replay->options.progress = !given->verbose && !given->print_trace &&
+                                   given->gdb == NULL && isatty(STDERR_FILENO);
         replay->gdb.out = replay->out;
     }
     status = given->gdb != NULL
@@ -398,6 +401,9 @@ say_end(const Replay *replay)
                     (double)violation->since / 1e9, violation->onset);
         }
     }
+    if (result->unknown[0] != '\0') {
+        fprintf(replay->out, "%s\n", result->unknown);
+    }
     if (!replay->same) {
         say_difference(replay);
         return;
@@ -422,6 +428,9 @@ say_difference(const Replay *replay)
     const RunDifference *difference = &result->difference;
     g_autofree char *command = NULL;
     const char *reason = NULL;
+    const char *changed = folder->changed_file ?: result->changed_file;
+    g_autofree char *in_use =
+        g_strconcat(changed, " changed while it was in use", NULL);
 
     if (difference->found) {
         fprintf(replay->out,
@@ -442,6 +451,8 @@ say_difference(const Replay *replay)
         reason = "the scenario or the plan was edited";
     } else if (folder->program != NULL) {
         reason = "the program of the nodes has changed";
+    } else if (changed[0] != '\0') {
+        reason = in_use;
     } else if (folder->host_changed) {
         reason = "files of this machine have changed";
     } else if (!run_folder_own_build(folder)) {

@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* `seedbed run`: runs a scenario once and prints a summary. */
 #include <stdio.h>
+#include <unistd.h>
 
 #include "sim/carriers/mutant.h"
 #include "sim/cmd/client_warning.h"
 #include "sim/cmd/command.h"
 #include "sim/cmd/summary.h"
+#include "sim/run/run_interrupt.h"
 #include "sim/scenario/catalogue.h"
 
 int
@@ -41,6 +43,11 @@ cmd_run(int argc, char **argv)
         return RUN_BAD_ARGUMENTS;
     }
     options.scenario = path;
+    options.progress =
+        !verbose && !given.quiet && !given.json && isatty(STDERR_FILENO);
+    options.files_since =
+        g_ascii_strtoull(g_getenv(RUN_FILES_SINCE) ?: "0", NULL, 10);
+    run_interrupt_catch();
     status = run_scenario(&options, &result, &error);
     if (error != NULL) {
         fprintf(stderr, "seedbed run: %s\n", error->message);

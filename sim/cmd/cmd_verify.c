@@ -17,6 +17,7 @@
 #include "sim/util/build_id.h"
 #include "sim/util/json_text.h"
 #include "sim/util/pinned_file.h"
+#include "sim/util/real_clock.h"
 #include "sim/util/scratch.h"
 
 /* How often two different cells are repeated to find the difference. */
@@ -30,8 +31,9 @@ typedef struct VerifyCell {
     unsigned fill; /* glibc.malloc.perturb; 0: not set */
     Surroundings surroundings;
     /* The results: */
-    bool ran;
-    char *name; /* of the scenario */
+    bool ran, interrupted;
+    char changed_file[RUN_FILE_SIZE]; /* since the first cell began */
+    char *name;                       /* of the scenario */
     char *digest, *verdict;
     char *out; /* its run folder, or "" */
     uint64_t events;
@@ -121,6 +123,7 @@ cmd_verify(int argc, char **argv)
     work.words = g_string_new(NULL);
     choose_cells(&work);
     watch_files(&work);
+    work.options.files_since = real_clock_date();
     status = verify(&work);
     for (unsigned i = 0; i < work.cell_count; i++) {
         cell_clear(&work.cells[i]);
@@ -251,10 +254,13 @@ run_cell(const Verify *work, VerifyCell *cell, const char *out)
         surroundings_environment(cell->surroundings, cell->fill, &error);
     g_autofree char *json = NULL;
     g_autofree char *complaint = NULL;
+    g_autofree char *since =
+        g_strdup_printf("%" PRIu64, work->options.files_since);
     int status = 0;
 
     if (variables != NULL) {
         variables = g_environ_setenv(variables, RUN_ALL_WORKERS, "1", TRUE);
+        variables = g_environ_setenv(variables, RUN_FILES_SINCE, since, TRUE);
     }
     fflush(stdout);
     if (variables == NULL ||
@@ -277,6 +283,10 @@ run_cell(const Verify *work, VerifyCell *cell, const char *out)
     if (!read_cell(cell, json)) {
         command_complain("verify",
                          "`seedbed run --json` printed no JSON object");
+        return RUN_INTERNAL;
+    }
+    if (cell->interrupted) {
+        command_complain("verify", "a run was interrupted");
         return RUN_INTERNAL;
     }
     return 0;
@@ -381,6 +391,11 @@ read_cell(VerifyCell *cell, const char *json)
         (uint64_t)json_object_get_int_member_with_default(object, "events", 0);
     cell->wall_ns =
         (uint64_t)json_object_get_int_member_with_default(object, "wall_ns", 0);
+    g_strlcpy(
+        cell->changed_file,
+        json_object_get_string_member_with_default(object, "changed_file", ""),
+        sizeof(cell->changed_file));
+    cell->interrupted = json_object_has_member(object, "interrupted");
     cell->ran = true;
     return cell->digest[0] != '\0';
 }
@@ -410,6 +425,13 @@ find_difference(Verify *work)
     bool different = false;
     int status = 0;
 
+    for (unsigned i = 0; i <= work->odd; i++) {
+        if (work->cells[i].changed_file[0] != '\0') {
+            g_string_printf(work->words, RUN_FILE_CHANGED "\n",
+                            work->cells[i].changed_file);
+            return 0;
+        }
+    }
     if (work->given->out == NULL) {
         scratch = scratch_new(&error);
         if (scratch == NULL) {

@@ -153,7 +153,7 @@ static bool
 is_entry(const OutputGuard *guard, const char *path, const char *own)
 {
     static const char *const of_sweep[] = {SWEEP_SUMMARY_FILE, "failures",
-                                           NULL};
+                                           SWEEP_STORM_FOLDER, NULL};
     static const char *const of_batch[] = {
         SWEEP_OUTPUT_REPORT, SWEEP_OUTPUT_REPORT "~", SWEEP_SUMMARY_FILE "~",
         SWEEP_OUTPUT_PARTS,  SWEEP_OUTPUT_SCRIPTS,    NULL};

@@ -51,6 +51,11 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
             result->events, result->events == 1 ? "" : "s");
     print_traffic(stream, result);
     fputs(result->summary, stream);
+    fputs(result->last_words, stream);
+    if (result->changed_file[0] != '\0') {
+        fprintf(stream, "  warning     %s changed during the run\n",
+                result->changed_file);
+    }
     if (result->mutation[0] != '\0') {
         fprintf(stream, "  mutation    %s, a planted bug\n", result->mutation);
     }

@@ -54,6 +54,7 @@ typedef struct RetestPlan {
     bool unsteady;
     char **sets;   /* of its runs */
     char *program; /* that its nodes run; NULL: the same built-in one */
+    char *gone;    /* a declared file whose stored copy has to do; or NULL */
     RetestResult result;
     bool old_script; /* its scripts are the copies in its folder */
     bool guided;     /* its faults were aimed */
@@ -100,5 +101,8 @@ char *retest_json(const GArray *plans, const RetestOptions *options,
                   const char *reason);
 char *retest_junit(const GArray *plans, const RetestOptions *options,
                    const char *reason);
+/* Adds the --set options to @plan that replace the stored copies among the
+ * declared files of @scenario with today's files. */
+void retest_today_files(RetestPlan *plan, const Scenario *scenario);
 
 #endif

@@ -112,6 +112,7 @@ clear_plan(void *data)
 
     g_free(plan->path);
     g_free(plan->program);
+    g_free(plan->gone);
     g_strfreev(plan->sets);
     run_folder_free(plan->folder);
 }
@@ -203,6 +204,11 @@ retest_choose_code(RetestPlan *plan, const RetestOptions *options)
     }
     plan->sets = g_strv_builder_end(sets);
     scenario = error == NULL ? load(plan, &error) : NULL;
+    if (scenario != NULL && scenario->expect.commands) {
+        retest_today_files(plan, scenario);
+        scenario_free(scenario);
+        scenario = load(plan, &error);
+    }
     if (scenario != NULL) {
         plan->old_script = options->today == NULL && old != NULL &&
                            has_old_script(old, scenario);

@@ -102,9 +102,16 @@ print_programs(FILE *stream, const GArray *plans)
 
     for (unsigned i = 0; i < plans->len; i++) {
         char *program = g_array_index(plans, RetestPlan, i).program;
+        char *gone = g_array_index(plans, RetestPlan, i).gone;
 
         if (program != NULL && g_hash_table_add(named, program)) {
             fprintf(stream, "  the nodes ran %s\n", program);
+        }
+        if (gone != NULL && g_hash_table_add(named, gone)) {
+            fprintf(stream,
+                    "  %s is gone, so its old copy was used; --program-of "
+                    "SCENARIO uses today's files\n",
+                    gone);
         }
         old_script |= g_array_index(plans, RetestPlan, i).old_script;
         guided |= g_array_index(plans, RetestPlan, i).guided;

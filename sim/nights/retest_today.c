@@ -1,10 +1,12 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Gives an old plan the code of the scenario that --program-of names. Groups
- * are matched by name, because shrink removes some. */
+/* Gives an old plan today's declared files, or the code of the scenario that
+ * --program-of names. Groups are matched by name, because shrink removes
+ * some. */
 #include <string.h>
 
 #include "nodes/scripts/bundle.h"
 #include "sim/nights/retest.h"
+#include "sim/run/commands/host_files.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/yaml/yaml_tree.h"
 
@@ -163,4 +165,51 @@ retest_today_sets(GStrvBuilder *sets, const Scenario *old,
                    &today->expect.observer);
     }
     return true;
+}
+
+static void
+add_originals(RetestPlan *plan, const char *path, const char *key, char **old)
+{
+    g_auto(GStrv) files = g_strdupv(old);
+    unsigned count = g_strv_length(plan->sets);
+    bool replaced = false;
+
+    for (char **at = files; at != NULL && *at != NULL; at++) {
+        g_auto(GStrv) file = g_strsplit(*at, "\n", 2);
+        g_autofree char *original = host_files_original(file[1]);
+
+        if (original != NULL && g_file_test(original, G_FILE_TEST_EXISTS)) {
+            g_free(*at);
+            *at = g_strconcat(file[0], "\n", original, NULL);
+            replaced = true;
+        } else if (plan->gone == NULL) {
+            plan->gone = g_steal_pointer(&original);
+        }
+    }
+    if (replaced) {
+        GString *set = g_string_new(path);
+
+        g_string_append_printf(set, "%s=", key);
+        scenario_command_append_files(set, files);
+        plan->sets = g_renew(char *, plan->sets, count + 2);
+        plan->sets[count] = g_string_free(set, FALSE);
+        plan->sets[count + 1] = NULL;
+    }
+}
+
+void
+retest_today_files(RetestPlan *plan, const Scenario *scenario)
+{
+    for (unsigned i = 0; i < scenario->group_count; i++) {
+        const ScenarioGroup *group = &scenario->groups[i];
+
+        add_originals(plan, group->path, "share", group->command.share);
+        add_originals(plan, group->path, "copy", group->command.copy);
+    }
+    for (unsigned i = 0; i < scenario->client_group_count; i++) {
+        g_autofree char *path = g_strdup_printf("clients.%u.", i);
+
+        add_originals(plan, path, "share", scenario->clients[i].command.share);
+        add_originals(plan, path, "copy", scenario->clients[i].command.copy);
+    }
 }

@@ -14,6 +14,7 @@
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/engine/engine.h"
+#include "sim/run/commands/last_words.h"
 #include "sim/scenario/mutation.h"
 #include "sim/scenario/scenario_name.h"
 #include "sim/trace/digest.h"
@@ -34,6 +35,13 @@ typedef enum RunVerdict {
 
 /* The environment variable for EngineConfig.all_workers. */
 #define RUN_ALL_WORKERS "SEEDBED_ALL_WORKERS"
+/* The environment variable for RunOptions.files_since of `seedbed run`. */
+#define RUN_FILES_SINCE "SEEDBED_FILES_SINCE"
+/* Explains why two runs differ. The argument is RunResult.changed_file. */
+#define RUN_FILE_CHANGED                                                       \
+    "the run did not repeat, because %s changed on this machine while it was " \
+    "in use"
+#define RUN_FILE_SIZE 320u
 
 #define RUN_ERROR (g_quark_from_static_string("seedbed-run"))
 /* Error code: the process of the run died. Another seed may succeed. */
@@ -87,6 +95,7 @@ typedef struct RunOptions {
     bool capture_pcapng; /* capture.pcapng */
     const char *files;   /* their folder if there is no run folder; or NULL */
     bool verbose;        /* print events to stderr as they happen */
+    bool progress;       /* draw a line on stderr, which is a terminal */
     bool keep_going;     /* don't stop at the first violation */
     bool unsteady;       /* note in run.json that two runs of it differed */
     bool no_folder;      /* write no files: verify, benchmarks */
@@ -103,6 +112,11 @@ typedef struct RunOptions {
     char **bugs;         /* names, NULL-terminated; may be NULL */
     /* A run with more events than this ends without a verdict. 0: no limit. */
     uint64_t event_limit;
+    /* The run ends as if it were interrupted before this event. 0: never. */
+    uint64_t interrupt_at;
+    /* The real_clock_date() from which a change of a file is reported in
+     * RunResult.changed_file. 0: the start of this run. */
+    uint64_t files_since;
     const RunPauses *pauses; /* or NULL */
     /* This repeats a run that passed. Needed for folders of older builds: they
      * have the key expect.linearizable even if the scenario did not set it. */
@@ -185,6 +199,10 @@ typedef struct RunResult {
     char idle[RUN_IDLE_SIZE]; /* invariants that judged nothing, or "" */
     char story[STORY_SIZE];   /* the summary in plain words */
     char crash[6144];         /* how and where a node crashed, or "" */
+    bool interrupted;         /* see run_interrupt.h */
+    /* A file that a Linux program opened, and that has changed; or "". */
+    char changed_file[RUN_FILE_SIZE];
+    char last_words[LAST_WORDS_SIZE]; /* only for a run with a folder */
     /* Client programs that never succeeded while others did, or "". */
     char unserved[256];
     /* Hashes of scenario.yaml, plan.yaml and the files of node program and

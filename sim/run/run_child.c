@@ -7,7 +7,10 @@
 #include <string.h>
 
 #include "sim/carriers/diversion.h"
+#include "sim/run/run_cost.h"
 #include "sim/run/run_death.h"
+#include "sim/util/real_clock.h"
+#include "sim/util/terminal.h"
 #include "sim/util/whole_file.h"
 
 /* The last events before a failure are searched in the time that this many
@@ -36,6 +39,8 @@ run_child_judge(RunBody *work, GError **error)
     RunResult *first;
     int status;
 
+    options.files_since = options.files_since ?: real_clock_date();
+    work->options = &options;
     if (options.no_fork) {
         Printed printed;
 
@@ -51,7 +56,6 @@ run_child_judge(RunBody *work, GError **error)
         work->error = NULL;
         return status;
     }
-    work->options = &options;
     work->box = crash_box_new(MAX(options.workers, 1), sizeof(*area));
     area = crash_box_area(work->box);
     status = look(work, &options, area, error);
@@ -67,6 +71,9 @@ run_child_judge(RunBody *work, GError **error)
         if (status < RUN_BAD_ARGUMENTS) {
             status = compare(first, &area->result);
             *work->result = *first;
+        } else if (work->interrupted) {
+            g_clear_error(error);
+            status = RUN_VIOLATED;
         }
         g_free(first);
     }
@@ -101,6 +108,7 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
 
     for (;;) {
         uint64_t printed = area->result.printed;
+        uint64_t began = real_clock_now();
 
         if (work->looked) { /* otherwise it is new; don't touch its pages */
             memset(area, 0, sizeof(*area));
@@ -110,6 +118,10 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
         work->error = area->error;
         crash_box_run(work->box, body_in_area, work, CARRIER_CPU_LIMIT * scale,
                       CARRIER_WAIT_LIMIT * scale, &report);
+        if (options->progress &&
+            real_clock_now() - began >= RUN_COST_PROGRESS_AFTER) {
+            terminal_redraw("%s", "");
+        }
         options->verbose = false; /* already printed */
         if (report.returned) {
             if (report.status >= RUN_BAD_ARGUMENTS) {
@@ -125,6 +137,7 @@ look(RunBody *work, RunOptions *options, Area *area, GError **error)
             whole_file_bury(options->files, report.process);
         }
         if (report.interrupted) {
+            work->interrupted = true;
             g_set_error(error, RUN_ERROR, 0, "interrupted by signal %d",
                         report.death.signal);
             return RUN_INTERNAL;
@@ -174,6 +187,7 @@ compare(RunResult *first, const RunResult *second)
     char is[DIGEST_TEXT_SIZE];
     RunViolation *violation;
 
+    memcpy(first->last_words, second->last_words, sizeof(first->last_words));
     if (digest_equal(first->digest, second->digest) &&
         first->violation_count == second->violation_count) {
         return RUN_VIOLATED;
@@ -186,6 +200,15 @@ compare(RunResult *first, const RunResult *second)
     *violation =
         (RunViolation){.at = first->virtual_ns, .since = first->virtual_ns};
     g_strlcpy(violation->check, "determinism", sizeof(violation->check));
+    if (first->changed_file[0] == '\0') {
+        memcpy(first->changed_file, second->changed_file, RUN_FILE_SIZE);
+    }
+    if (first->changed_file[0] != '\0') {
+        g_snprintf(violation->message, sizeof(violation->message),
+                   RUN_FILE_CHANGED "; the files show the second run",
+                   first->changed_file);
+        return RUN_VIOLATED;
+    }
     g_snprintf(violation->message, sizeof(violation->message),
                "run again, the same seed came to digest %s and not %s: a node "
                "is not deterministic, or something outside killed it; the "

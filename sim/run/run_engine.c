@@ -108,7 +108,8 @@ tell_orders(const RunBody *work, const World *world, int status, GError **error)
 {
     g_autofree char *text = NULL;
 
-    if (*error != NULL) {
+    /* The repetition of a failed run may go beyond its end (last_words.h). */
+    if (*error != NULL || work->options->tail_until != 0) {
         return status;
     }
     if (world_error(world) != NULL) {

@@ -29,9 +29,10 @@ typedef struct RunBody {
     uint64_t fatal_input;
     const CarrierDeath *fatal_death;
     CarrierDeath death;
-    bool unsteady; /* a node crashed, but not in the repeated run */
-    bool looked;   /* the shared memory was used before */
-    RunHere *here; /* the paused run, or NULL. Only if set: */
+    bool unsteady;    /* a node crashed, but not in the repeated run */
+    bool interrupted; /* a signal has ended the child */
+    bool looked;      /* the shared memory was used before */
+    RunHere *here;    /* the paused run, or NULL. Only if set: */
     const RunRedraw *redraw;
 } RunBody;
 

@@ -35,6 +35,12 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
         good =
             run_history_close(observer->history, good ? error : NULL) && good;
     }
+    if (good && observer->history != NULL && observer->folder != NULL) {
+        g_autofree char *from = path_of(observer, history_name(observer));
+        g_autofree char *to = path_of(observer, "history.jsonl");
+
+        (void)rename(from, to); /* if this fails, the first history stays */
+    }
     if (observer->linear != NULL && observer->folder != NULL) {
         good = write_why(observer, good ? error : NULL) && good;
     }
@@ -42,9 +48,15 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
     good = run_clocks_close(observer->clocks, good ? error : NULL) && good;
     good = run_output_close(observer->output, good ? error : NULL) && good;
     if (observer->host_files != NULL) {
+        g_strlcpy(result->changed_file,
+                  host_files_changed_since(observer->host_files,
+                                           observer->options->files_since)
+                      ?: "",
+                  sizeof(result->changed_file));
         good =
-            good && host_files_write(observer->host_files, observer->scenario,
-                                     observer->folder, error);
+            good && (observer->folder == NULL ||
+                     host_files_write(observer->host_files, observer->scenario,
+                                      observer->folder, error));
         g_ptr_array_unref(observer->host_files);
     }
     if (observer->files != NULL) {

@@ -320,7 +320,7 @@ read_json(RunFolder *folder, const char *path, GError **error)
 static bool
 read_object(RunFolder *folder, JsonObject *object, const char **missing)
 {
-    const char *name, *digest, *build, *commit = "unknown";
+    const char *name, *digest, *build, *commit = "unknown", *changed = NULL;
     unsigned isolation, verdict;
     uint64_t workers;
 
@@ -359,6 +359,9 @@ read_object(RunFolder *folder, JsonObject *object, const char **missing)
     read_hashes(folder, object);
     folder->keep_going = is_true(object, "keep_going");
     folder->unsteady = is_true(object, "unsteady");
+    folder->interrupted = is_true(object, "interrupted");
+    text_member(object, "changed_file", &changed);
+    folder->changed_file = g_strdup(changed);
     read_violation(folder, object);
     return true;
 }
@@ -537,6 +540,7 @@ run_folder_options(const RunFolder *folder, RunOptions *options)
     options->explore = folder->explore;
     options->keep_going = folder->keep_going;
     options->passed = folder->verdict == RUN_PASS;
+    options->interrupt_at = folder->interrupted ? folder->events + 1 : 0;
     options->bugs = folder->bugs;
     options->no_folder = true;
 }
@@ -597,6 +601,7 @@ run_folder_free(RunFolder *folder)
     g_free(folder->onset);
     g_free(folder->build);
     g_free(folder->commit);
+    g_free(folder->changed_file);
     g_free(folder->program);
     g_strfreev(folder->host_changes);
     stored_code_clear(&folder->code);

@@ -17,7 +17,9 @@ typedef struct RunFolder {
     uint64_t explore;
     bool keep_going;
     bool unsteady; /* as in RunOptions; false in folders of older builds */
-    char **bugs;   /* NULL-terminated */
+    bool interrupted;
+    char *changed_file; /* as in RunResult; NULL: none */
+    char **bugs;        /* NULL-terminated */
     RunVerdict verdict;
     char *check, *message; /* of the first violation; NULL: none */
     char *signature;       /* of the first violation, or "" */

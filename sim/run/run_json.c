@@ -49,6 +49,12 @@ run_json(const RunOptions *options, const RunResult *result)
     if (result->unknown[0] != '\0') {
         MEMBER("unknown", string, result->unknown);
     }
+    if (result->interrupted) {
+        MEMBER("interrupted", boolean, true);
+    }
+    if (result->changed_file[0] != '\0') {
+        json_text_member(json, "changed_file", result->changed_file);
+    }
     if (result->idle[0] != '\0') {
         MEMBER("not_judged", string, result->idle);
     }

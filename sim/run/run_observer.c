@@ -6,22 +6,30 @@
 #include <string.h>
 
 #include "nodes/cold.h"
+#include "nodes/hash.h"
 #include "sim/companion/trace_words.h"
 #include "sim/engine/client_program.h"
 #include "sim/protocols/commands/command_checks.h"
 #include "sim/protocols/external/external_companion.h"
 #include "sim/run/commands/host_files.h"
+#include "sim/run/run_interrupt.h"
 #include "sim/run/run_observer_private.h"
+#include "sim/scenario/scenario_command.h"
 #include "sim/trace/digest_fields.h"
 #include "sim/util/growth.h"
 
 #define CHECKPOINT_EVENTS 4096u
-#define GROWTH_EVENTS     256u
+#define SAMPLE_EVENTS     256u
 /* The limit for each key. It takes about half a second. */
 #define LINEAR_STEPS  UINT64_C(10000000)
 #define LINEAR_MEMORY ((size_t)1 << 30)
 
 COLD static void note_roles(RunObserver *observer, bool before);
+COLD static bool see_after_end(RunObserver *observer, const Record *record);
+COLD static bool follow_violator(RunObserver *observer, const Record *record);
+COLD static void take_sample(RunObserver *observer, const Record *record);
+static void add_cost(RunObserver *observer, const Record *record,
+                     unsigned weight);
 static void observe_commands(RunObserver *observer, const Record *record);
 static bool is_over(RunObserver *observer, const Record *record);
 COLD static void on_death(RunObserver *observer, const Record *record);
@@ -38,14 +46,19 @@ run_observer_see(void *user, const Record *record)
     RunObserver *observer = user;
     bool good;
 
+    /* Ctrl-C also ends node processes, so the record may show a crash. */
+    if (G_UNLIKELY(run_interrupt_signal != 0 ||
+                   record->number > observer->last_event)) {
+        return see_after_end(observer, record);
+    }
     observer->now = event_at(record->event);
     if (observer->now > observer->options->stop_at) {
         return false;
     }
     digest_fields_add(&observer->digest, record);
     good = checks_observe(observer->checks, record);
-    if (++observer->events % GROWTH_EVENTS == 0) {
-        growth_follow();
+    if (++observer->events == observer->sample_at) {
+        take_sample(observer, record);
     }
     if (G_UNLIKELY(!good)) {
         note_roles(observer, true);
@@ -86,22 +99,78 @@ run_observer_see(void *user, const Record *record)
     if (record->death != NULL) {
         on_death(observer, record);
     }
-    observer->cut = observer->options->event_limit != 0 &&
-                    record->number >= observer->options->event_limit;
+    if (G_UNLIKELY(record->number == observer->options->event_limit)) {
+        observer->cut = true;
+    }
     if (G_UNLIKELY(observer->scenario->expect.commands)) {
         observe_commands(observer, record);
     }
-    return (good || observer->options->keep_going) && !observer->cut &&
-           record->number != observer->options->stop_event &&
+    if (G_UNLIKELY(!good) && !observer->options->keep_going) {
+        return follow_violator(observer, record);
+    }
+    return !observer->cut && record->number != observer->options->stop_event &&
            !(observer->end_when != NULL && is_over(observer, record));
+}
+
+static bool
+see_after_end(RunObserver *observer, const Record *record)
+{
+    if (observer->options->tail_until != 0 && run_interrupt_signal != 0) {
+        run_interrupt_raise(); /* the folder keeps the first run's files */
+    }
+    if (observer->last_words.host == 0) {
+        observer->interrupted = observer->cut = true;
+        return false;
+    }
+    if (event_cell(record->event) == observer->last_words.host) {
+        run_output_observe(observer->output, record);
+    }
+    return last_words_observe(&observer->last_words, record);
+}
+
+/* Returns true if the engine goes on for the last words of a Linux program.
+ * Only the repetition of a failed run does so, because the engine's counts of
+ * that run are not used. */
+static bool
+follow_violator(RunObserver *observer, const Record *record)
+{
+    const GPtrArray *found = checks_violations(observer->checks);
+    NodeId host = found->len > 0 ? ((Violation *)found->pdata[0])->node : 0;
+
+    observer->last_event = record->number;
+    return observer->options->tail_until != 0 && observer->output != NULL &&
+           host != 0 && scenario_command_of(observer->scenario, host) != NULL &&
+           last_words_begin(&observer->last_words, host, record);
+}
+
+/* Takes one of each SAMPLE_EVENTS events. Its place varies, because hosts may
+ * take turns. Only runs with Linux programs can afford to count each event. */
+static void
+take_sample(RunObserver *observer, const Record *record)
+{
+    uint64_t next = observer->events / SAMPLE_EVENTS + 1;
+
+    observer->sample_at = next * SAMPLE_EVENTS +
+                          hash_bytes(&next, sizeof(next), 0) % SAMPLE_EVENTS;
+    growth_follow();
+    if (!observer->scenario->expect.commands) {
+        add_cost(observer, record, SAMPLE_EVENTS);
+    }
+}
+
+static void
+add_cost(RunObserver *observer, const Record *record, unsigned weight)
+{
+    if (!run_cost_add(observer->cost, record, weight, observer->successes)) {
+        observer->too_costly = observer->cut = true;
+    }
 }
 
 static void
 observe_commands(RunObserver *observer, const Record *record)
 {
-    if (observer->host_files != NULL) {
-        host_files_observe(observer->host_files, record);
-    }
+    host_files_observe(observer->host_files, record);
+    add_cost(observer, record, 1);
     observer->cut |= command_checks_defeated(record);
 }
 
@@ -183,6 +252,8 @@ on_operation(RunObserver *observer, NodeId id, const RecordOperation *operation)
     GError *error = NULL;
 
     run_clients_observe(observer->clients, id, operation);
+    observer->successes +=
+        operation->ends && operation->probe->probe.values[1] == CLIENT_OK;
     if (!operation->ends) {
         run_clients_choose_model(observer->clients, id, operation->probe,
                                  &error);
@@ -318,6 +389,13 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     observer->scenario = scenario;
     observer->engine = engine;
     observer->folder = folder;
+    observer->sample_at = SAMPLE_EVENTS;
+    observer->last_event =
+        options->interrupt_at != 0 ? options->interrupt_at - 1 : UINT64_MAX;
+    observer->cost = run_cost_new(options, scenario, engine_host_count(engine));
+    if (scenario->expect.commands) {
+        observer->host_files = g_ptr_array_new_with_free_func(g_free);
+    }
     about = run_observer_about(observer);
     digest_init(
         &observer->digest,
@@ -355,16 +433,14 @@ run_observer_new(const RunOptions *options, const Scenario *scenario,
     if (good &&
         (folder != NULL || observer->linear != NULL || has_scripts(scenario))) {
         g_autofree char *path =
-            folder != NULL ? path_of(observer, "history.jsonl") : NULL;
+            folder != NULL ? path_of(observer, history_name(observer)) : NULL;
 
         observer->history = run_history_new(path, observer->linear, error);
         good = observer->history != NULL;
     }
     if (good && folder != NULL) {
-        observer->output = run_output_new(folder, &about);
-        observer->host_files = scenario->expect.commands
-                                   ? g_ptr_array_new_with_free_func(g_free)
-                                   : NULL;
+        observer->output =
+            run_output_new(folder, &about, scenario->expect.commands);
         observer->clocks = run_clocks_new(folder, error);
         good = observer->clocks != NULL;
     }

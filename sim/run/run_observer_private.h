@@ -10,6 +10,7 @@
 #include "sim/run/onset.h"
 #include "sim/run/run_clients.h"
 #include "sim/run/run_clocks.h"
+#include "sim/run/run_cost.h"
 #include "sim/run/run_files.h"
 #include "sim/run/run_history.h"
 #include "sim/run/run_observer.h"
@@ -30,19 +31,25 @@ struct RunObserver {
     RunClients *clients;
     RunFiles *files;
     RunClocks *clocks;     /* or NULL */
-    GPtrArray *host_files; /* paths that commands opened; NULL: not listed */
+    GPtrArray *host_files; /* paths that commands opened; or NULL */
     RunOutput *output;     /* or NULL */
     Story *story;
     Metrics *metrics;
     Coverage *coverage; /* or NULL */
     CatchUp *catch_up;  /* or NULL */
     Onset *onset;
+    RunCost *cost;
+    LastWords last_words;
     uint64_t events;
+    uint64_t last_event; /* later records are not part of the run */
+    uint64_t sample_at;  /* the next event for take_sample() */
+    uint64_t successes;  /* of operations */
     SimTime last_fault_at;
     Reached reached;
     SimTime now;
-    bool cut;         /* stopped by options->event_limit */
-    char *refusal;    /* why the history is incomplete, or NULL */
+    bool cut;                     /* stopped before its end */
+    bool interrupted, too_costly; /* reasons for `cut` */
+    char *refusal;                /* why the history is incomplete, or NULL */
     uint64_t ignored; /* operations of client programs without a model */
     char crash[sizeof(((RunResult *)NULL)->crash)];
     GPtrArray *roles; /* by violation: a static word from metrics_role() */
@@ -55,6 +62,15 @@ bool run_final_files_write(RunObserver *observer, RunResult *result,
  * story. Returns false and sets @error if that file cannot be written. */
 bool run_final_files_story(const RunObserver *observer, RunResult *result,
                            GError **error);
+
+/* The repetition of a failed run may be interrupted, so it must not overwrite
+ * the first history before its own is complete. */
+static inline const char *
+history_name(const RunObserver *observer)
+{
+    return observer->options->tail_until != 0 ? "history.jsonl.partial"
+                                              : "history.jsonl";
+}
 
 /* Call it before functions of the model are called. */
 static inline void

@@ -14,18 +14,28 @@
  * does not displace the output of others. The output of a crashed program
  * always has room. */
 #define ROOM ((uint64_t)16 * 1024 * 1024)
+/* The end of a host's output is kept too: between once and twice this size. */
+#define TAIL_SIZE ((size_t)1 << 20)
+
+/* Lines that found no room. */
+typedef struct Tail {
+    GString *text;    /* NULL: none */
+    uint64_t printed; /* bytes, without times and hosts */
+} Tail;
 
 struct RunOutput {
     const char *folder;
     TraceLine line;
     unsigned host_count;
     uint64_t *written, *left_out; /* bytes, by host */
+    Tail (*tails)[2];             /* by host, the older one first; or NULL */
     WholeFile *file;              /* NULL: nothing was printed */
     GError *error;
 };
 
 static void write_probe(RunOutput *output, const Record *record,
                         const Effect *probe);
+static void add_to_tail(RunOutput *output, NodeId host, size_t size);
 static FILE *stream(RunOutput *output);
 static void finish(RunOutput *output);
 
@@ -46,19 +56,38 @@ write_probe(RunOutput *output, const Record *record, const Effect *probe)
 {
     NodeId host = event_cell(record->event);
     size_t size = probe->parts[0].size;
+    bool full = record->death == NULL &&
+                output->written[host] + size > ROOM / output->host_count;
 
-    if (record->death == NULL &&
-        output->written[host] + size > ROOM / output->host_count) {
+    if (full && output->tails == NULL) {
         output->left_out[host] += size;
         return;
     }
     output->written[host] += size;
     output->line.at = event_at(record->event);
     trace_probe_print(&output->line, probe, host);
-    if (stream(output) != NULL) {
+    if (full) {
+        add_to_tail(output, host, size);
+    } else if (stream(output) != NULL) {
         fwrite(output->line.out->str, 1, output->line.out->len, stream(output));
     }
     g_string_truncate(output->line.out, 0);
+}
+
+static void
+add_to_tail(RunOutput *output, NodeId host, size_t size)
+{
+    Tail *older = &output->tails[host][0], *newer = older + 1;
+
+    if (newer->text == NULL || newer->text->len >= TAIL_SIZE) {
+        g_autoptr(GString) dropped = older->text;
+
+        output->left_out[host] += dropped != NULL ? older->printed : 0;
+        *older = *newer;
+        *newer = (Tail){.text = g_string_new(NULL)};
+    }
+    g_string_append(newer->text, output->line.out->str);
+    newer->printed += size;
 }
 
 /* Returns NULL if the file cannot be created. */
@@ -92,6 +121,7 @@ run_output_close(RunOutput *output, GError **error)
     g_string_free(output->line.out, TRUE);
     g_free(output->written);
     g_free(output->left_out);
+    g_free(output->tails);
     g_free(output);
     return good;
 }
@@ -108,6 +138,13 @@ finish(RunOutput *output)
                     trace_words_host(host, output->line.node_count), host,
                     output->left_out[host]);
         }
+        for (unsigned i = 0; output->tails != NULL && i < 2; i++) {
+            g_autoptr(GString) text = output->tails[host][i].text;
+
+            if (text != NULL && stream(output) != NULL) {
+                fputs(text->str, stream(output));
+            }
+        }
     }
     if (rest != NULL && stream(output) != NULL) {
         fprintf(stream(output),
@@ -118,7 +155,7 @@ finish(RunOutput *output)
 }
 
 RunOutput *
-run_output_new(const char *folder, const TraceAbout *about)
+run_output_new(const char *folder, const TraceAbout *about, bool keeps_tails)
 {
     RunOutput *output = g_new0(RunOutput, 1);
 
@@ -129,5 +166,9 @@ run_output_new(const char *folder, const TraceAbout *about)
     output->host_count = about->node_count + about->client_count;
     output->written = g_new0(uint64_t, output->host_count + 1);
     output->left_out = g_new0(uint64_t, output->host_count + 1);
+    if (keeps_tails) {
+        output->tails =
+            g_malloc0_n(output->host_count + 1, sizeof(*output->tails));
+    }
     return output;
 }

@@ -12,8 +12,10 @@
 
 typedef struct RunOutput RunOutput;
 
-/* @folder is borrowed. There is no file before a program prints. */
-RunOutput *run_output_new(const char *folder, const TraceAbout *about);
+/* @folder is borrowed. There is no file before a program prints. With
+ * @keeps_tails, a host that prints too much also keeps its last lines. */
+RunOutput *run_output_new(const char *folder, const TraceAbout *about,
+                          bool keeps_tails);
 void run_output_observe(RunOutput *output, const Record *record);
 /* Completes the file and releases @output, which may be NULL. */
 bool run_output_close(RunOutput *output, GError **error);

@@ -19,6 +19,7 @@ typedef struct Totals {
 
 static void judge_history(RunObserver *observer, RunResult *result);
 static void doubt_missed_order(const RunObserver *observer);
+static void tell_cut(const RunObserver *observer, RunResult *result);
 static void name_members(const Scenario *scenario, RunResult *result);
 static void tell_checks(const RunObserver *observer, RunResult *result);
 static void judge_expectations(const RunObserver *observer, RunResult *result);
@@ -78,6 +79,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
         g_strlcpy(result->unknown, checks_unknown(observer->checks),
                   sizeof(result->unknown));
     }
+    tell_cut(observer, result);
     if (checks_idle(observer->checks) != NULL) {
         g_strlcpy(result->idle, checks_idle(observer->checks),
                   sizeof(result->idle));
@@ -106,8 +108,26 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     catch_up_free(observer->catch_up);
     onset_free(observer->onset);
     g_free(observer->refusal);
+    g_free(observer->cost);
     g_free(observer);
     return good;
+}
+
+/* An interrupt or a storm replaces any other reason for an unknown verdict. */
+static void
+tell_cut(const RunObserver *observer, RunResult *result)
+{
+    if (observer->interrupted || observer->too_costly) {
+        g_autofree char *cost = run_cost_text(observer->cost, observer->now);
+
+        result->interrupted = observer->interrupted;
+        g_snprintf(result->unknown, sizeof(result->unknown),
+                   observer->interrupted ? "interrupted %s"
+                                         : RUN_COST_EXCEEDED
+                       " %s; if this is no storm of retries, raise the key "
+                       "extra_steps",
+                   cost);
+    }
 }
 
 static void
@@ -118,6 +138,8 @@ tell_checks(const RunObserver *observer, RunResult *result)
 
     checks_summarise(observer->checks, summary);
     g_strlcpy(result->summary, summary->str, sizeof(result->summary));
+    g_strlcpy(result->last_words, observer->last_words.text,
+              sizeof(result->last_words));
     for (unsigned i = 0; i < found->len; i++) {
         const Violation *violation = found->pdata[i];
         RunViolation *kept = run_expect_violate(

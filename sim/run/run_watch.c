@@ -48,6 +48,7 @@ bool
 run_watch_see(RunWatch *watch, const Record *record, const Digest *digest)
 {
     if (event_at(record->event) > watch->options->stop_at ||
+        record->number == watch->options->interrupt_at ||
         watch->print_error != 0) {
         return false;
     }

@@ -198,6 +198,7 @@ typedef struct Scenario {
     struct YamlTree *tree; /* parsed file, for scenario_place() */
     SimTime duration;
     ScenarioLines end_when; /* criteria_read_end() judges them */
+    uint64_t extra_steps;   /* 0: the default of sim/run/run_cost.c */
     /* nodes */
     ScenarioGroup *groups; /* at least one; those outside come last */
     unsigned group_count;

@@ -8,6 +8,7 @@
 #include <signal.h>
 #include <string.h>
 
+#include "sim/run/run_cost.h"
 #include "sim/scenario/catalogue.h"
 #include "sim/sweep/sweep_against.h"
 #include "sim/sweep/sweep_private.h"
@@ -29,6 +30,7 @@ static void fill_pool(Sweep *sweep);
 static SweepJob *next_job(Sweep *sweep);
 static void capsule_job(Sweep *sweep, SweepJob *job);
 static void final_capsules(Sweep *sweep);
+static void add_storm(Sweep *sweep);
 static void report(Sweep *sweep);
 static bool is_complete(Sweep *sweep, bool *complete, GError **error);
 static void clear(Sweep *sweep);
@@ -275,7 +277,9 @@ capsule_job(Sweep *sweep, SweepJob *job)
 
     signature_slug(kind->signature, slug);
     job->capsule =
-        g_build_filename(sweep->options->out, "failures", slug, NULL);
+        kind->signature[0] == '\0'
+            ? g_build_filename(sweep->options->out, SWEEP_STORM_FOLDER, NULL)
+            : g_build_filename(sweep->options->out, "failures", slug, NULL);
     job->signature = g_steal_pointer(&kind->signature);
     job->units[job->count++] = kind->unit;
     g_array_remove_index(sweep->capsules, 0);
@@ -312,6 +316,7 @@ final_capsules(Sweep *sweep)
             g_array_append_val(sweep->capsules, kind);
         }
     }
+    add_storm(sweep);
     interrupts = 0;
     sweep->closing = true;
     for (;;) {
@@ -322,6 +327,31 @@ final_capsules(Sweep *sweep)
         if (pool_wait(sweep->pool, TICK_MS, &answer)) {
             sweep_take(sweep, &answer);
             g_byte_array_unref(answer.reply);
+        }
+    }
+}
+
+/* Asks for the run folder of the first seed that cost too much. Such a run is
+ * slow, so there is only one, and none after an interrupt. */
+static void
+add_storm(Sweep *sweep)
+{
+    g_autofree char *path =
+        g_build_filename(sweep->options->out, SWEEP_STORM_FOLDER, NULL);
+    g_autoptr(GArray) all =
+        interrupts == 0 && !g_file_test(path, G_FILE_TEST_EXISTS)
+            ? results_unknowns(sweep->folder.results, NULL)
+            : NULL;
+
+    for (unsigned i = 0; all != NULL && i < all->len; i++) {
+        const ResultsUnknown *one = &g_array_index(all, ResultsUnknown, i);
+
+        if (g_str_has_prefix(one->message, RUN_COST_EXCEEDED)) {
+            SweepKind kind = {g_strdup(""),
+                              {one->first_variant, one->first_seed}};
+
+            g_array_append_val(sweep->capsules, kind);
+            return;
         }
     }
 }

@@ -12,6 +12,9 @@
 #include "sim/run/run.h"
 #include "sim/sweep/database/results.h"
 
+/* In a sweep's folder: the run folder of the first seed that cost too much. */
+#define SWEEP_STORM_FOLDER "storm"
+
 #define SWEEP_SUMMARY_FILE "summary.json"
 #define SWEEP_SHARDS_MAX   1000000u
 

@@ -109,6 +109,9 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply)
 
     options.no_folder = job->capsule == NULL;
     options.out = job->capsule;
+    reply->began = real_clock_date();
+    /* A capsule repeats a run from any earlier time of the sweep. */
+    options.files_since = job->capsule != NULL ? work->began : reply->began;
     options.unsteady = job->capsule != NULL &&
                        g_str_has_prefix(job->signature, "determinism:");
     options.no_fork = job->count > 1 && options.isolation == ENGINE_INLINE &&
@@ -131,6 +134,7 @@ run_one(const SweepJob *job, unsigned at, SweepReply *reply)
     }
     if (work->options->variants[unit->variant - 1].build == 'A') {
         fill_row(&reply->row, unit, &result);
+        g_strlcpy(reply->changed_file, result.changed_file, RUN_FILE_SIZE);
     }
     reply->row.cpu_ns = real_clock_used() - cpu;
 }
@@ -237,6 +241,7 @@ run_again(const SweepJob *job, unsigned at, SweepReply *reply)
 
     options.no_folder = true;
     no_files(&options);
+    options.files_since = reply->began;
     row->by_process = by_process(job->work, unit->seed);
     if (row->by_process) {
         options.isolation = ENGINE_PROCESS;
@@ -252,11 +257,35 @@ run_again(const SweepJob *job, unsigned at, SweepReply *reply)
     if (!digest_equal(row->digest, second.digest) ||
         row->violation_count != second.violation_count ||
         row->events != second.events) {
+        const char *file = second.changed_file[0] != '\0' ? second.changed_file
+                                                          : reply->changed_file;
+
         if (reply->shared) {
             _exit(EXIT_FAILURE); /* to see whether other runs are the reason */
         }
-        differ(row, &second);
+        if (file[0] == '\0') {
+            differ(row, &second);
+            return;
+        }
+        row->recheck = RESULTS_RECHECK_NONE;
+        row->by_process = false;
+        if (row->verdict != RESULTS_VIOLATED ||
+            second.verdict != RUN_VIOLATED) {
+            sweep_job_blame_file(row, file);
+        }
     }
+}
+
+void
+sweep_job_blame_file(ResultsRow *row, const char *file)
+{
+    g_assert(file[0] != '\0');
+    row->verdict = RESULTS_UNKNOWN;
+    row->violation_count = 0;
+    row->signature[0] = '\0';
+    row->violation = (RunViolation){0};
+    g_snprintf(row->violation.message, sizeof(row->violation.message),
+               RUN_FILE_CHANGED, file);
 }
 
 /* Like run_unit(), but stack and heap have other addresses and contents. In a
@@ -399,6 +428,7 @@ sweep_job_look(SweepWork *work)
     EngineIsolation isolation = options->run->isolation;
     bool own = false;
 
+    work->began = real_clock_date();
     work->files = g_string_new(NULL);
     for (unsigned i = 0; i < options->variant_count; i++) {
         g_auto(GStrv) sets = sweep_job_sets(options, i + 1);

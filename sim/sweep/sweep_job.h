@@ -17,6 +17,7 @@ typedef struct SweepWork {
     uint64_t files_hash; /* of the program and the files that it names */
     GString *files;      /* the value SWEEP_CONDITIONS_FILES */
     char *against_build; /* build id of SweepOptions.against, or "" */
+    uint64_t began;      /* real_clock_date() */
 } SweepWork;
 
 typedef struct SweepUnit {
@@ -33,7 +34,7 @@ typedef struct SweepJob {
     unsigned count;
     /* If set, the job writes the capsule of units[0] to this path. */
     char *capsule;
-    char *signature; /* of the failure in the capsule */
+    char *signature; /* of the failure in the capsule; "": a storm */
 } SweepJob;
 
 /* The result of a run of the batch. A reply is an array of them. */
@@ -43,8 +44,12 @@ typedef struct SweepReply {
     char error[512]; /* for any other @status */
     bool died;       /* the process of the run died */
     bool shared;     /* it shared its process with other runs */
+    char changed_file[RUN_FILE_SIZE]; /* as in RunResult */
+    uint64_t began;                   /* real_clock_date() */
 } SweepReply;
 
+/* Makes the verdict of @row unknown, because @file has changed. */
+void sweep_job_blame_file(ResultsRow *row, const char *file);
 /* Frees a SweepJob and everything that it owns. */
 void sweep_job_free(void *job);
 /* Does a job in a worker. A PoolWork. */

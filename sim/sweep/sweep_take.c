@@ -154,6 +154,8 @@ take_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
         g_set_error(&error, SWEEP_ERROR, 0, "%s%s%s", named ? "" : job->capsule,
                     named ? "" : ": ", reply->error);
         sweep_fail(sweep, RUN_INTERNAL, error);
+    } else if (job->signature[0] == '\0') {
+        return; /* the database does not list the folder of a storm */
     } else if (strcmp(reply->row.signature, job->signature) != 0 &&
                !g_str_has_prefix(job->signature, "determinism:")) {
         take_odd_capsule(sweep, job, reply);
@@ -182,6 +184,9 @@ take_odd_capsule(Sweep *sweep, const SweepJob *job, const SweepReply *reply)
                reply->row.signature[0] != '\0' ? reply->row.signature : "pass",
                job->signature);
     signature_of_violation(&row->violation, row->signature);
+    if (reply->changed_file[0] != '\0') {
+        sweep_job_blame_file(row, reply->changed_file);
+    }
     replace_row(sweep, row);
     g_free(row);
 }

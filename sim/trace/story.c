@@ -366,6 +366,7 @@ add_line(Story *story, SimTime at, const char *text)
         fprintf(diversion_error(), "%9.3f s  real %.3f s  %s\n",
                 (double)at / 1e9,
                 (double)(real_clock_now() - story->began) / 1e9, line->str);
+        fflush(diversion_error());
     }
 }
 

@@ -9,6 +9,8 @@
 
 /* Returns the time in nanoseconds from a clock that never goes back. */
 uint64_t real_clock_now(void);
+/* Returns the nanoseconds since 1970, as in the times of files. */
+uint64_t real_clock_date(void);
 /* Returns the CPU time that @process has used, in nanoseconds, or 0 if it does
  * not exist. */
 uint64_t real_clock_cpu(pid_t process);

@@ -26,14 +26,21 @@ void
 terminal_redraw(const char *format, ...)
 {
     g_autofree char *text = NULL;
-    unsigned width = terminal_width(STDERR_FILENO);
     va_list arguments;
 
     va_start(arguments, format);
     text = g_strdup_vprintf(format, arguments);
     va_end(arguments);
+    terminal_redraw_on(stderr, text);
+}
+
+void
+terminal_redraw_on(FILE *stream, const char *text)
+{
+    unsigned width = terminal_width(fileno(stream));
+
     /* The last column stays free, because some terminals wrap as soon as it is
      * used. */
-    fprintf(stderr, "\r%.*s\033[K", (int)MAX(width, 1) - 1, text);
-    fflush(stderr);
+    fprintf(stream, "\r%.*s\033[K", (int)MAX(width, 1) - 1, text);
+    fflush(stream);
 }

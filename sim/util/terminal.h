@@ -4,6 +4,7 @@
 #define SEEDBED_TERMINAL_H
 
 #include <glib.h>
+#include <stdio.h>
 
 /* Returns the width of the terminal at descriptor @file in columns, or 0 if it
  * is no terminal. */
@@ -12,5 +13,7 @@ unsigned terminal_width(int file);
  * that does not fit is cut off, because a wrapped line could not be replaced.
  * "" clears the line. */
 void terminal_redraw(const char *format, ...) G_GNUC_PRINTF(1, 2);
+/* Like terminal_redraw(), on the terminal @stream. */
+void terminal_redraw_on(FILE *stream, const char *text);
 
 #endif

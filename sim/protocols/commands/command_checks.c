@@ -8,6 +8,7 @@
 
 #include "sim/companion/trace_words.h"
 #include "sim/protocols/commands/command_settings.h"
+#include "sim/protocols/commands/command_starts.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/scenario/scenario_share.h"
@@ -31,6 +32,9 @@ typedef struct CommandHost {
         uint64_t failure; /* as from command_log_failure() */
     } open[2];
     SimTime init_due; /* for the answer of a Maelstrom node; 0: none */
+    CommandStarts starts;
+    /* The message and last_words_of() of the last allowed exit. */
+    char *error, *error_words;
 } CommandHost;
 
 typedef struct CommandChecks {
@@ -43,6 +47,7 @@ typedef struct CommandChecks {
     SimTime ready_at;    /* when the last of them was first ready */
     unsigned restarts;   /* because of the key restart */
     bool memory_fault;   /* a fault of the kind memory has hit a node */
+    SimTime fault_at;    /* when a fault last began or ended */
 } CommandChecks;
 
 /* Returns "client 4 (writers:1)". The caller owns it. */
@@ -57,24 +62,11 @@ host_words(const CommandChecks *self, NodeId id)
                            trace_words_member(groups, id));
 }
 
-/* Returns @bytes as one line of valid text. The caller owns it. */
-static char *
-clean_text(Slice bytes)
-{
-    char *text =
-        g_utf8_make_valid((const char *)bytes.data, (gssize)bytes.size);
-
-    for (char *at = text; *at != '\0'; at++) {
-        *at = g_ascii_iscntrl(*at) ? (char)' ' : *at;
-    }
-    return g_strchomp(text);
-}
-
 static void
 keep_line(CommandHost *host, Slice line)
 {
     g_autofree char *text =
-        clean_text(slice_sub(line, 0, MIN(line.size, LINE_SIZE)));
+        commands_companion_clean(slice_sub(line, 0, MIN(line.size, LINE_SIZE)));
     char *kept = host->lines[host->line_count % LINES_KEPT];
     const char *end;
 
@@ -86,39 +78,50 @@ keep_line(CommandHost *host, Slice line)
     }
 }
 
-static void
-note_last_words(CommandChecks *self, NodeId id)
+/* Returns lines for the summary, with hints. The caller owns them. */
+static char *
+last_words_of(const CommandChecks *self, NodeId id)
 {
     const Scenario *scenario = checks_scenario(self->checks);
     const CommandHost *host = &self->hosts[id];
     g_autofree char *name = host_words(self, id);
     g_auto(GStrv) undeclared = NULL;
+    GString *text = g_string_new(NULL);
 
-    if (self->last_words->len > 0) {
-        return;
-    }
-    g_string_printf(self->last_words, "  last lines  of %s:%s\n", name,
+    g_string_printf(text, "  last lines  of %s:%s\n", name,
                     host->line_count == 0 ? " none" : "");
     for (unsigned i = host->line_count - MIN(host->line_count, LINES_KEPT);
          i < host->line_count; i++) {
-        g_string_append_printf(self->last_words, "              | %s\n",
+        g_string_append_printf(text, "              | %s\n",
                                host->lines[i % LINES_KEPT]);
     }
     undeclared = scenario_share_missing(scenario->path,
                                         scenario_command_of(scenario, id));
     if (undeclared[0] != NULL) {
         g_string_append_printf(
-            self->last_words,
+            text,
             "  hint        its command names %.80s, but does "
             "not get that file; add it to the key share\n",
             undeclared[0]);
     } else if (scenario_command_of(scenario, id)->maelstrom != NULL &&
-               !host->was_ready && host->state != NULL) {
-        g_string_append(self->last_words,
+               !host->was_ready &&
+               (host->state != NULL || host->starts.failures > 0)) {
+        g_string_append(text,
                         "  hint        if the node lacks a file, name it with "
                         "--share or in nodes.share\n"
                         "              for an interpreter outside /usr, also "
                         "set nodes.variables.PATH\n");
+    }
+    return g_string_free(text, FALSE);
+}
+
+static void
+note_last_words(CommandChecks *self, NodeId id)
+{
+    if (self->last_words->len == 0) {
+        g_autofree char *text = last_words_of(self, id);
+
+        g_string_assign(self->last_words, text);
     }
 }
 
@@ -180,6 +183,9 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t status)
     SimTime restart = command->restart;
     bool client = id > scenario->node_count;
     uint64_t code = status >> 8 & 0xff;
+    /* With 126 and 127, the shell could not run the program at all. */
+    bool allowed = (status == 0 && command->maelstrom == NULL) ||
+                   (restart != 0 && code != 126 && code != 127);
     g_autoptr(GString) text = g_string_new("its command ");
     g_autofree char *name = host_words(self, id);
 
@@ -191,20 +197,27 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t status)
     self->finished += client && status == 0;
     self->restarts += restart != 0 && restart != SIM_NEVER;
     commands_companion_ending(text, status);
-    /* With 126 and 127, the shell could not run the program at all. */
-    if ((status == 0 && command->maelstrom == NULL) ||
-        (restart != 0 && code != 126 && code != 127)) {
+    if (allowed) {
         g_autofree char *line = g_strconcat(name, ": ", text->str, NULL);
 
         checks_tell_detail(self->checks, line);
-        return;
     }
     if (host->line_count > 0) {
         g_string_append_printf(
             text, "; its last line: %s",
             host->lines[(host->line_count - 1) % LINES_KEPT]);
     }
-    violate(self, client ? "client-exit" : "node-exit", id, text->str);
+    if (!allowed) {
+        violate(self, client ? "client-exit" : "node-exit", id, text->str);
+    } else if (restart != 0) {
+        command_starts_exit(&host->starts, command,
+                            status != 0 || command->maelstrom != NULL,
+                            checks_now(self->checks), self->fault_at);
+        g_free(host->error);
+        g_free(host->error_words);
+        host->error = g_strdup(text->str);
+        host->error_words = last_words_of(self, id);
+    }
 }
 
 static void
@@ -216,7 +229,8 @@ on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
         self->hosts[id].spinner = 0;
     }
     if (is_fatal((int)status)) {
-        g_autofree char *program = clean_text(record_payload(probe));
+        g_autofree char *program =
+            commands_companion_clean(record_payload(probe));
         g_autoptr(GString) text = g_string_new(program);
 
         commands_companion_ending(g_string_append_c(text, ' '), status);
@@ -235,6 +249,7 @@ on_ready(CommandChecks *self, NodeId id)
 
     checks_tell_detail(self->checks, line);
     self->hosts[id].init_due = 0;
+    self->hosts[id].starts.ready_at = checks_now(self->checks);
     if (!self->hosts[id].was_ready) {
         self->hosts[id].was_ready = true;
         self->ready++;
@@ -248,7 +263,7 @@ doubt(CommandChecks *self, NodeId id, const char *what, Slice payload,
       const char *advice)
 {
     g_autofree char *name = host_words(self, id);
-    g_autofree char *text = clean_text(payload);
+    g_autofree char *text = commands_companion_clean(payload);
     g_autofree char *why = g_strdup_printf(
         "%s at %.3f s: %s: %.300s; %s", name,
         (double)checks_now(self->checks) / 1e9, what, text, advice);
@@ -273,7 +288,8 @@ on_defeat(CommandChecks *self, NodeId id, const Effect *probe)
         [MAILBOX_DEFEAT_BUG] = {"Seedbed's kernel has failed",
                                 "please report this, with the run folder"}};
     uint64_t kind = probe->probe.values[0];
-    g_autofree char *line = clean_text(record_payload(probe)), *text = NULL;
+    g_autofree char *line = commands_companion_clean(record_payload(probe)),
+                    *text = NULL;
 
     /* A program can overwrite the mailbox. */
     kind = kind == 0 || kind >= G_N_ELEMENTS(kinds) ? MAILBOX_DEFEAT_BUG : kind;
@@ -304,11 +320,11 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
 
     switch (probe->probe.id) {
     case MAILBOX_PROBE_PLACE:
-        line = clean_text(record_payload(probe));
+        line = commands_companion_clean(record_payload(probe));
         g_snprintf(host->place, sizeof host->place, " %s", line);
         break;
     case MAILBOX_PROBE_SPIN:
-        line = clean_text(record_payload(probe));
+        line = commands_companion_clean(record_payload(probe));
         host->spinner =
             probe->probe.values[1] != 0 ? probe->probe.values[0] : 0;
         g_snprintf(host->spin, sizeof host->spin, "%s%s", line, host->place);
@@ -327,7 +343,7 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
               "print one operation in each line on descriptor 3");
         break;
     case COMMANDS_PROBE_BAD_MESSAGE:
-        line = clean_text(record_payload(probe));
+        line = commands_companion_clean(record_payload(probe));
         violate(self, "maelstrom-protocol", id, line);
         break;
     case MAILBOX_PROBE_LEAK:
@@ -338,13 +354,14 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         break;
     case COMMANDS_PROBE_PANIC:
     case COMMANDS_PROBE_VIOLATION:
-        line = clean_text(record_payload(probe));
+        line = commands_companion_clean(record_payload(probe));
         violate_by_line(self, id, probe->probe.id, line);
         break;
     case MAILBOX_PROBE_OPEN_LINE:
         output = probe->probe.values[0] == MAILBOX_OUTPUT_STDERR;
         g_free(host->open[output].text);
-        host->open[output].text = clean_text(record_payload(probe));
+        host->open[output].text =
+            commands_companion_clean(record_payload(probe));
         host->open[output].failure = probe->probe.values[1];
         break;
     default:
@@ -362,6 +379,7 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
     if (record->input->kind == INPUT_START) {
         checks_read_fact(self->checks);
         host->begun = true;
+        command_starts_begin(&host->starts, checks_now(self->checks));
         host->stopping = host->failed = false;
         host->line_count = 0;
         host->spinner = 0;
@@ -404,6 +422,9 @@ observe(void *family, const Record *record)
         const Fact *fact = &record->facts[i];
         CommandHost *host = &self->hosts[fact->node];
 
+        if (fact->kind == FACT_FAULT || fact->kind == FACT_HEAL) {
+            self->fault_at = checks_now(self->checks);
+        }
         if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
             host->state = "is down";
             host->init_due = 0;
@@ -420,6 +441,15 @@ observe(void *family, const Record *record)
     }
     if (record->input != NULL && scenario_command_of(scenario, id) != NULL) {
         on_step(self, id, record);
+    }
+    /* An exit in the step comes before the halt that follows from it. */
+    for (unsigned i = 0; !record->plain_facts && i < record->fact_count; i++) {
+        const Fact *fact = &record->facts[i];
+
+        if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
+            command_starts_stop(&self->hosts[fact->node].starts,
+                                checks_now(self->checks));
+        }
     }
 }
 
@@ -487,6 +517,32 @@ doubt_unfinished(CommandChecks *self, NodeId id)
     note_last_words(self, id);
 }
 
+/* Names the first node that cannot start. If the run was violated or cut, only
+ * its last lines are shown, because that node is a likely cause. */
+static void
+judge_starts(CommandChecks *self)
+{
+    for (NodeId id = 1; id <= self->host_count; id++) {
+        CommandHost *host = &self->hosts[id];
+        g_autofree char *name = NULL, *why = NULL;
+
+        command_starts_stop(&host->starts, checks_now(self->checks));
+        if (host->failed ||
+            !command_starts_fail(&host->starts, self->fault_at)) {
+            continue;
+        }
+        name = host_words(self, id);
+        why = g_strdup_printf("%s has failed at every start since %.3f s: %s",
+                              name, (double)host->starts.failing_since / 1e9,
+                              host->error);
+        if (checks_whole(self->checks)) {
+            checks_doubt(self->checks, why);
+        }
+        g_string_prepend(self->last_words, host->error_words);
+        return;
+    }
+}
+
 /* A pattern that never matches is probably wrong, or the servers never came
  * up. */
 static void
@@ -522,6 +578,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
     const Scenario *scenario = checks_scenario(self->checks);
     const ClientGroup *group;
 
+    judge_starts(self);
     if (self->hosts == NULL || !checks_whole(self->checks)) {
         return;
     }
@@ -590,6 +647,8 @@ destroy(void *family)
     for (NodeId id = 1; id <= self->host_count; id++) {
         g_free(self->hosts[id].open[0].text);
         g_free(self->hosts[id].open[1].text);
+        g_free(self->hosts[id].error);
+        g_free(self->hosts[id].error_words);
     }
     g_string_free(self->last_words, TRUE);
     g_free(self->hosts);

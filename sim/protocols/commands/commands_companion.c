@@ -123,3 +123,15 @@ const Companion commands_companion = {
     .check_names = check_names,
     .clients = clients,
 };
+
+char *
+commands_companion_clean(Slice bytes)
+{
+    char *text =
+        g_utf8_make_valid((const char *)bytes.data, (gssize)bytes.size);
+
+    for (char *at = text; *at != '\0'; at++) {
+        *at = g_ascii_iscntrl(*at) ? (char)' ' : *at;
+    }
+    return g_strchomp(text);
+}

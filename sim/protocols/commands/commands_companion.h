@@ -22,5 +22,7 @@ extern const Companion commands_companion;
 /* Appends "ended with status 1" or "was killed by SIGSEGV" for a @status of
  * wait4(). */
 void commands_companion_ending(GString *out, uint64_t status);
+/* Returns @bytes as one line of valid text. The caller owns it. */
+char *commands_companion_clean(Slice bytes);
 
 #endif

@@ -4,6 +4,7 @@ libsim_a_SOURCES += %D%/command_checks.c %D%/command_checks.h
 libsim_a_SOURCES += %D%/command_history.c %D%/command_history.h
 libsim_a_SOURCES += %D%/command_log.c %D%/command_log.h
 libsim_a_SOURCES += %D%/command_settings.c %D%/command_settings.h
+libsim_a_SOURCES += %D%/command_starts.c %D%/command_starts.h
 libsim_a_SOURCES += %D%/commands_companion.c %D%/commands_companion.h
 libsim_a_SOURCES += %D%/maelstrom_message.c %D%/maelstrom_message.h
 libsim_a_SOURCES += %D%/maelstrom_metrics.c %D%/maelstrom_metrics.h

@@ -14,9 +14,12 @@
 #include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/build_id.h"
+#include "sim/util/real_clock.h"
 
 /* A declared file or folder that is larger stays where it is. */
 #define COPY_SIZE_MAX ((uint64_t)512 << 20)
+/* Copies of copies are followed this far, in case a list names itself. */
+#define COPY_DEPTH_MAX 16u
 
 static uint64_t
 kernel_hash(void)
@@ -261,6 +264,83 @@ host_files_observe(GPtrArray *opened, const Record *record)
     }
 }
 
+const char *
+host_files_changed_since(const GPtrArray *opened, uint64_t since)
+{
+    g_assert(since != 0);
+    for (unsigned i = 0; i < opened->len; i++) {
+        GStatBuf status;
+        uint64_t at;
+
+        if (g_stat(opened->pdata[i], &status) != 0) {
+            return opened->pdata[i];
+        }
+        /* A package keeps the time of modification, but cannot set this one. */
+        at = (uint64_t)status.st_ctim.tv_sec * SIM_S +
+             (uint64_t)status.st_ctim.tv_nsec;
+        if (at > since && at <= real_clock_date()) {
+            return opened->pdata[i];
+        }
+    }
+    return NULL;
+}
+
+/* Returns the lines of the list in @folder; none if it has no list. */
+static char **
+read_list(const char *folder)
+{
+    g_autofree char *list = g_build_filename(folder, HOST_FILES_LIST, NULL);
+    g_autofree char *text = NULL;
+
+    return g_strsplit(g_file_get_contents(list, &text, NULL, NULL) ? text : "",
+                      "\n", -1);
+}
+
+/* Returns the path from which @copy was copied, or NULL. The list names the
+ * copies in the order of their numbers, which may have gaps. */
+static char *
+source_of(const char *copy)
+{
+    g_auto(GStrv) parts = g_regex_split_simple(
+        "/" HOST_FILES_FOLDER "/(\\d{1,4})/[^/]+$", copy, G_REGEX_RAW, 0);
+    g_auto(GStrv) lines = NULL;
+    unsigned earlier = 0;
+
+    if (g_strv_length(parts) < 2) {
+        return NULL;
+    }
+    for (unsigned i = 1; i < g_ascii_strtoull(parts[1], NULL, 10); i++) {
+        g_autofree char *other =
+            g_strdup_printf("%s/" HOST_FILES_FOLDER "/%u", parts[0], i);
+
+        earlier += g_file_test(other, G_FILE_TEST_EXISTS) ? 1 : 0;
+    }
+    lines = read_list(parts[0]);
+    for (char **line = lines; *line != NULL; line++) {
+        g_auto(GStrv) words = g_strsplit(*line, " ", 3);
+
+        if (g_strv_length(words) == 3 && strcmp(words[1], "copied") == 0 &&
+            earlier-- == 0) {
+            return g_strdup(words[2]);
+        }
+    }
+    return NULL;
+}
+
+char *
+host_files_original(const char *path)
+{
+    char *original = NULL, *source;
+
+    for (unsigned i = 0;
+         i < COPY_DEPTH_MAX && (source = source_of(original ?: path)) != NULL;
+         i++) {
+        g_free(original);
+        original = source;
+    }
+    return original;
+}
+
 bool
 host_files_write(GPtrArray *opened, const Scenario *scenario,
                  const char *folder, GError **error)
@@ -274,10 +354,12 @@ host_files_write(GPtrArray *opened, const Scenario *scenario,
                     kernel_hash());
     for (unsigned i = 0; i < roots->len; i++) {
         if (has_copy(folder, roots, i)) {
+            g_autofree char *original = host_files_original(roots->pdata[i]);
+
             g_ptr_array_add(copied, roots->pdata[i]);
             g_string_append_printf(text, "%016" PRIx64 " copied %s\n",
                                    tree_hash(roots->pdata[i]),
-                                   (const char *)roots->pdata[i]);
+                                   original ?: (const char *)roots->pdata[i]);
         }
     }
     g_ptr_array_sort(opened, by_text);
@@ -320,11 +402,8 @@ change_of(uint64_t hash, const char *kind, const char *path)
 char **
 host_files_changes(const char *folder, bool *matters)
 {
-    g_autofree char *list = g_build_filename(folder, HOST_FILES_LIST, NULL);
     g_autoptr(GStrvBuilder) changes = g_strv_builder_new();
-    g_autofree char *text = NULL;
-    g_auto(GStrv) lines = g_strsplit(
-        g_file_get_contents(list, &text, NULL, NULL) ? text : "", "\n", -1);
+    g_auto(GStrv) lines = read_list(folder);
 
     *matters = false;
     for (char **line = lines; *line != NULL; line++) {

@@ -35,6 +35,12 @@ void host_files_rename(Scenario *inside, const Scenario *scenario,
 /* Adds the files that @record opens to @opened, a list of paths that it
  * owns. */
 void host_files_observe(GPtrArray *opened, const Record *record);
+/* Returns the first path of @opened whose file is gone, or has changed after
+ * the real_clock_date() @since. Returns NULL if there is none. Borrowed. */
+const char *host_files_changed_since(const GPtrArray *opened, uint64_t since);
+/* If @path is a copy in a run folder, returns the path that was declared first;
+ * the caller owns it. Otherwise returns NULL. */
+char *host_files_original(const char *path);
 /* Writes the list into @folder. On an error, returns false and sets @error. */
 bool host_files_write(GPtrArray *opened, const Scenario *scenario,
                       const char *folder, GError **error);

@@ -215,6 +215,8 @@ static void
 print_unknowns(FILE *stream, const SweepSummary *summary)
 {
     const GArray *all = summary->unknowns;
+    g_autofree char *storm =
+        g_build_filename(summary->options->out, SWEEP_STORM_FOLDER, NULL);
     const char *unit = summary->options->variant_count > 1 ? "run" : "seed";
 
     for (unsigned i = 0; i < MIN(all->len, GROUPS_SHOWN); i++) {
@@ -233,6 +235,9 @@ print_unknowns(FILE *stream, const SweepSummary *summary)
         fprintf(stream, "  ... and %u more reason%s in summary.json\n\n",
                 all->len - GROUPS_SHOWN,
                 all->len - GROUPS_SHOWN == 1 ? "" : "s");
+    }
+    if (all->len > 0 && g_file_test(storm, G_FILE_TEST_IS_DIR)) {
+        fprintf(stream, "  a run that cost too much is in %s\n\n", storm);
     }
 }
 

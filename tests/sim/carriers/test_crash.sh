@@ -123,7 +123,7 @@ for command in run 'sweep --seeds 1..2'; do
     fi
 done
 
-# Killed half-way, by hand or for good: nothing is left, not even the folder.
+# Killed half-way: SIGTERM leaves only a complete folder, and SIGKILL nothing.
 scenarios=${SCENARIOS:-${srcdir:-.}/tests/scenarios}
 for isolation in inline process; do
     for signal in TERM KILL; do
@@ -139,6 +139,10 @@ for isolation in inline process; do
         sleep 0.3
         kill -$signal $victim
         wait $victim 2>/dev/null
+        if [ $signal = TERM ]; then
+            grep -q '"interrupted"' "$folder/half/run/run.json" || failed=$((failed + 1))
+            rm -rf "$folder/half/run"
+        fi
         for _ in $(seq 100); do
             [ -z "$(ls -A "$folder/half")" ] && ! pgrep -f "$folder/half" \
                 >/dev/null && break

@@ -64,6 +64,22 @@ expect 0 "$seedbed" shrink run
 expect 1 "$seedbed" replay run/shrunk
 says '^the same: VIOLATED'
 
+# retest takes today's files, also for the copy of a copy that was moved.
+expect 1 "$seedbed" retest run --repeat 1
+says '/work/lib is gone, so its old copy was used'
+mkdir work
+echo 'exit 1' | tee work/one >work/two
+echo '{nodes: {count: 1, command: sh one, share: [one]},
+       clients: [{command: sh two, copy: [two]}]}' >work/s.yaml
+expect 1 "$seedbed" run work/s.yaml --out plans
+expect 1 "$seedbed" run plans/scenario.yaml --out plans/again
+mv plans moved
+echo true >work/one
+expect 1 "$seedbed" retest moved --repeat 1
+echo 'sleep 99' >work/one
+echo true >work/two
+expect 0 "$seedbed" retest moved --repeat 1
+
 # A file of the system is only named.
 sed -i 's|^[0-9a-f]* \(used .*/cat\)$|1 \1\n1 used /usr/bin/gone|' run/host_files.txt
 expect 1 "$seedbed" replay run

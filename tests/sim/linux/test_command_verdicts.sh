@@ -37,10 +37,27 @@ says 'it has not begun'
 node 0 true
 node 1 'exit 3'
 says '^  node-exit at .*, node 1: its command ended with status 3$'
-node 0 'exit 3' --set nodes.restart=never
-node 0 'echo run; exit 3' --set 'nodes.restart=2 s'
+node 0 'sleep 2; exit 3' --set nodes.restart=never
+node 2 'exit 3' --set nodes.restart=never
+node 2 'echo run; exit 3' --set 'nodes.restart=2 s'
 printed_times 3 run
 says 'restarts    3,'
+says '^  node 1 has failed at every start since 0\..*status 3; its last line: run$'
+
+# With restart, a server must work in the end. Its error is shown in any case.
+again=nodes.restart=100ms
+touch server.sh
+node 2 'sh server.sh || exit 2' --set $again
+says 'names server.sh, .* key share'
+node 1 'sh server.sh || exit 2' --set $again --set 'clients.0.command=sleep 1; false'
+says 'names server.sh, .* key share'
+node 2 'sleep 2; exit 3' --set $again
+node 2 'echo up; exit 3' --set $again --set nodes.log.ready=up
+node 0 'echo up; sleep 2; exit 3' --set $again --set nodes.log.ready=up
+node 0 'printf x >>tries; grep xxx tries && sleep 9' --set $again
+node 2 'mkdir lock && sleep 9' --set $again \
+    --set 'faults.timed=[{at: 2 s, kind: kill, nodes: n1, for: 1 s}]'
+says 'every start since 3\.'
 
 # Any process counts, whatever follows an exit. Other signals are ordinary.
 node 1 'sh -c "kill -SEGV \$\$"; sleep 100' --set nodes.restart=never
@@ -56,6 +73,17 @@ says '^  panic at '
 node 0 'echo "panic: planned"; echo no panic: here' --set nodes.log.ignore=planned
 node 1 'printf "\377 bad sum\n"; sleep 9' --set 'nodes.log.violation=bad s.m'
 says '^  log-violation at .* bad sum$'
+
+# The last words are kept, but are not part of the run.
+node 1 'echo "panic: x"; sleep 0.1; seq 3000; printf culprit; exit 2' --set $again
+says 'and then +\| 1$'
+printed_times 1 'culprit$'
+expect 1 "$seedbed" replay run
+says '^the same'
+node 1 'seq -f %01000g 11000; echo Traceback; sleep 1; echo culprit; sleep 9' \
+    --set nodes.log.violation=Traceback
+printed 'more bytes left out'
+printed 'culprit$'
 
 # Text without a line end counts when the run or the node ends, and not before.
 bad=nodes.log.violation=bad

@@ -1,0 +1,72 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* A long life alone proves nothing: a server may wait for a time-out before it
+ * gives up. */
+#include "sim/protocols/commands/command_starts.h"
+
+#define SETTLE_TIME SIM_S
+
+static SimTime
+time_since(SimTime at, SimTime now)
+{
+    return now - MIN(at, now);
+}
+
+static void
+succeed(CommandStarts *starts)
+{
+    *starts = (CommandStarts){.has_worked = true};
+}
+
+void
+command_starts_begin(CommandStarts *starts, SimTime at)
+{
+    starts->began = at;
+    starts->ready_at = SIM_NEVER;
+}
+
+void
+command_starts_exit(CommandStarts *starts, const ScenarioCommand *command,
+                    bool error, SimTime now, SimTime fault_at)
+{
+    SimTime life = time_since(starts->began, now);
+    bool disturbed = command->log[SCENARIO_LOG_READY] == NULL &&
+                     life >= SETTLE_TIME && fault_at > starts->began;
+
+    g_assert(command->restart != 0);
+    if (!error || disturbed ||
+        time_since(starts->ready_at, now) >= SETTLE_TIME) {
+        succeed(starts);
+    } else {
+        if (starts->failures++ == 0) {
+            starts->failing_since = now;
+        }
+        starts->failed_at = now;
+        starts->longest = MAX(starts->longest, life);
+    }
+    command_starts_begin(starts, command->restart == SIM_NEVER
+                                     ? SIM_NEVER
+                                     : now + command->restart);
+}
+
+void
+command_starts_stop(CommandStarts *starts, SimTime now)
+{
+    SimTime enough = starts->failures > 0 ? 2 * starts->longest : SETTLE_TIME;
+
+    if (time_since(starts->began, now) > enough ||
+        time_since(starts->ready_at, now) >= SETTLE_TIME) {
+        succeed(starts);
+    }
+    command_starts_begin(starts, SIM_NEVER);
+}
+
+bool
+command_starts_fail(const CommandStarts *starts, SimTime fault_at)
+{
+    if (starts->has_worked) {
+        /* The next start may succeed if a fault has ended meanwhile. */
+        return starts->failures > 1 && starts->failed_at >= fault_at;
+    }
+    return starts->failures > 1 ||
+           (starts->failures == 1 && starts->longest < SETTLE_TIME);
+}
