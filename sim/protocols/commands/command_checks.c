@@ -302,7 +302,7 @@ on_defeat(CommandChecks *self, NodeId id, const Effect *probe)
 static void
 on_leak(CommandChecks *self, const Effect *probe)
 {
-    g_autofree char *reason = clean_text(record_payload(probe));
+    g_autofree char *reason = commands_companion_clean(record_payload(probe));
     g_autofree char *text =
         g_strconcat("the run may depend on the real CPU: ", reason, NULL);
 
