@@ -234,7 +234,7 @@ receive(Cell *cell, const Chunk *chunk)
         return true;
     }
     if (end == NULL || end->flow->broken) {
-        if (!cell->up && has_number) {
+        if (!cell_runs(cell) && has_number) {
             tcp_note_drop(cell, chunk);
         }
         if (cell->powered && chunk->kind != CHUNK_ACK) {
@@ -249,6 +249,9 @@ receive(Cell *cell, const Chunk *chunk)
         return false;
     }
     if (chunk->kind == CHUNK_DATA && end->closing && ports_is_tcp(end->link)) {
+        if (!cell_runs(cell)) {
+            tcp_note_drop(cell, chunk);
+        }
         tcp_abort(cell, end);
         return false;
     }
