@@ -81,7 +81,7 @@ disarm(uint8_t *byte)
 }
 
 /* Disarms the proven sites of a range, which begins at @offset of the scanned
- * bytes. Returns false if the range has no sites; else it is left writable. */
+ * bytes. Returns true if it has made the range writable for that. */
 static bool
 scan_and_disarm(int real, uintptr_t start, size_t size, size_t offset)
 {
@@ -142,6 +142,22 @@ code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
 
         if (at < size && !scan->sites[i].proven) {
             code_watch_protect(page_of(start + at), BASE_PAGE, protection);
+        } else if (at < size) {
+            areas_change_set(own_areas(), AREAS_WATCHED, page_of(start + at),
+                             BASE_PAGE, true);
+        }
+    }
+}
+
+void
+code_watch_discard(uintptr_t start, size_t size)
+{
+    if (!areas_meet_set(own_areas(), AREAS_WATCHED, start, size)) {
+        return;
+    }
+    for (uintptr_t page = start; page < start + size; page += BASE_PAGE) {
+        if (!is_in(AREAS_WRITABLE, page) && is_in(AREAS_WATCHED, page)) {
+            reset(page, BASE_PAGE, 0);
         }
     }
 }

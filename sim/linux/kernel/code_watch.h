@@ -11,6 +11,8 @@
 void code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
                     int real, off_t offset);
 void code_watch_protect(uintptr_t start, size_t size, int protection);
+/* Call it when a range gets the bytes of its file again. */
+void code_watch_discard(uintptr_t start, size_t size);
 /* Call the first before mremap(), and give its result to the second. */
 unsigned code_watch_before_move(uintptr_t start, size_t size);
 void code_watch_after_move(uintptr_t start, size_t size, unsigned sets);

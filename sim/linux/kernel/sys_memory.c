@@ -175,8 +175,9 @@ sys_madvise(char *address, size_t size, int advice)
     size = pages(address, size, ENOMEM);
     switch (advice) {
     case MADV_FREE: /* else the content would depend on the machine's load */
-        return REAL(madvise, address, size, MADV_DONTNEED);
     case MADV_DONTNEED:
+        code_watch_discard((uintptr_t)address, size);
+        return REAL(madvise, address, size, MADV_DONTNEED);
     case MADV_REMOVE:
     case MADV_WIPEONFORK:
     case MADV_KEEPONFORK:

@@ -64,8 +64,9 @@ tools=("$folder/seedbed" /bin/{sh,mount,grep,cat})
 find /usr/bin /usr/lib /usr/lib64 /etc/alternatives -type d -o -type l >>files
 sort -u files | cpio --quiet -o -H newc >root
 
+# With SMAP, QEMU 7.2 wrongly refuses iretq in user mode.
 for model; do
-    timeout 1800 qemu-system-x86_64 -accel tcg -cpu "$model" -m 2G -nodefaults \
+    timeout 1800 qemu-system-x86_64 -accel tcg -cpu "$model,-smap" -m 2G -nodefaults \
         -display none -no-reboot -serial file:console -serial file:there \
         -kernel "$kernel" -initrd root 2>errors \
         -append "console=ttyS0 quiet panic=-1 rdinit=$folder/init" ||

@@ -169,6 +169,8 @@ main(int count, char **arguments)
     }
     check_generated(memcpy(code, bare, size), size);
     check_data_in_text();
+    madvise((void *)((uintptr_t)show_instructions & -PAGE), PAGE,
+            MADV_DONTNEED);
     show_instructions();
     sigaction(
         SIGUSR1,
