@@ -4,6 +4,7 @@
 
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/cpu_model.h"
+#include "sim/linux/kernel/instruction.h"
 #include "sim/linux/opcode.h"
 
 #define GIGAHERTZ        2u
@@ -16,11 +17,7 @@
 static greg_t *
 general_at(unsigned number)
 {
-    static const uint8_t first[] = {REG_RAX, REG_RCX, REG_RDX, REG_RBX,
-                                    REG_RSP, REG_RBP, REG_RSI, REG_RDI};
-
-    assert(number < 16);
-    return &GENERAL[number < 8 ? first[number] : REG_R8 + number - 8];
+    return &GENERAL[instruction_register(number)];
 }
 
 static unsigned

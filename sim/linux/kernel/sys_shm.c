@@ -8,6 +8,7 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/code_watch.h"
 
 #define SEGMENTS_MAX 4096 /* kernel.shmmni */
 
@@ -153,6 +154,7 @@ sys_shmat(int id, char *address, int flags)
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       "the machine refuses %zu bytes of shared memory", size);
     }
+    code_watch_map((uintptr_t)start, size, runs ? PROT_EXEC : 0, true, -1, 0);
     areas_attach(thread_current->process->space->areas, (uintptr_t)start, size,
                  &segment->file);
     segment->facts.shm_atime = seconds();

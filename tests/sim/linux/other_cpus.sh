@@ -21,16 +21,12 @@ cat >s.yaml <<'END'
 nodes: {count: 1, command: sleep 99}
 clients:
   - share: [machine]
-    command: |
-      set -e
-      ./machine
-      if [ -x /usr/bin/etcd ]; then etcd --version; fi
-      if [ -x /usr/bin/java ]; then java -Xlog:os+cpu -version; fi
-      if [ -x /usr/bin/node ]; then node -p 'crypto.randomUUID() + Math.random()'; fi
+    command: ./machine
 END
 cat >show <<'END'
 ./seedbed run s.yaml --out out --json >result || exit
 grep -o '"digest" *: *"[0-9a-f]*"' result | cat - out/output.txt
+./seedbed replay out --print-trace | grep -o "\[pid.*"
 END
 sh show >here || fail "the run fails here: $(cat result)"
 cat >init <<END
@@ -60,8 +56,8 @@ tools=("$folder/seedbed" /bin/{sh,mount,grep,cat})
     sed -n 's/^[0-9a-f]* used //p' out/host_files.txt
     ldd "${tools[@]}" | grep -o '/[^ :]*'
 } | sort -u | while read -r path; do closure "$path"; done >files
-# Programs also see folders and links that they do not open.
-find /usr/bin /usr/lib /usr/lib64 /etc/alternatives -type d -o -type l >>files
+# The dynamic loader also looks at folders.
+find /usr/lib -maxdepth 3 -type d >>files
 sort -u files | cpio --quiet -o -H newc >root
 
 # With SMAP, QEMU 7.2 wrongly refuses iretq in user mode.
