@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "nodes/cold.h"
-#include "sim/disk/disk_names.h"
 
 static bool fits(Disk *disk, DiskFile *file, uint64_t end);
 static SimTime complete(Disk *disk, SimTime now, SimTime service);
@@ -106,9 +105,10 @@ disk_sync(Disk *disk, SimTime now, uint64_t id, const Slice *names,
     sync = &disk->syncs[disk->sync_count++];
     sync->id = id;
     sync->seq = disk->seq;
-    sync->all = disk->config.model != DISK_MODEL_PLAIN && name_count == 1 &&
-                names[0].size == strlen(DISK_NAMES_ALL) &&
-                memcmp(names[0].data, DISK_NAMES_ALL, names[0].size) == 0;
+    if (disk->config.model != DISK_MODEL_PLAIN) {
+        disk_journal_scope(sync, name_count > 0 ? names[name_count - 1]
+                                                : slice_text(""));
+    }
     sync->file_count = 0;
     for (unsigned i = 0; i < name_count; i++) {
         DiskFile *file = disk_directory_find(disk, (const char *)names[i].data,

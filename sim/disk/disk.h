@@ -38,7 +38,8 @@
 
 /* The rules above are those of DISK_MODEL_PLAIN. The others are for the kernel
  * of Linux programs (disk_names.h), and differ in these points:
- * - A sector holds what it held at some moment, and an append leaves no gap.
+ * - A sector holds what it held at some moment, and an append can leave zeros
+ *   in the page in which the file ended.
  * - A SYNC that fails drops the WRITEs that it covers. The next may succeed.
  * - A kill makes nothing durable.
  * - Faults go by the paths of files. A @prefix may begin after any slash. */

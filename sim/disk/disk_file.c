@@ -54,6 +54,7 @@ disk_file_write(DiskFile *file, uint64_t seq, uint64_t offset,
     change->resize = false;
     change->shrink = false;
     change->only_grow = false;
+    change->direct = false;
     put(file, offset, parts, part_count, size);
 }
 
@@ -70,6 +71,7 @@ disk_file_resize(DiskFile *file, uint64_t seq, uint64_t size, bool only_grow)
     change->resize = true;
     change->shrink = shrink;
     change->only_grow = only_grow;
+    change->direct = false;
     file->size = size;
     file->filled = MIN(file->filled, size);
 }

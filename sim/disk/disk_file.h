@@ -44,6 +44,7 @@ typedef struct DiskChange {
     bool resize;
     bool shrink;
     bool only_grow; /* ALLOCATE: never shrinks the file */
+    bool direct;    /* WRITE: see DISK_NAMES_DIRECT */
 } DiskChange;
 
 typedef struct DiskFile {
@@ -62,6 +63,8 @@ typedef struct DiskFile {
     unsigned head, count, change_capacity;
     uint8_t *undo;
     uint64_t undo_start, undo_size, undo_capacity;
+    /* How far fsync() and fdatasync() of this file commit the journal. */
+    uint64_t sync_seq, datasync_seq;
 } DiskFile;
 
 /* Returns an empty file with one reference. @size is the length of @name. */

@@ -14,11 +14,19 @@
 #define SEEDBED_DISK_NAMES_H
 
 /* Begins the name of a log. Each WRITE appends a record, which is never torn or
- * damaged. A SYNC of a log commits the journal. */
+ * damaged. Its offset is the number of the inode that it changes, or 0.
+ *
+ * A SYNC of a log commits the journal. A SYNC of a file is an fdatasync(), and
+ * a SYNC of a file and then its log is an fsync(). */
 #define DISK_NAMES_LOG "folders"
+/* As the last name of a SYNC, "pages.3-5" limits it to the pages 3 and 4. */
+#define DISK_NAMES_PAGES "pages."
 /* A WRITE gives the path of the file whose number is its offset, and creates
  * that file if it is missing. */
 #define DISK_NAMES_PATH "path"
+/* A WRITE tells that the WRITE before it has bypassed the cache, so that the
+ * next commit makes it durable. The offset is the number of its file. */
+#define DISK_NAMES_DIRECT "direct"
 /* A SYNC covers all files. */
 #define DISK_NAMES_ALL "all"
 /* A WRITE makes everything durable at once, and creates this file. */

@@ -24,8 +24,9 @@ typedef struct DiskEntry {
 
 typedef struct DiskSync {
     uint64_t id;
-    uint64_t seq; /* covers changes up to here */
-    bool all;     /* DISK_NAMES_ALL */
+    uint64_t seq;        /* covers changes up to here */
+    bool all;            /* with a journal: DISK_NAMES_ALL */
+    uint64_t start, end; /* with a journal: the bytes that it covers */
     unsigned file_count;
     DiskFile *files[SYNC_FILES_MAX];
 } DiskSync;
@@ -67,8 +68,10 @@ struct Disk {
     SimTime busy_until;
     uint64_t debt_changes, debt_bytes; /* since the last SYNC */
     /* with a journal */
-    uint64_t committed_seq;
-    uint64_t second;               /* of the last disk_age() */
+    uint64_t committed_seq; /* the journal is durable at least up to here */
+    uint64_t closed_seq;    /* the last change before the running transaction */
+    SimTime opened_at;      /* when the running transaction began */
+    SimTime aged_at;        /* the time of the last disk_age() */
     uint64_t seq_at[DISK_SECONDS]; /* at the start of each second, as a ring */
     GStringChunk *paths;           /* NULL: none yet */
     /* faults */
@@ -123,6 +126,8 @@ bool disk_fault_eio(const Disk *disk, const char *name, const char *path);
  * may change *@offset. */
 bool disk_journal_write(Disk *disk, const char *name, uint64_t *offset,
                         Slice bytes);
+/* Sets what @sync covers. @last is the last of its names, or empty. */
+void disk_journal_scope(DiskSync *sync, Slice last);
 /* Ends @sync, and returns 0 or EIO. */
 int disk_journal_sync(Disk *disk, const DiskSync *sync);
 void disk_journal_crash(Disk *disk, DiskLoss *loss);

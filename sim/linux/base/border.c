@@ -19,8 +19,6 @@ static Stream dice;
 static uint64_t call_count, call_hash, call_count_told;
 static const char *settings = MAILBOX->settings;
 static bool ending;
-static bool has_spoken; /* in this step */
-void (*border_on_speaking)(void);
 void (*border_on_exchange)(void);
 
 SimTime
@@ -102,7 +100,6 @@ border_effect(EffectKind kind, const void *bytes, size_t size)
         part = border_keep(NULL, sizeof *part);
         *part = slice_of(border_keep(bytes, size), size);
     }
-    has_spoken |= kind == EFFECT_SEND;
     effect = &MAILBOX->effects[MAILBOX->effect_count++];
     *effect = (Effect){.kind = kind, .part_count = size > 0, .parts = part};
     return effect;
@@ -122,7 +119,6 @@ border_probe(uint32_t id, const uint64_t *values, unsigned count,
     Effect *effect = border_effect(EFFECT_PROBE, payload, size);
 
     assert(count <= PROBE_VALUES_MAX);
-    has_spoken |= id == MAILBOX_PROBE_OUTPUT;
     effect->probe.id = id;
     effect->probe.count = count;
     for (unsigned i = 0; i < count; i++) {
@@ -153,11 +149,16 @@ border_hash_bytes(const uint8_t *bytes, size_t size)
 }
 
 bool
+border_has_room(void)
+{
+    return MAILBOX->effect_count < MAILBOX_EFFECTS_MAX / 4 &&
+           bytes_used < MAILBOX_BYTES_SIZE / 32;
+}
+
+bool
 border_may_go_on(void)
 {
-    return border_now < step_end &&
-           MAILBOX->effect_count < MAILBOX_EFFECTS_MAX / 4 &&
-           bytes_used < MAILBOX_BYTES_SIZE / 32;
+    return border_now < step_end && border_has_room();
 }
 
 bool
@@ -215,10 +216,6 @@ end_step(void)
 const Input *
 border_exchange(SimTime deadline)
 {
-    if (has_spoken && border_on_speaking != NULL) {
-        border_on_speaking();
-    }
-    has_spoken = false;
     if (border_on_exchange != NULL) {
         border_on_exchange();
     }

@@ -37,6 +37,8 @@ void *border_keep(const void *bytes, size_t size);
 void border_probe(uint32_t id, const uint64_t *values, unsigned count,
                   const void *payload, size_t size);
 
+/* Returns false if the step has used its room for effects. */
+bool border_has_room(void);
 /* Returns false if the step has used its time or its room. */
 bool border_may_go_on(void);
 /* Advances the clock to @time and returns true, if the step lasts that long. */
@@ -44,8 +46,6 @@ bool border_skip_to(SimTime time);
 /* Ends the step, and returns the next input. Its bytes are valid until the next
  * call. An input comes at @deadline at the latest. */
 const Input *border_exchange(SimTime deadline);
-/* NULL, or is called at the end of each step that has sent or printed. */
-extern void (*border_on_speaking)(void);
 /* NULL, or is called at the end of each step, unless the machine halts. */
 extern void (*border_on_exchange)(void);
 /* Returns the first input. */

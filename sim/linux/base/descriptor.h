@@ -11,13 +11,6 @@
 
 typedef struct File File;
 
-/* What a mapping can do to its file. */
-typedef enum FileMap {
-    FILE_MAP_READS,
-    FILE_MAP_SYNCS, /* with msync() */
-    FILE_MAP_WRITES,
-} FileMap;
-
 /* A kind of file. Only `name` and `free` must be set. */
 typedef struct FileKind {
     const char *name; /* as in /proc/self/fd, such as "pipe" */
@@ -39,7 +32,7 @@ typedef struct FileKind {
     long (*fcntl)(File *file, int command, void *argument);
     /* Returns a real descriptor with the content, which stays open as long as
      * the file, or a negative errno value. */
-    int (*map)(File *file, FileMap how);
+    int (*map)(File *file);
     /* @process has closed one of its descriptors of the file. */
     void (*closed)(File *file, Process *process);
     /* close() is about to drop the last reference. It may wait. */

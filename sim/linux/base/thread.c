@@ -18,6 +18,7 @@ Threads thread_all = TAILQ_HEAD_INITIALIZER(thread_all);
 Processes thread_processes = TAILQ_HEAD_INITIALIZER(thread_processes);
 Thread *thread_current;
 bool thread_paused;
+void (*thread_on_resume)(void);
 bool thread_has_wrfsbase;
 
 static TAILQ_HEAD(Alarms, ThreadAlarm) alarms = TAILQ_HEAD_INITIALIZER(alarms);
@@ -382,6 +383,9 @@ resume(Space *here, Thread *thread)
         } else {
             REAL(arch_prctl, ARCH_SET_FS, here->thread_pointer);
         }
+    }
+    if (thread_on_resume != NULL) {
+        thread_on_resume();
     }
     yielder = NULL;
     slice_left = 1 + dice_below(border_random(), slice_max);

@@ -203,6 +203,8 @@ void thread_free(Thread *thread);
 _Noreturn void thread_leave(void);
 /* Makes the real process of @space, as a copy of the current one. */
 void thread_fork_space(Space *space);
+/* NULL, or is called in the real process of thread_current before it runs. */
+extern void (*thread_on_resume)(void);
 /* Can the CPU set the thread pointer without a system call? */
 extern bool thread_has_wrfsbase;
 /* Runs threads for ever, in @space. Each new real process calls @prepare while

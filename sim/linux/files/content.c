@@ -94,21 +94,31 @@ content_restore(Inode *inode, uint64_t size)
     assert(inode->volume == VOLUME_DISK && inode->real < 0);
     inode->size = size;
     inode->stored = true;
-    inode->absent = size > 0;
+    content_evict(inode, 0, size);
     /* A file that is larger than the disk consists of holes. */
     set_space(inode, size <= content_capacity(VOLUME_DISK) ? size : 0);
 }
 
 void
-content_forget(Inode *inode, uint64_t size)
+content_evict(Inode *inode, uint64_t start, uint64_t end)
 {
-    mapped_file_forget(inode);
-    if (inode->real >= 0) {
-        REAL(close, inode->real);
+    start = base_page_up(start);
+    end = end >= inode->size ? inode->size : end - end % BASE_PAGE;
+    if (!inode->stored || inode->mappings > 0 || start >= end ||
+        !mapped_file_flush_some(inode)) {
+        return;
     }
-    inode->real = -1;
-    inode->loaded = 0;
-    content_restore(inode, size);
+    inode->loaded = inode->absent ? MIN(inode->loaded, start) : start;
+    inode->absent_end = inode->absent ? MAX(inode->absent_end, end) : end;
+    inode->absent = true;
+    inode->fetches++;
+}
+
+static void
+punch(Inode *inode, uint64_t offset, uint64_t size)
+{
+    checked(REAL(fallocate, content_descriptor(inode),
+                 FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, offset, size));
 }
 
 long
@@ -116,15 +126,22 @@ content_load(Inode *inode)
 {
     while (inode->absent) {
         uint64_t at = inode->loaded;
+        size_t size = MIN(inode->absent_end - at, MIRROR_CHUNK);
+        unsigned fetches = inode->fetches;
         Fifo bytes = {0};
-        long error = mirror_read(mirror_name(inode), at, &bytes);
+        long error = mirror_read(mirror_name(inode), at, size, &bytes);
 
         /* Another thread may have done it, or have emptied the file. */
-        if (error == 0 && inode->absent && inode->loaded == at) {
+        if (error == 0 && inode->absent && inode->fetches == fetches) {
             checked(REAL(pwrite64, content_descriptor(inode), bytes.memory,
                          bytes.size, at));
             inode->loaded += bytes.size;
-            inode->absent = bytes.size == MIRROR_CHUNK;
+            inode->fetches++;
+            if (bytes.size < size) {
+                punch(inode, inode->loaded, inode->absent_end - inode->loaded);
+                inode->loaded = inode->absent_end;
+            }
+            inode->absent = inode->loaded < inode->absent_end;
         }
         fifo_clear(&bytes);
         if (error != 0) {
@@ -145,27 +162,47 @@ content_free(Inode *inode)
     mapped_file_forget(inode);
 }
 
+/* Reads up to the end of the page at @to. The real Linux refuses a page that is
+ * protected to find its first store, but user_try_copy() does not. */
+static long
+read_into_protected(Inode *inode, char *to, size_t size, uint64_t offset)
+{
+    char page[BASE_PAGE];
+    long count =
+        checked(REAL(pread64, inode->real, page,
+                     MIN(size, BASE_PAGE - (uintptr_t)to % BASE_PAGE), offset));
+
+    return user_try_copy(to, page, (size_t)count) ? count : -EFAULT;
+}
+
 /* Makes the real call @number for each buffer, for at most @size bytes. */
 static long
 transfer(long number, Inode *inode, UserBytes *bytes, size_t size,
          uint64_t offset)
 {
+    struct iovec part = {0};
     size_t done = 0;
 
     assert(!inode->absent);
     while (done < size) {
-        struct iovec part = user_next(bytes, size - done);
-        long count = checked(real_call(number, content_descriptor(inode),
-                                       (long)part.iov_base, (long)part.iov_len,
-                                       (long)(offset + done), 0, 0));
+        long count;
 
-        if (count < 0) {
+        if (part.iov_len == 0) {
+            part = user_next(bytes, size - done);
+        }
+        count = checked(real_call(number, content_descriptor(inode),
+                                  (long)part.iov_base, (long)part.iov_len,
+                                  (long)(offset + done), 0, 0));
+        if (count == -EFAULT && number == SYS_pread64) {
+            count = read_into_protected(inode, part.iov_base, part.iov_len,
+                                        offset + done);
+        }
+        if (count <= 0) {
             return done > 0 ? (long)done : count;
         }
         done += (size_t)count;
-        if ((size_t)count < part.iov_len) {
-            break;
-        }
+        part.iov_base = (char *)part.iov_base + count;
+        part.iov_len -= (size_t)count;
     }
     return (long)done;
 }
@@ -180,27 +217,75 @@ content_read(Inode *inode, UserBytes *to, uint64_t offset)
                     offset);
 }
 
+long
+content_read_direct(Inode *inode, UserBytes *to, uint64_t offset)
+{
+    static const char zeros[BASE_PAGE];
+    uint64_t at = offset;
+    long error = 0;
+
+    assert(inode->stored);
+    mapped_file_flush(inode, offset, offset + to->left);
+    while (error == 0 && to->left > 0 && at < inode->size) {
+        struct iovec part = user_next(to, MIN(inode->size - at, MIRROR_CHUNK));
+        Fifo bytes = {0};
+
+        error = mirror_read(mirror_name(inode), at, part.iov_len, &bytes);
+        while (bytes.size < part.iov_len) {
+            fifo_push(&bytes, zeros, sizeof zeros);
+        }
+        if (error == 0 &&
+            !user_try_copy(part.iov_base, fifo_bytes(&bytes), part.iov_len)) {
+            error = -EFAULT;
+        }
+        fifo_clear(&bytes);
+        at += part.iov_len;
+    }
+    return error ?: (long)(at - offset);
+}
+
+static void
+copy_to_disk(Inode *inode, uint64_t start, uint64_t end)
+{
+    assert(!inode->absent && end <= inode->size);
+    checked(REAL(pread64, inode->real, mirror_write(inode, start, end - start),
+                 end - start, start));
+}
+
 void
 content_store(Inode *inode, uint64_t start, uint64_t end)
 {
-    set_space(inode, MAX(inode->space, end));
     if (!inode->stored || start >= end) {
         return;
     }
-    /* Linux writes whole pages, also the bytes that a failed sync has
-     * dropped. */
-    if (inode->failures > 0) {
+    /* Linux writes whole pages. They may have bytes that the disk lacks: those
+     * of a failed sync, or of a mapping. */
+    if (inode->failures > 0 || mapped_file_is_dirty(inode, start) ||
+        mapped_file_is_dirty(inode, end - 1)) {
         start -= start % BASE_PAGE;
         end = MIN(base_page_up(end), inode->size);
     }
-    checked(REAL(pread64, inode->real, mirror_write(inode, start, end - start),
-                 end - start, start));
-    mapped_file_changed(inode, start, end);
+    copy_to_disk(inode, start, end);
+}
+
+/* Stores bytes that do not wait in the cache, so the next commit makes them
+ * durable. */
+static void
+store_direct(Inode *inode, uint64_t start, uint64_t end)
+{
+    if (!inode->stored || start >= end) {
+        return;
+    }
+    copy_to_disk(inode, start, end);
+    mirror_direct(inode);
+    if (inode->failures > 0) {
+        content_evict(inode, start - start % BASE_PAGE, base_page_up(end));
+    }
 }
 
 /* The disk gets the time of the first change in each second. */
-static void
-touch(Inode *inode)
+void
+content_touch(Inode *inode)
 {
     SimTime before = inode->modified;
 
@@ -210,8 +295,9 @@ touch(Inode *inode)
     }
 }
 
-long
-content_write(Inode *inode, UserBytes *from, uint64_t offset)
+static long
+write_with(void (*store)(Inode *, uint64_t, uint64_t), Inode *inode,
+           UserBytes *from, uint64_t offset)
 {
     uint64_t end = MIN(offset + MIN(from->left, WRITE_MAX), CONTENT_SIZE_MAX);
     long count;
@@ -230,12 +316,24 @@ content_write(Inode *inode, UserBytes *from, uint64_t offset)
     count = transfer(SYS_pwrite64, inode, from, end - offset, offset);
     if (count > 0) {
         end = offset + (uint64_t)count;
-        inode->size_synced &= end <= inode->size;
         inode->size = MAX(inode->size, end);
-        content_store(inode, offset, end);
-        touch(inode);
+        set_space(inode, MAX(inode->space, end));
+        store(inode, offset, end);
+        content_touch(inode);
     }
     return count;
+}
+
+long
+content_write(Inode *inode, UserBytes *from, uint64_t offset)
+{
+    return write_with(content_store, inode, from, offset);
+}
+
+long
+content_write_direct(Inode *inode, UserBytes *from, uint64_t offset)
+{
+    return write_with(store_direct, inode, from, offset);
 }
 
 long
@@ -254,23 +352,27 @@ content_resize(Inode *inode, uint64_t size)
             set_space(inode, MIN(inode->space, size));
         }
         inode->size = size;
-        inode->absent = inode->size_synced = false;
+        inode->absent = false;
         checked(REAL(ftruncate, content_descriptor(inode), size));
         mirror_resize(inode);
-        mapped_file_changed(inode, size, UINT64_MAX);
     }
     inode->emptied |= size == 0;
-    touch(inode);
+    content_touch(inode);
     return 0;
 }
 
 void
 content_zero(Inode *inode, uint64_t offset, uint64_t size)
 {
+    uint64_t end = MIN(offset + size, MIN(inode->size, inode->space));
+
     assert(inode->host_path == NULL && !inode->absent && size > 0);
-    checked(REAL(fallocate, content_descriptor(inode),
-                 FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, offset, size));
-    content_store(inode, offset,
-                  MIN(offset + size, MIN(inode->size, inode->space)));
-    touch(inode);
+    punch(inode, offset, size);
+    /* The journal frees whole pages. Parts of pages are zeroed in the cache. */
+    if ((offset | size) % BASE_PAGE == 0) {
+        store_direct(inode, offset, end);
+    } else {
+        content_store(inode, offset, end);
+    }
+    content_touch(inode);
 }

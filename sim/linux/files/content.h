@@ -14,12 +14,16 @@
 
 /* Notes that the disk has @size bytes for a new @inode. */
 void content_restore(Inode *inode, uint64_t size);
-/* Drops the cached bytes of a file that no process maps. Its next use fetches
- * @size bytes from the disk. */
-void content_forget(Inode *inode, uint64_t size);
 /* Fetches them if that is still to do, and may wait for it. Keep a
  * reference. */
 long content_load(Inode *inode);
+/* Drops the whole pages from @start to @end from the cache, so that they are
+ * fetched again. Does nothing while the file has a shared mapping. */
+void content_evict(Inode *inode, uint64_t start, uint64_t end);
+/* Reads from the disk and not from the cache, as with O_DIRECT. Waits. */
+long content_read_direct(Inode *inode, UserBytes *to, uint64_t offset);
+/* Notes that the bytes of @inode have changed now. */
+void content_touch(Inode *inode);
 /* For the end of an inode. */
 void content_free(Inode *inode);
 
@@ -29,6 +33,8 @@ void content_free(Inode *inode);
 int content_descriptor(Inode *inode);
 long content_read(Inode *inode, UserBytes *to, uint64_t offset);
 long content_write(Inode *inode, UserBytes *from, uint64_t offset);
+/* Writes as with O_DIRECT. */
+long content_write_direct(Inode *inode, UserBytes *from, uint64_t offset);
 /* Makes those bytes of a range zero that are within the file. */
 void content_zero(Inode *inode, uint64_t offset, uint64_t size);
 /* Gives the disk the bytes from @start to @end, which have changed. */

@@ -9,7 +9,6 @@
 #include "sim/linux/files/host_view.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/initial_files.h"
-#include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
@@ -209,12 +208,6 @@ filesystem_open_program(const char *path, File **file, char *resolved)
     return opened_new(found.inode, O_RDONLY, file);
 }
 
-void
-filesystem_stop(void)
-{
-    mapped_file_flush(NULL);
-}
-
 static void
 evict(Inode *inode)
 {
@@ -224,7 +217,10 @@ evict(Inode *inode)
         do {
             empty = border_setting("empty", empty);
         } while (empty != NULL && base_number(empty) != inode->number);
-        content_forget(inode, empty != NULL ? 0 : inode->size);
+        if (empty != NULL) {
+            content_resize(inode, 0);
+        }
+        content_evict(inode, 0, UINT64_MAX);
     }
     for (unsigned i = 0; i < inode->entry_count; i++) {
         evict(inode->entries[i].inode);

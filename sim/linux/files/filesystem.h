@@ -29,8 +29,6 @@ void filesystem_add_text(const char *path, mode_t mode,
 /* The same for a short @text that can be executed. */
 void filesystem_add_script(const char *path, const char *text);
 
-/* Call it when the command has ended, before the node halts. */
-void filesystem_stop(void);
 /* Call it before the command runs again. If the setting "damaged" is there, it
  * empties the page cache, as Linux may at any time, so that programs meet the
  * damage. Each setting "empty" names an inode that has no bytes on the disk. */

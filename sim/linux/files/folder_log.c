@@ -69,7 +69,8 @@ folder_log_entries(const Lookup *place, const Lookup *other)
         push_record(&records, other->folder, other->name,
                     inode_entry(other->folder, other->name));
     }
-    mirror_log(place->folder, (other ?: place)->folder, &records);
+    mirror_log(place->folder, (other ?: place)->folder,
+               inode_entry(place->folder, place->name), &records);
     fifo_clear(&records);
 }
 
@@ -80,7 +81,7 @@ folder_log_attributes(const Inode *inode)
 
     if (inode->volume == VOLUME_DISK) {
         push_record(&records, NULL, "", inode);
-        mirror_log(inode, inode, &records);
+        mirror_log(inode, inode, inode, &records);
         fifo_clear(&records);
     }
 }
@@ -193,7 +194,7 @@ read_log(const FileInfo *log, Fifo *out)
     size_t start = out->size;
 
     for (uint64_t at = 0; at < log->size; at += MIRROR_CHUNK) {
-        long error = mirror_read(log->name, at, out);
+        long error = mirror_read(log->name, at, MIRROR_CHUNK, out);
 
         assert(error == 0); /* faults spare the logs */
     }

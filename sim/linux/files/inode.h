@@ -41,13 +41,14 @@ struct Inode {
     LIST_HEAD(, FileLock) locks;
 
     /* A regular file of the disk. */
-    bool stored;       /* the disk has a file for it */
-    bool absent;       /* only the first @loaded bytes have been fetched */
-    bool size_synced;  /* fdatasync() need not commit the journal */
-    bool emptied;      /* and not closed since then */
+    bool stored;  /* the disk has a file for it */
+    bool absent;  /* the bytes from @loaded to @absent_end must be fetched */
+    bool emptied; /* and not closed since then */
     unsigned failures; /* of syncs */
-    uint64_t loaded;
-    struct MappedFile *mapped; /* NULL: no mapping may write */
+    uint64_t loaded, absent_end;
+    unsigned fetches;          /* grows whenever @loaded is set */
+    unsigned mappings;         /* shared ones, in all processes */
+    struct MappedFile *mapped; /* NULL: no mapping has written */
 
     /* A folder. */
     InodeEntry *entries; /* sorted by name */

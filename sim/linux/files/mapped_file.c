@@ -1,180 +1,176 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Finds what programs have written through mappings. */
+/* A bitmap of dirty pages for each file, and an alarm that flushes them. */
 #include "sim/linux/files/mapped_file.h"
 
-#include <unistd.h>
-
-#include "sim/linux/base/real.h"
 #include "sim/linux/files/content.h"
-#include "sim/linux/files/mirror.h"
 
-#define FLUSH_PERIOD (5 * SIM_S)
-#define HASH_UNKNOWN 1u
+/* A store can survive a power loss once the disk has it, so the alarm rings
+ * soon. The disk keeps each version of a page, so the delay grows with the
+ * number of dirty pages that the alarm found last. */
+#define DELAY_PER_PAGE (10 * SIM_MS)
+#define DELAY_MAX      (5 * SIM_S)
+#define FLUSH_PAGES    2048u /* the most at once */
 
 typedef struct MappedFile {
     Inode *inode;
-    uint64_t *hashes; /* of the pages as the disk has them; 0 for the others */
-    uint64_t count;
-    bool written;
-    uint64_t synced; /* the number of the last msync() that covered it */
+    uint64_t *bits;
+    uint64_t pages; /* that @bits has room for; a multiple of 64 */
+    uint64_t dirty_count;
+    uint64_t lowest; /* no page below is dirty */
+    uint64_t next;   /* the page at which the alarm goes on */
+    SimTime delay;
+    ThreadAlarm alarm;
     LIST_ENTRY(MappedFile) link;
 } MappedFile;
 
-static void ring(ThreadAlarm *alarm);
-
+uint64_t mapped_file_flushes;
 static LIST_HEAD(, MappedFile) mapped_files;
-static ThreadAlarm flush_alarm = {.ring = ring};
 
-/* Returns 0 for a page of zeros, so that it counts the same as a hole. */
+bool
+mapped_file_is_dirty(const Inode *inode, uint64_t offset)
+{
+    const MappedFile *file = inode->mapped;
+    uint64_t page = offset / BASE_PAGE;
+
+    return file != NULL && page < file->pages &&
+           (file->bits[page / 64] >> page % 64 & 1);
+}
+
+/* Flushes from the page @page up to the byte @end. Returns the page at which to
+ * go on, or 0 if all is done. @file may be NULL. */
 static uint64_t
-hash_page(Inode *inode, uint64_t page)
+flush(MappedFile *file, uint64_t page, uint64_t end)
 {
-    uint64_t words[BASE_PAGE / sizeof(uint64_t)] = {0};
-    UserBytes to = user_bytes(words, sizeof words);
-    uint64_t hash = 0;
+    unsigned left = FLUSH_PAGES;
 
-    content_read(inode, &to, page * BASE_PAGE);
-    for (size_t i = 0; i < COUNT_OF(words); i++) {
-        hash = (hash ^ words[i]) * 0x9e3779b97f4a7c15u;
-        hash ^= hash >> 29;
+    if (file == NULL) {
+        return 0;
     }
-    return hash;
-}
+    end = MIN(end, file->pages * BASE_PAGE);
+    for (page = MAX(page, file->lowest);
+         file->dirty_count > 0 && page * BASE_PAGE < end;) {
+        uint64_t start = page * BASE_PAGE;
 
-static void
-note_page(MappedFile *file, uint64_t page, bool stores)
-{
-    Inode *inode = file->inode;
-    uint64_t hash = hash_page(inode, page);
-    uint64_t end = MIN((page + 1) * BASE_PAGE, inode->size);
-
-    if (hash == (page < file->count ? file->hashes[page] : 0)) {
-        return;
-    }
-    if (end > content_capacity(VOLUME_DISK)) {
-        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
-                      "the mapped file %s is larger than disk.size",
-                      inode->name);
-    }
-    if (page >= file->count) {
-        uint64_t count = 2 * page + 1;
-
-        file->hashes = base_resize(file->hashes, count * sizeof hash);
-        memset(file->hashes + file->count, 0,
-               (count - file->count) * sizeof hash);
-        file->count = count;
-    }
-    if (stores) {
-        content_store(inode, page * BASE_PAGE, end);
-    }
-    file->hashes[page] = hash;
-}
-
-static void
-note_pages(MappedFile *file, bool stores)
-{
-    int fd = content_descriptor(file->inode);
-    long at = 0;
-
-    while ((at = REAL(lseek, fd, at, SEEK_DATA)) >= 0) {
-        long end = REAL(lseek, fd, at, SEEK_HOLE);
-
-        assert(end > at);
-        for (; at < end; at += (long)BASE_PAGE) {
-            note_page(file, (uint64_t)at / BASE_PAGE, stores);
+        while (left > 0 && page * BASE_PAGE < end &&
+               mapped_file_is_dirty(file->inode, page * BASE_PAGE)) {
+            file->bits[page / 64] ^= (uint64_t)1 << page % 64;
+            file->dirty_count--;
+            mapped_file_flushes++;
+            page++;
+            left--;
         }
+        content_store(file->inode, start,
+                      MIN(page * BASE_PAGE, file->inode->size));
+        if (left == 0) {
+            return page;
+        }
+        page += page < file->pages && file->bits[page / 64] == 0
+                    ? 64 - page % 64
+                    : 1;
     }
-}
-
-static void
-flush_all(void)
-{
-    mapped_file_flush(NULL);
+    return 0;
 }
 
 static void
 ring(ThreadAlarm *alarm)
 {
-    if (!LIST_EMPTY(&mapped_files)) {
-        mapped_file_flush(NULL);
-        thread_alarm(alarm, thread_after(FLUSH_PERIOD));
-    }
-}
+    MappedFile *file = alarm->owner;
 
-void
-mapped_file_watch(Inode *inode, bool writes)
-{
-    assert(!inode->absent);
-    if (inode->stored && inode->mapped == NULL) {
-        inode->mapped = base_new(MappedFile);
-        inode->mapped->inode = inode;
-        LIST_INSERT_HEAD(&mapped_files, inode->mapped, link);
-    }
-    if (!inode->stored || !writes || inode->mapped->written) {
+    if (!border_has_room()) {
+        thread_alarm(alarm, thread_after(1));
         return;
     }
-    inode->mapped->written = true;
-    note_pages(inode->mapped, false);
-    border_on_speaking = flush_all;
-    if (!flush_alarm.set) {
-        thread_alarm(&flush_alarm, thread_after(FLUSH_PERIOD));
+    if (file->next == 0) {
+        file->delay = MIN(file->dirty_count * DELAY_PER_PAGE, DELAY_MAX);
+    }
+    file->next = flush(file, file->next, UINT64_MAX);
+    if (file->next != 0 || file->dirty_count > 0) {
+        thread_alarm(alarm, thread_after(file->next != 0 ? 1 : file->delay));
     }
 }
 
-void
-mapped_file_changed(Inode *inode, uint64_t start, uint64_t end)
+bool
+mapped_file_store(Inode *inode, uint64_t offset)
 {
     MappedFile *file = inode->mapped;
+    uint64_t page = offset / BASE_PAGE;
 
-    for (uint64_t page = start / BASE_PAGE;
-         file != NULL && page < file->count && page * BASE_PAGE < end; page++) {
-        /* A page of zeros may or may not be a hole, so it must not be
-         * stored. */
-        file->hashes[page] = hash_page(inode, page) == 0 ? 0 : HASH_UNKNOWN;
+    assert(inode->stored && !inode->absent && offset % BASE_PAGE == 0);
+    if (offset >= inode->size) {
+        return false;
     }
+    if (offset >= inode->space && offset >= content_capacity(VOLUME_DISK)) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "the mapped file %s is larger than disk.size",
+                      inode->name);
+    }
+    if (content_reserve(inode, offset + BASE_PAGE) != 0) {
+        return false;
+    }
+    if (mapped_file_is_dirty(inode, offset)) {
+        return true;
+    }
+    if (file == NULL) {
+        file = inode->mapped = base_new(MappedFile);
+        file->inode = inode;
+        file->alarm = (ThreadAlarm){.ring = ring, .owner = file};
+        LIST_INSERT_HEAD(&mapped_files, file, link);
+    }
+    if (page >= file->pages) {
+        uint64_t pages = (page / 32 + 1) * 64;
+
+        file->bits = base_resize(file->bits, pages / 8);
+        memset(file->bits + file->pages / 64, 0, (pages - file->pages) / 8);
+        file->pages = pages;
+    }
+    file->bits[page / 64] |= (uint64_t)1 << page % 64;
+    file->lowest = file->dirty_count++ == 0 ? page : MIN(file->lowest, page);
+    if (!file->alarm.set) {
+        thread_alarm(&file->alarm,
+                     thread_after(MAX(file->delay, DELAY_PER_PAGE)));
+    }
+    content_touch(inode);
+    return true;
+}
+
+bool
+mapped_file_flush_some(Inode *inode)
+{
+    return flush(inode->mapped, 0, UINT64_MAX) == 0;
 }
 
 void
-mapped_file_flush(Inode *inode)
+mapped_file_flush(Inode *inode, uint64_t start, uint64_t end)
 {
-    MappedFile *file;
+    uint64_t page = start / BASE_PAGE;
 
-    LIST_FOREACH (file, &mapped_files, link) {
-        if (file->written && (inode == NULL || file->inode == inode)) {
-            note_pages(file, true);
+    do {
+        page = flush(inode->mapped, page, end);
+        if (!border_has_room()) {
+            thread_yield();
         }
-    }
+    } while (page != 0);
 }
 
-long
-mapped_file_sync(void)
+void
+mapped_file_flush_all(void)
 {
-    static uint64_t count;
-    uint64_t number = ++count;
-    MappedFile *file = LIST_FIRST(&mapped_files);
-    long error = 0;
+    for (MappedFile *file = LIST_FIRST(&mapped_files); file != NULL;) {
+        Inode *inode = inode_ref(file->inode);
 
-    while (file != NULL && error == 0) {
-        Inode *inode = file->inode;
-
-        if (file->synced >= number) {
-            file = LIST_NEXT(file, link);
-            continue;
-        }
-        error = mirror_sync(inode_ref(inode), true);
-        file->synced = MAX(file->synced, number);
+        mapped_file_flush(inode, 0, UINT64_MAX);
+        file = LIST_NEXT(file, link);
         inode_unref(inode);
-        file = LIST_FIRST(&mapped_files); /* the list may have changed */
     }
-    return error;
 }
 
 void
 mapped_file_forget(Inode *inode)
 {
     if (inode->mapped != NULL) {
+        thread_alarm(&inode->mapped->alarm, SIM_NEVER);
         LIST_REMOVE(inode->mapped, link);
-        base_free(inode->mapped->hashes);
+        base_free(inode->mapped->bits);
         base_free(inode->mapped);
         inode->mapped = NULL;
     }

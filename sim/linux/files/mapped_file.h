@@ -1,23 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Files of the disk that programs write through shared mappings. No call tells
- * of such a write, so it is found by comparing the hashes of pages: at a sync,
- * at the node's end, every five seconds, and whenever the node has sent or
- * printed something. So a kill loses nothing that others can know of. */
+/* The dirty pages of files of the disk: those that programs have written
+ * through shared mappings, and that the disk has not got yet. It gets them at a
+ * sync, or else within five seconds. sim/linux/kernel/store_watch.h finds the
+ * stores. */
 #ifndef SEEDBED_MAPPED_FILE_H
 #define SEEDBED_MAPPED_FILE_H
 
 #include "sim/linux/files/inode.h"
 
-/* From now on a mapping may sync @inode, whose content is loaded. If it
- * @writes, it may also change it. */
-void mapped_file_watch(Inode *inode, bool writes);
-/* Notes that a call has changed the bytes from @start to @end. */
-void mapped_file_changed(Inode *inode, uint64_t start, uint64_t end);
-/* Gives the disk what has been written through mappings of @inode, or of all
- * files if it is NULL. */
-void mapped_file_flush(Inode *inode);
-/* Makes all mapped files durable. Returns 0 or a negative errno value. */
-long mapped_file_sync(void);
+/* Grows whenever pages become clean. */
+extern uint64_t mapped_file_flushes;
+
+/* Makes the page at @offset dirty. Returns false if it is past the end of the
+ * file, or if the disk has no room for it. */
+bool mapped_file_store(Inode *inode, uint64_t offset);
+bool mapped_file_is_dirty(const Inode *inode, uint64_t offset);
+/* Gives the disk the dirty pages with bytes from @start to @end. Other threads
+ * may run meanwhile, so keep a reference. */
+void mapped_file_flush(Inode *inode, uint64_t start, uint64_t end);
+/* Flushes @inode without waiting. Returns false if the pages are too
+ * many for one step. */
+bool mapped_file_flush_some(Inode *inode);
+/* Calls mapped_file_flush() for all files. */
+void mapped_file_flush_all(void);
 void mapped_file_forget(Inode *inode);
 
 #endif

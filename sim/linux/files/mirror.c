@@ -3,6 +3,7 @@
 #include "sim/linux/files/mirror.h"
 
 #include "sim/disk/disk_names.h"
+#include "sim/linux/files/mapped_file.h"
 
 /* A SYNC or READ that a thread waits for. */
 typedef struct Request {
@@ -10,6 +11,7 @@ typedef struct Request {
     bool done;
     int error;
     Fifo bytes;
+    Inode *synced; /* owned, or NULL; the thread may end before the SYNC */
     LIST_ENTRY(Request) link;
 } Request;
 
@@ -105,10 +107,20 @@ mirror_resize(const Inode *inode)
 }
 
 void
-mirror_order(const Inode *inode)
+mirror_order(Inode *inode)
 {
     if (inode->stored && !is_strict()) {
+        mapped_file_flush_some(inode);
         add_effect(EFFECT_WRITE, mirror_name(inode), NULL, 0);
+    }
+}
+
+void
+mirror_direct(const Inode *inode)
+{
+    if (inode->stored && !is_strict()) {
+        add_effect(EFFECT_WRITE, keep(DISK_NAMES_DIRECT), NULL, 0)
+            ->disk.offset = inode->number;
     }
 }
 
@@ -121,16 +133,19 @@ mirror_remove(const Inode *inode)
 }
 
 void
-mirror_log(const Inode *inode, const Inode *other, const Fifo *records)
+mirror_log(const Inode *inode, const Inode *other, const Inode *changed,
+           const Fifo *records)
 {
     assert(records->size > 0 && other->volume == inode->volume);
     if (inode->volume != VOLUME_DISK) {
         return;
     }
     add_effect(EFFECT_WRITE, log_name(inode), fifo_bytes(records),
-               records->size);
+               records->size)
+        ->disk.offset =
+        changed != NULL && changed->stored ? changed->number : 0;
     if (other != inode && is_strict()) {
-        mirror_log(other, other, records);
+        mirror_log(other, other, changed, records);
     }
 }
 
@@ -162,13 +177,14 @@ mirror_refuses_space(void)
 
 /* Gives an effect its @token, and waits for the answer. */
 static long
-await(Token *token, Fifo *out)
+await(Token *token, Inode *synced, Fifo *out)
 {
     static Token last_token;
     Request *request = base_new(Request);
     int error;
 
     *token = request->token = ++last_token;
+    request->synced = synced != NULL ? inode_ref(synced) : NULL;
     LIST_INSERT_HEAD(&requests, request, link);
     while (!request->done) {
         thread_wait_firmly(request);
@@ -201,46 +217,59 @@ mirror_input(const Input *input)
         fifo_push(&request->bytes, input->read.bytes.data,
                   input->read.bytes.size);
     }
+    if (request->synced != NULL) {
+        request->synced->failures += request->error != 0;
+        inode_unref(request->synced);
+    }
     thread_wake(request);
 }
 
 long
-mirror_sync(Inode *inode, bool data_only)
+mirror_sync(Inode *inode, uint64_t start, uint64_t end, bool data_only)
 {
     Effect *effect;
     Slice *names;
-    long error;
 
+    assert(start < end);
     if (inode != NULL && inode->volume != VOLUME_DISK) {
         return 0;
     }
     effect = border_effect(EFFECT_SYNC, NULL, 0);
-    effect->parts = names = border_keep(NULL, 2 * sizeof *names);
+    effect->parts = names = border_keep(NULL, 3 * sizeof *names);
     if (inode == NULL) {
         names[effect->part_count++] = slice_text(keep(DISK_NAMES_ALL));
-        return await(&effect->sync.token, NULL);
+        return await(&effect->sync.token, NULL, NULL);
     }
     if (inode->stored) {
         names[effect->part_count++] = slice_text(mirror_name(inode));
     }
-    if (!data_only || !inode->size_synced || !inode->stored) {
+    if (!data_only || !inode->stored) {
         names[effect->part_count++] = slice_text(log_name(inode));
     }
-    inode->size_synced = true;
-    error = await(&effect->sync.token, NULL);
-    if (error != 0) {
-        inode->size_synced = false;
-        inode->failures++;
+    if (start > 0 || end < inode->size) {
+        char pages[FILE_NAME_MAX + 1];
+
+        base_format(pages, sizeof pages, DISK_NAMES_PAGES "%lu-%lu",
+                    MIN(start, inode->size + BASE_PAGE) / BASE_PAGE,
+                    base_page_up(MIN(end, inode->size + BASE_PAGE)) /
+                        BASE_PAGE);
+        names[effect->part_count++] = slice_text(keep(pages));
     }
-    return error;
+    return await(&effect->sync.token, inode, NULL);
 }
 
 long
-mirror_read(const char *name, uint64_t offset, Fifo *out)
+mirror_read(const char *name, uint64_t offset, size_t size, Fifo *out)
 {
     Effect *effect = add_effect(EFFECT_READ, keep(name), NULL, 0);
 
     effect->disk.offset = offset;
-    effect->disk.size = MIRROR_CHUNK;
-    return await(&effect->disk.token, out);
+    effect->disk.size = size;
+    return await(&effect->disk.token, NULL, out);
+}
+
+long
+mirror_access(const Inode *inode)
+{
+    return mirror_read(mirror_name(inode), 0, 0, NULL);
 }

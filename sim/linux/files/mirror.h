@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Repeats changes on the virtual disk, as sim/disk/disk_names.h describes. They
- * go there at once, because they outlive a kill as in the cache of Linux. The
+ * go there at once, because Linux may write them back at any time. The
  * disk knows what of them is durable.
  *
  * The functions do nothing for an inode of another volume. */
@@ -19,12 +19,15 @@ void *mirror_write(const Inode *inode, uint64_t offset, size_t size);
 void mirror_resize(const Inode *inode);
 /* No later change of a folder will survive without the writes so far. This is
  * the option auto_da_alloc of ext4. */
-void mirror_order(const Inode *inode);
+void mirror_order(Inode *inode);
+/* Tells that the last write has bypassed the cache. */
+void mirror_direct(const Inode *inode);
 void mirror_remove(const Inode *inode);
 
 /* Appends @records to the log for @inode, and to that for @other unless it is
- * the same one. */
-void mirror_log(const Inode *inode, const Inode *other, const Fifo *records);
+ * the same one. An fsync() of @changed, which may be NULL, commits them. */
+void mirror_log(const Inode *inode, const Inode *other, const Inode *changed,
+                const Fifo *records);
 /* Makes the disk's file @name empty. */
 void mirror_empty(const char *name);
 /* From now on the disk counts as set up. All that is on it is durable. */
@@ -35,13 +38,15 @@ bool mirror_refuses_space(void);
 
 /* These wait for the disk, and return 0 or a negative errno value. */
 
-/* Makes @inode durable, or all files if it is NULL. With @data_only, as
- * fdatasync() does. */
-long mirror_sync(Inode *inode, bool data_only);
-/* Appends to @out the next bytes of the disk's file @name from @offset on.
- * Appends fewer than MIRROR_CHUNK if only zeros follow. */
-long mirror_read(const char *name, uint64_t offset, Fifo *out);
+/* Makes the pages of @inode durable that have bytes from @start to @end, or all
+ * files if @inode is NULL. With @data_only, as fdatasync() does. */
+long mirror_sync(Inode *inode, uint64_t start, uint64_t end, bool data_only);
+/* Appends to @out @size bytes of the disk's file @name from @offset on, or
+ * fewer if only zeros follow. @size is at most MIRROR_CHUNK. */
+long mirror_read(const char *name, uint64_t offset, size_t size, Fifo *out);
 #define MIRROR_CHUNK ((size_t)4 << 20)
+/* Waits for one access to the device, which the faults of @inode can hit. */
+long mirror_access(const Inode *inode);
 /* Returns the name of @inode on the disk. It is valid until the step ends. */
 const char *mirror_name(const Inode *inode);
 

@@ -24,6 +24,17 @@ set_entry(const Lookup *place, Inode *inode)
     inode_set_entry(place->folder, place->name, inode);
 }
 
+/* Drops a reference to @inode, which has lost an entry or is NULL. If the inode
+ * lives on, its next fsync() commits that loss. */
+static void
+release(Inode *inode)
+{
+    if (inode != NULL && inode->stored && inode->references > 1) {
+        folder_log_attributes(inode);
+    }
+    inode_unref(inode);
+}
+
 static long
 may_add(const Lookup *place, bool is_folder)
 {
@@ -123,7 +134,7 @@ naming_remove(const Lookup *place, bool is_folder)
     inode_ref(place->inode); /* its content must outlast its entry */
     set_entry(place, NULL);
     folder_log_entries(place, NULL);
-    inode_unref(place->inode);
+    release(place->inode);
     return 0;
 }
 
@@ -202,6 +213,6 @@ naming_rename(const Lookup *from, const Lookup *to, unsigned flags)
     if (exchange) {
         mirror_paths(to->inode);
     }
-    inode_unref(to->inode);
+    release(to->inode);
     return 0;
 }

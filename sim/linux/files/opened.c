@@ -15,15 +15,49 @@
 #include "sim/linux/files/procfs.h"
 #include "sim/linux/files/sys_lock.h"
 
+/* O_DIRECT needs offsets, sizes and addresses that are multiples of this. */
+#define SECTOR 512u
+
+static bool
+is_direct(const Opened *opened)
+{
+    return (opened->file.flags & O_DIRECT) != 0 && opened->inode->stored;
+}
+
+static bool
+is_aligned(UserBytes bytes, uint64_t offset)
+{
+    uint64_t bits = 0;
+
+    while (bytes.left > 0) {
+        struct iovec part = user_next(&bytes, bytes.left);
+
+        bits |= offset | (uintptr_t)part.iov_base | part.iov_len;
+    }
+    return bits % SECTOR == 0;
+}
+
 static long
 read_regular(File *file, UserBytes *to, off_t offset)
 {
     Opened *opened = (Opened *)file;
-    long count = content_load(opened->inode);
+    Inode *inode = opened->inode;
+    uint64_t at;
+    long count;
 
-    if (count == 0) {
-        count = content_read(opened->inode, to,
-                             (uint64_t)(offset < 0 ? opened->offset : offset));
+    /* Another thread may move the file's position while this one waits. */
+    for (UserBytes whole = *to;; *to = whole) {
+        at = (uint64_t)(offset < 0 ? opened->offset : offset);
+        if (!is_direct(opened)) {
+            count = content_load(inode) ?: content_read(inode, to, at);
+        } else if (at >= inode->size || is_aligned(*to, at)) {
+            count = content_read_direct(inode, to, at);
+        } else {
+            count = -EINVAL;
+        }
+        if (offset >= 0 || at == (uint64_t)opened->offset) {
+            break;
+        }
     }
     if (count > 0 && offset < 0) {
         opened->offset += count;
@@ -35,30 +69,39 @@ static long
 write_regular(File *file, UserBytes *from, off_t offset)
 {
     Opened *opened = (Opened *)file;
-    long error = content_load(opened->inode);
-    /* Linux appends even for pwrite(). */
-    off_t at = (file->flags & O_APPEND) != 0 ? (off_t)opened->inode->size
-               : offset < 0                  ? opened->offset
-                                             : offset;
-    long count = error ?: content_write(opened->inode, from, (uint64_t)at);
+    Inode *inode = opened->inode;
+    bool direct = is_direct(opened);
+    long count, error = direct ? mirror_access(inode) : 0;
+    uint64_t at;
 
+    if (error != 0 || (error = content_load(inode)) != 0) {
+        return error;
+    }
+    /* Linux appends even for pwrite(). */
+    at = (file->flags & O_APPEND) != 0
+             ? inode->size
+             : (uint64_t)(offset < 0 ? opened->offset : offset);
+    count = !direct                 ? content_write(inode, from, at)
+            : is_aligned(*from, at) ? content_write_direct(inode, from, at)
+                                    : -EINVAL;
     if (count > 0 && offset < 0) {
-        opened->offset = at + count;
+        opened->offset = (off_t)at + count;
     }
     if (count > 0 && (file->flags & O_DSYNC) != 0) {
-        error = opened_sync(opened, (file->flags & O_SYNC) != O_SYNC);
+        error = opened_sync(opened, at, at + (uint64_t)count,
+                            (file->flags & O_SYNC) != O_SYNC);
     }
     return error ?: count;
 }
 
 /* Each open file hears once of a sync that has failed, whoever asked for it. */
 long
-opened_sync(Opened *opened, bool data_only)
+opened_sync(Opened *opened, uint64_t start, uint64_t end, bool data_only)
 {
     long error;
 
-    mapped_file_flush(opened->inode);
-    error = mirror_sync(opened->inode, data_only);
+    mapped_file_flush(opened->inode, start, end);
+    error = mirror_sync(opened->inode, start, end, data_only);
     if (opened->failures != opened->inode->failures) {
         opened->failures = opened->inode->failures;
         return -EIO;
@@ -107,18 +150,11 @@ control_regular(File *file, unsigned request, void *argument)
 }
 
 static int
-map_regular(File *file, FileMap how)
+map_regular(File *file)
 {
     Inode *inode = ((Opened *)file)->inode;
-    long error = content_load(inode);
 
-    if (error != 0) {
-        return (int)error;
-    }
-    if (how != FILE_MAP_READS) {
-        mapped_file_watch(inode, how == FILE_MAP_WRITES);
-    }
-    return content_descriptor(inode);
+    return (int)content_load(inode) ?: content_descriptor(inode);
 }
 
 static long

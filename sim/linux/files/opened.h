@@ -26,8 +26,9 @@ typedef struct Opened {
 /* Opens @inode, without a look at permissions. It waits only for a named pipe.
  * Returns 0 or a negative errno value. */
 long opened_new(Inode *inode, int flags, File **out);
-/* As fsync(), or with @data_only as fdatasync(). */
-long opened_sync(Opened *opened, bool data_only);
+/* As fsync(), or with @data_only as fdatasync(), for the pages that have bytes
+ * from @start to @end. */
+long opened_sync(Opened *opened, uint64_t start, uint64_t end, bool data_only);
 /* Returns the inode of @file, or NULL if it is no Opened. */
 Inode *opened_inode(const File *file);
 /* Returns the file of @fd, or NULL if it is no Opened. Fails with EBADF, also

@@ -199,11 +199,22 @@ sys_fallocate(int fd, int flags, off_t offset, off_t size)
 long
 sys_fadvise64(int fd, off_t offset, off_t size, int advice)
 {
-    (void)offset;
-    if (opened_get(fd) == NULL) {
+    Opened *opened = opened_get(fd);
+
+    if (opened == NULL) {
         return -ESPIPE;
     }
-    return size < 0 || advice < 0 || advice > POSIX_FADV_NOREUSE ? -EINVAL : 0;
+    if (size < 0 || advice < 0 || advice > POSIX_FADV_NOREUSE) {
+        return -EINVAL;
+    }
+    /* After a failed sync, clean pages can differ from the disk. */
+    if (advice == POSIX_FADV_DONTNEED && opened->inode->failures > 0 &&
+        offset >= 0) {
+        content_evict(opened->inode, (uint64_t)offset,
+                      size == 0 ? UINT64_MAX
+                                : (uint64_t)offset + (uint64_t)size);
+    }
+    return 0;
 }
 
 static long
@@ -214,7 +225,7 @@ sync_file(int fd, bool data_only)
     if (opened == NULL || S_ISCHR(opened->inode->mode)) {
         return -EINVAL;
     }
-    return opened_sync(opened, data_only);
+    return opened_sync(opened, 0, UINT64_MAX, data_only);
 }
 
 long
@@ -232,8 +243,8 @@ sys_fdatasync(int fd)
 static long
 sync_all(void)
 {
-    mapped_file_flush(NULL);
-    return mirror_sync(NULL, false);
+    mapped_file_flush_all();
+    return mirror_sync(NULL, 0, UINT64_MAX, false);
 }
 
 long
@@ -252,20 +263,6 @@ sys_syncfs(int fd)
         return 0;
     }
     return sync_all();
-}
-
-/* It covers all mappings that may write, because their places are not known. */
-long
-sys_msync(void *address, size_t size, int flags)
-{
-    (void)size;
-    if ((uintptr_t)address % BASE_PAGE != 0 ||
-        (flags & ~(MS_ASYNC | MS_SYNC | MS_INVALIDATE)) != 0 ||
-        (flags & ~MS_INVALIDATE) == (MS_ASYNC | MS_SYNC)) {
-        return -EINVAL;
-    }
-    mapped_file_flush(NULL);
-    return (flags & MS_SYNC) != 0 ? mapped_file_sync() : 0;
 }
 
 /* It promises nothing about a power loss, so it does nothing. */

@@ -11,6 +11,9 @@ add_attachment(Areas *areas, AreasAttachment *previous,
 
     *added = *model;
     descriptor_ref(added->file);
+    if (added->inode != NULL) {
+        added->inode->mappings++;
+    }
     if (previous != NULL) {
         LIST_INSERT_AFTER(previous, added, link);
     } else {
@@ -20,26 +23,39 @@ add_attachment(Areas *areas, AreasAttachment *previous,
 }
 
 void
-areas_attach(Areas *areas, uintptr_t start, size_t size, File *file)
+areas_attach(Areas *areas, const AreasAttachment *model)
 {
-    const AreasAttachment whole = {
-        .start = start, .end = start + size, .origin = start, .file = file};
-
-    assert(!areas_are_attached(areas, start, size));
-    add_attachment(areas, NULL, &whole);
+    assert(areas_attachment(areas, model->start, model->end) == NULL);
+    add_attachment(areas, NULL, model);
 }
 
-bool
-areas_are_attached(const Areas *areas, uintptr_t start, size_t size)
+AreasAttachment *
+areas_attachment(const Areas *areas, uintptr_t start, uintptr_t end)
 {
-    const AreasAttachment *one;
+    AreasAttachment *one, *lowest = NULL;
 
     LIST_FOREACH (one, &areas->attachments, link) {
-        if (one->start < start + size && start < one->end) {
-            return true;
+        if (MAX(one->start, start) < MIN(one->end, end)) {
+            lowest = one;
+            end = one->start;
         }
     }
-    return false;
+    return lowest;
+}
+
+void
+areas_split(Areas *areas, uintptr_t start, uintptr_t end)
+{
+    AreasAttachment *one;
+
+    LIST_FOREACH (one, &areas->attachments, link) {
+        uintptr_t cut = one->start < start ? start : end;
+
+        if (one->start < cut && cut < one->end) {
+            add_attachment(areas, one, one)->start = cut;
+            one->end = cut;
+        }
+    }
 }
 
 static void
@@ -47,19 +63,18 @@ detach(Areas *areas, uintptr_t start, uintptr_t end, Process *process)
 {
     AreasAttachment *one = LIST_FIRST(&areas->attachments), *next;
 
+    areas_split(areas, start, end);
     for (; one != NULL; one = next) {
         next = LIST_NEXT(one, link);
         if (end <= one->start || one->end <= start) {
             continue;
         }
-        if (end < one->end) {
-            add_attachment(areas, one, one)->start = end;
-        }
-        if (one->start < start) {
-            add_attachment(areas, one, one)->end = start;
-        }
         LIST_REMOVE(one, link);
-        one->file->kind->closed(one->file, process);
+        if (one->inode != NULL) {
+            one->inode->mappings--;
+        } else {
+            one->file->kind->closed(one->file, process);
+        }
         descriptor_unref(one->file);
         base_free(one);
     }
@@ -136,6 +151,18 @@ areas_mark(Areas *areas, uintptr_t start, size_t size, bool mapped)
             (areas->count - last) * sizeof(Area));
     memcpy(areas->mapped + first, pieces, count * sizeof(Area));
     areas->count = areas->count + count - (last - first);
+}
+
+bool
+areas_are_mapped(const Areas *areas, uintptr_t start, size_t size)
+{
+    for (size_t i = 0; i < areas->count; i++) {
+        if (areas->mapped[i].start <= start &&
+            start + size <= areas->mapped[i].end) {
+            return true;
+        }
+    }
+    return size == 0;
 }
 
 bool

@@ -4,7 +4,7 @@
 #ifndef SEEDBED_AREAS_H
 #define SEEDBED_AREAS_H
 
-#include "sim/linux/base/descriptor.h"
+#include "sim/linux/files/inode.h"
 
 /* Mappings are placed below this address, and the first stack above it. */
 #define AREAS_TOP         ((uintptr_t)0x5f0000000000)
@@ -26,12 +26,15 @@ typedef struct AreasBreakpoint {
     uint8_t byte;        /* of the program, which the breakpoint has replaced */
 } AreasBreakpoint;
 
-/* A range that shows a segment of shared memory, or what munmap() has left of
- * it. */
+/* A range that shows a segment of shared memory or a shared mapping of a file,
+ * or a part of one. */
 typedef struct AreasAttachment {
     uintptr_t start, end;
-    uintptr_t origin; /* the address of the segment's first byte */
+    uintptr_t origin; /* the address of the file's first byte, modulo 2^64 */
     File *file;       /* owned */
+    Inode *inode;     /* NULL for a segment */
+    int protection;   /* of a file, as the program has set it */
+    bool unprotected; /* some pages may be really writable (store_watch.h) */
     LIST_ENTRY(AreasAttachment) link;
 } AreasAttachment;
 
@@ -53,6 +56,8 @@ typedef struct Areas {
     LIST_HEAD(, AreasAttachment) attachments; /* the latest is first */
     struct Areas *sets[AREAS_SETS];           /* NULL: empty */
     uint16_t watch_costs[1024]; /* by the low bits of the page number */
+    unsigned unprotected; /* ranges that store_watch.c has made writable */
+    uint64_t flushes;     /* mapped_file_flushes when it last did so */
 } Areas;
 
 /* Returns a copy of @areas, or none if it is NULL. */
@@ -61,10 +66,16 @@ Areas *areas_copy(const Areas *areas);
 void areas_free(Areas *areas, Process *process);
 /* Notes that @size bytes from @start on are now mapped, or no longer. */
 void areas_mark(Areas *areas, uintptr_t start, size_t size, bool mapped);
-/* Keeps a reference to @file while the range stays mapped, also in copies.
- * Calls the file's `closed` when a part of the range is unmapped. */
-void areas_attach(Areas *areas, uintptr_t start, size_t size, File *file);
-bool areas_are_attached(const Areas *areas, uintptr_t start, size_t size);
+/* Adds a copy of @model, which has a reference to its file while the range
+ * stays mapped. A segment's `closed` is called when a part of it is
+ * unmapped. */
+void areas_attach(Areas *areas, const AreasAttachment *model);
+/* Returns the lowest attachment with bytes from @start to @end, or NULL. */
+AreasAttachment *areas_attachment(const Areas *areas, uintptr_t start,
+                                  uintptr_t end);
+/* Divides attachments, so that none reaches across @start or @end. */
+void areas_split(Areas *areas, uintptr_t start, uintptr_t end);
+bool areas_are_mapped(const Areas *areas, uintptr_t start, size_t size);
 bool areas_are_free(const Areas *areas, uintptr_t start, size_t size);
 void areas_change_set(Areas *areas, AreasSet set, uintptr_t start, size_t size,
                       bool member);

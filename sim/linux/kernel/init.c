@@ -103,7 +103,6 @@ on_all_ended(void)
     const char *delay = border_setting("restart", NULL);
     char reason[64];
 
-    filesystem_stop();
     if (stopping) {
         halt("stopped");
     } else if (delay != NULL) {
@@ -116,7 +115,8 @@ on_all_ended(void)
     }
 }
 
-/* The shell has left servers in the background, and they are the command now. */
+/* The shell has left servers in the background, and they are the command
+ * now. */
 static void
 detach(void)
 {

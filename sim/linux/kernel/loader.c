@@ -56,7 +56,7 @@ open_image(Image *image, const char *path, unsigned slot)
         descriptor_unref(self->held[--self->held_count]);
     }
     self->held[self->held_count++] = image->file;
-    image->real = image->file->kind->map(image->file, FILE_MAP_READS);
+    image->real = image->file->kind->map(image->file);
     memset(image->start, 0, sizeof image->start);
     error = image->real < 0 ? image->real
                             : REAL(pread64, image->real, image->start,

@@ -15,6 +15,7 @@ seedbed_linux_SOURCES += %D%/loader.c %D%/loader.h
 seedbed_linux_SOURCES += %D%/loop_proof.c %D%/loop_proof.h
 seedbed_linux_SOURCES += %D%/machine_facts.c %D%/machine_facts.h
 seedbed_linux_SOURCES += %D%/polling.c %D%/polling.h
+seedbed_linux_SOURCES += %D%/store_watch.c %D%/store_watch.h
 seedbed_linux_SOURCES += %D%/strace.c %D%/strace.h
 seedbed_linux_SOURCES += %D%/trap.c %D%/trap.h
 seedbed_linux_SOURCES += %D%/vdso.c %D%/vdso.h

@@ -5,11 +5,20 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/files/content.h"
+#include "sim/linux/files/opened.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/code_watch.h"
+#include "sim/linux/kernel/store_watch.h"
 
 /* Linux refuses lower addresses, by default. */
 #define LOWEST ((uintptr_t)0x10000)
+
+/* Visits the attachments that have bytes from @from to @to, in their order. */
+#define EACH_ATTACHMENT(from, to)                                              \
+    AreasAttachment *one = areas_attachment(own_areas(), from, to);            \
+    one != NULL;                                                               \
+    one = areas_attachment(own_areas(), one->end, to)
 
 static Areas *
 own_areas(void)
@@ -44,23 +53,34 @@ place(uintptr_t wish, size_t size)
     return wish;
 }
 
-/* Returns the real descriptor that has the content of @fd. */
+/* Returns the real descriptor that has the content of @file. */
 static int
-content(int fd, bool shared, int protection)
+content(File *file, bool shared, int protection)
 {
     bool writes = shared && (protection & PROT_WRITE);
-    File *file = descriptor_get(fd);
     int mode = file->flags & O_ACCMODE;
 
     if (mode == O_WRONLY || (writes && mode != O_RDWR)) {
         return -EACCES;
     }
-    return file->kind->map != NULL
-               ? file->kind->map(file, writes ? FILE_MAP_WRITES
-                                       : shared && mode == O_RDWR
-                                           ? FILE_MAP_SYNCS
-                                           : FILE_MAP_READS)
-               : -ENODEV;
+    return file->kind->map != NULL ? file->kind->map(file) : -ENODEV;
+}
+
+/* Notes a shared mapping that shows @file from @offset on. */
+static void
+attach(uintptr_t start, size_t size, int protection, File *file,
+       uint64_t offset)
+{
+    AreasAttachment model = {.start = start,
+                             .end = start + size,
+                             .origin = start - offset,
+                             .file = file,
+                             .inode = opened_inode(file),
+                             .protection = protection};
+
+    assert(model.inode != NULL);
+    store_watch_protect(&model);
+    areas_attach(own_areas(), &model);
 }
 
 long
@@ -69,6 +89,7 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
 {
     bool shared = (flags & MAP_TYPE) != MAP_PRIVATE;
     uintptr_t start = (uintptr_t)address;
+    File *file = flags & MAP_ANONYMOUS ? NULL : descriptor_get(fd);
     int real = -1;
     long result;
 
@@ -79,8 +100,7 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         return -ENOMEM;
     }
     /* This may wait for the disk, so it comes before the choice of a place. */
-    if ((flags & MAP_ANONYMOUS) == 0 &&
-        (real = content(fd, shared, protection)) < 0) {
+    if (file != NULL && (real = content(file, shared, protection)) < 0) {
         return real;
     }
     if (flags & (MAP_FIXED | MAP_FIXED_NOREPLACE)) {
@@ -105,6 +125,9 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         areas_mark(own_areas(), start, size, true);
         code_watch_map(start, size, protection, shared, real, offset);
     }
+    if (result >= 0 && shared && file != NULL) {
+        attach(start, size, protection, file, (uint64_t)offset);
+    }
     return result;
 }
 
@@ -126,6 +149,7 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
 {
     uintptr_t start = (uintptr_t)address;
     unsigned sets;
+    AreasAttachment moved = {0};
     long result;
 
     size = pages(address, size, EFAULT);
@@ -133,8 +157,15 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
     if ((flags & ~(MREMAP_MAYMOVE | MREMAP_FIXED)) != 0 || size == 0) {
         return -EINVAL;
     }
-    if (areas_are_attached(own_areas(), start, size)) {
-        user_unsupported("mremap on shared memory of System V");
+    for (EACH_ATTACHMENT(start, start + size)) {
+        if (one->inode == NULL) {
+            user_unsupported("mremap on shared memory of System V");
+        }
+        store_watch_protect(one); /* so that it is one real mapping again */
+        if (one->start <= start) {
+            moved = *one;
+            descriptor_hold(descriptor_ref(moved.file));
+        }
     }
     sets = code_watch_before_move(start, size);
     if (flags & MREMAP_FIXED) {
@@ -148,25 +179,103 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
     } else {
         return -ENOMEM;
     }
-    if (result >= 0) {
+    if (result == (long)start && new_size < size) {
+        areas_mark(own_areas(), start + new_size, size - new_size, false);
+    } else if (result >= 0) {
         areas_mark(own_areas(), start, size, false);
         areas_mark(own_areas(), (uintptr_t)result, new_size, true);
         code_watch_after_move((uintptr_t)result, new_size, sets);
+        if (moved.file != NULL) {
+            attach((uintptr_t)result, new_size, moved.protection, moved.file,
+                   start - moved.origin);
+        }
     }
     return result;
+}
+
+static bool
+may_write(const AreasAttachment *attachment)
+{
+    return (attachment->file->flags & O_ACCMODE) == O_RDWR;
 }
 
 long
 sys_mprotect(char *address, size_t size, int protection)
 {
-    /* The first stack does not grow: all of it is mapped. */
-    long result = REAL(mprotect, address, pages(address, size, ENOMEM),
-                       protection & ~PROT_GROWSDOWN);
+    uintptr_t start = (uintptr_t)address;
+    long result;
 
+    size = pages(address, size, ENOMEM);
+    /* The first stack does not grow: all of it is mapped. */
+    protection &= ~PROT_GROWSDOWN;
+    for (EACH_ATTACHMENT(start, start + size)) {
+        if ((protection & PROT_WRITE) && !may_write(one)) {
+            return -EACCES;
+        }
+    }
+    result = REAL(mprotect, address, size, protection);
     if (result == 0) {
-        code_watch_protect((uintptr_t)address, base_page_up(size), protection);
+        code_watch_protect(start, size, protection);
+    }
+    areas_split(own_areas(), start, start + size);
+    for (EACH_ATTACHMENT(start, start + size)) {
+        /* Linux changes the pages up to the first that is not mapped. */
+        if (result != -EINVAL &&
+            areas_are_mapped(own_areas(), start, one->end - start)) {
+            one->protection = protection;
+            store_watch_protect(one);
+        }
     }
     return result;
+}
+
+long
+sys_msync(void *address, size_t size, int flags)
+{
+    uintptr_t at = (uintptr_t)address, end = at + pages(address, size, ENOMEM);
+    bool mapped = areas_are_mapped(own_areas(), at, end - at);
+    const AreasAttachment *one;
+    long error = 0;
+
+    if ((flags & ~(MS_ASYNC | MS_SYNC | MS_INVALIDATE)) != 0 ||
+        (flags & ~MS_INVALIDATE) == (MS_ASYNC | MS_SYNC)) {
+        return -EINVAL;
+    }
+    /* Another thread may unmap an attachment during its sync. */
+    while ((flags & MS_SYNC) && error == 0 &&
+           (one = areas_attachment(own_areas(), at, end)) != NULL) {
+        uint64_t offset = MAX(at, one->start) - one->origin;
+
+        at = MIN(end, one->end);
+        if (one->inode != NULL && may_write(one)) {
+            descriptor_hold(descriptor_ref(one->file));
+            error = opened_sync((Opened *)one->file, offset, at - one->origin,
+                                true);
+            descriptor_release(thread_current);
+        }
+    }
+    return error != 0 || mapped ? error : -ENOMEM;
+}
+
+/* For MADV_REMOVE. The disk must learn of a hole in one of its files. */
+static long
+punch_holes(uintptr_t start, uintptr_t end)
+{
+    for (EACH_ATTACHMENT(start, end)) {
+        uintptr_t from = MAX(start, one->start);
+        long error = may_write(one)
+                         ? REAL(madvise, start, from - start, MADV_REMOVE)
+                         : -EACCES;
+
+        if (error != 0) {
+            return error;
+        }
+        if (one->inode != NULL) {
+            start = MIN(end, one->end);
+            content_zero(one->inode, from - one->origin, start - from);
+        }
+    }
+    return REAL(madvise, start, end - start, MADV_REMOVE);
 }
 
 long
@@ -179,6 +288,7 @@ sys_madvise(char *address, size_t size, int advice)
         code_watch_discard((uintptr_t)address, size);
         return REAL(madvise, address, size, MADV_DONTNEED);
     case MADV_REMOVE:
+        return punch_holes((uintptr_t)address, (uintptr_t)address + size);
     case MADV_WIPEONFORK:
     case MADV_KEEPONFORK:
         return REAL(madvise, address, size, advice);

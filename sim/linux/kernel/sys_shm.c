@@ -155,8 +155,11 @@ sys_shmat(int id, char *address, int flags)
                       "the machine refuses %zu bytes of shared memory", size);
     }
     code_watch_map((uintptr_t)start, size, runs ? PROT_EXEC : 0, true, -1, 0);
-    areas_attach(thread_current->process->space->areas, (uintptr_t)start, size,
-                 &segment->file);
+    areas_attach(thread_current->process->space->areas,
+                 &(AreasAttachment){.start = (uintptr_t)start,
+                                    .end = (uintptr_t)start + size,
+                                    .origin = (uintptr_t)start,
+                                    .file = &segment->file});
     segment->facts.shm_atime = seconds();
     segment->facts.shm_lpid = thread_current->process->id;
     return start;
@@ -171,7 +174,7 @@ sys_shmdt(char *address)
 
     for (; one != NULL; one = next) {
         next = LIST_NEXT(one, link);
-        if (one->origin == (uintptr_t)address &&
+        if (one->inode == NULL && one->origin == (uintptr_t)address &&
             (number == 0 || number == one->file->number)) {
             number = one->file->number;
             sys_munmap((char *)one->start, one->end - one->start);

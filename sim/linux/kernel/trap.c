@@ -16,6 +16,7 @@
 #include "sim/linux/kernel/emulation.h"
 #include "sim/linux/kernel/polling.h"
 #include "sim/linux/kernel/strace.h"
+#include "sim/linux/kernel/store_watch.h"
 #include "sim/linux/kernel/vdso.h"
 #include "sim/linux/kernel/yield_point.h"
 
@@ -91,6 +92,7 @@ leave(long call)
 {
     Registers *registers;
 
+    store_watch_renew();
     delivery_run(call);
     registers = thread_current->registers;
     yield_point_depart();
@@ -176,6 +178,9 @@ on_signal(int number, siginfo_t *info, ucontext_t *context)
 
     if (info->si_code <= 0 || (number == SIGPROF && in_kernel)) {
         return; /* a real process has sent it, or the watchdog is not needed */
+    }
+    if (store_watch_signal(info, &context->uc_mcontext)) {
+        return;
     }
     if (!in_kernel) {
         verdict = code_watch_signal(info, &context->uc_mcontext)

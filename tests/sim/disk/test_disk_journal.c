@@ -11,7 +11,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#define SEEDS 1000u
+#define SEEDS 4000u
 #define LOG   DISK_NAMES_LOG
 
 typedef void Story(Disk *disk);
@@ -123,6 +123,13 @@ append(Disk *disk)
 }
 
 static void
+append_pages(Disk *disk)
+{
+    fill(disk, "1", 0, 'a', 4096);
+    fill(disk, "1", 4096, 'b', 9000);
+}
+
+static void
 overwrite_sectors(Disk *disk)
 {
     fill(disk, "1", 0, 'a', 1024);
@@ -142,8 +149,8 @@ write_within_sector(Disk *disk)
 
 START_TEST(data_in_both_models)
 {
-    check_outcomes((DiskModel)_i, append, "1", "2",
-                   "/ a/ ab4095/ ab8191/ ab9000/ ab9000c/");
+    check_outcomes((DiskModel)_i, append_pages, "1", "2",
+                   "/ a4096/ a4096b4096/ a4096b8192/ a4096b9000/");
     check_outcomes((DiskModel)_i, overwrite_sectors, "1", "2",
                    "a1024/ b512a512/ a512b512/ b1024/");
     check_outcomes((DiskModel)_i, write_within_sector, "1", "2",
@@ -201,6 +208,8 @@ replace_by_truncate(Disk *disk)
 
 START_TEST(ext4_keeps_the_order_of_its_journal)
 {
+    check_outcomes(DISK_MODEL_EXT4, append, "1", "2",
+                   "/ a/ ab4095/ ab8191/ ab9000/ ab9000c/");
     check_outcomes(DISK_MODEL_EXT4, log_twice, "1", LOG, "/ /r5000 /r5000s");
     check_outcomes(DISK_MODEL_EXT4, log_then_append, "1", LOG, "/ /r a/r");
     check_outcomes(DISK_MODEL_EXT4, append_then_log, "1", LOG, "/ a/ /r a/r");
@@ -215,7 +224,7 @@ commit_for_another(Disk *disk)
 {
     disk_truncate(disk, "1", 2);
     put(disk, "1", 0, "a");
-    put(disk, LOG, 0, "r");
+    put(disk, LOG, 2, "r");
     sync_with(disk, "2", LOG);
 }
 
@@ -310,6 +319,41 @@ START_TEST(failed_sync_drops_its_writes)
 }
 END_TEST
 
+/* Compares a sync of one page, after random changes, with a plain copy. */
+START_TEST(sync_of_a_range_keeps_other_writes)
+{
+    for (uint64_t seed = 1; seed <= SEEDS; seed++) {
+        Disk *disk = new_disk((DiskModel)_i, seed);
+        uint8_t copy[16384] = {0}, found[sizeof copy];
+        Stream dice = {seed, 0};
+
+        disk_truncate(disk, "1", seed % 2 * sizeof copy);
+        sync_with(disk, "1", NULL);
+        for (char byte = 'a'; byte < 'i'; byte++) {
+            uint64_t at = stream_below(&dice, 10000);
+            uint64_t size = stream_below(&dice, seed % 3 == 0 ? 6000 : 600);
+
+            if (size % 4 == 0) {
+                disk_truncate(disk, "1", at);
+                memset(copy + at, 0, sizeof copy - at);
+            } else {
+                fill(disk, "1", at, byte, size);
+                memset(copy + at, byte, size);
+            }
+        }
+        disk_truncate(disk, "1", sizeof copy);
+        sync_with(disk, "1", DISK_NAMES_PAGES "1-2");
+        ck_assert(disk_durable_read(disk, "1", 0, sizeof found, found));
+        ck_assert_mem_eq(found + 4096, copy + 4096, 4096);
+        ck_assert(found[4095] == 0 && found[8192] == 0);
+        sync_with(disk, "1", NULL);
+        ck_assert(disk_durable_read(disk, "1", 0, sizeof found, found));
+        ck_assert_mem_eq(found, copy, sizeof copy);
+        disk_free(disk);
+    }
+}
+END_TEST
+
 START_TEST(faults_go_by_paths)
 {
     static const struct {
@@ -371,6 +415,8 @@ main(void)
     tcase_add_test(tcase, strict_keeps_no_order);
     tcase_add_loop_test(tcase, failed_sync_drops_its_writes, DISK_MODEL_EXT4,
                         DISK_MODEL_STRICT + 1);
+    tcase_add_loop_test(tcase, sync_of_a_range_keeps_other_writes,
+                        DISK_MODEL_EXT4, DISK_MODEL_STRICT + 1);
     tcase_add_test(tcase, faults_go_by_paths);
     tcase_add_test(tcase, lost_sync_is_noticed);
     suite_add_tcase(suite, tcase);

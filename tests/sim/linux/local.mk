@@ -1,5 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 SHELL_TESTS += %D%/test_fidelity.sh
+SHELL_TESTS += %D%/test_ext4.sh
+EXTRA_DIST += %D%/ext4_cases.txt %D%/real_ext4.sh %D%/stories.sh
 SHELL_TESTS += %D%/test_files.sh
 SHELL_TESTS += %D%/test_loops.sh
 SHELL_TESTS += %D%/test_kill.sh

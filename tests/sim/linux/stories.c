@@ -1,30 +1,47 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* For test_power_loss.sh. At its first start it takes the steps that its
- * arguments name, and prints those that fail. At the next it prints the files a
- * and b. */
+/* A probe of the disk, for the simulator and for real ext4. At its first start
+ * in a folder it takes the steps that its arguments name, and prints those that
+ * fail. At the next, or without arguments, it prints the files a and b. */
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
-/* A minus: missing. A dot: empty. */
-static void
-show(const char *name, const char *end)
+#define PAGE     ((size_t)4096)
+#define MAP_SIZE ((size_t)512 << 20)
+#define WRITABLE (PROT_READ | PROT_WRITE)
+#define IS(name) (strcmp(step, name) == 0)
+
+static _Alignas(PAGE) unsigned char buffer[16 * PAGE];
+
+/* A minus: missing. A dot: empty. "<9:x>": nine times x. 0: a zero byte. */
+static long
+show(const char *name, int flags, const char *end)
 {
-    unsigned char text[16];
-    int fd = open(name, O_RDONLY);
-    ssize_t size = read(fd, text, sizeof text);
+    int fd = open(name, flags);
+    ssize_t size = read(fd, buffer, sizeof buffer);
 
     if (size <= 0) {
         fputs(fd < 0 ? "-" : size == 0 ? "." : strerrorname_np(errno), stdout);
     }
-    for (ssize_t i = 0; i < size; i++) {
-        putchar(text[i] == 0 ? '0' : isgraph(text[i]) ? text[i] : '?');
+    for (ssize_t i = 0, count; i<size; i += count> 3 ? count : 1) {
+        int byte = buffer[i] == 0 ? '0' : isgraph(buffer[i]) ? buffer[i] : '?';
+
+        for (count = 1; i + count < size && buffer[i + count] == buffer[i];) {
+            count++;
+        }
+        if (count > 3) {
+            printf("<%zd:%c>", count, byte);
+        } else {
+            putchar(byte);
+        }
     }
-    fputs(end, stdout);
+    return fputs(end, stdout);
 }
 
 static long
@@ -37,58 +54,112 @@ fill(int fd)
     return -1;
 }
 
+/* Stores to every second page of the mapping, the first page last. */
 static long
-take(const char *step, int fd)
+scatter(char *mapped, size_t size)
+{
+    for (; size > 0; size -= 2 * PAGE) {
+        mapped[size - 2 * PAGE] = 's';
+    }
+    return 0;
+}
+
+/* Makes another process sync the file. */
+static long
+sync_in_child(int fd)
+{
+    if (fork() == 0) {
+        _exit(fsync(fd));
+    }
+    return wait(NULL);
+}
+
+/* @n is the number after a colon in the step: a size or an offset. */
+static long
+take_on_mapping(const char *step, size_t n, int fd)
 {
     static char *mapped;
 
-#define IS(name) (strcmp(step, name) == 0)
-    if (IS("look")) {
-        mapped = mmap(NULL, 3, PROT_READ, MAP_SHARED, fd, 0);
-        return mapped == MAP_FAILED;
+    if (IS("look") || IS("map")) {
+        mapped = mmap(NULL, MAP_SIZE, IS("map") ? WRITABLE : PROT_READ,
+                      MAP_SHARED, fd, (off_t)n);
+        return IS("map") ? (long)memcpy(mapped, (char[]){'m', 'a', 'p'}, 3)
+                         : (long)mapped;
     }
-    if (IS("map")) {
-        mapped = mmap(NULL, 3, PROT_WRITE, MAP_SHARED, fd, 0);
-        return memcpy(mapped, (char[]){'m', 'a', 'p'}, 3) == NULL;
+    if (mapped == NULL) {
+        abort();
     }
-    return IS("write")         ? write(fd, "new", 3)
-           : IS("fill")        ? fill(fd)
-           : IS("allocate")    ? fallocate(fd, 0, 0, 1)
-           : IS("fsync")       ? fsync(fd)
-           : IS("fdatasync")   ? fdatasync(fd)
-           : IS("msync")       ? msync(mapped, 3, MS_SYNC)
-           : IS("sync-folder") ? fsync(open(".", O_RDONLY))
-           : IS("close")       ? close(fd)
-           : IS("rename")      ? rename("b", "a")
-           : IS("unlink")      ? unlink("a")
-           : IS("unlink-b")    ? unlink("b")
-                               : (long)sleep(1);
+    if (IS("mremap")) {
+        mapped = mremap(mapped, MAP_SIZE, 2 * MAP_SIZE, MREMAP_MAYMOVE);
+        return (long)mapped;
+    }
+    return IS("store")         ? (mapped[n] = 's')
+           : IS("scatter")     ? scatter(mapped, n)
+           : IS("read-into")   ? read(open("a", O_RDONLY), mapped + n, 3)
+           : IS("mprotect")    ? mprotect(mapped + n, PAGE, WRITABLE)
+           : IS("munmap")      ? munmap(mapped, MAP_SIZE)
+           : IS("remove")      ? madvise(mapped + n, PAGE, MADV_REMOVE)
+           : IS("msync")       ? msync(mapped + n, 3, MS_SYNC)
+           : IS("msync-async") ? msync(mapped + n, 3, MS_ASYNC)
+                               : (abort(), 0);
+}
+
+static long
+take(const char *step, size_t n, int fd)
+{
+    const int punch = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
+    const unsigned write_out =
+        SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
+
+    return IS("write")          ? write(fd, "new", 3)
+           : IS("x") || IS("y") ? write(fd, memset(buffer, *step, n), n)
+           : IS("seek")         ? lseek(fd, (off_t)n, SEEK_SET)
+           : IS("fill")         ? fill(fd)
+           : IS("allocate")     ? fallocate(fd, 0, 0, (off_t)n ?: 1)
+           : IS("punch")        ? fallocate(fd, punch, (off_t)n, PAGE)
+           : IS("truncate")     ? ftruncate(fd, (off_t)n)
+           : IS("direct")       ? fcntl(fd, F_SETFL, O_DIRECT)
+           : IS("evict")        ? posix_fadvise(fd, 0, 0, POSIX_FADV_DONTNEED)
+           : IS("fsync")        ? fsync(fd)
+           : IS("fdatasync")    ? fdatasync(fd)
+           : IS("child-fsync")  ? sync_in_child(fd)
+           : IS("write-out")    ? sync_file_range(fd, 0, 0, write_out)
+           : IS("sync")         ? syncfs(fd)
+           : IS("sync-folder")  ? fsync(open(".", O_RDONLY))
+           : IS("close")        ? close(fd)
+           : IS("rename")       ? rename("b", "a")
+           : IS("unlink")       ? unlink("a")
+           : IS("unlink-b")     ? unlink("b")
+           : IS("show")         ? show("a", O_RDONLY, "\n")
+           : IS("show-direct")  ? show("a", O_DIRECT, "\n")
+           : IS("tell")         ? puts("done")
+           : IS("sleep")        ? (long)sleep(1)
+                                : take_on_mapping(step, n, fd);
 }
 
 int
 main(int count, char **words)
 {
-    int fd = -1;
+    int fd = count > 1 ? open("started", O_CREAT | O_EXCL, 0600) : -1;
 
     setlinebuf(stdout);
-    /* The marker is durable before the story begins. */
-    if (open("/var/started", O_CREAT | O_EXCL, 0600) < 0) {
+    if (fd < 0) {
         fputs("found ", stdout);
-        show("a", ",");
-        show("b", "\n");
-        pause();
+        show("a", O_RDONLY, ",");
+        show("b", O_RDONLY, "\n");
+        return count > 1 ? pause() : 0;
     }
-    sync();
+    syncfs(fd); /* the marker is durable before the story begins */
     for (int i = 1; i < count; i++) {
-        const char *step = words[i];
+        char *number = words[i];
+        const char *step = strsep(&number, ":");
+        int flags = O_RDWR | (strstr(step, "-dsync") ? O_DSYNC : 0);
 
-        if (IS("open")) {
-            fd = open(words[++i], O_RDWR);
+        if (IS("open") || IS("open-dsync")) {
+            fd = open(words[++i], flags);
         } else if (IS("create") || IS("create-dsync")) {
-            fd = open(words[++i],
-                      O_CREAT | O_TRUNC | O_RDWR | (IS("create") ? 0 : O_DSYNC),
-                      0600);
-        } else if (take(step, fd) < 0) {
+            fd = open(words[++i], flags | O_CREAT | O_TRUNC, 0600);
+        } else if (take(step, strtoul(number ?: "0", NULL, 10), fd) < 0) {
             printf("%s: %s\n", step, strerrorname_np(errno));
         }
     }

@@ -4,35 +4,24 @@
 # meet the faults of a disk.
 # shellcheck disable=SC2154  # $seedbed and others come from command.sh
 set -eu
-. "${srcdir:-.}/tests/sim/linux/commands.sh"
-compile "$srcdir/tests/sim/linux/stories.c" stories
+. "${srcdir:-.}/tests/sim/linux/stories.sh"
 
-# model, time of the power loss, steps of stories.c, and all that the files a and
-# b can hold afterwards. Each node tries it once. Before, a holds "old".
+# model, time of the power loss, steps, and all states that they can leave
 outcomes() {
-    count=$((12 * $(echo "$4" | wc -w)))
-    cat >s.yaml <<END
-duration: $(($2 + 1)) s
-disk: {model: $1}
-nodes: {count: $count, command: exec ./stories $3, texts: {a: old}}
-faults:
-  budget: none
-  timed: [{at: $2 s, kind: crash, nodes: all, for: 1 ms}]
-END
-    run 0
-    found=$(sed -n 's/.*| found //p' run/output.txt | LC_ALL=C sort -u | xargs)
-    [ "$found" = "$4" ] || fail "$1: '$3' leaves '$found', expected '$4'"
+    leaves "$1" "$2" "$3" "$4" "$4"
 }
 
 outcomes ext4 1 'create b write' 'old,- old,. old,new'
-outcomes ext4 1 'create b write fdatasync' 'old,new'
-outcomes ext4 1 'create-dsync b write' 'old,new'
 outcomes ext4 7 'create b write' 'old,. old,new'
 outcomes ext4 37 'create b write' 'old,new'
 outcomes ext4 1 'create b write rename' 'new,- old,- old,. old,new'
 outcomes ext4 1 'create a write sync-folder' '.,- new,-'
 outcomes ext4 1 'create a write close sync-folder' 'new,-'
-outcomes ext4 1 'open a map msync' 'map,-'
+outcomes ext4 1 'open a map' 'map,- old,-'
+# Zeros need a commit between an append and its sync. A timer can cause one.
+outcomes ext4 1 'open a seek:3 write' 'old,- oldnew,-'
+outcomes ext4 7 'sleep create c sleep sleep sleep open a seek:3 write' 'old,- old000,- oldnew,-'
+outcomes strict 1 'open a seek:3 write' 'old,- old000,- oldnew,-'
 outcomes ext4 1 'create b write look msync' 'old,new'
 outcomes ext4 42 'open a map' 'map,-'
 outcomes strict 37 'create b write fsync' 'old,- old,new'
@@ -64,6 +53,12 @@ meets 'create b write sleep fsync sleep fsync' "{$eio}, $crash" \
     'fsync: EIO;found old,000'
 meets 'create b write sleep fsync sleep write fsync' "{$eio}, $crash" \
     'fsync: EIO;found old,newnew'
+# After a failed sync, the cache has the new bytes and the disk has the old ones.
+meets 'open a write sleep fsync sleep show show-direct show evict show' "{$eio}" \
+    'fsync: EIO;new;old;new;old'
+meets 'open a map sleep msync sleep msync evict show' "{$eio}, $crash" \
+    'msync: EIO;map;found old,-'
+meets 'open a direct sleep x:512 show-direct' "{$eio}, $crash" 'x: EIO;EIO;found old,-'
 meets 'create b write sleep fsync create a write fsync' \
     "{$eio, file: /home/node/a}, $crash" 'fsync: EIO;found 000,new'
 "$seedbed" replay run --print-trace >trace.txt 2>&1
@@ -80,6 +75,29 @@ meets 'sleep create b write fsync' \
 meets 'create b sleep write fsync' \
     "{at: 500 ms, kind: disk-misdirect, nodes: n1, file: b}, $crash" \
     'found (old|new),000'
-# A kill keeps what was written through a mapping before the node spoke.
-meets 'open a map unlink-b' '{at: 1 s, kind: kill, nodes: n1, for: 1 ms}' \
-    'unlink-b: ENOENT;found map,-'
+# A kill keeps the page cache.
+kill='{at: 2 s, kind: kill, nodes: n1, for: 1 ms}'
+meets 'open a map' "$kill" 'found map,-'
+meets 'open a write sleep fsync' "{$eio}, $kill, $crash" 'fsync: EIO;found new,-;found old,-'
+
+# A store that needs a page of a full disk raises SIGBUS.
+cat >s.yaml <<END
+nodes: {count: 1, command: exec ./stories create b truncate:9 sleep map}
+faults: {budget: none, beyond_budget: true, timed: [$full]}
+END
+run 1
+says 'SIGBUS|Bus error|signal 7'
+
+# The disk gets only the pages that were written, even if they are more than the
+# effects of one step, and than the ranges that a process keeps writable.
+pages=17000
+cat >s.yaml <<END
+duration: 9 s
+nodes:
+  count: 1
+  command: exec ./stories create b truncate:500000000 map scatter:$((pages * 8192)) fsync store tell
+END
+run 0
+expect 0 "$seedbed" replay run --print-trace
+[ "$(grep -c 'write /home/node/b @.* +4096' stdout)" -eq $((pages + 1)) ] ||
+    fail "expected $((pages + 1)) written pages"

@@ -37,6 +37,10 @@ loses crash redis-persistence
 passes 30 redis-persistence --set nodes.variables.APPENDFSYNC=always
 passes 30 redis-persistence --set faults.random.0.kind=kill
 
+fails 'Bad file format' redis-zeros
+passes 30 redis-zeros --set nodes.variables.APPENDFSYNC=everysec --set nodes.variables.OTHER=true
+passes 30 redis-zeros --set faults.random.0.kind=kill
+
 loses kill redis-empty-master
 passes 30 redis-empty-master --set nodes.variables.APPENDONLY=yes
 

@@ -57,6 +57,8 @@ bytes(int fd)
     SHOW(read(fd, buffer, 1) + write(fd, "", 0) + facts(fd).st_size);
     SHOW(ftruncate(fd, 3) + truncate("file", 6));
     dump(fd);
+    SHOW(mprotect(mmap(NULL, 1, PROT_READ, MAP_SHARED, reads, 0), 1,
+                  PROT_WRITE));
     SHOW(ftruncate(reads, 0));
     SHOW(ftruncate(fd, -1));
     SHOW(ftruncate(1, 0));
@@ -110,6 +112,9 @@ mappings(int fd)
     SHOW(msync(near, 4, MS_SYNC));
     SHOW(msync(near + 1, 1, MS_SYNC));
     SHOW(msync(near, 4, MS_SYNC | MS_ASYNC));
+    SHOW(pread(fd, near + 2, 1, 1));
+    SHOW(mprotect(near, 4, PROT_READ) + pread(fd, near, 1, 1));
+    SHOW(munmap(near, 4) + msync(near, 4, MS_SYNC));
     dump(fd);
     SHOW(pwrite(fd, "p", 1, 9000) + close(fd));
     SHOW(far[1] + far[9000]);
