@@ -22,7 +22,8 @@
 #include "sim/linux/mailbox.h"
 #include "sim/util/build_id.h"
 
-#define KERNEL "seedbed-linux"
+#define KERNEL   "seedbed-linux"
+#define DIVERGED (-1) /* in place of the status of a process */
 
 typedef struct Machine {
     Carrier carrier;
@@ -138,7 +139,7 @@ start_kernel(Machine *self, GError **error)
     int reason;
 
     machine_kill(&self->carrier);
-    self->mailbox->request = 0;
+    self->mailbox->request = self->mailbox->effect_count = 0;
     self->mailbox->turn = MAILBOX_TURN_CARRIER;
     self->mailbox->ended = self->reaped = 0;
     self->mailbox->carrier = getpid();
@@ -380,11 +381,11 @@ serve(Machine *self, const char *core_folder, int *status)
         }
         if (left > 0) {
             left--;
-            mailbox->effect_count = 0;
             if (!input_log_read(self->inputs, mailbox)) {
-                *status = W_EXITCODE(EIO, 0);
+                *status = DIVERGED;
                 return false;
             }
+            mailbox->effect_count = 0;
         }
     }
 }
@@ -410,14 +411,20 @@ machine_step(Carrier *carrier, const Input *inputs, unsigned count, Effects *fx,
     Machine *self = (Machine *)carrier;
     const char *wrong;
     int status = 0;
+    bool served;
 
     g_assert(count >= 1 && self->group != 0);
     effects_reset(fx);
     self->mailbox->disk_full = carrier->disk_full;
     put_input(self, inputs);
-    if (!serve(self,
-               debugger_core_folder(self->debugger, carrier->node, inputs),
-               &status)) {
+    served =
+        serve(self, debugger_core_folder(self->debugger, carrier->node, inputs),
+              &status);
+    if (!served && status == DIVERGED) {
+        give_up(fx, MAILBOX_DEFEAT_DIVERGED,
+                g_strdup("it made other calls when it was rewound to count a "
+                         "long computation"));
+    } else if (!served) {
         give_up(fx, MAILBOX_DEFEAT_LIMIT,
                 g_strdup_printf("the real machine has ended its process: %s",
                                 WIFSIGNALED(status)

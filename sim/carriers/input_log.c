@@ -11,6 +11,7 @@ typedef struct Entry {
     Input input;
     bool disk_full;
     size_t size;
+    uint64_t before; /* from outcome(), of the previous step */
 } Entry;
 
 struct InputLog {
@@ -38,10 +39,24 @@ input_log_free(InputLog *log)
     g_free(log);
 }
 
+/* Returns the hash of all calls if the latest step has stated it, or 0. */
+static uint64_t
+outcome(const Mailbox *mailbox)
+{
+    unsigned last = mailbox->effect_count - 1;
+
+    return last < MAILBOX_EFFECTS_MAX &&
+                   mailbox->effects[last].kind == EFFECT_PROBE &&
+                   mailbox->effects[last].probe.id == MAILBOX_PROBE_CALLS
+               ? mailbox->effects[last].probe.values[1]
+               : 0;
+}
+
 bool
 input_log_add(InputLog *log, const Mailbox *mailbox, size_t size)
 {
-    const Entry entry = {mailbox->input, mailbox->disk_full, size};
+    const Entry entry = {mailbox->input, mailbox->disk_full, size,
+                         outcome(mailbox)};
 
     log->count++;
     log->bytes += sizeof entry + size;
@@ -70,7 +85,8 @@ input_log_read(InputLog *log, Mailbox *mailbox)
     Entry entry;
 
     g_assert(log->file != NULL);
-    if (fread(&entry, sizeof entry, 1, log->file) != 1) {
+    if (fread(&entry, sizeof entry, 1, log->file) != 1 ||
+        entry.before != outcome(mailbox)) {
         return false;
     }
     mailbox->input = entry.input;

@@ -18,8 +18,9 @@ bool input_log_add(InputLog *log, const Mailbox *mailbox, size_t size);
 /* Lets input_log_read() begin with the first input. Returns the number of
  * inputs, or 0 if they could not all be kept. */
 uint64_t input_log_rewind(InputLog *log);
-/* Puts the next input into @mailbox. Returns false after an error. Read all
- * inputs before you add one. */
+/* Puts the next input into @mailbox. Returns false after an error, or if the
+ * step whose effects are in @mailbox has made other calls than the first time.
+ * Read all inputs before you add one. */
 bool input_log_read(InputLog *log, Mailbox *mailbox);
 
 #endif

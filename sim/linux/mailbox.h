@@ -154,6 +154,7 @@ typedef enum MailboxDefeat {
     MAILBOX_DEFEAT_STUCK,           /* a thread runs and makes no call */
     MAILBOX_DEFEAT_LIMIT,           /* memory, threads or files ran out */
     MAILBOX_DEFEAT_BUG,             /* a mistake of the kernel */
+    MAILBOX_DEFEAT_DIVERGED,        /* it took another course after a rewind */
 } MailboxDefeat;
 
 #endif

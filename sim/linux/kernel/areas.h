@@ -43,6 +43,7 @@ typedef enum AreasSet {
     AREAS_WATCHED,  /* the program takes them for executable */
     AREAS_WRITABLE, /* watched, and the program also takes them for writable */
     AREAS_SHARED,
+    AREAS_EXECUTABLE, /* for the program, whether or not they are watched */
     AREAS_SETS,
 } AreasSet;
 

@@ -110,6 +110,7 @@ code_watch_protect(uintptr_t start, size_t size, int protection)
     if (size == 0) {
         return;
     }
+    areas_change_set(own_areas(), AREAS_EXECUTABLE, start, size, watched);
     if (watched && areas_meet_set(own_areas(), AREAS_SHARED, start, size)) {
         cpu_model_leak(CPU_MODEL_LEAK_SHARED);
         watched = false;
@@ -137,6 +138,7 @@ code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
         code_watch_protect(start, size, protection);
         return;
     }
+    areas_change_set(own_areas(), AREAS_EXECUTABLE, start, size, true);
     for (unsigned i = 0; i < scan->site_count; i++) {
         size_t at = scan->sites[i].offset - (size_t)offset;
 
@@ -352,6 +354,24 @@ code_watch_rest(void)
 {
     assert(!step.active);
     leave_pages(0);
+}
+
+bool
+code_watch_is_code(uintptr_t address)
+{
+    return address - BASE_KERNEL < MAILBOX_ADDRESS - BASE_KERNEL ||
+           is_in(AREAS_EXECUTABLE, address);
+}
+
+bool
+code_watch_will_disarm(uintptr_t address, const uint8_t *bytes)
+{
+    Opcode op = opcode_decode(bytes);
+
+    return op.kind != OPCODE_OTHER && is_in(AREAS_WATCHED, address) &&
+           !(op.kind == OPCODE_X87 && allows_x87) &&
+           opcode_is_candidate(bytes + op.prefix_size,
+                               is_in(AREAS_WRITABLE, address));
 }
 
 void

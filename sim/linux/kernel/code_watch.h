@@ -28,6 +28,12 @@ void code_watch_rest(void);
  * be repeated. */
 bool code_watch_allow_store(const siginfo_t *info);
 
+/* Returns true if the program may execute @address. */
+bool code_watch_is_code(uintptr_t address);
+/* Returns true if a jump to the instruction at @address would disarm it. @bytes
+ * has a copy of it, in twice OPCODE_ROOM. */
+bool code_watch_will_disarm(uintptr_t address, const uint8_t *bytes);
+
 /* Restores the disarmed byte at @address, and leaves all further instructions
  * of the kind OPCODE_X87 to the real CPU. */
 void code_watch_allow_x87(uintptr_t address);

@@ -11,6 +11,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/instruction.h"
 
 #define JUMP_WORK    4u
@@ -256,6 +257,7 @@ fetch(Instruction *one, uintptr_t address)
         instruction_decode(one);
         one->size = MIN(one->size, INSTRUCTION_SIZE_MAX);
         if (one->size <= size) {
+            one->special |= code_watch_will_disarm(address, one->bytes);
             return;
         }
     }
@@ -278,7 +280,7 @@ copy_block(uintptr_t address)
             break;
         }
     }
-    if (end == address) {
+    if (end == address || !code_watch_is_code(address)) {
         return false;
     }
     *bucket = copies->size;

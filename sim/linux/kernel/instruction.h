@@ -11,7 +11,7 @@
 #define INSTRUCTION_REX_W     8u
 
 typedef struct Instruction {
-    uint8_t bytes[32];
+    uint8_t bytes[48];
     unsigned size;
     unsigned code; /* the opcode, or the first byte of a VEX or EVEX prefix */
     unsigned code_at, modrm_at; /* indexes of `bytes`; modrm_at 0: none */

@@ -286,7 +286,10 @@ on_defeat(CommandChecks *self, NodeId id, const Effect *probe)
         [MAILBOX_DEFEAT_LIMIT] = {"a limit is reached",
                                   "give the program less work"},
         [MAILBOX_DEFEAT_BUG] = {"Seedbed's kernel has failed",
-                                "please report this, with the run folder"}};
+                                "please report this, with the run folder"},
+        [MAILBOX_DEFEAT_DIVERGED] = {
+            "it does not repeat",
+            "see whether a file of the host has changed"}};
     uint64_t kind = probe->probe.values[0];
     g_autofree char *line = commands_companion_clean(record_payload(probe)),
                     *text = NULL;

@@ -68,6 +68,10 @@ run 0 "timeout 2 sh -c 'while :; do :; done'; true"
 nothing_left
 [ "$(sample_or_all no yes)" = yes ] || exit 0
 
+gcc -O1 -D_GNU_SOURCE -I"$srcdir" -o lengths "$srcdir/tests/sim/linux/loops/lengths.c" \
+    "$srcdir/sim/linux/kernel/instruction.c" -lZydis
+expect 0 ./lengths
+
 run 0 'bin/loops poll clock'
 printed 'clock: 2[0-9]{7} times'
 run 2 'bin/loops compute 4000000000' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 1}'

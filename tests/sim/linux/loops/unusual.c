@@ -65,6 +65,7 @@ main(void)
         memcpy(code, (char[]){'\xb8', i, 0, 0, 0, '\xc3'}, 6); /* return i */
         try(code);
     }
+    try(strdup("\xc3"));
     munmap(page, 4096);
     try(code);
     return puts("end") < 0;
