@@ -58,7 +58,6 @@ typedef struct Space {
     unsigned users;
     uint32_t turn;    /* a futex: 1 if it may run */
     bool born;        /* the real process exists */
-    bool has_copies;  /* it has mapped BASE_COPIES (counted_code.h) */
     int real_process; /* 0: the first */
     uintptr_t thread_pointer;
     struct Areas *areas; /* what is mapped */

@@ -181,6 +181,9 @@ void
 areas_change_set(Areas *areas, AreasSet set, uintptr_t start, size_t size,
                  bool member)
 {
+    if (set == AREAS_EXECUTABLE && areas_meet_set(areas, set, start, size)) {
+        areas->has_copies = false;
+    }
     if (member || areas_meet_set(areas, set, start, size)) {
         areas->sets[set] = areas->sets[set] ?: areas_copy(NULL);
         areas_mark(areas->sets[set], start, size, member);

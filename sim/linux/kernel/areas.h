@@ -59,6 +59,7 @@ typedef struct Areas {
     uint16_t watch_costs[1024]; /* by the low bits of the page number */
     unsigned unprotected; /* ranges that store_watch.c has made writable */
     uint64_t flushes;     /* mapped_file_flushes when it last did so */
+    bool has_copies; /* of counted_code.h; cleared if stable code changes */
 } Areas;
 
 /* Returns a copy of @areas, or none if it is NULL. */

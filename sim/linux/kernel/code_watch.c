@@ -364,6 +364,13 @@ code_watch_is_code(uintptr_t address)
 }
 
 bool
+code_watch_is_stable(uintptr_t address)
+{
+    return code_watch_is_code(address) && !is_in(AREAS_WATCHED, address) &&
+           !is_in(AREAS_SHARED, address);
+}
+
+bool
 code_watch_will_disarm(uintptr_t address, const uint8_t *bytes)
 {
     Opcode op = opcode_decode(bytes);
@@ -378,6 +385,7 @@ void
 code_watch_allow_x87(uintptr_t address)
 {
     allows_x87 = true;
+    own_areas()->has_copies = false;
     REAL(mprotect, page_of(address), BASE_PAGE, PROT_READ | PROT_WRITE);
     *(uint8_t *)address = 0xd9;
     reset(page_of(address), BASE_PAGE,

@@ -30,6 +30,8 @@ bool code_watch_allow_store(const siginfo_t *info);
 
 /* Returns true if the program may execute @address. */
 bool code_watch_is_code(uintptr_t address);
+/* Returns true if @address has code that no store can change. */
+bool code_watch_is_stable(uintptr_t address);
 /* Returns true if a jump to the instruction at @address would disarm it. @bytes
  * has a copy of it, in twice OPCODE_ROOM. */
 bool code_watch_will_disarm(uintptr_t address, const uint8_t *bytes);

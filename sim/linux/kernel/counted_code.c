@@ -1,8 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Code is copied in blocks, when it is first reached. Each jump, call and
- * return becomes an exit: it saves rax, rcx and rdx, puts its target into rax,
- * subtracts the block's work, and finds the next block in a hash table. A block
- * first compares a checksum of its original, so programs may change their code.
+ * return becomes an exit, which subtracts the block's work. An exit with a fixed
+ * target in stable code is linked to that block at its first use. Any other
+ * exit saves rax, rcx and rdx, puts its target into rax, and finds the block in
+ * a hash table. Unless its code is stable, that block first compares a checksum
+ * of its original, so programs may change their code.
  *
  * No added instruction changes a flag or uses the stack, and calls push the
  * original addresses. */
@@ -11,6 +13,7 @@
 #include <sys/mman.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/instruction.h"
 
@@ -27,7 +30,14 @@
 
 enum { RAX, RCX, RDX, RBP = 5 };
 
-/* The copy of one instruction, or the check at the start of a block. */
+/* Stands before the check of each block. */
+typedef struct Header {
+    uintptr_t original;
+    uint32_t other; /* the offset of the next check in its bucket */
+    uint32_t body;  /* the offset behind its check */
+} __attribute__((packed)) Header;
+
+/* The copy of an instruction, a link, or the check at the start of a block. */
 typedef struct Site {
     uintptr_t original; /* 0: a check */
     uint32_t offset;    /* in Copies.code */
@@ -85,6 +95,13 @@ emit_constant(unsigned target_register, uint64_t value)
     EMIT("", value, 8);
 }
 
+static void
+emit_push(uint64_t value)
+{
+    emit_constant(RCX, value);
+    emit("\x51", 1); /* push %rcx */
+}
+
 /* Begins the copy of the instruction at @original. */
 static void
 emit_site(uintptr_t original, unsigned saves)
@@ -112,26 +129,52 @@ emit_lookup(unsigned work)
     emit("\xff\xe1", 2); /* jmp *%rcx */
 }
 
-/* Adds the start of the block from @start to @end. If rax or the checksum
- * differ, it jumps to the block at the offset @other. */
+/* Adds an exit to the stable code at @target. */
 static void
-emit_check(uintptr_t start, uintptr_t end, uint32_t other)
+emit_link(uintptr_t target, unsigned work)
 {
+    emit_site(target, 1u << RCX);
+    emit("\x48\x8b\x0d", 3); /* mov work_left, %rcx */
+    emit_relative(&copies->work_left);
+    EMIT("\x48\x8d\x89", -work, 4); /* lea -work(%rcx), %rcx */
+    emit("\x48\x89\x0d", 3);        /* mov %rcx, work_left */
+    emit_relative(&copies->work_left);
+    emit("\x48\x0f\xc9"      /* bswap %rcx */
+         "\x67\xe3\x01\xcc", /* jecxz over; int3 */
+         7);
+    emit_moves(1u << RCX, true);
+    EMIT("\xcc", 0, 4); /* becomes a jump */
+}
+
+/* Adds the start of the block from @start to @end. If rax or the checksum
+ * differ, it jumps to the next block in its bucket. */
+static void
+emit_check(uintptr_t start, uintptr_t end)
+{
+    Header *header = (Header *)&copies->code[copies->size];
+    uint32_t *bucket = &copies->blocks[start % BUCKETS];
     uint64_t sum = 0;
 
+    emit(&(Header){start, *bucket, 0}, sizeof *header);
+    *bucket = copies->size;
     emit_site(0, 0);
-    EMIT("\xb9", 0, 4); /* mov $0, %ecx */
-    for (uintptr_t at = start & ~(uintptr_t)7; at < end; at += 8) {
-        __asm__("crc32q %1, %0" : "+r"(sum) : "m"(*(const uint64_t *)at));
-        EMIT("\xf2\x48\x0f\x38\xf1\x88", at - start, 4); /* of n(%rax) */
+    if (code_watch_is_stable(start)) {
+        emit_constant(RCX, -start);
+    } else {
+        EMIT("\xb9", 0, 4); /* mov $0, %ecx */
+        for (uintptr_t at = start & ~(uintptr_t)7; at < end; at += 8) {
+            __asm__("crc32q %1, %0" : "+r"(sum) : "m"(*(const uint64_t *)at));
+            EMIT("\xf2\x48\x0f\x38\xf1\x88", at - start, 4); /* of n(%rax) */
+        }
+        emit_constant(RDX, -(sum + start));
+        emit("\x48\x8d\x0c\x0a", 4); /* lea (%rdx,%rcx), %rcx */
     }
-    emit_constant(RDX, -(sum + start));
-    EMIT("\x48\x8d\x14\x02" /* lea (%rdx,%rax), %rdx */
-         "\x48\x8d\x0c\x0a" /* lea (%rdx,%rcx), %rcx */
+    emit("\x48\x8d\x0c\x08" /* lea (%rax,%rcx), %rcx */
          "\xe3\x05\xe9",    /* jrcxz over; jmp other */
-         0, 0);
-    emit_relative(&copies->code[other]);
+         7);
+    emit_relative(&copies->code[header->other]);
     emit_moves(EXIT_SAVES, true);
+    header->body = copies->size;
 }
 
 static bool
@@ -174,7 +217,20 @@ static void
 copy_jump(const Instruction *one, uintptr_t address, unsigned work)
 {
     uintptr_t next = address + one->size;
+    uintptr_t target = next + (uintptr_t)one->immediate;
 
+    /* The work of the vDSO would depend on the kernel's compiler. */
+    work = address < BASE_KERNEL ? work : 0;
+    if (one->code != 0xff && (one->code | 1) != 0xc3 &&
+        code_watch_is_stable(target)) {
+        if (is_call(one)) {
+            emit_site(address, 1u << RCX);
+            emit_push(next);
+            emit_moves(1u << RCX, true);
+        }
+        emit_link(target, work);
+        return;
+    }
     emit_site(address, EXIT_SAVES);
     if (one->code == 0xff) {
         emit_operand(one, next);
@@ -183,14 +239,12 @@ copy_jump(const Instruction *one, uintptr_t address, unsigned work)
     } else if (one->code == 0xc2) {
         EMIT("\x58\x48\x8d\xa4\x24", one->immediate, 4); /* lea n(%rsp), %rsp */
     } else {
-        emit_constant(RAX, next + (uintptr_t)one->immediate);
+        emit_constant(RAX, target);
     }
     if (is_call(one)) {
-        emit_constant(RCX, next);
-        emit("\x51", 1); /* push %rcx */
+        emit_push(next);
     }
-    /* The work of the vDSO would depend on the kernel's compiler. */
-    emit_lookup(address < BASE_KERNEL ? work : 0);
+    emit_lookup(work);
 }
 
 /* The opposite condition skips the exit. loop and jrcxz have no opposite. */
@@ -268,7 +322,6 @@ static bool
 copy_block(uintptr_t address)
 {
     Instruction block[BLOCK_LENGTH], *last = block;
-    uint32_t *bucket = &copies->blocks[address % BUCKETS], other = *bucket;
     uintptr_t end = address;
     unsigned work = 0;
 
@@ -283,8 +336,7 @@ copy_block(uintptr_t address)
     if (end == address || !code_watch_is_code(address)) {
         return false;
     }
-    *bucket = copies->size;
-    emit_check(address, end, other);
+    emit_check(address, end);
     for (Instruction *one = block; one <= last; address += one++->size) {
         work += work_of(one);
         if (one->special) {
@@ -309,35 +361,40 @@ copy_block(uintptr_t address)
 static void
 forget_blocks(void)
 {
-    memset(copies->blocks, 0, sizeof copies->blocks);
-    copies->size = copies->site_count = 0;
+    if (REAL(mmap, copies, sizeof *copies, PROT_READ | PROT_WRITE | PROT_EXEC,
+             MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE, -1,
+             0) < 0) {
+        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
+                      "the machine refuses memory for a copy of its code");
+    }
     emit_site(0, 0);
     emit("\xcc", 1);
 }
 
-/* Jumps to the first block that may be for the address in rax. */
-static void
-look_up(greg_t *general)
+/* Returns the offset of the copy of the stable code at @address, or 0. */
+static uint32_t
+find_body(uintptr_t address)
 {
-    general[REG_RIP] =
-        (greg_t)&copies->code[copies->blocks[(uint16_t)general[REG_RAX]]];
+    const Header *header;
+
+    for (uint32_t at = copies->blocks[address % BUCKETS]; at != 0;
+         at = header->other) {
+        header = (const Header *)&copies->code[at] - 1;
+        if (header->original == address) {
+            return header->body;
+        }
+    }
+    return 0;
 }
 
 void
 counted_code_enter(greg_t *general, int32_t work)
 {
-    Space *space = thread_current->process->space;
+    Areas *areas = thread_current->process->space->areas;
 
-    assert(work > 0 && !counted_code_runs(general));
-    if (!space->has_copies) {
-        if (REAL(mmap, copies, sizeof *copies,
-                 PROT_READ | PROT_WRITE | PROT_EXEC,
-                 MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED | MAP_NORESERVE, -1,
-                 0) < 0) {
-            border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
-                          "the machine refuses memory for a copy of its code");
-        }
-        space->has_copies = true;
+    assert(work >= 0 && !counted_code_runs(general));
+    if (!areas->has_copies) {
+        areas->has_copies = true;
         forget_blocks();
     }
     copies->work_left = work;
@@ -345,7 +402,8 @@ counted_code_enter(greg_t *general, int32_t work)
         copies->saved[i] = general[instruction_register(i)];
     }
     general[REG_RAX] = general[REG_RIP];
-    look_up(general);
+    general[REG_RIP] =
+        (greg_t)&copies->code[copies->blocks[(uint16_t)general[REG_RAX]]];
 }
 
 bool
@@ -371,49 +429,63 @@ site_at(uintptr_t address)
     return copies->sites[low];
 }
 
-/* Handles a signal between two blocks. Returns COUNTED_GO_ON if the block at
- * @target is needed, and makes room for it. */
-static CountedSignal
-between_blocks(int signal, uintptr_t target)
+/* Lets a thread that has stopped in an exit go on. @link is the place for a
+ * jump to the next block, or NULL. If there is no code, the thread faults at the
+ * original address. */
+static void
+go_on(greg_t *general, uint8_t *link, bool faulted)
 {
-    if (signal == SIGPROF) {
-        return COUNTED_FOREIGN;
-    }
-    if (copies->work_left < 0 && target < BASE_KERNEL) {
-        return COUNTED_DONE;
-    }
-    copies->work_left = MAX(copies->work_left, 0);
-    /* A check faults if its original is no longer mapped. */
-    if (signal != SIGTRAP || copies->size + BLOCK_ROOM > sizeof copies->code ||
+    uintptr_t target = (uintptr_t)general[REG_RIP];
+    int32_t work = (int32_t)MAX(copies->work_left, 0);
+
+    /* A check faults if it reads behind the code of another block. */
+    if (faulted || copies->size + BLOCK_ROOM > sizeof copies->code ||
         copies->site_count + 2 * BLOCK_LENGTH > COUNT_OF(copies->sites)) {
         forget_blocks();
+        link = NULL;
     }
-    return COUNTED_GO_ON;
+    if (!(code_watch_is_stable(target) && find_body(target) != 0) &&
+        !copy_block(target)) {
+        return;
+    }
+    if (link != NULL) {
+        int32_t distance =
+            (int32_t)(&copies->code[find_body(target)] - link - 5);
+
+        assert(*link == 0xcc && copies->work_left >= 0);
+        *link = 0xe9;
+        memcpy(link + 1, &distance, sizeof distance);
+    }
+    counted_code_enter(general, work);
 }
 
 CountedSignal
 counted_code_signal(siginfo_t *info, greg_t *general)
 {
-    Site site = site_at((uintptr_t)general[REG_RIP]);
-    CountedSignal result = COUNTED_FOREIGN;
+    uint8_t *place = (uint8_t *)general[REG_RIP];
+    Site site = site_at((uintptr_t)place);
+    bool checks = site.original == 0,
+         stops = info->si_signo == SIGTRAP && info->si_code == SI_KERNEL;
 
     assert(counted_code_runs(general));
-    if (site.original == 0) {
+    if (checks) {
         site = (Site){(uintptr_t)general[REG_RAX], 0, EXIT_SAVES};
-        result = between_blocks(info->si_signo, site.original);
-        if (result == COUNTED_GO_ON && copy_block(site.original)) {
-            look_up(general);
-            return result;
-        }
     }
     for (unsigned i = 0; i < COUNT_OF(copies->saved); i++) {
         if (site.saves >> i & 1) {
             general[instruction_register(i)] = copies->saved[i];
         }
     }
-    if (info->si_addr == (void *)general[REG_RIP]) {
+    general[REG_RIP] = (greg_t)site.original;
+    if (info->si_addr == place) {
         info->si_addr = (void *)site.original;
     }
-    general[REG_RIP] = (greg_t)site.original;
-    return result;
+    if (info->si_signo == SIGPROF || !(checks || stops)) {
+        return COUNTED_FOREIGN;
+    }
+    if (copies->work_left < 0 && site.original < BASE_KERNEL) {
+        return COUNTED_DONE;
+    }
+    go_on(general, checks ? NULL : place - 1, !stops);
+    return COUNTED_GO_ON;
 }

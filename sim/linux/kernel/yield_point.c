@@ -92,6 +92,7 @@ plant(uintptr_t address, unsigned steps)
     AreasBreakpoint *point = find(address) ?: find(0);
     uint8_t byte;
 
+    own_areas()->has_copies = false;
     if (point == NULL) {
         point = &own_areas()->breakpoints[departures % AREAS_BREAKPOINTS];
         patch(point->address, BREAKPOINT, point->byte);
@@ -152,6 +153,7 @@ stop_stepping(mcontext_t *machine, bool keeps_point)
     if (lifted != NULL &&
         !(keeps_point && patch(lifted->address, lifted->byte, BREAKPOINT))) {
         lifted->address = 0;
+        own_areas()->has_copies = false;
     }
     lifted = NULL;
     mode = RUNNING;

@@ -66,6 +66,8 @@ main(void)
         try(code);
     }
     try(strdup("\xc3"));
+    mprotect(page, 4096, PROT_READ);
+    try(code);
     munmap(page, 4096);
     try(code);
     return puts("end") < 0;
