@@ -14,10 +14,9 @@
 #include "sim/linux/kernel/cpu_model.h"
 #include "sim/linux/opcode.h"
 
-#define TRAP_FLAG      0x100
-#define ALIGNMENT_FLAG 0x40000
-#define FETCH_FAULT    0x10 /* in REG_ERR */
-#define PUSHF          0x9c
+#define TRAP_FLAG   0x100
+#define FETCH_FAULT 0x10 /* in REG_ERR */
+#define PUSHF       0x9c
 /* The watch of a page ends at this cost. A single step costs 1. */
 #define COST_MAX  40000u
 #define SCAN_COST 8u
@@ -282,9 +281,6 @@ end_step(const siginfo_t *info, greg_t *general)
 {
     bool done = info->si_signo == SIGTRAP && info->si_code == TRAP_TRACE;
 
-    /* Java sets this flag to tell an 80386, and the handler inherits it. */
-    __builtin_ia32_writeeflags_u64(__builtin_ia32_readeflags_u64() &
-                                   ~(uint64_t)ALIGNMENT_FLAG);
     step.active = false;
     if (done) {
         (*cost_of(step.pages[0] ?: step.pages[1]))++;

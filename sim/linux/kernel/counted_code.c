@@ -340,7 +340,9 @@ copy_block(uintptr_t address)
     for (Instruction *one = block; one <= last; address += one++->size) {
         work += work_of(one);
         if (one->special) {
-            EMIT("\xff\x25\0\0\0\0", address, 8); /* jmp to the original */
+            /* Jump to the original. A program may check for alignment. */
+            EMIT("", 0x9090909090909090, (2 - copies->size) % 8);
+            EMIT("\xff\x25\0\0\0\0", address, 8);
         } else if (always_jumps(one)) {
             copy_jump(one, address, work + JUMP_WORK);
         } else if (is_conditional(one)) {

@@ -22,8 +22,9 @@
 
 #define CALL_TIME SIM_US
 
-#define PAGE_FAULT  14
-#define SA_RESTORER 0x04000000u
+#define ALIGNMENT_FLAG 0x40000
+#define PAGE_FAULT     14
+#define SA_RESTORER    0x04000000u
 /* In the area of XSAVE, Linux describes the rest here. */
 #define XSAVE_NOTES  464u
 #define XSAVE_HEADER 512u
@@ -176,6 +177,11 @@ on_signal(int number, siginfo_t *info, ucontext_t *context)
     bool in_kernel =
         (uintptr_t)general[REG_RSP] - BASE_STACKS < TRAP_STACKS_SIZE;
 
+    /* Java sets this flag to tell an 80386, and the handler inherits it. */
+    if (general[REG_EFL] & ALIGNMENT_FLAG) {
+        __builtin_ia32_writeeflags_u64(__builtin_ia32_readeflags_u64() &
+                                       ~(uint64_t)ALIGNMENT_FLAG);
+    }
     if (info->si_code <= 0 || (number == SIGPROF && in_kernel)) {
         return; /* a real process has sent it, or the watchdog is not needed */
     }

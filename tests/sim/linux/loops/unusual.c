@@ -9,12 +9,13 @@
 #include <ucontext.h>
 
 /* jumps() uses rare jumps, and needs its flags and its red zone across them.
- * Each other function faults 15 bytes behind its start. */
+ * It also checks for alignment for a moment. Each other function faults 15 bytes behind its start. */
 __asm__(".macro faulty name, code:vararg\n"
         "\\name: mov $1, %eax; mov $2, %ecx; mov $3, %ebp; \\code\n"
         ".endm\n"
         ".text\n"
-        "jumps: xor %eax, %eax; mov $5, %ecx; movq $70, -64(%rsp); stc\n"
+        "jumps: pushf; pushf; orl $0x40000, (%rsp); popf; jmp 0f; 0: popf\n"
+        "xor %eax, %eax; mov $5, %ecx; movq $70, -64(%rsp); stc\n"
         "1: adc %ecx, %eax; stc; loop 1b; jrcxz 2f; ud2\n"
         "2: push %rax; call 3f; adc -64(%rsp), %rax; ret\n"
         "3: ret $8\n"
