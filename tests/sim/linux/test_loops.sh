@@ -55,6 +55,11 @@ printed ' times, [56][0-9] ms'
 printed "\| $(bin/unusual)\$"
 repeats
 
+if grep -qw rdrand /proc/cpuinfo; then
+    run 2 'bin/loops diverge'
+    says 'client 2 .* it does not repeat: .* rewound'
+fi
+
 for kind in yield read; do
     run 0 "bin/loops poll $kind"
     printed "$kind: 1[0-9]{4} times"

@@ -8,6 +8,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -117,6 +118,19 @@ calibrate(long nanoseconds)
     }
 }
 
+/* Code in shared memory gets real random numbers from rdrand. */
+static void
+diverge(void)
+{
+    void *code = mmap(NULL, 4, PROT_READ | PROT_WRITE | PROT_EXEC,
+                      MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    unsigned (*draw)(void) = memcpy(code, "\x0f\xc7\xf0\xc3", 4);
+
+    lseek(creat("drawn", 0600), draw(), SEEK_SET);
+    sleep(1);
+    wait_and_draw();
+}
+
 static long
 wait_without_calls(const char *name)
 {
@@ -142,6 +156,8 @@ wait_without_calls(const char *name)
         count += calibrate(5000000);
     } else if (strcmp(name, "calibrate") == 0) {
         count = calibrate(1000);
+    } else if (strcmp(name, "diverge") == 0) {
+        diverge();
     } else if (strcmp(name, "forever") == 0) {
         never_ends();
     }
