@@ -66,7 +66,7 @@ input_log_add(InputLog *log, const Mailbox *mailbox, size_t size)
          fwrite_unlocked(mailbox->input_bytes, 1, size, log->file) != size)) {
         g_clear_pointer(&log->file, fclose);
     }
-    return log->file != NULL;
+    return log->bytes <= BYTES_MAX;
 }
 
 uint64_t

@@ -13,7 +13,8 @@ typedef struct InputLog InputLog;
 InputLog *input_log_new(void);
 void input_log_free(InputLog *log);
 /* Adds the input that is in @mailbox, and has @size bytes. Returns false if
- * this or an earlier input could not be kept. */
+ * the log is beyond its limit. An error of the file shows only at a rewind, so
+ * that it cannot change a run in silence. */
 bool input_log_add(InputLog *log, const Mailbox *mailbox, size_t size);
 /* Lets input_log_read() begin with the first input. Returns the number of
  * inputs, or 0 if they could not all be kept. */

@@ -106,7 +106,7 @@ cmd_replay(int argc, char **argv)
     if (folder == NULL || !find_node(folder, gdb_text, &replay->gdb.node)) {
         return RUN_BAD_ARGUMENTS;
     }
-    run_folder_options(folder, &replay->options);
+    run_folder_replay_options(folder, &replay->options);
     if (!command_viewers("replay", traces, captures, &replay->options)) {
         return RUN_BAD_ARGUMENTS;
     }

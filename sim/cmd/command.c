@@ -392,8 +392,9 @@ command_tell_kept(const char *verb, const RunResult *result)
         fprintf(stderr,
                 "seedbed %s: the earlier folder %s, so it is kept as %s\n",
                 verb,
-                result->kept_other ? "is of another scenario"
-                                   : "also held other files",
+                result->kept_other    ? "is of another scenario"
+                : result->interrupted ? "may have the whole run"
+                                      : "also held other files",
                 result->kept);
     }
 }

@@ -71,7 +71,7 @@ find_step(const ReplayGdb *gdb, const RunOptions *given, RunResult *result,
     RunOptions options;
     int status;
 
-    run_folder_options(folder, &options);
+    run_folder_replay_options(folder, &options);
     options.checkpoints = folder->checkpoints;
     options.stop_at = moment_of(folder, given->stop_at);
     options.step_node = gdb->node;

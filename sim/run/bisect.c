@@ -463,7 +463,7 @@ trace_of(const RunFolder *folder, char name, char *scratch, GString *out,
         return NULL;
     }
     result = g_new0(RunResult, 1);
-    run_folder_options(folder, &options);
+    run_folder_replay_options(folder, &options);
     options.no_folder = false;
     options.out = place;
     options.trace_binary = true;

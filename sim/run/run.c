@@ -198,13 +198,13 @@ name_files(GError *error, WholeDir *dir, const char *folder)
 }
 
 /* Keeps the earlier folder if it is of another scenario. If the user chose it,
- * it may be replaced. */
+ * it may be replaced, but not by an interrupted run. */
 static void
 keep_other(WholeDir *dir, const RunOptions *options, RunResult *result)
 {
-    if (options->out == NULL &&
-        capsule_of_other(result->out, options, result)) {
-        result->kept_other = true;
+    result->kept_other =
+        options->out == NULL && capsule_of_other(result->out, options, result);
+    if (result->kept_other || result->interrupted) {
         whole_dir_spare(dir, made_elsewhere, result->kept,
                         sizeof(result->kept));
     }

@@ -540,9 +540,15 @@ run_folder_options(const RunFolder *folder, RunOptions *options)
     options->explore = folder->explore;
     options->keep_going = folder->keep_going;
     options->passed = folder->verdict == RUN_PASS;
-    options->interrupt_at = folder->interrupted ? folder->events + 1 : 0;
     options->bugs = folder->bugs;
     options->no_folder = true;
+}
+
+void
+run_folder_replay_options(const RunFolder *folder, RunOptions *options)
+{
+    run_folder_options(folder, options);
+    options->interrupt_at = folder->interrupted ? folder->events + 1 : 0;
 }
 
 bool

@@ -61,6 +61,8 @@ G_DEFINE_AUTOPTR_CLEANUP_FUNC(RunFolder, run_folder_free)
 /* Sets the options that repeat the run without writing a folder. Strings are
  * borrowed from @folder. */
 void run_folder_options(const RunFolder *folder, RunOptions *options);
+/* The same, and the run ends where that of the folder was interrupted. */
+void run_folder_replay_options(const RunFolder *folder, RunOptions *options);
 /* Returns true if this very program made the folder. */
 bool run_folder_own_build(const RunFolder *folder);
 

@@ -88,6 +88,17 @@ state_rest(ThreadAlarm *alarm)
     fifo_clear(&console->line);
 }
 
+/* A paused program cannot end its line. */
+static void
+lose_patience(ThreadAlarm *alarm)
+{
+    if (thread_paused) {
+        thread_alarm(alarm, thread_after(PATIENCE));
+    } else {
+        state_rest(alarm);
+    }
+}
+
 static long
 console_write(File *file, UserBytes *from, off_t offset)
 {
@@ -220,7 +231,8 @@ console_open(Process *process)
 
         console->output = (MailboxOutput)fd;
         console->messages = init != NULL && fd == MAILBOX_OUTPUT_STDOUT;
-        console->patience = (ThreadAlarm){.ring = state_rest, .owner = console};
+        console->patience =
+            (ThreadAlarm){.ring = lose_patience, .owner = console};
         descriptor_install(process, fd, &console->file, false);
     }
 }

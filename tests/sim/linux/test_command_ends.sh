@@ -47,7 +47,7 @@ for scenario in "$scenarios/raft-partition.yaml" s.yaml; do
     rm stderr
     timeout 60 "$seedbed" run "$scenario" --set 'duration=1000 d' --verbose \
         --isolation process --out run >stdout 2>stderr &
-    await sh -c 'grep -q leader stderr || test -e run.*/output.txt*'
+    await sh -c 'grep -q leader stderr || test -e run.[!~]*/output.txt*'
     kill -INT $!
     code=0
     wait $! || code=$?
@@ -58,6 +58,7 @@ for scenario in "$scenarios/raft-partition.yaml" s.yaml; do
 done
 says 'node 1 took 100 %'
 printed up
+grep -q 'far above' run.~1~/run.json || fail "the interrupt has replaced a whole run"
 
 # A terminal shows progress, until Ctrl-C.
 if script -qec true /dev/null </dev/null; then

@@ -93,6 +93,8 @@ node 1 'printf "panic: x" >&2; echo; sleep 9' \
     --set 'faults.timed=[{at: 0.5 s, kind: crash, nodes: n1}]'
 says '^  panic at 0\.5.*: panic: x$'
 node 0 'printf bad; sleep 0.1; echo ge; sleep 9' --set $bad --set nodes.log.ignore=badge
+node 1 'printf b; sleep 0.5; echo ad; sleep 9' --set $bad \
+    --set 'faults.timed=[{at: 0.2 s, kind: pause, nodes: n1, for: 3 s}]'
 
 # Any daemon can fail, but its children and orphans are its own business.
 node 1 'sleep 100 & (sleep 1; exit 3) &'
