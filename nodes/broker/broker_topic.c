@@ -352,10 +352,6 @@ broker_topic_resume(BrokerTopic *topic)
     }
     topic->first = topic->stored->first;
     topic->end = topic->stored->end;
-    if (BUG(BROKER_OFFSET_REUSED) && topic->end > 0 &&
-        topic->end == topic->first) {
-        topic->end--;
-    }
     topic->time = topic->stored->time;
     if (at != NULL) {
         SOMETIMES(topic->broker->turn.fx, BROKER_RECOVER_PENDING);
@@ -369,6 +365,10 @@ broker_topic_resume(BrokerTopic *topic)
     } else if (topic->journal != NULL) {
         topic_starts_add(topic->stored, (uint32_t)topic->broker->epochs,
                          topic->end);
+    }
+    if (BUG(BROKER_OFFSET_REUSED) && topic->end > 0 &&
+        topic->end == topic->first) {
+        topic->end--;
     }
     broker_wake_topic(topic);
 }
