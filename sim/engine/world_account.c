@@ -303,8 +303,8 @@ world_account_stop(World *world, Active *active, NodeId id)
     }
 }
 
-/* Returns how many inputs the program has got, without those that only started it,
- * plus one. */
+/* Returns how many inputs the program has got, without those that only started
+ * it, plus one. */
 static uint64_t
 work_of(const Cell *cell)
 {

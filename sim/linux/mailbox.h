@@ -8,8 +8,8 @@
  * the kernel sees it at MAILBOX_ADDRESS.
  *
  * INPUT_START boots the kernel. A HALT says that no process is left, and the
- * kernel goes on unless it has stated MAILBOX_PROBE_DEFEAT. An INPUT_CONFIG then
- * runs the command again; its bytes replace Mailbox.settings. */
+ * kernel goes on unless it has stated MAILBOX_PROBE_DEFEAT. An INPUT_CONFIG
+ * then runs the command again; its bytes replace Mailbox.settings. */
 #ifndef SEEDBED_MAILBOX_H
 #define SEEDBED_MAILBOX_H
 

@@ -1,10 +1,10 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Code is copied in blocks, when it is first reached. Each jump, call and
- * return becomes an exit, which subtracts the block's work. An exit with a fixed
- * target in stable code is linked to that block at its first use. Any other
- * exit saves rax, rcx and rdx, puts its target into rax, and finds the block in
- * a hash table. Unless its code is stable, that block first compares a checksum
- * of its original, so programs may change their code.
+ * return becomes an exit, which subtracts the block's work. An exit with a
+ * fixed target in stable code is linked to that block at its first use. Any
+ * other exit saves rax, rcx and rdx, puts its target into rax, and finds the
+ * block in a hash table. Unless its code is stable, that block first compares a
+ * checksum of its original, so programs may change their code.
  *
  * No added instruction changes a flag or uses the stack, and calls push the
  * original addresses. */
@@ -432,8 +432,8 @@ site_at(uintptr_t address)
 }
 
 /* Lets a thread that has stopped in an exit go on. @link is the place for a
- * jump to the next block, or NULL. If there is no code, the thread faults at the
- * original address. */
+ * jump to the next block, or NULL. If there is no code, the thread faults at
+ * the original address. */
 static void
 go_on(greg_t *general, uint8_t *link, bool faulted)
 {

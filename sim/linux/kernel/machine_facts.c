@@ -132,8 +132,8 @@ print_uptime(Fifo *out, Process *process)
                border_now % SIM_S / MACHINE_TICK);
 }
 
-/* Programs add btime to the start time of a process, to tell whether the id in a
- * pid file has been given to another. */
+/* Programs add btime to the start time of a process, to tell whether the id in
+ * a pid file has been given to another. */
 static void
 print_usage(Fifo *out, Process *process)
 {

@@ -104,7 +104,8 @@ plant(uintptr_t address, unsigned steps)
     }
 }
 
-/* Rewinds get dearer as a run goes on. So after the last mark, all is counted. */
+/* Rewinds get dearer as a run goes on. So after the last mark, all is
+ * counted. */
 void
 yield_point_depart(void)
 {

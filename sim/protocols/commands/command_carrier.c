@@ -166,8 +166,8 @@ on_end(CommandCarrier *host, Effects *fx)
     }
 }
 
-/* Killed processes leave half lines, which are no messages, operations or roles.
- * The checks have judged them as open lines. */
+/* Killed processes leave half lines, which are no messages, operations or
+ * roles. The checks have judged them as open lines. */
 static void
 drop_output(Effects *fx)
 {

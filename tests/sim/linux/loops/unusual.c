@@ -9,7 +9,8 @@
 #include <ucontext.h>
 
 /* jumps() uses rare jumps, and needs its flags and its red zone across them.
- * It also checks for alignment for a moment. Each other function faults 15 bytes behind its start. */
+ * It also checks for alignment for a moment. Each other function faults 15
+ * bytes behind its start. */
 __asm__(".macro faulty name, code:vararg\n"
         "\\name: mov $1, %eax; mov $2, %ecx; mov $3, %ebp; \\code\n"
         ".endm\n"
