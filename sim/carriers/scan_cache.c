@@ -154,9 +154,9 @@ scan_cache_answer(pid_t pid, MailboxScan *scan)
     const GArray *sites;
 
     if (scan->descriptor < 0) {
-        sites = owned =
-            code_scan_memory(slice_of(scan->memory, sizeof scan->memory),
-                             scan->entry, scan->generated);
+        owned = code_scan_memory(slice_of(scan->memory, sizeof scan->memory),
+                                 scan->entry, scan->generated);
+        sites = owned;
     } else {
         g_autofree char *path =
             g_strdup_printf("/proc/%d/fd/%d", (int)pid, scan->descriptor);

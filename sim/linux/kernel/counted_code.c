@@ -63,6 +63,8 @@ emit(const void *bytes, size_t size)
 {
     assert(copies->size + size <= sizeof copies->code);
     for (size_t i = 0; i < size; i++) {
+        /* The analyzer knows only the first byte of a struct's member.
+         * NOLINTNEXTLINE(clang-analyzer-core.uninitialized.Assign) */
         copies->code[copies->size++] = ((const uint8_t *)bytes)[i];
     }
 }

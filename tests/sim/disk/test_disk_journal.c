@@ -329,7 +329,7 @@ START_TEST(sync_of_a_range_keeps_other_writes)
 
         disk_truncate(disk, "1", seed % 2 * sizeof copy);
         sync_with(disk, "1", NULL);
-        for (char byte = 'a'; byte < 'i'; byte++) {
+        for (char byte = 'a'; byte != 'i'; byte++) {
             uint64_t at = stream_below(&dice, 10000);
             uint64_t size = stream_below(&dice, seed % 3 == 0 ? 6000 : 600);
 

@@ -22,7 +22,7 @@
     ({                                                                         \
         uint64_t rax = 0;                                                      \
         memset(area, 0, sizeof area);                                          \
-        __asm__ volatile(code                                                  \
+        __asm__ volatile("" code                                               \
                          : "+a"(rax)                                           \
                          : "D"(area)                                           \
                          : "rcx", "rdx", "r9", "xmm0", "xmm9", "memory");      \

@@ -46,6 +46,7 @@ try(void *function)
 {
     tried = function;
     if (sigsetjmp(back, 0) == 0) {
+        /* NOLINTNEXTLINE(clang-analyzer-core.CallAndMessage): on purpose */
         printf("%d, ", tried());
     }
 }
