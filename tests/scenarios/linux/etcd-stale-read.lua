@@ -26,12 +26,17 @@ while now() < duration(config.finish) do
   local leader, followers = eventually("30 s", roles, "100 ms")
   read(choose(followers))
   sleep("0..30 ms")
-  local clogs = {}
+  -- The heartbeats must go on arriving. A clog would also hold TCP's acknowledgements for them.
+  local blocks, clogs = {}, {}
   for index, node in ipairs(followers) do
-    clogs[index] = fault{kind = "clog", nodes = node, to = leader}
+    blocks[index] = fault{kind = "block-send", nodes = node}
   end
   sleep("0..1 s")
   local pause = fault{kind = "pause", nodes = leader}
+  for index, node in ipairs(followers) do
+    clogs[index] = fault{kind = "clog", nodes = node, to = leader}
+    blocks[index]:heal()
+  end
   sleep("2 s")
   eventually("30 s", function()
     written = written + 1
