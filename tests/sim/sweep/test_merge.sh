@@ -239,7 +239,7 @@ timed() {
     while [ "$(ask "$1" 'SELECT count(*) >= 4 FROM runs' 2>&1)" != 1 ]; do
         tries=$((tries + 1))
         [ $tries -le 20 ] || fail "too few runs in $1"
-        "$seedbed" sweep echo-ring -q -j1 --for $((tries * 50))ms --resume \
+        "$seedbed" sweep echo-ring -q -j1 --for $((tries * tries * 50))ms --resume \
             --out "$@" || [ $? = 2 ] || fail "cannot sweep $*"
     done
 }
