@@ -3,7 +3,7 @@ SHELL_TESTS += %D%/test_bank_gateway.sh %D%/test_bank_live.sh %D%/test_front.sh
 EXTRA_DIST += %D%/front.lua %D%/guest.c %D%/guest.yaml
 
 TEST_MODULES += %D%/bank.so %D%/guest.so
-CLEANFILES += %D%/bank.pb-c.c %D%/bank.pb-c.h
+CLEANFILES += %D%/bank.pb-c.c %D%/bank.pb-c.h %D%/bank.pb-c.o
 %D%/bank.pb-c.c: nodes/examples/bank/bank.proto
 	$(AM_V_GEN)$(MKDIR_P) $(@D) && \
 	  $(PROTOC) --plugin=protoc-gen-c=$(PROTOC_GEN_C) --c_out=$(@D) \
