@@ -92,6 +92,9 @@ if command -v flock >"$folder/said"; then
         complain "two at once: exit code $code: $(cat "$folder/said")"
 fi
 
+# With sanitizers, the search for all other bugs takes hours.
+[ -z "${TEST_FEW_BUGS:-}" ] || exit $status
+
 # The rare ones need hundreds of seeds each.
 rare=$(sed 's/ .*//; s/^/--bug=/' "$srcdir/tests/bugs/rare.txt")
 if [ -n "${TEST_RARE_BUGS:-}" ]; then
