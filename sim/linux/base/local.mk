@@ -2,6 +2,7 @@
 seedbed_linux_SOURCES += %D%/base.c %D%/base.h %D%/base_string.c
 seedbed_linux_SOURCES += %D%/border.c %D%/border.h
 seedbed_linux_SOURCES += %D%/calls.def %D%/calls.h
+seedbed_linux_SOURCES += %D%/credentials.c %D%/credentials.h
 seedbed_linux_SOURCES += %D%/descriptor.c %D%/descriptor.h
 seedbed_linux_SOURCES += %D%/fifo.c %D%/fifo.h
 seedbed_linux_SOURCES += %D%/real.c %D%/real.h

@@ -55,6 +55,7 @@ thread_new(Process *process, int id, void (*run)(void))
     thread = base_new(Thread);
     thread->id = id;
     thread->process = process;
+    thread->credentials = *credentials_current();
     thread->stack = (unsigned)(unused - stack_used);
     thread->registers =
         (Registers *)(BASE_STACKS + (thread->stack + 1) * THREAD_STACK_SIZE) -

@@ -12,6 +12,7 @@
 #include <ucontext.h>
 
 #include "sim/linux/base/border.h"
+#include "sim/linux/base/credentials.h"
 #include "sim/linux/base/user.h"
 
 #define THREAD_SIGNALS     64
@@ -93,7 +94,10 @@ typedef struct Process {
 
     struct Descriptors *descriptors;
     struct File *folder; /* the working folder */
+    struct File *root;   /* of chroot(), or NULL */
     mode_t umask;
+    Credentials credentials; /* a copy of those of its first thread */
+    bool undumpable;         /* see PR_SET_DUMPABLE */
 
     SignalAction actions[THREAD_SIGNALS + 1];
     PendingSignals pending;
@@ -119,6 +123,7 @@ typedef struct Thread {
     int id;
     Process *process;
     char name[THREAD_NAME_SIZE];
+    Credentials credentials;
     Registers *registers; /* at the top of its stack */
     uintptr_t thread_pointer;
     int *clear_id; /* of set_tid_address() */

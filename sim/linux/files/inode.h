@@ -26,6 +26,8 @@ struct Inode {
     ino_t number;
     Volume volume;
     mode_t mode;
+    uid_t user;
+    gid_t group;
     unsigned links;      /* entries that name it */
     unsigned references; /* entries, open files, and inodes that it has named */
     bool fixed; /* there from the start; it cannot be moved or removed */

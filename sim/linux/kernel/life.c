@@ -45,6 +45,7 @@ life_begin(Process *parent)
 
     process->id = life_new_id();
     process->parent = parent;
+    process->credentials = *credentials_current();
     process->started_at = border_now;
     descriptor_inherit(process, parent);
     TAILQ_INSERT_TAIL(&thread_processes, process, link);
@@ -56,6 +57,8 @@ life_begin(Process *parent)
     process->session = parent->session;
     process->umask = parent->umask;
     process->folder = descriptor_ref(parent->folder);
+    process->root = parent->root != NULL ? descriptor_ref(parent->root) : NULL;
+    process->undumpable = parent->undumpable;
     process->program = base_strdup(parent->program);
     process->arguments = memcpy(base_alloc(parent->arguments_size),
                                 parent->arguments, parent->arguments_size);
@@ -239,6 +242,9 @@ life_end_process(int status)
     descriptor_release(thread_current);
     descriptor_close_all(process);
     descriptor_unref(process->folder);
+    if (process->root != NULL) {
+        descriptor_unref(process->root);
+    }
     thread_alarm(&process->timer.alarm, SIM_NEVER);
     life_end_timers(process);
     thread_free(thread_current);
