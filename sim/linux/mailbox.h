@@ -139,7 +139,19 @@ enum {
     MAILBOX_PROBE_OPEN_LINE,
     /* a program, and why it may see the real CPU */
     MAILBOX_PROBE_LEAK,
+    /* MailboxRefusal, process; a text */
+    MAILBOX_PROBE_REFUSAL,
 };
+
+/* What a process has asked for in vain, and the text of the probe. */
+typedef enum MailboxRefusal {
+    MAILBOX_REFUSAL_GAP,        /* a request that Linux would have allowed */
+    MAILBOX_REFUSAL_OPTIONAL,   /* a request that programs can do without */
+    MAILBOX_REFUSAL_FILE,       /* the absolute path of a missing file */
+    MAILBOX_REFUSAL_PERMISSION, /* a request that only root may make */
+    MAILBOX_REFUSAL_CONNECTION, /* an address, and where its host listens */
+    MAILBOX_REFUSAL_KINDS,
+} MailboxRefusal;
 
 /* Where a program has printed a line. The first three are descriptors. */
 typedef enum MailboxOutput {

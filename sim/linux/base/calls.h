@@ -16,12 +16,31 @@
 
 #include "sim/linux/base/descriptor.h"
 
-#define CALL(name, ...) long sys_##name(__VA_ARGS__);
-#define REFUSED(name, error)
-#define IGNORED(name)
+/* The calls since Linux 5.16, which the system's headers may lack. */
+#define __NR_uretprobe               335
+#define __NR_futex_waitv             449
+#define __NR_set_mempolicy_home_node 450
+#define __NR_cachestat               451
+#define __NR_fchmodat2               452
+#define __NR_map_shadow_stack        453
+#define __NR_futex_wake              454
+#define __NR_futex_wait              455
+#define __NR_futex_requeue           456
+#define __NR_statmount               457
+#define __NR_listmount               458
+#define __NR_lsm_get_self_attr       459
+#define __NR_lsm_set_self_attr       460
+#define __NR_lsm_list_modules        461
+#define __NR_mseal                   462
+#define __NR_setxattrat              463
+#define __NR_getxattrat              464
+#define __NR_listxattrat             465
+#define __NR_removexattrat           466
+
+#define ANSWERED(name, note, ...) long sys_##name(__VA_ARGS__);
+#define UNANSWERED(name, kind, error)
 #include "sim/linux/base/calls.def"
-#undef CALL
-#undef REFUSED
-#undef IGNORED
+#undef ANSWERED
+#undef UNANSWERED
 
 #endif

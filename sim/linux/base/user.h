@@ -12,7 +12,7 @@
 #include <sys/uio.h>
 #include <time.h>
 
-#include "sim/linux/base/base.h"
+#include "sim/linux/base/refusal.h"
 
 /* The result of a call that a signal has interrupted, if SA_RESTART applies to
  * it. The program never sees it. */
@@ -21,7 +21,7 @@
 /* Ends the current system call with -@error. */
 _Noreturn void user_fail(int error);
 /* Ends the run as unknown. The text continues "PROGRAM uses ", such as
- * "ioctl 0x5432". Never pretend to do what a program relies on. */
+ * "ioctl 0x5432". If some Linux gives an error, use refusal_error(). */
 PRINTF(1) _Noreturn void user_unsupported(const char *format, ...);
 
 void user_read(void *to, const void *from, size_t size);

@@ -3,21 +3,12 @@
  * suggests. */
 #include "sim/linux/kernel/strace.h"
 
-#include <sys/syscall.h>
-
 #include "sim/linux/base/fifo.h"
 
 #define BYTES_SHOWN 64u
 #define TEXT_SHOWN  256u
 
 /* The build makes these rows from the system's headers. */
-#define CALL_NAME(name) [__NR_##name] = #name,
-#define ERROR_NAME(name)
-static const char *const call_names[] = {
-#include "linux_names.def"
-};
-#undef CALL_NAME
-#undef ERROR_NAME
 #define CALL_NAME(name)
 #define ERROR_NAME(name) [name] = #name,
 static const char *const error_names[] = {
@@ -31,14 +22,6 @@ static const char signal_names[][7] = {
     "XCPU",   "XFSZ", "VTALRM", "PROF", "WINCH", "IO",   "PWR",  "SYS"};
 
 static Fifo line;
-
-const char *
-strace_name(long number)
-{
-    return (size_t)number < COUNT_OF(call_names) && call_names[number] != NULL
-               ? call_names[number]
-               : "unknown";
-}
 
 /* Prints @size bytes, or a text if that is SIZE_MAX. */
 static void

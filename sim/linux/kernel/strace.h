@@ -12,6 +12,13 @@ typedef struct Call {
     const char *parameters; /* as they are declared */
     void (*function)(void);
     int error; /* the result without a function */
+    enum {
+        CALL_REFUSED,
+        CALL_OPTIONAL,
+        CALL_PRIVILEGED,
+        CALL_OBSOLETE,
+        CALL_IGNORED,
+    } kind; /* of a call without a function */
 } Call;
 
 /* The current thread has made a call. One that does not return has the result
@@ -20,7 +27,5 @@ typedef struct Call {
 void strace_call(long number, const Call *call, const long *arguments,
                  long result);
 void strace_signal(const siginfo_t *info);
-/* Returns the name of any system call of Linux, or "unknown". */
-const char *strace_name(long number);
 
 #endif

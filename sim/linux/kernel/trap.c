@@ -33,15 +33,29 @@
 typedef long Function(long, long, long, long, long, long);
 
 static const Call calls[] = {
-#define CALL(name, ...)                                                        \
-    [SYS_##name] = {#name, #__VA_ARGS__, (void (*)(void))sys_##name, 0},
-#define REFUSED(name, error) [SYS_##name] = {#name, NULL, NULL, error},
-#define IGNORED(name)        REFUSED(name, 0)
+#define ANSWERED(name, note, ...)                                              \
+    [__NR_##name] = {#name, #__VA_ARGS__, (void (*)(void))sys_##name, 0, 0},
+#define UNANSWERED(name, kind, error)                                          \
+    [__NR_##name] = {#name, NULL, NULL, error, kind},
 #include "sim/linux/base/calls.def"
 };
 
 static siginfo_t cause; /* of the latest entry */
 static YieldAction verdict;
+
+/* Returns the result of a call that has no function. */
+static long
+refuse(const Call *call)
+{
+    if (call->kind == CALL_REFUSED ||
+        (call->kind == CALL_PRIVILEGED && credentials_capable(CAP_SYS_ADMIN))) {
+        return refusal_error(call->error, "%s()", call->name);
+    }
+    if (call->kind == CALL_OPTIONAL) {
+        refusal_note(MAILBOX_REFUSAL_OPTIONAL, "%s()", call->name);
+    }
+    return -call->error;
+}
 
 /* Runs @call, which may leave with user_fail(). */
 __attribute__((noinline)) static void
@@ -49,7 +63,7 @@ run(const Call *call, const long *a)
 {
     if (__builtin_setjmp(thread_current->escape) == 0) {
         long result = call->function == NULL
-                          ? -call->error
+                          ? refuse(call)
                           : ((Function *)call->function)(a[0], a[1], a[2], a[3],
                                                          a[4], a[5]);
 
@@ -60,6 +74,11 @@ run(const Call *call, const long *a)
 static void
 answer(long number)
 {
+    static const Call unknown = {.name = "unknown_call", .error = ENOSYS};
+    const Call *call =
+        (size_t)number < COUNT_OF(calls) && calls[number].name != NULL
+            ? &calls[number]
+            : &unknown;
     Thread *self = thread_current;
     const greg_t *general = self->registers->general;
     const long arguments[] = {general[REG_RDI], general[REG_RSI],
@@ -72,17 +91,13 @@ answer(long number)
     if (cause.si_arch != AUDIT_ARCH_X86_64) {
         user_unsupported("system calls of 32 bits");
     }
-    if ((size_t)number >= COUNT_OF(calls) || calls[number].name == NULL) {
-        user_unsupported("the system call %s (%ld)", strace_name(number),
-                         number);
-    }
     polling_before_call(number);
     if (leaves) {
-        strace_call(number, &calls[number], arguments, STRACE_NO_RESULT);
+        strace_call(number, call, arguments, STRACE_NO_RESULT);
     }
-    run(&calls[number], arguments);
+    run(call, arguments);
     if (!leaves || general[REG_RAX] != 0) {
-        strace_call(number, &calls[number], arguments, general[REG_RAX]);
+        strace_call(number, call, arguments, general[REG_RAX]);
     }
     descriptor_release(self);
     polling_after_call(number, readings);

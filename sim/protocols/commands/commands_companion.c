@@ -66,6 +66,7 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_HOST_FILE, "host file", text_words),
     SAYS(MAILBOX_PROBE_PLACE, "place", text_words),
     SAYS(MAILBOX_PROBE_LEAK, "real CPU", text_words),
+    SAYS(MAILBOX_PROBE_REFUSAL, "refused", text_words),
     {.probe = MAILBOX_PROBE_SPIN, .name = "spin", .values = "process spins"},
     SAYS(COMMANDS_PROBE_PANIC, "panic", text_words),
     SAYS(COMMANDS_PROBE_VIOLATION, "violation", text_words),
