@@ -24,6 +24,10 @@
 #define MAILBOX_SETTINGS_SIZE ((size_t)4 << 20)
 #define MAILBOX_BYTES_SIZE    ((size_t)256 << 20)
 
+/* True for the ids that Debian gives to the users and groups of packages. */
+#define MAILBOX_IS_SYSTEM_ID(id)                                               \
+    ((id) < 1000 || ((id) >= 60000 && (id) < 65535))
+
 /* The ids of INPUT_TIMER. */
 enum {
     MAILBOX_TIMER_ALARM,  /* the deadline of border_exchange() */

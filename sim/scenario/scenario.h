@@ -67,6 +67,7 @@ typedef struct ScenarioCommand {
     char **versions;      /* a name for upgrades, and its command */
     SimTime restart;      /* after an exit; SIM_NEVER: it stays down */
     char *disk_model;
+    char *user;                    /* a name or a number; NULL: the default */
     char *log[SCENARIO_LOG_COUNT]; /* regular expressions */
 } ScenarioCommand;
 
