@@ -189,6 +189,8 @@ disk_read(Disk *disk, SimTime now, uint64_t id, const char *name,
         if (disk->scar_count > 0) {
             disk_fault_read(disk, file, offset, count);
         }
+    } else if (disk_has_paths(disk)) {
+        read->bytes = disk_journal_read(disk, name, offset, size);
     }
     return complete(disk, now, disk->config.read + bytes_time(disk, count));
 }

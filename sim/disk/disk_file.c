@@ -7,6 +7,8 @@
 #include <glib.h>
 #include <string.h>
 
+#include "sim/disk/disk_private.h"
+
 /* If a file has more records than this, the oldest half becomes durable, as a
  * kernel writes old data back after some time. Otherwise a file that is never
  * synced would need more and more memory. */
@@ -19,7 +21,6 @@ typedef enum Survival {
     SURVIVAL_TORN,
 } Survival;
 
-static void reserve(DiskFile *file, uint64_t need);
 static void put(DiskFile *file, uint64_t offset, const Slice *parts,
                 unsigned part_count, uint64_t size);
 static DiskChange *record(DiskFile *file, uint64_t seq, uint64_t from,
@@ -63,6 +64,11 @@ disk_file_resize(DiskFile *file, uint64_t seq, uint64_t size, bool only_grow)
 {
     g_assert(!only_grow || size > file->size);
 
+    /* Each run of blocks gets a record, so that no record keeps a hole. */
+    while (size < file->filled && size < disk_content_last_run(file)) {
+        disk_file_resize(file, seq, disk_content_last_run(file), false);
+    }
+
     bool shrink = size < file->size;
     DiskChange *change = record(file, seq, size, shrink ? file->filled : size);
 
@@ -72,8 +78,7 @@ disk_file_resize(DiskFile *file, uint64_t seq, uint64_t size, bool only_grow)
     change->shrink = shrink;
     change->only_grow = only_grow;
     change->direct = false;
-    file->size = size;
-    file->filled = MIN(file->filled, size);
+    disk_content_resize(file, size);
 }
 
 void
@@ -82,14 +87,18 @@ disk_file_read(const DiskFile *file, uint64_t offset, uint64_t size,
 {
     g_assert(offset <= file->size && size <= file->size - offset);
 
-    uint64_t there = 0;
+    while (size > 0) {
+        uint64_t count = size;
+        const uint8_t *kept = disk_content_find(file, offset, &count);
 
-    if (offset < file->filled) {
-        there = MIN(size, file->filled - offset);
-        memcpy(out, file->data + offset, there);
-    }
-    if (size > there) {
-        memset(out + there, 0, size - there);
+        if (kept != NULL) {
+            memcpy(out, kept, count);
+        } else {
+            memset(out, 0, count);
+        }
+        offset += count;
+        out += count;
+        size -= count;
     }
 }
 
@@ -163,6 +172,20 @@ disk_file_damage(DiskFile *file, uint64_t offset, const uint8_t *bits,
                  replace ? VISIT_REPLACE : VISIT_FLIP);
 }
 
+/* Reads or damages @count bytes at @kept, and returns @count. */
+static uint64_t
+visit_bytes(uint8_t *kept, uint8_t *bytes, uint64_t count, int how)
+{
+    for (uint64_t i = 0; i < count; i++) {
+        if (how == VISIT_READ) {
+            bytes[i] = kept[i];
+        } else {
+            kept[i] = how == VISIT_FLIP ? kept[i] ^ bytes[i] : bytes[i];
+        }
+    }
+    return count;
+}
+
 /* Reads or damages a durable range. Its bytes are in the oldest record from
  * @index on that overwrote them, or else in the content. Zeros that were
  * overwritten or skipped are stored nowhere, so they can't be damaged. Returns
@@ -195,35 +218,18 @@ visit(const DiskFile *file, unsigned index, uint64_t offset, uint8_t *bytes,
         uint64_t stored = MIN(end, from + change->undo_size);
 
         if (stored > offset) {
-            uint64_t count = stored - offset;
-
             kept = file->undo + (change->undo_at - file->undo_start) +
                    (offset - from);
-            for (uint64_t i = 0; i < count; i++) {
-                if (how == VISIT_READ) {
-                    bytes[i] = kept[i];
-                } else {
-                    kept[i] = how == VISIT_FLIP ? kept[i] ^ bytes[i] : bytes[i];
-                }
-            }
-            met += count;
+            met += visit_bytes(kept, bytes, stored - offset, how);
         }
         bytes += end - offset;
         size -= end - offset;
         offset = end;
     }
-    if (size > 0 && offset < file->filled) {
-        uint64_t count = MIN(size, file->filled - offset);
-
-        kept = file->data + offset;
-        for (uint64_t i = 0; i < count; i++) {
-            if (how == VISIT_READ) {
-                bytes[i] = kept[i];
-            } else {
-                kept[i] = how == VISIT_FLIP ? kept[i] ^ bytes[i] : bytes[i];
-            }
-        }
-        met += count;
+    for (uint64_t done = 0, count; done < size; done += count) {
+        count = size - done;
+        kept = disk_content_find(file, offset + done, &count);
+        met += kept != NULL ? visit_bytes(kept, bytes + done, count, how) : 0;
     }
     return met;
 }
@@ -313,7 +319,7 @@ undo_all(DiskFile *file, uint8_t **written)
 
         at -= change->size;
         if (change->size > 0) {
-            memcpy(*written + at, file->data + change->offset, change->size);
+            disk_file_read(file, change->offset, change->size, *written + at);
         }
         undo_one(file, change);
     }
@@ -322,21 +328,22 @@ undo_all(DiskFile *file, uint8_t **written)
 static void
 undo_one(DiskFile *file, const DiskChange *change)
 {
-    uint64_t end = MIN(change->offset + change->size, file->filled);
-    uint64_t kept_end = change->offset + change->undo_size;
+    for (uint64_t done = 0, count; done < change->size; done += count) {
+        uint8_t *kept;
 
-    file->size = change->old_size;
-    if (!change->resize && end > change->offset) {
-        memset(file->data + change->offset, 0, end - change->offset);
+        count = change->size - done;
+        kept = disk_content_find(file, change->offset + done, &count);
+        if (kept != NULL) {
+            memset(kept, 0, count);
+        }
     }
     if (change->undo_size > 0) {
-        reserve(file, kept_end);
-        memcpy(file->data + change->offset,
-               file->undo + (change->undo_at - file->undo_start),
-               change->undo_size);
-        file->filled = MAX(file->filled, kept_end);
+        disk_content_write(
+            file, change->offset,
+            slice_of(file->undo + (change->undo_at - file->undo_start),
+                     change->undo_size));
     }
-    file->filled = MIN(file->filled, file->size);
+    disk_content_resize(file, change->old_size);
 }
 
 static void
@@ -347,8 +354,7 @@ redo_whole(DiskFile *file, const DiskChange *change, const uint8_t *bytes)
     if (!change->resize) {
         put(file, change->offset, &part, 1, change->size);
     } else if (!change->only_grow || change->offset > file->size) {
-        file->size = change->offset;
-        file->filled = MIN(file->filled, file->size);
+        disk_content_resize(file, change->offset);
     }
 }
 
@@ -389,35 +395,16 @@ put(DiskFile *file, uint64_t offset, const Slice *parts, unsigned part_count,
     uint64_t size)
 {
     uint64_t end = offset + size;
-    uint8_t *out;
 
     if (size == 0) {
         return;
     }
-    reserve(file, end);
-    if (offset > file->filled) {
-        memset(file->data + file->filled, 0, offset - file->filled);
-    }
-    out = file->data + offset;
     for (unsigned i = 0; i < part_count; i++) {
-        if (parts[i].size > 0) {
-            memcpy(out, parts[i].data, parts[i].size);
-            out += parts[i].size;
-        }
+        disk_content_write(file, offset, parts[i]);
+        offset += parts[i].size;
     }
-    g_assert(out == file->data + end);
-    file->filled = MAX(file->filled, end);
+    g_assert(offset == end);
     file->size = MAX(file->size, end);
-}
-
-static void
-reserve(DiskFile *file, uint64_t need)
-{
-    if (need <= file->capacity) {
-        return;
-    }
-    file->capacity = MAX(need, MAX(4096, file->capacity * 8));
-    file->data = g_realloc(file->data, file->capacity);
 }
 
 void
@@ -425,7 +412,7 @@ disk_file_trim(DiskFile *file)
 {
     if (!file->trimmed) {
         file->trimmed = true;
-        file->capacity = file->filled;
+        file->capacity = file->dense;
         file->data = g_realloc(file->data, file->capacity);
     }
 }
@@ -457,8 +444,8 @@ record(DiskFile *file, uint64_t seq, uint64_t from, uint64_t to)
             file->undo_capacity = MAX(need, file->undo_capacity * 2);
             file->undo = g_realloc(file->undo, file->undo_capacity);
         }
-        memcpy(file->undo + file->undo_size, file->data + from,
-               change->undo_size);
+        disk_file_read(file, from, change->undo_size,
+                       file->undo + file->undo_size);
         file->undo_size = need;
     }
     return change;
@@ -517,6 +504,7 @@ disk_file_unref(DiskFile *file)
     if (file == NULL || --file->ref_count > 0) {
         return;
     }
+    g_clear_pointer(&file->blocks, g_tree_unref);
     g_free(file->data);
     g_free(file->changes);
     g_free(file->undo);

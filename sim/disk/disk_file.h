@@ -10,6 +10,8 @@
 #ifndef SEEDBED_DISK_FILE_H
 #define SEEDBED_DISK_FILE_H
 
+#include <glib.h>
+
 #include "nodes/node.h"
 
 /* An interrupted write survives in whole sectors of this many bytes. */
@@ -55,7 +57,10 @@ typedef struct DiskFile {
     uint64_t error_seq;
     uint64_t claimed_seq; /* a sync lied about changes up to here */
     uint64_t size;        /* bytes, as the node sees it */
-    uint64_t filled;      /* bytes in data[]; the rest of the file is zero */
+    uint64_t filled;      /* from here on, the file is zero */
+    uint64_t dense;       /* bytes in data[] */
+    GTree *blocks;        /* the bytes from @dense to @filled; NULL: none */
+    uint64_t reserved;    /* see DISK_NAMES_RESERVED */
     uint64_t capacity;
     bool trimmed;
     uint8_t *data;

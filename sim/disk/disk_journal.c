@@ -120,6 +120,14 @@ disk_journal_write(Disk *disk, const char *name, uint64_t *offset, Slice bytes)
         if (file != NULL && file->head < file->count) {
             file->changes[file->count - 1].direct = true;
         }
+    } else if (strcmp(name, DISK_NAMES_RESERVED) == 0) {
+        DiskFile *file = find_inode(disk, *offset);
+        uint64_t end;
+
+        if (file != NULL && bytes.size == sizeof end) {
+            memcpy(&end, bytes.data, sizeof end);
+            file->reserved = MAX(file->reserved, end);
+        }
     } else if (strcmp(name, DISK_NAMES_REFUSED) == 0) {
         disk->mattered[FAULT_DISK_FULL]++;
     } else if (strcmp(name, DISK_NAMES_INSTALLED) == 0) {
@@ -139,6 +147,15 @@ disk_journal_write(Disk *disk, const char *name, uint64_t *offset, Slice bytes)
         return false;
     }
     return true;
+}
+
+Bytes *
+disk_journal_read(Disk *disk, const char *name, uint64_t offset, uint64_t size)
+{
+    const DiskFile *file =
+        strcmp(name, DISK_NAMES_HOLES) == 0 ? find_inode(disk, offset) : NULL;
+
+    return file != NULL ? disk_content_holes(file, size) : NULL;
 }
 
 void

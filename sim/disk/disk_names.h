@@ -13,6 +13,8 @@
 #ifndef SEEDBED_DISK_NAMES_H
 #define SEEDBED_DISK_NAMES_H
 
+#include <stdint.h>
+
 /* Begins the name of a log. Each WRITE appends a record, which is never torn or
  * damaged. Its offset is the number of the inode that it changes, or 0.
  *
@@ -33,5 +35,17 @@
 #define DISK_NAMES_INSTALLED "installed"
 /* A WRITE tells that the fault `disk-full` has made a call fail. */
 #define DISK_NAMES_REFUSED "refused"
+/* A WRITE of a uint64_t tells up to where fallocate() has reserved space in the
+ * file whose number is its offset. */
+#define DISK_NAMES_RESERVED "reserved"
+/* A READ lists the holes of the file whose number is its offset. It may leave
+ * out those below DISK_NAMES_HOLE_MIN. */
+#define DISK_NAMES_HOLES    "holes"
+#define DISK_NAMES_HOLE_MIN ((uint64_t)1 << 20)
+
+typedef struct DiskNamesHole {
+    uint64_t start, end;
+    uint64_t reserved; /* the part below this offset takes space */
+} DiskNamesHole;
 
 #endif

@@ -108,6 +108,18 @@ disk_use(Disk *disk, uint64_t bytes)
     disk->most_used = MAX(disk->most_used, disk->used);
 }
 
+/* Returns where the bytes of @file from @offset on are stored, or NULL for a
+ * hole. Lowers *@size to the number of bytes for which the answer holds. */
+uint8_t *disk_content_find(const DiskFile *file, uint64_t offset,
+                           uint64_t *size);
+/* Stores @bytes. The caller sets the size of the file. */
+void disk_content_write(DiskFile *file, uint64_t offset, Slice bytes);
+void disk_content_resize(DiskFile *file, uint64_t size);
+/* Returns where the last run of adjacent blocks starts, or 0 without blocks. */
+uint64_t disk_content_last_run(const DiskFile *file);
+/* Returns at most @most bytes of the answer to DISK_NAMES_HOLES. */
+Bytes *disk_content_holes(const DiskFile *file, uint64_t most);
+
 /* Returns the file @name of @size bytes, or NULL. */
 DiskFile *disk_directory_find(Disk *disk, const char *name, size_t size);
 /* Returns the file @name, and makes it if it is missing. */
@@ -126,6 +138,9 @@ bool disk_fault_eio(const Disk *disk, const char *name, const char *path);
  * may change *@offset. */
 bool disk_journal_write(Disk *disk, const char *name, uint64_t *offset,
                         Slice bytes);
+/* Returns the answer to a READ that is an order, or NULL for another READ. */
+Bytes *disk_journal_read(Disk *disk, const char *name, uint64_t offset,
+                         uint64_t size);
 /* Sets what @sync covers. @last is the last of its names, or empty. */
 void disk_journal_scope(DiskSync *sync, Slice last);
 /* Ends @sync, and returns 0 or EIO. */

@@ -21,10 +21,16 @@ memcpy(void *restrict to, const void *restrict from, size_t size)
 void *
 memmove(void *to, const void *from, size_t size)
 {
+    typedef char Block __attribute__((vector_size(16), aligned(1), may_alias));
     volatile char *out = to; /* else the compiler makes this call itself */
 
     if ((uintptr_t)to - (uintptr_t)from >= size) {
         return memcpy(to, from, size); /* ours copies from the front */
+    }
+    while (size >= sizeof(Block)) {
+        size -= sizeof(Block);
+        *(volatile Block *)(out + size) =
+            *(const Block *)((const char *)from + size);
     }
     while (size-- > 0) {
         out[size] = ((const char *)from)[size];

@@ -4,6 +4,7 @@
 
 #include <sys/mman.h>
 
+#include "sim/disk/disk_names.h"
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/mapped_file.h"
@@ -51,29 +52,54 @@ content_room(Volume volume)
 }
 
 static void
-set_space(Inode *inode, uint64_t size)
+set_space(Inode *inode, uint64_t start, uint64_t end, bool taken)
 {
-    used[inode->volume] += base_page_up(size) - inode->space;
-    inode->space = base_page_up(size);
+    used[inode->volume] -= inode->space.bytes;
+    extents_set(&inode->space, start, end, taken);
+    used[inode->volume] += inode->space.bytes;
 }
 
-/* Returns up to where @inode can be written, at most @end. */
-static uint64_t
-reach(const Inode *inode, uint64_t end)
+static void
+set_written(Inode *inode, uint64_t start, uint64_t end, bool written)
 {
-    return end <= inode->space
-               ? end
-               : MIN(end, inode->space + content_room(inode->volume));
+    set_space(inode, start, end, written);
+    extents_set(&inode->written, start, end, written);
+}
+
+/* Returns up to where @inode can be written from @start on, at most @end. */
+static uint64_t
+reach(const Inode *inode, uint64_t start, uint64_t end)
+{
+    uint64_t at = extents_next(&inode->space, start - start % BASE_PAGE, false);
+    uint64_t room = at < end ? content_room(inode->volume) : 0;
+
+    while (at < end) {
+        uint64_t hole = extents_next(&inode->space, at, true) - at;
+
+        if (hole > room) {
+            return MIN(at + room, end);
+        }
+        room -= hole;
+        at = extents_next(&inode->space, at + hole, false);
+    }
+    return end;
 }
 
 long
-content_reserve(Inode *inode, uint64_t size)
+content_reserve(Inode *inode, uint64_t start, uint64_t end)
 {
-    if (reach(inode, size) < size) {
+    if (reach(inode, start, end) < end) {
         return -ENOSPC;
     }
-    set_space(inode, MAX(inode->space, size));
+    set_space(inode, start, end, true);
     return 0;
+}
+
+bool
+content_shows_holes(const Inode *inode)
+{
+    return S_ISREG(inode->mode) && inode->host_path == NULL &&
+           !inode->hides_holes;
 }
 
 int
@@ -91,12 +117,24 @@ content_descriptor(Inode *inode)
 void
 content_restore(Inode *inode, uint64_t size)
 {
+    Fifo holes = {0};
+
     assert(inode->volume == VOLUME_DISK && inode->real < 0);
     inode->size = size;
     inode->stored = true;
     content_evict(inode, 0, size);
-    /* A file that is larger than the disk consists of holes. */
-    set_space(inode, size <= content_capacity(VOLUME_DISK) ? size : 0);
+    set_written(inode, 0, size, size > 0);
+    if (size >= DISK_NAMES_HOLE_MIN) {
+        mirror_read(DISK_NAMES_HOLES, inode->number, MIRROR_CHUNK, &holes);
+    }
+    for (; holes.size > 0; fifo_drop(&holes, sizeof(DiskNamesHole))) {
+        const DiskNamesHole *hole = (const void *)fifo_bytes(&holes);
+        uint64_t end = base_page_up(hole->end);
+
+        extents_set(&inode->written, hole->start, end, false);
+        set_space(inode, MAX(hole->start, hole->reserved), end, false);
+    }
+    fifo_clear(&holes);
 }
 
 void
@@ -125,8 +163,11 @@ long
 content_load(Inode *inode)
 {
     while (inode->absent) {
-        uint64_t at = inode->loaded;
-        size_t size = MIN(inode->absent_end - at, MIRROR_CHUNK);
+        uint64_t at = MIN(extents_next(&inode->written, inode->loaded, true),
+                          inode->absent_end);
+        uint64_t end =
+            MIN(extents_next(&inode->written, at, false), inode->absent_end);
+        size_t size = MIN(end - at, MIRROR_CHUNK);
         unsigned fetches = inode->fetches;
         Fifo bytes = {0};
         long error = mirror_read(mirror_name(inode), at, size, &bytes);
@@ -135,7 +176,7 @@ content_load(Inode *inode)
         if (error == 0 && inode->absent && inode->fetches == fetches) {
             checked(REAL(pwrite64, content_descriptor(inode), bytes.memory,
                          bytes.size, at));
-            inode->loaded += bytes.size;
+            inode->loaded = at + bytes.size;
             inode->fetches++;
             if (bytes.size < size) {
                 punch(inode, inode->loaded, inode->absent_end - inode->loaded);
@@ -157,7 +198,9 @@ content_free(Inode *inode)
     if (inode->real >= 0) {
         REAL(close, inode->real);
     }
-    set_space(inode, 0);
+    set_space(inode, 0, EXTENTS_END, false);
+    base_free(inode->space.edges);
+    base_free(inode->written.edges);
     mirror_remove(inode);
     mapped_file_forget(inode);
 }
@@ -265,6 +308,7 @@ content_store(Inode *inode, uint64_t start, uint64_t end)
         start -= start % BASE_PAGE;
         end = MIN(base_page_up(end), inode->size);
     }
+    set_written(inode, start, end, true);
     copy_to_disk(inode, start, end);
 }
 
@@ -309,7 +353,7 @@ write_with(void (*store)(Inode *, uint64_t, uint64_t), Inode *inode,
     if (offset >= CONTENT_SIZE_MAX) {
         return -EFBIG;
     }
-    end = reach(inode, end);
+    end = reach(inode, offset, end);
     if (end <= offset) {
         return -ENOSPC;
     }
@@ -317,7 +361,7 @@ write_with(void (*store)(Inode *, uint64_t, uint64_t), Inode *inode,
     if (count > 0) {
         end = offset + (uint64_t)count;
         inode->size = MAX(inode->size, end);
-        set_space(inode, MAX(inode->space, end));
+        set_written(inode, offset, end, true);
         store(inode, offset, end);
         content_touch(inode);
     }
@@ -347,10 +391,10 @@ content_resize(Inode *inode, uint64_t size)
     if (error != 0) {
         return error;
     }
+    if (size <= inode->size) {
+        set_written(inode, size, EXTENTS_END, false);
+    }
     if (size != inode->size) {
-        if (size < inode->size) {
-            set_space(inode, MIN(inode->space, size));
-        }
         inode->size = size;
         inode->absent = false;
         checked(REAL(ftruncate, content_descriptor(inode), size));
@@ -361,18 +405,32 @@ content_resize(Inode *inode, uint64_t size)
     return 0;
 }
 
+/* The disk gets zeros for the pages that were written. */
 void
-content_zero(Inode *inode, uint64_t offset, uint64_t size)
+content_zero(Inode *inode, uint64_t start, uint64_t end, bool frees)
 {
-    uint64_t end = MIN(offset + size, MIN(inode->size, inode->space));
-
-    assert(inode->host_path == NULL && !inode->absent && size > 0);
-    punch(inode, offset, size);
     /* The journal frees whole pages. Parts of pages are zeroed in the cache. */
-    if ((offset | size) % BASE_PAGE == 0) {
-        store_direct(inode, offset, end);
-    } else {
-        content_store(inode, offset, end);
+    bool whole = (start | end) % BASE_PAGE == 0;
+
+    assert(inode->host_path == NULL && !inode->absent && start < end);
+    inode_ref(inode);
+    while (start < end && content_load(inode) == 0) {
+        uint64_t data = extents_next(&inode->written, start, true);
+        uint64_t next = MIN(MIN(end, base_page_up(data + WRITE_MAX)),
+                            extents_next(&inode->written, data, false));
+
+        punch(inode, start, next - start);
+        (whole ? store_direct : content_store)(inode, data,
+                                               MIN(next, inode->size));
+        extents_set(&inode->written, start, next, false);
+        if (frees) {
+            set_space(inode, start, next, false);
+        }
+        start = next;
+        if (start < end && !border_has_room()) {
+            thread_yield();
+        }
     }
     content_touch(inode);
+    inode_unref(inode);
 }

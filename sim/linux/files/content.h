@@ -12,7 +12,7 @@
 /* The size of the largest file, as in ext4. */
 #define CONTENT_SIZE_MAX (((uint64_t)16 << 40) - BASE_PAGE)
 
-/* Notes that the disk has @size bytes for a new @inode. */
+/* Notes that the disk has @size bytes for a new @inode. May wait. */
 void content_restore(Inode *inode, uint64_t size);
 /* Fetches them if that is still to do, and may wait for it. Keep a
  * reference. */
@@ -35,15 +35,18 @@ long content_read(Inode *inode, UserBytes *to, uint64_t offset);
 long content_write(Inode *inode, UserBytes *from, uint64_t offset);
 /* Writes as with O_DIRECT. */
 long content_write_direct(Inode *inode, UserBytes *from, uint64_t offset);
-/* Makes those bytes of a range zero that are within the file. */
-void content_zero(Inode *inode, uint64_t offset, uint64_t size);
+/* Makes the bytes from @start to @end zero. With @frees, whole pages give up
+ * their space. Other threads may run meanwhile. */
+void content_zero(Inode *inode, uint64_t start, uint64_t end, bool frees);
 /* Gives the disk the bytes from @start to @end, which have changed. */
 void content_store(Inode *inode, uint64_t start, uint64_t end);
 
 /* New bytes are zero, and take no space. Loads what it needs. */
 long content_resize(Inode *inode, uint64_t size);
-/* Takes space for the first @size bytes. */
-long content_reserve(Inode *inode, uint64_t size);
+/* Takes space for the bytes from @start to @end. */
+long content_reserve(Inode *inode, uint64_t start, uint64_t end);
+/* Returns false if Inode.written and Inode.space may lack pages with bytes. */
+bool content_shows_holes(const Inode *inode);
 /* Returns the bytes of @volume. */
 uint64_t content_capacity(Volume volume);
 /* Returns how many of them are free. Call it only if the answer matters. */

@@ -247,7 +247,10 @@ inode_stat(const Inode *inode, struct stat *out)
     out->st_rdev = inode->device;
     out->st_size = (off_t)size;
     out->st_blksize = BASE_PAGE;
-    out->st_blocks = (blkcnt_t)(base_page_up(size) / 512);
+    out->st_blocks =
+        (blkcnt_t)((content_shows_holes(inode) ? inode->space.bytes
+                                               : base_page_up(size)) /
+                   512);
     out->st_atim = user_as_timespec(inode->accessed);
     out->st_mtim = user_as_timespec(inode->modified);
     out->st_ctim = user_as_timespec(inode->changed);

@@ -7,6 +7,7 @@
 
 #include "sim/linux/base/descriptor.h"
 #include "sim/linux/base/fifo.h"
+#include "sim/linux/files/extents.h"
 
 /* Where an inode is kept. It is also the number of its device. */
 typedef enum Volume {
@@ -37,9 +38,11 @@ struct Inode {
 
     /* A regular file. */
     uint64_t size;
-    int real;       /* the descriptor of its content, or -1 */
-    unsigned opens; /* open files */
-    uint64_t space; /* bytes of its volume that it takes */
+    int real;         /* the descriptor of its content, or -1 */
+    unsigned opens;   /* open files */
+    Extents space;    /* the pages that take space of its volume */
+    Extents written;  /* the pages that are no holes */
+    bool hides_holes; /* a mapping may have filled holes unnoticed */
     LIST_HEAD(, FileLock) locks;
 
     /* A regular file of the disk. */

@@ -99,12 +99,7 @@ mapped_file_store(Inode *inode, uint64_t offset)
     if (offset >= inode->size) {
         return false;
     }
-    if (offset >= inode->space && offset >= content_capacity(VOLUME_DISK)) {
-        border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
-                      "the mapped file %s is larger than disk.size",
-                      inode->name);
-    }
-    if (content_reserve(inode, offset + BASE_PAGE) != 0) {
+    if (content_reserve(inode, offset, offset + BASE_PAGE) != 0) {
         return false;
     }
     if (mapped_file_is_dirty(inode, offset)) {

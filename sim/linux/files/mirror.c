@@ -125,6 +125,15 @@ mirror_direct(const Inode *inode)
 }
 
 void
+mirror_reserve(const Inode *inode, uint64_t end)
+{
+    if (inode->stored) {
+        add_effect(EFFECT_WRITE, keep(DISK_NAMES_RESERVED), &end, sizeof end)
+            ->disk.offset = inode->number;
+    }
+}
+
+void
 mirror_remove(const Inode *inode)
 {
     if (inode->stored) {

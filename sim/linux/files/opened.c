@@ -109,6 +109,23 @@ opened_sync(Opened *opened, uint64_t start, uint64_t end, bool data_only)
     return error;
 }
 
+/* Returns the first offset from @at on in data or in a hole, or -ENXIO. */
+static long
+find_extent(Inode *inode, uint64_t at, bool data)
+{
+    uint64_t found = data ? at : inode->size;
+
+    if (at >= inode->size) {
+        return -ENXIO;
+    }
+    if (content_shows_holes(inode)) {
+        mapped_file_flush(inode, at, UINT64_MAX);
+        found = extents_next(&inode->written, at, data);
+    }
+    return data && found >= inode->size ? -ENXIO
+                                        : (long)MIN(found, inode->size);
+}
+
 static long
 seek(File *file, off_t offset, int whence)
 {
@@ -118,11 +135,12 @@ seek(File *file, off_t offset, int whence)
                  : whence == SEEK_END ? size
                                       : 0;
 
-    if (whence == SEEK_DATA || whence == SEEK_HOLE) { /* no hole is shown */
-        if (offset < 0 || offset >= size) {
-            return -ENXIO;
+    if (whence == SEEK_DATA || whence == SEEK_HOLE) {
+        offset =
+            find_extent(opened->inode, (uint64_t)offset, whence == SEEK_DATA);
+        if (offset < 0) {
+            return offset;
         }
-        offset = whence == SEEK_HOLE ? size : offset;
     } else if (whence < SEEK_SET || whence > SEEK_END ||
                __builtin_add_overflow(offset, base, &offset) || offset < 0 ||
                (uint64_t)offset > CONTENT_SIZE_MAX) {
@@ -154,6 +172,7 @@ map_regular(File *file)
 {
     Inode *inode = ((Opened *)file)->inode;
 
+    inode->hides_holes |= !inode->stored && (file->flags & O_ACCMODE) == O_RDWR;
     return (int)content_load(inode) ?: content_descriptor(inode);
 }
 

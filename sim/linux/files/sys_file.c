@@ -185,13 +185,17 @@ sys_fallocate(int fd, int flags, off_t offset, off_t size)
     }
     error = content_load(opened->inode);
     if (error == 0 && how != FALLOC_FL_PUNCH_HOLE) {
-        error = content_reserve(opened->inode, end);
+        error = content_reserve(opened->inode, (uint64_t)offset, end);
+        if (error == 0) {
+            mirror_reserve(opened->inode, end);
+        }
     }
     if (error == 0 && !keeps_size && end > opened->inode->size) {
         error = content_resize(opened->inode, end);
     }
     if (error == 0 && how != 0) {
-        content_zero(opened->inode, (uint64_t)offset, (uint64_t)size);
+        content_zero(opened->inode, (uint64_t)offset, end,
+                     how == FALLOC_FL_PUNCH_HOLE);
     }
     return error;
 }

@@ -272,7 +272,8 @@ punch_holes(uintptr_t start, uintptr_t end)
         }
         if (one->inode != NULL) {
             start = MIN(end, one->end);
-            content_zero(one->inode, from - one->origin, start - from);
+            content_zero(one->inode, from - one->origin, start - one->origin,
+                         true);
         }
     }
     return REAL(madvise, start, end - start, MADV_REMOVE);

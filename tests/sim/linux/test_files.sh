@@ -120,6 +120,30 @@ END
     printed '5\.[0-9]*\] node 1 \| left'
 done
 
+# Holes take no space and no memory, also after a power loss. Reserved space
+# stays taken. A truncation survives whole or not at all.
+cat >s.yaml <<'END'
+duration: 2 s
+disk: {size: 8 MiB}
+nodes:
+  count: 12
+  command: |
+    put() { printf $2 | dd of=big seek=$1 bs=1 conv=notrunc status=none; }
+    get() { dd if=big skip=$1 bs=1 count=3 status=none; }
+    if [ ! -e big ]; then
+        put 0 one; put 1T two; put 2T end; fallocate -l 4M log; sync
+        truncate -s 2 big
+    else
+        echo found $(get 0; get 1T; get 2T) $(du -m big log)
+    fi 2>/dev/null
+    sleep 9
+faults: {budget: none, timed: [{at: 1 s, kind: crash, nodes: all, for: 1 ms}]}
+END
+run 0
+printed 'found on '
+printed 'found onetwoend '
+printed_times 12 'found (on|onetwoend) 1 big 4 log$'
+
 # A node can have more files than the usual limit of descriptors.
 cat >s.yaml <<'END'
 duration: 1 s
