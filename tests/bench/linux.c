@@ -6,6 +6,8 @@
 
 #define SHORT_RUN "--set=duration=5 s"
 #define LONG_RUN  "--set=duration=125 s"
+#define VARIABLE  "--set=clients.0.variables."
+#define EXCHANGES 100000
 
 static void
 measure(BenchReport *report, const char *self, const char *system, bool idle)
@@ -31,6 +33,33 @@ measure(BenchReport *report, const char *self, const char *system, bool idle)
     bench_report_metric(report, name, bench_samples_median(&speeds));
 }
 
+/* Reports the CPU time of an exchange between two threads, beside @idle others. */
+static void
+measure_threads(BenchReport *report, const char *self, unsigned idle)
+{
+    const char *scenario = BENCH_SOURCE_TOP "/tests/bench/linux-threads.yaml";
+    g_autofree char *name =
+        g_strdup_printf("exchange_beside_%u_threads_us", idle);
+    g_autofree char *threads =
+        g_strdup_printf(VARIABLE "IDLE=%u", bench_tiny() ? MIN(idle, 2) : idle);
+    BenchSamples costs = {0};
+
+    for (unsigned round = 0; round < BENCH_ROUNDS; round++) {
+        Launch start =
+            launch_run(self, scenario, (const char *[]){threads, NULL}, NULL);
+        Launch whole = launch_run(
+            self, scenario,
+            (const char *[]){threads, VARIABLE "ROUNDS=" G_STRINGIFY(EXCHANGES),
+                             NULL},
+            VARIABLE "ROUNDS=9");
+
+        bench_samples_add(&costs,
+                          MAX(whole.cpu_seconds - start.cpu_seconds, 1e-3) *
+                              1e6 / EXCHANGES);
+    }
+    bench_report_metric(report, name, bench_samples_median(&costs));
+}
+
 int
 main(G_GNUC_UNUSED int argc, char **argv)
 {
@@ -49,6 +78,11 @@ main(G_GNUC_UNUSED int argc, char **argv)
         }
         measure(&report, argv[0], systems[i], true);
         measure(&report, argv[0], systems[i], false);
+    }
+    if (g_file_test("/usr/bin/python3", G_FILE_TEST_EXISTS) &&
+        g_file_test("seedbed-linux", G_FILE_TEST_EXISTS)) {
+        measure_threads(&report, argv[0], 0);
+        measure_threads(&report, argv[0], 4000);
     }
     bench_report_print(&report);
     return EXIT_SUCCESS;

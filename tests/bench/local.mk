@@ -60,6 +60,7 @@ benches += %D%/bench_linux
 %C%_bench_linux_CFLAGS = $(BENCH_CFLAGS)
 %C%_bench_linux_LDADD = $(LIBS_SIM)
 EXTRA_DIST += %D%/linux-etcd.yaml %D%/linux-redis-sentinel.yaml
+EXTRA_DIST += %D%/linux-threads.yaml
 
 benches += %D%/bench_parallel
 %C%_bench_parallel_SOURCES = %D%/parallel.c %D%/costly.h $(bench_common) \

@@ -16,7 +16,6 @@ typedef struct Descriptors {
     } * slots;
 } Descriptors;
 
-const char descriptor_pollers;
 File descriptor_signals;
 
 void *
@@ -70,10 +69,6 @@ descriptor_changed(File *file, unsigned events)
         }
     }
     thread_wake(file);
-    if (file->polled) {
-        file->polled = false;
-        thread_wake(&descriptor_pollers);
-    }
     LIST_FOREACH (watcher, &file->watchers, link) {
         watcher->hear(watcher, events);
     }
@@ -85,7 +80,6 @@ descriptor_poll(File *file)
     unsigned events =
         file->kind->poll != NULL ? file->kind->poll(file) : POLLIN | POLLOUT;
 
-    file->polled = true;
     return events | (events & POLLIN ? POLLRDNORM : 0) |
            (events & POLLOUT ? POLLWRNORM : 0);
 }

@@ -55,8 +55,7 @@ struct File {
     int flags; /* as of F_GETFL */
     ino_t number;
     SimTime read_limit, write_limit; /* of a call that blocks; 0: none */
-    int owner;   /* the process that gets SIGIO, with O_ASYNC */
-    bool polled; /* a thread may wait for it in poll() */
+    int owner; /* the process that gets SIGIO, with O_ASYNC */
     LIST_HEAD(, FileWatcher) watchers;
 };
 
@@ -73,10 +72,8 @@ void descriptor_changed(File *file, unsigned events);
  * another attempt, or the result of the call: -EAGAIN if the file does not
  * block or @deadline has come, or that of an interruption. */
 long descriptor_wait(File *file, SimTime deadline);
-/* Returns what poll() says about @file. If that changes, those are woken who
- * wait for descriptor_pollers. */
+/* Returns what poll() says about @file. */
 unsigned descriptor_poll(File *file);
-extern const char descriptor_pollers;
 /* Changes whenever a signal becomes pending. It can only be watched. */
 extern File descriptor_signals;
 void descriptor_stat(File *file, struct stat *out);

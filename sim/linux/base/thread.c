@@ -11,8 +11,15 @@
 
 /* Deadlines are rounded up to ticks, as old kernels did. Go's monitor, for one,
  * would otherwise wake every 20 microseconds. */
-#define TICK      SIM_MS
-#define SKIPS_MAX 2u /* in a step */
+#define TICK        SIM_MS
+#define SKIPS_MAX   2u /* in a step */
+#define BUCKET_BITS 11
+
+/* Threads that can run, except for the current one and the yielder. */
+typedef struct Ready {
+    unsigned count;
+    Thread **threads;
+} Ready;
 
 Threads thread_all = TAILQ_HEAD_INITIALIZER(thread_all);
 Processes thread_processes = TAILQ_HEAD_INITIALIZER(thread_processes);
@@ -21,11 +28,12 @@ bool thread_paused;
 void (*thread_on_resume)(void);
 bool thread_has_wrfsbase;
 
-static TAILQ_HEAD(Alarms, ThreadAlarm) alarms = TAILQ_HEAD_INITIALIZER(alarms);
-static bool stack_used[THREADS_MAX];
+static Ready urgent, ordinary;
+static Threads waiters[1u << BUCKET_BITS]; /* by the hash of their key */
+static Thread *stack_owners[THREADS_MAX];
 static void *scheduler; /* its stack pointer, the same in all real processes */
 static Space *unborn;
-static const Thread *yielder;
+static Thread *yielder; /* runs next only if no other thread can */
 static SimTime tick_phase;
 static unsigned skips_left;
 static uint64_t slice_max, slice_left; /* in calls */
@@ -41,14 +49,86 @@ switch_stack(__attribute__((unused)) void **save,
             "pop %r15; pop %r14; pop %r13; pop %r12; pop %rbx; pop %rbp; ret");
 }
 
+/* Java's compilers run before all other threads. A loop in its interpreter
+ * counts for them, so it gets a yield point only when it is compiled. */
+static bool
+is_urgent(const Thread *thread)
+{
+    return thread->name[0] == 'C' &&
+           strcmp(thread->name + 2, " CompilerThre") == 0;
+}
+
+static void
+add_ready(Thread *thread)
+{
+    Ready *ready = is_urgent(thread) ? &urgent : &ordinary;
+
+    assert(thread->ready == NULL && thread->waits_for == NULL);
+    thread->ready = ready;
+    thread->ready_index = ready->count++;
+    ready->threads =
+        base_resize(ready->threads, ready->count * sizeof(Thread *));
+    ready->threads[thread->ready_index] = thread;
+}
+
+static Threads *
+bucket(const void *key)
+{
+    return &waiters[(uintptr_t)key * 0x9e3779b97f4a7c15u >> (64 - BUCKET_BITS)];
+}
+
+/* Removes @thread from the ready or the waiting threads. */
+static void
+dequeue(Thread *thread)
+{
+    Ready *ready = thread->ready;
+
+    if (ready != NULL) {
+        Thread *last = ready->threads[--ready->count];
+
+        last->ready_index = thread->ready_index;
+        ready->threads[last->ready_index] = last;
+    } else if (thread->waits_for != NULL) {
+        TAILQ_REMOVE(bucket(thread->waits_for), thread, wait_link);
+    }
+    thread->ready = NULL;
+    thread->waits_for = NULL;
+}
+
+void
+thread_requeue(Thread *thread, const void *key)
+{
+    dequeue(thread);
+    if (TAILQ_EMPTY(bucket(key))) {
+        TAILQ_INIT(bucket(key));
+    }
+    thread->waits_for = key;
+    TAILQ_INSERT_TAIL(bucket(key), thread, wait_link);
+}
+
+Thread *
+thread_next_waiter(const void *key, const Thread *previous)
+{
+    Thread *thread = previous != NULL ? TAILQ_NEXT(previous, wait_link)
+                                      : TAILQ_FIRST(bucket(key));
+
+    while (thread != NULL && thread->waits_for != key) {
+        thread = TAILQ_NEXT(thread, wait_link);
+    }
+    return thread;
+}
+
 Thread *
 thread_new(Process *process, int id, void (*run)(void))
 {
-    const bool *unused = memchr(stack_used, false, THREADS_MAX);
+    unsigned stack = 0;
     Thread *thread;
     uintptr_t *frame;
 
-    if (unused == NULL) {
+    while (stack < THREADS_MAX && stack_owners[stack] != NULL) {
+        stack++;
+    }
+    if (stack == THREADS_MAX) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0, "it has more than %u threads",
                       THREADS_MAX);
     }
@@ -56,7 +136,7 @@ thread_new(Process *process, int id, void (*run)(void))
     thread->id = id;
     thread->process = process;
     thread->credentials = *credentials_current();
-    thread->stack = (unsigned)(unused - stack_used);
+    thread->stack = stack;
     thread->registers =
         (Registers *)(BASE_STACKS + (thread->stack + 1) * THREAD_STACK_SIZE) -
         1;
@@ -65,9 +145,31 @@ thread_new(Process *process, int id, void (*run)(void))
     frame = (uintptr_t *)thread->registers - 8;
     frame[6] = (uintptr_t)run;
     thread->stack_pointer = frame;
-    stack_used[thread->stack] = true;
+    stack_owners[stack] = thread;
+    TAILQ_INIT(&thread->pending.queue);
     process->thread_count++;
     TAILQ_INSERT_TAIL(&thread_all, thread, link);
+    TAILQ_INSERT_TAIL(&process->threads, thread, sibling);
+    add_ready(thread);
+    return thread;
+}
+
+Thread *
+thread_find(int id)
+{
+    static uint16_t stacks[THREADS_MAX]; /* a cache, by the id's low bits */
+    uint16_t *cached = &stacks[(unsigned)id % THREADS_MAX];
+    Thread *thread = id == 0 ? thread_current : stack_owners[*cached];
+
+    if (id == 0 || (thread != NULL && thread->id == id)) {
+        return thread;
+    }
+    TAILQ_FOREACH (thread, &thread_all, link) {
+        if (thread->id == id) {
+            *cached = (uint16_t)thread->stack;
+            break;
+        }
+    }
     return thread;
 }
 
@@ -90,8 +192,11 @@ thread_free(Thread *thread)
     assert(thread->held_count == 0 && thread->process->thread_count > 0);
     thread_alarm(&thread->deadline, SIM_NEVER);
     TAILQ_REMOVE(&thread_all, thread, link);
+    TAILQ_REMOVE(&thread->process->threads, thread, sibling);
+    dequeue(thread);
+    thread_drop_signals(&thread->pending, ~(Signals)0);
     thread->process->thread_count--;
-    stack_used[thread->stack] = false;
+    stack_owners[thread->stack] = NULL;
     if (thread == thread_current) {
         thread_current = NULL;
     }
@@ -114,6 +219,12 @@ suspend(void)
     Thread *self = thread_current;
 
     assert(self != NULL);
+    if (self->waits_for != NULL) {
+        self->waits++;
+        self->process->waits++;
+    } else if (self != yielder) {
+        add_ready(self);
+    }
     thread_current = NULL;
     switch_stack(&self->stack_pointer, scheduler);
     assert(thread_current == self && self->waits_for == NULL);
@@ -144,34 +255,14 @@ thread_after(SimTime duration)
                                              : border_now + duration;
 }
 
-void
-thread_alarm(ThreadAlarm *alarm, SimTime at)
-{
-    ThreadAlarm *later;
-
-    if (alarm->set) {
-        TAILQ_REMOVE(&alarms, alarm, link);
-    }
-    alarm->at = at;
-    alarm->set = at != SIM_NEVER;
-    if (!alarm->set) {
-        return;
-    }
-    TAILQ_FOREACH (later, &alarms, link) {
-        if (later->at > at) {
-            TAILQ_INSERT_BEFORE(later, alarm, link);
-            return;
-        }
-    }
-    TAILQ_INSERT_TAIL(&alarms, alarm, link);
-}
-
 static void
 ring(ThreadAlarm *alarm)
 {
-    assert(alarm->set && alarm->at <= border_now);
-    TAILQ_REMOVE(&alarms, alarm, link);
-    alarm->set = false;
+    SimTime at = alarm->at;
+
+    assert(alarm->set && at <= border_now);
+    thread_alarm(alarm, SIM_NEVER);
+    alarm->at = at; /* a periodic timer counts from it */
     alarm->ring(alarm);
 }
 
@@ -181,7 +272,7 @@ ring_alarms(void)
 {
     ThreadAlarm *first;
 
-    while ((first = TAILQ_FIRST(&alarms)) != NULL) {
+    while ((first = thread_first_alarm()) != NULL) {
         SimTime due = roundup(first->at + tick_phase, TICK) - tick_phase;
 
         if (due > border_now) {
@@ -196,7 +287,7 @@ ring_alarms(void)
 static bool
 skip_ahead(void)
 {
-    ThreadAlarm *first = TAILQ_FIRST(&alarms);
+    ThreadAlarm *first = thread_first_alarm();
 
     if (first == NULL || skips_left == 0 || !border_skip_to(first->at)) {
         return false;
@@ -206,20 +297,12 @@ skip_ahead(void)
     return true;
 }
 
-/* Java's compilers run before all other threads. A loop in its interpreter
- * counts for them, so it gets a yield point only when it is compiled. */
-static bool
-is_urgent(const Thread *thread)
-{
-    return thread->name[0] == 'C' &&
-           strcmp(thread->name + 2, " CompilerThre") == 0;
-}
-
 void
 thread_wake_one(Thread *thread, ThreadWoken why)
 {
     assert(thread->waits_for != NULL);
-    thread->waits_for = NULL;
+    dequeue(thread);
+    add_ready(thread);
     thread->woken = why;
     slice_left = is_urgent(thread) ? 1 : slice_left;
     thread_alarm(&thread->deadline, SIM_NEVER);
@@ -231,10 +314,8 @@ thread_wake(const void *key)
     Thread *thread;
 
     assert((uintptr_t)key >= BASE_KERNEL);
-    TAILQ_FOREACH (thread, &thread_all, link) {
-        if (thread->waits_for == key) {
-            thread_wake_one(thread, THREAD_WOKEN);
-        }
+    while ((thread = thread_next_waiter(key, NULL)) != NULL) {
+        thread_wake_one(thread, THREAD_WOKEN);
     }
 }
 
@@ -274,7 +355,7 @@ thread_wait(const void *key, SimTime deadline)
     if (deadline <= border_now) {
         return THREAD_TIMED_OUT;
     }
-    self->waits_for = key;
+    thread_requeue(self, key);
     self->interruptible = true;
     self->deadline.ring = time_out;
     self->deadline.owner = self;
@@ -293,7 +374,7 @@ void
 thread_wait_firmly(const void *key)
 {
     assert(thread_current != NULL && key != NULL);
-    thread_current->waits_for = key;
+    thread_requeue(thread_current, key);
     thread_current->interruptible = false;
     suspend();
 }
@@ -352,25 +433,21 @@ hand_over(Space *here, Space *next)
     real_await(&here->turn, 1);
 }
 
-/* Returns one of the threads that can run, or NULL. */
+/* Takes one of the threads that can run. There must be one. */
 static Thread *
 choose(void)
 {
-    Thread *thread, *chosen = NULL;
-    uint64_t count = 0;
+    const Ready *ready = urgent.count > 0 ? &urgent : &ordinary;
+    Thread *chosen =
+        ready->count == 0
+            ? yielder
+            : ready->threads[dice_below(border_random(), ready->count)];
 
-    TAILQ_FOREACH (thread, &thread_all, link) {
-        if (thread->waits_for != NULL || (thread == yielder && count > 0)) {
-            continue;
-        }
-        if (thread != yielder && is_urgent(thread)) {
-            return thread;
-        }
-        count += thread != yielder;
-        if (count <= 1 || dice_below(border_random(), count) == 0) {
-            chosen = thread;
-        }
+    if (yielder != NULL) {
+        add_ready(yielder);
+        yielder = NULL;
     }
+    dequeue(chosen);
     return chosen;
 }
 
@@ -388,7 +465,6 @@ resume(Space *here, Thread *thread)
     if (thread_on_resume != NULL) {
         thread_on_resume();
     }
-    yielder = NULL;
     slice_left = 1 + dice_below(border_random(), slice_max);
     switch_stack(&scheduler, thread->stack_pointer);
 }
@@ -404,13 +480,15 @@ thread_schedule(Space *here, void (*prepare)(void),
             here = give_birth(here, prepare);
         } else if (thread_current == NULL) {
             SimTime next_alarm = ring_alarms();
-            Thread *next = thread_paused ? NULL : choose();
+            bool can_run =
+                !thread_paused &&
+                (urgent.count + ordinary.count > 0 || yielder != NULL);
 
-            if (next != NULL && border_may_go_on()) {
-                thread_current = next;
-            } else if (unborn == NULL && (next != NULL || !skip_ahead())) {
+            if (can_run && border_may_go_on()) {
+                thread_current = choose();
+            } else if (unborn == NULL && (can_run || !skip_ahead())) {
                 skips_left = SKIPS_MAX;
-                handle(border_exchange(next != NULL ? border_now : next_alarm));
+                handle(border_exchange(can_run ? border_now : next_alarm));
             }
         } else if (thread_current->process->space != here) {
             hand_over(here, thread_current->process->space);

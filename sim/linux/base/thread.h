@@ -35,13 +35,11 @@ typedef struct SignalAction {
     Signals mask;
 } SignalAction;
 
-/* Signals that wait for delivery, each at most once. */
+/* Signals that wait for delivery. Only real-time signals can be in the queue
+ * more than once. */
 typedef struct PendingSignals {
     Signals set;
-    struct {
-        int code, sender;
-        long value; /* of sigqueue(), or the status of a child */
-    } infos[THREAD_SIGNALS + 1];
+    TAILQ_HEAD(, QueuedSignal) queue;
 } PendingSignals;
 
 /* Calls a function at a time. It runs in no thread, so it must not wait. */
@@ -50,7 +48,8 @@ typedef struct ThreadAlarm {
     void (*ring)(struct ThreadAlarm *alarm);
     void *owner;
     bool set;
-    TAILQ_ENTRY(ThreadAlarm) link;
+    uint64_t order; /* decides between alarms of the same time */
+    size_t index;   /* in the heap of alarms */
 } ThreadAlarm;
 
 /* An address space, which is a real process. After vfork(), two processes share
@@ -72,10 +71,13 @@ typedef struct ProcessTimer {
     long value;
 } ProcessTimer;
 
+typedef TAILQ_HEAD(Threads, Thread) Threads;
+
 typedef struct Process {
     int id, group, session;
     struct Process *parent; /* NULL: nobody waits for it */
     Space *space;           /* NULL after its end */
+    Threads threads;        /* linked by Thread.sibling */
     unsigned thread_count;
     int status;       /* as of wait4() */
     bool has_news;    /* the status has not been waited for */
@@ -85,7 +87,9 @@ typedef struct Process {
     int exit_signal;  /* for its parent */
     int death_signal; /* for itself, when its parent ends */
     SimTime started_at, used;
-    SimTime busy_until; /* its threads are preempted after each slice */
+    SimTime children_used; /* by the children that it has waited for */
+    long waits;            /* voluntary context switches */
+    SimTime busy_until;    /* its threads are preempted after each slice */
 
     char *program; /* the path of the executable */
     char *arguments;
@@ -119,6 +123,19 @@ typedef enum ThreadWoken {
     THREAD_INTERRUPTED, /* by a signal */
 } ThreadWoken;
 
+/* What a thread has asked for. The seed alone decides which thread runs. */
+typedef struct Scheduling {
+    int policy, priority, nice, io_priority;
+    bool resets_on_fork;
+    SimTime timer_slack; /* 0: the default */
+} Scheduling;
+
+/* Identifies a futex in all spaces. */
+typedef struct FutexKey {
+    const void *object; /* a Space, an Inode, or the File of shared memory */
+    uintptr_t offset;
+} FutexKey;
+
 typedef struct Thread {
     int id;
     Process *process;
@@ -129,6 +146,8 @@ typedef struct Thread {
     int *clear_id; /* of set_tid_address() */
     struct robust_list_head *robust_mutexes;
     SimTime used;
+    long waits; /* voluntary context switches */
+    Scheduling scheduling;
     uint64_t polled; /* grows with calls that neither wait nor move data */
     uint64_t slices; /* of computation, since its last call or fault */
     bool spins;      /* as last stated by MAILBOX_PROBE_SPIN */
@@ -154,11 +173,12 @@ typedef struct Thread {
     SimTime last_deadline;
     bool keeps_deadline;
     uint32_t futex_bits;
-    bool futex_shared;
-    TAILQ_ENTRY(Thread) link;
+    FutexKey futex;
+    struct Ready *ready; /* NULL unless the scheduler may choose it */
+    unsigned ready_index;
+    TAILQ_ENTRY(Thread) link, sibling, wait_link;
 } Thread;
 
-typedef TAILQ_HEAD(Threads, Thread) Threads;
 typedef TAILQ_HEAD(Processes, Process) Processes;
 extern Threads thread_all;
 extern Processes thread_processes; /* also those that have ended */
@@ -167,6 +187,8 @@ extern bool thread_paused; /* no thread runs, but inputs and alarms go on */
 
 /* Returns the process @id, which may have ended, or NULL. */
 Process *thread_find_process(int id);
+/* Returns the thread @id, or NULL. 0 is the current one. */
+Thread *thread_find(int id);
 
 /* Waits until somebody calls thread_wake() with @key, which is any address that
  * is not NULL. The wait also ends at @deadline on the monotonic clock, or for a
@@ -177,6 +199,11 @@ void thread_wait_firmly(const void *key);
 /* Wakes all who wait for @key. They run later. */
 void thread_wake(const void *key);
 void thread_wake_one(Thread *thread, ThreadWoken why);
+/* Returns the thread that began to wait for @key next after @previous, or the
+ * first if @previous is NULL. Returns NULL if there is none. */
+Thread *thread_next_waiter(const void *key, const Thread *previous);
+/* Makes a waiting thread wait for @key instead. */
+void thread_requeue(Thread *thread, const void *key);
 /* Lets other threads run. */
 void thread_yield(void);
 /* Charges the current thread @time. Then others may run: if the step is over,
@@ -186,10 +213,27 @@ void thread_spend(SimTime time);
 SimTime thread_after(SimTime duration);
 /* Sets or moves an alarm; SIM_NEVER cancels it. */
 void thread_alarm(ThreadAlarm *alarm, SimTime at);
+/* Returns the alarm that rings next, or NULL. */
+ThreadAlarm *thread_first_alarm(void);
 
 /* Makes a signal pending for @thread, or for @process if @thread is NULL. */
 void thread_signal(Process *process, Thread *thread, int number, int code,
                    int sender, long value);
+/* Like thread_signal(). Returns false if RLIMIT_SIGPENDING forbids it. */
+bool thread_queue_signal(Process *process, Thread *thread,
+                         const siginfo_t *info);
+/* Moves the oldest signal @number, which must be in @pending, to @out. */
+void thread_take_signal(PendingSignals *pending, int number, siginfo_t *out);
+void thread_drop_signals(PendingSignals *pending, Signals signals);
+/* Drops @signals in @process and in all its threads. */
+void thread_discard_signals(Process *process, Signals signals);
+/* Wakes other threads for those of @signals that are pending for @process. Call
+ * it when a thread blocks them or has ended. */
+void thread_pass_signals(Process *process, Signals signals);
+/* Sets the wait status of @process, and tells its parent. */
+void thread_tell_parent(Process *process, int status);
+/* Describes the wait status of @process, as SIGCHLD does. */
+void thread_child_info(const Process *process, siginfo_t *out);
 /* Returns the pending signals that @thread does not block. */
 Signals thread_deliverable(const Thread *thread);
 /* Returns true if SIGKILL is pending for @process. */

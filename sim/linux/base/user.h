@@ -17,6 +17,8 @@
 /* The result of a call that a signal has interrupted, if SA_RESTART applies to
  * it. The program never sees it. */
 #define USER_RESTART (-512)
+/* Like USER_RESTART, but the call is made again even without SA_RESTART. */
+#define USER_RESTART_ALWAYS (-513)
 
 /* Ends the current system call with -@error. */
 _Noreturn void user_fail(int error);

@@ -72,7 +72,7 @@ detach(Areas *areas, uintptr_t start, uintptr_t end, Process *process)
         LIST_REMOVE(one, link);
         if (one->inode != NULL) {
             one->inode->mappings--;
-        } else {
+        } else if (one->file->kind->closed != NULL) {
             one->file->kind->closed(one->file, process);
         }
         descriptor_unref(one->file);

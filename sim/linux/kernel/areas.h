@@ -32,7 +32,7 @@ typedef struct AreasAttachment {
     uintptr_t start, end;
     uintptr_t origin; /* the address of the file's first byte, modulo 2^64 */
     File *file;       /* owned */
-    Inode *inode;     /* NULL for a segment */
+    Inode *inode;     /* NULL for a segment and for anonymous memory */
     int protection;   /* of a file, as the program has set it */
     bool unprotected; /* some pages may be really writable (store_watch.h) */
     LIST_ENTRY(AreasAttachment) link;

@@ -39,13 +39,7 @@ delivery_take(Signals signals, siginfo_t *out)
         found & SIGNAL_BIT(SIGKILL) ? SIGKILL : __builtin_ffsl((long)found);
 
     if (number != 0) {
-        pending->set &= ~SIGNAL_BIT(number);
-        memset(out, 0, sizeof *out);
-        out->si_signo = number;
-        out->si_code = pending->infos[number].code;
-        out->si_pid = pending->infos[number].sender;
-        out->si_uid = THREAD_USER;
-        out->si_value.sival_ptr = (void *)pending->infos[number].value;
+        thread_take_signal(pending, number, out);
     }
     return number;
 }
@@ -145,7 +139,7 @@ act_by_default(int number)
         life_end_process(number);
     }
     process->stopped = true;
-    life_tell_parent(process, W_STOPCODE(number));
+    thread_tell_parent(process, W_STOPCODE(number));
 }
 
 void
@@ -155,7 +149,8 @@ delivery_run(long call)
     Process *process = self->process;
     greg_t result = self->registers->general[REG_RAX];
     bool interrupted = call >= 0 && call != SYS_rt_sigreturn &&
-                       (result == USER_RESTART || result == -EINTR);
+                       (result == USER_RESTART ||
+                        result == USER_RESTART_ALWAYS || result == -EINTR);
     siginfo_t info;
 
     for (;;) {
@@ -182,8 +177,9 @@ delivery_run(long call)
             continue;
         }
         if (interrupted) {
-            settle(call, result == USER_RESTART &&
-                             (process->actions[number].flags & SA_RESTART));
+            settle(call, result == USER_RESTART_ALWAYS ||
+                             (result == USER_RESTART &&
+                              (process->actions[number].flags & SA_RESTART)));
             interrupted = false;
         }
         call_handler(&info);

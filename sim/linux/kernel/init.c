@@ -110,7 +110,7 @@ on_all_ended(void)
     } else if (border_setting("client", NULL) == NULL) {
         base_format(reason, sizeof reason, "its command ended %s %d",
                     WIFEXITED(first_status) ? "with status" : "by signal",
-                    life_child_status(first_status));
+                    WTERMSIG(first_status) ?: WEXITSTATUS(first_status));
         halt(reason);
     }
 }

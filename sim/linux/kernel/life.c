@@ -45,6 +45,8 @@ life_begin(Process *parent)
 
     process->id = life_new_id();
     process->parent = parent;
+    TAILQ_INIT(&process->threads);
+    TAILQ_INIT(&process->pending.queue);
     process->credentials = *credentials_current();
     process->started_at = border_now;
     descriptor_inherit(process, parent);
@@ -89,45 +91,12 @@ life_find(int id)
     return id == 0 ? thread_current->process : thread_find_process(id);
 }
 
-int
-life_child_code(int status)
-{
-    return WIFEXITED(status)    ? CLD_EXITED
-           : WIFSTOPPED(status) ? CLD_STOPPED
-                                : CLD_KILLED;
-}
-
-int
-life_child_status(int status)
-{
-    return WIFSIGNALED(status) ? WTERMSIG(status) : WEXITSTATUS(status);
-}
-
-void
-life_tell_parent(Process *process, int status)
-{
-    Process *parent = process->parent;
-
-    process->status = status;
-    process->has_news = true;
-    if (parent == NULL) {
-        return;
-    }
-    thread_wake(parent);
-    if (process->exit_signal != 0 &&
-        !(WIFSTOPPED(status) &&
-          (parent->actions[SIGCHLD].flags & SA_NOCLDSTOP))) {
-        thread_signal(parent, NULL, process->exit_signal,
-                      life_child_code(status), process->id,
-                      life_child_status(status));
-    }
-}
-
 void
 life_reap(Process *process)
 {
     assert(process->space == NULL && process->thread_count == 0);
     TAILQ_REMOVE(&thread_processes, process, link);
+    thread_drop_signals(&process->pending, ~(Signals)0);
     base_free(process->program);
     base_free(process->arguments);
     base_free(process);
@@ -140,6 +109,13 @@ life_end_vfork(Process *process)
     if (process->parent != NULL) {
         thread_wake(process->parent);
     }
+}
+
+/* The lowest bit of a link in a robust list marks priority inheritance. */
+static void *
+untagged(struct robust_list *link)
+{
+    return (void *)((uintptr_t)link & ~(uintptr_t)1);
 }
 
 static void
@@ -168,12 +144,12 @@ life_abandon_mutexes(Thread *thread)
     }
     entry = head.list.next;
     for (int i = 0; i < ROBUST_LIST_LIMIT && entry != &place->list; i++) {
-        abandon_mutex(thread, (char *)entry, head.futex_offset);
-        if (!user_try_copy(&entry, &entry->next, sizeof(void *))) {
+        abandon_mutex(thread, untagged(entry), head.futex_offset);
+        if (!user_try_copy(&entry, untagged(entry), sizeof(void *))) {
             break;
         }
     }
-    abandon_mutex(thread, (char *)head.list_op_pending, head.futex_offset);
+    abandon_mutex(thread, untagged(head.list_op_pending), head.futex_offset);
 }
 
 void
@@ -181,9 +157,14 @@ life_end_other_threads(void)
 {
     Thread *next;
 
-    for (Thread *one = TAILQ_FIRST(&thread_all); one != NULL; one = next) {
-        next = TAILQ_NEXT(one, link);
-        if (one->process == thread_current->process && one != thread_current) {
+    /* A thread that is about to end must not take the wake-up of a mutex. */
+    TAILQ_FOREACH (next, &thread_current->process->threads, sibling) {
+        next->futex_bits = 0;
+    }
+    for (Thread *one = TAILQ_FIRST(&thread_current->process->threads);
+         one != NULL; one = next) {
+        next = TAILQ_NEXT(one, sibling);
+        if (one != thread_current) {
             life_abandon_mutexes(one);
             descriptor_release(one);
             thread_free(one);
@@ -256,7 +237,7 @@ life_end_process(int status)
     process->space = NULL;
     abandon_children(process);
     life_end_vfork(process);
-    life_tell_parent(process, status);
+    thread_tell_parent(process, status);
     life_ended(process);
     if (!is_waited_for(process)) {
         life_reap(process);
@@ -278,6 +259,8 @@ life_end_thread(int status)
         sys_futex((uint32_t *)self->clear_id, FUTEX_WAKE, 1, NULL, NULL, 0);
     }
     descriptor_release(self);
+    self->blocked = ~(Signals)0;
+    thread_pass_signals(self->process, self->blocked);
     thread_free(self);
     thread_leave();
 }

@@ -15,11 +15,6 @@ Space *life_new_space(Process *process);
 /* Returns the process @id, which may have ended, or NULL. 0 is the current
  * one. */
 Process *life_find(int id);
-/* Tells the parent of @process that its status has changed. */
-void life_tell_parent(Process *process, int status);
-/* The code and the status of a SIGCHLD for the wait status @status. */
-int life_child_code(int status);
-int life_child_status(int status);
 /* Frees a process that has ended. */
 void life_reap(Process *process);
 /* Lets the parent go on, if it waits in vfork(). */

@@ -75,6 +75,7 @@ weight_of(long number, long result)
     case SYS_pselect6:
     case SYS_epoll_wait:
     case SYS_epoll_pwait:
+    case SYS_epoll_pwait2:
     case SYS_wait4:
         return result == 0 ? ATTEMPT : 1;
     case SYS_accept:

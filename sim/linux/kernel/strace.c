@@ -85,7 +85,7 @@ print_result(long result)
 {
     if (result == STRACE_NO_RESULT) {
         fifo_print(&line, "?");
-    } else if (result == USER_RESTART) {
+    } else if (result == USER_RESTART || result == USER_RESTART_ALWAYS) {
         fifo_print(&line, "? ERESTARTSYS");
     } else if (result < 0 && (size_t)-result < COUNT_OF(error_names) &&
                error_names[-result] != NULL) {

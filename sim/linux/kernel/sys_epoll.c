@@ -3,13 +3,14 @@
  * candidates, and a wait asks only those what they are ready for. */
 #include "sim/linux/base/calls.h"
 
-#define ALWAYS (EPOLLERR | EPOLLHUP)
-#define MODES  (EPOLLET | EPOLLONESHOT | EPOLLEXCLUSIVE | EPOLLWAKEUP)
+#define ALWAYS         (EPOLLERR | EPOLLHUP)
+#define MODES          (EPOLLET | EPOLLONESHOT | EPOLLEXCLUSIVE | EPOLLWAKEUP)
+#define WITH_EXCLUSIVE (EPOLLIN | EPOLLOUT | ALWAYS | (MODES ^ EPOLLONESHOT))
+#define NESTING_MAX    4
 
 typedef struct Epoll {
     File file;
     TAILQ_HEAD(, Interest) all, candidates;
-    bool busy; /* it is being asked or told; another call would be a cycle */
 } Epoll;
 
 typedef struct Interest {
@@ -45,6 +46,17 @@ forget(Interest *interest)
     base_free(interest);
 }
 
+/* Wakes one thread. It wakes the next one if it leaves candidates. */
+static void
+wake_one(Epoll *epoll)
+{
+    Thread *thread = thread_next_waiter(&epoll->candidates, NULL);
+
+    if (thread != NULL && !TAILQ_EMPTY(&epoll->candidates)) {
+        thread_wake_one(thread, THREAD_WOKEN);
+    }
+}
+
 static void
 hear(FileWatcher *watcher, unsigned events)
 {
@@ -53,11 +65,10 @@ hear(FileWatcher *watcher, unsigned events)
 
     if (events == 0) {
         forget(interest);
-    } else if ((events & interest->event.events) != 0 && !epoll->busy) {
+    } else if ((events & interest->event.events) != 0) {
         set_candidate(interest, true);
-        epoll->busy = true;
+        wake_one(epoll);
         descriptor_changed(&epoll->file, POLLIN);
-        epoll->busy = false;
     }
 }
 
@@ -73,16 +84,11 @@ epoll_poll(File *file)
     Epoll *epoll = (Epoll *)file;
     Interest *interest;
 
-    if (epoll->busy) {
-        return 0;
-    }
-    epoll->busy = true;
     TAILQ_FOREACH (interest, &epoll->candidates, candidate_link) {
         if (events_of(interest) != 0) {
             break;
         }
     }
-    epoll->busy = false;
     return interest != NULL ? POLLIN : 0;
 }
 
@@ -147,6 +153,24 @@ find(const Epoll *epoll, const File *file, int fd)
     return NULL;
 }
 
+/* Returns true if @file leads to @epoll, or to too many nested epolls. */
+static bool
+makes_loop(const Epoll *epoll, const File *file, int depth)
+{
+    const Interest *interest;
+
+    if (file->kind != &epoll_kind) {
+        return false;
+    }
+    TAILQ_FOREACH (interest, &((const Epoll *)file)->all, link) {
+        if (depth == NESTING_MAX ||
+            makes_loop(epoll, interest->file, depth + 1)) {
+            return true;
+        }
+    }
+    return file == &epoll->file;
+}
+
 long
 sys_epoll_ctl(int epoll_fd, int operation, int fd,
               const struct epoll_event *event)
@@ -171,7 +195,17 @@ sys_epoll_ctl(int epoll_fd, int operation, int fd,
         forget(interest);
         return 0;
     }
+    if (interest != NULL
+            ? (wanted.events | interest->event.events) & EPOLLEXCLUSIVE
+            : (wanted.events & EPOLLEXCLUSIVE) &&
+                  (file->kind == &epoll_kind ||
+                   (wanted.events & ~WITH_EXCLUSIVE))) {
+        return -EINVAL;
+    }
     if (interest == NULL) {
+        if (makes_loop(epoll, file, 0)) {
+            return -ELOOP;
+        }
         interest = base_new(Interest);
         *interest = (Interest){
             .watcher.hear = hear, .epoll = epoll, .file = file, .fd = fd};
@@ -214,11 +248,11 @@ collect(Epoll *epoll, struct epoll_event *out, int most)
 }
 
 long
-sys_epoll_pwait(int epoll_fd, struct epoll_event *out, int most, int limit_ms,
-                const Signals *mask, size_t size)
+sys_epoll_pwait2(int epoll_fd, struct epoll_event *out, int most,
+                 const struct timespec *limit, const Signals *mask, size_t size)
 {
-    SimTime deadline =
-        limit_ms < 0 ? SIM_NEVER : thread_after((SimTime)limit_ms * SIM_MS);
+    SimTime duration = limit != NULL ? user_timespec(limit) : SIM_NEVER;
+    SimTime deadline = thread_after(duration);
     Epoll *epoll = epoll_of(epoll_fd);
     ThreadWoken woken = THREAD_WOKEN;
     int count;
@@ -228,10 +262,21 @@ sys_epoll_pwait(int epoll_fd, struct epoll_event *out, int most, int limit_ms,
     }
     thread_block_during_call(mask, size);
     while ((count = collect(epoll, out, most)) == 0 && woken == THREAD_WOKEN &&
-           limit_ms != 0) {
-        woken = thread_wait(epoll, deadline);
+           duration != 0) {
+        woken = thread_wait(&epoll->candidates, deadline);
     }
+    wake_one(epoll);
     return count == 0 && woken == THREAD_INTERRUPTED ? -EINTR : count;
+}
+
+long
+sys_epoll_pwait(int epoll, struct epoll_event *out, int most, int limit_ms,
+                const Signals *mask, size_t size)
+{
+    struct timespec limit = user_as_timespec((SimTime)limit_ms * SIM_MS);
+
+    return sys_epoll_pwait2(epoll, out, most, limit_ms < 0 ? NULL : &limit,
+                            mask, size);
 }
 
 long

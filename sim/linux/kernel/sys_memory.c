@@ -66,6 +66,21 @@ content(File *file, bool shared, int protection)
     return file->kind->map != NULL ? file->kind->map(file) : -ENODEV;
 }
 
+static void
+anonymous_free(File *file)
+{
+    base_free(file);
+}
+
+/* Returns a file that identifies new anonymous shared memory, for futexes. */
+static File *
+anonymous_file(void)
+{
+    static const FileKind kind = {.name = "dev/zero", .free = anonymous_free};
+
+    return descriptor_hold(descriptor_file(&kind, sizeof(File), O_RDWR));
+}
+
 /* Notes a shared mapping that shows @file from @offset on. */
 static void
 attach(uintptr_t start, size_t size, int protection, File *file,
@@ -78,7 +93,6 @@ attach(uintptr_t start, size_t size, int protection, File *file,
                              .inode = opened_inode(file),
                              .protection = protection};
 
-    assert(model.inode != NULL);
     store_watch_protect(&model);
     areas_attach(own_areas(), &model);
 }
@@ -125,8 +139,9 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         areas_mark(own_areas(), start, size, true);
         code_watch_map(start, size, protection, shared, real, offset);
     }
-    if (result >= 0 && shared && file != NULL) {
-        attach(start, size, protection, file, (uint64_t)offset);
+    if (result >= 0 && shared) {
+        attach(start, size, protection, file ?: anonymous_file(),
+               (uint64_t)offset);
     }
     return result;
 }
@@ -158,9 +173,6 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
         return -EINVAL;
     }
     for (EACH_ATTACHMENT(start, start + size)) {
-        if (one->inode == NULL) {
-            user_unsupported("mremap on shared memory of System V");
-        }
         store_watch_protect(one); /* so that it is one real mapping again */
         if (one->start <= start) {
             moved = *one;

@@ -1,20 +1,88 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* poll() and select(). They look at all their files whenever one has
- * changed. */
+/* poll() and select(). A call watches its own files, and looks at all of them
+ * when one has changed. */
 #include "sim/linux/base/calls.h"
 
 #define SELECT_WORDS 1024u /* for 65,536 descriptors */
 
-/* Waits for a file to change. Returns false if the time is over. */
-static bool
-await_change(SimTime deadline)
-{
-    ThreadWoken woken = thread_wait(&descriptor_pollers, deadline);
+typedef struct Entry {
+    FileWatcher watcher;
+    File *poller; /* NULL unless the watcher is in use */
+    int fd;
+    unsigned wanted, found;
+} Entry;
 
-    if (woken == THREAD_INTERRUPTED) {
-        user_fail(EINTR);
+/* The state of one call. As a held file, it is freed however the call ends. */
+typedef struct Poller {
+    File file;
+    size_t count;
+    Entry entries[];
+} Poller;
+
+static void
+unwatch(Entry *entry)
+{
+    if (entry->poller != NULL) {
+        LIST_REMOVE(&entry->watcher, link);
+        entry->poller = NULL;
     }
-    return woken == THREAD_WOKEN;
+}
+
+static void
+hear(FileWatcher *watcher, unsigned events)
+{
+    if (events == 0) {
+        unwatch((Entry *)watcher);
+    } else {
+        thread_wake(((Entry *)watcher)->poller);
+    }
+}
+
+static void
+poller_free(File *file)
+{
+    for (size_t i = 0; i < ((Poller *)file)->count; i++) {
+        unwatch(&((Poller *)file)->entries[i]);
+    }
+    base_free(file);
+}
+
+static Poller *
+poller_new(size_t room)
+{
+    static const FileKind kind = {.name = "poller", .free = poller_free};
+
+    return (Poller *)descriptor_hold(
+        descriptor_file(&kind, sizeof(Poller) + room * sizeof(Entry), 0));
+}
+
+/* Waits for events. Returns the number of entries that have some, or -EINTR. */
+static long
+await_events(Poller *poller, SimTime deadline)
+{
+    for (ThreadWoken woken = THREAD_WOKEN;;
+         woken = thread_wait(poller, deadline)) {
+        long ready = 0;
+
+        for (size_t i = 0; i < poller->count; i++) {
+            Entry *one = &poller->entries[i];
+            File *file = descriptor_peek(thread_current->process, one->fd);
+
+            one->found = file != NULL   ? descriptor_poll(file) & one->wanted
+                         : one->fd >= 0 ? POLLNVAL
+                                        : 0;
+            ready += one->found != 0;
+            unwatch(one);
+            if (file != NULL && ready == 0 && deadline > border_now) {
+                one->poller = &poller->file;
+                one->watcher.hear = hear;
+                LIST_INSERT_HEAD(&file->watchers, &one->watcher, link);
+            }
+        }
+        if (ready > 0 || woken != THREAD_WOKEN) {
+            return ready == 0 && woken == THREAD_INTERRUPTED ? -EINTR : ready;
+        }
+    }
 }
 
 static SimTime
@@ -23,28 +91,37 @@ left_until(SimTime deadline)
     return deadline - MIN(deadline, border_now);
 }
 
+/* Stores the time until @deadline, unless @limit is NULL or read-only. */
+static void
+put_left(struct timespec *limit, SimTime deadline)
+{
+    struct timespec left = user_as_timespec(left_until(deadline));
+
+    if (limit != NULL) {
+        user_try_copy(limit, &left, sizeof left);
+    }
+}
+
 static long
 poll_until(struct pollfd *fds, size_t count, SimTime deadline)
 {
-    const Process *process = thread_current->process;
-    long ready = 0;
+    Poller *poller;
+    long ready;
 
-    if (count > process->limits[RLIMIT_NOFILE].rlim_cur) {
+    if (count > thread_current->process->limits[RLIMIT_NOFILE].rlim_cur) {
         return -EINVAL;
     }
-    do {
-        for (size_t i = 0; i < count; i++) {
-            struct pollfd one = USER_GET(fds + i);
-            File *file = descriptor_peek(process, one.fd);
-            unsigned wanted = (unsigned)one.events | POLLERR | POLLHUP;
-            unsigned events = file != NULL  ? descriptor_poll(file) & wanted
-                              : one.fd >= 0 ? POLLNVAL
-                                            : 0;
+    poller = poller_new(count);
+    for (size_t i = 0; i < count; i++) {
+        struct pollfd one = USER_GET(fds + i);
 
-            USER_PUT(&fds[i].revents, (short)events);
-            ready += events != 0;
-        }
-    } while (ready == 0 && await_change(deadline));
+        poller->entries[poller->count++] = (Entry){
+            .fd = one.fd, .wanted = (unsigned)(one.events | POLLERR | POLLHUP)};
+    }
+    ready = await_events(poller, deadline);
+    for (size_t i = 0; i < count; i++) {
+        USER_PUT(&fds[i].revents, (short)poller->entries[i].found);
+    }
     return ready;
 }
 
@@ -62,37 +139,12 @@ sys_ppoll(struct pollfd *fds, size_t count, struct timespec *limit,
 {
     SimTime deadline =
         limit != NULL ? thread_after(user_timespec(limit)) : SIM_NEVER;
+    long ready;
 
     thread_block_during_call(mask, size);
-    return poll_until(fds, count, deadline);
-}
-
-/* Stores in @found which of the files in @wanted have one of @events, and
- * returns their number. */
-static long
-select_set(const fd_set *wanted, int end, unsigned events, uint64_t *found)
-{
-    long count = 0;
-
-    if (wanted == NULL) {
-        return 0;
-    }
-    user_read(found, wanted, howmany((size_t)end, 64) * sizeof *found);
-    for (int fd = 0; fd < roundup(end, 64); fd++) {
-        uint64_t bit = (uint64_t)1 << fd % 64;
-        File *file = descriptor_peek(thread_current->process, fd);
-        bool asked = fd < end && (found[fd / 64] & bit) != 0;
-
-        if (asked && file == NULL) {
-            user_fail(EBADF);
-        }
-        if (asked && (descriptor_poll(file) & events) != 0) {
-            count++;
-        } else {
-            found[fd / 64] &= ~bit;
-        }
-    }
-    return count;
+    ready = poll_until(fds, count, deadline);
+    put_left(limit, deadline);
+    return ready;
 }
 
 static long
@@ -100,23 +152,43 @@ select_until(int end, fd_set *const sets[3], SimTime deadline)
 {
     static const unsigned events[3] = {POLLIN | POLLHUP | POLLERR,
                                        POLLOUT | POLLERR, POLLPRI};
-    uint64_t found[3][SELECT_WORDS];
-    long ready = 0;
+    size_t words = MIN(howmany((size_t)end, 64), SELECT_WORDS), count = 0;
+    uint64_t bits[3][SELECT_WORDS];
+    Poller *poller;
+    long ready;
 
     if (end < 0) {
         return -EINVAL;
     }
-    end = MIN(end, (int)SELECT_WORDS * 64);
-    do {
-        for (int i = 0; i < 3; i++) {
-            ready += select_set(sets[i], end, events[i], found[i]);
-        }
-    } while (ready == 0 && await_change(deadline));
+    end = MIN(end, (int)words * 64);
     for (int i = 0; i < 3; i++) {
-        if (sets[i] != NULL) {
-            user_write(sets[i], found[i],
-                       howmany((size_t)end, 64) * sizeof(uint64_t));
+        user_read(bits[i], sets[i], sets[i] != NULL ? words * 8 : 0);
+        for (int fd = 0; sets[i] != NULL && fd < end; fd++) {
+            count += bits[i][fd / 64] >> fd % 64 & 1;
         }
+    }
+    poller = poller_new(count);
+    for (int i = 0; i < 3; i++) {
+        for (int fd = 0; sets[i] != NULL && fd < end; fd++) {
+            if (bits[i][fd / 64] >> fd % 64 & 1) {
+                poller->entries[poller->count++] =
+                    (Entry){.fd = fd, .wanted = events[i]};
+            }
+        }
+    }
+    ready = await_events(poller, deadline);
+    for (int i = 0; i < 3 && ready >= 0; i++) {
+        memset(bits[i], 0, words * 8);
+        for (Entry *one = poller->entries; one < poller->entries + count;
+             one++) {
+            if (one->found == POLLNVAL) {
+                return -EBADF;
+            }
+            if (one->found != 0 && one->wanted == events[i]) {
+                bits[i][one->fd / 64] |= (uint64_t)1 << one->fd % 64;
+            }
+        }
+        user_write(sets[i], bits[i], sets[i] != NULL ? words * 8 : 0);
     }
     return ready;
 }
@@ -150,8 +222,6 @@ sys_pselect6(int end, fd_set *reads, fd_set *writes, fd_set *errors,
         thread_block_during_call(signals.iov_base, signals.iov_len);
     }
     ready = select_until(end, (fd_set *[]){reads, writes, errors}, deadline);
-    if (limit != NULL) {
-        USER_PUT(limit, user_as_timespec(left_until(deadline)));
-    }
+    put_left(limit, deadline);
     return ready;
 }

@@ -148,7 +148,9 @@ await_child(int id, int flags)
                 continue;
             }
             if (child->has_news &&
-                (flags & (child->space == NULL ? WEXITED : WSTOPPED)) != 0) {
+                (flags & (child->space == NULL ? WEXITED
+                          : child->stopped     ? WSTOPPED
+                                               : WCONTINUED)) != 0) {
                 return child;
             }
             exists = true;
@@ -203,11 +205,7 @@ sys_waitid(int kind, int id, siginfo_t *out, int flags, struct rusage *usage)
     }
     child = await_child(kind == P_ALL ? -1 : kind == P_PID ? id : -id, flags);
     if (child != NULL) {
-        info.si_signo = SIGCHLD;
-        info.si_code = life_child_code(child->status);
-        info.si_pid = child->id;
-        info.si_uid = THREAD_USER;
-        info.si_status = life_child_status(child->status);
+        thread_child_info(child, &info);
     }
     if (out != NULL) {
         user_write(out, &info, sizeof info);

@@ -174,7 +174,8 @@ sys_shmdt(char *address)
 
     for (; one != NULL; one = next) {
         next = LIST_NEXT(one, link);
-        if (one->inode == NULL && one->origin == (uintptr_t)address &&
+        if (one->file->kind == &segment_kind &&
+            one->origin == (uintptr_t)address &&
             (number == 0 || number == one->file->number)) {
             number = one->file->number;
             sys_munmap((char *)one->start, one->end - one->start);

@@ -24,8 +24,7 @@ sys_rt_sigaction(int number, const SignalAction *action, SignalAction *old,
     if (action != NULL) {
         process->actions[number] = USER_GET(action);
         if (thread_ignores(process, number)) {
-            process->pending.set &= ~SIGNAL_BIT(number);
-            thread_current->pending.set &= ~SIGNAL_BIT(number);
+            thread_discard_signals(process, SIGNAL_BIT(number));
         }
     }
     if (old != NULL) {
@@ -50,6 +49,7 @@ sys_rt_sigprocmask(int how, const Signals *set, Signals *old, size_t size)
         self->blocked = how == SIG_BLOCK     ? before | given
                         : how == SIG_UNBLOCK ? before & ~given
                                              : given;
+        thread_pass_signals(self->process, self->blocked & ~before);
     }
     if (old != NULL) {
         USER_PUT(old, before);
