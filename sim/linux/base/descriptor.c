@@ -29,6 +29,8 @@ descriptor_file(const FileKind *kind, size_t size, int flags)
     file->references = 1;
     file->flags = flags & ~OPENING_ONLY;
     file->number = ++count;
+    file->user = credentials_current()->user.files;
+    file->group = credentials_current()->group.files;
     return file;
 }
 
@@ -55,18 +57,39 @@ descriptor_unref(File *file)
     file->kind->free(file);
 }
 
+static void
+signal_owner(const File *file, unsigned events)
+{
+    siginfo_t info = {.si_signo = file->signal ?: SIGIO, .si_code = SI_KERNEL};
+    Thread *thread =
+        file->owner.type == F_OWNER_TID ? thread_find(file->owner.pid) : NULL;
+    Process *one;
+
+    if (file->signal != 0) {
+        info.si_code = events == POLLOUT ? POLL_OUT : POLL_IN;
+        info.si_band = events == POLLOUT ? POLLOUT | POLLWRNORM | POLLWRBAND
+                                         : POLLIN | POLLRDNORM;
+        info.si_fd = file->signal_fd;
+    }
+    TAILQ_FOREACH (one, &thread_processes, link) {
+        int id = file->owner.type == F_OWNER_PGRP ? one->group : one->id;
+
+        if (one->space != NULL &&
+            (thread != NULL ? thread->process == one : id == file->owner.pid)) {
+            thread_queue_signal(one, thread, &info);
+        }
+    }
+}
+
 void
 descriptor_changed(File *file, unsigned events)
 {
     FileWatcher *watcher;
 
     assert(events != 0);
-    if ((file->flags & O_ASYNC) && (events & ~(unsigned)POLLOUT) != 0) {
-        Process *owner = thread_find_process(file->owner);
-
-        if (owner != NULL && owner->space != NULL) {
-            thread_signal(owner, NULL, SIGIO, SI_KERNEL, 0, 0);
-        }
+    if ((file->flags & O_ASYNC) &&
+        (events != POLLOUT || file->kind->type == S_IFIFO)) {
+        signal_owner(file, events);
     }
     thread_wake(file);
     LIST_FOREACH (watcher, &file->watchers, link) {
@@ -107,8 +130,8 @@ descriptor_stat(File *file, struct stat *out)
                          .st_ino = file->number,
                          .st_mode = file->kind->type | 0600,
                          .st_nlink = 1,
-                         .st_uid = THREAD_USER,
-                         .st_gid = THREAD_USER,
+                         .st_uid = file->user,
+                         .st_gid = file->group,
                          .st_blksize = BASE_PAGE};
     if (file->kind->stat != NULL) {
         file->kind->stat(file, out);
@@ -224,7 +247,7 @@ descriptor_add_from(File *file, int flags, int least)
     }
     if (!is_allowed(fd)) {
         descriptor_unref(file);
-        return is_allowed(least) ? -EMFILE : -EINVAL;
+        return least == 0 || is_allowed(least) ? -EMFILE : -EINVAL;
     }
     descriptor_install(process, fd, file, (flags & O_CLOEXEC) != 0);
     if (least <= table->first_free) {
@@ -292,12 +315,16 @@ sys_close_range(unsigned first, unsigned last, unsigned flags)
 {
     Process *process = thread_current->process;
 
-    if (first > last || (flags & ~CLOSE_RANGE_CLOEXEC) != 0) {
+    if (first > last ||
+        (flags & ~(CLOSE_RANGE_CLOEXEC | CLOSE_RANGE_UNSHARE)) != 0) {
         return -EINVAL;
+    }
+    if ((flags & CLOSE_RANGE_UNSHARE) && process->thread_count > 1) {
+        return refusal_error(EINVAL, "CLOSE_RANGE_UNSHARE");
     }
     for (unsigned fd = first;
          fd <= last && fd < (unsigned)descriptor_end(process); fd++) {
-        if (flags == 0) {
+        if ((flags & CLOSE_RANGE_CLOEXEC) == 0) {
             close_slot(process, (int)fd);
         } else {
             process->descriptors->slots[fd].cloexec = true;

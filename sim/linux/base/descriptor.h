@@ -54,8 +54,10 @@ struct File {
     unsigned references;
     int flags; /* as of F_GETFL */
     ino_t number;
+    unsigned user, group;            /* that opened it */
     SimTime read_limit, write_limit; /* of a call that blocks; 0: none */
-    int owner; /* the process that gets SIGIO, with O_ASYNC */
+    struct f_owner_ex owner;         /* gets a signal, with O_ASYNC */
+    int signal, signal_fd; /* of F_SETSIG, and the descriptor that it names */
     LIST_HEAD(, FileWatcher) watchers;
 };
 

@@ -1,24 +1,26 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* System calls that work on every kind of open file. */
-#include "sim/linux/base/calls.h"
+#include "sim/linux/base/sys_descriptor.h"
 
 #include <sys/ioctl.h>
+
+#include "sim/linux/base/calls.h"
 
 #define HERE ((off_t)-1)
 /* Bytes take time, so that a run that copies without end comes to its own. */
 #define BYTE_TIME  ((SimTime)1)
 #define CHANGEABLE (O_APPEND | O_NONBLOCK | O_ASYNC | O_DIRECT | O_NOATIME)
 
-/* Returns the file of @fd, unless it is only open for @wrong_mode. */
-static File *
-opened(int fd, int wrong_mode, off_t offset)
+File *
+sys_descriptor_file(int fd, int wrong_mode, off_t offset)
 {
     File *file = descriptor_get(fd);
 
     if (offset != HERE && file->kind->seek == NULL) {
         user_fail(ESPIPE);
     }
-    if ((file->flags & O_ACCMODE) == wrong_mode || (file->flags & O_PATH)) {
+    if ((file->flags & O_ACCMODE) == wrong_mode ||
+        (file->flags & O_ACCMODE) == O_ACCMODE || (file->flags & O_PATH)) {
         user_fail(EBADF);
     }
     return file;
@@ -39,10 +41,9 @@ deadline_of(SimTime limit)
     return limit == 0 ? SIM_NEVER : thread_after(limit);
 }
 
-static long
-read_some(int fd, UserBytes to, off_t offset)
+long
+sys_descriptor_read(File *file, UserBytes to, off_t offset)
 {
-    File *file = opened(fd, O_WRONLY, offset);
     SimTime deadline = deadline_of(file->read_limit);
     long result;
 
@@ -51,16 +52,15 @@ read_some(int fd, UserBytes to, off_t offset)
     }
     do {
         result = file->kind->read(file, &to, offset);
-    } while (result == -EAGAIN &&
+    } while (result == -EAGAIN && (to.flags & RWF_NOWAIT) == 0 &&
              (result = descriptor_wait(file, deadline)) == 0);
     border_now += (SimTime)MAX(result, 0) * BYTE_TIME;
     return result;
 }
 
-static long
-write_all(int fd, UserBytes from, off_t offset)
+long
+sys_descriptor_write(File *file, UserBytes from, off_t offset)
 {
-    File *file = opened(fd, O_RDONLY, offset);
     SimTime deadline = deadline_of(file->write_limit);
     long done = 0;
 
@@ -71,7 +71,7 @@ write_all(int fd, UserBytes from, off_t offset)
         long result = file->kind->write(file, &from,
                                         offset == HERE ? HERE : offset + done);
 
-        if (result == -EAGAIN &&
+        if (result == -EAGAIN && (from.flags & RWF_NOWAIT) == 0 &&
             (result = descriptor_wait(file, deadline)) == 0) {
             continue;
         }
@@ -85,6 +85,20 @@ write_all(int fd, UserBytes from, off_t offset)
         }
         thread_spend(0); /* the mailbox may be full */
     }
+}
+
+static long
+read_some(int fd, UserBytes to, off_t offset)
+{
+    return sys_descriptor_read(sys_descriptor_file(fd, O_WRONLY, offset), to,
+                               offset);
+}
+
+static long
+write_all(int fd, UserBytes from, off_t offset)
+{
+    return sys_descriptor_write(sys_descriptor_file(fd, O_RDONLY, offset), from,
+                                offset);
 }
 
 long
@@ -135,6 +149,34 @@ sys_pwritev(int fd, const struct iovec *parts, size_t count, off_t offset)
     return write_all(fd, user_vector(parts, count), position(offset));
 }
 
+static UserBytes
+with_flags(UserBytes bytes, off_t offset, int flags)
+{
+    if (offset < HERE || (flags & ~SYS_DESCRIPTOR_FLAGS) != 0) {
+        user_fail(offset < HERE ? EINVAL : EOPNOTSUPP);
+    }
+    bytes.flags = flags;
+    return bytes;
+}
+
+long
+sys_preadv2(int fd, const struct iovec *parts, size_t count, off_t offset,
+            long unused, int flags)
+{
+    (void)unused;
+    return read_some(fd, with_flags(user_vector(parts, count), offset, flags),
+                     offset);
+}
+
+long
+sys_pwritev2(int fd, const struct iovec *parts, size_t count, off_t offset,
+             long unused, int flags)
+{
+    (void)unused;
+    return write_all(fd, with_flags(user_vector(parts, count), offset, flags),
+                     offset);
+}
+
 long
 sys_lseek(int fd, off_t offset, int whence)
 {
@@ -142,24 +184,6 @@ sys_lseek(int fd, off_t offset, int whence)
 
     return file->kind->seek != NULL ? file->kind->seek(file, offset, whence)
                                     : -ESPIPE;
-}
-
-long
-sys_sendfile(int to, int from, off_t *offset, size_t size)
-{
-    char buffer[16384];
-    off_t at = offset != NULL ? USER_GET(offset) : sys_lseek(from, 0, SEEK_CUR);
-    long result = sys_pread64(from, buffer, MIN(size, sizeof buffer), at);
-
-    if (result > 0) {
-        result = sys_write(to, buffer, (size_t)result);
-    }
-    if (result > 0 && offset != NULL) {
-        USER_PUT(offset, at + result);
-    } else if (result > 0) {
-        sys_lseek(from, result, SEEK_CUR);
-    }
-    return result;
 }
 
 long
@@ -172,12 +196,32 @@ sys_fstat(int fd, struct stat *out)
     return 0;
 }
 
+static long
+set_owner(File *file, struct f_owner_ex owner)
+{
+    bool exists = owner.pid == 0 || thread_find(owner.pid) != NULL;
+    const Process *one;
+
+    TAILQ_FOREACH (one, &thread_processes, link) {
+        exists |= one->id == owner.pid || one->group == owner.pid;
+    }
+    if (owner.type > F_OWNER_PGRP || !exists) {
+        return exists ? -EINVAL : -ESRCH;
+    }
+    file->owner = owner;
+    return 0;
+}
+
 long
 sys_fcntl(int fd, int command, void *argument)
 {
     File *file = descriptor_get(fd);
     int number = (int)(intptr_t)argument;
 
+    if ((file->flags & O_PATH) && command > F_GETFL &&
+        command != F_DUPFD_CLOEXEC) {
+        return -EBADF;
+    }
     switch (command) {
     case F_DUPFD:
     case F_DUPFD_CLOEXEC:
@@ -191,19 +235,35 @@ sys_fcntl(int fd, int command, void *argument)
     case F_GETFL:
         return file->flags;
     case F_GETOWN:
-        return file->owner;
-    case F_SETOWN:
-        if (number < 0) {
-            user_unsupported("F_SETOWN for a process group");
-        }
-        file->owner = number;
+        return file->owner.type == F_OWNER_PGRP ? -file->owner.pid
+                                                : file->owner.pid;
+    case F_GETOWN_EX:
+        USER_PUT((struct f_owner_ex *)argument, file->owner);
         return 0;
-    case F_SETSIG:
+    case F_SETOWN:
+        return set_owner(
+            file, (struct f_owner_ex){number < 0 ? F_OWNER_PGRP : F_OWNER_PID,
+                                      (int)MAX(number, -(long)number)});
     case F_SETOWN_EX:
+        return set_owner(file, USER_GET((struct f_owner_ex *)argument));
+    case F_GETSIG:
+        return file->signal;
+    case F_SETSIG:
+        if ((unsigned)number > THREAD_SIGNALS) {
+            return -EINVAL;
+        }
+        file->signal = number;
+        return 0;
+    case F_GETLEASE:
+        return F_UNLCK;
     case F_SETLEASE:
+        return refusal_error(EINVAL, "F_SETLEASE");
     case F_NOTIFY:
-        user_unsupported("the command %d of fcntl()", command);
+        return (unsigned)number & ~DN_MULTISHOT
+                   ? refusal_error(EINVAL, "F_NOTIFY")
+                   : 0;
     case F_SETFL:
+        file->signal_fd = file->flags & O_ASYNC ? file->signal_fd : fd;
         file->flags = (file->flags & ~CHANGEABLE) | (number & CHANGEABLE);
         return 0;
     default:
@@ -219,6 +279,9 @@ sys_ioctl(int fd, unsigned request, void *argument)
     File *file = descriptor_get(fd);
     int flag = request == FIONBIO ? O_NONBLOCK : O_ASYNC;
 
+    if (file->flags & O_PATH) {
+        return -EBADF;
+    }
     switch (request) {
     case FIOCLEX:
     case FIONCLEX:
@@ -226,6 +289,7 @@ sys_ioctl(int fd, unsigned request, void *argument)
         return 0;
     case FIONBIO:
     case FIOASYNC:
+        file->signal_fd = file->flags & O_ASYNC ? file->signal_fd : fd;
         file->flags = USER_GET((int *)argument) != 0 ? file->flags | flag
                                                      : file->flags & ~flag;
         return 0;

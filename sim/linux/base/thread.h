@@ -75,6 +75,7 @@ typedef TAILQ_HEAD(Threads, Thread) Threads;
 
 typedef struct Process {
     int id, group, session;
+    int left_terminal; /* the session whose terminal it has given up, or 0 */
     struct Process *parent; /* NULL: nobody waits for it */
     Space *space;           /* NULL after its end */
     Threads threads;        /* linked by Thread.sibling */
@@ -234,6 +235,11 @@ void thread_pass_signals(Process *process, Signals signals);
 void thread_tell_parent(Process *process, int status);
 /* Describes the wait status of @process, as SIGCHLD does. */
 void thread_child_info(const Process *process, siginfo_t *out);
+/* Sends a signal of the kernel to the process @id, or to the group -@id. */
+void thread_signal_all(int id, int number);
+/* Returns true if no member of @group has its parent in another group of the
+ * same session. */
+bool thread_is_orphaned(int group);
 /* Returns the pending signals that @thread does not block. */
 Signals thread_deliverable(const Thread *thread);
 /* Returns true if SIGKILL is pending for @process. */

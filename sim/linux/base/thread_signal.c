@@ -251,3 +251,30 @@ thread_block_during_call(const Signals *mask, size_t size)
     self->has_blocked_before = true;
     self->blocked = blocked & ~UNBLOCKABLE;
 }
+
+void
+thread_signal_all(int id, int number)
+{
+    Process *one;
+
+    TAILQ_FOREACH (one, &thread_processes, link) {
+        if ((one->id == id || one->group == -id) && one->space != NULL) {
+            thread_signal(one, NULL, number, SI_KERNEL, 0, 0);
+        }
+    }
+}
+
+bool
+thread_is_orphaned(int group)
+{
+    const Process *one;
+
+    TAILQ_FOREACH (one, &thread_processes, link) {
+        if (one->group == group && one->space != NULL && one->parent != NULL &&
+            one->parent->group != group &&
+            one->parent->session == one->session) {
+            return false;
+        }
+    }
+    return true;
+}

@@ -132,7 +132,7 @@ UserBytes
 user_bytes(const void *buffer, size_t size)
 {
     size = MIN(size, TRANSFER_MAX);
-    return (UserBytes){size, {(void *)buffer, size}, NULL};
+    return (UserBytes){size, {(void *)buffer, size}, NULL, 0};
 }
 
 UserBytes
@@ -151,7 +151,7 @@ user_vector(const struct iovec *parts, size_t count)
         }
         size = MIN(size + one, TRANSFER_MAX);
     }
-    return (UserBytes){size, {NULL, 0}, parts};
+    return (UserBytes){size, {NULL, 0}, parts, 0};
 }
 
 struct iovec

@@ -60,6 +60,7 @@ typedef struct UserBytes {
     size_t left;               /* in all */
     struct iovec part;         /* what is left of the current buffer */
     const struct iovec *parts; /* the next buffers, in the program's memory */
+    int flags;                 /* of the call, such as RWF_NOWAIT */
 } UserBytes;
 
 UserBytes user_bytes(const void *buffer, size_t size);

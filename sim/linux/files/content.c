@@ -11,7 +11,6 @@
 #include "sim/linux/files/mirror.h"
 
 #define MEMORY_CAPACITY ((uint64_t)1 << 30)
-#define WRITE_MAX       (BORDER_CALL_BYTES_MAX / 2)
 
 static uint64_t used[VOLUME_DISK + 1];
 
@@ -343,7 +342,8 @@ static long
 write_with(void (*store)(Inode *, uint64_t, uint64_t), Inode *inode,
            UserBytes *from, uint64_t offset)
 {
-    uint64_t end = MIN(offset + MIN(from->left, WRITE_MAX), CONTENT_SIZE_MAX);
+    uint64_t end =
+        MIN(offset + MIN(from->left, CONTENT_WRITE_MAX), CONTENT_SIZE_MAX);
     long count;
 
     assert(inode->host_path == NULL);
@@ -416,7 +416,7 @@ content_zero(Inode *inode, uint64_t start, uint64_t end, bool frees)
     inode_ref(inode);
     while (start < end && content_load(inode) == 0) {
         uint64_t data = extents_next(&inode->written, start, true);
-        uint64_t next = MIN(MIN(end, base_page_up(data + WRITE_MAX)),
+        uint64_t next = MIN(MIN(end, base_page_up(data + CONTENT_WRITE_MAX)),
                             extents_next(&inode->written, data, false));
 
         punch(inode, start, next - start);

@@ -11,6 +11,9 @@
 
 /* The size of the largest file, as in ext4. */
 #define CONTENT_SIZE_MAX (((uint64_t)16 << 40) - BASE_PAGE)
+/* The most bytes that one content_write() takes. */
+#define CONTENT_WRITE_MAX   (BORDER_CALL_BYTES_MAX / 2)
+#define CONTENT_WRITE_SEALS (F_SEAL_WRITE | F_SEAL_FUTURE_WRITE)
 
 /* Notes that the disk has @size bytes for a new @inode. May wait. */
 void content_restore(Inode *inode, uint64_t size);

@@ -13,6 +13,7 @@
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/files/procfs.h"
+#include "sim/linux/files/terminal.h"
 
 #define FOLDER (S_IFDIR | 0755)
 #define PUBLIC (S_IFDIR | S_ISVTX | 0777)
@@ -30,11 +31,14 @@ static const struct {
     {"/dev/fd", VOLUME_SYSTEM, LINK, "/proc/self/fd", 0},
     {"/dev/full", VOLUME_SYSTEM, DEVICE, NULL, OPENED_FULL},
     {"/dev/null", VOLUME_SYSTEM, DEVICE, NULL, OPENED_NULL},
+    {"/dev/ptmx", VOLUME_SYSTEM, DEVICE, NULL, TERMINAL_MASTER},
+    {"/dev/pts", VOLUME_SYSTEM, FOLDER, NULL, 0},
     {"/dev/random", VOLUME_SYSTEM, DEVICE, NULL, OPENED_RANDOM},
     {"/dev/shm", VOLUME_MEMORY, PUBLIC, NULL, 0},
     {"/dev/stderr", VOLUME_SYSTEM, LINK, "/proc/self/fd/2", 0},
     {"/dev/stdin", VOLUME_SYSTEM, LINK, "/proc/self/fd/0", 0},
     {"/dev/stdout", VOLUME_SYSTEM, LINK, "/proc/self/fd/1", 0},
+    {"/dev/tty", VOLUME_SYSTEM, DEVICE, NULL, TERMINAL_OWN},
     {"/dev/urandom", VOLUME_SYSTEM, DEVICE, NULL, OPENED_URANDOM},
     {"/dev/zero", VOLUME_SYSTEM, DEVICE, NULL, OPENED_ZERO},
     {"/run", VOLUME_MEMORY, FOLDER, NULL, 0},

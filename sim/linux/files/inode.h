@@ -44,6 +44,10 @@ struct Inode {
     Extents written;  /* the pages that are no holes */
     bool hides_holes; /* a mapping may have filled holes unnoticed */
     LIST_HEAD(, FileLock) locks;
+    LIST_HEAD(, Watch) watches; /* of inotify, for any kind of file */
+    bool linkable; /* made with O_TMPFILE, and may get its first name */
+    bool sealable; /* F_ADD_SEALS is allowed */
+    uint8_t seals, write_hint; /* of F_ADD_SEALS and F_SET_RW_HINT */
 
     /* A regular file of the disk. */
     bool stored;  /* the disk has a file for it */

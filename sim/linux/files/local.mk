@@ -14,6 +14,10 @@ seedbed_linux_SOURCES += \
 	%D%/initial_files.h \
 	%D%/inode.c \
 	%D%/inode.h \
+	%D%/inotify.c \
+	%D%/inotify.h \
+	%D%/line_discipline.c \
+	%D%/line_discipline.h \
 	%D%/lookup.c \
 	%D%/lookup.h \
 	%D%/mapped_file.c \
@@ -32,6 +36,9 @@ seedbed_linux_SOURCES += \
 	%D%/sys_file.c \
 	%D%/sys_lock.c \
 	%D%/sys_lock.h \
-	%D%/sys_name.c
+	%D%/sys_name.c \
+	%D%/sys_splice.c \
+	%D%/terminal.c \
+	%D%/terminal.h
 
 EXTRA_DIST += %D%/README.md

@@ -5,13 +5,14 @@
 #include "sim/disk/disk_names.h"
 #include "sim/linux/files/mapped_file.h"
 
-/* A SYNC or READ that a thread waits for. */
+/* A SYNC or READ that the disk has not answered. */
 typedef struct Request {
     Token token;
     bool done;
     int error;
     Fifo bytes;
-    Inode *synced; /* owned, or NULL; the thread may end before the SYNC */
+    MirrorReply reply; /* all zero if a thread waits */
+    Inode *synced;     /* owned, or NULL; the thread may end before the SYNC */
     LIST_ENTRY(Request) link;
 } Request;
 
@@ -186,7 +187,7 @@ mirror_refuses_space(void)
 
 /* Gives an effect its @token, and waits for the answer. */
 static long
-await(Token *token, Inode *synced, Fifo *out)
+await(Token *token, Inode *synced, Fifo *out, const MirrorReply *reply)
 {
     static Token last_token;
     Request *request = base_new(Request);
@@ -195,6 +196,10 @@ await(Token *token, Inode *synced, Fifo *out)
     *token = request->token = ++last_token;
     request->synced = synced != NULL ? inode_ref(synced) : NULL;
     LIST_INSERT_HEAD(&requests, request, link);
+    if (reply != NULL) {
+        request->reply = *reply;
+        return 0;
+    }
     while (!request->done) {
         thread_wait_firmly(request);
     }
@@ -231,10 +236,15 @@ mirror_input(const Input *input)
         inode_unref(request->synced);
     }
     thread_wake(request);
+    if (request->reply.hear != NULL) {
+        request->reply.hear(request->reply.owner, request->error ? -EIO : 0);
+        base_free(request);
+    }
 }
 
 long
-mirror_sync(Inode *inode, uint64_t start, uint64_t end, bool data_only)
+mirror_sync(Inode *inode, uint64_t start, uint64_t end, bool data_only,
+            const MirrorReply *reply)
 {
     Effect *effect;
     Slice *names;
@@ -247,7 +257,7 @@ mirror_sync(Inode *inode, uint64_t start, uint64_t end, bool data_only)
     effect->parts = names = border_keep(NULL, 3 * sizeof *names);
     if (inode == NULL) {
         names[effect->part_count++] = slice_text(keep(DISK_NAMES_ALL));
-        return await(&effect->sync.token, NULL, NULL);
+        return await(&effect->sync.token, NULL, NULL, reply);
     }
     if (inode->stored) {
         names[effect->part_count++] = slice_text(mirror_name(inode));
@@ -264,7 +274,7 @@ mirror_sync(Inode *inode, uint64_t start, uint64_t end, bool data_only)
                         BASE_PAGE);
         names[effect->part_count++] = slice_text(keep(pages));
     }
-    return await(&effect->sync.token, inode, NULL);
+    return await(&effect->sync.token, inode, NULL, reply);
 }
 
 long
@@ -274,11 +284,13 @@ mirror_read(const char *name, uint64_t offset, size_t size, Fifo *out)
 
     effect->disk.offset = offset;
     effect->disk.size = size;
-    return await(&effect->disk.token, NULL, out);
+    return await(&effect->disk.token, NULL, out, NULL);
 }
 
 long
-mirror_access(const Inode *inode)
+mirror_access(const Inode *inode, const MirrorReply *reply)
 {
-    return mirror_read(mirror_name(inode), 0, 0, NULL);
+    Effect *effect = add_effect(EFFECT_READ, mirror_name(inode), NULL, 0);
+
+    return await(&effect->disk.token, NULL, NULL, reply);
 }

@@ -38,17 +38,25 @@ void mirror_install(bool was_installed);
  * has. */
 bool mirror_refuses_space(void);
 
-/* These wait for the disk, and return 0 or a negative errno value. */
+/* Gets the result of a request in place of the caller. @hear must not wait. */
+typedef struct MirrorReply {
+    void (*hear)(void *owner, long error);
+    void *owner;
+} MirrorReply;
+
+/* These wait for the disk, and return 0 or a negative errno value. If @reply is
+ * not NULL, they return 0 at once. */
 
 /* Makes the pages of @inode durable that have bytes from @start to @end, or all
  * files if @inode is NULL. With @data_only, as fdatasync() does. */
-long mirror_sync(Inode *inode, uint64_t start, uint64_t end, bool data_only);
+long mirror_sync(Inode *inode, uint64_t start, uint64_t end, bool data_only,
+                 const MirrorReply *reply);
 /* Appends to @out @size bytes of the disk's file @name from @offset on, or
  * fewer if only zeros follow. @size is at most MIRROR_CHUNK. */
 long mirror_read(const char *name, uint64_t offset, size_t size, Fifo *out);
 #define MIRROR_CHUNK ((size_t)4 << 20)
 /* Waits for one access to the device, which the faults of @inode can hit. */
-long mirror_access(const Inode *inode);
+long mirror_access(const Inode *inode, const MirrorReply *reply);
 /* Returns the name of @inode on the disk. It is valid until the step ends. */
 const char *mirror_name(const Inode *inode);
 

@@ -7,6 +7,7 @@
 
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
+#include "sim/linux/files/inotify.h"
 #include "sim/linux/files/mirror.h"
 
 static void
@@ -80,6 +81,7 @@ naming_create(Lookup *place, mode_t mode, const char *target)
     }
     set_entry(place, place->inode);
     mirror_paths(place->inode);
+    inotify_entry(place, place->inode, IN_CREATE);
     folder_log_entries(place, NULL);
     return 0;
 }
@@ -98,11 +100,14 @@ naming_link(const Lookup *place, Inode *inode)
     if (S_ISDIR(inode->mode) || inode->fixed) {
         return -EPERM;
     }
-    if (inode->links == 0) {
+    if (inode->links == 0 && !inode->linkable) {
         return -ENOENT;
     }
     set_entry(place, inode);
     mirror_paths(inode);
+    inode->linkable = false;
+    inotify_links(inode);
+    inotify_entry(place, inode, IN_CREATE);
     folder_log_entries(place, NULL);
     return 0;
 }
@@ -134,6 +139,8 @@ naming_remove(const Lookup *place, bool is_folder)
     inode_ref(place->inode); /* its content must outlast its entry */
     set_entry(place, NULL);
     folder_log_entries(place, NULL);
+    inotify_links(place->inode);
+    inotify_entry(place, place->inode, IN_DELETE);
     release(place->inode);
     return 0;
 }
@@ -210,8 +217,10 @@ naming_rename(const Lookup *from, const Lookup *to, unsigned flags)
     set_entry(from, exchange ? to->inode : NULL);
     folder_log_entries(to, from);
     mirror_paths(from->inode);
+    inotify_move(from, to, exchange ? NULL : to->inode);
     if (exchange) {
         mirror_paths(to->inode);
+        inotify_move(to, from, NULL);
     }
     release(to->inode);
     return 0;

@@ -3,20 +3,26 @@
  * kind. */
 #include "sim/linux/files/opened.h"
 
+#include <linux/fiemap.h>
+#include <linux/fs.h>
 #include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/host_view.h"
+#include "sim/linux/files/inotify.h"
 #include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/pipe_end.h"
 #include "sim/linux/files/procfs.h"
 #include "sim/linux/files/sys_lock.h"
+#include "sim/linux/files/terminal.h"
 
 /* O_DIRECT needs offsets, sizes and addresses that are multiples of this. */
 #define SECTOR 512u
+/* O_LARGEFILE, which Linux sets and glibc defines as 0. */
+#define LARGE_FILE 0100000
 
 static bool
 is_direct(const Opened *opened)
@@ -62,51 +68,109 @@ read_regular(File *file, UserBytes *to, off_t offset)
     if (count > 0 && offset < 0) {
         opened->offset += count;
     }
+    if (count > 0) {
+        inotify_file(inode, IN_ACCESS);
+    }
+    /* As with the mount option relatime. */
+    if (!inode->fixed && (file->flags & O_NOATIME) == 0 &&
+        inode->accessed <= inode->changed) {
+        inode->accessed = border_wall();
+    }
     return count;
+}
+
+long
+opened_check_size(uint64_t size)
+{
+    Process *process = thread_current->process;
+
+    if (size <= process->limits[RLIMIT_FSIZE].rlim_cur) {
+        return 0;
+    }
+    thread_signal(process, thread_current, SIGXFSZ, SI_USER, process->id, 0);
+    return -EFBIG;
+}
+
+long
+opened_write(Opened *opened, UserBytes *from, off_t offset, uint64_t *start)
+{
+    Inode *inode = opened->inode;
+    long count, error = content_load(inode);
+    /* Linux appends even for pwrite(). */
+    uint64_t at = (opened->file.flags & O_APPEND) || (from->flags & RWF_APPEND)
+                      ? inode->size
+                      : (uint64_t)(offset < 0 ? opened->offset : offset);
+
+    if (error != 0 || from->left == 0 ||
+        (error = opened_check_size(at + 1)) != 0) {
+        return error;
+    }
+    from->left =
+        MIN(from->left,
+            thread_current->process->limits[RLIMIT_FSIZE].rlim_cur - at);
+    if ((inode->seals & CONTENT_WRITE_SEALS) ||
+        ((inode->seals & F_SEAL_GROW) && at + from->left > inode->size)) {
+        return -EPERM;
+    }
+    count = !is_direct(opened)      ? content_write(inode, from, at)
+            : is_aligned(*from, at) ? content_write_direct(inode, from, at)
+                                    : -EINVAL;
+    if (count > 0) {
+        opened->offset = offset < 0 ? (off_t)at + count : opened->offset;
+        inotify_file(inode, IN_MODIFY);
+    }
+    *start = at;
+    return count;
+}
+
+int
+opened_sync_mode(const File *file, int flags)
+{
+    return (file->flags & O_SYNC) | (flags & RWF_SYNC ? O_SYNC : 0) |
+           (flags & RWF_DSYNC ? O_DSYNC : 0);
 }
 
 static long
 write_regular(File *file, UserBytes *from, off_t offset)
 {
     Opened *opened = (Opened *)file;
-    Inode *inode = opened->inode;
-    bool direct = is_direct(opened);
-    long count, error = direct ? mirror_access(inode) : 0;
-    uint64_t at;
+    int sync = opened_sync_mode(file, from->flags);
+    long error = is_direct(opened)          ? mirror_access(opened->inode, NULL)
+                 : from->flags & RWF_NOWAIT ? -EOPNOTSUPP
+                                            : 0;
+    uint64_t at = 0;
+    long count = error ?: opened_write(opened, from, offset, &at);
 
-    if (error != 0 || (error = content_load(inode)) != 0) {
-        return error;
-    }
-    /* Linux appends even for pwrite(). */
-    at = (file->flags & O_APPEND) != 0
-             ? inode->size
-             : (uint64_t)(offset < 0 ? opened->offset : offset);
-    count = !direct                 ? content_write(inode, from, at)
-            : is_aligned(*from, at) ? content_write_direct(inode, from, at)
-                                    : -EINVAL;
-    if (count > 0 && offset < 0) {
-        opened->offset = (off_t)at + count;
-    }
-    if (count > 0 && (file->flags & O_DSYNC) != 0) {
-        error = opened_sync(opened, at, at + (uint64_t)count,
-                            (file->flags & O_SYNC) != O_SYNC);
+    if (count > 0 && sync != 0) {
+        error = opened_sync(opened, at, at + (uint64_t)count, sync == O_DSYNC);
     }
     return error ?: count;
 }
 
-/* Each open file hears once of a sync that has failed, whoever asked for it. */
+bool
+opened_can_sync(const File *file)
+{
+    return file->kind->write == write_regular ||
+           (opened_inode(file) != NULL && S_ISDIR(opened_inode(file)->mode));
+}
+
+long
+opened_sync_error(Opened *opened)
+{
+    unsigned known = opened->failures;
+
+    opened->failures = opened->inode->failures;
+    return opened->failures != known ? -EIO : 0;
+}
+
 long
 opened_sync(Opened *opened, uint64_t start, uint64_t end, bool data_only)
 {
     long error;
 
     mapped_file_flush(opened->inode, start, end);
-    error = mirror_sync(opened->inode, start, end, data_only);
-    if (opened->failures != opened->inode->failures) {
-        opened->failures = opened->inode->failures;
-        return -EIO;
-    }
-    return error;
+    error = mirror_sync(opened->inode, start, end, data_only, NULL);
+    return opened_sync_error(opened) ?: error;
 }
 
 /* Returns the first offset from @at on in data or in a hole, or -ENXIO. */
@@ -159,12 +223,64 @@ control_regular(File *file, unsigned request, void *argument)
 {
     Opened *opened = (Opened *)file;
 
-    if (request != FIONREAD) {
+    switch (request) {
+    case FIONREAD:
+        USER_PUT((int *)argument,
+                 (int)((off_t)opened->inode->size - opened->offset));
+        return 0;
+    case FIGETBSZ:
+        USER_PUT((int *)argument, BASE_PAGE);
+        return 0;
+    case FICLONE:
+    case FICLONERANGE:
+        return -EOPNOTSUPP; /* as in ext4 */
+    case FS_IOC_FIEMAP:
+    case FS_IOC_GETFLAGS:
+    case FS_IOC_SETFLAGS:
+        return refusal_error(request == FS_IOC_FIEMAP ? EOPNOTSUPP : ENOTTY,
+                             "the request 0x%x of ext4", request);
+    default:
         return -ENOTTY;
     }
-    USER_PUT((int *)argument,
-             (int)((off_t)opened->inode->size - opened->offset));
-    return 0;
+}
+
+static long
+command_regular(File *file, int command, void *argument)
+{
+    Inode *inode = ((Opened *)file)->inode;
+    unsigned seals = (unsigned)(uintptr_t)argument;
+
+    switch (command) {
+    case F_GET_SEALS:
+        return inode->volume != VOLUME_MEMORY
+                   ? -EINVAL
+                   : inode->seals | (inode->sealable ? 0 : F_SEAL_SEAL);
+    case F_ADD_SEALS:
+        if (inode->volume != VOLUME_MEMORY ||
+            seals >= 2 * F_SEAL_FUTURE_WRITE) {
+            return -EINVAL;
+        }
+        if (!inode->sealable || (file->flags & O_ACCMODE) == O_RDONLY) {
+            return -EPERM;
+        }
+        if ((seals & ~inode->seals & F_SEAL_WRITE) && inode->mappings > 0) {
+            return -EBUSY;
+        }
+        inode->seals |= (uint8_t)seals;
+        inode->sealable = (seals & F_SEAL_SEAL) == 0;
+        return 0;
+    case F_GET_RW_HINT:
+        USER_PUT((uint64_t *)argument, inode->write_hint);
+        return 0;
+    case F_SET_RW_HINT:
+        if (USER_GET((uint64_t *)argument) > RWH_WRITE_LIFE_EXTREME) {
+            return -EINVAL;
+        }
+        inode->write_hint = USER_GET((uint8_t *)argument);
+        return 0;
+    default:
+        return sys_lock_fcntl(file, command, argument);
+    }
 }
 
 static int
@@ -264,20 +380,22 @@ seek_path(File *file, off_t offset, int whence)
     return -EBADF;
 }
 
-static void
-stat_opened(File *file, struct stat *out)
+void
+opened_stat(File *file, struct stat *out)
 {
     inode_stat(((Opened *)file)->inode, out);
 }
 
-static void
-closed(File *file, Process *process)
+void
+opened_closed(File *file, Process *process)
 {
-    sys_lock_release(((Opened *)file)->inode, process);
+    if ((file->flags & O_PATH) == 0) {
+        sys_lock_release(((Opened *)file)->inode, process);
+    }
 }
 
-static void
-free_opened(File *file)
+void
+opened_free(File *file)
 {
     Opened *opened = (Opened *)file;
     Inode *inode = opened->inode;
@@ -292,18 +410,23 @@ free_opened(File *file)
         REAL(close, inode->real);
         inode->real = -1;
     }
+    if ((file->flags & O_PATH) == 0) {
+        inotify_file(inode, file->flags & O_ACCMODE ? IN_CLOSE_WRITE
+                                                    : IN_CLOSE_NOWRITE);
+    }
+    inotify_release(inode);
     inode_unref(inode);
     fifo_clear(&opened->text);
     base_free(opened->last_name);
     base_free(opened);
 }
 
-#define ANY_KIND .name = "file", .stat = stat_opened, .free = free_opened
-#define LOCKABLE .fcntl = sys_lock_fcntl, .closed = closed
+#define ANY_KIND OPENED_KIND, .free = opened_free
+#define LOCKABLE .fcntl = sys_lock_fcntl
 
 static const FileKind regular_kind = {
     ANY_KIND,
-    LOCKABLE,
+    .fcntl = command_regular,
     .read = read_regular,
     .write = write_regular,
     .seek = seek,
@@ -338,11 +461,26 @@ kind_of(const Inode *inode, int flags)
     }
 }
 
+void *
+opened_file(const FileKind *kind, size_t size, Inode *inode, int flags)
+{
+    Opened *opened = descriptor_file(kind, size, flags);
+
+    assert(kind->stat == opened_stat && size >= sizeof *opened);
+    opened->inode = inode_ref(inode);
+    opened->failures = inode->failures;
+    inode->opens++;
+    if ((flags & O_PATH) == 0) {
+        opened->file.flags |= LARGE_FILE;
+        inotify_file(inode, IN_OPEN);
+    }
+    return opened;
+}
+
 long
 opened_new(Inode *inode, int flags, File **out)
 {
     const FileKind *kind = kind_of(inode, flags);
-    Opened *opened;
 
     if (kind == NULL && S_ISFIFO(inode->mode)) {
         return pipe_end_open(inode, flags, out);
@@ -354,6 +492,9 @@ opened_new(Inode *inode, int flags, File **out)
         *out = inode->open(flags);
         return 0;
     }
+    if (kind == &device_kind && inode->device >= TERMINAL_OWN) {
+        return terminal_open(inode, flags, out);
+    }
     if (kind == &regular_kind && inode->host_path != NULL && inode->real < 0) {
         long error = host_view_open(inode);
 
@@ -361,18 +502,14 @@ opened_new(Inode *inode, int flags, File **out)
             return error;
         }
     }
-    opened = descriptor_file(kind, sizeof *opened, flags);
-    opened->inode = inode_ref(inode);
-    opened->failures = inode->failures;
-    inode->opens++;
-    *out = &opened->file;
+    *out = opened_file(kind, sizeof(Opened), inode, flags);
     return 0;
 }
 
 Inode *
 opened_inode(const File *file)
 {
-    return file->kind->free == free_opened ? ((const Opened *)file)->inode
+    return file->kind->stat == opened_stat ? ((const Opened *)file)->inode
                                            : NULL;
 }
 

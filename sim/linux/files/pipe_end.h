@@ -10,5 +10,15 @@ void pipe_end_pair(int flags, File **reader, File **writer);
 /* Opens a named pipe, and may wait for its other end as in fifo(7). Returns 0
  * or a negative errno value. */
 long pipe_end_open(Inode *inode, int flags, File **out);
+/* Returns another end of the unnamed pipe of @file. */
+File *pipe_end_reopen(File *file, int flags);
+
+/* Returns the unread bytes, or NULL if @file is no end of a pipe. */
+const Fifo *pipe_end_bytes(const File *file);
+/* As a read that does not wait, but the bytes stay until pipe_end_drop(). */
+long pipe_end_peek(File *file, UserBytes *to);
+void pipe_end_drop(File *file, size_t size);
+/* Returns how many bytes fit, or fails as a write that does not wait. */
+long pipe_end_room(File *file);
 
 #endif

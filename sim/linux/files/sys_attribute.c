@@ -8,6 +8,7 @@
 #include "sim/linux/base/calls.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
+#include "sim/linux/files/inotify.h"
 #include "sim/linux/files/opened.h"
 
 #define PATH_FLAGS  (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)
@@ -178,6 +179,7 @@ set_mode(Inode *inode, mode_t mode)
     if (inode != NULL) {
         inode->mode = (inode->mode & S_IFMT) | (mode & ALLPERMS);
         folder_log_attributes(inode);
+        inotify_file(inode, IN_ATTRIB);
     }
     return 0;
 }
@@ -264,6 +266,7 @@ set_times(Inode *inode, SimTime accessed, SimTime modified)
         inode->accessed = accessed != SIM_NEVER ? accessed : inode->accessed;
         inode->modified = modified != SIM_NEVER ? modified : inode->modified;
         folder_log_attributes(inode);
+        inotify_file(inode, IN_ATTRIB);
     }
     return 0;
 }

@@ -4,11 +4,35 @@
 #include <unistd.h>
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/base/sys_descriptor.h"
 #include "sim/linux/files/content.h"
+#include "sim/linux/files/folder_log.h"
+#include "sim/linux/files/inotify.h"
 #include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
+#include "sim/linux/files/pipe_end.h"
+
+static long
+may_resize(const Inode *inode, uint64_t size)
+{
+    if (size > inode->size) {
+        return inode->seals & F_SEAL_GROW ? -EPERM : opened_check_size(size);
+    }
+    return size < inode->size && (inode->seals & F_SEAL_SHRINK) ? -EPERM : 0;
+}
+
+static long
+resize(Inode *inode, uint64_t size)
+{
+    long error = may_resize(inode, size) ?: content_resize(inode, size);
+
+    if (error == 0) {
+        inotify_file(inode, IN_MODIFY);
+    }
+    return error;
+}
 
 static long
 may_open(const Inode *inode, int flags)
@@ -32,23 +56,48 @@ may_open(const Inode *inode, int flags)
                          (access != O_WRONLY ? R_OK : 0) | (writes ? W_OK : 0));
 }
 
+/* Stores in place->inode a new file without a name, in place of its folder. */
+static long
+create_unnamed(Lookup *place, int flags, mode_t mode)
+{
+    Inode *folder = place->inode, *inode;
+    long error =
+        S_ISDIR(folder->mode) ? inode_permits(folder, W_OK | X_OK) : -ENOTDIR;
+
+    if (error != 0) {
+        return error;
+    }
+    inode = place->inode = inode_new(folder->volume, S_IFREG | mode);
+    base_format(place->name, sizeof place->name, "#%lu", inode->number);
+    inode->name = base_strdup(place->name);
+    inode->parent = inode_ref(folder);
+    inode->group = folder->mode & S_ISGID ? folder->group : inode->group;
+    inode->linkable = (flags & O_EXCL) == 0;
+    mirror_paths(inode);
+    folder_log_attributes(inode);
+    return 0;
+}
+
 /* Makes sure that @place has an inode that may be opened. */
 static long
 prepare(Lookup *place, int flags, mode_t mode)
 {
     long error;
 
+    mode &= ALLPERMS & ~thread_current->process->umask;
     if (place->inode == NULL) {
         if ((flags & O_CREAT) == 0) {
             return -ENOENT;
         }
-        mode &= ALLPERMS & ~thread_current->process->umask;
         return place->slash ? -EISDIR
                             : naming_create(place, S_IFREG | mode, NULL);
     }
+    if ((flags & O_TMPFILE) == O_TMPFILE) {
+        return create_unnamed(place, flags, mode);
+    }
     error = may_open(place->inode, flags);
     if (error == 0 && (flags & O_TRUNC) != 0 && S_ISREG(place->inode->mode)) {
-        return content_resize(place->inode, 0);
+        return resize(place->inode, 0);
     }
     return error;
 }
@@ -63,9 +112,9 @@ sys_openat(int at, const char *path, int flags, mode_t mode)
 
     if ((flags & O_PATH) != 0) {
         flags &= O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
-    } else if ((flags & O_TMPFILE) == O_TMPFILE) {
-        return -EOPNOTSUPP;
-    } else if ((flags & O_CREAT) != 0 && (flags & O_DIRECTORY) != 0) {
+    } else if (((flags & O_CREAT) && (flags & O_DIRECTORY)) ||
+               ((flags & O_TMPFILE & ~O_DIRECTORY) &&
+                !((flags & O_DIRECTORY) && (flags & O_ACCMODE)))) {
         return -EINVAL;
     }
     if ((flags & O_CREAT) != 0) {
@@ -79,6 +128,9 @@ sys_openat(int at, const char *path, int flags, mode_t mode)
                 exclusive || (flags & O_NOFOLLOW) != 0 ? LOOKUP_NO_FOLLOW
                                                        : LOOKUP_FOLLOW,
                 &place);
+    if (place.file != NULL && pipe_end_bytes(place.file) != NULL) {
+        return descriptor_add(pipe_end_reopen(place.file, flags), flags);
+    }
     if (place.file != NULL) { /* such as /dev/stdout */
         return place.file->kind->type == S_IFSOCK
                    ? -ENXIO
@@ -118,6 +170,7 @@ sys_memfd_create(const char *name, unsigned flags)
     inode = inode_new(VOLUME_MEMORY, S_IFREG | ACCESSPERMS);
     inode->parent = inode_ref(inode_root);
     inode->name = base_strdup(text);
+    inode->sealable = (flags & MFD_ALLOW_SEALING) != 0;
     opened_new(inode, O_RDWR, &file);
     return descriptor_add(file, (flags & MFD_CLOEXEC) != 0 ? O_CLOEXEC : 0);
 }
@@ -137,7 +190,7 @@ sys_truncate(const char *path, off_t size)
     }
     error = inode_permits(found.inode, W_OK);
     if (error == 0) {
-        error = content_resize(inode_ref(found.inode), (uint64_t)size);
+        error = resize(inode_ref(found.inode), (uint64_t)size);
         inode_unref(found.inode);
     }
     return error;
@@ -152,7 +205,7 @@ sys_ftruncate(int fd, off_t size)
         (opened->file.flags & O_ACCMODE) == O_RDONLY) {
         return -EINVAL;
     }
-    return content_resize(opened->inode, (uint64_t)size);
+    return resize(opened->inode, (uint64_t)size);
 }
 
 long
@@ -167,11 +220,14 @@ sys_fallocate(int fd, int flags, off_t offset, off_t size)
     if (offset < 0 || size <= 0) {
         return -EINVAL;
     }
+    if (flags == FALLOC_FL_COLLAPSE_RANGE || flags == FALLOC_FL_INSERT_RANGE) {
+        return refusal_error(EOPNOTSUPP, "the mode 0x%x of fallocate()", flags);
+    }
     if (how != 0 && how != FALLOC_FL_ZERO_RANGE &&
         !(how == FALLOC_FL_PUNCH_HOLE && keeps_size)) {
         return -EOPNOTSUPP;
     }
-    if (opened == NULL) {
+    if (opened == NULL || S_ISFIFO(opened->inode->mode)) {
         return -ESPIPE;
     }
     if ((opened->file.flags & O_ACCMODE) == O_RDONLY) {
@@ -183,7 +239,13 @@ sys_fallocate(int fd, int flags, off_t offset, off_t size)
     if (end > CONTENT_SIZE_MAX) {
         return -EFBIG;
     }
+    if (how != 0 && (opened->inode->seals & CONTENT_WRITE_SEALS)) {
+        return -EPERM;
+    }
     error = content_load(opened->inode);
+    if (error == 0 && !keeps_size && end > opened->inode->size) {
+        error = may_resize(opened->inode, end);
+    }
     if (error == 0 && how != FALLOC_FL_PUNCH_HOLE) {
         error = content_reserve(opened->inode, (uint64_t)offset, end);
         if (error == 0) {
@@ -197,7 +259,17 @@ sys_fallocate(int fd, int flags, off_t offset, off_t size)
         content_zero(opened->inode, (uint64_t)offset, end,
                      how == FALLOC_FL_PUNCH_HOLE);
     }
+    if (error == 0) {
+        inotify_file(opened->inode, IN_MODIFY);
+    }
     return error;
+}
+
+/* A file is fetched at its first use, so there is nothing to read ahead. */
+long
+sys_readahead(int fd)
+{
+    return sys_descriptor_file(fd, O_WRONLY, -1)->kind->map ? 0 : -EINVAL;
 }
 
 long
@@ -205,7 +277,7 @@ sys_fadvise64(int fd, off_t offset, off_t size, int advice)
 {
     Opened *opened = opened_get(fd);
 
-    if (opened == NULL) {
+    if (opened == NULL || S_ISFIFO(opened->inode->mode)) {
         return -ESPIPE;
     }
     if (size < 0 || advice < 0 || advice > POSIX_FADV_NOREUSE) {
@@ -226,7 +298,7 @@ sync_file(int fd, bool data_only)
 {
     Opened *opened = opened_get(fd);
 
-    if (opened == NULL || S_ISCHR(opened->inode->mode)) {
+    if (opened == NULL || !opened_can_sync(&opened->file)) {
         return -EINVAL;
     }
     return opened_sync(opened, 0, UINT64_MAX, data_only);
@@ -248,7 +320,7 @@ static long
 sync_all(void)
 {
     mapped_file_flush_all();
-    return mirror_sync(NULL, 0, UINT64_MAX, false);
+    return mirror_sync(NULL, 0, UINT64_MAX, false, NULL);
 }
 
 long
@@ -278,5 +350,5 @@ sys_sync_file_range(int fd, off_t offset, off_t size, unsigned flags)
     if (offset < 0 || size < 0 || flags >= 2 * SYNC_FILE_RANGE_WAIT_AFTER) {
         return -EINVAL;
     }
-    return opened == NULL || S_ISCHR(opened->inode->mode) ? -ESPIPE : 0;
+    return opened == NULL || !opened_can_sync(&opened->file) ? -ESPIPE : 0;
 }

@@ -188,7 +188,7 @@ sys_flock(int fd, int operation)
         return -EINVAL;
     }
     if (opened == NULL) {
-        user_unsupported("flock() of a pipe or socket");
+        return 0; /* a socket has no second open file that could conflict */
     }
     /* A conversion that has to wait gives up the old lock first. */
     if (find_conflict(opened->inode, &wanted) != NULL) {

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/files/inotify.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
 
@@ -178,6 +179,7 @@ sys_getdents64(int fd, void *out, unsigned size)
     if (opened->inode->refresh != NULL) {
         opened->inode->refresh(opened->inode, NULL);
     }
+    inotify_file(opened->inode, IN_ACCESS);
     while ((entry = next_entry(opened)).inode != NULL) {
         size_t length = strlen(entry.name);
         struct dirent64 record;

@@ -8,6 +8,7 @@
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/real.h"
+#include "sim/linux/files/terminal.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/inspect.h"
 
@@ -57,6 +58,7 @@ life_begin(Process *parent)
     }
     process->group = parent->group;
     process->session = parent->session;
+    process->left_terminal = parent->left_terminal;
     process->umask = parent->umask;
     process->folder = descriptor_ref(parent->folder);
     process->root = parent->root != NULL ? descriptor_ref(parent->root) : NULL;
@@ -235,6 +237,7 @@ life_end_process(int status)
         REAL(munmap, 0, BASE_KERNEL);
     }
     process->space = NULL;
+    terminal_leave(process);
     abandon_children(process);
     life_end_vfork(process);
     thread_tell_parent(process, status);

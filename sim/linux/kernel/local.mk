@@ -21,6 +21,7 @@ seedbed_linux_SOURCES += %D%/trap.c %D%/trap.h
 seedbed_linux_SOURCES += %D%/vdso.c %D%/vdso.h
 seedbed_linux_SOURCES += %D%/yield_point.c %D%/yield_point.h
 seedbed_linux_SOURCES += %D%/boot.c
+seedbed_linux_SOURCES += %D%/sys_aio.c
 seedbed_linux_SOURCES += %D%/sys_epoll.c
 seedbed_linux_SOURCES += %D%/sys_facts.c
 seedbed_linux_SOURCES += %D%/sys_futex.c

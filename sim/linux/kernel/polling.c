@@ -65,6 +65,15 @@ weight_of(long number, long result)
     case SYS_write:
     case SYS_writev:
     case SYS_pwrite64:
+    case SYS_preadv:
+    case SYS_pwritev:
+    case SYS_preadv2:
+    case SYS_pwritev2:
+    case SYS_sendfile:
+    case SYS_splice:
+    case SYS_vmsplice:
+    case SYS_copy_file_range:
+    case SYS_io_submit:
     case SYS_sendto:
     case SYS_sendmsg:
         return result > 0 ? 0 : result == -EAGAIN ? ATTEMPT : 1;
@@ -76,6 +85,7 @@ weight_of(long number, long result)
     case SYS_epoll_wait:
     case SYS_epoll_pwait:
     case SYS_epoll_pwait2:
+    case SYS_io_getevents:
     case SYS_wait4:
         return result == 0 ? ATTEMPT : 1;
     case SYS_accept:

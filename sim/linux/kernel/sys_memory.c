@@ -53,6 +53,14 @@ place(uintptr_t wish, size_t size)
     return wish;
 }
 
+static bool
+is_sealed(const File *file)
+{
+    const Inode *inode = opened_inode(file);
+
+    return inode != NULL && (inode->seals & CONTENT_WRITE_SEALS);
+}
+
 /* Returns the real descriptor that has the content of @file. */
 static int
 content(File *file, bool shared, int protection)
@@ -62,6 +70,9 @@ content(File *file, bool shared, int protection)
 
     if (mode == O_WRONLY || (writes && mode != O_RDWR)) {
         return -EACCES;
+    }
+    if (writes && is_sealed(file)) {
+        return -EPERM;
     }
     return file->kind->map != NULL ? file->kind->map(file) : -ENODEV;
 }
@@ -208,7 +219,8 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
 static bool
 may_write(const AreasAttachment *attachment)
 {
-    return (attachment->file->flags & O_ACCMODE) == O_RDWR;
+    return (attachment->file->flags & O_ACCMODE) == O_RDWR &&
+           !is_sealed(attachment->file);
 }
 
 long

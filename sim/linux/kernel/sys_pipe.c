@@ -14,7 +14,7 @@ sys_pipe2(int *ends, int flags)
     int fds[2] = {-1, -1};
     File *reader, *writer;
 
-    if ((flags & ~(O_CLOEXEC | O_NONBLOCK)) != 0) {
+    if ((flags & ~(O_CLOEXEC | O_NONBLOCK | O_DIRECT)) != 0) {
         return -EINVAL;
     }
     user_write(ends, fds, sizeof fds); /* fails now, if it does */

@@ -5,10 +5,13 @@
 #include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <linux/aio_abi.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/syscall.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -74,6 +77,34 @@ sync_in_child(int fd)
     return wait(NULL);
 }
 
+/* Submits one operation with @n bytes, and waits for its result. */
+static long
+submit(int code, size_t n, int fd)
+{
+    struct iocb block = {.aio_lio_opcode = code,
+                         .aio_fildes = fd,
+                         .aio_buf = n ? (long)memset(buffer, 'x', n) : 0,
+                         .aio_nbytes = n};
+    aio_context_t context = 0;
+    struct io_event event = {.res = -ENOSYS};
+
+    syscall(SYS_io_setup, 1, &context);
+    syscall(SYS_io_submit, context, 1L, (struct iocb *[]){&block});
+    syscall(SYS_io_getevents, context, 1L, 1L, &event, NULL);
+    errno = (int)-event.res;
+    return event.res;
+}
+
+/* Gives the open file the name b. */
+static long
+link_as_b(int fd)
+{
+    char path[32];
+
+    snprintf(path, sizeof path, "/proc/self/fd/%d", fd);
+    return linkat(AT_FDCWD, path, AT_FDCWD, "b", AT_SYMLINK_FOLLOW);
+}
+
 /* @n is the number after a colon in the step: a size or an offset. */
 static long
 take_on_mapping(const char *step, size_t n, int fd)
@@ -107,12 +138,18 @@ take_on_mapping(const char *step, size_t n, int fd)
 static long
 take(const char *step, size_t n, int fd)
 {
+    const struct iovec text = {"new", 3};
     const int punch = FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE;
     const unsigned write_out =
         SYNC_FILE_RANGE_WRITE | SYNC_FILE_RANGE_WAIT_AFTER;
 
     return IS("write")          ? write(fd, "new", 3)
            : IS("x") || IS("y") ? write(fd, memset(buffer, *step, n), n)
+           : IS("write-dsync")  ? pwritev2(fd, &text, 1, -1, RWF_DSYNC)
+           : IS("copy")         ? copy_file_range(open("a", 0), 0, fd, 0, 3, 0)
+           : IS("aio-x")        ? submit(IOCB_CMD_PWRITE, n, fd)
+           : IS("aio-fsync")    ? submit(IOCB_CMD_FSYNC, 0, fd)
+           : IS("link")         ? link_as_b(fd)
            : IS("seek")         ? lseek(fd, (off_t)n, SEEK_SET)
            : IS("fill")         ? fill(fd)
            : IS("allocate")     ? fallocate(fd, 0, 0, (off_t)n ?: 1)
@@ -159,6 +196,8 @@ main(int count, char **words)
             fd = open(words[++i], flags);
         } else if (IS("create") || IS("create-dsync")) {
             fd = open(words[++i], flags | O_CREAT | O_TRUNC, 0600);
+        } else if (IS("tmpfile")) {
+            fd = open(".", O_RDWR | O_TMPFILE, 0600);
         } else if (take(step, strtoul(number ?: "0", NULL, 10), fd) < 0) {
             printf("%s: %s\n", step, strerrorname_np(errno));
         }

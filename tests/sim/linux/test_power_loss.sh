@@ -24,6 +24,7 @@ outcomes ext4 7 'sleep create c sleep sleep sleep open a seek:3 write' 'old,- ol
 outcomes strict 1 'open a seek:3 write' 'old,- old000,- oldnew,-'
 outcomes ext4 1 'create b write look msync' 'old,new'
 outcomes ext4 42 'open a map' 'map,-'
+outcomes strict 1 'tmpfile write fsync link sync-folder' 'old,new'
 outcomes strict 37 'create b write fsync' 'old,- old,new'
 outcomes strict 1 'create b write fsync sync-folder' 'old,new'
 outcomes strict 1 'create b write rename sync-folder' '.,- new,-'
@@ -58,6 +59,7 @@ meets 'open a write sleep fsync sleep show show-direct show evict show' "{$eio}"
     'fsync: EIO;new;old;new;old'
 meets 'open a map sleep msync sleep msync evict show' "{$eio}, $crash" \
     'msync: EIO;map;found old,-'
+meets 'open a write sleep aio-fsync direct aio-x:512' "{$eio}" 'aio-fsync: EIO;aio-x: EIO'
 meets 'open a direct sleep x:512 show-direct' "{$eio}, $crash" 'x: EIO;EIO;found old,-'
 meets 'create b write sleep fsync create a write fsync' \
     "{$eio, file: /home/node/a}, $crash" 'fsync: EIO;found 000,new'

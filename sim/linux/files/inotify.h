@@ -1,0 +1,23 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Tells the watchers of files and folders what has happened. */
+#ifndef SEEDBED_INOTIFY_H
+#define SEEDBED_INOTIFY_H
+
+#include <sys/cdefs.h> /* the next header needs it */
+#include <sys/inotify.h>
+
+#include "sim/linux/files/lookup.h"
+
+/* Reports @event, such as IN_MODIFY, for @inode and its folder. */
+void inotify_file(Inode *inode, uint32_t event);
+/* Reports IN_CREATE or IN_DELETE of @inode for the folder of @place. */
+void inotify_entry(const Lookup *place, const Inode *inode, uint32_t event);
+/* Reports that the number of links of @inode has changed. */
+void inotify_links(Inode *inode);
+/* Reports that from->inode has moved. @replaced may be NULL. */
+void inotify_move(const Lookup *from, const Lookup *to, Inode *replaced);
+/* Ends the watches of @inode if it has no name and is not open. Keep a
+ * reference. */
+void inotify_release(Inode *inode);
+
+#endif
