@@ -4,8 +4,10 @@
 #define SEEDBED_CALLS_H
 
 #include <linux/futex.h>
+#include <linux/sched.h>
 #include <sys/epoll.h>
 #include <sys/select.h>
+#include <sys/sem.h>
 #include <sys/shm.h>
 #include <sys/socket.h>
 #include <sys/statfs.h>

@@ -237,12 +237,27 @@ thread_yield(void)
     suspend();
 }
 
+/* Like Linux, this raises the soft limit, so SIGXCPU comes once a second. */
+static void
+check_cpu_limit(Process *process)
+{
+    struct rlimit *limit = &process->limits[RLIMIT_CPU];
+
+    if (process->used / SIM_S >= limit->rlim_max) {
+        thread_signal(process, NULL, SIGKILL, SI_KERNEL, 0, 0);
+    } else if (process->used / SIM_S >= limit->rlim_cur) {
+        limit->rlim_cur++;
+        thread_signal(process, NULL, SIGXCPU, SI_KERNEL, 0, 0);
+    }
+}
+
 void
 thread_spend(SimTime time)
 {
     border_now += time;
     thread_current->used += time;
     thread_current->process->used += time;
+    check_cpu_limit(thread_current->process);
     if (--slice_left == 0 || !border_may_go_on()) {
         suspend();
     }
@@ -336,7 +351,7 @@ is_interrupted(const Thread *thread)
             return true;
         }
     }
-    return (pending & thread->awaited) != 0;
+    return (pending & thread->awaited) != 0 || thread->meets_stop;
 }
 
 ThreadWoken

@@ -80,11 +80,15 @@ typedef struct Process {
     Space *space;           /* NULL after its end */
     Threads threads;        /* linked by Thread.sibling */
     unsigned thread_count;
-    int status;       /* as of wait4() */
-    bool has_news;    /* the status has not been waited for */
-    bool stopped;     /* by a signal */
-    bool in_vfork;    /* its parent waits */
-    bool is_daemon;   /* it has taken the place of the node's shell */
+    int status;         /* as of wait4() */
+    bool has_news;      /* the status has not been waited for */
+    bool stopped;       /* by a signal */
+    bool in_vfork;      /* its parent waits */
+    bool is_daemon;     /* it has taken the place of the node's shell */
+    bool is_subreaper;  /* it adopts the orphans among its descendants */
+    bool has_executed;  /* a program, since it was forked */
+    bool no_huge_pages; /* see PR_SET_THP_DISABLE */
+    unsigned personality;
     int exit_signal;  /* for its parent */
     int death_signal; /* for itself, when its parent ends */
     SimTime started_at, used;
@@ -144,6 +148,7 @@ typedef struct Thread {
     Credentials credentials;
     Registers *registers; /* at the top of its stack */
     uintptr_t thread_pointer;
+    int *set_id;   /* of CLONE_CHILD_SETTID, or NULL */
     int *clear_id; /* of set_tid_address() */
     struct robust_list_head *robust_mutexes;
     SimTime used;
@@ -173,6 +178,7 @@ typedef struct Thread {
     /* A call that is made again after a stop keeps the deadline of its wait. */
     SimTime last_deadline;
     bool keeps_deadline;
+    bool meets_stop; /* its process was stopped during its current call */
     uint32_t futex_bits;
     FutexKey futex;
     struct Ready *ready; /* NULL unless the scheduler may choose it */
@@ -231,6 +237,8 @@ void thread_discard_signals(Process *process, Signals signals);
 /* Wakes other threads for those of @signals that are pending for @process. Call
  * it when a thread blocks them or has ended. */
 void thread_pass_signals(Process *process, Signals signals);
+/* Interrupts the calls of all threads of @process, because it stops. */
+void thread_interrupt_for_stop(Process *process);
 /* Sets the wait status of @process, and tells its parent. */
 void thread_tell_parent(Process *process, int status);
 /* Describes the wait status of @process, as SIGCHLD does. */

@@ -65,6 +65,17 @@ interrupt(Thread *thread)
 }
 
 void
+thread_interrupt_for_stop(Process *process)
+{
+    Thread *thread;
+
+    TAILQ_FOREACH (thread, &process->threads, sibling) {
+        thread->meets_stop = true;
+        interrupt(thread);
+    }
+}
+
+void
 thread_pass_signals(Process *process, Signals signals)
 {
     for (signals &= process->pending.set; signals != 0;

@@ -94,6 +94,10 @@ call_handler(const siginfo_t *info)
     if ((action->flags & SA_NODEFER) == 0) {
         self->blocked |= SIGNAL_BIT(info->si_signo);
     }
+    thread_pass_signals(self->process, self->blocked & ~frame.context.blocked);
+    if (self->signal_stack.ss_flags & DELIVERY_AUTODISARM) {
+        self->signal_stack = (stack_t){.ss_flags = SS_DISABLE};
+    }
     if (action->flags & SA_RESETHAND) {
         action->handler = (uintptr_t)SIG_DFL;
     }
@@ -118,6 +122,9 @@ delivery_return(void)
     registers->general[REG_EFL] =
         (flags & ~OWN_FLAGS) | (registers->general[REG_EFL] & OWN_FLAGS);
     self->blocked = frame.context.blocked & ~UNBLOCKABLE;
+    if (frame.context.stack.ss_flags & DELIVERY_AUTODISARM) {
+        self->signal_stack = frame.context.stack;
+    }
 }
 
 /* Lets the thread make the interrupted @call again, or lets that fail. */
@@ -130,6 +137,17 @@ settle(long call, bool again)
     general[REG_RIP] -= again ? 2 : 0;
 }
 
+/* Returns true if @call, which a handler would end with EINTR, goes on after a
+ * stop. The others fail, as signal(7) says. */
+static bool
+survives_stop(long call)
+{
+    return call == SYS_pause || call == SYS_rt_sigsuspend || call == SYS_poll ||
+           call == SYS_ppoll || call == SYS_select || call == SYS_pselect6 ||
+           call == SYS_nanosleep || call == SYS_clock_nanosleep ||
+           call == SYS_futex;
+}
+
 static void
 act_by_default(int number)
 {
@@ -139,6 +157,7 @@ act_by_default(int number)
         life_end_process(number);
     }
     process->stopped = true;
+    thread_interrupt_for_stop(process);
     thread_tell_parent(process, W_STOPCODE(number));
 }
 
@@ -185,8 +204,12 @@ delivery_run(long call)
         call_handler(&info);
     }
     if (interrupted) {
-        settle(call, true); /* no handler has run */
+        /* No handler has run. */
+        interrupted =
+            result != -EINTR || !self->meets_stop || survives_stop(call);
+        settle(call, interrupted);
     }
+    self->meets_stop = false;
     self->keeps_deadline = interrupted;
 }
 

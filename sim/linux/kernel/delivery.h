@@ -5,6 +5,8 @@
 
 #include "sim/linux/base/thread.h"
 
+#define DELIVERY_AUTODISARM INT32_MIN /* a flag of sigaltstack() */
+
 /* Removes the lowest pending signal of @signals, and describes it in @out.
  * Returns its number, or 0 if there is none. */
 int delivery_take(Signals signals, siginfo_t *out);

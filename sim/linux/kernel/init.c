@@ -62,7 +62,7 @@ run_first_thread(void)
 static Space *
 begin(void)
 {
-    Process *process = life_begin(NULL);
+    Process *process = life_begin(NULL, life_new_id());
 
     first_id = process->id;
     detached = stopping = false;
@@ -195,8 +195,14 @@ init_input(const Input *input)
         detached = thread_paused = false;
         stop(SIGKILL);
     } else if (input->timer.id == MAILBOX_TIMER_PAUSE) {
+        Process *process;
+
         thread_paused = true;
-    } else if (input->timer.id == MAILBOX_TIMER_RESUME) {
+        TAILQ_FOREACH (process, &thread_processes, link) {
+            thread_interrupt_for_stop(process);
+        }
+    } else if (input->timer.id == MAILBOX_TIMER_RESUME && thread_paused) {
         thread_paused = false;
+        signal_all(SIGCONT);
     }
 }

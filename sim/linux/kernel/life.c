@@ -11,6 +11,8 @@
 #include "sim/linux/files/terminal.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/inspect.h"
+#include "sim/linux/kernel/pidfd.h"
+#include "sim/linux/kernel/semaphores.h"
 
 /* Some programs take the low ids for signs of a container. */
 #define FIRST_ID 100
@@ -36,15 +38,18 @@ set_defaults(Process *process)
     }
     process->limits[RLIMIT_STACK].rlim_cur = AREAS_STACK_SIZE;
     process->limits[RLIMIT_CORE].rlim_cur = 0;
+    process->limits[RLIMIT_NICE] = (struct rlimit){0, 0};
+    process->limits[RLIMIT_RTPRIO] = (struct rlimit){0, 0};
+    process->limits[RLIMIT_SIGPENDING] = (struct rlimit){65536, 65536};
     process->limits[RLIMIT_NOFILE] = (struct rlimit){65536, 65536};
 }
 
 Process *
-life_begin(Process *parent)
+life_begin(Process *parent, int id)
 {
     Process *process = base_new(Process);
 
-    process->id = life_new_id();
+    process->id = id;
     process->parent = parent;
     TAILQ_INIT(&process->threads);
     TAILQ_INIT(&process->pending.queue);
@@ -60,6 +65,8 @@ life_begin(Process *parent)
     process->session = parent->session;
     process->left_terminal = parent->left_terminal;
     process->umask = parent->umask;
+    process->personality = parent->personality;
+    process->no_huge_pages = parent->no_huge_pages;
     process->folder = descriptor_ref(parent->folder);
     process->root = parent->root != NULL ? descriptor_ref(parent->root) : NULL;
     process->undumpable = parent->undumpable;
@@ -90,7 +97,26 @@ life_new_space(Process *process)
 Process *
 life_find(int id)
 {
-    return id == 0 ? thread_current->process : thread_find_process(id);
+    const Thread *thread = thread_find(id);
+
+    return thread != NULL ? thread->process : thread_find_process(id);
+}
+
+static bool
+are_all(const Ids *ids, unsigned id)
+{
+    return ids->real == id && ids->effective == id && ids->saved == id;
+}
+
+bool
+life_may_control(const Process *process, unsigned capability)
+{
+    const Credentials *self = credentials_current();
+
+    return process == thread_current->process ||
+           credentials_capable(capability) ||
+           (are_all(&process->credentials.user, self->user.real) &&
+            are_all(&process->credentials.group, self->group.real));
 }
 
 void
@@ -105,12 +131,20 @@ life_reap(Process *process)
 }
 
 void
+life_clear_handlers(Process *process)
+{
+    for (int number = 1; number <= THREAD_SIGNALS; number++) {
+        if (process->actions[number].handler != (uintptr_t)SIG_IGN) {
+            process->actions[number] = (SignalAction){0};
+        }
+    }
+}
+
+void
 life_end_vfork(Process *process)
 {
     process->in_vfork = false;
-    if (process->parent != NULL) {
-        thread_wake(process->parent);
-    }
+    thread_wake(&process->in_vfork);
 }
 
 /* The lowest bit of a link in a robust list marks priority inheritance. */
@@ -183,27 +217,6 @@ life_end_timers(Process *process)
     }
 }
 
-static void
-abandon_children(const Process *parent)
-{
-    Process *next;
-
-    for (Process *one = TAILQ_FIRST(&thread_processes); one != NULL;
-         one = next) {
-        next = TAILQ_NEXT(one, link);
-        if (one->parent != parent) {
-            continue;
-        }
-        one->parent = NULL;
-        one->is_daemon = parent->is_daemon;
-        if (one->space == NULL) {
-            life_reap(one);
-        } else if (one->death_signal != 0) {
-            thread_signal(one, NULL, one->death_signal, SI_USER, parent->id, 0);
-        }
-    }
-}
-
 static bool
 is_waited_for(const Process *process)
 {
@@ -212,6 +225,33 @@ is_waited_for(const Process *process)
 
     return action != NULL && action->handler != (uintptr_t)SIG_IGN &&
            (action->flags & SA_NOCLDWAIT) == 0;
+}
+
+static void
+abandon_children(const Process *parent)
+{
+    Process *reaper = parent->parent, *next;
+
+    while (reaper != NULL && !reaper->is_subreaper) {
+        reaper = reaper->parent;
+    }
+    for (Process *one = TAILQ_FIRST(&thread_processes); one != NULL;
+         one = next) {
+        next = TAILQ_NEXT(one, link);
+        if (one->parent != parent) {
+            continue;
+        }
+        one->parent = reaper;
+        one->exit_signal = SIGCHLD;
+        one->is_daemon = parent->is_daemon;
+        if (one->space == NULL && is_waited_for(one)) {
+            thread_tell_parent(one, one->status);
+        } else if (one->space == NULL) {
+            life_reap(one);
+        } else if (one->death_signal != 0) {
+            thread_signal(one, NULL, one->death_signal, SI_USER, parent->id, 0);
+        }
+    }
 }
 
 void
@@ -241,6 +281,8 @@ life_end_process(int status)
     abandon_children(process);
     life_end_vfork(process);
     thread_tell_parent(process, status);
+    semaphores_undo(process);
+    pidfd_ended(process);
     life_ended(process);
     if (!is_waited_for(process)) {
         life_reap(process);

@@ -9,14 +9,19 @@
 int life_new_id(void);
 /* Returns a process without threads and without a space. It is a copy of
  * @parent, or has the defaults if that is NULL. */
-Process *life_begin(Process *parent);
+Process *life_begin(Process *parent, int id);
 /* Moves @process to a new space, whose real process is still to be forked. */
 Space *life_new_space(Process *process);
 /* Returns the process @id, which may have ended, or NULL. 0 is the current
- * one. */
+ * one, and the id of a thread stands for its process. */
 Process *life_find(int id);
+/* Returns true if the current thread has @capability, or if @process has no
+ * other user and group than the thread's real ones. */
+bool life_may_control(const Process *process, unsigned capability);
 /* Frees a process that has ended. */
 void life_reap(Process *process);
+/* Gives each signal that is not ignored its default action. */
+void life_clear_handlers(Process *process);
 /* Lets the parent go on, if it waits in vfork(). */
 void life_end_vfork(Process *process);
 /* Tells those who wait for robust mutexes of @thread that their owner died. */

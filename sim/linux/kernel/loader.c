@@ -299,12 +299,10 @@ forget_old_program(Process *process)
     areas_free(process->space->areas, process);
     process->space->areas = areas_copy(NULL);
     descriptor_close_on_exec(process);
-    for (int number = 1; number <= THREAD_SIGNALS; number++) {
-        if (process->actions[number].handler != (uintptr_t)SIG_IGN) {
-            process->actions[number] = (SignalAction){0};
-        }
-    }
+    life_clear_handlers(process);
     self->id = process->id;
+    process->has_executed = true;
+    process->exit_signal = SIGCHLD;
     self->clear_id = NULL;
     self->signal_stack = (stack_t){.ss_flags = SS_DISABLE};
     sys_arch_prctl(ARCH_SET_FS, NULL);

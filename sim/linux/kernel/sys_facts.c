@@ -3,6 +3,8 @@
  * is not root, and one CPU. */
 #include "sim/linux/base/calls.h"
 
+#include <linux/random.h>
+
 #include <linux/capability.h>
 
 #include "sim/linux/kernel/life.h"
@@ -108,12 +110,15 @@ sys_getrusage(int who, struct rusage *out)
     const Thread *self = thread_current;
     SimTime used = who == RUSAGE_SELF     ? self->process->used
                    : who == RUSAGE_THREAD ? self->used
-                                          : 0;
+                                          : self->process->children_used;
 
     if (who < RUSAGE_CHILDREN || who > RUSAGE_THREAD) {
         return -EINVAL;
     }
     USER_PUT(out, {.ru_utime = user_as_timeval(used),
+                   .ru_nvcsw = who == RUSAGE_SELF     ? self->process->waits
+                               : who == RUSAGE_THREAD ? self->waits
+                                                      : 0,
                    .ru_maxrss = MACHINE_RESIDENT >> 10});
     return 0;
 }
@@ -123,10 +128,15 @@ sys_times(struct tms *out)
 {
     if (out != NULL) {
         USER_PUT(out, {.tms_utime = (clock_t)(thread_current->process->used /
-                                              MACHINE_TICK)});
+                                              MACHINE_TICK),
+                       .tms_cutime =
+                           (clock_t)(thread_current->process->children_used /
+                                     MACHINE_TICK)});
     }
     return (long)(border_now / MACHINE_TICK);
 }
+
+#define DESCRIPTORS_MAX 1048576u /* fs.nr_open */
 
 long
 sys_prlimit64(int id, unsigned resource, const struct rlimit *limit,
@@ -138,12 +148,17 @@ sys_prlimit64(int id, unsigned resource, const struct rlimit *limit,
     if (process == NULL || resource >= RLIM_NLIMITS) {
         return process == NULL ? -ESRCH : -EINVAL;
     }
+    if (!life_may_control(process, CAP_SYS_RESOURCE)) {
+        return -EPERM;
+    }
     before = process->limits[resource];
     if (limit != NULL) {
         struct rlimit given = USER_GET(limit);
 
         if (given.rlim_cur > given.rlim_max ||
-            given.rlim_max > before.rlim_max) {
+            (given.rlim_max > before.rlim_max &&
+             !credentials_capable(CAP_SYS_RESOURCE)) ||
+            (resource == RLIMIT_NOFILE && given.rlim_max > DESCRIPTORS_MAX)) {
             return given.rlim_cur > given.rlim_max ? -EINVAL : -EPERM;
         }
         process->limits[resource] = given;
@@ -178,21 +193,6 @@ sys_sched_getaffinity(int id, size_t size, uint64_t *out)
 }
 
 long
-sys_sched_getparam(int id, int *priority)
-{
-    (void)id;
-    USER_PUT(priority, 0);
-    return 0;
-}
-
-long
-sys_getpriority(int kind, int id)
-{
-    (void)kind, (void)id;
-    return 20; /* means the nice value 0 */
-}
-
-long
 sys_getcpu(unsigned *cpu, unsigned *node)
 {
     if (cpu != NULL) {
@@ -211,7 +211,9 @@ sys_getrandom(void *bytes, size_t size, unsigned flags)
     long result = (long)to.left;
     uint8_t piece[256];
 
-    (void)flags;
+    if (flags >= (GRND_RANDOM | GRND_INSECURE)) {
+        return -EINVAL;
+    }
     while (to.left > 0) {
         size = MIN(to.left, sizeof piece);
         border_random_fill(piece, size);

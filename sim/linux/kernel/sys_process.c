@@ -1,111 +1,24 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* System calls that begin, change, end and wait for threads and processes. */
+/* System calls that change, end and wait for threads and processes. */
 #include "sim/linux/base/calls.h"
 
 #include <asm/prctl.h>
 #include <limits.h>
-#include <sched.h>
+#include <sys/personality.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
 #include "sim/linux/base/real.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
-#include "sim/linux/kernel/trap.h"
+#include "sim/linux/kernel/pidfd.h"
 
-#define AS_THREAD                                                              \
-    (CLONE_VM | CLONE_FS | CLONE_FILES | CLONE_SIGHAND | CLONE_THREAD)
-#define WITH_ANY                                                               \
-    (CLONE_SETTLS | CLONE_PARENT_SETTID | CLONE_CHILD_SETTID |                 \
-     CLONE_CHILD_CLEARTID | CLONE_SYSVSEM | CLONE_DETACHED | CSIGNAL)
+#define WAIT_FLAGS                                                             \
+    (WNOHANG | WSTOPPED | WCONTINUED | __WALL | __WCLONE | __WNOTHREAD)
+#define BY_PIDFD    3 /* P_PIDFD, which older C libraries lack */
+#define TIMER_SLACK (50 * SIM_US)
 /* A loop that yields waits for something. This lets the time come sooner. */
 #define YIELD_TIME (20 * SIM_US)
-
-/* The memory of a new process does not exist yet when clone() runs. So the new
- * thread stores its id itself, at the address in clone()'s fourth argument. */
-static void
-begin_with_id(void)
-{
-    const Thread *self = thread_current;
-
-    user_try_copy((void *)self->registers->general[REG_R10], &self->id,
-                  sizeof self->id);
-    trap_leave();
-}
-
-static Process *
-new_process(uint64_t flags)
-{
-    Process *parent = thread_current->process;
-    Process *process = life_begin(parent);
-
-    process->exit_signal = (int)(flags & CSIGNAL);
-    process->in_vfork = (flags & CLONE_VFORK) != 0;
-    process->space = parent->space;
-    process->space->users++;
-    return process;
-}
-
-long
-sys_clone(uint64_t flags, char *stack, int *parent_id, int *child_id,
-          char *thread_pointer)
-{
-    Thread *self = thread_current;
-    uint64_t kind = flags & ~(uint64_t)WITH_ANY;
-    Process *process;
-    Thread *thread;
-    int id;
-
-    if (flags & CLONE_PIDFD || (flags & CSIGNAL) > THREAD_SIGNALS) {
-        return -EINVAL;
-    }
-    if (kind != AS_THREAD &&
-        (kind & ~(uint64_t)(CLONE_VM | CLONE_VFORK)) != 0) {
-        user_unsupported("clone() with the flags 0x%lx", flags);
-    }
-    if (thread_is_killed(self->process)) {
-        return -EINTR; /* a child would escape the fault kill */
-    }
-    process = kind == AS_THREAD ? self->process : new_process(flags);
-    id = kind == AS_THREAD ? life_new_id() : process->id;
-    thread = thread_new(
-        process, id, flags & CLONE_CHILD_SETTID ? begin_with_id : trap_leave);
-    *thread->registers = *self->registers;
-    thread->registers->general[REG_RAX] = 0;
-    if (stack != NULL) {
-        thread->registers->general[REG_RSP] = (greg_t)stack;
-    }
-    thread->thread_pointer =
-        flags & CLONE_SETTLS ? (uintptr_t)thread_pointer : self->thread_pointer;
-    thread->clear_id = flags & CLONE_CHILD_CLEARTID ? child_id : NULL;
-    thread->blocked = self->blocked;
-    memcpy(thread->name, self->name, sizeof self->name);
-    if (kind != AS_THREAD) {
-        thread->signal_stack = self->signal_stack;
-    }
-    if ((flags & CLONE_VM) == 0) {
-        thread_fork_space(life_new_space(process));
-    }
-    if (flags & CLONE_PARENT_SETTID) {
-        user_try_copy(parent_id, &id, sizeof id);
-    }
-    while ((process = life_find(id)) != NULL && process->in_vfork) {
-        thread_wait_firmly(self->process);
-    }
-    return id;
-}
-
-long
-sys_fork(void)
-{
-    return sys_clone(SIGCHLD, NULL, NULL, NULL, NULL);
-}
-
-long
-sys_vfork(void)
-{
-    return sys_clone(CLONE_VM | CLONE_VFORK | SIGCHLD, NULL, NULL, NULL, NULL);
-}
 
 long
 sys_execve(const char *path, char *const *arguments, char *const *variables)
@@ -114,6 +27,27 @@ sys_execve(const char *path, char *const *arguments, char *const *variables)
 
     user_text(copy, path, sizeof copy);
     return loader_run(copy, arguments, variables);
+}
+
+long
+sys_execveat(int at, const char *path, char *const *arguments,
+             char *const *variables, int flags)
+{
+    char copy[PATH_MAX], whole[PATH_MAX + 32];
+    struct stat facts;
+    long error = flags & ~(AT_EMPTY_PATH | AT_SYMLINK_NOFOLLOW)
+                     ? -EINVAL
+                     : sys_newfstatat(at, path, &facts, flags);
+
+    if (error != 0 || S_ISLNK(facts.st_mode)) {
+        return error ?: -ELOOP;
+    }
+    descriptor_release(thread_current);
+    user_text(copy, path, sizeof copy);
+    base_format(whole, sizeof whole, "/dev/fd/%d%s%s", at,
+                copy[0] != '\0' ? "/" : "", copy);
+    return sys_execve(at == AT_FDCWD || copy[0] == '/' ? copy : whole,
+                      arguments, variables);
 }
 
 long
@@ -142,6 +76,9 @@ await_child(int id, int flags)
 
         TAILQ_FOREACH (child, &thread_processes, link) {
             if (child->parent != self ||
+                (!(flags & __WALL) &&
+                 (child->exit_signal != SIGCHLD) !=
+                     (((unsigned)flags & __WCLONE) != 0)) ||
                 (id > 0 ? child->id != id
                         : id != -1 &&
                               child->group != (id == 0 ? self->group : -id))) {
@@ -153,7 +90,7 @@ await_child(int id, int flags)
                                                : WCONTINUED)) != 0) {
                 return child;
             }
-            exists = true;
+            exists |= child->space != NULL;
         }
         if (!exists || interrupted) {
             user_fail(exists ? -USER_RESTART : ECHILD);
@@ -166,14 +103,18 @@ await_child(int id, int flags)
 }
 
 static void
-take_news(Process *child, struct rusage *usage)
+take_news(Process *child, int flags, struct rusage *usage)
 {
+    SimTime used = child->used + child->children_used;
+
     assert(child->has_news && child->parent == thread_current->process);
     if (usage != NULL) {
-        USER_PUT(usage, {.ru_utime = user_as_timeval(child->used)});
+        USER_PUT(usage,
+                 {.ru_utime = user_as_timeval(used), .ru_nvcsw = child->waits});
     }
-    child->has_news = false;
-    if (child->space == NULL) {
+    child->has_news = (flags & WNOWAIT) != 0;
+    if (child->space == NULL && !child->has_news) {
+        child->parent->children_used += used;
         life_reap(child);
     }
 }
@@ -181,8 +122,12 @@ take_news(Process *child, struct rusage *usage)
 long
 sys_wait4(int id, int *status, int flags, struct rusage *usage)
 {
-    Process *child = await_child(id, flags | WEXITED);
+    Process *child;
 
+    if ((unsigned)flags & ~WAIT_FLAGS) {
+        return -EINVAL;
+    }
+    child = await_child(id, flags | WEXITED);
     if (child == NULL) {
         return 0;
     }
@@ -190,7 +135,7 @@ sys_wait4(int id, int *status, int flags, struct rusage *usage)
         USER_PUT(status, child->status);
     }
     id = child->id;
-    take_news(child, usage);
+    take_news(child, flags, usage);
     return id;
 }
 
@@ -199,19 +144,32 @@ sys_waitid(int kind, int id, siginfo_t *out, int flags, struct rusage *usage)
 {
     siginfo_t info = {0};
     Process *child;
+    bool may_block = true;
 
-    if (kind != P_ALL && kind != P_PID && kind != P_PGID) {
+    if ((unsigned)kind > BY_PIDFD || (kind != P_ALL && id < (kind == P_PID)) ||
+        ((unsigned)flags & ~(WAIT_FLAGS | WEXITED | WNOWAIT)) ||
+        !(flags & (WEXITED | WSTOPPED | WCONTINUED))) {
         return -EINVAL;
     }
-    child = await_child(kind == P_ALL ? -1 : kind == P_PID ? id : -id, flags);
+    if (kind == BY_PIDFD) {
+        may_block = (descriptor_get(id)->flags & O_NONBLOCK) == 0;
+        id = pidfd_id(id);
+    }
+    child = await_child(kind == P_ALL    ? -1
+                        : kind == P_PGID ? -id
+                                         : id,
+                        flags | (may_block ? 0 : WNOHANG));
+    if (child == NULL && !(flags & WNOHANG)) {
+        return -EAGAIN;
+    }
     if (child != NULL) {
         thread_child_info(child, &info);
     }
     if (out != NULL) {
         user_write(out, &info, sizeof info);
     }
-    if (child != NULL && (flags & WNOWAIT) == 0) {
-        take_news(child, usage);
+    if (child != NULL) {
+        take_news(child, flags, usage);
     }
     return 0;
 }
@@ -231,6 +189,33 @@ sys_set_robust_list(struct robust_list_head *head, size_t size)
     }
     thread_current->robust_mutexes = head;
     return 0;
+}
+
+long
+sys_get_robust_list(int id, struct robust_list_head **head, size_t *size)
+{
+    const Thread *thread = thread_find(id);
+
+    if (thread == NULL || !life_may_control(thread->process, CAP_SYS_PTRACE)) {
+        return thread == NULL ? -ESRCH : -EPERM;
+    }
+    user_write(head, &thread->robust_mutexes, sizeof(void *));
+    USER_PUT(size, sizeof **head);
+    return 0;
+}
+
+/* Addresses are never random, so ADDR_NO_RANDOMIZE changes nothing. */
+long
+sys_personality(unsigned flags)
+{
+    unsigned before = thread_current->process->personality;
+
+    if (flags == 0 || flags == ADDR_NO_RANDOMIZE) {
+        thread_current->process->personality = flags;
+    } else if (flags != UINT_MAX) {
+        return refusal_error(EINVAL, "the personality 0x%x", flags);
+    }
+    return before;
 }
 
 long
@@ -269,6 +254,30 @@ sys_prctl(int request, char *value)
     case PR_GET_NAME:
         user_write(value, self->name, sizeof self->name);
         return 0;
+    case PR_SET_CHILD_SUBREAPER:
+        self->process->is_subreaper = value != NULL;
+        return 0;
+    case PR_GET_CHILD_SUBREAPER:
+        USER_PUT((int *)value, self->process->is_subreaper);
+        return 0;
+    case PR_SET_THP_DISABLE:
+        self->process->no_huge_pages = value != NULL;
+        return 0;
+    case PR_GET_THP_DISABLE:
+        return self->process->no_huge_pages;
+    case PR_SET_TIMERSLACK:
+        self->scheduling.timer_slack = (uintptr_t)value;
+        return 0;
+    case PR_GET_TIMERSLACK:
+        return (long)(self->scheduling.timer_slack ?: TIMER_SLACK);
+    case PR_GET_TID_ADDRESS:
+        USER_PUT((int **)value, self->clear_id);
+        return 0;
+    case PR_GET_TIMING:
+        return PR_TIMING_STATISTICAL;
+    case PR_GET_PDEATHSIG:
+        USER_PUT((int *)value, self->process->death_signal);
+        return 0;
     case PR_SET_PDEATHSIG:
         if ((uintptr_t)value > THREAD_SIGNALS) {
             return -EINVAL;
@@ -278,8 +287,6 @@ sys_prctl(int request, char *value)
     case PR_SET_DUMPABLE:
     case PR_GET_DUMPABLE:
     case PR_SET_NO_NEW_PRIVS:
-    case PR_SET_THP_DISABLE:
-    case PR_SET_TIMERSLACK:
     case PR_CAPBSET_READ:
         return 0;
     default:
@@ -330,15 +337,37 @@ sys_getpgid(int id)
     return existing(id)->group;
 }
 
+/* Returns the session of the process group @group, or 0 if it has no member. */
+static int
+session_of(int group)
+{
+    const Process *process;
+
+    TAILQ_FOREACH (process, &thread_processes, link) {
+        if (process->group == group) {
+            return process->session;
+        }
+    }
+    return 0;
+}
+
 long
 sys_setpgid(int id, int group)
 {
-    Process *process = existing(id);
+    Process *self = thread_current->process, *process = existing(id);
 
-    if (group < 0 || process->session == process->id) {
-        return group < 0 ? -EINVAL : -EPERM;
+    group = group ?: process->id;
+    if (group < 0 || (process != self && process->parent != self)) {
+        return group < 0 ? -EINVAL : -ESRCH;
     }
-    process->group = group != 0 ? group : process->id;
+    if (process->session != self->session || process->session == process->id ||
+        (group != process->id && session_of(group) != self->session)) {
+        return -EPERM;
+    }
+    if (process != self && process->has_executed) {
+        return -EACCES;
+    }
+    process->group = group;
     return 0;
 }
 
@@ -353,7 +382,7 @@ sys_setsid(void)
 {
     Process *process = thread_current->process;
 
-    if (process->group == process->id) {
+    if (session_of(process->id) != 0) {
         return -EPERM;
     }
     process->group = process->session = process->id;

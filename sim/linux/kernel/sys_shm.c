@@ -9,31 +9,20 @@
 #include "sim/linux/files/content.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/code_watch.h"
+#include "sim/linux/kernel/ipc.h"
 
 #define SEGMENTS_MAX 4096 /* kernel.shmmni */
 
 typedef struct Segment {
-    /* Has a reference for each attachment, and one more until IPC_RMID. */
-    File file;
-    int id;
+    IpcObject object; /* has a reference for each attachment */
     Inode *inode;
     struct shmid_ds facts;
-    LIST_ENTRY(Segment) link;
 } Segment;
-
-static LIST_HEAD(, Segment) segments;
-static int segment_count, next_id;
-
-static time_t
-seconds(void)
-{
-    return (time_t)(border_wall() / SIM_S);
-}
 
 static void
 segment_detached(File *file, Process *process)
 {
-    ((Segment *)file)->facts.shm_dtime = seconds();
+    ((Segment *)file)->facts.shm_dtime = ipc_now();
     ((Segment *)file)->facts.shm_lpid = process->id;
 }
 
@@ -42,86 +31,36 @@ segment_free(File *file)
 {
     Segment *segment = (Segment *)file;
 
-    assert(segment->facts.shm_perm.mode & SHM_DEST);
-    LIST_REMOVE(segment, link);
-    segment_count--;
+    assert(segment->object.rights.mode & SHM_DEST);
     inode_unref(segment->inode);
-    base_free(segment);
+    ipc_free(file);
 }
 
 static const FileKind segment_kind = {
     .name = "SYSV", .closed = segment_detached, .free = segment_free};
 
-/* Fails unless the segment exists and its owner has the @rights, such as
- * S_IRUSR. */
-static Segment *
-segment_of(int id, mode_t rights)
+static IpcObject *
+create(size_t size, int flags)
 {
     Segment *segment;
 
-    LIST_FOREACH (segment, &segments, link) {
-        if (segment->id != id) {
-            continue;
-        }
-        if ((rights & S_IRWXU & ~segment->facts.shm_perm.mode) != 0) {
-            user_fail(EACCES);
-        }
-        return segment;
-    }
-    user_fail(EINVAL);
-}
-
-static long
-create(int key, size_t size, int flags)
-{
-    Segment *segment;
-
-    if (size == 0 || size > INT64_MAX) {
-        return -EINVAL;
-    }
     if (size > CONTENT_SIZE_MAX || (flags & SHM_HUGETLB)) {
-        return -ENOMEM;
-    }
-    if (segment_count == SEGMENTS_MAX) {
-        return -ENOSPC;
+        user_fail(size > INT64_MAX ? EINVAL : ENOMEM);
     }
     segment = descriptor_file(&segment_kind, sizeof *segment, O_RDWR);
-    segment->id = next_id++;
     segment->inode = inode_ref(inode_new(VOLUME_MEMORY, S_IFREG));
     segment->inode->size = base_page_up(size);
-    segment->facts.shm_perm.__key = key;
-    segment->facts.shm_perm.uid = segment->facts.shm_perm.cuid = THREAD_USER;
-    segment->facts.shm_perm.gid = segment->facts.shm_perm.cgid = THREAD_USER;
-    segment->facts.shm_perm.mode = flags & ACCESSPERMS;
     segment->facts.shm_segsz = size;
-    segment->facts.shm_ctime = seconds();
     segment->facts.shm_cpid = thread_current->process->id;
-    LIST_INSERT_HEAD(&segments, segment, link);
-    segment_count++;
-    return segment->id;
+    return &segment->object;
 }
+
+static IpcTable segments = {.create = create, .room = SEGMENTS_MAX};
 
 long
 sys_shmget(int key, size_t size, int flags)
 {
-    mode_t mode = flags & ACCESSPERMS;
-    Segment *segment;
-
-    if (key == IPC_PRIVATE) {
-        return create(key, size, flags);
-    }
-    LIST_FOREACH (segment, &segments, link) {
-        if (segment->facts.shm_perm.__key != key) {
-            continue;
-        }
-        if ((flags & IPC_CREAT) && (flags & IPC_EXCL)) {
-            return -EEXIST;
-        }
-        return size > segment->facts.shm_segsz
-                   ? -EINVAL
-                   : segment_of(segment->id, mode | mode << 3 | mode << 6)->id;
-    }
-    return flags & IPC_CREAT ? create(key, size, flags) : -ENOENT;
+    return ipc_get(&segments, key, size, flags);
 }
 
 long
@@ -129,7 +68,7 @@ sys_shmat(int id, char *address, int flags)
 {
     bool writes = (flags & SHM_RDONLY) == 0, runs = (flags & SHM_EXEC) != 0;
     Segment *segment =
-        segment_of(id, S_IRUSR | (writes ? S_IWUSR : 0) | (runs ? S_IXUSR : 0));
+        ipc_find(&segments, id, R_OK | (writes ? W_OK : 0) | (runs ? X_OK : 0));
     size_t size = segment->inode->size;
     int placing = address == NULL     ? 0
                   : flags & SHM_REMAP ? MAP_FIXED
@@ -140,7 +79,7 @@ sys_shmat(int id, char *address, int flags)
         return -EINVAL;
     }
     /* The new attachment may replace the last one. */
-    descriptor_hold(descriptor_ref(&segment->file));
+    descriptor_hold(descriptor_ref(&segment->object.file));
     address -= flags & SHM_RND ? (uintptr_t)address % BASE_PAGE : 0;
     start = sys_mmap(address, size, PROT_NONE,
                      MAP_PRIVATE | MAP_ANONYMOUS | placing, -1, 0);
@@ -159,8 +98,8 @@ sys_shmat(int id, char *address, int flags)
                  &(AreasAttachment){.start = (uintptr_t)start,
                                     .end = (uintptr_t)start + size,
                                     .origin = (uintptr_t)start,
-                                    .file = &segment->file});
-    segment->facts.shm_atime = seconds();
+                                    .file = &segment->object.file});
+    segment->facts.shm_atime = ipc_now();
     segment->facts.shm_lpid = thread_current->process->id;
     return start;
 }
@@ -187,34 +126,38 @@ sys_shmdt(char *address)
 long
 sys_shmctl(int id, int command, struct shmid_ds *facts)
 {
-    struct ipc_perm *rights, given;
+    struct ipc_perm *rights;
     Segment *segment;
     bool removed;
 
     if (command == IPC_INFO ||
-        (command >= SHM_LOCK && command <= SHM_STAT_ANY)) {
-        user_unsupported("the command %d of shmctl", command);
+        (command >= SHM_STAT && command <= SHM_STAT_ANY)) {
+        return refusal_error(EINVAL, "the command %d of shmctl()", command);
     }
-    segment = segment_of(id, command == IPC_STAT ? S_IRUSR : 0);
-    rights = &segment->facts.shm_perm;
+    segment = ipc_find(&segments, id, command == IPC_STAT ? R_OK : 0);
+    rights = &segment->object.rights;
     removed = (rights->mode & SHM_DEST) != 0;
     switch (command) {
     case IPC_STAT:
-        segment->facts.shm_nattch = segment->file.references - !removed;
+        segment->facts.shm_perm = *rights;
+        segment->facts.shm_ctime = segment->object.changed_at;
+        segment->facts.shm_nattch = segment->object.file.references - !removed;
         user_write(facts, &segment->facts, sizeof *facts);
         return 0;
     case IPC_SET:
-        given = USER_GET(facts).shm_perm;
-        rights->uid = given.uid;
-        rights->gid = given.gid;
-        rights->mode = (rights->mode & SHM_DEST) | (given.mode & ACCESSPERMS);
-        segment->facts.shm_ctime = seconds();
+        return ipc_set(&segment->object, &facts->shm_perm);
+    case SHM_LOCK:
+    case SHM_UNLOCK:
+        ipc_check_owner(&segment->object);
+        rights->mode &= ~(mode_t)SHM_LOCKED;
+        rights->mode |= command == SHM_LOCK ? SHM_LOCKED : 0;
         return 0;
     case IPC_RMID:
+        ipc_check_owner(&segment->object);
         rights->mode |= SHM_DEST;
         rights->__key = IPC_PRIVATE;
         if (!removed) {
-            descriptor_unref(&segment->file);
+            descriptor_unref(&segment->object.file);
         }
         return 0;
     default:

@@ -123,17 +123,19 @@ sys_sigaltstack(const stack_t *stack, stack_t *old)
     before.ss_flags |= delivery_on_signal_stack() ? SS_ONSTACK : 0;
     if (stack != NULL) {
         stack_t given = USER_GET(stack);
-        bool off = given.ss_flags == SS_DISABLE;
+        int mode = given.ss_flags & ~DELIVERY_AUTODISARM;
+        bool off = mode == SS_DISABLE;
 
         if (before.ss_flags & SS_ONSTACK) {
             return -EPERM;
         }
-        if (!off && given.ss_flags != 0) {
+        if (mode > SS_DISABLE) {
             return -EINVAL;
         }
         if (!off && given.ss_size < SIGNAL_STACK_MIN) {
             return -ENOMEM;
         }
+        given.ss_flags &= DELIVERY_AUTODISARM;
         self->signal_stack = off ? (stack_t){.ss_flags = SS_DISABLE} : given;
     }
     if (old != NULL) {
@@ -142,17 +144,45 @@ sys_sigaltstack(const stack_t *stack, stack_t *old)
     return 0;
 }
 
-static void
-send_signal(Process *process, Thread *thread, int number)
+static bool
+may_signal(const Process *process, int number)
 {
-    if (number < 0 || number > THREAD_SIGNALS) {
-        user_fail(EINVAL);
+    const Ids *from = &credentials_current()->user,
+              *to = &process->credentials.user;
+    const Process *self = thread_current->process;
+
+    return process == self || from->real == to->real ||
+           from->real == to->saved || from->effective == to->real ||
+           from->effective == to->saved || credentials_capable(CAP_KILL) ||
+           (number == SIGCONT && process->session == self->session);
+}
+
+/* @given is in the program's memory. Each pointer may be NULL. */
+static long
+send_signal(Process *process, Thread *thread, int number,
+            const siginfo_t *given)
+{
+    siginfo_t info = {.si_code = thread != NULL ? SI_TKILL : SI_USER};
+
+    info.si_pid = thread_current->process->id;
+    info.si_uid = credentials_current()->user.real;
+    if (given != NULL) {
+        info = USER_GET(given);
     }
-    if (number != 0 && process->space != NULL) {
-        thread_signal(process, thread, number,
-                      thread != NULL ? SI_TKILL : SI_USER,
-                      thread_current->process->id, 0);
+    info.si_signo = number;
+    if (process == NULL || (unsigned)number > THREAD_SIGNALS) {
+        return process == NULL ? -ESRCH : -EINVAL;
     }
+    /* A process may pose as the kernel or as kill() only to itself. */
+    if (!may_signal(process, number) ||
+        (given != NULL && process != thread_current->process &&
+         (info.si_code >= 0 || info.si_code == SI_TKILL))) {
+        return -EPERM;
+    }
+    return number == 0 || process->space == NULL ||
+                   thread_queue_signal(process, thread, &info)
+               ? 0
+               : -EAGAIN;
 }
 
 long
@@ -162,36 +192,49 @@ sys_kill(int id, int number)
     long result = -ESRCH;
     Process *process;
 
+    if (id > 0) {
+        return send_signal(life_find(id), NULL, number, NULL);
+    }
     TAILQ_FOREACH (process, &thread_processes, link) {
-        if (id > 0     ? process->id == id
-            : id == -1 ? process != self
-                       : process->group == (id == 0 ? self->group : -id)) {
-            send_signal(process, NULL, number);
-            result = 0;
+        if (id == -1 ? process != self
+                     : -process->group == (id ?: -self->group)) {
+            long error = send_signal(process, NULL, number, NULL);
+
+            result = result == 0 ? 0 : error;
         }
     }
     return result;
 }
 
 long
-sys_tgkill(int process, int id, int number)
+sys_rt_sigqueueinfo(int id, int number, const siginfo_t *info)
 {
-    Thread *thread;
-
-    TAILQ_FOREACH (thread, &thread_all, link) {
-        if (thread->id == id &&
-            (process == -1 || thread->process->id == process)) {
-            send_signal(thread->process, thread, number);
-            return 0;
-        }
-    }
-    return -ESRCH;
+    return id > 0 ? send_signal(life_find(id), NULL, number, info) : -ESRCH;
 }
 
 long
-sys_tkill(int thread, int number)
+sys_rt_tgsigqueueinfo(int process, int id, int number, const siginfo_t *info)
 {
-    return sys_tgkill(-1, thread, number);
+    Thread *thread = thread_find(id);
+
+    return process <= 0 || id <= 0 ? -EINVAL
+           : thread == NULL || thread->process->id != process
+               ? -ESRCH
+               : send_signal(thread->process, thread, number, info);
+}
+
+long
+sys_tgkill(int process, int id, int number)
+{
+    return sys_rt_tgsigqueueinfo(process, id, number, NULL);
+}
+
+long
+sys_tkill(int id, int number)
+{
+    const Process *process = life_find(id);
+
+    return sys_tgkill(process != NULL ? process->id : id, id, number);
 }
 
 /* A file of signalfd(). It reads the signals of the thread that uses it. */
@@ -201,25 +244,44 @@ typedef struct SignalFile {
     FileWatcher watcher; /* of descriptor_signals */
 } SignalFile;
 
+static struct signalfd_siginfo
+describe(const siginfo_t *info)
+{
+    struct signalfd_siginfo out = {.ssi_signo = (uint32_t)info->si_signo,
+                                   .ssi_code = info->si_code};
+
+    if (info->si_code == SI_TIMER) {
+        out.ssi_tid = (uint32_t)info->si_timerid;
+        out.ssi_overrun = (uint32_t)info->si_overrun;
+    } else if (info->si_code > 0 && info->si_signo != SIGCHLD) {
+        out.ssi_band = (uint32_t)info->si_band;
+        out.ssi_fd = info->si_fd;
+    } else {
+        out.ssi_pid = (uint32_t)info->si_pid;
+        out.ssi_uid = info->si_uid;
+        out.ssi_status = info->si_code > 0 ? info->si_status : 0;
+    }
+    if (info->si_code < 0) {
+        out.ssi_int = info->si_int;
+        out.ssi_ptr = (uintptr_t)info->si_ptr;
+    }
+    return out;
+}
+
 static long
 signals_read(File *file, UserBytes *to, off_t offset)
 {
-    struct signalfd_siginfo out = {.ssi_uid = THREAD_USER};
+    struct signalfd_siginfo out;
+    size_t room = to->left;
     siginfo_t info;
 
     assert(offset == -1);
-    if (to->left < sizeof out) {
-        return -EINVAL;
+    while (to->left >= sizeof out &&
+           delivery_take(((SignalFile *)file)->wanted, &info) != 0) {
+        out = describe(&info);
+        user_give(to, &out, sizeof out);
     }
-    if (delivery_take(((SignalFile *)file)->wanted, &info) == 0) {
-        return -EAGAIN;
-    }
-    out.ssi_signo = (uint32_t)info.si_signo;
-    out.ssi_code = info.si_code;
-    out.ssi_pid = (uint32_t)info.si_pid;
-    out.ssi_status = info.si_status;
-    user_give(to, &out, sizeof out);
-    return sizeof out;
+    return room < sizeof out ? -EINVAL : (long)(room - to->left) ?: -EAGAIN;
 }
 
 static unsigned
@@ -262,6 +324,7 @@ sys_signalfd4(int fd, const Signals *set, size_t size, int flags)
     }
     if (file != NULL) {
         file->wanted = wanted;
+        descriptor_changed(&file->file, POLLIN);
         return fd;
     }
     file = descriptor_file(&signals_kind, sizeof *file, O_RDWR | flags);
@@ -269,4 +332,10 @@ sys_signalfd4(int fd, const Signals *set, size_t size, int flags)
     file->watcher.hear = signals_hear;
     LIST_INSERT_HEAD(&descriptor_signals.watchers, &file->watcher, link);
     return descriptor_add(&file->file, flags);
+}
+
+long
+sys_signalfd(int fd, const Signals *set, size_t size)
+{
+    return sys_signalfd4(fd, set, size, 0);
 }

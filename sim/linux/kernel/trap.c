@@ -84,8 +84,8 @@ answer(long number)
     const long arguments[] = {general[REG_RDI], general[REG_RSI],
                               general[REG_RDX], general[REG_R10],
                               general[REG_R8],  general[REG_R9]};
-    bool leaves =
-        number == SYS_execve || number == SYS_exit || number == SYS_exit_group;
+    bool leaves = number == SYS_execve || number == SYS_execveat ||
+                  number == SYS_exit || number == SYS_exit_group;
     unsigned readings = vdso_rest();
 
     if (cause.si_arch != AUDIT_ARCH_X86_64) {

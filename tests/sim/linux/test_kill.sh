@@ -81,6 +81,17 @@ meets 'echo old >>/tmp/f; sleep 9' \
 printed_times 1 '\| old$'
 
 [ -x /usr/bin/python3 ] || exit 0
+# A pause acts as SIGSTOP and SIGCONT: it ends epoll_wait(), but no sleep.
+cat >paused.py <<'END'
+import ctypes
+c = ctypes.CDLL(None, use_errno=True)
+print("epoll", c.epoll_wait(c.epoll_create(1), bytes(12), 1, -1), ctypes.get_errno())
+END
+meets 'trap "echo continued" CONT; python3 paused.py & sleep 4' \
+    '{at: 2 s, kind: pause, nodes: n1, for: 1 s}' --set 'nodes.share=[paused.py]'
+printed '^\[  3\.0.*epoll -1 4$'
+printed '^\[  4\.0.*continued'
+
 cat >server.py <<'END'
 import mmap, os, socket, sys, time
 if os.path.exists("table"):
