@@ -8,6 +8,8 @@ include %D%/base/local.mk
 include %D%/files/local.mk
 include %D%/network/local.mk
 include %D%/kernel/local.mk
+include %D%/proc/local.mk
+include %D%/boot/local.mk
 
 # The names of all system calls and errors, for traces and messages.
 CLEANFILES += linux_names.def

@@ -66,6 +66,7 @@ typedef struct ScenarioCommand {
     char **texts;         /* a path in the machine, and the content */
     char **versions;      /* a name for upgrades, and its command */
     SimTime restart;      /* after an exit; SIM_NEVER: it stays down */
+    unsigned cpus;
     char *disk_model;
     char *user;                    /* a name or a number; NULL: the default */
     char *log[SCENARIO_LOG_COUNT]; /* regular expressions */

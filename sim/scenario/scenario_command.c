@@ -21,11 +21,11 @@ static const char *const log_keys[SCENARIO_LOG_COUNT] = {
     "log.ignore", "log.violation", "log.ready",
     "log.leader", "log.follower",  "log.candidate"};
 
-static const char *const command_keys[] = {"variables", "share",      "copy",
-                                           "texts",     "versions",   "restart",
-                                           "log",       "disk.model", NULL};
+static const char *const command_keys[] = {
+    "variables", "share", "copy", "texts",      "versions",
+    "restart",   "cpus",  "log",  "disk.model", NULL};
 
-static const char *const program_keys[] = {"config", "files", "memory", NULL};
+static const char *const program_keys[] = {"config", "files", NULL};
 
 /* Returns the absolute path of the host's file that @node names. */
 static char *
@@ -288,7 +288,11 @@ scenario_command_read_nodes(ScenarioReader *reader, const YamlNode *root,
                 "variables, share, copy or texts");
             g_clear_pointer(&group->config, g_free);
             g_clear_pointer(&group->program_files, g_strfreev);
-            group->memory_budget = 0;
+            /* The default may be a small budget for step programs. */
+            if (commands < scenario->group_count &&
+                scenario_read_find(group->item, "memory") == NULL) {
+                group->memory_budget = 0;
+            }
         }
     }
     g_string_truncate(reader->path, 0);

@@ -49,8 +49,8 @@ void *base_resize(void *memory, size_t size);
 void base_free(void *memory); /* may be NULL */
 char *base_strdup(const char *text);
 
-/* As snprintf() with %s, %.*s, %c, %d, %u, %o and %x, a width, the flag 0 and
- * the sizes l and z. Returns the length of what it has stored. */
+/* As snprintf() with %s, %.*s, %c, %d, %u, %o, %x and %X, a width, the flags 0
+ * and -, and the sizes l and z. Returns the length of what it has stored. */
 PRINTF(3) size_t base_format(char *out, size_t size, const char *format, ...);
 size_t base_vformat(char *out, size_t size, const char *format, va_list values);
 /* Returns the decimal number at the start of @text, or 0. */

@@ -144,7 +144,7 @@ put(Writer *out, const char *bytes, size_t size)
 static void
 put_number(Writer *out, uint64_t number, char kind, uint64_t width, char fill)
 {
-    unsigned radix = kind == 'x' ? 16 : kind == 'o' ? 8 : 10;
+    unsigned radix = kind == 'x' || kind == 'X' ? 16 : kind == 'o' ? 8 : 10;
     bool negative = kind == 'd' && (int64_t)number < 0;
     char digits[32];
     char *end = digits + sizeof digits, *at = end;
@@ -152,7 +152,8 @@ put_number(Writer *out, uint64_t number, char kind, uint64_t width, char fill)
     assert(width < sizeof digits);
     number = negative ? -number : number;
     do {
-        *--at = "0123456789abcdef"[number % radix];
+        *--at = (kind == 'X' ? "0123456789ABCDEF"
+                             : "0123456789abcdef")[number % radix];
         number /= radix;
     } while (number != 0);
     if (negative) {
@@ -172,7 +173,8 @@ base_vformat(char *text, size_t size, const char *format, va_list values)
     assert(size > 0);
     for (const char *at = format; *at != '\0'; at++) {
         size_t most = SIZE_MAX >> 1;
-        uint64_t width, number;
+        const char *start = out.at;
+        uint64_t width, left_width, number;
         char fill;
 
         if (*at != '%' || *++at == '%') {
@@ -181,6 +183,7 @@ base_vformat(char *text, size_t size, const char *format, va_list values)
         }
         fill = *at == '0' ? '0' : ' ';
         width = base_number(at);
+        left_width = *at == '-' ? base_number(++at) : 0;
         while (*at >= '0' && *at <= '9') {
             at++;
         }
@@ -200,6 +203,9 @@ base_vformat(char *text, size_t size, const char *format, va_list values)
             number = va_arg(values, unsigned);
             put_number(&out, *at == 'd' ? (uint64_t)(int)number : number, *at,
                        width, fill);
+        }
+        for (size_t i = (size_t)(out.at - start); i < left_width; i++) {
+            put(&out, " ", 1);
         }
     }
     *out.at = '\0';

@@ -188,10 +188,10 @@ descriptor_release(Thread *thread)
 }
 
 bool *
-descriptor_cloexec(int fd)
+descriptor_cloexec(const Process *process, int fd)
 {
-    assert(descriptor_peek(thread_current->process, fd) != NULL);
-    return &thread_current->process->descriptors->slots[fd].cloexec;
+    assert(descriptor_peek(process, fd) != NULL);
+    return &process->descriptors->slots[fd].cloexec;
 }
 
 static void

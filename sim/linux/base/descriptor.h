@@ -86,7 +86,7 @@ int descriptor_add(File *file, int flags);
 /* The same for the lowest free descriptor from @least on. */
 int descriptor_add_from(File *file, int flags, int least);
 /* Returns where the flag FD_CLOEXEC of the open descriptor @fd is. */
-bool *descriptor_cloexec(int fd);
+bool *descriptor_cloexec(const Process *process, int fd);
 /* Returns the file of @fd, which lives until the call ends. Fails with
  * EBADF. */
 File *descriptor_get(int fd);

@@ -55,6 +55,8 @@ sys_descriptor_read(File *file, UserBytes to, off_t offset)
     } while (result == -EAGAIN && (to.flags & RWF_NOWAIT) == 0 &&
              (result = descriptor_wait(file, deadline)) == 0);
     border_now += (SimTime)MAX(result, 0) * BYTE_TIME;
+    thread_current->process->read.calls++;
+    thread_current->process->read.bytes += (size_t)MAX(result, 0);
     return result;
 }
 
@@ -80,6 +82,8 @@ sys_descriptor_write(File *file, UserBytes from, off_t offset)
         }
         done += result;
         border_now += (SimTime)result * BYTE_TIME;
+        thread_current->process->written.calls += done == result;
+        thread_current->process->written.bytes += (size_t)result;
         if (from.left == 0) {
             return done;
         }
@@ -228,9 +232,11 @@ sys_fcntl(int fd, int command, void *argument)
         return descriptor_add_from(descriptor_ref(file),
                                    command == F_DUPFD ? 0 : O_CLOEXEC, number);
     case F_GETFD:
-        return *descriptor_cloexec(fd) ? FD_CLOEXEC : 0;
+        return *descriptor_cloexec(thread_current->process, fd) ? FD_CLOEXEC
+                                                                : 0;
     case F_SETFD:
-        *descriptor_cloexec(fd) = (number & FD_CLOEXEC) != 0;
+        *descriptor_cloexec(thread_current->process, fd) =
+            (number & FD_CLOEXEC) != 0;
         return 0;
     case F_GETFL:
         return file->flags;
@@ -285,7 +291,7 @@ sys_ioctl(int fd, unsigned request, void *argument)
     switch (request) {
     case FIOCLEX:
     case FIONCLEX:
-        *descriptor_cloexec(fd) = request == FIOCLEX;
+        *descriptor_cloexec(thread_current->process, fd) = request == FIOCLEX;
         return 0;
     case FIONBIO:
     case FIOASYNC:

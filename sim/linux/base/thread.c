@@ -136,6 +136,8 @@ thread_new(Process *process, int id, void (*run)(void))
     thread->id = id;
     thread->process = process;
     thread->credentials = *credentials_current();
+    thread->started_at = border_now;
+    thread->barred_cpus = thread_current ? thread_current->barred_cpus : 0;
     thread->stack = stack;
     thread->registers =
         (Registers *)(BASE_STACKS + (thread->stack + 1) * THREAD_STACK_SIZE) -
@@ -448,6 +450,28 @@ hand_over(Space *here, Space *next)
     real_await(&here->turn, 1);
 }
 
+/* The request of thread_peek() to another real process. */
+static struct {
+    void *to;
+    const void *from;
+    size_t size; /* 0: no request */
+    bool copied;
+} peek;
+
+bool
+thread_peek(Space *space, void *to, uintptr_t from, size_t size)
+{
+    Space *here = thread_current->process->space;
+
+    assert(size > 0 && unborn == NULL);
+    if (space == here) {
+        return user_try_copy(to, (void *)from, size);
+    }
+    peek = (__typeof__(peek)){to, (void *)from, size, false};
+    hand_over(here, space);
+    return peek.copied;
+}
+
 /* Takes one of the threads that can run. There must be one. */
 static Thread *
 choose(void)
@@ -493,6 +517,9 @@ thread_schedule(Space *here, void (*prepare)(void),
     for (;;) {
         if (unborn != NULL) {
             here = give_birth(here, prepare);
+        } else if (peek.size > 0) {
+            peek.copied = user_try_copy(peek.to, peek.from, peek.size);
+            peek.size = 0;
         } else if (thread_current == NULL) {
             SimTime next_alarm = ring_alarms();
             bool can_run =

@@ -73,6 +73,11 @@ typedef struct ProcessTimer {
 
 typedef TAILQ_HEAD(Threads, Thread) Threads;
 
+/* Counts reads or writes. */
+typedef struct Transfers {
+    uint64_t calls, bytes, disk_bytes;
+} Transfers;
+
 typedef struct Process {
     int id, group, session;
     int left_terminal; /* the session whose terminal it has given up, or 0 */
@@ -96,9 +101,10 @@ typedef struct Process {
     long waits;            /* voluntary context switches */
     SimTime busy_until;    /* its threads are preempted after each slice */
 
-    char *program; /* the path of the executable */
-    char *arguments;
-    size_t arguments_size; /* each ends with NUL */
+    char *program;                    /* the path of the executable */
+    char last_name[THREAD_NAME_SIZE]; /* of its first thread, after its end */
+    Transfers read, written;
+    int oom_score;
     struct rlimit limits[RLIM_NLIMITS];
 
     struct Descriptors *descriptors;
@@ -151,8 +157,9 @@ typedef struct Thread {
     int *set_id;   /* of CLONE_CHILD_SETTID, or NULL */
     int *clear_id; /* of set_tid_address() */
     struct robust_list_head *robust_mutexes;
-    SimTime used;
-    long waits; /* voluntary context switches */
+    SimTime started_at, used;
+    uint64_t barred_cpus; /* by sched_setaffinity() */
+    long waits;           /* voluntary context switches */
     Scheduling scheduling;
     uint64_t polled; /* grows with calls that neither wait nor move data */
     uint64_t slices; /* of computation, since its last call or fault */
@@ -263,6 +270,9 @@ Thread *thread_new(Process *process, int id, void (*run)(void));
 /* Frees a thread. If it is the current one, call thread_leave() soon. */
 void thread_free(Thread *thread);
 _Noreturn void thread_leave(void);
+/* Copies @size bytes at the address @from of @space to the kernel's heap. No
+ * thread runs meanwhile. Returns false if they cannot be read. */
+bool thread_peek(Space *space, void *to, uintptr_t from, size_t size);
 /* Makes the real process of @space, as a copy of the current one. */
 void thread_fork_space(Space *space);
 /* NULL, or is called in the real process of thread_current before it runs. */

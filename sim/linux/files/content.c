@@ -39,6 +39,12 @@ content_capacity(Volume volume)
 }
 
 uint64_t
+content_used(Volume volume)
+{
+    return used[volume];
+}
+
+uint64_t
 content_room(Volume volume)
 {
     uint64_t capacity = content_capacity(volume);

@@ -52,6 +52,7 @@ long content_reserve(Inode *inode, uint64_t start, uint64_t end);
 bool content_shows_holes(const Inode *inode);
 /* Returns the bytes of @volume. */
 uint64_t content_capacity(Volume volume);
+uint64_t content_used(Volume volume);
 /* Returns how many of them are free. Call it only if the answer matters. */
 uint64_t content_room(Volume volume);
 

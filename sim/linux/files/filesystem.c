@@ -41,6 +41,8 @@ static const struct {
     {"/dev/tty", VOLUME_SYSTEM, DEVICE, NULL, TERMINAL_OWN},
     {"/dev/urandom", VOLUME_SYSTEM, DEVICE, NULL, OPENED_URANDOM},
     {"/dev/zero", VOLUME_SYSTEM, DEVICE, NULL, OPENED_ZERO},
+    {"/etc/localtime", VOLUME_SYSTEM, LINK, "/usr/share/zoneinfo/Etc/UTC", 0},
+    {"/etc/mtab", VOLUME_SYSTEM, LINK, "/proc/self/mounts", 0},
     {"/run", VOLUME_MEMORY, FOLDER, NULL, 0},
     {"/run/lock", VOLUME_MEMORY, PUBLIC, NULL, 0},
     {"/tmp", VOLUME_MEMORY, PUBLIC, NULL, 0},
@@ -54,7 +56,6 @@ static const struct {
 };
 
 static Inode *home;
-static Inode *process_model;
 static FileInfo *disk_files; /* NULL once they are being loaded */
 static unsigned disk_file_count;
 
@@ -69,18 +70,9 @@ setting(const char *key, const char *otherwise)
 static Inode *
 add_fixed(const char *path, Volume volume, mode_t mode)
 {
-    static const char own[] = "/proc/self/";
     Lookup place;
 
-    if (inode_root == NULL) {
-        host_view_start();
-        process_model = procfs_start();
-    }
-    if (strncmp(path, own, sizeof own - 1) == 0) {
-        initial_files_place(process_model, path + sizeof own - 1, true, &place);
-    } else {
-        initial_files_place(inode_root, path, true, &place);
-    }
+    initial_files_place(inode_root, path, true, &place);
     return inode_add_fixed(place.folder, place.name, volume, mode);
 }
 
@@ -91,10 +83,10 @@ filesystem_add_device(const char *path, File *(*open)(int flags))
 }
 
 void
-filesystem_add_text(const char *path, mode_t mode,
-                    void (*print)(Fifo *out, Process *process))
+filesystem_make_root(const ProcfsRow *rows)
 {
-    add_fixed(path, VOLUME_SYSTEM, S_IFREG | (mode & ALLPERMS))->print = print;
+    host_view_start();
+    procfs_add(inode_root, rows);
 }
 
 PRINTF(2)
@@ -130,7 +122,7 @@ fill_etc(const char *home_path)
 {
     Inode *hosts = add_to_etc("/etc/hosts");
 
-    append(hosts, "127.0.0.1 localhost\n");
+    append(hosts, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n");
     for (const char *host = NULL; (host = border_setting("host", host));) {
         append(hosts, "%s\n", host);
     }
@@ -143,6 +135,10 @@ fill_etc(const char *home_path)
            "passwd: files\ngroup: files\nhosts: files\nnetworks: files\n"
            "protocols: files\nservices: files\n");
     append(add_to_etc("/etc/resolv.conf"), "nameserver 127.0.0.1\n");
+    append(add_to_etc("/etc/machine-id"), "5eedbed0%024lx\n",
+           base_number(setting("name", "n0") + 1));
+    append(add_to_etc("/etc/shells"), "/bin/sh\n/bin/bash\n/usr/bin/bash\n");
+    add_to_etc("/etc/fstab");
     append(add_to_etc("/etc/timezone"), "Etc/UTC\n");
 }
 

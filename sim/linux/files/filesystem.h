@@ -3,8 +3,10 @@
 #ifndef SEEDBED_FILESYSTEM_H
 #define SEEDBED_FILESYSTEM_H
 
-#include "sim/linux/base/descriptor.h"
+#include "sim/linux/files/procfs.h"
 
+/* Makes the root folder, with the host's files and @rows. Call it first. */
+void filesystem_make_root(const ProcfsRow *rows);
 /* Makes the tree, without the files of the disk. Runs in no thread. */
 void filesystem_start(const Input *start);
 /* Handles INPUT_SYNCED and INPUT_READ. */
@@ -20,12 +22,6 @@ long filesystem_open_program(const char *path, File **file, char *resolved);
 /* Adds a file that the kernel makes up, with its folders, before
  * filesystem_start(). @open returns a new open file each time. */
 void filesystem_add_device(const char *path, File *(*open)(int flags));
-/* The same for a file that can only be read. @print appends its content each
- * time it is opened. A @path in /proc/self is also there for each process's
- * id. */
-struct Fifo;
-void filesystem_add_text(const char *path, mode_t mode,
-                         void (*print)(struct Fifo *out, Process *process));
 /* The same for a short @text that can be executed. */
 void filesystem_add_script(const char *path, const char *text);
 

@@ -15,8 +15,13 @@ static const char *const shown_in_root[] = {
 };
 /* Without ld.so.cache, whose size depends on all libraries of the machine. */
 static const char *const shown_in_etc[] = {
-    "alternatives", "debian_version", "java-*",   "mime.types", "os-release",
-    "perl",         "protocols",      "python3*", "services",   "ssl",
+    "alternatives", "debian_version", "ethertypes",
+    "fonts",        "iproute2",       "java-*",
+    "libnl-3",      "lsb-release",    "magic*",
+    "mime.types",   "mono",           "netconfig",
+    "os-release",   "perl",           "php",
+    "pki",          "protocols",      "python3*",
+    "rpc",          "services",       "ssl",
     NULL,
 };
 

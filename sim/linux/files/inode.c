@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include "sim/linux/files/content.h"
+#include "sim/linux/files/mounts.h"
 
 #define FIXED_TIME   (946684800 * SIM_S) /* the year 2000 */
 #define FIXED_NUMBER ((ino_t)1 << 48)    /* above all others */
@@ -55,7 +56,6 @@ inode_add_fixed(Inode *folder, const char *name, Volume volume, mode_t mode)
     if (folder == NULL) { /* the root */
         inode->links = inode->references = 1;
     } else {
-        inode->process_id = folder->process_id;
         inode_set_entry(folder, name, inode);
     }
     return inode;
@@ -207,7 +207,9 @@ inode_permits(const Inode *inode, int wanted)
     bool owned = inode->volume != VOLUME_SYSTEM;
     int granted = (int)(owned ? inode->mode >> 6 : inode->mode) & S_IRWXO;
 
-    if ((wanted & W_OK) != 0 && !owned && !S_ISCHR(inode->mode)) {
+    if (inode->row != NULL) {
+        granted = credentials_granted(inode->user, inode->group, inode->mode);
+    } else if ((wanted & W_OK) != 0 && !owned && !S_ISCHR(inode->mode)) {
         return -EROFS;
     }
     return (wanted & ~granted) != 0 ? -EACCES : 0;
@@ -233,12 +235,12 @@ count_links(const Inode *inode)
 void
 inode_stat(const Inode *inode, struct stat *out)
 {
-    uint64_t size = S_ISDIR(inode->mode)    ? BASE_PAGE
-                    : inode->target != NULL ? strlen(inode->target)
-                                            : inode->size;
+    uint64_t size = S_ISDIR(inode->mode)   ? BASE_PAGE
+                    : S_ISLNK(inode->mode) ? strlen(inode->target)
+                                           : inode->size;
 
     memset(out, 0, sizeof *out);
-    out->st_dev = inode->volume;
+    out->st_dev = mounts_device(inode);
     out->st_ino = inode->number;
     out->st_mode = inode->mode;
     out->st_nlink = count_links(inode);

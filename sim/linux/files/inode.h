@@ -9,7 +9,7 @@
 #include "sim/linux/base/fifo.h"
 #include "sim/linux/files/extents.h"
 
-/* Where an inode is kept. It is also the number of its device. */
+/* Where an inode is kept. */
 typedef enum Volume {
     VOLUME_SYSTEM = 1, /* read-only: of the host, or made up */
     VOLUME_MEMORY,     /* until the node ends */
@@ -66,7 +66,7 @@ struct Inode {
      * NULL. */
     void (*refresh)(Inode *folder, const char *name);
 
-    char *target;      /* of a symbolic link */
+    char *target;      /* of a symbolic link; the text of an inert row */
     struct Pipe *pipe; /* of a named pipe that is open */
 
     /* Of the host. */
@@ -79,8 +79,8 @@ struct Inode {
     /* Made up. */
     dev_t device;
     File *(*open)(int flags);
-    void (*print)(Fifo *out, Process *process);
-    int process_id; /* in /proc/ID */
+    const struct ProcfsRow *row;
+    int process_id, thread_id, item; /* as in ProcfsFile; 0: none */
 };
 
 extern Inode *inode_root;

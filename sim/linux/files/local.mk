@@ -24,6 +24,8 @@ seedbed_linux_SOURCES += \
 	%D%/mapped_file.h \
 	%D%/mirror.c \
 	%D%/mirror.h \
+	%D%/mounts.c \
+	%D%/mounts.h \
 	%D%/naming.c \
 	%D%/naming.h \
 	%D%/opened.c \

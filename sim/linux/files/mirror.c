@@ -87,6 +87,20 @@ mirror_paths(Inode *inode)
     }
 }
 
+Transfers mirror_reads, mirror_writes;
+
+static void
+count_access(Transfers *all, size_t size)
+{
+    all->calls++;
+    all->disk_bytes += size;
+    if (thread_current != NULL) {
+        Process *own = thread_current->process;
+
+        (all == &mirror_reads ? &own->read : &own->written)->disk_bytes += size;
+    }
+}
+
 void *
 mirror_write(const Inode *inode, uint64_t offset, size_t size)
 {
@@ -95,6 +109,7 @@ mirror_write(const Inode *inode, uint64_t offset, size_t size)
     assert(inode->stored && size > 0);
     effect = add_effect(EFFECT_WRITE, mirror_name(inode), NULL, size);
     effect->disk.offset = offset;
+    count_access(&mirror_writes, size);
     return border_payload(effect);
 }
 
@@ -284,6 +299,7 @@ mirror_read(const char *name, uint64_t offset, size_t size, Fifo *out)
 
     effect->disk.offset = offset;
     effect->disk.size = size;
+    count_access(&mirror_reads, size);
     return await(&effect->disk.token, NULL, out, NULL);
 }
 

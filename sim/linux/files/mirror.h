@@ -9,6 +9,9 @@
 
 #include "sim/linux/files/inode.h"
 
+/* The accesses to the disk since the boot. */
+extern Transfers mirror_reads, mirror_writes;
+
 /* Handles INPUT_SYNCED and INPUT_READ. */
 void mirror_input(const Input *input);
 

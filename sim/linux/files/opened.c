@@ -303,18 +303,16 @@ static long
 read_text(File *file, UserBytes *to, off_t offset)
 {
     Opened *opened = (Opened *)file;
-    Process *process = opened->inode->process_id != 0
-                           ? procfs_process(opened->inode)
-                           : thread_current->process;
     size_t at = (size_t)(offset < 0 ? opened->offset : offset);
     size_t count;
 
     if (at == 0 || opened->text.size == 0) {
-        if (process == NULL) {
-            return -ESRCH;
-        }
+        long error;
+
         fifo_clear(&opened->text);
-        opened->inode->print(&opened->text, process);
+        if ((error = procfs_read(opened->inode, &opened->text)) != 0) {
+            return error;
+        }
     }
     if (at >= opened->text.size) {
         return 0;
@@ -323,6 +321,13 @@ read_text(File *file, UserBytes *to, off_t offset)
     user_give(to, fifo_bytes(&opened->text) + at, count);
     opened->offset += offset < 0 ? (off_t)count : 0;
     return (long)count;
+}
+
+static long
+write_text(File *file, UserBytes *from, off_t offset)
+{
+    (void)offset;
+    return procfs_write(((Opened *)file)->inode, from);
 }
 
 static long
@@ -436,7 +441,7 @@ static const FileKind regular_kind = {
 static const FileKind folder_kind = {ANY_KIND, LOCKABLE, .read = read_folder,
                                      .seek = seek};
 static const FileKind text_kind = {ANY_KIND, LOCKABLE, .read = read_text,
-                                   .seek = seek};
+                                   .write = write_text, .seek = seek};
 static const FileKind device_kind = {ANY_KIND, LOCKABLE, .read = read_device,
                                      .write = write_device,
                                      .seek = seek_device};
@@ -451,7 +456,7 @@ kind_of(const Inode *inode, int flags)
     }
     switch (inode->mode & S_IFMT) {
     case S_IFREG:
-        return inode->print != NULL ? &text_kind : &regular_kind;
+        return inode->row != NULL ? &text_kind : &regular_kind;
     case S_IFDIR:
         return &folder_kind;
     case S_IFCHR:

@@ -20,7 +20,7 @@ typedef struct Opened {
     off_t offset;      /* in a folder: the entries that were listed */
     char *last_name;   /* that was listed, or NULL */
     unsigned failures; /* of the inode's syncs, that it has reported */
-    Fifo text;         /* what inode->print has made */
+    Fifo text;         /* from procfs_read() */
 } Opened;
 
 /* For a kind of file that begins with an Opened. Its `free` ends with

@@ -1,195 +1,249 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The folders of processes in /proc. Their entries are brought up to date when
- * a program looks at them. */
+/* The entries of a folder are made, and brought up to date, when a program
+ * looks at them. */
 #include "sim/linux/files/procfs.h"
 
-#include "sim/linux/files/opened.h"
+#include <limits.h>
 
-static Inode model = {.mode = S_IFDIR | 0555, .references = 1};
+#define FOLDER (S_IFDIR | 0555)
 
-static Process *
-find_process(uint64_t id)
+Process procfs_init = {.id = 1, .group = 1, .session = 1, .last_name = "init"};
+
+static void refresh(Inode *folder, const char *name);
+
+/* Returns false if the process or thread of @inode is gone. */
+static bool
+find_subject(const Inode *inode, ProcfsFile *file)
 {
-    Process *process;
-
-    TAILQ_FOREACH (process, &thread_processes, link) {
-        if ((uint64_t)process->id == id) {
-            return process;
-        }
+    *file = (ProcfsFile){.item = inode->item};
+    if (inode->process_id == 0) {
+        return true;
     }
-    return NULL;
-}
-
-Process *
-procfs_process(const Inode *inode)
-{
-    return find_process((uint64_t)inode->process_id);
+    file->process = inode->process_id == procfs_init.id
+                        ? &procfs_init
+                        : thread_find_process(inode->process_id);
+    file->thread = inode->thread_id != 0 ? thread_find(inode->thread_id) : NULL;
+    return file->process != NULL &&
+           (file->thread != NULL || inode->thread_id == 0);
 }
 
 File *
 procfs_linked_file(const Inode *link)
 {
-    Process *process = link->process_id != 0 ? procfs_process(link) : NULL;
+    ProcfsFile file;
 
     assert(S_ISLNK(link->mode));
-    if (process == NULL || process->space == NULL ||
-        strcmp(link->name, "exe") == 0) {
+    if (!find_subject(link, &file) || file.process == NULL ||
+        file.process->space == NULL) {
         return NULL;
     }
-    if (strcmp(link->name, "cwd") == 0) {
-        return process->folder;
-    }
-    return descriptor_peek(process, (int)base_number(link->name));
+    return link->row->next != NULL ? descriptor_peek(file.process, file.item)
+           : strcmp(link->name, "cwd") == 0 ? file.process->folder
+                                            : NULL;
 }
 
-/* Removes the entry @name with all that is in it. */
-static void
-remove_all(Inode *folder, const char *name)
+long
+procfs_read(const Inode *inode, Fifo *out)
 {
-    Inode *inode = inode_entry(folder, name);
+    const ProcfsRow *row = inode->row;
+    const char *text = S_ISREG(inode->mode) && inode->target != NULL
+                           ? inode->target
+                           : row->text;
+    ProcfsFile file;
 
-    if (inode != NULL) {
-        inode->refresh = NULL;
-        inode_empty(inode);
-        inode_set_entry(folder, name, NULL);
+    if (!find_subject(inode, &file)) {
+        return -ESRCH;
     }
+    if (row->next != NULL && row->next(&file, file.item) != file.item) {
+        return -ENOENT;
+    }
+    file.out = out;
+    if (row->print != NULL) {
+        row->print(&file);
+    } else if (row->value != NULL) {
+        fifo_print(out, "%d\n", *row->value);
+    } else if (*text != '\0') {
+        fifo_push(out, text, strlen(text));
+        fifo_push(out, "\n", S_ISREG(inode->mode));
+    }
+    return 0;
 }
 
-static void
-set_link(Inode *folder, const char *name, const char *target)
+static bool
+is_number(const char *text)
 {
-    Inode *link = inode_entry(folder, name);
+    char again[24];
 
-    if (link == NULL) {
-        link = inode_add_fixed(folder, name, VOLUME_SYSTEM, S_IFLNK | 0777);
-    }
-    base_free(link->target);
-    link->target = base_strdup(target);
+    base_format(again, sizeof again, "%lu", base_number(text));
+    return strcmp(text, again) == 0;
 }
 
-static void
-set_link_to_file(Inode *folder, const char *name, const File *file)
+long
+procfs_write(Inode *inode, UserBytes *from)
 {
-    static const char deleted[] = " (deleted)";
-    const Inode *inode = opened_inode(file);
-    char target[PATH_MAX + sizeof deleted];
+    const ProcfsRow *row = inode->row;
+    long size = (long)from->left;
+    char text[PATH_MAX];
+    ProcfsFile file;
 
-    if (inode != NULL) {
-        size_t length = inode_path(inode, target);
-
-        if (inode->links == 0) {
-            memcpy(target + length, deleted, sizeof deleted);
+    if (size == 0 || size >= PATH_MAX) {
+        return size == 0 ? 0 : -EINVAL;
+    }
+    user_take(from, text, from->left);
+    text[size - (text[size - 1] == '\n')] = '\0';
+    if (!find_subject(inode, &file)) {
+        return -ESRCH;
+    }
+    if (row->write != NULL) {
+        return row->write(&file, text) ?: size;
+    }
+    if (row->value != NULL) {
+        if (!is_number(text) || base_number(text) > INT_MAX) {
+            return -EINVAL;
         }
-    } else if (file->kind->type == S_IFIFO || file->kind->type == S_IFSOCK) {
-        base_format(target, sizeof target, "%s:[%lu]", file->kind->name,
-                    file->number);
-    } else {
-        base_format(target, sizeof target, "anon_inode:[%s]", file->kind->name);
-    }
-    set_link(folder, name, target);
-}
-
-static void
-refresh_descriptors(Inode *folder, const char *name)
-{
-    Process *process = procfs_process(folder);
-    int end =
-        process != NULL && process->space != NULL ? descriptor_end(process) : 0;
-
-    (void)name;
-    for (unsigned i = folder->entry_count; i-- > 0;) {
-        int fd = (int)base_number(folder->entries[i].name);
-
-        if (fd >= end || descriptor_peek(process, fd) == NULL) {
-            remove_all(folder, folder->entries[i].name);
+        *row->value = (int)base_number(text);
+    } else if (row->inert) {
+        if (is_number(row->text) && !is_number(text + (*text == '-'))) {
+            return -EINVAL;
         }
+        base_free(inode->target);
+        inode->target = base_strdup(text);
+    } else if (row->text == NULL || strcmp(text, row->text) != 0) {
+        inode_path(inode, text);
+        return refusal_error(EPERM, "a change of %s", text);
     }
-    for (int fd = 0; fd < end; fd++) {
-        const File *file = descriptor_peek(process, fd);
-        char number[16];
-
-        if (file != NULL) {
-            base_format(number, sizeof number, "%d", fd);
-            set_link_to_file(folder, number, file);
-        }
-    }
+    return size;
 }
 
 static void
-refresh_process(Inode *folder, const char *name)
+remove_all(Inode *inode)
 {
-    Process *process = procfs_process(folder);
-
-    (void)name;
-    if (process == NULL || process->space == NULL || process->program == NULL) {
-        remove_all(folder, "exe");
-        remove_all(folder, "cwd");
-    } else {
-        set_link(folder, "exe", process->program);
-        set_link_to_file(folder, "cwd", process->folder);
-    }
+    inode_empty(inode);
+    inode_set_entry(inode->parent, inode->name, NULL);
 }
 
+/* Makes the entry at @path if it is missing, and updates its owner and its
+ * target. */
 static void
-copy_entries(Inode *to, const Inode *from)
+update(Inode *folder, const char *path, const ProcfsRow *row,
+       const ProcfsFile *file)
 {
-    for (unsigned i = 0; i < from->entry_count; i++) {
-        const Inode *original = from->entries[i].inode;
-        Inode *copy =
-            inode_add_fixed(to, original->name, VOLUME_SYSTEM, original->mode);
+    const Process *process = file->process;
+    mode_t mode = row->rows != NULL    ? S_IFDIR | (row->mode ?: FOLDER)
+                  : S_ISLNK(row->mode) ? row->mode
+                                       : S_IFREG | (row->mode ?: 0444);
+    Fifo target = {0};
+    Inode *inode;
 
-        copy->print = original->print;
-        copy->refresh = original->refresh;
-        copy_entries(copy, original);
+    for (const char *end; (end = strchr(path, '/')) != NULL; path = end + 1) {
+        char name[NAME_MAX];
+
+        base_format(name, sizeof name, "%.*s", (int)(end - path), path);
+        folder = inode_entry(folder, name)
+                     ?: inode_add_fixed(folder, name, VOLUME_SYSTEM, FOLDER);
     }
-}
-
-static void
-add_process(Inode *proc, const Process *process)
-{
-    char name[16];
-    Inode *folder;
-
-    base_format(name, sizeof name, "%d", process->id);
-    if (inode_entry(proc, name) == NULL) {
-        folder = inode_add_fixed(proc, name, VOLUME_SYSTEM, model.mode);
-        folder->process_id = process->id;
-        folder->refresh = refresh_process;
-        copy_entries(folder, &model);
-    }
-    if (process == thread_current->process) {
-        set_link(proc, "self", name);
-    }
-}
-
-static void
-refresh_proc(Inode *proc, const char *name)
-{
-    Process *process;
-
-    (void)name;
-    if (thread_current == NULL) {
+    inode = inode_entry(folder, path);
+    if (inode != NULL && inode->row != row) { /* the scenario has replaced it */
         return;
     }
-    for (unsigned i = proc->entry_count; i-- > 0;) {
-        const Inode *inode = proc->entries[i].inode;
+    inode = inode ?: inode_add_fixed(folder, path, VOLUME_SYSTEM, mode);
+    inode->row = row;
+    inode->refresh = row->rows != NULL ? refresh : NULL;
+    inode->item = row->item ?: file->item;
+    if (process != NULL) {
+        bool hidden = process->undumpable && mode != FOLDER &&
+                      thread_current != NULL &&
+                      process != thread_current->process;
 
-        if (inode->process_id != 0 && procfs_process(inode) == NULL) {
-            remove_all(proc, proc->entries[i].name);
-        }
+        inode->process_id = process->id;
+        inode->thread_id = file->thread != NULL ? file->thread->id : 0;
+        inode->user = hidden ? 0 : process->credentials.user.effective;
+        inode->group = hidden ? 0 : process->credentials.group.effective;
+        inode->modified = inode->changed =
+            border_wall() - (border_now - process->started_at);
     }
-    TAILQ_FOREACH (process, &thread_processes, link) {
-        add_process(proc, process);
+    if (S_ISLNK(mode)) {
+        const File *linked = row->next ? procfs_linked_file(inode) : NULL;
+        static const mode_t by_access[] = {0500, 0300, 0700, 0};
+
+        if (linked != NULL) {
+            inode->mode = S_IFLNK | by_access[linked->flags & O_ACCMODE];
+        }
+        procfs_read(inode, &target);
+        fifo_push(&target, "", 1);
+        base_free(inode->target);
+        inode->target = (char *)target.memory;
+        if (target.size == 1) {
+            remove_all(inode);
+        }
     }
 }
 
-Inode *
-procfs_start(void)
+/* Updates the entry @name of the series @row, or all if @name is NULL. */
+static void
+update_series(Inode *folder, const char *name, const ProcfsRow *row,
+              ProcfsFile file)
 {
-    inode_add_fixed(inode_root, "proc", VOLUME_SYSTEM, model.mode)->refresh =
-        refresh_proc;
-    inode_add_fixed(&model, "fd", VOLUME_SYSTEM, model.mode)->refresh =
-        refresh_descriptors;
-    model.volume = VOLUME_SYSTEM;
-    return &model;
+    size_t length = strlen(row->path);
+    int least = 0, most = INT_MAX;
+    char entry[NAME_MAX];
+
+    if (name != NULL) {
+        if (strncmp(name, row->path, length) != 0 ||
+            !is_number(name + length)) {
+            return;
+        }
+        least = most = (int)MIN(base_number(name + length), INT_MAX);
+    }
+    while (least <= most && (file.item = row->next(&file, least)) >= 0 &&
+           file.item <= most) {
+        base_format(entry, sizeof entry, "%s%d", row->path, file.item);
+        update(folder, entry, row, &file);
+        least = file.item + 1;
+    }
+}
+
+/* Removes @inode, which may be NULL, if it is no longer part of its series. */
+static void
+remove_if_stale(Inode *inode, ProcfsFile file)
+{
+    if (inode != NULL && inode->row != NULL && inode->row->next != NULL &&
+        inode->row->next(&file, inode->item) != inode->item) {
+        remove_all(inode);
+    }
+}
+
+static void
+refresh(Inode *folder, const char *name)
+{
+    ProcfsFile file;
+
+    if (folder->links == 0 || !find_subject(folder, &file)) {
+        inode_empty(folder);
+        return;
+    }
+    /* A folder that is never listed must not grow without end either. */
+    if (name == NULL ||
+        (powerof2(folder->entry_count) && inode_entry(folder, name) == NULL)) {
+        for (unsigned i = folder->entry_count; i-- > 0;) {
+            remove_if_stale(folder->entries[i].inode, file);
+        }
+    } else {
+        remove_if_stale(inode_entry(folder, name), file);
+    }
+    for (const ProcfsRow *row = folder->row->rows; row->path != NULL; row++) {
+        if (row->next != NULL) {
+            update_series(folder, name, row, file);
+        } else if (name == NULL || !strncmp(row->path, name, strlen(name))) {
+            update(folder, row->path, row, &file);
+        }
+    }
+}
+
+void
+procfs_add(Inode *folder, const ProcfsRow *rows)
+{
+    for (; rows->path != NULL; rows++) {
+        update(folder, rows->path, rows, &(ProcfsFile){0});
+    }
 }

@@ -9,6 +9,7 @@
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/inotify.h"
+#include "sim/linux/files/mounts.h"
 #include "sim/linux/files/opened.h"
 
 #define PATH_FLAGS  (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)
@@ -48,13 +49,18 @@ sys_lstat(const char *path, struct stat *out)
 static long
 describe_volume(const Inode *inode, struct statfs *out)
 {
-    Volume volume = inode != NULL ? inode->volume : VOLUME_MEMORY;
-    uint64_t size = content_capacity(volume);
+    static const Mount nameless = {.volume = VOLUME_SYSTEM,
+                                   .magic = PIPEFS_MAGIC};
+    const Mount *mount = inode != NULL ? mounts_find(inode) : &nameless;
+    Volume volume = mount->volume;
+    uint64_t size = volume == VOLUME_SYSTEM && mount != mounts_all()
+                        ? 0
+                        : content_capacity(volume);
     uint64_t room = volume == VOLUME_SYSTEM ? 0 : content_room(volume);
 
     USER_PUT(out, (struct statfs){
-                      .f_type = volume == VOLUME_MEMORY ? TMPFS_MAGIC
-                                                        : EXT4_SUPER_MAGIC,
+                      .f_type = mount->magic,
+                      .f_fsid = {{(int)mount->device}},
                       .f_bsize = BASE_PAGE,
                       .f_frsize = BASE_PAGE,
                       .f_blocks = size / BASE_PAGE,
@@ -64,7 +70,7 @@ describe_volume(const Inode *inode, struct statfs *out)
                       .f_ffree = room / BASE_PAGE,
                       .f_namelen = NAME_MAX,
                       .f_flags = FLAGS_VALID | ST_NOATIME |
-                                 (volume == VOLUME_SYSTEM ? ST_RDONLY : 0),
+                                 (mount->read_only ? ST_RDONLY : 0),
                   });
     return 0;
 }

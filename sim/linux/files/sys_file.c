@@ -96,7 +96,8 @@ prepare(Lookup *place, int flags, mode_t mode)
         return create_unnamed(place, flags, mode);
     }
     error = may_open(place->inode, flags);
-    if (error == 0 && (flags & O_TRUNC) != 0 && S_ISREG(place->inode->mode)) {
+    if (error == 0 && (flags & O_TRUNC) != 0 && S_ISREG(place->inode->mode) &&
+        place->inode->row == NULL) {
         return resize(place->inode, 0);
     }
     return error;

@@ -88,6 +88,7 @@ areas_copy(const Areas *areas)
 
     if (areas != NULL) {
         *copy = *areas;
+        copy->mappings = mappings_copy(&areas->mappings);
         copy->mapped = memcpy(base_alloc(areas->count * sizeof(Area)),
                               areas->mapped, areas->count * sizeof(Area));
         for (AreasSet set = 0; set < AREAS_SETS; set++) {
@@ -111,6 +112,7 @@ areas_free(Areas *areas, Process *process)
             areas_free(areas->sets[set], process);
         }
     }
+    mappings_free(&areas->mappings);
     base_free(areas->mapped);
     base_free(areas);
 }

@@ -4,7 +4,7 @@
 #ifndef SEEDBED_AREAS_H
 #define SEEDBED_AREAS_H
 
-#include "sim/linux/files/inode.h"
+#include "sim/linux/kernel/mappings.h"
 
 /* Mappings are placed below this address, and the first stack above it. */
 #define AREAS_TOP         ((uintptr_t)0x5f0000000000)
@@ -50,7 +50,9 @@ typedef enum AreasSet {
 typedef struct Areas {
     uintptr_t heap_start, heap_end; /* of brk() */
     uintptr_t first_stack_pointer;
-    uintptr_t auxiliary; /* the address of the auxiliary vector */
+    /* Where the loader has put the texts and the auxiliary vector. */
+    uintptr_t arguments, variables, variables_end, auxiliary, auxiliary_end;
+    Mappings mappings;
     AreasBreakpoint breakpoints[AREAS_BREAKPOINTS];
     size_t count;
     Area *mapped;                             /* in order; no two touch */

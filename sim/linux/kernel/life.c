@@ -19,12 +19,27 @@
 
 void (*life_ended)(const Process *process);
 
+/* Counts only the processes that have been reaped. */
+static LifeTotals past = {.last_id = FIRST_ID - 1};
+
 int
 life_new_id(void)
 {
-    static int next = FIRST_ID;
+    return ++past.last_id;
+}
 
-    return next++;
+LifeTotals
+life_totals(void)
+{
+    LifeTotals totals = past;
+    const Process *process;
+
+    TAILQ_FOREACH (process, &thread_processes, link) {
+        totals.used += process->used;
+        totals.waits += process->waits;
+        totals.threads += process->thread_count;
+    }
+    return totals;
 }
 
 static void
@@ -71,9 +86,7 @@ life_begin(Process *parent, int id)
     process->root = parent->root != NULL ? descriptor_ref(parent->root) : NULL;
     process->undumpable = parent->undumpable;
     process->program = base_strdup(parent->program);
-    process->arguments = memcpy(base_alloc(parent->arguments_size),
-                                parent->arguments, parent->arguments_size);
-    process->arguments_size = parent->arguments_size;
+    process->oom_score = parent->oom_score;
     memcpy(process->limits, parent->limits, sizeof parent->limits);
     memcpy(process->actions, parent->actions, sizeof parent->actions);
     return process;
@@ -126,7 +139,8 @@ life_reap(Process *process)
     TAILQ_REMOVE(&thread_processes, process, link);
     thread_drop_signals(&process->pending, ~(Signals)0);
     base_free(process->program);
-    base_free(process->arguments);
+    past.used += process->used;
+    past.waits += process->waits;
     base_free(process);
 }
 
@@ -260,6 +274,8 @@ life_end_process(int status)
     Process *process = thread_current->process;
 
     inspect_end(status);
+    memcpy(process->last_name, TAILQ_FIRST(&process->threads)->name,
+           THREAD_NAME_SIZE);
     life_end_other_threads();
     life_abandon_mutexes(thread_current);
     descriptor_release(thread_current);

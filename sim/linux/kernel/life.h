@@ -37,4 +37,13 @@ _Noreturn void life_end_process(int status);
 /* Is called at the end of each process, when it has no files and threads. */
 extern void (*life_ended)(const Process *process);
 
+/* Sums over all processes since the boot. */
+typedef struct LifeTotals {
+    SimTime used;
+    long waits;
+    unsigned threads; /* that are alive */
+    int last_id;
+} LifeTotals;
+LifeTotals life_totals(void);
+
 #endif

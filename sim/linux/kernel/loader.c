@@ -11,6 +11,7 @@
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/real.h"
 #include "sim/linux/files/filesystem.h"
+#include "sim/linux/files/opened.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/cpu_model.h"
@@ -162,8 +163,12 @@ add_texts(char *const *list, size_t from)
 
 /* Nothing is left to return to, so a broken file ends the process. */
 static void
-map_or_die(uintptr_t start, size_t size, int protection, int real, off_t offset)
+map_or_die(uintptr_t start, size_t size, int protection, const Image *image,
+           off_t offset)
 {
+    Areas *areas = thread_current->process->space->areas;
+    int real = image != NULL ? image->real : -1;
+
     if (start < 16 * BASE_PAGE || start >= BASE_KERNEL ||
         size > BASE_KERNEL - start ||
         REAL(mmap, start, size, protection,
@@ -172,7 +177,11 @@ map_or_die(uintptr_t start, size_t size, int protection, int real, off_t offset)
              real, offset) < 0) {
         life_end_process(SIGSEGV);
     }
-    areas_mark(thread_current->process->space->areas, start, size, true);
+    areas_mark(areas, start, size, true);
+    mappings_add(&areas->mappings,
+                 (Mapping){start, start + size, protection, false,
+                           image != NULL ? opened_inode(image->file) : NULL,
+                           (uint64_t)offset});
     code_watch_map(start, size, protection, false, real, offset);
 }
 
@@ -189,7 +198,7 @@ map_segment(const Image *image, const Elf64_Phdr *segment)
                      (segment->p_flags & PF_X ? PROT_EXEC : 0);
 
     if (segment->p_filesz > 0) {
-        map_or_die(start, base_page_up(filled) - start, protection, image->real,
+        map_or_die(start, base_page_up(filled) - start, protection, image,
                    (off_t)(segment->p_offset - (address - start)));
         start = base_page_up(filled);
         if (segment->p_memsz > segment->p_filesz) {
@@ -197,7 +206,7 @@ map_segment(const Image *image, const Elf64_Phdr *segment)
         }
     }
     if (end > start) {
-        map_or_die(start, end - start, protection, -1, 0);
+        map_or_die(start, end - start, protection, NULL, 0);
     }
 }
 
@@ -267,8 +276,12 @@ build_stack(const char *path, const Image *program, const Image *interpreter)
         {AT_PLATFORM, platform},
         {AT_NULL, 0},
     };
+    Areas *areas = thread_current->process->space->areas;
     uintptr_t *word;
 
+    areas->arguments = text;
+    areas->variables = text + texts.arguments_size;
+    areas->variables_end = text + texts.size;
     border_random_fill((void *)stack, sizeof random);
     stack = (stack - sizeof facts - 8 * (texts.count + 3)) & ~(uintptr_t)15;
     word = (uintptr_t *)stack;
@@ -277,8 +290,9 @@ build_stack(const char *path, const Image *program, const Image *interpreter)
         word[i + (i >= texts.argument_count)] = text;
         text += strlen((const char *)text) + 1;
     }
-    thread_current->process->space->areas->auxiliary =
+    areas->auxiliary =
         (uintptr_t)memcpy(word + texts.count + 2, facts, sizeof facts);
+    areas->auxiliary_end = areas->auxiliary + sizeof facts;
     return stack;
 }
 
@@ -322,12 +336,9 @@ replace(const char *path, Image *program, Image *interpreter)
                 slash != NULL ? slash + 1 : path);
     base_free(process->program);
     process->program = base_strdup(program->path);
-    process->arguments = base_resize(process->arguments, texts.arguments_size);
-    process->arguments_size = texts.arguments_size;
-    memcpy(process->arguments, texts.bytes, texts.arguments_size);
 
     map_or_die(AREAS_STACK_END - AREAS_STACK_SIZE, AREAS_STACK_SIZE,
-               PROT_READ | PROT_WRITE, -1, 0);
+               PROT_READ | PROT_WRITE, NULL, 0);
     map_image(program, MOVABLE_BASE);
     if (interpreter->file != NULL) {
         map_image(interpreter, 0);

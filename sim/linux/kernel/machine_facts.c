@@ -1,186 +1,215 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The forms are those of proc(5). */
+/* The facts of the machine, and the system calls about them. However many CPUs
+ * it shows, one thread runs at a time. */
 #include "sim/linux/kernel/machine_facts.h"
 
-#include "sim/linux/base/fifo.h"
-#include "sim/linux/files/filesystem.h"
+#include <sys/mman.h>
+
+#include "sim/linux/base/calls.h"
+#include "sim/linux/files/content.h"
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/life.h"
 
-#define RESIDENT_PAGES (MACHINE_RESIDENT / BASE_PAGE)
+#define DEFAULT_MEMORY ((uint64_t)8 << 30)
+#define LOAD_PERIOD    (5 * SIM_S)
+#define STACK_RESIDENT ((uint64_t)132 << 10)
 
-/* Returns NULL if @process has ended. */
-static const Thread *
-first_thread(const Process *process)
-{
-    const Thread *thread;
-
-    TAILQ_FOREACH (thread, &thread_all, link) {
-        if (thread->process == process) {
-            break;
-        }
-    }
-    return thread;
-}
-
-static const char *
-name_of(const Process *process)
-{
-    const Thread *thread = first_thread(process);
-
-    return thread != NULL ? thread->name : "";
-}
-
-static const char *
-state_of(const Process *process)
-{
-    const Thread *thread = first_thread(process);
-
-    return thread == NULL              ? "Z (zombie)"
-           : process->stopped          ? "T (stopped)"
-           : thread->waits_for == NULL ? "R (running)"
-           : thread->interruptible     ? "S (sleeping)"
-                                       : "D (disk sleep)";
-}
-
-static int
-parent_of(const Process *process)
-{
-    return process->parent != NULL ? process->parent->id : 1;
-}
-
-static void
-print_stat(Fifo *out, Process *process)
-{
-    const Space *space = process->space;
-
-    fifo_print(
-        out, "%d (%s) %c %d %d %d 0 -1 0 0 0 0 0 %lu 0 0 0 20 0 %u 0 %lu ",
-        process->id, name_of(process), state_of(process)[0], parent_of(process),
-        process->group, process->session, process->used / MACHINE_TICK,
-        process->thread_count, process->started_at / MACHINE_TICK);
-    fifo_print(out, "%lu %lu %lu 0 0 %lu", MACHINE_RESIDENT, RESIDENT_PAGES,
-               UINT64_MAX,
-               space != NULL ? space->areas->first_stack_pointer : 0);
-    for (int field = 29; field <= 52; field++) {
-        fifo_print(out, field < 52 ? " 0" : " 0\n");
-    }
-}
-
-static void
-print_statm(Fifo *out, Process *process)
-{
-    (void)process;
-    fifo_print(out, "%lu %lu 0 0 0 0 0\n", RESIDENT_PAGES, RESIDENT_PAGES);
-}
-
-static void
-print_status(Fifo *out, Process *process)
-{
-    fifo_print(out,
-               "Name:\t%s\nState:\t%s\nTgid:\t%d\nPid:\t%d\nPPid:\t%d\n"
-               "TracerPid:\t0\nVmSize:\t%lu kB\nVmRSS:\t%lu kB\nThreads:\t%u\n",
-               name_of(process), state_of(process), process->id, process->id,
-               parent_of(process), MACHINE_RESIDENT >> 10,
-               MACHINE_RESIDENT >> 10, process->thread_count);
-    for (const char *kind = "UG"; *kind != '\0'; kind++) {
-        fifo_print(out, "%cid:\t%u\t%u\t%u\t%u\n", *kind, THREAD_USER,
-                   THREAD_USER, THREAD_USER, THREAD_USER);
-    }
-}
-
-static void
-print_comm(Fifo *out, Process *process)
-{
-    fifo_print(out, "%s\n", name_of(process));
-}
-
-static void
-print_cmdline(Fifo *out, Process *process)
-{
-    fifo_push(out, process->arguments, process->arguments_size);
-}
-
-/* C libraries look for the first stack here. */
-static void
-print_maps(Fifo *out, Process *process)
-{
-    const Areas *areas = process->space != NULL ? process->space->areas : NULL;
-
-    for (size_t i = 0; areas != NULL && i < areas->count; i++) {
-        fifo_print(out, "%08lx-%08lx rw-p 00000000 00:00 0 %s\n",
-                   areas->mapped[i].start, areas->mapped[i].end,
-                   areas->mapped[i].end == AREAS_STACK_END ? "[stack]" : "");
-    }
-}
-
-static void
-print_meminfo(Fifo *out, Process *process)
-{
-    (void)process;
-    fifo_print(out,
-               "MemTotal: %lu kB\nMemFree: %lu kB\nMemAvailable: %lu kB\n"
-               "Buffers: 0 kB\nCached: 0 kB\nSwapTotal: 0 kB\nSwapFree: 0 kB\n",
-               MACHINE_MEMORY >> 10, MACHINE_MEMORY >> 11,
-               MACHINE_MEMORY >> 11);
-}
-
-static void
-print_uptime(Fifo *out, Process *process)
-{
-    (void)process;
-    fifo_print(out, "%lu.%02lu 0.00\n", border_now / SIM_S,
-               border_now % SIM_S / MACHINE_TICK);
-}
-
-/* Programs add btime to the start time of a process, to tell whether the id in
- * a pid file has been given to another. */
-static void
-print_usage(Fifo *out, Process *process)
-{
-    (void)process;
-    fifo_print(
-        out, "cpu  0 0 0 0 0 0 0 0 0 0\ncpu0 0 0 0 0 0 0 0 0 0 0\nbtime %lu\n",
-        (border_wall() - border_now) / SIM_S);
-}
-
-#define CONSTANT(name, text)                                                   \
-    static void print_##name(Fifo *out, Process *process)                      \
-    {                                                                          \
-        (void)process;                                                         \
-        fifo_print(out, text);                                                 \
-    }
-CONSTANT(zero, "0\n")
-CONSTANT(one, "1\n")
-CONSTANT(backlog, "4096\n")
-CONSTANT(loadavg, "0.00 0.00 0.00 1/1 1\n")
-CONSTANT(cpuinfo,
-         "processor\t: 0\nmodel name\t: Seedbed\ncpu MHz\t\t: 2000\n\n")
+MachineFacts machine_facts = {
+    .names = {"Linux", "", MACHINE_RELEASE, MACHINE_VERSION, "x86_64",
+              "(none)"},
+};
 
 void
 machine_facts_start(void)
 {
-    static const struct {
-        const char *path;
-        void (*print)(Fifo *out, Process *process);
-    } files[] = {
-        {"/proc/self/cmdline", print_cmdline},
-        {"/proc/self/comm", print_comm},
-        {"/proc/self/maps", print_maps},
-        {"/proc/self/stat", print_stat},
-        {"/proc/self/statm", print_statm},
-        {"/proc/self/status", print_status},
-        {"/proc/cpuinfo", print_cpuinfo},
-        {"/proc/loadavg", print_loadavg},
-        {"/proc/meminfo", print_meminfo},
-        {"/proc/stat", print_usage},
-        {"/proc/uptime", print_uptime},
-        {"/proc/sys/net/core/somaxconn", print_backlog},
-        {"/proc/sys/vm/overcommit_memory", print_one},
-        {"/sys/devices/system/cpu/online", print_zero},
-        {"/sys/devices/system/cpu/possible", print_zero},
-    };
+    const char *memory = border_setting("memory", NULL);
 
-    for (size_t i = 0; i < COUNT_OF(files); i++) {
-        filesystem_add_text(files[i].path, 0444, files[i].print);
+    machine_facts.cpus = (int)base_number(border_setting("cpus", NULL) ?: "1");
+    assert(machine_facts.cpus >= 1 && machine_facts.cpus <= 64);
+    machine_facts.memory =
+        memory != NULL ? base_page_up(base_number(memory)) : DEFAULT_MEMORY;
+    base_format(machine_facts.names.nodename, _UTSNAME_LENGTH, "%s",
+                border_setting("name", NULL));
+}
+
+uint64_t
+machine_facts_count(MachineUsage *usage, const Mapping *mapping)
+{
+    bool is_stack = mapping->end == AREAS_STACK_END;
+    uint64_t size = mapping->end - mapping->start;
+    uint64_t resident = mapping->protection == PROT_NONE ? 0
+                        : is_stack ? MIN(size, STACK_RESIDENT)
+                                   : size;
+
+    resident = MIN(resident, MACHINE_RESIDENT - usage->resident);
+    usage->size += size;
+    usage->resident += resident;
+    if (mapping->protection & PROT_WRITE) {
+        usage->data += mapping->shared || is_stack ? 0 : size;
+    } else if (mapping->protection & PROT_EXEC) {
+        usage->code += size;
     }
+    return resident;
+}
+
+MachineUsage
+machine_facts_usage(const Process *process)
+{
+    const Space *space = process->space;
+    MachineUsage usage = {0};
+
+    for (size_t i = 0; space != NULL && i < space->areas->mappings.count; i++) {
+        machine_facts_count(&usage, &space->areas->mappings.items[i]);
+    }
+    return usage;
+}
+
+uint64_t
+machine_facts_free_memory(void)
+{
+    uint64_t used = content_used(VOLUME_MEMORY);
+    const Process *process;
+
+    TAILQ_FOREACH (process, &thread_processes, link) {
+        used += machine_facts_usage(process).resident;
+    }
+    return machine_facts.memory - MIN(used, machine_facts.memory);
+}
+
+/* The work since the last update counts as evenly spread. */
+uint64_t
+machine_facts_load(unsigned index)
+{
+    static const uint64_t kept[] = {1884, 2014, 2037}; /* of 2048, per period */
+    static uint64_t loads[COUNT_OF(kept)];
+    static SimTime updated_at, used_before;
+    uint64_t periods = (border_now - updated_at) / LOAD_PERIOD;
+
+    assert(index < COUNT_OF(loads));
+    if (periods > 0) {
+        SimTime used = life_totals().used;
+        uint64_t share =
+            (used - used_before) / periods * MACHINE_FULL_LOAD / LOAD_PERIOD;
+
+        for (size_t i = 0; i < COUNT_OF(loads); i++) {
+            for (uint64_t left = MIN(periods, 2048); left > 0; left--) {
+                loads[i] =
+                    (loads[i] * kept[i] + share * (2048 - kept[i])) / 2048;
+            }
+        }
+        updated_at += periods * LOAD_PERIOD;
+        used_before = used;
+    }
+    return loads[index];
+}
+
+long
+sys_sysinfo(struct sysinfo *out)
+{
+    struct sysinfo facts;
+
+    memset(&facts, 0, sizeof facts); /* with its padding */
+    facts.uptime = (long)howmany(border_now, SIM_S);
+    facts.totalram = machine_facts.memory;
+    facts.freeram = machine_facts_free_memory();
+    facts.sharedram = content_used(VOLUME_MEMORY);
+    facts.procs = (unsigned short)life_totals().threads;
+    for (unsigned i = 0; i < COUNT_OF(facts.loads); i++) {
+        facts.loads[i] = machine_facts_load(i);
+    }
+    facts.mem_unit = 1;
+    user_write(out, &facts, sizeof facts);
+    return 0;
+}
+
+long
+sys_uname(struct utsname *out)
+{
+    USER_PUT(out, machine_facts.names);
+    return 0;
+}
+
+static long
+set_name(char *to, const char *from, size_t size)
+{
+    char name[_UTSNAME_LENGTH] = "";
+
+    if (!credentials_capable(CAP_SYS_ADMIN)) {
+        return -EPERM;
+    }
+    if (size >= sizeof name) {
+        return -EINVAL;
+    }
+    user_read(name, from, size);
+    memcpy(to, name, sizeof name);
+    return 0;
+}
+
+long
+sys_sethostname(const char *name, size_t size)
+{
+    return set_name(machine_facts.names.nodename, name, size);
+}
+
+long
+sys_setdomainname(const char *name, size_t size)
+{
+    return set_name(machine_facts.names.domainname, name, size);
+}
+
+uint64_t
+machine_facts_affinity(const Thread *thread)
+{
+    return UINT64_MAX >> (64 - machine_facts.cpus) &
+           ~(thread != NULL ? thread->barred_cpus : 0);
+}
+
+long
+sys_sched_getaffinity(int id, unsigned size, uint64_t *out)
+{
+    const Thread *thread = thread_find(id);
+
+    if (size == 0 || size % sizeof *out != 0) {
+        return -EINVAL;
+    }
+    if (thread == NULL && thread_find_process(id) == NULL) {
+        return -ESRCH;
+    }
+    USER_PUT(out, machine_facts_affinity(thread));
+    return sizeof *out;
+}
+
+long
+sys_sched_setaffinity(int id, unsigned size, const uint64_t *cpus)
+{
+    Thread *thread = thread_find(id);
+    uid_t caller = credentials_current()->user.effective;
+    uint64_t wanted = 0;
+
+    user_read(&wanted, cpus, MIN(size, sizeof wanted));
+    if (thread == NULL) {
+        return -ESRCH;
+    }
+    if (caller != thread->credentials.user.real &&
+        caller != thread->credentials.user.effective &&
+        !credentials_capable(CAP_SYS_NICE)) {
+        return -EPERM;
+    }
+    if ((wanted & machine_facts_affinity(NULL)) == 0) {
+        return -EINVAL;
+    }
+    thread->barred_cpus = ~wanted;
+    return 0;
+}
+
+long
+sys_getcpu(unsigned *cpu, unsigned *node)
+{
+    if (cpu != NULL) {
+        USER_PUT(cpu, (unsigned)__builtin_ctzl(~thread_current->barred_cpus));
+    }
+    if (node != NULL) {
+        USER_PUT(node, 0);
+    }
+    return 0;
 }

@@ -78,33 +78,6 @@ sys_capset(const uint32_t *header, const uint32_t *sets)
 }
 
 long
-sys_uname(struct utsname *out)
-{
-    struct utsname names = {"Linux",   "",       "6.1.0",
-                            "Seedbed", "x86_64", "(none)"};
-
-    base_format(names.nodename, sizeof names.nodename, "%s",
-                border_setting("name", NULL));
-    user_write(out, &names, sizeof names);
-    return 0;
-}
-
-long
-sys_sysinfo(struct sysinfo *out)
-{
-    struct sysinfo facts;
-
-    memset(&facts, 0, sizeof facts); /* with its padding */
-    facts.uptime = (long)(border_now / SIM_S);
-    facts.totalram = MACHINE_MEMORY;
-    facts.freeram = MACHINE_MEMORY / 2;
-    facts.procs = 1;
-    facts.mem_unit = 1;
-    user_write(out, &facts, sizeof facts);
-    return 0;
-}
-
-long
 sys_getrusage(int who, struct rusage *out)
 {
     const Thread *self = thread_current;
@@ -179,29 +152,6 @@ long
 sys_setrlimit(unsigned resource, const struct rlimit *limit)
 {
     return sys_prlimit64(0, resource, limit, NULL);
-}
-
-long
-sys_sched_getaffinity(int id, size_t size, uint64_t *out)
-{
-    (void)id;
-    if (size < sizeof *out) {
-        return -EINVAL;
-    }
-    USER_PUT(out, 1);
-    return sizeof *out;
-}
-
-long
-sys_getcpu(unsigned *cpu, unsigned *node)
-{
-    if (cpu != NULL) {
-        USER_PUT(cpu, 0);
-    }
-    if (node != NULL) {
-        USER_PUT(node, 0);
-    }
-    return 0;
 }
 
 long

@@ -148,6 +148,10 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
                   real, offset);
     if (result >= 0) {
         areas_mark(own_areas(), start, size, true);
+        mappings_add(&own_areas()->mappings,
+                     (Mapping){start, start + size, protection, shared,
+                               file != NULL ? opened_inode(file) : NULL,
+                               (uint64_t)offset});
         code_watch_map(start, size, protection, shared, real, offset);
     }
     if (result >= 0 && shared) {
@@ -166,6 +170,8 @@ sys_munmap(char *address, size_t size)
     result = REAL(munmap, address, size);
     if (result == 0) {
         areas_mark(own_areas(), (uintptr_t)address, size, false);
+        mappings_remove(&own_areas()->mappings, (uintptr_t)address,
+                        (uintptr_t)address + size);
     }
     return result;
 }
@@ -201,6 +207,10 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
                       MREMAP_MAYMOVE | MREMAP_FIXED, place(0, new_size));
     } else {
         return -ENOMEM;
+    }
+    if (result >= 0) {
+        mappings_move(&own_areas()->mappings, start, size, (uintptr_t)result,
+                      new_size);
     }
     if (result == (long)start && new_size < size) {
         areas_mark(own_areas(), start + new_size, size - new_size, false);
@@ -240,6 +250,8 @@ sys_mprotect(char *address, size_t size, int protection)
     result = REAL(mprotect, address, size, protection);
     if (result == 0) {
         code_watch_protect(start, size, protection);
+        mappings_protect(&own_areas()->mappings, start, start + size,
+                         protection);
     }
     areas_split(own_areas(), start, start + size);
     for (EACH_ATTACHMENT(start, start + size)) {

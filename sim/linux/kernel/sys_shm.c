@@ -73,6 +73,8 @@ sys_shmat(int id, char *address, int flags)
     int placing = address == NULL     ? 0
                   : flags & SHM_REMAP ? MAP_FIXED
                                       : MAP_FIXED_NOREPLACE;
+    int protection =
+        PROT_READ | (writes ? PROT_WRITE : 0) | (runs ? PROT_EXEC : 0);
     long start;
 
     if (address == NULL && (flags & SHM_REMAP)) {
@@ -86,14 +88,15 @@ sys_shmat(int id, char *address, int flags)
     if (start < 0) {
         return start == -EEXIST ? -EINVAL : start;
     }
-    if (REAL(mmap, start, size,
-             PROT_READ | (writes ? PROT_WRITE : 0) | (runs ? PROT_EXEC : 0),
-             MAP_SHARED | MAP_FIXED, content_descriptor(segment->inode),
-             0) != start) {
+    if (REAL(mmap, start, size, protection, MAP_SHARED | MAP_FIXED,
+             content_descriptor(segment->inode), 0) != start) {
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       "the machine refuses %zu bytes of shared memory", size);
     }
     code_watch_map((uintptr_t)start, size, runs ? PROT_EXEC : 0, true, -1, 0);
+    mappings_add(&thread_current->process->space->areas->mappings,
+                 (Mapping){(uintptr_t)start, (uintptr_t)start + size,
+                           protection, true, NULL, 0});
     areas_attach(thread_current->process->space->areas,
                  &(AreasAttachment){.start = (uintptr_t)start,
                                     .end = (uintptr_t)start + size,

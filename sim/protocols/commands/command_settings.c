@@ -110,7 +110,10 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
         nodes != NULL ? nodes->disk_size : SCENARIO_COMMAND_CLIENT_DISK);
     if (nodes == NULL) {
         ADD(settings, "client=1");
+    } else if (nodes->memory_budget > 0) {
+        ADD(settings, "memory=%" PRIu64, nodes->memory_budget);
     }
+    ADD(settings, "cpus=%u", MAX(command->cpus, 1));
     if (command->maelstrom != NULL) {
         g_autofree char *init = maelstrom_message_init(scenario, id);
 

@@ -24,6 +24,7 @@ SHELL_TESTS += %D%/test_command_keys.sh
 SHELL_TESTS += %D%/test_command_verdicts.sh
 SHELL_TESTS += %D%/test_postgres.sh
 EXTRA_DIST += %D%/servers.sh %D%/zookeeper.sh
+SHELL_TESTS += %D%/test_proc.sh
 SHELL_TESTS += %D%/test_processes.sh
 SHELL_TESTS += %D%/test_servers.sh
 SHELL_TESTS += %D%/test_tcp_faults.sh

@@ -17,6 +17,7 @@
 #include "sim/linux/kernel/trap.h"
 #include "sim/linux/kernel/vdso.h"
 #include "sim/linux/network/network.h"
+#include "sim/linux/proc/proc.h"
 
 #define WRFSBASE_WORKS 2u /* in AT_HWCAP2 */
 
@@ -125,6 +126,7 @@ run(void)
     vdso_start();
     inspect_start();
     machine_facts_start();
+    filesystem_make_root(proc_machine_rows);
     fault_order_start();
     filesystem_start(start);
     thread_schedule(init_start(), prepare_process, handle);

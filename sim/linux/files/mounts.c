@@ -1,0 +1,68 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The folders of one volume look like bind mounts of one file system. */
+#include "sim/linux/files/mounts.h"
+
+#include <linux/magic.h>
+
+#define DISK_DEVICE                 0xfe00
+#define MEMORY_DEVICE               21
+#define DISK                        VOLUME_DISK, DISK_DEVICE, "/dev/vda", "ext4", EXT4_SUPER_MAGIC
+#define MEMORY                      VOLUME_MEMORY, MEMORY_DEVICE, "tmpfs", "tmpfs", TMPFS_MAGIC
+#define SYSTEM(device, type, magic) VOLUME_SYSTEM, device, type, type, magic
+#define DISK_MOUNTS                 3
+
+static Mount mounts[] = {
+    {"/", 2, 1, VOLUME_SYSTEM, 20, "system", "ext4", EXT4_SUPER_MAGIC, true},
+    {"/proc", 3, 2, SYSTEM(22, "proc", PROC_SUPER_MAGIC), false},
+    {"/sys", 4, 2, SYSTEM(23, "sysfs", SYSFS_MAGIC), true},
+    {"/sys/fs/cgroup", 5, 4, SYSTEM(24, "cgroup2", CGROUP2_SUPER_MAGIC), true},
+    {"/dev", 6, 2, SYSTEM(25, "devtmpfs", TMPFS_MAGIC), true},
+    {"/dev/pts", 7, 6, SYSTEM(26, "devpts", DEVPTS_SUPER_MAGIC), false},
+    {"/dev/shm", 8, 6, MEMORY, false},
+    {"/run", 9, 2, MEMORY, false},
+    {"/tmp", 10, 2, MEMORY, false},
+    {"/var", 11, 2, DISK, false},
+    {"/data", 12, 2, DISK, false},
+    {"/home/node", 13, 2, DISK, false},
+    {0},
+};
+
+const Mount *
+mounts_all(void)
+{
+    /* If the root is on the disk, that is the disk's only mount. */
+    if (inode_root->volume != mounts[0].volume) {
+        mounts[0] = (Mount){"/", 2, 1, DISK, false};
+        mounts[COUNT_OF(mounts) - 1 - DISK_MOUNTS].path = NULL;
+    }
+    return mounts;
+}
+
+const Mount *
+mounts_find(const Inode *inode)
+{
+    const Mount *found = inode->volume == VOLUME_SYSTEM ? mounts : NULL;
+    char path[PATH_MAX];
+
+    inode_path(inode, path);
+    for (const Mount *mount = mounts_all(); mount->path != NULL; mount++) {
+        size_t length = strlen(mount->path);
+        bool within = strncmp(path, mount->path, length) == 0 &&
+                      (path[length] == '/' || path[length] == '\0');
+
+        if (mount->volume == inode->volume && (within || found == NULL)) {
+            found = mount;
+        }
+    }
+    assert(found != NULL);
+    return found;
+}
+
+dev_t
+mounts_device(const Inode *inode)
+{
+    return inode->volume == VOLUME_DISK     ? DISK_DEVICE
+           : inode->volume == VOLUME_MEMORY ? MEMORY_DEVICE
+           : inode->host_path != NULL       ? mounts_all()->device
+                                            : mounts_find(inode)->device;
+}

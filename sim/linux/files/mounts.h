@@ -1,0 +1,24 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The mount table, on which stat(), statfs() and /proc agree. */
+#ifndef SEEDBED_MOUNTS_H
+#define SEEDBED_MOUNTS_H
+
+#include "sim/linux/files/inode.h"
+
+typedef struct Mount {
+    const char *path;
+    int id, parent;
+    Volume volume;
+    unsigned device; /* the major number times 256, plus the minor one */
+    const char *source, *type;
+    long magic;
+    bool read_only;
+} Mount;
+
+/* A mount comes after its parent. A row without a path ends the table. */
+const Mount *mounts_all(void);
+const Mount *mounts_find(const Inode *inode);
+/* Returns mounts_find(@inode)->device, but faster. */
+dev_t mounts_device(const Inode *inode);
+
+#endif
