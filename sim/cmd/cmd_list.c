@@ -38,6 +38,7 @@ static void add_bugs(Table *table);
 static void add_nemesis(Table *table);
 static void add_sometimes(Table *table);
 static void add_buggify(Table *table);
+static void add_calls(Table *table);
 static void print_json(const Subject *subject);
 static void print_subjects(bool json);
 static void print_manual(void);
@@ -115,6 +116,10 @@ static const Subject subjects[] = {
      "on`",
      {"name", "does"},
      add_buggify},
+    {"calls",
+     "system calls of Linux, and how Seedbed answers them",
+     {"name", "status", "note"},
+     add_calls},
 };
 
 int
@@ -134,7 +139,7 @@ cmd_list(int argc, char **argv)
             &argc, &argv,
             "[scenarios|programs|clients|distributions|faults|regions|"
             "keys|topologies|checks|metrics|models|bugs|nemesis|"
-            "sometimes|buggify]",
+            "sometimes|buggify|calls]",
             "seedbed list faults", entries, NULL, 0, 1, operands, &status)) {
         return status;
     }
@@ -168,8 +173,8 @@ cmd_list(int argc, char **argv)
     command_complain("list",
                      "found '%s', expected scenarios, programs, clients, "
                      "distributions, faults, regions, keys, topologies, "
-                     "checks, metrics, models, bugs, nemesis, sometimes or "
-                     "buggify",
+                     "checks, metrics, models, bugs, nemesis, sometimes, "
+                     "buggify or calls",
                      operands[0]);
     return RUN_BAD_ARGUMENTS;
 }
@@ -416,6 +421,26 @@ add_buggify(Table *table)
 
     for (unsigned i = 0; (row = reached_buggify(i)) != NULL; i++) {
         list_table_add(table, row->name, row->manual, NULL);
+    }
+}
+
+static void
+add_calls(Table *table)
+{
+#define CALL_IGNORED(error)    "answered", "does nothing; no program can tell"
+#define CALL_REFUSED(error)    "refused", error
+#define CALL_OPTIONAL(error)   "refused", error "; programs do without it"
+#define CALL_PRIVILEGED(error) "refused", error ", also for root"
+#define CALL_OBSOLETE(error)   "refused", error ", as on Linux"
+#define ANSWERED(name, note, ...)                                              \
+    {#name, sizeof(note) > 1 ? "partly" : "answered", note},
+#define UNANSWERED(name, kind, error, text) {#name, kind(text)},
+    static const char *const rows[][3] = {
+#include "sim/linux/base/calls.def"
+    };
+
+    for (unsigned i = 0; i < G_N_ELEMENTS(rows); i++) {
+        list_table_add(table, rows[i][0], rows[i][1], rows[i][2], NULL);
     }
 }
 

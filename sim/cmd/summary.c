@@ -26,6 +26,7 @@ static void print_takeover(FILE *stream, const RunResult *result);
 static bool has_metric(const RunResult *result, const char *name);
 static const char *at_least(const RunResult *result, const char *name);
 static void print_failovers(FILE *stream, const RunResult *result);
+static void print_refusals(FILE *stream, const RunResult *result);
 static void print_faults(FILE *stream, const RunResult *result);
 static void print_idle(FILE *stream, const RunResult *result);
 static void print_count(FILE *stream, unsigned count, const char *what);
@@ -52,6 +53,7 @@ summary_print(FILE *stream, const RunOptions *options, const RunResult *result)
     print_traffic(stream, result);
     fputs(result->summary, stream);
     fputs(result->last_words, stream);
+    print_refusals(stream, result);
     if (result->changed_file[0] != '\0') {
         fprintf(stream, "  warning     %s changed during the run\n",
                 result->changed_file);
@@ -110,6 +112,21 @@ print_violations(FILE *stream, const RunResult *result)
     }
     if (result->violation_count > 0) {
         fputc('\n', stream);
+    }
+}
+
+static void
+print_refusals(FILE *stream, const RunResult *result)
+{
+    for (const CommandRefusal *row = result->refusals; row->host != 0; row++) {
+        fprintf(stream, "  %-11s %s (%s%s%s %u at %.3f s)\n",
+                command_refusals_label(row), row->what, row->program,
+                row->program[0] != '\0' ? " on " : "",
+                trace_words_host(row->host, result->node_count), row->host,
+                (double)row->at / 1e9);
+        if (row[1].host == 0 || row[1].kind != row->kind) {
+            fprintf(stream, "              %s\n", command_refusals_hint(row));
+        }
     }
 }
 

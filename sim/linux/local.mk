@@ -11,14 +11,13 @@ include %D%/kernel/local.mk
 include %D%/proc/local.mk
 include %D%/boot/local.mk
 
-# The names of all system calls and errors, for traces and messages.
-CLEANFILES += linux_names.def
-linux_names.def:
-	$(AM_V_GEN)printf '#include <%s>\n' asm/unistd.h asm/errno.h | \
+# The names of all errors, for traces.
+CLEANFILES += linux_errors.def
+linux_errors.def:
+	$(AM_V_GEN)printf '#include <%s>\n' asm/errno.h | \
 	  $(CC) -E -dM - | LC_ALL=C sort | sed -n \
-	  -e 's/^#define __NR_\([a-z0-9_]*\) [0-9]*$$/CALL_NAME(\1)/p' \
 	  -e 's/^#define \(E[A-Z0-9]*\) [0-9]*$$/ERROR_NAME(\1)/p' >$@
-%D%/kernel/strace.$(OBJEXT): linux_names.def
+%D%/kernel/strace.$(OBJEXT): linux_errors.def
 
 if LINUX_PROGRAMS
 pkglibexec_PROGRAMS += seedbed-linux

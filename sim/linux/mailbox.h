@@ -124,8 +124,8 @@ enum {
     MAILBOX_PROBE_CALL,
     /* MailboxOutput, process; one line without its end */
     MAILBOX_PROBE_OUTPUT,
-    /* process, status as of wait4(), 1 if it ran the node's command; the name
-     * of its program */
+    /* process, status as of wait4(), 1 if it ran the node's command, parent
+     * or 0; the name of its program */
     MAILBOX_PROBE_EXIT,
     /* MailboxDefeat, address; one line. The run cannot be judged, and the node
      * halts. */
@@ -143,7 +143,8 @@ enum {
     MAILBOX_PROBE_OPEN_LINE,
     /* a program, and why it may see the real CPU */
     MAILBOX_PROBE_LEAK,
-    /* MailboxRefusal, process; a text */
+    /* MailboxRefusal, process or 0, length of its name; the name, a space and
+     * a text */
     MAILBOX_PROBE_REFUSAL,
 };
 
@@ -151,7 +152,7 @@ enum {
 typedef enum MailboxRefusal {
     MAILBOX_REFUSAL_GAP,        /* a request that Linux would have allowed */
     MAILBOX_REFUSAL_OPTIONAL,   /* a request that programs can do without */
-    MAILBOX_REFUSAL_FILE,       /* the absolute path of a missing file */
+    MAILBOX_REFUSAL_FILE,       /* the path of a missing file */
     MAILBOX_REFUSAL_PERMISSION, /* a request that only root may make */
     MAILBOX_REFUSAL_CONNECTION, /* an address, and where its host listens */
     MAILBOX_REFUSAL_KINDS,

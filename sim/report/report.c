@@ -27,6 +27,7 @@
 #define PICTURE_MAX ((size_t)8 * 1024 * 1024)
 
 static void put_head(GString *out, const ReportData *data);
+static void put_refusals(GString *out, const ReportData *data);
 static void put_failures(GString *out, const ReportData *data);
 static void put_failure(GString *out, const ReportData *data,
                         JsonObject *violation, bool explain);
@@ -97,6 +98,7 @@ report_write_warned(const char *folder, const char *replay,
         html_text(out, data->crash);
         g_string_append(out, "</pre>\n");
     }
+    put_refusals(out, data);
     report_command(out, folder,
                    replay != NULL ? replay
                                   : report_json_text(data->run, "replay", ""),
@@ -263,6 +265,25 @@ put_failures(GString *out, const ReportData *data)
         }
     }
     g_string_append(out, count > 1 ? "</details>\n" : "");
+}
+
+static void
+put_refusals(GString *out, const ReportData *data)
+{
+    JsonArray *rows = report_json_array(data->run, "refusals");
+
+    for (unsigned i = 0; rows != NULL && i < json_array_get_length(rows); i++) {
+        JsonObject *row = report_json_item(rows, i);
+
+        if (row != NULL) {
+            g_string_append(out, "<p class=\"note\">On ");
+            put_host(out, data, row);
+            html_printf(out, ", %s: %s; %s.", report_json_text(row, "kind", ""),
+                        report_json_text(row, "what", ""),
+                        report_json_text(row, "hint", ""));
+            g_string_append(out, "</p>\n");
+        }
+    }
 }
 
 /* With @explain, adds what the check demands. */

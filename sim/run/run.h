@@ -14,6 +14,7 @@
 #include "sim/metrics/metrics.h"
 #include "sim/metrics/rare_facts.h"
 #include "sim/engine/engine.h"
+#include "sim/protocols/commands/command_refusals.h"
 #include "sim/run/commands/last_words.h"
 #include "sim/scenario/mutation.h"
 #include "sim/scenario/scenario_name.h"
@@ -203,6 +204,7 @@ typedef struct RunResult {
     /* A file that a Linux program opened, and that has changed; or "". */
     char changed_file[RUN_FILE_SIZE];
     char last_words[LAST_WORDS_SIZE]; /* only for a run with a folder */
+    CommandRefusal refusals[COMMAND_REFUSALS_SHOWN];
     /* Client programs that never succeeded while others did, or "". */
     char unserved[256];
     /* Hashes of scenario.yaml, plan.yaml and the files of node program and

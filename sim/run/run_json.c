@@ -18,6 +18,7 @@ static char *command_text(const RunOptions *options, const RunResult *result);
 static void json_hash(JsonBuilder *json, const char *name, uint64_t hash);
 static void json_bugs(JsonBuilder *json, char **bugs);
 static void json_violations(JsonBuilder *json, const RunResult *result);
+static void json_refusals(JsonBuilder *json, const CommandRefusal *row);
 static void json_faults(JsonBuilder *json, const RunResult *result);
 static void json_lines(JsonBuilder *json, const char *name, const char *text);
 static void json_failovers(JsonBuilder *json, const RunResult *result);
@@ -60,6 +61,7 @@ run_json(const RunOptions *options, const RunResult *result)
     }
     json_builder_set_member_name(json, "violations");
     json_violations(json, result);
+    json_refusals(json, result->refusals);
     signature_of(result, signature);
     MEMBER("signature", string, signature);
     MEMBER("digest", string, digest);
@@ -158,6 +160,27 @@ json_bugs(JsonBuilder *json, char **bugs)
     json_builder_begin_array(json);
     for (unsigned i = 0; bugs != NULL && bugs[i] != NULL; i++) {
         json_builder_add_string_value(json, bugs[i]);
+    }
+    json_builder_end_array(json);
+}
+
+static void
+json_refusals(JsonBuilder *json, const CommandRefusal *row)
+{
+    if (row->host == 0) {
+        return;
+    }
+    json_builder_set_member_name(json, "refusals");
+    json_builder_begin_array(json);
+    for (; row->host != 0; row++) {
+        json_builder_begin_object(json);
+        MEMBER("kind", string, command_refusals_label(row));
+        MEMBER("what", string, row->what);
+        MEMBER("node", int, row->host);
+        MEMBER("program", string, row->program);
+        MEMBER("at_ns", int, (gint64)row->at);
+        MEMBER("hint", string, command_refusals_hint(row));
+        json_builder_end_object(json);
     }
     json_builder_end_array(json);
 }

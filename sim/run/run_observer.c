@@ -104,6 +104,9 @@ run_observer_see(void *user, const Record *record)
     }
     if (G_UNLIKELY(observer->scenario->expect.commands)) {
         observe_commands(observer, record);
+        if (good && command_checks_excused(observer->checks)) {
+            return false;
+        }
     }
     if (G_UNLIKELY(!good) && !observer->options->keep_going) {
         return follow_violator(observer, record);

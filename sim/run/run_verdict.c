@@ -9,6 +9,7 @@
 #include "sim/companion/trace_words.h"
 #include "sim/anomalies/anomaly_text.h"
 #include "sim/linearizability/linear_text.h"
+#include "sim/protocols/commands/command_checks.h"
 #include "sim/run/run_expect.h"
 
 /* Where the metrics of a run are collected. */
@@ -87,6 +88,10 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
     result->verdict = result->violation_count > 0  ? RUN_VIOLATED
                       : result->unknown[0] != '\0' ? RUN_UNKNOWN
                                                    : RUN_PASS;
+    if (observer->scenario->expect.commands) {
+        command_checks_refusals(observer->checks, result->verdict == RUN_PASS,
+                                result->refusals);
+    }
     result->virtual_ns = observer->now;
     result->digest = digest_value(&observer->digest);
     memcpy(result->faults, world_counts(engine_world(observer->engine)),

@@ -40,7 +40,7 @@
 #define __NR_removexattrat           466
 
 #define ANSWERED(name, note, ...) long sys_##name(__VA_ARGS__);
-#define UNANSWERED(name, kind, error)
+#define UNANSWERED(name, kind, error, text)
 #include "sim/linux/base/calls.def"
 #undef ANSWERED
 #undef UNANSWERED

@@ -9,11 +9,18 @@
 static void
 state(MailboxRefusal kind, const char *text)
 {
-    if (thread_current != NULL) {
-        border_probe(MAILBOX_PROBE_REFUSAL,
-                     (uint64_t[]){kind, (uint64_t)thread_current->process->id},
-                     2, text, strlen(text));
+    const Process *process =
+        thread_current != NULL ? thread_current->process : NULL;
+    const char *name =
+        process != NULL && process->program != NULL ? process->program : "";
+    uint64_t id = process != NULL ? (uint64_t)process->id : 0;
+    char line[2 * TEXT_SIZE];
+
+    while (strchr(name, '/') != NULL) {
+        name = strchr(name, '/') + 1;
     }
+    border_probe(MAILBOX_PROBE_REFUSAL, (uint64_t[]){kind, id, strlen(name)}, 3,
+                 line, base_format(line, sizeof line, "%s %s", name, text));
 }
 
 long

@@ -11,7 +11,7 @@
  * error of a Linux without the feature. The text names the request, such as
  * "the command 1036 of fcntl()". */
 PRINTF(2) long refusal_error(int error, const char *format, ...);
-/* MailboxRefusal says what the text is. Does nothing outside a thread. */
+/* MailboxRefusal says what the text is. No thread has to run. */
 PRINTF(2) void refusal_note(MailboxRefusal kind, const char *format, ...);
 
 #endif

@@ -144,8 +144,10 @@ on_ended(const Process *process)
     }
     border_probe(
         MAILBOX_PROBE_EXIT,
-        (uint64_t[]){(uint64_t)process->id, (uint64_t)process->status, first},
-        3, process->program, strlen(process->program));
+        (uint64_t[]){(uint64_t)process->id, (uint64_t)process->status, first,
+                     process->parent != NULL ? (uint64_t)process->parent->id
+                                             : 0},
+        4, process->program, strlen(process->program));
     if (first) {
         first_id = 0;
         detached = false;

@@ -3,16 +3,17 @@
  * suggests. */
 #include "sim/linux/kernel/strace.h"
 
+#include <fcntl.h>
+
 #include "sim/linux/base/fifo.h"
 
 #define BYTES_SHOWN 64u
 #define TEXT_SHOWN  256u
 
 /* The build makes these rows from the system's headers. */
-#define CALL_NAME(name)
 #define ERROR_NAME(name) [name] = #name,
 static const char *const error_names[] = {
-#include "linux_names.def"
+#include "linux_errors.def"
 };
 
 static const char signal_names[][7] = {
@@ -103,6 +104,45 @@ state_line(void)
     fifo_drop(&line, line.size);
 }
 
+/* Copies the beginning of the call's argument `path`. Returns false if there is
+ * none, or if it starts at a descriptor. */
+static bool
+find_path(const Call *call, const long *arguments, char path[TEXT_SHOWN])
+{
+    bool at = begins(call->parameters, "int at, const char *path");
+    const char *from = (const char *)arguments[at];
+    size_t length = 0;
+
+    if (at || begins(call->parameters, "const char *path")) {
+        while (length < TEXT_SHOWN - 1 &&
+               user_try_copy(path + length, from + length, 1) &&
+               path[length] != '\0') {
+            length++;
+        }
+    }
+    path[length] = '\0';
+    return length > 0 &&
+           (path[0] == '/' || !at || (int)arguments[0] == AT_FDCWD);
+}
+
+/* Notes a missing file or permission. Programs see the system's folders as they
+ * are, so a file that is missing there is missing on Linux, too. */
+static void
+note_error(const Call *call, const long *arguments, long error)
+{
+    char path[TEXT_SHOWN];
+
+    if (error == ENOENT && find_path(call, arguments, path) &&
+        !begins(path, "/lib/") &&
+        (!begins(path, "/usr/") || begins(path, "/usr/local/"))) {
+        refusal_note(MAILBOX_REFUSAL_FILE, "%s", path);
+    } else if ((error == EPERM || error == EACCES || error == EROFS) &&
+               credentials_initial.user.effective != 0) {
+        (void)find_path(call, arguments, path);
+        refusal_note(MAILBOX_REFUSAL_PERMISSION, "%s(%s)", call->name, path);
+    }
+}
+
 void
 strace_call(long number, const Call *call, const long *arguments, long result)
 {
@@ -111,6 +151,9 @@ strace_call(long number, const Call *call, const long *arguments, long result)
 
     border_hash(self->id, number, result,
                 (uintptr_t)self->registers->general[REG_RIP]);
+    if (call->function != NULL && result < 0 && result != STRACE_NO_RESULT) {
+        note_error(call, arguments, -result);
+    }
     if (!BORDER_MAILBOX->traces_calls) {
         return;
     }

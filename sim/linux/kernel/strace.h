@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Adds system calls and signals to the digest, and if a trace is wanted, prints
- * them in the manner of strace. */
+ * them in the manner of strace. Notes the errors that a summary may name. */
 #ifndef SEEDBED_STRACE_H
 #define SEEDBED_STRACE_H
 

@@ -35,7 +35,7 @@ typedef long Function(long, long, long, long, long, long);
 static const Call calls[] = {
 #define ANSWERED(name, note, ...)                                              \
     [__NR_##name] = {#name, #__VA_ARGS__, (void (*)(void))sys_##name, 0, 0},
-#define UNANSWERED(name, kind, error)                                          \
+#define UNANSWERED(name, kind, error, text)                                    \
     [__NR_##name] = {#name, NULL, NULL, error, kind},
 #include "sim/linux/base/calls.def"
 };

@@ -33,6 +33,7 @@ typedef struct CommandHost {
     } open[2];
     SimTime init_due; /* for the answer of a Maelstrom node; 0: none */
     CommandStarts starts;
+    CommandRefusals refusals;
     /* The message and last_words_of() of the last allowed exit. */
     char *error, *error_words;
 } CommandHost;
@@ -42,12 +43,14 @@ typedef struct CommandChecks {
     CommandHost *hosts;  /* by id; NULL before the first record */
     unsigned host_count; /* 0 until then */
     GString *last_words; /* for the summary, about the first failure */
-    unsigned finished;   /* clients */
-    unsigned ready;      /* nodes that have been ready */
-    SimTime ready_at;    /* when the last of them was first ready */
-    unsigned restarts;   /* because of the key restart */
-    bool memory_fault;   /* a fault of the kind memory has hit a node */
-    SimTime fault_at;    /* when a fault last began or ended */
+    NodeId first_failed; /* the host of last_words, or 0 */
+    bool excused;      /* a program has given up because of a gap in Seedbed */
+    unsigned finished; /* clients */
+    unsigned ready;    /* nodes that have been ready */
+    SimTime ready_at;  /* when the last of them was first ready */
+    unsigned restarts; /* because of the key restart */
+    bool memory_fault; /* a fault of the kind memory has hit a node */
+    SimTime fault_at;  /* when a fault last began or ended */
 } CommandChecks;
 
 /* Returns "client 4 (writers:1)". The caller owns it. */
@@ -65,16 +68,12 @@ host_words(const CommandChecks *self, NodeId id)
 static void
 keep_line(CommandHost *host, Slice line)
 {
-    g_autofree char *text =
-        commands_companion_clean(slice_sub(line, 0, MIN(line.size, LINE_SIZE)));
-    char *kept = host->lines[host->line_count % LINES_KEPT];
-    const char *end;
+    char text[LINE_SIZE];
 
+    commands_companion_copy(text, sizeof text, line);
     if (text[0] != '\0') {
-        g_strlcpy(kept, text, LINE_SIZE);
-        (void)g_utf8_validate(kept, -1, &end);
-        kept[end - kept] = '\0';
-        host->line_count++;
+        g_strlcpy(host->lines[host->line_count++ % LINES_KEPT], text,
+                  LINE_SIZE);
     }
 }
 
@@ -122,6 +121,7 @@ note_last_words(CommandChecks *self, NodeId id)
         g_autofree char *text = last_words_of(self, id);
 
         g_string_assign(self->last_words, text);
+        self->first_failed = id;
     }
 }
 
@@ -135,12 +135,60 @@ violate(CommandChecks *self, const char *check, NodeId id, const char *message)
     note_last_words(self, id);
 }
 
+/* Makes the verdict unknown: "node 1 at 2.000 s: @what: @payload; @advice". */
+static void
+doubt(CommandChecks *self, NodeId id, const char *what, Slice payload,
+      const char *advice)
+{
+    g_autofree char *name = host_words(self, id);
+    g_autofree char *text = commands_companion_clean(payload);
+    g_autofree char *why = g_strdup_printf(
+        "%s at %.3f s: %s: %.300s; %s", name,
+        (double)checks_now(self->checks) / 1e9, what, text, advice);
+
+    checks_doubt(self->checks, why);
+}
+
+/* Returns the result of command_refusals_cause(). */
+static char *
+cause_of(const CommandChecks *self, NodeId id, uint64_t process)
+{
+    const CommandHost *host = &self->hosts[id];
+    g_autoptr(GString) lines = g_string_new(NULL);
+
+    for (unsigned i = 0; i < MIN(host->line_count, LINES_KEPT); i++) {
+        g_string_append_printf(lines, "%s\n", host->lines[i]);
+    }
+    return command_refusals_cause(&host->refusals, process, lines->str,
+                                  checks_now(self->checks));
+}
+
+/* Like violate(), but if @process gives up right after a gap in Seedbed, the
+ * run ends as unknown. */
+static void
+blame(CommandChecks *self, const char *check, NodeId id, uint64_t process,
+      const char *message)
+{
+    CommandHost *host = &self->hosts[id];
+    g_autofree char *cause = cause_of(self, id, process);
+
+    if (cause != NULL && !host->failed) {
+        doubt(self, id, check, slice_text(message), cause);
+        checks_cut(self->checks);
+        self->excused = host->failed = true;
+    }
+    violate(self, check, id, message);
+}
+
 static void
 violate_by_line(CommandChecks *self, NodeId id, uint64_t probe,
                 const char *line)
 {
-    violate(self, probe == COMMANDS_PROBE_PANIC ? "panic" : "log-violation", id,
-            line);
+    if (probe == COMMANDS_PROBE_PANIC) {
+        blame(self, "panic", id, 0, line);
+    } else {
+        violate(self, "log-violation", id, line);
+    }
 }
 
 /* Host @id prints no more, so its text without a line end counts as lines. */
@@ -175,7 +223,8 @@ is_fatal(int status)
 /* The message has the last line, so that failures of different kinds have
  * different signatures. */
 static void
-on_command_end(CommandChecks *self, NodeId id, uint64_t status)
+on_command_end(CommandChecks *self, NodeId id, uint64_t process,
+               uint64_t status)
 {
     const Scenario *scenario = checks_scenario(self->checks);
     CommandHost *host = &self->hosts[id];
@@ -208,14 +257,17 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t status)
             host->lines[(host->line_count - 1) % LINES_KEPT]);
     }
     if (!allowed) {
-        violate(self, client ? "client-exit" : "node-exit", id, text->str);
+        blame(self, client ? "client-exit" : "node-exit", id, process,
+              text->str);
     } else if (restart != 0) {
+        g_autofree char *cause = cause_of(self, id, process);
+
         command_starts_exit(&host->starts, command,
                             status != 0 || command->maelstrom != NULL,
                             checks_now(self->checks), self->fault_at);
         g_free(host->error);
         g_free(host->error_words);
-        host->error = g_strdup(text->str);
+        host->error = g_strjoin("; ", text->str, cause, NULL);
         host->error_words = last_words_of(self, id);
     }
 }
@@ -223,9 +275,10 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t status)
 static void
 on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
 {
+    uint64_t process = probe->probe.values[COMMANDS_EXIT_PROCESS];
     uint64_t status = probe->probe.values[COMMANDS_EXIT_STATUS];
 
-    if (probe->probe.values[0] == self->hosts[id].spinner) {
+    if (process == self->hosts[id].spinner) {
         self->hosts[id].spinner = 0;
     }
     if (is_fatal((int)status)) {
@@ -235,10 +288,12 @@ on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
 
         commands_companion_ending(g_string_append_c(text, ' '), status);
         g_string_append(text, self->hosts[id].place);
-        violate(self, "fatal-signal", id, text->str);
+        blame(self, "fatal-signal", id, process, text->str);
     } else if (probe->probe.values[COMMANDS_EXIT_FIRST] != 0) {
-        on_command_end(self, id, status);
+        on_command_end(self, id, process, status);
     }
+    command_refusals_exit(&self->hosts[id].refusals, probe,
+                          checks_now(self->checks));
 }
 
 static void
@@ -248,6 +303,8 @@ on_ready(CommandChecks *self, NodeId id)
     g_autofree char *line = g_strconcat(name, " is ready", NULL);
 
     checks_tell_detail(self->checks, line);
+    command_refusals_survive(&self->hosts[id].refusals,
+                             checks_now(self->checks));
     self->hosts[id].init_due = 0;
     self->hosts[id].starts.ready_at = checks_now(self->checks);
     if (!self->hosts[id].was_ready) {
@@ -255,20 +312,6 @@ on_ready(CommandChecks *self, NodeId id)
         self->ready++;
         self->ready_at = checks_now(self->checks);
     }
-}
-
-/* Makes the verdict unknown: "node 1 at 2.000 s: @what: @payload; @advice". */
-static void
-doubt(CommandChecks *self, NodeId id, const char *what, Slice payload,
-      const char *advice)
-{
-    g_autofree char *name = host_words(self, id);
-    g_autofree char *text = commands_companion_clean(payload);
-    g_autofree char *why = g_strdup_printf(
-        "%s at %.3f s: %s: %.300s; %s", name,
-        (double)checks_now(self->checks) / 1e9, what, text, advice);
-
-    checks_doubt(self->checks, why);
 }
 
 static void
@@ -368,6 +411,8 @@ on_probe(CommandChecks *self, NodeId id, const Effect *probe)
         host->open[output].failure = probe->probe.values[1];
         break;
     default:
+        command_refusals_probe(&host->refusals, probe,
+                               checks_now(self->checks));
         break;
     }
 }
@@ -392,6 +437,12 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
         }
     }
     host->stopping |= record->input->kind == INPUT_STOP;
+    /* From now on, a failure may follow from what another host has done. */
+    if (record->input->kind == INPUT_MESSAGE ||
+        (record->input->kind == INPUT_LINK &&
+         id > checks_node_count(self->checks))) {
+        command_refusals_survive(&host->refusals, SIM_NEVER);
+    }
     for (unsigned round = 0; round < 3; round++) {
         for (unsigned i = 0; i < record->fx->count; i++) {
             const Effect *effect = &record->fx->items[i];
@@ -450,6 +501,8 @@ observe(void *family, const Record *record)
         const Fact *fact = &record->facts[i];
 
         if (fact->kind == FACT_CRASH || fact->kind == FACT_HALT) {
+            command_refusals_survive(&self->hosts[fact->node].refusals,
+                                     SIM_NEVER);
             command_starts_stop(&self->hosts[fact->node].starts,
                                 checks_now(self->checks));
         }
@@ -487,6 +540,27 @@ command_checks_defeated(const Record *record)
         }
     }
     return false;
+}
+
+bool
+command_checks_excused(const Checks *checks)
+{
+    return checks_unknown(checks) != NULL &&
+           ((CommandChecks *)checks_family(checks, &command_checks_family))
+               ->excused;
+}
+
+void
+command_checks_refusals(const Checks *checks, bool passed, CommandRefusal *rows)
+{
+    const CommandChecks *self = checks_family(checks, &command_checks_family);
+
+    for (NodeId i = self->first_failed == 0; i <= self->host_count; i++) {
+        NodeId id = i == 0 ? self->first_failed : i;
+
+        command_refusals_select(&self->hosts[id].refusals, id,
+                                checks_scenario(checks), passed, rows);
+    }
 }
 
 static void
@@ -650,6 +724,7 @@ destroy(void *family)
     for (NodeId id = 1; id <= self->host_count; id++) {
         g_free(self->hosts[id].open[0].text);
         g_free(self->hosts[id].open[1].text);
+        command_refusals_clear(&self->hosts[id].refusals);
         g_free(self->hosts[id].error);
         g_free(self->hosts[id].error_words);
     }

@@ -4,11 +4,18 @@
 #define SEEDBED_COMMAND_CHECKS_H
 
 #include "sim/checks/checks.h"
+#include "sim/protocols/commands/command_refusals.h"
 
 extern const CheckFamily command_checks_family;
 
 /* Returns true if a kernel cannot go on after @record. The run has to end
  * there, because the other hosts would be blamed for the missing one. */
 bool command_checks_defeated(const Record *record);
+/* Returns true if a program has given up right after a gap in Seedbed. The run
+ * has to end, but its history so far can be judged. */
+bool command_checks_excused(const Checks *checks);
+/* Calls command_refusals_select() for all hosts, first for a failed one. */
+void command_checks_refusals(const Checks *checks, bool passed,
+                             CommandRefusal *rows);
 
 #endif

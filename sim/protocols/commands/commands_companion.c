@@ -66,7 +66,7 @@ static const CompanionProbe probes[] = {
     SAYS(MAILBOX_PROBE_HOST_FILE, "host file", text_words),
     SAYS(MAILBOX_PROBE_PLACE, "place", text_words),
     SAYS(MAILBOX_PROBE_LEAK, "real CPU", text_words),
-    SAYS(MAILBOX_PROBE_REFUSAL, "refused", text_words),
+    SAYS(MAILBOX_PROBE_REFUSAL, "asked in vain", text_words),
     {.probe = MAILBOX_PROBE_SPIN, .name = "spin", .values = "process spins"},
     SAYS(COMMANDS_PROBE_PANIC, "panic", text_words),
     SAYS(COMMANDS_PROBE_VIOLATION, "violation", text_words),
@@ -135,4 +135,16 @@ commands_companion_clean(Slice bytes)
         *at = g_ascii_iscntrl(*at) ? (char)' ' : *at;
     }
     return g_strchomp(text);
+}
+
+void
+commands_companion_copy(char *out, size_t size, Slice bytes)
+{
+    g_autofree char *text =
+        commands_companion_clean(slice_sub(bytes, 0, MIN(bytes.size, size)));
+    const char *end;
+
+    g_strlcpy(out, text, size);
+    (void)g_utf8_validate(out, -1, &end);
+    out[end - out] = '\0';
 }

@@ -15,7 +15,12 @@ enum {
 };
 
 /* The values of MAILBOX_PROBE_EXIT. */
-enum { COMMANDS_EXIT_PROCESS, COMMANDS_EXIT_STATUS, COMMANDS_EXIT_FIRST };
+enum {
+    COMMANDS_EXIT_PROCESS,
+    COMMANDS_EXIT_STATUS,
+    COMMANDS_EXIT_FIRST,
+    COMMANDS_EXIT_PARENT
+};
 
 extern const Companion commands_companion;
 
@@ -24,5 +29,7 @@ extern const Companion commands_companion;
 void commands_companion_ending(GString *out, uint64_t status);
 /* Returns @bytes as one line of valid text. The caller owns it. */
 char *commands_companion_clean(Slice bytes);
+/* Stores as much of that line as fits into the @size bytes of @out. */
+void commands_companion_copy(char *out, size_t size, Slice bytes);
 
 #endif

@@ -3,6 +3,7 @@ libsim_a_SOURCES += %D%/command_carrier.c %D%/command_carrier.h
 libsim_a_SOURCES += %D%/command_checks.c %D%/command_checks.h
 libsim_a_SOURCES += %D%/command_history.c %D%/command_history.h
 libsim_a_SOURCES += %D%/command_log.c %D%/command_log.h
+libsim_a_SOURCES += %D%/command_refusals.c %D%/command_refusals.h
 libsim_a_SOURCES += %D%/command_settings.c %D%/command_settings.h
 libsim_a_SOURCES += %D%/command_starts.c %D%/command_starts.h
 libsim_a_SOURCES += %D%/commands_companion.c %D%/commands_companion.h

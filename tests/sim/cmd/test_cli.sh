@@ -53,8 +53,8 @@ replay run --json --print-trace|seedbed replay: --print-trace and --json: both p
 bisect run|seedbed bisect: found 1 operand, expected: seedbed bisect A B
 bisect run absent|seedbed bisect: absent: found no folder, expected a run folder
 bugs now|seedbed bugs: found 1 operand, expected: seedbed bugs
-list everything|seedbed list: found 'everything', expected scenarios, programs, clients, distributions, faults, regions, keys, topologies, checks, metrics, models, bugs, nemesis, sometimes or buggify
-list faults keys|seedbed list: found 2 operands, expected: seedbed list [scenarios|programs|clients|distributions|faults|regions|keys|topologies|checks|metrics|models|bugs|nemesis|sometimes|buggify]
+list everything|seedbed list: found 'everything', expected scenarios, programs, clients, distributions, faults, regions, keys, topologies, checks, metrics, models, bugs, nemesis, sometimes, buggify or calls
+list faults keys|seedbed list: found 2 operands, expected: seedbed list [scenarios|programs|clients|distributions|faults|regions|keys|topologies|checks|metrics|models|bugs|nemesis|sometimes|buggify|calls]
 list faults --man|seedbed list: --man: expected seedbed list keys --man
 plot|seedbed plot: found 0 operands, expected: seedbed plot DIR [SWEEP2]
 EOF
@@ -233,7 +233,7 @@ json compiled_in bugs
 expect 0 "$seedbed" bugs
 says '^raft-vote-not-durable +raft +'
 expect 0 "$seedbed" list --json
-json scenarios programs distributions faults regions keys topologies checks bugs
+json scenarios programs distributions faults regions keys topologies checks bugs calls
 for what in scenarios programs clients distributions faults regions keys topologies \
     checks metrics bugs; do
     expect 0 "$seedbed" list $what --json

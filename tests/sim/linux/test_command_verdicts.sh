@@ -119,7 +119,7 @@ int main(void) { return (int)syscall(SYS_modify_ldt, 0, NULL, 0); }
 C
 compile odd.c odd
 node 2 ./odd --set "clients.0.command=sleep 1; false"
-says '^  node 1 at .*: not supported: .*modify_ldt.*; configure the program'
+says '^  node 1 at .*: node-exit: .*; Seedbed may be the cause: it lacks modify_ldt'
 expect 2 "$seedbed" replay run
 
 # A misspelt program is no exit that `restart` allows. A line needs no end.

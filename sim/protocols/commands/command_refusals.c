@@ -1,0 +1,307 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Most programs ask for things that they can do without, and that must not
+ * excuse a bug. So a refusal is suspect only for a short while, and never again
+ * once the program has survived it: a server that asks at each start is still
+ * blamed if its recovery fails. */
+#include "sim/protocols/commands/command_refusals.h"
+
+#include <string.h>
+#include <sys/wait.h>
+
+#include "sim/engine/record.h"
+#include "sim/protocols/commands/commands_companion.h"
+
+/* A program that gives up needs no more, even for a stack trace. */
+#define SUSPECT_TIME  SIM_S
+#define SUSPECT_CALLS 2000u
+/* For each kind. */
+#define KEPT_MAX  64u
+#define SHOWN_MAX 3u
+
+/* A MAILBOX_REFUSAL_FILE outside the folders that the kernel makes up. */
+enum { HOST_FILE = MAILBOX_REFUSAL_KINDS };
+
+typedef struct Entry {
+    CommandRefusal row;
+    enum { UNDECIDED, SUSPECT, SURVIVED } state;
+    SimTime since;  /* when it became suspect */
+    uint64_t calls; /* CommandRefusals.calls at that time */
+    uint64_t process;
+    uint64_t heir; /* @process, or its parent after it has failed */
+    bool failed;   /* @process has ended with an error */
+    bool finished; /* @process has ended with status 0 */
+} Entry;
+
+static const struct {
+    const char *label, *hint;
+} kinds[] = {
+    [MAILBOX_REFUSAL_GAP] = {"refused", "Linux allows this; if the program "
+                                        "needs it, Seedbed may be the cause"},
+    [MAILBOX_REFUSAL_FILE] = {"missing",
+                              "if Linux has this file and the program "
+                              "needs it, Seedbed may be the cause"},
+    [MAILBOX_REFUSAL_PERMISSION] = {"denied", "if the program needs this, try "
+                                              "`user: root`"},
+    [MAILBOX_REFUSAL_CONNECTION] = {"no listener",
+                                    "the connection was refused"},
+    [HOST_FILE] = {"not shared", "this machine has the file; if the program "
+                                 "needs it, add it to the key share"},
+};
+
+/* clang-format off */
+/* Requests that also fail on Linux, or that no program depends on. */
+static const char *const ignored[] = {
+    "/dev/fd/*", "/dev/log", "/dev/mqueue/*", "/dev/pts/*", "/dev/shm/*",
+    "/dev/tty", "/etc/gai.conf", "/etc/host.conf", "/etc/ld.so.*",
+    "/proc/*/fd/*", "/run/*", "/sys/fs/selinux", "/usr/local/lib/python3*",
+    "/var/run/*", "*__pycache__*", "epoll_ctl()", "setpgid()", "setsid()", NULL};
+/* Files that runtimes look for, and do without. */
+static const char *const optional_files[] = {
+    "/proc/*/coredump_filter", "/proc/*/task/*", "/proc/*cgroup*",
+    "/proc/sys/crypto/*", "/sys/devices/system/*", "/sys/fs/*",
+    "/sys/kernel/mm/*", NULL};
+static const char *const made_up_files[] = {"/dev/*", "/proc/*", "/sys/*", NULL};
+/* clang-format on */
+
+static bool
+matches(const char *const *patterns, const char *path)
+{
+    for (; *patterns != NULL; patterns++) {
+        if (strncmp(*patterns, path, strcspn(*patterns, "*")) == 0 &&
+            g_pattern_match_simple(*patterns, path)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The files of another process are missing if it has ended. */
+static bool
+is_ignored(const char *path, uint64_t process)
+{
+    return matches(ignored, path) ||
+           (g_str_has_prefix(path, "/proc/") && g_ascii_isdigit(path[6]) &&
+            g_ascii_strtoull(path + 6, NULL, 10) != process);
+}
+
+void
+command_refusals_clear(CommandRefusals *self)
+{
+    g_queue_clear_full(&self->entries, g_free);
+}
+
+/* Moves the entry for @row to the front and returns it. A new entry may take
+ * the place of the oldest of its kind. */
+static Entry *
+entry_for(CommandRefusals *self, const CommandRefusal *row)
+{
+    unsigned count = 0;
+
+    for (GList *link = self->entries.head; link != NULL; link = link->next) {
+        Entry *entry = link->data;
+        bool same = entry->row.kind == row->kind &&
+                    strcmp(entry->row.what, row->what) == 0 &&
+                    strcmp(entry->row.program, row->program) == 0;
+
+        if (same || (entry->row.kind == row->kind && ++count == KEPT_MAX)) {
+            entry->state = same ? entry->state : UNDECIDED;
+            g_queue_unlink(&self->entries, link);
+            g_queue_push_head_link(&self->entries, link);
+            return entry;
+        }
+    }
+    g_queue_push_head(&self->entries, g_new0(Entry, 1));
+    return self->entries.head->data;
+}
+
+static void
+add(CommandRefusals *self, const uint64_t *values, Slice text, SimTime now)
+{
+    CommandRefusal row = {.kind = (unsigned)values[0], .at = now};
+    uint64_t process = values[1];
+    Entry *entry;
+
+    /* A program can overwrite the mailbox. */
+    if (values[0] >= MAILBOX_REFUSAL_KINDS || values[2] >= text.size) {
+        return;
+    }
+    commands_companion_copy(row.program, sizeof row.program,
+                            slice_sub(text, 0, values[2]));
+    commands_companion_copy(
+        row.what, sizeof row.what,
+        slice_of(text.data + values[2] + 1, text.size - values[2] - 1));
+    if (row.kind != MAILBOX_REFUSAL_GAP && is_ignored(row.what, process)) {
+        return;
+    }
+    if (row.kind == MAILBOX_REFUSAL_FILE && !matches(made_up_files, row.what)) {
+        row.kind = HOST_FILE;
+    }
+    entry = entry_for(self, &row);
+    if (entry->state == UNDECIDED) {
+        *entry = (Entry){.state = SUSPECT, .since = now, .calls = self->calls};
+    }
+    entry->row = row;
+    entry->process = entry->heir = process;
+    entry->finished = false;
+}
+
+void
+command_refusals_probe(CommandRefusals *self, const Effect *probe, SimTime now)
+{
+    if (probe->probe.id == MAILBOX_PROBE_CALLS) {
+        self->calls = probe->probe.values[0];
+    } else if (probe->probe.id == MAILBOX_PROBE_REFUSAL) {
+        add(self, probe->probe.values, record_payload(probe), now);
+        self->has_suspects = true;
+    }
+}
+
+static bool
+is_suspect(const CommandRefusals *self, const Entry *entry, SimTime now)
+{
+    return entry->state == SUSPECT && now - entry->since <= SUSPECT_TIME &&
+           self->calls - entry->calls <= SUSPECT_CALLS;
+}
+
+/* A shell fails because of the child that has failed last. */
+void
+command_refusals_exit(CommandRefusals *self, const Effect *probe, SimTime now)
+{
+    const uint64_t *values = probe->probe.values;
+    uint64_t process = values[COMMANDS_EXIT_PROCESS];
+    uint64_t parent = values[COMMANDS_EXIT_PARENT];
+    int status = (int)values[COMMANDS_EXIT_STATUS];
+
+    for (GList *link = self->entries.head; link != NULL; link = link->next) {
+        Entry *entry = link->data;
+
+        if (entry->process == process) {
+            entry->failed |= WIFEXITED(status) && status != 0;
+            entry->finished = status == 0;
+        }
+        if (entry->state != SUSPECT) {
+            continue;
+        }
+        if (entry->finished || !is_suspect(self, entry, now)) {
+            entry->state = SURVIVED;
+        } else if (values[COMMANDS_EXIT_FIRST] != 0 ||
+                   (status != 0 && entry->heir == parent)) {
+            entry->state = UNDECIDED;
+        } else if (status != 0 && entry->heir == process) {
+            entry->heir = parent;
+        }
+    }
+}
+
+void
+command_refusals_survive(CommandRefusals *self, SimTime time)
+{
+    GList *link = self->has_suspects ? self->entries.head : NULL;
+
+    for (self->has_suspects = false; link != NULL; link = link->next) {
+        Entry *entry = link->data;
+
+        if (entry->state == SUSPECT && entry->since < time) {
+            entry->state = SURVIVED;
+        }
+        self->has_suspects |= entry->state == SUSPECT;
+    }
+}
+
+/* Returns true if @message has the path or the name of the call @what. */
+static bool
+names(const char *message, const char *what)
+{
+    g_autofree char *name = g_strndup(what, strcspn(what, "("));
+    const char *found = strstr(message, name);
+
+    return found != NULL && (found == message || !g_ascii_isalnum(found[-1])) &&
+           !g_ascii_isalnum(found[strlen(name)]);
+}
+
+char *
+command_refusals_cause(const CommandRefusals *self, uint64_t process,
+                       const char *message, SimTime now)
+{
+    for (GList *link = self->entries.head; link != NULL; link = link->next) {
+        const Entry *entry = link->data;
+        const CommandRefusal *row = &entry->row;
+        bool gap = row->kind == MAILBOX_REFUSAL_GAP ||
+                   row->kind == MAILBOX_REFUSAL_FILE;
+        bool optional = row->kind == MAILBOX_REFUSAL_OPTIONAL ||
+                        matches(optional_files, row->what);
+
+        if ((gap || optional) &&
+            entry->heir == (process != 0 ? process : entry->process) &&
+            is_suspect(self, entry, now) &&
+            (!optional || names(message, row->what))) {
+            return g_strdup_printf("Seedbed may be the cause: it lacks %s, "
+                                   "which %s had just asked for",
+                                   row->what, row->program);
+        }
+    }
+    return NULL;
+}
+
+/* A relative @path starts at the scenario's folder, as in the key share. */
+static bool
+could_be_shared(const Scenario *scenario, const char *path)
+{
+    g_autofree char *folder = g_path_get_dirname(scenario->path ?: "");
+    g_autofree char *beside = g_build_filename(folder, path, NULL);
+
+    return path[0] == '/' ? g_file_test(path, G_FILE_TEST_EXISTS)
+                          : g_file_test(beside, G_FILE_TEST_IS_REGULAR);
+}
+
+/* Keeps the rows of a kind together, and leaves out repetitions. */
+static void
+insert(CommandRefusal *rows, const CommandRefusal *row, NodeId host)
+{
+    unsigned at = 0, alike = 0;
+
+    G_STATIC_ASSERT(SHOWN_MAX * (G_N_ELEMENTS(kinds) - 1) <
+                    COMMAND_REFUSALS_SHOWN);
+    for (; rows[at].host != 0 && rows[at].kind <= row->kind; at++) {
+        alike += rows[at].kind == row->kind;
+        if (alike == SHOWN_MAX || strcmp(rows[at].what, row->what) == 0) {
+            return;
+        }
+    }
+    memmove(&rows[at + 1], &rows[at],
+            (COMMAND_REFUSALS_SHOWN - 1 - at) * sizeof *rows);
+    rows[at] = *row;
+    rows[at].host = host;
+}
+
+void
+command_refusals_select(const CommandRefusals *self, NodeId host,
+                        const Scenario *scenario, bool passed,
+                        CommandRefusal rows[COMMAND_REFUSALS_SHOWN])
+{
+    for (GList *link = self->entries.head; link != NULL; link = link->next) {
+        const Entry *entry = link->data;
+        unsigned kind = entry->row.kind;
+        bool matters = passed
+                           ? entry->failed && kind != MAILBOX_REFUSAL_CONNECTION
+                           : entry->failed || !entry->finished ||
+                                 kind == MAILBOX_REFUSAL_GAP;
+
+        if (matters && kind != MAILBOX_REFUSAL_OPTIONAL &&
+            (kind != HOST_FILE || could_be_shared(scenario, entry->row.what))) {
+            insert(rows, &entry->row, host);
+        }
+    }
+}
+
+const char *
+command_refusals_label(const CommandRefusal *row)
+{
+    return kinds[row->kind].label;
+}
+
+const char *
+command_refusals_hint(const CommandRefusal *row)
+{
+    return kinds[row->kind].hint;
+}

@@ -1,0 +1,104 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# A gap in Seedbed is named and excuses a program that gives up, but no true bug.
+set -eu
+. "${srcdir:-.}/tests/sim/linux/commands.sh"
+
+# Each call has one row. Number 336 and those after 466 are newer than the table.
+expect 0 "$seedbed" list calls
+says '^read  *answered'
+says '^modify_ldt  *refused  *ENOSYS'
+"$seedbed" list calls | cut -d ' ' -f 1 | sort >rows
+echo '#include <asm/unistd.h>' | gcc -E -dM - |
+    awk 'sub(/^__NR_/, "", $2) && ($3 <= 335 || ($3 >= 424 && $3 <= 466)) { print $2 }' | sort >calls
+[ "$(wc -l <calls)" -gt 300 ] || fail "the headers name too few calls"
+wrong=$(comm -13 rows calls; uniq -d rows)
+[ -z "$wrong" ] || fail "these calls need exactly one row: $wrong"
+
+cat >does.c <<'C'
+#include <errno.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+#define IS(word) (strcmp(*argv, word) == 0)
+int main(int argc, char **argv)
+{
+    while (*++argv != NULL) {
+        if (IS("ask")) syscall(SYS_modify_ldt, 0, NULL, 0);
+        else if (IS("beyond")) return syscall(999) != -1 || syscall(400) != -1 || errno != ENOSYS;
+        else if (IS("nap")) usleep(100000);
+        else if (IS("sleep")) sleep(2);
+        else if (IS("work")) for (int i = 0; i < 3000; i++) getppid();
+        else if (IS("read")) getchar();
+        else if (IS("abort")) abort();
+        else if (IS("fail")) return 1;
+        else dprintf(2, "%s\n", *argv);
+    }
+}
+C
+compile does.c does
+cat >s.yaml <<'YAML'
+duration: 5 s
+nodes: {count: 1, command: sleep 100, share: [does], log: {violation: corrupt}}
+YAML
+# exit code, command, options
+node() {
+    code=$1 text=$2
+    shift 2
+    expect "$code" "$seedbed" run s.yaml --no-out --set "nodes.command='$text'" "$@"
+}
+
+node 0 './does beyond'
+run 2 --set 'nodes.command=./does ask fail'
+says 'Seedbed may be the cause: it lacks modify_ldt\(\), which does had just asked for'
+says '^  refused     modify_ldt\(\) \(does on node 1 at 0.00. s\)'
+grep -q '"what" *: "modify_ldt()"' run/run.json || fail "run.json lacks the refusal"
+expect 0 "$seedbed" report run
+grep -q 'refused: modify_ldt()' run/report.html || fail "the report lacks the refusal"
+node 2 './does ask nap abort'
+node 2 './does ask "panic: no table" nap'
+node 2 'sh -c "./does sleep ask fail || exit 3" && sleep 9'
+node 2 './does ask fail' --set nodes.restart=700ms
+says 'failed at every start.*Seedbed may be the cause'
+node 2 './does "rseq failed" fail'
+node 2 'cat /proc/kpageflags'
+says '^  missing     /proc/kpageflags \(cat on'
+node 0 './does ask fail; sleep 9'
+says '^  refused     modify_ldt'
+
+# The program has gone on, or another process has asked.
+for text in 'ask sleep abort' 'ask work fail' 'ask sleep ask fail' 'ask corrupt' 'ask; exit 1' \
+    'ask fail; ./does fail; exit 1' 'ask sleep & ./does nap abort'; do
+    node 1 "./does $text"
+    says '^  refused     modify_ldt'
+done
+node 1 'bash -c "test -e /sys/kernel/mm/none"'
+says '^  missing     /sys/kernel/mm/none'
+node 1 'cat /proc/999/stat /dev/shm/gone'
+node 1 './does ask nap listening nap abort' --set nodes.log.ready=listening
+# A recovery fails, and a client gets a wrong answer.
+node 1 'test -e old && exec ./does ask abort; : >old; sync; ./does ask sleep' \
+    --set 'faults.timed=[{at: 300 ms, kind: crash, nodes: n1, for: 10 ms}]'
+cat >client.yaml <<'YAML'
+nodes:
+  count: 1
+  script: listen(function(client) sleep("100 ms"); client:write("wrong"); sleep("9 s") end, ":7000")
+clients: [{start: 1 s, share: [does], command: "bash -c './does ask read fail </dev/tcp/n1/7000'"}]
+YAML
+expect 1 "$seedbed" run client.yaml --no-out
+says '^  client-exit at 1.1'
+
+# Mistakes of the scenario get hints, which change no digest.
+node 1 'chown 0 .'
+says '^  denied  .*chown.*\(\.\) \(chown on'
+says 'user: root'
+text="cat $folder/sett\\ings sett\\ings"
+digest=$("$seedbed" run s.yaml --no-out --set "nodes.command='$text'" | grep -e digest -e 'not shared')
+: >settings
+node 1 "$text"
+says "^  not shared  $folder/settings"
+says '^  not shared  settings'
+[ "$(echo "$digest" | wc -l)" -eq 1 ] || fail "a file that does not exist is named: $digest"
+says "$digest"
