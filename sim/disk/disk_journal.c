@@ -122,11 +122,9 @@ disk_journal_write(Disk *disk, const char *name, uint64_t *offset, Slice bytes)
         }
     } else if (strcmp(name, DISK_NAMES_RESERVED) == 0) {
         DiskFile *file = find_inode(disk, *offset);
-        uint64_t end;
 
-        if (file != NULL && bytes.size == sizeof end) {
-            memcpy(&end, bytes.data, sizeof end);
-            file->reserved = MAX(file->reserved, end);
+        if (file != NULL && bytes.size == sizeof file->reserved) {
+            memcpy(&file->reserved, bytes.data, bytes.size);
         }
     } else if (strcmp(name, DISK_NAMES_REFUSED) == 0) {
         disk->mattered[FAULT_DISK_FULL]++;

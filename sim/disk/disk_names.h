@@ -35,8 +35,8 @@
 #define DISK_NAMES_INSTALLED "installed"
 /* A WRITE tells that the fault `disk-full` has made a call fail. */
 #define DISK_NAMES_REFUSED "refused"
-/* A WRITE of a uint64_t tells up to where fallocate() has reserved space in the
- * file whose number is its offset. */
+/* A WRITE of a uint64_t follows fallocate(). It tells how much space the file
+ * takes whose number is its offset. */
 #define DISK_NAMES_RESERVED "reserved"
 /* A READ lists the holes of the file whose number is its offset. It may leave
  * out those below DISK_NAMES_HOLE_MIN. */
@@ -45,7 +45,7 @@
 
 typedef struct DiskNamesHole {
     uint64_t start, end;
-    uint64_t reserved; /* the part below this offset takes space */
+    uint64_t reserved; /* the last DISK_NAMES_RESERVED of the file */
 } DiskNamesHole;
 
 #endif

@@ -123,6 +123,7 @@ void
 content_restore(Inode *inode, uint64_t size)
 {
     Fifo holes = {0};
+    uint64_t reserved = 0;
 
     assert(inode->volume == VOLUME_DISK && inode->real < 0);
     inode->size = size;
@@ -134,10 +135,15 @@ content_restore(Inode *inode, uint64_t size)
     }
     for (; holes.size > 0; fifo_drop(&holes, sizeof(DiskNamesHole))) {
         const DiskNamesHole *hole = (const void *)fifo_bytes(&holes);
-        uint64_t end = base_page_up(hole->end);
 
-        extents_set(&inode->written, hole->start, end, false);
-        set_space(inode, MAX(hole->start, hole->reserved), end, false);
+        set_written(inode, hole->start, base_page_up(hole->end), false);
+        reserved = MIN(hole->reserved, size);
+    }
+    /* The disk knows how much space was reserved, but not where. */
+    while (inode->space.bytes < reserved) {
+        uint64_t at = extents_next(&inode->space, 0, false);
+
+        set_space(inode, at, at + reserved - inode->space.bytes, true);
     }
     fifo_clear(&holes);
 }

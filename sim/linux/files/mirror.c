@@ -141,10 +141,11 @@ mirror_direct(const Inode *inode)
 }
 
 void
-mirror_reserve(const Inode *inode, uint64_t end)
+mirror_reserve(const Inode *inode)
 {
     if (inode->stored) {
-        add_effect(EFFECT_WRITE, keep(DISK_NAMES_RESERVED), &end, sizeof end)
+        add_effect(EFFECT_WRITE, keep(DISK_NAMES_RESERVED), &inode->space.bytes,
+                   sizeof inode->space.bytes)
             ->disk.offset = inode->number;
     }
 }

@@ -25,8 +25,8 @@ void mirror_resize(const Inode *inode);
 void mirror_order(Inode *inode);
 /* Tells that the last write has bypassed the cache. */
 void mirror_direct(const Inode *inode);
-/* Tells that fallocate() has reserved space up to @end. */
-void mirror_reserve(const Inode *inode, uint64_t end);
+/* Tells how much space @inode takes after fallocate(). */
+void mirror_reserve(const Inode *inode);
 void mirror_remove(const Inode *inode);
 
 /* Appends @records to the log for @inode, and to that for @other unless it is

@@ -164,6 +164,9 @@ sys_memfd_create(const char *name, unsigned flags)
     File *file;
 
     user_text(text + 6, name, sizeof text - 6);
+    if (flags & MFD_HUGETLB) {
+        return refusal_error(EINVAL, "MFD_HUGETLB");
+    }
     if ((flags & ~(MFD_CLOEXEC | MFD_ALLOW_SEALING)) != 0 ||
         strlen(text) > NAME_MAX) {
         return -EINVAL;
@@ -249,9 +252,6 @@ sys_fallocate(int fd, int flags, off_t offset, off_t size)
     }
     if (error == 0 && how != FALLOC_FL_PUNCH_HOLE) {
         error = content_reserve(opened->inode, (uint64_t)offset, end);
-        if (error == 0) {
-            mirror_reserve(opened->inode, end);
-        }
     }
     if (error == 0 && !keeps_size && end > opened->inode->size) {
         error = content_resize(opened->inode, end);
@@ -261,6 +261,7 @@ sys_fallocate(int fd, int flags, off_t offset, off_t size)
                      how == FALLOC_FL_PUNCH_HOLE);
     }
     if (error == 0) {
+        mirror_reserve(opened->inode);
         inotify_file(opened->inode, IN_MODIFY);
     }
     return error;

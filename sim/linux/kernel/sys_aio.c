@@ -39,7 +39,7 @@ typedef struct Operation {
     ThreadAlarm alarm; /* completes a poll */
     MirrorReply reply;
     bool syncs;
-    Context *context;     /* NULL: it has ended */
+    Context *context;     /* NULL: it has ended, and released @file */
     File *file, *counter; /* owned; the eventfd may be NULL */
     struct io_event event;
     LIST_ENTRY(Operation) link;
@@ -82,6 +82,7 @@ complete(Operation *operation)
         ring.tail = (ring.tail + 1) % context->slots;
         REAL(pwrite64, context->real, &ring, sizeof ring, 0);
         LIST_REMOVE(operation, link);
+        descriptor_unref(operation->file);
         context->pending--;
         thread_wake(context);
     }
@@ -91,7 +92,6 @@ complete(Operation *operation)
         counter->kind->write(counter, &one, -1);
         descriptor_unref(counter);
     }
-    descriptor_unref(operation->file);
     base_free(operation);
 }
 
@@ -149,7 +149,9 @@ end_context(FileWatcher *watcher, unsigned events)
     assert(events == 0);
     cancel_polls(context, 0);
     LIST_FOREACH (operation, &context->operations, link) {
+        descriptor_unref(operation->file); /* a restart needs its locks */
         operation->context = NULL;
+        operation->syncs = false;
     }
     asked_in_all -= context->asked;
     LIST_REMOVE(watcher, link);

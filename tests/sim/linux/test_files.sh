@@ -131,7 +131,7 @@ nodes:
     put() { printf $2 | dd of=big seek=$1 bs=1 conv=notrunc status=none; }
     get() { dd if=big skip=$1 bs=1 count=3 status=none; }
     if [ ! -e big ]; then
-        put 0 one; put 1T two; put 2T end; fallocate -l 4M log; sync
+        put 0 one; put 1T two; put 2T end; fallocate -o 1T -l 4M log; sync
         truncate -s 2 big
     else
         echo found $(get 0; get 1T; get 2T) $(du -m big log)
