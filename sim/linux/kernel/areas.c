@@ -199,6 +199,20 @@ areas_meet_set(const Areas *areas, AreasSet set, uintptr_t start, size_t size)
            !areas_are_free(areas->sets[set], start, size);
 }
 
+size_t
+areas_size_outside(const Areas *areas, uintptr_t start, size_t size)
+{
+    size_t sum = 0;
+
+    for (size_t i = 0; areas != NULL && i < areas->count; i++) {
+        Area one = areas->mapped[i];
+
+        sum += MIN(one.end, start) - MIN(one.start, start);
+        sum += MAX(one.end, start + size) - MAX(one.start, start + size);
+    }
+    return sum;
+}
+
 uintptr_t
 areas_place(const Areas *areas, size_t size)
 {

@@ -38,12 +38,14 @@ typedef struct AreasAttachment {
     LIST_ENTRY(AreasAttachment) link;
 } AreasAttachment;
 
-/* Sets of mapped pages, for code_watch.h. A new mapping is in none of them. */
+/* Sets of mapped pages. A new mapping is in none of them. */
 typedef enum AreasSet {
-    AREAS_WATCHED,  /* the program takes them for executable */
+    AREAS_WATCHED,  /* the program takes them for executable (code_watch.h) */
     AREAS_WRITABLE, /* watched, and the program also takes them for writable */
     AREAS_SHARED,
     AREAS_EXECUTABLE, /* for the program, whether or not they are watched */
+    AREAS_LOCKED,     /* by mlock() */
+    AREAS_NOT_FORKED, /* by MADV_DONTFORK */
     AREAS_SETS,
 } AreasSet;
 
@@ -61,7 +63,9 @@ typedef struct Areas {
     uint16_t watch_costs[1024]; /* by the low bits of the page number */
     unsigned unprotected; /* ranges that store_watch.c has made writable */
     uint64_t flushes;     /* mapped_file_flushes when it last did so */
-    bool has_copies; /* of counted_code.h; cleared if stable code changes */
+    bool has_copies;   /* of counted_code.h; cleared if stable code changes */
+    bool locks_future; /* after mlockall() with MCL_FUTURE */
+    int barriers; /* the commands of membarrier() that it has registered for */
 } Areas;
 
 /* Returns a copy of @areas, or none if it is NULL. */
@@ -86,6 +90,8 @@ void areas_change_set(Areas *areas, AreasSet set, uintptr_t start, size_t size,
 /* Returns true if any page of the range is in @set. */
 bool areas_meet_set(const Areas *areas, AreasSet set, uintptr_t start,
                     size_t size);
+/* Returns the number of mapped bytes outside a range. @areas may be NULL. */
+size_t areas_size_outside(const Areas *areas, uintptr_t start, size_t size);
 /* Returns the highest free place for @size bytes, or 0. */
 uintptr_t areas_place(const Areas *areas, size_t size);
 

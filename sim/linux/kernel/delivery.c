@@ -156,6 +156,9 @@ act_by_default(int number)
     if (number < SIGSTOP || number > SIGTTOU) {
         life_end_process(number);
     }
+    if (number != SIGSTOP && thread_is_orphaned(process->group)) {
+        return; /* no shell would continue it */
+    }
     process->stopped = true;
     thread_interrupt_for_stop(process);
     thread_tell_parent(process, W_STOPCODE(number));

@@ -258,6 +258,11 @@ abandon_children(const Process *parent)
         one->parent = reaper;
         one->exit_signal = SIGCHLD;
         one->is_daemon = parent->is_daemon;
+        if (one->stopped && one->group != parent->group &&
+            one->session == parent->session && thread_is_orphaned(one->group)) {
+            thread_signal_all(-one->group, SIGHUP);
+            thread_signal_all(-one->group, SIGCONT);
+        }
         if (one->space == NULL && is_waited_for(one)) {
             thread_tell_parent(one, one->status);
         } else if (one->space == NULL) {

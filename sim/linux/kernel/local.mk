@@ -31,6 +31,7 @@ seedbed_linux_SOURCES += %D%/sys_facts.c
 seedbed_linux_SOURCES += %D%/sys_futex.c
 seedbed_linux_SOURCES += %D%/sys_memory.c
 seedbed_linux_SOURCES += %D%/sys_pipe.c
+seedbed_linux_SOURCES += %D%/sys_placement.c
 seedbed_linux_SOURCES += %D%/sys_poll.c
 seedbed_linux_SOURCES += %D%/sys_process.c
 seedbed_linux_SOURCES += %D%/sys_scheduling.c

@@ -2,6 +2,7 @@
 /* System calls that begin threads and processes. */
 #include "sim/linux/base/calls.h"
 
+#include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/pidfd.h"
 #include "sim/linux/kernel/trap.h"
@@ -24,6 +25,21 @@ begin(void)
         user_try_copy(self->set_id, &self->id, sizeof self->id);
     }
     trap_leave();
+}
+
+/* Like begin(), but first drops what a copy of a space does not inherit. */
+static void
+begin_in_copy(void)
+{
+    const Areas *left =
+        thread_current->process->space->areas->sets[AREAS_NOT_FORKED];
+
+    while (left != NULL && left->count > 0) {
+        sys_munmap((char *)left->mapped->start,
+                   left->mapped->end - left->mapped->start);
+    }
+    sys_munlockall();
+    begin();
 }
 
 static bool
@@ -141,7 +157,8 @@ start(const struct clone_args *request)
     }
     process = flags & CLONE_THREAD ? thread_current->process
                                    : new_process(request, id);
-    inherit(thread_new(process, id, begin), request);
+    inherit(thread_new(process, id, flags & CLONE_VM ? begin : begin_in_copy),
+            request);
     if ((flags & CLONE_VM) == 0) {
         thread_fork_space(life_new_space(process));
     }

@@ -12,7 +12,10 @@
 #include "sim/linux/kernel/store_watch.h"
 
 /* Linux refuses lower addresses, by default. */
-#define LOWEST ((uintptr_t)0x10000)
+#define LOWEST               ((uintptr_t)0x10000)
+#define MADV_DONTNEED_LOCKED 24 /* older headers lack it */
+/* MAP_32BIT uses the second GiB. */
+#define LOW_START ((uintptr_t)1 << 30)
 
 /* Visits the attachments that have bytes from @from to @to, in their order. */
 #define EACH_ATTACHMENT(from, to)                                              \
@@ -59,6 +62,42 @@ is_sealed(const File *file)
     const Inode *inode = opened_inode(file);
 
     return inode != NULL && (inode->seals & CONTENT_WRITE_SEALS);
+}
+
+static uintptr_t
+place_low(size_t size)
+{
+    const Areas *areas = own_areas();
+    uintptr_t start = LOW_START;
+
+    for (size_t i = 0;
+         i < areas->count && areas->mapped[i].start < start + size; i++) {
+        start = MAX(start, areas->mapped[i].end);
+    }
+    if (start + size > 2 * LOW_START) {
+        user_fail(ENOMEM);
+    }
+    return start;
+}
+
+/* Returns true if RLIMIT_AS forbids to replace a range by @new_size bytes. */
+static bool
+exceeds_limit(uintptr_t start, size_t size, size_t new_size)
+{
+    rlim_t limit = thread_current->process->limits[RLIMIT_AS].rlim_cur;
+
+    return limit != RLIM_INFINITY &&
+           areas_size_outside(own_areas(), start, size) + new_size > limit;
+}
+
+/* Returns the file that mmap() is to map, or NULL for anonymous memory. */
+static File *
+file_to_map(int fd, int flags)
+{
+    File *file = flags & MAP_ANONYMOUS ? NULL : descriptor_get(fd);
+    const Inode *inode = file != NULL ? opened_inode(file) : NULL;
+
+    return inode != NULL && inode->device == OPENED_ZERO ? NULL : file;
 }
 
 /* Returns the real descriptor that has the content of @file. */
@@ -114,15 +153,15 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
 {
     bool shared = (flags & MAP_TYPE) != MAP_PRIVATE;
     uintptr_t start = (uintptr_t)address;
-    File *file = flags & MAP_ANONYMOUS ? NULL : descriptor_get(fd);
+    File *file = file_to_map(fd, flags);
     int real = -1;
     long result;
 
     if (size == 0 || (flags & MAP_TYPE) == 0) {
         return -EINVAL;
     }
-    if (flags & (MAP_HUGETLB | MAP_32BIT)) {
-        return -ENOMEM;
+    if ((flags & MAP_HUGETLB) || (file != NULL && (flags & MAP_SYNC))) {
+        return flags & MAP_HUGETLB ? -ENOMEM : -EOPNOTSUPP;
     }
     /* This may wait for the disk, so it comes before the choice of a place. */
     if (file != NULL && (real = content(file, shared, protection)) < 0) {
@@ -132,20 +171,22 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         size = pages(address, size, ENOMEM);
     } else {
         size = pages(NULL, size, ENOMEM);
-        start = place(start & ~(BASE_PAGE - 1), size);
+        start = flags & MAP_32BIT ? place_low(size)
+                                  : place(start & ~(BASE_PAGE - 1), size);
     }
     if ((flags & MAP_FIXED_NOREPLACE) &&
         !areas_are_free(own_areas(), start, size)) {
         return -EEXIST;
     }
-    if (start < LOWEST) {
-        return -EPERM;
+    if (start < LOWEST || exceeds_limit(start, size, size)) {
+        return start < LOWEST ? -EPERM : -ENOMEM;
     }
     /* Without a reserve, the machine's free memory decides nothing. */
-    result = REAL(mmap, start, size, protection,
-                  (shared ? MAP_SHARED : MAP_PRIVATE) |
-                      (flags & MAP_ANONYMOUS) | MAP_FIXED | MAP_NORESERVE,
-                  real, offset);
+    result =
+        REAL(mmap, start, size, protection,
+             (shared ? MAP_SHARED : MAP_PRIVATE) |
+                 (file == NULL ? MAP_ANONYMOUS : 0) | MAP_FIXED | MAP_NORESERVE,
+             real, offset);
     if (result >= 0) {
         areas_mark(own_areas(), start, size, true);
         mappings_add(&own_areas()->mappings,
@@ -157,6 +198,11 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
     if (result >= 0 && shared) {
         attach(start, size, protection, file ?: anonymous_file(),
                (uint64_t)offset);
+    }
+    if (result >= 0 && ((flags & MAP_LOCKED) || own_areas()->locks_future) &&
+        sys_mlock((char *)start, size) != 0) {
+        sys_munmap((char *)start, size);
+        return -EAGAIN;
     }
     return result;
 }
@@ -187,7 +233,12 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
     size = pages(address, size, EFAULT);
     new_size = pages(flags & MREMAP_FIXED ? to : NULL, new_size, ENOMEM);
     if ((flags & ~(MREMAP_MAYMOVE | MREMAP_FIXED)) != 0 || size == 0) {
-        return -EINVAL;
+        return refusal_error(EINVAL,
+                             "mremap() of %zu bytes with the flags 0x%x", size,
+                             (unsigned)flags);
+    }
+    if (new_size > size && exceeds_limit(start, size, new_size)) {
+        return -ENOMEM;
     }
     for (EACH_ATTACHMENT(start, start + size)) {
         store_watch_protect(one); /* so that it is one real mapping again */
@@ -318,8 +369,19 @@ punch_holes(uintptr_t start, uintptr_t end)
 long
 sys_madvise(char *address, size_t size, int advice)
 {
+    uintptr_t start = (uintptr_t)address;
+    bool drops = advice == MADV_FREE || advice == MADV_DONTNEED ||
+                 advice == MADV_REMOVE || advice == MADV_COLD ||
+                 advice == MADV_PAGEOUT;
+
     size = pages(address, size, ENOMEM);
+    if ((unsigned)advice > MADV_DONTNEED_LOCKED ||
+        (advice > MADV_DONTNEED && advice < MADV_FREE) ||
+        (drops && areas_meet_set(own_areas(), AREAS_LOCKED, start, size))) {
+        return -EINVAL;
+    }
     switch (advice) {
+    case MADV_DONTNEED_LOCKED:
     case MADV_FREE: /* else the content would depend on the machine's load */
     case MADV_DONTNEED:
         code_watch_discard((uintptr_t)address, size);
@@ -330,7 +392,14 @@ sys_madvise(char *address, size_t size, int advice)
     case MADV_KEEPONFORK:
         return REAL(madvise, address, size, advice);
     default:
-        return advice >= 0 && advice <= MADV_PAGEOUT ? 0 : -EINVAL;
+        if (!areas_are_mapped(own_areas(), start, size)) {
+            return -ENOMEM;
+        }
+        if (size > 0 && (advice == MADV_DONTFORK || advice == MADV_DOFORK)) {
+            areas_change_set(own_areas(), AREAS_NOT_FORKED, start, size,
+                             advice == MADV_DONTFORK);
+        }
+        return 0; /* other advice changes only the speed */
     }
 }
 
