@@ -24,6 +24,24 @@ static bool copy_entries(const char *from, const char *to, GError **error);
 static bool copy_entry(const char *from, const char *to, GError **error);
 static bool fail(const char *path, GError **error);
 
+/* Like a sweep, the target keeps only the first run that cost too much. */
+static bool
+copy_storm(const Merge *merge, const char *into, GError **error)
+{
+    g_autofree char *to = g_build_filename(into, SWEEP_STORM_FOLDER, NULL);
+
+    for (unsigned i = 0; i < merge->parts->len; i++) {
+        const MergePart *part = merge->parts->pdata[i];
+        g_autofree char *from =
+            g_build_filename(part->folder, SWEEP_STORM_FOLDER, NULL);
+
+        if (!g_file_test(to, G_FILE_TEST_EXISTS) && broken_file(from) == NULL) {
+            return replace_folder(from, to, error);
+        }
+    }
+    return true;
+}
+
 /* If the target already has the best run, its folder stays as it is. */
 bool
 merge_failures(Merge *merge, Results *all, const char *into, GError **error)
@@ -72,7 +90,8 @@ merge_failures(Merge *merge, Results *all, const char *into, GError **error)
                 all, signature, (unsigned)sqlite3_column_int64(run_folders, 1),
                 (uint64_t)sqlite3_column_int64(run_folders, 2), error);
     }
-    return results_end(all, run_folders, good ? error : NULL) && good;
+    return results_end(all, run_folders, good ? error : NULL) && good &&
+           copy_storm(merge, into, error);
 }
 
 /* Returns the name of a file that a replay needs and cannot use, or NULL. */

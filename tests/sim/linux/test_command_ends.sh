@@ -33,6 +33,8 @@ expect 2 "$seedbed" sweep s.yaml --seeds 1..2 --out sweep
 says 'is in sweep/storm$'
 [ "$(grep '"digest"' run/run.json)" = "$(grep '"digest"' sweep/storm/run.json)" ] ||
     fail "the sweep has ended the storm elsewhere"
+expect 2 "$seedbed" merge merged sweep
+says 'is in merged/storm$'
 echo '{extra_steps: 1000, nodes: {count: 1, script: while true do sleep("1 ms") end}}' >s.yaml
 run 0
 run 2 --set 'nodes.script=while true do sleep("1 us") end'
