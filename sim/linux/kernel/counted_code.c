@@ -410,6 +410,12 @@ counted_code_enter(greg_t *general, int32_t work)
         (greg_t)&copies->code[copies->blocks[(uint16_t)general[REG_RAX]]];
 }
 
+int32_t
+counted_code_work_left(void)
+{
+    return (int32_t)MAX(copies->work_left, 0);
+}
+
 bool
 counted_code_runs(const greg_t *general)
 {
@@ -440,7 +446,7 @@ static void
 go_on(greg_t *general, uint8_t *link, bool faulted)
 {
     uintptr_t target = (uintptr_t)general[REG_RIP];
-    int32_t work = (int32_t)MAX(copies->work_left, 0);
+    int32_t work = counted_code_work_left();
 
     /* A check faults if it reads behind the code of another block. */
     if (faulted || copies->size + BLOCK_ROOM > sizeof copies->code ||

@@ -19,6 +19,8 @@ typedef enum CountedSignal {
 /* Changes the registers @general so that the thread goes on in the copy. A
  * signal comes at its first jump after @work units. */
 void counted_code_enter(greg_t *general, int32_t work);
+/* Returns what is left of that work. */
+int32_t counted_code_work_left(void);
 /* Returns true if the thread with the registers @general is in the copy. */
 bool counted_code_runs(const greg_t *general);
 /* Handles a real signal that came in the copy. Unless it returns COUNTED_GO_ON,

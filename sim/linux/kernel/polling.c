@@ -9,6 +9,7 @@
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/kernel/inspect.h"
+#include "sim/linux/kernel/yield_point.h"
 
 #define ATTEMPT           64u
 #define READINGS_PER_CALL 32u
@@ -91,6 +92,9 @@ polling_after_call(long number, unsigned readings)
     Thread *self = thread_current;
     unsigned weight = weight_of(number, self->registers->general[REG_RAX]);
 
+    if (weight == 0) {
+        yield_point_end_burst();
+    }
     if (weight == 0 || self->woken != 0) {
         self->polled = 0;
     } else {

@@ -9,7 +9,10 @@
  * breakpoint, and any other computation is preempted from then on. But the
  * watchdog has missed the first slices. So halfway there, the carrier rewinds
  * the node, and a mark lets the count begin when the thread leaves the kernel.
- * A mark has no other effect, so runs may differ in their marks. */
+ * A mark has no other effect, so runs may differ in their marks.
+ *
+ * A computation may also make calls, as a garbage collector does. So the work
+ * of a burst is added up, and gets the same treatment with larger numbers. */
 #include "sim/linux/kernel/yield_point.h"
 
 #include <sys/mman.h>
@@ -27,8 +30,13 @@
 /* No CPU does half of FREE_SLICES in so many ticks. That would be 70
  * instructions in a nanosecond. */
 #define UNCOUNTED_TICKS 3u
+/* A burst lasts until a call moves data, and at most BURST_TIME. Its uncounted
+ * ticks and half of FREE_SLICES are less than its free slices, as above. */
+#define BURST_TIME            (20 * SIM_MS)
+#define BURST_FREE_SLICES     (4 * FREE_SLICES)
+#define BURST_UNCOUNTED_TICKS (7 * UNCOUNTED_TICKS)
 /* A loop goes on after a signal, or in another thread. So a process has no free
- * slices until none of its threads has used BUSY_SLICES for BUSY_TIME. */
+ * slices until no thread and no burst has used BUSY_SLICES for BUSY_TIME. */
 #define BUSY_SLICES 16u
 #define BUSY_TIME   SIM_S
 /* The code of a loop may later do real work, as that of an interpreter does. So
@@ -43,12 +51,19 @@
 #define SLOW_FACTOR 3u
 
 static enum { RUNNING, SEARCHING, PASSING, CHECKING } mode;
-static enum {
+static enum Count {
     COUNT_LATE,    /* the watchdog has begun the count, or will */
-    COUNT_EXACT,   /* the count began at the departure */
+    COUNT_EXACT,   /* the count began with the burst */
     COUNT_CHARGED, /* it is exact, and each slice takes time */
     COUNT_LOST,    /* no rewind can make it exact */
 } count;
+static struct Burst {
+    enum Count count;
+    uint64_t departure; /* its first */
+    SimTime ends_at;
+    uint64_t ticks, work;
+    int32_t granted; /* to the thread in the copy, and not yet in `work` */
+} burst;
 static AreasBreakpoint *lifted; /* while PASSING or CHECKING */
 static uint64_t ticks;          /* since the last departure */
 static uint64_t departures;
@@ -104,33 +119,6 @@ plant(uintptr_t address, unsigned steps)
     }
 }
 
-/* Rewinds get dearer as a run goes on. So after the last mark, all is
- * counted. */
-void
-yield_point_depart(void)
-{
-    const Mailbox *mailbox = BORDER_MAILBOX;
-    Thread *self = thread_current;
-
-    assert(mode == RUNNING);
-    ticks = 0;
-    departures++;
-    count = marks_used == MAILBOX_MARKS_MAX ? COUNT_EXACT : COUNT_LATE;
-    if (marks_used < mailbox->mark_count &&
-        mailbox->marks[marks_used] == departures) {
-        count = COUNT_EXACT;
-        marks_used++;
-    }
-    if (self->slices > 0 || border_now < self->process->busy_until) {
-        count = COUNT_CHARGED;
-    } else if (!mailbox->can_rewind) {
-        count = COUNT_LOST;
-    }
-    if (count == COUNT_EXACT || count == COUNT_CHARGED) {
-        counted_code_enter(self->registers->general, SLICE_WORK);
-    }
-}
-
 /* While the node repeats its inputs, later marks may exist. This computation
  * has then ended in time before, so it needs none. */
 static void
@@ -140,10 +128,88 @@ rewind_node(void)
 
     if (marks_used == mailbox->mark_count) {
         assert(marks_used < MAILBOX_MARKS_MAX);
-        mailbox->marks[mailbox->mark_count++] = departures;
+        mailbox->marks[mailbox->mark_count++] = burst.departure;
         border_request(MAILBOX_REQUEST_REWIND);
         border_defeat(MAILBOX_DEFEAT_LIMIT, 0,
                       "the temporary file with its inputs cannot be written");
+    }
+}
+
+/* A charged slice goes on after a call, so that short pieces take time too. */
+static void
+begin_slice(greg_t *general)
+{
+    int32_t work = SLICE_WORK;
+
+    assert(burst.granted == 0);
+    work -= count == COUNT_CHARGED ? (int32_t)(burst.work % SLICE_WORK) : 0;
+    burst.granted = count == COUNT_LOST ? 0 : work;
+    counted_code_enter(general, work);
+}
+
+/* Call it when the thread has left the copy. */
+static void
+add_work(void)
+{
+    uint64_t slices;
+
+    if (burst.granted == 0) {
+        return;
+    }
+    burst.work += (uint64_t)(burst.granted - counted_code_work_left());
+    burst.granted = 0;
+    slices = burst.work / SLICE_WORK;
+    if (count == COUNT_LATE && slices >= FREE_SLICES / 2) {
+        rewind_node();
+    } else if ((count == COUNT_EXACT && slices >= BURST_FREE_SLICES) ||
+               (count == COUNT_CHARGED &&
+                MAX(slices, thread_current->slices) >= BUSY_SLICES)) {
+        thread_current->process->busy_until = thread_after(BUSY_TIME);
+    }
+}
+
+/* Rewinds get dearer as a run goes on. So after the last mark, all is
+ * counted. */
+static void
+begin_burst(bool charged)
+{
+    const Mailbox *mailbox = BORDER_MAILBOX;
+    bool marked = marks_used < mailbox->mark_count &&
+                  mailbox->marks[marks_used] == departures;
+
+    marks_used += marked;
+    burst = (struct Burst){.departure = departures,
+                           .ends_at = thread_after(BURST_TIME)};
+    if (charged) {
+        burst.count = COUNT_CHARGED;
+    } else if (marked || marks_used == MAILBOX_MARKS_MAX) {
+        burst.count = COUNT_EXACT;
+    }
+}
+
+void
+yield_point_end_burst(void)
+{
+    burst.ends_at = 0;
+}
+
+void
+yield_point_depart(void)
+{
+    Thread *self = thread_current;
+    bool charged = self->slices > 0 || border_now < self->process->busy_until;
+
+    assert(mode == RUNNING);
+    ticks = 0;
+    departures++;
+    if (border_now >= burst.ends_at ||
+        charged != (burst.count == COUNT_CHARGED)) {
+        begin_burst(charged);
+    }
+    count = charged || BORDER_MAILBOX->can_rewind ? burst.count : COUNT_LOST;
+    if (count == COUNT_LATE ? burst.ticks >= BURST_UNCOUNTED_TICKS
+                            : count != COUNT_LOST) {
+        begin_slice(self->registers->general);
     }
 }
 
@@ -180,7 +246,7 @@ step(mcontext_t *machine)
          (count == COUNT_EXACT || count == COUNT_CHARGED))) {
         plant(loop.address, loop.steps);
     }
-    counted_code_enter(machine->gregs, SLICE_WORK);
+    begin_slice(machine->gregs);
     return YIELD_GO_ON;
 }
 
@@ -255,6 +321,7 @@ end_slice(mcontext_t *machine)
     Thread *self = thread_current;
     uint64_t slices = ++self->slices;
 
+    add_work();
     ticks = count == COUNT_LOST ? ticks : 0;
     /* A single step takes about 10 microseconds. So rows are rare, and short at
      * first. They come at the powers of 4. */
@@ -264,18 +331,15 @@ end_slice(mcontext_t *machine)
                                                : 4 * (unsigned)slices);
         return step(machine);
     }
-    if (count == COUNT_LATE && slices == FREE_SLICES / 2) {
-        rewind_node();
-    } else if (count == COUNT_EXACT && slices > FREE_SLICES) {
+    if (count == COUNT_EXACT &&
+        (slices > FREE_SLICES || border_now < self->process->busy_until)) {
         count = COUNT_CHARGED;
         self->slices = 1;
+        self->process->busy_until = thread_after(BUSY_TIME);
     }
     if (count != COUNT_CHARGED) {
-        counted_code_enter(machine->gregs, SLICE_WORK);
+        begin_slice(machine->gregs);
         return YIELD_GO_ON;
-    }
-    if (slices >= BUSY_SLICES) {
-        self->process->busy_until = thread_after(BUSY_TIME);
     }
     return is_silent() ? YIELD_STUCK : YIELD_PREEMPT;
 }
@@ -288,6 +352,7 @@ tick(siginfo_t *info, greg_t *general)
         slow_ticks = 0;
     }
     ticks++;
+    burst.ticks++;
     if (is_silent() || ++slow_ticks * YIELD_POINT_TICK / SIM_S >=
                            SLOW_FACTOR * limit_seconds()) {
         if (counted_code_runs(general)) {
@@ -297,8 +362,9 @@ tick(siginfo_t *info, greg_t *general)
     }
     if (ticks >= UNCOUNTED_TICKS && !counted_code_runs(general)) {
         /* A special instruction that does not trap ends an exact count. */
+        add_work();
         count = count == COUNT_LATE ? COUNT_LATE : COUNT_LOST;
-        counted_code_enter(general, SLICE_WORK);
+        begin_slice(general);
     }
     return YIELD_GO_ON;
 }
@@ -339,6 +405,10 @@ yield_point_signal(siginfo_t *info, mcontext_t *machine)
 
     if (action == YIELD_FOREIGN || action == YIELD_NOW) {
         thread_current->slices = 0;
+        add_work();
+    }
+    if (action == YIELD_NOW) {
+        yield_point_end_burst();
     }
     return action;
 }

@@ -25,6 +25,8 @@ typedef enum YieldAction {
 YieldAction yield_point_signal(siginfo_t *info, mcontext_t *machine);
 /* Call it whenever a thread leaves the kernel. May change its registers. */
 void yield_point_depart(void);
+/* Call it when a system call has moved data. */
+void yield_point_end_burst(void);
 /* Ends the run after YIELD_STUCK. */
 _Noreturn void yield_point_give_up(void);
 

@@ -82,6 +82,11 @@ printed 'clock: 2[0-9]{7} times'
 run 2 'bin/loops compute 4000000000' --set 'clients.0.variables={SEEDBED_CPU_SECONDS: 1}'
 says 'has computed for 1 s without a system call.* at 0x.*SEEDBED_CPU_SECONDS'
 
+# Calls that move no data do not hide a computation. Alone, 47,000 fill this time.
+run 0 'bin/loops pieces'
+printed 'pieces: [0-9]{4} times, 5[0-9] ms'
+repeats
+
 # These need more rewinds than a node gets. The third one is not preempted.
 run 0 'echo 90000000 90000000 40000000 90000000 90000000 | xargs -n 1 bin/loops compute'
 printed '40000000 times, 0 ms'

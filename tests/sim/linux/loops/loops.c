@@ -214,6 +214,11 @@ main(int argc, char **argv)
     }
     if (strcmp(argv[1], "compute") == 0) {
         count = compute(atol(argv[argc - 1]));
+    } else if (strcmp(argv[1], "pieces") == 0) {
+        for (count = 0; now() - began < 50000000; count++) {
+            compute(100000);
+            getppid();
+        }
     } else if (strcmp(argv[1], "poll") == 0) {
         count = wait_with_calls(argv[argc - 1]);
     } else {
