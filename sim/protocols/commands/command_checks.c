@@ -520,6 +520,24 @@ doubt_unfinished(CommandChecks *self, NodeId id)
     note_last_words(self, id);
 }
 
+/* This is no verdict: a pattern may fit only the first start. */
+static void
+note_unready(CommandChecks *self, NodeId id)
+{
+    const CommandHost *host = &self->hosts[id];
+    SimTime calm_at = MAX(host->starts.began, self->fault_at);
+
+    if (host->was_ready && host->state == NULL &&
+        host->starts.ready_at == SIM_NEVER && calm_at != SIM_NEVER &&
+        checks_now(self->checks) > calm_at + 2 * self->ready_at + SIM_S) {
+        g_autofree char *name = host_words(self, id);
+        g_autofree char *text = g_strdup_printf(
+            "%s has not become ready since its last start", name);
+
+        checks_tell_idle(self->checks, text);
+    }
+}
+
 /* Names the first node that cannot start. If the run was violated or cut, only
  * its last lines are shown, because that node is a likely cause. */
 static void
@@ -528,16 +546,17 @@ judge_starts(CommandChecks *self)
     for (NodeId id = 1; id <= self->host_count; id++) {
         CommandHost *host = &self->hosts[id];
         g_autofree char *name = NULL, *why = NULL;
+        SimTime since;
 
+        note_unready(self, id);
         command_starts_stop(&host->starts, checks_now(self->checks));
-        if (host->failed ||
-            !command_starts_fail(&host->starts, self->fault_at)) {
+        since = command_starts_fail(&host->starts, self->fault_at);
+        if (host->failed || since == SIM_NEVER) {
             continue;
         }
         name = host_words(self, id);
         why = g_strdup_printf("%s has failed at every start since %.3f s: %s",
-                              name, (double)host->starts.failing_since / 1e9,
-                              host->error);
+                              name, (double)since / 1e9, host->error);
         if (checks_whole(self->checks)) {
             checks_doubt(self->checks, why);
         }

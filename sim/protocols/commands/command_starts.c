@@ -3,7 +3,8 @@
  * gives up. */
 #include "sim/protocols/commands/command_starts.h"
 
-#define SETTLE_TIME SIM_S
+#define SETTLE_TIME     SIM_S
+#define ERRORS_IN_A_ROW 3u
 
 static SimTime
 time_since(SimTime at, SimTime now)
@@ -14,7 +15,17 @@ time_since(SimTime at, SimTime now)
 static void
 succeed(CommandStarts *starts)
 {
-    *starts = (CommandStarts){.has_worked = true};
+    *starts = (CommandStarts){.has_worked = true, .errors = starts->errors};
+}
+
+static void
+add_error(struct CommandErrors *errors, SimTime life, SimTime now)
+{
+    if (errors->count++ == 0) {
+        *errors = (struct CommandErrors){1, now, life, life};
+    }
+    errors->shortest = MIN(errors->shortest, life);
+    errors->longest = MAX(errors->longest, life);
 }
 
 void
@@ -33,6 +44,11 @@ command_starts_exit(CommandStarts *starts, const ScenarioCommand *command,
                      life >= SETTLE_TIME && fault_at > starts->began;
 
     g_assert(command->restart != 0);
+    if (error) {
+        add_error(&starts->errors, life, now);
+    } else {
+        starts->errors.count = 0;
+    }
     if (!error || disturbed ||
         time_since(starts->ready_at, now) >= SETTLE_TIME) {
         succeed(starts);
@@ -53,6 +69,9 @@ command_starts_stop(CommandStarts *starts, SimTime now)
 {
     SimTime enough = starts->failures > 0 ? 2 * starts->longest : SETTLE_TIME;
 
+    if (time_since(starts->began, now) > starts->errors.longest + SETTLE_TIME) {
+        starts->errors.count = 0;
+    }
     if (time_since(starts->began, now) > enough ||
         time_since(starts->ready_at, now) >= SETTLE_TIME) {
         succeed(starts);
@@ -60,8 +79,8 @@ command_starts_stop(CommandStarts *starts, SimTime now)
     command_starts_begin(starts, SIM_NEVER);
 }
 
-bool
-command_starts_fail(const CommandStarts *starts, SimTime fault_at)
+static bool
+cannot_start(const CommandStarts *starts, SimTime fault_at)
 {
     if (starts->has_worked) {
         /* The next start may succeed if a fault has ended meanwhile. */
@@ -69,4 +88,21 @@ command_starts_fail(const CommandStarts *starts, SimTime fault_at)
     }
     return starts->failures > 1 ||
            (starts->failures == 1 && starts->longest < SETTLE_TIME);
+}
+
+/* Faults would hardly end all lives at the same age. */
+SimTime
+command_starts_fail(const CommandStarts *starts, SimTime fault_at)
+{
+    const struct CommandErrors *errors = &starts->errors;
+
+    if (cannot_start(starts, fault_at)) {
+        return starts->failing_since;
+    }
+    return errors->count >= ERRORS_IN_A_ROW &&
+                   errors->shortest >= SETTLE_TIME &&
+                   (fault_at == 0 ||
+                    errors->longest - errors->shortest < errors->shortest / 8)
+               ? errors->since
+               : SIM_NEVER;
 }

@@ -13,6 +13,12 @@ typedef struct CommandStarts {
     unsigned failures;       /* starts that have failed since then */
     SimTime failing_since, failed_at; /* the first and the last failure */
     SimTime longest;                  /* of the failed starts */
+    /* The starts since the last one that ended well or outlived the others.
+     * They count whatever they printed, and whatever faults there were. */
+    struct CommandErrors {
+        unsigned count;
+        SimTime since, shortest, longest;
+    } errors;
 } CommandStarts;
 
 void command_starts_begin(CommandStarts *starts, SimTime at);
@@ -22,7 +28,7 @@ void command_starts_exit(CommandStarts *starts, const ScenarioCommand *command,
                          bool error, SimTime now, SimTime fault_at);
 /* Notes that a fault or the end of the run stops the program. */
 void command_starts_stop(CommandStarts *starts, SimTime now);
-/* Returns true if the program fails at every start. */
-bool command_starts_fail(const CommandStarts *starts, SimTime fault_at);
+/* Returns since when the program fails at every start, or SIM_NEVER. */
+SimTime command_starts_fail(const CommandStarts *starts, SimTime fault_at);
 
 #endif
