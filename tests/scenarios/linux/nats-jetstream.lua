@@ -32,6 +32,7 @@ require "numbers" {
       print("the stream does not exist")
       return numbers
     end
+    assert(info.state, info.error and info.error.description)
     for subject in pairs(info.state.subjects or {}) do
       numbers[#numbers + 1] = subject:match("%d+")
     end

@@ -22,7 +22,9 @@ loses() {
     [ -n "$night" ] || return 0
     expect 1 "$seedbed" sweep "linux/$2" --seeds 1..20 --out "$2"
     says ' 0 unknown, 0 errors'
-    expect 0 "$seedbed" shrink "$2"/failures/script-error-* --for 10min --out shrunk
+    # A server may also fail in other ways, such as by staying away.
+    loss=$(grep -l "$lost" "$2"/failures/*/run.json)
+    expect 0 "$seedbed" shrink "${loss%/*}" --for 10min --out shrunk
     [ "$(grep -o 'kind: [a-z-]*' shrunk/plan.yaml)" = "kind: $1" ] ||
         fail "$2: expected only a $1: $(cat shrunk/plan.yaml)"
     expect 0 "$seedbed" report shrunk
