@@ -30,6 +30,7 @@ TESTS += $(UNIT_TESTS) $(SHELL_TESTS)
 check_DATA = $(TEST_MODULES)
 
 include tests/bench/local.mk
+include tests/conformance/local.mk
 include tests/docs/local.mk
 include tests/fuzz/local.mk
 include tests/golden/local.mk
@@ -74,6 +75,7 @@ include tests/scenarios/linux/local.mk
 include tests/scenarios/platform/local.mk
 include tests/scenarios/tours/local.mk
 include tests/seeds/local.mk
+include tests/servers/local.mk
 include tests/sim/anomalies/local.mk
 include tests/sim/capture/local.mk
 include tests/sim/carriers/local.mk

@@ -34,9 +34,9 @@ void command_refusals_exit(CommandRefusals *self, const Effect *probe,
                            SimTime now);
 /* Notes that the programs have gone on after all refusals before @time. */
 void command_refusals_survive(CommandRefusals *self, SimTime time);
-/* If @process fails, with the last lines @message, right after a gap in Seedbed, returns a
- * sentence about the gap, which the caller owns. Otherwise returns NULL.
- * @process is 0 if it is not known. The result depends only on the run. */
+/* If @process fails right after a gap in Seedbed, returns a sentence about the
+ * gap, which the caller owns. Otherwise returns NULL. @process is 0 if it is
+ * not known. @message has its last lines. Reads no file of this machine. */
 char *command_refusals_cause(const CommandRefusals *self, uint64_t process,
                              const char *message, SimTime now);
 
