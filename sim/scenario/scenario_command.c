@@ -22,8 +22,8 @@ static const char *const log_keys[SCENARIO_LOG_COUNT] = {
     "log.leader", "log.follower",  "log.candidate"};
 
 static const char *const command_keys[] = {
-    "variables", "share", "copy", "texts",      "versions",
-    "restart",   "cpus",  "log",  "disk.model", NULL};
+    "variables", "share", "copy",       "texts", "versions", "restart",
+    "cpus",      "log",   "disk.model", "user",  NULL};
 
 static const char *const program_keys[] = {"config", "files", NULL};
 
@@ -319,6 +319,7 @@ scenario_command_clear(ScenarioCommand *command)
     g_strfreev(command->texts);
     g_strfreev(command->versions);
     g_free(command->disk_model);
+    g_free(command->user);
     for (unsigned i = 0; i < SCENARIO_LOG_COUNT; i++) {
         g_free(command->log[i]);
     }

@@ -4,11 +4,7 @@
 
 #include "sim/linux/base/thread.h"
 
-Credentials credentials_initial = {
-    .user = {THREAD_USER, THREAD_USER, THREAD_USER, THREAD_USER},
-    .group = {THREAD_USER, THREAD_USER, THREAD_USER, THREAD_USER},
-    .bounding = CAPABILITIES_ALL,
-};
+Credentials credentials_initial;
 
 const Credentials *
 credentials_current(void)

@@ -14,6 +14,7 @@
 #include "sim/linux/kernel/init.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/machine_facts.h"
+#include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/trap.h"
 #include "sim/linux/kernel/vdso.h"
 #include "sim/linux/network/network.h"
@@ -123,6 +124,7 @@ run(void)
                       -error);
     }
     base_heap_start();
+    sys_credentials_start();
     vdso_start();
     inspect_start();
     machine_facts_start();

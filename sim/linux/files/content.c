@@ -59,9 +59,11 @@ content_room(Volume volume)
 static void
 set_space(Inode *inode, uint64_t start, uint64_t end, bool taken)
 {
-    used[inode->volume] -= inode->space.bytes;
+    Volume volume = inode->original ? VOLUME_SYSTEM : inode->volume;
+
+    used[volume] -= inode->space.bytes;
     extents_set(&inode->space, start, end, taken);
-    used[inode->volume] += inode->space.bytes;
+    used[volume] += inode->space.bytes;
 }
 
 static void
@@ -345,7 +347,8 @@ content_touch(Inode *inode)
     SimTime before = inode->modified;
 
     inode_touch(inode);
-    if (inode->modified / SIM_S != before / SIM_S) {
+    if ((!credentials_capable(CAP_FSETID) && inode_drop_privileges(inode)) ||
+        inode->modified / SIM_S != before / SIM_S) {
         folder_log_attributes(inode);
     }
 }

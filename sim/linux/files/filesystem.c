@@ -6,12 +6,13 @@
 #include <unistd.h>
 
 #include "sim/linux/files/content.h"
-#include "sim/linux/files/host_view.h"
 #include "sim/linux/files/folder_log.h"
+#include "sim/linux/files/host_view.h"
 #include "sim/linux/files/initial_files.h"
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
+#include "sim/linux/files/overlay.h"
 #include "sim/linux/files/procfs.h"
 #include "sim/linux/files/terminal.h"
 
@@ -117,20 +118,27 @@ add_to_etc(const char *path)
     return add_fixed(path, VOLUME_SYSTEM, S_IFREG | 0644);
 }
 
+/* Appends each value of the setting @key as a line. */
 static void
-fill_etc(const char *home_path)
+append_settings(Inode *inode, const char *key)
+{
+    for (const char *line = NULL; (line = border_setting(key, line));) {
+        append(inode, "%s\n", line);
+    }
+}
+
+static void
+fill_etc(void)
 {
     Inode *hosts = add_to_etc("/etc/hosts");
 
     append(hosts, "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n");
-    for (const char *host = NULL; (host = border_setting("host", host));) {
-        append(hosts, "%s\n", host);
-    }
+    append_settings(hosts, "host");
     append(add_to_etc("/etc/hostname"), "%s\n", setting("name", "localhost"));
-    append(add_to_etc("/etc/passwd"),
-           "root:x:0:0:root:/root:/bin/sh\nnode:x:%u:%u:node:%s:/bin/sh\n",
-           THREAD_USER, THREAD_USER, home_path);
-    append(add_to_etc("/etc/group"), "root:x:0:\nnode:x:%u:\n", THREAD_USER);
+    append_settings(add_to_etc("/etc/passwd"), "passwd");
+    append_settings(add_to_etc("/etc/group"), "group");
+    append_settings(add_fixed("/etc/shadow", VOLUME_SYSTEM, S_IFREG | 0640),
+                    "shadow");
     append(add_to_etc("/etc/nsswitch.conf"),
            "passwd: files\ngroup: files\nhosts: files\nnetworks: files\n"
            "protocols: files\nservices: files\n");
@@ -158,7 +166,8 @@ filesystem_start(const Input *start)
         }
     }
     home = inode_ref(add_fixed(home_path, VOLUME_DISK, FOLDER));
-    fill_etc(home_path);
+    fill_etc();
+    overlay_start(home);
     initial_files_share();
     disk_file_count = start->start.file_count;
     disk_files = base_alloc((disk_file_count + 1) * sizeof(FileInfo));

@@ -5,8 +5,11 @@
 #include "sim/disk/disk_names.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/mirror.h"
+#include "sim/linux/files/overlay.h"
 
 #define BUCKETS 4096u
+
+enum Text { NAME, TARGET, ORIGIN, FOLDER_ORIGIN, TEXT_COUNT };
 
 /* It has all facts of its inode, because in the strict model it may survive
  * without the records before it. */
@@ -15,10 +18,15 @@ typedef struct Record {
     SimTime at;
     ino_t folder; /* 0: only the attributes have changed */
     ino_t inode;  /* 0: the entry was removed */
-    SimTime modified;
+    SimTime accessed, modified, created;
     mode_t mode;
+    uid_t user;
+    gid_t group;
+    uint32_t device;
+    uint16_t original; /* 1: the disk's bytes of the file do not count */
+    uint16_t attributes_size;
     uint32_t size; /* with the texts; a multiple of 8 */
-    char texts[];  /* the name, and the target of a link */
+    char texts[];  /* as in enum Text, then the extended attributes */
 } Record;
 
 /* An inode that the logs may name, with a reference. */
@@ -35,24 +43,48 @@ push_record(Fifo *out, const Inode *folder, const char *name,
             const Inode *inode)
 {
     static const char padding[8];
-    const char *target = inode != NULL && inode->target ? inode->target : "";
-    size_t used = sizeof(Record) + strlen(name) + strlen(target) + 2;
+    static const Inode none;
+    const Inode *file = inode ?: &none, *parent = folder ?: &none;
+    const char *texts[TEXT_COUNT] = {name, file->target ?: "",
+                                     file->origin ?: "", parent->origin ?: ""};
+    size_t used = sizeof(Record) + file->attributes.size;
     Record record = {
         .number = ++last_number,
         .at = border_wall(),
-        .folder = folder != NULL ? folder->number : 0,
-        .size = (uint32_t)roundup(used, sizeof padding),
+        .folder = parent->number,
+        .inode = file->number,
+        .accessed = file->accessed,
+        .modified = file->modified,
+        .created = file->created,
+        .mode = file->mode,
+        .user = file->user,
+        .group = file->group,
+        .device = (uint32_t)file->device,
+        .original = file->original || file->copying,
+        .attributes_size = (uint16_t)file->attributes.size,
     };
 
-    if (inode != NULL) {
-        record.inode = inode->number;
-        record.modified = inode->modified;
-        record.mode = inode->mode;
+    for (int i = 0; i < TEXT_COUNT; i++) {
+        used += strlen(texts[i]) + 1;
     }
+    record.size = (uint32_t)roundup(used, sizeof padding);
     fifo_push(out, &record, sizeof record);
-    fifo_push(out, name, strlen(name) + 1);
-    fifo_push(out, target, strlen(target) + 1);
+    for (int i = 0; i < TEXT_COUNT; i++) {
+        fifo_push(out, texts[i], strlen(texts[i]) + 1);
+    }
+    fifo_push(out, fifo_bytes(&file->attributes), file->attributes.size);
     fifo_push(out, padding, record.size - used);
+}
+
+static const char *
+text_of(const Record *record, enum Text which)
+{
+    const char *text = record->texts;
+
+    for (unsigned i = 0; i < which; i++) {
+        text += strlen(text) + 1;
+    }
+    return text;
 }
 
 void
@@ -150,11 +182,21 @@ replay(const Record *record)
         inode = recall(record->inode, record->mode);
         assert((inode->mode & S_IFMT) == (record->mode & S_IFMT));
         inode->mode = record->mode;
-        inode->accessed = inode->modified = record->modified;
+        inode->user = record->user;
+        inode->group = record->group;
+        inode->device = record->device;
+        inode->accessed = record->accessed;
+        inode->modified = record->modified;
+        inode->created = record->created;
         inode->changed = record->at;
+        fifo_clear(&inode->attributes);
+        fifo_push(&inode->attributes, text_of(record, TEXT_COUNT),
+                  record->attributes_size);
+        if (inode->original && !record->original) {
+            overlay_forget(inode);
+        }
         if (S_ISLNK(inode->mode) && inode->target == NULL) {
-            inode->target =
-                base_strdup(record->texts + strlen(record->texts) + 1);
+            inode->target = base_strdup(text_of(record, TARGET));
         }
     }
     if (record->folder != 0) {
@@ -174,7 +216,10 @@ replay_all(const Fifo *logs)
         assert(record->size > sizeof *record &&
                record->size <= logs->size - at);
         last_number = MAX(last_number, record->number);
+        overlay_find(text_of(record, ORIGIN));
+        overlay_find(text_of(record, FOLDER_ORIGIN));
     }
+    remember_fixed(inode_root);
     ordered = base_alloc((last_number + 1) * sizeof(Record *));
     for (size_t at = 0; at < logs->size; at += record->size) {
         record = (const void *)(fifo_bytes(logs) + at);
@@ -222,7 +267,9 @@ forget_all(void)
             }
             inode_unref(known->inode);
             base_free(known);
-            thread_spend(0); /* the mailbox may be full */
+            if (!border_has_room()) {
+                thread_spend(0);
+            }
         }
     }
 }
@@ -235,21 +282,29 @@ folder_log_load(const FileInfo *files, unsigned count)
 
     assert(buckets == NULL && last_number == 0);
     buckets = base_alloc(BUCKETS * sizeof(Known *));
-    remember_fixed(inode_root);
     for (unsigned i = 0; i < count; i++) {
         installed |= strcmp(files[i].name, DISK_NAMES_INSTALLED) == 0;
     }
     for (const FileInfo *file = files; file < files + count; file++) {
         if (base_number(file->name) != 0) {
-            content_restore(recall(base_number(file->name), S_IFREG),
-                            file->size);
-        } else if (!installed) { /* it ended while it was set up */
+            continue;
+        }
+        if (!installed) { /* it ended while it was set up */
             mirror_empty(file->name);
         } else {
             read_log(file, &logs);
         }
     }
     replay_all(&logs);
+    for (const FileInfo *file = files; file < files + count; file++) {
+        ino_t number = base_number(file->name);
+
+        if (number != 0 && recall(number, S_IFREG)->original) {
+            mirror_empty(file->name); /* the copy was not finished */
+        } else if (number != 0) {
+            content_restore(recall(number, S_IFREG), file->size);
+        }
+    }
     forget_all();
     fifo_clear(&logs);
     base_free(buckets);

@@ -9,7 +9,7 @@
 /* Logs what the entry at @place names now, and in the same atomic step the
  * entry at @other, which may be NULL. */
 void folder_log_entries(const Lookup *place, const Lookup *other);
-/* Logs the permissions and the time of @inode. */
+/* Logs the owner, permissions, times and extended attributes of @inode. */
 void folder_log_attributes(const Inode *inode);
 
 /* Adds what the disk has to the fixed tree, but not yet the bytes of files.

@@ -8,6 +8,7 @@
 #include <dirent.h>
 
 #include "sim/linux/base/real.h"
+#include "sim/linux/files/overlay.h"
 
 /* A star at the end stands for any text. */
 static const char *const shown_in_root[] = {
@@ -98,10 +99,14 @@ look_for(Inode *folder, const char *name)
         return;
     }
     /* Root must not see more of the system than other users. */
-    if ((facts.st_mode & S_IROTH) != 0 || folder->declared) {
+    if (folder->volume == VOLUME_DISK
+            ? overlay_shows(folder, path, &facts)
+            : (facts.st_mode & S_IROTH) != 0 || folder->declared) {
         Inode *inode = add(folder, name, path, &facts);
 
-        if (inode != NULL) {
+        if (inode != NULL && folder->volume == VOLUME_DISK) {
+            overlay_adopt(inode, &facts);
+        } else if (inode != NULL) {
             inode->declared = folder->declared;
         }
     }

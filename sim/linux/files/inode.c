@@ -23,7 +23,10 @@ inode_new(Volume volume, mode_t mode)
     inode->volume = volume;
     inode->mode = mode;
     inode->real = -1;
-    inode->accessed = inode->modified = inode->changed = border_wall();
+    inode->accessed = inode->modified = inode->changed = inode->created =
+        border_wall();
+    inode->user = credentials_current()->user.files;
+    inode->group = credentials_current()->group.files;
     return inode;
 }
 
@@ -52,7 +55,12 @@ inode_add_fixed(Inode *folder, const char *name, Volume volume, mode_t mode)
     inode->mode = mode;
     inode->real = -1;
     inode->fixed = true;
-    inode->accessed = inode->modified = inode->changed = FIXED_TIME;
+    inode->accessed = inode->modified = inode->changed = inode->created =
+        FIXED_TIME;
+    if (volume != VOLUME_SYSTEM && (mode & S_ISVTX) == 0) {
+        inode->user = credentials_initial.user.files;
+        inode->group = credentials_initial.group.files;
+    }
     if (folder == NULL) { /* the root */
         inode->links = inode->references = 1;
     } else {
@@ -85,6 +93,8 @@ inode_unref(Inode *inode)
         base_free(inode->name);
         base_free(inode->target);
         base_free(inode->host_path);
+        base_free(inode->origin);
+        fifo_clear(&inode->attributes);
         base_free(inode);
         inode = parent;
     }
@@ -127,6 +137,15 @@ inode_find(Inode *folder, const char *name)
         folder->refresh(folder, name);
     }
     return inode_entry(folder, name);
+}
+
+unsigned
+inode_list(Inode *inode)
+{
+    if (inode->refresh != NULL) {
+        inode->refresh(inode, NULL);
+    }
+    return inode->entry_count;
 }
 
 static void
@@ -204,15 +223,47 @@ inode_touch(Inode *inode)
 long
 inode_permits(const Inode *inode, int wanted)
 {
-    bool owned = inode->volume != VOLUME_SYSTEM;
-    int granted = (int)(owned ? inode->mode >> 6 : inode->mode) & S_IRWXO;
+    int granted = credentials_granted(inode->user, inode->group, inode->mode);
+    int search = S_ISDIR(inode->mode) ? X_OK : 0;
 
-    if (inode->row != NULL) {
-        granted = credentials_granted(inode->user, inode->group, inode->mode);
-    } else if ((wanted & W_OK) != 0 && !owned && !S_ISCHR(inode->mode)) {
+    if ((wanted & W_OK) != 0 && inode->row != NULL) {
+        return (wanted & ~granted) != 0 ? -EACCES : 0; /* even for root */
+    }
+    if ((wanted & W_OK) != 0 && inode->volume == VOLUME_SYSTEM &&
+        !S_ISCHR(inode->mode)) {
         return -EROFS;
     }
+    if (thread_current == NULL || credentials_capable(CAP_DAC_OVERRIDE)) {
+        granted = R_OK | W_OK | ((inode->mode & 0111) != 0 ? X_OK : search);
+    } else if (credentials_capable(CAP_DAC_READ_SEARCH)) {
+        granted |= (wanted & W_OK) == 0 ? R_OK | search : 0;
+    }
     return (wanted & ~granted) != 0 ? -EACCES : 0;
+}
+
+bool
+inode_is_owned(const Inode *inode)
+{
+    return inode->user == credentials_current()->user.files ||
+           credentials_capable(CAP_FOWNER);
+}
+
+bool
+inode_drop_privileges(Inode *inode)
+{
+    mode_t bits =
+        inode->mode & (S_ISUID | (inode->mode & S_IXGRP ? S_ISGID : 0));
+
+    inode->mode &= ~bits;
+    return bits != 0;
+}
+
+struct timespec
+inode_timespec(SimTime time)
+{
+    long second = SIM_S, rest = ((long)time % second + second) % second;
+
+    return (struct timespec){((long)time - rest) / second, rest};
 }
 
 /* A folder has a link from each folder in it. The count 1 tells find(1) that it
@@ -223,7 +274,7 @@ count_links(const Inode *inode)
     nlink_t count = 2;
 
     if (!S_ISDIR(inode->mode) || inode->volume == VOLUME_SYSTEM ||
-        inode->links == 0) {
+        inode->refresh != NULL || inode->links == 0) {
         return inode->links;
     }
     for (unsigned i = 0; i < inode->entry_count; i++) {
@@ -244,8 +295,8 @@ inode_stat(const Inode *inode, struct stat *out)
     out->st_ino = inode->number;
     out->st_mode = inode->mode;
     out->st_nlink = count_links(inode);
-    out->st_uid = out->st_gid =
-        inode->volume == VOLUME_SYSTEM ? 0 : THREAD_USER;
+    out->st_uid = inode->user;
+    out->st_gid = inode->group;
     out->st_rdev = inode->device;
     out->st_size = (off_t)size;
     out->st_blksize = BASE_PAGE;
@@ -253,9 +304,9 @@ inode_stat(const Inode *inode, struct stat *out)
         (blkcnt_t)((content_shows_holes(inode) ? inode->space.bytes
                                                : base_page_up(size)) /
                    512);
-    out->st_atim = user_as_timespec(inode->accessed);
-    out->st_mtim = user_as_timespec(inode->modified);
-    out->st_ctim = user_as_timespec(inode->changed);
+    out->st_atim = inode_timespec(inode->accessed);
+    out->st_mtim = inode_timespec(inode->modified);
+    out->st_ctim = inode_timespec(inode->changed);
 }
 
 size_t

@@ -32,8 +32,10 @@ struct Inode {
     unsigned links;      /* entries that name it */
     unsigned references; /* entries, open files, and inodes that it has named */
     bool fixed; /* there from the start; it cannot be moved or removed */
-    SimTime accessed, modified, changed;
-    Inode *parent; /* with @name: the last entry that it got */
+    /* A time before 1970 is negative as an int64_t. */
+    SimTime accessed, modified, changed, created;
+    Fifo attributes; /* extended ones; see sys_xattr.c */
+    Inode *parent;   /* with @name: the last entry that it got */
     char *name;
 
     /* A regular file. */
@@ -76,6 +78,11 @@ struct Inode {
     bool listed;              /* all entries are there */
     bool stated;              /* as MAILBOX_PROBE_HOST_FILE */
 
+    /* Of the system, but on the disk; see overlay.h. */
+    char *origin;  /* its first path, if it is of the host; "" is the root */
+    bool original; /* a regular file whose bytes the disk does not have */
+    bool copying;  /* the disk has the bytes, but they are not durable yet */
+
     /* Made up. */
     dev_t device;
     File *(*open)(int flags);
@@ -101,6 +108,8 @@ unsigned inode_position(const Inode *folder, const char *name);
 /* Return the inode of an entry, or NULL. inode_find() refreshes it first. */
 Inode *inode_entry(const Inode *folder, const char *name);
 Inode *inode_find(Inode *folder, const char *name);
+/* Refreshes all entries of @inode, and returns their number. */
+unsigned inode_list(Inode *inode);
 /* Makes @name an entry for @inode, or removes it if that is NULL. */
 void inode_set_entry(Inode *folder, const char *name, Inode *inode);
 /* Removes all entries of @inode and of the folders below it. */
@@ -110,9 +119,15 @@ bool inode_is_within(const Inode *inode, const Inode *folder);
 
 /* Notes that the content has changed now. */
 void inode_touch(Inode *inode);
-/* Returns 0 if programs may use it as @wanted (R_OK, W_OK, X_OK), or a negative
+/* Returns 0 if the current thread may use it as @wanted (R_OK, W_OK, X_OK), or a negative
  * errno value. */
 long inode_permits(const Inode *inode, int wanted);
+/* Returns true if the current thread owns @inode or has CAP_FOWNER. */
+bool inode_is_owned(const Inode *inode);
+/* Clears the bits that make @inode a set-user-ID or set-group-ID program.
+ * Returns true if it had one. */
+bool inode_drop_privileges(Inode *inode);
+struct timespec inode_timespec(SimTime time);
 void inode_stat(const Inode *inode, struct stat *out);
 /* Stores its path in @out, which has PATH_MAX bytes, and returns the length.
  * The start of a longer path is left out. */

@@ -30,6 +30,8 @@ seedbed_linux_SOURCES += \
 	%D%/naming.h \
 	%D%/opened.c \
 	%D%/opened.h \
+	%D%/overlay.c \
+	%D%/overlay.h \
 	%D%/pipe_end.c \
 	%D%/pipe_end.h \
 	%D%/procfs.c \
@@ -39,6 +41,8 @@ seedbed_linux_SOURCES += \
 	%D%/sys_lock.c \
 	%D%/sys_lock.h \
 	%D%/sys_name.c \
+	%D%/sys_xattr.c \
+	%D%/sys_xattr.h \
 	%D%/sys_splice.c \
 	%D%/terminal.c \
 	%D%/terminal.h

@@ -12,6 +12,14 @@
 static long walk(Inode *start, const char *path, LookupLink link, Lookup *out,
                  unsigned *links);
 
+Inode *
+lookup_root(void)
+{
+    File *root = thread_current != NULL ? thread_current->process->root : NULL;
+
+    return root != NULL ? opened_inode(root) : inode_root;
+}
+
 /* Goes from out->inode to its entry with the @length bytes of @name. */
 static long
 step(const char *name, size_t length, Lookup *out)
@@ -34,7 +42,9 @@ step(const char *name, size_t length, Lookup *out)
     out->name[length] = '\0';
     out->folder = NULL;
     if (strcmp(out->name, "..") == 0) {
-        out->inode = folder->parent != NULL ? folder->parent : folder;
+        out->inode = folder->parent != NULL && folder != lookup_root()
+                         ? folder->parent
+                         : folder;
     } else if (strcmp(out->name, ".") != 0) {
         out->folder = folder;
         out->inode = inode_find(folder, out->name);
@@ -72,7 +82,7 @@ walk(Inode *start, const char *path, LookupLink link, Lookup *out,
     if (*path == '\0') {
         return -ENOENT;
     }
-    out->inode = *path == '/' ? inode_root : start;
+    out->inode = *path == '/' ? lookup_root() : start;
     out->folder = NULL;
     out->name[0] = '\0';
     while (*path == '/') {
@@ -182,4 +192,24 @@ lookup_existing(int at, const char *path, int flags, Lookup *out)
     if (out->inode == NULL) {
         user_fail(ENOENT);
     }
+}
+
+Inode *
+lookup_inode(int at, const char *path, int flags)
+{
+    Lookup found;
+
+    if ((flags & ~(AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)) != 0) {
+        user_fail(EINVAL);
+    }
+    lookup_existing(at, path, flags, &found);
+    return found.file == NULL ? found.inode : NULL;
+}
+
+Inode *
+lookup_descriptor(int fd)
+{
+    const Opened *opened = opened_get(fd);
+
+    return opened != NULL ? opened->inode : NULL;
 }

@@ -22,6 +22,8 @@ typedef struct Lookup {
     char name[NAME_MAX + 1];
 } Lookup;
 
+/* Returns the folder that "/" means to the current process. */
+Inode *lookup_root(void);
 /* Walks along @path, a text of the kernel, from @start if it is relative.
  * Returns 0, also if only the last name is missing, or a negative errno
  * value. */
@@ -34,5 +36,9 @@ void lookup_user(int at, const char *path, LookupLink link, Lookup *out);
 /* The path must exist. @flags may have AT_SYMLINK_NOFOLLOW and
  * AT_EMPTY_PATH. */
 void lookup_existing(int at, const char *path, int flags, Lookup *out);
+/* Return the inode of an existing path or of a descriptor. Return NULL for a
+ * file without an inode, such as a socket. */
+Inode *lookup_inode(int at, const char *path, int flags);
+Inode *lookup_descriptor(int fd);
 
 #endif

@@ -72,7 +72,7 @@ mirror_paths(Inode *inode)
 {
     static char path[PATH_MAX];
 
-    if (inode->volume != VOLUME_DISK) {
+    if (inode->volume != VOLUME_DISK || inode->original) {
         return;
     }
     if (S_ISREG(inode->mode)) {

@@ -16,6 +16,7 @@ set_entry(const Lookup *place, Inode *inode)
     Inode *old = inode_entry(place->folder, place->name);
 
     if (old != NULL) {
+        inode_list(place->folder); /* or a name of the host would come back */
         old->changed = border_wall();
     }
     if (inode != NULL) {
@@ -57,10 +58,41 @@ may_remove(const Lookup *place, bool is_folder)
     if (error != 0) {
         return error;
     }
+    if ((place->folder->mode & S_ISVTX) != 0 &&
+        !inode_is_owned(place->folder) && !inode_is_owned(place->inode)) {
+        return -EPERM;
+    }
     if (S_ISDIR(place->inode->mode) != is_folder) {
         return is_folder ? -ENOTDIR : -EISDIR;
     }
     return place->inode->fixed ? -EBUSY : 0;
+}
+
+long
+naming_changed(Inode *inode)
+{
+    inode->changed = border_wall();
+    folder_log_attributes(inode);
+    inotify_file(inode, IN_ATTRIB);
+    return 0;
+}
+
+Inode *
+naming_new_inode(const Inode *folder, mode_t mode)
+{
+    Inode *inode = inode_new(folder->volume, mode);
+
+    if ((folder->mode & S_ISGID) != 0) {
+        inode->group = folder->group;
+        if (S_ISDIR(mode)) {
+            inode->mode |= S_ISGID;
+        } else if ((mode & S_IXGRP) != 0 &&
+                   !credentials_in_group(inode->group) &&
+                   !credentials_capable(CAP_FSETID)) {
+            inode->mode &= ~(mode_t)S_ISGID;
+        }
+    }
+    return inode;
 }
 
 long
@@ -75,7 +107,7 @@ naming_create(Lookup *place, mode_t mode, const char *target)
     if (S_ISDIR(mode) && content_room(place->folder->volume) == 0) {
         return -ENOSPC; /* other inodes need no block */
     }
-    place->inode = inode_new(place->folder->volume, mode);
+    place->inode = naming_new_inode(place->folder, mode);
     if (target != NULL) {
         place->inode->target = base_strdup(target);
     }
@@ -133,7 +165,7 @@ naming_remove(const Lookup *place, bool is_folder)
     if (error != 0) {
         return error;
     }
-    if (place->inode->entry_count > 0) {
+    if (inode_list(place->inode) > 0) {
         return -ENOTEMPTY;
     }
     inode_ref(place->inode); /* its content must outlast its entry */
@@ -183,6 +215,9 @@ may_move(const Lookup *from, const Lookup *to, bool exchange)
     bool is_folder = S_ISDIR(from->inode->mode);
     long error = may_remove(from, is_folder);
 
+    if (error == 0 && is_folder && from->folder != to->folder) {
+        error = inode_permits(from->inode, W_OK); /* its entry ".." changes */
+    }
     if (error != 0) {
         return error;
     }
@@ -193,7 +228,7 @@ may_move(const Lookup *from, const Lookup *to, bool exchange)
         return may_remove(to, S_ISDIR(to->inode->mode));
     }
     error = may_remove(to, is_folder);
-    return error == 0 && to->inode->entry_count > 0 ? -ENOTEMPTY : error;
+    return error == 0 && inode_list(to->inode) > 0 ? -ENOTEMPTY : error;
 }
 
 long

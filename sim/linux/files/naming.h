@@ -6,6 +6,10 @@
 
 #include "sim/linux/files/lookup.h"
 
+/* Call it when a program has changed an attribute of @inode. Returns 0. */
+long naming_changed(Inode *inode);
+/* Returns an inode without a name, with the owner that it gets in @folder. */
+Inode *naming_new_inode(const Inode *folder, mode_t mode);
 /* Makes an inode at @place, and stores it there. @target is that of a symbolic
  * link, or NULL. */
 long naming_create(Lookup *place, mode_t mode, const char *target);

@@ -7,30 +7,86 @@
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/files/content.h"
-#include "sim/linux/files/folder_log.h"
-#include "sim/linux/files/inotify.h"
 #include "sim/linux/files/mounts.h"
+#include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
+#include "sim/linux/files/sys_xattr.h"
 
-#define PATH_FLAGS  (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)
-#define FLAGS_VALID 0x20 /* in f_flags */
+#define MAJOR_OF(device) ((device) >> 8 & 0xfff)
+#define MINOR_OF(device) (((device)&0xff) | ((device) >> 12 & 0xfff00))
+#define UNCHANGED        ((unsigned)-1)
+#define PATH_FLAGS       (AT_SYMLINK_NOFOLLOW | AT_EMPTY_PATH)
+#define FLAGS_VALID      0x20 /* in f_flags */
+
+/* Returns the inode that @out describes, or NULL if the file has none. */
+static const Inode *
+describe(int at, const char *path, int flags, struct stat *out)
+{
+    Lookup found;
+
+    if ((flags & ~(PATH_FLAGS | AT_NO_AUTOMOUNT | AT_STATX_SYNC_TYPE)) != 0) {
+        user_fail(EINVAL);
+    }
+    lookup_existing(at, path, flags, &found);
+    if (found.file != NULL) {
+        descriptor_stat(found.file, out);
+        return NULL;
+    }
+    inode_stat(found.inode, out);
+    return found.inode;
+}
 
 long
 sys_newfstatat(int at, const char *path, struct stat *out, int flags)
 {
     struct stat facts;
-    Lookup found;
 
-    if ((flags & ~(PATH_FLAGS | AT_NO_AUTOMOUNT)) != 0) {
+    describe(at, path, flags, &facts);
+    user_write(out, &facts, sizeof facts);
+    return 0;
+}
+
+static struct statx_timestamp
+timestamp(struct timespec time)
+{
+    return (struct statx_timestamp){.tv_sec = time.tv_sec,
+                                    .tv_nsec = (uint32_t)time.tv_nsec};
+}
+
+long
+sys_statx(int at, const char *path, int flags, unsigned mask, struct statx *out)
+{
+    const Inode *inode;
+    struct stat facts;
+
+    if ((mask & STATX__RESERVED) != 0 ||
+        (flags & AT_STATX_SYNC_TYPE) == AT_STATX_SYNC_TYPE) {
         return -EINVAL;
     }
-    lookup_existing(at, path, flags, &found);
-    if (found.file != NULL) {
-        descriptor_stat(found.file, &facts);
-    } else {
-        inode_stat(found.inode, &facts);
-    }
-    user_write(out, &facts, sizeof facts);
+    inode = describe(at, path, flags, &facts);
+    USER_PUT(
+        out,
+        {
+            .stx_mask = STATX_BASIC_STATS |
+                        (inode != NULL ? STATX_BTIME | STATX_MNT_ID : 0),
+            .stx_blksize = (uint32_t)facts.st_blksize,
+            .stx_nlink = (uint32_t)facts.st_nlink,
+            .stx_uid = facts.st_uid,
+            .stx_gid = facts.st_gid,
+            .stx_mode = (uint16_t)facts.st_mode,
+            .stx_ino = facts.st_ino,
+            .stx_size = (uint64_t)facts.st_size,
+            .stx_blocks = (uint64_t)facts.st_blocks,
+            .stx_atime = timestamp(facts.st_atim),
+            .stx_btime = timestamp(inode_timespec(inode ? inode->created : 0)),
+            .stx_ctime = timestamp(facts.st_ctim),
+            .stx_mtime = timestamp(facts.st_mtim),
+            .stx_rdev_major = MAJOR_OF(facts.st_rdev),
+            .stx_rdev_minor = MINOR_OF(facts.st_rdev),
+            .stx_dev_major = MAJOR_OF(facts.st_dev),
+            .stx_dev_minor = MINOR_OF(facts.st_dev),
+            .stx_mnt_id = inode ? (unsigned)mounts_find(inode)->id : 0,
+        });
     return 0;
 }
 
@@ -93,16 +149,36 @@ sys_fstatfs(int fd, struct statfs *out)
 long
 sys_faccessat2(int at, const char *path, int wanted, int flags)
 {
-    Lookup found;
+    Credentials *self = &thread_current->credentials, own = *self;
+    char text[PATH_MAX];
+    Lookup found = {0};
+    long error = 0;
 
     if ((wanted & ~S_IRWXO) != 0 || (flags & ~(PATH_FLAGS | AT_EACCESS)) != 0) {
         return -EINVAL;
     }
-    lookup_existing(at, path, flags, &found);
-    if (found.file != NULL) {
-        return (wanted & X_OK) != 0 ? -EACCES : 0;
+    if (user_text(text, path, sizeof text) == 0) {
+        lookup_existing(at, path, flags, &found);
     }
-    return inode_permits(found.inode, wanted);
+    /* Nothing may call user_fail() while the real ids are in use. */
+    if ((flags & AT_EACCESS) == 0) {
+        self->user.files = own.user.real;
+        self->group.files = own.group.real;
+        self->effective = own.user.real == 0 ? own.permitted : 0;
+    }
+    if (text[0] != '\0') {
+        error = lookup_at(at, text,
+                          flags & AT_SYMLINK_NOFOLLOW ? LOOKUP_NO_FOLLOW
+                                                      : LOOKUP_FOLLOW,
+                          &found);
+    }
+    if (error == 0 && found.file != NULL) {
+        error = (wanted & X_OK) != 0 ? -EACCES : 0;
+    } else if (error == 0) {
+        error = found.inode ? inode_permits(found.inode, wanted) : -ENOENT;
+    }
+    *self = own;
+    return error;
 }
 
 long
@@ -141,59 +217,45 @@ sys_readlink(const char *path, void *bytes, int size)
     return sys_readlinkat(AT_FDCWD, path, bytes, size);
 }
 
-/* Returns the inode whose attributes a call sets: that of @path, or of the
- * descriptor @at if @path is NULL. Returns NULL for a pipe or socket, whose
- * attributes have no effect. */
-static Inode *
-inode_to_change(int at, const char *path, int flags)
+/* Fails if the attributes of @inode can only be read. Returns false for a pipe
+ * or socket without an inode, whose attributes have no effect. */
+static bool
+can_change(const Inode *inode)
 {
-    Lookup found = {0};
-
-    if ((flags & ~PATH_FLAGS) != 0) {
-        user_fail(EINVAL);
-    }
-    if (path != NULL) {
-        lookup_existing(at, path, flags, &found);
-    } else {
-        Opened *opened = opened_get(at);
-
-        found.inode = opened != NULL ? opened->inode : NULL;
-    }
-    if (found.inode == NULL || found.file != NULL) {
-        return NULL;
-    }
-    if (found.inode->volume == VOLUME_SYSTEM) {
+    if (inode != NULL && inode->volume == VOLUME_SYSTEM &&
+        !S_ISCHR(inode->mode)) {
         user_fail(EROFS);
     }
-    found.inode->changed = border_wall();
-    return found.inode;
-}
-
-/* For calls in which a path of NULL is a mistake. */
-static const char *
-required(const char *path)
-{
-    if (path == NULL) {
-        user_fail(EFAULT);
-    }
-    return path;
+    return inode != NULL;
 }
 
 static long
 set_mode(Inode *inode, mode_t mode)
 {
-    if (inode != NULL) {
-        inode->mode = (inode->mode & S_IFMT) | (mode & ALLPERMS);
-        folder_log_attributes(inode);
-        inotify_file(inode, IN_ATTRIB);
+    if (!can_change(inode)) {
+        return 0;
     }
-    return 0;
+    if (S_ISLNK(inode->mode) || !inode_is_owned(inode)) {
+        return S_ISLNK(inode->mode) ? -EOPNOTSUPP : -EPERM;
+    }
+    if (!credentials_in_group(inode->group) &&
+        !credentials_capable(CAP_FSETID)) {
+        mode &= ~(mode_t)S_ISGID;
+    }
+    inode->mode = (inode->mode & S_IFMT) | (mode & ALLPERMS);
+    return naming_changed(inode);
+}
+
+long
+sys_fchmodat2(int at, const char *path, mode_t mode, int flags)
+{
+    return set_mode(lookup_inode(at, path, flags), mode);
 }
 
 long
 sys_fchmodat(int at, const char *path, mode_t mode)
 {
-    return set_mode(inode_to_change(at, required(path), 0), mode);
+    return sys_fchmodat2(at, path, mode, 0);
 }
 
 long
@@ -205,7 +267,7 @@ sys_chmod(const char *path, mode_t mode)
 long
 sys_fchmod(int fd, mode_t mode)
 {
-    return set_mode(inode_to_change(fd, NULL, 0), mode);
+    return set_mode(lookup_descriptor(fd), mode);
 }
 
 long
@@ -217,21 +279,34 @@ sys_umask(mode_t mask)
     return old;
 }
 
-/* There is only one user and one group. */
 static long
-check_owner(int user, int group)
+set_owner(Inode *inode, uid_t user, gid_t group)
 {
-    return (user == -1 || user == THREAD_USER) &&
-                   (group == -1 || group == THREAD_USER)
-               ? 0
-               : -EPERM;
+    bool asks = user != UNCHANGED || group != UNCHANGED;
+
+    if (!can_change(inode)) {
+        return 0;
+    }
+    user = user != UNCHANGED ? user : inode->user;
+    group = group != UNCHANGED ? group : inode->group;
+    if (asks && !credentials_capable(CAP_CHOWN) &&
+        (user != inode->user || user != credentials_current()->user.files ||
+         (group != inode->group && !credentials_in_group(group)))) {
+        return -EPERM;
+    }
+    if (!S_ISDIR(inode->mode) && (asks || inode_is_owned(inode))) {
+        inode_drop_privileges(inode);
+        sys_xattr_drop(inode, SYS_XATTR_CAPABILITY);
+    }
+    inode->user = user;
+    inode->group = group;
+    return naming_changed(inode);
 }
 
 long
 sys_fchownat(int at, const char *path, int user, int group, int flags)
 {
-    inode_to_change(at, required(path), flags);
-    return check_owner(user, group);
+    return set_owner(lookup_inode(at, path, flags), (uid_t)user, (gid_t)group);
 }
 
 long
@@ -249,54 +324,80 @@ sys_lchown(const char *path, int user, int group)
 long
 sys_fchown(int fd, int user, int group)
 {
-    inode_to_change(fd, NULL, 0);
-    return check_owner(user, group);
+    return set_owner(lookup_descriptor(fd), (uid_t)user, (gid_t)group);
 }
 
-/* Returns the time that @asked stands for, or SIM_NEVER to keep the old one. */
+/* Returns the time that @asked stands for, from 1901 to 2262. */
 static SimTime
-time_to_set(const struct timespec *asked)
+time_to_set(struct timespec asked, SimTime old)
 {
-    struct timespec time = USER_GET(asked);
+    long seconds =
+        MAX(INT32_MIN, MIN(asked.tv_sec, INT64_MAX / (long)SIM_S - 1));
 
-    if (time.tv_nsec == UTIME_NOW || time.tv_nsec == UTIME_OMIT) {
-        return time.tv_nsec == UTIME_NOW ? border_wall() : SIM_NEVER;
+    if (asked.tv_nsec == UTIME_NOW || asked.tv_nsec == UTIME_OMIT) {
+        return asked.tv_nsec == UTIME_NOW ? border_wall() : old;
     }
-    return time.tv_sec < 0 ? 0 : user_timespec(asked);
-}
-
-static long
-set_times(Inode *inode, SimTime accessed, SimTime modified)
-{
-    if (inode != NULL) {
-        inode->accessed = accessed != SIM_NEVER ? accessed : inode->accessed;
-        inode->modified = modified != SIM_NEVER ? modified : inode->modified;
-        folder_log_attributes(inode);
-        inotify_file(inode, IN_ATTRIB);
+    if ((SimTime)asked.tv_nsec >= SIM_S) {
+        user_fail(EINVAL);
     }
-    return 0;
+    return (SimTime)seconds * SIM_S + (SimTime)asked.tv_nsec;
 }
 
 long
 sys_utimensat(int at, const char *path, const struct timespec *times, int flags)
 {
-    SimTime accessed = times != NULL ? time_to_set(&times[0]) : border_wall();
-    SimTime modified = times != NULL ? time_to_set(&times[1]) : border_wall();
+    struct timespec asked[2] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
+    SimTime accessed, modified;
+    bool now;
+    Inode *inode;
 
-    return set_times(inode_to_change(at, path, flags), accessed, modified);
+    user_read(asked, times, times != NULL ? sizeof asked : 0);
+    if (asked[0].tv_nsec == UTIME_OMIT && asked[1].tv_nsec == UTIME_OMIT) {
+        return 0;
+    }
+    inode = path != NULL || at == AT_FDCWD ? lookup_inode(at, path, flags)
+                                           : lookup_descriptor(at);
+    if (!can_change(inode)) {
+        return 0;
+    }
+    accessed = time_to_set(asked[0], inode->accessed);
+    modified = time_to_set(asked[1], inode->modified);
+    now = asked[0].tv_nsec == UTIME_NOW && asked[1].tv_nsec == UTIME_NOW;
+    if (!inode_is_owned(inode) && (!now || inode_permits(inode, W_OK) != 0)) {
+        return now ? -EACCES : -EPERM;
+    }
+    inode->accessed = accessed;
+    inode->modified = modified;
+    return naming_changed(inode);
 }
 
 long
 sys_futimesat(int at, const char *path, const struct timeval *times)
 {
-    SimTime accessed = times != NULL ? user_timeval(&times[0]) : border_wall();
-    SimTime modified = times != NULL ? user_timeval(&times[1]) : border_wall();
+    struct timespec exact[2] = {{0, UTIME_NOW}, {0, UTIME_NOW}};
 
-    return set_times(inode_to_change(at, path, 0), accessed, modified);
+    for (int i = 0; times != NULL && i < 2; i++) {
+        struct timeval time = USER_GET(times + i);
+
+        if ((SimTime)time.tv_usec >= SIM_S / SIM_US) {
+            return -EINVAL;
+        }
+        TIMEVAL_TO_TIMESPEC(&time, &exact[i]);
+    }
+    return sys_utimensat(at, path, exact, 0);
 }
 
 long
 sys_utimes(const char *path, const struct timeval *times)
 {
-    return sys_futimesat(AT_FDCWD, required(path), times);
+    return sys_futimesat(AT_FDCWD, path, times);
+}
+
+long
+sys_utime(const char *path, const time_t *times)
+{
+    return sys_utimes(path, times == NULL
+                                ? NULL
+                                : (struct timeval[]){{USER_GET(times), 0},
+                                                     {USER_GET(times + 1), 0}});
 }

@@ -12,6 +12,7 @@
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
+#include "sim/linux/files/overlay.h"
 #include "sim/linux/files/pipe_end.h"
 
 static long
@@ -52,6 +53,9 @@ may_open(const Inode *inode, int flags)
     if (S_ISDIR(inode->mode) && (writes || (flags & O_CREAT) != 0)) {
         return -EISDIR;
     }
+    if ((flags & O_NOATIME) != 0 && !inode_is_owned(inode)) {
+        return -EPERM;
+    }
     return inode_permits(inode,
                          (access != O_WRONLY ? R_OK : 0) | (writes ? W_OK : 0));
 }
@@ -67,7 +71,7 @@ create_unnamed(Lookup *place, int flags, mode_t mode)
     if (error != 0) {
         return error;
     }
-    inode = place->inode = inode_new(folder->volume, S_IFREG | mode);
+    inode = place->inode = naming_new_inode(folder, S_IFREG | mode);
     base_format(place->name, sizeof place->name, "#%lu", inode->number);
     inode->name = base_strdup(place->name);
     inode->parent = inode_ref(folder);
@@ -96,6 +100,9 @@ prepare(Lookup *place, int flags, mode_t mode)
         return create_unnamed(place, flags, mode);
     }
     error = may_open(place->inode, flags);
+    if (error == 0 && (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY) {
+        error = overlay_copy_up(place->inode);
+    }
     if (error == 0 && (flags & O_TRUNC) != 0 && S_ISREG(place->inode->mode) &&
         place->inode->row == NULL) {
         return resize(place->inode, 0);
@@ -192,7 +199,7 @@ sys_truncate(const char *path, off_t size)
     if (!S_ISREG(found.inode->mode)) {
         return S_ISDIR(found.inode->mode) ? -EISDIR : -EINVAL;
     }
-    error = inode_permits(found.inode, W_OK);
+    error = inode_permits(found.inode, W_OK) ?: overlay_copy_up(found.inode);
     if (error == 0) {
         error = resize(inode_ref(found.inode), (uint64_t)size);
         inode_unref(found.inode);

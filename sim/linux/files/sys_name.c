@@ -11,18 +11,24 @@
 #include "sim/linux/files/opened.h"
 
 static long
-create(int at, const char *path, mode_t mode)
+create(int at, const char *path, mode_t mode, dev_t device)
 {
     Lookup place;
+    long error;
 
     lookup_user(at, path, LOOKUP_ENTRY, &place);
-    return naming_create(&place, mode & ~thread_current->process->umask, NULL);
+    error = naming_create(&place, mode & ~thread_current->process->umask, NULL);
+    if (error != 0 || device == 0) {
+        return error;
+    }
+    place.inode->device = device;
+    return naming_changed(place.inode);
 }
 
 long
 sys_mkdirat(int at, const char *path, mode_t mode)
 {
-    return create(at, path, S_IFDIR | (mode & (ACCESSPERMS | S_ISVTX)));
+    return create(at, path, S_IFDIR | (mode & (ACCESSPERMS | S_ISVTX)), 0);
 }
 
 long
@@ -32,21 +38,28 @@ sys_mkdir(const char *path, mode_t mode)
 }
 
 long
-sys_mknodat(int at, const char *path, mode_t mode)
+sys_mknodat(int at, const char *path, mode_t mode, unsigned device)
 {
     mode_t type = (mode & S_IFMT) != 0 ? mode & S_IFMT : S_IFREG;
 
+    if ((S_ISCHR(type) || S_ISBLK(type)) && credentials_capable(CAP_MKNOD)) {
+        return S_ISCHR(type) &&
+                       (device == OPENED_NULL || device == OPENED_ZERO ||
+                        (device >= OPENED_FULL && device <= OPENED_URANDOM))
+                   ? create(at, path, type | (mode & ALLPERMS), device)
+                   : refusal_error(EPERM, "mknod() of the device 0x%x", device);
+    }
     if (type != S_IFREG && type != S_IFIFO && type != S_IFSOCK) {
         return S_ISCHR(type) || S_ISBLK(type) || S_ISDIR(type) ? -EPERM
                                                                : -EINVAL;
     }
-    return create(at, path, type | (mode & ALLPERMS));
+    return create(at, path, type | (mode & ALLPERMS), 0);
 }
 
 long
-sys_mknod(const char *path, mode_t mode)
+sys_mknod(const char *path, mode_t mode, unsigned device)
 {
-    return sys_mknodat(AT_FDCWD, path, mode);
+    return sys_mknodat(AT_FDCWD, path, mode, device);
 }
 
 long
@@ -163,8 +176,9 @@ next_entry(const Opened *opened)
                                        : (InodeEntry){0};
 }
 
-long
-sys_getdents64(int fd, void *out, unsigned size)
+/* In the @old form, the type of an entry is its last byte. */
+static long
+list(int fd, void *out, unsigned size, bool old)
 {
     Opened *opened = opened_get(fd);
     UserBytes to = user_bytes(out, size);
@@ -176,9 +190,7 @@ sys_getdents64(int fd, void *out, unsigned size)
     if (opened->inode->links == 0) {
         return -ENOENT;
     }
-    if (opened->inode->refresh != NULL) {
-        opened->inode->refresh(opened->inode, NULL);
-    }
+    inode_list(opened->inode);
     inotify_file(opened->inode, IN_ACCESS);
     while ((entry = next_entry(opened)).inode != NULL) {
         size_t length = strlen(entry.name);
@@ -189,8 +201,10 @@ sys_getdents64(int fd, void *out, unsigned size)
         record.d_off = opened->offset + 1;
         record.d_reclen = (unsigned short)roundup(
             offsetof(struct dirent64, d_name) + length + 1, sizeof(ino_t));
-        record.d_type = (unsigned char)IFTODT(entry.inode->mode);
-        memcpy(record.d_name, entry.name, length);
+        *(old ? (uint8_t *)&record + record.d_reclen - 1 : &record.d_type) =
+            (uint8_t)IFTODT(entry.inode->mode);
+        memcpy((char *)&record + offsetof(struct dirent64, d_name) - old,
+               entry.name, length);
         if (record.d_reclen > to.left) {
             return to.left == size ? -EINVAL : (long)(size - to.left);
         }
@@ -203,53 +217,80 @@ sys_getdents64(int fd, void *out, unsigned size)
     return (long)(size - to.left);
 }
 
+long
+sys_getdents64(int fd, void *out, unsigned size)
+{
+    return list(fd, out, size, false);
+}
+
+long
+sys_getdents(int fd, void *out, unsigned size)
+{
+    return list(fd, out, size, true);
+}
+
+/* Makes @inode the working folder, or the root, of the current process. */
 static long
-change_folder(Inode *inode)
+change_folder(Inode *inode, bool is_root)
 {
     Process *process = thread_current->process;
-    File *old = process->folder;
-    long error;
+    File **folder = is_root ? &process->root : &process->folder, *old = *folder;
+    long error = inode != NULL && S_ISDIR(inode->mode)
+                     ? inode_permits(inode, X_OK)
+                     : -ENOTDIR;
 
-    if (inode == NULL || !S_ISDIR(inode->mode)) {
-        return -ENOTDIR;
+    if (error != 0 || (is_root && !credentials_capable(CAP_SYS_CHROOT))) {
+        return error ?: -EPERM;
     }
-    error = inode_permits(inode, X_OK);
-    if (error == 0) {
-        error = opened_new(inode, O_PATH, &process->folder);
-        assert(error == 0);
+    error = opened_new(inode, O_PATH, folder);
+    assert(error == 0);
+    if (old != NULL) {
         descriptor_unref(old);
     }
-    return error;
+    return 0;
 }
 
 long
 sys_chdir(const char *path)
 {
-    Lookup found;
-
-    lookup_existing(AT_FDCWD, path, 0, &found);
-    return change_folder(found.inode);
+    return change_folder(lookup_inode(AT_FDCWD, path, 0), false);
 }
 
 long
 sys_fchdir(int fd)
 {
-    return change_folder(opened_inode(descriptor_get(fd)));
+    return change_folder(opened_inode(descriptor_get(fd)), false);
+}
+
+long
+sys_chroot(const char *path)
+{
+    return change_folder(lookup_inode(AT_FDCWD, path, 0), true);
 }
 
 long
 sys_getcwd(void *bytes, size_t size)
 {
     const Inode *folder = opened_inode(thread_current->process->folder);
-    char path[PATH_MAX];
-    size_t needed = inode_path(folder, path) + 1;
+    const Inode *root = lookup_root();
+    bool inside = inode_is_within(folder, root);
+    char whole[PATH_MAX], path[PATH_MAX];
+    size_t start = inside && root != inode_root ? inode_path(root, whole) : 0;
+    size_t length = 0;
 
-    if (folder->links == 0) {
-        return -ENOENT;
+    for (const Inode *at = folder; at->parent != NULL; at = at->parent) {
+        length += 1 + strlen(at->name);
     }
-    if (needed > size) {
+    if (folder->links == 0 || length >= PATH_MAX) {
+        return folder->links == 0 ? -ENOENT : -ENAMETOOLONG;
+    }
+    inode_path(folder, whole);
+    length =
+        base_format(path, sizeof path, "%s%s", inside ? "" : "(unreachable)",
+                    folder == root ? "/" : whole + start);
+    if (length >= size) {
         return -ERANGE;
     }
-    user_write(bytes, path, needed);
-    return (long)needed;
+    user_write(bytes, path, length + 1);
+    return (long)length + 1;
 }

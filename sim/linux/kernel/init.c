@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 
 #include "sim/linux/files/filesystem.h"
+#include "sim/linux/files/procfs.h"
 #include "sim/linux/kernel/console.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
@@ -64,6 +65,8 @@ begin(void)
 {
     Process *process = life_begin(NULL, life_new_id());
 
+    /* PAM gives each session the limits of process 1. */
+    memcpy(procfs_init.limits, process->limits, sizeof process->limits);
     first_id = process->id;
     detached = stopping = false;
     thread_new(process, process->id, run_first_thread);

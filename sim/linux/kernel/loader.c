@@ -16,6 +16,7 @@
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/cpu_model.h"
 #include "sim/linux/kernel/life.h"
+#include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/vdso.h"
 
 #define MOVABLE_BASE ((uintptr_t)0x555555554000)
@@ -246,8 +247,10 @@ push(uintptr_t *stack, const void *bytes, size_t size)
 
 /* Returns the stack pointer. */
 static uintptr_t
-build_stack(const char *path, const Image *program, const Image *interpreter)
+build_stack(const char *path, const Image *program, const Image *interpreter,
+            bool secure)
 {
+    const Credentials *ids = credentials_current();
     const Elf64_Phdr *first = find_segment(program, PT_LOAD);
     uint8_t random[16] = {0};
     uintptr_t stack = AREAS_STACK_END - 8;
@@ -266,11 +269,11 @@ build_stack(const char *path, const Image *program, const Image *interpreter)
         {AT_PHNUM, program->header.e_phnum},
         {AT_BASE, interpreter->bias},
         {AT_ENTRY, program->bias + program->header.e_entry},
-        {AT_UID, THREAD_USER},
-        {AT_EUID, THREAD_USER},
-        {AT_GID, THREAD_USER},
-        {AT_EGID, THREAD_USER},
-        {AT_SECURE, 0},
+        {AT_UID, ids->user.real},
+        {AT_EUID, ids->user.effective},
+        {AT_GID, ids->group.real},
+        {AT_EGID, ids->group.effective},
+        {AT_SECURE, secure},
         {AT_RANDOM, push(&stack, random, sizeof random)},
         {AT_EXECFN, name},
         {AT_PLATFORM, platform},
@@ -330,8 +333,10 @@ replace(const char *path, Image *program, Image *interpreter)
     const Image *first = interpreter->file != NULL ? interpreter : program;
     const char *slash = strrchr(path, '/');
     Areas *areas;
+    bool secure;
 
     forget_old_program(process);
+    secure = sys_credentials_execute(opened_inode(program->file));
     base_format(self->name, sizeof self->name, "%s",
                 slash != NULL ? slash + 1 : path);
     base_free(process->program);
@@ -345,7 +350,8 @@ replace(const char *path, Image *program, Image *interpreter)
     }
     areas = process->space->areas;
     areas->heap_start = areas->heap_end = program->end;
-    areas->first_stack_pointer = build_stack(path, program, interpreter);
+    areas->first_stack_pointer =
+        build_stack(path, program, interpreter, secure);
 
     cpu_model_reset(self->registers);
     self->registers->general[REG_RSP] = (greg_t)areas->first_stack_pointer;

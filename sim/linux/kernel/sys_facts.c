@@ -5,77 +5,8 @@
 
 #include <linux/random.h>
 
-#include <linux/capability.h>
-
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/machine_facts.h"
-
-#define UNCHANGED ((unsigned)-1)
-
-long
-sys_getuid(void)
-{
-    return THREAD_USER;
-}
-
-long
-sys_getresuid(unsigned *real, unsigned *effective, unsigned *saved)
-{
-    USER_PUT(real, THREAD_USER);
-    USER_PUT(effective, THREAD_USER);
-    USER_PUT(saved, THREAD_USER);
-    return 0;
-}
-
-long
-sys_setuid(unsigned id)
-{
-    return id == THREAD_USER || id == UNCHANGED ? 0 : -EPERM;
-}
-
-long
-sys_setresuid(unsigned real, unsigned effective, unsigned saved)
-{
-    return sys_setuid(real) | sys_setuid(effective) | sys_setuid(saved);
-}
-
-#define SAME_AS(name, other)                                                   \
-    __typeof__(sys_##name) sys_##name __attribute__((alias("sys_" #other)))
-SAME_AS(geteuid, getuid);
-SAME_AS(getgid, getuid);
-SAME_AS(getegid, getuid);
-SAME_AS(getresgid, getresuid);
-SAME_AS(setgid, setuid);
-SAME_AS(setresgid, setresuid);
-
-long
-sys_capget(uint32_t *header, uint32_t *out)
-{
-    const struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {0};
-
-    if (USER_GET(header) != _LINUX_CAPABILITY_VERSION_3) {
-        USER_PUT(header, _LINUX_CAPABILITY_VERSION_3);
-        return out != NULL ? -EINVAL : 0;
-    }
-    if (out != NULL) {
-        user_write(out, none, sizeof none);
-    }
-    return 0;
-}
-
-/* The user has no capabilities, and may keep it so. */
-long
-sys_capset(const uint32_t *header, const uint32_t *sets)
-{
-    const struct __user_cap_data_struct none[_LINUX_CAPABILITY_U32S_3] = {0};
-    struct __user_cap_data_struct wanted[COUNT_OF(none)];
-
-    if (USER_GET(header) != _LINUX_CAPABILITY_VERSION_3) {
-        return -EINVAL;
-    }
-    user_read(wanted, sets, sizeof wanted);
-    return memcmp(wanted, none, sizeof none) == 0 ? 0 : -EPERM;
-}
 
 long
 sys_getrusage(int who, struct rusage *out)

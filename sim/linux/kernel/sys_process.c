@@ -11,6 +11,7 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/loader.h"
+#include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/pidfd.h"
 
 #define WAIT_FLAGS                                                             \
@@ -239,7 +240,7 @@ sys_arch_prctl(int request, uintptr_t *value)
 }
 
 long
-sys_prctl(int request, char *value)
+sys_prctl(int request, char *value, uint64_t other)
 {
     Thread *self = thread_current;
 
@@ -284,13 +285,8 @@ sys_prctl(int request, char *value)
         }
         self->process->death_signal = (int)(uintptr_t)value;
         return 0;
-    case PR_SET_DUMPABLE:
-    case PR_GET_DUMPABLE:
-    case PR_SET_NO_NEW_PRIVS:
-    case PR_CAPBSET_READ:
-        return 0;
     default:
-        return -EINVAL; /* as from a Linux that is too old for it */
+        return sys_credentials_control(request, (uintptr_t)value, other);
     }
 }
 

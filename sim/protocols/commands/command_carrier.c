@@ -12,6 +12,7 @@
 #include "sim/protocols/commands/command_history.h"
 #include "sim/protocols/commands/command_log.h"
 #include "sim/protocols/commands/command_settings.h"
+#include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/scenario/scenario_command.h"
@@ -282,32 +283,56 @@ free_host(Carrier *carrier)
     g_free(host);
 }
 
+/* Returns where the scenario sets @key for host @id, for a message. */
+static char *
+place_of(const Scenario *scenario, NodeId id, const char *key)
+{
+    const ScenarioGroup *nodes = scenario_node_group(scenario, id);
+
+    if (nodes == NULL) {
+        return g_strdup_printf(
+            "%s: clients.%td.%s", scenario->path,
+            scenario_client_group(scenario, id) - scenario->clients, key);
+    }
+    return scenario_group_place(scenario, nodes, key, true)
+               ?: g_strdup(scenario->path);
+}
+
+static bool
+check_user(const Scenario *scenario, NodeId id, const char *user,
+           GError **error)
+{
+    g_autoptr(GPtrArray) unused = g_ptr_array_new_with_free_func(g_free);
+    g_autofree char *name = command_users_add(unused, user), *place = NULL;
+
+    if (name == NULL) {
+        place = place_of(scenario, id, "user");
+        g_set_error(error, CARRIER_ERROR, 0,
+                    "%s: found \"%s\", expected root, node, a number, or the "
+                    "user of an installed package",
+                    place, user);
+    }
+    return name != NULL;
+}
+
 /* Checks that the files of the @key of host @id can be read. */
 static bool
 check_files(const Scenario *scenario, NodeId id, const char *key, char **files,
             GError **error)
 {
-    const ScenarioGroup *nodes = scenario_node_group(scenario, id);
-
     for (; files != NULL && *files != NULL; files++) {
         const char *path = strchr(*files, '\n') + 1;
-        g_autofree char *own = NULL, *place = NULL;
+        g_autofree char *place = NULL;
 
         if ((g_file_test(path, G_FILE_TEST_IS_REGULAR) ||
              g_file_test(path, G_FILE_TEST_IS_DIR)) &&
             access(path, R_OK) == 0) {
             continue;
         }
-        if (nodes == NULL) {
-            own = g_strdup_printf(
-                "clients.%td.%s",
-                scenario_client_group(scenario, id) - scenario->clients, key);
-        }
-        place = nodes != NULL ? scenario_group_place(scenario, nodes, key, true)
-                              : g_strdup_printf("%s: %s", scenario->path, own);
+        place = place_of(scenario, id, key);
         g_set_error(error, CARRIER_ERROR, 0,
-                    "%s: cannot read %s, expected a file or a folder",
-                    place ?: scenario->path, path);
+                    "%s: cannot read %s, expected a file or a folder", place,
+                    path);
         return false;
     }
     return true;
@@ -346,7 +371,8 @@ check_scenario(const Scenario *scenario, NodeId id, GError **error)
                           "require(\"maelstrom\").test(config)");
         return false;
     }
-    return check_files(scenario, id, "share", command->share, error) &&
+    return check_user(scenario, id, command->user, error) &&
+           check_files(scenario, id, "share", command->share, error) &&
            check_files(scenario, id, "copy", command->copy, error);
 }
 

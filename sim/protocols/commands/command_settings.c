@@ -7,10 +7,11 @@
 #include <string.h>
 
 #include "sim/engine/clock.h"
+#include "sim/protocols/commands/command_users.h"
 #include "sim/protocols/commands/maelstrom_message.h"
 #include "sim/scenario/scenario_command.h"
 
-#define HOME_FOLDER "/home/node"
+#define HOME_FOLDER COMMAND_USERS_HOME
 
 #define ADD(settings, ...)                                                     \
     g_ptr_array_add(settings, g_strdup_printf(__VA_ARGS__))
@@ -89,6 +90,19 @@ add_files(GPtrArray *settings, const ScenarioCommand *command, char **variables)
     }
 }
 
+/* Takes @variables, and returns them with the name of a chosen user. */
+static char **
+add_user(GPtrArray *settings, const ScenarioCommand *command, char **variables)
+{
+    g_autofree char *name = command_users_add(settings, command->user);
+
+    if (command->user != NULL && name != NULL) {
+        variables = g_environ_setenv(variables, "USER", name, FALSE);
+        variables = g_environ_setenv(variables, "LOGNAME", name, FALSE);
+    }
+    return variables;
+}
+
 char **
 command_settings_new(const Scenario *scenario, NodeId id, const char *text,
                      const char *config)
@@ -133,6 +147,7 @@ command_settings_new(const Scenario *scenario, NodeId id, const char *text,
     }
     ADD(settings, "kernels=%s", kernels->str);
     add_files(settings, command, variables);
+    variables = add_user(settings, command, variables);
     variables = g_environ_setenv(variables, "HOME", HOME_FOLDER, FALSE);
     variables = g_environ_setenv(
         variables, "PATH",

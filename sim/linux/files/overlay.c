@@ -1,0 +1,218 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The system's files as a part of the node's disk. Programs see only what every
+ * user of the host can see, so a run does not depend on who starts it. */
+#include "sim/linux/files/overlay.h"
+
+#include "sim/linux/files/content.h"
+#include "sim/linux/files/folder_log.h"
+#include "sim/linux/files/initial_files.h"
+#include "sim/linux/files/mirror.h"
+#include "sim/linux/files/opened.h"
+
+#define FOLDER   (S_IFDIR | 0755)
+#define LISTABLE (S_IROTH | S_IXOTH)
+#define NOBODY   65534u /* also root, as a user namespace shows it */
+#define COPY_MAX (BORDER_CALL_BYTES_MAX / 2)
+
+/* Paths that begin with these describe the host or its people. */
+static const char *const hidden[] = {
+    "/etc/adjtime",        "/etc/apt",         "/etc/crypttab",
+    "/etc/environment",    "/etc/fstab",       "/etc/gitconfig",
+    "/etc/group",          "/etc/ld.so.cache", "/etc/ld.so.preload",
+    "/etc/localtime",      "/etc/machine-",    "/etc/mailname",
+    "/etc/netplan",        "/etc/network/",    "/etc/npmrc",
+    "/etc/passwd",         "/etc/pip.conf",    "/etc/profile.d/",
+    "/etc/subgid",         "/etc/subuid",      "/etc/ssh/ssh_host_",
+    "/etc/default/locale", "/etc/wgetrc",      "/var/log/journal",
+};
+
+static bool
+begins_with(const char *text, const char *start)
+{
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+static unsigned
+system_id(unsigned id)
+{
+    return MAILBOX_IS_SYSTEM_ID(id) && id != NOBODY ? id : 0;
+}
+
+bool
+overlay_shows(const Inode *folder, const char *path, const struct stat *facts)
+{
+    bool is_public = (facts->st_mode & S_IROTH) != 0;
+
+    for (size_t i = 0; i < COUNT_OF(hidden); i++) {
+        if (begins_with(path, hidden[i])) {
+            return false;
+        }
+    }
+    if (!begins_with(path, "/var/")) {
+        return is_public || S_ISDIR(facts->st_mode);
+    }
+    /* Packages make two levels of folders, such as /var/lib/slurm/slurmd. Files
+     * and a server's private folders are the data of the host's servers. */
+    return S_ISDIR(facts->st_mode) &&
+           (folder->fixed ||
+            (folder->parent->fixed &&
+             (is_public || system_id(facts->st_uid) != folder->user)));
+}
+
+static void
+move_to_disk(Inode *inode)
+{
+    if (inode->volume != VOLUME_SYSTEM || inode->row != NULL) {
+        return;
+    }
+    inode->volume = VOLUME_DISK;
+    inode->fixed = false;
+    inode->original = S_ISREG(inode->mode);
+    inode->origin = base_strdup(inode->host_path ?: "");
+    for (unsigned i = 0; i < inode->entry_count; i++) {
+        move_to_disk(inode->entries[i].inode);
+    }
+}
+
+void
+overlay_adopt(Inode *inode, const struct stat *facts)
+{
+    move_to_disk(inode);
+    inode->user = system_id(facts->st_uid);
+    inode->group = system_id(facts->st_gid);
+    inode->mode = facts->st_mode;
+    inode->listed = (facts->st_mode & LISTABLE) != LISTABLE;
+}
+
+static Inode *
+add_folder(const char *path)
+{
+    Lookup place;
+
+    initial_files_place(inode_root, path, true, &place);
+    return place.inode
+               ?: inode_add_fixed(place.folder, place.name,
+                                  place.folder->volume, FOLDER);
+}
+
+/* @setting is "MODE USER GROUP PATH". */
+static void
+add_package_folder(const char *setting)
+{
+    const char *user = strchr(setting, ' ') + 1, *group = strchr(user, ' ') + 1;
+    Inode *folder = add_folder(strchr(group, ' ') + 1);
+
+    folder->mode = (folder->mode & S_IFMT) | (base_number(setting) & ALLPERMS);
+    folder->user = (uid_t)base_number(user);
+    folder->group = (gid_t)base_number(group);
+    folder->fixed = false;
+}
+
+void
+overlay_start(Inode *home)
+{
+    static const char *const of_packages[] = {"/var", "/var/cache", "/var/lib",
+                                              "/var/log", "/var/spool"};
+    char path[PATH_MAX];
+
+    if (border_setting("user", NULL) == NULL) {
+        return;
+    }
+    inode_entry(inode_root, "dev")->volume = VOLUME_MEMORY;
+    inode_entry(inode_root, "etc")->shown = NULL;
+    move_to_disk(inode_root);
+    add_folder("/var/spool");
+    for (size_t i = 0; i < COUNT_OF(of_packages); i++) {
+        Inode *folder = add_folder(of_packages[i]);
+
+        folder->host_path = base_strdup(of_packages[i]);
+        folder->origin = base_strdup(of_packages[i]);
+        folder->refresh = inode_root->refresh;
+    }
+    for (const char *at = NULL; (at = border_setting("folder", at));) {
+        add_package_folder(at);
+    }
+    add_folder("/mnt");
+    add_folder("/opt");
+    add_folder("/srv");
+    if (home->user == 0) {
+        inode_path(home, path);
+        inode_add_fixed(inode_root, "root", VOLUME_DISK, S_IFLNK | ACCESSPERMS)
+            ->target = base_strdup(path);
+    }
+    /* The accounts come from these files, so a replay must name changes. */
+    border_probe(MAILBOX_PROBE_HOST_FILE, NULL, 0, "/etc/passwd", 11);
+    border_probe(MAILBOX_PROBE_HOST_FILE, NULL, 0, "/etc/group", 10);
+}
+
+void
+overlay_find(const char *path)
+{
+    Inode *inode = inode_root;
+    char name[NAME_MAX + 1];
+
+    while (inode != NULL && S_ISDIR(inode->mode) && *path++ == '/') {
+        const char *end = strchr(path, '/') ?: path + strlen(path);
+
+        base_format(name, sizeof name, "%.*s", (int)(end - path), path);
+        inode = inode_find(inode, name);
+        path = end;
+    }
+    if (inode != NULL) {
+        inode_list(inode);
+    }
+}
+
+void
+overlay_forget(Inode *inode)
+{
+    assert(inode->original && !inode->stored);
+    content_free(inode);
+    base_free(inode->host_path);
+    inode->host_path = NULL;
+    inode->space = inode->written = (Extents){0};
+    inode->real = -1;
+    inode->size = 0;
+    inode->original = false;
+}
+
+/* The original was durable. So the log tells of the copy only when that is
+ * durable, too. */
+long
+overlay_copy_up(Inode *inode)
+{
+    SimTime modified = inode->modified;
+    size_t size = inode->size;
+    UserBytes to, from;
+    void *bytes;
+    File *file;
+    long error;
+
+    if (!inode->original) {
+        return 0;
+    }
+    if (size > COPY_MAX) {
+        return refusal_error(EROFS, "a change of the large file %s",
+                             inode->name);
+    }
+    error = content_room(VOLUME_DISK) < size
+                ? -ENOSPC
+                : opened_new(inode, O_RDONLY, &file);
+    if (error != 0) {
+        return error;
+    }
+    descriptor_hold(file);
+    bytes = base_alloc(size);
+    to = from = user_bytes(bytes, size);
+    content_read(inode, &to, 0);
+    overlay_forget(inode);
+    inode->copying = true;
+    mirror_paths(inode);
+    content_write(inode, &from, 0);
+    base_free(bytes);
+    inode->modified = modified;
+    error = mirror_sync(inode, 0, UINT64_MAX, true, NULL);
+    inode->copying = false;
+    folder_log_attributes(inode);
+    return error ?: mirror_sync(inode, 0, UINT64_MAX, false, NULL);
+}

@@ -1,0 +1,14 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* The users and groups of a machine with Linux programs. */
+#ifndef SEEDBED_COMMAND_USERS_H
+#define SEEDBED_COMMAND_USERS_H
+
+#include <glib.h>
+
+#define COMMAND_USERS_HOME "/home/node"
+
+/* Adds the kernel's settings for the value @user of the key `user`, which may
+ * be NULL. Returns the user's name (owned), or NULL if @user is unknown. */
+char *command_users_add(GPtrArray *settings, const char *user);
+
+#endif
