@@ -5,6 +5,7 @@
 
 #include <string.h>
 
+#include "sim/engine/cell_private.h"
 #include "sim/engine/resolve.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/streams.h"
@@ -106,6 +107,18 @@ on_fault(World *world, unsigned index)
     }
 }
 
+/* A kernel gets an input, so that it ends waits for the skipped times. */
+static void
+step_clock(Cell *cell, SimTime now, int64_t step_ns)
+{
+    clock_step(&cell->clock, now, step_ns);
+    cell_tell_clock(cell);
+    if (cell_runs(cell) && cell->carrier->has_kernel &&
+        cell->processes == CELL_PROCESSES_RUNNING) {
+        cell_kernel_signal(cell, CELL_PROCESSES_RUNNING);
+    }
+}
+
 static void
 apply(World *world, unsigned index)
 {
@@ -137,9 +150,7 @@ apply(World *world, unsigned index)
     case FAULT_CLOCK_STEP:
         for (unsigned id = 1; id <= world->shared->host_count; id++) {
             if (active->nodes[id]) {
-                clock_step(&world->shared->cells[id]->clock, world->now,
-                           fault->amount);
-                cell_tell_clock(world->shared->cells[id]);
+                step_clock(world->shared->cells[id], world->now, fault->amount);
             }
         }
         break;

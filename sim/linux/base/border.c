@@ -20,11 +20,13 @@ static uint64_t call_count, call_hash, call_count_told;
 static const char *settings = MAILBOX->settings;
 static bool ending;
 void (*border_on_exchange)(void);
+int64_t (*border_wall_correction)(void);
 
 SimTime
 border_wall(void)
 {
-    return border_now + wall_offset;
+    return border_now + wall_offset +
+           (SimTime)(border_wall_correction ? border_wall_correction() : 0);
 }
 
 uint64_t

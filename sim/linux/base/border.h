@@ -16,6 +16,8 @@ extern SimTime border_now;
 #define BORDER_STEP (200 * SIM_US)
 
 SimTime border_wall(void);
+/* NULL, or returns how far programs have set the wall clock ahead. */
+extern int64_t (*border_wall_correction)(void);
 /* Returns the next random number of the node. */
 uint64_t border_random(void);
 void border_random_fill(void *out, size_t size);

@@ -63,14 +63,6 @@ typedef struct Space {
     struct Areas *areas; /* what is mapped */
 } Space;
 
-/* A timer that sends a signal. */
-typedef struct ProcessTimer {
-    ThreadAlarm alarm; /* without an owner, the timer is unused */
-    SimTime interval;
-    int clock, number, thread; /* 0: no signal, and any thread */
-    long value;
-} ProcessTimer;
-
 typedef TAILQ_HEAD(Threads, Thread) Threads;
 
 /* Counts reads or writes. */
@@ -116,8 +108,8 @@ typedef struct Process {
 
     SignalAction actions[THREAD_SIGNALS + 1];
     PendingSignals pending;
-    ProcessTimer timer;      /* of setitimer() */
-    ProcessTimer timers[32]; /* of timer_create() */
+    LIST_HEAD(, ProcessTimer) timers;
+    int next_timer; /* the id for timer_create() */
     TAILQ_ENTRY(Process) link;
 } Process;
 
@@ -183,6 +175,7 @@ typedef struct Thread {
     bool interruptible;
     ThreadWoken woken;
     ThreadAlarm deadline;
+    SimTime wall_deadline; /* of the current call, on the wall clock; or 0 */
     /* A call that is made again after a stop keeps the deadline of its wait. */
     SimTime last_deadline;
     bool keeps_deadline;

@@ -13,6 +13,7 @@
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/pidfd.h"
 #include "sim/linux/kernel/semaphores.h"
+#include "sim/linux/kernel/sys_time.h"
 
 /* Some programs take the low ids for signs of a container. */
 #define FIRST_ID 100
@@ -222,15 +223,6 @@ life_end_other_threads(void)
     }
 }
 
-void
-life_end_timers(Process *process)
-{
-    for (size_t i = 0; i < COUNT_OF(process->timers); i++) {
-        thread_alarm(&process->timers[i].alarm, SIM_NEVER);
-        process->timers[i] = (ProcessTimer){0};
-    }
-}
-
 static bool
 is_waited_for(const Process *process)
 {
@@ -289,8 +281,7 @@ life_end_process(int status)
     if (process->root != NULL) {
         descriptor_unref(process->root);
     }
-    thread_alarm(&process->timer.alarm, SIM_NEVER);
-    life_end_timers(process);
+    sys_time_end_timers(process, true);
     thread_free(thread_current);
     if (--process->space->users == 0) {
         /* The real process stays until another one takes over. */

@@ -26,8 +26,6 @@ void life_clear_handlers(Process *process);
 void life_end_vfork(Process *process);
 /* Tells those who wait for robust mutexes of @thread that their owner died. */
 void life_abandon_mutexes(Thread *thread);
-/* Deletes the timers of timer_create(). */
-void life_end_timers(Process *process);
 /* Ends all threads of the current process but the current one. */
 void life_end_other_threads(void);
 /* Ends the current thread, and with the last one the process. */

@@ -17,6 +17,7 @@
 #include "sim/linux/kernel/cpu_model.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/sys_credentials.h"
+#include "sim/linux/kernel/sys_time.h"
 #include "sim/linux/kernel/vdso.h"
 
 #define MOVABLE_BASE ((uintptr_t)0x555555554000)
@@ -307,7 +308,7 @@ forget_old_program(Process *process)
 
     life_end_other_threads();
     life_abandon_mutexes(self);
-    life_end_timers(process);
+    sys_time_end_timers(process, false);
     if (process->space->users > 1) {
         thread_fork_space(life_new_space(process));
     }

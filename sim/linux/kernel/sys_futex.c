@@ -5,6 +5,7 @@
 #include <linux/futex.h>
 
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/timer.h"
 
 #define ANY FUTEX_BITSET_MATCH_ANY
 
@@ -47,11 +48,12 @@ static SimTime
 deadline_of(int operation, const struct timespec *limit)
 {
     SimTime time = limit != NULL ? user_timespec(limit) : SIM_NEVER;
-    SimTime now = operation & FUTEX_CLOCK_REALTIME ? border_wall() : border_now;
+    int clock =
+        operation & FUTEX_CLOCK_REALTIME ? CLOCK_REALTIME : CLOCK_MONOTONIC;
 
-    return thread_after((operation & FUTEX_CMD_MASK) == FUTEX_WAIT
-                            ? time
-                            : time - MIN(time, now));
+    return (operation & FUTEX_CMD_MASK) == FUTEX_WAIT || limit == NULL
+               ? thread_after(time)
+               : timer_deadline(clock, time);
 }
 
 static long

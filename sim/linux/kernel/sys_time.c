@@ -1,76 +1,34 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* System calls for clocks, sleeps and timers. A time on the wall clock becomes
- * one on the monotonic clock when the wait begins. */
-#include "sim/linux/base/calls.h"
+/* System calls for clocks, sleeps and timers. */
+#include "sim/linux/kernel/sys_time.h"
 
 #include <sys/timerfd.h>
 
-static SimTime
-read_clock(int clock)
-{
-    switch (clock) {
-    case CLOCK_REALTIME:
-    case CLOCK_REALTIME_COARSE:
-    case CLOCK_TAI:
-        return border_wall();
-    case CLOCK_MONOTONIC:
-    case CLOCK_MONOTONIC_COARSE:
-    case CLOCK_MONOTONIC_RAW:
-    case CLOCK_BOOTTIME:
-        return border_now;
-    case CLOCK_THREAD_CPUTIME_ID:
-        return thread_current->used;
-    default:
-        /* Negative ones are the CPU clocks of other threads and processes. */
-        if (clock >= 0 && clock != CLOCK_PROCESS_CPUTIME_ID) {
-            user_fail(EINVAL);
-        }
-        return thread_current->process->used;
-    }
-}
+#include "sim/linux/base/calls.h"
+#include "sim/linux/kernel/timer.h"
 
-/* Returns the deadline for @time on @clock. */
-static SimTime
-deadline_of(int clock, bool absolute, SimTime time)
-{
-    SimTime now = read_clock(clock);
-
-    return thread_after(absolute ? time - MIN(time, now) : time);
-}
-
-/* Returns how long @alarm has to go, or 0 if it is not set. */
-static SimTime
-time_left(const ThreadAlarm *alarm)
-{
-    return alarm->set ? MAX(alarm->at, border_now + SIM_US) - border_now : 0;
-}
-
-/* Sets an alarm that has rung to its next time. Returns how many periods have
- * passed. */
-static uint64_t
-repeat(ThreadAlarm *alarm, SimTime interval)
-{
-    uint64_t periods;
-
-    if (interval == 0 || interval == SIM_NEVER) {
-        return 1;
-    }
-    periods = (border_now - alarm->at) / interval + 1;
-    thread_alarm(alarm, alarm->at + periods * interval);
-    return periods;
-}
+/* A timer that sends a signal. */
+typedef struct ProcessTimer {
+    Timer timer;
+    Process *process;
+    int id;             /* for setitimer(): -1 - ITIMER_REAL and so on */
+    int number, thread; /* 0: no signal, and any thread */
+    union sigval value;
+    uint64_t overrun, overrun_before; /* of the last two signals */
+    LIST_ENTRY(ProcessTimer) link;
+} ProcessTimer;
 
 long
 sys_clock_gettime(int clock, struct timespec *out)
 {
-    USER_PUT(out, user_as_timespec(read_clock(clock)));
+    USER_PUT(out, user_as_timespec(timer_now(timer_clock(clock))));
     return 0;
 }
 
 long
 sys_clock_getres(int clock, struct timespec *out)
 {
-    read_clock(clock);
+    timer_clock(clock);
     if (out != NULL) {
         USER_PUT(out, {0, 1});
     }
@@ -100,27 +58,47 @@ sys_time(time_t *out)
     return now;
 }
 
+/* As timer_clock(), for a clock that a program wants to wait for. */
+static int
+clock_for_waits(int clock)
+{
+    if (clock >= CLOCK_MONOTONIC_RAW && clock <= CLOCK_MONOTONIC_COARSE) {
+        user_fail(EOPNOTSUPP);
+    }
+    if ((clock == CLOCK_REALTIME_ALARM || clock == CLOCK_BOOTTIME_ALARM) &&
+        !credentials_capable(CAP_WAKE_ALARM)) {
+        user_fail(EPERM);
+    }
+    return timer_clock(clock);
+}
+
 long
 sys_clock_nanosleep(int clock, int flags, const struct timespec *time,
                     struct timespec *left)
 {
     bool absolute = (flags & TIMER_ABSTIME) != 0;
-    SimTime wish = user_timespec(time);
-    SimTime deadline = deadline_of(clock, absolute, wish);
-    ThreadWoken woken;
+    SimTime end = user_timespec(time), now;
 
-    /* The wall clock may have been set back meanwhile. */
-    while ((woken = thread_wait(thread_current, deadline)) == THREAD_WOKEN ||
-           (woken == THREAD_TIMED_OUT && absolute && clock == CLOCK_REALTIME &&
-            border_wall() < wish)) {
-        thread_current->keeps_deadline &= !absolute;
-        deadline = absolute ? deadline_of(clock, true, wish) : deadline;
+    clock = clock_for_waits(clock);
+    if (clock == timer_clock(CLOCK_THREAD_CPUTIME_ID)) {
+        return -EINVAL;
     }
-    if (woken == THREAD_TIMED_OUT) {
-        return 0;
+    if (!absolute && clock < 0) {
+        end = timer_now(clock) + MIN(end, INT64_MAX);
+    } else if (!absolute) {
+        clock = CLOCK_MONOTONIC;
+        end = thread_current->keeps_deadline ? thread_current->last_deadline
+                                             : thread_after(end);
     }
+    while (thread_wait(thread_current, timer_deadline(clock, end)) !=
+           THREAD_INTERRUPTED) {
+        if (timer_now(clock) >= end) {
+            return 0;
+        }
+    }
+    now = timer_now(clock);
     if (left != NULL && !absolute) {
-        USER_PUT(left, user_as_timespec(deadline - MIN(deadline, border_now)));
+        USER_PUT(left, user_as_timespec(end - MIN(end, now)));
     }
     return -EINTR;
 }
@@ -131,75 +109,133 @@ sys_nanosleep(const struct timespec *duration, struct timespec *left)
     return sys_clock_nanosleep(CLOCK_MONOTONIC, 0, duration, left);
 }
 
-static void
-ring_process(ThreadAlarm *alarm)
+static bool
+is_pending(const ProcessTimer *own)
 {
-    ProcessTimer *timer = (ProcessTimer *)alarm;
-    Process *process = alarm->owner;
-    Thread *thread;
+    const Thread *thread = own->thread != 0 ? thread_find(own->thread) : NULL;
+    Signals set =
+        thread != NULL ? thread->pending.set : own->process->pending.set;
 
-    assert(process->space != NULL);
-    repeat(alarm, timer->interval);
-    TAILQ_FOREACH (thread, &thread_all, link) {
-        if (thread->id == timer->thread && thread->process == process) {
-            break;
+    return own->number != 0 && (set & SIGNAL_BIT(own->number)) != 0;
+}
+
+static void
+send_signal(Timer *timer, uint64_t periods)
+{
+    ProcessTimer *own = (ProcessTimer *)timer;
+    Thread *thread = own->thread != 0 ? thread_find(own->thread) : NULL;
+    siginfo_t info = {.si_signo = own->number, .si_code = SI_KERNEL};
+
+    assert(own->process->space != NULL);
+    if (periods == 0 || own->number == 0 || (own->thread != 0 && !thread)) {
+        return;
+    }
+    if (is_pending(own)) {
+        own->overrun += periods;
+    } else {
+        own->overrun_before = own->overrun;
+        own->overrun = periods - 1;
+    }
+    if (own->id >= 0) {
+        info.si_code = SI_TIMER;
+        info.si_timerid = own->id;
+        info.si_overrun = (int)MIN(periods - 1, INT_MAX);
+        info.si_value = own->value;
+    }
+    thread_queue_signal(own->process, thread, &info);
+}
+
+/* Returns the timer @id of the current process, or NULL. */
+static ProcessTimer *
+find_timer(int id)
+{
+    ProcessTimer *own = LIST_FIRST(&thread_current->process->timers);
+
+    while (own != NULL && own->id != id) {
+        own = LIST_NEXT(own, link);
+    }
+    return own;
+}
+
+static ProcessTimer *
+add_timer(int id, int clock, int number)
+{
+    ProcessTimer *own = base_new(ProcessTimer);
+
+    *own = (ProcessTimer){.timer = {.clock = clock, .expire = send_signal},
+                          .process = thread_current->process,
+                          .id = id,
+                          .number = number};
+    LIST_INSERT_HEAD(&own->process->timers, own, link);
+    return own;
+}
+
+static void
+delete_timer(ProcessTimer *own)
+{
+    timer_set(&own->timer, false, 0, 0);
+    LIST_REMOVE(own, link);
+    base_free(own);
+}
+
+void
+sys_time_end_timers(Process *process, bool all)
+{
+    ProcessTimer *next;
+
+    for (ProcessTimer *own = LIST_FIRST(&process->timers); own; own = next) {
+        next = LIST_NEXT(own, link);
+        if (all || own->id >= 0) {
+            delete_timer(own);
         }
     }
-    if (timer->number != 0 && (thread != NULL || timer->thread == 0)) {
-        thread_signal(process, thread, timer->number,
-                      timer == &process->timer ? SI_KERNEL : SI_TIMER, 0,
-                      timer->value);
-    }
 }
 
-static void
-set_process_timer(SimTime first, SimTime interval)
+static Timer *
+interval_timer(int which)
 {
-    ProcessTimer *timer = &thread_current->process->timer;
+    static const int signals[] = {SIGALRM, SIGVTALRM, SIGPROF};
+    int clock = timer_clock(which == ITIMER_REAL ? CLOCK_MONOTONIC
+                                                 : CLOCK_PROCESS_CPUTIME_ID);
 
-    timer->alarm.ring = ring_process;
-    timer->alarm.owner = thread_current->process;
-    timer->number = SIGALRM;
-    timer->interval = interval;
-    thread_alarm(&timer->alarm, first > 0 ? thread_after(first) : SIM_NEVER);
+    if ((unsigned)which > ITIMER_PROF) {
+        user_fail(EINVAL);
+    }
+    return &(find_timer(-1 - which)
+                 ?: add_timer(-1 - which, clock, signals[which]))
+                ->timer;
 }
 
-/* Computation takes no time, so the timers of CPU time never ring. */
 long
 sys_getitimer(int which, struct itimerval *out)
 {
-    const Process *process = thread_current->process;
-    bool real = which == ITIMER_REAL;
+    const Timer *timer = interval_timer(which);
 
-    if ((unsigned)which > ITIMER_PROF) {
-        return -EINVAL;
-    }
-    USER_PUT(out,
-             {user_as_timeval(real ? process->timer.interval : 0),
-              user_as_timeval(real ? time_left(&process->timer.alarm) : 0)});
+    USER_PUT(out, {user_as_timeval(timer->interval),
+                   user_as_timeval(timer_left(timer))});
     return 0;
 }
 
 long
 sys_setitimer(int which, const struct itimerval *value, struct itimerval *old)
 {
-    SimTime first = user_timeval(&value->it_value);
-    SimTime interval = user_timeval(&value->it_interval);
-    long result =
-        sys_getitimer(which, old != NULL ? old : &(struct itimerval){0});
+    SimTime first = value != NULL ? user_timeval(&value->it_value) : 0;
+    SimTime interval = value != NULL ? user_timeval(&value->it_interval) : 0;
 
-    if (which == ITIMER_REAL) {
-        set_process_timer(first, interval);
+    if (old != NULL) {
+        sys_getitimer(which, old);
     }
-    return result;
+    timer_set(interval_timer(which), false, first, first != 0 ? interval : 0);
+    return 0;
 }
 
 long
 sys_alarm(unsigned seconds)
 {
-    SimTime left = time_left(&thread_current->process->timer.alarm);
+    Timer *timer = interval_timer(ITIMER_REAL);
+    SimTime left = timer_left(timer);
 
-    set_process_timer(seconds * SIM_S, 0);
+    timer_set(timer, false, seconds * SIM_S, 0);
     return (long)(left == 0 ? 0 : MAX((left + SIM_S / 2) / SIM_S, 1));
 }
 
@@ -207,101 +243,118 @@ long
 sys_timer_create(int clock, const struct sigevent *event, int *id)
 {
     Process *process = thread_current->process;
-    struct sigevent wish = event != NULL
-                               ? USER_GET(event)
-                               : (struct sigevent){.sigev_signo = SIGALRM};
-    int number = wish.sigev_notify == SIGEV_NONE ? 0 : wish.sigev_signo;
+    struct sigevent wish = {.sigev_signo = SIGALRM,
+                            .sigev_value.sival_ptr =
+                                (void *)(long)process->next_timer};
+    bool silent, directed;
+    const Thread *thread;
+    ProcessTimer *own;
 
-    read_clock(clock);
-    if ((unsigned)number > THREAD_SIGNALS) {
+    clock = clock_for_waits(clock);
+    user_read(&wish, event, event != NULL ? sizeof wish : 0);
+    silent = wish.sigev_notify == SIGEV_NONE;
+    directed = wish.sigev_notify == SIGEV_THREAD_ID;
+    thread = thread_find(directed ? wish._sigev_un._tid : 0);
+    if (thread == NULL || thread->process != process ||
+        (!directed && (unsigned)wish.sigev_notify > SIGEV_THREAD) ||
+        (!silent &&
+         (wish.sigev_signo < 1 || wish.sigev_signo > THREAD_SIGNALS))) {
         return -EINVAL;
     }
-    for (int i = 0; i < (int)COUNT_OF(process->timers); i++) {
-        if (process->timers[i].alarm.owner == NULL) {
-            USER_PUT(id, i);
-            process->timers[i] = (ProcessTimer){
-                .alarm = {.ring = ring_process, .owner = process},
-                .clock = clock,
-                .number = number,
-                .thread = wish.sigev_notify == SIGEV_THREAD_ID
-                              ? wish._sigev_un._tid
-                              : 0,
-                .value = (long)wish.sigev_value.sival_ptr};
-            return 0;
-        }
-    }
-    user_unsupported("more than %zu timers", COUNT_OF(process->timers));
+    USER_PUT(id, process->next_timer);
+    own =
+        add_timer(process->next_timer++, clock, silent ? 0 : wish.sigev_signo);
+    own->thread = directed ? thread->id : 0;
+    own->value = wish.sigev_value;
+    return 0;
 }
 
 static ProcessTimer *
 process_timer(int id)
 {
-    Process *process = thread_current->process;
+    ProcessTimer *own = find_timer(id);
 
-    if ((size_t)id >= COUNT_OF(process->timers) ||
-        process->timers[id].alarm.owner == NULL) {
+    if (id < 0 || own == NULL) {
         user_fail(EINVAL);
     }
-    return &process->timers[id];
+    return own;
+}
+
+static long
+get_time(const Timer *timer, struct itimerspec *out)
+{
+    USER_PUT(out, {user_as_timespec(timer->interval),
+                   user_as_timespec(timer_left(timer))});
+    return 0;
+}
+
+/* Sets @timer, and clears the *@count of its earlier periods. */
+static long
+set_time(Timer *timer, int flags, const struct itimerspec *value,
+         struct itimerspec *old, uint64_t *count)
+{
+    SimTime first = user_timespec(&value->it_value);
+    SimTime interval = user_timespec(&value->it_interval);
+
+    if (timer_now(timer->clock) == SIM_NEVER) {
+        return -ESRCH;
+    }
+    if (old != NULL) {
+        get_time(timer, old);
+    }
+    *count = 0;
+    timer_set(timer, (flags & TIMER_ABSTIME) != 0, first, interval);
+    return 0;
 }
 
 long
 sys_timer_gettime(int id, struct itimerspec *out)
 {
-    const ProcessTimer *timer = process_timer(id);
-
-    USER_PUT(out, {user_as_timespec(timer->interval),
-                   user_as_timespec(time_left(&timer->alarm))});
-    return 0;
+    return get_time(&process_timer(id)->timer, out);
 }
 
 long
 sys_timer_settime(int id, int flags, const struct itimerspec *value,
                   struct itimerspec *old)
 {
-    ProcessTimer *timer = process_timer(id);
-    SimTime first = user_timespec(&value->it_value);
-    SimTime interval = user_timespec(&value->it_interval);
-    bool counts_cpu = timer->clock < 0 ||
-                      timer->clock == CLOCK_PROCESS_CPUTIME_ID ||
-                      timer->clock == CLOCK_THREAD_CPUTIME_ID;
+    ProcessTimer *own = process_timer(id);
 
-    if (old != NULL) {
-        sys_timer_gettime(id, old);
-    }
-    timer->interval = interval;
-    thread_alarm(&timer->alarm,
-                 first == 0 || counts_cpu
-                     ? SIM_NEVER
-                     : deadline_of(timer->clock, flags & TIMER_ABSTIME, first));
-    return 0;
+    return set_time(&own->timer, flags, value, old, &own->overrun);
+}
+
+long
+sys_timer_getoverrun(int id)
+{
+    const ProcessTimer *own = process_timer(id);
+
+    return (long)MIN(is_pending(own) ? own->overrun_before : own->overrun,
+                     INT_MAX);
 }
 
 long
 sys_timer_delete(int id)
 {
-    ProcessTimer *timer = process_timer(id);
-
-    thread_alarm(&timer->alarm, SIM_NEVER);
-    *timer = (ProcessTimer){0};
+    delete_timer(process_timer(id));
     return 0;
 }
 
 typedef struct TimerFile {
     File file;
-    int clock;
-    ThreadAlarm alarm;
-    SimTime interval;
-    uint64_t periods; /* since the last read */
+    Timer timer;
+    uint64_t periods;       /* since the last read */
+    bool cancels, canceled; /* TFD_TIMER_CANCEL_ON_SET */
 } TimerFile;
 
 static void
-timer_ring(ThreadAlarm *alarm)
+count_periods(Timer *timer, uint64_t periods)
 {
-    TimerFile *timer = alarm->owner;
+    TimerFile *own = (void *)((char *)timer - offsetof(TimerFile, timer));
 
-    timer->periods += repeat(alarm, timer->interval);
-    descriptor_changed(&timer->file, POLLIN);
+    if (periods > 0 || own->cancels) {
+        own->canceled |= periods == 0;
+        own->periods += MAX(periods, 1);
+        descriptor_changed(&own->file, POLLIN);
+    }
 }
 
 static long
@@ -315,6 +368,11 @@ timer_read(File *file, UserBytes *to, off_t offset)
     }
     if (timer->periods == 0) {
         return -EAGAIN;
+    }
+    if (timer->canceled) {
+        timer->canceled = false;
+        timer->periods = 0;
+        return -ECANCELED;
     }
     user_give(to, &timer->periods, sizeof timer->periods);
     timer->periods = 0;
@@ -330,7 +388,7 @@ timer_poll(File *file)
 static void
 timer_free(File *file)
 {
-    thread_alarm(&((TimerFile *)file)->alarm, SIM_NEVER);
+    timer_set(&((TimerFile *)file)->timer, false, 0, 0);
     base_free(file);
 }
 
@@ -355,42 +413,33 @@ sys_timerfd_create(int clock, int flags)
 {
     TimerFile *timer;
 
-    read_clock(clock);
-    if ((flags & ~(O_CLOEXEC | O_NONBLOCK)) != 0) {
+    if ((flags & ~(O_CLOEXEC | O_NONBLOCK)) != 0 ||
+        ((unsigned)clock > CLOCK_MONOTONIC &&
+         (clock < CLOCK_BOOTTIME || clock > CLOCK_BOOTTIME_ALARM))) {
         return -EINVAL;
     }
+    clock = clock_for_waits(clock);
     timer = descriptor_file(&timer_kind, sizeof *timer, O_RDWR | flags);
-    timer->clock = clock;
-    timer->alarm = (ThreadAlarm){.ring = timer_ring, .owner = timer};
+    timer->timer = (Timer){.clock = clock, .expire = count_periods};
     return descriptor_add(&timer->file, flags);
 }
 
 long
 sys_timerfd_gettime(int fd, struct itimerspec *out)
 {
-    const TimerFile *timer = timer_of(fd);
-
-    USER_PUT(out, {user_as_timespec(timer->interval),
-                   user_as_timespec(time_left(&timer->alarm))});
-    return 0;
+    return get_time(&timer_of(fd)->timer, out);
 }
 
 long
 sys_timerfd_settime(int fd, int flags, const struct itimerspec *value,
                     struct itimerspec *old)
 {
-    TimerFile *timer = timer_of(fd);
-    SimTime first = user_timespec(&value->it_value);
-    SimTime interval = user_timespec(&value->it_interval);
+    TimerFile *own = timer_of(fd);
 
-    if (old != NULL) {
-        sys_timerfd_gettime(fd, old);
+    if ((flags & ~(TFD_TIMER_ABSTIME | TFD_TIMER_CANCEL_ON_SET)) != 0) {
+        return -EINVAL;
     }
-    timer->interval = interval;
-    timer->periods = 0;
-    thread_alarm(&timer->alarm,
-                 first == 0 ? SIM_NEVER
-                            : deadline_of(timer->clock,
-                                          flags & TFD_TIMER_ABSTIME, first));
-    return 0;
+    own->cancels = (flags & TFD_TIMER_CANCEL_ON_SET) != 0;
+    own->canceled = false;
+    return set_time(&own->timer, flags, value, old, &own->periods);
 }

@@ -17,6 +17,7 @@
 #include "sim/linux/kernel/polling.h"
 #include "sim/linux/kernel/strace.h"
 #include "sim/linux/kernel/store_watch.h"
+#include "sim/linux/kernel/timer.h"
 #include "sim/linux/kernel/vdso.h"
 #include "sim/linux/kernel/yield_point.h"
 
@@ -109,6 +110,7 @@ leave(long call)
     Registers *registers;
 
     store_watch_renew();
+    timer_on_leave();
     delivery_run(call);
     registers = thread_current->registers;
     yield_point_depart();

@@ -75,3 +75,12 @@ END
     run 0
     printed_times 3 "state 1.2.3.4 added added added 5 2750 9 5 $(cksum </etc/login.defs)"
 done
+
+compile "$srcdir/tests/sim/linux/root/clock.c" clock
+cat >s.yaml <<'END'
+duration: 120 s
+nodes: {count: 1, user: root, command: ./clock && echo done}
+faults: {timed: [{at: 1 s, kind: clock-step, nodes: n1, amount: 3600 s}]}
+END
+run 0
+printed 'done$'
