@@ -520,14 +520,17 @@ doubt_unfinished(CommandChecks *self, NodeId id)
     note_last_words(self, id);
 }
 
-/* This is no verdict: a pattern may fit only the first start. */
+/* This is no verdict: a pattern may fit only one node or the first start. */
 static void
 note_unready(CommandChecks *self, NodeId id)
 {
     const CommandHost *host = &self->hosts[id];
+    const ScenarioCommand *command =
+        scenario_command_of(checks_scenario(self->checks), id);
     SimTime calm_at = MAX(host->starts.began, self->fault_at);
 
-    if (host->was_ready && host->state == NULL &&
+    if (self->ready > 0 && command != NULL &&
+        command->log[SCENARIO_LOG_READY] != NULL && host->state == NULL &&
         host->starts.ready_at == SIM_NEVER && calm_at != SIM_NEVER &&
         checks_now(self->checks) > calm_at + 2 * self->ready_at + SIM_S) {
         g_autofree char *name = host_words(self, id);
