@@ -34,7 +34,7 @@ typedef struct Scan {
 typedef struct Instruction {
     size_t end, target, site; /* SIZE_MAX: none */
     bool odd;                 /* invalid, or not found in ordinary programs */
-    bool calls, stops;
+    bool calls, stops, vector;
 } Instruction;
 
 /* Copies from @bytes. Gives zeros for the part that is beyond their end. */
@@ -84,6 +84,10 @@ decode(const Scan *scan, size_t at)
     if (found.raw.imm[0].is_relative) {
         out.target = out.end + found.raw.imm[0].value.u;
     }
+    out.vector = found.meta.isa_ext == ZYDIS_ISA_EXT_SSE ||
+                 found.meta.isa_ext == ZYDIS_ISA_EXT_SSE2 ||
+                 found.meta.isa_ext == ZYDIS_ISA_EXT_AVX ||
+                 found.meta.isa_ext == ZYDIS_ISA_EXT_AVX2;
     out.calls =
         category == ZYDIS_CATEGORY_CALL || category == ZYDIS_CATEGORY_SYSCALL;
     out.stops = category == ZYDIS_CATEGORY_RET ||
@@ -180,6 +184,26 @@ looks_like_site(const Scan *scan, size_t at)
     return !one.odd && guess(scan, at).site == at;
 }
 
+/* Java's logarithms have an estimate far from any known entry. Vector code
+ * follows it, which data hardly ever resembles. */
+static bool
+is_generated_estimate(const Scan *scan, size_t at)
+{
+    Instruction one = {.end = at};
+    uint8_t bytes[OPCODE_ROOM];
+    Opcode op = opcode_decode(fetch(scan->text, at, bytes, sizeof bytes));
+    unsigned vectors = 0;
+
+    if (!scan->generated || op.kind != OPCODE_ESTIMATE) {
+        return false;
+    }
+    for (unsigned i = 0; i < ROW && !one.odd; i++) {
+        one = decode(scan, one.end);
+        vectors += one.vector;
+    }
+    return vectors >= ROW / 3 && guess(scan, at).site == at;
+}
+
 static int
 by_start(const void *one, const void *other)
 {
@@ -262,6 +286,9 @@ scan_text(Scan *scan, const GArray *functions, size_t entry)
         }
         if (functions == NULL) {
             follow(scan, entry, NULL);
+            if (!is_reached(scan, at) && is_generated_estimate(scan, at)) {
+                add_site(scan, at, true);
+            }
         } else if ((function = find(functions, at)) != NULL) {
             follow(scan, function->start, function);
         }

@@ -68,5 +68,19 @@ prints bin/machine Seedbed
     prints 'GODEBUG=cpu.adx=on etcd --version' '"adx", missing CPU support'
 [ ! -x /usr/bin/java ] ||
     prints 'java -Xlog:os+cpu -version' 'family 6 model 60 stepping 3'
+# The estimate in each logarithm is emulated, which takes a microsecond. Other
+# functions enter its page first.
+if [ -x /usr/bin/javac ]; then
+    cat >Log.java <<'END'
+class Log { public static void main(String[] words) {
+    double x = Math.exp(1) + Math.pow(2, 1.5) + Math.sin(1) + Math.cos(1) + Math.tan(1);
+    long began = System.nanoTime();
+    for (int i = 0; i < 1000; i++) x += Math.log(x) + Math.log10(x);
+    System.out.println((System.nanoTime() - began) / 1000);
+}}
+END
+    javac -d bin Log.java
+    prints 'java -Xint -cp bin Log' ' 2[0-9][0-9][0-9]$'
+fi
 [ ! -x /usr/bin/node ] ||
     prints 'node --v8-options >options; head -n 2 options' 'AVX2=1'
