@@ -286,7 +286,8 @@ count_links(const Inode *inode)
 void
 inode_stat(const Inode *inode, struct stat *out)
 {
-    uint64_t size = S_ISDIR(inode->mode)   ? BASE_PAGE
+    uint64_t size = inode->row != NULL     ? 0
+                    : S_ISDIR(inode->mode) ? BASE_PAGE
                     : S_ISLNK(inode->mode) ? strlen(inode->target)
                                            : inode->size;
 

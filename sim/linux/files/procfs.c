@@ -94,6 +94,9 @@ procfs_write(Inode *inode, UserBytes *from)
     if (!find_subject(inode, &file)) {
         return -ESRCH;
     }
+    if ((inode->mode & S_IWUSR) == 0) { /* root has opened it anyway */
+        return -EIO;
+    }
     if (row->write != NULL) {
         return row->write(&file, text) ?: size;
     }

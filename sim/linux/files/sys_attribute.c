@@ -112,7 +112,7 @@ describe_volume(const Inode *inode, struct statfs *out)
     uint64_t size = volume == VOLUME_SYSTEM && mount != mounts_all()
                         ? 0
                         : content_capacity(volume);
-    uint64_t room = volume == VOLUME_SYSTEM ? 0 : content_room(volume);
+    uint64_t room = size == 0 ? 0 : content_room(volume);
 
     USER_PUT(out, (struct statfs){
                       .f_type = mount->magic,

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/files/mounts.h"
 #include "sim/linux/files/opened.h"
 
 #define END_OF_ANY_FILE INT64_MAX
@@ -17,7 +18,9 @@ typedef struct FileLock {
     bool of_flock;
     short type;        /* F_RDLCK or F_WRLCK; in a request also F_UNLCK */
     off_t first, last; /* bytes */
-    LIST_ENTRY(FileLock) link;
+    const Inode *inode;
+    int taker; /* the process that has taken it */
+    LIST_ENTRY(FileLock) link, all_link;
 } FileLock;
 
 /* The process for whose POSIX lock a thread waits. */
@@ -27,6 +30,7 @@ typedef struct LockWait {
 } LockWait;
 
 static LIST_HEAD(, LockWait) waits;
+static LIST_HEAD(, FileLock) all_locks;
 
 static bool
 overlap(const FileLock *a, const FileLock *b)
@@ -60,7 +64,10 @@ add(Inode *inode, const FileLock *like, off_t first, off_t last)
     *lock = *like;
     lock->first = first;
     lock->last = last;
+    lock->inode = inode;
+    lock->taker = like->taker ?: thread_current->process->id;
     LIST_INSERT_HEAD(&inode->locks, lock, link);
+    LIST_INSERT_HEAD(&all_locks, lock, all_link);
 }
 
 /* Gives a range the type of @wanted. The owner's other locks are cut, or joined
@@ -90,6 +97,7 @@ apply(Inode *inode, FileLock wanted)
             add(inode, lock, wanted.last + 1, lock->last);
         }
         LIST_REMOVE(lock, link);
+        LIST_REMOVE(lock, all_link);
         base_free(lock);
         thread_wake(&inode->locks);
     }
@@ -279,4 +287,26 @@ sys_lock_fcntl(File *file, int command, void *argument)
     }
     return acquire(opened->inode, &wanted,
                    command == F_SETLKW || command == F_OFD_SETLKW);
+}
+
+void
+sys_lock_print(ProcfsFile *file)
+{
+    const FileLock *lock;
+    int line = 0;
+
+    LIST_FOREACH (lock, &all_locks, all_link) {
+        dev_t device = mounts_device(lock->inode);
+
+        PROCFS_PRINT(
+            file, "%d: %-6s ADVISORY  %s %d %02lx:%02lx:%lu %ld ", ++line,
+            lock->of_flock         ? "FLOCK"
+            : lock->process_id < 0 ? "OFDLCK"
+                                   : "POSIX",
+            lock->type == F_WRLCK ? "WRITE" : "READ",
+            lock->of_flock ? lock->taker : lock->process_id, device >> 8,
+            device & 255, lock->inode->number, lock->first);
+        PROCFS_PRINT(file, lock->last == END_OF_ANY_FILE ? "EOF\n" : "%ld\n",
+                     lock->last);
+    }
 }

@@ -3,11 +3,13 @@
 #ifndef SEEDBED_SYS_LOCK_H
 #define SEEDBED_SYS_LOCK_H
 
-#include "sim/linux/files/inode.h"
+#include "sim/linux/files/procfs.h"
 
 /* The commands of fcntl() for an Opened. */
 long sys_lock_fcntl(File *file, int command, void *argument);
 /* Removes all locks of @owner, which is a Process or a File. */
 void sys_lock_release(Inode *inode, const void *owner);
+/* Prints /proc/locks. */
+void sys_lock_print(ProcfsFile *file);
 
 #endif

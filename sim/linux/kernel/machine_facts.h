@@ -18,6 +18,7 @@ typedef struct MachineFacts {
     struct utsname names;
     int cpus;
     uint64_t memory;
+    unsigned aio_events; /* that io_setup() has reserved */
 } MachineFacts;
 extern MachineFacts machine_facts;
 

@@ -16,6 +16,7 @@
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/kernel/areas.h"
+#include "sim/linux/kernel/machine_facts.h"
 
 #define EVENTS_MAX 65536u /* of all contexts: fs.aio-max-nr */
 #define RING_MAGIC 0xa10a10a1
@@ -44,8 +45,6 @@ typedef struct Operation {
     struct io_event event;
     LIST_ENTRY(Operation) link;
 } Operation;
-
-static unsigned asked_in_all;
 
 static size_t
 slot_offset(unsigned slot)
@@ -153,7 +152,7 @@ end_context(FileWatcher *watcher, unsigned events)
         operation->context = NULL;
         operation->syncs = false;
     }
-    asked_in_all -= context->asked;
+    machine_facts.aio_events -= context->asked;
     LIST_REMOVE(watcher, link);
     base_free(context);
 }
@@ -190,7 +189,7 @@ sys_io_setup(unsigned count, uintptr_t *id)
     if (USER_GET(id) != 0 || (int)count <= 0) {
         return -EINVAL;
     }
-    if (count > EVENTS_MAX - asked_in_all ||
+    if (count > EVENTS_MAX - machine_facts.aio_events ||
         (fd = (int)sys_memfd_create("[aio]", 0)) < 0) {
         return -EAGAIN;
     }
@@ -208,7 +207,7 @@ sys_io_setup(unsigned count, uintptr_t *id)
                          .asked = count,
                          .slots = ring.count};
     LIST_INSERT_HEAD(&file->watchers, &context->watcher, link);
-    asked_in_all += count;
+    machine_facts.aio_events += count;
     USER_PUT((Ring *)address, ring);
     USER_PUT(id, (uintptr_t)address);
     return 0;

@@ -5,6 +5,7 @@
 
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/mirror.h"
+#include "sim/linux/files/sys_lock.h"
 #include "sim/linux/kernel/life.h"
 
 static void
@@ -194,6 +195,7 @@ static const ProcfsRow rows[] = {
                             "nodev\tcgroup2\nnodev\tdevtmpfs\nnodev\tdevpts\n"
                             "\text4"},
     {"loadavg", .print = print_loadavg},
+    {"locks", .print = sys_lock_print},
     {"meminfo", .print = print_meminfo},
     {"modules", .text = ""},
     PROC_LINK("mounts", "self/mounts"),

@@ -49,7 +49,7 @@ print_inet(ProcfsFile *file)
         print_address(file, &sock->local);
         print_address(file, &sock->remote);
         PROCFS_PRINT(file,
-                     "%02X %08zX %08zX 00:00000000 00000000 %5u        0 %lu 1 "
+                     "%02X %08zX:%08zX 00:00000000 00000000 %5u        0 %lu 1 "
                      "0000000000000000 %s\n",
                      state_of(sock), tcp ? sock_stream_queued(sock) : 0,
                      sock->waiting_count + sock->inbox.size, sock->file.user,

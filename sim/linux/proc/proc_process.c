@@ -408,6 +408,7 @@ const ProcfsRow proc_process_rows[] = {
     {"statm", .print = proc_memory_statm},
     {"status", .print = print_status},
     {"uid_map", .text = "         0          0 4294967295"},
+    {"wchan", .text = "0"},
     PROC_INERT("coredump_filter", "00000033"),
     PROC_INERT("loginuid", "4294967295"),
     {0},

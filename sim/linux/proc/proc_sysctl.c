@@ -63,6 +63,7 @@ print_file_count(ProcfsFile *file)
 
 const ProcfsRow proc_sysctl_rows[] = {
     PROC_FIXED("fs/aio-max-nr", "65536"),
+    {"fs/aio-nr", .value = (int *)&machine_facts.aio_events},
     PROC_INERT("fs/file-max", "9223372036854775807"),
     {"fs/file-nr", .print = print_file_count},
     PROC_FIXED("fs/inotify/max_queued_events", "16384"),

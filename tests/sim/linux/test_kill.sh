@@ -67,7 +67,7 @@ sleep 9 &
 now=$(date +%s)
 sleep 0.1; kill -STOP $!; sleep 0.1
 booted=$(sed -n 's/^btime //p' /proc/stat)
-echo $(cat /proc/$!/comm; grep '^[SU]' /proc/$!/status) \
+echo $(cat /proc/$!/comm; grep -E '^(State|Uid)' /proc/$!/status) \
     $((booted + $(cut -d' ' -f22 /proc/$!/stat) / 100 - now))
 END
 meets 'sleep 0.5; sh recognise' "$kill" --set 'nodes.share=[recognise]'

@@ -139,6 +139,9 @@ files(void)
     SHOW(number_after("wchar:") - written);
     load("/proc/self/fdinfo/%d", fd);
     SHOW(has("pos:\t5\nflags:\t02"));
+    SHOW(lockf(fd, F_LOCK, 3));
+    load("/proc/locks", 0);
+    SHOW(has("POSIX  ADVISORY  WRITE %d ", getpid()) && has(" 5 7\n"));
     close(fd);
     SHOW(load("/proc/self/fdinfo/%d", fd));
     unlink("mapped");
@@ -189,7 +192,8 @@ machine(void)
          listen(listener, 1));
     getsockname(listener, (void *)&address, &(socklen_t){sizeof address});
     load("/proc/net/tcp", 0);
-    SHOW(has("0100007F:%04X 00000000:0000 0A", ntohs(address.sin_port)));
+    SHOW(has("0100007F:%04X 00000000:0000 0A 00000000:00000000",
+             ntohs(address.sin_port)));
     uname(&names);
     load("/proc/sys/kernel/hostname", 0);
     SHOW(has("%s\n", names.nodename));
