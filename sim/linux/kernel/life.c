@@ -4,6 +4,7 @@
 #include "sim/linux/kernel/life.h"
 
 #include <linux/futex.h>
+#include <sys/mman.h>
 #include <sys/wait.h>
 
 #include "sim/linux/base/calls.h"
@@ -16,7 +17,8 @@
 #include "sim/linux/kernel/sys_time.h"
 
 /* Some programs take the low ids for signs of a container. */
-#define FIRST_ID 100
+#define FIRST_ID  100
+#define STACK_MAX ((rlim_t)256 << 20)
 
 void (*life_ended)(const Process *process);
 
@@ -152,6 +154,22 @@ life_clear_handlers(Process *process)
         if (process->actions[number].handler != (uintptr_t)SIG_IGN) {
             process->actions[number] = (SignalAction){0};
         }
+    }
+}
+
+void
+life_grow_stack(void)
+{
+    const Process *process = thread_current->process;
+    const Areas *areas = process->space->areas;
+    uintptr_t end = areas->mapped[areas->count - 1].start;
+    uintptr_t start =
+        AREAS_STACK_END -
+        base_page_up(MIN(process->limits[RLIMIT_STACK].rlim_cur, STACK_MAX));
+
+    if (start < end) {
+        sys_mmap((char *)start, end - start, PROT_READ | PROT_WRITE,
+                 MAP_PRIVATE | MAP_ANONYMOUS | MAP_FIXED_NOREPLACE, -1, 0);
     }
 }
 

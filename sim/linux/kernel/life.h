@@ -22,6 +22,8 @@ bool life_may_control(const Process *process, unsigned capability);
 void life_reap(Process *process);
 /* Gives each signal that is not ignored its default action. */
 void life_clear_handlers(Process *process);
+/* Maps more of the first stack of the current process, if RLIMIT_STACK has been raised. */
+void life_grow_stack(void);
 /* Lets the parent go on, if it waits in vfork(). */
 void life_end_vfork(Process *process);
 /* Tells those who wait for robust mutexes of @thread that their owner died. */

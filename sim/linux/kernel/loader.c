@@ -345,6 +345,7 @@ replace(const char *path, Image *program, Image *interpreter)
 
     map_or_die(AREAS_STACK_END - AREAS_STACK_SIZE, AREAS_STACK_SIZE,
                PROT_READ | PROT_WRITE, NULL, 0);
+    life_grow_stack();
     map_image(program, MOVABLE_BASE);
     if (interpreter->file != NULL) {
         map_image(interpreter, 0);

@@ -3,6 +3,7 @@
 #include "sim/linux/kernel/pidfd.h"
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/files/opened.h"
 #include "sim/linux/kernel/life.h"
 
 typedef struct Pidfd {
@@ -80,9 +81,12 @@ sys_pidfd_open(int id, int flags)
 long
 sys_pidfd_send_signal(int fd, int number, const siginfo_t *info, unsigned flags)
 {
-    return flags != 0     ? -EINVAL
-           : info != NULL ? sys_rt_sigqueueinfo(pidfd_id(fd), number, info)
-                          : sys_kill(pidfd_id(fd), number);
+    /* The folder /proc/ID serves as a pidfd, too. */
+    const Inode *inode = opened_inode(descriptor_get(fd));
+    int id = (inode != NULL && S_ISDIR(inode->mode) ? inode->process_id : 0)
+                 ?: pidfd_id(fd);
+
+    return flags != 0 ? -EINVAL : sys_rt_sigqueueinfo(id, number, info);
 }
 
 long

@@ -66,6 +66,7 @@ sys_prlimit64(int id, unsigned resource, const struct rlimit *limit,
             return given.rlim_cur > given.rlim_max ? -EINVAL : -EPERM;
         }
         process->limits[resource] = given;
+        life_grow_stack();
     }
     if (old != NULL) {
         USER_PUT(old, before);

@@ -90,6 +90,24 @@ exceeds_limit(uintptr_t start, size_t size, size_t new_size)
            areas_size_outside(own_areas(), start, size) + new_size > limit;
 }
 
+/* Returns true if RLIMIT_DATA forbids @size more bytes of private data. */
+static bool
+exceeds_data_limit(size_t size)
+{
+    rlim_t limit = thread_current->process->limits[RLIMIT_DATA].rlim_cur;
+    const Mappings *all = &own_areas()->mappings;
+
+    for (size_t i = 0; limit != RLIM_INFINITY && i < all->count; i++) {
+        const Mapping *one = &all->items[i];
+
+        if (!one->shared && (one->protection & PROT_WRITE) &&
+            one->end <= AREAS_TOP) {
+            size += one->end - one->start;
+        }
+    }
+    return size > limit;
+}
+
 /* Returns the file that mmap() is to map, or NULL for anonymous memory. */
 static File *
 file_to_map(int fd, int flags)
@@ -178,7 +196,9 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         !areas_are_free(own_areas(), start, size)) {
         return -EEXIST;
     }
-    if (start < LOWEST || exceeds_limit(start, size, size)) {
+    if (start < LOWEST || exceeds_limit(start, size, size) ||
+        (!shared && (protection & PROT_WRITE) && !(flags & MAP_FIXED) &&
+         exceeds_data_limit(size))) {
         return start < LOWEST ? -EPERM : -ENOMEM;
     }
     /* Without a reserve, the machine's free memory decides nothing. */

@@ -170,6 +170,9 @@ proc_memory_statm(ProcfsFile *file)
 void
 proc_memory_status(ProcfsFile *file)
 {
+    const Space *space = file->process->space;
+    const Areas *locked =
+        space != NULL ? space->areas->sets[AREAS_LOCKED] : NULL;
     MachineUsage usage = machine_facts_usage(file->process);
     const struct {
         const char *name;
@@ -177,7 +180,7 @@ proc_memory_status(ProcfsFile *file)
     } lines[] = {
         {"VmPeak", usage.size},
         {"VmSize", usage.size},
-        {"VmLck", 0},
+        {"VmLck", areas_size_outside(locked, 0, 0)},
         {"VmHWM", MACHINE_RESIDENT},
         {"VmRSS", usage.resident},
         {"RssAnon", usage.resident},

@@ -57,6 +57,14 @@ keeps_policy(void)
             policy == 2);
 }
 
+static int
+recurse(int depth)
+{
+    volatile char page[PAGE] = {1};
+
+    return depth > 0 ? recurse(depth - 1) + page[0] : 0;
+}
+
 int
 main(void)
 {
@@ -73,5 +81,11 @@ main(void)
     SHOW(map(1 << 25, MAP_PRIVATE) != MAP_FAILED);
     SHOW(map(1 << 25, MAP_PRIVATE));
     SHOW(mremap(low, PAGE, 1 << 25, MREMAP_MAYMOVE));
+    SHOW(setrlimit(RLIMIT_STACK, &(struct rlimit){1 << 24, 1 << 24})
+             ? 3000
+             : recurse(3000));
+    SHOW(setrlimit(RLIMIT_DATA, &(struct rlimit){1 << 25, 1 << 25}));
+    SHOW(map(PAGE, MAP_PRIVATE));
+    SHOW(map(PAGE, MAP_SHARED) != MAP_FAILED);
     return 0;
 }
