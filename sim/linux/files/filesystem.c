@@ -14,7 +14,7 @@
 #include "sim/linux/files/opened.h"
 #include "sim/linux/files/overlay.h"
 #include "sim/linux/files/procfs.h"
-#include "sim/linux/files/terminal.h"
+#include "sim/linux/files/pty.h"
 
 #define FOLDER (S_IFDIR | 0755)
 #define PUBLIC (S_IFDIR | S_ISVTX | 0777)
@@ -32,14 +32,14 @@ static const struct {
     {"/dev/fd", VOLUME_SYSTEM, LINK, "/proc/self/fd", 0},
     {"/dev/full", VOLUME_SYSTEM, DEVICE, NULL, OPENED_FULL},
     {"/dev/null", VOLUME_SYSTEM, DEVICE, NULL, OPENED_NULL},
-    {"/dev/ptmx", VOLUME_SYSTEM, DEVICE, NULL, TERMINAL_MASTER},
+    {"/dev/ptmx", VOLUME_SYSTEM, DEVICE, NULL, PTY_MASTER},
     {"/dev/pts", VOLUME_SYSTEM, FOLDER, NULL, 0},
     {"/dev/random", VOLUME_SYSTEM, DEVICE, NULL, OPENED_RANDOM},
     {"/dev/shm", VOLUME_MEMORY, PUBLIC, NULL, 0},
     {"/dev/stderr", VOLUME_SYSTEM, LINK, "/proc/self/fd/2", 0},
     {"/dev/stdin", VOLUME_SYSTEM, LINK, "/proc/self/fd/0", 0},
     {"/dev/stdout", VOLUME_SYSTEM, LINK, "/proc/self/fd/1", 0},
-    {"/dev/tty", VOLUME_SYSTEM, DEVICE, NULL, TERMINAL_OWN},
+    {"/dev/tty", VOLUME_SYSTEM, DEVICE, NULL, PTY_OWN},
     {"/dev/urandom", VOLUME_SYSTEM, DEVICE, NULL, OPENED_URANDOM},
     {"/dev/zero", VOLUME_SYSTEM, DEVICE, NULL, OPENED_ZERO},
     {"/etc/localtime", VOLUME_SYSTEM, LINK, "/usr/share/zoneinfo/Etc/UTC", 0},

@@ -36,15 +36,15 @@ seedbed_linux_SOURCES += \
 	%D%/pipe_end.h \
 	%D%/procfs.c \
 	%D%/procfs.h \
+	%D%/pty.c \
+	%D%/pty.h \
 	%D%/sys_attribute.c \
 	%D%/sys_file.c \
 	%D%/sys_lock.c \
 	%D%/sys_lock.h \
 	%D%/sys_name.c \
-	%D%/sys_xattr.c \
-	%D%/sys_xattr.h \
 	%D%/sys_splice.c \
-	%D%/terminal.c \
-	%D%/terminal.h
+	%D%/sys_xattr.c \
+	%D%/sys_xattr.h
 
 EXTRA_DIST += %D%/README.md

@@ -2,15 +2,27 @@
 /* From a path to an inode. */
 #include "sim/linux/files/lookup.h"
 
+#include <linux/openat2.h>
 #include <unistd.h>
 
+#include "sim/linux/files/mounts.h"
 #include "sim/linux/files/opened.h"
 #include "sim/linux/files/procfs.h"
 
 #define LINKS_MAX 40u /* that one path may lead through */
 
+#define SCOPED (RESOLVE_BENEATH | RESOLVE_IN_ROOT)
+
+/* What holds for a whole path, with the targets of its links. */
+typedef struct Walk {
+    Inode *root;
+    unsigned rules;     /* RESOLVE_ flags */
+    const Mount *mount; /* NULL, or the path must stay on it */
+    unsigned links;     /* followed so far */
+} Walk;
+
 static long walk(Inode *start, const char *path, LookupLink link, Lookup *out,
-                 unsigned *links);
+                 Walk *state);
 
 Inode *
 lookup_root(void)
@@ -20,9 +32,16 @@ lookup_root(void)
     return root != NULL ? opened_inode(root) : inode_root;
 }
 
+static long
+check_mount(const Inode *inode, const Walk *state)
+{
+    return state->mount && inode && mounts_find(inode) != state->mount ? -EXDEV
+                                                                       : 0;
+}
+
 /* Goes from out->inode to its entry with the @length bytes of @name. */
 static long
-step(const char *name, size_t length, Lookup *out)
+step(const char *name, size_t length, Lookup *out, const Walk *state)
 {
     Inode *folder = out->inode;
 
@@ -42,29 +61,35 @@ step(const char *name, size_t length, Lookup *out)
     out->name[length] = '\0';
     out->folder = NULL;
     if (strcmp(out->name, "..") == 0) {
-        out->inode = folder->parent != NULL && folder != lookup_root()
+        if (folder == state->root && (state->rules & RESOLVE_BENEATH)) {
+            return -EXDEV;
+        }
+        out->inode = folder->parent != NULL && folder != state->root
                          ? folder->parent
                          : folder;
     } else if (strcmp(out->name, ".") != 0) {
         out->folder = folder;
         out->inode = inode_find(folder, out->name);
     }
-    return 0;
+    return check_mount(out->inode, state);
 }
 
 /* Goes from the link out->inode to its target. */
 static long
-follow(Lookup *out, unsigned *links)
+follow(Lookup *out, Walk *state)
 {
     Inode *link = out->inode;
     File *file;
 
-    if (++*links > LINKS_MAX) {
+    if (++state->links > LINKS_MAX || (state->rules & RESOLVE_NO_SYMLINKS)) {
         return -ELOOP;
     }
     file = procfs_linked_file(link);
     if (file == NULL) {
-        return walk(out->folder, link->target, LOOKUP_FOLLOW, out, links);
+        return walk(out->folder, link->target, LOOKUP_FOLLOW, out, state);
+    }
+    if (state->rules & (RESOLVE_NO_MAGICLINKS | RESOLVE_NO_XDEV | SCOPED)) {
+        return state->rules & RESOLVE_NO_MAGICLINKS ? -ELOOP : -EXDEV;
     }
     out->folder = NULL;
     if (opened_inode(file) != NULL) {
@@ -76,13 +101,16 @@ follow(Lookup *out, unsigned *links)
 }
 
 static long
-walk(Inode *start, const char *path, LookupLink link, Lookup *out,
-     unsigned *links)
+walk(Inode *start, const char *path, LookupLink link, Lookup *out, Walk *state)
 {
     if (*path == '\0') {
         return -ENOENT;
     }
-    out->inode = *path == '/' ? lookup_root() : start;
+    if (*path == '/' && ((state->rules & RESOLVE_BENEATH) ||
+                         check_mount(state->root, state) != 0)) {
+        return -EXDEV;
+    }
+    out->inode = *path == '/' ? state->root : start;
     out->folder = NULL;
     out->name[0] = '\0';
     while (*path == '/') {
@@ -96,7 +124,7 @@ walk(Inode *start, const char *path, LookupLink link, Lookup *out,
         while (*end != '\0' && *end != '/') {
             end++;
         }
-        error = step(path, (size_t)(end - path), out);
+        error = step(path, (size_t)(end - path), out, state);
         slash = *end == '/';
         for (path = end; *path == '/';) {
             path++;
@@ -106,7 +134,7 @@ walk(Inode *start, const char *path, LookupLink link, Lookup *out,
         out->slash = false;
         if (error == 0 && out->inode != NULL && S_ISLNK(out->inode->mode) &&
             !stays) {
-            error = follow(out, links);
+            error = follow(out, state);
         }
         if (error != 0) {
             return error;
@@ -116,20 +144,29 @@ walk(Inode *start, const char *path, LookupLink link, Lookup *out,
     return 0;
 }
 
-long
-lookup_walk(Inode *start, const char *path, LookupLink link, Lookup *out)
+static long
+walk_from(Inode *start, const char *path, LookupLink link, unsigned rules,
+          Lookup *out)
 {
-    unsigned links = 0;
+    Walk state = {.root = rules & SCOPED ? start : lookup_root(),
+                  .rules = rules,
+                  .mount = rules & RESOLVE_NO_XDEV ? mounts_find(start) : NULL};
     long error;
 
     out->file = NULL;
     out->slash = false;
-    error = walk(start, path, link, out, &links);
+    error = walk(start, path, link, out, &state);
     if (error == 0 && out->slash && link != LOOKUP_ENTRY &&
         out->inode != NULL && !S_ISDIR(out->inode->mode)) {
         return -ENOTDIR;
     }
     return error;
+}
+
+long
+lookup_walk(Inode *start, const char *path, LookupLink link, Lookup *out)
+{
+    return walk_from(start, path, link, 0, out);
 }
 
 static File *
@@ -141,11 +178,12 @@ file_at(int at)
 }
 
 long
-lookup_at(int at, const char *path, LookupLink link, Lookup *out)
+lookup_with_rules(int at, const char *path, LookupLink link, unsigned rules,
+                  Lookup *out)
 {
-    Inode *start = inode_root;
+    Inode *start = lookup_root();
 
-    if (*path != '/' && *path != '\0') {
+    if ((*path != '/' || (rules & RESOLVE_IN_ROOT)) && *path != '\0') {
         File *file = file_at(at);
 
         if (file == NULL) {
@@ -156,7 +194,13 @@ lookup_at(int at, const char *path, LookupLink link, Lookup *out)
             return -ENOTDIR;
         }
     }
-    return lookup_walk(start, path, link, out);
+    return walk_from(start, path, link, rules, out);
+}
+
+long
+lookup_at(int at, const char *path, LookupLink link, Lookup *out)
+{
+    return lookup_with_rules(at, path, link, 0, out);
 }
 
 void

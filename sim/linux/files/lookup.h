@@ -30,6 +30,9 @@ Inode *lookup_root(void);
 long lookup_walk(Inode *start, const char *path, LookupLink link, Lookup *out);
 /* The same from the folder of the descriptor @at, or AT_FDCWD. */
 long lookup_at(int at, const char *path, LookupLink link, Lookup *out);
+/* As lookup_at(), with the RESOLVE_ flags @rules. */
+long lookup_with_rules(int at, const char *path, LookupLink link,
+                       unsigned rules, Lookup *out);
 
 /* These take a text of the program, and fail as the system call should. */
 void lookup_user(int at, const char *path, LookupLink link, Lookup *out);

@@ -16,12 +16,12 @@
 #include "sim/linux/files/mirror.h"
 #include "sim/linux/files/pipe_end.h"
 #include "sim/linux/files/procfs.h"
+#include "sim/linux/files/pty.h"
 #include "sim/linux/files/sys_lock.h"
-#include "sim/linux/files/terminal.h"
 
 /* O_DIRECT needs offsets, sizes and addresses that are multiples of this. */
 #define SECTOR 512u
-/* O_LARGEFILE, which Linux sets and glibc defines as 0. */
+/* Linux sets this flag in each open file. glibc defines it as 0. */
 #define LARGE_FILE 0100000
 
 static bool
@@ -237,8 +237,9 @@ control_regular(File *file, unsigned request, void *argument)
     case FS_IOC_FIEMAP:
     case FS_IOC_GETFLAGS:
     case FS_IOC_SETFLAGS:
-        return refusal_error(request == FS_IOC_FIEMAP ? EOPNOTSUPP : ENOTTY,
-                             "the request 0x%x of ext4", request);
+        refusal_note(MAILBOX_REFUSAL_OPTIONAL, "the request 0x%x of ext4",
+                     request);
+        return request == FS_IOC_FIEMAP ? -EOPNOTSUPP : -ENOTTY;
     default:
         return -ENOTTY;
     }
@@ -497,8 +498,8 @@ opened_new(Inode *inode, int flags, File **out)
         *out = inode->open(flags);
         return 0;
     }
-    if (kind == &device_kind && inode->device >= TERMINAL_OWN) {
-        return terminal_open(inode, flags, out);
+    if (kind == &device_kind && inode->device >= PTY_OWN) {
+        return pty_open(inode, flags, out);
     }
     if (kind == &regular_kind && inode->host_path != NULL && inode->real < 0) {
         long error = host_view_open(inode);

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Calls that open files, change their size and make them durable. */
+#include <linux/openat2.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -14,6 +15,10 @@
 #include "sim/linux/files/opened.h"
 #include "sim/linux/files/overlay.h"
 #include "sim/linux/files/pipe_end.h"
+
+#define PATH_FLAGS (O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+#define OPEN_FLAGS 037777703 /* all that Linux knows */
+#define UNNAMED    (O_TMPFILE & ~O_DIRECTORY)
 
 static long
 may_resize(const Inode *inode, uint64_t size)
@@ -75,7 +80,6 @@ create_unnamed(Lookup *place, int flags, mode_t mode)
     base_format(place->name, sizeof place->name, "#%lu", inode->number);
     inode->name = base_strdup(place->name);
     inode->parent = inode_ref(folder);
-    inode->group = folder->mode & S_ISGID ? folder->group : inode->group;
     inode->linkable = (flags & O_EXCL) == 0;
     mirror_paths(inode);
     folder_log_attributes(inode);
@@ -110,32 +114,36 @@ prepare(Lookup *place, int flags, mode_t mode)
     return error;
 }
 
-long
-sys_openat(int at, const char *path, int flags, mode_t mode)
+static long
+open_path(int at, const char *path, int flags, mode_t mode, unsigned rules)
 {
+    char text[PATH_MAX];
     bool exclusive;
     Lookup place;
     File *file;
     long error;
 
     if ((flags & O_PATH) != 0) {
-        flags &= O_PATH | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC;
+        flags &= PATH_FLAGS;
     } else if (((flags & O_CREAT) && (flags & O_DIRECTORY)) ||
-               ((flags & O_TMPFILE & ~O_DIRECTORY) &&
+               ((flags & UNNAMED) &&
                 !((flags & O_DIRECTORY) && (flags & O_ACCMODE)))) {
         return -EINVAL;
     }
-    if ((flags & O_CREAT) != 0) {
-        lookup_user(at, path, LOOKUP_ENTRY, &place);
-        if (place.slash && place.folder != NULL) {
-            return -EISDIR;
-        }
+    user_text(text, path, sizeof text);
+    if ((flags & O_CREAT) != 0 &&
+        lookup_with_rules(at, text, LOOKUP_ENTRY, rules, &place) == 0 &&
+        place.slash && place.folder != NULL) {
+        return -EISDIR;
     }
     exclusive = (flags & O_CREAT) != 0 && (flags & O_EXCL) != 0;
-    lookup_user(at, path,
-                exclusive || (flags & O_NOFOLLOW) != 0 ? LOOKUP_NO_FOLLOW
-                                                       : LOOKUP_FOLLOW,
-                &place);
+    error = lookup_with_rules(
+        at, text,
+        exclusive || (flags & O_NOFOLLOW) ? LOOKUP_NO_FOLLOW : LOOKUP_FOLLOW,
+        rules, &place);
+    if (error != 0) {
+        return error;
+    }
     if (place.file != NULL && pipe_end_bytes(place.file) != NULL) {
         return descriptor_add(pipe_end_reopen(place.file, flags), flags);
     }
@@ -149,6 +157,37 @@ sys_openat(int at, const char *path, int flags, mode_t mode)
         error = opened_new(place.inode, flags, &file);
     }
     return error != 0 ? error : descriptor_add(file, flags);
+}
+
+long
+sys_openat(int at, const char *path, int flags, mode_t mode)
+{
+    return open_path(at, path, flags & OPEN_FLAGS, mode, 0);
+}
+
+long
+sys_openat2(int at, const char *path, const void *bytes, size_t size)
+{
+    struct open_how how = USER_GET((const struct open_how *)bytes);
+    uint64_t known = how.flags & O_PATH ? PATH_FLAGS : OPEN_FLAGS;
+
+    for (size_t i = sizeof how; i < size; i++) {
+        if (size > BASE_PAGE || USER_GET((const char *)bytes + i) != 0) {
+            return -E2BIG;
+        }
+    }
+    if (size < sizeof how || (how.flags & ~known) != 0 ||
+        how.mode > (how.flags & (O_CREAT | UNNAMED) ? ALLPERMS : 0) ||
+        how.resolve / 2 >= RESOLVE_CACHED ||
+        ((how.resolve & RESOLVE_BENEATH) && (how.resolve & RESOLVE_IN_ROOT))) {
+        return -EINVAL;
+    }
+    if ((how.resolve & RESOLVE_CACHED) &&
+        (how.flags & (O_CREAT | O_TRUNC | UNNAMED))) {
+        return -EAGAIN;
+    }
+    return open_path(at, path, (int)how.flags, (mode_t)how.mode,
+                     (unsigned)how.resolve);
 }
 
 long

@@ -9,7 +9,7 @@
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/real.h"
-#include "sim/linux/files/terminal.h"
+#include "sim/linux/files/pty.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/inspect.h"
 #include "sim/linux/kernel/pidfd.h"
@@ -307,7 +307,7 @@ life_end_process(int status)
         REAL(munmap, 0, BASE_KERNEL);
     }
     process->space = NULL;
-    terminal_leave(process);
+    pty_leave(process);
     abandon_children(process);
     life_end_vfork(process);
     thread_tell_parent(process, status);

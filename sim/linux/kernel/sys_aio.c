@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Asynchronous I/O, as in io_setup(2). Bytes move during io_submit(). A direct
+/* Asynchronous I/O, as in io_setup(2). Bytes move in sys_io_submit(). A direct
  * write or a sync completes later, when the disk has answered.
  *
  * Completions go to a ring that the program has mapped and may read itself. The
@@ -28,7 +28,7 @@ typedef struct Ring {
 
 typedef struct Context {
     FileWatcher watcher; /* of the ring's file, with which the context ends */
-    const Space *space;  /* NULL after io_destroy() */
+    const Space *space;  /* NULL after sys_io_destroy() */
     int real;            /* the descriptor of the ring */
     unsigned asked, slots, pending;
     LIST_HEAD(, Operation) operations;
@@ -287,8 +287,8 @@ launch(const Operation *model, uint64_t start, int sync)
     }
 }
 
-/* Fails with EAGAIN if the ring is full. Half of it is kept for operations whose
- * threads still wait in io_submit(). */
+/* Fails with EAGAIN if the ring is full. Half of it is kept for operations
+ * whose threads still wait in sys_io_submit(). */
 static void
 submit(Context *context, const struct iocb *address)
 {

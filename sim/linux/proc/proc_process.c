@@ -4,7 +4,7 @@
 
 #include "sim/linux/files/mounts.h"
 #include "sim/linux/files/opened.h"
-#include "sim/linux/files/terminal.h"
+#include "sim/linux/files/pty.h"
 #include "sim/linux/kernel/areas.h"
 
 #define OOM_SCORE_MAX 1000
@@ -70,7 +70,7 @@ print_stat(ProcfsFile *file)
     const Areas *areas = proc_memory_areas(file);
     MachineUsage usage = machine_facts_usage(process);
     int foreground;
-    dev_t terminal = terminal_of(process, &foreground);
+    dev_t terminal = pty_of(process, &foreground);
 
     PROCFS_PRINT(file, "%d (%s) %c %d %d %d %lu %d 0 0 0 0 0 ", id_of(file),
                  thread->name, *proc_process_state(thread), parent_of(process),

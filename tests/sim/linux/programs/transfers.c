@@ -33,7 +33,7 @@ static void
 splices(int a, int b)
 {
     off_t at = 1;
-    int pair[2];
+    int pair[2] = {-1, -1};
 
     SHOW(pipe(p) ?: pipe(q) ?: socketpair(AF_UNIX, SOCK_STREAM, 0, pair));
     SHOW(splice(p[0], NULL, a, NULL, 9, SPLICE_F_NONBLOCK));
@@ -130,8 +130,8 @@ holes(int fd)
     SHOW(lseek(fd, 0, SEEK_DATA));
     sprintf(buffer, "/proc/self/fd/%d", fd);
     SHOW(linkat(AT_FDCWD, buffer, AT_FDCWD, "named", AT_SYMLINK_FOLLOW));
-    SHOW(unlink("named")
-             ?: linkat(AT_FDCWD, buffer, AT_FDCWD, "named", AT_SYMLINK_FOLLOW));
+    SHOW(unlink("named"));
+    SHOW(linkat(AT_FDCWD, buffer, AT_FDCWD, "named", AT_SYMLINK_FOLLOW));
     SHOW(open(".", O_TMPFILE | O_RDONLY, 0));
 }
 
@@ -177,6 +177,29 @@ signals(int fd)
     SHOW(sigwaitinfo(&all, NULL));
 }
 
+static void
+resolving(void)
+{
+    const char *paths[] = {".",  "..",        "/self",          "self",
+                           "up", "root/self", "/proc/self/fd/0"};
+
+    SHOW(mkdir("in", 0700) ?: chdir("in") ?: symlink(".", "self") ?: symlink("..", "up") ?: symlink("/", "root"));
+    for (unsigned rule = RESOLVE_NO_MAGICLINKS; rule <= RESOLVE_IN_ROOT;
+         rule *= 2) {
+        for (int i = 0; i < 7; i++) {
+            printf("%x %s: ", rule, paths[i]);
+            SHOW(syscall(SYS_openat2, AT_FDCWD, paths[i],
+                         &(struct open_how){0, 0, rule}, 24L) < 0
+                     ? -1
+                     : 0);
+        }
+    }
+    SHOW(syscall(SYS_openat2, AT_FDCWD, "/proc",
+                 &(struct open_how){0, 0, RESOLVE_NO_XDEV}, 24L));
+    SHOW(syscall(SYS_openat2, AT_FDCWD, ".", &(struct open_how){0, 1, 0}, 24L));
+    SHOW(syscall(SYS_openat2, AT_FDCWD, ".", (long[]){0, 0, 0, 1}, 32L));
+}
+
 int
 main(void)
 {
@@ -185,5 +208,6 @@ main(void)
     holes(temporary());
     seals(memfd_create("sealed", MFD_ALLOW_SEALING));
     signals(temporary());
+    resolving();
     return 0;
 }

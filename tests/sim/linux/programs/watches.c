@@ -44,7 +44,7 @@ main(void)
     SHOW(inotify_add_watch(queue, ".", IN_ALL_EVENTS));
     SHOW(inotify_add_watch(queue, ".", IN_OPEN | IN_MASK_ADD));
     SHOW(inotify_add_watch(queue, ".", IN_OPEN | IN_MASK_CREATE));
-    SHOW(fd = open("a", O_RDWR | O_CREAT, 0600));
+    fd = open("a", O_RDWR | O_CREAT, 0600);
     SHOW(poll(&(struct pollfd){queue, POLLIN, 0}, 1, 0));
     SHOW(ioctl(queue, FIONREAD, &size) ?: size);
     STEP(read(queue, buffer, 20));

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The open ends of pseudo-terminals, as in pty(7) and ioctl_tty(2). */
-#include "sim/linux/files/terminal.h"
+/* The open ends of pseudo-terminals, as in pty(7). */
+#include "sim/linux/files/pty.h"
 
 #include <sys/ioctl.h>
 
@@ -36,7 +36,7 @@ static unsigned terminal_count; /* the others were never used */
 static bool
 is_master(const File *file)
 {
-    return opened_inode(file)->device == TERMINAL_MASTER;
+    return opened_inode(file)->device == PTY_MASTER;
 }
 
 /* Returns the controlling terminal of @process, or NULL. */
@@ -53,7 +53,7 @@ controlling(const Process *process)
 }
 
 dev_t
-terminal_of(const Process *process, int *foreground)
+pty_of(const Process *process, int *foreground)
 {
     const Terminal *terminal = controlling(process);
 
@@ -73,7 +73,7 @@ free_if_unused(Terminal *terminal)
 }
 
 void
-terminal_leave(Process *process)
+pty_leave(Process *process)
 {
     process->left_terminal = process->session;
     for (Terminal *one = terminals; one < terminals + terminal_count; one++) {
@@ -270,7 +270,7 @@ control_master(Terminal *terminal, unsigned request, void *argument)
     case TIOCGPTN:
         return put_number(argument, terminal - terminals);
     case TIOCGPTPEER:
-        return terminal_open(terminal->inode, number, &slave)
+        return pty_open(terminal->inode, number, &slave)
                    ?: descriptor_add(slave, number);
     case TIOCGPTLCK:
         return put_number(argument, terminal->locked);
@@ -380,7 +380,8 @@ control(File *file, unsigned request, void *argument)
 {
     Terminal *terminal = ((TerminalEnd *)file)->terminal;
     const LineDiscipline *line = &terminal->discipline;
-    bool own = controlling(thread_current->process) == terminal;
+    bool own = terminal->session != 0 &&
+               controlling(thread_current->process) == terminal;
     bool master = is_master(file);
 
     if (terminal->master_gone) {
@@ -419,7 +420,7 @@ control(File *file, unsigned request, void *argument)
                                      credentials_capable(CAP_SYS_ADMIN));
     case TIOCNOTTY:
         if (own) {
-            terminal_leave(thread_current->process);
+            pty_leave(thread_current->process);
         }
         return own ? 0 : -ENOTTY;
     case TIOCGPGRP:
@@ -481,7 +482,7 @@ new_terminal(void)
     }
     base_format(name, sizeof name, "%u", number);
     inode = inode_add_fixed(folder, name, VOLUME_MEMORY, S_IFCHR | 0620);
-    inode->device = TERMINAL_SLAVES + number;
+    inode->device = PTY_SLAVES + number;
     inode->user = credentials_current()->user.files;
     inode->group = TTY_GROUP;
     terminals[number] = (Terminal){.inode = inode_ref(inode),
@@ -492,12 +493,12 @@ new_terminal(void)
 }
 
 long
-terminal_open(Inode *inode, int flags, File **out)
+pty_open(Inode *inode, int flags, File **out)
 {
-    bool master = inode->device == TERMINAL_MASTER;
-    dev_t number = inode->device - TERMINAL_SLAVES;
+    bool master = inode->device == PTY_MASTER;
+    dev_t number = inode->device - PTY_SLAVES;
     Terminal *terminal = master ? new_terminal()
-                         : inode->device == TERMINAL_OWN
+                         : inode->device == PTY_OWN
                              ? controlling(thread_current->process)
                          : number < TERMINALS_MAX ? &terminals[number]
                                                   : NULL;
