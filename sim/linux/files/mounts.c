@@ -14,7 +14,7 @@
 static Mount mounts[] = {
     {"/", 2, 1, VOLUME_SYSTEM, 20, "system", "ext4", EXT4_SUPER_MAGIC, true},
     {"/proc", 3, 2, SYSTEM(22, "proc", PROC_SUPER_MAGIC), false},
-    {"/sys", 4, 2, SYSTEM(23, "sysfs", SYSFS_MAGIC), true},
+    {"/sys", 4, 2, SYSTEM(23, "sysfs", SYSFS_MAGIC), false},
     {"/sys/fs/cgroup", 5, 4, SYSTEM(24, "cgroup2", CGROUP2_SUPER_MAGIC), true},
     {"/dev", 6, 2, SYSTEM(25, "devtmpfs", TMPFS_MAGIC), true},
     {"/dev/pts", 7, 6, SYSTEM(26, "devpts", DEVPTS_SUPER_MAGIC), false},

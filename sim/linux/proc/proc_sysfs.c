@@ -147,9 +147,9 @@ static const ProcfsRow disk[] = {
     {"queue/hw_sector_size", .text = "512"},
     {"queue/logical_block_size", .text = "512"},
     {"queue/max_sectors_kb", .text = "1280"},
-    {"queue/nr_requests", .text = "256"},
+    PROC_INERT("queue/nr_requests", "256"),
     {"queue/physical_block_size", .text = "512"},
-    {"queue/read_ahead_kb", .text = "128"},
+    PROC_INERT("queue/read_ahead_kb", "128"),
     {"queue/rotational", .text = "0"},
     {"queue/scheduler", .text = "[none]"},
     {"queue/write_cache", .text = "write back"},
@@ -182,6 +182,15 @@ static const ProcfsRow control_group[] = {
     {0},
 };
 
+static long
+write_huge_pages(ProcfsFile *file, const char *text)
+{
+    (void)file;
+    return strcmp(text, "never") == 0
+               ? 0
+               : refusal_error(EINVAL, "transparent huge pages");
+}
+
 const ProcfsRow proc_sysfs_rows[] = {
     PROC_LINK("block/vda", "../devices/virtual/block/vda"),
     PROC_LINK("class/block/vda", "../../devices/virtual/block/vda"),
@@ -195,9 +204,10 @@ const ProcfsRow proc_sysfs_rows[] = {
     {"devices/system/node/possible", .text = "0"},
     {"devices/virtual/block/vda", .rows = disk},
     {"fs/cgroup", .rows = control_group},
-    {"kernel/mm/transparent_hugepage/defrag", .text = "always madvise [never]"},
-    {"kernel/mm/transparent_hugepage/enabled",
-     .text = "always madvise [never]"},
+    {"kernel/mm/transparent_hugepage/defrag", .text = "always madvise [never]",
+     .write = write_huge_pages, .mode = 0644},
+    {"kernel/mm/transparent_hugepage/enabled", .text = "always madvise [never]",
+     .write = write_huge_pages, .mode = 0644},
     {"kernel/mm/transparent_hugepage/hpage_pmd_size", .text = "2097152"},
     {0},
 };

@@ -35,3 +35,40 @@ printed 'limit 536870912$'
 printed '/dev/vda +ext4 +64 .* /home/node$'
 printed 'tmpfs +1024 .* /tmp$'
 printed 'refused$'
+
+cat >s.yaml <<'END'
+duration: 1 s
+nodes:
+  count: 1
+  user: root
+  command: |
+    set -e; cd /proc/sys
+    hostname one; cat kernel/hostname; echo two >kernel/hostname; uname -n
+    echo 1 >vm/swappiness; echo many >vm/swappiness || echo swap $(cat vm/swappiness)
+    echo 1 >vm/overcommit_memory; echo 2 >vm/overcommit_memory || echo refused
+    echo never >/sys/kernel/mm/transparent_hugepage/enabled
+    echo 5 >fs/aio-nr || touch /proc/new || echo read-only
+    df -T /etc/mtab /usr/bin/df /var/lib; stat -c 'device %d' / /usr/bin/df /var
+    setpriv --reuid 65534 sh -c 'stat -c "owner %u" /proc/$$; cat /proc/$PPID/environ' || sleep 9
+END
+run 0
+printed_times 5 '\| (one|two|swap 1|refused|read-only)$'
+printed_times 2 '/dev/vda +ext4 .* /$'
+printed_times 3 'device 65024$'
+printed 'owner 65534$'
+printed 'environ: Permission denied'
+
+# Beside step programs, only the group's own key counts, also in a replay.
+cat >s.yaml <<'END'
+duration: 1 s
+nodes:
+  memory: 64 MiB
+  groups:
+    - {count: 1, program: echo}
+    - {count: 1, command: free -m; sleep 9}
+    - {count: 1, command: free -m; sleep 9, memory: 64 MiB}
+END
+run 0
+printed_times 1 'Mem: +8192 '
+printed_times 1 'Mem: +64 '
+expect 0 "$seedbed" replay run
