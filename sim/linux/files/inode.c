@@ -57,7 +57,7 @@ inode_add_fixed(Inode *folder, const char *name, Volume volume, mode_t mode)
     inode->fixed = true;
     inode->accessed = inode->modified = inode->changed = inode->created =
         FIXED_TIME;
-    if (volume != VOLUME_SYSTEM && (mode & S_ISVTX) == 0) {
+    if (volume != VOLUME_SYSTEM) {
         inode->user = credentials_initial.user.files;
         inode->group = credentials_initial.group.files;
     }

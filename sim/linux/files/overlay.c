@@ -176,32 +176,21 @@ overlay_forget(Inode *inode)
     inode->original = false;
 }
 
-/* The original was durable. So the log tells of the copy only when that is
- * durable, too. */
-long
-overlay_copy_up(Inode *inode)
+static long
+copy(Inode *inode)
 {
     SimTime modified = inode->modified;
     size_t size = inode->size;
     UserBytes to, from;
     void *bytes;
-    File *file;
-    long error;
 
-    if (!inode->original) {
-        return 0;
-    }
     if (size > COPY_MAX) {
         return refusal_error(EROFS, "a change of the large file %s",
                              inode->name);
     }
-    error = content_room(VOLUME_DISK) < size
-                ? -ENOSPC
-                : opened_new(inode, O_RDONLY, &file);
-    if (error != 0) {
-        return error;
+    if (content_room(VOLUME_DISK) < size) {
+        return -ENOSPC;
     }
-    descriptor_hold(file);
     bytes = base_alloc(size);
     to = from = user_bytes(bytes, size);
     content_read(inode, &to, 0);
@@ -211,8 +200,35 @@ overlay_copy_up(Inode *inode)
     content_write(inode, &from, 0);
     base_free(bytes);
     inode->modified = modified;
-    error = mirror_sync(inode, 0, UINT64_MAX, true, NULL);
+    return 0;
+}
+
+/* The original was durable. So the log tells of the copy only when that is
+ * durable, too. If a sync fails or its thread ends, the next caller goes on. */
+long
+overlay_copy_up(Inode *inode)
+{
+    File *file;
+    long error;
+
+    if (!inode->original && !inode->copying) {
+        return 0;
+    }
+    error = opened_new(inode, O_RDONLY, &file);
+    if (error != 0) {
+        return error;
+    }
+    descriptor_hold(file);
+    if (inode->original) {
+        error = copy(inode);
+    } else if ((error = content_load(inode)) == 0) {
+        content_store(inode, 0, inode->size);
+    }
+    error = error ?: mirror_sync(inode, 0, UINT64_MAX, true, NULL);
+    if (error != 0) {
+        return error;
+    }
     inode->copying = false;
     folder_log_attributes(inode);
-    return error ?: mirror_sync(inode, 0, UINT64_MAX, false, NULL);
+    return mirror_sync(inode, 0, UINT64_MAX, false, NULL);
 }

@@ -67,7 +67,10 @@ set_three(Ids *ids, unsigned real, unsigned effective, unsigned saved)
     effective = id_to_take(ids, effective, old.effective);
     saved = id_to_take(ids, saved, old.saved);
     *ids = (Ids){real, effective, saved, effective};
-    thread_current->process->undumpable |= effective != old.effective;
+    if (effective != old.effective) {
+        thread_current->process->undumpable = true;
+        thread_current->process->death_signal = 0;
+    }
     if (affects_capabilities(ids) && has_id(&old, 0) && !has_id(ids, 0)) {
         SELF->ambient = 0;
         if ((SELF->secure_bits & SECBIT_KEEP_CAPS) == 0) {

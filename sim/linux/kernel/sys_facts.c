@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* System calls that ask about the user and the machine. There is one user, who
- * is not root, and one CPU. */
+/* System calls that ask about the machine and its limits. */
 #include "sim/linux/base/calls.h"
 
 #include <linux/random.h>
