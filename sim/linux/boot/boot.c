@@ -17,7 +17,7 @@
 #include "sim/linux/kernel/sys_credentials.h"
 #include "sim/linux/kernel/trap.h"
 #include "sim/linux/kernel/vdso.h"
-#include "sim/linux/kernel/wall_clock.h"
+#include "sim/linux/kernel/sys_clock.h"
 #include "sim/linux/network/network.h"
 #include "sim/linux/proc/proc.h"
 
@@ -71,7 +71,7 @@ prepare_process(void)
 static void
 handle(const Input *input)
 {
-    wall_clock_input(input);
+    sys_clock_input(input);
     if (maelstrom_wire_brings(input)) {
         console_feed(input->message.bytes);
         return;
@@ -127,7 +127,7 @@ run(void)
     }
     base_heap_start();
     sys_credentials_start();
-    wall_clock_input(start);
+    sys_clock_input(start);
     vdso_start();
     inspect_start();
     machine_facts_start();

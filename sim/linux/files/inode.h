@@ -119,8 +119,8 @@ bool inode_is_within(const Inode *inode, const Inode *folder);
 
 /* Notes that the content has changed now. */
 void inode_touch(Inode *inode);
-/* Returns 0 if the current thread may use it as @wanted (R_OK, W_OK, X_OK), or a negative
- * errno value. */
+/* Returns 0 if the current thread may use @inode as @wanted (R_OK, W_OK, X_OK),
+ * or a negative errno value. */
 long inode_permits(const Inode *inode, int wanted);
 /* Returns true if the current thread owns @inode or has CAP_FOWNER. */
 bool inode_is_owned(const Inode *inode);

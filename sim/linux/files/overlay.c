@@ -51,12 +51,10 @@ overlay_shows(const Inode *folder, const char *path, const struct stat *facts)
     if (!begins_with(path, "/var/")) {
         return is_public || S_ISDIR(facts->st_mode);
     }
-    /* Packages make two levels of folders, such as /var/lib/slurm/slurmd. Files
-     * and a server's private folders are the data of the host's servers. */
+    /* Files and a server's private folders are data of the host's servers. */
     return S_ISDIR(facts->st_mode) &&
-           (folder->fixed ||
-            (folder->parent->fixed &&
-             (is_public || system_id(facts->st_uid) != folder->user)));
+           (folder->fixed || is_public ||
+            system_id(facts->st_uid) != folder->user);
 }
 
 static void
@@ -82,6 +80,12 @@ overlay_adopt(Inode *inode, const struct stat *facts)
     inode->group = system_id(facts->st_gid);
     inode->mode = facts->st_mode;
     inode->listed = (facts->st_mode & LISTABLE) != LISTABLE;
+    /* Packages make two levels of folders, such as /var/lib/slurm/slurmd. List
+     * them before a program can change what overlay_shows() goes by. */
+    if (begins_with(inode->origin, "/var/")) {
+        inode->listed |= !inode->parent->fixed;
+        inode_list(inode);
+    }
 }
 
 static Inode *

@@ -3,7 +3,7 @@
  * set again whenever that clock changes. */
 #include "sim/linux/kernel/timer.h"
 
-#include "sim/linux/kernel/wall_clock.h"
+#include "sim/linux/kernel/sys_clock.h"
 
 /* The id of a CPU clock, as clock_getcpuclockid() makes it. */
 #define CPU_CLOCK(id, flags) (-8 * ((id) + 1) | (flags))
@@ -53,7 +53,7 @@ timer_now(int clock)
 
     if (clock >= 0) {
         return clock == CLOCK_MONOTONIC ? border_now
-               : clock == CLOCK_TAI     ? wall_clock_atomic()
+               : clock == CLOCK_TAI     ? sys_clock_atomic()
                                         : border_wall();
     }
     if ((clock & CPU_OF_THREAD) == 0) {
@@ -78,7 +78,7 @@ when(int clock, SimTime time)
 {
     SimTime now = timer_now(clock), left = time - MIN(time, now);
 
-    return thread_after(is_wall(clock) ? wall_clock_duration(left) : left);
+    return thread_after(is_wall(clock) ? sys_clock_duration(left) : left);
 }
 
 SimTime

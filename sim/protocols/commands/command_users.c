@@ -88,7 +88,7 @@ add_groups(GPtrArray *settings, const GPtrArray *users, const GPtrArray *groups,
     }
 }
 
-/* Adds the folders in /run that packages ask for at each boot: tmpfiles.d(5). */
+/* Adds the folders in /run that packages want at each boot: tmpfiles.d(5). */
 static void
 add_folders(GPtrArray *settings, const GPtrArray *users,
             const GPtrArray *groups)

@@ -1,7 +1,7 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Calls that set and slew the wall clock: adjtimex(2). The phase-locked loop is
  * that of RFC 1589, with Linux's constants. */
-#include "sim/linux/kernel/wall_clock.h"
+#include "sim/linux/kernel/sys_clock.h"
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/kernel/timer.h"
@@ -68,7 +68,7 @@ correction(void)
 }
 
 void
-wall_clock_input(const Input *input)
+sys_clock_input(const Input *input)
 {
     static SimTime offset;
 
@@ -79,13 +79,13 @@ wall_clock_input(const Input *input)
 }
 
 SimTime
-wall_clock_atomic(void)
+sys_clock_atomic(void)
 {
     return border_wall() + (SimTime)state.tai * SIM_S;
 }
 
 SimTime
-wall_clock_duration(SimTime duration)
+sys_clock_duration(SimTime duration)
 {
     SimTime gain = (SimTime)MAX(rate_ppb(), 0), rate = SIM_S + gain;
 
