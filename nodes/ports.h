@@ -25,13 +25,18 @@
  * CLOSE; without any answer, the peer tries again.
  *
  * On CHANNEL_UDP, the same effect tells another kernel that its datagram has
- * found no socket. Only `link` counts, which has the ports of the datagram. */
+ * found no socket. Only `link` counts, which has the ports of the datagram.
+ *
+ * All that is between the hosts' first addresses, such as 10.0.0.1. For other
+ * addresses, a PortsOpening in a LOCAL effect for CHANNEL_TCP replaces the OPEN
+ * of a stream, and a kernel gets it as INPUT_LOCAL in place of LINK_UP. All
+ * other packets are whole frames, in datagrams on CHANNEL_ETHERNET. */
 #ifndef SEEDBED_PORTS_H
 #define SEEDBED_PORTS_H
 
 #include "nodes/node.h"
 
-enum { CHANNEL_TCP = 15, CHANNEL_UDP = 16 };
+enum { CHANNEL_TCP = 15, CHANNEL_UDP = 16, CHANNEL_ETHERNET = 19 };
 
 #define PORTS_TIMED_OUT   ((LinkState)(LINK_RESET + 1))
 #define PORTS_ROOM        ((size_t)64 << 10)
@@ -47,7 +52,13 @@ enum { CHANNEL_TCP = 15, CHANNEL_UDP = 16 };
 #define PORTS_LINEAR_SYNS      4u     /* tcp_syn_linear_timeouts */
 #define PORTS_TIME_WAIT        (60 * SIM_S)
 
-/* These two have no padding, because they go into the digest. */
+/* These three have no padding, because they go into the digest. Their sizes
+ * tell them apart. */
+typedef struct PortsOpening {
+    LinkId link;
+    uint8_t source[16], target[16]; /* IPv4 is mapped to IPv6 */
+} PortsOpening;
+
 typedef struct PortsSocket {
     LinkId link;
     uint64_t read;                   /* bytes that the program has read */
@@ -162,6 +173,41 @@ ports_take_header(Slice *bytes, uint16_t *source, uint16_t *target)
     bytes->data += PORTS_HEADER_SIZE;
     bytes->size -= PORTS_HEADER_SIZE;
     return true;
+}
+
+/* Like ports_take_header(), for a datagram on any channel. Returns false if it
+ * is not UDP. */
+static inline bool
+ports_take_udp(Channel channel, Slice *bytes, uint16_t *source,
+               uint16_t *target)
+{
+    bool is_frame = channel == CHANNEL_ETHERNET && bytes->size >= 42;
+    unsigned version = is_frame ? bytes->data[14] >> 4 : 0;
+    size_t start = version == 4 ? 34 : 54;
+    uint16_t length, sum;
+
+    if (version == 0 || bytes->size < start + 8 ||
+        bytes->data[version == 4 ? 23 : 20] != 17) {
+        return channel == CHANNEL_UDP &&
+               ports_take_header(bytes, source, target);
+    }
+    bytes->data += start;
+    bytes->size -= start;
+    return ports_take_header(bytes, source, target) &&
+           ports_take_header(bytes, &length, &sum);
+}
+
+/* Returns true if @input asks to accept a stream, and stores its id. */
+static inline bool
+ports_is_request(const Input *input, LinkId *link)
+{
+    if (input->kind == INPUT_LOCAL && input->local.from == CHANNEL_TCP &&
+        input->local.bytes.size == sizeof(PortsOpening)) {
+        __builtin_memcpy(link, input->local.bytes.data, sizeof *link);
+        return true;
+    }
+    *link = input->kind == INPUT_LINK ? input->link.link : 0;
+    return (*link & LINK_ACCEPTED) != 0 && input->link.state == LINK_UP;
 }
 
 #endif

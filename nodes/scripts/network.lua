@@ -33,9 +33,10 @@ end
 
 local FIRST_SOURCE, SOURCES = 49152, 16384 -- the ports of streams that we open
 
-local last_node = 0 -- clients follow it
+local last_node, last_host = 0, 0 -- clients follow the nodes
 for _, group in ipairs(core.groups) do
-  last_node = group.clients and last_node or group.first + group.count - 1
+  last_host = group.first + group.count - 1
+  last_node = group.clients and last_node or last_host
 end
 
 local function is_address(text)
@@ -52,14 +53,17 @@ local function check_port(digits, text, example)
   return port
 end
 
--- Returns the host and the port of "n1:80", "c4:80", "1:80" or "10.0.0.1:80".
+-- Returns the host and the port of "n1:80", "c4:80", "1:80" or "10.0.0.1:80". The
+-- third result is true for an address in 10.0.0.0/16 with which no host begins.
 local function parse_address(text)
-  local high, low, digits = text:match("^10%.0%.(%d%d?)%.(%d%d?%d?):(%d+)$")
+  local high, low, digits = text:match("^10%.0%.(%d%d?%d?)%.(%d%d?%d?):(%d+)$")
+  local is_ip = high and tonumber(high) < 256 and tonumber(low) < 256
   if not high then
     high, low, digits = 0, text:match("^[nc]?(%d+):(%d+)$")
   end
   local port = check_port(digits, text, 'an address such as "n1:6379"')
-  return tonumber(high) * 256 + tonumber(low), port
+  local host = tonumber(high) * 256 + tonumber(low)
+  return host, port, is_ip and last_host > 0 and host > last_host
 end
 
 local function parse_port(text)
@@ -82,7 +86,12 @@ local function inbox_of(channel)
 end
 
 function core.handlers.datagram(_, peer, channel, bytes)
-  if channel == core.UDP and #bytes >= 4 then
+  if channel == core.ETHERNET then
+    peer, channel, bytes = require("seedbed.floating").on_frame(peer, bytes)
+    if not peer then
+      return
+    end
+  elseif channel == core.UDP and #bytes >= 4 then
     local source, port = string.unpack(">I2I2", bytes)
     local name = (peer > last_node and "c" or "n") .. peer
     peer, channel, bytes = name .. ":" .. source, ":" .. port, bytes:sub(5)
@@ -97,8 +106,11 @@ function core.handlers.datagram(_, peer, channel, bytes)
 end
 
 local function send_udp(address, message, own)
-  local peer, port = parse_address(address)
+  local peer, port, floats = parse_address(address)
   local source = own and parse_port(tostring(own)) or port
+  if floats then
+    return require("seedbed.floating").send(peer, port, source, encode(message, core.UDP))
+  end
   core.datagram(peer, core.UDP,
                 string.pack(">I2I2", source, port) .. encode(message, core.UDP))
 end
@@ -229,13 +241,21 @@ function listen(listener, channel)
   listeners[key_of(channel)] = listener
 end
 
-local function open_port(address)
-  local peer, port = parse_address(address)
+-- Returns nil if no node answers for a floating address within the limit.
+local function open_port(address, limit)
+  local peer, port, floats = parse_address(address)
+  local addresses
+  if floats then
+    peer, addresses = require("seedbed.floating").resolve(peer, limit)
+    if not peer then
+      return nil
+    end
+  end
   for _ = 1, SOURCES do
     numbers = numbers + 1
     local source = FIRST_SOURCE + (numbers + core.incarnation * 1009) % SOURCES
     if not (sources[source] and streams[sources[source]]) then
-      sources[source] = core.open_port(peer, port, source)
+      sources[source] = core.open_port(peer, port, source, addresses)
       return new_stream(sources[source], peer, core.TCP, "opening")
     end
   end
@@ -249,13 +269,17 @@ end
 
 function connect(peer, limit, channel)
   limit = limit and core.duration(limit)
-  local stream = is_address(peer) and open_port(peer) or
-                   open_channel(peer, channel or core.CHANNEL)
+  local began = core.now()
+  local stream = not is_address(peer) and open_channel(peer, channel or core.CHANNEL) or
+                   open_port(peer, limit)
+  if not stream then
+    return nil, "timeout"
+  end
   -- This closes the stream after a time-out, and if the task is cancelled.
   local _ <close> = setmetatable({}, {__close = function()
     return stream.state == "opening" and stream:close()
   end})
-  core.wait_in(stream.waiting, limit)
+  core.wait_in(stream.waiting, limit and limit - (core.now() - began))
   if stream.state == "opening" then
     return nil, "timeout"
   elseif stream.state ~= "open" then

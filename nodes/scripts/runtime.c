@@ -16,6 +16,9 @@ static const unsigned char control_text[] = {
 static const unsigned char network_text[] = {
 #include "nodes/scripts/network.lua.h"
 };
+static const unsigned char floating_text[] = {
+#include "nodes/scripts/floating.lua.h"
+};
 static const unsigned char files_text[] = {
 #include "nodes/scripts/files.lua.h"
 };
@@ -276,6 +279,9 @@ start_script(Runtime *runtime, lua_State *lua)
 {
     runtime->incarnation = runtime->input->start.incarnation;
     sandbox_offer(lua, "seedbed.core", runtime_core_open);
+    sandbox_offer_text(lua, "seedbed.floating",
+                       slice_of(floating_text, sizeof(floating_text)),
+                       RUNTIME_FILES "floating.lua");
     runtime->offer(lua);
     run_text(lua, control_text, sizeof(control_text),
              RUNTIME_FILES "control.lua");

@@ -248,7 +248,8 @@ open_stream(lua_State *lua)
     return 1;
 }
 
-/* open_port(peer, port, source) returns the link of the new TCP stream. */
+/* open_port(peer, port, source [, addresses]) returns the link of the new TCP
+ * stream. The addresses are those of a PortsOpening. */
 static int
 open_port(lua_State *lua)
 {
@@ -256,7 +257,20 @@ open_port(lua_State *lua)
     uint16_t port = (uint16_t)check_number(lua, 2, "a port", 1, UINT16_MAX);
     LinkId link = ports_stream(peer, port, (uint16_t)luaL_checkinteger(lua, 3));
 
-    effects_open(runtime_effects(lua), link);
+    if (lua_toboolean(lua, 4)) {
+        Slice given = runtime_check_bytes(lua, 4);
+        PortsOpening *opening =
+            effects_alloc(runtime_effects(lua), sizeof *opening);
+
+        luaL_argcheck(lua, given.size == 32, 4, "not two addresses");
+        opening->link = link;
+        memcpy(opening->source, given.data, 16);
+        memcpy(opening->target, given.data + 16, 16);
+        effects_local(runtime_effects(lua), CHANNEL_TCP,
+                      slice_of(opening, sizeof *opening));
+    } else {
+        effects_open(runtime_effects(lua), link);
+    }
     lua_pushinteger(lua, (lua_Integer)link);
     return 1;
 }
@@ -460,6 +474,7 @@ runtime_core_open(lua_State *lua)
     set_number(lua, "CHANNEL", CHANNEL_SCRIPT);
     set_number(lua, "TCP", CHANNEL_TCP);
     set_number(lua, "UDP", CHANNEL_UDP);
+    set_number(lua, "ETHERNET", CHANNEL_ETHERNET);
     set_number(lua, "MAELSTROM_SERVERS", CHANNEL_MAELSTROM_SERVERS);
     set_number(lua, "MAELSTROM_CLIENTS", CHANNEL_MAELSTROM_CLIENTS);
     set_number(lua, "FAULT_TIMER", RUNTIME_FAULT_TIMER);

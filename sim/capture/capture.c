@@ -49,7 +49,8 @@ capture_observe(Capture *capture, const Record *record)
     capture->at.tv_sec = (time_t)(CAPTURE_EPOCH_S + at / SIM_S);
     capture->at.tv_usec = (suseconds_t)(at % SIM_S); /* in ns here */
     if (input != NULL &&
-        (input->kind == INPUT_MESSAGE || input->kind == INPUT_LINK)) {
+        (input->kind == INPUT_MESSAGE || input->kind == INPUT_LINK ||
+         ports_is_request(input, &(LinkId){0}))) {
         on_input(capture, record);
     }
     for (unsigned i = 0; capture->block != NULL && i < record->fact_count;
@@ -65,6 +66,7 @@ on_input(Capture *capture, const Record *record)
     const Input *input = record->input;
     NodeId self = event_cell(record->event);
     NodeId peer = record->peer;
+    LinkId link;
 
     if (peer == 0) {
         peer = link_peer(input->kind == INPUT_MESSAGE ? input->message.link
@@ -74,11 +76,8 @@ on_input(Capture *capture, const Record *record)
     g_assert(peer >= 1 && peer <= capture->host_count);
     capture->self = self;
     capture->packet = (CapturePacket){.id = record->message};
-    if (input->kind == INPUT_LINK && input->link.state == LINK_UP &&
-        ports_is_tcp(input->link.link) &&
-        (input->link.link & LINK_ACCEPTED) != 0) {
-        capture_stream_request(capture, self, peer, input->link.link,
-                               record->fx);
+    if (ports_is_request(input, &link) && ports_is_tcp(link)) {
+        capture_stream_request(capture, self, peer, link, record->fx);
         return;
     }
     if (input->kind == INPUT_LINK) {
@@ -233,6 +232,10 @@ datagram(Capture *capture, NodeId from, NodeId to, Channel channel, Slice bytes)
         receiver = capture_port_end(capture, to, receiver.port);
     }
     capture->packet.outbound = from == capture->self;
+    if (channel == CHANNEL_ETHERNET) {
+        capture_emit(capture, bytes.data, bytes.size);
+        return;
+    }
     /* A message of Maelstrom may be too large for one datagram of UDP. */
     do {
         Slice part = slice_sub(bytes, 0, (size_t)DATAGRAM_MAX);

@@ -93,8 +93,7 @@ mutation_target_message(const Effect *send, Slice message)
     if (channel == CHANNEL_TCP) {
         g_string_printf(name, "tcp/%s-%u", reply ? "from" : "to",
                         ports_target(send->send.link));
-    } else if (channel == CHANNEL_UDP &&
-               ports_take_header(&message, &source, &target)) {
+    } else if (ports_take_udp(channel, &message, &source, &target)) {
         /* The port of a client is random, and usually the higher one. */
         g_string_printf(name, "udp/%s-%u", source < target ? "from" : "to",
                         MIN(source, target));

@@ -76,5 +76,6 @@ cell_kernel_drops(Cell *cell, Channel channel)
     if (cell->processes == CELL_PROCESSES_PAUSED) {
         return cell->paused_datagrams++ < cell->inbox_max ? NULL : "inbox full";
     }
-    return channel == CHANNEL_UDP ? NULL : "node down";
+    return channel == CHANNEL_UDP || channel == CHANNEL_ETHERNET ? NULL
+                                                                 : "node down";
 }

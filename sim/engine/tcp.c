@@ -19,11 +19,16 @@ static void answer_sender(Cell *cell, LinkId link, uint64_t instance);
 void
 tcp_open(Cell *cell, LinkId link, uint64_t seq)
 {
-    unsigned position;
+    tcp_open_between(cell, link, seq, NULL);
+}
 
-    if (find(cell, link, &position)) {
-        StreamEnd *end = cell->streams->pdata[position];
+void
+tcp_open_between(Cell *cell, LinkId link, uint64_t seq,
+                 const PortsOpening *opening)
+{
+    StreamEnd *end = tcp_find(cell, link);
 
+    if (end != NULL) {
         if (ports_is_tcp(link) && !end->closing) {
             tcp_ports_open_again(cell, end, seq);
             return;
@@ -37,8 +42,11 @@ tcp_open(Cell *cell, LinkId link, uint64_t seq)
     if ((link & LINK_ACCEPTED) != 0) {
         return; /* it was reset meanwhile */
     }
-    tcp_queue_chunk(cell, add(cell, link, seq), CHUNK_SYN, link_channel(link),
-                    seq, NULL);
+    end = add(cell, link, seq);
+    if (opening != NULL && end->flow != NULL) {
+        end->flow->opening = *opening;
+    }
+    tcp_queue_chunk(cell, end, CHUNK_SYN, link_channel(link), seq, NULL);
 }
 
 void
@@ -184,6 +192,9 @@ accept(Cell *cell, Chunk *chunk)
     }
     end = add(cell, chunk->link, chunk->instance);
     if (ports_is_tcp(end->link)) {
+        if (end->flow != NULL && end->flow->is_linux) {
+            end->flow->opening = ((FlowSyn *)chunk)->opening;
+        }
         tcp_chunk_free(chunk);
         tcp_ports_offer(cell, end);
         return;

@@ -176,6 +176,10 @@ send_control(Cell *cell, StreamEnd *end, ChunkKind kind, SimTime echo)
         tcp_chunk_new(cell, end, kind, link_channel(end->link), cell_seq(cell));
 
     chunk->stamp = echo;
+    if (kind == CHUNK_SYN) {
+        chunk = g_realloc(chunk, sizeof(FlowSyn));
+        ((FlowSyn *)chunk)->opening = end->flow->opening;
+    }
     if (!transmit(cell, end, chunk)) {
         tcp_chunk_free(chunk);
     }

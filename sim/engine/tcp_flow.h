@@ -24,8 +24,9 @@ typedef enum FlowWait {
 } FlowWait;
 
 typedef struct Flow {
-    bool is_linux; /* false: this end belongs to a step program */
-    bool broken;   /* an EVENT_STREAM_RESET will drop this end */
+    bool is_linux;        /* false: this end belongs to a step program */
+    bool broken;          /* an EVENT_STREAM_RESET will drop this end */
+    PortsOpening opening; /* its link is 0 between first addresses */
     PortsSocket socket;
     PortsStatus status;
     PortsStatus reported; /* the latest that the kernel has got */
@@ -47,6 +48,12 @@ typedef struct Flow {
     SimTime asked_at;  /* the time of the first unanswered try */
     SimTime queued_at; /* of the timer's event, or SIM_NEVER */
 } Flow;
+
+/* Each CHUNK_SYN that a flow transmits is one of these. */
+typedef struct FlowSyn {
+    Chunk chunk;
+    PortsOpening opening;
+} FlowSyn;
 
 /* tcp_flow.c. Returns NULL for a stream between two step programs. */
 Flow *tcp_flow_new(const Cell *cell, LinkId link);

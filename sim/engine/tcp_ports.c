@@ -13,7 +13,14 @@ tcp_ports_offer(Cell *cell, StreamEnd *end)
     uint64_t instance = end->instance;
 
     g_assert(ports_is_tcp(link) && !end->up);
-    cell_input_link(cell, link, LINK_UP);
+    if (end->flow != NULL && end->flow->opening.link != 0) {
+        end->flow->opening.link = link;
+        cell->out->record.peer = link_peer(link);
+        tcp_socket_tell(cell, CHANNEL_TCP, &end->flow->opening,
+                        sizeof(PortsOpening));
+    } else {
+        cell_input_link(cell, link, LINK_UP);
+    }
     end = tcp_lookup(cell, link, instance);
     if (end == NULL || end->up) {
         return;

@@ -67,6 +67,9 @@ void tcp_finish(Cell *cell, StreamEnd *end, SimTime arrival, uint64_t seq);
  * its place. */
 StreamEnd *tcp_lookup(const Cell *cell, LinkId link, uint64_t instance);
 StreamEnd *tcp_find(const Cell *cell, LinkId link);
+/* Like tcp_open(), with the addresses of @opening unless that is NULL. */
+void tcp_open_between(Cell *cell, LinkId link, uint64_t seq,
+                      const PortsOpening *opening);
 void tcp_drop(Cell *cell, StreamEnd *end);
 /* Like tcp_drop(). A peer that probes the closed window of @end is reset. */
 void tcp_abandon(Cell *cell, StreamEnd *end);
@@ -96,6 +99,10 @@ bool tcp_arrive(Cell *cell, StreamEnd *end, Chunk *chunk);
 void tcp_read_next(Cell *cell, StreamEnd *end);
 /* Queues an event for the data that still waits. */
 void tcp_read_on(Cell *cell, const StreamEnd *end);
+
+/* In tcp_socket.c. Gives a kernel a copy of @data as INPUT_LOCAL. */
+void tcp_socket_tell(Cell *cell, Channel channel, const void *data,
+                     size_t size);
 
 /* In tcp_ports.c, for streams on CHANNEL_TCP. Each may drop @end. */
 

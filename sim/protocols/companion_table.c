@@ -30,6 +30,7 @@ static const CompanionChannel plain_channels[] = {
     {.channel = CHANNEL_HTTP, .name = "http"},
     {.channel = CHANNEL_TCP, .name = "tcp"},
     {.channel = CHANNEL_UDP, .name = "udp"},
+    {.channel = CHANNEL_ETHERNET, .name = "ethernet"},
     {0}};
 
 static const CompanionClient plain_clients[] = {

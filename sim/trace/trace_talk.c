@@ -203,8 +203,7 @@ print_talk(void *data, const uint8_t *bytes, size_t size)
     TraceLine *line = talk->line;
     Slice message = slice_of(bytes, size);
     uint16_t source = 0, target = 0;
-    bool has_ports = talk->channel == CHANNEL_UDP &&
-                     ports_take_header(&message, &source, &target);
+    bool has_ports = ports_take_udp(talk->channel, &message, &source, &target);
 
     g_string_truncate(line->name, 0);
     g_string_truncate(line->says, 0);
