@@ -20,7 +20,6 @@
 #define THREAD_STACK_SIZE  ((uintptr_t)128 << 10)
 #define THREADS_MAX        4096u
 #define THREAD_VECTOR_SIZE 2688u
-#define THREAD_USER        1000u /* the user and group of all programs */
 
 /* A set of signals: bit n - 1 is signal n. */
 typedef uint64_t Signals;

@@ -133,6 +133,7 @@ run(void)
     machine_facts_start();
     filesystem_make_root(proc_machine_rows);
     fault_order_start();
+    interface_start();
     filesystem_start(start);
     thread_schedule(init_start(), prepare_process, handle);
 }

@@ -10,10 +10,17 @@
 
 /* Linux fills a large segment even if SO_SNDBUF is smaller. */
 #define SEND_BUFFER_MIN (40u << 10)
-#define BUCKET_COUNT    251u
+#define UDP_HEADER_SIZE 8u
+
+/* The addresses of a stream that is accepted, until it has a socket. */
+typedef struct Request {
+    PortsOpening opening;
+    struct Request *next;
+} Request;
 
 static void on_datagram(NodeId host, Slice bytes);
-static void on_request(LinkId link);
+static void on_request(LinkId link, const PortsOpening *opening);
+static PortsOpening take_request(LinkId link);
 static void on_status(Channel channel, Slice bytes);
 static Sock *find_or_admit(LinkId link);
 static void on_link(Sock *sock, LinkState state);
@@ -24,22 +31,37 @@ static Effect *control(EffectKind kind, LinkId link);
 static PortsSocket *tell(Channel channel, LinkId link);
 static PortsSocket *describe(Sock *sock, LinkId link);
 
-static LIST_HEAD(, Sock) buckets[BUCKET_COUNT];
+NetworkSettings network_settings = {SOMAXCONN, SOCK_BUFFER, SOCK_BUFFER,
+                                    .ports = {32768, 60999}};
+static SockList buckets[SOCK_BUCKETS];
+static Request *requests[SOCK_BUCKETS];
 
 void
 network_input(const Input *input)
 {
     Sock *sock;
+    LinkId link;
 
+    if (ports_is_request(input, &link)) {
+        on_request(link, input->kind == INPUT_LOCAL
+                             ? (const void *)input->local.bytes.data
+                             : NULL);
+        return;
+    }
     switch (input->kind) {
     case INPUT_MESSAGE:
+        interface_count(INTERFACE_ETH, INTERFACE_RECEIVED,
+                        input->message.bytes.size);
         if (!link_is_stream(input->message.link)) {
             if (input->message.channel == CHANNEL_UDP) {
                 on_datagram(link_peer(input->message.link),
                             input->message.bytes);
+            } else if (input->message.channel == CHANNEL_ETHERNET) {
+                ethernet_input(link_peer(input->message.link),
+                               input->message.bytes);
             }
         } else if ((sock = find_or_admit(input->message.link)) != NULL) {
-            fifo_push(&sock->inbox, input->message.bytes.data,
+            fifo_push(&sock->inbox.bytes, input->message.bytes.data,
                       input->message.bytes.size);
             descriptor_changed(&sock->file, POLLIN | POLLRDNORM);
         }
@@ -49,8 +71,8 @@ network_input(const Input *input)
                                               : find(input->link.link);
         if (sock != NULL) {
             on_link(sock, input->link.state);
-        } else if (input->link.state == LINK_UP) {
-            on_request(input->link.link);
+        } else {
+            take_request(input->link.link);
         }
         break;
     default:
@@ -60,59 +82,147 @@ network_input(const Input *input)
     }
 }
 
-/* Returns false if @host runs a step program. */
-static bool
-has_kernel(NodeId host)
+bool
+network_has_kernel(NodeId host)
 {
+    static const char *kernels;
+
     assert(host >= 1 && host <= BORDER_MAILBOX->host_count);
-    return border_setting("kernels", NULL)[host - 1] == '1';
+    kernels = kernels ?: border_setting("kernels", NULL);
+    return kernels[host - 1] == '1';
+}
+
+/* Returns the header that a datagram on CHANNEL_UDP stands for. */
+static IpHeader
+plain_header(NodeId from, NodeId to)
+{
+    return (IpHeader){INTERFACE_NETWORK + from, INTERFACE_NETWORK + to,
+                      INTERFACE_ETH, .protocol = IPPROTO_UDP, .hops = IP_HOPS};
+}
+
+/* Returns true if these are the first addresses of this host and of @host. */
+static bool
+is_plain(Ip from, Ip to, NodeId host)
+{
+    return from == INTERFACE_NETWORK + BORDER_MAILBOX->self &&
+           to == INTERFACE_NETWORK + host;
+}
+
+void
+network_emit(NodeId host, Channel channel, Slice head, Slice rest)
+{
+    Effect *effect = border_effect(EFFECT_SEND, NULL, head.size + rest.size);
+    uint8_t *bytes = memcpy(border_payload(effect), head.data, head.size);
+
+    memcpy(bytes + head.size, rest.data, rest.size);
+    effect->send.link = link_datagram(host);
+    effect->send.channel = channel;
+}
+
+bool
+network_send_datagram(const IpHeader *header, Slice payload)
+{
+    NodeId host = interface_first_host(header->to);
+
+    if (header->protocol != IPPROTO_UDP || payload.size < UDP_HEADER_SIZE ||
+        host == 0 || !is_plain(header->from, header->to, host) ||
+        ((header->hops != IP_HOPS || header->class != 0) &&
+         network_has_kernel(host))) {
+        return false;
+    }
+    interface_count(INTERFACE_ETH, INTERFACE_SENT, payload.size);
+    network_emit(host, CHANNEL_UDP, slice_of(payload.data, PORTS_HEADER_SIZE),
+                 slice_of(payload.data + UDP_HEADER_SIZE,
+                          payload.size - UDP_HEADER_SIZE));
+    return true;
 }
 
 static void
 on_datagram(NodeId host, Slice bytes)
 {
-    SockAddress from = sock_address_inet(SOCK_NETWORK + host, 0);
-    SockAddress to = sock_address_inet(sock_own_ip(), 0);
+    IpHeader header = plain_header(host, BORDER_MAILBOX->self);
+    uint16_t from, to;
 
-    if (ports_take_header(&bytes, &from.port, &to.port) &&
-        !sock_datagram_arrive(&to, &from, bytes) && has_kernel(host)) {
-        tell(CHANNEL_UDP, ports_stream(host, to.port, from.port));
+    if (interface_holding(header.to) != NULL &&
+        ports_take_header(&bytes, &from, &to) &&
+        !sock_udp_arrive(&header, from, to, bytes) &&
+        network_has_kernel(host)) {
+        tell(CHANNEL_UDP, ports_stream(host, to, from));
     }
 }
 
-/* Returns the listener for the stream @link of another host, and stores its
- * addresses. If there is none, refuses the stream and returns NULL. */
-static Sock *
-listener_of(LinkId link, SockAddress *to, SockAddress *from)
+static PortsOpening
+opening_of(LinkId link, Ip from, Ip to)
 {
+    PortsOpening opening = {.link = link};
+
+    ip_store(from, opening.source, sizeof opening.source);
+    ip_store(to, opening.target, sizeof opening.target);
+    return opening;
+}
+
+/* Returns the addresses of an accepted stream, and forgets them. */
+static PortsOpening
+take_request(LinkId link)
+{
+    Request **at = &requests[link % SOCK_BUCKETS], *request;
+    PortsOpening opening;
+
+    while ((request = *at) != NULL && request->opening.link != link) {
+        at = &request->next;
+    }
+    if (request == NULL) {
+        return opening_of(link, INTERFACE_NETWORK + link_peer(link),
+                          INTERFACE_NETWORK + BORDER_MAILBOX->self);
+    }
+    opening = request->opening;
+    *at = request->next;
+    base_free(request);
+    return opening;
+}
+
+/* Returns the listener for a stream of another host, and stores its addresses.
+ * If there is none, refuses the stream and returns NULL. */
+static Sock *
+listener_of(PortsOpening opening, SockAddress *to, SockAddress *from)
+{
+    LinkId link = opening.link;
     Sock *listener;
 
     assert((link & LINK_ACCEPTED) != 0);
-    *to = sock_address_inet(sock_own_ip(), ports_target(link));
-    *from =
-        sock_address_inet(SOCK_NETWORK + link_peer(link), ports_source(link));
+    *to = sock_address_ip(ip_load(opening.target, 16), ports_target(link));
+    *from = sock_address_ip(ip_load(opening.source, 16), ports_source(link));
     if (!ports_is_tcp(link)) {
         to->port = (uint16_t)(PORTS_CHANNELS + link_channel(link));
         from->port = (uint16_t)(link | 0x8000);
     }
-    listener = sock_find_inet(SOCK_STREAM, to, from);
+    listener = sock_tcp_listener(to, from, INTERFACE_ETH);
     if (listener == NULL) {
         close_link(link, true);
     }
     return listener;
 }
 
-/* Answers a SYN. As with SYN cookies, no socket exists yet. */
+/* Answers a SYN, unless it is for an address that this host has given up. As
+ * with SYN cookies, no socket exists yet. @opening may be NULL. */
 static void
-on_request(LinkId link)
+on_request(LinkId link, const PortsOpening *opening)
 {
+    Request **first = &requests[link % SOCK_BUCKETS];
+    Request request = {opening != NULL ? *opening : take_request(link), NULL};
     SockAddress to, from;
-    Sock *listener = listener_of(link, &to, &from);
+    Sock *listener;
 
+    if (interface_holding(ip_load(request.opening.target, 16)) == NULL) {
+        return;
+    }
+    listener = listener_of(request.opening, &to, &from);
     if (listener != NULL && ports_is_tcp(link) &&
         listener->waiting_count <= listener->backlog) {
         describe(listener, link);
         control(EFFECT_OPEN, link);
+        request.next = *first;
+        *first = memcpy(base_new(Request), &request, sizeof request);
     }
 }
 
@@ -124,8 +234,9 @@ find_or_admit(LinkId link)
     Sock *sock = find(link), *listener;
     SockAddress to, from;
 
-    if (sock == NULL && (listener = listener_of(link, &to, &from)) != NULL) {
-        sock = sock_admit(listener, &to, &from);
+    if (sock == NULL &&
+        (listener = listener_of(take_request(link), &to, &from)) != NULL) {
+        sock = sock_tcp_admit(listener, &to, &from);
         attach(sock, link);
     }
     return sock;
@@ -140,11 +251,10 @@ on_status(Channel channel, Slice bytes)
 
     assert(bytes.size == sizeof *status);
     if (channel == CHANNEL_UDP) {
-        SockAddress from = sock_address_inet(sock_own_ip(), ports_source(link));
-        SockAddress to = sock_address_inet(SOCK_NETWORK + link_peer(link),
-                                           ports_target(link));
+        IpHeader header = plain_header(BORDER_MAILBOX->self, link_peer(link));
 
-        sock_datagram_refused(&from, &to);
+        sock_udp_refused(&header, ports_source(link), ports_target(link),
+                         (Slice){0});
     } else if ((sock = find_or_admit(link)) != NULL) {
         unsigned before = sock_stream_poll(sock);
 
@@ -178,21 +288,64 @@ on_link(Sock *sock, LinkState state)
 }
 
 long
-network_open(Sock *sock, NodeId host)
+network_open(Sock *sock)
 {
-    Channel channel =
-        has_kernel(host) ? CHANNEL_TCP : ports_channel(sock->remote.port);
+    NodeId host = ethernet_resolve(sock->remote.ip);
+    Channel channel = host == 0 || network_has_kernel(host)
+                          ? CHANNEL_TCP
+                          : ports_channel(sock->remote.port);
     LinkId link = channel == CHANNEL_TCP
                       ? ports_stream(host, sock->remote.port, sock->local.port)
                       : link_stream(host, channel, sock->local.port);
 
+    if (host == 0) {
+        return 0; /* network_on_neighbour() goes on */
+    }
     if (find(link) != NULL) {
         sock->state = SOCK_IDLE;
         return -EADDRNOTAVAIL;
     }
-    control(EFFECT_OPEN, link);
+    if (is_plain(sock->local.ip, sock->remote.ip, host) ||
+        !network_has_kernel(host)) {
+        control(EFFECT_OPEN, link);
+    } else {
+        PortsOpening opening =
+            opening_of(link, sock->local.ip, sock->remote.ip);
+
+        border_effect(EFFECT_LOCAL, &opening, sizeof opening)->local.to =
+            CHANNEL_TCP;
+    }
     attach(sock, link);
     return 0;
+}
+
+/* A SYN follows its address. A connection is reset at once, where on Linux its
+ * next segment would cause that. */
+void
+network_on_neighbour(Ip ip, NodeId host)
+{
+    Sock *sock;
+
+    if (interface_holding(ip) != NULL) {
+        return;
+    }
+    TAILQ_FOREACH (sock, &sock_all, next) {
+        bool has_moved = sock->remote.ip == ip &&
+                         (host == 0 || link_peer(sock->link) != host);
+
+        if (has_moved && sock->state == SOCK_CONNECTING && !sock->retry.set) {
+            if (sock->link != 0) {
+                network_close(sock, true);
+            }
+            if (host == 0 || network_open(sock) < 0) {
+                sock_finish(sock, EHOSTUNREACH);
+            }
+        } else if (sock->link != 0 &&
+                   (sock->local.ip == ip || (has_moved && host != 0))) {
+            network_close(sock, true);
+            sock_finish(sock, ECONNRESET);
+        }
+    }
 }
 
 void
@@ -208,6 +361,7 @@ network_send(Sock *sock, UserBytes *bytes, size_t size)
         effect = border_effect(EFFECT_SEND, segment, part);
         effect->send.link = sock->link;
         effect->send.channel = link_channel(sock->link);
+        interface_count(INTERFACE_ETH, INTERFACE_SENT, part);
         sock->sent_count += part;
         size -= part;
     }
@@ -335,7 +489,7 @@ attach(Sock *sock, LinkId link)
 {
     assert(sock->link == 0 && find(link) == NULL);
     sock->link = link;
-    LIST_INSERT_HEAD(&buckets[link % BUCKET_COUNT], sock, same_hash);
+    LIST_INSERT_HEAD(&buckets[link % SOCK_BUCKETS], sock, same_hash);
     sock->status = ports_first_status(link);
     describe(sock, link);
 }
@@ -343,7 +497,7 @@ attach(Sock *sock, LinkId link)
 static Sock *
 find(LinkId link)
 {
-    Sock *sock = LIST_FIRST(&buckets[link % BUCKET_COUNT]);
+    Sock *sock = LIST_FIRST(&buckets[link % SOCK_BUCKETS]);
 
     while (sock != NULL && sock->link != link) {
         sock = LIST_NEXT(sock, same_hash);

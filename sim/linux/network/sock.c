@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* A socket as an open file. It passes each operation to the code for
- * connections or for datagrams. */
+/* A socket as an open file. It passes each operation to its protocol. */
 #include "sim/linux/network/sock.h"
 
 #include <linux/sockios.h>
+#include <netinet/tcp.h>
 #include <sys/ioctl.h>
 
 static long on_read(File *file, UserBytes *to, off_t offset);
@@ -23,20 +23,22 @@ static const FileKind kind = {.name = "socket",
                               .free = on_free};
 
 Socks sock_all = TAILQ_HEAD_INITIALIZER(sock_all);
-static bool any_stalled;
+_Alignas(8) uint8_t sock_scratch[];
+static SockList stalled;
 
 Sock *
-sock_new(int family, int type, int flags)
+sock_new(const SockOperations *operations, int family, int type, int protocol)
 {
-    Sock *sock = descriptor_file(&kind, sizeof(Sock), O_RDWR | flags);
+    Sock *sock = descriptor_file(&kind, sizeof(Sock), O_RDWR);
 
-    assert(family == AF_INET || family == AF_UNIX || family == AF_NETLINK);
+    sock->operations = operations;
+    sock->protocol = protocol;
     sock->family = family;
     sock->type = type;
     sock->local.family = sock->remote.family = (sa_family_t)family;
-    sock->process = thread_current != NULL ? thread_current->process->id : 0;
-    sys_sockopt_defaults(sock);
-    STAILQ_INIT(&sock->records);
+    sock->local.ip = sock->remote.ip = sock_any(sock);
+    sock->peer_identity.ids = (struct ucred){0, (uid_t)-1, (gid_t)-1};
+    sock_option_defaults(sock);
     STAILQ_INIT(&sock->waiting);
     TAILQ_INSERT_TAIL(&sock_all, sock, next);
     return sock;
@@ -72,23 +74,80 @@ sock_changed(Sock *sock)
 void
 sock_stall(Sock *sock)
 {
-    sock->stalled = any_stalled = true;
+    if (!sock->stalled) {
+        sock->stalled = true;
+        LIST_INSERT_HEAD(&stalled, sock, next_stalled);
+    }
 }
 
 void
 sock_unstall(void)
 {
-    Sock *sock;
+    Sock *sock = LIST_FIRST(&stalled), *next;
 
-    if (!any_stalled) {
-        return;
+    /* A socket that is polled meanwhile may enter the list again. */
+    LIST_INIT(&stalled);
+    for (; sock != NULL; sock = next) {
+        next = LIST_NEXT(sock, next_stalled);
+        sock->stalled = false;
+        descriptor_changed(&sock->file, POLLOUT | POLLWRNORM);
     }
-    any_stalled = false;
-    TAILQ_FOREACH (sock, &sock_all, next) {
-        if (sock->stalled) {
-            sock->stalled = false;
-            descriptor_changed(&sock->file, POLLOUT | POLLWRNORM);
-        }
+}
+
+void
+sock_enlist(Sock *sock, SockList *list)
+{
+    if (sock->list != NULL) {
+        LIST_REMOVE(sock, same_name);
+    }
+    sock->list = list;
+    if (list != NULL) {
+        LIST_INSERT_HEAD(list, sock, same_name);
+    }
+}
+
+uint8_t
+sock_state(const Sock *sock)
+{
+    static const uint8_t states[] = {TCP_CLOSE, TCP_LISTEN, TCP_SYN_SENT,
+                                     TCP_ESTABLISHED};
+
+    if (sock->state != SOCK_CONNECTED || sock->operations != &sock_tcp) {
+        return states[sock->state];
+    }
+    if ((sock->shut & SOCK_SHUT_WRITE) != 0) {
+        return sock->link == 0 || sock->status.drained ? TCP_FIN_WAIT2
+                                                       : TCP_FIN_WAIT1;
+    }
+    return sock->peer_ended ? TCP_CLOSE_WAIT : TCP_ESTABLISHED;
+}
+
+Sock *
+sock_admit(Sock *listener, const SockAddress *local, const SockAddress *remote)
+{
+    Sock *sock = sock_new(listener->operations, listener->family,
+                          listener->type, listener->protocol);
+
+    assert(listener->state == SOCK_LISTENING);
+    sock->file.user = listener->file.user;
+    sock->local = *local;
+    sock->remote = *remote;
+    sock->state = SOCK_CONNECTED;
+    sock->unaccepted = sock->was_connected = true;
+    STAILQ_INSERT_TAIL(&listener->waiting, sock, next_waiting);
+    listener->waiting_count++;
+    descriptor_changed(&listener->file, POLLIN | POLLRDNORM);
+    return sock;
+}
+
+void
+sock_dismiss(Sock *listener)
+{
+    for (; listener->waiting_count > 0; listener->waiting_count--) {
+        Sock *sock = STAILQ_FIRST(&listener->waiting);
+
+        STAILQ_REMOVE_HEAD(&listener->waiting, next_waiting);
+        descriptor_unref(&sock->file);
     }
 }
 
@@ -96,15 +155,8 @@ long
 sock_send(Sock *sock, SockTransfer *transfer)
 {
     Process *process = thread_current->process;
-    long result;
+    long result = sock->operations->send(sock, transfer);
 
-    if (sock->family == AF_NETLINK) {
-        return sock_interfaces_ask(sock, transfer);
-    }
-    if (!sock_has_connections(sock)) {
-        return sock_datagram_send(sock, transfer);
-    }
-    result = sock_stream_send(sock, transfer);
     if (result == -EPIPE && sock->type == SOCK_STREAM &&
         (transfer->flags & MSG_NOSIGNAL) == 0) {
         thread_signal(process, thread_current, SIGPIPE, SI_USER, process->id,
@@ -113,21 +165,15 @@ sock_send(Sock *sock, SockTransfer *transfer)
     return result;
 }
 
-long
-sock_receive(Sock *sock, SockTransfer *transfer)
-{
-    return sock_has_connections(sock) ? sock_stream_receive(sock, transfer)
-                                      : sock_datagram_receive(sock, transfer);
-}
-
 static long
 on_read(File *file, UserBytes *to, off_t offset)
 {
+    Sock *sock = (Sock *)file;
     SockTransfer transfer = {.bytes = to};
-    long result = to->left > 0 ? sock_receive((Sock *)file, &transfer) : 0;
+    long result = to->left > 0 ? sock->operations->receive(sock, &transfer) : 0;
 
     assert(offset == -1);
-    sock_rights_free(transfer.rights);
+    sock_rights_free(transfer.envelope.rights);
     return result;
 }
 
@@ -142,39 +188,50 @@ static unsigned
 on_poll(File *file)
 {
     Sock *sock = (Sock *)file;
-    unsigned events = sock_has_connections(sock) ? sock_stream_poll(sock)
-                                                 : sock_datagram_poll(sock);
+    unsigned events = sock->operations->poll != NULL
+                          ? sock->operations->poll(sock)
+                          : POLLOUT | POLLWRBAND;
 
-    events |= sock->error != 0 ? POLLERR : 0;
+    events |= sock->error != 0 || sock->errors.first != NULL ? POLLERR : 0;
     events |= sock->shut == SOCK_SHUT_BOTH ? POLLHUP : 0;
     events |= (sock->shut & SOCK_SHUT_READ) != 0 ? POLLIN | POLLRDHUP : 0;
-    events |=
-        !sock_inbox_is_empty(sock) || sock->waiting_count > 0 ? POLLIN : 0;
-    events |= (events & POLLIN) != 0 ? POLLRDNORM : 0;
-    if ((events & POLLOUT) != 0) {
-        bool is_tcp = sock->family == AF_INET && sock->type == SOCK_STREAM;
-
-        events |= is_tcp ? POLLWRNORM : POLLWRNORM | POLLWRBAND;
+    if (sock->inbox.first != NULL || sock->waiting_count > 0 ||
+        sock->inbox.bytes.size >= (size_t)sock->options[SOCK_LOW_WATER]) {
+        events |= POLLIN;
     }
-    return events;
+    events |= (events & POLLIN) != 0 ? POLLRDNORM : 0;
+    return events | ((events & POLLOUT) != 0 ? POLLWRNORM : 0);
 }
 
 static long
 on_ioctl(File *file, unsigned request, void *argument)
 {
     Sock *sock = (Sock *)file;
-    const SockRecord *first = STAILQ_FIRST(&sock->records);
+    const SockRecord *first = sock->inbox.first;
+    bool has_connections = sock->operations->listen != NULL;
     size_t count = 0;
 
+    if (request == FIOSETOWN || request == SIOCSPGRP) {
+        int id = USER_GET((int *)argument);
+
+        file->owner = (struct f_owner_ex){id < 0 ? F_OWNER_PGRP : F_OWNER_PID,
+                                          id < 0 ? -id : id};
+        return 0;
+    }
+    if (request == FIOGETOWN || request == SIOCGPGRP) {
+        USER_PUT((int *)argument, file->owner.type == F_OWNER_PGRP
+                                      ? -file->owner.pid
+                                      : file->owner.pid);
+        return 0;
+    }
     if (request != FIONREAD && request != SIOCOUTQ && request != SIOCOUTQNSD &&
         request != SIOCATMARK) {
-        return sock_interfaces_ioctl(request, argument);
+        return interface_ioctl(request, argument);
     }
     if (sock->state == SOCK_LISTENING) {
         return -EINVAL;
     }
-    if ((request == SIOCOUTQ || request == SIOCOUTQNSD) &&
-        sock_has_connections(sock)) {
+    if ((request == SIOCOUTQ || request == SIOCOUTQNSD) && has_connections) {
         network_refresh(sock);
         count = sock_stream_queued(sock);
         if (sock->link == 0) {
@@ -184,8 +241,8 @@ on_ioctl(File *file, unsigned request, void *argument)
             count -= sock->status.in_flight;
         }
     } else if (request == FIONREAD) {
-        count = sock_has_connections(sock) || first == NULL ? sock->inbox.size
-                                                            : first->size;
+        count = has_connections || first == NULL ? sock->inbox.bytes.size
+                                                 : first->size;
     }
     USER_PUT((int *)argument, (int)count);
     return 0;
@@ -207,20 +264,18 @@ static void
 on_free(File *file)
 {
     Sock *sock = (Sock *)file;
-    bool aborts = sock->linger.l_onoff != 0 && sock->linger.l_linger == 0;
 
     TAILQ_REMOVE(&sock_all, sock, next);
-    if (sock_has_connections(sock)) {
-        sock_disconnect(sock, aborts || !sock_inbox_is_empty(sock));
-    } else if (sock->family == AF_UNIX) {
-        Sock *other;
-
-        TAILQ_FOREACH (other, &sock_all, next) {
-            other->peer = other->peer != sock ? other->peer : NULL;
-        }
+    sock_enlist(sock, NULL);
+    if (sock->stalled) {
+        LIST_REMOVE(sock, next_stalled);
     }
-    assert(sock->link == 0 && !sock->retry.set);
-    sock_inbox_clear(sock);
-    sock_unstall();
+    if (sock->operations->close != NULL) {
+        sock->operations->close(sock);
+    }
+    assert(sock->link == 0 && !sock->retry.set && sock->peer == NULL);
+    sock_inbox_clear(&sock->inbox);
+    sock_inbox_clear(&sock->errors);
+    fifo_clear(&sock->corked);
     base_free(sock);
 }

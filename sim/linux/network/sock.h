@@ -6,30 +6,35 @@
 #ifndef SEEDBED_SOCK_H
 #define SEEDBED_SOCK_H
 
-#include <netinet/in.h>
 #include <sys/socket.h>
 
-#include "nodes/ports.h"
 #include "sim/linux/base/descriptor.h"
-#include "sim/linux/base/fifo.h"
+#include "sim/linux/network/ethernet.h"
+#include "sim/linux/network/netlink.h"
+#include "sim/linux/network/network.h"
 
 #define SOCK_PATH_SIZE  108
 #define SOCK_RIGHTS_MAX 253
-#define SOCK_NETWORK    0x0a000000u /* 10.0.0.0; host N adds N */
-#define SOCK_NETMASK    0xffff0000u
+#define SOCK_BUCKETS    8191u /* of each hash table */
+#define SOCK_BUFFER     212992
 /* The size of a TCP buffer that the program has not set. Between hosts, such a
  * buffer begins small and grows. */
 #define SOCK_BUFFER_TUNED (1 << 20)
+/* Makes one number for `switch` of a level and a name in it. */
+#define SOCK_KEY(level, name) ((uint64_t)(level) << 32 | (uint32_t)(name))
 
 /* Bits of Sock.shut. They are the argument of shutdown() plus one. */
 enum { SOCK_SHUT_READ = 1, SOCK_SHUT_WRITE = 2, SOCK_SHUT_BOTH = 3 };
 
 typedef struct SockAddress {
     sa_family_t family;
-    uint16_t port;     /* AF_INET; in the host's byte order, as is `ip` */
-    uint32_t ip;       /* AF_NETLINK: the id of the socket */
+    uint16_t port; /* AF_PACKET: the type of frames */
+    int interface;
+    Ip ip;
+    uint64_t groups; /* of AF_NETLINK */
+    uint32_t id;     /* of a socket of AF_NETLINK. AF_PACKET: PACKET_HOST... */
     uint8_t path_size; /* AF_UNIX; without a final NUL. 0: no name */
-    char path[SOCK_PATH_SIZE + 1];
+    char path[SOCK_PATH_SIZE + 1]; /* AF_PACKET: the MAC address */
 } SockAddress;
 
 /* The files of SCM_RIGHTS, with a reference to each. */
@@ -38,24 +43,38 @@ typedef struct SockRights {
     File *files[SOCK_RIGHTS_MAX];
 } SockRights;
 
+/* What travels with bytes: an address, and the facts of control messages. */
+typedef struct SockEnvelope {
+    SockAddress address; /* to or from; its family is 0 if there is none */
+    IpHeader header;
+    struct ucred sender; /* its pid is 0 if there is none */
+    SockRights *rights;  /* may be NULL; a send that takes them stores NULL */
+    SimTime arrival;     /* on the wall clock */
+    int error;           /* in the queue of errors */
+} SockEnvelope;
+
 /* The arguments and results of one send or receive. */
 typedef struct SockTransfer {
     UserBytes *bytes;
-    int flags;           /* MSG_PEEK... */
-    bool truncated;      /* the received datagram did not fit */
-    SockAddress address; /* to or from; its family is 0 if there is none */
-    SockRights *rights;  /* may be NULL; a send that takes them stores NULL */
+    int flags;                /* MSG_PEEK... */
+    bool truncated;           /* the received datagram did not fit */
+    bool has_hops, has_class; /* a control message has set them */
+    SockEnvelope envelope;
 } SockTransfer;
 
-/* A part of the received bytes that has a sender or files: each datagram, and
- * the bytes of a stream that came with SCM_RIGHTS. */
+/* A datagram, or bytes of a Unix stream with the same envelope. */
 typedef struct SockRecord {
-    uint64_t start; /* counts all bytes that the socket has received */
     size_t size;
-    SockAddress from;
-    SockRights *rights;
-    STAILQ_ENTRY(SockRecord) link;
+    SockEnvelope envelope;
+    struct SockRecord *next;
 } SockRecord;
+
+/* The records cover all bytes, except that TCP has no records. */
+typedef struct SockInbox {
+    Fifo bytes;
+    SockRecord *first, *last;
+    unsigned record_count;
+} SockInbox;
 
 typedef enum SockState {
     SOCK_IDLE, /* also after a TCP connection has ended */
@@ -64,7 +83,7 @@ typedef enum SockState {
     SOCK_CONNECTED,
 } SockState;
 
-/* Options whose value is a number. sys_sockopt.c has their names. */
+/* Options whose value is a number. sock_option.c has their names. */
 typedef enum SockOption {
     SOCK_REUSE_ADDRESS,
     SOCK_REUSE_PORT,
@@ -76,14 +95,72 @@ typedef enum SockOption {
     SOCK_KEEP_COUNT,
     SOCK_SYN_RETRIES,
     SOCK_USER_TIMEOUT,
-    SOCK_RECEIVE_ERRORS,
-    SOCK_PACKET_INFO,
-    SOCK_OPTION_COUNT = 32,
+    SOCK_LOW_WATER,
+    SOCK_BROADCAST,
+    SOCK_DEVICE,
+    SOCK_PASS_CREDENTIALS,
+    SOCK_STAMP_US,
+    SOCK_STAMP_NS,
+    SOCK_V6_ONLY,
+    SOCK_OWN_HEADER,
+    SOCK_CHECKSUM,
+    SOCK_CORK,
+    SOCK_NO_FRAGMENTS,
+    SOCK_NO_ENOBUFS,
+    SOCK_STRICT,
+    SOCK_TELL_GROUP,
+    /* Each of these is for IPv4, and the next number is for IPv6. */
+    SOCK_HOPS,
+    SOCK_CLASS = SOCK_HOPS + 2,
+    SOCK_FREE_BIND = SOCK_CLASS + 2,
+    SOCK_TRANSPARENT = SOCK_FREE_BIND + 2,
+    SOCK_FIND_MTU = SOCK_TRANSPARENT + 2,
+    SOCK_GROUP_HOPS = SOCK_FIND_MTU + 2,
+    SOCK_GROUP_LOOP = SOCK_GROUP_HOPS + 2,
+    SOCK_GROUP_ALL = SOCK_GROUP_LOOP + 2,
+    SOCK_GROUP_DEVICE = SOCK_GROUP_ALL + 2,
+    SOCK_TELL_ERRORS = SOCK_GROUP_DEVICE + 2,
+    SOCK_TELL_PACKET = SOCK_TELL_ERRORS + 2,
+    SOCK_TELL_HOPS = SOCK_TELL_PACKET + 2,
+    SOCK_TELL_CLASS = SOCK_TELL_HOPS + 2,
+    SOCK_TELL_TARGET = SOCK_TELL_CLASS + 2,
+    SOCK_OPTION_COUNT = 96,
 } SockOption;
 
-typedef struct Sock {
+typedef struct Sock Sock;
+typedef LIST_HEAD(SockList, Sock) SockList;
+
+/* What differs between protocols. A call without its function here fails with
+ * EOPNOTSUPP. `open`, `poll` and `close` may also be NULL. */
+typedef struct SockOperations {
+    int level; /* of the protocol's own options */
+    long (*open)(Sock *sock);
+    long (*bind)(Sock *sock, const SockAddress *address);
+    long (*listen)(Sock *sock);
+    long (*connect)(Sock *sock, const SockAddress *to); /* may wait */
+    long (*shutdown)(Sock *sock, unsigned how);
+    /* These two make one attempt. */
+    long (*send)(Sock *sock, SockTransfer *transfer);
+    long (*receive)(Sock *sock, SockTransfer *transfer);
+    /* Returns the events for writing. Without it, a socket is writable. */
+    unsigned (*poll)(Sock *sock);
+    void (*close)(Sock *sock);
+} SockOperations;
+
+extern const SockOperations sock_tcp, sock_udp, sock_raw, sock_unix_stream,
+    sock_unix_datagram, sock_packet, netlink_operations;
+
+/* A process, as SO_PEERCRED and SO_PEERGROUPS show it. */
+typedef struct SockIdentity {
+    struct ucred ids;
+    unsigned group_count;
+    const gid_t *groups;
+} SockIdentity;
+
+struct Sock {
     File file;
-    int family, type;
+    const SockOperations *operations;
+    int family, type, protocol;
     SockState state;
     /* connect() has begun, and has not yet returned its outcome. */
     bool owes_outcome;
@@ -94,19 +171,28 @@ typedef struct Sock {
     int error; /* as of SO_ERROR */
     int options[SOCK_OPTION_COUNT];
     struct linger linger;
-    int process, peer_process; /* for SO_PEERCRED */
+    SockIdentity peer_identity;
+    bool uses_reno;          /* as of TCP_CONGESTION */
+    bool drops_all;          /* its filter does */
+    uint32_t icmp_filter[8]; /* a bit for each type that it drops */
+    unsigned group_count;    /* that it has joined */
+    Ip group_source;         /* of IP_MULTICAST_IF */
 
     SockAddress local, remote;
     bool keeps_ip, keeps_port; /* bind() has chosen them */
-    bool accepted;
-    ino_t inode; /* of a Unix socket with a path */
+    bool unaccepted;           /* it waits in a listener */
+    ino_t inode;               /* of a Unix socket with a path */
+    struct SockHold *hold;     /* on the port of its listener */
+    SockList *list;            /* in which its protocol finds it, or NULL */
+    LIST_ENTRY(Sock) same_name, next_stalled, next_listener, same_peer;
 
-    Fifo inbox;
-    uint64_t read_count; /* bytes that have left the inbox */
-    STAILQ_HEAD(, SockRecord) records;
-    unsigned record_count;
+    SockInbox inbox, errors;
+    Fifo corked; /* an unfinished datagram, with the header of UDP */
+    IpHeader corked_header;
+    uint64_t read_count; /* bytes that TCP has received for the program */
 
-    struct Sock *peer;   /* the other end, if it is on this host */
+    Sock *peer;          /* the other end, if it is on this host */
+    SockList senders;    /* the Unix sockets whose peer it is */
     LinkId link;         /* the stream to another host, or 0 */
     uint64_t sent_count; /* bytes that have gone to `link` */
     uint64_t read_told;  /* read_count, as the engine knows it */
@@ -121,16 +207,38 @@ typedef struct Sock {
     STAILQ_HEAD(, Sock) waiting; /* connections for accept() */
     STAILQ_ENTRY(Sock) next_waiting;
     TAILQ_ENTRY(Sock) next;
-} Sock;
+};
 
 typedef TAILQ_HEAD(Socks, Sock) Socks;
 extern Socks sock_all;
+/* Room for one datagram, until the thread waits. */
+extern uint8_t sock_scratch[1 << 17];
 
-/* SOCK_SEQPACKET has both connections and datagrams. */
 static inline bool
-sock_has_connections(const Sock *sock)
+sock_is_ip(const Sock *sock)
 {
-    return sock->type == SOCK_STREAM || sock->type == SOCK_SEQPACKET;
+    return sock->family == AF_INET || sock->family == AF_INET6;
+}
+
+/* Returns the wildcard address for @sock. */
+static inline Ip
+sock_any(const Sock *sock)
+{
+    return sock->family == AF_INET ? IP_V4(INADDR_ANY) : 0;
+}
+
+/* Returns the value of @option for the version of @ip. */
+static inline int
+sock_ip_option(const Sock *sock, SockOption option, Ip ip)
+{
+    return sock->options[option + !ip_is_v4(ip)];
+}
+
+static inline bool
+sock_blocks(const Sock *sock, const SockTransfer *transfer)
+{
+    return (sock->file.flags & O_NONBLOCK) == 0 &&
+           (transfer->flags & MSG_DONTWAIT) == 0;
 }
 
 /* Returns the end of a wait that SO_RCVTIMEO or SO_SNDTIMEO limits. */
@@ -141,7 +249,8 @@ sock_deadline(SimTime limit)
 }
 
 /* sock.c */
-Sock *sock_new(int family, int type, int flags);
+Sock *sock_new(const SockOperations *operations, int family, int type,
+               int protocol);
 /* Returns the socket of @fd. Fails with EBADF or ENOTSOCK. */
 Sock *sock_get(int fd);
 /* Returns the negative pending error or 0, and clears it. */
@@ -152,103 +261,158 @@ void sock_changed(Sock *sock);
 void sock_stall(Sock *sock);
 /* A queue has room again: wakes the sockets that are stalled. */
 void sock_unstall(void);
-/* These make one attempt. sock_send() raises SIGPIPE. */
+/* Moves @sock into @list, or into none if that is NULL. */
+void sock_enlist(Sock *sock, SockList *list);
+/* Returns TCP_ESTABLISHED, TCP_LISTEN... for any socket. */
+uint8_t sock_state(const Sock *sock);
+/* Makes one attempt, and raises SIGPIPE. */
 long sock_send(Sock *sock, SockTransfer *transfer);
-long sock_receive(Sock *sock, SockTransfer *transfer);
+/* Returns a connected socket that waits in @listener for accept(). */
+Sock *sock_admit(Sock *listener, const SockAddress *local,
+                 const SockAddress *remote);
+/* Closes the connections that wait in @listener. */
+void sock_dismiss(Sock *listener);
 
 /* sock_address.c */
-SockAddress sock_address_inet(uint32_t ip, uint16_t port);
-/* Reads an address for @sock from the program. Its family is that of @sock or
- * AF_UNSPEC. Fails with EINVAL or EAFNOSUPPORT. */
+SockAddress sock_address_ip(Ip ip, uint16_t port);
+/* Reads an address for @sock from the program. Its family may be AF_UNSPEC.
+ * Fails with EINVAL or EAFNOSUPPORT. */
 SockAddress sock_address_read(const Sock *sock, const void *from, int size);
+/* Stores @address in the form of @family, and returns its size. */
+size_t sock_address_encode(int family, const SockAddress *address,
+                           struct sockaddr_storage *out);
 /* Writes an address to the program as getsockname() does. */
-void sock_address_write(const SockAddress *address, void *to, int *size);
-uint32_t sock_own_ip(void);
-bool sock_is_own_ip(uint32_t ip);
-/* Finds the way from @sock to @to. Replaces 0.0.0.0 in @to, and stores the
- * address of the sender in *@source. Returns the other host, 0 for this one, or
- * an error. */
-long sock_route(const Sock *sock, SockAddress *to, uint32_t *source);
+void sock_address_write(const Sock *sock, const SockAddress *address, void *to,
+                        int *size);
+/* Appends "10.0.0.1:80" or "[::1]:80". */
+void sock_address_print(Fifo *out, const SockAddress *address);
 
-/* sock_bind.c */
+/* sock_bind.c: the addresses and ports of IP */
 long sock_bind(Sock *sock, const SockAddress *address);
-/* Gives an IP or netlink socket a port unless it has one. */
+/* Gives a TCP or UDP socket a port unless it has one. */
 long sock_bind_any(Sock *sock);
+/* Gives up the address and the port, unless bind() has chosen them. */
+void sock_unbind(Sock *sock);
+/* An accepted connection keeps its port taken between these two calls. */
+void sock_hold_port(Sock *sock);
+void sock_release_port(Sock *sock);
 /* @sock sends a FIN. If it is the first to do so, its port stays taken for the
  * time of TIME-WAIT. */
 void sock_keep_port(const Sock *sock);
 /* Returns true if another socket keeps @sock from having @address. */
 bool sock_is_taken(const Sock *sock, const SockAddress *address);
-/* Returns the listener or UDP socket that gets packets of @from at @to, or
- * NULL. */
-Sock *sock_find_inet(int type, const SockAddress *to, const SockAddress *from);
-/* Stores the Unix socket with the name @address in *@found. */
-long sock_find_unix(int type, const SockAddress *address, Sock **found);
+/* Returns a list with all sockets that are bound to @port, and some others. */
+SockList *sock_at_port(uint16_t port);
+/* Returns how exactly the addresses of @sock fit a packet; 0: not at all. */
+unsigned sock_fitness(const Sock *sock, const IpHeader *header, uint16_t source,
+                      uint16_t target);
+/* Returns the listener or UDP socket that gets a packet, or NULL. */
+Sock *sock_find(int type, const IpHeader *header, uint16_t source,
+                uint16_t target);
+/* Completes the addresses and the interface in @header for a packet to @to.
+ * Returns 1 if the way leads to the gateway, else 0 or an error. */
+long sock_route(const Sock *sock, const SockAddress *to, IpHeader *header);
 
 /* sock_inbox.c */
-/* Notes that the last @size bytes of the inbox are a record. Takes @rights. */
-void sock_inbox_mark(Sock *sock, size_t size, const SockAddress *from,
-                     SockRights *rights);
-/* Appends @size bytes of @transfer, which @sender sends, to the inbox. */
-void sock_inbox_put(Sock *sock, const Sock *sender, SockTransfer *transfer,
-                    size_t size);
+/* Gives the last @size bytes of @inbox their envelope. Takes its rights. */
+void sock_inbox_mark(SockInbox *inbox, size_t size,
+                     const SockEnvelope *envelope);
+/* Adds the datagram that is @head and @rest. */
+void sock_inbox_put(Sock *sock, const SockEnvelope *envelope, Slice head,
+                    Slice rest);
+/* Returns the memory that Linux would charge for datagrams. */
+size_t sock_inbox_charge(const SockInbox *inbox);
+bool sock_inbox_has_room(const Sock *sock);
 bool sock_inbox_is_empty(const Sock *sock);
-/* Receives from an inbox that is not empty. */
-long sock_inbox_take(Sock *sock, SockTransfer *transfer);
-void sock_inbox_clear(Sock *sock);
+/* Removes @size bytes of the first record, and the record if none is left. */
+void sock_inbox_drop(SockInbox *inbox, size_t size);
+/* Receives the first datagram of @inbox. */
+long sock_inbox_take(SockInbox *inbox, SockTransfer *transfer);
+/* SockOperations.receive for datagrams. */
+long sock_inbox_receive(Sock *sock, SockTransfer *transfer);
+void sock_inbox_clear(SockInbox *inbox);
 /* @rights may be NULL. */
 SockRights *sock_rights_copy(const SockRights *rights);
 void sock_rights_free(SockRights *rights);
 
-/* sock_connect.c: how connections begin and end */
-long sock_listen(Sock *sock, int backlog);
-/* Begins to connect. The outcome is in the state and the error of @sock. */
-long sock_connect_tcp(Sock *sock, SockAddress to);
-long sock_connect_unix(Sock *sock, const SockAddress *to);
-void sock_pair(Sock *one, Sock *other);
-/* Returns a connected socket that waits in @listener for accept(). */
-Sock *sock_admit(Sock *listener, const SockAddress *local,
-                 const SockAddress *remote);
-long sock_shutdown(Sock *sock, unsigned how);
-/* These handle a FIN and a reset for the TCP socket @sock. */
+/* sock_control.c */
+/* Reads the control messages of @message into @transfer. */
+void sock_control_read(const Sock *sock, const struct msghdr *message,
+                       SockTransfer *transfer);
+/* Writes those for @transfer, and updates the length and the flags of @message.
+ * Takes the rights. */
+void sock_control_write(const Sock *sock, SockTransfer *transfer,
+                        struct msghdr *message);
+
+/* sock_tcp.c */
+/* Returns the listener for a SYN. If there is none, notes the refusal and
+ * returns NULL. */
+Sock *sock_tcp_listener(const SockAddress *to, const SockAddress *from,
+                        int interface);
+/* Like sock_admit(). The socket inherits the options. */
+Sock *sock_tcp_admit(Sock *listener, const SockAddress *local,
+                     const SockAddress *remote);
+/* These handle a FIN and a reset. */
 void sock_on_end(Sock *sock);
 void sock_on_reset(Sock *sock);
-/* Ends the TCP connection of @sock, with the pending @error or 0. */
+/* Ends the connection of @sock, with the pending @error or 0. */
 void sock_finish(Sock *sock, int error);
-/* Closes the connection of @sock, or those that wait in it. With @abort, the
- * other end of a TCP connection is reset. */
-void sock_disconnect(Sock *sock, bool abort);
-/* Makes a TCP socket as it was before connect() or listen(). */
-void sock_forget(Sock *sock);
 
-/* sock_stream.c: the bytes of connections */
+/* sock_stream.c: the bytes of TCP */
 long sock_stream_send(Sock *sock, SockTransfer *transfer);
 long sock_stream_receive(Sock *sock, SockTransfer *transfer);
-unsigned sock_stream_poll(const Sock *sock);
+unsigned sock_stream_poll(Sock *sock);
 /* Returns the number of bytes that @sock has sent and that still take room. */
 size_t sock_stream_queued(const Sock *sock);
 
+/* sock_unix.c */
+/* Connects the two sockets of socketpair(). */
+void sock_unix_pair(Sock *one, Sock *other);
+
 /* sock_datagram.c */
-long sock_datagram_connect(Sock *sock, SockAddress to);
-long sock_datagram_send(Sock *sock, SockTransfer *transfer);
-long sock_datagram_receive(Sock *sock, SockTransfer *transfer);
-unsigned sock_datagram_poll(Sock *sock);
-/* Hands a UDP datagram to its socket. Returns false if there is none. */
-bool sock_datagram_arrive(const SockAddress *to, const SockAddress *from,
-                          Slice bytes);
-/* A datagram of this host has found no socket at @to. */
-void sock_datagram_refused(const SockAddress *from, const SockAddress *to);
+/* Hands a datagram to its sockets. Returns false if there is none. */
+bool sock_udp_arrive(const IpHeader *header, uint16_t source, uint16_t target,
+                     Slice bytes);
+/* A datagram of this host has found no socket. */
+void sock_udp_refused(const IpHeader *header, uint16_t source, uint16_t target,
+                      Slice bytes);
+/* Sends the unfinished datagram, if there is one. */
+void sock_udp_uncork(Sock *sock);
+void sock_raw_arrive(const IpHeader *header, Slice payload);
 
-/* sock_interfaces.c */
-/* Answers the netlink request of @transfer. */
-long sock_interfaces_ask(Sock *sock, SockTransfer *transfer);
-long sock_interfaces_ioctl(unsigned request, void *argument);
+/* sock_packet.c */
+void sock_packet_arrive(Slice frame);
 
-/* sys_sockopt.c */
-void sys_sockopt_defaults(Sock *sock);
+/* sock_multicast.c */
+/* Joins or leaves the group which->to. Its source and interface may be 0. */
+long sock_multicast_change(Sock *sock, const IpHeader *which, bool joins);
+void sock_multicast_leave_all(Sock *sock);
+/* These return true if this host, or @sock, takes a packet for a group. */
+bool sock_multicast_is_joined(const IpHeader *header);
+bool sock_multicast_allows(const Sock *sock, const IpHeader *header);
 
-/* network.c: connections to other hosts */
-long network_open(Sock *sock, NodeId host);
+/* sock_option.c: the options whose value is a number */
+void sock_option_defaults(Sock *sock);
+bool sock_option_has_level(const Sock *sock, int level);
+/* Returns the index in Sock.options, or -1. */
+int sock_option_find(int level, int name);
+long sock_option_set(Sock *sock, int index, int value);
+int sock_option_get(const Sock *sock, int index);
+/* These get and set the value for new sockets. */
+int sock_option_initial(int index);
+long sock_option_set_initial(int index, uint64_t value);
+
+/* network.c: other hosts */
+/* Returns false if @host runs a step program. */
+bool network_has_kernel(NodeId host);
+/* Sends the datagram that is @head and @rest. */
+void network_emit(NodeId host, Channel channel, Slice head, Slice rest);
+/* Sends a packet on CHANNEL_UDP. Returns false if it needs a frame. */
+bool network_send_datagram(const IpHeader *header, Slice payload);
+/* The address @ip has moved to @host, or no host is known to have it (0). */
+void network_on_neighbour(Ip ip, NodeId host);
+/* Begins to connect @sock to its remote address. */
+long network_open(Sock *sock);
 void network_send(Sock *sock, UserBytes *bytes, size_t size);
 void network_shutdown(Sock *sock);
 void network_close(Sock *sock, bool abort);

@@ -1,278 +1,321 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Gives sockets their ports and names, and finds the socket that has one. */
+/* Gives sockets of IP their addresses and ports, and finds the socket for a
+ * packet. No search passes the accepted connections of a port. */
 #include "sim/linux/network/sock.h"
 
-#include "sim/linux/files/filesystem.h"
-
-#define EPHEMERAL_FIRST 32768u
-#define EPHEMERAL_COUNT 28232u
-
-/* What decides whether two sockets may have the same port. */
+/* What decides whether two sockets may share a port. It has no padding. */
 typedef struct Claim {
-    uint32_t ip;
-    uint16_t port;
-    bool reuses_address, reuses_port;
+    Ip ip;
+    int device;
+    unsigned user, port;
+    uint8_t type;
+    bool v6_only, reuses_address, reuses_port;
 } Claim;
 
-/* Stands for all closed TCP connections with the same claim. */
-typedef struct TimeWait {
+/* Stands for all accepted or closed TCP connections with the same claim. */
+typedef struct SockHold {
     Claim claim;
-    SimTime until;
-    SLIST_ENTRY(TimeWait) next;
-} TimeWait;
+    unsigned count; /* of those that are open */
+    SimTime until;  /* the end of TIME-WAIT */
+    struct SockHold *next;
+} SockHold;
 
-static SLIST_HEAD(, TimeWait) time_waits;
+static SockList bound[SOCK_BUCKETS];
+static SockHold *holds[SOCK_BUCKETS];
 
-static long bind_inet(Sock *sock, const SockAddress *address);
-static long bind_unix(Sock *sock, SockAddress address);
-static uint16_t free_port(const Sock *sock);
-static unsigned fitness(const Sock *sock, int type, const SockAddress *to,
-                        const SockAddress *from);
-static Sock *find_name(int type, const SockAddress *address, ino_t inode);
+SockList *
+sock_at_port(uint16_t port)
+{
+    return &bound[port % SOCK_BUCKETS];
+}
+
+static void
+set_port(Sock *sock, uint16_t port)
+{
+    sock->local.port = port;
+    sock_enlist(sock, port != 0 ? sock_at_port(port) : NULL);
+}
+
+static bool
+is_group(Ip ip)
+{
+    return ip_is_multicast(ip) || interface_is_broadcast(ip);
+}
+
+/* Returns true if @option is set for IPv4 or for IPv6. */
+static bool
+has_either(const Sock *sock, SockOption option)
+{
+    return sock->options[option] || sock->options[option + 1];
+}
 
 long
 sock_bind(Sock *sock, const SockAddress *address)
 {
-    if (sock->family == AF_INET) {
-        return bind_inet(sock, address);
-    }
-    if (address->family != sock->family) {
+    Ip ip = address->ip;
+
+    if ((address->family ?: AF_INET) != sock->family ||
+        (ip_is_v4(ip) && sock->options[SOCK_V6_ONLY]) ||
+        (ip_is_link_local(ip) && address->interface == 0 &&
+         sock->options[SOCK_DEVICE] == 0)) {
         return -EINVAL;
     }
-    if (sock->family == AF_UNIX) {
-        return bind_unix(sock, *address);
-    }
-    sock->local.ip = address->ip != 0 ? address->ip : sock->local.ip;
-    return sock_bind_any(sock);
-}
-
-static long
-bind_inet(Sock *sock, const SockAddress *address)
-{
-    if (address->ip != INADDR_ANY && !sock_is_own_ip(address->ip) &&
-        !(sock->type == SOCK_DGRAM && IN_MULTICAST(address->ip))) {
+    if (!ip_is_any(ip) && interface_holding(ip) == NULL && !is_group(ip) &&
+        !has_either(sock, SOCK_FREE_BIND) &&
+        !has_either(sock, SOCK_TRANSPARENT) &&
+        !network_settings.binds_anywhere[ip_is_v4(ip)]) {
         return -EADDRNOTAVAIL;
     }
-    if (sock->local.port != 0 || sock->state != SOCK_IDLE) {
-        return -EINVAL;
+    if (sock->type != SOCK_RAW) {
+        if (sock->local.port != 0 || sock->state != SOCK_IDLE) {
+            return -EINVAL;
+        }
+        if (address->port != 0 &&
+            address->port < network_settings.first_unprivileged_port &&
+            !credentials_capable(CAP_NET_BIND_SERVICE)) {
+            return -EACCES;
+        }
+        if (address->port != 0 && sock_is_taken(sock, address)) {
+            return -EADDRINUSE;
+        }
+        set_port(sock, address->port);
+        sock->keeps_port = address->port != 0;
     }
-    if (address->port != 0 && sock_is_taken(sock, address)) {
-        return -EADDRINUSE;
-    }
-    sock->local = sock_address_inet(address->ip, address->port);
-    sock->keeps_ip = address->ip != INADDR_ANY;
-    sock->keeps_port = address->port != 0;
+    sock->local.ip = ip;
+    sock->keeps_ip = ip != sock_any(sock);
+    sock->options[SOCK_V6_ONLY] |= ip != 0 && !ip_is_v4(ip);
+    sock->options[SOCK_DEVICE] =
+        address->interface ?: sock->options[SOCK_DEVICE];
     return sock_bind_any(sock) < 0 ? -EADDRINUSE : 0;
 }
 
-static long
-bind_unix(Sock *sock, SockAddress address)
+void
+sock_unbind(Sock *sock)
 {
-    if (sock->local.path_size > 0) {
-        return address.path_size > 0 ? -EINVAL : 0;
+    sock->local.ip = sock->keeps_ip ? sock->local.ip : sock_any(sock);
+    if (!sock->keeps_port) {
+        set_port(sock, 0);
     }
-    if (address.path_size == 0) {
-        address.path_size =
-            (uint8_t)(1 + base_format(address.path + 1, SOCK_PATH_SIZE, "%05x",
-                                      (unsigned)sock->file.number & 0xfffff));
-    }
-    if (address.path[0] != '\0') {
-        long result = filesystem_make_socket(address.path);
-
-        if (result < 0) {
-            return result == -EEXIST ? -EADDRINUSE : result;
-        }
-        sock->inode = (ino_t)result;
-    } else if (find_name(sock->type, &address, 0) != NULL) {
-        return -EADDRINUSE;
-    }
-    sock->local = address;
-    return 0;
-}
-
-long
-sock_bind_any(Sock *sock)
-{
-    assert(sock->family != AF_UNIX);
-    if (sock->family == AF_NETLINK) {
-        sock->local.ip =
-            sock->local.ip != 0 ? sock->local.ip : (uint32_t)sock->process;
-        return 0;
-    }
-    if (sock->local.port == 0) {
-        sock->local.port = free_port(sock);
-    }
-    return sock->local.port != 0 ? 0 : -EADDRNOTAVAIL;
-}
-
-/* Returns the next port in turn that no socket of the same type has, or 0. The
- * first is random, so that a node uses other ones after a restart. */
-static uint16_t
-free_port(const Sock *sock)
-{
-    static uint64_t turn;
-
-    turn = turn != 0 ? turn : border_random() >> 1;
-    for (unsigned tries = 0; tries < EPHEMERAL_COUNT; tries++) {
-        uint16_t port = (uint16_t)(EPHEMERAL_FIRST + ++turn % EPHEMERAL_COUNT);
-        const Sock *other = TAILQ_FIRST(&sock_all);
-
-        while (other != NULL &&
-               (other->type != sock->type || other->local.port != port)) {
-            other = TAILQ_NEXT(other, next);
-        }
-        if (other == NULL &&
-            !sock_is_taken(sock, &(SockAddress){.port = port})) {
-            return port;
-        }
-    }
-    return 0;
 }
 
 static Claim
 claim_of(const Sock *sock)
 {
-    return (Claim){sock->local.ip, sock->local.port,
+    return (Claim){sock->local.ip,
+                   sock->options[SOCK_DEVICE],
+                   sock->file.user,
+                   sock->local.port,
+                   (uint8_t)sock->type,
+                   sock->options[SOCK_V6_ONLY],
                    sock->options[SOCK_REUSE_ADDRESS] &&
                        sock->state != SOCK_LISTENING,
                    sock->options[SOCK_REUSE_PORT]};
 }
 
+/* Returns true if packets for @ip belong to @claim. */
 static bool
-excludes(Claim claim, const Sock *sock, const SockAddress *address)
+covers(Claim claim, Ip ip)
 {
-    return claim.port == address->port &&
-           (claim.ip == address->ip || address->ip == INADDR_ANY ||
-            claim.ip == INADDR_ANY) &&
-           !(claim.reuses_port && sock->options[SOCK_REUSE_PORT]) &&
-           !(claim.reuses_address && sock->options[SOCK_REUSE_ADDRESS]);
+    return claim.ip == ip || (claim.ip == IP_V4(INADDR_ANY) && ip_is_v4(ip)) ||
+           (claim.ip == 0 && !(claim.v6_only && ip_is_v4(ip)));
 }
 
-/* The ports that connect() chooses are left out, so that the list is short. */
-void
-sock_keep_port(const Sock *sock)
+static bool
+collide(Claim one, Claim other)
 {
-    Claim claim = claim_of(sock);
-    TimeWait *wait = SLIST_FIRST(&time_waits);
+    return one.port == other.port && one.type == other.type &&
+           (covers(one, other.ip) || covers(other, one.ip)) &&
+           (one.device == other.device || one.device == 0 ||
+            other.device == 0) &&
+           !(one.reuses_port && other.reuses_port && one.user == other.user) &&
+           !(one.reuses_address && other.reuses_address);
+}
 
-    assert(sock->family == AF_INET && sock->type == SOCK_STREAM);
-    if (sock->state != SOCK_CONNECTED || sock->peer_ended ||
-        !(sock->accepted || sock->keeps_port)) {
-        return;
+static bool
+is_active(const SockHold *hold)
+{
+    return hold->count > 0 || hold->until > border_now;
+}
+
+static bool
+is_claimed(const Sock *sock, Claim claim)
+{
+    const SockHold *hold = holds[claim.port % SOCK_BUCKETS];
+    const Sock *other;
+
+    assert(claim.port != 0);
+    LIST_FOREACH (other, sock_at_port((uint16_t)claim.port), same_name) {
+        if (other != sock && collide(claim_of(other), claim)) {
+            return true;
+        }
     }
-    while (wait != NULL && wait->until > border_now &&
-           memcmp(&wait->claim, &claim, sizeof claim) != 0) {
-        wait = SLIST_NEXT(wait, next);
+    while (hold != NULL && !(is_active(hold) && collide(hold->claim, claim))) {
+        hold = hold->next;
     }
-    if (wait == NULL) {
-        wait = base_new(TimeWait);
-        SLIST_INSERT_HEAD(&time_waits, wait, next);
-    }
-    wait->claim = claim;
-    wait->until = border_now + PORTS_TIME_WAIT;
+    return hold != NULL;
 }
 
 bool
 sock_is_taken(const Sock *sock, const SockAddress *address)
 {
-    const Sock *other;
-    const TimeWait *wait;
+    Claim claim = claim_of(sock);
 
-    assert(address->port != 0);
-    TAILQ_FOREACH (other, &sock_all, next) {
-        if (other != sock && other->type == sock->type &&
-            excludes(claim_of(other), sock, address)) {
-            return true;
+    claim.ip = address->ip;
+    claim.port = address->port;
+    return is_claimed(sock, claim);
+}
+
+/* Takes the next port in turn that no socket of the same type has. The first is
+ * random, so that a node uses other ones after a restart. */
+long
+sock_bind_any(Sock *sock)
+{
+    static uint64_t turn;
+    const int *range = network_settings.ports;
+    unsigned count = (uint16_t)(range[1] - range[0]) + 1u;
+
+    for (unsigned tries = 0; sock->local.port == 0 && tries < count; tries++) {
+        uint16_t port;
+
+        turn = (turn ?: border_random() >> 1) + 1;
+        port = (uint16_t)((unsigned)range[0] + turn % count);
+        if (port != 0 &&
+            !is_claimed(sock,
+                        (Claim){.port = port, .type = (uint8_t)sock->type})) {
+            set_port(sock, port);
         }
     }
-    for (wait = SLIST_FIRST(&time_waits); wait != NULL;
-         wait = SLIST_NEXT(wait, next)) {
-        if (sock->type == SOCK_STREAM && wait->until > border_now &&
-            excludes(wait->claim, sock, address)) {
-            return true;
-        }
+    return sock->local.port != 0 ? 0 : -EADDRNOTAVAIL;
+}
+
+static SockHold *
+hold_for(const Sock *sock)
+{
+    Claim claim = claim_of(sock);
+    SockHold **at = &holds[claim.port % SOCK_BUCKETS];
+
+    while (*at != NULL && is_active(*at) &&
+           memcmp(&(*at)->claim, &claim, sizeof claim) != 0) {
+        at = &(*at)->next;
     }
-    return false;
+    *at = *at ?: base_new(SockHold);
+    (*at)->claim = claim;
+    return *at;
+}
+
+void
+sock_hold_port(Sock *sock)
+{
+    assert(sock->hold == NULL);
+    sock->hold = hold_for(sock);
+    sock->hold->count++;
+}
+
+void
+sock_release_port(Sock *sock)
+{
+    if (sock->hold != NULL) {
+        sock->hold->count--;
+        sock->hold = NULL;
+    }
+}
+
+/* The ports that connect() chooses are left out, because each serves only one
+ * connection here, and they would run out. */
+void
+sock_keep_port(const Sock *sock)
+{
+    assert(sock->operations == &sock_tcp);
+    if (sock->state == SOCK_CONNECTED && !sock->peer_ended &&
+        (sock->hold != NULL || sock->keeps_port)) {
+        hold_for(sock)->until = border_now + PORTS_TIME_WAIT;
+    }
+}
+
+unsigned
+sock_fitness(const Sock *sock, const IpHeader *header, uint16_t source,
+             uint16_t target)
+{
+    bool connected = sock->state == SOCK_CONNECTED;
+    Claim claim = claim_of(sock);
+
+    if (claim.port != target || !covers(claim, header->to) ||
+        (claim.device != 0 && claim.device != header->interface) ||
+        (sock->type == SOCK_STREAM && sock->state != SOCK_LISTENING) ||
+        (connected &&
+         (sock->remote.ip != header->from || sock->remote.port != source)) ||
+        !sock_multicast_allows(sock, header)) {
+        return 0;
+    }
+    return 1u + (claim.ip != 0) + 2u * (claim.device != 0) +
+           4u * !ip_is_any(claim.ip) + 8u * connected;
 }
 
 Sock *
-sock_find_inet(int type, const SockAddress *to, const SockAddress *from)
+sock_find(int type, const IpHeader *header, uint16_t source, uint16_t target)
 {
     Sock *sock, *best = NULL;
     unsigned best_fitness = 1, equals = 0;
 
-    TAILQ_FOREACH (sock, &sock_all, next) {
-        unsigned own = fitness(sock, type, to, from);
+    LIST_FOREACH (sock, sock_at_port(target), same_name) {
+        unsigned own = sock_fitness(sock, header, source, target);
 
-        if (own < best_fitness) {
+        if (sock->type != type || own < best_fitness) {
             continue;
         }
         /* With SO_REUSEPORT the sender's port chooses among equals. Without it,
          * the newest socket wins. */
         equals = own == best_fitness ? equals + 1 : 1;
         best_fitness = own;
-        if (!sock->options[SOCK_REUSE_PORT] || from->port % equals == 0) {
+        if (equals == 1 ||
+            (sock->options[SOCK_REUSE_PORT] && source % equals == 0)) {
             best = sock;
         }
     }
     return best;
 }
 
-/* Returns how exactly the addresses of @sock fit a packet; 0: not at all. */
-static unsigned
-fitness(const Sock *sock, int type, const SockAddress *to,
-        const SockAddress *from)
-{
-    bool connected = sock->state == SOCK_CONNECTED;
-
-    if (sock->local.port != to->port || to->port == 0 || sock->type != type ||
-        (type == SOCK_STREAM && sock->state != SOCK_LISTENING) ||
-        (sock->local.ip != INADDR_ANY && sock->local.ip != to->ip) ||
-        (connected &&
-         (sock->remote.ip != from->ip || sock->remote.port != from->port))) {
-        return 0;
-    }
-    return 1u + (sock->local.ip != INADDR_ANY) + 2u * connected;
-}
-
 long
-sock_find_unix(int type, const SockAddress *address, Sock **found)
+sock_route(const Sock *sock, const SockAddress *to, IpHeader *header)
 {
-    ino_t inode = 0;
+    Ip from = !ip_is_any(header->from)                      ? header->from
+              : sock->keeps_ip && !is_group(sock->local.ip) ? sock->local.ip
+                                                            : 0;
+    int index = to->interface ?: sock->options[SOCK_DEVICE];
+    bool is_v4 = ip_is_v4(to->ip);
+    const InterfaceAddress *own;
+    InterfaceRoute route;
 
-    if (address->family != AF_UNIX || address->path_size == 0) {
+    from = ip_is_any(from) ? 0 : from;
+    index = header->interface ?: index;
+    header->to = to->ip ?: IP_V6(0, 1);
+    if (to->ip == IP_V4(INADDR_ANY)) {
+        header->to = from ?: IP_V4(INADDR_LOOPBACK);
+    }
+    if (ip_is_multicast(to->ip)) {
+        index = index ?: sock_ip_option(sock, SOCK_GROUP_DEVICE, to->ip);
+        from = from ?: is_v4 ? sock->group_source : 0;
+    }
+    own = from != 0 ? interface_holding(from) : NULL;
+    if (index == 0 && own != NULL && is_group(to->ip)) {
+        index = own->interface;
+    }
+    route = interface_route(header->to, index);
+    if (route.type == RTN_UNREACHABLE ||
+        (is_v4 && sock->options[SOCK_V6_ONLY]) ||
+        (from != 0 && ip_is_v4(from) != is_v4) ||
+        (from != 0 && own == NULL && !has_either(sock, SOCK_TRANSPARENT)) ||
+        (sock->type == SOCK_STREAM && is_group(to->ip))) {
+        return -ENETUNREACH;
+    }
+    if (route.type == RTN_BROADCAST && !sock->options[SOCK_BROADCAST]) {
+        return -EACCES;
+    }
+    if (own != NULL && own->scope == RT_SCOPE_HOST && route.type != RTN_LOCAL &&
+        route.interface != INTERFACE_LO) {
         return -EINVAL;
     }
-    if (address->path[0] != '\0') {
-        long result = filesystem_find_socket(address->path);
-
-        if (result < 0) {
-            return result;
-        }
-        inode = (ino_t)result;
-    }
-    *found = find_name(type, address, inode);
-    if (*found == NULL) {
-        return -ECONNREFUSED;
-    }
-    return (*found)->type == type ? 0 : -EPROTOTYPE;
-}
-
-/* Returns the socket that is bound to @inode or, if that is 0, to an abstract
- * name. Each type of socket has abstract names of its own. */
-static Sock *
-find_name(int type, const SockAddress *address, ino_t inode)
-{
-    Sock *sock;
-
-    TAILQ_FOREACH (sock, &sock_all, next) {
-        if (inode != 0 ? sock->inode == inode
-                       : sock->type == type && !sock->accepted &&
-                             sock->local.path_size == address->path_size &&
-                             memcmp(sock->local.path, address->path,
-                                    address->path_size) == 0) {
-            return sock;
-        }
-    }
-    return NULL;
+    header->from = from ?: route.source;
+    header->interface = route.interface;
+    return route.by_gateway;
 }

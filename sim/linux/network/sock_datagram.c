@@ -1,205 +1,285 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends and receives datagrams. UDP drops a datagram if its receiver is full; a
- * Unix socket lets the sender wait. */
+/* The sockets of udp(7) and raw(7). A full receiver drops a datagram. The port
+ * of a raw socket is its protocol. */
+#include <netinet/udp.h>
+
 #include "sim/linux/network/sock.h"
 
-#define UDP_SIZE_MAX 65507u
-/* Linux charges a buffer about this much more for each datagram. */
-#define OVERHEAD 768u
+static SockList all_raw;
 
-static long connect_udp(Sock *sock, SockAddress to);
-static long send_udp(Sock *sock, SockTransfer *transfer);
-static long send_unix(Sock *sock, SockTransfer *transfer);
-static bool is_full(const Sock *sock, int limit);
-
-long
-sock_datagram_connect(Sock *sock, SockAddress to)
+static long
+connect_datagram(Sock *sock, const SockAddress *to)
 {
-    Sock *peer;
+    IpHeader header = {0};
     long result;
 
-    if (to.family == AF_UNSPEC) {
+    if (to->family == AF_UNSPEC) {
         sock->state = SOCK_IDLE;
-        sock->peer = NULL;
-        sock->local.ip = sock->keeps_ip ? sock->local.ip : INADDR_ANY;
-        sock->local.port = sock->keeps_port ? sock->local.port : 0;
+        sock_unbind(sock);
         return 0;
     }
-    if (sock->family != AF_UNIX) {
-        return sock->family == AF_INET ? connect_udp(sock, to)
-                                       : sock_bind_any(sock);
+    if ((result = sock_route(sock, to, &header)) < 0 ||
+        sock_bind_any(sock) < 0) {
+        return result < 0 ? result : -EAGAIN;
     }
-    result = sock_find_unix(SOCK_DGRAM, &to, &peer);
-    if (result < 0) {
-        return result;
-    }
-    if (peer->peer != NULL && peer->peer != sock) {
-        return -EPERM;
-    }
-    sock->peer = peer;
-    sock->remote = peer->local;
+    sock->local.ip = sock->keeps_ip ? sock->local.ip : header.from;
+    sock->remote =
+        sock_address_ip(header.to, sock->type == SOCK_RAW ? 0 : to->port);
     sock->state = SOCK_CONNECTED;
     return 0;
 }
 
 static long
-connect_udp(Sock *sock, SockAddress to)
+shutdown_datagram(Sock *sock, unsigned how)
 {
-    uint32_t source = 0;
-    long host = sock_route(sock, &to, &source);
-
-    if (host < 0 || sock_bind_any(sock) < 0) {
-        return host < 0 ? host : -EAGAIN;
-    }
-    sock->local.ip = source;
-    sock->remote = to;
-    sock->state = SOCK_CONNECTED;
-    return 0;
+    sock->shut |= how;
+    sock_changed(sock);
+    return sock->state == SOCK_IDLE ? -ENOTCONN : 0;
 }
 
-long
-sock_datagram_send(Sock *sock, SockTransfer *transfer)
+/* Notes for MSG_ERRQUEUE that a packet to @port has failed. */
+static void
+queue_error(Sock *sock, int error, const IpHeader *header, uint16_t port,
+            Slice bytes)
 {
-    bool is_udp = sock->family == AF_INET;
-
-    if (transfer->address.family == 0 && sock->state != SOCK_CONNECTED) {
-        return is_udp ? -EDESTADDRREQ : -ENOTCONN;
+    if (sock_ip_option(sock, SOCK_TELL_ERRORS, header->to) &&
+        sock_inbox_has_room(sock)) {
+        fifo_push(&sock->errors.bytes, bytes.data, bytes.size);
+        sock_inbox_mark(&sock->errors, bytes.size,
+                        &(SockEnvelope){sock_address_ip(header->to, port),
+                                        *header, .error = error});
+        descriptor_changed(&sock->file, POLLERR);
     }
-    if (transfer->bytes->left >
-        (is_udp ? UDP_SIZE_MAX
-                : (size_t)sock->options[SOCK_SEND_BUFFER] - 32)) {
+}
+
+/* Completes the address and the header in the envelope of @transfer. */
+static long
+prepare(Sock *sock, SockTransfer *transfer)
+{
+    SockAddress *to = &transfer->envelope.address;
+    IpHeader *header = &transfer->envelope.header;
+    long result;
+
+    if (to->family == 0 && sock->state != SOCK_CONNECTED) {
+        return -EDESTADDRREQ;
+    }
+    *to = to->family != 0 ? *to : sock->remote;
+    if (to->port == 0 && sock->type != SOCK_RAW) {
+        return -EINVAL;
+    }
+    if ((result = sock_route(sock, to, header)) != 0) {
+        return result < 0 ? result : -ENETUNREACH;
+    }
+    header->protocol = (uint8_t)sock->protocol;
+    if (!transfer->has_hops) {
+        header->hops = (uint8_t)sock_ip_option(
+            sock, ip_is_multicast(to->ip) ? SOCK_GROUP_HOPS : SOCK_HOPS,
+            to->ip);
+    }
+    if (!transfer->has_class) {
+        header->class = (uint8_t)sock_ip_option(sock, SOCK_CLASS, to->ip);
+    }
+    return sock_bind_any(sock) < 0 ? -EAGAIN : 0;
+}
+
+/* Returns 0 if @sock may send a packet with @size bytes of payload. */
+static long
+may_send(Sock *sock, const IpHeader *header, uint16_t port, size_t size)
+{
+    int finding = sock_ip_option(sock, SOCK_FIND_MTU, header->to);
+    size_t whole = ip_header_size(header->to) + size;
+    bool leaves = header->interface == INTERFACE_ETH &&
+                  interface_holding(header->to) == NULL;
+
+    if ((ip_is_v4(header->to) ? whole : size) > UINT16_MAX) {
         return -EMSGSIZE;
     }
-    if (sock->error != 0) {
-        return sock_take_error(sock);
+    if (leaves && whole > ETH_DATA_LEN &&
+        (finding == IP_PMTUDISC_DO || finding == IP_PMTUDISC_PROBE ||
+         sock->options[SOCK_NO_FRAGMENTS])) {
+        queue_error(sock, EMSGSIZE, header, port, (Slice){0});
+        return -EMSGSIZE;
     }
-    if ((sock->shut & SOCK_SHUT_WRITE) != 0) {
-        return -EPIPE;
+    if (leaves && ETH_HLEN + whole > DATAGRAM_MAX) {
+        return refusal_error(EMSGSIZE, "a datagram of 60 KiB to another host");
     }
-    return is_udp ? send_udp(sock, transfer) : send_unix(sock, transfer);
+    return sock_take_error(sock)
+               ?: (sock->shut & SOCK_SHUT_WRITE) != 0 ? -EPIPE
+                                                      : 0;
+}
+
+void
+sock_udp_uncork(Sock *sock)
+{
+    const IpHeader *header = &sock->corked_header;
+    struct udphdr *head = (void *)fifo_bytes(&sock->corked);
+
+    if (sock->corked.size > 0) {
+        head->len = IP_SWAP16(sock->corked.size);
+        ip_send(header, (uint8_t *)head, sock->corked.size,
+                sock_ip_option(sock, SOCK_GROUP_LOOP, header->to));
+        fifo_clear(&sock->corked);
+    }
 }
 
 static long
 send_udp(Sock *sock, SockTransfer *transfer)
 {
-    static uint8_t packet[PORTS_HEADER_SIZE + UDP_SIZE_MAX];
-    uint8_t *bytes = packet + PORTS_HEADER_SIZE;
-    size_t size = transfer->bytes->left;
-    SockAddress to =
-        transfer->address.family != 0 ? transfer->address : sock->remote;
-    uint32_t source = 0;
-    long host = to.port != 0 ? sock_route(sock, &to, &source) : -EINVAL;
-    SockAddress from;
+    const SockEnvelope *envelope = &transfer->envelope;
+    size_t size = transfer->bytes->left, before = sock->corked.size;
+    uint8_t head[sizeof(struct udphdr)] = {0};
+    long result = 0;
 
-    if (host < 0 || sock_bind_any(sock) < 0) {
-        return host < 0 ? host : -ENOBUFS;
+    if (before == 0) {
+        result = prepare(sock, transfer);
+        sock->corked_header = envelope->header;
+        ports_put_header(head, sock->local.port, envelope->address.port);
     }
-    if (host > 0 && PORTS_HEADER_SIZE + size > DATAGRAM_MAX) {
-        user_unsupported("a datagram of %zu bytes to another host", size);
+    result = result
+                 ?: may_send(sock, &sock->corked_header, envelope->address.port,
+                             (before ?: sizeof head) + size);
+    if (result < 0) {
+        fifo_clear(&sock->corked);
+        return result;
     }
-    user_take(transfer->bytes, bytes, size);
-    from = sock_address_inet(source, sock->local.port);
-    if (host > 0) {
-        Effect *effect;
-
-        ports_put_header(packet, from.port, to.port);
-        effect = border_effect(EFFECT_SEND, packet, PORTS_HEADER_SIZE + size);
-        effect->send.link = link_datagram((NodeId)host);
-        effect->send.channel = CHANNEL_UDP;
-    } else if (!sock_datagram_arrive(&to, &from, (Slice){bytes, size, NULL})) {
-        sock_datagram_refused(&from, &to);
+    user_take(transfer->bytes, sock_scratch, size); /* first: it may fail */
+    fifo_push(&sock->corked, head, before == 0 ? sizeof head : 0);
+    fifo_push(&sock->corked, sock_scratch, size);
+    if ((transfer->flags & MSG_MORE) == 0 && !sock->options[SOCK_CORK]) {
+        sock_udp_uncork(sock);
     }
     return (long)size;
 }
 
-void
-sock_datagram_refused(const SockAddress *from, const SockAddress *to)
+static void
+put(Sock *sock, const IpHeader *header, uint16_t source, Slice head, Slice rest)
 {
-    Sock *sock = sock_find_inet(SOCK_DGRAM, from, to);
+    if (sock_inbox_has_room(sock)) {
+        sock_inbox_put(sock,
+                       &(SockEnvelope){sock_address_ip(header->from, source),
+                                       .header = *header},
+                       head, rest);
+    }
+}
 
-    if (sock != NULL &&
-        (sock->state == SOCK_CONNECTED || sock->options[SOCK_RECEIVE_ERRORS])) {
+bool
+sock_udp_arrive(const IpHeader *header, uint16_t source, uint16_t target,
+                Slice bytes)
+{
+    Sock *best = sock_find(SOCK_DGRAM, header, source, target), *sock;
+
+    if (best != NULL && interface_holding(header->to) != NULL) {
+        put(best, header, source, bytes, (Slice){0});
+        return true;
+    }
+    LIST_FOREACH (sock, sock_at_port(target), same_name) {
+        if (sock->type == SOCK_DGRAM &&
+            sock_fitness(sock, header, source, target) > 0) {
+            put(sock, header, source, bytes, (Slice){0});
+        }
+    }
+    return best != NULL;
+}
+
+void
+sock_udp_refused(const IpHeader *header, uint16_t source, uint16_t target,
+                 Slice bytes)
+{
+    IpHeader back = {header->to, header->from, .interface = header->interface};
+    uint16_t own = source, other = target;
+    Sock *sock = sock_find(SOCK_DGRAM, &back, other, own);
+
+    if (sock != NULL && (sock->state == SOCK_CONNECTED ||
+                         sock_ip_option(sock, SOCK_TELL_ERRORS, header->to))) {
+        queue_error(sock, ECONNREFUSED, header, target, bytes);
         sock->error = ECONNREFUSED;
         sock_changed(sock);
     }
 }
 
-bool
-sock_datagram_arrive(const SockAddress *to, const SockAddress *from,
-                     Slice bytes)
+static long
+open_raw(Sock *sock)
 {
-    Sock *sock = sock_find_inet(SOCK_DGRAM, to, from);
-
-    if (sock != NULL && !is_full(sock, sock->options[SOCK_RECEIVE_BUFFER])) {
-        fifo_push(&sock->inbox, bytes.data, bytes.size);
-        sock_inbox_mark(sock, bytes.size, from, NULL);
-        descriptor_changed(&sock->file, POLLIN | POLLRDNORM);
+    if (sock->protocol <= 0 || sock->protocol > IPPROTO_RAW) {
+        return -EPROTONOSUPPORT;
     }
-    return sock != NULL;
+    if (sock->protocol == IPPROTO_TCP || sock->protocol == IPPROTO_UDP) {
+        refusal_note(MAILBOX_REFUSAL_GAP, "TCP and UDP on a raw socket");
+    }
+    sock->local.port = (uint16_t)sock->protocol;
+    sock->keeps_port = true;
+    sock->options[SOCK_V6_ONLY] = sock->family == AF_INET6;
+    sock->options[SOCK_OWN_HEADER] = sock->protocol == IPPROTO_RAW;
+    sock->options[SOCK_CHECKSUM] = sock->protocol == IPPROTO_ICMPV6 ? 2 : -1;
+    sock_enlist(sock, &all_raw);
+    return credentials_capable(CAP_NET_RAW) ? 0 : -EPERM;
 }
 
 static long
-send_unix(Sock *sock, SockTransfer *transfer)
+send_raw(Sock *sock, SockTransfer *transfer)
 {
+    IpHeader *header = &transfer->envelope.header;
     size_t size = transfer->bytes->left;
-    Sock *receiver = sock->peer;
+    Slice payload = slice_of(sock_scratch, size);
+    long result = size > UINT16_MAX ? -EMSGSIZE : prepare(sock, transfer);
+    int sum_at = sock->options[SOCK_CHECKSUM];
+    Ip source = header->from;
 
-    if (transfer->address.family != 0) {
-        long result = sock_find_unix(SOCK_DGRAM, &transfer->address, &receiver);
-
-        if (result < 0) {
-            return result;
-        }
-    } else if (receiver == NULL) {
-        sock->state = SOCK_IDLE;
-        return -ECONNREFUSED;
+    if (result < 0) {
+        return result;
     }
-    if (receiver->peer != NULL && receiver->peer != sock) {
-        return -EPERM;
+    user_take(transfer->bytes, sock_scratch, size);
+    if (sock->options[SOCK_OWN_HEADER]
+            ? !ip_take_header(header, &payload)
+            : sum_at >= 0 && (size_t)sum_at + 2 > size) {
+        return -EINVAL;
     }
-    if ((receiver->shut & SOCK_SHUT_READ) != 0) {
-        return -EPIPE;
+    header->from = ip_is_any(header->from) ? source : header->from;
+    if (sum_at >= 0 && !sock->options[SOCK_OWN_HEADER]) {
+        ip_put_checksum(header, sock_scratch, size, (size_t)sum_at);
     }
-    if (is_full(receiver, sock->options[SOCK_SEND_BUFFER])) {
-        sock_stall(sock);
-        return -EAGAIN;
+    if ((result = may_send(sock, header, 0, payload.size)) < 0) {
+        return result;
     }
-    sock_inbox_put(receiver, sock, transfer, size);
+    ip_send(header, (uint8_t *)payload.data, payload.size,
+            sock_ip_option(sock, SOCK_GROUP_LOOP, header->to));
     return (long)size;
 }
 
-long
-sock_datagram_receive(Sock *sock, SockTransfer *transfer)
+void
+sock_raw_arrive(const IpHeader *header, Slice payload)
 {
-    bool blocks = (sock->file.flags & O_NONBLOCK) == 0 &&
-                  (transfer->flags & MSG_DONTWAIT) == 0;
-    long result;
+    uint8_t head[IP_HEADER_MAX], type = payload.size > 0 ? payload.data[0] : 0;
+    Sock *sock;
 
-    if (sock->error != 0) {
-        return sock_take_error(sock);
+    LIST_FOREACH (sock, &all_raw, same_name) {
+        if (sock_fitness(sock, header, 0, header->protocol) > 0 &&
+            (sock->icmp_filter[type / 32] >> type % 32 & 1) == 0) {
+            size_t size = ip_put_header(header, payload.size, head);
+
+            put(sock, header, 0,
+                slice_of(head, ip_is_v4(header->to) ? size : 0), payload);
+        }
     }
-    if (sock_inbox_is_empty(sock)) {
-        return blocks && (sock->shut & SOCK_SHUT_READ) != 0 ? 0 : -EAGAIN;
-    }
-    result = sock_inbox_take(sock, transfer);
-    sock_unstall();
-    return result;
 }
 
-unsigned
-sock_datagram_poll(Sock *sock)
-{
-    if (sock->peer != NULL &&
-        is_full(sock->peer, sock->options[SOCK_SEND_BUFFER])) {
-        sock_stall(sock);
-        return 0;
-    }
-    return POLLOUT;
-}
+const SockOperations sock_udp = {
+    .level = SOL_UDP,
+    .bind = sock_bind,
+    .connect = connect_datagram,
+    .shutdown = shutdown_datagram,
+    .send = send_udp,
+    .receive = sock_inbox_receive,
+    .close = sock_multicast_leave_all,
+};
 
-static bool
-is_full(const Sock *sock, int limit)
-{
-    return sock->inbox.size + (size_t)sock->record_count * OVERHEAD >=
-           (size_t)limit;
-}
+const SockOperations sock_raw = {
+    .level = SOL_RAW,
+    .open = open_raw,
+    .bind = sock_bind,
+    .connect = connect_datagram,
+    .shutdown = shutdown_datagram,
+    .send = send_raw,
+    .receive = sock_inbox_receive,
+    .close = sock_multicast_leave_all,
+};

@@ -3,100 +3,107 @@
  * that came with them. */
 #include "sim/linux/network/sock.h"
 
-static void drop_record(Sock *sock);
+/* Linux charges a buffer about this much more for each datagram. */
+#define OVERHEAD 768u
 
 void
-sock_inbox_mark(Sock *sock, size_t size, const SockAddress *from,
-                SockRights *rights)
+sock_inbox_mark(SockInbox *inbox, size_t size, const SockEnvelope *envelope)
 {
     SockRecord *record = base_new(SockRecord);
 
-    assert(size <= sock->inbox.size);
-    record->start = sock->read_count + sock->inbox.size - size;
+    assert(size <= inbox->bytes.size);
     record->size = size;
-    record->from = *from;
-    record->rights = rights;
-    STAILQ_INSERT_TAIL(&sock->records, record, link);
-    sock->record_count++;
+    record->envelope = *envelope;
+    record->envelope.arrival = border_wall();
+    *(inbox->first != NULL ? &inbox->last->next : &inbox->first) = record;
+    inbox->last = record;
+    inbox->record_count++;
 }
 
 void
-sock_inbox_put(Sock *sock, const Sock *sender, SockTransfer *transfer,
-               size_t size)
+sock_inbox_put(Sock *sock, const SockEnvelope *envelope, Slice head, Slice rest)
 {
-    fifo_push_user(&sock->inbox, transfer->bytes, size);
-    if (sock->type != SOCK_STREAM || transfer->rights != NULL) {
-        sock_inbox_mark(sock, size,
-                        sender->local.path_size > 0 ? &sender->local
-                                                    : &(SockAddress){0},
-                        transfer->rights);
-        transfer->rights = NULL;
+    if (!sock->drops_all) {
+        fifo_push(&sock->inbox.bytes, head.data, head.size);
+        fifo_push(&sock->inbox.bytes, rest.data, rest.size);
+        sock_inbox_mark(&sock->inbox, head.size + rest.size, envelope);
+        descriptor_changed(&sock->file, POLLIN | POLLRDNORM);
     }
-    descriptor_changed(&sock->file, POLLIN | POLLRDNORM);
+}
+
+size_t
+sock_inbox_charge(const SockInbox *inbox)
+{
+    return inbox->bytes.size + (size_t)inbox->record_count * OVERHEAD;
+}
+
+bool
+sock_inbox_has_room(const Sock *sock)
+{
+    return sock_inbox_charge(&sock->inbox) + sock_inbox_charge(&sock->errors) <
+           (size_t)sock->options[SOCK_RECEIVE_BUFFER];
 }
 
 bool
 sock_inbox_is_empty(const Sock *sock)
 {
-    return sock->inbox.size == 0 && sock->record_count == 0;
-}
-
-long
-sock_inbox_take(Sock *sock, SockTransfer *transfer)
-{
-    SockRecord *record = STAILQ_FIRST(&sock->records);
-    bool is_stream = sock->type == SOCK_STREAM;
-    bool counts_all = (transfer->flags & MSG_TRUNC) != 0;
-    size_t size = record != NULL
-                      ? record->start + record->size - sock->read_count
-                      : sock->inbox.size;
-    size_t given = MIN(size, transfer->bytes->left);
-    size_t used = is_stream ? given : size;
-
-    assert(!sock_inbox_is_empty(sock) && size <= sock->inbox.size);
-    assert(transfer->rights == NULL);
-    /* With MSG_TRUNC, TCP discards the bytes. */
-    if (!(is_stream && counts_all && sock->family == AF_INET)) {
-        user_give(transfer->bytes, fifo_bytes(&sock->inbox), given);
-    }
-    if (is_stream && record != NULL &&
-        sock->read_count + used <= record->start) {
-        record = NULL;
-    }
-    if (record != NULL) {
-        transfer->address = record->from;
-        transfer->truncated = given < used;
-        transfer->rights = sock_rights_copy(record->rights);
-    }
-    if ((transfer->flags & MSG_PEEK) == 0) {
-        fifo_drop(&sock->inbox, used);
-        sock->read_count += used;
-        if (record != NULL) {
-            drop_record(sock);
-        }
-    }
-    return (long)(counts_all ? used : given);
+    return sock->inbox.bytes.size == 0 && sock->inbox.first == NULL;
 }
 
 void
-sock_inbox_clear(Sock *sock)
+sock_inbox_drop(SockInbox *inbox, size_t size)
 {
-    while (sock->record_count > 0) {
-        drop_record(sock);
+    SockRecord *record = inbox->first;
+    SockRights *rights = record->envelope.rights;
+
+    assert(size <= record->size);
+    fifo_drop(&inbox->bytes, size);
+    record->envelope.rights = NULL;
+    record->size -= size;
+    if (record->size == 0) {
+        inbox->first = record->next;
+        inbox->record_count--;
+        base_free(record);
     }
-    fifo_clear(&sock->inbox);
-    sock->read_count = 0;
+    sock_rights_free(rights);
 }
 
-static void
-drop_record(Sock *sock)
+long
+sock_inbox_take(SockInbox *inbox, SockTransfer *transfer)
 {
-    SockRecord *record = STAILQ_FIRST(&sock->records);
+    size_t size = inbox->first->size, given = MIN(size, transfer->bytes->left);
 
-    STAILQ_REMOVE_HEAD(&sock->records, link);
-    sock->record_count--;
-    sock_rights_free(record->rights);
-    base_free(record);
+    user_give(transfer->bytes, fifo_bytes(&inbox->bytes), given);
+    transfer->truncated = given < size;
+    transfer->envelope = inbox->first->envelope;
+    transfer->envelope.rights = sock_rights_copy(transfer->envelope.rights);
+    if ((transfer->flags & MSG_PEEK) == 0) {
+        sock_inbox_drop(inbox, size);
+    }
+    return (long)((transfer->flags & MSG_TRUNC) != 0 ? size : given);
+}
+
+long
+sock_inbox_receive(Sock *sock, SockTransfer *transfer)
+{
+    if (sock->error != 0) {
+        return sock_take_error(sock);
+    }
+    if (sock->inbox.first != NULL) {
+        return sock_inbox_take(&sock->inbox, transfer);
+    }
+    return sock_blocks(sock, transfer) && (sock->shut & SOCK_SHUT_READ) != 0
+               ? 0
+               : -EAGAIN;
+}
+
+void
+sock_inbox_clear(SockInbox *inbox)
+{
+    while (inbox->first != NULL) {
+        sock_inbox_drop(inbox, inbox->first->size);
+    }
+    fifo_clear(&inbox->bytes);
 }
 
 SockRights *

@@ -1,10 +1,8 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sends and receives the bytes of connections. Linux checks the conditions for
- * TCP and for Unix sockets in different orders, and programs notice it. */
+/* Sends and receives the bytes of TCP. */
 #include "sim/linux/network/sock.h"
 
 static long may_send_tcp(Sock *sock);
-static long may_send_unix(Sock *sock, const SockTransfer *transfer);
 static long nothing_to_receive(Sock *sock);
 static size_t capacity(const Sock *sock);
 static bool is_writable(const Sock *sock);
@@ -13,22 +11,21 @@ long
 sock_stream_send(Sock *sock, SockTransfer *transfer)
 {
     size_t size = transfer->bytes->left, queued = sock_stream_queued(sock);
-    long refusal = sock->family == AF_INET ? may_send_tcp(sock)
-                                           : may_send_unix(sock, transfer);
+    long refusal = may_send_tcp(sock);
 
-    if (refusal < 0 || (size == 0 && sock->type == SOCK_STREAM)) {
+    if (refusal < 0 || size == 0) {
         return refusal;
     }
     if (queued >= capacity(sock)) {
         return -EAGAIN;
     }
-    if (sock->type == SOCK_STREAM) {
-        size = MIN(size, capacity(sock) - queued);
-    }
+    size = MIN(size, capacity(sock) - queued);
     if (sock->link != 0) {
         network_send(sock, transfer->bytes, size);
     } else if (sock->peer != NULL) {
-        sock_inbox_put(sock->peer, sock, transfer, size);
+        fifo_push_user(&sock->peer->inbox.bytes, transfer->bytes, size);
+        interface_count(INTERFACE_LO, INTERFACE_SENT, size);
+        descriptor_changed(&sock->peer->file, POLLIN | POLLRDNORM);
     } else {
         /* The other end is closed, and answers these bytes with a reset. */
         for (size_t left = size; left > 0;) {
@@ -53,46 +50,39 @@ may_send_tcp(Sock *sock)
                : 0;
 }
 
-static long
-may_send_unix(Sock *sock, const SockTransfer *transfer)
-{
-    if (transfer->address.family != 0 && sock->type == SOCK_STREAM) {
-        return sock->state == SOCK_CONNECTED ? -EISCONN : -EOPNOTSUPP;
-    }
-    if (sock->state != SOCK_CONNECTED) {
-        return -ENOTCONN;
-    }
-    if (sock->type == SOCK_SEQPACKET &&
-        transfer->bytes->left > capacity(sock)) {
-        return -EMSGSIZE;
-    }
-    return (sock->shut & SOCK_SHUT_WRITE) != 0 ? -EPIPE : 0;
-}
-
 long
 sock_stream_receive(Sock *sock, SockTransfer *transfer)
 {
     bool peer_waits = sock->peer != NULL && !is_writable(sock->peer);
-    long result;
+    size_t size = MIN(sock->inbox.bytes.size, transfer->bytes->left);
 
     if (sock_inbox_is_empty(sock)) {
         return nothing_to_receive(sock);
     }
-    result = sock_inbox_take(sock, transfer);
+    if (size <
+            MIN(transfer->bytes->left, (size_t)sock->options[SOCK_LOW_WATER]) &&
+        (sock->shut & SOCK_SHUT_READ) == 0 && sock_blocks(sock, transfer)) {
+        return -EAGAIN;
+    }
+    /* With MSG_TRUNC, TCP discards the bytes. */
+    if ((transfer->flags & MSG_TRUNC) == 0) {
+        user_give(transfer->bytes, fifo_bytes(&sock->inbox.bytes), size);
+    }
+    if ((transfer->flags & MSG_PEEK) == 0) {
+        fifo_drop(&sock->inbox.bytes, size);
+        sock->read_count += size;
+    }
     if (sock->link != 0) {
         network_window(sock);
     } else if (peer_waits && sock->peer != NULL && is_writable(sock->peer)) {
         descriptor_changed(&sock->peer->file, POLLOUT | POLLWRNORM);
     }
-    return result;
+    return (long)size;
 }
 
 static long
 nothing_to_receive(Sock *sock)
 {
-    if (sock->family == AF_UNIX && sock->state != SOCK_CONNECTED) {
-        return sock->type == SOCK_STREAM ? -EINVAL : -ENOTCONN;
-    }
     if (sock->peer_ended) {
         return 0;
     }
@@ -107,13 +97,13 @@ nothing_to_receive(Sock *sock)
 }
 
 unsigned
-sock_stream_poll(const Sock *sock)
+sock_stream_poll(Sock *sock)
 {
     switch (sock->state) {
     case SOCK_IDLE:
         return POLLOUT | POLLHUP;
     case SOCK_CONNECTED:
-        if (sock->family == AF_INET && (sock->shut & SOCK_SHUT_WRITE) != 0) {
+        if ((sock->shut & SOCK_SHUT_WRITE) != 0) {
             return POLLOUT;
         }
         return is_writable(sock) ? POLLOUT : 0;
@@ -125,7 +115,7 @@ sock_stream_poll(const Sock *sock)
 size_t
 sock_stream_queued(const Sock *sock)
 {
-    return sock->peer != NULL ? sock->peer->inbox.size
+    return sock->peer != NULL ? sock->peer->inbox.bytes.size
                               : sock->sent_count - sock->status.acked;
 }
 
@@ -135,9 +125,6 @@ capacity(const Sock *sock)
 {
     size_t own = (size_t)sock->options[SOCK_SEND_BUFFER];
 
-    if (sock->family == AF_UNIX) {
-        return own;
-    }
     if (sock->peer != NULL) {
         return own + (size_t)sock->peer->options[SOCK_RECEIVE_BUFFER];
     }
@@ -149,8 +136,5 @@ capacity(const Sock *sock)
 static bool
 is_writable(const Sock *sock)
 {
-    size_t most = capacity(sock);
-
-    return sock_stream_queued(sock) <=
-           (sock->family == AF_UNIX ? most / 4 : most / 3 * 2);
+    return sock_stream_queued(sock) <= capacity(sock) / 3 * 2;
 }

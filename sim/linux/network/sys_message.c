@@ -1,6 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The system calls that send and receive. They wait, and they read and write
- * addresses and control messages. */
+/* The system calls that send and receive. They wait between attempts. */
 #include "sim/linux/base/calls.h"
 #include "sim/linux/network/sock.h"
 
@@ -9,10 +8,6 @@ static long receive_some(Sock *sock, SockTransfer *transfer);
 static long wait_for(Sock *sock, int flags, SimTime deadline);
 static long send_message(Sock *sock, const struct msghdr *given, int flags);
 static long receive_message(Sock *sock, struct msghdr *given, int flags);
-static SockRights *read_rights(const Sock *sock, const struct msghdr *message);
-static void write_rights(SockRights *rights, struct msghdr *message, int flags);
-static void write_packet_info(const Sock *sock, uint32_t sender,
-                              struct msghdr *message);
 
 long
 sys_sendto(int fd, const void *bytes, size_t size, int flags,
@@ -23,7 +18,7 @@ sys_sendto(int fd, const void *bytes, size_t size, int flags,
     SockTransfer transfer = {.bytes = &from, .flags = flags};
 
     if (to != NULL && to_size != 0) {
-        transfer.address = sock_address_read(sock, to, to_size);
+        transfer.envelope.address = sock_address_read(sock, to, to_size);
     }
     return send_all(sock, &transfer);
 }
@@ -32,13 +27,14 @@ long
 sys_recvfrom(int fd, void *bytes, size_t size, int flags, struct sockaddr *from,
              int *from_size)
 {
+    Sock *sock = sock_get(fd);
     UserBytes to = user_bytes(bytes, size);
     SockTransfer transfer = {.bytes = &to, .flags = flags};
-    long result = receive_some(sock_get(fd), &transfer);
+    long result = receive_some(sock, &transfer);
 
-    sock_rights_free(transfer.rights);
+    sock_rights_free(transfer.envelope.rights);
     if (result >= 0 && from != NULL) {
-        sock_address_write(&transfer.address, from, from_size);
+        sock_address_write(sock, &transfer.envelope.address, from, from_size);
     }
     return result;
 }
@@ -105,13 +101,12 @@ send_all(Sock *sock, SockTransfer *transfer)
     long done = 0, result;
 
     if ((transfer->flags & MSG_OOB) != 0) {
-        user_unsupported("MSG_OOB");
+        return sock->type == SOCK_STREAM
+                   ? refusal_error(EOPNOTSUPP, "urgent data (MSG_OOB)")
+                   : -EOPNOTSUPP;
     }
     if ((transfer->flags & MSG_FASTOPEN) != 0) {
-        return -EOPNOTSUPP;
-    }
-    if ((transfer->flags & MSG_MORE) != 0 && sock->type == SOCK_DGRAM) {
-        user_unsupported("MSG_MORE for a datagram");
+        return refusal_error(EOPNOTSUPP, "MSG_FASTOPEN");
     }
     do {
         result = sock_send(sock, transfer);
@@ -138,26 +133,33 @@ receive_some(Sock *sock, SockTransfer *transfer)
         (transfer->flags & MSG_WAITALL) != 0 && sock->type == SOCK_STREAM;
     long done = 0, result = 0;
 
-    if ((transfer->flags & (MSG_OOB | MSG_ERRQUEUE)) != 0) {
-        return (transfer->flags & MSG_OOB) != 0 ? -EINVAL : -EAGAIN;
+    if ((transfer->flags & MSG_OOB) != 0 && sock->operations != &sock_udp) {
+        return sock->type == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
+    }
+    if ((transfer->flags & MSG_ERRQUEUE) != 0) {
+        if (sock->errors.first == NULL) {
+            return -EAGAIN;
+        }
+        sock->error = sock->errors.record_count > 1 ? sock->error : 0;
+        return sock_inbox_take(&sock->errors, transfer);
     }
     if (wants_all && (transfer->flags & MSG_PEEK) != 0) {
-        while (sock->family == AF_INET && sock->state == SOCK_CONNECTED &&
+        while (sock->operations == &sock_tcp && sock->state == SOCK_CONNECTED &&
                (sock->shut & SOCK_SHUT_READ) == 0 &&
-               sock->inbox.size < transfer->bytes->left &&
+               sock->inbox.bytes.size < transfer->bytes->left &&
                wait_for(sock, transfer->flags, deadline) == 0) {
         }
         wants_all = false;
     }
     while (result >= 0 &&
            !(done > 0 && sock->error != 0 && sock_inbox_is_empty(sock))) {
-        result = sock_receive(sock, transfer);
+        result = sock->operations->receive(sock, transfer);
         if (result == -EAGAIN) {
             result = wait_for(sock, transfer->flags, deadline);
         } else if (result >= 0) {
             done += result;
             if (!wants_all || result == 0 || transfer->bytes->left == 0 ||
-                transfer->rights != NULL) {
+                transfer->envelope.rights != NULL) {
                 return done;
             }
         }
@@ -181,12 +183,12 @@ send_message(Sock *sock, const struct msghdr *given, int flags)
     long result;
 
     if (message.msg_name != NULL && message.msg_namelen != 0) {
-        transfer.address =
+        transfer.envelope.address =
             sock_address_read(sock, message.msg_name, (int)message.msg_namelen);
     }
-    transfer.rights = read_rights(sock, &message);
+    sock_control_read(sock, &message, &transfer);
     result = send_all(sock, &transfer);
-    sock_rights_free(transfer.rights);
+    sock_rights_free(transfer.envelope.rights);
     return result;
 }
 
@@ -201,109 +203,14 @@ receive_message(Sock *sock, struct msghdr *given, int flags)
     if (result < 0) {
         return result;
     }
-    message.msg_flags =
-        (transfer.truncated ? MSG_TRUNC : 0) | (flags & MSG_CMSG_CLOEXEC);
-    if (sock->type == SOCK_DGRAM && sock->options[SOCK_PACKET_INFO]) {
-        write_packet_info(sock, transfer.address.ip, &message);
-    } else {
-        write_rights(transfer.rights, &message, flags);
-    }
+    message.msg_flags = (transfer.truncated ? MSG_TRUNC : 0) |
+                        (flags & (MSG_CMSG_CLOEXEC | MSG_ERRQUEUE));
+    sock_control_write(sock, &transfer, &message);
     USER_PUT(&given->msg_flags, message.msg_flags);
     USER_PUT(&given->msg_controllen, message.msg_controllen);
     if (message.msg_name != NULL) {
-        sock_address_write(&transfer.address, message.msg_name,
+        sock_address_write(sock, &transfer.envelope.address, message.msg_name,
                            (int *)&given->msg_namelen);
     }
     return result;
-}
-
-/* Returns the files in the control messages of @message, or NULL. */
-static SockRights *
-read_rights(const Sock *sock, const struct msghdr *message)
-{
-    const char *control = message->msg_control;
-    SockRights found = {0};
-    struct cmsghdr head;
-
-    for (size_t at = 0; at + sizeof head <= message->msg_controllen;
-         at += CMSG_ALIGN(head.cmsg_len)) {
-        user_read(&head, control + at, sizeof head);
-        if (head.cmsg_len < sizeof head ||
-            head.cmsg_len > message->msg_controllen - at) {
-            user_fail(EINVAL);
-        }
-        if (sock->family == AF_INET && head.cmsg_level == SOL_IP) {
-            continue; /* there is only one way to each address */
-        }
-        if (sock->family != AF_UNIX || head.cmsg_level != SOL_SOCKET ||
-            head.cmsg_type != SCM_RIGHTS) {
-            user_unsupported("the control message %d of level %d",
-                             head.cmsg_type, head.cmsg_level);
-        }
-        for (size_t i = sizeof head; i + sizeof(int) <= head.cmsg_len;
-             i += sizeof(int)) {
-            File *file =
-                descriptor_peek(thread_current->process,
-                                USER_GET((const int *)(control + at + i)));
-
-            if (file == NULL || found.count == SOCK_RIGHTS_MAX) {
-                user_fail(file == NULL ? EBADF : EINVAL);
-            }
-            found.files[found.count++] = file;
-        }
-    }
-    return found.count > 0 ? sock_rights_copy(&found) : NULL;
-}
-
-/* Gives the process as many of @rights as fit into @message, and updates the
- * flags and the length of its control messages. Takes @rights. */
-static void
-write_rights(SockRights *rights, struct msghdr *message, int flags)
-{
-    struct cmsghdr head = {CMSG_LEN(0), SOL_SOCKET, SCM_RIGHTS};
-    size_t room = message->msg_controllen;
-    int fds[SOCK_RIGHTS_MAX];
-    unsigned count = 0;
-
-    message->msg_controllen = 0;
-    if (rights == NULL) {
-        return;
-    }
-    while (count < rights->count && head.cmsg_len + sizeof(int) <= room &&
-           (fds[count] = descriptor_add(
-                descriptor_ref(rights->files[count]),
-                (flags & MSG_CMSG_CLOEXEC) != 0 ? O_CLOEXEC : 0)) >= 0) {
-        head.cmsg_len += sizeof(int);
-        count++;
-    }
-    message->msg_flags |= count < rights->count ? MSG_CTRUNC : 0;
-    sock_rights_free(rights);
-    if (count > 0) {
-        user_write(message->msg_control, &head, sizeof head);
-        user_write((char *)message->msg_control + sizeof head, fds,
-                   count * sizeof(int));
-        message->msg_controllen = MIN(room, CMSG_ALIGN(head.cmsg_len));
-    }
-}
-
-/* Tells the program at which of its addresses a UDP datagram has arrived. */
-static void
-write_packet_info(const Sock *sock, uint32_t sender, struct msghdr *message)
-{
-    uint32_t nearest =
-        sender >> 24 == IN_LOOPBACKNET ? INADDR_LOOPBACK : sock_own_ip();
-    struct in_addr own = {__builtin_bswap32(
-        sock->local.ip != INADDR_ANY ? sock->local.ip : nearest)};
-    struct in_pktinfo info = {sock_is_own_ip(sender) ? 1 : 2, own, own};
-    struct cmsghdr head = {CMSG_LEN(sizeof info), SOL_IP, IP_PKTINFO};
-
-    if (message->msg_controllen < head.cmsg_len) {
-        message->msg_flags |= MSG_CTRUNC;
-        message->msg_controllen = 0;
-        return;
-    }
-    user_write(message->msg_control, &head, sizeof head);
-    user_write((char *)message->msg_control + sizeof head, &info, sizeof info);
-    message->msg_controllen =
-        MIN(message->msg_controllen, CMSG_SPACE(sizeof info));
 }

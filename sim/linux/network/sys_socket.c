@@ -1,87 +1,96 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* The system calls that make, name and connect sockets. */
-#include <linux/netlink.h>
-
 #include "sim/linux/base/calls.h"
 #include "sim/linux/network/sock.h"
 
-#define TYPE_MASK 0xf
+#define ANY (-1) /* as a protocol: SockOperations.open checks it */
 
-static int checked_type(int family, int flags, int protocol);
-static long connect_tcp(Sock *sock, const SockAddress *to, SimTime deadline);
+/* The rows of AF_INET are also those of AF_INET6. */
+static const struct {
+    int family, type, protocol;
+    const SockOperations *operations;
+} protocols[] = {
+    {AF_INET, SOCK_STREAM, IPPROTO_TCP, &sock_tcp},
+    {AF_INET, SOCK_DGRAM, IPPROTO_UDP, &sock_udp},
+    {AF_INET, SOCK_RAW, ANY, &sock_raw},
+    {AF_UNIX, SOCK_STREAM, 0, &sock_unix_stream},
+    {AF_UNIX, SOCK_SEQPACKET, 0, &sock_unix_stream},
+    {AF_UNIX, SOCK_DGRAM, 0, &sock_unix_datagram},
+    {AF_NETLINK, SOCK_RAW, ANY, &netlink_operations},
+    {AF_NETLINK, SOCK_DGRAM, ANY, &netlink_operations},
+    {AF_PACKET, SOCK_RAW, ANY, &sock_packet},
+    {AF_PACKET, SOCK_DGRAM, ANY, &sock_packet},
+};
+
+/* Returns a socket that is not yet opened, or fails. */
+static Sock *
+create(int family, int type, int protocol)
+{
+    int error = EAFNOSUPPORT;
+
+    if (family == AF_UNIX) {
+        type = type == SOCK_RAW ? SOCK_DGRAM : type;
+        protocol = protocol == PF_UNIX ? 0 : protocol;
+    }
+    for (size_t i = 0; i < COUNT_OF(protocols); i++) {
+        int own =
+            protocols[i].protocol == ANY ? protocol : protocols[i].protocol;
+
+        if (protocols[i].family != (family == AF_INET6 ? AF_INET : family)) {
+            continue;
+        }
+        if (protocols[i].type != type) {
+            error = error == EAFNOSUPPORT ? ESOCKTNOSUPPORT : error;
+        } else if (protocol == 0 || protocol == own) {
+            return sock_new(protocols[i].operations, family, type, own);
+        } else if (own == IPPROTO_UDP &&
+                   (protocol == IPPROTO_ICMP || protocol == IPPROTO_ICMPV6)) {
+            user_fail(EACCES); /* no group may use ping sockets */
+        } else {
+            error = EPROTONOSUPPORT;
+        }
+    }
+    refusal_note(MAILBOX_REFUSAL_OPTIONAL, "socket(%d, %d, %d)", family, type,
+                 protocol);
+    user_fail(error);
+}
 
 long
 sys_socket(int family, int flags, int protocol)
 {
-    int type = checked_type(family, flags, protocol);
+    int type = flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC);
+    Sock *sock;
+    long result;
 
-    return descriptor_add(&sock_new(family, type, flags & SOCK_NONBLOCK)->file,
-                          flags & SOCK_CLOEXEC);
-}
-
-/* Returns the type of a new socket. Fails as a Linux does that has only IPv4,
- * for a user without privileges. */
-static int
-checked_type(int family, int flags, int protocol)
-{
-    int type = flags & TYPE_MASK;
-
-    if ((flags & ~(TYPE_MASK | SOCK_NONBLOCK | SOCK_CLOEXEC)) != 0 ||
-        type > SOCK_PACKET) {
-        user_fail(EINVAL);
+    if (type < 0 || type > SOCK_PACKET) {
+        return -EINVAL;
     }
-    if (family == AF_INET) {
-        if (type == SOCK_RAW ||
-            (type == SOCK_DGRAM && protocol == IPPROTO_ICMP)) {
-            user_fail(type == SOCK_RAW ? EPERM : EACCES);
-        }
-        if (type != SOCK_STREAM && type != SOCK_DGRAM) {
-            user_fail(ESOCKTNOSUPPORT);
-        }
-        if (protocol != 0 &&
-            protocol != (type == SOCK_STREAM ? IPPROTO_TCP : IPPROTO_UDP)) {
-            user_fail(EPROTONOSUPPORT);
-        }
-        return type;
+    sock = create(family, type, protocol);
+    sock->file.flags |= flags & SOCK_NONBLOCK;
+    if (sock->operations->open != NULL &&
+        (result = sock->operations->open(sock)) < 0) {
+        descriptor_unref(&sock->file);
+        return result;
     }
-    if (family != AF_UNIX && family != AF_NETLINK) {
-        user_fail(EAFNOSUPPORT);
-    }
-    if (protocol != (family == AF_UNIX ? 0 : NETLINK_ROUTE) &&
-        !(family == AF_UNIX && protocol == PF_UNIX)) {
-        user_fail(EPROTONOSUPPORT);
-    }
-    if (type == SOCK_RAW || type == SOCK_DGRAM) {
-        return SOCK_DGRAM;
-    }
-    if (family != AF_UNIX || (type != SOCK_STREAM && type != SOCK_SEQPACKET)) {
-        user_fail(ESOCKTNOSUPPORT);
-    }
-    return type;
+    return descriptor_add(&sock->file, flags & SOCK_CLOEXEC);
 }
 
 long
 sys_socketpair(int family, int flags, int protocol, int *out)
 {
-    int type = checked_type(family, flags, protocol), fds[2] = {-1, -1};
-    Sock *ends[2];
+    int fds[2] = {-1, -1};
 
-    if (family != AF_UNIX) {
-        return -EOPNOTSUPP;
-    }
     user_write(out, fds, sizeof fds);
-    for (unsigned i = 0; i < 2; i++) {
-        ends[i] = sock_new(family, type, flags & SOCK_NONBLOCK);
-        ends[i]->was_connected = true;
-        fds[i] = descriptor_add(&ends[i]->file, flags & SOCK_CLOEXEC);
-        if (fds[i] < 0) {
-            if (i == 1) {
-                sys_close(fds[0]);
-            }
-            return fds[i];
-        }
+    if ((fds[0] = (int)sys_socket(family, flags, protocol)) < 0) {
+        return fds[0];
     }
-    sock_pair(ends[0], ends[1]);
+    fds[1] = family == AF_UNIX ? (int)sys_socket(family, flags, protocol)
+                               : -EOPNOTSUPP;
+    if (fds[1] < 0) {
+        sys_close(fds[0]);
+        return fds[1];
+    }
+    sock_unix_pair(sock_get(fds[0]), sock_get(fds[1]));
     user_write(out, fds, sizeof fds);
     return 0;
 }
@@ -92,16 +101,28 @@ sys_bind(int fd, const struct sockaddr *address, int size)
     Sock *sock = sock_get(fd);
     SockAddress own = sock_address_read(sock, address, size);
 
-    return sock_bind(sock, &own);
+    return sock->operations->bind(sock, &own);
 }
 
 long
 sys_listen(int fd, int backlog)
 {
     Sock *sock = sock_get(fd);
+    long result;
 
-    return sock_has_connections(sock) ? sock_listen(sock, backlog)
-                                      : -EOPNOTSUPP;
+    if (sock->operations->listen == NULL) {
+        return -EOPNOTSUPP;
+    }
+    if (sock->was_connected || sock->owes_outcome) {
+        return -EINVAL;
+    }
+    if ((result = sock->operations->listen(sock)) == 0) {
+        sock->state = SOCK_LISTENING;
+        sock->backlog =
+            MIN((unsigned)backlog, (unsigned)network_settings.backlog_max);
+        sock_unstall();
+    }
+    return result;
 }
 
 long
@@ -120,7 +141,7 @@ sys_accept4(int fd, struct sockaddr *out, int *size, int flags)
     if ((flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) != 0) {
         return -EINVAL;
     }
-    if (!sock_has_connections(listener)) {
+    if (listener->operations->listen == NULL) {
         return -EOPNOTSUPP;
     }
     while ((sock = STAILQ_FIRST(&listener->waiting)) == NULL) {
@@ -133,7 +154,7 @@ sys_accept4(int fd, struct sockaddr *out, int *size, int flags)
         }
     }
     if (out != NULL) {
-        sock_address_write(&sock->remote, out, size);
+        sock_address_write(sock, &sock->remote, out, size);
     }
     /* Without a free descriptor, the connection stays in the queue. */
     result = descriptor_add(descriptor_ref(&sock->file), flags & SOCK_CLOEXEC);
@@ -141,6 +162,7 @@ sys_accept4(int fd, struct sockaddr *out, int *size, int flags)
         sock->file.flags |= flags & SOCK_NONBLOCK;
         STAILQ_REMOVE_HEAD(&listener->waiting, next_waiting);
         listener->waiting_count--;
+        sock->unaccepted = false;
         descriptor_unref(&sock->file);
         sock_unstall();
     }
@@ -152,56 +174,10 @@ sys_connect(int fd, const struct sockaddr *address, int size)
 {
     Sock *sock = sock_get(fd);
     SockAddress to = sock_address_read(sock, address, size);
-    SimTime deadline = sock_deadline(sock->file.write_limit);
-    long result;
 
-    if (!sock_has_connections(sock)) {
-        return sock_datagram_connect(sock, to);
-    }
-    if (sock->family == AF_INET) {
-        return connect_tcp(sock, &to, deadline);
-    }
-    while ((result = sock_connect_unix(sock, &to)) == -EAGAIN &&
-           (result = descriptor_wait(&sock->file, deadline)) == 0) {
-    }
-    return result;
-}
-
-/* A call that does not block never returns the outcome of the attempt that it
- * begins. The next call returns it, unless SO_ERROR has taken the error. */
-static long
-connect_tcp(Sock *sock, const SockAddress *to, SimTime deadline)
-{
-    long unfinished = sock->owes_outcome ? -EALREADY : -EINPROGRESS, result;
-
-    if (to->family == AF_UNSPEC) {
-        sock_forget(sock);
-        return 0;
-    }
-    if (sock->was_connected || sock->state == SOCK_LISTENING) {
-        return -EISCONN;
-    }
-    if (!sock->owes_outcome) {
-        if ((result = sock_connect_tcp(sock, *to)) < 0) {
-            return result;
-        }
-        sock->owes_outcome = true;
-        if ((sock->file.flags & O_NONBLOCK) != 0) {
-            return unfinished;
-        }
-    }
-    while (sock->state == SOCK_CONNECTING) {
-        if ((result = descriptor_wait(&sock->file, deadline)) < 0) {
-            return result == -EAGAIN ? unfinished : result;
-        }
-    }
-    if (sock->state != SOCK_CONNECTED) {
-        sock_forget(sock);
-        return sock->error != 0 ? sock_take_error(sock) : -ECONNABORTED;
-    }
-    sock->owes_outcome = false;
-    sock->was_connected = true;
-    return 0;
+    return sock->operations->connect != NULL
+               ? sock->operations->connect(sock, &to)
+               : -EOPNOTSUPP;
 }
 
 long
@@ -209,18 +185,20 @@ sys_shutdown(int fd, int how)
 {
     Sock *sock = sock_get(fd);
 
-    if (sock->family == AF_NETLINK) {
+    if (sock->operations->shutdown == NULL) {
         return -EOPNOTSUPP;
     }
     return how >= SHUT_RD && how <= SHUT_RDWR
-               ? sock_shutdown(sock, (unsigned)how + 1)
+               ? sock->operations->shutdown(sock, (unsigned)how + 1)
                : -EINVAL;
 }
 
 long
 sys_getsockname(int fd, struct sockaddr *out, int *size)
 {
-    sock_address_write(&sock_get(fd)->local, out, size);
+    const Sock *sock = sock_get(fd);
+
+    sock_address_write(sock, &sock->local, out, size);
     return 0;
 }
 
@@ -229,9 +207,9 @@ sys_getpeername(int fd, struct sockaddr *out, int *size)
 {
     const Sock *sock = sock_get(fd);
 
-    if (sock->state != SOCK_CONNECTED && sock->family != AF_NETLINK) {
+    if (sock->state != SOCK_CONNECTED) {
         return -ENOTCONN;
     }
-    sock_address_write(&sock->remote, out, size);
+    sock_address_write(sock, &sock->remote, out, size);
     return 0;
 }

@@ -1,156 +1,28 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* The options of sockets. An option that only tunes real packets is stored and
- * has no effect. */
+/* setsockopt() and getsockopt(), with the options that are no plain number. An
+ * unknown option fails as on a Linux that is too old for it. */
+#include <linux/filter.h>
+#include <netinet/icmp6.h>
 #include <netinet/tcp.h>
-#include <netinet/udp.h>
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/network/sock.h"
 
-#define BUFFER_DEFAULT 212992
-#define FLAG           (-1) /* as `most`: the value is 0 or 1 */
-
-typedef struct Option {
-    int level, name, initial, least, most;
-} Option;
-
-/* An option has the same index here and in Sock.options. */
-static const Option options[] = {
-    [SOCK_REUSE_ADDRESS] = {SOL_SOCKET, SO_REUSEADDR, 0, 0, FLAG},
-    [SOCK_REUSE_PORT] = {SOL_SOCKET, SO_REUSEPORT, 0, 0, FLAG},
-    [SOCK_SEND_BUFFER] = {SOL_SOCKET, SO_SNDBUF, BUFFER_DEFAULT, 4608, 0},
-    [SOCK_RECEIVE_BUFFER] = {SOL_SOCKET, SO_RCVBUF, BUFFER_DEFAULT, 2304, 0},
-    [SOCK_KEEP_ALIVE] = {SOL_SOCKET, SO_KEEPALIVE, 0, 0, FLAG},
-    [SOCK_KEEP_IDLE] = {SOL_TCP, TCP_KEEPIDLE, 7200, 1, 32767},
-    [SOCK_KEEP_INTERVAL] = {SOL_TCP, TCP_KEEPINTVL, 75, 1, 32767},
-    [SOCK_KEEP_COUNT] = {SOL_TCP, TCP_KEEPCNT, 9, 1, 127},
-    [SOCK_SYN_RETRIES] = {SOL_TCP, TCP_SYNCNT, 6, 1, 127},
-    [SOCK_USER_TIMEOUT] = {SOL_TCP, TCP_USER_TIMEOUT, 0, 0, INT32_MAX},
-    [SOCK_RECEIVE_ERRORS] = {SOL_IP, IP_RECVERR, 0, 0, FLAG},
-    [SOCK_PACKET_INFO] = {SOL_IP, IP_PKTINFO, 0, 0, FLAG},
-    {SOL_SOCKET, SO_BROADCAST, 0, 0, FLAG},
-    {SOL_SOCKET, SO_OOBINLINE, 0, 0, FLAG},
-    {SOL_SOCKET, SO_DONTROUTE, 0, 0, FLAG},
-    {SOL_SOCKET, SO_PRIORITY, 0, 0, 6},
-    {SOL_TCP, TCP_NODELAY, 0, 0, FLAG},
-    {SOL_TCP, TCP_CORK, 0, 0, FLAG},
-    {SOL_TCP, TCP_QUICKACK, 1, 0, FLAG},
-    {SOL_TCP, TCP_MAXSEG, 1448, 88, 32767},
-    {SOL_TCP, TCP_DEFER_ACCEPT, 0, 0, INT32_MAX},
-    {SOL_TCP, TCP_FASTOPEN, 0, 0, INT32_MAX},
-    {SOL_TCP, TCP_NOTSENT_LOWAT, 0, 0, INT32_MAX},
-    {SOL_IP, IP_TOS, 0, 0, INT32_MAX},
-    {SOL_IP, IP_TTL, 64, 1, 255},
-    {SOL_IP, IP_MTU_DISCOVER, 1, 0, 5},
-    {SOL_IP, IP_MULTICAST_TTL, 1, 0, 255},
-    {SOL_IP, IP_MULTICAST_LOOP, 1, 0, FLAG},
-    {SOL_IP, IP_MULTICAST_ALL, 1, 0, FLAG},
-    {SOL_IP, IP_BIND_ADDRESS_NO_PORT, 0, 0, FLAG},
-};
-_Static_assert(COUNT_OF(options) <= SOCK_OPTION_COUNT, "Sock.options is short");
+#define ICMP_FILTER 1
 
 /* The value of any option. */
 typedef union Value {
+    struct group_source_req group; /* the largest */
     int number;
+    char name[IFNAMSIZ];
     struct linger linger;
     struct timeval time;
-    struct ucred peer;
     struct tcp_info tcp;
+    struct ip_mreqn four;
+    struct ip_mreq_source source;
+    struct ipv6_mreq six;
+    struct sock_fprog filter;
 } Value;
-
-static bool has_level(const Sock *sock, int level);
-static const Option *find(int level, int name);
-static long set_number(Sock *sock, const Option *option, int value);
-static long set_limit(SimTime *limit, const struct timeval *time);
-static int get_number(const Sock *sock, ptrdiff_t index);
-static void get_info(Sock *sock, struct tcp_info *info);
-static size_t get_fact(Sock *sock, int name, Value *value);
-
-void
-sys_sockopt_defaults(Sock *sock)
-{
-    for (size_t i = 0; i < COUNT_OF(options); i++) {
-        sock->options[i] = options[i].initial;
-    }
-    if (has_level(sock, SOL_TCP)) {
-        sock->options[SOCK_SEND_BUFFER] = SOCK_BUFFER_TUNED;
-        sock->options[SOCK_RECEIVE_BUFFER] = SOCK_BUFFER_TUNED;
-    }
-}
-
-long
-sys_setsockopt(int fd, int level, int name, const void *bytes, int size)
-{
-    Sock *sock = sock_get(fd);
-    const Option *option = find(level, name);
-    Value value = {.tcp = {0}};
-
-    if (!has_level(sock, level)) {
-        return sock->family == AF_UNIX ? -EOPNOTSUPP : -ENOPROTOOPT;
-    }
-    if (size < (level == SOL_IP ? 1 : (int)sizeof(int))) {
-        return -EINVAL;
-    }
-    user_read(&value, bytes, MIN((size_t)size, sizeof value));
-    if (option != NULL) {
-        return set_number(sock, option, value.number);
-    }
-    if (level == SOL_IP && name == IP_ADD_MEMBERSHIP) {
-        return -ENODEV; /* no interface has multicast */
-    }
-    switch (level == SOL_SOCKET ? name : 0) {
-    case SO_LINGER:
-        if (size < (int)sizeof value.linger) {
-            return -EINVAL;
-        }
-        sock->linger = value.linger;
-        sock->linger.l_onoff = value.linger.l_onoff != 0;
-        return 0;
-    case SO_RCVTIMEO:
-    case SO_SNDTIMEO:
-        return size < (int)sizeof value.time
-                   ? -EINVAL
-                   : set_limit(name == SO_RCVTIMEO ? &sock->file.read_limit
-                                                   : &sock->file.write_limit,
-                               &value.time);
-    case SO_PASSCRED:
-    case SO_RCVLOWAT:
-        if (value.number > (name == SO_RCVLOWAT)) {
-            user_unsupported(name == SO_RCVLOWAT ? "SO_RCVLOWAT"
-                                                 : "SO_PASSCRED");
-        }
-        return 0;
-    case SO_RCVBUFFORCE:
-    case SO_SNDBUFFORCE:
-    case SO_MARK:
-        return -EPERM;
-    default:
-        return -ENOPROTOOPT; /* as on a Linux that is too old for it */
-    }
-}
-
-static long
-set_number(Sock *sock, const Option *option, int value)
-{
-    ptrdiff_t index = option - options;
-
-    if (index == SOCK_SEND_BUFFER || index == SOCK_RECEIVE_BUFFER) {
-        value =
-            MAX(2 * (int)MIN((unsigned)value, BUFFER_DEFAULT), option->least);
-    } else if (option->most == FLAG) {
-        value = value != 0;
-    } else if (value < option->least || value > option->most) {
-        return -EINVAL;
-    }
-    sock->options[index] = value;
-    if (index >= SOCK_SEND_BUFFER && index <= SOCK_USER_TIMEOUT) {
-        network_configure(sock);
-    }
-    if (index == SOCK_SEND_BUFFER) {
-        descriptor_changed(&sock->file, POLLOUT);
-    }
-    return 0;
-}
 
 static long
 set_limit(SimTime *limit, const struct timeval *time)
@@ -167,72 +39,216 @@ set_limit(SimTime *limit, const struct timeval *time)
     return 0;
 }
 
-long
-sys_getsockopt(int fd, int level, int name, void *out, int *size)
+/* Takes only a filter that drops all datagrams. */
+static long
+set_filter(Sock *sock, const struct sock_fprog *filter)
 {
-    Sock *sock = sock_get(fd);
-    const Option *option = find(level, name);
-    int room = USER_GET(size);
-    Value value = {.tcp = {0}};
-    size_t length = 0;
+    struct sock_filter first = USER_GET(filter->filter);
 
-    if (!has_level(sock, level)) {
-        return -EOPNOTSUPP;
+    if (first.code != (BPF_RET | BPF_K) || first.k != 0 ||
+        sock->operations->receive != sock_inbox_receive) {
+        return refusal_error(ENOPROTOOPT, "a filter of BPF on a socket");
     }
-    if (room < 0) {
-        return -EINVAL;
-    }
-    if (option != NULL) {
-        value.number = get_number(sock, option - options);
-        length = sizeof value.number;
-    } else if (level == SOL_SOCKET) {
-        length = get_fact(sock, name, &value);
-    } else if (level == SOL_TCP && name == TCP_INFO) {
-        get_info(sock, &value.tcp);
-        length = sizeof value.tcp;
-    } else if (level == SOL_IP && name == IP_OPTIONS) {
-        room = 0;
-        length = 1;
-    }
-    if (length == 0) {
-        return -ENOPROTOOPT;
-    }
-    user_write(out, &value, MIN(length, (size_t)room));
-    USER_PUT(size, MIN((int)length, room));
+    sock->drops_all = true;
     return 0;
 }
 
-static int
-get_number(const Sock *sock, ptrdiff_t index)
+static long
+set_number(Sock *sock, int level, int name, int number)
 {
-    bool tuned = sock->link != 0 && sock->options[index] == SOCK_BUFFER_TUNED;
+    int index = sock_option_find(level, name);
 
-    return tuned && index == SOCK_SEND_BUFFER ? (int)sock->status.send_buffer
-           : tuned && index == SOCK_RECEIVE_BUFFER
-               ? (int)sock->status.receive_buffer
-               : sock->options[index];
+    if (index == SOCK_SEND_BUFFER || index == SOCK_RECEIVE_BUFFER) {
+        int most = index == SOCK_SEND_BUFFER
+                       ? network_settings.send_buffer_max
+                       : network_settings.receive_buffer_max;
+
+        number = number < 0 ? most : MIN(number, most);
+    }
+    return index >= 0
+               ? sock_option_set(sock, index, number)
+               : refusal_error(ENOPROTOOPT, "the socket option %d of level %d",
+                               name, level);
+}
+
+static long
+set_general(Sock *sock, int name, Value *value, size_t size)
+{
+    switch (name) {
+    case SO_LINGER:
+        if (size < sizeof value->linger) {
+            return -EINVAL;
+        }
+        sock->linger = value->linger;
+        sock->linger.l_onoff = value->linger.l_onoff != 0;
+        return 0;
+    case SO_RCVTIMEO:
+    case SO_SNDTIMEO:
+        return size < sizeof value->time
+                   ? -EINVAL
+                   : set_limit(name == SO_RCVTIMEO ? &sock->file.read_limit
+                                                   : &sock->file.write_limit,
+                               &value->time);
+    case SO_RCVBUFFORCE:
+    case SO_SNDBUFFORCE:
+        return !credentials_capable(CAP_NET_ADMIN)
+                   ? -EPERM
+                   : sock_option_set(sock,
+                                     name == SO_RCVBUFFORCE
+                                         ? SOCK_RECEIVE_BUFFER
+                                         : SOCK_SEND_BUFFER,
+                                     value->number);
+    case SO_BINDTODEVICE:
+        return value->name[0] != '\0' && interface_named(value->name) == 0
+                   ? -ENODEV
+                   : sock_option_set(sock, SOCK_DEVICE,
+                                     interface_named(value->name));
+    case SO_ATTACH_FILTER:
+        return set_filter(sock, &value->filter);
+    case SO_DETACH_FILTER:
+        if (!sock->drops_all) {
+            return -ENOENT;
+        }
+        sock->drops_all = false;
+        return 0;
+    case SO_SNDLOWAT:
+        return -ENOPROTOOPT;
+    default:
+        return set_number(sock, SOL_SOCKET, name, value->number);
+    }
+}
+
+/* Returns the interface that has @address, 0 for the wildcard, or -1. */
+static int
+interface_at(struct in_addr address)
+{
+    const InterfaceAddress *own = interface_holding(ip_load(&address, 4));
+
+    return own != NULL ? own->interface : address.s_addr == 0 ? 0 : -1;
+}
+
+static long
+set_group_device(Sock *sock, const struct ip_mreqn *given, size_t size)
+{
+    struct in_addr own = size < sizeof(struct ip_mreq) ? given->imr_multiaddr
+                                                       : given->imr_address;
+
+    if (sock_option_set(sock, SOCK_GROUP_DEVICE,
+                        given->imr_ifindex ?: interface_at(own)) < 0) {
+        return -EADDRNOTAVAIL;
+    }
+    sock->group_source = own.s_addr != 0 ? ip_load(&own, 4) : 0;
+    return 0;
+}
+
+static Ip
+ip_of(const struct sockaddr_storage *address)
+{
+    return address->ss_family == AF_INET
+               ? ip_load(&((const struct sockaddr_in *)address)->sin_addr, 4)
+               : ip_load(&((const struct sockaddr_in6 *)address)->sin6_addr,
+                         16);
+}
+
+static long
+set_for_ip(Sock *sock, int level, int name, const Value *value, size_t size)
+{
+    IpHeader which = {.to = ip_load(&value->four.imr_multiaddr, 4)};
+
+    if (name == MCAST_JOIN_GROUP || name == MCAST_JOIN_SOURCE_GROUP ||
+        name == MCAST_LEAVE_GROUP || name == MCAST_LEAVE_SOURCE_GROUP) {
+        which = (IpHeader){ip_of(&value->group.gsr_source),
+                           ip_of(&value->group.gsr_group),
+                           .interface = (int)value->group.gsr_interface};
+        return sock_multicast_change(sock, &which,
+                                     name == MCAST_JOIN_GROUP ||
+                                         name == MCAST_JOIN_SOURCE_GROUP);
+    }
+    switch (SOCK_KEY(level, name)) {
+    case SOCK_KEY(SOL_IP, IP_ADD_MEMBERSHIP):
+    case SOCK_KEY(SOL_IP, IP_DROP_MEMBERSHIP):
+        which.interface =
+            value->four.imr_ifindex ?: interface_at(value->four.imr_address);
+        return sock_multicast_change(sock, &which, name == IP_ADD_MEMBERSHIP);
+    case SOCK_KEY(SOL_IP, IP_ADD_SOURCE_MEMBERSHIP):
+    case SOCK_KEY(SOL_IP, IP_DROP_SOURCE_MEMBERSHIP):
+        which.from = ip_load(&value->source.imr_sourceaddr, 4);
+        which.interface = interface_at(value->source.imr_interface);
+        return sock_multicast_change(sock, &which,
+                                     name == IP_ADD_SOURCE_MEMBERSHIP);
+    case SOCK_KEY(SOL_IPV6, IPV6_JOIN_GROUP):
+    case SOCK_KEY(SOL_IPV6, IPV6_LEAVE_GROUP):
+        which.to = ip_load(&value->six.ipv6mr_multiaddr, 16);
+        which.interface = (int)value->six.ipv6mr_interface;
+        return sock_multicast_change(sock, &which, name == IPV6_JOIN_GROUP);
+    case SOCK_KEY(SOL_IP, IP_MULTICAST_IF):
+        return set_group_device(sock, &value->four, size);
+    default:
+        return set_number(sock, level, name, value->number);
+    }
+}
+
+long
+sys_setsockopt(int fd, int level, int name, const void *bytes, int size)
+{
+    Sock *sock = sock_get(fd);
+    uint64_t key = SOCK_KEY(level, name), group;
+    Value value;
+
+    if (!sock_option_has_level(sock, level)) {
+        return sock->family == AF_UNIX ? -EOPNOTSUPP : -ENOPROTOOPT;
+    }
+    if (key == SOCK_KEY(SOL_IP, IP_OPTIONS) && size == 0) {
+        return 0; /* removes all options of packets, and there are none */
+    }
+    if (size < (key == SOCK_KEY(SOL_SOCKET, SO_BINDTODEVICE) ? 0
+                : level == SOL_IP                            ? 1
+                                  : (int)sizeof(int))) {
+        return -EINVAL;
+    }
+    user_read(memset(&value, 0, sizeof value), bytes,
+              MIN((size_t)size, sizeof value));
+    switch (key) {
+    case SOCK_KEY(SOL_TCP, TCP_CONGESTION):
+        if (strcmp(value.name, "reno") != 0 &&
+            strcmp(value.name, "cubic") != 0) {
+            return -ENOENT;
+        }
+        sock->uses_reno = value.name[0] == 'r';
+        return 0;
+    case SOCK_KEY(SOL_RAW, ICMP_FILTER):
+    case SOCK_KEY(SOL_ICMPV6, ICMP6_FILTER):
+        memcpy(sock->icmp_filter, &value, sizeof sock->icmp_filter);
+        return 0;
+    case SOCK_KEY(SOL_NETLINK, NETLINK_ADD_MEMBERSHIP):
+    case SOCK_KEY(SOL_NETLINK, NETLINK_DROP_MEMBERSHIP):
+        if (value.number < 1 || value.number > 64) {
+            return -EINVAL;
+        }
+        group = (uint64_t)1 << (value.number - 1);
+        sock->local.groups &= ~group;
+        sock->local.groups |= name == NETLINK_ADD_MEMBERSHIP ? group : 0;
+        return 0;
+    default:
+        return level == SOL_SOCKET
+                   ? set_general(sock, name, &value, (size_t)size)
+               : level == SOL_IP || level == SOL_IPV6
+                   ? set_for_ip(sock, level, name, &value, (size_t)size)
+                   : set_number(sock, level, name, value.number);
+    }
 }
 
 static void
 get_info(Sock *sock, struct tcp_info *info)
 {
-    static const uint8_t states[] = {TCP_CLOSE, TCP_LISTEN, TCP_SYN_SENT,
-                                     TCP_ESTABLISHED};
     const PortsStatus *status = &sock->status;
 
     network_refresh(sock);
-    info->tcpi_state = states[sock->state];
+    info->tcpi_state = sock_state(sock);
     if (sock->state == SOCK_LISTENING) {
         info->tcpi_unacked = sock->waiting_count;
         info->tcpi_sacked = sock->backlog;
         return;
-    }
-    if (sock->state == SOCK_CONNECTED && sock->peer_ended) {
-        info->tcpi_state = TCP_CLOSE_WAIT;
-    } else if (sock->state == SOCK_CONNECTED &&
-               (sock->shut & SOCK_SHUT_WRITE) != 0) {
-        info->tcpi_state =
-            sock->link == 0 || status->drained ? TCP_FIN_WAIT2 : TCP_FIN_WAIT1;
     }
     info->tcpi_retransmits = info->tcpi_backoff = (uint8_t)status->retransmits;
     info->tcpi_total_retrans = status->total_retransmits;
@@ -246,70 +262,109 @@ get_info(Sock *sock, struct tcp_info *info)
     info->tcpi_snd_cwnd = MAX(status->congestion_window / PORTS_MSS, 1);
 }
 
-/* Stores an option of SOL_SOCKET that is not in the table. Returns its size, or
- * 0 if it is unknown. */
-static size_t
-get_fact(Sock *sock, int name, Value *value)
+static int
+get_number(Sock *sock, int level, int name)
 {
-    switch (name) {
-    case SO_ERROR:
-        value->number = (int)-sock_take_error(sock);
-        break;
-    case SO_TYPE:
-        value->number = sock->type;
-        break;
-    case SO_DOMAIN:
-        value->number = sock->family;
-        break;
-    case SO_PROTOCOL:
-        value->number = has_level(sock, SOL_TCP)   ? IPPROTO_TCP
-                        : has_level(sock, SOL_UDP) ? IPPROTO_UDP
-                                                   : 0;
-        break;
-    case SO_ACCEPTCONN:
-        value->number = sock->state == SOCK_LISTENING;
-        break;
-    case SO_RCVLOWAT:
-    case SO_SNDLOWAT:
-        value->number = 1;
-        break;
-    case SO_LINGER:
-        value->linger = sock->linger;
-        return sizeof value->linger;
-    case SO_RCVTIMEO:
-    case SO_SNDTIMEO:
-        value->time =
+    int index = sock_option_find(level, name);
+
+    switch (SOCK_KEY(level, name)) {
+    case SOCK_KEY(SOL_SOCKET, SO_ERROR):
+        return (int)-sock_take_error(sock);
+    case SOCK_KEY(SOL_SOCKET, SO_TYPE):
+        return sock->type;
+    case SOCK_KEY(SOL_SOCKET, SO_DOMAIN):
+        return sock->family;
+    case SOCK_KEY(SOL_SOCKET, SO_PROTOCOL):
+        return sock->protocol;
+    case SOCK_KEY(SOL_SOCKET, SO_ACCEPTCONN):
+        return sock->state == SOCK_LISTENING;
+    case SOCK_KEY(SOL_SOCKET, SO_SNDLOWAT):
+        return 1;
+    case SOCK_KEY(SOL_IP, IP_MULTICAST_IF):
+        return (int)__builtin_bswap32((uint32_t)sock->group_source);
+    case SOCK_KEY(SOL_IP, IP_MTU):
+    case SOCK_KEY(SOL_IPV6, IPV6_MTU):
+        if (sock->state != SOCK_CONNECTED) {
+            user_fail(ENOTCONN);
+        }
+        return interface_holding(sock->remote.ip) == NULL
+                   ? ETH_DATA_LEN
+                   : UINT16_MAX + !ip_is_v4(sock->remote.ip);
+    default:
+        if (index < 0) {
+            refusal_note(MAILBOX_REFUSAL_OPTIONAL,
+                         "the socket option %d of level %d", name, level);
+            user_fail(ENOPROTOOPT);
+        }
+        return sock_option_get(sock, index);
+    }
+}
+
+/* Returns the value of an option, which may be in @room. */
+static Slice
+get(Sock *sock, int level, int name, Value *room)
+{
+    const SockIdentity *peer = &sock->peer_identity;
+    const Interface *device = interface_get(sock->options[SOCK_DEVICE]);
+
+    switch (SOCK_KEY(level, name)) {
+    case SOCK_KEY(SOL_SOCKET, SO_LINGER):
+        return slice_of(&sock->linger, sizeof sock->linger);
+    case SOCK_KEY(SOL_SOCKET, SO_RCVTIMEO):
+    case SOCK_KEY(SOL_SOCKET, SO_SNDTIMEO):
+        room->time =
             user_as_timeval(name == SO_RCVTIMEO ? sock->file.read_limit
                                                 : sock->file.write_limit);
-        return sizeof value->time;
-    case SO_PEERCRED:
-        value->peer =
-            sock->family == AF_UNIX && sock->peer_process != 0
-                ? (struct ucred){sock->peer_process, THREAD_USER, THREAD_USER}
-                : (struct ucred){0, (uid_t)-1, (gid_t)-1};
-        return sizeof value->peer;
-    default:
-        return 0;
-    }
-    return sizeof value->number;
-}
-
-static bool
-has_level(const Sock *sock, int level)
-{
-    return level == SOL_SOCKET ||
-           (sock->family == AF_INET &&
-            (level == SOL_IP ||
-             level == (sock->type == SOCK_STREAM ? SOL_TCP : SOL_UDP)));
-}
-
-static const Option *
-find(int level, int name)
-{
-    for (size_t i = 0; i < COUNT_OF(options); i++) {
-        if (options[i].level == level && options[i].name == name) {
-            return &options[i];
+        return slice_of(room, sizeof room->time);
+    case SOCK_KEY(SOL_SOCKET, SO_PEERCRED):
+        return slice_of(&peer->ids, sizeof peer->ids);
+    case SOCK_KEY(SOL_SOCKET, SO_PEERGROUPS):
+        if (peer->ids.pid == 0) {
+            user_fail(ENODATA);
         }
+        return slice_of(peer->groups, peer->group_count * sizeof(gid_t));
+    case SOCK_KEY(SOL_SOCKET, SO_COOKIE):
+        return slice_of(&sock->file.number, sizeof(uint64_t));
+    case SOCK_KEY(SOL_SOCKET, SO_BINDTODEVICE):
+        return device != NULL ? slice_of(device->name, strlen(device->name) + 1)
+                              : (Slice){0};
+    case SOCK_KEY(SOL_IP, IP_OPTIONS):
+        return (Slice){0};
+    case SOCK_KEY(SOL_TCP, TCP_INFO):
+        get_info(sock, &room->tcp);
+        return slice_of(room, sizeof room->tcp);
+    case SOCK_KEY(SOL_TCP, TCP_CONGESTION):
+        memcpy(room->name, sock->uses_reno ? "reno" : "cubic", 5);
+        return slice_of(room, sizeof room->name);
+    case SOCK_KEY(SOL_NETLINK, NETLINK_LIST_MEMBERSHIPS):
+        return slice_of(&sock->local.groups, sizeof sock->local.groups);
+    default:
+        room->number = get_number(sock, level, name);
+        return slice_of(room, sizeof room->number);
     }
-    return NULL;
+}
+
+long
+sys_getsockopt(int fd, int level, int name, void *out, int *size)
+{
+    Sock *sock = sock_get(fd);
+    int room = USER_GET(size);
+    Value value;
+    Slice bytes;
+
+    if (!sock_option_has_level(sock, level)) {
+        return sock->family == AF_INET6 ? -ENOPROTOOPT : -EOPNOTSUPP;
+    }
+    if (room < 0) {
+        return -EINVAL;
+    }
+    bytes = get(sock, level, name, memset(&value, 0, sizeof value));
+    if (level == SOL_SOCKET && name == SO_PEERGROUPS &&
+        room < (int)bytes.size) {
+        USER_PUT(size, (int)bytes.size);
+        return -ERANGE;
+    }
+    user_write(out, bytes.data, MIN(bytes.size, (size_t)room));
+    USER_PUT(size, MIN((int)bytes.size, room));
+    return 0;
 }

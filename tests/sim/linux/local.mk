@@ -9,6 +9,7 @@ SHELL_TESTS += %D%/test_loops.sh
 SHELL_TESTS += %D%/test_kill.sh
 SHELL_TESTS += %D%/test_maelstrom.sh
 SHELL_TESTS += %D%/test_network.sh
+SHELL_TESTS += %D%/test_addresses.sh
 SHELL_TESTS += %D%/test_power_loss.sh
 
 EXTRA_DIST += %D%/linux.sh %D%/programs

@@ -63,7 +63,7 @@ def check_refusal():
     fails(errno.ECONNREFUSED, socket.create_connection, ("n1", 7002))
     fails(errno.ECONNREFUSED, socket.create_connection, ("n1", 7001))
     fails(errno.EHOSTUNREACH, socket.create_connection, ("10.0.0.99", 7000))
-    fails(errno.EAFNOSUPPORT, socket.socket, socket.AF_INET6)
+    fails(errno.ECONNREFUSED, socket.create_connection, ("fd00::1", 7000))
     stream = socket.socket(type=socket.SOCK_STREAM | socket.SOCK_NONBLOCK)
     fails(errno.EINPROGRESS, stream.connect, ("n1", 7002))
     fails(errno.EALREADY, stream.connect, ("n1", 7002))

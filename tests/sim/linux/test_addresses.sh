@@ -1,0 +1,40 @@
+#!/bin/sh
+# SPDX-License-Identifier: Apache-2.0
+# IPv6, groups, options, netlink, and addresses that move between hosts.
+# shellcheck disable=SC2154  # $seedbed and others come from command.sh
+set -eu
+. "${srcdir:-.}/tests/helpers/command.sh"
+. "$srcdir/tests/sim/linux/linux.sh"
+[ -x /usr/bin/python3 ] && [ -x /bin/ip ] || exit 77
+here=$srcdir/tests/sim/linux/network
+cd "$folder"
+
+cp "$here/one_host.py" .
+set_up='ip link add eth0 type veth peer name wire
+for name in lo eth0 wire; do ip link set $name up; done
+ip address add 10.0.0.2/16 dev eth0
+ip address add fd00::2/64 dev eth0 nodad'
+if unshare -rn sh -ec "$set_up" 2>/dev/null; then
+    expect 0 unshare -rn sh -ec "$set_up; /usr/bin/python3 -S one_host.py"
+else
+    echo "not compared with real Linux: cannot make a network namespace"
+fi
+cat >one.yaml <<'END'
+nodes: {count: 1, command: sleep 99}
+clients: [{user: root, command: python3 -S one_host.py, share: [one_host.py]}]
+END
+expect 0 "$seedbed" run one.yaml --out run
+
+expect 0 "$seedbed" run "$here/floating.yaml" --out run --trace text --capture pcapng
+grep '"digest"' run/run.json >digest
+expect 0 "$seedbed" run "$here/floating.yaml" --out run --workers 2 --isolation process
+grep -qFf digest run/run.json || fail "another digest with two workers"
+
+cat >refused.yaml <<'END'
+nodes:
+  count: 1
+  command: python3 -Sc 'import socket as s; s.create_server(("::1", 80), family=10).accept()'
+clients: [{start: 1 s, script: 'assert(connect("n1:80"))'}]
+END
+expect 1 "$seedbed" run refused.yaml --no-out
+says '10.0.0.1:80; n1 listens on .::1.:80'
