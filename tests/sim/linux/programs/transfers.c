@@ -23,10 +23,14 @@ static _Alignas(4096) char buffer[100000];
 static struct iovec hello = {"hello", 5}, room = {buffer, 99};
 static int p[2], q[2];
 
+/* The real folder may be on overlayfs, which has no O_TMPFILE. */
 static int
 temporary(void)
 {
-    return open(".", O_TMPFILE | O_RDWR, 0600);
+    int fd = open("file", O_CREAT | O_RDWR, 0600);
+
+    unlink("file");
+    return fd;
 }
 
 static void
@@ -121,7 +125,8 @@ holes(int fd)
     SHOW(pwrite(fd, buffer, 65536, 80000 * MIB));
     SHOW(lseek(fd, 0, SEEK_DATA));
     SHOW(lseek(fd, 80000 * MIB, SEEK_HOLE) / (4 * MIB));
-    SHOW(fallocate(fd, 0, 0, 4 * MIB) ?: fstat(fd, &facts) ?: facts.st_blocks / 8192);
+    SHOW(fallocate(fd, 0, 0, 4 * MIB));
+    SHOW(fstat(fd, &facts) ?: facts.st_blocks / 8192);
     SHOW(fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, 0,
                    90000 * MIB));
     SHOW(fstat(fd, &facts) ?: facts.st_blocks / 64);
@@ -130,8 +135,8 @@ holes(int fd)
     SHOW(lseek(fd, 0, SEEK_DATA));
     sprintf(buffer, "/proc/self/fd/%d", fd);
     SHOW(linkat(AT_FDCWD, buffer, AT_FDCWD, "named", AT_SYMLINK_FOLLOW));
-    SHOW(unlink("named"));
-    SHOW(linkat(AT_FDCWD, buffer, AT_FDCWD, "named", AT_SYMLINK_FOLLOW));
+    SHOW(fstat(open("/dev/shm", O_TMPFILE | O_RDWR, 0600), &facts));
+    SHOW(facts.st_nlink + facts.st_mode);
     SHOW(open(".", O_TMPFILE | O_RDONLY, 0));
 }
 
@@ -183,7 +188,8 @@ resolving(void)
     const char *paths[] = {".",  "..",        "/self",          "self",
                            "up", "root/self", "/proc/self/fd/0"};
 
-    SHOW(mkdir("in", 0700) ?: chdir("in") ?: symlink(".", "self") ?: symlink("..", "up") ?: symlink("/", "root"));
+    SHOW(mkdir("in", 0700) ?: chdir("in"));
+    SHOW(symlink(".", "self") + symlink("..", "up") + symlink("/", "root"));
     for (unsigned rule = RESOLVE_NO_MAGICLINKS; rule <= RESOLVE_IN_ROOT;
          rule *= 2) {
         for (int i = 0; i < 7; i++) {
