@@ -87,7 +87,7 @@ mutation_target_message(const Effect *send, Slice message)
     Channel channel = send->send.channel;
     bool reply = (send->send.link & LINK_ACCEPTED) != 0;
     GString *name = g_string_new(NULL);
-    uint16_t source, target;
+    uint16_t source = 0, target = 0;
 
     g_assert(send->kind == EFFECT_SEND);
     if (channel == CHANNEL_TCP) {
