@@ -4,10 +4,12 @@
 
 #include <linux/magic.h>
 
-#define DISK_DEVICE                 0xfe00
-#define MEMORY_DEVICE               21
-#define DISK                        VOLUME_DISK, DISK_DEVICE, "/dev/vda", "ext4", EXT4_SUPER_MAGIC
-#define MEMORY                      VOLUME_MEMORY, MEMORY_DEVICE, "tmpfs", "tmpfs", TMPFS_MAGIC
+#define DISK_DEVICE   0xfe00
+#define MEMORY_DEVICE 21
+
+#define DISK   VOLUME_DISK, DISK_DEVICE, "/dev/vda", "ext4", EXT4_SUPER_MAGIC
+#define MEMORY VOLUME_MEMORY, MEMORY_DEVICE, "tmpfs", "tmpfs", TMPFS_MAGIC
+
 #define SYSTEM(device, type, magic) VOLUME_SYSTEM, device, type, type, magic
 #define DISK_MOUNTS                 3
 

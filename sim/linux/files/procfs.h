@@ -44,7 +44,7 @@ extern Process procfs_init;
 
 /* Adds @rows to @folder. */
 void procfs_add(Inode *folder, const ProcfsRow *rows);
-/* Appends the content of @inode to @out. Returns 0 or a negative errno value. */
+/* Appends the text of @inode to @out. Returns 0 or a negative errno value. */
 long procfs_read(const Inode *inode, Fifo *out);
 /* Returns the size of @from, or a negative errno value. */
 long procfs_write(Inode *inode, UserBytes *from);

@@ -18,7 +18,7 @@ typedef struct MachineFacts {
     struct utsname names;
     int cpus;
     uint64_t memory;
-    unsigned aio_events; /* that io_setup() has reserved */
+    unsigned aio_events; /* reserved by all contexts */
 } MachineFacts;
 extern MachineFacts machine_facts;
 

@@ -37,10 +37,10 @@ extern const ProcfsRow proc_sysctl_rows[]; /* /proc/sys */
 /* Rows of settings. The kernel behaves as a fixed one says, and refuses to
  * change it. An inert one has no effect that a program could see here. */
 /* clang-format off */
-#define PROC_FIXED(name, is)    {name, .text = is, .mode = 0644}
-#define PROC_INERT(name, is)    {name, .text = is, .mode = 0644, .inert = true}
+#define PROC_FIXED(name, is) {name, .text = (is), .mode = 0644}
+#define PROC_INERT(name, is) {name, .text = (is), .mode = 0644, .inert = true}
 #define PROC_VARIABLE(name, is) {name, .value = &(is), .mode = 0644}
-#define PROC_LINK(name, to)     {name, .text = to, .mode = PROCFS_LINK}
+#define PROC_LINK(name, to) {name, .text = (to), .mode = PROCFS_LINK}
 /* clang-format on */
 
 /* proc_sysfs.c */

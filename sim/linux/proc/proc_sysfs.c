@@ -9,7 +9,7 @@
 
 #define SECTOR 512
 
-/* Defines print_NAME(), which prints one text. */
+/* Defines a function that prints one text. */
 #define PRINTER(name, ...)                                                     \
     static void print_##name(ProcfsFile *file)                                 \
     {                                                                          \
@@ -95,12 +95,12 @@ proc_sysfs_disk(ProcfsFile *file)
 #define CACHE(index, level, type, size, sets)                                  \
     {"cache/index" index, .rows = (const ProcfsRow[]){                         \
         {"coherency_line_size", .text = "64"},                                 \
-        {"level", .text = level},                                              \
-        {"number_of_sets", .text = sets},                                      \
+        {"level", .text = (level)},                                            \
+        {"number_of_sets", .text = (sets)},                                    \
         {"shared_cpu_list", .print = print_item},                              \
         {"shared_cpu_map", .print = print_item_mask},                          \
-        {"size", .text = size},                                                \
-        {"type", .text = type},                                                \
+        {"size", .text = (size)},                                              \
+        {"type", .text = (type)},                                              \
         {"ways_of_associativity", .text = "8"},                                \
         {0}}}
 /* clang-format on */
