@@ -146,7 +146,7 @@ put_number(Writer *out, uint64_t number, char kind, uint64_t width, char fill)
 {
     unsigned radix = kind == 'x' || kind == 'X' ? 16 : kind == 'o' ? 8 : 10;
     bool negative = kind == 'd' && (int64_t)number < 0;
-    char digits[32];
+    char digits[40];
     char *end = digits + sizeof digits, *at = end;
 
     assert(width < sizeof digits);

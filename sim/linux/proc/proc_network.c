@@ -33,8 +33,9 @@ print_inet(ProcfsFile *file)
     int line = 0;
 
     PROCFS_PRINT(file,
-                 "  sl  local_address rem_address   st tx_queue rx_queue tr "
+                 "  sl  local_address %s   st tx_queue rx_queue tr "
                  "tm->when retrnsmt   uid  timeout inode%s\n",
+                 family == AF_INET6 ? "remote_address" : "rem_address",
                  tcp ? "" : " ref pointer drops");
     TAILQ_FOREACH (sock, &sock_all, next) {
         if (sock->family != family || sock->type != (file->item & ~SIX) ||

@@ -194,6 +194,7 @@ machine(void)
     load("/proc/net/tcp", 0);
     SHOW(has("0100007F:%04X 00000000:0000 0A 00000000:00000000",
              ntohs(address.sin_port)));
+    SHOW(load("/proc/net/tcp6", 0) < 0 || has(" remote_address "));
     uname(&names);
     load("/proc/sys/kernel/hostname", 0);
     SHOW(has("%s\n", names.nodename));
