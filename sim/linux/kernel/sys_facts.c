@@ -1,11 +1,13 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* System calls that ask about the machine and its limits. */
+/* System calls for the use and the limits of resources, and for random bytes. */
 #include "sim/linux/base/calls.h"
 
 #include <linux/random.h>
 
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/machine_facts.h"
+
+#define DESCRIPTORS_MAX 1048576u /* fs.nr_open */
 
 long
 sys_getrusage(int who, struct rusage *out)
@@ -38,8 +40,6 @@ sys_times(struct tms *out)
     }
     return (long)(border_now / MACHINE_TICK);
 }
-
-#define DESCRIPTORS_MAX 1048576u /* fs.nr_open */
 
 long
 sys_prlimit64(int id, unsigned resource, const struct rlimit *limit,

@@ -285,6 +285,12 @@ sys_prctl(int request, char *value, uint64_t other)
         }
         self->process->death_signal = (int)(uintptr_t)value;
         return 0;
+    case PR_SET_SECCOMP:
+    case PR_SET_TSC:
+    case PR_SET_MM:
+    case PR_MCE_KILL:
+    case PR_SET_SPECULATION_CTRL:
+        return refusal_error(EINVAL, "the option %d of prctl()", request);
     default:
         return sys_credentials_control(request, (uintptr_t)value, other);
     }
