@@ -33,7 +33,7 @@ measure(BenchReport *report, const char *self, const char *system, bool idle)
     bench_report_metric(report, name, bench_samples_median(&speeds));
 }
 
-/* Reports the CPU time of an exchange between two threads, beside @idle others. */
+/* Reports the CPU time of an exchange beside @idle idle threads. */
 static void
 measure_threads(BenchReport *report, const char *self, unsigned idle)
 {

@@ -482,6 +482,7 @@ choose(void)
             ? yielder
             : ready->threads[dice_below(border_random(), ready->count)];
 
+    assert(chosen != NULL);
     if (yielder != NULL) {
         add_ready(yielder);
         yielder = NULL;

@@ -128,7 +128,7 @@ typedef enum ThreadWoken {
 /* What a thread has asked for. The seed alone decides which thread runs. */
 typedef struct Scheduling {
     int policy, priority, nice, io_priority;
-    int memory_policy; /* of set_mempolicy() */
+    int memory_policy; /* for NUMA */
     bool resets_on_fork;
     SimTime timer_slack; /* 0: the default */
 } Scheduling;

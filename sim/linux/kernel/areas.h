@@ -65,7 +65,7 @@ typedef struct Areas {
     uint64_t flushes;     /* mapped_file_flushes when it last did so */
     bool has_copies;   /* of counted_code.h; cleared if stable code changes */
     bool locks_future; /* after mlockall() with MCL_FUTURE */
-    int barriers; /* the commands of membarrier() that it has registered for */
+    int barriers;      /* registered commands of sys_membarrier() */
 } Areas;
 
 /* Returns a copy of @areas, or none if it is NULL. */

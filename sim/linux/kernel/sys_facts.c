@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* System calls for the use and the limits of resources, and for random bytes. */
+/* System calls for resource usage, resource limits and random bytes. */
 #include "sim/linux/base/calls.h"
 
 #include <linux/random.h>

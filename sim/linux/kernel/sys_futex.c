@@ -102,7 +102,7 @@ wake(FutexKey key, long most, unsigned bits, const FutexKey *to)
     return count;
 }
 
-/* Changes *@word as FUTEX_WAKE_OP does. Returns the result of the comparison. */
+/* Changes *@word as FUTEX_WAKE_OP does. Returns true if its test holds. */
 static bool
 operate(uint32_t *word, unsigned code)
 {

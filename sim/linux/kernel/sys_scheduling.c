@@ -6,7 +6,8 @@
 
 #include <linux/sched/types.h>
 
-#define NICE_ZERO          20 /* getpriority() and RLIMIT_NICE count down from it */
+/* getpriority() and RLIMIT_NICE count down from this. */
+#define NICE_ZERO          20
 #define KEEP_POLICY        (-1)
 #define IO_CLASS(priority) ((unsigned)(priority) >> 13)
 

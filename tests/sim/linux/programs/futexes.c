@@ -42,7 +42,7 @@ requeue(int *first, int *second)
     for (int i = 0; i < 4; i++) {
         IN_CHILD(FUTEX(first, FUTEX_WAIT, 0, NULL));
     }
-    for (int moved = 0; moved < 4; usleep(1000)) {
+    for (long moved = 0; moved < 4; usleep(1000)) {
         moved += FUTEX(first, FUTEX_CMP_REQUEUE, 0, 9, second, 0);
     }
     SHOW(FUTEX(first, FUTEX_WAKE, 9));

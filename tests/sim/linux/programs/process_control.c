@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Pidfds, clone3(), stops, queued signals, priorities and limits. */
+/* Pidfds, SYS_clone3, stops, queued signals, priorities and limits. */
 #include <fcntl.h>
 #include <linux/sched.h>
 #include <poll.h>
@@ -31,14 +31,14 @@ pidfds(void)
     int fd = -1, other, child;
     struct clone_args request = {.flags = CLONE_PIDFD, .pidfd = (size_t)&fd};
 
-    /* Containers often refuse clone3(). */
-    if ((child = syscall(SYS_clone3, &request, sizeof request)) < 0) {
-        child = syscall(SYS_clone, CLONE_PIDFD, NULL, &fd);
+    /* Containers often refuse SYS_clone3. */
+    if ((child = (int)syscall(SYS_clone3, &request, sizeof request)) < 0) {
+        child = (int)syscall(SYS_clone, CLONE_PIDFD, NULL, &fd);
     }
     if (child == 0) {
         _exit(pause());
     }
-    other = syscall(SYS_pidfd_open, child, O_NONBLOCK);
+    other = (int)syscall(SYS_pidfd_open, child, O_NONBLOCK);
     SHOW(fcntl(fd, F_GETFD));
     SHOW(poll(&(struct pollfd){fd, POLLIN, 0}, 1, 0));
     SHOW(status_of(child, WNOHANG));
@@ -50,7 +50,7 @@ pidfds(void)
     SHOW(poll(&(struct pollfd){other, POLLIN, 0}, 1, -1));
     SHOW(waitid(P_PIDFD, fd, &info, WEXITED | __WALL) ?: info.si_status);
     SHOW(syscall(SYS_pidfd_send_signal, fd, 0, NULL, 0));
-    fd = syscall(SYS_pidfd_open, getpid(), 0);
+    fd = (int)syscall(SYS_pidfd_open, getpid(), 0);
     SHOW(write(syscall(SYS_pidfd_getfd, fd, 1, 0), "copy\n", 5));
     SHOW(syscall(SYS_pidfd_getfd, fd, 99, 0));
 }
