@@ -77,21 +77,29 @@ print_unix(ProcfsFile *file)
     }
 }
 
+/* The item is the family. */
 static void
 print_sockstat(ProcfsFile *file)
 {
-    unsigned all = 0, tcp = 0, udp = 0;
+    unsigned all = 0, tcp = 0, by_type[SOCK_PACKET] = {0};
     const Sock *sock;
 
     TAILQ_FOREACH (sock, &sock_all, next) {
         all++;
-        tcp += sock->family == AF_INET && sock->type == SOCK_STREAM;
-        udp += sock->family == AF_INET && sock->type == SOCK_DGRAM;
+        tcp += sock->operations == &sock_tcp;
+        by_type[sock->type] += sock->family == file->item;
+    }
+    if (file->item == AF_INET6) {
+        PROCFS_PRINT(file, "TCP6: inuse %u\nUDP6: inuse %u\nRAW6: inuse %u\n",
+                     by_type[SOCK_STREAM], by_type[SOCK_DGRAM],
+                     by_type[SOCK_RAW]);
+        return;
     }
     PROCFS_PRINT(file,
                  "sockets: used %u\nTCP: inuse %u orphan 0 tw 0 alloc %u mem "
-                 "0\nUDP: inuse %u mem 0\n",
-                 all, tcp, tcp, udp);
+                 "0\nUDP: inuse %u mem 0\nRAW: inuse %u\n",
+                 all, by_type[SOCK_STREAM], tcp, by_type[SOCK_DGRAM],
+                 by_type[SOCK_RAW]);
 }
 
 static void
@@ -173,7 +181,8 @@ const ProcfsRow proc_network_rows[] = {
     {"raw", .print = print_inet, .item = SOCK_RAW},
     {"raw6", .print = print_inet, .item = SOCK_RAW | SIX},
     {"route", .print = print_routes},
-    {"sockstat", .print = print_sockstat},
+    {"sockstat", .print = print_sockstat, .item = AF_INET},
+    {"sockstat6", .print = print_sockstat, .item = AF_INET6},
     {"tcp", .print = print_inet, .item = SOCK_STREAM},
     {"tcp6", .print = print_inet, .item = SOCK_STREAM | SIX},
     {"udp", .print = print_inet, .item = SOCK_DGRAM},

@@ -45,6 +45,7 @@ def udp(host="", port=0, *flags):
 
 def check_dual_stack():
     both = s.create_server(("::", 80), family=AF_INET6, dualstack_ipv6=True)
+    assert "TCP6: inuse 1\n" in open("/proc/net/sockstat6").read()
     fails(errno.EADDRINUSE, s.create_server, ("127.0.0.1", 80))
     fails(errno.EINVAL, both.setsockopt, IPPROTO_IPV6, s.IPV6_V6ONLY, 1)
     for host in "127.0.0.1", "::1", "fd00::2":
