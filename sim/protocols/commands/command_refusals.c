@@ -274,6 +274,19 @@ insert(CommandRefusal *rows, const CommandRefusal *row, NodeId host)
     rows[at].host = host;
 }
 
+static bool
+matters(const Entry *entry, bool passed)
+{
+    unsigned kind = entry->row.kind;
+
+    if (matches(optional_files, entry->row.what)) {
+        return !passed && entry->failed && entry->state != SURVIVED;
+    }
+    return kind != MAILBOX_REFUSAL_OPTIONAL &&
+           (entry->failed ||
+            (!passed && (!entry->finished || kind == MAILBOX_REFUSAL_GAP)));
+}
+
 void
 command_refusals_select(const CommandRefusals *self, NodeId host,
                         const Scenario *scenario, bool passed,
@@ -281,14 +294,10 @@ command_refusals_select(const CommandRefusals *self, NodeId host,
 {
     for (GList *link = self->entries.head; link != NULL; link = link->next) {
         const Entry *entry = link->data;
-        unsigned kind = entry->row.kind;
-        bool matters = passed
-                           ? entry->failed && kind != MAILBOX_REFUSAL_CONNECTION
-                           : entry->failed || !entry->finished ||
-                                 kind == MAILBOX_REFUSAL_GAP;
 
-        if (matters && kind != MAILBOX_REFUSAL_OPTIONAL &&
-            (kind != HOST_FILE || could_be_shared(scenario, entry->row.what))) {
+        if (matters(entry, passed) &&
+            (entry->row.kind != HOST_FILE ||
+             could_be_shared(scenario, entry->row.what))) {
             insert(rows, &entry->row, host);
         }
     }

@@ -77,6 +77,8 @@ done
 node 1 'bash -c "test -e /sys/kernel/mm/none"'
 says '^  missing     /sys/kernel/mm/none'
 node 1 'cat /proc/999/stat /dev/shm/gone'
+node 1 'test -e /sys/kernel/mm/none; sleep 2; exit 1'
+says_not missing
 node 1 './does ask nap listening nap abort' --set nodes.log.ready=listening
 # A recovery fails, and a client gets a wrong answer.
 node 1 'test -e old && exec ./does ask abort; : >old; sync; ./does ask sleep' \
