@@ -20,6 +20,7 @@
 #include "sim/linux/base/descriptor.h"
 
 /* The calls since Linux 5.16, which the system's headers may lack. */
+/* NOLINTBEGIN(bugprone-reserved-identifier): Linux has these names. */
 #define __NR_uretprobe               335
 #define __NR_futex_waitv             449
 #define __NR_set_mempolicy_home_node 450
@@ -39,6 +40,7 @@
 #define __NR_getxattrat              464
 #define __NR_listxattrat             465
 #define __NR_removexattrat           466
+/* NOLINTEND(bugprone-reserved-identifier) */
 
 #define ANSWERED(name, note, ...) long sys_##name(__VA_ARGS__);
 #define UNANSWERED(name, kind, error, text)
