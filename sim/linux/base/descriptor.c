@@ -179,9 +179,27 @@ descriptor_hold(File *file)
     return file;
 }
 
+static void
+run_deferred(Thread *thread)
+{
+    if (thread->deferred != NULL) {
+        thread->deferred(thread->deferred_object);
+        thread->deferred = NULL;
+    }
+}
+
+void
+descriptor_defer(void (*action)(void *object), void *object)
+{
+    run_deferred(thread_current);
+    thread_current->deferred = action;
+    thread_current->deferred_object = object;
+}
+
 void
 descriptor_release(Thread *thread)
 {
+    run_deferred(thread);
     while (thread->held_count > 0) {
         descriptor_unref(thread->held[--thread->held_count]);
     }

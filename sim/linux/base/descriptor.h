@@ -96,7 +96,10 @@ File *descriptor_hold(File *file);
 File *descriptor_peek(const Process *process, int fd);
 /* Returns a number above all descriptors of @process. */
 int descriptor_end(const Process *process);
-/* Releases the files that descriptor_get() has returned to @thread. */
+/* Calls @action with @object when the current call or its thread ends, or at
+ * the next descriptor_defer(). @action must not wait. */
+void descriptor_defer(void (*action)(void *object), void *object);
+/* Runs the deferred action of @thread, and releases the files that it holds. */
 void descriptor_release(Thread *thread);
 
 /* Gives @child the descriptors of @parent, or none if that is NULL. */

@@ -170,6 +170,8 @@ typedef struct Thread {
     void *escape[5];      /* for user_fail() */
     struct File *held[4]; /* by the current call */
     unsigned held_count;
+    void (*deferred)(void *object); /* see descriptor_defer() */
+    void *deferred_object;
     const void *waits_for; /* NULL: it can run */
     bool interruptible;
     ThreadWoken woken;

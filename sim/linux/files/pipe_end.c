@@ -20,6 +20,7 @@ typedef struct Pipe {
     size_t capacity;
     uint64_t dropped; /* bytes, ever */
     Fifo packets; /* where each write with O_DIRECT ends, counted as @dropped */
+    const Thread *locker; /* see pipe_end_lock(); or NULL */
     PipeSide readers, writers;
     Inode *inode; /* NULL: it has no name */
     LIST_HEAD(, PipeEnd) ends;
@@ -59,12 +60,35 @@ long
 pipe_end_peek(File *file, UserBytes *to)
 {
     Pipe *pipe = ((PipeEnd *)file)->pipe;
-    size_t size = MIN(MIN(pipe->bytes.size, to->left), packet_size(pipe));
+    size_t size;
 
     assert(((PipeEnd *)file)->reads);
+    while (pipe->locker != NULL && pipe->locker != thread_current) {
+        if (thread_wait(&pipe->locker, SIM_NEVER) == THREAD_INTERRUPTED) {
+            return USER_RESTART_ALWAYS;
+        }
+    }
+    size = MIN(MIN(pipe->bytes.size, to->left), packet_size(pipe));
     user_give(to, fifo_bytes(&pipe->bytes), size);
     return size == 0 && to->left > 0 && pipe->writers.open > 0 ? -EAGAIN
                                                                : (long)size;
+}
+
+static void
+unlock(void *pipe)
+{
+    ((Pipe *)pipe)->locker = NULL;
+    thread_wake(&((Pipe *)pipe)->locker);
+}
+
+void
+pipe_end_lock(File *file)
+{
+    Pipe *pipe = ((PipeEnd *)file)->pipe;
+
+    descriptor_defer(unlock, pipe);
+    assert(pipe->locker == NULL);
+    pipe->locker = thread_current;
 }
 
 void
@@ -83,8 +107,8 @@ pipe_end_drop(File *file, size_t size)
 static long
 pipe_read(File *file, UserBytes *to, off_t offset)
 {
-    size_t packet = packet_size(((PipeEnd *)file)->pipe);
     long count = pipe_end_peek(file, to);
+    size_t packet = packet_size(((PipeEnd *)file)->pipe);
 
     assert(offset == -1);
     if (count > 0) {

@@ -15,8 +15,11 @@ File *pipe_end_reopen(File *file, int flags);
 
 /* Returns the unread bytes, or NULL if @file is no end of a pipe. */
 const Fifo *pipe_end_bytes(const File *file);
-/* As a read that does not wait, but the bytes stay until pipe_end_drop(). */
+/* As a read with O_NONBLOCK, but the bytes stay until pipe_end_drop(). */
 long pipe_end_peek(File *file, UserBytes *to);
+/* Call it right after pipe_end_peek(). All other readers then wait until the
+ * current call ends, as they wait for the pipe's mutex on Linux. */
+void pipe_end_lock(File *file);
 void pipe_end_drop(File *file, size_t size);
 /* Returns how many bytes fit, or fails as a write that does not wait. */
 long pipe_end_room(File *file);

@@ -69,11 +69,14 @@ move_some(Side *from, Side *to, size_t size, File **blocker)
     if (count <= 0) {
         return count == -EISDIR ? -EINVAL : count;
     }
+    if (from->pipe != NULL) {
+        pipe_end_lock(from->file); /* the write may wait */
+    }
     *blocker = NULL;
     count = sys_descriptor_write(to->file, user_bytes(buffer, (size_t)count),
                                  to->offset);
     if (count > 0 && from->pipe != NULL) {
-        pipe_end_drop(from->file, MIN((size_t)count, from->pipe->size));
+        pipe_end_drop(from->file, (size_t)count);
     } else if (count > 0 && from->given == NULL && at >= 0) {
         from->file->kind->seek(from->file, at + count, SEEK_SET);
     }
@@ -199,6 +202,8 @@ sys_tee(int from_fd, int to_fd, size_t size, unsigned flags)
     while (size > 0 && result == 0 &&
            (result = await_room(to.file, flags)) > 0) {
         if (descriptor_poll(from.file) & (POLLIN | POLLHUP)) {
+            /* Between two packets, another thread could free the bytes. */
+            size = to.file->flags & O_DIRECT ? MIN(size, PIPE_BUF) : size;
             size = MIN(MIN(size, from.pipe->size), (size_t)result);
             return sys_descriptor_write(
                 to.file, user_bytes(fifo_bytes(from.pipe), size), -1);

@@ -30,9 +30,8 @@ typedef struct Set {
     } semaphores[];
 } Set;
 
-/* One call of semop(). As a held file, it is freed however the call ends. */
+/* One call of semop(). */
 typedef struct Request {
-    File file;
     Set *set;
     const Process *process;
     long result;           /* WAITING while it is in Set.waiting */
@@ -114,12 +113,12 @@ serve_waiting(Set *set)
 }
 
 static void
-request_free(File *file)
+request_free(void *request)
 {
-    if (((Request *)file)->result == WAITING) {
-        finish((Request *)file, -EINTR);
+    if (((Request *)request)->result == WAITING) {
+        finish(request, -EINTR);
     }
-    base_free(file);
+    base_free(request);
 }
 
 static void
@@ -183,7 +182,6 @@ long
 sys_semtimedop(int id, const struct sembuf *operations, unsigned count,
                const struct timespec *limit)
 {
-    static const FileKind kind = {.name = "semop", .free = request_free};
     SimTime deadline =
         limit != NULL ? thread_after(user_timespec(limit)) : SIM_NEVER;
     size_t size = count * sizeof *operations;
@@ -193,8 +191,8 @@ sys_semtimedop(int id, const struct sembuf *operations, unsigned count,
     if (count == 0 || count > OPERATIONS_MAX) {
         return count == 0 ? -EINVAL : -E2BIG;
     }
-    request = (Request *)descriptor_hold(
-        descriptor_file(&kind, sizeof *request + size, 0));
+    request = base_alloc(sizeof *request + size);
+    descriptor_defer(request_free, request);
     request->process = thread_current->process;
     request->count = count;
     user_read(request->operations, operations, size);

@@ -7,14 +7,13 @@
 
 typedef struct Entry {
     FileWatcher watcher;
-    File *poller; /* NULL unless the watcher is in use */
+    struct Poller *poller; /* NULL unless the watcher is in use */
     int fd;
     unsigned wanted, found;
 } Entry;
 
-/* The state of one call. As a held file, it is freed however the call ends. */
+/* The state of one call. */
 typedef struct Poller {
-    File file;
     size_t count;
     Entry entries[];
 } Poller;
@@ -39,21 +38,23 @@ hear(FileWatcher *watcher, unsigned events)
 }
 
 static void
-poller_free(File *file)
+poller_free(void *object)
 {
-    for (size_t i = 0; i < ((Poller *)file)->count; i++) {
-        unwatch(&((Poller *)file)->entries[i]);
+    Poller *poller = object;
+
+    for (size_t i = 0; i < poller->count; i++) {
+        unwatch(&poller->entries[i]);
     }
-    base_free(file);
+    base_free(poller);
 }
 
 static Poller *
 poller_new(size_t room)
 {
-    static const FileKind kind = {.name = "poller", .free = poller_free};
+    Poller *poller = base_alloc(sizeof *poller + room * sizeof(Entry));
 
-    return (Poller *)descriptor_hold(
-        descriptor_file(&kind, sizeof(Poller) + room * sizeof(Entry), 0));
+    descriptor_defer(poller_free, poller);
+    return poller;
 }
 
 /* Waits for events. Returns the number of entries that have some, or -EINTR. */
@@ -74,7 +75,7 @@ await_events(Poller *poller, SimTime deadline)
             ready += one->found != 0;
             unwatch(one);
             if (file != NULL && ready == 0 && deadline > border_now) {
-                one->poller = &poller->file;
+                one->poller = poller;
                 one->watcher.hear = hear;
                 LIST_INSERT_HEAD(&file->watchers, &one->watcher, link);
             }

@@ -70,6 +70,34 @@ splices(int a, int b)
     SHOW(read(q[0], buffer, 9999));
 }
 
+/* Two processes splice one pipe into a full socket. The first may be killed. */
+static void
+rival_splices(int first_signal)
+{
+    int ends[2] = {-1, -1}, pair[2] = {-1, -1}, children[2];
+    long extra = 0, count;
+
+    SHOW(pipe(ends) ?: socketpair(AF_UNIX, SOCK_STREAM, 0, pair));
+    while ((count = send(pair[0], buffer, 9999, MSG_DONTWAIT)) > 0) {
+        extra -= count;
+    }
+    SHOW(writev(ends[1], &hello, 1));
+    close(ends[1]);
+    for (int i = 0; i < 2; i++) {
+        if ((children[i] = fork()) == 0) {
+            _exit(splice(ends[0], NULL, pair[0], NULL, 9, 0) < 0);
+        }
+        usleep(20000);
+    }
+    close(pair[0]);
+    kill(children[0], first_signal);
+    usleep(20000);
+    while ((count = read(pair[1], buffer, 9999)) > 0) {
+        extra += count;
+    }
+    SHOW(extra);
+}
+
 static void
 asynchronous(unsigned fd)
 {
@@ -210,6 +238,8 @@ int
 main(void)
 {
     splices(temporary(), temporary());
+    rival_splices(0);
+    rival_splices(SIGKILL);
     asynchronous(temporary());
     holes(temporary());
     seals(memfd_create("sealed", MFD_ALLOW_SEALING));
