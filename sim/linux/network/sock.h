@@ -48,7 +48,7 @@ typedef struct SockEnvelope {
     SockAddress address; /* to or from; its family is 0 if there is none */
     IpHeader header;
     struct ucred sender; /* its pid is 0 if there is none */
-    SockRights *rights;  /* may be NULL; a send that takes them stores NULL */
+    SockRights *rights;  /* may be NULL; a send copies them and stores NULL */
     SimTime arrival;     /* on the wall clock */
     int error;           /* in the queue of errors */
 } SockEnvelope;

@@ -239,6 +239,7 @@ put(const Sock *sock, Sock *receiver, SockTransfer *transfer, size_t size)
         same_sender(&inbox->last->envelope, &envelope)) {
         inbox->last->size += size;
     } else {
+        envelope.rights = sock_rights_copy(envelope.rights);
         sock_inbox_mark(inbox, size, &envelope);
     }
     transfer->envelope.rights = NULL;

@@ -174,22 +174,26 @@ wait_for(Sock *sock, int flags, SimTime deadline)
                                        : descriptor_wait(&sock->file, deadline);
 }
 
+static void
+free_rights(void *rights)
+{
+    sock_rights_free(rights);
+}
+
 static long
 send_message(Sock *sock, const struct msghdr *given, int flags)
 {
     struct msghdr message = USER_GET(given);
     UserBytes from = user_vector(message.msg_iov, message.msg_iovlen);
     SockTransfer transfer = {.bytes = &from, .flags = flags};
-    long result;
 
     if (message.msg_name != NULL && message.msg_namelen != 0) {
         transfer.envelope.address =
             sock_address_read(sock, message.msg_name, (int)message.msg_namelen);
     }
     sock_control_read(sock, &message, &transfer);
-    result = send_all(sock, &transfer);
-    sock_rights_free(transfer.envelope.rights);
-    return result;
+    descriptor_defer(free_rights, transfer.envelope.rights);
+    return send_all(sock, &transfer);
 }
 
 static long

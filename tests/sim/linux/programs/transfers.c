@@ -98,6 +98,24 @@ rival_splices(int first_signal)
     SHOW(extra);
 }
 
+/* A message that cannot be sent does not keep its file open. */
+static void
+unsent_file(void)
+{
+    int ends[2] = {-1, -1}, pair[2] = {-1, -1};
+    struct cmsghdr *head = (void *)buffer;
+    struct msghdr message = {.msg_iov = &(struct iovec){NULL, 1},
+                             .msg_iovlen = 1,
+                             .msg_control = head,
+                             .msg_controllen = CMSG_LEN(sizeof(int))};
+
+    SHOW(pipe2(ends, O_NONBLOCK) ?: socketpair(AF_UNIX, SOCK_STREAM, 0, pair));
+    *head = (struct cmsghdr){message.msg_controllen, SOL_SOCKET, SCM_RIGHTS};
+    memcpy(CMSG_DATA(head), &ends[1], sizeof(int));
+    SHOW(sendmsg(pair[0], &message, 0));
+    SHOW(close(ends[1]) ?: read(ends[0], buffer, 1));
+}
+
 static void
 asynchronous(unsigned fd)
 {
@@ -240,6 +258,7 @@ main(void)
     splices(temporary(), temporary());
     rival_splices(0);
     rival_splices(SIGKILL);
+    unsent_file();
     asynchronous(temporary());
     holes(temporary());
     seals(memfd_create("sealed", MFD_ALLOW_SEALING));
