@@ -32,8 +32,12 @@ may_resize(const Inode *inode, uint64_t size)
 static long
 resize(Inode *inode, uint64_t size)
 {
-    long error = may_resize(inode, size) ?: content_resize(inode, size);
+    long error;
 
+    if (inode->row != NULL) { /* a file of /proc or /sys has no size */
+        return 0;
+    }
+    error = may_resize(inode, size) ?: content_resize(inode, size);
     if (error == 0) {
         inotify_file(inode, IN_MODIFY);
     }
@@ -107,8 +111,7 @@ prepare(Lookup *place, int flags, mode_t mode)
     if (error == 0 && (flags & (O_ACCMODE | O_TRUNC)) != O_RDONLY) {
         error = overlay_copy_up(place->inode);
     }
-    if (error == 0 && (flags & O_TRUNC) != 0 && S_ISREG(place->inode->mode) &&
-        place->inode->row == NULL) {
+    if (error == 0 && (flags & O_TRUNC) != 0 && S_ISREG(place->inode->mode)) {
         return resize(place->inode, 0);
     }
     return error;
@@ -283,8 +286,8 @@ sys_fallocate(int fd, int flags, off_t offset, off_t size)
     if ((opened->file.flags & O_ACCMODE) == O_RDONLY) {
         return -EBADF;
     }
-    if (!S_ISREG(opened->inode->mode)) {
-        return -ENODEV;
+    if (!S_ISREG(opened->inode->mode) || opened->inode->row != NULL) {
+        return opened->inode->row != NULL ? -EOPNOTSUPP : -ENODEV;
     }
     if (end > CONTENT_SIZE_MAX) {
         return -EFBIG;

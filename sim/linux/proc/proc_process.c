@@ -290,7 +290,8 @@ print_target(ProcfsFile *file, const File *target)
     } else if (kind->type == S_IFIFO || kind->type == S_IFSOCK) {
         PROCFS_PRINT(file, "%s:[%lu]", kind->name, target->number);
     } else {
-        PROCFS_PRINT(file, "anon_inode:[%s]", kind->name);
+        PROCFS_PRINT(file, "%s%s", kind->type == S_IFCHR ? "/dev/" : "",
+                     kind->name);
     }
 }
 

@@ -6,6 +6,7 @@
 #include <signal.h>
 #include <stdarg.h>
 #include <stdbool.h>
+#include <sys/eventfd.h>
 #include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
@@ -161,6 +162,10 @@ files(void)
     SHOW(write(fd, "1000\n", 5));
     load("/proc/self/oom_score_adj", 0);
     SHOW(number_after(""));
+    SHOW(fallocate(fd, 0, 0, 9));
+    SHOW(ftruncate(fd, 9) ?: lseek(fd, 0, SEEK_END));
+    SHOW(dup2(eventfd(0, 0), 99));
+    SHOW(readlink("/proc/self/fd/99", content, 99));
 }
 
 static void
