@@ -53,6 +53,7 @@ char *base_strdup(const char *text);
  * and -, and the sizes l and z. Returns the length of what it has stored. */
 PRINTF(3) size_t base_format(char *out, size_t size, const char *format, ...);
 size_t base_vformat(char *out, size_t size, const char *format, va_list values);
+bool base_has_prefix(const char *text, const char *prefix);
 /* Returns the decimal number at the start of @text, or 0. */
 uint64_t base_number(const char *text);
 

@@ -105,6 +105,12 @@ strcmp(const char *a, const char *b)
     return strncmp(a, b, SIZE_MAX >> 1);
 }
 
+bool
+base_has_prefix(const char *text, const char *prefix)
+{
+    return strncmp(text, prefix, strlen(prefix)) == 0;
+}
+
 char *
 strchr(const char *text, int byte)
 {

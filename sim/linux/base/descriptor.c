@@ -97,6 +97,12 @@ descriptor_changed(File *file, unsigned events)
     }
 }
 
+SimTime
+descriptor_deadline(SimTime limit)
+{
+    return thread_after(limit ?: SIM_NEVER);
+}
+
 unsigned
 descriptor_poll(File *file)
 {

@@ -74,6 +74,8 @@ void descriptor_changed(File *file, unsigned events);
  * another attempt, or the result of the call: -EAGAIN if the file does not
  * block or @deadline has come, or that of an interruption. */
 long descriptor_wait(File *file, SimTime deadline);
+/* Returns the deadline for a File.read_limit or File.write_limit. */
+SimTime descriptor_deadline(SimTime limit);
 /* Returns what poll() says about @file. */
 unsigned descriptor_poll(File *file);
 /* Changes whenever a signal becomes pending. It can only be watched. */

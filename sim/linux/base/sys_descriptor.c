@@ -35,16 +35,10 @@ position(off_t offset)
     return offset;
 }
 
-static SimTime
-deadline_of(SimTime limit)
-{
-    return limit == 0 ? SIM_NEVER : thread_after(limit);
-}
-
 long
 sys_descriptor_read(File *file, UserBytes to, off_t offset)
 {
-    SimTime deadline = deadline_of(file->read_limit);
+    SimTime deadline = descriptor_deadline(file->read_limit);
     long result;
 
     if (file->kind->read == NULL) {
@@ -63,7 +57,7 @@ sys_descriptor_read(File *file, UserBytes to, off_t offset)
 long
 sys_descriptor_write(File *file, UserBytes from, off_t offset)
 {
-    SimTime deadline = deadline_of(file->write_limit);
+    SimTime deadline = descriptor_deadline(file->write_limit);
     long done = 0;
 
     if (file->kind->write == NULL) {

@@ -42,20 +42,6 @@ user_fail(int error)
 }
 
 void
-user_unsupported(const char *format, ...)
-{
-    char text[256];
-    va_list values;
-
-    va_start(values, format);
-    base_vformat(text, sizeof text, format, values);
-    va_end(values);
-    border_defeat(MAILBOX_DEFEAT_UNSUPPORTED,
-                  (uintptr_t)thread_current->registers->general[REG_RIP],
-                  "%s uses %s", thread_current->process->program, text);
-}
-
-void
 user_read(void *to, const void *from, size_t size)
 {
     if (!user_try_copy(to, from, size)) {
@@ -113,6 +99,12 @@ user_timeval(const struct timeval *from)
     struct timeval value = USER_GET(from);
 
     return nanoseconds(value.tv_sec, value.tv_usec, SIM_US);
+}
+
+SimTime
+user_deadline(const struct timespec *limit)
+{
+    return limit != NULL ? thread_after(user_timespec(limit)) : SIM_NEVER;
 }
 
 struct timespec

@@ -22,9 +22,6 @@
 
 /* Ends the current system call with -@error. */
 _Noreturn void user_fail(int error);
-/* Ends the run as unknown. The text continues "PROGRAM uses ", such as
- * "ioctl 0x5432". If some Linux gives an error, use refusal_error(). */
-PRINTF(1) _Noreturn void user_unsupported(const char *format, ...);
 
 void user_read(void *to, const void *from, size_t size);
 void user_write(void *to, const void *from, size_t size);
@@ -47,6 +44,8 @@ size_t user_text(char *to, const char *from, size_t size);
  * EINVAL. */
 SimTime user_timespec(const struct timespec *from);
 SimTime user_timeval(const struct timeval *from);
+/* Returns the end of a wait of *@limit, or SIM_NEVER if @limit is NULL. */
+SimTime user_deadline(const struct timespec *limit);
 struct timespec user_as_timespec(SimTime time);
 struct timeval user_as_timeval(SimTime time);
 /* For the handler of faults: if @address is the instruction that copies for

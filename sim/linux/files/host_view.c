@@ -52,7 +52,7 @@ keeps_time(const char *path)
 {
     size_t length = strlen(path);
 
-    return strncmp(path, "/usr/", 5) == 0 &&
+    return base_has_prefix(path, "/usr/") &&
            strcmp(path + length - 3, ".py") == 0;
 }
 

@@ -166,7 +166,7 @@ initial_files_write(Inode *home)
     }
     for (const char *value = NULL; (value = border_setting("text", value));) {
         const char *text = split(value, path);
-        bool is_script = strncmp(text, "#!", 2) == 0;
+        bool is_script = base_has_prefix(text, "#!");
 
         initial_files_place(home, path, false, &place);
         append(create(&place, S_IFREG | (is_script ? 0755 : 0644), NULL), text,

@@ -26,12 +26,6 @@ static const char *const hidden[] = {
     "/etc/default/locale", "/etc/wgetrc",      "/var/log/journal",
 };
 
-static bool
-begins_with(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
 static unsigned
 system_id(unsigned id)
 {
@@ -44,11 +38,11 @@ overlay_shows(const Inode *folder, const char *path, const struct stat *facts)
     bool is_public = (facts->st_mode & S_IROTH) != 0;
 
     for (size_t i = 0; i < COUNT_OF(hidden); i++) {
-        if (begins_with(path, hidden[i])) {
+        if (base_has_prefix(path, hidden[i])) {
             return false;
         }
     }
-    if (!begins_with(path, "/var/")) {
+    if (!base_has_prefix(path, "/var/")) {
         return is_public || S_ISDIR(facts->st_mode);
     }
     /* Files and a server's private folders are data of the host's servers. */
@@ -82,7 +76,7 @@ overlay_adopt(Inode *inode, const struct stat *facts)
     inode->listed = (facts->st_mode & LISTABLE) != LISTABLE;
     /* Packages make two levels of folders, such as /var/lib/slurm/slurmd. List
      * them before a program can change what overlay_shows() goes by. */
-    if (begins_with(inode->origin, "/var/")) {
+    if (base_has_prefix(inode->origin, "/var/")) {
         inode->listed |= !inode->parent->fixed;
         inode_list(inode);
     }

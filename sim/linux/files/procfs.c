@@ -237,7 +237,7 @@ refresh(Inode *folder, const char *name)
     for (const ProcfsRow *row = folder->row->rows; row->path != NULL; row++) {
         if (row->next != NULL) {
             update_series(folder, name, row, file);
-        } else if (name == NULL || !strncmp(row->path, name, strlen(name))) {
+        } else if (name == NULL || base_has_prefix(row->path, name)) {
             update(folder, row->path, row, &file);
         }
     }

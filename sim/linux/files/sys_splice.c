@@ -97,10 +97,8 @@ move(Side *from, Side *to, size_t size, unsigned flags)
 
         if (count == -EAGAIN && done == 0 && blocker != NULL &&
             !((flags & SPLICE_F_NONBLOCK) && pipe_end_bytes(blocker)) &&
-            (count = descriptor_wait(blocker,
-                                     blocker->read_limit
-                                         ? thread_after(blocker->read_limit)
-                                         : SIM_NEVER)) == 0) {
+            (count = descriptor_wait(
+                 blocker, descriptor_deadline(blocker->read_limit))) == 0) {
             continue;
         }
         if (count <= 0) {

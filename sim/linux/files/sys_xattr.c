@@ -8,8 +8,6 @@
 #include "sim/linux/base/calls.h"
 #include "sim/linux/files/naming.h"
 
-#define IS_IN(name, space) (strncmp(name, space, sizeof(space) - 1) == 0)
-
 /* Inode.attributes is a sequence of these. As in ext4, all must fit a page. */
 typedef struct __attribute__((packed)) Attribute {
     uint16_t size; /* with the name and the value */
@@ -85,7 +83,7 @@ check(const Inode *inode, const char *from, char *name, int wanted)
     if (inode == NULL || (wanted == W_OK && inode->volume == VOLUME_SYSTEM)) {
         return inode == NULL ? denied : -EROFS;
     }
-    if (IS_IN(name, "security.")) {
+    if (base_has_prefix(name, "security.")) {
         return wanted == R_OK || credentials_capable(
                                      strcmp(name, SYS_XATTR_CAPABILITY) == 0
                                          ? CAP_SETFCAP
@@ -93,15 +91,15 @@ check(const Inode *inode, const char *from, char *name, int wanted)
                    ? 0
                    : denied;
     }
-    if (IS_IN(name, "trusted.")) {
+    if (base_has_prefix(name, "trusted.")) {
         return credentials_capable(CAP_SYS_ADMIN) ? 0 : denied;
     }
-    if (IS_IN(name, "system.posix_acl_") && wanted == W_OK) {
+    if (base_has_prefix(name, "system.posix_acl_") && wanted == W_OK) {
         /* cp and sed try this first, and then use chmod(). */
         refusal_note(MAILBOX_REFUSAL_OPTIONAL, "access control lists");
     }
-    if (!IS_IN(name, "user.") || strcmp(name, "user.") == 0) {
-        return IS_IN(name, "user.") ? -EINVAL : -EOPNOTSUPP;
+    if (!base_has_prefix(name, "user.") || strcmp(name, "user.") == 0) {
+        return base_has_prefix(name, "user.") ? -EINVAL : -EOPNOTSUPP;
     }
     if (S_ISDIR(inode->mode)
             ? wanted == W_OK && inode->mode & S_ISVTX && !inode_is_owned(inode)
@@ -167,7 +165,7 @@ list(const Inode *inode, void *out, size_t room)
     size_t size = 0;
 
     while (inode != NULL && (one = next(inode, one)) != NULL) {
-        if (!IS_IN(one->name, "trusted.") ||
+        if (!base_has_prefix(one->name, "trusted.") ||
             credentials_capable(CAP_SYS_ADMIN)) {
             size += base_format(names + size, sizeof names - size, "%s",
                                 one->name) +

@@ -68,6 +68,12 @@ typedef struct Areas {
     int barriers;      /* registered commands of sys_membarrier() */
 } Areas;
 
+static inline Areas *
+areas_current(void)
+{
+    return thread_current->process->space->areas;
+}
+
 /* Returns a copy of @areas, or none if it is NULL. */
 Areas *areas_copy(const Areas *areas);
 /* Frees @areas. @process is the last one that has used them. */

@@ -12,9 +12,9 @@
 #include "sim/linux/base/real.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/cpu_model.h"
+#include "sim/linux/kernel/instruction.h"
 #include "sim/linux/opcode.h"
 
-#define TRAP_FLAG   0x100
 #define FETCH_FAULT 0x10 /* in REG_ERR */
 #define PUSHF       0x9c
 /* The watch of a page ends at this cost. A single step costs 1. */
@@ -30,12 +30,6 @@ static struct {
     bool pushes_flags;
 } step;
 
-static Areas *
-own_areas(void)
-{
-    return thread_current->process->space->areas;
-}
-
 static uintptr_t
 page_of(uintptr_t address)
 {
@@ -45,14 +39,15 @@ page_of(uintptr_t address)
 static bool
 is_in(AreasSet set, uintptr_t address)
 {
-    return areas_meet_set(own_areas(), set, address, 1);
+    return areas_meet_set(areas_current(), set, address, 1);
 }
 
 static uint16_t *
 cost_of(uintptr_t address)
 {
-    return &own_areas()->watch_costs[address / BASE_PAGE %
-                                     COUNT_OF(own_areas()->watch_costs)];
+    return &areas_current()
+                ->watch_costs[address / BASE_PAGE %
+                              COUNT_OF(areas_current()->watch_costs)];
 }
 
 /* Gives watched pages their protection. @executes is PROT_EXEC or 0. */
@@ -109,13 +104,13 @@ code_watch_protect(uintptr_t start, size_t size, int protection)
     if (size == 0) {
         return;
     }
-    areas_change_set(own_areas(), AREAS_EXECUTABLE, start, size, watched);
-    if (watched && areas_meet_set(own_areas(), AREAS_SHARED, start, size)) {
+    areas_change_set(areas_current(), AREAS_EXECUTABLE, start, size, watched);
+    if (watched && areas_meet_set(areas_current(), AREAS_SHARED, start, size)) {
         cpu_model_leak(CPU_MODEL_LEAK_SHARED);
         watched = false;
     }
-    areas_change_set(own_areas(), AREAS_WATCHED, start, size, watched);
-    areas_change_set(own_areas(), AREAS_WRITABLE, start, size,
+    areas_change_set(areas_current(), AREAS_WATCHED, start, size, watched);
+    areas_change_set(areas_current(), AREAS_WRITABLE, start, size,
                      watched && (protection & PROT_WRITE));
     if (watched) {
         reset(start, size, 0);
@@ -129,7 +124,7 @@ code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
     bool scans = real >= 0 && !shared &&
                  (protection & (PROT_EXEC | PROT_WRITE)) == PROT_EXEC;
 
-    areas_change_set(own_areas(), AREAS_SHARED, start, size, shared);
+    areas_change_set(areas_current(), AREAS_SHARED, start, size, shared);
     if (scans && scan_and_disarm(real, start, size, (size_t)offset)) {
         reset(start, size, PROT_EXEC);
     }
@@ -137,15 +132,15 @@ code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
         code_watch_protect(start, size, protection);
         return;
     }
-    areas_change_set(own_areas(), AREAS_EXECUTABLE, start, size, true);
+    areas_change_set(areas_current(), AREAS_EXECUTABLE, start, size, true);
     for (unsigned i = 0; i < scan->site_count; i++) {
         size_t at = scan->sites[i].offset - (size_t)offset;
 
         if (at < size && !scan->sites[i].proven) {
             code_watch_protect(page_of(start + at), BASE_PAGE, protection);
         } else if (at < size) {
-            areas_change_set(own_areas(), AREAS_WATCHED, page_of(start + at),
-                             BASE_PAGE, true);
+            areas_change_set(areas_current(), AREAS_WATCHED,
+                             page_of(start + at), BASE_PAGE, true);
         }
     }
 }
@@ -153,7 +148,7 @@ code_watch_map(uintptr_t start, size_t size, int protection, bool shared,
 void
 code_watch_discard(uintptr_t start, size_t size)
 {
-    if (!areas_meet_set(own_areas(), AREAS_WATCHED, start, size)) {
+    if (!areas_meet_set(areas_current(), AREAS_WATCHED, start, size)) {
         return;
     }
     for (uintptr_t page = start; page < start + size; page += BASE_PAGE) {
@@ -170,13 +165,14 @@ code_watch_before_move(uintptr_t start, size_t size)
     unsigned sets = 0;
 
     for (AreasSet set = 0; set < AREAS_SETS; set++) {
-        sets |= (unsigned)areas_meet_set(own_areas(), set, start, size) << set;
+        sets |= (unsigned)areas_meet_set(areas_current(), set, start, size)
+                << set;
     }
     if ((sets >> AREAS_WATCHED & 1) &&
         REAL(mprotect, start, size,
              PROT_READ | (is_in(AREAS_WRITABLE, start) ? PROT_WRITE : 0)) ==
             0) {
-        areas_change_set(own_areas(), AREAS_WATCHED, start, size, true);
+        areas_change_set(areas_current(), AREAS_WATCHED, start, size, true);
     }
     return sets;
 }
@@ -185,7 +181,7 @@ void
 code_watch_after_move(uintptr_t start, size_t size, unsigned sets)
 {
     for (AreasSet set = 0; set < AREAS_SETS; set++) {
-        areas_change_set(own_areas(), set, start, size, sets >> set & 1);
+        areas_change_set(areas_current(), set, start, size, sets >> set & 1);
     }
 }
 
@@ -381,7 +377,7 @@ void
 code_watch_allow_x87(uintptr_t address)
 {
     allows_x87 = true;
-    own_areas()->has_copies = false;
+    areas_current()->has_copies = false;
     REAL(mprotect, page_of(address), BASE_PAGE, PROT_READ | PROT_WRITE);
     *(uint8_t *)address = 0xd9;
     reset(page_of(address), BASE_PAGE,

@@ -394,7 +394,7 @@ find_body(uintptr_t address)
 void
 counted_code_enter(greg_t *general, int32_t work)
 {
-    Areas *areas = thread_current->process->space->areas;
+    Areas *areas = areas_current();
 
     assert(work >= 0 && !counted_code_runs(general));
     if (!areas->has_copies) {

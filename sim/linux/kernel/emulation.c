@@ -8,8 +8,6 @@
 #include "sim/linux/opcode.h"
 
 #define GIGAHERTZ        2u
-#define CARRY_FLAG       0x1
-#define ZERO_FLAG        0x40
 #define ARITHMETIC_FLAGS 0x8d5
 #define GENERAL          (thread_current->registers->general)
 

@@ -10,6 +10,12 @@
 #define INSTRUCTION_TWO_BYTES 0x100u /* in `code`: it begins with 0x0f */
 #define INSTRUCTION_REX_W     8u
 
+/* Bits of REG_EFL. */
+#define CARRY_FLAG 0x1
+#define ZERO_FLAG  0x40
+#define SIGN_FLAG  0x80
+#define TRAP_FLAG  0x100
+
 typedef struct Instruction {
     uint8_t bytes[48];
     unsigned size;

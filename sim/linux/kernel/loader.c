@@ -168,7 +168,7 @@ static void
 map_or_die(uintptr_t start, size_t size, int protection, const Image *image,
            off_t offset)
 {
-    Areas *areas = thread_current->process->space->areas;
+    Areas *areas = areas_current();
     int real = image != NULL ? image->real : -1;
 
     if (start < 16 * BASE_PAGE || start >= BASE_KERNEL ||
@@ -227,7 +227,7 @@ map_image(Image *image, uintptr_t base)
         }
     }
     if (base == 0) {
-        base = areas_place(thread_current->process->space->areas, end);
+        base = areas_place(areas_current(), end);
     }
     image->bias = image->header.e_type == ET_DYN ? base - base % alignment : 0;
     image->end = image->bias + end;
@@ -280,7 +280,7 @@ build_stack(const char *path, const Image *program, const Image *interpreter,
         {AT_PLATFORM, platform},
         {AT_NULL, 0},
     };
-    Areas *areas = thread_current->process->space->areas;
+    Areas *areas = areas_current();
     uintptr_t *word;
 
     areas->arguments = text;

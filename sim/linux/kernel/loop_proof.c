@@ -10,8 +10,6 @@
 
 #define ARITHMETIC_FLAGS 0xcd5
 #define BRANCH_FLAGS     0x8c5
-#define CARRY_FLAG       0x1
-#define SIGN_FLAG        0x80
 
 /* What the hashes need to know of an instruction. */
 typedef struct Operation {

@@ -182,8 +182,7 @@ long
 sys_semtimedop(int id, const struct sembuf *operations, unsigned count,
                const struct timespec *limit)
 {
-    SimTime deadline =
-        limit != NULL ? thread_after(user_timespec(limit)) : SIM_NEVER;
+    SimTime deadline = user_deadline(limit);
     size_t size = count * sizeof *operations;
     ThreadWoken woken = THREAD_WOKEN;
     Request *request;

@@ -45,7 +45,7 @@ store_watch_protect(AreasAttachment *attachment)
 void
 store_watch_renew(void)
 {
-    Areas *areas = thread_current->process->space->areas;
+    Areas *areas = areas_current();
     AreasAttachment *one;
 
     if (areas->unprotected == 0 || (areas->flushes == mapped_file_flushes &&
@@ -73,7 +73,7 @@ store_watch_signal(siginfo_t *info, const mcontext_t *machine)
         thread_current == NULL) {
         return false;
     }
-    areas = thread_current->process->space->areas;
+    areas = areas_current();
     one = areas_attachment(areas, start, end);
     if (one == NULL || !is_watched(one)) {
         return false;

@@ -48,12 +48,6 @@ print_bytes(const uint8_t *bytes, size_t size)
     fifo_print(&line, at == most && size > most ? "\"..." : "\"");
 }
 
-static bool
-begins(const char *text, const char *start)
-{
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
 /* @parameter has @length bytes. */
 static void
 print_argument(const char *parameter, size_t length, const long *argument,
@@ -61,20 +55,22 @@ print_argument(const char *parameter, size_t length, const long *argument,
 {
     const void *pointer = (const void *)*argument;
     bool points = memchr(parameter, '*', length) != NULL;
-    bool narrow = begins(parameter, "int ") || begins(parameter, "unsigned ");
+    bool narrow = base_has_prefix(parameter, "int ") ||
+                  base_has_prefix(parameter, "unsigned ");
 
     if (points && pointer == NULL) {
         fifo_print(&line, "NULL");
-    } else if (begins(parameter, "const char *")) {
+    } else if (base_has_prefix(parameter, "const char *")) {
         print_bytes(pointer, SIZE_MAX);
-    } else if (begins(parameter, "const void *bytes")) {
+    } else if (base_has_prefix(parameter, "const void *bytes")) {
         print_bytes(pointer, (size_t)argument[1]);
-    } else if (begins(parameter, "void *bytes") && result >= 0) {
+    } else if (base_has_prefix(parameter, "void *bytes") && result >= 0) {
         print_bytes(pointer, MIN((size_t)result, (size_t)argument[1]));
-    } else if (points || begins(parameter + length - MIN(length, 5), "flags")) {
+    } else if (points ||
+               base_has_prefix(parameter + length - MIN(length, 5), "flags")) {
         fifo_print(&line, "0x%lx",
                    narrow && !points ? (uint32_t)*argument : *argument);
-    } else if (begins(parameter, "mode_t")) {
+    } else if (base_has_prefix(parameter, "mode_t")) {
         fifo_print(&line, "0%o", (unsigned)*argument);
     } else {
         fifo_print(&line, "%ld", narrow ? (int)*argument : *argument);
@@ -109,11 +105,11 @@ state_line(void)
 static bool
 find_path(const Call *call, const long *arguments, char path[TEXT_SHOWN])
 {
-    bool at = begins(call->parameters, "int at, const char *path");
+    bool at = base_has_prefix(call->parameters, "int at, const char *path");
     const char *from = (const char *)arguments[at];
     size_t length = 0;
 
-    if (at || begins(call->parameters, "const char *path")) {
+    if (at || base_has_prefix(call->parameters, "const char *path")) {
         while (length < TEXT_SHOWN - 1 &&
                user_try_copy(path + length, from + length, 1) &&
                path[length] != '\0') {
@@ -133,8 +129,9 @@ note_error(const Call *call, const long *arguments, long error)
     char path[TEXT_SHOWN];
 
     if (error == ENOENT && find_path(call, arguments, path) &&
-        !begins(path, "/lib/") &&
-        (!begins(path, "/usr/") || begins(path, "/usr/local/"))) {
+        !base_has_prefix(path, "/lib/") &&
+        (!base_has_prefix(path, "/usr/") ||
+         base_has_prefix(path, "/usr/local/"))) {
         refusal_note(MAILBOX_REFUSAL_FILE, "%s", path);
     } else if ((error == EPERM || error == EACCES || error == EROFS) &&
                credentials_initial.user.effective != 0) {

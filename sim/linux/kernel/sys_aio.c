@@ -374,8 +374,7 @@ long
 sys_io_getevents(uintptr_t id, long least, long most, void *out,
                  const struct timespec *limit)
 {
-    SimTime deadline =
-        limit != NULL ? thread_after(user_timespec(limit)) : SIM_NEVER;
+    SimTime deadline = user_deadline(limit);
     Context *context = get_context(id);
     ThreadWoken woken = THREAD_WOKEN;
     long count = 0;

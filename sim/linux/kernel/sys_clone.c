@@ -31,8 +31,7 @@ begin(void)
 static void
 begin_in_copy(void)
 {
-    const Areas *left =
-        thread_current->process->space->areas->sets[AREAS_NOT_FORKED];
+    const Areas *left = areas_current()->sets[AREAS_NOT_FORKED];
 
     while (left != NULL && left->count > 0) {
         sys_munmap((char *)left->mapped->start,

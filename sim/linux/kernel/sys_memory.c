@@ -19,15 +19,9 @@
 
 /* Visits the attachments that have bytes from @from to @to, in their order. */
 #define EACH_ATTACHMENT(from, to)                                              \
-    AreasAttachment *one = areas_attachment(own_areas(), from, to);            \
+    AreasAttachment *one = areas_attachment(areas_current(), from, to);        \
     one != NULL;                                                               \
-    one = areas_attachment(own_areas(), one->end, to)
-
-static Areas *
-own_areas(void)
-{
-    return thread_current->process->space->areas;
-}
+    one = areas_attachment(areas_current(), one->end, to)
 
 /* Returns the size of a range in whole pages. Fails with @error if the range
  * reaches into the kernel. */
@@ -46,13 +40,13 @@ pages(const char *address, size_t size, int error)
 static uintptr_t
 place(uintptr_t wish, size_t size)
 {
-    if (wish < LOWEST || !areas_are_free(own_areas(), wish, size)) {
-        wish = areas_place(own_areas(), size);
+    if (wish < LOWEST || !areas_are_free(areas_current(), wish, size)) {
+        wish = areas_place(areas_current(), size);
     }
     if (wish < LOWEST) {
         user_fail(ENOMEM);
     }
-    assert(areas_are_free(own_areas(), wish, size));
+    assert(areas_are_free(areas_current(), wish, size));
     return wish;
 }
 
@@ -67,7 +61,7 @@ is_sealed(const File *file)
 static uintptr_t
 place_low(size_t size)
 {
-    const Areas *areas = own_areas();
+    const Areas *areas = areas_current();
     uintptr_t start = LOW_START;
 
     for (size_t i = 0;
@@ -87,7 +81,7 @@ exceeds_limit(uintptr_t start, size_t size, size_t new_size)
     rlim_t limit = thread_current->process->limits[RLIMIT_AS].rlim_cur;
 
     return limit != RLIM_INFINITY &&
-           areas_size_outside(own_areas(), start, size) + new_size > limit;
+           areas_size_outside(areas_current(), start, size) + new_size > limit;
 }
 
 /* Returns true if RLIMIT_DATA forbids @size more bytes of private data. */
@@ -95,7 +89,7 @@ static bool
 exceeds_data_limit(size_t size)
 {
     rlim_t limit = thread_current->process->limits[RLIMIT_DATA].rlim_cur;
-    const Mappings *all = &own_areas()->mappings;
+    const Mappings *all = &areas_current()->mappings;
 
     for (size_t i = 0; limit != RLIM_INFINITY && i < all->count; i++) {
         const Mapping *one = &all->items[i];
@@ -162,7 +156,7 @@ attach(uintptr_t start, size_t size, int protection, File *file,
                              .protection = protection};
 
     store_watch_protect(&model);
-    areas_attach(own_areas(), &model);
+    areas_attach(areas_current(), &model);
 }
 
 long
@@ -193,7 +187,7 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
                                   : place(start & ~(BASE_PAGE - 1), size);
     }
     if ((flags & MAP_FIXED_NOREPLACE) &&
-        !areas_are_free(own_areas(), start, size)) {
+        !areas_are_free(areas_current(), start, size)) {
         return -EEXIST;
     }
     if (start < LOWEST || exceeds_limit(start, size, size) ||
@@ -208,8 +202,8 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
                  (file == NULL ? MAP_ANONYMOUS : 0) | MAP_FIXED | MAP_NORESERVE,
              real, offset);
     if (result >= 0) {
-        areas_mark(own_areas(), start, size, true);
-        mappings_add(&own_areas()->mappings,
+        areas_mark(areas_current(), start, size, true);
+        mappings_add(&areas_current()->mappings,
                      (Mapping){start, start + size, protection, shared,
                                file != NULL ? opened_inode(file) : NULL,
                                (uint64_t)offset});
@@ -219,7 +213,8 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         attach(start, size, protection, file ?: anonymous_file(),
                (uint64_t)offset);
     }
-    if (result >= 0 && ((flags & MAP_LOCKED) || own_areas()->locks_future) &&
+    if (result >= 0 &&
+        ((flags & MAP_LOCKED) || areas_current()->locks_future) &&
         sys_mlock((char *)start, size) != 0) {
         sys_munmap((char *)start, size);
         return -EAGAIN;
@@ -235,8 +230,8 @@ sys_munmap(char *address, size_t size)
     size = pages(address, size, EINVAL);
     result = REAL(munmap, address, size);
     if (result == 0) {
-        areas_mark(own_areas(), (uintptr_t)address, size, false);
-        mappings_remove(&own_areas()->mappings, (uintptr_t)address,
+        areas_mark(areas_current(), (uintptr_t)address, size, false);
+        mappings_remove(&areas_current()->mappings, (uintptr_t)address,
                         (uintptr_t)address + size);
     }
     return result;
@@ -271,7 +266,7 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
     if (flags & MREMAP_FIXED) {
         result = REAL(mremap, start, size, new_size, flags, to);
     } else if (new_size <= size ||
-               areas_are_free(own_areas(), start + size, new_size - size)) {
+               areas_are_free(areas_current(), start + size, new_size - size)) {
         result = REAL(mremap, start, size, new_size, 0);
     } else if (flags & MREMAP_MAYMOVE) {
         result = REAL(mremap, start, size, new_size,
@@ -280,14 +275,14 @@ sys_mremap(char *address, size_t size, size_t new_size, int flags, char *to)
         return -ENOMEM;
     }
     if (result >= 0) {
-        mappings_move(&own_areas()->mappings, start, size, (uintptr_t)result,
-                      new_size);
+        mappings_move(&areas_current()->mappings, start, size,
+                      (uintptr_t)result, new_size);
     }
     if (result == (long)start && new_size < size) {
-        areas_mark(own_areas(), start + new_size, size - new_size, false);
+        areas_mark(areas_current(), start + new_size, size - new_size, false);
     } else if (result >= 0) {
-        areas_mark(own_areas(), start, size, false);
-        areas_mark(own_areas(), (uintptr_t)result, new_size, true);
+        areas_mark(areas_current(), start, size, false);
+        areas_mark(areas_current(), (uintptr_t)result, new_size, true);
         code_watch_after_move((uintptr_t)result, new_size, sets);
         if (moved.file != NULL) {
             attach((uintptr_t)result, new_size, moved.protection, moved.file,
@@ -321,14 +316,14 @@ sys_mprotect(char *address, size_t size, int protection)
     result = REAL(mprotect, address, size, protection);
     if (result == 0) {
         code_watch_protect(start, size, protection);
-        mappings_protect(&own_areas()->mappings, start, start + size,
+        mappings_protect(&areas_current()->mappings, start, start + size,
                          protection);
     }
-    areas_split(own_areas(), start, start + size);
+    areas_split(areas_current(), start, start + size);
     for (EACH_ATTACHMENT(start, start + size)) {
         /* Linux changes the pages up to the first that is not mapped. */
         if (result != -EINVAL &&
-            areas_are_mapped(own_areas(), start, one->end - start)) {
+            areas_are_mapped(areas_current(), start, one->end - start)) {
             one->protection = protection;
             store_watch_protect(one);
         }
@@ -340,7 +335,7 @@ long
 sys_msync(void *address, size_t size, int flags)
 {
     uintptr_t at = (uintptr_t)address, end = at + pages(address, size, ENOMEM);
-    bool mapped = areas_are_mapped(own_areas(), at, end - at);
+    bool mapped = areas_are_mapped(areas_current(), at, end - at);
     const AreasAttachment *one;
     long error = 0;
 
@@ -350,7 +345,7 @@ sys_msync(void *address, size_t size, int flags)
     }
     /* Another thread may unmap an attachment during its sync. */
     while ((flags & MS_SYNC) && error == 0 &&
-           (one = areas_attachment(own_areas(), at, end)) != NULL) {
+           (one = areas_attachment(areas_current(), at, end)) != NULL) {
         uint64_t offset = MAX(at, one->start) - one->origin;
 
         at = MIN(end, one->end);
@@ -397,7 +392,7 @@ sys_madvise(char *address, size_t size, int advice)
     size = pages(address, size, ENOMEM);
     if ((unsigned)advice > MADV_DONTNEED_LOCKED ||
         (advice > MADV_DONTNEED && advice < MADV_FREE) ||
-        (drops && areas_meet_set(own_areas(), AREAS_LOCKED, start, size))) {
+        (drops && areas_meet_set(areas_current(), AREAS_LOCKED, start, size))) {
         return -EINVAL;
     }
     switch (advice) {
@@ -412,11 +407,11 @@ sys_madvise(char *address, size_t size, int advice)
     case MADV_KEEPONFORK:
         return REAL(madvise, address, size, advice);
     default:
-        if (!areas_are_mapped(own_areas(), start, size)) {
+        if (!areas_are_mapped(areas_current(), start, size)) {
             return -ENOMEM;
         }
         if (size > 0 && (advice == MADV_DONTFORK || advice == MADV_DOFORK)) {
-            areas_change_set(own_areas(), AREAS_NOT_FORKED, start, size,
+            areas_change_set(areas_current(), AREAS_NOT_FORKED, start, size,
                              advice == MADV_DONTFORK);
         }
         return 0; /* other advice changes only the speed */
@@ -428,7 +423,8 @@ sys_mincore(char *address, size_t size, uint8_t *out)
 {
     size = pages(address, size, ENOMEM);
     for (size_t at = 0; at < size; at += BASE_PAGE) {
-        if (areas_are_free(own_areas(), (uintptr_t)address + at, BASE_PAGE)) {
+        if (areas_are_free(areas_current(), (uintptr_t)address + at,
+                           BASE_PAGE)) {
             return -ENOMEM;
         }
         USER_PUT(out + at / BASE_PAGE, 1);
@@ -439,7 +435,7 @@ sys_mincore(char *address, size_t size, uint8_t *out)
 long
 sys_brk(char *end)
 {
-    Areas *areas = own_areas();
+    Areas *areas = areas_current();
     uintptr_t old = base_page_up(areas->heap_end);
     uintptr_t new = base_page_up((uintptr_t)end);
 

@@ -54,7 +54,7 @@ sys_munlock(char *address, size_t size)
 long
 sys_mlockall(int flags)
 {
-    Areas *areas = thread_current->process->space->areas;
+    Areas *areas = areas_current();
     rlim_t limit = thread_current->process->limits[RLIMIT_MEMLOCK].rlim_cur;
 
     if ((unsigned)flags >= 2 * MCL_ONFAULT || (flags & ~MCL_ONFAULT) == 0) {
@@ -75,7 +75,7 @@ sys_mlockall(int flags)
 long
 sys_munlockall(void)
 {
-    Areas *areas = thread_current->process->space->areas;
+    Areas *areas = areas_current();
 
     areas_change_set(areas, AREAS_LOCKED, 0, BASE_KERNEL, false);
     areas->locks_future = false;
@@ -113,8 +113,7 @@ sys_mbind(char *address, size_t size, int policy, const uint64_t *nodes,
 {
     checked_policy(policy, nodes, end);
     return (uintptr_t)address % BASE_PAGE != 0 ? -EINVAL
-           : areas_are_mapped(thread_current->process->space->areas,
-                              (uintptr_t)address, size)
+           : areas_are_mapped(areas_current(), (uintptr_t)address, size)
                ? 0
                : -EFAULT;
 }
@@ -152,7 +151,7 @@ sys_membarrier(int command, unsigned flags)
     const int all = 2 * MEMBARRIER_CMD_REGISTER_PRIVATE_EXPEDITED_SYNC_CORE - 1;
     const int private = MEMBARRIER_CMD_PRIVATE_EXPEDITED |
                         MEMBARRIER_CMD_PRIVATE_EXPEDITED_SYNC_CORE;
-    Areas *areas = thread_current->process->space->areas;
+    Areas *areas = areas_current();
 
     if (flags != 0 || (command & ~all) != 0 || !powerof2(command)) {
         return -EINVAL;

@@ -138,8 +138,7 @@ long
 sys_ppoll(struct pollfd *fds, size_t count, struct timespec *limit,
           const Signals *mask, size_t size)
 {
-    SimTime deadline =
-        limit != NULL ? thread_after(user_timespec(limit)) : SIM_NEVER;
+    SimTime deadline = user_deadline(limit);
     long ready;
 
     thread_block_during_call(mask, size);
@@ -213,8 +212,7 @@ long
 sys_pselect6(int end, fd_set *reads, fd_set *writes, fd_set *errors,
              struct timespec *limit, const struct iovec *mask)
 {
-    SimTime deadline =
-        limit != NULL ? thread_after(user_timespec(limit)) : SIM_NEVER;
+    SimTime deadline = user_deadline(limit);
     long ready;
 
     if (mask != NULL) {

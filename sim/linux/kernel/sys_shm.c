@@ -94,10 +94,10 @@ sys_shmat(int id, char *address, int flags)
                       "the machine refuses %zu bytes of shared memory", size);
     }
     code_watch_map((uintptr_t)start, size, runs ? PROT_EXEC : 0, true, -1, 0);
-    mappings_add(&thread_current->process->space->areas->mappings,
+    mappings_add(&areas_current()->mappings,
                  (Mapping){(uintptr_t)start, (uintptr_t)start + size,
                            protection, true, NULL, 0});
-    areas_attach(thread_current->process->space->areas,
+    areas_attach(areas_current(),
                  &(AreasAttachment){.start = (uintptr_t)start,
                                     .end = (uintptr_t)start + size,
                                     .origin = (uintptr_t)start,
@@ -110,7 +110,7 @@ sys_shmat(int id, char *address, int flags)
 long
 sys_shmdt(char *address)
 {
-    Areas *areas = thread_current->process->space->areas;
+    Areas *areas = areas_current();
     AreasAttachment *one = LIST_FIRST(&areas->attachments), *next;
     ino_t number = 0; /* of the segment that was attached there last */
 

@@ -88,8 +88,7 @@ sys_rt_sigtimedwait(const Signals *set, siginfo_t *out,
 {
     Thread *self = thread_current;
     Signals wanted = USER_GET(set) & ~UNBLOCKABLE;
-    SimTime deadline =
-        limit != NULL ? thread_after(user_timespec(limit)) : SIM_NEVER;
+    SimTime deadline = user_deadline(limit);
     ThreadWoken woken = THREAD_WOKEN;
     siginfo_t info;
 

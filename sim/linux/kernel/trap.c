@@ -90,7 +90,9 @@ answer(long number)
     unsigned readings = vdso_rest();
 
     if (cause.si_arch != AUDIT_ARCH_X86_64) {
-        user_unsupported("system calls of 32 bits");
+        border_defeat(MAILBOX_DEFEAT_UNSUPPORTED, (uintptr_t)general[REG_RIP],
+                      "%s uses system calls of 32 bits",
+                      self->process->program);
     }
     polling_before_call(number);
     if (leaves) {

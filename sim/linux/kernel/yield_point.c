@@ -21,10 +21,10 @@
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/counted_code.h"
 #include "sim/linux/kernel/inspect.h"
+#include "sim/linux/kernel/instruction.h"
 #include "sim/linux/kernel/loop_proof.h"
 
 #define BREAKPOINT  0xcc
-#define TRAP_FLAG   0x100
 #define SLICE_WORK  (1 << 20)
 #define FREE_SLICES 4096u
 /* No CPU does half of FREE_SLICES in so many ticks. That would be 70
@@ -71,12 +71,6 @@ static uint64_t slow_ticks; /* since the clock was at slow_since */
 static SimTime slow_since;
 static unsigned marks_used;
 
-static Areas *
-own_areas(void)
-{
-    return thread_current->process->space->areas;
-}
-
 /* Changes a byte of code from @old to @new. Returns false if that fails. */
 static bool
 patch(uintptr_t address, uint8_t old, uint8_t new)
@@ -94,8 +88,8 @@ static AreasBreakpoint *
 find(uintptr_t address)
 {
     for (size_t i = 0; i < AREAS_BREAKPOINTS; i++) {
-        if (own_areas()->breakpoints[i].address == address) {
-            return &own_areas()->breakpoints[i];
+        if (areas_current()->breakpoints[i].address == address) {
+            return &areas_current()->breakpoints[i];
         }
     }
     return NULL;
@@ -107,9 +101,9 @@ plant(uintptr_t address, unsigned steps)
     AreasBreakpoint *point = find(address) ?: find(0);
     uint8_t byte;
 
-    own_areas()->has_copies = false;
+    areas_current()->has_copies = false;
     if (point == NULL) {
-        point = &own_areas()->breakpoints[departures % AREAS_BREAKPOINTS];
+        point = &areas_current()->breakpoints[departures % AREAS_BREAKPOINTS];
         patch(point->address, BREAKPOINT, point->byte);
     }
     if (user_try_copy(&byte, (void *)address, 1) && byte != BREAKPOINT &&
@@ -220,7 +214,7 @@ stop_stepping(mcontext_t *machine, bool keeps_point)
     if (lifted != NULL &&
         !(keeps_point && patch(lifted->address, lifted->byte, BREAKPOINT))) {
         lifted->address = 0;
-        own_areas()->has_copies = false;
+        areas_current()->has_copies = false;
     }
     lifted = NULL;
     mode = RUNNING;
@@ -295,7 +289,7 @@ limit_seconds(void)
     const char *at = NULL;
 
     while ((at = border_setting("variable", at)) != NULL) {
-        if (strncmp(at, LIMIT_VARIABLE, sizeof LIMIT_VARIABLE - 1) == 0) {
+        if (base_has_prefix(at, LIMIT_VARIABLE)) {
             return base_number(at + sizeof LIMIT_VARIABLE - 1) ?: LIMIT_DEFAULT;
         }
     }

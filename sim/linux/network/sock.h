@@ -241,13 +241,6 @@ sock_blocks(const Sock *sock, const SockTransfer *transfer)
            (transfer->flags & MSG_DONTWAIT) == 0;
 }
 
-/* Returns the end of a wait that SO_RCVTIMEO or SO_SNDTIMEO limits. */
-static inline SimTime
-sock_deadline(SimTime limit)
-{
-    return limit != 0 ? thread_after(limit) : SIM_NEVER;
-}
-
 /* sock.c */
 Sock *sock_new(const SockOperations *operations, int family, int type,
                int protocol);

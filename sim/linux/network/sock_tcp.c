@@ -107,7 +107,7 @@ connect_here(ThreadAlarm *retry)
 static long
 connect_tcp(Sock *sock, const SockAddress *to)
 {
-    SimTime deadline = sock_deadline(sock->file.write_limit);
+    SimTime deadline = descriptor_deadline(sock->file.write_limit);
     long unfinished = sock->owes_outcome ? -EALREADY : -EINPROGRESS, result;
 
     if (to->family == AF_UNSPEC) {

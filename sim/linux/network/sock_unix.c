@@ -136,7 +136,7 @@ listen_unix(Sock *sock)
 static long
 connect_stream(Sock *sock, const SockAddress *to)
 {
-    SimTime deadline = sock_deadline(sock->file.write_limit);
+    SimTime deadline = descriptor_deadline(sock->file.write_limit);
     Sock *listener = NULL;
     long result;
 

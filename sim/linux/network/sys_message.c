@@ -74,8 +74,7 @@ sys_recvmmsg(int fd, struct mmsghdr *messages, unsigned count, int flags,
              const struct timespec *limit)
 {
     Sock *sock = sock_get(fd);
-    SimTime end =
-        limit != NULL ? thread_after(user_timespec(limit)) : SIM_NEVER;
+    SimTime end = user_deadline(limit);
     unsigned done = 0;
 
     while (done < count && (done == 0 || border_now < end)) {
@@ -97,7 +96,7 @@ sys_recvmmsg(int fd, struct mmsghdr *messages, unsigned count, int flags,
 static long
 send_all(Sock *sock, SockTransfer *transfer)
 {
-    SimTime deadline = sock_deadline(sock->file.write_limit);
+    SimTime deadline = descriptor_deadline(sock->file.write_limit);
     long done = 0, result;
 
     if ((transfer->flags & MSG_OOB) != 0) {
@@ -128,7 +127,7 @@ send_all(Sock *sock, SockTransfer *transfer)
 static long
 receive_some(Sock *sock, SockTransfer *transfer)
 {
-    SimTime deadline = sock_deadline(sock->file.read_limit);
+    SimTime deadline = descriptor_deadline(sock->file.read_limit);
     bool wants_all =
         (transfer->flags & MSG_WAITALL) != 0 && sock->type == SOCK_STREAM;
     long done = 0, result = 0;

@@ -135,7 +135,7 @@ long
 sys_accept4(int fd, struct sockaddr *out, int *size, int flags)
 {
     Sock *listener = sock_get(fd), *sock;
-    SimTime deadline = sock_deadline(listener->file.read_limit);
+    SimTime deadline = descriptor_deadline(listener->file.read_limit);
     long result;
 
     if ((flags & ~(SOCK_NONBLOCK | SOCK_CLOEXEC)) != 0) {
