@@ -280,10 +280,18 @@ long
 sys_ioctl(int fd, unsigned request, void *argument)
 {
     File *file = descriptor_get(fd);
+    bool is_socket = file->kind->type == S_IFSOCK;
     int flag = request == FIONBIO ? O_NONBLOCK : O_ASYNC;
 
     if (file->flags & O_PATH) {
         return -EBADF;
+    }
+    if (is_socket && (request == FIOSETOWN || request == SIOCSPGRP)) {
+        return sys_fcntl(fd, F_SETOWN, (void *)(long)USER_GET((int *)argument));
+    }
+    if (is_socket && (request == FIOGETOWN || request == SIOCGPGRP)) {
+        USER_PUT((int *)argument, (int)sys_fcntl(fd, F_GETOWN, NULL));
+        return 0;
     }
     switch (request) {
     case FIOCLEX:

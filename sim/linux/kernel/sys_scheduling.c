@@ -6,6 +6,8 @@
 
 #include <linux/sched/types.h>
 
+#include "sim/linux/kernel/machine_facts.h"
+
 /* getpriority() and RLIMIT_NICE count down from this. */
 #define NICE_ZERO          20
 #define KEEP_POLICY        (-1)
@@ -251,6 +253,50 @@ sys_ioprio_set(int kind, int id, int priority)
             return -EPERM;
         }
         one->scheduling.io_priority = priority;
+    }
+    return 0;
+}
+
+long
+sys_sched_getaffinity(int id, unsigned size, uint64_t *out)
+{
+    const Thread *thread = thread_find(id);
+
+    if (size == 0 || size % sizeof *out != 0) {
+        return -EINVAL;
+    }
+    if (thread == NULL && thread_find_process(id) == NULL) {
+        return -ESRCH;
+    }
+    USER_PUT(out, machine_facts_affinity(thread));
+    return sizeof *out;
+}
+
+long
+sys_sched_setaffinity(int id, unsigned size, const uint64_t *cpus)
+{
+    Thread *thread = thread_find(id);
+    uint64_t wanted = 0;
+
+    user_read(&wanted, cpus, MIN(size, sizeof wanted));
+    if (thread == NULL || !may_change(thread)) {
+        return thread == NULL ? -ESRCH : -EPERM;
+    }
+    if ((wanted & machine_facts_affinity(NULL)) == 0) {
+        return -EINVAL;
+    }
+    thread->barred_cpus = ~wanted;
+    return 0;
+}
+
+long
+sys_getcpu(unsigned *cpu, unsigned *node)
+{
+    if (cpu != NULL) {
+        USER_PUT(cpu, (unsigned)__builtin_ctzl(~thread_current->barred_cpus));
+    }
+    if (node != NULL) {
+        USER_PUT(node, 0);
     }
     return 0;
 }

@@ -211,19 +211,6 @@ on_ioctl(File *file, unsigned request, void *argument)
     bool has_connections = sock->operations->listen != NULL;
     size_t count = 0;
 
-    if (request == FIOSETOWN || request == SIOCSPGRP) {
-        int id = USER_GET((int *)argument);
-
-        file->owner = (struct f_owner_ex){id < 0 ? F_OWNER_PGRP : F_OWNER_PID,
-                                          id < 0 ? -id : id};
-        return 0;
-    }
-    if (request == FIOGETOWN || request == SIOCGPGRP) {
-        USER_PUT((int *)argument, file->owner.type == F_OWNER_PGRP
-                                      ? -file->owner.pid
-                                      : file->owner.pid);
-        return 0;
-    }
     if (request != FIONREAD && request != SIOCOUTQ && request != SIOCOUTQNSD &&
         request != SIOCATMARK) {
         return interface_ioctl(request, argument);
