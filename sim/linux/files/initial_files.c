@@ -6,6 +6,7 @@
 #include "sim/linux/files/host_view.h"
 #include "sim/linux/files/naming.h"
 #include "sim/linux/files/opened.h"
+#include "sim/linux/files/overlay.h"
 
 #define FOLDER    (S_IFDIR | 0755)
 #define COPY_SIZE ((size_t)1 << 20)
@@ -83,7 +84,7 @@ initial_files_share(void)
         if (place.inode != NULL) {
             inode_empty(place.inode);
         }
-        share(place.folder, place.name, host_path);
+        overlay_share(share(place.folder, place.name, host_path));
     }
 }
 

@@ -3,6 +3,7 @@
  * user of the host can see, so a run does not depend on who starts it. */
 #include "sim/linux/files/overlay.h"
 
+#include "sim/linux/base/real.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/initial_files.h"
@@ -46,7 +47,7 @@ overlay_shows(const Inode *folder, const char *path, const struct stat *facts)
         return is_public || S_ISDIR(facts->st_mode);
     }
     /* Files and a server's private folders are data of the host's servers. */
-    return S_ISDIR(facts->st_mode) &&
+    return (S_ISDIR(facts->st_mode) || S_ISLNK(facts->st_mode)) &&
            (folder->fixed || is_public ||
             system_id(facts->st_uid) != folder->user);
 }
@@ -60,7 +61,7 @@ move_to_disk(Inode *inode)
     inode->volume = VOLUME_DISK;
     inode->fixed = false;
     inode->original = S_ISREG(inode->mode);
-    inode->origin = base_strdup(inode->host_path ?: "");
+    inode->origin = base_strdup(inode->declared ? "" : inode->host_path ?: "");
     for (unsigned i = 0; i < inode->entry_count; i++) {
         move_to_disk(inode->entries[i].inode);
     }
@@ -79,6 +80,50 @@ overlay_adopt(Inode *inode, const struct stat *facts)
     if (base_has_prefix(inode->origin, "/var/")) {
         inode->listed |= !inode->parent->fixed;
         inode_list(inode);
+    }
+}
+
+static bool
+is_searchable(const Inode *folder)
+{
+    return folder == inode_root ||
+           ((folder->mode & S_IXOTH) && is_searchable(folder->parent));
+}
+
+/* A run folder's copy of a shared file has lost its owner and mode. So they come
+ * from the installed file, if every user can see them. @path is a buffer. */
+static void
+take_owners(Inode *inode, char *path)
+{
+    struct stat facts;
+
+    inode_path(inode, path);
+    inode->user = inode->parent->user;
+    inode->group = inode->parent->group;
+    if (is_searchable(inode->parent) &&
+        REAL(newfstatat, AT_FDCWD, path, &facts, AT_SYMLINK_NOFOLLOW) == 0 &&
+        (facts.st_mode & S_IFMT) == (inode->mode & S_IFMT)) {
+        inode->user = system_id(facts.st_uid);
+        inode->group = system_id(facts.st_gid);
+        inode->mode = facts.st_mode;
+    }
+    for (unsigned i = 0; i < inode_list(inode); i++) {
+        take_owners(inode->entries[i].inode, path);
+    }
+}
+
+void
+overlay_share(Inode *inode)
+{
+    char path[PATH_MAX];
+
+    inode_path(inode, path);
+    if (inode_root->volume == VOLUME_DISK &&
+        inode->parent->volume == VOLUME_DISK &&
+        (begins_with(path, "/etc/") || begins_with(path, "/var/")) &&
+        !begins_with(path, "/var/tmp/")) {
+        take_owners(inode, path);
+        move_to_disk(inode);
     }
 }
 

@@ -16,6 +16,8 @@ bool overlay_shows(const Inode *folder, const char *path,
 /* Moves a new inode of the host to the disk, with the owner and the mode in
  * @facts. */
 void overlay_adopt(Inode *inode, const struct stat *facts);
+/* Moves a shared file or folder to the disk, if it is in /etc or /var. */
+void overlay_share(Inode *inode);
 /* Makes the inode whose Inode.origin is @path, with all its entries. The tree
  * must be unchanged. */
 void overlay_find(const char *path);

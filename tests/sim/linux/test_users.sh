@@ -41,7 +41,7 @@ expect 254 "$seedbed" run s.yaml --no-out --set nodes.user=no-such-user
 grep -q 'found "no-such-user", expected root' stderr || fail "$(cat stderr)"
 
 # Changes outlast a power loss. A file whose change is lost keeps its old bytes.
-# Even root cannot change a shared file.
+# Even root cannot change a shared file in its folder.
 echo shared >shared
 for model in ext4 strict; do
     cat >s.yaml <<END
@@ -75,6 +75,28 @@ END
     run 0
     printed_times 3 "state 1.2.3.4 added added added 5 2750 9 5 $(cksum </etc/login.defs)"
 done
+
+# Shared files in /etc and /var can change, also in the replay of a run folder.
+mkdir -p packaged/inner
+echo old | tee packaged/inner/kept >packaged/gone
+cat >s.yaml <<'END'
+duration: 2 s
+nodes:
+  count: 1
+  user: root
+  share: {/var/lib/packaged: packaged, /etc/shadow: shared}
+  command: |
+    set -e; cd /var/lib/packaged
+    [ ! -e gone ] || { rm gone; echo new >>inner/kept; sync; echo changed; }
+    echo state $(ls; cat inner/kept; stat -c '%a %g' /etc/shadow); sleep 9
+faults: {budget: none, timed: [{at: 1 s, kind: crash, nodes: n1, for: 100 ms}]}
+END
+run 0
+printed_times 1 'changed$'
+printed_times 2 "state inner old new $(stat -c %a /etc/shadow) "
+[ "$(cat packaged/inner/kept)" = old ] || fail "the host's file has changed"
+expect 0 "$seedbed" run s.yaml --out kept
+expect 0 "$seedbed" replay kept
 
 compile "$srcdir/tests/sim/linux/root/clock.c" clock
 cat >s.yaml <<'END'
