@@ -120,8 +120,8 @@ overlay_share(Inode *inode)
     inode_path(inode, path);
     if (inode_root->volume == VOLUME_DISK &&
         inode->parent->volume == VOLUME_DISK &&
-        (begins_with(path, "/etc/") || begins_with(path, "/var/")) &&
-        !begins_with(path, "/var/tmp/")) {
+        (base_has_prefix(path, "/etc/") || base_has_prefix(path, "/var/")) &&
+        !base_has_prefix(path, "/var/tmp/")) {
         take_owners(inode, path);
         move_to_disk(inode);
     }
