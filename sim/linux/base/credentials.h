@@ -27,6 +27,7 @@ typedef struct Credentials {
     Capabilities effective, permitted, inheritable, bounding, ambient;
     unsigned secure_bits;
     bool no_new_privileges;
+    const struct CallFilter *filter; /* the latest of seccomp(), or NULL */
 } Credentials;
 
 /* The credentials with which the node's command starts. */

@@ -5,6 +5,7 @@
 #include <asm/prctl.h>
 #include <limits.h>
 #include <sys/personality.h>
+#include <linux/seccomp.h>
 #include <sys/prctl.h>
 #include <sys/wait.h>
 
@@ -285,7 +286,14 @@ sys_prctl(int request, char *value, uint64_t other)
         }
         self->process->death_signal = (int)(uintptr_t)value;
         return 0;
+    case PR_GET_SECCOMP:
+        return self->credentials.filter != NULL ? SECCOMP_MODE_FILTER : 0;
     case PR_SET_SECCOMP:
+        return (uintptr_t)value - SECCOMP_MODE_STRICT > SECCOMP_SET_MODE_FILTER
+                   ? -EINVAL
+                   : sys_seccomp((unsigned)(uintptr_t)value -
+                                     SECCOMP_MODE_STRICT,
+                                 0, (void *)other);
     case PR_SET_TSC:
     case PR_SET_MM:
     case PR_MCE_KILL:

@@ -11,6 +11,7 @@
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/base/real.h"
+#include "sim/linux/kernel/call_filter.h"
 #include "sim/linux/kernel/code_watch.h"
 #include "sim/linux/kernel/delivery.h"
 #include "sim/linux/kernel/emulation.h"
@@ -72,7 +73,8 @@ run(const Call *call, const long *a)
     }
 }
 
-static void
+/* Returns false if a filter has answered. Then EINTR repeats nothing. */
+static bool
 answer(long number)
 {
     static const Call unknown = {.name = "unknown_call", .error = ENOSYS};
@@ -88,6 +90,7 @@ answer(long number)
     bool leaves = number == SYS_execve || number == SYS_execveat ||
                   number == SYS_exit || number == SYS_exit_group;
     unsigned readings = vdso_rest();
+    bool allowed;
 
     if (cause.si_arch != AUDIT_ARCH_X86_64) {
         border_defeat(MAILBOX_DEFEAT_UNSUPPORTED, (uintptr_t)general[REG_RIP],
@@ -98,12 +101,16 @@ answer(long number)
     if (leaves) {
         strace_call(number, call, arguments, STRACE_NO_RESULT);
     }
-    run(call, arguments);
+    allowed = call_filter_allows(number, arguments);
+    if (allowed) {
+        run(call, arguments);
+    }
     if (!leaves || general[REG_RAX] != 0) {
         strace_call(number, call, arguments, general[REG_RAX]);
     }
     descriptor_release(self);
     polling_after_call(number, readings);
+    return allowed;
 }
 
 _Noreturn static void
@@ -155,7 +162,7 @@ enter(void)
         polling_preempt(YIELD_POINT_SLICE);
     } else if (cause.si_signo == SIGSYS) {
         call = cause.si_syscall;
-        answer(call);
+        call = answer(call) ? call : -1;
     } else if (!emulation_run(&cause)) {
         siginfo_t fault = {.si_signo = cause.si_signo,
                            .si_code = cause.si_code};

@@ -138,9 +138,10 @@ print_status(ProcfsFile *file)
     PROCFS_PRINT(file,
                  "CapInh:\t%016lx\nCapPrm:\t%016lx\nCapEff:\t%016lx\n"
                  "CapBnd:\t%016lx\nCapAmb:\t%016lx\nNoNewPrivs:\t%d\n"
-                 "Seccomp:\t0\nCpus_allowed:\t",
+                 "Seccomp:\t%d\nCpus_allowed:\t",
                  who->inheritable, who->permitted, who->effective,
-                 who->bounding, who->ambient, who->no_new_privileges);
+                 who->bounding, who->ambient, who->no_new_privileges,
+                 who->filter != NULL ? 2 : 0);
     proc_sysfs_cpu_mask(file, machine_facts_affinity(thread));
     PROCFS_PRINT(file, "Cpus_allowed_list:\t");
     proc_sysfs_cpu_list(file, machine_facts_affinity(thread));
