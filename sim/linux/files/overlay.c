@@ -90,7 +90,7 @@ is_searchable(const Inode *folder)
            ((folder->mode & S_IXOTH) && is_searchable(folder->parent));
 }
 
-/* A run folder's copy of a shared file has lost its owner and mode. So they come
+/* A run folder's copy of a shared file has lost its owner and mode. They come
  * from the installed file, if every user can see them. @path is a buffer. */
 static void
 take_owners(Inode *inode, char *path)
