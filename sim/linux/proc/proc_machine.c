@@ -127,6 +127,16 @@ print_stat(ProcfsFile *file)
                  totals.last_id, count_threads('R'), count_threads('D'));
 }
 
+/* The machine has no sources of interrupts, so the table has only its head. */
+static void
+print_interrupts(ProcfsFile *file)
+{
+    for (int cpu = 0; cpu < machine_facts.cpus; cpu++) {
+        PROCFS_PRINT(file, "       CPU%d", cpu);
+    }
+    PROCFS_PRINT(file, "\n");
+}
+
 static void
 print_loadavg(ProcfsFile *file)
 {
@@ -194,6 +204,7 @@ static const ProcfsRow rows[] = {
     {"filesystems", .text = "nodev\tsysfs\nnodev\ttmpfs\nnodev\tproc\n"
                             "nodev\tcgroup2\nnodev\tdevtmpfs\nnodev\tdevpts\n"
                             "\text4"},
+    {"interrupts", .print = print_interrupts},
     {"loadavg", .print = print_loadavg},
     {"locks", .print = sys_lock_print},
     {"meminfo", .print = print_meminfo},
@@ -202,6 +213,7 @@ static const ProcfsRow rows[] = {
     PROC_LINK("net", "self/net"),
     {"partitions", .print = print_partitions},
     {"self", .print = print_self, .mode = PROCFS_LINK},
+    {"softirqs", .print = print_interrupts},
     {"stat", .print = print_stat},
     {"swaps", .text = "Filename\t\t\t\tType\t\tSize\t\tUsed\t\tPriority"},
     {"sys", .rows = proc_sysctl_rows},

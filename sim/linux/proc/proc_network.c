@@ -234,6 +234,13 @@ static const ProcfsRow one_interface[] = {
     {"ifindex", .print = print_index},
     {"iflink", .print = print_index},
     {"operstate", .text = "up"},
+    {"duplex", .text = "unknown"},
+    {"speed", .text = "-1"},
+    {"statistics/collisions", .text = "0"},
+    {"statistics/rx_dropped", .text = "0"},
+    {"statistics/rx_errors", .text = "0"},
+    {"statistics/tx_dropped", .text = "0"},
+    {"statistics/tx_errors", .text = "0"},
     {0},
 };
 

@@ -47,8 +47,8 @@ print_boot_id(ProcfsFile *file)
 }
 
 /* A file counts once for each of its descriptors. */
-static void
-print_file_count(ProcfsFile *file)
+static unsigned
+count_files(void)
 {
     const Process *process;
     unsigned count = 0;
@@ -58,14 +58,31 @@ print_file_count(ProcfsFile *file)
             count += descriptor_peek(process, fd) != NULL;
         }
     }
-    PROCFS_PRINT(file, "%u\t0\t%ld\n", count, INT64_MAX);
+    return count;
+}
+
+static void
+print_file_count(ProcfsFile *file)
+{
+    PROCFS_PRINT(file, "%u\t0\t%ld\n", count_files(), INT64_MAX);
+}
+
+/* Only open files count as cached. The row's item is the number of fields. */
+static void
+print_cache(ProcfsFile *file)
+{
+    PROCFS_PRINT(file, "%u%.*s\n", count_files(), 2 * (file->item - 1),
+                 "\t0\t0\t0\t0\t0\t0");
 }
 
 const ProcfsRow proc_sysctl_rows[] = {
     PROC_FIXED("fs/aio-max-nr", "65536"),
     {"fs/aio-nr", .value = (int *)&machine_facts.aio_events},
+    {"fs/dentry-state", .print = print_cache, .item = 6},
     PROC_INERT("fs/file-max", "9223372036854775807"),
     {"fs/file-nr", .print = print_file_count},
+    {"fs/inode-nr", .print = print_cache, .item = 2},
+    {"fs/inode-state", .print = print_cache, .item = 7},
     PROC_FIXED("fs/inotify/max_queued_events", "16384"),
     PROC_FIXED("fs/inotify/max_user_instances", "128"),
     PROC_FIXED("fs/inotify/max_user_watches", "65536"),

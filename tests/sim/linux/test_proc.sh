@@ -21,12 +21,14 @@ nodes:
     echo cpus $(nproc) $(getconf _NPROCESSORS_CONF) $(grep -c ^proc /proc/cpuinfo)
     taskset -c 0,2-4 sh -c 'cat /proc/self/status | grep Cpus'
     free -m; echo limit $(cat /sys/fs/cgroup/memory.max)
+    echo fields $(awk '{ print NF }' /proc/interrupts /proc/sys/fs/*-nr /proc/sys/fs/*-state)
     df -mT . /tmp
     hostname other || echo 1 >/proc/sys/vm/swappiness || echo refused
     sleep 9
 END
 run 0
 printed 'node +S +[12] sleep 9$'
+printed 'fields 6 1 1 3 2 6 7$'
 printed 'cpus 6 6 6$'
 printed 'Cpus_allowed:.*1d$'
 printed 'Cpus_allowed_list:.*0,2-4$'
