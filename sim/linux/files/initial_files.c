@@ -31,7 +31,7 @@ initial_files_place(Inode *start, const char *path, bool fixed, Lookup *place)
     char prefix[PATH_MAX];
     size_t length = base_format(prefix, sizeof prefix, "%s", path);
 
-    for (size_t end = 1; end < length; end++) {
+    for (size_t end = 1; end + 1 < length; end++) {
         if (path[end] != '/') {
             continue;
         }

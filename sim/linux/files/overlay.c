@@ -48,7 +48,7 @@ overlay_shows(const Inode *folder, const char *path, const struct stat *facts)
     }
     /* Files and a server's private folders are data of the host's servers. */
     return (S_ISDIR(facts->st_mode) || S_ISLNK(facts->st_mode)) &&
-           (folder->fixed || is_public ||
+           (folder->fixed || (facts->st_mode & S_IRWXO) != 0 ||
             system_id(facts->st_uid) != folder->user);
 }
 

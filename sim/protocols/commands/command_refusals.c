@@ -53,6 +53,7 @@ static const struct {
 static const char *const ignored[] = {
     "/dev/fd/*", "/dev/log", "/dev/mqueue/*", "/dev/pts/*", "/dev/shm/*",
     "/dev/tty", "/etc/gai.conf", "/etc/host.conf", "/etc/ld.so.*",
+    "/etc/gnutls/config", "/etc/terminfo",
     "/proc/*/fd/*", "/run/*", "/sys/fs/selinux", "/usr/local/lib/python3*",
     "/var/run/*", "*__pycache__*", "epoll_ctl()", "setpgid()", "setsid()", NULL};
 /* Files that runtimes look for, and do without. */

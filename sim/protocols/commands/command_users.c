@@ -102,13 +102,15 @@ add_folders(GPtrArray *settings, const GPtrArray *users,
         for (char **line = lines; *line != NULL; line++) {
             char path[200], mode[8] = "-", user[40] = "-", group[40] = "-";
 
-            if (sscanf(*line, "%*[dD] %199s %7s %39s %39s", path, mode, user,
-                       group) > 0 &&
+            if (sscanf(*line, " %*[dDvqQ!=-] %199s %7s %39s %39s", path, mode,
+                       user, group) > 0 &&
                 g_regex_match_simple("^(/var)?/run/(?!systemd|shm)"
-                                     "\\w[\\w.-]*(/\\w[\\w.-]*)*$",
+                                     "\\w[\\w.-]*(/\\w[\\w.-]*)*/?$",
                                      path, G_REGEX_RAW, 0)) {
                 ADD(settings, "folder=%u %s %s %s",
-                    (unsigned)g_ascii_strtoull(mode, NULL, 8) ?: 0755,
+                    (unsigned)g_ascii_strtoull(mode + strspn(mode, "~:"), NULL,
+                                               8)
+                        ?: 0755,
                     (find(users, user) ?: find(users, "root"))[ID],
                     (find(groups, group) ?: find(groups, "root"))[ID], path);
             }

@@ -11,12 +11,14 @@ if [ -n "${TEST_NATIVE_ROOT:-}" ]; then
     mkdir -m 755 real
     (cp credentials real && cd real && ./credentials) || fail "Linux differs"
 fi
+find /var/lib -maxdepth 2 -perm /o=rwx -type d,l -print -perm -o=rx -o -prune >of-packages
 cat >s.yaml <<'END'
 duration: 100 s
 nodes: {count: 1, user: daemon, command: id; touch /var/lib/own; sleep 999}
 clients:
   - {user: root, copy: [credentials], command: ./credentials}
   - {user: 4711, command: 'id; touch own && ! touch /etc/new'}
+  - {user: root, share: [of-packages], command: xargs -d '\n' ls -d <of-packages >/dev/null}
   - command: id; ! test -e /etc/pam.d
   - user: root
     command: |
@@ -27,6 +29,9 @@ clients:
       start-stop-daemon -S -p /run/none -c daemon -a /bin/sh -- -c 'echo ssd $(id -u)'
       echo passwords $(cut -d: -f2 /etc/shadow | sort -u | tr '*' -)
       echo people $(awk -F: '$3 >= 1000 && $3 < 60000 {print $1}' /etc/passwd)
+      cat /usr/lib/tmpfiles.d/*.conf | while read -r type path rest; do
+          case $type$path in *systemd* | *%*) ;; [dD]/run/*) test -d $path ;; esac
+      done
       echo private $(find /etc -type f ! -perm -o=r) $(find /var -type f)
 END
 run 0
