@@ -136,11 +136,27 @@ list(Inode *folder)
     folder->listed = true;
 }
 
+/* Tells the simulator that the run depends on a file or folder of the host. */
+static void
+state_use(Inode *inode)
+{
+    if (!inode->stated) {
+        inode->stated = true;
+        border_probe(MAILBOX_PROBE_HOST_FILE, NULL, 0, inode->host_path,
+                     strlen(inode->host_path));
+    }
+}
+
 static void
 refresh(Inode *folder, const char *name)
 {
     if (folder->listed) {
         return;
+    }
+    /* In the other folders, hidden entries come and go all the time. */
+    if (folder->declared || (folder->shown == NULL &&
+                             !base_has_prefix(folder->host_path, "/var"))) {
+        state_use(folder);
     }
     if (name != NULL) {
         look_for(folder, name);
@@ -207,10 +223,6 @@ host_view_open(Inode *inode)
         return fd;
     }
     inode->real = (int)fd;
-    if (!inode->stated) {
-        inode->stated = true;
-        border_probe(MAILBOX_PROBE_HOST_FILE, NULL, 0, inode->host_path,
-                     strlen(inode->host_path));
-    }
+    state_use(inode);
     return 0;
 }

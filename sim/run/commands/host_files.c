@@ -267,6 +267,8 @@ host_files_observe(GPtrArray *opened, const Record *record)
 const char *
 host_files_changed_since(const GPtrArray *opened, uint64_t since)
 {
+    const char *folder = NULL;
+
     g_assert(since != 0);
     for (unsigned i = 0; i < opened->len; i++) {
         GStatBuf status;
@@ -279,10 +281,14 @@ host_files_changed_since(const GPtrArray *opened, uint64_t since)
         at = (uint64_t)status.st_ctim.tv_sec * SIM_S +
              (uint64_t)status.st_ctim.tv_nsec;
         if (at > since && at <= real_clock_date()) {
-            return opened->pdata[i];
+            /* A replaced file says more than its folder, which changes too. */
+            if (!S_ISDIR(status.st_mode)) {
+                return opened->pdata[i];
+            }
+            folder = opened->pdata[i];
         }
     }
-    return NULL;
+    return folder;
 }
 
 /* Returns the lines of the list in @folder; none if it has no list. */

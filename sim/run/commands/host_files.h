@@ -32,10 +32,10 @@ bool host_files_store(const Scenario *scenario, const char *folder,
 void host_files_rename(Scenario *inside, const Scenario *scenario,
                        const char *folder, GPtrArray *lists);
 
-/* Adds the files that @record opens to @opened, a list of paths that it
- * owns. */
+/* Adds the files that @record opens, and the folders that it searches, to
+ * @opened, a list of paths that it owns. */
 void host_files_observe(GPtrArray *opened, const Record *record);
-/* Returns the first path of @opened whose file is gone, or has changed after
+/* Returns a path of @opened that is gone, or has changed after
  * the real_clock_date() @since. Returns NULL if there is none. Borrowed. */
 const char *host_files_changed_since(const GPtrArray *opened, uint64_t since);
 /* If @path is a copy in a run folder, returns the path that was declared first;

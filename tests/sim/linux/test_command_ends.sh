@@ -72,7 +72,7 @@ if script -qec true /dev/null </dev/null; then
 fi
 
 # A file of the system changes all the time. The client reads it until it does.
-mkdir private
+mkdir private private/editions
 echo 100000 >private/edition
 unshare -rm mount --bind private /usr/src || exit 0
 cat >s.yaml <<'YAML'
@@ -86,18 +86,22 @@ clients:
 YAML
 (
     edition=100000
-    while echo $((edition += 1)) 1<>private/edition; do sleep 0.02; done
+    while echo $((edition += 1)) 1<>private/edition; do
+        : >private/editions/$edition
+        sleep 0.02
+    done
 ) 2>/dev/null &
-trap 'kill $!; rm -rf "$folder"' EXIT
+trap 'kill $!; wait; rm -rf "$folder"' EXIT
 
 # exit code, arguments of seedbed
 names_file() {
     code=$1
     shift
     expect "$code" unshare -rm sh -c 'mount --bind private /usr/src && exec "$@"' - "$seedbed" "$@"
-    says '/usr/src/edition changed'
+    says "/usr/src/$changing changed"
     says_not 'not deterministic|rubbish'
 }
+changing=edition
 names_file 1 run s.yaml --out run --set clients.0.variables.STATUS=1
 names_file 0 run s.yaml --out run
 names_file 1 replay run
@@ -106,3 +110,16 @@ names_file 2 sweep s.yaml --seeds 1..1 --out changed
 # The repetition for the run folder fails in another way.
 sed -i 's/echo "$old $new"/& | tr 0-9 g-p/' s.yaml
 names_file 2 sweep s.yaml --seeds 1..1 --out failed --set clients.0.variables.STATUS=1
+
+# A folder changes. The client opens nothing in it, and waits for a missing name.
+cat >s.yaml <<'YAML'
+duration: 1 h
+nodes: {count: 1, command: "true"}
+clients:
+  - command: |
+      next=100001
+      while [ -e /usr/src/editions/$next ]; do next=$((next + 1)); done
+      until [ -e /usr/src/editions/$next ]; do sleep 0.1; done
+YAML
+changing=editions
+names_file 2 sweep s.yaml --seeds 1..1 --out grown
