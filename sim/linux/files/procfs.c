@@ -154,9 +154,11 @@ update(Inode *folder, const char *path, const ProcfsRow *row,
     inode->refresh = row->rows != NULL ? refresh : NULL;
     inode->item = row->item ?: file->item;
     if (process != NULL) {
+        /* A process may always list its descriptors and name its threads. */
         bool hidden = process->undumpable && mode != FOLDER &&
                       thread_current != NULL &&
-                      process != thread_current->process;
+                      (process != thread_current->process ||
+                       (S_ISREG(mode) && strcmp(path, "comm") != 0));
 
         inode->process_id = process->id;
         inode->thread_id = file->thread != NULL ? file->thread->id : 0;

@@ -75,6 +75,8 @@ ids(void)
     HOLDS(sets().effective == sets().permitted);
     WORKS(setresuid(1, 2, 3));
     HOLDS(sets().permitted == 0 && prctl(PR_GET_DUMPABLE) != 1);
+    FAILS(EACCES, open("/proc/self/environ", O_RDONLY));
+    WORKS(close(open("/proc/self/fd", O_RDONLY)));
     FAILS(EPERM, setuid(2));
     FAILS(EPERM, setreuid(3, -1));
     FAILS(EPERM, setgroups(0, NULL));
