@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* States each refusal as a probe. */
+/* States each refusal as a probe. Its fourth value is the errno, or 0. */
 #include "sim/linux/base/refusal.h"
 
 #include "sim/linux/base/thread.h"
@@ -7,7 +7,7 @@
 #define TEXT_SIZE 256u
 
 static void
-state(MailboxRefusal kind, const char *text)
+state(MailboxRefusal kind, int error, const char *text)
 {
     const Process *process =
         thread_current != NULL ? thread_current->process : NULL;
@@ -19,8 +19,9 @@ state(MailboxRefusal kind, const char *text)
     while (strchr(name, '/') != NULL) {
         name = strchr(name, '/') + 1;
     }
-    border_probe(MAILBOX_PROBE_REFUSAL, (uint64_t[]){kind, id, strlen(name)}, 3,
-                 line, base_format(line, sizeof line, "%s %s", name, text));
+    border_probe(MAILBOX_PROBE_REFUSAL,
+                 (uint64_t[]){kind, id, strlen(name), (uint64_t)error}, 4, line,
+                 base_format(line, sizeof line, "%s %s", name, text));
 }
 
 long
@@ -33,7 +34,7 @@ refusal_error(int error, const char *format, ...)
     va_start(values, format);
     base_vformat(text, sizeof text, format, values);
     va_end(values);
-    state(MAILBOX_REFUSAL_GAP, text);
+    state(MAILBOX_REFUSAL_GAP, error, text);
     return -error;
 }
 
@@ -46,5 +47,5 @@ refusal_note(MailboxRefusal kind, const char *format, ...)
     va_start(values, format);
     base_vformat(text, sizeof text, format, values);
     va_end(values);
-    state(kind, text);
+    state(kind, 0, text);
 }

@@ -6,6 +6,7 @@
 
 #include "sim/disk/disk_names.h"
 #include "sim/linux/base/real.h"
+#include "sim/linux/base/refusal.h"
 #include "sim/linux/files/folder_log.h"
 #include "sim/linux/files/mapped_file.h"
 #include "sim/linux/files/mirror.h"
@@ -92,11 +93,21 @@ reach(const Inode *inode, uint64_t start, uint64_t end)
     return end;
 }
 
+/* The scenario sets the size of the disk, but MEMORY_CAPACITY is Seedbed's. */
+static long
+no_space(const Inode *inode)
+{
+    return inode->volume == VOLUME_MEMORY
+               ? refusal_error(ENOSPC, "more than %lu GiB of files in memory",
+                               MEMORY_CAPACITY >> 30)
+               : -ENOSPC;
+}
+
 long
 content_reserve(Inode *inode, uint64_t start, uint64_t end)
 {
     if (reach(inode, start, end) < end) {
-        return -ENOSPC;
+        return no_space(inode);
     }
     set_space(inode, start, end, true);
     return 0;
@@ -370,7 +381,7 @@ write_with(void (*store)(Inode *, uint64_t, uint64_t), Inode *inode,
     }
     end = reach(inode, offset, end);
     if (end <= offset) {
-        return -ENOSPC;
+        return no_space(inode);
     }
     count = transfer(SYS_pwrite64, inode, from, end - offset, offset);
     if (count > 0) {

@@ -4,6 +4,7 @@
 
 #include <unistd.h>
 
+#include "sim/linux/base/refusal.h"
 #include "sim/linux/files/content.h"
 #include "sim/linux/files/mounts.h"
 
@@ -227,6 +228,10 @@ inode_permits(const Inode *inode, int wanted)
     int search = S_ISDIR(inode->mode) ? X_OK : 0;
 
     if ((wanted & W_OK) != 0 && inode->row != NULL) {
+        if (credentials_capable(CAP_DAC_OVERRIDE) &&
+            strcmp(mounts_find(inode)->type, "cgroup2") == 0) {
+            return refusal_error(EROFS, "a change of control groups");
+        }
         return (wanted & ~granted) != 0 ? -EACCES : 0; /* even for root */
     }
     if ((wanted & W_OK) != 0 && inode->volume == VOLUME_SYSTEM &&

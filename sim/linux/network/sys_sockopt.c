@@ -4,6 +4,7 @@
 #include <linux/filter.h>
 #include <netinet/icmp6.h>
 #include <netinet/tcp.h>
+#include <netinet/udp.h>
 
 #include "sim/linux/base/calls.h"
 #include "sim/linux/network/sock.h"
@@ -23,6 +24,39 @@ typedef union Value {
     struct ipv6_mreq six;
     struct sock_fprog filter;
 } Value;
+
+/* Options that Seedbed lacks. Those that sock_option.c stores have no effect,
+ * but succeed, since servers set them only for speed. */
+#define LACKS(level, name)                                                     \
+    {                                                                          \
+        level, name, #name                                                     \
+    }
+static const struct {
+    int level, name;
+    const char *text;
+} lacking[] = {
+    LACKS(SOL_SOCKET, SO_DONTROUTE),
+    LACKS(SOL_SOCKET, SO_LOCK_FILTER),
+    LACKS(SOL_SOCKET, SO_MAX_PACING_RATE),
+    LACKS(SOL_SOCKET, SO_PEEK_OFF),
+    LACKS(SOL_SOCKET, SO_RXQ_OVFL),
+    LACKS(SOL_SOCKET, SO_TIMESTAMPING),
+    LACKS(SOL_SOCKET, SO_ZEROCOPY),
+    LACKS(SOL_IP, IP_BIND_ADDRESS_NO_PORT),
+    LACKS(SOL_IP, IP_MINTTL),
+    LACKS(SOL_IP, IP_OPTIONS),
+    LACKS(SOL_IPV6, IPV6_MTU),
+    LACKS(SOL_TCP, TCP_CORK),
+    LACKS(SOL_TCP, TCP_DEFER_ACCEPT),
+    LACKS(SOL_TCP, TCP_FASTOPEN_CONNECT),
+    LACKS(SOL_TCP, TCP_LINGER2),
+    LACKS(SOL_TCP, TCP_MAXSEG),
+    LACKS(SOL_TCP, TCP_MD5SIG),
+    LACKS(SOL_TCP, TCP_NOTSENT_LOWAT),
+    LACKS(SOL_TCP, TCP_ULP),
+    LACKS(SOL_TCP, TCP_WINDOW_CLAMP),
+    LACKS(SOL_UDP, UDP_SEGMENT),
+};
 
 static long
 set_limit(SimTime *limit, const struct timeval *time)
@@ -64,6 +98,18 @@ set_number(Sock *sock, int level, int name, int number)
                        : network_settings.receive_buffer_max;
 
         number = number < 0 ? most : MIN(number, most);
+    }
+    for (size_t i = 0; i < COUNT_OF(lacking); i++) {
+        if (lacking[i].level != level || lacking[i].name != name) {
+            continue;
+        }
+        if (index < 0) {
+            return refusal_error(ENOPROTOOPT, "%s", lacking[i].text);
+        }
+        if (number != sock_option_initial(index)) {
+            refusal_note(MAILBOX_REFUSAL_GAP, "the effect of %s",
+                         lacking[i].text);
+        }
     }
     return index >= 0
                ? sock_option_set(sock, index, number)

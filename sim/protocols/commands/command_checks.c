@@ -149,15 +149,17 @@ doubt(CommandChecks *self, NodeId id, const char *what, Slice payload,
     checks_doubt(self->checks, why);
 }
 
-/* Returns the result of command_refusals_cause(). */
+/* Returns the result of command_refusals_cause() for the last lines and
+ * @message. */
 static char *
-cause_of(const CommandChecks *self, NodeId id, uint64_t process)
+cause_of(const CommandChecks *self, NodeId id, uint64_t process,
+         const char *message)
 {
     const CommandHost *host = &self->hosts[id];
-    g_autoptr(GString) lines = g_string_new(NULL);
+    g_autoptr(GString) lines = g_string_new(message);
 
     for (unsigned i = 0; i < MIN(host->line_count, LINES_KEPT); i++) {
-        g_string_append_printf(lines, "%s\n", host->lines[i]);
+        g_string_append_printf(lines, "\n%s", host->lines[i]);
     }
     return command_refusals_cause(&host->refusals, process, lines->str,
                                   checks_now(self->checks));
@@ -170,7 +172,7 @@ blame(CommandChecks *self, const char *check, NodeId id, uint64_t process,
       const char *message)
 {
     CommandHost *host = &self->hosts[id];
-    g_autofree char *cause = cause_of(self, id, process);
+    g_autofree char *cause = cause_of(self, id, process, message);
 
     if (cause != NULL && !host->failed) {
         doubt(self, id, check, slice_text(message), cause);
@@ -260,7 +262,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
         blame(self, client ? "client-exit" : "node-exit", id, process,
               text->str);
     } else if (restart != 0) {
-        g_autofree char *cause = cause_of(self, id, process);
+        g_autofree char *cause = cause_of(self, id, process, "");
 
         command_starts_exit(&host->starts, command,
                             status != 0 || command->maelstrom != NULL,

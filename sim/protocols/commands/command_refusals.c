@@ -2,11 +2,14 @@
 /* Most programs ask for things that they can do without, and that must not
  * excuse a bug. So a refusal is suspect only for a short while, and never again
  * once the program has survived it: a server that asks at each start is still
- * blamed if its recovery fails. */
+ * blamed if its recovery fails. The program's last lines must also point to
+ * the refusal. */
 #include "sim/protocols/commands/command_refusals.h"
 
+#include <errno.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include "sim/engine/record.h"
 #include "sim/protocols/commands/commands_companion.h"
@@ -30,6 +33,9 @@ typedef struct Entry {
     uint64_t heir; /* @process, or its parent after it has failed */
     bool failed;   /* @process has ended with an error */
     bool finished; /* @process has ended with status 0 */
+    bool fatal;    /* @process has failed while the refusal was suspect */
+    bool outlived; /* a parent has gone on after such a failure */
+    int error;     /* the errno that @process has got; 0: not known */
 } Entry;
 
 static const struct {
@@ -44,8 +50,8 @@ static const struct {
                                               "`user: root`"},
     [MAILBOX_REFUSAL_CONNECTION] = {"no listener",
                                     "the connection was refused"},
-    [HOST_FILE] = {"not shared", "this machine has the file; if the program "
-                                 "needs it, add it to the key share"},
+    [HOST_FILE] = {"not shared", "if the program needs this file of the "
+                                 "machine, add it or a copy to the key share"},
 };
 
 /* clang-format off */
@@ -55,13 +61,36 @@ static const char *const ignored[] = {
     "/dev/tty", "/etc/gai.conf", "/etc/host.conf", "/etc/ld.so.*",
     "/etc/gnutls/config", "/etc/terminfo",
     "/proc/*/fd/*", "/run/*", "/sys/fs/selinux", "/usr/local/lib/python3*",
-    "/var/run/*", "*__pycache__*", "epoll_ctl()", "setpgid()", "setsid()", NULL};
+    "/var/run/*", "*__pycache__*", "epoll_ctl()", "setpgid()", "setsid()",
+    "*access*(/)", "*access*(/bin*", "*access*(/lib*", "*access*(/sbin*",
+    "*access*(/usr*", NULL};
 /* Files that runtimes look for, and do without. */
 static const char *const optional_files[] = {
     "/proc/*/coredump_filter", "/proc/*/task/*", "/proc/*cgroup*",
     "/proc/sys/crypto/*", "/sys/devices/system/*", "/sys/fs/*",
     "/sys/kernel/mm/*", NULL};
 static const char *const made_up_files[] = {"/dev/*", "/proc/*", "/sys/*", NULL};
+/* The made-up files that Linux may have. Others are probably misspelled. */
+static const char *const linux_files[] = {
+    "/dev/*/*", "/dev/console", "/dev/fuse", "/dev/hugepages", "/dev/hwrng",
+    "/dev/kmsg", "/dev/kvm", "/dev/loop*", "/dev/mem", "/dev/mqueue", "/dev/ptp*",
+    "/dev/rtc*", "/dev/tty*", "/dev/vd*", "/dev/watchdog*", "/proc/*/*",
+    "/proc/*info", "/proc/*stat", "/proc/*stats", "/proc/cgroups",
+    "/proc/config.gz", "/proc/crypto", "/proc/devices", "/proc/interrupts",
+    "/proc/io*", "/proc/irq", "/proc/k*", "/proc/locks", "/proc/misc",
+    "/proc/modules", "/proc/pressure", "/proc/softirqs", "/proc/sys*", "/sys/*",
+    NULL};
+/* How programs print the errors of refusals, as regular expressions. */
+#define WORDS(error, text) [error] = (#error "|" text)
+static const char *const error_words[] = {
+    [0] = "not supported",
+    WORDS(EACCES, "permission denied"), WORDS(EADDRNOTAVAIL, "cannot assign"),
+    WORDS(ECONNREFUSED, "connection refused"), WORDS(EINVAL, "invalid argument"),
+    WORDS(EMSGSIZE, "message too long"), WORDS(ENOSPC, "no space left"),
+    WORDS(ENOPROTOOPT, "protocol not available"), WORDS(ENXIO, "no such device"),
+    WORDS(ENOSYS, "not implemented"), WORDS(EROFS, "read-only file system"),
+    WORDS(EOPNOTSUPP, "ENOTSUP|not supported"),
+    WORDS(EPERM, "not permitted|permission denied")};
 /* clang-format on */
 
 static bool
@@ -138,9 +167,14 @@ add(CommandRefusals *self, const uint64_t *values, Slice text, SimTime now)
         row.kind = HOST_FILE;
     }
     entry = entry_for(self, &row);
-    if (entry->state == UNDECIDED) {
+    if (entry->state == UNDECIDED || entry->fatal) {
+        bool outlived = entry->state == SURVIVED ||
+                        (entry->state == SUSPECT && entry->outlived);
+
         *entry = (Entry){.state = SUSPECT, .since = now, .calls = self->calls};
+        entry->outlived = outlived;
     }
+    entry->error = values[3] < G_N_ELEMENTS(error_words) ? (int)values[3] : 0;
     entry->row = row;
     entry->process = entry->heir = process;
     entry->finished = false;
@@ -179,6 +213,8 @@ command_refusals_exit(CommandRefusals *self, const Effect *probe, SimTime now)
         if (entry->process == process) {
             entry->failed |= WIFEXITED(status) && status != 0;
             entry->finished = status == 0;
+            entry->fatal = WIFEXITED(status) && status != 0 &&
+                           is_suspect(self, entry, now);
         }
         if (entry->state != SUSPECT) {
             continue;
@@ -188,7 +224,7 @@ command_refusals_exit(CommandRefusals *self, const Effect *probe, SimTime now)
         } else if (values[COMMANDS_EXIT_FIRST] != 0 ||
                    (status != 0 && entry->heir == parent)) {
             entry->state = UNDECIDED;
-        } else if (status != 0 && entry->heir == process) {
+        } else if (status != 0 && entry->heir == process && !entry->outlived) {
             entry->heir = parent;
         }
     }
@@ -220,6 +256,28 @@ names(const char *message, const char *what)
            !g_ascii_isalnum(found[strlen(name)]);
 }
 
+/* Returns true if @message names the request or its error. The error is not
+ * enough for a request that programs can do without, or for a missing file:
+ * lost data has the same error. */
+static bool
+points_to(const char *message, const Entry *entry)
+{
+    const char *what = entry->row.what, *words = error_words[entry->error];
+
+    switch (entry->row.kind) {
+    case MAILBOX_REFUSAL_GAP:
+        return names(message, strchr(what, '/') ?: what) ||
+               (words != NULL &&
+                g_regex_match_simple(words, message,
+                                     G_REGEX_CASELESS | G_REGEX_RAW, 0));
+    case MAILBOX_REFUSAL_FILE:
+        return matches(linux_files, what) && names(message, what);
+    default:
+        return entry->row.kind == MAILBOX_REFUSAL_OPTIONAL &&
+               names(message, what);
+    }
+}
+
 char *
 command_refusals_cause(const CommandRefusals *self, uint64_t process,
                        const char *message, SimTime now)
@@ -227,15 +285,9 @@ command_refusals_cause(const CommandRefusals *self, uint64_t process,
     for (GList *link = self->entries.head; link != NULL; link = link->next) {
         const Entry *entry = link->data;
         const CommandRefusal *row = &entry->row;
-        bool gap = row->kind == MAILBOX_REFUSAL_GAP ||
-                   row->kind == MAILBOX_REFUSAL_FILE;
-        bool optional = row->kind == MAILBOX_REFUSAL_OPTIONAL ||
-                        matches(optional_files, row->what);
 
-        if ((gap || optional) &&
-            entry->heir == (process != 0 ? process : entry->process) &&
-            is_suspect(self, entry, now) &&
-            (!optional || names(message, row->what))) {
+        if (entry->heir == (process != 0 ? process : entry->process) &&
+            is_suspect(self, entry, now) && points_to(message, entry)) {
             return g_strdup_printf("Seedbed may be the cause: it lacks %s, "
                                    "which %s had just asked for",
                                    row->what, row->program);
@@ -244,15 +296,19 @@ command_refusals_cause(const CommandRefusals *self, uint64_t process,
     return NULL;
 }
 
-/* A relative @path starts at the scenario's folder, as in the key share. */
+/* A relative @path starts at the scenario's folder, as in the key share. A
+ * private folder below etc may hide a package's configuration. */
 static bool
 could_be_shared(const Scenario *scenario, const char *path)
 {
     g_autofree char *folder = g_path_get_dirname(scenario->path ?: "");
     g_autofree char *beside = g_build_filename(folder, path, NULL);
 
-    return path[0] == '/' ? g_file_test(path, G_FILE_TEST_EXISTS)
-                          : g_file_test(beside, G_FILE_TEST_IS_REGULAR);
+    if (path[0] != '/') {
+        return g_file_test(beside, G_FILE_TEST_IS_REGULAR);
+    }
+    return access(path, F_OK) == 0 ||
+           (errno == EACCES && strstr(path, "/etc/") != NULL);
 }
 
 /* Keeps the rows of a kind together, and leaves out repetitions. */

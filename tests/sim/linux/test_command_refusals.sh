@@ -17,16 +17,25 @@ wrong=$(comm -13 rows calls; uniq -d rows)
 
 cat >does.c <<'C'
 #include <errno.h>
+#include <fcntl.h>
+#include <netinet/tcp.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/socket.h>
 #include <sys/syscall.h>
 #include <unistd.h>
 #define IS(word) (strcmp(*argv, word) == 0)
+#define SET(level, name) \
+    (setsockopt(socket(AF_INET, SOCK_STREAM, 0), level, name, &(int){500}, 4) ? perror("set"), exit(1) : (void)0)
 int main(int argc, char **argv)
 {
     while (*++argv != NULL) {
-        if (IS("ask")) syscall(SYS_modify_ldt, 0, NULL, 0);
+        if (IS("ask")) syscall(SYS_modify_ldt, 0, NULL, 0), perror("ask");
+        else if (IS("probe")) syscall(SYS_modify_ldt, 0, NULL, 0), close(open("/sys/class/dmi/none", 0));
+        else if (IS("tune")) SET(SOL_TCP, TCP_CORK), SET(SOL_TCP, TCP_DEFER_ACCEPT), SET(SOL_TCP, TCP_MAXSEG);
+        else if (IS("peek")) SET(SOL_SOCKET, SO_PEEK_OFF);
+        else if (IS("access")) return access("/usr/bin/env", W_OK);
         else if (IS("beyond")) return syscall(999) != -1 || syscall(400) != -1 || errno != ENOSYS;
         else if (IS("nap")) usleep(100000);
         else if (IS("sleep")) sleep(2);
@@ -67,6 +76,26 @@ node 2 'cat /proc/kpageflags'
 says '^  missing     /proc/kpageflags \(cat on'
 node 0 './does ask fail; sleep 9'
 says '^  refused     modify_ldt'
+node 2 './does ask fail; sleep 2; exec ./does ask fail'
+node 2 'mkdir /sys/fs/cgroup/x' --set nodes.user=root
+says 'Read-only file system.*a change of control groups'
+node 2 'fallocate -l 1100M /dev/shm/large'
+says '^  refused     more than 1 GiB'
+node 2 './does peek'
+says '^  refused     SO_PEEK_OFF'
+node 0 './does tune'
+says_not refused
+node 1 './does tune fail'
+for option in CORK DEFER_ACCEPT MAXSEG; do
+    says "^  refused     the effect of TCP_$option"
+done
+
+# The last lines do not point to the refusal, or Linux lacks the file too.
+for text in './does probe abort' './does probe "db: No such file or directory" fail' \
+    'cat /proc/meminfoo' 'cat /dev/nul'; do
+    node 1 "$text"
+    says 'needs it, Seedbed may be the cause'
+done
 
 # The program has gone on, or another process has asked.
 for text in 'ask sleep abort' 'ask work fail' 'ask sleep ask fail' 'ask corrupt' 'ask; exit 1' \
@@ -83,6 +112,8 @@ node 1 './does ask nap listening nap abort' --set nodes.log.ready=listening
 # A recovery fails, and a client gets a wrong answer.
 node 1 'test -e old && exec ./does ask abort; : >old; sync; ./does ask sleep' \
     --set 'faults.timed=[{at: 300 ms, kind: crash, nodes: n1, for: 10 ms}]'
+node 1 './does ask fail; test -e old && exec ./does abort; : >old; sync; sleep 9' \
+    --set 'faults.timed=[{at: 300 ms, kind: crash, nodes: n1, for: 10 ms}]'
 cat >client.yaml <<'YAML'
 nodes:
   count: 1
@@ -92,10 +123,34 @@ YAML
 expect 1 "$seedbed" run client.yaml --no-out
 says '^  client-exit at 1.1'
 
+# A refused connection says where the node listens, for both kinds of clients.
+cat >closed.yaml <<'YAML'
+duration: 3 s
+nodes:
+  count: 1
+  command: |
+    perl -MIO::Socket::INET -e '@all = map { IO::Socket::INET->new(LocalAddr => $_, Listen => 1) } @ARGV;
+        sleep 9' 127.0.0.1:7000 0.0.0.0:7001
+YAML
+for client in "command: 'bash -c \"true </dev/tcp/n1/7000\"'" "script: 'assert(connect(\"n1:7000\"))'"; do
+    expect 1 "$seedbed" run closed.yaml --no-out --set "clients=[{start: 1 s, $client}]"
+    says '^  no listener 10.0.0.1:7000; n1 listens on 0.0.0.0:7001, 127.0.0.1:7000 \(node 1 at 1'
+done
+
 # Mistakes of the scenario get hints, which change no digest.
 node 1 'chown 0 .'
 says '^  denied  .*chown.*\(\.\) \(chown on'
 says 'user: root'
+node 1 './does access'
+says_not denied
+mkdir -p etc/private
+: >etc/private/key
+chmod 0 etc/private
+as_user=
+[ "$(id -u)" -ne 0 ] || as_user='setpriv --bounding-set -dac_override,-dac_read_search'
+$as_user "$seedbed" run s.yaml --no-out --set "nodes.command=cat $folder/etc/private/key" >hidden || :
+chmod 700 etc/private
+grep -q 'not shared .*/private/key' hidden || fail "no hint at a private file: $(cat hidden)"
 text="cat $folder/sett\\ings sett\\ings"
 digest=$("$seedbed" run s.yaml --no-out --set "nodes.command='$text'" | grep -e digest -e 'not shared')
 : >settings

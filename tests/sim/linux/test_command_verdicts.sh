@@ -119,9 +119,10 @@ says 'no node became ready: no line matches nodes.log.ready'
 
 # The client would fail later, but only because the node is missing.
 cat >odd.c <<'C'
+#include <err.h>
 #include <sys/syscall.h>
 #include <unistd.h>
-int main(void) { return (int)syscall(SYS_modify_ldt, 0, NULL, 0); }
+int main(void) { if (syscall(SYS_modify_ldt, 0, NULL, 0) < 0) err(1, "no table"); }
 C
 compile odd.c odd
 node 2 ./odd --set "clients.0.command=sleep 1; false"
