@@ -78,6 +78,7 @@ end
 -- Datagrams --------------------------------------------------------------------
 
 local inboxes = {}
+local on_claim
 
 local function inbox_of(channel)
   inboxes[channel] = inboxes[channel] or
@@ -87,7 +88,7 @@ end
 
 function core.handlers.datagram(_, peer, channel, bytes)
   if channel == core.ETHERNET then
-    peer, channel, bytes = require("seedbed.floating").on_frame(peer, bytes)
+    peer, channel, bytes = require("seedbed.floating").on_frame(peer, bytes, on_claim)
     if not peer then
       return
     end
@@ -179,6 +180,21 @@ local function finish(stream, state)
   end
 end
 
+-- Resets the streams to a floating address that has moved to `node`.
+function on_claim(address, node)
+  local stale = {}
+  for link, stream in pairs(streams) do
+    if stream.floating == address and stream.peer ~= node then
+      stale[#stale + 1] = link
+    end
+  end
+  table.sort(stale)
+  for _, link in ipairs(stale) do
+    core.close(link)
+    finish(streams[link], streams[link].state == "opening" and "moved" or "reset")
+  end
+end
+
 function Stream:close()
   finish(self, "closed")
 end
@@ -244,7 +260,7 @@ end
 -- Returns nil if no node answers for a floating address within the limit.
 local function open_port(address, limit)
   local peer, port, floats = parse_address(address)
-  local addresses
+  local floating, addresses = floats and peer or nil, nil
   if floats then
     peer, addresses = require("seedbed.floating").resolve(peer, limit)
     if not peer then
@@ -256,7 +272,9 @@ local function open_port(address, limit)
     local source = FIRST_SOURCE + (numbers + core.incarnation * 1009) % SOURCES
     if not (sources[source] and streams[sources[source]]) then
       sources[source] = core.open_port(peer, port, source, addresses)
-      return new_stream(sources[source], peer, core.TCP, "opening")
+      local stream = new_stream(sources[source], peer, core.TCP, "opening")
+      stream.floating = floating
+      return stream
     end
   end
   error(("%d streams to ports are open; close them"):format(SOURCES), 0)
@@ -282,6 +300,8 @@ function connect(peer, limit, channel)
   core.wait_in(stream.waiting, limit and limit - (core.now() - began))
   if stream.state == "opening" then
     return nil, "timeout"
+  elseif stream.state == "moved" then
+    return connect(peer, limit and math.max(limit - (core.now() - began), 0))
   elseif stream.state ~= "open" then
     return nil, stream.state
   end

@@ -34,6 +34,8 @@ ethernet_mac(NodeId host, uint8_t mac[ETH_ALEN])
 void
 ethernet_send(const struct ethhdr *head, Slice payload)
 {
+    bool is_arp = head->h_proto == IP_SWAP16(ETH_P_ARP); /* scripts use it */
+
     assert(ETH_HLEN + payload.size <= DATAGRAM_MAX);
     interface_count(INTERFACE_ETH, INTERFACE_SENT, ETH_HLEN + payload.size);
     for (NodeId host = 1; host <= BORDER_MAILBOX->host_count; host++) {
@@ -42,7 +44,7 @@ ethernet_send(const struct ethhdr *head, Slice payload)
         ethernet_mac(host, mac);
         if (host != BORDER_MAILBOX->self &&
             ((head->h_dest[0] & 1) != 0
-                 ? network_has_kernel(host)
+                 ? is_arp || network_has_kernel(host)
                  : memcmp(mac, head->h_dest, ETH_ALEN) == 0)) {
             network_emit(host, CHANNEL_ETHERNET, slice_of(head, ETH_HLEN),
                          payload);
