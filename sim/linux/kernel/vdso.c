@@ -6,10 +6,17 @@
 #include <elf.h>
 #include <sys/syscall.h>
 
+#include "sim/linux/kernel/machine_facts.h"
+
 /* A reading takes time, so that a loop on a clock ends. After so many of them a
  * system call lets other threads run. */
 #define READING_TIME ((SimTime)50)
 #define READINGS_MAX 2000u
+/* With several CPUs, runtimes measure their spin loops. After each reading,
+ * .NET scales the work by the time that is left of a few microseconds. The work
+ * takes no time, so many short readings would make it grow without bounds. */
+#define MULTI_CPU_READING_TIME SIM_US
+#define MULTI_CPU_READINGS_MAX 300u
 /* Now and then a reading takes longer, as after an interrupt. So a program that
  * doubles some work until it takes a microsecond ends soon. The period is odd,
  * because such a program reads the clock in pairs. */
@@ -78,12 +85,14 @@ static long
 read_clock(long clock, struct timespec *out)
 {
     bool wall = clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE;
+    bool multi = machine_facts.cpus > 1;
     long result = SYS_clock_gettime;
 
-    if (++readings < READINGS_MAX &&
+    if (++readings < (multi ? MULTI_CPU_READINGS_MAX : READINGS_MAX) &&
         (wall || clock == CLOCK_MONOTONIC || clock == CLOCK_MONOTONIC_COARSE)) {
         border_now += readings % SLOW_READING_PERIOD == 0 ? SLOW_READING_TIME
-                                                          : READING_TIME;
+                      : multi ? MULTI_CPU_READING_TIME
+                              : READING_TIME;
         *out = user_as_timespec(wall ? border_wall() : border_now);
         return 0;
     }

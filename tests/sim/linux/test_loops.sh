@@ -49,6 +49,24 @@ printed ' times, 0 ms'
 run 0 'bin/loops calibrate'
 printed 'calibrate: [0-9]{1,6} times, 0 ms'
 
+# A calibration that extrapolates from each reading, as that of .NET does.
+cat >scale.c <<'END'
+#include <time.h>
+static long now(void) {
+    struct timespec time;
+    clock_gettime(CLOCK_MONOTONIC, &time);
+    return time.tv_sec * 1000000000 + time.tv_nsec;
+}
+int main(void) {
+    for (int round = 0; round < 100; round++)
+        for (long work = 1, start = now(), took; (took = now() - start) < 4000;)
+            if ((work = work * 4000 / took) > 20) return 1;
+    return 0;
+}
+END
+compile scale.c bin/scale
+run 0 'sleep 1' --set nodes.cpus=2 --set 'nodes.command=bin/scale && sleep 9'
+
 # Two waits of 20 ms, and a calibration that takes 10 to 20 ms.
 run 0 'bin/loops draw bin/unusual'
 printed ' times, [56][0-9] ms'
