@@ -55,6 +55,7 @@ typedef struct Areas {
     /* Where the loader has put the texts and the auxiliary vector. */
     uintptr_t arguments, variables, variables_end, auxiliary, auxiliary_end;
     Mappings mappings;
+    uint64_t resident_peak;
     AreasBreakpoint breakpoints[AREAS_BREAKPOINTS];
     size_t count;
     Area *mapped;                             /* in order; no two touch */

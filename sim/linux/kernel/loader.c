@@ -183,7 +183,7 @@ map_or_die(uintptr_t start, size_t size, int protection, const Image *image,
     mappings_add(&areas->mappings,
                  (Mapping){start, start + size, protection, false,
                            image != NULL ? opened_inode(image->file) : NULL,
-                           (uint64_t)offset});
+                           (uint64_t)offset, false});
     code_watch_map(start, size, protection, false, real, offset);
 }
 

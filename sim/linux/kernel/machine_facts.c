@@ -41,7 +41,12 @@ machine_facts_count(MachineUsage *usage, const Mapping *mapping)
                         : is_stack ? MIN(size, STACK_RESIDENT)
                                    : size;
 
-    resident = MIN(resident, MACHINE_RESIDENT - usage->resident);
+    if (mapping->is_heap && (mapping->protection & PROT_WRITE)) {
+        usage->heap += resident;
+    } else {
+        resident =
+            MIN(resident, MACHINE_RESIDENT + usage->heap - usage->resident);
+    }
     usage->size += size;
     usage->resident += resident;
     if (mapping->protection & PROT_WRITE) {
@@ -65,14 +70,30 @@ machine_facts_usage(const Process *process)
 }
 
 uint64_t
+machine_facts_peak(const Process *process)
+{
+    uint64_t resident = machine_facts_usage(process).resident;
+    Areas *areas = process->space != NULL ? process->space->areas : NULL;
+
+    if (areas == NULL) {
+        return 0;
+    }
+    areas->resident_peak = MAX(areas->resident_peak, resident);
+    return areas->resident_peak;
+}
+
+/* The sum of the processes includes pages that they share or never touch. So it
+ * is limited, or servers would refuse work for lack of memory. */
+uint64_t
 machine_facts_free_memory(void)
 {
-    uint64_t used = content_used(VOLUME_MEMORY);
+    uint64_t used = 0;
     const Process *process;
 
     TAILQ_FOREACH (process, &thread_processes, link) {
         used += machine_facts_usage(process).resident;
     }
+    used = MIN(used, machine_facts.memory / 2) + content_used(VOLUME_MEMORY);
     return machine_facts.memory - MIN(used, machine_facts.memory);
 }
 

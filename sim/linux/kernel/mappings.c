@@ -56,6 +56,7 @@ merge(Mappings *all, size_t first, size_t last)
 
         if (low->end == high->start && low->protection == high->protection &&
             low->shared == high->shared && low->inode == high->inode &&
+            low->is_heap == high->is_heap &&
             (low->inode == NULL
                  ? !low->shared
                  : high->offset - low->offset == low->end - low->start)) {

@@ -11,6 +11,7 @@ typedef struct Mapping {
     bool shared;
     Inode *inode;    /* NULL: anonymous */
     uint64_t offset; /* in @inode */
+    bool is_heap;    /* counts as resident in full while it is writable */
 } Mapping;
 
 /* All zero is an empty list. It has a reference to each inode. */

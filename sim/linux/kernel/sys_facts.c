@@ -16,6 +16,8 @@ sys_getrusage(int who, struct rusage *out)
     SimTime used = who == RUSAGE_SELF     ? self->process->used
                    : who == RUSAGE_THREAD ? self->used
                                           : self->process->children_used;
+    uint64_t peak = who == RUSAGE_CHILDREN ? MACHINE_RESIDENT
+                                           : machine_facts_peak(self->process);
 
     if (who < RUSAGE_CHILDREN || who > RUSAGE_THREAD) {
         return -EINVAL;
@@ -24,7 +26,7 @@ sys_getrusage(int who, struct rusage *out)
                    .ru_nvcsw = who == RUSAGE_SELF     ? self->process->waits
                                : who == RUSAGE_THREAD ? self->waits
                                                       : 0,
-                   .ru_maxrss = MACHINE_RESIDENT >> 10});
+                   .ru_maxrss = (long)(peak >> 10)});
     return 0;
 }
 

@@ -9,6 +9,7 @@
 #include "sim/linux/files/opened.h"
 #include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/code_watch.h"
+#include "sim/linux/kernel/machine_facts.h"
 #include "sim/linux/kernel/store_watch.h"
 
 /* Linux refuses lower addresses, by default. */
@@ -16,6 +17,8 @@
 #define MADV_DONTNEED_LOCKED 24 /* older headers lack it */
 /* MAP_32BIT uses the second GiB. */
 #define LOW_START ((uintptr_t)1 << 30)
+/* The peak of resident memory is noted before so much is unmapped. */
+#define PEAK_STEP ((size_t)1 << 20)
 
 /* Visits the attachments that have bytes from @from to @to, in their order. */
 #define EACH_ATTACHMENT(from, to)                                              \
@@ -159,6 +162,17 @@ attach(uintptr_t start, size_t size, int protection, File *file,
     areas_attach(areas_current(), &model);
 }
 
+/* Returns false if a program is likely to touch little of a private mapping. */
+static bool
+is_heap(size_t size, int protection, int flags)
+{
+    bool is_reserve =
+        (flags & MAP_NORESERVE) || size >= machine_facts.memory / 4;
+
+    return !(flags & (MAP_STACK | MAP_GROWSDOWN)) &&
+           !(is_reserve && (protection & PROT_WRITE));
+}
+
 long
 sys_mmap(char *address, size_t size, int protection, int flags, int fd,
          off_t offset)
@@ -206,7 +220,9 @@ sys_mmap(char *address, size_t size, int protection, int flags, int fd,
         mappings_add(&areas_current()->mappings,
                      (Mapping){start, start + size, protection, shared,
                                file != NULL ? opened_inode(file) : NULL,
-                               (uint64_t)offset});
+                               (uint64_t)offset,
+                               !shared && file == NULL &&
+                                   is_heap(size, protection, flags)});
         code_watch_map(start, size, protection, shared, real, offset);
     }
     if (result >= 0 && shared) {
@@ -228,6 +244,9 @@ sys_munmap(char *address, size_t size)
     long result;
 
     size = pages(address, size, EINVAL);
+    if (size >= PEAK_STEP) {
+        machine_facts_peak(thread_current->process);
+    }
     result = REAL(munmap, address, size);
     if (result == 0) {
         areas_mark(areas_current(), (uintptr_t)address, size, false);

@@ -96,7 +96,7 @@ sys_shmat(int id, char *address, int flags)
     code_watch_map((uintptr_t)start, size, runs ? PROT_EXEC : 0, true, -1, 0);
     mappings_add(&areas_current()->mappings,
                  (Mapping){(uintptr_t)start, (uintptr_t)start + size,
-                           protection, true, NULL, 0});
+                           protection, true, NULL, 0, false});
     areas_attach(areas_current(),
                  &(AreasAttachment){.start = (uintptr_t)start,
                                     .end = (uintptr_t)start + size,

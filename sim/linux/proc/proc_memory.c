@@ -181,7 +181,7 @@ proc_memory_status(ProcfsFile *file)
         {"VmPeak", usage.size},
         {"VmSize", usage.size},
         {"VmLck", areas_size_outside(locked, 0, 0)},
-        {"VmHWM", MACHINE_RESIDENT},
+        {"VmHWM", machine_facts_peak(file->process)},
         {"VmRSS", usage.resident},
         {"RssAnon", usage.resident},
         {"RssFile", 0},
