@@ -21,8 +21,8 @@ static Mount mounts[] = {
     {"/dev", 6, 2, SYSTEM(25, "devtmpfs", TMPFS_MAGIC), true},
     {"/dev/pts", 7, 6, SYSTEM(26, "devpts", DEVPTS_SUPER_MAGIC), false},
     {"/dev/shm", 8, 6, MEMORY, false},
-    {"/run", 9, 2, MEMORY, false},
-    {"/tmp", 10, 2, MEMORY, false},
+    {"/tmp", 9, 2, MEMORY, false},
+    {"/run", 10, 2, MEMORY, false},
     {"/var", 11, 2, DISK, false},
     {"/data", 12, 2, DISK, false},
     {"/home/node", 13, 2, DISK, false},
@@ -52,7 +52,10 @@ mounts_find(const Inode *inode)
         bool within = strncmp(path, mount->path, length) == 0 &&
                       (path[length] == '/' || path[length] == '\0');
 
-        if (mount->volume == inode->volume && (within || found == NULL)) {
+        /* If root can add to /dev, that folder is in memory. */
+        if (mount->volume == inode->volume
+                ? within || found == NULL
+                : S_ISDIR(inode->mode) && strcmp(path, mount->path) == 0) {
             found = mount;
         }
     }
@@ -63,8 +66,9 @@ mounts_find(const Inode *inode)
 dev_t
 mounts_device(const Inode *inode)
 {
-    return inode->volume == VOLUME_DISK     ? DISK_DEVICE
-           : inode->volume == VOLUME_MEMORY ? MEMORY_DEVICE
-           : inode->host_path != NULL       ? mounts_all()->device
-                                            : mounts_find(inode)->device;
+    return inode->volume == VOLUME_DISK ? DISK_DEVICE
+           : inode->volume == VOLUME_MEMORY && inode->parent != inode_root
+               ? MEMORY_DEVICE
+           : inode->host_path != NULL ? mounts_all()->device
+                                      : mounts_find(inode)->device;
 }

@@ -51,12 +51,14 @@ nodes:
     echo never >/sys/kernel/mm/transparent_hugepage/enabled
     echo 5 >fs/aio-nr || touch /proc/new || echo read-only
     df -T /etc/mtab /usr/bin/df /var/lib; stat -c 'device %d' / /usr/bin/df /var
+    head -c 2M /dev/zero >/tmp/file; df -m | grep tmpfs
     setpriv --reuid 65534 sh -c 'stat -c "owner %u" /proc/$$; cat /proc/$PPID/environ' || sleep 9
 END
 run 0
 printed_times 5 '\| (one|two|swap 1|refused|read-only)$'
 printed_times 2 '/dev/vda +ext4 .* /$'
 printed_times 3 'device 65024$'
+printed 'tmpfs +1024 +2 .* /tmp$'
 printed 'owner 65534$'
 printed 'environ: Permission denied'
 
