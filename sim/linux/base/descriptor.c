@@ -21,7 +21,8 @@ File descriptor_signals;
 void *
 descriptor_file(const FileKind *kind, size_t size, int flags)
 {
-    static ino_t count;
+    /* Apart from the numbers of files: lslocks compares no devices. */
+    static ino_t count = 1000000000;
     File *file = base_alloc(size);
 
     assert(size >= sizeof(File) && kind->free != NULL);

@@ -141,6 +141,8 @@ ip_send(const IpHeader *header, uint8_t *payload, size_t size, bool loops)
     uint8_t head[IP_HEADER_MAX];
     Fifo packet = {0};
 
+    network_counters.udp_out +=
+        header->protocol == IPPROTO_UDP && ip_is_v4(header->to);
     if (stays) {
         interface_count(INTERFACE_LO, INTERFACE_SENT, size);
     } else if ((header->hops > 0 || !is_multicast) &&

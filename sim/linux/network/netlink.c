@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Sockets of netlink. Only NETLINK_ROUTE has answers and events. The other
- * protocols are as on a Linux without their modules, so ss reads /proc/net. */
+/* Sockets of netlink. Only NETLINK_ROUTE and NETLINK_SOCK_DIAG have answers.
+ * Other requests fail as on a Linux without their modules. */
 #include "sim/linux/network/netlink.h"
 
 #include "sim/linux/network/sock.h"
@@ -116,7 +116,8 @@ handle(Sock *sock, const struct nlmsghdr *head)
         request.is_dump = false;
     } else if (sock->protocol == NETLINK_ROUTE) {
         outcome.error = (int)netlink_route_answer(&request);
-    } else {
+    } else if (sock->protocol != NETLINK_SOCK_DIAG ||
+               !netlink_diag_answer(&request)) {
         refusal_note(MAILBOX_REFUSAL_OPTIONAL, "the protocol %d of netlink",
                      sock->protocol);
         outcome.error = -ENOENT;
@@ -140,6 +141,9 @@ send_netlink(Sock *sock, SockTransfer *transfer)
 
     if (result < 0 || size > sizeof sock_scratch - NETLINK_PADDING) {
         return result ?: -EMSGSIZE;
+    }
+    if (sock->protocol == NETLINK_SOCK_DIAG) {
+        network_refresh_all();
     }
     user_take(transfer->bytes, sock_scratch, size);
     memset(sock_scratch + size, 0, NETLINK_PADDING);

@@ -17,6 +17,8 @@ typedef struct NetlinkRequest {
 
 #define NETLINK_PADDING 32u
 
+/* Appends an attribute. */
+void netlink_put(Fifo *out, uint16_t type, const void *bytes, size_t size);
 /* These send one message, and empty @body. */
 void netlink_reply(const NetlinkRequest *request, uint16_t type, Fifo *body);
 void netlink_notify(unsigned group, uint16_t type, Fifo *body);
@@ -25,5 +27,8 @@ void netlink_notify(unsigned group, uint16_t type, Fifo *body);
 long netlink_route_answer(const NetlinkRequest *request);
 /* Sends the events for @address, which is still or already in the list. */
 void netlink_route_announce(const InterfaceAddress *address, bool is_new);
+/* Answers a request of sock_diag(7), and sets its `is_dump`. Returns false
+ * unless it asks for a list of TCP sockets without a filter program. */
+bool netlink_diag_answer(NetlinkRequest *request);
 
 #endif

@@ -4,8 +4,8 @@
 
 #include <linux/if.h>
 
-static void
-put(Fifo *out, uint16_t type, const void *bytes, size_t size)
+void
+netlink_put(Fifo *out, uint16_t type, const void *bytes, size_t size)
 {
     fifo_push(out, &(struct rtattr){(uint16_t)RTA_LENGTH(size), type},
               sizeof(struct rtattr));
@@ -16,7 +16,7 @@ put(Fifo *out, uint16_t type, const void *bytes, size_t size)
 static void
 put_number(Fifo *out, uint16_t type, uint32_t number)
 {
-    put(out, type, &number, sizeof number);
+    netlink_put(out, type, &number, sizeof number);
 }
 
 /* Leaves out an address that is all zero. */
@@ -27,7 +27,7 @@ put_ip(Fifo *out, uint16_t type, Ip ip)
 
     if (!ip_is_any(ip)) {
         ip_store(ip, bytes, ip_size(ip));
-        put(out, type, bytes, ip_size(ip));
+        netlink_put(out, type, bytes, ip_size(ip));
     }
 }
 
@@ -82,18 +82,18 @@ reply_link(const NetlinkRequest *request, int index)
     Fifo out = {0};
 
     fifo_push(&out, &head, sizeof head);
-    put(&out, IFLA_IFNAME, link->name, strlen(link->name) + 1);
+    netlink_put(&out, IFLA_IFNAME, link->name, strlen(link->name) + 1);
     put_number(&out, IFLA_TXQLEN, INTERFACE_QUEUE);
-    put(&out, IFLA_OPERSTATE, &state, 1);
-    put(&out, IFLA_LINKMODE, &(uint8_t){IF_LINK_MODE_DEFAULT}, 1);
+    netlink_put(&out, IFLA_OPERSTATE, &state, 1);
+    netlink_put(&out, IFLA_LINKMODE, &(uint8_t){IF_LINK_MODE_DEFAULT}, 1);
     put_number(&out, IFLA_MTU, link->mtu);
     put_number(&out, IFLA_GROUP, 0);
-    put(&out, IFLA_QDISC, "noqueue", sizeof "noqueue");
-    put(&out, IFLA_CARRIER, &(uint8_t){1}, 1);
-    put(&out, IFLA_ADDRESS, link->mac, ETH_ALEN);
-    put(&out, IFLA_BROADCAST, link->broadcast, ETH_ALEN);
-    put(&out, IFLA_STATS64, &wide, sizeof wide);
-    put(&out, IFLA_STATS, &narrow, sizeof narrow);
+    netlink_put(&out, IFLA_QDISC, "noqueue", sizeof "noqueue");
+    netlink_put(&out, IFLA_CARRIER, &(uint8_t){1}, 1);
+    netlink_put(&out, IFLA_ADDRESS, link->mac, ETH_ALEN);
+    netlink_put(&out, IFLA_BROADCAST, link->broadcast, ETH_ALEN);
+    netlink_put(&out, IFLA_STATS64, &wide, sizeof wide);
+    netlink_put(&out, IFLA_STATS, &narrow, sizeof narrow);
     netlink_reply(request, RTM_NEWLINK, &out);
 }
 
@@ -110,10 +110,10 @@ put_address(Fifo *out, const InterfaceAddress *address)
     if (ip_is_v4(address->ip)) {
         put_ip(out, IFA_LOCAL, address->ip);
         put_ip(out, IFA_BROADCAST, address->broadcast);
-        put(out, IFA_LABEL, address->label, strlen(address->label) + 1);
+        netlink_put(out, IFA_LABEL, address->label, strlen(address->label) + 1);
     }
     put_number(out, IFA_FLAGS, address->flags);
-    put(out, IFA_CACHEINFO, &forever, sizeof forever);
+    netlink_put(out, IFA_CACHEINFO, &forever, sizeof forever);
     return out;
 }
 

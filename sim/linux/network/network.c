@@ -33,6 +33,7 @@ static PortsSocket *describe(Sock *sock, LinkId link);
 
 NetworkSettings network_settings = {SOMAXCONN, SOCK_BUFFER, SOCK_BUFFER,
                                     .ports = {32768, 60999}};
+NetworkCounters network_counters;
 static SockList buckets[SOCK_BUCKETS];
 static Request *requests[SOCK_BUCKETS];
 
@@ -61,6 +62,8 @@ network_input(const Input *input)
                                input->message.bytes);
             }
         } else if ((sock = find_or_admit(input->message.link)) != NULL) {
+            network_counters.segments_in +=
+                howmany(input->message.bytes.size, PORTS_MSS);
             fifo_push(&sock->inbox.bytes, input->message.bytes.data,
                       input->message.bytes.size);
             descriptor_changed(&sock->file, POLLIN | POLLRDNORM);
@@ -362,6 +365,7 @@ network_send(Sock *sock, UserBytes *bytes, size_t size)
         effect->send.link = sock->link;
         effect->send.channel = link_channel(sock->link);
         interface_count(INTERFACE_ETH, INTERFACE_SENT, part);
+        network_counters.segments_out += howmany(part, PORTS_MSS);
         sock->sent_count += part;
         size -= part;
     }
@@ -432,6 +436,22 @@ network_refresh(Sock *sock)
     if (sock->link != 0 && border_now >= sock->status_expires) {
         describe(sock, sock->link)->asks = true;
         thread_wait_firmly(&sock->status);
+    }
+}
+
+void
+network_refresh_all(void)
+{
+    Sock *sock, *last = NULL;
+
+    TAILQ_FOREACH (sock, &sock_all, next) {
+        if (sock->link != 0 && border_now >= sock->status_expires) {
+            describe(sock, sock->link)->asks = true;
+            last = sock;
+        }
+    }
+    if (last != NULL) {
+        thread_wait_firmly(&last->status);
     }
 }
 

@@ -15,6 +15,15 @@ typedef struct NetworkSettings {
 
 extern NetworkSettings network_settings;
 
+/* The events that /proc/net/snmp shows. Those of UDP are for IPv4 only. */
+typedef struct NetworkCounters {
+    uint64_t active_opens, passive_opens, failed_opens, resets;
+    uint64_t segments_in, segments_out; /* with data */
+    uint64_t udp_in, udp_out, udp_no_port, udp_no_room;
+} NetworkCounters;
+
+extern NetworkCounters network_counters;
+
 /* Handles INPUT_MESSAGE, INPUT_LINK and INPUT_LOCAL. */
 void network_input(const Input *input);
 

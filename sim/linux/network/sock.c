@@ -220,11 +220,8 @@ on_ioctl(File *file, unsigned request, void *argument)
     }
     if ((request == SIOCOUTQ || request == SIOCOUTQNSD) && has_connections) {
         network_refresh(sock);
-        count = sock_stream_queued(sock);
-        if (sock->link == 0) {
-            /* Within a host, a small rest counts as acknowledged. */
-            count -= count % PORTS_ROOM;
-        } else if (request == SIOCOUTQNSD) {
+        count = sock_stream_unacked(sock);
+        if (request == SIOCOUTQNSD) {
             count -= sock->status.in_flight;
         }
     } else if (request == FIONREAD) {

@@ -350,6 +350,9 @@ void sock_on_end(Sock *sock);
 void sock_on_reset(Sock *sock);
 /* Ends the connection of @sock, with the pending @error or 0. */
 void sock_finish(Sock *sock, int error);
+struct tcp_info;
+/* Fills the zeroed @info from the latest status of @sock. */
+void sock_tcp_info(const Sock *sock, struct tcp_info *info);
 
 /* sock_stream.c: the bytes of TCP */
 long sock_stream_send(Sock *sock, SockTransfer *transfer);
@@ -357,6 +360,8 @@ long sock_stream_receive(Sock *sock, SockTransfer *transfer);
 unsigned sock_stream_poll(Sock *sock);
 /* Returns the number of bytes that @sock has sent and that still take room. */
 size_t sock_stream_queued(const Sock *sock);
+/* Returns the number of bytes that SIOCOUTQ and monitors show. */
+size_t sock_stream_unacked(const Sock *sock);
 
 /* sock_unix.c */
 /* Connects the two sockets of socketpair(). */
@@ -417,6 +422,7 @@ void network_configure(Sock *sock);
 size_t network_send_buffer(const Sock *sock);
 /* Waits until Sock.status is up to date, if @sock has a link. */
 void network_refresh(Sock *sock);
+void network_refresh_all(void);
 /* Sends a FIN, and waits until all is acknowledged or SO_LINGER has passed. */
 void network_linger(Sock *sock);
 

@@ -154,7 +154,13 @@ send_udp(Sock *sock, SockTransfer *transfer)
 static void
 put(Sock *sock, const IpHeader *header, uint16_t source, Slice head, Slice rest)
 {
-    if (sock_inbox_has_room(sock)) {
+    bool has_room = sock_inbox_has_room(sock);
+
+    if (sock->operations == &sock_udp && ip_is_v4(header->to)) {
+        network_counters.udp_in += has_room;
+        network_counters.udp_no_room += !has_room;
+    }
+    if (has_room) {
         sock_inbox_put(sock,
                        &(SockEnvelope){sock_address_ip(header->from, source),
                                        .header = *header},
@@ -178,6 +184,8 @@ sock_udp_arrive(const IpHeader *header, uint16_t source, uint16_t target,
             put(sock, header, source, bytes, (Slice){0});
         }
     }
+    network_counters.udp_no_port += best == NULL && ip_is_v4(header->to) &&
+                                    interface_holding(header->to) != NULL;
     return best != NULL;
 }
 

@@ -24,6 +24,8 @@ sock_stream_send(Sock *sock, SockTransfer *transfer)
         network_send(sock, transfer->bytes, size);
     } else if (sock->peer != NULL) {
         fifo_push_user(&sock->peer->inbox.bytes, transfer->bytes, size);
+        network_counters.segments_in++;
+        network_counters.segments_out++;
         interface_count(INTERFACE_LO, INTERFACE_SENT, size);
         descriptor_changed(&sock->peer->file, POLLIN | POLLRDNORM);
     } else {
@@ -117,6 +119,15 @@ sock_stream_queued(const Sock *sock)
 {
     return sock->peer != NULL ? sock->peer->inbox.bytes.size
                               : sock->sent_count - sock->status.acked;
+}
+
+/* Within a host, a small rest counts as acknowledged. */
+size_t
+sock_stream_unacked(const Sock *sock)
+{
+    size_t count = sock_stream_queued(sock);
+
+    return sock->link != 0 ? count : count - count % PORTS_ROOM;
 }
 
 /* Returns how many bytes may be queued. */

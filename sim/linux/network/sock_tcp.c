@@ -3,6 +3,8 @@
  * once at the other end. */
 #include "sim/linux/network/sock.h"
 
+#include <netinet/tcp.h>
+
 #define LISTENERS_NAMED 6u
 
 static void connect_here(ThreadAlarm *retry);
@@ -64,6 +66,7 @@ begin(Sock *sock, const SockAddress *to)
     sock->remote = sock_address_ip(header.to, to->port);
     sock->remote.interface = header.interface;
     sock->state = SOCK_CONNECTING;
+    network_counters.active_opens++;
     sock->shut = 0;
     sock->error = 0;
     if (interface_holding(header.to) == NULL) {
@@ -151,6 +154,7 @@ sock_tcp_admit(Sock *listener, const SockAddress *local,
     sock->file.read_limit = listener->file.read_limit;
     sock->file.write_limit = listener->file.write_limit;
     sock_hold_port(sock);
+    network_counters.passive_opens++;
     return sock;
 }
 
@@ -222,6 +226,8 @@ void
 sock_finish(Sock *sock, int error)
 {
     assert(sock->operations == &sock_tcp);
+    network_counters.failed_opens += sock->state == SOCK_CONNECTING;
+    network_counters.resets += sock->state == SOCK_CONNECTED && error != 0;
     thread_alarm(&sock->retry, SIM_NEVER);
     if (sock->link != 0) {
         network_close(sock, false);
@@ -248,6 +254,7 @@ disconnect(Sock *sock, bool abort)
         sock_dismiss(sock);
     }
     thread_alarm(&sock->retry, SIM_NEVER);
+    network_counters.resets += sock->state == SOCK_CONNECTED && abort;
     if (!abort && (sock->link != 0 || peer != NULL)) {
         sock_keep_port(sock);
     }
@@ -288,6 +295,31 @@ open_tcp(Sock *sock)
     sock->options[SOCK_SEND_BUFFER] = SOCK_BUFFER_TUNED;
     sock->options[SOCK_RECEIVE_BUFFER] = SOCK_BUFFER_TUNED;
     return 0;
+}
+
+void
+sock_tcp_info(const Sock *sock, struct tcp_info *info)
+{
+    const PortsStatus *status = &sock->status;
+
+    info->tcpi_reordering = 3;
+    info->tcpi_state = sock_state(sock);
+    if (sock->state == SOCK_LISTENING) {
+        info->tcpi_unacked = sock->waiting_count;
+        info->tcpi_sacked = sock->backlog;
+        return;
+    }
+    info->tcpi_retransmits = info->tcpi_backoff = (uint8_t)status->retransmits;
+    info->tcpi_total_retrans = status->total_retransmits;
+    info->tcpi_probes = (uint8_t)status->probes;
+    info->tcpi_rto = (uint32_t)((status->time_out ?: 200 * SIM_MS) / SIM_US);
+    info->tcpi_rtt = (uint32_t)(status->round_trip / SIM_US);
+    info->tcpi_rttvar = (uint32_t)(status->variation / SIM_US);
+    info->tcpi_last_ack_recv = (uint32_t)(status->silence / SIM_MS);
+    info->tcpi_snd_mss = info->tcpi_rcv_mss = info->tcpi_advmss = PORTS_MSS;
+    info->tcpi_unacked = howmany(status->in_flight, PORTS_MSS);
+    info->tcpi_snd_cwnd =
+        MAX((status->congestion_window ?: PORTS_FIRST_WINDOW) / PORTS_MSS, 1);
 }
 
 const SockOperations sock_tcp = {

@@ -284,30 +284,6 @@ sys_setsockopt(int fd, int level, int name, const void *bytes, int size)
     }
 }
 
-static void
-get_info(Sock *sock, struct tcp_info *info)
-{
-    const PortsStatus *status = &sock->status;
-
-    network_refresh(sock);
-    info->tcpi_state = sock_state(sock);
-    if (sock->state == SOCK_LISTENING) {
-        info->tcpi_unacked = sock->waiting_count;
-        info->tcpi_sacked = sock->backlog;
-        return;
-    }
-    info->tcpi_retransmits = info->tcpi_backoff = (uint8_t)status->retransmits;
-    info->tcpi_total_retrans = status->total_retransmits;
-    info->tcpi_probes = (uint8_t)status->probes;
-    info->tcpi_rto = (uint32_t)(status->time_out / SIM_US);
-    info->tcpi_rtt = (uint32_t)(status->round_trip / SIM_US);
-    info->tcpi_rttvar = (uint32_t)(status->variation / SIM_US);
-    info->tcpi_last_ack_recv = (uint32_t)(status->silence / SIM_MS);
-    info->tcpi_snd_mss = info->tcpi_rcv_mss = info->tcpi_advmss = PORTS_MSS;
-    info->tcpi_unacked = howmany(status->in_flight, PORTS_MSS);
-    info->tcpi_snd_cwnd = MAX(status->congestion_window / PORTS_MSS, 1);
-}
-
 static int
 get_number(Sock *sock, int level, int name)
 {
@@ -377,7 +353,8 @@ get(Sock *sock, int level, int name, Value *room)
     case SOCK_KEY(SOL_IP, IP_OPTIONS):
         return (Slice){0};
     case SOCK_KEY(SOL_TCP, TCP_INFO):
-        get_info(sock, &room->tcp);
+        network_refresh(sock);
+        sock_tcp_info(sock, &room->tcp);
         return slice_of(room, sizeof room->tcp);
     case SOCK_KEY(SOL_TCP, TCP_CONGESTION):
         memcpy(room->name, sock->uses_reno ? "reno" : "cubic", 5);

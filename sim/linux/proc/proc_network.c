@@ -2,6 +2,8 @@
 /* The sockets, the interfaces and the settings of the network. */
 #include "sim/linux/proc/proc.h"
 
+#include <netinet/tcp.h>
+
 #include "sim/linux/network/sock.h"
 
 #define UNIX_LISTENS 0x10000
@@ -48,7 +50,7 @@ print_inet(ProcfsFile *file)
         PROCFS_PRINT(file,
                      "%02X %08zX:%08zX 00:00000000 00000000 %5u        0 %lu 1 "
                      "0000000000000000 %s\n",
-                     sock_state(sock), tcp ? sock_stream_queued(sock) : 0,
+                     sock_state(sock), tcp ? sock_stream_unacked(sock) : 0,
                      sock->waiting_count + sock->inbox.bytes.size,
                      sock->file.user, sock->file.number,
                      tcp ? "20 0 0 10 -1" : "0");
@@ -100,6 +102,44 @@ print_sockstat(ProcfsFile *file)
                  "0\nUDP: inuse %u mem 0\nRAW: inuse %u\n",
                  all, by_type[SOCK_STREAM], tcp, by_type[SOCK_DGRAM],
                  by_type[SOCK_RAW]);
+}
+
+static void
+print_snmp(ProcfsFile *file)
+{
+    const NetworkCounters *count = &network_counters;
+    uint64_t in = count->segments_in + count->udp_in + count->udp_no_port +
+                  count->udp_no_room;
+    unsigned established = 0;
+    const Sock *sock;
+
+    TAILQ_FOREACH (sock, &sock_all, next) {
+        established += sock->operations == &sock_tcp &&
+                       (sock_state(sock) == TCP_ESTABLISHED ||
+                        sock_state(sock) == TCP_CLOSE_WAIT);
+    }
+    PROCFS_PRINT(
+        file,
+        "Ip: Forwarding DefaultTTL InReceives InHdrErrors InAddrErrors "
+        "ForwDatagrams InUnknownProtos InDiscards InDelivers OutRequests "
+        "OutDiscards OutNoRoutes ReasmTimeout ReasmReqds ReasmOKs ReasmFails "
+        "FragOKs FragFails FragCreates\n"
+        "Ip: 2 64 %lu 0 0 0 0 0 %lu %lu 0 0 0 0 0 0 0 0 0\n",
+        in, in, count->segments_out + count->udp_out);
+    PROCFS_PRINT(file,
+                 "Tcp: RtoAlgorithm RtoMin RtoMax MaxConn ActiveOpens "
+                 "PassiveOpens AttemptFails EstabResets CurrEstab InSegs "
+                 "OutSegs RetransSegs InErrs OutRsts InCsumErrors\n"
+                 "Tcp: 1 200 120000 -1 %lu %lu %lu %lu %u %lu %lu 0 0 0 0\n",
+                 count->active_opens, count->passive_opens, count->failed_opens,
+                 count->resets, established, count->segments_in,
+                 count->segments_out);
+    PROCFS_PRINT(file,
+                 "Udp: InDatagrams NoPorts InErrors OutDatagrams RcvbufErrors "
+                 "SndbufErrors InCsumErrors IgnoredMulti MemErrors\n"
+                 "Udp: %lu %lu %lu %lu %lu 0 0 0 0\n",
+                 count->udp_in, count->udp_no_port, count->udp_no_room,
+                 count->udp_out, count->udp_no_room);
 }
 
 static void
@@ -181,6 +221,7 @@ const ProcfsRow proc_network_rows[] = {
     {"raw", .print = print_inet, .item = SOCK_RAW},
     {"raw6", .print = print_inet, .item = SOCK_RAW | SIX},
     {"route", .print = print_routes},
+    {"snmp", .print = print_snmp},
     {"sockstat", .print = print_sockstat, .item = AF_INET},
     {"sockstat6", .print = print_sockstat, .item = AF_INET6},
     {"tcp", .print = print_inet, .item = SOCK_STREAM},

@@ -75,6 +75,10 @@ def check():
     udp.send(b"x")
     assert error_of(udp) == errno.ECONNREFUSED
     streams = [expect("n1", host) for host in FLOATING]
+    for stream in streams:
+        stream.send(b"x")
+    time.sleep(0.05)
+    assert os.popen("ss -Htn state established").read().split()[1::4] == ["0", "0"]
     os.system("seedbed-fault 'kind: partition, nodes: n1, to: clients, for: 10 s'")
     assert answers("239.1.1.1") == ["n2"]
     time.sleep(9)
@@ -90,7 +94,8 @@ elif os.fork():
 elif NAME == "n1":
     change("add")
     time.sleep(10)
-    change("delete")
+    if "KEEPS" not in os.environ:
+        change("delete")
 else:
     time.sleep(10)
     change("add")
