@@ -130,7 +130,7 @@ enum {
     /* MailboxDefeat, address; one line. The run cannot be judged, and the node
      * halts. */
     MAILBOX_PROBE_DEFEAT,
-    /* the path of a file of the host, when it is first opened */
+    /* the path of a file or folder of the host, when it is first used */
     MAILBOX_PROBE_HOST_FILE,
     /* MailboxView.place of the thread that the next probe is about */
     MAILBOX_PROBE_PLACE,
@@ -143,8 +143,8 @@ enum {
     MAILBOX_PROBE_OPEN_LINE,
     /* a program, and why it may see the real CPU */
     MAILBOX_PROBE_LEAK,
-    /* MailboxRefusal, process or 0, length of its name; the name, a space and
-     * a text */
+    /* MailboxRefusal, process or 0, length of its name, errno or 0; the name,
+     * a space and a text */
     MAILBOX_PROBE_REFUSAL,
 };
 

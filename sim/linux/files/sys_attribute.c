@@ -125,7 +125,7 @@ describe_volume(const Inode *inode, struct statfs *out)
                       .f_files = size / BASE_PAGE,
                       .f_ffree = room / BASE_PAGE,
                       .f_namelen = NAME_MAX,
-                      .f_flags = FLAGS_VALID | ST_NOATIME |
+                      .f_flags = FLAGS_VALID | ST_RELATIME |
                                  (mount->read_only ? ST_RDONLY : 0),
                   });
     return 0;

@@ -66,7 +66,7 @@ read_byte(uint8_t *to, int least, Slice given)
 
     read_exactly(&number, least == 0 && given.size == 1 ? 1 : sizeof number,
                  given);
-    if (number < least || number > UINT8_MAX) {
+    if (number < least || number > (int)UINT8_MAX) {
         user_fail(EINVAL);
     }
     *to = (uint8_t)number;

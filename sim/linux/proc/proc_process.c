@@ -260,7 +260,7 @@ static void
 print_mounts(ProcfsFile *file)
 {
     for (const Mount *one = mounts_all(); one->path != NULL; one++) {
-        PROCFS_PRINT(file, "%s %s %s %s,noatime 0 0\n", one->source, one->path,
+        PROCFS_PRINT(file, "%s %s %s %s,relatime 0 0\n", one->source, one->path,
                      one->type, one->read_only ? "ro" : "rw");
     }
 }
@@ -271,8 +271,8 @@ print_mountinfo(ProcfsFile *file)
     for (const Mount *one = mounts_all(); one->path != NULL; one++) {
         const char *access = one->read_only ? "ro" : "rw";
 
-        PROCFS_PRINT(file, "%d %d %u:%u %s %s %s,noatime - %s %s %s\n", one->id,
-                     one->parent, one->device >> 8, one->device & 255,
+        PROCFS_PRINT(file, "%d %d %u:%u %s %s %s,relatime - %s %s %s\n",
+                     one->id, one->parent, one->device >> 8, one->device & 255,
                      one->volume == VOLUME_SYSTEM ? "/" : one->path, one->path,
                      access, one->type, one->source, access);
     }
