@@ -22,7 +22,7 @@ static void
 add_error(struct CommandErrors *errors, SimTime life, SimTime now)
 {
     if (errors->count++ == 0) {
-        *errors = (struct CommandErrors){1, now, life, life};
+        *errors = (struct CommandErrors){1, now, life, life, false};
     }
     errors->shortest = MIN(errors->shortest, life);
     errors->longest = MAX(errors->longest, life);
@@ -46,6 +46,7 @@ command_starts_exit(CommandStarts *starts, const ScenarioCommand *command,
     g_assert(command->restart != 0);
     if (error) {
         add_error(&starts->errors, life, now);
+        starts->errors.was_ready |= starts->ready_at != SIM_NEVER;
     } else {
         starts->errors.count = 0;
     }
@@ -90,7 +91,8 @@ cannot_start(const CommandStarts *starts, SimTime fault_at)
            (starts->failures == 1 && starts->longest < SETTLE_TIME);
 }
 
-/* Faults would hardly end all lives at the same age. */
+/* Faults excuse a server that has been ready. But they would hardly end all its
+ * lives at the same age. */
 SimTime
 command_starts_fail(const CommandStarts *starts, SimTime fault_at)
 {
@@ -101,7 +103,7 @@ command_starts_fail(const CommandStarts *starts, SimTime fault_at)
     }
     return errors->count >= ERRORS_IN_A_ROW &&
                    errors->shortest >= SETTLE_TIME &&
-                   (fault_at == 0 ||
+                   (!errors->was_ready || fault_at == 0 ||
                     errors->longest - errors->shortest < errors->shortest / 8)
                ? errors->since
                : SIM_NEVER;

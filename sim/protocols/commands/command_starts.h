@@ -18,6 +18,7 @@ typedef struct CommandStarts {
     struct CommandErrors {
         unsigned count;
         SimTime since, shortest, longest;
+        bool was_ready;
     } errors;
 } CommandStarts;
 
