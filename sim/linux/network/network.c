@@ -62,11 +62,8 @@ network_input(const Input *input)
                                input->message.bytes);
             }
         } else if ((sock = find_or_admit(input->message.link)) != NULL) {
-            network_counters.segments_in +=
-                howmany(input->message.bytes.size, PORTS_MSS);
-            fifo_push(&sock->inbox.bytes, input->message.bytes.data,
-                      input->message.bytes.size);
-            descriptor_changed(&sock->file, POLLIN | POLLRDNORM);
+            sock_stream_arrive(sock, input->message.bytes.data,
+                               input->message.bytes.size);
         }
         break;
     case INPUT_LINK:
@@ -352,21 +349,20 @@ network_on_neighbour(Ip ip, NodeId host)
 }
 
 void
-network_send(Sock *sock, UserBytes *bytes, size_t size)
+network_send(Sock *sock, const uint8_t *bytes, size_t size)
 {
-    assert(sock->link != 0 && size > 0 && size <= BORDER_CALL_BYTES_MAX);
+    assert(sock->link != 0 && size > 0 &&
+           size < BORDER_CALL_BYTES_MAX + PORTS_MSS);
     while (size > 0) {
-        static uint8_t segment[PORTS_BURST];
         size_t part = MIN(size, PORTS_BURST);
-        Effect *effect;
+        Effect *effect = border_effect(EFFECT_SEND, bytes, part);
 
-        user_take(bytes, segment, part); /* first, because it may fail */
-        effect = border_effect(EFFECT_SEND, segment, part);
         effect->send.link = sock->link;
         effect->send.channel = link_channel(sock->link);
         interface_count(INTERFACE_ETH, INTERFACE_SENT, part);
         network_counters.segments_out += howmany(part, PORTS_MSS);
         sock->sent_count += part;
+        bytes += part;
         size -= part;
     }
 }

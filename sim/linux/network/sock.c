@@ -140,6 +140,17 @@ sock_admit(Sock *listener, const SockAddress *local, const SockAddress *remote)
     return sock;
 }
 
+Sock *
+sock_acceptable(const Sock *listener)
+{
+    Sock *sock = STAILQ_FIRST(&listener->waiting);
+
+    while (sock != NULL && sock->deferred_by != NULL) {
+        sock = STAILQ_NEXT(sock, next_waiting);
+    }
+    return sock;
+}
+
 void
 sock_dismiss(Sock *listener)
 {
@@ -195,7 +206,7 @@ on_poll(File *file)
     events |= sock->error != 0 || sock->errors.first != NULL ? POLLERR : 0;
     events |= sock->shut == SOCK_SHUT_BOTH ? POLLHUP : 0;
     events |= (sock->shut & SOCK_SHUT_READ) != 0 ? POLLIN | POLLRDHUP : 0;
-    if (sock->inbox.first != NULL || sock->waiting_count > 0 ||
+    if (sock->inbox.first != NULL || sock_acceptable(sock) != NULL ||
         sock->inbox.bytes.size >= (size_t)sock->options[SOCK_LOW_WATER]) {
         events |= POLLIN;
     }
@@ -240,6 +251,7 @@ on_linger(File *file)
     if (sock->linger.l_onoff != 0 && sock->linger.l_linger != 0 &&
         sock->link != 0 && sock->state == SOCK_CONNECTED &&
         sock_inbox_is_empty(sock)) {
+        sock_stream_uncork(sock);
         network_linger(sock);
     }
 }

@@ -105,6 +105,9 @@ typedef enum SockOption {
     SOCK_OWN_HEADER,
     SOCK_CHECKSUM,
     SOCK_CORK,
+    SOCK_TCP_CORK,
+    SOCK_NO_DELAY,
+    SOCK_DEFER_ACCEPT,
     SOCK_NO_FRAGMENTS,
     SOCK_NO_ENOBUFS,
     SOCK_STRICT,
@@ -187,7 +190,7 @@ struct Sock {
     LIST_ENTRY(Sock) same_name, next_stalled, next_listener, same_peer;
 
     SockInbox inbox, errors;
-    Fifo corked; /* an unfinished datagram, with the header of UDP */
+    Fifo corked; /* an unfinished segment, or a datagram with its header */
     IpHeader corked_header;
     uint64_t read_count; /* bytes that TCP has received for the program */
 
@@ -198,7 +201,9 @@ struct Sock {
     uint64_t read_told;  /* read_count, as the engine knows it */
     PortsStatus status;  /* the latest of `link` */
     SimTime status_expires;
-    ThreadAlarm retry; /* connects again, if a backlog on this host was full */
+    Sock *deferred_by; /* the listener that hides it until bytes come */
+    /* Ends that wait or a cork, or connects again after a full backlog. */
+    ThreadAlarm retry;
     unsigned retries;
     SimTime retries_end;
     LIST_ENTRY(Sock) same_hash;
@@ -263,6 +268,8 @@ long sock_send(Sock *sock, SockTransfer *transfer);
 /* Returns a connected socket that waits in @listener for accept(). */
 Sock *sock_admit(Sock *listener, const SockAddress *local,
                  const SockAddress *remote);
+/* Returns the connection that accept() gives next, or NULL. */
+Sock *sock_acceptable(const Sock *listener);
 /* Closes the connections that wait in @listener. */
 void sock_dismiss(Sock *listener);
 
@@ -348,6 +355,10 @@ Sock *sock_tcp_admit(Sock *listener, const SockAddress *local,
 /* These handle a FIN and a reset. */
 void sock_on_end(Sock *sock);
 void sock_on_reset(Sock *sock);
+/* Resets both ends. */
+void sock_tcp_abort(Sock *sock);
+/* Ends the wait of TCP_DEFER_ACCEPT, if there is one. */
+void sock_tcp_offer(Sock *sock);
 /* Ends the connection of @sock, with the pending @error or 0. */
 void sock_finish(Sock *sock, int error);
 struct tcp_info;
@@ -356,6 +367,9 @@ void sock_tcp_info(const Sock *sock, struct tcp_info *info);
 
 /* sock_stream.c: the bytes of TCP */
 long sock_stream_send(Sock *sock, SockTransfer *transfer);
+/* Sends what TCP_CORK or MSG_MORE hold back. That may end the connection. */
+void sock_stream_uncork(Sock *sock);
+void sock_stream_arrive(Sock *sock, const uint8_t *bytes, size_t size);
 long sock_stream_receive(Sock *sock, SockTransfer *transfer);
 unsigned sock_stream_poll(Sock *sock);
 /* Returns the number of bytes that @sock has sent and that still take room. */
@@ -411,7 +425,7 @@ bool network_send_datagram(const IpHeader *header, Slice payload);
 void network_on_neighbour(Ip ip, NodeId host);
 /* Begins to connect @sock to its remote address. */
 long network_open(Sock *sock);
-void network_send(Sock *sock, UserBytes *bytes, size_t size);
+void network_send(Sock *sock, const uint8_t *bytes, size_t size);
 void network_shutdown(Sock *sock);
 void network_close(Sock *sock, bool abort);
 /* Opens the window, after the program has read from @sock. */

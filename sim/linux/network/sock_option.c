@@ -42,6 +42,9 @@ static Option options[] = {
     [SOCK_OWN_HEADER] = {SOL_IP, IP_HDRINCL, 0, 0, FLAG},
     [SOCK_CHECKSUM] = {SOL_IPV6, IPV6_CHECKSUM, -1, -1, UINT16_MAX},
     [SOCK_CORK] = {SOL_UDP, UDP_CORK, 0, 0, FLAG},
+    [SOCK_TCP_CORK] = {SOL_TCP, TCP_CORK, 0, 0, FLAG},
+    [SOCK_NO_DELAY] = {SOL_TCP, TCP_NODELAY, 0, 0, FLAG},
+    [SOCK_DEFER_ACCEPT] = {SOL_TCP, TCP_DEFER_ACCEPT, 0, 0, INT32_MAX},
     [SOCK_NO_FRAGMENTS] = {SOL_IPV6, IPV6_DONTFRAG, 0, 0, FLAG},
     [SOCK_NO_ENOBUFS] = {SOL_NETLINK, NETLINK_NO_ENOBUFS, 0, 0, FLAG},
     [SOCK_STRICT] = {SOL_NETLINK, NETLINK_GET_STRICT_CHK, 0, 0, FLAG},
@@ -83,11 +86,8 @@ static Option options[] = {
     {SOL_SOCKET, SO_BUSY_POLL, 0, 0, INT32_MAX},
     {SOL_SOCKET, SO_INCOMING_CPU, -1, -1, INT32_MAX},
     {SOL_SOCKET, SO_MAX_PACING_RATE, -1, INT32_MIN, INT32_MAX},
-    {SOL_TCP, TCP_NODELAY, 0, 0, FLAG},
-    {SOL_TCP, TCP_CORK, 0, 0, FLAG},
     {SOL_TCP, TCP_QUICKACK, 1, 0, FLAG},
     {SOL_TCP, TCP_MAXSEG, 1448, 88, 32767},
-    {SOL_TCP, TCP_DEFER_ACCEPT, 0, 0, INT32_MAX},
     {SOL_TCP, TCP_FASTOPEN, 0, 0, INT32_MAX},
     {SOL_TCP, TCP_FASTOPEN_CONNECT, 0, 0, 1},
     {SOL_TCP, TCP_NOTSENT_LOWAT, 0, 0, INT32_MAX},
@@ -213,6 +213,8 @@ sock_option_set(Sock *sock, int index, int value)
                            index == SOCK_LOW_WATER ? POLLIN : POLLOUT);
     } else if (index == SOCK_CORK && value == 0) {
         sock_udp_uncork(sock);
+    } else if (index == (value != 0 ? SOCK_NO_DELAY : SOCK_TCP_CORK)) {
+        sock_stream_uncork(sock);
     }
     return 0;
 }

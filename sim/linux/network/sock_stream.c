@@ -2,15 +2,73 @@
 /* Sends and receives the bytes of TCP. */
 #include "sim/linux/network/sock.h"
 
+#define CORK_TIME (200 * SIM_MS)
+
 static long may_send_tcp(Sock *sock);
 static long nothing_to_receive(Sock *sock);
 static size_t capacity(const Sock *sock);
 static bool is_writable(const Sock *sock);
 
+void
+sock_stream_arrive(Sock *sock, const uint8_t *bytes, size_t size)
+{
+    network_counters.segments_in +=
+        sock->link != 0 ? howmany(size, PORTS_MSS) : 1;
+    if (sock->shut == SOCK_SHUT_BOTH) {
+        sock_tcp_abort(sock); /* nobody will read them */
+        return;
+    }
+    fifo_push(&sock->inbox.bytes, bytes, size);
+    sock_tcp_offer(sock);
+    descriptor_changed(&sock->file, POLLIN | POLLRDNORM);
+}
+
+/* Sends all but the last @rest bytes that are held back. */
+static void
+push(Sock *sock, size_t rest)
+{
+    Fifo held = sock->corked;
+    size_t size = held.size - rest;
+
+    if (size == 0) {
+        return;
+    }
+    assert(sock->state == SOCK_CONNECTED);
+    thread_alarm(&sock->retry, SIM_NEVER);
+    sock->corked = (Fifo){0};
+    if (rest > 0) {
+        fifo_push(&sock->corked, fifo_bytes(&held) + size, rest);
+    }
+    if (sock->link != 0) {
+        network_send(sock, fifo_bytes(&held), size);
+    } else if (sock->peer != NULL) {
+        network_counters.segments_out++;
+        interface_count(INTERFACE_LO, INTERFACE_SENT, size);
+        sock_stream_arrive(sock->peer, fifo_bytes(&held), size);
+    } else {
+        /* The other end is closed, and answers these bytes with a reset. */
+        sock_on_reset(sock);
+    }
+    fifo_clear(&held);
+}
+
+void
+sock_stream_uncork(Sock *sock)
+{
+    push(sock, 0);
+}
+
+static void
+on_cork_time(ThreadAlarm *alarm)
+{
+    push(alarm->owner, 0);
+}
+
 long
 sock_stream_send(Sock *sock, SockTransfer *transfer)
 {
     size_t size = transfer->bytes->left, queued = sock_stream_queued(sock);
+    bool corks = sock->options[SOCK_TCP_CORK] || (transfer->flags & MSG_MORE);
     long refusal = may_send_tcp(sock);
 
     if (refusal < 0 || size == 0) {
@@ -20,20 +78,11 @@ sock_stream_send(Sock *sock, SockTransfer *transfer)
         return -EAGAIN;
     }
     size = MIN(size, capacity(sock) - queued);
-    if (sock->link != 0) {
-        network_send(sock, transfer->bytes, size);
-    } else if (sock->peer != NULL) {
-        fifo_push_user(&sock->peer->inbox.bytes, transfer->bytes, size);
-        network_counters.segments_in++;
-        network_counters.segments_out++;
-        interface_count(INTERFACE_LO, INTERFACE_SENT, size);
-        descriptor_changed(&sock->peer->file, POLLIN | POLLRDNORM);
-    } else {
-        /* The other end is closed, and answers these bytes with a reset. */
-        for (size_t left = size; left > 0;) {
-            left -= user_next(transfer->bytes, left).iov_len;
-        }
-        sock_on_reset(sock);
+    fifo_push_user(&sock->corked, transfer->bytes, size);
+    push(sock, corks ? sock->corked.size % PORTS_MSS : 0);
+    if (sock->corked.size > 0 && !sock->retry.set) {
+        sock->retry = (ThreadAlarm){.ring = on_cork_time, .owner = sock};
+        thread_alarm(&sock->retry, thread_after(CORK_TIME));
     }
     return (long)size;
 }

@@ -143,6 +143,24 @@ connect_tcp(Sock *sock, const SockAddress *to)
     return 0;
 }
 
+void
+sock_tcp_offer(Sock *sock)
+{
+    Sock *listener = sock->deferred_by;
+
+    if (listener != NULL) {
+        sock->deferred_by = NULL;
+        thread_alarm(&sock->retry, SIM_NEVER);
+        descriptor_changed(&listener->file, POLLIN | POLLRDNORM);
+    }
+}
+
+static void
+on_defer_time(ThreadAlarm *alarm)
+{
+    sock_tcp_offer(alarm->owner);
+}
+
 Sock *
 sock_tcp_admit(Sock *listener, const SockAddress *local,
                const SockAddress *remote)
@@ -155,6 +173,13 @@ sock_tcp_admit(Sock *listener, const SockAddress *local,
     sock->file.write_limit = listener->file.write_limit;
     sock_hold_port(sock);
     network_counters.passive_opens++;
+    if (sock->options[SOCK_DEFER_ACCEPT] > 0) {
+        sock->deferred_by = listener;
+        sock->retry = (ThreadAlarm){.ring = on_defer_time, .owner = sock};
+        thread_alarm(
+            &sock->retry,
+            thread_after((SimTime)sock->options[SOCK_DEFER_ACCEPT] * SIM_S));
+    }
     return sock;
 }
 
@@ -163,6 +188,9 @@ shutdown_tcp(Sock *sock, unsigned how)
 {
     bool ends = (how & ~sock->shut & SOCK_SHUT_WRITE) != 0;
 
+    if (ends) {
+        sock_stream_uncork(sock);
+    }
     switch (sock->state) {
     case SOCK_IDLE:
         sock->shut |= how;
@@ -200,6 +228,7 @@ void
 sock_on_end(Sock *sock)
 {
     assert(sock->operations == &sock_tcp && sock->state == SOCK_CONNECTED);
+    sock_tcp_offer(sock);
     sock->peer_ended = true;
     sock->shut |= SOCK_SHUT_READ;
     finish_if_both_ended(sock);
@@ -228,6 +257,8 @@ sock_finish(Sock *sock, int error)
     assert(sock->operations == &sock_tcp);
     network_counters.failed_opens += sock->state == SOCK_CONNECTING;
     network_counters.resets += sock->state == SOCK_CONNECTED && error != 0;
+    sock_tcp_offer(sock);
+    fifo_clear(&sock->corked);
     thread_alarm(&sock->retry, SIM_NEVER);
     if (sock->link != 0) {
         network_close(sock, false);
@@ -268,12 +299,24 @@ disconnect(Sock *sock, bool abort)
     }
 }
 
+void
+sock_tcp_abort(Sock *sock)
+{
+    if (sock->link != 0) {
+        network_close(sock, true);
+    } else if (sock->peer != NULL) {
+        sock_on_reset(sock->peer);
+    }
+    sock_finish(sock, ECONNRESET);
+}
+
 /* Makes @sock as it was before connect() or listen(). */
 static void
 forget(Sock *sock)
 {
     disconnect(sock, true);
     sock_inbox_clear(&sock->inbox);
+    fifo_clear(&sock->corked);
     sock->read_count = 0;
     sock->state = SOCK_IDLE;
     sock->owes_outcome = sock->was_connected = sock->peer_ended = false;
@@ -285,8 +328,13 @@ forget(Sock *sock)
 static void
 close_tcp(Sock *sock)
 {
-    disconnect(sock, sock->unaccepted || !sock_inbox_is_empty(sock) ||
-                         (sock->linger.l_onoff && sock->linger.l_linger == 0));
+    bool abort = sock->unaccepted || !sock_inbox_is_empty(sock) ||
+                 (sock->linger.l_onoff && sock->linger.l_linger == 0);
+
+    if (!abort) {
+        sock_stream_uncork(sock);
+    }
+    disconnect(sock, abort);
 }
 
 static long

@@ -144,7 +144,7 @@ sys_accept4(int fd, struct sockaddr *out, int *size, int flags)
     if (listener->operations->listen == NULL) {
         return -EOPNOTSUPP;
     }
-    while ((sock = STAILQ_FIRST(&listener->waiting)) == NULL) {
+    while ((sock = sock_acceptable(listener)) == NULL) {
         if (listener->state != SOCK_LISTENING ||
             (listener->shut & SOCK_SHUT_READ) != 0) {
             return -EINVAL;
@@ -160,7 +160,7 @@ sys_accept4(int fd, struct sockaddr *out, int *size, int flags)
     result = descriptor_add(descriptor_ref(&sock->file), flags & SOCK_CLOEXEC);
     if (result >= 0) {
         sock->file.flags |= flags & SOCK_NONBLOCK;
-        STAILQ_REMOVE_HEAD(&listener->waiting, next_waiting);
+        STAILQ_REMOVE(&listener->waiting, sock, Sock, next_waiting);
         listener->waiting_count--;
         sock->unaccepted = false;
         descriptor_unref(&sock->file);

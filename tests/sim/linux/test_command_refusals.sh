@@ -33,7 +33,7 @@ int main(int argc, char **argv)
     while (*++argv != NULL) {
         if (IS("ask")) syscall(SYS_modify_ldt, 0, NULL, 0), perror("ask");
         else if (IS("probe")) syscall(SYS_modify_ldt, 0, NULL, 0), close(open("/sys/class/dmi/none", 0));
-        else if (IS("tune")) SET(SOL_TCP, TCP_CORK), SET(SOL_TCP, TCP_DEFER_ACCEPT), SET(SOL_TCP, TCP_MAXSEG);
+        else if (IS("tune")) SET(SOL_TCP, TCP_LINGER2), SET(SOL_TCP, TCP_MAXSEG);
         else if (IS("peek")) SET(SOL_SOCKET, SO_PEEK_OFF);
         else if (IS("access")) return access("/usr/bin/env", W_OK);
         else if (IS("beyond")) return syscall(999) != -1 || syscall(400) != -1 || errno != ENOSYS;
@@ -86,7 +86,7 @@ says '^  refused     SO_PEEK_OFF'
 node 0 './does tune'
 says_not refused
 node 1 './does tune fail'
-for option in CORK DEFER_ACCEPT MAXSEG; do
+for option in LINGER2 MAXSEG; do
     says "^  refused     the effect of TCP_$option"
 done
 

@@ -1,0 +1,65 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What TCP holds back on request, and what it does with unwanted bytes. */
+#include <time.h>
+
+#include "sockets.h"
+
+static long
+now_ms(void)
+{
+    struct timespec time;
+
+    clock_gettime(CLOCK_MONOTONIC, &time);
+    return time.tv_sec * 1000 + time.tv_nsec / 1000000;
+}
+
+static int
+dial(int listener)
+{
+    struct sockaddr_in address = name_of(listener);
+    int fd = socket(AF_INET, SOCK_STREAM, 0);
+
+    return connect(fd, AT(address)) == 0 ? fd : -1;
+}
+
+int
+main(void)
+{
+    int listener = bound(SOCK_STREAM), client, server;
+    long began;
+
+    signal(SIGPIPE, SIG_IGN);
+    listen(listener, 5);
+    SHOW(set_option(listener, SOL_TCP, TCP_DEFER_ACCEPT, 60));
+    dial(listener);
+    SHOW(events(listener, 0));
+    client = dial(listener);
+    SHOW(write(client, "a", 1));
+    server = accept(listener, NULL, NULL);
+    SHOW(read(server, buffer, 9));
+
+    began = now_ms();
+    SHOW(set_option(server, SOL_TCP, TCP_CORK, 1));
+    SHOW(write(server, "bc", 2));
+    SHOW(read(client, buffer, 9));
+    SHOW(now_ms() - began > 150);
+    SHOW(write(server, "def", 3));
+    SHOW(shutdown(server, SHUT_RDWR));
+    SHOW(drain(client));
+
+    SHOW(write(client, "g", 1));
+    SHOW(events(client, POLLERR));
+    SHOW(write(client, "h", 1));
+    SHOW(read(server, buffer, 9));
+
+    began = now_ms();
+    listen(listener = bound(SOCK_STREAM), 5);
+    set_option(listener, SOL_TCP, TCP_DEFER_ACCEPT, 1);
+    client = dial(listener);
+    server = accept(listener, NULL, NULL);
+    SHOW(now_ms() - began > 900);
+    SHOW(send(client, "ij", 2, MSG_MORE));
+    close(client);
+    SHOW(drain(server));
+    return 0;
+}
