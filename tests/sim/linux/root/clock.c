@@ -18,7 +18,7 @@ now(int clock)
     struct timespec time;
 
     clock_gettime(clock, &time);
-    return time.tv_sec + time.tv_nsec / 1e9;
+    return (double)time.tv_sec + (double)time.tv_nsec / 1e9;
 }
 
 /* Returns the milliseconds that the wall clock gains in 20 s after @change. */
@@ -29,7 +29,9 @@ gain(struct timex change)
 
     WORKS(adjtimex(&change));
     sleep(20);
-    return (now(CLOCK_REALTIME) - now(CLOCK_MONOTONIC) - before) * 1000 + 0.5;
+    return ((int)((now(CLOCK_REALTIME) - now(CLOCK_MONOTONIC) - before) * 1e6) +
+            500) /
+           1000;
 }
 
 int
