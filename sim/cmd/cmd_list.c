@@ -427,7 +427,6 @@ add_buggify(Table *table)
 static void
 add_calls(Table *table)
 {
-#define CALL_IGNORED(error)    "answered", "does nothing; no program can tell"
 #define CALL_REFUSED(error)    "refused", error
 #define CALL_OPTIONAL(error)   "refused", error "; programs do without it"
 #define CALL_PRIVILEGED(error) "refused", error ", also for root"

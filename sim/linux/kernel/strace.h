@@ -17,8 +17,8 @@ typedef struct Call {
         CALL_OPTIONAL,
         CALL_PRIVILEGED,
         CALL_OBSOLETE,
-        CALL_IGNORED,
-    } kind; /* of a call without a function */
+        CALL_PLAIN, /* answered, or beyond the table */
+    } kind;         /* of a call without a function */
 } Call;
 
 /* The current thread has made a call. One that does not return has the result
