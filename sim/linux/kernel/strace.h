@@ -17,8 +17,7 @@ typedef struct Call {
         CALL_OPTIONAL,
         CALL_PRIVILEGED,
         CALL_OBSOLETE,
-        CALL_PLAIN, /* answered, or beyond the table */
-    } kind;         /* of a call without a function */
+    } kind; /* of a call without a function */
 } Call;
 
 /* The current thread has made a call. One that does not return has the result
