@@ -1,129 +1,18 @@
 /* SPDX-License-Identifier: Apache-2.0 */
-/* Keeps the last lines of each host, so that a failure can show them. */
+/* Follows the programs of each host, and judges their exits and panics. */
 #include "sim/protocols/commands/command_checks.h"
 
 #include <signal.h>
 #include <string.h>
 #include <sys/wait.h>
 
-#include "sim/companion/trace_words.h"
+#include "sim/protocols/commands/command_last_words.h"
+#include "sim/protocols/commands/command_progress.h"
 #include "sim/protocols/commands/command_settings.h"
-#include "sim/protocols/commands/command_starts.h"
 #include "sim/protocols/commands/commands_companion.h"
 #include "sim/scenario/scenario_command.h"
-#include "sim/scenario/scenario_share.h"
 
-#define INIT_TIME  (10 * SIM_S) /* as in Maelstrom */
-#define LINES_KEPT 8u
-#define LINE_SIZE  160u
-
-typedef struct CommandHost {
-    char lines[LINES_KEPT][LINE_SIZE]; /* a ring, since its last start */
-    unsigned line_count;
-    bool begun, stopping, finished, was_ready, has_led;
-    bool failed; /* since its last start; what follows is no new violation */
-    const char *state;     /* the fault that keeps it from running, or NULL */
-    char place[LINE_SIZE]; /* " in FUNCTION at ADDRESS", or "" */
-    uint64_t spinner;      /* the process with a thread that spins, or 0 */
-    char spin[2 * LINE_SIZE]; /* its program and place */
-    /* Of stdout and stderr: the text behind the last line, or NULL. */
-    struct {
-        char *text;
-        uint64_t failure; /* as from command_log_failure() */
-    } open[2];
-    SimTime init_due; /* for the answer of a Maelstrom node; 0: none */
-    CommandStarts starts;
-    CommandRefusals refusals;
-    /* The message and last_words_of() of the last allowed exit. */
-    char *error, *error_words;
-} CommandHost;
-
-typedef struct CommandChecks {
-    Checks *checks;
-    CommandHost *hosts;  /* by id; NULL before the first record */
-    unsigned host_count; /* 0 until then */
-    GString *last_words; /* for the summary, about the first failure */
-    NodeId first_failed; /* the host of last_words, or 0 */
-    bool excused;      /* a program has given up because of a gap in Seedbed */
-    unsigned finished; /* clients */
-    unsigned ready;    /* nodes that have been ready */
-    SimTime ready_at;  /* when the last of them was first ready */
-    unsigned restarts; /* because of the key restart */
-    bool memory_fault; /* a fault of the kind memory has hit a node */
-    SimTime fault_at;  /* when a fault last began or ended */
-} CommandChecks;
-
-/* Returns "client 4 (writers:1)". The caller owns it. */
-static char *
-host_words(const CommandChecks *self, NodeId id)
-{
-    const Scenario *scenario = checks_scenario(self->checks);
-    TraceGroups groups = {scenario->hosts, scenario->host_group_count};
-
-    return g_strdup_printf("%s %u%s",
-                           trace_words_host(id, scenario->node_count), id,
-                           trace_words_member(groups, id));
-}
-
-static void
-keep_line(CommandHost *host, Slice line)
-{
-    char text[LINE_SIZE];
-
-    commands_companion_copy(text, sizeof text, line);
-    if (text[0] != '\0') {
-        g_strlcpy(host->lines[host->line_count++ % LINES_KEPT], text,
-                  LINE_SIZE);
-    }
-}
-
-/* Returns lines for the summary, with hints. The caller owns them. */
-static char *
-last_words_of(const CommandChecks *self, NodeId id)
-{
-    const Scenario *scenario = checks_scenario(self->checks);
-    const CommandHost *host = &self->hosts[id];
-    g_autofree char *name = host_words(self, id);
-    g_auto(GStrv) undeclared = NULL;
-    GString *text = g_string_new(NULL);
-
-    g_string_printf(text, "  last lines  of %s:%s\n", name,
-                    host->line_count == 0 ? " none" : "");
-    for (unsigned i = host->line_count - MIN(host->line_count, LINES_KEPT);
-         i < host->line_count; i++) {
-        g_string_append_printf(text, "              | %s\n",
-                               host->lines[i % LINES_KEPT]);
-    }
-    undeclared = scenario_share_missing(scenario->path,
-                                        scenario_command_of(scenario, id));
-    if (undeclared[0] != NULL) {
-        g_string_append_printf(
-            text,
-            "  hint        its command names %.80s, but does "
-            "not get that file; add it to the key share\n",
-            undeclared[0]);
-    } else if (scenario_command_of(scenario, id)->maelstrom != NULL &&
-               !host->was_ready &&
-               (host->state != NULL || host->starts.failures > 0)) {
-        g_string_append(text,
-                        "  hint        if the node lacks a file, name it with "
-                        "--share or in nodes.share\n"
-                        "              for an interpreter outside /usr, also "
-                        "set nodes.variables.PATH\n");
-    }
-    return g_string_free(text, FALSE);
-}
-
-static void
-note_last_words(CommandChecks *self, NodeId id)
-{
-    if (self->last_words->len == 0) {
-        g_autofree char *text = last_words_of(self, id);
-
-        g_string_assign(self->last_words, text);
-        self->first_failed = id;
-    }
-}
+#define INIT_TIME (10 * SIM_S) /* as in Maelstrom */
 
 static void
 violate(CommandChecks *self, const char *check, NodeId id, const char *message)
@@ -132,7 +21,7 @@ violate(CommandChecks *self, const char *check, NodeId id, const char *message)
         checks_violate(self->checks, check, id, "%s", message);
     }
     self->hosts[id].failed = true;
-    note_last_words(self, id);
+    command_last_words_note(self, id);
 }
 
 /* Makes the verdict unknown: "node 1 at 2.000 s: @what: @payload; @advice". */
@@ -140,29 +29,13 @@ static void
 doubt(CommandChecks *self, NodeId id, const char *what, Slice payload,
       const char *advice)
 {
-    g_autofree char *name = host_words(self, id);
+    g_autofree char *name = command_state_name(self, id);
     g_autofree char *text = commands_companion_clean(payload);
     g_autofree char *why = g_strdup_printf(
         "%s at %.3f s: %s: %.300s; %s", name,
         (double)checks_now(self->checks) / 1e9, what, text, advice);
 
     checks_doubt(self->checks, why);
-}
-
-/* Returns the result of command_refusals_cause() for the last lines and
- * @message. */
-static char *
-cause_of(const CommandChecks *self, NodeId id, uint64_t process,
-         const char *message)
-{
-    const CommandHost *host = &self->hosts[id];
-    g_autoptr(GString) lines = g_string_new(message);
-
-    for (unsigned i = 0; i < MIN(host->line_count, LINES_KEPT); i++) {
-        g_string_append_printf(lines, "\n%s", host->lines[i]);
-    }
-    return command_refusals_cause(&host->refusals, process, lines->str,
-                                  checks_now(self->checks));
 }
 
 /* Like violate(), but if @process gives up right after a gap in Seedbed, the
@@ -172,7 +45,8 @@ blame(CommandChecks *self, const char *check, NodeId id, uint64_t process,
       const char *message)
 {
     CommandHost *host = &self->hosts[id];
-    g_autofree char *cause = cause_of(self, id, process, message);
+    g_autofree char *cause =
+        command_last_words_cause(self, id, process, message);
 
     if (cause != NULL && !host->failed) {
         doubt(self, id, check, slice_text(message), cause);
@@ -203,7 +77,7 @@ end_open_lines(CommandChecks *self, NodeId id)
         g_autofree char *text = g_steal_pointer(&host->open[i].text);
 
         if (text != NULL) {
-            keep_line(host, slice_text(text));
+            command_last_words_keep(host, slice_text(text));
         }
         if (text != NULL && host->open[i].failure != 0) {
             violate_by_line(self, id, host->open[i].failure, text);
@@ -238,7 +112,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
     bool allowed = (status == 0 && command->maelstrom == NULL) ||
                    (restart != 0 && code != 126 && code != 127);
     g_autoptr(GString) text = g_string_new("its command ");
-    g_autofree char *name = host_words(self, id);
+    g_autofree char *name = command_state_name(self, id);
 
     /* A shell gives 128 + SIGTERM if the signal has ended its child. */
     if (host->stopping && (!client || code == 0 || code == 128 + SIGTERM)) {
@@ -254,15 +128,15 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
         checks_tell_detail(self->checks, line);
     }
     if (host->line_count > 0) {
-        g_string_append_printf(
-            text, "; its last line: %s",
-            host->lines[(host->line_count - 1) % LINES_KEPT]);
+        g_string_append_printf(text, "; its last line: %s",
+                               command_last_words_latest(host));
     }
     if (!allowed) {
         blame(self, client ? "client-exit" : "node-exit", id, process,
               text->str);
     } else if (restart != 0) {
-        g_autofree char *cause = cause_of(self, id, process, "");
+        g_autofree char *cause =
+            command_last_words_cause(self, id, process, "");
 
         command_starts_exit(&host->starts, command,
                             status != 0 || command->maelstrom != NULL,
@@ -270,7 +144,7 @@ on_command_end(CommandChecks *self, NodeId id, uint64_t process,
         g_free(host->error);
         g_free(host->error_words);
         host->error = g_strjoin("; ", text->str, cause, NULL);
-        host->error_words = last_words_of(self, id);
+        host->error_words = command_last_words_of(self, id);
     }
 }
 
@@ -301,7 +175,7 @@ on_process_end(CommandChecks *self, NodeId id, const Effect *probe)
 static void
 on_ready(CommandChecks *self, NodeId id)
 {
-    g_autofree char *name = host_words(self, id);
+    g_autofree char *name = command_state_name(self, id);
     g_autofree char *line = g_strconcat(name, " is ready", NULL);
 
     checks_tell_detail(self->checks, line);
@@ -344,7 +218,7 @@ on_defeat(CommandChecks *self, NodeId id, const Effect *probe)
     text = g_strconcat(
         line, kind == MAILBOX_DEFEAT_STUCK ? self->hosts[id].place : "", NULL);
     doubt(self, id, kinds[kind].what, slice_text(text), kinds[kind].advice);
-    note_last_words(self, id);
+    command_last_words_note(self, id);
 }
 
 static void
@@ -454,7 +328,7 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
             }
             if (round == 0 && effect->probe.id == PROBE_PRINTED) {
                 checks_read_fact(self->checks);
-                keep_line(host, record_payload(effect));
+                command_last_words_keep(host, record_payload(effect));
             } else if (round ==
                        (effect->probe.id == MAILBOX_PROBE_EXIT ? 2 : 1)) {
                 on_probe(self, id, effect);
@@ -580,106 +454,11 @@ doubt_spinners(CommandChecks *self)
 }
 
 static void
-doubt_unfinished(CommandChecks *self, NodeId id)
-{
-    const CommandHost *host = &self->hosts[id];
-    g_autofree char *name = host_words(self, id);
-    g_autofree char *why = g_strdup_printf(
-        "the command of %s has not finished: it %s; %s, or declare it as "
-        "background work",
-        name, !host->begun ? "has not begun" : host->state ?: "still runs",
-        !host->begun          ? "let it start before the end"
-        : host->state != NULL ? "let it go on"
-                              : "raise the duration");
-
-    checks_doubt(self->checks, why);
-    note_last_words(self, id);
-}
-
-/* This is no verdict: a pattern may fit only one node or the first start. */
-static void
-note_unready(CommandChecks *self, NodeId id)
-{
-    const CommandHost *host = &self->hosts[id];
-    const ScenarioCommand *command =
-        scenario_command_of(checks_scenario(self->checks), id);
-    SimTime calm_at = MAX(host->starts.began, self->fault_at);
-
-    if (self->ready > 0 && command != NULL &&
-        command->log[SCENARIO_LOG_READY] != NULL && host->state == NULL &&
-        host->starts.ready_at == SIM_NEVER && calm_at != SIM_NEVER &&
-        checks_now(self->checks) > calm_at + 2 * self->ready_at + SIM_S) {
-        g_autofree char *name = host_words(self, id);
-        g_autofree char *text = g_strdup_printf(
-            "%s has not become ready since its last start", name);
-
-        checks_tell_idle(self->checks, text);
-    }
-}
-
-/* Names the first node that cannot start. If the run was violated or cut, only
- * its last lines are shown, because that node is a likely cause. */
-static void
-judge_starts(CommandChecks *self)
-{
-    for (NodeId id = 1; id <= self->host_count; id++) {
-        CommandHost *host = &self->hosts[id];
-        g_autofree char *name = NULL, *why = NULL;
-        SimTime since;
-
-        note_unready(self, id);
-        command_starts_stop(&host->starts, checks_now(self->checks));
-        since = command_starts_fail(&host->starts, self->fault_at);
-        if (host->failed || since == SIM_NEVER) {
-            continue;
-        }
-        name = host_words(self, id);
-        why = g_strdup_printf("%s has failed at every start since %.3f s: %s",
-                              name, (double)since / 1e9, host->error);
-        if (checks_whole(self->checks)) {
-            checks_doubt(self->checks, why);
-        }
-        g_string_prepend(self->last_words, host->error_words);
-        return;
-    }
-}
-
-/* A pattern that never matches is probably wrong, or the servers never came
- * up. */
-static void
-judge_patterns(CommandChecks *self, const ScenarioGroup *group)
-{
-    bool ready = group->command.log[SCENARIO_LOG_READY] == NULL;
-    bool led = group->command.log[SCENARIO_LOG_LEADER] == NULL;
-
-    for (NodeId id = group->first; id < group->first + group->count; id++) {
-        ready |= self->hosts[id].was_ready;
-    }
-    for (NodeId id = 1; id <= checks_node_count(self->checks); id++) {
-        led |= self->hosts[id].has_led;
-    }
-    if (!ready) {
-        g_autofree char *why = g_strdup_printf(
-            "no node became ready: no line matches %slog.ready; compare the "
-            "pattern with what the nodes printed",
-            group->path);
-
-        checks_doubt(self->checks, why);
-        note_last_words(self, group->first);
-    }
-    if (!led && !group->outside) {
-        checks_tell_idle(self->checks, "no line matches log.leader");
-    }
-}
-
-static void
 finish(void *family, G_GNUC_UNUSED SimTime at)
 {
     CommandChecks *self = family;
-    const Scenario *scenario = checks_scenario(self->checks);
-    const ClientGroup *group;
 
-    judge_starts(self);
+    command_progress_judge_starts(self);
     if (self->hosts == NULL || !checks_whole(self->checks)) {
         return;
     }
@@ -687,16 +466,7 @@ finish(void *family, G_GNUC_UNUSED SimTime at)
         end_open_lines(self, id);
     }
     doubt_spinners(self);
-    for (unsigned i = 0; i < scenario->group_count; i++) {
-        judge_patterns(self, &scenario->groups[i]);
-    }
-    for (NodeId id = scenario->node_count + 1;
-         (group = scenario_client_group(scenario, id)) != NULL; id++) {
-        if (group->command.text != NULL && !group->background &&
-            !self->hosts[id].finished) {
-            doubt_unfinished(self, id);
-        }
-    }
+    command_progress_judge_end(self);
     if (self->memory_fault) {
         checks_tell_idle(self->checks,
                          "the fault memory has no effect on Linux programs");

@@ -1,0 +1,88 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Turns the last lines of a host into text for the summary. */
+#include "sim/protocols/commands/command_last_words.h"
+
+#include "sim/protocols/commands/commands_companion.h"
+#include "sim/scenario/scenario_command.h"
+#include "sim/scenario/scenario_share.h"
+
+void
+command_last_words_keep(CommandHost *host, Slice line)
+{
+    char text[COMMAND_LINE_SIZE];
+
+    commands_companion_copy(text, sizeof text, line);
+    if (text[0] != '\0') {
+        g_strlcpy(host->lines[host->line_count++ % COMMAND_LINES_KEPT], text,
+                  COMMAND_LINE_SIZE);
+    }
+}
+
+const char *
+command_last_words_latest(const CommandHost *host)
+{
+    g_assert(host->line_count > 0);
+    return host->lines[(host->line_count - 1) % COMMAND_LINES_KEPT];
+}
+
+char *
+command_last_words_of(const CommandChecks *self, NodeId id)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    const CommandHost *host = &self->hosts[id];
+    g_autofree char *name = command_state_name(self, id);
+    g_auto(GStrv) undeclared = NULL;
+    GString *text = g_string_new(NULL);
+
+    g_string_printf(text, "  last lines  of %s:%s\n", name,
+                    host->line_count == 0 ? " none" : "");
+    for (unsigned i =
+             host->line_count - MIN(host->line_count, COMMAND_LINES_KEPT);
+         i < host->line_count; i++) {
+        g_string_append_printf(text, "              | %s\n",
+                               host->lines[i % COMMAND_LINES_KEPT]);
+    }
+    undeclared = scenario_share_missing(scenario->path,
+                                        scenario_command_of(scenario, id));
+    if (undeclared[0] != NULL) {
+        g_string_append_printf(
+            text,
+            "  hint        its command names %.80s, but does "
+            "not get that file; add it to the key share\n",
+            undeclared[0]);
+    } else if (scenario_command_of(scenario, id)->maelstrom != NULL &&
+               !host->was_ready &&
+               (host->state != NULL || host->starts.failures > 0)) {
+        g_string_append(text,
+                        "  hint        if the node lacks a file, name it with "
+                        "--share or in nodes.share\n"
+                        "              for an interpreter outside /usr, also "
+                        "set nodes.variables.PATH\n");
+    }
+    return g_string_free(text, FALSE);
+}
+
+void
+command_last_words_note(CommandChecks *self, NodeId id)
+{
+    if (self->last_words->len == 0) {
+        g_autofree char *text = command_last_words_of(self, id);
+
+        g_string_assign(self->last_words, text);
+        self->first_failed = id;
+    }
+}
+
+char *
+command_last_words_cause(const CommandChecks *self, NodeId id, uint64_t process,
+                         const char *message)
+{
+    const CommandHost *host = &self->hosts[id];
+    g_autoptr(GString) lines = g_string_new(message);
+
+    for (unsigned i = 0; i < MIN(host->line_count, COMMAND_LINES_KEPT); i++) {
+        g_string_append_printf(lines, "\n%s", host->lines[i]);
+    }
+    return command_refusals_cause(&host->refusals, process, lines->str,
+                                  checks_now(self->checks));
+}

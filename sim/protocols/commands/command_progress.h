@@ -1,0 +1,15 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* Judges at the end of a run whether the nodes have come up and the clients
+ * have finished. */
+#ifndef SEEDBED_COMMAND_PROGRESS_H
+#define SEEDBED_COMMAND_PROGRESS_H
+
+#include "sim/protocols/commands/command_state.h"
+
+/* Names the first node that cannot start. If the run was violated or cut, only
+ * its last lines are shown, because that node is a likely cause. */
+void command_progress_judge_starts(CommandChecks *self);
+/* Only for a run that was neither violated nor cut. */
+void command_progress_judge_end(CommandChecks *self);
+
+#endif

@@ -1,0 +1,63 @@
+/* SPDX-License-Identifier: Apache-2.0 */
+/* What the checks of Linux programs remember about a run. */
+#ifndef SEEDBED_COMMAND_STATE_H
+#define SEEDBED_COMMAND_STATE_H
+
+#include "sim/checks/checks.h"
+#include "sim/companion/trace_words.h"
+#include "sim/protocols/commands/command_refusals.h"
+#include "sim/protocols/commands/command_starts.h"
+
+#define COMMAND_LINES_KEPT 8u
+#define COMMAND_LINE_SIZE  160u
+
+typedef struct CommandHost {
+    char lines[COMMAND_LINES_KEPT]
+              [COMMAND_LINE_SIZE]; /* a ring, since its last start */
+    unsigned line_count;
+    bool begun, stopping, finished, was_ready, has_led;
+    bool failed; /* since its last start; what follows is no new violation */
+    const char *state; /* the fault that keeps it from running, or NULL */
+    char place[COMMAND_LINE_SIZE]; /* " in FUNCTION at ADDRESS", or "" */
+    uint64_t spinner; /* the process with a thread that spins, or 0 */
+    char spin[2 * COMMAND_LINE_SIZE]; /* its program and place */
+    /* Of stdout and stderr: the text behind the last line, or NULL. */
+    struct {
+        char *text;
+        uint64_t failure; /* as from command_log_failure() */
+    } open[2];
+    SimTime init_due; /* for the answer of a Maelstrom node; 0: none */
+    CommandStarts starts;
+    CommandRefusals refusals;
+    /* The message and command_last_words_of() of the last allowed exit. */
+    char *error, *error_words;
+} CommandHost;
+
+typedef struct CommandChecks {
+    Checks *checks;
+    CommandHost *hosts;  /* by id; NULL before the first record */
+    unsigned host_count; /* 0 until then */
+    GString *last_words; /* for the summary, about the first failure */
+    NodeId first_failed; /* the host of last_words, or 0 */
+    bool excused;      /* a program has given up because of a gap in Seedbed */
+    unsigned finished; /* clients */
+    unsigned ready;    /* nodes that have been ready */
+    SimTime ready_at;  /* when the last of them was first ready */
+    unsigned restarts; /* because of the key restart */
+    bool memory_fault; /* a fault of the kind memory has hit a node */
+    SimTime fault_at;  /* when a fault last began or ended */
+} CommandChecks;
+
+/* Returns "client 4 (writers:1)". The caller owns it. */
+static inline char *
+command_state_name(const CommandChecks *self, NodeId id)
+{
+    const Scenario *scenario = checks_scenario(self->checks);
+    TraceGroups groups = {scenario->hosts, scenario->host_group_count};
+
+    return g_strdup_printf("%s %u%s",
+                           trace_words_host(id, scenario->node_count), id,
+                           trace_words_member(groups, id));
+}
+
+#endif
