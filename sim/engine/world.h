@@ -16,6 +16,8 @@ typedef struct WorldCount {
     unsigned mattered;   /* lines that changed something */
     unsigned late;       /* lines that never began, because the run had ended */
     unsigned cut;        /* lines that heal-core ended early */
+    /* If line N mattered, bit N % 64 is set. */
+    uint64_t mattered_lines;
 } WorldCount;
 
 typedef struct World World;

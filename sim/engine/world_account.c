@@ -372,6 +372,7 @@ world_counts(const World *world)
 
     for (unsigned kind = 0; kind < FAULT_KIND_COUNT; kind++) {
         counted->counts[kind].mattered = 0;
+        counted->counts[kind].mattered_lines = 0;
         counted->counts[kind].drawn = 0;
         counted->counts[kind].late = 0;
         counted->counts[kind].cut = 0;
@@ -385,6 +386,8 @@ world_counts(const World *world)
                            (active->work != NULL && was_missed(world, active));
         count->drawn++;
         count->mattered += active->mattered;
+        count->mattered_lines |= (uint64_t)active->mattered
+                                 << active->fault->number % 64;
         count->late += !active->begun;
         count->cut +=
             active->applied && active->for_good && active->fault->duration > 0;

@@ -107,7 +107,8 @@ run_scenario(const RunOptions *options, RunResult *result, GError **error)
     g_strlcpy(result->program, program, sizeof(result->program));
     result->node_count = scenario->node_count;
     result->wall_ns = real_clock_now() - started;
-    if (dir != NULL) {
+    if (dir != NULL && (options->wants_folder == NULL ||
+                        options->wants_folder(options->user, result))) {
         g_strlcpy(result->out, folder, sizeof(result->out));
         if (!capsule_write(options, scenario, after, work.folder, result,
                            error)) {

@@ -72,6 +72,8 @@ typedef struct RunRedraw {
     bool may_die;
 } RunRedraw;
 
+struct RunResult;
+
 typedef struct RunOptions {
     const char *scenario; /* path */
     char **sets;          /* "key=value", NULL-terminated; may be NULL */
@@ -87,6 +89,10 @@ typedef struct RunOptions {
     /* If programs order faults, gets the plan with these orders as text, which
      * the caller owns. May be NULL. */
     char **plan_after;
+    /* If this returns false, the finished run leaves no folder, and an earlier
+     * one stays. May be NULL. */
+    bool (*wants_folder)(const void *user, const struct RunResult *result);
+    const void *user;
     const char *out;     /* folder; NULL: out/<scenario>/<seed> */
     bool trace_text;     /* trace.txt */
     bool trace_binary;   /* trace.sbt.zst */
@@ -166,6 +172,7 @@ typedef struct RunResult {
     unsigned violation_count; /* all, also those that were not kept */
     DigestValue digest;
     uint64_t events;
+    uint64_t calls; /* system calls of Linux programs */
     uint64_t sent, delivered, dropped;
     SimTime virtual_ns;
     uint64_t wall_ns;

@@ -7,6 +7,7 @@
 
 #include "sim/carriers/diversion.h"
 #include "sim/companion/trace_words.h"
+#include "sim/linux/mailbox.h"
 #include "sim/scenario/scenario_command.h"
 #include "sim/util/real_clock.h"
 #include "sim/util/terminal.h"
@@ -25,6 +26,7 @@ typedef struct HostCost {
     uint64_t steps;
     uint64_t extra, extra_max; /* the bucket's level and size */
     uint64_t usual;            /* the usual steps up to the last sample */
+    uint64_t calls;            /* since its kernel has started */
     /* Boyer and Moore's majority vote on the senders of the host's inputs. */
     NodeId peer;
     uint64_t votes;
@@ -34,7 +36,7 @@ struct RunCost {
     const Scenario *scenario;
     const char *activity;
     uint64_t draw_at; /* real time; 0: no progress is shown */
-    uint64_t steps;
+    uint64_t steps, calls;
     unsigned host_count;
     HostCost hosts[]; /* by id */
 };
@@ -64,6 +66,28 @@ run_cost_new(const RunOptions *options, const Scenario *scenario,
     return cost;
 }
 
+static void
+add_calls(RunCost *cost, HostCost *host, const Record *record)
+{
+    for (unsigned i = 0; i < record->fx->count; i++) {
+        const Effect *effect = &record->fx->items[i];
+
+        if (effect->kind == EFFECT_PROBE &&
+            effect->probe.id == MAILBOX_PROBE_CALLS) {
+            uint64_t calls = effect->probe.values[0];
+
+            cost->calls += calls - (calls < host->calls ? 0 : host->calls);
+            host->calls = calls;
+        }
+    }
+}
+
+uint64_t
+run_cost_calls(const RunCost *cost)
+{
+    return cost->calls;
+}
+
 bool
 run_cost_add(RunCost *cost, const Record *record, unsigned weight,
              uint64_t successes)
@@ -83,6 +107,9 @@ run_cost_add(RunCost *cost, const Record *record, unsigned weight,
     }
     if (record->input == NULL) {
         return true;
+    }
+    if (cost->scenario->expect.commands) {
+        add_calls(cost, host, record);
     }
     cost->steps += weight;
     host->steps += weight;

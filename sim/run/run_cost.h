@@ -22,6 +22,8 @@ RunCost *run_cost_new(const RunOptions *options, const Scenario *scenario,
  * Scenario.extra_steps. */
 bool run_cost_add(RunCost *cost, const Record *record, unsigned weight,
                   uint64_t successes);
+/* Returns the number of system calls of all Linux programs so far. */
+uint64_t run_cost_calls(const RunCost *cost);
 /* Returns "at 1.500 s of 10.000 s virtual; steps: node 1 60 %, ...". The caller
  * owns the text. */
 char *run_cost_text(const RunCost *cost, SimTime now);

@@ -36,6 +36,7 @@ run_observer_finish(RunObserver *observer, RunResult *result, GError **error)
 
     memset(result, 0, sizeof(*result));
     result->events = observer->events;
+    result->calls = run_cost_calls(observer->cost);
     result->reached = observer->reached;
     engine_rates(observer->engine, &result->rates);
     memcpy(result->crash, observer->crash, sizeof(result->crash));

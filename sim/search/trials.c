@@ -19,6 +19,11 @@
 
 #define TICK_MS 100
 
+/* For TrialAnswer.cost_ns. With Redis, etcd, NATS, PostgreSQL and Node.js, the
+ * estimate is within a factor of three. */
+#define COST_OF_RUN_NS  (30 * SIM_MS)
+#define COST_OF_CALL_NS (30 * SIM_US)
+
 /* A candidate that did not fail in the same way: two hashes of its text. */
 typedef struct Known {
     uint64_t words[2];
@@ -30,6 +35,7 @@ struct Trials {
     GHashTable *known; /* of Known */
     uint64_t runs, cpu_ns;
     bool over;
+    TrialAnswer *all; /* the answers during trials_all(); otherwise NULL */
 };
 
 /* One candidate of a search. */
@@ -115,6 +121,18 @@ trials_first(Trials *trials, unsigned count, TrialsMake make, void *user,
     return trials->over ? -1 : search.winner;
 }
 
+bool
+trials_all(Trials *trials, unsigned count, TrialsMake make, void *user,
+           TrialAnswer *answers)
+{
+    TrialAnswer none;
+
+    trials->all = answers;
+    (void)trials_first(trials, count, make, user, NULL, &none);
+    trials->all = NULL;
+    return !trials->over;
+}
+
 /* Starts candidates until the pool is full. */
 static void
 start_more(Search *search, TrialsMake make, void *user)
@@ -142,7 +160,8 @@ start_one(Search *search, unsigned index, TrialsMake make, void *user)
         return false;
     }
     candidate->text = known_of(candidate->trial);
-    if (g_hash_table_contains(trials->known, &candidate->text)) {
+    if (trials->all == NULL &&
+        g_hash_table_contains(trials->known, &candidate->text)) {
         return false;
     }
     job.trial = candidate->trial;
@@ -175,6 +194,11 @@ take(Search *search, const PoolAnswer *come)
     search->trials->cpu_ns += come->cpu_ns;
     if (come->good && come->reply->len >= sizeof(TrialAnswer)) {
         memcpy(&candidate->answer, come->reply->data, sizeof(TrialAnswer));
+    }
+    if (search->trials->all != NULL) {
+        search->trials->all[come->id] = candidate->answer;
+        candidate->answer.alike = false; /* so the search goes on */
+        g_clear_pointer(&candidate->trial, trials_one_free);
     }
     if (candidate->answer.alike && come->reply->len > sizeof(TrialAnswer)) {
         take_plan(candidate->trial,
@@ -358,6 +382,12 @@ trials_judge(const TrialsConfig *config, const RunResult *result,
                          run_metric(result, "operations_fail") +
                          run_metric(result, "operations_info");
     answer->digest = result->digest;
+    if (result->calls > 0) {
+        answer->cost_ns = COST_OF_RUN_NS + result->calls * COST_OF_CALL_NS;
+    }
+    for (unsigned kind = 0; kind < FAULT_KIND_COUNT; kind++) {
+        answer->mattered_lines |= result->faults[kind].mattered_lines;
+    }
 }
 
 RunFolder *

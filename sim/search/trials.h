@@ -24,6 +24,10 @@ typedef struct TrialAnswer {
     SimTime virtual_ns;
     uint64_t events, operations; /* operations that clients began and ended */
     uint64_t wall_ns;            /* real time that it took */
+    /* For Linux programs, the CPU time of such a run from the start, estimated
+     * from its system calls. It is the same on every machine. Otherwise 0. */
+    uint64_t cost_ns;
+    uint64_t mattered_lines; /* as in WorldCount */
     DigestValue digest;
     bool complete; /* false: the process crashed or was stopped */
 } TrialAnswer;
@@ -60,6 +64,10 @@ typedef Trial *(*TrialsMake)(void *user, unsigned index);
  * @winner, which may be NULL. */
 int trials_first(Trials *trials, unsigned count, TrialsMake make, void *user,
                  Trial **winner, TrialAnswer *answer);
+/* Runs all @count candidates, and fills in their @answers. Returns false if the
+ * time is over: then some answers are missing. */
+bool trials_all(Trials *trials, unsigned count, TrialsMake make, void *user,
+                TrialAnswer *answers);
 /* Returns true if the time is over or the search was stopped. */
 bool trials_over(const Trials *trials);
 /* Returns the number of runs so far, including those whose answer was not
