@@ -24,6 +24,9 @@
  * handshake of an accepted stream is complete. It refuses a request with a
  * CLOSE; without any answer, the peer tries again.
  *
+ * Between two kernels, an urgent byte is a message of its own in the stream,
+ * with the channel CHANNEL_URGENT.
+ *
  * On CHANNEL_UDP, the same effect tells another kernel that its datagram has
  * found no socket. Only `link` counts, which has the ports of the datagram.
  *
@@ -36,7 +39,12 @@
 
 #include "nodes/node.h"
 
-enum { CHANNEL_TCP = 15, CHANNEL_UDP = 16, CHANNEL_ETHERNET = 19 };
+enum {
+    CHANNEL_TCP = 15,
+    CHANNEL_UDP = 16,
+    CHANNEL_ETHERNET = 19,
+    CHANNEL_URGENT = 20,
+};
 
 #define PORTS_TIMED_OUT   ((LinkState)(LINK_RESET + 1))
 #define PORTS_ROOM        ((size_t)64 << 10)

@@ -64,7 +64,7 @@ tcp_send(Cell *cell, LinkId link, Channel channel, uint64_t seq, Bytes *bytes)
         (end->flow != NULL && bytes->size == 0 && !ports_is_tcp(link))) {
         bytes_unref(bytes);
     } else if (ports_is_tcp(link)) {
-        tcp_ports_send(cell, end, seq, bytes);
+        tcp_ports_send(cell, end, channel, seq, bytes);
     } else {
         tcp_queue_chunk(cell, end, CHUNK_DATA, channel, seq, bytes);
     }

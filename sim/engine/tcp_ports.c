@@ -43,13 +43,16 @@ tcp_ports_open_again(Cell *cell, StreamEnd *end, uint64_t seq)
 }
 
 void
-tcp_ports_send(Cell *cell, StreamEnd *end, uint64_t seq, Bytes *bytes)
+tcp_ports_send(Cell *cell, StreamEnd *end, Channel channel, uint64_t seq,
+               Bytes *bytes)
 {
     g_assert(ports_is_tcp(end->link) && !end->closing);
     if (end->shut || (!end->up && (end->link & LINK_ACCEPTED) != 0)) {
         bytes_unref(bytes);
     } else if (bytes->size > 0) {
-        tcp_queue_chunk(cell, end, CHUNK_DATA, CHANNEL_TCP, seq, bytes);
+        tcp_queue_chunk(cell, end, CHUNK_DATA,
+                        channel == CHANNEL_URGENT ? channel : CHANNEL_TCP, seq,
+                        bytes);
     } else {
         bytes_unref(bytes);
         end->shut = true;

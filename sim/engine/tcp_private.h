@@ -110,7 +110,8 @@ void tcp_socket_tell(Cell *cell, Channel channel, const void *data,
 void tcp_ports_offer(Cell *cell, StreamEnd *end);
 /* These carry out effects. tcp_ports_send() takes @bytes. */
 void tcp_ports_open_again(Cell *cell, StreamEnd *end, uint64_t seq);
-void tcp_ports_send(Cell *cell, StreamEnd *end, uint64_t seq, Bytes *bytes);
+void tcp_ports_send(Cell *cell, StreamEnd *end, Channel channel, uint64_t seq,
+                    Bytes *bytes);
 void tcp_ports_close(Cell *cell, StreamEnd *end, uint64_t seq);
 /* The process has ended. Closes @end unless it has unread data. Keeps @end. */
 void tcp_ports_kill(Cell *cell, StreamEnd *end);

@@ -29,6 +29,7 @@ static const CompanionChannel plain_channels[] = {
     {.channel = CHANNEL_BROKER, .name = "broker"},
     {.channel = CHANNEL_HTTP, .name = "http"},
     {.channel = CHANNEL_TCP, .name = "tcp"},
+    {.channel = CHANNEL_URGENT, .name = "tcp-urgent"},
     {.channel = CHANNEL_UDP, .name = "udp"},
     {.channel = CHANNEL_ETHERNET, .name = "ethernet"},
     {0}};

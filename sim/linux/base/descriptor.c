@@ -58,15 +58,18 @@ descriptor_unref(File *file)
     file->kind->free(file);
 }
 
-static void
-signal_owner(const File *file, unsigned events)
+void
+descriptor_signal_owner(const File *file, unsigned events)
 {
     siginfo_t info = {.si_signo = file->signal ?: SIGIO, .si_code = SI_KERNEL};
-    Thread *thread =
-        file->owner.type == F_OWNER_TID ? thread_find(file->owner.pid) : NULL;
+    Thread *thread = file->owner.type == F_OWNER_TID && file->owner.pid != 0
+                         ? thread_find(file->owner.pid)
+                         : NULL;
     Process *one;
 
-    if (file->signal != 0) {
+    if (events == POLLPRI && file->kind->type == S_IFSOCK) {
+        info.si_signo = SIGURG;
+    } else if (file->signal != 0) {
         info.si_code = events == POLLOUT ? POLL_OUT : POLL_IN;
         info.si_band = events == POLLOUT ? POLLOUT | POLLWRNORM | POLLWRBAND
                                          : POLLIN | POLLRDNORM;
@@ -90,7 +93,7 @@ descriptor_changed(File *file, unsigned events)
     assert(events != 0);
     if ((file->flags & O_ASYNC) &&
         (events != POLLOUT || file->kind->type == S_IFIFO)) {
-        signal_owner(file, events);
+        descriptor_signal_owner(file, events);
     }
     thread_wake(file);
     LIST_FOREACH (watcher, &file->watchers, link) {

@@ -70,6 +70,8 @@ void descriptor_unref(File *file);
  * the file was ready before. It wakes those who wait for the file or poll
  * it. */
 void descriptor_changed(File *file, unsigned events);
+/* Sends the signal for @events to the owner of @file, if it has one. */
+void descriptor_signal_owner(const File *file, unsigned events);
 /* Waits for descriptor_changed() after an attempt gave -EAGAIN. Returns 0 for
  * another attempt, or the result of the call: -EAGAIN if the file does not
  * block or @deadline has come, or that of an interruption. */

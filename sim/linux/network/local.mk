@@ -18,6 +18,7 @@ seedbed_linux_SOURCES += %D%/sock_packet.c
 seedbed_linux_SOURCES += %D%/sock_stream.c
 seedbed_linux_SOURCES += %D%/sock_tcp.c
 seedbed_linux_SOURCES += %D%/sock_unix.c
+seedbed_linux_SOURCES += %D%/sock_urgent.c
 seedbed_linux_SOURCES += %D%/sys_message.c
 seedbed_linux_SOURCES += %D%/sys_socket.c
 seedbed_linux_SOURCES += %D%/sys_sockopt.c

@@ -63,7 +63,8 @@ network_input(const Input *input)
             }
         } else if ((sock = find_or_admit(input->message.link)) != NULL) {
             sock_stream_arrive(sock, input->message.bytes.data,
-                               input->message.bytes.size);
+                               input->message.bytes.size,
+                               input->message.channel == CHANNEL_URGENT);
         }
         break;
     case INPUT_LINK:
@@ -349,16 +350,18 @@ network_on_neighbour(Ip ip, NodeId host)
 }
 
 void
-network_send(Sock *sock, const uint8_t *bytes, size_t size)
+network_send(Sock *sock, const uint8_t *bytes, size_t size, bool urgent)
 {
     assert(sock->link != 0 && size > 0 &&
            size < BORDER_CALL_BYTES_MAX + PORTS_MSS);
+    urgent = urgent && network_has_kernel(link_peer(sock->link));
     while (size > 0) {
-        size_t part = MIN(size, PORTS_BURST);
+        size_t part = MIN(size - (urgent && size > 1), PORTS_BURST);
         Effect *effect = border_effect(EFFECT_SEND, bytes, part);
 
         effect->send.link = sock->link;
-        effect->send.channel = link_channel(sock->link);
+        effect->send.channel =
+            urgent && size == 1 ? CHANNEL_URGENT : link_channel(sock->link);
         interface_count(INTERFACE_ETH, INTERFACE_SENT, part);
         network_counters.segments_out += howmany(part, PORTS_MSS);
         sock->sent_count += part;

@@ -207,9 +207,11 @@ on_poll(File *file)
     events |= sock->shut == SOCK_SHUT_BOTH ? POLLHUP : 0;
     events |= (sock->shut & SOCK_SHUT_READ) != 0 ? POLLIN | POLLRDHUP : 0;
     if (sock->inbox.first != NULL || sock_acceptable(sock) != NULL ||
-        sock->inbox.bytes.size >= (size_t)sock->options[SOCK_LOW_WATER]) {
+        sock->inbox.bytes.size >=
+            (size_t)sock->options[SOCK_LOW_WATER] + sock_urgent_hole(sock)) {
         events |= POLLIN;
     }
+    events |= sock->urgent == SOCK_URGENT_WAITS ? POLLPRI : 0;
     events |= (events & POLLIN) != 0 ? POLLRDNORM : 0;
     return events | ((events & POLLOUT) != 0 ? POLLWRNORM : 0);
 }
@@ -235,6 +237,11 @@ on_ioctl(File *file, unsigned request, void *argument)
         if (request == SIOCOUTQNSD) {
             count -= sock->status.in_flight;
         }
+    } else if (request == SIOCATMARK) {
+        count = sock_urgent_is_at_mark(sock);
+    } else if (request == FIONREAD && sock->urgent != SOCK_URGENT_NONE &&
+               !sock->options[SOCK_URGENT_INLINE]) {
+        count = sock->mark - sock->read_count;
     } else if (request == FIONREAD) {
         count = has_connections || first == NULL ? sock->inbox.bytes.size
                                                  : first->size;

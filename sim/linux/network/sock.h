@@ -83,6 +83,13 @@ typedef enum SockState {
     SOCK_CONNECTED,
 } SockState;
 
+/* The latest urgent byte of TCP. It stays in the inbox in both states. */
+typedef enum SockUrgent {
+    SOCK_URGENT_NONE,
+    SOCK_URGENT_WAITS,
+    SOCK_URGENT_TAKEN, /* by a call with MSG_OOB */
+} SockUrgent;
+
 /* Options whose value is a number. sock_option.c has their names. */
 typedef enum SockOption {
     SOCK_REUSE_ADDRESS,
@@ -108,6 +115,8 @@ typedef enum SockOption {
     SOCK_TCP_CORK,
     SOCK_NO_DELAY,
     SOCK_DEFER_ACCEPT,
+    SOCK_URGENT_INLINE,
+    SOCK_BIND_NO_PORT,
     SOCK_NO_FRAGMENTS,
     SOCK_NO_ENOBUFS,
     SOCK_STRICT,
@@ -193,6 +202,8 @@ struct Sock {
     Fifo corked; /* an unfinished segment, or a datagram with its header */
     IpHeader corked_header;
     uint64_t read_count; /* bytes that TCP has received for the program */
+    SockUrgent urgent;
+    uint64_t mark; /* read_count when the urgent byte is the next one */
 
     Sock *peer;          /* the other end, if it is on this host */
     SockList senders;    /* the Unix sockets whose peer it is */
@@ -369,13 +380,28 @@ void sock_tcp_info(const Sock *sock, struct tcp_info *info);
 long sock_stream_send(Sock *sock, SockTransfer *transfer);
 /* Sends what TCP_CORK or MSG_MORE hold back. That may end the connection. */
 void sock_stream_uncork(Sock *sock);
-void sock_stream_arrive(Sock *sock, const uint8_t *bytes, size_t size);
+/* With @urgent, the last byte is urgent. */
+void sock_stream_arrive(Sock *sock, const uint8_t *bytes, size_t size,
+                        bool urgent);
 long sock_stream_receive(Sock *sock, SockTransfer *transfer);
 unsigned sock_stream_poll(Sock *sock);
 /* Returns the number of bytes that @sock has sent and that still take room. */
 size_t sock_stream_queued(const Sock *sock);
 /* Returns the number of bytes that SIOCOUTQ and monitors show. */
 size_t sock_stream_unacked(const Sock *sock);
+
+/* sock_urgent.c: the urgent byte of TCP */
+/* Makes the last byte of the inbox the urgent one. */
+void sock_urgent_arrive(Sock *sock);
+/* Receives with MSG_OOB. */
+long sock_urgent_receive(Sock *sock, SockTransfer *transfer);
+bool sock_urgent_is_at_mark(const Sock *sock);
+/* Returns 1 if the next read skips the urgent byte, else 0. */
+size_t sock_urgent_hole(const Sock *sock);
+/* Returns how many bytes the next read can get. It stops at the mark. */
+size_t sock_urgent_readable(const Sock *sock);
+/* Removes @size bytes from the inbox, and the mark if it is among them. */
+void sock_urgent_consume(Sock *sock, size_t size);
 
 /* sock_unix.c */
 /* Connects the two sockets of socketpair(). */
@@ -425,7 +451,8 @@ bool network_send_datagram(const IpHeader *header, Slice payload);
 void network_on_neighbour(Ip ip, NodeId host);
 /* Begins to connect @sock to its remote address. */
 long network_open(Sock *sock);
-void network_send(Sock *sock, const uint8_t *bytes, size_t size);
+/* With @urgent, the last byte is urgent, unless a step program gets it. */
+void network_send(Sock *sock, const uint8_t *bytes, size_t size, bool urgent);
 void network_shutdown(Sock *sock);
 void network_close(Sock *sock, bool abort);
 /* Opens the window, after the program has read from @sock. */

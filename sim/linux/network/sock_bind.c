@@ -86,7 +86,9 @@ sock_bind(Sock *sock, const SockAddress *address)
     sock->options[SOCK_V6_ONLY] |= ip != 0 && !ip_is_v4(ip);
     sock->options[SOCK_DEVICE] =
         address->interface ?: sock->options[SOCK_DEVICE];
-    return sock_bind_any(sock) < 0 ? -EADDRINUSE : 0;
+    return !sock->options[SOCK_BIND_NO_PORT] && sock_bind_any(sock) < 0
+               ? -EADDRINUSE
+               : 0;
 }
 
 void

@@ -10,7 +10,7 @@ static size_t capacity(const Sock *sock);
 static bool is_writable(const Sock *sock);
 
 void
-sock_stream_arrive(Sock *sock, const uint8_t *bytes, size_t size)
+sock_stream_arrive(Sock *sock, const uint8_t *bytes, size_t size, bool urgent)
 {
     network_counters.segments_in +=
         sock->link != 0 ? howmany(size, PORTS_MSS) : 1;
@@ -19,13 +19,17 @@ sock_stream_arrive(Sock *sock, const uint8_t *bytes, size_t size)
         return;
     }
     fifo_push(&sock->inbox.bytes, bytes, size);
+    if (urgent) {
+        sock_urgent_arrive(sock);
+    }
     sock_tcp_offer(sock);
-    descriptor_changed(&sock->file, POLLIN | POLLRDNORM);
+    descriptor_changed(&sock->file,
+                       POLLIN | POLLRDNORM | (urgent ? POLLPRI : 0));
 }
 
 /* Sends all but the last @rest bytes that are held back. */
 static void
-push(Sock *sock, size_t rest)
+push(Sock *sock, size_t rest, bool urgent)
 {
     Fifo held = sock->corked;
     size_t size = held.size - rest;
@@ -40,11 +44,11 @@ push(Sock *sock, size_t rest)
         fifo_push(&sock->corked, fifo_bytes(&held) + size, rest);
     }
     if (sock->link != 0) {
-        network_send(sock, fifo_bytes(&held), size);
+        network_send(sock, fifo_bytes(&held), size, urgent);
     } else if (sock->peer != NULL) {
         network_counters.segments_out++;
         interface_count(INTERFACE_LO, INTERFACE_SENT, size);
-        sock_stream_arrive(sock->peer, fifo_bytes(&held), size);
+        sock_stream_arrive(sock->peer, fifo_bytes(&held), size, urgent);
     } else {
         /* The other end is closed, and answers these bytes with a reset. */
         sock_on_reset(sock);
@@ -55,19 +59,20 @@ push(Sock *sock, size_t rest)
 void
 sock_stream_uncork(Sock *sock)
 {
-    push(sock, 0);
+    push(sock, 0, false);
 }
 
 static void
 on_cork_time(ThreadAlarm *alarm)
 {
-    push(alarm->owner, 0);
+    push(alarm->owner, 0, false);
 }
 
 long
 sock_stream_send(Sock *sock, SockTransfer *transfer)
 {
     size_t size = transfer->bytes->left, queued = sock_stream_queued(sock);
+    bool urgent = (transfer->flags & MSG_OOB) != 0;
     bool corks = sock->options[SOCK_TCP_CORK] || (transfer->flags & MSG_MORE);
     long refusal = may_send_tcp(sock);
 
@@ -79,7 +84,7 @@ sock_stream_send(Sock *sock, SockTransfer *transfer)
     }
     size = MIN(size, capacity(sock) - queued);
     fifo_push_user(&sock->corked, transfer->bytes, size);
-    push(sock, corks ? sock->corked.size % PORTS_MSS : 0);
+    push(sock, corks && !urgent ? sock->corked.size % PORTS_MSS : 0, urgent);
     if (sock->corked.size > 0 && !sock->retry.set) {
         sock->retry = (ThreadAlarm){.ring = on_cork_time, .owner = sock};
         thread_alarm(&sock->retry, thread_after(CORK_TIME));
@@ -105,24 +110,25 @@ long
 sock_stream_receive(Sock *sock, SockTransfer *transfer)
 {
     bool peer_waits = sock->peer != NULL && !is_writable(sock->peer);
-    size_t size = MIN(sock->inbox.bytes.size, transfer->bytes->left);
+    size_t size = MIN(sock_urgent_readable(sock), transfer->bytes->left);
+    size_t hole = sock_urgent_hole(sock);
+    bool peeks = (transfer->flags & MSG_PEEK) != 0;
 
-    if (sock_inbox_is_empty(sock)) {
+    if (sock->inbox.bytes.size == hole) {
+        sock_urgent_consume(sock, peeks ? 0 : hole);
         return nothing_to_receive(sock);
     }
     if (size <
             MIN(transfer->bytes->left, (size_t)sock->options[SOCK_LOW_WATER]) &&
+        sock->urgent == SOCK_URGENT_NONE &&
         (sock->shut & SOCK_SHUT_READ) == 0 && sock_blocks(sock, transfer)) {
         return -EAGAIN;
     }
     /* With MSG_TRUNC, TCP discards the bytes. */
     if ((transfer->flags & MSG_TRUNC) == 0) {
-        user_give(transfer->bytes, fifo_bytes(&sock->inbox.bytes), size);
+        user_give(transfer->bytes, fifo_bytes(&sock->inbox.bytes) + hole, size);
     }
-    if ((transfer->flags & MSG_PEEK) == 0) {
-        fifo_drop(&sock->inbox.bytes, size);
-        sock->read_count += size;
-    }
+    sock_urgent_consume(sock, peeks ? 0 : hole + size);
     if (sock->link != 0) {
         network_window(sock);
     } else if (peer_waits && sock->peer != NULL && is_writable(sock->peer)) {
@@ -176,7 +182,8 @@ sock_stream_unacked(const Sock *sock)
 {
     size_t count = sock_stream_queued(sock);
 
-    return sock->link != 0 ? count : count - count % PORTS_ROOM;
+    return sock->corked.size +
+           (sock->link != 0 ? count : count - count % PORTS_ROOM);
 }
 
 /* Returns how many bytes may be queued. */

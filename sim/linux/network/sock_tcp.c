@@ -155,10 +155,19 @@ sock_tcp_offer(Sock *sock)
     }
 }
 
+/* The program never sees a deferred connection that has been reset. */
 static void
 on_defer_time(ThreadAlarm *alarm)
 {
-    sock_tcp_offer(alarm->owner);
+    Sock *sock = alarm->owner;
+
+    if (sock->state == SOCK_CONNECTED) {
+        sock_tcp_offer(sock);
+        return;
+    }
+    STAILQ_REMOVE(&sock->deferred_by->waiting, sock, Sock, next_waiting);
+    sock->deferred_by->waiting_count--;
+    descriptor_unref(&sock->file);
 }
 
 Sock *
@@ -257,9 +266,10 @@ sock_finish(Sock *sock, int error)
     assert(sock->operations == &sock_tcp);
     network_counters.failed_opens += sock->state == SOCK_CONNECTING;
     network_counters.resets += sock->state == SOCK_CONNECTED && error != 0;
-    sock_tcp_offer(sock);
     fifo_clear(&sock->corked);
-    thread_alarm(&sock->retry, SIM_NEVER);
+    /* The caller still uses @sock, so an alarm frees it. */
+    thread_alarm(&sock->retry,
+                 sock->deferred_by != NULL ? border_now : SIM_NEVER);
     if (sock->link != 0) {
         network_close(sock, false);
     }
@@ -318,6 +328,7 @@ forget(Sock *sock)
     sock_inbox_clear(&sock->inbox);
     fifo_clear(&sock->corked);
     sock->read_count = 0;
+    sock->urgent = SOCK_URGENT_NONE;
     sock->state = SOCK_IDLE;
     sock->owes_outcome = sock->was_connected = sock->peer_ended = false;
     sock->shut = 0;

@@ -93,19 +93,36 @@ sys_recvmmsg(int fd, struct mmsghdr *messages, unsigned count, int flags,
     return done;
 }
 
+/* No listener gives a cookie for Fast Open, so the handshake comes first. */
+static long
+open_fast(Sock *sock, const SockTransfer *transfer)
+{
+    const SockAddress *to = &transfer->envelope.address;
+    int added =
+        transfer->flags & MSG_DONTWAIT ? O_NONBLOCK & ~sock->file.flags : 0;
+    long result;
+
+    sock->file.flags |= added;
+    result = to->family != AF_UNSPEC ? sock_tcp.connect(sock, to) : -EOPNOTSUPP;
+    sock->file.flags &= ~added;
+    return result;
+}
+
 static long
 send_all(Sock *sock, SockTransfer *transfer)
 {
     SimTime deadline = descriptor_deadline(sock->file.write_limit);
     long done = 0, result;
 
-    if ((transfer->flags & MSG_OOB) != 0) {
+    if ((transfer->flags & MSG_OOB) != 0 && sock->operations != &sock_tcp) {
         return sock->type == SOCK_STREAM
-                   ? refusal_error(EOPNOTSUPP, "urgent data (MSG_OOB)")
+                   ? refusal_error(EOPNOTSUPP, "MSG_OOB on a Unix socket")
                    : -EOPNOTSUPP;
     }
-    if ((transfer->flags & MSG_FASTOPEN) != 0) {
-        return refusal_error(EOPNOTSUPP, "MSG_FASTOPEN");
+    if ((transfer->flags & MSG_FASTOPEN) != 0 &&
+        sock->operations == &sock_tcp &&
+        (result = open_fast(sock, transfer)) < 0) {
+        return result;
     }
     do {
         result = sock_send(sock, transfer);
@@ -132,6 +149,9 @@ receive_some(Sock *sock, SockTransfer *transfer)
         (transfer->flags & MSG_WAITALL) != 0 && sock->type == SOCK_STREAM;
     long done = 0, result = 0;
 
+    if ((transfer->flags & MSG_OOB) != 0 && sock->operations == &sock_tcp) {
+        return sock_urgent_receive(sock, transfer);
+    }
     if ((transfer->flags & MSG_OOB) != 0 && sock->operations != &sock_udp) {
         return sock->type == SOCK_STREAM ? -EINVAL : -EOPNOTSUPP;
     }
@@ -158,7 +178,8 @@ receive_some(Sock *sock, SockTransfer *transfer)
         } else if (result >= 0) {
             done += result;
             if (!wants_all || result == 0 || transfer->bytes->left == 0 ||
-                transfer->envelope.rights != NULL) {
+                transfer->envelope.rights != NULL ||
+                sock_urgent_is_at_mark(sock)) {
                 return done;
             }
         }
@@ -207,7 +228,8 @@ receive_message(Sock *sock, struct msghdr *given, int flags)
         return result;
     }
     message.msg_flags = (transfer.truncated ? MSG_TRUNC : 0) |
-                        (flags & (MSG_CMSG_CLOEXEC | MSG_ERRQUEUE));
+                        (flags & (MSG_CMSG_CLOEXEC | MSG_ERRQUEUE)) |
+                        (sock->operations == &sock_tcp ? flags & MSG_OOB : 0);
     sock_control_write(sock, &transfer, &message);
     USER_PUT(&given->msg_flags, message.msg_flags);
     USER_PUT(&given->msg_controllen, message.msg_controllen);

@@ -36,13 +36,13 @@ static const struct {
     const char *text;
 } lacking[] = {
     LACKS(SOL_SOCKET, SO_DONTROUTE),
+    LACKS(SOL_SOCKET, SO_INCOMING_CPU),
     LACKS(SOL_SOCKET, SO_LOCK_FILTER),
     LACKS(SOL_SOCKET, SO_MAX_PACING_RATE),
     LACKS(SOL_SOCKET, SO_PEEK_OFF),
     LACKS(SOL_SOCKET, SO_RXQ_OVFL),
     LACKS(SOL_SOCKET, SO_TIMESTAMPING),
     LACKS(SOL_SOCKET, SO_ZEROCOPY),
-    LACKS(SOL_IP, IP_BIND_ADDRESS_NO_PORT),
     LACKS(SOL_IP, IP_MINTTL),
     LACKS(SOL_IP, IP_OPTIONS),
     LACKS(SOL_IPV6, IPV6_MTU),
@@ -51,6 +51,7 @@ static const struct {
     LACKS(SOL_TCP, TCP_MAXSEG),
     LACKS(SOL_TCP, TCP_MD5SIG),
     LACKS(SOL_TCP, TCP_NOTSENT_LOWAT),
+    LACKS(SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS),
     LACKS(SOL_TCP, TCP_ULP),
     LACKS(SOL_TCP, TCP_WINDOW_CLAMP),
     LACKS(SOL_UDP, UDP_SEGMENT),
@@ -312,8 +313,8 @@ get_number(Sock *sock, int level, int name)
                    : UINT16_MAX + !ip_is_v4(sock->remote.ip);
     default:
         if (index < 0) {
-            refusal_note(MAILBOX_REFUSAL_OPTIONAL,
-                         "the socket option %d of level %d", name, level);
+            refusal_note(MAILBOX_REFUSAL_OPTIONAL, "getsockopt(%d, %d)", level,
+                         name);
             user_fail(ENOPROTOOPT);
         }
         return sock_option_get(sock, index);

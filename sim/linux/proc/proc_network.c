@@ -343,7 +343,7 @@ const ProcfsRow proc_network_settings[] = {
     PROC_VARIABLE("ipv4/ip_nonlocal_bind", network_settings.binds_anywhere[1]),
     PROC_VARIABLE("ipv4/ip_unprivileged_port_start",
                   network_settings.first_unprivileged_port),
-    PROC_FIXED("ipv4/tcp_fastopen", "0"),
+    PROC_FIXED("ipv4/tcp_fastopen", "1"),
     PROC_FIXED("ipv4/tcp_fin_timeout", "60"),
     {"ipv4/tcp_keepalive_intvl", OPTION(SOCK_KEEP_INTERVAL)},
     {"ipv4/tcp_keepalive_probes", OPTION(SOCK_KEEP_COUNT)},

@@ -37,6 +37,9 @@ def serve(stream):
         elif order == b"u":  # leaves bytes unread
             stream.recv(1, socket.MSG_PEEK)
             stream.sendall(b"last")
+        elif order == b"o":  # returns the urgent byte, then the others
+            select.select([], [], [stream])
+            stream.sendall(stream.recv(1, socket.MSG_OOB) + drain(stream))
         elif order == b"w":
             time.sleep(1000)
 
@@ -57,6 +60,14 @@ def order(letter, host="n1"):
     stream = socket.create_connection((host, 7000))
     stream.sendall(letter)
     return stream
+
+
+def check_urgent():
+    stream = order(b"o")
+    stream.send(b"abC", socket.MSG_OOB)
+    stream.sendall(b"de")
+    stream.shutdown(socket.SHUT_WR)
+    assert drain(stream) == b"Cabde"
 
 
 def check_refusal():

@@ -1,5 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* What TCP holds back on request, and what it does with unwanted bytes. */
+#include <linux/sockios.h>
 #include <time.h>
 
 #include "sockets.h"
@@ -25,7 +26,9 @@ dial(int listener)
 int
 main(void)
 {
-    int listener = bound(SOCK_STREAM), client, server;
+    int listener = bound(SOCK_STREAM), client, server, queued;
+    struct sockaddr_in address,
+        any_port = {AF_INET, 0, {htonl(INADDR_LOOPBACK)}};
     long began;
 
     signal(SIGPIPE, SIG_IGN);
@@ -34,6 +37,11 @@ main(void)
     dial(listener);
     SHOW(events(listener, 0));
     client = dial(listener);
+    setsockopt(client, SOL_SOCKET, SO_LINGER, &(struct linger){1, 0},
+               sizeof(struct linger));
+    close(client);
+    SHOW(poll(&(struct pollfd){listener, POLLIN, 0}, 1, 20));
+    client = dial(listener);
     SHOW(write(client, "a", 1));
     server = accept(listener, NULL, NULL);
     SHOW(read(server, buffer, 9));
@@ -41,6 +49,7 @@ main(void)
     began = now_ms();
     SHOW(set_option(server, SOL_TCP, TCP_CORK, 1));
     SHOW(write(server, "bc", 2));
+    SHOW(ioctl(server, SIOCOUTQ, &queued) ?: queued);
     SHOW(read(client, buffer, 9));
     SHOW(now_ms() - began > 150);
     SHOW(write(server, "def", 3));
@@ -61,5 +70,15 @@ main(void)
     SHOW(send(client, "ij", 2, MSG_MORE));
     close(client);
     SHOW(drain(server));
+
+    address = name_of(listener);
+    client = socket(AF_INET, SOCK_STREAM, 0);
+    SHOW(set_option(client, SOL_IP, IP_BIND_ADDRESS_NO_PORT, 1));
+    SHOW(bind(client, AT(any_port)));
+    SHOW(name_of(client).sin_port);
+    SHOW(sendto(client, "kl", 2, MSG_FASTOPEN, AT(address)));
+    SHOW(name_of(client).sin_port != 0);
+    SHOW(read(accept(listener, NULL, NULL), buffer, 9));
+    SHOW(sendto(client, "kl", 2, MSG_FASTOPEN, AT(address)));
     return 0;
 }
