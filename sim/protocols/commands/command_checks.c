@@ -302,6 +302,7 @@ on_step(CommandChecks *self, NodeId id, const Record *record)
 
     if (record->input->kind == INPUT_START) {
         checks_read_fact(self->checks);
+        host->refusals.restarted = host->begun;
         host->begun = true;
         command_starts_begin(&host->starts, checks_now(self->checks));
         host->stopping = host->failed = false;

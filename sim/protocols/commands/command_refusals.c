@@ -8,6 +8,7 @@
 
 #include <errno.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -256,6 +257,40 @@ names(const char *message, const char *what)
            !g_ascii_isalnum(found[strlen(name)]);
 }
 
+/* Returns true if @path or one of its folders is a private file below etc. A
+ * private folder counts whatever it holds, since only root could look. */
+static bool
+is_private(const char *path)
+{
+    g_autofree char *part = g_strdup(path);
+    struct stat facts;
+
+    for (; strstr(part, "/etc/") != NULL; *strrchr(part, '/') = '\0') {
+        if (stat(part, &facts) == 0 && (facts.st_mode & S_IROTH) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Returns true if a failure with @message may follow from hiding the file @path
+ * of this machine. Libraries try many public files and do without them, so such
+ * a file must be named. After a restart, a file outside etc may be lost data. */
+static bool
+needs_share(const CommandRefusals *self, const char *path, const char *message)
+{
+    const char *name = strrchr(path, '/');
+
+    if (path[0] != '/' || (self->restarted && strstr(path, "/etc/") == NULL)) {
+        return false;
+    }
+    if (names(message, path) ||
+        (strchr(name, '.') && names(message, name + 1))) {
+        return access(path, F_OK) == 0 || is_private(path);
+    }
+    return !self->restarted && is_private(path);
+}
+
 /* Returns true if @message names the request or its error. The error is not
  * enough for a request that programs can do without, or for a missing file:
  * lost data has the same error. */
@@ -286,8 +321,17 @@ command_refusals_cause(const CommandRefusals *self, uint64_t process,
         const Entry *entry = link->data;
         const CommandRefusal *row = &entry->row;
 
-        if (entry->heir == (process != 0 ? process : entry->process) &&
-            is_suspect(self, entry, now) && points_to(message, entry)) {
+        if (entry->heir != (process != 0 ? process : entry->process) ||
+            !is_suspect(self, entry, now)) {
+            continue;
+        }
+        if (row->kind == HOST_FILE && needs_share(self, row->what, message)) {
+            return g_strdup_printf(
+                "Seedbed may be the cause: it hides %s, which %s had just "
+                "asked for; add it or a copy to the key share",
+                row->what, row->program);
+        }
+        if (points_to(message, entry)) {
             return g_strdup_printf("Seedbed may be the cause: it lacks %s, "
                                    "which %s had just asked for",
                                    row->what, row->program);
@@ -296,8 +340,7 @@ command_refusals_cause(const CommandRefusals *self, uint64_t process,
     return NULL;
 }
 
-/* A relative @path starts at the scenario's folder, as in the key share. A
- * private folder below etc may hide a package's configuration. */
+/* A relative @path starts at the scenario's folder, as in the key share. */
 static bool
 could_be_shared(const Scenario *scenario, const char *path)
 {
@@ -307,8 +350,7 @@ could_be_shared(const Scenario *scenario, const char *path)
     if (path[0] != '/') {
         return g_file_test(beside, G_FILE_TEST_IS_REGULAR);
     }
-    return access(path, F_OK) == 0 ||
-           (errno == EACCES && strstr(path, "/etc/") != NULL);
+    return access(path, F_OK) == 0 || is_private(path);
 }
 
 /* Keeps the rows of a kind together, and leaves out repetitions. */

@@ -22,6 +22,7 @@ typedef struct CommandRefusal {
 typedef struct CommandRefusals {
     GQueue entries;    /* the latest first */
     uint64_t calls;    /* the host's count of system calls */
+    bool restarted;    /* the host may have lost files of its own */
     bool has_suspects; /* false saves a walk at each message */
 } CommandRefusals;
 
@@ -36,7 +37,7 @@ void command_refusals_exit(CommandRefusals *self, const Effect *probe,
 void command_refusals_survive(CommandRefusals *self, SimTime time);
 /* If @process fails right after a gap in Seedbed, returns a sentence about the
  * gap, which the caller owns. Otherwise returns NULL. @process is 0 if it is
- * not known. @message has its last lines. Reads no file of this machine. */
+ * not known. @message has its last lines. */
 char *command_refusals_cause(const CommandRefusals *self, uint64_t process,
                              const char *message, SimTime now);
 

@@ -150,11 +150,24 @@ as_user=
 [ "$(id -u)" -ne 0 ] || as_user='setpriv --bounding-set -dac_override,-dac_read_search'
 $as_user "$seedbed" run s.yaml --no-out --set "nodes.command=cat $folder/etc/private/key" >hidden || :
 chmod 700 etc/private
-grep -q 'not shared .*/private/key' hidden || fail "no hint at a private file: $(cat hidden)"
+grep -q 'it hides .*/private/key' hidden || fail "no hint at a private file: $(cat hidden)"
+# A hidden file excuses a program that names it, or any if the file is private.
+: >etc/public.conf
+: >etc/secret.conf
+chmod 644 etc/public.conf
+chmod 640 etc/secret.conf
+node 2 "cat $folder/etc/secret.conf 2>&-"
+says 'it hides .*/secret.conf, which cat had just asked for; add it or a copy to the key share'
+node 2 "cat $folder/etc/public.conf"
+node 1 "cat $folder/etc/public.conf 2>&-"
+node 1 "cat $folder/etc/none.conf"
+node 1 "cat $folder/etc/secret.conf; sleep 2; exit 1"
+node 1 "test -e old && exec cat $folder/does.c; : >old; sync; sleep 9" \
+    --set 'faults.timed=[{at: 300 ms, kind: crash, nodes: n1, for: 10 ms}]'
 text="cat $folder/sett\\ings sett\\ings"
 digest=$("$seedbed" run s.yaml --no-out --set "nodes.command='$text'" | grep -e digest -e 'not shared')
 : >settings
-node 1 "$text"
+node 2 "$text"
 says "^  not shared  $folder/settings"
 says '^  not shared  settings'
 [ "$(echo "$digest" | wc -l)" -eq 1 ] || fail "a file that does not exist is named: $digest"
