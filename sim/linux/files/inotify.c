@@ -7,7 +7,6 @@
 
 #include "sim/linux/base/calls.h"
 
-#define EVENTS_MAX 16384u
 #define FLAGS                                                                  \
     (IN_UNMOUNT | IN_Q_OVERFLOW | IN_IGNORED | IN_ONLYDIR | IN_DONT_FOLLOW |   \
      IN_EXCL_UNLINK | IN_MASK_CREATE | IN_MASK_ADD | IN_ISDIR | IN_ONESHOT)
@@ -15,9 +14,11 @@
 typedef struct Queue {
     File file;
     Fifo events;
-    unsigned count;
+    unsigned count, count_max; /* of events */
+    int watch_count;
     size_t last_size; /* of the newest event */
     int last_id;
+    LIST_ENTRY(Queue) link;
 } Queue;
 
 typedef struct Watch {
@@ -28,6 +29,9 @@ typedef struct Watch {
     LIST_ENTRY(Watch) of_inode, of_all;
 } Watch;
 
+int inotify_events_max = 16384, inotify_queues_max = 128,
+    inotify_watches_max = 65536;
+static LIST_HEAD(, Queue) queues;
 static LIST_HEAD(, Watch) watches;
 
 /* Visits a list of watches. The current one may be removed. */
@@ -45,7 +49,7 @@ push(const Watch *watch, uint32_t mask, uint32_t cookie, const char *name)
     size_t length = strlen(name), size;
     Queue *queue = watch->queue;
 
-    if (queue->count < EVENTS_MAX) {
+    if (queue->count < queue->count_max) {
         event = (struct inotify_event){
             watch->id, mask, cookie,
             (uint32_t)roundup(length + (length > 0), sizeof event)};
@@ -69,6 +73,7 @@ end_watch(Watch *watch)
     push(watch, IN_IGNORED, 0, "");
     LIST_REMOVE(watch, of_inode);
     LIST_REMOVE(watch, of_all);
+    watch->queue->watch_count--;
     inode_unref(watch->inode);
     base_free(watch);
 }
@@ -222,6 +227,7 @@ queue_free(File *file)
             end_watch(watch);
         }
     }
+    LIST_REMOVE((Queue *)file, link);
     fifo_clear(&((Queue *)file)->events);
     base_free(file);
 }
@@ -232,13 +238,37 @@ static const FileKind kind = {.name = "anon_inode:inotify",
                               .ioctl = queue_ioctl,
                               .free = queue_free};
 
+/* Returns how many queues @user has, or how many watches. */
+static int
+count_of(unsigned user, bool of_watches)
+{
+    const Queue *queue;
+    int count = 0;
+
+    LIST_FOREACH (queue, &queues, link) {
+        if (queue->file.user == user) {
+            count += of_watches ? queue->watch_count : 1;
+        }
+    }
+    return count;
+}
+
 long
 sys_inotify_init1(int flags)
 {
+    Queue *queue;
+
     if ((flags & ~(IN_CLOEXEC | IN_NONBLOCK)) != 0) {
         return -EINVAL;
     }
-    return descriptor_add(descriptor_file(&kind, sizeof(Queue), flags), flags);
+    queue = descriptor_file(&kind, sizeof *queue, flags);
+    queue->count_max = (unsigned)inotify_events_max;
+    LIST_INSERT_HEAD(&queues, queue, link);
+    if (count_of(queue->file.user, false) > inotify_queues_max) {
+        descriptor_unref(&queue->file);
+        return -EMFILE;
+    }
+    return descriptor_add(&queue->file, flags);
 }
 
 long
@@ -276,6 +306,10 @@ sys_inotify_add_watch(int fd, const char *path, uint32_t flags)
             return watch->id;
         }
     }
+    if (count_of(queue->file.user, true) >= inotify_watches_max) {
+        return -ENOSPC;
+    }
+    queue->watch_count++;
     watch = base_new(Watch);
     *watch =
         (Watch){queue, inode_ref(found.inode), ++queue->last_id, .mask = flags};

@@ -8,6 +8,9 @@
 
 #include "sim/linux/files/lookup.h"
 
+/* The settings in /proc/sys/fs/inotify. The last two are for each user. */
+extern int inotify_events_max, inotify_queues_max, inotify_watches_max;
+
 /* Reports @event, such as IN_MODIFY, for @inode and its folder. */
 void inotify_file(Inode *inode, uint32_t event);
 /* Reports IN_CREATE or IN_DELETE of @inode for the folder of @place. */

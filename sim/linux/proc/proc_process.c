@@ -72,9 +72,10 @@ print_stat(ProcfsFile *file)
     int foreground;
     dev_t terminal = pty_of(process, &foreground);
 
-    PROCFS_PRINT(file, "%d (%s) %c %d %d %d %lu %d 0 0 0 0 0 ", id_of(file),
+    PROCFS_PRINT(file, "%d (%s) %c %d %d %d %lu %d 0 %lu 0 0 0 ", id_of(file),
                  thread->name, *proc_process_state(thread), parent_of(process),
-                 process->group, process->session, terminal, foreground);
+                 process->group, process->session, terminal, foreground,
+                 file->thread ? 0 : machine_facts_peak(process) / BASE_PAGE);
     PROCFS_PRINT(file, "%lu 0 %lu 0 %d %d %u 0 %lu ",
                  (file->thread ? thread->used : process->used) / MACHINE_TICK,
                  process->children_used / MACHINE_TICK,

@@ -3,6 +3,7 @@
 #include "sim/linux/proc/proc.h"
 
 #include "sim/linux/base/calls.h"
+#include "sim/linux/files/inotify.h"
 
 static void
 print_hostname(ProcfsFile *file)
@@ -83,9 +84,9 @@ const ProcfsRow proc_sysctl_rows[] = {
     {"fs/file-nr", .print = print_file_count},
     {"fs/inode-nr", .print = print_cache, .item = 2},
     {"fs/inode-state", .print = print_cache, .item = 7},
-    PROC_FIXED("fs/inotify/max_queued_events", "16384"),
-    PROC_FIXED("fs/inotify/max_user_instances", "128"),
-    PROC_FIXED("fs/inotify/max_user_watches", "65536"),
+    PROC_VARIABLE("fs/inotify/max_queued_events", inotify_events_max),
+    PROC_VARIABLE("fs/inotify/max_user_instances", inotify_queues_max),
+    PROC_VARIABLE("fs/inotify/max_user_watches", inotify_watches_max),
     PROC_FIXED("fs/nr_open", "1048576"),
     PROC_FIXED("fs/pipe-max-size", "1048576"),
     PROC_FIXED("fs/suid_dumpable", "0"),

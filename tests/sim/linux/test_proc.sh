@@ -48,6 +48,10 @@ nodes:
     hostname one; cat kernel/hostname; echo two >kernel/hostname; uname -n
     echo 1 >vm/swappiness; echo many >vm/swappiness || echo swap $(cat vm/swappiness)
     echo 1 >vm/overcommit_memory; echo 2 >vm/overcommit_memory || echo refused
+    echo 2 >fs/inotify/max_user_instances; echo 3 >fs/inotify/max_user_watches
+    perl -le 'print join ",", map { $_->() < 0 ? $! + 0 : "ok" } (sub { syscall 253 }) x 3,
+        (sub { syscall 254, 3 + $i % 2, $path = ("/usr", "/etc")[$i++ / 2], 2 }) x 4'
+    awk '{ print "faults", ($10 >= $24 && $10 > 0) }' /proc/self/stat
     echo never >/sys/kernel/mm/transparent_hugepage/enabled
     echo 5 >fs/aio-nr || touch /proc/new || echo read-only
     df -T /etc/mtab /usr/bin/df /var/lib; stat -c 'device %d' / /usr/bin/df /var
@@ -60,6 +64,8 @@ printed_times 2 '/dev/vda +ext4 .* /$'
 printed_times 3 'device 65024$'
 printed 'tmpfs +1024 +2 .* /tmp$'
 printed 'owner 65534$'
+printed ' ok,ok,24,ok,ok,ok,28$'
+printed 'faults 1$'
 printed 'environ: Permission denied'
 
 # Beside step programs, only the group's own key counts, also in a replay.
