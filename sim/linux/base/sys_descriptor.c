@@ -267,7 +267,9 @@ sys_fcntl(int fd, int command, void *argument)
         file->flags = (file->flags & ~CHANGEABLE) | (number & CHANGEABLE);
         return 0;
     default:
-        if (command >= F_GETLK && command <= F_SETLKW && !file->kind->closed) {
+        if (((command >= F_GETLK && command <= F_SETLKW) ||
+             (command >= F_OFD_GETLK && command <= F_OFD_SETLKW)) &&
+            !file->kind->closed) {
             return refusal_error(EINVAL, "a lock on a %s", file->kind->name);
         }
         return file->kind->fcntl != NULL

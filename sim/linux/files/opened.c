@@ -234,14 +234,13 @@ control_regular(File *file, unsigned request, void *argument)
     case FICLONE:
     case FICLONERANGE:
         return -EOPNOTSUPP; /* as in ext4 */
-    case FS_IOC_FIEMAP:
-    case FS_IOC_GETFLAGS:
-    case FS_IOC_SETFLAGS:
-        refusal_note(MAILBOX_REFUSAL_OPTIONAL, "the request 0x%x of ext4",
-                     request);
-        return request == FS_IOC_FIEMAP ? -EOPNOTSUPP : -ENOTTY;
     default:
-        return -ENOTTY;
+        if (_IOC_TYPE(request) == _IOC_TYPE(FS_IOC_GETFLAGS) ||
+            _IOC_TYPE(request) == _IOC_TYPE(FS_IOC_FSGETXATTR)) {
+            refusal_note(MAILBOX_REFUSAL_OPTIONAL, "ioctl(0x%x) of ext4",
+                         request);
+        }
+        return request == FS_IOC_FIEMAP ? -EOPNOTSUPP : -ENOTTY;
     }
 }
 

@@ -196,7 +196,14 @@ sys_flock(int fd, int operation)
         return -EINVAL;
     }
     if (opened == NULL) {
-        return 0; /* a socket has no second open file that could conflict */
+        const FileKind *kind = descriptor_get(fd)->kind;
+
+        /* A socket has no second open file that could conflict. */
+        if (kind->type != S_IFSOCK && how != LOCK_UN) {
+            refusal_note(MAILBOX_REFUSAL_GAP, "the effect of flock() on a %s",
+                         kind->name);
+        }
+        return 0;
     }
     /* A conversion that has to wait gives up the old lock first. */
     if (find_conflict(opened->inode, &wanted) != NULL) {

@@ -8,6 +8,9 @@
 #include "sim/linux/base/calls.h"
 #include "sim/linux/files/naming.h"
 
+/* An access control list with entries only for owner, group and others. */
+#define MODE_ACL_SIZE 28u
+
 /* Inode.attributes is a sequence of these. As in ext4, all must fit a page. */
 typedef struct __attribute__((packed)) Attribute {
     uint16_t size; /* with the name and the value */
@@ -94,10 +97,6 @@ check(const Inode *inode, const char *from, char *name, int wanted)
     if (base_has_prefix(name, "trusted.")) {
         return credentials_capable(CAP_SYS_ADMIN) ? 0 : denied;
     }
-    if (base_has_prefix(name, "system.posix_acl_") && wanted == W_OK) {
-        /* cp and sed try this first, and then use chmod(). */
-        refusal_note(MAILBOX_REFUSAL_OPTIONAL, "access control lists");
-    }
     if (!base_has_prefix(name, "user.") || strcmp(name, "user.") == 0) {
         return base_has_prefix(name, "user.") ? -EINVAL : -EOPNOTSUPP;
     }
@@ -128,6 +127,12 @@ set(Inode *inode, const char *from, const void *bytes, size_t size, int flags)
     const Attribute *old;
     size_t whole;
 
+    /* cp and sed try a list that equals the mode, and then use chmod(). */
+    if (error == -EOPNOTSUPP && base_has_prefix(name, "system.posix_acl_") &&
+        size > (strcmp(name, "system.posix_acl_access") == 0 ? MODE_ACL_SIZE
+                                                             : 0)) {
+        return refusal_error(EOPNOTSUPP, "access control lists");
+    }
     if (error != 0) {
         return error;
     }

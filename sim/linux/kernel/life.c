@@ -17,8 +17,7 @@
 #include "sim/linux/kernel/sys_time.h"
 
 /* Some programs take the low ids for signs of a container. */
-#define FIRST_ID  100
-#define STACK_MAX ((rlim_t)256 << 20)
+#define FIRST_ID 100
 
 void (*life_ended)(const Process *process);
 
@@ -163,9 +162,9 @@ life_grow_stack(void)
     const Process *process = thread_current->process;
     const Areas *areas = process->space->areas;
     uintptr_t end = areas->mapped[areas->count - 1].start;
-    uintptr_t start =
-        AREAS_STACK_END -
-        base_page_up(MIN(process->limits[RLIMIT_STACK].rlim_cur, STACK_MAX));
+    uintptr_t start = AREAS_STACK_END -
+                      base_page_up(MIN(process->limits[RLIMIT_STACK].rlim_cur,
+                                       LIFE_STACK_MAX));
 
     if (start < end) {
         sys_mmap((char *)start, end - start, PROT_READ | PROT_WRITE,

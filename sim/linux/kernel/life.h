@@ -22,6 +22,7 @@ bool life_may_control(const Process *process, unsigned capability);
 void life_reap(Process *process);
 /* Gives each signal that is not ignored its default action. */
 void life_clear_handlers(Process *process);
+#define LIFE_STACK_MAX ((rlim_t)256 << 20)
 /* Extends the first stack of the current process to RLIMIT_STACK. */
 void life_grow_stack(void);
 /* Lets the parent go on, if it waits in vfork(). */

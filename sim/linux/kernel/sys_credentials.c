@@ -345,6 +345,7 @@ sys_credentials_control(int request, uint64_t value, uint64_t other)
     case PR_CAP_AMBIENT:
         return control_ambient(value, bit_of(other));
     default:
+        refusal_note(MAILBOX_REFUSAL_OPTIONAL, "prctl(%d)", request);
         return -EINVAL; /* as from a Linux that is too old for it */
     }
 }

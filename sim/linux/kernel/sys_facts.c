@@ -4,6 +4,7 @@
 
 #include <linux/random.h>
 
+#include "sim/linux/kernel/areas.h"
 #include "sim/linux/kernel/life.h"
 #include "sim/linux/kernel/machine_facts.h"
 
@@ -22,11 +23,13 @@ sys_getrusage(int who, struct rusage *out)
     if (who < RUSAGE_CHILDREN || who > RUSAGE_THREAD) {
         return -EINVAL;
     }
-    USER_PUT(out, {.ru_utime = user_as_timeval(used),
-                   .ru_nvcsw = who == RUSAGE_SELF     ? self->process->waits
-                               : who == RUSAGE_THREAD ? self->waits
-                                                      : 0,
-                   .ru_maxrss = (long)(peak >> 10)});
+    USER_PUT(out,
+             {.ru_utime = user_as_timeval(used),
+              .ru_nvcsw = who == RUSAGE_SELF     ? self->process->waits
+                          : who == RUSAGE_THREAD ? self->waits
+                                                 : 0,
+              .ru_minflt = who == RUSAGE_SELF ? (long)(peak / BASE_PAGE) : 0,
+              .ru_maxrss = (long)(peak >> 10)});
     return 0;
 }
 
@@ -65,6 +68,11 @@ sys_prlimit64(int id, unsigned resource, const struct rlimit *limit,
              !credentials_capable(CAP_SYS_RESOURCE)) ||
             (resource == RLIMIT_NOFILE && given.rlim_max > DESCRIPTORS_MAX)) {
             return given.rlim_cur > given.rlim_max ? -EINVAL : -EPERM;
+        }
+        if (resource == RLIMIT_STACK && (given.rlim_cur < AREAS_STACK_SIZE ||
+                                         given.rlim_cur > LIFE_STACK_MAX)) {
+            refusal_note(MAILBOX_REFUSAL_GAP,
+                         "the effect of RLIMIT_STACK outside 8 to 256 MiB");
         }
         process->limits[resource] = given;
         life_grow_stack();

@@ -88,6 +88,10 @@ set_policy(Thread *thread, int policy, int priority, int nice)
     if (!may_change(thread) || (gains && !credentials_capable(CAP_SYS_NICE))) {
         return -EPERM;
     }
+    if (priority > 0) {
+        refusal_note(MAILBOX_REFUSAL_GAP,
+                     "the effect of real-time priorities and RLIMIT_RTTIME");
+    }
     thread->scheduling = new;
     return 0;
 }
@@ -133,8 +137,11 @@ sys_sched_setattr(int id, const void *attributes, unsigned flags)
 
     user_read(&given, attributes, SCHED_ATTR_SIZE_VER0);
     if (flags != 0 || given.sched_policy > SCHED_DEADLINE ||
-        given.sched_flags >= SCHED_FLAG_UTIL_CLAMP_MIN) {
+        given.sched_flags > SCHED_FLAG_ALL) {
         return -EINVAL;
+    }
+    if (given.sched_flags & SCHED_FLAG_UTIL_CLAMP) {
+        return refusal_error(EOPNOTSUPP, "utilisation clamps");
     }
     if (given.sched_flags & SCHED_FLAG_RESET_ON_FORK) {
         given.sched_policy |= SCHED_RESET_ON_FORK;

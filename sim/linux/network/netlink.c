@@ -118,8 +118,7 @@ handle(Sock *sock, const struct nlmsghdr *head)
         outcome.error = (int)netlink_route_answer(&request);
     } else if (sock->protocol != NETLINK_SOCK_DIAG ||
                !netlink_diag_answer(&request)) {
-        refusal_note(MAILBOX_REFUSAL_OPTIONAL, "the protocol %d of netlink",
-                     sock->protocol);
+        refusal_note(MAILBOX_REFUSAL_OPTIONAL, "netlink(%d)", sock->protocol);
         outcome.error = -ENOENT;
     }
     cause = (struct nlmsghdr){0};
@@ -168,7 +167,7 @@ open_netlink(Sock *sock)
     }
     refusal_note(sock->protocol == NETLINK_AUDIT ? MAILBOX_REFUSAL_OPTIONAL
                                                  : MAILBOX_REFUSAL_GAP,
-                 "the protocol %d of netlink", sock->protocol);
+                 "netlink(%d)", sock->protocol);
     return -EPROTONOSUPPORT;
 }
 

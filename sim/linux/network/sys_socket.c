@@ -50,6 +50,12 @@ create(int family, int type, int protocol)
             error = EPROTONOSUPPORT;
         }
     }
+    /* Go tries MPTCP at each listen, and Linux refuses most other mixtures. */
+    if (protocol == IPPROTO_SCTP || protocol == IPPROTO_UDPLITE ||
+        (error == EAFNOSUPPORT && family > 0 && family < AF_MAX)) {
+        user_fail((int)-refusal_error(error, "socket(%d, %d, %d)", family, type,
+                                      protocol));
+    }
     refusal_note(MAILBOX_REFUSAL_OPTIONAL, "socket(%d, %d, %d)", family, type,
                  protocol);
     user_fail(error);

@@ -90,6 +90,8 @@ static const char *const error_words[] = {
     WORDS(EMSGSIZE, "message too long"), WORDS(ENOSPC, "no space left"),
     WORDS(ENOPROTOOPT, "protocol not available"), WORDS(ENXIO, "no such device"),
     WORDS(ENOSYS, "not implemented"), WORDS(EROFS, "read-only file system"),
+    WORDS(EAFNOSUPPORT, "not supported"), WORDS(EPROTONOSUPPORT, "not supported"),
+    WORDS(ESOCKTNOSUPPORT, "not supported"),
     WORDS(EOPNOTSUPP, "ENOTSUP|not supported"),
     WORDS(EPERM, "not permitted|permission denied")};
 /* clang-format on */

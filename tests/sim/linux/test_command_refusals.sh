@@ -24,6 +24,7 @@ cat >does.c <<'C'
 #include <string.h>
 #include <sys/socket.h>
 #include <sys/syscall.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 #define IS(word) (strcmp(*argv, word) == 0)
 #define SET(level, name) \
@@ -35,6 +36,9 @@ int main(int argc, char **argv)
         else if (IS("probe")) syscall(SYS_modify_ldt, 0, NULL, 0), close(open("/sys/class/dmi/none", 0));
         else if (IS("tune")) SET(SOL_TCP, TCP_LINGER2), SET(SOL_TCP, TCP_MAXSEG);
         else if (IS("peek")) SET(SOL_SOCKET, SO_PEEK_OFF);
+        else if (IS("acl")) return setxattr(".", "system.posix_acl_access", (char[44]){2}, 44, 0), perror("."), 1;
+        else if (IS("sctp")) return socket(AF_INET, SOCK_STREAM, 132), perror("listen"), 1;
+        else if (IS("prctl")) syscall(SYS_prctl, 57, 0, 0, 0, 0);
         else if (IS("access")) return access("/usr/bin/env", W_OK);
         else if (IS("beyond")) return syscall(999) != -1 || syscall(400) != -1 || errno != ENOSYS;
         else if (IS("nap")) usleep(100000);
@@ -89,6 +93,16 @@ node 1 './does tune fail'
 for option in LINGER2 MAXSEG; do
     says "^  refused     the effect of TCP_$option"
 done
+node 1 'ulimit -s unlimited; chrt -f 1 true; echo | flock 0; exit 1' --set nodes.user=root
+for effect in RLIMIT_STACK real-time 'flock\(\) on a pipe'; do
+    says "^  refused     the effect of $effect"
+done
+node 2 './does sctp'
+node 2 './does acl'
+says '^  refused     access control lists'
+node 1 'sed -i 1d "$(mktemp)"; cp -p does copy; exit 1'
+says_not refused
+node 2 './does "prctl failed" prctl fail'
 
 # The last lines do not point to the refusal, or Linux lacks the file too.
 for text in './does probe abort' './does probe "db: No such file or directory" fail' \
