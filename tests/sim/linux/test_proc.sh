@@ -49,8 +49,8 @@ nodes:
     echo 1 >vm/swappiness; echo many >vm/swappiness || echo swap $(cat vm/swappiness)
     echo 1 >vm/overcommit_memory; echo 2 >vm/overcommit_memory || echo refused
     echo 2 >fs/inotify/max_user_instances; echo 3 >fs/inotify/max_user_watches
-    perl -le 'print join ",", map { $_->() < 0 ? $! + 0 : "ok" } (sub { syscall 253 }) x 3,
-        (sub { syscall 254, 3 + $i % 2, $path = ("/usr", "/etc")[$i++ / 2], 2 }) x 4'
+    perl -le 'print join ",", map { $_->() < 0 ? $! + 0 : "ok" } (sub { $fd[@fd] = syscall 253 }) x 3,
+        (sub { syscall 254, $fd[$i % 2], $path = ("/usr", "/etc")[$i++ / 2], 2 }) x 4'
     awk '{ print "faults", ($10 >= $24 && $10 > 0) }' /proc/self/stat
     echo never >/sys/kernel/mm/transparent_hugepage/enabled
     echo 5 >fs/aio-nr || touch /proc/new || echo read-only
