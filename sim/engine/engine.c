@@ -32,6 +32,7 @@
 struct Engine {
     EngineConfig config;
     bool processes; /* some nodes run in processes */
+    bool over;      /* the world has ended the run */
     CellWorld shared;
     World *world;
     Queue *queue;
@@ -53,6 +54,7 @@ static WindowMode choose_mode(Engine *engine, Pace *pace);
 static WindowMode take_turns(Engine *engine);
 static bool run_some(Engine *engine, WindowMode mode);
 static bool run_window(Engine *engine, WindowMode mode);
+static bool show_window(Engine *engine);
 static SimTime window_end(const Engine *engine, SimTime begin);
 static void run_unseen(Engine *engine);
 static void add_workers(Engine *engine);
@@ -94,6 +96,20 @@ engine_run(Engine *engine, EngineObserver observer, void *user)
     }
     if (!processes && engine->stopped_at != SIM_NEVER) {
         run_unseen(engine);
+    }
+}
+
+void
+engine_resume(Engine *engine, EngineObserver observer, void *user)
+{
+    bool more = !engine->over;
+
+    g_assert(engine->processes);
+    engine->observer = observer;
+    engine->user = user;
+    more = more && show_window(engine);
+    while (more) {
+        more = run_some(engine, WINDOW_ALONE);
     }
 }
 
@@ -142,9 +158,9 @@ run_direct(Engine *engine, SimTime until, uint64_t most)
         engine->event_count++;
         if (id == 0) {
             Record record;
-            bool more = world_handle(engine->world, event, &record);
 
-            if (!show(engine, &record) || !more) {
+            engine->over = !world_handle(engine->world, event, &record);
+            if (!show(engine, &record) || engine->over) {
                 return false;
             }
             continue;
@@ -213,12 +229,19 @@ run_window(Engine *engine, WindowMode mode)
 {
     SimTime end = window_end(engine, queue_next_at(engine->queue));
     uint64_t count = window_run(engine->window, end, mode);
-    Record *record;
 
     if (count == 0) {
         return run_direct(engine, SIM_NEVER, 1); /* an event of the world */
     }
     engine->event_count += count;
+    return show_window(engine);
+}
+
+static bool
+show_window(Engine *engine)
+{
+    Record *record;
+
     while ((record = window_next(engine->window)) != NULL) {
         if (!show(engine, record)) {
             return false;

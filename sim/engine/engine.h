@@ -56,6 +56,9 @@ void engine_free(Engine *engine);
  * second case, with several workers or processes, the counts of links, disks
  * and faults include up to one window of later events. */
 void engine_run(Engine *engine, EngineObserver observer, void *user);
+/* Goes on with @observer after an earlier one has ended the run. Does nothing
+ * if the scenario is over. Only for runs with processes. */
+void engine_resume(Engine *engine, EngineObserver observer, void *user);
 /* These two do the same in pieces, with one worker only. engine_run_until()
  * handles all events before @until. It returns false if the run has ended. */
 void engine_start(Engine *engine, EngineObserver observer, void *user);

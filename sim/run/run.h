@@ -74,6 +74,13 @@ typedef struct RunRedraw {
 
 struct RunResult;
 
+/* The records of last_events.txt: the last ones up to @until, and @more records
+ * after them. Records before @from are ignored, which saves time. */
+typedef struct RunTail {
+    SimTime from, until; /* until = 0: none */
+    unsigned more;
+} RunTail;
+
 typedef struct RunOptions {
     const char *scenario; /* path */
     char **sets;          /* "key=value", NULL-terminated; may be NULL */
@@ -109,11 +116,7 @@ typedef struct RunOptions {
     bool coverage;       /* fill in RunResult.states: sweeps */
     bool no_fork;        /* run in this process: benchmarks, fuzzing */
     bool alone;          /* no other run at the same time, see EngineConfig */
-    /* For last_events.txt: the last records up to tail_until, and tail_more
-     * records after them. Records before tail_from are ignored, which saves
-     * time. tail_until = 0: no file. */
-    SimTime tail_from, tail_until;
-    unsigned tail_more;
+    RunTail tail; /* set if this repeats a failed run for last_events.txt */
     uint64_t stop_event; /* replay --until; 0: the end */
     SimTime stop_at;     /* likewise; SIM_NEVER: the end */
     char **bugs;         /* names, NULL-terminated; may be NULL */

@@ -9,15 +9,10 @@
 #include "sim/carriers/diversion.h"
 #include "sim/run/run_cost.h"
 #include "sim/run/run_death.h"
+#include "sim/run/run_files.h"
 #include "sim/util/real_clock.h"
 #include "sim/util/terminal.h"
 #include "sim/util/whole_file.h"
-
-/* The last events before a failure are searched in the time that this many
- * events take on average. */
-#define TAIL_EVENTS 50000u
-/* This many records are kept after the beginning of a slow failure. */
-#define TAIL_MORE 300u
 
 /* The results that the child returns in shared memory. */
 typedef struct Area {
@@ -25,7 +20,6 @@ typedef struct Area {
     char error[512];
 } Area;
 
-static void set_tail(RunOptions *options, const RunResult *first);
 static int look(RunBody *work, RunOptions *options, Area *area, GError **error);
 static int compare(RunResult *first, const RunResult *second);
 static int body_in_area(void *data);
@@ -62,11 +56,12 @@ run_child_judge(RunBody *work, GError **error)
     if (status < RUN_BAD_ARGUMENTS) {
         *work->result = area->result;
     }
-    if (status == RUN_VIOLATED && work->folder != NULL && !work->unsteady) {
+    if (status == RUN_VIOLATED && work->folder != NULL && !work->unsteady &&
+        !run_files_have_tail(work->folder)) {
         /* Repeats the run to write the last events before the violation. So
-         * only failed runs need time for this. */
+         * cheap runs that pass need no time for this. */
         first = g_memdup2(&area->result, sizeof(*first));
-        set_tail(&options, first);
+        options.tail = run_files_tail(first);
         status = look(work, &options, area, error);
         if (status < RUN_BAD_ARGUMENTS) {
             status = compare(first, &area->result);
@@ -79,21 +74,6 @@ run_child_judge(RunBody *work, GError **error)
     }
     crash_box_free(work->box);
     return status;
-}
-
-/* Chooses the events for last_events.txt. If the violation was found late,
- * these are the events at its beginning. If something should have happened
- * then, the events after that moment show why it did not. */
-static void
-set_tail(RunOptions *options, const RunResult *first)
-{
-    const RunViolation *violation = &first->violations[0];
-    SimTime until = MAX(violation->since, 1);
-    SimTime part = first->virtual_ns / MAX(first->events / TAIL_EVENTS, 1);
-
-    options->tail_from = until > part ? until - part : 0;
-    options->tail_until = until;
-    options->tail_more = violation->onset[0] != '\0' ? TAIL_MORE : 0;
 }
 
 /* Runs in a child process. If a node crashes that process, repeats the run, so
@@ -187,7 +167,6 @@ compare(RunResult *first, const RunResult *second)
     char is[DIGEST_TEXT_SIZE];
     RunViolation *violation;
 
-    memcpy(first->last_words, second->last_words, sizeof(first->last_words));
     if (digest_equal(first->digest, second->digest) &&
         first->violation_count == second->violation_count) {
         return RUN_VIOLATED;

@@ -1,6 +1,6 @@
 /* SPDX-License-Identifier: Apache-2.0 */
 /* Forks the child process of a run. Repeats the run if a node crashes that
- * process, or if the last events before a violation are needed. */
+ * process, or if the run has not kept the last events before its violation. */
 #ifndef SEEDBED_RUN_CHILD_H
 #define SEEDBED_RUN_CHILD_H
 

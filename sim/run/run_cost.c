@@ -50,7 +50,7 @@ run_cost_new(const RunOptions *options, const Scenario *scenario,
 
     cost->scenario = scenario;
     cost->host_count = host_count;
-    cost->activity = options->tail_until != 0 ? "repeating" : "running";
+    cost->activity = options->tail.until != 0 ? "repeating" : "running";
     if (options->progress) {
         cost->draw_at = real_clock_now() + RUN_COST_PROGRESS_AFTER;
     }

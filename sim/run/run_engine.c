@@ -29,8 +29,7 @@ static void clean_when_orphaned(const char *folder);
 static void on_orphaned(int signal);
 static void run_with_pauses(const RunPauses *pauses, Engine *engine,
                             RunEyes *eyes);
-static int tell_orders(const RunBody *work, const World *world, int status,
-                       GError **error);
+static int tell_orders(const RunBody *work, const World *world, GError **error);
 static bool see(void *eyes, const Record *record);
 
 int
@@ -86,11 +85,14 @@ run_engine_body(void *data)
                 run_watch_describe(eyes.watch, run_observer_checks(observer),
                                    NULL);
             }
-            if (run_observer_finish(observer, work->result, &error)) {
-                status = (int)work->result->verdict;
+            /* First, because the engine may go on for last_words.h. */
+            status = tell_orders(work, engine_world(engine), &error);
+            if (!run_observer_finish(observer, work->result,
+                                     status == 0 ? &error : NULL)) {
+                status = status ?: RUN_INTERNAL;
             }
+            status = status ?: (int)work->result->verdict;
             run_watch_finish(eyes.watch, work->result);
-            status = tell_orders(work, engine_world(engine), status, &error);
         }
         engine_free(engine);
     }
@@ -101,16 +103,15 @@ run_engine_body(void *data)
     return status;
 }
 
-/* Hands the plan with the orders of the run to the parent. Returns @status, or
- * another one with @error set. */
+/* Hands the plan with the orders of the run to the parent. Returns 0, or an
+ * exit code with @error set. */
 static int
-tell_orders(const RunBody *work, const World *world, int status, GError **error)
+tell_orders(const RunBody *work, const World *world, GError **error)
 {
     g_autofree char *text = NULL;
 
-    /* The repetition of a failed run may go beyond its end (last_words.h). */
-    if (*error != NULL || work->options->tail_until != 0) {
-        return status;
+    if (work->options->tail.until != 0) {
+        return 0; /* the results of the first run count */
     }
     if (world_error(world) != NULL) {
         g_set_error_literal(error, RUN_ERROR, 0, world_error(world));
@@ -123,7 +124,7 @@ tell_orders(const RunBody *work, const World *world, int status, GError **error)
                             "no memory for the ordered faults of the plan");
         return RUN_INTERNAL;
     }
-    return status;
+    return 0;
 }
 
 static void

@@ -9,6 +9,7 @@
 
 #include "netmodel/regions.h"
 #include "sim/capture/capture.h"
+#include "sim/trace/recent_records.h"
 #include "sim/trace/trace.h"
 #include "sim/trace/trace_perfetto.h"
 #include "sim/trace/trace_shiviz.h"
@@ -16,11 +17,22 @@
 
 /* The number of records shown for a failure. */
 #define TAIL_RECORDS 200u
+/* The last events before a failure are searched in the time that this many
+ * events take on average. */
+#define TAIL_EVENTS 50000u
+/* This many records are kept after the beginning of a slow failure. */
+#define TAIL_MORE 300u
+#define TAIL_FILE "last_events.txt"
+/* Bytes for RunFiles.recent: some millions of events. */
+#define RECENT_ROOM ((size_t)128 << 20)
 
 struct RunFiles {
     const RunOptions *options;
+    const char *folder;
+    TraceAbout about;
     Trace *text, *binary, *tail;
-    unsigned tail_more; /* records after options->tail_until */
+    RunTail wanted;        /* its `more` counts down */
+    RecentRecords *recent; /* or NULL */
     TracePerfetto *perfetto;
     TraceShiviz *shiviz;
     Capture *pcap, *pcapng;
@@ -40,7 +52,10 @@ static const struct {
 };
 
 static bool is_same_run(const char *one, const char *other);
-static bool is_of_tail(RunFiles *files, SimTime at);
+static bool see_tail(void *files, const Record *record);
+static bool recall_tail(RunFiles *files, const RunResult *result,
+                        GError **error);
+static bool open_tail(RunFiles *files, RunTail wanted, GError **error);
 static bool open_traces(RunFiles *files, const TraceAbout *about,
                         const char *folder, GError **error);
 static bool open_captures(RunFiles *files, const Scenario *scenario,
@@ -122,8 +137,11 @@ run_files_see(RunFiles *files, const Record *record)
     if (files->binary != NULL) {
         trace_observe(files->binary, record);
     }
-    if (files->tail != NULL && is_of_tail(files, event_at(record->event))) {
-        trace_observe(files->tail, record);
+    if (files->tail != NULL && event_at(record->event) >= files->wanted.from) {
+        (void)see_tail(files, record);
+    }
+    if (files->recent != NULL) {
+        recent_records_add(files->recent, record);
     }
     if (files->perfetto != NULL) {
         trace_perfetto_observe(files->perfetto, record);
@@ -139,24 +157,86 @@ run_files_see(RunFiles *files, const Record *record)
     }
 }
 
+/* Returns false if the tail is complete without @record. */
 static bool
-is_of_tail(RunFiles *files, SimTime at)
+see_tail(void *data, const Record *record)
 {
-    const RunOptions *options = files->options;
+    RunFiles *files = data;
 
-    return at >= options->tail_from &&
-           (at <= options->tail_until ||
-            files->tail_more++ < options->tail_more);
+    if (event_at(record->event) > files->wanted.until) {
+        if (files->wanted.more == 0) {
+            return false;
+        }
+        files->wanted.more--;
+    }
+    trace_observe(files->tail, record);
+    return true;
+}
+
+/* If the violation was found late, these are the events at its beginning. If
+ * something should have happened then, the events after that moment show why it
+ * did not. */
+RunTail
+run_files_tail(const RunResult *result)
+{
+    const RunViolation *violation = &result->violations[0];
+    SimTime until = MAX(violation->since, 1);
+    SimTime part = result->virtual_ns / MAX(result->events / TAIL_EVENTS, 1);
+
+    g_assert(result->violation_count > 0);
+    return (RunTail){.from = until > part ? until - part : 0,
+                     .until = until,
+                     .more = violation->onset[0] != '\0' ? TAIL_MORE : 0};
+}
+
+bool
+run_files_have_tail(const char *folder)
+{
+    g_autofree char *path = g_build_filename(folder, TAIL_FILE, NULL);
+
+    return g_file_test(path, G_FILE_TEST_EXISTS);
+}
+
+/* Fills the tail of a violated run, if its records are still there. */
+static bool
+recall_tail(RunFiles *files, const RunResult *result, GError **error)
+{
+    RunTail wanted;
+
+    if (files->recent == NULL || result->violation_count == 0) {
+        return true;
+    }
+    wanted = run_files_tail(result);
+    if (!recent_records_reach(files->recent, wanted.until)) {
+        return true;
+    }
+    if (!open_tail(files, wanted, error)) {
+        return false;
+    }
+    recent_records_each(files->recent, wanted.from, see_tail, files);
+    return true;
+}
+
+static bool
+open_tail(RunFiles *files, RunTail wanted, GError **error)
+{
+    g_autofree char *path = g_build_filename(files->folder, TAIL_FILE, NULL);
+
+    files->wanted = wanted;
+    files->tail =
+        trace_new_tail(path, &files->about, TAIL_RECORDS + wanted.more, error);
+    return files->tail != NULL;
 }
 
 bool
 run_files_finish(RunFiles *files, const RunResult *result, const Charts *charts,
                  GError **error)
 {
-    bool good = true;
+    bool good = recall_tail(files, result, error);
 
+    recent_records_free(files->recent);
     if (files->text != NULL) {
-        good = trace_finish(files->text, error);
+        good = trace_finish(files->text, good ? error : NULL) && good;
     }
     if (files->binary != NULL) {
         good = trace_finish(files->binary, good ? error : NULL) && good;
@@ -197,6 +277,8 @@ run_files_new(const RunOptions *options, const Scenario *scenario,
     RunFiles *files = g_new0(RunFiles, 1);
 
     files->options = options;
+    files->folder = folder;
+    files->about = *about;
     if (folder != NULL &&
         (!open_traces(files, about, folder, error) ||
          !open_captures(files, scenario, about, folder, error))) {
@@ -210,10 +292,13 @@ run_files_new(const RunOptions *options, const Scenario *scenario,
         g_free(files);
         return NULL;
     }
+    if (folder != NULL && scenario->expect.commands && files->tail == NULL) {
+        files->recent = recent_records_new(RECENT_ROOM);
+    }
     files->none = files->text == NULL && files->binary == NULL &&
-                  files->tail == NULL && files->perfetto == NULL &&
-                  files->shiviz == NULL && files->pcap == NULL &&
-                  files->pcapng == NULL;
+                  files->recent == NULL && files->tail == NULL &&
+                  files->perfetto == NULL && files->shiviz == NULL &&
+                  files->pcap == NULL && files->pcapng == NULL;
     return files;
 }
 
@@ -224,7 +309,6 @@ open_traces(RunFiles *files, const TraceAbout *about, const char *folder,
     const RunOptions *options = files->options;
     g_autofree char *text = g_build_filename(folder, "trace.txt", NULL);
     g_autofree char *binary = g_build_filename(folder, "trace.sbt.zst", NULL);
-    g_autofree char *tail = g_build_filename(folder, "last_events.txt", NULL);
     g_autofree char *perfetto =
         g_build_filename(folder, "trace.perfetto-trace", NULL);
     g_autofree char *shiviz = g_build_filename(folder, "trace.shiviz", NULL);
@@ -233,10 +317,8 @@ open_traces(RunFiles *files, const TraceAbout *about, const char *folder,
             (files->text = trace_new_text(text, about, error)) != NULL) &&
            (!options->trace_binary ||
             (files->binary = trace_new_binary(binary, about, error)) != NULL) &&
-           (options->tail_until == 0 ||
-            (files->tail =
-                 trace_new_tail(tail, about, TAIL_RECORDS + options->tail_more,
-                                error)) != NULL) &&
+           (options->tail.until == 0 ||
+            open_tail(files, options->tail, error)) &&
            (!options->trace_perfetto ||
             (files->perfetto = trace_perfetto_new(perfetto, about, error)) !=
                 NULL) &&

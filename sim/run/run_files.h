@@ -21,8 +21,13 @@ void run_files_print(FILE *stream, const RunOptions *options,
 /* Gives the new run folder @folder the traces and captures that only @earlier
  * has, if both folders are of the same run and build. */
 void run_files_keep(const char *earlier, const char *folder);
-/* Writes files into @folder, or none if it is NULL. @options must stay valid;
- * everything else is borrowed for the call. On an error, returns NULL and sets
+/* Chooses the events for last_events.txt of a violated run. */
+RunTail run_files_tail(const RunResult *result);
+/* Returns true if @folder has last_events.txt. A run with Linux programs writes
+ * it from recent_records.h. Other runs have to be repeated for it. */
+bool run_files_have_tail(const char *folder);
+/* Writes files into @folder, or none if it is NULL. All arguments but @about must
+ * stay valid. On an error, returns NULL and sets
  * @error. */
 RunFiles *run_files_new(const RunOptions *options, const Scenario *scenario,
                         const TraceAbout *about, const char *folder,

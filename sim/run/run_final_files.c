@@ -6,8 +6,10 @@
 #include "sim/linearizability/linear_draw.h"
 #include "sim/linearizability/linear_text.h"
 #include "sim/run/commands/host_files.h"
+#include "sim/run/run_interrupt.h"
 #include "sim/trace/fault_names.h"
 
+static bool see_last_words(void *observer, const Record *record);
 static void name_groups(Charts *charts, const Scenario *scenario);
 static bool write_why(const RunObserver *observer, GError **error);
 
@@ -19,6 +21,11 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
     bool good = true;
 
     name_groups(charts, observer->scenario);
+    if (observer->last_words.host != 0) {
+        engine_resume(observer->engine, see_last_words, observer);
+        g_strlcpy(result->last_words, observer->last_words.text,
+                  sizeof(result->last_words));
+    }
     if (observer->folder != NULL) {
         g_autofree char *path = path_of(observer, "digest.ckpt");
 
@@ -65,6 +72,21 @@ run_final_files_write(RunObserver *observer, RunResult *result, GError **error)
                good;
     }
     return good;
+}
+
+static bool
+see_last_words(void *data, const Record *record)
+{
+    RunObserver *observer = data;
+
+    /* Ctrl-C also ends node processes, so the record may show a crash. */
+    if (run_interrupt_signal != 0) {
+        return false;
+    }
+    if (event_cell(record->event) == observer->last_words.host) {
+        run_output_observe(observer->output, record);
+    }
+    return last_words_observe(&observer->last_words, record);
 }
 
 /* Adds the names of groups to headings, lanes and the bars of faults. */

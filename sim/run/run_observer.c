@@ -25,8 +25,8 @@
 #define LINEAR_MEMORY ((size_t)1 << 30)
 
 COLD static void note_roles(RunObserver *observer, bool before);
-COLD static bool see_after_end(RunObserver *observer, const Record *record);
-COLD static bool follow_violator(RunObserver *observer, const Record *record);
+COLD static bool see_after_end(RunObserver *observer);
+COLD static void note_violator(RunObserver *observer, const Record *record);
 COLD static void take_sample(RunObserver *observer, const Record *record);
 static void add_cost(RunObserver *observer, const Record *record,
                      unsigned weight);
@@ -49,7 +49,7 @@ run_observer_see(void *user, const Record *record)
     /* Ctrl-C also ends node processes, so the record may show a crash. */
     if (G_UNLIKELY(run_interrupt_signal != 0 ||
                    record->number > observer->last_event)) {
-        return see_after_end(observer, record);
+        return see_after_end(observer);
     }
     observer->now = event_at(record->event);
     if (observer->now > observer->options->stop_at) {
@@ -109,41 +109,34 @@ run_observer_see(void *user, const Record *record)
         }
     }
     if (G_UNLIKELY(!good) && !observer->options->keep_going) {
-        return follow_violator(observer, record);
+        note_violator(observer, record);
+        return false;
     }
     return !observer->cut && record->number != observer->options->stop_event &&
            !(observer->end_when != NULL && is_over(observer, record));
 }
 
 static bool
-see_after_end(RunObserver *observer, const Record *record)
+see_after_end(RunObserver *observer)
 {
-    if (observer->options->tail_until != 0 && run_interrupt_signal != 0) {
+    if (observer->options->tail.until != 0 && run_interrupt_signal != 0) {
         run_interrupt_raise(); /* the folder keeps the first run's files */
     }
-    if (observer->last_words.host == 0) {
-        observer->interrupted = observer->cut = true;
-        return false;
-    }
-    if (event_cell(record->event) == observer->last_words.host) {
-        run_output_observe(observer->output, record);
-    }
-    return last_words_observe(&observer->last_words, record);
+    observer->interrupted = observer->cut = true;
+    return false;
 }
 
-/* Returns true if the engine goes on for the last words of a Linux program.
- * Only the repetition of a failed run does so, because the engine's counts of
- * that run are not used. */
-static bool
-follow_violator(RunObserver *observer, const Record *record)
+/* Decides whether the folder gets the last words of a Linux program. */
+static void
+note_violator(RunObserver *observer, const Record *record)
 {
     const GPtrArray *found = checks_violations(observer->checks);
     NodeId host = found->len > 0 ? ((Violation *)found->pdata[0])->node : 0;
 
-    observer->last_event = record->number;
-    return observer->options->tail_until != 0 && observer->output != NULL &&
-           host != 0 && scenario_command_of(observer->scenario, host) != NULL &&
-           last_words_begin(&observer->last_words, host, record);
+    if (observer->output != NULL && host != 0 &&
+        scenario_command_of(observer->scenario, host) != NULL) {
+        last_words_begin(&observer->last_words, host, record);
+    }
 }
 
 /* Takes one of each SAMPLE_EVENTS events. Its place varies, because hosts may
@@ -227,10 +220,10 @@ begin_judging(RunObserver *observer)
                    .stop = observer->external ? go_on : NULL,
                    .stop_data = observer},
         .watch = true,
-        /* A failed run that leaves a folder is repeated, so the details can
-         * wait until then. */
+        /* If a failed run is repeated, the details can wait until then. */
         .brief = observer->folder == NULL ||
-                 (options->tail_until == 0 && !options->no_fork)});
+                 (options->tail.until == 0 && !options->no_fork &&
+                  !observer->scenario->expect.commands)});
     if (observer->history != NULL) {
         run_history_set_judge(observer->history, observer->linear);
     }
@@ -374,7 +367,7 @@ run_observer_cut(RunObserver *observer)
 
 RunObserver *
 run_observer_new(const RunOptions *options, const Scenario *scenario,
-                 const Engine *engine, const char *folder, GError **error)
+                 Engine *engine, const char *folder, GError **error)
 {
     RunObserver *observer = g_new0(RunObserver, 1);
     TraceAbout about;

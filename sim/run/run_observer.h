@@ -12,7 +12,7 @@ typedef struct RunObserver RunObserver;
 /* Files go to @folder; if it is NULL, none are written. Everything is
  * borrowed. */
 RunObserver *run_observer_new(const RunOptions *options,
-                              const Scenario *scenario, const Engine *engine,
+                              const Scenario *scenario, Engine *engine,
                               const char *folder, GError **error);
 /* The observer to give to the engine. */
 bool run_observer_see(void *observer, const Record *record);

@@ -19,7 +19,7 @@
 struct RunObserver {
     const RunOptions *options;
     const Scenario *scenario;
-    const Engine *engine;
+    Engine *engine;
     const char *folder;
     Digest digest;
     Checks *checks;
@@ -55,7 +55,8 @@ struct RunObserver {
     GPtrArray *roles; /* by violation: a static word from metrics_role() */
 };
 
-/* Completes every file that was begun. Returns the first error. */
+/* Completes every file that was begun. Returns the first error. The engine may
+ * go on for last_words.h, so read its counts before. */
 bool run_final_files_write(RunObserver *observer, RunResult *result,
                            GError **error);
 /* Puts the summary of the story into @result. The folder gets the complete
@@ -68,7 +69,7 @@ bool run_final_files_story(const RunObserver *observer, RunResult *result,
 static inline const char *
 history_name(const RunObserver *observer)
 {
-    return observer->options->tail_until != 0 ? "history.jsonl.partial"
+    return observer->options->tail.until != 0 ? "history.jsonl.partial"
                                               : "history.jsonl";
 }
 

@@ -144,8 +144,6 @@ tell_checks(const RunObserver *observer, RunResult *result)
 
     checks_summarise(observer->checks, summary);
     g_strlcpy(result->summary, summary->str, sizeof(result->summary));
-    g_strlcpy(result->last_words, observer->last_words.text,
-              sizeof(result->last_words));
     for (unsigned i = 0; i < found->len; i++) {
         const Violation *violation = found->pdata[i];
         RunViolation *kept = run_expect_violate(

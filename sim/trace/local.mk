@@ -4,6 +4,7 @@ libsim_a_SOURCES += %D%/digest.c %D%/digest.h
 libsim_a_SOURCES += %D%/digest_fields.c %D%/digest_fields.h
 libsim_a_SOURCES += %D%/last_step.c %D%/last_step.h
 libsim_a_SOURCES += %D%/perfetto_writer.c %D%/perfetto_writer.h
+libsim_a_SOURCES += %D%/recent_records.c %D%/recent_records.h
 libsim_a_SOURCES += %D%/record_difference.c %D%/record_difference.h
 libsim_a_SOURCES += %D%/situation.c %D%/situation.h
 libsim_a_SOURCES += %D%/fault_names.c %D%/fault_names.h

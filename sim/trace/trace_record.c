@@ -112,6 +112,16 @@ code_record(Coder *coder, Record *record, Event *event, Input *input,
         record->fx = fx;
     }
     code_facts(coder, record);
+    /* Few records have probes without an input, so these are optional. */
+    if (!has_input && coder->probes &&
+        (coder->out != NULL ? fx->count > 0 : coder->at != coder->end)) {
+        code_effects(coder, fx);
+        record->fx = fx;
+        coder->bad |= fx->count == 0;
+        for (unsigned i = 0; i < fx->count; i++) {
+            coder->bad |= fx->items[i].kind != EFFECT_PROBE;
+        }
+    }
 }
 
 static void

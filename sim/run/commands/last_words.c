@@ -33,14 +33,13 @@ has_ended(NodeId host, const Record *record)
     return ended;
 }
 
-bool
+void
 last_words_begin(LastWords *words, NodeId host, const Record *record)
 {
     g_assert(words->host == 0 && host != 0);
-    words->host = host;
+    words->host = has_ended(host, record) ? 0 : host;
     words->until = event_at(record->event) + TIME_MAX;
     words->last_record = record->number + RECORDS_MAX;
-    return !has_ended(host, record);
 }
 
 bool

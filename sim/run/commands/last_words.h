@@ -17,9 +17,9 @@ typedef struct LastWords {
     char text[LAST_WORDS_SIZE]; /* the first lines, for the summary */
 } LastWords;
 
-/* Begins to follow @host, which has violated the run in @record. Returns false
+/* Begins to follow @host, which has violated the run in @record. Does nothing
  * if its command has already ended there. */
-bool last_words_begin(LastWords *words, NodeId host, const Record *record);
+void last_words_begin(LastWords *words, NodeId host, const Record *record);
 /* Returns false if the command has ended with @record, or its time is up. */
 bool last_words_observe(LastWords *words, const Record *record);
 

@@ -20,6 +20,7 @@ EXTRA_DIST += %D%/cpu %D%/other_cpus.sh
 EXTRA_DIST += %D%/loops
 EXTRA_DIST += %D%/commands.sh
 SHELL_TESTS += %D%/test_command_ends.sh
+SHELL_TESTS += %D%/test_command_events.sh
 SHELL_TESTS += %D%/test_command_faults.sh
 SHELL_TESTS += %D%/test_command_folders.sh
 SHELL_TESTS += %D%/test_command_histories.sh

@@ -5,6 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "sim/trace/recent_records.h"
 #include "sim/trace/trace.h"
 #include "sim/trace/trace_binary.h"
 #include "sim/trace/trace_record.h"
@@ -82,6 +83,30 @@ START_TEST(test_same_text)
     g_string_free(want, TRUE);
     g_string_free(got, TRUE);
     free(bytes);
+}
+END_TEST
+
+static bool
+see_next(void *next, const Record *record)
+{
+    ck_assert_uint_eq(record->number, (*(uint64_t *)next)++);
+    return record->number < 99990;
+}
+
+START_TEST(test_recent)
+{
+    RecentRecords *recent = recent_records_new(1);
+    uint64_t next = 99000;
+
+    for (uint64_t at = 1; at <= 100000; at++) {
+        recent_records_add(
+            recent, &(Record){.number = at, .event = &(Event){.at = at}});
+    }
+    ck_assert(!recent_records_reach(recent, 1));
+    ck_assert(recent_records_reach(recent, next));
+    recent_records_each(recent, next, see_next, &next);
+    ck_assert_uint_eq(next, 99991);
+    recent_records_free(recent);
 }
 END_TEST
 
@@ -356,6 +381,7 @@ main(void)
 
     tcase_add_test(tcase, test_same_text);
     tcase_add_loop_test(tcase, test_odd, INPUT_START, INPUT_LOCAL + 1);
+    tcase_add_test(tcase, test_recent);
     tcase_add_test(tcase, test_digest);
     tcase_add_test(tcase, test_damage);
     tcase_add_test(tcase, test_whole_or_absent);
